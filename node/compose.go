@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"session-manager/node/beat"
 	"session-manager/node/claims"
 	"session-manager/node/etcd"
 	"session-manager/node/liveness"
@@ -77,7 +78,7 @@ func (a *assembly) own(public, peerAddress string) {
 		Changed: a.changed, Registry: a.registry, Log: o.Log,
 	})
 	a.leaser = liveness.New(liveness.Config{
-		Timing: o.Timing, Etcd: a.etcd, Store: a.store, Keeper: a.keeper,
+		Timing: o.Timing, Beat: beat.Second(), Etcd: a.etcd, Store: a.store, Keeper: a.keeper,
 		Record: etcd.Member{
 			Name: o.Name, Incarnation: a.process.Incarnation, Address: peerAddress, Gossip: a.gossip.Addr(), Public: public, Wire: peer.Wire,
 			PeerTLS: o.PeerTLSStep,
@@ -99,15 +100,15 @@ func (a *assembly) place() {
 		Trouble: a.leaser.Trouble, Limit: o.Timing.Failover(), Routes: a.changed,
 	}
 	a.reconciler = &reconcile.Reconciler{
-		Timing: o.Timing, Node: o.Name, Keeper: a.keeper, Placement: a.placement, Records: a.view, Events: a.view.Events(),
-		Store: a.store, Grace: a.grace, Ends: a.detector, Changed: a.changed, Synced: a.view.Synced,
+		Timing: o.Timing, Beat: beat.Second(), Node: o.Name, Keeper: a.keeper, Placement: a.placement, Records: a.view,
+		Events: a.view.Events(), Store: a.store, Grace: a.grace, Ends: a.detector, Changed: a.changed, Synced: a.view.Synced,
 		Doubt: a.leaser.Doubt, Recheck: a.leaser.Recheck, Publish: a.leaser.Publish, Log: o.Log,
 		Backlog: func(ctx context.Context) ([]ownership.Cliente, error) { return a.store.Backlog(ctx, 0) }, Errand: a.errands.add,
 		Doomed: a.store.Doomed, Metrics: moves,
 	}
 	a.rebalancer = &reconcile.Rebalancer{
-		Timing: o.Timing, Node: o.Name, Rate: o.RebalanceRate, DrainRate: a.drainRate, Keeper: a.keeper, Leaser: a.leaser,
-		Placement: a.placement, Records: a.view, Log: o.Log, Metrics: moves,
+		Timing: o.Timing, Beat: beat.Second(), Node: o.Name, Rate: o.RebalanceRate, DrainRate: a.drainRate, Keeper: a.keeper,
+		Leaser: a.leaser, Placement: a.placement, Records: a.view, Log: o.Log, Metrics: moves,
 	}
 	a.retention = &reconcile.Retention{
 		Node: o.Name, Keep: o.Retention, Events: o.EventsRetention,

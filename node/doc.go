@@ -18,7 +18,8 @@
 //   - media/inspect and media/transfer: properties of files that messages carry; uploads to and downloads from WhatsApp;
 //   - entrance, certificate and gate: who may connect to a node, as whom, and where callers may have it connect to;
 //   - crash: whose messages this process died of; keyless: the names of sends that came without a key;
-//   - rarely: a log that can be read; signal: waiting for a change; fake: what the tests have in place of etcd, store and sessions.
+//   - rarely: a log that can be read; signal: waiting for a change; beat: when periodic work wakes the process;
+//   - fake: what the tests have in place of etcd, store and sessions.
 //
 // Data flows one way round: etcd's view and gossip -> placement -> reconcile, router -> claims -> etcd, store, session.
 // What claims writes into etcd comes back by the view. The rules that comments cite, with their timings and reasons,

@@ -9,6 +9,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"session-manager/node/beat"
 	"session-manager/node/claims"
 	"session-manager/node/liveness"
 	"session-manager/node/store/database"
@@ -57,7 +58,7 @@ func (h *health) version() error {
 
 // Run looks until ctx ends.
 func (h *health) Run(ctx context.Context) {
-	timer := time.NewTimer(healthEvery)
+	timer := time.NewTimer(beat.Second().Within(healthEvery))
 	defer timer.Stop()
 	failures := 0
 	for {
@@ -79,7 +80,7 @@ func (h *health) Run(ctx context.Context) {
 			if h.state.Set(nil) {
 				h.log.Info("the credential store takes writes again")
 			}
-			timer.Reset(healthEvery)
+			timer.Reset(beat.Second().Within(healthEvery))
 			continue
 		}
 		if failures++; failures >= unhealthyAfter {

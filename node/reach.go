@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"session-manager/node/beat"
 	"session-manager/node/etcd"
 )
 
@@ -32,7 +33,7 @@ func (a *assembly) tryWhatsApp(ctx context.Context) {
 			return
 		}
 		a.leaser.TriedWhatsApp(begun, err)
-		timer.Reset(reachEvery)
+		timer.Reset(beat.Second().Within(reachEvery))
 	}
 }
 

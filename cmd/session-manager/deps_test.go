@@ -20,7 +20,7 @@ func TestDependencies(t *testing.T) {
 	turns := "session-manager/node/media/turns"
 	pure := []string{"session-manager/node/ownership", "session-manager/node/keyless", "session-manager/node/rarely",
 		"session-manager/node/signal", "session-manager/node/textfile", "session-manager/node/gate", "session-manager/ring",
-		"session-manager/node/codes", turns}
+		"session-manager/node/codes", "session-manager/node/beat", turns}
 	cloud := "session-manager/node/cloudapi"
 	words := slices.Clip(append(pure, "session-manager/node/account", cloud))
 	form := "session-manager/router/form"
@@ -60,6 +60,7 @@ func TestDependencies(t *testing.T) {
 		"session-manager/node/keyless":     {},
 		"session-manager/node/rarely":      {},
 		"session-manager/node/signal":      {},
+		"session-manager/node/beat":        {},
 		"session-manager/node/gate":        {"session-manager/node/rarely"},
 		"session-manager/ring":             {},
 		"session-manager/ring/gossip":      pure,

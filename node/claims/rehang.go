@@ -22,7 +22,7 @@ type claim struct {
 func (k *Keeper) Claims(l *ownership.Lease) []claim {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	claims := make([]claim, 0, len(k.entries)) // called every second
+	claims := make([]claim, 0, len(k.entries))
 	for c, en := range k.entries {
 		if en.lease == l && en.hold != nil && en.machine.Phase() == ownership.Running {
 			claims = append(claims, claim{en, c, en.machine.Token()})

@@ -21,6 +21,9 @@ import (
 // the socket's TCP_USER_TIMEOUT.
 const keepAliveTime = 10 * time.Second
 
+// window is how many bytes etcd may send ahead: the keys of some 20,000 accounts.
+const window = 4 << 20
+
 func dialOptions(d *door) []grpc.DialOption {
 	return []grpc.DialOption{
 		// gRPC's default back-off grows to 120 s: after a 30 s outage clients stayed away for
@@ -29,6 +32,8 @@ func dialOptions(d *door) []grpc.DialOption {
 			Backoff:           backoff.Config{BaseDelay: 100 * time.Millisecond, Multiplier: 1.6, Jitter: 0.2, MaxDelay: time.Second},
 			MinConnectTimeout: time.Second,
 		}),
+		// Without fixed windows gRPC measures the bandwidth by a ping after each answer, which wakes both sides once more.
+		grpc.WithStaticStreamWindowSize(window), grpc.WithStaticConnWindowSize(window),
 		grpc.WithStatsHandler(trace{}),
 		grpc.WithChainUnaryInterceptor(d.pass),
 	}

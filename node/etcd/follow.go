@@ -10,6 +10,7 @@ import (
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 
+	"session-manager/node/beat"
 	"session-manager/node/ownership"
 )
 
@@ -86,7 +87,7 @@ func (v *View) watch(ctx context.Context) error {
 		case <-hushed.C:
 			switch age := v.Age(); {
 			case age < hush: // nothing has changed
-				hushed.Reset(hush)
+				hushed.Reset(beat.Second().Within(hush))
 				continue
 			case age < v.client.timing.TTL:
 				return errHushed
@@ -110,7 +111,7 @@ func upTo(r clientv3.WatchResponse) int64 {
 // ask asks etcd how far the watch is, until ctx ends: where a renewal leaves that in doubt, and every Renew without one. The answers come
 // as watch responses without events.
 func (v *View) ask(ctx context.Context, w clientv3.Watcher) {
-	tick := time.NewTicker(v.client.timing.Renew)
+	tick := time.NewTimer(beat.Second().Within(v.client.timing.Renew))
 	defer tick.Stop()
 	for {
 		select {
@@ -118,6 +119,7 @@ func (v *View) ask(ctx context.Context, w clientv3.Watcher) {
 			return
 		case <-v.doubted:
 		case <-tick.C:
+			tick.Reset(beat.Second().Within(v.client.timing.Renew))
 			if v.Age() < v.client.timing.Renew+v.client.timing.Renew/4 { // renewals come as often, and take a moment
 				continue
 			}

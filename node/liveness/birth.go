@@ -102,7 +102,10 @@ func bind(ctx context.Context, etcd Registry, st Birthplace) (store.Birth, error
 		case ownership.BirthMark:
 			err = st.MarkBorn(ctx)
 		case ownership.BirthDone:
-			return birth, errors.Join(st.SawRevision(ctx, revision), count(ctx, etcd, st, birth.Copy.Counter, counter))
+			if revision > birth.Revision {
+				err = st.SawRevision(ctx, revision)
+			}
+			return birth, errors.Join(err, count(ctx, etcd, st, birth.Copy.Counter, counter))
 		}
 		if err != nil {
 			return store.Birth{}, fmt.Errorf("bind etcd and the store to each other: %w", err)

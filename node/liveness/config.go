@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"time"
 
+	"session-manager/node/beat"
 	"session-manager/node/claims"
 	"session-manager/node/etcd"
 	"session-manager/node/ownership"
@@ -22,6 +23,7 @@ type Leases interface {
 // Config holds the dependencies of a Leaser.
 type Config struct {
 	Timing  ownership.Timing
+	Beat    beat.Beat     // of renewals and polls
 	Record  etcd.Member   // this node's record for the others; the leaser sets Lease and State
 	PeerCAs func() string // of the record, as they are now; nil: none
 	Etcd    Leases

@@ -156,7 +156,7 @@ func (l *Leaser) keep(ctx context.Context, lease *ownership.Lease) {
 	defer renewals.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel() // a running renewal must not delay what follows the deadline
-	next := time.NewTimer(l.Timing.Renew)
+	next := time.NewTimer(l.Beat.Within(l.Timing.Renew))
 	defer next.Stop()
 	deadline := time.NewTimer(time.Until(lease.Deadline()))
 	defer deadline.Stop()
@@ -186,7 +186,7 @@ func (l *Leaser) keep(ctx context.Context, lease *ownership.Lease) {
 			})
 		case r := <-done:
 			renewing = false
-			next.Reset(max(0, l.Timing.Renew-time.Since(r.sent)))
+			next.Reset(min(l.Timing.Renew-time.Since(r.sent), l.Beat.Within(l.Timing.Renew)))
 			switch {
 			case errors.Is(r.err, etcd.ErrLeaseGone):
 				l.pollBeforeLapse(ctx, lease)

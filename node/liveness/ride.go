@@ -28,7 +28,7 @@ func (l *Leaser) ride(ctx context.Context, lease *ownership.Lease, generation in
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	slots := make(chan struct{}, int(l.Timing.PollTimeout/l.Timing.Poll)) // matches the connections that the store reserves for polls
-	tick := time.NewTicker(l.Timing.Poll)
+	tick := time.NewTimer(l.Beat.Within(l.Timing.Poll))
 	defer tick.Stop()
 	noted, logged := false, false
 	for {
@@ -37,6 +37,7 @@ func (l *Leaser) ride(ctx context.Context, lease *ownership.Lease, generation in
 			return
 		case <-tick.C:
 		}
+		tick.Reset(l.Beat.Within(l.Timing.Poll))
 		now := time.Now()
 		switch {
 		case lease.Passed(now):

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/beat"
 	"session-manager/node/claims"
 	"session-manager/node/etcd"
 	"session-manager/node/liveness"
@@ -19,6 +20,7 @@ import (
 // its accounts, like a drained one.
 type Rebalancer struct {
 	Timing    ownership.Timing
+	Beat      beat.Beat
 	Node      string
 	Rate      int // accounts moved per second; 0: none
 	DrainRate func() int
@@ -33,14 +35,17 @@ type Rebalancer struct {
 	}
 	Log     *slog.Logger
 	Metrics *Metrics
+
+	balanced time.Time // when no account was misplaced; zero if a key has changed since
 }
 
 // Run hands accounts over until ctx ends.
 func (r *Rebalancer) Run(ctx context.Context) {
-	tick := time.NewTicker(r.Timing.Renew)
+	tick := time.NewTimer(r.Timing.Renew)
 	defer tick.Stop()
 	ring, since := r.Placement.Ring(), time.Now() // time of the last change of the ring
 	for {
+		tick.Reset(r.Beat.Within(r.Timing.Renew))
 		changed := r.Records.Changed()
 		r.applyOrders(ctx)
 		if now := r.Placement.Ring(); now != ring {
@@ -56,6 +61,7 @@ func (r *Rebalancer) Run(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case <-changed:
+			r.balanced = time.Time{}
 		case <-tick.C:
 		}
 	}
@@ -99,9 +105,10 @@ func (r *Rebalancer) relieve(ctx context.Context) bool {
 	return true
 }
 
-// rebalance hands over up to one second's worth of misplaced accounts. It returns false if no node took over one of them.
+// rebalance hands over up to one second's worth of misplaced accounts. It returns false if no node took over one of them. A search
+// goes through all accounts, so one that found nothing stands for Timing.Sweep.
 func (r *Rebalancer) rebalance(ctx context.Context) bool {
-	if r.Rate == 0 || !r.atRest() {
+	if r.Rate == 0 || time.Since(r.balanced) < r.Timing.Sweep || !r.atRest() {
 		return true
 	}
 	pace := time.NewTicker(time.Second / time.Duration(r.Rate))
@@ -109,6 +116,7 @@ func (r *Rebalancer) rebalance(ctx context.Context) bool {
 	for range r.Rate {
 		c, to, ok := r.misplaced()
 		if !ok {
+			r.balanced = time.Now()
 			return true
 		}
 		if !r.handOver(ctx, c, to) {

@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"time"
 
+	"session-manager/node/beat"
 	"session-manager/node/claims"
 	"session-manager/node/etcd"
 	"session-manager/node/ownership"
@@ -24,6 +25,7 @@ type Wanted interface {
 // key.
 type Reconciler struct {
 	Timing    ownership.Timing
+	Beat      beat.Beat // of regular sweeps
 	Node      string
 	Keeper    *claims.Keeper
 	Placement *placement.Placement
@@ -58,6 +60,7 @@ type Reconciler struct {
 func (r *Reconciler) Run(ctx context.Context) {
 	sweep, check := time.Now(), time.Now().Add(r.Timing.Orphan) // when the next ones are due
 	soon := false                                               // the sweep is due Timing.Gather after something has changed
+	settled := false                                            // the last check found nothing, and no key has changed since
 	ends, able := r.Ends.Changed(), r.Keeper.Able()
 	due := time.NewTimer(0)
 	defer due.Stop()
@@ -71,15 +74,13 @@ func (r *Reconciler) Run(ctx context.Context) {
 		case isClosed(able): // accounts may be waiting for capacity, and the other nodes must learn this node's new state
 			able = r.Keeper.Able()
 			soon, sweep = true, now.Add(r.Timing.Gather)
-		case !now.Before(check):
-			check = now.Add(r.Timing.Orphan)
-			r.strays()
-			r.orphans()
+		case !settled && !now.Before(check):
+			check, settled = now.Add(r.Timing.Orphan), r.check()
 		case !now.Before(sweep):
 			if !soon {
 				r.Recheck(ctx)
 			}
-			soon = false
+			soon, settled = false, false
 			r.Publish(ctx)
 			r.Keeper.EndUnasked(time.Now())
 			graced := r.Grace.Look(ctx)
@@ -87,16 +88,21 @@ func (r *Reconciler) Run(ctx context.Context) {
 			if graced {
 				sweep = time.Now().Add(r.Timing.Poll) // the former owner may return, or end for good
 			} else {
-				sweep = time.Now().Add(r.Timing.Sweep)
+				sweep = time.Now().Add(r.Beat.Within(r.Timing.Sweep))
 			}
 		default:
-			due.Reset(min(sweep.Sub(now), check.Sub(now)))
+			wait := sweep.Sub(now)
+			if !settled {
+				wait = min(wait, check.Sub(now))
+			}
+			due.Reset(wait)
 			select {
 			case <-ctx.Done():
 			case <-ends:
 			case <-able:
 			case <-due.C:
 			case e := <-r.Events:
+				settled = false
 				if r.handle(ctx, e) && !soon {
 					soon, sweep = true, time.Now().Add(r.Timing.Gather)
 				}

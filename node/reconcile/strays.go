@@ -6,6 +6,12 @@ import (
 	"session-manager/node/ownership"
 )
 
+// check looks for strays and orphans. It reports whether there are certainly none.
+func (r *Reconciler) check() (settled bool) {
+	r.strays()
+	return r.orphans() && len(r.maybeStrays)+len(r.maybeOrphans) == 0
+}
+
 // strays deletes keys under the current lease that have no entry in the keeper. Because the view lags behind the keeper, a key must
 // be seen in two consecutive checks.
 func (r *Reconciler) strays() {
@@ -28,12 +34,13 @@ func (r *Reconciler) strays() {
 }
 
 // orphans ends sessions whose keys no longer exist. That happens if the keys vanish while the store vouches for the sessions, and
-// etcd then resumes a lease that had never ended. An orphan, too, must be seen in two consecutive checks.
-func (r *Reconciler) orphans() {
+// etcd then resumes a lease that had never ended. An orphan, too, must be seen in two consecutive checks. orphans reports
+// whether it could look.
+func (r *Reconciler) orphans() bool {
 	lease := r.Keeper.Lease()
 	if lease == nil || lease.Lapsed() || lease.Riding(time.Now()) || !r.Synced() {
 		r.maybeOrphans = nil
-		return
+		return false
 	}
 	found := make(map[ownership.Cliente]int64)
 	for _, cl := range r.Keeper.Claims(lease) {
@@ -47,4 +54,5 @@ func (r *Reconciler) orphans() {
 		}
 	}
 	r.maybeOrphans = found
+	return true
 }

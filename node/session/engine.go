@@ -73,6 +73,7 @@ type Engine struct {
 	cache               *cache.Cache     // of the latter
 	fetcher             *transfer.Client // of files that callers name by URL
 
+	keepAlives    *keepAlives
 	contactsPause time.Duration // as the constant; tests change it
 
 	ctx     context.Context
@@ -109,7 +110,7 @@ func NewEngine(cfg Config) (*Engine, error) {
 		downloads: make(chan struct{}, 1), readings: make(chan struct{}, 1), rosters: make(chan struct{}, maxRosters),
 		uploaded: newUploadCache(), files: newPlaces(maxFiles, maxOwn), fetcher: newFetcher(cfg.Files),
 		received: newPlaces(maxFetched, maxOwnFetched), cache: received, numbers: lookup.NewBook(),
-		pictures: newPictures(), contactsPause: contactsPause}
+		pictures: newPictures(), keepAlives: newKeepAlives(), contactsPause: contactsPause}
 	if cfg.Endpoint != "" {
 		address, err := parseEmulator(cfg)
 		if err != nil {
@@ -128,9 +129,6 @@ func NewEngine(cfg Config) (*Engine, error) {
 	e.http = &http.Client{Transport: transport}
 	if wastore.DeviceProps.GetOs() != cfg.DeviceName {
 		wastore.DeviceProps.Os = &cfg.DeviceName
-	}
-	if whatsmeow.KeepAliveIntervalMax != maxKeepAlive {
-		whatsmeow.KeepAliveIntervalMax = maxKeepAlive
 	}
 	silenced.Do(func() {
 		var silent signallog.Loggable = silence{}
@@ -185,10 +183,6 @@ func (e *Engine) reached(err error) {
 	e.reach.Store(&err)
 	e.metrics.reachable.Set(map[bool]float64{true: 1}[err == nil])
 }
-
-// maxKeepAlive is the longest interval between two keep-alives. whatsmeow waits 10 s for an answer, so it notices a
-// half-open socket within 40 s.
-const maxKeepAlive = 28 * time.Second
 
 // dialTimeout bounds the time to connect to WhatsApp.
 const dialTimeout = 10 * time.Second

@@ -16,38 +16,47 @@ import (
 )
 
 // follow passes the events of a connection to the machine until the connection ends, and returns how it ended.
-func (s *Session) follow(link context.Context, deadline time.Duration) lifecycle.Ending {
-	timer := time.NewTimer(deadline)
+func (s *Session) follow(link context.Context, deadline time.Duration) (how lifecycle.Ending) {
+	timer, keepAlive := time.NewTimer(deadline), s.engine.keepAlives.begin()
 	defer timer.Stop()
-	for {
-		var event lifecycle.Event
+	defer s.engine.keepAlives.end(keepAlive)
+	for how == nil {
 		select {
 		case <-link.Done():
-			return s.cutOff(link)
+			how = s.cutOff(link)
 		case <-s.quit:
-			return lifecycle.Stopped{Cause: s.cause()}
+			how = lifecycle.Stopped{Cause: s.cause()}
 		case <-s.proceed:
-			return lifecycle.Ordered{}
+			how = lifecycle.Ordered{}
 		case <-timer.C:
-			event = lifecycle.Overdue{}
+			how = s.pass(lifecycle.Overdue{}, timer)
+		case <-keepAlive.C:
+			go s.keepAlive(link, s.client, keepAlive)
 		case e := <-s.events:
-			event = s.translate(e)
-		}
-		if ended, ok := event.(lifecycle.Ended); ok {
-			return ended.How
-		}
-		if event == nil {
-			continue
-		}
-		for _, effect := range s.step(event) {
-			switch effect := effect.(type) {
-			case lifecycle.Close:
-				return effect.How
-			case lifecycle.Deadline:
-				timer.Reset(effect.In)
-			}
+			how = s.pass(s.translate(e), timer)
 		}
 	}
+	return how
+}
+
+// pass passes an event of a connection, if not nil, to the machine, which may set the deadline. It returns how the connection ends, or nil
+// if it goes on.
+func (s *Session) pass(event lifecycle.Event, deadline *time.Timer) lifecycle.Ending {
+	if ended, ok := event.(lifecycle.Ended); ok {
+		return ended.How
+	}
+	if event == nil {
+		return nil
+	}
+	for _, effect := range s.step(event) {
+		switch effect := effect.(type) {
+		case lifecycle.Close:
+			return effect.How
+		case lifecycle.Deadline:
+			deadline.Reset(effect.In)
+		}
+	}
+	return nil
 }
 
 // cutOff returns how a connection ended whose context was cancelled.

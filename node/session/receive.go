@@ -55,7 +55,7 @@ func (s *Session) handle(client *whatsmeow.Client, event any) (ok bool) {
 		s.fetchContacts(link, client)
 	case *events.PairPasskeyRequest, *events.PairPasskeyConfirmation, *events.PairPasskeyError,
 		*events.QR, *events.PairSuccess, *events.PairError, *events.ManualLoginReconnect,
-		*events.KeepAliveTimeout, *events.Disconnected, *events.LoggedOut, *events.StreamReplaced,
+		*events.Disconnected, *events.LoggedOut, *events.StreamReplaced,
 		*events.TemporaryBan, *events.ClientOutdated, *events.ConnectFailure, *events.StreamError,
 		*events.CATRefreshError:
 		s.post(event)

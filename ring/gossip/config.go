@@ -61,7 +61,7 @@ func (c Config) memberlist() (*memberlist.Config, error) {
 	mc.SuspicionMult = 2                     // suspect a node for 2 * max(1, log10(N)) * ProbeInterval
 	mc.AwarenessMaxMultiplier = 2            // a node that is slow itself probes up to 2 times as patiently, 2 s; 8 would be 8 s
 	mc.GossipInterval = 250 * time.Millisecond
-	mc.PushPullInterval = 5 * time.Second     // heals what gossip lost, such as the news of a node that restarted elsewhere
+	mc.PushPullInterval = 30 * time.Second    // a last resort: keepJoined asks for the state of a node that etcd knows and gossip lacks
 	mc.TCPTimeout = 2 * time.Second           // a seed that does not answer must not hold up the others
 	mc.DeadNodeReclaimTime = time.Millisecond // a node that restarts on another address takes its name back once it was found dead; 0 is never
 	mc.DNSConfigPath = ""                     // seeds are addresses

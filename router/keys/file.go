@@ -15,6 +15,8 @@ import (
 	"syscall"
 	"time"
 
+	"session-manager/node/beat"
+
 	"session-manager/node/ownership"
 	"session-manager/node/textfile"
 )
@@ -81,13 +83,11 @@ func (f *File) Len() int { return len(*f.set.Load()) }
 // Follow checks the file for changes at the given interval, and reloads it, until ctx ends. If the file can't be read, it logs an
 // error and keeps the current keys.
 func (f *File) Follow(ctx context.Context, every time.Duration, log *slog.Logger) {
-	ticker := time.NewTicker(every)
-	defer ticker.Stop()
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case <-ticker.C:
+		case <-time.After(beat.Second().Within(every)):
 		}
 		switch changed, err := f.reload(); {
 		case err != nil:

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/beat"
 )
 
 // Store holds the keys that are valid at all nodes.
@@ -19,18 +20,19 @@ type Store interface {
 
 const (
 	// pollInterval is how often the store is checked for changed keys. A revoked key is refused everywhere within a second.
-	pollInterval = 400 * time.Millisecond
+	pollInterval = 500 * time.Millisecond
 	// usedInterval is how often the use of keys is recorded in the store.
 	usedInterval = time.Minute
 )
 
 // Share keeps the keys of the cluster up to date until ctx ends. While the store is unavailable, the known keys stay valid.
 func (f *File) Share(ctx context.Context, s Store, log *slog.Logger) {
-	tick := time.NewTicker(pollInterval)
+	tick := time.NewTimer(pollInterval)
 	defer tick.Stop()
 	mark, written := [2]int64{-1}, time.Now()
 	defer f.lookups.end()
 	for {
+		tick.Reset(beat.Second().Within(pollInterval))
 		began, ended := time.Now(), f.lookups.begin()
 		if now, err := s.KeysMark(ctx); err == nil && now != mark {
 			if all, err := s.Keys(ctx); err == nil {

@@ -8,13 +8,14 @@ import (
 	"github.com/oklog/ulid/v2"
 
 	"session-manager/node/account"
+	"session-manager/node/beat"
 	"session-manager/node/rarely"
 )
 
 const (
 	// pollInterval is how often a node checks for changes without a notification. While etcd is unreachable, it reads the store
 	// this often.
-	pollInterval = 700 * time.Millisecond
+	pollInterval = 500 * time.Millisecond
 	// refreshInterval is how often the store is read without a notified change: a node may crash between a change and its
 	// notification.
 	refreshInterval = 30 * time.Second
@@ -99,7 +100,7 @@ func (r *Registry) follow(ctx context.Context, update func([]account.Webhook)) {
 					"other nodes were not told of a change of webhooks, trying again: they read the store meanwhile", err)
 			}
 		}
-		timer := time.NewTimer(pollInterval)
+		timer := time.NewTimer(beat.Second().Within(pollInterval))
 		select {
 		case <-changed:
 		case <-timer.C:
