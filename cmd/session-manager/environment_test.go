@@ -30,7 +30,7 @@ func TestFaultF28MisspeltVariables(t *testing.T) {
 
 // What callers and Kubernetes set is no mistake. The log has one line for all other variables.
 func TestFaultF28OtherVariables(t *testing.T) {
-	parser, err := kong.New(new(cli), kong.Vars{"hostname": "host", "version": "test"}, helpTexts, kong.DefaultEnvars(envPrefix))
+	parser, err := kong.New(new(cli), kong.Vars{"hostname": "host", "version": "test"}, longHelp, kong.DefaultEnvars(envPrefix))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -15,7 +15,7 @@ import (
 
 // storeFlags say where the credential store is, for commands that need no running node.
 type storeFlags struct {
-	Store             string `help:"${store}"`
+	Store             string `about:"store"`
 	StorePasswordFile string `type:"path" help:"File with the password of the role in --store." placeholder:"FILE"`
 	Data              string `default:"./data" help:"Directory of the node, where the store is in it."`
 }

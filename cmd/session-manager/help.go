@@ -1,6 +1,10 @@
 package main
 
-import "github.com/alecthomas/kong"
+import (
+	"fmt"
+
+	"github.com/alecthomas/kong"
+)
 
 // helpGroups are the groups of serve's flags. They are shown in the order of the flags.
 var helpGroups = []kong.Group{
@@ -13,8 +17,31 @@ var helpGroups = []kong.Group{
 	{Key: "logs", Title: "Logs and profiles"},
 }
 
+// longHelp gives each command and flag with the tag about:"NAME" the text of that name. As kong's variables the texts would cost each start
+// 50 ms, since kong expands all variables anew for each flag.
+var longHelp = kong.PostBuild(func(k *kong.Kong) error {
+	fill := func(tag *kong.Tag, help *string) error {
+		if tag == nil || !tag.Has("about") {
+			return nil
+		}
+		if *help = helpTexts[tag.Get("about")]; *help == "" {
+			return fmt.Errorf("there is no help text %q", tag.Get("about"))
+		}
+		return nil
+	}
+	return kong.Visit(k.Model.Node, func(v kong.Visitable, next kong.Next) error {
+		switch v := v.(type) {
+		case *kong.Node:
+			return next(fill(v.Tag, &v.Help))
+		case *kong.Value:
+			return next(fill(v.Tag, &v.Help))
+		}
+		return next(nil)
+	})
+})
+
 // helpTexts are the explanations of flags that are too long to stand beside them.
-var helpTexts = kong.Vars{
+var helpTexts = map[string]string{
 	"store": "The cluster's credential store, as the nodes have it: postgres://USER@HOST/DATABASE or sqlite:FILE. " +
 		"Default: SQLite in --data.",
 	"serve_store":        "Credential store: postgres://USER@HOST/DATABASE or sqlite:FILE. Default: SQLite in --data.",

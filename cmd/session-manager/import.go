@@ -13,13 +13,13 @@ import (
 )
 
 type importCmd struct {
-	From             string   `required:"" placeholder:"URL" help:"${import_from}"`
-	FromPasswordFile string   `type:"path" placeholder:"FILE" help:"${from_password_file}"`
-	KeysFrom         string   `placeholder:"URL" help:"${keys_from}"`
-	As               []string `sep:"none" placeholder:"ACCOUNT=CLIENTE" help:"${import_as}"`
+	From             string   `required:"" placeholder:"URL" about:"import_from"`
+	FromPasswordFile string   `type:"path" placeholder:"FILE" about:"from_password_file"`
+	KeysFrom         string   `placeholder:"URL" about:"keys_from"`
+	As               []string `sep:"none" placeholder:"ACCOUNT=CLIENTE" about:"import_as"`
 	storeFlags
 	Yes        bool `help:"Carry it out. Without it, the command says what it would do."`
-	KeepSource bool `help:"${keep_source}"`
+	KeepSource bool `about:"keep_source"`
 }
 
 // Help is shown below the flags.

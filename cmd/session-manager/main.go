@@ -39,17 +39,17 @@ type usageError struct{ error }
 // cli is the command line. Every flag is also read from SESSION_MANAGER_<FLAG> and from --config.
 type cli struct {
 	Version kong.VersionFlag `help:"Print the version, and exit."`
-	Config  kong.ConfigFlag  `help:"${config}" placeholder:"FILE"`
+	Config  kong.ConfigFlag  `about:"config" placeholder:"FILE"`
 
 	Serve         serveCmd         `cmd:"" help:"Run a node."`
-	Pair          pairCmd          `cmd:"" help:"${pair}"`
+	Pair          pairCmd          `cmd:"" about:"pair"`
 	Status        statusCmd        `cmd:"" help:"Show the cluster: members, ownership and sessions."`
 	Move          moveCmd          `cmd:"" help:"Move a cliente to a node, where it stays until this is undone."`
 	Drain         drainCmd         `cmd:"" help:"Make a node give its clientes to the others, and take none."`
-	NewGeneration newGenerationCmd `cmd:"" help:"${new_generation}"`
+	NewGeneration newGenerationCmd `cmd:"" about:"new_generation"`
 	Backup        backupCmd        `cmd:"" help:"Copy the credential store to a file, while nodes run."`
-	AcceptBackup  acceptBackupCmd  `cmd:"" help:"${accept_backup}"`
-	Import        importCmd        `cmd:"" help:"${import}"`
+	AcceptBackup  acceptBackupCmd  `cmd:"" about:"accept_backup"`
+	Import        importCmd        `cmd:"" about:"import"`
 	Export        exportCmd        `cmd:"" help:"Move accounts to another gateway, without a new QR code."`
 	Health        healthCmd        `cmd:"" help:"Exit 0 when the node on this machine is ready (for containers)."`
 	Cluster       clusterCmd       `cmd:"" help:"Run a cluster of processes on this machine until Ctrl-C, to try things out."`
@@ -69,7 +69,7 @@ func run(args []string, out, errOut io.Writer) int {
 		kong.Name("session-manager"),
 		kong.Description("Runs many WhatsApp accounts on many machines: one owner for each, wherever a request arrives."),
 		kong.Vars{"hostname": hostname(), "version": "session-manager " + version},
-		helpTexts, kong.ExplicitGroups(helpGroups),
+		longHelp, kong.ExplicitGroups(helpGroups),
 		kong.Configuration(loadConfig),
 		kong.DefaultEnvars(envPrefix),
 		kong.Writers(out, errOut),

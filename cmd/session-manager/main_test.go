@@ -70,7 +70,7 @@ func TestBadConfiguration(t *testing.T) {
 func options(t *testing.T, args ...string) node.Options {
 	t.Helper()
 	var c cli
-	parser, err := kong.New(&c, kong.Vars{"hostname": "host", "version": "test"}, helpTexts, kong.Configuration(loadConfig),
+	parser, err := kong.New(&c, kong.Vars{"hostname": "host", "version": "test"}, longHelp, kong.Configuration(loadConfig),
 		kong.DefaultEnvars("SESSION_MANAGER"))
 	if err != nil {
 		t.Fatal(err)

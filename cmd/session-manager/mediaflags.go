@@ -24,10 +24,10 @@ func (s *size) UnmarshalText(text []byte) error {
 
 // mediaFlags are the flags of files that messages have.
 type mediaFlags struct {
-	Max   size   `default:"100MB" help:"${media_max}" placeholder:"SIZE"`
-	Space size   `default:"2GB" help:"${media_space}" placeholder:"SIZE"`
-	Cache size   `default:"1GB" help:"${media_cache}" placeholder:"SIZE"`
-	Dir   string `type:"path" help:"${media_dir}" placeholder:"DIR"`
+	Max   size   `default:"100MB" about:"media_max" placeholder:"SIZE"`
+	Space size   `default:"2GB" about:"media_space" placeholder:"SIZE"`
+	Cache size   `default:"1GB" about:"media_cache" placeholder:"SIZE"`
+	Dir   string `type:"path" about:"media_dir" placeholder:"DIR"`
 }
 
 // largestFile is the size of the largest file that WhatsApp takes.

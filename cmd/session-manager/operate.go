@@ -73,8 +73,8 @@ type keysCmd struct {
 	Make struct {
 		keysFile
 		Name     string `required:"" help:"Name of the key: letters, digits, dots, dashes, underscores."`
-		Clientes string `required:"" help:"${clientes}"`
-		Scopes   string `default:"read,send,control,webhooks" help:"${scopes}"`
+		Clientes string `required:"" about:"clientes"`
+		Scopes   string `default:"read,send,control,webhooks" about:"scopes"`
 	} `cmd:"" help:"Make a key, and print it: it is shown nowhere else."`
 	List struct {
 		keysFile

@@ -26,12 +26,12 @@ const callTimeout = 5 * time.Second
 // remote is the node that an operator's command talks to.
 type remote struct {
 	URL string `default:"http://127.0.0.1:3001" name:"url" help:"A node's public or trusted address; https where it has a certificate."`
-	Key string `env:"SESSION_MANAGER_API_KEY" help:"${key}"`
+	Key string `env:"SESSION_MANAGER_API_KEY" about:"key"`
 
 	cliente uint64 // that calls are for; 0: for none
 
 	KeyFile string `type:"path" help:"File with the API key." placeholder:"FILE"`
-	CA      string `type:"path" name:"ca-file" help:"${ca}" placeholder:"FILE"`
+	CA      string `type:"path" name:"ca-file" about:"ca" placeholder:"FILE"`
 }
 
 // get reads what the node says at the path; into may be nil.

@@ -28,65 +28,65 @@ import (
 
 // serveCmd holds the flags of serve, in the order and the groups of its help (helpGroups).
 type serveCmd struct {
-	NodeName          string   `group:"cluster" default:"${hostname}" help:"${node_name}"`
-	Listen            string   `group:"cluster" default:"127.0.0.1:3001" help:"${listen}"`
-	APIKeysFile       string   `group:"cluster" type:"path" name:"api-keys-file" help:"${api_keys_file}" placeholder:"FILE"`
-	Etcd              []string `group:"cluster" help:"${serve_etcd}"`
-	Store             string   `group:"cluster" help:"${serve_store}"`
-	PeerListen        string   `group:"cluster" default:"127.0.0.1:0" help:"${peer_listen}"`
-	GossipListen      string   `group:"cluster" default:"127.0.0.1:0" help:"${gossip_listen}"`
-	ClusterSecretFile string   `group:"cluster" type:"path" help:"${cluster_secret_file}" placeholder:"FILE"`
+	NodeName          string   `group:"cluster" default:"${hostname}" about:"node_name"`
+	Listen            string   `group:"cluster" default:"127.0.0.1:3001" about:"listen"`
+	APIKeysFile       string   `group:"cluster" type:"path" name:"api-keys-file" about:"api_keys_file" placeholder:"FILE"`
+	Etcd              []string `group:"cluster" about:"serve_etcd"`
+	Store             string   `group:"cluster" about:"serve_store"`
+	PeerListen        string   `group:"cluster" default:"127.0.0.1:0" about:"peer_listen"`
+	GossipListen      string   `group:"cluster" default:"127.0.0.1:0" about:"gossip_listen"`
+	ClusterSecretFile string   `group:"cluster" type:"path" about:"cluster_secret_file" placeholder:"FILE"`
 
 	Data              string `group:"store" default:"./data" help:"Directory of this node's files. One process at a time may use it."`
-	StorePasswordFile string `group:"store" type:"path" help:"${store_password_file}" placeholder:"FILE"`
-	StoreConnections  int    `group:"store" default:"16" help:"${store_connections}"`
+	StorePasswordFile string `group:"store" type:"path" about:"store_password_file" placeholder:"FILE"`
+	StoreConnections  int    `group:"store" default:"16" about:"store_connections"`
 	EtcdPrefix        string `group:"store" default:"/session-manager/" help:"Prefix of all etcd keys."`
 	EtcdCA            string `group:"store" type:"path" name:"etcd-ca-file" help:"Certificate authority of etcd (PEM)." placeholder:"FILE"`
-	EtcdCert          string `group:"store" type:"path" name:"etcd-cert-file" help:"${etcd_cert}" placeholder:"FILE"`
+	EtcdCert          string `group:"store" type:"path" name:"etcd-cert-file" about:"etcd_cert" placeholder:"FILE"`
 	EtcdKey           string `group:"store" type:"path" name:"etcd-key-file" help:"Key of --etcd-cert-file (PEM)." placeholder:"FILE"`
 	EtcdUser          string `group:"store" help:"User of etcd."`
-	EtcdPasswordFile  string `group:"store" type:"path" help:"${etcd_password_file}" placeholder:"FILE"`
+	EtcdPasswordFile  string `group:"store" type:"path" about:"etcd_password_file" placeholder:"FILE"`
 
 	TLS                     tlsFlags      `embed:""`
-	PublicURL               string        `group:"callers" name:"public-url" help:"${public_url}" placeholder:"URL"`
-	TrustedListen           string        `group:"callers" help:"${trusted_listen}"`
-	AllowedHost             []string      `group:"callers" help:"${allowed_host}"`
-	CORSOrigin              []string      `group:"callers" name:"cors-origin" help:"${cors_origin}"`
-	Insecure                bool          `group:"callers" help:"${insecure}"`
-	Default                 int64         `group:"callers" name:"default-cliente" placeholder:"N" help:"${default_cliente}"`
-	RateLimit               float64       `group:"callers" default:"0" help:"${rate_limit}"`
-	MaxConnections          int           `group:"callers" help:"${max_connections}"`
-	MaxConnectionsPerSource int           `group:"callers" help:"${max_connections_per_source}"`
-	IdleTimeout             time.Duration `group:"callers" default:"620s" help:"${idle_timeout}"`
-	Retention               time.Duration `group:"callers" name:"idempotency-retention" default:"168h" help:"${retention}"`
+	PublicURL               string        `group:"callers" name:"public-url" about:"public_url" placeholder:"URL"`
+	TrustedListen           string        `group:"callers" about:"trusted_listen"`
+	AllowedHost             []string      `group:"callers" about:"allowed_host"`
+	CORSOrigin              []string      `group:"callers" name:"cors-origin" about:"cors_origin"`
+	Insecure                bool          `group:"callers" about:"insecure"`
+	Default                 int64         `group:"callers" name:"default-cliente" placeholder:"N" about:"default_cliente"`
+	RateLimit               float64       `group:"callers" default:"0" about:"rate_limit"`
+	MaxConnections          int           `group:"callers" about:"max_connections"`
+	MaxConnectionsPerSource int           `group:"callers" about:"max_connections_per_source"`
+	IdleTimeout             time.Duration `group:"callers" default:"620s" about:"idle_timeout"`
+	Retention               time.Duration `group:"callers" name:"idempotency-retention" default:"168h" about:"retention"`
 
-	SendPace         time.Duration `group:"whatsapp" default:"0s" help:"${send_pace}"`
-	Proxy            string        `group:"whatsapp" help:"${proxy}" placeholder:"URL"`
-	ProxyPrivate     *bool         `group:"whatsapp" name:"proxy-allow-private" negatable:"" help:"${proxy_allow_private}"`
+	SendPace         time.Duration `group:"whatsapp" default:"0s" about:"send_pace"`
+	Proxy            string        `group:"whatsapp" about:"proxy" placeholder:"URL"`
+	ProxyPrivate     *bool         `group:"whatsapp" name:"proxy-allow-private" negatable:"" about:"proxy_allow_private"`
 	DeviceName       string        `group:"whatsapp" default:"Session Manager" help:"What phones show under linked devices."`
-	WhatsappVersion  string        `group:"whatsapp" help:"${whatsapp_version}" placeholder:"2.3000.N"`
+	WhatsappVersion  string        `group:"whatsapp" about:"whatsapp_version" placeholder:"2.3000.N"`
 	WhatsappEndpoint string        `group:"whatsapp" help:"ws://HOST:PORT/ws/chat of an emulator. Default: the real WhatsApp."`
 	WhatsappRootKey  string        `group:"whatsapp" help:"The emulator's root key, 64 hex digits."`
 	StartRate        int           `group:"whatsapp" default:"100" help:"Sessions started a second; 0: unlimited."`
-	MaxSessions      int           `group:"whatsapp" default:"0" help:"${max_sessions}"`
-	MaxUnpaired      int           `group:"whatsapp" default:"200" help:"${max_unpaired}"`
+	MaxSessions      int           `group:"whatsapp" default:"0" about:"max_sessions"`
+	MaxUnpaired      int           `group:"whatsapp" default:"200" about:"max_unpaired"`
 
-	Events       time.Duration `group:"events" name:"events-retention" default:"168h" help:"${events_retention}"`
+	Events       time.Duration `group:"events" name:"events-retention" default:"168h" about:"events_retention"`
 	Webhook      webhookFlags  `group:"events" embed:"" prefix:"webhook-"`
 	Media        mediaFlags    `group:"events" embed:"" prefix:"media-"`
-	FilesPrivate bool          `group:"events" name:"files-allow-private" help:"${files_allow_private}"`
+	FilesPrivate bool          `group:"events" name:"files-allow-private" about:"files_allow_private"`
 
-	PeerAdvertise     string        `group:"nodes" help:"${peer_advertise}"`
+	PeerAdvertise     string        `group:"nodes" about:"peer_advertise"`
 	GossipAdvertise   string        `group:"nodes" help:"HOST:PORT at which other nodes reach --gossip-listen."`
-	ClusterSecretAlso string        `group:"nodes" type:"path" name:"cluster-secret-second-file" placeholder:"FILE" help:"${secret_also}"`
-	LeaseTTL          time.Duration `group:"nodes" name:"lease-ttl" default:"5s" help:"${lease_ttl}"`
+	ClusterSecretAlso string        `group:"nodes" type:"path" name:"cluster-secret-second-file" placeholder:"FILE" about:"secret_also"`
+	LeaseTTL          time.Duration `group:"nodes" name:"lease-ttl" default:"5s" about:"lease_ttl"`
 	DrainTimeout      time.Duration `group:"nodes" default:"25s" help:"How long SIGTERM may take to hand sessions over."`
-	DrainGrace        time.Duration `group:"nodes" default:"3s" help:"${drain_grace}"`
-	Rebalance         int           `group:"nodes" name:"rebalance-rate" default:"5" help:"${rebalance}"`
+	DrainGrace        time.Duration `group:"nodes" default:"3s" about:"drain_grace"`
+	Rebalance         int           `group:"nodes" name:"rebalance-rate" default:"5" about:"rebalance"`
 
 	LogLevel    slog.Level `group:"logs" default:"info" help:"debug, info, warn or error."`
 	LogFormat   string     `group:"logs" default:"text" enum:"text,json" help:"text or json."`
-	PprofListen string     `group:"logs" help:"${pprof_listen}"`
+	PprofListen string     `group:"logs" about:"pprof_listen"`
 }
 
 const (

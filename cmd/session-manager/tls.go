@@ -12,13 +12,13 @@ import (
 
 // tlsFlags are the files of serve's certificates.
 type tlsFlags struct {
-	Cert string `group:"callers" type:"path" name:"tls-cert-file" help:"${cert}" placeholder:"FILE"`
+	Cert string `group:"callers" type:"path" name:"tls-cert-file" about:"cert" placeholder:"FILE"`
 	Key  string `group:"callers" type:"path" name:"tls-key-file" help:"Key of --tls-cert-file (PEM)." placeholder:"FILE"`
 
-	PeerCert string `group:"nodes" type:"path" name:"peer-tls-cert-file" help:"${peer_cert}" placeholder:"FILE"`
+	PeerCert string `group:"nodes" type:"path" name:"peer-tls-cert-file" about:"peer_cert" placeholder:"FILE"`
 	PeerKey  string `group:"nodes" type:"path" name:"peer-tls-key-file" help:"Key of --peer-tls-cert-file (PEM)." placeholder:"FILE"`
-	PeerCA   string `group:"nodes" type:"path" name:"peer-tls-ca-file" help:"${peer_ca}" placeholder:"FILE"`
-	Peer     string `group:"nodes" name:"peer-tls" enum:",accept,offer,require" default:"" placeholder:"STEP" help:"${peer_tls}"`
+	PeerCA   string `group:"nodes" type:"path" name:"peer-tls-ca-file" about:"peer_ca" placeholder:"FILE"`
+	Peer     string `group:"nodes" name:"peer-tls" enum:",accept,offer,require" default:"" placeholder:"STEP" about:"peer_tls"`
 }
 
 // open reads the certificates. Its errors name the flags.

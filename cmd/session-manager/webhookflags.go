@@ -9,11 +9,11 @@ import (
 
 // webhookFlags say how events are posted to webhooks.
 type webhookFlags struct {
-	MaxAge       time.Duration `default:"24h" help:"${webhook_max_age}"`
-	AllowPrivate *bool         `negatable:"" help:"${webhook_allow_private}"`
+	MaxAge       time.Duration `default:"24h" about:"webhook_max_age"`
+	AllowPrivate *bool         `negatable:"" about:"webhook_allow_private"`
 	Timeout      time.Duration `default:"15s" help:"How long an endpoint has to answer, unless its webhook says otherwise."`
-	Retry        time.Duration `default:"10ms" help:"${webhook_retry}"`
-	Defer        time.Duration `default:"5m" help:"${webhook_defer}"`
+	Retry        time.Duration `default:"10ms" about:"webhook_retry"`
+	Defer        time.Duration `default:"5m" about:"webhook_defer"`
 	Probe        time.Duration `default:"30s" help:"How often an endpoint is tried that is down."`
 }
 

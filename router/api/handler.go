@@ -25,8 +25,8 @@ type Handler struct {
 // Owner answers a request with the account's session.
 type Owner = func(ctx context.Context, q *call.Call, s account.Session) call.Answer
 
-// Show returns what answers with the state of a session.
-func Show(show func(q *call.Call, now *account.Snapshot) call.Answer) Owner {
+// Show returns what answers with the state of a session. show gets it by value: a pointer would move it to the heap for each request.
+func Show(show func(q *call.Call, now account.Snapshot) call.Answer) Owner {
 	return func(ctx context.Context, q *call.Call, s account.Session) call.Answer {
 		now := s.Snapshot()
 		if useOf(&now) != telling {
@@ -38,7 +38,7 @@ func Show(show func(q *call.Call, now *account.Snapshot) call.Answer) Owner {
 				return call.NotStarted(why)
 			}
 		}
-		a := show(q, &now)
+		a := show(q, now)
 		a.Reason = reasonOf(&now)
 		noteFetch(ctx, s, &now)
 		return a
@@ -53,7 +53,7 @@ func noteFetch(ctx context.Context, s account.Session, now *account.Snapshot) {
 }
 
 // ShowQR is Show for a caller who wants a QR code. It begins a pairing where one is needed, and waits a moment for its first code.
-func ShowQR(show func(q *call.Call, now *account.Snapshot) call.Answer) Owner {
+func ShowQR(show func(q *call.Call, now account.Snapshot) call.Answer) Owner {
 	return func(ctx context.Context, q *call.Call, s account.Session) call.Answer {
 		renewQR(ctx, s)
 		now, why := readable(ctx, s)
@@ -62,7 +62,7 @@ func ShowQR(show func(q *call.Call, now *account.Snapshot) call.Answer) Owner {
 		}
 		reason := reasonOf(&now)
 		now = firstQR(ctx, s)
-		a := show(q, &now)
+		a := show(q, now)
 		a.Reason = reason
 		noteFetch(ctx, s, &now)
 		return a

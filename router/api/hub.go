@@ -59,11 +59,11 @@ func hubQRStatus(now *account.Snapshot) string {
 }
 
 // HubSession answers GET /api/session-manager/sessions/sender_N.
-func (h *Handler) HubSession(q *call.Call, now *account.Snapshot) call.Answer {
-	why := whyNot(now)
+func (h *Handler) HubSession(q *call.Call, now account.Snapshot) call.Answer {
+	why := whyNot(&now)
 	return call.JSON(http.StatusOK, hubBody{
-		InstanceID: "sender_" + q.Cliente.String(), PhoneNumber: text(now.Phone), Status: hubStatus(now.State), QRStatus: hubQRStatus(now),
-		QRString: h.picture(now), QRGeneratedAt: instant(now.QRGenerated), QRExpiresAt: instant(now.QRExpires),
+		InstanceID: "sender_" + q.Cliente.String(), PhoneNumber: text(now.Phone), Status: hubStatus(now.State), QRStatus: hubQRStatus(&now),
+		QRString: h.picture(&now), QRGeneratedAt: instant(now.QRGenerated), QRExpiresAt: instant(now.QRExpires),
 		ConnectedAt: instant(now.ConnectedAt), DisconnectedAt: instant(now.DisconnectedAt),
 		LastErrorCode: text(why.Code), LastErrorText: text(account.Discreet(why.Message)),
 	})
@@ -161,12 +161,12 @@ type frontBody struct {
 }
 
 // FrontStatus answers GET /api/whatsapp/N/status.
-func (h *Handler) FrontStatus(q *call.Call, now *account.Snapshot) call.Answer {
-	t := traitsOf(now)
+func (h *Handler) FrontStatus(q *call.Call, now account.Snapshot) call.Answer {
+	t := traitsOf(&now)
 	return call.JSON(http.StatusOK, frontBody{
 		OK: true, Cliente: q.Cliente, State: now.State, Connected: t.connected,
 		Connecting: now.State == account.Initializing || now.State == account.Reconnecting,
-		NeedsQR:    t.needsQR, CanSend: t.canSend, Action: t.action, QRCodeBase64: h.picture(now),
+		NeedsQR:    t.needsQR, CanSend: t.canSend, Action: t.action, QRCodeBase64: h.picture(&now),
 	})
 }
 

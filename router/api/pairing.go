@@ -62,7 +62,7 @@ func passkeyStep(ctx context.Context, q *call.Call, s account.Session, step acco
 	now := awaitState(ctx, s, readWait, func(now *account.Snapshot) bool {
 		return !now.Pairing.WantsPasskey() || now.Pairing.Stage == account.StageConfirm && !isLast
 	})
-	return Passkey(q, &now)
+	return Passkey(q, now)
 }
 
 // errNoPairing wraps why no pairing can be begun.
@@ -149,7 +149,7 @@ func refusePairing(q *call.Call, err error) call.Answer {
 }
 
 // Passkey answers GET /passkey with what WhatsApp waits for.
-func Passkey(_ *call.Call, now *account.Snapshot) call.Answer {
+func Passkey(_ *call.Call, now account.Snapshot) call.Answer {
 	stage := "none"
 	p := account.Pairing{}
 	if now.Pairing.WantsPasskey() {

@@ -30,8 +30,8 @@ func (h *Handler) picture(now *account.Snapshot) *string {
 const NeedsPasskey = "WhatsApp pide la passkey del dueño de la cuenta: GET /passkey dice qué hacer"
 
 // QRCode answers GET /qr-code.
-func (h *Handler) QRCode(_ *call.Call, now *account.Snapshot) call.Answer {
-	picture := h.picture(now)
+func (h *Handler) QRCode(_ *call.Call, now account.Snapshot) call.Answer {
+	picture := h.picture(&now)
 	switch {
 	case picture != nil:
 		return call.JSON(http.StatusOK, struct {
@@ -60,7 +60,7 @@ func (h *Handler) QRCode(_ *call.Call, now *account.Snapshot) call.Answer {
 const PlainText = "text/plain; charset=utf-8"
 
 // Code answers with the code as text, and with the refusals of GET /qr-code.
-func (h *Handler) Code(q *call.Call, now *account.Snapshot) call.Answer {
+func (h *Handler) Code(q *call.Call, now account.Snapshot) call.Answer {
 	if now.State != account.QRRequired || now.QR == "" {
 		return h.QRCode(q, now)
 	}
@@ -75,8 +75,8 @@ func firstQR(ctx context.Context, s account.Session) account.Snapshot {
 }
 
 // QR answers GET /qr.
-func (h *Handler) QR(_ *call.Call, now *account.Snapshot) call.Answer {
-	if picture := h.picture(now); picture != nil {
+func (h *Handler) QR(_ *call.Call, now account.Snapshot) call.Answer {
+	if picture := h.picture(&now); picture != nil {
 		return call.JSON(http.StatusOK, struct {
 			State     account.State `json:"state"`
 			ExpiresIn int           `json:"expires_in"`

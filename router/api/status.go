@@ -41,8 +41,8 @@ func statusOf(c ownership.Cliente, now *account.Snapshot, most int) statusBody {
 }
 
 // Status answers GET /status.
-func (h *Handler) Status(q *call.Call, now *account.Snapshot) call.Answer {
-	body := appendStatus(slices.Grow(q.Room, usualBody), q.Cliente, now, h.MaxReconnections, h.picture(now))
+func (h *Handler) Status(q *call.Call, now account.Snapshot) call.Answer {
+	body := appendStatus(slices.Grow(q.Room, usualBody), q.Cliente, &now, h.MaxReconnections, h.picture(&now))
 	return call.Answer{Status: http.StatusOK, Body: body}
 }
 

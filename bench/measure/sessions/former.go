@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -129,6 +130,11 @@ func (f *Former) received(ctx context.Context, w *writers, tell func(versus, flo
 	tell(versus{name: prefix + "a second", unit: "1/s", isMore: true, bar: barFormerReceived}, rate)
 	tell(versus{name: prefix + "CPU of each", unit: "ms"}, burst.cpu[0])
 	return w.delivering(ctx, receiver.Conduct{}, func(hook *receiver.Receiver) error {
+		first, err := w.oneFor(hook).waits(ctx, w.n, time.Second) // apart, since a new webhook takes a moment to have effect
+		if err != nil {
+			return err
+		}
+		tell(versus{name: "the first second of a new webhook, from phone to webhook: the longest", unit: "ms"}, slices.Max(first))
 		for _, perSecond := range f.Rates {
 			waits, err := w.oneFor(hook).waits(ctx, perSecond, f.For)
 			if err != nil {

@@ -89,8 +89,9 @@ func (r *Rest) alone(ctx context.Context, env measure.Env, program string, n int
 		return err
 	}
 	tell(versus{name: fmt.Sprintf("%sCPU in %v", prefix, r.Watch), unit: "ms", bar: bars.cpu}, spent)
-	own, err := process.Own(a.node().PID())
-	tell(versus{name: prefix + "memory", unit: "MB", bar: bars.memory}, float64(own)/(1<<20))
+	anonymous, files, err := process.Own(a.node().PID())
+	tell(versus{name: prefix + "memory", unit: "MB", bar: bars.memory}, float64(anonymous+files)/(1<<20))
+	tell(versus{name: prefix + "memory without mapped files", unit: "MB"}, float64(anonymous)/(1<<20))
 	return err
 }
 

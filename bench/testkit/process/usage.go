@@ -45,27 +45,26 @@ func Resident(pids ...int) (int64, error) {
 	return sum, nil
 }
 
-// Own returns the memory of the processes and of all that they have started, in bytes, where pages of files that several have mapped count
-// once: the largest share of files, and what is anonymous of each.
-func Own(pids ...int) (int64, error) {
+// Own returns the memory of the processes and of all that they have started, in bytes: what is anonymous of each, and the mapped pages of
+// files. Since they may map the same files, the latter are those of the process that has most.
+func Own(pids ...int) (anonymous, files int64, err error) {
 	all, err := family(pids)
 	if err != nil {
-		return 0, err
+		return 0, 0, err
 	}
-	var anonymous, files int64
 	for _, p := range all {
 		proc, err := procfs.NewProc(p.pid)
 		if err != nil {
-			return 0, err
+			return 0, 0, err
 		}
 		sum, err := proc.ProcSMapsRollup()
 		if err != nil {
-			return 0, err
+			return 0, 0, err
 		}
 		anonymous += int64(sum.Anonymous)
 		files = max(files, int64(sum.Rss)-int64(sum.Anonymous))
 	}
-	return anonymous + files, nil
+	return anonymous, files, nil
 }
 
 // used is what a process and its ended children have used.

@@ -196,6 +196,7 @@ func TestPausedEventsWait(t *testing.T) {
 			time.Sleep(time.Second)
 		}
 		o.store("message", 0)
+		time.Sleep(time.Second)
 		pause(true)
 		for range 200 {
 			o.store("message", 0)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/oklog/ulid/v2"
+	"golang.org/x/time/rate"
 
 	"session-manager/node/account"
 	"session-manager/node/beat"
@@ -19,8 +20,10 @@ const (
 	// refreshInterval is how often the store is read without a notified change: a node may crash between a change and its
 	// notification.
 	refreshInterval = 30 * time.Second
-	// debounce is how long changes are collected, so that creating a thousand webhooks doesn't cause a thousand reads.
-	debounce = 200 * time.Millisecond
+	// A change takes effect at once, unless quickReads reads have just been made. Further ones are readInterval apart, so that creating a
+	// thousand webhooks doesn't cause a thousand reads.
+	quickReads   = 8
+	readInterval = 200 * time.Millisecond
 )
 
 // Board notifies nodes of changed webhooks. It is this node's view of etcd.
@@ -81,10 +84,12 @@ func (r *Registry) Gone() { notify(r.changed) }
 func (r *Registry) follow(ctx context.Context, update func([]account.Webhook)) {
 	var mark string
 	var read time.Time // zero: a read is due
-	isPublished := true
-	for {
+	isPublished, reads := true, rate.NewLimiter(rate.Every(readInterval), quickReads)
+	for ctx.Err() == nil {
 		changed := r.board.Changed()
-		if now := r.board.Told(topic); now != mark || !r.board.Synced() || time.Since(read) > refreshInterval {
+		if r.board.Told(topic) != mark || !r.board.Synced() || time.Since(read) > refreshInterval {
+			pause(ctx, reads.Reserve().Delay())
+			now := r.board.Told(topic)
 			webhooks, err := r.records.Webhooks(ctx)
 			if err == nil {
 				mark, read = now, time.Now()
@@ -104,15 +109,10 @@ func (r *Registry) follow(ctx context.Context, update func([]account.Webhook)) {
 		select {
 		case <-changed:
 		case <-timer.C:
-			continue
 		case <-r.changed:
 			isPublished, read = false, time.Time{}
 		case <-ctx.Done():
 		}
 		timer.Stop()
-		if ctx.Err() != nil {
-			return
-		}
-		pause(ctx, debounce)
 	}
 }
