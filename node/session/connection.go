@@ -145,21 +145,9 @@ func hasSocket(client *whatsmeow.Client) bool {
 
 // connection opens a connection, follows it to its end, and closes it.
 func (s *Session) connection(deadline time.Duration) lifecycle.Event {
-	if cause := s.mustEnd(); cause != nil {
-		return stopped(cause)
-	}
-	for drained := false; !drained; {
-		select {
-		case <-s.events: // left over from the previous connection
-		default:
-			drained = true
-		}
-	}
 	isFresh := s.client.Store.ID == nil
-	if isFresh { // phones refuse to link old versions, and the client gets no error
-		if cause := s.await(s.engine.version.Fresh(), freshVersionWait); cause != nil {
-			return stopped(cause)
-		}
+	if cause := s.prepare(isFresh); cause != nil {
+		return stopped(cause)
 	}
 	link, cut := s.newLink()
 	defer cut(nil)
@@ -173,6 +161,24 @@ func (s *Session) connection(deadline time.Duration) lifecycle.Event {
 		s.drop() // the phone may have linked the device, so trust the store and not whatsmeow's memory
 	}
 	return s.closed(how)
+}
+
+// prepare makes the session ready for a connection. It returns why the session must end instead, or nil.
+func (s *Session) prepare(isFresh bool) error {
+	if cause := s.mustEnd(); cause != nil {
+		return cause
+	}
+	for drained := false; !drained; {
+		select {
+		case <-s.events: // left over from the previous connection
+		default:
+			drained = true
+		}
+	}
+	if !isFresh {
+		return nil
+	}
+	return s.await(s.engine.version.Fresh(), freshVersionWait) // phones refuse to link old versions, and the client gets no error
 }
 
 // closed returns the event for the end of a connection. If the connection was replaced and the ownership has ended, the

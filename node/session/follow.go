@@ -17,9 +17,9 @@ import (
 
 // follow passes the events of a connection to the machine until the connection ends, and returns how it ended.
 func (s *Session) follow(link context.Context, deadline time.Duration) (how lifecycle.Ending) {
-	timer, keepAlive := time.NewTimer(deadline), s.engine.keepAlives.begin()
+	timer, keepAlive := time.NewTimer(deadline), s.startKeepAlives(link)
 	defer timer.Stop()
-	defer s.engine.keepAlives.end(keepAlive)
+	defer keepAlive.stop()
 	for how == nil {
 		select {
 		case <-link.Done():
@@ -30,8 +30,6 @@ func (s *Session) follow(link context.Context, deadline time.Duration) (how life
 			how = lifecycle.Ordered{}
 		case <-timer.C:
 			how = s.pass(lifecycle.Overdue{}, timer)
-		case <-keepAlive.C:
-			go s.keepAlive(link, s.client, keepAlive)
 		case e := <-s.events:
 			how = s.pass(s.translate(e), timer)
 		}

@@ -3,6 +3,8 @@ package session
 import (
 	"context"
 	"math/rand/v2"
+	"runtime/pprof"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -40,17 +42,6 @@ func newKeepAlives() *keepAlives {
 	return &keepAlives{least: minKeepAlive, most: maxKeepAlive, phase: rand.N(time.Second)}
 }
 
-// begin adds a connection, and returns the timer of its keep-alives. end removes it.
-func (k *keepAlives) begin() *time.Timer {
-	k.connections.Add(1)
-	return time.NewTimer(k.pause())
-}
-
-func (k *keepAlives) end(due *time.Timer) {
-	k.connections.Add(-1)
-	due.Stop()
-}
-
 // pause returns how long a connection waits for its next keep-alive. The more connections there are, the faster is the beat.
 func (k *keepAlives) pause() time.Duration {
 	b := beat.Beat{Every: min(time.Second, k.most-k.least), Phase: k.phase}
@@ -60,18 +51,48 @@ func (k *keepAlives) pause() time.Duration {
 	return b.Within(k.most - rand.N(k.most-k.least-b.Every+1))
 }
 
-// keepAlive sends a keep-alive, and sets due to the time of the next one. If there is no answer, it has follow end the connection.
-func (s *Session) keepAlive(link context.Context, client *whatsmeow.Client, due *time.Timer) {
+// keepAlive sends the keep-alives of one connection. No goroutine waits in between.
+type keepAlive struct {
+	session *Session
+	client  *whatsmeow.Client
+	link    context.Context
+
+	mu  sync.Mutex  // guards due
+	due *time.Timer // nil after stop
+}
+
+// startKeepAlives sends keep-alives on the present connection until stop. One that isn't answered ends the connection.
+func (s *Session) startKeepAlives(link context.Context) *keepAlive {
+	k := &keepAlive{session: s, client: s.client, link: link}
+	s.engine.keepAlives.connections.Add(1)
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	k.due = time.AfterFunc(s.engine.keepAlives.pause(), k.send)
+	return k
+}
+
+func (k *keepAlive) stop() {
+	k.session.engine.keepAlives.connections.Add(-1)
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	k.due.Stop()
+	k.due = nil
+}
+
+func (k *keepAlive) send() {
+	s := k.session
+	pprof.SetGoroutineLabels(s.labels)
 	//lint:ignore SA1019 there is no other way to send one
-	isAnswered, _ := client.DangerousInternals().SendKeepAlive(link)
-	switch {
-	case link.Err() != nil:
-	case isAnswered:
-		due.Reset(s.engine.keepAlives.pause())
-	default:
+	isAnswered, _ := k.client.DangerousInternals().SendKeepAlive(k.link)
+	if !isAnswered && k.link.Err() == nil {
 		select {
 		case s.events <- &events.KeepAliveTimeout{}:
-		case <-link.Done():
+		case <-k.link.Done():
 		}
+	}
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if isAnswered && k.due != nil {
+		k.due.Reset(s.engine.keepAlives.pause())
 	}
 }

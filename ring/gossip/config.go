@@ -64,6 +64,7 @@ func (c Config) memberlist() (*memberlist.Config, error) {
 	mc.PushPullInterval = 30 * time.Second    // a last resort: keepJoined asks for the state of a node that etcd knows and gossip lacks
 	mc.TCPTimeout = 2 * time.Second           // a seed that does not answer must not hold up the others
 	mc.DeadNodeReclaimTime = time.Millisecond // a node that restarts on another address takes its name back once it was found dead; 0 is never
+	mc.EnableCompression = false              // probes are too small to shrink, and each attempt allocates 64 KB
 	mc.DNSConfigPath = ""                     // seeds are addresses
 
 	if c.Alone {
