@@ -11,13 +11,29 @@ import (
 	"go.mau.fi/whatsmeow/util/keys"
 
 	"session-manager/node/account"
+	"session-manager/node/store/database"
 )
 
 // GetOrGenPreKeys returns count prekeys that were not uploaded yet. It stores those that it has to generate in one
 // statement: for the first login that is 812 keys.
 func (s *fencedStore) GetOrGenPreKeys(ctx context.Context, count uint32) ([]*keys.PreKey, error) {
+	return s.withPreKeys(ctx, func() ([]*keys.PreKey, error) { return s.fillPreKeys(ctx, count) })
+}
+
+// withPreKeys runs fn, which may make prekeys, and once more if their IDs are taken. That happens if a login breaks while it stores some,
+// and they are committed after the next one has read the last ID. After an error whatsmeow would upload none until another login.
+func (s *fencedStore) withPreKeys(ctx context.Context, fn func() ([]*keys.PreKey, error)) ([]*keys.PreKey, error) {
 	s.preKeys.Lock()
 	defer s.preKeys.Unlock()
+	list, err := fn()
+	if err != nil && database.FaultOf(err) == database.Value {
+		list, err = fn()
+	}
+	return list, s.fail(ctx, err)
+}
+
+// fillPreKeys is GetOrGenPreKeys within withPreKeys. It returns errors untranslated.
+func (s *fencedStore) fillPreKeys(ctx context.Context, count uint32) ([]*keys.PreKey, error) {
 	rows, err := s.store.db.Query(ctx, `SELECT key_id, key FROM whatsmeow_pre_keys
 		WHERE jid = $1 AND uploaded = false ORDER BY key_id LIMIT $2`, s.JID, count)
 	scan := dbutil.ConvertRowFn[*keys.PreKey](func(row dbutil.Scannable) (*keys.PreKey, error) {
@@ -33,7 +49,7 @@ func (s *fencedStore) GetOrGenPreKeys(ctx context.Context, count uint32) ([]*key
 	})
 	list, err := scan.NewRowIter(rows, err).AsList()
 	if err != nil {
-		return nil, s.fail(ctx, err)
+		return nil, err
 	}
 	made, err := s.makePreKeys(ctx, int(count)-len(list), false)
 	return append(list, made...), err
@@ -41,16 +57,14 @@ func (s *fencedStore) GetOrGenPreKeys(ctx context.Context, count uint32) ([]*key
 
 // GenOnePreKey generates one prekey and marks it as uploaded, because it goes out in a retry receipt.
 func (s *fencedStore) GenOnePreKey(ctx context.Context) (*keys.PreKey, error) {
-	s.preKeys.Lock()
-	defer s.preKeys.Unlock()
-	made, err := s.makePreKeys(ctx, 1, true)
+	made, err := s.withPreKeys(ctx, func() ([]*keys.PreKey, error) { return s.makePreKeys(ctx, 1, true) })
 	if err != nil {
 		return nil, err
 	}
 	return made[0], nil
 }
 
-// makePreKeys generates n prekeys and stores them in one statement. The caller holds preKeys.
+// makePreKeys generates n prekeys and stores them in one statement. It runs within withPreKeys, and returns errors untranslated.
 func (s *fencedStore) makePreKeys(ctx context.Context, n int, uploaded bool) ([]*keys.PreKey, error) {
 	if n <= 0 {
 		return nil, nil
@@ -58,7 +72,7 @@ func (s *fencedStore) makePreKeys(ctx context.Context, n int, uploaded bool) ([]
 	var last uint32
 	err := s.store.db.QueryRow(ctx, "SELECT COALESCE(MAX(key_id), 0) FROM whatsmeow_pre_keys WHERE jid = $1", s.JID).Scan(&last)
 	if err != nil {
-		return nil, s.fail(ctx, err)
+		return nil, err
 	}
 	made := make([]*keys.PreKey, n)
 	private := make([]byte, 0, 32*n) // one value, which the statement splits: 1,624 parameters would be slow
@@ -66,7 +80,7 @@ func (s *fencedStore) makePreKeys(ctx context.Context, n int, uploaded bool) ([]
 		made[i] = &keys.PreKey{KeyPair: pair, KeyID: last + uint32(i) + 1}
 		private = append(private, made[i].Priv[:]...)
 	}
-	stored, err := s.exec(ctx, addPreKeysSQL, s.JID, int64(last)+1, private, uploaded, n)
+	stored, err := s.run(ctx, addPreKeysSQL, s.JID, int64(last)+1, private, uploaded, n)
 	if err != nil {
 		return nil, err
 	}

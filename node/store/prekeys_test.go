@@ -1,7 +1,10 @@
 package store
 
 import (
+	"bytes"
+	"errors"
 	"testing"
+	"time"
 
 	"go.mau.fi/whatsmeow/util/keys"
 	"pgregory.net/rapid"
@@ -24,6 +27,46 @@ func TestPairsOf(t *testing.T) {
 			}
 			if p := ours[i].Priv; p[0]&7 != 0 || p[31]&192 != 64 {
 				t.Fatalf("key %x is not clamped", *p)
+			}
+		}
+	})
+}
+
+// The prekeys of a login that broke may be committed while the next login stores its own, under the same IDs.
+func TestPreKeysThatComeLate(t *testing.T) {
+	onBoth(t, func(t *testing.T, url string) {
+		s, ctx := open(t, url, "n1"), deadline(t)
+		_, device, _ := paired(t, s, 5, 10, "5491100000001")
+		late := bytes.Repeat([]byte{64}, 32)
+		for i, get := range []func() (*keys.PreKey, error){
+			func() (*keys.PreKey, error) {
+				list, err := device.PreKeys.GetOrGenPreKeys(ctx, 2)
+				if err != nil {
+					return nil, err
+				}
+				if !bytes.Equal(list[0].Priv[:], late) {
+					t.Errorf("the first key isn't the stored one")
+				}
+				return list[1], nil
+			},
+			func() (*keys.PreKey, error) { return device.PreKeys.GenOnePreKey(ctx) },
+		} {
+			tx, err := s.database.BeginTx(ctx, nil)
+			if err == nil && s.Kind() == "postgres" {
+				_, err = tx.ExecContext(ctx, "SET LOCAL idle_in_transaction_session_timeout = 0")
+			}
+			if err == nil {
+				_, err = tx.ExecContext(ctx, "INSERT INTO whatsmeow_pre_keys (jid, key_id, key, uploaded) VALUES ($1, $2, $3, false)",
+					device.ID.String(), 2*i+1, late)
+			}
+			if err != nil {
+				t.Fatal(err)
+			}
+			committed := make(chan error)
+			time.AfterFunc(200*time.Millisecond, func() { committed <- tx.Commit() })
+			key, err := get()
+			if err := errors.Join(err, <-committed); err != nil || int(key.KeyID) != 2*i+2 {
+				t.Fatalf("call %d: %+v, %v", i, key, err)
 			}
 		}
 	})
