@@ -120,10 +120,17 @@ func (c *Courier) missingCursors() (posts []*Post, version int) {
 }
 
 func (c *Courier) readSome(ctx context.Context, posts []*Post, version int) error {
-	clientes := make([]ownership.Cliente, len(posts))
+	clientes, unsaved := make([]ownership.Cliente, len(posts)), make(map[*Post][]string)
+	c.mu.Lock() // before the store is read, which may get them meanwhile
 	for i, p := range posts {
 		clientes[i] = p.hold.Cliente()
+		for _, l := range p.deadLetters {
+			if l.Marked && !slices.Contains(unsaved[p], l.Webhook) {
+				unsaved[p] = append(unsaved[p], l.Webhook)
+			}
+		}
 	}
+	c.mu.Unlock()
 	cursors, err := c.ledger.Cursors(ctx, clientes)
 	if err != nil {
 		return err
@@ -136,7 +143,7 @@ func (c *Courier) readSome(ctx context.Context, posts []*Post, version int) erro
 	defer c.mu.Unlock()
 	for _, p := range posts {
 		if !p.closing && !p.done {
-			p.openBacklogs(cursors[p.hold.Cliente()], marked[p.hold.Cliente()], version)
+			p.openBacklogs(cursors[p.hold.Cliente()], append(unsaved[p], marked[p.hold.Cliente()]...), version)
 		}
 	}
 	return nil

@@ -88,8 +88,12 @@ func (t *worker) readMarked() error {
 	after := l.marked
 	l.hasMore = false // until more are marked
 	for k, letter := range l.post.deadLetters {
-		if k.webhook == l.webhook && !letter.Marked { // the store doesn't have its new state yet
+		switch { // the store doesn't have its new state yet
+		case k.webhook != l.webhook:
+		case !letter.Marked:
 			settled[k.sequence] = true
+		case l.retries[k.sequence] == nil:
+			l.retry(letter.DeadLetter, 0)
 		}
 	}
 	t.mu.Unlock()

@@ -291,3 +291,31 @@ func TestOldEventsSurviveARestart(t *testing.T) {
 		}
 	})
 }
+
+// A deferred event that the store doesn't have yet, since its disk is full, is still sent after a pause of its webhook.
+func TestUnsavedDeferredEventOutlastsAPause(t *testing.T) {
+	withCluster(t, func(t *testing.T, c *cluster) {
+		c.refuses = true
+		n := c.start(Timing{})
+		defer n.stop()
+		o := n.own(51)
+		w := n.webhook(51, hubURL, nil)
+		c.set(refuses(1, 500))
+		o.store("message", 0)
+		o.store("message", 0)
+		calls := 0
+		for _, paused := range []bool{true, false} {
+			time.Sleep(time.Minute)
+			if calls = len(c.got()); !paused {
+				c.set(nil)
+			}
+			if _, err := n.desk.Change(t.Context(), 51, w.ID, func(w *account.Webhook) { w.Paused = paused }); err != nil {
+				t.Fatal(err)
+			}
+		}
+		time.Sleep(time.Minute)
+		if got := c.sequences(hubURL, 51)[calls:]; !slices.Equal(got, []int64{1}) {
+			t.Errorf("calls after the pause: %v", got)
+		}
+	})
+}
