@@ -35,7 +35,7 @@ func (e *ownEtcd) replace(ctx context.Context, refused error) error {
 	case err != nil:
 		return fmt.Errorf("see who uses the credential store: %w", err)
 	case len(others) > 0:
-		return fmt.Errorf("%s uses this credential store, and this node runs an etcd of its own, which no other node can see: "+
+		return fmt.Errorf("%s uses this credential store, and this node has no --etcd, so that they can't agree on owners: "+
 			"give all nodes of a store the same --etcd, or stop the other one (%w)", strings.Join(others, ", "), refused)
 	case time.Since(e.alone) <= e.wait:
 		return fmt.Errorf("the data directory was lost or is an old copy: this node goes on when no other has used the credential store for %v",

@@ -10,7 +10,7 @@ import (
 	"session-manager/bench/testkit/cluster"
 )
 
-// alone makes a cluster of one node, with an etcd of its own.
+// alone makes a cluster of one node, without --etcd.
 func alone(_ Options, c *cluster.Options) error {
 	c.Nodes, c.Embedded = 1, true
 	return nil

@@ -64,7 +64,7 @@ var scenarios = map[string]scenario{
 	"disk-full": {about: "the disk of the store, an SQLite file, is full for a while", defaults: Options{Clientes: 30}, storeMB: 64,
 		cluster: func(_ Options, c *cluster.Options) error { c.Store = cluster.SQLite; return nil }, run: diskFull},
 	"disk-full-postgres": {about: "the disk of Postgres is full for a while", defaults: Options{Clientes: 60}, storeMB: 400, run: diskFull},
-	"made-anew": {about: "the only node, with Postgres and an etcd of its own, loses its data directory again and again",
+	"made-anew": {about: "the only node, with Postgres and without --etcd, loses its data directory again and again",
 		defaults: Options{Clientes: 30, Rate: 3, Rounds: 10}, cluster: alone, run: madeAnew},
 	"etcd-full": {about: "etcd's space is used up, and a node is killed", defaults: Options{Clientes: 60},
 		cluster: func(_ Options, c *cluster.Options) error {

@@ -47,7 +47,7 @@ var helpTexts = map[string]string{
 	"serve_store":        "Credential store: postgres://USER@HOST/DATABASE or sqlite:FILE. Default: SQLite in --data.",
 	"gossip_listen":      "Membership, UDP and TCP, HOST:PORT. Port 0: any free one.",
 	"etcd_password_file": "File with the password of --etcd-user, read again at each login.",
-	"serve_etcd":         "etcd endpoints, separated by commas. Default: an etcd in this process, for one node alone.",
+	"serve_etcd":         "etcd endpoints, separated by commas. Default: none, for a node that runs alone.",
 	"etcd_cert":          "This node's certificate for etcd (PEM).",
 	"config": "YAML file with flags as keys (dashes stay), under their command's name or by themselves; a key that is no " +
 		"flag is refused.",

@@ -33,7 +33,7 @@ func peerStatus(t *testing.T, address string) int {
 	return answer.StatusCode
 }
 
-// A node without a secret file makes one where its etcd is its own, and the same at its next start.
+// A node without a secret file makes one if it has no --etcd, and the same at its next start.
 func TestFaultC4OwnSecret(t *testing.T) {
 	data := t.TempDir()
 	var first string

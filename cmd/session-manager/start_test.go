@@ -77,7 +77,7 @@ func TestFaultF24StartWaits(t *testing.T) {
 	}
 }
 
-// A node that has an etcd of its own, and a store elsewhere, comes back by itself without its data directory.
+// A node without --etcd, and with a store elsewhere, comes back by itself without its data directory.
 func TestFaultF22DataDirectoryIsMadeAnew(t *testing.T) {
 	store := "sqlite:" + filepath.Join(t.TempDir(), "store.db")
 	for range 2 {

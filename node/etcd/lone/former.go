@@ -5,6 +5,8 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+
+	"golang.org/x/sys/unix"
 )
 
 // Releases up to 700ff08 run a whole etcd in the node's process, on the same directory. Its last changes may be in its log only (wal.go).
@@ -56,10 +58,7 @@ func replace(dir string, s *state) error {
 		return err
 	}
 	f.close()
-	if err := os.Rename(memberDir(dir), former(dir)); err != nil {
-		return err
-	}
-	if err := os.Rename(memberDir(fresh(dir)), memberDir(dir)); err != nil {
+	if err := exchange(dir); err != nil {
 		return errors.Join(err, settle(dir))
 	}
 	_ = os.Remove(filepath.Join(dir, "client.sock")) // the socket of such an etcd
@@ -67,6 +66,18 @@ func replace(dir string, s *state) error {
 		return err
 	}
 	return settle(dir)
+}
+
+// exchange puts the new directory in place. If the file system can't do that in one step, a process that dies in between leaves neither
+// directory there, until settle has run.
+func exchange(dir string) error {
+	if unix.Renameat2(unix.AT_FDCWD, memberDir(fresh(dir)), unix.AT_FDCWD, memberDir(dir), unix.RENAME_EXCHANGE) == nil {
+		return nil
+	}
+	if err := os.Rename(memberDir(dir), former(dir)); err != nil {
+		return err
+	}
+	return os.Rename(memberDir(fresh(dir)), memberDir(dir))
 }
 
 // settle completes an interrupted replacement, or undoes it if the new directory wasn't in place yet.
