@@ -12,6 +12,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"session-manager/node/beat"
 	"session-manager/node/claims"
 	"session-manager/node/etcd"
 	"session-manager/node/liveness"
@@ -149,7 +150,16 @@ func (n *simNode) boot(life int) {
 		Random:  func(c ownership.Cliente) uint64 { return uint64(n.sim.chance.of(1<<62, n.name, c.String())) },
 		Changed: changed, Registry: prometheus.NewRegistry(), Log: log,
 	})
+	beatOf := func(loop string) beat.Beat { // as the product's, but no two at once: see off
+		if n.sim.scripted {
+			return beat.Beat{} // transcripts show the waits in full
+		}
+		b := beat.Second()
+		b.Phase = time.Duration(1 + n.sim.chance.of(1_000_000, n.name, "beat", loop))
+		return b
+	}
 	n.leaser = liveness.New(liveness.Config{
+		Beat:   beatOf("leaser"),
 		Timing: timing, Record: etcd.Member{Name: n.name, Incarnation: n.process.Incarnation}, Etcd: client, Store: db, Keeper: n.keeper,
 		Bind:    (&liveness.Binding{Etcd: client, Store: db, Log: log, Metrics: liveness.NewMetrics(prometheus.NewRegistry())}).Bind,
 		WasMine: wasMine, Members: view.Members, Exit: func() { panic("a session did not end") },
@@ -162,13 +172,13 @@ func (n *simNode) boot(life int) {
 	g := &takeover.Grace{Node: n.name, Timing: timing, Gossip: hears, Records: view, Ends: n, Store: db, Log: log}
 	rebalancer := &reconcile.Rebalancer{
 		Timing: timing, Node: n.name, DrainRate: func() int { return 3 }, Keeper: n.keeper, Leaser: n.leaser, Placement: place, Records: view,
-		Log: log, Metrics: reconcile.NewMetrics(prometheus.NewRegistry()),
+		Beat: beatOf("rebalancer"), Log: log, Metrics: reconcile.NewMetrics(prometheus.NewRegistry()),
 	}
 	reconciler := &reconcile.Reconciler{
 		Timing: timing, Node: n.name, Keeper: n.keeper, Placement: place, Records: view, Events: view.events, Store: db,
 		Grace: g, Ends: n, Changed: changed, Synced: view.Synced,
 		Doubt: n.leaser.Doubt, Recheck: n.leaser.Recheck, Publish: n.leaser.Publish, Log: log,
-		Metrics: reconcile.NewMetrics(prometheus.NewRegistry()),
+		Beat: beatOf("reconciler"), Metrics: reconcile.NewMetrics(prometheus.NewRegistry()),
 	}
 	done, k, l := n.done, n.keeper, n.leaser
 	go func() {

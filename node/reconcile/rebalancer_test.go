@@ -171,7 +171,7 @@ func TestRebalanceStopsWhereNobodyTakes(t *testing.T) {
 	})
 }
 
-// A session that is showing a QR code isn't moved.
+// A session that is showing a QR code isn't moved until it is paired.
 func TestRebalanceLeavesPairingsAlone(t *testing.T) {
 	withMover(t, func(t *testing.T, m *moverTest) {
 		for _, s := range m.Sessions.Started {
@@ -181,6 +181,13 @@ func TestRebalanceLeavesPairingsAlone(t *testing.T) {
 		time.Sleep(time.Minute)
 		if m.has() != 20 {
 			t.Errorf("%d of 20 are left", m.has())
+		}
+		for _, s := range m.Sessions.Started { // which changes no key
+			s.State.Store(account.Ready)
+		}
+		time.Sleep(m.Timing.Sweep + time.Duration(20/m.Rate+1)*time.Second)
+		if m.has() != 0 {
+			t.Errorf("%d of 20 are left after their pairings", m.has())
 		}
 	})
 }

@@ -1,15 +1,22 @@
 package reconcile
 
 import (
+	"context"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
 
 	"session-manager/node/etcd"
 	"session-manager/node/fake"
 	"session-manager/node/liveness/livenesstest"
 	"session-manager/node/ownership"
 	"session-manager/node/placement"
+	"session-manager/node/signal"
+	"session-manager/node/takeover"
 )
 
 // standing is a view of etcd with the given ownership keys.
@@ -62,6 +69,49 @@ func TestRule6ReleaseOfAnOrphan(t *testing.T) {
 			synctest.Wait()
 			if five.Runs() != runs {
 				t.Errorf("after look %d it runs: %v", look+1, !runs)
+			}
+		}
+	})
+}
+
+// counting is a view of etcd that counts the searches through its keys.
+type counting struct {
+	standing
+	searches atomic.Int64
+}
+
+func (c *counting) Owners() map[ownership.Cliente]etcd.Owner {
+	c.searches.Add(1)
+	return c.owners
+}
+
+// While no key changes, only sweeps look for strays. A new key is checked at once, and again after Timing.Orphan.
+func TestChecksRestUntilAKeyChanges(t *testing.T) {
+	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
+		ctx, cancel := context.WithCancel(t.Context())
+		events, view := make(chan etcd.Event), &counting{standing: standing{owners: map[ownership.Cliente]etcd.Owner{}}}
+		r := &Reconciler{
+			Timing: l.Timing, Keeper: l.Keeper, Store: wanted(nil), Grace: &takeover.Grace{Records: noFormers{}}, Records: view,
+			Events: events, Ends: &moverTest{changed: &signal.Change{}}, Metrics: NewMetrics(prometheus.NewRegistry()),
+			Synced: func() bool { return true }, Recheck: func(context.Context) {}, Publish: func(context.Context) {},
+		}
+		var loop sync.WaitGroup
+		loop.Go(func() { r.Run(ctx) })
+		defer loop.Wait()
+		defer cancel()
+		time.Sleep(10*r.Timing.Sweep + r.Timing.Orphan)
+		synctest.Wait()
+		if n := view.searches.Load(); n != 11 {
+			t.Errorf("%d searches with 11 sweeps", n)
+		}
+
+		lease := l.Keeper.Lease().ID()
+		l.Keys.Keys[5], view.owners[5] = fake.Key{Lease: lease, Revision: 42}, etcd.Owner{Lease: lease, Revision: 42}
+		events <- etcd.Event{Kind: etcd.OwnerSet, Cliente: 5}
+		for _, stands := range []bool{true, false} {
+			time.Sleep(r.Timing.Orphan * 3 / 4)
+			if l.Keys.Stands(5) != stands {
+				t.Errorf("the stray stands: %v", !stands)
 			}
 		}
 	})

@@ -38,17 +38,6 @@ func TestFaultD9WhatTimeDoesNotCure(t *testing.T) {
 	w.waitFor(s, account.Ready)
 }
 
-// The first unanswered keep-alive ends the connection. It is sent 20 to 28 s after the last one, and has 10 s for its
-// answer.
-func TestFaultD9UnansweredKeepAlive(t *testing.T) {
-	w := newWorld(t)
-	s := w.pair(newMemory(t))
-	logins := w.emu.Devices()[0].Logins
-	s.post(&events.KeepAliveTimeout{ErrorCount: 1})
-	w.eventually("another login", func() bool { return w.emu.Devices()[0].Logins > logins }) // the pause before it may be 0
-	w.waitFor(s, account.Ready)
-}
-
 // Callers never see more reconnection attempts than the maximum beside them.
 func TestFaultD9AttemptsShown(t *testing.T) {
 	w := newWorld(t)

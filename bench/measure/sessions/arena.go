@@ -21,6 +21,7 @@ type setup struct {
 	nodes      int
 	allPrekeys bool     // a first pairing stores 812 of them
 	nodeArgs   []string // more flags for every node
+	etcdArgs   []string // and for etcd
 	program    string   // what the nodes run; "": this release
 	isLone     bool     // runs without the rival; a single node runs without --etcd
 }
@@ -67,7 +68,7 @@ func begin(ctx context.Context, env measure.Env, s setup) (_ *arena, err error) 
 	}
 	a.Cluster, err = cluster.Start(ctx, cluster.Options{
 		Nodes: s.nodes, BinDir: env.BinDir, Program: s.program, Embedded: s.isLone && s.nodes == 1, Dir: dir, Store: a.store, Emulator: true,
-		FewPrekeys: !s.allPrekeys,
+		FewPrekeys: !s.allPrekeys, EtcdArgs: s.etcdArgs,
 		// Nothing is to start slowly, or to move by itself.
 		NodeArgs: append([]string{"--start-rate", "0", "--rebalance-rate", "0", "--pprof-listen", "127.0.0.1:0"}, s.nodeArgs...), Log: env.Log,
 	})

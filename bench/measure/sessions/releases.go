@@ -68,7 +68,8 @@ func releases(env measure.Env, into *report.Scenario, trials ...trial) error {
 
 // threeNodes starts three nodes of a program, with etcd and Postgres, and waits until the clientes are READY. The caller closes the result.
 func threeNodes(ctx context.Context, env measure.Env, program string, clientes int) (*arena, error) {
-	a, err := begin(ctx, env, setup{store: cluster.Postgres, nodes: 3, program: program, isLone: true})
+	usual := []string{"--heartbeat-interval", "100", "--election-timeout", "1000"} // etcd's defaults: that of tests wakes twice as often
+	a, err := begin(ctx, env, setup{store: cluster.Postgres, nodes: 3, program: program, isLone: true, etcdArgs: usual})
 	if err != nil {
 		return nil, err
 	}
