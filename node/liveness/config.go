@@ -23,7 +23,7 @@ type Leases interface {
 // Config holds the dependencies of a Leaser.
 type Config struct {
 	Timing  ownership.Timing
-	Beat    beat.Beat     // of renewals and polls
+	Beat    beat.Beat     // of renewals
 	Record  etcd.Member   // this node's record for the others; the leaser sets Lease and State
 	PeerCAs func() string // of the record, as they are now; nil: none
 	Etcd    Leases

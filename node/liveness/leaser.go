@@ -11,6 +11,7 @@ import (
 	"session-manager/node/claims"
 	"session-manager/node/etcd"
 	"session-manager/node/ownership"
+	"session-manager/node/signal"
 )
 
 // Member states, as published in nodes/<name>.
@@ -53,9 +54,10 @@ type Leaser struct {
 	reach      reach
 	unrevoked  []int64 // unused leases that still have to be revoked, because etcd didn't answer
 
-	held  atomic.Pointer[ownership.Lease]
-	doubt chan struct{}  // capacity 1: signals that etcd may have ended the lease
-	rides sync.WaitGroup // running polls of the store, and moves to a next lease
+	held     atomic.Pointer[ownership.Lease]
+	answered signal.Change  // raised when etcd has renewed or ended the lease
+	doubt    chan struct{}  // capacity 1: signals that etcd may have ended the lease
+	rides    sync.WaitGroup // running polls of the store, and moves to a next lease
 }
 
 // Run obtains and renews leases until ctx ends. It doesn't revoke the last one; End does.
@@ -192,6 +194,7 @@ func (l *Leaser) keep(ctx context.Context, lease *ownership.Lease) {
 				l.pollBeforeLapse(ctx, lease)
 				lease.Lapse()
 				l.Log.Error("etcd has ended the lease", "lease", lease.ID(), "store_vouches", !lease.Passed(time.Now()))
+				l.answered.Raise()
 				return
 			case r.err != nil:
 				l.Metrics.renewals.WithLabelValues("failed").Inc()
@@ -205,6 +208,7 @@ func (l *Leaser) keep(ctx context.Context, lease *ownership.Lease) {
 			default:
 				l.Metrics.renewals.WithLabelValues("ok").Inc()
 				l.trouble.Set(nil)
+				l.answered.Raise()
 				deadline.Reset(time.Until(lease.Deadline()))
 			}
 		}

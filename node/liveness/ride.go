@@ -28,24 +28,28 @@ func (l *Leaser) ride(ctx context.Context, lease *ownership.Lease, generation in
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	slots := make(chan struct{}, int(l.Timing.PollTimeout/l.Timing.Poll)) // matches the connections that the store reserves for polls
-	tick := time.NewTimer(l.Beat.Within(l.Timing.Poll))
+	tick := time.NewTicker(l.Timing.Poll)
 	defer tick.Stop()
 	noted, logged := false, false
 	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
+		if noted {
+			select {
+			case <-ctx.Done():
+			case <-tick.C:
+			}
+		} else {
+			tick.Stop()
+			l.awaitNeed(ctx, lease)
+			tick.Reset(l.Timing.Poll)
 		}
-		tick.Reset(l.Beat.Within(l.Timing.Poll))
 		now := time.Now()
 		switch {
-		case lease.Passed(now):
+		case ctx.Err() != nil, lease.Passed(now):
 			return
 		case lease.Lapsed() && l.held.Load() != lease && l.Keeper.Hangs(lease) == 0:
 			l.endNote(ctx)
 			return
-		case !lease.Lapsed() && lease.RenewBy().Sub(now) >= l.Timing.NoteLead:
+		case !lease.Lapsed() && lease.RenewBy().Sub(now) > l.Timing.NoteLead:
 			if noted {
 				l.endNote(ctx)
 			}
@@ -59,15 +63,32 @@ func (l *Leaser) ride(ctx context.Context, lease *ownership.Lease, generation in
 				"and nothing can be taken over here", "lease", lease.ID())
 			logged = true
 		}
+		noted = true
 		select {
 		case slots <- struct{}{}:
-			noted = true
 			polls.Go(func() {
 				defer func() { <-slots }()
 				l.poll(ctx, lease, generation)
 			})
-		default:
+		case <-time.After(l.Timing.Poll / 2): // the oldest poll times out just now, and frees its slot
 			l.Metrics.polls.WithLabelValues("skipped").Inc()
+		}
+	}
+}
+
+// awaitNeed waits until etcd has ended the lease, or its deadline there is only NoteLead away. While renewals come in time, it needs no
+// wake-ups of its own.
+func (l *Leaser) awaitNeed(ctx context.Context, lease *ownership.Lease) {
+	for ctx.Err() == nil {
+		answered := l.answered.Wait()
+		left := time.Until(lease.RenewBy()) - l.Timing.NoteLead
+		if left <= 0 || lease.Lapsed() || lease.Passed(time.Now()) {
+			return
+		}
+		select {
+		case <-ctx.Done():
+		case <-answered:
+		case <-time.After(left):
 		}
 	}
 }

@@ -16,7 +16,7 @@ import (
 const (
 	// pollInterval is how often a node checks for changes without a notification. While etcd is unreachable, it reads the store
 	// this often.
-	pollInterval = 500 * time.Millisecond
+	pollInterval = time.Second
 	// refreshInterval is how often the store is read without a notified change: a node may crash between a change and its
 	// notification.
 	refreshInterval = 30 * time.Second
