@@ -24,7 +24,7 @@ type Timing struct {
 	Sweep        time.Duration // between comparisons of what should run with what is owned
 	Quiet        time.Duration // the ring has not changed for so long, before clientes are moved to where it places them
 	Gather       time.Duration // before a sweep that an event asked for: events of one change come together
-	Orphan       time.Duration // between looks for keys of this process that have no session
+	Orphan       time.Duration // least time between looks for keys of this process that have no session
 	Redial       time.Duration // between the two dials that prove a process dead (rule 9)
 	Retry        time.Duration // before a call whose outcome is unknown is made again
 	FlapWindow   time.Duration // in which Flaps counts lost leases

@@ -56,11 +56,11 @@ type Reconciler struct {
 }
 
 // Run reconciles until ctx ends. Work that is due comes before the next event, because many events may arrive at once, and each may wait
-// for the store.
+// for the store. Checks that find nothing rest until a key or an entry of the keeper changes, or until the next sweep.
 func (r *Reconciler) Run(ctx context.Context) {
 	sweep, check := time.Now(), time.Now().Add(r.Timing.Orphan) // when the next ones are due
 	soon := false                                               // the sweep is due Timing.Gather after something has changed
-	settled := false                                            // the last check found nothing, and no key has changed since
+	var settled <-chan struct{}                                 // not nil while checks rest
 	ends, able := r.Ends.Changed(), r.Keeper.Able()
 	due := time.NewTimer(0)
 	defer due.Stop()
@@ -74,13 +74,15 @@ func (r *Reconciler) Run(ctx context.Context) {
 		case isClosed(able): // accounts may be waiting for capacity, and the other nodes must learn this node's new state
 			able = r.Keeper.Able()
 			soon, sweep = true, now.Add(r.Timing.Gather)
-		case !settled && !now.Before(check):
+		case isClosed(settled):
+			settled = nil
+		case settled == nil && !now.Before(check):
 			check, settled = now.Add(r.Timing.Orphan), r.check()
 		case !now.Before(sweep):
 			if !soon {
 				r.Recheck(ctx)
 			}
-			soon, settled = false, false
+			soon, settled = false, nil
 			r.Publish(ctx)
 			r.Keeper.EndUnasked(time.Now())
 			graced := r.Grace.Look(ctx)
@@ -92,7 +94,7 @@ func (r *Reconciler) Run(ctx context.Context) {
 			}
 		default:
 			wait := sweep.Sub(now)
-			if !settled {
+			if settled == nil {
 				wait = min(wait, check.Sub(now))
 			}
 			due.Reset(wait)
@@ -100,9 +102,10 @@ func (r *Reconciler) Run(ctx context.Context) {
 			case <-ctx.Done():
 			case <-ends:
 			case <-able:
+			case <-settled:
 			case <-due.C:
 			case e := <-r.Events:
-				settled = false
+				settled = nil
 				if r.handle(ctx, e) && !soon {
 					soon, sweep = true, time.Now().Add(r.Timing.Gather)
 				}
@@ -151,7 +154,7 @@ func (r *Reconciler) sweep(ctx context.Context) {
 }
 
 // erase acquires deleted accounts whose owner died before it could erase them. An owner in good health erases its account within a
-// moment, so erase leaves it a Timing.Sweep: otherwise the next owner would find no data and create the account anew.
+// moment, so erase leaves it a regular sweep's time: otherwise the next owner would find no data and create the account anew.
 func (r *Reconciler) erase(ctx context.Context, now time.Time) {
 	clientes, err := r.Doomed(ctx)
 	if err != nil {
@@ -164,7 +167,7 @@ func (r *Reconciler) erase(ctx context.Context, now time.Time) {
 		if seen, ok := r.doomed[c]; ok {
 			since[c] = seen
 		}
-		if now.Sub(since[c]) >= r.Timing.Sweep && r.shouldStart(c) {
+		if now.Sub(since[c]) >= r.Timing.Sweep-r.Beat.Every && r.shouldStart(c) {
 			r.Keeper.Restore(c)
 		}
 	}

@@ -6,10 +6,15 @@ import (
 	"session-manager/node/ownership"
 )
 
-// check looks for strays and orphans. It reports whether there are certainly none.
-func (r *Reconciler) check() (settled bool) {
+// check looks for strays and orphans. If there are certainly none, it returns a channel that is closed when routes may have changed, as
+// when the keeper drops an entry. Otherwise it returns nil.
+func (r *Reconciler) check() (settled <-chan struct{}) {
+	settled = r.Changed.Wait()
 	r.strays()
-	return r.orphans() && len(r.maybeStrays)+len(r.maybeOrphans) == 0
+	if !r.orphans() || len(r.maybeStrays)+len(r.maybeOrphans) > 0 {
+		return nil
+	}
+	return settled
 }
 
 // strays deletes keys under the current lease that have no entry in the keeper. Because the view lags behind the keeper, a key must

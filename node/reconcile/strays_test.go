@@ -74,26 +74,32 @@ func TestRule6ReleaseOfAnOrphan(t *testing.T) {
 	})
 }
 
-// counting is a view of etcd that counts the searches through its keys.
+// counting is a view of etcd that counts the searches through its keys. It has that of cliente 5 at most.
 type counting struct {
-	standing
+	placement.Records
+	five     atomic.Pointer[etcd.Owner]
 	searches atomic.Int64
 }
 
 func (c *counting) Owners() map[ownership.Cliente]etcd.Owner {
 	c.searches.Add(1)
-	return c.owners
+	if o := c.five.Load(); o != nil {
+		return map[ownership.Cliente]etcd.Owner{5: *o}
+	}
+	return nil
 }
 
-// While no key changes, only sweeps look for strays. A new key is checked at once, and again after Timing.Orphan.
-func TestChecksRestUntilAKeyChanges(t *testing.T) {
+// While nothing changes, only sweeps look for strays. A key is checked as soon as it is new or its entry has gone, and again after
+// Timing.Orphan.
+func TestChecksRestUntilAChange(t *testing.T) {
 	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
 		ctx, cancel := context.WithCancel(t.Context())
-		events, view := make(chan etcd.Event), &counting{standing: standing{owners: map[ownership.Cliente]etcd.Owner{}}}
+		events, view := make(chan etcd.Event), &counting{}
 		r := &Reconciler{
 			Timing: l.Timing, Keeper: l.Keeper, Store: wanted(nil), Grace: &takeover.Grace{Records: noFormers{}}, Records: view,
-			Events: events, Ends: &moverTest{changed: &signal.Change{}}, Metrics: NewMetrics(prometheus.NewRegistry()),
+			Events: events, Ends: &moverTest{changed: &signal.Change{}}, Changed: &signal.Change{},
 			Synced: func() bool { return true }, Recheck: func(context.Context) {}, Publish: func(context.Context) {},
+			Metrics: NewMetrics(prometheus.NewRegistry()),
 		}
 		var loop sync.WaitGroup
 		loop.Go(func() { r.Run(ctx) })
@@ -106,13 +112,19 @@ func TestChecksRestUntilAKeyChanges(t *testing.T) {
 		}
 
 		lease := l.Keeper.Lease().ID()
-		l.Keys.Keys[5], view.owners[5] = fake.Key{Lease: lease, Revision: 42}, etcd.Owner{Lease: lease, Revision: 42}
-		events <- etcd.Event{Kind: etcd.OwnerSet, Cliente: 5}
-		for _, stands := range []bool{true, false} {
-			time.Sleep(r.Timing.Orphan * 3 / 4)
-			if l.Keys.Stands(5) != stands {
-				t.Errorf("the stray stands: %v", !stands)
+		for _, change := range []func(){func() { events <- etcd.Event{Kind: etcd.OwnerSet, Cliente: 5} }, r.Changed.Raise} {
+			l.Keys.Keys[5] = fake.Key{Lease: lease, Revision: 42}
+			view.five.Store(&etcd.Owner{Lease: lease, Revision: 42})
+			change()
+			for _, stands := range []bool{true, false} {
+				time.Sleep(r.Timing.Orphan * 3 / 4)
+				if synctest.Wait(); l.Keys.Stands(5) != stands {
+					t.Errorf("the stray stands: %v", !stands)
+				}
 			}
+			view.five.Store(nil)
+			time.Sleep(2*r.Timing.Sweep - r.Timing.Orphan*3/2)
+			synctest.Wait()
 		}
 	})
 }

@@ -23,6 +23,8 @@ const (
 	maxKeepAlive = 28 * time.Second
 	// keepAliveLot is about how many go together at most. Requests that come meanwhile wait for them.
 	keepAliveLot = 20
+	// reasonWait is how long a keep-alive that finds the socket closed leaves it to whatsmeow to end the connection.
+	reasonWait = 5 * time.Second
 	// never is the pause of whatsmeow's own keep-alives, which can't be turned off.
 	never = 100 * 365 * 24 * time.Hour
 )
@@ -84,6 +86,12 @@ func (k *keepAlive) send() {
 	pprof.SetGoroutineLabels(s.labels)
 	//lint:ignore SA1019 there is no other way to send one
 	isAnswered, _ := k.client.DangerousInternals().SendKeepAlive(k.link)
+	if !isAnswered && !k.client.IsConnected() { // whatsmeow is about to report why, which may be a logout or a conflict
+		select {
+		case <-k.link.Done():
+		case <-time.After(reasonWait):
+		}
+	}
 	if !isAnswered && k.link.Err() == nil {
 		select {
 		case s.events <- &events.KeepAliveTimeout{}:

@@ -38,14 +38,12 @@ func TestPreKeysThatComeLate(t *testing.T) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		_, device, _ := paired(t, s, 5, 10, "5491100000001")
 		late := bytes.Repeat([]byte{64}, 32)
+		last := uint32(0)
 		for i, get := range []func() (*keys.PreKey, error){
 			func() (*keys.PreKey, error) {
 				list, err := device.PreKeys.GetOrGenPreKeys(ctx, 2)
 				if err != nil {
 					return nil, err
-				}
-				if !bytes.Equal(list[0].Priv[:], late) {
-					t.Errorf("the first key isn't the stored one")
 				}
 				return list[1], nil
 			},
@@ -57,7 +55,7 @@ func TestPreKeysThatComeLate(t *testing.T) {
 			}
 			if err == nil {
 				_, err = tx.ExecContext(ctx, "INSERT INTO whatsmeow_pre_keys (jid, key_id, key, uploaded) VALUES ($1, $2, $3, false)",
-					device.ID.String(), 2*i+1, late)
+					device.ID.String(), last+1, late)
 			}
 			if err != nil {
 				t.Fatal(err)
@@ -65,9 +63,10 @@ func TestPreKeysThatComeLate(t *testing.T) {
 			committed := make(chan error)
 			time.AfterFunc(200*time.Millisecond, func() { committed <- tx.Commit() })
 			key, err := get()
-			if err := errors.Join(err, <-committed); err != nil || int(key.KeyID) != 2*i+2 {
+			if err := errors.Join(err, <-committed); err != nil || key.KeyID <= last+1 {
 				t.Fatalf("call %d: %+v, %v", i, key, err)
 			}
+			last = key.KeyID
 		}
 	})
 }

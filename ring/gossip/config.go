@@ -15,6 +15,10 @@ import (
 // secretSize is AES-256's. Memberlist would take 16 and 24 bytes too.
 const secretSize = 32
 
+// pushPull is the interval at which a node exchanges its whole state with another. That is a last resort: keepJoined does so sooner with a
+// node that etcd knows and gossip lacks.
+const pushPull = 30 * time.Second
+
 // resolveTimeout bounds looking up one host name.
 const resolveTimeout = 5 * time.Second
 
@@ -61,11 +65,11 @@ func (c Config) memberlist() (*memberlist.Config, error) {
 	mc.SuspicionMult = 2                     // suspect a node for 2 * max(1, log10(N)) * ProbeInterval
 	mc.AwarenessMaxMultiplier = 2            // a node that is slow itself probes up to 2 times as patiently, 2 s; 8 would be 8 s
 	mc.GossipInterval = 250 * time.Millisecond
-	mc.PushPullInterval = 30 * time.Second    // a last resort: keepJoined asks for the state of a node that etcd knows and gossip lacks
-	mc.TCPTimeout = 2 * time.Second           // a seed that does not answer must not hold up the others
-	mc.DeadNodeReclaimTime = time.Millisecond // a node that restarts on another address takes its name back once it was found dead; 0 is never
-	mc.EnableCompression = false              // probes are too small to shrink, and each attempt allocates 64 KB
-	mc.DNSConfigPath = ""                     // seeds are addresses
+	mc.PushPullInterval = pushPull
+	mc.TCPTimeout = 2 * time.Second          // a seed that does not answer must not hold up the others
+	mc.DeadNodeReclaimTime = time.Nanosecond // a node that restarts on another address takes its name back once it was found dead; 0 is never
+	mc.EnableCompression = false             // probes are too small to shrink, and each attempt allocates 64 KB
+	mc.DNSConfigPath = ""                    // seeds are addresses
 
 	if c.Alone {
 		mc.ProbeInterval, mc.GossipInterval, mc.PushPullInterval = 0, 0, 0

@@ -13,7 +13,7 @@ var ErrNameConflict = errors.New("another node uses this node's name")
 
 // conflictLasts is how long a conflict counts after it was last heard of. Nodes of one name
 // meet at least at every push and pull.
-const conflictLasts = 30 * time.Second
+const conflictLasts = 3 * pushPull
 
 // clash is a conflict over this node's own name.
 type clash struct {

@@ -16,7 +16,6 @@ import (
 	"time"
 
 	"session-manager/node/beat"
-
 	"session-manager/node/ownership"
 	"session-manager/node/textfile"
 )

@@ -14,7 +14,7 @@ import (
 
 func memberDir(dir string) string { return filepath.Join(dir, "member") }
 
-// former is where the directory of such an etcd is kept while the new one, built in fresh, replaces it.
+// The new directory is built in fresh. The old one is moved there in exchange, or else to former.
 func former(dir string) string { return filepath.Join(dir, "former") }
 func fresh(dir string) string  { return filepath.Join(dir, "fresh") }
 
