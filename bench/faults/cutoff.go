@@ -12,27 +12,31 @@ import (
 
 // If a single node can't reach the store or WhatsApp, it hands its clientes over (node/DESIGN.md, rule 8). If all can't, nothing moves.
 
-// takenOver is how long after the cut the last cliente may be back.
-const takenOver = time.Minute
+// How long after the cut the last cliente may be back. A node tries the store all the time, but WhatsApp only after a session has noticed
+// the silence (up to 38 s) and failed to connect (10 s).
+const (
+	withoutStore    = time.Minute
+	withoutWhatsApp = 2 * time.Minute
+)
 
 func (w *world) fromStore(*cluster.Node) (out, in []string) { return tcp(hostOf(w.Store.URL())) }
 
 func (w *world) fromWhatsApp(*cluster.Node) (out, in []string) { return tcp(hostOf(w.EmulatorURL())) }
 
 func cutStore(ctx context.Context, w *world, r *Result) error {
-	return cutting(ctx, w, r, 0, w.fromStore, w.givenAway(r))
+	return cutting(ctx, w, r, 0, w.fromStore, w.givenAway(r, withoutStore))
 }
 
 // cutWhatsApp leaves sockets whose end the other side can't see. They overlap there, as in isolate.
 func cutWhatsApp(ctx context.Context, w *world, r *Result) error {
-	return cutting(ctx, w, r, -1, w.fromWhatsApp, w.givenAway(r))
+	return cutting(ctx, w, r, -1, w.fromWhatsApp, w.givenAway(r, withoutWhatsApp))
 }
 
-func (w *world) givenAway(r *Result) func(*aCut) {
+func (w *world) givenAway(r *Result, within time.Duration) func(*aCut) {
 	return func(c *aCut) {
 		moved := w.watch.moved(c.its, c.at, c.until)
 		r.never("clientes that stayed", len(c.its)-len(moved))
-		r.spread("login elsewhere after the cut", moved, 0, 0, takenOver)
+		r.spread("login elsewhere after the cut", moved, 0, 0, within)
 	}
 }
 

@@ -111,14 +111,14 @@ var scenarios = map[string]scenario{
 	"cut-etcd-in":           {about: "what etcd says does not reach a node", cuts: true, run: cutEtcdIn},
 	"cut-etcd-store":        {about: "a node is cut off from etcd and the store", cuts: true, run: cutEtcdStore},
 	"cut-store": {about: "a node is cut off from the store alone, and its clientes run elsewhere",
-		defaults: Options{For: takenOver}, cuts: true, run: cutStore},
+		defaults: Options{For: withoutStore}, cuts: true, run: cutStore},
 	"cut-store-all": {about: "all nodes are cut off from the store, and nothing moves",
-		defaults: Options{For: takenOver, Rate: 10}, cuts: true, run: allCutFromStore},
+		defaults: Options{For: withoutStore, Rate: 10}, cuts: true, run: allCutFromStore},
 	"cut-peers": {about: "a node is cut off from the other nodes alone", cuts: true, run: cutPeers},
 	"cut-whatsapp": {about: "a node is cut off from WhatsApp alone, and its clientes run elsewhere",
-		defaults: Options{For: takenOver}, cuts: true, run: cutWhatsApp},
+		defaults: Options{For: withoutWhatsApp}, cuts: true, run: cutWhatsApp},
 	"cut-whatsapp-all": {about: "all nodes are cut off from WhatsApp, and nothing moves",
-		defaults: Options{For: takenOver, Rate: 10}, cuts: true, run: allCutFromWhatsApp},
+		defaults: Options{For: withoutWhatsApp, Rate: 10}, cuts: true, run: allCutFromWhatsApp},
 }
 
 // busiest returns the node with most clientes, and these.

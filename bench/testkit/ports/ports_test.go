@@ -95,6 +95,9 @@ func TestUDPHasIt(t *testing.T) {
 
 // Children that are forked meanwhile hold nothing that stands in a program's way.
 func TestForks(t *testing.T) {
+	if err := exec.Command("true").Run(); err != nil { // before its first child, Go tries a clone that ignores syscall.ForkLock
+		t.Fatal(err)
+	}
 	stop := make(chan struct{})
 	var forking sync.WaitGroup
 	for range 2 {
