@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"go.mau.fi/whatsmeow/appstate"
+
 	"session-manager/bench/emulator"
 	"session-manager/bench/emulator/fault"
 	"session-manager/bench/emulator/phone"
@@ -124,6 +126,7 @@ func TestTheAddressBookWaitsForTheStore(t *testing.T) {
 	m := newMemory(t)
 	s := w.pair(m)
 	w.eventually("the phone to have told it all", func() bool { return !w.emu.Devices()[0].Fresh })
+	awaitFetches(t, s)
 	stopNow(t, s)
 	if err := w.emu.SaveContacts(mine, []phone.Saved{{Number: friend, Name: "Ana"}}); err != nil {
 		t.Fatal(err)
@@ -135,5 +138,17 @@ func TestTheAddressBookWaitsForTheStore(t *testing.T) {
 	w.eventually("the contact", func() bool { return m.savedName(t, friend) == "Ana" })
 	if now := w.emu.Devices()[0].Logins; now != logins || s.Snapshot().State != account.Ready {
 		t.Errorf("%d logins more, %s", now-logins, s.Snapshot().State)
+	}
+	awaitFetches(t, s)
+}
+
+// awaitFetches waits for the fetches of app state that a session has begun, by queuing behind them. Use it before a stop that would meet one:
+// whatsmeow has a race if a query is cancelled while it is written, and its answer has already come.
+func awaitFetches(t *testing.T, s *Session) {
+	s.mu.Lock()
+	client := s.sender
+	s.mu.Unlock()
+	for range appstate.AllPatchNames { // each may let one more pass
+		_ = client.FetchAppState(t.Context(), appstate.WAPatchCriticalUnblockLow, false, false) // only the wait counts
 	}
 }

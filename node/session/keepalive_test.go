@@ -25,9 +25,7 @@ func TestKeepAlivesFindADeafSocket(t *testing.T) {
 
 	w.fault(fault.Fault{Kind: fault.Deaf})
 	w.eventually("the connection ends", func() bool { return s.Snapshot().LastError.Code == lifecycle.CodeDeaf })
-	w.emu.ClearFaults()
-	w.waitFor(s, account.Ready)
-	s.Stop(ownership.ErrReleased)
+	s.Stop(ownership.ErrReleased) // still deaf, so that no answer meets the stop: see awaitFetches
 	<-s.Done()
 	if n := schedule.connections.Load(); n != 0 {
 		t.Errorf("%d connections are left in the schedule", n)

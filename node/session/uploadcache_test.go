@@ -48,6 +48,11 @@ func TestOneUploadForManyPeople(t *testing.T) {
 func TestUploadEndsWithItsSession(t *testing.T) {
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
+	// The first upload begins with a query, which is not to be cancelled: see awaitFetches.
+	if _, err := s.Send(t.Context(), account.Message{To: friend, Key: "first", File: fileOf("document", []byte("%PDF-1.4"))}); err != nil {
+		t.Fatal(err)
+	}
+	awaitFetches(t, s)
 	if err := w.emu.SetFault(fault.Fault{Kind: fault.Media, Method: "POST", Effect: fault.Stall}); err != nil {
 		t.Fatal(err)
 	}
