@@ -70,7 +70,7 @@ func (l *Leaser) ride(ctx context.Context, lease *ownership.Lease, generation in
 				defer func() { <-slots }()
 				l.poll(ctx, lease, generation)
 			})
-		case <-time.After(l.Timing.Poll / 2): // the oldest poll times out just now, and frees its slot
+		case <-time.After(l.Timing.Poll / 2): // not at once: the oldest poll times out with this tick, and frees its slot
 			l.Metrics.polls.WithLabelValues("skipped").Inc()
 		}
 	}

@@ -142,8 +142,8 @@ func TestTheAddressBookWaitsForTheStore(t *testing.T) {
 	awaitFetches(t, s)
 }
 
-// awaitFetches waits for the fetches of app state that a session has begun, by queuing behind them. Use it before a stop that would meet one:
-// whatsmeow has a race if a query is cancelled while it is written, and its answer has already come.
+// awaitFetches waits for the fetches of app state that a session has begun, by queuing behind them. Use it before a stop that would meet
+// one: whatsmeow has a race if a query is cancelled while it is written, and its answer has already come.
 func awaitFetches(t *testing.T, s *Session) {
 	s.mu.Lock()
 	client := s.sender
