@@ -78,6 +78,36 @@ func (c *callback) got(text string) (refused, accepted [][]byte) {
 	return of(c.refused), of(c.accepted)
 }
 
+// A callback that software sets by several nodes at once is one webhook.
+func TestCallbackIsOneWebhook(t *testing.T) {
+	w := begin(t, 1, cluster.Options{Nodes: 2, Store: cluster.Postgres, NodeArgs: []string{cluster.AllowPrivate}})
+	c, nodes := w.clientes[0], w.Nodes()
+	server := httptest.NewServer(&callback{t: t})
+	defer server.Close()
+	expect := func(want int) {
+		t.Helper()
+		var list struct{ Webhooks []shown }
+		w.ask(nodes[0], "GET", "/webhooks", c, nil, http.StatusOK, &list)
+		if len(list.Webhooks) != want {
+			t.Errorf("there are %d webhooks, want %d", len(list.Webhooks), want)
+		}
+	}
+	var asks sync.WaitGroup
+	for i := range 6 {
+		asks.Go(func() {
+			status, answer, err := w.say(nodes[i%2], "POST", "/N/subscribed_apps", c,
+				`{"override_callback_uri":"`+server.URL+`/callback?inbox=7","verify_token":"letmein"}`)
+			if err != nil || status != http.StatusOK {
+				t.Errorf("set a callback: %d %s, %v", status, answer, err)
+			}
+		})
+	}
+	asks.Wait()
+	expect(1)
+	w.ask(nodes[1], "DELETE", "/N/subscribed_apps", c, nil, http.StatusOK, nil)
+	expect(0)
+}
+
 // A program for the Cloud API gets an event in the same bytes at each try, also from the next owner: it knows a repetition by them. Each
 // call is signed with the program's secret, and the states of a message come in their order.
 func TestCloudWebhookOutlivesItsOwner(t *testing.T) {
@@ -95,25 +125,6 @@ func TestCloudWebhookOutlivesItsOwner(t *testing.T) {
 	if !w.order(nodes[0], "POST", "/"+made.ID+"/test", "", c, http.StatusOK).OK {
 		t.Error("the test call was not taken")
 	}
-
-	// A callback that software sets by several nodes at once is one webhook.
-	var asks sync.WaitGroup
-	for i := range 6 {
-		asks.Go(func() {
-			status, answer, err := w.say(nodes[i%2], "POST", "/N/subscribed_apps", c,
-				`{"override_callback_uri":"`+server.URL+`/callback?inbox=7","verify_token":"letmein"}`)
-			if err != nil || status != http.StatusOK {
-				t.Errorf("set a callback: %d %s, %v", status, answer, err)
-			}
-		})
-	}
-	asks.Wait()
-	var list struct{ Webhooks []shown }
-	w.ask(nodes[0], "GET", "/webhooks", c, nil, http.StatusOK, &list)
-	if len(list.Webhooks) != 2 {
-		t.Errorf("there are %d webhooks", len(list.Webhooks))
-	}
-	w.ask(nodes[0], "DELETE", "/N/subscribed_apps", c, nil, http.StatusOK, nil)
 
 	program.leave(true)
 	id := w.write(c, "hola")
