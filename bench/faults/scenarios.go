@@ -118,7 +118,7 @@ var scenarios = map[string]scenario{
 	"cut-whatsapp": {about: "a node is cut off from WhatsApp alone, and its clientes run elsewhere",
 		defaults: Options{For: withoutWhatsApp}, cuts: true, run: cutWhatsApp},
 	"cut-whatsapp-all": {about: "all nodes are cut off from WhatsApp, and nothing moves",
-		defaults: Options{For: time.Minute, Rate: 10}, cuts: true, run: allCutFromWhatsApp},
+		defaults: Options{For: withoutWhatsApp, Rate: 10}, cuts: true, run: allCutFromWhatsApp},
 }
 
 // busiest returns the node with most clientes, and these.
