@@ -16,7 +16,7 @@ const tick = 10 * time.Millisecond
 
 // CPU returns the user and system time that the processes have used up to now, with all that they
 // have started: workers count as their master does, and those that have ended do where they
-// were waited for, to 10 ms.
+// were waited for, up to 20 ms short.
 func CPU(pids ...int) (time.Duration, error) {
 	all, err := family(pids)
 	var sum time.Duration

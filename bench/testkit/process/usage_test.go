@@ -25,7 +25,7 @@ func TestCPUCountsChildren(t *testing.T) {
 	}
 	defer func() { _, _ = stdin.Close(), cmd.Wait() }()
 	var living time.Duration
-	for living < 5*tick { // ends with the test's time at the latest
+	for living < 10*tick { // ends with the test's time at the latest
 		if living, err = CPU(cmd.Process.Pid); err != nil {
 			t.Fatal(err)
 		}
@@ -40,7 +40,7 @@ func TestCPUCountsChildren(t *testing.T) {
 		t.Fatal(err)
 	}
 	ended, err := CPU(cmd.Process.Pid)
-	if err != nil || ended < living {
+	if err != nil || ended < living-2*tick { // its user time and its system time are each rounded down
 		t.Errorf("%v after the child has ended, %v; it was %v before", ended, err, living)
 	}
 	both, err := CPU(cmd.Process.Pid, os.Getpid(), os.Getpid())
