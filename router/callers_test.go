@@ -1,6 +1,7 @@
 package router
 
 import (
+	"encoding/binary"
 	"io"
 	"net"
 	"path/filepath"
@@ -105,8 +106,8 @@ func TestKeysStayAtTheFirstNode(t *testing.T) {
 		t.Errorf("%d, and %d requests were forwarded", got.code, len(seen))
 	}
 	for _, header := range []string{"X-API-Key: " + all, "Authorization: Bearer " + all} {
-		if got := ask(t, "GET", "http://"+r.public+"/status", "", cliente, header); got.code != 200 {
-			t.Errorf("%d %s", got.code, got.body)
+		if got := ask(t, "GET", "http://"+r.public+"/status", "", cliente, header); got.code != 200 || len(seen) != 1 {
+			t.Fatalf("%d %s, and %d requests were forwarded", got.code, got.body, len(seen))
 		}
 		if request := <-seen; strings.Contains(request, all) || request[16] != 51 {
 			t.Errorf("forwarded %q", request)
@@ -131,10 +132,9 @@ func reading(t *testing.T, seen chan<- string) (address string) {
 			buf := make([]byte, 4096)
 			_, _ = c.Read(buf)
 			_, _ = io.WriteString(c, "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n")
-			n, _ := c.Read(buf) // the frame of a call
-			if n > 0 {          // else the node has made another connection, and closes this one
+			for n, _ := c.Read(buf); n > 0; n, _ = c.Read(buf) { // the frames of calls: after a hang-up, one might come by HTTP
 				seen <- string(buf[:n])
-				respond("200 OK")(c)
+				_, _ = c.Write(answerFrame(binary.BigEndian.Uint32(buf[4:]), "200 OK"))
 			}
 			_ = c.Close()
 		}

@@ -117,24 +117,27 @@ func stub(t *testing.T, treat ...func(net.Conn)) (address string, count *atomic.
 
 // respond answers the first call of a stream with a status and headers, as HTTP has them.
 func respond(text string) func(net.Conn) {
-	return func(c net.Conn) {
-		status, headers, _ := strings.Cut(text, "\r\n")
-		code, err := strconv.Atoi(status[:3])
-		if err != nil {
-			panic(err)
-		}
-		answer := []byte{0, 0, 0, 0, 0, 0, 0, 1, byte(code >> 8), byte(code), 0}
-		for line := range strings.SplitSeq(headers, "\r\n") {
-			if name, value, ok := strings.Cut(line, ": "); ok {
-				answer[10]++
-				answer = append(append(answer, byte(len(name))), name...)
-				answer = append(append(answer, 0, byte(len(value))), value...)
-			}
-		}
-		answer = append(answer, "{}"...)
-		binary.BigEndian.PutUint32(answer, uint32(len(answer)-8))
-		_, _ = c.Write(answer)
+	return func(c net.Conn) { _, _ = c.Write(answerFrame(1, text)) }
+}
+
+// answerFrame returns the frame that answers the call with that number.
+func answerFrame(number uint32, text string) []byte {
+	status, headers, _ := strings.Cut(text, "\r\n")
+	code, err := strconv.Atoi(status[:3])
+	if err != nil {
+		panic(err)
 	}
+	answer := append(binary.BigEndian.AppendUint32(make([]byte, 4), number), byte(code>>8), byte(code), 0)
+	for line := range strings.SplitSeq(headers, "\r\n") {
+		if name, value, ok := strings.Cut(line, ": "); ok {
+			answer[10]++
+			answer = append(append(answer, byte(len(name))), name...)
+			answer = append(append(answer, 0, byte(len(value))), value...)
+		}
+	}
+	answer = append(answer, "{}"...)
+	binary.BigEndian.PutUint32(answer, uint32(len(answer)-8))
+	return answer
 }
 
 func hangUp(net.Conn) {}

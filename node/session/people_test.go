@@ -110,16 +110,30 @@ func (hiddenNumbers) KnownPNForLID(context.Context, types.JID) (types.JID, error
 	return types.JID{}, nil
 }
 
+// hiding is a store that gives its device hiddenNumbers. They are in place before whatsmeow's goroutines use the device.
+type hiding struct{ *memory }
+
+func (h hiding) Device(ctx context.Context) (*wastore.Device, error) {
+	device, err := h.memory.Device(ctx)
+	if err == nil {
+		device.LIDs = hiddenNumbers{device.LIDs}
+	}
+	return device, err
+}
+
 // Phones list whom an account has blocked by what the block has named: that must not be a number that only another account was told.
 func TestABlockNamesNoNumberThatTheAccountDoesNotKnow(t *testing.T) {
-	w := newWorld(t)
-	s := w.pair(newMemory(t))
+	w, m := newWorld(t), newMemory(t)
+	s := w.pair(m)
 	lid := server.LIDOf(friend) + "@lid"
 	if _, err := s.Send(t.Context(), message("a", "hola")); err != nil { // which stores the pair
 		t.Fatal(err)
 	}
-	device := s.client.Store
-	device.LIDs = hiddenNumbers{device.LIDs}
+	awaitFetches(t, s)
+	s.Stop(ownership.ErrReleased)
+	<-s.Done()
+	s = w.start(hiding{m})
+	w.waitFor(s, account.Ready)
 	if err := s.Do(t.Context(), &account.Block{Who: lid}); err != nil {
 		t.Fatal(err)
 	}
