@@ -155,7 +155,6 @@ func TestFilesThatAreRefused(t *testing.T) {
 			two := owner(t, func(cfg *Config) { cfg.Spool = spools[1] })
 			two.world.session = newReader()
 			w := elsewhere(two.peer)
-			w.lingers = true
 			one := start(t, w, func(cfg *Config) { cfg.Spool, cfg.Limits.Largest = spools[0], c.largest })
 			a := ask(t, http.MethodPost, "http://"+one.public+"/send", c.body, cliente, c.header)
 			if status, code, _ := strings.Cut(c.want, " "); strconv.Itoa(a.code) != status || !strings.Contains(a.body, code) {

@@ -155,7 +155,6 @@ func (s *fakeSession) messages() []account.Message {
 
 // world is what a router asks of the rest of its node.
 type world struct {
-	lingers  bool       // connections of callers wait for the rest of a refused request, as those of nodes do
 	mu       sync.Mutex // guards what follows
 	at       map[ownership.Cliente]Location
 	changed  chan struct{}
@@ -288,7 +287,7 @@ func startSecure(t testing.TB, w *world, change func(*Config), secure func(net.L
 		if secure != nil && address == &run.peer {
 			l = secure(l)
 		}
-		if address == &run.public && w.lingers {
+		if address != &run.peer { // as at a node, connections wait for the rest of a refused request
 			l = entrance.Bound(l, "public", entrance.Bounds{Most: 10000}, entrance.NewMetrics(prometheus.NewRegistry()), cfg.Log)
 		}
 		serving.Go(func() {
