@@ -18,6 +18,7 @@ func withRider(t *testing.T, test func(t *testing.T, l *livenesstest.Node, five,
 		l.Store.With(func() { l.Store.Cut = false })
 		five, six := l.Own(t, 5), l.Own(t, 6)
 		time.Sleep(time.Minute)
+		synctest.Wait() // a renewal is due now: it must not fall between the steps of a fault
 		l.Store.With(func() {
 			if l.Store.Polls > 0 {
 				t.Errorf("%d polls while etcd vouches", l.Store.Polls)
@@ -71,8 +72,8 @@ func TestRule5RideToTheNextLease(t *testing.T) {
 		if !owned || !before.Less(token) || five.Hold.Token() != token || l.Fences.Tokens[5] != token {
 			t.Errorf("token %v, of the hold %v, of the fence %v, before %v", token, five.Hold.Token(), l.Fences.Tokens[5], before)
 		}
-		l.Etcd.End(2) // the next lease works like any other
 		l.Store.With(func() { l.Store.Cut = true })
+		l.Etcd.End(2) // the next lease works like any other
 		time.Sleep(5 * time.Second)
 		if five.Runs() {
 			t.Error("runs without anybody's word")
