@@ -283,13 +283,13 @@ func startSecure(t testing.TB, w *world, change func(*Config), secure func(net.L
 			t.Fatal(err)
 		}
 		*address = l.Addr().String()
-		listeners = append(listeners, l)
 		if secure != nil && address == &run.peer {
 			l = secure(l)
 		}
 		if address != &run.peer { // as at a node, connections wait for the rest of a refused request
 			l = entrance.Bound(l, "public", entrance.Bounds{Most: 10000}, entrance.NewMetrics(prometheus.NewRegistry()), cfg.Log)
 		}
+		listeners = append(listeners, l)
 		serving.Go(func() {
 			if err := serve(l); err != nil {
 				t.Error(err)
