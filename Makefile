@@ -104,6 +104,7 @@ check: export CGO_ENABLED = 0
 check: export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath
 check:
 	@unformatted=$$(gofmt -l bench cmd node ring router); test -z "$$unformatted" || { echo "not formatted: $$unformatted"; exit 1; }
+	@! grep -rnF --include='*.go' --exclude-dir=bubble 'synctest.Test(' bench cmd node ring router || { echo "use bubble.Test"; exit 1; }
 	$(GO) vet ./...
 	$(GO) tool staticcheck -checks "$(CHECKS)" ./...
 	$(GO) mod verify

@@ -5,9 +5,9 @@ import (
 	"errors"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
+	"session-manager/node/fake/bubble"
 	"session-manager/node/ownership"
 )
 
@@ -30,7 +30,7 @@ func TestErrandsEnd(t *testing.T) {
 		"the ownership has gone": {func(e *errand, _ *atomic.Bool) { e.hold.End(ownership.ErrFenced) }, ownership.ErrFenced},
 	} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
 				var isLeft atomic.Bool
 				isLeft.Store(true)
 				hold := ownership.NewHold(t.Context(), 5, ownership.Token{Generation: 1, Revision: 7},

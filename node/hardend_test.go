@@ -4,8 +4,9 @@ import (
 	"context"
 	"log/slog"
 	"testing"
-	"testing/synctest"
 	"time"
+
+	"session-manager/node/fake/bubble"
 )
 
 // A drain has a hard end, whatever holds it up, and none where it ends in time.
@@ -15,7 +16,7 @@ func TestFaultF1DrainHasHardEnd(t *testing.T) {
 		exits int
 	}{"in time": {20 * time.Second, 0}, "stuck": {time.Hour, 1}} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
 				exits := make(chan int, 1)
 				o := Options{DrainTimeout: 25 * time.Second, Log: slog.New(slog.DiscardHandler), Exit: func(code int) { exits <- code }}
 				running, end := context.WithCancel(context.Background())

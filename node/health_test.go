@@ -9,10 +9,10 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/fake/bubble"
 	"session-manager/node/fake/syncbuffer"
 	"session-manager/node/liveness/livenesstest"
 	"session-manager/node/ownership"
@@ -57,7 +57,7 @@ func TestFaultF6(t *testing.T) {
 		"standby gone": {nil, true, errNoWrites, "synchronous_standby_names"},
 		"login":        {fmt.Errorf("%w: %w", account.ErrStoreUnavailable, database.ErrLogin), false, errStoreLogin, "login"},
 	} {
-		synctest.Test(t, func(t *testing.T) {
+		bubble.Test(t, func(t *testing.T) {
 			var lines syncbuffer.Buffer
 			room := &fakeRoom{}
 			h := &health{store: room, log: slog.New(slog.NewTextHandler(&lines, nil))}

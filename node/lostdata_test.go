@@ -4,9 +4,9 @@ import (
 	"context"
 	"errors"
 	"testing"
-	"testing/synctest"
 	"time"
 
+	"session-manager/node/fake/bubble"
 	"session-manager/node/ownership"
 )
 
@@ -33,7 +33,7 @@ func TestFaultF22LostDataDirectory(t *testing.T) {
 		}, 17},
 	} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
 				at, second := -1, 0
 				e := ownEtcd{wait: wait, others: func(context.Context) ([]string, error) { return c.others(second) },
 					newGeneration: func(context.Context) error { at = second; return nil }}

@@ -3,9 +3,9 @@ package node
 import (
 	"maps"
 	"testing"
-	"testing/synctest"
 	"time"
 
+	"session-manager/node/fake/bubble"
 	"session-manager/node/ownership"
 )
 
@@ -20,7 +20,7 @@ func (s *simulation) runs() map[ownership.Cliente]*simSession {
 func TestRule10Sweep(t *testing.T) {
 	s := newSimulation(1, "")
 	s.scripted = true
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		defer s.begin()()
 		time.Sleep(6 * time.Second) // the others run by then
 		before := s.runs()

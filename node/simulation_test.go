@@ -7,9 +7,9 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
+	"session-manager/node/fake/bubble"
 	"session-manager/node/ownership"
 	"session-manager/node/signal"
 )
@@ -107,7 +107,7 @@ func simulate(t *testing.T, seed uint64, mutant string, lone bool) *simulation {
 	if lone {
 		s.lone = t.TempDir()
 	}
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		defer s.begin()()
 		time.Sleep(5 * time.Second)
 		begun := time.Now()

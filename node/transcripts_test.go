@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/cockroachdb/datadriven"
+
+	"session-manager/node/fake/bubble"
 )
 
 // Races of a whole cluster as texts: three nodes with clientes 1 to 5, and a sixth that nobody has paired, which comes and goes and is
@@ -25,7 +27,7 @@ func TestTranscripts(t *testing.T) {
 	datadriven.Walk(t, "testdata/cluster", func(t *testing.T, path string) {
 		s := newSimulation(1, "")
 		s.scripted = true
-		synctest.Test(t, func(t *testing.T) {
+		bubble.Test(t, func(t *testing.T) {
 			defer s.begin()()
 			lives := 0
 			datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {

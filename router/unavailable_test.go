@@ -4,15 +4,15 @@ import (
 	"errors"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"session-manager/node/codes"
+	"session-manager/node/fake/bubble"
 )
 
 // Before the router has its directory, /readyz's reason is the callers', too.
 func TestCallersOfANodeThatDoesNotStart(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		why := errors.New("etcd is out of reach")
 		r := &Router{cfg: Config{Operator: &world{ready: why}, Limits: Limits{Start: time.Second}}}
 		r.close()

@@ -2,8 +2,9 @@ package beat
 
 import (
 	"testing"
-	"testing/synctest"
 	"time"
+
+	"session-manager/node/fake/bubble"
 )
 
 func TestWithin(t *testing.T) {
@@ -24,7 +25,7 @@ func TestWithin(t *testing.T) {
 		{Beat{Every: time.Second, Phase: 200 * ms}, 100 * ms, 3 * time.Second, 2100 * ms},
 		{Beat{Every: 250 * ms, Phase: 900 * ms}, 0, time.Second, 900 * ms},
 	} {
-		synctest.Test(t, func(t *testing.T) {
+		bubble.Test(t, func(t *testing.T) {
 			time.Sleep(test.at)
 			if got := test.beat.Within(test.d); got != test.want {
 				t.Errorf("%+v at %v: within %v is %v, want %v", test.beat, test.at, test.d, got, test.want)

@@ -5,11 +5,11 @@ import (
 	"errors"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"session-manager/node/account"
 	"session-manager/node/fake"
+	"session-manager/node/fake/bubble"
 	"session-manager/node/ownership"
 )
 
@@ -69,7 +69,7 @@ func (f slowFences) Raise(ctx context.Context, c ownership.Cliente, t ownership.
 
 // The key is created first. The session starts only after the fence has been raised and the hold-back is over.
 func TestRule3dStartIsLast(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		k := newKeeperTest(t)
 		k.Keeper.fences = slowFences{k.fences, k.timing.HoldBack}
 		k.Restore(5)

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/fake/bubble"
 	"session-manager/node/ownership"
 )
 
@@ -17,7 +18,7 @@ import (
 // runs; a seed reproduces its run.
 func TestEachEventOnceInOrder(t *testing.T) {
 	for seed := range uint64(300) {
-		synctest.Test(t, func(t *testing.T) {
+		bubble.Test(t, func(t *testing.T) {
 			chance := rand.New(rand.NewPCG(seed, 1))
 			f, log, _ := newTestFeed(t)
 			stored := []int64{}
@@ -94,7 +95,7 @@ func read(t *testing.T, f *Feed, after int64, pace time.Duration) []int64 {
 
 // Last waits until the owner has read the log's end, and returns ErrMoved if the ownership ends first.
 func TestLast(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		f, _, hold := newTestFeed(t)
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
@@ -116,7 +117,7 @@ func TestLast(t *testing.T) {
 // A reader may find an event in the log before the owner knows that the write succeeded. Last must count that event,
 // because a client may reconnect with its number.
 func TestLastIsWhatReadersHave(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		f, log, _ := newTestFeed(t)
 		f.Advance(1)
 		log.store(1)
@@ -134,7 +135,7 @@ func TestLastIsWhatReadersHave(t *testing.T) {
 
 // Of finds a feed while the account is owned. The end of one ownership must not remove the feed of the next.
 func TestFeeds(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		var feeds Feeds
 		_, _, first := newTestFeed(t)
 		_, _, second := newTestFeed(t)
@@ -158,7 +159,7 @@ func TestFeeds(t *testing.T) {
 
 // A reader that keeps up is served from memory. One that falls behind reads the log and then returns to memory.
 func TestSlowReaderReadsTheLog(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		f, log, _ := newTestFeed(t)
 		f.Advance(0)
 		r := f.Read(0)
@@ -182,7 +183,7 @@ func TestSlowReaderReadsTheLog(t *testing.T) {
 
 // After the ownership ends a reader returns nothing more, not even queued events: the next owner delivers them.
 func TestOwnershipEndsReaders(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		f, log, hold := newTestFeed(t)
 		f.Advance(0)
 		waiting, busy := f.Read(0), f.Read(0)
@@ -207,7 +208,7 @@ func TestOwnershipEndsReaders(t *testing.T) {
 
 // Transient events are delivered once and never delay stored ones. When too many wait, the oldest are dropped.
 func TestPassingEvents(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		f, log, _ := newTestFeed(t)
 		f.Advance(0)
 		r := f.Read(0)

@@ -2,11 +2,11 @@ package session
 
 import (
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"session-manager/bench/emulator/fault"
 	"session-manager/node/account"
+	"session-manager/node/fake/bubble"
 	"session-manager/node/ownership"
 	"session-manager/node/session/lifecycle"
 )
@@ -36,7 +36,7 @@ func TestKeepAlivesFindADeafSocket(t *testing.T) {
 func TestKeepAlivesGoInLots(t *testing.T) {
 	for connections, want := range map[int64]time.Duration{1: time.Second, 400: time.Second, 1000: 250 * time.Millisecond,
 		10_000: time.Second / 32} {
-		synctest.Test(t, func(t *testing.T) {
+		bubble.Test(t, func(t *testing.T) {
 			schedule := &keepAlives{least: minKeepAlive, most: maxKeepAlive, phase: 123 * time.Millisecond}
 			schedule.connections.Store(connections)
 			begun, isBetween := time.Now(), false

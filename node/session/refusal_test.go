@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -18,6 +17,7 @@ import (
 	"session-manager/bench/emulator/server"
 	"session-manager/bench/emulator/stanza"
 	"session-manager/node/account"
+	"session-manager/node/fake/bubble"
 	"session-manager/node/ownership"
 )
 
@@ -129,7 +129,7 @@ func TestFaultA9AttemptsEndWithTheirRequests(t *testing.T) {
 
 // A send waits in the queue only while it could still be sent afterwards.
 func TestFaultA9QueueEndsInTime(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		s := &Session{ctx: context.Background(), sending: make(chan struct{}, 1)}
 		s.sending <- struct{}{} // a send that WhatsApp doesn't answer
 		const limit = 25 * time.Second

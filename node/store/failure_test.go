@@ -9,12 +9,12 @@ import (
 	"reflect"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
+	"session-manager/node/fake/bubble"
 	"session-manager/node/ownership"
 	"session-manager/node/store/database"
 )
@@ -124,7 +124,7 @@ func TestAFailedDecryptionIsNotTheStores(t *testing.T) {
 // TestFaultB5Breaker checks that writes fail fast after the database has been down for a while, except for one at a
 // time that keeps the full limit, in case the database is back but slow.
 func TestFaultB5Breaker(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		var p breaker
 		want := func(what string, limit time.Duration, trials bool) bool {
 			t.Helper()

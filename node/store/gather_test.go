@@ -2,16 +2,16 @@ package store
 
 import (
 	"testing"
-	"testing/synctest"
 	"time"
 
+	"session-manager/node/fake/bubble"
 	"session-manager/node/ownership"
 )
 
 // TestSharedWritesEndWithAnOwnership checks that ending an ownership doesn't wait for an unreachable database, even if
 // other owners share the write.
 func TestSharedWritesEndWithAnOwnership(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		s := &Store{writeTimeout: time.Minute}
 		lease := ownership.NewLease(1, time.Now(), time.Hour, time.Second)
 		one := ownership.NewHold(t.Context(), 1, ownership.Token{Revision: 1}, lease)

@@ -5,10 +5,10 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/fake/bubble"
 	"session-manager/router/call"
 )
 
@@ -87,7 +87,7 @@ var reads = []string{"status", "qr-code", "qr", "hub-session", "front-status"}
 // No read tells a state that is a guess: it waits for what is known, and for READY where that is near.
 func TestFaultA2ReadsWait(t *testing.T) {
 	for _, route := range reads {
-		synctest.Test(t, func(t *testing.T) {
+		bubble.Test(t, func(t *testing.T) {
 			s := newScripted(account.Snapshot{State: account.Initializing, Pending: true, Since: time.Now()})
 			go func() {
 				time.Sleep(time.Second)
@@ -107,7 +107,7 @@ func TestFaultA2ReadsWait(t *testing.T) {
 // A state that nobody knows in time is not told, and one that does not come to READY is told in time.
 func TestFaultA2ReadsEnd(t *testing.T) {
 	for _, route := range reads {
-		synctest.Test(t, func(t *testing.T) {
+		bubble.Test(t, func(t *testing.T) {
 			if got := serve(route, newScripted(account.Snapshot{State: account.Initializing, Pending: true,
 				Since: time.Now()})); got.again != isPending || got.took != readWait {
 				t.Errorf("%s, unknown: %+v", route, got)
@@ -137,7 +137,7 @@ func TestFaultA2ReadsEnd(t *testing.T) {
 func TestFaultF8WaitEndsWithItsSession(t *testing.T) {
 	for route, body := range map[string]string{"status": "", "qr-code": "", "qr": "", "hub-session": "", "front-status": "", "hub-qr": "",
 		"send": `{"to":"5491100000001","message":"hola"}`} {
-		synctest.Test(t, func(t *testing.T) {
+		bubble.Test(t, func(t *testing.T) {
 			s := newScripted(account.Snapshot{State: account.Initializing, Pending: true, Since: time.Now()})
 			go func() {
 				time.Sleep(100 * time.Millisecond)
@@ -154,7 +154,7 @@ func TestFaultF8WaitEndsWithItsSession(t *testing.T) {
 func TestFaultA13FirstRequest(t *testing.T) {
 	for _, state := range []account.State{account.DisconnectedLogout, account.AuthFailure} {
 		for route, want := range map[string]int{"qr-code": 200, "qr": 200, "hub-qr": 200} {
-			synctest.Test(t, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
 				s := newScripted(account.Snapshot{State: state, LastError: account.ErrorInfo{Code: "LOGGED_OUT",
 					Message: "the phone removed this device"}})
 				s.renew = func(s *scripted) {
@@ -185,7 +185,7 @@ func TestFaultA8NoQRAtOnce(t *testing.T) {
 			LastError: why},
 		{State: account.DisconnectedRecoverable, LastError: account.ErrorInfo{Code: account.CodeStoreUnavailable, Message: "406: banned"}},
 	} {
-		synctest.Test(t, func(t *testing.T) {
+		bubble.Test(t, func(t *testing.T) {
 			got := serve("hub-qr", newScripted(now))
 			code := now.LastError.Code
 			if want := `{"error":true,"code":"QR_GENERATION_FAILED","message":"` + code + `: 406: banned"}`; got.status != 500 ||
@@ -194,7 +194,7 @@ func TestFaultA8NoQRAtOnce(t *testing.T) {
 			}
 		})
 	}
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		got := serve("hub-session", newScripted(account.Snapshot{State: account.DisconnectedBanned, LastError: why}))
 		if want := `"status":"error","qr_status":"none"`; !strings.Contains(got.body, want) ||
 			!strings.Contains(got.body, `"last_error_code":"BANNED"`) {
@@ -206,7 +206,7 @@ func TestFaultA8NoQRAtOnce(t *testing.T) {
 // Who asked another node first is answered within what that one leaves, and as here.
 func TestFaultD4NoQRYetOverTheHop(t *testing.T) {
 	for now, want := range map[account.Snapshot]int{{State: account.Initializing}: 500, {State: account.Initializing, Pending: true}: 0} {
-		synctest.Test(t, func(t *testing.T) {
+		bubble.Test(t, func(t *testing.T) {
 			ctx, cancel := context.WithTimeout(context.Background(), 3700*time.Millisecond)
 			defer cancel()
 			got := serveFor(ctx, "hub-qr", "", newScripted(now))
@@ -219,7 +219,7 @@ func TestFaultD4NoQRYetOverTheHop(t *testing.T) {
 
 // No way to WhatsApp: the reason is told within secondChance, not after the time that a QR may take.
 func TestFaultD5ReasonAtOnce(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		got := serve("hub-qr", newScripted(account.Snapshot{State: account.Initializing,
 			LastError: account.ErrorInfo{Code: "CONNECT_FAILED", Message: "connection refused"}, Since: time.Now()}))
 		if got.status != 500 || !strings.Contains(got.body, "connection refused") || got.took > secondChance {

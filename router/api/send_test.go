@@ -5,10 +5,10 @@ import (
 	"encoding/json"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/fake/bubble"
 	"session-manager/router/call"
 )
 
@@ -93,7 +93,7 @@ func TestFaultB5SendsAreNotKeptInVain(t *testing.T) {
 		{"a session that is merely slow", "", account.Reconnecting, time.Minute, true, "SESSION_NOT_READY", 409},
 	} {
 		t.Run(row.name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
 				s := newScripted(account.Snapshot{State: row.state, Since: time.Now().Add(-row.old),
 					LastError: account.ErrorInfo{Code: row.code, Message: "connection refused"}})
 				got := serveFor(context.Background(), "send", `{"to":"5491100000002","message":"hola"}`, s)

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
+	"session-manager/node/fake/bubble"
 	"session-manager/router/call"
 )
 
@@ -99,7 +99,7 @@ func TestLostStream(t *testing.T) {
 
 // A call that nobody answers ends at its deadline, in whatever order they have them.
 func TestCallsEndAtTheirDeadlines(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		near, far := net.Pipe()
 		s := newStream(near, bufio.NewReader(near), 1000)
 		var work, calls sync.WaitGroup

@@ -3,10 +3,10 @@ package sse
 import (
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/fake/bubble"
 	"session-manager/node/ownership"
 )
 
@@ -15,7 +15,7 @@ const envelope = `data: {"id":"evt_51_a","event":"message","timestamp":"0001-01-
 
 // A stream reports its starting point, the events, and a sign of life when idle. It ends with the ownership.
 func TestFollow(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		feed, hold := newTestFeed(t, 7)
 		r := NewReceivers(func(p any) { t.Error(p) })
 		in := connect(t, r, always, newTestMetrics().Follow(feed, 7, nil))
@@ -46,7 +46,7 @@ func TestFollow(t *testing.T) {
 // A client gets only the event types that it asks for, but also learns how far the log was read. When it reconnects, the skipped
 // events may have been deleted.
 func TestTypes(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		feed, _ := newTestFeed(t, 7)
 		r := NewReceivers(func(p any) { t.Error(p) })
 		defer r.Close()

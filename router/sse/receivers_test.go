@@ -8,6 +8,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"session-manager/node/fake/bubble"
 )
 
 // tick writes an event each second.
@@ -37,7 +39,7 @@ func TestStreamsEnd(t *testing.T) {
 		"nothing is read": {func(*Receivers, *atomic.Bool, net.Conn) {}, Stalled},
 	} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
 				r := NewReceivers(func(p any) { t.Error(p) })
 				here, there := net.Pipe()
 				defer here.Close()
@@ -62,7 +64,7 @@ func TestStreamsEnd(t *testing.T) {
 
 // A stream ends when its key expires, without a call of Recheck. Until then it counts towards the key.
 func TestStreamsEndWithTheirKeys(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		r := NewReceivers(func(p any) { t.Error(p) })
 		here, there := net.Pipe()
 		defer here.Close()
@@ -81,7 +83,7 @@ func TestStreamsEndWithTheirKeys(t *testing.T) {
 
 // A panic ends only its stream, and is reported. No stream starts with a revoked key or after Close.
 func TestPanicAndEnd(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		var told any
 		r := NewReceivers(func(p any) { told = p })
 		in := connect(t, r, always, func(context.Context, io.Writer) error { panic("on purpose") })

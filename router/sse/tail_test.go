@@ -4,14 +4,15 @@ import (
 	"errors"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
+
+	"session-manager/node/fake/bubble"
 )
 
 // A stream of all accounts contains events that become visible late and those stored while the database was unavailable, each of
 // them once. A client that reconnects gets all that it may have missed, even after a long silence.
 func TestTail(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		log, begun := &fakeLog{}, time.Now()
 		log.put(51, 1, "message", begun.Add(-time.Second))
 		log.put(52, 1, "message", begun)
@@ -58,7 +59,7 @@ func TestTail(t *testing.T) {
 			next(want)
 		}
 	})
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		log, begun := &fakeLog{}, time.Now()
 		r := NewReceivers(func(p any) { t.Error(p) })
 		defer r.Close()

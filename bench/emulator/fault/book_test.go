@@ -4,11 +4,13 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"session-manager/node/fake/bubble"
 )
 
 // A fault is found for its number and for everybody's, until its time is over, it is used up or it is removed.
 func TestBook(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		var b Book
 		var ended []string
 		end := func(a *Active) { ended = append(ended, a.Kind) }
@@ -42,7 +44,7 @@ func TestBook(t *testing.T) {
 
 // A temporary ban tells its own code and how long it still holds; any other failure is told as it is.
 func TestFailure(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		for _, c := range []struct {
 			fault        Fault
 			code         int

@@ -14,6 +14,8 @@ import (
 	bolt "go.etcd.io/bbolt"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"session-manager/node/fake/bubble"
 )
 
 // stall blocks the writer, as a slow disk does, until release is called.
@@ -28,7 +30,7 @@ func stall(a *Authority) (release func()) {
 
 // A thousand accounts that start together create a thousand keys, in far fewer commits.
 func TestWritersShareACommit(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		a := started(t, t.TempDir())
 		commits := func() (n int) {
 			if err := a.file.db.View(func(tx *bolt.Tx) error { n = tx.ID(); return nil }); err != nil {
@@ -55,7 +57,7 @@ func TestWritersShareACommit(t *testing.T) {
 
 // Changes are invisible until they are on disk.
 func TestNothingIsSeenBeforeItStands(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		a := started(t, t.TempDir())
 		release := stall(a)
 		go func() { _, _ = a.Put(a.life, "a", "") }()
@@ -115,7 +117,7 @@ func TestDiskThatFails(t *testing.T) {
 
 // A lease lives for its whole TTL after the last renewal, whatever the disk does, and for a whole TTL after a restart.
 func TestLeasesInTime(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		dir := t.TempDir()
 		a := started(t, dir)
 		lease, err := a.Grant(t.Context(), 5)

@@ -3,15 +3,16 @@ package lone
 import (
 	"slices"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"session-manager/node/fake/bubble"
 )
 
 // If leases end together, the keys of each are deleted in a revision of their own.
 func TestLeasesEndTogether(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		a := started(t, t.TempDir())
 		w := a.NewWatcher()
 		defer w.Close()

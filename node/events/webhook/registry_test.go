@@ -9,11 +9,12 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/fake/bubble"
 )
 
 // A change takes effect without delay, at the node that made it and at others. A flood of changes costs few reads.
 func TestRegistryFollowsChanges(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		store := newFakeStore()
 		var registries [2]*Registry
 		var known, reads [2]atomic.Int64

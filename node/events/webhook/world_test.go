@@ -10,12 +10,12 @@ import (
 	"net/http"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
 	"session-manager/node/account"
+	"session-manager/node/fake/bubble"
 	"session-manager/node/ownership"
 )
 
@@ -213,5 +213,5 @@ func (n *node) webhook(c ownership.Cliente, url string, change func(*account.Web
 
 // withCluster runs a test with a new cluster and synthetic time.
 func withCluster(t *testing.T, f func(t *testing.T, c *cluster)) {
-	synctest.Test(t, func(t *testing.T) { f(t, newCluster(t)) })
+	bubble.Test(t, func(t *testing.T) { f(t, newCluster(t)) })
 }

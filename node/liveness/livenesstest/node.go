@@ -14,6 +14,7 @@ import (
 	"session-manager/node/claims"
 	"session-manager/node/etcd"
 	"session-manager/node/fake"
+	"session-manager/node/fake/bubble"
 	"session-manager/node/liveness"
 	"session-manager/node/ownership"
 	"session-manager/node/signal"
@@ -44,7 +45,7 @@ func With(t *testing.T, test func(t *testing.T, l *Node)) { WithRoom(t, 0, 0, te
 
 // WithRoom is With where n1 may have so many clientes, and so many that are not paired, as none is; 0: any number.
 func WithRoom(t *testing.T, most, unpaired int, test func(t *testing.T, l *Node)) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithCancel(context.Background())
 		l := &Node{
 			Etcd: fake.NewLeases(), Store: fake.NewVoucher(), Fences: &fake.Fences{},

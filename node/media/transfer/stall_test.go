@@ -6,8 +6,9 @@ import (
 	"net/http"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
+
+	"session-manager/node/fake/bubble"
 )
 
 // slow is a connection that moves 10 KB a second.
@@ -44,7 +45,7 @@ func (s *slow) RoundTrip(r *http.Request) (*http.Response, error) {
 func TestOnlyStallsEndTransfers(t *testing.T) {
 	s := sealed(t, noise(1<<20))
 	for _, stops := range []bool{false, true} {
-		synctest.Test(t, func(t *testing.T) {
+		bubble.Test(t, func(t *testing.T) {
 			line := &slow{stops: stops}
 			c := &Client{HTTP: &http.Client{Transport: line}, Stall: 5 * time.Second}
 			_, err := c.Upload(t.Context(), (&account{hosts: []string{"host"}, auths: []string{"a"}}).connect, s)

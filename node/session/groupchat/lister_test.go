@@ -8,10 +8,10 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/fake/bubble"
 )
 
 // wire is a Line to a WhatsApp that answers after a second.
@@ -99,7 +99,7 @@ func (w *wire) asked() string {
 
 func lister(t *testing.T, w *wire, test func(t *testing.T, l *Lister)) {
 	t.Helper()
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		l := NewLister(w, make(chan struct{}, 2))
 		defer l.Reset()
 		test(t, l)
@@ -265,7 +265,7 @@ func TestAPauseIsKept(t *testing.T) {
 func TestLargeAnswersWaitForOneAnother(t *testing.T) {
 	for members, most := range map[int]int{6000: 2, 10: 6} {
 		w := newWire(2, members)
-		synctest.Test(t, func(t *testing.T) {
+		bubble.Test(t, func(t *testing.T) {
 			places := make(chan struct{}, 2)
 			var callers sync.WaitGroup
 			for range 6 {
@@ -288,7 +288,7 @@ func TestLargeAnswersWaitForOneAnother(t *testing.T) {
 // A caller whose time is over learns that nothing was asked.
 func TestNoPlaceInTime(t *testing.T) {
 	w := newWire(2, 6000)
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		l := NewLister(w, make(chan struct{}))
 		defer l.Reset()
 		ctx, cancel := context.WithTimeout(t.Context(), 3*time.Second)

@@ -8,6 +8,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"session-manager/node/fake/bubble"
 )
 
 // wire is a Line to a WhatsApp that answers after a while.
@@ -55,7 +57,7 @@ func (w *wire) Keep(_ context.Context, found map[string]Person) error {
 }
 
 func desk(t *testing.T, test func(t *testing.T, w *wire, d *Desk)) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		w := &wire{people: map[string]Person{}, takes: 100 * time.Millisecond}
 		for i := range 200 {
 			n := fmt.Sprint(4900000 + i)

@@ -11,6 +11,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"session-manager/node/fake/bubble"
 )
 
 var builtIn = Version{2, 3000, 100}
@@ -73,7 +75,7 @@ func TestTheHigherVersionCounts(t *testing.T) {
 	for _, c := range []struct{ page, set, want uint32 }{
 		{page: 99, want: 100}, {page: 101, want: 101}, {page: 0, want: 100}, {page: 101, set: 7, want: 7}, {page: 101, set: 200, want: 200},
 	} {
-		synctest.Test(t, func(t *testing.T) {
+		bubble.Test(t, func(t *testing.T) {
 			var cfg Config
 			if c.set != 0 {
 				cfg.Set = Version{2, 3000, c.set}
@@ -92,7 +94,7 @@ func TestTheHigherVersionCounts(t *testing.T) {
 
 // A node that runs for months looks the version up once a day.
 func TestTheVersionIsLookedUpDaily(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		k, p, _ := run(t, 101, Config{})
 		for day := range uint32(30) {
 			p.revision.Store(102 + day)
@@ -110,7 +112,7 @@ func TestTheVersionIsLookedUpDaily(t *testing.T) {
 // A pairing waits for the first look-up, and for another one if the last successful one is too old. After a failed
 // look-up it doesn't wait for another.
 func TestAPairingWaitsForAFreshVersion(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		k, p, _ := run(t, 101, Config{})
 		<-k.Fresh()
 		if k.Now()[2] != 101 {
@@ -140,7 +142,7 @@ func TestAPairingWaitsForAFreshVersion(t *testing.T) {
 // Ten thousand refused accounts share one look-up every ten minutes and one log line, and try a newer version one by
 // one.
 func TestRefusedAccountsWaitForAnotherVersion(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		const accounts, rate = 10_000, 100
 		k, p, log := run(t, 100, Config{Rate: rate})
 		sleep(time.Hour)
@@ -190,7 +192,7 @@ func TestRefusedAccountsWaitForAnotherVersion(t *testing.T) {
 // If WhatsApp refuses an operator's version, the error names the setting, and a version that would work if one is
 // known.
 func TestARefusedSettingIsNamed(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		set := Version{2, 3000, 50}
 		k, _, log := run(t, 101, Config{Set: set})
 		k.Count(1)

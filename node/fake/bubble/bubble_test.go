@@ -1,0 +1,28 @@
+package bubble
+
+import (
+	"runtime"
+	"sync"
+	"testing"
+	"time"
+)
+
+// With -race and synctest.Test, timers that are due at once crash the process.
+func TestTimersThatAreDueAtOnce(t *testing.T) {
+	before := runtime.GOMAXPROCS(0)
+	Test(t, func(t *testing.T) {
+		var loops sync.WaitGroup
+		for range 4 {
+			loops.Go(func() {
+				for range 100_000 {
+					<-time.After(time.Second)
+					<-time.After(0)
+				}
+			})
+		}
+		loops.Wait()
+	})
+	if now := runtime.GOMAXPROCS(0); now != before {
+		t.Errorf("GOMAXPROCS is %d, was %d", now, before)
+	}
+}
