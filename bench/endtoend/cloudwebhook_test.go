@@ -78,12 +78,13 @@ func (c *callback) got(text string) (refused, accepted [][]byte) {
 	return of(c.refused), of(c.accepted)
 }
 
-// A callback that software sets by several nodes at once is one webhook.
+// A callback that software sets by several nodes at once is one webhook, beside the account's others.
 func TestCallbackIsOneWebhook(t *testing.T) {
 	w := begin(t, 1, cluster.Options{Nodes: 2, Store: cluster.Postgres, NodeArgs: []string{cluster.AllowPrivate}})
 	c, nodes := w.clientes[0], w.Nodes()
 	server := httptest.NewServer(&callback{t: t})
 	defer server.Close()
+	w.order(nodes[1], "POST", "", fmt.Sprintf(`{"url":%q,"format":"cloud"}`, server.URL+"/callback?inbox=7"), c, http.StatusCreated)
 	expect := func(want int) {
 		t.Helper()
 		var list struct{ Webhooks []shown }
@@ -103,9 +104,9 @@ func TestCallbackIsOneWebhook(t *testing.T) {
 		})
 	}
 	asks.Wait()
-	expect(1)
+	expect(2)
 	w.ask(nodes[1], "DELETE", "/N/subscribed_apps", c, nil, http.StatusOK, nil)
-	expect(0)
+	expect(1)
 }
 
 // A program for the Cloud API gets an event in the same bytes at each try, also from the next owner: it knows a repetition by them. Each
