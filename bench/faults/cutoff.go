@@ -45,6 +45,7 @@ func allCutFromStore(ctx context.Context, w *world, r *Result) error {
 }
 
 func allCutFromWhatsApp(ctx context.Context, w *world, r *Result) error {
+	w.outage = w.o.For
 	return allCut(ctx, w, r, w.fromWhatsApp, -1)
 }
 

@@ -117,11 +117,7 @@ func (l *load) send(ctx context.Context, pace time.Duration) {
 
 // carry repeats a send under its key until it is acknowledged, as a careful caller does.
 func (l *load) carry(s *send) {
-	patience := sendLimit
-	if fault := l.world.o.For; fault >= sendLimit { // no caller would see its end
-		patience += fault
-	}
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), sendLimit+l.world.outage)
 	defer cancel()
 	for {
 		sent, err := l.world.balancer.Client().Send(ctx, s.cliente, cluster.Message{To: s.to, Text: s.text, Key: s.text})

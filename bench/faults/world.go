@@ -40,6 +40,7 @@ type world struct {
 	forgetful bool                         // phones lose sessions: that they cannot decrypt is as it should be
 	strange   bool                         // who writes, and what, holds what the store refuses
 	begun     referee.Stats                // when the clientes were paired
+	outage    time.Duration                // that callers wait out beyond sendLimit; set before the load starts
 
 	mu       sync.Mutex // guards what follows
 	troubles []string   // of the harness itself
