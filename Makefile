@@ -52,23 +52,23 @@ demo: build
 # keys, is kicked and unlinked beside the product. Needs Node.js 20 and npm, which gets what the lock file pins.
 fidelity: build
 	deploy/install.sh npm
-	cd bench/fidelity/js && npm ci --ignore-scripts
+	cd bench/interop/baileys/js && npm ci --ignore-scripts
 	$(BIN)/bench fidelity --bin-dir $(BIN)
 
 # Has webhooks verified by endpoints written with the public Standard Webhooks libraries. Needs Node.js, npm and Python 3.10,
 # which get what the lock files pin.
 signatures: build
 	deploy/install.sh npm python
-	cd bench/signatures/js && npm ci --ignore-scripts
+	cd bench/interop/signatures/js && npm ci --ignore-scripts
 	python3 -m venv $(BIN)/python
 	$(BIN)/python/bin/pip install -q --disable-pip-version-check --no-deps --only-binary :all: --require-hashes \
-		-r bench/signatures/python/requirements.txt
+		-r bench/interop/signatures/python/requirements.txt
 	$(BIN)/bench signatures --bin-dir $(BIN) --python $(BIN)/python
 
 # Has the Cloud API's shape used by a client that was written for Meta's service. Needs Node.js 20 and npm, which gets what the lock file pins.
 cloud-client: build
 	deploy/install.sh npm
-	cd bench/cloudclient/js && npm ci --ignore-scripts
+	cd bench/interop/cloudclient/js && npm ci --ignore-scripts
 	$(BIN)/bench cloud-client --bin-dir $(BIN)
 
 # Has the API judged by schemathesis, by requests that it makes up, and used by a client that oapi-codegen makes of the document. Needs
@@ -76,14 +76,14 @@ cloud-client: build
 check-api: build
 	deploy/install.sh python
 	python3 -m venv $(BIN)/schemathesis
-	$(BIN)/schemathesis/bin/pip install -q --disable-pip-version-check --only-binary :all: --require-hashes -r bench/openapi/requirements.txt
-	cd bench/openapi/client && mkdir -p generated && \
-		$(GO) tool oapi-codegen -generate types,client -package generated -o generated/client.go ../../../router/openapi.yaml && \
+	$(BIN)/schemathesis/bin/pip install -q --disable-pip-version-check --only-binary :all: --require-hashes -r bench/interop/openapi/requirements.txt
+	cd bench/interop/openapi/client && mkdir -p generated && \
+		$(GO) tool oapi-codegen -generate types,client -package generated -o generated/client.go ../../../../router/openapi.yaml && \
 		$(GO) build -o $(CURDIR)/$(BIN)/api-client .
 	$(BIN)/bench openapi --bin-dir $(BIN) --python $(BIN)/schemathesis
 
 # These take longest: the others fill the gaps that they leave.
-LONG := ./bench/endtoend ./node/store ./router ./cmd/session-manager ./node/session ./bench/faults ./bench/emulator ./bench/measure/sessions
+LONG := ./bench/endtoend ./cmd/session-manager/internal/app ./node/store ./router ./cmd/session-manager ./node/session ./bench/faults ./bench/emulator ./bench/measure/sessions
 
 # SQLite is C translated to Go. It has nothing for the race detector to watch, and takes three times as long under it. Name no package here
 # that uses sync: others would share its unwatched copies of generic functions.
@@ -92,7 +92,7 @@ UNWATCHED := -gcflags='modernc.org/sqlite/lib=-race=false -d=checkptr=0'
 # All tests, with the race detector, a real etcd and a real Postgres. Vet is check's.
 test: build
 	deploy/install.sh gcc postgres network nginx haproxy node-express pgbouncer openssl chromium promtool curl python
-	TEST_PROGRAMS=$(CURDIR)/$(BIN) $(GO) test -race $(UNWATCHED) -vet=off -p 3 -timeout 20m $(LONG) ./...
+	TEST_PROGRAMS=$(CURDIR)/$(BIN) $(GO) test -race $(UNWATCHED) -vet=off -count=1 -p 3 -timeout 20m $(LONG) ./...
 	deploy/coverage.sh 95 ./ring ./node/ownership
 
 # The same with the newest whatsmeow, in a copy of this tree. PACKAGES="./node/session ./node/store": these alone.
@@ -103,19 +103,19 @@ newest:
 check: export CGO_ENABLED = 0
 check: export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath
 check:
-	@unformatted=$$(gofmt -l bench cmd node ring router); test -z "$$unformatted" || { echo "not formatted: $$unformatted"; exit 1; }
-	@! grep -rnF --include='*.go' --exclude-dir=bubble 'synctest.Test(' bench cmd node ring router || { echo "use bubble.Test"; exit 1; }
+	@unformatted=$$(gofmt -l bench cmd deploy node ring router); test -z "$$unformatted" || { echo "not formatted: $$unformatted"; exit 1; }
+	@! grep -rnF --include='*.go' --exclude-dir=bubble 'synctest.Test(' bench cmd deploy node ring router || { echo "use bubble.Test"; exit 1; }
 	$(GO) vet ./...
 	$(GO) tool staticcheck -checks "$(CHECKS)" ./...
 	$(GO) mod verify
 	$(GO) mod tidy -diff
-	$(GO) test -vet=off ./cmd/session-manager -run 'TestDependencies|TestPackagesSay|TestRulesStand|TestLinksLead'
+	$(GO) test -vet=off ./cmd/session-manager -run 'TestImports|TestPackagesSay|TestRulesStand|TestLinksLead'
 	$(GO) test -vet=off ./bench/emulator -run 'TestRooms'
-	$(GO) run ./cmd/licenses --check
+	$(GO) run ./deploy/tools/licenses --check
 
 # Writes the notices anew, after go.mod has changed.
 licenses:
-	$(GO) run ./cmd/licenses
+	$(GO) run ./deploy/tools/licenses
 
 # Measures the product beside what a user would pick instead, and writes bench/out/<date>/report.md,
 # .json and plots. QUICK=1: minutes, for orientation.

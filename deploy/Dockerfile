@@ -1,5 +1,5 @@
 # The node (the default), and the emulator of WhatsApp (--target emulator): each one static binary, nothing else.
-# cmd/image makes them without a daemon: it knows the instructions below "FROM scratch" that are there now, and refuses others.
+# deploy/tools/image makes them without a daemon: it knows the instructions below "FROM scratch" that are there now, and refuses others.
 FROM golang:1.26-bookworm AS build
 WORKDIR /src
 COPY go.mod go.sum ./

@@ -53,7 +53,7 @@ else
     deploy/standins/build.sh
     deploy/secrets.sh bin/session-manager >"$work/secrets" 2>&1 || { cat "$work/secrets"; fail "no secrets were made"; }
     for program in session-manager whatsapp-emulator; do
-        go run ./cmd/image --tag $program:local "$work/image.tar"
+        go run ./deploy/tools/image --tag $program:local "$work/image.tar"
         docker load -q -i "$work/image.tar"
     done
     docker tag whatsapp-emulator:local session-manager-emulator:local

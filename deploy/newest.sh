@@ -20,7 +20,7 @@ cd "$copy"
 go get "$module@${WHATSMEOW:-latest}"
 go mod tidy
 tried=$(go list -m -f '{{.Version}}' $module)
-go run ./cmd/licenses # else the notices are those of the pinned version
+go run ./deploy/tools/licenses # else the notices are those of the pinned version
 echo "whatsmeow $tried, pinned is $pinned"
 
 summary() {

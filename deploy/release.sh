@@ -17,7 +17,7 @@ trap 'rm -rf "$work"' EXIT
 out=$PWD/bin/release
 rm -rf "$out"
 mkdir -p "$out"
-go build -o "$work/image" ./cmd/image
+go build -o "$work/image" ./deploy/tools/image
 go build -modfile=deploy/tools.mod -o "$work/nfpm" github.com/goreleaser/nfpm/v2/cmd/nfpm
 
 for ARCH in amd64 arm64; do

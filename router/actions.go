@@ -8,7 +8,7 @@ import (
 	"session-manager/router/admin"
 	"session-manager/router/api"
 	"session-manager/router/call"
-	"session-manager/router/console"
+	"session-manager/router/internal/console"
 	"session-manager/router/keys"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	"session-manager/node/ownership"
 	"session-manager/router/call"
-	"session-manager/router/cloud"
+	"session-manager/router/internal/cloud"
 	"session-manager/router/keys"
 )
 

@@ -122,7 +122,7 @@ func TestFilesGoToTheNextOwner(t *testing.T) {
 	two.world.session, three.world.session = first, second
 	one := start(t, elsewhere(two.peer), nil)
 	first.failed = ownership.ErrReleased
-	first.read = func() { one.world.move(51, Location{Owner: "n3", Address: three.peer}) }
+	first.read = func() { one.world.move(51, account.OwnerLocation{Owner: "n3", Address: three.peer}) }
 	body, kind := form(file, "to=5491100000002", "type=document")
 	if a := ask(t, "POST", "http://"+one.public+"/send", body, cliente, kind); a.code != 200 {
 		t.Fatalf("%d %s", a.code, a.body)

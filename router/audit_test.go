@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
-	"session-manager/node/fake/syncbuffer"
+	"session-manager/node/lib/syncbuffer"
 )
 
 // Who is refused, and who orders, leaves one line: the key's name, the route, the request.
@@ -72,8 +72,8 @@ func TestFaultC10AnswersTellNothing(t *testing.T) {
 	w.ready = errors.New("failed to connect to `user=sm database=prod`: 10.1.2.3:5432 (pg.internal): dial error")
 	w.localErr = errors.New("etcd http://etcd1.internal:2379: context deadline exceeded")
 	w.orderErr = errors.New("etcd http://etcd1.internal:2379: no leader")
-	w.at[51] = Location{Placement: "n1", PlacementMine: true}
-	w.at[52] = Location{Owner: "n2", Address: "127.0.0.1:1"}
+	w.at[51] = account.OwnerLocation{Placement: "n1", PlacementMine: true}
+	w.at[52] = account.OwnerLocation{Owner: "n2", Address: "127.0.0.1:1"}
 	r := start(t, w, func(c *Config) { c.Limits.Look, c.Limits.Answer = 300*time.Millisecond, 300*time.Millisecond })
 	for _, at := range []string{r.public, r.trusted, r.peer} {
 		for _, request := range [][3]string{{"GET", "/readyz", ""}, {"GET", "/health", ""}, {"GET", "/status", "51"}, {"POST", "/send", "51"},
@@ -97,7 +97,7 @@ func TestFaultC10LastErrorsTellNothing(t *testing.T) {
 	w := newWorld()
 	w.session = newFakeSession(account.Snapshot{State: account.Error, LastError: account.ErrorInfo{Code: "STORE",
 		Message: `FATAL: role "sm" does not exist at pg.internal:5432`}})
-	w.at[51] = Location{Owner: "n1", Mine: true}
+	w.at[51] = account.OwnerLocation{Owner: "n1", Mine: true}
 	w.away = errors.New("proxy pg.internal:3128: the host does not exist")
 	w.note = "etcd http://sm.internal:2379 does not exist"
 	r := start(t, w, nil)

@@ -29,7 +29,7 @@ func locked(t *testing.T, change func(*Config)) (r *running, key string) {
 	}
 	w := newWorld()
 	w.session = newFakeSession(account.Snapshot{State: account.Ready})
-	w.at[51], w.at[52] = Location{Owner: "n1", Mine: true}, Location{Owner: "n1", Mine: true}
+	w.at[51], w.at[52] = account.OwnerLocation{Owner: "n1", Mine: true}, account.OwnerLocation{Owner: "n1", Mine: true}
 	return start(t, w, func(c *Config) {
 		c.Keys, c.Peers = file, proving(c.Node, "s")
 		if change != nil {
@@ -140,7 +140,7 @@ func TestBodyCutOff(t *testing.T) {
 	w := newWorld()
 	session := newFakeSession(account.Snapshot{State: account.Ready})
 	w.session = session
-	w.at[51] = Location{Owner: "n1", Mine: true}
+	w.at[51] = account.OwnerLocation{Owner: "n1", Mine: true}
 	r := start(t, w, nil)
 	for _, text := range []string{
 		fmt.Sprintf("Content-Length: %d\r\n\r\n%s", len(body)+1, body),

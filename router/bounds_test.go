@@ -15,9 +15,9 @@ import (
 func TestFaultB7OneClienteKeepsNobodyWaiting(t *testing.T) {
 	two := owner(t, func(c *Config) { c.Limits.InFlight = 4 })
 	release := sticky(t, two)
-	two.world.move(52, Location{Owner: "n2", Mine: true})
+	two.world.move(52, account.OwnerLocation{Owner: "n2", Mine: true})
 	r := streaming(t, two, nil)
-	r.world.move(52, Location{Owner: "n2", Address: two.peer})
+	r.world.move(52, account.OwnerLocation{Owner: "n2", Address: two.peer})
 	var all sync.WaitGroup
 	defer all.Wait()
 	defer release()
@@ -70,7 +70,7 @@ func TestFaultB7WaitingIsCountedByKey(t *testing.T) {
 		t.Errorf("a second one with the same key: %d %s", got.code, got.body)
 	}
 	waits(some, 2)
-	w.move(52, Location{Owner: "n1", Mine: true})
+	w.move(52, account.OwnerLocation{Owner: "n1", Mine: true})
 }
 
 // The operator's routes have a bound of their own.
@@ -111,9 +111,9 @@ func TestFaultD4ReadsAreAnsweredInTime(t *testing.T) {
 	}
 	silent, _ := stub(t, silence)
 	w := newWorld()
-	w.at[51] = Location{Owner: "n2", Address: silent}        // it stands still
-	w.at[52] = Location{Owner: "n3", Address: "127.0.0.1:1"} // it is away
-	w.at[53] = Location{}                                    // nobody's, and no taker
+	w.at[51] = account.OwnerLocation{Owner: "n2", Address: silent}        // it stands still
+	w.at[52] = account.OwnerLocation{Owner: "n3", Address: "127.0.0.1:1"} // it is away
+	w.at[53] = account.OwnerLocation{}                                    // nobody's, and no taker
 	r := start(t, w, limits)
 	for _, c := range []ownership.Cliente{51, 52, 53} {
 		for _, request := range []struct{ method, path string }{

@@ -37,7 +37,7 @@ func TestWhoMayCall(t *testing.T) {
 	w := newWorld()
 	w.session = newFakeSession(account.Snapshot{State: account.Ready})
 	for _, c := range []ownership.Cliente{51, 52} {
-		w.at[c] = Location{Owner: "n1", Mine: true}
+		w.at[c] = account.OwnerLocation{Owner: "n1", Mine: true}
 	}
 	r := start(t, w, func(c *Config) { c.Keys = set })
 	spoofed := []string{"X-Forwarded-For: 127.0.0.1", "X-Real-IP: 127.0.0.1", "Forwarded: for=127.0.0.1", "Host: 127.0.0.1",

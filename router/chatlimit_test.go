@@ -15,7 +15,7 @@ func TestLimitOnNewChatsIsTemporaryInBothFormats(t *testing.T) {
 		s.sendErr = &account.Refusal{Code: code, Until: until}
 		w := newWorld()
 		w.session = s
-		w.at[51] = Location{Owner: "n1", Mine: true}
+		w.at[51] = account.OwnerLocation{Owner: "n1", Mine: true}
 		r := start(t, w, nil)
 		for _, c := range []struct{ path, body, want string }{
 			{"/send", `{"to":"5491100000002","message":"hola"}`, `"code":"REACHOUT_LOCKED"`},

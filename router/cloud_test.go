@@ -44,7 +44,7 @@ func TestCloudRequests(t *testing.T) {
 		t.Fatal(err)
 	}
 	w := newWorld()
-	w.at[51] = Location{Owner: "n1", Mine: true}
+	w.at[51] = account.OwnerLocation{Owner: "n1", Mine: true}
 	s := newFakeSession(account.Snapshot{State: account.Ready})
 	w.session = s
 	w.known = false

@@ -18,9 +18,9 @@ func TestContacts(t *testing.T) {
 	owning, asking := newWorld(), newWorld()
 	owning.session = s
 	owner := start(t, owning, nil)
-	owning.move(51, Location{Owner: "n1", Mine: true})
+	owning.move(51, account.OwnerLocation{Owner: "n1", Mine: true})
 	other := start(t, asking, func(c *Config) { c.Node = "n2" })
-	asking.move(51, Location{Owner: "n1", Address: owner.peer})
+	asking.move(51, account.OwnerLocation{Owner: "n1", Address: owner.peer})
 	const eva = `"exists":true,"phone":"5491155550001","lid":"9@lid","jid":"5491155550001@s.whatsapp.net",` +
 		`"business_name":"Eva","username":null}`
 	for _, node := range []*running{owner, other} {
@@ -57,7 +57,7 @@ func TestContactsRefused(t *testing.T) {
 	w := newWorld()
 	w.session = s
 	r := start(t, w, nil)
-	w.move(51, Location{Owner: "n1", Mine: true})
+	w.move(51, account.OwnerLocation{Owner: "n1", Mine: true})
 	check := func(body string) answer { return ask(t, "POST", "http://"+r.public+"/contacts/check", body, cliente) }
 	s.contacts = []account.Contact{{Input: "Eva", Err: account.ErrInvalidRecipient}}
 	if got := check(`{"numbers":["Eva"]}`); got.code != 200 || !strings.Contains(got.body, `"error":{"code":"INVALID_RECIPIENT"`) {
@@ -104,7 +104,7 @@ func TestSendWhileLookupsAreThrottled(t *testing.T) {
 	w := newWorld()
 	w.session = s
 	r := start(t, w, nil)
-	w.move(51, Location{Owner: "n1", Mine: true})
+	w.move(51, account.OwnerLocation{Owner: "n1", Mine: true})
 	got := ask(t, "POST", "http://"+r.public+"/send", `{"to":"5491100000001","message":"hola"}`, cliente)
 	if got.code != 429 || !strings.Contains(got.body, `"WHATSAPP_RATE_LIMITED"`) || !strings.Contains(got.body, `"retryable":true`) ||
 		got.header.Get("Retry-After") != "42" {

@@ -86,7 +86,7 @@ func (w *world) set(situation string, soon time.Time) {
 	case "pairing fails":
 		s.renew = errorOf(why)
 	}
-	w.session, w.at[51] = s, Location{Owner: "n1", Mine: true}
+	w.session, w.at[51] = s, account.OwnerLocation{Owner: "n1", Mine: true}
 }
 
 // errorOf is the error that says so.
@@ -169,7 +169,7 @@ func TestFaultA11Refusals(t *testing.T) {
 			s.sendErr = fmt.Errorf("wrapped: %w", row.err)
 			w := newWorld()
 			w.session = s
-			w.at[51] = Location{Owner: "n1", Mine: true}
+			w.at[51] = account.OwnerLocation{Owner: "n1", Mine: true}
 			r := start(t, w, nil)
 			got := ask(t, "POST", "http://"+r.public+"/send", `{"to":"5491100000002","message":"hola"}`, cliente)
 			if want := `{"error":true,` + row.want; got.code != row.code || got.said() != want {
@@ -218,7 +218,7 @@ func TestSendWaitsForReady(t *testing.T) {
 	s := newFakeSession(account.Snapshot{State: account.Reconnecting})
 	w := newWorld()
 	w.session = s
-	w.at[51] = Location{Owner: "n1", Mine: true}
+	w.at[51] = account.OwnerLocation{Owner: "n1", Mine: true}
 	r := start(t, w, nil)
 	time.AfterFunc(100*time.Millisecond, func() { s.to(account.Snapshot{State: account.Ready}) })
 	if got := ask(t, "POST", "http://"+r.public+"/send", `{"to":"5491100000002","message":"hola"}`, cliente); got.code != 200 {

@@ -17,8 +17,8 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/events"
 	"session-manager/node/ownership"
+	"session-manager/router/internal/sse"
 	"session-manager/router/keys"
-	"session-manager/router/sse"
 )
 
 // fakeEvents is the log of cliente 51, and of no other.
@@ -91,8 +91,8 @@ func (f *fakeEvents) Sent(_ context.Context, _ ownership.Cliente, id string) (ac
 	return ack, time.Unix(1, 0), ok, nil
 }
 
-// listener is an open stream.
-type listener struct {
+// openStream is an open stream.
+type openStream struct {
 	t      *testing.T
 	answer *http.Response
 	in     *bufio.Reader
@@ -100,7 +100,7 @@ type listener struct {
 }
 
 // listen opens a stream, with headers given as "Name: value".
-func listen(t *testing.T, address string, headers ...string) *listener {
+func listen(t *testing.T, address string, headers ...string) *openStream {
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+address+"/events", nil)
@@ -124,7 +124,7 @@ func listen(t *testing.T, address string, headers ...string) *listener {
 		text, _ := io.ReadAll(answer.Body)
 		t.Fatalf("%d %v %s", answer.StatusCode, answer.Header, text)
 	}
-	l := &listener{t, answer, bufio.NewReader(answer.Body), cancel}
+	l := &openStream{t, answer, bufio.NewReader(answer.Body), cancel}
 	if got := l.next(); !strings.HasPrefix(got, "retry: ") {
 		t.Errorf("it begins with %q", got)
 	}
@@ -132,7 +132,7 @@ func listen(t *testing.T, address string, headers ...string) *listener {
 }
 
 // next returns the next block, or "" at the end.
-func (l *listener) next() string {
+func (l *openStream) next() string {
 	l.t.Helper()
 	var all strings.Builder
 	for {
@@ -150,7 +150,7 @@ func (l *listener) next() string {
 	}
 }
 
-func (l *listener) wants(texts ...string) {
+func (l *openStream) wants(texts ...string) {
 	l.t.Helper()
 	for _, text := range texts {
 		if got := l.next(); !strings.Contains(got, `"text":"`+text+`"`) {
@@ -186,7 +186,7 @@ func TestStreamOfEvents(t *testing.T) {
 	three := owner(t, func(c *Config) { c.Node = "n3" })
 	three.world.events = two.world.events
 	three.world.events.own(t)
-	one.world.move(51, Location{Owner: "n3", Address: three.peer})
+	one.world.move(51, account.OwnerLocation{Owner: "n3", Address: three.peer})
 	listen(t, one.public, cliente, "Last-Event-ID: 3").wants("meanwhile")
 }
 
@@ -224,7 +224,7 @@ func TestStreamsBetweenNodesAreBounded(t *testing.T) {
 		two := owner(t, row.owner)
 		two.world.events.own(t)
 		one := start(t, elsewhere(two.peer), row.other)
-		var last *listener
+		var last *openStream
 		for range 3 {
 			last = listen(t, one.public, cliente)
 		}

@@ -7,7 +7,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
-	forms "session-manager/router/form"
+	forms "session-manager/router/internal/form"
 )
 
 // Generated clients validate a request against the schema before they send it.

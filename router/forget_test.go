@@ -13,7 +13,7 @@ import (
 func TestForgetPerson(t *testing.T) {
 	w := newWorld()
 	var outcome error
-	w.move(51, Location{Mine: true})
+	w.move(51, account.OwnerLocation{Mine: true})
 	w.session = &commanded{newFakeSession(account.Snapshot{State: account.Reconnecting}), func(c account.Command) error {
 		if forget, ok := c.(*account.ForgetPerson); !ok || forget.Who != "+54 9 11 5555 0001" {
 			return fmt.Errorf("%T %+v", c, c)

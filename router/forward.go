@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"session-manager/node/codes"
-	"session-manager/router/accesslog"
 	"session-manager/router/call"
+	"session-manager/router/internal/accesslog"
 	"session-manager/router/peer"
 )
 

@@ -19,7 +19,9 @@ type asked struct {
 	list []ownership.Cliente
 }
 
-func (a *asked) Locate(ownership.Cliente) Location { return Location{Owner: "n1", Mine: true} }
+func (a *asked) Locate(ownership.Cliente) account.OwnerLocation {
+	return account.OwnerLocation{Owner: "n1", Mine: true}
+}
 
 func (a *asked) Running(c ownership.Cliente) (account.Session, ownership.Token, bool) {
 	a.list = append(a.list, c)

@@ -25,9 +25,9 @@ func owned(t *testing.T, do func(account.Command) error) []*running {
 	owning, asking := newWorld(), newWorld()
 	owning.session = &commanded{newFakeSession(account.Snapshot{State: account.Ready}), do}
 	owner := start(t, owning, nil)
-	owning.move(51, Location{Owner: "n1", Mine: true})
+	owning.move(51, account.OwnerLocation{Owner: "n1", Mine: true})
 	other := start(t, asking, func(c *Config) { c.Node = "n2" })
-	asking.move(51, Location{Owner: "n1", Address: owner.peer})
+	asking.move(51, account.OwnerLocation{Owner: "n1", Address: owner.peer})
 	return []*running{owner, other}
 }
 

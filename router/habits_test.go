@@ -11,7 +11,7 @@ import (
 func TestImagesOfOtherSites(t *testing.T) {
 	w := newWorld()
 	w.session = newFakeSession(account.Snapshot{State: account.Ready})
-	w.at[51] = Location{Owner: "n1", Mine: true}
+	w.at[51] = account.OwnerLocation{Owner: "n1", Mine: true}
 	r := start(t, w, nil)
 	for headers, want := range map[string]int{
 		"Sec-Fetch-Site: cross-site|Sec-Fetch-Mode: no-cors": 403, "Sec-Fetch-Site: cross-site": 403,
@@ -29,7 +29,7 @@ func TestImagesOfOtherSites(t *testing.T) {
 func TestUnknownParameters(t *testing.T) {
 	w := newWorld()
 	w.session = newFakeSession(account.Snapshot{State: account.Ready})
-	w.at[51] = Location{Owner: "n1", Mine: true}
+	w.at[51] = account.OwnerLocation{Owner: "n1", Mine: true}
 	r := start(t, w, nil)
 	for path, want := range map[string]string{
 		"/events?cliente_id=51": "There is no parameter cliente_id: want types", "/sessions?status=ERROR": "want limit, cursor, state, owner",

@@ -14,7 +14,7 @@ import (
 func TestHostileHTTP(t *testing.T) {
 	w := newWorld()
 	w.session = newFakeSession(account.Snapshot{State: account.Ready})
-	w.at[51] = Location{Owner: "n1", Mine: true}
+	w.at[51] = account.OwnerLocation{Owner: "n1", Mine: true}
 	r := start(t, w, func(c *Config) { c.Limits.Read, c.Limits.Body = 4*time.Second, 4096 })
 	head := "POST /send HTTP/1.1\r\nHost: x\r\nX-Cliente-Id: 51\r\n"
 	for name, row := range map[string]struct{ request, want string }{
@@ -60,7 +60,7 @@ func TestHostileHTTP(t *testing.T) {
 // A panic in a session's code is one 500.
 func TestPanicIsOneAnswer(t *testing.T) {
 	w := newWorld() // its session is nil
-	w.at[51] = Location{Owner: "n1", Mine: true}
+	w.at[51] = account.OwnerLocation{Owner: "n1", Mine: true}
 	r := start(t, w, nil)
 	got := ask(t, "GET", "http://"+r.public+"/status", "", cliente)
 	if want := `{"error":true,"code":"INTERNAL_ERROR","message":"Internal error"}`; got.code != 500 || got.said() != want {

@@ -17,7 +17,7 @@ func TestKeptConnectionHearsWhatPrecedesAnswers(t *testing.T) {
 	const read = time.Second
 	w := newWorld()
 	w.session = newFakeSession(account.Snapshot{State: account.Ready})
-	w.at[51] = Location{Owner: "n1", Mine: true}
+	w.at[51] = account.OwnerLocation{Owner: "n1", Mine: true}
 	r := start(t, w, func(c *Config) { c.Limits.Read, c.Limits.Idle = read, time.Minute })
 	for name, row := range map[string]struct{ request, want string }{
 		"asking first": {"POST /send HTTP/1.1\r\nHost: x\r\nX-Cliente-Id: 51\r\nExpect: 100-continue\r\nContent-Length: 2\r\n\r\n",

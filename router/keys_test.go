@@ -123,7 +123,7 @@ func TestKeysOfTheCluster(t *testing.T) {
 		t.Fatal(err)
 	}
 	w := newWorld()
-	w.at[51] = Location{Owner: "n1", Mine: true}
+	w.at[51] = account.OwnerLocation{Owner: "n1", Mine: true}
 	w.session = newFakeSession(account.Snapshot{State: account.Ready})
 	var nodes []*running
 	for range 2 {
@@ -234,7 +234,7 @@ func TestKeysThatCannotBeMade(t *testing.T) {
 func TestRateLimit(t *testing.T) {
 	w := newWorld()
 	for _, c := range []ownership.Cliente{51, 52} {
-		w.at[c] = Location{Owner: "n1", Mine: true}
+		w.at[c] = account.OwnerLocation{Owner: "n1", Mine: true}
 	}
 	w.session = newFakeSession(account.Snapshot{State: account.Ready})
 	r := start(t, w, func(c *Config) { c.Limits.Rate = 0.01 }) // one, and the next after 100 s

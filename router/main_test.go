@@ -19,9 +19,9 @@ import (
 	"go.uber.org/goleak"
 
 	"session-manager/node/account"
-	"session-manager/node/entrance"
 	"session-manager/node/ownership"
 	"session-manager/router/admin"
+	"session-manager/router/listener"
 )
 
 func TestMain(m *testing.M) {
@@ -160,7 +160,7 @@ func (s *fakeSession) messages() []account.Message {
 // world is what a router asks of the rest of its node.
 type world struct {
 	mu       sync.Mutex // guards what follows
-	at       map[ownership.Cliente]Location
+	at       map[ownership.Cliente]account.OwnerLocation
 	changed  chan struct{}
 	session  account.Session
 	localErr error
@@ -178,10 +178,10 @@ type world struct {
 }
 
 func newWorld() *world {
-	return &world{at: make(map[ownership.Cliente]Location), changed: make(chan struct{}), known: true, events: &fakeEvents{}}
+	return &world{at: make(map[ownership.Cliente]account.OwnerLocation), changed: make(chan struct{}), known: true, events: &fakeEvents{}}
 }
 
-func (w *world) Locate(c ownership.Cliente) Location {
+func (w *world) Locate(c ownership.Cliente) account.OwnerLocation {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.at[c]
@@ -199,7 +199,7 @@ func (w *world) InVain() error {
 	return w.vain
 }
 
-func (w *world) move(c ownership.Cliente, at Location) {
+func (w *world) move(c ownership.Cliente, at account.OwnerLocation) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.at[c] = at
@@ -291,7 +291,7 @@ func startSecure(t testing.TB, w *world, change func(*Config), secure func(net.L
 			l = secure(l)
 		}
 		if address != &run.peer { // as at a node, connections wait for the rest of a refused request
-			l = entrance.Bound(l, "public", entrance.Bounds{Most: 10000}, entrance.NewMetrics(prometheus.NewRegistry()), cfg.Log)
+			l = listener.Bound(l, "public", listener.Bounds{Most: 10000}, listener.NewMetrics(prometheus.NewRegistry()), cfg.Log)
 		}
 		listeners = append(listeners, l)
 		serving.Go(func() {

@@ -8,8 +8,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"session-manager/router/call"
-	"session-manager/router/edge"
-	"session-manager/router/quota"
+	"session-manager/router/internal/edge"
+	"session-manager/router/internal/quota"
 )
 
 type metrics struct {

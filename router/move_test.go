@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
-	"session-manager/node/fake/syncbuffer"
+	"session-manager/node/lib/syncbuffer"
 	"session-manager/node/ownership"
 	"session-manager/router/peer"
 )
@@ -23,7 +23,7 @@ func TestRequestsFollowAMove(t *testing.T) {
 	one := start(t, w, nil)
 	begun := time.Now()
 	time.AfterFunc(150*time.Millisecond, func() {
-		w.move(51, Location{Owner: "n2", Address: two.peer})
+		w.move(51, account.OwnerLocation{Owner: "n2", Address: two.peer})
 	})
 	if got := ask(t, "POST", "http://"+one.public+"/send", body, cliente); got.code != 200 {
 		t.Errorf("%d %s", got.code, got.body)
@@ -47,14 +47,14 @@ func TestNoOwnerInTime(t *testing.T) {
 func TestNobodyWaitsInVain(t *testing.T) {
 	two := owner(t, nil)
 	for name, c := range map[string]struct {
-		at     Location
+		at     account.OwnerLocation
 		method string
 		code   int
 		says   string
 	}{
-		"nobody to ask":     {Location{}, "GET", 503, "no lease: etcd is away"},
-		"nobody answers":    {Location{Owner: "n2", Address: "127.0.0.1:1"}, "POST", 503, "no lease: etcd is away"},
-		"the owner answers": {Location{Owner: "n2", Address: two.peer}, "POST", 200, "3EB0ID"},
+		"nobody to ask":     {account.OwnerLocation{}, "GET", 503, "no lease: etcd is away"},
+		"nobody answers":    {account.OwnerLocation{Owner: "n2", Address: "127.0.0.1:1"}, "POST", 503, "no lease: etcd is away"},
+		"the owner answers": {account.OwnerLocation{Owner: "n2", Address: two.peer}, "POST", 200, "3EB0ID"},
 	} {
 		w := newWorld()
 		w.at[51] = c.at
@@ -108,8 +108,8 @@ func TestSendMovesOn(t *testing.T) {
 	s.sendErr = fmt.Errorf("write: %w", ownership.ErrFenced)
 	w := newWorld()
 	w.session = s
-	w.at[51] = Location{Owner: "n1", Mine: true}
-	s.onSend = func() { w.move(51, Location{Owner: "n2", Address: two.peer}) }
+	w.at[51] = account.OwnerLocation{Owner: "n1", Mine: true}
+	s.onSend = func() { w.move(51, account.OwnerLocation{Owner: "n2", Address: two.peer}) }
 	one := start(t, w, nil)
 	if got := ask(t, "POST", "http://"+one.public+"/send", body, cliente); got.code != 200 {
 		t.Errorf("%d %s", got.code, got.body)
@@ -196,7 +196,7 @@ func TestRequestToANodeThatIsGone(t *testing.T) {
 	if _, err := c.Read(make([]byte, 1)); err != nil { // the request is there
 		t.Fatal(err)
 	}
-	w.move(51, Location{Owner: "n1", Address: successor.peer})
+	w.move(51, account.OwnerLocation{Owner: "n1", Address: successor.peer})
 	r.Forsake(silent.Addr().String())
 	select {
 	case got := <-done:

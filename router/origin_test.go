@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"session-manager/node/account"
-	"session-manager/router/edge"
+	"session-manager/router/internal/edge"
 )
 
 // raw makes a request of that head and returns the answer's first bytes.
@@ -29,7 +29,7 @@ func TestFaultC3PagesOfElsewhere(t *testing.T) {
 	locked, _ := locked(t, origins)
 	w := newWorld()
 	w.session = newFakeSession(account.Snapshot{State: account.Ready})
-	w.at[51] = Location{Owner: "n1", Mine: true}
+	w.at[51] = account.OwnerLocation{Owner: "n1", Mine: true}
 	open := start(t, w, origins)
 	routes := []string{"PUT /drains/node1", "DELETE /owners/51/target", "POST /send", "GET /status", "GET /cluster", "GET /metrics", "GET /",
 		"GET /livez", "GET /health",

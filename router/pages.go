@@ -3,7 +3,7 @@ package router
 import (
 	"session-manager/router/admin"
 	"session-manager/router/call"
-	"session-manager/router/console"
+	"session-manager/router/internal/console"
 	"session-manager/router/keys"
 )
 

@@ -111,7 +111,7 @@ func TestPeople(t *testing.T) {
 	w := newWorld()
 	w.session = s
 	r := start(t, w, nil)
-	w.move(51, Location{Owner: "n1", Mine: true})
+	w.move(51, account.OwnerLocation{Owner: "n1", Mine: true})
 	const group = "/groups/120363000000000001@g.us/picture"
 	const link = `{"url":"https://pps.whatsapp.net/1","id":"7","expires_at":"2026-01-02T03:04:05.000Z"}`
 	for _, c := range []struct {

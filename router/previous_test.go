@@ -71,7 +71,7 @@ func TestCallsThatNameTheirAccountInThePath(t *testing.T) {
 func TestReadsOfASessionThatBegins(t *testing.T) {
 	w := newWorld()
 	w.session = newFakeSession(account.Snapshot{State: account.Reconnecting, Since: time.Now()})
-	w.at[51] = Location{PlacementMine: true} // it is begun for the request
+	w.at[51] = account.OwnerLocation{PlacementMine: true} // it is begun for the request
 	r := start(t, w, func(c *Config) { c.Limits.Look = 50 * time.Millisecond })
 	least := time.Hour // the shortest of several, because the machine may stall
 	for range 10 {

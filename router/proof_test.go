@@ -12,7 +12,7 @@ import (
 
 	"session-manager/bench/testkit/ca"
 	"session-manager/node/account"
-	"session-manager/node/fake/syncbuffer"
+	"session-manager/node/lib/syncbuffer"
 	"session-manager/router/peer"
 )
 
@@ -85,7 +85,7 @@ func TestFaultC6WithTLS(t *testing.T) {
 	a := ca.New(t)
 	own := newWorld()
 	own.session = newFakeSession(account.Snapshot{State: account.Ready})
-	own.at[51] = Location{Owner: "n2", Mine: true}
+	own.at[51] = account.OwnerLocation{Owner: "n2", Mine: true}
 	two := startSecure(t, own, func(c *Config) { c.Node = "n2"; c.Peers = proving("n2", "s") }, byTLS(sideOf(t, a, a).server))
 	w := elsewhere(two.peer)
 	to := peer.Other{Name: "n2", Address: two.peer}

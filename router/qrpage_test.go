@@ -16,7 +16,7 @@ func TestFaultD6DefaultCliente(t *testing.T) {
 	s := newFakeSession(account.Snapshot{State: account.QRRequired, QR: "code"})
 	w := newWorld()
 	w.session = s
-	w.at[51] = Location{Owner: "n1", Mine: true}
+	w.at[51] = account.OwnerLocation{Owner: "n1", Mine: true}
 	r := start(t, w, func(c *Config) { c.DefaultCliente = 51 })
 	for _, call := range []struct{ method, path, want string }{
 		{"GET", "/status", `"state":"QR_REQUIRED","status":"QR_REQUIRED"`},
@@ -42,7 +42,7 @@ func TestFaultD6PageForABrowser(t *testing.T) {
 	s := newFakeSession(account.Snapshot{State: account.Initializing})
 	w := newWorld()
 	w.session = s
-	w.at[51] = Location{Owner: "n1", Mine: true}
+	w.at[51] = account.OwnerLocation{Owner: "n1", Mine: true}
 	r := start(t, w, nil)
 	for _, step := range []struct {
 		now  account.Snapshot

@@ -14,7 +14,7 @@ import (
 
 	"session-manager/bench/testkit/ca"
 	"session-manager/node/account"
-	"session-manager/node/keyless"
+	"session-manager/node/lib/autokey"
 	"session-manager/node/ownership"
 )
 
@@ -41,8 +41,8 @@ func TestTheOwnerGetsReports(t *testing.T) {
 	here.session, there.session = newFakeSession(account.Snapshot{}), session
 	owner := start(t, there, nil)
 	first := start(t, here, nil)
-	there.move(51, Location{Owner: "n2", Mine: true})
-	here.move(51, Location{Owner: "n2", Address: owner.peer})
+	there.move(51, account.OwnerLocation{Owner: "n2", Mine: true})
+	here.move(51, account.OwnerLocation{Owner: "n2", Address: owner.peer})
 	for i, base := range []string{owner.public, first.public, first.public,
 		first.public} { // the first forward is by HTTP, the last by a stream
 		if i == 3 {
@@ -54,7 +54,7 @@ func TestTheOwnerGetsReports(t *testing.T) {
 		}
 		eventually(t, fmt.Sprint("word of send ", i), func() bool { return len(session.tolds()) == i+1 })
 	}
-	if keys := session.keys(); !slices.Equal(keys, session.tolds()) || !keyless.Is(keys[0]) {
+	if keys := session.keys(); !slices.Equal(keys, session.tolds()) || !autokey.Is(keys[0]) {
 		t.Errorf("sent %q, told %q", keys, session.tolds())
 	}
 	// A caller's own key needs no word, and a caller cannot make a key that looks minted.
@@ -63,7 +63,7 @@ func TestTheOwnerGetsReports(t *testing.T) {
 		t.Errorf("%+v", a)
 	}
 	if a := ask(t, http.MethodPost, "http://"+owner.public+"/send", toldBody, "X-Cliente-Id: 51",
-		"Idempotency-Key: "+keyless.NewKey()); a.code != 400 {
+		"Idempotency-Key: "+autokey.NewKey()); a.code != 400 {
 		t.Errorf("%+v", a)
 	}
 }
@@ -74,7 +74,7 @@ func TestNoReportWithoutACaller(t *testing.T) {
 	session := newFakeSession(account.Snapshot{State: account.Ready})
 	w.session = session
 	run := start(t, w, nil)
-	w.move(51, Location{Owner: "n1", Mine: true})
+	w.move(51, account.OwnerLocation{Owner: "n1", Mine: true})
 	for _, err := range []error{ownership.ErrUnknownOutcome, account.ErrStoreUnavailable, account.ErrBusy} {
 		session.mu.Lock()
 		session.sendErr = err
@@ -122,7 +122,7 @@ func TestNoReportWithoutACaller(t *testing.T) {
 func TestTheOwnerGetsReportsByTLS(t *testing.T) {
 	w := newWorld()
 	session := newFakeSession(account.Snapshot{State: account.Ready})
-	w.session, w.at[51] = session, Location{Owner: "n1", Mine: true}
+	w.session, w.at[51] = session, account.OwnerLocation{Owner: "n1", Mine: true}
 	var serving sync.WaitGroup
 	t.Cleanup(serving.Wait) // after the shutdown
 	run := start(t, w, nil)
@@ -184,8 +184,8 @@ func moved(t *testing.T) (first, second, third *running, answered, next *fakeSes
 		w.session = session
 		*at = start(t, w, nil)
 	}
-	second.world.move(51, Location{Owner: "n2", Mine: true})
-	first.world.move(51, Location{Owner: "n2", Address: second.peer, Epoch: ownership.Token{Generation: 1, Revision: 7}})
+	second.world.move(51, account.OwnerLocation{Owner: "n2", Mine: true})
+	first.world.move(51, account.OwnerLocation{Owner: "n2", Address: second.peer, Epoch: ownership.Token{Generation: 1, Revision: 7}})
 	return first, second, third, answered, next
 }
 
@@ -199,14 +199,14 @@ func TestReportsFollowTheCliente(t *testing.T) {
 			}
 			eventually(t, "a stream", func() bool { return first.toNodes.Streams(second.peer) })
 		}
-		answered.onSend = func() { second.world.move(51, Location{}) } // nobody's for a moment
+		answered.onSend = func() { second.world.move(51, account.OwnerLocation{}) } // nobody's for a moment
 		if a := ask(t, http.MethodPost, "http://"+first.public+"/send", toldBody, cliente); a.code != 200 {
 			t.Fatalf("%+v", a)
 		}
 		eventually(t, "the report waits for an owner", func() bool { return second.reports.waits() })
-		second.world.move(51, Location{Owner: "n3", Address: third.peer, Epoch: ownership.Token{Generation: 1, Revision: 8}})
+		second.world.move(51, account.OwnerLocation{Owner: "n3", Address: third.peer, Epoch: ownership.Token{Generation: 1, Revision: 8}})
 		eventually(t, "the report has reached a node without the session", func() bool { return third.reports.waits() })
-		third.world.move(51, Location{Owner: "n3", Mine: true})
+		third.world.move(51, account.OwnerLocation{Owner: "n3", Mine: true})
 		eventually(t, "the next owner gets it", func() bool { return len(next.tolds()) == 1 })
 		if keys := answered.keys(); !slices.Equal(keys, next.tolds()) || len(answered.tolds()) != 0 {
 			t.Errorf("sent %q, told %q, and the former owner %q", keys, next.tolds(), answered.tolds())
@@ -222,8 +222,8 @@ func TestLatestReportsReachTheNextOwner(t *testing.T) {
 	}
 	eventually(t, "the owner is told", func() bool { return len(answered.tolds()) == 1 })
 	first.Forsake(second.peer) // which stands in the directory for a moment more
-	third.world.move(51, Location{Owner: "n3", Mine: true})
-	first.world.move(51, Location{Owner: "n3", Address: third.peer, Epoch: ownership.Token{Generation: 1, Revision: 8}})
+	third.world.move(51, account.OwnerLocation{Owner: "n3", Mine: true})
+	first.world.move(51, account.OwnerLocation{Owner: "n3", Address: third.peer, Epoch: ownership.Token{Generation: 1, Revision: 8}})
 	eventually(t, "the next owner gets it", func() bool { return len(next.tolds()) == 1 })
 	if !slices.Equal(answered.tolds(), next.tolds()) {
 		t.Errorf("told %q, then %q", answered.tolds(), next.tolds())

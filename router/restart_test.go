@@ -56,16 +56,16 @@ func TestFaultF8ReadGoesOn(t *testing.T) {
 	w := newWorld()
 	leaving := newFakeSession(account.Snapshot{State: account.Initializing, Pending: true, Since: time.Now()})
 	w.session = leaving
-	w.at[51] = Location{Owner: "n1", Mine: true}
+	w.at[51] = account.OwnerLocation{Owner: "n1", Mine: true}
 	one := start(t, w, nil)
 	for _, c := range []struct{ method, path, body, want string }{
 		{"GET", "/status", "", `"state":"READY"`}, {"POST", "/send", body, `"message_id"`},
 	} {
 		leaving.to(account.Snapshot{State: account.Initializing, Pending: true, Since: time.Now()})
-		w.move(51, Location{Owner: "n1", Mine: true})
+		w.move(51, account.OwnerLocation{Owner: "n1", Mine: true})
 		go func() {
 			time.Sleep(50 * time.Millisecond) // the request waits by then; where it does not, the successor answers it at once
-			w.move(51, Location{Owner: "n2", Address: two.peer, Placement: "n2", PlacementAddress: two.peer})
+			w.move(51, account.OwnerLocation{Owner: "n2", Address: two.peer, Placement: "n2", PlacementAddress: two.peer})
 			leaving.to(account.Snapshot{State: account.Initializing, Pending: true, Ending: true})
 		}()
 		begun := time.Now()

@@ -8,26 +8,15 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/codes"
-	"session-manager/node/keyless"
+	"session-manager/node/lib/autokey"
 	"session-manager/node/ownership"
 	"session-manager/router/call"
 	"session-manager/router/peer"
 )
 
-// Location is where a cliente is. Owner is "" where nobody owns it, as far as this node knows.
-type Location struct {
-	Owner            string // node
-	Address          string // of the owner's peer port
-	Epoch            ownership.Token
-	Mine             bool   // this node owns it, or is on its way into or out of owning it
-	Placement        string // node that should try first
-	PlacementAddress string
-	PlacementMine    bool
-}
-
 // Directory knows where clientes are, and gives out the sessions of this node.
 type Directory interface {
-	Locate(c ownership.Cliente) Location
+	Locate(c ownership.Cliente) account.OwnerLocation
 	// Changed returns a channel that is closed at the next change. Take it before Locate.
 	Changed() <-chan struct{}
 	// InVain returns why waiting for an owner is useless, or nil.
@@ -69,7 +58,7 @@ const (
 func (r *Router) ask(q *call.Call) call.Answer {
 	is := q.Action.Is
 	if is&call.Keyed != 0 && q.Key == "" {
-		q.Key = keyless.NewKey()
+		q.Key = autokey.NewKey()
 	}
 	if a := r.atOnce(q); a.NotStarted == "" { // nearly always, at the owner
 		return a
@@ -147,7 +136,7 @@ func (r *Router) atOnce(q *call.Call) call.Answer {
 const notHere = "no session of the cliente runs here"
 
 // pause waits for d, or until the directory changes from what it said of the cliente. It returns whether d is over.
-func (r *Router) pause(c ownership.Cliente, said Location, d time.Duration) bool {
+func (r *Router) pause(c ownership.Cliente, said account.OwnerLocation, d time.Duration) bool {
 	changed := r.directory().Changed()
 	if r.directory().Locate(c) != said { // during the attempt
 		return false
@@ -164,7 +153,7 @@ func (r *Router) pause(c ownership.Cliente, said Location, d time.Duration) bool
 }
 
 // attempt tries once, where the directory says. Unless it was answered, NotStarted says what went wrong.
-func (r *Router) attempt(q *call.Call, at Location) (a call.Answer, result outcome) {
+func (r *Router) attempt(q *call.Call, at account.OwnerLocation) (a call.Answer, result outcome) {
 	w := nowhere
 	switch {
 	case at.Mine, at.Owner == "" && at.PlacementMine:
@@ -201,7 +190,7 @@ func (r *Router) start(q *call.Call) call.Answer {
 	}
 	s, epoch, err := r.directory().Session(ctx, q.Cliente)
 	if err != nil {
-		if h, ok := errors.AsType[*Hindrance](err); ok { // it lasts however long the caller waits
+		if h, ok := errors.AsType[*account.UnavailableError](err); ok { // it lasts however long the caller waits
 			return q.RefuseFor(h.RetryAfter, h.Code)
 		}
 		return call.NotStarted(err.Error())

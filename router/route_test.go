@@ -16,7 +16,7 @@ import (
 // elsewhere is a world whose cliente 51 is at another node's peer address.
 func elsewhere(address string) *world {
 	w := newWorld()
-	w.at[51] = Location{Owner: "n2", Address: address, Placement: "n2", PlacementAddress: address}
+	w.at[51] = account.OwnerLocation{Owner: "n2", Address: address, Placement: "n2", PlacementAddress: address}
 	return w
 }
 
@@ -24,7 +24,7 @@ func elsewhere(address string) *world {
 func owner(t *testing.T, change func(*Config)) *running {
 	w := newWorld()
 	w.session = newFakeSession(account.Snapshot{State: account.Ready})
-	w.at[51] = Location{Owner: "n2", Mine: true}
+	w.at[51] = account.OwnerLocation{Owner: "n2", Mine: true}
 	return start(t, w, func(c *Config) {
 		c.Node = "n2"
 		if change != nil {
@@ -74,7 +74,7 @@ func TestFaultA11RefusalsComeThroughAnyNode(t *testing.T) {
 func TestNotTheOwnerDoesNothing(t *testing.T) {
 	w := newWorld()
 	w.session = newFakeSession(account.Snapshot{State: account.Ready})
-	w.at[51] = Location{Owner: "n3", Address: "127.0.0.1:1"}
+	w.at[51] = account.OwnerLocation{Owner: "n3", Address: "127.0.0.1:1"}
 	two := start(t, w, nil)
 	got := ask(t, "POST", "http://"+two.peer+"/send", body, cliente)
 	if got.code != 421 || got.header.Get("X-Session-Owner") != "n3" {

@@ -28,19 +28,19 @@ import (
 	"github.com/prometheus/common/expfmt"
 
 	"session-manager/node/codes"
-	"session-manager/node/gate"
+	"session-manager/node/lib/lograte"
+	"session-manager/node/lib/netguard"
 	"session-manager/node/media/spool"
 	"session-manager/node/ownership"
-	"session-manager/node/rarely"
-	"session-manager/router/accesslog"
 	"session-manager/router/admin"
 	"session-manager/router/api"
 	"session-manager/router/call"
-	"session-manager/router/edge"
+	"session-manager/router/internal/accesslog"
+	"session-manager/router/internal/edge"
+	"session-manager/router/internal/quota"
+	"session-manager/router/internal/sse"
 	"session-manager/router/keys"
 	"session-manager/router/peer"
-	"session-manager/router/quota"
-	"session-manager/router/sse"
 )
 
 // Config is what a Router is made of.
@@ -55,8 +55,8 @@ type Config struct {
 	Webhooks    func() (admin.Webhooks, admin.Deliveries) // nil, nil
 	Peers       *peer.Proof                               // authenticates nodes to one another; nil: any peer is believed
 	PeerTLS     *tls.Config                               // of connections to other nodes; nil: plain
-	Origins     edge.Origins
-	Gate        gate.Gate     // where a tenant's proxies may be
+	Origins     Origins
+	Gate        netguard.Gate // where a tenant's proxies may be
 	Keys        *keys.File    // API keys of the public port; nil: none are asked for
 	Events      func() Events // nil
 	Spool       *spool.Spool  // for files that callers send; nil: one in the system's directory
@@ -82,7 +82,7 @@ type Router struct {
 	opened    atomic.Pointer[Directory] // see Open
 	log       *slog.Logger
 	accessLog *accesslog.Log
-	news      rarely.Lines // of what each request would say again
+	news      lograte.Lines // of what each request would say again
 	edge      *edge.Server
 	owner     *api.Handler
 	admin     *admin.Desk
@@ -246,3 +246,6 @@ func (r *Router) Shutdown(ctx context.Context) error {
 	})
 	return err
 }
+
+// Origins lists the host names and browser origins that may call a port without API keys.
+type Origins = edge.Origins

@@ -16,7 +16,7 @@ import (
 // Each route needs one scope, and a key with all others is refused by its name.
 func TestScopesOfRoutes(t *testing.T) {
 	w := newWorld()
-	w.at[51] = Location{Owner: "n1", Mine: true}
+	w.at[51] = account.OwnerLocation{Owner: "n1", Mine: true}
 	w.session = newFakeSession(account.Snapshot{State: account.Ready})
 	file := filepath.Join(t.TempDir(), "keys")
 	lacks, has := make(map[keys.Scopes]string), make(map[keys.Scopes]string)

@@ -12,7 +12,7 @@ import (
 
 	"session-manager/bench/testkit/ca"
 	"session-manager/node/account"
-	"session-manager/node/certificate"
+	"session-manager/node/lib/certificate"
 	"session-manager/router/peer"
 )
 
@@ -47,7 +47,7 @@ func sideOf(t *testing.T, issuer, believed *ca.Authority) side {
 func secureOwner(t *testing.T, s side, p *peer.Proof) *running {
 	w := newWorld()
 	w.session = newFakeSession(account.Snapshot{State: account.Ready})
-	w.at[51] = Location{Owner: "n2", Mine: true}
+	w.at[51] = account.OwnerLocation{Owner: "n2", Mine: true}
 	return startSecure(t, w, func(c *Config) { c.Node, c.Incarnation, c.Peers = "n2", "i2", p }, byTLS(s.server))
 }
 
@@ -68,7 +68,7 @@ func TestForwardWhileTLSIsTurnedOn(t *testing.T) {
 	a, b := ca.New(t), ca.New(t)
 	w := newWorld()
 	w.session = newFakeSession(account.Snapshot{State: account.Ready})
-	w.at[51] = Location{Owner: "n2", Mine: true}
+	w.at[51] = account.OwnerLocation{Owner: "n2", Mine: true}
 	two := startSecure(t, w, func(c *Config) { c.Node, c.Incarnation, c.Peers = "n2", "i2", proving("n2", "s") },
 		func(l net.Listener) net.Listener { return certificate.Optional(l, sideOf(t, a, a).server) })
 	for name, row := range map[string]struct {

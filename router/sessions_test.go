@@ -95,7 +95,7 @@ func TestOrdersOfAccounts(t *testing.T) {
 	two := owner(t, nil)
 	s := newFakeSession(account.Snapshot{State: account.Ready, Phone: "+549"})
 	at := two.world.Locate(51)
-	s.onDelete = func() { two.world.move(51, Location{}) } // it gives the cliente up
+	s.onDelete = func() { two.world.move(51, account.OwnerLocation{}) } // it gives the cliente up
 	two.world.session = s
 	one := start(t, elsewhere(two.peer), nil)
 	for _, row := range []struct {
@@ -127,7 +127,7 @@ func TestOrdersOfAccounts(t *testing.T) {
 		}
 	}
 	one.world.known = false
-	one.world.move(51, Location{})
+	one.world.move(51, account.OwnerLocation{})
 	for _, row := range [][2]string{{"POST", "/session/stop"}, {"POST", "/session/logout"}, {"DELETE", "/session"}} {
 		if got := ask(t, row[0], "http://"+one.public+row[1], "", cliente); got.code != 404 || !strings.Contains(got.body, "SESSION_NOT_FOUND") {
 			t.Errorf("%v of a cliente that there is not: %d %s", row, got.code, got.body)

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"session-manager/node/account"
-	"session-manager/node/gate"
+	"session-manager/node/lib/netguard"
 	"session-manager/node/ownership"
 	"session-manager/router/keys"
 )
@@ -30,7 +30,7 @@ func TestProxiesOfTenants(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := start(t, w, func(c *Config) { c.Keys, c.Gate = checked, gate.New(false) })
+	r := start(t, w, func(c *Config) { c.Keys, c.Gate = checked, netguard.New(false) })
 	for _, row := range []struct {
 		key, body string
 		code      int
@@ -63,7 +63,7 @@ func TestSettingsThatNobodyHeeds(t *testing.T) {
 	s := newFakeSession(account.Snapshot{State: account.Ready})
 	s.restart = errors.New("the store is away")
 	w.session = s
-	w.at[51] = Location{Owner: "n1", Mine: true}
+	w.at[51] = account.OwnerLocation{Owner: "n1", Mine: true}
 	r := start(t, w, nil)
 	a := ask(t, "PATCH", "http://"+r.public+"/session/settings", `{"mark_read":true}`, cliente)
 	if a.code != 504 || !strings.Contains(a.body, "SETTINGS_NOT_HEEDED") || !w.books.set[51].MarkRead {

@@ -18,7 +18,7 @@ func TestSlowCallersLoseTheirConnections(t *testing.T) {
 	const read = 300 * time.Millisecond
 	w := newWorld()
 	w.session = newFakeSession(account.Snapshot{State: account.Ready})
-	w.at[51] = Location{Owner: "n1", Mine: true}
+	w.at[51] = account.OwnerLocation{Owner: "n1", Mine: true}
 	quick := func(c *Config) { c.Limits.Read, c.Limits.Idle = read, 2*read }
 	open := start(t, w, quick)
 	closed, _ := locked(t, quick)

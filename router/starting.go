@@ -38,7 +38,7 @@ func (r *Router) close() {
 	r.opened.Store(&d)
 }
 
-func (*starting) Locate(ownership.Cliente) Location { return Location{} }
+func (*starting) Locate(ownership.Cliente) account.OwnerLocation { return account.OwnerLocation{} }
 
 func (s *starting) Changed() <-chan struct{} { return s.opened }
 
@@ -59,16 +59,8 @@ func (*starting) Session(context.Context, ownership.Cliente) (account.Session, o
 	return nil, ownership.Token{}, errStarting
 }
 
-// Hindrance is an error of Directory.Session that waiting doesn't cure. Nothing was carried out, and the request is refused at once.
-type Hindrance struct {
-	Code       *codes.Code
-	RetryAfter time.Duration
-}
-
-func (h *Hindrance) Error() string { return h.Code.Text }
-
 // inVain returns why another attempt is useless, or nil.
-func (r *Router) inVain(at Location) error {
+func (r *Router) inVain(at account.OwnerLocation) error {
 	if err := r.directory().InVain(); err != nil || at.Owner == "" || at.Mine {
 		return err
 	}

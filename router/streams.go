@@ -19,10 +19,10 @@ import (
 	"session-manager/node/ownership"
 	"session-manager/router/admin"
 	"session-manager/router/call"
-	"session-manager/router/cloud"
+	"session-manager/router/internal/cloud"
+	"session-manager/router/internal/sse"
 	"session-manager/router/keys"
 	"session-manager/router/peer"
-	"session-manager/router/sse"
 )
 
 // GET /events is a stream of events. One of a cliente comes from its owner, by route.go as any other request:

@@ -113,8 +113,8 @@ func TestCallersOfAStream(t *testing.T) {
 func TestStreamToAFormerOwner(t *testing.T) {
 	two, three := owner(t, nil), owner(t, func(c *Config) { c.Node = "n3" })
 	r := streaming(t, two, nil)
-	two.world.move(51, Location{Owner: "n3", Address: three.peer})
-	time.AfterFunc(100*time.Millisecond, func() { r.world.move(51, Location{Owner: "n3", Address: three.peer}) })
+	two.world.move(51, account.OwnerLocation{Owner: "n3", Address: three.peer})
+	time.AfterFunc(100*time.Millisecond, func() { r.world.move(51, account.OwnerLocation{Owner: "n3", Address: three.peer}) })
 	if got := ask(t, "POST", "http://"+r.public+"/send", body, cliente); got.code != 200 || got.header.Get("X-Session-Owner") != "n3" {
 		t.Errorf("%d %s %v", got.code, got.body, got.header)
 	}
@@ -132,7 +132,7 @@ func TestStreamToANodeThatIsGone(t *testing.T) {
 	done := make(chan answer, 1)
 	go func() { done <- ask(t, "POST", "http://"+r.public+"/send", body, cliente) }()
 	eventually(t, "the send is at the owner", func() bool { return len(two.world.session.(*fakeSession).messages()) == 1 })
-	r.world.move(51, Location{Owner: "n3", Address: three.peer})
+	r.world.move(51, account.OwnerLocation{Owner: "n3", Address: three.peer})
 	r.Forsake(two.peer)
 	if got := <-done; got.code != 200 || got.header.Get("X-Session-Owner") != "n3" {
 		t.Errorf("%d %s", got.code, got.body)
@@ -219,7 +219,7 @@ func TestShutdownDoesNotWaitForEver(t *testing.T) {
 		t.Errorf("%v", err)
 	}
 	three := owner(t, func(c *Config) { c.Node = "n3" })
-	r.world.move(51, Location{Owner: "n3", Address: three.peer})
+	r.world.move(51, account.OwnerLocation{Owner: "n3", Address: three.peer})
 	r.Forsake(two.peer)
 	if got := <-done; got.code != 200 || got.header.Get("X-Session-Owner") != "n3" {
 		t.Errorf("%d %s", got.code, got.body)

@@ -6,8 +6,9 @@ import (
 	"testing"
 	"time"
 
+	"session-manager/node/account"
 	"session-manager/node/codes"
-	"session-manager/node/fake/bubble"
+	"session-manager/node/lib/bubble"
 )
 
 // Before the router has its directory, /readyz's reason is the callers', too.
@@ -37,9 +38,9 @@ func TestCallersOfANodeThatDoesNotStart(t *testing.T) {
 // TestFaultB6Hindered: what waiting does not cure is answered at once, here and over the hop, and a send that
 // was lost before is not called safe for it.
 func TestFaultB6Hindered(t *testing.T) {
-	crowded := &Hindrance{Code: codes.TooManyUnpaired, RetryAfter: 30 * time.Second}
+	crowded := &account.UnavailableError{Code: codes.TooManyUnpaired, RetryAfter: 30 * time.Second}
 	here := newWorld()
-	here.at[51] = Location{Placement: "n1", PlacementMine: true}
+	here.at[51] = account.OwnerLocation{Placement: "n1", PlacementMine: true}
 	here.localErr = crowded
 	first := start(t, here, nil)
 	second := start(t, elsewhere(first.peer), nil)
@@ -66,7 +67,7 @@ func TestFaultB6Hindered(t *testing.T) {
 	done := make(chan answer, 1)
 	go func() { done <- ask(t, "POST", "http://"+moved.public+"/send", body, cliente) }()
 	eventually(t, "it was lost", func() bool { return count.Load() > 0 })
-	moved.world.move(51, Location{Placement: "n1", PlacementMine: true})
+	moved.world.move(51, account.OwnerLocation{Placement: "n1", PlacementMine: true})
 	if got := <-done; got.code != 504 {
 		t.Errorf("lost, then hindered: %d %s", got.code, got.body)
 	}

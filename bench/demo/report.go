@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"session-manager/bench/measure/quantile"
+	"session-manager/bench/testkit/quantile"
 )
 
 // report prints one line a step, and its figures under it.

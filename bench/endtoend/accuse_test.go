@@ -7,7 +7,7 @@ import (
 
 	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/cluster"
-	"session-manager/node/etcd"
+	"session-manager/node/cluster/etcd"
 	"session-manager/node/ownership"
 )
 

@@ -76,7 +76,7 @@ func (b browser) begins(c ownership.Cliente) {
 		chromedp.WaitVisible("#qr"))
 }
 
-// keeps stores a picture of the page, to be looked at and for README.md: SCREENSHOTS=$PWD/router/console
+// keeps stores a picture of the page, to be looked at and for README.md: SCREENSHOTS=$PWD/router/internal/console
 func (b browser) keeps(name string) {
 	b.t.Helper()
 	dir := os.Getenv("SCREENSHOTS")

@@ -5,11 +5,11 @@ import (
 
 	"go.uber.org/goleak"
 
-	"session-manager/bench/measure/floor"
+	"session-manager/bench/measure/baseline"
 	"session-manager/bench/testkit/testbin"
 )
 
-var built = testbin.Programs{Further: []string{floor.Program}}
+var built = testbin.Programs{Further: []string{baseline.Program}}
 
 func TestMain(m *testing.M) {
 	// whatsmeow's clients end it after a minute.

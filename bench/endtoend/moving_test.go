@@ -11,16 +11,16 @@ import (
 
 	"session-manager/bench/emulator/referee"
 	"session-manager/bench/emulator/server"
-	"session-manager/bench/measure/floor"
+	"session-manager/bench/measure/baseline"
 	"session-manager/bench/testkit/cluster"
+	"session-manager/node/importexport"
 	"session-manager/node/ownership"
-	"session-manager/node/porting"
 )
 
 // gateway is another gateway, of which an account is to be moved: bare whatsmeow in its own process.
 type gateway struct {
 	*world
-	*floor.Process
+	*baseline.Process
 	file string // its database
 	dir  string
 }
@@ -37,7 +37,7 @@ func (w *world) otherGateway() *gateway {
 // run starts the gateway again.
 func (g *gateway) run() {
 	g.t.Helper()
-	p, err := floor.Start(within(g.t, soon), built.Dir(g.t), g.dir, "sqlite:"+g.file, g.EmulatorURL())
+	p, err := baseline.Start(within(g.t, soon), built.Dir(g.t), g.dir, "sqlite:"+g.file, g.EmulatorURL())
 	g.must(err)
 	g.Process = p
 	g.t.Cleanup(p.Kill)
@@ -72,7 +72,7 @@ func (g *gateway) pair(c ownership.Cliente) {
 func (g *gateway) chat(c ownership.Cliente, text string) {
 	g.t.Helper()
 	for n := range 2 {
-		_, err := g.Process.Send(within(g.t, soon), floor.Texts{
+		_, err := g.Process.Send(within(g.t, soon), baseline.Texts{
 			From: []string{cluster.NumberOf(c)}, To: []string{ana}, Each: 2, Text: fmt.Sprintf("%s: %s %d", c, text, n),
 		})
 		g.must(err)
@@ -214,12 +214,12 @@ func secondDatabase(t *testing.T, file string) string {
 	if err := os.WriteFile(second, whole, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	db, _, err := floor.OpenDB("sqlite:" + second)
+	db, _, err := baseline.OpenDB("sqlite:" + second)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer db.Close()
-	for _, table := range porting.Tables {
+	for _, table := range importexport.Tables {
 		if table.Name == "device" || table.Owner == "" {
 			continue
 		}

@@ -14,9 +14,9 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"session-manager/bench/emulator/fault"
-	"session-manager/bench/measure/quantile"
 	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/cluster"
+	"session-manager/bench/testkit/quantile"
 	"session-manager/node/ownership"
 )
 

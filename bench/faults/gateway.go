@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"session-manager/bench/measure/floor"
+	"session-manager/bench/measure/baseline"
 	"session-manager/bench/testkit/cluster"
 	"session-manager/node/ownership"
 )
@@ -30,7 +30,7 @@ func (w *world) newGateway(ctx context.Context, c ownership.Cliente) (*gateway, 
 		return nil, err
 	}
 	g := &gateway{w: w, cliente: c, dir: dir}
-	return g, g.run(ctx, func(p *floor.Process) error {
+	return g, g.run(ctx, func(p *baseline.Process) error {
 		if err := p.Pair(ctx, []string{g.number()}, 1); err != nil {
 			return err
 		}
@@ -42,8 +42,8 @@ func (g *gateway) file() string   { return filepath.Join(g.dir, "whatsapp.db") }
 func (g *gateway) number() string { return cluster.NumberOf(g.cliente) }
 
 // run starts the gateway, and stops it once do has ended.
-func (g *gateway) run(ctx context.Context, do func(p *floor.Process) error) error {
-	p, err := floor.Start(ctx, g.w.o.BinDir, g.dir, "sqlite:"+g.file(), g.w.EmulatorURL())
+func (g *gateway) run(ctx context.Context, do func(p *baseline.Process) error) error {
+	p, err := baseline.Start(ctx, g.w.o.BinDir, g.dir, "sqlite:"+g.file(), g.w.EmulatorURL())
 	if err != nil {
 		return err
 	}
@@ -51,9 +51,9 @@ func (g *gateway) run(ctx context.Context, do func(p *floor.Process) error) erro
 }
 
 // chat has the account send texts, and take a letter.
-func (g *gateway) chat(ctx context.Context, p *floor.Process) error {
+func (g *gateway) chat(ctx context.Context, p *baseline.Process) error {
 	g.texts++
-	_, err := p.Send(ctx, floor.Texts{From: []string{g.number()}, To: []string{friendOf(g.cliente)}, Each: 2,
+	_, err := p.Send(ctx, baseline.Texts{From: []string{g.number()}, To: []string{friendOf(g.cliente)}, Each: 2,
 		Text: fmt.Sprintf("%s at the other gateway %d", g.cliente, g.texts)})
 	return errors.Join(err, g.letter(ctx))
 }
@@ -72,7 +72,7 @@ func (g *gateway) letter(ctx context.Context) error {
 
 // restart starts the gateway once more, as a supervisor does. It reports whether the account is still there; then it chats.
 func (g *gateway) restart(ctx context.Context) (there bool, err error) {
-	err = g.run(ctx, func(p *floor.Process) error {
+	err = g.run(ctx, func(p *baseline.Process) error {
 		if err := p.Connect(ctx); err != nil {
 			return err
 		}
@@ -87,7 +87,7 @@ func (g *gateway) restart(ctx context.Context) (there bool, err error) {
 
 // grow gives the account so many further rows.
 func (g *gateway) grow(ctx context.Context, rows int) error {
-	db, _, err := floor.OpenDB("sqlite:" + g.file())
+	db, _, err := baseline.OpenDB("sqlite:" + g.file())
 	if err != nil {
 		return err
 	}

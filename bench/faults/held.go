@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"session-manager/bench/measure/quantile"
 	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/cluster"
+	"session-manager/bench/testkit/quantile"
 )
 
 // heldLock is the advisory lock on which the owner's transaction waits; an arbitrary number.

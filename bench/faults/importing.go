@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"time"
 
-	"session-manager/bench/measure/quantile"
 	"session-manager/bench/testkit"
+	"session-manager/bench/testkit/quantile"
 	"session-manager/node/ownership"
 )
 

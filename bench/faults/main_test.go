@@ -3,10 +3,10 @@ package faults
 import (
 	"testing"
 
-	"session-manager/bench/measure/floor"
+	"session-manager/bench/measure/baseline"
 	"session-manager/bench/testkit/testbin"
 )
 
-var built = testbin.Programs{Further: []string{floor.Program}}
+var built = testbin.Programs{Further: []string{baseline.Program}}
 
 func TestMain(m *testing.M) { built.Main(m) }

@@ -6,9 +6,9 @@ import (
 	"net/http"
 	"time"
 
-	"session-manager/bench/measure/quantile"
 	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/cluster"
+	"session-manager/bench/testkit/quantile"
 	"session-manager/bench/testkit/receiver"
 	"session-manager/node/ownership"
 )

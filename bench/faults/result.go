@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"session-manager/bench/measure/quantile"
+	"session-manager/bench/testkit/quantile"
 )
 
 // Figure is one thing that was measured.

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"session-manager/bench/emulator/referee"
-	"session-manager/bench/measure/quantile"
 	"session-manager/bench/testkit/cluster"
+	"session-manager/bench/testkit/quantile"
 	"session-manager/node/ownership"
 )
 

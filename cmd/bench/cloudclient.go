@@ -5,12 +5,12 @@ import (
 	"os"
 	"time"
 
-	"session-manager/bench/cloudclient"
+	"session-manager/bench/interop/cloudclient"
 )
 
 type cloudClientCommand struct {
 	BinDir string        `default:"bin" type:"path" help:"Directory of session-manager, etcd and whatsapp-emulator."`
-	Dir    string        `default:"bench/cloudclient/js" type:"path" help:"Directory of the checks, where npm has installed the client."`
+	Dir    string        `default:"bench/interop/cloudclient/js" type:"path" help:"Directory of the checks, where npm has installed the client."`
 	Limit  time.Duration `default:"3m" help:"For the whole run."`
 }
 

@@ -4,7 +4,7 @@ import (
 	"context"
 	"os"
 
-	"session-manager/bench/measure/floor"
+	"session-manager/bench/measure/baseline"
 )
 
 type floorCommand struct {
@@ -15,5 +15,5 @@ type floorCommand struct {
 
 // Run runs bare whatsmeow clients, which take orders by HTTP: what the product is held against.
 func (c *floorCommand) Run(ctx context.Context) error {
-	return floor.Run(ctx, c.Store, c.Emulator, c.Listen, os.Stdout)
+	return baseline.Run(ctx, c.Store, c.Emulator, c.Listen, os.Stdout)
 }

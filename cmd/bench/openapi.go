@@ -6,14 +6,14 @@ import (
 	"os"
 	"time"
 
-	"session-manager/bench/openapi"
+	"session-manager/bench/interop/openapi"
 	"session-manager/bench/testkit/offline"
 )
 
 type openAPICommand struct {
 	BinDir   string        `default:"bin" type:"path" help:"Directory of session-manager, etcd and whatsapp-emulator."`
 	Document string        `default:"router/openapi.yaml" type:"path" help:"What the API is held against."`
-	Dir      string        `default:"bench/openapi" type:"path" help:"Directory of schemathesis's configuration."`
+	Dir      string        `default:"bench/interop/openapi" type:"path" help:"Directory of schemathesis's configuration."`
 	Python   string        `default:"bin/schemathesis" type:"path" help:"Virtual environment of Python that has schemathesis."`
 	Requests int           `default:"20" help:"Requests that are made up for each operation, at most; edge cases come on top."`
 	Seed     int           `default:"1" help:"Of what is made up."`

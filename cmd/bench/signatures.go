@@ -5,12 +5,12 @@ import (
 	"os"
 	"time"
 
-	"session-manager/bench/signatures"
+	"session-manager/bench/interop/signatures"
 )
 
 type signaturesCommand struct {
 	BinDir string        `default:"bin" type:"path" help:"Directory of session-manager, etcd and whatsapp-emulator."`
-	Dir    string        `default:"bench/signatures" type:"path" help:"Directory of the endpoints, where npm has installed a library."`
+	Dir    string        `default:"bench/interop/signatures" type:"path" help:"Directory of the endpoints, where npm has installed a library."`
 	Python string        `default:"bin/python" type:"path" help:"Virtual environment of Python that has the other library."`
 	Limit  time.Duration `default:"5m" help:"For the whole run."`
 }

@@ -8,11 +8,11 @@ import (
 	"os"
 	"strings"
 
-	"session-manager/node"
+	"session-manager/cmd/session-manager/internal/app"
 	"session-manager/node/account"
 )
 
-func (c *serveCmd) addresses(o *node.Options) error {
+func (c *serveCmd) addresses(o *app.Options) error {
 	for _, host := range c.AllowedHost {
 		if host == "" || strings.ContainsAny(host, "*/:@ ") {
 			return fmt.Errorf("--allowed-host: %q is not a name", host)

@@ -6,8 +6,8 @@ import (
 
 	"go.mau.fi/util/random"
 
+	"session-manager/node/importexport"
 	"session-manager/node/ownership"
-	"session-manager/node/porting"
 )
 
 type exportCmd struct {
@@ -39,7 +39,7 @@ func (c *exportCmd) Run(ctx context.Context, s streams) error {
 		return err
 	}
 	defer to.Close()
-	e := &porting.Export{Destination: to, Store: st, Place: place, Run: random.String(16)}
+	e := &importexport.Export{Destination: to, Store: st, Place: place, Run: random.String(16)}
 	return each(ctx, s, clientes, func(cliente ownership.Cliente) error {
 		m, err := e.Carry(ctx, cliente)
 		if err != nil {

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"syscall"
 
-	"session-manager/node"
+	"session-manager/cmd/session-manager/internal/app"
 )
 
 // exposed returns why others than this user can read or change what a path names; "": they cannot. A file of
@@ -42,7 +42,7 @@ func exposed(path string) string {
 }
 
 // secretPaths are the files and directories of a node that are nobody else's business.
-func (c *serveCmd) secretPaths(o node.Options) []string {
+func (c *serveCmd) secretPaths(o app.Options) []string {
 	paths := []string{
 		c.ClusterSecretFile, c.ClusterSecretAlso, c.EtcdPasswordFile, c.StorePasswordFile, c.EtcdKey, c.TLS.Key, c.TLS.PeerKey, c.APIKeysFile,
 		o.Data, filepath.Join(o.Data, "secret"), filepath.Join(o.Data, "store.db"),
@@ -59,7 +59,7 @@ func (c *serveCmd) secretPaths(o node.Options) []string {
 }
 
 // warnExposed says which secrets of a node lie open.
-func (c *serveCmd) warnExposed(o node.Options, args []string, log *slog.Logger) {
+func (c *serveCmd) warnExposed(o app.Options, args []string, log *slog.Logger) {
 	for _, path := range c.secretPaths(o) {
 		if why := exposed(path); why != "" {
 			log.Warn("a secret lies open: chmod it, 0600 for a file and 0700 for a directory", "why", why)

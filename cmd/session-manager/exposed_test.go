@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"session-manager/node"
+	"session-manager/cmd/session-manager/internal/app"
 	"session-manager/ring/gossip"
 )
 
@@ -40,7 +40,7 @@ func TestFaultC11SecretsThatLieOpen(t *testing.T) {
 		Store:       "postgres://me:hunter2@h/d?passfile=" + file("pgpass", 0o604),
 	}
 	var log bytes.Buffer
-	c.warnExposed(node.Options{Data: data, Store: c.Store}, []string{"serve", "--store", c.Store}, slog.New(slog.NewTextHandler(&log, nil)))
+	c.warnExposed(app.Options{Data: data, Store: c.Store}, []string{"serve", "--store", c.Store}, slog.New(slog.NewTextHandler(&log, nil)))
 	text := log.String()
 	for _, want := range []string{"/secret ", "/etcd-key ", "/pgpass ", "/data ", "--store holds a password"} {
 		if !strings.Contains(text, want) {
@@ -80,7 +80,7 @@ func TestFaultF10HangupReadsAgain(t *testing.T) {
 	write(secret, "a")
 	hangup, read := make(chan struct{}), make(chan int, 10)
 	var alone atomic.Bool // there is no second secret any more
-	at := servingAs(t, func(o *node.Options) {
+	at := servingAs(t, func(o *app.Options) {
 		o.Etcd.Endpoints = []string{etcd}
 		o.Hangup = hangup
 		o.ReadSecrets = func() ([][]byte, error) {

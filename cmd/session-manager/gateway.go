@@ -9,15 +9,15 @@ import (
 	"path/filepath"
 	"strings"
 
-	"session-manager/node/porting"
-	"session-manager/node/porting/baileys"
-	"session-manager/node/porting/whatsmeowdb"
-	"session-manager/node/textfile"
+	"session-manager/node/importexport"
+	"session-manager/node/importexport/baileys"
+	"session-manager/node/importexport/whatsmeowdb"
+	"session-manager/node/lib/textfile"
 )
 
 // gateway is another gateway's database, for reading.
 type gateway struct {
-	source porting.Source
+	source importexport.Source
 	place  string // for messages, without a password
 	quiet  bool   // nothing shows whether the gateway runs
 }
@@ -89,7 +89,7 @@ func sqlitePath(where string) (path string, ok bool) {
 }
 
 // openDestination opens another gateway's database, for writing. The file must exist: a mistyped name would begin a new one.
-func openDestination(ctx context.Context, to, passwordFile string) (porting.Destination, string, error) {
+func openDestination(ctx context.Context, to, passwordFile string) (importexport.Destination, string, error) {
 	whole, place, err := locate("--to", to, passwordFile)
 	if err != nil {
 		return nil, "", err

@@ -9,7 +9,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"session-manager/node"
+	"session-manager/cmd/session-manager/internal/app"
 )
 
 // asProgram in the environment makes the test's binary the program itself: a process costs no build.
@@ -17,11 +17,11 @@ const asProgram = "TEST_IS_SESSION_MANAGER"
 
 func TestMain(m *testing.M) {
 	// If serve accepted a flag that a test expects it to reject, the node would otherwise connect to the real WhatsApp.
-	runNode = func(ctx context.Context, o node.Options) error {
+	runNode = func(ctx context.Context, o app.Options) error {
 		if o.WhatsAppEndpoint == "" {
 			return errors.New("tests may run a node only with --whatsapp-endpoint")
 		}
-		return node.Run(ctx, o)
+		return app.Run(ctx, o)
 	}
 	// A node that runs in a test starts its judge, which is this program too: it would else run all tests once more.
 	if len(os.Args) > 1 && os.Args[1] == "judge" {

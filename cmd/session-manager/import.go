@@ -10,7 +10,7 @@ import (
 
 	"go.mau.fi/util/random"
 
-	"session-manager/node/porting"
+	"session-manager/node/importexport"
 )
 
 type importCmd struct {
@@ -53,14 +53,14 @@ func (c *importCmd) Run(ctx context.Context, s streams) error {
 	if c.KeepSource {
 		note("with --keep-source the other gateway keeps the keys. If it is ever started again, it ruins these accounts")
 	}
-	i := &porting.Import{
+	i := &importexport.Import{
 		Source: g.source, Store: st, Place: g.place, Run: random.String(16), RetireFirst: g.quiet, KeepSource: c.KeepSource,
 	}
 	return each(ctx, s, wishes, func(w wish) error { return c.one(ctx, s, i, accounts, w) })
 }
 
 // one moves one account, or says what would be done.
-func (c *importCmd) one(ctx context.Context, s streams, i *porting.Import, accounts []porting.Account, w wish) error {
+func (c *importCmd) one(ctx context.Context, s streams, i *importexport.Import, accounts []importexport.Account, w wish) error {
 	a, err := i.Find(ctx, accounts, w.account, w.cliente)
 	if err != nil {
 		return err
@@ -116,7 +116,7 @@ func each[T any](ctx context.Context, s streams, wishes []T, do func(T) error) e
 }
 
 // list shows the accounts of another gateway.
-func list(s streams, place string, accounts []porting.Account) error {
+func list(s streams, place string, accounts []importexport.Account) error {
 	if len(accounts) == 0 {
 		return errors.New(place + " has no accounts")
 	}
@@ -138,7 +138,7 @@ func list(s streams, place string, accounts []porting.Account) error {
 		case a.PreKeys == 0:
 			notes = append(notes, "never fully paired")
 		default:
-			example = cmp.Or(example, porting.Device(accounts, a.JID))
+			example = cmp.Or(example, importexport.Device(accounts, a.JID))
 		}
 		fmt.Fprintf(table, "%s\t%s\t%d\t%s\t%s\n", cmp.Or(a.JID.String(), "-"), cmp.Or(oneWord(a.Name), "-"), a.Rows, changed, joined(notes))
 	}

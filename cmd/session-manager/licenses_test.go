@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// The command prints the file that cmd/licenses keeps.
+// The command prints the file that deploy/tools/licenses keeps.
 func TestFaultC13LicensesCommand(t *testing.T) {
 	written, err := os.ReadFile("licenses.txt")
 	if err != nil {

@@ -11,8 +11,8 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"session-manager/node"
-	"session-manager/node/crash"
+	"session-manager/cmd/session-manager/internal/app"
+	"session-manager/cmd/session-manager/internal/crash"
 )
 
 // version is set by the linker.
@@ -103,7 +103,7 @@ func run(args []string, out, errOut io.Writer) int {
 // ended says how a command ended, and returns its exit code.
 func ended(s streams, err error) int {
 	var usage usageError
-	var config node.ConfigError
+	var config app.ConfigError
 	switch {
 	case err == nil:
 		return 0

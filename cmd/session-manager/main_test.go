@@ -10,7 +10,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"session-manager/node"
+	"session-manager/cmd/session-manager/internal/app"
 )
 
 // Bad configuration is exit 2 and one line that names the flag.
@@ -67,7 +67,7 @@ func TestBadConfiguration(t *testing.T) {
 }
 
 // options parses a command line as serve would.
-func options(t *testing.T, args ...string) node.Options {
+func options(t *testing.T, args ...string) app.Options {
 	t.Helper()
 	var c cli
 	parser, err := kong.New(&c, kong.Vars{"hostname": "host", "version": "test"}, longHelp, kong.Configuration(loadConfig),

@@ -6,7 +6,7 @@ import (
 
 	"github.com/dustin/go-humanize"
 
-	"session-manager/node"
+	"session-manager/cmd/session-manager/internal/app"
 )
 
 // size is a number of bytes, such as 100MB.
@@ -33,11 +33,11 @@ type mediaFlags struct {
 // largestFile is the size of the largest file that WhatsApp takes.
 const largestFile = 2000 << 20
 
-func (f *mediaFlags) options(allowPrivate bool) node.Media {
-	return node.Media{Dir: f.Dir, Largest: int64(f.Max), Space: int64(f.Space), Cache: int64(f.Cache), AllowPrivate: allowPrivate}
+func (f *mediaFlags) options(allowPrivate bool) app.Media {
+	return app.Media{Dir: f.Dir, Largest: int64(f.Max), Space: int64(f.Space), Cache: int64(f.Cache), AllowPrivate: allowPrivate}
 }
 
-func (f *mediaFlags) check(*node.Options) error {
+func (f *mediaFlags) check(*app.Options) error {
 	if f.Dir != "" {
 		if err := os.MkdirAll(f.Dir, 0o700); err != nil {
 			return fmt.Errorf("--media-dir: %w", err)

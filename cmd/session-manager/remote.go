@@ -18,7 +18,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"session-manager/node/account"
-	"session-manager/node/textfile"
+	"session-manager/node/lib/textfile"
 )
 
 // callTimeout bounds a call of the operator's commands.

@@ -11,9 +11,9 @@ import (
 	"testing"
 	"time"
 
-	"session-manager/node"
-	"session-manager/node/etcd"
-	"session-manager/node/etcd/etcdtest"
+	"session-manager/cmd/session-manager/internal/app"
+	"session-manager/node/cluster/etcd"
+	"session-manager/node/cluster/etcd/etcdtest"
 	"session-manager/node/ownership"
 )
 
@@ -58,7 +58,7 @@ func TestFaultC4OwnSecret(t *testing.T) {
 // With an etcd that nodes share they agree on a secret there, and a node that is given another one exits.
 func TestFaultC4C6SecretsOfACluster(t *testing.T) {
 	endpoint := sharedEtcd(t)
-	shared := func(o *node.Options) { o.Etcd.Endpoints = []string{endpoint} }
+	shared := func(o *app.Options) { o.Etcd.Endpoints = []string{endpoint} }
 	at := servingAs(t, shared)
 	if got := peerStatus(t, at.Peer); got != http.StatusForbidden {
 		t.Errorf("the peer port answers %d, want 403", got)
@@ -79,8 +79,8 @@ func TestFaultC4C6SecretsOfACluster(t *testing.T) {
 	shared(&o)
 	ctx, cancel := context.WithTimeout(context.Background(), 60*time.Second)
 	defer cancel()
-	var config node.ConfigError
-	if err := node.Run(ctx, o); !errors.As(err, &config) || !errors.Is(err, etcd.ErrOtherSecret) {
+	var config app.ConfigError
+	if err := app.Run(ctx, o); !errors.As(err, &config) || !errors.Is(err, etcd.ErrOtherSecret) {
 		t.Errorf("a node with another secret: %v", err)
 	}
 	if code := ended(streams{io.Discard, io.Discard}, config); code != 2 {

@@ -16,12 +16,12 @@ import (
 	"strings"
 	"time"
 
-	"session-manager/node"
+	"session-manager/cmd/session-manager/internal/app"
 	"session-manager/node/account"
+	"session-manager/node/cluster/reconcile"
+	"session-manager/node/lib/textfile"
 	"session-manager/node/ownership"
-	"session-manager/node/reconcile"
 	"session-manager/node/session/webversion"
-	"session-manager/node/textfile"
 	"session-manager/router/keys"
 	"session-manager/router/peer"
 )
@@ -104,7 +104,7 @@ func (c *serveCmd) Run(ctx context.Context, s streams, unknown unknownVariables)
 	to := c.newOutput(s)
 	defer to.Close()
 	o.Log, o.Collectors = to.log, append(o.Collectors, to.metric())
-	o.Ready = func(a node.Addresses) { fmt.Fprintln(to.out, a) }
+	o.Ready = func(a app.Addresses) { fmt.Fprintln(to.out, a) }
 	o.Listening = func() { tellSystemd(ctx, o.Log) }
 	o.Hangup = hangups(ctx)
 	if c.ClusterSecretFile != "" {
@@ -124,18 +124,18 @@ func (c *serveCmd) Run(ctx context.Context, s streams, unknown unknownVariables)
 }
 
 // runNode is a variable so that tests can keep nodes away from the real WhatsApp.
-var runNode = node.Run
+var runNode = app.Run
 
 // options checks the flags and maps them to those of a node. Its errors name the flag.
-func (c *serveCmd) options(s streams) (node.Options, error) {
-	o := node.Options{
+func (c *serveCmd) options(s streams) (app.Options, error) {
+	o := app.Options{
 		Name: c.NodeName, Listen: c.Listen, TrustedListen: c.TrustedListen, ProfileListen: c.PprofListen, PeerListen: c.PeerListen,
 		PeerAdvertise: c.PeerAdvertise,
 		GossipListen:  c.GossipListen, GossipAdvertise: c.GossipAdvertise, Data: c.Data, Store: c.Store,
 		StorePasswordFile: c.StorePasswordFile, StoreConnections: c.StoreConnections,
 		AllowedHosts: c.AllowedHost, CORSOrigins: c.CORSOrigin,
 		MaxConnections: c.MaxConnections, MaxConnectionsPerSource: c.MaxConnectionsPerSource, IdleTimeout: c.IdleTimeout,
-		Etcd:             node.Etcd{Endpoints: c.Etcd, Prefix: c.EtcdPrefix, Username: c.EtcdUser},
+		Etcd:             app.Etcd{Endpoints: c.Etcd, Prefix: c.EtcdPrefix, Username: c.EtcdUser},
 		WhatsAppEndpoint: c.WhatsappEndpoint, DeviceName: c.DeviceName, Proxy: c.Proxy, APIKeysFile: c.APIKeysFile,
 		Timing: ownership.DefaultTiming(), DrainTimeout: c.DrainTimeout, DrainGrace: c.DrainGrace, StartRate: c.StartRate,
 		RebalanceRate: c.Rebalance, MaxUnpaired: c.MaxUnpaired, MaxSessions: c.MaxSessions, SendPace: c.SendPace,
@@ -145,23 +145,23 @@ func (c *serveCmd) options(s streams) (node.Options, error) {
 	if c.Default != 0 {
 		var err error
 		if o.DefaultCliente, err = ownership.ParseCliente(strconv.FormatInt(c.Default, 10)); err != nil {
-			return node.Options{}, fmt.Errorf("--default-cliente: %d is not a cliente: 1 to 9007199254740991", c.Default)
+			return app.Options{}, fmt.Errorf("--default-cliente: %d is not a cliente: 1 to 9007199254740991", c.Default)
 		}
 	}
 	if port := os.Getenv("PORT"); port != "" && c.Listen == "127.0.0.1:3001" {
 		o.Listen = net.JoinHostPort("127.0.0.1", port) // as the ancestor did
 	}
 	o.Timing.TTL = c.LeaseTTL
-	for _, check := range []func(*node.Options) error{c.addresses, c.secrets, c.TLS.open, c.etcd, c.store, c.whatsapp, c.limits,
+	for _, check := range []func(*app.Options) error{c.addresses, c.secrets, c.TLS.open, c.etcd, c.store, c.whatsapp, c.limits,
 		c.Media.check, c.timing, c.local} {
 		if err := check(&o); err != nil {
-			return node.Options{}, err
+			return app.Options{}, err
 		}
 	}
 	return o, nil
 }
 
-func (c *serveCmd) secrets(o *node.Options) error {
+func (c *serveCmd) secrets(o *app.Options) error {
 	if c.APIKeysFile != "" {
 		_, err := keys.Open(c.APIKeysFile)
 		if errors.Is(err, fs.ErrNotExist) {
@@ -205,7 +205,7 @@ func (c *serveCmd) clusterSecrets() ([][]byte, error) {
 	return secrets, nil
 }
 
-func (c *serveCmd) etcd(o *node.Options) error {
+func (c *serveCmd) etcd(o *app.Options) error {
 	for _, endpoint := range c.Etcd {
 		address := strings.TrimPrefix(strings.TrimPrefix(endpoint, "https://"), "http://")
 		if strings.Contains(address, "/") {
@@ -265,7 +265,7 @@ func (c *serveCmd) etcd(o *node.Options) error {
 	return nil
 }
 
-func (c *serveCmd) store(*node.Options) error {
+func (c *serveCmd) store(*app.Options) error {
 	if c.StoreConnections < 2 || c.StoreConnections > 1000 {
 		return fmt.Errorf("--store-connections: %d is not from 2 to 1000", c.StoreConnections)
 	}
@@ -285,7 +285,7 @@ func (c *serveCmd) store(*node.Options) error {
 	return errors.New("--store: want postgres://USER@HOST/DATABASE or sqlite:FILE")
 }
 
-func (c *serveCmd) limits(*node.Options) error {
+func (c *serveCmd) limits(*app.Options) error {
 	switch {
 	case c.MaxSessions < 0:
 		return fmt.Errorf("--max-sessions: %d is negative", c.MaxSessions)
@@ -299,7 +299,7 @@ func (c *serveCmd) limits(*node.Options) error {
 	return nil
 }
 
-func (c *serveCmd) whatsapp(o *node.Options) error {
+func (c *serveCmd) whatsapp(o *app.Options) error {
 	if _, err := account.ParseProxy(c.Proxy); c.Proxy != "" && err != nil {
 		return errors.New("--proxy: it is not socks5://HOST:PORT or http://HOST:PORT")
 	}
@@ -336,7 +336,7 @@ func (c *serveCmd) whatsapp(o *node.Options) error {
 	return nil
 }
 
-func (c *serveCmd) timing(o *node.Options) error {
+func (c *serveCmd) timing(o *app.Options) error {
 	if c.LeaseTTL < leastTTL || c.LeaseTTL > mostTTL || c.LeaseTTL%time.Second != 0 {
 		return fmt.Errorf("--lease-ttl: TTL is %v, want whole seconds from %v to %v", c.LeaseTTL, leastTTL, mostTTL)
 	}

@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"session-manager/node"
+	"session-manager/cmd/session-manager/internal/app"
 )
 
 // occupied holds something that a node needs at its start, and returns the flag that names it.
@@ -52,7 +52,7 @@ func TestFaultF24StartWaits(t *testing.T) {
 			flag, release := occupied(t, name)
 			defer release()
 			free := sync.OnceFunc(release)
-			servingAs(t, func(o *node.Options) {
+			servingAs(t, func(o *app.Options) {
 				o.Log = slog.New(slog.NewTextHandler(onLine(func(line string) {
 					if strings.Contains(line, "cannot start yet") && strings.Contains(line, name) {
 						free()
@@ -70,7 +70,7 @@ func TestFaultF24StartWaits(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 			defer cancel()
 			var says bytes.Buffer
-			if code := ended(streams{io.Discard, &says}, node.Run(ctx, o)); code != 1 || !strings.Contains(says.String(), name) {
+			if code := ended(streams{io.Discard, &says}, app.Run(ctx, o)); code != 1 || !strings.Contains(says.String(), name) {
 				t.Errorf("exit %d, %q; want 1 and %s", code, says.String(), name)
 			}
 		})

@@ -5,9 +5,9 @@ import (
 	"errors"
 	"fmt"
 
-	"session-manager/node"
-	"session-manager/node/certificate"
-	"session-manager/node/etcd"
+	"session-manager/cmd/session-manager/internal/app"
+	"session-manager/node/cluster/etcd"
+	"session-manager/node/lib/certificate"
 )
 
 // tlsFlags are the files of serve's certificates.
@@ -22,7 +22,7 @@ type tlsFlags struct {
 }
 
 // open reads the certificates. Its errors name the flags.
-func (c *tlsFlags) open(o *node.Options) error {
+func (c *tlsFlags) open(o *app.Options) error {
 	public := []flag{{"--tls-cert-file", c.Cert}, {"--tls-key-file", c.Key}}
 	peer := []flag{{"--peer-tls-cert-file", c.PeerCert}, {"--peer-tls-key-file", c.PeerKey}, {"--peer-tls-ca-file", c.PeerCA}}
 	for _, group := range [][]flag{public, peer} {

@@ -13,7 +13,7 @@ import (
 
 	"session-manager/bench/testkit/ca"
 	"session-manager/bench/testkit/ports"
-	"session-manager/node"
+	"session-manager/cmd/session-manager/internal/app"
 )
 
 // A wrong certificate is exit 2 and one line that names flag and file.
@@ -68,21 +68,21 @@ func TestWrongCertificates(t *testing.T) {
 const patience = time.Minute
 
 // serving runs a node until the test ends, as Run would, and returns its addresses.
-func serving(t *testing.T, args ...string) node.Addresses {
+func serving(t *testing.T, args ...string) app.Addresses {
 	t.Helper()
-	return servingAs(t, func(*node.Options) {}, args...)
+	return servingAs(t, func(*app.Options) {}, args...)
 }
 
 // servingAs is serving with options that no flag sets.
-func servingAs(t *testing.T, change func(*node.Options), args ...string) node.Addresses {
+func servingAs(t *testing.T, change func(*app.Options), args ...string) app.Addresses {
 	t.Helper()
 	o := options(t, append([]string{"--listen", "127.0.0.1:0", "--data", t.TempDir(), "--node-name", "n1", "--drain-timeout", "5s",
 		"--whatsapp-endpoint", "ws://127.0.0.1:1/ws/chat", "--whatsapp-root-key", strings.Repeat("a", 64)}, args...)...)
 	change(&o)
-	ready, done := make(chan node.Addresses, 1), make(chan error, 1)
-	o.Ready = func(a node.Addresses) { ready <- a }
+	ready, done := make(chan app.Addresses, 1), make(chan error, 1)
+	o.Ready = func(a app.Addresses) { ready <- a }
 	ctx, cancel := context.WithCancel(context.Background())
-	go func() { done <- node.Run(ctx, o) }()
+	go func() { done <- app.Run(ctx, o) }()
 	t.Cleanup(func() {
 		cancel()
 		if err := <-done; err != nil {
@@ -98,7 +98,7 @@ func servingAs(t *testing.T, change func(*node.Options), args ...string) node.Ad
 	case <-time.After(patience):
 		t.Fatal("not ready")
 	}
-	return node.Addresses{}
+	return app.Addresses{}
 }
 
 // The operator's commands work against a node with certificates, and its trusted port; a

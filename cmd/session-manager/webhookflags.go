@@ -3,7 +3,7 @@ package main
 import (
 	"time"
 
-	"session-manager/node"
+	"session-manager/cmd/session-manager/internal/app"
 	"session-manager/node/events/webhook"
 )
 
@@ -17,8 +17,8 @@ type webhookFlags struct {
 	Probe        time.Duration `default:"30s" help:"How often to retry an endpoint that is unreachable or answers 503."`
 }
 
-func (f webhookFlags) options() node.Webhooks {
-	return node.Webhooks{
+func (f webhookFlags) options() app.Webhooks {
+	return app.Webhooks{
 		AllowPrivate: f.private(), Timing: webhook.Timing{Call: f.Timeout, Retry: f.Retry, Probe: f.Probe, Defer: f.Defer, MaxAge: f.MaxAge},
 	}
 }
@@ -26,14 +26,14 @@ func (f webhookFlags) options() node.Webhooks {
 func (f webhookFlags) private() bool { return f.AllowPrivate != nil && *f.AllowPrivate }
 
 // local lets webhooks lead to this machine's loopback addresses where every caller can connect to them anyway, unless the flag decides.
-func (c *serveCmd) local(o *node.Options) error {
+func (c *serveCmd) local(o *app.Options) error {
 	o.Webhooks.AllowLoopback = c.Webhook.AllowPrivate == nil && c.onlyLocal(o)
 	return nil
 }
 
 // onlyLocal reports whether all callers are programs on this machine. Other nodes of a cluster may have callers from elsewhere, whose
 // webhooks this one would deliver; a public name means that a proxy in front passes requests on; and other sites' pages run anything.
-func (c *serveCmd) onlyLocal(o *node.Options) bool {
+func (c *serveCmd) onlyLocal(o *app.Options) bool {
 	for _, address := range []string{o.Listen, o.TrustedListen, o.PeerListen, o.GossipListen} {
 		if address != "" && !loopback(address) {
 			return false

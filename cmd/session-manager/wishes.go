@@ -6,8 +6,8 @@ import (
 
 	"go.mau.fi/whatsmeow/types"
 
+	"session-manager/node/lib/textfile"
 	"session-manager/node/ownership"
-	"session-manager/node/textfile"
 )
 
 // wish is an account that is to become a cliente.

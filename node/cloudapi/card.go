@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"strings"
 
-	"session-manager/node/contactcard"
+	"session-manager/node/lib/contactcard"
 )
 
 // card is a contact that somebody has sent.

@@ -6,7 +6,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
-	"session-manager/node/session/payload"
+	"session-manager/node/payload"
 )
 
 // event has what bodies need of the payloads of events.

@@ -7,7 +7,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
-	"session-manager/node/session/payload"
+	"session-manager/node/payload"
 )
 
 // message is one that somebody has written, or a change to it.

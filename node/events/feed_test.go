@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
-	"session-manager/node/fake/bubble"
+	"session-manager/node/lib/bubble"
 	"session-manager/node/ownership"
 )
 

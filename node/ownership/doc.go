@@ -9,7 +9,7 @@
 //	C  if sockets overlap after a pause, WhatsApp kicks the older one, and the node that is
 //	   kicked stops by itself.
 //
-// The ring proposes, etcd decides (CreateOwner in node/etcd), the store enforces. etcd decides A: owning means
+// The ring proposes, etcd decides (CreateOwner in node/cluster/etcd), the store enforces. etcd decides A: owning means
 // that the key owners/<cliente> stands under my lease, and a Lease here ends before it can end there:
 //
 //	deadline = sent + TTL - Margin,   Stop < Exit < Margin
@@ -40,9 +40,9 @@
 //   - Queue: which cliente is started next;  Flaps: whether a node had better take nothing (rule 8).
 //
 // The package does no I/O and asks no clock: moments come in as arguments, and calls go out as Effects. The
-// keeper (node/claims) steps the machines and carries the effects out. Two events of one Machine are never
+// keeper (node/cluster/claims) steps the machines and carries the effects out. Two events of one Machine are never
 // stepped at once.
 //
-// What looks outward is elsewhere: the lease's renewals and the polls of the store in node/liveness; the
-// hold-back of a successor, grace, and the evidence of a dead process in node/takeover.
+// What looks outward is elsewhere: the lease's renewals and the polls of the store in node/cluster/liveness; the
+// hold-back of a successor, grace, and the evidence of a dead process in node/cluster/takeover.
 package ownership

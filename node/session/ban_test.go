@@ -8,7 +8,7 @@ import (
 
 	"session-manager/bench/emulator/fault"
 	"session-manager/node/account"
-	"session-manager/node/session/lifecycle"
+	"session-manager/node/session/internal/lifecycle"
 )
 
 // A permanent ban or lock is stored in place of the credentials. The next owner knows it, doesn't contact WhatsApp, and

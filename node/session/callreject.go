@@ -10,7 +10,7 @@ import (
 	"go.mau.fi/whatsmeow"
 
 	"session-manager/node/account"
-	"session-manager/node/session/payload"
+	"session-manager/node/payload"
 )
 
 // Calls are rejected for a caller of the API, or because the account's settings say so.

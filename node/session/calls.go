@@ -10,7 +10,7 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
-	"session-manager/node/session/payload"
+	"session-manager/node/payload"
 )
 
 // An incoming call rings on all devices of the account until one of them takes or rejects it, or the caller gives up. WhatsApp tells each

@@ -11,7 +11,7 @@ import (
 	"session-manager/bench/emulator/phone"
 	"session-manager/node/account"
 	"session-manager/node/ownership"
-	"session-manager/node/session/payload"
+	"session-manager/node/payload"
 )
 
 func (m *memory) RingingCall(_ context.Context, id string) ([]byte, error) {

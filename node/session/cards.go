@@ -13,7 +13,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"session-manager/node/account"
-	"session-manager/node/contactcard"
+	"session-manager/node/lib/contactcard"
 )
 
 // composeCards builds a message of contact cards. The corrections happen here, after the request was hashed.

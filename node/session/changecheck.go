@@ -15,7 +15,7 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
-	"session-manager/node/session/payload"
+	"session-manager/node/payload"
 )
 
 // WhatsApp acknowledges every edit, deletion and reaction, and phones silently ignore those that make no sense. This file rejects them

@@ -14,8 +14,8 @@ import (
 	"session-manager/bench/emulator/server"
 	"session-manager/bench/testkit/samples"
 	"session-manager/node/account"
-	"session-manager/node/keyless"
-	"session-manager/node/session/payload"
+	"session-manager/node/lib/autokey"
+	"session-manager/node/payload"
 )
 
 // sendAs sends a message under a key, with a hash of its content as the API computes it.
@@ -152,7 +152,7 @@ func TestRetriesOfChanges(t *testing.T) {
 		}
 	}
 	expect("edit", edit, false)
-	withoutKey := keyless.NewKey()
+	withoutKey := autokey.NewKey()
 	expect(withoutKey, edit, false)
 
 	w.fault(fault.Fault{Kind: fault.Nack, Code: 479, Count: 1})
@@ -166,7 +166,7 @@ func TestRetriesOfChanges(t *testing.T) {
 	s.bodies.mu.Lock()
 	s.bodies.keys[withoutKey].state = open // the caller never got the response
 	s.bodies.mu.Unlock()
-	expect(keyless.NewKey(), edit, true)
+	expect(autokey.NewKey(), edit, true)
 
 	m.interrupt("deletion")
 	expect("deletion", deletion, false)

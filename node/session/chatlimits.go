@@ -15,8 +15,8 @@ import (
 	"golang.org/x/sync/singleflight"
 
 	"session-manager/node/account"
-	"session-manager/node/session/chatlimit"
-	"session-manager/node/session/payload"
+	"session-manager/node/payload"
+	"session-manager/node/session/internal/chatlimit"
 )
 
 // WhatsApp refuses a new chat with 463 both if the account is limited and if the recipient accepts no strangers. Only the first case is

@@ -8,7 +8,7 @@ import (
 	"unicode/utf8"
 
 	"session-manager/node/account"
-	"session-manager/node/session/payload"
+	"session-manager/node/payload"
 )
 
 // A message may offer choices. Phones show it as a text, so that people answer with one. A text that quotes the question answers it, and so

@@ -6,7 +6,7 @@ import (
 	waBinary "go.mau.fi/whatsmeow/binary"
 	"go.mau.fi/whatsmeow/types/events"
 
-	"session-manager/node/session/lifecycle"
+	"session-manager/node/session/internal/lifecycle"
 )
 
 // WhatsApp explains why it ends a connection in a last stanza, <stream:error> or <failure>, and may close the socket right behind it.

@@ -10,7 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"session-manager/node/account"
-	"session-manager/node/session/payload"
+	"session-manager/node/payload"
 )
 
 // compose builds a message before its turn, so that no other message waits for what has to be looked up.

@@ -14,7 +14,7 @@ import (
 	waLog "go.mau.fi/whatsmeow/util/log"
 
 	"session-manager/node/account"
-	"session-manager/node/session/lifecycle"
+	"session-manager/node/session/internal/lifecycle"
 )
 
 // socketPoll is the interval at which disconnect checks whether the socket has closed.

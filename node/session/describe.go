@@ -9,7 +9,7 @@ import (
 	"go.mau.fi/whatsmeow/types/events"
 
 	"session-manager/node/account"
-	"session-manager/node/session/payload"
+	"session-manager/node/payload"
 )
 
 // describe fills the payload of a live or imported message, and returns the event's name, or "" if the message has no event.

@@ -7,7 +7,7 @@ import (
 
 	"session-manager/bench/emulator/phone"
 	"session-manager/node/account"
-	"session-manager/node/session/payload"
+	"session-manager/node/payload"
 )
 
 // friendWrites makes the friend's phone write to the account, and returns the message's ID.

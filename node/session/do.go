@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"session-manager/node/account"
-	"session-manager/node/session/lifecycle"
+	"session-manager/node/session/internal/lifecycle"
 )
 
 // Do carries out a command, and sets its results. Each command has a method of its own, which says what its errors mean.

@@ -18,12 +18,12 @@ import (
 	"go.mau.fi/whatsmeow"
 	wastore "go.mau.fi/whatsmeow/store"
 
-	"session-manager/node/gate"
+	"session-manager/node/lib/netguard"
 	"session-manager/node/media/cache"
 	"session-manager/node/media/spool"
 	"session-manager/node/media/transfer"
 	"session-manager/node/ownership"
-	"session-manager/node/session/lookup"
+	"session-manager/node/session/internal/lookup"
 	"session-manager/node/session/webversion"
 )
 
@@ -38,8 +38,8 @@ type Config struct {
 	Registerer       prometheus.Registerer
 	MaxReconnections int                // failed attempts of an unpaired account before ERROR; 0: MaxReconnections
 	Proxy            string             // URL of the proxy for accounts without their own (account.ParseProxy); "": none
-	Gate             gate.Gate          // addresses that a tenant's proxy may have
-	Files            gate.Gate          // addresses from which files are fetched for callers
+	Gate             netguard.Gate      // addresses that a tenant's proxy may have
+	Files            netguard.Gate      // addresses from which files are fetched for callers
 	SendPace         time.Duration      // minimum pause between two messages of an account; 0: none
 	WebVersion       webversion.Version // of WhatsApp Web, set by an operator; zero: the latest known
 	Versions         webversion.Store   // holds the version that has last worked; nil: it is forgotten on restart

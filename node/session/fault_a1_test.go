@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"session-manager/node/account"
-	"session-manager/node/session/lifecycle"
+	"session-manager/node/session/internal/lifecycle"
 )
 
 // A refused ratchet step ends the connection, but isn't reported as a failure of the store.

@@ -10,13 +10,13 @@ import (
 	"session-manager/bench/emulator/fault"
 	"session-manager/bench/emulator/referee"
 	"session-manager/node/account"
-	"session-manager/node/keyless"
+	"session-manager/node/lib/autokey"
 	"session-manager/node/ownership"
 )
 
 // sendKeyless sends like a caller without an idempotency key.
 func sendKeyless(s *Session, text string) (key string, sent account.Sent, err error) {
-	m := message(keyless.NewKey(), text)
+	m := message(autokey.NewKey(), text)
 	sent, err = s.Send(context.Background(), m)
 	return m.Key, sent, err
 }
@@ -43,7 +43,7 @@ func TestFaultA3TheSameBodyKeepsItsID(t *testing.T) {
 	}
 	// The acknowledgement is lost, so the outcome is unknown.
 	w.emu.SetFault(fault.Fault{Kind: "lose_ack", Number: mine})
-	if _, err := s.Send(w.until(referee.KindMessage), message(keyless.NewKey(), "lost")); !errors.Is(err, ownership.ErrUnknownOutcome) {
+	if _, err := s.Send(w.until(referee.KindMessage), message(autokey.NewKey(), "lost")); !errors.Is(err, ownership.ErrUnknownOutcome) {
 		t.Fatalf("%v", err)
 	}
 	if !s.bodies.isOpen("another", message("", "lost").BodyHash) { // else the pace of messages would hold up the repeat
@@ -156,7 +156,7 @@ func TestFaultA3OpenBodies(t *testing.T) {
 		t.Error("it is known by now")
 	}
 	o.end(g, true, ownership.ErrUnknownOutcome)
-	g.begun = time.Now().Add(-keyless.Open - time.Second)
+	g.begun = time.Now().Add(-autokey.Open - time.Second)
 	if h := begin("h", hash); h.keys[0] != "h" {
 		t.Error("it is too old")
 	}
@@ -173,7 +173,7 @@ func TestFaultA3WhatStandsMayHaveLeft(t *testing.T) {
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
-	first := message(keyless.NewKey(), "hola")
+	first := message(autokey.NewKey(), "hola")
 	stands := account.Send{Key: first.Key, MessageID: messageID(s.hold.Cliente(), first.Key, first.BodyHash), BodyHash: first.BodyHash}
 	look := func(err error) { m.mu.Lock(); defer m.mu.Unlock(); m.sends[first.Key], m.lookErr = stands, err }
 	look(account.ErrStoreUnavailable)

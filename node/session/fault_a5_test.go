@@ -15,7 +15,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"session-manager/node/account"
-	"session-manager/node/session/payload"
+	"session-manager/node/payload"
 )
 
 // seal encrypts m with the secret of the message that it refers to, like whatsmeow's msgsecret.go.

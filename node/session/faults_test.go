@@ -12,9 +12,9 @@ import (
 	"session-manager/bench/emulator/fault"
 	"session-manager/bench/emulator/referee"
 	"session-manager/node/account"
-	"session-manager/node/fake/syncbuffer"
+	"session-manager/node/lib/lograte"
+	"session-manager/node/lib/syncbuffer"
 	"session-manager/node/ownership"
-	"session-manager/node/rarely"
 )
 
 // gated is an account whose Device blocks until gate is closed.
@@ -146,7 +146,7 @@ func TestFaultB8UnchangedReasonIsLoggedRarely(t *testing.T) {
 // whatsmeow's repeated lines about one error are logged once.
 func TestFaultB8WhatsmeowsLines(t *testing.T) {
 	var log syncbuffer.Buffer
-	client := clientLog{log: slog.New(slog.NewTextHandler(&log, nil)), news: new(rarely.Lines), module: "Client"}
+	client := clientLog{log: slog.New(slog.NewTextHandler(&log, nil)), news: new(lograte.Lines), module: "Client"}
 	for port := range 5 {
 		client.Sub("Socket").Errorf("dial tcp 127.0.0.1:%d: connection refused", 40000+port)
 	}

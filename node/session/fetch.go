@@ -12,11 +12,11 @@ import (
 	"time"
 
 	"session-manager/node/account"
-	"session-manager/node/gate"
+	"session-manager/node/lib/netguard"
+	"session-manager/node/media/cpulimit"
 	"session-manager/node/media/inspect"
 	"session-manager/node/media/spool"
 	"session-manager/node/media/transfer"
-	"session-manager/node/media/turns"
 )
 
 const (
@@ -54,7 +54,7 @@ func (e *Engine) fetch(ctx context.Context, from, by string) (f fetched, err err
 	request.Header.Set("Accept", "*/*")
 	response, err := e.fetcher.Do(request)
 	if err != nil {
-		return f, &account.FetchError{Reason: gate.Text(err), Permanent: isPermanentError(err)}
+		return f, &account.FetchError{Reason: netguard.Text(err), Permanent: isPermanentError(err)}
 	}
 	defer response.Body.Close()
 	if response.StatusCode != http.StatusOK {
@@ -73,14 +73,14 @@ func (e *Engine) fetch(ctx context.Context, from, by string) (f fetched, err err
 		}
 	}()
 	sum := sha256.New()
-	size, err := io.Copy(turns.Writer(io.MultiWriter(f, sum)), io.LimitReader(response.Body, e.cfg.Largest+1))
+	size, err := io.Copy(cpulimit.Writer(io.MultiWriter(f, sum)), io.LimitReader(response.Body, e.cfg.Largest+1))
 	switch {
 	case size > e.cfg.Largest:
 		return f, account.ErrFileTooLarge
 	case errors.Is(err, spool.ErrFull):
 		return f, fmt.Errorf("%w: %v", account.ErrMediaBusy, err)
 	case err != nil:
-		return f, &account.FetchError{Reason: gate.Text(err)}
+		return f, &account.FetchError{Reason: netguard.Text(err)}
 	case size == 0:
 		return f, &account.FetchError{Reason: "its URL returns an empty file", Permanent: true}
 	}
@@ -103,12 +103,12 @@ func isPermanentError(err error) bool {
 		return lookup.IsNotFound
 	}
 	_, isBadCertificate := errors.AsType[*tls.CertificateVerificationError](err)
-	return isBadCertificate || errors.Is(err, gate.ErrPrivate) || errors.Is(err, http.ErrSchemeMismatch) ||
+	return isBadCertificate || errors.Is(err, netguard.ErrPrivate) || errors.Is(err, http.ErrSchemeMismatch) ||
 		errors.Is(err, errRedirectLoop) || errors.Is(err, errRedirectTarget)
 }
 
 // newFetcher returns the client for callers' URLs. The gate keeps it from reaching addresses that callers can't reach themselves.
-func newFetcher(g gate.Gate) *transfer.Client {
+func newFetcher(g netguard.Gate) *transfer.Client {
 	return &transfer.Client{Stall: fetchStall, HTTP: &http.Client{
 		Transport: &http.Transport{
 			DialContext: g.Dialer(net.Dialer{Timeout: dialTimeout}), TLSHandshakeTimeout: dialTimeout, ResponseHeaderTimeout: fetchTimeout,

@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"session-manager/node/account"
-	"session-manager/node/gate"
+	"session-manager/node/lib/netguard"
 )
 
 func TestFetchIdentifiesItself(t *testing.T) {
@@ -72,16 +72,16 @@ func TestFetchErrorsArePermanentOrTemporary(t *testing.T) {
 	check(untrusted.URL+"/200", true)
 	check(strings.Replace(plain.URL, "http:", "https:", 1)+"/200", true)
 	check("http://no..name/", true) // the resolver rejects this name without a query
-	w.engine.fetcher = newFetcher(gate.New(false))
+	w.engine.fetcher = newFetcher(netguard.New(false))
 	check(plain.URL+"/503", true)
 }
 
-// A caller can measure a timeout anyway. Other failures of the name server must look like a private name; see gate.ErrPrivate.
+// A caller can measure a timeout anyway. Other failures of the name server must look like a private name; see netguard.ErrPrivate.
 func TestLookupTimeoutsAreTemporaryBehindTheGate(t *testing.T) {
 	for failure, permanent := range map[error]bool{os.ErrDeadlineExceeded: false, errors.New("server misbehaving"): true} {
 		resolver := &net.Resolver{PreferGo: true, Dial: func(context.Context, string, string) (net.Conn, error) { return nil, failure }}
-		_, err := gate.New(false).Dialer(net.Dialer{Resolver: resolver})(t.Context(), "tcp", "files.example:80")
-		if isPermanentError(err) != permanent || errors.Is(err, gate.ErrPrivate) != permanent {
+		_, err := netguard.New(false).Dialer(net.Dialer{Resolver: resolver})(t.Context(), "tcp", "files.example:80")
+		if isPermanentError(err) != permanent || errors.Is(err, netguard.ErrPrivate) != permanent {
 			t.Errorf("%v: got %v, want permanent: %t", failure, err, permanent)
 		}
 		if _, ok := errors.AsType[*net.DNSError](err); ok {

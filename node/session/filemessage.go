@@ -15,7 +15,7 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/media/inspect"
 	"session-manager/node/media/transfer"
-	"session-manager/node/session/payload"
+	"session-manager/node/payload"
 )
 
 // fileMessage returns the message that shows a file, without its caption and context.

@@ -10,10 +10,10 @@ import (
 	"go.mau.fi/whatsmeow/proto/waE2E"
 
 	"session-manager/node/account"
+	"session-manager/node/media/cpulimit"
 	"session-manager/node/media/inspect"
 	"session-manager/node/media/spool"
 	"session-manager/node/media/transfer"
-	"session-manager/node/media/turns"
 )
 
 // kinds are the kinds of files to the media hosts.
@@ -109,7 +109,7 @@ func (s *Session) upload(ctx context.Context, client *whatsmeow.Client, f *accou
 }
 
 func encrypt(ctx context.Context, kind transfer.Kind, f *account.File, to transfer.Storage) (*transfer.Sealed, error) {
-	plain := turns.Reader{R: io.NewSectionReader(f.Content, 0, f.Size)}
+	plain := cpulimit.Reader{R: io.NewSectionReader(f.Content, 0, f.Size)}
 	defer plain.Close()
 	return transfer.Encrypt(ctx, kind, &plain, to)
 }

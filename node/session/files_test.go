@@ -17,7 +17,7 @@ import (
 	"session-manager/bench/emulator/fault"
 	"session-manager/bench/testkit/samples"
 	"session-manager/node/account"
-	"session-manager/node/gate"
+	"session-manager/node/lib/netguard"
 )
 
 func picture(t *testing.T) []byte {
@@ -95,11 +95,11 @@ func TestFilesByURL(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
-	w.engine.fetcher = newFetcher(gate.New(false))
+	w.engine.fetcher = newFetcher(netguard.New(false))
 	before := fetched
 	for _, url := range []string{file.File.URL, "http://no..name/report.pdf"} { // one answer: it doesn't tell which names exist here
 		_, err := s.Send(context.Background(), account.Message{To: friend, Key: url, File: &account.File{Type: "document", URL: url}})
-		if !errors.Is(err, account.ErrFetchFailed) || !strings.HasSuffix(err.Error(), ": "+gate.ErrPrivate.Error()) || fetched != before {
+		if !errors.Is(err, account.ErrFetchFailed) || !strings.HasSuffix(err.Error(), ": "+netguard.ErrPrivate.Error()) || fetched != before {
 			t.Errorf("%s: %v", url, err)
 		}
 	}

@@ -9,8 +9,8 @@ import (
 	waBinary "go.mau.fi/whatsmeow/binary"
 
 	"session-manager/bench/emulator"
-	"session-manager/node/fake/bubble"
-	"session-manager/node/session/lifecycle"
+	"session-manager/node/lib/bubble"
+	"session-manager/node/session/internal/lifecycle"
 )
 
 func TestFirstMessageAfterLinkingHasTheName(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 	"go.mau.fi/whatsmeow/types/events"
 
 	"session-manager/node/account"
-	"session-manager/node/session/lifecycle"
+	"session-manager/node/session/internal/lifecycle"
 )
 
 // follow passes the events of a connection to the machine until the connection ends, and returns how it ended.

@@ -8,7 +8,7 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
-	"session-manager/node/session/payload"
+	"session-manager/node/payload"
 )
 
 // The target of an edit or a deletion is encrypted, so WhatsApp's server can't check who wrote it. Phones ignore a change of another

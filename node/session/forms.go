@@ -8,7 +8,7 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
-	"session-manager/node/session/lookup"
+	"session-manager/node/session/internal/lookup"
 )
 
 // A caller may write a number in either national form (lookup.Other), and WhatsApp knows one of them. A recipient is looked up if

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
-	"session-manager/node/session/groupchat"
+	"session-manager/node/session/internal/groupchat"
 )
 
 // ChangeGroup changes what is set for a group, by one query for each field.

@@ -10,7 +10,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
-	"session-manager/node/session/groupchat"
+	"session-manager/node/session/internal/groupchat"
 )
 
 // CreateGroup creates a group. Repeated under its key, it is the same group: the store has its JID once WhatsApp has answered, and until

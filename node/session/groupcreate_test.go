@@ -14,9 +14,9 @@ import (
 	"session-manager/bench/emulator/referee"
 	"session-manager/bench/emulator/server"
 	"session-manager/node/account"
-	"session-manager/node/keyless"
+	"session-manager/node/lib/autokey"
 	"session-manager/node/ownership"
-	"session-manager/node/session/groupchat"
+	"session-manager/node/session/internal/groupchat"
 )
 
 const (
@@ -107,13 +107,13 @@ func TestAGroupThatWasCreatedIsNotDenied(t *testing.T) {
 func TestAGroupWithoutAKeyIsCreatedOnceUntilItsCallerKnows(t *testing.T) {
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
-	key := keyless.NewKey()
+	key := autokey.NewKey()
 	first := w.create(s, key, "los dos", friend)
-	if again := w.create(s, keyless.NewKey(), "los dos", friend); again.Group.ID != first.Group.ID {
+	if again := w.create(s, autokey.NewKey(), "los dos", friend); again.Group.ID != first.Group.ID {
 		t.Errorf("without an answer: another group")
 	}
 	s.Answered(key)
-	if next := w.create(s, keyless.NewKey(), "los dos", friend); next.Group.ID == first.Group.ID {
+	if next := w.create(s, autokey.NewKey(), "los dos", friend); next.Group.ID == first.Group.ID {
 		t.Errorf("with an answer: the same group")
 	}
 }

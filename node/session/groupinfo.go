@@ -11,7 +11,7 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
-	"session-manager/node/session/groupchat"
+	"session-manager/node/session/internal/groupchat"
 )
 
 // What WhatsApp says of one group. Errors are those of askGroups, ErrInvalidRecipient, and those that are named here.

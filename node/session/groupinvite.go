@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
-	"session-manager/node/session/groupchat"
+	"session-manager/node/session/internal/groupchat"
 )
 
 // invite sends an invitation to everybody who can only be invited to a group. Under one key a person gets one, however often the request is

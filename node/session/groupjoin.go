@@ -10,7 +10,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
-	"session-manager/node/session/groupchat"
+	"session-manager/node/session/internal/groupchat"
 )
 
 // JoinGroup joins a group by the code of its link.

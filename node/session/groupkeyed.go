@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
-	"session-manager/node/keyless"
+	"session-manager/node/lib/autokey"
 )
 
 // keyed is a request about groups whose caller may repeat it under its key. The store has it among the sends.
@@ -34,7 +34,7 @@ func (s *Session) enter(ctx context.Context, key string, hash [32]byte) (*keyed,
 
 // find finds out what stands under the key.
 func (k *keyed) find(ctx context.Context, key string, hash [32]byte) (err error) {
-	if keyless.Is(key) {
+	if autokey.Is(key) {
 		if k.body, err = k.bodies.begin(ctx, key, hash); err != nil {
 			return err
 		}

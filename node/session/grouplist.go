@@ -8,8 +8,8 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
-	"session-manager/node/session/groupchat"
-	"session-manager/node/session/payload"
+	"session-manager/node/payload"
+	"session-manager/node/session/internal/groupchat"
 )
 
 // maxRosters is how many answers with the members of many groups a node reads at once. Each takes up to 45 MB meanwhile.

@@ -12,7 +12,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"session-manager/node/account"
-	"session-manager/node/session/groupchat"
+	"session-manager/node/session/internal/groupchat"
 )
 
 // lookupsAtOnce is how many people of one request are looked up at a time. One query asks WhatsApp for as many numbers.

@@ -18,7 +18,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"session-manager/node/account"
-	"session-manager/node/session/history"
+	"session-manager/node/session/internal/history"
 )
 
 // A phone announces each piece of the account's history in a message. WhatsApp considers the message delivered before a

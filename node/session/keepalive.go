@@ -11,7 +11,7 @@ import (
 	"go.mau.fi/whatsmeow"
 	"go.mau.fi/whatsmeow/types/events"
 
-	"session-manager/node/beat"
+	"session-manager/node/lib/tick"
 )
 
 // Keep-alives are all that idle accounts do. whatsmeow would send each at a moment of its own, and waking the process for it costs several
@@ -46,7 +46,7 @@ func newKeepAlives() *keepAlives {
 
 // pause returns how long a connection waits for its next keep-alive. The more connections there are, the faster is the beat.
 func (k *keepAlives) pause() time.Duration {
-	b := beat.Beat{Every: min(time.Second, k.most-k.least), Phase: k.phase}
+	b := tick.Beat{Every: min(time.Second, k.most-k.least), Phase: k.phase}
 	for b.Every*time.Duration(k.connections.Load()) > keepAliveLot*k.least {
 		b.Every /= 2
 	}

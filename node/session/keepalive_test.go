@@ -6,9 +6,9 @@ import (
 
 	"session-manager/bench/emulator/fault"
 	"session-manager/node/account"
-	"session-manager/node/fake/bubble"
+	"session-manager/node/lib/bubble"
 	"session-manager/node/ownership"
-	"session-manager/node/session/lifecycle"
+	"session-manager/node/session/internal/lifecycle"
 )
 
 // Keep-alives go on while they are answered. The first that isn't ends the connection.

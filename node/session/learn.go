@@ -19,8 +19,8 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"session-manager/node/account"
-	"session-manager/node/session/history"
-	"session-manager/node/session/payload"
+	"session-manager/node/payload"
+	"session-manager/node/session/internal/history"
 )
 
 const (

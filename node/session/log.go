@@ -9,8 +9,8 @@ import (
 	waLog "go.mau.fi/whatsmeow/util/log"
 
 	"session-manager/node/account"
-	"session-manager/node/rarely"
-	"session-manager/node/session/lifecycle"
+	"session-manager/node/lib/lograte"
+	"session-manager/node/session/internal/lifecycle"
 )
 
 // logState logs a change of state. It skips a refused version, which is logged once for the node (webversion).
@@ -35,7 +35,7 @@ func (s *Session) logState(now account.Snapshot) {
 // session.
 type clientLog struct {
 	log     *slog.Logger
-	news    *rarely.Lines
+	news    *lograte.Lines
 	module  string
 	metrics *metrics
 }

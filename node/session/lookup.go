@@ -14,7 +14,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
-	"session-manager/node/session/lookup"
+	"session-manager/node/session/internal/lookup"
 )
 
 // Look-ups of recipients. Package lookup sends the queries; a recipient whose LID is stored needs none.

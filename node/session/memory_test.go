@@ -17,8 +17,8 @@ import (
 	_ "modernc.org/sqlite"
 
 	"session-manager/node/account"
-	"session-manager/node/keyless"
-	"session-manager/node/signal"
+	"session-manager/node/lib/autokey"
+	"session-manager/node/lib/notify"
 )
 
 // memory is an Account on whatsmeow's own store, without fences. Messages and events stay in memory.
@@ -33,7 +33,7 @@ type memory struct {
 	failPuts  int // the next PutIncoming calls that fail
 	away      bool
 	failBooks int           // so many times, HasAddressBook fails
-	back      signal.Change // raised by the test when the store returns
+	back      notify.Change // raised by the test when the store returns
 	told      []string      // keys
 	refuse    bool          // PutIncoming returns ErrValueRefused
 	loadErr   error
@@ -185,7 +185,7 @@ func (m *memory) Open() (list []account.Send) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	for _, s := range m.sends {
-		if keyless.Is(s.Key) && !slices.Contains(m.told, s.Key) {
+		if autokey.Is(s.Key) && !slices.Contains(m.told, s.Key) {
 			s.Begun = time.Now()
 			list = append(list, s)
 		}

@@ -8,7 +8,7 @@ import (
 	"go.mau.fi/whatsmeow/types/events"
 
 	"session-manager/node/account"
-	"session-manager/node/session/payload"
+	"session-manager/node/payload"
 )
 
 // notice handles events other than messages: it stores them before they are acknowledged, and announces those that

@@ -11,7 +11,7 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
-	"session-manager/node/session/payload"
+	"session-manager/node/payload"
 )
 
 // The Cloud API allows three buttons per message, so bots split a longer question into several messages. Buttons go out as numbered text,

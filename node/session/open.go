@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
-	"session-manager/node/keyless"
+	"session-manager/node/lib/autokey"
 	"session-manager/node/ownership"
 )
 
@@ -22,7 +22,7 @@ import (
 //	open     -> underway (the same body came again)
 //
 // While an answer is on its way, the same body waits to learn whether it is a retry. The next owner reads from the store
-// which callers have no answer. Bodies older than keyless.Open are forgotten.
+// which callers have no answer. Bodies older than autokey.Open are forgotten.
 type openBodies struct {
 	mu     sync.Mutex // guards what follows
 	bodies map[[32]byte][]*openBody
@@ -127,7 +127,7 @@ func (o *openBodies) claim(key string, hash [32]byte) (b, wait *openBody) {
 	}
 	for _, b := range o.bodies[hash] {
 		switch {
-		case time.Since(b.begun) > keyless.Open:
+		case time.Since(b.begun) > autokey.Open:
 		case b.state == open:
 			b.state = underway
 			b.keys = append(b.keys, key)
@@ -198,12 +198,12 @@ func (o *openBodies) isOpen(key string, hash [32]byte) bool {
 	if b := o.keys[key]; b != nil && b.hash == hash {
 		return true
 	}
-	return slices.ContainsFunc(o.bodies[hash], func(b *openBody) bool { return b.state == open && time.Since(b.begun) <= keyless.Open })
+	return slices.ContainsFunc(o.bodies[hash], func(b *openBody) bool { return b.state == open && time.Since(b.begun) <= autokey.Open })
 }
 
 // isRepeated reports whether a message may have been sent already.
 func (s *Session) isRepeated(ctx context.Context, m *account.Message) (bool, error) {
-	if keyless.Is(m.Key) {
+	if autokey.Is(m.Key) {
 		return s.bodies.isOpen(m.Key, m.BodyHash), nil
 	}
 	_, ok, err := s.account.StoredSend(ctx, m.Key)
@@ -234,7 +234,7 @@ func (o *openBodies) sweep(now time.Time) {
 	o.swept = now
 	for _, list := range o.bodies {
 		for _, b := range append([]*openBody(nil), list...) {
-			if b.state != underway && now.Sub(b.begun) > keyless.Open {
+			if b.state != underway && now.Sub(b.begun) > autokey.Open {
 				o.drop(b)
 			}
 		}

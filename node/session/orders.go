@@ -12,7 +12,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
-	"session-manager/node/session/lifecycle"
+	"session-manager/node/session/internal/lifecycle"
 )
 
 // What an operator orders is stored before it is carried out, so that the account's next owner heeds it too.

@@ -10,7 +10,7 @@ import (
 
 	"session-manager/bench/emulator/fault"
 	"session-manager/node/account"
-	"session-manager/node/session/lifecycle"
+	"session-manager/node/session/internal/lifecycle"
 )
 
 // minute returns a context for orders, which take seconds at most.

@@ -13,7 +13,7 @@ import (
 	"session-manager/bench/emulator/fault"
 	"session-manager/bench/emulator/referee"
 	"session-manager/node/account"
-	"session-manager/node/session/lifecycle"
+	"session-manager/node/session/internal/lifecycle"
 )
 
 // A failure that a retry doesn't cure leads to ERROR with its code until a restart, despite requests.

@@ -11,7 +11,7 @@ import (
 	"go.mau.fi/whatsmeow/types/events"
 
 	"session-manager/node/account"
-	"session-manager/node/session/lookup"
+	"session-manager/node/session/internal/lookup"
 )
 
 // An account is linked by a QR code that the phone scans, or by what is here: a code that its user types in, and a passkey, which

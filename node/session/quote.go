@@ -10,7 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"session-manager/node/account"
-	"session-manager/node/session/payload"
+	"session-manager/node/payload"
 )
 
 // quote makes about a reply. A reply carries its own copy of the quoted message, which phones display, so the copy must match what the

@@ -3,7 +3,7 @@ package session
 import (
 	"testing"
 
-	"session-manager/node/session/payload"
+	"session-manager/node/payload"
 )
 
 func TestBusinessMessagesAreQuotedByTheirWordsAndTheirFile(t *testing.T) {

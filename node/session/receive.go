@@ -17,7 +17,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"session-manager/node/account"
-	"session-manager/node/session/payload"
+	"session-manager/node/payload"
 )
 
 // handle handles an event on one of whatsmeow's goroutines. If it returns false, whatsmeow doesn't acknowledge the

@@ -18,7 +18,7 @@ import (
 	"session-manager/node/media/spool"
 	"session-manager/node/media/transfer"
 	"session-manager/node/ownership"
-	"session-manager/node/session/payload"
+	"session-manager/node/payload"
 )
 
 // attachment is a message with a file.

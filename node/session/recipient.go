@@ -13,8 +13,8 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
-	"session-manager/node/session/lookup"
-	"session-manager/node/session/payload"
+	"session-manager/node/payload"
+	"session-manager/node/session/internal/lookup"
 )
 
 // The recipient of a message: as callers write it, as WhatsApp knows it, and whether the message reached it.

@@ -9,7 +9,7 @@ import (
 	wastore "go.mau.fi/whatsmeow/store"
 	waLog "go.mau.fi/whatsmeow/util/log"
 
-	"session-manager/node/session/lifecycle"
+	"session-manager/node/session/internal/lifecycle"
 )
 
 // WhatsApp may retire the secret in the QR code of a device that is being linked, by a notification of type companion_reg_refresh.

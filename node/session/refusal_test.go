@@ -17,7 +17,7 @@ import (
 	"session-manager/bench/emulator/server"
 	"session-manager/bench/emulator/stanza"
 	"session-manager/node/account"
-	"session-manager/node/fake/bubble"
+	"session-manager/node/lib/bubble"
 	"session-manager/node/ownership"
 )
 

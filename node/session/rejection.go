@@ -4,13 +4,13 @@ import (
 	"context"
 
 	"session-manager/node/account"
-	"session-manager/node/keyless"
+	"session-manager/node/lib/autokey"
 )
 
 // replayOrReject returns the earlier result if m repeats a request that was delivered, and otherwise the error why. Unlike sentBefore, it
 // also recognizes the retry of a request without an idempotency key.
 func (s *Session) replayOrReject(ctx context.Context, m *account.Message, why error) (sent account.Sent, err error) {
-	if !keyless.Is(m.Key) || !s.bodies.isOpen(m.Key, m.BodyHash) {
+	if !autokey.Is(m.Key) || !s.bodies.isOpen(m.Key, m.BodyHash) {
 		return s.sentBefore(ctx, m, why)
 	}
 	if err := s.queue(ctx); err != nil {

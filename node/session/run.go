@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
-	"session-manager/node/session/lifecycle"
+	"session-manager/node/session/internal/lifecycle"
 )
 
 // run carries out the machine's effects one by one, and feeds their results back as events. It returns why the session

@@ -16,9 +16,9 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
-	"session-manager/node/keyless"
+	"session-manager/node/lib/autokey"
 	"session-manager/node/ownership"
-	"session-manager/node/session/payload"
+	"session-manager/node/payload"
 )
 
 const (
@@ -106,7 +106,7 @@ func (s *Session) send(ctx context.Context, m account.Message) (sent account.Sen
 	}
 	defer func() { <-s.sending }()
 	d.to, d.says = to, says
-	if keyless.Is(m.Key) {
+	if autokey.Is(m.Key) {
 		body, busy := s.bodies.begin(ctx, m.Key, m.BodyHash)
 		if busy != nil {
 			return account.Sent{}, busy

@@ -16,11 +16,11 @@ import (
 	"golang.org/x/sync/singleflight"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/lograte"
 	"session-manager/node/ownership"
-	"session-manager/node/rarely"
-	"session-manager/node/session/groupchat"
-	"session-manager/node/session/lifecycle"
-	"session-manager/node/session/lookup"
+	"session-manager/node/session/internal/groupchat"
+	"session-manager/node/session/internal/lifecycle"
+	"session-manager/node/session/internal/lookup"
 	"session-manager/node/session/webversion"
 )
 
@@ -52,7 +52,7 @@ type Session struct {
 	client   *whatsmeow.Client // owned by run; sends read it as sender
 	closing  closingReason     // owned by run: why WhatsApp ends the client's connection
 	returned <-chan struct{}   // owned by run: Account.Returned, as of the last look into the store
-	news     rarely.Lines      // what has been logged of the session
+	news     lograte.Lines     // what has been logged of the session
 
 	handedOff  atomic.Bool    // the session has confirmed the passkey of the last pairing by itself
 	catchingUp atomic.Bool    // WhatsApp delivers what has waited since the last connection

@@ -8,7 +8,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
-	"session-manager/node/session/lifecycle"
+	"session-manager/node/session/internal/lifecycle"
 )
 
 func TestPairSendReceive(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"session-manager/node/account"
-	"session-manager/node/session/lifecycle"
+	"session-manager/node/session/internal/lifecycle"
 )
 
 // ReadSettings has the session read its settings again: somebody has changed them. The proxy counts from the next connection on, and the

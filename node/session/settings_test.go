@@ -11,7 +11,7 @@ import (
 
 	"session-manager/bench/emulator/fault"
 	"session-manager/node/account"
-	"session-manager/node/keyless"
+	"session-manager/node/lib/autokey"
 )
 
 // The pace applies only to new messages. A message that may have been sent gets its answer and no PacedError, or its
@@ -23,7 +23,7 @@ func TestThePaceIsForNewMessages(t *testing.T) {
 	m.pace(account.MostPace)
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
-	own := keyless.NewKey()
+	own := autokey.NewKey()
 	first := account.Message{To: friend, Text: "one", Key: own, BodyHash: [32]byte{1}}
 	sent, err := s.Send(ctx, first)
 	if err != nil {

@@ -16,7 +16,7 @@ import (
 	"session-manager/bench/emulator/fault"
 	"session-manager/bench/emulator/server"
 	"session-manager/node/account"
-	"session-manager/node/session/chatlimit"
+	"session-manager/node/session/internal/chatlimit"
 )
 
 // Only the emulator sees our hand-written stanzas in tests, while whatsmeow's are used against WhatsApp every day. So each of ours is

@@ -9,8 +9,8 @@ import (
 	"go.mau.fi/whatsmeow"
 
 	"session-manager/node/account"
-	"session-manager/node/session/lifecycle"
-	"session-manager/node/session/payload"
+	"session-manager/node/payload"
+	"session-manager/node/session/internal/lifecycle"
 )
 
 // Snapshot returns the session's present state for a caller, who counts as having seen it.

@@ -8,8 +8,8 @@ import (
 	wastore "go.mau.fi/whatsmeow/store"
 
 	"session-manager/node/account"
-	"session-manager/node/session/lifecycle"
-	"session-manager/node/session/payload"
+	"session-manager/node/payload"
+	"session-manager/node/session/internal/lifecycle"
 )
 
 // publishRetry is the pause before another attempt to store a session.status.

@@ -20,7 +20,7 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/events/chats"
 	"session-manager/node/ownership"
-	"session-manager/node/session/lookup"
+	"session-manager/node/session/internal/lookup"
 	"session-manager/node/store"
 )
 

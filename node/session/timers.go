@@ -9,7 +9,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"session-manager/node/account"
-	"session-manager/node/session/payload"
+	"session-manager/node/payload"
 )
 
 // A message disappears after the time that it states itself, which should be the chat's timer. If it states none, phones warn its

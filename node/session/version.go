@@ -11,7 +11,7 @@ import (
 	wastore "go.mau.fi/whatsmeow/store"
 
 	"session-manager/node/account"
-	"session-manager/node/session/lifecycle"
+	"session-manager/node/session/internal/lifecycle"
 	"session-manager/node/session/webversion"
 )
 

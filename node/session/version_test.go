@@ -18,9 +18,9 @@ import (
 	"session-manager/bench/emulator/fault"
 	"session-manager/bench/emulator/server"
 	"session-manager/node/account"
-	"session-manager/node/fake/syncbuffer"
+	"session-manager/node/lib/syncbuffer"
 	"session-manager/node/ownership"
-	"session-manager/node/session/lifecycle"
+	"session-manager/node/session/internal/lifecycle"
 )
 
 // loseSockets closes all connections, so that every account logs in again.

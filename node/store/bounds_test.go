@@ -154,7 +154,7 @@ func checkDeclared(t *testing.T, s *Store, expiring map[string]expiry) {
 	for _, table := range tables {
 		if !slices.Contains(declared, table) {
 			t.Errorf("Nothing says why the table %s cannot grow forever. Declare it in node/store/bounds_test.go. If it gains rows with "+
-				"messages, requests or time, first delete the old ones in batches from node/reconcile/retention.go, as ForgetFiles does.", table)
+				"messages, requests or time, first delete the old ones in batches from node/cluster/reconcile/retention.go, as ForgetFiles does.", table)
 		}
 	}
 	for _, table := range declared {

@@ -6,21 +6,21 @@ import (
 	"errors"
 
 	"session-manager/node/account"
-	"session-manager/node/porting"
+	"session-manager/node/importexport"
 )
 
-// FindExport returns the account of a cliente, for an export. stage is porting.Exporting or porting.Exported if an earlier command has
-// come so far, and porting.Here otherwise.
-func (s *Store) FindExport(ctx context.Context, m porting.Move) (found porting.Move, stage porting.Stage, err error) {
+// FindExport returns the account of a cliente, for an export. stage is importexport.Exporting or importexport.Exported if an earlier command has
+// come so far, and importexport.Here otherwise.
+func (s *Store) FindExport(ctx context.Context, m importexport.Move) (found importexport.Move, stage importexport.Stage, err error) {
 	found = m
 	earlier, stage, err := s.findMove(ctx, "cliente = $1 AND stage IN ('exporting', 'exported')", int64(m.Cliente))
 	if err != nil {
 		return m, "", err
 	}
-	if stage == porting.Exporting {
+	if stage == importexport.Exporting {
 		found.JID = earlier.JID
 		if earlier.Place != m.Place {
-			return m, "", porting.Refuse("cliente %s is being exported to %s: repeat that command first", m.Cliente, earlier.Place)
+			return m, "", importexport.Refuse("cliente %s is being exported to %s: repeat that command first", m.Cliente, earlier.Place)
 		}
 		return found, stage, nil
 	}
@@ -29,11 +29,11 @@ func (s *Store) FindExport(ctx context.Context, m porting.Move) (found porting.M
 	switch {
 	case err != nil && !errors.Is(err, sql.ErrNoRows):
 		return m, "", s.wrap(err)
-	case !jid.Valid && stage == porting.Exported && earlier.Place == m.Place:
+	case !jid.Valid && stage == importexport.Exported && earlier.Place == m.Place:
 		found.JID = earlier.JID
 		return found, stage, nil
 	case !jid.Valid:
-		return m, "", porting.Refuse("cliente %s is not paired", m.Cliente)
+		return m, "", importexport.Refuse("cliente %s is not paired", m.Cliente)
 	}
 	if err := found.JID.Scan(jid.String); err != nil {
 		return m, "", err
@@ -47,11 +47,11 @@ func (s *Store) FindExport(ctx context.Context, m porting.Move) (found porting.M
 	if !errors.Is(err, errLook) {
 		return m, "", err
 	}
-	return found, porting.Here, nil
+	return found, importexport.Here, nil
 }
 
 // BeginExport takes the account from its cliente, so that nothing can start it. Its rows stay.
-func (s *Store) BeginExport(ctx context.Context, m porting.Move) error {
+func (s *Store) BeginExport(ctx context.Context, m importexport.Move) error {
 	return s.moving(ctx, m, func(ctx context.Context, now standing) error {
 		if err := now.checkExport(m); err != nil {
 			return err
@@ -59,7 +59,7 @@ func (s *Store) BeginExport(ctx context.Context, m porting.Move) error {
 		if _, err := s.fenceOff(ctx, m.Cliente, now); err != nil {
 			return err
 		}
-		if err := s.putMove(ctx, m, porting.Exporting); err != nil {
+		if err := s.putMove(ctx, m, importexport.Exporting); err != nil {
 			return err
 		}
 		_, err := s.db.Exec(ctx, "UPDATE clientes SET jid = NULL WHERE cliente = $1", int64(m.Cliente))
@@ -68,7 +68,7 @@ func (s *Store) BeginExport(ctx context.Context, m porting.Move) error {
 }
 
 // CheckExport returns an error if another command has taken over the export.
-func (s *Store) CheckExport(ctx context.Context, m porting.Move) error {
+func (s *Store) CheckExport(ctx context.Context, m importexport.Move) error {
 	return s.moving(ctx, m, func(ctx context.Context, _ standing) error {
 		return s.advance(ctx, m, "UPDATE portings SET run = run WHERE jid = $1 AND run = $2 AND stage = 'exporting'")
 	})
@@ -76,26 +76,26 @@ func (s *Store) CheckExport(ctx context.Context, m porting.Move) error {
 
 // checkExport returns why an export is refused, or nil. A stopped account keeps its owner, so only the reported state shows that its
 // session has ended.
-func (now standing) checkExport(m porting.Move) error {
+func (now standing) checkExport(m importexport.Move) error {
 	switch {
-	case now.stage == porting.Exporting && now.target == m.Cliente:
+	case now.stage == importexport.Exporting && now.target == m.Cliente:
 		return nil
 	case now.device != m.JID.String():
-		return porting.Refuse("cliente %s is not paired as %s any more", m.Cliente, m.JID)
+		return importexport.Refuse("cliente %s is not paired as %s any more", m.Cliente, m.JID)
 	case now.desired != account.Stopped:
-		return porting.Refuse("cliente %s is running: stop it first (POST /session/stop)", m.Cliente)
+		return importexport.Refuse("cliente %s is running: stop it first (POST /session/stop)", m.Cliente)
 	case now.reporter == now.process && now.reporter != "" && (!now.session.Stopped || now.session.State != account.NotInitialized):
-		return porting.Refuse("the session of cliente %s at node %s has not ended yet: try again in a moment. If that node is gone, "+
+		return importexport.Refuse("the session of cliente %s at node %s has not ended yet: try again in a moment. If that node is gone, "+
 			"repeat POST /session/stop", m.Cliente, now.node)
 	}
 	return nil
 }
 
 // EndExport forgets the account, as a logout does. WhatsApp isn't told, so the device stays linked.
-func (s *Store) EndExport(ctx context.Context, m porting.Move) error {
+func (s *Store) EndExport(ctx context.Context, m importexport.Move) error {
 	device := sql.NullString{String: m.JID.String(), Valid: true}
 	err := s.moving(ctx, m, func(ctx context.Context, now standing) error {
-		if now.stage != porting.Exporting {
+		if now.stage != importexport.Exporting {
 			return nil // a repetition
 		}
 		if _, err := s.db.Exec(ctx, "UPDATE portings SET stage = 'exported' WHERE jid = $1", m.JID.String()); err != nil {
@@ -113,9 +113,9 @@ func (s *Store) EndExport(ctx context.Context, m porting.Move) error {
 }
 
 // UndoExport gives the account back to its cliente, still stopped, unless another command has taken over the export.
-func (s *Store) UndoExport(ctx context.Context, m porting.Move) error {
+func (s *Store) UndoExport(ctx context.Context, m importexport.Move) error {
 	return s.moving(ctx, m, func(ctx context.Context, now standing) error {
-		if now.stage != porting.Exporting || now.device != "" {
+		if now.stage != importexport.Exporting || now.device != "" {
 			return nil
 		}
 		// End a session that was started meanwhile. It shows a QR code, and a scan would link another device to the cliente.

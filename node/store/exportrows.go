@@ -9,15 +9,15 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
-	"session-manager/node/porting"
+	"session-manager/node/importexport"
 )
 
 // ReadRows calls put with all rows of an account, in pieces, each table after those that it refers to. It reads outside of a transaction,
 // because Postgres ends one that waits for the other gateway's database. Nobody writes the rows meanwhile.
-func (s *Store) ReadRows(ctx context.Context, m porting.Move, put func(porting.Rows) error) error {
-	for _, t := range porting.Tables {
+func (s *Store) ReadRows(ctx context.Context, m importexport.Move, put func(importexport.Rows) error) error {
+	for _, t := range importexport.Tables {
 		var err error
-		if t.Name == porting.LIDMap {
+		if t.Name == importexport.LIDMap {
 			err = s.readPairs(ctx, m, t, put)
 		} else {
 			err = s.readTable(ctx, m, t, put)
@@ -29,11 +29,11 @@ func (s *Store) ReadRows(ctx context.Context, m porting.Move, put func(porting.R
 	return nil
 }
 
-func (s *Store) readTable(ctx context.Context, m porting.Move, t porting.Table, put func(porting.Rows) error) error {
+func (s *Store) readTable(ctx context.Context, m importexport.Move, t importexport.Table, put func(importexport.Rows) error) error {
 	columns := strings.Join(t.Columns, ", ")
 	key := t.Key[1:] // the first one is the owner
 	page := fmt.Sprintf("SELECT %s FROM whatsmeow_%s WHERE %s = $1", columns, t.Name, t.Owner)
-	order := fmt.Sprintf(" ORDER BY %s LIMIT %d", strings.Join(t.Key, ", "), porting.MostRows)
+	order := fmt.Sprintf(" ORDER BY %s LIMIT %d", strings.Join(t.Key, ", "), importexport.MostRows)
 	var last []any
 	for {
 		query := page
@@ -50,7 +50,7 @@ func (s *Store) readTable(ctx context.Context, m porting.Move, t porting.Table, 
 		if err := put(rows); err != nil {
 			return err
 		}
-		if len(rows.Values) < porting.MostRows || len(key) == 0 {
+		if len(rows.Values) < importexport.MostRows || len(key) == 0 {
 			return nil
 		}
 		last = rows.Values[len(rows.Values)-1][1:len(t.Key)]
@@ -66,8 +66,8 @@ func parameters(first, n int) string {
 	return strings.Join(list, ", ")
 }
 
-func (s *Store) readPage(ctx context.Context, t porting.Table, query string, args []any) (porting.Rows, error) {
-	page := porting.Rows{Table: t.Name, Columns: t.Columns}
+func (s *Store) readPage(ctx context.Context, t importexport.Table, query string, args []any) (importexport.Rows, error) {
+	page := importexport.Rows{Table: t.Name, Columns: t.Columns}
 	found, err := s.db.Query(ctx, query, args...)
 	if err != nil {
 		return page, err
@@ -93,9 +93,9 @@ func (s *Store) readPage(ctx context.Context, t porting.Table, query string, arg
 }
 
 // readPairs reads the pairs of LIDs and phone numbers that the account has met. The shared table would disclose everybody's contacts.
-func (s *Store) readPairs(ctx context.Context, m porting.Move, t porting.Table, put func(porting.Rows) error) error {
+func (s *Store) readPairs(ctx context.Context, m importexport.Move, t importexport.Table, put func(importexport.Rows) error) error {
 	give := func(people []account.Someone) error {
-		rows := porting.Rows{Table: t.Name, Columns: t.Columns}
+		rows := importexport.Rows{Table: t.Name, Columns: t.Columns}
 		for _, one := range people {
 			rows.Values = append(rows.Values, []any{strings.TrimSuffix(one.LID, "@"+types.HiddenUserServer), one.Phone})
 		}
@@ -105,23 +105,23 @@ func (s *Store) readPairs(ctx context.Context, m porting.Move, t porting.Table, 
 		return put(rows)
 	}
 	for after := ""; ; {
-		told, err := s.people(ctx, toldPairsSQL, int64(m.Cliente), after, porting.MostRows)
+		told, err := s.people(ctx, toldPairsSQL, int64(m.Cliente), after, importexport.MostRows)
 		if err == nil {
 			err = give(told)
 		}
 		if err != nil {
 			return err
 		}
-		if after = lastOf(told).LID; len(told) < porting.MostRows {
+		if after = lastOf(told).LID; len(told) < importexport.MostRows {
 			break
 		}
 	}
 	for after := ""; ; {
-		met, err := s.people(ctx, metPairsSQL, int64(m.Cliente), m.JID.String(), after, porting.MostRows)
+		met, err := s.people(ctx, metPairsSQL, int64(m.Cliente), m.JID.String(), after, importexport.MostRows)
 		if err == nil {
 			err = give(met)
 		}
-		if err != nil || len(met) < porting.MostRows {
+		if err != nil || len(met) < importexport.MostRows {
 			return err
 		}
 		after = lastOf(met).Phone + "@" + types.DefaultUserServer

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
-	"session-manager/node/keyless"
+	"session-manager/node/lib/autokey"
 )
 
 // TestFaultA3TheNextOwnerKnowsWhatIsOpen checks that the next owner gets the open sends without a key along with the
@@ -21,8 +21,8 @@ func TestFaultA3TheNextOwnerKnowsWhatIsOpen(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		unknown, answered, told, failed, old, before, beforeDone := keyless.NewKey(), keyless.NewKey(), keyless.NewKey(), keyless.NewKey(),
-			keyless.NewKey(), keyless.NewKey(), keyless.NewKey()
+		unknown, answered, told, failed, old, before, beforeDone := autokey.NewKey(), autokey.NewKey(), autokey.NewKey(), autokey.NewKey(),
+			autokey.NewKey(), autokey.NewKey(), autokey.NewKey()
 		for _, key := range []string{unknown, answered, told, failed, old, before, beforeDone, "a caller's", "01J00000000000000000000000"} {
 			put(key)
 		}
@@ -66,7 +66,7 @@ func TestBooksWhileWriting(t *testing.T) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, device, _ := paired(t, s, 5, 10, "5491100000001")
 		for i := range 30 {
-			key := keyless.NewKey()
+			key := autokey.NewKey()
 			if _, err := reserve(ctx, a, stores(device), account.Send{Key: key, MessageID: key}); err != nil {
 				t.Fatal(err)
 			}

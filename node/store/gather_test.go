@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"session-manager/node/fake/bubble"
+	"session-manager/node/lib/bubble"
 	"session-manager/node/ownership"
 )
 

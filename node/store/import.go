@@ -7,11 +7,11 @@ import (
 	"time"
 
 	"session-manager/node/account"
-	"session-manager/node/porting"
+	"session-manager/node/importexport"
 )
 
 // CheckImport returns how far an import has come, or why it is refused. It changes nothing.
-func (s *Store) CheckImport(ctx context.Context, m porting.Move) (stage porting.Stage, err error) {
+func (s *Store) CheckImport(ctx context.Context, m importexport.Move) (stage importexport.Stage, err error) {
 	err = s.moving(ctx, m, func(_ context.Context, now standing) error {
 		if stage, err = now.checkImport(m); err != nil {
 			return err
@@ -29,19 +29,19 @@ var errLook = errors.New("nothing is to be changed")
 
 // BeginImport prepares the cliente for an account. What an earlier attempt has stored is deleted, because the other gateway may have run
 // since.
-func (s *Store) BeginImport(ctx context.Context, m porting.Move) error {
+func (s *Store) BeginImport(ctx context.Context, m importexport.Move) error {
 	err := s.moving(ctx, m, func(ctx context.Context, now standing) error {
 		stage, err := now.checkImport(m)
 		if err != nil {
 			return err
 		}
-		if stage == porting.Here {
+		if stage == importexport.Here {
 			return alreadyHere(m, m.Cliente)
 		}
 		if _, err := s.db.Exec(ctx, "UPDATE clientes SET jid = NULL, desired = 'stopped' WHERE cliente = $1", int64(m.Cliente)); err != nil {
 			return err
 		}
-		if err := s.putMove(ctx, m, porting.Copying); err != nil {
+		if err := s.putMove(ctx, m, importexport.Copying); err != nil {
 			return err
 		}
 		if _, err := s.db.Exec(ctx, "DELETE FROM states WHERE cliente = $1", int64(m.Cliente)); err != nil {
@@ -60,7 +60,7 @@ func (s *Store) BeginImport(ctx context.Context, m porting.Move) error {
 }
 
 // EndImport records that all rows are stored.
-func (s *Store) EndImport(ctx context.Context, m porting.Move) error {
+func (s *Store) EndImport(ctx context.Context, m importexport.Move) error {
 	return s.moving(ctx, m, func(ctx context.Context, now standing) error {
 		if _, err := now.checkImport(m); err != nil { // somebody has started the cliente: the other gateway keeps the account
 			return err
@@ -70,7 +70,7 @@ func (s *Store) EndImport(ctx context.Context, m porting.Move) error {
 }
 
 // advance runs a statement that changes the row of a move if m.Run is still the command that carries it out.
-func (s *Store) advance(ctx context.Context, m porting.Move, statement string) error {
+func (s *Store) advance(ctx context.Context, m importexport.Move, statement string) error {
 	n, err := affected(s.db.Exec(ctx, statement, m.JID.String(), m.Run))
 	if err == nil && n == 0 {
 		err = anotherCommand(m)
@@ -78,13 +78,13 @@ func (s *Store) advance(ctx context.Context, m porting.Move, statement string) e
 	return err
 }
 
-func anotherCommand(m porting.Move) error {
-	return porting.Refuse("another command is moving %s: wait for it, and repeat this one", m.JID)
+func anotherCommand(m importexport.Move) error {
+	return importexport.Refuse("another command is moving %s: wait for it, and repeat this one", m.JID)
 }
 
 // StartImported gives the stored account to its cliente, and lets it run. An earlier command may have stored it. shared is how long the
 // other gateway may still use the keys: a conflict with it then stops the account (see SharedUntil). A negative value has no end.
-func (s *Store) StartImported(ctx context.Context, m porting.Move, shared time.Duration) error {
+func (s *Store) StartImported(ctx context.Context, m importexport.Move, shared time.Duration) error {
 	until := int64(math.MaxInt64)
 	if shared >= 0 {
 		until = micros(time.Now().Add(shared))
@@ -118,29 +118,29 @@ func (s *Store) StartImported(ctx context.Context, m porting.Move, shared time.D
 }
 
 // checkImport returns how far the import has come, or why it is refused.
-func (now standing) checkImport(m porting.Move) (porting.Stage, error) {
+func (now standing) checkImport(m importexport.Move) (importexport.Stage, error) {
 	switch {
 	case now.other != 0:
 		return "", alreadyHere(m, now.other)
-	case now.stage == porting.Exporting:
-		return "", porting.Refuse("%s is being exported to %s: repeat that command first", m.JID, now.place)
+	case now.stage == importexport.Exporting:
+		return "", importexport.Refuse("%s is being exported to %s: repeat that command first", m.JID, now.place)
 	case now.desired == account.Deleted:
-		return "", porting.Refuse("cliente %s is being deleted: try again in a minute", m.Cliente)
+		return "", importexport.Refuse("cliente %s is being deleted: try again in a minute", m.Cliente)
 	case now.device == m.JID.String():
-		if now.stage == porting.Started && now.target == m.Cliente && now.taken == now.token {
-			return porting.Started, nil
+		if now.stage == importexport.Started && now.target == m.Cliente && now.taken == now.token {
+			return importexport.Started, nil
 		}
-		return porting.Here, nil
+		return importexport.Here, nil
 	case now.device != "":
-		return "", porting.Refuse("cliente %s is paired as %s: choose another number, or log it out first", m.Cliente, now.device)
+		return "", importexport.Refuse("cliente %s is paired as %s: choose another number, or log it out first", m.Cliente, now.device)
 	case now.exists && now.desired == account.Running && now.reporter != "":
-		return "", porting.Refuse("cliente %s is waiting for its QR code at node %s: stop it first (POST /session/stop)", m.Cliente, now.node)
-	case now.stage == porting.Started || now.stage == porting.Exported: // the account was logged out, deleted or exported since
-		return porting.None, nil
+		return "", importexport.Refuse("cliente %s is waiting for its QR code at node %s: stop it first (POST /session/stop)", m.Cliente, now.node)
+	case now.stage == importexport.Started || now.stage == importexport.Exported: // the account was logged out, deleted or exported since
+		return importexport.None, nil
 	}
 	return now.stage, nil
 }
 
-func alreadyHere(m porting.Move, c any) error {
-	return porting.Refuse("%s is already here, as cliente %v: a second import would set its keys back", m.JID, c)
+func alreadyHere(m importexport.Move, c any) error {
+	return importexport.Refuse("%s is already here, as cliente %v: a second import would set its keys back", m.JID, c)
 }

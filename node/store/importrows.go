@@ -8,13 +8,13 @@ import (
 	"strings"
 	"time"
 
-	"session-manager/node/porting"
+	"session-manager/node/importexport"
 	"session-manager/node/store/database"
 )
 
 // PutRows stores rows of an account that is being imported. Each call is a transaction of its own, because a longer one would hold up
 // running nodes on SQLite.
-func (s *Store) PutRows(ctx context.Context, m porting.Move, rows porting.Rows) error {
+func (s *Store) PutRows(ctx context.Context, m importexport.Move, rows importexport.Rows) error {
 	if len(rows.Values) == 0 {
 		return nil
 	}
@@ -28,7 +28,7 @@ func (s *Store) PutRows(ctx context.Context, m porting.Move, rows porting.Rows) 
 		if err := s.advance(ctx, m, "UPDATE portings SET run = run WHERE jid = $1 AND run = $2 AND stage = 'copying'"); err != nil {
 			return err
 		}
-		if rows.Table == porting.LIDMap {
+		if rows.Table == importexport.LIDMap {
 			return s.addPairs(ctx, m, rows)
 		}
 		_, err := s.db.Exec(ctx, statement, slices.Concat(rows.Values...)...)
@@ -49,13 +49,13 @@ func (s *Store) leaveRoom(ctx context.Context, took time.Duration) {
 }
 
 // insertRows returns the statement that inserts rows. It refuses tables and columns that whatsmeow doesn't have.
-func insertRows(rows porting.Rows) (string, error) {
-	at := slices.IndexFunc(porting.Tables, func(t porting.Table) bool { return t.Name == rows.Table })
+func insertRows(rows importexport.Rows) (string, error) {
+	at := slices.IndexFunc(importexport.Tables, func(t importexport.Table) bool { return t.Name == rows.Table })
 	if at < 0 {
 		return "", fmt.Errorf("whatsmeow has no table %q", rows.Table)
 	}
 	for _, column := range rows.Columns {
-		if !slices.Contains(porting.Tables[at].Columns, column) {
+		if !slices.Contains(importexport.Tables[at].Columns, column) {
 			return "", fmt.Errorf("whatsmeow's table %s has no column %q", rows.Table, column)
 		}
 	}
@@ -82,10 +82,10 @@ func insertRows(rows porting.Rows) (string, error) {
 }
 
 // addPairs adds pairs of LIDs and phone numbers to those that all accounts share.
-func (s *Store) addPairs(ctx context.Context, m porting.Move, rows porting.Rows) error {
+func (s *Store) addPairs(ctx context.Context, m importexport.Move, rows importexport.Rows) error {
 	lid, pn := slices.Index(rows.Columns, "lid"), slices.Index(rows.Columns, "pn")
 	if lid < 0 || pn < 0 {
-		return fmt.Errorf("rows of %s have no LID or no number", porting.LIDMap)
+		return fmt.Errorf("rows of %s have no LID or no number", importexport.LIDMap)
 	}
 	var lids, pns []string
 	seen := make(map[string]bool, len(rows.Values))

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
-	"session-manager/node/keyless"
+	"session-manager/node/lib/autokey"
 )
 
 // A send without an idempotency key is open until its caller has received the response, because until then the caller
@@ -18,8 +18,8 @@ const maxOpen = 1000
 
 // openSince returns the parameters of device.sql that select open sends. Keys made by nodes sort by time.
 func openSince(now time.Time) []any {
-	from, to := keyless.Since(now.Add(-keyless.Open))
-	return []any{from, to, micros(now.Add(-keyless.Open)), maxOpen}
+	from, to := autokey.Since(now.Add(-autokey.Open))
+	return []any{from, to, micros(now.Add(-autokey.Open)), maxOpen}
 }
 
 // setOpen keeps the open sends that were read with the device, as JSON.
@@ -40,7 +40,7 @@ func (a *Account) setOpen(found []byte) error {
 		if err != nil {
 			return err
 		}
-		if !keyless.Is(key) { // depending on its collation, the database may sort callers' keys in between
+		if !autokey.Is(key) { // depending on its collation, the database may sort callers' keys in between
 			continue
 		}
 		send := account.Send{Key: key, MessageID: id, Begun: fromMicros(int64(at))}

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/importexport"
 	"session-manager/node/ownership"
-	"session-manager/node/porting"
 	"session-manager/node/store/database"
 )
 
@@ -27,7 +27,7 @@ type standing struct {
 	session  account.Snapshot // what its last session reported
 	reporter string           // the process of that session; "": none
 
-	stage  porting.Stage
+	stage  importexport.Stage
 	target ownership.Cliente // cliente of the account's row in portings
 	place  string
 	taken  ownership.Token   // generation and revision of that row
@@ -36,7 +36,7 @@ type standing struct {
 
 // moving runs fn in a transaction that keeps the cliente from being taken: a raise of its fence waits for the lock. It repeats a
 // transaction that lost a conflict.
-func (s *Store) moving(ctx context.Context, m porting.Move, fn func(ctx context.Context, now standing) error) error {
+func (s *Store) moving(ctx context.Context, m importexport.Move, fn func(ctx context.Context, now standing) error) error {
 	ctx, cancel := context.WithTimeout(ctx, movingTime)
 	defer cancel()
 	for n := 1; ; n++ {
@@ -47,7 +47,7 @@ func (s *Store) moving(ctx context.Context, m porting.Move, fn func(ctx context.
 			}
 			return fn(ctx, now)
 		})
-		if _, refused := errors.AsType[*porting.Refusal](err); refused {
+		if _, refused := errors.AsType[*importexport.Refusal](err); refused {
 			return err
 		}
 		if !database.LostRace(err) || !database.PauseBefore(ctx, n) {
@@ -61,7 +61,7 @@ const movingTime = 30 * time.Second
 
 // standing locks the cliente and reads what there is. It adds the rows that are missing, in the order in which a raise does. A fence with
 // the lowest token stands for none.
-func (s *Store) standing(ctx context.Context, m porting.Move) (now standing, err error) {
+func (s *Store) standing(ctx context.Context, m importexport.Move) (now standing, err error) {
 	c := int64(m.Cliente)
 	added, err := affected(s.db.Exec(ctx, `INSERT INTO clientes (cliente, created_at, desired) VALUES ($1, $2, 'stopped')
 		ON CONFLICT (cliente) DO NOTHING`, c, micros(time.Now())))
@@ -114,7 +114,7 @@ func (s *Store) fenceOff(ctx context.Context, c ownership.Cliente, now standing)
 }
 
 // putMove records that a command begins to move an account, or takes over from an earlier one.
-func (s *Store) putMove(ctx context.Context, m porting.Move, stage porting.Stage) error {
+func (s *Store) putMove(ctx context.Context, m importexport.Move, stage importexport.Stage) error {
 	_, err := s.db.Exec(ctx, `INSERT INTO portings (jid, cliente, stage, place, run, generation, revision, shared_until)
 		VALUES ($1, $2, $3, $4, $5, 0, 0, 0) ON CONFLICT (jid) DO UPDATE SET cliente = excluded.cliente, stage = excluded.stage,
 			place = excluded.place, run = excluded.run, shared_until = 0`, m.JID.String(), int64(m.Cliente), string(stage), m.Place, m.Run)
@@ -130,17 +130,17 @@ func (a *Account) SharedUntil() time.Time {
 }
 
 // Moved returns the move of an account, by its phone number or its whole JID. Of several devices it chooses one that is on its way, or else
-// is here. The stage is porting.None if there is none.
-func (s *Store) Moved(ctx context.Context, name string) (m porting.Move, stage porting.Stage, err error) {
+// is here. The stage is importexport.None if there is none.
+func (s *Store) Moved(ctx context.Context, name string) (m importexport.Move, stage importexport.Stage, err error) {
 	return s.findMove(ctx, "jid = $1 OR jid LIKE $1 || ':%@%' OR jid LIKE $1 || '@%'", name)
 }
 
-func (s *Store) findMove(ctx context.Context, which string, arg any) (m porting.Move, stage porting.Stage, err error) {
+func (s *Store) findMove(ctx context.Context, which string, arg any) (m importexport.Move, stage importexport.Stage, err error) {
 	err = s.db.QueryRow(ctx, "SELECT cliente, jid, stage, place FROM portings p WHERE "+which+` ORDER BY stage IN ('started', 'exported'),
 		NOT EXISTS (SELECT 1 FROM clientes c WHERE c.jid = p.jid), jid LIMIT 1`, arg).
 		Scan(&m.Cliente, &m.JID, &stage, &m.Place)
 	if errors.Is(err, sql.ErrNoRows) {
-		return porting.Move{}, porting.None, nil
+		return importexport.Move{}, importexport.None, nil
 	}
 	return m, stage, s.wrap(err)
 }

@@ -13,14 +13,14 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
+	"session-manager/node/importexport"
 	"session-manager/node/ownership"
-	"session-manager/node/porting"
 )
 
 // readAll returns all rows of an account, each as text, without those of the shared map.
-func readAll(t *testing.T, s *Store, m porting.Move) (all []porting.Rows, lines []string) {
+func readAll(t *testing.T, s *Store, m importexport.Move) (all []importexport.Rows, lines []string) {
 	t.Helper()
-	err := s.ReadRows(deadline(t), m, func(rows porting.Rows) error {
+	err := s.ReadRows(deadline(t), m, func(rows importexport.Rows) error {
 		all = append(all, rows)
 		for _, row := range rows.Values {
 			lines = append(lines, fmt.Sprintf("%s %v", rows.Table, row))
@@ -35,7 +35,7 @@ func readAll(t *testing.T, s *Store, m porting.Move) (all []porting.Rows, lines 
 }
 
 // bring imports rows, and lets the account run.
-func bring(t *testing.T, s *Store, m porting.Move, all []porting.Rows) {
+func bring(t *testing.T, s *Store, m importexport.Move, all []importexport.Rows) {
 	t.Helper()
 	ctx := deadline(t)
 	err := s.BeginImport(ctx, m)
@@ -71,16 +71,16 @@ func TestImportedRowsAreTheExportedOnes(t *testing.T) {
 			}
 		}
 		var contacts []wastore.ContactEntry
-		for i := range porting.MostRows + 1 {
+		for i := range importexport.MostRows + 1 {
 			contacts = append(contacts, wastore.ContactEntry{JID: phoneNumber(i), FullName: "somebody"})
 		}
 		if err := device.Contacts.PutAllContactNames(ctx, contacts); err != nil {
 			t.Fatal(err)
 		}
-		m := porting.Move{Cliente: 5, JID: *device.ID, Run: "r"}
+		m := importexport.Move{Cliente: 5, JID: *device.ID, Run: "r"}
 		all, want := readAll(t, from, m)
-		for _, table := range porting.Tables {
-			if !slices.ContainsFunc(all, func(r porting.Rows) bool { return r.Table == table.Name }) {
+		for _, table := range importexport.Tables {
+			if !slices.ContainsFunc(all, func(r importexport.Rows) bool { return r.Table == table.Name }) {
 				t.Errorf("this test has no rows of %s", table.Name)
 			}
 		}
@@ -106,7 +106,7 @@ func TestImportedRowsAreTheExportedOnes(t *testing.T) {
 func TestImportTablesAreWhatsmeows(t *testing.T) {
 	s := open(t, "sqlite:"+filepath.Join(t.TempDir(), "store.db"), "n1")
 	var known []string
-	for _, table := range porting.Tables {
+	for _, table := range importexport.Tables {
 		known = append(known, table.Name)
 		columns := column(t, s, "SELECT name FROM pragma_table_info('whatsmeow_"+table.Name+"')")
 		key := column(t, s, "SELECT name FROM pragma_table_info('whatsmeow_"+table.Name+"') WHERE pk > 0 ORDER BY pk")
@@ -139,15 +139,15 @@ func TestImportKeepsPairsOfOthers(t *testing.T) {
 		if err := other.LIDs.PutLIDMapping(ctx, lidNumber(4), phoneNumber(4)); err != nil {
 			t.Fatal(err)
 		}
-		all, _ := readAll(t, s, porting.Move{Cliente: 5, JID: *other.ID})
+		all, _ := readAll(t, s, importexport.Move{Cliente: 5, JID: *other.ID})
 		me := types.JID{User: "5491100000002", Device: 1, Server: types.DefaultUserServer}
 		device := all[0]
 		device.Values = [][]any{slices.Clone(device.Values[0])}
 		device.Values[0][0] = me.String()
-		pairs := porting.Rows{Table: porting.LIDMap, Columns: []string{"pn", "lid"}, Values: [][]any{
+		pairs := importexport.Rows{Table: importexport.LIDMap, Columns: []string{"pn", "lid"}, Values: [][]any{
 			{phoneNumber(9).User, lidNumber(1).User}, {phoneNumber(2).User, lidNumber(2).User}, {phoneNumber(4).User, lidNumber(4).User},
 		}}
-		bring(t, s, porting.Move{Cliente: 51, JID: me, Run: "r"}, []porting.Rows{device, pairs})
+		bring(t, s, importexport.Move{Cliente: 51, JID: me, Run: "r"}, []importexport.Rows{device, pairs})
 		a, _ := own(t, s, 51, 10)
 		imported, err := a.Device(ctx)
 		if err != nil {
@@ -170,10 +170,10 @@ func TestImportIntoAClienteInUse(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		_, device, _ := paired(t, s, 5, 1, "5491100000001")
-		all, _ := readAll(t, s, porting.Move{Cliente: 5, JID: *device.ID})
+		all, _ := readAll(t, s, importexport.Move{Cliente: 5, JID: *device.ID})
 		me := types.JID{User: "5491100000002", Device: 1, Server: types.DefaultUserServer}
 		all[0].Values[0][0] = me.String()
-		m := porting.Move{Cliente: 51, JID: me, Run: "r"}
+		m := importexport.Move{Cliente: 51, JID: me, Run: "r"}
 
 		a, hold := own(t, s, 51, 10)
 		for _, former := range []string{"timers (cliente, chat, seconds, set_at)", "questions (cliente, chat, message, asked_at)"} {
@@ -216,10 +216,10 @@ func TestEraseForgetsAnUnfinishedImport(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		_, device, _ := paired(t, s, 5, 1, "5491100000001")
-		all, _ := readAll(t, s, porting.Move{Cliente: 5, JID: *device.ID})
+		all, _ := readAll(t, s, importexport.Move{Cliente: 5, JID: *device.ID})
 		me := types.JID{User: "5491100000002", Device: 1, Server: types.DefaultUserServer}
 		all[0].Values[0][0] = me.String()
-		m := porting.Move{Cliente: 51, JID: me, Run: "r"}
+		m := importexport.Move{Cliente: 51, JID: me, Run: "r"}
 		err := s.BeginImport(ctx, m)
 		if err == nil {
 			err = s.PutRows(ctx, m, all[0])
@@ -253,7 +253,7 @@ func TestUndoneExport(t *testing.T) {
 		if err := a.Desire(ctx, account.Stopped); err != nil {
 			t.Fatal(err)
 		}
-		m := porting.Move{Cliente: 5, JID: *device.ID, Place: "there", Run: "r"}
+		m := importexport.Move{Cliente: 5, JID: *device.ID, Place: "there", Run: "r"}
 		if err := s.BeginExport(ctx, m); err != nil {
 			t.Fatal(err)
 		}
@@ -275,11 +275,11 @@ func TestMovedFindsTheLatestDevice(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s := open(t, url, "n1")
 		_, device, _ := paired(t, s, 5, 1, "5491100000001")
-		all, _ := readAll(t, s, porting.Move{Cliente: 5, JID: *device.ID})
+		all, _ := readAll(t, s, importexport.Move{Cliente: 5, JID: *device.ID})
 		for number := range uint16(2) {
 			me := types.JID{User: "5491100000002", Device: number + 1, Server: types.DefaultUserServer}
 			all[0].Values[0][0] = me.String()
-			m := porting.Move{Cliente: 51, JID: me, Run: "r"}
+			m := importexport.Move{Cliente: 51, JID: me, Run: "r"}
 			bring(t, s, m, all[:1])
 			if found, _, err := s.Moved(deadline(t), me.User); err != nil || found.JID != me {
 				t.Errorf("%v, %v, want %v", found.JID, err, me)

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
-	"session-manager/node/signal"
+	"session-manager/node/lib/notify"
 )
 
 const (
@@ -24,7 +24,7 @@ const (
 // probe remembers whether the database last had room for more data.
 type probe struct {
 	away     atomic.Bool   // a write has failed because of the database, and no probe has succeeded since
-	returned signal.Change // raised when away becomes false
+	returned notify.Change // raised when away becomes false
 
 	turn chan struct{} // capacity 1; held during a probe; guards what follows
 	at   time.Time

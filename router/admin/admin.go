@@ -16,7 +16,7 @@ import (
 	"session-manager/node/cloudapi"
 	"session-manager/node/codes"
 	"session-manager/node/events/chats"
-	"session-manager/node/gate"
+	"session-manager/node/lib/netguard"
 	"session-manager/node/ownership"
 	"session-manager/router/call"
 	"session-manager/router/keys"
@@ -33,8 +33,8 @@ type Config struct {
 	Webhooks func() (Webhooks, Deliveries)
 	Sends    func() Sends
 	Chats    func() chats.Log
-	Gate     gate.Gate  // where a tenant's proxies may be
-	Keys     *keys.File // of the public port; nil: none are asked for
+	Gate     netguard.Gate // where a tenant's proxies may be
+	Keys     *keys.File    // of the public port; nil: none are asked for
 	// Person returns the JID of a person whom a path names by a number or a JID, or account.ErrInvalidRecipient.
 	Person func(text string) (jid string, err error)
 	// Chat returns the JIDs that a path may mean by a number or a JID, likely ones first, or account.ErrInvalidRecipient.

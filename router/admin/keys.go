@@ -14,7 +14,7 @@ import (
 	"session-manager/node/cloudapi"
 	"session-manager/node/codes"
 	"session-manager/router/call"
-	"session-manager/router/jsonbody"
+	"session-manager/router/internal/jsonbody"
 	"session-manager/router/keys"
 )
 

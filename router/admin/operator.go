@@ -8,7 +8,7 @@ import (
 	"session-manager/node/codes"
 	"session-manager/node/ownership"
 	"session-manager/router/call"
-	"session-manager/router/console"
+	"session-manager/router/internal/console"
 )
 
 // Operator knows this node and its cluster.

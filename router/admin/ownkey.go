@@ -6,7 +6,7 @@ import (
 
 	"session-manager/node/codes"
 	"session-manager/router/call"
-	"session-manager/router/console"
+	"session-manager/router/internal/console"
 	"session-manager/router/keys"
 )
 

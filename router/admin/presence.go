@@ -6,7 +6,7 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/codes"
 	"session-manager/router/call"
-	"session-manager/router/jsonbody"
+	"session-manager/router/internal/jsonbody"
 )
 
 // Presence is set as settings are: any node stores it, and the owner applies it to this connection and to all later ones.

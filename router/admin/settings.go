@@ -6,7 +6,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/codes"
-	"session-manager/node/gate"
+	"session-manager/node/lib/netguard"
 	"session-manager/node/ownership"
 	"session-manager/router/api"
 	"session-manager/router/call"
@@ -82,7 +82,7 @@ func (d *Desk) judgeProxy(
 			return nil, err
 		}
 		if u, err := account.ParseProxy(after.Proxy); err == nil && after.Proxy != before.Proxy && d.cfg.Gate.Check(u) != nil {
-			return nil, fmt.Errorf("%w: proxy: %w - an operator's key may set any", account.ErrInvalidSetting, gate.ErrPrivate)
+			return nil, fmt.Errorf("%w: proxy: %w - an operator's key may set any", account.ErrInvalidSetting, netguard.ErrPrivate)
 		}
 	}
 	return func(set *account.Settings) error {

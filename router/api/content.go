@@ -16,7 +16,7 @@ import (
 	"session-manager/node/cloudapi"
 	"session-manager/node/codes"
 	"session-manager/router/call"
-	"session-manager/router/form"
+	"session-manager/router/internal/form"
 )
 
 // What POST /send takes besides a text. Each type has fields of its own, beside those that all types share.

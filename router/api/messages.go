@@ -7,7 +7,7 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/codes"
 	"session-manager/router/call"
-	"session-manager/router/jsonbody"
+	"session-manager/router/internal/jsonbody"
 )
 
 // What is done to messages that were sent before, and what people see of the account in a chat.

@@ -14,7 +14,7 @@ import (
 	"session-manager/node/codes"
 	"session-manager/node/ownership"
 	"session-manager/router/call"
-	"session-manager/router/jsonbody"
+	"session-manager/router/internal/jsonbody"
 )
 
 // This file answers the routes by which an account is linked without a QR code, or not by that alone.

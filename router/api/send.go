@@ -16,10 +16,10 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/codes"
-	"session-manager/node/keyless"
+	"session-manager/node/lib/autokey"
 	"session-manager/node/ownership"
 	"session-manager/router/call"
-	"session-manager/router/jsonbody"
+	"session-manager/router/internal/jsonbody"
 )
 
 // Send answers POST /send.
@@ -74,7 +74,7 @@ func (h *Handler) send(ctx context.Context, q *call.Call, s account.Session, m a
 
 // reported has the owner's node learn when a caller without a key has the answer: then the same body again is another request.
 func reported(q *call.Call, a call.Answer) call.Answer {
-	if known := a.NotStarted == "" && (a.Status < 502 || a.Status > 504); known && keyless.Is(q.Key) {
+	if known := a.NotStarted == "" && (a.Status < 502 || a.Status > 504); known && autokey.Is(q.Key) {
 		a.Report = call.Here
 	}
 	return a

@@ -11,7 +11,7 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/codes"
 	"session-manager/router/call"
-	"session-manager/router/jsonbody"
+	"session-manager/router/internal/jsonbody"
 )
 
 // ReadSettings has the owner's session read its settings, which the node that was asked has stored.

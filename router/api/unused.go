@@ -10,7 +10,7 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/codes"
 	"session-manager/router/call"
-	"session-manager/router/jsonbody"
+	"session-manager/router/internal/jsonbody"
 )
 
 // unused describes the parts of a send request that its message does not contain.

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"session-manager/node/account"
-	"session-manager/node/media/turns"
+	"session-manager/node/media/cpulimit"
 )
 
 // attachedPath begins the path of a request by which a node passes on a call with a file. Releases that can't take one know no such route.
@@ -70,7 +70,7 @@ func (q *Call) ReadAttached(from io.Reader, limit int, to interface {
 	if _, err := io.ReadFull(in, q.Body); err != nil {
 		return fmt.Errorf("%w: %v", errCutOff, err)
 	}
-	if _, err := io.CopyN(turns.Writer(to), in, head.File.Size); errors.Is(err, io.EOF) {
+	if _, err := io.CopyN(cpulimit.Writer(to), in, head.File.Size); errors.Is(err, io.EOF) {
 		return errCutOff
 	} else if err != nil {
 		return err

@@ -14,9 +14,9 @@ import (
 	"syscall"
 	"time"
 
-	"session-manager/node/beat"
+	"session-manager/node/lib/textfile"
+	"session-manager/node/lib/tick"
 	"session-manager/node/ownership"
-	"session-manager/node/textfile"
 )
 
 // prefix makes a leaked key easy to recognize in logs and repositories.
@@ -87,7 +87,7 @@ func (f *File) Follow(ctx context.Context, every time.Duration, log *slog.Logger
 		select {
 		case <-ctx.Done():
 			return
-		case <-time.After(beat.Second().Within(every)):
+		case <-time.After(tick.Second().Within(every)):
 		}
 		switch changed, err := f.reload(); {
 		case err != nil:

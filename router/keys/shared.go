@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
-	"session-manager/node/beat"
+	"session-manager/node/lib/tick"
 )
 
 // Store holds the keys that are valid at all nodes.
@@ -27,12 +27,12 @@ const (
 
 // Share keeps the keys of the cluster up to date until ctx ends. While the store is unavailable, the known keys stay valid.
 func (f *File) Share(ctx context.Context, s Store, log *slog.Logger) {
-	tick := time.NewTimer(pollInterval)
-	defer tick.Stop()
+	timer := time.NewTimer(pollInterval)
+	defer timer.Stop()
 	mark, written := [2]int64{-1}, time.Now()
 	defer f.lookups.end()
 	for {
-		tick.Reset(beat.Second().Within(pollInterval))
+		timer.Reset(tick.Second().Within(pollInterval))
 		began, ended := time.Now(), f.lookups.begin()
 		if now, err := s.KeysMark(ctx); err == nil && now != mark {
 			if all, err := s.Keys(ctx); err == nil {
@@ -48,7 +48,7 @@ func (f *File) Share(ctx context.Context, s Store, log *slog.Logger) {
 			}
 		}
 		select {
-		case <-tick.C:
+		case <-timer.C:
 			continue
 		case <-f.lookups.requested:
 		case <-ctx.Done():

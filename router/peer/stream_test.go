@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"session-manager/node/fake/bubble"
+	"session-manager/node/lib/bubble"
 	"session-manager/router/call"
 )
 

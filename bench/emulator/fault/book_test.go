@@ -5,7 +5,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"session-manager/node/fake/bubble"
+	"session-manager/node/lib/bubble"
 )
 
 // A fault is found for its number and for everybody's, until its time is over, it is used up or it is removed.

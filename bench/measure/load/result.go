@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"session-manager/bench/measure/quantile"
+	"session-manager/bench/testkit/quantile"
 )
 
 // Result is what came of a load.

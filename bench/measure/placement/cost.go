@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"session-manager/bench/measure/quantile"
+	"session-manager/bench/testkit/quantile"
 	"session-manager/ring"
 )
 

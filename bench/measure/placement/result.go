@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
-	"session-manager/bench/measure/quantile"
 	"session-manager/bench/measure/report"
+	"session-manager/bench/testkit/quantile"
 )
 
 // The bars, of the largest cluster.

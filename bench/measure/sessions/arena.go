@@ -9,7 +9,7 @@ import (
 	"slices"
 
 	"session-manager/bench/measure"
-	"session-manager/bench/measure/floor"
+	"session-manager/bench/measure/baseline"
 	"session-manager/bench/testkit/cluster"
 	"session-manager/bench/testkit/postgres"
 	"session-manager/node/ownership"
@@ -34,7 +34,7 @@ type arena struct {
 	server     *postgres.Server // of both stores; nil: SQLite
 	store      string           // the product's
 	rivalStore string
-	rival      *floor.Process
+	rival      *baseline.Process
 	callers    []*caller // of the product's nodes, in their order
 }
 
@@ -78,7 +78,7 @@ func begin(ctx context.Context, env measure.Env, s setup) (_ *arena, err error) 
 	if a.reach(); s.isLone {
 		return a, nil
 	}
-	a.rival, err = floor.Start(ctx, env.BinDir, env.Dir, a.rivalStore, a.EmulatorURL())
+	a.rival, err = baseline.Start(ctx, env.BinDir, env.Dir, a.rivalStore, a.EmulatorURL())
 	return a, err
 }
 

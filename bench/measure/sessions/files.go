@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"session-manager/bench/measure"
-	"session-manager/bench/measure/floor"
+	"session-manager/bench/measure/baseline"
 	"session-manager/bench/measure/report"
 	"session-manager/bench/testkit/cluster"
 	"session-manager/bench/testkit/upload"
@@ -119,9 +119,9 @@ func newSenders(w *writers, size int64, form upload.Form) *senders {
 }
 
 // next names the documents of one more batch.
-func (s *senders) next(each int) floor.Files {
+func (s *senders) next(each int) baseline.Files {
 	s.batch++
-	f := floor.Files{To: s.friends, Each: each, Size: s.maker.Size(), Name: fmt.Sprintf("batch%d", s.batch)}
+	f := baseline.Files{To: s.friends, Each: each, Size: s.maker.Size(), Name: fmt.Sprintf("batch%d", s.batch)}
 	for i := range s.n {
 		f.From = append(f.From, rivalNumber(i+1))
 		for n := range each {
@@ -168,7 +168,7 @@ func (s *senders) send(ctx context.Context, i int, name, node string) error {
 // rival has accounts of the rival do the same.
 func (s *senders) rival(ctx context.Context, each int, into *side) error {
 	f := s.next(each)
-	var sent floor.Sent
+	var sent baseline.Sent
 	cpu, store, err := s.spent(ctx, s.arena.rival.PID(), func() (err error) {
 		sent, err = s.arena.rival.SendFiles(ctx, f)
 		return err

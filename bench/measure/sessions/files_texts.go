@@ -10,10 +10,10 @@ import (
 
 	"session-manager/bench/emulator/fault"
 	"session-manager/bench/measure"
-	"session-manager/bench/measure/quantile"
 	"session-manager/bench/measure/report"
 	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/cluster"
+	"session-manager/bench/testkit/quantile"
 	"session-manager/bench/testkit/upload"
 )
 

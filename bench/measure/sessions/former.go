@@ -10,9 +10,9 @@ import (
 
 	"session-manager/bench/measure"
 	"session-manager/bench/measure/load"
-	"session-manager/bench/measure/quantile"
 	"session-manager/bench/measure/report"
 	"session-manager/bench/testkit/cluster"
+	"session-manager/bench/testkit/quantile"
 	"session-manager/bench/testkit/receiver"
 	"session-manager/node/ownership"
 )

@@ -4,8 +4,8 @@ import (
 	"context"
 	"fmt"
 
-	"session-manager/bench/measure/quantile"
 	"session-manager/bench/measure/report"
+	"session-manager/bench/testkit/quantile"
 )
 
 // hops adds a node that owns nothing, and sends texts one by one: each at the owner and through

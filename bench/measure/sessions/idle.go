@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"session-manager/bench/measure"
-	"session-manager/bench/measure/floor"
+	"session-manager/bench/measure/baseline"
 	"session-manager/bench/measure/report"
 	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/process"
@@ -176,7 +176,7 @@ func (a *arena) idleRival(ctx context.Context, watch time.Duration) (out idle, e
 		return idle{}, err
 	}
 	begun := time.Now()
-	if a.rival, err = floor.Start(ctx, a.env.BinDir, a.env.Dir, a.rivalStore, a.EmulatorURL()); err != nil {
+	if a.rival, err = baseline.Start(ctx, a.env.BinDir, a.env.Dir, a.rivalStore, a.EmulatorURL()); err != nil {
 		return idle{}, err
 	}
 	if err := a.rival.Connect(ctx); err != nil {

@@ -20,7 +20,7 @@ import (
 
 	"session-manager/bench/emulator/control"
 	"session-manager/bench/emulator/server"
-	"session-manager/bench/measure/floor"
+	"session-manager/bench/measure/baseline"
 	"session-manager/node/ownership"
 )
 
@@ -56,7 +56,7 @@ func (a *arena) seedRival(ctx context.Context, first, n int) error {
 // there. also adds to the transaction of the i-th.
 func seed(ctx context.Context, phones *control.Client, store string, n int, number func(i int) string,
 	also func(ctx context.Context, db *dbutil.Database, i int, jid types.JID) error) error {
-	raw, dialect, err := floor.OpenDB(store)
+	raw, dialect, err := baseline.OpenDB(store)
 	if err != nil {
 		return err
 	}

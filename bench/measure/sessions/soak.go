@@ -8,11 +8,11 @@ import (
 
 	"session-manager/bench/emulator/referee"
 	"session-manager/bench/measure"
-	"session-manager/bench/measure/quantile"
 	"session-manager/bench/measure/report"
 	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/cluster"
 	"session-manager/bench/testkit/process"
+	"session-manager/bench/testkit/quantile"
 	"session-manager/node/ownership"
 )
 

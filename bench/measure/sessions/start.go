@@ -7,12 +7,12 @@ import (
 	"time"
 
 	"session-manager/bench/measure"
-	"session-manager/bench/measure/floor"
-	"session-manager/bench/measure/quantile"
+	"session-manager/bench/measure/baseline"
 	"session-manager/bench/measure/report"
 	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/cluster"
 	"session-manager/bench/testkit/process"
+	"session-manager/bench/testkit/quantile"
 	"session-manager/node/ownership"
 )
 
@@ -71,7 +71,7 @@ func (s *Start) Run(ctx context.Context, env measure.Env, into *report.Scenario)
 	charts.restart.draw(into)
 	charts.pairing.draw(into)
 	into.Notes = append(into.Notes, fmt.Sprintf("Bare whatsmeow logs %d accounts in at once. Both times begin with the start of the process.",
-		floor.LoginsAtOnce))
+		baseline.LoginsAtOnce))
 	return nil
 }
 
@@ -172,7 +172,7 @@ func (a *arena) restartRival(ctx context.Context, took, cpu, store *[]float64) (
 		return err
 	}
 	begun := time.Now()
-	if a.rival, err = floor.Start(ctx, a.env.BinDir, a.env.Dir, a.rivalStore, a.EmulatorURL()); err != nil {
+	if a.rival, err = baseline.Start(ctx, a.env.BinDir, a.env.Dir, a.rivalStore, a.EmulatorURL()); err != nil {
 		return err
 	}
 	if err := a.rival.Connect(ctx); err != nil {

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"session-manager/bench/measure"
-	"session-manager/bench/measure/quantile"
 	"session-manager/bench/measure/report"
 	"session-manager/bench/testkit/cluster"
+	"session-manager/bench/testkit/quantile"
 	"session-manager/bench/testkit/receiver"
 )
 

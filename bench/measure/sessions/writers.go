@@ -9,8 +9,8 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"session-manager/bench/emulator/fault"
-	"session-manager/bench/measure/floor"
-	"session-manager/bench/measure/quantile"
+	"session-manager/bench/measure/baseline"
+	"session-manager/bench/testkit/quantile"
 	"session-manager/node/ownership"
 )
 
@@ -121,11 +121,11 @@ func (w *writers) text(ctx context.Context, at *caller, i, n int) (time.Duration
 // rival has accounts of the rival do the same.
 func (w *writers) rival(ctx context.Context, accounts, each int, into *side) error {
 	w.batch++
-	t := floor.Texts{To: w.friends, Each: each, Text: fmt.Sprintf("text %d", w.batch)}
+	t := baseline.Texts{To: w.friends, Each: each, Text: fmt.Sprintf("text %d", w.batch)}
 	for i := range accounts {
 		t.From = append(t.From, rivalNumber(i+1))
 	}
-	var sent floor.Sent
+	var sent baseline.Sent
 	cpu, store, err := w.spent(ctx, w.arena.rival.PID(), func() (err error) {
 		sent, err = w.arena.rival.Send(ctx, t)
 		return err

@@ -11,8 +11,8 @@ import (
 
 // What judges is the version that was read, and the bytes that were read: npm refuses others. Where it gets them is the machine's business.
 func TestJudgesArePinned(t *testing.T) {
-	for _, name := range []string{"cloudclient", "fidelity", "signatures"} {
-		dir := filepath.Join("..", "..", name, "js")
+	for _, name := range []string{"cloudclient", "baileys", "signatures"} {
+		dir := filepath.Join("..", "..", "interop", name, "js")
 		var wanted struct{ Dependencies map[string]string }
 		read(t, filepath.Join(dir, "package.json"), &wanted)
 		if len(wanted.Dependencies) == 0 {

@@ -1,4 +1,6 @@
 // Package testbin builds the real programs for the tests that run them.
+//
+// The cache of go test does not see the sources of these programs, so run such tests with -count=1.
 package testbin
 
 import (
@@ -10,10 +12,6 @@ import (
 	"testing"
 
 	"go.uber.org/goleak"
-
-	// For the cache of go test alone: it does not see what the programs are built of, and would
-	// call a changed node tested.
-	_ "session-manager/node"
 )
 
 const commands = "session-manager/cmd/"

@@ -8,7 +8,7 @@ import (
 	"session-manager/node/cloudapi"
 	"session-manager/node/events"
 	"session-manager/node/ownership"
-	"session-manager/node/session/payload"
+	"session-manager/node/payload"
 )
 
 // bodyOf returns the request body for an event.

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
-	"session-manager/node/gate"
+	"session-manager/node/lib/netguard"
 	"session-manager/node/ownership"
 )
 
@@ -33,7 +33,7 @@ const (
 // transport returns the HTTP client transport for webhooks. It uses no proxy, because a proxy would resolve names without the
 // gate's check. All calls to an endpoint share an HTTP/2 connection, so a silent one is pinged before all of them time out. idle
 // limits the idle connections.
-func transport(g gate.Gate, idle int) *http.Transport {
+func transport(g netguard.Gate, idle int) *http.Transport {
 	return &http.Transport{
 		DialContext: g.Dialer(net.Dialer{Timeout: dialTime}), TLSHandshakeTimeout: dialTime,
 		ForceAttemptHTTP2: true, HTTP2: &http.HTTP2Config{SendPingTimeout: dialTime, PingTimeout: dialTime},
@@ -87,7 +87,7 @@ func (a answer) reason() string {
 	case errors.As(a.err, &network) && network.Timeout():
 		return "no answer in time"
 	case a.err != nil:
-		return strings.ReplaceAll(strings.ToValidUTF8(gate.Text(a.err), "?"), "\x00", "?")
+		return strings.ReplaceAll(strings.ToValidUTF8(netguard.Text(a.err), "?"), "\x00", "?")
 	case a.status/100 == 3:
 		return "it answered " + strconv.Itoa(a.status) + ", and redirects are not followed: give the webhook the new url"
 	case a.status/100 != 2:

@@ -18,7 +18,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"session-manager/node/account"
-	"session-manager/node/gate"
+	"session-manager/node/lib/netguard"
 )
 
 // cloud returns a webhook of format cloud with the defaults.
@@ -29,7 +29,7 @@ func cloud(url string) account.Webhook {
 }
 
 func TestSettingsOfFormatCloud(t *testing.T) {
-	desk := &Desk{Gate: gate.New(true)}
+	desk := &Desk{Gate: netguard.New(true)}
 	for says, change := range map[string]func(w, was *account.Webhook){
 		"":                          func(w, _ *account.Webhook) { w.Events = []string{"*", "message.sent"} },
 		"group.joined has no form":  func(w, _ *account.Webhook) { w.Events = []string{"message", "group.joined"} },
@@ -77,7 +77,7 @@ func TestVerification(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(software))
 	server.Config.ErrorLog = slog.NewLogLogger(slog.DiscardHandler, 0)
 	defer server.Close()
-	open := gate.New(true)
+	open := netguard.New(true)
 	store := newFakeStore()
 	registry := NewRegistry(store, store, store.publish, slog.New(slog.DiscardHandler))
 	tripper := transport(open, 1)

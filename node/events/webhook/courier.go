@@ -11,9 +11,9 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"session-manager/node/gate"
+	"session-manager/node/lib/lograte"
+	"session-manager/node/lib/netguard"
 	"session-manager/node/ownership"
-	"session-manager/node/rarely"
 )
 
 // maxReads limits how many backlogs read the log at once, so that a large one leaves the store responsive for sessions.
@@ -24,7 +24,7 @@ type Config struct {
 	Ledger    Ledger
 	Registry  *Registry
 	Transport http.RoundTripper // nil: HTTP connections that Gate allows
-	Gate      gate.Gate
+	Gate      netguard.Gate
 	Files     int // limit of open connections: half for calls, half idle; 0: 1024
 	Timing    Timing
 	Metrics   prometheus.Registerer
@@ -39,7 +39,7 @@ type Courier struct {
 	timing    Timing
 	metrics   *metrics
 	log       *slog.Logger
-	throttle  rarely.Lines
+	throttle  lograte.Lines
 
 	maxCalls     int             // concurrent calls per webhook and per URL: an eighth of all, in case it hangs
 	ctx          context.Context // parent of all calls

@@ -9,7 +9,7 @@ import (
 	"github.com/oklog/ulid/v2"
 
 	"session-manager/node/account"
-	"session-manager/node/gate"
+	"session-manager/node/lib/netguard"
 	"session-manager/node/ownership"
 )
 
@@ -19,7 +19,7 @@ type Desk struct {
 	Registry *Registry
 	Letters  Letters
 	Courier  *Courier
-	Gate     gate.Gate
+	Gate     netguard.Gate
 }
 
 // List returns the webhooks of an account, or with 0 the webhooks that receive the events of every account.

@@ -9,8 +9,8 @@ import (
 	"golang.org/x/time/rate"
 
 	"session-manager/node/account"
-	"session-manager/node/beat"
-	"session-manager/node/rarely"
+	"session-manager/node/lib/lograte"
+	"session-manager/node/lib/tick"
 )
 
 const (
@@ -42,7 +42,7 @@ type Registry struct {
 	board    Board
 	publish  func(ctx context.Context, what, mark string) error // sets a topic's mark on the board
 	log      *slog.Logger
-	throttle rarely.Lines
+	throttle lograte.Lines
 	changed  chan struct{} // capacity 1: signals a local change that must be published
 }
 
@@ -105,7 +105,7 @@ func (r *Registry) follow(ctx context.Context, update func([]account.Webhook)) {
 					"other nodes were not told of a change of webhooks, trying again: they read the store meanwhile", err)
 			}
 		}
-		timer := time.NewTimer(beat.Second().Within(pollInterval))
+		timer := time.NewTimer(tick.Second().Within(pollInterval))
 		select {
 		case <-changed:
 		case <-timer.C:

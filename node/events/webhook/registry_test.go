@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
-	"session-manager/node/fake/bubble"
+	"session-manager/node/lib/bubble"
 )
 
 // A change takes effect without delay, at the node that made it and at others. A flood of changes costs few reads.

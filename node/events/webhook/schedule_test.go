@@ -16,7 +16,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"session-manager/node/account"
-	"session-manager/node/gate"
+	"session-manager/node/lib/netguard"
 	"session-manager/node/ownership"
 )
 
@@ -307,7 +307,7 @@ func TestOnlyUnwrittenRequestsAreFree(t *testing.T) {
 		}
 	}))
 	defer server.Close()
-	tripper := transport(gate.New(true), 1)
+	tripper := transport(netguard.New(true), 1)
 	c := New(Config{Transport: tripper, Metrics: prometheus.NewRegistry(), Log: slog.New(slog.DiscardHandler)})
 	post := func(headers map[string]string) answer {
 		h := &hook{Webhook: account.Webhook{URL: server.URL, Signature: "none", Headers: headers}}

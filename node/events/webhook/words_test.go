@@ -15,7 +15,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"session-manager/node/account"
-	"session-manager/node/gate"
+	"session-manager/node/lib/netguard"
 )
 
 func TestVerdicts(t *testing.T) {
@@ -89,7 +89,7 @@ func TestHubBody(t *testing.T) {
 }
 
 func TestInvalidWebhooks(t *testing.T) {
-	desk := &Desk{Gate: gate.New(false)}
+	desk := &Desk{Gate: netguard.New(false)}
 	good := account.Webhook{URL: "https://1.1.1.1/x", Events: []string{"*"}, Signature: "standard", Format: "event", Media: "link"}
 	if err := desk.check(&good, new(account.Webhook)); err != nil {
 		t.Error(err)
@@ -118,7 +118,7 @@ func TestInvalidWebhooks(t *testing.T) {
 // Pausing a webhook doesn't resolve its URL again.
 func TestFormerURLIsNotLookedAt(t *testing.T) {
 	w := account.Webhook{URL: "http://127.0.0.1/", Events: []string{"*"}, Signature: "standard", Format: "event", Media: "link"}
-	if err := (&Desk{Gate: gate.New(false)}).check(&w, &w); err != nil {
+	if err := (&Desk{Gate: netguard.New(false)}).check(&w, &w); err != nil {
 		t.Error(err)
 	}
 }
@@ -147,12 +147,12 @@ func TestNetwork(t *testing.T) {
 	defer server.Close()
 	e := &account.Event{ID: "evt_1", Name: "message", Payload: json.RawMessage(`{}`)}
 	for _, private := range []bool{false, true} {
-		tripper := transport(gate.New(private), 1)
+		tripper := transport(netguard.New(private), 1)
 		c := New(Config{Transport: tripper, Metrics: prometheus.NewRegistry(), Log: slog.New(slog.DiscardHandler)})
 		a := c.post(t.Context(), &hook{Webhook: account.Webhook{URL: server.URL, Signature: "none"}}, 51, e, 0)
 		tripper.CloseIdleConnections()
 		var dial *net.OpError
-		if !private && (!errors.Is(a.err, gate.ErrPrivate) || !errors.As(a.err, &dial) || asked != 0) {
+		if !private && (!errors.Is(a.err, netguard.ErrPrivate) || !errors.As(a.err, &dial) || asked != 0) {
 			t.Errorf("a private address was dialled: %+v", a)
 		}
 		if private && (a.status != 302 || asked != 1 || a.verdict() != failed) {

@@ -16,7 +16,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"session-manager/node/account"
-	"session-manager/node/fake/bubble"
+	"session-manager/node/lib/bubble"
 	"session-manager/node/ownership"
 )
 

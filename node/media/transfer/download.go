@@ -12,7 +12,7 @@ import (
 	"slices"
 	"strings"
 
-	"session-manager/node/media/turns"
+	"session-manager/node/media/cpulimit"
 )
 
 // Hosts have all files, and are known to everybody. Those that an account is told may be nearer.
@@ -124,7 +124,7 @@ func (c *Client) get(ctx context.Context, host string, o *opening) error {
 
 // take reads an answer to its end.
 func (c *Client) take(host string, body io.Reader, o *opening) error {
-	buffer, to := make([]byte, 64<<10), turns.Writer(o)
+	buffer, to := make([]byte, 64<<10), cpulimit.Writer(o)
 	for {
 		n, err := body.Read(buffer)
 		if _, err := to.Write(buffer[:n]); err != nil {

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"session-manager/node/fake/bubble"
+	"session-manager/node/lib/bubble"
 )
 
 // slow is a connection that moves 10 KB a second.

@@ -12,7 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"session-manager/node/fake/bubble"
+	"session-manager/node/lib/bubble"
 )
 
 var builtIn = Version{2, 3000, 100}

@@ -11,7 +11,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 	"golang.org/x/sys/unix"
 
-	"session-manager/node/textfile"
+	"session-manager/node/lib/textfile"
 )
 
 // certificateFiles are the URL's parameters for PEM files, and libpq's variables that stand in for them.

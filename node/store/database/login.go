@@ -15,7 +15,7 @@ import (
 	"github.com/jackc/pgpassfile"
 	"github.com/jackc/pgx/v5"
 
-	"session-manager/node/textfile"
+	"session-manager/node/lib/textfile"
 )
 
 // ErrLogin means that the database refuses the login.

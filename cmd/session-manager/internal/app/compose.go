@@ -1,0 +1,130 @@
+package app
+
+import (
+	"context"
+	"fmt"
+	"net"
+
+	"session-manager/node/cluster/claims"
+	"session-manager/node/cluster/etcd"
+	"session-manager/node/cluster/liveness"
+	"session-manager/node/cluster/placement"
+	"session-manager/node/cluster/reconcile"
+	"session-manager/node/cluster/takeover"
+	"session-manager/node/lib/tick"
+	"session-manager/node/ownership"
+	"session-manager/node/session"
+	"session-manager/ring/gossip"
+	"session-manager/router/peer"
+)
+
+// join makes this node known to the others, and able to log in to WhatsApp.
+func (a *assembly) join(ctx context.Context) (err error) {
+	o := a.o
+	a.proof.Know(otherNodes(a.view))
+	err = o.insist(ctx, func() (err error) {
+		a.gossip, err = gossip.Start(gossip.Config{
+			Name: o.Name, Bind: o.GossipListen, Advertise: o.GossipAdvertise, Secrets: a.gossipSecrets(), Seeds: a.seeds,
+			Alone: a.lone != nil, Log: o.Log,
+		})
+		if err != nil {
+			err = configError(fmt.Errorf("--gossip-listen, --gossip-advertise: %w", err))
+			a.reason.Set(err)
+		}
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	a.engine, err = session.NewEngine(session.Config{
+		DeviceName: o.DeviceName, Endpoint: o.WhatsAppEndpoint, RootKey: o.WhatsAppRootKey, Proxy: o.Proxy, Gate: o.gate(o.PrivateProxies),
+		SendPace:  o.SendPace,
+		PublicURL: o.PublicURL, Files: o.gate(o.Media.AllowPrivate), Dir: o.Media.Dir, Spool: a.spool, Largest: o.Media.Largest,
+		Cache:  o.Media.Cache,
+		Timing: o.Timing, Log: o.Log, Registerer: a.registry, WebVersion: o.WebVersion, LoginRate: o.StartRate, Versions: a.store,
+	})
+	return err
+}
+
+// seeds returns the other nodes' gossip addresses, as etcd knows them.
+func (a *assembly) seeds() []string {
+	var addresses []string
+	for _, m := range a.view.Members() {
+		if m.Name != a.o.Name && m.Gossip != "" {
+			addresses = append(addresses, m.Gossip)
+		}
+	}
+	return addresses
+}
+
+// own builds what owns clientes: the keeper under this node's lease, with what it must know of other nodes.
+func (a *assembly) own(public, peerAddress string) {
+	o := a.o
+	a.rows = reconcile.Pairing{Members: a.view.Members, Riders: a.store.Riders, Fresh: o.Timing.Vouch}
+	peerTLS := o.peerClient()
+	a.detector = &takeover.Detector{
+		Node: o.Name, Timing: o.Timing, Records: a.view, Accuse: a.etcd.Accuse, Log: o.Log,
+		Dial: func(ctx context.Context, m etcd.Member) (net.Conn, error) {
+			return peer.Watcher{Proof: a.proof, TLS: peerTLS}.Open(ctx, peer.Other{Name: m.Name, Address: m.Address}, m.Incarnation)
+		},
+	}
+	a.grace = &takeover.Grace{
+		Node: o.Name, Timing: o.Timing, Gossip: a.gossip, Records: a.view, Ends: a.detector, Store: a.store, Log: o.Log,
+	}
+	a.keeper = claims.New(a.life, claims.Config{
+		Timing: o.Timing, Process: a.process, StartRate: o.StartRate,
+		Authority: a.etcd,
+		Fences: takeover.HoldBack{
+			Fences: fences{a.store, a.desk}, Accused: a.etcd.Accused, Ends: a.detector, Past: a.data.Past, Process: a.process, Timing: o.Timing,
+		},
+		Start: a.start,
+		Most:  a.files.sessions, Full: a.files.errFull(),
+		MostUnpaired: o.MaxUnpaired, IsPaired: a.store.Paired, NeedsRow: a.rows.NeedsRow,
+		Changed: a.changed, Registry: a.registry, Log: o.Log,
+	})
+	a.leaser = liveness.New(liveness.Config{
+		Timing: o.Timing, Beat: tick.Second(), Etcd: a.etcd, Store: a.store, Keeper: a.keeper,
+		Record: etcd.Member{
+			Name: o.Name, Incarnation: a.process.Incarnation, Address: peerAddress, Gossip: a.gossip.Addr(), Public: public, Wire: peer.Wire,
+			PeerTLS: o.PeerTLSStep,
+		},
+		PeerCAs: o.peerCAs,
+		Bind:    a.binding.Bind, WasMine: a.data.WasMine, Members: a.view.Members, Exit: func() { o.Exit(ExitStuck) },
+		Reason: a.reason, Metrics: a.leaseMetrics, Log: o.Log,
+	})
+}
+
+// place builds what says where clientes are and should be, and the loops that bring them there.
+func (a *assembly) place() {
+	o, moves := a.o, reconcile.NewMetrics(a.registry)
+	a.placement = placement.New(placement.Config{
+		Gossip: a.gossip, Records: a.view, Orders: a.view, Changed: a.changed, Forsake: a.forsake,
+	})
+	a.directory = &placement.Directory{
+		Node: o.Name, Keeper: a.keeper, Placement: a.placement, Records: a.view, Grace: a.grace,
+		Trouble: a.leaser.Trouble, Limit: o.Timing.Failover(), Routes: a.changed,
+	}
+	a.reconciler = &reconcile.Reconciler{
+		Timing: o.Timing, Beat: tick.Second(), Node: o.Name, Keeper: a.keeper, Placement: a.placement, Records: a.view,
+		Events: a.view.Events(), Store: a.store, Grace: a.grace, Ends: a.detector, Changed: a.changed, Synced: a.view.Synced,
+		Doubt: a.leaser.Doubt, Recheck: a.leaser.Recheck, Publish: a.leaser.Publish, Log: o.Log,
+		Backlog: func(ctx context.Context) ([]ownership.Cliente, error) { return a.store.Backlog(ctx, 0) }, Errand: a.errands.add,
+		Doomed: a.store.Doomed, Metrics: moves,
+	}
+	a.rebalancer = &reconcile.Rebalancer{
+		Timing: o.Timing, Beat: tick.Second(), Node: o.Name, Rate: o.RebalanceRate, DrainRate: a.drainRate, Keeper: a.keeper,
+		Leaser: a.leaser, Placement: a.placement, Records: a.view, Log: o.Log, Metrics: moves,
+	}
+	a.retention = &reconcile.Retention{
+		Node: o.Name, Keep: o.Retention, Events: o.EventsRetention,
+		Keeper: a.keeper, Placement: a.placement, Store: a.store, Log: o.Log, Metrics: moves,
+		Owned:    func(c ownership.Cliente) bool { _, ok := a.view.Owner(c); return ok },
+		NeedsRow: a.rows.NeedsRow,
+	}
+	a.offline = newOffline(a.registry, a.accounts, func() bool {
+		node, ok := a.placement.Home(0)
+		return ok && node == o.Name && a.keeper.Takes()
+	})
+	a.health = &health{store: a.store, log: o.Log, outdated: a.engine.Outdated, tried: a.leaser.TriedStore}
+	a.health.watch(a.registry)
+}

@@ -1,0 +1,100 @@
+package app
+
+import (
+	"context"
+	"errors"
+
+	"session-manager/node/account"
+	"session-manager/node/cloudapi"
+	"session-manager/node/ownership"
+	"session-manager/node/session"
+)
+
+// File returns the file of a message. Any node fetches it from WhatsApp, through the account's proxy. Its errors are those of session.Fetch
+// and of the store.
+func (b *backend) File(ctx context.Context, c ownership.Cliente, of account.FileOf) (*account.Received, error) {
+	a, f, err := b.record(ctx, c, of)
+	if err != nil {
+		return nil, err
+	}
+	set, err := a.store.Settings(ctx, c)
+	if err != nil {
+		return nil, err
+	}
+	file, err := a.engine.Fetch(ctx, c, set, f.Message)
+	if gone, ok := errors.AsType[*account.GoneError](err); ok {
+		return nil, &account.GoneError{Ask: account.Reupload{MessageID: f.MessageID, Sender: f.Sender, Path: gone.Ask.Path}}
+	}
+	return file, err
+}
+
+// Thumbnail returns the small picture that came with the file of a message, or account.ErrNoFile.
+func (b *backend) Thumbnail(ctx context.Context, c ownership.Cliente, of account.FileOf) (*account.Received, error) {
+	_, f, err := b.record(ctx, c, of)
+	if err != nil {
+		return nil, err
+	}
+	return session.Thumbnail(f.Message)
+}
+
+// Describe returns what a message says of its file.
+func (b *backend) Describe(ctx context.Context, c ownership.Cliente, of account.FileOf) (*account.Received, error) {
+	_, f, err := b.record(ctx, c, of)
+	if err != nil {
+		return nil, err
+	}
+	return session.Describe(f.Message)
+}
+
+// FileOf returns the message whose file a media ID means, or account.ErrNoFile.
+func (b *backend) FileOf(ctx context.Context, id cloudapi.MediaID) (account.FileOf, error) {
+	a := b.assembly.Load()
+	if a == nil {
+		return account.FileOf{}, errStarting
+	}
+	return a.store.FileOf(ctx, id)
+}
+
+// Drop deletes what this node has cached of a file and, where it is an upload, its keys.
+func (b *backend) Drop(ctx context.Context, id cloudapi.MediaID) error {
+	of, err := b.FileOf(ctx, id)
+	if err != nil {
+		return err
+	}
+	a, f, err := b.record(ctx, id.Cliente, of)
+	if err != nil {
+		return err
+	}
+	a.engine.Drop(f.Message)
+	if id.IsUpload {
+		return a.store.DropUpload(ctx, id)
+	}
+	return nil
+}
+
+// record returns where the file of a message is. Messages from before files had records are in the event log.
+func (b *backend) record(ctx context.Context, c ownership.Cliente, of account.FileOf) (*assembly, account.FileRecord, error) {
+	a := b.assembly.Load()
+	if a == nil {
+		return nil, account.FileRecord{}, errStarting
+	}
+	f, ok, err := a.store.File(ctx, c, of.MessageID, of.Sender, of.Chat)
+	switch {
+	case err == nil && of.Upload && !f.Mine:
+		return nil, account.FileRecord{}, account.ErrNoFile
+	case ok || err != nil:
+		return a, f, err
+	}
+	e, ok, err := a.store.Message(ctx, c, of.MessageID, of.Sender)
+	if err != nil {
+		return nil, f, err
+	}
+	if !ok {
+		return nil, f, account.ErrNoFile
+	}
+	f, err = session.RecordOf(&e)
+	if err == nil && of.Chat != "" && of.Chat != f.Chat {
+		err = account.ErrNoFile
+	}
+	return a, f, err
+}

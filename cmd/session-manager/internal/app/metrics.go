@@ -1,0 +1,31 @@
+package app
+
+import (
+	"math"
+
+	"github.com/prometheus/client_golang/prometheus"
+)
+
+// watch adds gauges of what every node has from its start on: whether it is ready, and how full its disks are.
+func (b *backend) watch(r prometheus.Registerer, data, media string) {
+	r.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "session_manager_ready", Help: "1 while /readyz answers 200.",
+	}, func() float64 {
+		if b.Ready() == nil {
+			return 1
+		}
+		return 0
+	}))
+	for directory, path := range map[string]string{"data": data, "media": media} {
+		r.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+			Name: "session_manager_disk_free_bytes", Help: "What the disk of a directory has free: that of --data, or of files on their way.",
+			ConstLabels: prometheus.Labels{"directory": directory},
+		}, func() float64 {
+			free, err := freeBytes(path)
+			if err != nil {
+				return math.NaN()
+			}
+			return float64(free)
+		}))
+	}
+}

@@ -1,0 +1,89 @@
+package app
+
+import (
+	"context"
+	"maps"
+	"testing"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"session-manager/node/account"
+	"session-manager/node/ownership"
+	"session-manager/router/admin"
+	"session-manager/router/api"
+)
+
+// listed lists accounts, one in each answer.
+type listed []api.Account
+
+func (all listed) List(
+	_ context.Context, after ownership.Cliente, _ int, want func(*api.Account) bool,
+) (found []api.Account, next ownership.Cliente, err error) {
+	want(&all[after])
+	return nil, (after + 1) % ownership.Cliente(len(all)), nil
+}
+
+func (listed) Get(context.Context, ownership.Cliente) (api.Account, account.Queues, bool, error) {
+	panic("not asked")
+}
+
+// gauges returns the values of a metric by its only label.
+func gauges(t *testing.T, r *prometheus.Registry, name string) map[string]int {
+	t.Helper()
+	families, err := r.Gather()
+	if err != nil {
+		t.Fatal(err)
+	}
+	values := make(map[string]int)
+	for _, f := range families {
+		for _, m := range f.GetMetric() {
+			if f.GetName() == name {
+				values[m.GetLabel()[0].GetValue()] = int(m.GetGauge().GetValue())
+			}
+		}
+	}
+	return values
+}
+
+// Accounts that WhatsApp is about to unlink can be alerted on, and a sum over the nodes is right.
+func TestOfflineAccountsAreCounted(t *testing.T) {
+	isMine, registry, all := true, prometheus.NewRegistry(), listed(nil)
+	for _, days := range []int{0, 3, 13, 29, 0, 29} {
+		one := api.Account{}
+		if days > 0 {
+			one.OfflineSince = time.Now().Add(-time.Duration(days)*24*time.Hour - time.Minute)
+		}
+		all = append(all, one)
+	}
+	o := newOffline(registry, func() admin.Sessions { return all }, func() bool { return isMine })
+	o.look(t.Context())
+	const name = "session_manager_offline_accounts"
+	if got, want := gauges(t, registry, name), map[string]int{"1": 4, "7": 3, "12": 3, "20": 2, "27": 2}; !maps.Equal(got, want) {
+		t.Errorf("%v, want %v", got, want)
+	}
+	isMine = false // another node counts them now
+	o.look(t.Context())
+	if got, want := gauges(t, registry, name), map[string]int{"1": 0, "7": 0, "12": 0, "20": 0, "27": 0}; !maps.Equal(got, want) {
+		t.Errorf("a second node: %v", got)
+	}
+}
+
+// An account whose phone has unlinked it, or that WhatsApp has banned, is counted until it is paired again. One that an order has logged
+// out or stopped is as somebody wants it.
+func TestAccountsToPairAreCounted(t *testing.T) {
+	registry, removed := prometheus.NewRegistry(), account.ErrorInfo{Code: "LOGGED_OUT", Message: "the phone removed this device"}
+	all := listed{
+		{Snapshot: account.Snapshot{State: account.DisconnectedLogout, Unlinked: removed}},
+		{Snapshot: account.Snapshot{State: account.QRRequired, Unlinked: removed}},
+		{Snapshot: account.Snapshot{Stopped: true, Unlinked: removed}},
+		{Snapshot: account.Snapshot{State: account.DisconnectedLogout, Unlinked: account.LoggedOut}},
+		{Snapshot: account.Snapshot{State: account.DisconnectedBanned, Restriction: account.Restriction{Code: 406}}},
+		{Snapshot: account.Snapshot{State: account.Ready}},
+	}
+	newOffline(registry, func() admin.Sessions { return all }, func() bool { return true }).look(t.Context())
+	got := gauges(t, registry, "session_manager_accounts_to_pair")
+	if want := map[string]int{whyUnlinked: 2, whyBanned: 1}; !maps.Equal(got, want) {
+		t.Errorf("%v, want %v", got, want)
+	}
+}

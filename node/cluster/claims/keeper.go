@@ -1,0 +1,135 @@
+package claims
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"log/slog"
+	"math/rand/v2"
+	"sync"
+	"time"
+
+	"session-manager/node/lib/lograte"
+	"session-manager/node/lib/notify"
+	"session-manager/node/ownership"
+)
+
+// Keeper manages the accounts that this node owns, is acquiring, or is releasing. It steps each account's ownership.Machine,
+// carries out the effects, and feeds the outcomes back. Every change to an ownership key by this node goes through here.
+//
+// Invariants:
+//   - An entry exists while its machine is not Free or it waits in the queue.
+//   - A session has a Hold on the lease under which its key was created.
+//   - The lock is never held over I/O or a call to a session.
+type Keeper struct {
+	timing       ownership.Timing
+	process      ownership.Process
+	authority    Authority
+	fences       Fences
+	startSession func(hold *ownership.Hold) Session
+	random       func(c ownership.Cliente) uint64
+	changed      *notify.Change // raised whenever the set of owned accounts changes
+	able         *notify.Change // raised when the node becomes able or unable to take accounts
+	log          *slog.Logger
+	throttle     lograte.Lines // for warnings that retries would repeat
+	metrics      *metrics
+
+	ctx  context.Context // parent of all Holds; ends after the node has drained
+	wake chan struct{}   // capacity 1: signals a change of the queue
+	work sync.WaitGroup  // effects in flight
+
+	mu          sync.Mutex // guards the fields below
+	entries     map[ownership.Cliente]*entry
+	unpaired    unpaired
+	setbacks    setbacks
+	queue       *ownership.Queue
+	lease       *ownership.Lease // current lease, or nil
+	generation  int64            // etcd generation that the lease belongs to
+	silentSince time.Time        // without a lease: last renewal of the previous one, or the keeper's start
+	refusal     error            // why no account is taken; nil: accounts are taken
+	capacity    capacity
+}
+
+// entry is the state of one account at this node. Keeper.mu guards its fields.
+type entry struct {
+	cliente   ownership.Cliente
+	machine   ownership.Machine
+	lease     *ownership.Lease // lease that the key is attached to, even if etcd has ended it; nil: waiting in the queue
+	hold      *ownership.Hold  // from Running on
+	session   Session          // from Running on
+	used      time.Time        // last request; zero: none since it was restored
+	createErr error            // etcd's error, if the outcome of creating the key is unknown
+	// unpairedSince is when we learned that the account isn't paired; zero: it is paired, or we don't know yet.
+	unpairedSince time.Time
+	started       chan struct{} // closed when session is set
+	gone          chan struct{} // closed when the machine is Free again
+	cause         error         // why it was released; written before gone is closed
+}
+
+// New returns a keeper. Its sessions end with ctx at the latest.
+func New(ctx context.Context, c Config) *Keeper {
+	k := &Keeper{
+		timing: c.Timing, process: c.Process, authority: c.Authority, fences: c.Fences, startSession: c.Start, random: c.Random,
+		changed: c.Changed, able: &notify.Change{}, log: c.Log,
+		ctx: ctx, wake: make(chan struct{}, 1),
+		entries:     make(map[ownership.Cliente]*entry),
+		queue:       ownership.NewQueue(c.StartRate, time.Now()),
+		refusal:     ErrNoLease,
+		silentSince: time.Now(),
+		capacity:    capacity{most: c.Most, why: c.Full},
+		unpaired: unpaired{
+			most: c.MostUnpaired, unasked: cmp.Or(c.Unasked, unaskedFor), paired: c.IsPaired, needsRow: c.NeedsRow,
+			entries: make(map[ownership.Cliente]*entry),
+		},
+	}
+	if c.Random == nil {
+		k.random = func(ownership.Cliente) uint64 { return rand.Uint64() }
+	}
+	k.setbacks.random = k.random
+	if c.NeedsRow == nil {
+		k.unpaired.needsRow = func(context.Context) (bool, error) { return false, nil }
+	}
+	k.metrics = newMetrics(c.Registry, k)
+	return k
+}
+
+var (
+	// ErrNoLease means that this node has no lease yet and can't take accounts.
+	ErrNoLease = errors.New("this node holds no lease yet")
+	// ErrSilent means that etcd has been unreachable for longer than a failover takes.
+	ErrSilent = errors.New("etcd has let this node take nothing for too long")
+)
+
+// step applies an event to the machine. Holds mu. The caller carries out the effects after releasing it.
+func (k *Keeper) step(en *entry, e ownership.Event) []ownership.Effect {
+	before := en.machine.Phase()
+	effects := en.machine.Step(e)
+	if after := en.machine.Phase(); after != before {
+		k.log.Debug("ownership", "cliente", en.cliente, "state", after.String(), "token", en.machine.Token().String())
+	}
+	return effects
+}
+
+// complete applies the outcome of an effect and carries out what follows.
+func (k *Keeper) complete(en *entry, e ownership.Event) {
+	k.mu.Lock()
+	do := k.step(en, e)
+	k.mu.Unlock()
+	k.carryOut(en, do)
+}
+
+// forget removes an entry. Holds mu.
+func (k *Keeper) forget(en *entry, cause error) {
+	if cause == nil {
+		cause = ownership.ErrReleased
+	}
+	en.cause = cause
+	delete(k.entries, en.cliente)
+	k.updateCapacity()
+	delete(k.unpaired.entries, en.cliente)
+	close(en.gone)
+	k.changed.Raise()
+}
+
+// Wait returns when no effect is in flight.
+func (k *Keeper) Wait() { k.work.Wait() }

@@ -1,0 +1,48 @@
+package local
+
+import (
+	"errors"
+	"fmt"
+	"testing"
+
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
+	clientv3 "go.etcd.io/etcd/client/v3"
+)
+
+// A slow watch gets each revision whole. One that asks for a revision that is too old gets the same error as from etcd after a compaction.
+func TestWatchFromTheHistory(t *testing.T) {
+	a, ctx := started(t, t.TempDir()), deadline(t)
+	begun := put(t, a, "a0")
+	w := a.NewWatcher()
+	defer w.Close()
+	slow := w.Watch(ctx, "a", clientv3.WithPrefix(), clientv3.WithRev(begun))
+	const size = 1000
+	for i := range 2 * kept / size {
+		var puts []clientv3.Op
+		for k := range size {
+			puts = append(puts, clientv3.OpPut(fmt.Sprint("a", k), fmt.Sprint(i)))
+		}
+		if _, err := a.Txn(ctx).Then(puts...).Commit(); err != nil {
+			t.Fatal(err)
+		}
+	}
+	last := put(t, a, "other")
+	for revision := begun; revision < last; revision++ {
+		r := <-slow
+		if want := min(size, 1+(revision-begun)*size); int64(len(r.Events)) != want || r.Header.Revision != revision {
+			t.Fatalf("%d events at %d, want %d at %d", len(r.Events), r.Header.Revision, want, revision)
+		}
+	}
+	if err := w.RequestProgress(ctx); err != nil {
+		t.Fatal(err)
+	}
+	for r := range slow {
+		if r.Header.Revision == last && len(r.Events) == 0 {
+			break
+		}
+	}
+	late := <-w.Watch(ctx, "a", clientv3.WithPrefix(), clientv3.WithRev(begun))
+	if err := late.Err(); !errors.Is(err, rpctypes.ErrCompacted) || late.CompactRevision <= begun {
+		t.Errorf("%+v, %v", late, err)
+	}
+}

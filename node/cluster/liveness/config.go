@@ -1,0 +1,44 @@
+package liveness
+
+import (
+	"context"
+	"log/slog"
+	"time"
+
+	"session-manager/node/cluster/claims"
+	"session-manager/node/cluster/etcd"
+	"session-manager/node/lib/tick"
+	"session-manager/node/ownership"
+)
+
+// Leases is the part of etcd that the leaser needs.
+type Leases interface {
+	Grant(ctx context.Context, ttl time.Duration) (id int64, granted time.Duration, err error)
+	Renew(ctx context.Context, id int64) (granted time.Duration, err error)
+	Revoke(ctx context.Context, id int64) error
+	PutMember(ctx context.Context, m etcd.Member) error
+	Member(ctx context.Context, name string) (etcd.Member, bool, error)
+}
+
+// Config holds the dependencies of a Leaser.
+type Config struct {
+	Timing  ownership.Timing
+	Beat    tick.Beat     // of renewals
+	Record  etcd.Member   // this node's record for the others; the leaser sets Lease and State
+	PeerCAs func() string // of the record, as they are now; nil: none
+	Etcd    Leases
+	Store   Voucher
+	Keeper  *claims.Keeper
+	Bind    func(ctx context.Context) (ownership.Identity, error) // applies rule 1; called before each lease
+	WasMine func(incarnation string) bool                         // reports whether an incarnation is an earlier one of this node (rule 14)
+	Members func() []etcd.Member                                  // all nodes according to etcd
+	Exit    func()                                                // ends the process if sessions outlive their lease
+	Reason  *Reason                                               // why this node isn't ready
+	Metrics *Metrics
+	Log     *slog.Logger
+}
+
+// New returns a leaser. It has no lease before Run.
+func New(c Config) *Leaser {
+	return &Leaser{Config: c, flaps: ownership.NewFlaps(c.Timing), member: c.Record, doubt: make(chan struct{}, 1)}
+}

@@ -1,0 +1,238 @@
+package liveness
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"session-manager/node/cluster/claims"
+	"session-manager/node/cluster/etcd"
+	"session-manager/node/lib/notify"
+	"session-manager/node/ownership"
+)
+
+// Member states, as published in nodes/<name>.
+const (
+	StateReady    = "ready"
+	StateFull     = "full"     // serves its accounts and takes no more
+	StateResting  = "resting"  // lost its lease too often (rule 8), or must not take accounts (rule 1, or a misfit)
+	StateCutOff   = "cutoff"   // doesn't reach the store or WhatsApp, which others do (rule 8): has no accounts, or is releasing them
+	StateDraining = "draining" // shutting down
+	StateDrained  = "drained"  // drained by an operator: has no accounts, or is releasing them
+)
+
+var (
+	// ErrOrdered means that an operator has drained this node.
+	ErrOrdered = errors.New("an operator wants this node to have no clientes: session-manager drain --undo takes it back")
+	// ErrBarred means that etcd and the store don't belong together (rule 1), so that this node takes no accounts.
+	ErrBarred = errors.New("this node takes nothing")
+	// ErrFlapping means that this node has lost its lease too often and takes no accounts for a while (rule 8).
+	ErrFlapping = errors.New("this node lost its lease too often and takes nothing for a while")
+	errCutOff   = errors.New("it is cut off from the credential store or WhatsApp, and other nodes are not")
+)
+
+// Leaser manages the lease of this node. It obtains the lease and renews it. When the deadline passes, it ends everything on the
+// lease, and only then asks for the next one (rules 2 and 6). If the store vouches for the sessions after etcd has ended the lease,
+// they move to the next lease without stopping (rule 5).
+type Leaser struct {
+	Config
+	trouble Reason // why etcd doesn't vouch for this node while the store does
+
+	mu         sync.Mutex // guards the fields below, except held
+	flaps      *ownership.Flaps
+	member     etcd.Member
+	draining   bool
+	generation int64  // generation of the held lease
+	barred     error  // why this node must not take accounts (rule 1), or nil
+	misfit     error  // why this node and the others can't reach each other, or nil
+	peerCAs    string // to publish
+	full       bool   // this node is at its limit of accounts
+	drained    bool   // an operator has drained this node
+	reach      reach
+	unrevoked  []int64 // unused leases that still have to be revoked, because etcd didn't answer
+
+	held     atomic.Pointer[ownership.Lease]
+	answered notify.Change  // raised when etcd has renewed or ended the lease
+	doubt    chan struct{}  // capacity 1: signals that etcd may have ended the lease
+	rides    sync.WaitGroup // running polls of the store, and moves to a next lease
+}
+
+// Run obtains and renews leases until ctx ends. It doesn't revoke the last one; End does.
+func (l *Leaser) Run(ctx context.Context) {
+	defer l.rides.Wait()
+	for ctx.Err() == nil {
+		lease, ok := l.obtain(ctx)
+		for ok {
+			l.keep(ctx, lease)
+			if ctx.Err() != nil {
+				return
+			}
+			if lease.Passed(time.Now()) {
+				l.lost(lease)
+				break
+			}
+			lease, ok = l.replace(ctx, lease)
+		}
+	}
+}
+
+// obtain retries until it has a lease with this node's member key on it.
+func (l *Leaser) obtain(ctx context.Context) (*ownership.Lease, bool) {
+	for {
+		lease, generation, err := l.request(ctx)
+		if err == nil {
+			l.granted(ctx, lease, generation)
+			return lease, true
+		}
+		if ctx.Err() != nil {
+			return nil, false
+		}
+		if l.Reason.Set(fmt.Errorf("no lease: %w", err)) {
+			l.Log.Error("no lease, this node serves nothing until it has one", "err", err)
+		}
+		select {
+		case <-ctx.Done():
+			return nil, false
+		case <-time.After(l.Timing.Renew):
+		}
+	}
+}
+
+// granted starts using a new lease.
+func (l *Leaser) granted(ctx context.Context, lease *ownership.Lease, generation int64) {
+	l.held.Store(lease)
+	l.Keeper.LeaseGranted(lease, generation)
+	l.rides.Go(func() { l.ride(ctx, lease, generation) })
+	l.mu.Lock()
+	drained := l.drained
+	l.generation, l.barred = generation, nil
+	l.trouble.Set(nil)
+	l.mu.Unlock()
+	l.updateAdmission()
+	if drained {
+		l.Reason.Set(ErrOrdered)
+	} else {
+		l.Reason.Set(nil)
+	}
+	l.Log.Info("lease granted", "lease", lease.ID(), "generation", generation)
+}
+
+func (l *Leaser) request(ctx context.Context) (*ownership.Lease, int64, error) {
+	binding, done := context.WithTimeout(ctx, l.Timing.TTL)
+	id, err := l.Bind(binding)
+	done()
+	if err != nil {
+		return nil, 0, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, l.Timing.TTL-l.Timing.Margin)
+	defer cancel()
+	if err := l.revokeLeft(ctx); err != nil {
+		return nil, 0, err
+	}
+	sent := time.Now()
+	leaseID, granted, err := l.Etcd.Grant(ctx, l.Timing.TTL)
+	if err != nil {
+		return nil, 0, fmt.Errorf("ask etcd for a lease: %w", err)
+	}
+	lease := ownership.NewLease(leaseID, sent, granted, l.Timing.Margin)
+	if err := l.putMember(ctx, leaseID); err != nil {
+		l.revoke(leaseID)
+		return nil, 0, err
+	}
+	return lease, id.Generation, nil
+}
+
+// keep renews the lease, one renewal at a time, until the deadline passes or etcd reports that the lease is gone. The deadline has
+// its own timer, so that a hanging renewal can't delay it.
+func (l *Leaser) keep(ctx context.Context, lease *ownership.Lease) {
+	type renewal struct {
+		sent    time.Time
+		granted time.Duration
+		err     error
+	}
+	done := make(chan renewal, 1)
+	var renewals sync.WaitGroup
+	defer renewals.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel() // a running renewal must not delay what follows the deadline
+	next := time.NewTimer(l.Beat.Within(l.Timing.Renew))
+	defer next.Stop()
+	deadline := time.NewTimer(time.Until(lease.Deadline()))
+	defer deadline.Stop()
+	renewing := false // a renewal is running
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-deadline.C:
+			if lease.Passed(time.Now()) {
+				l.Log.Error("neither etcd nor the store vouches for this node any more: all its sessions stop", "lease", lease.ID())
+				return
+			}
+			deadline.Reset(time.Until(lease.Deadline()))
+		case <-l.doubt:
+			if !renewing {
+				next.Reset(0)
+			}
+		case <-next.C:
+			sent := time.Now()
+			renewing = true
+			renewals.Go(func() {
+				ctx, cancel := context.WithTimeout(ctx, l.Timing.RenewTimeout)
+				defer cancel()
+				granted, err := l.Etcd.Renew(ctx, lease.ID())
+				done <- renewal{sent, granted, err}
+			})
+		case r := <-done:
+			renewing = false
+			next.Reset(min(l.Timing.Renew-time.Since(r.sent), l.Beat.Within(l.Timing.Renew)))
+			switch {
+			case errors.Is(r.err, etcd.ErrLeaseGone):
+				l.pollBeforeLapse(ctx, lease)
+				lease.Lapse()
+				l.Log.Error("etcd has ended the lease", "lease", lease.ID(), "store_vouches", !lease.Passed(time.Now()))
+				l.answered.Raise()
+				return
+			case r.err != nil:
+				l.Metrics.renewals.WithLabelValues("failed").Inc()
+				l.trouble.Set(r.err)
+				if !lease.Riding(time.Now()) { // otherwise ride has already logged it
+					l.Log.Warn("lease was not renewed", "lease", lease.ID(),
+						"left", time.Until(lease.RenewBy()).Round(time.Millisecond).String(), "err", r.err)
+				}
+			case !lease.Renewed(r.sent, time.Now(), r.granted):
+				return
+			default:
+				l.Metrics.renewals.WithLabelValues("ok").Inc()
+				l.trouble.Set(nil)
+				l.answered.Raise()
+				deadline.Reset(time.Until(lease.Deadline()))
+			}
+		}
+	}
+}
+
+// Doubt makes the leaser check the lease with etcd at once.
+func (l *Leaser) Doubt() {
+	select {
+	case l.doubt <- struct{}{}:
+	default:
+	}
+}
+
+// Doubted returns why etcd doesn't vouch for this node while the store does, or nil if etcd does.
+func (l *Leaser) Doubted() error { return l.trouble.Get() }
+
+// Trouble returns why etcd lets this node take no accounts.
+func (l *Leaser) Trouble() error {
+	if err := l.Reason.Get(); err != nil {
+		return err
+	}
+	if err := l.trouble.Get(); err != nil {
+		return fmt.Errorf("etcd does not vouch for this node, so that it takes nothing: %w", err)
+	}
+	return claims.ErrNoLease
+}

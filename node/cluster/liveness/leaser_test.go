@@ -1,0 +1,196 @@
+package liveness_test
+
+import (
+	"context"
+	"errors"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"session-manager/node/cluster/etcd"
+	"session-manager/node/cluster/internal/fake"
+	"session-manager/node/cluster/liveness"
+	"session-manager/node/cluster/liveness/livenesstest"
+	"session-manager/node/ownership"
+)
+
+func TestLeaseIsRenewed(t *testing.T) {
+	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
+		s := l.Own(t, 5)
+		time.Sleep(time.Hour)
+		if l.Etcd.Granted() != 1 || s.Hold.Check(time.Now()) != nil {
+			t.Errorf("%d leases in an hour, hold: %v", l.Etcd.Granted(), s.Hold.Check(time.Now()))
+		}
+	})
+}
+
+// Rules 1 and 13: the possible results of a Recheck while the node holds a lease.
+func TestRule1BirthUnderALease(t *testing.T) {
+	for name, c := range map[string]struct {
+		found      livenesstest.Binding
+		runs       bool
+		takes      bool
+		generation int64 // generation of the next lease; 0: none is granted
+	}{
+		"as ever":                {livenesstest.Binding{Generation: 1}, true, true, 1},
+		"a new generation":       {livenesstest.Binding{Generation: 2}, false, true, 2},
+		"another database":       {livenesstest.Binding{Generation: 0, Err: ownership.ErrOtherDatabase}, false, false, 0},
+		"a replaced primary":     {livenesstest.Binding{Generation: 0, Err: ownership.ErrOldStore}, false, false, 0},
+		"etcd restored":          {livenesstest.Binding{Generation: 0, Err: ownership.ErrRestored}, true, false, 1},
+		"the store is not there": {livenesstest.Binding{Generation: 0, Err: fake.ErrGone}, true, true, 1},
+	} {
+		livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
+			s := l.Own(t, 5)
+			l.Binding.Store(&c.found)
+			l.Recheck(context.Background())
+			l.Publish(context.Background()) // as each sweep does
+			time.Sleep(2 * l.Timing.Renew)
+			if s.Runs() != c.runs || l.Keeper.Takes() != c.takes {
+				t.Errorf("%s: runs %v, takes %v", name, s.Runs(), l.Keeper.Takes())
+			}
+			lease := l.Keeper.Lease()
+			if (lease != nil) != (c.generation != 0) || lease != nil && l.Keeper.Token(1).Generation != c.generation {
+				t.Errorf("%s: lease %v, tokens %v", name, lease, l.Keeper.Token(1))
+			}
+			if err := l.Reason.Get(); lease == nil && !errors.Is(err, c.found.Err) {
+				t.Errorf("%s: not ready: %v", name, err)
+			}
+		})
+	}
+}
+
+// Invariant A: everything on a lease has ended before etcd can end the lease.
+func TestCutOffNodeStopsBeforeItsLeaseEnds(t *testing.T) {
+	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
+		s := l.Own(t, 5)
+		cutAt := time.Now()
+		l.Etcd.SetCut(true)
+		<-s.Done
+		if took := time.Since(cutAt); took > l.Timing.TTL-l.Timing.Margin || took < l.Timing.TTL-l.Timing.Margin-l.Timing.Renew {
+			t.Errorf("stopped %v after the cut", took)
+		}
+		if !errors.Is(context.Cause(s.Hold.Context()), ownership.ErrLeaseLost) {
+			t.Errorf("hold: %v", context.Cause(s.Hold.Context()))
+		}
+		synctest.Wait()
+		if l.Reason.Get() == nil {
+			t.Error("the node calls itself ready")
+		}
+		l.Etcd.SetCut(false)
+		time.Sleep(10 * time.Second)
+		if l.Etcd.Granted() != 2 || l.Reason.Get() != nil {
+			t.Errorf("%d leases, reason %v", l.Etcd.Granted(), l.Reason.Get())
+		}
+	})
+}
+
+func TestLeaseEndedByEtcdStopsEverything(t *testing.T) {
+	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
+		s := l.Own(t, 5)
+		l.Etcd.End(1)
+		begun := time.Now()
+		<-s.Done
+		if took := time.Since(begun); took > l.Timing.AccusedHoldBack()-l.Timing.Stop {
+			t.Errorf("noticed after %v", took)
+		}
+	})
+}
+
+// If a session doesn't end, the process exits, because another node is about to own the account.
+func TestRule6ReleaseInTimeOrExit(t *testing.T) {
+	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
+		l.Sessions.Stuck = true
+		l.Own(t, 5)
+		l.Etcd.SetCut(true)
+		begun := time.Now()
+		<-l.Exited
+		if took := time.Since(begun); took > l.Timing.TTL-l.Timing.Margin+l.Timing.Exit {
+			t.Errorf("after %v", took)
+		}
+	})
+}
+
+// Rule 14: a restarted node revokes the lease of its previous incarnation, and no other.
+func TestRule14RestartRevokesThePastLife(t *testing.T) {
+	for incarnation, revoked := range map[string]bool{"past": true, "a stranger's": false} {
+		livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
+			l.Etcd.Mu.Lock()
+			l.Etcd.Alive[99] = true
+			l.Etcd.Members = map[string]etcd.Member{"n1": {Name: "n1", Incarnation: incarnation, Lease: 99}}
+			l.Etcd.Mu.Unlock()
+			l.Etcd.End(1) // to make it request a new one
+			time.Sleep(3 * time.Second)
+			l.Etcd.Mu.Lock()
+			defer l.Etcd.Mu.Unlock()
+			if l.Etcd.Alive[99] == revoked {
+				t.Errorf("%s: revoked %v", incarnation, !l.Etcd.Alive[99])
+			}
+			if (l.Etcd.Members["n1"].Incarnation == "now") != revoked {
+				t.Errorf("%s: the name is %+v", incarnation, l.Etcd.Members["n1"])
+			}
+		})
+	}
+}
+
+// Rule 8: after three losses in ten minutes the node takes no accounts for a while, and publishes that.
+func TestRule8TakersRestAfterThreeLosses(t *testing.T) {
+	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
+		for range 3 {
+			l.Etcd.Mu.Lock()
+			last := l.Etcd.Next
+			l.Etcd.Mu.Unlock()
+			l.Etcd.End(last)
+			time.Sleep(3 * time.Second)
+		}
+		m, _, _ := l.Etcd.Member(context.Background(), "n1")
+		if m.State != liveness.StateResting {
+			t.Errorf("state %q", m.State)
+		}
+		if _, _, err := l.Keeper.Session(context.Background(), 5); !errors.Is(err, liveness.ErrFlapping) {
+			t.Errorf("takes a cliente: %v", err)
+		}
+		time.Sleep(2 * l.Timing.FlapUnit)
+		l.Publish(context.Background())
+		if m, _, _ := l.Etcd.Member(context.Background(), "n1"); m.State != liveness.StateReady {
+			t.Errorf("state %q after its rest", m.State)
+		}
+	})
+}
+
+// A node rests to leave accounts to steadier nodes. If no other node takes accounts, it doesn't rest.
+func TestNobodyRestsWhereNobodyElseTakes(t *testing.T) {
+	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
+		l.Others.Store(&[]etcd.Member{
+			{Name: "n1", State: liveness.StateReady}, {Name: "n2", State: liveness.StateResting}, {Name: "n3", State: liveness.StateDraining}})
+		for range 4 {
+			l.Etcd.Mu.Lock()
+			last := l.Etcd.Next
+			l.Etcd.Mu.Unlock()
+			l.Etcd.End(last)
+			time.Sleep(3 * time.Second)
+		}
+		l.Own(t, 5)
+		// When another node becomes ready, this one stays ready, because its rest has ended.
+		l.Others.Store(&[]etcd.Member{{Name: "n2", State: liveness.StateReady}})
+		l.Publish(context.Background())
+		if m, _, _ := l.Etcd.Member(context.Background(), "n1"); m.State != liveness.StateReady {
+			t.Errorf("state %q", m.State)
+		}
+	})
+}
+
+func TestDrainingNodeTakesNothing(t *testing.T) {
+	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
+		s := l.Own(t, 5)
+		l.Drain(context.Background())
+		if m, _, _ := l.Etcd.Member(context.Background(), "n1"); m.State != liveness.StateDraining {
+			t.Errorf("state %q", m.State)
+		}
+		if _, _, err := l.Keeper.Session(context.Background(), 6); !errors.Is(err, ownership.ErrDraining) {
+			t.Errorf("takes a cliente: %v", err)
+		}
+		if err := s.Hold.Check(time.Now()); err != nil {
+			t.Errorf("what it has went: %v", err)
+		}
+	})
+}

@@ -1,0 +1,107 @@
+package livenesstest
+
+import (
+	"context"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"session-manager/node/cluster/claims"
+	"session-manager/node/cluster/etcd"
+	"session-manager/node/cluster/internal/fake"
+	"session-manager/node/cluster/liveness"
+	"session-manager/node/lib/bubble"
+	"session-manager/node/lib/notify"
+	"session-manager/node/ownership"
+)
+
+// Node is a leaser with a keeper, in a bubble of synthetic time.
+type Node struct {
+	*liveness.Leaser
+	Etcd     *fake.Leases
+	Store    *fake.Voucher
+	Keys     *fake.Etcd
+	Fences   *fake.Fences
+	Sessions *fake.Sessions
+	Exited   chan struct{}
+	Binding  atomic.Pointer[Binding] // nil: as ever
+	Others   atomic.Pointer[[]etcd.Member]
+	Changed  *notify.Change // the keeper's
+}
+
+// Binding is what rule 1 comes to.
+type Binding struct {
+	Generation int64
+	Err        error
+}
+
+// With runs a test of n1, which has a lease.
+func With(t *testing.T, test func(t *testing.T, l *Node)) { WithRoom(t, 0, 0, test) }
+
+// WithRoom is With where n1 may have so many clientes, and so many that are not paired, as none is; 0: any number.
+func WithRoom(t *testing.T, most, unpaired int, test func(t *testing.T, l *Node)) {
+	bubble.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithCancel(context.Background())
+		l := &Node{
+			Etcd: fake.NewLeases(), Store: fake.NewVoucher(), Fences: &fake.Fences{},
+			Keys:     &fake.Etcd{Keys: make(map[ownership.Cliente]fake.Key)},
+			Sessions: &fake.Sessions{}, Exited: make(chan struct{}, 1), Changed: &notify.Change{}}
+		l.Others.Store(&[]etcd.Member{{Name: "n2", State: liveness.StateReady}})
+		timing := ownership.DefaultTiming()
+		log := slog.New(slog.DiscardHandler)
+		k := claims.New(ctx, claims.Config{
+			Timing: timing, Process: ownership.Process{Node: "n1", Incarnation: "now"}, Authority: l.Keys, Fences: l.Fences,
+			Most: most, Full: claims.ErrFull, MostUnpaired: unpaired,
+			IsPaired: func(context.Context, ownership.Cliente) (bool, error) { return false, nil },
+			Start:    func(hold *ownership.Hold) claims.Session { return l.Sessions.Start(hold) },
+			Changed:  l.Changed, Registry: prometheus.NewRegistry(), Log: log,
+		})
+		l.Leaser = liveness.New(liveness.Config{
+			Timing: timing, Record: etcd.Member{Name: "n1", Incarnation: "now"}, Etcd: l.Etcd, Store: l.Store, Keeper: k,
+			Bind: func(context.Context) (ownership.Identity, error) {
+				if s := l.Binding.Load(); s != nil {
+					return ownership.Identity{UUID: "u", Generation: s.Generation}, s.Err
+				}
+				return ownership.Identity{UUID: "u", Generation: 1}, nil
+			},
+			WasMine: func(incarnation string) bool { return incarnation == "past" },
+			Members: func() []etcd.Member { return *l.Others.Load() },
+			Exit:    func() { l.Exited <- struct{}{} },
+			Reason:  &liveness.Reason{}, Metrics: liveness.NewMetrics(prometheus.NewRegistry()), Log: log,
+		})
+		var loops sync.WaitGroup
+		loops.Go(func() { k.Run(ctx) })
+		loops.Go(func() { l.Run(ctx) })
+		synctest.Wait()
+		test(t, l)
+		for _, s := range l.Sessions.Started {
+			s.End(nil)
+		}
+		l.Etcd.SetCut(false)
+		cancel()
+		loops.Wait()
+		l.End()
+	})
+}
+
+// Own has n1 take a cliente.
+func (l *Node) Own(t *testing.T, c ownership.Cliente) *fake.Session {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+	defer cancel()
+	if _, _, err := l.Keeper.Session(ctx, c); err != nil {
+		t.Fatal(err)
+	}
+	return l.Sessions.Started[len(l.Sessions.Started)-1]
+}
+
+// CutEtcd lets no call to etcd get through, or all.
+func (l *Node) CutEtcd(cut bool) {
+	l.Etcd.SetCut(cut)
+	l.Keys.SetCut(cut)
+}

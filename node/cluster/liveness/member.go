@@ -1,0 +1,223 @@
+package liveness
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"session-manager/node/cluster/claims"
+	"session-manager/node/cluster/etcd"
+	"session-manager/node/ownership"
+)
+
+// putMember writes this node's key under the lease. If an earlier incarnation still has the key, putMember first revokes that one's
+// lease. The earlier process must have ended, since this one holds the lock on its data directory.
+func (l *Leaser) putMember(ctx context.Context, lease int64) error {
+	l.endRestIfAlone()
+	l.comparePeerTLS()
+	l.compareReach(time.Now())
+	l.mu.Lock()
+	l.member = l.present()
+	l.member.Lease = lease
+	member := l.member
+	l.mu.Unlock()
+	err := l.Etcd.PutMember(ctx, member)
+	if !errors.Is(err, etcd.ErrNameTaken) {
+		return err
+	}
+	past, ok, readErr := l.Etcd.Member(ctx, member.Name)
+	switch {
+	case readErr != nil:
+		return readErr
+	case !ok:
+		return l.Etcd.PutMember(ctx, member)
+	case !l.WasMine(past.Incarnation):
+		return fmt.Errorf("another process runs under the node name %q at %s: give this node another --node-name, "+
+			"or wait until the other's lease has ended: %w",
+			member.Name, past.Address, err)
+	}
+	l.Log.Info("revoking the lease of this node's past life", "lease", past.Lease)
+	if err := l.Etcd.Revoke(ctx, past.Lease); err != nil {
+		return fmt.Errorf("revoke the lease of this node's past life: %w", err)
+	}
+	return l.Etcd.PutMember(ctx, member)
+}
+
+// Drain stops this node from taking accounts, and publishes that.
+func (l *Leaser) Drain(ctx context.Context) {
+	l.mu.Lock()
+	l.draining = true
+	l.mu.Unlock()
+	l.Reason.Set(ownership.ErrDraining)
+	l.Publish(ctx)
+}
+
+// Recheck checks that etcd and the store still belong together (rule 1). A lease can survive when etcd is restored from an old
+// copy. Then the node takes no more accounts, but keeps its sessions. Recheck ends the lease if the cluster is in a new generation,
+// started by an operator or by a failover of the store, or if the store no longer belongs to the cluster (rule 13).
+func (l *Leaser) Recheck(ctx context.Context) {
+	lease := l.held.Load()
+	if lease == nil || lease.Riding(time.Now()) {
+		return // rule 1 is checked before the next lease
+	}
+	ctx, cancel := context.WithTimeout(ctx, l.Timing.TTL)
+	defer cancel()
+	id, err := l.Bind(ctx)
+	l.mu.Lock()
+	generation, barred := l.generation, l.barred
+	switch {
+	case err == nil:
+		l.barred = nil
+	case errors.Is(err, ownership.ErrRestored), errors.Is(err, ownership.ErrWiped), errors.Is(err, ownership.ErrOtherStore):
+		l.barred = err
+	}
+	changed := (l.barred == nil) != (barred == nil)
+	l.mu.Unlock()
+	switch {
+	case err == nil && id.Generation > generation:
+		l.Log.Error("the cluster is in a new generation: all sessions of this node stop and start again", "generation", id.Generation)
+		lease.End()
+	case errors.Is(err, ownership.ErrOtherDatabase), errors.Is(err, ownership.ErrOldStore):
+		l.Log.Error("all sessions of this node stop", "err", err)
+		lease.End()
+	case changed && err != nil:
+		l.Log.Error("this node takes nothing more", "err", err)
+	}
+}
+
+// Barred returns why this node must not take accounts, under rule 1 or as a misfit, or nil.
+func (l *Leaser) Barred() error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if err := cmp.Or(l.barred, l.misfit); err != nil {
+		return err
+	}
+	// If the lease vanished with etcd's data, the error shows up in the request for the next lease.
+	if err := l.trouble.Get(); Unusable(err) {
+		return err
+	}
+	return nil
+}
+
+// Order sets whether an operator has drained this node. It reports whether there is anything left to do.
+func (l *Leaser) Order(ctx context.Context, drain bool) (changed bool) {
+	l.mu.Lock()
+	changed = l.drained != drain
+	l.drained = drain
+	leaving := l.draining
+	l.mu.Unlock()
+	if !changed {
+		return drain && l.Keeper.Count() > 0
+	}
+	switch {
+	case leaving:
+	case drain:
+		l.Reason.Set(ErrOrdered)
+	case l.Reason.Get() == ErrOrdered:
+		l.Reason.Set(nil)
+		l.Log.Info("an operator has taken the drain back")
+	}
+	l.Publish(ctx)
+	return true
+}
+
+// endRestIfAlone ends this node's rest if no other node takes accounts. A node rests to leave accounts to steadier nodes, but an
+// unsteady owner is better than none.
+func (l *Leaser) endRestIfAlone() {
+	for _, m := range l.Members() {
+		if m.Name != l.Record.Name && m.State == StateReady {
+			return
+		}
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.flaps.MayTake(time.Now()) {
+		return
+	}
+	l.flaps.Forgive()
+	l.Log.Warn("this node lost its lease often and should rest, but no other takes clientes: it goes on; " +
+		"see why leases are lost (load, clock, network to etcd)")
+}
+
+// Publish updates the keeper's admission and nodes/<name> to this node's current state.
+func (l *Leaser) Publish(ctx context.Context) {
+	l.endRestIfAlone()
+	l.comparePeerTLS()
+	l.compareReach(time.Now())
+	full := l.Keeper.Full()
+	l.mu.Lock()
+	l.full = full
+	l.mu.Unlock()
+	l.updateAdmission()
+	lease := l.held.Load()
+	if lease == nil {
+		return // the key under the next lease will have the new state
+	}
+	l.mu.Lock()
+	changed := l.member != l.present()
+	l.mu.Unlock()
+	if !changed {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, l.Timing.RenewTimeout)
+	defer cancel()
+	if err := l.putMember(ctx, lease.ID()); err != nil {
+		l.Log.Warn("this node's state was not published, the next sweep tries again", "err", err)
+		l.mu.Lock()
+		l.member.State = "" // differs from any
+		l.mu.Unlock()
+	}
+}
+
+// updateAdmission makes the keeper accept or refuse accounts.
+func (l *Leaser) updateAdmission() {
+	l.mu.Lock()
+	state, barred := l.state(), cmp.Or(l.barred, l.misfit)
+	l.mu.Unlock()
+	switch {
+	case state == StateDraining, state == StateDrained:
+		l.Keeper.Refuse(ownership.ErrDraining)
+	case l.held.Load() == nil:
+		l.Keeper.Refuse(claims.ErrNoLease)
+	case barred != nil:
+		l.Keeper.Refuse(fmt.Errorf("%w: %w", ErrBarred, barred))
+	case state == StateResting:
+		l.Keeper.Refuse(ErrFlapping)
+	case state == StateCutOff:
+		l.Keeper.Refuse(fmt.Errorf("%w: %w", ErrBarred, errCutOff))
+	default:
+		l.Keeper.Refuse(nil)
+	}
+}
+
+// present returns this node's record as it should be published. Holds mu.
+func (l *Leaser) present() etcd.Member {
+	m := l.member
+	m.State, m.PeerCAs, m.Lacks, m.LacksSince = l.state(), l.peerCAs, l.reach.lacks, l.reach.since
+	return m
+}
+
+// state returns the member state to publish. Holds mu.
+func (l *Leaser) state() string {
+	switch {
+	case l.draining:
+		return StateDraining
+	case l.drained:
+		return StateDrained
+	case l.barred != nil, l.misfit != nil, !l.flaps.MayTake(time.Now()):
+		return StateResting
+	case l.reach.cutOff:
+		return StateCutOff
+	case l.full:
+		return StateFull
+	}
+	return StateReady
+}
+
+// Unusable reports whether this node should get no requests, because only an operator can help: etcd has lost the cluster's data, or
+// this node doesn't reach the others.
+func Unusable(barred error) bool {
+	return errors.Is(barred, ownership.ErrWiped) || errors.Is(barred, ownership.ErrOtherStore) || errors.Is(barred, ErrPeerTLS)
+}

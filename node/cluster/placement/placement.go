@@ -1,0 +1,195 @@
+package placement
+
+import (
+	"context"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"session-manager/node/cluster/etcd"
+	"session-manager/node/cluster/liveness"
+	"session-manager/node/lib/notify"
+	"session-manager/node/ownership"
+	"session-manager/ring"
+	"session-manager/ring/gossip"
+)
+
+// Membership is the set of nodes that are alive according to gossip.
+type Membership interface {
+	Alive() []gossip.Member
+	Changed() <-chan struct{}
+	Nudge() // called when the addresses to join have changed
+}
+
+// Records is the view of nodes and owners in etcd, kept current by a watch.
+type Records interface {
+	Owner(c ownership.Cliente) (etcd.Owner, bool)
+	Owners() map[ownership.Cliente]etcd.Owner
+	Member(name string) (etcd.Member, bool)
+	Members() []etcd.Member
+	Changed() <-chan struct{}
+	Revision() int64
+}
+
+// Orders returns the operator's instructions from etcd's view.
+type Orders interface {
+	Target(c ownership.Cliente) (node string, ok bool)
+}
+
+// Placement chooses the node that should try first for an account: the one that an operator chose for it, else the ring's. The ring
+// consists of the takers: nodes that are alive in gossip, have a key in etcd, and are ready (rule 8). A full node isn't a taker,
+// but the accounts that belong there stay.
+type Placement struct {
+	Config
+	peers   map[string]string         // peer addresses at the last rebuild, by node name; used only by Run
+	members []string                  // names and gossip addresses at the last rebuild; used only by Run
+	ring    atomic.Pointer[ring.Ring] // the takers
+	homes   atomic.Pointer[ring.Ring] // takers and full nodes; the same ring if none is full
+	vacant  atomic.Pointer[time.Time] // when homes became empty; nil: it isn't
+}
+
+// Config holds the dependencies of a Placement.
+type Config struct {
+	Gossip  Membership
+	Records Records
+	Orders  Orders
+	Changed *notify.Change    // raised when the takers have changed
+	Forsake func(peer string) // drops connections and requests to a departed node, by peer address
+}
+
+// New returns a placement for the current state of gossip and etcd. Run keeps it up to date.
+func New(c Config) *Placement {
+	p := &Placement{Config: c, peers: make(map[string]string)}
+	p.Place(nil, nil)
+	p.rebuild()
+	return p
+}
+
+// Run keeps the ring up to date until ctx ends.
+func (p *Placement) Run(ctx context.Context) {
+	for {
+		gossip, records := p.Gossip.Changed(), p.Records.Changed()
+		p.rebuild()
+		p.Changed.Raise() // routes depend on both
+		select {
+		case <-ctx.Done():
+			return
+		case <-gossip:
+		case <-records:
+		}
+	}
+}
+
+func (p *Placement) rebuild() {
+	alive := make(map[string]bool)
+	for _, m := range p.Gossip.Alive() {
+		alive[m.Name] = true
+	}
+	var takers, full, members []string
+	for _, m := range p.Records.Members() {
+		if before := p.peers[m.Name]; before != "" && before != m.Address {
+			p.Forsake(before)
+		}
+		p.peers[m.Name] = m.Address
+		members = append(members, m.Name+" "+m.Gossip)
+		switch {
+		case !alive[m.Name]:
+		case m.State == liveness.StateReady:
+			takers = append(takers, m.Name)
+		case m.State == liveness.StateFull:
+			full = append(full, m.Name)
+		}
+	}
+	for name, peer := range p.peers {
+		// A live node without a key may be running on the store's word, and still serves.
+		if _, stands := p.Records.Member(name); !stands && !alive[name] {
+			delete(p.peers, name)
+			p.Forsake(peer)
+		}
+	}
+	if !slices.Equal(members, p.members) {
+		p.members = members
+		p.Gossip.Nudge()
+	}
+	p.Place(takers, full)
+	if now := time.Now(); len(takers)+len(full) > 0 {
+		p.vacant.Store(nil)
+	} else {
+		p.vacant.CompareAndSwap(nil, &now)
+	}
+}
+
+// Place sets the members of both rings. A ring whose members stay the same isn't replaced.
+func (p *Placement) Place(takers, full []string) {
+	put := func(at *atomic.Pointer[ring.Ring], names []string) *ring.Ring {
+		slices.Sort(names)
+		now := at.Load()
+		if now == nil || !slices.Equal(names, now.Members()) {
+			now = ring.New(names)
+			at.Store(now)
+		}
+		return now
+	}
+	if r := put(&p.ring, takers); len(full) == 0 {
+		p.homes.Store(r)
+	} else {
+		put(&p.homes, slices.Concat(takers, full))
+	}
+}
+
+// Of returns the node that should try first for an account without an owner. If all nodes are full it returns one of them, which
+// will refuse with an explanation. ok is false if there are no nodes.
+func (p *Placement) Of(c ownership.Cliente) (node string, ok bool) {
+	if node, ok := p.Ordered(c); ok {
+		return node, true
+	}
+	if node, ok := p.ring.Load().Owner(uint64(c)); ok {
+		return node, true
+	}
+	return p.Home(c)
+}
+
+// Home returns the node where the account belongs, even if that node is full.
+func (p *Placement) Home(c ownership.Cliente) (node string, ok bool) {
+	homes := p.homes.Load()
+	if node, ok := p.Orders.Target(c); ok && slices.Contains(homes.Members(), node) {
+		return node, true
+	}
+	return homes.Owner(uint64(c))
+}
+
+// Better returns a node that should take over an account that runs at here. ok is false if it should stay. A full node keeps its
+// accounts and gets no new ones. Nothing moves to a node that doesn't reach the store or WhatsApp.
+func (p *Placement) Better(c ownership.Cliente, here string) (node string, ok bool) {
+	node, ok = p.Of(c)
+	if !ok || node == here || !slices.Contains(p.Takers(), node) {
+		return "", false
+	}
+	if home, _ := p.Home(c); home == here {
+		return "", false
+	}
+	if m, _ := p.Records.Member(node); m.Lacks.Any() {
+		return "", false
+	}
+	return node, true
+}
+
+// Ordered returns the node that an operator chose for the account. ok is false if there is none or it isn't a taker.
+func (p *Placement) Ordered(c ownership.Cliente) (node string, ok bool) {
+	node, ok = p.Orders.Target(c)
+	return node, ok && slices.Contains(p.Takers(), node)
+}
+
+// Takers returns the names of the nodes on the ring, sorted.
+func (p *Placement) Takers() []string { return p.ring.Load().Members() }
+
+// Vacant returns for how long there has been neither a taker nor a full node, or 0 if there is one.
+func (p *Placement) Vacant() time.Duration {
+	if since := p.vacant.Load(); since != nil {
+		return time.Since(*since)
+	}
+	return 0
+}
+
+// Ring returns the current ring. It is replaced whenever the takers change.
+func (p *Placement) Ring() *ring.Ring { return p.ring.Load() }

@@ -1,0 +1,140 @@
+package placement
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"testing"
+	"time"
+
+	"session-manager/node/account"
+	"session-manager/node/cluster/etcd"
+	"session-manager/node/cluster/liveness"
+	"session-manager/node/cluster/liveness/livenesstest"
+	"session-manager/node/codes"
+	"session-manager/node/lib/notify"
+	"session-manager/node/ownership"
+	"session-manager/ring/gossip"
+)
+
+// onlyAlive is a gossip in which only the given nodes are alive.
+type onlyAlive struct {
+	Membership
+	names []string
+}
+
+func (h onlyAlive) Alive() (alive []gossip.Member) {
+	for _, name := range h.names {
+		alive = append(alive, gossip.Member{Name: name})
+	}
+	return alive
+}
+
+// A taker is alive in gossip, has a key, and is ready. Any two of these are not enough.
+func TestRule8Takers(t *testing.T) {
+	f := &fakeMembers{states: map[string]string{
+		"ready": liveness.StateReady, "silent": liveness.StateReady,
+		"full": liveness.StateFull, "resting": liveness.StateResting, "draining": liveness.StateDraining, "drained": liveness.StateDrained,
+	}}
+	p := New(Config{
+		Gossip:  onlyAlive{f, []string{"ready", "without a key", "full", "resting", "draining", "drained"}},
+		Records: f, Orders: f, Changed: &notify.Change{}, Forsake: func(string) {},
+	})
+	if takers := p.Takers(); !slices.Equal(takers, []string{"ready"}) {
+		t.Errorf("takers: %q", takers)
+	}
+}
+
+// A request for another account at a full node fails at once, and the node publishes that it is full.
+func TestFaultF9AFullNodeSaysSo(t *testing.T) {
+	livenesstest.WithRoom(t, 2, 0, func(t *testing.T, l *livenesstest.Node) {
+		d := directoryOf(l, map[string]string{"n1": liveness.StateReady})
+		able := l.Keeper.Able()
+		l.Own(t, 1)
+		l.Own(t, 2)
+		begun := time.Now()
+		_, _, err := d.Session(t.Context(), 3)
+		var hindrance *account.UnavailableError
+		if !errors.As(err, &hindrance) || hindrance.Code != codes.NodeFull || hindrance.RetryAfter <= 0 || time.Since(begun) > 0 {
+			t.Errorf("%v after %v", err, time.Since(begun))
+		}
+		select {
+		case <-able: // this makes the reconciler publish it
+		default:
+			t.Error("nobody is told that the node is full")
+		}
+		l.Publish(t.Context())
+		if m, _, _ := l.Etcd.Member(t.Context(), "n1"); m.State != liveness.StateFull {
+			t.Errorf("the others read %q", m.State)
+		}
+		<-l.Keeper.Release(1, ownership.ErrReleased)
+		l.Publish(t.Context())
+		if m, _, _ := l.Etcd.Member(t.Context(), "n1"); m.State != liveness.StateReady {
+			t.Errorf("with room again, the others read %q", m.State)
+		}
+		if _, _, err := d.Session(context.Background(), 3); err != nil {
+			t.Errorf("with room again: %v", err)
+		}
+	})
+}
+
+// New accounts aren't placed at a full node. The accounts that it has stay, and none are handed over to it.
+func TestFaultF9PlacedWhereThereIsRoom(t *testing.T) {
+	f := &fakeMembers{states: map[string]string{"n1": liveness.StateReady, "n2": liveness.StateReady}}
+	p := f.placement(&notify.Change{})
+	var here []ownership.Cliente // accounts that belong to n1
+	for c := range ownership.Cliente(50) {
+		if at, _ := p.Of(c); at == "n1" {
+			here = append(here, c)
+		}
+	}
+	if len(here) == 0 {
+		t.Fatal("a ring that places nothing at n1 proves nothing")
+	}
+	f.states["n1"] = liveness.StateFull
+	p.rebuild()
+	for _, c := range here {
+		if at, _ := p.Of(c); at != "n2" {
+			t.Errorf("%d is placed at %q", c, at)
+		}
+		for _, runs := range []string{"n1", "n2"} {
+			if to, ok := p.Better(c, runs); ok {
+				t.Errorf("%d is handed over from %s to %s", c, runs, to)
+			}
+		}
+	}
+	f.states["n2"] = liveness.StateFull
+	p.rebuild()
+	if at, _ := p.Of(here[0]); at != "n1" || p.Vacant() != 0 {
+		t.Errorf("where all are full, %q is asked, who says so", at)
+	}
+	if to, ok := p.Better(here[0], "n2"); ok {
+		t.Errorf("handed over to %s, which is full", to)
+	}
+	f.states["n1"] = liveness.StateReady
+	p.rebuild()
+	if to, _ := p.Better(here[0], "n2"); to != "n1" {
+		t.Errorf("with room at home, it goes to %q", to)
+	}
+}
+
+// In an outage for most nodes, those that lack something stay on the ring, but no running account is handed over to them.
+func TestRule8NothingMovesToWhereItLacks(t *testing.T) {
+	f := &fakeMembers{states: bothReady()}
+	p := f.placement(&notify.Change{})
+	moves := func() (n int) {
+		for c := range ownership.Cliente(50) {
+			if _, ok := p.Better(c, "n1"); ok {
+				n++
+			}
+		}
+		return n
+	}
+	if moves() == 0 {
+		t.Fatal("a ring that places nothing at n2 proves nothing")
+	}
+	f.lacks = map[string]etcd.Lack{"n2": etcd.LacksWhatsApp}
+	if n := moves(); n != 0 {
+		t.Errorf("%d accounts are handed over to a node that doesn't reach WhatsApp", n)
+	}
+}

@@ -1,0 +1,194 @@
+package reconcile
+
+import (
+	"context"
+	"log/slog"
+	"time"
+
+	"session-manager/node/account"
+	"session-manager/node/cluster/claims"
+	"session-manager/node/cluster/etcd"
+	"session-manager/node/cluster/liveness"
+	"session-manager/node/cluster/placement"
+	"session-manager/node/lib/tick"
+	"session-manager/node/ownership"
+)
+
+// Rebalancer hands over accounts that should run at another node. It obeys an operator's order at once. Moves that the ring asks
+// for are slow, start with idle accounts, and happen only while the cluster is stable. A changed ring never cuts a session off: the
+// session is closed cleanly, and the next owner starts it when etcd's watch reports the deleted key. A node that is cut off hands over all
+// its accounts, like a drained one.
+type Rebalancer struct {
+	Timing    ownership.Timing
+	Beat      tick.Beat
+	Node      string
+	Rate      int // accounts moved per second; 0: none
+	DrainRate func() int
+	Keeper    *claims.Keeper
+	Leaser    *liveness.Leaser
+	Placement *placement.Placement
+	Records   interface {
+		Changed() <-chan struct{}
+		Synced() bool
+		Drained(node string) bool
+		Targets() map[ownership.Cliente]string
+	}
+	Log     *slog.Logger
+	Metrics *Metrics
+
+	balanced time.Time // when no account was misplaced; zero if a key has changed since
+}
+
+// Run hands accounts over until ctx ends.
+func (r *Rebalancer) Run(ctx context.Context) {
+	tick := time.NewTimer(r.Timing.Renew)
+	defer tick.Stop()
+	ring, since := r.Placement.Ring(), time.Now() // time of the last change of the ring
+	for {
+		tick.Reset(r.Beat.Within(r.Timing.Renew))
+		changed := r.Records.Changed()
+		r.applyOrders(ctx)
+		if now := r.Placement.Ring(); now != ring {
+			ring, since = now, time.Now()
+		}
+		if r.relieve(ctx) {
+			since = time.Now() // the ring changes when this node is back
+		}
+		if time.Since(since) >= r.Timing.Quiet && !r.rebalance(ctx) {
+			since = time.Now() // no node took the account: wait before the next move
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-changed:
+			r.balanced = time.Time{}
+		case <-tick.C:
+		}
+	}
+}
+
+// applyOrders carries out the operator's orders.
+func (r *Rebalancer) applyOrders(ctx context.Context) {
+	if drain := r.Records.Drained(r.Node); r.Leaser.Order(ctx, drain) && drain {
+		r.Log.Info("draining, as an operator wants it", "node", r.Node)
+		r.Keeper.Drain(ctx, r.DrainRate())
+		return
+	}
+	if r.Leaser.IsMisfit() && r.Keeper.Count() > 0 {
+		r.Keeper.Drain(ctx, r.DrainRate())
+		return
+	}
+	for c := range r.Records.Targets() {
+		to, ok := r.Placement.Ordered(c)
+		if _, runs := r.Keeper.Owned(c); runs && ok && to != r.Node {
+			r.handOver(ctx, c, to)
+		}
+	}
+}
+
+// relieve hands over this node's accounts if it is cut off and another node can take them. It reports whether the node is cut off. An
+// account that is READY through its own proxy stays if only WhatsApp is lacking.
+func (r *Rebalancer) relieve(ctx context.Context) bool {
+	r.Leaser.CompareReach(ctx)
+	if isCutOff, _ := r.Leaser.CutOff(); !isCutOff {
+		return false
+	}
+	released := r.Keeper.HandOver(ctx, r.DrainRate(), func(s claims.Session) bool {
+		isCutOff, hasTaker := r.Leaser.CutOff() // may have changed since the last move
+		staysOnline := r.Leaser.Lacking() == etcd.LacksWhatsApp && s != nil && s.HasOwnWay() && s.Snapshot().State == account.Ready
+		return isCutOff && hasTaker && r.isVouchedFor() && !staysOnline
+	})
+	if released > 0 {
+		r.Log.Info("clientes were handed over, as this node is cut off", "node", r.Node, "clientes", released)
+		r.Metrics.moved.Add(float64(released))
+	}
+	return true
+}
+
+// rebalance hands over up to one second's worth of misplaced accounts. It returns false if no node took over one of them. A search
+// goes through all accounts, so one that found nothing stands for Timing.Sweep.
+func (r *Rebalancer) rebalance(ctx context.Context) bool {
+	if r.Rate == 0 || time.Since(r.balanced) < r.Timing.Sweep || !r.atRest() {
+		return true
+	}
+	pace := time.NewTicker(time.Second / time.Duration(r.Rate))
+	defer pace.Stop()
+	for range r.Rate {
+		c, to, ok := r.misplaced()
+		if !ok {
+			r.balanced = time.Now()
+			return true
+		}
+		if !r.handOver(ctx, c, to) {
+			return false
+		}
+		select {
+		case <-ctx.Done():
+			return true
+		case <-pace.C:
+		}
+	}
+	return true
+}
+
+// atRest reports whether the cluster is stable enough for a move.
+func (r *Rebalancer) atRest() bool {
+	return r.isVouchedFor() && r.Keeper.Queued() == 0
+}
+
+// isVouchedFor reports whether etcd vouches for this node, and the view of the others is current.
+func (r *Rebalancer) isVouchedFor() bool {
+	lease := r.Keeper.Lease()
+	return lease != nil && !lease.Riding(time.Now()) && r.Records.Synced()
+}
+
+// misplaced returns the least recently used account that should run at another node. It skips accounts that are not READY, because
+// a user may be scanning their QR code.
+func (r *Rebalancer) misplaced() (c ownership.Cliente, to string, ok bool) {
+	for _, c := range r.Keeper.ByUse() {
+		to, ok := r.Placement.Better(c, r.Node)
+		if !ok {
+			continue
+		}
+		if s, runs := r.Keeper.Peek(c); runs && s.Snapshot().State == account.Ready {
+			return c, to, true
+		}
+	}
+	return 0, "", false
+}
+
+// handOver releases an account and reports whether another node has taken it within Timing.Sweep.
+func (r *Rebalancer) handOver(ctx context.Context, c ownership.Cliente, to string) bool {
+	begun := time.Now()
+	token, _ := r.Keeper.Owned(c)
+	gone := r.Keeper.Release(c, ownership.ErrHandedOver)
+	if gone == nil {
+		return true
+	}
+	ctx, cancel := context.WithTimeout(ctx, r.Timing.Sweep)
+	defer cancel()
+	select {
+	case <-gone:
+	case <-ctx.Done():
+		return false
+	}
+	for {
+		changed := r.Records.Changed()
+		if owner, ok := r.Placement.Records.Owner(c); ok && owner.Revision != token.Revision {
+			if owner.Process.Node == r.Node {
+				r.Log.Info("cliente was to be handed over, and came back", "cliente", c, "node", r.Node, "to", to)
+				return false
+			}
+			r.Log.Info("cliente handed over", "cliente", c, "node", r.Node, "to", owner.Process.Node,
+				"took", time.Since(begun).Round(time.Millisecond).String())
+			r.Metrics.moved.Inc()
+			return true
+		}
+		select {
+		case <-changed:
+		case <-ctx.Done():
+			r.Log.Warn("cliente was handed over, but nobody has taken it yet", "cliente", c, "node", r.Node, "to", to)
+			return false
+		}
+	}
+}

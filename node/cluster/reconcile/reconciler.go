@@ -1,0 +1,256 @@
+package reconcile
+
+import (
+	"context"
+	"log/slog"
+	"time"
+
+	"session-manager/node/cluster/claims"
+	"session-manager/node/cluster/etcd"
+	"session-manager/node/cluster/placement"
+	"session-manager/node/cluster/takeover"
+	"session-manager/node/lib/lograte"
+	"session-manager/node/lib/notify"
+	"session-manager/node/lib/tick"
+	"session-manager/node/ownership"
+)
+
+// Wanted is the part of the store that the reconciler needs. Its method returns the accounts that should run.
+type Wanted interface {
+	Wanted(ctx context.Context, of ...ownership.Cliente) ([]ownership.Cliente, error)
+}
+
+// Reconciler starts accounts that should run here and don't: every Timing.Sweep, and soon after an owner or a node has gone (rule
+// 10). It also cleans up (rule 6) this node's strays, which are keys without a session, and orphans, which are sessions without a
+// key.
+type Reconciler struct {
+	Timing    ownership.Timing
+	Beat      tick.Beat // of regular sweeps
+	Node      string
+	Keeper    *claims.Keeper
+	Placement *placement.Placement
+	Records   placement.Records
+	Events    <-chan etcd.Event
+	Store     Wanted
+	Grace     *takeover.Grace
+	Ends      interface{ Changed() <-chan struct{} } // ends of other processes, as seen by the failure detector
+	Changed   *notify.Change                         // raised when routes may have changed
+	Synced    func() bool                            // reports whether Records is in touch with etcd
+	Doubt     func()                                 // reports that the lease may have ended
+	Recheck   func(ctx context.Context)              // checks that etcd and the store belong together (rule 1)
+	Publish   func(ctx context.Context)              // publishes this node's state, which may change with time alone
+	// Backlog returns the unpaired accounts with undelivered events. Errand makes the account's next session deliver them. Both may
+	// be nil.
+	Backlog func(ctx context.Context) ([]ownership.Cliente, error)
+	Errand  func(c ownership.Cliente)
+	// Doomed returns the deleted accounts whose data isn't completely erased yet. It may be nil.
+	Doomed   func(ctx context.Context) ([]ownership.Cliente, error)
+	Metrics  *Metrics
+	Log      *slog.Logger
+	throttle lograte.Lines
+
+	lastErrands  time.Time                       // time of the last call of Backlog
+	maybeStrays  map[ownership.Cliente]int64     // keys without a session at the last check, by revision
+	maybeOrphans map[ownership.Cliente]int64     // sessions without a key at the last check, by revision
+	doomed       map[ownership.Cliente]time.Time // when each was first returned by Doomed
+}
+
+// Run reconciles until ctx ends. Work that is due comes before the next event, because many events may arrive at once, and each may wait
+// for the store. Checks that find nothing rest until a key or an entry of the keeper changes, or until the next sweep.
+func (r *Reconciler) Run(ctx context.Context) {
+	sweep, check := time.Now(), time.Now().Add(r.Timing.Orphan) // when the next ones are due
+	soon := false                                               // the sweep is due Timing.Gather after something has changed
+	var settled <-chan struct{}                                 // not nil while checks rest
+	ends, able := r.Ends.Changed(), r.Keeper.Able()
+	due := time.NewTimer(0)
+	defer due.Stop()
+	for ctx.Err() == nil {
+		now := time.Now()
+		switch {
+		case isClosed(ends): // the owner that we waited for won't come back
+			ends = r.Ends.Changed()
+			r.Changed.Raise()
+			soon, sweep = true, now.Add(r.Timing.Gather)
+		case isClosed(able): // accounts may be waiting for capacity, and the other nodes must learn this node's new state
+			able = r.Keeper.Able()
+			soon, sweep = true, now.Add(r.Timing.Gather)
+		case isClosed(settled):
+			settled = nil
+		case settled == nil && !now.Before(check):
+			check, settled = now.Add(r.Timing.Orphan), r.check()
+		case !now.Before(sweep):
+			if !soon {
+				r.Recheck(ctx)
+			}
+			soon, settled = false, nil
+			r.Publish(ctx)
+			r.Keeper.EndUnasked(time.Now())
+			graced := r.Grace.Look(ctx)
+			r.sweep(ctx)
+			if graced {
+				sweep = time.Now().Add(r.Timing.Poll) // the former owner may return, or end for good
+			} else {
+				sweep = time.Now().Add(r.Beat.Within(r.Timing.Sweep))
+			}
+		default:
+			wait := sweep.Sub(now)
+			if settled == nil {
+				wait = min(wait, check.Sub(now))
+			}
+			due.Reset(wait)
+			select {
+			case <-ctx.Done():
+			case <-ends:
+			case <-able:
+			case <-settled:
+			case <-due.C:
+			case e := <-r.Events:
+				settled = nil
+				if r.handle(ctx, e) && !soon {
+					soon, sweep = true, time.Now().Add(r.Timing.Gather)
+				}
+			}
+		}
+	}
+}
+
+// handle reacts to an event. It reports whether a sweep should follow soon.
+func (r *Reconciler) handle(ctx context.Context, e etcd.Event) (sweep bool) {
+	switch {
+	case e.Kind == etcd.OwnerGone && !e.WithMember:
+		r.Keeper.KeyGone(e.Cliente, e.Owner.Revision)
+		r.handedOver(ctx, e.Cliente)
+		return false
+	case e.Kind == etcd.MemberGone && e.Member.Name == r.Node:
+		r.Doubt() // the lease may be gone with all its keys; the leaser checks that
+	}
+	return e.Kind != etcd.OwnerSet
+}
+
+func isClosed(changed <-chan struct{}) bool {
+	select {
+	case <-changed:
+		return true
+	default:
+		return false
+	}
+}
+
+func (r *Reconciler) sweep(ctx context.Context) {
+	if r.Keeper.Lease() == nil {
+		r.Metrics.unowned.Set(0) // nodes that have a lease know
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, r.Timing.Sweep)
+	defer cancel()
+	r.restore(ctx)
+	if r.Doomed != nil {
+		r.erase(ctx, time.Now())
+	}
+	if r.Backlog != nil && time.Since(r.lastErrands) >= errandInterval {
+		r.lastErrands = time.Now()
+		r.runErrands(ctx)
+	}
+}
+
+// erase acquires deleted accounts whose owner died before it could erase them. An owner in good health erases its account within a
+// moment, so erase leaves it a regular sweep's time: otherwise the next owner would find no data and create the account anew.
+func (r *Reconciler) erase(ctx context.Context, now time.Time) {
+	clientes, err := r.Doomed(ctx)
+	if err != nil {
+		r.throttle.Log(r.Log, slog.LevelWarn, "the store does not say which clientes are to be deleted, asking again", err)
+		return
+	}
+	since := make(map[ownership.Cliente]time.Time, len(clientes))
+	for _, c := range clientes {
+		since[c] = now
+		if seen, ok := r.doomed[c]; ok {
+			since[c] = seen
+		}
+		if now.Sub(since[c]) >= r.Timing.Sweep-r.Beat.Every && r.shouldStart(c) {
+			r.Keeper.Restore(c)
+		}
+	}
+	r.doomed = since
+}
+
+// errandInterval is the interval between calls of Backlog. No request depends on it, and each account costs a query of its own.
+const errandInterval = time.Minute
+
+// runErrands acquires accounts that need an owner only to deliver their remaining events.
+func (r *Reconciler) runErrands(ctx context.Context) {
+	clientes, err := r.Backlog(ctx)
+	if err != nil {
+		r.throttle.Log(r.Log, slog.LevelWarn, "the store does not say which clientes have events to be delivered, asking again", err)
+		return
+	}
+	for _, c := range clientes {
+		if r.shouldStart(c) {
+			r.Errand(c)
+			r.Keeper.Restore(c)
+		}
+	}
+}
+
+// handedOver starts an account that its owner has just released, without waiting for the next sweep, since requests may be waiting
+// for it. If it can't be taken now, a later sweep does it.
+func (r *Reconciler) handedOver(ctx context.Context, c ownership.Cliente) {
+	if node, ok := r.Placement.Of(c); !ok || node != r.Node || r.Keeper.Lease() == nil {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, r.Timing.Renew)
+	defer cancel()
+	r.restore(ctx, c)
+}
+
+// restore starts accounts that should run, have no owner, and are placed here. Without arguments it considers all accounts.
+func (r *Reconciler) restore(ctx context.Context, of ...ownership.Cliente) {
+	clientes, err := r.Store.Wanted(ctx, of...)
+	if err != nil {
+		r.throttle.Log(r.Log, slog.LevelWarn, "the store does not say which clientes should run, asking again", err)
+		return
+	}
+	unowned := 0
+	var halted []ownership.Cliente
+	for _, c := range clientes {
+		if s, here := r.Keeper.Peek(c); here && s.Halted() {
+			halted = append(halted, c)
+		}
+		if _, owned := r.Records.Owner(c); !owned {
+			unowned++
+		}
+		if r.shouldStart(c) {
+			r.Keeper.Restore(c)
+		}
+	}
+	if len(of) == 0 {
+		r.Metrics.unowned.Set(float64(unowned))
+	}
+	if len(halted) > 0 {
+		r.renew(ctx, halted)
+	}
+}
+
+// renew releases accounts that are stopped here and should run, so that their next owner reads them anew. An import has stored them since.
+// The store is asked again, because a stop may have come after the first answer.
+func (r *Reconciler) renew(ctx context.Context, halted []ownership.Cliente) {
+	clientes, err := r.Store.Wanted(ctx, halted...)
+	if err != nil {
+		return // the next sweep asks again
+	}
+	for _, c := range clientes {
+		r.Keeper.Release(c, ownership.ErrReleased)
+	}
+}
+
+// shouldStart reports whether the account has no owner, is placed here, and isn't in its former owner's grace period.
+func (r *Reconciler) shouldStart(c ownership.Cliente) bool {
+	if _, owned := r.Records.Owner(c); owned {
+		return false
+	}
+	if node, ok := r.Placement.Of(c); !ok || node != r.Node {
+		return false
+	}
+	_, bound := r.Grace.Binds(c)
+	return !bound
+}

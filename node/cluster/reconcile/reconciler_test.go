@@ -1,0 +1,163 @@
+package reconcile
+
+import (
+	"context"
+	"log/slog"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"session-manager/node/cluster/etcd"
+	"session-manager/node/cluster/liveness/livenesstest"
+	"session-manager/node/cluster/placement"
+	"session-manager/node/cluster/takeover"
+	"session-manager/node/lib/notify"
+	"session-manager/node/ownership"
+)
+
+// noFormers is a view of etcd without former owners.
+type noFormers struct{ takeover.Formers }
+
+func (noFormers) Former(ownership.Cliente) (etcd.Former, bool) { return etcd.Former{}, false }
+func (noFormers) AnyFormer() bool                              { return false }
+
+// wanted is a store's paired accounts.
+type wanted []ownership.Cliente
+
+func (w wanted) Wanted(_ context.Context, of ...ownership.Cliente) ([]ownership.Cliente, error) {
+	if len(of) == 0 {
+		return w, nil
+	}
+	return slices.DeleteFunc(of, func(c ownership.Cliente) bool { return !slices.Contains(w, c) }), nil
+}
+
+// An unpaired account with undelivered events gets an owner to deliver them. Such accounts are looked up only at long intervals.
+func TestErrands(t *testing.T) {
+	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
+		looks, errands := 0, []ownership.Cliente(nil)
+		r := &Reconciler{
+			Node: "n1", Timing: l.Timing, Keeper: l.Keeper, Store: wanted(nil), Grace: &takeover.Grace{Records: noFormers{}},
+			Placement: &placement.Placement{Config: placement.Config{Orders: &moverTest{Node: l, changed: &notify.Change{}}}},
+			Records:   standing{owners: map[ownership.Cliente]etcd.Owner{6: {Lease: 1, Revision: 42}}}, // another node delivers for 6
+			Metrics:   NewMetrics(prometheus.NewRegistry()),
+			Backlog: func(context.Context) ([]ownership.Cliente, error) {
+				looks++
+				return []ownership.Cliente{5, 6}, nil
+			},
+			Errand: func(c ownership.Cliente) {
+				if l.Keeper.Kept(c) {
+					t.Errorf("cliente %s was taken before it was known what for", c)
+				}
+				errands = append(errands, c)
+			},
+		}
+		r.Placement.Place([]string{"n1"}, nil)
+		for range 3 {
+			r.sweep(t.Context())
+			time.Sleep(r.Timing.Sweep)
+		}
+		if _, owned := l.Keeper.Owned(5); looks != 1 || !owned || l.Keeper.Count() != 1 || !slices.Equal(errands, []ownership.Cliente{5}) {
+			t.Errorf("%d looks, errands %v, cliente 5 is owned: %v, of %d", looks, errands, owned, l.Keeper.Count())
+		}
+		l.Sessions.At(0).End(ownership.ErrReleased)
+		time.Sleep(errandInterval)
+		r.sweep(t.Context())
+		time.Sleep(time.Second)
+		if _, owned := l.Keeper.Owned(5); looks != 2 || !owned {
+			t.Errorf("%d looks, cliente 5 is owned again: %v", looks, owned)
+		}
+	})
+}
+
+// An import stores an account while this node has the cliente, stopped. The account then runs without an order.
+func TestImportedAccountRuns(t *testing.T) {
+	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
+		owned := standing{owners: map[ownership.Cliente]etcd.Owner{}}
+		r := &Reconciler{
+			Node: "n1", Timing: l.Timing, Keeper: l.Keeper, Store: wanted{5, 6}, Grace: &takeover.Grace{Records: noFormers{}},
+			Placement: &placement.Placement{Config: placement.Config{Orders: &moverTest{Node: l, changed: &notify.Change{}}}},
+			Records:   owned, Metrics: NewMetrics(prometheus.NewRegistry()),
+		}
+		r.Placement.Place([]string{"n1"}, nil)
+		r.sweep(t.Context())
+		time.Sleep(time.Second)
+		halted, running := l.Sessions.At(0), l.Sessions.At(1)
+		halted.Rests.Store(true)
+		r.sweep(t.Context())
+		time.Sleep(time.Second)
+		r.sweep(t.Context())
+		time.Sleep(time.Second)
+		if l.Sessions.Count() != 3 || l.Sessions.At(2).Hold.Cliente() != halted.Hold.Cliente() || running.Hold.Context().Err() != nil {
+			t.Errorf("%d sessions were started; the one that ran has ended: %v", l.Sessions.Count(), running.Hold.Context().Err())
+		}
+	})
+}
+
+// Paired accounts that no node owns are counted, wherever they are placed.
+func TestUnownedAreCounted(t *testing.T) {
+	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
+		registry := prometheus.NewRegistry()
+		r := &Reconciler{
+			Node: "n1", Timing: l.Timing, Keeper: l.Keeper, Store: wanted{5, 6, 7}, Metrics: NewMetrics(registry),
+			Placement: &placement.Placement{Config: placement.Config{Orders: &moverTest{Node: l, changed: &notify.Change{}}}},
+			Records:   standing{owners: map[ownership.Cliente]etcd.Owner{6: {Lease: 1, Revision: 42}}},
+		}
+		r.Placement.Place([]string{"n2"}, nil)
+		r.sweep(t.Context())
+		families, err := registry.Gather()
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, f := range families {
+			if got := f.GetMetric()[0].GetGauge().GetValue(); f.GetName() == "session_manager_clientes_unowned" && got != 2 {
+				t.Errorf("%v are unowned, want 2", got)
+			}
+		}
+	})
+}
+
+// hanging is a store that answers which accounts should run, but hangs if asked about a single one.
+type hanging struct{ wanted }
+
+func (h hanging) Wanted(ctx context.Context, of ...ownership.Cliente) ([]ownership.Cliente, error) {
+	if len(of) == 0 {
+		return h.wanted, nil
+	}
+	<-ctx.Done()
+	return nil, ctx.Err()
+}
+
+// Many accounts are handed over while the store hangs, and each blocks the reconciler for a while. A sweep that is due comes before the
+// next of them.
+func TestSweepsComeBeforeEvents(t *testing.T) {
+	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
+		ctx, cancel := context.WithCancel(t.Context())
+		events, last, longest, sweeps := make(chan etcd.Event), time.Now(), time.Duration(0), 0
+		r := &Reconciler{
+			Node: "n1", Timing: l.Timing, Keeper: l.Keeper, Store: hanging{}, Grace: &takeover.Grace{Records: noFormers{}},
+			Placement: &placement.Placement{Config: placement.Config{Orders: &moverTest{Node: l, changed: &notify.Change{}}}},
+			Records:   standing{}, Events: events, Ends: &moverTest{changed: &notify.Change{}}, Changed: &notify.Change{},
+			Synced: func() bool { return false }, Recheck: func(context.Context) {},
+			Publish: func(context.Context) {
+				longest, last, sweeps = max(longest, time.Since(last)), time.Now(), sweeps+1
+			},
+			Metrics: NewMetrics(prometheus.NewRegistry()), Log: slog.New(slog.DiscardHandler),
+		}
+		r.Placement.Place([]string{"n1"}, nil)
+		done := make(chan struct{})
+		go func() {
+			defer close(done)
+			r.Run(ctx)
+		}()
+		for range 300 {
+			events <- etcd.Event{Kind: etcd.OwnerGone, Cliente: 5}
+		}
+		cancel()
+		<-done
+		if most := r.Timing.Sweep + r.Timing.Renew; sweeps < 50 || longest > most {
+			t.Errorf("%d sweeps, up to %s apart, want %s at most", sweeps, longest, most)
+		}
+	})
+}

@@ -1,0 +1,284 @@
+package reconcile
+
+import (
+	"context"
+	"log/slog"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"session-manager/node/cluster/internal/fake"
+	"session-manager/node/cluster/liveness/livenesstest"
+	"session-manager/node/cluster/placement"
+	"session-manager/node/lib/notify"
+	"session-manager/node/lib/syncbuffer"
+	"session-manager/node/ownership"
+	"session-manager/node/store"
+)
+
+// fakeStore is a store with expired rows.
+type fakeStore struct {
+	mu       sync.Mutex // guards the fields below
+	forsaken []ownership.Cliente
+	sends    int64
+	texts    int64
+	notes    int64
+	events   int64 // older than a week
+	excess   int64 // events above an account's limit
+	letters  int64 // dead letters older than a week
+	devices  int64 // rows of logged-out devices
+	files    int64 // keys of files older than 35 days
+	secrets  int64 // expired message secrets
+	err      error
+	calls    int
+	keep     time.Duration
+	needed   bool // another process needs the rows of unpaired accounts
+}
+
+func (f *fakeStore) ForgetSends(_ context.Context, age time.Duration, limit int) (int64, error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.calls++
+	f.keep = age
+	n := min(f.sends, int64(limit))
+	f.sends -= n
+	return n, f.err
+}
+
+func (f *fakeStore) ForgetDevices(_ context.Context, _ time.Duration, limit int) (int64, error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	n := min(f.devices, int64(limit))
+	f.devices -= n
+	return n, f.err
+}
+
+func (f *fakeStore) ForgetTexts(_ context.Context, age time.Duration, limit int) (int64, error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if age != KeepTexts {
+		return 0, nil
+	}
+	n := min(f.texts, int64(limit))
+	f.texts -= n
+	return n, nil
+}
+
+func (f *fakeStore) ForgetEvents(_ context.Context, age time.Duration, limit int) (int64, error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if age != 7*24*time.Hour {
+		return 0, nil
+	}
+	n := min(f.events, int64(limit))
+	f.events -= n
+	return n, nil
+}
+
+func (f *fakeStore) TrimEvents(_ context.Context, most int64, limit int) (int64, error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	n := min(f.excess, int64(limit))
+	f.excess -= n
+	return n, nil
+}
+
+func (f *fakeStore) ForgetDeadLetters(_ context.Context, age time.Duration, limit int) (int64, error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if age != 7*24*time.Hour {
+		return 0, nil
+	}
+	n := min(f.letters, int64(limit))
+	f.letters -= n
+	return n, nil
+}
+
+func (f *fakeStore) ForgetFiles(_ context.Context, age time.Duration, limit int) (int64, error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if age != 35*24*time.Hour {
+		return 0, nil
+	}
+	n := min(f.files, int64(limit))
+	f.files -= n
+	return n, nil
+}
+
+func (f *fakeStore) ForgetQuestions(context.Context, time.Duration, int) (int64, error) {
+	return 0, nil
+}
+
+func (f *fakeStore) NeverPaired(_ context.Context, _ time.Duration, after ownership.Cliente, _ int) ([]store.Unpaired, error) {
+	if after >= 8 {
+		return nil, nil
+	}
+	return []store.Unpaired{
+		{Cliente: 7, Token: ownership.Token{Generation: 1, Revision: 7}},
+		{Cliente: 8, Token: ownership.Token{Generation: 1, Revision: 8}}}, nil
+}
+
+func (f *fakeStore) Forsake(_ context.Context, c ownership.Cliente, t ownership.Token) error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.forsaken = append(f.forsaken, c)
+	return nil
+}
+
+func (f *fakeStore) ForgetCrashes(context.Context, time.Duration) (int64, error) { return 0, nil }
+
+func (f *fakeStore) ForgetNotes(context.Context, time.Duration) (int64, error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	n := f.notes
+	f.notes = 0
+	return n, f.err
+}
+
+func (f *fakeStore) needsRow(context.Context) (bool, error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.needed, nil
+}
+
+func (f *fakeStore) with(change func()) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	change()
+}
+
+// withRetention runs a test on n1, alone on its ring, with 10,000 expired sends in the store.
+func withRetention(
+	t *testing.T, keep time.Duration, test func(t *testing.T, l *livenesstest.Node, c *Retention, f *fakeStore, log func() string),
+) {
+	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
+		var lines syncbuffer.Buffer
+		f := &fakeStore{sends: cleanLogRows, texts: cleanBatch + 1, notes: 3}
+		m := &moverTest{Node: l, changed: &notify.Change{}}
+		c := &Retention{Node: "n1", Keep: keep, Events: 7 * 24 * time.Hour,
+			Keeper: l.Keeper, Placement: &placement.Placement{Config: placement.Config{Orders: m}}, Store: f,
+			Owned:    func(c ownership.Cliente) bool { return c == 7 },
+			NeedsRow: f.needsRow,
+			Log:      slog.New(slog.NewTextHandler(&lines, nil)), Metrics: NewMetrics(prometheus.NewRegistry())}
+		c.Placement.Place([]string{"n1"}, nil)
+		ctx, cancel := context.WithCancel(context.Background())
+		done := make(chan struct{})
+		go func() { defer close(done); c.Run(ctx) }()
+		test(t, l, c, f, lines.String)
+		cancel()
+		<-done
+	})
+}
+
+func TestCleaning(t *testing.T) {
+	withRetention(t, 24*time.Hour, func(t *testing.T, _ *livenesstest.Node, c *Retention, f *fakeStore, log func() string) {
+		time.Sleep(cleanInterval + 2*time.Second)
+		f.with(func() {
+			if want := cleanLogRows/cleanBatch + 1; f.sends != 0 && f.calls < want || f.notes != 0 ||
+				len(f.forsaken) != 1 || f.forsaken[0] != 8 || f.keep != 24*time.Hour {
+				t.Errorf("%d sends and %d notes left after %d calls of %v; %v forsaken", f.sends, f.notes, f.calls, f.keep, f.forsaken)
+			}
+		})
+		time.Sleep(cleanInterval)
+		f.with(func() {
+			if f.sends != 0 {
+				t.Errorf("%d sends left", f.sends)
+			}
+		})
+		if got := fake.Counted(t, c.Metrics.cleaned.WithLabelValues("sends")); got != cleanLogRows {
+			t.Errorf("%v counted", got)
+		}
+		if n := strings.Count(log(), "rows=10000"); n != 1 {
+			t.Errorf("%d lines: %s", n, log())
+		}
+	})
+}
+
+// Sent texts are deleted after a week, even if their idempotency keys are kept longer.
+func TestTextsGoAfterAWeek(t *testing.T) {
+	withRetention(t, 0, func(t *testing.T, _ *livenesstest.Node, c *Retention, f *fakeStore, _ func() string) {
+		time.Sleep(cleanInterval + time.Second)
+		f.with(func() {
+			if f.texts != 0 || f.sends != cleanLogRows {
+				t.Errorf("%d texts and %d sends left", f.texts, f.sends)
+			}
+		})
+		if got := fake.Counted(t, c.Metrics.cleaned.WithLabelValues("texts")); got != cleanBatch+1 {
+			t.Errorf("%v counted", got)
+		}
+	})
+}
+
+// Events are deleted when they expire, delivered or not, and earlier if an account has too many.
+func TestOldEventsGo(t *testing.T) {
+	withRetention(t, 0, func(t *testing.T, _ *livenesstest.Node, c *Retention, f *fakeStore, _ func() string) {
+		f.with(func() { f.events, f.excess, f.letters = cleanBatch+1, 2*cleanBatch, cleanBatch+7 })
+		time.Sleep(cleanInterval + time.Second)
+		f.with(func() {
+			if f.events != 0 || f.excess != 0 || f.letters != 0 {
+				t.Errorf("%d old events, %d too many and %d dead letters left", f.events, f.excess, f.letters)
+			}
+		})
+		if got := fake.Counted(t, c.Metrics.cleaned.WithLabelValues("events")); got != 3*cleanBatch+1 {
+			t.Errorf("%v counted", got)
+		}
+	})
+}
+
+// The keys of files outlive events by as much as the files do.
+func TestOldFilesGo(t *testing.T) {
+	withRetention(t, 0, func(t *testing.T, _ *livenesstest.Node, _ *Retention, f *fakeStore, _ func() string) {
+		f.with(func() { f.files = cleanBatch + 1 })
+		time.Sleep(cleanInterval + time.Second)
+		f.with(func() {
+			if f.files != 0 {
+				t.Errorf("%d old files left", f.files)
+			}
+		})
+	})
+}
+
+// Only one node cleans, and only while it is in touch with etcd. A retention of 0 keeps sends forever.
+func TestWhoCleans(t *testing.T) {
+	for name, c := range map[string]struct {
+		keep    time.Duration
+		prepare func(l *livenesstest.Node, c *Retention)
+		sends   int64 // sends left
+		notes   int64
+	}{
+		"another node":    {time.Hour, func(_ *livenesstest.Node, c *Retention) { c.Placement.Place([]string{"n2"}, nil) }, cleanLogRows, 3},
+		"nobody":          {time.Hour, func(_ *livenesstest.Node, c *Retention) { c.Placement.Place(nil, nil) }, cleanLogRows, 3},
+		"without a lease": {time.Hour, func(l *livenesstest.Node, _ *Retention) { l.CutEtcd(true) }, cleanLogRows, 3},
+		"for ever":        {0, func(*livenesstest.Node, *Retention) {}, cleanLogRows, 0},
+	} {
+		withRetention(t, c.keep, func(t *testing.T, l *livenesstest.Node, cl *Retention, f *fakeStore, _ func() string) {
+			c.prepare(l, cl)
+			time.Sleep(3 * cleanInterval)
+			f.with(func() {
+				if f.sends != c.sends || f.notes != c.notes {
+					t.Errorf("%s: %d sends and %d notes left", name, f.sends, f.notes)
+				}
+			})
+		})
+	}
+}
+
+func TestCleaningIsTriedAgain(t *testing.T) {
+	withRetention(t, time.Hour, func(t *testing.T, _ *livenesstest.Node, _ *Retention, f *fakeStore, log func() string) {
+		f.with(func() { f.err = fake.ErrGone })
+		time.Sleep(2*cleanInterval + time.Second)
+		if n := strings.Count(log(), fake.ErrGone.Error()); n != 2 {
+			t.Errorf("%d complaints: %s", n, log())
+		}
+		f.with(func() { f.err = nil })
+		time.Sleep(2 * cleanInterval)
+		f.with(func() {
+			if f.sends != 0 {
+				t.Errorf("%d sends left", f.sends)
+			}
+		})
+	})
+}

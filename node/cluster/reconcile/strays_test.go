@@ -1,0 +1,130 @@
+package reconcile
+
+import (
+	"context"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"session-manager/node/cluster/etcd"
+	"session-manager/node/cluster/internal/fake"
+	"session-manager/node/cluster/liveness/livenesstest"
+	"session-manager/node/cluster/placement"
+	"session-manager/node/cluster/takeover"
+	"session-manager/node/lib/notify"
+	"session-manager/node/ownership"
+)
+
+// standing is a view of etcd with the given ownership keys.
+type standing struct {
+	placement.Records
+	owners map[ownership.Cliente]etcd.Owner
+}
+
+func (s standing) Owners() map[ownership.Cliente]etcd.Owner { return s.owners }
+
+func (s standing) Owner(c ownership.Cliente) (etcd.Owner, bool) {
+	o, ok := s.owners[c]
+	return o, ok
+}
+
+// A key under this node's lease without an entry in the keeper is deleted at the second check.
+func TestRule6ReleaseOfAStray(t *testing.T) {
+	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
+		lease := l.Keeper.Lease().ID()
+		l.Keys.Keys[5] = fake.Key{Lease: lease, Revision: 42}
+		r := &Reconciler{Keeper: l.Keeper, Records: standing{owners: map[ownership.Cliente]etcd.Owner{5: {Lease: lease, Revision: 42}}}}
+		for look, stands := range []bool{true, false} {
+			r.strays()
+			synctest.Wait()
+			if l.Keys.Stands(5) != stands {
+				t.Errorf("after look %d it stands: %v", look+1, !stands)
+			}
+		}
+	})
+}
+
+// A session without a key ends at the second check, but never while the store vouches for it.
+func TestRule6ReleaseOfAnOrphan(t *testing.T) {
+	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
+		l.Store.With(func() { l.Store.Cut = false })
+		five := l.Own(t, 5)
+		r := &Reconciler{Keeper: l.Keeper, Records: standing{}, Synced: func() bool { return true }}
+		l.CutEtcd(true)
+		time.Sleep(l.Timing.TTL)
+		for range 3 {
+			r.orphans()
+		}
+		if !five.Runs() || !l.Keeper.Riding() {
+			t.Errorf("while it rides: runs %v, rides %v", five.Runs(), l.Keeper.Riding())
+		}
+		l.CutEtcd(false)
+		time.Sleep(2 * l.Timing.Renew)
+		for look, runs := range []bool{true, false} {
+			r.orphans()
+			synctest.Wait()
+			if five.Runs() != runs {
+				t.Errorf("after look %d it runs: %v", look+1, !runs)
+			}
+		}
+	})
+}
+
+// counting is a view of etcd that counts the searches through its keys. It has that of cliente 5 at most.
+type counting struct {
+	placement.Records
+	five     atomic.Pointer[etcd.Owner]
+	searches atomic.Int64
+}
+
+func (c *counting) Owners() map[ownership.Cliente]etcd.Owner {
+	c.searches.Add(1)
+	if o := c.five.Load(); o != nil {
+		return map[ownership.Cliente]etcd.Owner{5: *o}
+	}
+	return nil
+}
+
+// While nothing changes, only sweeps look for strays. A key is checked as soon as it is new or its entry has gone, and again after
+// Timing.Orphan.
+func TestChecksRestUntilAChange(t *testing.T) {
+	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
+		ctx, cancel := context.WithCancel(t.Context())
+		events, view := make(chan etcd.Event), &counting{}
+		r := &Reconciler{
+			Timing: l.Timing, Keeper: l.Keeper, Store: wanted(nil), Grace: &takeover.Grace{Records: noFormers{}}, Records: view,
+			Events: events, Ends: &moverTest{changed: &notify.Change{}}, Changed: &notify.Change{},
+			Synced: func() bool { return true }, Recheck: func(context.Context) {}, Publish: func(context.Context) {},
+			Metrics: NewMetrics(prometheus.NewRegistry()),
+		}
+		var loop sync.WaitGroup
+		loop.Go(func() { r.Run(ctx) })
+		defer loop.Wait()
+		defer cancel()
+		time.Sleep(10*r.Timing.Sweep + r.Timing.Orphan)
+		synctest.Wait()
+		if n := view.searches.Load(); n != 11 {
+			t.Errorf("%d searches with 11 sweeps", n)
+		}
+
+		lease := l.Keeper.Lease().ID()
+		for _, change := range []func(){func() { events <- etcd.Event{Kind: etcd.OwnerSet, Cliente: 5} }, r.Changed.Raise} {
+			l.Keys.Keys[5] = fake.Key{Lease: lease, Revision: 42}
+			view.five.Store(&etcd.Owner{Lease: lease, Revision: 42})
+			change()
+			for _, stands := range []bool{true, false} {
+				time.Sleep(r.Timing.Orphan * 3 / 4)
+				if synctest.Wait(); l.Keys.Stands(5) != stands {
+					t.Errorf("the stray stands: %v", !stands)
+				}
+			}
+			view.five.Store(nil)
+			time.Sleep(2*r.Timing.Sweep - r.Timing.Orphan*3/2)
+			synctest.Wait()
+		}
+	})
+}

@@ -1,0 +1,163 @@
+package takeover
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"net"
+	"slices"
+	"sync"
+	"syscall"
+	"time"
+
+	"session-manager/node/cluster/etcd"
+	"session-manager/node/lib/notify"
+	"session-manager/node/ownership"
+)
+
+// nodes is the list of cluster members in etcd's view.
+type nodes interface {
+	Members() []etcd.Member
+	Member(name string) (etcd.Member, bool)
+	Changed() <-chan struct{}
+}
+
+// Detector detects the end of other processes, without waiting for gossip or for their leases (rule 9). It holds a keep-alive
+// connection to each other node. If the connection breaks and two dials in a row, Redial apart, are refused, the process has ended:
+// nothing listens on its port any more. The detector remembers that and accuses the process in etcd, which ends its lease.
+//
+// A wrong accusation can't lead to two running owners. A node that hasn't seen the end itself holds back until the accused process,
+// if it is alive, must have noticed and stopped (see HoldBack.Raise).
+type Detector struct {
+	Node string
+	// Dial opens a keep-alive connection to the member. It fails if a different process answers at the address.
+	Dial    func(ctx context.Context, m etcd.Member) (net.Conn, error)
+	Timing  ownership.Timing
+	Records nodes
+	Accuse  func(ctx context.Context, m etcd.Member, by string) error
+	Log     *slog.Logger
+
+	changed notify.Change
+
+	mu    sync.Mutex // guards seen
+	seen  []string   // the last maxEnds incarnations that were seen to end
+	watch sync.WaitGroup
+}
+
+// Run watches all nodes in etcd until ctx ends.
+func (d *Detector) Run(ctx context.Context) {
+	defer d.watch.Wait()
+	watched := make(map[string]context.CancelFunc) // by incarnation
+	for {
+		changed := d.Records.Changed()
+		present := make(map[string]bool)
+		for _, m := range d.Records.Members() {
+			present[m.Incarnation] = true
+			if m.Name == d.Node || watched[m.Incarnation] != nil {
+				continue
+			}
+			ctx, cancel := context.WithCancel(ctx)
+			watched[m.Incarnation] = cancel
+			d.watch.Go(func() { d.follow(ctx, m) })
+		}
+		for incarnation, stop := range watched {
+			if !present[incarnation] {
+				// The key vanished before the connection broke. Keep watching for a while, to learn whether the process has ended
+				// or was only accused.
+				time.AfterFunc(d.Timing.TTL, stop)
+				delete(watched, incarnation)
+			}
+		}
+		select {
+		case <-ctx.Done():
+			for _, stop := range watched {
+				stop()
+			}
+			return
+		case <-changed:
+		}
+	}
+}
+
+// maxEnds limits the remembered ends. Older ones no longer matter, because the accounts of an ended process soon have other owners.
+const maxEnds = 64
+
+// Changed returns a channel that is closed when another end is detected. Call it before Ended.
+func (d *Detector) Changed() <-chan struct{} { return d.changed.Wait() }
+
+// SawEnd reports whether this node has seen the process end.
+func (d *Detector) SawEnd(incarnation string) bool {
+	return slices.Contains(d.Ended(), incarnation)
+}
+
+// Ended returns the incarnations that this node has seen end.
+func (d *Detector) Ended() []string {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return slices.Clone(d.seen)
+}
+
+// follow holds a connection to one process until ctx ends or the process has ended. The evidence for an end is a connection that
+// broke, followed by two refused dials in a row. A dial that times out proves nothing, because the network may be at fault. Neither
+// does one that is accepted and dropped, as may happen for a moment while a process dies.
+func (d *Detector) follow(ctx context.Context, m etcd.Member) {
+	connected, refused := false, 0
+	for ctx.Err() == nil {
+		conn, err := d.connect(ctx, m)
+		switch {
+		case err == nil:
+			connected, refused = true, 0
+			stop := context.AfterFunc(ctx, func() { _ = conn.Close() })
+			_, _ = conn.Read(make([]byte, 1)) // blocks until the connection breaks, since the peer sends nothing
+			stop()
+			_ = conn.Close()
+			continue
+		case !connected:
+			d.pause(ctx, d.Timing.Renew)
+			continue
+		case errors.Is(err, syscall.ECONNREFUSED):
+			refused++
+		default:
+			refused = 0
+		}
+		if refused == 2 {
+			d.report(ctx, m)
+			return
+		}
+		d.pause(ctx, d.Timing.Redial)
+	}
+}
+
+func (d *Detector) pause(ctx context.Context, least time.Duration) {
+	timer := time.NewTimer(least)
+	defer timer.Stop()
+	select {
+	case <-ctx.Done():
+	case <-timer.C:
+	}
+}
+
+// connect calls Dial with a timeout.
+func (d *Detector) connect(ctx context.Context, m etcd.Member) (net.Conn, error) {
+	ctx, cancel := context.WithTimeout(ctx, d.Timing.RenewTimeout)
+	defer cancel()
+	return d.Dial(ctx, m)
+}
+
+// report records the end of the process and accuses it in etcd.
+func (d *Detector) report(ctx context.Context, m etcd.Member) {
+	d.mu.Lock()
+	d.seen = append(d.seen, m.Incarnation)
+	d.seen = d.seen[max(0, len(d.seen)-maxEnds):]
+	d.mu.Unlock()
+	d.changed.Raise()
+	d.Log.Warn("a node's process has ended: its connection was reset and its port refuses", "node", m.Name, "address", m.Address)
+	if now, ok := d.Records.Member(m.Name); ok && now.Incarnation == m.Incarnation {
+		m = now // it may have a new lease by now
+	}
+	ctx, cancel := context.WithTimeout(ctx, d.Timing.TTL)
+	defer cancel()
+	if err := d.Accuse(ctx, m, d.Node); err != nil && ctx.Err() == nil {
+		d.Log.Warn("its lease was not ended, it ends by itself", "node", m.Name, "err", err)
+	}
+}

@@ -1,0 +1,248 @@
+package takeover
+
+import (
+	"bufio"
+	"context"
+	"crypto/tls"
+	"fmt"
+	"log/slog"
+	"net"
+	"net/http"
+	"path/filepath"
+	"sync"
+	"testing"
+	"time"
+
+	"session-manager/bench/testkit/ca"
+	"session-manager/node/cluster/etcd"
+	"session-manager/node/lib/certificate"
+	"session-manager/node/lib/notify"
+	"session-manager/node/ownership"
+	"session-manager/router/peer"
+)
+
+// fakeRecords is a view of etcd with one other node.
+type fakeRecords struct {
+	mu      sync.Mutex // guards members
+	members []etcd.Member
+	changed *notify.Change
+}
+
+func (f *fakeRecords) Members() []etcd.Member {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.members
+}
+
+func (f *fakeRecords) Member(name string) (etcd.Member, bool) {
+	for _, m := range f.Members() {
+		if m.Name == name {
+			return m, true
+		}
+	}
+	return etcd.Member{}, false
+}
+
+func (f *fakeRecords) Changed() <-chan struct{} { return f.changed.Wait() }
+
+// fakePeer plays the peer port of another node.
+type fakePeer struct {
+	listener net.Listener
+	mu       sync.Mutex // guards conns
+	conns    []net.Conn
+	stood    chan struct{} // receives a value for each connection established
+}
+
+func newFakePeer(t *testing.T, address, incarnation string) *fakePeer {
+	t.Helper()
+	return newSecurePeer(t, address, incarnation, nil)
+}
+
+// newSecurePeer is newFakePeer with TLS, unless secure is nil.
+func newSecurePeer(t *testing.T, address, incarnation string, secure *tls.Config) *fakePeer {
+	t.Helper()
+	l, err := net.Listen("tcp", address)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if secure != nil {
+		l = tls.NewListener(l, secure)
+	}
+	p := &fakePeer{listener: l, stood: make(chan struct{}, 100)}
+	t.Cleanup(p.end)
+	go func() {
+		for {
+			c, err := l.Accept()
+			if err != nil {
+				return
+			}
+			p.mu.Lock()
+			p.conns = append(p.conns, c)
+			p.mu.Unlock()
+			if _, err := http.ReadRequest(bufio.NewReader(c)); err == nil {
+				_, _ = fmt.Fprintf(c, "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n%s: %s\r\n\r\n", peer.HeaderIncarnation, incarnation)
+				p.stood <- struct{}{}
+			}
+		}
+	}()
+	return p
+}
+
+// accepted returns the number of connections since the last drop.
+func (p *fakePeer) accepted() int {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return len(p.conns)
+}
+
+// drop closes the open connections but keeps listening.
+func (p *fakePeer) drop() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, c := range p.conns {
+		_ = c.Close()
+	}
+	p.conns = nil
+}
+
+// end closes the port and its connections, as the kernel does when a process is killed.
+func (p *fakePeer) end() {
+	_ = p.listener.Close()
+	p.drop()
+}
+
+func startDetector(t *testing.T, address string) (*Detector, chan etcd.Member) {
+	return startDetectorTLS(t, address, nil)
+}
+
+// startDetectorTLS is startDetector with TLS, unless secure is nil.
+func startDetectorTLS(t *testing.T, address string, secure *tls.Config) (*Detector, chan etcd.Member) {
+	accused := make(chan etcd.Member, 10)
+	timing := ownership.DefaultTiming()
+	timing.Redial, timing.Renew = 20*time.Millisecond, 50*time.Millisecond
+	w := &Detector{
+		Node: "n1", Timing: timing, Log: slog.New(slog.DiscardHandler),
+		Dial: func(ctx context.Context, m etcd.Member) (net.Conn, error) {
+			return peer.Watcher{TLS: secure}.Open(ctx, peer.Other{Name: m.Name, Address: m.Address}, m.Incarnation)
+		},
+		Records: &fakeRecords{changed: &notify.Change{}, members: []etcd.Member{
+			{Name: "n1", Incarnation: "me", Address: "127.0.0.1:1"}, {Name: "n2", Incarnation: "i2", Address: address, Lease: 7}}},
+		Accuse: func(_ context.Context, m etcd.Member, _ string) error { accused <- m; return nil },
+	}
+	ctx, cancel := context.WithCancel(context.Background())
+	done := make(chan struct{})
+	go func() { w.Run(ctx); close(done) }()
+	t.Cleanup(func() { cancel(); <-done })
+	return w, accused
+}
+
+func TestRule9EvidenceOfAnEnd(t *testing.T) {
+	peer := newFakePeer(t, "127.0.0.1:0", "i2")
+	w, accused := startDetector(t, peer.listener.Addr().String())
+	<-peer.stood
+	changed := w.Changed()
+	records := w.Records.(*fakeRecords)
+	records.mu.Lock()
+	// The process has a new lease by now.
+	records.members = []etcd.Member{{Name: "n2", Incarnation: "i2", Address: peer.listener.Addr().String(), Lease: 8}}
+	records.mu.Unlock()
+	peer.end()
+	select {
+	case m := <-accused:
+		if m.Lease != 8 || !w.SawEnd("i2") {
+			t.Errorf("accused %+v, saw its end: %v", m, w.SawEnd("i2"))
+		}
+	case <-time.After(5 * time.Second):
+		t.Fatal("not seen")
+	}
+	<-changed
+}
+
+// TLS doesn't change the evidence, since the kernel resets and refuses connections. A port without TLS, or with a certificate of
+// another authority, doesn't prove an end.
+func TestEndIsSeenByTLS(t *testing.T) {
+	a := ca.New(t)
+	ours := newCertificate(t, a, a)
+	peer := newSecurePeer(t, "127.0.0.1:0", "i2", ours.Server())
+	w, accused := startDetectorTLS(t, peer.listener.Addr().String(), ours.Client())
+	<-peer.stood
+	peer.end()
+	select {
+	case <-accused:
+	case <-time.After(5 * time.Second):
+		t.Fatal("not seen")
+	}
+	if !w.SawEnd("i2") {
+		t.Error("accused, but it has not seen the end")
+	}
+	b := ca.New(t)
+	for name, secure := range map[string]*tls.Config{"plain": nil, "of another authority": newCertificate(t, b, b).Server()} {
+		t.Run(name, func(t *testing.T) {
+			peer := newSecurePeer(t, "127.0.0.1:0", "i2", ours.Server())
+			address := peer.listener.Addr().String()
+			w, accused := startDetectorTLS(t, address, ours.Client())
+			<-peer.stood
+			_ = peer.listener.Close()
+			successor := newSecurePeer(t, address, "i3", secure)
+			peer.drop()
+			for successor.accepted() < 3 {
+				time.Sleep(time.Millisecond)
+			}
+			if len(accused) != 0 || w.SawEnd("i2") {
+				t.Error("accused though somebody listens there")
+			}
+		})
+	}
+}
+
+// newCertificate returns a certificate issued by one authority, for a node that trusts another.
+func newCertificate(t *testing.T, issuer, believed *ca.Authority) *certificate.Certificate {
+	t.Helper()
+	dir := t.TempDir()
+	f := certificate.Files{Cert: filepath.Join(dir, "cert"), Key: filepath.Join(dir, "key"), CA: believed.File}
+	issuer.Issue(f.Cert, f.Key, time.Hour)
+	c, err := certificate.Open(f)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return c
+}
+
+// None of these proves an end: a connection that breaks while the port still listens, another process at the address, and an
+// address that never accepted a connection.
+func TestRule9EvidenceIsARefusedDial(t *testing.T) {
+	t.Run("the connection broke", func(t *testing.T) {
+		peer := newFakePeer(t, "127.0.0.1:0", "i2")
+		w, accused := startDetector(t, peer.listener.Addr().String())
+		for range 3 {
+			<-peer.stood
+			peer.drop()
+		}
+		<-peer.stood
+		if len(accused) != 0 || w.SawEnd("i2") {
+			t.Error("accused while it listens")
+		}
+	})
+	t.Run("another process", func(t *testing.T) {
+		peer := newFakePeer(t, "127.0.0.1:0", "i2")
+		address := peer.listener.Addr().String()
+		w, accused := startDetector(t, address)
+		<-peer.stood
+		_ = peer.listener.Close()
+		successor := newFakePeer(t, address, "i3")
+		peer.drop()
+		for range 3 {
+			<-successor.stood
+		}
+		if len(accused) != 0 || w.SawEnd("i2") {
+			t.Error("accused though somebody listens there")
+		}
+	})
+	t.Run("never stood", func(t *testing.T) {
+		w, accused := startDetector(t, "127.0.0.1:1")
+		time.Sleep(5 * w.Timing.Renew) // time for some dials, all refused
+		if len(accused) != 0 || w.SawEnd("i2") {
+			t.Error("accused on refused dials alone")
+		}
+	})
+}

@@ -1,0 +1,91 @@
+package importexport
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"session-manager/node/ownership"
+)
+
+// ExportStore is our credential store, as exports use it.
+type ExportStore interface {
+	// FindExport returns the account of m.Cliente. The stage is Exporting or Exported if an earlier command has come so far, and Here
+	// otherwise.
+	FindExport(ctx context.Context, m Move) (Move, Stage, error)
+	// BeginExport takes the account from its cliente, so that nothing can start it.
+	BeginExport(ctx context.Context, m Move) error
+	ReadRows(ctx context.Context, m Move, put func(Rows) error) error
+	// CheckExport returns an error if another command has taken over the export since BeginExport.
+	CheckExport(ctx context.Context, m Move) error
+	// EndExport forgets the account.
+	EndExport(ctx context.Context, m Move) error
+	// UndoExport gives the account back to its cliente.
+	UndoExport(ctx context.Context, m Move) error
+}
+
+// Export moves accounts from our store to another gateway.
+type Export struct {
+	Destination Destination
+	Store       ExportStore
+	Place       string // of the destination, without a password
+	Run         string // identifies this command
+}
+
+// Carry moves the account of a cliente. If the process dies, the account can't be started here, and the same command finishes the job:
+// whether the destination has the account says what is left to do, because its rows are committed at once.
+func (e *Export) Carry(ctx context.Context, c ownership.Cliente) (Move, error) {
+	m, stage, err := e.Store.FindExport(ctx, Move{Cliente: c, Place: e.Place, Run: e.Run})
+	if err != nil {
+		return m, err
+	}
+	if stage == Exported {
+		return m, nil
+	}
+	there, err := e.Destination.Has(ctx, m.JID)
+	switch {
+	case err != nil:
+		return m, err
+	case there && stage == Exporting:
+		return m, e.end(ctx, m)
+	case there:
+		return m, Refuse("%s has an account %s already, maybe an old copy: delete it there first", e.Place, m.JID)
+	}
+	if err := e.Store.BeginExport(ctx, m); err != nil {
+		return m, err
+	}
+	err = e.Destination.Put(ctx, m.JID, func(put func(Rows) error) error {
+		if err := e.Store.ReadRows(ctx, m, put); err != nil {
+			return err
+		}
+		return e.Store.CheckExport(ctx, m) // another command may have given the account back to its cliente
+	})
+	if err != nil {
+		return m, e.undo(ctx, m, err)
+	}
+	return m, e.end(ctx, m)
+}
+
+// end forgets an account that the destination has. An interruption comes too late.
+func (e *Export) end(ctx context.Context, m Move) error {
+	if err := e.Store.EndExport(context.WithoutCancel(ctx), m); err != nil {
+		return fmt.Errorf("%s has %s now. Repeat this command, which deletes its keys here: %w", e.Place, m.JID, err)
+	}
+	return nil
+}
+
+// undo gives the account back to its cliente, unless the destination has it in spite of the error.
+func (e *Export) undo(ctx context.Context, m Move, cause error) error {
+	ctx = context.WithoutCancel(ctx) // an interrupted export is undone, too
+	there, err := e.Destination.Has(ctx, m.JID)
+	if err == nil && there {
+		return e.end(ctx, m)
+	}
+	if err == nil {
+		err = e.Store.UndoExport(ctx, m)
+	}
+	if err != nil {
+		return fmt.Errorf("%s is stopped, and on its way to %s: repeat this command: %w", m.JID, e.Place, errors.Join(cause, err))
+	}
+	return cause
+}

@@ -1,0 +1,93 @@
+package netguard
+
+import (
+	"context"
+	"encoding/binary"
+	"errors"
+	"io"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"net/netip"
+	"sync/atomic"
+	"testing"
+
+	"code.dny.dev/ssrf"
+	"golang.org/x/net/dns/dnsmessage"
+)
+
+// resolver answers each question for an IPv4 address with the current one.
+func resolver(current *atomic.Value) *net.Resolver {
+	return &net.Resolver{PreferGo: true, Dial: func(context.Context, string, string) (net.Conn, error) {
+		ours, theirs := net.Pipe()
+		go func() {
+			defer ours.Close()
+			var length uint16
+			if binary.Read(ours, binary.BigEndian, &length) != nil {
+				return
+			}
+			question := make([]byte, length)
+			var m dnsmessage.Message
+			if _, err := io.ReadFull(ours, question); err != nil || m.Unpack(question) != nil {
+				return
+			}
+			m.Response, m.Additionals = true, nil
+			if q := m.Questions[0]; q.Type == dnsmessage.TypeA {
+				m.Answers = []dnsmessage.Resource{{
+					Header: dnsmessage.ResourceHeader{Name: q.Name, Class: q.Class},
+					Body:   &dnsmessage.AResource{A: current.Load().(netip.Addr).As4()},
+				}}
+			}
+			answer, _ := m.Pack()
+			_, _ = ours.Write(binary.BigEndian.AppendUint16(nil, uint16(len(answer))))
+			_, _ = ours.Write(answer)
+		}()
+		return theirs, nil
+	}}
+}
+
+// Neither a redirect nor a name that resolves to another address the second time leads to a private one.
+func TestEachConnectionIsJudged(t *testing.T) {
+	reached := false
+	private := httptest.NewUnstartedServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { reached = true }))
+	l, err := net.Listen("tcp", "127.0.0.2:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_ = private.Listener.Close()
+	private.Listener = l
+	private.Start()
+	defer private.Close()
+	public := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/away" {
+			http.Redirect(w, r, private.URL, http.StatusFound)
+		}
+	}))
+	defer public.Close()
+	_, port, _ := net.SplitHostPort(public.Listener.Addr().String())
+
+	// 127.0.0.1 stands for a public address.
+	g := Gate{guardian: ssrf.New(ssrf.WithAnyPort(), ssrf.WithAllowedV4Prefixes(netip.MustParsePrefix("127.0.0.1/32")))}
+	var current atomic.Value
+	current.Store(netip.MustParseAddr("127.0.0.1"))
+	dial := g.Dialer(net.Dialer{Resolver: resolver(&current)})
+	client := &http.Client{Transport: &http.Transport{DialContext: dial, DisableKeepAlives: true}}
+	get := func(url string) error {
+		res, err := client.Get(url)
+		if err == nil {
+			_ = res.Body.Close()
+		}
+		return err
+	}
+	named := "http://files.example:" + port + "/"
+	if err := get(named); err != nil {
+		t.Fatal(err)
+	}
+	if err := get(public.URL + "/away"); !errors.Is(err, ErrPrivate) {
+		t.Errorf("redirected: %v", err)
+	}
+	current.Store(netip.MustParseAddr("127.0.0.2"))
+	if err := get(named); !errors.Is(err, ErrPrivate) || reached {
+		t.Errorf("with another answer: %v; reached %v", err, reached)
+	}
+}

@@ -1,0 +1,150 @@
+// Package netguard stops callers from making the nodes connect to private addresses through webhooks, files and tenants' proxies (SSRF).
+package netguard
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"net/netip"
+	"net/url"
+	"slices"
+	"strings"
+	"syscall"
+
+	"code.dny.dev/ssrf"
+
+	"session-manager/node/lib/lograte"
+)
+
+// ErrPrivate means that a URL leads to a private, loopback or link-local address, which the caller couldn't reach directly, or that its
+// name doesn't resolve. Callers can't tell which: they would learn the names in the nodes' network. The log has the cause.
+var ErrPrivate = errors.New("it leads to no public address")
+
+// errLookupTimeout is the only failure of a lookup that differs from ErrPrivate, because callers can measure a timeout anyway. SERVFAIL
+// must not differ: a name server that is cut off from the internet returns it for every name except the private ones that exist.
+var errLookupTimeout = errors.New("the DNS lookup timed out")
+
+// Gate decides which addresses nodes may connect to on a caller's behalf. The zero Gate allows all.
+type Gate struct {
+	guardian *ssrf.Guardian
+	loopback bool         // this machine's own addresses are allowed beside public ones
+	log      *slog.Logger // may be nil
+	throttle *lograte.Lines
+}
+
+// New returns a gate that allows only public addresses, or all of them if allowPrivate is set.
+func New(allowPrivate bool) Gate {
+	if allowPrivate {
+		return Gate{}
+	}
+	return Gate{guardian: ssrf.New(ssrf.WithAnyPort())}
+}
+
+// NewLocal returns a gate that allows public addresses and loopback ones. It is for nodes whose callers are all on the same machine, and
+// could connect to its loopback addresses themselves.
+func NewLocal() Gate {
+	return Gate{loopback: true, guardian: ssrf.New(ssrf.WithAnyPort())}
+}
+
+// Logged returns the gate with a log for the causes of refusals.
+func (g Gate) Logged(log *slog.Logger) Gate {
+	g.log, g.throttle = log, new(lograte.Lines)
+	return g
+}
+
+// Check returns ErrPrivate if the URL itself says that its host isn't public. It doesn't resolve names: an answer that depended on it would
+// tell callers which names exist in the nodes' network. Dialer enforces the rule for each connection.
+func (g Gate) Check(u *url.URL) error {
+	if g.guardian == nil {
+		return nil
+	}
+	host := strings.ToLower(strings.TrimSuffix(u.Hostname(), "."))
+	if a, err := netip.ParseAddr(host); err == nil {
+		if !g.local(a) && g.guardian.SafeAddr(target(a)) != nil {
+			return ErrPrivate
+		}
+		return nil
+	}
+	last := host[strings.LastIndexByte(host, '.')+1:]
+	if g.loopback && last == "localhost" {
+		return nil
+	}
+	if last == host || slices.Contains(localDomains, last) {
+		return ErrPrivate
+	}
+	return nil
+}
+
+// local reports whether the address is this machine's own, and allowed for that.
+func (g Gate) local(a netip.Addr) bool { return g.loopback && a.Unmap().IsLoopback() }
+
+// target returns the IPv4 address that an IPv6 address stands for, as a NAT64 gateway sees it (RFC 6052), or else the address itself.
+func target(a netip.Addr) netip.Addr {
+	if ssrf.IPv6NAT64Prefix.Contains(a) {
+		b := a.As16()
+		return netip.AddrFrom4([4]byte(b[12:]))
+	}
+	return a.Unmap()
+}
+
+// localDomains are top-level domains that only local networks have (RFC 6761, RFC 6762, ICANN's .internal), and what routers give out.
+var localDomains = []string{"localhost", "local", "internal", "lan", "home", "corp", "localdomain", "intranet", "private"}
+
+// refuse logs why a host is refused, and returns ErrPrivate.
+func (g Gate) refuse(host string, cause error) error {
+	if g.log != nil {
+		g.throttle.Log(g.log, slog.LevelWarn, "a URL of a caller leads to no public address", cause, "host", host)
+	}
+	return ErrPrivate
+}
+
+// Dialer returns the dialer's DialContext, restricted to the addresses that the gate allows. For others, and for names that don't
+// resolve, the error wraps ErrPrivate, unless the lookup timed out.
+func (g Gate) Dialer(d net.Dialer) func(ctx context.Context, network, address string) (net.Conn, error) {
+	if g.guardian == nil {
+		return d.DialContext
+	}
+	d.Control = g.control
+	return func(ctx context.Context, network, address string) (net.Conn, error) {
+		conn, err := d.DialContext(ctx, network, address)
+		lookup, unresolved := errors.AsType[*net.DNSError](err)
+		switch {
+		case unresolved && lookup.IsTimeout:
+			return nil, &net.OpError{Op: "dial", Net: network, Err: errLookupTimeout}
+		case errors.Is(err, ErrPrivate), unresolved && ctx.Err() == nil:
+			return nil, &net.OpError{Op: "dial", Net: network, Err: g.refuse(address, err)}
+		}
+		return conn, err
+	}
+}
+
+// control implements net.Dialer.Control, which is called with each address before it is dialled.
+func (g Gate) control(network, address string, c syscall.RawConn) error {
+	if a, err := netip.ParseAddrPort(address); err == nil {
+		if g.local(a.Addr()) {
+			return nil
+		}
+		address = netip.AddrPortFrom(target(a.Addr()), a.Port()).String()
+	}
+	if err := g.guardian.Safe(network, address, c); err != nil {
+		return fmt.Errorf("%w: %w", ErrPrivate, err)
+	}
+	return nil
+}
+
+// Text returns the error of a request for the caller who has named its host: without the URL, which may contain a secret, and without the
+// addresses of both ends and of the name server.
+func Text(err error) string {
+	if name, ok := errors.AsType[*net.DNSError](err); ok {
+		return "the name " + name.Name + " does not resolve"
+	}
+	if op, ok := errors.AsType[*net.OpError](err); ok {
+		return op.Err.Error()
+	}
+	if request, ok := errors.AsType[*url.Error](err); ok {
+		return request.Err.Error()
+	}
+	return err.Error()
+}

@@ -1,0 +1,105 @@
+package sse
+
+import (
+	"context"
+	"io"
+	"net"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"session-manager/node/lib/bubble"
+)
+
+// tick writes an event each second.
+func tick(ctx context.Context, to io.Writer) error {
+	for ctx.Err() == nil {
+		if _, err := io.WriteString(to, "data: x\n\n"); err != nil {
+			return err
+		}
+		pause(ctx, time.Second)
+	}
+	return nil
+}
+
+// A stream ends at once when its client disconnects, its key is revoked, or the node shuts down. It ends after Stalled if the
+// client doesn't read.
+func TestStreamsEnd(t *testing.T) {
+	for name, row := range map[string]struct {
+		end  func(r *Receivers, allowed *atomic.Bool, conn net.Conn)
+		want time.Duration
+	}{
+		"receiver leaves": {func(_ *Receivers, _ *atomic.Bool, conn net.Conn) { _ = conn.Close() }, 0},
+		"key is revoked": {func(r *Receivers, allowed *atomic.Bool, _ net.Conn) {
+			allowed.Store(false)
+			r.Recheck()
+		}, lastWrite}, // the last write blocks, since the client doesn't read
+		"node ends":       {func(r *Receivers, _ *atomic.Bool, _ net.Conn) { r.Close() }, lastWrite},
+		"nothing is read": {func(*Receivers, *atomic.Bool, net.Conn) {}, Stalled},
+	} {
+		t.Run(name, func(t *testing.T) {
+			bubble.Test(t, func(t *testing.T) {
+				r := NewReceivers(func(p any) { t.Error(p) })
+				here, there := net.Pipe()
+				defer here.Close()
+				var allowed atomic.Bool
+				allowed.Store(true)
+				r.Serve(there, nil, Right{Stands: allowed.Load}, tick)
+				synctest.Wait()
+				r.Recheck() // has no effect
+				if r.Len() != 1 {
+					t.Fatalf("%d streams", r.Len())
+				}
+				begun := time.Now()
+				row.end(r, &allowed, here)
+				r.work.Wait()
+				if took := time.Since(begun); took != row.want || r.Len() != 0 {
+					t.Errorf("%s, %d streams left", took, r.Len())
+				}
+			})
+		})
+	}
+}
+
+// A stream ends when its key expires, without a call of Recheck. Until then it counts towards the key.
+func TestStreamsEndWithTheirKeys(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		r := NewReceivers(func(p any) { t.Error(p) })
+		here, there := net.Pipe()
+		defer here.Close()
+		go func() { _, _ = io.Copy(io.Discard, here) }()
+		begun := time.Now()
+		r.Serve(there, nil, Right{Key: "shop", Expires: begun.Add(time.Minute), Stands: always}, tick)
+		if r.Of("shop") != 1 || r.Of("other") != 0 {
+			t.Errorf("%d streams of the key, %d of another", r.Of("shop"), r.Of("other"))
+		}
+		r.work.Wait()
+		if took := time.Since(begun); took != time.Minute || r.Of("shop") != 0 {
+			t.Errorf("%s, %d streams left", took, r.Of("shop"))
+		}
+	})
+}
+
+// A panic ends only its stream, and is reported. No stream starts with a revoked key or after Close.
+func TestPanicAndEnd(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		var told any
+		r := NewReceivers(func(p any) { told = p })
+		in := connect(t, r, always, func(context.Context, io.Writer) error { panic("on purpose") })
+		if got := block(t, in); got != "the end" || told != "on purpose" {
+			t.Errorf("%q, %v", got, told)
+		}
+		revoked, there := net.Pipe()
+		r.Serve(there, []byte("head"), Right{Stands: func() bool { return false }}, tick)
+		if _, err := revoked.Read(make([]byte, 1)); err != io.EOF {
+			t.Errorf("a stream whose key was revoked as it began: %v", err)
+		}
+		r.Close()
+		here, there := net.Pipe()
+		r.Serve(there, []byte("head"), Right{Stands: always}, tick)
+		if _, err := here.Read(make([]byte, 1)); err != io.EOF {
+			t.Errorf("a stream after the end: %v", err)
+		}
+	})
+}
