@@ -1,0 +1,157 @@
+package main
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+)
+
+const module = "session-manager/"
+
+// layers lists every package of the product from the bottom up. A package may import only packages from earlier rows, so the
+// packages in one row are independent of each other. Test files are exempt.
+var layers = [][]string{
+	// Libraries and shared types.
+	{"ring", "node", "node/ownership", "node/codes", "node/media/cpulimit"},
+	{"node/lib/autokey", "node/lib/bubble", "node/lib/contactcard", "node/lib/lograte", "node/lib/notify"},
+	{"node/lib/syncbuffer", "node/lib/textfile", "node/lib/tick"},
+	{"node/lib/certificate", "node/lib/netguard", "ring/gossip"},
+	{"node/media/cache", "node/media/inspect", "node/media/spool", "node/media/transfer"},
+	{"node/account", "node/importexport"},
+	{"node/payload"},
+	{"node/cloudapi"},
+
+	// The store.
+	{"node/store/database", "node/store/redact"},
+	{"node/store"},
+	{"node/importexport/baileys", "node/importexport/whatsmeowdb"},
+
+	// One account's session.
+	{"node/session/webversion", "node/session/internal/lifecycle", "node/session/internal/chatlimit"},
+	{"node/session/internal/lookup", "node/session/internal/groupchat", "node/session/internal/history"},
+	{"node/session"},
+
+	// Event delivery.
+	{"node/events", "node/events/chats"},
+	{"node/events/webhook"},
+
+	// Which node owns which account.
+	{"node/cluster", "node/cluster/etcd/local", "node/cluster/etcd/etcdtest"},
+	{"node/cluster/etcd", "node/cluster/claims"},
+	{"node/cluster/liveness", "node/cluster/takeover", "node/cluster/internal/fake"},
+	{"node/cluster/placement", "node/cluster/liveness/livenesstest"},
+	{"node/cluster/reconcile"},
+
+	// HTTP and forwarding.
+	{"router/keys", "router/listener", "router/internal/console", "router/internal/jsonbody"},
+	{"router/call", "router/internal/form", "router/internal/quota", "router/internal/sse"},
+	{"router/api", "router/peer", "router/internal/accesslog", "router/internal/cloud"},
+	{"router/admin", "router/internal/edge"},
+	{"router"},
+
+	// The program.
+	{"cmd/session-manager/internal/crash"},
+	{"cmd/session-manager/internal/app"},
+	{"cmd/session-manager"},
+}
+
+// independent lists the trees that don't import each other in either direction. Package app connects them through interfaces.
+var independent = []string{"node/store", "node/session", "node/events"}
+
+func TestImportsFollowTheLayers(t *testing.T) {
+	layer := make(map[string]int)
+	packages := productPackages(t)
+	for i, row := range layers {
+		for _, pkg := range row {
+			layer[pkg] = i
+			if _, exists := packages[pkg]; !exists {
+				t.Errorf("layers lists %s, which does not exist", pkg)
+			}
+		}
+	}
+	for pkg, p := range packages {
+		if _, listed := layer[pkg]; !listed {
+			t.Errorf("%s is missing from layers", pkg)
+			continue
+		}
+		for _, path := range p.imports {
+			imported, ours := strings.CutPrefix(path, module)
+			if !ours {
+				continue
+			}
+			if at, listed := layer[imported]; !listed || at >= layer[pkg] {
+				t.Errorf("%s imports %s, which is not in a lower layer", pkg, imported)
+			}
+			if from, to := treeOf(pkg, independent...), treeOf(imported, independent...); from != "" && to != "" && from != to {
+				t.Errorf("%s imports %s, but %s and %s must stay independent", pkg, imported, from, to)
+			}
+			if treeOf(pkg, "router") != "" && treeOf(imported, "node/store", "node/session", "node/cluster") != "" {
+				t.Errorf("%s imports %s; the router reaches it only through interfaces", pkg, imported)
+			}
+		}
+	}
+}
+
+func TestImportsOfWhatsmeowsClientStayInTheSession(t *testing.T) {
+	for pkg, p := range productPackages(t) {
+		if treeOf(pkg, "node/session", "cmd") == "" && slices.Contains(p.deps, "go.mau.fi/whatsmeow") ||
+			treeOf(pkg, "node/session") == "" && slices.Contains(p.imports, "go.mau.fi/whatsmeow") {
+			t.Errorf("%s imports whatsmeow's client", pkg)
+		}
+	}
+}
+
+func TestImportsOfThePureRulesAreStandardLibraryOnly(t *testing.T) {
+	packages := productPackages(t)
+	for _, pkg := range []string{"node/ownership", "node/account", "node/session/internal/lifecycle"} {
+		for _, dep := range packages[pkg].deps {
+			if host, _, _ := strings.Cut(dep, "/"); strings.Contains(host, ".") {
+				t.Errorf("%s depends on %s", pkg, dep)
+			}
+		}
+	}
+}
+
+// The whole etcd server would add 7 MB to the binary. The node needs only the file formats, to migrate old data directories.
+func TestImportsLeaveTheEtcdServerOutOfTheBinary(t *testing.T) {
+	const server = "go.etcd.io/etcd/server/v3/"
+	formats := []string{"lease/leasepb", "storage/wal", "storage/wal/walpb"}
+	for _, dep := range productPackages(t)["cmd/session-manager"].deps {
+		if part, ok := strings.CutPrefix(dep, server); ok && !slices.Contains(formats, part) {
+			t.Errorf("the binary links %s", dep)
+		}
+	}
+}
+
+// treeOf returns the first of the trees that contains pkg, or "".
+func treeOf(pkg string, trees ...string) string {
+	for _, tree := range trees {
+		if strings.HasPrefix(pkg+"/", tree+"/") {
+			return tree
+		}
+	}
+	return ""
+}
+
+type goPackage struct{ imports, deps []string }
+
+// productPackages returns the packages of the product, keyed by their path within the module.
+func productPackages(t *testing.T) map[string]goPackage {
+	t.Helper()
+	list := exec.Command("go", "list", "-f", `{{.ImportPath}};{{join .Imports " "}};{{join .Deps " "}}`,
+		"./ring/...", "./node/...", "./router/...", "./cmd/session-manager/...")
+	list.Dir, list.Stderr = filepath.FromSlash(top), os.Stderr
+	out, err := list.Output()
+	if err != nil {
+		t.Fatalf("go list: %v", err)
+	}
+	packages := make(map[string]goPackage)
+	for line := range strings.Lines(string(out)) {
+		columns := strings.Split(line, ";")
+		packages[strings.TrimPrefix(columns[0], module)] = goPackage{strings.Fields(columns[1]), strings.Fields(columns[2])}
+	}
+	return packages
+}
