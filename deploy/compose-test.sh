@@ -43,7 +43,7 @@ trap 'exit 130' INT TERM
 
 echo "== images"
 [ -d deploy/secrets ] || made_secrets=1
-if [ -z "${CI:-}" ] || [ -n "${TEST_DAILY:-}" ]; then
+if [ -z "${CI:-}" ] || [ -n "${TEST_ALL:-}" ]; then
     deploy/standins/build.sh golang
     compose run --rm secrets >"$work/secrets" 2>&1 || { tail -50 "$work/secrets"; fail "no secrets were made"; }
     # One after the other: the second finds what the first has compiled.

@@ -17,7 +17,7 @@ import (
 // The commands of first-cluster.md make a cluster that sends, also after the machine with Postgres's primary has failed. They run as they
 // stand, on machines that are namespaces of this one. ssh, scp, sudo and systemctl are stand-ins (testdata/machines).
 func TestFirstCluster(t *testing.T) {
-	testbin.Daily(t)
+	testbin.Slow(t)
 	if os.Geteuid() != 0 {
 		t.Skip("only root makes namespaces")
 	}

@@ -13,7 +13,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 60
     env:
-      TEST_DAILY: 1 # with the tests that the gate leaves out
+      TEST_ALL: 1 # with the tests that the gate leaves out
     container:
       image: debian:12
       options: --privileged # tests make network namespaces
@@ -50,7 +50,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 45
     env:
-      TEST_DAILY: 1 # has Docker build the images
+      TEST_ALL: 1 # has Docker build the images
     container:
       image: debian:12
       options: --privileged # a Docker daemon runs in it
@@ -68,7 +68,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 20
     env:
-      TEST_DAILY: 1
+      TEST_ALL: 1
     steps:
       - uses: actions/checkout@v4
         with:

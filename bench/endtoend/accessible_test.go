@@ -37,8 +37,8 @@ func axe(t *testing.T) string {
 
 // Each view can be used with a screen reader, and read with weak eyes, dark and light.
 func TestConsoleIsAccessible(t *testing.T) {
-	testbin.Daily(t)
-	if _, err := exec.LookPath("npm"); err != nil && os.Getenv("TEST_DAILY") == "" {
+	testbin.Slow(t)
+	if _, err := exec.LookPath("npm"); err != nil && os.Getenv("TEST_ALL") == "" {
 		t.Skip("needs npm")
 	}
 	script := axe(t)

@@ -19,7 +19,7 @@ import (
 // etcd loses its data, or gets old data back. The nodes take nothing more and say what to do,
 // while their sessions go on; the operator's command lets the cluster go on from there.
 func TestEtcdLosesItsData(t *testing.T) {
-	testbin.Daily(t)
+	testbin.Slow(t)
 	t.Run("wiped", func(t *testing.T) {
 		w, data := withEtcdData(t)
 		w.Etcd[0].Kill()

@@ -104,7 +104,7 @@ func (w *world) owned() map[string]int {
 // A node that joins gets its share without a failed request; an operator moves one cliente, where
 // it stays, and empties a node, which stays empty.
 func TestPlannedMoves(t *testing.T) {
-	testbin.Daily(t)
+	testbin.Slow(t)
 	w := begin(t, 24, cluster.Options{Nodes: 2, Store: cluster.Postgres, NodeArgs: []string{rebalance, "5"}})
 	stop := w.traffic(20 * time.Millisecond)
 	joined, err := w.AddNode(within(t, 30*time.Second))

@@ -16,7 +16,7 @@ import (
 // do not log in again. It comes back without the leases after a pause, which its clock has
 // counted, and with them after a restart, which renews them.
 func TestEtcdOutageCostsNoSession(t *testing.T) {
-	testbin.Daily(t)
+	testbin.Slow(t)
 	const away = 12 * time.Second
 	for _, c := range []struct {
 		name       string

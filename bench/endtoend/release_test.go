@@ -87,7 +87,7 @@ func unpack(archive, dir string) error {
 
 // Nodes of the release before run beside those of this one, and alone on a store that this one has opened.
 func TestTheReleaseBefore(t *testing.T) {
-	testbin.Daily(t)
+	testbin.Slow(t)
 	before, now := buildRelease(t, releaseBefore), filepath.Join(built.Dir(t), "session-manager")
 	t.Run("a cluster under load", func(t *testing.T) { upgradeUnderLoad(t, before, now) })
 	t.Run("one node with SQLite", func(t *testing.T) { upgradeOnSQLite(t, before, now) })

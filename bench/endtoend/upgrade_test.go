@@ -18,7 +18,7 @@ import (
 
 // Nodes of 03a8744c (schema 20) run beside new ones during an upgrade, and alone on the new schema after a rollback.
 func TestUpgradeFrom03a8744c(t *testing.T) {
-	testbin.Daily(t)
+	testbin.Slow(t)
 	archive := filepath.Join(t.TempDir(), "source.tar.gz")
 	git := exec.Command("git", "-C", "../..", "archive", "--output", archive, "03a8744c", "cmd", "node", "ring", "router", "go.mod", "go.sum")
 	if out, err := git.CombinedOutput(); err != nil {

@@ -76,7 +76,7 @@ func TestKill(t *testing.T) {
 
 // An import was killed, and the account went on where it was.
 func TestImport(t *testing.T) {
-	testbin.Daily(t)
+	testbin.Slow(t)
 	r := small(t, "import", Options{Clientes: 3, Rate: 10, Rounds: 1, Many: 5000})
 	if r.figure(t, "imports killed") != 1 || r.figure(t, "sends") == 0 {
 		t.Errorf("it was too quiet: %s", r)
@@ -122,7 +122,7 @@ func TestCompareKinds(t *testing.T) {
 
 // Everything arrives at a webhook, though each of the bad things has really been done.
 func TestEvents(t *testing.T) {
-	testbin.Daily(t)
+	testbin.Slow(t)
 	r := small(t, "events", Options{Clientes: 4, Rate: 20, Rounds: 1, For: 8 * time.Second, Many: 10})
 	if r.figure(t, "messages with an event") < 200 || r.figure(t, "calls that failed as ordered") < 10 || r.figure(t, "kills") != 1 ||
 		r.figure(t, "from an absent account's return to the webhook count") < 10 {
@@ -132,7 +132,7 @@ func TestEvents(t *testing.T) {
 
 // An endpoint that refuses some events, or all for a while, gets the others in order.
 func TestEndpointsThatRefuse(t *testing.T) {
-	testbin.Daily(t)
+	testbin.Slow(t)
 	lively(t, "refused-events", Options{Rate: 25, For: 8 * time.Second}, map[string]float64{"messages refused": 1})
 	lively(t, "endpoint-away", Options{Clientes: 4, Rate: 20, For: 5 * time.Second},
 		map[string]float64{"messages while it was away": 50, "calls that it refused": 10})
@@ -141,7 +141,7 @@ func TestEndpointsThatRefuse(t *testing.T) {
 // A cut is a cut: a node that is left neither etcd nor the store loses its clientes. It runs in a
 // process of its own, which has the networks.
 func TestCutFromEtcdAndStore(t *testing.T) {
-	testbin.Daily(t)
+	testbin.Slow(t)
 	if Inside() {
 		r := small(t, "cut-etcd-store", Options{Clientes: 9, Rate: 30, For: 10 * time.Second})
 		if n := r.figure(t, "its clientes"); n < 3 || r.figure(t, "of these logged in elsewhere") != n {
@@ -169,7 +169,7 @@ func runInside(t *testing.T, limit time.Duration) {
 
 // If a single node can't reach the store or WhatsApp, the others take all its clientes. If all nodes can't, nothing moves.
 func TestCutOffNodesLoseTheirClientes(t *testing.T) {
-	testbin.Daily(t)
+	testbin.Slow(t)
 	if !Inside() {
 		runInside(t, 15*time.Minute)
 		return

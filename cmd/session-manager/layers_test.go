@@ -17,7 +17,7 @@ var layers = [][]string{
 	// Libraries and shared types.
 	{"ring", "node", "node/ownership", "node/codes", "node/media/cpulimit"},
 	{"node/lib/autokey", "node/lib/bubble", "node/lib/contactcard", "node/lib/lograte", "node/lib/notify"},
-	{"node/lib/syncbuffer", "node/lib/textfile", "node/lib/tick"},
+	{"node/lib/syncbuffer", "node/lib/testwait", "node/lib/textfile", "node/lib/tick"},
 	{"node/lib/certificate", "node/lib/netguard", "ring/gossip"},
 	{"node/media/cache", "node/media/inspect", "node/media/spool", "node/media/transfer"},
 	{"node/account", "node/importexport"},

@@ -94,10 +94,13 @@ func (p *Programs) remove() {
 	}
 }
 
-// Daily skips a test that the gate leaves to the daily workflow, which sets TEST_DAILY: it takes long, and shorter ones hold what counts.
-func Daily(t testing.TB) {
+// All reports whether the slow tests run too. They do under make test-all, which sets TEST_ALL.
+func All() bool { return os.Getenv("TEST_ALL") != "" }
+
+// Slow skips a test that only make test-all runs, because it takes long or depends on downloads.
+func Slow(t testing.TB) {
 	t.Helper()
-	if os.Getenv("CI") != "" && os.Getenv("TEST_DAILY") == "" {
-		t.Skip("the daily workflow runs it")
+	if !All() {
+		t.Skip("slow test: run make test-all, or set TEST_ALL=1")
 	}
 }
