@@ -1,4 +1,4 @@
-# The gate is .ci/run: whoever runs it on Debian as root sees what is seen here.
+# Runs .ci/run. Running that script as root on Debian gives the same result.
 name: gate
 on:
   push:
@@ -15,7 +15,7 @@ jobs:
     timeout-minutes: 60
     container:
       image: debian:12
-      options: --privileged # tests make network namespaces, and containers of their own
+      options: --privileged # tests create network namespaces
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make gcc libc6-dev
       - uses: actions/checkout@v4

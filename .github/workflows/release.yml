@@ -17,7 +17,7 @@ jobs:
     timeout-minutes: 30
     container:
       image: debian:12
-      options: --privileged # the test makes a Debian of its own
+      options: --privileged # the test bootstraps a Debian system
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make
       - uses: actions/checkout@v4

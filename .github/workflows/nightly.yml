@@ -1,5 +1,6 @@
-# Each night: tries the newest whatsmeow, before an upgrade is urgent (the summary of a run says what failed). Tests too long for the gate run as well.
-name: newest whatsmeow
+# Runs each night: the checks that are too slow for the gate, and the tests with the newest whatsmeow, so that a breaking change is
+# noticed before an upgrade is urgent.
+name: nightly
 on:
   schedule:
     - cron: "17 3 * * *"
@@ -12,11 +13,9 @@ jobs:
   newest:
     runs-on: ubuntu-latest
     timeout-minutes: 60
-    env:
-      TEST_ALL: 1 # with the tests that the gate leaves out
     container:
       image: debian:12
-      options: --privileged # tests make network namespaces
+      options: --privileged # tests create network namespaces
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make gcc libc6-dev
       - uses: actions/checkout@v4
@@ -35,7 +34,7 @@ jobs:
     timeout-minutes: 30
     container:
       image: debian:12
-      options: --privileged # the test makes a Debian of its own
+      options: --privileged # the test bootstraps a Debian system
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make
       - uses: actions/checkout@v4
@@ -46,38 +45,28 @@ jobs:
           check-latest: true
       - run: make release-test
 
-  containers:
+  test-all:
     runs-on: ubuntu-latest
-    timeout-minutes: 45
+    timeout-minutes: 90
     env:
-      TEST_ALL: 1 # has Docker build the images
+      TEST_ALL: 1 # compose-test builds the images with Docker
     container:
       image: debian:12
       options: --privileged # a Docker daemon runs in it
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make gcc libc6-dev
       - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0 # the upgrade test builds the previous release from the history
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/setup-go@v5
         with:
           go-version: 1.26.x
           check-latest: true
-      - run: make compose-test
-
-  upgrade:
-    runs-on: ubuntu-latest
-    timeout-minutes: 20
-    env:
-      TEST_ALL: 1
-    steps:
-      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
         with:
-          fetch-depth: 0 # the test builds the previous release from the history
-      - uses: actions/setup-go@v5
-        with:
-          go-version: 1.26.x
-          check-latest: true
-      - run: deploy/install.sh postgres && go test ./bench/endtoend -run TestUpgradeFrom
+          node-version: 20
+      - run: make test-all
 
   kubernetes:
     runs-on: ubuntu-latest
