@@ -21,9 +21,7 @@ func (r *Router) forward(q *call.Call, address string) (a call.Answer, result ou
 	var err error
 	switch {
 	case q.Action.Is&call.Long != 0:
-		if a, err = r.follow(q, address); a.Status == http.StatusBadRequest && dropEpoch(q) {
-			a, err = r.follow(q, address)
-		}
+		a, err = r.follow(q, address)
 	case q.File != nil:
 		a, err = r.passFile(q, address)
 	default:

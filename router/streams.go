@@ -7,7 +7,6 @@ import (
 	"io"
 	"net/http"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -171,16 +170,6 @@ func (r *Router) openStream(ctx context.Context, q *call.Call, _ account.Session
 	return streamOf(r.streamed.Follow(feed, after, typesOf(q)))
 }
 
-// dropEpoch has Last-Event-ID name an event by its number alone, as nodes of 700ff08 do. It returns false if that is so already.
-func dropEpoch(q *call.Call) bool {
-	sequence, epoch, err := sse.ParseID(q.Arg(call.LastEvent))
-	if err != nil || epoch == (ownership.Token{}) {
-		return false
-	}
-	q.Set(call.LastEvent, strconv.FormatInt(sequence, 10))
-	return true
-}
-
 const eventStream = "text/event-stream" // a media type
 
 // mostPassed returns how many streams may come from other nodes at a time, and how many may go to them. Each takes a connection, and
@@ -223,7 +212,7 @@ func (r *Router) follow(q *call.Call, address string) (a call.Answer, err error)
 		a.Body, err = io.ReadAll(io.LimitReader(answer.Body, int64(r.cfg.Limits.Header)))
 		return a, err
 	}
-	a.Type, a.Stream = eventStream, passOn(answer.Body, end) // nodes of 700ff08 say another type
+	a.Type, a.Stream = eventStream, passOn(answer.Body, end)
 	return a, nil
 }
 
@@ -270,9 +259,6 @@ func (r *Router) serveExchange(w http.ResponseWriter, request *http.Request) {
 	if !ok {
 		http.NotFound(w, request)
 		return
-	}
-	if form, _ := admin.QRForm(q); q.Action.Is&call.Picture != 0 && form != "" { // as nodes of 700ff08 ask for the code
-		q.Action = r.table.Numbered(readCode)
 	}
 	isLong := q.Action.Is&call.Long != 0
 	if isLong {

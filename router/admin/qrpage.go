@@ -28,7 +28,7 @@ const qrRefresh = 2
 // text, or a browser with a page. The owner answers with JSON, or with the code as text.
 func (d *Desk) QRCode(code *call.Action, hasPage bool) func(context.Context, *call.Call) call.Answer {
 	return func(_ context.Context, q *call.Call) call.Answer {
-		form, isPage := QRForm(q)
+		form, isPage := qrForm(q)
 		if form != "" && form != "png" && form != "raw" {
 			return q.Refuse(codes.InvalidRequest, "format must be png or raw")
 		}
@@ -47,8 +47,8 @@ func (d *Desk) QRCode(code *call.Action, hasPage bool) func(context.Context, *ca
 	}
 }
 
-// QRForm returns the form in which a caller wants a QR code: "" is JSON, or a page.
-func QRForm(q *call.Call) (form string, isPage bool) {
+// qrForm returns the form in which a caller wants a QR code: "" is JSON, or a page.
+func qrForm(q *call.Call) (form string, isPage bool) {
 	form, accept := q.Arg("format"), q.Arg(call.Accept)
 	switch {
 	case form != "":

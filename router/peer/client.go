@@ -78,9 +78,6 @@ func (c *Client) Ask(address string, q *call.Call) (call.Answer, error) {
 	if err != nil {
 		return call.Answer{}, &failure{meaning(err), ErrUnsent}
 	}
-	if to.previous && len(q.Args) > 0 {
-		return c.askByHTTP(address, q)
-	}
 	p := c.pool.calls.Get().(*pending)
 	defer c.pool.putBack(p)
 	switch err := to.ask(p, q, time.Until(q.Deadline)-c.cfg.Reserve); err {
@@ -253,18 +250,11 @@ func (p *pool) connect(address string) (*stream, error) {
 		return nil, err
 	}
 	in := bufio.NewReaderSize(conn, streamBuffer)
-	err = upgrade(conn, in, address, streamPath)
-	refused, previous := errors.AsType[*upgradeError](err)
-	if previous = previous && refused.status == http.StatusNotFound; previous {
-		err = upgrade(conn, in, address, previousPath)
-	}
-	if err != nil {
+	if err := upgrade(conn, in, address, streamPath); err != nil {
 		_ = conn.Close()
 		return nil, err
 	}
-	s := newStream(conn, in, p.limit)
-	s.previous = previous
-	return s, nil
+	return newStream(conn, in, p.limit), nil
 }
 
 // putBack keeps a pending call for another one, without the space of a large answer.

@@ -8,7 +8,6 @@
 //	report.go      reports, which need no answer
 //	alive.go       connections that last for as long as a process lives
 //	server.go      the other end of all of them
-//	previous.go    what nodes of the release before get
 //
 // DESIGN.md says why it is so.
 package peer

@@ -21,15 +21,16 @@ import (
 //	a report      as a call, with action 255, number 0 and no body; it is not answered (report.go)
 //	an answer     status (2), count of headers (1), of each: length (1), name, length (2), value; body
 //
-// A change of the layout takes another path (server.go). Nodes of 700ff08 send and take calls without arguments (previous.go).
+// A change of the layout takes another path (server.go).
 const (
 	report = 255 // action of a frame that reports
 
-	frameHead  = 8
-	callHead   = 17
-	answerHead = 3
-	mostShort  = 255       // bytes of a key, an ID or a name, whose length is one byte
-	mostArgs   = 1<<16 - 1 // bytes of all arguments
+	frameHead    = 8
+	callHead     = 17
+	argsLengthAt = callHead - 2 // offset of the length of the arguments in a call
+	answerHead   = 3
+	mostShort    = 255       // bytes of a key, an ID or a name, whose length is one byte
+	mostArgs     = 1<<16 - 1 // bytes of all arguments
 
 	promptSpace = 4 << 10 // bytes that are made for a frame before any of them has come
 )
@@ -45,24 +46,21 @@ func fits(q *call.Call) bool {
 	return len(q.Body) <= mostSpare && len(q.Key) <= mostShort && len(q.RequestID) <= mostShort && size <= mostArgs
 }
 
-// appendCall appends the frame of a call that fits. left is the time until its caller gives up. isPrevious: for a node of 700ff08.
-func appendCall(b []byte, number uint32, q *call.Call, left time.Duration, isPrevious bool) []byte {
+// appendCall appends the frame of a call that fits. left is the time until its caller gives up.
+func appendCall(b []byte, number uint32, q *call.Call, left time.Duration) []byte {
 	begin := len(b)
 	b = binary.BigEndian.AppendUint32(append(b, 0, 0, 0, 0), number)
 	b = append(b, q.Action.Number)
 	b = binary.BigEndian.AppendUint64(b, uint64(q.Cliente))
 	b = binary.BigEndian.AppendUint32(b, uint32(max(0, left.Milliseconds())))
-	b = append(b, byte(len(q.Key)), byte(len(q.RequestID)))
-	if !isPrevious {
-		b = append(b, 0, 0)
-	}
+	b = append(b, byte(len(q.Key)), byte(len(q.RequestID)), 0, 0)
 	b = append(append(b, q.Key...), q.RequestID...)
 	if args := len(b); len(q.Args) > 0 {
 		for _, a := range q.Args {
 			b = append(append(b, byte(len(a.Name))), a.Name...)
 			b = append(binary.BigEndian.AppendUint16(b, uint16(len(a.Value))), a.Value...)
 		}
-		binary.BigEndian.PutUint16(b[begin+frameHead+previousHead:], uint16(len(b)-args))
+		binary.BigEndian.PutUint16(b[begin+frameHead+argsLengthAt:], uint16(len(b)-args))
 	}
 	b = append(b, q.Body...)
 	binary.BigEndian.PutUint32(b[begin:], uint32(len(b)-begin-frameHead))
@@ -77,19 +75,12 @@ type asked struct {
 }
 
 // parseCall takes a frame apart, without its head. Only the body refers to the frame's bytes.
-func parseCall(b []byte, isPrevious bool) (q asked, err error) {
-	head, args := callHead, 0
-	if isPrevious {
-		head = previousHead
-	}
-	if len(b) < head {
+func parseCall(b []byte) (q asked, err error) {
+	if len(b) < callHead {
 		return q, errFrame
 	}
-	if !isPrevious {
-		args = int(binary.BigEndian.Uint16(b[previousHead:]))
-	}
-	key, id := int(b[13]), int(b[14])
-	if len(b) < head+key+id+args {
+	key, id, args := int(b[13]), int(b[14]), int(binary.BigEndian.Uint16(b[argsLengthAt:]))
+	if len(b) < callHead+key+id+args {
 		return q, errFrame
 	}
 	q.number, q.Cliente = b[0], ownership.Cliente(binary.BigEndian.Uint64(b[1:]))
@@ -97,7 +88,7 @@ func parseCall(b []byte, isPrevious bool) (q asked, err error) {
 		return q, fmt.Errorf("%w: cliente %d", errFrame, q.Cliente)
 	}
 	q.left = time.Duration(binary.BigEndian.Uint32(b[9:])) * time.Millisecond
-	b = b[head:]
+	b = b[callHead:]
 	q.Key, q.RequestID = string(b[:key]), string(b[key:key+id])
 	b = b[key+id:]
 	for list := b[:args]; len(list) > 0; {

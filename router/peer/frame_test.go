@@ -30,14 +30,11 @@ func TestFrames(t *testing.T) {
 		for range rapid.IntRange(0, 3).Draw(t, "arguments") {
 			sent.Args = append(sent.Args, call.Arg{Name: text(mostShort, "name"), Value: text(1000, "value")})
 		}
-		for _, isPrevious := range []bool{false, true} {
-			in := bufio.NewReader(bytes.NewReader(appendCall([]byte{}, number, &sent, left, isPrevious)))
-			got, err := parseCall(frameOf(t, in, number), isPrevious)
-			if err != nil || got.number != sent.Action.Number || got.Cliente != sent.Cliente || got.left != left || got.Key != sent.Key ||
-				got.RequestID != sent.RequestID || !bytes.Equal(got.Body, sent.Body) || !slices.Equal(got.Args, sent.Args) {
-				t.Errorf("%+v became %+v, %v", sent, got, err)
-			}
-			sent.Args = nil // which the previous release has not
+		in := bufio.NewReader(bytes.NewReader(appendCall([]byte{}, number, &sent, left)))
+		got, err := parseCall(frameOf(t, in, number))
+		if err != nil || got.number != sent.Action.Number || got.Cliente != sent.Cliente || got.left != left || got.Key != sent.Key ||
+			got.RequestID != sent.RequestID || !bytes.Equal(got.Body, sent.Body) || !slices.Equal(got.Args, sent.Args) {
+			t.Errorf("%+v became %+v, %v", sent, got, err)
 		}
 		said := call.Answer{
 			Status: rapid.IntRange(200, 599).Draw(t, "status"), Body: rapid.SliceOf(rapid.Byte()).Draw(t, "answer"),
@@ -45,7 +42,7 @@ func TestFrames(t *testing.T) {
 			Location: text(300, "location"), Report: text(100, "report"), Replayed: rapid.Bool().Draw(t, "replayed"),
 			Started: rapid.Bool().Draw(t, "started"),
 		}
-		in := bufio.NewReader(bytes.NewReader(appendAnswer([]byte("before"), number, &said)[len("before"):]))
+		in = bufio.NewReader(bytes.NewReader(appendAnswer([]byte("before"), number, &said)[len("before"):]))
 		if heard, err := parseAnswer(frameOf(t, in, number)); err != nil || !reflect.DeepEqual(heard, said) {
 			t.Errorf("%+v became %+v, %v", said, heard, err)
 		}
@@ -71,7 +68,7 @@ func frameOf(t rapid.TB, in *bufio.Reader, want uint32) []byte {
 func TestMalformedFrames(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		frame := rapid.SliceOf(rapid.Byte()).Draw(t, "frame")
-		if a, err := parseCall(frame, rapid.Bool().Draw(t, "previous")); err != nil && !errors.Is(err, errFrame) || err == nil && a.Cliente < 1 {
+		if a, err := parseCall(frame); err != nil && !errors.Is(err, errFrame) || err == nil && a.Cliente < 1 {
 			t.Errorf("%+v, %v", a, err)
 		}
 		if _, err := parseAnswer(frame); err != nil && !errors.Is(err, errFrame) {

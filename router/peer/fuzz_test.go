@@ -75,8 +75,8 @@ func FuzzIntroductionByUs(f *testing.F) {
 func FuzzFrames(f *testing.F) {
 	q := &call.Call{Action: &call.Action{Number: 1}, Cliente: 51, Key: "key", RequestID: "id", Body: []byte("{}"),
 		Args: []call.Arg{{Name: "number", Value: "1"}}}
-	f.Add(appendCall(nil, 1, q, time.Second, false))
-	f.Add(appendCall(nil, 0, &call.Call{Action: reportAction, Cliente: 51, Key: "key"}, 0, true))
+	f.Add(appendCall(nil, 1, q, time.Second))
+	f.Add(appendCall(nil, 0, &call.Call{Action: reportAction, Cliente: 51, Key: "key"}, 0))
 	f.Add(appendAnswer(nil, 1, &call.Answer{Status: 200, Owner: "n2", Body: []byte("{}")}))
 	f.Add([]byte("\xff\xff\xff\xff\x00\x00\x00\x01"))
 	f.Add([]byte("\x00\x00\x00\x0f\x00\x00\x00\x01\x00\x00\x00\x00\x00\x00\x00\x00\x33\x00\x00\x00\x00\xff\xff"))
@@ -93,13 +93,12 @@ func FuzzFrames(f *testing.F) {
 		if err != nil {
 			return
 		}
-		if q, err := parseCall(frame, false); err == nil {
+		if q, err := parseCall(frame); err == nil {
 			q.Action = &call.Action{Number: q.number}
-			if again := appendCall(nil, number, &q.Call, q.left, false); !bytes.Equal(again, b[:frameHead+length]) {
+			if again := appendCall(nil, number, &q.Call, q.left); !bytes.Equal(again, b[:frameHead+length]) {
 				t.Errorf("%q is %+v, which is %q", b, q, again)
 			}
 		}
-		_, _ = parseCall(frame, true)
 		_, _ = parseAnswer(frame)
 	})
 }

@@ -44,7 +44,7 @@ func (c *Client) Report(address string, cliente ownership.Cliente, key string) {
 	c.pool.mu.Unlock()
 	if s != nil {
 		q := &call.Call{Action: reportAction, Cliente: cliente, Key: key}
-		if _, ok := s.out.add(false, func(b []byte) []byte { return appendCall(b, 0, q, 0, s.previous) }); ok {
+		if _, ok := s.out.add(false, func(b []byte) []byte { return appendCall(b, 0, q, 0) }); ok {
 			return
 		}
 	}

@@ -93,9 +93,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set(HeaderIncarnation, s.cfg.Incarnation)
 		s.takeOver(w, &s.alive, func(c net.Conn) { _, _ = io.Copy(io.Discard, c) })
 	case streamPath:
-		s.takeOver(w, &s.streams, func(c net.Conn) { s.serveFrames(c, false) })
-	case previousPath:
-		s.takeOver(w, &s.streams, func(c net.Conn) { s.serveFrames(c, true) })
+		s.takeOver(w, &s.streams, s.serveFrames)
 	case reportPath:
 		if c, err := ownership.ParseCliente(r.Header.Get(headerCliente)); err == nil {
 			s.cfg.Reported(c, r.Header.Get(headerKey))
@@ -108,7 +106,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		}
 		fallthrough
 	default:
-		if offer(w); s.cfg.Exchange == nil {
+		if s.cfg.Exchange == nil {
 			http.NotFound(w, r)
 			return
 		}
@@ -157,7 +155,7 @@ type received struct {
 }
 
 // serveFrames serves calls until the connection ends, or until held.close; calls under way are still answered.
-func (s *Server) serveFrames(c net.Conn, isPrevious bool) {
+func (s *Server) serveFrames(c net.Conn) {
 	out := newBatcher(c)
 	var writing, serving sync.WaitGroup
 	writing.Go(func() {
@@ -167,7 +165,7 @@ func (s *Server) serveFrames(c net.Conn, isPrevious bool) {
 	})
 	in := bufio.NewReaderSize(c, streamBuffer)
 	for slots := make(chan struct{}, mostCalls); ; {
-		q, err := s.read(in, isPrevious)
+		q, err := s.read(in)
 		if err != nil {
 			break
 		}
@@ -194,7 +192,7 @@ func (s *Server) serveFrames(c net.Conn, isPrevious bool) {
 }
 
 // read reads the next call.
-func (s *Server) read(in *bufio.Reader, isPrevious bool) (*received, error) {
+func (s *Server) read(in *bufio.Reader) (*received, error) {
 	number, length, err := readHead(in, callHead+2*mostShort+mostArgs+mostSpare)
 	if err != nil {
 		return nil, err
@@ -207,7 +205,7 @@ func (s *Server) read(in *bufio.Reader, isPrevious bool) (*received, error) {
 	if q.frame, err = readRest(in, length, q.frame); err != nil {
 		return nil, err
 	}
-	q.asked, err = parseCall(q.frame, isPrevious)
+	q.asked, err = parseCall(q.frame)
 	return q, err
 }
 

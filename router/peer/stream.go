@@ -16,11 +16,10 @@ import (
 //
 // Half of what a hop costs are system calls, which the calls of a stream share. Where a stream is full, calls go by HTTP.
 type stream struct {
-	conn     net.Conn
-	in       *bufio.Reader
-	out      *batcher
-	limit    int  // bytes of an answer
-	previous bool // to a node of 700ff08
+	conn  net.Conn
+	in    *bufio.Reader
+	out   *batcher
+	limit int // bytes of an answer
 
 	mu      sync.Mutex // guards what follows
 	last    uint32     // number of the last call
@@ -67,7 +66,7 @@ func (s *stream) ask(p *pending, q *call.Call, left time.Duration) error {
 	if !ok {
 		return errNoStream
 	}
-	batch, ok := s.out.add(alone, func(b []byte) []byte { return appendCall(b, number, q, left, s.previous) })
+	batch, ok := s.out.add(alone, func(b []byte) []byte { return appendCall(b, number, q, left) })
 	if !ok {
 		if s.take(number) == nil { // it was ended meanwhile: pending is pooled, so done must be empty
 			<-p.done

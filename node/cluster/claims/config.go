@@ -77,8 +77,6 @@ type Config struct {
 	Unasked      time.Duration
 	// IsPaired looks in the store for the account's credentials. It is called only when MostUnpaired is reached.
 	IsPaired func(ctx context.Context, c ownership.Cliente) (bool, error)
-	// NeedsRow reports whether rows of accounts that were never paired must be kept. Nil means that they need not.
-	NeedsRow func(ctx context.Context) (bool, error)
 
 	// Random returns the jitter for an account's place in the queue and its pause after a failure. Nil means random values.
 	Random func(c ownership.Cliente) uint64

@@ -78,7 +78,7 @@ func New(ctx context.Context, c Config) *Keeper {
 		silentSince: time.Now(),
 		capacity:    capacity{most: c.Most, why: c.Full},
 		unpaired: unpaired{
-			most: c.MostUnpaired, unasked: cmp.Or(c.Unasked, unaskedFor), paired: c.IsPaired, needsRow: c.NeedsRow,
+			most: c.MostUnpaired, unasked: cmp.Or(c.Unasked, unaskedFor), paired: c.IsPaired,
 			entries: make(map[ownership.Cliente]*entry),
 		},
 	}
@@ -86,9 +86,6 @@ func New(ctx context.Context, c Config) *Keeper {
 		k.random = func(ownership.Cliente) uint64 { return rand.Uint64() }
 	}
 	k.setbacks.random = k.random
-	if c.NeedsRow == nil {
-		k.unpaired.needsRow = func(context.Context) (bool, error) { return false, nil }
-	}
 	k.metrics = newMetrics(c.Registry, k)
 	return k
 }

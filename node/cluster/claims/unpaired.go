@@ -28,8 +28,6 @@ type unpaired struct {
 	unasked time.Duration // how long an account is kept without a request
 	// paired looks in the store for the account's credentials. It is called only when the limit is reached.
 	paired func(ctx context.Context, c ownership.Cliente) (bool, error)
-	// needsRow reports whether another process may need the row of an account that was never paired (reconcile.Pairing).
-	needsRow func(ctx context.Context) (bool, error)
 
 	// entries holds the accounts that are not known to be paired. Keeper.mu guards it.
 	entries map[ownership.Cliente]*entry
@@ -142,11 +140,7 @@ func (k *Keeper) forsake(en *entry, hold *ownership.Hold, cause error) {
 	}
 	ctx, cancel := context.WithTimeout(k.ctx, k.timing.RenewTimeout)
 	defer cancel()
-	needed, err := k.unpaired.needsRow(ctx)
-	if err == nil && !needed {
-		err = k.fences.Forsake(ctx, hold.Cliente(), hold.Token())
-	}
-	if err != nil {
+	if err := k.fences.Forsake(ctx, hold.Cliente(), hold.Token()); err != nil {
 		k.log.Warn("what is stored of a cliente that was never paired was not deleted", "cliente", hold.Cliente(), "err", err)
 	}
 }

@@ -141,30 +141,6 @@ func TestFaultB6Unasked(t *testing.T) {
 	})
 }
 
-// TestFaultB6NeededRowsStay: the end of a session doesn't delete a row that a node of the previous release may be about to pair.
-func TestFaultB6NeededRowsStay(t *testing.T) {
-	k := newKeeperTest(t)
-	needed := make(chan bool, 2)
-	needed <- true
-	needed <- false
-	k.unpaired.needsRow = func(context.Context) (bool, error) { return <-needed, nil }
-	for i, c := range []ownership.Cliente{1, 2} { // the second account's deletion shows that the first one's would have happened by now
-		if _, _, err := k.Session(k.ctx, c); err != nil {
-			t.Fatal(err)
-		}
-		k.mu.Lock()
-		k.entries[c].used = time.Now().Add(-time.Hour)
-		k.mu.Unlock()
-		k.sessions.At(i).End(account.ErrPairingExpired)
-		k.eventually(t, func() bool { return len(needed) == 1-i })
-	}
-	k.eventually(t, func() bool {
-		k.fences.Mu.Lock()
-		defer k.fences.Mu.Unlock()
-		return slices.Equal(k.fences.Forsaken, []ownership.Cliente{2})
-	})
-}
-
 // A restored account that has been deleted in the meantime is released at once, because no request asked for it.
 func TestRestoredInVain(t *testing.T) {
 	k := newKeeperTest(t)

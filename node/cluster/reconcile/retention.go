@@ -50,8 +50,7 @@ type Retention struct {
 	Events    time.Duration // retention of events; 0: forever
 	Keeper    *claims.Keeper
 	Placement *placement.Placement
-	Owned     func(c ownership.Cliente) bool          // reports whether any node owns the account
-	NeedsRow  func(ctx context.Context) (bool, error) // see Pairing.NeedsRow
+	Owned     func(c ownership.Cliente) bool // reports whether any node owns the account
 	Store     interface {
 		ForgetTexts(ctx context.Context, age time.Duration, limit int) (int64, error)
 		ForgetSends(ctx context.Context, age time.Duration, limit int) (int64, error)
@@ -188,9 +187,6 @@ func (r *Retention) forsake(ctx context.Context) error {
 
 // forsakeSome returns the next accounts after last that were never paired, and deletes those without an owner.
 func (r *Retention) forsakeSome(ctx context.Context, last ownership.Cliente) ([]store.Unpaired, error) {
-	if needed, err := r.NeedsRow(ctx); err != nil || needed {
-		return nil, err
-	}
 	some, err := r.Store.NeverPaired(ctx, unpairedMaxAge, last, cleanBatch)
 	if err != nil {
 		return nil, err

@@ -35,7 +35,6 @@ type fakeStore struct {
 	err      error
 	calls    int
 	keep     time.Duration
-	needed   bool // another process needs the rows of unpaired accounts
 }
 
 func (f *fakeStore) ForgetSends(_ context.Context, age time.Duration, limit int) (int64, error) {
@@ -138,12 +137,6 @@ func (f *fakeStore) ForgetNotes(context.Context, time.Duration) (int64, error) {
 	return n, f.err
 }
 
-func (f *fakeStore) needsRow(context.Context) (bool, error) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	return f.needed, nil
-}
-
 func (f *fakeStore) with(change func()) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -160,9 +153,8 @@ func withRetention(
 		m := &moverTest{Node: l, changed: &notify.Change{}}
 		c := &Retention{Node: "n1", Keep: keep, Events: 7 * 24 * time.Hour,
 			Keeper: l.Keeper, Placement: &placement.Placement{Config: placement.Config{Orders: m}}, Store: f,
-			Owned:    func(c ownership.Cliente) bool { return c == 7 },
-			NeedsRow: f.needsRow,
-			Log:      slog.New(slog.NewTextHandler(&lines, nil)), Metrics: NewMetrics(prometheus.NewRegistry())}
+			Owned: func(c ownership.Cliente) bool { return c == 7 },
+			Log:   slog.New(slog.NewTextHandler(&lines, nil)), Metrics: NewMetrics(prometheus.NewRegistry())}
 		c.Placement.Place([]string{"n1"}, nil)
 		ctx, cancel := context.WithCancel(context.Background())
 		done := make(chan struct{})

@@ -65,7 +65,6 @@ type assembly struct {
 	endpoints    []string          // etcd's
 	binding      *liveness.Binding // of etcd and the store
 	ownEtcd      ownEtcd           // set with binding
-	rows         reconcile.Pairing
 	leaseMetrics *liveness.Metrics
 	refused      prometheus.Counter // values that the store does not take
 

@@ -60,7 +60,6 @@ func (a *assembly) seeds() []string {
 // own builds what owns clientes: the keeper under this node's lease, with what it must know of other nodes.
 func (a *assembly) own(public, peerAddress string) {
 	o := a.o
-	a.rows = reconcile.Pairing{Members: a.view.Members, Riders: a.store.Riders, Fresh: o.Timing.Vouch}
 	peerTLS := o.peerClient()
 	a.detector = &takeover.Detector{
 		Node: o.Name, Timing: o.Timing, Records: a.view, Accuse: a.etcd.Accuse, Log: o.Log,
@@ -79,7 +78,7 @@ func (a *assembly) own(public, peerAddress string) {
 		},
 		Start: a.start,
 		Most:  a.files.sessions, Full: a.files.errFull(),
-		MostUnpaired: o.MaxUnpaired, IsPaired: a.store.Paired, NeedsRow: a.rows.NeedsRow,
+		MostUnpaired: o.MaxUnpaired, IsPaired: a.store.Paired,
 		Changed: a.changed, Registry: a.registry, Log: o.Log,
 	})
 	a.leaser = liveness.New(liveness.Config{
@@ -118,8 +117,7 @@ func (a *assembly) place() {
 	a.retention = &reconcile.Retention{
 		Node: o.Name, Keep: o.Retention, Events: o.EventsRetention,
 		Keeper: a.keeper, Placement: a.placement, Store: a.store, Log: o.Log, Metrics: moves,
-		Owned:    func(c ownership.Cliente) bool { _, ok := a.view.Owner(c); return ok },
-		NeedsRow: a.rows.NeedsRow,
+		Owned: func(c ownership.Cliente) bool { _, ok := a.view.Owner(c); return ok },
 	}
 	a.offline = newOffline(a.registry, a.accounts, func() bool {
 		node, ok := a.placement.Home(0)

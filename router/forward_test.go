@@ -3,8 +3,6 @@ package router
 import (
 	"io"
 	"net"
-	"net/http"
-	"net/http/httptest"
 	"strings"
 	"testing"
 	"time"
@@ -13,21 +11,7 @@ import (
 	"session-manager/router/call"
 )
 
-// What nodes of 700ff08 ask, and how they answer.
-
-// Such a node asks by HTTP before it has a stream. It draws the picture of a QR code itself, from the code.
-func TestTheCodeIsAskedByHTTP(t *testing.T) {
-	two := owner(t, nil)
-	two.world.session = newFakeSession(account.Snapshot{State: account.QRRequired, QR: "2@code", QRExpires: time.Now().Add(time.Minute)})
-	for path, accept := range map[string]string{"/qr-code?format=raw": "", "/qr-code?format=png": "", "/qr": "image/png"} {
-		got := ask(t, "GET", "http://"+two.peer+path, "", cliente, "Accept: "+accept)
-		if got.code != 200 || got.body != "2@code" {
-			t.Errorf("%s: %d %s", path, got.code, got.body)
-		}
-	}
-}
-
-// Such an owner says text/plain of a stream of events, and a browser would never connect again.
+// A forwarded stream has the type text/event-stream whatever the owner says. A browser would not reconnect otherwise.
 func TestTypeOfAPassedStream(t *testing.T) {
 	address, _ := stub(t, func(c net.Conn) {
 		_, _ = io.WriteString(c, "HTTP/1.1 200 OK\r\nX-Session-Owner: n2\r\nContent-Type: text/plain; charset=utf-8\r\nContent-Length: 0\r\n\r\n")
@@ -35,23 +19,6 @@ func TestTypeOfAPassedStream(t *testing.T) {
 	one := start(t, elsewhere(address), nil)
 	if got := ask(t, "GET", "http://"+one.public+"/events", "", cliente); got.code != 200 || got.header.Get("Content-Type") != eventStream {
 		t.Errorf("%d %v", got.code, got.header)
-	}
-}
-
-// Such an owner knows the events of a stream by their numbers alone.
-func TestIDsOfEventsForThePreviousRelease(t *testing.T) {
-	previous := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		w.Header().Set("X-Session-Owner", "n2")
-		if id := r.Header.Get("Last-Event-ID"); id != "" && id != "7" {
-			w.WriteHeader(http.StatusBadRequest)
-		}
-	}))
-	defer previous.Close()
-	one := start(t, elsewhere(strings.TrimPrefix(previous.URL, "http://")), nil)
-	for id, want := range map[string]int{"7-1.77": 200, "7": 200, "x-1.77": 400} {
-		if got := ask(t, "GET", "http://"+one.public+"/events", "", cliente, "Last-Event-ID: "+id); got.code != want {
-			t.Errorf("%s: %d %s", id, got.code, got.body)
-		}
 	}
 }
 
