@@ -53,7 +53,7 @@ func allCutFromWhatsApp(ctx context.Context, w *world, r *Result) error {
 func allCut(ctx context.Context, w *world, r *Result, rules func(*cluster.Node) (out, in []string), overlaps int) error {
 	l := w.startLoad(w.o.Rate)
 	defer l.end()
-	if err := testkit.Sleep(ctx, warmUp); err != nil {
+	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
 		return err
 	}
 	before, err := w.ownedBy(ctx)

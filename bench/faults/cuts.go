@@ -28,7 +28,7 @@ func cutting(ctx context.Context, w *world, r *Result, overlaps int, rules func(
 	judge func(*aCut)) error {
 	l := w.startLoad(w.o.Rate)
 	defer l.end()
-	if err := testkit.Sleep(ctx, warmUp); err != nil {
+	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
 		return err
 	}
 	victim, its, err := w.busiest(ctx)

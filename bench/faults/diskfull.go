@@ -53,7 +53,7 @@ func fillDisk(dir string) (string, error) {
 func diskFull(ctx context.Context, w *world, r *Result) error {
 	l := w.startLoad(w.o.Rate)
 	defer l.end()
-	if err := testkit.Sleep(ctx, warmUp); err != nil {
+	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
 		return err
 	}
 	begun := time.Now()

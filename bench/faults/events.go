@@ -38,7 +38,7 @@ func events(ctx context.Context, w *world, r *Result) error {
 	w.letters = w.o.Rate
 	l := w.startLoad(max(w.o.Rate/5, 1))
 	defer l.end()
-	if err := testkit.Sleep(ctx, warmUp); err != nil {
+	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
 		return err
 	}
 	if err := w.killAgainAndAgain(ctx, r); err != nil {

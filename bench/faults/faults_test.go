@@ -18,7 +18,15 @@ import (
 	"session-manager/bench/testkit/upload"
 )
 
+// small runs a scenario at a reduced size, under make test-all only.
 func small(t *testing.T, name string, o Options) *Result {
+	t.Helper()
+	testbin.Slow(t)
+	return runScenario(t, name, o)
+}
+
+// runScenario runs a scenario, fails the test if an invariant was violated, and returns the result that was written as JSON.
+func runScenario(t *testing.T, name string, o Options) *Result {
 	t.Helper()
 	var out bytes.Buffer
 	o.Scenario, o.BinDir, o.Out, o.Verbose = name, built.Dir(t), &out, true
@@ -71,12 +79,14 @@ func (r *Result) figure(t *testing.T, name string) float64 {
 
 // The promises are kept, and the bad thing has really been done: clientes did change nodes.
 func TestKill(t *testing.T) {
-	lively(t, "kill", Options{Clientes: 9, Rate: 30}, map[string]float64{"READY elsewhere count": 3, "sends": 50})
+	r := runScenario(t, "kill", Options{Clientes: 9, Rate: 50, WarmUp: time.Second})
+	if moved, sends := r.figure(t, "READY elsewhere count"), r.figure(t, "sends"); moved < 3 || sends < 50 {
+		t.Errorf("%v accounts moved during %v sends, want at least 3 and 50", moved, sends)
+	}
 }
 
 // An import was killed, and the account went on where it was.
 func TestImport(t *testing.T) {
-	testbin.Slow(t)
 	r := small(t, "import", Options{Clientes: 3, Rate: 10, Rounds: 1, Many: 5000})
 	if r.figure(t, "imports killed") != 1 || r.figure(t, "sends") == 0 {
 		t.Errorf("it was too quiet: %s", r)
@@ -122,7 +132,6 @@ func TestCompareKinds(t *testing.T) {
 
 // Everything arrives at a webhook, though each of the bad things has really been done.
 func TestEvents(t *testing.T) {
-	testbin.Slow(t)
 	r := small(t, "events", Options{Clientes: 4, Rate: 20, Rounds: 1, For: 8 * time.Second, Many: 10})
 	if r.figure(t, "messages with an event") < 200 || r.figure(t, "calls that failed as ordered") < 10 || r.figure(t, "kills") != 1 ||
 		r.figure(t, "from an absent account's return to the webhook count") < 10 {
@@ -132,7 +141,6 @@ func TestEvents(t *testing.T) {
 
 // An endpoint that refuses some events, or all for a while, gets the others in order.
 func TestEndpointsThatRefuse(t *testing.T) {
-	testbin.Slow(t)
 	lively(t, "refused-events", Options{Rate: 25, For: 8 * time.Second}, map[string]float64{"messages refused": 1})
 	lively(t, "endpoint-away", Options{Clientes: 4, Rate: 20, For: 5 * time.Second},
 		map[string]float64{"messages while it was away": 50, "calls that it refused": 10})
@@ -141,7 +149,6 @@ func TestEndpointsThatRefuse(t *testing.T) {
 // A cut is a cut: a node that is left neither etcd nor the store loses its clientes. It runs in a
 // process of its own, which has the networks.
 func TestCutFromEtcdAndStore(t *testing.T) {
-	testbin.Slow(t)
 	if Inside() {
 		r := small(t, "cut-etcd-store", Options{Clientes: 9, Rate: 30, For: 10 * time.Second})
 		if n := r.figure(t, "its clientes"); n < 3 || r.figure(t, "of these logged in elsewhere") != n {
@@ -155,6 +162,7 @@ func TestCutFromEtcdAndStore(t *testing.T) {
 // runInside runs this test again, in its own network namespace.
 func runInside(t *testing.T, limit time.Duration) {
 	t.Helper()
+	testbin.Slow(t)
 	for _, tool := range []string{"ip", "nft", "nsenter"} {
 		if _, err := exec.LookPath(tool); err != nil || os.Geteuid() != 0 {
 			t.Skip("needs root, and Debian's iproute2, nftables and util-linux")
@@ -169,7 +177,6 @@ func runInside(t *testing.T, limit time.Duration) {
 
 // If a single node can't reach the store or WhatsApp, the others take all its clientes. If all nodes can't, nothing moves.
 func TestCutOffNodesLoseTheirClientes(t *testing.T) {
-	testbin.Slow(t)
 	if !Inside() {
 		runInside(t, 15*time.Minute)
 		return
@@ -186,6 +193,7 @@ func TestCutOffNodesLoseTheirClientes(t *testing.T) {
 
 // What is told is what was: the checks find what they are for when it is put before them.
 func TestChecksFindWhatTheyLookFor(t *testing.T) {
+	testbin.Slow(t)
 	o := Options{BinDir: built.Dir(t), Out: &bytes.Buffer{}}.filled(Options{Clientes: 2, Rate: 20})
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()

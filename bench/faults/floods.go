@@ -44,7 +44,7 @@ func oneKey(ctx context.Context, w *world, r *Result) error {
 	entry := all[slices.IndexFunc(all, func(n *cluster.Node) bool { return n != owner })]
 	p := w.probe(others, entry.Client)
 	defer p.end()
-	if err := testkit.Sleep(ctx, warmUp); err != nil {
+	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
 		return err
 	}
 	waits, _ := p.since()
@@ -154,7 +154,7 @@ func unpairedFlood(ctx context.Context, w *world, r *Result) error {
 	defer l.end()
 	p := w.probe(w.clientes, w.balancer.Client)
 	defer p.end()
-	if err := testkit.Sleep(ctx, warmUp); err != nil {
+	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
 		return err
 	}
 	p.since()

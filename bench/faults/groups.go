@@ -68,7 +68,7 @@ func groupCreate(ctx context.Context, w *world, r *Result) error {
 			named[id] = its[i]
 		}
 		w.o.say("round %d: %d groups while %s was killed", round+1, len(its), victim.Name())
-		if err := testkit.Sleep(ctx, warmUp); err != nil { // accounts may not log in too often
+		if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil { // accounts may not log in too often
 			return err
 		}
 	}

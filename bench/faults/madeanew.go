@@ -21,7 +21,7 @@ func alone(_ Options, c *cluster.Options) error {
 func madeAnew(ctx context.Context, w *world, r *Result) error {
 	l := w.startLoad(w.o.Rate)
 	defer l.end()
-	if err := testkit.Sleep(ctx, warmUp); err != nil {
+	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
 		return err
 	}
 	node := w.Nodes()[0]
@@ -42,7 +42,7 @@ func madeAnew(ctx context.Context, w *world, r *Result) error {
 		w.ready(ctx, r)
 		returned = append(returned, time.Since(begun))
 		w.o.say("round %d: back after %v", round+1, time.Since(begun).Round(time.Millisecond))
-		if err := testkit.Sleep(ctx, 2*warmUp); err != nil { // callers get through what they could not send
+		if err := testkit.Sleep(ctx, 2*w.o.WarmUp); err != nil { // callers get through what they could not send
 			return err
 		}
 	}

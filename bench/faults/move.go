@@ -20,7 +20,7 @@ const mostMoved = 30
 func move(ctx context.Context, w *world, r *Result) error {
 	l := w.startLoad(w.o.Rate)
 	defer l.end()
-	if err := testkit.Sleep(ctx, warmUp); err != nil {
+	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
 		return err
 	}
 	from, its, err := w.busiest(ctx)

@@ -33,7 +33,7 @@ func etcdRestarted(ctx context.Context, w *world, r *Result) error {
 func etcdAway(ctx context.Context, w *world, r *Result, stop, start func(*cluster.Etcd) error) error {
 	l := w.startLoad(w.o.Rate)
 	defer l.end()
-	if err := testkit.Sleep(ctx, warmUp); err != nil {
+	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
 		return err
 	}
 	begun := time.Now()
@@ -72,7 +72,7 @@ func postgresKilled(ctx context.Context, w *world, r *Result) error {
 func postgresAway(ctx context.Context, w *world, r *Result, stop func()) error {
 	l := w.startLoad(w.o.Rate)
 	defer l.end()
-	if err := testkit.Sleep(ctx, warmUp); err != nil {
+	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
 		return err
 	}
 	begun := time.Now()

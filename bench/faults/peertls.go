@@ -26,7 +26,7 @@ func peerTLS(ctx context.Context, w *world, r *Result) error {
 	authority.Issue(cert, key, 24*time.Hour)
 	l := w.startLoad(w.o.Rate)
 	defer l.end()
-	if err := testkit.Sleep(ctx, warmUp); err != nil {
+	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
 		return err
 	}
 	begun, bad := time.Now(), 0

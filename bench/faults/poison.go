@@ -41,7 +41,7 @@ func poison(ctx context.Context, w *world, r *Result) error {
 	w.clientes = w.clientes[:len(w.clientes)-1] // it is none of those who are to notice nothing
 	l := w.startLoad(w.o.Rate)
 	defer l.end()
-	if err := testkit.Sleep(ctx, warmUp); err != nil {
+	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
 		return err
 	}
 	s := w.supervise(ctx)

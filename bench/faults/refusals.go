@@ -26,7 +26,7 @@ func refusedEvents(ctx context.Context, w *world, r *Result) error {
 		return err
 	}
 	defer hook.Close()
-	if err := testkit.Sleep(ctx, warmUp); err != nil {
+	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
 		return err
 	}
 	var all load

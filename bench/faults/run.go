@@ -32,6 +32,7 @@ type Options struct {
 	Clientes int           // paired at the beginning, of all nodes together
 	Rate     int           // sends a second; negative: none
 	For      time.Duration // how long the fault lasts
+	WarmUp   time.Duration // load before the fault, and again after recovery
 	Rounds   int           // how often it is done
 	PauseMin time.Duration // of the scenario pause
 	PauseMax time.Duration
@@ -162,6 +163,7 @@ func (o Options) filled(d Options) Options {
 	fill(&o.Clientes, d.Clientes, 300)
 	fill(&o.Rate, d.Rate, 50)
 	fill(&o.For, d.For, 20*time.Second)
+	fill(&o.WarmUp, 3*time.Second)
 	fill(&o.Rounds, d.Rounds, 1)
 	fill(&o.PauseMin, d.PauseMin, time.Second)
 	fill(&o.PauseMax, d.PauseMax, time.Minute)

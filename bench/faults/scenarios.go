@@ -13,10 +13,8 @@ import (
 	"session-manager/node/ownership"
 )
 
-const (
-	warmUp     = 3 * time.Second // of load before the fault, and after all is well again
-	returnWait = 2 * time.Minute // for a node to be back on every ring, or a session READY
-)
+// returnWait bounds the wait for a node to be back on every ring, or for a session to be READY.
+const returnWait = 2 * time.Minute
 
 // scenarios are the rows of what was promised, at their full sizes.
 var scenarios = map[string]scenario{
@@ -171,7 +169,7 @@ func (w *world) ready(ctx context.Context, r *Result) {
 
 // finish ends the load and checks everything.
 func (w *world) finish(ctx context.Context, r *Result, l *load, failures int, worst time.Duration, overlaps int) error {
-	if err := testkit.Sleep(ctx, warmUp); err != nil {
+	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
 		return err
 	}
 	l.end()
@@ -184,7 +182,7 @@ func (w *world) finish(ctx context.Context, r *Result, l *load, failures int, wo
 func rolling(ctx context.Context, w *world, r *Result) error {
 	l := w.startLoad(w.o.Rate)
 	defer l.end()
-	if err := testkit.Sleep(ctx, warmUp); err != nil {
+	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
 		return err
 	}
 	begun, bad := time.Now(), 0
@@ -205,7 +203,7 @@ func pause(ctx context.Context, w *world, r *Result) error {
 	r.tell("seed", float64(w.o.Seed), "")
 	l := w.startLoad(w.o.Rate)
 	defer l.end()
-	if err := testkit.Sleep(ctx, warmUp); err != nil {
+	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
 		return err
 	}
 	moved := 0

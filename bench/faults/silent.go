@@ -31,7 +31,7 @@ var reads = []string{"/status", "/api/session-manager/sessions/sender_%d", "/qr-
 func ownerSilent(ctx context.Context, w *world, r *Result) error {
 	l := w.startLoad(w.o.Rate)
 	defer l.end()
-	if err := testkit.Sleep(ctx, warmUp); err != nil {
+	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
 		return err
 	}
 	b := &readings{kinds: make(map[string]int), resumed: make(map[string]time.Time)}

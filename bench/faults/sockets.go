@@ -43,7 +43,7 @@ func fewDescriptors(_ Options, c *cluster.Options) error {
 func descriptors(ctx context.Context, w *world, r *Result) error {
 	l := w.startLoad(w.o.Rate)
 	defer l.end()
-	if err := testkit.Sleep(ctx, warmUp); err != nil {
+	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
 		return err
 	}
 	n := w.Node("node1")

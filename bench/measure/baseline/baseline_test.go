@@ -17,6 +17,7 @@ import (
 
 	"session-manager/bench/emulator"
 	"session-manager/bench/testkit/postgres"
+	"session-manager/bench/testkit/testbin"
 )
 
 func TestMain(m *testing.M) {
@@ -104,6 +105,7 @@ func give(t *testing.T, method, url string, in, out any) {
 
 // Accounts are paired, and after a restart logged in from what is stored; they send and receive.
 func TestOrders(t *testing.T) {
+	testbin.Slow(t)
 	var databases postgres.Tests
 	t.Cleanup(databases.Close)
 	for name, store := range map[string]string{"SQLite": "sqlite:" + filepath.Join(t.TempDir(), "wa.db"), "Postgres": databases.URL(t)} {

@@ -9,6 +9,8 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"session-manager/bench/testkit/testbin"
 )
 
 func self(t *testing.T) string {
@@ -63,6 +65,7 @@ func up(t *testing.T, r *Rival, err error) *Rival {
 
 // Every proxy brings a cliente's requests to its node, and nobody else's anywhere.
 func TestProxies(t *testing.T) {
+	testbin.Slow(t)
 	for name, run := range map[string]func(ctx context.Context, dir string, routes []Route) (*Rival, error){
 		"nginx": Nginx, "haproxy": HAProxy,
 		"naive": func(ctx context.Context, dir string, routes []Route) (*Rival, error) {
@@ -96,6 +99,7 @@ func TestProxies(t *testing.T) {
 }
 
 func TestExpress(t *testing.T) {
+	testbin.Slow(t)
 	r, err := Express(context.Background(), t.TempDir(), []string{"51", "7"})
 	r = up(t, r, err)
 	const want = `{"cliente_id":51,"connected":true,"state":"READY","status":"READY","reconnection_attempts":0,` +

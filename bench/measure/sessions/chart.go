@@ -1,8 +1,6 @@
 package sessions
 
-import (
-	"session-manager/bench/measure/report"
-)
+import "session-manager/bench/measure/report"
 
 // The two sides, as the reader of a report knows them.
 const (

@@ -14,9 +14,10 @@ import (
 	"session-manager/bench/testkit/testbin"
 )
 
-// small runs a scenario on tiny sizes.
+// small runs a scenario at a tiny size, under make test-all only.
 func small(t *testing.T, s measure.Scenario) *report.Scenario {
 	t.Helper()
+	testbin.Slow(t)
 	into := &report.Scenario{Name: s.Name(), About: s.About(), Params: s.Params()}
 	bin := built.Dir(t) // before the time runs
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
@@ -90,7 +91,6 @@ func TestFiles(t *testing.T) {
 }
 
 func TestFilesMemory(t *testing.T) {
-	testbin.Slow(t)
 	s := small(t, &FilesMemory{Clientes: 3, Documents: 9, Size: 200_000, Forms: []string{"json"}})
 	positive(t, s, 1, "json: until all were sent")
 	measured(t, s, 1, "json: memory more than idle, at the owner", "json: memory more than idle, at the node that was asked")
@@ -98,7 +98,6 @@ func TestFilesMemory(t *testing.T) {
 }
 
 func TestFilesTexts(t *testing.T) {
-	testbin.Slow(t)
 	s := small(t, &FilesTexts{Uploads: 2, Size: 100_000, Speed: 100_000, Rate: 50, Form: "json"})
 	positive(t, s, 2, "texts beside uploads, against without: p99")
 	whole(t, s)
@@ -183,7 +182,6 @@ func TestSpreadOfReleases(t *testing.T) {
 }
 
 func TestSoak(t *testing.T) {
-	testbin.Slow(t)
 	s := small(t, &Soak{Store: "postgres", Nodes: 2, Clientes: 6, For: 4 * time.Second, Sends: 20, Letters: 10, Statuses: 20, Drops: 1})
 	positive(t, s, 1, "texts", "messages to clientes", "statuses", "sockets dropped")
 	whole(t, s)

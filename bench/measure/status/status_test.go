@@ -39,6 +39,7 @@ func programs(t *testing.T) string {
 // The scenario in small, with the rivals that need no installation: every figure that has a bar
 // is measured, and every plot can be drawn.
 func TestStatus(t *testing.T) {
+	testbin.Slow(t)
 	bin := programs(t)
 	t.Run("quick", func(t *testing.T) { testStatus(t, bin, true) })
 	t.Run("started anew for each round", func(t *testing.T) { testStatus(t, bin, false) })

@@ -1,8 +1,6 @@
 package status
 
-import (
-	"session-manager/bench/measure/report"
-)
+import "session-manager/bench/measure/report"
 
 // Bars of the issue that asked for them.
 const (
