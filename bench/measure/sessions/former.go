@@ -17,15 +17,8 @@ import (
 	"session-manager/node/ownership"
 )
 
-// The bars, × the other release's.
-const (
-	barFormerStatus   = 0.85 // CPU
-	barFormerReceived = 2    // messages a second
-	barFormerWait     = 0.5  // p99, at formerRate messages a second
-	formerRate        = 200
-)
-
-// Former compares accounts at work with another release.
+// Former compares this build with any other one, side by side. The main figures are the CPU per sent text, the CPU per received message
+// and the memory per idle account. No threshold depends on a particular build: a ratio has either none, or that of withinSpread.
 type Former struct {
 	Clientes int           `default:"100" help:"How many clientes a node alone has."`
 	Each     int           `default:"40" help:"Texts of each, and messages to each, at once."`
@@ -33,6 +26,7 @@ type Former struct {
 	For      time.Duration `default:"6s" help:"How long phones write at each rate."`
 	Load     time.Duration `default:"3s" help:"How long statuses are asked for."`
 	Cluster  int           `default:"300" help:"Clientes of three nodes, one of which is killed."`
+	Idle     int           `default:"1000" help:"Idle accounts of the node whose memory is measured. 0: skip that."`
 }
 
 // Name returns former.
@@ -40,13 +34,14 @@ func (f *Former) Name() string { return "former" }
 
 // About says what it measures.
 func (f *Former) About() string {
-	return "Statuses, texts, messages that a webhook gets, and a node that is killed: against another release. Needs --former."
+	return "CPU per sent text and per received message, memory per idle account, statuses and a failover, against another build. " +
+		"Needs --former."
 }
 
 // Params returns the scenario's sizes.
 func (f *Former) Params() map[string]string {
 	return map[string]string{"clientes": fmt.Sprint(f.Clientes), "each": fmt.Sprint(f.Each), "rates": strings.Trim(fmt.Sprint(f.Rates), "[]"),
-		"for": f.For.String(), "load": f.Load.String(), "cluster": fmt.Sprint(f.Cluster)}
+		"for": f.For.String(), "load": f.Load.String(), "cluster": fmt.Sprint(f.Cluster), "idle": fmt.Sprint(f.Idle)}
 }
 
 // NeedsFormer marks the scenario as one that needs another release.
@@ -57,14 +52,22 @@ func (f *Former) Run(ctx context.Context, env measure.Env, into *report.Scenario
 	o := *f
 	if env.Quick {
 		env.Rounds, o.Clientes, o.Each, o.Cluster = 1, min(o.Clientes, 20), min(o.Each, 10), min(o.Cluster, 30)
-		o.For, o.Load = min(o.For, 2*time.Second), min(o.Load, 500*time.Millisecond)
+		o.For, o.Load, o.Idle = min(o.For, 2*time.Second), min(o.Load, 500*time.Millisecond), min(o.Idle, 100)
 	}
 	over := func(store string) trial {
 		return trial{store, func(program string, tell func(versus, float64)) error { return o.over(ctx, env, store, program, tell) }}
 	}
-	into.Note("A bar on texts, on the CPU of messages and on failovers is the worst ratio between two rounds of one release.")
-	return releases(env, into, over(cluster.SQLite), over(cluster.Postgres),
-		trial{"a failover", func(program string, tell func(versus, float64)) error { return o.failover(ctx, env, program, tell) }})
+	trials := []trial{over(cluster.SQLite), over(cluster.Postgres)}
+	if o.Idle > 0 {
+		trials = append(trials, trial{"idle accounts", func(program string, tell func(versus, float64)) error {
+			return o.idleMemory(ctx, env, program, tell)
+		}})
+	}
+	trials = append(trials, trial{"a failover", func(program string, tell func(versus, float64)) error {
+		return o.failover(ctx, env, program, tell)
+	}})
+	into.Note("A ratio's bar is the spread: the worst ratio between two rounds of the same build. A ratio within it may be noise.")
+	return releases(env, into, trials...)
 }
 
 // over measures a single node: texts over any store, and the rest over SQLite.
@@ -83,13 +86,35 @@ func (f *Former) over(ctx context.Context, env measure.Env, store, program strin
 		return err
 	}
 	prefix := fmt.Sprintf("%s, texts of %d clientes at once: ", store, f.Clientes)
-	tell(versus{name: prefix + "a second", unit: "1/s", isMore: true, bar: withinSpread}, texts.rate[0])
-	tell(versus{name: prefix + "CPU of each, the store's included", unit: "ms", bar: withinSpread}, sums(texts)[0])
+	tell(versus{name: prefix + "a second", unit: "1/s", isMore: true, withinSpread: true}, texts.rate[0])
+	tell(versus{name: prefix + "CPU of each, the store's included", unit: "ms", withinSpread: true}, sums(texts)[0])
 	if store == cluster.SQLite {
 		if err := errors.Join(f.statuses(ctx, w, tell), f.received(ctx, w, tell)); err != nil {
 			return err
 		}
 	}
+	return a.judge(ctx)
+}
+
+// idleMemory measures the memory per idle account: the growth of a restarted node over an empty one, both after garbage collection.
+func (f *Former) idleMemory(ctx context.Context, env measure.Env, program string, tell func(versus, float64)) (err error) {
+	a, err := begin(ctx, env, setup{store: cluster.SQLite, nodes: 1, program: program, isLone: true})
+	if err != nil {
+		return err
+	}
+	defer func() { err = joinClose(err, a) }()
+	empty, err := a.settled(ctx, a.node().PID(), collectNode(a.node()))
+	if err != nil {
+		return err
+	}
+	if err := a.seedClientes(ctx, 1, f.Idle); err != nil {
+		return err
+	}
+	loaded, err := a.idleNode(ctx, f.Idle, 0)
+	if err != nil {
+		return err
+	}
+	tell(versus{name: fmt.Sprintf("%d idle accounts: memory of each", f.Idle), unit: "KB", withinSpread: true}, loaded.less(empty).perSession())
 	return a.judge(ctx)
 }
 
@@ -115,7 +140,7 @@ func (f *Former) statuses(ctx context.Context, w *writers, tell func(versus, flo
 	}
 	o.For = f.Load
 	used, _, err := spent([]int{w.node().PID()}, nil, ask)
-	tell(versus{name: "a status: CPU", unit: "us", bar: barFormerStatus}, 1000*used/float64(answered))
+	tell(versus{name: "a status: CPU", unit: "us"}, 1000*used/float64(answered))
 	return err
 }
 
@@ -127,8 +152,8 @@ func (f *Former) received(ctx context.Context, w *writers, tell func(versus, flo
 		return err
 	}
 	prefix := fmt.Sprintf("%d messages at once, until a webhook has them: ", w.n*f.Each)
-	tell(versus{name: prefix + "a second", unit: "1/s", isMore: true, bar: barFormerReceived}, rate)
-	tell(versus{name: prefix + "CPU of each", unit: "ms", bar: withinSpread}, burst.cpu[0])
+	tell(versus{name: prefix + "a second", unit: "1/s", isMore: true}, rate)
+	tell(versus{name: prefix + "CPU of each", unit: "ms", withinSpread: true}, burst.cpu[0])
 	return w.delivering(ctx, receiver.Conduct{}, func(hook *receiver.Receiver) error {
 		first, err := w.oneFor(hook).waits(ctx, w.n, time.Second) // apart, since a new webhook takes a moment to have effect
 		if err != nil {
@@ -140,12 +165,9 @@ func (f *Former) received(ctx context.Context, w *writers, tell func(versus, flo
 			if err != nil {
 				return err
 			}
-			prefix, bar := fmt.Sprintf("%d messages a second, from phone to webhook: ", perSecond), 0.0
-			if perSecond == formerRate {
-				bar = barFormerWait
-			}
+			prefix := fmt.Sprintf("%d messages a second, from phone to webhook: ", perSecond)
 			tell(versus{name: prefix + "median", unit: "ms"}, quantile.Of(waits, 0.5))
-			tell(versus{name: prefix + "p99", unit: "ms", bar: bar}, quantile.Of(waits, 0.99))
+			tell(versus{name: prefix + "p99", unit: "ms"}, quantile.Of(waits, 0.99))
 		}
 		return nil
 	})
@@ -164,6 +186,6 @@ func (f *Former) failover(ctx context.Context, env measure.Env, program string, 
 		return err
 	}
 	tell(versus{name: fmt.Sprintf("one of three nodes with %d clientes is killed: until all are READY", f.Cluster), unit: "ms",
-		bar: withinSpread}, ms(time.Since(killed)))
+		withinSpread: true}, ms(time.Since(killed)))
 	return a.judge(ctx)
 }

@@ -54,8 +54,8 @@ func (a *arena) settled(ctx context.Context, pid int, collect func(context.Conte
 	}
 }
 
-// profiling finds the line by which a node says where its profiles are.
-var profiling = regexp.MustCompile(`msg="listening for requests of profiles" listen=(\S+)`)
+// profiling matches the log line in which a node names its pprof address. The pattern is loose because other builds word it differently.
+var profiling = regexp.MustCompile(`msg="[^"]*(?:profil|pprof)[^"]*" listen=(\S+)`)
 
 // profiles returns the base URL of a node's profiles.
 func profiles(n *cluster.Node) (string, error) {

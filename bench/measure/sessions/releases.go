@@ -13,15 +13,13 @@ import (
 // otherName is what reports call the release that --former names.
 const otherName = "the other release"
 
-// withinSpread is a bar: the figure may be no worse than the worst ratio between two rounds of one release.
-const withinSpread = -1
-
-// versus is a figure that is measured for both releases.
+// versus is a figure that is measured for both builds.
 type versus struct {
 	name, unit string
-	isMore     bool    // more is better
-	bar        float64 // × the other release's, or withinSpread; 0: none
-	rounds     [2][]float64
+	isMore     bool // higher is better
+	// withinSpread gives the ratio a threshold: it may be no worse than the worst ratio between two rounds of the same build.
+	withinSpread bool
+	rounds       [2][]float64 // this build's values, then the other's
 }
 
 // trial is a piece of work that is measured with both releases.
@@ -91,17 +89,14 @@ func (v *versus) tell(into *report.Scenario) {
 		return
 	}
 	into.Tell(v.name+": "+otherName, v.unit, v.rounds[1]...)
-	name, ratio, bar := v.name+", against "+otherName, ratios(v.rounds[0], v.rounds[1]), v.bar
-	if bar == withinSpread {
-		bar = v.spread()
-	}
+	name, ratio := v.name+", against "+otherName, ratios(v.rounds[0], v.rounds[1])
 	switch {
-	case bar == 0:
+	case !v.withinSpread:
 		into.Tell(name, "x", ratio...)
 	case v.isMore:
-		into.AtLeast(bar, name, "x", ratio...)
+		into.AtLeast(v.spread(), name, "x", ratio...)
 	default:
-		into.AtMost(bar, name, "x", ratio...)
+		into.AtMost(v.spread(), name, "x", ratio...)
 	}
 }
 

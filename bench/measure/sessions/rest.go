@@ -25,11 +25,6 @@ type Rest struct {
 // fewAccounts is a number of accounts whose start leaves so little garbage that there is nothing to wait for.
 const fewAccounts = 20
 
-// restBars are the bars of a single node, × the other release's figures, by the number of accounts.
-var restBars = map[int]struct{ memory, cpu, start float64 }{0: {cpu: 0.3}, 300: {memory: 0.6, cpu: 0.5}, 1000: {memory: 0.7, start: 0.7}}
-
-const barRestCluster = 0.6 // × the other release's CPU
-
 // Name returns rest.
 func (r *Rest) Name() string { return "rest" }
 
@@ -79,18 +74,18 @@ func (r *Rest) alone(ctx context.Context, env measure.Env, program string, n int
 	if err := a.restart(ctx, n, &took, &cpu, &none); err != nil {
 		return err
 	}
-	prefix, bars := fmt.Sprintf("%d accounts: ", n), restBars[n]
+	prefix := fmt.Sprintf("%d accounts: ", n)
 	if n > 0 {
 		tell(versus{name: prefix + "from a restart until all are READY", unit: "ms"}, took[0])
-		tell(versus{name: prefix + "CPU of each until then", unit: "ms", bar: bars.start}, cpu[0])
+		tell(versus{name: prefix + "CPU of each until then", unit: "ms"}, cpu[0])
 	}
 	spent, err := r.atRest(ctx, a, n, a.node().PID())
 	if err != nil {
 		return err
 	}
-	tell(versus{name: fmt.Sprintf("%sCPU in %v", prefix, r.Watch), unit: "ms", bar: bars.cpu}, spent)
+	tell(versus{name: fmt.Sprintf("%sCPU in %v", prefix, r.Watch), unit: "ms"}, spent)
 	anonymous, files, err := process.Own(a.node().PID())
-	tell(versus{name: prefix + "memory", unit: "MB", bar: bars.memory}, float64(anonymous+files)/(1<<20))
+	tell(versus{name: prefix + "memory", unit: "MB"}, float64(anonymous+files)/(1<<20))
 	tell(versus{name: prefix + "memory without mapped files", unit: "MB"}, float64(anonymous)/(1<<20))
 	return err
 }
@@ -110,8 +105,8 @@ func (r *Rest) together(ctx context.Context, env measure.Env, program string, te
 		pids = append(pids, e.PID())
 	}
 	spent, err := r.atRest(ctx, a, r.Cluster, pids...)
-	tell(versus{name: fmt.Sprintf("three nodes with %d accounts: CPU in %v, etcd's and Postgres's included", r.Cluster, r.Watch), unit: "ms",
-		bar: barRestCluster}, spent)
+	tell(versus{name: fmt.Sprintf("three nodes with %d accounts: CPU in %v, etcd's and Postgres's included", r.Cluster, r.Watch), unit: "ms"},
+		spent)
 	return err
 }
 

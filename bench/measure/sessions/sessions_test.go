@@ -157,7 +157,10 @@ func TestRest(t *testing.T) {
 }
 
 func TestFormer(t *testing.T) {
-	s := small(t, &Former{Clientes: 3, Each: 4, Rates: []int{40}, For: time.Second, Load: 100 * time.Millisecond, Cluster: 6})
+	s := small(t, &Former{Clientes: 3, Each: 4, Rates: []int{40}, For: time.Second, Load: 100 * time.Millisecond, Cluster: 6, Idle: 100})
+	positive(t, s, 1, "sqlite, texts of 3 clientes at once: CPU of each, the store's included, against the other release",
+		"12 messages at once, until a webhook has them: CPU of each, against the other release",
+		"100 idle accounts: memory of each, against the other release")
 	positive(t, s, 1, "sqlite, texts of 3 clientes at once: a second, against the other release", "a status: CPU, against the other release",
 		"postgres, texts of 3 clientes at once: a second, against the other release",
 		"12 messages at once, until a webhook has them: a second, against the other release",
@@ -172,7 +175,7 @@ func TestSpreadOfReleases(t *testing.T) {
 		want   float64
 	}{{true, 0.5}, {false, 2}} {
 		into := &report.Scenario{}
-		v := versus{name: "it", isMore: test.isMore, bar: withinSpread, rounds: [2][]float64{{3, 4}, {10, 5}}}
+		v := versus{name: "it", isMore: test.isMore, withinSpread: true, rounds: [2][]float64{{3, 4}, {10, 5}}}
 		v.tell(into)
 		f := into.Figures[2]
 		if f.Bar == nil || f.Bar.Value != test.want || f.Bar.AtLeast != test.isMore || f.Values[0] != 0.3 {
