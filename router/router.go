@@ -153,7 +153,7 @@ func New(cfg Config) (*Router, error) {
 		Exchange: http.HandlerFunc(r.serveExchange), Refused: r.metrics.strangers.Inc, Read: l.Read, Idle: l.Idle, Head: l.Header,
 	})
 	r.edge = edge.New(r.life, edge.Config{
-		Actions: r.table, Cloud: r.cloud, Serve: r.serve, AtOnce: r.atOnce, Limit: l.of, Written: r.written, Audit: r.admin.Enter,
+		Actions: r.table, Cloud: r.cloud, Serve: r.serve, Limit: l.of, Written: r.written, Audit: r.admin.Enter,
 		Observe: r.metrics.served, Panicked: r.panicked, Keys: cfg.Keys, DefaultCliente: cfg.DefaultCliente, Origins: cfg.Origins,
 		Site: cfg.PublicURL, RequestIDs: cfg.Incarnation[max(0, len(cfg.Incarnation)-10):] + "-", // a ULID ends in 10 random characters, or more
 		Read: l.Read, Idle: l.Idle, Header: l.Header, Body: l.Body, BodyBytes: l.Bodies, Few: l.Operator, StreamsOfKey: r.mostPassed(),

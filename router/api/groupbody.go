@@ -1,8 +1,6 @@
 package api
 
-import (
-	"session-manager/node/account"
-)
+import "session-manager/node/account"
 
 // groupBody is a group in an answer.
 type groupBody struct {

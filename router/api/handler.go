@@ -30,11 +30,8 @@ func Show(show func(q *call.Call, now account.Snapshot) call.Answer) Owner {
 	return func(ctx context.Context, q *call.Call, s account.Session) call.Answer {
 		now := s.Snapshot()
 		if useOf(&now) != telling {
-			why := isPending
-			if !q.AtOnce {
-				now, why = await(ctx, s, telling)
-			}
-			if why != "" {
+			var why string
+			if now, why = await(ctx, s, telling); why != "" {
 				return call.NotStarted(why)
 			}
 		}

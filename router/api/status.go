@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"net/http"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -42,7 +41,7 @@ func statusOf(c ownership.Cliente, now *account.Snapshot, most int) statusBody {
 
 // Status answers GET /status.
 func (h *Handler) Status(q *call.Call, now account.Snapshot) call.Answer {
-	body := appendStatus(slices.Grow(q.Room, usualBody), q.Cliente, &now, h.MaxReconnections, h.picture(&now))
+	body := appendStatus(make([]byte, 0, usualBody), q.Cliente, &now, h.MaxReconnections, h.picture(&now))
 	return call.Answer{Status: http.StatusOK, Body: body}
 }
 

@@ -28,8 +28,6 @@ type Call struct {
 	Grant     *keys.Grant     // of the caller's key; nil: everything is allowed. Other nodes don't get it
 	AppSecret string          // of the key that the request has shown, for actions with Signs. Likewise
 	Site      string          // by which the caller reaches this product, as https://host:port, for actions with Links. Likewise
-	AtOnce    bool            // don't wait: if the call would block, it isn't carried out
-	Room      []byte          // empty buffer for the answer's body, reused by later calls; may be nil
 	Epoch     ownership.Token // of the session that answers; set at its node
 }
 

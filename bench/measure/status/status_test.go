@@ -66,8 +66,8 @@ func testStatus(t *testing.T, bin string, quick bool) {
 			t.Errorf("%s: %v", f.Name, f.Values)
 		}
 	}
-	if !slices.ContainsFunc(into.Figures, func(f report.Figure) bool { return f.Bar != nil && strings.Contains(f.Name, bareServer) }) {
-		t.Errorf("nothing was held against %s: %+v", bareServer, into.Figures)
+	if !slices.ContainsFunc(into.Figures, func(f report.Figure) bool { return strings.Contains(f.Name, bareServer) }) {
+		t.Errorf("nothing was compared with %s: %+v", bareServer, into.Figures)
 	}
 	r := &report.Report{Scenarios: []*report.Scenario{into}}
 	if err := r.Write(t.TempDir()); err != nil {

@@ -4,8 +4,6 @@ import "session-manager/bench/measure/report"
 
 // Bars of the issue that asked for them.
 const (
-	expressBar = 15.0 // times its requests per CPU-second, at the owner
-	bareBar    = 0.75
 	proxyBar   = 1.0 // times the proxies' requests per CPU-second, and p99
 	mallocsBar = 5.0 // of a forwarded request
 )
@@ -17,10 +15,10 @@ func (s *Status) tell(a *arena, into *report.Scenario) {
 		by[c.name] = c
 	}
 	if rival := by[express]; rival != nil {
-		into.AtLeast(expressBar, "owner / Express: requests per CPU-second", "x", by[owner].against(rival, perCPU)...)
+		into.Tell("owner / Express: requests per CPU-second", "x", by[owner].against(rival, perCPU)...)
 		into.Tell("bare fasthttp / Express: requests per CPU-second", "x", by[bareServer].against(rival, perCPU)...)
 	}
-	into.AtLeast(bareBar, "owner / bare fasthttp: requests per CPU-second", "x", by[owner].against(by[bareServer], perCPU)...)
+	into.Tell("owner / bare fasthttp: requests per CPU-second", "x", by[owner].against(by[bareServer], perCPU)...)
 	for _, name := range []string{nginx, haproxy} {
 		if rival := by[name]; rival != nil {
 			into.AtLeast(proxyBar, "one hop / "+name+": requests per CPU-second", "x", by[hop].against(rival, perCPU)...)

@@ -16,18 +16,19 @@ func (l logLines) Write(line []byte) (int, error) {
 	return len(line), nil
 }
 
-func TestAccessLogIncludesTheFastPath(t *testing.T) {
-	lines := make(logLines, enough)
-	r := startLogged(t, nil, accesslog.New(slog.New(slog.NewTextHandler(lines, nil)), true))
+func TestAccessLogHasOneLinePerRequest(t *testing.T) {
+	const requests = 3
+	lines := make(logLines, requests)
+	r := startServer(t, nil, accesslog.New(slog.New(slog.NewTextHandler(lines, nil)), true))
 	c := dial(t, r.trusted)
-	for range enough {
+	for range requests {
 		c.say(statusBy("none"))
 		c.hear()
 	}
-	if len(lines) != enough || r.quick.Load() == 0 {
-		t.Fatalf("%d lines for %d requests, %d of them on the fast path", len(lines), enough, r.quick.Load())
+	if len(lines) != requests {
+		t.Fatalf("%d lines for %d requests", len(lines), requests)
 	}
-	for range enough {
+	for range requests {
 		if line := <-lines; !strings.Contains(line, "request_id=n1-") ||
 			!strings.Contains(line, "method=GET route=/status cliente=51 status=200") {
 			t.Error(line)

@@ -17,7 +17,12 @@ import (
 // write writes an answer. This is the only place that does.
 func (s *Server) write(ctx *fasthttp.RequestCtx, q *call.Call, h *head, a *call.Answer) {
 	to := &ctx.Response.Header
-	s.describe(to, q, h, a)
+	to.SetStatusCode(a.Status)
+	a.Headers(false, func(name, value string) { to.SetCanonical([]byte(name), []byte(value)) })
+	to.SetCanonical([]byte(headerRequestID), []byte(q.RequestID))
+	if h.isPrivate {
+		to.SetCanonical([]byte(fasthttp.HeaderCacheControl), []byte("no-store")) // answers have private data, and QR codes are secrets
+	}
 	switch a.Status {
 	case fasthttp.StatusUnauthorized:
 		to.Set(fasthttp.HeaderWWWAuthenticate, "Bearer")
@@ -50,16 +55,6 @@ func (s *Server) write(ctx *fasthttp.RequestCtx, q *call.Call, h *head, a *call.
 	if conn, ok := ctx.Conn().(interface{ onceWritten(func()) }); ok && a.Report != "" {
 		to, epoch := a.Report, a.Epoch
 		conn.onceWritten(func() { s.cfg.Written(q, to, epoch) })
-	}
-}
-
-// describe sets the headers that all answers share.
-func (s *Server) describe(to *fasthttp.ResponseHeader, q *call.Call, h *head, a *call.Answer) {
-	to.SetStatusCode(a.Status)
-	a.Headers(false, func(name, value string) { to.SetCanonical([]byte(name), []byte(value)) })
-	to.SetCanonical([]byte(headerRequestID), []byte(q.RequestID))
-	if h.isPrivate {
-		to.SetCanonical([]byte(fasthttp.HeaderCacheControl), []byte("no-store")) // answers have private data, and QR codes are secrets
 	}
 }
 

@@ -73,26 +73,10 @@ func (a *afterWrite) endStalled(limit time.Duration) error {
 type plain struct {
 	net.Conn
 	afterWrite
-	repeats repeats
 }
 
 // Write writes b.
 func (c *plain) Write(b []byte) (int, error) { return c.pass(c.Conn, b) }
-
-// Read reads into b. It answers repeated requests by itself, and doesn't return them.
-func (c *plain) Read(b []byte) (int, error) {
-	for {
-		n, err := c.Conn.Read(b)
-		if err != nil {
-			return n, err
-		}
-		if answered, err := c.repeats.came(c, b[:n], len(b)); err != nil {
-			return 0, err
-		} else if !answered {
-			return n, nil
-		}
-	}
-}
 
 // encrypted is a caller's connection with TLS.
 type encrypted struct {
@@ -118,7 +102,6 @@ func (c *encrypted) Read(b []byte) (int, error) {
 // listener accepts connections with an afterWrite.
 type listener struct {
 	net.Listener
-	port *port // nil: repeated requests take the ordinary path
 }
 
 func (l listener) Accept() (net.Conn, error) {
@@ -128,7 +111,7 @@ func (l listener) Accept() (net.Conn, error) {
 	}
 	switch c := c.(type) {
 	case syscall.Conn:
-		return &plain{c.(net.Conn), afterWrite{raw: c}, repeats{port: l.port, begins: l.port != nil}}, nil
+		return &plain{c.(net.Conn), afterWrite{raw: c}}, nil
 	case *tls.Conn:
 		if raw, ok := c.NetConn().(syscall.Conn); ok {
 			return &encrypted{c, afterWrite{raw: raw}}, nil

@@ -12,7 +12,6 @@
 //	uploadrate.go the minimum rate of such bodies
 //	answer.go    how an answer is written; streams of events
 //	conn.go      connections that know when an answer has been written
-//	repeat.go    a fast path for requests that are identical to an earlier one
 package edge
 
 import (
@@ -43,7 +42,6 @@ type Config struct {
 	Actions *call.Table
 	Cloud   *call.Table                        // of the Cloud API's shape
 	Serve   func(q *call.Call) call.Answer     // carries out what the caller may ask for; the call's body is valid until it returns
-	AtOnce  func(q *call.Call) call.Answer     // carries out a read-only call, if the account runs here and the call doesn't block
 	Limit   func(a *call.Action) time.Duration // until its answer
 	// Written hears that the caller has an answer that has a Report, from an owner's epoch. It must not wait.
 	Written  func(q *call.Call, report, epoch string)
@@ -82,13 +80,10 @@ type Server struct {
 	trusted  *fasthttp.Server
 	calls    sync.Pool // of *call.Call
 	payloads sync.Pool // of *payload
-	replies  sync.Pool // of *reply
 	refusals refusals
 	lastHost atomic.Pointer[string] // by which a port without keys was called last, and may be
 	lastID   atomic.Uint64
 	leaving  atomic.Bool
-	// repeating is held for reading while a repeated request is answered. fasthttp takes such a connection for idle, and would close it.
-	repeating sync.RWMutex
 }
 
 // New returns a server whose ports are closed. life ends with the process.
@@ -96,7 +91,6 @@ func New(life context.Context, cfg Config) *Server {
 	s := &Server{cfg: cfg, refusals: refusals{log: cfg.Log}}
 	s.calls.New = func() any { return new(call.Call) }
 	s.payloads.New = func() any { return &payload{of: s} }
-	s.replies.New = func() any { return new(reply) }
 	s.public, s.trusted = s.port(life, cfg.Keys == nil), s.port(life, true)
 	if cfg.Keys != nil {
 		cfg.Keys.OnChange(cfg.Receivers.Recheck)
@@ -138,12 +132,12 @@ func (quiet) Printf(string, ...any) {}
 
 // Serve serves callers until Shutdown; then it returns nil.
 func (s *Server) Serve(l net.Listener) error {
-	return served(s.public.Serve(listener{l, &port{Server: s, trusted: s.cfg.Keys == nil}}))
+	return served(s.public.Serve(listener{l}))
 }
 
 // ServeTrusted serves callers who need no key until Shutdown; then it returns nil.
 func (s *Server) ServeTrusted(l net.Listener) error {
-	return served(s.trusted.Serve(listener{l, &port{Server: s, trusted: true}}))
+	return served(s.trusted.Serve(listener{l}))
 }
 
 // ServeConn serves one connection of a caller to the public port.
@@ -162,15 +156,6 @@ func (s *Server) Leave() { s.leaving.Store(true) }
 // Shutdown closes the ports, and returns when their requests have ended, or with ctx.
 func (s *Server) Shutdown(ctx context.Context) error {
 	s.Leave()
-	answered := make(chan struct{})
-	go func() {
-		defer close(answered)
-		s.repeating.Lock() // never unlocked: no more repeated requests
-	}()
-	select {
-	case <-answered:
-	case <-ctx.Done():
-	}
 	return errors.Join(s.public.ShutdownWithContext(ctx), s.trusted.ShutdownWithContext(ctx))
 }
 

@@ -38,7 +38,6 @@ func (s *Server) serve(life context.Context, ctx *fasthttp.RequestCtx, trusted b
 	took := time.Since(begun)
 	s.cfg.Observe(q.Action, a.Status, took)
 	s.cfg.AccessLog.Record(q, accesslog.Caller, ctx.Method(), a.Status, took)
-	s.remember(ctx, q, &h, &a)
 	if a.Stream == nil && a.Report == "" { // else it is still needed
 		s.calls.Put(q)
 	}
