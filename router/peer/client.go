@@ -28,7 +28,7 @@ var ErrOverdue = errors.New("no answer in time")
 type ClientConfig struct {
 	Proof       *Proof        // by which nodes introduce themselves; nil: they do not
 	TLS         *tls.Config   // nil: plain
-	Connections int           // to one node at a time, for calls by HTTP
+	Connections int           // to one node at a time, for calls that don't go in a frame
 	Head, Body  int           // bytes of an answer
 	Reserve     time.Duration // for an answer's way: the other node is told that so much less time is left
 	Stalled     time.Duration // after which an exchange ends whose other side takes and gives nothing; 0: 30 s
@@ -40,7 +40,7 @@ type Client struct {
 	cfg       ClientConfig
 	dialer    *dialer
 	pool      *pool
-	single    *http.Transport // a connection for each call
+	calls     *http.Transport // exchanges for calls that don't go in a frame
 	exchanges *http.Transport
 	follows   *http.Transport
 	reports   reports
@@ -50,21 +50,12 @@ type Client struct {
 func NewClient(c ClientConfig) *Client {
 	c.Stalled = cmp.Or(c.Stalled, mostStalled)
 	d := &dialer{tls: c.TLS, proof: c.Proof}
+	calls := newTransport(d, c.Head, followBuffer, unheard)
+	calls.MaxConnsPerHost = c.Connections
 	return &Client{
 		cfg: c, dialer: d, pool: newPool(d, c.Head+c.Body),
 		exchanges: newTransport(d, c.Head, exchangeBuffer, c.Stalled), follows: newTransport(d, c.Head, followBuffer, c.Stalled),
-		single: &http.Transport{
-			// A connection that is used again may have been closed meanwhile, and net/http would repeat the request by itself.
-			DisableKeepAlives: true, DisableCompression: true,
-			MaxConnsPerHost: c.Connections, MaxResponseHeaderBytes: int64(c.Head),
-			DialContext: func(_ context.Context, _, address string) (net.Conn, error) {
-				conn, err := d.dial(address)
-				if err != nil {
-					return nil, &failure{meaning(err), ErrUnsent}
-				}
-				return conn, nil
-			},
-		},
+		calls: calls,
 	}
 }
 
@@ -72,7 +63,7 @@ func NewClient(c ClientConfig) *Client {
 // connection was lost: the call may have been carried out.
 func (c *Client) Ask(address string, q *call.Call) (call.Answer, error) {
 	if !fits(q) {
-		return c.askByHTTP(address, q)
+		return c.askByExchange(address, q)
 	}
 	to, err := c.pool.stream(address)
 	if err != nil {
@@ -84,7 +75,7 @@ func (c *Client) Ask(address string, q *call.Call) (call.Answer, error) {
 	case nil:
 		return parseAnswer(p.answer)
 	case errNoStream: // it is full, or has just ended
-		return c.askByHTTP(address, q)
+		return c.askByExchange(address, q)
 	case errUnsent:
 		return call.Answer{}, &failure{err, ErrUnsent}
 	case errOverdue:
@@ -94,10 +85,13 @@ func (c *Client) Ask(address string, q *call.Call) (call.Answer, error) {
 	}
 }
 
-var errLongAnswer = errors.New("the answer is too long")
+var (
+	errLongAnswer   = errors.New("the answer is too long")
+	errNoConnection = errors.New("timed out waiting for a connection")
+)
 
-// askByHTTP asks by a request of its own, whose body may be long.
-func (c *Client) askByHTTP(address string, q *call.Call) (a call.Answer, err error) {
+// askByExchange sends a call as an exchange, because it is too long for a frame or the stream is full.
+func (c *Client) askByExchange(address string, q *call.Call) (a call.Answer, err error) {
 	if q.Action.Route == "" {
 		return a, &failure{errNoStream, ErrUnsent}
 	}
@@ -106,26 +100,27 @@ func (c *Client) askByHTTP(address string, q *call.Call) (a call.Answer, err err
 	defer cancel()
 	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { connected = true }})
 	request := q.Request(time.Until(q.Deadline) - c.cfg.Reserve).WithContext(ctx)
-	request.URL.Scheme, request.URL.Host = "http", address
 	if len(q.Body) > 0 {
 		request.Body, request.ContentLength = io.NopCloser(bytes.NewReader(q.Body)), int64(len(q.Body))
 	}
-	answer, err := c.single.RoundTrip(request)
-	if err == nil {
-		defer answer.Body.Close()
-		a = call.FromResponse(answer)
-		if a.Body, err = io.ReadAll(io.LimitReader(answer.Body, int64(c.cfg.Body)+1)); err == nil && len(a.Body) > c.cfg.Body {
-			err = errLongAnswer
-		}
-	}
+	response, err := c.exchange(c.calls, address, request)
 	switch {
-	case err == nil || errors.Is(err, ErrUnsent):
-	case !connected: // there are as many connections as there may be
-		err = &failure{err, ErrUnsent}
-	case ctx.Err() != nil:
-		err = &failure{err, ErrOverdue}
+	case errors.Is(err, ErrUnsupported):
+		return call.Answer{Status: http.StatusNotFound}, nil
+	case err != nil && !connected && !errors.Is(err, ErrUnsent): // the deadline passed while all connections were in use
+		return a, &failure{errNoConnection, ErrUnsent}
+	case err != nil:
+		return a, err
 	}
-	return a, meaning(err)
+	defer response.Body.Close()
+	a = call.FromResponse(response)
+	switch a.Body, err = io.ReadAll(io.LimitReader(response.Body, int64(c.cfg.Body)+1)); {
+	case err != nil && ctx.Err() != nil:
+		err = &failure{err, ErrOverdue}
+	case len(a.Body) > c.cfg.Body:
+		err = errLongAnswer
+	}
+	return a, err
 }
 
 // failure is an error and what it means for the call.

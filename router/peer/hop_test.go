@@ -29,7 +29,7 @@ func BenchmarkHop(b *testing.B) {
 			return func() error { _, err := by(address, asking(time.Minute)); return err }
 		})
 	}
-	b.Run("HTTP", func(b *testing.B) { ask(b, c.askByHTTP) })
+	b.Run("HTTP", func(b *testing.B) { ask(b, c.askByExchange) })
 	b.Run("frames", func(b *testing.B) { ask(b, c.Ask) })
 	b.Run("gRPC", func(b *testing.B) { benchmarkGRPC(b, body) })
 	b.Run("HTTP2", func(b *testing.B) { benchmarkHTTP2(b, body) })

@@ -1,7 +1,9 @@
 package peer
 
 import (
-	"context"
+	"bufio"
+	"errors"
+	"io"
 	"net/http"
 	"sync"
 	"time"
@@ -51,26 +53,35 @@ func (c *Client) Report(address string, cliente ownership.Cliente, key string) {
 	if c.reports.begin() {
 		go func() {
 			defer c.reports.end()
-			c.reportByHTTP(address, cliente, key)
+			if err := c.reportByHTTP(address, cliente, key); err != nil {
+				c.cfg.Log.Debug("a report did not reach the owner", "cliente", cliente, "peer", address, "err", err)
+			}
 		}()
 	}
 }
 
-func (c *Client) reportByHTTP(address string, cliente ownership.Cliente, key string) {
-	ctx, cancel := context.WithTimeout(context.Background(), reportTimeout)
-	defer cancel()
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+address+reportPath, nil)
-	if err == nil {
-		request.Header.Set(headerCliente, cliente.String())
-		request.Header.Set(headerKey, key)
-		var answer *http.Response
-		if answer, err = c.single.RoundTrip(request); err == nil {
-			err = answer.Body.Close()
-		}
-	}
+// reportByHTTP sends a report on a connection of its own, and waits until the node has it.
+func (c *Client) reportByHTTP(address string, cliente ownership.Cliente, key string) error {
+	request, err := http.NewRequest(http.MethodPost, "http://"+address+reportPath, nil)
 	if err != nil {
-		c.cfg.Log.Debug("a report did not reach the owner", "cliente", cliente, "peer", address, "err", err)
+		return err
 	}
+	request.Header.Set(headerCliente, cliente.String())
+	request.Header.Set(headerKey, key)
+	deadline := time.Now().Add(reportTimeout)
+	conn, err := c.dialer.dial(address)
+	if err != nil {
+		return err
+	}
+	defer conn.Close()
+	if err := errors.Join(conn.SetDeadline(deadline), request.Write(conn)); err != nil {
+		return err
+	}
+	response, err := http.ReadResponse(bufio.NewReader(io.LimitReader(conn, int64(c.cfg.Head))), request)
+	if err != nil {
+		return err
+	}
+	return response.Body.Close()
 }
 
 func (t *reports) begin() bool {

@@ -105,7 +105,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			return
 		}
 		fallthrough
-	default:
+	default: // nodes of 03a8744c send long calls as plain requests, without opening an exchange
 		if s.cfg.Exchange == nil {
 			http.NotFound(w, r)
 			return
