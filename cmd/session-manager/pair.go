@@ -8,6 +8,8 @@ import (
 	"os"
 	"strings"
 	"time"
+
+	"rsc.io/qr"
 )
 
 // pairEvery is between two looks at a pairing. A code lives for 20 s at least.
@@ -36,7 +38,7 @@ func (c *pairCmd) Run(ctx context.Context, s streams) error {
 	c.cliente = c.Cliente
 	ctx, cancel := context.WithTimeoutCause(ctx, c.Wait, fmt.Errorf("%w after %v: run this again for more codes", errNotPaired, c.Wait))
 	defer cancel()
-	last, shown := pairing{}, ""
+	last, picture, shown := pairing{}, "", ""
 	for {
 		var now pairing
 		err := c.get(ctx, "/status", &now)
@@ -60,13 +62,18 @@ func (c *pairCmd) Run(ctx context.Context, s streams) error {
 		case "ERROR", "DISCONNECTED_BANNED":
 			return fmt.Errorf("cliente %d: %w: %s", c.Cliente, errNotPaired, c.reason(ctx, now))
 		}
-		if now.QR != nil && *now.QR != shown {
-			drawn, err := drawCode(*now.QR)
-			if err != nil {
-				return err
+		// The status has the code only as a picture. If fetching its text fails, the next poll tries again.
+		var text []byte
+		if now.QR != nil && *now.QR != picture && c.get(ctx, "/qr-code?format=raw", &text) == nil {
+			picture = *now.QR
+			if string(text) != shown {
+				code, err := qr.Encode(string(text), qr.M)
+				if err != nil {
+					return err
+				}
+				shown = string(text)
+				c.show(s.out, drawCode(code))
 			}
-			shown = *now.QR
-			c.show(s.out, drawn)
 		}
 		last = now
 		select {
@@ -108,6 +115,29 @@ func (c *pairCmd) show(out io.Writer, drawn string) {
 	}
 	fmt.Fprintf(out, "%s\nWhatsApp on the phone: Settings, Linked devices, Link a device. "+
 		"Cliente %d; a code that has run out is replaced.\n", drawn, c.Cliente)
+}
+
+// drawCode renders a QR code as text, with two rows of modules per line. It draws the light modules, which suits a terminal with a
+// dark background.
+func drawCode(code *qr.Code) string {
+	const margin = 4 // in modules (ISO/IEC 18004, section 5.3.8); Black is false outside the code
+	var b strings.Builder
+	for y := -margin; y < code.Size+margin; y += 2 {
+		for x := -margin; x < code.Size+margin; x++ {
+			switch top, bottom := code.Black(x, y), code.Black(x, y+1); {
+			case top && bottom:
+				b.WriteString(" ")
+			case top:
+				b.WriteString("▄")
+			case bottom:
+				b.WriteString("▀")
+			default:
+				b.WriteString("█")
+			}
+		}
+		b.WriteByte('\n')
+	}
+	return strings.TrimSuffix(b.String(), "\n")
 }
 
 func terminal(out io.Writer) bool {

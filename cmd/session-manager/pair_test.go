@@ -2,7 +2,6 @@ package main
 
 import (
 	"bytes"
-	"encoding/base64"
 	"fmt"
 	"image"
 	"image/color"
@@ -14,7 +13,6 @@ import (
 
 	"github.com/makiuchi-d/gozxing"
 	"github.com/makiuchi-d/gozxing/qrcode"
-	"rsc.io/qr"
 )
 
 // scanned reads a drawn code as a camera would.
@@ -46,16 +44,6 @@ func scanned(t *testing.T, drawn string) string {
 	return result.GetText()
 }
 
-func pngURL(t *testing.T, text string, scale int) string {
-	t.Helper()
-	code, err := qr.Encode(text, qr.M)
-	if err != nil {
-		t.Fatal(err)
-	}
-	code.Scale = scale
-	return "data:image/png;base64," + base64.StdEncoding.EncodeToString(code.PNG())
-}
-
 // pair draws each code once, in a form that a camera reads, and ends when the cliente is READY.
 func TestFaultD1PairInTerminal(t *testing.T) {
 	first, second := strings.Repeat("2@first,", 25), strings.Repeat("2@second,", 25)
@@ -64,17 +52,21 @@ func TestFaultD1PairInTerminal(t *testing.T) {
 		if r.Header.Get("X-Cliente-Id") != "51" || r.Header.Get("X-API-Key") != "smk_x" {
 			t.Errorf("%s: %v", r.URL, r.Header)
 		}
+		if r.URL.RequestURI() == "/qr-code?format=raw" {
+			fmt.Fprint(w, map[int32]string{2: first, 4: second}[asked.Load()])
+			return
+		}
 		state, code := "READY", "null"
 		switch n := asked.Add(1); n {
 		case 1:
 			state = "INITIALIZING"
 		case 2:
-			state, code = "QR_REQUIRED", fmt.Sprintf("%q", pngURL(t, first, 3))
+			state, code = "QR_REQUIRED", `"first picture"`
 		case 3:
 			w.WriteHeader(http.StatusServiceUnavailable)
 			return
 		case 4:
-			state, code = "QR_REQUIRED", fmt.Sprintf("%q", pngURL(t, second, 5))
+			state, code = "QR_REQUIRED", `"second picture"`
 		}
 		fmt.Fprintf(w, `{"cliente_id":51,"state":%q,"qr_code_base64":%s,"recommended_action":"x"}`, state, code)
 	}))

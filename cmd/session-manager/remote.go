@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -92,8 +93,12 @@ func (r remote) call(ctx context.Context, method, path string, body []byte, into
 		}
 		return fmt.Errorf("%s answers %s: %s", address, response.Status, failure.Message)
 	}
-	if into == nil {
+	switch into := into.(type) {
+	case nil:
 		return nil
+	case *[]byte: // the body is not JSON
+		*into, err = io.ReadAll(response.Body)
+		return err
 	}
 	return json.NewDecoder(response.Body).Decode(into)
 }
