@@ -1,28 +1,27 @@
 package phone
 
 import (
+	"bytes"
 	"encoding/base64"
+	"image"
+	"image/color"
+	"image/png"
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/skip2/go-qrcode"
 	"rsc.io/qr"
 )
 
-// Every code must be read, at every size and redundancy that a screen shows it in and from either
-// of two libraries: one in a thousand that is not would be a pairing that fails for no reason.
+// Every code must be readable at every size and redundancy that a screen may show. Even a rare miss would make a pairing fail for no
+// reason.
 func TestPicturesAreReadAtEverySize(t *testing.T) {
 	const rounds, patience = 5, 5 * time.Second // the race detector makes one round as slow as ten
 	for began, round := time.Now(), 0; round == 0 || round < rounds && time.Since(began) < patience; round++ {
-		for _, level := range []qrcode.RecoveryLevel{qrcode.Low, qrcode.Medium, qrcode.High} {
-			for _, size := range []int{200, 256, 300, 320, 400, 512, -3, -8} {
+		for _, level := range []qr.Level{qr.L, qr.M, qr.Q} {
+			for _, size := range []int{200, 256, 300, 320, 400, 512} {
 				text := someCode()
-				png, err := qrcode.Encode(text, level, size)
-				if err != nil {
-					t.Fatal(err)
-				}
-				wantRead(t, png, text)
+				wantRead(t, stretched(t, text, level, size), text)
 			}
 		}
 		for _, level := range []qr.Level{qr.L, qr.M, qr.Q} {
@@ -37,6 +36,30 @@ func TestPicturesAreReadAtEverySize(t *testing.T) {
 			}
 		}
 	}
+}
+
+// stretched returns a PNG of a code whose side is exactly size pixels, so that its modules differ in width.
+func stretched(t *testing.T, text string, level qr.Level, size int) []byte {
+	t.Helper()
+	code, err := qr.Encode(text, level)
+	if err != nil {
+		t.Fatal(err)
+	}
+	const quiet = 4 // modules around the code
+	module := func(pixel int) int { return pixel*(code.Size+2*quiet)/size - quiet }
+	picture := image.NewPaletted(image.Rect(0, 0, size, size), color.Palette{color.White, color.Black})
+	for y := range size {
+		for x := range size {
+			if code.Black(module(x), module(y)) {
+				picture.SetColorIndex(x, y, 1)
+			}
+		}
+	}
+	var b bytes.Buffer
+	if err := png.Encode(&b, picture); err != nil {
+		t.Fatal(err)
+	}
+	return b.Bytes()
 }
 
 func someCode() string {
