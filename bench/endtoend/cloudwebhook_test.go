@@ -14,7 +14,6 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"session-manager/bench/testkit/cluster"
 )
@@ -178,40 +177,4 @@ func TestCloudWebhookOutlivesItsOwner(t *testing.T) {
 		t.Errorf("the states are %q", all)
 	}
 	w.clean(0)
-}
-
-// upgradeBeneathCloudWebhook checks that an owner of the release before posts nothing to a webhook whose format it doesn't know, and that
-// the next owner does.
-func upgradeBeneathCloudWebhook(t *testing.T, before, now string) {
-	t.Helper()
-	w := beginWith(t, 1, cluster.Options{Nodes: 2, Store: cluster.Postgres, NodeArgs: []string{cluster.AllowPrivate}}, before)
-	c := w.clientes[0]
-	old, upgraded := w.owner(c), w.another(c)
-	ctx := within(t, 60*time.Second)
-	if _, err := upgraded.Terminate(ctx); err != nil {
-		t.Fatal(err)
-	}
-	upgraded.Use(now)
-	w.must(upgraded.Start(ctx))
-	program, known := &callback{t: t}, &endpoints{status: http.StatusNoContent}
-	server := httptest.NewServer(program)
-	defer server.Close()
-	known.Server = httptest.NewServer(known)
-	defer known.Close()
-	w.order(upgraded, "POST", "", fmt.Sprintf(`{"url":%q,"format":"cloud","secret":%q}`, server.URL, appSecret), c, http.StatusCreated)
-	w.order(upgraded, "POST", "", fmt.Sprintf(`{"url":%q,"events":["message"]}`, known.URL+"/main"), c, http.StatusCreated)
-	for _, text := range []string{"hola", "again"} { // with the second one, the old node has had time for both webhooks
-		w.write(c, text)
-		w.await(text, func() bool { return len(known.got("/main", text)) > 0 })
-	}
-	if _, accepted := program.got(""); len(accepted) > 0 || w.owner(c) != old {
-		t.Errorf("%s, which is of the release before, has posted %q", old.Name(), accepted)
-	}
-	if _, err := old.Terminate(ctx); err != nil {
-		t.Fatal(err)
-	}
-	w.await("what has waited", func() bool { _, accepted := program.got("again"); return len(accepted) > 0 })
-	if _, accepted := program.got(""); !bytes.Contains(accepted[0], []byte(`"text":{"body":"hola"}`)) {
-		t.Errorf("the first body is %s", accepted[0])
-	}
 }

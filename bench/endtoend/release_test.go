@@ -1,12 +1,8 @@
 package endtoend_test
 
 import (
-	"archive/tar"
-	"compress/gzip"
 	"database/sql"
-	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"os"
 	"os/exec"
@@ -20,78 +16,55 @@ import (
 	"session-manager/bench/testkit/testbin"
 )
 
-// releaseBefore is the source of the release before: what its session-manager is built of, at that commit. It is
-// kept here so that the test needs no history of the repository, of which a checkout may hold one commit. Of the files that a
-// program embeds, none is a test's or a page, so those are left out.
-//
-//	git archive 700ff08 $(git ls-tree -r --name-only 700ff08 -- cmd/session-manager node ring router go.mod go.sum |
-//		grep -v -e _test.go -e testdata -e '\.md$') | gzip -9n
-const releaseBefore = "testdata/700ff08.tar.gz"
-
-// buildRelease builds session-manager from a source archive, and returns the program's path.
-func buildRelease(t *testing.T, archive string) string {
+// buildRelease builds session-manager at a commit of the git history and returns the path of the program. A source archive has no
+// history, so the test is skipped there. In CI a missing commit is a failure, because a skip would go unnoticed.
+func buildRelease(t *testing.T, commit string) string {
 	t.Helper()
-	source := t.TempDir()
-	if err := unpack(archive, source); err != nil {
-		t.Fatalf("the source of the release before: %v", err)
+	dir := t.TempDir()
+	archive := filepath.Join(dir, "source.tar")
+	git := exec.Command("git", "-C", "../..", "archive", "--output", archive, commit, "cmd", "node", "ring", "router", "go.mod", "go.sum")
+	if out, err := git.CombinedOutput(); err != nil {
+		if os.Getenv("CI") != "" {
+			t.Fatalf("commit %s is not in the git history; check out with fetch-depth: 0: %v\n%s", commit, err, out)
+		}
+		t.Skipf("this test builds commit %s, and needs a clone with the full git history: %v\n%s", commit, err, out)
 	}
-	program := filepath.Join(source, "session-manager")
+	if out, err := exec.Command("tar", "-xf", archive, "-C", dir).CombinedOutput(); err != nil {
+		t.Fatalf("unpacking %s: %v\n%s", commit, err, out)
+	}
+	program := filepath.Join(dir, "session-manager")
 	var out []byte
 	var err error
-	for range 3 { // it may need modules that this release does not, and so the network
+	for range 3 { // the build may have to download modules that this release doesn't use
 		build := exec.Command("go", "build", "-trimpath", "-ldflags", "-w", "-o", program, "./cmd/session-manager")
-		build.Dir = source
+		build.Dir = dir
 		build.Env = append(os.Environ(), "CGO_ENABLED=0")
 		if out, err = build.CombinedOutput(); err == nil {
 			return program
 		}
 	}
-	t.Fatalf("build the release before: %v\n%s", err, out)
+	t.Fatalf("building %s: %v\n%s", commit, err, out)
 	return ""
 }
 
-func unpack(archive, dir string) error {
-	f, err := os.Open(archive)
-	if err != nil {
-		return err
-	}
-	defer f.Close()
-	zipped, err := gzip.NewReader(f)
-	if err != nil {
-		return err
-	}
-	for files := tar.NewReader(zipped); ; {
-		head, err := files.Next()
-		if errors.Is(err, io.EOF) {
-			return nil
-		}
-		if err != nil {
-			return err
-		}
-		if head.Typeflag != tar.TypeReg {
-			continue
-		}
-		path := filepath.Join(dir, filepath.FromSlash(head.Name))
-		text, err := io.ReadAll(files)
-		if err == nil {
-			err = os.MkdirAll(filepath.Dir(path), 0o755)
-		}
-		if err == nil {
-			err = os.WriteFile(path, text, 0o644)
-		}
-		if err != nil {
-			return err
-		}
+// Nodes of the previous release run beside new ones during an upgrade, and alone on the new schema after a rollback.
+func TestUpgradeFrom03a8744c(t *testing.T) {
+	testbin.Slow(t)
+	before, now := buildRelease(t, "03a8744c"), filepath.Join(built.Dir(t), "session-manager")
+	t.Run("cluster under load", func(t *testing.T) { upgradeUnderLoad(t, before, now) })
+	t.Run("single node on SQLite", func(t *testing.T) { runInSequence(t, cluster.SQLite, before, now, before, now) })
+	for _, store := range []string{cluster.SQLite, cluster.Postgres} {
+		t.Run("stored requests and files on "+store, func(t *testing.T) { upgradeWithStoredData(t, store, before, now) })
 	}
 }
 
-// Nodes of the release before run beside those of this one, and alone on a store that this one has opened.
-func TestTheReleaseBefore(t *testing.T) {
+// Nodes of 700ff08 can't run beside this release, but the data that they stored must keep working.
+func TestUpgradeFromDataOf700ff08(t *testing.T) {
 	testbin.Slow(t)
-	before, now := buildRelease(t, releaseBefore), filepath.Join(built.Dir(t), "session-manager")
-	t.Run("a cluster under load", func(t *testing.T) { upgradeUnderLoad(t, before, now) })
-	t.Run("one node with SQLite", func(t *testing.T) { upgradeOnSQLite(t, before, now) })
-	t.Run("a webhook that it does not know", func(t *testing.T) { upgradeBeneathCloudWebhook(t, before, now) })
+	before, now := buildRelease(t, "700ff08"), filepath.Join(built.Dir(t), "session-manager")
+	for _, store := range []string{cluster.SQLite, cluster.Postgres} {
+		t.Run(store, func(t *testing.T) { runInSequence(t, store, before, now) })
+	}
 }
 
 // upgradeUnderLoad upgrades a cluster from the release before node by node, takes that back, and upgrades it again. No message is
@@ -153,13 +126,14 @@ func upgradeUnderLoad(t *testing.T, before, now string) {
 	w.clean(0)
 }
 
-// upgradeOnSQLite opens a store of the release before with this one, then with the release before, then with this one again.
-func upgradeOnSQLite(t *testing.T, before, now string) {
+// runInSequence runs a single node with each program in turn, on the same store. The account must stay paired, and idempotency keys that
+// an earlier program stored must replay.
+func runInSequence(t *testing.T, store string, programs ...string) {
 	t.Helper()
-	w := beginWith(t, 1, cluster.Options{Nodes: 1, Store: cluster.SQLite}, before)
+	w := beginWith(t, 1, cluster.Options{Nodes: 1, Store: store}, programs[0])
 	cliente, n := w.clientes[0], w.Nodes()[0]
 	var texts []string
-	for round, program := range []string{before, now, before, now} {
+	for round, program := range programs {
 		if round > 0 {
 			ctx := within(t, 60*time.Second)
 			if _, err := n.Terminate(ctx); err != nil {

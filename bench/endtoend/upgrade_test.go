@@ -1,73 +1,34 @@
 package endtoend_test
 
 import (
+	"bytes"
 	"encoding/base64"
 	"encoding/json"
+	"image"
+	"image/jpeg"
 	"io"
 	"net/http"
-	"os/exec"
-	"path/filepath"
-	"strings"
+	"regexp"
 	"testing"
 
 	"session-manager/bench/emulator/phone"
+	"session-manager/bench/emulator/server"
 	"session-manager/bench/testkit/cluster"
 	"session-manager/bench/testkit/samples"
-	"session-manager/bench/testkit/testbin"
+	"session-manager/bench/testkit/upload"
+	"session-manager/node/cloudapi"
 )
 
-// Nodes of 03a8744c (schema 20) run beside new ones during an upgrade, and alone on the new schema after a rollback.
-func TestUpgradeFrom03a8744c(t *testing.T) {
-	testbin.Slow(t)
-	archive := filepath.Join(t.TempDir(), "source.tar.gz")
-	git := exec.Command("git", "-C", "../..", "archive", "--output", archive, "03a8744c", "cmd", "node", "ring", "router", "go.mod", "go.sum")
-	if out, err := git.CombinedOutput(); err != nil {
-		t.Skipf("this test needs the repository's history: %v, %s", err, out)
-	}
-	before, now := buildRelease(t, archive), filepath.Join(built.Dir(t), "session-manager")
-	t.Run("a cluster under load", func(t *testing.T) { upgradeUnderLoad(t, before, now) })
-	t.Run("one node with SQLite", func(t *testing.T) { upgradeOnSQLite(t, before, now) })
-	for _, store := range []string{cluster.SQLite, cluster.Postgres} {
-		t.Run("stored requests and files on "+store, func(t *testing.T) { upgradeWithStoredData(t, store, before, now) })
-	}
-}
-
 // upgradeWithStoredData checks that idempotency keys, received files and poll secrets that the old release stored keep working after an
-// upgrade and after a rollback. The new release rejects or corrects several of the requests, but their retries must still replay.
+// upgrade and after a rollback.
 func upgradeWithStoredData(t *testing.T, store, before, now string) {
 	w := beginWith(t, 1, cluster.Options{Nodes: 1, Embedded: true, Store: store, NodeArgs: []string{cluster.FilesPrivate}}, before)
 	c, node := w.clientes[0], w.Nodes()[0]
-	const pdf = "%PDF-1.4 hola\n%%EOF\n"
 	received, err := w.Emulator.Write(within(t, soon), ana, phone.Writing{To: cluster.NumberOf(c), Type: "document",
-		File: &phone.Attachment{Data: []byte(pdf), Filename: "x.pdf"}})
+		File: &phone.Attachment{Data: []byte(samplePDF), Filename: "x.pdf"}})
 	w.must(err)
 	w.took(c, received, soon)
-	own := w.send(w.Client(), c, "hola").MessageID
-
-	file := func(content, name string) object {
-		return object{"data": base64.StdEncoding.EncodeToString([]byte(content)), "filename": name}
-	}
-	untyped := file(pdf, "Factura 001/2026")
-	untyped["mimetype"] = "application/octet-stream"
-	const card = "BEGIN:VCARD\nVERSION:2.1\nFN;CHARSET=UTF-8:Beto\nTEL;CELL:+5491100000002\nEND:VCARD"
-	requests := map[string]struct {
-		method, path string
-		body         object
-	}{
-		"text":           {"POST", "/send", object{"to": ana, "message": "plain", "campaign": 7}},
-		"scheduled-text": {"POST", "/send", object{"to": ana, "message": "later", "send_at": "2099-01-01T09:00:00Z"}},
-		"untyped-file":   {"POST", "/send", object{"to": ana, "message": "see", "file": object{"url": w.from([]byte(pdf)) + "/a.pdf"}}},
-		"document":       {"POST", "/send", object{"to": ana, "type": "document", "file": untyped}},
-		"login-page":     {"POST", "/send", object{"to": ana, "type": "document", "file": file("<!DOCTYPE html><html></html>", "a.pdf")}},
-		"voice":          {"POST", "/send", object{"to": ana, "type": "voice", "caption": "x", "file": file(string(samples.OggOpus(9, 0)), "")}},
-		"forward":        {"POST", "/send", object{"to": ana, "type": "document", "file": object{"message_id": received}}},
-		"location":       {"POST", "/send", object{"to": ana, "type": "location", "latitude": 1.5, "longitude": 2}},
-		"card":           {"POST", "/send", object{"to": ana, "type": "contact", "contacts": []object{{"vcard": card}}}},
-		"poll":           {"POST", "/send", object{"to": ana, "type": "poll", "poll": object{"name": "When?", "options": []string{"a", "b"}}}},
-		"reply":          {"POST", "/send", object{"to": ana, "message": "@" + ana, "reply_to": received, "mentions": []string{ana}}},
-		"reaction":       {"POST", "/messages/" + received + "/reaction", object{"chat": ana, "emoji": "ok thanks"}},
-		"edit":           {"PUT", "/messages/" + own, object{"chat": ana, "message": "chau"}},
-	}
+	requests := w.keyedRequests(received)
 	ids := make(map[string]string) // by idempotency key
 	for round, program := range []string{before, now, before} {
 		if round > 0 {
@@ -78,16 +39,16 @@ func upgradeWithStoredData(t *testing.T, store, before, now string) {
 			_, err = w.Client().WaitReady(within(t, soon), c)
 			w.must(err)
 		}
-		for key, r := range requests {
-			id, replayed := w.askWithKey(node, r.method, r.path, key, r.body)
+		for _, r := range requests {
+			id, replayed := w.doKeyed(r)
 			if round == 0 {
-				ids[key] = id
-			} else if id != ids[key] || !replayed {
-				t.Errorf("round %d: %s has the ID %s, want a replay of %s", round, key, id, ids[key])
+				ids[r.key] = id
+			} else if id != ids[r.key] || !replayed {
+				t.Errorf("round %d: %s: got ID %q (replayed: %v), want a replay of %q", round, r.key, id, replayed, ids[r.key])
 			}
 		}
-		if got := w.ask(node, "GET", "/messages/"+received+"/media", c, nil, http.StatusOK, nil); got != pdf {
-			t.Errorf("round %d: the received file is %q", round, got)
+		if got := w.ask(node, "GET", "/messages/"+received+"/media", c, nil, http.StatusOK, nil); got != samplePDF {
+			t.Errorf("round %d: got the received file %q, want %q", round, got, samplePDF)
 		}
 		vote, err := w.Emulator.Vote(within(t, soon), ana, phone.Writing{To: cluster.NumberOf(c), ID: ids["poll"], Options: []string{"a"}})
 		w.must(err)
@@ -96,25 +57,125 @@ func upgradeWithStoredData(t *testing.T, store, before, now string) {
 	w.clean(0)
 }
 
-// askWithKey sends a request of the first account with an Idempotency-Key, and expects it to succeed.
-func (w *world) askWithKey(n *cluster.Node, method, path, key string, body object) (messageID string, replayed bool) {
+const samplePDF = "%PDF-1.4 hola\n%%EOF\n"
+
+// keyedRequest is a request with an Idempotency-Key. The body is nil, an *upload.Body, or a value to encode as JSON.
+type keyedRequest struct {
+	key, method, path string
+	body              any
+}
+
+// keyedRequests returns a request for every message type, file source and option that 03a8744c could send, and for the group commands
+// whose keys it stored. The stored hash of a request depends on Go field names, so each field must be set in at least one of them. Later
+// releases reject or correct several of these requests, but their retries must still replay. received is the ID of an incoming document.
+func (w *world) keyedRequests(received string) []keyedRequest {
 	w.t.Helper()
-	text, err := json.Marshal(body)
+	c := w.clientes[0]
+	file := func(content []byte, name string) object {
+		return object{"data": base64.StdEncoding.EncodeToString(content), "filename": name}
+	}
+	send := func(key string, body object) keyedRequest {
+		body["to"] = ana
+		return keyedRequest{key, "POST", "/send", body}
+	}
+
+	var picture bytes.Buffer
+	w.must(jpeg.Encode(&picture, image.NewGray(image.Rect(0, 0, 300, 200)), nil))
+	untyped := file([]byte(samplePDF), "Factura 001/2026")
+	untyped["mimetype"] = "application/octet-stream"
+	form, err := upload.File(ana, "form.pdf", []byte(samplePDF))
 	w.must(err)
-	request, err := http.NewRequestWithContext(within(w.t, soon), method, n.URL()+path, strings.NewReader(string(text)))
+	event := w.event(c, func(e *envelope) bool { return e.Event == "message" && e.Payload["id"] == received })
+	mediaID := cloudapi.MediaID{Cliente: c, Number: *event.Sequence}.String()
+	const card = "BEGIN:VCARD\nVERSION:2.1\nFN;CHARSET=UTF-8:Beto\nTEL;CELL:+5491100000002\nEND:VCARD"
+	choices := object{"kind": "list", "options": []object{{"id": "a", "title": "Hoy", "description": "antes de las 6"}}}
+
+	toEdit, toRevoke := w.send(w.Client(), c, "hola").MessageID, w.send(w.Client(), c, "oops").MessageID
+	captioned, _ := w.doKeyed(send("captioned", object{"type": "image", "caption": "old", "file": file(picture.Bytes(), "")}))
+
+	// Eva's privacy settings don't let anyone add her to a group, so she gets an invitation message.
+	const eva = "5491133330000"
+	_, err = w.Emulator.AddPhone(within(w.t, soon), eva, "Eva")
 	w.must(err)
+	w.must(w.Emulator.RefuseGroups(within(w.t, soon), eva, server.GroupRefusal{Code: 403}))
+	group, err := w.Client().CreateGroup(within(w.t, soon), c, "Order 1", "first-group", ana)
+	w.must(err)
+
+	return []keyedRequest{
+		send("text", object{"message": "plain", "campaign": 7}),
+		send("scheduled-text", object{"message": "later", "send_at": "2099-01-01T09:00:00Z"}),
+		send("typed-text", object{"type": "text", "message": "typed", "typing_ms": 1, "expires_in_seconds": 86400}),
+		send("choices", object{"message": "1. Hoy", "callback_data": "order-7", "choices": choices}),
+		send("reply", object{"message": "@" + ana, "reply_to": received, "mentions": []string{ana}}),
+		send("quoted-reply", object{"message": "yes", "reply_to": object{"id": "3EB0AA", "sender": ana, "text": "ready?"}}),
+
+		send("image", object{"type": "image", "caption": "look", "file": file(picture.Bytes(), "a.jpg")}),
+		send("video", object{"type": "video", "caption": "watch", "file": file(samples.MP4(320, 240, 1000), "a.mp4")}),
+		send("audio", object{"type": "audio", "file": file(samples.OggOpus(20, 0), "a.ogg")}),
+		send("voice", object{"type": "voice", "caption": "x", "file": file(samples.OggOpus(9, 0), "")}),
+		send("sticker", object{"type": "sticker", "file": file(samples.WebP(512, 512, true, 1000), "")}),
+		send("document", object{"type": "document", "file": untyped}),
+		send("login-page", object{"type": "document", "file": file([]byte("<!DOCTYPE html><html></html>"), "a.pdf")}),
+		send("untyped-file", object{"message": "see", "file": object{"url": w.from([]byte(samplePDF)) + "/a.pdf"}}),
+		send("file-by-url", object{"type": "document", "file": object{"url": w.from([]byte(samplePDF)) + "/b.pdf"}}),
+		send("file-by-media-id", object{"type": "document", "file": object{"media_id": mediaID}}),
+		send("forward", object{"type": "document", "file": object{"message_id": received}}),
+		send("forward-from-chat", object{"type": "document", "file": object{"message_id": received, "chat": ana, "sender": ana}}),
+		{"multipart", "POST", "/send", form},
+
+		send("location", object{"type": "location", "latitude": 1.5, "longitude": 2}),
+		send("named-location", object{"type": "location", "latitude": 1.5, "longitude": 2, "name": "Shop", "address": "Calle 1"}),
+		send("card", object{"type": "contact", "contacts": []object{{"vcard": card}}}),
+		send("contacts", object{"type": "contact", "contacts": []object{
+			{"name": "Eva", "phone": eva, "organization": "Shop"}, {"name": "Ana", "phone": ana}}}),
+		send("poll", object{"type": "poll", "poll": object{"name": "When?", "options": []string{"a", "b"}}}),
+
+		{"reaction", "POST", "/messages/" + received + "/reaction", object{"chat": ana, "emoji": "ok thanks"}},
+		{"reaction-removal", "POST", "/messages/" + received + "/reaction", object{"chat": ana, "sender": ana, "emoji": ""}},
+		{"edit", "PUT", "/messages/" + toEdit, object{"chat": ana, "message": "chau"}},
+		{"caption-edit", "PUT", "/messages/" + captioned, object{"chat": ana, "caption": "new"}},
+		{"revoke", "DELETE", "/messages/" + toRevoke + "?chat=" + ana, nil},
+
+		{"cloud-text", "POST", "/" + c.String() + "/messages", object{"to": ana, "type": "text", "text": object{"body": "cloud"}}},
+		{"cloud-buttons", "POST", "/" + c.String() + "/messages", object{"to": ana, "type": "interactive", "interactive": object{
+			"type": "button", "body": object{"text": "When?"},
+			"action": object{"buttons": []object{{"type": "reply", "reply": object{"id": "n", "title": "Now"}}}}}}},
+
+		{"group", "POST", "/groups", object{"subject": "Order 2", "description": "Shoes", "disappearing_seconds": 86400,
+			"join_approval": true, "participants": []string{ana, eva}, "invite": true}},
+		{"invitation", "POST", "/groups/" + group.ID + "/participants", object{"action": "add", "participants": []string{eva}, "invite": true}},
+	}
+}
+
+// doKeyed sends a request for the first account and expects it to succeed. It returns the ID of the message or group in the response,
+// and whether the node replayed a stored result.
+func (w *world) doKeyed(r keyedRequest) (id string, replayed bool) {
+	w.t.Helper()
+	body, isForm := r.body.(*upload.Body)
+	if !isForm {
+		var encoded []byte
+		if r.body != nil {
+			var err error
+			encoded, err = json.Marshal(r.body)
+			w.must(err)
+		}
+		body = upload.Text(encoded)
+	}
+	request, err := http.NewRequestWithContext(within(w.t, soon), r.method, w.Nodes()[0].URL()+r.path, body.Open())
+	w.must(err)
+	request.Header.Set("Content-Type", body.Type)
 	request.Header.Set("X-Cliente-Id", w.clientes[0].String())
-	request.Header.Set("Idempotency-Key", key)
+	request.Header.Set("Idempotency-Key", r.key)
 	response, err := (&http.Transport{DisableKeepAlives: true}).RoundTrip(request)
 	w.must(err)
 	defer response.Body.Close()
-	text, err = io.ReadAll(response.Body)
+	text, err := io.ReadAll(response.Body)
 	w.must(err)
-	var sent struct {
-		ID string `json:"message_id"`
+	// The first ID in every response is that of the message, the group or the invitation.
+	match := regexp.MustCompile(`"(?:message_)?id":"(.+?)"`).FindSubmatch(text)
+	if response.StatusCode/100 != 2 || match == nil {
+		w.t.Errorf("%s: got %s %s, want success with an ID", r.key, response.Status, text)
+		return "", false
 	}
-	if response.StatusCode != http.StatusOK || json.Unmarshal(text, &sent) != nil {
-		w.t.Errorf("%s: %s, %s", key, response.Status, text)
-	}
-	return sent.ID, response.Header.Get("Idempotent-Replayed") == "true"
+	return string(match[1]), response.Header.Get("Idempotent-Replayed") == "true"
 }
