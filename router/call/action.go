@@ -2,6 +2,7 @@ package call
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -136,13 +137,19 @@ type pattern struct {
 	*Action
 }
 
-// NewTable returns a table of these actions.
+// NewTable returns a table of these actions. It panics if two of them have the same route or wire number.
 func NewTable(list []Action) *Table {
 	t := &Table{whole: make(map[spot]*Action), literal: make(map[string]bool), routes: make(map[string]*Action, len(list))}
 	for i := range list {
 		a := &list[i]
+		if a.Route != "" && t.routes[a.Route] != nil {
+			panic("call: duplicate route " + a.Route)
+		}
 		t.routes[a.Route] = a
-		if a.Owner != nil && t.numbered[a.Number] == nil {
+		if a.Owner != nil {
+			if other := t.numbered[a.Number]; other != nil {
+				panic(fmt.Sprintf("call: actions %s and %s both have the wire number %d", other.Name, a.Name, a.Number))
+			}
 			t.numbered[a.Number] = a
 		}
 		method, path, _ := strings.Cut(a.Route, " ")
