@@ -58,7 +58,11 @@ type (
 	ReadSettings struct{}
 	// Reupload has the account's phone upload a file again that WhatsApp's media hosts don't have at Path any more. Its errors are
 	// ErrPhoneAway, ErrFileGone, if the phone doesn't have it either, and ErrNoFile.
-	Reupload struct{ MessageID, Sender, Path string }
+	Reupload struct {
+		MessageID string `json:"MessageID"`
+		Sender    string `json:"Sender"`
+		Path      string `json:"Path"`
+	}
 	// Upload uploads a file, which can be sent and read by ID for some weeks: a cloudapi.MediaID. How it will be shown is found out by its
 	// content, and can be changed when it is sent. Its errors are those of SendMessage about files.
 	Upload struct {

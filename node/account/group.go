@@ -60,9 +60,13 @@ type Invite struct {
 
 // GroupSettings are what may be set for a group. nil leaves a field as it is.
 type GroupSettings struct {
-	Subject, Description                       *string
-	Announce, Locked, JoinApproval, MembersAdd *bool
-	Disappearing                               *int // seconds
+	Subject      *string `json:"Subject"`
+	Description  *string `json:"Description"`
+	Announce     *bool   `json:"Announce"`
+	Locked       *bool   `json:"Locked"`
+	JoinApproval *bool   `json:"JoinApproval"`
+	MembersAdd   *bool   `json:"MembersAdd"`
+	Disappearing *int    `json:"Disappearing"` // seconds
 }
 
 // PictureLink is where a picture is.

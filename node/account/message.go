@@ -4,26 +4,26 @@ import "time"
 
 // Message is what a caller asks to be sent: a text, or the one of File, Location, Contacts, Poll, Change and Invitation that is set.
 type Message struct {
-	To       string // a phone number or a JID, see session.ParseRecipient
-	Text     string // of a file its caption
-	File     *File
-	Location *Location
-	Contacts []Card
-	Poll     *Poll
-	Change   *Change // of an earlier message
+	To       string    `json:"To"`   // a phone number or a JID, see session.ParseRecipient
+	Text     string    `json:"Text"` // of a file its caption
+	File     *File     `json:"File"`
+	Location *Location `json:"Location"`
+	Contacts []Card    `json:"Contacts"`
+	Poll     *Poll     `json:"Poll"`
+	Change   *Change   `json:"Change"` // of an earlier message
 
-	Invitation *Invitation `json:",omitempty"` // else keys of the release before would stand for other bodies
+	Invitation *Invitation `json:"Invitation,omitempty"` // else keys of the release before would stand for other bodies
 
-	ReplyTo  *Reference
-	Mentions []string       // phone numbers, JIDs or MentionAll
-	Expires  *time.Duration // how long it lasts; nil: as its chat is set
-	Typing   time.Duration  // for which its recipients see that it is being typed
-	Named    bool           // Sent is to name the chat
+	ReplyTo  *Reference     `json:"ReplyTo"`
+	Mentions []string       `json:"Mentions"` // phone numbers, JIDs or MentionAll
+	Expires  *time.Duration `json:"Expires"`  // how long it lasts; nil: as its chat is set
+	Typing   time.Duration  `json:"Typing"`   // for which its recipients see that it is being typed
+	Named    bool           `json:"Named"`    // Sent is to name the chat
 	Remarks
 
-	Key      string        // idempotency key
-	BodyHash [32]byte      // of all above: a key stands for one body
-	Patience time.Duration // how long it may wait for its account's pace
+	Key      string        `json:"Key"`      // idempotency key
+	BodyHash [32]byte      `json:"BodyHash"` // of all above: a key stands for one body
+	Patience time.Duration `json:"Patience"` // how long it may wait for its account's pace
 }
 
 // IsPlain reports whether a message is a text and nothing more.
@@ -34,9 +34,10 @@ func (m *Message) IsPlain() bool {
 
 // Invitation lets the recipient into a group, to which nobody can add them.
 type Invitation struct {
-	Group, Subject string // JID, and name
-	Code           string
-	Expires        time.Time
+	Group   string    `json:"Group"`
+	Subject string    `json:"Subject"` // JID, and name
+	Code    string    `json:"Code"`
+	Expires time.Time `json:"Expires"`
 }
 
 // Sent is a message that WhatsApp has acknowledged.

@@ -42,28 +42,33 @@ func (s State) Passing() bool {
 // Snapshot is a session at one moment. A zero time means never. It is stored as JSON without what is zero: any node reads those of
 // hundreds of accounts at once.
 type Snapshot struct {
-	State          State       `json:",omitzero"`
-	Pending        bool        `json:",omitzero"` // the state is about to be known: the account is being read, or a request has woken the session
-	Ending         bool        `json:",omitzero"` // the session is over, or about to be: the account's next owner is to be asked
-	Since          time.Time   `json:",omitzero"` // when the session entered a Passing state; it stays when one such state follows another
-	Stopped        bool        `json:",omitzero"` // by an order, until another one
-	Attempts       int         `json:",omitzero"` // reconnections that failed since the last steady connection, up to a limit
-	QR             string      `json:",omitzero"` // the raw code, in QRRequired
-	QRExpires      time.Time   `json:",omitzero"`
-	QRGenerated    time.Time   `json:",omitzero"`
-	ConnectedAt    time.Time   `json:",omitzero"`
-	DisconnectedAt time.Time   `json:",omitzero"`
-	OfflineSince   time.Time   `json:",omitzero"` // when a paired account was connected last; zero: it is connected
-	Phone          string      `json:",omitzero"` // "+549...", "" before the account is paired
-	LID            string      `json:",omitzero"` // digits, "" while it is not known
-	Name           string      `json:",omitzero"` // the account's owner has chosen it
-	Pairing        Pairing     `json:",omitzero"` // in QRRequired, where it is not by a QR code
-	Unconfirmed    bool        `json:",omitzero"` // WhatsApp may still have the last device linked: it has not confirmed its logout
-	Restriction    Restriction `json:",omitzero"`
-	LastError      ErrorInfo   `json:",omitzero"`
-	Unlinked       ErrorInfo   `json:",omitzero"` // why the last device was unlinked or refused; zero: the account is linked, or never was
-	LastPhone      string      `json:",omitzero"` // the number of that device, as in Phone
-	Fetches        int         `json:",omitzero"` // how often callers have fetched the QR code of a new account, up to FewFetches
+	State State `json:"State,omitzero"`
+	// the state is about to be known: the account is being read, or a request has woken the session
+	Pending bool `json:"Pending,omitzero"`
+	// the session is over, or about to be: the account's next owner is to be asked
+	Ending bool `json:"Ending,omitzero"`
+	// when the session entered a Passing state; it stays when one such state follows another
+	Since          time.Time `json:"Since,omitzero"`
+	Stopped        bool      `json:"Stopped,omitzero"`  // by an order, until another one
+	Attempts       int       `json:"Attempts,omitzero"` // reconnections that failed since the last steady connection, up to a limit
+	QR             string    `json:"QR,omitzero"`       // the raw code, in QRRequired
+	QRExpires      time.Time `json:"QRExpires,omitzero"`
+	QRGenerated    time.Time `json:"QRGenerated,omitzero"`
+	ConnectedAt    time.Time `json:"ConnectedAt,omitzero"`
+	DisconnectedAt time.Time `json:"DisconnectedAt,omitzero"`
+	OfflineSince   time.Time `json:"OfflineSince,omitzero"` // when a paired account was connected last; zero: it is connected
+	Phone          string    `json:"Phone,omitzero"`        // "+549...", "" before the account is paired
+	LID            string    `json:"LID,omitzero"`          // digits, "" while it is not known
+	Name           string    `json:"Name,omitzero"`         // the account's owner has chosen it
+	Pairing        Pairing   `json:"Pairing,omitzero"`      // in QRRequired, where it is not by a QR code
+	// WhatsApp may still have the last device linked: it has not confirmed its logout
+	Unconfirmed bool        `json:"Unconfirmed,omitzero"`
+	Restriction Restriction `json:"Restriction,omitzero"`
+	LastError   ErrorInfo   `json:"LastError,omitzero"`
+	// why the last device was unlinked or refused; zero: the account is linked, or never was
+	Unlinked  ErrorInfo `json:"Unlinked,omitzero"`
+	LastPhone string    `json:"LastPhone,omitzero"` // the number of that device, as in Phone
+	Fetches   int       `json:"Fetches,omitzero"`   // how often callers have fetched the QR code of a new account, up to FewFetches
 }
 
 // LastOnline returns when the account was connected last; zero: it is connected, as far as is known, or that is not known.
@@ -93,11 +98,11 @@ func (s *Snapshot) Trouble() ErrorInfo {
 
 // Pairing is how a device is being linked in another way than by a QR code.
 type Pairing struct {
-	Method  string    `json:",omitzero"` // ByPhoneCode, ByPasskey; "": there is none
-	Stage   string    `json:",omitzero"` // of ByPasskey: StageChallenge, StageConfirm, StageLinking
-	Request string    `json:",omitzero"` // in StageChallenge, to sign: WebAuthn's PublicKeyCredentialRequestOptions as JSON
-	Code    string    `json:",omitzero"` // that the phone's user types in, or compares with the phone's; a secret, as Request is
-	Expires time.Time `json:",omitzero"` // when it has to be begun again
+	Method  string    `json:"Method,omitzero"`  // ByPhoneCode, ByPasskey; "": there is none
+	Stage   string    `json:"Stage,omitzero"`   // of ByPasskey: StageChallenge, StageConfirm, StageLinking
+	Request string    `json:"Request,omitzero"` // in StageChallenge, to sign: WebAuthn's PublicKeyCredentialRequestOptions as JSON
+	Code    string    `json:"Code,omitzero"`    // that the phone's user types in, or compares with the phone's; a secret, as Request is
+	Expires time.Time `json:"Expires,omitzero"` // when it has to be begun again
 }
 
 // WantsPasskey reports whether the account's owner has a step to do with a passkey.
@@ -122,7 +127,10 @@ const (
 )
 
 // ErrorInfo is the last thing that went wrong with a session, in words for people.
-type ErrorInfo struct{ Code, Message string }
+type ErrorInfo struct {
+	Code    string `json:"Code"`
+	Message string `json:"Message"`
+}
 
 // The codes of an ErrorInfo that say what a session waits for.
 var (
@@ -135,9 +143,9 @@ var (
 // Restriction is what WhatsApp has put on an account for good, as far as we know: nothing is paired until
 // somebody orders it. The zero value is none.
 type Restriction struct {
-	Code   int       `json:",omitzero"` // of WhatsApp's refusal: 403, 406
-	Reason string    `json:",omitzero"`
-	Since  time.Time `json:",omitzero"`
+	Code   int       `json:"Code,omitzero"` // of WhatsApp's refusal: 403, 406
+	Reason string    `json:"Reason,omitzero"`
+	Since  time.Time `json:"Since,omitzero"`
 }
 
 // Session is a running session, as callers' requests use it. router/api's errorTable says what follows from its errors.

@@ -46,8 +46,8 @@ func ParseToken(text string) (t Token, err error) {
 // Process is one run of one node. A node that restarts keeps its Node name and has a new
 // Incarnation, so that what it held in its past life is told from what it holds now.
 type Process struct {
-	Node        string // stable across restarts
-	Incarnation string // a ULID, made at start
+	Node        string `json:"Node"`        // stable across restarts
+	Incarnation string `json:"Incarnation"` // a ULID, made at start
 }
 
 // Cliente names a tenant: one WhatsApp account. Valid values are 1 to MaxCliente.

@@ -140,9 +140,13 @@ func (c *Content) addFlowButton(name, paramsJSON string, b Button) {
 		Phone    string `json:"phone_number"`
 		Code     string `json:"copy_code"`
 		Sections []struct {
-			Title string
-			Rows  []struct{ ID, Title, Description string }
-		}
+			Title string `json:"title"`
+			Rows  []struct {
+				ID          string `json:"id"`
+				Title       string `json:"title"`
+				Description string `json:"description"`
+			} `json:"rows"`
+		} `json:"sections"`
 	}
 	_ = json.Unmarshal([]byte(paramsJSON), &params) // the sender wrote it: use the fields that can be read
 	for _, section := range params.Sections {

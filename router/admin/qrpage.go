@@ -88,7 +88,7 @@ func pageOf(a call.Answer) call.Answer {
 	if json.Unmarshal(a.Body, &body) != nil {
 		return a
 	}
-	view := struct {
+	view := struct { // qrpage.html refers to these fields by name
 		QR          template.URL
 		Title, Text string
 		Refresh     int

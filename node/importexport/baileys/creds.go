@@ -14,28 +14,44 @@ var errNotPaired = errors.New("it was never paired")
 
 // creds is what creds.json has of an account.
 type creds struct {
-	NoiseKey, SignedIdentityKey pair
-	SignedPreKey                struct {
-		KeyPair   pair
-		KeyID     uint32
-		Signature data
-	}
-	RegistrationID uint32
-	AdvSecretKey   data
-	Me             struct{ ID, LID, Name, VerifiedName string }
-	Account        *struct{ Details, AccountSignatureKey, AccountSignature, DeviceSignature data }
+	NoiseKey          pair `json:"noiseKey"`
+	SignedIdentityKey pair `json:"signedIdentityKey"`
+	SignedPreKey      struct {
+		KeyPair   pair   `json:"keyPair"`
+		KeyID     uint32 `json:"keyId"`
+		Signature data   `json:"signature"`
+	} `json:"signedPreKey"`
+	RegistrationID uint32 `json:"registrationId"`
+	AdvSecretKey   data   `json:"advSecretKey"`
+	Me             struct {
+		ID           string `json:"id"`
+		LID          string `json:"lid"`
+		Name         string `json:"name"`
+		VerifiedName string `json:"verifiedName"`
+	} `json:"me"`
+	Account *struct {
+		Details             data `json:"details"`
+		AccountSignatureKey data `json:"accountSignatureKey"`
+		AccountSignature    data `json:"accountSignature"`
+		DeviceSignature     data `json:"deviceSignature"`
+	} `json:"account"`
 	// SignalIdentities has the key of the account's phone, which older versions leave out of Account.
-	SignalIdentities []struct{ IdentifierKey data }
-	Platform         string
-	MyAppStateKeyID  string
+	SignalIdentities []struct {
+		IdentifierKey data `json:"identifierKey"`
+	} `json:"signalIdentities"`
+	Platform        string `json:"platform"`
+	MyAppStateKeyID string `json:"myAppStateKeyId"`
 	// The keys with lower IDs are at WhatsApp, or exist.
-	FirstUnuploadedPreKeyID, NextPreKeyID uint32
+	FirstUnuploadedPreKeyID uint32 `json:"firstUnuploadedPreKeyId"`
+	NextPreKeyID            uint32 `json:"nextPreKeyId"`
 
 	jid, lid types.JID
 }
 
 // pair is a pair of keys. The public one follows from the private one.
-type pair struct{ Private data }
+type pair struct {
+	Private data `json:"private"`
+}
 
 // parseCreds reads creds.json and checks that an account can log in with it.
 func parseCreds(raw []byte) (*creds, error) {

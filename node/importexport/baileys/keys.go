@@ -48,12 +48,13 @@ func (c *conversion) putPreKey(id uint64, private []byte) error {
 func (c *conversion) putSyncKeys() error {
 	for _, f := range c.files[syncKeys] {
 		var key struct {
-			KeyData     data
-			Timestamp   number
+			KeyData     data   `json:"keyData"`
+			Timestamp   number `json:"timestamp"`
 			Fingerprint struct {
-				RawID, CurrentIndex uint32
-				DeviceIndexes       []uint32
-			}
+				RawID         uint32   `json:"rawId"`
+				CurrentIndex  uint32   `json:"currentIndex"`
+				DeviceIndexes []uint32 `json:"deviceIndexes"`
+			} `json:"fingerprint"`
 		}
 		id, err := base64.StdEncoding.DecodeString(strings.ReplaceAll(f.id, "__", "/"))
 		if !c.read(f, &key) {
@@ -84,9 +85,9 @@ func (c *conversion) putTokens() error {
 			continue
 		}
 		var token struct {
-			Token           data
-			Timestamp       number
-			SenderTimestamp *number
+			Token           data    `json:"token"`
+			Timestamp       number  `json:"timestamp"`
+			SenderTimestamp *number `json:"senderTimestamp"`
 		}
 		jid, err := types.ParseJID(f.id)
 		if !c.read(f, &token) {

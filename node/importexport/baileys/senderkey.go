@@ -77,8 +77,8 @@ func (s senderKeyState) convert() (*libsignal.SenderKeyStateStructure, error) {
 		SenderChainKey: &ratchet.SenderChainKeyStructure{Iteration: s.SenderChainKey.Iteration, ChainKey: s.SenderChainKey.Seed},
 	}
 	var skipped []struct {
-		Iteration uint32
-		Seed      data
+		Iteration uint32 `json:"iteration"`
+		Seed      data   `json:"seed"`
 	}
 	if json.Unmarshal(s.SenderMessageKeys, &skipped) != nil { // as Baileys does with what is no list
 		return out, nil

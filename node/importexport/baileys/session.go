@@ -28,35 +28,40 @@ const (
 type sessionRecord struct {
 	Sessions members[sessionState] `json:"_sessions"`
 	// RegistrationID is where old versions have that of all states.
-	RegistrationID uint32
+	RegistrationID uint32 `json:"registrationId"`
 }
 
 type sessionState struct {
-	RegistrationID uint32
+	RegistrationID uint32 `json:"registrationId"`
 	CurrentRatchet struct {
-		EphemeralKeyPair struct{ PubKey, PrivKey data }
-		PreviousCounter  int64 // -1: there was none
-		RootKey          data
-	}
+		EphemeralKeyPair struct {
+			PubKey  data `json:"pubKey"`
+			PrivKey data `json:"privKey"`
+		} `json:"ephemeralKeyPair"`
+		PreviousCounter int64 `json:"previousCounter"` // -1: there was none
+		RootKey         data  `json:"rootKey"`
+	} `json:"currentRatchet"`
 	IndexInfo struct {
-		BaseKey, RemoteIdentityKey data
-		Closed, Used               int64 // ms
-	}
+		BaseKey           data  `json:"baseKey"`
+		RemoteIdentityKey data  `json:"remoteIdentityKey"`
+		Closed            int64 `json:"closed"`
+		Used              int64 `json:"used"` // ms
+	} `json:"indexInfo"`
 	Chains        members[sessionChain] `json:"_chains"` // by public key, oldest first
 	PendingPreKey *struct {
-		BaseKey     data
-		SignedKeyID uint32
-		PreKeyID    *uint32
-	}
+		BaseKey     data    `json:"baseKey"`
+		SignedKeyID uint32  `json:"signedKeyId"`
+		PreKeyID    *uint32 `json:"preKeyId"`
+	} `json:"pendingPreKey"`
 }
 
 type sessionChain struct {
 	ChainKey struct {
-		Counter int64 // of the last message; -1: there was none
-		Key     data  // none: no more messages will come
-	}
-	ChainType   int
-	MessageKeys map[uint32]data // of messages that are still to come, by number
+		Counter int64 `json:"counter"` // of the last message; -1: there was none
+		Key     data  `json:"key"`     // none: no more messages will come
+	} `json:"chainKey"`
+	ChainType   int             `json:"chainType"`
+	MessageKeys map[uint32]data `json:"messageKeys"` // of messages that are still to come, by number
 }
 
 // putSessions gives out the ratchets with single devices, and the identities that belong to them.

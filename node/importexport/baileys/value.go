@@ -57,7 +57,10 @@ type number int64
 
 // UnmarshalJSON reads any of the forms.
 func (n *number) UnmarshalJSON(raw []byte) error {
-	var halves struct{ Low, High int64 }
+	var halves struct {
+		Low  int64 `json:"low"`
+		High int64 `json:"high"`
+	}
 	if json.Unmarshal(raw, &halves) == nil {
 		*n = number(halves.High<<32 | halves.Low&0xffffffff)
 		return nil
@@ -71,8 +74,8 @@ type record[T any] struct{ value T }
 // UnmarshalJSON reads either form.
 func (r *record[T]) UnmarshalJSON(raw []byte) error {
 	var buffer struct {
-		Type string
-		Data data
+		Type string `json:"type"`
+		Data data   `json:"data"`
 	}
 	if json.Unmarshal(raw, &buffer) == nil && buffer.Type == "Buffer" {
 		raw = buffer.Data

@@ -43,9 +43,12 @@ type callbackBody struct {
 
 // session is what GET /session says of an account.
 type session struct {
-	State       account.State
-	Phone, Name string
-	Restriction *struct{ Reason string }
+	State       account.State `json:"state"`
+	Phone       string        `json:"phone"`
+	Name        string        `json:"name"`
+	Restriction *struct {
+		Reason string `json:"reason"`
+	} `json:"restriction"`
 }
 
 // session returns the account. refused has a status if there is none.
