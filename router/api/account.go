@@ -50,7 +50,7 @@ type restrictionBody struct {
 func accountOf(a *Account) accountBody {
 	now := &a.Snapshot
 	b := accountBody{
-		Cliente: a.Cliente, State: now.State, Name: text(now.Name), Owner: text(a.Owner), Epoch: text(a.Epoch),
+		Cliente: a.Cliente, State: now.State, Name: orNull(now.Name), Owner: orNull(a.Owner), Epoch: orNull(a.Epoch),
 		ConnectedAt: milliseconds(now.ConnectedAt), Desired: account.Running,
 	}
 	if now.Stopped {
@@ -157,7 +157,7 @@ func (h *Handler) show(q *call.Call, now account.Snapshot) call.Answer {
 func refuseOrder(q *call.Call, err error) call.Answer {
 	switch {
 	case rowOf(err).code == nil:
-		return refuse(q, err)
+		return RefuseError(q, err)
 	case errors.Is(err, account.ErrDeleted):
 		return q.Refuse(codes.SessionNotFound)
 	case errors.Is(err, context.DeadlineExceeded): // it may have been stored
@@ -187,7 +187,7 @@ func List(accounts []Account, next string) call.Answer {
 	return call.JSON(http.StatusOK, struct {
 		Sessions []accountBody `json:"sessions"`
 		Next     *string       `json:"next_cursor"`
-	}{bodies, text(next)})
+	}{bodies, orNull(next)})
 }
 
 // oneBody is an account with what of it waits.

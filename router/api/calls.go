@@ -9,5 +9,5 @@ import (
 
 // RejectCall answers POST /calls/{id}/reject.
 func (h *Handler) RejectCall(ctx context.Context, q *call.Call, s account.Session) call.Answer {
-	return h.carryOut(ctx, q, s, &account.RejectCall{ID: q.Arg("id")})
+	return h.Run(ctx, q, s, &account.RejectCall{ID: q.Arg("id")})
 }

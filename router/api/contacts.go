@@ -35,13 +35,13 @@ type checkedBody struct {
 }
 
 func contactOf(c account.Contact) contactBody {
-	return contactBody{c.Exists, text(c.Phone), text(c.LID), text(c.JID), text(c.Business), text(c.Username)}
+	return contactBody{c.Exists, orNull(c.Phone), orNull(c.LID), orNull(c.JID), orNull(c.Business), orNull(c.Username)}
 }
 
 // Contact answers GET /contacts/{number}.
 func (h *Handler) Contact(ctx context.Context, q *call.Call, s account.Session) call.Answer {
 	check := account.Check{Numbers: []string{q.Arg("number")}}
-	if a, ok := h.do(ctx, q, s, &check); !ok {
+	if a, ok := h.Do(ctx, q, s, &check); !ok {
 		return a
 	}
 	if c := check.Contacts[0]; c.Err != nil {
@@ -52,12 +52,12 @@ func (h *Handler) Contact(ctx context.Context, q *call.Call, s account.Session) 
 
 // Contacts answers POST /contacts/check.
 func (h *Handler) Contacts(ctx context.Context, q *call.Call, s account.Session) call.Answer {
-	r := object(q, "numbers", "default_country")
+	r := ReadFields(q, "numbers", "default_country")
 	check := account.Check{Numbers: r.numbers(), Country: r.country()}
-	if r.wrong != "" {
-		return q.Refuse(codes.InvalidRequest, r.wrong)
+	if r.Problem != "" {
+		return q.Refuse(codes.InvalidRequest, r.Problem)
 	}
-	if a, ok := h.do(ctx, q, s, &check); !ok {
+	if a, ok := h.Do(ctx, q, s, &check); !ok {
 		return a
 	}
 	results := make([]checkedBody, len(check.Contacts))
@@ -72,10 +72,10 @@ func (h *Handler) Contacts(ctx context.Context, q *call.Call, s account.Session)
 	}{results})
 }
 
-// do has the session carry out a command once it is READY. If it returns false, it refuses the request.
-func (h *Handler) do(ctx context.Context, q *call.Call, s account.Session, c account.Command) (a call.Answer, ok bool) {
+// Do has the session carry out a command once it is READY. If it returns false, it refuses the request.
+func (h *Handler) Do(ctx context.Context, q *call.Call, s account.Session, c account.Command) (a call.Answer, ok bool) {
 	for {
-		if a, ok := h.awaitReady(ctx, q, s); !ok {
+		if a, ok := h.AwaitReady(ctx, q, s); !ok {
 			return a, false
 		}
 		switch err := s.Do(ctx, c); {
@@ -88,31 +88,31 @@ func (h *Handler) do(ctx context.Context, q *call.Call, s account.Session, c acc
 }
 
 // numbers reads the numbers to check. Each may be a JSON number.
-func (r *reader) numbers() []string {
+func (r *Fields) numbers() []string {
 	var list []json.RawMessage
-	if json.Unmarshal(r.in["numbers"], &list) != nil || len(list) == 0 || len(list) > MostContacts {
-		r.fail(`Body must be {"numbers":["5491100000001"]}, with 1 to %d numbers`, MostContacts)
+	if json.Unmarshal(r.Raw["numbers"], &list) != nil || len(list) == 0 || len(list) > MostContacts {
+		r.Fail(`Body must be {"numbers":["5491100000001"]}, with 1 to %d numbers`, MostContacts)
 		return nil
 	}
 	numbers := make([]string, len(list))
 	for i, raw := range list {
 		ok := false
 		if numbers[i], ok = digitsOrText(raw); !ok {
-			r.fail("numbers must hold texts: %.40s is none", raw)
+			r.Fail("numbers must hold texts: %.40s is none", raw)
 		}
 	}
 	return numbers
 }
 
 // country reads where numbers without a country code are from, "" for nowhere.
-func (r *reader) country() string {
+func (r *Fields) country() string {
 	const want = `a country's two letters, such as "AR"`
-	country := field[*string](r, "default_country", want)
+	country := Field[*string](r, "default_country", want)
 	if country == nil {
 		return ""
 	}
 	if len(*country) != 2 {
-		r.fail("default_country must be %s", want)
+		r.Fail("default_country must be %s", want)
 	}
 	return strings.ToUpper(*country)
 }

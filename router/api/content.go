@@ -29,8 +29,8 @@ const (
 	maxOption   = 100 // characters
 )
 
-// lifetimes are the times after which messages can disappear, in seconds.
-var lifetimes = []int{0, 86_400, 604_800, 7_776_000}
+// Lifetimes are the times after which messages can disappear, in seconds.
+var Lifetimes = []int{0, 86_400, 604_800, 7_776_000}
 
 var (
 	fileFields   = []string{"file", "caption", "mimetype", "filename"}
@@ -55,21 +55,21 @@ func isEmpty(raw json.RawMessage) bool {
 
 // parseContent reads what a message says besides a plain text. If it refuses the request, the answer has a status.
 func parseContent(q *call.Call, in map[string]json.RawMessage, m *account.Message) (refused call.Answer) {
-	r := reader{in: in}
+	r := Fields{Raw: in}
 	kind := "text"
 	if !saysText(in["type"]) {
-		kind = field[string](&r, "type", `a text such as "location"`)
+		kind = Field[string](&r, "type", `a text such as "location"`)
 	}
 	r.remarks(m)
 	own, ok := typeFields[kind]
 	switch {
-	case r.wrong != "":
+	case r.Problem != "":
 	case slices.Contains(undelivered, kind):
 		return q.Refuse(codes.NotDelivered)
 	case kind == "text" && q.File != nil:
-		r.wrong = "type is missing: image, video, document, sticker, audio or voice, for a file"
+		r.Problem = "type is missing: image, video, document, sticker, audio or voice, for a file"
 	case !ok:
-		r.wrong = "type must be text, image, video, document, sticker, audio, voice, location, contact or poll"
+		r.Problem = "type must be text, image, video, document, sticker, audio, voice, location, contact or poll"
 	default:
 		if kind != "text" {
 			m.Text = ""
@@ -80,7 +80,7 @@ func parseContent(q *call.Call, in map[string]json.RawMessage, m *account.Messag
 	if m.ReplyTo != nil {
 		m.ReplyTo.OwnOnly = !q.MayRead()
 	}
-	if r.wrong == "" {
+	if r.Problem == "" {
 		switch kind {
 		case "location":
 			r.location(m)
@@ -90,14 +90,14 @@ func parseContent(q *call.Call, in map[string]json.RawMessage, m *account.Messag
 			r.poll(m)
 		case "text":
 		default:
-			r.file(q, m, kind)
+			r.File(q, m, kind)
 		}
 	}
 	if m.Choices != nil && m.Text == "" && m.File == nil { // a voice note can offer them, too
-		r.fail("choices need a text or a file that offers them")
+		r.Fail("choices need a text or a file that offers them")
 	}
-	if r.wrong != "" {
-		return q.Refuse(codes.InvalidRequest, r.wrong)
+	if r.Problem != "" {
+		return q.Refuse(codes.InvalidRequest, r.Problem)
 	}
 	if m.File != nil && m.File.MediaID != "" {
 		if id, ok := cloudapi.ParseMediaID(m.File.MediaID); !ok || id.Cliente != q.Cliente {
@@ -107,67 +107,67 @@ func parseContent(q *call.Call, in map[string]json.RawMessage, m *account.Messag
 	return refused
 }
 
-// reader reads the fields of a JSON object. wrong says what the first bad one should be.
-type reader struct {
-	in    map[string]json.RawMessage
-	wrong string
+// Fields reads the fields of a JSON object. wrong says what the first bad one should be.
+type Fields struct {
+	Raw     map[string]json.RawMessage
+	Problem string
 }
 
-// field reads a field; without it, it returns the zero value.
-func field[T any](r *reader, name, want string) (v T) {
-	raw, ok := r.in[name]
+// Field reads a field; without it, it returns the zero value.
+func Field[T any](r *Fields, name, want string) (v T) {
+	raw, ok := r.Raw[name]
 	if !ok || string(raw) == "null" {
 		return v
 	}
 	if json.Unmarshal(raw, &v) != nil {
-		r.fail("%s must be %s", name, want)
+		r.Fail("%s must be %s", name, want)
 	}
 	return v
 }
 
-func (r *reader) text(name string) string { return field[string](r, name, "a text") }
+func (r *Fields) Text(name string) string { return Field[string](r, name, "a text") }
 
 // digits reads a text, or a number as its digits.
-func (r *reader) digits(name string) string {
-	raw, ok := r.in[name]
+func (r *Fields) digits(name string) string {
+	raw, ok := r.Raw[name]
 	if !ok || string(raw) == "null" {
 		return ""
 	}
 	text, ok := digitsOrText(raw)
 	if !ok {
-		r.fail("%s must be a text", name)
+		r.Fail("%s must be a text", name)
 	}
 	return text
 }
 
-func (r *reader) fail(format string, args ...any) {
-	if r.wrong == "" {
-		r.wrong = fmt.Sprintf(format, args...)
+func (r *Fields) Fail(format string, args ...any) {
+	if r.Problem == "" {
+		r.Problem = fmt.Sprintf(format, args...)
 	}
 }
 
 // only refuses fields that aren't among these.
-func (r *reader) only(names []string) {
-	for name := range r.in {
+func (r *Fields) only(names []string) {
+	for name := range r.Raw {
 		if !slices.Contains(names, name) {
-			r.fail("There is no field %s here: want %s", name, strings.Join(names, ", "))
+			r.Fail("There is no field %s here: want %s", name, strings.Join(names, ", "))
 		}
 	}
 }
 
-func (r *reader) shared(m *account.Message) {
+func (r *Fields) shared(m *account.Message) {
 	m.ReplyTo = r.reference("reply_to")
-	if !isEmpty(r.in["mentions"]) {
-		m.Mentions = r.texts("mentions", maxMentions)
+	if !isEmpty(r.Raw["mentions"]) {
+		m.Mentions = r.Texts("mentions", maxMentions)
 	}
-	typing := field[float64](r, "typing_ms", "a number of milliseconds")
+	typing := Field[float64](r, "typing_ms", "a number of milliseconds")
 	if typing < 0 || typing > maxTyping {
-		r.fail("typing_ms must be 0 to %d", maxTyping)
+		r.Fail("typing_ms must be 0 to %d", maxTyping)
 	}
 	m.Typing = time.Duration(typing) * time.Millisecond
-	if seconds := field[*int](r, "expires_in_seconds", "a number of seconds"); seconds != nil {
-		if !slices.Contains(lifetimes, *seconds) {
-			r.fail("expires_in_seconds must be 0, 86400, 604800 or 7776000, as on phones")
+	if seconds := Field[*int](r, "expires_in_seconds", "a number of seconds"); seconds != nil {
+		if !slices.Contains(Lifetimes, *seconds) {
+			r.Fail("expires_in_seconds must be 0, 86400, 604800 or 7776000, as on phones")
 		}
 		expires := time.Duration(*seconds) * time.Second
 		m.Expires = &expires
@@ -175,54 +175,54 @@ func (r *reader) shared(m *account.Message) {
 }
 
 // reference reads a message's ID, or {"id","sender","text"}.
-func (r *reader) reference(name string) *account.Reference {
-	raw := r.in[name]
+func (r *Fields) reference(name string) *account.Reference {
+	raw := r.Raw[name]
 	if isEmpty(raw) {
 		return nil
 	}
 	to := new(account.Reference)
 	if raw[0] == '{' {
-		inner := reader{in: field[map[string]json.RawMessage](r, name, "an object")}
+		inner := Fields{Raw: Field[map[string]json.RawMessage](r, name, "an object")}
 		inner.only([]string{"id", "sender", "text"})
-		*to = account.Reference{ID: inner.text("id"), Sender: inner.digits("sender"), Text: inner.text("text")}
-		if inner.wrong != "" {
-			r.fail("%s: %s", name, inner.wrong)
+		*to = account.Reference{ID: inner.Text("id"), Sender: inner.digits("sender"), Text: inner.Text("text")}
+		if inner.Problem != "" {
+			r.Fail("%s: %s", name, inner.Problem)
 		}
 	} else {
-		to.ID = r.text(name)
+		to.ID = r.Text(name)
 	}
 	if !account.IsMessageID(to.ID) {
-		r.fail(`%s must be a message's ID, or {"id","sender","text"}`, name)
+		r.Fail(`%s must be a message's ID, or {"id","sender","text"}`, name)
 	}
 	return to
 }
 
-// texts reads a list of texts, or one text.
-func (r *reader) texts(name string, most int) []string {
-	if text, ok := digitsOrText(r.in[name]); ok {
+// Texts reads a list of texts, or one text.
+func (r *Fields) Texts(name string, most int) []string {
+	if text, ok := digitsOrText(r.Raw[name]); ok {
 		return []string{text}
 	}
-	list := field[[]json.RawMessage](r, name, "a list of texts")
+	list := Field[[]json.RawMessage](r, name, "a list of texts")
 	texts := make([]string, len(list))
 	for i, raw := range list {
 		ok := false
 		if texts[i], ok = digitsOrText(raw); !ok || texts[i] == "" {
-			r.fail("%s must be a list of texts", name)
+			r.Fail("%s must be a list of texts", name)
 		}
 	}
 	if len(texts) > most {
-		r.fail("%s has %d entries at most", name, most)
+		r.Fail("%s has %d entries at most", name, most)
 	}
 	return texts
 }
 
-// file reads a file, which may have come beside the JSON.
-func (r *reader) file(q *call.Call, m *account.Message, kind string) {
+// File reads a file, which may have come beside the JSON.
+func (r *Fields) File(q *call.Call, m *account.Message, kind string) {
 	const want = `{"url"}, {"message_id"}, {"media_id"} or {"data"}, with the file as base64, or the part of a form`
-	m.Text = r.text("caption")
-	f := reader{in: field[map[string]json.RawMessage](r, "file", want)}
-	if f.in == nil && q.File == nil {
-		r.fail("file must be %s", want)
+	m.Text = r.Text("caption")
+	f := Fields{Raw: Field[map[string]json.RawMessage](r, "file", want)}
+	if f.Raw == nil && q.File == nil {
+		r.Fail("file must be %s", want)
 		return
 	}
 	f.only([]string{"url", "data", "message_id", "media_id", "chat", "sender", "mimetype", "filename"})
@@ -234,82 +234,82 @@ func (r *reader) file(q *call.Call, m *account.Message, kind string) {
 	if file.Content != nil {
 		sources++
 	}
-	if data := f.text("data"); data != "" {
+	if data := f.Text("data"); data != "" {
 		b, mimetype, err := form.DecodeData(data)
 		if err == form.ErrEmpty {
-			f.fail("data is empty")
+			f.Fail("data is empty")
 		} else if err != nil {
-			f.fail("data is not base64")
+			f.Fail("data is not base64")
 		}
 		sources++
 		file.Mimetype, file.Content, file.Size, file.SHA256 = mimetype, bytes.NewReader(b), int64(len(b)), sha256.Sum256(b)
 	}
-	if file.URL = f.text("url"); file.URL != "" {
+	if file.URL = f.Text("url"); file.URL != "" {
 		sources++
 		if strings.HasPrefix(file.URL, "data:") {
-			f.fail("a data: URL belongs in data, not in url")
+			f.Fail("a data: URL belongs in data, not in url")
 		} else if _, err := account.ParseURL(file.URL); err != nil {
-			f.fail("url %s", err)
+			f.Fail("url %s", err)
 		}
 	}
-	if id := f.text("message_id"); id != "" {
+	if id := f.Text("message_id"); id != "" {
 		sources++
 		file.Of, file.OfChat = &account.Reference{ID: id, Sender: f.digits("sender")}, f.digits("chat")
 		if !account.IsMessageID(id) {
-			f.fail("message_id is no message's ID")
+			f.Fail("message_id is no message's ID")
 		}
 	}
 	if file.MediaID = f.digits("media_id"); file.MediaID != "" {
 		sources++
 	}
-	if sources == 0 && string(f.in["data"]) == `""` {
-		f.fail("data is empty")
+	if sources == 0 && string(f.Raw["data"]) == `""` {
+		f.Fail("data is empty")
 	} else if sources != 1 {
-		f.fail("want either url, data, message_id or media_id")
+		f.Fail("want either url, data, message_id or media_id")
 	}
 	file.Type, file.OwnOnly = kind, !q.MayRead() && (file.Of != nil || file.MediaID != "")
-	file.Mimetype = cmp.Or(f.text("mimetype"), r.text("mimetype"), file.Mimetype)
-	file.Filename = cmp.Or(f.text("filename"), r.text("filename"), file.Filename)
-	if f.wrong != "" {
-		r.fail("file: %s", f.wrong)
+	file.Mimetype = cmp.Or(f.Text("mimetype"), r.Text("mimetype"), file.Mimetype)
+	file.Filename = cmp.Or(f.Text("filename"), r.Text("filename"), file.Filename)
+	if f.Problem != "" {
+		r.Fail("file: %s", f.Problem)
 	}
 	m.File = file
 }
 
-func (r *reader) location(m *account.Message) {
+func (r *Fields) location(m *account.Message) {
 	const want = "a number of degrees, such as -34.6"
-	latitude, longitude := field[*float64](r, "latitude", want), field[*float64](r, "longitude", want)
+	latitude, longitude := Field[*float64](r, "latitude", want), Field[*float64](r, "longitude", want)
 	if latitude == nil || longitude == nil || math.Abs(*latitude) > 90 || math.Abs(*longitude) > 180 {
-		r.fail("A location needs latitude, -90 to 90, and longitude, -180 to 180")
+		r.Fail("A location needs latitude, -90 to 90, and longitude, -180 to 180")
 		return
 	}
-	m.Location = &account.Location{Latitude: *latitude, Longitude: *longitude, Name: r.text("name"), Address: r.text("address")}
+	m.Location = &account.Location{Latitude: *latitude, Longitude: *longitude, Name: r.Text("name"), Address: r.Text("address")}
 }
 
-func (r *reader) contacts(m *account.Message) {
+func (r *Fields) contacts(m *account.Message) {
 	const want = `a list of {"name","phone","organization"} or {"vcard"}`
-	raw := r.in["contacts"]
+	raw := r.Raw["contacts"]
 	if len(raw) > 0 && raw[0] == '{' {
-		r.in["contacts"] = slices.Concat(json.RawMessage("["), raw, json.RawMessage("]"))
+		r.Raw["contacts"] = slices.Concat(json.RawMessage("["), raw, json.RawMessage("]"))
 	}
-	list := field[[]map[string]json.RawMessage](r, "contacts", want)
+	list := Field[[]map[string]json.RawMessage](r, "contacts", want)
 	if len(list) == 0 || len(list) > account.MaxCards {
-		r.fail("contacts must be %s, of 1 to %d", want, account.MaxCards)
+		r.Fail("contacts must be %s, of 1 to %d", want, account.MaxCards)
 	}
 	for _, one := range list {
-		c := reader{in: one}
+		c := Fields{Raw: one}
 		c.only([]string{"name", "phone", "organization", "vcard"})
-		card := account.Card{Name: c.text("name"), Phone: c.digits("phone"), Organization: c.text("organization"), VCard: c.text("vcard")}
+		card := account.Card{Name: c.Text("name"), Phone: c.digits("phone"), Organization: c.Text("organization"), VCard: c.Text("vcard")}
 		switch {
 		case card.VCard == "" && (card.Name == "" || card.Phone == ""):
-			c.fail("a contact needs name and phone, or vcard")
+			c.Fail("a contact needs name and phone, or vcard")
 		case card.VCard != "" && !strings.HasPrefix(strings.ToUpper(strings.TrimLeft(card.VCard, "\ufeff \t\r\n")), "BEGIN:VCARD"):
-			c.fail("vcard must begin with BEGIN:VCARD")
+			c.Fail("vcard must begin with BEGIN:VCARD")
 		case card.VCard != "" && card.Name == "":
 			card.Name, card.NameFromCard = formattedName(card.VCard), true
 		}
-		if c.wrong != "" {
-			r.fail("contacts: %s", c.wrong)
+		if c.Problem != "" {
+			r.Fail("contacts: %s", c.Problem)
 		}
 		m.Contacts = append(m.Contacts, card)
 	}
@@ -326,34 +326,34 @@ func formattedName(card string) string {
 	return ""
 }
 
-func (r *reader) poll(m *account.Message) {
+func (r *Fields) poll(m *account.Message) {
 	const want = `{"name","options","selectable"}`
-	p := reader{in: field[map[string]json.RawMessage](r, "poll", want)}
-	if p.in == nil {
-		r.fail("poll must be %s", want)
+	p := Fields{Raw: Field[map[string]json.RawMessage](r, "poll", want)}
+	if p.Raw == nil {
+		r.Fail("poll must be %s", want)
 		return
 	}
 	p.only([]string{"name", "options", "selectable", "multiple"})
-	poll := &account.Poll{Name: p.text("name"), Options: p.texts("options", maxOptions), Selectable: 1}
-	if selectable := field[*int](&p, "selectable", "a number"); selectable != nil {
+	poll := &account.Poll{Name: p.Text("name"), Options: p.Texts("options", maxOptions), Selectable: 1}
+	if selectable := Field[*int](&p, "selectable", "a number"); selectable != nil {
 		poll.Selectable = *selectable
 	}
-	if field[bool](&p, "multiple", "true or false") {
+	if Field[bool](&p, "multiple", "true or false") {
 		poll.Selectable = 0
 	}
 	tooLong := func(option string) bool { return utf8.RuneCountInString(option) > maxOption }
 	switch {
 	case poll.Name == "" || utf8.RuneCountInString(poll.Name) > maxPollName:
-		p.fail("name must have 1 to %d characters", maxPollName)
+		p.Fail("name must have 1 to %d characters", maxPollName)
 	case len(poll.Options) < 2 || slices.ContainsFunc(poll.Options, tooLong):
-		p.fail("options must be 2 to %d texts of %d characters at most", maxOptions, maxOption)
+		p.Fail("options must be 2 to %d texts of %d characters at most", maxOptions, maxOption)
 	case len(slices.Compact(slices.Sorted(slices.Values(poll.Options)))) < len(poll.Options):
-		p.fail("options must differ")
+		p.Fail("options must differ")
 	case poll.Selectable < 0 || poll.Selectable > len(poll.Options):
-		p.fail("selectable must be 0, for any number, to %d", len(poll.Options))
+		p.Fail("selectable must be 0, for any number, to %d", len(poll.Options))
 	}
-	if p.wrong != "" {
-		r.fail("poll: %s", p.wrong)
+	if p.Problem != "" {
+		r.Fail("poll: %s", p.Problem)
 	}
 	m.Poll = poll
 }

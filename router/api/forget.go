@@ -20,6 +20,6 @@ func (h *Handler) ForgetPerson(ctx context.Context, q *call.Call, s account.Sess
 	case errors.Is(err, account.ErrStoreUnavailable):
 		return q.Refuse(codes.StoreUnavailable)
 	default:
-		return refuse(q, err)
+		return RefuseError(q, err)
 	}
 }

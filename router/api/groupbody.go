@@ -7,7 +7,7 @@ type groupBody struct {
 	ID           string       `json:"id"`
 	Subject      string       `json:"subject"`
 	Description  *string      `json:"description"`
-	Owner        *personBody  `json:"owner"`
+	Owner        *Person      `json:"owner"`
 	Role         *string      `json:"role"`
 	Size         int          `json:"size"`
 	Announce     bool         `json:"announce"`
@@ -21,39 +21,39 @@ type groupBody struct {
 	Members      []memberBody `json:"participants,omitzero"`
 }
 
-// personBody is a person by both addresses.
-type personBody struct {
+// Person is a person by both addresses.
+type Person struct {
 	Phone *string `json:"phone"`
 	LID   *string `json:"lid"`
 	JID   string  `json:"jid"` // that a message can be sent to
 }
 
 type memberBody struct {
-	personBody
+	Person
 	Role account.Role `json:"role"`
 }
 
 func groupBodyOf(g account.Group) groupBody {
 	b := groupBody{
-		ID: g.ID, Subject: g.Subject, Description: text(g.Description), Role: text(string(g.Role)), Size: g.Size, Announce: g.Announce,
+		ID: g.ID, Subject: g.Subject, Description: orNull(g.Description), Role: orNull(string(g.Role)), Size: g.Size, Announce: g.Announce,
 		Locked: g.Locked, JoinApproval: g.JoinApproval, MembersAdd: g.MembersAdd, Disappearing: g.Disappearing,
-		Community: text(g.Community), CreatedAt: milliseconds(g.CreatedAt), Suspended: g.Suspended,
+		Community: orNull(g.Community), CreatedAt: milliseconds(g.CreatedAt), Suspended: g.Suspended,
 	}
 	if g.Owner != (account.Someone{}) {
-		owner := personBodyOf(g.Owner)
+		owner := PersonOf(g.Owner)
 		b.Owner = &owner
 	}
 	if g.Members != nil {
 		b.Members = make([]memberBody, len(g.Members))
 	}
 	for i, m := range g.Members {
-		b.Members[i] = memberBody{personBodyOf(m.Someone), m.Role}
+		b.Members[i] = memberBody{PersonOf(m.Someone), m.Role}
 	}
 	return b
 }
 
-func personBodyOf(p account.Someone) personBody {
-	b := personBody{Phone: text(p.Phone), LID: text(p.LID), JID: p.LID}
+func PersonOf(p account.Someone) Person {
+	b := Person{Phone: orNull(p.Phone), LID: orNull(p.LID), JID: p.LID}
 	if p.Phone != "" {
 		b.JID = p.Phone + "@s.whatsapp.net"
 	}

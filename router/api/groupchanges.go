@@ -15,16 +15,16 @@ import (
 
 // CreateGroup answers POST /groups.
 func (h *Handler) CreateGroup(ctx context.Context, q *call.Call, s account.Session) call.Answer {
-	r := object(q, slices.Concat(groupFields, []string{"participants", "invite"})...)
-	create := account.CreateGroup{Key: q.Key, GroupSettings: r.groupSettings(), People: r.people(), Invite: r.flag("invite")}
+	r := ReadFields(q, slices.Concat(groupFields, []string{"participants", "invite"})...)
+	create := account.CreateGroup{Key: q.Key, GroupSettings: r.groupSettings(), People: r.people(), Invite: r.Bool("invite")}
 	if create.Subject == nil {
-		r.fail("subject is missing")
+		r.Fail("subject is missing")
 	}
-	if r.wrong != "" {
-		return q.Refuse(codes.InvalidRequest, r.wrong)
+	if r.Problem != "" {
+		return q.Refuse(codes.InvalidRequest, r.Problem)
 	}
 	create.BodyHash = hashOfRequest([]any{"create", create.GroupSettings, create.People, create.Invite})
-	a, ok := h.do(ctx, q, s, &create)
+	a, ok := h.Do(ctx, q, s, &create)
 	if ok {
 		a = call.JSON(http.StatusCreated, struct {
 			groupBody
@@ -32,20 +32,20 @@ func (h *Handler) CreateGroup(ctx context.Context, q *call.Call, s account.Sessi
 		}{groupBodyOf(create.Group), resultsOf(create.Results)})
 		a.Replayed = create.Replayed
 	}
-	return reported(q, a)
+	return Reported(q, a)
 }
 
 // ChangeGroup answers PATCH /groups/{id}.
 func (h *Handler) ChangeGroup(ctx context.Context, q *call.Call, s account.Session) call.Answer {
-	r := object(q, groupFields...)
+	r := ReadFields(q, groupFields...)
 	change := account.ChangeGroup{ID: q.Arg("id"), GroupSettings: r.groupSettings()}
 	if change.GroupSettings == (account.GroupSettings{}) {
-		r.fail("Body has nothing to change")
+		r.Fail("Body has nothing to change")
 	}
-	if r.wrong != "" {
-		return q.Refuse(codes.InvalidRequest, r.wrong)
+	if r.Problem != "" {
+		return q.Refuse(codes.InvalidRequest, r.Problem)
 	}
-	if a, ok := h.do(ctx, q, s, &change); !ok {
+	if a, ok := h.Do(ctx, q, s, &change); !ok {
 		return afterSome(a, change.Applied)
 	}
 	return call.JSON(http.StatusOK, groupBodyOf(change.Group))
@@ -63,26 +63,26 @@ func afterSome(a call.Answer, applied []string) call.Answer {
 
 // ChangeMembers answers POST /groups/{id}/participants.
 func (h *Handler) ChangeMembers(ctx context.Context, q *call.Call, s account.Session) call.Answer {
-	r := object(q, "action", "participants", "invite")
-	change := account.ChangeMembers{ID: q.Arg("id"), Action: r.text("action"), People: r.people(), Invite: r.flag("invite"), Key: q.Key}
+	r := ReadFields(q, "action", "participants", "invite")
+	change := account.ChangeMembers{ID: q.Arg("id"), Action: r.Text("action"), People: r.people(), Invite: r.Bool("invite"), Key: q.Key}
 	if !slices.Contains([]string{"add", "remove", "promote", "demote"}, change.Action) {
-		r.fail("action must be add, remove, promote or demote")
+		r.Fail("action must be add, remove, promote or demote")
 	}
 	if change.Invite && change.Action != "add" {
-		r.fail("invite goes with the action add")
+		r.Fail("invite goes with the action add")
 	}
 	change.BodyHash = hashOfRequest([]any{change.Action, change.ID, change.People, change.Invite})
 	a := h.results(ctx, q, s, &r, &change, &change.Results)
 	a.Replayed = change.Replayed
-	return reported(q, a)
+	return Reported(q, a)
 }
 
 // DecideRequests answers POST /groups/{id}/requests.
 func (h *Handler) DecideRequests(ctx context.Context, q *call.Call, s account.Session) call.Answer {
-	r := object(q, "action", "participants")
-	action := r.text("action")
+	r := ReadFields(q, "action", "participants")
+	action := r.Text("action")
 	if action != "approve" && action != "reject" {
-		r.fail("action must be approve or reject")
+		r.Fail("action must be approve or reject")
 	}
 	decide := account.DecideRequests{ID: q.Arg("id"), People: r.people(), Approve: action == "approve"}
 	return h.results(ctx, q, s, &r, &decide, &decide.Results)
@@ -90,12 +90,12 @@ func (h *Handler) DecideRequests(ctx context.Context, q *call.Call, s account.Se
 
 // results carries out a command, and answers with what became of each person.
 func (h *Handler) results(
-	ctx context.Context, q *call.Call, s account.Session, r *reader, c account.Command, results *[]account.MemberResult,
+	ctx context.Context, q *call.Call, s account.Session, r *Fields, c account.Command, results *[]account.MemberResult,
 ) call.Answer {
-	if r.wrong != "" {
-		return q.Refuse(codes.InvalidRequest, r.wrong)
+	if r.Problem != "" {
+		return q.Refuse(codes.InvalidRequest, r.Problem)
 	}
-	if a, ok := h.do(ctx, q, s, c); !ok {
+	if a, ok := h.Do(ctx, q, s, c); !ok {
 		return a
 	}
 	return call.JSON(http.StatusOK, struct {
@@ -106,7 +106,7 @@ func (h *Handler) results(
 // RevokeGroupLink answers DELETE /groups/{id}/invite.
 func (h *Handler) RevokeGroupLink(ctx context.Context, q *call.Call, s account.Session) call.Answer {
 	renew := account.RenewLink{ID: q.Arg("id")}
-	if a, ok := h.do(ctx, q, s, &renew); !ok {
+	if a, ok := h.Do(ctx, q, s, &renew); !ok {
 		return a
 	}
 	return call.JSON(http.StatusOK, linkBody{renew.Code, inviteURL + renew.Code})
@@ -114,15 +114,15 @@ func (h *Handler) RevokeGroupLink(ctx context.Context, q *call.Call, s account.S
 
 // JoinGroup answers POST /groups/join.
 func (h *Handler) JoinGroup(ctx context.Context, q *call.Call, s account.Session) call.Answer {
-	r := object(q, "code")
-	join := account.JoinGroup{Code: inviteCode(r.text("code"))}
+	r := ReadFields(q, "code")
+	join := account.JoinGroup{Code: inviteCode(r.Text("code"))}
 	if join.Code == "" {
-		r.fail("code must be a link https://chat.whatsapp.com/CODE, or its code")
+		r.Fail("code must be a link https://chat.whatsapp.com/CODE, or its code")
 	}
-	if r.wrong != "" {
-		return q.Refuse(codes.InvalidRequest, r.wrong)
+	if r.Problem != "" {
+		return q.Refuse(codes.InvalidRequest, r.Problem)
 	}
-	if a, ok := h.do(ctx, q, s, &join); !ok {
+	if a, ok := h.Do(ctx, q, s, &join); !ok {
 		return a
 	}
 	state := "joined"
@@ -137,5 +137,5 @@ func (h *Handler) JoinGroup(ctx context.Context, q *call.Call, s account.Session
 
 // LeaveGroup answers POST /groups/{id}/leave.
 func (h *Handler) LeaveGroup(ctx context.Context, q *call.Call, s account.Session) call.Answer {
-	return h.carryOut(ctx, q, s, &account.LeaveGroup{ID: q.Arg("id")})
+	return h.Run(ctx, q, s, &account.LeaveGroup{ID: q.Arg("id")})
 }

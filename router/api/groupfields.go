@@ -23,43 +23,43 @@ const (
 var groupFields = []string{"subject", "description", "announce", "locked", "join_approval", "members_can_add", "disappearing_seconds"}
 
 // groupSettings reads these fields. null leaves one as it is, but deletes the description.
-func (r *reader) groupSettings() account.GroupSettings {
+func (r *Fields) groupSettings() account.GroupSettings {
 	const yesOrNo = "true or false"
 	set := account.GroupSettings{
-		Subject: field[*string](r, "subject", "a text"), Description: field[*string](r, "description", "a text"),
-		Announce: field[*bool](r, "announce", yesOrNo), Locked: field[*bool](r, "locked", yesOrNo),
-		JoinApproval: field[*bool](r, "join_approval", yesOrNo), MembersAdd: field[*bool](r, "members_can_add", yesOrNo),
-		Disappearing: field[*int](r, "disappearing_seconds", "a number of seconds"),
+		Subject: Field[*string](r, "subject", "a text"), Description: Field[*string](r, "description", "a text"),
+		Announce: Field[*bool](r, "announce", yesOrNo), Locked: Field[*bool](r, "locked", yesOrNo),
+		JoinApproval: Field[*bool](r, "join_approval", yesOrNo), MembersAdd: Field[*bool](r, "members_can_add", yesOrNo),
+		Disappearing: Field[*int](r, "disappearing_seconds", "a number of seconds"),
 	}
 	if set.Subject != nil && (strings.TrimSpace(*set.Subject) == "" || utf8.RuneCountInString(*set.Subject) > maxSubject) {
-		r.fail("subject must have 1 to %d characters", maxSubject)
+		r.Fail("subject must have 1 to %d characters", maxSubject)
 	}
-	if _, ok := r.in["description"]; ok && set.Description == nil {
+	if _, ok := r.Raw["description"]; ok && set.Description == nil {
 		set.Description = new("")
 	}
 	if set.Description != nil && utf8.RuneCountInString(*set.Description) > maxDescription {
-		r.fail("description has %d characters at most", maxDescription)
+		r.Fail("description has %d characters at most", maxDescription)
 	}
-	if set.Disappearing != nil && !slices.Contains(lifetimes, *set.Disappearing) {
-		r.fail("disappearing_seconds must be 0, 86400, 604800 or 7776000, as on phones")
+	if set.Disappearing != nil && !slices.Contains(Lifetimes, *set.Disappearing) {
+		r.Fail("disappearing_seconds must be 0, 86400, 604800 or 7776000, as on phones")
 	}
 	return set
 }
 
 // people reads whom a request is about.
-func (r *reader) people() []string {
-	list := reader{in: r.in}
-	people := list.texts("participants", maxPeople)
+func (r *Fields) people() []string {
+	list := Fields{Raw: r.Raw}
+	people := list.Texts("participants", maxPeople)
 	switch {
 	case len(people) > maxPeople:
-		r.fail("%s", list.wrong)
-	case len(people) == 0 || list.wrong != "": // other gateways take {"id"}
-		r.fail(`participants must be a list of numbers or JIDs, such as ["5491100000001"]`)
+		r.Fail("%s", list.Problem)
+	case len(people) == 0 || list.Problem != "": // other gateways take {"id"}
+		r.Fail(`participants must be a list of numbers or JIDs, such as ["5491100000001"]`)
 	}
 	return people
 }
 
-func (r *reader) flag(name string) bool { return field[bool](r, name, "true or false") }
+func (r *Fields) Bool(name string) bool { return Field[bool](r, name, "true or false") }
 
 // hashOfRequest returns the hash by which two requests under one key are compared, from what they say.
 func hashOfRequest(said any) [sha256.Size]byte {
@@ -88,12 +88,12 @@ type inviteBody struct {
 func resultsOf(list []account.MemberResult) []resultBody {
 	results := make([]resultBody, len(list))
 	for i, m := range list {
-		results[i] = resultBody{Phone: text(m.Phone), LID: text(m.LID), OK: m.Reason == "", Reason: text(m.Reason)}
+		results[i] = resultBody{Phone: orNull(m.Phone), LID: orNull(m.LID), OK: m.Reason == "", Reason: orNull(m.Reason)}
 		if m.Code != 0 {
 			results[i].Code = &m.Code
 		}
 		if m.Invite != nil {
-			results[i].Invite = &inviteBody{text(m.Invite.MessageID), milliseconds(m.Invite.Expires)}
+			results[i].Invite = &inviteBody{orNull(m.Invite.MessageID), milliseconds(m.Invite.Expires)}
 		}
 	}
 	return results

@@ -28,7 +28,7 @@ func (h *Handler) Groups(ctx context.Context, q *call.Call, s account.Session) c
 	if refused != "" {
 		return q.Refuse(codes.InvalidRequest, refused)
 	}
-	if a, ok := h.do(ctx, q, s, &list); !ok {
+	if a, ok := h.Do(ctx, q, s, &list); !ok {
 		return a
 	}
 	size := 0
@@ -51,7 +51,7 @@ func (h *Handler) Groups(ctx context.Context, q *call.Call, s account.Session) c
 		Next     *string `json:"next_cursor"`
 		Complete bool    `json:"complete"`
 		AsOf     *string `json:"as_of"`
-	}{text(strings.TrimSuffix(list.Next, groupServer)), list.Complete, milliseconds(list.AsOf)})
+	}{orNull(strings.TrimSuffix(list.Next, groupServer)), list.Complete, milliseconds(list.AsOf)})
 	a.Body = append(append(body, "],"...), a.Body[1:]...)
 	return a
 }
@@ -94,7 +94,7 @@ func parseList(q *call.Call) (list account.ListGroups, refused string) {
 // Group answers GET /groups/{id}.
 func (h *Handler) Group(ctx context.Context, q *call.Call, s account.Session) call.Answer {
 	read := account.ReadGroup{ID: q.Arg("id")}
-	if a, ok := h.do(ctx, q, s, &read); !ok {
+	if a, ok := h.Do(ctx, q, s, &read); !ok {
 		return a
 	}
 	return call.JSON(http.StatusOK, groupBodyOf(read.Group))
@@ -103,7 +103,7 @@ func (h *Handler) Group(ctx context.Context, q *call.Call, s account.Session) ca
 // GroupLink answers GET /groups/{id}/invite.
 func (h *Handler) GroupLink(ctx context.Context, q *call.Call, s account.Session) call.Answer {
 	read := account.ReadLink{ID: q.Arg("id")}
-	if a, ok := h.do(ctx, q, s, &read); !ok {
+	if a, ok := h.Do(ctx, q, s, &read); !ok {
 		return a
 	}
 	return call.JSON(http.StatusOK, linkBody{read.Code, inviteURL + read.Code})
@@ -121,7 +121,7 @@ func (h *Handler) PreviewGroup(ctx context.Context, q *call.Call, s account.Sess
 	if read.Code == "" {
 		return q.Refuse(codes.InvalidRequest, "This is no link to a group: want https://chat.whatsapp.com/CODE, or its code")
 	}
-	if a, ok := h.do(ctx, q, s, &read); !ok {
+	if a, ok := h.Do(ctx, q, s, &read); !ok {
 		return a
 	}
 	return call.JSON(http.StatusOK, groupBodyOf(read.Group))
@@ -130,12 +130,12 @@ func (h *Handler) PreviewGroup(ctx context.Context, q *call.Call, s account.Sess
 // JoinRequests answers GET /groups/{id}/requests.
 func (h *Handler) JoinRequests(ctx context.Context, q *call.Call, s account.Session) call.Answer {
 	read := account.ListRequests{ID: q.Arg("id")}
-	if a, ok := h.do(ctx, q, s, &read); !ok {
+	if a, ok := h.Do(ctx, q, s, &read); !ok {
 		return a
 	}
 	requests := make([]requestBody, len(read.Requests))
 	for i, r := range read.Requests {
-		requests[i] = requestBody{personBodyOf(r.Someone), milliseconds(r.At)}
+		requests[i] = requestBody{PersonOf(r.Someone), milliseconds(r.At)}
 	}
 	return call.JSON(http.StatusOK, struct {
 		Requests []requestBody `json:"requests"`
@@ -144,6 +144,6 @@ func (h *Handler) JoinRequests(ctx context.Context, q *call.Call, s account.Sess
 
 // requestBody is somebody who asks to join a group.
 type requestBody struct {
-	personBody
+	Person
 	At *string `json:"requested_at"`
 }

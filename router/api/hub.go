@@ -62,10 +62,10 @@ func hubQRStatus(now *account.Snapshot) string {
 func (h *Handler) HubSession(q *call.Call, now account.Snapshot) call.Answer {
 	why := whyNot(&now)
 	return call.JSON(http.StatusOK, hubBody{
-		InstanceID: "sender_" + q.Cliente.String(), PhoneNumber: text(now.Phone), Status: hubStatus(now.State), QRStatus: hubQRStatus(&now),
+		InstanceID: "sender_" + q.Cliente.String(), PhoneNumber: orNull(now.Phone), Status: hubStatus(now.State), QRStatus: hubQRStatus(&now),
 		QRString: h.picture(&now), QRGeneratedAt: instant(now.QRGenerated), QRExpiresAt: instant(now.QRExpires),
 		ConnectedAt: instant(now.ConnectedAt), DisconnectedAt: instant(now.DisconnectedAt),
-		LastErrorCode: text(why.Code), LastErrorText: text(account.Discreet(why.Message)),
+		LastErrorCode: orNull(why.Code), LastErrorText: orNull(account.Discreet(why.Message)),
 	})
 }
 
@@ -170,8 +170,8 @@ func (h *Handler) FrontStatus(q *call.Call, now account.Snapshot) call.Answer {
 	})
 }
 
-// text returns nil, which is JSON's null, for "".
-func text(s string) *string {
+// orNull returns nil, which is JSON's null, for "".
+func orNull(s string) *string {
 	if s == "" {
 		return nil
 	}

@@ -128,7 +128,7 @@ func refusePairing(q *call.Call, err error) call.Answer {
 	case errors.Is(err, errPending):
 		return call.NotStarted(isPending)
 	case errors.Is(err, account.ErrInvalidPhone) && refusal != nil && refusal.Code == http.StatusNotFound:
-		return refuse(q, account.ErrNotOnWhatsApp)
+		return RefuseError(q, account.ErrNotOnWhatsApp)
 	case errors.Is(err, account.ErrInvalidPhone) && refusal != nil:
 		return q.Refuse(codes.InvalidPhone,
 			"WhatsApp makes no code for this number ("+strconv.Itoa(refusal.Code)+") - check it, with its country code")
@@ -154,7 +154,7 @@ func refusePairing(q *call.Call, err error) call.Answer {
 	case limited:
 		return refuseByWhatsApp(q, refusal)
 	case rowOf(err).code == nil:
-		return refuse(q, err)
+		return RefuseError(q, err)
 	}
 	return q.Refuse(codes.WhatsAppAway, "The pairing did not go on - retry: "+err.Error())
 }
@@ -172,7 +172,7 @@ func Passkey(_ *call.Call, now account.Snapshot) call.Answer {
 		Request json.RawMessage `json:"request"`
 		Code    *string         `json:"code"`
 		Expires *string         `json:"expires_at"`
-	}{stage, json.RawMessage("null"), text(p.Code), milliseconds(p.Expires)}
+	}{stage, json.RawMessage("null"), orNull(p.Code), milliseconds(p.Expires)}
 	if p.Request != "" {
 		body.Request = json.RawMessage(p.Request)
 	}

@@ -12,32 +12,32 @@ import (
 
 // Pictures of people and groups.
 
-// namesGroup reports whether a path names a group by its JID.
-func namesGroup(text string) bool { return strings.HasSuffix(text, "@g.us") }
+// IsGroupJID reports whether a path names a group by its JID.
+func IsGroupJID(text string) bool { return strings.HasSuffix(text, "@g.us") }
 
 // Picture answers GET /contacts/{number}/picture.
 func (h *Handler) Picture(ctx context.Context, q *call.Call, s account.Session) call.Answer {
-	if namesGroup(q.Arg("number")) {
+	if IsGroupJID(q.Arg("number")) {
 		return q.Refuse(codes.InvalidRecipient, "This is a group: its picture is at /groups/{id}/picture")
 	}
-	return h.profilePicture(ctx, q, s, q.Arg("number"))
+	return h.ProfilePicture(ctx, q, s, q.Arg("number"))
 }
 
 // GroupPicture answers GET /groups/{id}/picture.
 func (h *Handler) GroupPicture(ctx context.Context, q *call.Call, s account.Session) call.Answer {
-	if !namesGroup(q.Arg("id")) {
+	if !IsGroupJID(q.Arg("id")) {
 		return q.Refuse(codes.InvalidRecipient, "This is no group: want its JID, such as 120363000000000001@g.us")
 	}
-	return h.profilePicture(ctx, q, s, q.Arg("id"))
+	return h.ProfilePicture(ctx, q, s, q.Arg("id"))
 }
 
-func (h *Handler) profilePicture(ctx context.Context, q *call.Call, s account.Session, of string) call.Answer {
+func (h *Handler) ProfilePicture(ctx context.Context, q *call.Call, s account.Session, of string) call.Answer {
 	size := q.Arg("size")
 	if size != "" && size != "preview" && size != "full" {
 		return q.Refuse(codes.InvalidRequest, "size must be preview or full")
 	}
 	read := account.ReadPicture{Of: of, Full: size == "full"}
-	if a, ok := h.do(ctx, q, s, &read); !ok {
+	if a, ok := h.Do(ctx, q, s, &read); !ok {
 		return a
 	}
 	return call.JSON(http.StatusOK, struct {
@@ -49,19 +49,19 @@ func (h *Handler) profilePicture(ctx context.Context, q *call.Call, s account.Se
 
 // SetGroupPicture answers PUT /groups/{id}/picture.
 func (h *Handler) SetGroupPicture(ctx context.Context, q *call.Call, s account.Session) call.Answer {
-	r := object(q, "file", "mimetype", "filename")
+	r := ReadFields(q, "file", "mimetype", "filename")
 	var m account.Message
-	if r.wrong == "" {
-		r.file(q, &m, "image")
+	if r.Problem == "" {
+		r.File(q, &m, "image")
 	}
 	if m.File != nil && (m.File.Of != nil || m.File.MediaID != "") {
-		r.fail("file: want either url or data")
+		r.Fail("file: want either url or data")
 	}
-	if r.wrong != "" {
-		return q.Refuse(codes.InvalidRequest, r.wrong)
+	if r.Problem != "" {
+		return q.Refuse(codes.InvalidRequest, r.Problem)
 	}
 	set := account.SetPicture{ID: q.Arg("id"), File: m.File}
-	if a, ok := h.do(ctx, q, s, &set); !ok {
+	if a, ok := h.Do(ctx, q, s, &set); !ok {
 		return a
 	}
 	return call.JSON(http.StatusOK, struct {
@@ -71,5 +71,5 @@ func (h *Handler) SetGroupPicture(ctx context.Context, q *call.Call, s account.S
 
 // RemoveGroupPicture answers DELETE /groups/{id}/picture.
 func (h *Handler) RemoveGroupPicture(ctx context.Context, q *call.Call, s account.Session) call.Answer {
-	return h.carryOut(ctx, q, s, &account.SetPicture{ID: q.Arg("id")})
+	return h.Run(ctx, q, s, &account.SetPicture{ID: q.Arg("id")})
 }

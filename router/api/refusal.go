@@ -70,8 +70,8 @@ func rowOf(err error) row {
 	return errorTable[slices.IndexFunc(errorTable, func(r row) bool { return r.err == nil || errors.Is(err, r.err) })]
 }
 
-// refuse answers err as errorTable says.
-func refuse(q *call.Call, err error) call.Answer {
+// RefuseError answers err as errorTable says.
+func RefuseError(q *call.Call, err error) call.Answer {
 	r := rowOf(err)
 	fetch, isFetch := errors.AsType[*account.FetchError](err)
 	switch {
@@ -109,7 +109,7 @@ func refuseSend(q *call.Call, err error) call.Answer {
 		return q.RefuseFor(paced.Left, codes.RateLimited,
 			"This account sends its messages slowly, as it is set to: this one was not sent - retry, or send Prefer: wait=SECONDS")
 	}
-	return refuse(q, err)
+	return RefuseError(q, err)
 }
 
 // refusalBody answers a message that WhatsApp refused. A permanent refusal is never a 5xx, as queues repeat those.
@@ -165,9 +165,9 @@ func refuseNotReady(q *call.Call, now account.Snapshot) call.Answer {
 			return q.Refuse(codes.WhatsAppAway, "The session's node cannot reach WhatsApp, message not sent - "+
 				"retry, and check its network, DNS and firewall: "+now.LastError.Message)
 		case codes.StoreUnavailable.Name:
-			return refuse(q, account.ErrStoreUnavailable)
+			return RefuseError(q, account.ErrStoreUnavailable)
 		case codes.StoreFailed.Name:
-			return refuse(q, account.ErrStoreFailed)
+			return RefuseError(q, account.ErrStoreFailed)
 		}
 	}
 	return q.Refuse(codes.SessionNotReady, "WhatsApp session not ready. Current state: "+string(now.State))

@@ -16,7 +16,7 @@ func (h *Handler) Reupload(ctx context.Context, q *call.Call, s account.Session)
 	if err := json.Unmarshal(q.Body, &c); err != nil {
 		return q.Refuse(codes.InvalidRequest, err.Error())
 	}
-	if a, ok := h.awaitReady(ctx, q, s); !ok {
+	if a, ok := h.AwaitReady(ctx, q, s); !ok {
 		now := s.Snapshot()
 		switch {
 		case a.NotStarted != "":
@@ -32,7 +32,7 @@ func (h *Handler) Reupload(ctx context.Context, q *call.Call, s account.Session)
 	case errors.Is(err, account.ErrFileGone), errors.Is(err, account.ErrNoFile):
 		return q.Refuse(codes.MediaGone)
 	case rowOf(err).code == nil:
-		return refuse(q, err)
+		return RefuseError(q, err)
 	}
 	return q.Refuse(codes.PhoneAway)
 }

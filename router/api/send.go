@@ -53,7 +53,7 @@ func (h *Handler) send(ctx context.Context, q *call.Call, s account.Session, m a
 	}
 	send := account.SendMessage{Message: m}
 	for {
-		if a, ok := h.awaitReady(ctx, q, s); !ok {
+		if a, ok := h.AwaitReady(ctx, q, s); !ok {
 			return a
 		}
 		var a call.Answer
@@ -68,12 +68,12 @@ func (h *Handler) send(ctx context.Context, q *call.Call, s account.Session, m a
 		default:
 			a = refuseSend(q, err)
 		}
-		return reported(q, a)
+		return Reported(q, a)
 	}
 }
 
-// reported has the owner's node learn when a caller without a key has the answer: then the same body again is another request.
-func reported(q *call.Call, a call.Answer) call.Answer {
+// Reported has the owner's node learn when a caller without a key has the answer: then the same body again is another request.
+func Reported(q *call.Call, a call.Answer) call.Answer {
 	if known := a.NotStarted == "" && (a.Status < 502 || a.Status > 504); known && autokey.Is(q.Key) {
 		a.Report = call.Here
 	}
@@ -97,7 +97,7 @@ type sentTo struct {
 func sentOf(m *account.SendMessage) sentBody {
 	b := sentBody{OK: true, MessageID: m.Sent.MessageID}
 	if m.Named {
-		b.sentTo = &sentTo{milliseconds(m.Sent.Timestamp), text(m.Sent.Chat), text(m.Sent.Phone), text(m.Sent.LID)}
+		b.sentTo = &sentTo{milliseconds(m.Sent.Timestamp), orNull(m.Sent.Chat), orNull(m.Sent.Phone), orNull(m.Sent.LID)}
 	}
 	return b
 }
@@ -227,8 +227,8 @@ func inVain(now *account.Snapshot) bool {
 	return false
 }
 
-// awaitReady waits while the session is on its way to READY, for ReadyWait at most. If it returns false, it refuses the request.
-func (h *Handler) awaitReady(ctx context.Context, q *call.Call, s account.Session) (a call.Answer, ok bool) {
+// AwaitReady waits while the session is on its way to READY, for ReadyWait at most. If it returns false, it refuses the request.
+func (h *Handler) AwaitReady(ctx context.Context, q *call.Call, s account.Session) (a call.Answer, ok bool) {
 	now := s.Snapshot()
 	if now.State == account.Ready && !now.Pending && !now.Ending { // as nearly always
 		return a, true

@@ -20,7 +20,7 @@ func (h *Handler) ReadSettings(ctx context.Context, q *call.Call, s account.Sess
 	case err == nil:
 		return call.NoContent
 	case rowOf(err).code == nil:
-		return refuse(q, err)
+		return RefuseError(q, err)
 	}
 	return q.Refuse(codes.StoreUnavailable)
 }
@@ -35,7 +35,7 @@ func Settings(set account.Settings) call.Answer {
 		MarkRead    bool    `json:"mark_read"`
 		SendPace    int     `json:"send_pace_ms"`
 		History     string  `json:"history"`
-	}{text(account.ShownProxy(set.Proxy)), text(set.DeviceName), set.RejectCalls, set.RejectCallsText, set.MarkRead,
+	}{orNull(account.ShownProxy(set.Proxy)), orNull(set.DeviceName), set.RejectCalls, set.RejectCallsText, set.MarkRead,
 		set.SendPace, account.HistoryNone}
 	if set.History != "" {
 		body.History = set.History

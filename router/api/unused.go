@@ -28,10 +28,10 @@ func findUnused(in map[string]json.RawMessage, m *account.Message) (u unused) {
 			}
 		}
 	}
-	r := reader{in: in} // parseContent has checked these values already
+	r := Fields{Raw: in} // parseContent has checked these values already
 	switch {
 	case m.File != nil:
-		file := field[map[string]json.RawMessage](&r, "file", "")
+		file := Field[map[string]json.RawMessage](&r, "file", "")
 		var names []string
 		if m.File.Of == nil {
 			add("file.", file, "chat", "sender")
@@ -49,13 +49,13 @@ func findUnused(in map[string]json.RawMessage, m *account.Message) (u unused) {
 			u.rejection = "WhatsApp shows no caption on type " + m.File.Type + ": send the text as a separate message"
 		}
 	case m.Contacts != nil:
-		for _, card := range field[[]map[string]json.RawMessage](&r, "contacts", "") {
+		for _, card := range Field[[]map[string]json.RawMessage](&r, "contacts", "") {
 			if !isEmpty(card["vcard"]) {
 				add("contacts.", card, "phone", "organization")
 			}
 		}
 	case m.Poll != nil:
-		if poll := field[map[string]json.RawMessage](&r, "poll", ""); m.Poll.Selectable == 0 && jsonbody.HasContent(poll["selectable"]) {
+		if poll := Field[map[string]json.RawMessage](&r, "poll", ""); m.Poll.Selectable == 0 && jsonbody.HasContent(poll["selectable"]) {
 			add("poll.", poll, "selectable") // multiple overrides it
 		}
 	case m.Location == nil: // a text, to which existing callers add fields of their own

@@ -21,7 +21,7 @@ func (h *Handler) Upload(ctx context.Context, q *call.Call, s account.Session) c
 		return q.Refuse(codes.InvalidRequest, "The file is missing")
 	}
 	c := account.Upload{ID: cloudapi.NewUpload(q.Cliente).String(), File: *q.File}
-	if a, ok := h.do(ctx, q, s, &c); !ok {
+	if a, ok := h.Do(ctx, q, s, &c); !ok {
 		return a
 	}
 	return call.JSON(http.StatusOK, Uploaded{c.ID})
