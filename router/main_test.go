@@ -21,6 +21,7 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/ownership"
 	"session-manager/router/admin"
+	"session-manager/router/api"
 	"session-manager/router/listener"
 )
 
@@ -266,8 +267,8 @@ func start(t testing.TB, w *world, change func(*Config)) *running {
 // startSecure is start with a listener of the peer port that adds TLS; nil: plain.
 func startSecure(t testing.TB, w *world, change func(*Config), secure func(net.Listener) net.Listener) *running {
 	t.Helper()
-	cfg := Config{Node: "n1", Version: "test", Operator: w, Orders: w, Webhooks: w.desk, Sessions: func() admin.Sessions { return w },
-		Books:  func() admin.Books { return &w.books },
+	cfg := Config{Node: "n1", Version: "test", Operator: w, Orders: w, Webhooks: w.desk, Sessions: func() api.Sessions { return w },
+		Stores: func() Stores { return Stores{&w.books, &w.books, &w.books, &w.books, &w.books} },
 		Events: func() Events { return w.events }, MaxReconnections: 3, Log: slog.New(slog.DiscardHandler), Registry: prometheus.NewRegistry()}
 	if change != nil {
 		change(&cfg)

@@ -10,7 +10,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/cloudapi"
-	"session-manager/router/api"
+	"session-manager/router/api/media"
 	"session-manager/router/call"
 )
 
@@ -18,11 +18,11 @@ import (
 func TestUploadAtTheOwner(t *testing.T) {
 	two := owner(t, nil)
 	for name, r := range map[string]*running{"at the owner": two, "at another node": start(t, elsewhere(two.peer), nil)} {
-		a := r.upload(&call.Call{
+		a := r.media.Upload(&call.Call{
 			Cliente: 51, Deadline: time.Now().Add(20 * time.Second), Action: r.table.Route("POST /send"), Body: []byte("said"),
 			File: &account.File{Content: strings.NewReader(name), Size: int64(len(name)), SHA256: sha256.Sum256([]byte(name))},
 		})
-		var got api.Uploaded
+		var got media.Uploaded
 		if err := json.Unmarshal(a.Body, &got); err != nil || a.Status != 200 {
 			t.Fatalf("%s: %d %s, %v", name, a.Status, a.Body, err)
 		}
@@ -52,15 +52,15 @@ func TestFilesByMediaID(t *testing.T) {
 	}{{1, false, 200, 0}, {1, true, 200, 0}, {2, true, 404, 0}, {3, true, 410, 0}, {3, false, 410, 1}} {
 		id := cloudapi.MediaID{Cliente: 51, IsUpload: c.isUpload, Number: c.number}
 		asked = 0
-		if a := r.admin.ReadMedia(context.Background(), q, id); a.Status != c.status || (a.File != nil) != (c.status == 200) || asked != c.asked {
+		if a := r.media.ReadMedia(context.Background(), q, id); a.Status != c.status || (a.File != nil) != (c.status == 200) || asked != c.asked {
 			t.Errorf("%s: %d, and the phone was asked %d times", id, a.Status, asked)
 		}
-		f, refused := r.admin.DescribeMedia(context.Background(), q, id)
+		f, refused := r.media.DescribeMedia(context.Background(), q, id)
 		if c.status == 200 && (refused.Status != 0 || f.Mimetype != "image/png" || f.Size != 10) ||
 			c.status != 200 && refused.Status != c.status {
 			t.Errorf("%s: %+v, %d", id, f, refused.Status)
 		}
-		if a := r.admin.DropMedia(context.Background(), q, id); a.Status != c.status && !(a.Status == 204 && c.status == 200) {
+		if a := r.media.DropMedia(context.Background(), q, id); a.Status != c.status && !(a.Status == 204 && c.status == 200) {
 			t.Errorf("%s: %d when it is deleted", id, a.Status)
 		}
 	}

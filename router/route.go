@@ -248,10 +248,3 @@ func (r *Router) isOwned(c ownership.Cliente) bool {
 	at := r.directory().Locate(c)
 	return at.Mine || at.Owner != ""
 }
-
-// applySettings has the account's owner read its settings, and reports whether it has.
-func (r *Router) applySettings(q *call.Call) bool {
-	read := *q
-	read.Action, read.Body, read.Args = r.table.Numbered(readSettings), nil, nil
-	return r.ask(&read).Status == http.StatusNoContent
-}

@@ -1,11 +1,11 @@
 // Package router gets any caller's request, at any node, to the owner of the account.
 //
-//	HTTP ─► edge: who calls, for which account ─► actions.go: what it is ─► route.go: mine? answer it (package api)
+//	HTTP ─► edge: who calls, for which account ─► routes.go: what it is ─► route.go: mine? answer it (package api)
 //	                                                                             theirs? forward.go, once, to the owner
 //	                                                                             nobody's? placement's node tries
 //
-// Requests and answers are values (package call). What needs no owner is answered by package admin. How a call gets to another node is
-// package peer's.
+// Requests and answers are values (package call). Package api serves tenants' routes, package admin those of operators, and
+// package peer carries calls between nodes.
 //
 // Routes follow ownership, which Directory knows from etcd's watch. What may be tried again is one table, in route.go.
 package router
@@ -34,6 +34,7 @@ import (
 	"session-manager/node/ownership"
 	"session-manager/router/admin"
 	"session-manager/router/api"
+	"session-manager/router/api/media"
 	"session-manager/router/call"
 	"session-manager/router/internal/accesslog"
 	"session-manager/router/internal/edge"
@@ -48,10 +49,10 @@ type Config struct {
 	Node        string
 	Version     string
 	Incarnation string // of this process
-	Operator    admin.Operator
+	Operator    Operator
 	Orders      admin.Orders
-	Sessions    func() admin.Sessions                     // nil: this node is starting; so are the next ones
-	Books       func() admin.Books                        // nil
+	Sessions    func() api.Sessions                       // nil: this node is starting; so are the next ones
+	Stores      func() Stores                             // the zero value
 	Webhooks    func() (admin.Webhooks, admin.Deliveries) // nil, nil
 	Peers       *peer.Proof                               // authenticates nodes to one another; nil: any peer is believed
 	PeerTLS     *tls.Config                               // of connections to other nodes; nil: plain
@@ -60,7 +61,7 @@ type Config struct {
 	Keys        *keys.File    // API keys of the public port; nil: none are asked for
 	Events      func() Events // nil
 	Spool       *spool.Spool  // for files that callers send; nil: one in the system's directory
-	Files       admin.Files   // of messages
+	Files       media.Files   // of messages
 	Limits      Limits
 	PublicURL   string // at which callers reach this product; "": by the name that each one calls
 	// DefaultCliente is meant by callers' requests without X-Cliente-Id; 0: those are refused.
@@ -76,6 +77,22 @@ type Config struct {
 	Registry  *prometheus.Registry // gets the router's metrics, and is what /metrics shows
 }
 
+// Operator knows this node, its cluster, and which accounts exist.
+type Operator interface {
+	admin.Operator
+	// Known reports whether the account has ever existed.
+	Known(ctx context.Context, c ownership.Cliente) (bool, error)
+}
+
+// Stores are the parts of the store that routes use. Either all fields are set, or none.
+type Stores struct {
+	Settings api.SettingsStore
+	Contacts api.ContactStore
+	LIDs     api.LIDStore
+	Keys     admin.KeyStore
+	Audit    admin.AuditStore
+}
+
 // Router serves the public, the trusted and the peer port.
 type Router struct {
 	cfg       Config
@@ -84,7 +101,8 @@ type Router struct {
 	accessLog *accesslog.Log
 	news      lograte.Lines // of what each request would say again
 	edge      *edge.Server
-	owner     *api.Handler
+	api       *api.Handler
+	media     *media.Handler
 	admin     *admin.Desk
 	table     *call.Table
 	cloud     *call.Table // of the Cloud API's shape
@@ -115,7 +133,7 @@ var openAPI []byte
 
 // New makes a router. Serve, ServeTrusted and ServePeer open its ports; Open tells it where clientes are.
 func New(cfg Config) (*Router, error) {
-	if cfg.Operator == nil || cfg.Orders == nil || cfg.Webhooks == nil || cfg.Sessions == nil || cfg.Books == nil ||
+	if cfg.Operator == nil || cfg.Orders == nil || cfg.Webhooks == nil || cfg.Sessions == nil || cfg.Stores == nil ||
 		cfg.Events == nil || cfg.Registry == nil {
 		return nil, errors.New("router: a part is missing")
 	}
@@ -133,14 +151,7 @@ func New(cfg Config) (*Router, error) {
 		r.log.Error("panic in a stream of events", "panic", fmt.Sprint(p), "stack", string(debug.Stack()))
 	})
 	r.streamed = sse.NewMetrics(cfg.Registry, r.receivers.Len)
-	r.owner = &api.Handler{Node: cfg.Node, MaxReconnections: cfg.MaxReconnections, ReadyWait: l.ReadyWait, QRWait: l.QRWait}
-	r.admin = admin.New(admin.Config{
-		Node: cfg.Node, Version: cfg.Version, Operator: cfg.Operator, Orders: cfg.Orders, Sessions: cfg.Sessions, Books: cfg.Books,
-		Webhooks: cfg.Webhooks, Sends: r.sends, Chats: r.chats, Files: cfg.Files, Gate: cfg.Gate, Keys: cfg.Keys, Person: cfg.Person,
-		Chat: cfg.Chat,
-		Ask:  r.ask, IsOwned: r.isOwned, Apply: r.applySettings, Reupload: r.reupload, Upload: r.upload,
-		Entries: int(l.Operator), Look: l.Look, Log: cfg.Log,
-	})
+	r.newHandlers()
 	actions, shaped := r.actions(), r.cloudActions()
 	r.table, r.cloud = call.NewTable(actions), call.NewTable(shaped)
 	r.metrics.know(actions)
@@ -194,7 +205,8 @@ func (r *Router) panicked(q *call.Call, p any) call.Answer {
 	if q.Action != nil {
 		route = q.Action.Route
 	}
-	r.log.Error("panic while serving a request", "panic", fmt.Sprint(p), "route", route, "request_id", q.RequestID, "stack", string(debug.Stack()))
+	r.log.Error("panic while serving a request", "panic", fmt.Sprint(p), "route", route, "request_id", q.RequestID,
+		"stack", string(debug.Stack()))
 	return q.Refuse(codes.InternalError)
 }
 

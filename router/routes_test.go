@@ -70,7 +70,11 @@ func TestEmptyCliente(t *testing.T) {
 // If the answer to a change is lost between nodes, nobody knows whether it was made: that is 504, and not 503.
 func TestChangesOfGroupsAndPeopleMayHaveBeenMade(t *testing.T) {
 	r := start(t, newWorld(), nil)
-	for _, a := range slices.Concat(groupActions(r.owner), peopleActions(r.owner, r.admin)) {
+	resources := regexp.MustCompile(` /(groups|contacts|lids|blocklist|calls)`)
+	for _, a := range r.actions() {
+		if !resources.MatchString(a.Route) || a.Route == "POST /contacts/check" { // a check changes nothing
+			continue
+		}
 		if changes := !strings.HasPrefix(a.Route, "GET "); changes != (a.Is&call.Keyed != 0) {
 			t.Errorf("%s: its lost answer is taken for the wrong thing", a.Route)
 		}

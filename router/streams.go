@@ -16,7 +16,7 @@ import (
 	"session-manager/node/events"
 	"session-manager/node/events/chats"
 	"session-manager/node/ownership"
-	"session-manager/router/admin"
+	"session-manager/router/api"
 	"session-manager/router/call"
 	"session-manager/router/internal/cloud"
 	"session-manager/router/internal/sse"
@@ -34,7 +34,7 @@ import (
 // Events are what happened to clientes.
 type Events interface {
 	sse.Log
-	admin.Sends
+	api.Sends
 	chats.Log
 	cloud.Log
 	// Feed returns the live end of a cliente's log if this node owns the cliente.
@@ -53,7 +53,7 @@ const (
 )
 
 // sends returns nil while this node is starting.
-func (r *Router) sends() admin.Sends {
+func (r *Router) sends() api.Sends {
 	if log := r.cfg.Events(); log != nil {
 		return log
 	}

@@ -48,8 +48,9 @@ var layers = [][]string{
 	// HTTP and forwarding.
 	{"router/keys", "router/listener", "router/internal/console", "router/internal/jsonbody"},
 	{"router/call", "router/internal/form", "router/internal/quota", "router/internal/sse"},
-	{"router/api", "router/peer", "router/internal/accesslog", "router/internal/cloud"},
-	{"router/admin", "router/internal/edge"},
+	{"router/peer", "router/internal/accesslog", "router/internal/cloud", "router/internal/rest"},
+	{"router/api", "router/admin", "router/internal/edge"},
+	{"router/api/groups", "router/api/media"},
 	{"router"},
 
 	// The program.

@@ -10,7 +10,21 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/router/call"
+	"session-manager/router/internal/rest"
+	"session-manager/router/keys"
 )
+
+func (d *Desk) auditRoutes() []call.Action {
+	return []call.Action{
+		{Name: "order", Route: "GET /audit", Scope: keys.Operator, Account: call.ByHeaderOrAll, Query: "limit cursor", Any: d.Audit},
+	}
+}
+
+// AuditStore holds the audit log.
+type AuditStore interface {
+	PutAct(ctx context.Context, act account.Act) error
+	Acts(ctx context.Context, before string, limit int) ([]account.Act, error)
+}
 
 // actBody is an act with its time as all routes write it.
 type actBody struct {
@@ -27,11 +41,11 @@ const actsAtOnce = 500
 // Audit answers GET /audit: who has ordered what, the latest first. Where X-Cliente-Id names an account, it lists the orders for that one
 // alone.
 func (d *Desk) Audit(ctx context.Context, q *call.Call) call.Answer {
-	books := d.cfg.Books()
-	if books == nil {
-		return d.refuse(q, errStarting)
+	store := d.cfg.Stores().Audit
+	if store == nil {
+		return d.refuse(q, rest.ErrStarting)
 	}
-	limit, _, err := page(q, false)
+	limit, _, err := rest.Page(q, false)
 	if err != nil {
 		return d.refuse(q, err)
 	}
@@ -42,13 +56,13 @@ func (d *Desk) Audit(ctx context.Context, q *call.Call) call.Answer {
 	}
 	shown, cursor, more := []actBody{}, q.Arg("cursor"), true
 	for read := 0; more && len(shown) < limit && read < mostActsRead; {
-		acts, err := books.Acts(ctx, cursor, atOnce)
+		acts, err := store.Acts(ctx, cursor, atOnce)
 		if err != nil {
 			return d.refuse(q, err)
 		}
 		for _, act := range acts {
 			if cursor = act.ID; c == 0 || act.Cliente == int64(c) {
-				shown = append(shown, actBody{act, moment(act.At)})
+				shown = append(shown, actBody{act, rest.Time(act.At)})
 			}
 			if len(shown) == limit {
 				break
@@ -82,10 +96,10 @@ func (d *Desk) Enter(begun time.Time, act account.Act) {
 	if host, _, err := net.SplitHostPort(act.From); err == nil {
 		act.From = host
 	}
-	books := d.cfg.Books()
+	store := d.cfg.Stores().Audit
 	nothingDone := act.Status == http.StatusServiceUnavailable ||
 		act.Status >= http.StatusBadRequest && act.Status < http.StatusInternalServerError
-	if books == nil || nothingDone {
+	if store == nil || nothingDone {
 		return
 	}
 	select { // an order may have taken longer than a look may
@@ -98,7 +112,7 @@ func (d *Desk) Enter(begun time.Time, act account.Act) {
 		defer func() { <-d.entering }()
 		ctx, cancel := context.WithTimeout(context.Background(), d.cfg.Look)
 		defer cancel()
-		if err := books.PutAct(ctx, act); err != nil {
+		if err := store.PutAct(ctx, act); err != nil {
 			d.cfg.Log.Warn("an order is not in the audit, but only here", "request_id", act.RequestID, "err", err)
 		}
 	})

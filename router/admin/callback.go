@@ -7,6 +7,7 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/ownership"
 	"session-manager/router/call"
+	"session-manager/router/internal/rest"
 )
 
 // newCallback returns a webhook with the defaults of format cloud. Much software takes a group's message for a private one, and answers it
@@ -27,7 +28,7 @@ func callbackID(c ownership.Cliente) string { return "wh_cloud_" + c.String() }
 func (d *Desk) SetCallback(ctx context.Context, q *call.Call, url, verifyToken, secret string) call.Answer {
 	webhooks, _ := d.cfg.Webhooks()
 	if webhooks == nil {
-		return d.refuse(q, errStarting)
+		return d.refuse(q, rest.ErrStarting)
 	}
 	set := func(w *account.Webhook) {
 		w.URL, w.VerifyToken, w.Enabled, w.Paused, w.Reason = url, verifyToken, true, false, ""
@@ -70,7 +71,7 @@ func putCallback(ctx context.Context, webhooks Webhooks, c ownership.Cliente, se
 func (d *Desk) Callback(ctx context.Context, q *call.Call) (url string, err error) {
 	webhooks, _ := d.cfg.Webhooks()
 	if webhooks == nil {
-		return "", errStarting
+		return "", rest.ErrStarting
 	}
 	w, err := webhooks.Get(ctx, q.Cliente, callbackID(q.Cliente))
 	if errors.Is(err, account.ErrNoWebhook) {

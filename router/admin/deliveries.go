@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"net/http"
 	"strconv"
-	"strings"
 	"time"
 
 	"session-manager/node/account"
 	"session-manager/router/call"
+	"session-manager/router/internal/rest"
 )
 
 func (q *WebhookCall) Rotate(ctx context.Context) (a call.Answer, err error) {
@@ -22,17 +22,15 @@ func (q *WebhookCall) Rotate(ctx context.Context) (a call.Answer, err error) {
 	return call.JSON(http.StatusOK, struct {
 		webhookBody
 		FormerEnds string `json:"former_secret_ends"` // until then, calls are signed with both
-	}{b, moment(w.FormerEnds)}), nil
+	}{b, rest.Time(w.FormerEnds)}), nil
 }
 
 func (q *WebhookCall) Test(ctx context.Context) (a call.Answer, err error) {
 	phone := ""
-	if q.Cliente != 0 && q.all != nil {
-		its, _, _, err := q.all.Get(ctx, q.Cliente)
-		if err != nil {
+	if q.Cliente != 0 {
+		if phone, err = q.phone(ctx, q.Cliente); err != nil {
 			return a, err
 		}
-		phone = strings.TrimPrefix(its.Phone, "+")
 	}
 	begun := time.Now()
 	status, reason, err := q.fates.Test(ctx, q.Cliente, q.id, phone)
@@ -87,7 +85,7 @@ func (q *WebhookCall) Deliveries(ctx context.Context) (a call.Answer, err error)
 	}
 	shown, next := make([]deliveryBody, len(letters)), (*string)(nil)
 	for i, l := range letters {
-		shown[i] = deliveryBody{l.EventID, l.Cliente, l.Sequence, "dead", l.Tries, nil, l.Reason, moment(l.At)}
+		shown[i] = deliveryBody{l.EventID, l.Cliente, l.Sequence, "dead", l.Tries, nil, l.Reason, rest.Time(l.At)}
 		if l.Status != 0 {
 			shown[i].Status = &l.Status
 		}

@@ -15,8 +15,26 @@ import (
 	"session-manager/node/codes"
 	"session-manager/router/call"
 	"session-manager/router/internal/jsonbody"
+	"session-manager/router/internal/rest"
 	"session-manager/router/keys"
 )
+
+func (d *Desk) keyRoutes() []call.Action {
+	return []call.Action{
+		commandRoute("GET /keys", "limit cursor", 0, d.ListKeys),
+		commandRoute("POST /keys", "", call.Body|call.Audited, d.MakeKey),
+		commandRoute("DELETE /keys/{name}", "", call.Audited, d.RevokeKey),
+		{Name: "key", Route: "GET /key", Scope: keys.Read, Account: call.NoAccount, Is: call.AnyKey, Any: d.OwnKey},
+	}
+}
+
+// KeyStore holds the API keys that all nodes accept.
+type KeyStore interface {
+	Keys(ctx context.Context) ([]account.Key, error)
+	// PutKey returns account.ErrNameTaken if a key has that name.
+	PutKey(ctx context.Context, k account.Key) error
+	DeleteKey(ctx context.Context, name string) (bool, error)
+}
 
 // keyBody is a key as operators see it.
 type keyBody struct {
@@ -38,7 +56,7 @@ func showKey(k *account.Key, g *keys.Grant) keyBody {
 		at time.Time
 	}{{&b.Expires, k.Expires}, {&b.Created, k.Created}, {&b.Used, k.Used}} {
 		if !time.at.IsZero() {
-			*time.to = new(moment(time.at))
+			*time.to = new(rest.Time(time.at))
 		}
 	}
 	return b
@@ -46,15 +64,15 @@ func showKey(k *account.Key, g *keys.Grant) keyBody {
 
 // ListKeys answers GET /keys, in the order of the names. The cursor is the last name that was shown.
 func (d *Desk) ListKeys(ctx context.Context, q *call.Call) call.Answer {
-	books := d.cfg.Books()
-	if books == nil {
-		return d.refuse(q, errStarting)
+	store := d.cfg.Stores().Keys
+	if store == nil {
+		return d.refuse(q, rest.ErrStarting)
 	}
-	limit, _, err := page(q, false)
+	limit, _, err := rest.Page(q, false)
 	if err != nil {
 		return d.refuse(q, err)
 	}
-	all, err := books.Keys(ctx)
+	all, err := store.Keys(ctx)
 	if err != nil {
 		return d.refuse(q, err)
 	}
@@ -84,13 +102,13 @@ var errPast = errors.New("it has expired already")
 
 // MakeKey answers POST /keys with a key that all nodes take. It is shown once.
 func (d *Desk) MakeKey(ctx context.Context, q *call.Call) call.Answer {
-	books := d.cfg.Books()
-	if books == nil {
-		return d.refuse(q, errStarting)
+	store := d.cfg.Stores().Keys
+	if store == nil {
+		return d.refuse(q, rest.ErrStarting)
 	}
 	k, g, key, err := d.newKey(q.Body)
 	if err == nil {
-		err = books.PutKey(ctx, k)
+		err = store.PutKey(ctx, k)
 	}
 	if err != nil {
 		return d.refuse(q, err)
@@ -151,11 +169,11 @@ func (d *Desk) newKey(body []byte) (k account.Key, g keys.Grant, key string, err
 
 // RevokeKey answers DELETE /keys/{name}.
 func (d *Desk) RevokeKey(ctx context.Context, q *call.Call) call.Answer {
-	books := d.cfg.Books()
-	if books == nil {
-		return d.refuse(q, errStarting)
+	store := d.cfg.Stores().Keys
+	if store == nil {
+		return d.refuse(q, rest.ErrStarting)
 	}
-	known, err := books.DeleteKey(ctx, q.Arg("name"))
+	known, err := store.DeleteKey(ctx, q.Arg("name"))
 	switch {
 	case err != nil:
 		return d.refuse(q, err)
@@ -163,4 +181,21 @@ func (d *Desk) RevokeKey(ctx context.Context, q *call.Call) call.Answer {
 		return q.Refuse(codes.KeyNotFound)
 	}
 	return call.NoContent
+}
+
+// OwnKey answers GET /key with what the caller's key allows. A port without keys allows everything.
+func (d *Desk) OwnKey(_ context.Context, q *call.Call) call.Answer {
+	body := struct {
+		Name     *string `json:"name"`
+		Clientes string  `json:"clientes"` // as in GET /keys
+		Scopes   string  `json:"scopes"`
+		Expires  *string `json:"expires_at"`
+	}{Clientes: "*", Scopes: (keys.Every | keys.Operator | keys.Metrics).String()}
+	if g := q.Grant; g != nil {
+		body.Name, body.Clientes, body.Scopes = &g.Name, g.For(), g.Scopes.String()
+		if !g.Expires.IsZero() {
+			body.Expires = new(rest.Time(g.Expires))
+		}
+	}
+	return call.JSON(http.StatusOK, body)
 }

@@ -13,6 +13,7 @@ import (
 	"session-manager/node/ownership"
 	"session-manager/router/call"
 	"session-manager/router/internal/jsonbody"
+	"session-manager/router/internal/rest"
 	"session-manager/router/keys"
 )
 
@@ -42,7 +43,7 @@ type webhookBody struct {
 func showWebhook(w *account.Webhook) webhookBody {
 	b := webhookBody{
 		ID: w.ID, URL: w.URL, Events: w.Events, Headers: w.Headers, Metadata: w.Metadata, Ignore: w.Ignore, Signature: w.Signature,
-		Format: w.Format, Media: w.Media, Enabled: w.Enabled, Paused: w.Paused, CreatedAt: moment(w.CreatedAt),
+		Format: w.Format, Media: w.Media, Enabled: w.Enabled, Paused: w.Paused, CreatedAt: rest.Time(w.CreatedAt),
 		Timeout: w.Timeout, MaxAttempts: w.MaxAttempts, UserIDInFrom: w.UserIDInFrom, webhookHealth: healthOf(w),
 	}
 	if w.Cliente != 0 {
@@ -130,10 +131,10 @@ func (q *WebhookCall) order() (*webhookOrder, error) {
 		return o, nil
 	}
 	if err := jsonbody.Decode(q.Body, o); err != nil { // a misspelled field would create a webhook that does something else
-		return nil, invalid(err.Error())
+		return nil, rest.InvalidError(err.Error())
 	}
 	if o.Cliente != nil && *o.Cliente != q.Cliente {
-		return nil, invalid(fmt.Sprintf("The body cannot be used: cliente_id is %s, and X-Cliente-Id says otherwise", o.Cliente))
+		return nil, rest.InvalidError(fmt.Sprintf("The body cannot be used: cliente_id is %s, and X-Cliente-Id says otherwise", o.Cliente))
 	}
 	return o, q.mayHave(o.Events)
 }
@@ -238,7 +239,7 @@ func (q *WebhookCall) List(ctx context.Context) (a call.Answer, err error) {
 
 // page reads limit and cursor of a list of webhooks, or of what belongs to one.
 func (q *WebhookCall) page() (limit int, cursor int64, err error) {
-	if limit, cursor, err = page(q.Call, true); err != nil {
+	if limit, cursor, err = rest.Page(q.Call, true); err != nil {
 		err = fmt.Errorf("%w: %w", account.ErrInvalidWebhook, err)
 	}
 	return limit, cursor, err

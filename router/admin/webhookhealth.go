@@ -1,6 +1,9 @@
 package admin
 
-import "session-manager/node/account"
+import (
+	"session-manager/node/account"
+	"session-manager/router/internal/rest"
+)
 
 // webhookHealth shows how the deliveries of a webhook are going.
 type webhookHealth struct {
@@ -13,7 +16,7 @@ type webhookHealth struct {
 func healthOf(w *account.Webhook) webhookHealth {
 	h := webhookHealth{Waiting: w.Waiting, Dead: w.Dead}
 	if !w.FailingSince.IsZero() {
-		since := moment(w.FailingSince)
+		since := rest.Time(w.FailingSince)
 		h.FailingSince, h.LastAnswer = &since, &w.LastAnswer
 	}
 	return h

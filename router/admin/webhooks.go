@@ -6,7 +6,27 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/ownership"
 	"session-manager/router/call"
+	"session-manager/router/internal/rest"
+	"session-manager/router/keys"
 )
+
+func (d *Desk) webhookRoutes() []call.Action {
+	row := func(route, query string, is call.Traits, serve handlerFunc) call.Action {
+		return call.Action{Name: "webhooks", Route: route, Scope: keys.Webhooks, Account: call.ByHeaderOrAll, Query: query, Is: is, Any: serve}
+	}
+	return []call.Action{
+		row("GET /webhooks", "limit cursor", 0, d.Webhook((*WebhookCall).List)),
+		row("POST /webhooks", "", call.Body|call.Slow|call.Audited, d.Webhook((*WebhookCall).Create)),
+		row("GET /webhooks/{id}", "", 0, d.Webhook((*WebhookCall).Get)),
+		row("PATCH /webhooks/{id}", "", call.Body|call.Slow|call.Audited, d.Webhook((*WebhookCall).Change)),
+		row("DELETE /webhooks/{id}", "", call.Audited, d.Webhook((*WebhookCall).Remove)),
+		row("POST /webhooks/{id}/test", "", call.Slow|call.Audited, d.Webhook((*WebhookCall).Test)),
+		row("POST /webhooks/{id}/rotate-secret", "", call.Audited, d.Webhook((*WebhookCall).Rotate)),
+		row("POST /webhooks/{id}/redrive", "", call.Audited, d.Webhook((*WebhookCall).Redrive)),
+		row("POST /webhooks/{id}/pause", "", call.Body|call.Audited, d.Webhook((*WebhookCall).Pause)),
+		row("GET /webhooks/{id}/deliveries", "limit cursor state", 0, d.Webhook((*WebhookCall).Deliveries)),
+	}
+}
 
 // Webhooks are where events are posted to, whichever nodes deliver them. Methods take the cliente whose webhooks the caller may
 // see, 0 for all, and return account.ErrNoWebhook for any other.
@@ -36,17 +56,16 @@ type WebhookCall struct {
 	id    string
 	books Webhooks
 	fates Deliveries
-	all   Sessions
+	phone func(context.Context, ownership.Cliente) (string, error)
 }
 
 // Webhook returns what answers a request for webhooks.
 func (d *Desk) Webhook(answer func(*WebhookCall, context.Context) (call.Answer, error)) func(context.Context, *call.Call) call.Answer {
 	return func(ctx context.Context, q *call.Call) call.Answer {
-		w := &WebhookCall{Call: q, id: q.Arg("id")}
+		w := &WebhookCall{Call: q, id: q.Arg("id"), phone: d.cfg.Phone}
 		if w.books, w.fates = d.cfg.Webhooks(); w.books == nil {
-			return d.refuse(q, errStarting)
+			return d.refuse(q, rest.ErrStarting)
 		}
-		w.all = d.cfg.Sessions()
 		a, err := answer(w, ctx)
 		if err != nil {
 			return d.refuse(q, err)

@@ -5,7 +5,14 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/router/call"
+	"session-manager/router/keys"
 )
+
+func (h *Handler) callRoutes() []call.Action {
+	return []call.Action{
+		{Name: "reject-call", Route: "POST /calls/{id}/reject", Scope: keys.Send, Number: 50, Is: call.Slow | call.Keyed, Owner: h.RejectCall},
+	}
+}
 
 // RejectCall answers POST /calls/{id}/reject.
 func (h *Handler) RejectCall(ctx context.Context, q *call.Call, s account.Session) call.Answer {

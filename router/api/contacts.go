@@ -11,9 +11,24 @@ import (
 	"session-manager/node/codes"
 	"session-manager/node/ownership"
 	"session-manager/router/call"
+	"session-manager/router/internal/rest"
+	"session-manager/router/keys"
 )
 
-// This file serves GET /contacts/{number} and POST /contacts/check.
+func (h *Handler) contactRoutes() []call.Action {
+	return []call.Action{
+		{Name: "people", Route: "GET /contacts", Scope: keys.Read, Query: "q limit cursor", Is: call.Large, Any: h.ListContacts},
+		{Name: "contact", Route: "GET /contacts/{number}", Scope: keys.Read, Number: 21, Is: call.Slow, Owner: h.Contact},
+		{Name: "contacts", Route: "POST /contacts/check", Scope: keys.Read, Number: 22, Is: call.Body | call.Slow, Owner: h.Contacts},
+		{Name: "person", Route: "GET /contacts/{number}/picture", Scope: keys.Read, Number: 44, Is: call.Slow, Query: "size", Owner: h.Picture},
+		{Name: "person", Route: "GET /contacts/{number}/about", Scope: keys.Read, Number: 45, Is: call.Slow, Owner: h.About},
+		{Name: "block", Route: "PUT /contacts/{number}/block", Scope: keys.Send, Number: 46, Is: call.Slow | call.Keyed, Owner: h.Block},
+		{Name: "block", Route: "DELETE /contacts/{number}/block", Scope: keys.Send, Number: 47, Is: call.Slow | call.Keyed, Owner: h.Unblock},
+		{Name: "person", Route: "GET /blocklist", Scope: keys.Read, Number: 48, Is: call.Slow, Owner: h.Blocked},
+		{Name: "forget", Route: "DELETE /contacts/{number}/data", Scope: keys.Control, Number: 49,
+			Is: call.Slow | call.Keyed | call.Audited | call.Known, Owner: h.ForgetPerson, Any: h.OrderKnown},
+	}
+}
 
 // MostContacts is how many numbers one request may check.
 const MostContacts = 50
@@ -35,7 +50,9 @@ type checkedBody struct {
 }
 
 func contactOf(c account.Contact) contactBody {
-	return contactBody{c.Exists, orNull(c.Phone), orNull(c.LID), orNull(c.JID), orNull(c.Business), orNull(c.Username)}
+	return contactBody{
+		c.Exists, rest.OrNull(c.Phone), rest.OrNull(c.LID), rest.OrNull(c.JID), rest.OrNull(c.Business), rest.OrNull(c.Username),
+	}
 }
 
 // Contact answers GET /contacts/{number}.
@@ -72,21 +89,6 @@ func (h *Handler) Contacts(ctx context.Context, q *call.Call, s account.Session)
 	}{results})
 }
 
-// Do has the session carry out a command once it is READY. If it returns false, it refuses the request.
-func (h *Handler) Do(ctx context.Context, q *call.Call, s account.Session, c account.Command) (a call.Answer, ok bool) {
-	for {
-		if a, ok := h.AwaitReady(ctx, q, s); !ok {
-			return a, false
-		}
-		switch err := s.Do(ctx, c); {
-		case err == nil:
-			return a, true
-		case !errors.Is(err, account.ErrNotReady) || ctx.Err() != nil: // else the connection dropped after the snapshot was taken
-			return refuseCheck(q, err), false
-		}
-	}
-}
-
 // numbers reads the numbers to check. Each may be a JSON number.
 func (r *Fields) numbers() []string {
 	var list []json.RawMessage
@@ -117,19 +119,62 @@ func (r *Fields) country() string {
 	return strings.ToUpper(*country)
 }
 
-// refuseCheck refuses a look-up that failed.
-func refuseCheck(q *call.Call, err error) call.Answer {
-	var spent *account.SpentError
-	switch {
-	case errors.As(err, &spent):
-		return q.RefuseFor(spent.Left, codes.RateLimited,
-			"This account has checked as many new numbers as is safe in a day - retry after the time given, or send without a check")
-	case errors.Is(err, account.ErrInvalidCountry):
-		return q.Refuse(codes.InvalidRequest, err.Error())
-	case errors.Is(err, account.ErrNoAnswer):
-		return q.Refuse(codes.WhatsAppAway)
-	case errors.Is(err, ownership.ErrUnknownOutcome):
-		return q.Refuse(codes.OutcomeUnknown, "WhatsApp did not answer in time, so this may have been done - repeat it")
+// About answers GET /contacts/{number}/about.
+func (h *Handler) About(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+	about := account.ReadAbout{Of: q.Arg("number")}
+	if a, ok := h.Do(ctx, q, s, &about); !ok {
+		return a
 	}
-	return refuseSend(q, err)
+	return call.JSON(http.StatusOK, struct {
+		About     *string `json:"about"`
+		ChangedAt *string `json:"changed_at"`
+		Hidden    bool    `json:"hidden"`
+	}{rest.OrNull(about.Text), rest.TimeOrNull(about.Since), about.Hidden})
+}
+
+// Block answers PUT /contacts/{number}/block.
+func (h *Handler) Block(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+	return h.Run(ctx, q, s, &account.Block{Who: q.Arg("number")})
+}
+
+// Unblock answers DELETE /contacts/{number}/block.
+func (h *Handler) Unblock(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+	return h.Run(ctx, q, s, &account.Block{Who: q.Arg("number"), End: true})
+}
+
+// Blocked answers GET /blocklist.
+func (h *Handler) Blocked(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+	var blocked account.ListBlocked
+	if a, ok := h.Do(ctx, q, s, &blocked); !ok {
+		return a
+	}
+	contacts := make([]Person, len(blocked.People))
+	for i, p := range blocked.People {
+		contacts[i] = PersonOf(p)
+	}
+	return call.JSON(http.StatusOK, struct {
+		Contacts []Person `json:"contacts"`
+	}{contacts})
+}
+
+// ForgetPerson answers DELETE /contacts/{number}/data. The session need not be connected.
+func (h *Handler) ForgetPerson(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+	switch err := s.Do(ctx, &account.ForgetPerson{Who: q.Arg("number")}); {
+	case err == nil:
+		return call.NoContent
+	case errors.Is(err, ownership.ErrUnknownOutcome):
+		return q.Refuse(codes.OutcomeUnknown, "There is much to delete, and it goes on - repeat this until it answers 204")
+	case errors.Is(err, account.ErrStoreUnavailable):
+		return q.Refuse(codes.StoreUnavailable)
+	default:
+		return RefuseError(q, err)
+	}
+}
+
+// Picture answers GET /contacts/{number}/picture.
+func (h *Handler) Picture(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+	if IsGroupJID(q.Arg("number")) {
+		return q.Refuse(codes.InvalidRecipient, "This is a group: its picture is at /groups/{id}/picture")
+	}
+	return h.ProfilePicture(ctx, q, s, q.Arg("number"))
 }

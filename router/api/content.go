@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"encoding/json"
-	"fmt"
 	"math"
 	"slices"
 	"strings"
@@ -107,54 +106,6 @@ func parseContent(q *call.Call, in map[string]json.RawMessage, m *account.Messag
 	return refused
 }
 
-// Fields reads the fields of a JSON object. wrong says what the first bad one should be.
-type Fields struct {
-	Raw     map[string]json.RawMessage
-	Problem string
-}
-
-// Field reads a field; without it, it returns the zero value.
-func Field[T any](r *Fields, name, want string) (v T) {
-	raw, ok := r.Raw[name]
-	if !ok || string(raw) == "null" {
-		return v
-	}
-	if json.Unmarshal(raw, &v) != nil {
-		r.Fail("%s must be %s", name, want)
-	}
-	return v
-}
-
-func (r *Fields) Text(name string) string { return Field[string](r, name, "a text") }
-
-// digits reads a text, or a number as its digits.
-func (r *Fields) digits(name string) string {
-	raw, ok := r.Raw[name]
-	if !ok || string(raw) == "null" {
-		return ""
-	}
-	text, ok := digitsOrText(raw)
-	if !ok {
-		r.Fail("%s must be a text", name)
-	}
-	return text
-}
-
-func (r *Fields) Fail(format string, args ...any) {
-	if r.Problem == "" {
-		r.Problem = fmt.Sprintf(format, args...)
-	}
-}
-
-// only refuses fields that aren't among these.
-func (r *Fields) only(names []string) {
-	for name := range r.Raw {
-		if !slices.Contains(names, name) {
-			r.Fail("There is no field %s here: want %s", name, strings.Join(names, ", "))
-		}
-	}
-}
-
 func (r *Fields) shared(m *account.Message) {
 	m.ReplyTo = r.reference("reply_to")
 	if !isEmpty(r.Raw["mentions"]) {
@@ -195,25 +146,6 @@ func (r *Fields) reference(name string) *account.Reference {
 		r.Fail(`%s must be a message's ID, or {"id","sender","text"}`, name)
 	}
 	return to
-}
-
-// Texts reads a list of texts, or one text.
-func (r *Fields) Texts(name string, most int) []string {
-	if text, ok := digitsOrText(r.Raw[name]); ok {
-		return []string{text}
-	}
-	list := Field[[]json.RawMessage](r, name, "a list of texts")
-	texts := make([]string, len(list))
-	for i, raw := range list {
-		ok := false
-		if texts[i], ok = digitsOrText(raw); !ok || texts[i] == "" {
-			r.Fail("%s must be a list of texts", name)
-		}
-	}
-	if len(texts) > most {
-		r.Fail("%s has %d entries at most", name, most)
-	}
-	return texts
 }
 
 // File reads a file, which may have come beside the JSON.

@@ -1,25 +1,93 @@
-// Package api answers callers' requests at the owner of their account: which answer a session in which state gives. It knows nothing of
-// HTTP and of other nodes. What callers of the first release get is fixed to the byte (router/testdata/contract.txt).
+// Package api serves the routes of tenants. Each resource has a file that starts with its rows of the route table; groups and media have
+// subpackages. The responses of the first release are fixed to the byte (router/testdata/contract.txt).
 //
-// Each file has one kind of request. A handler returns call.NotStarted where it has done nothing, and the next owner may be asked.
+// A row's Owner function runs on the node that owns the account, and gets its session. It returns call.NotStarted if it has done nothing,
+// so that the router can retry at the next owner. A row's Any function runs on the node that received the request. It responds from the
+// store, or passes the request on with Handler.Ask.
+//
+// Start with calls.go, the smallest resource. command.go runs a command on a session, and refusal.go maps its errors to responses.
 package api
 
 import (
 	"context"
+	"log/slog"
+	"net/http"
+	"slices"
 	"strings"
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/codes"
+	"session-manager/node/events/chats"
+	"session-manager/node/lib/netguard"
+	"session-manager/node/ownership"
 	"session-manager/router/call"
+	"session-manager/router/internal/rest"
 )
 
-// Handler answers for the sessions of this node.
+// Handler serves the routes of tenants. Functions that return a dependency return nil while the node is starting.
 type Handler struct {
 	Node             string
-	MaxReconnections int           // as callers are told
-	ReadyWait        time.Duration // how long a send waits for a session that is on its way
-	QRWait           time.Duration // how long POST .../qr waits for a first code
-	pictures         pictures
+	MaxReconnections int           // reported as max_reconnection_attempts
+	ReadyWait        time.Duration // how long a command waits for the session to become READY
+	QRWait           time.Duration // how long POST .../qr waits for the first code
+	StoreTimeout     time.Duration // limit for checking whether an account exists
+	Gate             netguard.Gate // addresses that a tenant's proxy may have
+	Log              *slog.Logger
+
+	Sessions func() Sessions
+	Stores   func() Stores
+	Sends    func() Sends
+	ChatLog  func() chats.Log
+
+	// Known reports whether an account exists, and IsOwned whether it has an owner.
+	Known   func(ctx context.Context, c ownership.Cliente) (bool, error)
+	IsOwned func(c ownership.Cliente) bool
+	// Person returns the JID for a phone number or JID in a request, or account.ErrInvalidRecipient.
+	Person func(text string) (jid string, err error)
+	// Chat is like Person, but accepts groups and returns all JIDs that the text may mean, the likeliest first.
+	Chat func(text string) (jids []string, err error)
+	// Ask sends a request to the account's owner and returns the response.
+	Ask func(q *call.Call) call.Answer
+	// Numbered returns the action with a wire number.
+	Numbered func(n uint8) *call.Action
+
+	pictures pictures
+}
+
+// Stores are the parts of the store that tenant routes use. All fields are nil while the node is starting.
+type Stores struct {
+	Settings SettingsStore
+	Contacts ContactStore
+	LIDs     LIDStore
+}
+
+// Routes returns this package's rows of the route table.
+func (h *Handler) Routes() []call.Action {
+	return slices.Concat(
+		h.statusRoutes(), h.sessionRoutes(), h.settingsRoutes(), h.qrRoutes(), h.pairingRoutes(), h.hubRoutes(),
+		h.sendRoutes(), h.messageRoutes(), h.chatRoutes(), h.presenceRoutes(), h.contactRoutes(), h.lidRoutes(), h.callRoutes(),
+	)
+}
+
+// readStores responds with the result of read, or with 404 if the account doesn't exist.
+func (h *Handler) readStores(ctx context.Context, q *call.Call, read func(Stores) (any, error)) call.Answer {
+	stores := h.Stores()
+	if stores.Contacts == nil {
+		return rest.RefuseError(h.Log, q, rest.ErrStarting)
+	}
+	known, err := h.Known(ctx, q.Cliente)
+	if err != nil {
+		return rest.RefuseError(h.Log, q, err)
+	}
+	if !known {
+		return q.Refuse(codes.SessionNotFound)
+	}
+	body, err := read(stores)
+	if err != nil {
+		return rest.RefuseError(h.Log, q, err)
+	}
+	return call.JSON(http.StatusOK, body)
 }
 
 // Owner answers a request with the account's session.

@@ -11,7 +11,20 @@ import (
 	"session-manager/node/codes"
 	"session-manager/node/ownership"
 	"session-manager/router/call"
+	"session-manager/router/internal/rest"
+	"session-manager/router/keys"
 )
+
+func (h *Handler) hubRoutes() []call.Action {
+	return []call.Action{
+		{Name: "hub-session", Route: "GET /api/session-manager/sessions/{name}", Scope: keys.Read, Account: call.ByHubName, Number: 4,
+			Is: call.Contract | call.Brief, Owner: Show(h.HubSession), Any: h.OrderKnown},
+		{Name: "hub-qr", Route: "POST /api/session-manager/sessions/{name}/qr", Scope: keys.Control, Account: call.ByHubName, Number: 5,
+			Is: call.Contract, Owner: h.HubQR},
+		{Name: "front-status", Route: "GET /api/whatsapp/{cliente}/status", Scope: keys.Read, Account: call.ByPath, Number: 6,
+			Is: call.Contract | call.Brief, Owner: Show(h.FrontStatus)},
+	}
+}
 
 // This file answers the routes that the hub's typed client and its front-end use.
 
@@ -62,10 +75,11 @@ func hubQRStatus(now *account.Snapshot) string {
 func (h *Handler) HubSession(q *call.Call, now account.Snapshot) call.Answer {
 	why := whyNot(&now)
 	return call.JSON(http.StatusOK, hubBody{
-		InstanceID: "sender_" + q.Cliente.String(), PhoneNumber: orNull(now.Phone), Status: hubStatus(now.State), QRStatus: hubQRStatus(&now),
+		InstanceID: "sender_" + q.Cliente.String(), PhoneNumber: rest.OrNull(now.Phone),
+		Status: hubStatus(now.State), QRStatus: hubQRStatus(&now),
 		QRString: h.picture(&now), QRGeneratedAt: instant(now.QRGenerated), QRExpiresAt: instant(now.QRExpires),
 		ConnectedAt: instant(now.ConnectedAt), DisconnectedAt: instant(now.DisconnectedAt),
-		LastErrorCode: orNull(why.Code), LastErrorText: orNull(account.Discreet(why.Message)),
+		LastErrorCode: rest.OrNull(why.Code), LastErrorText: rest.OrNull(account.Discreet(why.Message)),
 	})
 }
 
@@ -168,14 +182,6 @@ func (h *Handler) FrontStatus(q *call.Call, now account.Snapshot) call.Answer {
 		Connecting: now.State == account.Initializing || now.State == account.Reconnecting,
 		NeedsQR:    t.needsQR, CanSend: t.canSend, Action: t.action, QRCodeBase64: h.picture(&now),
 	})
-}
-
-// orNull returns nil, which is JSON's null, for "".
-func orNull(s string) *string {
-	if s == "" {
-		return nil
-	}
-	return &s
 }
 
 // instant returns a time as RFC 3339 in UTC, and nil for the zero time.

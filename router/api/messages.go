@@ -7,20 +7,17 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/codes"
 	"session-manager/router/call"
-	"session-manager/router/internal/jsonbody"
+	"session-manager/router/keys"
 )
 
-// What is done to messages that were sent before, and what people see of the account in a chat.
-
-// ReadFields reads the body of a request, a JSON object with these fields.
-func ReadFields(q *call.Call, fields ...string) Fields {
-	in, err := jsonbody.Object(q.Body)
-	if err != nil {
-		return Fields{Problem: q.DescribeBodyError(err)}
+func (h *Handler) messageRoutes() []call.Action {
+	return []call.Action{
+		{Name: "reaction", Route: "POST /messages/{id}/reaction", Scope: keys.Send, Number: 23, Is: call.Slow | call.Keyed | call.Body,
+			Owner: h.React},
+		{Name: "edit", Route: "PUT /messages/{id}", Scope: keys.Send, Number: 24, Is: call.Slow | call.Keyed | call.Body, Owner: h.Edit},
+		{Name: "revoke", Route: "DELETE /messages/{id}", Scope: keys.Send, Number: 25, Is: call.Slow | call.Keyed, Query: "chat sender",
+			Owner: h.Revoke},
 	}
-	r := Fields{Raw: in}
-	r.only(fields)
-	return r
 }
 
 // change sends a change of the message that the path names. of.ID is set here.
@@ -76,50 +73,4 @@ func (h *Handler) Revoke(ctx context.Context, q *call.Call, s account.Session) c
 	return h.change(ctx, q, s, new(Fields), account.Message{To: q.Arg("chat"), Change: &account.Change{
 		Kind: account.Revoke, Of: account.Reference{Sender: q.Arg("sender")},
 	}})
-}
-
-// maxRead is how many messages one request marks as read.
-const maxRead = 256
-
-// MarkRead answers POST /chats/{chat}/read.
-func (h *Handler) MarkRead(ctx context.Context, q *call.Call, s account.Session) call.Answer {
-	r := ReadFields(q, "message_ids", "sender")
-	mark := account.MarkRead{Chat: q.Arg("chat"), Sender: r.digits("sender"), IDs: r.Texts("message_ids", maxRead)}
-	for _, id := range mark.IDs {
-		if !account.IsMessageID(id) {
-			r.Fail("message_ids must be IDs of messages")
-		}
-	}
-	if len(mark.IDs) == 0 {
-		r.Fail("message_ids is missing")
-	}
-	return h.done(ctx, q, s, &r, &mark)
-}
-
-// ShowTyping answers POST /chats/{chat}/typing.
-func (h *Handler) ShowTyping(ctx context.Context, q *call.Call, s account.Session) call.Answer {
-	r := ReadFields(q, "state")
-	show := account.ShowTyping{Chat: q.Arg("chat"), State: account.Typing(r.Text("state"))}
-	switch show.State {
-	case account.IsTyping, account.IsRecording, account.HasPaused:
-	default:
-		r.Fail("state must be typing, recording or paused")
-	}
-	return h.done(ctx, q, s, &r, &show)
-}
-
-// done carries out a command that has no results.
-func (h *Handler) done(ctx context.Context, q *call.Call, s account.Session, r *Fields, c account.Command) call.Answer {
-	if r.Problem != "" {
-		return q.Refuse(codes.InvalidRequest, r.Problem)
-	}
-	return h.Run(ctx, q, s, c)
-}
-
-// Run is done for a request without a body.
-func (h *Handler) Run(ctx context.Context, q *call.Call, s account.Session, c account.Command) call.Answer {
-	if a, ok := h.Do(ctx, q, s, c); !ok {
-		return a
-	}
-	return call.NoContent
 }

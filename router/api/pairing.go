@@ -15,7 +15,20 @@ import (
 	"session-manager/node/ownership"
 	"session-manager/router/call"
 	"session-manager/router/internal/jsonbody"
+	"session-manager/router/internal/rest"
+	"session-manager/router/keys"
 )
+
+func (h *Handler) pairingRoutes() []call.Action {
+	const steps = call.Body | call.Slow | call.Audited
+	return []call.Action{
+		{Name: "pairing-code", Route: "POST /pairing-code", Scope: keys.Control, Number: 16, Is: steps, Owner: h.PairingCode},
+		{Name: "passkey", Route: "GET /passkey", Scope: keys.Control, Number: 17, Is: call.Brief, Owner: Show(Passkey)},
+		{Name: "passkey-answer", Route: "POST /passkey", Scope: keys.Control, Number: 18, Is: steps | call.Once, Owner: h.AnswerPasskey},
+		{Name: "passkey-confirm", Route: "POST /passkey/confirm", Scope: keys.Control, Number: 19, Is: steps | call.Once,
+			Owner: h.ConfirmPasskey},
+	}
+}
 
 // This file answers the routes by which an account is linked without a QR code, or not by that alone.
 
@@ -43,7 +56,7 @@ func (h *Handler) PairingCode(ctx context.Context, q *call.Call, s account.Sessi
 	a := call.JSON(http.StatusOK, struct {
 		Code    string  `json:"code"`
 		Expires *string `json:"expires_at"`
-	}{pair.Pairing.Code, milliseconds(pair.Pairing.Expires)})
+	}{pair.Pairing.Code, rest.TimeOrNull(pair.Pairing.Expires)})
 	delete(in, "phone")
 	a.Ignore(slices.Collect(maps.Keys(in)))
 	return a
@@ -172,7 +185,7 @@ func Passkey(_ *call.Call, now account.Snapshot) call.Answer {
 		Request json.RawMessage `json:"request"`
 		Code    *string         `json:"code"`
 		Expires *string         `json:"expires_at"`
-	}{stage, json.RawMessage("null"), orNull(p.Code), milliseconds(p.Expires)}
+	}{stage, json.RawMessage("null"), rest.OrNull(p.Code), rest.TimeOrNull(p.Expires)}
 	if p.Request != "" {
 		body.Request = json.RawMessage(p.Request)
 	}

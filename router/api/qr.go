@@ -12,7 +12,19 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/codes"
 	"session-manager/router/call"
+	"session-manager/router/keys"
 )
+
+func (h *Handler) qrRoutes() []call.Action {
+	code := call.Action{Name: "code", Number: 15, Is: call.Brief, Owner: ShowQR(h.Code)} // only nodes request the text of a QR code
+	return []call.Action{
+		{Name: "qr-code", Route: "GET /qr-code", Scope: keys.Read, Number: 1, Is: call.Contract | call.Brief | call.Picture, Query: "format",
+			Owner: ShowQR(h.QRCode), Any: h.formatQR(&code, true)},
+		{Name: "qr", Route: "GET /qr", Scope: keys.Read, Number: 2, Is: call.Contract | call.Brief | call.Picture, Query: "format",
+			Owner: ShowQR(h.QR), Any: h.formatQR(&code, false)},
+		code,
+	}
+}
 
 // picture returns the QR of a session as a data URL, or nil where none is to be scanned.
 func (h *Handler) picture(now *account.Snapshot) *string {

@@ -10,6 +10,7 @@ import (
 	"session-manager/node/codes"
 	"session-manager/node/ownership"
 	"session-manager/router/call"
+	"session-manager/router/internal/rest"
 )
 
 // row says how an error of a session is answered.
@@ -134,7 +135,7 @@ func refuseByWhatsApp(q *call.Call, r *account.Refusal) call.Answer {
 	var until *string
 	switch {
 	case !r.Until.IsZero():
-		code, message, until = codes.ReachoutLocked, codes.ReachoutLocked.Text, milliseconds(r.Until)
+		code, message, until = codes.ReachoutLocked, codes.ReachoutLocked.Text, rest.TimeOrNull(r.Until)
 		wait = max(1, int(time.Until(r.Until).Seconds()))
 	case r.Code == account.RefusedReachout:
 		code = codes.RecipientRefused
@@ -172,3 +173,16 @@ func refuseNotReady(q *call.Call, now account.Snapshot) call.Answer {
 	}
 	return q.Refuse(codes.SessionNotReady, "WhatsApp session not ready. Current state: "+string(now.State))
 }
+
+// refuseFetch rejects a request whose file could not be downloaded. Only a temporary failure is retryable and has Retry-After.
+func refuseFetch(q *call.Call, err *account.FetchError) call.Answer {
+	if !err.Permanent {
+		return q.Refuse(codes.MediaFetchFailed, err.Error())
+	}
+	body := q.Failure(codes.MediaFetchFailed, err.Error())
+	body.Retryable = false
+	return call.JSON(codes.MediaFetchFailed.Status, body)
+}
+
+// OwnerMoved reports whether err means that the session has ended here, so that the request should go to the next owner.
+func OwnerMoved(err error) bool { return rowOf(err).code == nil }

@@ -20,7 +20,17 @@ import (
 	"session-manager/node/ownership"
 	"session-manager/router/call"
 	"session-manager/router/internal/jsonbody"
+	"session-manager/router/internal/rest"
+	"session-manager/router/keys"
 )
+
+func (h *Handler) sendRoutes() []call.Action {
+	return []call.Action{
+		{Name: "send", Route: "POST /send", Scope: keys.Send, Number: 3, Is: call.Contract | call.Body | call.Slow | call.Keyed | call.Attached,
+			Owner: h.Send},
+		{Name: "sends", Route: "GET /sends/{id}", Scope: keys.Read, Any: h.Sent},
+	}
+}
 
 // Send answers POST /send.
 func (h *Handler) Send(ctx context.Context, q *call.Call, s account.Session) call.Answer {
@@ -97,7 +107,7 @@ type sentTo struct {
 func sentOf(m *account.SendMessage) sentBody {
 	b := sentBody{OK: true, MessageID: m.Sent.MessageID}
 	if m.Named {
-		b.sentTo = &sentTo{milliseconds(m.Sent.Timestamp), orNull(m.Sent.Chat), orNull(m.Sent.Phone), orNull(m.Sent.LID)}
+		b.sentTo = &sentTo{rest.TimeOrNull(m.Sent.Timestamp), rest.OrNull(m.Sent.Chat), rest.OrNull(m.Sent.Phone), rest.OrNull(m.Sent.LID)}
 	}
 	return b
 }

@@ -10,9 +10,24 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/codes"
+	"session-manager/node/lib/netguard"
+	"session-manager/node/ownership"
 	"session-manager/router/call"
 	"session-manager/router/internal/jsonbody"
+	"session-manager/router/internal/rest"
+	"session-manager/router/keys"
 )
+
+// readSettings is the wire number of the action that makes an owner reload the settings.
+const readSettings = 20
+
+func (h *Handler) settingsRoutes() []call.Action {
+	return []call.Action{
+		{Name: "sessions", Route: "GET /session/settings", Scope: keys.Control, Any: h.ShowSettings},
+		{Name: "settings", Route: "PATCH /session/settings", Scope: keys.Control, Number: readSettings, Is: call.Body | call.Audited,
+			Owner: h.ReadSettings, Any: h.ChangeSettings},
+	}
+}
 
 // ReadSettings has the owner's session read its settings, which the node that was asked has stored.
 func (h *Handler) ReadSettings(ctx context.Context, q *call.Call, s account.Session) call.Answer {
@@ -35,7 +50,7 @@ func Settings(set account.Settings) call.Answer {
 		MarkRead    bool    `json:"mark_read"`
 		SendPace    int     `json:"send_pace_ms"`
 		History     string  `json:"history"`
-	}{orNull(account.ShownProxy(set.Proxy)), orNull(set.DeviceName), set.RejectCalls, set.RejectCallsText, set.MarkRead,
+	}{rest.OrNull(account.ShownProxy(set.Proxy)), rest.OrNull(set.DeviceName), set.RejectCalls, set.RejectCallsText, set.MarkRead,
 		set.SendPace, account.HistoryNone}
 	if set.History != "" {
 		body.History = set.History
@@ -98,4 +113,93 @@ func setField(field any, value json.RawMessage) error {
 		return err
 	}
 	return json.Unmarshal(value, field)
+}
+
+// SettingsStore holds what is set for accounts.
+type SettingsStore interface {
+	Settings(ctx context.Context, c ownership.Cliente) (account.Settings, error)
+	// ChangeSettings has change write to the settings, and returns them as they are then. An error of change changes nothing.
+	ChangeSettings(ctx context.Context, c ownership.Cliente, change func(*account.Settings) error) (account.Settings, error)
+	// DeleteSettings forgets them, and reports whether there were any.
+	DeleteSettings(ctx context.Context, c ownership.Cliente) (bool, error)
+}
+
+// ShowSettings answers GET /session/settings. The account need not exist otherwise.
+func (h *Handler) ShowSettings(ctx context.Context, q *call.Call) call.Answer {
+	store := h.Stores().Settings
+	if store == nil {
+		return rest.RefuseError(h.Log, q, rest.ErrStarting)
+	}
+	set, err := store.Settings(ctx, q.Cliente)
+	if err != nil {
+		return rest.RefuseError(h.Log, q, err)
+	}
+	return Settings(set)
+}
+
+// ChangeSettings answers PATCH /session/settings.
+func (h *Handler) ChangeSettings(ctx context.Context, q *call.Call) call.Answer {
+	change, err := ParseSettings(q.Body)
+	if err != nil {
+		return rest.RefuseError(h.Log, q, err)
+	}
+	return h.set(ctx, q, change, Settings)
+}
+
+// set changes settings, and has the account's owner read them. It answers with show once that is done.
+func (h *Handler) set(
+	ctx context.Context, q *call.Call, change func(*account.Settings) error, show func(account.Settings) call.Answer,
+) call.Answer {
+	store := h.Stores().Settings
+	if store == nil {
+		return rest.RefuseError(h.Log, q, rest.ErrStarting)
+	}
+	change, err := h.judgeProxy(ctx, store, q, change)
+	if err != nil {
+		return rest.RefuseError(h.Log, q, err)
+	}
+	set, err := store.ChangeSettings(ctx, q.Cliente, change)
+	if err != nil {
+		return rest.RefuseError(h.Log, q, err)
+	}
+	if h.IsOwned(q.Cliente) && !h.applySettings(q) { // else the next owner reads them anyway
+		return q.Refuse(codes.SettingsNotRead)
+	}
+	return show(set)
+}
+
+// judgeProxy returns a change that also notes whether an operator has set the proxy. Whoever else sets one may not name an address that
+// only the nodes reach.
+func (h *Handler) judgeProxy(
+	ctx context.Context, store SettingsStore, q *call.Call, change func(*account.Settings) error,
+) (func(*account.Settings) error, error) {
+	isOperator := q.May(keys.Operator)
+	if !isOperator {
+		before, err := store.Settings(ctx, q.Cliente)
+		if err != nil {
+			return nil, err
+		}
+		after := before
+		if err := change(&after); err != nil {
+			return nil, err
+		}
+		if u, err := account.ParseProxy(after.Proxy); err == nil && after.Proxy != before.Proxy && h.Gate.Check(u) != nil {
+			return nil, fmt.Errorf("%w: proxy: %w - an operator's key may set any", account.ErrInvalidSetting, netguard.ErrPrivate)
+		}
+	}
+	return func(set *account.Settings) error {
+		proxy := set.Proxy
+		err := change(set)
+		if set.Proxy != proxy {
+			set.ProxyTrusted = isOperator
+		}
+		return err
+	}, nil
+}
+
+// applySettings has the account's owner read its settings, and reports whether it has.
+func (h *Handler) applySettings(q *call.Call) bool {
+	read := *q
+	read.Action, read.Body, read.Args = h.Numbered(readSettings), nil, nil
+	return h.Ask(&read).Status == http.StatusNoContent
 }

@@ -11,7 +11,17 @@ import (
 	"session-manager/node/codes"
 	"session-manager/node/ownership"
 	"session-manager/router/call"
+	"session-manager/router/keys"
 )
+
+func (h *Handler) statusRoutes() []call.Action {
+	return []call.Action{
+		{Name: "status", Route: "GET /status", Scope: keys.Read, Number: 0, Is: call.Contract | call.Brief, Owner: Show(h.Status)},
+		{Name: "connect", Route: "POST /connect", Scope: keys.Control, Number: 7, Is: call.Contract, Owner: h.Connect},
+		{Name: "disconnect", Route: "POST /disconnect", Scope: keys.Control, Number: 14,
+			Is: call.Order | call.Audited | call.Known | call.Contract, Owner: h.Disconnect, Any: h.disconnectKnown},
+	}
+}
 
 type statusBody struct {
 	Cliente      ownership.Cliente `json:"cliente_id"`
@@ -175,4 +185,20 @@ var stateTable = map[account.State]traits{
 	account.DisconnectedLogout:      {needsQR: true, action: "User logged out - restart and scan QR"},
 	account.DisconnectedBanned:      {action: "Number banned - contact WhatsApp support"},
 	account.Error:                   {action: "Technical error - check logs"},
+}
+
+// disconnectKnown answers POST /disconnect. Hubs send it after each pairing that came to nothing.
+func (h *Handler) disconnectKnown(ctx context.Context, q *call.Call) call.Answer {
+	a := h.OrderKnown(ctx, q)
+	if a.Status == http.StatusNotFound {
+		return Disconnected()
+	}
+	return a
+}
+
+// Disconnect answers POST /disconnect, as the newest hub stops a session.
+func (h *Handler) Disconnect(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+	return h.order(ctx, q, s, &account.Halt{}, func(_ *call.Call, now account.Snapshot) call.Answer {
+		return connected(now.State, stateTable[now.State].connected)
+	})
 }

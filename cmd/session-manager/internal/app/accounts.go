@@ -9,7 +9,7 @@ import (
 	"session-manager/node/codes"
 	"session-manager/node/ownership"
 	"session-manager/node/store"
-	"session-manager/router/admin"
+	"session-manager/router"
 	"session-manager/router/api"
 )
 
@@ -22,12 +22,13 @@ type accounts struct {
 	old   bool // the store is an old copy, so that no account starts
 }
 
-// Books returns nil while this node is starting.
-func (b *backend) Books() admin.Books {
-	if a := b.assembly.Load(); a != nil {
-		return a.store
+// Stores returns the parts of the store that routes use, or the zero value while this node is starting.
+func (b *backend) Stores() router.Stores {
+	a := b.assembly.Load()
+	if a == nil {
+		return router.Stores{}
 	}
-	return nil
+	return router.Stores{Settings: a.store, Contacts: a.store, LIDs: a.store, Keys: a.store, Audit: a.store}
 }
 
 const (
@@ -38,7 +39,7 @@ const (
 )
 
 // Sessions returns nil while this node is starting.
-func (b *backend) Sessions() admin.Sessions {
+func (b *backend) Sessions() api.Sessions {
 	a := b.assembly.Load()
 	if a == nil {
 		return nil
@@ -46,7 +47,7 @@ func (b *backend) Sessions() admin.Sessions {
 	return a.accounts()
 }
 
-func (a *assembly) accounts() admin.Sessions {
+func (a *assembly) accounts() api.Sessions {
 	return accounts{a.store, a.view, a.keeper.Token, errors.Is(a.reason.Get(), ownership.ErrOldStore)}
 }
 

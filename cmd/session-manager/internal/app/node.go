@@ -107,7 +107,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	}
 	r, err := router.New(router.Config{
 		Node: o.Name, Incarnation: process.Incarnation, Version: o.Version, Operator: edge, Orders: edge,
-		Sessions: edge.Sessions, Books: edge.Books, Webhooks: edge.Webhooks, Events: edge.Events, Files: edge,
+		Sessions: edge.Sessions, Stores: edge.Stores, Webhooks: edge.Webhooks, Events: edge.Events, Files: edge,
 		Peers: proof, PeerTLS: o.peerClient(), Keys: callers, Origins: o.origins(), Gate: o.gate(o.PrivateProxies),
 		Log: o.Log, AccessLog: o.AccessLog, Registry: registry,
 		Limits: router.Limits{

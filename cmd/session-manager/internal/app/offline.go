@@ -9,7 +9,6 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
-	"session-manager/router/admin"
 	"session-manager/router/api"
 )
 
@@ -35,13 +34,13 @@ const (
 // unlinks them, and accounts that must be paired again though no order has logged them out. Nobody may own those, so the store is asked: by
 // one node, where the ring places cliente 0, as for Retention. The others report 0, so that a sum is right.
 type offline struct {
-	accounts func() admin.Sessions
+	accounts func() api.Sessions
 	isMine   func() bool
 	count    *prometheus.GaugeVec // by days
 	ended    *prometheus.GaugeVec // by why
 }
 
-func newOffline(r prometheus.Registerer, accounts func() admin.Sessions, isMine func() bool) *offline {
+func newOffline(r prometheus.Registerer, accounts func() api.Sessions, isMine func() bool) *offline {
 	o := &offline{accounts: accounts, isMine: isMine, count: prometheus.NewGaugeVec(prometheus.GaugeOpts{
 		Name: "session_manager_offline_accounts",
 		Help: "Paired accounts that have not been connected to WhatsApp for so many days. It unlinks them after 30. One node reports them.",

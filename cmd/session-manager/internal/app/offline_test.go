@@ -10,7 +10,6 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
-	"session-manager/router/admin"
 	"session-manager/router/api"
 )
 
@@ -56,7 +55,7 @@ func TestOfflineAccountsAreCounted(t *testing.T) {
 		}
 		all = append(all, one)
 	}
-	o := newOffline(registry, func() admin.Sessions { return all }, func() bool { return isMine })
+	o := newOffline(registry, func() api.Sessions { return all }, func() bool { return isMine })
 	o.look(t.Context())
 	const name = "session_manager_offline_accounts"
 	if got, want := gauges(t, registry, name), map[string]int{"1": 4, "7": 3, "12": 3, "20": 2, "27": 2}; !maps.Equal(got, want) {
@@ -81,7 +80,7 @@ func TestAccountsToPairAreCounted(t *testing.T) {
 		{Snapshot: account.Snapshot{State: account.DisconnectedBanned, Restriction: account.Restriction{Code: 406}}},
 		{Snapshot: account.Snapshot{State: account.Ready}},
 	}
-	newOffline(registry, func() admin.Sessions { return all }, func() bool { return true }).look(t.Context())
+	newOffline(registry, func() api.Sessions { return all }, func() bool { return true }).look(t.Context())
 	got := gauges(t, registry, "session_manager_accounts_to_pair")
 	if want := map[string]int{whyUnlinked: 2, whyBanned: 1}; !maps.Equal(got, want) {
 		t.Errorf("%v, want %v", got, want)

@@ -1,4 +1,4 @@
-package api
+package groups
 
 import (
 	"context"
@@ -9,7 +9,9 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/codes"
+	"session-manager/router/api"
 	"session-manager/router/call"
+	"session-manager/router/internal/rest"
 )
 
 // Groups are read.
@@ -23,12 +25,12 @@ const (
 )
 
 // Groups answers GET /groups.
-func (h *Handler) Groups(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+func (h *handler) Groups(ctx context.Context, q *call.Call, s account.Session) call.Answer {
 	list, refused := parseList(q)
 	if refused != "" {
 		return q.Refuse(codes.InvalidRequest, refused)
 	}
-	if a, ok := h.Do(ctx, q, s, &list); !ok {
+	if a, ok := h.api.Do(ctx, q, s, &list); !ok {
 		return a
 	}
 	size := 0
@@ -51,7 +53,7 @@ func (h *Handler) Groups(ctx context.Context, q *call.Call, s account.Session) c
 		Next     *string `json:"next_cursor"`
 		Complete bool    `json:"complete"`
 		AsOf     *string `json:"as_of"`
-	}{orNull(strings.TrimSuffix(list.Next, groupServer)), list.Complete, milliseconds(list.AsOf)})
+	}{rest.OrNull(strings.TrimSuffix(list.Next, groupServer)), list.Complete, rest.TimeOrNull(list.AsOf)})
 	a.Body = append(append(body, "],"...), a.Body[1:]...)
 	return a
 }
@@ -92,18 +94,18 @@ func parseList(q *call.Call) (list account.ListGroups, refused string) {
 }
 
 // Group answers GET /groups/{id}.
-func (h *Handler) Group(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+func (h *handler) Group(ctx context.Context, q *call.Call, s account.Session) call.Answer {
 	read := account.ReadGroup{ID: q.Arg("id")}
-	if a, ok := h.Do(ctx, q, s, &read); !ok {
+	if a, ok := h.api.Do(ctx, q, s, &read); !ok {
 		return a
 	}
 	return call.JSON(http.StatusOK, groupBodyOf(read.Group))
 }
 
 // GroupLink answers GET /groups/{id}/invite.
-func (h *Handler) GroupLink(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+func (h *handler) GroupLink(ctx context.Context, q *call.Call, s account.Session) call.Answer {
 	read := account.ReadLink{ID: q.Arg("id")}
-	if a, ok := h.Do(ctx, q, s, &read); !ok {
+	if a, ok := h.api.Do(ctx, q, s, &read); !ok {
 		return a
 	}
 	return call.JSON(http.StatusOK, linkBody{read.Code, inviteURL + read.Code})
@@ -116,26 +118,26 @@ type linkBody struct {
 }
 
 // PreviewGroup answers GET /groups/invite/{code}.
-func (h *Handler) PreviewGroup(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+func (h *handler) PreviewGroup(ctx context.Context, q *call.Call, s account.Session) call.Answer {
 	read := account.PreviewGroup{Code: inviteCode(q.Arg("code"))}
 	if read.Code == "" {
 		return q.Refuse(codes.InvalidRequest, "This is no link to a group: want https://chat.whatsapp.com/CODE, or its code")
 	}
-	if a, ok := h.Do(ctx, q, s, &read); !ok {
+	if a, ok := h.api.Do(ctx, q, s, &read); !ok {
 		return a
 	}
 	return call.JSON(http.StatusOK, groupBodyOf(read.Group))
 }
 
 // JoinRequests answers GET /groups/{id}/requests.
-func (h *Handler) JoinRequests(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+func (h *handler) JoinRequests(ctx context.Context, q *call.Call, s account.Session) call.Answer {
 	read := account.ListRequests{ID: q.Arg("id")}
-	if a, ok := h.Do(ctx, q, s, &read); !ok {
+	if a, ok := h.api.Do(ctx, q, s, &read); !ok {
 		return a
 	}
 	requests := make([]requestBody, len(read.Requests))
 	for i, r := range read.Requests {
-		requests[i] = requestBody{PersonOf(r.Someone), milliseconds(r.At)}
+		requests[i] = requestBody{api.PersonOf(r.Someone), rest.TimeOrNull(r.At)}
 	}
 	return call.JSON(http.StatusOK, struct {
 		Requests []requestBody `json:"requests"`
@@ -144,6 +146,6 @@ func (h *Handler) JoinRequests(ctx context.Context, q *call.Call, s account.Sess
 
 // requestBody is somebody who asks to join a group.
 type requestBody struct {
-	Person
+	api.Person
 	At *string `json:"requested_at"`
 }

@@ -1,4 +1,4 @@
-package api
+package groups
 
 import (
 	"context"
@@ -8,15 +8,16 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/codes"
+	"session-manager/router/api"
 	"session-manager/router/call"
 )
 
 // Groups are created and changed.
 
 // CreateGroup answers POST /groups.
-func (h *Handler) CreateGroup(ctx context.Context, q *call.Call, s account.Session) call.Answer {
-	r := ReadFields(q, slices.Concat(groupFields, []string{"participants", "invite"})...)
-	create := account.CreateGroup{Key: q.Key, GroupSettings: r.groupSettings(), People: r.people(), Invite: r.Bool("invite")}
+func (h *handler) CreateGroup(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+	r := api.ReadFields(q, slices.Concat(groupFields, []string{"participants", "invite"})...)
+	create := account.CreateGroup{Key: q.Key, GroupSettings: groupSettings(&r), People: people(&r), Invite: r.Bool("invite")}
 	if create.Subject == nil {
 		r.Fail("subject is missing")
 	}
@@ -24,7 +25,7 @@ func (h *Handler) CreateGroup(ctx context.Context, q *call.Call, s account.Sessi
 		return q.Refuse(codes.InvalidRequest, r.Problem)
 	}
 	create.BodyHash = hashOfRequest([]any{"create", create.GroupSettings, create.People, create.Invite})
-	a, ok := h.Do(ctx, q, s, &create)
+	a, ok := h.api.Do(ctx, q, s, &create)
 	if ok {
 		a = call.JSON(http.StatusCreated, struct {
 			groupBody
@@ -32,20 +33,20 @@ func (h *Handler) CreateGroup(ctx context.Context, q *call.Call, s account.Sessi
 		}{groupBodyOf(create.Group), resultsOf(create.Results)})
 		a.Replayed = create.Replayed
 	}
-	return Reported(q, a)
+	return api.Reported(q, a)
 }
 
 // ChangeGroup answers PATCH /groups/{id}.
-func (h *Handler) ChangeGroup(ctx context.Context, q *call.Call, s account.Session) call.Answer {
-	r := ReadFields(q, groupFields...)
-	change := account.ChangeGroup{ID: q.Arg("id"), GroupSettings: r.groupSettings()}
+func (h *handler) ChangeGroup(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+	r := api.ReadFields(q, groupFields...)
+	change := account.ChangeGroup{ID: q.Arg("id"), GroupSettings: groupSettings(&r)}
 	if change.GroupSettings == (account.GroupSettings{}) {
 		r.Fail("Body has nothing to change")
 	}
 	if r.Problem != "" {
 		return q.Refuse(codes.InvalidRequest, r.Problem)
 	}
-	if a, ok := h.Do(ctx, q, s, &change); !ok {
+	if a, ok := h.api.Do(ctx, q, s, &change); !ok {
 		return afterSome(a, change.Applied)
 	}
 	return call.JSON(http.StatusOK, groupBodyOf(change.Group))
@@ -62,9 +63,9 @@ func afterSome(a call.Answer, applied []string) call.Answer {
 }
 
 // ChangeMembers answers POST /groups/{id}/participants.
-func (h *Handler) ChangeMembers(ctx context.Context, q *call.Call, s account.Session) call.Answer {
-	r := ReadFields(q, "action", "participants", "invite")
-	change := account.ChangeMembers{ID: q.Arg("id"), Action: r.Text("action"), People: r.people(), Invite: r.Bool("invite"), Key: q.Key}
+func (h *handler) ChangeMembers(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+	r := api.ReadFields(q, "action", "participants", "invite")
+	change := account.ChangeMembers{ID: q.Arg("id"), Action: r.Text("action"), People: people(&r), Invite: r.Bool("invite"), Key: q.Key}
 	if !slices.Contains([]string{"add", "remove", "promote", "demote"}, change.Action) {
 		r.Fail("action must be add, remove, promote or demote")
 	}
@@ -74,28 +75,28 @@ func (h *Handler) ChangeMembers(ctx context.Context, q *call.Call, s account.Ses
 	change.BodyHash = hashOfRequest([]any{change.Action, change.ID, change.People, change.Invite})
 	a := h.results(ctx, q, s, &r, &change, &change.Results)
 	a.Replayed = change.Replayed
-	return Reported(q, a)
+	return api.Reported(q, a)
 }
 
 // DecideRequests answers POST /groups/{id}/requests.
-func (h *Handler) DecideRequests(ctx context.Context, q *call.Call, s account.Session) call.Answer {
-	r := ReadFields(q, "action", "participants")
+func (h *handler) DecideRequests(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+	r := api.ReadFields(q, "action", "participants")
 	action := r.Text("action")
 	if action != "approve" && action != "reject" {
 		r.Fail("action must be approve or reject")
 	}
-	decide := account.DecideRequests{ID: q.Arg("id"), People: r.people(), Approve: action == "approve"}
+	decide := account.DecideRequests{ID: q.Arg("id"), People: people(&r), Approve: action == "approve"}
 	return h.results(ctx, q, s, &r, &decide, &decide.Results)
 }
 
 // results carries out a command, and answers with what became of each person.
-func (h *Handler) results(
-	ctx context.Context, q *call.Call, s account.Session, r *Fields, c account.Command, results *[]account.MemberResult,
+func (h *handler) results(
+	ctx context.Context, q *call.Call, s account.Session, r *api.Fields, c account.Command, results *[]account.MemberResult,
 ) call.Answer {
 	if r.Problem != "" {
 		return q.Refuse(codes.InvalidRequest, r.Problem)
 	}
-	if a, ok := h.Do(ctx, q, s, c); !ok {
+	if a, ok := h.api.Do(ctx, q, s, c); !ok {
 		return a
 	}
 	return call.JSON(http.StatusOK, struct {
@@ -104,17 +105,17 @@ func (h *Handler) results(
 }
 
 // RevokeGroupLink answers DELETE /groups/{id}/invite.
-func (h *Handler) RevokeGroupLink(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+func (h *handler) RevokeGroupLink(ctx context.Context, q *call.Call, s account.Session) call.Answer {
 	renew := account.RenewLink{ID: q.Arg("id")}
-	if a, ok := h.Do(ctx, q, s, &renew); !ok {
+	if a, ok := h.api.Do(ctx, q, s, &renew); !ok {
 		return a
 	}
 	return call.JSON(http.StatusOK, linkBody{renew.Code, inviteURL + renew.Code})
 }
 
 // JoinGroup answers POST /groups/join.
-func (h *Handler) JoinGroup(ctx context.Context, q *call.Call, s account.Session) call.Answer {
-	r := ReadFields(q, "code")
+func (h *handler) JoinGroup(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+	r := api.ReadFields(q, "code")
 	join := account.JoinGroup{Code: inviteCode(r.Text("code"))}
 	if join.Code == "" {
 		r.Fail("code must be a link https://chat.whatsapp.com/CODE, or its code")
@@ -122,7 +123,7 @@ func (h *Handler) JoinGroup(ctx context.Context, q *call.Call, s account.Session
 	if r.Problem != "" {
 		return q.Refuse(codes.InvalidRequest, r.Problem)
 	}
-	if a, ok := h.Do(ctx, q, s, &join); !ok {
+	if a, ok := h.api.Do(ctx, q, s, &join); !ok {
 		return a
 	}
 	state := "joined"
@@ -136,6 +137,6 @@ func (h *Handler) JoinGroup(ctx context.Context, q *call.Call, s account.Session
 }
 
 // LeaveGroup answers POST /groups/{id}/leave.
-func (h *Handler) LeaveGroup(ctx context.Context, q *call.Call, s account.Session) call.Answer {
-	return h.Run(ctx, q, s, &account.LeaveGroup{ID: q.Arg("id")})
+func (h *handler) LeaveGroup(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+	return h.api.Run(ctx, q, s, &account.LeaveGroup{ID: q.Arg("id")})
 }

@@ -1,4 +1,6 @@
-package admin
+// Package media serves the files of messages: GET /messages/{id}/media, and the operations on media IDs that the Cloud API's routes use.
+// Any node downloads a file. Uploads, and requests to the phone for an expired file, run at the account's owner.
+package media
 
 import (
 	"context"
@@ -8,12 +10,55 @@ import (
 	"strings"
 
 	"session-manager/node/account"
+	"session-manager/node/cloudapi"
 	"session-manager/node/codes"
+	"session-manager/node/ownership"
+	"session-manager/router/api"
 	"session-manager/router/call"
+	"session-manager/router/internal/rest"
+	"session-manager/router/keys"
 )
 
+// Handler serves files.
+type Handler struct {
+	api   *api.Handler
+	files Files
+}
+
+// New returns a Handler that reads from files, and reaches owners through base.
+func New(base *api.Handler, files Files) *Handler { return &Handler{base, files} }
+
+// Wire numbers of the actions that only nodes request.
+const (
+	reuploadNumber = 28
+	uploadNumber   = 51
+)
+
+// Routes returns the rows of the route table for files.
+func (h *Handler) Routes() []call.Action {
+	return []call.Action{
+		{Name: "media", Route: "GET /messages/{id}/media", Scope: keys.Read, Is: call.Slow, Query: "sender chat thumbnail download",
+			Any: h.Media},
+		{Name: "upload", Number: uploadNumber, Is: call.Slow | call.Known | call.Attached, Owner: h.upload},
+		{Name: "reupload", Number: reuploadNumber, Is: call.Slow | call.Known, Owner: h.reupload},
+	}
+}
+
+// Files are those of messages. Errors are account.ErrNoFile, ErrFileTooLarge, ErrFetchFailed, ErrMediaBusy, ErrFileGone, a
+// *account.GoneError and those of the store.
+type Files interface {
+	File(ctx context.Context, c ownership.Cliente, of account.FileOf) (*account.Received, error)
+	Thumbnail(ctx context.Context, c ownership.Cliente, of account.FileOf) (*account.Received, error)
+	// FileOf returns the message whose file a media ID means.
+	FileOf(ctx context.Context, id cloudapi.MediaID) (account.FileOf, error)
+	// Describe returns a file without its content, as its message describes it.
+	Describe(ctx context.Context, c ownership.Cliente, of account.FileOf) (*account.Received, error)
+	// Drop deletes what this node has cached of a file and, where it is an upload, its keys.
+	Drop(ctx context.Context, id cloudapi.MediaID) error
+}
+
 // Media answers GET /messages/{id}/media with the file of a message, or its thumbnail.
-func (d *Desk) Media(ctx context.Context, q *call.Call) call.Answer {
+func (h *Handler) Media(ctx context.Context, q *call.Call) call.Answer {
 	of := account.FileOf{MessageID: q.Arg("id")}
 	if !account.IsMessageID(of.MessageID) {
 		return q.Refuse(codes.MediaUnknown)
@@ -26,12 +71,12 @@ func (d *Desk) Media(ctx context.Context, q *call.Call) call.Answer {
 	senders, chats := []string{""}, []string{""} // each national form of a number
 	var err error
 	if sender := q.Arg("sender"); sender != "" {
-		if _, err = d.cfg.Person(sender); err == nil {
-			senders, err = d.cfg.Chat(sender)
+		if _, err = h.api.Person(sender); err == nil {
+			senders, err = h.api.Chat(sender)
 		}
 	}
 	if chat := q.Arg("chat"); chat != "" && err == nil {
-		chats, err = d.cfg.Chat(chat)
+		chats, err = h.api.Chat(chat)
 	}
 	if err != nil {
 		return q.Refuse(codes.InvalidRecipient, err.Error())
@@ -40,13 +85,13 @@ func (d *Desk) Media(ctx context.Context, q *call.Call) call.Answer {
 search:
 	for _, of.Sender = range senders {
 		for _, of.Chat = range chats {
-			if f, err = d.file(ctx, q, of); !errors.Is(err, account.ErrNoFile) {
+			if f, err = h.file(ctx, q, of); !errors.Is(err, account.ErrNoFile) {
 				break search
 			}
 		}
 	}
 	if err != nil {
-		return d.refuseFile(q, err)
+		return h.refuseFile(q, err)
 	}
 	f.Mimetype = mediaType(f.Mimetype)
 	f.Shown = q.Arg("download") == "" && isShown(f.Mimetype)
@@ -54,23 +99,23 @@ search:
 }
 
 // file returns a file, or its thumbnail.
-func (d *Desk) file(ctx context.Context, q *call.Call, of account.FileOf) (*account.Received, error) {
+func (h *Handler) file(ctx context.Context, q *call.Call, of account.FileOf) (*account.Received, error) {
 	if q.Arg("thumbnail") != "" {
-		return d.cfg.Files.Thumbnail(ctx, q.Cliente, of)
+		return h.files.Thumbnail(ctx, q.Cliente, of)
 	}
-	return d.fetch(ctx, q, of)
+	return h.fetch(ctx, q, of)
 }
 
 // fetch returns a file. If WhatsApp has deleted it, the account's owner asks the phone for it.
-func (d *Desk) fetch(ctx context.Context, q *call.Call, of account.FileOf) (*account.Received, error) {
-	f, err := d.cfg.Files.File(ctx, q.Cliente, of)
+func (h *Handler) fetch(ctx context.Context, q *call.Call, of account.FileOf) (*account.Received, error) {
+	f, err := h.files.File(ctx, q.Cliente, of)
 	gone, ok := errors.AsType[*account.GoneError](err)
 	if !ok {
 		return f, err
 	}
-	switch d.cfg.Reupload(q, &gone.Ask).Status {
+	switch h.askPhone(q, &gone.Ask).Status {
 	case http.StatusNoContent:
-		f, err = d.cfg.Files.File(ctx, q.Cliente, of)
+		f, err = h.files.File(ctx, q.Cliente, of)
 		if _, again := errors.AsType[*account.GoneError](err); !again {
 			return f, err
 		}
@@ -81,7 +126,7 @@ func (d *Desk) fetch(ctx context.Context, q *call.Call, of account.FileOf) (*acc
 }
 
 // refuseFile refuses a request for a file.
-func (d *Desk) refuseFile(q *call.Call, err error) call.Answer {
+func (h *Handler) refuseFile(q *call.Call, err error) call.Answer {
 	switch {
 	case errors.Is(err, account.ErrNoFile):
 		return q.Refuse(codes.MediaUnknown)
@@ -96,7 +141,7 @@ func (d *Desk) refuseFile(q *call.Call, err error) call.Answer {
 	case errors.Is(err, account.ErrFetchFailed):
 		return q.Refuse(codes.WhatsAppAway, "WhatsApp's media hosts do not answer with the file - retry: "+err.Error())
 	}
-	return d.refuse(q, err)
+	return rest.RefuseError(h.api.Log, q, err)
 }
 
 // mediaType returns what a sender says of a file's type, if a header can have it.

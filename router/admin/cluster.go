@@ -8,17 +8,30 @@ import (
 	"session-manager/node/codes"
 	"session-manager/node/ownership"
 	"session-manager/router/call"
-	"session-manager/router/internal/console"
 )
+
+func (d *Desk) clusterRoutes() []call.Action {
+	return []call.Action{
+		{Name: "probe", Route: "GET /health", Is: call.Contract, Account: call.NoAccount, Any: d.Health},
+		{Name: "probe", Route: "GET /livez", Is: call.Contract, Account: call.NoAccount, Any: d.Live},
+		{Name: "probe", Route: "GET /readyz", Is: call.Contract, Account: call.NoAccount, Any: d.Ready},
+
+		operatorRoute("GET /cluster", call.Contract, d.Cluster),
+		operatorRoute("GET /owners/{cliente}", 0, d.Owner),
+		commandRoute("PUT /owners/{cliente}/target", "", call.Body|call.Audited, d.Target),
+		commandRoute("DELETE /owners/{cliente}/target", "", call.Audited, d.Untarget),
+		commandRoute("PUT /drains/{node}", "", call.Audited, d.Drain),
+		commandRoute("DELETE /drains/{node}", "", call.Audited, d.Undrain),
+	}
+}
 
 // Operator knows this node and its cluster.
 type Operator interface {
-	Ready() error                                                 // nil, or why this node does not serve
-	Note() string                                                 // what a node that is ready can't do for now; "": nothing
-	Cluster() any                                                 // body of /cluster
-	Reachable() error                                             // nil, or why WhatsApp cannot be reached
-	Owner(c ownership.Cliente) any                                // body of /owners/<cliente>
-	Known(ctx context.Context, c ownership.Cliente) (bool, error) // whether the cliente ever existed
+	Ready() error                  // nil, or why this node does not serve
+	Note() string                  // what a node that is ready can't do for now; "": nothing
+	Cluster() any                  // body of /cluster
+	Reachable() error              // nil, or why WhatsApp cannot be reached
+	Owner(c ownership.Cliente) any // body of /owners/<cliente>
 }
 
 // Health answers GET /health.
@@ -67,11 +80,4 @@ func (d *Desk) Owner(_ context.Context, q *call.Call) call.Answer {
 		return q.Refuse(codes.InvalidClientID)
 	}
 	return call.JSON(http.StatusOK, d.cfg.Operator.Owner(c))
-}
-
-// File returns what answers with a file of the console.
-func File(kind string, content []byte) func(context.Context, *call.Call) call.Answer {
-	return func(context.Context, *call.Call) call.Answer {
-		return call.Answer{Status: http.StatusOK, Type: kind, Body: content, Policy: console.Policy}
-	}
 }

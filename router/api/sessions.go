@@ -5,14 +5,36 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"strconv"
 	"strings"
-	"time"
 
 	"session-manager/node/account"
 	"session-manager/node/codes"
 	"session-manager/node/ownership"
 	"session-manager/router/call"
+	"session-manager/router/internal/rest"
+	"session-manager/router/keys"
 )
+
+func (h *Handler) sessionRoutes() []call.Action {
+	const (
+		order = call.Order | call.Audited
+		known = order | call.Known
+	)
+	return []call.Action{
+		{Name: "sessions", Route: "GET /sessions", Scope: keys.Read, Account: call.NoAccount, Query: "limit cursor state owner",
+			Any: h.ListSessions},
+		{Name: "sessions", Route: "GET /session", Scope: keys.Read, Any: h.ShowSession},
+		{Name: "start", Route: "POST /session/start", Scope: keys.Control, Number: 10, Is: order, Owner: h.Order(&account.Start{})},
+		{Name: "stop", Route: "POST /session/stop", Scope: keys.Control, Number: 11, Is: known,
+			Owner: h.Order(&account.Halt{}), Any: h.OrderKnown},
+		{Name: "restart", Route: "POST /session/restart", Scope: keys.Control, Number: 8, Is: order, Owner: h.Order(&account.Restart{})},
+		{Name: "logout", Route: "POST /session/logout", Scope: keys.Control, Number: 12, Is: known | call.Slow,
+			Owner: h.Logout, Any: h.OrderKnown},
+		{Name: "delete", Route: "DELETE /session", Scope: keys.Control, Number: 13, Is: known | call.Slow | call.Deletes,
+			Owner: h.Delete, Any: h.deleteKnown},
+	}
+}
 
 // accountBody is an account as the routes of /session show it.
 type accountBody struct {
@@ -50,14 +72,14 @@ type restrictionBody struct {
 func accountOf(a *Account) accountBody {
 	now := &a.Snapshot
 	b := accountBody{
-		Cliente: a.Cliente, State: now.State, Name: orNull(now.Name), Owner: orNull(a.Owner), Epoch: orNull(a.Epoch),
-		ConnectedAt: milliseconds(now.ConnectedAt), Desired: account.Running,
+		Cliente: a.Cliente, State: now.State, Name: rest.OrNull(now.Name), Owner: rest.OrNull(a.Owner), Epoch: rest.OrNull(a.Epoch),
+		ConnectedAt: rest.TimeOrNull(now.ConnectedAt), Desired: account.Running,
 	}
 	if now.Stopped {
 		b.Desired = account.Stopped
 	}
 	if !now.OfflineSince.IsZero() {
-		b.OfflineSince, b.LinkedUntil = milliseconds(now.OfflineSince), milliseconds(now.OfflineSince.Add(account.IdleLimit))
+		b.OfflineSince, b.LinkedUntil = rest.TimeOrNull(now.OfflineSince), rest.TimeOrNull(now.OfflineSince.Add(account.IdleLimit))
 	}
 	if len(now.Phone) > 1 {
 		digits := now.Phone[1:]
@@ -73,18 +95,9 @@ func accountOf(a *Account) accountBody {
 		b.LastError = &errorBody{why.Code, account.Discreet(why.Message)}
 	}
 	if now.Restriction.Code != 0 {
-		b.Restriction = &restrictionBody{now.Restriction.Code, now.Restriction.Reason, milliseconds(now.Restriction.Since)}
+		b.Restriction = &restrictionBody{now.Restriction.Code, now.Restriction.Reason, rest.TimeOrNull(now.Restriction.Since)}
 	}
 	return b
-}
-
-// milliseconds returns a time as RFC 3339 in UTC with milliseconds, and nil for the zero time.
-func milliseconds(t time.Time) *string {
-	if t.IsZero() {
-		return nil
-	}
-	s := t.UTC().Format("2006-01-02T15:04:05.000Z")
-	return &s
 }
 
 // Order returns what carries out an order, and shows the account as it is a moment later.
@@ -92,13 +105,6 @@ func (h *Handler) Order(order account.Command) Owner {
 	return func(ctx context.Context, q *call.Call, s account.Session) call.Answer {
 		return h.order(ctx, q, s, order, h.show)
 	}
-}
-
-// Disconnect answers POST /disconnect, as the newest hub stops a session.
-func (h *Handler) Disconnect(ctx context.Context, q *call.Call, s account.Session) call.Answer {
-	return h.order(ctx, q, s, &account.Halt{}, func(_ *call.Call, now account.Snapshot) call.Answer {
-		return connected(now.State, stateTable[now.State].connected)
-	})
 }
 
 // Logout answers POST /session/logout.
@@ -187,7 +193,7 @@ func List(accounts []Account, next string) call.Answer {
 	return call.JSON(http.StatusOK, struct {
 		Sessions []accountBody `json:"sessions"`
 		Next     *string       `json:"next_cursor"`
-	}{bodies, orNull(next)})
+	}{bodies, rest.OrNull(next)})
 }
 
 // oneBody is an account with what of it waits.
@@ -221,9 +227,93 @@ func One(a *Account, q account.Queues) call.Answer {
 	case a.State == account.Initializing, a.Pairing.Stage == account.StageLinking:
 		p.Stage = "waiting"
 	case a.State == account.QRRequired && a.Pairing.Method != "":
-		p.Method, p.Stage, p.Expires = a.Pairing.Method, cmp.Or(a.Pairing.Stage, "code"), milliseconds(a.Pairing.Expires)
+		p.Method, p.Stage, p.Expires = a.Pairing.Method, cmp.Or(a.Pairing.Stage, "code"), rest.TimeOrNull(a.Pairing.Expires)
 	case a.State == account.QRRequired:
-		p.Stage, p.Expires = "code", milliseconds(a.QRExpires)
+		p.Stage, p.Expires = "code", rest.TimeOrNull(a.QRExpires)
 	}
 	return call.JSON(http.StatusOK, oneBody{accountOf(a), p, queueBody{q.Events, q.Sends}, fatesBody{q.DisabledWebhooks, q.DeadLetters}})
+}
+
+// Sessions are all accounts, whoever owns them, as the credential store and etcd's view have them: no other node is asked.
+type Sessions interface {
+	// List returns up to limit accounts above the cliente after for which want returns true, in order, and the cliente after which
+	// to go on; 0: there are no more.
+	List(
+		ctx context.Context, after ownership.Cliente, limit int, want func(*Account) bool,
+	) (found []Account, next ownership.Cliente, err error)
+	// Get returns one account with what of it waits, and false where there is none.
+	Get(ctx context.Context, c ownership.Cliente) (Account, account.Queues, bool, error)
+}
+
+// ListSessions answers GET /sessions.
+func (h *Handler) ListSessions(ctx context.Context, q *call.Call) call.Answer {
+	all := h.Sessions()
+	if all == nil {
+		return rest.RefuseError(h.Log, q, rest.ErrStarting)
+	}
+	limit, cursor, err := rest.Page(q, true)
+	if err != nil {
+		return rest.RefuseError(h.Log, q, err)
+	}
+	state, owner := q.Arg("state"), q.Arg("owner")
+	if state != "" && !account.State(state).IsKnown() {
+		return q.Refuse(codes.InvalidRequest, "state must be one that accounts have, as READY")
+	}
+	found, next, err := all.List(ctx, ownership.Cliente(cursor), limit, func(a *Account) bool {
+		return !a.IsGuess() && (state == "" || state == string(a.State)) && (owner == "" || owner == a.Owner)
+	})
+	if err != nil {
+		return rest.RefuseError(h.Log, q, err)
+	}
+	more := ""
+	if next != 0 {
+		more = strconv.FormatInt(int64(next), 10)
+	}
+	return List(found, more)
+}
+
+// ShowSession answers GET /session, and begins nothing for the account.
+func (h *Handler) ShowSession(ctx context.Context, q *call.Call) call.Answer {
+	all := h.Sessions()
+	if all == nil {
+		return rest.RefuseError(h.Log, q, rest.ErrStarting)
+	}
+	one, waits, known, err := all.Get(ctx, q.Cliente)
+	switch {
+	case err != nil:
+		return rest.RefuseError(h.Log, q, err)
+	case !known:
+		return q.Refuse(codes.SessionNotFound)
+	}
+	return One(&one, waits)
+}
+
+// OrderKnown has the owner of an account that exists carry out an order: it makes none.
+func (h *Handler) OrderKnown(ctx context.Context, q *call.Call) call.Answer {
+	ctx, cancel := context.WithTimeout(ctx, h.StoreTimeout)
+	defer cancel()
+	known, err := h.Known(ctx, q.Cliente)
+	switch {
+	case err != nil:
+		return q.Refuse(codes.StoreUnavailable)
+	case !known:
+		return q.Refuse(codes.SessionNotFound)
+	}
+	return h.Ask(q)
+}
+
+// deleteKnown answers DELETE /session. Settings may be there before the account is, and go with its deletion.
+func (h *Handler) deleteKnown(ctx context.Context, q *call.Call) call.Answer {
+	var a call.Answer
+	if h.IsOwned(q.Cliente) { // its owner may not know that it is deleted
+		a = h.Ask(q)
+	} else {
+		a = h.OrderKnown(ctx, q)
+	}
+	if store := h.Stores().Settings; a.Status == http.StatusNotFound && store != nil {
+		if were, err := store.DeleteSettings(ctx, q.Cliente); err == nil && were {
+			return call.NoContent
+		}
+	}
+	return a
 }

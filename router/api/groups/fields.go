@@ -1,4 +1,4 @@
-package api
+package groups
 
 import (
 	"crypto/sha256"
@@ -8,6 +8,8 @@ import (
 	"unicode/utf8"
 
 	"session-manager/node/account"
+	"session-manager/router/api"
+	"session-manager/router/internal/rest"
 )
 
 // What requests say about groups and their members, and what answers say became of people.
@@ -23,13 +25,13 @@ const (
 var groupFields = []string{"subject", "description", "announce", "locked", "join_approval", "members_can_add", "disappearing_seconds"}
 
 // groupSettings reads these fields. null leaves one as it is, but deletes the description.
-func (r *Fields) groupSettings() account.GroupSettings {
+func groupSettings(r *api.Fields) account.GroupSettings {
 	const yesOrNo = "true or false"
 	set := account.GroupSettings{
-		Subject: Field[*string](r, "subject", "a text"), Description: Field[*string](r, "description", "a text"),
-		Announce: Field[*bool](r, "announce", yesOrNo), Locked: Field[*bool](r, "locked", yesOrNo),
-		JoinApproval: Field[*bool](r, "join_approval", yesOrNo), MembersAdd: Field[*bool](r, "members_can_add", yesOrNo),
-		Disappearing: Field[*int](r, "disappearing_seconds", "a number of seconds"),
+		Subject: api.Field[*string](r, "subject", "a text"), Description: api.Field[*string](r, "description", "a text"),
+		Announce: api.Field[*bool](r, "announce", yesOrNo), Locked: api.Field[*bool](r, "locked", yesOrNo),
+		JoinApproval: api.Field[*bool](r, "join_approval", yesOrNo), MembersAdd: api.Field[*bool](r, "members_can_add", yesOrNo),
+		Disappearing: api.Field[*int](r, "disappearing_seconds", "a number of seconds"),
 	}
 	if set.Subject != nil && (strings.TrimSpace(*set.Subject) == "" || utf8.RuneCountInString(*set.Subject) > maxSubject) {
 		r.Fail("subject must have 1 to %d characters", maxSubject)
@@ -40,15 +42,15 @@ func (r *Fields) groupSettings() account.GroupSettings {
 	if set.Description != nil && utf8.RuneCountInString(*set.Description) > maxDescription {
 		r.Fail("description has %d characters at most", maxDescription)
 	}
-	if set.Disappearing != nil && !slices.Contains(Lifetimes, *set.Disappearing) {
+	if set.Disappearing != nil && !slices.Contains(api.Lifetimes, *set.Disappearing) {
 		r.Fail("disappearing_seconds must be 0, 86400, 604800 or 7776000, as on phones")
 	}
 	return set
 }
 
 // people reads whom a request is about.
-func (r *Fields) people() []string {
-	list := Fields{Raw: r.Raw}
+func people(r *api.Fields) []string {
+	list := api.Fields{Raw: r.Raw}
 	people := list.Texts("participants", maxPeople)
 	switch {
 	case len(people) > maxPeople:
@@ -58,8 +60,6 @@ func (r *Fields) people() []string {
 	}
 	return people
 }
-
-func (r *Fields) Bool(name string) bool { return Field[bool](r, name, "true or false") }
 
 // hashOfRequest returns the hash by which two requests under one key are compared, from what they say.
 func hashOfRequest(said any) [sha256.Size]byte {
@@ -88,12 +88,12 @@ type inviteBody struct {
 func resultsOf(list []account.MemberResult) []resultBody {
 	results := make([]resultBody, len(list))
 	for i, m := range list {
-		results[i] = resultBody{Phone: orNull(m.Phone), LID: orNull(m.LID), OK: m.Reason == "", Reason: orNull(m.Reason)}
+		results[i] = resultBody{Phone: rest.OrNull(m.Phone), LID: rest.OrNull(m.LID), OK: m.Reason == "", Reason: rest.OrNull(m.Reason)}
 		if m.Code != 0 {
 			results[i].Code = &m.Code
 		}
 		if m.Invite != nil {
-			results[i].Invite = &inviteBody{orNull(m.Invite.MessageID), milliseconds(m.Invite.Expires)}
+			results[i].Invite = &inviteBody{rest.OrNull(m.Invite.MessageID), rest.TimeOrNull(m.Invite.Expires)}
 		}
 	}
 	return results

@@ -1,4 +1,4 @@
-package admin
+package api
 
 import (
 	"context"
@@ -10,10 +10,19 @@ import (
 	"session-manager/node/codes"
 	"session-manager/node/ownership"
 	"session-manager/router/call"
+	"session-manager/router/internal/rest"
+	"session-manager/router/keys"
 )
 
-// LIDBook has the phone numbers and LIDs that an account knows to belong together.
-type LIDBook interface {
+func (h *Handler) lidRoutes() []call.Action {
+	return []call.Action{
+		{Name: "people", Route: "GET /lids", Scope: keys.Read, Query: "phone limit cursor", Any: h.LIDs},
+		{Name: "people", Route: "GET /lids/{lid}", Scope: keys.Read, Any: h.LID},
+	}
+}
+
+// LIDStore has the phone numbers and LIDs that an account knows to belong together.
+type LIDStore interface {
 	// Pair returns the first person with one of these JIDs, if the account knows both addresses.
 	Pair(ctx context.Context, c ownership.Cliente, names []string) (p account.Someone, ok bool, err error)
 	// Pairs returns a page. from is "", or the next that came with the page before.
@@ -26,34 +35,34 @@ type pairBody struct {
 	Phone *string `json:"phone"`
 }
 
-func pairOf(p account.Someone) pairBody { return pairBody{orNull(p.LID), orNull(p.Phone)} }
+func pairOf(p account.Someone) pairBody { return pairBody{rest.OrNull(p.LID), rest.OrNull(p.Phone)} }
 
-// isPairCursor matches the cursors of LIDBook.Pairs.
+// isPairCursor matches the cursors of LIDStore.Pairs.
 var isPairCursor = regexp.MustCompile(`^([lp][0-9]{1,20})?$`)
 
 // LIDs answers GET /lids, and GET /lids?phone= with one pair.
-func (d *Desk) LIDs(ctx context.Context, q *call.Call) call.Answer {
+func (h *Handler) LIDs(ctx context.Context, q *call.Call) call.Answer {
 	if slices.ContainsFunc(q.Args, func(a call.Arg) bool { return a.Name == "phone" }) {
-		names, err := d.cfg.Chat(q.Arg("phone"))
+		names, err := h.Chat(q.Arg("phone"))
 		if err != nil || !strings.HasSuffix(names[0], "@s.whatsapp.net") {
 			return q.Refuse(codes.InvalidRecipient, "phone must be a number with its country code")
 		}
 		phone, _, _ := strings.Cut(names[0], "@")
-		return d.pair(ctx, q, names, account.Someone{Phone: phone})
+		return h.pair(ctx, q, names, account.Someone{Phone: phone})
 	}
-	limit, _, err := page(q, false)
+	limit, _, err := rest.Page(q, false)
 	if err != nil {
-		return d.refuse(q, err)
+		return rest.RefuseError(h.Log, q, err)
 	}
 	if !isPairCursor.MatchString(q.Arg("cursor")) {
-		return d.refuse(q, invalid("cursor must be the next_cursor of an answer"))
+		return rest.RefuseError(h.Log, q, rest.InvalidError("cursor must be the next_cursor of an answer"))
 	}
-	return d.readBooks(ctx, q, func(book Books) (any, error) {
-		list, next, err := book.Pairs(ctx, q.Cliente, q.Arg("cursor"), limit)
+	return h.readStores(ctx, q, func(stores Stores) (any, error) {
+		list, next, err := stores.LIDs.Pairs(ctx, q.Cliente, q.Arg("cursor"), limit)
 		body := struct {
 			LIDs []pairBody `json:"lids"`
 			Next *string    `json:"next_cursor"`
-		}{make([]pairBody, len(list)), orNull(next)}
+		}{make([]pairBody, len(list)), rest.OrNull(next)}
 		for i, p := range list {
 			body.LIDs[i] = pairOf(p)
 		}
@@ -62,22 +71,22 @@ func (d *Desk) LIDs(ctx context.Context, q *call.Call) call.Answer {
 }
 
 // LID answers GET /lids/{lid}.
-func (d *Desk) LID(ctx context.Context, q *call.Call) call.Answer {
+func (h *Handler) LID(ctx context.Context, q *call.Call) call.Answer {
 	lid := q.Arg("lid")
 	if !strings.Contains(lid, "@") {
 		lid += "@lid"
 	}
-	names, err := d.cfg.Chat(lid) // which reads the server in any case
+	names, err := h.Chat(lid) // which reads the server in any case
 	if err != nil || !strings.HasSuffix(names[0], "@lid") {
 		return q.Refuse(codes.InvalidRecipient, "The path must end with a LID, such as /lids/123456789012345")
 	}
-	return d.pair(ctx, q, names, account.Someone{LID: names[0]})
+	return h.pair(ctx, q, names, account.Someone{LID: names[0]})
 }
 
 // pair answers with the pair of a person, or with what the caller has said if the account doesn't know the other address.
-func (d *Desk) pair(ctx context.Context, q *call.Call, names []string, said account.Someone) call.Answer {
-	return d.readBooks(ctx, q, func(book Books) (any, error) {
-		p, ok, err := book.Pair(ctx, q.Cliente, names)
+func (h *Handler) pair(ctx context.Context, q *call.Call, names []string, said account.Someone) call.Answer {
+	return h.readStores(ctx, q, func(stores Stores) (any, error) {
+		p, ok, err := stores.LIDs.Pair(ctx, q.Cliente, names)
 		if !ok {
 			p = said
 		}

@@ -13,10 +13,10 @@ import (
 func (r *Router) cloudActions() []call.Action {
 	d := cloud.New(cloud.Config{
 		Find: func(route string) *call.Action { return r.table.Route(route) }, Serve: r.serve, Known: r.exists, Chat: r.cfg.Chat,
-		Log: r.cloudLog, Webhooks: r.admin, Files: r.admin, FileTime: r.cfg.Limits.File,
+		Log: r.cloudLog, Webhooks: r.admin, Files: r.media, FileTime: r.cfg.Limits.File,
 	})
-	row := func(name, route string, scope keys.Scopes, is call.Traits, any served) call.Action {
-		return call.Action{Name: name, Route: route, Scope: scope, Account: call.ByCloudID, Is: is | call.Cloud, Any: any}
+	row := func(name, route string, scope keys.Scopes, is call.Traits, serve func(context.Context, *call.Call) call.Answer) call.Action {
+		return call.Action{Name: name, Route: route, Scope: scope, Account: call.ByCloudID, Is: is | call.Cloud, Any: serve}
 	}
 	const changes = call.Body | call.Slow | call.Audited | call.Signs
 	return []call.Action{

@@ -1,13 +1,17 @@
-package api
+package groups
 
-import "session-manager/node/account"
+import (
+	"session-manager/node/account"
+	"session-manager/router/api"
+	"session-manager/router/internal/rest"
+)
 
 // groupBody is a group in an answer.
 type groupBody struct {
 	ID           string       `json:"id"`
 	Subject      string       `json:"subject"`
 	Description  *string      `json:"description"`
-	Owner        *Person      `json:"owner"`
+	Owner        *api.Person  `json:"owner"`
 	Role         *string      `json:"role"`
 	Size         int          `json:"size"`
 	Announce     bool         `json:"announce"`
@@ -21,41 +25,27 @@ type groupBody struct {
 	Members      []memberBody `json:"participants,omitzero"`
 }
 
-// Person is a person by both addresses.
-type Person struct {
-	Phone *string `json:"phone"`
-	LID   *string `json:"lid"`
-	JID   string  `json:"jid"` // that a message can be sent to
-}
-
 type memberBody struct {
-	Person
+	api.Person
 	Role account.Role `json:"role"`
 }
 
 func groupBodyOf(g account.Group) groupBody {
 	b := groupBody{
-		ID: g.ID, Subject: g.Subject, Description: orNull(g.Description), Role: orNull(string(g.Role)), Size: g.Size, Announce: g.Announce,
+		ID: g.ID, Subject: g.Subject, Description: rest.OrNull(g.Description), Role: rest.OrNull(string(g.Role)),
+		Size: g.Size, Announce: g.Announce,
 		Locked: g.Locked, JoinApproval: g.JoinApproval, MembersAdd: g.MembersAdd, Disappearing: g.Disappearing,
-		Community: orNull(g.Community), CreatedAt: milliseconds(g.CreatedAt), Suspended: g.Suspended,
+		Community: rest.OrNull(g.Community), CreatedAt: rest.TimeOrNull(g.CreatedAt), Suspended: g.Suspended,
 	}
 	if g.Owner != (account.Someone{}) {
-		owner := PersonOf(g.Owner)
+		owner := api.PersonOf(g.Owner)
 		b.Owner = &owner
 	}
 	if g.Members != nil {
 		b.Members = make([]memberBody, len(g.Members))
 	}
 	for i, m := range g.Members {
-		b.Members[i] = memberBody{PersonOf(m.Someone), m.Role}
-	}
-	return b
-}
-
-func PersonOf(p account.Someone) Person {
-	b := Person{Phone: orNull(p.Phone), LID: orNull(p.LID), JID: p.LID}
-	if p.Phone != "" {
-		b.JID = p.Phone + "@s.whatsapp.net"
+		b.Members[i] = memberBody{api.PersonOf(m.Someone), m.Role}
 	}
 	return b
 }

@@ -1,8 +1,7 @@
-package admin
+package api
 
 import (
 	"context"
-	"net/http"
 	"regexp"
 	"strings"
 	"unicode"
@@ -11,13 +10,13 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"session-manager/node/account"
-	"session-manager/node/codes"
 	"session-manager/node/ownership"
 	"session-manager/router/call"
+	"session-manager/router/internal/rest"
 )
 
-// Contacts holds whom accounts know.
-type Contacts interface {
+// ContactStore holds the contacts that accounts know.
+type ContactStore interface {
 	// Contacts returns up to limit people for whom want returns true, after an address, and the address after which to go on; "": there
 	// are no more. It may end early.
 	Contacts(
@@ -25,14 +24,14 @@ type Contacts interface {
 	) (list []account.KnownContact, next string, err error)
 }
 
-// isAddress matches the cursors of Contacts.
+// isAddress matches the cursors of ContactStore.Contacts.
 var isAddress = regexp.MustCompile(`^[0-9A-Za-z.:@_-]{0,200}$`)
 
 // maxQuery is how many characters of a name or number may be searched for.
 const maxQuery = 100
 
-// contactBody is somebody whom an account knows.
-type contactBody struct {
+// knownContactBody is somebody whom an account knows.
+type knownContactBody struct {
 	Phone        *string `json:"phone"` // digits
 	LID          *string `json:"lid"`
 	JID          string  `json:"jid"` // that a message can be sent to
@@ -41,52 +40,34 @@ type contactBody struct {
 	BusinessName *string `json:"business_name"`
 }
 
-// Contacts answers GET /contacts: who the account knows.
-func (d *Desk) Contacts(ctx context.Context, q *call.Call) call.Answer {
-	limit, _, err := page(q, false)
+// ListContacts answers GET /contacts: who the account knows.
+func (h *Handler) ListContacts(ctx context.Context, q *call.Call) call.Answer {
+	limit, _, err := rest.Page(q, false)
 	after := q.Arg("cursor")
 	switch {
 	case err != nil:
-		return d.refuse(q, err)
+		return rest.RefuseError(h.Log, q, err)
 	case !isAddress.MatchString(after):
-		return d.refuse(q, invalid("cursor must be the next_cursor of an answer"))
+		return rest.RefuseError(h.Log, q, rest.InvalidError("cursor must be the next_cursor of an answer"))
 	case utf8.RuneCountInString(q.Arg("q")) > maxQuery:
-		return d.refuse(q, invalid("q has 100 characters at most"))
+		return rest.RefuseError(h.Log, q, rest.InvalidError("q has 100 characters at most"))
 	}
-	return d.readBooks(ctx, q, func(books Books) (any, error) {
-		list, next, err := books.Contacts(ctx, q.Cliente, after, limit, searchFor(q.Arg("q")))
-		contacts := make([]contactBody, len(list))
+	return h.readStores(ctx, q, func(stores Stores) (any, error) {
+		list, next, err := stores.Contacts.Contacts(ctx, q.Cliente, after, limit, searchFor(q.Arg("q")))
+		contacts := make([]knownContactBody, len(list))
 		for i, c := range list {
-			contacts[i] = contactBody{orNull(c.Phone), orNull(c.LID), c.LID, orNull(c.Name), orNull(c.PushName), orNull(c.BusinessName)}
+			contacts[i] = knownContactBody{
+				rest.OrNull(c.Phone), rest.OrNull(c.LID), c.LID, rest.OrNull(c.Name), rest.OrNull(c.PushName), rest.OrNull(c.BusinessName),
+			}
 			if c.Phone != "" {
 				contacts[i].JID = c.Phone + "@s.whatsapp.net"
 			}
 		}
 		return struct {
-			Contacts []contactBody `json:"contacts"`
-			Next     *string       `json:"next_cursor"`
-		}{contacts, orNull(next)}, err
+			Contacts []knownContactBody `json:"contacts"`
+			Next     *string            `json:"next_cursor"`
+		}{contacts, rest.OrNull(next)}, err
 	})
-}
-
-// readBooks answers with what read returns for an account that exists.
-func (d *Desk) readBooks(ctx context.Context, q *call.Call, read func(Books) (any, error)) call.Answer {
-	books := d.cfg.Books()
-	if books == nil {
-		return d.refuse(q, errStarting)
-	}
-	known, err := d.cfg.Operator.Known(ctx, q.Cliente)
-	if err != nil {
-		return d.refuse(q, err)
-	}
-	if !known {
-		return q.Refuse(codes.SessionNotFound)
-	}
-	body, err := read(books)
-	if err != nil {
-		return d.refuse(q, err)
-	}
-	return call.JSON(http.StatusOK, body)
 }
 
 // searchFor returns whether a part of somebody's names or number is text. Case, accents, and what people write between digits don't count.

@@ -1,4 +1,4 @@
-package admin
+package api
 
 import (
 	"bytes"
@@ -11,7 +11,6 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/codes"
-	"session-manager/router/api"
 	"session-manager/router/call"
 )
 
@@ -24,9 +23,9 @@ var qrPage = template.Must(template.New("qrpage").Parse(qrPageText))
 // moment, mostly when somebody has just scanned it.
 const qrRefresh = 2
 
-// QRCode returns what answers GET /qr-code or GET /qr in the form that the caller wants: with JSON, with the picture, with the code as
+// formatQR returns what answers GET /qr-code or GET /qr in the form that the caller wants: with JSON, with the picture, with the code as
 // text, or a browser with a page. The owner answers with JSON, or with the code as text.
-func (d *Desk) QRCode(code *call.Action, hasPage bool) func(context.Context, *call.Call) call.Answer {
+func (h *Handler) formatQR(code *call.Action, hasPage bool) func(context.Context, *call.Call) call.Answer {
 	return func(_ context.Context, q *call.Call) call.Answer {
 		form, isPage := qrForm(q)
 		if form != "" && form != "png" && form != "raw" {
@@ -36,7 +35,7 @@ func (d *Desk) QRCode(code *call.Action, hasPage bool) func(context.Context, *ca
 		if owners.Args = nil; form != "" {
 			owners.Action = code
 		}
-		a := d.cfg.Ask(&owners)
+		a := h.Ask(&owners)
 		switch {
 		case isPage && hasPage:
 			return pageOf(a)
@@ -64,7 +63,7 @@ func qrForm(q *call.Call) (form string, isPage bool) {
 
 // draw turns a code into its picture.
 func draw(q *call.Call, a call.Answer) call.Answer {
-	picture, err := api.PNG(string(a.Body))
+	picture, err := PNG(string(a.Body))
 	if err != nil {
 		return q.Refuse(codes.QRFailed, err.Error())
 	}
@@ -95,7 +94,7 @@ func pageOf(a call.Answer) call.Answer {
 	}{QR: body.QR, Title: "Scan this code", Text: body.Message, Refresh: qrRefresh}
 	switch {
 	case body.QR != "":
-	case body.Message == api.NeedsPasskey:
+	case body.Message == NeedsPasskey:
 		view.Title, view.Text = "Passkey needed", "WhatsApp asks this account's owner for a passkey. Its operator can go on from here."
 	case body.CurrentState == account.Ready:
 		view.Title, view.Text = "Connected", "This account is linked and ready."

@@ -1,4 +1,4 @@
-package admin
+package api
 
 import (
 	"context"
@@ -7,14 +7,23 @@ import (
 	"session-manager/node/codes"
 	"session-manager/router/call"
 	"session-manager/router/internal/jsonbody"
+	"session-manager/router/keys"
 )
+
+func (h *Handler) presenceRoutes() []call.Action {
+	return []call.Action{
+		{Name: "settings", Route: "POST /presence", Scope: keys.Control, Is: call.Body | call.Audited, Any: h.SetPresence},
+		{Name: "settings", Route: "PUT /chats/{chat}/presence", Scope: keys.Control, Is: call.Audited, Any: h.WatchPresence},
+		{Name: "settings", Route: "DELETE /chats/{chat}/presence", Scope: keys.Control, Is: call.Audited, Any: h.UnwatchPresence},
+	}
+}
 
 // Presence is set as settings are: any node stores it, and the owner applies it to this connection and to all later ones.
 
 func noContent(account.Settings) call.Answer { return call.NoContent }
 
 // SetPresence answers POST /presence, which shows the account online or offline.
-func (d *Desk) SetPresence(ctx context.Context, q *call.Call) call.Answer {
+func (h *Handler) SetPresence(ctx context.Context, q *call.Call) call.Answer {
 	var body struct {
 		State string `json:"state"`
 	}
@@ -25,7 +34,7 @@ func (d *Desk) SetPresence(ctx context.Context, q *call.Call) call.Answer {
 	if body.State != "online" && body.State != "offline" {
 		return q.Refuse(codes.InvalidRequest, `Body must be {"state":"online"} or {"state":"offline"}`)
 	}
-	a := d.set(ctx, q, func(set *account.Settings) error {
+	a := h.set(ctx, q, func(set *account.Settings) error {
 		set.Online = body.State == "online"
 		return nil
 	}, noContent)
@@ -34,19 +43,19 @@ func (d *Desk) SetPresence(ctx context.Context, q *call.Call) call.Answer {
 }
 
 // WatchPresence answers PUT /chats/{chat}/presence: the account follows a person's presence.
-func (d *Desk) WatchPresence(ctx context.Context, q *call.Call) call.Answer {
-	return d.watch(ctx, q, true)
+func (h *Handler) WatchPresence(ctx context.Context, q *call.Call) call.Answer {
+	return h.watch(ctx, q, true)
 }
 
 // UnwatchPresence answers DELETE /chats/{chat}/presence.
-func (d *Desk) UnwatchPresence(ctx context.Context, q *call.Call) call.Answer {
-	return d.watch(ctx, q, false)
+func (h *Handler) UnwatchPresence(ctx context.Context, q *call.Call) call.Answer {
+	return h.watch(ctx, q, false)
 }
 
-func (d *Desk) watch(ctx context.Context, q *call.Call, follow bool) call.Answer {
-	jid, err := d.cfg.Person(q.Arg("chat"))
+func (h *Handler) watch(ctx context.Context, q *call.Call, follow bool) call.Answer {
+	jid, err := h.Person(q.Arg("chat"))
 	if err != nil {
 		return q.Refuse(codes.InvalidRecipient, err.Error())
 	}
-	return d.set(ctx, q, func(set *account.Settings) error { return set.Watch(jid, follow) }, noContent)
+	return h.set(ctx, q, func(set *account.Settings) error { return set.Watch(jid, follow) }, noContent)
 }

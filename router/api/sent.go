@@ -1,4 +1,4 @@
-package admin
+package api
 
 import (
 	"context"
@@ -8,6 +8,7 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/ownership"
 	"session-manager/router/call"
+	"session-manager/router/internal/rest"
 )
 
 // Sends know how far messages have got.
@@ -23,15 +24,15 @@ var sentStates = map[account.Ack]string{
 }
 
 // Sent answers GET /sends/{id}: how far a message has got.
-func (d *Desk) Sent(ctx context.Context, q *call.Call) call.Answer {
-	log := d.cfg.Sends()
+func (h *Handler) Sent(ctx context.Context, q *call.Call) call.Answer {
+	log := h.Sends()
 	if log == nil {
-		return d.refuse(q, errStarting)
+		return rest.RefuseError(h.Log, q, rest.ErrStarting)
 	}
 	id := q.Arg("id")
 	ack, at, known, err := log.Sent(ctx, q.Cliente, id)
 	if err != nil {
-		return d.refuse(q, err)
+		return rest.RefuseError(h.Log, q, err)
 	}
 	body := struct {
 		MessageID string  `json:"message_id"`
@@ -39,7 +40,7 @@ func (d *Desk) Sent(ctx context.Context, q *call.Call) call.Answer {
 		At        *string `json:"at"` // since when; null where it is unknown
 	}{MessageID: id, State: "unknown"}
 	if known {
-		body.State, body.At = sentStates[ack], new(moment(at))
+		body.State, body.At = sentStates[ack], new(rest.Time(at))
 	}
 	return call.JSON(http.StatusOK, body)
 }

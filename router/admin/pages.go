@@ -1,0 +1,45 @@
+package admin
+
+import (
+	"context"
+	"net/http"
+
+	"session-manager/node/codes"
+	"session-manager/router/call"
+	"session-manager/router/internal/console"
+)
+
+// pageRoutes returns the rows for the console at / and the API reference at /docs. The files that they load need no key, because the
+// pages themselves ask for it.
+func pageRoutes(openAPI []byte) []call.Action {
+	public := func(name, route string, is call.Traits, serve handlerFunc) call.Action {
+		return call.Action{Name: name, Route: route, Account: call.NoAccount, Is: is, Any: serve}
+	}
+	return []call.Action{
+		operatorRoute("GET /", call.Contract|call.Page, File("text/html; charset=utf-8", console.Page)),
+		operatorRoute("GET /openapi.yaml", call.Contract|call.AnyKey, File("application/yaml", openAPI)),
+		public("operator", "GET /console.js", call.Contract, File("text/javascript; charset=utf-8", console.Script)),
+		public("operator", "GET /console.css", call.Contract, File("text/css; charset=utf-8", console.Style)),
+		public("page", "GET /console/{file}", 0, Parts(console.Part)),
+		public("page", "GET /docs", 0, File("text/html; charset=utf-8", console.Docs)),
+		public("page", "GET /docs/{file}", 0, Parts(console.DocsPart)),
+	}
+}
+
+// File returns what answers with a file of the console.
+func File(kind string, content []byte) func(context.Context, *call.Call) call.Answer {
+	return func(context.Context, *call.Call) call.Answer {
+		return call.Answer{Status: http.StatusOK, Type: kind, Body: content, Policy: console.Policy}
+	}
+}
+
+// Parts returns what answers with one of the files that a page loads.
+func Parts(find func(name string) (console.File, bool)) func(context.Context, *call.Call) call.Answer {
+	return func(_ context.Context, q *call.Call) call.Answer {
+		f, ok := find(q.Arg("file"))
+		if !ok {
+			return q.Refuse(codes.NotFound)
+		}
+		return call.Answer{Status: http.StatusOK, Type: f.Type, Encoding: f.Encoding, Body: f.Body, Policy: console.Policy}
+	}
+}

@@ -1,0 +1,120 @@
+package api
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"net/http"
+
+	"session-manager/node/account"
+	"session-manager/node/codes"
+	"session-manager/node/events/chats"
+	"session-manager/router/call"
+	"session-manager/router/internal/rest"
+	"session-manager/router/keys"
+)
+
+func (h *Handler) chatRoutes() []call.Action {
+	return []call.Action{
+		{Name: "chats", Route: "GET /chats", Scope: keys.Read, Query: "limit cursor", Is: call.Large, Any: h.Chats},
+		{Name: "chats", Route: "GET /chats/{chat}/messages", Scope: keys.Read, Query: "limit cursor", Is: call.Large, Any: h.Messages},
+		{Name: "read", Route: "POST /chats/{chat}/read", Scope: keys.Send, Number: 26, Is: call.Body, Owner: h.MarkRead},
+		{Name: "typing", Route: "POST /chats/{chat}/typing", Scope: keys.Send, Number: 27, Is: call.Body, Owner: h.ShowTyping},
+	}
+}
+
+// Chats answers GET /chats: the account's chats, as far as its log has them.
+func (h *Handler) Chats(ctx context.Context, q *call.Call) call.Answer {
+	store := h.Stores().Settings
+	if store == nil {
+		return rest.RefuseError(h.Log, q, rest.ErrStarting)
+	}
+	return h.readChats(ctx, q, func(r chats.Reader, limit int) (any, error) {
+		list, next, err := r.Chats(ctx, q.Cliente, q.Arg("cursor"), limit)
+		if err != nil {
+			return nil, err
+		}
+		set, err := store.Settings(ctx, q.Cliente)
+		for i := range list {
+			if set.MarkRead { // which leaves no event
+				list[i].Unread = 0
+			}
+		}
+		return struct {
+			Chats []chats.Chat `json:"chats"`
+			Next  *string      `json:"next_cursor"`
+		}{list, rest.OrNull(next)}, err
+	})
+}
+
+// Messages answers GET /chats/{chat}/messages.
+func (h *Handler) Messages(ctx context.Context, q *call.Call) call.Answer {
+	names, err := h.Chat(q.Arg("chat"))
+	if err != nil {
+		return q.Refuse(codes.InvalidRecipient, err.Error())
+	}
+	return h.readChats(ctx, q, func(r chats.Reader, limit int) (any, error) {
+		list, next, err := r.Messages(ctx, q.Cliente, names, q.Arg("cursor"), limit)
+		return struct {
+			Messages []json.RawMessage `json:"messages"`
+			Next     *string           `json:"next_cursor"`
+		}{list, rest.OrNull(next)}, err
+	})
+}
+
+// readChats answers with a page of what read returns for an account that exists.
+func (h *Handler) readChats(ctx context.Context, q *call.Call, read func(r chats.Reader, limit int) (any, error)) call.Answer {
+	log := h.ChatLog()
+	if log == nil {
+		return rest.RefuseError(h.Log, q, rest.ErrStarting)
+	}
+	limit, _, err := rest.Page(q, false)
+	if err != nil {
+		return rest.RefuseError(h.Log, q, err)
+	}
+	known, err := h.Known(ctx, q.Cliente)
+	if err != nil {
+		return rest.RefuseError(h.Log, q, err)
+	}
+	if !known {
+		return q.Refuse(codes.SessionNotFound)
+	}
+	body, err := read(chats.Reader{Log: log}, limit)
+	if errors.Is(err, chats.ErrCursor) {
+		err = rest.InvalidError("cursor must be the next_cursor of an answer")
+	}
+	if err != nil {
+		return rest.RefuseError(h.Log, q, err)
+	}
+	return call.JSON(http.StatusOK, body)
+}
+
+// maxRead is how many messages one request marks as read.
+const maxRead = 256
+
+// MarkRead answers POST /chats/{chat}/read.
+func (h *Handler) MarkRead(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+	r := ReadFields(q, "message_ids", "sender")
+	mark := account.MarkRead{Chat: q.Arg("chat"), Sender: r.digits("sender"), IDs: r.Texts("message_ids", maxRead)}
+	for _, id := range mark.IDs {
+		if !account.IsMessageID(id) {
+			r.Fail("message_ids must be IDs of messages")
+		}
+	}
+	if len(mark.IDs) == 0 {
+		r.Fail("message_ids is missing")
+	}
+	return h.done(ctx, q, s, &r, &mark)
+}
+
+// ShowTyping answers POST /chats/{chat}/typing.
+func (h *Handler) ShowTyping(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+	r := ReadFields(q, "state")
+	show := account.ShowTyping{Chat: q.Arg("chat"), State: account.Typing(r.Text("state"))}
+	switch show.State {
+	case account.IsTyping, account.IsRecording, account.HasPaused:
+	default:
+		r.Fail("state must be typing, recording or paused")
+	}
+	return h.done(ctx, q, s, &r, &show)
+}

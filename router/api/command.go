@@ -1,0 +1,59 @@
+package api
+
+import (
+	"context"
+	"errors"
+
+	"session-manager/node/account"
+	"session-manager/node/codes"
+	"session-manager/node/ownership"
+	"session-manager/router/call"
+)
+
+// Do has the session carry out a command once it is READY. If it returns false, it refuses the request.
+func (h *Handler) Do(ctx context.Context, q *call.Call, s account.Session, c account.Command) (a call.Answer, ok bool) {
+	for {
+		if a, ok := h.AwaitReady(ctx, q, s); !ok {
+			return a, false
+		}
+		switch err := s.Do(ctx, c); {
+		case err == nil:
+			return a, true
+		case !errors.Is(err, account.ErrNotReady) || ctx.Err() != nil: // else the connection dropped after the snapshot was taken
+			return refuseCheck(q, err), false
+		}
+	}
+}
+
+// refuseCheck refuses a look-up that failed.
+func refuseCheck(q *call.Call, err error) call.Answer {
+	var spent *account.SpentError
+	switch {
+	case errors.As(err, &spent):
+		return q.RefuseFor(spent.Left, codes.RateLimited,
+			"This account has checked as many new numbers as is safe in a day - retry after the time given, or send without a check")
+	case errors.Is(err, account.ErrInvalidCountry):
+		return q.Refuse(codes.InvalidRequest, err.Error())
+	case errors.Is(err, account.ErrNoAnswer):
+		return q.Refuse(codes.WhatsAppAway)
+	case errors.Is(err, ownership.ErrUnknownOutcome):
+		return q.Refuse(codes.OutcomeUnknown, "WhatsApp did not answer in time, so this may have been done - repeat it")
+	}
+	return refuseSend(q, err)
+}
+
+// done carries out a command that has no results.
+func (h *Handler) done(ctx context.Context, q *call.Call, s account.Session, r *Fields, c account.Command) call.Answer {
+	if r.Problem != "" {
+		return q.Refuse(codes.InvalidRequest, r.Problem)
+	}
+	return h.Run(ctx, q, s, c)
+}
+
+// Run executes a command that has no results, and responds with 204.
+func (h *Handler) Run(ctx context.Context, q *call.Call, s account.Session, c account.Command) call.Answer {
+	if a, ok := h.Do(ctx, q, s, c); !ok {
+		return a
+	}
+	return call.NoContent
+}

@@ -1,0 +1,94 @@
+package api
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+
+	"session-manager/router/call"
+	"session-manager/router/internal/jsonbody"
+)
+
+// Fields reads the fields of a JSON object. Problem describes the first invalid field, and is empty if there is none.
+type Fields struct {
+	Raw     map[string]json.RawMessage
+	Problem string
+}
+
+// ReadFields reads the body of a request, a JSON object with these fields.
+func ReadFields(q *call.Call, fields ...string) Fields {
+	in, err := jsonbody.Object(q.Body)
+	if err != nil {
+		return Fields{Problem: q.DescribeBodyError(err)}
+	}
+	r := Fields{Raw: in}
+	r.only(fields)
+	return r
+}
+
+// Field reads a field; without it, it returns the zero value.
+func Field[T any](r *Fields, name, want string) (v T) {
+	raw, ok := r.Raw[name]
+	if !ok || string(raw) == "null" {
+		return v
+	}
+	if json.Unmarshal(raw, &v) != nil {
+		r.Fail("%s must be %s", name, want)
+	}
+	return v
+}
+
+// Text reads a string.
+func (r *Fields) Text(name string) string { return Field[string](r, name, "a text") }
+
+// Bool reads a boolean.
+func (r *Fields) Bool(name string) bool { return Field[bool](r, name, "true or false") }
+
+// digits reads a text, or a number as its digits.
+func (r *Fields) digits(name string) string {
+	raw, ok := r.Raw[name]
+	if !ok || string(raw) == "null" {
+		return ""
+	}
+	text, ok := digitsOrText(raw)
+	if !ok {
+		r.Fail("%s must be a text", name)
+	}
+	return text
+}
+
+// Texts reads a list of texts, or one text.
+func (r *Fields) Texts(name string, most int) []string {
+	if text, ok := digitsOrText(r.Raw[name]); ok {
+		return []string{text}
+	}
+	list := Field[[]json.RawMessage](r, name, "a list of texts")
+	texts := make([]string, len(list))
+	for i, raw := range list {
+		ok := false
+		if texts[i], ok = digitsOrText(raw); !ok || texts[i] == "" {
+			r.Fail("%s must be a list of texts", name)
+		}
+	}
+	if len(texts) > most {
+		r.Fail("%s has %d entries at most", name, most)
+	}
+	return texts
+}
+
+// Fail records a problem, unless there already is one.
+func (r *Fields) Fail(format string, args ...any) {
+	if r.Problem == "" {
+		r.Problem = fmt.Sprintf(format, args...)
+	}
+}
+
+// only refuses fields that aren't among these.
+func (r *Fields) only(names []string) {
+	for name := range r.Raw {
+		if !slices.Contains(names, name) {
+			r.Fail("There is no field %s here: want %s", name, strings.Join(names, ", "))
+		}
+	}
+}

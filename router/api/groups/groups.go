@@ -1,0 +1,42 @@
+// Package groups serves the routes under /groups. All of them run at the account's owner.
+package groups
+
+import (
+	"session-manager/router/api"
+	"session-manager/router/call"
+	"session-manager/router/keys"
+)
+
+// Routes returns the rows of the route table for groups. Their order matters where two patterns match the same path.
+func Routes(base *api.Handler) []call.Action {
+	h := &handler{base}
+	return []call.Action{
+		{Name: "groups", Route: "GET /groups", Scope: keys.Read, Number: 29, Is: call.Slow, Query: "limit cursor exclude refresh",
+			Owner: h.Groups},
+		{Name: "group", Route: "GET /groups/{id}", Scope: keys.Read, Number: 30, Is: call.Slow, Owner: h.Group},
+		{Name: "group", Route: "GET /groups/{id}/picture", Scope: keys.Read, Number: 31, Is: call.Slow, Query: "size", Owner: h.GroupPicture},
+		{Name: "group", Route: "GET /groups/{id}/invite", Scope: keys.Read, Number: 32, Is: call.Slow, Owner: h.GroupLink},
+		{Name: "group", Route: "GET /groups/invite/{code...}", Scope: keys.Read, Number: 33, Is: call.Slow, Owner: h.PreviewGroup},
+		{Name: "group", Route: "GET /groups/{id}/requests", Scope: keys.Read, Number: 34, Is: call.Slow, Owner: h.JoinRequests},
+
+		{Name: "create-group", Route: "POST /groups", Scope: keys.Send, Number: 35, Is: call.Slow | call.Keyed | call.Body,
+			Owner: h.CreateGroup},
+		{Name: "change-group", Route: "PATCH /groups/{id}", Scope: keys.Send, Number: 36, Is: call.Slow | call.Keyed | call.Body,
+			Owner: h.ChangeGroup},
+		{Name: "change-group", Route: "POST /groups/{id}/participants", Scope: keys.Send, Number: 37, Is: call.Slow | call.Keyed | call.Body,
+			Owner: h.ChangeMembers},
+		{Name: "change-group", Route: "PUT /groups/{id}/picture", Scope: keys.Send, Number: 38,
+			Is: call.Slow | call.Keyed | call.Body | call.Attached, Owner: h.SetGroupPicture},
+		{Name: "change-group", Route: "DELETE /groups/{id}/picture", Scope: keys.Send, Number: 39, Is: call.Slow | call.Keyed,
+			Owner: h.RemoveGroupPicture},
+		{Name: "change-group", Route: "DELETE /groups/{id}/invite", Scope: keys.Send, Number: 40, Is: call.Slow | call.Keyed,
+			Owner: h.RevokeGroupLink},
+		{Name: "join-group", Route: "POST /groups/join", Scope: keys.Send, Number: 41, Is: call.Slow | call.Keyed | call.Body,
+			Owner: h.JoinGroup},
+		{Name: "change-group", Route: "POST /groups/{id}/requests", Scope: keys.Send, Number: 42, Is: call.Slow | call.Keyed | call.Body,
+			Owner: h.DecideRequests},
+		{Name: "leave-group", Route: "POST /groups/{id}/leave", Scope: keys.Send, Number: 43, Is: call.Slow | call.Keyed, Owner: h.LeaveGroup},
+	}
+}
+
+type handler struct{ api *api.Handler }

@@ -1,0 +1,48 @@
+package api
+
+import (
+	"context"
+	"net/http"
+	"strings"
+
+	"session-manager/node/account"
+	"session-manager/node/codes"
+	"session-manager/router/call"
+	"session-manager/router/internal/rest"
+)
+
+// IsGroupJID reports whether a path names a group by its JID.
+func IsGroupJID(text string) bool { return strings.HasSuffix(text, "@g.us") }
+
+// ProfilePicture responds with the link to the picture of a person or a group.
+func (h *Handler) ProfilePicture(ctx context.Context, q *call.Call, s account.Session, of string) call.Answer {
+	size := q.Arg("size")
+	if size != "" && size != "preview" && size != "full" {
+		return q.Refuse(codes.InvalidRequest, "size must be preview or full")
+	}
+	read := account.ReadPicture{Of: of, Full: size == "full"}
+	if a, ok := h.Do(ctx, q, s, &read); !ok {
+		return a
+	}
+	return call.JSON(http.StatusOK, struct {
+		URL       string  `json:"url"`
+		ID        string  `json:"id"`
+		ExpiresAt *string `json:"expires_at"`
+	}{read.Picture.URL, read.Picture.ID, rest.TimeOrNull(read.Picture.Expires)})
+}
+
+// Person is a person by both addresses.
+type Person struct {
+	Phone *string `json:"phone"`
+	LID   *string `json:"lid"`
+	JID   string  `json:"jid"` // that a message can be sent to
+}
+
+// PersonOf returns the JSON form of a person.
+func PersonOf(p account.Someone) Person {
+	b := Person{Phone: rest.OrNull(p.Phone), LID: rest.OrNull(p.LID), JID: p.LID}
+	if p.Phone != "" {
+		b.JID = p.Phone + "@s.whatsapp.net"
+	}
+	return b
+}

@@ -1,0 +1,59 @@
+package router
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"session-manager/node/ownership"
+	"session-manager/router/admin"
+	"session-manager/router/api"
+	"session-manager/router/api/groups"
+	"session-manager/router/api/media"
+	"session-manager/router/call"
+	"session-manager/router/keys"
+)
+
+// actions assembles the route table. Each package lists its rows beside their handlers, and call.Action explains the columns. The two
+// routes here need the router itself. The Cloud API's routes have a table of their own, in cloudroutes.go.
+func (r *Router) actions() []call.Action {
+	return slices.Concat(r.api.Routes(), groups.Routes(r.api), r.media.Routes(), r.admin.Routes(), []call.Action{
+		{Name: "events", Route: "GET /events", Scope: keys.Read, Account: call.ByHeaderOrAll, Number: 9,
+			Is: call.Slow | call.Long, Query: "types", Owner: r.openStream, Any: r.events},
+		{Name: "operator", Route: "GET /metrics", Scope: keys.Metrics, Account: call.NoAccount, Is: call.Contract, Any: r.showMetrics},
+	})
+}
+
+// newHandlers creates the handlers of all routes.
+func (r *Router) newHandlers() {
+	cfg, l := &r.cfg, &r.cfg.Limits
+	r.api = &api.Handler{
+		Node: cfg.Node, MaxReconnections: cfg.MaxReconnections, ReadyWait: l.ReadyWait, QRWait: l.QRWait, StoreTimeout: l.Look,
+		Gate: cfg.Gate, Log: cfg.Log, Sessions: cfg.Sessions, Sends: r.sends, ChatLog: r.chats,
+		Known: cfg.Operator.Known, IsOwned: r.isOwned, Person: cfg.Person, Chat: cfg.Chat, Ask: r.ask,
+		Numbered: func(n uint8) *call.Action { return r.table.Numbered(n) },
+		Stores: func() api.Stores {
+			s := cfg.Stores()
+			return api.Stores{Settings: s.Settings, Contacts: s.Contacts, LIDs: s.LIDs}
+		},
+	}
+	r.media = media.New(r.api, cfg.Files)
+	r.admin = admin.New(admin.Config{
+		Node: cfg.Node, Version: cfg.Version, OpenAPI: openAPI, Operator: cfg.Operator, Orders: cfg.Orders, Webhooks: cfg.Webhooks,
+		Keys: cfg.Keys, Phone: r.phone, Entries: int(l.Operator), Look: l.Look, Log: cfg.Log,
+		Stores: func() admin.Stores {
+			s := cfg.Stores()
+			return admin.Stores{Keys: s.Keys, Audit: s.Audit}
+		},
+	})
+}
+
+// phone returns an account's phone number as digits, or "" if it isn't known.
+func (r *Router) phone(ctx context.Context, c ownership.Cliente) (string, error) {
+	sessions := r.cfg.Sessions()
+	if sessions == nil {
+		return "", nil
+	}
+	found, _, _, err := sessions.Get(ctx, c)
+	return strings.TrimPrefix(found.Phone, "+"), err
+}
