@@ -10,16 +10,18 @@ import (
 
 	"session-manager/bench/testkit/cluster"
 	"session-manager/bench/testkit/receiver"
+	"session-manager/bench/testkit/workload"
 	"session-manager/node/ownership"
 )
 
 const (
-	nodes       = 3
-	firstOwn    = ownership.Cliente(51) // the contract's example
-	friend      = "5491122220000"       // a phone that no cliente has: everybody's correspondent
-	runTimeout  = 3 * time.Minute       // of all steps together
-	stepTimeout = 60 * time.Second
-	moveTimeout = 14 * time.Second // in which a cliente must be READY elsewhere, with what it was sent meanwhile; it is told how long it took
+	nodes          = 3
+	firstOwn       = ownership.Cliente(51) // the contract's example
+	friend         = "5491122220000"       // a phone that no cliente has: everybody's correspondent
+	runTimeout     = 3 * time.Minute       // of all steps together
+	stepTimeout    = 60 * time.Second
+	arrivalTimeout = stepTimeout / 2  // for a sent text to appear on the phone
+	moveTimeout    = 14 * time.Second // in which a cliente must be READY elsewhere, with what it was sent meanwhile; it is told how long it took
 )
 
 // ErrFailed says that a step did not hold. The report says which and why.
@@ -51,6 +53,7 @@ type demo struct {
 	report  report
 	cluster *cluster.Cluster
 	webhook *receiver.Receiver // is told of every cliente's messages
+	sent    []workload.Message // every text that was sent to friend
 	paired  []account          // in the order of their pairing
 }
 

@@ -149,15 +149,12 @@ func (d *demo) afterwards(ctx context.Context, client *cluster.Client, a account
 			return fmt.Errorf("one Idempotency-Key, two messages: %s, and %s after the kill", repeat.id, sent.MessageID)
 		}
 	}
-	if _, err := client.Send(ctx, a.cliente, s.after); err != nil {
+	after, err := client.Send(ctx, a.cliente, s.after)
+	if err != nil {
 		return err
 	}
-	for _, m := range []cluster.Message{s.before, s.during, s.after} {
-		if err := d.cluster.WaitShownOnce(ctx, friend, m.Text); err != nil {
-			return err
-		}
-	}
-	return nil
+	return errors.Join(d.expectOnce(ctx, a.cliente, s.before.Text, first), d.expectOnce(ctx, a.cliente, s.during.Text, during),
+		d.expectOnce(ctx, a.cliente, s.after.Text, after))
 }
 
 // byOwner parts the paired accounts into those of a node and the others.

@@ -2,12 +2,14 @@ package demo
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"session-manager/bench/testkit/cluster"
+	"session-manager/bench/testkit/workload"
 	"session-manager/node/ownership"
 )
 
@@ -31,13 +33,29 @@ func (d *demo) send(ctx context.Context, f *figures) error {
 		if sent.Owner != owner.Owner {
 			return fmt.Errorf("cliente %s: %s answered, the owner is %s", a.cliente, sent.Owner, owner.Owner)
 		}
-		if err := d.cluster.WaitShownOnce(ctx, friend, text); err != nil {
+		if err := d.expectOnce(ctx, a.cliente, text, sent); err != nil {
 			return err
 		}
 	}
 	f.add("request to acknowledgement: %s", spread(took))
 	f.add("the phone shows %s", count(len(d.paired), "message"))
 	return nil
+}
+
+// expectOnce records a text that the cluster has accepted, and checks that the phone shows it and all earlier ones exactly once.
+func (d *demo) expectOnce(ctx context.Context, c ownership.Cliente, text string, sent cluster.Sent) error {
+	if sent.MessageID == "" {
+		return fmt.Errorf("sending %q: 200 without a message_id", text)
+	}
+	d.sent = append(d.sent, workload.Message{Account: c, Phone: friend, Text: text, ID: sent.MessageID, Started: time.Now()})
+	_, err := d.checkPhone(ctx)
+	return err
+}
+
+// checkPhone returns an error if a recorded text is lost or duplicated.
+func (d *demo) checkPhone(ctx context.Context) (workload.Findings, error) {
+	f, err := workload.CheckPhones(ctx, d.cluster.Emulator, []string{friend}, d.sent, arrivalTimeout)
+	return f, errors.Join(err, f.Err())
 }
 
 // notOwner returns a running node other than the owner.
@@ -95,17 +113,16 @@ func (d *demo) judge(ctx context.Context, f *figures) error {
 		stats.RatchetForks, stats.Overlaps, stats.Conflicts, stats.Undecryptable, stats.Empty)
 	f.add("%s, %s; sent again under their first ID: %d", count(int(stats.Messages), "message"), count(int(stats.Logins), "login"),
 		stats.Duplicates)
-	inbox, err := d.cluster.Emulator.Inbox(ctx, friend)
+	onPhone, err := d.checkPhone(ctx)
 	if err != nil {
 		return err
 	}
-	texts := make(map[string]int)
-	for _, m := range inbox {
-		if texts[m.Text]++; texts[m.Text] > 1 {
-			return fmt.Errorf("phone %s shows %q %d times", friend, m.Text, texts[m.Text])
+	for text, copies := range onPhone.Copies { // includes the spreadsheet, which has no text
+		if copies > 1 {
+			return fmt.Errorf("phone %s shows %q %d times", friend, text, copies)
 		}
 	}
-	f.add("the phone shows %s, none twice", count(len(inbox), "message"))
+	f.add("the phone shows %s, none twice", count(len(onPhone.Copies), "message"))
 	found := d.webhook.Findings()
 	if wrong := slices.Concat(found.Forged, found.Disordered, found.Doubled); len(wrong) > 0 {
 		return fmt.Errorf("the webhook was called with a bad signature, out of order, or twice for one message: %s", strings.Join(wrong, "; "))
@@ -159,8 +176,9 @@ func (d *demo) pairAt(ctx context.Context, f *figures, c ownership.Cliente, n *c
 	d.paired = append(d.paired, a)
 	f.add("cliente %s paired there in %s", c, ms(time.Since(begun)))
 	text := fmt.Sprintf("hola de %s", c)
-	if _, err := d.notOwner(n.Name()).Client().Send(ctx, c, cluster.Message{To: friend, Text: text}); err != nil {
+	sent, err := d.notOwner(n.Name()).Client().Send(ctx, c, cluster.Message{To: friend, Text: text})
+	if err != nil {
 		return err
 	}
-	return d.cluster.WaitShownOnce(ctx, friend, text)
+	return d.expectOnce(ctx, c, text, sent)
 }

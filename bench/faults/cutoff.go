@@ -41,18 +41,20 @@ func (w *world) givenAway(r *Result, within time.Duration) func(*aCut) {
 }
 
 func allCutFromStore(ctx context.Context, w *world, r *Result) error {
-	return allCut(ctx, w, r, w.fromStore, 0)
+	return allCut(ctx, w, r, w.fromStore, 0, 0)
 }
 
 func allCutFromWhatsApp(ctx context.Context, w *world, r *Result) error {
-	w.outage = w.o.For
-	return allCut(ctx, w, r, w.fromWhatsApp, -1)
+	return allCut(ctx, w, r, w.fromWhatsApp, -1, w.o.For)
 }
 
-// allCut cuts off all nodes by the rules, one soon after the other, and heals them.
-func allCut(ctx context.Context, w *world, r *Result, rules func(*cluster.Node) (out, in []string), overlaps int) error {
-	l := w.startLoad(w.o.Rate)
-	defer l.end()
+// allCut cuts off all nodes by the rules, one soon after the other, and heals them. Clients keep retrying for extraTimeout longer than usual.
+func allCut(ctx context.Context, w *world, r *Result, rules func(*cluster.Node) (out, in []string), overlaps int,
+	extraTimeout time.Duration) error {
+	config := w.loadConfig(w.o.Rate)
+	config.Timeout += extraTimeout
+	l := startLoad(ctx, config)
+	defer l.Stop()
 	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
 		return err
 	}

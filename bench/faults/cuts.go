@@ -26,8 +26,8 @@ type aCut struct {
 // tells what is special to the cut, and overlaps is that of check.
 func cutting(ctx context.Context, w *world, r *Result, overlaps int, rules func(*cluster.Node) (out, in []string),
 	judge func(*aCut)) error {
-	l := w.startLoad(w.o.Rate)
-	defer l.end()
+	l := w.startUsualLoad(ctx)
+	defer l.Stop()
 	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
 		return err
 	}
@@ -67,21 +67,6 @@ func cutting(ctx context.Context, w *world, r *Result, overlaps int, rules func(
 	r.Notes = append(r.Notes, "cut "+c.at.Format("15:04:05.000")+", healed "+c.until.Format("15:04:05.000"))
 	r.noteAll(victim.Name()+": %s", warnings(victim.Log()[mark:]))
 	return w.finish(ctx, r, l, -1, -1, overlaps)
-}
-
-// moved returns how long after the cut clientes logged in elsewhere, where they did before it healed.
-func (w *watch) moved(clientes []ownership.Cliente, from, to time.Time) (after []time.Duration) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	for _, c := range clientes {
-		for _, m := range w.moments[cluster.NumberOf(c)] {
-			if m.login && m.at.After(from) && m.at.Before(to) {
-				after = append(after, m.at.Sub(from))
-				break
-			}
-		}
-	}
-	return after
 }
 
 // loggedAt returns when a text was logged first; zero: never.

@@ -51,8 +51,8 @@ func fillDisk(dir string) (string, error) {
 // diskFull leaves the store no space for a while. A node that could not carry out any send must say so
 // where a load balancer looks, and nobody logs in again and again meanwhile.
 func diskFull(ctx context.Context, w *world, r *Result) error {
-	l := w.startLoad(w.o.Rate)
-	defer l.end()
+	l := w.startUsualLoad(ctx)
+	defer l.Stop()
 	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
 		return err
 	}
@@ -78,7 +78,7 @@ func diskFull(ctx context.Context, w *world, r *Result) error {
 	returned := time.Now()
 	r.tell("no space for", returned.Sub(begun).Seconds(), "s")
 	r.atMost("nodes that called themselves ready", float64(len(w.Nodes())-said), "", 0)
-	r.tell("logins meanwhile", float64(len(w.watch.logins(begun, returned))), "")
+	r.tell("logins meanwhile", float64(len(w.watch.Logins(begun, returned))), "")
 	if w.Store.Server != nil && !w.Store.Server.Running() { // it ends where it cannot write its journal
 		if err := w.Store.Server.Run(ctx); err != nil {
 			return err
@@ -90,6 +90,6 @@ func diskFull(ctx context.Context, w *world, r *Result) error {
 		return err
 	}
 	r.spread("sent again after its return", back, 0, 0, 5*time.Second)
-	l.lastFailure(r, returned, 5*time.Second)
+	lastFailure(r, l, returned, 5*time.Second)
 	return w.finish(ctx, r, l, -1, -1, 0)
 }

@@ -30,8 +30,8 @@ const (
 // etcdFull uses up etcd's space, so that it refuses to write, and then kills a node: its clientes cannot
 // be taken over. The others go on, requests for these are answered at once, and every node says why.
 func etcdFull(ctx context.Context, w *world, r *Result) error {
-	l := w.startLoad(w.o.Rate)
-	defer l.end()
+	l := w.startUsualLoad(ctx)
+	defer l.Stop()
 	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
 		return err
 	}

@@ -1,14 +1,17 @@
 package faults
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"session-manager/bench/emulator/fault"
 	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/cluster"
 	"session-manager/bench/testkit/receiver"
+	"session-manager/bench/testkit/workload"
 	"session-manager/node/ownership"
 )
 
@@ -35,9 +38,12 @@ func events(ctx context.Context, w *world, r *Result) error {
 		return err
 	}
 	hook.Behave(receiver.Conduct{FailShare: callsThatFail})
-	w.letters = w.o.Rate
-	l := w.startLoad(max(w.o.Rate/5, 1))
-	defer l.end()
+	config := w.loadConfig(max(w.o.Rate/5, 1))
+	if w.o.Rate > 0 {
+		config.IncomingEvery = workload.Every(w.o.Rate)
+	}
+	l := startLoad(ctx, config)
+	defer l.Stop()
 	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
 		return err
 	}
@@ -60,11 +66,11 @@ func events(ctx context.Context, w *world, r *Result) error {
 	if err != nil {
 		return err
 	}
-	absence := func(m letter) bool { return m.cliente == w.clientes[0] && m.at.After(left) }
+	absence := func(m workload.Message) bool { return m.Account == w.clientes[0] && m.Started.After(left) }
 	if err := w.finish(ctx, r, l, -1, -1, 0); err != nil {
 		return err
 	}
-	return l.judgeEvents(ctx, r, hook, []span{paused, outage}, kept, absence)
+	return w.judgeEvents(ctx, r, l, hook, []span{paused, outage}, kept, absence)
 }
 
 // killWithBacklog pauses the webhook, kills the node with most clientes once events wait, and has the webhook go on when all
@@ -129,8 +135,8 @@ func (w *world) withoutEtcd(ctx context.Context) error {
 }
 
 // writeToAbsent has a phone write to a cliente that WhatsApp does not let in for as long as was asked for. It returns the
-// messages' IDs, in the order in which they were written.
-func (w *world) writeToAbsent(ctx context.Context, l *load, c ownership.Cliente) (ids []string, err error) {
+// messages, in the order in which they were written.
+func (w *world) writeToAbsent(ctx context.Context, l *workload.Load, c ownership.Cliente) (written []workload.Message, err error) {
 	number := cluster.NumberOf(c)
 	begun := time.Now()
 	for _, kind := range []string{fault.Refuse, fault.Drop} {
@@ -140,36 +146,23 @@ func (w *world) writeToAbsent(ctx context.Context, l *load, c ownership.Cliente)
 	}
 	w.o.say("cliente %s is away", c)
 	for n := range w.o.Many {
-		at := time.Now()
-		id, err := w.Emulator.SendMessage(ctx, w.writerTo(c), number, fmt.Sprintf("while %s was away: %d", c, n))
+		m, err := l.Receive(ctx, workload.Message{Account: c, Phone: writerTo(c), Text: fmt.Sprintf("while %s was away: %d", c, n)})
 		if err != nil {
 			return nil, err
 		}
-		ids = append(ids, id)
-		l.mu.Lock()
-		l.letters = append(l.letters, letter{c, id, at})
-		l.mu.Unlock()
+		written = append(written, m)
 	}
 	slept := testkit.Sleep(ctx, w.o.For-time.Since(begun))
 	w.o.say("cliente %s may come back", c)
-	return ids, firstOf(w.Emulator.ClearFaults(ctx), slept)
+	return written, firstOf(w.Emulator.ClearFaults(ctx), slept)
 }
 
 // judgeEvents compares what the webhook was given with what was written and sent. The load has ended. Nothing could be
 // delivered while the webhook or the store was away; what was kept for an absent account must come in the order in which it was
 // written. Its events have a backlog before them, so that letters since its absence are told apart.
-func (l *load) judgeEvents(
-	ctx context.Context, r *Result, hook *receiver.Receiver, away []span, kept []string, sinceAbsence func(letter) bool,
-) error {
-	var all []string
-	for _, m := range l.letters {
-		all = append(all, m.id)
-	}
-	for _, s := range l.sends {
-		if s.id != "" {
-			all = append(all, s.id)
-		}
-	}
+func (w *world) judgeEvents(ctx context.Context, r *Result, l *workload.Load, hook *receiver.Receiver, away []span,
+	kept []workload.Message, sinceAbsence func(workload.Message) bool) error {
+	all := workload.IDs(slices.Concat(l.Incoming(), l.Outgoing()))
 	waiting, cancel := context.WithTimeout(ctx, lastEvents)
 	defer cancel()
 	lost := hook.Await(waiting, all)
@@ -183,46 +176,45 @@ func (l *load) judgeEvents(
 	r.noteAll("two events: %s", f.Doubled)
 	r.never("calls not signed as they must be", len(f.Forged))
 	r.noteAll("not signed: %s", f.Forged)
-	r.never("kept for an absent account, and out of order", disordered(hook, kept))
+	r.never("kept for an absent account, and out of order", len(workload.Compare(kept, webhookArrivals(hook, kept)).Reordered))
 	r.tell("calls that failed as ordered", float64(f.Failed), "")
 	r.tell("events that came again", float64(f.Repeated), "")
 	var waits, beyond, after []time.Duration
 	var late []string
-	for _, m := range l.letters {
-		a, ok := hook.Message(m.id)
+	for _, m := range l.Incoming() {
+		a, ok := hook.Message(m.ID)
 		if !ok {
 			continue
 		}
-		wait := span{m.at, a.At}.without(append(l.world.watch.away(m.cliente), away...))
+		wait := span{m.Started, a.At}.without(append(w.watch.away(m.Account), away...))
 		switch {
 		case sinceAbsence(m):
 			after = append(after, wait)
 			continue
 		case wait > eventWait:
-			late = append(late, fmt.Sprintf("%s to cliente %s, written %s, at the webhook %s as %s, %d calls before", m.id, m.cliente,
-				m.at.Format("15:04:05.000"), a.At.Format("15:04:05.000"), a.ID, a.Failed))
+			late = append(late, fmt.Sprintf("%s to cliente %s, written %s, at the webhook %s as %s, %d calls before", m.ID, m.Account,
+				m.Started.Format("15:04:05.000"), a.At.Format("15:04:05.000"), a.ID, a.Failed))
 		}
-		waits, beyond = append(waits, a.At.Sub(m.at)), append(beyond, wait)
+		waits, beyond = append(waits, a.At.Sub(m.Started)), append(beyond, wait)
 	}
 	r.spread("from phone to webhook", waits, 0, 0, 0)
 	r.spread("of it while nothing was away", beyond, 0, 0, eventWait)
 	r.noteAll("late: %s", late)
 	r.spread("from an absent account's return to the webhook", after, 0, 0, 0)
-	return l.world.stories(ctx, r, lost)
+	w.stories(r, lost)
+	return nil
 }
 
-// disordered counts the messages that came before one that was written earlier.
-func disordered(hook *receiver.Receiver, written []string) (n int) {
-	last := int64(0)
-	for _, id := range written {
-		a, ok := hook.Message(id)
-		if !ok {
-			continue // lost, and told so
+// webhookArrivals returns the arrivals of one account's incoming messages at the webhook, in the order of their sequence numbers.
+func webhookArrivals(hook *receiver.Receiver, incoming []workload.Message) []workload.Arrival {
+	var arrivals []workload.Arrival
+	sequence := make(map[string]int64) // by text
+	for _, m := range incoming {
+		if event, ok := hook.Message(m.ID); ok {
+			arrivals = append(arrivals, workload.Arrival{Phone: m.Phone, Text: m.Text})
+			sequence[m.Text] = event.Sequence
 		}
-		if a.Sequence < last {
-			n++
-		}
-		last = max(last, a.Sequence)
 	}
-	return n
+	slices.SortFunc(arrivals, func(a, b workload.Arrival) int { return cmp.Compare(sequence[a.Text], sequence[b.Text]) })
+	return arrivals
 }

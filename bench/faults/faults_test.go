@@ -8,7 +8,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -16,6 +15,7 @@ import (
 	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/testbin"
 	"session-manager/bench/testkit/upload"
+	"session-manager/bench/testkit/workload"
 )
 
 // small runs a scenario at a reduced size, under make test-all only.
@@ -206,24 +206,25 @@ func TestChecksFindWhatTheyLookFor(t *testing.T) {
 			t.Error(err)
 		}
 	}()
-	l := w.startLoad(o.Rate)
+	l := w.startUsualLoad(ctx)
 	if err := testkit.Sleep(ctx, time.Second); err != nil {
 		t.Fatal(err)
 	}
-	l.end()
-	if lost, doubled, err := w.compare(ctx, l); len(lost)+len(doubled) != 0 || err != nil || len(l.sends) == 0 {
-		t.Fatalf("of %d sends, lost %v, doubled %v, %v", len(l.sends), lost, doubled, err)
+	l.Stop()
+	sent := l.Outgoing()
+	if f, err := workload.CheckPhones(ctx, w.Emulator, friendNumbers(), sent, takeLimit); err != nil || f.Err() != nil || len(sent) == 0 {
+		t.Fatalf("checking %d sends: %v, %v", len(sent), f.Err(), err)
 	}
-	c := w.clientes[0]
+	c := sent[0].Account
 	for range 2 {
-		if _, err := w.Emulator.SendMessage(ctx, w.writerTo(c), friendOf(c), "twice"); err != nil {
+		if _, err := w.Emulator.SendMessage(ctx, writerTo(c), friendOf(c), "twice"); err != nil {
 			t.Fatal(err)
 		}
 	}
-	l.sends = append(l.sends, &send{to: friendOf(c), text: "never sent", id: "1"}, &send{to: friendOf(c), text: "twice", id: "2"})
-	lost, doubled, err := w.compare(ctx, l)
-	if len(lost) != 1 || lost[0].text != "never sent" || len(doubled) != 1 || !strings.HasPrefix(doubled[0], "twice") || err != nil {
-		t.Errorf("lost %q, doubled %q, %v", texts(lost), doubled, err)
+	planted := []workload.Message{{Phone: friendOf(c), Text: "never sent", ID: "1"}, {Phone: friendOf(c), Text: "twice", ID: "2"}}
+	f, err := workload.CheckPhones(ctx, w.Emulator, friendNumbers(), slices.Concat(sent, planted), 0)
+	if len(f.Lost) != 1 || f.Lost[0].Text != "never sent" || len(f.Duplicated) != 1 || f.Duplicated[0].Text != "twice" || err != nil {
+		t.Errorf("got lost %v, duplicated %v, %v; want the planted ones", f.Lost, f.Duplicated, err)
 	}
 
 	stale := func() float64 {
@@ -238,7 +239,7 @@ func TestChecksFindWhatTheyLookFor(t *testing.T) {
 	}
 	// The harness's own connection has no fence: what it writes is stale.
 	if _, err := w.audit.db.ExecContext(ctx, "UPDATE sends SET done = done WHERE cliente = $1 AND key = $2", int64(c),
-		l.sends[0].text); err != nil {
+		sent[0].Text); err != nil {
 		t.Fatal(err)
 	}
 	if n := stale(); n != 1 {

@@ -155,17 +155,13 @@ func (f *files) finish(ctx context.Context, r *Result, failures int) error {
 		return err
 	}
 	w.ready(ctx, r)
-	return w.check(ctx, r, w.startLoad(0), 0)
+	return w.check(ctx, r, nil, 0)
 }
 
 // arrived tells which documents the phones do not have, each once and as it was sent.
 func (w *world) arrived(ctx context.Context, r *Result, want []upload.Document) error {
-	var numbers []string
-	for n := range friends {
-		numbers = append(numbers, friend(n))
-	}
 	for end := time.Now().Add(takeLimit); ; {
-		a, err := upload.Look(ctx, w.Emulator, numbers, want)
+		a, err := upload.Look(ctx, w.Emulator, friendNumbers(), want)
 		if err != nil {
 			return err
 		}

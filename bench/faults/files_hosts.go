@@ -69,7 +69,7 @@ func filesHosts(ctx context.Context, w *world, r *Result) error {
 	if err := w.arrived(ctx, r, sent); err != nil {
 		return err
 	}
-	return w.check(ctx, r, w.startLoad(0), 0)
+	return w.check(ctx, r, nil, 0)
 }
 
 // uploaded returns how many bytes of files the media hosts got after an event, and how many requests were cut or refused.

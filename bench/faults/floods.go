@@ -70,8 +70,8 @@ func oneKey(ctx context.Context, w *world, r *Result) error {
 	if err := w.Emulator.ClearFaults(ctx); err != nil {
 		return err
 	}
-	l := w.startLoad(w.o.Rate)
-	defer l.end()
+	l := w.startUsualLoad(ctx)
+	defer l.Stop()
 	return w.finish(ctx, r, l, -1, -1, 0)
 }
 
@@ -150,8 +150,8 @@ func sendTo(ctx context.Context, client *http.Client, url string, c ownership.Cl
 // unpairedFlood asks for thousands of clientes that nobody has ever paired. A node takes a few hundred of
 // these, and they and their rows end when nobody asks any more; their fences stay.
 func unpairedFlood(ctx context.Context, w *world, r *Result) error {
-	l := w.startLoad(w.o.Rate)
-	defer l.end()
+	l := w.startUsualLoad(ctx)
+	defer l.Stop()
 	p := w.probe(w.clientes, w.balancer.Client)
 	defer p.end()
 	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {

@@ -81,7 +81,7 @@ func groupCreate(ctx context.Context, w *world, r *Result) error {
 	if err := w.judgeGroups(ctx, r, named); err != nil {
 		return err
 	}
-	return w.check(ctx, r, w.startLoad(0), 0)
+	return w.check(ctx, r, nil, 0)
 }
 
 // createGroup repeats a request for a group under its key until it is answered with one.

@@ -48,8 +48,8 @@ func held(ctx context.Context, w *world, r *Result) error {
 			return err
 		}
 	}
-	l := w.startLoad(w.o.Rate)
-	defer l.end()
+	l := w.startUsualLoad(ctx)
+	defer l.Stop()
 	waits := func(ctx context.Context) (bool, string, error) {
 		var n int
 		err := lock.QueryRowContext(ctx, `SELECT count(*) FROM pg_locks l JOIN pg_stat_activity a USING (pid)

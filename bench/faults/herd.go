@@ -11,7 +11,6 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"session-manager/bench/testkit"
-	"session-manager/bench/testkit/cluster"
 	"session-manager/bench/testkit/process"
 	"session-manager/node/ownership"
 )
@@ -73,7 +72,7 @@ func herd(ctx context.Context, w *world, r *Result) error {
 			return fmt.Errorf("cliente %s has not logged in: %w", c, err)
 		}
 	}
-	logins := w.watch.logins(begun, time.Now())
+	logins := w.watch.Logins(begun, time.Now())
 	slices.SortFunc(logins, time.Time.Compare)
 	r.tell("logins", float64(len(logins)), "")
 	r.tell("all logged in after", ms(logins[len(logins)-1].Sub(begun)), "ms")
@@ -89,17 +88,13 @@ func herd(ctx context.Context, w *world, r *Result) error {
 		}
 		r.tell(n.Name()+" resident", rss, "MB")
 	}
-	return w.finish(ctx, r, w.startLoad(w.o.Rate), 0, -1, 0)
+	return w.finish(ctx, r, w.startUsualLoad(ctx), 0, -1, 0)
 }
 
 // queued returns a cliente that has not logged in since then, other than those before.
 func (w *world) queued(since time.Time, before map[ownership.Cliente]bool) (ownership.Cliente, bool) {
-	w.watch.mu.Lock()
-	defer w.watch.mu.Unlock()
 	for _, c := range slices.Backward(w.clientes) {
-		moments := w.watch.moments[cluster.NumberOf(c)]
-		in := slices.ContainsFunc(moments, func(m moment) bool { return m.login && m.at.After(since) })
-		if !in && !before[c] {
+		if _, loggedIn := w.watch.firstLogin(c, since); !loggedIn && !before[c] {
 			return c, true
 		}
 	}

@@ -16,8 +16,8 @@ import (
 func importKilled(ctx context.Context, w *world, r *Result) error {
 	rng := rand.New(rand.NewPCG(w.o.Seed, 0))
 	r.tell("seed", float64(w.o.Seed), "")
-	l := w.startLoad(w.o.Rate)
-	defer l.end()
+	l := w.startUsualLoad(ctx)
+	defer l.Stop()
 	next := firstCliente + ownership.Cliente(len(w.clientes))
 	prepare := func() (*gateway, error) {
 		g, err := w.newGateway(ctx, next)
@@ -106,8 +106,8 @@ func importLarge(ctx context.Context, w *world, r *Result) error {
 	if err := g.grow(ctx, w.o.Many); err != nil {
 		return err
 	}
-	l := w.startLoad(w.o.Rate)
-	defer l.end()
+	l := w.startUsualLoad(ctx)
+	defer l.Stop()
 	if err := testkit.Sleep(ctx, w.o.For); err != nil {
 		return err
 	}
@@ -122,17 +122,15 @@ func importLarge(ctx context.Context, w *world, r *Result) error {
 	if err := testkit.Sleep(ctx, w.o.For); err != nil {
 		return err
 	}
-	l.end()
+	l.Stop()
 	var meanwhile, otherwise []time.Duration
-	l.mu.Lock()
-	for _, s := range l.sends {
-		if s.begun.After(begun) && s.begun.Before(ended) {
-			meanwhile = append(meanwhile, s.wait)
+	for _, s := range l.Outgoing() {
+		if s.Started.After(begun) && s.Started.Before(ended) {
+			meanwhile = append(meanwhile, s.Latency())
 		} else {
-			otherwise = append(otherwise, s.wait)
+			otherwise = append(otherwise, s.Latency())
 		}
 	}
-	l.mu.Unlock()
 	r.tell("rows", float64(w.o.Many), "")
 	r.tell("the import", ended.Sub(begun).Seconds(), "s")
 	r.spread("send wait meanwhile", meanwhile, 0, 0, 0)

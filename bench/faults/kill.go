@@ -13,8 +13,8 @@ import (
 )
 
 func kill(ctx context.Context, w *world, r *Result) error {
-	l := w.startLoad(w.o.Rate)
-	defer l.end()
+	l := w.startUsualLoad(ctx)
+	defer l.Stop()
 	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
 		return err
 	}

@@ -68,7 +68,7 @@ func kinds(ctx context.Context, w *world, r *Result) error {
 	r.noteAll("did not arrive: %s", missing)
 	r.never("problems of the phone", len(problems))
 	r.noteAll("the phone says: %s", problems)
-	return w.check(ctx, r, w.startLoad(0), 0)
+	return w.check(ctx, r, nil, 0)
 }
 
 // judgeKinds returns the types that are not in a phone's inbox in time, and what the phone says of the others. ids has their messages.

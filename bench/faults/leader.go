@@ -18,8 +18,8 @@ const leaderPause = 5 * time.Second
 // leaderKilled kills the leader of a cluster of etcd members, again and again: renewals that were
 // under way have an unknown outcome, and the rest wait for an election.
 func leaderKilled(ctx context.Context, w *world, r *Result) error {
-	l := w.startLoad(w.o.Rate)
-	defer l.end()
+	l := w.startUsualLoad(ctx)
+	defer l.Stop()
 	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
 		return err
 	}
@@ -43,7 +43,7 @@ func leaderKilled(ctx context.Context, w *world, r *Result) error {
 		}
 	}
 	r.tell("leaders killed", float64(w.o.Rounds), "")
-	r.atMost("extra logins", float64(len(w.watch.logins(begun, time.Now()))), "", 0)
+	r.atMost("extra logins", float64(len(w.watch.Logins(begun, time.Now()))), "", 0)
 	r.atMost("sessions lost", float64(len(w.watch.gaps(w.clientes, begun, time.Now()))), "", 0)
 	return w.finish(ctx, r, l, 0, -1, 0)
 }

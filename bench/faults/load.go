@@ -5,188 +5,89 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"sync"
 	"time"
 
-	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/cluster"
+	"session-manager/bench/testkit/workload"
 	"session-manager/node/ownership"
 )
 
 const (
-	sendLimit  = 90 * time.Second // a caller's patience over all its tries
-	againAfter = 100 * time.Millisecond
-	mostSends  = 3000 // under way at once: a caller has so many threads
+	sendLimit  = 90 * time.Second       // for all attempts of one send
+	againAfter = 100 * time.Millisecond // delay between two attempts
 )
 
-// send is a message that a caller wants sent.
-type send struct {
-	cliente ownership.Cliente
-	to      string // number or JID that it goes to
-	text    string // one of its own, and its Idempotency-Key
-	begun   time.Time
-	wait    time.Duration // until it was acknowledged
-	failed  []failure     // tries before
-	id      string        // of the message; "": never acknowledged
-}
-
-// failure is a try that was not answered by 200.
-type failure struct {
-	at  time.Time
-	err error
-}
-
-// load sends at a steady pace through the balancer, whatever becomes of the sends before, and has
-// phones write to the clientes at a fifth of that. Clientes take turns.
-type load struct {
-	world *world
-	stop  context.CancelFunc
-	done  sync.WaitGroup
-
-	mu      sync.Mutex // guards what follows
-	sends   []*send
-	letters []letter
-	dropped int // sends that were not begun: the pace was too high for what came back
-}
-
-// letter is a message that a phone wrote to a cliente.
-type letter struct {
-	cliente ownership.Cliente
-	id      string
-	at      time.Time
-}
-
-// startLoad begins; perSecond of 0 is no load.
-func (w *world) startLoad(perSecond int) *load {
-	ctx, stop := context.WithCancel(context.Background())
-	l := &load{world: w, stop: stop}
-	if perSecond > 0 {
-		l.done.Go(func() { l.send(ctx, time.Second/time.Duration(perSecond)) })
-		l.done.Go(func() { l.write(ctx, w.letterEvery(perSecond)) })
+// loadConfig describes the usual load: the accounts send through the balancer at the given rate, and phones write to them at a fifth
+// of it. A rate that isn't positive generates no traffic.
+func (w *world) loadConfig(perSecond int) workload.Config {
+	c := workload.Config{
+		Accounts: w.clientes, Client: w.balancer.Client, Phones: w.Emulator, Timeout: sendLimit, Retry: workload.RetryAfter(againAfter),
+		OutgoingEvery: workload.Every(perSecond), IncomingEvery: 5 * workload.Every(perSecond),
 	}
+	c.Outgoing = func(account ownership.Cliente, n int) workload.Message {
+		return workload.Message{Phone: friendOf(account), Text: fmt.Sprintf("%s-%d", account, n)}
+	}
+	c.Incoming = func(account ownership.Cliente, n int) workload.Message {
+		return workload.Message{Phone: writerTo(account), Text: fmt.Sprintf("to %s: %d", account, n)}
+	}
+	return c
+}
+
+// startLoad starts a load. The caller stops it.
+func startLoad(ctx context.Context, c workload.Config) *workload.Load {
+	l := workload.New(c)
+	l.Start(ctx)
 	return l
 }
 
-// letterEvery returns a fifth of the callers' pace: most of what an account does is to send. What is
-// to cross needs as many.
-func (w *world) letterEvery(perSecond int) time.Duration {
-	switch {
-	case w.letters > 0:
-		return time.Second / time.Duration(w.letters)
-	case w.crossing:
-		return time.Second / time.Duration(perSecond)
-	}
-	return 5 * time.Second / time.Duration(perSecond)
+// startUsualLoad starts the usual load at the scenario's rate. The caller stops it.
+func (w *world) startUsualLoad(ctx context.Context) *workload.Load {
+	return startLoad(ctx, w.loadConfig(w.o.Rate))
 }
 
-// end begins nothing more, and returns when everything begun has been answered or given up.
-func (l *load) end() {
-	l.stop()
-	l.done.Wait()
-}
-
-func (l *load) send(ctx context.Context, pace time.Duration) {
-	tick := time.NewTicker(pace)
-	defer tick.Stop()
-	under := make(chan struct{}, mostSends)
-	for n := 0; ; n++ {
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-		}
-		c := l.world.clientes[n%len(l.world.clientes)]
-		s := &send{cliente: c, to: l.world.recipient(c, n), text: fmt.Sprintf("%s-%d", c, n), begun: time.Now()}
-		select {
-		case under <- struct{}{}:
-		default:
-			l.mu.Lock()
-			l.dropped++
-			l.mu.Unlock()
-			continue
-		}
-		l.mu.Lock()
-		l.sends = append(l.sends, s)
-		l.mu.Unlock()
-		l.done.Go(func() {
-			l.carry(s)
-			<-under
-		})
-	}
-}
-
-// carry repeats a send under its key until it is acknowledged, as a careful caller does.
-func (l *load) carry(s *send) {
-	ctx, cancel := context.WithTimeout(context.Background(), sendLimit+l.world.outage)
-	defer cancel()
-	for {
-		sent, err := l.world.balancer.Client().Send(ctx, s.cliente, cluster.Message{To: s.to, Text: s.text, Key: s.text})
-		l.mu.Lock()
-		if err == nil {
-			s.id, s.wait = sent.MessageID, time.Since(s.begun)
-		} else {
-			s.failed = append(s.failed, failure{time.Now(), err})
-		}
-		l.mu.Unlock()
-		if err == nil || testkit.Sleep(ctx, againAfter) != nil {
-			return
-		}
-	}
-}
-
-// write has phones write to the clientes in turn.
-func (l *load) write(ctx context.Context, pace time.Duration) {
-	tick := time.NewTicker(pace)
-	defer tick.Stop()
-	for n := 0; ; n++ {
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-		}
-		c := l.world.clientes[n%len(l.world.clientes)]
-		at := time.Now()
-		// Without ctx: what the emulator has begun must be in our books.
-		from := l.world.writerTo(c)
-		id, err := l.world.Emulator.SendMessage(context.WithoutCancel(ctx), from, cluster.NumberOf(c), l.world.letterTo(c, n))
+// addGroups creates a group for each account and its friend, and redirects every fourth send of the load there. It returns the
+// groups' JIDs.
+func (w *world) addGroups(ctx context.Context, c *workload.Config) (map[ownership.Cliente]string, error) {
+	groups := make(map[ownership.Cliente]string)
+	for _, account := range c.Accounts {
+		group, err := w.Emulator.AddGroup(ctx, "of "+account.String(), []string{cluster.NumberOf(account), friendOf(account)})
 		if err != nil {
-			l.world.trouble(fmt.Errorf("phone %s writes to cliente %s: %w", from, c, err))
-			continue
+			return nil, err
 		}
-		l.mu.Lock()
-		l.letters = append(l.letters, letter{c, id, at})
-		l.mu.Unlock()
+		groups[account] = group
 	}
+	direct, accounts := c.Outgoing, len(c.Accounts)
+	c.Outgoing = func(account ownership.Cliente, n int) workload.Message {
+		m := direct(account, n)
+		if n/accounts%4 == 3 {
+			m.To = groups[account]
+		}
+		return m
+	}
+	return groups, nil
 }
 
-// sum tells what the callers saw. failures and worst are bars where they are not negative.
-func (l *load) sum(r *Result, failures int, worst time.Duration) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	var waits []time.Duration
-	unanswered, failed := 0, 0
-	kinds := make(map[string]int)
-	for _, s := range l.sends {
-		if s.id == "" {
-			unanswered++
-		} else {
-			waits = append(waits, s.wait)
-		}
-		failed += len(s.failed)
-		for _, f := range s.failed {
-			kinds[kindOf(f.err)]++
+// recordSends records what the clients saw. maxFailures and maxLatency are thresholds, unless they are negative.
+func recordSends(r *Result, l *workload.Load, maxFailures int, maxLatency time.Duration) {
+	outgoing := l.Outgoing()
+	failures, kinds := 0, make(map[string]int)
+	for _, m := range outgoing {
+		failures += len(m.Failures)
+		for _, f := range m.Failures {
+			kinds[kindOf(f.Err)]++
 		}
 	}
-	r.tell("sends", float64(len(l.sends)), "")
-	if failures < 0 {
-		r.tell("failed requests", float64(failed), "")
+	latencies := workload.Latencies(outgoing)
+	r.tell("sends", float64(len(outgoing)), "")
+	if maxFailures < 0 {
+		r.tell("failed requests", float64(failures), "")
 	} else {
-		r.atMost("failed requests", float64(failed), "", float64(failures))
+		r.atMost("failed requests", float64(failures), "", float64(maxFailures))
 	}
-	r.atMost("sends never acknowledged", float64(unanswered), "", 0)
-	r.spread("send wait", waits, 0, 0, max(worst, 0))
-	if l.dropped > 0 {
-		r.tell("sends that were not begun", float64(l.dropped), "")
+	r.atMost("sends never acknowledged", float64(len(outgoing)-len(latencies)), "", 0)
+	r.spread("send wait", latencies, 0, 0, max(maxLatency, 0))
+	if n := l.Skipped(); n > 0 {
+		r.tell("sends that were not begun", float64(n), "")
 	}
 	for _, kind := range sortedKeys(kinds) {
 		r.Notes = append(r.Notes, fmt.Sprintf("%d × %s", kinds[kind], kind))

@@ -4,16 +4,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
+	"net/http"
 	"time"
 
 	"golang.org/x/sync/errgroup"
 
 	"session-manager/bench/emulator/fault"
 	"session-manager/bench/emulator/referee"
-	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/cluster"
-	"session-manager/node/ownership"
+	"session-manager/bench/testkit/workload"
 )
 
 const (
@@ -46,14 +45,6 @@ func addressees(many int) []addressee {
 	return all
 }
 
-// addressed is a text to a number that may be new.
-type addressed struct {
-	to       *addressee
-	text     string // and its key
-	throttle int    // how often it was put off
-	err      error  // it was given up, or nil
-}
-
 // lookups writes to numbers that nobody has written to, while WhatsApp throttles every third look-up.
 func lookups(ctx context.Context, w *world, r *Result) error {
 	people := addressees(max(w.o.Many*textsOfOne/10, 20))
@@ -63,16 +54,16 @@ func lookups(ctx context.Context, w *world, r *Result) error {
 	if err := w.Emulator.SetFault(ctx, fault.Fault{Kind: fault.Lookup, Every: 3, Backoff: lookupBackoff}); err != nil {
 		return err
 	}
-	texts := make([]addressed, w.o.Many)
+	config := w.loadConfig(0)
+	config.Retry = honorRetryAfter
+	l := workload.New(config)
 	begun := time.Now()
 	var all errgroup.Group
 	all.SetLimit(textsAtOnce)
-	for i := range texts {
-		t := &texts[i]
-		t.to, t.text = &people[i%len(people)], fmt.Sprintf("look-up-%d", i)
-		c := w.clientes[i%len(w.clientes)]
+	for i := range w.o.Many {
+		to := people[i%len(people)]
 		all.Go(func() error {
-			t.throttle, t.err = w.insist(ctx, cluster.Message{To: t.to.written, Text: t.text, Key: t.text}, c)
+			l.Send(ctx, workload.Message{Account: w.clientes[i%len(w.clientes)], Phone: to.known, To: to.written, Text: fmt.Sprint("look-up-", i)})
 			return ctx.Err()
 		})
 	}
@@ -83,13 +74,13 @@ func lookups(ctx context.Context, w *world, r *Result) error {
 	if err := w.Emulator.ClearFaults(ctx); err != nil {
 		return err
 	}
-	r.tell("texts", float64(len(texts)), "")
+	r.tell("texts", float64(w.o.Many), "")
 	r.tell("numbers", float64(len(people)), "")
-	r.tell("texts a second", float64(len(texts))/took.Seconds(), "")
-	if err := w.judgeLookups(ctx, r, texts); err != nil {
+	r.tell("texts a second", float64(w.o.Many)/took.Seconds(), "")
+	if err := w.judgeLookups(ctx, r, people, l.Outgoing()); err != nil {
 		return err
 	}
-	return w.check(ctx, r, w.startLoad(0), 0)
+	return w.check(ctx, r, nil, 0)
 }
 
 // join puts the people on WhatsApp. It knows the other form of every second number that is written in it.
@@ -112,53 +103,49 @@ func (w *world) join(ctx context.Context, people []addressee) error {
 	return g.Wait()
 }
 
-// insist repeats a text under its key until it is acknowledged or refused for good. It waits for as long as Retry-After says.
-func (w *world) insist(ctx context.Context, m cluster.Message, c ownership.Cliente) (throttled int, err error) {
-	ctx, cancel := context.WithTimeout(ctx, sendLimit)
-	defer cancel()
-	for {
-		_, err := w.balancer.Client().Send(ctx, c, m)
-		var refused *cluster.Refusal
-		wait := againAfter
-		switch isRefused := errors.As(err, &refused); {
-		case err == nil:
-			return throttled, nil
-		case isRefused && refused.Status == 429:
-			throttled++
-			wait = max(wait, refused.RetryAfter)
-		case isRefused && refused.Status < 500 && refused.Status != 409:
-			return throttled, err
-		}
-		if testkit.Sleep(ctx, wait) != nil {
-			return throttled, err
-		}
+// honorRetryAfter is a retry policy that waits as long as a 429 asks for, and gives up on other client errors except 409.
+func honorRetryAfter(err error) (delay time.Duration, retry bool) {
+	var rejection *cluster.Refusal
+	switch {
+	case !errors.As(err, &rejection):
+		return againAfter, true
+	case rejection.Status == http.StatusTooManyRequests:
+		return max(againAfter, rejection.RetryAfter), true
 	}
+	return againAfter, rejection.Status >= 500 || rejection.Status == http.StatusConflict
 }
 
-// judgeLookups compares the answers that callers got with what the phones show.
-func (w *world) judgeLookups(ctx context.Context, r *Result, texts []addressed) error {
-	shown, err := w.shown(ctx, texts)
+// judgeLookups compares the responses that clients got with what the phones show.
+func (w *world) judgeLookups(ctx context.Context, r *Result, people []addressee, texts []workload.Message) error {
+	var numbers []string
+	for _, p := range people {
+		if p.known != "" {
+			numbers = append(numbers, p.known)
+		}
+	}
+	found, err := workload.CheckPhones(ctx, w.Emulator, numbers, texts, takeLimit)
 	if err != nil {
 		return err
 	}
-	var absent, given, lost, doubled []string
+	lost, doubled := workload.Describe(found.Lost), workload.Describe(found.Duplicated)
+	var absent, given []string
 	toNobody, throttled := 0, 0
-	for _, t := range texts {
-		var refused *cluster.Refusal
-		isNobody := errors.As(t.err, &refused) && refused.Code == "NOT_ON_WHATSAPP"
-		said := fmt.Sprintf("%q to %s, known as %q: %v", t.text, t.to.written, t.to.known, t.err)
-		throttled += t.throttle
-		switch n := shown[t.text]; {
-		case t.to.known == "" && isNobody:
+	for _, m := range texts {
+		var rejection *cluster.Refusal
+		for _, f := range m.Failures {
+			if errors.As(f.Err, &rejection) && rejection.Status == http.StatusTooManyRequests {
+				throttled++
+			}
+		}
+		notOnWhatsApp := errors.As(m.Err, &rejection) && rejection.Code == "NOT_ON_WHATSAPP"
+		description := fmt.Sprintf("to %s, known as %q: %v", m.To, m.Phone, m.Err)
+		switch {
+		case notOnWhatsApp && m.Phone == "":
 			toNobody++
-		case isNobody:
-			absent = append(absent, said)
-		case t.err != nil:
-			given = append(given, said)
-		case n == 0:
-			lost = append(lost, said)
-		case n > 1:
-			doubled = append(doubled, said)
+		case notOnWhatsApp:
+			absent = append(absent, description)
+		case m.Err != nil:
+			given = append(given, description)
 		}
 	}
 	r.tell("texts to nobody, refused", float64(toNobody), "")
@@ -184,45 +171,4 @@ func (w *world) judgeLookups(ctx context.Context, r *Result, texts []addressed) 
 	r.tell("look-ups", float64(asked), "")
 	r.tell("look-ups throttled", float64(refused), "")
 	return err
-}
-
-// shown returns how often each text is on a phone. It waits a moment for those that are on their way.
-func (w *world) shown(ctx context.Context, texts []addressed) (map[string]int, error) {
-	for end := time.Now().Add(takeLimit); ; {
-		shown := make(map[string]int)
-		var mu sync.Mutex // guards shown
-		g, asking := errgroup.WithContext(ctx)
-		g.SetLimit(addAtOnce)
-		seen := make(map[*addressee]bool)
-		for _, t := range texts {
-			if t.to.known == "" || seen[t.to] {
-				continue
-			}
-			seen[t.to] = true
-			g.Go(func() error {
-				inbox, err := w.Emulator.Inbox(asking, t.to.known)
-				mu.Lock()
-				defer mu.Unlock()
-				for _, m := range inbox {
-					shown[m.Text]++
-				}
-				return err
-			})
-		}
-		if err := g.Wait(); err != nil {
-			return nil, err
-		}
-		missing := 0
-		for _, t := range texts {
-			if t.err == nil && shown[t.text] == 0 {
-				missing++
-			}
-		}
-		if missing == 0 || time.Now().After(end) {
-			return shown, nil
-		}
-		if err := testkit.Sleep(ctx, lookEvery); err != nil {
-			return nil, err
-		}
-	}
 }

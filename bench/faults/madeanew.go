@@ -19,8 +19,8 @@ func alone(_ Options, c *cluster.Options) error {
 // madeAnew ends the only node and removes its data directory, again and again: a container without a volume. Each time the node must come
 // back by itself, with all accounts. It is stopped and killed in turn.
 func madeAnew(ctx context.Context, w *world, r *Result) error {
-	l := w.startLoad(w.o.Rate)
-	defer l.end()
+	l := w.startUsualLoad(ctx)
+	defer l.Stop()
 	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
 		return err
 	}

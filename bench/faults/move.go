@@ -18,8 +18,8 @@ const mostMoved = 30
 // move has an operator move clientes from the node with most of them to another one, by the tool,
 // one after the other.
 func move(ctx context.Context, w *world, r *Result) error {
-	l := w.startLoad(w.o.Rate)
-	defer l.end()
+	l := w.startUsualLoad(ctx)
+	defer l.Stop()
 	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
 		return err
 	}

@@ -14,7 +14,8 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"session-manager/bench/testkit"
-	"session-manager/bench/testkit/cluster"
+	"session-manager/bench/testkit/workload"
+	"session-manager/node/ownership"
 )
 
 const (
@@ -27,11 +28,13 @@ const (
 // with keys that were used already, so none may start before the operator's order. After it, the first message of each contact must
 // arrive.
 func oldStore(ctx context.Context, w *world, r *Result) error {
-	if err := w.addGroups(ctx); err != nil {
+	config := w.loadConfig(w.o.Rate)
+	groups, err := w.addGroups(ctx, &config)
+	if err != nil {
 		return err
 	}
-	l := w.startLoad(w.o.Rate)
-	defer l.end()
+	l := startLoad(ctx, config)
+	defer l.Stop()
 	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
 		return err
 	}
@@ -42,7 +45,7 @@ func oldStore(ctx context.Context, w *world, r *Result) error {
 	if err := errors.Join(testkit.Sleep(ctx, w.o.For), w.letADayPass(ctx)); err != nil {
 		return err
 	}
-	l.end()
+	l.Stop()
 	for _, n := range w.Nodes() {
 		if _, err := n.Terminate(ctx); err != nil {
 			return err
@@ -69,7 +72,7 @@ func oldStore(ctx context.Context, w *world, r *Result) error {
 	if err := testkit.Sleep(ctx, refusedFor); err != nil {
 		return err
 	}
-	r.never("logins before the order", len(w.watch.logins(started, time.Now())))
+	r.never("logins before the order", len(w.watch.Logins(started, time.Now())))
 	if err := w.sayWhy(ctx, r); err != nil {
 		return err
 	}
@@ -86,7 +89,7 @@ func oldStore(ctx context.Context, w *world, r *Result) error {
 	}
 	w.ready(ctx, r)
 	r.tell("all READY after the order", time.Since(ordered).Seconds(), "s")
-	if err := w.everybodyWrites(ctx, l); err != nil {
+	if err := w.everybodyWrites(ctx, l, groups); err != nil {
 		return err
 	}
 	return w.finish(ctx, r, l, -1, -1, 0)
@@ -164,21 +167,15 @@ func (w *world) sayWhy(ctx context.Context, r *Result) error {
 }
 
 // everybodyWrites has two phones write to each cliente, which then writes to one of them and to their group.
-func (w *world) everybodyWrites(ctx context.Context, l *load) error {
+func (w *world) everybodyWrites(ctx context.Context, l *workload.Load, groups map[ownership.Cliente]string) error {
 	for _, c := range w.clientes {
-		for _, from := range []string{friendOf(c), w.writerTo(c)} {
-			at := time.Now()
-			id, err := w.Emulator.SendMessage(ctx, from, cluster.NumberOf(c), "after the order")
-			if err != nil {
+		for _, from := range []string{friendOf(c), writerTo(c)} {
+			if _, err := l.Receive(ctx, workload.Message{Account: c, Phone: from, Text: "after the order"}); err != nil {
 				return err
 			}
-			l.letters = append(l.letters, letter{c, id, at})
 		}
-		for _, to := range []string{friendOf(c), w.groups[c]} {
-			s := &send{cliente: c, to: to, text: fmt.Sprintf("%s-after-the-order-%d", c, len(l.sends)), begun: time.Now()}
-			l.sends = append(l.sends, s)
-			l.carry(s)
-		}
+		l.Send(ctx, workload.Message{Account: c, Phone: friendOf(c), Text: fmt.Sprintf("%s-after-the-order", c)})
+		l.Send(ctx, workload.Message{Account: c, Phone: friendOf(c), To: groups[c], Text: fmt.Sprintf("%s-after-the-order-group", c)})
 	}
 	return nil
 }

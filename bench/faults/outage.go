@@ -10,6 +10,7 @@ import (
 
 	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/cluster"
+	"session-manager/bench/testkit/workload"
 )
 
 // afterEtcd is how long etcd's return is watched: longer than its leases, and than a node that
@@ -31,8 +32,8 @@ func etcdRestarted(ctx context.Context, w *world, r *Result) error {
 }
 
 func etcdAway(ctx context.Context, w *world, r *Result, stop, start func(*cluster.Etcd) error) error {
-	l := w.startLoad(w.o.Rate)
-	defer l.end()
+	l := w.startUsualLoad(ctx)
+	defer l.Stop()
 	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
 		return err
 	}
@@ -56,7 +57,7 @@ func etcdAway(ctx context.Context, w *world, r *Result, stop, start func(*cluste
 		return err
 	}
 	r.tell("etcd away", time.Since(begun).Seconds()-afterEtcd.Seconds(), "s")
-	r.atMost("extra logins", float64(len(w.watch.logins(begun, time.Now()))), "", 0)
+	r.atMost("extra logins", float64(len(w.watch.Logins(begun, time.Now()))), "", 0)
 	r.atMost("sessions lost", float64(len(w.watch.gaps(w.clientes, begun, time.Now()))), "", 0)
 	return w.finish(ctx, r, l, 0, -1, 0)
 }
@@ -70,8 +71,8 @@ func postgresKilled(ctx context.Context, w *world, r *Result) error {
 }
 
 func postgresAway(ctx context.Context, w *world, r *Result, stop func()) error {
-	l := w.startLoad(w.o.Rate)
-	defer l.end()
+	l := w.startUsualLoad(ctx)
+	defer l.Stop()
 	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
 		return err
 	}
@@ -92,8 +93,8 @@ func postgresAway(ctx context.Context, w *world, r *Result, stop func()) error {
 	}
 	r.tell("Postgres away", returned.Sub(begun).Seconds(), "s")
 	r.spread("sent again after its return", back, 0, 0, 5*time.Second)
-	r.tell("extra logins", float64(len(w.watch.logins(begun, time.Now()))), "")
-	l.lastFailure(r, returned, 5*time.Second)
+	r.tell("extra logins", float64(len(w.watch.Logins(begun, time.Now()))), "")
+	lastFailure(r, l, returned, 5*time.Second)
 	return w.finish(ctx, r, l, -1, -1, 0)
 }
 
@@ -128,13 +129,11 @@ func (w *world) everybodySends(ctx context.Context) (after []time.Duration, err 
 }
 
 // lastFailure tells how long after a moment a caller was refused last.
-func (l *load) lastFailure(r *Result, since time.Time, bar time.Duration) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
+func lastFailure(r *Result, l *workload.Load, since time.Time, bar time.Duration) {
 	last := time.Duration(0)
-	for _, s := range l.sends {
-		for _, f := range s.failed {
-			last = max(last, f.at.Sub(since))
+	for _, m := range l.Outgoing() {
+		for _, f := range m.Failures {
+			last = max(last, f.At.Sub(since))
 		}
 	}
 	r.atMost("last refusal after its return", ms(last), "ms", ms(bar))

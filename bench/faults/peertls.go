@@ -24,8 +24,8 @@ func peerTLS(ctx context.Context, w *world, r *Result) error {
 	authority := ca.New(certified(w.Dir()))
 	cert, key := filepath.Join(w.Dir(), "peer-cert.pem"), filepath.Join(w.Dir(), "peer-key.pem")
 	authority.Issue(cert, key, 24*time.Hour)
-	l := w.startLoad(w.o.Rate)
-	defer l.end()
+	l := w.startUsualLoad(ctx)
+	defer l.Stop()
 	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
 		return err
 	}

@@ -20,7 +20,8 @@ import (
 )
 
 const (
-	supervisorPause = time.Second      // before a supervisor starts a node again
+	supervisorPause = time.Second // before a supervisor starts a node again
+	supervisorPoll  = 20 * time.Millisecond
 	quietAfter      = 10 * time.Second // without a death, and it is over
 
 	// killEvery is the least time from one kill to the next. Each costs a device two logins, one at the node
@@ -39,8 +40,8 @@ var deadly = stanza.Raw{
 func poison(ctx context.Context, w *world, r *Result) error {
 	culprit := w.clientes[len(w.clientes)-1]
 	w.clientes = w.clientes[:len(w.clientes)-1] // it is none of those who are to notice nothing
-	l := w.startLoad(w.o.Rate)
-	defer l.end()
+	l := w.startUsualLoad(ctx)
+	defer l.Stop()
 	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
 		return err
 	}
@@ -155,7 +156,7 @@ func (w *world) supervise(ctx context.Context) *supervisor {
 	s := &supervisor{stop: stop, last: time.Now()}
 	for _, n := range w.Nodes() {
 		s.done.Go(func() {
-			for testkit.Sleep(ctx, followEvery) == nil {
+			for testkit.Sleep(ctx, supervisorPoll) == nil {
 				if n.Running() {
 					continue
 				}
@@ -178,7 +179,7 @@ func (w *world) supervise(ctx context.Context) *supervisor {
 
 // awaitQuiet returns when nothing has died for quietAfter.
 func (s *supervisor) awaitQuiet(ctx context.Context) {
-	for testkit.Sleep(ctx, followEvery) == nil {
+	for testkit.Sleep(ctx, supervisorPoll) == nil {
 		s.mu.Lock()
 		quiet := time.Since(s.last) > quietAfter
 		s.mu.Unlock()

@@ -4,12 +4,14 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"strings"
 	"time"
 
 	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/cluster"
 	"session-manager/bench/testkit/quantile"
 	"session-manager/bench/testkit/receiver"
+	"session-manager/bench/testkit/workload"
 	"session-manager/node/ownership"
 )
 
@@ -29,21 +31,20 @@ func refusedEvents(ctx context.Context, w *world, r *Result) error {
 	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
 		return err
 	}
-	var all load
+	l := incomingOnly(w)
 	var p99 [2]float64
 	lost, dead := 0, 0
 	for i, phase := range []string{"none refused", "every hundredth refused"} {
 		if i == 1 {
 			hook.Behave(receiver.Conduct{Refuse: refused})
 		}
-		letters, err := w.writeOnly(ctx)
+		letters, err := w.writeOnly(ctx, l)
 		if err != nil {
 			return err
 		}
-		all.letters = append(all.letters, letters...)
-		var wanted []letter
-		for n, m := range letters {
-			if i == 1 && n%100 == 99 {
+		var wanted []workload.Message
+		for _, m := range letters {
+			if i == 1 && strings.HasSuffix(m.Text, refused) {
 				dead++
 			} else {
 				wanted = append(wanted, m)
@@ -58,18 +59,17 @@ func refusedEvents(ctx context.Context, w *world, r *Result) error {
 	r.atMost("added to the p99 by refused events", p99[1]-p99[0], "ms", ms(maxHold))
 	r.never("messages without an event", lost)
 	// The last message may have been refused, and only a later one shows that the endpoint is not at fault.
-	last, err := w.Emulator.SendMessage(ctx, w.writerTo(w.clientes[0]), cluster.NumberOf(w.clientes[0]), "the last one")
-	if err != nil {
+	last := workload.Message{Account: w.clientes[0], Phone: writerTo(w.clientes[0]), Text: "the last one"}
+	if _, err := l.Receive(ctx, last); err != nil {
 		return err
 	}
-	all.letters = append(all.letters, letter{w.clientes[0], last, time.Now()})
 	shown, err := w.settled(ctx, w.clientes[0], id)
 	if err != nil {
 		return err
 	}
 	r.tell("messages refused", float64(dead), "")
 	r.never("of them no dead letters", dead-shown.Dead)
-	return w.judgeOrder(ctx, r, hook.Findings(), &all)
+	return w.judgeOrder(ctx, r, hook.Findings(), l)
 }
 
 // endpointAway has a webhook's endpoint answer 503 for a while, after which everything must arrive in order. Then it answers 404 for as
@@ -80,12 +80,12 @@ func endpointAway(ctx context.Context, w *world, r *Result) error {
 		return err
 	}
 	defer hook.Close()
-	var all load
+	l := incomingOnly(w)
 	var lost, disordered []string
 	for _, status := range []int{http.StatusServiceUnavailable, http.StatusNotFound} {
 		before := hook.Count()
 		hook.Behave(receiver.Conduct{Status: status})
-		letters, err := w.writeOnly(ctx)
+		letters, err := w.writeOnly(ctx, l)
 		if err != nil {
 			return err
 		}
@@ -95,7 +95,7 @@ func endpointAway(ctx context.Context, w *world, r *Result) error {
 		hook.Behave(receiver.Conduct{})
 		back := time.Now()
 		_, missing := arrivals(ctx, hook, letters)
-		all.letters, lost = append(all.letters, letters...), append(lost, missing...)
+		lost = append(lost, missing...)
 		if status == http.StatusServiceUnavailable {
 			r.tell("from its return until all had arrived", ms(time.Since(back)), "ms")
 			disordered = hook.Findings().Disordered
@@ -103,7 +103,7 @@ func endpointAway(ctx context.Context, w *world, r *Result) error {
 			r.tell("the same after 404", ms(time.Since(back)), "ms")
 		}
 	}
-	r.tell("messages while it was away", float64(len(all.letters)), "")
+	r.tell("messages while it was away", float64(len(l.Incoming())), "")
 	r.tell("calls that it refused", float64(hook.Findings().Failed), "")
 	r.never("messages without an event", len(lost))
 	r.noteAll("it has no event: %s", lost)
@@ -114,7 +114,7 @@ func endpointAway(ctx context.Context, w *world, r *Result) error {
 	r.never("dead letters", shown.Dead)
 	f := hook.Findings()
 	f.Disordered = disordered
-	return w.judgeOrder(ctx, r, f, &all)
+	return w.judgeOrder(ctx, r, f, l)
 }
 
 // endpoint starts a receiver and makes a webhook for it, of a cliente or of every one.
@@ -131,28 +131,30 @@ func (w *world) endpoint(ctx context.Context, c ownership.Cliente) (*receiver.Re
 	return hook, made.ID, nil
 }
 
-// writeOnly has phones write for as long as was asked for, while callers send nothing. It returns what they wrote, in order.
-func (w *world) writeOnly(ctx context.Context) ([]letter, error) {
-	writing, stop := context.WithCancel(ctx)
-	l := &load{world: w, stop: stop}
-	l.done.Go(func() { l.write(writing, time.Second/time.Duration(w.o.Rate)) })
+// incomingOnly returns a load in which phones write at the scenario's rate, and the accounts send nothing.
+func incomingOnly(w *world) *workload.Load {
+	config := w.loadConfig(0)
+	config.IncomingEvery = workload.Every(w.o.Rate)
+	return workload.New(config)
+}
+
+// writeOnly runs the load for the scenario's duration. It returns the messages that phones wrote meanwhile, in order.
+func (w *world) writeOnly(ctx context.Context, l *workload.Load) ([]workload.Message, error) {
+	before := len(l.Incoming())
+	l.Start(ctx)
 	err := testkit.Sleep(ctx, w.o.For)
-	l.end()
-	return l.letters, err
+	l.Stop()
+	return l.Incoming()[before:], err
 }
 
 // arrivals waits for messages at an endpoint and returns how long each took, and the IDs of those that did not come.
-func arrivals(ctx context.Context, hook *receiver.Receiver, letters []letter) (waits []time.Duration, missing []string) {
-	var ids []string
-	for _, m := range letters {
-		ids = append(ids, m.id)
-	}
+func arrivals(ctx context.Context, hook *receiver.Receiver, letters []workload.Message) (waits []time.Duration, missing []string) {
 	waiting, cancel := context.WithTimeout(ctx, lastEvents)
 	defer cancel()
-	missing = hook.Await(waiting, ids)
+	missing = hook.Await(waiting, workload.IDs(letters))
 	for _, m := range letters {
-		if a, ok := hook.Message(m.id); ok {
-			waits = append(waits, a.At.Sub(m.at))
+		if a, ok := hook.Message(m.ID); ok {
+			waits = append(waits, a.At.Sub(m.Started))
 		}
 	}
 	return waits, missing
@@ -170,7 +172,7 @@ func (w *world) settled(ctx context.Context, c ownership.Cliente, id string) (sh
 }
 
 // judgeOrder reports events that came out of order or twice, and makes the checks of every scenario.
-func (w *world) judgeOrder(ctx context.Context, r *Result, f receiver.Findings, l *load) error {
+func (w *world) judgeOrder(ctx context.Context, r *Result, f receiver.Findings, l *workload.Load) error {
 	r.never("events out of order", len(f.Disordered))
 	r.noteAll("out of order: %s", f.Disordered)
 	r.never("messages with two events", len(f.Doubled))

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"session-manager/bench/testkit/cluster"
+	"session-manager/bench/testkit/workload"
 )
 
 func TestVerdicts(t *testing.T) {
@@ -49,10 +50,11 @@ func TestVerdicts(t *testing.T) {
 
 // Sockets as the emulator logs them: a gap is where a device has none.
 func TestGaps(t *testing.T) {
+	type moment = workload.SocketEvent
 	begun := time.Now()
 	at := func(s float64) time.Time { return begun.Add(time.Duration(s * float64(time.Second))) }
-	in := func(s float64) moment { return moment{at(s), true} }
-	out := func(s float64) moment { return moment{at(s), false} }
+	in := func(s float64) moment { return moment{At: at(s), Login: true} }
+	out := func(s float64) moment { return moment{At: at(s)} }
 	for _, c := range []struct {
 		name    string
 		moments []moment

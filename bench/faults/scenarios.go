@@ -10,6 +10,7 @@ import (
 
 	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/cluster"
+	"session-manager/bench/testkit/workload"
 	"session-manager/node/ownership"
 )
 
@@ -168,20 +169,20 @@ func (w *world) ready(ctx context.Context, r *Result) {
 }
 
 // finish ends the load and checks everything.
-func (w *world) finish(ctx context.Context, r *Result, l *load, failures int, worst time.Duration, overlaps int) error {
+func (w *world) finish(ctx context.Context, r *Result, l *workload.Load, failures int, worst time.Duration, overlaps int) error {
 	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
 		return err
 	}
-	l.end()
-	l.sum(r, failures, worst)
+	l.Stop()
+	recordSends(r, l, failures, worst)
 	w.ready(ctx, r)
 	r.atMost("sessions not READY again", float64(w.notReady), "", 0)
 	return w.check(ctx, r, l, overlaps)
 }
 
 func rolling(ctx context.Context, w *world, r *Result) error {
-	l := w.startLoad(w.o.Rate)
-	defer l.end()
+	l := w.startUsualLoad(ctx)
+	defer l.Stop()
 	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
 		return err
 	}
@@ -201,12 +202,11 @@ func rolling(ctx context.Context, w *world, r *Result) error {
 func pause(ctx context.Context, w *world, r *Result) error {
 	rng := rand.New(rand.NewPCG(w.o.Seed, 0))
 	r.tell("seed", float64(w.o.Seed), "")
-	l := w.startLoad(w.o.Rate)
-	defer l.end()
+	l := w.startUsualLoad(ctx)
+	defer l.Stop()
 	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
 		return err
 	}
-	moved := 0
 	var taken []time.Duration // from the pause to the login elsewhere
 	for round := range w.o.Rounds {
 		owned, err := w.ownedBy(ctx)
@@ -247,14 +247,7 @@ func pause(ctx context.Context, w *world, r *Result) error {
 			return err
 		}
 		w.ready(ctx, r)
-		for _, c := range owned[victim.Name()] {
-			soon, cancel := context.WithCancel(ctx)
-			cancel() // what the log has by now
-			if at, err := w.watch.loginAfter(soon, c, paused); err == nil && at.Before(resumed) {
-				moved++
-				taken = append(taken, at.Sub(paused))
-			}
-		}
+		taken = append(taken, w.watch.moved(owned[victim.Name()], paused, resumed)...)
 		w.o.say("all READY %v after it went on", time.Since(resumed).Round(time.Millisecond))
 	}
 	r.tell("pauses", float64(w.o.Rounds), "")

@@ -29,8 +29,8 @@ var reads = []string{"/status", "/api/session-manager/sessions/sender_%d", "/qr-
 // are asked for at the other nodes, and at itself once it is back. They are paired, and no answer may say
 // otherwise.
 func ownerSilent(ctx context.Context, w *world, r *Result) error {
-	l := w.startLoad(w.o.Rate)
-	defer l.end()
+	l := w.startUsualLoad(ctx)
+	defer l.Stop()
 	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
 		return err
 	}

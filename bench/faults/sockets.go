@@ -41,8 +41,8 @@ func fewDescriptors(_ Options, c *cluster.Options) error {
 // descriptors opens more connections to a node than it may open files, at each of its ports in turn. Its
 // clientes notice nothing, and it answers again when they are gone.
 func descriptors(ctx context.Context, w *world, r *Result) error {
-	l := w.startLoad(w.o.Rate)
-	defer l.end()
+	l := w.startUsualLoad(ctx)
+	defer l.Stop()
 	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
 		return err
 	}
@@ -75,7 +75,7 @@ func descriptors(ctx context.Context, w *world, r *Result) error {
 		late = append(late, time.Since(freed))
 	}
 	r.spread("answers again", late, 0, 0, 5*time.Second)
-	r.atMost("extra logins", float64(len(w.watch.logins(begun, time.Now()))), "", 0)
+	r.atMost("extra logins", float64(len(w.watch.Logins(begun, time.Now()))), "", 0)
 	r.atMost("sessions lost", float64(len(w.watch.gaps(w.clientes, begun, time.Now()))), "", 0)
 	return w.finish(ctx, r, l, -1, -1, 0)
 }
@@ -113,8 +113,8 @@ func memory(ctx context.Context, w *world, r *Result) error {
 	if err := alone.Close(); err != nil {
 		return err
 	}
-	l := w.startLoad(w.o.Rate)
-	defer l.end()
+	l := w.startUsualLoad(ctx)
+	defer l.Stop()
 	return w.finish(ctx, r, l, 0, -1, 0)
 }
 

@@ -3,9 +3,6 @@ package faults
 import (
 	"slices"
 	"time"
-
-	"session-manager/bench/testkit/cluster"
-	"session-manager/node/ownership"
 )
 
 // span is a time from one moment to another.
@@ -25,28 +22,4 @@ func (s span) without(others []span) time.Duration {
 		}
 	}
 	return left + max(0, s.to.Sub(at))
-}
-
-// away returns when a cliente had no socket. A time that has not ended ends now.
-func (w *watch) away(c ownership.Cliente) (spans []span) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	open := 0
-	var since time.Time // of the absence, while open is 0
-	for _, m := range w.moments[cluster.NumberOf(c)] {
-		switch {
-		case m.login:
-			if open++; open == 1 {
-				spans = append(spans, span{since, m.at})
-			}
-		case open > 0:
-			if open--; open == 0 {
-				since = m.at
-			}
-		}
-	}
-	if open == 0 {
-		spans = append(spans, span{since, time.Now()})
-	}
-	return spans
 }

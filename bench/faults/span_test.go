@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"session-manager/bench/testkit/cluster"
+	"session-manager/bench/testkit/workload"
 )
 
 // A wait counts where its cliente had a session, and each moment once.
@@ -29,11 +29,12 @@ func TestWaitWithoutAbsence(t *testing.T) {
 			t.Errorf("%s: %v, want %d s", name, got, test.want)
 		}
 	}
-	w := &watch{moments: map[string][]moment{cluster.NumberOf(51): {
-		{at(0), true}, {at(12), false}, {at(13), true}, {at(14), true}, {at(15), false}, // another socket stays
-		{at(17), false},
-	}}}
-	if got := wait.without(w.away(51)); got != 6*time.Second {
+	events := []workload.SocketEvent{
+		{At: at(0), Login: true}, {At: at(12)}, {At: at(13), Login: true}, {At: at(14), Login: true},
+		{At: at(15)}, // another socket stays
+		{At: at(17)},
+	}
+	if got := wait.without(offlineSpans(events)); got != 6*time.Second {
 		t.Errorf("%v of the wait with a session, want 6 s", got)
 	}
 }

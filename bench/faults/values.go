@@ -7,6 +7,7 @@ import (
 	"session-manager/bench/emulator/fault"
 	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/cluster"
+	"session-manager/bench/testkit/workload"
 	"session-manager/node/ownership"
 )
 
@@ -22,22 +23,30 @@ func refusedValue(ctx context.Context, w *world, r *Result) error {
 	if _, err := w.Emulator.AddPhone(ctx, stranger, strangerName); err != nil {
 		return err
 	}
-	w.strange = true
+	config := w.loadConfig(w.o.Rate)
+	usual := config.Incoming
+	config.Incoming = func(c ownership.Cliente, n int) workload.Message {
+		m := usual(c, n)
+		if m.Phone = stranger; n%2 == 1 {
+			m.Text += "\x00 and more"
+		}
+		return m
+	}
 	begun := time.Now()
-	l := w.startLoad(w.o.Rate)
-	defer l.end()
+	l := startLoad(ctx, config)
+	defer l.Stop()
 	if err := testkit.Sleep(ctx, w.o.For); err != nil {
 		return err
 	}
-	r.atMost("extra logins", float64(len(w.watch.logins(begun, time.Now()))), "", 0)
+	r.atMost("extra logins", float64(len(w.watch.Logins(begun, time.Now()))), "", 0)
 	return w.finish(ctx, r, l, 0, -1, 0)
 }
 
 // streamErrors has WhatsApp break each stream soon after its login, for a while: every cliente's in one
 // of the ways that there are.
 func streamErrors(ctx context.Context, w *world, r *Result) error {
-	l := w.startLoad(w.o.Rate)
-	defer l.end()
+	l := w.startUsualLoad(ctx)
+	defer l.Stop()
 	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
 		return err
 	}
@@ -57,7 +66,7 @@ func streamErrors(ctx context.Context, w *world, r *Result) error {
 		return err
 	}
 	r.tell("broken for", time.Since(begun).Seconds(), "s")
-	r.tell("logins meanwhile", float64(len(w.watch.logins(begun, time.Now()))), "")
+	r.tell("logins meanwhile", float64(len(w.watch.Logins(begun, time.Now()))), "")
 	w.ready(ctx, r)
 	return w.finish(ctx, r, l, -1, -1, 0)
 }

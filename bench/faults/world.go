@@ -12,6 +12,7 @@ import (
 
 	"session-manager/bench/emulator/referee"
 	"session-manager/bench/testkit/cluster"
+	"session-manager/bench/testkit/workload"
 	"session-manager/node/ownership"
 )
 
@@ -32,18 +33,13 @@ type world struct {
 	disk      string   // mount point of the store\'s file system; "": it has none
 	clientes  []ownership.Cliente
 	balancer  *balancer
-	watch     *watch
+	watch     timeline
 	audit     *audit
-	crossing  bool                         // letters come from whom the cliente writes to
-	letters   int                          // phones write so many a second; 0: a fifth of what the callers send
-	groups    map[ownership.Cliente]string // JIDs of groups of a cliente and its friend, where there are any
-	forgetful bool                         // phones lose sessions: that they cannot decrypt is as it should be
-	strange   bool                         // who writes, and what, holds what the store refuses
-	begun     referee.Stats                // when the clientes were paired
-	outage    time.Duration                // that callers wait out beyond sendLimit; set before the load starts
+	forgetful bool          // phones lose sessions: that they cannot decrypt is as it should be
+	begun     referee.Stats // when the clientes were paired
 
 	mu       sync.Mutex // guards what follows
-	troubles []string   // of the harness itself
+	troubles []error    // of the harness itself
 	notReady int        // sessions that were not READY again in time
 }
 
@@ -97,7 +93,7 @@ func (w *world) settle(ctx context.Context) (err error) {
 		}
 	}
 	w.balancer = balance(w.Cluster)
-	w.watch = follow(w.Emulator, w.trouble)
+	w.watch = timeline{workload.Watch(w.Emulator)}
 	for n := range friends {
 		if _, err := w.Emulator.AddPhone(ctx, friend(n), fmt.Sprintf("Friend %d", n)); err != nil {
 			return err
@@ -151,40 +147,24 @@ func friend(n int) string { return fmt.Sprintf("5491122220%03d", n) }
 // friendOf returns who a cliente writes to.
 func friendOf(c ownership.Cliente) string { return friend(int(c) % friends) }
 
-// recipient returns what the n-th send of all goes to: every fourth to a group, where there are groups.
-func (w *world) recipient(c ownership.Cliente, n int) string {
-	if group, ok := w.groups[c]; ok && n/len(w.clientes)%4 == 3 {
-		return group
-	}
-	return friendOf(c)
-}
+// writerTo returns the phone that writes to an account. It differs from the account's friend, because messages that cross can go
+// wrong without any fault, which would hide the effect of the fault under test.
+func writerTo(c ownership.Cliente) string { return friend(int(c+1) % friends) }
 
-// writerTo returns who writes to a cliente: somebody else, except where letters are to cross. What
-// crosses needs no fault to go wrong, and would be in the way of what a fault does.
-func (w *world) writerTo(c ownership.Cliente) string {
-	switch {
-	case w.strange:
-		return stranger
-	case w.crossing:
-		return friendOf(c)
+// friendNumbers returns the numbers of all phones that the accounts write to.
+func friendNumbers() []string {
+	numbers := make([]string, friends)
+	for n := range numbers {
+		numbers[n] = friend(n)
 	}
-	return friend(int(c+1) % friends)
-}
-
-// letterTo returns the text of the n-th letter.
-func (w *world) letterTo(c ownership.Cliente, n int) string {
-	text := fmt.Sprintf("to %s: %d", c, n)
-	if w.strange && n%2 == 1 {
-		text += "\x00 and more"
-	}
-	return text
+	return numbers
 }
 
 // trouble books that the harness could not do what it should have.
 func (w *world) trouble(err error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.troubles = append(w.troubles, err.Error())
+	w.troubles = append(w.troubles, err)
 }
 
 // ownedBy returns the clientes of each node, by its name.
@@ -227,8 +207,8 @@ func (w *world) close() error {
 	if w.balancer != nil {
 		w.balancer.close()
 	}
-	if w.watch != nil {
-		w.watch.close()
+	if w.watch.Watcher != nil {
+		w.watch.Close()
 	}
 	if w.audit != nil {
 		w.audit.close()

@@ -14,6 +14,7 @@ import (
 	"session-manager/bench/emulator/control"
 	"session-manager/bench/emulator/server"
 	"session-manager/bench/testkit/cluster"
+	"session-manager/bench/testkit/workload"
 	"session-manager/node/ownership"
 )
 
@@ -66,16 +67,14 @@ func Run(ctx context.Context, o Options) error {
 	if err := s.contract(ctx); err != nil {
 		return fmt.Errorf("contract: %w", err)
 	}
-	t := newTraffic(s)
-	using, stop := context.WithCancel(ctx)
-	defer stop()
-	used := make(chan struct{})
-	go func() { t.run(ctx, using.Done()); close(used) }()
+	watcher := workload.Watch(s.phones)
+	defer watcher.Close()
+	load := s.newLoad()
+	load.Start(ctx)
 	disturbed := o.Disturb(ctx)
-	stop()
-	<-used
-	t.tell()
-	return errors.Join(disturbed, t.judge(ctx))
+	load.Stop()
+	s.printSummary(load)
+	return errors.Join(disturbed, s.check(ctx, load, watcher))
 }
 
 // pair links each cliente to a phone by the picture of its QR code.

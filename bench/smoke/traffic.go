@@ -4,152 +4,133 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
-	"sync"
 	"time"
 
 	"session-manager/bench/emulator/referee"
 	"session-manager/bench/testkit/cluster"
 	"session-manager/bench/testkit/quantile"
+	"session-manager/bench/testkit/workload"
 	"session-manager/node/ownership"
 )
 
 const (
-	sendEvery  = 100 * time.Millisecond // pause of a cliente between an acknowledgement and the next send
-	writeEvery = 300 * time.Millisecond // of the writer, to each cliente
-	lookEvery  = 500 * time.Millisecond // at the emulator's events, of which it keeps the newest
-	giveUp     = time.Minute            // a send that nobody acknowledged by then has failed
+	outgoingPause = 100 * time.Millisecond // between two sends of one account
+	incomingPause = 300 * time.Millisecond // between two messages to one account
+	// receiptTimeout is how long incoming messages may stay unacknowledged after the load has stopped. WhatsApp delivers them again
+	// when their account reconnects.
+	receiptTimeout = 30 * time.Second
+	maxErrors      = 5 // of each kind that are reported
 )
 
-// traffic is what goes through the cluster, both ways, and what became of it.
-type traffic struct {
-	*smoke
-
-	mu        sync.Mutex               // guards what follows
-	sent      map[string]string        // text → ID; "": not acknowledged
-	waits     map[string]time.Duration // text → first try to acknowledgement
-	again     int                      // tries beyond the first
-	longest   time.Duration            // of waits
-	longestAt time.Time
-	failures  []error
-	written   map[incoming]bool          // by the writer
-	taken     map[incoming]bool          // accounts have a receipt of it; their own sends have some, too
-	trail     map[string][]referee.Event // ID → all that happened to that message
-	events    int64                      // of the emulator, seen up to this one
-	wrong     []referee.Event            // of them, what must not be
-}
-
-// incoming is a message to an account.
-type incoming struct{ number, id string }
-
-func newTraffic(s *smoke) *traffic {
-	return &traffic{smoke: s, sent: make(map[string]string), waits: make(map[string]time.Duration), written: make(map[incoming]bool),
-		taken: make(map[incoming]bool), trail: make(map[string][]referee.Event)}
-}
-
-// run uses all clientes until stop, and returns when what was begun has ended.
-func (t *traffic) run(ctx context.Context, stop <-chan struct{}) {
-	var users sync.WaitGroup
-	for n := range t.Clientes {
-		c := ownership.Cliente(n + 1)
-		users.Go(func() { every(stop, sendEvery, func(i int) { t.send(ctx, c, fmt.Sprintf("smoke %s %d", c, i)) }) })
-		users.Go(func() { every(stop, writeEvery, func(i int) { t.write(ctx, c, fmt.Sprintf("smoke to %s %d", c, i)) }) })
+// newLoad returns a load in which every account sends to friend and receives from writer.
+func (s *smoke) newLoad() *workload.Load {
+	accounts := make([]ownership.Cliente, s.Clientes)
+	for i := range accounts {
+		accounts[i] = ownership.Cliente(i + 1)
 	}
-	users.Go(func() { every(stop, lookEvery, func(int) { t.note(t.look(ctx)) }) })
-	users.Wait()
+	return workload.New(workload.Config{
+		Accounts: accounts, Client: func() *cluster.Client { return s.client }, Phones: s.phones,
+		PerAccount: true, OutgoingEvery: outgoingPause, IncomingEvery: incomingPause,
+		Outgoing: func(c ownership.Cliente, n int) workload.Message {
+			return workload.Message{Phone: friend, Text: fmt.Sprintf("smoke-%s-%d", c, n)}
+		},
+		Incoming: func(c ownership.Cliente, n int) workload.Message {
+			return workload.Message{Phone: writer, Text: fmt.Sprintf("smoke to %s %d", c, n)}
+		},
+	})
 }
 
-// every calls do, again and again, with a pause between, until stop.
-func every(stop <-chan struct{}, pause time.Duration, do func(i int)) {
-	for i := 0; ; i++ {
-		do(i)
-		select {
-		case <-stop:
-			return
-		case <-time.After(pause):
+// printSummary prints the retries and latencies that clients saw.
+func (s *smoke) printSummary(load *workload.Load) {
+	outgoing := load.Outgoing()
+	var slowest workload.Message
+	retries := 0
+	for _, m := range outgoing {
+		retries += len(m.Failures)
+		if m.Latency() > slowest.Latency() {
+			slowest = m
 		}
 	}
+	latencies := workload.Latencies(outgoing)
+	fmt.Fprintf(s.Out, "%d sends, %d tried again; wait median %.0f ms, p99 %.0f ms, longest %v (at %s); %d messages to the accounts\n",
+		len(outgoing), retries, quantile.Ms(latencies, 0.5), quantile.Ms(latencies, 0.99), slowest.Latency().Round(time.Millisecond),
+		slowest.Started.Format(time.TimeOnly), len(load.Incoming()))
 }
 
-// send sends as a careful caller does: again under its key until it is acknowledged.
-func (t *traffic) send(ctx context.Context, c ownership.Cliente, text string) {
-	t.mu.Lock()
-	t.sent[text] = ""
-	t.mu.Unlock()
-	begun := time.Now()
-	ctx, cancel := context.WithTimeout(ctx, giveUp)
-	defer cancel()
-	sent, tries, err := t.client.SendUntil(ctx, c, cluster.Message{To: friend, Text: text, Key: strings.ReplaceAll(text, " ", "-")})
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.waits[text] = time.Since(begun)
-	if t.waits[text] > t.longest {
-		t.longest, t.longestAt = t.waits[text], begun
+// check returns everything that went wrong during a load that has stopped.
+func (s *smoke) check(ctx context.Context, load *workload.Load, watcher *workload.Watcher) error {
+	errs := load.Errors()
+	for _, m := range load.Outgoing() {
+		if m.Err != nil {
+			errs = append(errs, m.Err)
+		} else if m.Latency() > s.Longest {
+			errs = append(errs, fmt.Errorf("%q waited %v, more than %v", m.Text, m.Latency().Round(time.Millisecond), s.Longest))
+		}
 	}
-	t.again += tries - 1
-	t.sent[text] = sent.MessageID
-	if err == nil && sent.MessageID == "" {
-		err = fmt.Errorf("send %q: 200 without a message_id", text)
-	}
-	if err != nil {
-		t.failures = append(t.failures, err)
-	}
+	return errors.Join(joinFirst(errs), s.checkIncoming(ctx, load, watcher), s.checkOutgoing(ctx, load, watcher),
+		s.checkReferee(ctx, watcher), joinFirst(watcher.Errors()))
 }
 
-// write has the writer write to an account.
-func (t *traffic) write(ctx context.Context, c ownership.Cliente, text string) {
-	id, err := t.phones.SendMessage(ctx, writer, cluster.NumberOf(c), text)
-	if err != nil {
-		t.note(fmt.Errorf("%s to cliente %s: %w", writer, c, err))
-		return
-	}
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.written[incoming{cluster.NumberOf(c), id}] = true
-}
-
-func (t *traffic) note(err error) {
-	if err == nil || errors.Is(err, context.Canceled) {
-		return
-	}
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.failures = append(t.failures, err)
-}
-
-// look reads the events since the last look, and keeps what has a receipt.
-func (t *traffic) look(ctx context.Context) error {
-	events, err := t.phones.Events(ctx, t.events)
+// checkOutgoing checks that the friend's phone shows every accepted message, and none twice.
+func (s *smoke) checkOutgoing(ctx context.Context, load *workload.Load, watcher *workload.Watcher) error {
+	f, err := workload.CheckPhones(ctx, s.phones, []string{friend}, load.Outgoing(), 0)
 	if err != nil {
 		return err
 	}
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	for _, e := range events {
-		if e.N != t.events+1 {
-			return fmt.Errorf("events %d to %d of the emulator were missed", t.events+1, e.N-1)
+	var errs []error
+	if first, second := f.Copies["smoke contract"], f.Copies["something else"]; first != 1 || second != 0 {
+		errs = append(errs, fmt.Errorf("sent under one key: shown %d times, and the other body %d", first, second))
+	}
+	for _, m := range f.Lost {
+		errs = append(errs, fmt.Errorf("events of lost message %s: %+v", m.ID, watcher.History(m.ID)))
+	}
+	return errors.Join(f.Err(), joinFirst(errs))
+}
+
+// checkIncoming checks that the accounts acknowledge every incoming message, and writes the acknowledged IDs to Options.Incoming.
+func (s *smoke) checkIncoming(ctx context.Context, load *workload.Load, watcher *workload.Watcher) error {
+	incoming := load.Incoming()
+	missing := watcher.AwaitReceipts(ctx, incoming, receiptTimeout)
+	for _, m := range incoming {
+		if s.Incoming != nil && watcher.HasReceipt(m) {
+			if _, err := fmt.Fprintln(s.Incoming, m.ID); err != nil {
+				return err
+			}
 		}
-		t.events = e.N
-		m := incoming{e.Number, e.ID}
-		t.trail[e.ID] = append(t.trail[e.ID], e)
-		switch e.Kind {
-		case referee.KindFork, referee.KindUndecryptable, referee.KindEmpty:
-			t.wrong = append(t.wrong, e)
-		}
-		if e.Kind == referee.KindReceipt && e.Detail != "retry" {
-			t.taken[m] = true
-		}
+	}
+	if len(missing) > 0 {
+		return fmt.Errorf("%d of %d incoming messages were not acknowledged; events of %s: %+v", len(missing), len(incoming), missing[0],
+			watcher.History(missing[0].ID))
 	}
 	return nil
 }
 
-// tell prints what callers felt.
-func (t *traffic) tell() {
-	waits := make([]time.Duration, 0, len(t.waits))
-	for _, w := range t.waits {
-		waits = append(waits, w)
+// checkReferee checks the emulator's counts. Overlapping sockets are allowed, because a paused node can cause them (invariant C); the
+// referee would still see a resulting fork.
+func (s *smoke) checkReferee(ctx context.Context, watcher *workload.Watcher) error {
+	stats, err := s.phones.Stats(ctx)
+	if err != nil {
+		return err
 	}
-	fmt.Fprintf(t.Out, "%d sends, %d tried again; wait median %.0f ms, p99 %.0f ms, longest %v (at %s); %d messages to the accounts\n",
-		len(waits), t.again, quantile.Ms(waits, 0.5), quantile.Ms(waits,
-			0.99), t.longest.Round(time.Millisecond), t.longestAt.Format(time.TimeOnly), len(t.written))
+	fmt.Fprintf(s.Out, "referee: %d forks, %d undecryptable, %d sends to nobody; %d logins, %d conflicts, %d overlaps, %d sent again "+
+		"under their first ID\n",
+		stats.RatchetForks, stats.Undecryptable, stats.Empty, stats.Logins, stats.Conflicts, stats.Overlaps, stats.Duplicates)
+	if stats.RatchetForks == 0 && stats.Undecryptable == 0 && stats.Empty == 0 {
+		return nil
+	}
+	errs := []error{errors.New("the referee saw a fork, an undecryptable message, or a send to nobody")}
+	for _, e := range watcher.Violations() {
+		if e.Kind == referee.KindFork || e.Kind == referee.KindUndecryptable || e.Kind == referee.KindEmpty {
+			errs = append(errs, fmt.Errorf("%s %s %s login %d id %s: %s", e.At.Format("15:04:05.000"), e.Kind, e.Device, e.Login, e.ID, e.Detail))
+		}
+	}
+	return joinFirst(errs)
+}
+
+// joinFirst joins the first maxErrors errors and the number of the others.
+func joinFirst(errs []error) error {
+	if len(errs) > maxErrors {
+		errs = append(errs[:maxErrors:maxErrors], fmt.Errorf("and %d more", len(errs)-maxErrors))
+	}
+	return errors.Join(errs...)
 }

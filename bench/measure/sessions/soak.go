@@ -6,14 +6,11 @@ import (
 	"fmt"
 	"time"
 
-	"session-manager/bench/emulator/referee"
 	"session-manager/bench/measure"
 	"session-manager/bench/measure/report"
-	"session-manager/bench/testkit"
-	"session-manager/bench/testkit/cluster"
 	"session-manager/bench/testkit/process"
 	"session-manager/bench/testkit/quantile"
-	"session-manager/node/ownership"
+	"session-manager/bench/testkit/workload"
 )
 
 // Soak runs a mix of everything for a while and compares the nodes at its end with those at its
@@ -71,7 +68,7 @@ func (s *Soak) Run(ctx context.Context, env measure.Env, into *report.Scenario) 
 		return err
 	}
 	a.rival.Kill()
-	m := &mix{writers: w, o: o}
+	m := newMix(w, o)
 	env.Step(1, soakSteps, "warming up")
 	if err := m.run(ctx, min(soakWarm, o.For/4)); err != nil {
 		return err
@@ -151,88 +148,37 @@ func (m *mix) tell(ctx context.Context, into *report.Scenario) error {
 	if err := m.quiet(ctx); err != nil {
 		return err
 	}
-	lost, doubled := 0, 0
-	for _, friend := range m.friends {
-		inbox, err := m.Emulator.Inbox(ctx, friend)
-		if err != nil {
-			return err
-		}
-		shown := make(map[string]int)
-		for _, message := range inbox {
-			shown[message.Text]++
-		}
-		for _, text := range m.sent[friend] {
-			switch n := shown[text]; {
-			case n == 0:
-				lost++
-			case n > 1:
-				doubled++
-			}
-		}
-	}
-	taken, err := m.taken(ctx)
+	outgoing, incoming := m.load.Outgoing(), m.load.Incoming()
+	found, err := workload.CheckPhones(ctx, m.Emulator, m.friends, outgoing, 0)
 	if err != nil {
 		return err
 	}
-	untaken := 0
-	for _, id := range m.letters {
-		if !taken[id] {
-			untaken++
-		}
+	watcher := workload.Watch(m.Emulator) // only now, so that its polling doesn't disturb the measurement
+	defer watcher.Close()
+	unacknowledged := watcher.AwaitReceipts(ctx, incoming, receiptTimeout)
+	if err := errors.Join(watcher.Errors()...); err != nil && len(unacknowledged) > 0 {
+		into.Note("Receipts may have been missed: %v", err)
 	}
+	latencies := workload.Latencies(outgoing)
 	s, err := m.Emulator.Stats(ctx)
 	if err != nil {
 		return err
 	}
-	into.AtMost(0, "texts acknowledged and not shown", "", float64(lost))
-	into.AtMost(0, "texts shown more than once", "", float64(doubled))
-	into.AtMost(0, "texts that were not acknowledged in time", "", float64(m.failed))
-	into.AtMost(0, "messages to clientes that none acknowledged", "", float64(untaken))
+	into.AtMost(0, "texts acknowledged and not shown", "", float64(len(found.Lost)))
+	into.AtMost(0, "texts shown more than once", "", float64(len(found.Duplicated)))
+	into.AtMost(0, "texts that were not acknowledged in time", "", float64(len(outgoing)-len(latencies)+m.load.Skipped()))
+	into.AtMost(0, "messages to clientes that none acknowledged", "", float64(len(unacknowledged)))
 	into.AtMost(0, "ratchets forked, messages that could not be decrypted, texts to nobody", "",
 		float64(s.RatchetForks+s.Undecryptable+s.Empty))
-	into.Tell("texts", "", float64(m.count()))
-	into.Tell("messages to clientes", "", float64(len(m.letters)))
+	into.Tell("texts", "", float64(len(latencies)))
+	into.Tell("messages to clientes", "", float64(len(incoming)))
 	into.Tell("statuses", "", float64(len(m.statuses)))
 	into.Tell("sockets dropped", "", float64(m.drops))
-	into.Tell("texts, p99", "ms", quantile.Of(m.waits, 0.99))
-	into.Tell("texts, longest", "ms", quantile.Of(m.waits, 1))
+	into.Tell("texts, p99", "ms", quantile.Ms(latencies, 0.99))
+	into.Tell("texts, longest", "ms", quantile.Ms(latencies, 1))
 	into.Tell("statuses, p99", "ms", quantile.Of(m.statuses, 0.99))
 	return nil
 }
 
-// takenWait is what the last messages get to be acknowledged.
-const takenWait = 60 * time.Second
-
-// taken returns the messages that devices have acknowledged, once those are all, or it has waited.
-func (m *mix) taken(ctx context.Context) (map[string]bool, error) {
-	taken, since := make(map[string]bool), int64(0)
-	for end := time.Now().Add(takenWait); ; {
-		events, err := m.Emulator.Events(ctx, since)
-		if err != nil {
-			return nil, err
-		}
-		for _, e := range events {
-			since = e.N
-			if e.Kind == referee.KindReceipt {
-				taken[e.ID] = true
-			}
-		}
-		all := true
-		for _, id := range m.letters {
-			all = all && taken[id]
-		}
-		if all || time.Now().After(end) {
-			return taken, nil
-		}
-		if err := testkit.Sleep(ctx, acknowledgedPoll); err != nil {
-			return nil, err
-		}
-	}
-}
-
-// message returns one that a cliente sends in the mix; its text is its key.
-func (m *mix) message(i int) (ownership.Cliente, cluster.Message) {
-	c := ownership.Cliente(i%m.n + 1)
-	key := fmt.Sprintf("mix-%s-%d", c, i)
-	return c, cluster.Message{To: m.friends[i%m.n%len(m.friends)], Text: key, Key: key}
-}
+// receiptTimeout is how long the accounts get to acknowledge the last incoming messages.
+const receiptTimeout = time.Minute

@@ -14,9 +14,10 @@ import (
 )
 
 const (
-	inboxPollInterval = 250 * time.Millisecond
-	maxInboxReads     = 16 // concurrent
-	maxExamples       = 5  // messages of each kind that Findings.Err names
+	minInboxPoll  = 10 * time.Millisecond
+	maxInboxPoll  = 500 * time.Millisecond // large inboxes are expensive to read
+	maxInboxReads = 16                     // concurrent
+	maxExamples   = 5                      // messages of each kind that Findings.Err names
 )
 
 // Arrival is one appearance of a message at its destination.
@@ -106,7 +107,8 @@ func overtaken(arrived []*Message) (late []Message) {
 // CheckPhones compares outgoing messages with the inboxes of the phones with the given numbers, which must be distinct. While messages are
 // missing, it polls for up to the timeout, because WhatsApp accepts a message before the phone finds out that it must ask for it again.
 func CheckPhones(ctx context.Context, phones Phones, numbers []string, outgoing []Message, timeout time.Duration) (Findings, error) {
-	for deadline := time.Now().Add(timeout); ; {
+	deadline := time.Now().Add(timeout)
+	for pause := minInboxPoll; ; pause = min(2*pause, maxInboxPoll) {
 		arrivals, err := readInboxes(ctx, phones, numbers)
 		if err != nil {
 			return Findings{}, err
@@ -114,7 +116,7 @@ func CheckPhones(ctx context.Context, phones Phones, numbers []string, outgoing 
 		if f := Compare(outgoing, arrivals); len(f.Lost) == 0 || !time.Now().Before(deadline) {
 			return f, nil
 		}
-		if err := testkit.Sleep(ctx, inboxPollInterval); err != nil {
+		if err := testkit.Sleep(ctx, pause); err != nil {
 			return Findings{}, err
 		}
 	}
