@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -19,14 +20,14 @@ import (
 )
 
 // small runs a scenario at a reduced size, under make test-all only.
-func small(t *testing.T, name string, o Options) *Result {
+func small(t *testing.T, name string, o Options) *output {
 	t.Helper()
 	testbin.Slow(t)
 	return runScenario(t, name, o)
 }
 
 // runScenario runs a scenario, fails the test if an invariant was violated, and returns the result that was written as JSON.
-func runScenario(t *testing.T, name string, o Options) *Result {
+func runScenario(t *testing.T, name string, o Options) *output {
 	t.Helper()
 	var out bytes.Buffer
 	o.Scenario, o.BinDir, o.Out, o.Verbose = name, built.Dir(t), &out, true
@@ -42,7 +43,7 @@ func runScenario(t *testing.T, name string, o Options) *Result {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var results []*Result
+	var results []*output
 	if err := json.Unmarshal(raw, &results); err != nil || len(results) != 1 || results[0].Scenario != name {
 		t.Fatalf("results in the file: %s, %v", raw, err)
 	}
@@ -50,7 +51,7 @@ func runScenario(t *testing.T, name string, o Options) *Result {
 }
 
 // lively is like small, for scenarios that need some activity during a fault. If a stalled machine allowed too little, it runs them again.
-func lively(t *testing.T, name string, o Options, least map[string]float64) *Result {
+func lively(t *testing.T, name string, o Options, least map[string]float64) *output {
 	t.Helper()
 	for try := 1; ; try++ {
 		r, isEnough := small(t, name, o), true
@@ -66,11 +67,22 @@ func lively(t *testing.T, name string, o Options, least map[string]float64) *Res
 	}
 }
 
-func (r *Result) figure(t *testing.T, name string) float64 {
+// output is a result as it appears in the JSON file.
+type output struct {
+	Scenario string
+	Figures  []struct {
+		Name  string
+		Value float64
+	}
+}
+
+func (r *output) String() string { return fmt.Sprint(r.Scenario, r.Figures) }
+
+func (r *output) figure(t *testing.T, name string) float64 {
 	t.Helper()
 	for _, f := range r.Figures {
 		if f.Name == name {
-			return float64(f.Value)
+			return f.Value
 		}
 	}
 	t.Fatalf("no figure %q in %s", name, r)
@@ -232,7 +244,7 @@ func TestChecksFindWhatTheyLookFor(t *testing.T) {
 		if err := w.audit.sum(ctx, r); err != nil {
 			t.Fatal(err)
 		}
-		return r.figure(t, "stale rows")
+		return r.Figures[0].Median()
 	}
 	if n := stale(); n != 0 {
 		t.Errorf("%v stale rows before there was any", n)

@@ -1,6 +1,7 @@
 package faults
 
 import (
+	"encoding/json"
 	"fmt"
 	"math"
 	"slices"
@@ -8,60 +9,27 @@ import (
 	"strings"
 	"time"
 
+	"session-manager/bench/measure/report"
 	"session-manager/bench/testkit/quantile"
 )
 
-// Figure is one thing that was measured.
-type Figure struct {
-	Name  string   `json:"name"`
-	Value measure  `json:"value"`
-	Unit  string   `json:"unit,omitempty"` // "ms", "%", or empty for a count
-	Bar   *float64 `json:"bar,omitempty"`  // the most that it may be; nil: it is only told
-	// Promise is one that must hold whatever the machine: a run that breaks it has failed.
-	Promise bool `json:"promise,omitempty"`
-}
-
-// measure is a number that may be unknown: NaN, and null in JSON.
-type measure float64
-
-// MarshalJSON writes null for what is unknown.
-func (m measure) MarshalJSON() ([]byte, error) {
-	if math.IsNaN(float64(m)) {
-		return []byte("null"), nil
+// describe formats a figure for a scenario's summary line.
+func describe(f report.Figure) string {
+	value := "unknown"
+	if len(f.Values) > 0 {
+		value = number(f.Median(), f.Unit)
 	}
-	return strconv.AppendFloat(nil, float64(m), 'f', -1, 64), nil
-}
-
-// Short says whether the figure misses its bar.
-func (f Figure) Short() bool {
-	v := float64(f.Value)
-	switch {
-	case f.Bar == nil:
-		return false
-	case math.IsNaN(v):
-		return true // nothing was measured: that is no pass
+	text := f.Name + " " + value
+	if f.Threshold != nil && !f.Threshold.Invariant {
+		text += fmt.Sprintf(" (bar %s)", number(f.Threshold.Value, f.Unit))
 	}
-	return v > *f.Bar
-}
-
-func (f Figure) String() string {
-	text := f.Name + " " + number(float64(f.Value), f.Unit)
-	if f.Bar == nil {
-		return text
-	}
-	if !f.Promise {
-		text += fmt.Sprintf(" (bar %s)", number(*f.Bar, f.Unit))
-	}
-	if f.Short() {
+	if !f.Met() {
 		text = "✘ " + text
 	}
 	return text
 }
 
 func number(v float64, unit string) string {
-	if math.IsNaN(v) {
-		return "unknown"
-	}
 	text := strconv.FormatFloat(math.Round(v*10)/10, 'f', -1, 64)
 	if unit != "" {
 		text += " " + unit
@@ -69,19 +37,49 @@ func number(v float64, unit string) string {
 	return text
 }
 
-// Result is what a scenario saw.
+// Result is the outcome of one run of a scenario.
 type Result struct {
-	Scenario string    `json:"scenario"`
-	Begun    time.Time `json:"begun"`
-	Took     float64   `json:"took_s"`
-	Figures  []Figure  `json:"figures"`
-	Notes    []string  `json:"notes,omitempty"` // evidence of what went wrong
-	Err      string    `json:"error,omitempty"` // the scenario could not be carried out
+	Scenario string
+	Begun    time.Time
+	Took     float64         // seconds
+	Figures  []report.Figure // each with one value at most, and no lower limit
+	Notes    []string        // evidence of what went wrong
+	Err      string          // why the scenario couldn't be completed
+}
+
+// MarshalJSON writes the format of "bench faults --out", in which a figure has a single value, or null if it is unknown.
+func (r *Result) MarshalJSON() ([]byte, error) {
+	type figure struct {
+		Name      string   `json:"name"`
+		Value     *float64 `json:"value"`
+		Unit      string   `json:"unit,omitempty"`
+		Max       *float64 `json:"bar,omitempty"`
+		Invariant bool     `json:"promise,omitempty"`
+	}
+	var figures []figure
+	for _, f := range r.Figures {
+		out := figure{Name: f.Name, Unit: f.Unit}
+		if len(f.Values) > 0 {
+			out.Value = new(f.Median())
+		}
+		if f.Threshold != nil {
+			out.Max, out.Invariant = &f.Threshold.Value, f.Threshold.Invariant
+		}
+		figures = append(figures, out)
+	}
+	return json.Marshal(struct {
+		Scenario string    `json:"scenario"`
+		Begun    time.Time `json:"begun"`
+		Took     float64   `json:"took_s"`
+		Figures  []figure  `json:"figures"`
+		Notes    []string  `json:"notes,omitempty"`
+		Err      string    `json:"error,omitempty"`
+	}{r.Scenario, r.Begun, r.Took, figures, r.Notes, r.Err})
 }
 
 // Broken says whether a promise was, or the scenario not carried out.
 func (r *Result) Broken() bool {
-	return r.Err != "" || slices.ContainsFunc(r.Figures, func(f Figure) bool { return f.Promise && f.Short() })
+	return r.Err != "" || slices.ContainsFunc(r.Figures, func(f report.Figure) bool { return !f.Met() && f.Threshold.Invariant })
 }
 
 // Verdict returns PASS, or what keeps it from one.
@@ -89,7 +87,7 @@ func (r *Result) Verdict() string {
 	switch {
 	case r.Err != "":
 		return "ERROR"
-	case slices.ContainsFunc(r.Figures, Figure.Short):
+	case slices.ContainsFunc(r.Figures, func(f report.Figure) bool { return !f.Met() }):
 		return "FALL SHORT"
 	}
 	return "PASS"
@@ -98,7 +96,7 @@ func (r *Result) Verdict() string {
 func (r *Result) String() string {
 	var words []string
 	for _, f := range r.Figures {
-		words = append(words, f.String())
+		words = append(words, describe(f))
 	}
 	if r.Err != "" {
 		words = append(words, r.Err)
@@ -107,16 +105,16 @@ func (r *Result) String() string {
 }
 
 func (r *Result) tell(name string, v float64, unit string) {
-	r.Figures = append(r.Figures, Figure{Name: name, Value: measure(v), Unit: unit})
+	r.Figures = append(r.Figures, report.NewFigure(name, unit, nil, v))
 }
 
 func (r *Result) atMost(name string, v float64, unit string, bar float64) {
-	r.Figures = append(r.Figures, Figure{Name: name, Value: measure(v), Unit: unit, Bar: &bar})
+	r.Figures = append(r.Figures, report.NewFigure(name, unit, &report.Threshold{Value: bar}, v))
 }
 
 // never adds a promise: a count that must be 0.
 func (r *Result) never(name string, n int) {
-	r.Figures = append(r.Figures, Figure{Name: name, Value: measure(n), Bar: new(float64), Promise: true})
+	r.Figures = append(r.Figures, report.NewFigure(name, "", &report.Threshold{Invariant: true}, float64(n)))
 }
 
 func (r *Result) noteAll(format string, all []string) {

@@ -48,6 +48,18 @@ func TestVerdicts(t *testing.T) {
 	}
 }
 
+func TestResultKeepsItsJSONFormat(t *testing.T) {
+	r := &Result{Scenario: "s", Begun: time.Unix(0, 0).UTC(), Took: 1.5, Notes: []string{"note"}, Err: "failed"}
+	r.tell("sends", 7, "")
+	r.atMost("gap", math.NaN(), "ms", 10)
+	r.never("lost", 0)
+	const want = `{"scenario":"s","begun":"1970-01-01T00:00:00Z","took_s":1.5,"figures":[{"name":"sends","value":7},` +
+		`{"name":"gap","value":null,"unit":"ms","bar":10},{"name":"lost","value":0,"bar":0,"promise":true}],"notes":["note"],"error":"failed"}`
+	if got, err := json.Marshal(r); string(got) != want || err != nil {
+		t.Errorf("got %s, %v\nwant %s", got, err, want)
+	}
+}
+
 // Sockets as the emulator logs them: a gap is where a device has none.
 func TestGaps(t *testing.T) {
 	type moment = workload.SocketEvent

@@ -27,7 +27,7 @@ func total(name string, results []*Result) string {
 			if _, ok := sums[f.Name]; !ok {
 				names = append(names, f.Name)
 			}
-			sums[f.Name] += float64(f.Value)
+			sums[f.Name] += f.Median()
 		}
 	}
 	text := fmt.Sprintf("TOTAL %s: %d runs, %d broken", name, runs, broken)

@@ -58,9 +58,10 @@ func (f *FilesFaults) Run(ctx context.Context, env measure.Env, into *report.Sce
 		}
 		short := false
 		for _, figure := range r.Figures {
-			short = short || figure.Short()
-			if figure.Short() || slices.ContainsFunc(ofFiles, func(t string) bool { return strings.HasPrefix(figure.Name, t) }) {
-				into.Figures = append(into.Figures, taken(s.name, figure))
+			short = short || !figure.Met()
+			if !figure.Met() || slices.ContainsFunc(ofFiles, func(t string) bool { return strings.HasPrefix(figure.Name, t) }) {
+				figure.Name = s.name + ": " + figure.Name
+				into.Figures = append(into.Figures, figure)
 			}
 		}
 		if short {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -117,29 +116,16 @@ func gaps(s *report.Scenario, names []string) report.Plot {
 	return p
 }
 
-// add adds the value of one round.
-func add(figures []report.Figure, scenario string, f faults.Figure) []report.Figure {
-	v := float64(f.Value)
-	if math.IsNaN(v) || !slices.ContainsFunc(told, func(t string) bool { return strings.HasPrefix(f.Name, t) }) {
+// add adds a fault scenario's figure as the value of one more round, unless the figure is unknown or of no interest.
+func add(figures []report.Figure, scenario string, f report.Figure) []report.Figure {
+	if len(f.Values) == 0 || !slices.ContainsFunc(told, func(t string) bool { return strings.HasPrefix(f.Name, t) }) {
 		return figures
 	}
-	one := taken(scenario, f)
-	at := slices.IndexFunc(figures, func(have report.Figure) bool { return have.Name == one.Name })
+	f.Name = scenario + ": " + f.Name
+	at := slices.IndexFunc(figures, func(have report.Figure) bool { return have.Name == f.Name })
 	if at < 0 {
-		return append(figures, one)
+		return append(figures, f)
 	}
-	figures[at].Values = append(figures[at].Values, v)
+	figures[at].Values = append(figures[at].Values, f.Values...)
 	return figures
-}
-
-// taken returns a fault scenario's figure as one of a report, with one value, or none where it is unknown.
-func taken(scenario string, f faults.Figure) report.Figure {
-	figure := report.Figure{Name: scenario + ": " + f.Name, Unit: f.Unit}
-	if v := float64(f.Value); !math.IsNaN(v) {
-		figure.Values = []float64{v}
-	}
-	if f.Bar != nil {
-		figure.Bar = &report.Bar{Value: *f.Bar}
-	}
-	return figure
 }

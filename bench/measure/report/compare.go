@@ -20,7 +20,7 @@ func Compare(a, b *Report) (string, error) {
 	for _, s := range a.Scenarios {
 		for _, f := range s.Figures {
 			again, ok := b.figure(s.Name, f.Name)
-			if f.Bar == nil || !ok || len(f.Values) == 0 || len(again.Values) == 0 {
+			if f.Threshold == nil || !ok || len(f.Values) == 0 || len(again.Values) == 0 {
 				continue
 			}
 			same, verdict := f.saysAgain(again)

@@ -40,14 +40,14 @@ func (r *Report) bars() string {
 			failed = append(failed, s.Name)
 		}
 		for _, f := range s.Figures {
-			if f.Bar == nil {
+			if f.Threshold == nil {
 				continue
 			}
 			all++
 			if f.Met() {
 				met++
 			}
-			if f.Bar.Value == 0 && f.Met() {
+			if f.Threshold.Value == 0 && f.Met() {
 				_, name, ok := strings.Cut(f.Name, ": ")
 				if !ok {
 					name = f.Name

@@ -62,7 +62,7 @@ func (r *Report) Summary() string {
 	var failed []string
 	for _, s := range r.Scenarios {
 		for _, f := range s.Figures {
-			if f.Bar == nil {
+			if f.Threshold == nil {
 				continue
 			}
 			bars++

@@ -66,33 +66,33 @@ func (f Figure) measured() string {
 // bar returns what it is held against; "" where there is none.
 func (f Figure) bar() string {
 	switch {
-	case f.Bar == nil:
+	case f.Threshold == nil:
 		return ""
-	case f.Bar.AtLeast:
-		return "≥ " + with(f.Bar.Value, f.Unit)
+	case f.Threshold.AtLeast:
+		return "≥ " + with(f.Threshold.Value, f.Unit)
 	}
-	return "≤ " + with(f.Bar.Value, f.Unit)
+	return "≤ " + with(f.Threshold.Value, f.Unit)
 }
 
 // verdict says whether the bar is met, or by how much it is not.
 func (f Figure) verdict() string {
 	switch {
-	case f.Bar == nil:
+	case f.Threshold == nil:
 		return ""
 	case f.Met():
 		return "✔ met"
 	case len(f.Values) == 0:
 		return "✘ not measured"
 	}
-	gap := math.Abs(f.Median() - f.Bar.Value)
+	gap := math.Abs(f.Median() - f.Threshold.Value)
 	word := "over"
-	if f.Bar.AtLeast {
+	if f.Threshold.AtLeast {
 		word = "short"
 	}
-	if f.Bar.Value == 0 {
+	if f.Threshold.Value == 0 {
 		return fmt.Sprintf("✘ %s %s", with(gap, f.Unit), word)
 	}
-	percent := 100 * gap / math.Abs(f.Bar.Value)
+	percent := 100 * gap / math.Abs(f.Threshold.Value)
 	if percent < 0.05 {
 		return "✘ a little " + word
 	}

@@ -4,8 +4,6 @@ package report
 
 import (
 	"fmt"
-	"math"
-	"slices"
 	"time"
 )
 
@@ -51,74 +49,21 @@ type Scenario struct {
 	Err     string            `json:"error,omitempty"` // it could not be carried out
 }
 
-// Figure is one thing that was measured, once a round.
-type Figure struct {
-	Name   string     `json:"name"`
-	Unit   string     `json:"unit,omitempty"`   // "x" for a ratio, "ms", "us", "KB", "1/s", "1/CPU-s"; "": a count
-	Values []float64  `json:"values"`           // one a round, in order
-	Bar    *Bar       `json:"bar,omitempty"`    // nil: it is only told
-	Others []*float64 `json:"others,omitempty"` // medians of the report's other runs; null: it has none
-}
-
-// Bar is what a figure is held against.
-type Bar struct {
-	AtLeast bool    `json:"at_least"` // else: at most
-	Value   float64 `json:"value"`
-}
-
-// Median of the rounds; 0 of none.
-func (f Figure) Median() float64 {
-	if len(f.Values) == 0 {
-		return 0
-	}
-	sorted := slices.Sorted(slices.Values(f.Values))
-	middle := len(sorted) / 2
-	if len(sorted)%2 == 1 {
-		return sorted[middle]
-	}
-	return (sorted[middle-1] + sorted[middle]) / 2
-}
-
-// Spread returns the least and the most of the rounds.
-func (f Figure) Spread() (least, most float64) {
-	if len(f.Values) == 0 {
-		return 0, 0
-	}
-	return slices.Min(f.Values), slices.Max(f.Values)
-}
-
-// Met says whether the median keeps the bar; a figure that was not measured keeps none.
-func (f Figure) Met() bool {
-	if f.Bar == nil {
-		return true
-	}
-	if len(f.Values) == 0 {
-		return false
-	}
-	if f.Bar.AtLeast {
-		return f.Median() >= f.Bar.Value
-	}
-	return f.Median() <= f.Bar.Value
-}
-
 // Tell adds a figure without a bar.
 func (s *Scenario) Tell(name, unit string, values ...float64) { s.add(nil, name, unit, values) }
 
 // AtLeast adds a figure that must not be less than bar.
 func (s *Scenario) AtLeast(bar float64, name, unit string, values ...float64) {
-	s.add(&Bar{AtLeast: true, Value: bar}, name, unit, values)
+	s.add(&Threshold{AtLeast: true, Value: bar}, name, unit, values)
 }
 
 // AtMost adds a figure that must not be more than bar.
 func (s *Scenario) AtMost(bar float64, name, unit string, values ...float64) {
-	s.add(&Bar{Value: bar}, name, unit, values)
+	s.add(&Threshold{Value: bar}, name, unit, values)
 }
 
-// add leaves out what is no number, as of a division by 0: it was not measured, and JSON has no
-// word for it.
-func (s *Scenario) add(bar *Bar, name, unit string, values []float64) {
-	values = slices.DeleteFunc(slices.Clone(values), func(v float64) bool { return math.IsNaN(v) || math.IsInf(v, 0) })
-	s.Figures = append(s.Figures, Figure{Name: name, Unit: unit, Values: values, Bar: bar})
+func (s *Scenario) add(threshold *Threshold, name, unit string, values []float64) {
+	s.Figures = append(s.Figures, NewFigure(name, unit, threshold, values...))
 }
 
 // Note adds what a reader must know to read the figures.

@@ -17,18 +17,18 @@ func TestNumber(t *testing.T) {
 }
 
 func TestFigure(t *testing.T) {
-	atLeast, atMost, none := &Bar{AtLeast: true, Value: 15}, &Bar{Value: 1.15}, &Bar{}
+	atLeast, atMost, none := &Threshold{AtLeast: true, Value: 15}, &Threshold{Value: 1.15}, &Threshold{}
 	for _, test := range []struct {
 		f                      Figure
 		measured, bar, verdict string
 	}{
-		{Figure{Unit: "x", Values: []float64{16, 18.2, 14}, Bar: atLeast}, "16 × (14 – 18.2)", "≥ 15 ×", "✔ met"},
-		{Figure{Unit: "x", Values: []float64{12, 13}, Bar: atLeast}, "12.5 × (12 – 13)", "≥ 15 ×", "✘ 17 % short"},
-		{Figure{Unit: "x", Values: []float64{1.16}, Bar: atMost}, "1.16 ×", "≤ 1.15 ×", "✘ 0.9 % over"},
-		{Figure{Unit: "x", Values: []float64{1.1503}, Bar: atMost}, "1.15 ×", "≤ 1.15 ×", "✘ a little over"},
-		{Figure{Unit: "us", Values: []float64{9}, Bar: &Bar{Value: 9}}, "9 µs", "≤ 9 µs", "✔ met"},
-		{Figure{Unit: "", Values: []float64{2}, Bar: none}, "2", "≤ 0", "✘ 2 over"},
-		{Figure{Unit: "KB", Bar: atMost}, "not measured", "≤ 1.15 KB", "✘ not measured"},
+		{Figure{Unit: "x", Values: []float64{16, 18.2, 14}, Threshold: atLeast}, "16 × (14 – 18.2)", "≥ 15 ×", "✔ met"},
+		{Figure{Unit: "x", Values: []float64{12, 13}, Threshold: atLeast}, "12.5 × (12 – 13)", "≥ 15 ×", "✘ 17 % short"},
+		{Figure{Unit: "x", Values: []float64{1.16}, Threshold: atMost}, "1.16 ×", "≤ 1.15 ×", "✘ 0.9 % over"},
+		{Figure{Unit: "x", Values: []float64{1.1503}, Threshold: atMost}, "1.15 ×", "≤ 1.15 ×", "✘ a little over"},
+		{Figure{Unit: "us", Values: []float64{9}, Threshold: &Threshold{Value: 9}}, "9 µs", "≤ 9 µs", "✔ met"},
+		{Figure{Unit: "", Values: []float64{2}, Threshold: none}, "2", "≤ 0", "✘ 2 over"},
+		{Figure{Unit: "KB", Threshold: atMost}, "not measured", "≤ 1.15 KB", "✘ not measured"},
 		{Figure{Unit: "1/CPU-s", Values: []float64{51234.4, 50000, 60000}}, "51,234 1/CPU-s (50,000 – 60,000)", "", ""},
 	} {
 		if m, b, v := test.f.measured(), test.f.bar(), test.f.verdict(); m != test.measured || b != test.bar || v != test.verdict {

@@ -25,8 +25,8 @@ func example() *Report {
 			{
 				Name: "status", About: "What a request costs.", Params: map[string]string{"for": "3s", "connections": "64"}, Took: 90.2,
 				Figures: []Figure{
-					{Name: "owner / Express", Unit: "x", Values: []float64{16.1, 18, 17.2}, Bar: &Bar{AtLeast: true, Value: 15}},
-					{Name: "hop / nginx, p99 | latency", Unit: "x", Values: []float64{1.5}, Bar: &Bar{Value: 1}},
+					{Name: "owner / Express", Unit: "x", Values: []float64{16.1, 18, 17.2}, Threshold: &Threshold{AtLeast: true, Value: 15}},
+					{Name: "hop / nginx, p99 | latency", Unit: "x", Values: []float64{1.5}, Threshold: &Threshold{Value: 1}},
 					{Name: "owner", Unit: "1/CPU-s", Values: []float64{91234, 89000}},
 				},
 				Plots: []Plot{{File: "status.svg", Title: "Requests per CPU-second", Y: "1/CPU-s", Bars: true,

@@ -107,7 +107,7 @@ func TestFilesTexts(t *testing.T) {
 func whole(t *testing.T, s *report.Scenario) {
 	t.Helper()
 	for _, f := range s.Figures {
-		if f.Bar != nil && f.Bar.Value == 0 && !f.Met() {
+		if f.Threshold != nil && f.Threshold.Value == 0 && !f.Met() {
 			t.Errorf("%s: %v", f.Name, f.Values)
 		}
 	}
@@ -178,8 +178,8 @@ func TestSpreadOfReleases(t *testing.T) {
 		v := versus{name: "it", isMore: test.isMore, withinSpread: true, rounds: [2][]float64{{3, 4}, {10, 5}}}
 		v.tell(into)
 		f := into.Figures[2]
-		if f.Bar == nil || f.Bar.Value != test.want || f.Bar.AtLeast != test.isMore || f.Values[0] != 0.3 {
-			t.Errorf("%+v, bar %+v", f, f.Bar)
+		if f.Threshold == nil || f.Threshold.Value != test.want || f.Threshold.AtLeast != test.isMore || f.Values[0] != 0.3 {
+			t.Errorf("%+v, bar %+v", f, f.Threshold)
 		}
 	}
 }
