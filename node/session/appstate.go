@@ -36,7 +36,7 @@ func (s *Session) fetchContacts(link context.Context, client *whatsmeow.Client) 
 func (s *Session) fetchMissedContacts(link context.Context, client *whatsmeow.Client) {
 	// whatsmeow stores how far it has read before it stores the names, so an owner that died in between has left none. A read for link that
 	// fails ends the connection, and the account is to stay connected while the store is away.
-	has, err := s.account.HasAddressBook(s.ctx)
+	has, err := s.stores.AddressBook.HasAddressBook(s.ctx)
 	if err != nil {
 		s.fetchContacts(link, client) // later
 		return

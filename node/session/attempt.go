@@ -96,7 +96,7 @@ func ofOwnership(err error) bool {
 // lookUp reads the send that is already stored under the key. again is true if its outcome is unknown, so that it must
 // go out again.
 func (d *delivery) lookUp() (sent account.Sent, again bool, err error) {
-	standing, ok, err := d.account.StoredSend(d.ctx, d.send.Key)
+	standing, ok, err := d.stores.Sends.StoredSend(d.ctx, d.send.Key)
 	switch {
 	case errors.Is(err, account.ErrStoreUnavailable): // an earlier attempt may have been sent
 		return account.Sent{}, false, fmt.Errorf("%w: look up the key: %v", ownership.ErrUnknownOutcome, err)

@@ -58,7 +58,7 @@ func (s *Session) reject(ctx context.Context, client *whatsmeow.Client, c *paylo
 
 // screen rejects a call, and tells the caller why, if the account's settings say so.
 func (s *Session) screen(link context.Context, client *whatsmeow.Client, c *payload.Call) {
-	set := s.account.Settings()
+	set := s.stores.Settings.Settings()
 	if !set.RejectCalls {
 		return
 	}
@@ -77,7 +77,7 @@ func (s *Session) reply(c *payload.Call, text string) {
 	ctx, cancel := context.WithTimeout(s.ctx, replyTime)
 	defer cancel()
 	hour := c.Began().Unix() / int64(time.Hour/time.Second)
-	before, stands, err := s.account.StoredSend(ctx, replyKey(c, hour-1))
+	before, stands, err := s.stores.Calls.StoredSend(ctx, replyKey(c, hour-1))
 	if err == nil && stands && (!before.Done || c.Began().Sub(before.Timestamp) < time.Hour) {
 		return
 	}

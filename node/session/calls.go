@@ -143,7 +143,7 @@ func (s *Session) incomingCall(ctx context.Context, id string) (incoming, error)
 	if c, ok := s.calls.get(id); ok {
 		return c, nil
 	}
-	stored, err := s.account.RingingCall(ctx, id)
+	stored, err := s.stores.Calls.RingingCall(ctx, id)
 	if err != nil {
 		return incoming{}, err
 	}
@@ -170,7 +170,7 @@ func (s *Session) endCall(ctx context.Context, c *payload.Call, how payload.Call
 func (s *Session) putCall(ctx context.Context, c *payload.Call, event, identity string, at time.Time, text []byte) bool {
 	lid, pn := c.Caller()
 	return s.stored(func() error {
-		return s.account.PutIncoming(ctx, account.Incoming{
+		return s.stores.Calls.PutIncoming(ctx, account.Incoming{
 			MessageID: identity, Sender: lid.String(), SenderAlt: pn.String(), Timestamp: at, Event: event, JSON: text,
 		})
 	})

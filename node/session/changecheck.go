@@ -54,7 +54,7 @@ func (s *Session) checkUnlogged(ctx context.Context, who payload.People, chat ty
 	if err := of.contradiction(); err != nil {
 		return err
 	}
-	events, err := s.account.EventsWithID(ctx, of.id, possibleAuthors(who, chat, of.author)...)
+	events, err := s.stores.Messages.EventsWithID(ctx, of.id, possibleAuthors(who, chat, of.author)...)
 	if err != nil {
 		return err
 	}
@@ -64,7 +64,7 @@ func (s *Session) checkUnlogged(ctx context.Context, who payload.People, chat ty
 	if !of.author.IsEmpty() && !samePerson(who, of.author, who.Own) {
 		return nil
 	}
-	file, ok, err := s.account.File(ctx, of.id, who.Own.String())
+	file, ok, err := s.stores.Messages.File(ctx, of.id, who.Own.String())
 	if err != nil || !ok {
 		return err
 	}

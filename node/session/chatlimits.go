@@ -65,12 +65,12 @@ func (c limitChange) end() time.Time {
 
 // putLimit stores a limit and its session.restriction event.
 func (s *Session) putLimit(ctx context.Context, c limitChange, at time.Time) error {
-	if err := s.account.PutChatLimit(ctx, c.kind, c.end()); err != nil {
+	if err := s.stores.ChatLimits.PutChatLimit(ctx, c.kind, c.end()); err != nil {
 		return err
 	}
 	s.log.Warn("WhatsApp has changed a limit on this account's new chats",
 		"kind", string(c.kind), "active", c.active, "until", c.until, "type", c.reason)
-	return s.account.Put(ctx, account.EventRestriction, at, payload.Restriction(string(c.kind), c.active, 0, c.reason, c.until))
+	return s.stores.Events.Put(ctx, account.EventRestriction, at, payload.Restriction(string(c.kind), c.active, 0, c.reason, c.until))
 }
 
 // withChatLimit returns err, but adds the end of the account's limits to a refusal of a new chat. If it can't tell whether a limit
@@ -100,7 +100,7 @@ func (s *Session) limitsEnd(ctx context.Context, code int) (time.Time, error) {
 		ctx, cancel = context.WithDeadline(ctx, deadline.Add(-answerTime))
 		defer cancel()
 	}
-	known, storeErr := s.account.ChatLimits(ctx)
+	known, storeErr := s.stores.ChatLimits.ChatLimits(ctx)
 	end := known.End(time.Now())
 	if !end.IsZero() && time.Since(time.Unix(s.limits.last.Load(), 0)) < limitsFresh {
 		return end, nil

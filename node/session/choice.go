@@ -23,16 +23,16 @@ func (s *Session) answer(ctx context.Context, written time.Time, event string, p
 	switch {
 	case event == account.EventSent:
 		chat := addressesIn(p)
-		asked := s.account.Question(chat...)
+		asked := s.stores.Incoming.Question(chat...)
 		if asked.MessageID == "" || isBefore(written, asked.AskedAt) {
 			return true
 		}
-		return s.stored(func() error { return s.account.EndQuestion(ctx, chat...) })
+		return s.stored(func() error { return s.stores.Incoming.EndQuestion(ctx, chat...) })
 	case event != account.EventMessage, p.Type != "text", p.Text == nil, utf8.RuneCountInString(*p.Text) > maxAnswer:
 		return true
 	}
 	latest := ""
-	if asked := s.account.Question(addressesIn(p)...); !p.Offline || !isBefore(written, asked.AskedAt) {
+	if asked := s.stores.Incoming.Question(addressesIn(p)...); !p.Offline || !isBefore(written, asked.AskedAt) {
 		latest = asked.MessageID
 	}
 	switch {
@@ -52,7 +52,7 @@ func (s *Session) answer(ctx context.Context, written time.Time, event string, p
 // an option from another part of that question. latest is the ID of the chat's open question, or "".
 func (s *Session) answerQuoted(ctx context.Context, p *payload.Message, latest string) error {
 	id := p.ReplyTo.ID
-	events, err := s.account.EventsWithID(ctx, id)
+	events, err := s.stores.Incoming.EventsWithID(ctx, id)
 	var quoted payload.Message
 	if err != nil || len(events) == 0 || json.Unmarshal(events[0].Payload, &quoted) != nil || quoted.Choices == nil {
 		return err

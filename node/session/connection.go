@@ -26,32 +26,32 @@ func (s *Session) load(probe bool) lifecycle.Event {
 	if cause := s.mustEnd(); cause != nil {
 		return stopped(cause)
 	}
-	s.returned = s.account.Returned() // before any query, so as not to miss the store's return
+	s.returned = s.stores.Fence.Returned() // before any query, so as not to miss the store's return
 	if probe {
-		if err := s.account.Answers(s.ctx); err != nil {
+		if err := s.stores.Fence.Answers(s.ctx); err != nil {
 			return s.loadFailed(err)
 		}
 	}
 	var found lifecycle.Found
 	if s.client == nil {
-		device, err := s.account.Device(s.ctx)
+		device, err := s.stores.Device.Device(s.ctx)
 		s.recall(device, err)
 		if err != nil {
 			return s.loadFailed(err)
 		}
-		for _, key := range s.bodies.add(s.account.Open()) {
-			s.account.Told(key)
+		for _, key := range s.bodies.add(s.stores.Sends.Open()) {
+			s.stores.Sends.Told(key)
 		}
-		s.client, found.Unproven = s.newClient(device), s.account.Unproven()
+		s.client, found.Unproven = s.newClient(device), s.stores.Device.Unproven()
 		if device.ID != nil && found.Unproven && device.PushName == "" { // linked by the previous owner
 			s.expectName()
 		}
-		s.pieces.found(s.account.HasPieces())
+		s.pieces.found(s.stores.History.HasPieces())
 		s.mu.Lock()
 		s.sender, s.name, s.groups = s.client, device.PushName, nil
 		s.mu.Unlock()
 	}
-	last := s.account.Last()
+	last := s.stores.Device.Last()
 	found.Interrupted, found.Unconfirmed = last.Pairing.Method != "", last.Unconfirmed
 	if !s.hasOwnProxy() {
 		found.Unreachable = unreachable(s.engine.Reachable())
@@ -199,9 +199,9 @@ func (s *Session) closed(how lifecycle.Ending) lifecycle.Event {
 		if err := s.hold.Check(time.Now()); err != nil {
 			return stopped(err)
 		}
-		if time.Now().Before(s.account.SharedUntil()) {
+		if time.Now().Before(s.stores.Device.SharedUntil()) {
 			how = lifecycle.Contested{}
-			if err := s.account.Desire(s.ctx, account.Stopped); err != nil {
+			if err := s.stores.State.Desire(s.ctx, account.Stopped); err != nil {
 				s.log.Warn("an account is stopped, and its next owner may start it", "err", err)
 			}
 		}
@@ -228,9 +228,9 @@ func (s *Session) newLink() (link context.Context, cut context.CancelCauseFunc) 
 			end(cause)
 		})
 	}
-	link = s.account.OnFailure(link, cut)
+	link = s.stores.Fence.OnFailure(link, cut)
 	s.catchingUp.Store(false)
-	proxy := s.account.Settings().Proxy
+	proxy := s.stores.Settings.Settings().Proxy
 	s.mu.Lock()
 	s.link, s.proxy, s.watched = link, proxy, nil
 	s.mu.Unlock()
@@ -259,11 +259,11 @@ func (s *Session) open(link context.Context, cut context.CancelCauseFunc) lifecy
 }
 
 // hasOwnProxy reports whether the account has a proxy of its own.
-func (s *Session) hasOwnProxy() bool { return s.account.Settings().Proxy != "" }
+func (s *Session) hasOwnProxy() bool { return s.stores.Settings.Settings().Proxy != "" }
 
 // hasNewProxy reports whether the proxy setting has changed since the connection began.
 func (s *Session) hasNewProxy() bool {
-	set := s.account.Settings().Proxy
+	set := s.stores.Settings.Settings().Proxy
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return set != s.proxy

@@ -37,7 +37,7 @@ func (s *Session) nameVotes(ctx context.Context, who payload.People, p *payload.
 			authors = []string{addressIn(who, author, true).String(), addressIn(who, author, false).String()}
 		}
 	}
-	stored, err := s.account.Messages(ctx, p.RefersTo.ID, authors...)
+	stored, err := s.stores.Incoming.Messages(ctx, p.RefersTo.ID, authors...)
 	if err != nil {
 		return s.stored(func() error { return err })
 	}
@@ -59,7 +59,7 @@ func (s *Session) viewOnce(link context.Context, client *whatsmeow.Client, info 
 	event := p.DescribeViewOnce()
 	in := incomingOf(info, event, &p, nil)
 	in.Provisional = true
-	if !s.answer(link, info.Timestamp, event, &p) || !s.stored(func() error { return s.account.PutIncoming(link, in) }) {
+	if !s.answer(link, info.Timestamp, event, &p) || !s.stored(func() error { return s.stores.Incoming.PutIncoming(link, in) }) {
 		return false
 	}
 	if event == account.EventMessage {

@@ -46,7 +46,7 @@ func (s *Session) findInLog(ctx context.Context, who payload.People, chat types.
 			return m, fmt.Errorf("%w: %q is neither a phone number nor a JID of a person", account.ErrInvalidMessage, r.Sender)
 		}
 	}
-	events, err := s.account.Messages(ctx, r.ID, possibleAuthors(who, chat, m.author)...)
+	events, err := s.stores.Messages.Messages(ctx, r.ID, possibleAuthors(who, chat, m.author)...)
 	if err != nil {
 		return m, err
 	}

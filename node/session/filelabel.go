@@ -60,7 +60,7 @@ func (s *Session) relabel(ctx context.Context, m *waE2E.Message, f *account.File
 	name, mimetype, isCertain := inspect.Label(asked)
 	if !isCertain {
 		u, err := s.transfer(ctx, func(ctx context.Context) (u upload, err error) {
-			content, err := s.engine.Fetch(ctx, s.hold.Cliente(), s.account.Settings(), record.Message)
+			content, err := s.engine.Fetch(ctx, s.hold.Cliente(), s.stores.Settings.Settings(), record.Message)
 			if err != nil {
 				return u, err
 			}

@@ -97,7 +97,7 @@ func typeOf(m *waE2E.Message) inspect.Type {
 
 // knownFile returns the part of an earlier message that has its file.
 func (s *Session) knownFile(ctx context.Context, id string, people ...string) (*waE2E.Message, account.FileRecord, error) {
-	record, ok, err := s.account.File(ctx, id, people...)
+	record, ok, err := s.stores.Files.File(ctx, id, people...)
 	if err != nil {
 		return nil, record, err
 	}

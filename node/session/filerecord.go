@@ -25,7 +25,7 @@ func (s *Session) keepFile(ctx context.Context, info *types.MessageInfo, p *payl
 	}
 	f, ok := recordOf(info, p.File())
 	f.KeepFirst = true
-	return !ok || s.stored(func() error { return s.account.PutFile(ctx, f) })
+	return !ok || s.stored(func() error { return s.stores.Files.PutFile(ctx, f) })
 }
 
 // keepSentFile stores where the file of a message is that is about to go.
@@ -42,7 +42,7 @@ func (s *Session) keepSentFile(ctx context.Context, to types.JID, id types.Messa
 	if !ok {
 		return nil
 	}
-	return s.account.PutFile(ctx, f)
+	return s.stores.Files.PutFile(ctx, f)
 }
 
 // recordOf returns where the file of a message is. ok is false if it has none.

@@ -25,7 +25,7 @@ func (s *Session) isForeignChange(
 	case event == account.EventRevoked && change.Group && info.Edit == types.EditAttributeAdminRevoke:
 		return false, nil // the server sees this attribute, and reportedly rejects it from other members
 	}
-	stored, err := s.account.Messages(ctx, change.RefersTo.ID, who.Own.String(), who.OwnLID.String())
+	stored, err := s.stores.Incoming.Messages(ctx, change.RefersTo.ID, who.Own.String(), who.OwnLID.String())
 	var target payload.Message
 	if err != nil || len(stored) == 0 || json.Unmarshal(stored[0].Payload, &target) != nil || target.ID != change.RefersTo.ID {
 		return false, err

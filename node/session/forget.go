@@ -46,7 +46,7 @@ func (s *Session) ForgetPerson(ctx context.Context, who string) error {
 }
 
 func (s *Session) forget(names []string) error {
-	err := s.account.ForgetPerson(s.ctx, names, s.engine.Drop)
+	err := s.stores.Purge.ForgetPerson(s.ctx, names, s.engine.Drop)
 	if err != nil {
 		return err
 	}

@@ -70,7 +70,7 @@ func (s *Session) storedForm(ctx context.Context, number string) (string, error)
 	if phone, ok := s.desk.Form(number); ok {
 		return phone, nil
 	}
-	phone, err := s.account.KnownForm(ctx, number)
+	phone, err := s.stores.Forms.KnownForm(ctx, number)
 	if phone != "" {
 		s.desk.PutForm(number, phone)
 	}

@@ -63,7 +63,7 @@ func (s *Session) create(ctx context.Context, c *account.CreateGroup, m *members
 	}
 	group, row, err := groupchat.ReadCreated(answer)
 	if err == nil {
-		err = s.account.PutResult(ctx, request.send.Key, group.String())
+		err = s.stores.Groups.PutResult(ctx, request.send.Key, group.String())
 	}
 	if err != nil && !ofOwnership(err) {
 		err = fmt.Errorf("%w: the group was created: %w", ownership.ErrUnknownOutcome, err)

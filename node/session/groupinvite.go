@@ -51,7 +51,7 @@ func (s *Session) findInvitations(ctx context.Context, key, group string, result
 		if results[i].Reason != groupchat.Unknown {
 			continue
 		}
-		sent, ok, err := s.account.StoredSend(ctx, invitationOf(results[i], group)+", "+key)
+		sent, ok, err := s.stores.Groups.StoredSend(ctx, invitationOf(results[i], group)+", "+key)
 		if err != nil {
 			return err
 		}

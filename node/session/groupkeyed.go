@@ -40,7 +40,7 @@ func (k *keyed) find(ctx context.Context, key string, hash [32]byte) (err error)
 		}
 		key = k.body.keys[0]
 	}
-	if k.send, k.stands, err = k.account.StoredSend(ctx, key); err != nil {
+	if k.send, k.stands, err = k.stores.Groups.StoredSend(ctx, key); err != nil {
 		return err
 	}
 	if k.stands && k.send.BodyHash != hash {
@@ -57,7 +57,7 @@ func (k *keyed) store(ctx context.Context) error {
 	if k.stored {
 		return nil
 	}
-	err := k.account.PutRequest(ctx, k.send)
+	err := k.stores.Groups.PutRequest(ctx, k.send)
 	k.stored = err == nil
 	return err
 }
@@ -65,7 +65,7 @@ func (k *keyed) store(ctx context.Context) error {
 // end ends the request with the error that its caller gets.
 func (k *keyed) end(err error) {
 	if err == nil && k.stored && !k.send.Done {
-		k.account.Finish(k.send.Key, time.Now())
+		k.stores.Groups.Finish(k.send.Key, time.Now())
 	}
 	if k.body != nil {
 		k.bodies.end(k.body, k.stored, err)

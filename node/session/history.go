@@ -69,7 +69,7 @@ func (s *Session) announced(link context.Context, info *types.MessageInfo, piece
 		return true
 	}
 	if !s.stored(func() error {
-		return s.account.PutPiece(link, account.Piece{ID: info.ID, Turn: turn, Announcement: text})
+		return s.stores.History.PutPiece(link, account.Piece{ID: info.ID, Turn: turn, Announcement: text})
 	}) {
 		return false
 	}
@@ -137,7 +137,7 @@ func (s *Session) endPieces() {
 func (s *Session) takeAll(link context.Context, client *whatsmeow.Client) bool {
 	complete := true
 	for last := []byte(nil); ; {
-		key, text, err := s.account.NextPiece(link, last)
+		key, text, err := s.stores.History.NextPiece(link, last)
 		if err != nil {
 			return false // the store has logged it
 		}
@@ -161,7 +161,7 @@ func (s *Session) takeAll(link context.Context, client *whatsmeow.Client) bool {
 		if err != nil {
 			s.log.Warn("a piece of the account's history was not taken, or not all of it", "piece", kind, "err", err)
 		}
-		if err := s.account.TookPiece(link, key); err != nil {
+		if err := s.stores.History.TookPiece(link, key); err != nil {
 			return false
 		}
 	}

@@ -35,7 +35,7 @@ const (
 // salt from which whatsmeow derives missing tokens, the timers of chats, and message secrets. Messages become events
 // only if the account's settings say so.
 func (s *Session) readPiece(ctx context.Context, client *whatsmeow.Client, piece *waE2E.HistorySyncNotification, in io.Reader) error {
-	l := &learned{ctx: ctx, device: client.Store, account: s.account}
+	l := &learned{ctx: ctx, device: client.Store, account: s.stores.History}
 	l.reset()
 	take := history.Taker{
 		Own:   client.Store.GetJID().ToNonAD(),
@@ -51,7 +51,7 @@ func (s *Session) readPiece(ctx context.Context, client *whatsmeow.Client, piece
 	}
 	var old latest
 	kind := piece.GetSyncType()
-	if s.account.Settings().History == account.HistoryRecent &&
+	if s.stores.Settings.Settings().History == account.HistoryRecent &&
 		(kind == waE2E.HistorySyncType_INITIAL_BOOTSTRAP || kind == waE2E.HistorySyncType_RECENT) {
 		take.Message = func(chat types.JID, m *waWeb.WebMessageInfo) error {
 			if read, err := client.ParseWebMessage(chat, m); err == nil && read.Message != nil && !isPublic(chat) {
@@ -104,7 +104,7 @@ func (s *Session) storeOld(ctx context.Context, client *whatsmeow.Client, old la
 type learned struct {
 	ctx     context.Context
 	device  *wastore.Device
-	account Account
+	account HistoryStore
 	pairs   []wastore.LIDMapping
 	names   map[types.JID]string
 	tokens  map[types.JID]wastore.PrivacyToken

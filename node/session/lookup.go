@@ -156,7 +156,7 @@ func (s *Session) sentBefore(ctx context.Context, m *account.Message, why error)
 	if ofOwnership(why) || errors.Is(why, account.ErrStoreUnavailable) {
 		return account.Sent{}, why
 	}
-	standing, ok, err := s.account.StoredSend(ctx, m.Key)
+	standing, ok, err := s.stores.Sends.StoredSend(ctx, m.Key)
 	switch {
 	case err != nil || !ok:
 		return account.Sent{}, why
@@ -174,7 +174,7 @@ func (s *Session) sentBefore(ctx context.Context, m *account.Message, why error)
 func (s *Session) doubt(asked, known types.JID) {
 	s.desk.Drop(asked.User)
 	if asked != known {
-		if err := s.account.PutForm(s.ctx, asked.User, ""); err != nil {
+		if err := s.stores.Forms.PutForm(s.ctx, asked.User, ""); err != nil {
 			s.log.Warn("the form of a number is not forgotten", "err", err)
 		}
 	}
@@ -241,7 +241,7 @@ func (l line) Keep(ctx context.Context, found map[string]lookup.Person) error {
 	}
 	for asked, p := range found {
 		if asked != p.Phone {
-			if err := l.account.PutForm(ctx, asked, p.Phone); err != nil {
+			if err := l.stores.Forms.PutForm(ctx, asked, p.Phone); err != nil {
 				return err
 			}
 		}

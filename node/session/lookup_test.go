@@ -63,7 +63,10 @@ func TestLookupAfterAnotherPairing(t *testing.T) {
 	if _, err := s.Send(t.Context(), message("a", "a")); !errors.As(err, new(*account.ThrottledError)) {
 		t.Fatal(err)
 	}
-	locked := func() bool { limits, _ := s.account.ChatLimits(t.Context()); return !limits[account.ChatLock].IsZero() }
+	locked := func() bool {
+		limits, _ := s.stores.ChatLimits.ChatLimits(t.Context())
+		return !limits[account.ChatLock].IsZero()
+	}
 	w.announceLock(true, time.Now().Add(time.Hour))
 	w.eventually("the lock is known", locked)
 	if _, err := s.Logout(t.Context()); err != nil {

@@ -21,7 +21,7 @@ import (
 	"session-manager/node/lib/notify"
 )
 
-// memory is an Account on whatsmeow's own store, without fences. Messages and events stay in memory.
+// memory implements Store on whatsmeow's own store, without fences. Messages and events stay in memory.
 type memory struct {
 	container *sqlstore.Container
 	db        *sql.DB

@@ -20,7 +20,7 @@ type messageState struct {
 // stateOf reads the edits and deletions of a stored message. A change sent through the API counts only once WhatsApp has acknowledged it:
 // its event is stored before it is sent, and a caller must be able to repeat a change that failed.
 func (s *Session) stateOf(ctx context.Context, who payload.People, chat types.JID, m *earlier) (state messageState, err error) {
-	events, err := s.account.Changes(ctx, m.id, m.sequence)
+	events, err := s.stores.Messages.Changes(ctx, m.id, m.sequence)
 	if err != nil {
 		return state, err
 	}
@@ -36,7 +36,7 @@ func (s *Session) stateOf(ctx context.Context, who payload.People, chat types.JI
 	}
 	var acks map[string]account.Ack
 	if len(sent) > 0 {
-		if acks, err = s.account.Acks(ctx, sent...); err != nil {
+		if acks, err = s.stores.Messages.Acks(ctx, sent...); err != nil {
 			return state, err
 		}
 	}

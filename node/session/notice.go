@@ -46,12 +46,12 @@ func (s *Session) notice(link context.Context, client *whatsmeow.Client, event a
 	case *events.MediaRetry:
 		s.uploads.answer(e)
 	case *events.ChatPresence:
-		s.account.Announce(account.EventPresence, payload.Typing(e, who))
+		s.stores.Events.Announce(account.EventPresence, payload.Typing(e, who))
 	case *events.Presence:
-		s.account.Announce(account.EventPresence, payload.Online(e, who))
+		s.stores.Events.Announce(account.EventPresence, payload.Online(e, who))
 	}
 	for _, one := range news {
-		if !s.stored(func() error { return s.account.Put(link, one.Name, one.At, one.Payload) }) {
+		if !s.stored(func() error { return s.stores.Events.Put(link, one.Name, one.At, one.Payload) }) {
 			return false
 		}
 	}

@@ -40,7 +40,7 @@ func (d *delivery) continueNumbering(ctx context.Context) error {
 	if at < 0 {
 		return nil
 	}
-	switch stored, err := d.account.Choices(ctx, d.send.MessageID); {
+	switch stored, err := d.stores.Sends.Choices(ctx, d.send.MessageID); {
 	case err != nil:
 		return err
 	case stored != nil: // a retry
@@ -68,7 +68,7 @@ func (d *delivery) openButtons(ctx context.Context, age time.Duration) (*payload
 		return nil, account.ErrNotReady
 	}
 	chat := addressesOf(people(ctx, client), d.to, types.EmptyJID)
-	events, err := d.account.RecentMessages(ctx, age, chat...)
+	events, err := d.stores.Sends.RecentMessages(ctx, age, chat...)
 	if err != nil {
 		return nil, err
 	}
@@ -109,7 +109,7 @@ type question struct {
 // readQuestion returns the question whose last part is a message. It has no options if the message offers none.
 func (s *Session) readQuestion(ctx context.Context, id string) (q question, err error) {
 	for id != "" && len(q.Options) < maxSharedOptions {
-		part, err := s.account.Choices(ctx, id)
+		part, err := s.stores.Sends.Choices(ctx, id)
 		if err != nil || part == nil {
 			return q, err
 		}

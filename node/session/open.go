@@ -206,7 +206,7 @@ func (s *Session) isRepeated(ctx context.Context, m *account.Message) (bool, err
 	if autokey.Is(m.Key) {
 		return s.bodies.isOpen(m.Key, m.BodyHash), nil
 	}
-	_, ok, err := s.account.StoredSend(ctx, m.Key)
+	_, ok, err := s.stores.Sends.StoredSend(ctx, m.Key)
 	return ok, err
 }
 
@@ -245,6 +245,6 @@ func (o *openBodies) sweep(now time.Time) {
 // report may come at any time, even before this session has read the store.
 func (s *Session) Answered(key string) {
 	if stored, ok := s.bodies.report(key); ok {
-		s.account.Told(stored)
+		s.stores.Sends.Told(stored)
 	}
 }

@@ -70,16 +70,16 @@ func (s *Session) Restart(ctx context.Context) error {
 	}
 	defer done()
 	now := s.peek()
-	if err := s.account.Desire(ctx, account.Running); err != nil {
+	if err := s.stores.State.Desire(ctx, account.Running); err != nil {
 		return err
 	}
 	if now.Restriction.Code != 0 || now.Stopped { // a stopped session does not show its restriction
-		if err := s.account.Lift(s.ctx); err != nil {
+		if err := s.stores.State.Lift(s.ctx); err != nil {
 			return err
 		}
 	}
 	if now.LastError.Code == lifecycle.CodeCrashed || now.Stopped {
-		if err := s.account.EndRest(s.ctx); err != nil {
+		if err := s.stores.State.EndRest(s.ctx); err != nil {
 			return err
 		}
 	}
@@ -95,7 +95,7 @@ func (s *Session) Start(ctx context.Context) error {
 	}
 	defer done()
 	wasStopped := s.peek().Stopped
-	if err := s.account.Desire(ctx, account.Running); err != nil { // a Halt may have been stored without an answer
+	if err := s.stores.State.Desire(ctx, account.Running); err != nil { // a Halt may have been stored without an answer
 		return err
 	}
 	if wasStopped {
@@ -111,7 +111,7 @@ func (s *Session) Halt(ctx context.Context) error {
 		return err
 	}
 	defer done()
-	if err := s.account.Desire(ctx, account.Stopped); err != nil { // though it is stopped: a Start may have been stored without an answer
+	if err := s.stores.State.Desire(ctx, account.Stopped); err != nil { // though it is stopped: a Start may have been stored without an answer
 		return err
 	}
 	s.step(lifecycle.Halt{})
@@ -137,7 +137,7 @@ func (s *Session) Logout(ctx context.Context) (confirmed bool, err error) {
 		return !s.peek().Unconfirmed, nil
 	}
 	if s.peek().LastError.Code == lifecycle.CodeCrashed { // who pairs it again need not wait
-		if err := s.account.EndRest(ctx); err != nil {
+		if err := s.stores.State.EndRest(ctx); err != nil {
 			return false, err
 		}
 	}
@@ -187,8 +187,8 @@ func (s *Session) isLinked() bool {
 // the caller halts it again: what is stored stays, so that it is stopped for its next owner too, whatever happens here.
 func (s *Session) logOut(ctx context.Context) error {
 	if s.peek().Stopped {
-		s.account.Leave(true)
-		defer s.account.Leave(false)
+		s.stores.Device.Leave(true)
+		defer s.stores.Device.Leave(false)
 		s.step(lifecycle.Restart{})
 	}
 	timer := time.NewTimer(unlinkTime)
@@ -247,7 +247,7 @@ func (s *Session) Delete(ctx context.Context) (confirmed bool, err error) {
 		return false, err
 	}
 	defer done()
-	if err := s.account.Answers(ctx); err != nil {
+	if err := s.stores.Fence.Answers(ctx); err != nil {
 		return false, err
 	}
 	confirmed = !s.peek().Unconfirmed
@@ -259,7 +259,7 @@ func (s *Session) Delete(ctx context.Context) (confirmed bool, err error) {
 		}
 	}
 	for {
-		err := s.account.Desire(ctx, account.Deleted)
+		err := s.stores.State.Desire(ctx, account.Deleted)
 		if err == nil {
 			// A write that is cut off by the session's end may come after the deletion.
 			told := make(chan struct{})

@@ -28,7 +28,7 @@ type shown struct {
 // last, so introduce goes on until it has sent what holds now. A new device has no name before its phone has shared the settings.
 func (s *Session) introduce(link context.Context, client *whatsmeow.Client) {
 	for sent := (shown{}); ; {
-		now := shown{online: s.account.Settings().Online}
+		now := shown{online: s.stores.Settings.Settings().Online}
 		s.mu.Lock()
 		now.name = s.name
 		s.mu.Unlock()
@@ -116,7 +116,7 @@ func (s *Session) knownAs(ctx context.Context, client *whatsmeow.Client, person 
 // nextWatched returns a person whose subscription is to begin or to end on this connection, and notes that it does; "": there is none.
 func (s *Session) nextWatched(link context.Context) (person string, begins bool) {
 	var wanted []string
-	if set := s.account.Settings(); set.Online {
+	if set := s.stores.Settings.Settings(); set.Online {
 		wanted = strings.Fields(set.Watched)
 	}
 	s.mu.Lock()

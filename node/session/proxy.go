@@ -125,7 +125,7 @@ func (e *Engine) transport(through string, isTrusted bool) (http.RoundTripper, e
 // way is an account's HTTP transport to WhatsApp. It follows the proxy setting as it changes.
 type way struct {
 	engine  *Engine
-	account Account
+	account SettingsStore
 
 	mu        sync.Mutex // guards what follows
 	proxy     string

@@ -117,7 +117,7 @@ func (s *Session) quotedFile(ctx context.Context, of *earlier, caption string, m
 	if !of.mine && of.stored.LID != nil {
 		senders = append(senders, *of.stored.LID)
 	}
-	record, ok, err := s.account.File(ctx, of.id, senders...)
+	record, ok, err := s.stores.Messages.File(ctx, of.id, senders...)
 	if err != nil {
 		return nil, err
 	}

@@ -43,7 +43,7 @@ func TestRule8ReachOfWhatsApp(t *testing.T) {
 // An account with its own proxy doesn't depend on the node's connection.
 func TestHasOwnWay(t *testing.T) {
 	stored := newMemory(t)
-	s := &Session{account: stored}
+	s := &Session{stores: storeOf(stored)}
 	if s.HasOwnWay() {
 		t.Error("without a proxy")
 	}

@@ -202,7 +202,7 @@ func (s *Session) unreadable(link context.Context, client *whatsmeow.Client, e *
 
 // put stores the event of a message. It returns false if WhatsApp must deliver the message again.
 func (s *Session) put(link context.Context, info *types.MessageInfo, event string, p *payload.Message, message []byte) bool {
-	return s.stored(func() error { return s.account.PutIncoming(link, incomingOf(info, event, p, message)) })
+	return s.stored(func() error { return s.stores.Incoming.PutIncoming(link, incomingOf(info, event, p, message)) })
 }
 
 // incomingOf returns the event of a message in the form that the store takes.

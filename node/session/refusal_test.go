@@ -203,7 +203,7 @@ func TestFaultA11CodesOfErrorAcks(t *testing.T) {
 	for _, active := range []bool{true, false} {
 		w.announceLock(active, until)
 		w.eventually("the lock is known", func() bool {
-			limits, _ := s.account.ChatLimits(t.Context())
+			limits, _ := s.stores.ChatLimits.ChatLimits(t.Context())
 			return limits[account.ChatLock].IsZero() != active
 		})
 		if err := w.emu.SetFault(fault.Fault{Kind: fault.Nack, Number: mine, Code: 463, Count: 1}); err != nil {

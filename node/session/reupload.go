@@ -83,16 +83,16 @@ func (s *Session) askPhone(c *account.Reupload) error {
 	if f.Message, err = proto.Marshal(&m); err != nil {
 		return err
 	}
-	return s.account.PutFile(ctx, f)
+	return s.stores.Files.PutFile(ctx, f)
 }
 
 // recorded returns where the file of a message is.
 func (s *Session) recorded(ctx context.Context, id, sender string) (account.FileRecord, error) {
-	f, ok, err := s.account.File(ctx, id, sender)
+	f, ok, err := s.stores.Files.File(ctx, id, sender)
 	if ok || err != nil {
 		return f, err
 	}
-	found, err := s.account.Messages(ctx, id, sender)
+	found, err := s.stores.Files.Messages(ctx, id, sender)
 	if err != nil {
 		return f, err
 	}

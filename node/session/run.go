@@ -96,7 +96,7 @@ func (s *Session) wait(w lifecycle.Wait) lifecycle.Event {
 
 // delete deletes the stored device, and stores the restriction that is the reason, if any.
 func (s *Session) delete(why account.Restriction) lifecycle.Event {
-	err := s.account.Forget(s.ctx, why)
+	err := s.stores.Device.Forget(s.ctx, why)
 	switch {
 	case err == nil:
 		if why.Code != 0 {

@@ -171,7 +171,7 @@ func (d *delivery) run(ctx context.Context) (account.Sent, error) {
 		d.stored = d.stored || t.stored || t.stands
 		switch {
 		case t.err == nil:
-			d.account.Finish(d.send.Key, t.sent.Timestamp)
+			d.stores.Sends.Finish(d.send.Key, t.sent.Timestamp)
 			d.settled(t, d.send.MessageID, nil)
 			return t.sent, nil
 		case t.stands:
@@ -223,7 +223,7 @@ func (s *Session) transmit(to types.JID, says *waE2E.Message, send account.Send,
 	defer cancel()
 	ctx, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
-	ctx = s.account.OnFailure(ctx, fail)
+	ctx = s.stores.Fence.OnFailure(ctx, fail)
 	t := transmission{client: client, to: to, who: people(ctx, client)}
 	t.who.Site = s.engine.cfg.PublicURL
 	var response whatsmeow.SendResponse
@@ -234,10 +234,10 @@ func (s *Session) transmit(to types.JID, says *waE2E.Message, send account.Send,
 		}
 		message := onceMore(says)
 		copy(send.Chat[:], addressesOf(t.who, t.to, types.EmptyJID))
-		disappear(message, s.account.Timer(send.Chat[:]...))
+		disappear(message, s.stores.Timers.Timer(send.Chat[:]...))
 		name, event := payload.Sent(send.MessageID, t.to, message, begun, t.who, send.Remarks)
 		send.EventName, send.Event = name, string(event)
-		sending, ended := s.account.Sending(ctx, send, reserve)
+		sending, ended := s.stores.Ratchets.Sending(ctx, send, reserve)
 		defer func() { addresses, t.stands = ended() }()
 		sending = keepSecret(sending, client, message, send.MessageID)
 		response, err = client.SendMessage(sending, t.to, message,
@@ -362,7 +362,7 @@ func (s *Session) acknowledged(who payload.People, chat, alt types.JID, r accoun
 	if other.LID != nil {
 		r.LID = *other.LID
 	}
-	s.account.Receipt(r)
+	s.stores.Sends.Receipt(r)
 }
 
 // onBehalf runs a call of whatsmeow on a caller's goroutine, under the session's labels, which the goroutines that

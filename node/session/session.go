@@ -26,11 +26,11 @@ import (
 
 // Session is one running account.
 type Session struct {
-	engine  *Engine
-	hold    *ownership.Hold
-	account Account
-	http    *http.Client // the account's way to WhatsApp
-	log     *slog.Logger
+	engine *Engine
+	hold   *ownership.Hold
+	stores Store
+	http   *http.Client // the account's way to WhatsApp
+	log    *slog.Logger
 
 	labels   context.Context // of goroutines that run on the cliente's behalf
 	ctx      context.Context // of the connection and all writes; a child of the hold's
@@ -51,7 +51,7 @@ type Session struct {
 
 	client   *whatsmeow.Client // owned by run; sends read it as sender
 	closing  closingReason     // owned by run: why WhatsApp ends the client's connection
-	returned <-chan struct{}   // owned by run: Account.Returned, as of the last look into the store
+	returned <-chan struct{}   // owned by run: FenceStore.Returned, as of the last look into the store
 	news     lograte.Lines     // what has been logged of the session
 
 	handedOff  atomic.Bool    // the session has confirmed the passkey of the last pairing by itself
@@ -91,9 +91,9 @@ type Session struct {
 }
 
 // Start runs a session under the ownership until Stop, the ownership's end, or ErrPairingExpired.
-func (e *Engine) Start(hold *ownership.Hold, stored Account) *Session {
+func (e *Engine) Start(hold *ownership.Hold, stored Store) *Session {
 	s := &Session{
-		engine: e, hold: hold, account: stored, log: e.log.With("cliente", hold.Cliente()),
+		engine: e, hold: hold, stores: stored, log: e.log.With("cliente", hold.Cliente()),
 		events: make(chan any, 16), proceed: make(chan struct{}, 1), sending: make(chan struct{}, 1), quit: make(chan struct{}),
 		ordering: make(chan struct{}, 1), changing: make(chan struct{}, 1),
 		machine: lifecycle.New(time.Now(), e.cfg.MaxReconnections), changed: make(chan struct{}), idle: make(chan struct{}),
@@ -101,7 +101,7 @@ func (e *Engine) Start(hold *ownership.Hold, stored Account) *Session {
 	s.desk = lookup.NewDesk(e.numbers, line{s})
 	s.lister = groupchat.NewLister(groupLine{s}, e.rosters)
 	s.pieces.more = make(chan struct{}, 1)
-	s.http = &http.Client{Transport: &way{engine: e, account: stored}}
+	s.http = &http.Client{Transport: &way{engine: e, account: stored.Settings}}
 	s.labels = labelled(hold.Cliente().String())
 	s.ended, s.finish = context.WithCancel(context.Background())
 	s.ctx, s.cancel = context.WithCancelCause(hold.Context())
@@ -217,7 +217,7 @@ func (s *Session) end(err error) {
 	s.endTelling()
 	s.endPieces()
 	s.lister.Reset()
-	s.account.Quiesce()
+	s.stores.Fence.Quiesce()
 	if took := time.Since(begun); took > s.engine.cfg.Timing.Stop {
 		s.engine.metrics.slowStops.Inc()
 		s.log.Warn("session took long to end", "took", took.String())

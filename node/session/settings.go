@@ -18,7 +18,7 @@ import (
 // device's name from the next pairing on; presence at once. An account that did not get to WhatsApp by its former proxy tries
 // again at once.
 func (s *Session) ReadSettings(ctx context.Context) error {
-	if _, err := s.account.ReadSettings(ctx); err != nil {
+	if _, err := s.stores.Settings.ReadSettings(ctx); err != nil {
 		return err
 	}
 	s.heedPresence()
@@ -50,7 +50,7 @@ func props(set account.Settings) []byte {
 
 // markRead tells the sender that a message was read, where the account's settings want that.
 func (s *Session) markRead(ctx context.Context, client *whatsmeow.Client, info *types.MessageInfo) {
-	if !s.account.Settings().MarkRead || info.IsFromMe {
+	if !s.stores.Settings.Settings().MarkRead || info.IsFromMe {
 		return
 	}
 	if err := client.MarkRead(ctx, []types.MessageID{info.ID}, time.Now(), info.Chat, info.Sender); err != nil {

@@ -21,7 +21,7 @@ func (s *Session) Snapshot() account.Snapshot {
 }
 
 // Written returns when the store has the present snapshot, so that any node can answer with it, or when ctx has ended.
-func (s *Session) Written(ctx context.Context) { s.account.Written(ctx) }
+func (s *Session) Written(ctx context.Context) { s.stores.State.Written(ctx) }
 
 // peek returns the snapshot for internal use. It doesn't count as seen by a caller.
 func (s *Session) peek() account.Snapshot {
@@ -55,14 +55,14 @@ func (s *Session) stepAt(now time.Time, event lifecycle.Event) []lifecycle.Effec
 	}
 	s.countOutdated(before, after)
 	if after.QR != "" && after.QR != before.QR {
-		s.account.Announce(account.EventQR, payload.QR(after.QR, after.QRExpires))
+		s.stores.Events.Announce(account.EventQR, payload.QR(after.QR, after.QRExpires))
 	}
 	switch e := event.(type) { // in any state: subscribers may have no other way to learn of it
 	case lifecycle.PasskeyAsked:
-		s.account.Announce(account.EventPasskey, payload.Passkey(account.StageChallenge, e.Request, ""))
+		s.stores.Events.Announce(account.EventPasskey, payload.Passkey(account.StageChallenge, e.Request, ""))
 	case lifecycle.PasskeyTaken:
 		if e.Code != "" {
-			s.account.Announce(account.EventPasskey, payload.Passkey(account.StageConfirm, "", e.Code))
+			s.stores.Events.Announce(account.EventPasskey, payload.Passkey(account.StageConfirm, "", e.Code))
 		}
 	}
 	return effects
@@ -94,7 +94,7 @@ func (s *Session) stepLocked(now time.Time, event lifecycle.Event) (before, afte
 		s.changed = make(chan struct{})
 	}
 	if after != before && !after.Pending {
-		s.account.Tell(after)
+		s.stores.State.Tell(after)
 	}
 	s.publishLocked(now, after)
 	return before, after, effects
@@ -331,5 +331,5 @@ func (s *Session) checkPace(m *account.Message) error {
 // leastPause returns the minimum pause between two new messages: the longer one of the account's and the node's
 // setting. The actual pause is up to half as long again, at random.
 func (s *Session) leastPause() time.Duration {
-	return max(s.engine.cfg.SendPace, time.Duration(s.account.Settings().SendPace)*time.Millisecond)
+	return max(s.engine.cfg.SendPace, time.Duration(s.stores.Settings.Settings().SendPace)*time.Millisecond)
 }

@@ -28,7 +28,7 @@ func (s *Session) recall(device *wastore.Device, err error) {
 	if errors.Is(err, account.ErrStoreUnavailable) {
 		return
 	}
-	state := s.account.LastStatus()
+	state := s.stores.Device.LastStatus()
 	if state == "" && err == nil && device.ID != nil {
 		state = account.Ready // the log no longer has the event
 	}
@@ -38,7 +38,7 @@ func (s *Session) recall(device *wastore.Device, err error) {
 		s.told.last, s.told.loaded = state, true
 	}
 	s.mu.Unlock()
-	if last := s.account.Last(); isFirst {
+	if last := s.stores.Device.Last(); isFirst {
 		s.step(lifecycle.Recalled{
 			OfflineSince: last.LastOnline(), Unlinked: last.Unlinked, LastPhone: last.LastPhone, Fetches: last.Fetches,
 		})
@@ -89,10 +89,10 @@ func (s *Session) publishStates() {
 // publishState stores the event of one state, after a session.restriction if WhatsApp has banned or locked the account.
 // It returns false if the store failed, which the store has logged.
 func (s *Session) publishState(at time.Time, now account.Snapshot, previous account.State) bool {
-	if now.State == account.DisconnectedBanned && s.account.Put(s.ctx, account.EventRestriction, at, s.restriction(now)) != nil {
+	if now.State == account.DisconnectedBanned && s.stores.Events.Put(s.ctx, account.EventRestriction, at, s.restriction(now)) != nil {
 		return false
 	}
-	if s.account.Put(s.ctx, account.EventStatus, at, payload.Status(now, previous)) != nil {
+	if s.stores.Events.Put(s.ctx, account.EventStatus, at, payload.Status(now, previous)) != nil {
 		return false // the retry repeats the restriction
 	}
 	s.mu.Lock()

@@ -39,7 +39,7 @@ func (s *Session) Upload(ctx context.Context, c *account.Upload) error {
 	if !ok {
 		return fmt.Errorf("%w: the media hosts have not said where it is", account.ErrUploadFailed)
 	}
-	return s.account.PutFile(ctx, f)
+	return s.stores.Files.PutFile(ctx, f)
 }
 
 // composeStoredFile builds a message with the file of a media ID. It is uploaded again to be sent as another type, or if WhatsApp may
@@ -51,7 +51,7 @@ func (s *Session) composeStoredFile(
 	if !ok || id.Cliente != s.hold.Cliente() {
 		return nil, account.ErrNoFile
 	}
-	of, err := s.account.FileOf(ctx, id)
+	of, err := s.stores.Files.FileOf(ctx, id)
 	if err != nil {
 		return nil, err
 	}
@@ -97,7 +97,7 @@ func (s *Session) composeStoredFile(
 
 // fetchStored gets a file from WhatsApp. One that it has deleted is asked from the phone, which doesn't have uploads.
 func (s *Session) fetchStored(ctx context.Context, f account.FileRecord, isUpload bool) (*account.Received, error) {
-	content, err := s.engine.Fetch(ctx, s.hold.Cliente(), s.account.Settings(), f.Message)
+	content, err := s.engine.Fetch(ctx, s.hold.Cliente(), s.stores.Settings.Settings(), f.Message)
 	gone, ok := errors.AsType[*account.GoneError](err)
 	if !ok || isUpload {
 		return content, err
@@ -108,5 +108,5 @@ func (s *Session) fetchStored(ctx context.Context, f account.FileRecord, isUploa
 	if f, err = s.recorded(ctx, f.MessageID, f.Sender); err != nil {
 		return nil, err
 	}
-	return s.engine.Fetch(ctx, s.hold.Cliente(), s.account.Settings(), f.Message)
+	return s.engine.Fetch(ctx, s.hold.Cliente(), s.stores.Settings.Settings(), f.Message)
 }

@@ -47,7 +47,7 @@ func (w *world) twoTenants() (ours, theirs tenant) {
 		_, _, err := db.Raise(w.t.Context(), c, hold.Token(), nil)
 		w.must(err)
 		stored := db.Account(hold, nil)
-		s := w.engine.Start(hold, stored)
+		s := w.engine.Start(hold, storeOf(stored))
 		w.t.Cleanup(func() {
 			s.Stop(ownership.ErrReleased)
 			<-s.Done()

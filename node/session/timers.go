@@ -97,8 +97,8 @@ func (s *Session) recallTimer(ctx context.Context, who types.JID, seconds uint32
 
 // keepTimer stores a chat's timer if it has changed. It returns false if the store failed.
 func (s *Session) keepTimer(ctx context.Context, t account.Timer, chat ...string) bool {
-	if known := s.account.Timer(chat...); known.Seconds == t.Seconds || t.SetAt.Before(known.SetAt) {
+	if known := s.stores.Timers.Timer(chat...); known.Seconds == t.Seconds || t.SetAt.Before(known.SetAt) {
 		return true
 	}
-	return s.stored(func() error { return s.account.PutTimer(ctx, chat[0], t) })
+	return s.stored(func() error { return s.stores.Timers.PutTimer(ctx, chat[0], t) })
 }

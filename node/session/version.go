@@ -99,7 +99,7 @@ func (s *Session) await(c <-chan struct{}, limit time.Duration) error {
 
 // clientPayload returns the login payload, and records the version in it.
 func (s *Session) clientPayload(device *wastore.Device) *waWa6.ClientPayload {
-	p := s.engine.payload(device, s.account.Settings())
+	p := s.engine.payload(device, s.stores.Settings.Settings())
 	v := p.GetUserAgent().GetAppVersion()
 	s.mu.Lock()
 	defer s.mu.Unlock()

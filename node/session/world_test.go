@@ -66,14 +66,14 @@ func newHold(c ownership.Cliente) *ownership.Hold {
 	return ownership.NewHold(context.Background(), c, ownership.Token{Generation: 1, Revision: 1}, lease)
 }
 
-func (w *world) start(m Account) *Session {
+func (w *world) start(m fullStore) *Session {
 	s, _ := w.startHeld(m)
 	return s
 }
 
-func (w *world) startHeld(m Account) (*Session, *ownership.Hold) {
+func (w *world) startHeld(m fullStore) (*Session, *ownership.Hold) {
 	hold := newHold(51)
-	s := w.engine.Start(hold, m)
+	s := w.engine.Start(hold, storeOf(m))
 	w.t.Cleanup(func() {
 		s.Stop(ownership.ErrReleased)
 		select {
@@ -148,5 +148,50 @@ func (w *world) eventually(what string, ok func() bool) {
 		if time.Now().After(deadline) {
 			w.t.Fatalf("waited in vain: %s", what)
 		}
+	}
+}
+
+// fullStore is a fake that serves every part of a session.
+type fullStore interface {
+	FenceStore
+	DeviceStore
+	StateStore
+	SettingsStore
+	EventStore
+	ChatLimitStore
+	FormStore
+	TimerStore
+	FileStore
+	MessageStore
+	SendStore
+	RatchetStore
+	GroupStore
+	AddressBookStore
+	PurgeStore
+	IncomingStore
+	CallStore
+	HistoryStore
+}
+
+func storeOf(m fullStore) Store {
+	return Store{
+		Fence:       m,
+		Device:      m,
+		State:       m,
+		Settings:    m,
+		Events:      m,
+		ChatLimits:  m,
+		Forms:       m,
+		Timers:      m,
+		Files:       m,
+		Messages:    m,
+		Sends:       m,
+		Ratchets:    m,
+		Groups:      m,
+		AddressBook: m,
+		Purge:       m,
+		Incoming:    m,
+		Calls:       m,
+		History:     m,
 	}
 }

@@ -19,7 +19,7 @@ func (a *assembly) start(hold *ownership.Hold) claims.Session {
 	feed.Attach(log)
 	post.Attach(log)
 	if !a.errands.take(hold.Cliente()) {
-		return posted{a.engine.Start(hold, log), post}
+		return posted{a.engine.Start(hold, sessionStore(log)), post}
 	}
 	return posted{startErrand(hold, log, func(ctx context.Context) (bool, error) {
 		left, err := a.store.Backlog(ctx, hold.Cliente())

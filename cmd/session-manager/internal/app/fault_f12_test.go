@@ -180,7 +180,7 @@ func TestFaultF12FirstSend(t *testing.T) {
 			t.Fatal(err)
 		}
 		hold := ownership.NewHold(context.Background(), 51, token, ownership.NewLease(1, time.Now(), time.Hour, time.Second))
-		one := engine.Start(hold, s.Account(hold, nil))
+		one := engine.Start(hold, sessionStore(s.Account(hold, nil)))
 		return one, func() {
 			one.Stop(ownership.ErrReleased)
 			<-one.Done()

@@ -89,7 +89,7 @@ func (w *phones) start() (s *session.Session, stop func()) {
 		w.t.Fatal(err)
 	}
 	hold := ownership.NewHold(context.Background(), 51, token, ownership.NewLease(1, time.Now(), time.Hour, time.Second))
-	s = w.engine.Start(hold, w.store.Account(hold, nil))
+	s = w.engine.Start(hold, sessionStore(w.store.Account(hold, nil)))
 	return s, func() {
 		s.Stop(ownership.ErrReleased)
 		<-s.Done()
