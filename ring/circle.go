@@ -9,7 +9,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 )
 
-// circle is the virtual nodes of all members, by their hashes.
+// circle holds the virtual nodes of all members, ordered by hash.
 type circle struct {
 	points  []point // sorted
 	members int
@@ -20,7 +20,7 @@ type point struct {
 	member uint16
 }
 
-// newCircle names virtual nodes as package consistent does: "index:member".
+// newCircle returns the circle for members. It names virtual nodes "index:member", as package consistent does.
 func newCircle(members []string) *circle {
 	c := &circle{points: make([]point, 0, len(members)*virtualNodes), members: len(members)}
 	var key []byte
@@ -39,8 +39,8 @@ func newCircle(members []string) *circle {
 	return c
 }
 
-// place gives each partition, in their order, to the first member at or after its start that has
-// less than limit of them. There must be room for all.
+// place assigns each partition, in order, to the first member at or after its start that has fewer than limit
+// partitions. The limit must leave room for all partitions.
 func (c *circle) place(starts []uint64, limit int) []uint16 {
 	owners := make([]uint16, len(starts))
 	loads := make([]int, c.members)
@@ -55,7 +55,7 @@ func (c *circle) place(starts []uint64, limit int) []uint16 {
 	return owners
 }
 
-// search is the index of the first point at or after a hash.
+// search returns the index of the first point at or after hash, wrapping around.
 func (c *circle) search(hash uint64) int {
 	return sort.Search(len(c.points), func(i int) bool { return c.points[i].hash >= hash }) % len(c.points)
 }

@@ -6,8 +6,8 @@ import (
 )
 
 const (
-	coarse      = 4093 // partitions (a prime) of a cluster of up to
-	coarseNodes = 40   // nodes
+	coarse      = 4093 // number of partitions (a prime) in a small cluster
+	coarseNodes = 40   // largest cluster that uses only those
 )
 
 type member string
@@ -18,8 +18,8 @@ type hasher struct{}
 
 func (hasher) Sum64(b []byte) uint64 { return xxhash.Sum64(b) }
 
-// placeCoarse has package consistent place the coarse partitions. It sorts all virtual nodes again
-// for each member: 5 ms for 40 of them, 4 s for 1,000.
+// placeCoarse places the coarse partitions with package consistent. That package re-sorts all virtual nodes for each
+// member, which takes 5 ms for 40 members and 4 s for 1,000.
 func placeCoarse(members []string) []uint16 { return placeConsistent(members, coarse) }
 
 func placeConsistent(names []string, partitions int) []uint16 {

@@ -7,7 +7,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-// ownStarts are those of so many partitions, each at its own place.
+// ownStarts returns the start of each partition at its own position.
 func ownStarts(partitions int) []uint64 {
 	starts := make([]uint64, partitions)
 	for p := range starts {
@@ -16,8 +16,8 @@ func ownStarts(partitions int) []uint64 {
 	return starts
 }
 
-// What a circle places is what package consistent places, whoever the members are.
-func TestCircleIsConsistent(t *testing.T) {
+// circle and package consistent produce the same placement for any members.
+func TestCircleMatchesPackageConsistent(t *testing.T) {
 	same := func(t rapid.TB, members []string, partitions int) {
 		got := newCircle(members).place(ownStarts(partitions), limit(partitions, len(members)))
 		if !slices.Equal(got, placeConsistent(members, partitions)) {
@@ -37,22 +37,22 @@ func TestCircleIsConsistent(t *testing.T) {
 	}
 }
 
-// Between the sizes at which the placement is consistent's, each fine partition goes from the
-// place of its coarse one to its own, and not too many at the same join.
-func TestFinePartitionsLeaveTheirCoarseOnesOneByOne(t *testing.T) {
+// Each fine partition moves from its coarse partition's position to its own at its threshold, and not too many share a
+// threshold.
+func TestFinePartitionsSplitOffGradually(t *testing.T) {
 	leave := make(map[int]int)
 	for q := range fine {
 		own := startOfPartition(q)
-		n := leavesAt(own)
+		n := splitThreshold(own)
 		leave[n]++
 		if n < coarseNodes || n >= fineNodes || startOf(q, n) != startOfPartition(q%coarse) || startOf(q, n+1) != own {
-			t.Fatalf("partition %d leaves at %d nodes, or not", q, n)
+			t.Fatalf("partition %d does not split off at its threshold %d", q, n)
 		}
 	}
 	for n, left := range leave {
-		// A join should take 1/n of all.
+		// A join should take 1/n of all partitions.
 		if share := float64(left) / fine * float64(n); share > 0.7 {
-			t.Errorf("with node %d as much as %.2f of its share leaves", n+1, share)
+			t.Errorf("at node %d, %.2f of its share splits off, want at most 0.7", n+1, share)
 		}
 	}
 }

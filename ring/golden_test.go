@@ -12,9 +12,8 @@ import (
 //go:embed testdata/placement.txt
 var golden string
 
-// Nodes of all releases run side by side while a cluster is upgraded: where they place must not
-// change, at least not in clusters of the sizes that exist.
-func TestPlacementStaysAsItWas(t *testing.T) {
+// Nodes of different releases run side by side during an upgrade, so the placement must not change.
+func TestPlacementMatchesGoldenFile(t *testing.T) {
 	for line := range strings.Lines(golden) {
 		if strings.HasPrefix(line, "#") {
 			continue
@@ -34,7 +33,7 @@ func TestPlacementStaysAsItWas(t *testing.T) {
 			_, _ = all.WriteString(owner + "\n")
 		}
 		if got += fmt.Sprintf(" %016x\n", all.Sum64()); got != line {
-			t.Errorf("placed differently\n%swas\n%s", got, line)
+			t.Errorf("placement changed: got\n%swant\n%s", got, line)
 		}
 	}
 }

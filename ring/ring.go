@@ -1,8 +1,8 @@
-// Package ring says which node should try first for a cliente: a pure function of the member
-// list. It decides nothing; ownership is decided in etcd (see node/ownership).
+// Package ring computes which node should try first to own an account, as a pure function of the member list. The
+// result is only a hint: etcd decides ownership (see node/ownership).
 //
-// Clientes fall into partitions by their hash, and each partition goes to a node by consistent
-// hashing with bounded loads: coarse.go for most clusters, fine.go for large ones.
+// Accounts are hashed into partitions, and partitions are assigned to nodes by consistent hashing with bounded loads.
+// Start reading at New. coarse.go handles clusters of up to 40 nodes, and fine.go larger ones.
 package ring
 
 import (
@@ -12,21 +12,24 @@ import (
 	"github.com/cespare/xxhash/v2"
 )
 
-// The parameters were measured (bench/measure/placement). All nodes of a cluster must use the same ones.
+// These parameters were chosen by measurement (bench/measure/placement). All nodes of a cluster must use the same
+// values.
 const (
-	virtualNodes = 100  // of each member
-	load         = 1.25 // most that a member has, of the mean; tighter ones move up to 2.4 of the ideal share
+	virtualNodes = 100 // per member
+	// load is a member's maximum load relative to the mean. Tighter bounds make a join move up to 2.4 times its ideal
+	// share.
+	load = 1.25
 )
 
-// Ring is the placement for one member list. It never changes; a new list makes a new Ring,
-// since adding to and removing from a consistent.Consistent in place depends on the order.
+// Ring is the immutable placement for one member list. A changed list needs a new Ring, because the result of adding to
+// and removing from a consistent.Consistent depends on the order of the calls.
 type Ring struct {
 	members []string
 	owners  []uint16 // index into members, by partition
 }
 
-// New places on the given nodes, in whatever order and however often they are named. At most
-// 65,535 are used. Building takes a millisecond for a few nodes and 25 for 1,000.
+// New returns the Ring for the given nodes. Their order and duplicates don't matter, and at most 65,535 are used.
+// Building takes about 1 ms for a few nodes and 25 ms for 1,000.
 func New(nodes []string) *Ring {
 	members := slices.Clone(nodes)
 	slices.Sort(members)
@@ -45,7 +48,7 @@ func New(nodes []string) *Ring {
 	return r
 }
 
-// Owner is the node that should try first for the key; ok is false on an empty ring.
+// Owner returns the node that should try first for the key. ok is false if the ring is empty.
 func (r *Ring) Owner(key uint64) (node string, ok bool) {
 	if len(r.members) == 0 {
 		return "", false
@@ -55,5 +58,5 @@ func (r *Ring) Owner(key uint64) (node string, ok bool) {
 	return r.members[r.owners[xxhash.Sum64(b[:])%uint64(len(r.owners))]], true
 }
 
-// Members are the nodes of the ring, sorted. The slice is shared: do not change it.
+// Members returns the sorted nodes of the ring. The caller must not modify the slice.
 func (r *Ring) Members() []string { return r.members }

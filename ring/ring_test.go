@@ -23,7 +23,7 @@ func names(n int) []string {
 func TestEmptyRing(t *testing.T) {
 	for _, nodes := range [][]string{nil, {}} {
 		if node, ok := New(nodes).Owner(5); ok {
-			t.Errorf("nobody is there, yet %q should try", node)
+			t.Errorf("empty ring returned owner %q", node)
 		}
 	}
 }
@@ -59,17 +59,16 @@ func TestBalance(t *testing.T) {
 		for _, owner := range owners {
 			counts[owner]++
 		}
-		if most, allowed := slices.Max(counts), limit(len(owners), n); most > allowed {
-			t.Errorf("%d nodes: one has %d partitions, at most %d are allowed", n, most, allowed)
+		if largest, allowed := slices.Max(counts), limit(len(owners), n); largest > allowed {
+			t.Errorf("%d nodes: one has %d partitions, at most %d are allowed", n, largest, allowed)
 		}
 		if mean := float64(len(owners)) / float64(n); n > coarseNodes && float64(slices.Min(counts)) < 0.4*mean {
-			t.Errorf("%d nodes: one has %d partitions of %.0f in the mean", n, slices.Min(counts), mean)
+			t.Errorf("%d nodes: one has only %d partitions, the mean is %.0f", n, slices.Min(counts), mean)
 		}
 	}
 }
 
-// A join takes about its share, and what moves between old nodes stays small. Where partitions
-// become finer is no exception.
+// A join moves about the new node's share and little else, also at the sizes where partitions are split.
 func TestJoinMovesItsShare(t *testing.T) {
 	for _, n := range []int{2, 3, 5, 10, 30, 39, 40, 41, 160, 568, 640, 852} {
 		before, after := New(names(n)), New(names(n+1))
@@ -91,7 +90,7 @@ func TestLookupAllocatesNothing(t *testing.T) {
 		r := New(names(nodes))
 		key := uint64(0)
 		if n := testing.AllocsPerRun(1000, func() { key++; r.Owner(key) }); n != 0 {
-			t.Errorf("%d nodes: %v allocations a lookup", nodes, n)
+			t.Errorf("%d nodes: %v allocations per lookup, want 0", nodes, n)
 		}
 	}
 }

@@ -46,7 +46,7 @@ func TestStoreFailover(t *testing.T) {
 	}
 	for _, n := range w.Nodes() {
 		w.await(n.Name()+" says why its sessions have ended", func() bool {
-			return strings.Contains(n.Log(), "the credential store has failed over")
+			return strings.Contains(n.Log(), "credential store failed over")
 		})
 	}
 	w.clean(0)

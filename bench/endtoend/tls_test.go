@@ -92,7 +92,7 @@ func TestPeersByTLS(t *testing.T) {
 	w.back(its, victim, moveLimit)
 	w.await("a node has seen the end by its standing connection", func() bool {
 		return slices.ContainsFunc(w.Nodes(), func(n *cluster.Node) bool {
-			return n != victim && strings.Contains(n.Log(), "a node's process has ended")
+			return n != victim && strings.Contains(n.Log(), "peer process exited")
 		})
 	})
 	for _, c := range its {

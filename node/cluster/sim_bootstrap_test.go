@@ -7,7 +7,7 @@ import (
 	"session-manager/node/store"
 )
 
-// What etcd and the store know of each other, in the simulation (rule 1).
+// This file simulates the identity records of etcd and the store (rule 1).
 
 func (c simClient) Cluster(ctx context.Context) (id ownership.Identity, revision int64, err error) {
 	err = c.call(ctx, c.n, "Cluster", func() (err error) { id, revision, err = c.simAuthority.Cluster(ctx); return err })
@@ -22,7 +22,7 @@ func (c simClient) ReplaceCluster(ctx context.Context, old, id ownership.Identit
 	return unknown(c.call(ctx, c.n, "ReplaceCluster", func() error { return c.simAuthority.ReplaceCluster(ctx, old, id) }))
 }
 
-// StoreCounter and PutStoreCounter have nothing to compare: the simulation's store is never restored.
+// StoreCounter and PutStoreCounter do nothing, because the simulated store is never restored.
 func (simClient) StoreCounter(context.Context) (int64, error) { return 0, nil }
 
 func (simClient) PutStoreCounter(context.Context, int64, int64) error { return nil }
@@ -31,7 +31,7 @@ func (d simDB) Birth(ctx context.Context) (birth store.Birth, err error) {
 	return birth, d.call(ctx, "Birth", func() error { birth = d.birth; return nil })
 }
 
-// PutBirth writes an identity of its own: the product's is another one in each run.
+// PutBirth writes a fixed UUID, because a random one would make runs differ.
 func (d simDB) PutBirth(ctx context.Context, id ownership.Identity) error {
 	return d.call(ctx, "PutBirth", func() error {
 		if d.birth.Identity == (ownership.Identity{}) {
@@ -49,7 +49,7 @@ func (d simDB) SawRevision(ctx context.Context, revision int64) error {
 	return d.call(ctx, "SawRevision", func() error { d.birth.Revision = max(d.birth.Revision, revision); return nil })
 }
 
-// PutLineage has nothing to write down: the simulation's database has no other copies.
+// PutLineage does nothing, because the simulated database never fails over.
 func (d simDB) PutLineage(context.Context, ownership.Lineage) error { return nil }
 
 func (simDB) Count(context.Context) (int64, error) { return 0, nil }

@@ -13,14 +13,14 @@ import (
 	"session-manager/node/ownership"
 )
 
-// simEtcd is an etcd in synthetic time, with cuts between it and the nodes. Its authority keeps the data.
+// simEtcd is an etcd on the fake clock, behind links that can be cut. Its authority keeps the data.
 type simEtcd struct {
 	simAuthority
 	sim *simulation
 
-	mu      sync.Mutex // guards what follows, and the authority
+	mu      sync.Mutex // guards the fields below and the authority
 	seen    int64      // revision of the last change that nodes have seen
-	down    bool       // answers nobody; its clock goes on
+	down    bool       // doesn't respond, but its clock keeps running
 	changed *notify.Change
 }
 
@@ -33,23 +33,23 @@ type simAuthority interface {
 	Revoke(ctx context.Context, id int64) error
 	PutMember(ctx context.Context, m etcd.Member) error
 	Member(ctx context.Context, name string) (etcd.Member, bool, error)
-	CreateOwner(ctx context.Context, who ownership.Cliente, lease int64, p ownership.Process) (revision int64, err error)
-	Standing(ctx context.Context, who ownership.Cliente, lease int64) (revision int64, mine bool, err error)
-	DeleteOwner(ctx context.Context, who ownership.Cliente, revision int64) error
+	CreateOwner(ctx context.Context, id ownership.Cliente, lease int64, p ownership.Process) (revision int64, err error)
+	Standing(ctx context.Context, id ownership.Cliente, lease int64) (revision int64, mine bool, err error)
+	DeleteOwner(ctx context.Context, id ownership.Cliente, revision int64) error
 	Accuse(ctx context.Context, m etcd.Member, by string) error
 	Accused(ctx context.Context, incarnation string) (bool, error)
 
 	all() (map[ownership.Cliente]etcd.Owner, map[string]etcd.Member)
-	expire(now time.Time) // ends leases
-	restart()             // renews them
+	expire(now time.Time) // ends the leases that are due
+	restart()             // renews all leases
 	wipe()
 	close()
 }
 
 const simTTL = 5 * time.Second
 
-// tell tells nodes of a change. Holds mu.
-func (e *simEtcd) tell() {
+// publish notifies the nodes if the revision has changed. The caller holds e.mu.
+func (e *simEtcd) publish() {
 	if _, revision, err := e.simAuthority.Cluster(context.Background()); err == nil && revision != e.seen {
 		e.seen = revision
 		e.changed.Raise()
@@ -61,13 +61,13 @@ func (e *simEtcd) expire(now time.Time) {
 	defer e.mu.Unlock()
 	if !e.down {
 		e.simAuthority.expire(now)
-		e.tell()
+		e.publish()
 	}
 }
 
-// away makes etcd answer nobody, or answer again: with its leases renewed, as after a restart, or
-// as its clock says, as after a pause.
-func (e *simEtcd) away(down, renewed bool) {
+// setDown takes etcd down or brings it back. If renewed is set, its leases get a full TTL, as after a restart.
+// Otherwise they keep their expiry, as after a pause.
+func (e *simEtcd) setDown(down, renewed bool) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.down = down
@@ -81,20 +81,20 @@ func (e *simEtcd) wipe() {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.simAuthority.wipe()
-	e.tell()
+	e.publish()
 }
 
-// accuse reports a process as dead, rightly or not.
-func (e *simEtcd) accuse(name string) {
+// revokePeer revokes a node's lease as a peer would, whether or not the process has exited.
+func (e *simEtcd) revokePeer(name string) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if m, ok, err := e.Member(context.Background(), name); err == nil && ok && !e.down {
 		_ = e.Accuse(context.Background(), m, "somebody")
-		e.tell()
+		e.publish()
 	}
 }
 
-// call carries do out for a node, if the request and the answer get through.
+// call runs do for a node if the request gets through, and returns its result if the response does.
 func (e *simEtcd) call(ctx context.Context, n *simNode, what string, do func() error) error {
 	if !n.toEtcd.pass(ctx, what) {
 		return ctx.Err()
@@ -106,7 +106,7 @@ func (e *simEtcd) call(ctx context.Context, n *simNode, what string, do func() e
 		return ctx.Err()
 	}
 	err := do()
-	e.tell()
+	e.publish()
 	e.mu.Unlock()
 	if !n.fromEtcd.pass(ctx, what) {
 		return ctx.Err()
@@ -150,50 +150,50 @@ func (c simClient) Member(ctx context.Context, name string) (m etcd.Member, ok b
 	return m, ok, err
 }
 
-func (c simClient) CreateOwner(ctx context.Context, who ownership.Cliente, lease int64, p ownership.Process) (revision int64, err error) {
-	err = c.call(ctx, c.n, "CreateOwner"+who.String(), func() (err error) {
-		revision, err = c.simAuthority.CreateOwner(ctx, who, lease, p)
+func (c simClient) CreateOwner(ctx context.Context, id ownership.Cliente, lease int64, p ownership.Process) (revision int64, err error) {
+	err = c.call(ctx, c.n, "CreateOwner"+id.String(), func() (err error) {
+		revision, err = c.simAuthority.CreateOwner(ctx, id, lease, p)
 		return err
 	})
 	return revision, unknown(err)
 }
 
-func (c simClient) Standing(ctx context.Context, who ownership.Cliente, lease int64) (revision int64, mine bool, err error) {
-	err = c.call(ctx, c.n, "Standing"+who.String(), func() (err error) {
-		revision, mine, err = c.simAuthority.Standing(ctx, who, lease)
+func (c simClient) Standing(ctx context.Context, id ownership.Cliente, lease int64) (revision int64, mine bool, err error) {
+	err = c.call(ctx, c.n, "Standing"+id.String(), func() (err error) {
+		revision, mine, err = c.simAuthority.Standing(ctx, id, lease)
 		return err
 	})
 	return revision, mine, err
 }
 
-func (c simClient) DeleteOwner(ctx context.Context, who ownership.Cliente, revision int64) error {
-	return unknown(c.call(ctx, c.n, "DeleteOwner"+who.String(), func() error { return c.simAuthority.DeleteOwner(ctx, who, revision) }))
+func (c simClient) DeleteOwner(ctx context.Context, id ownership.Cliente, revision int64) error {
+	return unknown(c.call(ctx, c.n, "DeleteOwner"+id.String(), func() error { return c.simAuthority.DeleteOwner(ctx, id, revision) }))
 }
 
-func (c simClient) Accused(ctx context.Context, incarnation string) (accused bool, err error) {
-	err = c.call(ctx, c.n, "Accused", func() (err error) { accused, err = c.simAuthority.Accused(ctx, incarnation); return err })
-	return accused, err
+func (c simClient) Accused(ctx context.Context, incarnation string) (revoked bool, err error) {
+	err = c.call(ctx, c.n, "Accused", func() (err error) { revoked, err = c.simAuthority.Accused(ctx, incarnation); return err })
+	return revoked, err
 }
 
-// simView is a node's view, which follows etcd while it can be heard.
+// simView is a node's view, which follows etcd while it is reachable.
 type simView struct {
-	mu      sync.Mutex // guards what follows
-	owners  map[ownership.Cliente]etcd.Owner
-	members map[string]etcd.Member
-	former  map[ownership.Cliente]etcd.Former
-	heard   time.Time
-	changed *notify.Change
-	events  chan etcd.Event
+	mu        sync.Mutex // guards the fields below
+	owners    map[ownership.Cliente]etcd.Owner
+	members   map[string]etcd.Member
+	former    map[ownership.Cliente]etcd.Former
+	confirmed time.Time
+	changed   *notify.Change
+	events    chan etcd.Event
 }
 
 // follow brings the view up to date until ctx ends.
 func (v *simView) follow(ctx context.Context, n *simNode) {
 	for ctx.Err() == nil {
 		changed := n.sim.etcd.changed.Wait()
-		look, cancel := context.WithTimeout(ctx, 200*time.Millisecond)
+		readCtx, cancel := context.WithTimeout(ctx, 200*time.Millisecond)
 		var owners map[ownership.Cliente]etcd.Owner
 		var members map[string]etcd.Member
-		err := n.sim.etcd.call(look, n, "view", func() error {
+		err := n.sim.etcd.call(readCtx, n, "view", func() error {
 			owners, members = n.sim.etcd.all()
 			return nil
 		})
@@ -234,10 +234,10 @@ func (v *simView) update(ctx context.Context, owners map[ownership.Cliente]etcd.
 	for c := range owners {
 		delete(v.former, c)
 	}
-	v.owners, v.members, v.heard = owners, members, time.Now()
+	v.owners, v.members, v.confirmed = owners, members, time.Now()
 	v.mu.Unlock()
 	v.changed.Raise()
-	time.Sleep(time.Microsecond) // lets the ring change first, as it decides which node takes a released cliente
+	time.Sleep(time.Microsecond) // lets the ring change first, because it decides which node takes a released account
 	for _, e := range events {
 		select {
 		case v.events <- e:
@@ -289,7 +289,7 @@ func (v *simView) AnyFormer() bool {
 func (v *simView) Synced() bool {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	return time.Since(v.heard) < 2*time.Second
+	return time.Since(v.confirmed) < 2*time.Second
 }
 
 func (v *simView) Changed() <-chan struct{}                { return v.changed.Wait() }

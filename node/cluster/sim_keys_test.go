@@ -10,16 +10,16 @@ import (
 	"session-manager/node/ownership"
 )
 
-// simKeys stands for an etcd server: leases that expire by its clock, keys attached to them, and one revision per change. simEtcd.mu guards
-// it.
+// simKeys models an etcd server: leases that expire by its clock, keys attached to them, and one revision per change.
+// simEtcd.mu guards it.
 type simKeys struct {
 	trace    *trace
 	revision int64
 	cluster  ownership.Identity
-	leases   map[int64]time.Time // when they end
+	leases   map[int64]time.Time // expiry by lease ID
 	owners   map[ownership.Cliente]etcd.Owner
 	members  map[string]etcd.Member
-	accused  map[string]bool
+	revoked  map[string]bool
 }
 
 func newSimKeys(t *trace) *simKeys {
@@ -30,7 +30,7 @@ func newSimKeys(t *trace) *simKeys {
 
 func (k *simKeys) wipe() {
 	k.revision, k.cluster = 1, ownership.Identity{}
-	k.leases, k.accused = make(map[int64]time.Time), make(map[string]bool)
+	k.leases, k.revoked = make(map[int64]time.Time), make(map[string]bool)
 	k.owners, k.members = make(map[ownership.Cliente]etcd.Owner), make(map[string]etcd.Member)
 }
 
@@ -56,7 +56,7 @@ func (k *simKeys) restart() {
 }
 
 func (k *simKeys) end(id int64) {
-	if _, stands := k.leases[id]; !stands {
+	if _, exists := k.leases[id]; !exists {
 		return
 	}
 	delete(k.leases, id)
@@ -85,7 +85,7 @@ func (k *simKeys) Grant(_ context.Context, ttl time.Duration) (int64, time.Durat
 }
 
 func (k *simKeys) Renew(_ context.Context, id int64) (time.Duration, error) {
-	if _, stands := k.leases[id]; !stands {
+	if _, exists := k.leases[id]; !exists {
 		return 0, etcd.ErrLeaseGone
 	}
 	k.leases[id] = time.Now().Add(simTTL)
@@ -98,7 +98,7 @@ func (k *simKeys) Revoke(_ context.Context, id int64) error {
 }
 
 func (k *simKeys) PutMember(_ context.Context, m etcd.Member) error {
-	if _, stands := k.leases[m.Lease]; !stands {
+	if _, exists := k.leases[m.Lease]; !exists {
 		return etcd.ErrLeaseGone
 	}
 	if now, ok := k.members[m.Name]; ok && now.Incarnation != m.Incarnation {
@@ -114,40 +114,40 @@ func (k *simKeys) Member(_ context.Context, name string) (etcd.Member, bool, err
 	return m, ok, nil
 }
 
-func (k *simKeys) CreateOwner(_ context.Context, who ownership.Cliente, lease int64, p ownership.Process) (int64, error) {
-	if _, stands := k.leases[lease]; !stands {
+func (k *simKeys) CreateOwner(_ context.Context, id ownership.Cliente, lease int64, p ownership.Process) (int64, error) {
+	if _, exists := k.leases[lease]; !exists {
 		return 0, etcd.ErrLeaseGone
 	}
-	if o, ok := k.owners[who]; ok {
+	if o, ok := k.owners[id]; ok {
 		if o.Lease != lease || o.Process != p {
 			return 0, ownership.ErrTaken
 		}
 		return o.Revision, nil
 	}
 	k.revision++
-	k.owners[who] = etcd.Owner{Process: p, Lease: lease, Revision: k.revision}
+	k.owners[id] = etcd.Owner{Process: p, Lease: lease, Revision: k.revision}
 	return k.revision, nil
 }
 
-func (k *simKeys) Standing(_ context.Context, who ownership.Cliente, lease int64) (int64, bool, error) {
-	o, ok := k.owners[who]
+func (k *simKeys) Standing(_ context.Context, id ownership.Cliente, lease int64) (int64, bool, error) {
+	o, ok := k.owners[id]
 	return o.Revision, ok && o.Lease == lease, nil
 }
 
-func (k *simKeys) DeleteOwner(_ context.Context, who ownership.Cliente, revision int64) error {
-	if k.owners[who].Revision == revision {
+func (k *simKeys) DeleteOwner(_ context.Context, id ownership.Cliente, revision int64) error {
+	if k.owners[id].Revision == revision {
 		k.revision++
-		delete(k.owners, who)
+		delete(k.owners, id)
 	}
 	return nil
 }
 
 func (k *simKeys) Accuse(_ context.Context, m etcd.Member, _ string) error {
-	k.accused[m.Incarnation] = true
+	k.revoked[m.Incarnation] = true
 	k.end(m.Lease)
 	return nil
 }
 
 func (k *simKeys) Accused(_ context.Context, incarnation string) (bool, error) {
-	return k.accused[incarnation], nil
+	return k.revoked[incarnation], nil
 }

@@ -11,21 +11,21 @@ import (
 	"session-manager/node/ownership"
 )
 
-// simLone is the product's local.Authority, in synthetic time but with real files. If the protocol holds over it with three nodes, it holds
-// with one.
-type simLone struct {
+// simLocal is the real local.Authority, on the fake clock but with real files. If the protocol holds over it with three
+// nodes, it holds with one.
+type simLocal struct {
 	*etcd.Client
 	dir       string
 	authority *local.Authority
 }
 
-func newSimLone(dir string) *simLone {
-	l := &simLone{dir: dir}
+func newSimLocal(dir string) *simLocal {
+	l := &simLocal{dir: dir}
 	l.open()
 	return l
 }
 
-func (l *simLone) open() {
+func (l *simLocal) open() {
 	log := slog.New(slog.DiscardHandler)
 	var err error
 	if l.authority, err = local.Open(context.Background(), local.Config{Dir: l.dir, Log: log}); err != nil {
@@ -36,17 +36,17 @@ func (l *simLone) open() {
 	}
 }
 
-func (l *simLone) close() {
+func (l *simLocal) close() {
 	_ = l.Client.Close()
 	l.authority.Close()
 }
 
-func (l *simLone) restart() {
+func (l *simLocal) restart() {
 	l.close()
 	l.open()
 }
 
-func (l *simLone) wipe() {
+func (l *simLocal) wipe() {
 	l.close()
 	if err := os.RemoveAll(l.dir); err != nil {
 		panic(err)
@@ -55,16 +55,16 @@ func (l *simLone) wipe() {
 }
 
 // expire does nothing, because the authority ends leases itself.
-func (l *simLone) expire(time.Time) {}
+func (l *simLocal) expire(time.Time) {}
 
-func (l *simLone) ReplaceCluster(ctx context.Context, old, id ownership.Identity) error {
+func (l *simLocal) ReplaceCluster(ctx context.Context, old, id ownership.Identity) error {
 	if old == (ownership.Identity{}) {
 		return l.CreateCluster(ctx, id)
 	}
 	return l.Client.ReplaceCluster(ctx, old, id)
 }
 
-func (l *simLone) all() (map[ownership.Cliente]etcd.Owner, map[string]etcd.Member) {
+func (l *simLocal) all() (map[ownership.Cliente]etcd.Owner, map[string]etcd.Member) {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	v, err := l.Watch(ctx)

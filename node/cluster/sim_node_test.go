@@ -24,42 +24,42 @@ import (
 	"session-manager/ring/gossip"
 )
 
-// link is one direction between two places.
+// link is one direction of a network connection.
 type link struct {
-	name   string
-	chance chance
-	mu     sync.Mutex // guards what follows
-	cut    bool
-	slow   time.Duration // of a call, at most
+	name       string
+	chance     chance
+	mu         sync.Mutex // guards the fields below
+	cut        bool
+	maxLatency time.Duration // maximum latency
 }
 
-// pass waits as long as a message about what takes, and says whether it arrives before ctx ends.
+// pass waits for the latency of the message named what, and reports whether it arrives before ctx ends.
 func (l *link) pass(ctx context.Context, what string) bool {
 	if ctx.Err() != nil {
-		return false // and no choice is made: how often a process that ends still tries is for the scheduler to say
+		return false // draw no latency: how often an exiting process still tries depends on the scheduler
 	}
 	l.mu.Lock()
-	cut, slow := l.cut, time.Millisecond+time.Duration(l.chance.of(int(l.slow), l.name, what))
+	cut, latency := l.cut, time.Millisecond+time.Duration(l.chance.of(int(l.maxLatency), l.name, what))
 	l.mu.Unlock()
 	if cut {
 		<-ctx.Done()
 		return false
 	}
 	select {
-	case <-time.After(slow):
+	case <-time.After(latency):
 		return ctx.Err() == nil
 	case <-ctx.Done():
 		return false
 	}
 }
 
-func (l *link) set(cut bool, slow time.Duration) {
+func (l *link) set(cut bool, latency time.Duration) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.cut, l.slow = cut, max(slow, time.Millisecond)
+	l.cut, l.maxLatency = cut, max(latency, time.Millisecond)
 }
 
-// simNode is one node's place; its process may crash and be followed by another.
+// simNode is one node. Its process may crash and be replaced by another.
 type simNode struct {
 	sim                                  *simulation
 	name                                 string
@@ -70,11 +70,11 @@ type simNode struct {
 	keeper                               *claims.Keeper
 	leaser                               *liveness.Leaser
 
-	mu    sync.Mutex      // guards what follows
-	ended map[string]bool // incarnations that this node has seen to end
-	deaf  bool            // gossip does not hear it
-	mute  bool            // it can't reach WhatsApp
-	ends  *notify.Change
+	mu          sync.Mutex      // guards the fields below
+	ended       map[string]bool // incarnations that this node has seen exit
+	gossipCut   bool            // the others don't see it in gossip
+	whatsAppCut bool            // it can't reach WhatsApp
+	ends        *notify.Change
 }
 
 func (n *simNode) SawEnd(incarnation string) bool {
@@ -89,14 +89,14 @@ func (n *simNode) Ended() []string {
 
 func (n *simNode) Changed() <-chan struct{} { return n.ends.Wait() }
 
-func (n *simNode) sees(incarnation string) {
+func (n *simNode) recordExit(incarnation string) {
 	n.mu.Lock()
 	n.ended[incarnation] = true
 	n.mu.Unlock()
 	n.ends.Raise()
 }
 
-// simGossip is who a node hears. It is as good as gossip gets: news of it travel at once.
+// simGossip is ideal gossip: every change is visible immediately.
 type simGossip struct {
 	n       *simNode
 	changed chan struct{}
@@ -106,7 +106,7 @@ func (g simGossip) Alive() []gossip.Member {
 	var alive []gossip.Member
 	for _, n := range g.n.sim.nodes {
 		n.mu.Lock()
-		if !n.deaf || n == g.n {
+		if !n.gossipCut || n == g.n {
 			alive = append(alive, gossip.Member{Name: n.name})
 		}
 		n.mu.Unlock()
@@ -118,16 +118,16 @@ func (g simGossip) Changed() <-chan struct{} { return g.changed }
 func (g simGossip) Nudge()                   {}
 
 // boot starts a process of the node.
-func (n *simNode) boot(life int) {
+func (n *simNode) boot(incarnation int) {
 	ctx, crash := context.WithCancel(context.Background())
 	n.mu.Lock() // a mutant's session may outlive its process
-	n.process = ownership.Process{Node: n.name, Incarnation: fmt.Sprintf("%s.%d", n.name, life)}
+	n.process = ownership.Process{Node: n.name, Incarnation: fmt.Sprintf("%s.%d", n.name, incarnation)}
 	n.mu.Unlock()
 	n.crash, n.done = crash, make(chan struct{})
-	n.setDeaf(false)
+	n.setGossipCut(false)
 	n.sim.trace.add("%s begins", n.process.Incarnation)
 	timing := ownership.DefaultTiming()
-	if n.sim.mutant == "lease believed in too long" {
+	if n.sim.mutant == "lease trusted too long" {
 		timing.Margin = -4 * time.Second
 	}
 	log := slog.New(simLog{n, n.process.Incarnation})
@@ -139,18 +139,18 @@ func (n *simNode) boot(life int) {
 		defer n.mu.Unlock()
 		return n.ended[incarnation] && incarnation != n.process.Incarnation
 	}
-	accused := client.Accused
-	if n.sim.mutant == "accusations are not asked for" {
-		accused = func(context.Context, string) (bool, error) { return false, nil }
+	wasRevoked := client.Accused
+	if n.sim.mutant == "revocations ignored" {
+		wasRevoked = func(context.Context, string) (bool, error) { return false, nil }
 	}
 	n.keeper = claims.New(ctx, claims.Config{
 		Timing: timing, Process: n.process, Authority: client,
-		Fences: takeover.HoldBack{Fences: db, Accused: accused, Ends: n, Past: n.Ended, Process: n.process, Timing: timing},
+		Fences: takeover.HoldBack{Fences: db, Accused: wasRevoked, Ends: n, Past: n.Ended, Process: n.process, Timing: timing},
 		Start:  n.Start, Unasked: 300 * time.Millisecond,
 		Random:  func(c ownership.Cliente) uint64 { return uint64(n.sim.chance.of(1<<62, n.name, c.String())) },
 		Changed: changed, Registry: prometheus.NewRegistry(), Log: log,
 	})
-	beatOf := func(loop string) tick.Beat { // as the product's, but no two at once: see off
+	beatOf := func(loop string) tick.Beat { // aligned as in production, but never simultaneous; see jitter
 		if n.sim.scripted {
 			return tick.Beat{} // transcripts show the waits in full
 		}
@@ -162,14 +162,14 @@ func (n *simNode) boot(life int) {
 		Beat:   beatOf("leaser"),
 		Timing: timing, Record: etcd.Member{Name: n.name, Incarnation: n.process.Incarnation}, Etcd: client, Store: db, Keeper: n.keeper,
 		Bind:    (&liveness.Binding{Etcd: client, Store: db, Log: log, Metrics: liveness.NewMetrics(prometheus.NewRegistry())}).Bind,
-		WasMine: wasMine, Members: view.Members, Exit: func() { panic("a session did not end") },
+		WasMine: wasMine, Members: view.Members, Exit: func() { panic("a session outlived its lease") },
 		Reason: &liveness.Reason{}, Metrics: liveness.NewMetrics(prometheus.NewRegistry()), Log: log,
 	})
-	hears := simGossip{n, make(chan struct{})}
+	membership := simGossip{n, make(chan struct{})}
 	place := placement.New(placement.Config{
-		Gossip: hears, Records: view, Orders: view, Changed: changed, Forsake: func(string) {},
+		Gossip: membership, Records: view, Orders: view, Changed: changed, Forsake: func(string) {},
 	})
-	g := &takeover.Grace{Node: n.name, Timing: timing, Gossip: hears, Records: view, Ends: n, Store: db, Log: log}
+	g := &takeover.Grace{Node: n.name, Timing: timing, Gossip: membership, Records: view, Ends: n, Store: db, Log: log}
 	rebalancer := &reconcile.Rebalancer{
 		Timing: timing, Node: n.name, DrainRate: func() int { return 3 }, Keeper: n.keeper, Leaser: n.leaser, Placement: place, Records: view,
 		Beat: beatOf("rebalancer"), Log: log, Metrics: reconcile.NewMetrics(prometheus.NewRegistry()),
@@ -186,32 +186,32 @@ func (n *simNode) boot(life int) {
 		var loops sync.WaitGroup
 		for i, loop := range []func(context.Context){
 			func(ctx context.Context) { view.follow(ctx, n) }, place.Run, n.keeper.Run, n.leaser.Run, reconciler.Run, rebalancer.Run,
-			func(ctx context.Context) { try(ctx, db.write, l.TriedStore) }, func(ctx context.Context) { try(ctx, n.greet, l.TriedWhatsApp) },
+			func(ctx context.Context) { runChecks(ctx, db.write, l.TriedStore) }, func(ctx context.Context) { runChecks(ctx, n.checkWhatsApp, l.TriedWhatsApp) },
 		} {
 			loops.Go(func() {
-				time.Sleep(time.Duration(1 + n.sim.chance.of(1_000_000, n.name, "loop", strconv.Itoa(i)))) // no two at once: see off
+				time.Sleep(time.Duration(1 + n.sim.chance.of(1_000_000, n.name, "loop", strconv.Itoa(i)))) // never simultaneous; see jitter
 				loop(ctx)
 			})
 		}
 		loops.Wait()
-		for _, lease := range k.Leases() { // what is left of a process that has ended
+		for _, lease := range k.Leases() { // clean up after the killed process
 			k.LeaseLost(lease)
 		}
 		k.Wait()
 	}()
 }
 
-// try reports attempts to reach something to the leaser, at the product's intervals.
-func try(ctx context.Context, reach func(ctx context.Context) error, tell func(begun time.Time, err error)) {
+// runChecks reports connectivity checks to the leaser, at the production intervals.
+func runChecks(ctx context.Context, check func(ctx context.Context) error, record func(start time.Time, err error)) {
 	for ctx.Err() == nil {
-		begun, pause := time.Now(), liveness.CheckInterval
-		look, cancel := context.WithTimeout(ctx, liveness.CheckTimeout)
-		err := reach(look)
+		start, pause := time.Now(), liveness.CheckInterval
+		checkCtx, cancel := context.WithTimeout(ctx, liveness.CheckTimeout)
+		err := check(checkCtx)
 		cancel()
 		if ctx.Err() != nil {
 			return
 		}
-		if tell(begun, err); err != nil {
+		if record(start, err); err != nil {
 			pause = liveness.CheckRetryInterval
 		}
 		select {
@@ -221,39 +221,39 @@ func try(ctx context.Context, reach func(ctx context.Context) error, tell func(b
 	}
 }
 
-// greet connects to WhatsApp, or times out.
-func (n *simNode) greet(ctx context.Context) error {
-	select { // at no round time: see off
+// checkWhatsApp connects to WhatsApp, or times out.
+func (n *simNode) checkWhatsApp(ctx context.Context) error {
+	select { // not at a round time; see jitter
 	case <-time.After(time.Millisecond + time.Duration(n.sim.chance.of(int(20*time.Millisecond), n.name, "greet"))):
 	case <-ctx.Done():
 	}
-	if n.isMute() {
+	if n.isWhatsAppCut() {
 		<-ctx.Done()
 	}
 	return ctx.Err()
 }
 
-func (n *simNode) isMute() bool {
+func (n *simNode) isWhatsAppCut() bool {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	return n.mute
+	return n.whatsAppCut
 }
 
-func (n *simNode) setMute(mute bool) {
+func (n *simNode) setWhatsAppCut(cut bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.mute = mute
+	n.whatsAppCut = cut
 }
 
-// kill ends the process at once; whether anybody notices is for chance to say.
+// kill kills the process. The other nodes notice that half of the time.
 func (n *simNode) kill() { n.end(n.sim.random(2) == 0) }
 
-// end ends the process at once. Where that is seen, the others learn of it as a kernel would tell them.
+// end kills the process. If seen is set, the other nodes' detectors notice and revoke its lease.
 func (n *simNode) end(seen bool) {
 	dead := n.process.Incarnation
 	n.mu.Lock()
 	n.ended[dead] = true
-	n.deaf = true
+	n.gossipCut = true
 	n.mu.Unlock()
 	n.sim.mu.Lock()
 	for c, s := range n.sim.running {
@@ -267,12 +267,12 @@ func (n *simNode) end(seen bool) {
 	if seen {
 		for _, other := range n.sim.nodes {
 			if other != n {
-				other.sees(dead)
+				other.recordExit(dead)
 			}
 		}
-		n.sim.etcd.accuse(n.name)
+		n.sim.etcd.revokePeer(n.name)
 	}
-	time.Sleep(500 * time.Millisecond) // its goroutines take from 0 to 400 ms to end, as they happen to run
+	time.Sleep(500 * time.Millisecond) // its goroutines take up to 400 ms to end, depending on the scheduler
 	<-n.done
 }
 
@@ -282,8 +282,8 @@ func (n *simNode) crashed() bool {
 	return n.ended[n.process.Incarnation]
 }
 
-func (n *simNode) setDeaf(deaf bool) {
+func (n *simNode) setGossipCut(cut bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.deaf = deaf
+	n.gossipCut = cut
 }

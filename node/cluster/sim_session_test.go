@@ -11,10 +11,11 @@ import (
 	"session-manager/node/ownership"
 )
 
-// simUnpaired is a cliente that is not paired: its sessions end as nobody asks for them.
-const simUnpaired = simClientes
+// simUnpaired is an unpaired account. Its sessions end because it gets no requests.
+const simUnpaired = simAccounts
 
-// simSession is a session that the referee watches: it runs from its login until it has ended.
+// simSession is a session that the simulation checks for overlaps. It counts as running from its login until it has
+// ended.
 type simSession struct {
 	account.Session
 	sim  *simulation
@@ -37,9 +38,9 @@ func (s *simSession) run(ctx context.Context) {
 	select {
 	case <-ctx.Done():
 		return
-	case <-time.After(50 * time.Millisecond): // the way to the login
+	case <-time.After(50 * time.Millisecond): // time to log in
 	}
-	for s.node.isMute() { // it tries again
+	for s.node.isWhatsAppCut() { // retry the connection
 		select {
 		case <-ctx.Done():
 			return
@@ -54,13 +55,13 @@ func (s *simSession) run(ctx context.Context) {
 	for ctx.Err() == nil && s.hold.Check(time.Now()) == nil {
 		select {
 		case <-ctx.Done():
-		case <-time.After(100 * time.Millisecond): // the next outward act
+		case <-time.After(100 * time.Millisecond): // time until the next send
 		}
 	}
 	if s.node.crashed() {
 		return
 	}
-	// It takes its time to end, below Stop.
+	// Stopping takes a while, but less than Timing.Stop.
 	time.Sleep(time.Duration(s.sim.chance.of(int(400*time.Millisecond), "end", s.hold.Token().String())))
 }
 
@@ -77,7 +78,7 @@ func (s *simSession) Err() error                 { return context.Cause(s.ctx) }
 // AfterDone calls f when the session has ended. A mutant of rule 6 calls it earlier.
 func (s *simSession) AfterDone(f func()) {
 	go func() {
-		if s.sim.mutant == "key goes before the session" {
+		if s.sim.mutant == "key deleted before session ends" {
 			<-s.ctx.Done()
 		} else {
 			<-s.done

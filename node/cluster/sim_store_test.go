@@ -12,18 +12,18 @@ import (
 	"session-manager/node/store"
 )
 
-// simStore is the credential store in synthetic time, as package store's tests show the real
-// one to be: rows that change one transaction at a time, and a clock of its own.
+// simStore models the store on the fake clock: rows that change one transaction at a time, and a clock of its own. The
+// tests of package store check the same behavior of the real one.
 type simStore struct {
-	underWay sync.WaitGroup // late requests
+	inFlight sync.WaitGroup // delayed requests
 
-	mu     sync.Mutex // guards what follows
-	birth  store.Birth
-	fences map[ownership.Cliente]*simFence
-	latest map[ownership.Cliente]ownership.Token // the referee's: the highest of a fence, ever
-	stale  []string                              // raises to a lower one
-	notes  map[string]*simNote
-	paired []ownership.Cliente // since the beginning
+	mu         sync.Mutex // guards the fields below
+	birth      store.Birth
+	fences     map[ownership.Cliente]*simFence
+	latest     map[ownership.Cliente]ownership.Token // highest token that each fence has ever had
+	stale      []string                              // raises to a token below latest
+	heartbeats map[string]*simHeartbeat
+	paired     []ownership.Cliente // accounts paired during the run
 }
 
 type simFence struct {
@@ -33,7 +33,7 @@ type simFence struct {
 	stopped ownership.Token
 }
 
-type simNote struct {
+type simHeartbeat struct {
 	at      time.Time
 	stopped ownership.Token
 }
@@ -41,7 +41,7 @@ type simNote struct {
 func newSimStore() *simStore {
 	return &simStore{
 		latest: make(map[ownership.Cliente]ownership.Token), fences: make(map[ownership.Cliente]*simFence),
-		notes: make(map[string]*simNote)}
+		heartbeats: make(map[string]*simHeartbeat)}
 }
 
 // simDB is one process's connection.
@@ -50,7 +50,7 @@ type simDB struct {
 	n *simNode
 }
 
-// call carries do out, if the request and the answer get through.
+// call runs do if the request gets through, and returns its result if the response does.
 func (d simDB) call(ctx context.Context, what string, do func() error) error {
 	if !d.n.toStore.pass(ctx, what) {
 		return ctx.Err()
@@ -64,18 +64,17 @@ func (d simDB) call(ctx context.Context, what string, do func() error) error {
 	return err
 }
 
-// write is what a node tries to see whether the store takes writes.
+// write is the check whether the store accepts writes.
 func (d simDB) write(ctx context.Context) error {
 	return d.call(ctx, "Room", func() error { return nil })
 }
 
 var errLost = errors.New("connection lost")
 
-// late carries do out some time after its caller was told that the connection is lost: the process was paused,
-// or the network was.
+// late runs do some time after its caller got a connection error, as if the process or the network had been paused.
 func (d simDB) late(what string, do func()) {
 	pause := time.Duration(d.n.sim.chance.of(int(20*time.Second), d.n.name, "late", what))
-	d.underWay.Go(func() {
+	d.inFlight.Go(func() {
 		time.Sleep(pause)
 		d.mu.Lock()
 		defer d.mu.Unlock()
@@ -91,7 +90,7 @@ func (d simDB) Raise(
 	process := d.n.process
 	of := map[bool]int{true: 3, false: 30}[c == simUnpaired]
 	if !d.n.sim.scripted && d.n.sim.chance.of(of, d.n.name, "lost", t.String()) == 0 {
-		d.late(t.String(), func() { _, _, _ = d.raiseLocked(c, t, process, ended) }) // nobody hears
+		d.late(t.String(), func() { _, _, _ = d.raiseLocked(c, t, process, ended) }) // the response is lost
 		return store.Fence{}, false, errLost
 	}
 	err = d.call(ctx, "Raise"+c.String(), func() (err error) {
@@ -130,7 +129,7 @@ func (d simDB) raiseLocked(
 }
 
 func (d simDB) Settle(ctx context.Context, c ownership.Cliente, t ownership.Token, certain bool, fresh time.Duration) (ok bool, err error) {
-	if d.n.sim.mutant == "no hold-back" {
+	if d.n.sim.mutant == "no takeover delay" {
 		certain = true
 	}
 	return ok, d.call(ctx, "Settle"+c.String(), func() error {
@@ -138,8 +137,8 @@ func (d simDB) Settle(ctx context.Context, c ownership.Cliente, t ownership.Toke
 		if f.Token != t {
 			return ownership.ErrFenced
 		}
-		note := d.notes[f.former.Process.Incarnation]
-		ok = certain || upTo(f.former.Token, f.stopped) || note == nil || time.Since(note.at) >= fresh || upTo(f.former.Token, note.stopped)
+		heartbeat := d.heartbeats[f.former.Process.Incarnation]
+		ok = certain || upTo(f.former.Token, f.stopped) || heartbeat == nil || time.Since(heartbeat.at) >= fresh || upTo(f.former.Token, heartbeat.stopped)
 		f.settled = f.settled || ok
 		return nil
 	})
@@ -148,8 +147,8 @@ func (d simDB) Settle(ctx context.Context, c ownership.Cliente, t ownership.Toke
 func (d simDB) HasStopped(ctx context.Context, c ownership.Cliente) (stopped bool, err error) {
 	return stopped, d.call(ctx, "HasStopped"+c.String(), func() error {
 		f := d.fences[c]
-		note := d.notes[f.former.Process.Incarnation]
-		stopped = upTo(f.former.Token, f.stopped) || note != nil && upTo(f.former.Token, note.stopped)
+		heartbeat := d.heartbeats[f.former.Process.Incarnation]
+		stopped = upTo(f.former.Token, f.stopped) || heartbeat != nil && upTo(f.former.Token, heartbeat.stopped)
 		return nil
 	})
 }
@@ -177,15 +176,15 @@ func (d simDB) Stopped(ctx context.Context, c ownership.Cliente, t ownership.Tok
 	})
 }
 
-// Erase deletes rows that the simulation does not have either.
+// Erase behaves like DeleteUnpaired.
 func (d simDB) Erase(ctx context.Context, c ownership.Cliente, t ownership.Token) error {
 	return d.Forsake(ctx, c, t)
 }
 
-// Forsake deletes rows that the simulation does not have.
+// DeleteUnpaired has no rows to delete. Only a mutant deletes the fence.
 func (d simDB) Forsake(ctx context.Context, c ownership.Cliente, t ownership.Token) error {
 	return d.call(ctx, "Forsake"+c.String(), func() error {
-		if f := d.fences[c]; f.Token == t && d.n.sim.mutant == "fence goes with the rows" {
+		if f := d.fences[c]; f.Token == t && d.n.sim.mutant == "fence deleted with the rows" {
 			d.fences[c] = &simFence{settled: true}
 		}
 		return nil
@@ -193,15 +192,15 @@ func (d simDB) Forsake(ctx context.Context, c ownership.Cliente, t ownership.Tok
 }
 
 func (d simDB) Poll(ctx context.Context) (store.PollResult, error) {
-	note := func() error {
-		if d.notes[d.n.process.Incarnation] == nil {
-			d.notes[d.n.process.Incarnation] = &simNote{}
+	heartbeat := func() error {
+		if d.heartbeats[d.n.process.Incarnation] == nil {
+			d.heartbeats[d.n.process.Incarnation] = &simHeartbeat{}
 		}
-		d.notes[d.n.process.Incarnation].at = time.Now()
+		d.heartbeats[d.n.process.Incarnation].at = time.Now()
 		return nil
 	}
 	st := store.PollResult{Generation: 1, Clientes: make(map[ownership.Cliente]bool)}
-	look := func() error {
+	readFences := func() error {
 		for c, f := range d.fences {
 			if f.Process == d.n.process {
 				st.Clientes[c] = true
@@ -209,9 +208,9 @@ func (d simDB) Poll(ctx context.Context) (store.PollResult, error) {
 		}
 		return nil
 	}
-	steps := []func() error{note, look}
-	if d.n.sim.mutant == "no note" {
-		steps = []func() error{look}
+	steps := []func() error{heartbeat, readFences}
+	if d.n.sim.mutant == "no heartbeat" {
+		steps = []func() error{readFences}
 	}
 	for _, step := range steps {
 		if err := d.call(ctx, "Poll", step); err != nil {
@@ -223,22 +222,22 @@ func (d simDB) Poll(ctx context.Context) (store.PollResult, error) {
 
 func (d simDB) EndNote(ctx context.Context) error {
 	return d.call(ctx, "EndNote", func() error {
-		if note := d.notes[d.n.process.Incarnation]; note != nil {
-			note.at = time.Time{}
+		if heartbeat := d.heartbeats[d.n.process.Incarnation]; heartbeat != nil {
+			heartbeat.at = time.Time{}
 		}
 		return nil
 	})
 }
 
 func (d simDB) AllStopped(ctx context.Context, t ownership.Token) error {
-	return d.call(ctx, "AllStopped", func() error { d.notes[d.n.process.Incarnation] = &simNote{stopped: t}; return nil })
+	return d.call(ctx, "AllStopped", func() error { d.heartbeats[d.n.process.Incarnation] = &simHeartbeat{stopped: t}; return nil })
 }
 
 func (d simDB) Riders(ctx context.Context, fresh time.Duration) (map[string]bool, error) {
-	riders := make(map[string]bool)
-	return riders, d.call(ctx, "Riders", func() error {
-		for incarnation, n := range d.notes {
-			riders[incarnation] = time.Since(n.at) < fresh
+	running := make(map[string]bool)
+	return running, d.call(ctx, "Riders", func() error {
+		for incarnation, n := range d.heartbeats {
+			running[incarnation] = time.Since(n.at) < fresh
 		}
 		return nil
 	})
@@ -246,7 +245,7 @@ func (d simDB) Riders(ctx context.Context, fresh time.Duration) (map[string]bool
 
 func (d simDB) Wanted(ctx context.Context, of ...ownership.Cliente) ([]ownership.Cliente, error) {
 	all := len(of) == 0
-	for c := range simClientes {
+	for c := range simAccounts {
 		if all {
 			of = append(of, c+1)
 		}

@@ -11,47 +11,47 @@ import (
 	"time"
 )
 
-// chance makes the simulation's random choices. A choice depends on the seed, on what it is about and on the moment of synthetic
-// time, and not on which goroutine came first: those that run at the same moment run in any order.
+// chance makes the simulation's random choices. A choice depends on the seed, its subject and the fake time, but not on
+// the order of calls, because goroutines that wake at the same instant run in any order.
 type chance struct{ seed uint64 }
 
-// of returns a number from 0 to below n.
+// of returns a number in [0, n).
 func (c chance) of(n int, about ...string) int {
 	h := fnv.New64a()
 	fmt.Fprint(h, c.seed, time.Now().UnixNano(), about)
-	x := h.Sum64() // whose low bits depend on each other: the finish of splitmix64 mixes them
+	x := h.Sum64() // the splitmix64 finalizer below mixes its correlated low bits
 	x = (x ^ x>>30) * 0xbf58476d1ce4e5b9
 	x = (x ^ x>>27) * 0x94d049bb133111eb
 	return int((x ^ x>>31) % uint64(max(n, 1)))
 }
 
-// trace is what happened in a simulation, in synthetic time.
+// trace records the events of a simulation with their fake times.
 type trace struct {
-	begun time.Time
+	start time.Time
 
-	mu    sync.Mutex // guards what follows
-	lines []string
-	told  int // lines that since has returned
-	over  bool
+	mu       sync.Mutex // guards the fields below
+	lines    []string
+	consumed int // number of lines that since has returned
+	ended    bool
 }
 
 func (t *trace) add(format string, arguments ...any) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.over {
+	if t.ended {
 		return
 	}
-	t.lines = append(t.lines, fmt.Sprintf("%14.9f ", time.Since(t.begun).Seconds())+fmt.Sprintf(format, arguments...))
+	t.lines = append(t.lines, fmt.Sprintf("%14.9f ", time.Since(t.start).Seconds())+fmt.Sprintf(format, arguments...))
 }
 
-// end says that nothing is of interest any more.
+// end stops recording.
 func (t *trace) end() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.over = true
+	t.ended = true
 }
 
-// String returns a line for each thing that happened. What happened at the same moment is in the order of its text.
+// String returns one line per event. Simultaneous events are sorted by text.
 func (t *trace) String() string {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -60,14 +60,15 @@ func (t *trace) String() string {
 
 func sorted(lines []string) []string { return slices.Sorted(slices.Values(lines)) }
 
-// simLog has what a node logs in the trace, where that is wanted: the text, and which cliente it is about.
+// simLog is a slog.Handler that adds a node's messages, and the account that each concerns, to the trace of a scripted
+// simulation.
 type simLog struct {
 	node    *simNode
 	process string
 }
 
 func (l simLog) Enabled(_ context.Context, level slog.Level) bool {
-	return l.node.sim.scripted && level >= slog.LevelInfo && !l.node.SawEnd(l.process) // the dead say nothing
+	return l.node.sim.scripted && level >= slog.LevelInfo && !l.node.SawEnd(l.process) // a killed process logs nothing
 }
 
 func (l simLog) Handle(_ context.Context, r slog.Record) error {

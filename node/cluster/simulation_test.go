@@ -14,38 +14,37 @@ import (
 	"session-manager/node/ownership"
 )
 
-// A whole cluster in synthetic time: what decides ownership is the product's own (leaser, keeper,
-// reconciler, grace, hold-back, placement), what it talks to is simulated and fails at random, per
-// direction: calls are slow, requests and answers are lost, etcd is away and comes back with
-// its leases or without, nodes are cut off from one thing or from all, are accused wrongly, and
-// crash. The referee knows which sessions run: never two of one cliente. In the end, when
-// everything is well again, all run.
+// The simulation runs a whole cluster on a fake clock. The components that decide ownership are the real ones: leaser,
+// keeper, reconciler, grace, takeover delay and placement. etcd, the store and the network are simulated, and fail at
+// random in each direction: requests are slow or lost, responses are lost, etcd goes down and returns with or without
+// its leases, and nodes are cut off, have their leases wrongly revoked, or crash.
 //
-// A simulation that finds nothing proves nothing unless it finds the protocol's known mutants:
-// each must be caught in some of the runs in which the protocol itself is not.
+// The simulation checks that no account ever has two running sessions, that no fence is raised to a stale token, and
+// that all accounts run once the faults are healed. To show that these checks work, it must also catch each mutant, a
+// variant of the protocol with one rule broken.
 
 const (
 	simNodes    = 3
-	simClientes = ownership.Cliente(6)
+	simAccounts = ownership.Cliente(6)
 	simLength   = 90 * time.Second
 )
 
 type simulation struct {
-	mutant string
-	lone   string // directory of a lone.Authority; "": the cluster has an etcd
-	etcd   *simEtcd
-	store  *simStore
-	chance chance
-	random func(n int) int // for disturb, which is alone in using it
-	nodes  []*simNode
-	trace  trace
+	mutant   string
+	localDir string // directory of a local.Authority; "": use the model of etcd
+	etcd     *simEtcd
+	store    *simStore
+	chance   chance
+	random   func(n int) int // used only by the goroutine that injects faults
+	nodes    []*simNode
+	trace    trace
 
 	sessions sync.WaitGroup // a mutant's may outlive their nodes
 
-	// scripted says that a transcript disturbs the cluster, and chance does not. What nodes log is traced, too.
+	// scripted means that a transcript injects the faults instead of chance. The nodes' logs are then traced too.
 	scripted bool
 
-	mu       sync.Mutex // guards what follows
+	mu       sync.Mutex // guards the fields below
 	running  map[ownership.Cliente]*simSession
 	overlaps []string
 	logins   int
@@ -53,23 +52,23 @@ type simulation struct {
 	handedOver int // sessions that nodes handed over because they were cut off
 }
 
-// begin starts the nodes, within a bubble of synthetic time. end ends all that runs in it.
-func (s *simulation) begin() (end func()) {
-	s.trace.begun = time.Now()
+// start starts the nodes. It must be called in a bubble, and stop must be called before the bubble ends.
+func (s *simulation) start() (stop func()) {
+	s.trace.start = time.Now()
 	s.etcd = &simEtcd{simAuthority: newSimKeys(&s.trace), sim: s, changed: &notify.Change{}}
-	if s.lone != "" {
-		s.etcd.simAuthority = newSimLone(s.lone)
+	if s.localDir != "" {
+		s.etcd.simAuthority = newSimLocal(s.localDir)
 	}
 	for i := range simNodes {
 		n := &simNode{sim: s, name: fmt.Sprintf("n%d", i+1), ended: make(map[string]bool), ends: &notify.Change{}}
 		for at, l := range []**link{&n.toEtcd, &n.fromEtcd, &n.toStore, &n.fromStore} {
-			*l = &link{name: fmt.Sprintf("%s.%d", n.name, at), slow: 20 * time.Millisecond, chance: s.chance}
+			*l = &link{name: fmt.Sprintf("%s.%d", n.name, at), maxLatency: 20 * time.Millisecond, chance: s.chance}
 		}
 		s.nodes = append(s.nodes, n)
 	}
 	for _, n := range s.nodes {
 		n.boot(0)
-		s.off()
+		s.jitter()
 	}
 	clock, stopClock := context.WithCancel(context.Background())
 	clockDone := make(chan struct{})
@@ -87,7 +86,7 @@ func (s *simulation) begin() (end func()) {
 			<-n.done
 		}
 		s.sessions.Wait()
-		s.store.underWay.Wait()
+		s.store.inFlight.Wait()
 		stopClock()
 		<-clockDone
 		s.etcd.close()
@@ -102,92 +101,92 @@ func newSimulation(seed uint64, mutant string) *simulation {
 	}
 }
 
-func simulate(t *testing.T, seed uint64, mutant string, lone bool) *simulation {
+func simulate(t *testing.T, seed uint64, mutant string, useLocal bool) *simulation {
 	s := newSimulation(seed, mutant)
-	if lone {
-		s.lone = t.TempDir()
+	if useLocal {
+		s.localDir = t.TempDir()
 	}
 	bubble.Test(t, func(t *testing.T) {
-		defer s.begin()()
+		defer s.start()()
 		time.Sleep(5 * time.Second)
-		begun := time.Now()
-		for life := 1; time.Since(begun) < simLength; life++ {
-			s.disturb(life)
+		start := time.Now()
+		for incarnation := 1; time.Since(start) < simLength; incarnation++ {
+			s.injectFault(incarnation)
 		}
 		s.heal()
 		time.Sleep(time.Minute)
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		delete(s.running, simUnpaired) // which comes and goes
-		if left := int(simClientes) - 1 - len(s.running); left > 0 && mutant == "" {
-			t.Errorf("seed %d: %d clientes do not run when all is well again", seed, left)
+		delete(s.running, simUnpaired) // it is released and restored all the time
+		if left := int(simAccounts) - 1 - len(s.running); left > 0 && mutant == "" {
+			t.Errorf("seed %d: %d accounts don't run after all faults were healed", seed, left)
 		}
 	})
 	return s
 }
 
-// off sleeps for a moment, so that what comes next happens at no round time: the nodes' own timers do, and who
-// comes first of two things that happen at the same nanosecond is for the scheduler to say.
-func (s *simulation) off() { time.Sleep(time.Duration(1 + s.random(1_000_000))) }
+// jitter sleeps for up to a millisecond, so that the next step doesn't coincide with a node's timer. The order of
+// simultaneous events depends on the scheduler, which would break replays.
+func (s *simulation) jitter() { time.Sleep(time.Duration(1 + s.random(1_000_000))) }
 
-// disturb does one thing at random, for a while.
-func (s *simulation) disturb(life int) {
-	s.off()
+// injectFault injects one random fault and lets it last for a while.
+func (s *simulation) injectFault(incarnation int) {
+	s.jitter()
 	n := s.nodes[s.random(len(s.nodes))]
-	long := time.Duration(200+s.random(12000)) * time.Millisecond
+	duration := time.Duration(200+s.random(12000)) * time.Millisecond
 	etcdLinks, storeLinks := []*link{n.toEtcd, n.fromEtcd}, []*link{n.toStore, n.fromStore}
 	other := s.nodes[s.random(len(s.nodes))]
-	what := s.random(15)
-	s.trace.add("disturbance %d of %s for %s", what, n.name, long)
-	switch what {
-	case 10: // one that hears nothing more is taken for dead
+	fault := s.random(15)
+	s.trace.add("fault %d at %s for %s", fault, n.name, duration)
+	switch fault {
+	case 10: // a fully isolated node is taken for dead
 		for _, l := range append(etcdLinks, storeLinks...) {
 			l.set(true, 0)
 		}
-		n.setDeaf(true)
-		s.etcd.accuse(n.name)
-	case 11: // a successor crashes while it holds back from one that rides
+		n.setGossipCut(true)
+		s.etcd.revokePeer(n.name)
+	case 11: // a new owner crashes while it waits for one that runs on heartbeats
 		for _, l := range etcdLinks {
 			l.set(true, 0)
 		}
-		for _, l := range storeLinks { // whose polls take their time
+		for _, l := range storeLinks { // slow heartbeats
 			l.set(false, 800*time.Millisecond)
 		}
-		n.setDeaf(true)
+		n.setGossipCut(true)
 		time.Sleep(5*time.Second + time.Duration(s.random(int(2*time.Second))))
 		if other != n {
 			other.kill()
-			time.Sleep(long)
-			other.boot(life)
+			time.Sleep(duration)
+			other.boot(incarnation)
 		}
-	case 12: // a process crashes on the way to its next lease, with calls under way
+	case 12: // a process crashes while it obtains its next lease, with requests in flight
 		for _, l := range etcdLinks {
 			l.set(false, 2*time.Second)
 		}
-		s.etcd.accuse(n.name)
+		s.etcd.revokePeer(n.name)
 		time.Sleep(time.Duration(s.random(int(4 * time.Second))))
 		n.kill()
-		time.Sleep(long)
-		n.boot(life)
-	case 13, 14: // a node that lacks the store or WhatsApp hands its clientes over, while it reaches etcd and the others
-		if what == 13 {
+		time.Sleep(duration)
+		n.boot(incarnation)
+	case 13, 14: // a node loses only the store or WhatsApp, and hands its accounts over
+		if fault == 13 {
 			for _, l := range storeLinks {
 				l.set(true, 0)
 			}
 		} else {
-			n.setMute(true)
+			n.setWhatsAppCut(true)
 		}
 		time.Sleep(45 * time.Second)
 	case 0:
 		n.kill()
-		time.Sleep(long)
-		n.boot(life)
+		time.Sleep(duration)
+		n.boot(incarnation)
 	case 1:
-		s.etcd.accuse(n.name)
+		s.etcd.revokePeer(n.name)
 	case 2, 3:
-		s.etcd.away(true, false)
-		time.Sleep(long)
-		s.etcd.away(false, s.random(2) == 0)
+		s.etcd.setDown(true, false)
+		time.Sleep(duration)
+		s.etcd.setDown(false, s.random(2) == 0)
 	case 4:
 		etcdLinks[s.random(2)].set(true, 0)
 	case 5:
@@ -196,7 +195,7 @@ func (s *simulation) disturb(life int) {
 		for _, l := range etcdLinks {
 			l.set(true, 0)
 		}
-		n.setDeaf(s.random(2) == 0) // cut off from the others, too
+		n.setGossipCut(s.random(2) == 0) // maybe cut off from the other nodes too
 	case 7:
 		for _, l := range append(etcdLinks, storeLinks...) {
 			l.set(true, 0)
@@ -206,10 +205,10 @@ func (s *simulation) disturb(life int) {
 			l.set(false, time.Duration(s.random(int(time.Second))))
 		}
 	case 9:
-		n.setDeaf(true)
+		n.setGossipCut(true)
 	}
-	time.Sleep(long)
-	if s.random(3) > 0 { // else the next one comes on top
+	time.Sleep(duration)
+	if s.random(3) > 0 { // otherwise the next fault adds to this one
 		s.heal()
 		time.Sleep(time.Duration(s.random(int(5 * time.Second))))
 	}
@@ -220,50 +219,51 @@ func (s *simulation) heal() {
 		for _, l := range []*link{n.toEtcd, n.fromEtcd, n.toStore, n.fromStore} {
 			l.set(false, 20*time.Millisecond)
 		}
-		n.setDeaf(n.crashed())
-		n.setMute(false)
+		n.setGossipCut(n.crashed())
+		n.setWhatsAppCut(false)
 	}
 }
 
 func TestSimulation(t *testing.T) { simulateAll(t, 60, false) }
 
-// The protocol also holds over the authority of a lone node.
-func TestSimulationOfTheLoneAuthority(t *testing.T) { simulateAll(t, 20, true) }
+// The protocol also holds over a local.Authority.
+func TestSimulationOverLocalAuthority(t *testing.T) { simulateAll(t, 20, true) }
 
-func simulateAll(t *testing.T, seeds uint64, lone bool) {
+func simulateAll(t *testing.T, seeds uint64, useLocal bool) {
 	logins, handedOver := 0, 0
 	for seed := range seeds {
-		s := simulate(t, seed, "", lone)
+		s := simulate(t, seed, "", useLocal)
 		logins, handedOver = logins+s.logins, handedOver+s.handedOver
 		for _, o := range append(s.overlaps, s.store.stale...) {
 			t.Errorf("seed %d: %s", seed, o)
 		}
 		if t.Failed() {
-			t.Fatalf("what happened:\n%s", &s.trace)
+			t.Fatalf("trace:\n%s", &s.trace)
 		}
 	}
 	if handedOver == 0 {
-		t.Error("no node that was cut off alone has given its clientes away")
+		t.Error("no cut-off node handed its accounts over")
 	}
-	t.Logf("%d logins, %d clientes given away", logins, handedOver)
+	t.Logf("%d logins, %d accounts handed over", logins, handedOver)
 }
 
-// Each mutant leaves out one rule of the protocol, and the simulation must find it. Those about leases also run over the lone authority.
+// Each mutant breaks one rule of the protocol, and the simulation must find it. Those about leases also run over a
+// local.Authority.
 func TestSimulationFindsMutants(t *testing.T) {
-	for mutant, overLone := range map[string]bool{"no hold-back": false, "no note": false, "accusations are not asked for": true,
-		"lease believed in too long": true, "fence goes with the rows": false, "key goes before the session": false} {
+	for mutant, alsoLocal := range map[string]bool{"no takeover delay": false, "no heartbeat": false, "revocations ignored": true,
+		"lease trusted too long": true, "fence deleted with the rows": false, "key deleted before session ends": false} {
 		t.Run(mutant, func(t *testing.T) {
 			findMutant(t, mutant, false)
-			if overLone {
+			if alsoLocal {
 				findMutant(t, mutant, true)
 			}
 		})
 	}
 }
 
-func findMutant(t *testing.T, mutant string, lone bool) {
+func findMutant(t *testing.T, mutant string, useLocal bool) {
 	for seed := range uint64(1000) {
-		if s := simulate(t, seed, mutant, lone); len(s.overlaps)+len(s.store.stale) > 0 {
+		if s := simulate(t, seed, mutant, useLocal); len(s.overlaps)+len(s.store.stale) > 0 {
 			t.Logf("seed %d: %d overlaps and %d stale raises in %d logins", seed, len(s.overlaps), len(s.store.stale), s.logins)
 			return
 		}
@@ -271,7 +271,7 @@ func findMutant(t *testing.T, mutant string, lone bool) {
 	t.Error("not found in 1000 runs")
 }
 
-// A seed replays its run, byte for byte: whoever finds an overlap can look at it again.
+// A seed replays its run byte for byte, so that a failure can be debugged.
 func TestSimulationReplays(t *testing.T) {
 	for seed := range uint64(10) {
 		first, second := simulate(t, seed, "", false).trace.String(), simulate(t, seed, "", false).trace.String()
@@ -288,5 +288,5 @@ func firstDifference(a, b string) string {
 			return strings.Join(as[max(0, i-10):i], "\n") + "\n- " + as[i] + "\n+ " + bs[i]
 		}
 	}
-	return "the end of the shorter one"
+	return "(one trace is a prefix of the other)"
 }

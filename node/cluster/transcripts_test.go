@@ -12,34 +12,35 @@ import (
 	"session-manager/node/lib/bubble"
 )
 
-// Races of a whole cluster as texts: three nodes with clientes 1 to 5, and a sixth that nobody has paired, which comes and goes and is
-// left out. Each command does something to the cluster, and then lets time pass; what follows is what happened meanwhile.
+// The transcripts in testdata show how a cluster of three nodes with accounts 1 to 5 behaves under faults. A sixth,
+// unpaired account is left out of the output. Each command injects a fault and then lets the given time pass, and its
+// output is what happened meanwhile.
 //
-//	wait 5s                       nothing
-//	cut n1 [etcd|store|others]…   n1 reaches none of these any more; without a place: nothing at all
-//	cut n1 whatsapp               n1 reaches all but WhatsApp
-//	heal                          all reach all again
-//	kill n1 [unseen]              its process ends; unseen: nobody notices, as when its machine has lost its power
-//	boot n1                       another process of the node begins
-//	accuse n1                     somebody says wrongly that its process has ended
-//	etcd [down|up|wiped]          to all
+//	wait 5s                        only let time pass
+//	cut n1 [etcd|store|others]...  cut n1 off from these, or from all three if none is given
+//	cut n1 whatsapp                cut n1 off from WhatsApp
+//	heal                           restore all connections
+//	kill n1 [unseen]               kill its process; unseen: no peer notices, as after a power loss
+//	boot n1                        start a new process of the node
+//	accuse n1                      revoke its lease, as a peer that wrongly takes it for dead
+//	etcd [down|up|wiped]           change etcd for all nodes
 func TestTranscripts(t *testing.T) {
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
 		s := newSimulation(1, "")
 		s.scripted = true
 		bubble.Test(t, func(t *testing.T) {
-			defer s.begin()()
-			lives := 0
+			defer s.start()()
+			incarnations := 0
 			datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
-				s.off()
+				s.jitter()
 				var pass time.Duration
 				for _, arg := range d.CmdArgs {
 					if d, err := time.ParseDuration(arg.Key); err == nil {
 						pass = d
 					}
 				}
-				lives++
-				if err := s.command(d, lives); err != nil {
+				incarnations++
+				if err := s.command(d, incarnations); err != nil {
 					d.Fatalf(t, "%v", err)
 				}
 				time.Sleep(pass)
@@ -47,13 +48,13 @@ func TestTranscripts(t *testing.T) {
 				return s.trace.since()
 			})
 		})
-		for _, wrong := range append(s.overlaps, s.store.stale...) {
-			t.Error(wrong)
+		for _, violation := range append(s.overlaps, s.store.stale...) {
+			t.Error(violation)
 		}
 	})
 }
 
-func (s *simulation) command(d *datadriven.TestData, life int) error {
+func (s *simulation) command(d *datadriven.TestData, incarnation int) error {
 	var n *simNode
 	rest := make(map[string]bool)
 	for _, arg := range d.CmdArgs {
@@ -69,7 +70,7 @@ func (s *simulation) command(d *datadriven.TestData, life int) error {
 	case "heal":
 		s.heal()
 	case "cut":
-		n.setMute(rest["whatsapp"])
+		n.setWhatsAppCut(rest["whatsapp"])
 		all := !rest["etcd"] && !rest["store"] && !rest["others"] && !rest["whatsapp"]
 		for place, links := range map[string][]*link{"etcd": {n.toEtcd, n.fromEtcd}, "store": {n.toStore, n.fromStore}} {
 			for _, l := range links {
@@ -79,19 +80,19 @@ func (s *simulation) command(d *datadriven.TestData, life int) error {
 			}
 		}
 		if all || rest["others"] {
-			n.setDeaf(true)
+			n.setGossipCut(true)
 		}
 	case "kill":
 		n.end(!rest["unseen"])
 	case "boot":
-		n.boot(life)
+		n.boot(incarnation)
 	case "accuse":
-		s.etcd.accuse(n.name)
+		s.etcd.revokePeer(n.name)
 	case "etcd":
 		if rest["wiped"] {
 			s.etcd.wipe()
 		} else {
-			s.etcd.away(rest["down"], rest["up"])
+			s.etcd.setDown(rest["down"], rest["up"])
 		}
 	default:
 		return fmt.Errorf("unknown command %q", d.Cmd)
@@ -99,12 +100,12 @@ func (s *simulation) command(d *datadriven.TestData, life int) error {
 	return nil
 }
 
-// since returns what has happened since it was called last, with seconds since the beginning.
+// since returns the events since its last call, with their times in seconds from the start.
 func (t *trace) since() string {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	var b strings.Builder
-	for _, line := range sorted(t.lines[t.told:]) {
+	for _, line := range sorted(t.lines[t.consumed:]) {
 		if strings.Contains(line, "cliente "+simUnpaired.String()) {
 			continue
 		}
@@ -112,7 +113,7 @@ func (t *trace) since() string {
 		whole, part, _ := strings.Cut(at, ".")
 		fmt.Fprintf(&b, "%3s.%s  %s\n", whole, part[:2], what)
 	}
-	t.told = len(t.lines)
+	t.consumed = len(t.lines)
 	if b.Len() == 0 {
 		return "nothing"
 	}

@@ -6,37 +6,39 @@ import (
 	"time"
 )
 
-// Identity is what tells one cluster of etcd from another: it is in etcd's `cluster` key and
-// in the store's birth row, and both must agree. The zero Identity stands for "none".
+// Identity identifies a cluster. It is stored in etcd's cluster key and in the store's birth table, and the two must
+// agree. The zero Identity means that none is stored.
 type Identity struct {
 	UUID       string
 	Generation int64
 }
 
-// Lineage tells one database from another, and a promoted copy from what it was a copy of. The
-// zero value of a field stands for "not known".
+// Lineage distinguishes one database from another, and a promoted standby from its former primary. A zero field means
+// unknown.
 type Lineage struct {
-	System   string // of the database and its physical copies
-	Timeline int64  // another one each time a copy is promoted
+	System   string // system identifier, shared by the database and its physical copies
+	Timeline int64  // changes each time a standby is promoted
 }
 
-// Found is what a node found at start in both places (rule 1).
+// BootstrapState is what a node has read from the store and from etcd in order to check that they belong together (rule
+// 1).
 type Found struct {
-	Store         Identity
-	Was, Is       Lineage // of the store: as it is written down there, and now (rule 13)
-	Born          bool    // the store knows that etcd has once confirmed the identity
-	StoreRevision int64   // the highest etcd revision that the store has seen
+	Store Identity
+	// Recorded is the lineage saved in the store, and Current is the one that the database reports (rule 13).
+	Was, Is       Lineage
+	Born          bool  // the store has recorded that etcd holds the same identity
+	StoreRevision int64 // highest etcd revision that the store has seen
 	Etcd          Identity
-	EtcdRevision  int64 // etcd's header revision
+	EtcdRevision  int64 // revision in etcd's response header
 
-	Copy        Copy  // of the store
+	Copy        Copy
 	EtcdCounter int64 // Copy.Counter as last written to etcd
 }
 
-// Copy holds what tells an old copy of the store from the store that the cluster uses.
+// Copy holds the data that distinguishes an outdated copy of the store from the live one.
 type Copy struct {
 	Counter int64     // advanced while the cluster runs, and written to etcd afterwards
-	At      time.Time // of the last advance, by the database's clock
+	At      time.Time // time of the last advance, by the database's clock
 	Backup  Backup
 }
 
@@ -47,53 +49,56 @@ func (c Copy) lastUsed() string {
 	return c.At.Format(time.RFC3339)
 }
 
-// Backup says whether the store is a backup that was restored.
+// Backup is the state of a store that was restored from a backup.
 type Backup string
 
-// The states of a backup. The zero value is a store that is none.
+// The backup states. The zero value means that the store is not a backup.
 const (
-	BackupMade     Backup = "made"     // marked as a backup when it was made: no account starts
-	BackupAccepted Backup = "accepted" // an operator has accepted it, and no node has bound etcd to it yet
+	BackupMade     Backup = "made"     // marked when the backup was made; no account starts
+	BackupAccepted Backup = "accepted" // accepted by an operator, but not yet bound to etcd
 )
 
-// MaxMissing is the number of advances of the counter that a store may miss, as the standby of a failover does that was a moment behind.
+// MaxCounterLag is how far the store's counter may be behind etcd's. A standby that lagged slightly at a failover
+// misses that much.
 const MaxMissing = 2
 
-// Birth is the next step to a cluster and a store that belong together.
+// BootstrapStep is the next step in binding etcd and the store to each other.
 type Birth uint8
 
 const (
-	BirthWriteStore Birth = iota // both empty: write the store's row, born = false
+	BirthWriteStore Birth = iota // both are empty: write the store's row with born = false
 	BirthWriteEtcd               // create etcd's record from the store's by compare-and-set
-	BirthRenewEtcd               // replace etcd's record of an older generation likewise
-	BirthLineage                 // write down the store's lineage; another timeline begins a new generation
-	BirthAccept                  // an accepted backup: bring its generation and counter to etcd's
-	BirthMark                    // both stand and agree: mark the store's row as born
-	BirthDone                    // nothing left to do
+	BirthRenewEtcd               // replace etcd's record of an older generation by compare-and-set
+	BirthLineage                 // record the store's lineage; a new timeline starts a new generation
+	BirthAccept                  // bring an accepted backup's generation and counter up to etcd's
+	BirthMark                    // both records agree: set born = true in the store
+	BirthDone                    // nothing is left to do
 )
 
 var (
-	// ErrOtherStore: this etcd belongs to another credential store.
+	// ErrOtherStore means that this etcd belongs to another credential store.
 	ErrOtherStore = errors.New("this etcd belongs to another credential store (its cluster record is not the store's): check " +
 		"--etcd and --store")
-	// ErrWiped: etcd lost its data. Fencing tokens would start again below those of the fences.
+	// ErrWiped means that etcd has lost its data, so new tokens would be lower than the existing fences.
 	ErrWiped = errors.New("etcd is empty but the credential store was born with one: this is another etcd, check --etcd; or it was " +
 		"wiped, then run session-manager new-generation, or accept-backup if the store was restored from a backup")
-	// ErrOtherDatabase: what the store says was written when it was in another database.
+	// ErrOtherDatabase means that the store's data was written to a different database.
 	ErrOtherDatabase = errors.New("the credential store is another database than the one that the cluster ran with: check --store; " +
 		"or, if it was moved while all nodes were stopped (dump and restore, pg_upgrade), run session-manager new-generation; " +
 		"if it was restored from a backup, run session-manager accept-backup")
-	// ErrOldStore: the store is an old copy, whose ratchets the cluster has stepped since.
+	// ErrOldStore means that the store is an outdated copy: the cluster has advanced its ratchets since.
 	ErrOldStore = errors.New("the credential store is an old copy, so no account starts: its encryption keys were used since. " +
 		"Check --store; if a backup was restored on purpose, run session-manager accept-backup")
-	// ErrRestored: etcd was restored from an old copy, and would give out tokens a second time.
+	// ErrRestored means that etcd was restored from an old copy and would issue the same tokens again.
 	ErrRestored = errors.New("etcd is behind what the credential store has seen of it: etcd was restored from an old copy, run " +
 		"session-manager new-generation")
 )
 
-// Next says what comes next, step by step until BirthDone, or why this store and this
-// etcd must not be used together. The order (store, etcd, mark) makes a crash between two
-// steps harmless: an unborn store may meet an empty etcd, a born one may not.
+// Next returns the next step, or an error if this store and this etcd must not be used together. Callers repeat it
+// until it returns BootstrapDone.
+//
+// The order (write the store, write etcd, mark the store) makes a crash between two steps harmless, because an empty
+// etcd is acceptable until the store is marked.
 func (f Found) Next() (Birth, error) {
 	none := Identity{}
 	known := f.Store != none && f.Store.UUID == f.Etcd.UUID
@@ -116,7 +121,7 @@ func (f Found) Next() (Birth, error) {
 	case f.Etcd == none:
 		return BirthWriteEtcd, nil
 	case !f.Born && f.Etcd.UUID == f.Store.UUID && f.Etcd.Generation < f.Store.Generation:
-		return BirthRenewEtcd, nil // an operator has begun a new generation
+		return BirthRenewEtcd, nil // an operator has started a new generation
 	case f.Etcd.UUID == f.Store.UUID && f.Etcd.Generation < f.Store.Generation:
 		return 0, fmt.Errorf("%w (etcd: generation %d; store: %d)", ErrRestored, f.Etcd.Generation, f.Store.Generation)
 	case f.Etcd.UUID == f.Store.UUID && f.Etcd.Generation > f.Store.Generation:

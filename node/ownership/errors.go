@@ -3,27 +3,27 @@ package ownership
 import "errors"
 
 var (
-	// ErrInvalidCliente: not a positive decimal integer up to MaxCliente.
+	// ErrInvalidCliente means that an account ID is not a decimal integer from 1 to MaxCliente.
 	ErrInvalidCliente = errors.New("cliente is not a positive integer")
-	// ErrNotOwner: this process does not own the cliente.
+	// ErrNotOwner means that this process does not own the account.
 	ErrNotOwner = errors.New("not the owner")
-	// ErrFenced: the store holds a greater token; somebody else owns the cliente now.
-	// Whoever finds it has ended the Hold before returning it.
+	// ErrFenced means that the store holds a higher token, so the account has a newer owner. Code that detects this
+	// ends the Hold before it returns the error (rule 12).
 	ErrFenced = errors.New("fenced: a newer owner has taken the cliente")
-	// ErrLeaseLost: the node's lease deadline passed without a renewal.
+	// ErrLeaseLost means that the node's lease expired without a renewal.
 	ErrLeaseLost = errors.New("lease lost")
-	// ErrReleased: the ownership ended because this node gave it up.
+	// ErrReleased means that this node released the account.
 	ErrReleased = errors.New("ownership released")
-	// ErrHandedOver: the ownership ended because another node should have the cliente.
+	// ErrHandedOver means that this node released the account so that another node can run it.
 	ErrHandedOver = errors.New("handed over to another node")
-	// ErrDraining: the node is leaving and takes nothing new.
+	// ErrDraining means that the node is draining and acquires no accounts.
 	ErrDraining = errors.New("node is draining")
-	// ErrTaken: the ownership key stands under another lease, or is another process's.
+	// ErrTaken means that the ownership key exists under another lease or for another process.
 	ErrTaken = errors.New("the cliente has another owner")
-	// ErrRefused: etcd answered that it does not do what it was asked, and no waiting cures that. The text of the
-	// error that wraps it says what to do.
+	// ErrRefused means that etcd rejected a request and an immediate retry won't help. The wrapping error describes the
+	// remedy.
 	ErrRefused = errors.New("etcd refuses")
-	// ErrUnknownOutcome: a call was sent and its answer was lost, so it may or may not have
-	// taken effect. It must be read back, never assumed.
+	// ErrUnknownOutcome means that a request was sent but no response arrived. It may have taken effect, so the caller
+	// must read the result back.
 	ErrUnknownOutcome = errors.New("outcome unknown")
 )

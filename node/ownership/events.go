@@ -1,40 +1,39 @@
 package ownership
 
-// Event is what happened to one cliente, for Machine.Step.
+// An Event is an input of Machine.Step.
 type Event interface{ event() }
 
 type (
-	// Acquire: somebody wants the cliente here, in the given generation of the cluster.
+	// Acquire asks for the account to be owned here, in the given generation of the cluster.
 	Acquire struct{ Generation int64 }
-	// Created: the key stands under our lease with this create revision.
+	// Created reports that the key exists under our lease with this create revision.
 	Created struct{ Revision int64 }
-	// Taken: the key stands, and is another process's, or hangs on a lease that is not ours.
+	// Taken reports that the key belongs to another process or another lease.
 	Taken struct{}
-	// Stray: a key under our lease, created at Revision, has no session: a creation that
-	// arrived after it was read back as absent. It is deleted (rule 6).
+	// Stray reports a key under our lease that has no session, because its creation reached etcd after it was read back
+	// as absent. The key is deleted (rule 6).
 	Stray struct{ Revision int64 }
-	// Absent: the key was read back and does not stand.
+	// Absent reports that the key was read back and doesn't exist.
 	Absent struct{}
-	// CreateFailed: the key was certainly not created.
+	// CreateFailed reports that the key was definitely not created.
 	CreateFailed struct{ Cause error }
-	// CreateUnknown: the creation, or its reading back, was sent and not answered.
+	// CreateUnknown reports that the request to create the key, or to read it back, got no response.
 	CreateUnknown struct{}
-	// Raised: the fence stands at our token, and no former owner runs any more.
+	// Raised reports that the fence is at our token and no former owner is still running.
 	Raised struct{}
-	// RaiseFailed: the fence is another's (ErrFenced) or the store did not answer.
+	// RaiseFailed reports that the fence belongs to a newer owner (ErrFenced) or that the store didn't respond.
 	RaiseFailed struct{ Cause error }
-	// Rehung: the running session's key is another one now, under a new lease, and the fence
-	// stands at its Token.
+	// Reattached reports that the running session has a new key under a new lease, and that the fence is at Token.
 	Rehung struct{ Token Token }
-	// Release: the cliente is to be given up.
+	// Release asks for the account to be released.
 	Release struct{ Cause error }
-	// LeaseLost: the lease that the key hung on has passed.
+	// LeaseLost reports that the key's lease has expired.
 	LeaseLost struct{}
-	// SessionEnded: the session has wholly ended: socket closed, transactions done.
+	// SessionEnded reports that the session's socket is closed and its transactions have finished.
 	SessionEnded struct{ Cause error }
-	// Deleted: the key is known not to stand under our token any more.
+	// Deleted reports that the key with our token is known to be gone.
 	Deleted struct{}
-	// DeleteUnknown: the delete was sent and not answered, or could not be sent.
+	// DeleteUnknown reports that the delete got no response or could not be sent.
 	DeleteUnknown struct{}
 )
 
@@ -54,29 +53,29 @@ func (SessionEnded) event()  {}
 func (Deleted) event()       {}
 func (DeleteUnknown) event() {}
 
-// Effect is what Machine.Step asks for. The comment names the events that answer it.
+// An Effect is work that Machine.Step asks its caller to run. The caller reports the outcome as an Event.
 type Effect interface{ effect() }
 
 type (
-	// CreateKey creates owners/<cliente> if absent: Created, Taken, CreateFailed, CreateUnknown.
+	// CreateKey creates owners/<cliente> if it is absent. The outcome is Created, Taken, CreateFailed or CreateUnknown.
 	CreateKey struct{}
-	// ReadKey reads the key back, after Timing.Retry when Again: Created, Taken, Absent,
+	// ReadKey reads the key back, after Timing.Retry if Again is set. The outcome is Created, Taken, Absent or
 	// CreateUnknown.
 	ReadKey struct{ Again bool }
-	// RaiseFence raises the fence to Token and waits until no former owner can run: Raised,
+	// RaiseFence raises the fence to Token and waits until no former owner can be running. The outcome is Raised or
 	// RaiseFailed.
 	RaiseFence struct{ Token Token }
-	// StartSession starts the session under Token: SessionEnded, when it has ended.
+	// StartSession starts the session under Token. SessionEnded follows when the session ends.
 	StartSession struct{ Token Token }
-	// StopSession stops the session that StartSession began; SessionEnded still comes once.
+	// StopSession stops the session. It has no outcome of its own: StartSession's SessionEnded follows.
 	StopSession struct{ Cause error }
-	// DeleteKey deletes the key if its create revision is Revision, after Timing.Retry when
-	// Again: Deleted, DeleteUnknown.
+	// DeleteKey deletes the key if its create revision is Revision, after Timing.Retry if Again is set. The outcome is
+	// Deleted or DeleteUnknown.
 	DeleteKey struct {
 		Revision int64
 		Again    bool
 	}
-	// Forget: the machine is Free; who waited for it learns Cause. No answer.
+	// Forget reports that the machine is Free, and passes Cause to waiting requests. It has no outcome.
 	Forget struct{ Cause error }
 )
 

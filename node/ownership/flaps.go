@@ -2,22 +2,22 @@ package ownership
 
 import "time"
 
-// flapLimit is how many leases a node may lose within FlapWindow before it pauses.
+// flapLimit is the number of lost leases within FlapWindow at which a node pauses.
 const flapLimit = 3
 
-// Flaps keeps a node that loses its lease again and again from taking clientes only to drop
-// them: after the third loss within FlapWindow it takes nothing for FlapUnit, after each
-// further one for twice as long (rule 8). The zero value is not ready; use NewFlaps.
+// Flaps keeps a node that repeatedly loses its lease from acquiring accounts only to drop them again (rule 8). After
+// the third loss within FlapWindow the node pauses for FlapUnit, and each further loss doubles the pause. Use NewFlaps
+// to create one.
 type Flaps struct {
 	timing Timing
 	losses []time.Time // within the window, oldest first
 	until  time.Time
 }
 
-// NewFlaps starts with a clean record.
+// NewFlaps returns a Flaps with no recorded losses.
 func NewFlaps(t Timing) *Flaps { return &Flaps{timing: t} }
 
-// Lost books a lost lease at now.
+// RecordLoss records that a lease was lost at now.
 func (f *Flaps) Lost(now time.Time) {
 	f.losses = append(f.losses, now)
 	for now.Sub(f.losses[0]) > f.timing.FlapWindow {
@@ -28,11 +28,11 @@ func (f *Flaps) Lost(now time.Time) {
 	}
 }
 
-// Forgive ends a pause. The losses still count: a further one begins the next.
+// EndPause ends the current pause. The losses still count, so another one starts the next pause.
 func (f *Flaps) Forgive() { f.until = time.Time{} }
 
-// MayTake says whether the node may take clientes at now.
+// MayTake reports whether the node may acquire accounts at now.
 func (f *Flaps) MayTake(now time.Time) bool { return !now.Before(f.until) }
 
-// Until is when MayTake becomes true again; in the past where it is.
+// Until returns the end of the last pause.
 func (f *Flaps) Until() time.Time { return f.until }

@@ -1,12 +1,12 @@
 package ownership
 
-// Phase is where one cliente stands at this process.
+// Phase is the state of one account in this process.
 type Phase uint8
 
 const (
-	Free     Phase = iota // nothing of ours, as far as we know
-	Creating              // the key's creation is under way
-	Reading               // the creation's outcome is unknown; the key is read back
+	Free     Phase = iota // not owned here, as far as we know
+	Creating              // the key is being created
+	Reading               // the outcome of the creation is unknown; the key is being read back
 	Raising               // the key is ours; the fence is being raised to its token
 	Running               // owned: the session runs
 	Ending                // the session is being stopped
@@ -17,49 +17,48 @@ func (p Phase) String() string {
 	return [...]string{"free", "creating", "reading", "raising", "running", "ending", "deleting"}[p]
 }
 
-// Machine takes one cliente from Free to Running and back. It is stepped with one Event at a
-// time and answers with the Effects to carry out, each of which comes back as one Event.
+// Machine takes one account from Free to Running and back. Each call of Step takes an Event and returns the Effects to
+// run, whose outcomes are the next Events.
 //
 // Transitions:
 //
-//	Free      --Acquire--> Creating; --Stray--> Deleting
-//	Creating  --Created--> Raising;  --Taken, CreateFailed--> Free;  --CreateUnknown--> Reading
-//	Reading   --Created--> Raising;  --Taken, Absent--> Free;        --CreateUnknown--> Reading
-//	Raising   --Raised--> Running;   --RaiseFailed--> Deleting
-//	Running   --Release--> Ending;   --SessionEnded--> Deleting; --Rehung--> Running
-//	Ending    --SessionEnded--> Deleting; --Rehung--> Ending
-//	Deleting  --Deleted--> Free;     --DeleteUnknown--> Deleting
+//	Free     --Acquire--> Creating; --Stray--> Deleting
+//	Creating --Created--> Raising; --Taken, CreateFailed--> Free; --CreateUnknown--> Reading
+//	Reading  --Created--> Raising; --Taken, Absent--> Free; --CreateUnknown--> Reading
+//	Raising  --Raised--> Running; --RaiseFailed--> Deleting
+//	Running  --Release--> Ending; --SessionEnded--> Deleting; --Reattached--> Running
+//	Ending   --SessionEnded--> Deleting; --Reattached--> Ending
+//	Deleting --Deleted--> Free; --DeleteUnknown--> Deleting
 //
-// A Release before Running is remembered and carried out when the call under way has come
-// back. LeaseLost is remembered likewise: what hung on the lease is gone, so every
-// phase ends in Free without a delete, but Running and Ending only after their session ended.
+// A Release or LeaseLost that arrives while a request is in flight takes effect when the request returns. After
+// LeaseLost the key disappears with its lease, so the machine goes to Free without deleting it. A running session must
+// still end first.
 //
-// Rehung moves a running ownership to another key (rule 5): the session was kept on the
-// store's word while its lease ended at etcd, and has a key under a new one now.
+// Reattached moves a running account to a new key (rule 5). That happens when the session ran on heartbeats while etcd
+// ended its lease.
 //
 // Invariants:
-//   - a session is started only in Running, after the key was created under the lease that
-//     stands and the fence was raised to that key's token, in this order;
-//   - the key is deleted only after the session has ended, and only by its create revision;
-//   - Free is reached from Deleting only when the delete is known to have happened, or the
-//     lease is gone; so nothing is acquired while a release is unknown;
-//   - at most one Effect is under way, StopSession beside StartSession excepted.
+//   - A session starts only after the key was created under the current lease, and then the fence was raised to that
+//     key's token.
+//   - The key is deleted only after the session has ended, and only by its create revision.
+//   - Deleting leads to Free only when the delete is confirmed or the lease is gone, so an account is never acquired
+//     while the outcome of its release is unknown.
+//   - At most one Effect is in flight, except that StopSession overlaps StartSession.
 type Machine struct {
-	phase      Phase
-	generation int64
-	token      Token
-	leaving    error // why Running must not be reached, or is being left
-	lost       bool  // the lease that the key hung on is gone
+	phase        Phase
+	generation   int64
+	token        Token
+	releaseCause error // why the account is being released; nil if it isn't
+	leaseLost    bool  // the key's lease has expired
 }
 
-// Phase tells where the cliente stands.
+// Phase returns the current phase.
 func (m *Machine) Phase() Phase { return m.phase }
 
-// Token is that of the key which is ours, the zero Token where none is.
+// Token returns the token of our key, or the zero Token if we have none.
 func (m *Machine) Token() Token { return m.token }
 
-// Step takes an event and returns what is to be done. An event that has no meaning in
-// the present phase changes nothing and returns nil.
+// Step applies an event and returns the effects to run. It ignores an event that has no meaning in the current phase.
 func (m *Machine) Step(e Event) []Effect {
 	switch e := e.(type) {
 	case LeaseLost:
@@ -74,7 +73,7 @@ func (m *Machine) Step(e Event) []Effect {
 			*m = Machine{phase: Creating, generation: e.Generation}
 			return []Effect{CreateKey{}}
 		case Stray:
-			*m = Machine{token: Token{Revision: e.Revision}, leaving: ErrReleased}
+			*m = Machine{token: Token{Revision: e.Revision}, releaseCause: ErrReleased}
 			return m.delete()
 		}
 	case Creating, Reading:
@@ -84,13 +83,13 @@ func (m *Machine) Step(e Event) []Effect {
 		case Taken:
 			return m.free(ErrNotOwner)
 		case Absent:
-			// The creation may still arrive at etcd after this reading. Then it is a key
-			// without a session, which its owner finds and deletes (rule 6).
+			// The creation may still reach etcd after this read. The key is then a stray, which the reconciler finds
+			// and deletes (rule 6).
 			return m.free(ErrUnknownOutcome)
 		case CreateFailed:
 			return m.free(e.Cause)
 		case CreateUnknown:
-			if m.lost {
+			if m.leaseLost {
 				return m.free(ErrLeaseLost)
 			}
 			again := m.phase == Reading
@@ -100,36 +99,35 @@ func (m *Machine) Step(e Event) []Effect {
 	case Raising:
 		switch e := e.(type) {
 		case Raised:
-			if m.leaving != nil {
+			if m.releaseCause != nil {
 				return m.delete()
 			}
-			// Raised comes when rule 3(c), the hold-back for a former owner that may
-			// still run, has been obeyed.
+			// Raised implies that the takeover delay (rule 3c) is over.
 			m.phase = Running
 			return []Effect{StartSession{Token: m.token}}
 		case RaiseFailed:
-			if m.leaving == nil {
-				m.leaving = e.Cause
+			if m.releaseCause == nil {
+				m.releaseCause = e.Cause
 			}
 			return m.delete()
 		}
 	case Running, Ending:
 		switch e := e.(type) {
 		case SessionEnded:
-			if m.leaving == nil {
-				m.leaving = e.Cause
+			if m.releaseCause == nil {
+				m.releaseCause = e.Cause
 			}
 			return m.delete()
 		case Rehung:
-			m.token, m.lost = e.Token, false
+			m.token, m.leaseLost = e.Token, false
 		}
 	case Deleting:
 		switch e.(type) {
 		case Deleted:
-			return m.free(m.leaving)
+			return m.free(m.releaseCause)
 		case DeleteUnknown:
-			if m.lost {
-				return m.free(m.leaving)
+			if m.leaseLost {
+				return m.free(m.releaseCause)
 			}
 			return []Effect{DeleteKey{Revision: m.token.Revision, Again: true}}
 		}
@@ -137,44 +135,44 @@ func (m *Machine) Step(e Event) []Effect {
 	return nil
 }
 
-// leave is Release and LeaseLost in every phase.
+// leave handles Release and LeaseLost in any phase.
 func (m *Machine) leave(cause error, lost bool) []Effect {
 	if m.phase == Free {
 		return nil
 	}
-	m.lost = m.lost || lost
-	if m.leaving == nil {
-		m.leaving = cause
+	m.leaseLost = m.leaseLost || lost
+	if m.releaseCause == nil {
+		m.releaseCause = cause
 	}
 	if m.phase == Running {
 		m.phase = Ending
-		return []Effect{StopSession{Cause: m.leaving}}
+		return []Effect{StopSession{Cause: m.releaseCause}}
 	}
 	return nil
 }
 
-// created goes on with a key that is ours.
+// created continues after our key is known to exist.
 func (m *Machine) created(revision int64) []Effect {
 	m.token = Token{Generation: m.generation, Revision: revision}
-	if m.leaving != nil {
+	if m.releaseCause != nil {
 		return m.delete()
 	}
 	m.phase = Raising
 	return []Effect{RaiseFence{Token: m.token}}
 }
 
-// delete gives the key back, unless it went with its lease.
+// delete deletes the key, unless it has disappeared with its lease.
 func (m *Machine) delete() []Effect {
-	if m.lost {
-		return m.free(m.leaving)
+	if m.leaseLost {
+		return m.free(m.releaseCause)
 	}
 	m.phase = Deleting
 	return []Effect{DeleteKey{Revision: m.token.Revision}}
 }
 
 func (m *Machine) free(cause error) []Effect {
-	if m.leaving != nil {
-		cause = m.leaving
+	if m.releaseCause != nil {
+		cause = m.releaseCause
 	}
 	*m = Machine{}
 	return []Effect{Forget{Cause: cause}}

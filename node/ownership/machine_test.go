@@ -9,8 +9,7 @@ import (
 	"github.com/cockroachdb/datadriven"
 )
 
-// The transcripts in testdata are read as specifications: a command is an event, its output
-// the phase and the effects.
+// In the transcripts in testdata, each command is an event, and its output is the resulting phase and effects.
 func TestRule3AcquireTranscripts(t *testing.T) {
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
 		var m Machine
@@ -98,8 +97,8 @@ func describe(e Effect) string {
 	return s
 }
 
-// The markers that seal Event and Effect to this package's types.
-func TestSealed(t *testing.T) {
+// A free machine ignores the outcomes of effects. The test also covers the marker methods that seal Event and Effect.
+func TestFreeMachineReactsOnlyToAcquire(t *testing.T) {
 	for _, e := range []Event{Acquire{}, Created{}, Taken{}, Absent{}, CreateFailed{}, CreateUnknown{}, Raised{},
 		RaiseFailed{}, Rehung{}, Release{}, LeaseLost{}, SessionEnded{}, Deleted{}, DeleteUnknown{}} {
 		e.event()

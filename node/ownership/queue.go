@@ -5,22 +5,21 @@ import (
 	"time"
 )
 
-// Priority orders a Queue: smaller is sooner.
+// Priority orders a Queue. Lower values start first.
 type Priority uint8
 
 const (
-	Requested Priority = iota // somebody waits for an answer
-	Restored                  // ran before its node went away, and must receive
+	Requested Priority = iota // a request is waiting for the account
+	Restored                  // the account ran before, and must reconnect to receive messages
 )
 
-// Queue decides which cliente is started next, and when: by Priority, then by the caller's jitter, at
-// most rate starts a second (a herd of logins is what WhatsApp bans for). It is not safe for
-// concurrent use.
+// Queue decides which account starts next, and when. It orders accounts by Priority and then by jitter, and limits the
+// start rate because WhatsApp bans bursts of logins. It is not safe for concurrent use.
 type Queue struct {
-	interval time.Duration // between two starts; 0: no pacing
-	burst    int           // starts that an idle queue lets through at once
+	interval time.Duration // between two starts; 0: no limit
+	burst    int           // starts that an idle queue allows without delay
 	credit   int
-	counted  time.Time // until when credit has been counted
+	refilled time.Time // time up to which credit has been added
 	items    items
 	index    map[Cliente]*item
 }
@@ -29,57 +28,57 @@ type item struct {
 	cliente  Cliente
 	priority Priority
 	jitter   uint64
-	at       int // in the heap
+	index    int // index in the heap
 }
 
-// NewQueue paces at rate starts a second, 0 for no pacing, with up to a second's worth at once.
+// NewQueue returns a queue that allows rate starts per second, in bursts of up to rate. A rate of 0 means no limit.
 func NewQueue(rate int, now time.Time) *Queue {
-	q := &Queue{counted: now, index: make(map[Cliente]*item)}
+	q := &Queue{refilled: now, index: make(map[Cliente]*item)}
 	if rate > 0 {
 		q.interval, q.burst, q.credit = time.Second/time.Duration(rate), rate, rate
 	}
 	return q
 }
 
-// Push adds a cliente, or raises the priority of one that waits already. Of one priority the
-// smaller jitter comes first; callers pass a random number.
+// Push adds an account, or raises its priority if it is already queued. Within a priority, lower jitter comes first;
+// callers pass a random number.
 func (q *Queue) Push(c Cliente, p Priority, jitter uint64) {
-	it, waits := q.index[c]
+	it, queued := q.index[c]
 	switch {
-	case !waits:
+	case !queued:
 		it = &item{cliente: c, priority: p, jitter: jitter}
 		q.index[c] = it
 		heap.Push(&q.items, it)
 	case p < it.priority:
 		it.priority = p
-		heap.Fix(&q.items, it.at)
+		heap.Fix(&q.items, it.index)
 	}
 }
 
-// Remove takes a cliente out, where it waits.
+// Remove removes the account if it is queued.
 func (q *Queue) Remove(c Cliente) {
-	if it, waits := q.index[c]; waits {
-		heap.Remove(&q.items, it.at)
+	if it, queued := q.index[c]; queued {
+		heap.Remove(&q.items, it.index)
 		delete(q.index, c)
 	}
 }
 
-// Len is the number that waits.
+// Len returns the number of queued accounts.
 func (q *Queue) Len() int { return len(q.items) }
 
-// Pop takes out the cliente that is to be started at now. Where there is none, ok is false and wait tells
-// when to ask again, 0 when there is nobody at all.
+// Pop removes and returns the account to start at now. If none may start yet, ok is false and wait is the time until
+// the next one may, or 0 if the queue is empty.
 func (q *Queue) Pop(now time.Time) (c Cliente, ok bool, wait time.Duration) {
 	if len(q.items) == 0 {
 		return 0, false, 0
 	}
 	if q.interval > 0 {
-		if earned := int(now.Sub(q.counted) / q.interval); earned > 0 {
-			q.counted = q.counted.Add(time.Duration(earned) * q.interval)
+		if earned := int(now.Sub(q.refilled) / q.interval); earned > 0 {
+			q.refilled = q.refilled.Add(time.Duration(earned) * q.interval)
 			q.credit = min(q.burst, q.credit+earned)
 		}
 		if q.credit == 0 {
-			return 0, false, q.counted.Add(q.interval).Sub(now)
+			return 0, false, q.refilled.Add(q.interval).Sub(now)
 		}
 		q.credit--
 	}
@@ -100,11 +99,11 @@ func (s items) Less(i, j int) bool {
 }
 func (s items) Swap(i, j int) {
 	s[i], s[j] = s[j], s[i]
-	s[i].at, s[j].at = i, j
+	s[i].index, s[j].index = i, j
 }
 func (s *items) Push(x any) {
 	it := x.(*item)
-	it.at = len(*s)
+	it.index = len(*s)
 	*s = append(*s, it)
 }
 func (s *items) Pop() any {

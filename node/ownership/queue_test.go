@@ -24,13 +24,13 @@ func TestQueueOrder(t *testing.T) {
 	q.Push(2, Restored, 10)
 	q.Push(3, Requested, 90)
 	q.Push(4, Restored, 20)
-	q.Push(1, Requested, 0) // somebody asks for one that waits: it overtakes, keeping its jitter
-	q.Push(3, Restored, 0)  // and is never put back
+	q.Push(1, Requested, 0) // a request raises the priority and keeps the jitter
+	q.Push(3, Restored, 0)  // the priority is never lowered
 	q.Push(5, Restored, 5)
 	q.Remove(5)
 	q.Remove(99)
 	if q.Len() != 4 {
-		t.Fatalf("%d wait", q.Len())
+		t.Fatalf("Len() = %d, want 4", q.Len())
 	}
 	want := []Cliente{1, 3, 2, 4}
 	got := drain(q, at(0))
@@ -41,13 +41,13 @@ func TestQueueOrder(t *testing.T) {
 	}
 }
 
-func TestQueuePaces(t *testing.T) {
+func TestQueueLimitsStartRate(t *testing.T) {
 	q := NewQueue(10, at(0))
 	for c := Cliente(1); c <= 30; c++ {
 		q.Push(c, Restored, uint64(c))
 	}
 	if n := len(drain(q, at(0))); n != 10 {
-		t.Fatalf("%d at once, want a second's worth", n)
+		t.Fatalf("%d accounts in the first burst, want 10", n)
 	}
 	if _, ok, wait := q.Pop(at(30)); ok || wait != 70*time.Millisecond {
 		t.Fatalf("ok %v, wait %v; want the rest of the interval", ok, wait)
@@ -60,11 +60,11 @@ func TestQueuePaces(t *testing.T) {
 	}
 	drain(q, at(120_000))
 	if _, ok, wait := q.Pop(at(120_000)); ok || wait != 0 {
-		t.Fatal("an empty queue gave something")
+		t.Fatal("Pop on an empty queue returned an account or a wait")
 	}
 }
 
-// Whatever was pushed and not removed comes out once, best priority first.
+// Every account that was pushed and not removed is popped once, in order of priority.
 func TestQueueLosesNothing(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		q := NewQueue(0, at(0))
@@ -83,7 +83,7 @@ func TestQueueLosesNothing(t *testing.T) {
 		}
 		got := drain(q, at(0))
 		if len(got) != len(best) {
-			t.Fatalf("%d came out of %d", len(got), len(best))
+			t.Fatalf("popped %d accounts, want %d", len(got), len(best))
 		}
 		if !sort.SliceIsSorted(got, func(i, j int) bool { return best[got[i]] < best[got[j]] }) {
 			t.Fatalf("order %v with priorities %v", got, best)

@@ -5,52 +5,52 @@ import (
 	"time"
 )
 
-// Timing holds every duration of the protocol. Change one only through Validate.
+// Timing holds all durations of the ownership protocol. Call Validate after changing any of them.
 type Timing struct {
-	TTL          time.Duration // of the node's lease; etcd's smallest is 2 s
-	Renew        time.Duration // between the sendings of two renewals
-	RenewTimeout time.Duration // of one renewal, or any other call to etcd
-	Margin       time.Duration // by which the lease is given up before etcd would end it
-	Stop         time.Duration // budget of a session to end
-	Exit         time.Duration // after which a process with sessions that do not end exits
-	Poll         time.Duration // between the sendings of two polls of the store while it vouches (rule 5); they may overlap
-	PollTimeout  time.Duration // of one poll
-	Vouch        time.Duration // for which the store vouches, from the sending of a poll
-	NoteLead     time.Duration // before the lease's deadline at etcd, polls begin
-	HoldBack     time.Duration // at most, of a successor whose predecessor may ride on the store's word
-	Look         time.Duration // between looks whether that predecessor has stopped
-	Grace        time.Duration // for which nobody takes over from a node that lost its lease but is alive (rule 7)
-	GraceMax     time.Duration // likewise, while that node's note is fresh
-	Sweep        time.Duration // between comparisons of what should run with what is owned
-	Quiet        time.Duration // the ring has not changed for so long, before clientes are moved to where it places them
-	Gather       time.Duration // before a sweep that an event asked for: events of one change come together
-	Orphan       time.Duration // least time between looks for keys of this process that have no session
-	Redial       time.Duration // between the two dials that prove a process dead (rule 9)
-	Retry        time.Duration // before a call whose outcome is unknown is made again
-	FlapWindow   time.Duration // in which Flaps counts lost leases
-	FlapUnit     time.Duration // Flaps' first pause; each further loss doubles it
+	TTL          time.Duration // of the node's lease; etcd's minimum is 2 s
+	Renew        time.Duration // interval between renewals
+	RenewTimeout time.Duration // timeout of a renewal or any other etcd request
+	Margin       time.Duration // how long before etcd's expiry the node gives up its lease
+	Stop         time.Duration // time allowed for a session to stop
+	Exit         time.Duration // the process exits if its sessions haven't stopped by then
+	Poll         time.Duration // interval between heartbeats to the store (rule 5); polls may overlap
+	PollTimeout  time.Duration // timeout of one poll
+	Vouch        time.Duration // how long the store vouches, counted from sending a poll
+	NoteLead     time.Duration // how long before the etcd deadline the heartbeats start
+	HoldBack     time.Duration // longest wait for a former owner that may be running on heartbeats
+	Look         time.Duration // interval between checks whether the former owner has stopped
+	Grace        time.Duration // no takeover for this long from a live node that lost its lease (rule 7)
+	GraceMax     time.Duration // limit of that period while the node's heartbeat is fresh
+	Sweep        time.Duration // interval between comparisons of wanted and owned accounts
+	Quiet        time.Duration // how long the ring must be stable before accounts are rebalanced
+	Gather       time.Duration // delay of a sweep triggered by an event, to batch related events
+	Orphan       time.Duration // minimum interval between checks for strays and orphans (rule 6)
+	Redial       time.Duration // interval between the two dials that show a process has exited (rule 9)
+	Retry        time.Duration // delay before retrying a request with an unknown outcome
+	FlapWindow   time.Duration // period in which Flaps counts lost leases
+	FlapUnit     time.Duration // first pause of Flaps; each further loss doubles it
 }
 
-// DefaultTiming is what the protocol was simulated with.
+// DefaultTiming returns the timing used in production and in the simulation.
 func DefaultTiming() Timing {
 	return Timing{
-		TTL:          5 * time.Second,        // ends 5.3-5.7 s after the last renewal
+		TTL:          5 * time.Second,        // a lease ends 5.3-5.7 s after its last renewal
 		Renew:        time.Second,            // three renewals may fail before the deadline
-		RenewTimeout: 900 * time.Millisecond, // one call at a time, below Renew
+		RenewTimeout: 900 * time.Millisecond, // below Renew, so that renewals don't overlap
 		Margin:       1500 * time.Millisecond,
 		Stop:         500 * time.Millisecond,
 		Exit:         1200 * time.Millisecond,
-		Poll:         500 * time.Millisecond, // one a second, one at a time, lost 501 of 738 sessions in simulated outages; this 0-1
+		Poll:         500 * time.Millisecond, // frequent and overlapping, so that one slow poll doesn't end the lease
 		PollTimeout:  2 * time.Second,
 		Vouch:        2500 * time.Millisecond,
 		NoteLead:     2200 * time.Millisecond,
-		HoldBack:     3250 * time.Millisecond, // Vouch + Stop, and 0.25 s for clocks of unequal rates; 2.75 s: 4 overlaps
+		HoldBack:     3250 * time.Millisecond, // Vouch + Stop, plus 0.25 s for clock drift
 		Look:         100 * time.Millisecond,
-		Grace:        1500 * time.Millisecond, // without it a short outage moves 55-87 % of the sessions
+		Grace:        1500 * time.Millisecond, // without it, a short etcd outage would move most sessions
 		GraceMax:     15 * time.Second,
 		Sweep:        5 * time.Second,
-		Quiet:        10 * time.Second,      // a node that restarts is back by then
-		Gather:       20 * time.Millisecond, // a revoked lease of 10,000 keys was seen by a watcher in 52 ms
+		Quiet:        10 * time.Second,      // long enough for a node to restart
+		Gather:       20 * time.Millisecond, // a watcher sees the revocation of 10,000 keys within 52 ms
 		Orphan:       time.Second,
 		Redial:       200 * time.Millisecond,
 		Retry:        200 * time.Millisecond,
@@ -59,31 +59,31 @@ func DefaultTiming() Timing {
 	}
 }
 
-// AccusedHoldBack is how long the successor of an accused process waits that it has not seen
-// end: until the accused, if it lives, has ended its sessions (rule 3c). It may have renewed its
-// lease just before, and hear neither of the accusation nor anything else any more: then it
-// goes on until its own deadline. (Renew + RenewTimeout + Stop, which counts on its next renewal,
-// overlapped in simulation when the accused was cut off from everything.) Clocks of unequal
-// rates get as much as in HoldBack.
+// RevokedTakeoverDelay returns how long a new owner waits if a peer revoked the former owner's lease and the new owner
+// hasn't seen that process exit (rule 3c).
+//
+// The former owner may be alive. If it renewed its lease just before the revocation and was then cut off from
+// everything, it runs until its own deadline, so waiting only for its next renewal is not enough. The allowance for
+// clock drift is the same as in TakeoverDelay.
 func (t Timing) AccusedHoldBack() time.Duration {
 	return max(t.TTL-t.Margin, t.Renew+2*t.RenewTimeout) + t.Stop + (t.HoldBack - t.Vouch - t.Stop)
 }
 
-// Failover is how long a cliente may at most be without an owner while the nodes are in touch with
-// etcd and the store: the lease of its owner, just renewed, runs out, and its successor holds back.
-// (Simulated and measured: 7.5 s.) A node that has been out of touch for longer waits in vain.
+// Failover returns the longest time that an account can be without an owner while etcd and the store are reachable: a
+// freshly renewed lease expires, and then the takeover delay passes. A node that has been out of touch for longer fails
+// requests immediately.
 func (t Timing) Failover() time.Duration { return t.TTL + t.HoldBack }
 
-// Validate refuses a Timing under which the invariants of the package do not hold.
+// Validate returns an error if the package's invariants don't hold under t.
 func (t Timing) Validate() error {
 	for _, d := range []struct {
 		name  string
 		value time.Duration
 	}{
 		{"Renew", t.Renew}, {"RenewTimeout", t.RenewTimeout}, {"Stop", t.Stop}, {"Sweep", t.Sweep},
-		{"Poll", t.Poll}, {"PollTimeout", t.PollTimeout}, {"Look", t.Look}, {"Grace", t.Grace},
-		{"Quiet", t.Quiet}, {"Gather", t.Gather}, {"Orphan", t.Orphan}, {"Redial", t.Redial}, {"Retry", t.Retry}, {"FlapWindow",
-			t.FlapWindow}, {"FlapUnit", t.FlapUnit},
+		{"Poll", t.Poll}, {"PollTimeout", t.PollTimeout}, {"TakeoverCheck", t.Look}, {"Grace", t.Grace},
+		{"RingSettle", t.Quiet}, {"SweepDebounce", t.Gather}, {"OrphanCheck", t.Orphan},
+		{"Redial", t.Redial}, {"Retry", t.Retry}, {"FlapWindow", t.FlapWindow}, {"FlapUnit", t.FlapUnit},
 	} {
 		if d.value <= 0 {
 			return fmt.Errorf("timing: %s is %v, must be positive", d.name, d.value)
@@ -91,23 +91,23 @@ func (t Timing) Validate() error {
 	}
 	switch {
 	case t.TTL < 2*time.Second || t.TTL%time.Second != 0:
-		return fmt.Errorf("timing: TTL is %v, must be whole seconds, 2s at least (etcd's smallest)", t.TTL)
+		return fmt.Errorf("timing: TTL is %v, must be whole seconds and at least 2s", t.TTL)
 	case t.RenewTimeout >= t.Renew:
-		return fmt.Errorf("timing: RenewTimeout %v must be below Renew %v: renewals go one at a time", t.RenewTimeout, t.Renew)
+		return fmt.Errorf("timing: RenewTimeout %v must be below Renew %v, or renewals overlap", t.RenewTimeout, t.Renew)
 	case t.Renew+t.RenewTimeout >= t.TTL-t.Margin:
 		return fmt.Errorf("timing: Renew %v + RenewTimeout %v must be below TTL %v - Margin %v: one lost renewal would lose the lease",
 			t.Renew, t.RenewTimeout, t.TTL, t.Margin)
 	case t.Renew+t.NoteLead >= t.TTL-t.Margin:
-		return fmt.Errorf("timing: Renew %v + NoteLead %v must be below TTL %v - Margin %v: the store would be polled all the time",
+		return fmt.Errorf("timing: Renew %v + HeartbeatLead %v must be below TTL %v - Margin %v, or heartbeats never stop",
 			t.Renew, t.NoteLead, t.TTL, t.Margin)
 	case t.NoteLead < 2*t.RenewTimeout:
-		return fmt.Errorf("timing: NoteLead %v must be two calls of %v at least: the note must stand before the deadline", t.NoteLead,
+		return fmt.Errorf("timing: HeartbeatLead %v must be at least twice RenewTimeout %v, to store a heartbeat in time", t.NoteLead,
 			t.RenewTimeout)
 	case t.Poll >= t.PollTimeout || t.PollTimeout >= t.Vouch:
-		return fmt.Errorf("timing: Poll %v must be below PollTimeout %v, and that below Vouch %v: an answer that comes later vouches for nothing",
+		return fmt.Errorf("timing: Poll %v must be below PollTimeout %v, and that below Vouch %v, or a response can come too late",
 			t.Poll, t.PollTimeout, t.Vouch)
 	case t.HoldBack < t.Vouch+t.Stop:
-		return fmt.Errorf("timing: HoldBack %v must be Vouch %v + Stop %v at least: the predecessor's sessions must be gone",
+		return fmt.Errorf("timing: TakeoverDelay %v must be at least Vouch %v + Stop %v, for the former owner to stop",
 			t.HoldBack, t.Vouch, t.Stop)
 	case t.GraceMax < t.Grace:
 		return fmt.Errorf("timing: GraceMax %v must not be below Grace %v", t.GraceMax, t.Grace)

@@ -13,30 +13,32 @@ import (
 	"github.com/hashicorp/memberlist"
 )
 
-// secretSize is AES-256's. Memberlist would take 16 and 24 bytes too.
+// secretSize is the key size of AES-256. memberlist would also accept 16 and 24 bytes.
 const secretSize = 32
 
-// pushPull is the interval at which a node exchanges its whole state with another. That is a last resort: keepJoined does so sooner with a
-// node that etcd knows and gossip lacks.
+// pushPull is the interval at which a node exchanges its whole state with another. That is a last resort: keepJoined
+// does so sooner with a node that is registered in etcd but missing from gossip.
 const pushPull = 30 * time.Second
 
-// resolveTimeout bounds looking up one host name.
+// resolveTimeout limits the lookup of one host name.
 const resolveTimeout = 5 * time.Second
 
-// Config says who gossips where.
+// Config holds the settings of a gossip member.
 type Config struct {
 	Name string // unique in the cluster, stable across restarts
 	Bind string // host:port, UDP and TCP; port 0: any free one
-	// Advertise is the host:port that others dial; port 0: the one that was bound. "": the
-	// address that was bound; where that is 0.0.0.0, this machine's first private address.
+	// Advertise is the host:port that other nodes dial. Port 0 means the bound port. If Advertise is empty, the bound
+	// address is used, or this machine's first private address if that is 0.0.0.0.
 	Advertise string
-	Secrets   [][]byte        // 32 bytes each (AES-256): the first encrypts, all of them decrypt; none: not encrypted, anyone may join
-	Seeds     func() []string // the other nodes' addresses as known elsewhere; called every 10 s
-	Alone     bool            // nobody can join: there is nothing to say at times
-	Log       *slog.Logger
+	// Secrets are AES-256 keys of 32 bytes each. The first encrypts, and all decrypt. Without any, gossip is
+	// unencrypted and anyone can join.
+	Secrets [][]byte
+	Seeds   func() []string // returns the addresses of the other nodes; called every 10 s
+	Alone   bool            // no other node can join, so periodic probes and gossip are off
+	Log     *slog.Logger
 }
 
-// memberlist is the configuration of the library, but for who is told of events.
+// memberlist returns the library's configuration, without the delegates.
 func (c Config) memberlist() (*memberlist.Config, error) {
 	if c.Name == "" {
 		return nil, errors.New("gossip: the node's name is empty")
@@ -59,18 +61,21 @@ func (c Config) memberlist() (*memberlist.Config, error) {
 		return nil, err
 	}
 
-	// A crash is noticed at the next probe (0-1 s, more while others come first), its timeout (1 s, with indirect probes) and the
-	// suspicion (2 s). With LAN defaults it is 5.4-7.6 s, longer than the lease of the dead node lasts.
+	// Detecting a crash takes the wait for the next probe (0-1 s, more if other nodes are probed first), its timeout (1
+	// s, including indirect probes) and the suspicion period (2 s). With the LAN defaults it takes 5.4-7.6 s, longer
+	// than the dead node's lease.
 	mc.ProbeInterval = time.Second
-	mc.ProbeTimeout = 250 * time.Millisecond // of the direct ping: 100 times a round trip of a data centre
+	mc.ProbeTimeout = 250 * time.Millisecond // for the direct ping: 100 round trips within a data center
 	mc.SuspicionMult = 2                     // suspect a node for 2 * max(1, log10(N)) * ProbeInterval
-	mc.AwarenessMaxMultiplier = 2            // a node that is slow itself probes up to 2 times as patiently, 2 s; 8 would be 8 s
+	// A node that is slow itself stretches its probes to at most 2 s. The default would allow 8 s.
+	mc.AwarenessMaxMultiplier = 2
 	mc.GossipInterval = 250 * time.Millisecond
 	mc.PushPullInterval = pushPull
-	mc.TCPTimeout = 2 * time.Second          // a seed that does not answer must not hold up the others
-	mc.DeadNodeReclaimTime = time.Nanosecond // a node that restarts on another address takes its name back once it was found dead; 0 is never
-	mc.EnableCompression = false             // probes are too small to shrink, and each attempt allocates 64 KB
-	mc.DNSConfigPath = ""                    // seeds are addresses
+	mc.TCPTimeout = 2 * time.Second // an unresponsive seed must not delay the others
+	// A node that restarts at another address reclaims its name as soon as it is found dead. 0 would mean never.
+	mc.DeadNodeReclaimTime = time.Nanosecond
+	mc.EnableCompression = false // probes are too small to shrink, and each attempt allocates 64 KB
+	mc.DNSConfigPath = ""        // seeds are addresses
 
 	if c.Alone {
 		mc.ProbeInterval, mc.GossipInterval, mc.PushPullInterval = 0, 0, 0
@@ -106,8 +111,8 @@ func (c Config) addresses(mc *memberlist.Config) error {
 	return nil
 }
 
-// resolve splits host:port and looks up a host name, for memberlist takes IP addresses only.
-// No host is every IPv4 address.
+// resolve splits host:port and looks up the host name, because memberlist accepts only IP addresses. An empty host
+// means all IPv4 addresses.
 func resolve(address string) (ip string, port int, err error) {
 	host, text, err := net.SplitHostPort(address)
 	if err != nil {

@@ -8,59 +8,59 @@ import (
 	"github.com/hashicorp/memberlist"
 )
 
-// ErrNameConflict: another node gossips under this node's name from another address.
+// ErrNameConflict means that another node uses this node's name at another address.
 var ErrNameConflict = errors.New("another node uses this node's name")
 
-// conflictLasts is how long a conflict counts after it was last heard of. Nodes of one name
-// meet at least at every push and pull.
-const conflictLasts = 3 * pushPull
+// conflictTTL is how long a conflict counts after it was last observed. Nodes with the same name meet at least at every
+// push/pull.
+const conflictTTL = 3 * pushPull
 
-// clash is a conflict over this node's own name.
-type clash struct {
-	address string // the other node's
-	heard   time.Time
+// nameConflict records that a node name is also in use at another address.
+type nameConflict struct {
+	address string // the other address
+	seen    time.Time
 }
 
-// Conflict wraps ErrNameConflict while another node uses this node's name, and says where
-// that node is; else nil. It ends 30 s after the other was last heard of.
+// Conflict returns an error that wraps ErrNameConflict and includes the other node's address while another node uses
+// this node's name. It returns nil once the conflict hasn't been observed for conflictTTL.
 func (g *Gossip) Conflict() error {
-	c := g.clash.Load()
-	if c == nil || time.Since(c.heard) > conflictLasts {
+	c := g.conflict.Load()
+	if c == nil || time.Since(c.seen) > conflictTTL {
 		return nil
 	}
 	return fmt.Errorf("%w: it gossips from %s; give one of the two another --node-name", ErrNameConflict, c.address)
 }
 
-// NotifyConflict implements memberlist.ConflictDelegate. The lock of the list is held.
+// NotifyConflict implements memberlist.ConflictDelegate. memberlist holds its lock during the call.
 func (g *Gossip) NotifyConflict(existing, other *memberlist.Node) {
 	if existing.Name != g.cfg.Name {
-		// No error yet: a node that restarts on another port is one, until its past life is found dead.
-		if g.isNews(existing.Name, other.Address()) {
-			g.log.Warn("one node name, two addresses: it has just restarted there, or two nodes use the name",
+		// This is only a warning: a node that restarts on another port conflicts with its previous process until that
+		// is found dead.
+		if g.shouldLog(existing.Name, other.Address()) {
+			g.log.Warn("node name seen at two addresses; the node restarted or the name is duplicated",
 				"node", existing.Name, "address", existing.Address(), "other", other.Address())
 		}
 		return
 	}
-	news := g.Conflict() == nil
-	g.clash.Store(&clash{address: other.Address(), heard: time.Now()})
-	if news {
+	isNew := g.Conflict() == nil
+	g.conflict.Store(&nameConflict{address: other.Address(), seen: time.Now()})
+	if isNew {
 		g.log.Error("another node uses this node's name: give one of the two another --node-name",
 			"node", existing.Name, "address", existing.Address(), "other", other.Address())
 	}
 }
 
-// isNews says whether the log has not been told of a node's other address for a while. Each message of the one
-// meets the other, many times a second.
-func (g *Gossip) isNews(name, address string) bool {
+// shouldLog reports whether this conflict hasn't been logged recently. memberlist reports it many times a second.
+func (g *Gossip) shouldLog(name, address string) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	last, told := g.others[name]
-	if told && last.address == address && time.Since(last.heard) < conflictLasts {
+	last, logged := g.others[name]
+	if logged && last.address == address && time.Since(last.seen) < conflictTTL {
 		return false
 	}
 	if g.others == nil {
-		g.others = make(map[string]clash)
+		g.others = make(map[string]nameConflict)
 	}
-	g.others[name] = clash{address: address, heard: time.Now()}
+	g.others[name] = nameConflict{address: address, seen: time.Now()}
 	return true
 }

@@ -1,5 +1,5 @@
-// Package gossip knows which nodes are alive: hashicorp/memberlist, turned into snapshots. It
-// is a hint for placement, never a proof; ownership is decided in etcd.
+// Package gossip tracks which nodes are alive. It wraps hashicorp/memberlist and exposes its state as snapshots
+// (Gossip.Alive). The result is a hint for placement, never a proof: etcd decides ownership.
 package gossip
 
 import (
@@ -16,31 +16,33 @@ import (
 	"github.com/hashicorp/memberlist"
 )
 
-// rejoin is how often the seeds are joined again: the sides of a split of over 30 s never
-// meet by themselves (memberlist forgets its dead).
+// rejoin is the interval at which missing seeds are joined again. memberlist forgets dead nodes after 30 s, so a longer
+// partition would otherwise never heal.
 const rejoin = 10 * time.Second
 
-// ErrListen means that the address to listen on can't be had now.
+// ErrListen means that the gossip address can't be bound at the moment.
 var ErrListen = errors.New("cannot listen for gossip")
 
-// Member is a node that is alive as far as gossip knows.
+// Member is a node that is alive according to gossip.
 type Member struct {
 	Name    string
-	Address string // of its gossip, host:port
+	Address string // gossip address, host:port
 }
 
-// Gossip takes part in the gossip of the cluster until Close.
+// Gossip is this node's membership in the cluster's gossip.
 type Gossip struct {
-	list  *memberlist.Memberlist
-	cfg   Config
-	ring  *memberlist.Keyring // nil: not encrypted
-	log   *slog.Logger
-	alive atomic.Pointer[[]Member] // sorted by name; replaced, never changed
-	clash atomic.Pointer[clash]
+	list     *memberlist.Memberlist
+	cfg      Config
+	ring     *memberlist.Keyring // nil: not encrypted
+	log      *slog.Logger
+	alive    atomic.Pointer[[]Member] // sorted by name; replaced, never modified
+	conflict atomic.Pointer[nameConflict]
 
-	mu      sync.Mutex // guards members and changed; memberlist's lock is held around callbacks, so a leaf
+	// mu guards the three fields below. memberlist holds its own lock during callbacks, so take no other lock while
+	// holding mu.
+	mu      sync.Mutex
 	members map[string]Member
-	others  map[string]clash // other addresses of nodes, by name, that the log was told of
+	others  map[string]nameConflict // conflicts of other nodes that were logged, by name
 	changed chan struct{}
 
 	nudge chan struct{} // capacity 1: the seeds have changed
@@ -49,7 +51,7 @@ type Gossip struct {
 	loop  sync.WaitGroup
 }
 
-// Start begins to gossip. It does not wait for others: they are joined in the background.
+// Start starts gossiping. It joins the other nodes in the background.
 func Start(cfg Config) (*Gossip, error) {
 	g := &Gossip{
 		cfg: cfg, log: cfg.Log, members: make(map[string]Member),
@@ -70,13 +72,13 @@ func Start(cfg Config) (*Gossip, error) {
 	return g, nil
 }
 
-// keepJoined joins the seeds that are not alive here, again and again.
+// keepJoined periodically joins the seeds that are not known to be alive.
 func (g *Gossip) keepJoined() {
-	refused := make(map[string]bool) // of seeds that the log was told of, since they last joined
+	failed := make(map[string]bool) // seeds whose failure was logged since they last joined
 	ticker := time.NewTicker(rejoin)
 	defer ticker.Stop()
 	for {
-		g.join(refused)
+		g.join(failed)
 		select {
 		case <-g.stop:
 			return
@@ -86,7 +88,7 @@ func (g *Gossip) keepJoined() {
 	}
 }
 
-// Nudge says that the seeds have changed: they are joined soon rather than at the next turn.
+// Nudge signals that the seeds have changed, so that they are joined without waiting for the next interval.
 func (g *Gossip) Nudge() {
 	select {
 	case g.nudge <- struct{}{}:
@@ -94,8 +96,8 @@ func (g *Gossip) Nudge() {
 	}
 }
 
-// join joins one seed after the other, so that Close waits for one at most.
-func (g *Gossip) join(refused map[string]bool) {
+// join joins the seeds one at a time, so that Close waits for at most one.
+func (g *Gossip) join(failed map[string]bool) {
 	known := make(map[string]bool)
 	for _, m := range g.Alive() {
 		known[m.Address] = true
@@ -107,21 +109,22 @@ func (g *Gossip) join(refused map[string]bool) {
 		default:
 		}
 		if known[seed] {
-			delete(refused, seed)
+			delete(failed, seed)
 			continue
 		}
-		if _, err := g.list.Join([]string{seed}); err != nil && !refused[seed] {
-			refused[seed] = true
-			g.log.Warn("a node could not be joined, trying again", "address", seed, "err", oneLine(err.Error()))
+		if _, err := g.list.Join([]string{seed}); err != nil && !failed[seed] {
+			failed[seed] = true
+			g.log.Warn("joining gossip peer failed; retrying", "address", seed, "err", oneLine(err.Error()))
 		}
 	}
 }
 
-// Use makes these the secrets of a gossip that was started with some. The first encrypts from now on.
+// Use replaces the secrets. The first one encrypts from then on. It returns an error if gossip was started without
+// encryption or secrets is empty.
 func (g *Gossip) Use(secrets [][]byte) error {
 	ring := g.ring
 	if ring == nil || len(secrets) == 0 {
-		return errors.New("gossip: whether it is encrypted is settled at its start")
+		return errors.New("gossip: encryption cannot be turned on or off while running")
 	}
 	for _, secret := range secrets {
 		if err := ring.AddKey(secret); err != nil {
@@ -141,21 +144,20 @@ func (g *Gossip) Use(secrets [][]byte) error {
 	return nil
 }
 
-// Alive are the nodes that gossip knows to be alive, this one included, sorted by name. The
-// slice is shared: do not change it.
+// Alive returns the live nodes, including this one, sorted by name. The caller must not modify the slice.
 func (g *Gossip) Alive() []Member { return *g.alive.Load() }
 
-// Changed is closed at the next change of Alive. Take it before calling Alive.
+// Changed returns a channel that is closed when Alive next changes. Call it before Alive.
 func (g *Gossip) Changed() <-chan struct{} {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return g.changed
 }
 
-// Addr is the address that others dial.
+// Addr returns the address that other nodes dial.
 func (g *Gossip) Addr() string { return g.list.LocalNode().Address() }
 
-// Leave tells the others that this node goes, and waits for that to spread, timeout at most.
+// Leave announces that this node is leaving, and waits up to timeout for the announcement to spread.
 func (g *Gossip) Leave(timeout time.Duration) error {
 	if g.list.NumMembers() == 1 {
 		return nil
@@ -163,16 +165,15 @@ func (g *Gossip) Leave(timeout time.Duration) error {
 	return g.list.Leave(timeout)
 }
 
-// Close ends the gossip; the others notice it as they notice a crash, unless Leave came
-// first. It waits 2 s at most, for a seed that is being joined. A probe of memberlist's that is
-// under way ends within 2 s of its own; memberlist lets nobody wait for it.
+// Close stops gossiping. Unless Leave was called first, the other nodes see a crash. Close waits up to 2 s for a join
+// in progress. A probe in flight may outlive Close by up to 2 s, because memberlist offers no way to wait for it.
 func (g *Gossip) Close() error {
 	g.once.Do(func() { close(g.stop) })
 	g.loop.Wait()
 	return g.list.Shutdown()
 }
 
-// NotifyJoin implements memberlist.EventDelegate. The lock of the list is held: copy, signal, return.
+// NotifyJoin implements memberlist.EventDelegate. memberlist holds its lock during the call, so it must not block.
 func (g *Gossip) NotifyJoin(n *memberlist.Node) { g.update(n, true) }
 
 // NotifyUpdate implements memberlist.EventDelegate.
@@ -189,7 +190,8 @@ func (g *Gossip) update(n *memberlist.Node, alive bool) {
 		g.members[m.Name] = m
 	} else {
 		delete(g.members, m.Name)
-		g.Nudge() // it may have begun another life at another address, which was refused while this one counted as alive
+		// The node may have restarted at another address, which was rejected while the old one counted as alive.
+		g.Nudge()
 	}
 	snapshot := make([]Member, 0, len(g.members))
 	for _, m := range g.members {

@@ -14,15 +14,15 @@ import (
 	"go.uber.org/goleak"
 )
 
-// memberlist's Shutdown does not wait for the probe that is under way, which on a busy machine
-// takes up to nine probe intervals of 500 ms (its awareness of its own health stretches them).
+// probeEnds is how long TestMain waits for goroutines. memberlist's Shutdown doesn't wait for a probe in flight, which
+// can take several probe intervals on a busy machine.
 const probeEnds = 10 * time.Second
 
 func TestMain(m *testing.M) {
 	code := m.Run()
 	leak := goleak.Find()
 	for end := time.Now().Add(probeEnds); leak != nil && time.Now().Before(end); {
-		leak = goleak.Find() // which waits by itself
+		leak = goleak.Find() // Find sleeps between its own retries
 	}
 	if code == 0 && leak != nil {
 		fmt.Fprintln(os.Stderr, leak)
@@ -80,7 +80,7 @@ func TestJoinLeaveCrash(t *testing.T) {
 	_ = c.Close()
 	waitAlive(t, a, "a", "b")
 	waitAlive(t, b, "a", "b")
-	_ = b.Close() // as a crash: nobody is told
+	_ = b.Close() // without Leave, like a crash
 	waitAlive(t, a, "a")
 }
 
@@ -99,7 +99,7 @@ func TestRestartTakesTheNameBack(t *testing.T) {
 	}
 }
 
-// lines counts what is logged as a warning or worse.
+// lines collects log lines.
 type lines struct {
 	mu  sync.Mutex // guards all
 	all []string
@@ -112,9 +112,9 @@ func (l *lines) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// TestFaultF13: a node that was killed and comes back at once, at another address, is alive there as soon as
-// its past life is found dead. The others say so once, not at each message of either.
-func TestFaultF13(t *testing.T) {
+// A node that is killed and restarts immediately at another address is alive there as soon as its previous process is
+// found dead. The others log the conflict once.
+func TestRestartAtNewAddressIsLoggedOnce(t *testing.T) {
 	var log lines
 	var mu sync.Mutex // guards seeds
 	var seeds []string
@@ -127,16 +127,16 @@ func TestFaultF13(t *testing.T) {
 	t.Cleanup(func() { _ = a.Close() })
 	b := start(t, "b", nil, a.Addr())
 	waitAlive(t, a, "a", "b")
-	_ = b.Close() // as a kill
+	_ = b.Close() // without Leave, like a crash
 	again := start(t, "b", nil, a.Addr())
 	mu.Lock()
-	seeds = []string{again.Addr()} // etcd knows of it
+	seeds = []string{again.Addr()} // as registered in etcd
 	mu.Unlock()
 	a.Nudge()
-	there := func() bool {
+	moved := func() bool {
 		return slices.ContainsFunc(a.Alive(), func(m Member) bool { return m.Name == "b" && m.Address == again.Addr() })
 	}
-	for deadline := time.Now().Add(20 * time.Second); !there(); time.Sleep(10 * time.Millisecond) {
+	for deadline := time.Now().Add(20 * time.Second); !moved(); time.Sleep(10 * time.Millisecond) {
 		if time.Now().After(deadline) {
 			t.Fatalf("alive: %v", a.Alive())
 		}
@@ -150,7 +150,7 @@ func TestFaultF13(t *testing.T) {
 		}
 	}
 	if conflicts > 1 {
-		t.Errorf("said %d times:\n%s", conflicts, strings.Join(log.all, ""))
+		t.Errorf("logged %d times, want at most once:\n%s", conflicts, strings.Join(log.all, ""))
 	}
 }
 

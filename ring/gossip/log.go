@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// logWriter turns memberlist's lines, "... [WARN] memberlist: text", into records.
+// logWriter converts memberlist's log lines, "... [WARN] memberlist: text", to slog records.
 type logWriter struct{ log *slog.Logger }
 
 func (w logWriter) Write(p []byte) (int, error) {
@@ -17,7 +17,7 @@ func (w logWriter) Write(p []byte) (int, error) {
 		if _, rest, ok := strings.Cut(line, tag); ok {
 			line, level = rest, l
 			if strings.Contains(line, "Conflicting address for ") {
-				level = slog.LevelDebug // NotifyConflict tells, once
+				level = slog.LevelDebug // NotifyConflict logs it once
 			}
 			break
 		}

@@ -10,69 +10,71 @@ import (
 )
 
 const (
-	// firstSetback and longestSetback bound the pause before an account that couldn't be acquired is tried again.
-	firstSetback   = 500 * time.Millisecond
-	longestSetback = 5 * time.Second
-	// manySetbacks is how many consecutive failures indicate a general outage. From then on, one account at a time is tried as a
-	// probe.
-	manySetbacks = 3
-	// setbackShown is how long Setback reports the last failure. An account that should run is tried again within a sweep.
-	setbackShown = 30 * time.Second
-	// setbackLogged is the interval between log lines about the same outage.
-	setbackLogged = time.Minute
-	// mostSetbacks limits the accounts whose failures are remembered.
-	mostSetbacks = 10_000
+	// minBackoff and maxBackoff bound the delay before an account that couldn't be acquired is tried again.
+	minBackoff = 500 * time.Millisecond
+	maxBackoff = 5 * time.Second
+	// outageThreshold is the number of consecutive failures that indicate an outage. From then on, one account at a
+	// time is tried as a probe.
+	outageThreshold = 3
+	// failureReportTTL is how long RecentFailure reports the last failure. An account that should run is retried within
+	// a sweep.
+	failureReportTTL = 30 * time.Second
+	// outageLogInterval is the interval between log lines about the same outage.
+	outageLogInterval = time.Minute
+	// maxBackoffEntries limits the accounts whose failures are remembered.
+	maxBackoffEntries = 10_000
 )
 
-// setbacks delays new attempts for accounts that couldn't be acquired: each attempt costs etcd two revisions and makes callers wait
-// for nothing. Keeper.mu guards it.
-type setbacks struct {
-	of     map[ownership.Cliente]setback
-	streak int       // consecutive failures, across accounts
-	next   time.Time // during an outage: time of the next probe
-	last   *SetbackError
-	at     time.Time // time of the last failure
-	logged time.Time
-	random func(c ownership.Cliente) uint64
+// backoff delays new attempts for accounts that couldn't be acquired, because each attempt costs etcd two revisions and
+// makes callers wait. Keeper.mu guards it.
+type backoff struct {
+	accounts map[ownership.Cliente]accountBackoff
+	streak   int       // consecutive failures, across accounts
+	next     time.Time // during an outage: time of the next probe
+	last     *SetbackError
+	at       time.Time // time of the last failure
+	logged   time.Time
+	random   func(c ownership.Cliente) uint64
 }
 
-// setback is the state of one account after failures.
-type setback struct {
+// accountBackoff is the backoff state of one account.
+type accountBackoff struct {
 	failures int
 	until    time.Time
 }
 
-// SetbackError is why an account couldn't be acquired. Requests during the pause that follows get it at once.
+// BackoffError wraps the reason why an account couldn't be acquired. Requests during the backoff fail with it
+// immediately.
 type SetbackError struct{ Cause error }
 
 func (e *SetbackError) Error() string { return e.Cause.Error() }
 func (e *SetbackError) Unwrap() error { return e.Cause }
 
 // check returns the last error if the account must not be tried yet, else nil.
-func (s *setbacks) check(c ownership.Cliente, now time.Time) error {
-	if now.Before(s.of[c].until) {
+func (s *backoff) check(c ownership.Cliente, now time.Time) error {
+	if now.Before(s.accounts[c].until) {
 		return s.last
 	}
-	if s.streak < manySetbacks {
+	if s.streak < outageThreshold {
 		return nil
 	}
 	if now.Before(s.next) {
 		return s.last
 	}
-	s.next = now.Add(s.pause(c, s.streak)) // this one is the probe
+	s.next = now.Add(s.delay(c, s.streak)) // this one is the probe
 	return nil
 }
 
 // failed records a failure. It reports whether to log it.
-func (s *setbacks) failed(c ownership.Cliente, err *SetbackError, now time.Time) (shouldLog bool) {
-	if s.of == nil || len(s.of) >= mostSetbacks {
-		s.of = make(map[ownership.Cliente]setback)
+func (s *backoff) failed(c ownership.Cliente, err *SetbackError, now time.Time) (shouldLog bool) {
+	if s.accounts == nil || len(s.accounts) >= maxBackoffEntries {
+		s.accounts = make(map[ownership.Cliente]accountBackoff)
 	}
-	failures := s.of[c].failures + 1
-	s.of[c] = setback{failures, now.Add(s.pause(c, failures))}
+	failures := s.accounts[c].failures + 1
+	s.accounts[c] = accountBackoff{failures, now.Add(s.delay(c, failures))}
 	s.streak++
-	shouldLog = s.streak == 1 || now.Sub(s.logged) >= setbackLogged
-	s.next = now.Add(s.pause(c, s.streak))
+	shouldLog = s.streak == 1 || now.Sub(s.logged) >= outageLogInterval
+	s.next = now.Add(s.delay(c, s.streak))
 	s.last, s.at = err, now
 	if shouldLog {
 		s.logged = now
@@ -81,46 +83,46 @@ func (s *setbacks) failed(c ownership.Cliente, err *SetbackError, now time.Time)
 }
 
 // succeeded records that the account was acquired. It reports whether that ends an outage.
-func (s *setbacks) succeeded(c ownership.Cliente) (recovered bool) {
-	delete(s.of, c)
-	recovered = s.streak >= manySetbacks
+func (s *backoff) succeeded(c ownership.Cliente) (recovered bool) {
+	delete(s.accounts, c)
+	recovered = s.streak >= outageThreshold
 	s.streak = 0
 	if recovered {
-		clear(s.of)
+		clear(s.accounts)
 	}
 	return recovered
 }
 
-// pause returns the pause after the n-th failure, with up to a quarter added so that accounts don't retry together.
-func (s *setbacks) pause(c ownership.Cliente, n int) time.Duration {
-	d := min(firstSetback<<min(n-1, 10), longestSetback)
+// delay returns the delay after the nth failure. It adds up to 25% jitter so that accounts don't retry together.
+func (s *backoff) delay(c ownership.Cliente, n int) time.Duration {
+	d := min(minBackoff<<min(n-1, 10), maxBackoff)
 	return d + time.Duration(s.random(c)%uint64(d/4))
 }
 
-// recordSetback records that an account couldn't be acquired and returns the error for waiting requests. It returns cause unchanged
-// if an immediate retry may work.
-func (k *Keeper) recordSetback(en *entry, cause error) error {
+// recordFailure records that an account couldn't be acquired and returns the error for waiting requests. It returns
+// cause unchanged if an immediate retry may work.
+func (k *Keeper) recordFailure(en *entry, cause error) error {
 	by := Culprit(cause)
 	if by == "" || en.lease.Passed(time.Now()) {
 		return cause
 	}
 	err := &SetbackError{cause}
 	k.mu.Lock()
-	shouldLog := k.setbacks.failed(en.cliente, err, time.Now())
-	if k.setbacks.streak >= manySetbacks {
+	shouldLog := k.backoff.failed(en.cliente, err, time.Now())
+	if k.backoff.streak >= outageThreshold {
 		k.flush(err)
 	}
 	k.mu.Unlock()
-	k.metrics.setbacks.WithLabelValues(by).Inc()
+	k.metrics.failures.WithLabelValues(by).Inc()
 	if shouldLog {
-		k.log.Error("clientes cannot be taken here: this goes on by itself when it works again, and is tried again ever more rarely until then",
+		k.log.Error("cannot acquire accounts; retrying with backoff",
 			"cliente", en.cliente, "by", by, "err", cause)
 	}
 	return err
 }
 
-// Culprit returns "store" or "etcd" if that is why an account couldn't be acquired and an immediate retry would fail too. Otherwise
-// it returns "".
+// FailureSource returns "store" or "etcd" if that is why an account couldn't be acquired and an immediate retry would
+// fail too. Otherwise it returns "".
 func Culprit(cause error) string {
 	switch {
 	case errors.Is(cause, ownership.ErrFenced), errors.Is(cause, context.Canceled):
@@ -136,20 +138,20 @@ func Culprit(cause error) string {
 // recordAcquired records that an account was acquired.
 func (k *Keeper) recordAcquired(c ownership.Cliente) {
 	k.mu.Lock()
-	recovered := k.setbacks.succeeded(c)
+	recovered := k.backoff.succeeded(c)
 	k.mu.Unlock()
 	if recovered {
-		k.log.Info("clientes can be taken here again")
-		k.able.Raise()
+		k.log.Info("acquiring accounts works again")
+		k.capacityChanged.Raise()
 	}
 }
 
-// Setback returns why accounts couldn't be acquired here recently, or nil.
+// RecentFailure returns why accounts couldn't be acquired here recently, or nil.
 func (k *Keeper) Setback() error {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if k.setbacks.streak == 0 || time.Since(k.setbacks.at) > setbackShown {
+	if k.backoff.streak == 0 || time.Since(k.backoff.at) > failureReportTTL {
 		return nil
 	}
-	return k.setbacks.last
+	return k.backoff.last
 }

@@ -15,8 +15,8 @@ import (
 // Authority decides ownership. It is implemented by etcd.
 type Authority interface {
 	CreateOwner(ctx context.Context, c ownership.Cliente, lease int64, p ownership.Process) (int64, error)
-	// Standing returns the create revision of the ownership key, or 0 if there is none, and whether the key is attached to the
-	// lease.
+	// OwnerRevision returns the create revision of the ownership key, or 0 if there is none, and whether the key is
+	// attached to the lease.
 	Standing(ctx context.Context, c ownership.Cliente, lease int64) (revision int64, mine bool, err error)
 	DeleteOwner(ctx context.Context, c ownership.Cliente, revision int64) error
 }
@@ -30,7 +30,8 @@ type Fences interface {
 	Swap(ctx context.Context, c ownership.Cliente, old, t ownership.Token) error
 	// Stopped records that the session under the token has ended, for a successor that waits for it.
 	Stopped(ctx context.Context, c ownership.Cliente, t ownership.Token) error
-	// Forsake deletes the stored data of an account that was never paired, except the fence, if the fence is at the token.
+	// DeleteUnpaired deletes the stored data of an account that was never paired, except the fence, if the fence is at
+	// the token.
 	Forsake(ctx context.Context, c ownership.Cliente, t ownership.Token) error
 	// Erase deletes the stored data of an account that an operator has deleted, under the same condition.
 	Erase(ctx context.Context, c ownership.Cliente, t ownership.Token) error
@@ -46,9 +47,9 @@ type Session interface {
 	Unpaired() bool
 	// Linking reports whether the user is in a linking step that takes time, such as signing with a passkey.
 	Linking() bool
-	// Halted reports whether the account was stopped by an order, and no other order is being carried out.
+	// Halted reports whether the account was stopped by a command, and no other command is running.
 	Halted() bool
-	// HasOwnWay reports whether the account reaches WhatsApp through its own proxy.
+	// HasOwnProxy reports whether the account reaches WhatsApp through its own proxy.
 	HasOwnWay() bool
 	Stop(cause error)
 	// AfterDone calls f in another goroutine when the session has fully ended.
@@ -67,15 +68,16 @@ type Config struct {
 	Fences    Fences
 	Start     func(hold *ownership.Hold) Session // starts the session of an acquired account
 
-	// Most limits the accounts kept at a time; 0 means no limit. Full is ErrFull wrapped with advice for the operator.
+	// MaxAccounts limits the accounts kept at a time; 0 means no limit. Full is ErrFull wrapped with advice for the
+	// operator.
 	Most int
 	Full error
 
-	// MostUnpaired limits the accounts that are not known to be paired; 0 means no limit. Such an account is released if it gets no
-	// request for Unasked; 0 means three minutes.
+	// MaxUnpaired limits the accounts that are not known to be paired; 0 means no limit. Such an account is released if
+	// it gets no request for UnpairedIdle; 0 means three minutes.
 	MostUnpaired int
 	Unasked      time.Duration
-	// IsPaired looks in the store for the account's credentials. It is called only when MostUnpaired is reached.
+	// IsPaired looks in the store for the account's credentials. It is called only when MaxUnpaired is reached.
 	IsPaired func(ctx context.Context, c ownership.Cliente) (bool, error)
 
 	// Random returns the jitter for an account's place in the queue and its pause after a failure. Nil means random values.

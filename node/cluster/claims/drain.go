@@ -16,25 +16,25 @@ func (k *Keeper) Drain(ctx context.Context, rate int) (left int) {
 	return k.Count()
 }
 
-// HandOver is like Drain, for the accounts for which should returns true. should is called just before each release; its session is nil if
-// it hasn't started. HandOver returns how many accounts were released.
-func (k *Keeper) HandOver(ctx context.Context, rate int, should func(s Session) bool) (released int) {
-	return k.release(ctx, rate, ownership.ErrHandedOver, should)
+// HandOver is like Drain, but releases only the accounts that match selects. It calls match just before each release,
+// with a nil session if none has started. It returns the number of released accounts.
+func (k *Keeper) HandOver(ctx context.Context, rate int, match func(s Session) bool) (released int) {
+	return k.release(ctx, rate, ownership.ErrHandedOver, match)
 }
 
-func (k *Keeper) release(ctx context.Context, rate int, cause error, should func(s Session) bool) int {
+func (k *Keeper) release(ctx context.Context, rate int, cause error, match func(s Session) bool) int {
 	var released []<-chan struct{}
-	begun := time.Now()
+	start := time.Now()
 	for _, c := range k.ByUse() {
-		if s, _ := k.Peek(c); !should(s) {
+		if s, _ := k.Peek(c); !match(s) {
 			continue
 		}
 		if gone := k.Release(c, cause); gone != nil {
 			released = append(released, gone)
 		}
-		if rate > 0 { // paced from begun, so that a busy machine catches up
+		if rate > 0 { // paced from start, so that a busy machine catches up
 			select {
-			case <-time.After(time.Until(begun.Add(time.Duration(len(released)) * time.Second / time.Duration(rate)))):
+			case <-time.After(time.Until(start.Add(time.Duration(len(released)) * time.Second / time.Duration(rate)))):
 			case <-ctx.Done():
 			}
 		}

@@ -9,8 +9,8 @@ import (
 	"session-manager/node/ownership"
 )
 
-// carryOut starts the machine's effects. Their outcomes come back through complete.
-func (k *Keeper) carryOut(en *entry, effects []ownership.Effect) {
+// runEffects starts the machine's effects. Their outcomes come back through complete.
+func (k *Keeper) runEffects(en *entry, effects []ownership.Effect) {
 	for _, e := range effects {
 		switch e := e.(type) {
 		case ownership.StartSession:
@@ -39,8 +39,8 @@ func (k *Keeper) call(en *entry, e ownership.Effect) ownership.Event {
 		ctx, cancel := context.WithTimeout(k.ctx, k.timing.TTL+k.timing.AccusedHoldBack())
 		defer cancel()
 		if err := k.fences.Raise(ctx, en.cliente, e.Token); err != nil {
-			cause := k.recordSetback(en, fmt.Errorf("acquire %s: %w", en.cliente, err))
-			k.warn(cause, "fence was not raised, the cliente is given back", "cliente", en.cliente, "token", e.Token.String(), "err", err)
+			cause := k.recordFailure(en, fmt.Errorf("acquire %s: %w", en.cliente, err))
+			k.warn(cause, "raising fence failed; releasing account", "cliente", en.cliente, "token", e.Token.String(), "err", err)
 			return ownership.RaiseFailed{Cause: cause}
 		}
 		k.recordAcquired(en.cliente)
@@ -75,8 +75,8 @@ func (k *Keeper) create(en *entry) ownership.Event {
 		k.mu.Unlock()
 		return ownership.CreateUnknown{}
 	}
-	cause := k.recordSetback(en, fmt.Errorf("acquire %s: %w", en.cliente, err))
-	k.warn(cause, "ownership key was not created", "cliente", en.cliente, "err", err)
+	cause := k.recordFailure(en, fmt.Errorf("acquire %s: %w", en.cliente, err))
+	k.warn(cause, "creating ownership key failed", "cliente", en.cliente, "err", err)
 	return ownership.CreateFailed{Cause: cause}
 }
 
@@ -95,8 +95,8 @@ func (k *Keeper) read(en *entry) ownership.Event {
 	return ownership.Taken{}
 }
 
-// absent returns the event for a key that was read back and doesn't exist. If etcd has refused to create it, retrying at once is
-// pointless, and waiting requests get the error.
+// absent returns the event for a key that was read back and doesn't exist. If etcd rejected its creation, an immediate
+// retry is pointless, and waiting requests get the error.
 func (k *Keeper) absent(en *entry) ownership.Event {
 	k.mu.Lock()
 	createErr := en.createErr
@@ -104,19 +104,19 @@ func (k *Keeper) absent(en *entry) ownership.Event {
 	if Culprit(createErr) == "" {
 		return ownership.Absent{}
 	}
-	return ownership.CreateFailed{Cause: k.recordSetback(en, fmt.Errorf("acquire %s: %w", en.cliente, createErr))}
+	return ownership.CreateFailed{Cause: k.recordFailure(en, fmt.Errorf("acquire %s: %w", en.cliente, createErr))}
 }
 
-// warn logs a warning unless the cause is a setback. recordSetback logs those, at a limited rate.
+// warn logs a warning unless the cause is a BackoffError. recordFailure logs those, at a limited rate.
 func (k *Keeper) warn(cause error, message string, attributes ...any) {
-	var setback *SetbackError
-	if !errors.As(cause, &setback) {
+	var backoff *SetbackError
+	if !errors.As(cause, &backoff) {
 		k.log.Warn(message, attributes...)
 	}
 }
 
-// pause delays a repeated call. It also does so after the node has ended, when every call fails at once: otherwise the calls would
-// spin until the lease is known to be lost.
+// pause delays a retry. It doesn't watch the keeper's context: after shutdown every request fails immediately, and
+// retries would spin until the lease is known to be lost.
 func (k *Keeper) pause(again bool) {
 	if again {
 		time.Sleep(k.timing.Retry)
@@ -146,12 +146,12 @@ func (k *Keeper) start(en *entry, token ownership.Token) {
 		hold.End(ownership.ErrReleased)
 		k.erase(hold, s.Err())
 		k.complete(en, ownership.SessionEnded{Cause: s.Err()})
-		k.forsake(en, hold, s.Err()) // no request waits for this
+		k.deleteUnpaired(en, hold, s.Err()) // no request waits for this
 	})
 }
 
-// reportStopped notes in the store that a session has ended because another node is taking over the account. The successor may be
-// waiting for that note; without it, it waits for the full HoldBack.
+// reportStopped records in the store that a session has ended because another node is taking over the account. Without
+// that record, the new owner waits for the full TakeoverDelay.
 func (k *Keeper) reportStopped(hold *ownership.Hold) {
 	cause := context.Cause(hold.Context())
 	if !errors.Is(cause, ownership.ErrFenced) && !errors.Is(cause, ownership.ErrNotOwner) {
@@ -160,7 +160,7 @@ func (k *Keeper) reportStopped(hold *ownership.Hold) {
 	ctx, cancel := context.WithTimeout(k.ctx, k.timing.RenewTimeout)
 	defer cancel()
 	if err := k.fences.Stopped(ctx, hold.Cliente(), hold.Token()); err != nil {
-		k.log.Warn("the store was not told that a session has ended", "cliente", hold.Cliente(), "err", err)
+		k.log.Warn("recording session stop in the store failed", "cliente", hold.Cliente(), "err", err)
 	}
 }
 

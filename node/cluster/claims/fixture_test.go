@@ -22,7 +22,7 @@ type keeperTest struct {
 	sessions *fake.Sessions
 	lease    *ownership.Lease
 	ctx      context.Context
-	end      context.CancelFunc // ends the process
+	end      context.CancelFunc // simulates the end of the process
 }
 
 func newKeeperTest(t *testing.T) *keeperTest {
@@ -67,7 +67,7 @@ func wait(t *testing.T, what string, ch <-chan struct{}) {
 	select {
 	case <-ch:
 	case <-time.After(5 * time.Second):
-		t.Fatalf("waited in vain: %s", what)
+		t.Fatalf("timed out waiting for %s", what)
 	}
 }
 

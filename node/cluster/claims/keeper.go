@@ -14,40 +14,41 @@ import (
 	"session-manager/node/ownership"
 )
 
-// Keeper manages the accounts that this node owns, is acquiring, or is releasing. It steps each account's ownership.Machine,
-// carries out the effects, and feeds the outcomes back. Every change to an ownership key by this node goes through here.
+// Keeper manages the accounts that this node owns, is acquiring, or is releasing. It steps each account's
+// ownership.Machine, runs the effects, and feeds the outcomes back. Every change to an ownership key by this node goes
+// through it.
 //
 // Invariants:
 //   - An entry exists while its machine is not Free or it waits in the queue.
 //   - A session has a Hold on the lease under which its key was created.
-//   - The lock is never held over I/O or a call to a session.
+//   - The lock is never held during I/O or a call to a session.
 type Keeper struct {
-	timing       ownership.Timing
-	process      ownership.Process
-	authority    Authority
-	fences       Fences
-	startSession func(hold *ownership.Hold) Session
-	random       func(c ownership.Cliente) uint64
-	changed      *notify.Change // raised whenever the set of owned accounts changes
-	able         *notify.Change // raised when the node becomes able or unable to take accounts
-	log          *slog.Logger
-	throttle     lograte.Lines // for warnings that retries would repeat
-	metrics      *metrics
+	timing          ownership.Timing
+	process         ownership.Process
+	authority       Authority
+	fences          Fences
+	startSession    func(hold *ownership.Hold) Session
+	random          func(c ownership.Cliente) uint64
+	changed         *notify.Change // raised whenever the set of owned accounts changes
+	capacityChanged *notify.Change // raised when the node becomes able or unable to take accounts
+	log             *slog.Logger
+	throttle        lograte.Lines // for warnings that retries would repeat
+	metrics         *metrics
 
 	ctx  context.Context // parent of all Holds; ends after the node has drained
 	wake chan struct{}   // capacity 1: signals a change of the queue
 	work sync.WaitGroup  // effects in flight
 
-	mu          sync.Mutex // guards the fields below
-	entries     map[ownership.Cliente]*entry
-	unpaired    unpaired
-	setbacks    setbacks
-	queue       *ownership.Queue
-	lease       *ownership.Lease // current lease, or nil
-	generation  int64            // etcd generation that the lease belongs to
-	silentSince time.Time        // without a lease: last renewal of the previous one, or the keeper's start
-	refusal     error            // why no account is taken; nil: accounts are taken
-	capacity    capacity
+	mu               sync.Mutex // guards the fields below
+	entries          map[ownership.Cliente]*entry
+	unpaired         unpaired
+	backoff          backoff
+	queue            *ownership.Queue
+	lease            *ownership.Lease // current lease, or nil
+	generation       int64            // etcd generation that the lease belongs to
+	unreachableSince time.Time        // without a lease: last renewal of the previous one, or the keeper's start
+	refusal          error            // why no account is acquired; nil: accounts are acquired
+	capacity         capacity
 }
 
 // entry is the state of one account at this node. Keeper.mu guards its fields.
@@ -70,22 +71,22 @@ type entry struct {
 func New(ctx context.Context, c Config) *Keeper {
 	k := &Keeper{
 		timing: c.Timing, process: c.Process, authority: c.Authority, fences: c.Fences, startSession: c.Start, random: c.Random,
-		changed: c.Changed, able: &notify.Change{}, log: c.Log,
+		changed: c.Changed, capacityChanged: &notify.Change{}, log: c.Log,
 		ctx: ctx, wake: make(chan struct{}, 1),
-		entries:     make(map[ownership.Cliente]*entry),
-		queue:       ownership.NewQueue(c.StartRate, time.Now()),
-		refusal:     ErrNoLease,
-		silentSince: time.Now(),
-		capacity:    capacity{most: c.Most, why: c.Full},
+		entries:          make(map[ownership.Cliente]*entry),
+		queue:            ownership.NewQueue(c.StartRate, time.Now()),
+		refusal:          ErrNoLease,
+		unreachableSince: time.Now(),
+		capacity:         capacity{limit: c.Most, err: c.Full},
 		unpaired: unpaired{
-			most: c.MostUnpaired, unasked: cmp.Or(c.Unasked, unaskedFor), paired: c.IsPaired,
+			limit: c.MostUnpaired, idleTimeout: cmp.Or(c.Unasked, defaultUnpairedIdle), paired: c.IsPaired,
 			entries: make(map[ownership.Cliente]*entry),
 		},
 	}
 	if c.Random == nil {
 		k.random = func(ownership.Cliente) uint64 { return rand.Uint64() }
 	}
-	k.setbacks.random = k.random
+	k.backoff.random = k.random
 	k.metrics = newMetrics(c.Registry, k)
 	return k
 }
@@ -93,11 +94,11 @@ func New(ctx context.Context, c Config) *Keeper {
 var (
 	// ErrNoLease means that this node has no lease yet and can't take accounts.
 	ErrNoLease = errors.New("this node holds no lease yet")
-	// ErrSilent means that etcd has been unreachable for longer than a failover takes.
+	// ErrEtcdUnreachable means that etcd has been unreachable for longer than a failover takes.
 	ErrSilent = errors.New("etcd has let this node take nothing for too long")
 )
 
-// step applies an event to the machine. Holds mu. The caller carries out the effects after releasing it.
+// step applies an event to the machine. The caller holds k.mu, and runs the effects after releasing it.
 func (k *Keeper) step(en *entry, e ownership.Event) []ownership.Effect {
 	before := en.machine.Phase()
 	effects := en.machine.Step(e)
@@ -107,15 +108,15 @@ func (k *Keeper) step(en *entry, e ownership.Event) []ownership.Effect {
 	return effects
 }
 
-// complete applies the outcome of an effect and carries out what follows.
+// complete applies the outcome of an effect and runs the resulting effects.
 func (k *Keeper) complete(en *entry, e ownership.Event) {
 	k.mu.Lock()
 	do := k.step(en, e)
 	k.mu.Unlock()
-	k.carryOut(en, do)
+	k.runEffects(en, do)
 }
 
-// forget removes an entry. Holds mu.
+// forget removes an entry. The caller holds k.mu.
 func (k *Keeper) forget(en *entry, cause error) {
 	if cause == nil {
 		cause = ownership.ErrReleased

@@ -13,7 +13,7 @@ import (
 	"session-manager/node/ownership"
 )
 
-func TestSessionIsStartedOnceForMany(t *testing.T) {
+func TestConcurrentRequestsStartOneSession(t *testing.T) {
 	k := newKeeperTest(t)
 	var all sync.WaitGroup
 	for range 50 {
@@ -30,14 +30,14 @@ func TestSessionIsStartedOnceForMany(t *testing.T) {
 	}
 }
 
-func TestTakenByAnother(t *testing.T) {
+func TestAccountOwnedElsewhereIsNotAcquired(t *testing.T) {
 	k := newKeeperTest(t)
 	k.etcd.Keys[5] = fake.Key{Lease: 99, Revision: 50}
 	if _, _, err := k.Session(k.ctx, 5); !errors.Is(err, ownership.ErrNotOwner) {
 		t.Errorf("got %v", err)
 	}
 	if k.Kept(5) || k.sessions.Count() != 0 {
-		t.Error("something is kept of a cliente that is another's")
+		t.Error("an account owned by another node has an entry or a session")
 	}
 }
 
@@ -52,11 +52,11 @@ func TestRule3aKeyIsReadBack(t *testing.T) {
 	k.etcd.Mu.Unlock()
 	wait(t, "release", k.Release(5, ownership.ErrReleased))
 	if k.etcd.Stands(5) {
-		t.Error("the key stands after a release")
+		t.Error("the key exists after the release")
 	}
 }
 
-// slowFences delays Raise, as the hold-back for a former owner does.
+// slowFences delays Raise, as the takeover delay does.
 type slowFences struct {
 	Fences
 	wait time.Duration
@@ -67,7 +67,7 @@ func (f slowFences) Raise(ctx context.Context, c ownership.Cliente, t ownership.
 	return f.Fences.Raise(ctx, c, t)
 }
 
-// The key is created first. The session starts only after the fence has been raised and the hold-back is over.
+// The key is created first. The session starts only after the fence has been raised and the takeover delay is over.
 func TestRule3dStartIsLast(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		k := newKeeperTest(t)
@@ -75,23 +75,23 @@ func TestRule3dStartIsLast(t *testing.T) {
 		k.Restore(5)
 		time.Sleep(k.timing.HoldBack - time.Millisecond)
 		if !k.etcd.Stands(5) || k.sessions.Count() != 0 {
-			t.Errorf("in the hold-back: the key stands: %v, %d sessions", k.etcd.Stands(5), k.sessions.Count())
+			t.Errorf("during the takeover delay: key exists: %v, %d sessions", k.etcd.Stands(5), k.sessions.Count())
 		}
 		time.Sleep(2 * time.Millisecond)
 		if k.sessions.Count() != 1 {
-			t.Error("no session after the hold-back")
+			t.Error("no session after the takeover delay")
 		}
 	})
 }
 
-func TestFenceNotRaised(t *testing.T) {
+func TestFailedRaiseDeletesKey(t *testing.T) {
 	k := newKeeperTest(t)
 	k.fences.Err = ownership.ErrFenced
 	if _, _, err := k.Session(k.ctx, 5); !errors.Is(err, ownership.ErrFenced) {
 		t.Errorf("got %v", err)
 	}
 	if k.etcd.Stands(5) || k.sessions.Count() != 0 {
-		t.Error("a session or a key without a fence")
+		t.Error("a session or key exists although the fence was not raised")
 	}
 }
 
@@ -103,19 +103,19 @@ func TestRule6ReleaseEndsTheSessionBeforeTheKey(t *testing.T) {
 	}
 	gone := k.Release(5, ownership.ErrDraining)
 	if _, owned := k.Owned(5); owned {
-		t.Error("serves while it is given up")
+		t.Error("the account is reported as owned while it is being released")
 	}
 	if !k.etcd.Stands(5) {
-		t.Fatal("the key went before the session")
+		t.Fatal("the key was deleted before the session ended")
 	}
 	k.sessions.Started[0].End(nil)
 	wait(t, "release", gone)
 	if k.etcd.Stands(5) {
-		t.Error("the key stands after a release")
+		t.Error("the key exists after the release")
 	}
 }
 
-func TestRequestDuringReleaseStartsAnew(t *testing.T) {
+func TestRequestDuringReleaseStartsNewSession(t *testing.T) {
 	k := newKeeperTest(t)
 	if _, _, err := k.Session(k.ctx, 5); err != nil {
 		t.Fatal(err)
@@ -132,7 +132,7 @@ func TestRequestDuringReleaseStartsAnew(t *testing.T) {
 	}
 }
 
-func TestLeaseLostEndsHoldsAtOnce(t *testing.T) {
+func TestLeaseLostEndsHoldsImmediately(t *testing.T) {
 	k := newKeeperTest(t)
 	k.sessions.Stuck = true
 	if _, _, err := k.Session(k.ctx, 5); err != nil {
@@ -148,13 +148,13 @@ func TestLeaseLostEndsHoldsAtOnce(t *testing.T) {
 	}
 	select {
 	case <-sessions[0]:
-		t.Fatal("reported as ended while it runs")
+		t.Fatal("the session is reported as ended while it runs")
 	default:
 	}
 	s.End(nil)
 	wait(t, "the session's end", sessions[0])
 	if !k.etcd.Stands(5) {
-		t.Error("a key on a lost lease was deleted: it goes with its lease")
+		t.Error("the keeper deleted a key on a lost lease")
 	}
 }
 
@@ -179,7 +179,7 @@ func TestKeyGoneStopsTheSession(t *testing.T) {
 	}
 	k.KeyGone(5, token.Revision-1) // an earlier incarnation of the key
 	if _, owned := k.Owned(5); !owned {
-		t.Fatal("stopped for another revision's sake")
+		t.Fatal("the session stopped for a key of another revision")
 	}
 	k.KeyGone(5, token.Revision)
 	wait(t, "the session's end", k.sessions.Started[0].Done)
@@ -199,7 +199,7 @@ func TestStrayIsDeleted(t *testing.T) {
 		}
 	}
 	if k.etcd.Stands(5) || k.sessions.Count() != 0 {
-		t.Error("a stray key stands, or got a session")
+		t.Error("the stray key still exists, or got a session")
 	}
 }
 
@@ -225,21 +225,21 @@ func TestDrainIdleFirst(t *testing.T) {
 	}
 }
 
-// After the process has ended, its calls fail at once. Calls with unknown outcomes must keep their retry interval all the same,
-// because it may take a while until the lease is known to be lost.
-func TestRetriesAfterTheEndKeepTheirPace(t *testing.T) {
+// After shutdown, requests fail immediately. Retries must still keep their interval, because it may take a while until
+// the lease is known to be lost.
+func TestRetriesKeepTheirIntervalAfterShutdown(t *testing.T) {
 	k := newKeeperTest(t)
 	const calls = 20
 	k.etcd.Stuck = make(chan struct{}, calls)
 	k.etcd.SetCut(true)
 	k.Restore(5)
 	wait(t, "the first call", k.etcd.Stuck)
-	begun := time.Now()
+	start := time.Now()
 	k.end()
 	for range calls - 1 {
 		wait(t, "the next call", k.etcd.Stuck)
 	}
-	if took, least := time.Since(begun), (calls-2)*k.timing.Retry; took < least { // the first two have no pause before them
-		t.Errorf("%d calls in %v, want %v at least", calls, took, least)
+	if elapsed, minimum := time.Since(start), (calls-2)*k.timing.Retry; elapsed < minimum { // the first two have no pause before them
+		t.Errorf("%d calls in %v, want at least %v", calls, elapsed, minimum)
 	}
 }

@@ -15,7 +15,7 @@ func (k *Keeper) LeaseGranted(l *ownership.Lease, generation int64) {
 	k.wakeUp() // for entries queued while there was no lease
 }
 
-// Refuse stops the taking of accounts with an error, or resumes it with nil. Queued entries fail with that error.
+// Refuse makes the keeper reject new and queued accounts with err. A nil err makes it accept accounts again.
 func (k *Keeper) Refuse(err error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -25,7 +25,7 @@ func (k *Keeper) Refuse(err error) {
 	}
 }
 
-// flush drops all queued entries. Holds mu.
+// flush drops all queued entries. The caller holds k.mu.
 func (k *Keeper) flush(cause error) {
 	for c, en := range k.entries {
 		if en.lease == nil {
@@ -43,7 +43,7 @@ func (k *Keeper) LeaseLost(l *ownership.Lease) []<-chan struct{} {
 	todo := make(map[*entry][]ownership.Effect)
 	k.mu.Lock()
 	if k.lease == l {
-		k.lease, k.silentSince = nil, k.lastRenewed(l)
+		k.lease, k.unreachableSince = nil, k.lastRenewed(l)
 		k.flush(ownership.ErrNotOwner)
 	}
 	for _, en := range k.entries {
@@ -60,7 +60,7 @@ func (k *Keeper) LeaseLost(l *ownership.Lease) []<-chan struct{} {
 	}
 	k.mu.Unlock()
 	for en, effects := range todo {
-		k.carryOut(en, effects)
+		k.runEffects(en, effects)
 	}
 	return sessions
 }
@@ -81,7 +81,7 @@ func (k *Keeper) Release(c ownership.Cliente, cause error) <-chan struct{} {
 	}
 	do := k.step(en, ownership.Release{Cause: cause})
 	k.mu.Unlock()
-	k.carryOut(en, do)
+	k.runEffects(en, do)
 	return en.gone
 }
 
@@ -97,8 +97,8 @@ func (k *Keeper) KeyGone(c ownership.Cliente, revision int64) {
 	en.hold.End(ownership.ErrNotOwner)
 	do := k.step(en, ownership.Release{Cause: ownership.ErrNotOwner})
 	k.mu.Unlock()
-	k.log.Warn("ownership key vanished, session stops", "cliente", c, "node", k.process.Node)
-	k.carryOut(en, do)
+	k.log.Warn("ownership key disappeared; stopping session", "cliente", c, "node", k.process.Node)
+	k.runEffects(en, do)
 }
 
 // Stray deletes a key under the current lease that has no entry.
@@ -112,8 +112,8 @@ func (k *Keeper) Stray(c ownership.Cliente, l *ownership.Lease, revision int64) 
 	k.entries[c] = en
 	do := k.step(en, ownership.Stray{Revision: revision})
 	k.mu.Unlock()
-	k.log.Warn("stray ownership key is deleted", "cliente", c, "revision", revision)
-	k.carryOut(en, do)
+	k.log.Warn("deleting stray ownership key", "cliente", c, "revision", revision)
+	k.runEffects(en, do)
 }
 
 // Lease returns the current lease, or nil.
@@ -123,11 +123,12 @@ func (k *Keeper) Lease() *ownership.Lease {
 	return k.lease
 }
 
-// Silence returns for how long etcd hasn't let this node take accounts, or 0 if it does. This node's view of owners is as old.
+// EtcdDowntime returns how long this node has been without a valid etcd lease, or 0 if it has one. Its view of owners
+// is as old.
 func (k *Keeper) Silence() time.Duration {
 	now := time.Now()
 	k.mu.Lock()
-	lease, since := k.lease, k.silentSince
+	lease, since := k.lease, k.unreachableSince
 	k.mu.Unlock()
 	switch {
 	case lease == nil:
@@ -143,7 +144,7 @@ func (k *Keeper) lastRenewed(l *ownership.Lease) time.Time {
 	return l.RenewBy().Add(k.timing.Margin - k.timing.TTL)
 }
 
-// Takes reports whether this node is taking accounts.
+// Accepting reports whether this node is acquiring accounts.
 func (k *Keeper) Takes() bool {
 	return k.Refusal() == nil && k.Silence() == 0
 }

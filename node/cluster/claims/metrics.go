@@ -11,10 +11,10 @@ import (
 
 // metrics counts acquired and released accounts, and refusals.
 type metrics struct {
-	acquired prometheus.Counter
-	released *prometheus.CounterVec // by cause
-	crowded  prometheus.Counter
-	setbacks *prometheus.CounterVec // by "store" or "etcd"
+	acquired         prometheus.Counter
+	released         *prometheus.CounterVec // by cause
+	unpairedRejected prometheus.Counter
+	failures         *prometheus.CounterVec // by "store" or "etcd"
 }
 
 func newMetrics(r prometheus.Registerer, k *Keeper) *metrics {
@@ -23,15 +23,15 @@ func newMetrics(r prometheus.Registerer, k *Keeper) *metrics {
 			Name: "session_manager_clientes_acquired_total", Help: "Clientes that this node became the owner of."}),
 		released: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "session_manager_clientes_released_total", Help: "Clientes that this node gave up, by cause."}, []string{"cause"}),
-		crowded: prometheus.NewCounter(prometheus.CounterOpts{
+		unpairedRejected: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "session_manager_unpaired_refused_total",
 			Help: "Requests for a cliente that is not paired which were refused, as this node has as many of them as it may."}),
-		setbacks: prometheus.NewCounterVec(prometheus.CounterOpts{
+		failures: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "session_manager_takes_refused_total",
 			Help: "Clientes that this node tried to take and could not, by what kept it from it: store or etcd. /readyz says why.",
 		}, []string{"by"}),
 	}
-	r.MustRegister(m.acquired, m.released, m.crowded, m.setbacks)
+	r.MustRegister(m.acquired, m.released, m.unpairedRejected, m.failures)
 	for _, g := range []struct {
 		name, help string
 		value      func() int
@@ -64,7 +64,7 @@ func causeLabel(cause error) string {
 		{ownership.ErrHandedOver, "handed_over"},
 		{ownership.ErrNotOwner, "not_owner"},
 		{account.ErrPairingExpired, "pairing_expired"},
-		{errUnasked, "unasked"},
+		{errUnpairedIdle, "unasked"},
 		{ownership.ErrReleased, "released"},
 	} {
 		if errors.Is(cause, c.err) {

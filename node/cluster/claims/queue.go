@@ -37,8 +37,8 @@ func (k *Keeper) Run(ctx context.Context) {
 	}
 }
 
-// startNext starts acquiring the next queued account. It returns how long to wait before the next one; 0 means that none waits, and
-// a negative value means no wait.
+// startNext starts acquiring the next queued account. It returns how long to wait before the next call: 0 if there is
+// nothing to start, and a negative value to continue immediately.
 func (k *Keeper) startNext() time.Duration {
 	k.mu.Lock()
 	if k.lease == nil || k.lease.Lapsed() {
@@ -54,6 +54,6 @@ func (k *Keeper) startNext() time.Duration {
 	en.lease = k.lease
 	do := k.step(en, ownership.Acquire{Generation: k.generation})
 	k.mu.Unlock()
-	k.carryOut(en, do)
+	k.runEffects(en, do)
 	return -1
 }

@@ -44,7 +44,7 @@ func (k *Keeper) Leases() []*ownership.Lease {
 	return leases
 }
 
-// Hangs returns the number of entries on the lease, in any phase.
+// EntriesOn returns the number of entries on the lease, in any phase.
 func (k *Keeper) Hangs(l *ownership.Lease) int {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -57,7 +57,7 @@ func (k *Keeper) Hangs(l *ownership.Lease) int {
 	return n
 }
 
-// Raised ends a session whose fence was found raised: another node is taking over the account.
+// EndFenced ends a session whose fence was raised by another node that is taking over the account.
 func (k *Keeper) Raised(cl claim) {
 	k.mu.Lock()
 	if k.entries[cl.Cliente] != cl.entry || cl.entry.machine.Token() != cl.Token {
@@ -67,14 +67,15 @@ func (k *Keeper) Raised(cl claim) {
 	cl.entry.hold.End(ownership.ErrFenced)
 	do := k.step(cl.entry, ownership.Release{Cause: ownership.ErrFenced})
 	k.mu.Unlock()
-	k.carryOut(cl.entry, do)
+	k.runEffects(cl.entry, do)
 }
 
-// maxRehangs is how many sessions are moved to a new lease at once.
-const maxRehangs = 64
+// maxConcurrentReattaches limits how many sessions are moved to a new lease concurrently.
+const maxConcurrentReattaches = 64
 
-// Rehang moves the sessions on a lease that etcd has ended to the current one. Each gets a new key and its fence is moved to the
-// new token, without interrupting the session (rule 5). Rehang tries each session once; those that failed stay on the old lease.
+// Reattach moves the sessions on a lease that etcd has ended to the current one. Each gets a new key and its fence is
+// moved to the new token, without interrupting the session (rule 5). Reattach tries each session once; those that
+// failed stay on the old lease.
 func (k *Keeper) Rehang(ctx context.Context, old *ownership.Lease) {
 	k.mu.Lock()
 	next, generation := k.lease, k.generation
@@ -83,30 +84,30 @@ func (k *Keeper) Rehang(ctx context.Context, old *ownership.Lease) {
 		return
 	}
 	var work sync.WaitGroup
-	slots := make(chan struct{}, maxRehangs)
+	slots := make(chan struct{}, maxConcurrentReattaches)
 	for _, cl := range k.Claims(old) {
 		slots <- struct{}{}
 		work.Go(func() {
 			defer func() { <-slots }()
-			k.rehang(ctx, cl, next, generation)
+			k.reattach(ctx, cl, next, generation)
 		})
 	}
 	work.Wait()
 }
 
-func (k *Keeper) rehang(ctx context.Context, cl claim, next *ownership.Lease, generation int64) {
+func (k *Keeper) reattach(ctx context.Context, cl claim, next *ownership.Lease, generation int64) {
 	ctx, cancel := context.WithTimeout(ctx, k.timing.RenewTimeout)
 	defer cancel()
 	revision, err := k.authority.CreateOwner(ctx, cl.Cliente, next.ID(), k.process)
 	switch {
 	case errors.Is(err, ownership.ErrTaken):
-		k.log.Warn("another node took the cliente while the store vouched for it here", "cliente", cl.Cliente)
+		k.log.Warn("another node took over account while this node ran on heartbeats", "cliente", cl.Cliente)
 		k.Raised(cl)
 		return
 	case err != nil:
 		// The key may exist or not. The next attempt treats an existing key under this lease as created. Without one, the key is a
 		// stray.
-		k.throttle.Log(k.log, slog.LevelWarn, "running cliente has no new key yet, retrying", err, "cliente", cl.Cliente)
+		k.throttle.Log(k.log, slog.LevelWarn, "creating key under new lease failed; retrying", err, "cliente", cl.Cliente)
 		return
 	}
 	token := ownership.Token{Generation: generation, Revision: revision}
@@ -116,7 +117,7 @@ func (k *Keeper) rehang(ctx context.Context, cl claim, next *ownership.Lease, ge
 	if errors.Is(err, ownership.ErrFenced) {
 		cl.entry.hold.End(ownership.ErrFenced)
 	} else if err != nil {
-		k.throttle.Log(k.log, slog.LevelWarn, "running cliente has a new key, but its fence is not there yet, retrying", err,
+		k.throttle.Log(k.log, slog.LevelWarn, "moving fence to new token failed; retrying", err,
 			"cliente", cl.Cliente)
 		return
 	}
@@ -131,15 +132,15 @@ func (k *Keeper) rehang(ctx context.Context, cl claim, next *ownership.Lease, ge
 		do = append(do, k.step(cl.entry, ownership.Release{Cause: ownership.ErrFenced})...)
 	}
 	k.mu.Unlock()
-	k.carryOut(cl.entry, do)
+	k.runEffects(cl.entry, do)
 	k.changed.Raise()
 }
 
-// Vouched handles the result of a poll of the store: it ends the polled sessions whose fences have moved on, and returns their
-// number.
-func (k *Keeper) Vouched(claims []claim, standing map[ownership.Cliente]bool) (raised int) {
+// ApplyPoll ends the polled sessions whose accounts are not in owned, the store's list of this process's fences. It
+// returns their number.
+func (k *Keeper) Vouched(claims []claim, owned map[ownership.Cliente]bool) (raised int) {
 	for _, cl := range claims {
-		if !standing[cl.Cliente] {
+		if !owned[cl.Cliente] {
 			k.Raised(cl)
 			raised++
 		}
@@ -157,7 +158,7 @@ func Latest(claims []claim) (t ownership.Token) {
 	return t
 }
 
-// Riding reports whether only the store vouches for this node.
+// OnHeartbeats reports whether only the store vouches for this node.
 func (k *Keeper) Riding() bool {
 	k.mu.Lock()
 	defer k.mu.Unlock()

@@ -12,8 +12,9 @@ import (
 
 // This file serves requests for sessions and queries about what this node owns.
 
-// Session returns the account's session, and starts it if this node may own the account. It waits until ctx ends, or until etcd has
-// been unreachable for too long (ErrSilent). It returns ownership.ErrNotOwner if another node owns the account.
+// Session returns the account's session, and starts it if this node may own the account. It waits until ctx ends, or
+// until etcd has been unreachable for too long (ErrEtcdUnreachable). It returns ownership.ErrNotOwner if another node
+// owns the account.
 func (k *Keeper) Session(ctx context.Context, c ownership.Cliente) (Session, ownership.Token, error) {
 	var before error // why the account was released while this request waited
 	for {
@@ -50,12 +51,12 @@ func waitError(before, err error) error {
 
 // mayRetry reports whether a waiting request may start an account again after it was released for the given cause.
 func mayRetry(cause error) bool {
-	var back *SetbackError
-	if errors.As(cause, &back) {
+	var backoff *SetbackError
+	if errors.As(cause, &backoff) {
 		return false // it would fail again
 	}
 	return errors.Is(cause, ownership.ErrReleased) || errors.Is(cause, ownership.ErrUnknownOutcome) ||
-		errors.Is(cause, account.ErrPairingExpired) || errors.Is(cause, errUnasked) || errors.Is(cause, account.ErrDeleted)
+		errors.Is(cause, account.ErrPairingExpired) || errors.Is(cause, errUnpairedIdle) || errors.Is(cause, account.ErrDeleted)
 }
 
 // session returns the entry's session if it is serving.
@@ -86,17 +87,17 @@ func (k *Keeper) entryFor(c ownership.Cliente, p ownership.Priority, paired bool
 		if k.refusal != nil {
 			return nil, k.refusal
 		}
-		if k.capacity.most > 0 && len(k.entries) >= k.capacity.most {
-			return nil, k.capacity.why
+		if k.capacity.limit > 0 && len(k.entries) >= k.capacity.limit {
+			return nil, k.capacity.err
 		}
-		if err := k.setbacks.check(c, time.Now()); err != nil {
+		if err := k.backoff.check(c, time.Now()); err != nil {
 			return nil, err
 		}
 		en = &entry{cliente: c, started: make(chan struct{}), gone: make(chan struct{}), used: time.Now()}
 		switch {
 		case p == ownership.Restored:
 			en.used = time.Time{}
-		case !paired && k.crowded():
+		case !paired && k.atUnpairedLimit():
 			return nil, ErrCrowded
 		case !paired:
 			k.unpaired.entries[c] = en
@@ -111,8 +112,8 @@ func (k *Keeper) entryFor(c ownership.Cliente, p ownership.Priority, paired bool
 	return en, nil
 }
 
-// await returns nil when either channel is closed. It returns an error when ctx ends, or when etcd has been silent for longer than
-// a failover takes, because waiting longer would only delay the error.
+// await returns nil when either channel is closed. It returns an error when ctx ends, or when etcd has been unreachable
+// for longer than a failover takes, because waiting longer would only delay the error.
 func (k *Keeper) await(ctx context.Context, started, gone <-chan struct{}) error {
 	select {
 	case <-started:
@@ -121,8 +122,8 @@ func (k *Keeper) await(ctx context.Context, started, gone <-chan struct{}) error
 		return nil
 	default:
 	}
-	look := time.NewTicker(k.timing.Poll)
-	defer look.Stop()
+	ticker := time.NewTicker(k.timing.Poll)
+	defer ticker.Stop()
 	for k.Silence() < k.timing.Failover() {
 		select {
 		case <-started:
@@ -131,7 +132,7 @@ func (k *Keeper) await(ctx context.Context, started, gone <-chan struct{}) error
 			return nil
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-look.C:
+		case <-ticker.C:
 		}
 	}
 	return ErrSilent

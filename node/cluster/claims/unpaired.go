@@ -10,22 +10,23 @@ import (
 )
 
 var (
-	// ErrCrowded means that this node has reached its limit of unpaired accounts.
-	ErrCrowded = errors.New("this node has as many clientes that are not paired as it may")
-	errUnasked = errors.New("not paired, and nobody asked for it")
+	// ErrTooManyUnpaired means that this node has reached its limit of unpaired accounts.
+	ErrCrowded      = errors.New("this node has as many clientes that are not paired as it may")
+	errUnpairedIdle = errors.New("not paired, and nobody asked for it")
 )
 
-// unaskedFor is how long an unpaired account is kept without a request. Its QR codes expire earlier.
-const unaskedFor = 3 * time.Minute
+// defaultUnpairedIdle is how long an unpaired account is kept without a request. Its QR codes expire earlier.
+const defaultUnpairedIdle = 3 * time.Minute
 
-// askedLately is how long after a request a user may still be looking at a QR code. Clients poll every few seconds meanwhile.
-const askedLately = time.Minute
+// recentUse is how long after a request a user may still be looking at a QR code. Clients poll every few seconds
+// meanwhile.
+const recentUse = time.Minute
 
 // unpaired limits the unpaired accounts of a node. A request for the status of an unknown account creates one. Each costs a
 // connection to WhatsApp, a key and a row, and is useful only while a user is about to scan its code.
 type unpaired struct {
-	most    int           // limit; 0: none
-	unasked time.Duration // how long an account is kept without a request
+	limit       int           // 0: no limit
+	idleTimeout time.Duration // how long an account is kept without a request
 	// paired looks in the store for the account's credentials. It is called only when the limit is reached.
 	paired func(ctx context.Context, c ownership.Cliente) (bool, error)
 
@@ -33,12 +34,13 @@ type unpaired struct {
 	entries map[ownership.Cliente]*entry
 }
 
-// crowded reports whether the limit of unpaired accounts is reached. Holds mu.
-func (k *Keeper) crowded() bool {
-	return k.unpaired.most > 0 && len(k.unpaired.entries) >= k.unpaired.most
+// atUnpairedLimit reports whether the limit of unpaired accounts is reached. The caller holds k.mu.
+func (k *Keeper) atUnpairedLimit() bool {
+	return k.unpaired.limit > 0 && len(k.unpaired.entries) >= k.unpaired.limit
 }
 
-// admit handles a request that was refused because the node is crowded: there may be room by now, and a paired account needs none.
+// admit handles a request that was rejected with ErrTooManyUnpaired: there may be room by now, and a paired account
+// needs none.
 func (k *Keeper) admit(ctx context.Context, c ownership.Cliente) (*entry, error) {
 	k.refreshUnpaired()
 	en, err := k.request(c, ownership.Requested)
@@ -50,7 +52,7 @@ func (k *Keeper) admit(ctx context.Context, c ownership.Cliente) (*entry, error)
 	case err != nil:
 		return nil, err
 	case !known:
-		k.metrics.crowded.Inc()
+		k.metrics.unpairedRejected.Inc()
 		return nil, ErrCrowded
 	}
 	return k.entryFor(c, ownership.Requested, true)
@@ -59,14 +61,14 @@ func (k *Keeper) admit(ctx context.Context, c ownership.Cliente) (*entry, error)
 // refreshUnpaired finds accounts that have been paired in the meantime.
 func (k *Keeper) refreshUnpaired() {
 	k.mu.Lock()
-	here := make(map[*entry]Session, len(k.unpaired.entries))
+	sessions := make(map[*entry]Session, len(k.unpaired.entries))
 	for _, en := range k.unpaired.entries {
 		if en.session != nil {
-			here[en] = en.session
+			sessions[en] = en.session
 		}
 	}
 	k.mu.Unlock()
-	for en, s := range here {
+	for en, s := range sessions {
 		if s.Paired() {
 			k.mu.Lock()
 			k.markPaired(en)
@@ -82,66 +84,66 @@ func (k *Keeper) countUnpaired() int {
 	return len(k.unpaired.entries)
 }
 
-// markPaired records that the account is paired. Holds mu.
+// markPaired records that the account is paired. The caller holds k.mu.
 func (k *Keeper) markPaired(en *entry) {
 	en.unpairedSince = time.Time{}
 	delete(k.unpaired.entries, en.cliente)
 }
 
-// EndUnasked releases the unpaired accounts that have had no request for a while, unless a user is linking them. An account that
-// was unlinked from the phone counts as unpaired from then on.
+// ReleaseIdleUnpaired releases the unpaired accounts that have had no request for a while, unless a user is linking
+// them. An account that was unlinked from the phone counts as unpaired from then on.
 func (k *Keeper) EndUnasked(now time.Time) {
 	type running struct {
 		*entry
 		session Session
 	}
 	k.mu.Lock()
-	here := make([]running, 0, len(k.entries))
+	sessions := make([]running, 0, len(k.entries))
 	for _, en := range k.entries {
 		if en.session != nil && en.machine.Phase() == ownership.Running {
-			here = append(here, running{en, en.session})
+			sessions = append(sessions, running{en, en.session})
 		}
 	}
 	k.mu.Unlock()
-	var unasked []ownership.Cliente
-	for _, r := range here {
+	var idle []ownership.Cliente
+	for _, r := range sessions {
 		en, s := r.entry, r.session
 		paired, unpaired, linking := s.Paired(), s.Unpaired(), s.Linking()
 		k.mu.Lock()
 		switch {
 		case k.entries[en.cliente] != en:
 		case unpaired && en.used.IsZero(): // it was restored, but has been deleted meanwhile
-			unasked = append(unasked, en.cliente)
+			idle = append(idle, en.cliente)
 		case paired:
 			k.markPaired(en)
 		case en.unpairedSince.IsZero():
 			en.unpairedSince = now
 			k.unpaired.entries[en.cliente] = en
-		case !linking && now.Sub(en.unpairedSince) >= k.unpaired.unasked && now.Sub(en.used) >= k.unpaired.unasked:
-			unasked = append(unasked, en.cliente)
+		case !linking && now.Sub(en.unpairedSince) >= k.unpaired.idleTimeout && now.Sub(en.used) >= k.unpaired.idleTimeout:
+			idle = append(idle, en.cliente)
 		}
 		k.mu.Unlock()
 	}
-	for _, c := range unasked {
-		k.Release(c, errUnasked)
+	for _, c := range idle {
+		k.Release(c, errUnpairedIdle)
 	}
 }
 
-// forsake deletes the stored data of an account that was never paired, after its session has ended and requests have stopped: a
-// client that still polls would get the answer for an unknown account. If another node has taken over the account, it has raised
-// the fence and nothing is deleted. The fence itself stays for good: without it, a paused owner could raise a new one to an old
-// token.
-func (k *Keeper) forsake(en *entry, hold *ownership.Hold, cause error) {
+// deleteUnpaired deletes the stored data of an account that was never paired, after its session has ended and requests
+// have stopped: a client that still polls would get the response for an unknown account. If another node has taken over
+// the account, it has raised the fence and nothing is deleted. The fence itself is never deleted: without it, a paused
+// owner could raise a new one to an old token.
+func (k *Keeper) deleteUnpaired(en *entry, hold *ownership.Hold, cause error) {
 	k.mu.Lock()
-	asked := time.Since(en.used) < askedLately // the last code expires before unaskedFor has passed
+	inUse := time.Since(en.used) < recentUse // the last code expires before defaultUnpairedIdle has passed
 	k.mu.Unlock()
-	if asked || !errors.Is(cause, errUnasked) && !errors.Is(cause, account.ErrPairingExpired) {
+	if inUse || !errors.Is(cause, errUnpairedIdle) && !errors.Is(cause, account.ErrPairingExpired) {
 		return // package reconcile deletes what is left
 	}
 	ctx, cancel := context.WithTimeout(k.ctx, k.timing.RenewTimeout)
 	defer cancel()
 	if err := k.fences.Forsake(ctx, hold.Cliente(), hold.Token()); err != nil {
-		k.log.Warn("what is stored of a cliente that was never paired was not deleted", "cliente", hold.Cliente(), "err", err)
+		k.log.Warn("deleting data of unpaired account failed", "cliente", hold.Cliente(), "err", err)
 	}
 }
 
@@ -157,8 +159,8 @@ func (k *Keeper) erase(hold *ownership.Hold, cause error) {
 	case err == nil:
 		k.log.Info("cliente deleted", "cliente", hold.Cliente())
 	case ctx.Err() != nil:
-		k.log.Info("a part of what is stored of a deleted cliente is still there, its next owner goes on", "cliente", hold.Cliente())
+		k.log.Info("deletion of account data timed out; the next owner continues it", "cliente", hold.Cliente())
 	default:
-		k.log.Warn("what is stored of a deleted cliente is still there, its next owner deletes it", "cliente", hold.Cliente(), "err", err)
+		k.log.Warn("deleting account data failed; the next owner retries", "cliente", hold.Cliente(), "err", err)
 	}
 }

@@ -11,14 +11,14 @@ import (
 	"session-manager/node/ownership"
 )
 
-// TestFaultB6Bound: a node never keeps more unpaired accounts than its limit. A paired account is always accepted, and an account
-// that gets paired no longer counts.
-func TestFaultB6Bound(t *testing.T) {
+// A node never keeps more unpaired accounts than its limit. A paired account is always accepted, and an account that
+// gets paired no longer counts.
+func TestUnpairedAccountsAreLimited(t *testing.T) {
 	k := newKeeperTest(t)
-	k.unpaired.most = 3
+	k.unpaired.limit = 3
 	paired := map[ownership.Cliente]bool{100: true}
-	var away error
-	k.unpaired.paired = func(_ context.Context, c ownership.Cliente) (bool, error) { return paired[c], away }
+	var storeErr error
+	k.unpaired.paired = func(_ context.Context, c ownership.Cliente) (bool, error) { return paired[c], storeErr }
 	for c := ownership.Cliente(1); c <= 3; c++ {
 		if _, _, err := k.Session(k.ctx, c); err != nil {
 			t.Fatal(err)
@@ -26,30 +26,30 @@ func TestFaultB6Bound(t *testing.T) {
 	}
 	for c := ownership.Cliente(4); c < 50; c++ {
 		if _, _, err := k.Session(k.ctx, c); !errors.Is(err, ErrCrowded) {
-			t.Fatalf("cliente %s: %v", c, err)
+			t.Fatalf("account %s: got %v, want ErrTooManyUnpaired", c, err)
 		}
 	}
 	if _, _, err := k.Session(k.ctx, 2); err != nil {
-		t.Errorf("one that is here: %v", err)
+		t.Errorf("account that is already running: %v", err)
 	}
 	if _, _, err := k.Session(k.ctx, 100); err != nil {
-		t.Errorf("a paired one: %v", err)
+		t.Errorf("paired account: %v", err)
 	}
 	k.Restore(101) // restored accounts are paired according to the store
-	if away = errors.New("store is away"); true {
-		if _, _, err := k.Session(k.ctx, 5); !errors.Is(err, away) {
-			t.Errorf("not known: %v", err)
+	if storeErr = errors.New("store is away"); true {
+		if _, _, err := k.Session(k.ctx, 5); !errors.Is(err, storeErr) {
+			t.Errorf("store unavailable: got %v, want the store's error", err)
 		}
 	}
-	away = nil
+	storeErr = nil
 	k.sessions.At(0).Linked.Store(true)
 	if _, _, err := k.Session(k.ctx, 6); err != nil {
 		t.Errorf("after one was paired: %v", err)
 	}
 	if _, _, err := k.Session(k.ctx, 7); !errors.Is(err, ErrCrowded) {
-		t.Errorf("the next: %v", err)
+		t.Errorf("next account: got %v, want ErrTooManyUnpaired", err)
 	}
-	wait(t, "the end of one", k.Release(6, ownership.ErrReleased))
+	wait(t, "the release", k.Release(6, ownership.ErrReleased))
 	if _, _, err := k.Session(k.ctx, 7); err != nil {
 		t.Errorf("after one has ended: %v", err)
 	}
@@ -64,7 +64,7 @@ func (k *keeperTest) runs(c ownership.Cliente) bool {
 }
 
 // An account whose user is signing with a passkey stays until that is over, even without requests.
-func TestLinkingIsNotCutShort(t *testing.T) {
+func TestLinkingAccountIsNotReleased(t *testing.T) {
 	k := newKeeperTest(t)
 	if _, _, err := k.Session(k.ctx, 1); err != nil {
 		t.Fatal(err)
@@ -77,45 +77,45 @@ func TestLinkingIsNotCutShort(t *testing.T) {
 	k.EndUnasked(now)
 	k.EndUnasked(now.Add(time.Hour))
 	if !k.runs(1) {
-		t.Fatal("it was given up")
+		t.Fatal("the account was released while it was being linked")
 	}
 	k.sessions.At(0).Busy.Store(false)
 	k.EndUnasked(now.Add(time.Hour))
-	wait(t, "its end", gone)
+	wait(t, "the release", gone)
 }
 
-// TestFaultB6Unasked: an unpaired account without requests is released and its stored data deleted. One that is paired or gets
-// requests stays. For an account that was unlinked, the time starts at the unlinking.
-func TestFaultB6Unasked(t *testing.T) {
+// An unpaired account without requests is released and its stored data deleted. One that is paired or gets requests
+// stays. For an account that was unlinked, the time starts at the unlinking.
+func TestIdleUnpairedAccountIsReleased(t *testing.T) {
 	k := newKeeperTest(t)
-	begun := time.Now()
+	start := time.Now()
 	for c := ownership.Cliente(1); c <= 3; c++ {
 		if _, _, err := k.Session(k.ctx, c); err != nil {
 			t.Fatal(err)
 		}
 	}
 	k.sessions.At(1).Linked.Store(true)
-	look := func(after time.Duration) { k.EndUnasked(begun.Add(after)) }
-	asked := func(c ownership.Cliente, after time.Duration) {
+	checkIdle := func(after time.Duration) { k.EndUnasked(start.Add(after)) }
+	setLastUse := func(c ownership.Cliente, after time.Duration) {
 		k.mu.Lock()
 		defer k.mu.Unlock()
-		k.entries[c].used = begun.Add(after)
+		k.entries[c].used = start.Add(after)
 	}
-	look(time.Second)
-	asked(3, unaskedFor)
-	asked(1, 0)
+	checkIdle(time.Second)
+	setLastUse(3, defaultUnpairedIdle)
+	setLastUse(1, 0)
 	k.mu.Lock()
 	gone := k.entries[1].gone
-	k.entries[1].used = begun.Add(-time.Hour) // forsake compares it with the real time
+	k.entries[1].used = start.Add(-time.Hour) // deleteUnpaired compares it with the real time
 	k.mu.Unlock()
-	look(unaskedFor + 2*time.Second)
-	wait(t, "the end of the one that nobody asks for", gone)
+	checkIdle(defaultUnpairedIdle + 2*time.Second)
+	wait(t, "the release of the idle account", gone)
 	k.sessions.At(1).Linked.Store(false)
-	asked(2, 0)
-	asked(3, time.Hour)
-	look(time.Hour)
+	setLastUse(2, 0)
+	setLastUse(3, time.Hour)
+	checkIdle(time.Hour)
 	if !k.runs(2) || !k.runs(3) {
-		t.Error("one that was unlinked a moment ago, or is asked for, was ended")
+		t.Error("an account that was just unlinked or just requested was released")
 	}
 	k.eventually(t, func() bool {
 		k.fences.Mu.Lock()
@@ -128,11 +128,12 @@ func TestFaultB6Unasked(t *testing.T) {
 		t.Error(err)
 	}
 	if k.fences.Mu.Lock(); len(k.fences.Forsaken) != 1 {
-		t.Errorf("forsaken: %v", k.fences.Forsaken)
+		t.Errorf("deleted accounts: %v, want one", k.fences.Forsaken)
 	}
 	k.fences.Mu.Unlock()
-	// If the codes expire after the requests have stopped, the data is deleted at once: the codes expire before unaskedFor.
-	asked(2, -2*askedLately)
+	// If the codes expire after the requests have stopped, the data is deleted immediately, without waiting for the
+	// idle timeout.
+	setLastUse(2, -2*recentUse)
 	k.sessions.At(1).End(account.ErrPairingExpired)
 	k.eventually(t, func() bool {
 		k.fences.Mu.Lock()
@@ -141,8 +142,8 @@ func TestFaultB6Unasked(t *testing.T) {
 	})
 }
 
-// A restored account that has been deleted in the meantime is released at once, because no request asked for it.
-func TestRestoredInVain(t *testing.T) {
+// A restored account that has been deleted in the meantime is released immediately, because no request asked for it.
+func TestRestoredAccountWithoutCredentialsIsReleased(t *testing.T) {
 	k := newKeeperTest(t)
 	k.Restore(1)
 	if _, _, err := k.Session(k.ctx, 2); err != nil {
@@ -151,13 +152,13 @@ func TestRestoredInVain(t *testing.T) {
 	k.mu.Lock()
 	restored := k.entries[1]
 	k.mu.Unlock()
-	wait(t, "the restored one", restored.started)
+	wait(t, "the restored account to start", restored.started)
 	for i := range 2 {
 		k.sessions.At(i).State.Store(account.QRRequired)
 	}
 	k.EndUnasked(time.Now())
-	wait(t, "its end", restored.gone)
+	wait(t, "the release", restored.gone)
 	if !k.runs(2) {
-		t.Error("one that somebody has asked for is given up too")
+		t.Error("a requested account was released too")
 	}
 }

@@ -9,7 +9,8 @@ import (
 	"session-manager/node/ownership"
 )
 
-// advice is what to do about what etcd says in its own words. No waiting cures these: a caller is told.
+// advice maps errors of the etcd server to their remedies. An immediate retry doesn't fix them, so they are reported to
+// the caller.
 var advice = []struct {
 	err  error
 	text string
@@ -28,36 +29,36 @@ var advice = []struct {
 	{rpctypes.ErrCorrupt, "etcd's members disagree about their data: replace the one that etcdctl alarm list names"},
 }
 
-// Refusal says that etcd answered, and did not do what it was asked. Whether it certainly did not is another
-// question: see call.outcome.
+// RejectedError means that etcd responded with an error that has a known remedy. The request may still have been
+// applied; see call.outcome.
 type Refusal struct {
-	err, words error
-	Advice     string // what to do
+	err, serverErr error
+	Advice         string // the remedy
 }
 
-func (r *Refusal) Error() string { return fmt.Sprintf("%s (%v)", r.Advice, r.words) }
+func (r *Refusal) Error() string { return fmt.Sprintf("%s (%v)", r.Advice, r.serverErr) }
 
-// Unwrap returns etcd's own error, and ErrUnreachable where the request was not sent.
+// Unwrap returns etcd's error, wrapped in ErrUnreachable if the request was not sent.
 func (r *Refusal) Unwrap() error { return r.err }
 
-// Is makes every Refusal an ownership.ErrRefused.
+// Is makes every RejectedError match ownership.ErrRefused.
 func (r *Refusal) Is(target error) bool { return target == ownership.ErrRefused }
 
-// advised makes a Refusal of what etcd says in its own words, where there is something to be done about it.
-func advised(err error) error {
-	words, ok := wordsOf(err)
+// withAdvice wraps err in a RejectedError if it is an etcd server error with a known remedy.
+func withAdvice(err error) error {
+	serverErr, ok := asServerError(err)
 	if !ok {
 		return err
 	}
 	for _, a := range advice {
-		if errors.Is(words, a.err) {
+		if errors.Is(serverErr, a.err) {
 			return &Refusal{err, err, a.text}
 		}
 	}
 	return err
 }
 
-// wordsOf are etcd's own, whether the client has translated them or not.
-func wordsOf(err error) (words rpctypes.EtcdError, ok bool) {
-	return words, errors.As(err, &words) || errors.As(rpctypes.Error(err), &words)
+// asServerError returns the etcd server error in err, whether or not the client has translated it from gRPC.
+func asServerError(err error) (serverErr rpctypes.EtcdError, ok bool) {
+	return serverErr, errors.As(err, &serverErr) || errors.As(rpctypes.Error(err), &serverErr)
 }

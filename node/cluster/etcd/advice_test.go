@@ -16,48 +16,47 @@ import (
 	"session-manager/node/ownership"
 )
 
-// TestFaultB4Advice: what etcd refuses in its own words is told with what to do, and is no more certain than
-// it was. The same code from a proxy on the way is none of etcd's words.
-func TestFaultB4Advice(t *testing.T) {
+// Errors of the etcd server get advice, which doesn't affect whether the outcome is known. The same gRPC code from a
+// proxy gets none.
+func TestServerErrorsGetAdvice(t *testing.T) {
 	for name, c := range map[string]struct {
 		err     error
-		says    string // "": nothing
+		advice  string // "": no advice
 		unknown bool
 	}{
-		"no space":          {rpctypes.ErrGRPCNoSpace, "alarm disarm", true},
-		"as the client has": {rpctypes.ErrNoSpace, "alarm disarm", true},
-		"permission":        {rpctypes.ErrPermissionDenied, "readwrite", false},
-		"password":          {rpctypes.ErrAuthFailed, "--etcd-password-file", false},
-		"no user":           {rpctypes.ErrUserEmpty, "--etcd-user", false},
-		"too many requests": {rpctypes.ErrTooManyRequests, "too much to do", true},
-		"no leader":         {rpctypes.ErrGRPCNoLeader, "no leader", true},
-		"a proxy's":         {status.Error(codes.ResourceExhausted, "quota of the mesh"), "", true},
-		"a deadline":        {status.Error(codes.DeadlineExceeded, "context deadline exceeded"), "", true},
+		"no space":             {rpctypes.ErrGRPCNoSpace, "alarm disarm", true},
+		"no space, translated": {rpctypes.ErrNoSpace, "alarm disarm", true},
+		"permission":           {rpctypes.ErrPermissionDenied, "readwrite", false},
+		"password":             {rpctypes.ErrAuthFailed, "--etcd-password-file", false},
+		"no user":              {rpctypes.ErrUserEmpty, "--etcd-user", false},
+		"too many requests":    {rpctypes.ErrTooManyRequests, "too much to do", true},
+		"no leader":            {rpctypes.ErrGRPCNoLeader, "no leader", true},
+		"a proxy's":            {status.Error(codes.ResourceExhausted, "quota of the mesh"), "", true},
+		"a deadline":           {status.Error(codes.DeadlineExceeded, "context deadline exceeded"), "", true},
 	} {
 		k := &call{}
 		k.sent.Store(true)
 		err := k.outcome(c.err)
 		var r *Refusal
-		if errors.As(err, &r) != (c.says != "") || c.says != "" && !strings.Contains(err.Error(), c.says) ||
+		if errors.As(err, &r) != (c.advice != "") || c.advice != "" && !strings.Contains(err.Error(), c.advice) ||
 			errors.Is(err, ownership.ErrUnknownOutcome) != c.unknown ||
-			errors.Is(err, ownership.ErrRefused) != (c.says != "") {
+			errors.Is(err, ownership.ErrRefused) != (c.advice != "") {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
 }
 
-// TestFaultB4NoSpace: an etcd whose quota is used up says so to who wants to own a cliente, or a lease; what is
-// owned goes on, and is given back.
-func TestFaultB4NoSpace(t *testing.T) {
+// When etcd's quota is exceeded, creating keys and leases fails with advice. Renewals and releases still work.
+func TestExceededQuotaBlocksOnlyNewKeys(t *testing.T) {
 	e := embeddedIn(t, t.TempDir(), func(c *embed.Config) { c.QuotaBackendBytes = 64 << 10 })
-	c, ctx := client(t, e.Endpoint()), deadline(t)
+	c, ctx := client(t, e.Endpoint()), testContext(t)
 	lease := grantLong(t, c)
 	revision, err := c.CreateOwner(ctx, 1, lease, me)
 	if err != nil {
 		t.Fatal(err)
 	}
 	filler := strings.Repeat("x", 32<<10)
-	eventually(t, 30*time.Second, "no space", func() bool {
+	eventually(t, 30*time.Second, "the quota to be exceeded", func() bool {
 		_, err := c.kv.Put(ctx, fmt.Sprint("filler ", time.Now().UnixNano()), filler)
 		return err != nil
 	})
@@ -65,11 +64,11 @@ func TestFaultB4NoSpace(t *testing.T) {
 		_, _, err := c.Grant(context.WithoutCancel(ctx), time.Minute)
 		return err != nil
 	})
-	var refusal *Refusal
-	if _, err := c.CreateOwner(ctx, 2, lease, me); !errors.As(err, &refusal) || !errors.Is(err, ownership.ErrUnknownOutcome) {
+	var rejected *Refusal
+	if _, err := c.CreateOwner(ctx, 2, lease, me); !errors.As(err, &rejected) || !errors.Is(err, ownership.ErrUnknownOutcome) {
 		t.Errorf("create: %v", err)
 	}
-	if _, _, err := c.Grant(ctx, time.Minute); !errors.As(err, &refusal) {
+	if _, _, err := c.Grant(ctx, time.Minute); !errors.As(err, &rejected) {
 		t.Errorf("grant: %v", err)
 	}
 	if _, err := c.Renew(ctx, lease); err != nil {

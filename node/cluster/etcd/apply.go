@@ -10,27 +10,27 @@ import (
 	"session-manager/node/ownership"
 )
 
-// apply books what a watch said: the changes of one or more revisions, or none where it only
-// says that the view is complete up to revision. etcd never splits a revision in two.
+// apply applies a watch response: the changes of one or more revisions, or none if the response only confirms that the
+// view is complete up to revision. etcd never splits a revision across responses.
 func (v *View) apply(revision int64, changes []*clientv3.Event) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	died := v.deaths(changes)
+	deletions := v.memberDeletions(changes)
 	var events []Event
-	ordered := false
+	directiveChanged := false
 	for _, e := range changes {
 		if e.Kv.ModRevision <= v.revision {
-			continue // read already
+			continue // already applied
 		}
-		if v.orders.book(strings.TrimPrefix(string(e.Kv.Key), v.client.prefix), string(e.Kv.Value)) {
-			ordered = true // a deletion has no value
+		if v.directives.apply(strings.TrimPrefix(string(e.Kv.Key), v.client.prefix), string(e.Kv.Value)) {
+			directiveChanged = true // a deletion has no value
 			continue
 		}
 		c, name, ok := v.parseKey(e.Kv.Key)
 		switch deleted := e.Type == mvccpb.Event_DELETE; {
 		case !ok:
 		case name != "" && deleted:
-			if m, stood := v.members[name]; stood {
+			if m, existed := v.members[name]; existed {
 				delete(v.members, name)
 				events = append(events, Event{Kind: MemberGone, Member: m})
 			}
@@ -40,9 +40,9 @@ func (v *View) apply(revision int64, changes []*clientv3.Event) {
 				events = append(events, Event{Kind: MemberSet, Member: m})
 			}
 		case deleted:
-			if o, stood := v.owners[c]; stood {
+			if o, existed := v.owners[c]; existed {
 				delete(v.owners, c)
-				name, with := died[death{e.Kv.ModRevision, o.Lease}]
+				name, with := deletions[memberDeletion{e.Kv.ModRevision, o.Lease}]
 				events = append(events, Event{Kind: OwnerGone, Cliente: c, Owner: o, WithMember: with && name == o.Process.Node})
 			}
 		default:
@@ -53,22 +53,22 @@ func (v *View) apply(revision int64, changes []*clientv3.Event) {
 		}
 	}
 	v.remember(events)
-	v.revision, v.heard = max(v.revision, revision), time.Now()
+	v.revision, v.confirmed = max(v.revision, revision), time.Now()
 	if len(events) > 0 {
-		v.copied = nil
+		v.snapshot = nil
 	}
-	if len(events) > 0 || ordered {
+	if len(events) > 0 || directiveChanged {
 		v.raise()
 	}
 	v.events.add(events)
 }
 
-// death is the end of a node's key: the revision of its deletion, and the lease it hung on.
-type death struct{ revision, lease int64 }
+// memberDeletion identifies the deletion of a node's key by its revision and the key's lease.
+type memberDeletion struct{ revision, lease int64 }
 
-// deaths are the nodes whose keys are deleted among the changes, by name. Holds mu.
-func (v *View) deaths(changes []*clientv3.Event) map[death]string {
-	died := make(map[death]string)
+// memberDeletions returns the names of the nodes whose keys the changes delete. The caller holds v.mu.
+func (v *View) memberDeletions(changes []*clientv3.Event) map[memberDeletion]string {
+	deletions := make(map[memberDeletion]string)
 	for _, e := range changes {
 		if e.Type != mvccpb.Event_DELETE {
 			continue
@@ -79,15 +79,15 @@ func (v *View) deaths(changes []*clientv3.Event) map[death]string {
 		}
 		switch {
 		case e.PrevKv != nil:
-			died[death{e.Kv.ModRevision, e.PrevKv.Lease}] = name
-		default: // compacted away already
-			died[death{e.Kv.ModRevision, v.members[name].Lease}] = name
+			deletions[memberDeletion{e.Kv.ModRevision, e.PrevKv.Lease}] = name
+		default: // the previous value was compacted
+			deletions[memberDeletion{e.Kv.ModRevision, v.members[name].Lease}] = name
 		}
 	}
-	return died
+	return deletions
 }
 
-// parseKey tells a node's key (name) from an owner's (cliente); ok is false for any other.
+// parseKey returns the account of an ownership key or the name of a node's key. ok is false for any other key.
 func (v *View) parseKey(key []byte) (c ownership.Cliente, name string, ok bool) {
 	rest := strings.TrimPrefix(string(key), v.client.prefix)
 	if name, ok := strings.CutPrefix(rest, "nodes/"); ok {
@@ -100,7 +100,7 @@ func (v *View) parseKey(key []byte) (c ownership.Cliente, name string, ok bool) 
 	return 0, "", false
 }
 
-// readMember reads a node's key; one that cannot be read is as good as absent, loudly.
+// readMember parses a node's key. An invalid value is logged and treated as absent.
 func (v *View) readMember(name string, kv *mvccpb.KeyValue) (Member, bool) {
 	m, err := parseMember(name, kv)
 	if err != nil {
@@ -109,7 +109,7 @@ func (v *View) readMember(name string, kv *mvccpb.KeyValue) (Member, bool) {
 	return m, err == nil
 }
 
-// readOwner reads an owner's key; one that cannot be read is as good as absent, loudly.
+// readOwner parses an ownership key. An invalid value is logged and treated as absent.
 func (v *View) readOwner(kv *mvccpb.KeyValue) (Owner, bool) {
 	o, err := parseOwner(kv)
 	if err != nil {

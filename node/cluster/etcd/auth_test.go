@@ -26,16 +26,16 @@ import (
 	"session-manager/node/ownership"
 )
 
-// guarded starts an etcd whose check of a password is quick, even with the race detector.
-func guarded(t *testing.T, dir string) *etcdtest.Server {
+// authServer starts an etcd whose password check is fast even with the race detector.
+func authServer(t *testing.T, dir string) *etcdtest.Server {
 	t.Helper()
 	return embeddedIn(t, dir, func(c *embed.Config) { c.BcryptCost = 4 }) // bcrypt's minimum
 }
 
-// users makes the server ask for a user name; "node" may do all under /test/ and nothing else.
-func users(t *testing.T, c *clientv3.Client) {
+// enableAuth turns on authentication. The user "node" may read and write only under /test/.
+func enableAuth(t *testing.T, c *clientv3.Client) {
 	t.Helper()
-	ctx := deadline(t)
+	ctx := testContext(t)
 	var errs []error
 	add := func(_ any, err error) { errs = append(errs, err) }
 	add(c.UserAdd(ctx, "root", "root"))
@@ -50,7 +50,7 @@ func users(t *testing.T, c *clientv3.Client) {
 	}
 }
 
-func user(t *testing.T, endpoint, prefix, password string) *Client {
+func userClient(t *testing.T, endpoint, prefix, password string) *Client {
 	t.Helper()
 	c, err := Open(Config{
 		Endpoints: []string{endpoint}, Prefix: prefix, Username: "node", Password: password,
@@ -65,11 +65,11 @@ func user(t *testing.T, endpoint, prefix, password string) *Client {
 
 func TestUserAndPassword(t *testing.T) {
 	dir := t.TempDir()
-	e := guarded(t, dir)
-	users(t, client(t, e.Endpoint()).remote)
+	e := authServer(t, dir)
+	enableAuth(t, client(t, e.Endpoint()).remote)
 	relay := newRelay(t, e.Endpoint())
-	ctx := deadline(t)
-	c := user(t, relay.address(), "/test/", "secret")
+	ctx := testContext(t)
+	c := userClient(t, relay.address(), "/test/", "secret")
 	lease := grantLong(t, c)
 	if _, err := c.Renew(ctx, lease); err != nil {
 		t.Errorf("renew: %v", err)
@@ -82,21 +82,21 @@ func TestUserAndPassword(t *testing.T) {
 		t.Errorf("%+v", ev)
 	}
 
-	elsewhere := user(t, e.Endpoint(), "/elsewhere/", "secret")
+	elsewhere := userClient(t, e.Endpoint(), "/elsewhere/", "secret")
 	_, err := elsewhere.CreateOwner(ctx, 5, lease, me)
 	wantErr(t, "outside of the user's prefix", err, rpctypes.ErrPermissionDenied)
 	if errors.Is(err, ownership.ErrUnknownOutcome) {
-		t.Errorf("refused, but unknown: %v", err)
+		t.Errorf("a rejected request has an unknown outcome: %v", err)
 	}
-	wantErr(t, "wrong password", user(t, e.Endpoint(), "/test/", "wrong").Ping(ctx), rpctypes.ErrAuthFailed)
+	wantErr(t, "wrong password", userClient(t, e.Endpoint(), "/test/", "wrong").Ping(ctx), rpctypes.ErrAuthFailed)
 
-	// The server's tokens end with it. The first call afterwards gets a new one by itself.
+	// A restart invalidates the server's tokens. The first request afterwards gets a new one automatically.
 	relay.cut()
 	e.Close()
-	e = guarded(t, dir)
+	e = authServer(t, dir)
 	t.Cleanup(relay.cut) // before the server closes, which would wait for the watch
 	relay.to(e.Endpoint())
-	eventually(t, 30*time.Second, "a call works", func() bool {
+	eventually(t, 30*time.Second, "a request to succeed", func() bool {
 		_, err := c.CreateOwner(ctx, 6, lease, me)
 		if err != nil && !errors.Is(err, ErrUnreachable) && !errors.Is(err, ownership.ErrUnknownOutcome) {
 			t.Fatal(err)
@@ -108,17 +108,17 @@ func TestUserAndPassword(t *testing.T) {
 	}
 }
 
-// Open with a user name does not wait for a server, and what it makes works once there is one.
+// Open with a user name doesn't wait for a server, and the client works once there is one.
 func TestOpenBeforeTheServer(t *testing.T) {
 	relay := newRelay(t, "")
-	c := user(t, relay.address(), "/test/", "secret")
+	c := userClient(t, relay.address(), "/test/", "secret")
 	short, cancel := context.WithTimeout(context.Background(), 300*time.Millisecond)
 	defer cancel()
 	wantErr(t, "ping", c.Ping(short), ErrUnreachable)
-	e := guarded(t, t.TempDir())
-	users(t, client(t, e.Endpoint()).remote)
+	e := authServer(t, t.TempDir())
+	enableAuth(t, client(t, e.Endpoint()).remote)
 	relay.to(e.Endpoint())
-	eventually(t, 30*time.Second, "a call works", func() bool { return c.Ping(deadline(t)) == nil })
+	eventually(t, 30*time.Second, "a request to succeed", func() bool { return c.Ping(testContext(t)) == nil })
 }
 
 func TestTLS(t *testing.T) {
@@ -139,8 +139,8 @@ func TestTLS(t *testing.T) {
 	}
 	roots := x509.NewCertPool()
 	roots.AddCert(certificate)
-	endpoint := terminate(t, embedded(t).Endpoint(), tls.Certificate{Certificate: [][]byte{der}, PrivateKey: key})
-	ctx := deadline(t)
+	endpoint := terminateTLS(t, embedded(t).Endpoint(), tls.Certificate{Certificate: [][]byte{der}, PrivateKey: key})
+	ctx := testContext(t)
 	for _, test := range []struct {
 		name string
 		tls  *tls.Config
@@ -162,8 +162,8 @@ func TestTLS(t *testing.T) {
 	}
 }
 
-// terminate speaks TLS and passes what is in it on to a server.
-func terminate(t *testing.T, target string, certificate tls.Certificate) (endpoint string) {
+// terminateTLS starts a TLS proxy in front of target.
+func terminateTLS(t *testing.T, target string, certificate tls.Certificate) (endpoint string) {
 	t.Helper()
 	l, err := tls.Listen("tcp", "127.0.0.1:0", &tls.Config{Certificates: []tls.Certificate{certificate}, NextProtos: []string{"h2"}})
 	if err != nil {
@@ -189,11 +189,11 @@ func terminate(t *testing.T, target string, certificate tls.Certificate) (endpoi
 	return "https://" + l.Addr().String()
 }
 
-// TestFaultF5: the password is read again at each login, so that it may be changed while nodes run. Until it is,
-// that is what they say.
-func TestFaultF5(t *testing.T) {
-	e := guarded(t, t.TempDir())
-	users(t, client(t, e.Endpoint()).remote)
+// The password file is read at each login, so it can be changed while nodes run. Until it is updated, errors point to
+// it.
+func TestPasswordFileIsReread(t *testing.T) {
+	e := authServer(t, t.TempDir())
+	enableAuth(t, client(t, e.Endpoint()).remote)
 	root, err := Open(Config{Endpoints: []string{e.Endpoint()}, Prefix: "/test/", Username: "root", Password: "root",
 		Timing: ownership.DefaultTiming(), Log: quiet})
 	if err != nil {
@@ -214,18 +214,18 @@ func TestFaultF5(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = c.Close() })
-	ctx := deadline(t)
+	ctx := testContext(t)
 	lease := grantLong(t, c)
 	if _, err := root.remote.UserChangePassword(ctx, "node", "other"); err != nil {
 		t.Fatal(err)
 	}
-	var refusal *Refusal
+	var rejected *Refusal
 	for what, call := range map[string]func() error{
 		"renew":  func() error { _, err := c.Renew(ctx, lease); return err },
 		"create": func() error { _, err := c.CreateOwner(ctx, 5, lease, me); return err },
 	} {
 		err := call()
-		if !errors.As(err, &refusal) || !strings.Contains(err.Error(), "--etcd-password-file") ||
+		if !errors.As(err, &rejected) || !strings.Contains(err.Error(), "--etcd-password-file") ||
 			strings.Contains(err.Error(), "is it running") || errors.Is(err, ownership.ErrUnknownOutcome) {
 			t.Errorf("%s: %v", what, err)
 		}

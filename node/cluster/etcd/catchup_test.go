@@ -12,14 +12,14 @@ import (
 	"session-manager/node/ownership"
 )
 
-// A view that has fallen behind by thousands of revisions misses none of them: etcd sends them in
-// portions of 1,000, each under the header of its present revision.
+// A view that has fallen behind by more than 1,000 revisions misses none of them. etcd sends them in batches of 1,000,
+// each with its current revision in the header.
 func TestViewCatchesUp(t *testing.T) {
 	c := server(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
 	v := &View{client: c, events: newEventQueue(), changed: make(chan struct{}), former: make(map[ownership.Cliente]Former),
-		orders: newOrders()}
+		directives: newDirectives()}
 	defer v.events.close()
 	if err := v.list(ctx); err != nil {
 		t.Fatal(err)
@@ -28,10 +28,10 @@ func TestViewCatchesUp(t *testing.T) {
 	const n = 1500
 	var all errgroup.Group
 	all.SetLimit(20)
-	for i := range n { // each a revision of its own: written, and most of them deleted again
+	for i := range n { // one revision each
 		all.Go(func() error {
 			_, err := c.CreateOwner(ctx, ownership.Cliente(i+1), lease, me)
-			for errors.Is(err, ownership.ErrUnknownOutcome) && ctx.Err() == nil { // a busy machine
+			for errors.Is(err, ownership.ErrUnknownOutcome) && ctx.Err() == nil { // timed out on a busy machine
 				_, err = c.CreateOwner(ctx, ownership.Cliente(i+1), lease, me)
 			}
 			return err
@@ -51,12 +51,12 @@ func TestViewCatchesUp(t *testing.T) {
 		t.Fatal(err)
 	}
 	v.mu.Lock()
-	v.heard = time.Now() // or the watch would have less time to begin
+	v.confirmed = time.Now() // otherwise the watch has less time to start
 	v.mu.Unlock()
 	watching, stop := context.WithCancel(ctx)
 	ended := make(chan error, 1)
 	go func() { ended <- v.watch(watching) }()
-	eventually(t, time.Minute, "the view is as far as etcd", func() bool { return v.Revision() >= last.Header.Revision })
+	eventually(t, time.Minute, "the view to catch up", func() bool { return v.Revision() >= last.Header.Revision })
 	if got := len(v.Owners()); got != n-2 {
 		t.Errorf("%d owners, want %d", got, n-2)
 	}

@@ -1,19 +1,28 @@
-// Package etcd is the authority of ownership: the node's lease, the keys that hang on it, and
-// a view of all of them. It does what it is told; its callers decide when.
+// Package etcd is the node's client for etcd, which decides ownership. It manages the node's lease and the keys
+// attached to it, and keeps a View of all keys in memory. It contains no policy: its callers decide what to write and
+// when.
 //
-// Keys, all under a prefix:
+// All keys are under a prefix (--etcd-prefix). Only nodes/, owners/ and accused/ have a lease.
 //
-//	cluster          {uuid, generation}: which cluster this is (protocol rule 1)
-//	nodes/<name>     a Member, on the node's lease
-//	owners/<cliente> an owner, on the owner's lease; its create revision is the fencing token
-//	accused/<inc>    who accused the process of that incarnation of being dead (rule 9)
-//	moves/<cliente>, drains/<node>       an operator's orders
-//	told/<what>      a mark that changes whenever that has changed in the store: webhooks
-//	secret/agreed, secret/fingerprints   what nodes without a secret file agreed on; which secrets nodes have
+//	cluster                the cluster's UUID and generation (rule 1)
+//	store/counter          a copy of the store's counter (rule 1)
+//	nodes/<name>           a Member, written only by that node
+//	owners/<cliente>       the owner's node and incarnation; the create revision is part of the token
+//	accused/<incarnation>  the node that revoked this process's lease, kept for 60 s (rule 9)
+//	moves/<cliente>        the node that an operator chose for the account
+//	drains/<node>          "drain" if an operator has drained the node
+//	told/<topic>           a version that changes when the topic (webhooks) changes in the store
+//	secret/agreed          the secret of nodes without a secret file, 32 bytes in hex
+//	secret/fingerprints    fingerprints of the secrets in use; a node that shares none exits with code 2
 //
-// Every call has a time limit of its own, Timing.RenewTimeout. A call that changes something
-// fails with ownership.ErrUnknownOutcome unless it was certainly not carried out; call.outcome
-// says what is certain.
+// Every request has a timeout of Timing.RenewTimeout. A failed write returns ownership.ErrUnknownOutcome unless it was
+// definitely not applied; see call.outcome.
+//
+// The View follows the prefix with one watch. It requests a progress notification unless a lease renewal has confirmed
+// its revision, and replaces a watch that is silent for two Renew intervals. After a broken watch it reads all keys
+// again and applies the difference.
+//
+// Start reading at Client.CreateOwner and Client.Watch.
 package etcd
 
 import (
@@ -34,30 +43,30 @@ import (
 )
 
 var (
-	// ErrNameTaken: nodes/<name> stands for another process.
+	// ErrNameTaken means that nodes/<name> belongs to another process.
 	ErrNameTaken = errors.New("another process has the node's name")
-	// ErrLeaseGone: the lease has ended at etcd, with all its keys.
+	// ErrLeaseGone means that etcd has ended the lease and deleted its keys.
 	ErrLeaseGone = errors.New("lease has ended at etcd")
-	// ErrOtherCluster: etcd's cluster record names another cluster.
+	// ErrOtherCluster means that etcd's cluster record names another cluster.
 	ErrOtherCluster = errors.New("etcd belongs to another cluster")
-	// ErrUnreachable: no connection to etcd stood, so nothing was sent.
+	// ErrUnreachable means that there was no connection to etcd, so the request was not sent.
 	ErrUnreachable = errors.New("no connection to etcd: is it running, and do the endpoints and TLS settings fit")
 )
 
-// DefaultPrefix is where the keys are when Config.Prefix is empty.
+// DefaultPrefix is the key prefix if Config.Prefix is empty.
 const DefaultPrefix = "/session-manager/"
 
-// Config says where etcd is.
+// Config holds the settings of a Client.
 type Config struct {
-	Lone      *local.Authority // replaces etcd in a node without --etcd; the client doesn't close it. nil: etcd is at Endpoints
-	Endpoints []string         // at least one; "https://host:port" with TLS, "http://host:port" or "host:port" without
-	Prefix    string           // of all keys; "": DefaultPrefix. A missing slash at its end is added
+	// Local, if set, replaces the etcd at Endpoints in a node without --etcd. The client doesn't close it.
+	Lone      *local.Authority
+	Endpoints []string // at least one; "https://host:port" with TLS, "http://host:port" or "host:port" without
+	Prefix    string   // of all keys; "" means DefaultPrefix. A missing final slash is added
 	TLS       *tls.Config
-	// Username and Password are for etcd's own users. Each new stream, for a watch or for renewals, then costs
-	// etcd one bcrypt (about 50 ms), since the client asks for a token per stream: for many nodes,
-	// client certificates are the better way.
+	// Username and Password are for etcd's own authentication. The client requests a token for each watch or renewal
+	// stream, which costs etcd one bcrypt (about 50 ms), so client certificates are better for large clusters.
 	Username, Password string
-	// PasswordFile holds the password instead, and is read at each login: it may have been changed.
+	// PasswordFile replaces Password. It is read at each login, so the password can change while the node runs.
 	PasswordFile string
 	Timing       ownership.Timing
 	Log          *slog.Logger
@@ -71,7 +80,7 @@ type authority interface {
 	Revoke(ctx context.Context, id clientv3.LeaseID) (*clientv3.LeaseRevokeResponse, error)
 }
 
-// Client speaks to etcd. It is safe for use by many goroutines.
+// Client is a connection to etcd. It is safe for concurrent use.
 type Client struct {
 	kv      authority
 	remote  *clientv3.Client // the same as kv; nil for a local.Authority, which is always reachable
@@ -81,15 +90,15 @@ type Client struct {
 	log     *slog.Logger
 
 	renewals renewals
-	view     atomic.Pointer[View] // the last one; renewals tell it etcd's revision
+	view     atomic.Pointer[View] // the latest view, which renewals confirm
 
-	life context.Context // ends with Close
-	end  context.CancelFunc
-	work sync.WaitGroup // the views' goroutines
+	ctx    context.Context // canceled by Close
+	cancel context.CancelFunc
+	work   sync.WaitGroup // the views' goroutines
 }
 
-// Open makes a client. It does not wait for the server, nor tries the password; Ping does.
-// It refuses an invalid Timing and malformed or missing endpoints.
+// Open returns a client. It neither waits for the server nor checks the password; Ping does both. It returns an error
+// for an invalid Timing and for malformed or missing endpoints.
 func Open(cfg Config) (*Client, error) {
 	if err := cfg.Timing.Validate(); err != nil {
 		return nil, err
@@ -101,14 +110,14 @@ func Open(cfg Config) (*Client, error) {
 		cfg.Prefix += "/"
 	}
 	c := &Client{prefix: cfg.Prefix, timing: cfg.Timing, log: cfg.Log}
-	c.life, c.end = context.WithCancel(context.Background())
+	c.ctx, c.cancel = context.WithCancel(context.Background())
 	if cfg.Lone != nil {
 		c.kv, c.watcher = cfg.Lone, cfg.Lone.NewWatcher
 		return c, nil
 	}
-	door := &door{passwordFile: cfg.PasswordFile}
+	auth := &authInterceptor{passwordFile: cfg.PasswordFile}
 	if cfg.PasswordFile != "" {
-		cfg.Password = "from a file" // the client asks for a token only where it has both
+		cfg.Password = "from a file" // the client requests a token only if the password isn't empty
 	}
 	remote, err := clientv3.New(clientv3.Config{
 		Endpoints:            cfg.Endpoints,
@@ -117,24 +126,24 @@ func Open(cfg Config) (*Client, error) {
 		Password:             cfg.Password,
 		DialKeepAliveTime:    keepAliveTime,
 		DialKeepAliveTimeout: cfg.Timing.Renew,
-		DialOptions:          dialOptions(door),
-		// The second attempt is the one with a fresh token: tokens end after five minutes and
-		// with the server. What was sent is never sent again: see call.outcome.
+		DialOptions:          dialOptions(auth),
+		// The second attempt has a fresh token, because tokens expire after five minutes and when the server restarts.
+		// A request that was sent is never retried; see call.outcome.
 		MaxUnaryRetries: 2,
-		Logger:          zap.NewNop(), // its errors come back to the callers, who log them
+		Logger:          zap.NewNop(), // callers log the errors
 	})
 	if err != nil {
-		c.end()
+		c.cancel()
 		return nil, fmt.Errorf("etcd %s: %w", strings.Join(cfg.Endpoints, ","), err)
 	}
-	door.open.Store(true)
+	auth.open.Store(true)
 	c.kv, c.remote, c.watcher = remote, remote, func() clientv3.Watcher { return clientv3.NewWatcher(remote) }
 	return c, nil
 }
 
-// Close ends the views and the connection.
+// Close stops the views and closes the connection.
 func (c *Client) Close() error {
-	c.end()
+	c.cancel()
 	c.work.Wait()
 	if c.remote == nil {
 		return nil
@@ -142,7 +151,7 @@ func (c *Client) Close() error {
 	return c.remote.Close()
 }
 
-// Ping returns nil when etcd answers a read by its leader.
+// Ping returns nil if etcd's leader responds to a read.
 func (c *Client) Ping(ctx context.Context) error {
 	ctx, call, done := c.begin(ctx)
 	defer done()

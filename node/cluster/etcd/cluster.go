@@ -16,7 +16,7 @@ type clusterRecord struct {
 	Generation int64  `json:"generation"`
 }
 
-// Cluster reads the cluster record, the zero Identity where there is none, and the header revision.
+// Cluster returns the cluster record, or the zero Identity if there is none, and etcd's current revision.
 func (c *Client) Cluster(ctx context.Context) (id ownership.Identity, revision int64, err error) {
 	ctx, call, done := c.begin(ctx)
 	defer done()
@@ -34,8 +34,8 @@ func (c *Client) Cluster(ctx context.Context) (id ownership.Identity, revision i
 	return ownership.Identity(rec), r.Header.Revision, nil
 }
 
-// CreateCluster writes the cluster record if absent; nil too where the same one stands.
-// ErrOtherCluster: another one stands. ownership.ErrUnknownOutcome: it may have been written.
+// CreateCluster writes the cluster record if it is absent, and also succeeds if the same record exists. It returns
+// ErrOtherCluster if a different one does. After ownership.ErrUnknownOutcome the record may have been written.
 func (c *Client) CreateCluster(ctx context.Context, id ownership.Identity) error {
 	value, err := json.Marshal(clusterRecord(id))
 	if err != nil {
@@ -52,9 +52,9 @@ func (c *Client) CreateCluster(ctx context.Context, id ownership.Identity) error
 	case r.Succeeded:
 		return nil
 	}
-	standing := r.Responses[0].GetResponseRange().Kvs[0]
+	existing := r.Responses[0].GetResponseRange().Kvs[0]
 	var rec clusterRecord
-	if err := json.Unmarshal(standing.Value, &rec); err != nil {
+	if err := json.Unmarshal(existing.Value, &rec); err != nil {
 		return fmt.Errorf("etcd key %s: %w", key, err)
 	}
 	if ownership.Identity(rec) != id {
@@ -63,8 +63,8 @@ func (c *Client) CreateCluster(ctx context.Context, id ownership.Identity) error
 	return nil
 }
 
-// ReplaceCluster replaces the cluster record old by id; nil too where id stands already.
-// ErrOtherCluster: neither stands. ownership.ErrUnknownOutcome: it may have been replaced.
+// ReplaceCluster replaces the cluster record old with id, and also succeeds if the record already is id. It returns
+// ErrOtherCluster if the record is neither. After ownership.ErrUnknownOutcome it may have been replaced.
 func (c *Client) ReplaceCluster(ctx context.Context, old, id ownership.Identity) error {
 	before, err := json.Marshal(clusterRecord(old))
 	if err != nil {

@@ -8,7 +8,8 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
-// counterKey holds the store's counter. It isn't part of the cluster record, which the previous release replaces as a whole.
+// counterKey holds the store's counter. It isn't part of the cluster record, which ReplaceCluster compares and replaces
+// as a whole.
 const counterKey = "store/counter"
 
 // StoreCounter returns the store's counter as last written to etcd, and 0 if there is none.
@@ -29,8 +30,9 @@ func (c *Client) StoreCounter(ctx context.Context) (int64, error) {
 	return n, nil
 }
 
-// PutStoreCounter replaces the counter old by now. If it isn't old any more, another node has written it, and nothing changes.
-func (c *Client) PutStoreCounter(ctx context.Context, old, now int64) error {
+// PutStoreCounter replaces the counter old with value. If the counter is no longer old, another node has written it,
+// and nothing changes.
+func (c *Client) PutStoreCounter(ctx context.Context, old, value int64) error {
 	ctx, call, done := c.begin(ctx)
 	defer done()
 	key := c.prefix + counterKey
@@ -38,7 +40,7 @@ func (c *Client) PutStoreCounter(ctx context.Context, old, now int64) error {
 	if old == 0 {
 		unchanged = clientv3.Compare(clientv3.CreateRevision(key), "=", 0)
 	}
-	if _, err := c.kv.Txn(ctx).If(unchanged).Then(clientv3.OpPut(key, strconv.FormatInt(now, 10))).Commit(); err != nil {
+	if _, err := c.kv.Txn(ctx).If(unchanged).Then(clientv3.OpPut(key, strconv.FormatInt(value, 10))).Commit(); err != nil {
 		return call.outcome(err)
 	}
 	return nil

@@ -10,28 +10,27 @@ import (
 	"session-manager/node/ownership"
 )
 
-// An operator's orders are keys of their own, without a lease: they stand until they are taken
-// back, whoever restarts meanwhile.
+// An operator's directives are keys without a lease, so they survive restarts and last until they are undone:
 //
-//	moves/<cliente>  the node that should have the cliente, above what the ring says
-//	drains/<node>    the node should have none
+//	moves/<cliente>  the node that should own the account, overriding the ring
+//	drains/<node>    the node should own no accounts
 
-// PutTarget says which node should have the cliente; "" leaves it to the ring again.
+// PutTarget sets the node that should own the account. An empty node leaves the choice to the ring again.
 func (c *Client) PutTarget(ctx context.Context, cliente ownership.Cliente, node string) error {
-	return c.order(ctx, "moves/"+cliente.String(), node)
+	return c.putDirective(ctx, "moves/"+cliente.String(), node)
 }
 
-// PutDrain says that the node should have no clientes, or may again.
+// PutDrain sets whether the node is drained.
 func (c *Client) PutDrain(ctx context.Context, node string, drain bool) error {
 	value := ""
 	if drain {
 		value = "drain"
 	}
-	return c.order(ctx, "drains/"+node, value)
+	return c.putDirective(ctx, "drains/"+node, value)
 }
 
-// order writes a key, or deletes it where value is "".
-func (c *Client) order(ctx context.Context, key, value string) error {
+// putDirective writes a key, or deletes it if value is empty.
+func (c *Client) putDirective(ctx context.Context, key, value string) error {
 	ctx, call, done := c.begin(ctx)
 	defer done()
 	op := clientv3.OpPut(c.prefix+key, value)
@@ -42,19 +41,20 @@ func (c *Client) order(ctx context.Context, key, value string) error {
 	return call.outcome(err)
 }
 
-// orders are the orders that stand.
-type orders struct {
-	targets map[ownership.Cliente]string
-	drains  map[string]bool
-	told    map[string]string // see told.go
+// directives holds the current directives and notifications.
+type directives struct {
+	targets  map[ownership.Cliente]string
+	drains   map[string]bool
+	versions map[string]string // by topic; see notify.go
 }
 
-func newOrders() orders {
-	return orders{targets: make(map[ownership.Cliente]string), drains: make(map[string]bool), told: make(map[string]string)}
+func newDirectives() directives {
+	return directives{targets: make(map[ownership.Cliente]string), drains: make(map[string]bool), versions: make(map[string]string)}
 }
 
-// book takes a key's value, "" where it was deleted, and says whether it is an order's.
-func (o orders) book(key, value string) bool {
+// apply records a key's value, which is empty if the key was deleted. It reports whether the key is a directive or a
+// notification.
+func (o directives) apply(key, value string) bool {
 	if number, ok := strings.CutPrefix(key, "moves/"); ok {
 		c, err := ownership.ParseCliente(number)
 		switch {
@@ -75,31 +75,31 @@ func (o orders) book(key, value string) bool {
 		}
 		return true
 	}
-	if what, ok := strings.CutPrefix(key, "told/"); ok {
-		o.told[what] = value
+	if topic, ok := strings.CutPrefix(key, "told/"); ok {
+		o.versions[topic] = value
 		return true
 	}
 	return false
 }
 
-// Target is the node that an operator wants the cliente to be at.
+// Target returns the node that an operator has chosen for the account.
 func (v *View) Target(c ownership.Cliente) (node string, ok bool) {
 	v.mu.RLock()
 	defer v.mu.RUnlock()
-	node, ok = v.orders.targets[c]
+	node, ok = v.directives.targets[c]
 	return node, ok
 }
 
-// Targets are all clientes that an operator wants to be at some node.
+// Targets returns all accounts for which an operator has chosen a node.
 func (v *View) Targets() map[ownership.Cliente]string {
 	v.mu.RLock()
 	defer v.mu.RUnlock()
-	return maps.Clone(v.orders.targets)
+	return maps.Clone(v.directives.targets)
 }
 
-// Drained says whether an operator wants the node to have no clientes.
+// Drained reports whether an operator has drained the node.
 func (v *View) Drained(node string) bool {
 	v.mu.RLock()
 	defer v.mu.RUnlock()
-	return v.orders.drains[node]
+	return v.directives.drains[node]
 }

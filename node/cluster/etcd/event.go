@@ -6,14 +6,14 @@ import (
 	"session-manager/node/ownership"
 )
 
-// Kind says what an Event is about.
+// Kind is the type of an Event.
 type Kind uint8
 
 const (
-	OwnerSet   Kind = iota // Cliente has Owner
-	OwnerGone              // Cliente has lost Owner
-	MemberSet              // Member is new, or has changed
-	MemberGone             // Member's key is gone
+	OwnerSet   Kind = iota // Owner has acquired the account
+	OwnerGone              // Owner no longer owns the account
+	MemberSet              // Member is new or has changed
+	MemberGone             // Member's key was deleted
 )
 
 // Event is one change of the view.
@@ -22,11 +22,10 @@ type Event struct {
 	Cliente    ownership.Cliente
 	Owner      Owner
 	Member     Member
-	WithMember bool // OwnerGone: nodes/<owner> vanished in the same revision, so its lease ended
+	WithMember bool // for OwnerGone: nodes/<owner> was deleted in the same revision, so its lease ended
 }
 
-// eventQueue passes events on in order and without a bound, so that a slow reader never
-// holds up the watch.
+// eventQueue is an unbounded FIFO queue of events, so that a slow reader never blocks the watch.
 type eventQueue struct {
 	out  chan Event
 	wake chan struct{} // capacity 1
@@ -81,7 +80,7 @@ func (q *eventQueue) run() {
 	}
 }
 
-// close ends the queue; what nobody has read is dropped.
+// close stops the queue and drops unread events.
 func (q *eventQueue) close() {
 	close(q.stop)
 	<-q.done

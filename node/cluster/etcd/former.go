@@ -6,15 +6,16 @@ import (
 	"session-manager/node/ownership"
 )
 
-// Former is who owned a cliente until its lease ended: nodes/<owner> vanished with the key.
+// Former is an owner that lost an account because its lease ended, so that nodes/<owner> was deleted together with the
+// ownership key.
 type Former struct {
 	Owner  Owner
-	Member Member    // as it was last
-	Gone   time.Time // when this view learnt of it
+	Member Member    // its last record
+	Gone   time.Time // when this view saw the deletion
 }
 
-// Former is the last owner of a cliente that nobody owns, where its lease ended less than
-// Timing.GraceMax ago. One that gave the cliente up, as in a planned move, is none.
+// Former returns the last owner of an unowned account if its lease ended less than Timing.GraceMax ago. An owner that
+// released the account, as in a planned move, doesn't count.
 func (v *View) Former(c ownership.Cliente) (Former, bool) {
 	v.mu.RLock()
 	defer v.mu.RUnlock()
@@ -22,8 +23,8 @@ func (v *View) Former(c ownership.Cliente) (Former, bool) {
 	return f, ok && time.Since(f.Gone) < v.client.timing.GraceMax
 }
 
-// Reachable returns the nodes that are registered, and those of former owners, which may still serve on the
-// store's word. Nobody is named twice.
+// Reachable returns the registered nodes and the nodes of former owners, which may still be running on heartbeats. Each
+// appears once.
 func (v *View) Reachable() []Member {
 	members := v.Members()
 	v.mu.RLock()
@@ -41,19 +42,19 @@ func (v *View) Reachable() []Member {
 	return members
 }
 
-// AnyFormer says whether there may be such an owner at all.
+// AnyFormer reports whether any account may have a former owner.
 func (v *View) AnyFormer() bool {
 	v.mu.RLock()
 	defer v.mu.RUnlock()
 	return len(v.former) > 0
 }
 
-// remember keeps former owners, and forgets those of long ago. Holds mu, together with the
-// change of owners itself: nobody sees a cliente without an owner and without its former one.
+// remember records former owners and drops expired ones. The caller holds v.mu while it changes the owners too, so that
+// readers never see an account with neither an owner nor its former owner.
 func (v *View) remember(events []Event) {
 	now := time.Now()
-	if now.Sub(v.swept) > v.client.timing.GraceMax {
-		v.swept = now
+	if now.Sub(v.pruned) > v.client.timing.GraceMax {
+		v.pruned = now
 		for c, f := range v.former {
 			if now.Sub(f.Gone) >= v.client.timing.GraceMax {
 				delete(v.former, c)

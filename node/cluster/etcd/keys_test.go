@@ -10,7 +10,7 @@ import (
 
 func TestCluster(t *testing.T) {
 	c := server(t)
-	ctx := deadline(t)
+	ctx := testContext(t)
 	id, revision, err := c.Cluster(ctx)
 	if err != nil || id != (ownership.Identity{}) || revision < 1 {
 		t.Fatalf("empty: %+v %d %v", id, revision, err)
@@ -29,9 +29,9 @@ func TestCluster(t *testing.T) {
 	}
 }
 
-// The counter is written only by who knows the one before, so that a late write can't set it back.
+// The counter is written by compare-and-set, so that a late write can't set it back.
 func TestStoreCounter(t *testing.T) {
-	c, ctx := server(t), deadline(t)
+	c, ctx := server(t), testContext(t)
 	for _, step := range []struct{ old, now, want int64 }{{0, 5, 5}, {0, 3, 5}, {5, 6, 6}, {5, 4, 6}} {
 		if err := c.PutStoreCounter(ctx, step.old, step.now); err != nil {
 			t.Fatal(err)
@@ -44,17 +44,17 @@ func TestStoreCounter(t *testing.T) {
 
 func TestOwnerKeys(t *testing.T) {
 	c := server(t)
-	ctx := deadline(t)
+	ctx := testContext(t)
 	mine, theirs := grant(t, c), grant(t, c)
 	revision, err := c.CreateOwner(ctx, 5, mine, me)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if again, err := c.CreateOwner(ctx, 5, mine, me); err != nil || again != revision {
-		t.Errorf("my own key again: %d, %v; want %d", again, err, revision)
+		t.Errorf("creating own key again: %d, %v; want %d", again, err, revision)
 	}
 	if _, err := c.CreateOwner(ctx, 5, theirs, ownership.Process{Node: "n2"}); !errors.Is(err, ownership.ErrTaken) {
-		t.Errorf("another's key: %v", err)
+		t.Errorf("key of another node: got %v, want ErrTaken", err)
 	}
 	o, ok, err := c.Owner(ctx, 5)
 	if want := (Owner{Process: me, Lease: mine, Revision: revision}); err != nil || !ok || o != want {
@@ -64,7 +64,7 @@ func TestOwnerKeys(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, ok, _ := c.Owner(ctx, 5); !ok {
-		t.Fatal("deleted by another revision")
+		t.Fatal("the key was deleted with the wrong revision")
 	}
 	for range 2 {
 		if err := c.DeleteOwner(ctx, 5, revision); err != nil {
@@ -72,7 +72,7 @@ func TestOwnerKeys(t *testing.T) {
 		}
 	}
 	if _, ok, _ := c.Owner(ctx, 5); ok {
-		t.Error("the key stands after its deletion")
+		t.Error("the key exists after its deletion")
 	}
 	if next, err := c.CreateOwner(ctx, 5, theirs, me); err != nil || next <= revision {
 		t.Errorf("the next owner's revision is %d (%v), the last one's was %d", next, err, revision)
@@ -81,7 +81,7 @@ func TestOwnerKeys(t *testing.T) {
 
 func TestLeaseEndsWithItsKeys(t *testing.T) {
 	c := server(t)
-	ctx := deadline(t)
+	ctx := testContext(t)
 	lease := grant(t, c)
 	if _, err := c.Renew(ctx, lease); err != nil {
 		t.Fatal(err)
@@ -110,7 +110,7 @@ func TestLeaseEndsWithItsKeys(t *testing.T) {
 
 func TestNodeNameBelongsToOneProcess(t *testing.T) {
 	c := server(t)
-	ctx := deadline(t)
+	ctx := testContext(t)
 	first := Member{Name: "n1", Incarnation: "i1", Address: "a:1", Lease: grant(t, c), State: "ready"}
 	second := Member{Name: "n1", Incarnation: "i2", Lease: grant(t, c)}
 	if err := c.PutMember(ctx, first); err != nil {
@@ -130,14 +130,14 @@ func TestNodeNameBelongsToOneProcess(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := c.PutMember(ctx, second); err != nil {
-		t.Errorf("after the first has gone: %v", err)
+		t.Errorf("after the first lease was revoked: %v", err)
 	}
 }
 
 // A node whose lease was lost puts its key under the next one, and the key then outlives the first.
 func TestNodeKeyMovesToTheNextLease(t *testing.T) {
 	c := server(t)
-	ctx := deadline(t)
+	ctx := testContext(t)
 	m := Member{Name: "n1", Incarnation: "i1", Lease: grant(t, c)}
 	former := m.Lease
 	if err := c.PutMember(ctx, m); err != nil {
@@ -150,15 +150,15 @@ func TestNodeKeyMovesToTheNextLease(t *testing.T) {
 	if err := c.Revoke(ctx, former); err != nil {
 		t.Fatal(err)
 	}
-	if standing, ok, err := c.Member(ctx, "n1"); err != nil || !ok || standing != m {
-		t.Errorf("%+v, %v, %v; want %+v", standing, ok, err, m)
+	if existing, ok, err := c.Member(ctx, "n1"); err != nil || !ok || existing != m {
+		t.Errorf("%+v, %v, %v; want %+v", existing, ok, err, m)
 	}
 }
 
-// A key of my lease that is not this incarnation's is nobody's to take for its own.
-func TestOwnerKeyIsMineByLeaseAndIncarnation(t *testing.T) {
+// A key under our lease that belongs to another incarnation doesn't count as ours.
+func TestOwnerKeyMustMatchLeaseAndIncarnation(t *testing.T) {
 	c := server(t)
-	ctx := deadline(t)
+	ctx := testContext(t)
 	lease := grant(t, c)
 	if _, err := c.CreateOwner(ctx, 5, lease, ownership.Process{Node: "n1", Incarnation: "i0"}); err != nil {
 		t.Fatal(err)
@@ -174,7 +174,7 @@ func TestOwnerKeyIsMineByLeaseAndIncarnation(t *testing.T) {
 
 func TestLeaseExpires(t *testing.T) {
 	c := server(t)
-	ctx := deadline(t)
+	ctx := testContext(t)
 	lease, granted, err := c.Grant(ctx, 8*time.Second)
 	if err != nil {
 		t.Fatal(err)
@@ -184,16 +184,16 @@ func TestLeaseExpires(t *testing.T) {
 	}
 	v := watch(t, c)
 	var renewed time.Time
-	for range 5 { // renewals carry it past its first end
+	for range 5 { // renewals extend it past its first expiry
 		time.Sleep(granted / 4)
 		renewed = time.Now()
 		if _, err := c.Renew(ctx, lease); err != nil {
 			t.Fatal(err)
 		}
 	}
-	eventually(t, time.Minute, "the key goes with its lease", func() bool { _, ok := v.Owner(5); return !ok })
+	eventually(t, time.Minute, "the key to expire with its lease", func() bool { _, ok := v.Owner(5); return !ok })
 	if lived := time.Since(renewed); lived < granted-500*time.Millisecond {
-		t.Errorf("the key went %v after the last renewal of %v", lived, granted)
+		t.Errorf("the key expired %v after the last renewal of %v", lived, granted)
 	}
 	_, err = c.Renew(ctx, lease)
 	wantErr(t, "renew", err, ErrLeaseGone)
@@ -202,9 +202,9 @@ func TestLeaseExpires(t *testing.T) {
 	}
 }
 
-func TestAccusation(t *testing.T) {
+func TestRevokePeerLease(t *testing.T) {
 	c := server(t)
-	ctx := deadline(t)
+	ctx := testContext(t)
 	m := Member{Name: "n1", Incarnation: "i1", Lease: grant(t, c)}
 	if err := c.PutMember(ctx, m); err != nil {
 		t.Fatal(err)
@@ -214,17 +214,17 @@ func TestAccusation(t *testing.T) {
 	if err := c.Accuse(ctx, stale, "n2"); err != nil {
 		t.Fatal(err)
 	}
-	if accused, err := c.Accused(ctx, "i1"); accused || err != nil {
-		t.Fatalf("accused under a lease that it has not: %v, %v", accused, err)
+	if revoked, err := c.Accused(ctx, "i1"); revoked || err != nil {
+		t.Fatalf("revoked with a stale lease ID: %v, %v", revoked, err)
 	}
 	if err := c.Accuse(ctx, m, "n2"); err != nil {
 		t.Fatal(err)
 	}
-	if accused, err := c.Accused(ctx, "i1"); !accused || err != nil {
-		t.Errorf("%v, %v", accused, err)
+	if revoked, err := c.Accused(ctx, "i1"); !revoked || err != nil {
+		t.Errorf("%v, %v", revoked, err)
 	}
 	_, err := c.Renew(ctx, m.Lease)
-	wantErr(t, "the accused renews", err, ErrLeaseGone)
+	wantErr(t, "renew after revocation", err, ErrLeaseGone)
 }
 
 func TestOpen(t *testing.T) {
@@ -242,9 +242,9 @@ func TestOpen(t *testing.T) {
 		}
 	}
 	if _, err := Open(Config{Timing: timing, Log: quiet}); err == nil {
-		t.Error("no endpoints are accepted")
+		t.Error("Open succeeded without endpoints")
 	}
 	if _, err := Open(Config{Endpoints: []string{"127.0.0.1:1"}, Log: quiet}); err == nil {
-		t.Error("a timing without durations is accepted")
+		t.Error("Open succeeded with a zero Timing")
 	}
 }

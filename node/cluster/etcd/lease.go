@@ -7,8 +7,8 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
-// Grant asks for a lease. ttl is rounded up to whole seconds; etcd may grant a longer one. A
-// lease whose grant was not answered ends by itself.
+// Grant requests a lease. ttl is rounded up to whole seconds, and etcd may grant a longer one. If the response is lost,
+// the lease simply expires.
 func (c *Client) Grant(ctx context.Context, ttl time.Duration) (id int64, granted time.Duration, err error) {
 	ctx, call, done := c.begin(ctx)
 	defer done()
@@ -19,12 +19,12 @@ func (c *Client) Grant(ctx context.Context, ttl time.Duration) (id int64, grante
 	return int64(r.ID), time.Duration(r.TTL) * time.Second, nil
 }
 
-// Renew renews a lease once. ErrLeaseGone: etcd has ended it. The caller's clock starts before
-// the call (Lease.Renewed), so that a renewal repeated in here counts from its first sending.
+// Renew renews a lease once. It returns ErrLeaseGone if etcd has ended it. The caller takes the time before the call
+// (see Lease.RecordRenewal), so an internal retry counts from the first attempt.
 func (c *Client) Renew(ctx context.Context, id int64) (granted time.Duration, err error) {
 	ctx, call, done := c.begin(ctx)
 	defer done()
-	begun := time.Now()
+	start := time.Now()
 	ttl, revision, err := c.keepAlive(ctx, call, id)
 	switch {
 	case err != nil:
@@ -32,12 +32,12 @@ func (c *Client) Renew(ctx context.Context, id int64) (granted time.Duration, er
 	case ttl <= 0:
 		return 0, ErrLeaseGone
 	}
-	c.confirm(revision, begun)
+	c.confirm(revision, start)
 	return time.Duration(ttl) * time.Second, nil
 }
 
-// Revoke ends a lease and deletes its keys, all in one revision. A lease that is gone already
-// is no error; after any error it may stand or not, and Revoke may be called again.
+// Revoke ends a lease and deletes its keys in one revision. It succeeds if the lease is already gone. After an error
+// the lease may still exist, and Revoke may be retried.
 func (c *Client) Revoke(ctx context.Context, id int64) error {
 	ctx, call, done := c.begin(ctx)
 	defer done()

@@ -9,9 +9,9 @@ func TestLoneAuthorityIsAnEtcd(t *testing.T) {
 	for name, test := range map[string]func(*testing.T){
 		"cluster": TestCluster, "counter": TestStoreCounter, "owners": TestOwnerKeys, "lease": TestLeaseEndsWithItsKeys,
 		"expiry": TestLeaseExpires, "names": TestNodeNameBelongsToOneProcess, "next lease": TestNodeKeyMovesToTheNextLease,
-		"whose key": TestOwnerKeyIsMineByLeaseAndIncarnation, "accusation": TestAccusation, "secrets": TestFaultC6SecretsInEtcd,
-		"view": TestViewFollows, "changes": TestChangedWakesOnceForEachLook, "members": TestMembersAreSorted,
-		"unreadable keys": TestUnreadableKeys, "many keys": TestViewSeesManyKeysGo, "catching up": TestViewCatchesUp,
+		"whose key": TestOwnerKeyMustMatchLeaseAndIncarnation, "accusation": TestRevokePeerLease, "secrets": TestNodesAgreeOnSecret,
+		"view": TestViewFollows, "changes": TestChangedSignalsEveryChange, "members": TestMembersAreSorted,
+		"unreadable keys": TestUnreadableKeys, "many keys": TestViewSeesManyKeysDeleted, "catching up": TestViewCatchesUp,
 	} {
 		t.Run(name, test)
 	}

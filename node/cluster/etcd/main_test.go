@@ -24,7 +24,7 @@ func embedded(t *testing.T) *etcdtest.Server { return embeddedIn(t, t.TempDir())
 
 func embeddedIn(t *testing.T, dir string, change ...func(*embed.Config)) *etcdtest.Server {
 	t.Helper()
-	e, err := etcdtest.Start(deadline(t), dir, change...)
+	e, err := etcdtest.Start(testContext(t), dir, change...)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -48,7 +48,7 @@ func servers(t *testing.T) func() *Client {
 		e := embedded(t)
 		return func() *Client { return client(t, e.Endpoint()) }
 	}
-	a, err := local.Open(deadline(t), local.Config{Dir: t.TempDir(), Log: quiet})
+	a, err := local.Open(testContext(t), local.Config{Dir: t.TempDir(), Log: quiet})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -77,8 +77,9 @@ func client(t *testing.T, endpoint string) *Client {
 	return c
 }
 
-// nervous is a client that looks at its view four times a second, and takes it for old after a silence.
-func nervous(t *testing.T, endpoint string, silence time.Duration, log *slog.Logger) *Client {
+// fastClient returns a client that checks its view four times a second, and gives up on a watch after the given
+// silence.
+func fastClient(t *testing.T, endpoint string, silence time.Duration, log *slog.Logger) *Client {
 	t.Helper()
 	timing := ownership.DefaultTiming()
 	timing.TTL, timing.Margin, timing.Exit, timing.Stop = silence, 1200*time.Millisecond, time.Second, 500*time.Millisecond
@@ -91,7 +92,7 @@ func nervous(t *testing.T, endpoint string, silence time.Duration, log *slog.Log
 	return c
 }
 
-func deadline(t *testing.T) context.Context {
+func testContext(t *testing.T) context.Context {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	t.Cleanup(cancel)
 	return ctx
@@ -99,7 +100,7 @@ func deadline(t *testing.T) context.Context {
 
 func grant(t *testing.T, c *Client) int64 {
 	t.Helper()
-	id, ttl, err := c.Grant(deadline(t), 5*time.Second)
+	id, ttl, err := c.Grant(testContext(t), 5*time.Second)
 	if err != nil || ttl < 5*time.Second {
 		t.Fatalf("grant: %v, ttl %v", err, ttl)
 	}
@@ -109,7 +110,7 @@ func grant(t *testing.T, c *Client) int64 {
 // grantLong grants a lease that outlives the test.
 func grantLong(t *testing.T, c *Client) int64 {
 	t.Helper()
-	id, _, err := c.Grant(deadline(t), 10*time.Minute)
+	id, _, err := c.Grant(testContext(t), 10*time.Minute)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -118,7 +119,7 @@ func grantLong(t *testing.T, c *Client) int64 {
 
 var me = ownership.Process{Node: "n1", Incarnation: "i1"}
 
-// watch makes a view that ends with the test.
+// watch returns a view that ends with the test.
 func watch(t *testing.T, c *Client) *View {
 	t.Helper()
 	ctx, stop := context.WithCancel(context.Background())

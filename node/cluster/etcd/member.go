@@ -9,28 +9,28 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
-// Member is a node as nodes/<name> describes it.
+// Member is a node's record, the value of nodes/<name>.
 type Member struct {
 	Name        string `json:"name"`
 	Incarnation string `json:"incarnation"`
-	Address     string `json:"peer"`   // of its peer HTTP
-	Gossip      string `json:"gossip"` // of its gossip
-	Public      string `json:"public"` // of its public HTTP
-	Lease       int64  `json:"lease"`  // read back from the key itself, not from its value
+	Address     string `json:"peer"`   // address of the peer port
+	Gossip      string `json:"gossip"` // gossip address
+	Public      string `json:"public"` // address of the public API
+	Lease       int64  `json:"lease"`  // taken from the key, not from its value
 	State       string `json:"state"`  // ready, full, resting, cutoff, draining, drained
-	Wire        int    `json:"wire"`   // peer.Wire of its release; 0: the release before there were any
+	Wire        int    `json:"wire"`   // version of the peer protocol (peer.Wire)
 
-	PeerTLS PeerTLS `json:"peer_tls,omitempty"` // "": unknown, a node of 700ff08
-	PeerCAs string  `json:"peer_cas,omitempty"` // fingerprints of the authorities that it trusts, separated by spaces
+	PeerTLS PeerTLS `json:"peer_tls,omitempty"` // "": unknown
+	PeerCAs string  `json:"peer_cas,omitempty"` // fingerprints of the trusted CAs, separated by spaces
 
-	Lacks      Lack  `json:"lacks,omitempty"`       // what it can't reach
+	Lacks      Lack  `json:"lacks,omitempty"`       // what the node can't reach
 	LacksSince int64 `json:"lacks_since,omitempty"` // Unix time in seconds; 0: it lacks nothing
 }
 
 // Lack is what a node needs for its accounts but can't reach.
 type Lack string
 
-// LacksUnknown stands for nodes of 700ff08, which don't have the field. All others publish one of the other values.
+// The values of Member.Lacks. LacksUnknown means that the record doesn't have the field.
 const (
 	LacksUnknown  Lack = ""
 	LacksNothing  Lack = "nothing"
@@ -45,16 +45,16 @@ func (l Lack) Any() bool { return l != LacksUnknown && l != LacksNothing }
 // OfWhatsApp reports whether the node is known to lack WhatsApp.
 func (l Lack) OfWhatsApp() bool { return l == LacksWhatsApp || l == LacksBoth }
 
-// memberTries bounds how often PutMember meets a key of its own that changes meanwhile: only
-// this process writes it, so once is already rare.
-const memberTries = 3
+// maxWriteAttempts limits the compare-and-set attempts on a key that changes concurrently. Only this process writes its
+// own key, so even one conflict is rare.
+const maxWriteAttempts = 3
 
 func (c *Client) memberKey(name string) string { return c.prefix + "nodes/" + name }
 
-// PutMember writes nodes/<m.Name> under m.Lease where it is absent or this process's own.
+// PutMember writes nodes/<m.Name> under m.Lease if the key is absent or belongs to this process.
 //
-// ErrNameTaken: it is another process's; Member says whose. ErrLeaseGone: m.Lease has ended.
-// ownership.ErrUnknownOutcome: it may have been written, and PutMember may be called again.
+// It returns ErrNameTaken if the key belongs to another process, and ErrLeaseGone if m.Lease has ended. After
+// ownership.ErrUnknownOutcome the key may have been written, and PutMember may be retried.
 func (c *Client) PutMember(ctx context.Context, m Member) error {
 	value, err := json.Marshal(m)
 	if err != nil {
@@ -64,8 +64,8 @@ func (c *Client) PutMember(ctx context.Context, m Member) error {
 	defer done()
 	key := c.memberKey(m.Name)
 	put := clientv3.OpPut(key, string(value), clientv3.WithLease(clientv3.LeaseID(m.Lease)))
-	var revision int64 // at which the key was seen as mine; 0: absent
-	for range memberTries {
+	var revision int64 // at which the key was seen to be ours; 0: absent
+	for range maxWriteAttempts {
 		r, err := c.kv.Txn(ctx).If(clientv3.Compare(clientv3.ModRevision(key), "=", revision)).
 			Then(put).Else(clientv3.OpGet(key)).Commit()
 		switch {
@@ -76,19 +76,19 @@ func (c *Client) PutMember(ctx context.Context, m Member) error {
 		}
 		kvs := r.Responses[0].GetResponseRange().Kvs
 		if len(kvs) == 0 {
-			revision = 0 // its former lease ended meanwhile
+			revision = 0 // its previous lease ended meanwhile
 			continue
 		}
-		standing, err := parseMember(m.Name, kvs[0])
+		existing, err := parseMember(m.Name, kvs[0])
 		if err != nil {
 			return fmt.Errorf("etcd key %s: %w", key, err)
 		}
-		if standing.Incarnation != m.Incarnation {
-			return fmt.Errorf("%w: %q is incarnation %s at %s", ErrNameTaken, m.Name, standing.Incarnation, standing.Address)
+		if existing.Incarnation != m.Incarnation {
+			return fmt.Errorf("%w: %q is incarnation %s at %s", ErrNameTaken, m.Name, existing.Incarnation, existing.Address)
 		}
 		revision = kvs[0].ModRevision
 	}
-	return fmt.Errorf("etcd key %s changed %d times while it was written", key, memberTries)
+	return fmt.Errorf("etcd key %s changed %d times while it was written", key, maxWriteAttempts)
 }
 
 // Member reads nodes/<name>.
@@ -107,8 +107,8 @@ func (c *Client) Member(ctx context.Context, name string) (Member, bool, error) 
 	return m, true, nil
 }
 
-// parseMember reads a member. Its name and lease are the key's own: they decide what ends with
-// what, whatever the value says.
+// parseMember parses a node's key. The name and lease come from the key rather than its value, because the key's lease
+// determines which keys are deleted together.
 func parseMember(name string, kv *mvccpb.KeyValue) (Member, error) {
 	var m Member
 	if err := json.Unmarshal(kv.Value, &m); err != nil {

@@ -2,17 +2,17 @@ package etcd
 
 import "context"
 
-// What nodes tell one another has a key of its own, told/<what>: its value means nothing but that something has changed since
-// another one stood there. What has changed is in the store.
+// Nodes notify each other of changes in the store through the keys told/<topic>. The value is an opaque version: only
+// the fact that it has changed matters.
 
-// Tell says to all nodes that something has changed. mark is another one each time.
-func (c *Client) Tell(ctx context.Context, what, mark string) error {
-	return c.order(ctx, "told/"+what, mark)
+// Notify signals a change of topic to all nodes. Use a new version each time.
+func (c *Client) Tell(ctx context.Context, topic, version string) error {
+	return c.putDirective(ctx, "told/"+topic, version)
 }
 
-// Told returns the mark that was told last, "" where nobody has told anything.
-func (v *View) Told(what string) string {
+// NotifiedVersion returns the version last passed to Notify for the topic, or "" if there is none.
+func (v *View) Told(topic string) string {
 	v.mu.RLock()
 	defer v.mu.RUnlock()
-	return v.orders.told[what]
+	return v.directives.versions[topic]
 }

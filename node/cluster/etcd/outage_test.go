@@ -44,14 +44,14 @@ func TestCallsWorkSoonAfterAnOutage(t *testing.T) {
 	t.Logf("calls work again after %v", back)
 }
 
-// The view keeps answering through a cut, says that it is old, and makes up for what it has
-// missed when even the history is gone.
+// A view keeps serving reads while it is disconnected, reports that it is stale, and catches up even if the history was
+// compacted.
 func TestViewThroughACutWithCompaction(t *testing.T) {
 	e := embedded(t)
 	relay := newRelay(t, e.Endpoint())
 	c, direct := client(t, relay.address()), client(t, e.Endpoint())
-	ctx := deadline(t)
-	// A node with two owners, and a third cliente whose owner stays.
+	ctx := testContext(t)
+	// A node with two accounts, and a third account whose owner stays.
 	leaving, staying := grantLong(t, direct), grantLong(t, direct)
 	if err := direct.PutMember(ctx, Member{Name: me.Node, Incarnation: me.Incarnation, Lease: leaving}); err != nil {
 		t.Fatal(err)
@@ -75,7 +75,7 @@ func TestViewThroughACutWithCompaction(t *testing.T) {
 	if err := direct.DeleteOwner(ctx, 1, revisions[1]); err != nil {
 		t.Fatal(err)
 	}
-	again, err := direct.CreateOwner(ctx, 1, staying, me) // another ownership of the same cliente
+	again, err := direct.CreateOwner(ctx, 1, staying, me) // a new ownership of the same account
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -89,9 +89,9 @@ func TestViewThroughACutWithCompaction(t *testing.T) {
 	if _, err := direct.kv.Compact(ctx, revision); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, 30*time.Second, "the view says that it is old", func() bool { return !v.Synced() })
+	eventually(t, 30*time.Second, "the view to become stale", func() bool { return !v.Synced() })
 	if o, ok := v.Owner(2); !ok || o.Revision != revisions[2] {
-		t.Errorf("out of reach, the view forgot: %+v, %v", o, ok)
+		t.Errorf("the disconnected view lost owner 2: %+v, %v", o, ok)
 	}
 
 	relay.to(e.Endpoint())
@@ -111,116 +111,116 @@ func TestViewThroughACutWithCompaction(t *testing.T) {
 		t.Errorf("member gone %v, gone %+v, set %+v", memberGone, gone, set)
 	}
 	if _, ok := v.Owner(2); ok || v.Revision() < revision || !v.Synced() {
-		t.Errorf("owner 2 stands: %v, revision %d, age %v", ok, v.Revision(), v.Age())
+		t.Errorf("owner 2 exists: %v, revision %d, age %v", ok, v.Revision(), v.Age())
 	}
 }
 
-// A server that hangs keeps its connections; the view notices, and comes back with the server.
+// A server that hangs keeps its connections. The view notices that, and recovers when the server does.
 func TestViewOfASilentServer(t *testing.T) {
 	e := embedded(t)
 	relay := newRelay(t, e.Endpoint())
-	c, direct := nervous(t, relay.address(), 2*time.Second, quiet), client(t, e.Endpoint())
-	ctx := deadline(t)
+	c, direct := fastClient(t, relay.address(), 2*time.Second, quiet), client(t, e.Endpoint())
+	ctx := testContext(t)
 	v := watch(t, c)
-	eventually(t, 30*time.Second, "the view is synced", v.Synced)
+	eventually(t, 30*time.Second, "the view to sync", v.Synced)
 	relay.loseReplies()
 	if _, err := direct.CreateOwner(ctx, 5, grantLong(t, direct), me); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, 30*time.Second, "the view is not synced", func() bool { return v.Age() > 3*time.Second })
+	eventually(t, 30*time.Second, "the view to become stale", func() bool { return v.Age() > 3*time.Second })
 	relay.heal(e.Endpoint())
 	if ev := next(t, v); ev.Kind != OwnerSet || ev.Cliente != 5 {
 		t.Errorf("%+v", ev)
 	}
-	eventually(t, 30*time.Second, "the view is synced", v.Synced)
+	eventually(t, 30*time.Second, "the view to sync", v.Synced)
 }
 
-// Where nothing happens, the view is not old: etcd says so when it is asked, from the start
-// on, after changes, and after a connection was made anew.
+// An idle view stays fresh through progress notifications: from the start, after changes, and after a reconnect.
 func TestViewOfAnIdleServer(t *testing.T) {
 	e := embedded(t)
 	relay := newRelay(t, e.Endpoint())
-	var said syncbuffer.Buffer
-	c, direct := nervous(t, relay.address(), 30*time.Second, slog.New(slog.NewTextHandler(&said, nil))), client(t, e.Endpoint())
+	var logs syncbuffer.Buffer
+	c, direct := fastClient(t, relay.address(), 30*time.Second, slog.New(slog.NewTextHandler(&logs, nil))), client(t, e.Endpoint())
 	v := watch(t, c)
-	inTouch := func(when string) {
+	waitFresh := func(when string) {
 		t.Helper()
 		for range 3 {
 			before := time.Now()
-			eventually(t, 30*time.Second, "etcd says how far the view is "+when, func() bool { return v.Age() < time.Since(before) })
+			eventually(t, 30*time.Second, "a progress notification "+when, func() bool { return v.Age() < time.Since(before) })
 		}
 	}
-	inTouch("from the start")
-	if _, err := direct.CreateOwner(deadline(t), 5, grantLong(t, direct), me); err != nil {
+	waitFresh("from the start")
+	if _, err := direct.CreateOwner(testContext(t), 5, grantLong(t, direct), me); err != nil {
 		t.Fatal(err)
 	}
 	next(t, v)
-	inTouch("after a change")
+	waitFresh("after a change")
 	relay.heal(e.Endpoint())
-	inTouch("after a cut")
-	if said.String() != "" {
-		t.Errorf("the watch did not hold: %s", said.String())
+	waitFresh("after a cut")
+	if logs.String() != "" {
+		t.Errorf("the watch broke: %s", logs.String())
 	}
 	select {
 	case ev := <-v.Events():
-		t.Errorf("an event of nothing: %+v", ev)
+		t.Errorf("unexpected event: %+v", ev)
 	default:
 	}
 }
 
-// The way to etcd is held up for longer than a watch is trusted, and lets all through at once: the view lacks nothing.
+// The connection stalls for longer than a watch may be silent, and then delivers everything in a burst. The view misses
+// nothing.
 func TestViewAfterStalls(t *testing.T) {
 	e := embedded(t)
 	relay := newRelay(t, e.Endpoint())
-	c, direct := nervous(t, relay.address(), 30*time.Second, quiet), client(t, e.Endpoint())
+	c, direct := fastClient(t, relay.address(), 30*time.Second, quiet), client(t, e.Endpoint())
 	v, lease := watch(t, c), grantLong(t, direct)
 	for id := ownership.Cliente(1); id <= 8; id++ {
 		var created int64
 		relay.stall(func() {
 			var err error
-			if created, err = direct.CreateOwner(deadline(t), id, lease, me); err != nil {
+			if created, err = direct.CreateOwner(testContext(t), id, lease, me); err != nil {
 				t.Fatal(err)
 			}
 		}, 2*c.timing.Renew+rand.N(c.timing.Renew))
-		eventually(t, 30*time.Second, "the view is up to date", func() bool { return v.Revision() >= created })
+		eventually(t, 30*time.Second, "the view to catch up", func() bool { return v.Revision() >= created })
 		if _, ok := v.Owner(id); !ok {
 			t.Fatalf("the view is at revision %d, and lacks owner %d of revision %d", v.Revision(), id, created)
 		}
 	}
 }
 
-// A server that answers, and refuses each watch, is not asked without a pause.
-func TestViewThatIsRefused(t *testing.T) {
-	e := guarded(t, t.TempDir())
-	users(t, client(t, e.Endpoint()).remote)
+// If the server rejects every watch, the view retries at a limited rate.
+func TestRejectedWatchIsRetriedSlowly(t *testing.T) {
+	e := authServer(t, t.TempDir())
+	enableAuth(t, client(t, e.Endpoint()).remote)
 	password := filepath.Join(t.TempDir(), "password")
 	if err := os.WriteFile(password, []byte("secret"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	relay := newRelay(t, e.Endpoint())
-	var said syncbuffer.Buffer
+	var logs syncbuffer.Buffer
 	timing := ownership.DefaultTiming()
 	c, err := Open(Config{Endpoints: []string{relay.address()}, Prefix: "/test/", Username: "node", PasswordFile: password, Timing: timing,
-		Log: slog.New(slog.NewTextHandler(&said, nil))})
+		Log: slog.New(slog.NewTextHandler(&logs, nil))})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = c.Close() })
 	v := watch(t, c)
-	eventually(t, 30*time.Second, "the view is synced", v.Synced)
-	begun := time.Now()
+	eventually(t, 30*time.Second, "the view to sync", v.Synced)
+	start := time.Now()
 	if err := os.Remove(password); err != nil { // each stream logs in
 		t.Fatal(err)
 	}
 	relay.heal(e.Endpoint())
-	tries := func() int { return strings.Count(said.String(), "reading all keys again") }
-	eventually(t, 30*time.Second, "three watches are refused", func() bool { return tries() >= 3 })
-	if n, most := tries(), 2+int(time.Since(begun)/timing.Renew); n > most {
-		t.Errorf("%d watches in %v", n, time.Since(begun))
+	tries := func() int { return strings.Count(logs.String(), "reading all keys again") }
+	eventually(t, 30*time.Second, "three rejected watches", func() bool { return tries() >= 3 })
+	if n, limit := tries(), 2+int(time.Since(start)/timing.Renew); n > limit {
+		t.Errorf("%d watches in %v", n, time.Since(start))
 	}
 }
 
-// A client that is closed takes its views with it.
+// Closing a client stops its views.
 func TestCloseEndsViews(t *testing.T) {
 	e := embedded(t)
 	c, err := Open(Config{Endpoints: []string{e.Endpoint()}, Timing: ownership.DefaultTiming(), Log: quiet})
@@ -235,6 +235,6 @@ func TestCloseEndsViews(t *testing.T) {
 		t.Error(err)
 	}
 	if len(v.Owners()) != 0 || len(v.Members()) != 0 {
-		t.Error("the view changed with its end")
+		t.Error("Close changed the view")
 	}
 }

@@ -14,26 +14,26 @@ import (
 	"session-manager/node/ownership"
 )
 
-// call is one request to etcd: its own time limit, and whether any of it has left.
+// call tracks whether one request to etcd has been sent.
 type call struct {
-	sent atomic.Bool // a stream for it was opened on a connection
+	sent atomic.Bool // a stream for the request was opened on a connection
 }
 
 type callKey struct{}
 
-// begin starts a call that takes RenewTimeout at most, less where ctx ends earlier.
+// begin starts a call with a timeout of RenewTimeout.
 func (c *Client) begin(ctx context.Context) (context.Context, *call, context.CancelFunc) {
 	return c.beginWithin(ctx, c.timing.RenewTimeout)
 }
 
-func (c *Client) beginWithin(ctx context.Context, limit time.Duration) (context.Context, *call, context.CancelFunc) {
+func (c *Client) beginWithin(ctx context.Context, timeout time.Duration) (context.Context, *call, context.CancelFunc) {
 	k := &call{}
 	k.sent.Store(c.remote == nil)
-	ctx, cancel := context.WithTimeout(context.WithValue(ctx, callKey{}, k), limit)
+	ctx, cancel := context.WithTimeout(context.WithValue(ctx, callKey{}, k), timeout)
 	return ctx, k, cancel
 }
 
-// failed is the error of a call that changes nothing, or whose repetition does no harm.
+// failed translates the error of a read or another request that is safe to repeat.
 func (k *call) failed(err error) error {
 	switch {
 	case err == nil:
@@ -41,51 +41,48 @@ func (k *call) failed(err error) error {
 	case errors.Is(err, rpctypes.ErrLeaseNotFound):
 		return ErrLeaseGone
 	case !k.sent.Load():
-		// What etcd said then was about the login that comes before: it is within reach.
+		// A server error at this point comes from the preceding login, so etcd is reachable and the advice is more
+		// useful.
 		unsent := fmt.Errorf("%w: %w", ErrUnreachable, err)
-		var refusal *Refusal
-		if errors.As(advised(err), &refusal) {
-			return &Refusal{err: unsent, words: err, Advice: refusal.Advice}
+		var rejected *Refusal
+		if errors.As(withAdvice(err), &rejected) {
+			return &Refusal{err: unsent, serverErr: err, Advice: rejected.Advice}
 		}
 		return unsent
 	}
-	return advised(err)
+	return withAdvice(err)
 }
 
-// outcome is the error of a call that changes something: ownership.ErrUnknownOutcome unless it
-// was certainly not carried out. That is certain in two cases only:
+// outcome translates the error of a write. It returns ownership.ErrUnknownOutcome unless the write was definitely not
+// applied, which is known in only two cases:
 //
-//   - it was never sent: no connection had taken it before its time was up. The client waits
-//     for a connection, so this shows as a passed deadline, and only the trace tells it from
-//     an answer that was lost;
-//   - etcd itself refused it, in its own words, under a code that it gives before it applies
-//     anything: see refused.
+//   - The request was never sent. The client waits for a connection, so this looks like any other timeout, and only
+//     trace distinguishes it from a lost response.
+//   - etcd rejected the request with a code that it returns before applying anything; see rejectedBeforeApply.
 //
-// Everything else says nothing: a deadline, a lost connection, "leader changed", "request timed
-// out" and "server stopped" may all follow a proposal that the members still commit; "database
-// space exceeded" is also the answer to the very write that crossed the quota, which is applied.
-// Taking a refusal for unknown costs a read; the reverse would lose a key.
+// A timeout, a lost connection, "leader changed", "request timed out" and "server stopped" can all follow a proposal
+// that the members still commit. "database space exceeded" is also the response to the write that crossed the quota,
+// which is applied. Treating a rejection as unknown costs one read, whereas the reverse would lose track of a key.
 func (k *call) outcome(err error) error {
 	err = k.failed(err)
-	if err == nil || errors.Is(err, ErrLeaseGone) || errors.Is(err, ErrUnreachable) || refused(err) {
+	if err == nil || errors.Is(err, ErrLeaseGone) || errors.Is(err, ErrUnreachable) || rejectedBeforeApply(err) {
 		return err
 	}
 	return fmt.Errorf("%w: %w", ownership.ErrUnknownOutcome, err)
 }
 
-// refused says that etcd refused the request before applying it. Only errors with etcd's own text
-// count (rpctypes.EtcdError): the same codes may come from a proxy on the way. In the server,
-// lease and revision are looked up, limits and the caller's rights checked, before the first
-// write of a transaction.
-func refused(err error) bool {
+// rejectedBeforeApply reports whether etcd rejected the request before applying it. Only errors with etcd's own text
+// (rpctypes.EtcdError) count, because a proxy may return the same codes. The server checks the lease, the revision,
+// limits and permissions before the first write of a transaction.
+func rejectedBeforeApply(err error) bool {
 	var etcd rpctypes.EtcdError
 	if !errors.As(err, &etcd) {
 		return false
 	}
 	switch etcd.Code() {
 	case codes.InvalidArgument, // malformed, too large, unknown user, old auth revision
-		codes.NotFound,           // the lease
-		codes.FailedPrecondition, // not capable, another cluster's
+		codes.NotFound,           // unknown lease
+		codes.FailedPrecondition, // not capable, wrong cluster ID
 		codes.OutOfRange,         // a compacted or future revision
 		codes.PermissionDenied, codes.Unauthenticated:
 		return true
@@ -93,12 +90,12 @@ func refused(err error) bool {
 	return false
 }
 
-// trace notes in a call that it has been sent. gRPC reports the header of a request before it
-// writes the message, so what is not noted has not left this process.
+// trace is a gRPC stats handler that marks a call as sent. gRPC reports a request's header before it writes the
+// message, so an unmarked call hasn't left this process.
 type trace struct{}
 
-// authenticate is the request that the client makes by itself to get a token: it is sent under
-// the ctx of the call that needs the token, and is not that call.
+// authenticate is the method that the client calls to get a token. It runs under the context of the call that needs the
+// token, but must not mark that call as sent.
 const authenticate = "/etcdserverpb.Auth/Authenticate"
 
 func (trace) TagRPC(ctx context.Context, info *stats.RPCTagInfo) context.Context {

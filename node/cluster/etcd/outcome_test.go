@@ -28,7 +28,7 @@ func TestOutcomeOfErrors(t *testing.T) {
 		{rpctypes.ErrCompacted, false},
 		{rpctypes.ErrNotCapable, false},
 		{rpctypes.ErrLeaseNotFound, false},
-		{rpctypes.ErrNoSpace, true}, // the write that crossed the quota is applied, and told this
+		{rpctypes.ErrNoSpace, true}, // the write that crosses the quota is applied, and gets this error
 		{rpctypes.ErrTimeout, true},
 		{rpctypes.ErrTimeoutDueToLeaderFail, true},
 		{rpctypes.ErrTimeoutDueToConnectionLost, true},
@@ -40,7 +40,7 @@ func TestOutcomeOfErrors(t *testing.T) {
 		{status.Error(codes.Unavailable, "connection reset by peer"), true},
 		{status.Error(codes.Internal, "stream terminated"), true},
 		{status.Error(codes.ResourceExhausted, "received message larger than max"), true},
-		{status.Error(codes.PermissionDenied, "a proxy's 403"), true}, // not etcd's own words
+		{status.Error(codes.PermissionDenied, "a proxy's 403"), true}, // not an error of etcd itself
 		{errors.New("something new"), true},
 	} {
 		sent := &call{}
@@ -57,18 +57,18 @@ func TestOutcomeOfErrors(t *testing.T) {
 	}
 }
 
-// What etcd applied before its answer was lost is unknown, and stands when it is read back.
+// A write whose response is lost has an unknown outcome, and reading back shows that it was applied.
 func TestLostReplies(t *testing.T) {
 	e := embedded(t)
 	relay := newRelay(t, e.Endpoint())
 	c, direct := client(t, relay.address()), client(t, e.Endpoint())
-	ctx := deadline(t)
+	ctx := testContext(t)
 	lease := grantLong(t, c)
 
-	// heal brings the client back onto a connection: what it cannot send is not unknown.
+	// heal waits until the client is connected again, because an unsent request doesn't have an unknown outcome.
 	heal := func() {
 		relay.heal(e.Endpoint())
-		eventually(t, 30*time.Second, "a call works", func() bool { return c.Ping(ctx) == nil })
+		eventually(t, 30*time.Second, "a request to succeed", func() bool { return c.Ping(ctx) == nil })
 	}
 
 	relay.loseReplies()
@@ -76,11 +76,11 @@ func TestLostReplies(t *testing.T) {
 	wantErr(t, "create", err, ownership.ErrUnknownOutcome)
 	created, ok, err := direct.Owner(ctx, 5)
 	if err != nil || !ok || created.Process != me || created.Lease != lease {
-		t.Fatalf("the key does not stand: %+v, %v, %v", created, ok, err)
+		t.Fatalf("the key doesn't exist: %+v, %v, %v", created, ok, err)
 	}
 	heal()
 	if revision, err := c.CreateOwner(ctx, 5, lease, me); err != nil || revision != created.Revision {
-		t.Errorf("made again: %d, %v; want %d", revision, err, created.Revision)
+		t.Errorf("retried create: %d, %v; want %d", revision, err, created.Revision)
 	}
 
 	relay.loseReplies()
@@ -88,17 +88,17 @@ func TestLostReplies(t *testing.T) {
 	if _, ok, err := direct.Owner(ctx, 5); ok || err != nil {
 		t.Fatalf("the key was not deleted: %v, %v", ok, err)
 	}
-	// Meanwhile somebody else has created it: the delete made again must leave that one alone.
+	// Another node creates the key meanwhile. The retried delete must not remove it.
 	other, err := direct.CreateOwner(ctx, 5, grantLong(t, direct), ownership.Process{Node: "n2", Incarnation: "i2"})
 	if err != nil {
 		t.Fatal(err)
 	}
 	heal()
 	if err := c.DeleteOwner(ctx, 5, created.Revision); err != nil {
-		t.Errorf("deleted again: %v", err)
+		t.Errorf("retried delete: %v", err)
 	}
 	if o, ok, err := direct.Owner(ctx, 5); err != nil || !ok || o.Revision != other {
-		t.Errorf("the other's key: %+v, %v, %v", o, ok, err)
+		t.Errorf("key of the other node: %+v, %v, %v", o, ok, err)
 	}
 
 	relay.loseReplies()
@@ -108,12 +108,11 @@ func TestLostReplies(t *testing.T) {
 	wantErr(t, "create cluster", c.CreateCluster(ctx, ownership.Identity{UUID: "u", Generation: 1}), ownership.ErrUnknownOutcome)
 	heal()
 	if err := c.CreateCluster(ctx, ownership.Identity{UUID: "u", Generation: 1}); err != nil {
-		t.Errorf("made again: %v", err)
+		t.Errorf("retried create: %v", err)
 	}
 }
 
-// A call that no connection took is certainly not carried out, though it ends as a passed
-// deadline like one whose answer was lost.
+// A request that was never sent is definitely not applied, even though it times out like one whose response was lost.
 func TestNoConnection(t *testing.T) {
 	port, err := ports.Keep(ports.Loopback)
 	if err != nil {
@@ -121,7 +120,7 @@ func TestNoConnection(t *testing.T) {
 	}
 	defer port.Close()
 	c := client(t, port.Address())
-	ctx := deadline(t)
+	ctx := testContext(t)
 	_, err = c.CreateOwner(ctx, 5, 1, me)
 	wantErr(t, "create", err, ErrUnreachable)
 	if errors.Is(err, ownership.ErrUnknownOutcome) {

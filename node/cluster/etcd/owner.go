@@ -12,7 +12,7 @@ import (
 	"session-manager/node/ownership"
 )
 
-// Owner is who owns a cliente.
+// Owner is the owner of an account.
 type Owner struct {
 	Process  ownership.Process
 	Lease    int64
@@ -29,13 +29,12 @@ func (c *Client) ownerKey(cliente ownership.Cliente) string {
 	return c.prefix + "owners/" + cliente.String()
 }
 
-// CreateOwner creates owners/<cliente> under the lease if it is absent, and returns its create
-// revision; a key that stands under the same lease for the same process counts as created.
+// CreateOwner creates owners/<cliente> under the lease if it is absent, and returns its create revision. An existing
+// key with the same lease and process counts as created.
 //
-// ownership.ErrTaken: it stands under another lease, or for another process. ErrLeaseGone: the lease has
-// ended. ownership.ErrUnknownOutcome: it may have been created, or may still be: a key read
-// back as absent right after can yet appear, which is then a stray (rule 6). Any other
-// error: it was certainly not created.
+// It returns ownership.ErrTaken if the key has another lease or process, and ErrLeaseGone if the lease has ended. After
+// ownership.ErrUnknownOutcome the key may exist or may still appear, even after it was read back as absent; it is then
+// a stray (rule 6). After any other error the key was not created.
 func (c *Client) CreateOwner(ctx context.Context, cliente ownership.Cliente, lease int64, p ownership.Process) (int64, error) {
 	value, err := json.Marshal(ownerRecord(p))
 	if err != nil {
@@ -53,14 +52,14 @@ func (c *Client) CreateOwner(ctx context.Context, cliente ownership.Cliente, lea
 	case r.Succeeded:
 		return r.Header.Revision, nil
 	}
-	standing, err := parseOwner(r.Responses[0].GetResponseRange().Kvs[0])
+	existing, err := parseOwner(r.Responses[0].GetResponseRange().Kvs[0])
 	switch {
 	case err != nil:
 		return 0, fmt.Errorf("%w: %w", ownership.ErrTaken, err)
-	case standing.Lease == lease && standing.Process == p:
-		return standing.Revision, nil
+	case existing.Lease == lease && existing.Process == p:
+		return existing.Revision, nil
 	}
-	return 0, fmt.Errorf("%w: node %s", ownership.ErrTaken, standing.Process.Node)
+	return 0, fmt.Errorf("%w: node %s", ownership.ErrTaken, existing.Process.Node)
 }
 
 // Owner reads owners/<cliente>.
@@ -75,7 +74,8 @@ func (c *Client) Owner(ctx context.Context, cliente ownership.Cliente) (Owner, b
 	return o, err == nil, err
 }
 
-// Standing reads the revision of owners/<cliente>, 0 where it is absent, and whether it hangs on the lease.
+// OwnerRevision returns the create revision of owners/<cliente>, or 0 if it is absent, and whether the key is attached
+// to the lease.
 func (c *Client) Standing(ctx context.Context, cliente ownership.Cliente, lease int64) (revision int64, mine bool, err error) {
 	owner, ok, err := c.Owner(ctx, cliente)
 	if err != nil || !ok {
@@ -84,8 +84,8 @@ func (c *Client) Standing(ctx context.Context, cliente ownership.Cliente, lease 
 	return owner.Revision, owner.Lease == lease, nil
 }
 
-// parseOwner reads an owner. Its strings are shared with all others of the same process: with
-// 100,000 owners, copies would be most of the view.
+// parseOwner parses an ownership key. It interns the strings, because with 100,000 owners copies would take most of the
+// view's memory.
 func parseOwner(kv *mvccpb.KeyValue) (Owner, error) {
 	var rec ownerRecord
 	if err := json.Unmarshal(kv.Value, &rec); err != nil {
@@ -95,9 +95,9 @@ func parseOwner(kv *mvccpb.KeyValue) (Owner, error) {
 	return Owner{Process: p, Lease: kv.Lease, Revision: kv.CreateRevision}, nil
 }
 
-// DeleteOwner deletes owners/<cliente> if it was created at revision. nil: the key of that
-// revision does not stand, whoever deleted it. ownership.ErrUnknownOutcome: it may stand or
-// not. Any other error: it was not deleted by this call.
+// DeleteOwner deletes owners/<cliente> if it was created at revision. It returns nil if that key no longer exists,
+// regardless of who deleted it. After ownership.ErrUnknownOutcome the key may still exist. After any other error this
+// call did not delete it.
 func (c *Client) DeleteOwner(ctx context.Context, cliente ownership.Cliente, revision int64) error {
 	ctx, call, done := c.begin(ctx)
 	defer done()

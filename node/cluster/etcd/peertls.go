@@ -2,11 +2,11 @@ package etcd
 
 import "slices"
 
-// PeerTLS says how a node uses TLS with other nodes.
+// PeerTLS is how a node uses TLS with other nodes.
 type PeerTLS string
 
-// Two nodes reach each other if their settings are equal, or neighbours in this order. So TLS is turned on in a running cluster by
-// one step at a time.
+// Two nodes reach each other if their settings are equal or adjacent in this order, so a running cluster can turn TLS
+// on one step at a time.
 const (
 	PeerTLSNone    PeerTLS = "none"    // neither accepts TLS nor uses it
 	PeerTLSAccept  PeerTLS = "accept"  // accepts connections with and without TLS, and opens them without
@@ -17,5 +17,5 @@ const (
 // PeerTLSSteps lists the settings in order.
 var PeerTLSSteps = []PeerTLS{PeerTLSNone, PeerTLSAccept, PeerTLSOffer, PeerTLSRequire}
 
-// Step returns the index in PeerTLSSteps, or -1 for a node of 700ff08, which doesn't publish its setting.
+// Step returns the index of p in PeerTLSSteps, or -1 if the setting is unknown.
 func (p PeerTLS) Step() int { return slices.Index(PeerTLSSteps, p) }

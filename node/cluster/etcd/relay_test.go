@@ -8,14 +8,14 @@ import (
 	"time"
 )
 
-// relay stands between a client and a server, cuts their connections, holds them up, or loses the replies.
+// relay is a TCP proxy that can cut connections, stall them, or drop responses.
 type relay struct {
 	listener net.Listener
-	gate     sync.RWMutex // locked: nothing passes; guards lose
+	gate     sync.RWMutex // held for writing to stall all traffic; guards lose
 	lose     bool
 
-	mu     sync.Mutex // guards what follows
-	target string     // "": nobody is there
+	mu     sync.Mutex // guards the fields below
+	target string     // "": close new connections
 	conns  []net.Conn
 	work   sync.WaitGroup
 }
@@ -53,7 +53,7 @@ func (r *relay) setLose(lose bool) {
 	r.lose = lose
 }
 
-// stall holds all up while f runs and for a time after it, which the client is to notice by its own timers, and then lets it through.
+// stall blocks all traffic while f runs and for the given time afterwards.
 func (r *relay) stall(f func(), after time.Duration) {
 	r.gate.Lock()
 	defer r.gate.Unlock()
@@ -61,7 +61,7 @@ func (r *relay) stall(f func(), after time.Duration) {
 	time.Sleep(after)
 }
 
-// heal lets replies through again, on new connections: the old ones have lost some.
+// heal stops dropping responses. It cuts the existing connections, which have lost data.
 func (r *relay) heal(target string) {
 	r.cut()
 	r.setLose(false)
@@ -99,7 +99,7 @@ func (r *relay) accept() {
 	}
 }
 
-// pass hands on what comes from one side, and ends with it.
+// pass copies from one connection to the other until either fails.
 func (r *relay) pass(to, from net.Conn, replies bool) {
 	defer to.Close()
 	buf := make([]byte, 32<<10)

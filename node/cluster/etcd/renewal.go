@@ -8,22 +8,22 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
-// renewals is the stream on which leases are renewed, one after the other. A new stream for each renewal would cost both sides several
-// times as much, and etcd one bcrypt if it has users.
+// renewals is the stream on which leases are renewed, one at a time. A new stream for each renewal would cost both
+// sides several times as much, and etcd one bcrypt if authentication is on.
 type renewals struct {
 	mu     sync.Mutex // held by the renewal that uses the stream
 	stream pb.Lease_LeaseKeepAliveClient
-	end    context.CancelFunc // nil: there is no stream
+	cancel context.CancelFunc // nil: there is no stream
 }
 
-// keepAlive renews a lease once, on the stream if that is free and answers. It returns the seconds that the lease has left, 0 if it has
-// ended, and etcd's revision.
+// keepAlive renews a lease once. It uses the shared stream, and falls back to a new one if that is busy or fails. It
+// returns the lease's remaining seconds, or 0 if it has ended, and etcd's revision.
 func (c *Client) keepAlive(ctx context.Context, k *call, id int64) (ttl, revision int64, err error) {
 	if c.remote != nil && c.renewals.mu.TryLock() {
-		answer, err := c.renewals.ask(ctx, k, pb.NewLeaseClient(c.remote.ActiveConnection()), id)
+		response, err := c.renewals.renew(ctx, k, pb.NewLeaseClient(c.remote.ActiveConnection()), id)
 		c.renewals.mu.Unlock()
 		if err == nil || ctx.Err() != nil {
-			return answer.GetTTL(), answer.GetHeader().GetRevision(), err
+			return response.GetTTL(), response.GetHeader().GetRevision(), err
 		}
 	}
 	r, err := c.kv.KeepAliveOnce(ctx, clientv3.LeaseID(id))
@@ -33,23 +33,24 @@ func (c *Client) keepAlive(ctx context.Context, k *call, id int64) (ttl, revisio
 	return r.TTL, r.GetRevision(), nil
 }
 
-// ask sends a renewal and waits for the answer. Any error ends the stream: a late answer would be taken for that of the next renewal.
-func (r *renewals) ask(ctx context.Context, k *call, lease pb.LeaseClient, id int64) (answer *pb.LeaseKeepAliveResponse, err error) {
-	if r.end == nil {
-		life, end := context.WithCancel(context.WithoutCancel(ctx))
-		defer context.AfterFunc(ctx, end)()
-		if r.stream, err = lease.LeaseKeepAlive(life); err != nil {
-			end()
+// renew sends a renewal and waits for the response. Any error closes the stream, because a late response would be
+// mistaken for that of the next renewal.
+func (r *renewals) renew(ctx context.Context, k *call, lease pb.LeaseClient, id int64) (response *pb.LeaseKeepAliveResponse, err error) {
+	if r.cancel == nil {
+		streamCtx, cancel := context.WithCancel(context.WithoutCancel(ctx))
+		defer context.AfterFunc(ctx, cancel)()
+		if r.stream, err = lease.LeaseKeepAlive(streamCtx); err != nil {
+			cancel()
 			return nil, err
 		}
-		r.end = end
+		r.cancel = cancel
 	} else {
-		defer context.AfterFunc(ctx, r.end)()
+		defer context.AfterFunc(ctx, r.cancel)()
 	}
 	defer func() {
 		if err != nil || ctx.Err() != nil {
-			r.end()
-			r.end = nil
+			r.cancel()
+			r.cancel = nil
 		}
 	}()
 	k.sent.Store(true)

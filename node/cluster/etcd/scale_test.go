@@ -12,11 +12,11 @@ import (
 	"session-manager/node/ownership"
 )
 
-// A node of 10,000 clientes comes and goes; another node sees each of them once.
-func TestViewSeesManyKeysGo(t *testing.T) {
+// A node with 10,000 accounts joins and leaves. Another node sees each key created and deleted exactly once.
+func TestViewSeesManyKeysDeleted(t *testing.T) {
 	open := servers(t)
 	c, other := open(), open()
-	ctx := deadline(t)
+	ctx := testContext(t)
 	lease := grantLong(t, c)
 	if err := c.PutMember(ctx, Member{Name: me.Node, Incarnation: me.Incarnation, Lease: lease}); err != nil {
 		t.Fatal(err)
@@ -25,11 +25,11 @@ func TestViewSeesManyKeysGo(t *testing.T) {
 	const n, single, batch = 10_000, 400, 100
 	var all sync.WaitGroup
 	start := time.Now()
-	for writer := range 20 { // some as a node writes them, one call each,
+	for writer := range 20 { // write some keys as a node does, with one request each
 		all.Go(func() {
 			for i := writer; i < single; i += 20 {
 				_, err := c.CreateOwner(ctx, ownership.Cliente(i+1), lease, me)
-				for errors.Is(err, ownership.ErrUnknownOutcome) && ctx.Err() == nil { // a busy machine
+				for errors.Is(err, ownership.ErrUnknownOutcome) && ctx.Err() == nil { // timed out on a busy machine
 					_, err = c.CreateOwner(ctx, ownership.Cliente(i+1), lease, me)
 				}
 				if err != nil {
@@ -43,7 +43,7 @@ func TestViewSeesManyKeysGo(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for first := single; first < n; first += batch { // and most in batches, to save time
+	for first := single; first < n; first += batch { // write the rest in batches, to save time
 		all.Go(func() {
 			var puts []clientv3.Op
 			for i := range batch {
@@ -84,6 +84,6 @@ func TestViewSeesManyKeysGo(t *testing.T) {
 	}
 	t.Logf("seen by the other node after %v", time.Since(start))
 	if len(seen) != 0 || len(v.Owners()) != 0 {
-		t.Errorf("%d were not seen to go, %d are left", len(seen), len(v.Owners()))
+		t.Errorf("%d deletions were not seen, %d owners are left", len(seen), len(v.Owners()))
 	}
 }

@@ -10,16 +10,16 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
-// ErrOtherSecret: the cluster's secret is none of this node's.
+// ErrOtherSecret means that this node shares no secret with the cluster.
 var ErrOtherSecret = errors.New("the cluster has another secret")
 
 func (c *Client) agreedKey() string { return c.prefix + "secret/agreed" }
 
-// FingerprintsKey is the key that tells which secrets the cluster's nodes have.
+// FingerprintsKey returns the key that holds the fingerprints of the cluster's secrets.
 func (c *Client) FingerprintsKey() string { return c.prefix + "secret/fingerprints" }
 
-// AgreeSecret returns what the nodes of this prefix have agreed on: the proposal, where nothing stood yet.
-// ownership.ErrUnknownOutcome: the proposal may stand; AgreeSecret may be called again, with any other one.
+// AgreeSecret returns the cluster's shared secret, and stores proposal as that secret if there is none yet. After
+// ownership.ErrUnknownOutcome it may be retried with any proposal.
 func (c *Client) AgreeSecret(ctx context.Context, proposal string) (string, error) {
 	ctx, call, done := c.begin(ctx)
 	defer done()
@@ -35,8 +35,8 @@ func (c *Client) AgreeSecret(ctx context.Context, proposal string) (string, erro
 	return string(r.Responses[0].GetResponseRange().Kvs[0].Value), nil
 }
 
-// CompareFingerprints compares the fingerprints of this node's secrets with those of the node that was started
-// last, and leaves its own for the next one. ErrOtherSecret: they have none in common, and nothing was written.
+// CompareFingerprints compares the fingerprints of this node's secrets with those of the last node that called it, and
+// stores its own for the next. If they have none in common, it writes nothing and returns ErrOtherSecret.
 func (c *Client) CompareFingerprints(ctx context.Context, mine []string) error {
 	value, err := json.Marshal(mine)
 	if err != nil {
@@ -46,7 +46,7 @@ func (c *Client) CompareFingerprints(ctx context.Context, mine []string) error {
 	defer done()
 	key := c.FingerprintsKey()
 	var revision int64 // at which the key was read; 0: absent
-	for range memberTries {
+	for range maxWriteAttempts {
 		r, err := c.kv.Txn(ctx).If(clientv3.Compare(clientv3.ModRevision(key), "=", revision)).
 			Then(clientv3.OpPut(key, string(value))).Else(clientv3.OpGet(key)).Commit()
 		switch {
@@ -60,17 +60,17 @@ func (c *Client) CompareFingerprints(ctx context.Context, mine []string) error {
 			revision = 0
 			continue
 		}
-		var standing []string
-		if err := json.Unmarshal(kvs[0].Value, &standing); err != nil {
+		var existing []string
+		if err := json.Unmarshal(kvs[0].Value, &existing); err != nil {
 			return fmt.Errorf("etcd key %s: %w", key, err)
 		}
-		if !slices.ContainsFunc(standing, func(s string) bool { return slices.Contains(mine, s) }) {
-			return fmt.Errorf("%w: fingerprint %v, this node's %v", ErrOtherSecret, standing, mine)
+		if !slices.ContainsFunc(existing, func(s string) bool { return slices.Contains(mine, s) }) {
+			return fmt.Errorf("%w: fingerprint %v, this node's %v", ErrOtherSecret, existing, mine)
 		}
-		if slices.Equal(standing, mine) {
+		if slices.Equal(existing, mine) {
 			return nil
 		}
 		revision = kvs[0].ModRevision
 	}
-	return fmt.Errorf("etcd key %s changed %d times while it was written", key, memberTries)
+	return fmt.Errorf("etcd key %s changed %d times while it was written", key, maxWriteAttempts)
 }

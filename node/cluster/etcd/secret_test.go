@@ -6,9 +6,9 @@ import (
 )
 
 // All nodes get the secret that one of them proposed. A node with none of the cluster's secrets gets an error.
-func TestFaultC6SecretsInEtcd(t *testing.T) {
+func TestNodesAgreeOnSecret(t *testing.T) {
 	c := server(t)
-	ctx := deadline(t)
+	ctx := testContext(t)
 	for _, proposal := range []string{"one", "two"} {
 		if got, err := c.AgreeSecret(ctx, proposal); got != "one" || err != nil {
 			t.Errorf("%s: %q, %v", proposal, got, err)

@@ -8,14 +8,15 @@ import (
 	"github.com/coreos/go-semver/semver"
 )
 
-// leastVersion is the oldest usable release. Earlier ones may report a watch as complete before they have sent all events.
-const leastVersion = "3.5.13"
+// minVersion is the oldest usable release. Earlier ones may report a watch as complete before they have sent all
+// events.
+const minVersion = "3.5.13"
 
 // ErrOldServer means that a member of etcd is too old.
-var ErrOldServer = errors.New("upgrade etcd to " + leastVersion + " or newer, one member after the other, and start this node again: " +
+var ErrOldServer = errors.New("upgrade etcd to " + minVersion + " or newer, one member after the other, and start this node again: " +
 	"older ones lose changes of ownership")
 
-// CheckVersions returns ErrOldServer if any member that answers is too old.
+// CheckVersions returns ErrOldServer if any member that responds is too old.
 func (c *Client) CheckVersions(ctx context.Context) error {
 	if c.remote == nil {
 		return nil
@@ -27,7 +28,7 @@ func (c *Client) CheckVersions(ctx context.Context) error {
 		if err != nil {
 			continue
 		}
-		if v, err := semver.NewVersion(status.Version); err == nil && v.LessThan(*semver.New(leastVersion)) {
+		if v, err := semver.NewVersion(status.Version); err == nil && v.LessThan(*semver.New(minVersion)) {
 			return fmt.Errorf("%s runs etcd %s: %w", endpoint, status.Version, ErrOldServer)
 		}
 	}

@@ -13,7 +13,7 @@ import (
 	"session-manager/node/ownership"
 )
 
-// member answers for its version alone.
+// member is an etcd member that only reports its version.
 type member struct {
 	pb.UnimplementedMaintenanceServer
 	version string
@@ -37,8 +37,8 @@ func serveVersion(t *testing.T, version string) (endpoint string) {
 	return "http://" + l.Addr().String()
 }
 
-// One member that is too old is enough. One that is down is not asked.
-func TestOldServersAreRefused(t *testing.T) {
+// One member that is too old is enough for an error. A member that is down is skipped.
+func TestOldServersAreRejected(t *testing.T) {
 	for version, old := range map[string]bool{
 		"3.4.30": true, "3.5.12": true, "3.5.13": false, "3.5.21": false, "3.6.0": false, "3.10.1": false,
 	} {

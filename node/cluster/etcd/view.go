@@ -12,38 +12,38 @@ import (
 	"session-manager/node/ownership"
 )
 
-// View is what etcd's keys said last, in memory. While etcd is out of reach it stays as it is;
-// Synced and Age tell.
+// View is an in-memory copy of etcd's keys. While etcd is unreachable it keeps its last state; Synced and Age report
+// how fresh that is.
 type View struct {
 	client *Client
 	events *eventQueue
 
-	mu       sync.RWMutex // guards what follows
-	owners   map[ownership.Cliente]Owner
-	copied   map[ownership.Cliente]Owner // of owners, for Owners; nil after a change
-	members  map[string]Member
-	former   map[ownership.Cliente]Former // see remember
-	swept    time.Time                    // when former was last looked through
-	orders   orders
-	revision int64
-	heard    time.Time // when etcd last said that the view is complete up to revision
-	changed  chan struct{}
+	mu         sync.RWMutex // guards the fields below
+	owners     map[ownership.Cliente]Owner
+	snapshot   map[ownership.Cliente]Owner // copy of owners that Owners returns; nil after a change
+	members    map[string]Member
+	former     map[ownership.Cliente]Former // see remember
+	pruned     time.Time                    // when former was last pruned
+	directives directives
+	revision   int64
+	confirmed  time.Time // when etcd last confirmed that the view is complete up to revision
+	changed    chan struct{}
 
-	doubted chan struct{} // capacity 1: a renewal has found another revision
+	needProgress chan struct{} // capacity 1: a renewal has reported a different revision
 }
 
-// Watch reads all keys and follows them until ctx ends or the client is closed. The first
-// reading is waited for, for Timing.TTL at most; what it found comes as events, too.
+// Watch reads all keys and follows them until ctx ends or the client is closed. It waits up to Timing.TTL for the
+// initial read, whose keys are also delivered as events.
 func (c *Client) Watch(ctx context.Context) (*View, error) {
 	v := &View{client: c, events: newEventQueue(), changed: make(chan struct{}), former: make(map[ownership.Cliente]Former),
-		orders: newOrders(), doubted: make(chan struct{}, 1)}
+		directives: newDirectives(), needProgress: make(chan struct{}, 1)}
 	if err := v.list(ctx); err != nil {
 		v.events.close()
 		return nil, fmt.Errorf("read ownership from etcd: %w", err)
 	}
 	c.view.Store(v)
 	ctx, cancel := context.WithCancel(ctx)
-	stop := context.AfterFunc(c.life, cancel)
+	stop := context.AfterFunc(c.ctx, cancel)
 	c.work.Go(func() {
 		defer stop()
 		defer cancel()
@@ -52,7 +52,7 @@ func (c *Client) Watch(ctx context.Context) (*View, error) {
 	return v, nil
 }
 
-// Owner is who owns the cliente.
+// Owner returns the owner of the account.
 func (v *View) Owner(c ownership.Cliente) (Owner, bool) {
 	v.mu.RLock()
 	defer v.mu.RUnlock()
@@ -60,17 +60,17 @@ func (v *View) Owner(c ownership.Cliente) (Owner, bool) {
 	return o, ok
 }
 
-// Owners are all ownerships. The map is shared: it must not be changed.
+// Owners returns the owners of all accounts. The caller must not modify the map.
 func (v *View) Owners() map[ownership.Cliente]Owner {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	if v.copied == nil {
-		v.copied = maps.Clone(v.owners)
+	if v.snapshot == nil {
+		v.snapshot = maps.Clone(v.owners)
 	}
-	return v.copied
+	return v.snapshot
 }
 
-// Member is the node of that name.
+// Member returns the record of the named node.
 func (v *View) Member(name string) (Member, bool) {
 	v.mu.RLock()
 	defer v.mu.RUnlock()
@@ -78,29 +78,29 @@ func (v *View) Member(name string) (Member, bool) {
 	return m, ok
 }
 
-// Members are all nodes with a key, sorted by name.
+// Members returns all registered nodes, sorted by name.
 func (v *View) Members() []Member {
 	v.mu.RLock()
 	defer v.mu.RUnlock()
 	return slices.SortedFunc(maps.Values(v.members), func(a, b Member) int { return strings.Compare(a.Name, b.Name) })
 }
 
-// Revision is etcd's revision that the view is at.
+// Revision returns the etcd revision that the view reflects.
 func (v *View) Revision() int64 {
 	v.mu.RLock()
 	defer v.mu.RUnlock()
 	return v.revision
 }
 
-// Changed is closed at the next change. Take it before looking.
+// Changed returns a channel that is closed at the next change. Call it before reading the view.
 func (v *View) Changed() <-chan struct{} {
 	v.mu.RLock()
 	defer v.mu.RUnlock()
 	return v.changed
 }
 
-// confirm books what a renewal of the lease has said: etcd's revision at a time. If the view is at that one, it is complete. Otherwise a
-// change is on its way, or concerns keys of others, and etcd is asked.
+// confirm records the revision that a lease renewal reported. If the view is at that revision, it was complete at that
+// time. Otherwise a change is in flight or lies outside the prefix, and the view requests a progress notification.
 func (c *Client) confirm(revision int64, at time.Time) {
 	v := c.view.Load()
 	if v == nil {
@@ -110,29 +110,29 @@ func (c *Client) confirm(revision int64, at time.Time) {
 	defer v.mu.Unlock()
 	if revision != v.revision {
 		select {
-		case v.doubted <- struct{}{}:
+		case v.needProgress <- struct{}{}:
 		default:
 		}
-	} else if at.After(v.heard) {
-		v.heard = at
+	} else if at.After(v.confirmed) {
+		v.confirmed = at
 	}
 }
 
-// Age is how long ago etcd last said that the view is complete. While etcd is in reach it says
-// so every Timing.Renew.
+// Age returns the time since etcd last confirmed that the view is complete. While etcd is reachable, that happens every
+// Timing.Renew.
 func (v *View) Age() time.Duration {
 	v.mu.RLock()
 	defer v.mu.RUnlock()
-	return time.Since(v.heard)
+	return time.Since(v.confirmed)
 }
 
-// Synced says whether the view is in touch with etcd: not one saying is overdue.
+// Synced reports whether the view is current, that is, no confirmation is overdue.
 func (v *View) Synced() bool { return v.Age() < v.client.timing.Renew+v.client.timing.RenewTimeout }
 
-// Events are the changes, in order, without a bound; somebody must read them.
+// Events returns the channel of changes, in order. Its queue is unbounded, so the caller must keep reading it.
 func (v *View) Events() <-chan Event { return v.events.out }
 
-// raise wakes those who wait for a change. Holds mu.
+// raise wakes the goroutines that wait for a change. The caller holds v.mu.
 func (v *View) raise() {
 	close(v.changed)
 	v.changed = make(chan struct{})

@@ -11,7 +11,7 @@ import (
 
 func TestViewFollows(t *testing.T) {
 	c := server(t)
-	ctx := deadline(t)
+	ctx := testContext(t)
 	lease := grant(t, c)
 	member := Member{Name: "n1", Incarnation: "i1", Lease: lease, State: "ready"}
 	if err := c.PutMember(ctx, member); err != nil {
@@ -24,7 +24,7 @@ func TestViewFollows(t *testing.T) {
 		t.Fatal(err)
 	}
 	if m, ok := v.Member("n1"); !ok || m != member {
-		t.Errorf("what stood before: %+v, %v", m, ok)
+		t.Errorf("initial member: %+v, %v", m, ok)
 	}
 	if e := next(t, v); e.Kind != MemberSet {
 		t.Errorf("%+v", e)
@@ -58,7 +58,7 @@ func TestViewFollows(t *testing.T) {
 		e := next(t, v)
 		kinds[e.Kind] = true
 		if e.Kind == OwnerGone && !e.WithMember {
-			t.Error("the owner went with its node, and the event does not say so")
+			t.Error("WithMember is false for a key that was deleted with its node")
 		}
 	}
 	if !kinds[OwnerGone] || !kinds[MemberGone] || len(v.Owners())+len(v.Members()) != 0 {
@@ -66,13 +66,13 @@ func TestViewFollows(t *testing.T) {
 	}
 }
 
-func TestChangedWakesOnceForEachLook(t *testing.T) {
+func TestChangedSignalsEveryChange(t *testing.T) {
 	c := server(t)
-	ctx := deadline(t)
+	ctx := testContext(t)
 	lease := grantLong(t, c)
 	v := watch(t, c)
 	for cliente := ownership.Cliente(1); cliente <= 3; cliente++ {
-		changed := v.Changed() // taken before looking: nothing that happens after is missed
+		changed := v.Changed() // taken before reading, so that no change is missed
 		if _, ok := v.Owner(cliente); ok {
 			t.Fatalf("%d has an owner already", cliente)
 		}
@@ -82,10 +82,10 @@ func TestChangedWakesOnceForEachLook(t *testing.T) {
 		select {
 		case <-changed:
 		case <-ctx.Done():
-			t.Fatal("nobody was woken")
+			t.Fatal("Changed was not signaled")
 		}
 		if _, ok := v.Owner(cliente); !ok {
-			t.Errorf("woken before %d was there", cliente)
+			t.Errorf("Changed was signaled before owner %d was visible", cliente)
 		}
 	}
 }
@@ -93,7 +93,7 @@ func TestChangedWakesOnceForEachLook(t *testing.T) {
 func TestMembersAreSorted(t *testing.T) {
 	c := server(t)
 	for _, name := range []string{"n10", "n2", "n1"} {
-		if err := c.PutMember(deadline(t), Member{Name: name, Incarnation: "i", Lease: grantLong(t, c)}); err != nil {
+		if err := c.PutMember(testContext(t), Member{Name: name, Incarnation: "i", Lease: grantLong(t, c)}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -106,10 +106,10 @@ func TestMembersAreSorted(t *testing.T) {
 	}
 }
 
-// What cannot be read is left out, before and during the watch, and does not end it.
+// Invalid keys are skipped, in the initial read and in the watch, and don't end the watch.
 func TestUnreadableKeys(t *testing.T) {
 	c := server(t)
-	ctx := deadline(t)
+	ctx := testContext(t)
 	broken := func(keys ...string) {
 		for _, key := range keys {
 			if _, err := c.kv.Put(ctx, c.prefix+key, "not JSON"); err != nil {
@@ -133,23 +133,23 @@ func TestUnreadableKeys(t *testing.T) {
 		t.Errorf("%v, %v", v.Owners(), v.Members())
 	}
 	if _, _, err := c.Member(ctx, "n1"); err == nil {
-		t.Error("an unreadable node key is read")
+		t.Error("no error for an invalid node key")
 	}
 	if _, _, err := c.Owner(ctx, 2); err == nil {
-		t.Error("an unreadable ownership key is read")
+		t.Error("no error for an invalid ownership key")
 	}
 	if _, _, err := c.Cluster(ctx); err == nil {
-		t.Error("an unreadable cluster record is read")
+		t.Error("no error for an invalid cluster record")
 	}
 }
 
-// Compaction and a server that was away do not break a view.
+// A view survives a compaction and a restart of the server.
 func TestViewSurvivesARestart(t *testing.T) {
 	dir := t.TempDir()
 	e := embeddedIn(t, dir)
 	relay := newRelay(t, e.Endpoint())
 	c := client(t, relay.address())
-	ctx := deadline(t)
+	ctx := testContext(t)
 	watch, stop := context.WithCancel(ctx)
 	defer stop()
 	v, err := c.Watch(watch)
@@ -173,7 +173,7 @@ func TestViewSurvivesARestart(t *testing.T) {
 	}
 	e.Close()
 	e = embeddedIn(t, dir)
-	t.Cleanup(relay.cut) // the server need not wait for the watch
+	t.Cleanup(relay.cut) // so that the server doesn't wait for the watch
 	relay.to(e.Endpoint())
 	for seen := 0; seen < 10; {
 		if ev := next(t, v); ev.Kind == OwnerSet {
@@ -182,19 +182,19 @@ func TestViewSurvivesARestart(t *testing.T) {
 	}
 }
 
-// A renewal that finds the view's revision says that nothing is missing. Any other one has etcd asked.
+// A renewal that reports the view's revision confirms the view. Any other revision triggers a progress request.
 func TestRenewalsConfirmTheView(t *testing.T) {
-	c, v, at := &Client{}, &View{revision: 5, doubted: make(chan struct{}, 1)}, time.Now()
-	c.confirm(5, at) // nobody watches
+	c, v, at := &Client{}, &View{revision: 5, needProgress: make(chan struct{}, 1)}, time.Now()
+	c.confirm(5, at) // there is no view yet
 	c.view.Store(v)
 	c.confirm(5, at)
-	if !v.heard.Equal(at) || len(v.doubted) != 0 {
-		t.Errorf("the same revision: heard %v, %d doubts", v.heard, len(v.doubted))
+	if !v.confirmed.Equal(at) || len(v.needProgress) != 0 {
+		t.Errorf("same revision: confirmed %v, %d progress requests", v.confirmed, len(v.needProgress))
 	}
 	for range 2 {
 		c.confirm(6, at.Add(time.Second))
 	}
-	if !v.heard.Equal(at) || len(v.doubted) != 1 {
-		t.Errorf("another revision: heard %v, %d doubts", v.heard, len(v.doubted))
+	if !v.confirmed.Equal(at) || len(v.needProgress) != 1 {
+		t.Errorf("other revision: confirmed %v, %d progress requests", v.confirmed, len(v.needProgress))
 	}
 }

@@ -14,65 +14,64 @@ import (
 	"session-manager/node/ownership"
 )
 
-// follow watches, and reads all keys again when a watch has broken. It ends with ctx.
+// follow keeps the view current until ctx ends. When a watch breaks, it reads all keys again.
 func (v *View) follow(ctx context.Context) {
 	defer v.events.close()
 	for {
-		begun := time.Now()
+		start := time.Now()
 		err := v.watch(ctx)
 		if ctx.Err() != nil {
 			return
 		}
-		if errors.Is(err, errHushed) {
+		if errors.Is(err, errWatchSilent) {
 			continue
 		}
 		v.client.log.Warn("watch of etcd ended, reading all keys again", "err", err)
-		for isRead := false; !isRead; begun = time.Now() {
+		for isRead := false; !isRead; start = time.Now() {
 			select {
 			case <-ctx.Done():
 				return
-			case <-time.After(time.Until(begun.Add(v.client.timing.Renew))): // etcd may answer, and refuse each watch at once
+			case <-time.After(time.Until(start.Add(v.client.timing.Renew))): // limits the rate if etcd rejects each watch immediately
 			}
 			isRead = v.list(ctx) == nil
 		}
-		v.client.log.Info("the view of etcd is complete again", "revision", v.Revision())
+		v.client.log.Info("etcd view is in sync again", "revision", v.Revision())
 	}
 }
 
-// watch follows the keys from the view's revision on, until the watch breaks: etcd lost its
-// leader, compacted the revision away, closed the stream, or has said nothing for a TTL
-// though it is asked all the time (a server that hangs keeps its connections).
+// watch applies changes from the view's revision on, until the watch breaks: etcd lost its leader, compacted the
+// revision, closed the stream, or ignored progress requests for a TTL (a server that hangs keeps its connections).
 //
-// That revision is included, and apply skips it: of a watch whose first revision is still to
-// come etcd does not say how far it is.
+// The watch includes the view's revision, which apply skips, because etcd reports no progress for a watch that starts
+// in the future.
 //
-// A connection that breaks is no end: the client makes another and goes on behind the revision
-// it has seen, which may be one of those that are still to come. So a watch that is silent is
-// replaced by one from the view's revision on.
+// A broken connection doesn't end the watch. The client reconnects and resumes after the last revision it has seen,
+// which may be in the future. A silent watch therefore returns errWatchSilent, and is replaced by one from the view's
+// revision.
 func (v *View) watch(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(clientv3.WithRequireLeader(ctx))
 	defer cancel()
-	// A watcher of its own has a stream of its own: what an earlier watch was promised is not said of this one.
+	// A new watcher has its own stream, so progress reported for an earlier watch can't be attributed to this one.
 	w := v.client.watcher()
 	defer w.Close()
 	opening := time.AfterFunc(max(v.client.timing.Renew, v.client.timing.TTL-v.Age()), cancel)
 	stream := w.Watch(ctx, v.client.prefix, clientv3.WithPrefix(), clientv3.WithPrevKV(),
 		clientv3.WithRev(v.Revision()), clientv3.WithProgressNotify())
 	if !opening.Stop() {
-		return errors.New("etcd has taken no watch in time")
+		return errors.New("timed out creating the watch")
 	}
-	asked := make(chan struct{})
+	requesterDone := make(chan struct{})
 	go func() {
-		defer close(asked)
-		v.ask(ctx, w)
+		defer close(requesterDone)
+		v.requestProgress(ctx, w)
 	}()
 	defer func() {
 		cancel()
-		<-asked
+		<-requesterDone
 	}()
-	hush := 2 * v.client.timing.Renew
-	hushed := time.NewTimer(hush)
-	defer hushed.Stop()
+	maxSilence := 2 * v.client.timing.Renew
+	silence := time.NewTimer(maxSilence)
+	defer silence.Stop()
 	for {
 		select {
 		case r, ok := <-stream:
@@ -82,55 +81,55 @@ func (v *View) watch(ctx context.Context) error {
 			if err := r.Err(); err != nil {
 				return err
 			}
-			hushed.Reset(hush)
-			v.apply(upTo(r), r.Events)
-		case <-hushed.C:
+			silence.Reset(maxSilence)
+			v.apply(completeUpTo(r), r.Events)
+		case <-silence.C:
 			switch age := v.Age(); {
-			case age < hush: // nothing has changed
-				hushed.Reset(tick.Second().Within(hush))
+			case age < maxSilence: // nothing has changed
+				silence.Reset(tick.Second().Within(maxSilence))
 				continue
 			case age < v.client.timing.TTL:
-				return errHushed
+				return errWatchSilent
 			}
-			return fmt.Errorf("etcd said nothing for %v", v.client.timing.TTL)
+			return fmt.Errorf("no response from etcd for %v", v.client.timing.TTL)
 		}
 	}
 }
 
-var errHushed = errors.New("the watch says nothing")
+var errWatchSilent = errors.New("watch is silent")
 
-// upTo is the revision up to which nothing is still to come. A watch that catches up has its changes
-// in portions, each under the header of the store's present revision, which the later ones are below.
-func upTo(r clientv3.WatchResponse) int64 {
+// completeUpTo returns the revision up to which the watch has delivered everything. That isn't always the header's: a
+// watch that is catching up gets its events in batches, each with etcd's current revision in the header.
+func completeUpTo(r clientv3.WatchResponse) int64 {
 	if n := len(r.Events); n > 0 {
 		return r.Events[n-1].Kv.ModRevision
 	}
-	return r.Header.Revision // of a progress notification
+	return r.Header.Revision // a progress notification
 }
 
-// ask asks etcd how far the watch is, until ctx ends: where a renewal leaves that in doubt, and every Renew without one. The answers come
-// as watch responses without events.
-func (v *View) ask(ctx context.Context, w clientv3.Watcher) {
+// requestProgress requests progress notifications until ctx ends: when a renewal reports a different revision, and
+// every Renew if there are no renewals. They arrive as watch responses without events.
+func (v *View) requestProgress(ctx context.Context, w clientv3.Watcher) {
 	timer := time.NewTimer(tick.Second().Within(v.client.timing.Renew))
 	defer timer.Stop()
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case <-v.doubted:
+		case <-v.needProgress:
 		case <-timer.C:
 			timer.Reset(tick.Second().Within(v.client.timing.Renew))
-			if v.Age() < v.client.timing.Renew+v.client.timing.Renew/4 { // renewals come as often, and take a moment
+			if v.Age() < v.client.timing.Renew+v.client.timing.Renew/4 { // renewals come at the same interval, plus their latency
 				continue
 			}
 		}
-		asking, cancel := context.WithTimeout(ctx, v.client.timing.RenewTimeout)
-		_ = w.RequestProgress(asking) // its absence is what Age and watch notice
+		requestCtx, cancel := context.WithTimeout(ctx, v.client.timing.RenewTimeout)
+		_ = w.RequestProgress(requestCtx) // Age and watch notice a missing response
 		cancel()
 	}
 }
 
-// list reads all keys, within a TTL, and applies the difference to what the view had.
+// list reads all keys, with a timeout of TTL, and applies the difference to the view.
 func (v *View) list(ctx context.Context) error {
 	ctx, call, done := v.client.beginWithin(ctx, v.client.timing.TTL)
 	defer done()
@@ -138,9 +137,9 @@ func (v *View) list(ctx context.Context) error {
 	if err != nil {
 		return call.failed(err)
 	}
-	owners, members, orders := make(map[ownership.Cliente]Owner), make(map[string]Member), newOrders()
+	owners, members, directives := make(map[ownership.Cliente]Owner), make(map[string]Member), newDirectives()
 	for _, kv := range r.Kvs {
-		if orders.book(strings.TrimPrefix(string(kv.Key), v.client.prefix), string(kv.Value)) {
+		if directives.apply(strings.TrimPrefix(string(kv.Key), v.client.prefix), string(kv.Value)) {
 			continue
 		}
 		switch c, name, ok := v.parseKey(kv.Key); {
@@ -158,29 +157,29 @@ func (v *View) list(ctx context.Context) error {
 	v.mu.Lock()
 	events := v.difference(owners, members)
 	v.remember(events)
-	former := v.revision
-	v.owners, v.copied, v.members, v.revision, v.heard = owners, nil, members, r.Header.Revision, time.Now()
-	if len(events) > 0 || !reflect.DeepEqual(orders, v.orders) {
+	previous := v.revision
+	v.owners, v.snapshot, v.members, v.revision, v.confirmed = owners, nil, members, r.Header.Revision, time.Now()
+	if len(events) > 0 || !reflect.DeepEqual(directives, v.directives) {
 		v.raise()
 	}
-	v.orders = orders
-	v.events.add(events) // under mu: events come in the order of the changes
+	v.directives = directives
+	v.events.add(events) // under mu, to keep events in order
 	v.mu.Unlock()
-	if r.Header.Revision < former {
-		// The leader itself answered. Rule 1 keeps such an etcd from being used.
-		v.client.log.Error("etcd's revision went back: it was restored from an old copy", "revision", r.Header.Revision, "seen", former)
+	if r.Header.Revision < previous {
+		// The response came from the leader, so it isn't stale. Rule 1 keeps such an etcd from being used.
+		v.client.log.Error("etcd revision went backward; it was restored from an old copy", "revision", r.Header.Revision, "seen", previous)
 	}
 	return nil
 }
 
-// difference is what happened between the view and a later reading of all keys. Holds mu. In
-// between, a node's key and its owners' may have gone in several revisions; that they hung
-// on one lease, and that it is gone, is what counts.
+// difference returns the events that lead from the view to a later listing. A node's key and its ownership keys may
+// have been deleted in different revisions meanwhile, so WithMember is set if they shared a lease that is gone. The
+// caller holds v.mu.
 func (v *View) difference(owners map[ownership.Cliente]Owner, members map[string]Member) []Event {
 	var events []Event
-	gone := make(map[int64]string) // names of the members that vanished, by lease
+	gone := make(map[int64]string) // names of the deleted members, by lease
 	for name, m := range v.members {
-		if now, ok := members[name]; !ok || now.Lease != m.Lease {
+		if current, ok := members[name]; !ok || current.Lease != m.Lease {
 			gone[m.Lease] = name
 			events = append(events, Event{Kind: MemberGone, Member: m})
 		}
@@ -191,7 +190,7 @@ func (v *View) difference(owners map[ownership.Cliente]Owner, members map[string
 		}
 	}
 	for c, o := range v.owners {
-		if now, ok := owners[c]; !ok || now.Revision != o.Revision {
+		if current, ok := owners[c]; !ok || current.Revision != o.Revision {
 			name, with := gone[o.Lease]
 			events = append(events, Event{Kind: OwnerGone, Cliente: c, Owner: o, WithMember: with && name == o.Process.Node})
 		}

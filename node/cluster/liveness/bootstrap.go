@@ -13,7 +13,7 @@ import (
 	"session-manager/node/store"
 )
 
-// Registry is the part of etcd that holds the cluster's identity.
+// IdentityRegistry is the part of etcd that holds the cluster's identity.
 type Registry interface {
 	Cluster(ctx context.Context) (ownership.Identity, int64, error)
 	CreateCluster(ctx context.Context, id ownership.Identity) error
@@ -22,7 +22,7 @@ type Registry interface {
 	PutStoreCounter(ctx context.Context, old, now int64) error
 }
 
-// Birthplace is the part of the store that holds the cluster's identity.
+// IdentityStore is the part of the store that holds the cluster's identity.
 type Birthplace interface {
 	Birth(ctx context.Context) (store.Birth, error)
 	PutBirth(ctx context.Context, id ownership.Identity) error
@@ -33,7 +33,8 @@ type Birthplace interface {
 	BindBackup(ctx context.Context, generation, counter int64) error
 }
 
-// Binding checks that etcd and the store belong to the same cluster, and binds them to each other if they are new.
+// Binding checks that etcd and the store belong to the same cluster, and binds them to each other if they are new (rule
+// 1).
 type Binding struct {
 	Etcd    Registry
 	Store   Birthplace
@@ -47,24 +48,24 @@ type Binding struct {
 // Bind binds etcd and the store and returns the cluster's identity. If the store has failed over since the last call (rule 13), the
 // identity has a new generation, in which all sessions start again.
 func (b *Binding) Bind(ctx context.Context) (ownership.Identity, error) {
-	birth, err := bind(ctx, b.Etcd, b.Store)
+	record, err := bind(ctx, b.Etcd, b.Store)
 	if err != nil {
 		return ownership.Identity{}, err
 	}
 	b.mu.Lock()
-	was := b.seen
-	b.seen = birth.Is
+	previous := b.seen
+	b.seen = record.Is
 	b.mu.Unlock()
-	if was != (ownership.Lineage{}) && was != birth.Is {
-		b.Log.Error("the credential store has failed over to another copy of it: all sessions end and start again",
-			"timeline", birth.Is.Timeline, "was", was.Timeline, "generation", birth.Identity.Generation)
+	if previous != (ownership.Lineage{}) && previous != record.Is {
+		b.Log.Error("credential store failed over; restarting all sessions",
+			"timeline", record.Is.Timeline, "was", previous.Timeline, "generation", record.Identity.Generation)
 		b.Metrics.failovers.Inc()
 	}
-	return birth.Identity, nil
+	return record.Identity, nil
 }
 
-// bind carries out the steps of rule 1 until etcd and the store share an identity, and returns the store's birth record with it.
-// Several nodes may run it at once.
+// bind runs the steps of rule 1 until etcd and the store share an identity, and returns the store's record of it.
+// Several nodes may run it concurrently.
 func bind(ctx context.Context, etcd Registry, st Birthplace) (store.Birth, error) {
 	for {
 		// Read the counter before the store. Then the store can't be behind it because other nodes advanced both in between.
@@ -73,7 +74,7 @@ func bind(ctx context.Context, etcd Registry, st Birthplace) (store.Birth, error
 			return store.Birth{}, fmt.Errorf("read the store's counter in etcd: %w", err)
 		}
 		// Read etcd after the store. Then a revision that the store has seen can't be newer than etcd's, unless etcd was restored.
-		birth, err := st.Birth(ctx)
+		record, err := st.Birth(ctx)
 		if err != nil {
 			return store.Birth{}, fmt.Errorf("read the store's birth: %w", err)
 		}
@@ -82,8 +83,8 @@ func bind(ctx context.Context, etcd Registry, st Birthplace) (store.Birth, error
 			return store.Birth{}, fmt.Errorf("read etcd's cluster record: %w", err)
 		}
 		next, err := ownership.Found{
-			Store: birth.Identity, Was: birth.Was, Is: birth.Is, Born: birth.Born, StoreRevision: birth.Revision,
-			Etcd: id, EtcdRevision: revision, Copy: birth.Copy, EtcdCounter: counter,
+			Store: record.Identity, Was: record.Was, Is: record.Is, Born: record.Born, StoreRevision: record.Revision,
+			Etcd: id, EtcdRevision: revision, Copy: record.Copy, EtcdCounter: counter,
 		}.Next()
 		if err != nil {
 			return store.Birth{}, err
@@ -92,20 +93,20 @@ func bind(ctx context.Context, etcd Registry, st Birthplace) (store.Birth, error
 		case ownership.BirthWriteStore:
 			err = st.PutBirth(ctx, ownership.Identity{UUID: ulid.Make().String(), Generation: 1})
 		case ownership.BirthWriteEtcd:
-			err = etcd.CreateCluster(ctx, birth.Identity)
+			err = etcd.CreateCluster(ctx, record.Identity)
 		case ownership.BirthRenewEtcd:
-			err = etcd.ReplaceCluster(ctx, id, birth.Identity)
+			err = etcd.ReplaceCluster(ctx, id, record.Identity)
 		case ownership.BirthLineage:
-			err = st.PutLineage(ctx, birth.Was)
+			err = st.PutLineage(ctx, record.Was)
 		case ownership.BirthAccept:
 			err = st.BindBackup(ctx, id.Generation, counter)
 		case ownership.BirthMark:
 			err = st.MarkBorn(ctx)
 		case ownership.BirthDone:
-			if revision > birth.Revision {
+			if revision > record.Revision {
 				err = st.SawRevision(ctx, revision)
 			}
-			return birth, errors.Join(err, count(ctx, etcd, st, birth.Copy.Counter, counter))
+			return record, errors.Join(err, advanceCounter(ctx, etcd, st, record.Copy.Counter, counter))
 		}
 		if err != nil {
 			return store.Birth{}, fmt.Errorf("bind etcd and the store to each other: %w", err)
@@ -113,9 +114,9 @@ func bind(ctx context.Context, etcd Registry, st Birthplace) (store.Birth, error
 	}
 }
 
-// count advances the store's counter if that is due, and then brings etcd's copy of it up to date. In this order, a store that is
-// behind etcd is an old copy.
-func count(ctx context.Context, etcd Registry, st Birthplace, inStore, inEtcd int64) error {
+// advanceCounter advances the store's counter if that is due, and then updates etcd's copy. Because of this order, a
+// store that is behind etcd must be an outdated copy.
+func advanceCounter(ctx context.Context, etcd Registry, st Birthplace, inStore, inEtcd int64) error {
 	counter, err := st.Count(ctx)
 	if err != nil {
 		return fmt.Errorf("advance the store's counter: %w", err)

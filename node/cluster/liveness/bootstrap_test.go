@@ -13,38 +13,38 @@ import (
 	"session-manager/node/store"
 )
 
-// birthFakes is an etcd and a store that hold only the cluster's identity.
-type birthFakes struct {
+// identityFakes is an etcd and a store that hold only the cluster's identity.
+type identityFakes struct {
 	birth    store.Birth
 	identity ownership.Identity
 	revision int64
-	counter  int64 // etcd's
-	due      bool  // the store's counter is to be advanced
+	counter  int64 // etcd's copy of the counter
+	due      bool  // the next Count advances the store's counter
 	failAt   int   // number of the call that fails, counted from 1; 0: none
 	calls    int
 }
 
-// bound runs bind and returns the shared identity.
-func bound(etcd Registry, st Birthplace) (ownership.Identity, error) {
+// runBind runs bind and returns the shared identity.
+func runBind(etcd Registry, st Birthplace) (ownership.Identity, error) {
 	birth, err := bind(context.Background(), etcd, st)
 	return birth.Identity, err
 }
 
-func (f *birthFakes) call() error {
+func (f *identityFakes) call() error {
 	if f.calls++; f.calls == f.failAt {
 		return fake.ErrGone
 	}
 	return nil
 }
 
-func (f *birthFakes) Birth(context.Context) (store.Birth, error) { return f.birth, f.call() }
-func (f *birthFakes) PutBirth(_ context.Context, id ownership.Identity) error {
+func (f *identityFakes) Birth(context.Context) (store.Birth, error) { return f.birth, f.call() }
+func (f *identityFakes) PutBirth(_ context.Context, id ownership.Identity) error {
 	if f.birth.Identity == (ownership.Identity{}) {
 		f.birth.Identity = id
 	}
 	return f.call()
 }
-func (f *birthFakes) PutLineage(_ context.Context, was ownership.Lineage) error {
+func (f *identityFakes) PutLineage(_ context.Context, was ownership.Lineage) error {
 	if f.birth.Was == was {
 		if was.Timeline != 0 && was.Timeline != f.birth.Is.Timeline {
 			f.birth.Identity.Generation++
@@ -54,21 +54,21 @@ func (f *birthFakes) PutLineage(_ context.Context, was ownership.Lineage) error 
 	}
 	return f.call()
 }
-func (f *birthFakes) MarkBorn(context.Context) error { f.birth.Born = true; return f.call() }
-func (f *birthFakes) SawRevision(_ context.Context, r int64) error {
+func (f *identityFakes) MarkBorn(context.Context) error { f.birth.Born = true; return f.call() }
+func (f *identityFakes) SawRevision(_ context.Context, r int64) error {
 	f.birth.Revision = max(f.birth.Revision, r)
 	return f.call()
 }
-func (f *birthFakes) Cluster(context.Context) (ownership.Identity, int64, error) {
+func (f *identityFakes) Cluster(context.Context) (ownership.Identity, int64, error) {
 	return f.identity, f.revision, f.call()
 }
-func (f *birthFakes) CreateCluster(_ context.Context, id ownership.Identity) error {
+func (f *identityFakes) CreateCluster(_ context.Context, id ownership.Identity) error {
 	f.revision++
 	f.identity = id
 	return f.call()
 }
 
-func (f *birthFakes) ReplaceCluster(_ context.Context, old, id ownership.Identity) error {
+func (f *identityFakes) ReplaceCluster(_ context.Context, old, id ownership.Identity) error {
 	if f.identity == old {
 		f.revision++
 		f.identity = id
@@ -76,8 +76,8 @@ func (f *birthFakes) ReplaceCluster(_ context.Context, old, id ownership.Identit
 	return f.call()
 }
 
-func (f *birthFakes) StoreCounter(context.Context) (int64, error) { return f.counter, f.call() }
-func (f *birthFakes) PutStoreCounter(_ context.Context, old, now int64) error {
+func (f *identityFakes) StoreCounter(context.Context) (int64, error) { return f.counter, f.call() }
+func (f *identityFakes) PutStoreCounter(_ context.Context, old, now int64) error {
 	if err := f.call(); err != nil {
 		return err
 	}
@@ -87,14 +87,14 @@ func (f *birthFakes) PutStoreCounter(_ context.Context, old, now int64) error {
 	}
 	return nil
 }
-func (f *birthFakes) Count(context.Context) (int64, error) {
+func (f *identityFakes) Count(context.Context) (int64, error) {
 	if err := f.call(); err != nil || !f.due {
 		return 0, err
 	}
 	f.birth.Copy.Counter++
 	return f.birth.Copy.Counter, nil
 }
-func (f *birthFakes) BindBackup(_ context.Context, generation, counter int64) error {
+func (f *identityFakes) BindBackup(_ context.Context, generation, counter int64) error {
 	if f.birth.Copy.Backup == ownership.BackupAccepted {
 		f.birth.Copy.Backup, f.birth.Born = "", false
 		f.birth.Copy.Counter = max(f.birth.Copy.Counter, counter)
@@ -108,127 +108,127 @@ func (f *birthFakes) BindBackup(_ context.Context, generation, counter int64) er
 // After an operator has started a new generation, the nodes bind etcd to it, whatever etcd contains.
 func TestBindInANewGeneration(t *testing.T) {
 	for name, left := range map[string]ownership.Identity{"wiped": {}, "restored": {UUID: "u", Generation: 1}} {
-		f := &birthFakes{revision: 3, identity: left, birth: store.Birth{Identity: ownership.Identity{UUID: "u", Generation: 2}}}
-		id, err := bound(f, f)
+		f := &identityFakes{revision: 3, identity: left, birth: store.Birth{Identity: ownership.Identity{UUID: "u", Generation: 2}}}
+		id, err := runBind(f, f)
 		if err != nil || id.Generation != 2 || f.identity != id || !f.birth.Born || f.birth.Revision != f.revision {
-			t.Errorf("%s: %+v, %v; left %+v", name, id, err, f)
+			t.Errorf("%s: got %+v, %v; state %+v", name, id, err, f)
 		}
 	}
 }
 
-func TestBindFromNothing(t *testing.T) {
-	f := &birthFakes{revision: 1}
-	id, err := bound(f, f)
+func TestBindNewCluster(t *testing.T) {
+	f := &identityFakes{revision: 1}
+	id, err := runBind(f, f)
 	if err != nil || id.Generation != 1 || id.UUID == "" {
 		t.Fatalf("got %+v, %v", id, err)
 	}
 	if f.identity != id || f.birth.Identity != id || !f.birth.Born || f.birth.Revision != f.revision {
-		t.Errorf("left %+v", f)
+		t.Errorf("state after bind: %+v", f)
 	}
-	again, err := bound(f, f)
+	again, err := runBind(f, f)
 	if err != nil || again != id {
 		t.Errorf("the second time: %+v, %v", again, err)
 	}
 }
 
 // After a crash at any call, binding again leads to the same result.
-func TestRule1BirthAfterAnyCrash(t *testing.T) {
-	whole := &birthFakes{revision: 1}
-	if _, err := bound(whole, whole); err != nil {
+func TestRule1BootstrapResumesAfterAnyCrash(t *testing.T) {
+	complete := &identityFakes{revision: 1}
+	if _, err := runBind(complete, complete); err != nil {
 		t.Fatal(err)
 	}
-	for at := 1; at <= whole.calls; at++ {
-		f := &birthFakes{revision: 1, failAt: at}
-		if _, err := bound(f, f); !errors.Is(err, fake.ErrGone) {
-			t.Fatalf("call %d failed and bind says %v", at, err)
+	for at := 1; at <= complete.calls; at++ {
+		f := &identityFakes{revision: 1, failAt: at}
+		if _, err := runBind(f, f); !errors.Is(err, fake.ErrGone) {
+			t.Fatalf("call %d failed: got %v, want the injected error", at, err)
 		}
-		if id, err := bound(f, f); err != nil || f.identity != id || !f.birth.Born {
+		if id, err := runBind(f, f); err != nil || f.identity != id || !f.birth.Born {
 			t.Errorf("after a crash at call %d: %+v, %v", at, f, err)
 		}
 	}
 }
 
-func TestBindRefuses(t *testing.T) {
-	born := &birthFakes{revision: 9}
-	id, err := bound(born, born)
+func TestBindRejectsMismatches(t *testing.T) {
+	bound := &identityFakes{revision: 9}
+	id, err := runBind(bound, bound)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for name, c := range map[string]struct {
-		found birthFakes
+		found identityFakes
 		want  error
 	}{
-		"etcd wiped":    {birthFakes{birth: born.birth, revision: 1}, ownership.ErrWiped},
-		"etcd restored": {birthFakes{birth: born.birth, identity: id, revision: 3}, ownership.ErrRestored},
-		"another store": {birthFakes{identity: id, revision: 9}, ownership.ErrOtherStore},
-		"another database": {birthFakes{birth: store.Birth{
+		"etcd wiped":    {identityFakes{birth: bound.birth, revision: 1}, ownership.ErrWiped},
+		"etcd restored": {identityFakes{birth: bound.birth, identity: id, revision: 3}, ownership.ErrRestored},
+		"another store": {identityFakes{identity: id, revision: 9}, ownership.ErrOtherStore},
+		"another database": {identityFakes{birth: store.Birth{
 			Identity: id, Born: true, Was: ownership.Lineage{System: "d"}, Is: ownership.Lineage{System: "e"}},
 			identity: id, revision: 9}, ownership.ErrOtherDatabase},
-		"a primary that was replaced": {birthFakes{
-			birth: born.birth, identity: ownership.Identity{UUID: id.UUID, Generation: 2}, revision: 99}, ownership.ErrOldStore},
+		"a primary that was replaced": {identityFakes{
+			birth: bound.birth, identity: ownership.Identity{UUID: id.UUID, Generation: 2}, revision: 99}, ownership.ErrOldStore},
 	} {
-		if _, err := bound(&c.found, &c.found); !errors.Is(err, c.want) {
+		if _, err := runBind(&c.found, &c.found); !errors.Is(err, c.want) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
 }
 
-// An old copy of the store is behind etcd, wherever a node crashed while it counted. It is used only after an operator's order, and
-// then in a generation that is greater than etcd's.
-func TestRule1BirthOfAnOldCopy(t *testing.T) {
+// An outdated copy of the store is behind etcd, wherever a node crashed while advancing the counter. It is used only
+// after an operator has accepted it, and then in a generation higher than etcd's.
+func TestRule1BootstrapRejectsOldCopy(t *testing.T) {
 	for failAt := range 12 {
-		f := &birthFakes{revision: 1, due: true}
-		if _, err := bound(f, f); err != nil {
+		f := &identityFakes{revision: 1, due: true}
+		if _, err := runBind(f, f); err != nil {
 			t.Fatal(err)
 		}
 		backup := f.birth
 		f.calls, f.failAt = 0, failAt
 		for range ownership.MaxMissing + 3 {
-			_, _ = bound(f, f)
+			_, _ = runBind(f, f)
 		}
 		if f.counter != f.birth.Copy.Counter {
 			t.Errorf("a crash at call %d: etcd has %d, the store %d", failAt, f.counter, f.birth.Copy.Counter)
 		}
-		f.identity.Generation = 4 // of generations that the copy doesn't know
+		f.identity.Generation = 4 // a generation that the copy doesn't know
 		f.birth = backup
-		if _, err := bound(f, f); !errors.Is(err, ownership.ErrOldStore) {
+		if _, err := runBind(f, f); !errors.Is(err, ownership.ErrOldStore) {
 			t.Errorf("an old copy: %v", err)
 		}
 		f.identity.Generation = 1
-		if _, err := bound(f, f); !errors.Is(err, ownership.ErrOldStore) {
+		if _, err := runBind(f, f); !errors.Is(err, ownership.ErrOldStore) {
 			t.Errorf("an old copy of the same generation: %v", err)
 		}
 		f.birth.Identity.Generation++ // as after new-generation
 		f.birth.Born = false
-		if _, err := bound(f, f); !errors.Is(err, ownership.ErrOldStore) {
+		if _, err := runBind(f, f); !errors.Is(err, ownership.ErrOldStore) {
 			t.Errorf("an old copy after new-generation: %v", err)
 		}
 		f.birth.Copy.Backup, f.identity.Generation = ownership.BackupAccepted, 4
-		id, err := bound(f, f)
+		id, err := runBind(f, f)
 		if err != nil || id.Generation != 5 || f.identity != id || f.counter != f.birth.Copy.Counter {
-			t.Errorf("after accept-backup: %+v, %v; left %+v", id, err, f)
+			t.Errorf("after accept-backup: got %+v, %v; state %+v", id, err, f)
 		}
 	}
 }
 
-// slowReader is a node that is suspended after it has read the store, while others go on.
-type slowReader struct{ *birthFakes }
+// slowReader is a node that is suspended after it has read the store, while others continue.
+type slowReader struct{ *identityFakes }
 
 func (r slowReader) Birth(ctx context.Context) (store.Birth, error) {
-	birth, err := r.birthFakes.Birth(ctx)
+	birth, err := r.identityFakes.Birth(ctx)
 	for range ownership.MaxMissing + 3 {
-		_, _ = bound(r.birthFakes, r.birthFakes)
+		_, _ = runBind(r.identityFakes, r.identityFakes)
 	}
 	return birth, err
 }
 
 // A store isn't an old copy because other nodes advance its counter while this one checks it.
-func TestASlowNodeSeesNoOldCopy(t *testing.T) {
-	f := &birthFakes{revision: 1, due: true}
-	if _, err := bound(f, f); err != nil {
+func TestConcurrentCounterAdvanceIsNotAnOldCopy(t *testing.T) {
+	f := &identityFakes{revision: 1, due: true}
+	if _, err := runBind(f, f); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := bound(f, slowReader{f}); err != nil {
+	if _, err := runBind(f, slowReader{f}); err != nil {
 		t.Error(err)
 	}
 }
@@ -236,7 +236,7 @@ func TestASlowNodeSeesNoOldCopy(t *testing.T) {
 // Rule 13: whichever node notices the failover first, all nodes end up in a new generation of the same etcd, and each logs the
 // reason once.
 func TestRule13StoreFailover(t *testing.T) {
-	f := &birthFakes{revision: 1, birth: store.Birth{Is: ownership.Lineage{System: "d", Timeline: 1}}}
+	f := &identityFakes{revision: 1, birth: store.Birth{Is: ownership.Lineage{System: "d", Timeline: 1}}}
 	var nodes []*Binding
 	for range 3 {
 		nodes = append(nodes, &Binding{Etcd: f, Store: f, Log: slog.New(slog.DiscardHandler), Metrics: NewMetrics(prometheus.NewRegistry())})
@@ -246,7 +246,7 @@ func TestRule13StoreFailover(t *testing.T) {
 		for _, n := range nodes {
 			id, err := n.Bind(context.Background())
 			if err != nil || id.Generation != generation || f.identity != id || !f.birth.Born || f.birth.Was != f.birth.Is {
-				t.Errorf("%s: %+v, %v; left %+v", when, id, err, f)
+				t.Errorf("%s: got %+v, %v; state %+v", when, id, err, f)
 			}
 			if got := fake.Counted(t, n.Metrics.failovers); got != failovers {
 				t.Errorf("%s: %v failovers, want %v", when, got, failovers)

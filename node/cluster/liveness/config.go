@@ -23,9 +23,9 @@ type Leases interface {
 // Config holds the dependencies of a Leaser.
 type Config struct {
 	Timing  ownership.Timing
-	Beat    tick.Beat     // of renewals
+	Beat    tick.Beat     // aligns renewals with other periodic work
 	Record  etcd.Member   // this node's record for the others; the leaser sets Lease and State
-	PeerCAs func() string // of the record, as they are now; nil: none
+	PeerCAs func() string // returns the current value of Record.PeerCAs; may be nil
 	Etcd    Leases
 	Store   Voucher
 	Keeper  *claims.Keeper
@@ -38,7 +38,7 @@ type Config struct {
 	Log     *slog.Logger
 }
 
-// New returns a leaser. It has no lease before Run.
+// New returns a Leaser. It has no lease until Run is called.
 func New(c Config) *Leaser {
-	return &Leaser{Config: c, flaps: ownership.NewFlaps(c.Timing), member: c.Record, doubt: make(chan struct{}, 1)}
+	return &Leaser{Config: c, flaps: ownership.NewFlaps(c.Timing), member: c.Record, verify: make(chan struct{}, 1)}
 }

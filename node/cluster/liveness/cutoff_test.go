@@ -12,11 +12,11 @@ import (
 	"session-manager/node/cluster/liveness/livenesstest"
 )
 
-var errAway = errors.New("no route to host")
+var errUnreachable = errors.New("no route to host")
 
-// tries records an attempt at the store and at WhatsApp every second, for the given time, and lets the node decide.
-func tries(l *livenesstest.Node, long time.Duration, store, whatsapp error) {
-	for end := time.Now().Add(long); time.Now().Before(end); time.Sleep(time.Second) {
+// runChecks records a check of the store and of WhatsApp every second for the given duration, and lets the node decide.
+func runChecks(l *livenesstest.Node, duration time.Duration, store, whatsapp error) {
+	for end := time.Now().Add(duration); time.Now().Before(end); time.Sleep(time.Second) {
 		l.TriedStore(time.Now(), store)
 		l.TriedWhatsApp(time.Now(), whatsapp)
 		l.CompareReach(context.Background())
@@ -32,7 +32,8 @@ func published(t *testing.T, l *livenesstest.Node) etcd.Member {
 	return m
 }
 
-// Only a node that is worse off than others hands its accounts over. Otherwise accounts would wander in an outage for all.
+// Only a node that is worse off than the others hands its accounts over. Otherwise accounts would keep moving during a
+// general outage.
 func TestRule8CutOff(t *testing.T) {
 	node := func(name, state string, lacks etcd.Lack) etcd.Member {
 		return etcd.Member{Name: name, State: state, Lacks: lacks}
@@ -44,26 +45,26 @@ func TestRule8CutOff(t *testing.T) {
 		lacks           etcd.Lack
 	}{
 		"nothing is wrong":     {[]etcd.Member{node("n2", "ready", "nothing")}, nil, nil, "ready", "nothing"},
-		"without the store":    {[]etcd.Member{node("n2", "ready", "nothing")}, errAway, nil, "cutoff", "store"},
-		"without WhatsApp":     {[]etcd.Member{node("n2", "ready", "nothing")}, nil, errAway, "cutoff", "whatsapp"},
-		"without both":         {[]etcd.Member{node("n2", "ready", "nothing")}, errAway, errAway, "cutoff", "store and whatsapp"},
-		"alone in the cluster": {nil, errAway, nil, "ready", "store"},
+		"without the store":    {[]etcd.Member{node("n2", "ready", "nothing")}, errUnreachable, nil, "cutoff", "store"},
+		"without WhatsApp":     {[]etcd.Member{node("n2", "ready", "nothing")}, nil, errUnreachable, "cutoff", "whatsapp"},
+		"without both":         {[]etcd.Member{node("n2", "ready", "nothing")}, errUnreachable, errUnreachable, "cutoff", "store and whatsapp"},
+		"alone in the cluster": {nil, errUnreachable, nil, "ready", "store"},
 		"half of four lack it": {[]etcd.Member{node("n2", "ready", "nothing"),
 			node("n3", "ready", "nothing"), node("n4", "cutoff", "store")},
-			errAway, nil, "cutoff", "store"},
+			errUnreachable, nil, "cutoff", "store"},
 		"most lack something": {
-			[]etcd.Member{node("n2", "ready", "nothing"), node("n3", "ready", "whatsapp")}, errAway, nil, "ready", "store"},
-		"one is of 700ff08": {
-			[]etcd.Member{node("n2", "ready", "nothing"), node("n3", "ready", "")}, errAway, nil, "ready", "store"},
+			[]etcd.Member{node("n2", "ready", "nothing"), node("n3", "ready", "whatsapp")}, errUnreachable, nil, "ready", "store"},
+		"one doesn't publish what it lacks": {
+			[]etcd.Member{node("n2", "ready", "nothing"), node("n3", "ready", "")}, errUnreachable, nil, "ready", "store"},
 		"the others are drained": {
-			[]etcd.Member{node("n2", "drained", "nothing"), node("n3", "full", "nothing")}, errAway, nil, "ready", "store"},
+			[]etcd.Member{node("n2", "drained", "nothing"), node("n3", "full", "nothing")}, errUnreachable, nil, "ready", "store"},
 	} {
 		livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
 			l.Others.Store(&c.others)
-			tries(l, 5*time.Second, nil, nil)
-			tries(l, 50*time.Second, c.store, c.whatsapp)
+			runChecks(l, 5*time.Second, nil, nil)
+			runChecks(l, 50*time.Second, c.store, c.whatsapp)
 			if m := published(t, l); m.State != c.state || m.Lacks != c.lacks {
-				t.Errorf("%s: the others read state %q, lacks %q", name, m.State, m.Lacks)
+				t.Errorf("%s: published state %q, lacks %q", name, m.State, m.Lacks)
 			}
 			if l.Keeper.Takes() != (c.state == "ready") {
 				t.Errorf("%s: takes accounts: %v", name, l.Keeper.Takes())
@@ -72,43 +73,44 @@ func TestRule8CutOff(t *testing.T) {
 	}
 }
 
-// One slow statement or a paused process is no loss, and accounts don't move back and forth with a flapping network.
-func TestRule8CutOffIsSteady(t *testing.T) {
+// One slow statement or a paused process doesn't count as a loss, and accounts don't move back and forth on a flapping
+// network.
+func TestRule8CutOffDoesNotFlap(t *testing.T) {
 	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
 		l.Others.Store(&[]etcd.Member{{Name: "n2", State: liveness.StateReady, Lacks: etcd.LacksNothing}})
-		is := func(what, state string) {
+		wantState := func(what, state string) {
 			t.Helper()
 			if m := published(t, l); m.State != state {
 				t.Errorf("%s: state %q, want %q", what, m.State, state)
 			}
 		}
-		tries(l, 5*time.Second, nil, nil)
-		l.TriedStore(time.Now().Add(-time.Hour), errAway) // it began before a pause
-		tries(l, time.Minute, nil, nil)
-		is("after one failure", "ready")
+		runChecks(l, 5*time.Second, nil, nil)
+		l.TriedStore(time.Now().Add(-time.Hour), errUnreachable) // the check started before a pause
+		runChecks(l, time.Minute, nil, nil)
+		wantState("after one failure", "ready")
 		for range 5 {
-			tries(l, 14*time.Second, errAway, nil)
-			tries(l, time.Second, nil, nil)
+			runChecks(l, 14*time.Second, errUnreachable, nil)
+			runChecks(l, time.Second, nil, nil)
 		}
-		is("with a success now and then", "ready")
-		tries(l, 50*time.Second, errAway, nil)
-		is("without any", "cutoff")
+		wantState("with a success now and then", "ready")
+		runChecks(l, 50*time.Second, errUnreachable, nil)
+		wantState("without any success", "cutoff")
 		if m := published(t, l); time.Since(time.Unix(m.LacksSince, 0)).Round(time.Second) != 50*time.Second {
-			t.Errorf("50 s after the cut it lacks the store since %v", time.Unix(m.LacksSince, 0))
+			t.Errorf("LacksSince = %v, want 50 s ago", time.Unix(m.LacksSince, 0))
 		}
-		words, why := l.Lacks()
-		if words == nil || !strings.Contains(words.Error(), "no connection to the credential store since") || !errors.Is(why, errAway) {
-			t.Errorf("an operator reads: %v (%v)", words, why)
+		description, why := l.Lacks()
+		if description == nil || !strings.Contains(description.Error(), "no connection to the credential store since") || !errors.Is(why, errUnreachable) {
+			t.Errorf("description: %v (%v)", description, why)
 		}
-		tries(l, 50*time.Second, nil, nil)
-		is("soon after its return", "cutoff")
-		tries(l, 15*time.Second, nil, nil)
-		is("a minute after its return", "ready")
-		tries(l, 50*time.Second, errAway, nil)
-		tries(l, 100*time.Second, nil, nil)
-		is("after a relapse", "cutoff")
-		tries(l, 30*time.Second, nil, nil)
-		is("two minutes after a relapse", "ready")
+		runChecks(l, 50*time.Second, nil, nil)
+		wantState("soon after its return", "cutoff")
+		runChecks(l, 15*time.Second, nil, nil)
+		wantState("a minute after its return", "ready")
+		runChecks(l, 50*time.Second, errUnreachable, nil)
+		runChecks(l, 100*time.Second, nil, nil)
+		wantState("after a relapse", "cutoff")
+		runChecks(l, 30*time.Second, nil, nil)
+		wantState("two minutes after a relapse", "ready")
 	})
 }
 
@@ -116,11 +118,11 @@ func TestRule8CutOffIsSteady(t *testing.T) {
 func TestRule8NoCutOffWithoutEtcd(t *testing.T) {
 	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
 		l.Others.Store(&[]etcd.Member{{Name: "n2", State: liveness.StateReady, Lacks: etcd.LacksNothing}})
-		tries(l, 5*time.Second, nil, nil)
+		runChecks(l, 5*time.Second, nil, nil)
 		l.CutEtcd(true)
-		tries(l, 2*time.Minute, nil, errAway)
+		runChecks(l, 2*time.Minute, nil, errUnreachable)
 		if isCutOff, _ := l.CutOff(); isCutOff {
-			t.Error("it gives its accounts away")
+			t.Error("the node counts as cut off")
 		}
 	})
 }
@@ -129,23 +131,23 @@ func TestRule8NoCutOffWithoutEtcd(t *testing.T) {
 func TestRule8CutOffWhileOthersAreFull(t *testing.T) {
 	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
 		l.Others.Store(&[]etcd.Member{{Name: "n2", State: liveness.StateReady, Lacks: etcd.LacksNothing}})
-		tries(l, 50*time.Second, errAway, nil)
+		runChecks(l, 50*time.Second, errUnreachable, nil)
 		l.Others.Store(&[]etcd.Member{{Name: "n2", State: liveness.StateFull, Lacks: etcd.LacksNothing}})
-		tries(l, 10*time.Second, errAway, nil)
-		if isCutOff, hasTaker := l.CutOff(); !isCutOff || hasTaker {
-			t.Errorf("cut off: %v, with a taker: %v", isCutOff, hasTaker)
+		runChecks(l, 10*time.Second, errUnreachable, nil)
+		if isCutOff, hasTarget := l.CutOff(); !isCutOff || hasTarget {
+			t.Errorf("cut off: %v, has a target: %v", isCutOff, hasTarget)
 		}
 	})
 }
 
-// After an outage for all, nodes take accounts at once.
-func TestRule8OutageEndsAtOnce(t *testing.T) {
+// After a general outage, nodes take accounts again immediately.
+func TestRule8NoDelayAfterGeneralOutage(t *testing.T) {
 	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
 		l.Others.Store(&[]etcd.Member{{Name: "n2", State: liveness.StateReady, Lacks: etcd.LacksStore}})
-		tries(l, time.Minute, errAway, nil)
-		tries(l, 2*time.Second, nil, nil)
+		runChecks(l, time.Minute, errUnreachable, nil)
+		runChecks(l, 2*time.Second, nil, nil)
 		if m := published(t, l); m.State != liveness.StateReady || m.Lacks != etcd.LacksNothing || m.LacksSince != 0 {
-			t.Errorf("the others read %+v", m)
+			t.Errorf("published %+v", m)
 		}
 	})
 }
@@ -154,9 +156,9 @@ func TestRule8OutageEndsAtOnce(t *testing.T) {
 func TestRule8CutOffFromTheStart(t *testing.T) {
 	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
 		l.Others.Store(&[]etcd.Member{{Name: "n2", State: liveness.StateReady, Lacks: etcd.LacksNothing}})
-		tries(l, time.Second, nil, errAway)
+		runChecks(l, time.Second, nil, errUnreachable)
 		if m := published(t, l); m.Lacks != etcd.LacksWhatsApp {
-			t.Errorf("the others read that it lacks %q", m.Lacks)
+			t.Errorf("published lacks = %q, want whatsapp", m.Lacks)
 		}
 	})
 }
@@ -169,7 +171,7 @@ func TestStateIsPublishedAgain(t *testing.T) {
 		l.Etcd.SetCut(false)
 		l.Publish(context.Background())
 		if m := published(t, l); m.State != liveness.StateDrained {
-			t.Errorf("the others read %q", m.State)
+			t.Errorf("published state = %q, want drained", m.State)
 		}
 	})
 }
@@ -186,7 +188,7 @@ func TestLeaseIsRevokedWhenEtcdIsBack(t *testing.T) {
 		l.Etcd.Mu.Lock()
 		defer l.Etcd.Mu.Unlock()
 		if l.Etcd.Alive[1] || !l.Etcd.Alive[2] {
-			t.Errorf("leases that stand: %v", l.Etcd.Alive)
+			t.Errorf("live leases: %v, want only 2", l.Etcd.Alive)
 		}
 	})
 }

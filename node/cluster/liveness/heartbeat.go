@@ -20,9 +20,10 @@ type Voucher interface {
 
 var errStoreMoved = errors.New("it has failed over, or is another database: all sessions stop")
 
-// ride polls the store while the lease is about to expire or etcd has ended it. It returns when the deadline has passed, or when
-// all sessions have moved to another lease. Polls may overlap, so that one that hangs doesn't stop the next.
-func (l *Leaser) ride(ctx context.Context, lease *ownership.Lease, generation int64) {
+// runHeartbeats polls the store while the lease is about to expire or etcd has ended it. It returns when the lease has
+// expired, or when all sessions have moved to another lease. Polls may overlap, so that one that hangs doesn't block
+// the next.
+func (l *Leaser) runHeartbeats(ctx context.Context, lease *ownership.Lease, generation int64) {
 	var polls sync.WaitGroup
 	defer polls.Wait()
 	ctx, cancel := context.WithCancel(ctx)
@@ -30,16 +31,16 @@ func (l *Leaser) ride(ctx context.Context, lease *ownership.Lease, generation in
 	slots := make(chan struct{}, int(l.Timing.PollTimeout/l.Timing.Poll)) // matches the connections that the store reserves for polls
 	tick := time.NewTicker(l.Timing.Poll)
 	defer tick.Stop()
-	noted, logged := false, false
+	active, logged := false, false
 	for {
-		if noted {
+		if active {
 			select {
 			case <-ctx.Done():
 			case <-tick.C:
 			}
 		} else {
 			tick.Stop()
-			l.awaitNeed(ctx, lease)
+			l.waitUntilHeartbeatsNeeded(ctx, lease)
 			tick.Reset(l.Timing.Poll)
 		}
 		now := time.Now()
@@ -47,87 +48,88 @@ func (l *Leaser) ride(ctx context.Context, lease *ownership.Lease, generation in
 		case ctx.Err() != nil, lease.Passed(now):
 			return
 		case lease.Lapsed() && l.held.Load() != lease && l.Keeper.Hangs(lease) == 0:
-			l.endNote(ctx)
+			l.clearHeartbeat(ctx)
 			return
 		case !lease.Lapsed() && lease.RenewBy().Sub(now) > l.Timing.NoteLead:
-			if noted {
-				l.endNote(ctx)
+			if active {
+				l.clearHeartbeat(ctx)
 			}
 			if logged {
 				l.Log.Info("etcd vouches for this node again", "lease", lease.ID())
 			}
-			noted, logged = false, false
+			active, logged = false, false
 			continue
 		case lease.Riding(now) && !logged:
 			l.Log.Error("etcd does not vouch for this node: its sessions ride on the store's word, "+
 				"and nothing can be taken over here", "lease", lease.ID())
 			logged = true
 		}
-		noted = true
+		active = true
 		select {
 		case slots <- struct{}{}:
 			polls.Go(func() {
 				defer func() { <-slots }()
 				l.poll(ctx, lease, generation)
 			})
-		case <-time.After(l.Timing.Poll / 2): // not at once: the oldest poll times out with this tick, and frees its slot
+		case <-time.After(l.Timing.Poll / 2): // wait briefly: the oldest poll times out at this tick and frees its slot
 			l.Metrics.polls.WithLabelValues("skipped").Inc()
 		}
 	}
 }
 
-// awaitNeed waits until etcd has ended the lease, or its deadline there is only NoteLead away. While renewals come in time, it needs no
-// wake-ups of its own.
-func (l *Leaser) awaitNeed(ctx context.Context, lease *ownership.Lease) {
+// waitUntilHeartbeatsNeeded waits until etcd has ended the lease, or the etcd deadline is only HeartbeatLead away.
+// While renewals succeed, it causes no wake-ups of its own.
+func (l *Leaser) waitUntilHeartbeatsNeeded(ctx context.Context, lease *ownership.Lease) {
 	for ctx.Err() == nil {
-		answered := l.answered.Wait()
+		responded := l.responded.Wait()
 		left := time.Until(lease.RenewBy()) - l.Timing.NoteLead
 		if left <= 0 || lease.Lapsed() || lease.Passed(time.Now()) {
 			return
 		}
 		select {
 		case <-ctx.Done():
-		case <-answered:
+		case <-responded:
 		case <-time.After(left):
 		}
 	}
 }
 
-// poll asks the store once to vouch for this node. Sessions whose fences were raised end before the answer extends the lease for
-// the others.
+// poll sends one heartbeat to the store. Sessions whose fences were raised end before the response extends the lease
+// for the others.
 func (l *Leaser) poll(ctx context.Context, lease *ownership.Lease, generation int64) {
 	ctx, cancel := context.WithTimeout(ctx, l.Timing.PollTimeout)
 	defer cancel()
-	claims := l.Keeper.Claims(lease) // taken before the poll, whose answer may miss later ones
+	claims := l.Keeper.Claims(lease) // taken before the poll, whose response may miss later ones
 	sent := time.Now()
-	standing, err := l.Store.Poll(ctx)
-	if err == nil && standing.Generation > generation {
-		err = fmt.Errorf("the cluster is in generation %d, this node's lease of %d", standing.Generation, generation)
+	result, err := l.Store.Poll(ctx)
+	if err == nil && result.Generation > generation {
+		err = fmt.Errorf("the cluster is in generation %d, this node's lease of %d", result.Generation, generation)
 		lease.End()
 	}
-	if err == nil && standing.Moved {
+	if err == nil && result.Moved {
 		err = errStoreMoved
 		lease.End()
 	}
 	if err != nil {
 		l.Metrics.polls.WithLabelValues("failed").Inc()
 		if ctx.Err() == nil || lease.Riding(time.Now()) {
-			l.Log.Warn("the store did not vouch for this node", "left", time.Until(lease.Deadline()).Round(time.Millisecond).String(), "err", err)
+			l.Log.Warn("heartbeat to the store failed", "left", time.Until(lease.Deadline()).Round(time.Millisecond).String(), "err", err)
 		}
 		return
 	}
-	if raised := l.Keeper.Vouched(claims, standing.Clientes); raised > 0 {
+	if raised := l.Keeper.Vouched(claims, result.Clientes); raised > 0 {
 		l.Log.Warn("other nodes took clientes over while the store vouched for this one", "clientes", raised)
 	}
 	lease.Vouched(sent, time.Now(), l.Timing.Vouch)
 	l.Metrics.polls.WithLabelValues("ok").Inc()
 }
 
-// pollBeforeLapse polls the store when etcd has ended the lease early, because etcd was wiped or this process was wrongly accused.
-// Our own deadline still holds: a node that has taken over an account meanwhile has raised its fence, or will find our note.
-func (l *Leaser) pollBeforeLapse(ctx context.Context, lease *ownership.Lease) {
+// pollAfterEarlyEnd polls the store when etcd has ended the lease early, because etcd was wiped or a peer wrongly
+// revoked the lease. Our own deadline still holds: a node that has taken over an account meanwhile has raised its
+// fence, or will find our heartbeat.
+func (l *Leaser) pollAfterEarlyEnd(ctx context.Context, lease *ownership.Lease) {
 	if lease.Riding(time.Now()) {
-		return // ride has polled already
+		return // runHeartbeats has polled already
 	}
 	ctx, cancel := context.WithTimeout(ctx, min(l.Timing.RenewTimeout, time.Until(lease.RenewBy())))
 	defer cancel()
@@ -140,25 +142,25 @@ func (l *Leaser) pollBeforeLapse(ctx context.Context, lease *ownership.Lease) {
 // replace obtains the next lease while the store vouches for the sessions on the one that etcd has ended. ok is false if the store
 // has stopped vouching or ctx has ended.
 func (l *Leaser) replace(ctx context.Context, old *ownership.Lease) (next *ownership.Lease, ok bool) {
-	trying, done := whileValid(ctx, old)
+	validCtx, done := whileValid(ctx, old)
 	defer done()
 	for {
-		lease, generation, err := l.request(trying)
+		lease, generation, err := l.request(validCtx)
 		switch {
 		case err == nil:
 			l.granted(ctx, lease, generation)
-			l.rides.Go(func() { l.migrate(ctx, old) })
+			l.workers.Go(func() { l.migrate(ctx, old) })
 			return lease, true
 		case ctx.Err() != nil:
 			return nil, false
-		case trying.Err() != nil:
-			l.lost(old)
+		case validCtx.Err() != nil:
+			l.handleLoss(old)
 			return nil, false
-		case l.trouble.Set(err):
+		case l.renewalErr.Set(err):
 			l.Log.Error("no next lease yet, riding on the store's word", "err", err)
 		}
 		select {
-		case <-trying.Done():
+		case <-validCtx.Done():
 		case <-time.After(l.Timing.Renew):
 		}
 	}
@@ -184,7 +186,7 @@ func whileValid(ctx context.Context, lease *ownership.Lease) (context.Context, c
 // old lease are stopped.
 func (l *Leaser) migrate(ctx context.Context, old *ownership.Lease) {
 	moved := make(chan struct{})
-	l.rides.Go(func() {
+	l.workers.Go(func() {
 		defer close(moved)
 		for ctx.Err() == nil && !old.Passed(time.Now()) && l.Keeper.Hangs(old) > 0 {
 			l.Keeper.Rehang(ctx, old)
@@ -209,7 +211,7 @@ func (l *Leaser) migrate(ctx context.Context, old *ownership.Lease) {
 		case <-time.After(time.Until(old.Deadline())):
 		}
 		if old.Passed(time.Now()) {
-			l.Log.Error("the store does not vouch for sessions that etcd does not know yet: they stop",
+			l.Log.Error("old lease expired before all sessions moved to the new one; stopping them",
 				"lease", old.ID(), "sessions", l.Keeper.Hangs(old))
 			l.stop(old)
 			return
@@ -217,10 +219,10 @@ func (l *Leaser) migrate(ctx context.Context, old *ownership.Lease) {
 	}
 }
 
-func (l *Leaser) endNote(ctx context.Context) {
+func (l *Leaser) clearHeartbeat(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, l.Timing.RenewTimeout)
 	defer cancel()
 	if err := l.Store.EndNote(ctx); err != nil && ctx.Err() == nil {
-		l.Log.Warn("the note in the store was not ended, a successor would wait for nothing", "err", err)
+		l.Log.Warn("clearing heartbeat failed; a takeover may be delayed", "err", err)
 	}
 }

@@ -12,8 +12,8 @@ import (
 	"session-manager/node/ownership"
 )
 
-// withRider runs a test on a node with accounts 5 and 6 and a reachable store.
-func withRider(t *testing.T, test func(t *testing.T, l *livenesstest.Node, five, six *fake.Session)) {
+// withStore runs a test on a node with accounts 5 and 6 and a reachable store.
+func withStore(t *testing.T, test func(t *testing.T, l *livenesstest.Node, five, six *fake.Session)) {
 	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
 		l.Store.With(func() { l.Store.Cut = false })
 		five, six := l.Own(t, 5), l.Own(t, 6)
@@ -29,29 +29,29 @@ func withRider(t *testing.T, test func(t *testing.T, l *livenesstest.Node, five,
 }
 
 // An outage of etcd ends no session if the lease survives it.
-func TestRule5RideThroughAnOutage(t *testing.T) {
-	withRider(t, func(t *testing.T, l *livenesstest.Node, five, _ *fake.Session) {
+func TestRule5SessionsSurviveEtcdOutage(t *testing.T) {
+	withStore(t, func(t *testing.T, l *livenesstest.Node, five, _ *fake.Session) {
 		l.Etcd.SetCut(true)
 		time.Sleep(10 * time.Minute)
 		if !five.Runs() || !l.Keeper.Riding() || l.Reason.Get() != nil {
-			t.Fatalf("runs %v, rides %v, not ready: %v", five.Runs(), l.Keeper.Riding(), l.Reason.Get())
+			t.Fatalf("runs %v, on heartbeats %v, not ready: %v", five.Runs(), l.Keeper.Riding(), l.Reason.Get())
 		}
 		l.Etcd.SetCut(false)
 		time.Sleep(5 * time.Second)
 		if !five.Runs() || l.Keeper.Riding() || l.Etcd.Granted() != 1 {
-			t.Errorf("runs %v, rides %v, %d leases", five.Runs(), l.Keeper.Riding(), l.Etcd.Granted())
+			t.Errorf("runs %v, on heartbeats %v, %d leases", five.Runs(), l.Keeper.Riding(), l.Etcd.Granted())
 		}
 		l.Store.With(func() {
 			if l.Store.Noted {
-				t.Error("the note stands")
+				t.Error("the heartbeat was not cleared")
 			}
 		})
 	})
 }
 
 // If the lease doesn't survive the outage, the sessions continue under new keys and higher tokens.
-func TestRule5RideToTheNextLease(t *testing.T) {
-	withRider(t, func(t *testing.T, l *livenesstest.Node, five, six *fake.Session) {
+func TestRule5SessionsMoveToNextLease(t *testing.T) {
+	withStore(t, func(t *testing.T, l *livenesstest.Node, five, six *fake.Session) {
 		before := five.Hold.Token()
 		l.Etcd.SetCut(true)
 		time.Sleep(time.Minute)
@@ -66,7 +66,7 @@ func TestRule5RideToTheNextLease(t *testing.T) {
 			t.Fatalf("runs: %v and %v, %d sessions were started", five.Runs(), six.Runs(), len(l.Sessions.Started))
 		}
 		if l.Keeper.Riding() || l.Etcd.Granted() != 2 || !l.Keys.Stands(5) || !l.Keys.Stands(6) {
-			t.Errorf("rides %v, %d leases, keys %v", l.Keeper.Riding(), l.Etcd.Granted(), l.Keys.Keys)
+			t.Errorf("on heartbeats %v, %d leases, keys %v", l.Keeper.Riding(), l.Etcd.Granted(), l.Keys.Keys)
 		}
 		token, owned := l.Keeper.Owned(5)
 		if !owned || !before.Less(token) || five.Hold.Token() != token || l.Fences.Tokens[5] != token {
@@ -76,14 +76,15 @@ func TestRule5RideToTheNextLease(t *testing.T) {
 		l.Etcd.End(2) // the next lease works like any other
 		time.Sleep(5 * time.Second)
 		if five.Runs() {
-			t.Error("runs without anybody's word")
+			t.Error("the session runs although neither etcd nor the store vouches")
 		}
 	})
 }
 
-// etcd ends the lease of a live node, as after a wrong accusation. Sessions that no other node has taken over continue.
+// etcd ends the lease of a live node, as when a peer wrongly revokes it. Sessions that no other node has taken over
+// continue.
 func TestLeaseEndedTooEarly(t *testing.T) {
-	withRider(t, func(t *testing.T, l *livenesstest.Node, five, six *fake.Session) {
+	withStore(t, func(t *testing.T, l *livenesstest.Node, five, six *fake.Session) {
 		l.Store.With(func() { delete(l.Store.Standing, 5) })
 		l.Etcd.End(1)
 		l.Keys.Mu.Lock()
@@ -95,14 +96,14 @@ func TestLeaseEndedTooEarly(t *testing.T) {
 		}
 		time.Sleep(time.Minute)
 		if !six.Runs() || !l.Keys.Stands(6) || l.Keeper.Riding() || len(l.Sessions.Started) != 2 {
-			t.Errorf("runs %v, rides %v, keys %v", six.Runs(), l.Keeper.Riding(), l.Keys.Keys)
+			t.Errorf("runs %v, on heartbeats %v, keys %v", six.Runs(), l.Keeper.Riding(), l.Keys.Keys)
 		}
 	})
 }
 
 // A swap that fails is retried. One that is fenced ends only its own session.
-func TestSwapThatFails(t *testing.T) {
-	withRider(t, func(t *testing.T, l *livenesstest.Node, five, six *fake.Session) {
+func TestFailedSwapIsRetried(t *testing.T) {
+	withStore(t, func(t *testing.T, l *livenesstest.Node, five, six *fake.Session) {
 		l.Etcd.SetCut(true)
 		time.Sleep(10 * time.Second)
 		l.Etcd.End(1)
@@ -118,7 +119,7 @@ func TestSwapThatFails(t *testing.T) {
 			t.Fatalf("runs: %v and %v", five.Runs(), six.Runs())
 		}
 		if l.Fences.Ended[6] != six.Hold.Token() {
-			t.Errorf("whoever took 6 was told of %v", l.Fences.Ended[6])
+			t.Errorf("recorded stop of account 6 = %v, want its token", l.Fences.Ended[6])
 		}
 		l.Fences.Mu.Lock()
 		l.Fences.SwapErr = ownership.ErrFenced
@@ -131,38 +132,38 @@ func TestSwapThatFails(t *testing.T) {
 }
 
 // If both etcd and the store are unreachable, all sessions stop before another node can take over.
-func TestRule5RideEndsWithoutTheStore(t *testing.T) {
-	withRider(t, func(t *testing.T, l *livenesstest.Node, five, six *fake.Session) {
+func TestRule5SessionsStopWithoutStore(t *testing.T) {
+	withStore(t, func(t *testing.T, l *livenesstest.Node, five, six *fake.Session) {
 		l.Etcd.SetCut(true)
 		time.Sleep(time.Minute)
 		cutAt := time.Now()
 		l.Store.With(func() { l.Store.Cut = true })
 		<-five.Done
 		<-six.Done
-		if took := time.Since(cutAt); took > l.Timing.Vouch || took < l.Timing.Vouch-2*l.Timing.Poll {
-			t.Errorf("stopped %v after the store's last word", took)
+		if elapsed := time.Since(cutAt); elapsed > l.Timing.Vouch || elapsed < l.Timing.Vouch-2*l.Timing.Poll {
+			t.Errorf("stopped %v after the store became unreachable", elapsed)
 		}
 		synctest.Wait()
 		if l.Reason.Get() == nil {
-			t.Error("the node calls itself ready")
+			t.Error("the node reports ready")
 		}
 		l.Store.With(func() {
 			if l.Store.Stopped != six.Hold.Token() {
-				t.Errorf("the store knows %v as stopped, the last was %v", l.Store.Stopped, six.Hold.Token())
+				t.Errorf("the store recorded %v as stopped, want %v", l.Store.Stopped, six.Hold.Token())
 			}
 		})
 	})
 }
 
 func TestRaisedFenceEndsOneSession(t *testing.T) {
-	withRider(t, func(t *testing.T, l *livenesstest.Node, five, six *fake.Session) {
+	withStore(t, func(t *testing.T, l *livenesstest.Node, five, six *fake.Session) {
 		l.Etcd.SetCut(true)
 		time.Sleep(time.Minute)
 		raisedAt := time.Now()
 		l.Store.With(func() { delete(l.Store.Standing, 5) })
 		<-five.Done
-		if took := time.Since(raisedAt); took > l.Timing.Poll {
-			t.Errorf("noticed after %v", took)
+		if elapsed := time.Since(raisedAt); elapsed > l.Timing.Poll {
+			t.Errorf("noticed after %v", elapsed)
 		}
 		if !errors.Is(context.Cause(five.Hold.Context()), ownership.ErrFenced) {
 			t.Errorf("hold: %v", context.Cause(five.Hold.Context()))
@@ -179,7 +180,7 @@ func TestHigherGenerationOrFailoverEndsAll(t *testing.T) {
 		"generation": func(f *fake.Voucher) { f.Generation = 2 },
 		"failover":   func(f *fake.Voucher) { f.Moved = true },
 	} {
-		withRider(t, func(t *testing.T, l *livenesstest.Node, five, six *fake.Session) {
+		withStore(t, func(t *testing.T, l *livenesstest.Node, five, six *fake.Session) {
 			l.Etcd.SetCut(true)
 			time.Sleep(time.Minute)
 			l.Store.With(func() { change(l.Store) })

@@ -16,16 +16,18 @@ import (
 
 // Member states, as published in nodes/<name>.
 const (
-	StateReady    = "ready"
-	StateFull     = "full"     // serves its accounts and takes no more
-	StateResting  = "resting"  // lost its lease too often (rule 8), or must not take accounts (rule 1, or a misfit)
-	StateCutOff   = "cutoff"   // doesn't reach the store or WhatsApp, which others do (rule 8): has no accounts, or is releasing them
+	StateReady   = "ready"
+	StateFull    = "full"    // serves its accounts and takes no more
+	StateResting = "resting" // lost its lease too often (rule 8), or is barred by rule 1 or a TLS mismatch
+	// StateCutOff means that the node can't reach the store or WhatsApp while others can (rule 8). It releases its
+	// accounts.
+	StateCutOff   = "cutoff"
 	StateDraining = "draining" // shutting down
 	StateDrained  = "drained"  // drained by an operator: has no accounts, or is releasing them
 )
 
 var (
-	// ErrOrdered means that an operator has drained this node.
+	// ErrDrained means that an operator has drained this node.
 	ErrOrdered = errors.New("an operator wants this node to have no clientes: session-manager drain --undo takes it back")
 	// ErrBarred means that etcd and the store don't belong together (rule 1), so that this node takes no accounts.
 	ErrBarred = errors.New("this node takes nothing")
@@ -34,44 +36,44 @@ var (
 	errCutOff   = errors.New("it is cut off from the credential store or WhatsApp, and other nodes are not")
 )
 
-// Leaser manages the lease of this node. It obtains the lease and renews it. When the deadline passes, it ends everything on the
-// lease, and only then asks for the next one (rules 2 and 6). If the store vouches for the sessions after etcd has ended the lease,
-// they move to the next lease without stopping (rule 5).
+// Leaser obtains and renews this node's lease. When the lease expires, the Leaser stops everything on it, and only then
+// requests the next one (rules 2 and 6). If the store vouches for the sessions after etcd has ended the lease, they
+// move to the next lease without stopping (rule 5).
 type Leaser struct {
 	Config
-	trouble Reason // why etcd doesn't vouch for this node while the store does
+	renewalErr Reason // why etcd doesn't vouch for this node while the store does
 
-	mu         sync.Mutex // guards the fields below, except held
-	flaps      *ownership.Flaps
-	member     etcd.Member
-	draining   bool
-	generation int64  // generation of the held lease
-	barred     error  // why this node must not take accounts (rule 1), or nil
-	misfit     error  // why this node and the others can't reach each other, or nil
-	peerCAs    string // to publish
-	full       bool   // this node is at its limit of accounts
-	drained    bool   // an operator has drained this node
-	reach      reach
-	unrevoked  []int64 // unused leases that still have to be revoked, because etcd didn't answer
+	mu          sync.Mutex // guards the fields below, except held
+	flaps       *ownership.Flaps
+	member      etcd.Member
+	draining    bool
+	generation  int64  // generation of the held lease
+	barred      error  // why this node must not take accounts (rule 1), or nil
+	tlsMismatch error  // why this node and the others can't reach each other, or nil
+	peerCAs     string // to publish
+	full        bool   // this node is at its limit of accounts
+	drained     bool   // an operator has drained this node
+	reach       reach
+	unrevoked   []int64 // old leases that still have to be revoked, because etcd didn't respond
 
-	held     atomic.Pointer[ownership.Lease]
-	answered notify.Change  // raised when etcd has renewed or ended the lease
-	doubt    chan struct{}  // capacity 1: signals that etcd may have ended the lease
-	rides    sync.WaitGroup // running polls of the store, and moves to a next lease
+	held      atomic.Pointer[ownership.Lease]
+	responded notify.Change  // raised when etcd has renewed or ended the lease
+	verify    chan struct{}  // capacity 1: signals that etcd may have ended the lease
+	workers   sync.WaitGroup // heartbeat loops, and moves to the next lease
 }
 
 // Run obtains and renews leases until ctx ends. It doesn't revoke the last one; End does.
 func (l *Leaser) Run(ctx context.Context) {
-	defer l.rides.Wait()
+	defer l.workers.Wait()
 	for ctx.Err() == nil {
 		lease, ok := l.obtain(ctx)
 		for ok {
-			l.keep(ctx, lease)
+			l.renewUntilEnd(ctx, lease)
 			if ctx.Err() != nil {
 				return
 			}
 			if lease.Passed(time.Now()) {
-				l.lost(lease)
+				l.handleLoss(lease)
 				break
 			}
 			lease, ok = l.replace(ctx, lease)
@@ -105,11 +107,11 @@ func (l *Leaser) obtain(ctx context.Context) (*ownership.Lease, bool) {
 func (l *Leaser) granted(ctx context.Context, lease *ownership.Lease, generation int64) {
 	l.held.Store(lease)
 	l.Keeper.LeaseGranted(lease, generation)
-	l.rides.Go(func() { l.ride(ctx, lease, generation) })
+	l.workers.Go(func() { l.runHeartbeats(ctx, lease, generation) })
 	l.mu.Lock()
 	drained := l.drained
 	l.generation, l.barred = generation, nil
-	l.trouble.Set(nil)
+	l.renewalErr.Set(nil)
 	l.mu.Unlock()
 	l.updateAdmission()
 	if drained {
@@ -129,7 +131,7 @@ func (l *Leaser) request(ctx context.Context) (*ownership.Lease, int64, error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, l.Timing.TTL-l.Timing.Margin)
 	defer cancel()
-	if err := l.revokeLeft(ctx); err != nil {
+	if err := l.revokePending(ctx); err != nil {
 		return nil, 0, err
 	}
 	sent := time.Now()
@@ -145,9 +147,9 @@ func (l *Leaser) request(ctx context.Context) (*ownership.Lease, int64, error) {
 	return lease, id.Generation, nil
 }
 
-// keep renews the lease, one renewal at a time, until the deadline passes or etcd reports that the lease is gone. The deadline has
+// renewUntilEnd renews the lease, one renewal at a time, until the deadline passes or etcd reports that the lease is gone. The deadline has
 // its own timer, so that a hanging renewal can't delay it.
-func (l *Leaser) keep(ctx context.Context, lease *ownership.Lease) {
+func (l *Leaser) renewUntilEnd(ctx context.Context, lease *ownership.Lease) {
 	type renewal struct {
 		sent    time.Time
 		granted time.Duration
@@ -173,7 +175,7 @@ func (l *Leaser) keep(ctx context.Context, lease *ownership.Lease) {
 				return
 			}
 			deadline.Reset(time.Until(lease.Deadline()))
-		case <-l.doubt:
+		case <-l.verify:
 			if !renewing {
 				next.Reset(0)
 			}
@@ -191,15 +193,15 @@ func (l *Leaser) keep(ctx context.Context, lease *ownership.Lease) {
 			next.Reset(min(l.Timing.Renew-time.Since(r.sent), l.Beat.Within(l.Timing.Renew)))
 			switch {
 			case errors.Is(r.err, etcd.ErrLeaseGone):
-				l.pollBeforeLapse(ctx, lease)
+				l.pollAfterEarlyEnd(ctx, lease)
 				lease.Lapse()
 				l.Log.Error("etcd has ended the lease", "lease", lease.ID(), "store_vouches", !lease.Passed(time.Now()))
-				l.answered.Raise()
+				l.responded.Raise()
 				return
 			case r.err != nil:
 				l.Metrics.renewals.WithLabelValues("failed").Inc()
-				l.trouble.Set(r.err)
-				if !lease.Riding(time.Now()) { // otherwise ride has already logged it
+				l.renewalErr.Set(r.err)
+				if !lease.Riding(time.Now()) { // otherwise runHeartbeats has already logged it
 					l.Log.Warn("lease was not renewed", "lease", lease.ID(),
 						"left", time.Until(lease.RenewBy()).Round(time.Millisecond).String(), "err", r.err)
 				}
@@ -207,31 +209,31 @@ func (l *Leaser) keep(ctx context.Context, lease *ownership.Lease) {
 				return
 			default:
 				l.Metrics.renewals.WithLabelValues("ok").Inc()
-				l.trouble.Set(nil)
-				l.answered.Raise()
+				l.renewalErr.Set(nil)
+				l.responded.Raise()
 				deadline.Reset(time.Until(lease.Deadline()))
 			}
 		}
 	}
 }
 
-// Doubt makes the leaser check the lease with etcd at once.
+// VerifyLease makes the leaser check the lease with etcd immediately.
 func (l *Leaser) Doubt() {
 	select {
-	case l.doubt <- struct{}{}:
+	case l.verify <- struct{}{}:
 	default:
 	}
 }
 
-// Doubted returns why etcd doesn't vouch for this node while the store does, or nil if etcd does.
-func (l *Leaser) Doubted() error { return l.trouble.Get() }
+// RenewalError returns why etcd doesn't vouch for this node, or nil if it does.
+func (l *Leaser) Doubted() error { return l.renewalErr.Get() }
 
-// Trouble returns why etcd lets this node take no accounts.
+// NotAcceptingReason returns why this node can't acquire accounts from etcd. It never returns nil.
 func (l *Leaser) Trouble() error {
 	if err := l.Reason.Get(); err != nil {
 		return err
 	}
-	if err := l.trouble.Get(); err != nil {
+	if err := l.renewalErr.Get(); err != nil {
 		return fmt.Errorf("etcd does not vouch for this node, so that it takes nothing: %w", err)
 	}
 	return claims.ErrNoLease

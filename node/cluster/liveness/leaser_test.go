@@ -25,19 +25,19 @@ func TestLeaseIsRenewed(t *testing.T) {
 }
 
 // Rules 1 and 13: the possible results of a Recheck while the node holds a lease.
-func TestRule1BirthUnderALease(t *testing.T) {
+func TestRule1RecheckUnderALease(t *testing.T) {
 	for name, c := range map[string]struct {
 		found      livenesstest.Binding
 		runs       bool
 		takes      bool
 		generation int64 // generation of the next lease; 0: none is granted
 	}{
-		"as ever":                {livenesstest.Binding{Generation: 1}, true, true, 1},
-		"a new generation":       {livenesstest.Binding{Generation: 2}, false, true, 2},
-		"another database":       {livenesstest.Binding{Generation: 0, Err: ownership.ErrOtherDatabase}, false, false, 0},
-		"a replaced primary":     {livenesstest.Binding{Generation: 0, Err: ownership.ErrOldStore}, false, false, 0},
-		"etcd restored":          {livenesstest.Binding{Generation: 0, Err: ownership.ErrRestored}, true, false, 1},
-		"the store is not there": {livenesstest.Binding{Generation: 0, Err: fake.ErrGone}, true, true, 1},
+		"unchanged":          {livenesstest.Binding{Generation: 1}, true, true, 1},
+		"a new generation":   {livenesstest.Binding{Generation: 2}, false, true, 2},
+		"another database":   {livenesstest.Binding{Generation: 0, Err: ownership.ErrOtherDatabase}, false, false, 0},
+		"a replaced primary": {livenesstest.Binding{Generation: 0, Err: ownership.ErrOldStore}, false, false, 0},
+		"etcd restored":      {livenesstest.Binding{Generation: 0, Err: ownership.ErrRestored}, true, false, 1},
+		"store unavailable":  {livenesstest.Binding{Generation: 0, Err: fake.ErrGone}, true, true, 1},
 	} {
 		livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
 			s := l.Own(t, 5)
@@ -66,15 +66,15 @@ func TestCutOffNodeStopsBeforeItsLeaseEnds(t *testing.T) {
 		cutAt := time.Now()
 		l.Etcd.SetCut(true)
 		<-s.Done
-		if took := time.Since(cutAt); took > l.Timing.TTL-l.Timing.Margin || took < l.Timing.TTL-l.Timing.Margin-l.Timing.Renew {
-			t.Errorf("stopped %v after the cut", took)
+		if elapsed := time.Since(cutAt); elapsed > l.Timing.TTL-l.Timing.Margin || elapsed < l.Timing.TTL-l.Timing.Margin-l.Timing.Renew {
+			t.Errorf("stopped %v after the cut", elapsed)
 		}
 		if !errors.Is(context.Cause(s.Hold.Context()), ownership.ErrLeaseLost) {
 			t.Errorf("hold: %v", context.Cause(s.Hold.Context()))
 		}
 		synctest.Wait()
 		if l.Reason.Get() == nil {
-			t.Error("the node calls itself ready")
+			t.Error("the node reports ready")
 		}
 		l.Etcd.SetCut(false)
 		time.Sleep(10 * time.Second)
@@ -88,10 +88,10 @@ func TestLeaseEndedByEtcdStopsEverything(t *testing.T) {
 	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
 		s := l.Own(t, 5)
 		l.Etcd.End(1)
-		begun := time.Now()
+		start := time.Now()
 		<-s.Done
-		if took := time.Since(begun); took > l.Timing.AccusedHoldBack()-l.Timing.Stop {
-			t.Errorf("noticed after %v", took)
+		if elapsed := time.Since(start); elapsed > l.Timing.AccusedHoldBack()-l.Timing.Stop {
+			t.Errorf("noticed after %v", elapsed)
 		}
 	})
 }
@@ -102,16 +102,16 @@ func TestRule6ReleaseInTimeOrExit(t *testing.T) {
 		l.Sessions.Stuck = true
 		l.Own(t, 5)
 		l.Etcd.SetCut(true)
-		begun := time.Now()
+		start := time.Now()
 		<-l.Exited
-		if took := time.Since(begun); took > l.Timing.TTL-l.Timing.Margin+l.Timing.Exit {
-			t.Errorf("after %v", took)
+		if elapsed := time.Since(start); elapsed > l.Timing.TTL-l.Timing.Margin+l.Timing.Exit {
+			t.Errorf("exited after %v", elapsed)
 		}
 	})
 }
 
 // Rule 14: a restarted node revokes the lease of its previous incarnation, and no other.
-func TestRule14RestartRevokesThePastLife(t *testing.T) {
+func TestRule14RestartRevokesPreviousLease(t *testing.T) {
 	for incarnation, revoked := range map[string]bool{"past": true, "a stranger's": false} {
 		livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
 			l.Etcd.Mu.Lock()
@@ -126,14 +126,14 @@ func TestRule14RestartRevokesThePastLife(t *testing.T) {
 				t.Errorf("%s: revoked %v", incarnation, !l.Etcd.Alive[99])
 			}
 			if (l.Etcd.Members["n1"].Incarnation == "now") != revoked {
-				t.Errorf("%s: the name is %+v", incarnation, l.Etcd.Members["n1"])
+				t.Errorf("%s: member is %+v", incarnation, l.Etcd.Members["n1"])
 			}
 		})
 	}
 }
 
 // Rule 8: after three losses in ten minutes the node takes no accounts for a while, and publishes that.
-func TestRule8TakersRestAfterThreeLosses(t *testing.T) {
+func TestRule8NodeRestsAfterThreeLosses(t *testing.T) {
 	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
 		for range 3 {
 			l.Etcd.Mu.Lock()
@@ -147,7 +147,7 @@ func TestRule8TakersRestAfterThreeLosses(t *testing.T) {
 			t.Errorf("state %q", m.State)
 		}
 		if _, _, err := l.Keeper.Session(context.Background(), 5); !errors.Is(err, liveness.ErrFlapping) {
-			t.Errorf("takes a cliente: %v", err)
+			t.Errorf("got %v, want ErrFlapping", err)
 		}
 		time.Sleep(2 * l.Timing.FlapUnit)
 		l.Publish(context.Background())
@@ -157,8 +157,8 @@ func TestRule8TakersRestAfterThreeLosses(t *testing.T) {
 	})
 }
 
-// A node rests to leave accounts to steadier nodes. If no other node takes accounts, it doesn't rest.
-func TestNobodyRestsWhereNobodyElseTakes(t *testing.T) {
+// A node rests to leave accounts to more stable nodes. If no other node takes accounts, it doesn't rest.
+func TestNodeDoesNotRestIfNoOtherIsReady(t *testing.T) {
 	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
 		l.Others.Store(&[]etcd.Member{
 			{Name: "n1", State: liveness.StateReady}, {Name: "n2", State: liveness.StateResting}, {Name: "n3", State: liveness.StateDraining}})
@@ -187,10 +187,10 @@ func TestDrainingNodeTakesNothing(t *testing.T) {
 			t.Errorf("state %q", m.State)
 		}
 		if _, _, err := l.Keeper.Session(context.Background(), 6); !errors.Is(err, ownership.ErrDraining) {
-			t.Errorf("takes a cliente: %v", err)
+			t.Errorf("got %v, want ErrDraining", err)
 		}
 		if err := s.Hold.Check(time.Now()); err != nil {
-			t.Errorf("what it has went: %v", err)
+			t.Errorf("the running session was stopped: %v", err)
 		}
 	})
 }

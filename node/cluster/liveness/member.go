@@ -12,14 +12,14 @@ import (
 	"session-manager/node/ownership"
 )
 
-// putMember writes this node's key under the lease. If an earlier incarnation still has the key, putMember first revokes that one's
-// lease. The earlier process must have ended, since this one holds the lock on its data directory.
+// putMember writes this node's key under the lease. If an earlier incarnation still has the key, putMember first
+// revokes its lease (rule 14). That process must have exited, since this one holds the lock on the data directory.
 func (l *Leaser) putMember(ctx context.Context, lease int64) error {
 	l.endRestIfAlone()
 	l.comparePeerTLS()
 	l.compareReach(time.Now())
 	l.mu.Lock()
-	l.member = l.present()
+	l.member = l.currentRecord()
 	l.member.Lease = lease
 	member := l.member
 	l.mu.Unlock()
@@ -27,19 +27,19 @@ func (l *Leaser) putMember(ctx context.Context, lease int64) error {
 	if !errors.Is(err, etcd.ErrNameTaken) {
 		return err
 	}
-	past, ok, readErr := l.Etcd.Member(ctx, member.Name)
+	previous, ok, readErr := l.Etcd.Member(ctx, member.Name)
 	switch {
 	case readErr != nil:
 		return readErr
 	case !ok:
 		return l.Etcd.PutMember(ctx, member)
-	case !l.WasMine(past.Incarnation):
+	case !l.WasMine(previous.Incarnation):
 		return fmt.Errorf("another process runs under the node name %q at %s: give this node another --node-name, "+
 			"or wait until the other's lease has ended: %w",
-			member.Name, past.Address, err)
+			member.Name, previous.Address, err)
 	}
-	l.Log.Info("revoking the lease of this node's past life", "lease", past.Lease)
-	if err := l.Etcd.Revoke(ctx, past.Lease); err != nil {
+	l.Log.Info("revoking lease of previous incarnation", "lease", previous.Lease)
+	if err := l.Etcd.Revoke(ctx, previous.Lease); err != nil {
 		return fmt.Errorf("revoke the lease of this node's past life: %w", err)
 	}
 	return l.Etcd.PutMember(ctx, member)
@@ -77,31 +77,32 @@ func (l *Leaser) Recheck(ctx context.Context) {
 	l.mu.Unlock()
 	switch {
 	case err == nil && id.Generation > generation:
-		l.Log.Error("the cluster is in a new generation: all sessions of this node stop and start again", "generation", id.Generation)
+		l.Log.Error("cluster is in a new generation; restarting all sessions", "generation", id.Generation)
 		lease.End()
 	case errors.Is(err, ownership.ErrOtherDatabase), errors.Is(err, ownership.ErrOldStore):
-		l.Log.Error("all sessions of this node stop", "err", err)
+		l.Log.Error("store no longer matches the cluster; stopping all sessions", "err", err)
 		lease.End()
 	case changed && err != nil:
-		l.Log.Error("this node takes nothing more", "err", err)
+		l.Log.Error("etcd no longer matches the store; not acquiring accounts", "err", err)
 	}
 }
 
-// Barred returns why this node must not take accounts, under rule 1 or as a misfit, or nil.
+// Barred returns why this node must not take accounts, under rule 1 or because of a TLS mismatch, or nil.
 func (l *Leaser) Barred() error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if err := cmp.Or(l.barred, l.misfit); err != nil {
+	if err := cmp.Or(l.barred, l.tlsMismatch); err != nil {
 		return err
 	}
 	// If the lease vanished with etcd's data, the error shows up in the request for the next lease.
-	if err := l.trouble.Get(); Unusable(err) {
+	if err := l.renewalErr.Get(); Unusable(err) {
 		return err
 	}
 	return nil
 }
 
-// Order sets whether an operator has drained this node. It reports whether there is anything left to do.
+// SetDrained sets whether an operator has drained this node. It reports whether that is a change or accounts remain to
+// be released.
 func (l *Leaser) Order(ctx context.Context, drain bool) (changed bool) {
 	l.mu.Lock()
 	changed = l.drained != drain
@@ -117,14 +118,14 @@ func (l *Leaser) Order(ctx context.Context, drain bool) (changed bool) {
 		l.Reason.Set(ErrOrdered)
 	case l.Reason.Get() == ErrOrdered:
 		l.Reason.Set(nil)
-		l.Log.Info("an operator has taken the drain back")
+		l.Log.Info("drain canceled by operator")
 	}
 	l.Publish(ctx)
 	return true
 }
 
-// endRestIfAlone ends this node's rest if no other node takes accounts. A node rests to leave accounts to steadier nodes, but an
-// unsteady owner is better than none.
+// endRestIfAlone ends this node's rest if no other node takes accounts. A node rests to leave accounts to more stable
+// nodes, but an unstable owner is better than none.
 func (l *Leaser) endRestIfAlone() {
 	for _, m := range l.Members() {
 		if m.Name != l.Record.Name && m.State == StateReady {
@@ -137,8 +138,8 @@ func (l *Leaser) endRestIfAlone() {
 		return
 	}
 	l.flaps.Forgive()
-	l.Log.Warn("this node lost its lease often and should rest, but no other takes clientes: it goes on; " +
-		"see why leases are lost (load, clock, network to etcd)")
+	l.Log.Warn("lease lost repeatedly, but no other node is ready; accepting accounts anyway: " +
+		"check load, clock and network to etcd")
 }
 
 // Publish updates the keeper's admission and nodes/<name> to this node's current state.
@@ -156,7 +157,7 @@ func (l *Leaser) Publish(ctx context.Context) {
 		return // the key under the next lease will have the new state
 	}
 	l.mu.Lock()
-	changed := l.member != l.present()
+	changed := l.member != l.currentRecord()
 	l.mu.Unlock()
 	if !changed {
 		return
@@ -164,17 +165,17 @@ func (l *Leaser) Publish(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, l.Timing.RenewTimeout)
 	defer cancel()
 	if err := l.putMember(ctx, lease.ID()); err != nil {
-		l.Log.Warn("this node's state was not published, the next sweep tries again", "err", err)
+		l.Log.Warn("publishing node state failed; retrying at the next sweep", "err", err)
 		l.mu.Lock()
-		l.member.State = "" // differs from any
+		l.member.State = "" // differs from every state, so that the next Publish retries
 		l.mu.Unlock()
 	}
 }
 
-// updateAdmission makes the keeper accept or refuse accounts.
+// updateAdmission makes the keeper accept or reject accounts.
 func (l *Leaser) updateAdmission() {
 	l.mu.Lock()
-	state, barred := l.state(), cmp.Or(l.barred, l.misfit)
+	state, barred := l.state(), cmp.Or(l.barred, l.tlsMismatch)
 	l.mu.Unlock()
 	switch {
 	case state == StateDraining, state == StateDrained:
@@ -192,21 +193,21 @@ func (l *Leaser) updateAdmission() {
 	}
 }
 
-// present returns this node's record as it should be published. Holds mu.
-func (l *Leaser) present() etcd.Member {
+// currentRecord returns this node's record as it should be published. The caller holds l.mu.
+func (l *Leaser) currentRecord() etcd.Member {
 	m := l.member
 	m.State, m.PeerCAs, m.Lacks, m.LacksSince = l.state(), l.peerCAs, l.reach.lacks, l.reach.since
 	return m
 }
 
-// state returns the member state to publish. Holds mu.
+// state returns the member state to publish. The caller holds l.mu.
 func (l *Leaser) state() string {
 	switch {
 	case l.draining:
 		return StateDraining
 	case l.drained:
 		return StateDrained
-	case l.barred != nil, l.misfit != nil, !l.flaps.MayTake(time.Now()):
+	case l.barred != nil, l.tlsMismatch != nil, !l.flaps.MayTake(time.Now()):
 		return StateResting
 	case l.reach.cutOff:
 		return StateCutOff

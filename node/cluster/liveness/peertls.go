@@ -10,34 +10,35 @@ import (
 	"session-manager/node/cluster/etcd"
 )
 
-// ErrPeerTLS means that this node and most others can't reach each other, because only one side uses TLS, or they trust no common
-// authority.
+// ErrPeerTLS means that this node and most others can't reach each other, because only one side uses TLS, or they trust
+// no common certificate authority.
 var ErrPeerTLS = errors.New("TLS between nodes (--peer-tls, --peer-tls-ca-file) is not set here as on the other nodes, " +
 	"so that this node gets no clientes")
 
-// Misfits returns the nodes that most others can't reach, or be reached by, because of their TLS. If there are as many on both sides,
-// the oldest process decides, so that a node that joins doesn't displace a running one. All nodes with the same view of etcd agree.
-// A node that doesn't publish its setting fits everywhere.
-func Misfits(members []etcd.Member) (misfits []etcd.Member) {
+// TLSMismatches returns the nodes whose TLS settings are incompatible with the largest compatible group. If two groups
+// are equally large, the one with the oldest process wins, so that a joining node doesn't displace a running one. All
+// nodes with the same view of etcd agree on the result. A node with an unknown setting is compatible with all.
+func Misfits(members []etcd.Member) (mismatched []etcd.Member) {
 	members = slices.DeleteFunc(slices.Clone(members), func(m etcd.Member) bool {
 		return m.PeerTLS.Step() < 0 || m.State == StateDraining || m.State == StateDrained
 	})
 	slices.SortFunc(members, func(a, b etcd.Member) int { return cmp.Compare(a.Incarnation, b.Incarnation) }) // a ULID begins with its time
-	var most []etcd.Member
+	var largest []etcd.Member
 	for low := range len(etcd.PeerTLSSteps) - 1 {
 		for _, authority := range authorities(members, low) {
 			group := slices.DeleteFunc(slices.Clone(members), func(m etcd.Member) bool {
 				return m.PeerTLS.Step() < low || m.PeerTLS.Step() > low+1 || !strings.Contains(m.PeerCAs, authority)
 			})
-			if len(group) > len(most) || len(group) > 0 && len(group) == len(most) && group[0].Incarnation < most[0].Incarnation {
-				most = group
+			if len(group) > len(largest) || len(group) > 0 && len(group) == len(largest) && group[0].Incarnation < largest[0].Incarnation {
+				largest = group
 			}
 		}
 	}
-	return slices.DeleteFunc(members, func(m etcd.Member) bool { return slices.Contains(most, m) })
+	return slices.DeleteFunc(members, func(m etcd.Member) bool { return slices.Contains(largest, m) })
 }
 
-// authorities returns those that a group of nodes may have in common, from a step on. Before TLS is used, "" stands for any.
+// authorities returns the certificate authorities that a group of nodes at steps low and low+1 may share. If the group
+// doesn't use TLS, it returns "", which matches any node.
 func authorities(members []etcd.Member, low int) []string {
 	var all []string
 	for _, m := range members {
@@ -50,36 +51,37 @@ func authorities(members []etcd.Member, low int) []string {
 	return slices.Compact(all)
 }
 
-// comparePeerTLS checks whether this node is a misfit.
+// comparePeerTLS checks whether this node's TLS settings are compatible with the majority.
 func (l *Leaser) comparePeerTLS() {
 	others := slices.DeleteFunc(slices.Clone(l.Members()), func(m etcd.Member) bool { return m.Name == l.Record.Name })
 	self := l.Record
 	if l.PeerCAs != nil {
 		self.PeerCAs = l.PeerCAs()
 	}
-	var misfit error
+	var mismatch error
 	if slices.Contains(Misfits(append(others, self)), self) {
 		var settings []string
 		for _, m := range others {
 			settings = append(settings, fmt.Sprintf("%s: %s", m.Name, cmp.Or(m.PeerTLS, "unknown")))
 		}
-		misfit = fmt.Errorf("%w (%s: %s; %s)", ErrPeerTLS, l.Record.Name, l.Record.PeerTLS, strings.Join(settings, ", "))
+		mismatch = fmt.Errorf("%w (%s: %s; %s)", ErrPeerTLS, l.Record.Name, l.Record.PeerTLS, strings.Join(settings, ", "))
 	}
 	l.mu.Lock()
-	before := l.misfit
-	l.misfit, l.peerCAs = misfit, self.PeerCAs
+	before := l.tlsMismatch
+	l.tlsMismatch, l.peerCAs = mismatch, self.PeerCAs
 	l.mu.Unlock()
 	switch {
-	case misfit != nil && before == nil:
-		l.Log.Error("this node takes nothing", "err", misfit)
-	case misfit == nil && before != nil:
-		l.Log.Info("TLS between nodes fits the other nodes' again")
+	case mismatch != nil && before == nil:
+		l.Log.Error("peer TLS settings don't match the other nodes; not acquiring accounts", "err", mismatch)
+	case mismatch == nil && before != nil:
+		l.Log.Info("peer TLS settings match the other nodes again")
 	}
 }
 
-// IsMisfit reports whether other nodes should take over the accounts of this one, because it can't forward their requests.
+// HasTLSMismatch reports whether other nodes should take over the accounts of this one, because they can't forward
+// requests to it.
 func (l *Leaser) IsMisfit() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.misfit != nil
+	return l.tlsMismatch != nil
 }

@@ -10,25 +10,25 @@ import (
 	"session-manager/node/cluster/liveness/livenesstest"
 )
 
-func TestMisfits(t *testing.T) {
+func TestTLSMismatchesBySetting(t *testing.T) {
 	none, accept, offer, require := etcd.PeerTLSNone, etcd.PeerTLSAccept, etcd.PeerTLSOffer, etcd.PeerTLSRequire
 	for name, row := range map[string]struct {
 		settings []etcd.PeerTLS // from the oldest process to the youngest
 		want     []string
 	}{
-		"nobody uses it":            {[]etcd.PeerTLS{none, none}, nil},
-		"all require it":            {[]etcd.PeerTLS{require, require}, nil},
-		"the first step":            {[]etcd.PeerTLS{none, accept, accept}, nil},
-		"the second step":           {[]etcd.PeerTLS{accept, offer, accept}, nil},
-		"the third step":            {[]etcd.PeerTLS{offer, offer, require}, nil},
-		"one of three":              {[]etcd.PeerTLS{require, none, none}, []string{"a"}},
-		"one has none":              {[]etcd.PeerTLS{require, none, require}, []string{"b"}},
-		"a step was skipped":        {[]etcd.PeerTLS{none, none, offer}, []string{"c"}},
-		"one of two: it has joined": {[]etcd.PeerTLS{none, require}, []string{"b"}},
-		"unknown ones fit":          {[]etcd.PeerTLS{"", "", require}, nil},
-		"from a later release":      {[]etcd.PeerTLS{none, "quantum"}, nil},
-		"alone":                     {[]etcd.PeerTLS{require}, nil},
-		"nobody":                    {nil, nil},
+		"TLS off everywhere":              {[]etcd.PeerTLS{none, none}, nil},
+		"all require it":                  {[]etcd.PeerTLS{require, require}, nil},
+		"the first step":                  {[]etcd.PeerTLS{none, accept, accept}, nil},
+		"the second step":                 {[]etcd.PeerTLS{accept, offer, accept}, nil},
+		"the third step":                  {[]etcd.PeerTLS{offer, offer, require}, nil},
+		"one of three":                    {[]etcd.PeerTLS{require, none, none}, []string{"a"}},
+		"one has none":                    {[]etcd.PeerTLS{require, none, require}, []string{"b"}},
+		"a step was skipped":              {[]etcd.PeerTLS{none, none, offer}, []string{"c"}},
+		"one of two: the newer one loses": {[]etcd.PeerTLS{none, require}, []string{"b"}},
+		"unknown settings are compatible": {[]etcd.PeerTLS{"", "", require}, nil},
+		"from a later release":            {[]etcd.PeerTLS{none, "quantum"}, nil},
+		"alone":                           {[]etcd.PeerTLS{require}, nil},
+		"nobody":                          {nil, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var members []etcd.Member
@@ -50,21 +50,21 @@ func TestMisfits(t *testing.T) {
 		{Name: "a", PeerTLS: none, State: liveness.StateDraining}, {Name: "b", PeerTLS: none, State: liveness.StateDrained},
 		{Name: "c", PeerTLS: require, State: liveness.StateReady}}
 	if got := liveness.Misfits(leaving); len(got) > 0 {
-		t.Errorf("nodes that leave displace %v", got)
+		t.Errorf("draining nodes displace %v", got)
 	}
 }
 
-// Nodes need an authority in common. While it is changed, they trust two.
-func TestMisfitsByAuthority(t *testing.T) {
+// Nodes need a certificate authority in common. During a rotation they trust two.
+func TestTLSMismatchesByAuthority(t *testing.T) {
 	for name, row := range map[string]struct {
 		trusted []string // by nodes a, b, ..., from the oldest process to the youngest
 		want    string
 	}{
-		"all the same":   {[]string{"01", "01", "01"}, ""},
-		"a change":       {[]string{"01", "01 02", "01 02"}, ""},
-		"its end":        {[]string{"02", "01 02", "02"}, ""},
-		"one of another": {[]string{"02", "01", "01"}, "a"},
-		"one of two":     {[]string{"02", "01"}, "b"},
+		"all the same":                 {[]string{"01", "01", "01"}, ""},
+		"a change":                     {[]string{"01", "01 02", "01 02"}, ""},
+		"end of a rotation":            {[]string{"02", "01 02", "02"}, ""},
+		"one trusts another authority": {[]string{"02", "01", "01"}, "a"},
+		"one of two":                   {[]string{"02", "01"}, "b"},
 	} {
 		var members []etcd.Member
 		for n, cas := range row.trusted {
@@ -81,8 +81,8 @@ func TestMisfitsByAuthority(t *testing.T) {
 	}
 }
 
-// A node whose TLS differs from the others' takes no accounts, says why, and goes on once it fits.
-func TestMisfitTakesNothing(t *testing.T) {
+// A node whose TLS settings differ from the others' takes no accounts, reports why, and resumes once they match.
+func TestNodeWithTLSMismatchTakesNothing(t *testing.T) {
 	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
 		l.Record.PeerTLS = etcd.PeerTLSRequire // l.Record.Incarnation is "now"
 		others := []etcd.Member{{Name: "n2", Incarnation: "a", PeerTLS: etcd.PeerTLSNone, State: liveness.StateReady}}
@@ -92,10 +92,10 @@ func TestMisfitTakesNothing(t *testing.T) {
 			t.Errorf("state %q", m.State)
 		}
 		if _, _, err := l.Keeper.Session(t.Context(), 5); !errors.Is(err, liveness.ErrPeerTLS) {
-			t.Errorf("takes an account: %v", err)
+			t.Errorf("got %v, want ErrPeerTLS", err)
 		}
 		if err := l.Barred(); !errors.Is(err, liveness.ErrPeerTLS) || !liveness.Unusable(err) || !l.IsMisfit() {
-			t.Errorf("ready, though %v", err)
+			t.Errorf("Barred() = %v, want an ErrPeerTLS that makes the node unusable", err)
 		}
 		others = []etcd.Member{{Name: "n2", Incarnation: "a", PeerTLS: etcd.PeerTLSOffer, State: liveness.StateReady}}
 		l.Others.Store(&others)
@@ -107,7 +107,7 @@ func TestMisfitTakesNothing(t *testing.T) {
 		l.PeerCAs = func() string { return "01" } // the file has changed
 		l.Publish(t.Context())
 		if m, _, _ := l.Etcd.Member(t.Context(), "n1"); m.PeerCAs != "01" {
-			t.Errorf("it publishes %q", m.PeerCAs)
+			t.Errorf("published PeerCAs = %q, want 01", m.PeerCAs)
 		}
 	})
 }

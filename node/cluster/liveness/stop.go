@@ -12,8 +12,8 @@ import (
 	"session-manager/node/ownership"
 )
 
-// lost handles the loss of a lease and ends everything on it.
-func (l *Leaser) lost(lease *ownership.Lease) {
+// handleLoss handles the loss of a lease and ends everything on it.
+func (l *Leaser) handleLoss(lease *ownership.Lease) {
 	l.held.Store(nil)
 	l.Reason.Set(ownership.ErrLeaseLost)
 	l.Metrics.leasesLost.Inc()
@@ -35,7 +35,7 @@ func (l *Leaser) stop(lease *ownership.Lease) {
 		select {
 		case <-ended:
 		case <-limit.C:
-			l.Log.Error("sessions did not end with their lease: the process ends, so that no account has two owners")
+			l.Log.Error("sessions did not end with their lease; exiting to prevent two owners")
 			l.Exit()
 			return
 		}
@@ -47,7 +47,7 @@ func (l *Leaser) stop(lease *ownership.Lease) {
 	l.revoke(lease.ID())
 }
 
-// revoke revokes a lease. If etcd doesn't answer, the next request for a lease revokes it, or it expires by itself.
+// revoke revokes a lease. If etcd doesn't respond, the next request for a lease revokes it, or it expires.
 func (l *Leaser) revoke(id int64) {
 	ctx, cancel := context.WithTimeout(context.Background(), l.Timing.RenewTimeout)
 	defer cancel()
@@ -59,9 +59,9 @@ func (l *Leaser) revoke(id int64) {
 	}
 }
 
-// revokeLeft revokes the leases that revoke couldn't. An etcd that comes back may have renewed them, and their keys would block the
-// accounts until they expire.
-func (l *Leaser) revokeLeft(ctx context.Context) error {
+// revokePending revokes the leases that revoke couldn't. An etcd that comes back may have renewed them, and their keys
+// would block the accounts until they expire.
+func (l *Leaser) revokePending(ctx context.Context) error {
 	for {
 		l.mu.Lock()
 		if len(l.unrevoked) == 0 {

@@ -18,23 +18,23 @@ import (
 	"session-manager/ring"
 )
 
-// crowdedRetry is the Retry-After for a node at its limit of unpaired accounts.
-const crowdedRetry = 30 * time.Second
+// tooManyUnpairedRetry is the Retry-After for a node at its limit of unpaired accounts.
+const tooManyUnpairedRetry = 30 * time.Second
 
 // fullRetry is the Retry-After for a full node. By then the other nodes know that it is full.
 const fullRetry = 2 * time.Second
 
-var errNoTaker = errors.New("no node of the cluster takes clientes now")
+var errNoReadyNode = errors.New("no node of the cluster takes clientes now")
 
-// Directory tells the router where an account is, and returns its session if it runs here. Routes follow ownership, which etcd's
-// watch keeps in memory. Placement only decides which node tries first.
+// Directory finds an account's owner for the router, and returns its session if it runs here. Requests follow
+// ownership, which the view of etcd keeps in memory. Placement only decides which node tries first.
 type Directory struct {
 	Node      string
 	Keeper    *claims.Keeper
 	Placement *Placement
 	Records   Records
 	Grace     *takeover.Grace
-	Trouble   func() error  // returns why etcd lets this node take no accounts
+	Trouble   func() error  // returns why this node can't acquire accounts from etcd
 	Limit     time.Duration // how long waiting for an owner may help: the duration of a failover
 	Routes    *notify.Change
 	others    atomic.Pointer[others]
@@ -57,7 +57,7 @@ func (d *Directory) Locate(c ownership.Cliente) account.OwnerLocation {
 	if d.Keeper.Kept(c) && d.Keeper.Silence() == 0 {
 		return account.OwnerLocation{Owner: d.Node, Mine: true} // being acquired or released: a request that waits here learns the outcome
 	}
-	if last, bound := d.Grace.Binds(c); bound {
+	if last, inGrace := d.Grace.Binds(c); inGrace {
 		return account.OwnerLocation{Owner: last.Name, Address: last.Address} // it keeps serving as long as the store vouches for it
 	}
 	return d.place(c)
@@ -92,9 +92,9 @@ func (d *Directory) placeElsewhere(c ownership.Cliente) (node string, ok bool) {
 	return o.ring.Owner(uint64(c))
 }
 
-// InVain returns an error if waiting for an owner can't help, or nil. That is the case if this node can't reach the others because of
-// its TLS. It is also the case if, for longer than a failover takes, either this node has been cut off from etcd, so that it can neither
-// take accounts nor see who does, or no node has taken any.
+// FailFast returns an error if waiting for an owner can't help, or nil. Waiting can't help if this node's TLS settings
+// keep it from reaching the others. Nor can it if one of these has lasted longer than a failover takes: this node is
+// cut off from etcd, so that it can neither acquire accounts nor see who does, or no node accepts accounts.
 func (d *Directory) InVain() error {
 	if errors.Is(d.Keeper.Refusal(), liveness.ErrPeerTLS) {
 		return liveness.ErrPeerTLS // without the other nodes' names: callers read it
@@ -108,7 +108,7 @@ func (d *Directory) InVain() error {
 	if err := d.Keeper.Refusal(); err != nil {
 		return err
 	}
-	return errNoTaker
+	return errNoReadyNode
 }
 
 // Changed returns a channel that is closed at the next change of routes.
@@ -126,16 +126,16 @@ func (d *Directory) Running(c ownership.Cliente) (account.Session, ownership.Tok
 // Session returns the account's session at this node, and starts it if necessary.
 func (d *Directory) Session(ctx context.Context, c ownership.Cliente) (account.Session, ownership.Token, error) {
 	s, token, err := d.Keeper.Session(ctx, c)
-	var setback *claims.SetbackError
+	var backoff *claims.SetbackError
 	switch {
 	case err == nil:
 		return s, token, nil
-	case errors.As(err, &setback):
-		return nil, ownership.Token{}, hindranceOf(setback)
+	case errors.As(err, &backoff):
+		return nil, ownership.Token{}, unavailableError(backoff)
 	case errors.Is(err, claims.ErrFull):
 		return nil, ownership.Token{}, fmt.Errorf("%w: %w", &account.UnavailableError{Code: codes.NodeFull, RetryAfter: fullRetry}, err)
 	case errors.Is(err, claims.ErrCrowded):
-		return nil, ownership.Token{}, &account.UnavailableError{Code: codes.TooManyUnpaired, RetryAfter: crowdedRetry}
+		return nil, ownership.Token{}, &account.UnavailableError{Code: codes.TooManyUnpaired, RetryAfter: tooManyUnpairedRetry}
 	case errors.Is(err, claims.ErrNoLease), errors.Is(err, liveness.ErrFlapping),
 		errors.Is(err, liveness.ErrBarred), errors.Is(err, claims.ErrSilent):
 		return nil, ownership.Token{}, fmt.Errorf("%w: %w", ownership.ErrNotOwner, err)
@@ -145,15 +145,15 @@ func (d *Directory) Session(ctx context.Context, c ownership.Cliente) (account.S
 	return nil, ownership.Token{}, err
 }
 
-// hindranceOf converts a setback into the error for callers. The cause and its remedy are left to the operator, who finds them at
+// unavailableError converts a failed acquisition into the error for callers. Operators find the cause and its remedy at
 // /readyz.
-func hindranceOf(setback *claims.SetbackError) error {
+func unavailableError(backoff *claims.SetbackError) error {
 	code := codes.EtcdRefuses
-	if claims.Culprit(setback) == "store" {
+	if claims.Culprit(backoff) == "store" {
 		code = codes.StoreUnavailable
 	}
-	return fmt.Errorf("%w: %w", &account.UnavailableError{Code: code, RetryAfter: setbackRetry}, setback)
+	return fmt.Errorf("%w: %w", &account.UnavailableError{Code: code, RetryAfter: backoffRetry}, backoff)
 }
 
-// setbackRetry is the Retry-After for a setback.
-const setbackRetry = 2 * time.Second
+// backoffRetry is the Retry-After for an account whose acquisition is backing off.
+const backoffRetry = 2 * time.Second

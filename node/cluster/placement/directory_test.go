@@ -25,7 +25,7 @@ import (
 type fakeMembers struct {
 	Records
 	states map[string]string    // by node name
-	lacks  map[string]etcd.Lack // likewise
+	lacks  map[string]etcd.Lack // by node name
 }
 
 func (f *fakeMembers) Alive() (alive []gossip.Member) {
@@ -75,14 +75,14 @@ func directoryOf(l *livenesstest.Node, states map[string]string) *Directory {
 	}
 }
 
-// checkInVain checks that InVain returns an error containing reason, or nil if reason is "".
-func (d *Directory) checkInVain(t *testing.T, when, reason string) {
+// checkFailFast checks that FailFast returns an error containing reason, or nil if reason is "".
+func (d *Directory) checkFailFast(t *testing.T, when, reason string) {
 	t.Helper()
 	switch err := d.InVain(); {
 	case reason == "" && err != nil:
-		t.Errorf("%s: in vain: %v", when, err)
+		t.Errorf("%s: got %v, want nil", when, err)
 	case reason != "" && (err == nil || !strings.Contains(err.Error(), reason)):
-		t.Errorf("%s: %v, want %q", when, err, reason)
+		t.Errorf("%s: got %v, want %q", when, err, reason)
 	}
 }
 
@@ -95,25 +95,25 @@ func TestNodeWithoutALease(t *testing.T) {
 			c++
 		}
 		l.CutEtcd(true)
-		begun := time.Now()
+		start := time.Now()
 		if _, _, err := d.Session(context.Background(), c); !errors.Is(err, ownership.ErrNotOwner) {
 			t.Errorf("got %v", err)
 		}
-		if took := time.Since(begun); took > l.Timing.Failover() {
-			t.Errorf("waited %v", took)
+		if elapsed := time.Since(start); elapsed > l.Timing.Failover() {
+			t.Errorf("waited %v", elapsed)
 		}
 		if l.Keeper.Lease() != nil {
-			t.Fatal("there is a lease")
+			t.Fatal("the node still has a lease")
 		}
-		d.checkInVain(t, "a lease that was just lost", "")
+		d.checkFailFast(t, "a lease that was just lost", "")
 		if at := d.Locate(c); at.PlacementMine || at.Placement != "n2" || at.PlacementAddress != "at n2" {
 			t.Errorf("placed at %+v", at)
 		}
-		time.Sleep(l.Timing.Failover() - time.Since(begun))
-		d.checkInVain(t, "after the time of a failover", "no lease: ask etcd for a lease")
+		time.Sleep(l.Timing.Failover() - time.Since(start))
+		d.checkFailFast(t, "after the time of a failover", "no lease: ask etcd for a lease")
 		l.CutEtcd(false)
 		time.Sleep(2 * l.Timing.Renew)
-		d.checkInVain(t, "back in touch", "")
+		d.checkFailFast(t, "after reconnecting", "")
 		if at := d.Locate(c); !at.PlacementMine {
 			t.Errorf("placed at %+v", at)
 		}
@@ -134,7 +134,7 @@ type sawNoEnds struct{}
 func (sawNoEnds) SawEnd(string) bool { return false }
 
 // Grace applies to requests, too: they go to the former owner first, and to the account's placement only afterwards.
-func TestRule7GraceOfRequests(t *testing.T) {
+func TestRule7GraceAppliesToRequests(t *testing.T) {
 	states := map[string]string{"n1": liveness.StateReady}
 	withDirectory(t, states, func(t *testing.T, l *livenesstest.Node, d *Directory) {
 		n2 := ownership.Process{Node: "n2", Incarnation: "i2"}
@@ -154,41 +154,41 @@ func TestRule7GraceOfRequests(t *testing.T) {
 }
 
 // During an outage of etcd, running sessions continue, and requests for accounts without an owner fail quickly.
-func TestMovesWaitWhileTheStoreVouches(t *testing.T) {
+func TestOnlyUnownedAccountsFailDuringEtcdOutage(t *testing.T) {
 	withDirectory(t, map[string]string{"n1": liveness.StateReady}, func(t *testing.T, l *livenesstest.Node, d *Directory) {
 		l.Store.With(func() { l.Store.Cut = false })
 		five := l.Own(t, 5)
 		l.CutEtcd(true)
-		begun := time.Now()
+		start := time.Now()
 		if _, _, err := d.Session(context.Background(), 7); !errors.Is(err, claims.ErrSilent) {
 			t.Errorf("got %v", err)
 		}
-		if took := time.Since(begun); took < l.Timing.Failover()-l.Timing.Renew || took > l.Timing.Failover()+l.Timing.Poll {
-			t.Errorf("waited %v", took)
+		if elapsed := time.Since(start); elapsed < l.Timing.Failover()-l.Timing.Renew || elapsed > l.Timing.Failover()+l.Timing.Poll {
+			t.Errorf("waited %v", elapsed)
 		}
-		begun = time.Now()
-		if _, _, err := d.Session(context.Background(), 7); !errors.Is(err, claims.ErrSilent) || time.Since(begun) > 0 {
-			t.Errorf("the next one: %v after %v", err, time.Since(begun))
+		start = time.Now()
+		if _, _, err := d.Session(context.Background(), 7); !errors.Is(err, claims.ErrSilent) || time.Since(start) > 0 {
+			t.Errorf("the next one: %v after %v", err, time.Since(start))
 		}
-		d.checkInVain(t, "riding", "etcd does not vouch for this node")
-		d.checkInVain(t, "riding", context.DeadlineExceeded.Error())
+		d.checkFailFast(t, "riding", "etcd does not vouch for this node")
+		d.checkFailFast(t, "riding", context.DeadlineExceeded.Error())
 		if at := d.Locate(8); at.PlacementMine || at.Placement != "" {
-			t.Errorf("a cliente that nobody owns: %+v", at)
+			t.Errorf("account without an owner: %+v", at)
 		}
 		if _, _, err := d.Session(context.Background(), 5); err != nil || !five.Runs() || !d.Locate(5).Mine {
-			t.Errorf("what it has: %v, runs %v, %+v", err, five.Runs(), d.Locate(5))
+			t.Errorf("running account: %v, runs %v, %+v", err, five.Runs(), d.Locate(5))
 		}
 		l.CutEtcd(false)
 		time.Sleep(2 * l.Timing.Renew)
 		if _, _, err := d.Session(context.Background(), 7); err != nil || d.InVain() != nil {
-			t.Errorf("when etcd is back: %v, in vain %v", err, d.InVain())
+			t.Errorf("after etcd is back: %v, fail fast %v", err, d.InVain())
 		}
 	})
 }
 
 // A session ended because another node took over its account. Its key can't be deleted while etcd is unreachable, but callers need
 // not wait for that.
-func TestTakenOverWhileEtcdIsSilent(t *testing.T) {
+func TestTakeoverWhileEtcdIsUnreachable(t *testing.T) {
 	withDirectory(t, bothReady(), func(t *testing.T, l *livenesstest.Node, d *Directory) {
 		l.Store.With(func() { l.Store.Cut = false })
 		five := l.Own(t, 5)
@@ -208,24 +208,25 @@ func TestTakenOverWhileEtcdIsSilent(t *testing.T) {
 	})
 }
 
-func TestNobodyTakes(t *testing.T) {
+func TestRequestsFailFastIfNoNodeIsReady(t *testing.T) {
 	states := map[string]string{"n1": liveness.StateResting, "n2": liveness.StateDrained}
 	withDirectory(t, states, func(t *testing.T, l *livenesstest.Node, d *Directory) {
-		d.checkInVain(t, "at once", "")
+		d.checkFailFast(t, "at first", "")
 		time.Sleep(l.Timing.Failover())
-		d.checkInVain(t, "after the time of a failover", errNoTaker.Error())
+		d.checkFailFast(t, "after the time of a failover", errNoReadyNode.Error())
 		l.Keeper.Refuse(liveness.ErrFlapping)
-		d.checkInVain(t, "where this node knows more", liveness.ErrFlapping.Error())
+		d.checkFailFast(t, "with a local reason", liveness.ErrFlapping.Error())
 		d.Records.(*fakeMembers).states["n2"] = liveness.StateReady
 		d.Placement.rebuild()
-		d.checkInVain(t, "one takes", "")
+		d.checkFailFast(t, "one node is ready", "")
 	})
 }
 
-// A node that can't reach the others because of its TLS refuses at once what it would have to forward.
-func TestMisfitRefusesAtOnce(t *testing.T) {
+// A node that can't reach the others because of its TLS settings immediately rejects requests that it would have to
+// forward.
+func TestTLSMismatchFailsFast(t *testing.T) {
 	withDirectory(t, bothReady(), func(t *testing.T, l *livenesstest.Node, d *Directory) {
-		d.checkInVain(t, "before", "")
+		d.checkFailFast(t, "before", "")
 		l.Keeper.Refuse(fmt.Errorf("%w: %w (n1: require; n2: none)", liveness.ErrBarred, liveness.ErrPeerTLS))
 		if err := d.InVain(); !errors.Is(err, liveness.ErrPeerTLS) || strings.Contains(err.Error(), "n2") {
 			t.Errorf("got %v", err)
@@ -233,32 +234,32 @@ func TestMisfitRefusesAtOnce(t *testing.T) {
 	})
 }
 
-// TestFaultB6CallersAreTold: a request that would exceed the limit of unpaired accounts fails at once.
-func TestFaultB6CallersAreTold(t *testing.T) {
+// A request that would exceed the limit of unpaired accounts fails immediately.
+func TestUnpairedLimitFailsRequestsImmediately(t *testing.T) {
 	livenesstest.WithRoom(t, 0, 1, func(t *testing.T, l *livenesstest.Node) {
 		d := directoryOf(l, bothReady())
 		l.Own(t, 1)
-		begun := time.Now()
+		start := time.Now()
 		_, _, err := d.Session(t.Context(), 2)
-		var hindrance *account.UnavailableError
-		if !errors.As(err, &hindrance) || hindrance.Code != codes.TooManyUnpaired || hindrance.RetryAfter <= 0 || time.Since(begun) > 0 {
-			t.Errorf("%v after %v", err, time.Since(begun))
+		var unavailable *account.UnavailableError
+		if !errors.As(err, &unavailable) || unavailable.Code != codes.TooManyUnpaired || unavailable.RetryAfter <= 0 || time.Since(start) > 0 {
+			t.Errorf("%v after %v", err, time.Since(start))
 		}
 	})
 }
 
-// TestFaultF3B4CallersAreTold: if the store or etcd prevents acquisition, requests fail at once with a Retry-After.
-func TestFaultF3B4CallersAreTold(t *testing.T) {
+// If the store or etcd prevents acquisition, requests fail immediately with a Retry-After.
+func TestFailedAcquisitionFailsRequestsImmediately(t *testing.T) {
 	for code, cause := range map[*codes.Code]error{
 		codes.StoreUnavailable: fmt.Errorf("%w: read-only", account.ErrStoreUnavailable), codes.EtcdRefuses: ownership.ErrRefused,
 	} {
 		withDirectory(t, map[string]string{"n1": liveness.StateReady}, func(t *testing.T, l *livenesstest.Node, d *Directory) {
 			l.Keys.Refusing(cause)
-			begun := time.Now()
+			start := time.Now()
 			_, _, err := d.Session(t.Context(), 51)
-			var hindrance *account.UnavailableError
-			if !errors.As(err, &hindrance) || hindrance.Code != code || hindrance.RetryAfter <= 0 || time.Since(begun) > 0 {
-				t.Errorf("%s: %v after %v", code.Name, err, time.Since(begun))
+			var unavailable *account.UnavailableError
+			if !errors.As(err, &unavailable) || unavailable.Code != code || unavailable.RetryAfter <= 0 || time.Since(start) > 0 {
+				t.Errorf("%s: %v after %v", code.Name, err, time.Since(start))
 			}
 		})
 	}

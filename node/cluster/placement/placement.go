@@ -31,20 +31,20 @@ type Records interface {
 	Revision() int64
 }
 
-// Orders returns the operator's instructions from etcd's view.
+// Targets returns the nodes that an operator has chosen for accounts.
 type Orders interface {
 	Target(c ownership.Cliente) (node string, ok bool)
 }
 
-// Placement chooses the node that should try first for an account: the one that an operator chose for it, else the ring's. The ring
-// consists of the takers: nodes that are alive in gossip, have a key in etcd, and are ready (rule 8). A full node isn't a taker,
-// but the accounts that belong there stay.
+// Placement chooses the node that should try first for an account: the one that an operator chose for it, else the
+// ring's. The ring members are the nodes that are alive in gossip, have a key in etcd, and are ready (rule 8). A full
+// node isn't a ring member, but the accounts that belong there stay.
 type Placement struct {
 	Config
 	peers   map[string]string         // peer addresses at the last rebuild, by node name; used only by Run
 	members []string                  // names and gossip addresses at the last rebuild; used only by Run
-	ring    atomic.Pointer[ring.Ring] // the takers
-	homes   atomic.Pointer[ring.Ring] // takers and full nodes; the same ring if none is full
+	ring    atomic.Pointer[ring.Ring] // the ring members
+	homes   atomic.Pointer[ring.Ring] // ring members and full nodes; the same ring if none is full
 	vacant  atomic.Pointer[time.Time] // when homes became empty; nil: it isn't
 }
 
@@ -53,7 +53,7 @@ type Config struct {
 	Gossip  Membership
 	Records Records
 	Orders  Orders
-	Changed *notify.Change    // raised when the takers have changed
+	Changed *notify.Change    // raised when the ring members have changed
 	Forsake func(peer string) // drops connections and requests to a departed node, by peer address
 }
 
@@ -85,7 +85,7 @@ func (p *Placement) rebuild() {
 	for _, m := range p.Gossip.Alive() {
 		alive[m.Name] = true
 	}
-	var takers, full, members []string
+	var ready, full, members []string
 	for _, m := range p.Records.Members() {
 		if before := p.peers[m.Name]; before != "" && before != m.Address {
 			p.Forsake(before)
@@ -95,14 +95,14 @@ func (p *Placement) rebuild() {
 		switch {
 		case !alive[m.Name]:
 		case m.State == liveness.StateReady:
-			takers = append(takers, m.Name)
+			ready = append(ready, m.Name)
 		case m.State == liveness.StateFull:
 			full = append(full, m.Name)
 		}
 	}
 	for name, peer := range p.peers {
 		// A live node without a key may be running on the store's word, and still serves.
-		if _, stands := p.Records.Member(name); !stands && !alive[name] {
+		if _, exists := p.Records.Member(name); !exists && !alive[name] {
 			delete(p.peers, name)
 			p.Forsake(peer)
 		}
@@ -111,8 +111,8 @@ func (p *Placement) rebuild() {
 		p.members = members
 		p.Gossip.Nudge()
 	}
-	p.Place(takers, full)
-	if now := time.Now(); len(takers)+len(full) > 0 {
+	p.Place(ready, full)
+	if now := time.Now(); len(ready)+len(full) > 0 {
 		p.vacant.Store(nil)
 	} else {
 		p.vacant.CompareAndSwap(nil, &now)
@@ -120,7 +120,7 @@ func (p *Placement) rebuild() {
 }
 
 // Place sets the members of both rings. A ring whose members stay the same isn't replaced.
-func (p *Placement) Place(takers, full []string) {
+func (p *Placement) Place(ready, full []string) {
 	put := func(at *atomic.Pointer[ring.Ring], names []string) *ring.Ring {
 		slices.Sort(names)
 		now := at.Load()
@@ -130,15 +130,15 @@ func (p *Placement) Place(takers, full []string) {
 		}
 		return now
 	}
-	if r := put(&p.ring, takers); len(full) == 0 {
+	if r := put(&p.ring, ready); len(full) == 0 {
 		p.homes.Store(r)
 	} else {
-		put(&p.homes, slices.Concat(takers, full))
+		put(&p.homes, slices.Concat(ready, full))
 	}
 }
 
-// Of returns the node that should try first for an account without an owner. If all nodes are full it returns one of them, which
-// will refuse with an explanation. ok is false if there are no nodes.
+// Of returns the node that should try first for an account without an owner. If all nodes are full it returns one of
+// them, which will reject the request with an explanation. ok is false if there are no nodes.
 func (p *Placement) Of(c ownership.Cliente) (node string, ok bool) {
 	if node, ok := p.Ordered(c); ok {
 		return node, true
@@ -158,8 +158,9 @@ func (p *Placement) Home(c ownership.Cliente) (node string, ok bool) {
 	return homes.Owner(uint64(c))
 }
 
-// Better returns a node that should take over an account that runs at here. ok is false if it should stay. A full node keeps its
-// accounts and gets no new ones. Nothing moves to a node that doesn't reach the store or WhatsApp.
+// MoveTarget returns the node that should take over an account that runs on the node named here. ok is false if it
+// should stay. A full node keeps its accounts and gets no new ones. Nothing moves to a node that doesn't reach the
+// store or WhatsApp.
 func (p *Placement) Better(c ownership.Cliente, here string) (node string, ok bool) {
 	node, ok = p.Of(c)
 	if !ok || node == here || !slices.Contains(p.Takers(), node) {
@@ -174,16 +175,17 @@ func (p *Placement) Better(c ownership.Cliente, here string) (node string, ok bo
 	return node, true
 }
 
-// Ordered returns the node that an operator chose for the account. ok is false if there is none or it isn't a taker.
+// Pinned returns the node that an operator chose for the account. ok is false if there is none or it isn't a ring
+// member.
 func (p *Placement) Ordered(c ownership.Cliente) (node string, ok bool) {
 	node, ok = p.Orders.Target(c)
 	return node, ok && slices.Contains(p.Takers(), node)
 }
 
-// Takers returns the names of the nodes on the ring, sorted.
+// RingMembers returns the names of the nodes on the ring, sorted.
 func (p *Placement) Takers() []string { return p.ring.Load().Members() }
 
-// Vacant returns for how long there has been neither a taker nor a full node, or 0 if there is one.
+// Vacant returns for how long there has been neither a ring member nor a full node, or 0 if there is one.
 func (p *Placement) Vacant() time.Duration {
 	if since := p.vacant.Load(); since != nil {
 		return time.Since(*since)
@@ -191,5 +193,5 @@ func (p *Placement) Vacant() time.Duration {
 	return 0
 }
 
-// Ring returns the current ring. It is replaced whenever the takers change.
+// Ring returns the current ring. It is replaced whenever its members change.
 func (p *Placement) Ring() *ring.Ring { return p.ring.Load() }

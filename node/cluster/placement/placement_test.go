@@ -30,8 +30,8 @@ func (h onlyAlive) Alive() (alive []gossip.Member) {
 	return alive
 }
 
-// A taker is alive in gossip, has a key, and is ready. Any two of these are not enough.
-func TestRule8Takers(t *testing.T) {
+// A ring member is alive in gossip, has a key, and is ready. Any two of these are not enough.
+func TestRule8RingMembers(t *testing.T) {
 	f := &fakeMembers{states: map[string]string{
 		"ready": liveness.StateReady, "silent": liveness.StateReady,
 		"full": liveness.StateFull, "resting": liveness.StateResting, "draining": liveness.StateDraining, "drained": liveness.StateDrained,
@@ -40,37 +40,37 @@ func TestRule8Takers(t *testing.T) {
 		Gossip:  onlyAlive{f, []string{"ready", "without a key", "full", "resting", "draining", "drained"}},
 		Records: f, Orders: f, Changed: &notify.Change{}, Forsake: func(string) {},
 	})
-	if takers := p.Takers(); !slices.Equal(takers, []string{"ready"}) {
-		t.Errorf("takers: %q", takers)
+	if members := p.Takers(); !slices.Equal(members, []string{"ready"}) {
+		t.Errorf("ring members = %q, want only the ready node", members)
 	}
 }
 
-// A request for another account at a full node fails at once, and the node publishes that it is full.
-func TestFaultF9AFullNodeSaysSo(t *testing.T) {
+// A request for another account at a full node fails immediately, and the node publishes that it is full.
+func TestFullNodeRejectsAndPublishesItsState(t *testing.T) {
 	livenesstest.WithRoom(t, 2, 0, func(t *testing.T, l *livenesstest.Node) {
 		d := directoryOf(l, map[string]string{"n1": liveness.StateReady})
-		able := l.Keeper.Able()
+		changed := l.Keeper.Able()
 		l.Own(t, 1)
 		l.Own(t, 2)
-		begun := time.Now()
+		start := time.Now()
 		_, _, err := d.Session(t.Context(), 3)
-		var hindrance *account.UnavailableError
-		if !errors.As(err, &hindrance) || hindrance.Code != codes.NodeFull || hindrance.RetryAfter <= 0 || time.Since(begun) > 0 {
-			t.Errorf("%v after %v", err, time.Since(begun))
+		var unavailable *account.UnavailableError
+		if !errors.As(err, &unavailable) || unavailable.Code != codes.NodeFull || unavailable.RetryAfter <= 0 || time.Since(start) > 0 {
+			t.Errorf("%v after %v", err, time.Since(start))
 		}
 		select {
-		case <-able: // this makes the reconciler publish it
+		case <-changed: // this makes the reconciler publish it
 		default:
-			t.Error("nobody is told that the node is full")
+			t.Error("no signal that the node is full")
 		}
 		l.Publish(t.Context())
 		if m, _, _ := l.Etcd.Member(t.Context(), "n1"); m.State != liveness.StateFull {
-			t.Errorf("the others read %q", m.State)
+			t.Errorf("published state = %q, want full", m.State)
 		}
 		<-l.Keeper.Release(1, ownership.ErrReleased)
 		l.Publish(t.Context())
 		if m, _, _ := l.Etcd.Member(t.Context(), "n1"); m.State != liveness.StateReady {
-			t.Errorf("with room again, the others read %q", m.State)
+			t.Errorf("with room again: published state = %q, want ready", m.State)
 		}
 		if _, _, err := d.Session(context.Background(), 3); err != nil {
 			t.Errorf("with room again: %v", err)
@@ -79,7 +79,7 @@ func TestFaultF9AFullNodeSaysSo(t *testing.T) {
 }
 
 // New accounts aren't placed at a full node. The accounts that it has stay, and none are handed over to it.
-func TestFaultF9PlacedWhereThereIsRoom(t *testing.T) {
+func TestFullNodeGetsNoNewAccounts(t *testing.T) {
 	f := &fakeMembers{states: map[string]string{"n1": liveness.StateReady, "n2": liveness.StateReady}}
 	p := f.placement(&notify.Change{})
 	var here []ownership.Cliente // accounts that belong to n1
@@ -106,7 +106,7 @@ func TestFaultF9PlacedWhereThereIsRoom(t *testing.T) {
 	f.states["n2"] = liveness.StateFull
 	p.rebuild()
 	if at, _ := p.Of(here[0]); at != "n1" || p.Vacant() != 0 {
-		t.Errorf("where all are full, %q is asked, who says so", at)
+		t.Errorf("all nodes full: placed at %q, want its home n1", at)
 	}
 	if to, ok := p.Better(here[0], "n2"); ok {
 		t.Errorf("handed over to %s, which is full", to)
@@ -114,12 +114,12 @@ func TestFaultF9PlacedWhereThereIsRoom(t *testing.T) {
 	f.states["n1"] = liveness.StateReady
 	p.rebuild()
 	if to, _ := p.Better(here[0], "n2"); to != "n1" {
-		t.Errorf("with room at home, it goes to %q", to)
+		t.Errorf("with room at its home: moves to %q, want n1", to)
 	}
 }
 
 // In an outage for most nodes, those that lack something stay on the ring, but no running account is handed over to them.
-func TestRule8NothingMovesToWhereItLacks(t *testing.T) {
+func TestRule8NothingMovesToDisconnectedNode(t *testing.T) {
 	f := &fakeMembers{states: bothReady()}
 	p := f.placement(&notify.Change{})
 	moves := func() (n int) {

@@ -20,15 +20,16 @@ type Fences interface {
 	Erase(ctx context.Context, c ownership.Cliente, t ownership.Token) error
 }
 
-// HoldBack adds the hold-back of rule 3c to the store's fences: after the raise, and before anything is read under the new fence,
-// no former owner may still run. An owner that etcd vouched for has stopped before its lease ended. Two kinds may run without a
-// lease:
-//   - An owner that runs on the store's word notices the raise at its next poll. The new owner raises the fence before it looks
-//     for notes, and the former owner writes its note before it checks the fence. So either we find its note, or it finds our
-//     raise.
-//   - An owner whose lease was ended by an accusation (rule 9) learns that at its next renewal.
+// Delay adds the takeover delay of rule 3c to the store's fences: after the raise, and before anything is read under
+// the new fence, no former owner may still run. An owner that etcd vouched for has stopped before its lease ended. Two
+// kinds of owner may run without a lease:
+//   - An owner that runs on heartbeats notices the raise at its next poll. The new owner raises the fence before it
+//     looks for a heartbeat, and the former owner writes its heartbeat before it checks the fence, so at least one of
+//     them sees the other.
+//   - An owner whose lease was revoked by a peer (rule 9) learns that at its next renewal, or stops at its own
+//     deadline.
 //
-// A former owner that was seen to end, or that has reported its stop, causes no wait.
+// A former owner that was seen to exit, or that has reported its stop, causes no wait.
 type HoldBack struct {
 	Fences
 	Accused func(ctx context.Context, incarnation string) (bool, error)
@@ -49,8 +50,8 @@ func (h HoldBack) Raise(ctx context.Context, c ownership.Cliente, t ownership.To
 		return err
 	}
 	raised := time.Now()
-	notBefore := raised // an accused former owner may run until this time
-	if h.wasAccused(ctx, former.Process) {
+	notBefore := raised // a former owner whose lease was revoked may run until this time
+	if h.wasRevoked(ctx, former.Process) {
 		notBefore = raised.Add(h.Timing.AccusedHoldBack())
 	}
 	timer := time.NewTimer(0)
@@ -61,7 +62,7 @@ func (h HoldBack) Raise(ctx context.Context, c ownership.Cliente, t ownership.To
 		early := time.Now().Before(notBefore)
 		certain := slices.Contains(h.ended(), former.Process.Incarnation) || !early && time.Since(raised) >= h.Timing.HoldBack
 		if !certain && early {
-			// The store knows of ends, but not of accusations.
+			// The store knows about stops, but not about revocations.
 			certain, err = h.HasStopped(ctx, c)
 		}
 		if err == nil && (certain || !early) {
@@ -89,10 +90,10 @@ func (h HoldBack) ended() []string {
 	return slices.Concat([]string{"", h.Process.Incarnation}, h.Past(), h.Ends.Ended())
 }
 
-// wasAccused reports whether the process's lease was ended by an accusation. If etcd doesn't answer, it assumes so.
-func (h HoldBack) wasAccused(ctx context.Context, p ownership.Process) bool {
+// wasRevoked reports whether a peer revoked the process's lease. If etcd doesn't respond, it assumes so.
+func (h HoldBack) wasRevoked(ctx context.Context, p ownership.Process) bool {
 	ctx, cancel := context.WithTimeout(ctx, h.Timing.RenewTimeout)
 	defer cancel()
-	accused, err := h.Accused(ctx, p.Incarnation)
-	return accused || err != nil
+	revoked, err := h.Accused(ctx, p.Incarnation)
+	return revoked || err != nil
 }

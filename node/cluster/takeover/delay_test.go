@@ -14,7 +14,7 @@ import (
 	"session-manager/node/store"
 )
 
-// fakeEnds plays the failure detector.
+// fakeEnds simulates the failure detector.
 type fakeEnds struct {
 	ended   atomic.Bool
 	changed *notify.Change
@@ -28,15 +28,15 @@ func (f *fakeEnds) Ended() []string {
 }
 func (f *fakeEnds) Changed() <-chan struct{} { return f.changed.Wait() }
 
-// succession is n2 about to take over account 5 from n1, whose session may still be running.
-type succession struct {
+// takeoverTest is n2 about to take over account 5 from n1, whose session may still be running.
+type takeoverTest struct {
 	HoldBack
 	n1     *store.Store
 	ends   *fakeEnds
 	former ownership.Token
 }
 
-func newSuccession(t *testing.T, accused bool) *succession {
+func newTakeoverTest(t *testing.T, revoked bool) *takeoverTest {
 	url := "sqlite:" + filepath.Join(t.TempDir(), "store.db")
 	open := func(name string) *store.Store {
 		s, err := store.Open(context.Background(), store.Config{URL: url, Log: slog.New(slog.DiscardHandler),
@@ -52,10 +52,10 @@ func newSuccession(t *testing.T, accused bool) *succession {
 		10*time.Millisecond, 400*time.Millisecond, 100*time.Millisecond, 600*time.Millisecond
 	timing.Renew, timing.RenewTimeout, timing.TTL, timing.Margin =
 		150*time.Millisecond, 50*time.Millisecond, 900*time.Millisecond, 100*time.Millisecond
-	s := &succession{n1: open("n1"), ends: &fakeEnds{changed: &notify.Change{}}, former: ownership.Token{Generation: 1, Revision: 10}}
+	s := &takeoverTest{n1: open("n1"), ends: &fakeEnds{changed: &notify.Change{}}, former: ownership.Token{Generation: 1, Revision: 10}}
 	s.HoldBack = HoldBack{
 		Fences: open("n2"), Ends: s.ends, Timing: timing, Process: ownership.Process{Node: "n2", Incarnation: "of-n2"},
-		Accused: func(context.Context, string) (bool, error) { return accused, nil },
+		Accused: func(context.Context, string) (bool, error) { return revoked, nil },
 		Past:    func() []string { return nil },
 	}
 	if _, _, err := s.n1.Raise(context.Background(), 5, s.former, nil); err != nil {
@@ -67,40 +67,40 @@ func newSuccession(t *testing.T, accused bool) *succession {
 	return s
 }
 
-// took returns the time from begun until n2's hold-back is over.
-func (s *succession) took(t *testing.T, begun time.Time) time.Duration {
+// timeRaise raises n2's fence and returns the time from start until the takeover delay is over.
+func (s *takeoverTest) timeRaise(t *testing.T, start time.Time) time.Duration {
 	t.Helper()
 	if err := s.Raise(context.Background(), 5, ownership.Token{Generation: 1, Revision: 20}); err != nil {
 		t.Fatal(err)
 	}
-	return time.Since(begun)
+	return time.Since(start)
 }
 
-func TestRule3cHoldBackForNobody(t *testing.T) {
-	s := newSuccession(t, false)
+func TestRule3cNoDelayWithoutHeartbeat(t *testing.T) {
+	s := newTakeoverTest(t, false)
 	s.Timing.Vouch, s.Timing.HoldBack = time.Minute, time.Minute // too long to wait out
-	if took := s.took(t, time.Now()); took > s.Timing.Vouch/2 {
-		t.Errorf("held back for %v", took)
+	if elapsed := s.timeRaise(t, time.Now()); elapsed > s.Timing.Vouch/2 {
+		t.Errorf("waited %v, want no delay", elapsed)
 	}
 }
 
-// Without the hold-back, the simulation in package node finds two owners running at once.
-func TestRule3cHoldBackForARider(t *testing.T) {
-	s := newSuccession(t, false)
+// Without this delay, the simulation in package cluster finds two owners running concurrently.
+func TestRule3cDelayUntilHeartbeatIsStale(t *testing.T) {
+	s := newTakeoverTest(t, false)
 	s.Timing.HoldBack = time.Minute // too long to wait out
-	begun := time.Now()
+	start := time.Now()
 	if _, err := s.n1.Poll(context.Background()); err != nil {
 		t.Fatal(err)
 	}
-	least := s.Timing.Vouch + s.Timing.Stop - time.Millisecond // SQLite's clock has a resolution of one millisecond
-	if took := s.took(t, begun); took < least || took > s.Timing.HoldBack/2 {
-		t.Errorf("held back for %v after a note that was not renewed", took)
+	minimum := s.Timing.Vouch + s.Timing.Stop - time.Millisecond // SQLite's clock has a resolution of one millisecond
+	if elapsed := s.timeRaise(t, start); elapsed < minimum || elapsed > s.Timing.HoldBack/2 {
+		t.Errorf("waited %v after a heartbeat that was not renewed", elapsed)
 	}
 }
 
-func TestRule3cHoldBackIsBounded(t *testing.T) {
-	s := newSuccession(t, false)
-	s.Timing.Vouch = time.Minute // otherwise the hold-back may end early on a slow database
+func TestRule3cDelayIsBounded(t *testing.T) {
+	s := newTakeoverTest(t, false)
+	s.Timing.Vouch = time.Minute // otherwise the delay may end early on a slow database
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan struct{})
 	if _, err := s.n1.Poll(ctx); err != nil {
@@ -112,30 +112,30 @@ func TestRule3cHoldBackIsBounded(t *testing.T) {
 			_, _ = s.n1.Poll(ctx) // as it does for its other accounts
 		}
 	}()
-	took := s.took(t, time.Now())
+	elapsed := s.timeRaise(t, time.Now())
 	cancel()
 	<-done
-	if took < s.Timing.HoldBack {
-		t.Errorf("held back for %v", took)
+	if elapsed < s.Timing.HoldBack {
+		t.Errorf("waited %v, want the full takeover delay", elapsed)
 	}
 }
 
-func TestRule3cHoldBackEndsWithTheSession(t *testing.T) {
-	for name, stop := range map[string]func(s *succession) error{
-		"this session": func(s *succession) error { return s.n1.Stopped(context.Background(), 5, s.former) },
-		"all of its":   func(s *succession) error { return s.n1.AllStopped(context.Background(), s.former) },
-		"seen to end":  func(s *succession) error { s.ends.ended.Store(true); s.ends.changed.Raise(); return nil },
+func TestRule3cDelayEndsWhenSessionStops(t *testing.T) {
+	for name, stop := range map[string]func(s *takeoverTest) error{
+		"this session": func(s *takeoverTest) error { return s.n1.Stopped(context.Background(), 5, s.former) },
+		"all sessions": func(s *takeoverTest) error { return s.n1.AllStopped(context.Background(), s.former) },
+		"seen to exit": func(s *takeoverTest) error { s.ends.ended.Store(true); s.ends.changed.Raise(); return nil },
 	} {
-		for _, accused := range []bool{false, true} {
-			s := newSuccession(t, accused)
+		for _, revoked := range []bool{false, true} {
+			s := newTakeoverTest(t, revoked)
 			s.Timing.Vouch, s.Timing.HoldBack, s.Timing.TTL = time.Minute, time.Minute, time.Minute // too long to wait out
 			if _, err := s.n1.Poll(context.Background()); err != nil {
 				t.Fatal(err)
 			}
-			stopped, begun := make(chan error, 1), time.Now()
+			stopped, start := make(chan error, 1), time.Now()
 			time.AfterFunc(50*time.Millisecond, func() { stopped <- stop(s) })
-			if took := s.took(t, begun); took < 50*time.Millisecond || took > s.Timing.Vouch/2 {
-				t.Errorf("%s, accused %v: held back for %v", name, accused, took)
+			if elapsed := s.timeRaise(t, start); elapsed < 50*time.Millisecond || elapsed > s.Timing.Vouch/2 {
+				t.Errorf("%s, revoked %v: waited %v", name, revoked, elapsed)
 			}
 			if err := <-stopped; err != nil {
 				t.Error(err)
@@ -144,20 +144,20 @@ func TestRule3cHoldBackEndsWithTheSession(t *testing.T) {
 	}
 }
 
-func TestRule3cHoldBackForAnAccused(t *testing.T) {
-	s := newSuccession(t, true)
-	if took := s.took(t, time.Now()); took < s.Timing.AccusedHoldBack() {
-		t.Errorf("held back for %v, want %v", took, s.Timing.AccusedHoldBack())
+func TestRule3cDelayAfterRevocation(t *testing.T) {
+	s := newTakeoverTest(t, true)
+	if elapsed := s.timeRaise(t, time.Now()); elapsed < s.Timing.AccusedHoldBack() {
+		t.Errorf("waited %v, want at least %v", elapsed, s.Timing.AccusedHoldBack())
 	}
-	s = newSuccession(t, true)
+	s = newTakeoverTest(t, true)
 	s.Accused = func(context.Context, string) (bool, error) { return false, errUnavailable }
-	if took := s.took(t, time.Now()); took < s.Timing.AccusedHoldBack() {
-		t.Errorf("etcd does not say: held back for %v, want %v", took, s.Timing.AccusedHoldBack())
+	if elapsed := s.timeRaise(t, time.Now()); elapsed < s.Timing.AccusedHoldBack() {
+		t.Errorf("etcd unavailable: waited %v, want at least %v", elapsed, s.Timing.AccusedHoldBack())
 	}
 }
 
-func TestHoldBackEnds(t *testing.T) {
-	s := newSuccession(t, false)
+func TestDelayFailsIfFenceIsRaisedAgain(t *testing.T) {
+	s := newTakeoverTest(t, false)
 	s.Timing.HoldBack, s.Timing.Vouch = time.Minute, time.Minute
 	if _, err := s.n1.Poll(context.Background()); err != nil {
 		t.Fatal(err)

@@ -22,12 +22,12 @@ type nodes interface {
 	Changed() <-chan struct{}
 }
 
-// Detector detects the end of other processes, without waiting for gossip or for their leases (rule 9). It holds a keep-alive
-// connection to each other node. If the connection breaks and two dials in a row, Redial apart, are refused, the process has ended:
-// nothing listens on its port any more. The detector remembers that and accuses the process in etcd, which ends its lease.
+// Detector detects that another process has exited, without waiting for gossip or for its lease to expire (rule 9). It
+// holds a keep-alive connection to each other node. If the connection breaks and two dials in a row, Redial apart, are
+// refused, nothing listens on the port any more. The detector records the exit and revokes the process's lease.
 //
-// A wrong accusation can't lead to two running owners. A node that hasn't seen the end itself holds back until the accused process,
-// if it is alive, must have noticed and stopped (see HoldBack.Raise).
+// A wrong revocation can't lead to two running owners. A node that hasn't seen the exit itself waits until the process,
+// if it is alive, must have stopped (see Delay.Raise).
 type Detector struct {
 	Node string
 	// Dial opens a keep-alive connection to the member. It fails if a different process answers at the address.
@@ -40,7 +40,7 @@ type Detector struct {
 	changed notify.Change
 
 	mu    sync.Mutex // guards seen
-	seen  []string   // the last maxEnds incarnations that were seen to end
+	seen  []string   // the last maxEnds incarnations that were seen to exit
 	watch sync.WaitGroup
 }
 
@@ -58,12 +58,12 @@ func (d *Detector) Run(ctx context.Context) {
 			}
 			ctx, cancel := context.WithCancel(ctx)
 			watched[m.Incarnation] = cancel
-			d.watch.Go(func() { d.follow(ctx, m) })
+			d.watch.Go(func() { d.monitor(ctx, m) })
 		}
 		for incarnation, stop := range watched {
 			if !present[incarnation] {
-				// The key vanished before the connection broke. Keep watching for a while, to learn whether the process has ended
-				// or was only accused.
+				// The key disappeared before the connection broke. Keep watching for a while, to learn whether the
+				// process has exited or only lost its lease.
 				time.AfterFunc(d.Timing.TTL, stop)
 				delete(watched, incarnation)
 			}
@@ -79,28 +79,29 @@ func (d *Detector) Run(ctx context.Context) {
 	}
 }
 
-// maxEnds limits the remembered ends. Older ones no longer matter, because the accounts of an ended process soon have other owners.
+// maxEnds limits the remembered exits. Older ones no longer matter, because the accounts of an exited process soon have
+// other owners.
 const maxEnds = 64
 
-// Changed returns a channel that is closed when another end is detected. Call it before Ended.
+// Changed returns a channel that is closed when another exit is detected. Call it before Ended.
 func (d *Detector) Changed() <-chan struct{} { return d.changed.Wait() }
 
-// SawEnd reports whether this node has seen the process end.
+// SawEnd reports whether this node has seen the process exit.
 func (d *Detector) SawEnd(incarnation string) bool {
 	return slices.Contains(d.Ended(), incarnation)
 }
 
-// Ended returns the incarnations that this node has seen end.
+// Ended returns the incarnations that this node has seen exit.
 func (d *Detector) Ended() []string {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return slices.Clone(d.seen)
 }
 
-// follow holds a connection to one process until ctx ends or the process has ended. The evidence for an end is a connection that
-// broke, followed by two refused dials in a row. A dial that times out proves nothing, because the network may be at fault. Neither
-// does one that is accepted and dropped, as may happen for a moment while a process dies.
-func (d *Detector) follow(ctx context.Context, m etcd.Member) {
+// monitor holds a connection to one process until ctx ends or the process has exited. The evidence for an exit is a
+// broken connection followed by two refused dials in a row. A dial that times out proves nothing, because the network
+// may be at fault. Neither does one that is accepted and dropped, as may happen for a moment while a process dies.
+func (d *Detector) monitor(ctx context.Context, m etcd.Member) {
 	connected, refused := false, 0
 	for ctx.Err() == nil {
 		conn, err := d.connect(ctx, m)
@@ -128,8 +129,8 @@ func (d *Detector) follow(ctx context.Context, m etcd.Member) {
 	}
 }
 
-func (d *Detector) pause(ctx context.Context, least time.Duration) {
-	timer := time.NewTimer(least)
+func (d *Detector) pause(ctx context.Context, delay time.Duration) {
+	timer := time.NewTimer(delay)
 	defer timer.Stop()
 	select {
 	case <-ctx.Done():
@@ -144,20 +145,20 @@ func (d *Detector) connect(ctx context.Context, m etcd.Member) (net.Conn, error)
 	return d.Dial(ctx, m)
 }
 
-// report records the end of the process and accuses it in etcd.
+// report records the exit of the process and revokes its lease.
 func (d *Detector) report(ctx context.Context, m etcd.Member) {
 	d.mu.Lock()
 	d.seen = append(d.seen, m.Incarnation)
 	d.seen = d.seen[max(0, len(d.seen)-maxEnds):]
 	d.mu.Unlock()
 	d.changed.Raise()
-	d.Log.Warn("a node's process has ended: its connection was reset and its port refuses", "node", m.Name, "address", m.Address)
-	if now, ok := d.Records.Member(m.Name); ok && now.Incarnation == m.Incarnation {
-		m = now // it may have a new lease by now
+	d.Log.Warn("peer process exited: connection reset and port refuses", "node", m.Name, "address", m.Address)
+	if current, ok := d.Records.Member(m.Name); ok && current.Incarnation == m.Incarnation {
+		m = current // it may have a new lease by now
 	}
 	ctx, cancel := context.WithTimeout(ctx, d.Timing.TTL)
 	defer cancel()
 	if err := d.Accuse(ctx, m, d.Node); err != nil && ctx.Err() == nil {
-		d.Log.Warn("its lease was not ended, it ends by itself", "node", m.Name, "err", err)
+		d.Log.Warn("revoking peer's lease failed; waiting for it to expire", "node", m.Name, "err", err)
 	}
 }

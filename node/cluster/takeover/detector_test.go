@@ -45,12 +45,12 @@ func (f *fakeRecords) Member(name string) (etcd.Member, bool) {
 
 func (f *fakeRecords) Changed() <-chan struct{} { return f.changed.Wait() }
 
-// fakePeer plays the peer port of another node.
+// fakePeer simulates the peer port of another node.
 type fakePeer struct {
-	listener net.Listener
-	mu       sync.Mutex // guards conns
-	conns    []net.Conn
-	stood    chan struct{} // receives a value for each connection established
+	listener  net.Listener
+	mu        sync.Mutex // guards conns
+	conns     []net.Conn
+	connected chan struct{} // receives a value for each connection established
 }
 
 func newFakePeer(t *testing.T, address, incarnation string) *fakePeer {
@@ -68,7 +68,7 @@ func newSecurePeer(t *testing.T, address, incarnation string, secure *tls.Config
 	if secure != nil {
 		l = tls.NewListener(l, secure)
 	}
-	p := &fakePeer{listener: l, stood: make(chan struct{}, 100)}
+	p := &fakePeer{listener: l, connected: make(chan struct{}, 100)}
 	t.Cleanup(p.end)
 	go func() {
 		for {
@@ -81,7 +81,7 @@ func newSecurePeer(t *testing.T, address, incarnation string, secure *tls.Config
 			p.mu.Unlock()
 			if _, err := http.ReadRequest(bufio.NewReader(c)); err == nil {
 				_, _ = fmt.Fprintf(c, "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n%s: %s\r\n\r\n", peer.HeaderIncarnation, incarnation)
-				p.stood <- struct{}{}
+				p.connected <- struct{}{}
 			}
 		}
 	}()
@@ -117,7 +117,7 @@ func startDetector(t *testing.T, address string) (*Detector, chan etcd.Member) {
 
 // startDetectorTLS is startDetector with TLS, unless secure is nil.
 func startDetectorTLS(t *testing.T, address string, secure *tls.Config) (*Detector, chan etcd.Member) {
-	accused := make(chan etcd.Member, 10)
+	revoked := make(chan etcd.Member, 10)
 	timing := ownership.DefaultTiming()
 	timing.Redial, timing.Renew = 20*time.Millisecond, 50*time.Millisecond
 	w := &Detector{
@@ -127,19 +127,19 @@ func startDetectorTLS(t *testing.T, address string, secure *tls.Config) (*Detect
 		},
 		Records: &fakeRecords{changed: &notify.Change{}, members: []etcd.Member{
 			{Name: "n1", Incarnation: "me", Address: "127.0.0.1:1"}, {Name: "n2", Incarnation: "i2", Address: address, Lease: 7}}},
-		Accuse: func(_ context.Context, m etcd.Member, _ string) error { accused <- m; return nil },
+		Accuse: func(_ context.Context, m etcd.Member, _ string) error { revoked <- m; return nil },
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan struct{})
 	go func() { w.Run(ctx); close(done) }()
 	t.Cleanup(func() { cancel(); <-done })
-	return w, accused
+	return w, revoked
 }
 
-func TestRule9EvidenceOfAnEnd(t *testing.T) {
+func TestRule9ExitIsDetected(t *testing.T) {
 	peer := newFakePeer(t, "127.0.0.1:0", "i2")
-	w, accused := startDetector(t, peer.listener.Addr().String())
-	<-peer.stood
+	w, revoked := startDetector(t, peer.listener.Addr().String())
+	<-peer.connected
 	changed := w.Changed()
 	records := w.Records.(*fakeRecords)
 	records.mu.Lock()
@@ -148,58 +148,58 @@ func TestRule9EvidenceOfAnEnd(t *testing.T) {
 	records.mu.Unlock()
 	peer.end()
 	select {
-	case m := <-accused:
+	case m := <-revoked:
 		if m.Lease != 8 || !w.SawEnd("i2") {
-			t.Errorf("accused %+v, saw its end: %v", m, w.SawEnd("i2"))
+			t.Errorf("revoked %+v, saw its exit: %v", m, w.SawEnd("i2"))
 		}
 	case <-time.After(5 * time.Second):
-		t.Fatal("not seen")
+		t.Fatal("the lease was not revoked")
 	}
 	<-changed
 }
 
-// TLS doesn't change the evidence, since the kernel resets and refuses connections. A port without TLS, or with a certificate of
-// another authority, doesn't prove an end.
-func TestEndIsSeenByTLS(t *testing.T) {
+// TLS doesn't change the evidence, since the kernel resets and refuses connections. A port without TLS, or with a
+// certificate of another authority, doesn't prove an exit.
+func TestExitIsDetectedOverTLS(t *testing.T) {
 	a := ca.New(t)
 	ours := newCertificate(t, a, a)
 	peer := newSecurePeer(t, "127.0.0.1:0", "i2", ours.Server())
-	w, accused := startDetectorTLS(t, peer.listener.Addr().String(), ours.Client())
-	<-peer.stood
+	w, revoked := startDetectorTLS(t, peer.listener.Addr().String(), ours.Client())
+	<-peer.connected
 	peer.end()
 	select {
-	case <-accused:
+	case <-revoked:
 	case <-time.After(5 * time.Second):
-		t.Fatal("not seen")
+		t.Fatal("the lease was not revoked")
 	}
 	if !w.SawEnd("i2") {
-		t.Error("accused, but it has not seen the end")
+		t.Error("the lease was revoked, but the exit was not recorded")
 	}
 	b := ca.New(t)
 	for name, secure := range map[string]*tls.Config{"plain": nil, "of another authority": newCertificate(t, b, b).Server()} {
 		t.Run(name, func(t *testing.T) {
 			peer := newSecurePeer(t, "127.0.0.1:0", "i2", ours.Server())
 			address := peer.listener.Addr().String()
-			w, accused := startDetectorTLS(t, address, ours.Client())
-			<-peer.stood
+			w, revoked := startDetectorTLS(t, address, ours.Client())
+			<-peer.connected
 			_ = peer.listener.Close()
 			successor := newSecurePeer(t, address, "i3", secure)
 			peer.drop()
 			for successor.accepted() < 3 {
 				time.Sleep(time.Millisecond)
 			}
-			if len(accused) != 0 || w.SawEnd("i2") {
-				t.Error("accused though somebody listens there")
+			if len(revoked) != 0 || w.SawEnd("i2") {
+				t.Error("revoked although the port accepts connections")
 			}
 		})
 	}
 }
 
 // newCertificate returns a certificate issued by one authority, for a node that trusts another.
-func newCertificate(t *testing.T, issuer, believed *ca.Authority) *certificate.Certificate {
+func newCertificate(t *testing.T, issuer, trusted *ca.Authority) *certificate.Certificate {
 	t.Helper()
 	dir := t.TempDir()
-	f := certificate.Files{Cert: filepath.Join(dir, "cert"), Key: filepath.Join(dir, "key"), CA: believed.File}
+	f := certificate.Files{Cert: filepath.Join(dir, "cert"), Key: filepath.Join(dir, "key"), CA: trusted.File}
 	issuer.Issue(f.Cert, f.Key, time.Hour)
 	c, err := certificate.Open(f)
 	if err != nil {
@@ -208,41 +208,41 @@ func newCertificate(t *testing.T, issuer, believed *ca.Authority) *certificate.C
 	return c
 }
 
-// None of these proves an end: a connection that breaks while the port still listens, another process at the address, and an
-// address that never accepted a connection.
-func TestRule9EvidenceIsARefusedDial(t *testing.T) {
+// None of these proves an exit: a connection that breaks while the port still listens, another process at the address,
+// and an address that never accepted a connection.
+func TestRule9OnlyRefusedDialsProveExit(t *testing.T) {
 	t.Run("the connection broke", func(t *testing.T) {
 		peer := newFakePeer(t, "127.0.0.1:0", "i2")
-		w, accused := startDetector(t, peer.listener.Addr().String())
+		w, revoked := startDetector(t, peer.listener.Addr().String())
 		for range 3 {
-			<-peer.stood
+			<-peer.connected
 			peer.drop()
 		}
-		<-peer.stood
-		if len(accused) != 0 || w.SawEnd("i2") {
-			t.Error("accused while it listens")
+		<-peer.connected
+		if len(revoked) != 0 || w.SawEnd("i2") {
+			t.Error("revoked although the port accepts connections")
 		}
 	})
 	t.Run("another process", func(t *testing.T) {
 		peer := newFakePeer(t, "127.0.0.1:0", "i2")
 		address := peer.listener.Addr().String()
-		w, accused := startDetector(t, address)
-		<-peer.stood
+		w, revoked := startDetector(t, address)
+		<-peer.connected
 		_ = peer.listener.Close()
 		successor := newFakePeer(t, address, "i3")
 		peer.drop()
 		for range 3 {
-			<-successor.stood
+			<-successor.connected
 		}
-		if len(accused) != 0 || w.SawEnd("i2") {
-			t.Error("accused though somebody listens there")
+		if len(revoked) != 0 || w.SawEnd("i2") {
+			t.Error("revoked although the port accepts connections")
 		}
 	})
-	t.Run("never stood", func(t *testing.T) {
-		w, accused := startDetector(t, "127.0.0.1:1")
+	t.Run("never connected", func(t *testing.T) {
+		w, revoked := startDetector(t, "127.0.0.1:1")
 		time.Sleep(5 * w.Timing.Renew) // time for some dials, all refused
-		if len(accused) != 0 || w.SawEnd("i2") {
-			t.Error("accused on refused dials alone")
+		if len(revoked) != 0 || w.SawEnd("i2") {
+			t.Error("revoked without an earlier connection")
 		}
 	})
 }

@@ -12,12 +12,12 @@ import (
 	"session-manager/ring/gossip"
 )
 
-// Grace is the period in which no node takes over from one that has lost its lease but is alive (rule 7). Such a node runs on the
-// store's word and will soon have a new lease. Without the grace period, an outage of etcd would move most sessions for no reason,
-// to the nodes that reconnect first.
+// Grace is the period in which no node takes over from one that has lost its lease but is alive (rule 7). Such a node
+// runs on heartbeats and will soon have a new lease. Without the grace period, an outage of etcd would needlessly move
+// most sessions to the nodes that reconnect first.
 //
-// Grace applies to every node that wants to acquire an account, and tells routers which node to ask meanwhile. A planned move isn't
-// delayed, because the owner deletes the key itself.
+// Grace applies to every node that wants to acquire an account, and determines where requests go meanwhile. A planned
+// move isn't delayed, because the owner deletes the key itself.
 type Grace struct {
 	Node    string
 	Timing  ownership.Timing
@@ -30,39 +30,39 @@ type Grace struct {
 	Log      *slog.Logger
 	throttle lograte.Lines
 
-	riders atomic.Pointer[map[string]bool] // incarnations with a fresh note at the last Look
+	heartbeats atomic.Pointer[map[string]bool] // incarnations with a fresh heartbeat at the last Refresh
 }
 
-// Formers is the part of etcd's view that Grace needs.
+// FormerOwners is the part of etcd's view that Grace needs.
 type Formers interface {
 	Former(c ownership.Cliente) (etcd.Former, bool)
 	AnyFormer() bool
 	Member(name string) (etcd.Member, bool)
 }
 
-// Binds reports whether the account's last owner is in its grace period, and returns that node, which can still be asked for the
-// account.
+// Applies reports whether the account's last owner is in its grace period. If so, it returns that node, to which
+// requests are still forwarded.
 func (g *Grace) Binds(c ownership.Cliente) (etcd.Member, bool) {
 	f, ok := g.Records.Former(c)
 	last := f.Member
 	if !ok || last.Name == g.Node || last.Incarnation != f.Owner.Process.Incarnation {
 		return etcd.Member{}, false
 	}
-	if time.Since(f.Gone) >= g.Timing.Grace && !g.rides(last.Incarnation) {
+	if time.Since(f.Gone) >= g.Timing.Grace && !g.hasHeartbeat(last.Incarnation) {
 		return etcd.Member{}, false
 	}
 	if !g.alive(last.Name) || g.Ends.SawEnd(last.Incarnation) {
 		return etcd.Member{}, false
 	}
-	if m, stands := g.Records.Member(last.Name); stands && m.Incarnation != last.Incarnation {
+	if m, exists := g.Records.Member(last.Name); exists && m.Incarnation != last.Incarnation {
 		return etcd.Member{}, false // the node has restarted
 	}
 	return last, true
 }
 
-func (g *Grace) rides(incarnation string) bool {
-	riders := g.riders.Load()
-	return riders != nil && (*riders)[incarnation]
+func (g *Grace) hasHeartbeat(incarnation string) bool {
+	heartbeats := g.heartbeats.Load()
+	return heartbeats != nil && (*heartbeats)[incarnation]
 }
 
 func (g *Grace) alive(name string) bool {
@@ -74,20 +74,20 @@ func (g *Grace) alive(name string) bool {
 	return false
 }
 
-// Look reads from the store which nodes run on its word. It skips that if no account has a former owner in grace, and reports
-// whether any does.
+// Refresh reads from the store which nodes run on heartbeats. It reports whether any account has a former owner, and
+// skips the read if none does.
 func (g *Grace) Look(ctx context.Context) bool {
 	if !g.Records.AnyFormer() {
-		g.riders.Store(nil)
+		g.heartbeats.Store(nil)
 		return false
 	}
 	ctx, cancel := context.WithTimeout(ctx, g.Timing.PollTimeout)
 	defer cancel()
-	riders, err := g.Store.Riders(ctx, g.Timing.Vouch)
+	heartbeats, err := g.Store.Riders(ctx, g.Timing.Vouch)
 	if err != nil {
-		g.throttle.Log(g.Log, slog.LevelWarn, "the store does not say which nodes ride on its word", err)
-		riders = nil // a node that the store doesn't vouch for stops by itself
+		g.throttle.Log(g.Log, slog.LevelWarn, "reading heartbeats from the store failed", err)
+		heartbeats = nil // a node that the store doesn't vouch for stops its own sessions
 	}
-	g.riders.Store(&riders)
+	g.heartbeats.Store(&heartbeats)
 	return true
 }

@@ -1,4 +1,4 @@
-// Package etcdtest runs a whole etcd in a test's process, as releases up to 700ff08 do in the node's.
+// Package etcdtest runs a real etcd server inside a test's process.
 package etcdtest
 
 import (
@@ -18,11 +18,11 @@ type Server struct {
 	close sync.Once
 }
 
-var mapLittle = sync.OnceFunc(func() { backend.InitialMmapSize = 1 << 20 })
+var shrinkMmap = sync.OnceFunc(func() { backend.InitialMmapSize = 1 << 20 })
 
-// Start starts an etcd on a directory, and waits until it serves. change may adjust the configuration first.
+// Start starts an etcd in dir and waits until it serves. The change functions may adjust the configuration first.
 func Start(ctx context.Context, dir string, change ...func(*embed.Config)) (*Server, error) {
-	mapLittle()
+	shrinkMmap()
 	c := embed.NewConfig()
 	c.Name, c.Dir = "embedded", dir
 	c.ZapLoggerBuilder = embed.NewZapLoggerBuilder(zap.NewNop())

@@ -1,11 +1,20 @@
-// Package local replaces the etcd server for a node that runs without --etcd. Revisions, leases and watches behave as in etcd, and the data
-// is stored in etcd's own database format, so an etcd can open it. There is no log, no election and no server, and an idle authority uses
-// almost no CPU.
+// Package local replaces the etcd server for a node that runs without --etcd. Revisions, leases and watches behave as
+// in etcd, but there is no log, no election and no server, so an idle authority uses almost no CPU. It implements only
+// the requests that node/cluster/etcd makes, and only the current revision can be read. Start reading at
+// Authority.write.
 //
-// It implements the requests that node/cluster/etcd makes. Only the current revision can be read: earlier ones are compacted at once.
+// One goroutine writes. It commits all pending changes together (10,000 concurrent changes take about 20 commits) and
+// responds when they are on disk. Until then they are invisible, so no visible revision is ever used twice, even after
+// a power loss.
 //
-// One goroutine writes. It commits all waiting changes together and answers them when they are on disk. Until then they are invisible, so
-// no visible revision is ever used twice, even after a power loss.
+// If the disk fails or a page is damaged, the write returns an error and its outcome is unknown. The next change starts
+// a new file with exactly the state that was visible. Reads and renewals don't need the disk. A file that is damaged at
+// startup is an error that describes the remedy. Leases end as soon as they are due, and get a full TTL after a
+// restart.
+//
+// The data is in member/snap/db, as the database of an etcd without a log that is compacted at its last revision, so a
+// real etcd can open it. Each start rewrites the file, which keeps it small. Open also converts the directory of an
+// embedded etcd, including the entries that are only in its log (upgrade.go).
 package local
 
 import (
@@ -20,32 +29,33 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
-// Config says where the authority keeps its data.
+// Config holds the settings of an Authority.
 type Config struct {
-	Dir string // made if absent; one process at a time
+	Dir string // created if absent; used by one process at a time
 	Log *slog.Logger
 }
 
-// Authority is safe for concurrent use. KV, Grant, KeepAliveOnce, Revoke and NewWatcher behave like those of an etcd client.
+// Authority is an in-process replacement for etcd. Its KV, Grant, KeepAliveOnce, Revoke and NewWatcher behave like
+// those of an etcd client. It is safe for concurrent use.
 type Authority struct {
 	clientv3.KV
-	dir      string
-	log      *slog.Logger
-	lock     *os.File
-	file     *file // used by the writer only; nil after a failure
-	requests chan *request
-	clock    clock
-	life     context.Context // ends with Close
-	end      context.CancelFunc
-	written  chan struct{} // closed when the writer has ended
+	dir        string
+	log        *slog.Logger
+	lock       *os.File
+	file       *file // used by the writer only; nil after a failure
+	requests   chan *request
+	clock      clock
+	ctx        context.Context // canceled by Close
+	cancel     context.CancelFunc
+	writerDone chan struct{} // closed when the writer has ended
 
-	mu      sync.RWMutex // guards what follows
+	mu      sync.RWMutex // guards the fields below
 	state   *state       // as committed to disk
 	history history
 }
 
-// Open loads the data in Dir, also after a crash, and also that of the etcd which releases up to 700ff08 ran there. It returns ErrDirInUse
-// while another process uses Dir. If ctx has ended, the data of such an etcd isn't converted.
+// Open loads the data in Dir, which may have been left by a crash or by an embedded etcd. It returns ErrDirInUse while
+// another process uses Dir. If ctx has ended, an embedded etcd's data isn't converted.
 func Open(ctx context.Context, cfg Config) (*Authority, error) {
 	a, err := open(ctx, cfg)
 	if err != nil {
@@ -59,7 +69,7 @@ func open(ctx context.Context, cfg Config) (*Authority, error) {
 	if err != nil {
 		return nil, err
 	}
-	state, err := takeUp(ctx, cfg)
+	state, err := loadDir(ctx, cfg)
 	if err != nil {
 		_ = lock.Close()
 		return nil, err
@@ -70,20 +80,20 @@ func open(ctx context.Context, cfg Config) (*Authority, error) {
 		return nil, err
 	}
 	a := &Authority{
-		dir: cfg.Dir, log: cfg.Log, lock: lock, file: file, state: state, history: begin(state),
-		requests: make(chan *request), written: make(chan struct{}),
+		dir: cfg.Dir, log: cfg.Log, lock: lock, file: file, state: state, history: newHistory(state),
+		requests: make(chan *request), writerDone: make(chan struct{}),
 	}
 	a.KV = clientv3.NewKVFromKVClient(kv{a}, nil)
-	a.life, a.end = context.WithCancel(context.Background())
-	a.clock.begin(state.leases)
+	a.ctx, a.cancel = context.WithCancel(context.Background())
+	a.clock.start(state.leases)
 	go a.write()
 	return a, nil
 }
 
 // Close ends the watches and makes all later calls fail. A second Close does nothing.
 func (a *Authority) Close() {
-	a.end()
-	<-a.written
+	a.cancel()
+	<-a.writerDone
 	a.file.close()
 	a.file = nil
 	_ = a.lock.Close()
@@ -91,20 +101,20 @@ func (a *Authority) Close() {
 
 // request is a change that waits for the writer.
 type request struct {
-	ctx  context.Context
-	make func(*draft) error // if it fails, it has changed nothing
-	err  error              // returned by make
-	done chan error         // capacity 1
+	ctx   context.Context
+	apply func(*draft) error // changes nothing if it fails
+	err   error              // returned by apply
+	done  chan error         // capacity 1
 }
 
-// change makes a change, and returns when it is on disk. After an error of ctx or of the disk, the outcome is unknown.
+// change submits a change and returns when it is on disk. After an error of ctx or of the disk, the outcome is unknown.
 func (a *Authority) change(ctx context.Context, do func(*draft) error) error {
-	r := &request{ctx: ctx, make: do, done: make(chan error, 1)}
+	r := &request{ctx: ctx, apply: do, done: make(chan error, 1)}
 	select {
 	case a.requests <- r:
 	case <-ctx.Done():
 		return ctx.Err()
-	case <-a.life.Done():
+	case <-a.ctx.Done():
 		return rpctypes.ErrGRPCStopped
 	}
 	select {
@@ -120,16 +130,16 @@ const retryExpiry = time.Second
 
 // write is the writer. It wakes for changes, and when a lease may have ended.
 func (a *Authority) write() {
-	defer close(a.written)
+	defer close(a.writerDone)
 	expiry := time.NewTimer(a.clock.next())
 	defer expiry.Stop()
 	for {
 		var batch []*request
 		select {
 		case r := <-a.requests:
-			batch = a.waiting(r)
+			batch = a.collectBatch(r)
 		case <-expiry.C:
-		case <-a.life.Done():
+		case <-a.ctx.Done():
 			return
 		}
 		next := a.commit(batch)
@@ -137,8 +147,8 @@ func (a *Authority) write() {
 	}
 }
 
-// waiting returns r and all other waiting requests.
-func (a *Authority) waiting(r *request) []*request {
+// collectBatch returns r and all other pending requests.
+func (a *Authority) collectBatch(r *request) []*request {
 	batch := []*request{r}
 	for {
 		select {
@@ -150,7 +160,7 @@ func (a *Authority) waiting(r *request) []*request {
 	}
 }
 
-// commit makes the changes of a batch and ends the leases that are due. It returns how long to wait for the next one.
+// commit applies a batch and ends the leases that are due. It returns the time until the next lease may expire.
 func (a *Authority) commit(batch []*request) (next time.Duration) {
 	d := newDraft(a.state) // only this goroutine changes a.state
 	if ended := a.clock.ended(); len(ended) > 0 {
@@ -158,7 +168,7 @@ func (a *Authority) commit(batch []*request) (next time.Duration) {
 	}
 	for _, r := range batch {
 		if r.err = r.ctx.Err(); r.err == nil { // otherwise its caller has given up
-			r.err = r.make(d)
+			r.err = r.apply(d)
 		}
 	}
 	err := a.save(d)
@@ -177,7 +187,8 @@ func (a *Authority) commit(batch []*request) (next time.Duration) {
 	return a.clock.next()
 }
 
-// save writes a draft to disk. After a failure the content of the file is unknown, so the next change begins with a new file.
+// save writes a draft to disk. After a failure the content of the file is unknown, so the next change starts a new
+// file.
 func (a *Authority) save(d *draft) (err error) {
 	if d.isEmpty() {
 		return nil
@@ -193,7 +204,7 @@ func (a *Authority) save(d *draft) (err error) {
 	}
 	err = fmt.Errorf("%s can't be written, see that its disk has room: %w", a.dir, err)
 	if a.file != nil { // otherwise this was logged before
-		a.log.Error("ownership can't be changed", "err", err)
+		a.log.Error("writing ownership data failed", "err", err)
 	}
 	a.file.close()
 	a.file = nil
@@ -206,5 +217,5 @@ func (a *Authority) publish(d *draft) {
 	defer a.mu.Unlock()
 	d.apply()
 	a.clock.update(d.leases)
-	a.history.add(d.moments)
+	a.history.add(d.changeSets)
 }

@@ -22,16 +22,16 @@ import (
 func stall(a *Authority) (release func()) {
 	busy, end := make(chan struct{}), make(chan struct{})
 	go func() {
-		_ = a.change(a.life, func(*draft) error { close(busy); <-end; return nil })
+		_ = a.change(a.ctx, func(*draft) error { close(busy); <-end; return nil })
 	}()
 	<-busy
 	return func() { close(end) }
 }
 
-// A thousand accounts that start together create a thousand keys, in far fewer commits.
+// A thousand concurrent writes share one commit.
 func TestWritersShareACommit(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		a := started(t, t.TempDir())
+		a := openAuthority(t, t.TempDir())
 		commits := func() (n int) {
 			if err := a.file.db.View(func(tx *bolt.Tx) error { n = tx.ID(); return nil }); err != nil {
 				t.Fatal(err)
@@ -41,13 +41,13 @@ func TestWritersShareACommit(t *testing.T) {
 		before, release := commits(), stall(a)
 		var all sync.WaitGroup
 		for i := range 1000 {
-			all.Go(func() { _, _ = a.Put(a.life, fmt.Sprint(i), "") })
+			all.Go(func() { _, _ = a.Put(a.ctx, fmt.Sprint(i), "") })
 		}
 		synctest.Wait()
 		release()
 		all.Wait()
 		if n := commits() - before; n != 1 {
-			t.Errorf("%d commits", n)
+			t.Errorf("%d commits, want 1", n)
 		}
 		if r, err := a.Get(t.Context(), "", clientv3.WithPrefix(), clientv3.WithCountOnly()); err != nil || r.Count != 1000 {
 			t.Errorf("%v, %v", r, err)
@@ -56,11 +56,11 @@ func TestWritersShareACommit(t *testing.T) {
 }
 
 // Changes are invisible until they are on disk.
-func TestNothingIsSeenBeforeItStands(t *testing.T) {
+func TestChangeIsInvisibleUntilCommitted(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		a := started(t, t.TempDir())
+		a := openAuthority(t, t.TempDir())
 		release := stall(a)
-		go func() { _, _ = a.Put(a.life, "a", "") }()
+		go func() { _, _ = a.Put(a.ctx, "a", "") }()
 		synctest.Wait()
 		if r, err := a.Get(t.Context(), "a"); err != nil || len(r.Kvs) != 0 {
 			t.Errorf("%v, %v", r, err)
@@ -73,10 +73,11 @@ func TestNothingIsSeenBeforeItStands(t *testing.T) {
 	})
 }
 
-// If the disk fails or is full, writes return an error. Reads and renewals go on, and writes work again once the disk does.
-func TestDiskThatFails(t *testing.T) {
+// If the disk fails or is full, writes return an error. Reads and renewals continue, and writes work again once the
+// disk does.
+func TestWritesResumeAfterDiskFailure(t *testing.T) {
 	dir := t.TempDir()
-	a, ctx := started(t, dir), deadline(t)
+	a, ctx := openAuthority(t, dir), testContext(t)
 	lease, err := a.Grant(ctx, 60)
 	if err != nil {
 		t.Fatal(err)
@@ -106,9 +107,9 @@ func TestDiskThatFails(t *testing.T) {
 	}
 	after := put(t, a, "after")
 	a.Close()
-	a = started(t, dir)
+	a = openAuthority(t, dir)
 	if r, err := a.Get(ctx, "", clientv3.WithPrefix()); err != nil || len(r.Kvs) != 2 || r.Header.Revision != after {
-		t.Errorf("the next process has %v, %v; want 2 keys at %d", r, err, after)
+		t.Errorf("after a restart: %v, %v; want 2 keys at %d", r, err, after)
 	}
 	if _, err := a.KeepAliveOnce(ctx, lease.ID); err != nil {
 		t.Errorf("renew: %v", err)
@@ -116,20 +117,20 @@ func TestDiskThatFails(t *testing.T) {
 }
 
 // A lease lives for its whole TTL after the last renewal, whatever the disk does, and for a whole TTL after a restart.
-func TestLeasesInTime(t *testing.T) {
+func TestLeaseLastsFullTTL(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		dir := t.TempDir()
-		a := started(t, dir)
+		a := openAuthority(t, dir)
 		lease, err := a.Grant(t.Context(), 5)
 		if err != nil || lease.TTL != 5 {
 			t.Fatalf("%v, %v", lease, err)
 		}
 		put(t, a, "a", clientv3.WithLease(lease.ID))
-		stands := func(want bool) {
+		wantKey := func(want bool) {
 			t.Helper()
 			synctest.Wait()
 			if r, err := a.Get(t.Context(), "a"); err != nil || (len(r.Kvs) == 1) != want {
-				t.Errorf("%v, %v; want the key to stand: %v", r, err, want)
+				t.Errorf("%v, %v; want key present: %v", r, err, want)
 			}
 		}
 		release := stall(a)
@@ -140,13 +141,13 @@ func TestLeasesInTime(t *testing.T) {
 			}
 		}
 		release()
-		stands(true)
+		wantKey(true)
 		time.Sleep(5*time.Second - time.Millisecond)
-		stands(true)
+		wantKey(true)
 		a.Close()
-		a = started(t, dir)
+		a = openAuthority(t, dir)
 		time.Sleep(5*time.Second - time.Millisecond)
-		stands(true)
+		wantKey(true)
 		release = stall(a)
 		time.Sleep(time.Second)
 		renewed := make(chan error)
@@ -157,14 +158,14 @@ func TestLeasesInTime(t *testing.T) {
 		synctest.Wait()
 		select {
 		case err := <-renewed:
-			t.Errorf("too early: %v", err)
+			t.Errorf("the renewal returned before the keys were deleted: %v", err)
 		default:
 		}
 		release()
 		if err := <-renewed; !errors.Is(err, rpctypes.ErrLeaseNotFound) {
 			t.Errorf("renew: %v", err)
 		}
-		stands(false)
+		wantKey(false)
 		a.Close()
 	})
 }
@@ -172,7 +173,7 @@ func TestLeasesInTime(t *testing.T) {
 // The file doesn't grow with the number of changes.
 func TestFileStaysSmall(t *testing.T) {
 	dir := t.TempDir()
-	a := started(t, dir)
+	a := openAuthority(t, dir)
 	for range 3000 {
 		put(t, a, "a")
 	}

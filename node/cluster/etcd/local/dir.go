@@ -24,7 +24,7 @@ func lockDir(dir string) (*os.File, error) {
 	foreign, err := lockFile(database(dir), 0)
 	switch {
 	case err == nil:
-		_ = foreign.Close() // opening it takes its lock
+		_ = foreign.Close() // bbolt takes this lock again when it opens the file
 	case !errors.Is(err, os.ErrNotExist):
 		_ = lock.Close()
 		return nil, err

@@ -31,25 +31,25 @@ func create(dir string, s *state) (*file, error) {
 		return nil, err
 	}
 	path := database(dir)
-	fresh := path + ".tmp"
-	if err := os.Remove(fresh); err != nil && !errors.Is(err, os.ErrNotExist) { // left by an interrupted start
+	tmp := path + ".tmp"
+	if err := os.Remove(tmp); err != nil && !errors.Is(err, os.ErrNotExist) { // left by an interrupted start
 		return nil, err
 	}
-	f, err := openFile(fresh, false)
+	f, err := openFile(tmp, false)
 	if err == nil {
 		err = f.save(&draft{state: newState(), revision: s.revision, rows: s.rows, leases: s.leases})
 	}
 	if err == nil {
-		err = os.Rename(fresh, path)
+		err = os.Rename(tmp, path)
 	}
-	for _, made := range []string{databaseDir(dir), memberDir(dir), dir} {
+	for _, parent := range []string{databaseDir(dir), memberDir(dir), dir} {
 		if err == nil {
-			err = syncDir(made)
+			err = syncDir(parent)
 		}
 	}
 	if err != nil {
 		f.close()
-		_ = os.Remove(fresh) // the disk may be full
+		_ = os.Remove(tmp) // the disk may be full
 		return nil, err
 	}
 	return f, nil
@@ -81,7 +81,7 @@ func (f *file) try(do func() error) (err error) {
 	defer func() {
 		if p := recover(); p != nil {
 			f.db = nil // it may still hold its locks, and Close would wait for them forever
-			err = fmt.Errorf("the database gives up: %v", p)
+			err = fmt.Errorf("database panic: %v", p)
 		}
 	}()
 	return do()
@@ -122,8 +122,8 @@ func (d *draft) save(tx *bolt.Tx) error {
 
 func saveRows(keys *bolt.Bucket, d *draft) error {
 	for key, r := range d.rows {
-		if former, ok := d.state.rows[key]; ok {
-			if err := keys.Delete(former.place()); err != nil {
+		if previous, ok := d.state.rows[key]; ok {
+			if err := keys.Delete(previous.position()); err != nil {
 				return err
 			}
 		}
@@ -134,15 +134,15 @@ func saveRows(keys *bolt.Bucket, d *draft) error {
 		if err != nil {
 			return err
 		}
-		if err := keys.Put(r.place(), value); err != nil {
+		if err := keys.Put(r.position(), value); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// place is the row's key in the file.
-func (r row) place() []byte { return place{r.ModRevision, r.sub}.bytes() }
+// position returns the row's key in the file.
+func (r row) position() []byte { return position{r.ModRevision, r.sub}.bytes() }
 
 func saveLeases(leases *bolt.Bucket, d *draft) error {
 	for id, ttl := range d.leases {
@@ -164,10 +164,11 @@ func saveLeases(leases *bolt.Bucket, d *draft) error {
 	return nil
 }
 
-// saveRevision marks everything before the revision as compacted. So an etcd knows the revision even if all keys of it were deleted.
+// saveRevision marks everything before the revision as compacted, so that an etcd knows the revision even if all of its
+// keys were deleted.
 func saveRevision(meta *bolt.Bucket, revision int64) error {
-	compacted := place{revision: revision}.bytes()
-	return errors.Join(meta.Put(compactionBegun, compacted), meta.Put(compactionDone, compacted),
+	compacted := position{revision: revision}.bytes()
+	return errors.Join(meta.Put(compactionScheduled, compacted), meta.Put(compactionDone, compacted),
 		meta.Put(storageVersion, []byte("3.7.0")))
 }
 
@@ -197,12 +198,12 @@ func (s *state) load(tx *bolt.Tx) error {
 		}
 	}
 	if meta := tx.Bucket(metaBucket); meta != nil {
-		for _, name := range [][]byte{compactionBegun, compactionDone} {
+		for _, name := range [][]byte{compactionScheduled, compactionDone} {
 			compacted := meta.Get(name)
 			if compacted == nil {
 				continue
 			}
-			p, _, err := parsePlace(compacted)
+			p, _, err := parsePosition(compacted)
 			if err != nil {
 				return err
 			}
@@ -221,7 +222,7 @@ func (s *state) loadRow(key, value []byte) error {
 	if err := proto.Unmarshal(value, kv); err != nil {
 		return fmt.Errorf("database row %x: %w", key, err)
 	}
-	p, deleted, err := parsePlace(key)
+	p, deleted, err := parsePosition(key)
 	if err != nil {
 		return err
 	}
@@ -239,6 +240,6 @@ func (s *state) loadLease(_, value []byte) error {
 	if err := proto.Unmarshal(value, l); err != nil {
 		return fmt.Errorf("lease in the database: %w", err)
 	}
-	s.leases[l.ID] = max(l.TTL, leastTTL)
+	s.leases[l.ID] = max(l.TTL, minTTL)
 	return nil
 }

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// damages damage all pages but the first two, which say where the others are.
+// damages corrupt all pages except the two meta pages.
 var damages = map[string]func(path string) error{
 	"other content": func(path string) error {
 		f, err := os.OpenFile(path, os.O_RDWR, 0)
@@ -27,51 +27,51 @@ var damages = map[string]func(path string) error{
 	"unreadable": func(path string) error { return os.Truncate(path, int64(2*os.Getpagesize())) },
 }
 
-// If the file is damaged while the node runs, one change fails: the next one begins with a new file.
-func TestDamageOfARunningNode(t *testing.T) {
+// If the file is damaged while the node runs, one change fails, and the next one starts a new file.
+func TestDamageWhileRunningFailsOneWrite(t *testing.T) {
 	for name, damage := range damages {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
-			a := started(t, dir)
+			a := openAuthority(t, dir)
 			put(t, a, "a")
 			for range 2 {
 				if err := damage(database(dir)); err != nil {
 					t.Fatal(err)
 				}
-				if _, err := a.Put(deadline(t), "lost", ""); err == nil || !strings.Contains(err.Error(), dir) {
+				if _, err := a.Put(testContext(t), "lost", ""); err == nil || !strings.Contains(err.Error(), dir) {
 					t.Errorf("got %v", err)
 				}
-				told := []created{{key: "b", revision: put(t, a, "b")}}
-				wantAll(t, "the node", a, told)
+				acked := []created{{key: "b", revision: put(t, a, "b")}}
+				wantAll(t, "before the restart", a, acked)
 				a.Close()
-				a = started(t, dir)
-				wantAll(t, "the next process", a, told)
-				if _, err := a.Delete(deadline(t), "b"); err != nil {
+				a = openAuthority(t, dir)
+				wantAll(t, "after the restart", a, acked)
+				if _, err := a.Delete(testContext(t), "b"); err != nil {
 					t.Fatal(err)
 				}
 			}
 			if err := damage(database(dir)); err != nil {
 				t.Fatal(err)
 			}
-			_, _ = a.Put(deadline(t), "lost", "")
+			_, _ = a.Put(testContext(t), "lost", "")
 			a.Close() // must not hang
 		})
 	}
 }
 
-// Each start with a damaged file returns an error that says what to do.
-func TestDamageBeforeAStart(t *testing.T) {
+// Each start with a damaged file returns an error that describes the remedy.
+func TestDamagedFileFailsOpen(t *testing.T) {
 	for name, damage := range damages {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
-			a := started(t, dir)
+			a := openAuthority(t, dir)
 			put(t, a, "a")
 			a.Close()
 			if err := damage(database(dir)); err != nil {
 				t.Fatal(err)
 			}
 			for range 2 {
-				_, err := Open(deadline(t), Config{Dir: dir, Log: quiet})
+				_, err := Open(testContext(t), Config{Dir: dir, Log: quiet})
 				if err == nil || errors.Is(err, ErrDirInUse) || !strings.Contains(err.Error(), dir) || !strings.Contains(err.Error(), "move") {
 					t.Errorf("got %v", err)
 				}
@@ -79,7 +79,7 @@ func TestDamageBeforeAStart(t *testing.T) {
 			if err := os.Rename(dir, dir+".damaged"); err != nil {
 				t.Fatal(err)
 			}
-			put(t, started(t, dir), "a")
+			put(t, openAuthority(t, dir), "a")
 		})
 	}
 }

@@ -17,8 +17,8 @@ import (
 	"session-manager/node/cluster/etcd/etcdtest"
 )
 
-// childHistory makes this test binary run the etcd of an earlier release and change keys and leases at random until it is killed. It prints
-// a line for each change.
+// childHistory makes this test binary run an embedded etcd and change keys and leases at random until it is killed. It
+// prints a line for each change.
 const childHistory = "LONE_TEST_HISTORY"
 
 func makeHistory(dir string) error {
@@ -37,13 +37,13 @@ func makeHistory(dir string) error {
 	if err != nil {
 		return err
 	}
-	h := &chronicler{Client: c, leases: []int64{0, 404}} // no lease, and one that was never granted
+	h := &randomWriter{Client: c, leases: []int64{0, 404}} // no lease, and one that was never granted
 	failed := make(chan error)
 	for range 4 {
 		go func() {
 			for {
 				err := h.change(ctx)
-				if _, refused := errors.AsType[rpctypes.EtcdError](rpctypes.Error(err)); err != nil && !refused {
+				if _, rejected := errors.AsType[rpctypes.EtcdError](rpctypes.Error(err)); err != nil && !rejected {
 					failed <- err
 				}
 				fmt.Println("change", 0, 0)
@@ -53,13 +53,13 @@ func makeHistory(dir string) error {
 	return <-failed
 }
 
-type chronicler struct {
+type randomWriter struct {
 	*clientv3.Client
 	mu     sync.Mutex
 	leases []int64
 }
 
-func (h *chronicler) lease() int64 {
+func (h *randomWriter) lease() int64 {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	return h.leases[rand.IntN(len(h.leases))]
@@ -67,7 +67,7 @@ func (h *chronicler) lease() int64 {
 
 func someKey() string { return fmt.Sprintf("%c%d", 'a'+rand.IntN(3), rand.IntN(10)) }
 
-func (h *chronicler) change(ctx context.Context) error {
+func (h *randomWriter) change(ctx context.Context) error {
 	switch rand.IntN(12) {
 	case 0, 1:
 		id := h.lease()
@@ -105,7 +105,7 @@ func (h *chronicler) change(ctx context.Context) error {
 }
 
 // comparison returns a comparison that is sometimes true.
-func (h *chronicler) comparison(ctx context.Context) clientv3.Cmp {
+func (h *randomWriter) comparison(ctx context.Context) clientv3.Cmp {
 	key := someKey()
 	now := &clientv3.GetResponse{}
 	if r, err := h.Get(ctx, key); err == nil {
@@ -125,7 +125,7 @@ func (h *chronicler) comparison(ctx context.Context) clientv3.Cmp {
 	}[rand.IntN(5)]
 }
 
-func (h *chronicler) operations() []clientv3.Op {
+func (h *randomWriter) operations() []clientv3.Op {
 	var all []clientv3.Op
 	for _, i := range rand.Perm(10)[:rand.IntN(4)] { // etcd accepts each key only once
 		key := fmt.Sprintf("b%d", i)

@@ -20,13 +20,13 @@ func header(revision int64) *pb.ResponseHeader { return &pb.ResponseHeader{Revis
 
 // Range reads committed data. It doesn't wait for changes that are being written.
 func (k kv) Range(_ context.Context, r *pb.RangeRequest, _ ...grpc.CallOption) (*pb.RangeResponse, error) {
-	if k.a.life.Err() != nil {
+	if k.a.ctx.Err() != nil {
 		return nil, rpctypes.ErrGRPCStopped
 	}
 	k.a.mu.RLock()
 	defer k.a.mu.RUnlock()
 	d := &draft{state: k.a.state, revision: k.a.state.revision}
-	if err := d.knows(r.Revision); err != nil {
+	if err := d.checkRevision(r.Revision); err != nil {
 		return nil, err
 	}
 	return d.read(r), nil
@@ -44,11 +44,11 @@ func (k kv) Txn(ctx context.Context, r *pb.TxnRequest, _ ...grpc.CallOption) (*p
 	return response, nil
 }
 
-// only returns a transaction with a single operation.
-func only(op *pb.RequestOp) *pb.TxnRequest { return &pb.TxnRequest{Success: []*pb.RequestOp{op}} }
+// singleOp returns a transaction with a single operation.
+func singleOp(op *pb.RequestOp) *pb.TxnRequest { return &pb.TxnRequest{Success: []*pb.RequestOp{op}} }
 
 func (k kv) one(ctx context.Context, op *pb.RequestOp) (*pb.ResponseOp, int64, error) {
-	r, err := k.Txn(ctx, only(op))
+	r, err := k.Txn(ctx, singleOp(op))
 	if err != nil {
 		return nil, 0, err
 	}
@@ -75,9 +75,9 @@ func (k kv) DeleteRange(ctx context.Context, r *pb.DeleteRangeRequest, _ ...grpc
 	return deleted, nil
 }
 
-// Compact does nothing, because earlier revisions are compacted at once.
+// Compact does nothing, because earlier revisions are never kept.
 func (k kv) Compact(context.Context, *pb.CompactionRequest, ...grpc.CallOption) (*pb.CompactionResponse, error) {
-	if k.a.life.Err() != nil {
+	if k.a.ctx.Err() != nil {
 		return nil, rpctypes.ErrGRPCStopped
 	}
 	k.a.mu.RLock()
@@ -85,14 +85,14 @@ func (k kv) Compact(context.Context, *pb.CompactionRequest, ...grpc.CallOption) 
 	return &pb.CompactionResponse{Header: header(k.a.state.revision)}, nil
 }
 
-var errUnknown = status.Error(codes.Unimplemented, "the etcd of a lone node does not know this request")
+var errUnsupported = status.Error(codes.Unimplemented, "request not supported by the local etcd")
 
 func (k kv) RangeStream(context.Context, *pb.RangeRequest, ...grpc.CallOption) (grpc.ServerStreamingClient[pb.RangeStreamResponse], error) {
-	return nil, errUnknown
+	return nil, errUnsupported
 }
 
-// knows returns an error for all revisions but the current one. 0 means the current one.
-func (d *draft) knows(revision int64) error {
+// checkRevision returns an error for all revisions but the current one. 0 means the current one.
+func (d *draft) checkRevision(revision int64) error {
 	switch {
 	case revision > d.revision:
 		return rpctypes.ErrGRPCFutureRev
@@ -118,7 +118,7 @@ func (d *draft) txn(r *pb.TxnRequest) (*pb.TxnResponse, error) {
 	response := &pb.TxnResponse{Succeeded: true}
 	operations := r.Success
 	for _, c := range r.Compare {
-		if !d.holds(c) {
+		if !d.compare(c) {
 			response.Succeeded, operations = false, r.Failure
 		}
 	}
@@ -126,13 +126,13 @@ func (d *draft) txn(r *pb.TxnRequest) (*pb.TxnResponse, error) {
 		put := op.GetRequestPut()
 		switch {
 		case op.GetRequestTxn() != nil:
-			return nil, errUnknown
+			return nil, errUnsupported
 		case put != nil && len(put.Key) == 0:
 			return nil, rpctypes.ErrGRPCEmptyKey
-		case put != nil && put.Lease != 0 && !d.stands(put.Lease):
+		case put != nil && put.Lease != 0 && !d.hasLease(put.Lease):
 			return nil, rpctypes.ErrGRPCLeaseNotFound
 		}
-		if err := d.knows(op.GetRequestRange().GetRevision()); err != nil {
+		if err := d.checkRevision(op.GetRequestRange().GetRevision()); err != nil {
 			return nil, err
 		}
 	}
@@ -145,28 +145,29 @@ func (d *draft) txn(r *pb.TxnRequest) (*pb.TxnResponse, error) {
 	return response, nil
 }
 
-func (d *draft) do(m *moment, op *pb.RequestOp) *pb.ResponseOp {
+func (d *draft) do(m *changeSet, op *pb.RequestOp) *pb.ResponseOp {
 	if put := op.GetRequestPut(); put != nil {
-		former := d.put(m, put.Key, put.Value, put.Lease)
+		previous := d.put(m, put.Key, put.Value, put.Lease)
 		if !put.PrevKv {
-			former = nil
+			previous = nil
 		}
-		return &pb.ResponseOp{Response: &pb.ResponseOp_ResponsePut{ResponsePut: &pb.PutResponse{PrevKv: former}}}
+		return &pb.ResponseOp{Response: &pb.ResponseOp_ResponsePut{ResponsePut: &pb.PutResponse{PrevKv: previous}}}
 	}
 	if r := op.GetRequestDeleteRange(); r != nil {
-		doomed := d.find(r.Key, r.RangeEnd)
-		d.delete(m, doomed)
-		deleted := &pb.DeleteRangeResponse{Deleted: int64(len(doomed))}
+		matches := d.find(r.Key, r.RangeEnd)
+		d.delete(m, matches)
+		deleted := &pb.DeleteRangeResponse{Deleted: int64(len(matches))}
 		if r.PrevKv {
-			deleted.PrevKvs = doomed
+			deleted.PrevKvs = matches
 		}
 		return &pb.ResponseOp{Response: &pb.ResponseOp_ResponseDeleteRange{ResponseDeleteRange: deleted}}
 	}
 	return &pb.ResponseOp{Response: &pb.ResponseOp_ResponseRange{ResponseRange: d.read(op.GetRequestRange())}}
 }
 
-// holds reports whether a comparison is true. An absent key has zeros for its numbers, and no value: comparing that is false.
-func (d *draft) holds(c *pb.Compare) bool {
+// compare evaluates a comparison. As in etcd, the numbers of an absent key are zero, and any comparison of its value is
+// false.
+func (d *draft) compare(c *pb.Compare) bool {
 	row := d.row(string(c.Key)).KeyValue
 	if row == nil {
 		if c.Target == pb.Compare_VALUE {

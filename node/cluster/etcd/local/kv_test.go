@@ -10,9 +10,9 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
-// A refused transaction changes nothing. Otherwise a key could stay whose revision the next change uses again.
-func TestRefusedTransaction(t *testing.T) {
-	a, ctx := started(t, t.TempDir()), deadline(t)
+// A rejected transaction changes nothing. Otherwise a key could remain whose revision the next change uses again.
+func TestRejectedTransactionChangesNothing(t *testing.T) {
+	a, ctx := openAuthority(t, t.TempDir()), testContext(t)
 	last := put(t, a, "a")
 	for revision, want := range map[int64]error{last - 1: rpctypes.ErrCompacted, last + 1: rpctypes.ErrFutureRev} {
 		_, err := a.Txn(ctx).Then(clientv3.OpPut("b", ""), clientv3.OpGet("a", clientv3.WithRev(revision))).Commit()
@@ -25,28 +25,28 @@ func TestRefusedTransaction(t *testing.T) {
 	}
 }
 
-// leaving is a context that ends just after the writer has checked it.
-type leaving struct {
+// cancelOnCheck is a context that is canceled just after the writer has checked it.
+type cancelOnCheck struct {
 	context.Context
-	leave context.CancelFunc
+	cancel context.CancelFunc
 }
 
-func (l leaving) Err() error {
-	defer l.leave()
+func (l cancelOnCheck) Err() error {
+	defer l.cancel()
 	return l.Context.Err()
 }
 
 // A caller that gives up during its transaction shares no data with the writer. This is for the race detector.
-func TestCallerLeavesDuringItsTransaction(t *testing.T) {
-	a := started(t, t.TempDir())
+func TestCancelDuringTransactionHasNoRace(t *testing.T) {
+	a := openAuthority(t, t.TempDir())
 	for range 100 {
 		ctx, cancel := context.WithCancel(t.Context())
-		_, _ = kv{a}.Txn(leaving{ctx, cancel}, &pb.TxnRequest{})
+		_, _ = kv{a}.Txn(cancelOnCheck{ctx, cancel}, &pb.TxnRequest{})
 	}
 }
 
 func TestCallsAfterClose(t *testing.T) {
-	a, ctx := started(t, t.TempDir()), deadline(t)
+	a, ctx := openAuthority(t, t.TempDir()), testContext(t)
 	lease, err := a.Grant(ctx, 60)
 	if err != nil {
 		t.Fatal(err)

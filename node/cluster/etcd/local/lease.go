@@ -10,15 +10,15 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
-// leastTTL is etcd's minimum, in seconds.
-const leastTTL = 2
+// minTTL is etcd's minimum, in seconds.
+const minTTL = 2
 
-// Grant creates a lease that expires after ttl seconds without a renewal, or after leastTTL if that is longer.
+// Grant creates a lease that expires after ttl seconds without a renewal, or after minTTL if that is longer.
 func (a *Authority) Grant(ctx context.Context, ttl int64) (*clientv3.LeaseGrantResponse, error) {
-	response := &clientv3.LeaseGrantResponse{TTL: max(ttl, leastTTL)}
+	response := &clientv3.LeaseGrantResponse{TTL: max(ttl, minTTL)}
 	err := a.change(ctx, func(d *draft) error {
 		id := 1 + rand.Int64N(1<<62)
-		for d.stands(id) {
+		for d.hasLease(id) {
 			id++
 		}
 		d.leases[id] = response.TTL
@@ -35,7 +35,7 @@ func (a *Authority) Grant(ctx context.Context, ttl int64) (*clientv3.LeaseGrantR
 func (a *Authority) Revoke(ctx context.Context, id clientv3.LeaseID) (*clientv3.LeaseRevokeResponse, error) {
 	response := &clientv3.LeaseRevokeResponse{}
 	err := a.change(ctx, func(d *draft) error {
-		if !d.stands(int64(id)) {
+		if !d.hasLease(int64(id)) {
 			return rpctypes.ErrGRPCLeaseNotFound
 		}
 		d.revoke(int64(id))
@@ -50,7 +50,7 @@ func (a *Authority) Revoke(ctx context.Context, id clientv3.LeaseID) (*clientv3.
 
 // KeepAliveOnce renews a lease. It writes nothing, so a slow disk can't end a lease.
 func (a *Authority) KeepAliveOnce(ctx context.Context, id clientv3.LeaseID) (*clientv3.LeaseKeepAliveResponse, error) {
-	if a.life.Err() != nil {
+	if a.ctx.Err() != nil {
 		return nil, rpctypes.ErrStopped
 	}
 	ttl, gone := a.clock.renew(int64(id))
@@ -64,26 +64,26 @@ func (a *Authority) KeepAliveOnce(ctx context.Context, id clientv3.LeaseID) (*cl
 		return nil, rpctypes.ErrLeaseNotFound
 	case <-ctx.Done():
 		return nil, ctx.Err()
-	case <-a.life.Done():
+	case <-a.ctx.Done():
 		return nil, rpctypes.ErrStopped
 	}
 }
 
 // clock keeps the expiry of each lease.
 type clock struct {
-	mu      sync.Mutex // guards what follows
-	tenures map[int64]*tenure
+	mu     sync.Mutex // guards leases
+	leases map[int64]*leaseExpiry
 }
 
-type tenure struct {
+type leaseExpiry struct {
 	ttl  int64 // in seconds
 	end  time.Time
 	gone chan struct{} // closed when the end of the lease is on disk
 }
 
-// begin gives each stored lease a whole TTL after a restart.
-func (c *clock) begin(leases map[int64]int64) {
-	c.tenures = make(map[int64]*tenure)
+// start gives each stored lease a full TTL after a restart.
+func (c *clock) start(leases map[int64]int64) {
+	c.leases = make(map[int64]*leaseExpiry)
 	c.update(leases)
 }
 
@@ -93,17 +93,17 @@ func (c *clock) update(leases map[int64]int64) {
 	defer c.mu.Unlock()
 	for id, ttl := range leases {
 		if ttl > 0 {
-			t := &tenure{ttl: ttl, gone: make(chan struct{})}
+			t := &leaseExpiry{ttl: ttl, gone: make(chan struct{})}
 			t.renew()
-			c.tenures[id] = t
-		} else if t := c.tenures[id]; t != nil {
+			c.leases[id] = t
+		} else if t := c.leases[id]; t != nil {
 			close(t.gone)
-			delete(c.tenures, id)
+			delete(c.leases, id)
 		}
 	}
 }
 
-func (t *tenure) renew() { t.end = time.Now().Add(time.Duration(t.ttl) * time.Second) }
+func (t *leaseExpiry) renew() { t.end = time.Now().Add(time.Duration(t.ttl) * time.Second) }
 
 var closed = func() chan struct{} {
 	c := make(chan struct{})
@@ -115,7 +115,7 @@ var closed = func() chan struct{} {
 func (c *clock) renew(id int64) (ttl int64, gone <-chan struct{}) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	t := c.tenures[id]
+	t := c.leases[id]
 	if t == nil {
 		return 0, closed
 	}
@@ -131,7 +131,7 @@ func (c *clock) ended() []int64 {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	var ended []int64
-	for id, t := range c.tenures {
+	for id, t := range c.leases {
 		if !time.Now().Before(t.end) {
 			ended = append(ended, id)
 		}
@@ -144,7 +144,7 @@ func (c *clock) next() time.Duration {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	next := time.Hour // if there are no leases
-	for _, t := range c.tenures {
+	for _, t := range c.leases {
 		next = min(next, time.Until(t.end))
 	}
 	return max(next, 0)

@@ -13,7 +13,7 @@ import (
 // If leases end together, the keys of each are deleted in a revision of their own.
 func TestLeasesEndTogether(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		a := started(t, t.TempDir())
+		a := openAuthority(t, t.TempDir())
 		w := a.NewWatcher()
 		defer w.Close()
 		put(t, a, "stays")

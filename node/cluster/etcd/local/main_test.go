@@ -17,8 +17,8 @@ import (
 	"session-manager/node/cluster/etcd/etcdtest"
 )
 
-// These make this test binary create keys in a directory until it is killed, with an authority or with the etcd of an earlier release. It
-// prints the revision of each.
+// These variables make this test binary create keys in a directory until it is killed, with an authority or an embedded
+// etcd. It prints the revision of each key.
 const (
 	childDir  = "LONE_TEST_DIR"
 	childEtcd = "LONE_TEST_ETCD"
@@ -80,8 +80,8 @@ type created struct {
 	revision, lease int64
 }
 
-// killed runs such a process, and kills it after n acknowledged keys.
-func killed(t *testing.T, dir string, n int, env ...string) []created {
+// runUntilKilled runs such a process, kills it after n acknowledged keys, and returns them.
+func runUntilKilled(t *testing.T, dir string, n int, env ...string) []created {
 	t.Helper()
 	cmd := exec.Command(os.Args[0])
 	cmd.Env = append(append(os.Environ(), childDir+"="+dir), env...)
@@ -92,24 +92,24 @@ func killed(t *testing.T, dir string, n int, env ...string) []created {
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	var told []created
+	var acked []created
 	lines := bufio.NewScanner(out)
 	for lines.Scan() {
 		var c created
 		if _, err := fmt.Sscan(lines.Text(), &c.key, &c.revision, &c.lease); err != nil {
-			t.Errorf("the process says %q", lines.Text())
+			t.Errorf("unexpected output of the child process: %q", lines.Text())
 			break
 		}
-		if told = append(told, c); len(told) == n {
+		if acked = append(acked, c); len(acked) == n {
 			_ = cmd.Process.Kill() // SIGKILL: no clean-up
 		}
 	}
 	_ = cmd.Process.Kill()
 	_ = cmd.Wait()
-	if len(told) < n {
-		t.Fatalf("only %d keys", len(told))
+	if len(acked) < n {
+		t.Fatalf("only %d keys", len(acked))
 	}
-	return told
+	return acked
 }
 
 var quiet = slog.New(slog.DiscardHandler)
@@ -118,10 +118,10 @@ func connect(s *etcdtest.Server) (*clientv3.Client, error) {
 	return clientv3.New(clientv3.Config{Endpoints: []string{s.Endpoint()}, Logger: zap.NewNop()})
 }
 
-// whole runs f with a client of a whole etcd on the directory, as earlier releases run it.
-func whole(t *testing.T, dir string, f func(c client)) {
+// withEtcd runs f with a client of an embedded etcd on the directory.
+func withEtcd(t *testing.T, dir string, f func(c client)) {
 	t.Helper()
-	s, err := etcdtest.Start(deadline(t), dir)
+	s, err := etcdtest.Start(testContext(t), dir)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -134,16 +134,16 @@ func whole(t *testing.T, dir string, f func(c client)) {
 	f(c)
 }
 
-func deadline(t *testing.T) context.Context {
+func testContext(t *testing.T) context.Context {
 	ctx, cancel := context.WithTimeout(context.Background(), 3*time.Minute)
 	t.Cleanup(cancel)
 	return ctx
 }
 
-// started opens an authority, and closes it at the end of the test.
-func started(t *testing.T, dir string) *Authority {
+// openAuthority opens an authority, and closes it at the end of the test.
+func openAuthority(t *testing.T, dir string) *Authority {
 	t.Helper()
-	a, err := Open(deadline(t), Config{Dir: dir, Log: quiet})
+	a, err := Open(testContext(t), Config{Dir: dir, Log: quiet})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -153,7 +153,7 @@ func started(t *testing.T, dir string) *Authority {
 
 func put(t *testing.T, c client, key string, options ...clientv3.OpOption) int64 {
 	t.Helper()
-	r, err := c.Put(deadline(t), key, "value", options...)
+	r, err := c.Put(testContext(t), key, "value", options...)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -161,22 +161,22 @@ func put(t *testing.T, c client, key string, options ...clientv3.OpOption) int64
 }
 
 // wantAll checks that all keys are as they were created, with their leases, and that the next change gets a later revision.
-func wantAll(t *testing.T, who string, c client, told []created) {
+func wantAll(t *testing.T, when string, c client, acked []created) {
 	t.Helper()
-	ctx := deadline(t)
+	ctx := testContext(t)
 	last := int64(0)
-	for _, k := range told {
+	for _, k := range acked {
 		r, err := c.Get(ctx, k.key)
 		if err != nil || len(r.Kvs) != 1 || r.Kvs[0].CreateRevision != k.revision || r.Kvs[0].Lease != k.lease {
-			t.Fatalf("%s: %+v is %v, %v", who, k, r, err)
+			t.Fatalf("%s: %+v is %v, %v", when, k, r, err)
 		}
 		if last = max(last, k.revision); k.lease != 0 {
 			if _, err := c.KeepAliveOnce(ctx, clientv3.LeaseID(k.lease)); err != nil {
-				t.Fatalf("%s: the lease: %v", who, err)
+				t.Fatalf("%s: the lease: %v", when, err)
 			}
 		}
 	}
 	if next := put(t, c, "next"); next <= last {
-		t.Errorf("%s: revision %d comes after %d", who, next, last)
+		t.Errorf("%s: revision %d comes after %d", when, next, last)
 	}
 }

@@ -27,11 +27,11 @@ func newState() *state {
 
 // draft is a state with changes that are not on disk yet.
 type draft struct {
-	state    *state
-	revision int64
-	rows     map[string]row  // changed ones
-	leases   map[int64]int64 // changed ones; 0: ended
-	moments  []*moment
+	state      *state
+	revision   int64
+	rows       map[string]row  // changed rows
+	leases     map[int64]int64 // changed leases; 0: ended
+	changeSets []*changeSet
 }
 
 func newDraft(s *state) *draft {
@@ -66,7 +66,7 @@ func (d *draft) row(key string) row {
 	return d.state.rows[key]
 }
 
-func (d *draft) stands(lease int64) bool {
+func (d *draft) hasLease(lease int64) bool {
 	if ttl, ok := d.leases[lease]; ok {
 		return ttl > 0
 	}
@@ -112,28 +112,28 @@ func within(key, end []byte) func([]byte) bool {
 }
 
 // begin starts a revision. close adds it to the draft if anything has changed.
-func (d *draft) begin() *moment { return newMoment(d.revision + 1) }
+func (d *draft) begin() *changeSet { return newChangeSet(d.revision + 1) }
 
-func (d *draft) close(m *moment) {
+func (d *draft) close(m *changeSet) {
 	if len(m.events) > 0 {
 		d.revision = m.revision
-		d.moments = append(d.moments, m)
+		d.changeSets = append(d.changeSets, m)
 	}
 }
 
-func (d *draft) put(m *moment, key, value []byte, lease int64) (former *mvccpb.KeyValue) {
-	former = d.row(string(key)).KeyValue
+func (d *draft) put(m *changeSet, key, value []byte, lease int64) (previous *mvccpb.KeyValue) {
+	previous = d.row(string(key)).KeyValue
 	kv := &mvccpb.KeyValue{Key: key, Value: value, Lease: lease, CreateRevision: m.revision, ModRevision: m.revision, Version: 1}
-	if former != nil {
-		kv.CreateRevision, kv.Version = former.CreateRevision, former.Version+1
+	if previous != nil {
+		kv.CreateRevision, kv.Version = previous.CreateRevision, previous.Version+1
 	}
 	d.rows[string(key)] = row{kv, int64(len(m.events))}
-	m.events = append(m.events, &mvccpb.Event{Type: mvccpb.Event_PUT, Kv: kv, PrevKv: former})
-	return former
+	m.events = append(m.events, &mvccpb.Event{Type: mvccpb.Event_PUT, Kv: kv, PrevKv: previous})
+	return previous
 }
 
-func (d *draft) delete(m *moment, doomed []*mvccpb.KeyValue) {
-	for _, kv := range doomed {
+func (d *draft) delete(m *changeSet, rows []*mvccpb.KeyValue) {
+	for _, kv := range rows {
 		d.rows[string(kv.Key)] = row{}
 		gone := &mvccpb.KeyValue{Key: kv.Key, ModRevision: m.revision}
 		m.events = append(m.events, &mvccpb.Event{Type: mvccpb.Event_DELETE, Kv: gone, PrevKv: kv})

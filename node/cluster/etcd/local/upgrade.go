@@ -9,21 +9,22 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Releases up to 700ff08 run a whole etcd in the node's process, on the same directory. Its last changes may be in its log only (wal.go).
-// So its directory is replaced by one that has everything in the database, and no log.
+// Old releases ran an embedded etcd in the same directory. Its last changes may be only in its log (wal.go), so its
+// directory is replaced by one that has everything in the database and no log.
 
 func memberDir(dir string) string { return filepath.Join(dir, "member") }
 
-// The new directory is built in fresh. The old one is moved there in exchange, or else to former.
-func former(dir string) string { return filepath.Join(dir, "former") }
-func fresh(dir string) string  { return filepath.Join(dir, "fresh") }
+// The new directory is built in stagingDir. The old one is swapped there atomically, or else moved to backupDir.
+func backupDir(dir string) string  { return filepath.Join(dir, "former") }
+func stagingDir(dir string) string { return filepath.Join(dir, "fresh") }
 
-// takeUp returns the state in the directory. Even if it fails, 700ff08 can still use the directory.
-func takeUp(ctx context.Context, cfg Config) (*state, error) {
-	if err := forgetFirstStart(cfg.Dir); err != nil {
+// loadDir returns the state in the directory, and converts it if necessary. If it fails, an embedded etcd can still use
+// the directory.
+func loadDir(ctx context.Context, cfg Config) (*state, error) {
+	if err := discardFailedFirstStart(cfg.Dir); err != nil {
 		return nil, err
 	}
-	if err := settle(cfg.Dir); err != nil {
+	if err := recoverReplace(cfg.Dir); err != nil {
 		return nil, err
 	}
 	log := filepath.Join(memberDir(cfg.Dir), "wal")
@@ -32,9 +33,9 @@ func takeUp(ctx context.Context, cfg Config) (*state, error) {
 		return nil, err
 	}
 	s := newState()
-	if there, err := exists(database(cfg.Dir)); err != nil {
+	if found, err := exists(database(cfg.Dir)); err != nil {
 		return nil, err
-	} else if there {
+	} else if found {
 		if s, err = load(database(cfg.Dir)); err != nil {
 			return nil, err
 		}
@@ -51,58 +52,58 @@ func takeUp(ctx context.Context, cfg Config) (*state, error) {
 	return s, replace(cfg.Dir, s)
 }
 
-// replace replaces the directory of such an etcd by one with the given state and no log.
+// replace replaces the directory of an embedded etcd with one that has the given state and no log.
 func replace(dir string, s *state) error {
-	f, err := create(fresh(dir), s)
+	f, err := create(stagingDir(dir), s)
 	if err != nil {
 		return err
 	}
 	f.close()
 	if err := exchange(dir); err != nil {
-		return errors.Join(err, settle(dir))
+		return errors.Join(err, recoverReplace(dir))
 	}
-	_ = os.Remove(filepath.Join(dir, "client.sock")) // the socket of such an etcd
+	_ = os.Remove(filepath.Join(dir, "client.sock")) // the embedded etcd's socket
 	if err := syncDir(dir); err != nil {
 		return err
 	}
-	return settle(dir)
+	return recoverReplace(dir)
 }
 
-// exchange puts the new directory in place. If the file system can't do that in one step, a process that dies in between leaves neither
-// directory there, until settle has run.
+// exchange puts the new directory in place. If the file system can't do that atomically, a crash in between leaves
+// neither directory there until recoverReplace has run.
 func exchange(dir string) error {
-	if unix.Renameat2(unix.AT_FDCWD, memberDir(fresh(dir)), unix.AT_FDCWD, memberDir(dir), unix.RENAME_EXCHANGE) == nil {
+	if unix.Renameat2(unix.AT_FDCWD, memberDir(stagingDir(dir)), unix.AT_FDCWD, memberDir(dir), unix.RENAME_EXCHANGE) == nil {
 		return nil
 	}
-	if err := os.Rename(memberDir(dir), former(dir)); err != nil {
+	if err := os.Rename(memberDir(dir), backupDir(dir)); err != nil {
 		return err
 	}
-	return os.Rename(memberDir(fresh(dir)), memberDir(dir))
+	return os.Rename(memberDir(stagingDir(dir)), memberDir(dir))
 }
 
-// settle completes an interrupted replacement, or undoes it if the new directory wasn't in place yet.
-func settle(dir string) error {
-	there, err := exists(memberDir(dir))
+// recoverReplace completes an interrupted replacement, or undoes it if the new directory wasn't in place yet.
+func recoverReplace(dir string) error {
+	found, err := exists(memberDir(dir))
 	if err != nil {
 		return err
 	}
-	if !there {
-		if err := os.Rename(former(dir), memberDir(dir)); err != nil && !errors.Is(err, os.ErrNotExist) {
+	if !found {
+		if err := os.Rename(backupDir(dir), memberDir(dir)); err != nil && !errors.Is(err, os.ErrNotExist) {
 			return err
 		}
 	}
-	return errors.Join(os.RemoveAll(former(dir)), os.RemoveAll(fresh(dir)))
+	return errors.Join(os.RemoveAll(backupDir(dir)), os.RemoveAll(stagingDir(dir)))
 }
 
-// forgetFirstStart removes the data of an etcd that was never ready, as its mark says. Its log can't elect a leader, and no client has seen
-// its data.
-func forgetFirstStart(dir string) error {
-	mark := filepath.Join(dir, "first-start")
-	if there, err := exists(mark); err != nil || !there {
+// discardFailedFirstStart removes the data of an embedded etcd that never became ready, as its marker file shows. Its
+// log can't elect a leader, and no client has seen its data.
+func discardFailedFirstStart(dir string) error {
+	marker := filepath.Join(dir, "first-start")
+	if found, err := exists(marker); err != nil || !found {
 		return err
 	}
 	if err := os.RemoveAll(memberDir(dir)); err != nil {
 		return err
 	}
-	return os.Remove(mark)
+	return os.Remove(marker)
 }

@@ -16,94 +16,95 @@ import (
 )
 
 // Acknowledged changes survive all restarts, upgrades and downgrades. A killed etcd may have left them in its log only.
-func TestAllReleasesHaveWhatOneWasToldOf(t *testing.T) {
-	for name, env := range map[string]string{"this release": "", "the one before": "yes"} {
+func TestAcknowledgedChangesSurviveUpgradeAndDowngrade(t *testing.T) {
+	for name, env := range map[string]string{"written by the authority": "", "written by embedded etcd": "yes"} {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
-			told := killed(t, dir, 300, childEtcd+"="+env)
+			acked := runUntilKilled(t, dir, 300, childEtcd+"="+env)
 			for range 2 {
-				a := started(t, dir)
-				wantAll(t, "this release", a, told)
-				if _, err := a.Delete(deadline(t), "next"); err != nil { // no row has the last revision
+				a := openAuthority(t, dir)
+				wantAll(t, "authority", a, acked)
+				if _, err := a.Delete(testContext(t), "next"); err != nil { // no row has the last revision
 					t.Fatal(err)
 				}
-				told = append(told, created{"kept", put(t, a, "kept"), 0})
+				acked = append(acked, created{"kept", put(t, a, "kept"), 0})
 				deleted := put(t, a, "gone")
-				if _, err := a.Delete(deadline(t), "gone"); err != nil {
+				if _, err := a.Delete(testContext(t), "gone"); err != nil {
 					t.Fatal(err)
 				}
 				a.Close()
-				whole(t, dir, func(c client) {
-					if r, err := c.Get(deadline(t), "gone"); err != nil || len(r.Kvs) != 0 || r.Header.Revision <= deleted {
-						t.Errorf("the release before has %v, %v", r, err)
+				withEtcd(t, dir, func(c client) {
+					if r, err := c.Get(testContext(t), "gone"); err != nil || len(r.Kvs) != 0 || r.Header.Revision <= deleted {
+						t.Errorf("embedded etcd has %v, %v", r, err)
 					}
-					wantAll(t, "the release before", c, told)
-					if _, err := c.Delete(deadline(t), "kept"); err != nil {
+					wantAll(t, "embedded etcd", c, acked)
+					if _, err := c.Delete(testContext(t), "kept"); err != nil {
 						t.Fatal(err)
 					}
 				})
-				told = told[:len(told)-1]
+				acked = acked[:len(acked)-1]
 			}
 		})
 	}
 }
 
-// If a start is interrupted while it converts the data of an earlier release, the next one completes it.
-func TestTakingUpIsCutShort(t *testing.T) {
+// If a start is interrupted while it converts the data of an embedded etcd, the next one completes the conversion.
+func TestInterruptedConversionIsCompleted(t *testing.T) {
 	dir := t.TempDir()
-	told := []created{{key: "a"}}
-	whole(t, dir, func(c client) { told[0].revision = put(t, c, "a") })
+	acked := []created{{key: "a"}}
+	withEtcd(t, dir, func(c client) { acked[0].revision = put(t, c, "a") })
 	short, cancel := context.WithCancelCause(t.Context())
-	enough := errors.New("enough")
-	cancel(enough)
+	cause := errors.New("enough")
+	cancel(cause)
 	if a, err := Open(short, Config{Dir: dir, Log: quiet}); err == nil {
 		a.Close() // it ended before it checked the context
-		t.Log("the start was not cut short")
-	} else if !errors.Is(err, enough) || !strings.Contains(err.Error(), dir) {
+		t.Log("the start was not interrupted")
+	} else if !errors.Is(err, cause) || !strings.Contains(err.Error(), dir) {
 		t.Error(err)
 	}
-	a := started(t, dir)
-	wantAll(t, "after a start that ended early", a, told)
+	a := openAuthority(t, dir)
+	wantAll(t, "after a start that ended early", a, acked)
 	a.Close()
 
 	for _, step := range []func() error{ // the old directory was moved away, and the new one wasn't in place yet
-		func() error { return os.Rename(memberDir(dir), former(dir)) },
-		func() error { return os.MkdirAll(databaseDir(fresh(dir)), 0o700) },
-		func() error { return os.WriteFile(database(fresh(dir)), []byte("half"), 0o600) },
+		func() error { return os.Rename(memberDir(dir), backupDir(dir)) },
+		func() error { return os.MkdirAll(databaseDir(stagingDir(dir)), 0o700) },
+		func() error { return os.WriteFile(database(stagingDir(dir)), []byte("half"), 0o600) },
 	} {
 		if err := step(); err != nil {
 			t.Fatal(err)
 		}
 	}
-	wantAll(t, "after a start that ended late", started(t, dir), told)
-	for _, path := range []string{former(dir), fresh(dir)} {
-		if there, err := exists(path); there || err != nil {
-			t.Errorf("%s stays: %v", path, err)
+	wantAll(t, "after a start that ended late", openAuthority(t, dir), acked)
+	for _, path := range []string{backupDir(dir), stagingDir(dir)} {
+		if found, err := exists(path); found || err != nil {
+			t.Errorf("%s still exists: %v", path, err)
 		}
 	}
 }
 
-// An upgrade that failed half-way can be taken back, if the disk was full or the process died after reading the data.
-func TestReleaseBeforeGoesOnAfterAHalfUpgrade(t *testing.T) {
+// An embedded etcd can still use the directory after a conversion that failed halfway, because the disk was full or the
+// process died after reading the data.
+func TestEmbeddedEtcdWorksAfterFailedConversion(t *testing.T) {
 	dir := t.TempDir()
-	told := []created{{key: "a"}}
-	whole(t, dir, func(c client) { told[0].revision = put(t, c, "a") })
-	obstacle := filepath.Join(database(fresh(dir))+".tmp", "x")
+	acked := []created{{key: "a"}}
+	withEtcd(t, dir, func(c client) { acked[0].revision = put(t, c, "a") })
+	obstacle := filepath.Join(database(stagingDir(dir))+".tmp", "x")
 	if err := os.MkdirAll(obstacle, 0o700); err != nil {
 		t.Fatal(err)
 	}
 	if err := replace(dir, newState()); err == nil {
-		t.Error("the obstacle is none")
+		t.Error("replace succeeded despite the obstacle")
 	}
-	whole(t, dir, func(c client) { wantAll(t, "after a full disk", c, told) })
-	if _, err := takeUp(deadline(t), Config{Dir: dir, Log: quiet}); err != nil {
+	withEtcd(t, dir, func(c client) { wantAll(t, "after a full disk", c, acked) })
+	if _, err := loadDir(testContext(t), Config{Dir: dir, Log: quiet}); err != nil {
 		t.Fatal(err)
 	}
-	whole(t, dir, func(c client) { wantAll(t, "after a death", c, told) })
+	withEtcd(t, dir, func(c client) { wantAll(t, "after a crash", c, acked) })
 }
 
-// If the first start of an earlier release dies before its etcd is ready, it leaves a log that can't elect a leader.
-func TestFirstStartThatDied(t *testing.T) {
+// If an embedded etcd dies during its first start, it leaves a log that can't elect a leader.
+func TestFailedFirstStartIsDiscarded(t *testing.T) {
 	dir := t.TempDir()
 	if err := os.MkdirAll(filepath.Join(dir, "member", "wal"), 0o700); err != nil {
 		t.Fatal(err)
@@ -112,22 +113,22 @@ func TestFirstStartThatDied(t *testing.T) {
 		t.Fatal(err)
 	}
 	for range 2 {
-		a := started(t, dir)
+		a := openAuthority(t, dir)
 		put(t, a, "a")
 		a.Close()
 	}
-	whole(t, dir, func(c client) {
-		if r, err := c.Get(deadline(t), "a"); err != nil || len(r.Kvs) != 1 || r.Kvs[0].Version != 2 {
+	withEtcd(t, dir, func(c client) {
+		if r, err := c.Get(testContext(t), "a"); err != nil || len(r.Kvs) != 1 || r.Kvs[0].Version != 2 {
 			t.Errorf("%v, %v", r, err)
 		}
 	})
 }
 
-// After a downgrade, the earlier release creates a log. If it dies at that moment, the log can't elect a leader.
+// After a downgrade, the embedded etcd creates a log. If it dies at that moment, the log can't elect a leader.
 func TestLogWithoutEntries(t *testing.T) {
 	dir := t.TempDir()
-	a := started(t, dir)
-	told := []created{{key: "a", revision: put(t, a, "a")}}
+	a := openAuthority(t, dir)
+	acked := []created{{key: "a", revision: put(t, a, "a")}}
 	a.Close()
 	metadata, err := proto.Marshal(&etcdserverpb.Metadata{NodeID: new(uint64(1)), ClusterID: new(uint64(1))})
 	if err != nil {
@@ -140,27 +141,27 @@ func TestLogWithoutEntries(t *testing.T) {
 	if err := w.Close(); err != nil {
 		t.Fatal(err)
 	}
-	wantAll(t, "afterwards", started(t, dir), told)
+	wantAll(t, "afterwards", openAuthority(t, dir), acked)
 }
 
 // Only one process at a time can use the directory, whichever release it runs.
 func TestDirectoryInUse(t *testing.T) {
 	dir := t.TempDir()
-	refused := func(by string) {
+	wantInUse := func(by string) {
 		t.Helper()
-		_, err := Open(deadline(t), Config{Dir: dir, Log: quiet})
+		_, err := Open(testContext(t), Config{Dir: dir, Log: quiet})
 		if !errors.Is(err, ErrDirInUse) || !strings.Contains(err.Error(), dir) {
-			t.Errorf("beside %s: %v", by, err)
+			t.Errorf("while used by %s: got %v, want ErrDirInUse", by, err)
 		}
 	}
-	a := started(t, dir)
-	refused("another authority")
+	a := openAuthority(t, dir)
+	wantInUse("another authority")
 	if err := os.Remove(filepath.Join(dir, "lock")); err != nil {
 		t.Fatal(err)
 	}
-	refused("somebody who has the database alone")
+	wantInUse("a process that locks only the database")
 	a.Close()
-	whole(t, dir, func(client) { refused("a stand-alone etcd") })
+	withEtcd(t, dir, func(client) { wantInUse("a stand-alone etcd") })
 }
 
 func TestDirectoryIsAFile(t *testing.T) {
@@ -168,16 +169,16 @@ func TestDirectoryIsAFile(t *testing.T) {
 	if err := os.WriteFile(file, nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := Open(deadline(t), Config{Dir: file, Log: quiet}); err == nil || !strings.Contains(err.Error(), file) {
+	if _, err := Open(testContext(t), Config{Dir: file, Log: quiet}); err == nil || !strings.Contains(err.Error(), file) {
 		t.Errorf("got %v", err)
 	}
 }
 
-// TestFaultC4LoneAuthorityHasNoPort checks that the authority doesn't listen, not even while it converts the data of an earlier release:
-// other users of the machine could write owners.
-func TestFaultC4LoneAuthorityHasNoPort(t *testing.T) {
+// The authority doesn't listen on a socket, not even while it converts the data of an embedded etcd. Other users of the
+// machine could write ownership keys through it.
+func TestAuthorityOpensNoSocket(t *testing.T) {
 	dir := t.TempDir()
-	whole(t, dir, func(c client) { put(t, c, "a") })
+	withEtcd(t, dir, func(c client) { put(t, c, "a") })
 	sockets := func() (n int) {
 		files, err := os.ReadDir("/proc/self/fd")
 		if err != nil {
@@ -191,7 +192,7 @@ func TestFaultC4LoneAuthorityHasNoPort(t *testing.T) {
 		return n
 	}
 	before := sockets()
-	most := before
+	peak := before
 	done := make(chan error)
 	var a *Authority
 	go func() {
@@ -199,7 +200,7 @@ func TestFaultC4LoneAuthorityHasNoPort(t *testing.T) {
 		a, err = Open(t.Context(), Config{Dir: dir, Log: quiet})
 		done <- err
 	}()
-	for isOpen := false; !isOpen; most = max(most, sockets()) {
+	for isOpen := false; !isOpen; peak = max(peak, sockets()) {
 		select {
 		case err := <-done:
 			if isOpen = true; err != nil {
@@ -209,7 +210,7 @@ func TestFaultC4LoneAuthorityHasNoPort(t *testing.T) {
 		}
 	}
 	defer a.Close()
-	if most > before {
-		t.Errorf("%d sockets, %d before", most, before)
+	if peak > before {
+		t.Errorf("%d sockets, %d before", peak, before)
 	}
 }

@@ -14,13 +14,13 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// replay applies the changes that the etcd of an earlier release has in its log, but not in its database yet. As the only member of its
-// cluster, that etcd would apply all of them at its next start, acknowledged or not.
+// replay applies the changes that an embedded etcd has in its log, but not yet in its database. As the only member of
+// its cluster, that etcd would apply all of them at its next start, acknowledged or not.
 func (s *state) replay(log string) error {
 	entries, err := readLog(log, s.entries)
 	d := newDraft(s)
 	for i := 0; err == nil && i < len(entries); i++ {
-		err = d.enter(entries[i])
+		err = d.applyEntry(entries[i])
 	}
 	if err != nil {
 		return fmt.Errorf("its log can't be read: if it is damaged, move this directory away, and the node makes a new one (%w)", err)
@@ -32,7 +32,7 @@ func (s *state) replay(log string) error {
 // readLog returns the entries after the given index. It drops a torn last entry, as after a power loss: that was never applied.
 func readLog(dir string, after uint64) (entries []*raftpb.Entry, err error) {
 	defer func() {
-		if p := recover(); p != nil { // etcd's package panics over some damaged logs
+		if p := recover(); p != nil { // etcd's package panics on some damaged logs
 			entries, err = nil, fmt.Errorf("%v", p)
 		}
 	}()
@@ -44,16 +44,16 @@ func readLog(dir string, after uint64) (entries []*raftpb.Entry, err error) {
 	if err != nil {
 		return nil, err
 	}
-	var begin *walpb.Snapshot // a log can be read from any snapshot on
+	var start *walpb.Snapshot // a log can be read from any snapshot on
 	for _, s := range snapshots {
 		if s.GetIndex() <= after {
-			begin = s
+			start = s
 		}
 	}
-	if begin == nil {
-		return nil, fmt.Errorf("it has no beginning that the database knows, which ends at entry %d", after)
+	if start == nil {
+		return nil, fmt.Errorf("no snapshot at or before entry %d, where the database ends", after)
 	}
-	w, err := wal.OpenForRead(zap.NewNop(), dir, begin)
+	w, err := wal.OpenForRead(zap.NewNop(), dir, start)
 	if err != nil {
 		return nil, err
 	}
@@ -67,16 +67,16 @@ func readLog(dir string, after uint64) (entries []*raftpb.Entry, err error) {
 	if _, err := fmt.Sscanf(last, "%16x-%16x.wal", &number, &first); err != nil {
 		return nil, fmt.Errorf("%s: %w", last, err)
 	}
-	if end := begin.GetIndex() + uint64(len(entries)); end+1 < first {
+	if end := start.GetIndex() + uint64(len(entries)); end+1 < first {
 		return nil, fmt.Errorf("entries %d to %d are missing", end+1, first-1)
 	}
-	return entries[min(after-begin.GetIndex(), uint64(len(entries))):], nil
+	return entries[min(after-start.GetIndex(), uint64(len(entries))):], nil
 }
 
-// enter applies an entry, unless etcd would refuse it.
-func (d *draft) enter(e *raftpb.Entry) error {
+// applyEntry applies a log entry, unless etcd would reject it.
+func (d *draft) applyEntry(e *raftpb.Entry) error {
 	if e.GetType() != raftpb.EntryNormal {
-		return nil // a change of members
+		return nil // a membership change
 	}
 	r := &pb.InternalRaftRequest{}
 	if err := proto.Unmarshal(e.Data, r); err != nil {
@@ -84,18 +84,18 @@ func (d *draft) enter(e *raftpb.Entry) error {
 	}
 	switch {
 	case r.Put != nil:
-		r.Txn = only(&pb.RequestOp{Request: &pb.RequestOp_RequestPut{RequestPut: r.Put}})
+		r.Txn = singleOp(&pb.RequestOp{Request: &pb.RequestOp_RequestPut{RequestPut: r.Put}})
 	case r.DeleteRange != nil:
-		r.Txn = only(&pb.RequestOp{Request: &pb.RequestOp_RequestDeleteRange{RequestDeleteRange: r.DeleteRange}})
-	case r.LeaseGrant != nil && !d.stands(r.LeaseGrant.ID):
-		d.leases[r.LeaseGrant.ID] = max(r.LeaseGrant.TTL, leastTTL)
-	case r.LeaseRevoke != nil && d.stands(r.LeaseRevoke.ID):
+		r.Txn = singleOp(&pb.RequestOp{Request: &pb.RequestOp_RequestDeleteRange{RequestDeleteRange: r.DeleteRange}})
+	case r.LeaseGrant != nil && !d.hasLease(r.LeaseGrant.ID):
+		d.leases[r.LeaseGrant.ID] = max(r.LeaseGrant.TTL, minTTL)
+	case r.LeaseRevoke != nil && d.hasLease(r.LeaseRevoke.ID):
 		d.revoke(r.LeaseRevoke.ID)
 	}
 	if r.Txn == nil {
 		return nil
 	}
-	if _, err := d.txn(r.Txn); errors.Is(err, errUnknown) {
+	if _, err := d.txn(r.Txn); errors.Is(err, errUnsupported) {
 		return fmt.Errorf("entry %d: %w", e.GetIndex(), err)
 	}
 	return nil

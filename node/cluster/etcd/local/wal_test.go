@@ -16,10 +16,10 @@ import (
 )
 
 // The data of a killed etcd is loaded with exactly the keys, leases and revision that this etcd has after a restart.
-func TestHistoriesAreTakenUp(t *testing.T) {
+func TestConversionMatchesEtcdRestart(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "[node]")
 	for range 8 {
-		killed(t, dir, 1+rand.IntN(1000), childHistory+"=yes")
+		runUntilKilled(t, dir, 1+rand.IntN(1000), childHistory+"=yes")
 		if rand.IntN(3) == 0 {
 			tear(t, dir)
 		}
@@ -28,10 +28,10 @@ func TestHistoriesAreTakenUp(t *testing.T) {
 			t.Fatal(err)
 		}
 		var want []string
-		whole(t, other, func(c client) { want = contents(t, c.(*clientv3.Client)) })
-		a := started(t, dir)
+		withEtcd(t, other, func(c client) { want = contents(t, c.(*clientv3.Client)) })
+		a := openAuthority(t, dir)
 		if got := a.state.contents(); !slices.Equal(got, want) {
-			t.Fatalf("taken up as\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
+			t.Fatalf("got\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
 		}
 		a.Close()
 		if rand.IntN(2) == 0 {
@@ -42,7 +42,7 @@ func TestHistoriesAreTakenUp(t *testing.T) {
 
 func contents(t *testing.T, c *clientv3.Client) []string {
 	t.Helper()
-	ctx := deadline(t)
+	ctx := testContext(t)
 	keys, err := c.Get(ctx, "", clientv3.WithPrefix())
 	if err != nil {
 		t.Fatal(err)
@@ -104,10 +104,11 @@ func tear(t *testing.T, dir string) {
 	}
 }
 
-// An unreadable log is an error that says what to do, and no file changes. Treating a lost part as a torn last entry would lose owners.
+// An unreadable log is an error that describes the remedy, and no file changes. Treating a lost part as a torn last
+// entry would lose owners.
 func TestDamagedLog(t *testing.T) {
 	intact := t.TempDir()
-	killed(t, intact, 1000, childHistory+"=yes")
+	runUntilKilled(t, intact, 1000, childHistory+"=yes")
 	for name, damage := range map[string]func(file string) error{
 		"a file ends early": func(file string) error { return os.Truncate(file, 1000) },
 		"a file is missing": os.Remove,
@@ -127,14 +128,14 @@ func TestDamagedLog(t *testing.T) {
 			}
 			files := logFiles(t, dir)
 			if len(files) < 3 {
-				t.Fatalf("%d files have no middle", len(files))
+				t.Fatalf("%d log files, want at least 3", len(files))
 			}
 			if err := damage(files[len(files)-2]); err != nil {
 				t.Fatal(err)
 			}
 			before := tree(t, memberDir(dir))
 			for range 2 {
-				_, err := Open(deadline(t), Config{Dir: dir, Log: quiet})
+				_, err := Open(testContext(t), Config{Dir: dir, Log: quiet})
 				if err == nil || !strings.Contains(err.Error(), dir) || !strings.Contains(err.Error(), "move") {
 					t.Errorf("got %v", err)
 				}

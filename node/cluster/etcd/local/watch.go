@@ -10,32 +10,32 @@ import (
 	"session-manager/node/lib/notify"
 )
 
-// moment holds the changes of one revision, and links to the next. A slow watcher follows the links, so it needs no queue, and moments that
-// all have seen are garbage.
-type moment struct {
+// changeSet holds the changes of one revision, and links to the next. A slow watcher follows the links, so it needs no
+// queue, and change sets that all watchers have passed are garbage collected.
+type changeSet struct {
 	revision int64
 	events   []*mvccpb.Event
-	next     *moment
-	passed   chan struct{} // closed when next is set
+	next     *changeSet
+	hasNext  chan struct{} // closed when next is set
 }
 
-func newMoment(revision int64) *moment {
-	return &moment{revision: revision, passed: make(chan struct{})}
+func newChangeSet(revision int64) *changeSet {
+	return &changeSet{revision: revision, hasNext: make(chan struct{})}
 }
 
 // history holds the latest revisions, for new watches.
 type history struct {
-	first, last *moment
-	events      int // in all moments
+	first, last *changeSet
+	events      int // total over all change sets
 }
 
-// kept is the minimum number of events in the history, once there were that many. Far fewer happen between reading all keys and starting
-// the watch.
-const kept = 10_000
+// minHistoryEvents is the minimum number of events in the history, once there were that many. Far fewer happen between
+// reading all keys and starting the watch.
+const minHistoryEvents = 10_000
 
-// begin returns a history with the last revision, without its deletions. etcd keeps the same after a compaction.
-func begin(s *state) history {
-	m := newMoment(s.revision)
+// newHistory returns a history with the last revision, without its deletions. etcd keeps the same after a compaction.
+func newHistory(s *state) history {
+	m := newChangeSet(s.revision)
 	for _, r := range s.rows {
 		if r.ModRevision == s.revision {
 			m.events = append(m.events, &mvccpb.Event{Type: mvccpb.Event_PUT, Kv: r.KeyValue})
@@ -44,21 +44,22 @@ func begin(s *state) history {
 	return history{first: m, last: m, events: len(m.events)}
 }
 
-func (h *history) add(moments []*moment) {
-	for _, m := range moments {
+func (h *history) add(sets []*changeSet) {
+	for _, m := range sets {
 		h.events += len(m.events)
 		h.last.next = m
-		close(h.last.passed)
+		close(h.last.hasNext)
 		h.last = m
 	}
-	for h.first != h.last && h.events-len(h.first.events) >= kept {
+	for h.first != h.last && h.events-len(h.first.events) >= minHistoryEvents {
 		h.events -= len(h.first.events)
 		h.first = h.first.next
 	}
 }
 
-// before returns the moment that links to the given revision; 0 means the next one. It returns nil if the history doesn't go back that far.
-func (h *history) before(revision int64) *moment {
+// before returns the change set that links to the given revision; 0 means the next one. It returns nil if the history
+// doesn't go back that far.
+func (h *history) before(revision int64) *changeSet {
 	if revision == 0 || revision > h.last.revision {
 		return h.last
 	}
@@ -69,22 +70,22 @@ func (h *history) before(revision int64) *moment {
 	for m.revision < revision {
 		m = m.next
 	}
-	return &moment{revision: revision - 1, next: m, passed: closed}
+	return &changeSet{revision: revision - 1, next: m, hasNext: closed}
 }
 
 // NewWatcher returns a watcher. The caller closes it.
 func (a *Authority) NewWatcher() clientv3.Watcher {
-	w := &watcher{a: a, asked: &notify.Change{}}
-	w.life, w.end = context.WithCancel(a.life)
+	w := &watcher{a: a, progress: &notify.Change{}}
+	w.ctx, w.cancel = context.WithCancel(a.ctx)
 	return w
 }
 
 type watcher struct {
-	a     *Authority
-	asked *notify.Change // raised by RequestProgress
-	life  context.Context
-	end   context.CancelFunc
-	work  sync.WaitGroup
+	a        *Authority
+	progress *notify.Change // raised by RequestProgress
+	ctx      context.Context
+	cancel   context.CancelFunc
+	work     sync.WaitGroup
 }
 
 // Watch sends each revision as one response, with the previous values. It supports the options WithRev, WithPrefix and WithRange.
@@ -100,23 +101,23 @@ func (w *watcher) Watch(ctx context.Context, key string, options ...clientv3.OpO
 		return out
 	}
 	ctx, cancel := context.WithCancel(ctx)
-	stop := context.AfterFunc(w.life, cancel)
-	asked := w.asked.Wait()
+	stop := context.AfterFunc(w.ctx, cancel)
+	progress := w.progress.Wait()
 	w.work.Go(func() {
 		defer close(out)
 		defer cancel()
 		defer stop()
-		w.follow(ctx, m, within(op.KeyBytes(), op.RangeBytes()), asked, out)
+		w.follow(ctx, m, within(op.KeyBytes(), op.RangeBytes()), progress, out)
 	})
 	return out
 }
 
-func (w *watcher) follow(ctx context.Context, m *moment, wanted func(key []byte) bool, asked <-chan struct{},
+func (w *watcher) follow(ctx context.Context, m *changeSet, wanted func(key []byte) bool, progress <-chan struct{},
 	out chan<- clientv3.WatchResponse) {
 	for {
 		response := clientv3.WatchResponse{}
 		select {
-		case <-m.passed:
+		case <-m.hasNext:
 			m = m.next
 			for _, e := range m.events {
 				if wanted(e.Kv.Key) {
@@ -126,8 +127,8 @@ func (w *watcher) follow(ctx context.Context, m *moment, wanted func(key []byte)
 			if response.Events == nil {
 				continue
 			}
-		case <-asked:
-			asked = w.asked.Wait()
+		case <-progress:
+			progress = w.progress.Wait()
 		case <-ctx.Done():
 			return
 		}
@@ -142,13 +143,13 @@ func (w *watcher) follow(ctx context.Context, m *moment, wanted func(key []byte)
 
 // RequestProgress makes each watch report the revision up to which it has sent everything.
 func (w *watcher) RequestProgress(context.Context) error {
-	w.asked.Raise()
+	w.progress.Raise()
 	return nil
 }
 
 // Close ends the watches.
 func (w *watcher) Close() error {
-	w.end()
+	w.cancel()
 	w.work.Wait()
 	return nil
 }

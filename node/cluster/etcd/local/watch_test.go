@@ -11,13 +11,13 @@ import (
 
 // A slow watch gets each revision whole. One that asks for a revision that is too old gets the same error as from etcd after a compaction.
 func TestWatchFromTheHistory(t *testing.T) {
-	a, ctx := started(t, t.TempDir()), deadline(t)
-	begun := put(t, a, "a0")
+	a, ctx := openAuthority(t, t.TempDir()), testContext(t)
+	first := put(t, a, "a0")
 	w := a.NewWatcher()
 	defer w.Close()
-	slow := w.Watch(ctx, "a", clientv3.WithPrefix(), clientv3.WithRev(begun))
+	slow := w.Watch(ctx, "a", clientv3.WithPrefix(), clientv3.WithRev(first))
 	const size = 1000
-	for i := range 2 * kept / size {
+	for i := range 2 * minHistoryEvents / size {
 		var puts []clientv3.Op
 		for k := range size {
 			puts = append(puts, clientv3.OpPut(fmt.Sprint("a", k), fmt.Sprint(i)))
@@ -27,9 +27,9 @@ func TestWatchFromTheHistory(t *testing.T) {
 		}
 	}
 	last := put(t, a, "other")
-	for revision := begun; revision < last; revision++ {
+	for revision := first; revision < last; revision++ {
 		r := <-slow
-		if want := min(size, 1+(revision-begun)*size); int64(len(r.Events)) != want || r.Header.Revision != revision {
+		if want := min(size, 1+(revision-first)*size); int64(len(r.Events)) != want || r.Header.Revision != revision {
 			t.Fatalf("%d events at %d, want %d at %d", len(r.Events), r.Header.Revision, want, revision)
 		}
 	}
@@ -41,8 +41,8 @@ func TestWatchFromTheHistory(t *testing.T) {
 			break
 		}
 	}
-	late := <-w.Watch(ctx, "a", clientv3.WithPrefix(), clientv3.WithRev(begun))
-	if err := late.Err(); !errors.Is(err, rpctypes.ErrCompacted) || late.CompactRevision <= begun {
+	late := <-w.Watch(ctx, "a", clientv3.WithPrefix(), clientv3.WithRev(first))
+	if err := late.Err(); !errors.Is(err, rpctypes.ErrCompacted) || late.CompactRevision <= first {
 		t.Errorf("%+v, %v", late, err)
 	}
 }

@@ -9,18 +9,19 @@ import (
 	"session-manager/node/ownership"
 )
 
-// Etcd decides ownership in memory, and can lose replies.
+// Etcd is an in-memory claims.Authority that can lose responses.
 type Etcd struct {
 	Mu        sync.Mutex
 	Revision  int64
 	Keys      map[ownership.Cliente]Key
-	LoseReply int // of so many calls that change something
-	refuse    error
+	LoseReply int // number of upcoming writes whose response is lost
+	createErr error
 	Creates   int64         // calls of CreateOwner
-	cut       bool          // no call gets through
-	Stuck     chan struct{} // gets one for each call that does not get through, where there is room
+	cut       bool          // requests hang
+	Stuck     chan struct{} // receives a value for each hanging request, if it has room
 }
 
+// Key is an ownership key.
 type Key struct{ Lease, Revision int64 }
 
 func (f *Etcd) reply() error {
@@ -31,7 +32,7 @@ func (f *Etcd) reply() error {
 	return nil
 }
 
-// wait waits for ctx where etcd is cut off.
+// wait blocks until ctx ends if etcd is cut off.
 func (f *Etcd) wait(ctx context.Context) error {
 	f.Mu.Lock()
 	cut := f.cut
@@ -47,6 +48,7 @@ func (f *Etcd) wait(ctx context.Context) error {
 	return ownership.ErrUnknownOutcome
 }
 
+// SetCut makes requests hang until their context ends, or work again.
 func (f *Etcd) SetCut(cut bool) {
 	f.Mu.Lock()
 	defer f.Mu.Unlock()
@@ -60,8 +62,8 @@ func (f *Etcd) CreateOwner(ctx context.Context, c ownership.Cliente, lease int64
 	f.Mu.Lock()
 	defer f.Mu.Unlock()
 	f.Creates++
-	if f.refuse != nil {
-		return 0, f.refuse
+	if f.createErr != nil {
+		return 0, f.createErr
 	}
 	if k, ok := f.Keys[c]; ok {
 		if k.Lease == lease {
@@ -96,12 +98,14 @@ func (f *Etcd) DeleteOwner(ctx context.Context, c ownership.Cliente, revision in
 	return f.reply()
 }
 
+// SetCreateError makes CreateOwner fail with err, or work again if err is nil.
 func (f *Etcd) Refusing(err error) {
 	f.Mu.Lock()
 	defer f.Mu.Unlock()
-	f.refuse = err
+	f.createErr = err
 }
 
+// HasKey reports whether the account has an ownership key.
 func (f *Etcd) Stands(c ownership.Cliente) bool {
 	f.Mu.Lock()
 	defer f.Mu.Unlock()
@@ -109,11 +113,11 @@ func (f *Etcd) Stands(c ownership.Cliente) bool {
 	return ok
 }
 
-// Fences enforces in memory.
+// Fences is an in-memory claims.Fences that records its calls.
 type Fences struct {
-	Err      error // of Raise
+	Err      error // returned by Raise
 	Mu       sync.Mutex
-	SwapErr  error                                 // of Swap; guarded by mu, as what follows
+	SwapErr  error                                 // returned by Swap; Mu guards it and the fields below
 	Tokens   map[ownership.Cliente]ownership.Token // as last swapped
 	Ended    map[ownership.Cliente]ownership.Token
 	Forsaken []ownership.Cliente
@@ -145,7 +149,7 @@ func (f *Fences) Swap(_ context.Context, c ownership.Cliente, _, t ownership.Tok
 	return nil
 }
 
-// Erase notes that a cliente was erased.
+// Erase records that the account was erased.
 func (f *Fences) Erase(_ context.Context, c ownership.Cliente, _ ownership.Token) error {
 	f.Mu.Lock()
 	defer f.Mu.Unlock()
@@ -170,7 +174,7 @@ func (f *Fences) Stopped(_ context.Context, c ownership.Cliente, t ownership.Tok
 	return nil
 }
 
-// Sessions starts sessions that end when they are stopped, or never.
+// Sessions starts fake sessions. They end when they are stopped, unless Stuck is set.
 type Sessions struct {
 	Mu      sync.Mutex
 	Started []*Session
@@ -191,15 +195,16 @@ func (f *Sessions) Count() int {
 	return len(f.Started)
 }
 
+// Session is a claims.Session whose state the test sets.
 type Session struct {
 	account.Session
 	Hold   *ownership.Hold
 	stuck  bool
-	State  atomic.Value // api.State
+	State  atomic.Value // account.State
 	Linked atomic.Bool
-	Busy   atomic.Bool // its owner is linking it
-	Rests  atomic.Bool // an order has stopped it
-	OwnWay atomic.Bool // returned by HasOwnWay
+	Busy   atomic.Bool // returned by Linking
+	Rests  atomic.Bool // returned by Halted
+	OwnWay atomic.Bool // returned by HasOwnProxy
 
 	once sync.Once
 	Done chan struct{}
@@ -214,13 +219,13 @@ func (s *Session) Snapshot() account.Snapshot {
 func (s *Session) Wake()        {}
 func (s *Session) Paired() bool { return s.Linked.Load() }
 
-// Unpaired says that it shows a QR code.
+// Unpaired reports whether the session shows a QR code.
 func (s *Session) Unpaired() bool { return s.Snapshot().State == account.QRRequired }
 
 func (s *Session) Linking() bool { return s.Busy.Load() }
 func (s *Session) Halted() bool  { return s.Rests.Load() }
 
-// HasOwnWay returns OwnWay.
+// HasOwnProxy returns OwnProxy.
 func (s *Session) HasOwnWay() bool { return s.OwnWay.Load() }
 func (s *Session) Stop(cause error) {
 	if !s.stuck {

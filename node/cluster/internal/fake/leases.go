@@ -12,15 +12,16 @@ import (
 	"session-manager/node/cluster/etcd"
 )
 
+// ErrInjected is an arbitrary error for tests to inject.
 var ErrGone = errors.New("gone")
 
-// Leases is etcd's half of a leaser.
+// Leases is an in-memory liveness.Leases.
 type Leases struct {
-	Mu      sync.Mutex // guards what follows
+	Mu      sync.Mutex // guards the fields below
 	Next    int64
 	Alive   map[int64]bool
 	Members map[string]etcd.Member
-	cut     bool // no call gets through
+	cut     bool // requests hang
 	grants  int
 }
 
@@ -28,7 +29,7 @@ func NewLeases() *Leases {
 	return &Leases{Alive: make(map[int64]bool), Members: make(map[string]etcd.Member)}
 }
 
-// call waits for ctx where etcd is cut off, as a lost packet makes a call do.
+// call blocks until ctx ends if etcd is cut off, as a request does when its packets are lost.
 func (f *Leases) call(ctx context.Context) error {
 	f.Mu.Lock()
 	cut := f.cut
@@ -89,7 +90,7 @@ func (f *Leases) PutMember(ctx context.Context, m etcd.Member) error {
 	}
 	f.Mu.Lock()
 	defer f.Mu.Unlock()
-	if stands, ok := f.Members[m.Name]; ok && stands.Incarnation != m.Incarnation {
+	if existing, ok := f.Members[m.Name]; ok && existing.Incarnation != m.Incarnation {
 		return etcd.ErrNameTaken
 	}
 	f.Members[m.Name] = m
@@ -115,7 +116,7 @@ func (f *Leases) Granted() int {
 	return f.grants
 }
 
-// Counted returns what a counter shows.
+// CounterValue returns the value of a counter.
 func Counted(t *testing.T, c prometheus.Counter) float64 {
 	t.Helper()
 	r := prometheus.NewRegistry()

@@ -10,9 +10,9 @@ import (
 	"session-manager/node/store"
 )
 
-// Voucher is a store that vouches, for as long as it is in reach.
+// Voucher is an in-memory liveness.Voucher. It vouches unless Cut is set.
 type Voucher struct {
-	mu         sync.Mutex // guards what follows
+	mu         sync.Mutex // guards the fields below
 	Cut        bool
 	Generation int64
 	Moved      bool
@@ -22,7 +22,7 @@ type Voucher struct {
 	Stopped    ownership.Token
 }
 
-// NewVoucher is cut off: a leaser has etcd alone, as most of its tests want it.
+// NewVoucher returns a Voucher that is cut off, because most tests want the leaser to depend on etcd alone.
 func NewVoucher() *Voucher {
 	return &Voucher{Cut: true, Generation: 1, Standing: map[ownership.Cliente]bool{5: true, 6: true}}
 }
@@ -55,12 +55,14 @@ func (f *Voucher) AllStopped(_ context.Context, t ownership.Token) error {
 	return nil
 }
 
+// With calls change with the Voucher locked.
 func (f *Voucher) With(change func()) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	change()
 }
 
+// Runs reports whether the session hasn't ended and its Hold is valid.
 func (s *Session) Runs() bool {
 	select {
 	case <-s.Done:

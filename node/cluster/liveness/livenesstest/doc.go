@@ -1,3 +1,3 @@
-// Package livenesstest runs tests at a node that has a lease and accounts, in synthetic time, beside fakes of all that
-// it talks to.
+// Package livenesstest runs tests against a node with a real Leaser and Keeper, on a fake clock and with fakes of etcd,
+// the store and the sessions.
 package livenesstest

@@ -20,7 +20,7 @@ import (
 	"session-manager/node/ownership"
 )
 
-// Node is a leaser with a keeper, in a bubble of synthetic time.
+// Node is a Leaser and a Keeper together with their fakes.
 type Node struct {
 	*liveness.Leaser
 	Etcd     *fake.Leases
@@ -29,22 +29,23 @@ type Node struct {
 	Fences   *fake.Fences
 	Sessions *fake.Sessions
 	Exited   chan struct{}
-	Binding  atomic.Pointer[Binding] // nil: as ever
+	Binding  atomic.Pointer[Binding] // nil: generation 1 and no error
 	Others   atomic.Pointer[[]etcd.Member]
-	Changed  *notify.Change // the keeper's
+	Changed  *notify.Change // raised by the keeper
 }
 
-// Binding is what rule 1 comes to.
+// Binding is the result of the check of rule 1.
 type Binding struct {
 	Generation int64
 	Err        error
 }
 
-// With runs a test of n1, which has a lease.
+// With runs a test against a node named n1 that holds a lease.
 func With(t *testing.T, test func(t *testing.T, l *Node)) { WithRoom(t, 0, 0, test) }
 
-// WithRoom is With where n1 may have so many clientes, and so many that are not paired, as none is; 0: any number.
-func WithRoom(t *testing.T, most, unpaired int, test func(t *testing.T, l *Node)) {
+// WithLimits is like With, but limits the number of accounts and of unpaired accounts; 0 means no limit. No account
+// counts as paired.
+func WithRoom(t *testing.T, maxAccounts, maxUnpaired int, test func(t *testing.T, l *Node)) {
 	bubble.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithCancel(context.Background())
 		l := &Node{
@@ -56,7 +57,7 @@ func WithRoom(t *testing.T, most, unpaired int, test func(t *testing.T, l *Node)
 		log := slog.New(slog.DiscardHandler)
 		k := claims.New(ctx, claims.Config{
 			Timing: timing, Process: ownership.Process{Node: "n1", Incarnation: "now"}, Authority: l.Keys, Fences: l.Fences,
-			Most: most, Full: claims.ErrFull, MostUnpaired: unpaired,
+			Most: maxAccounts, Full: claims.ErrFull, MostUnpaired: maxUnpaired,
 			IsPaired: func(context.Context, ownership.Cliente) (bool, error) { return false, nil },
 			Start:    func(hold *ownership.Hold) claims.Session { return l.Sessions.Start(hold) },
 			Changed:  l.Changed, Registry: prometheus.NewRegistry(), Log: log,
@@ -89,7 +90,7 @@ func WithRoom(t *testing.T, most, unpaired int, test func(t *testing.T, l *Node)
 	})
 }
 
-// Own has n1 take a cliente.
+// Own makes the node acquire an account and returns its session.
 func (l *Node) Own(t *testing.T, c ownership.Cliente) *fake.Session {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
@@ -100,7 +101,7 @@ func (l *Node) Own(t *testing.T, c ownership.Cliente) *fake.Session {
 	return l.Sessions.Started[len(l.Sessions.Started)-1]
 }
 
-// CutEtcd lets no call to etcd get through, or all.
+// CutEtcd makes all requests to etcd hang, or work again.
 func (l *Node) CutEtcd(cut bool) {
 	l.Etcd.SetCut(cut)
 	l.Keys.SetCut(cut)
