@@ -21,7 +21,7 @@ func TestEnvelope(t *testing.T) {
 		changed := e
 		change(&changed)
 		if text, err := json.Marshal(NewEnvelope(51, &changed, nil)); err != nil || string(text) != want {
-			t.Errorf("%s, %v\nwant %s", text, err, want)
+			t.Errorf("got %s, %v\nwant %s", text, err, want)
 		}
 	}
 }

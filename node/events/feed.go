@@ -10,7 +10,7 @@ import (
 )
 
 // ErrMoved means that this node no longer owns the account. Its events continue at the next owner.
-var ErrMoved = errors.New("the cliente's events go on at its next owner")
+var ErrMoved = errors.New("the account has moved to another owner")
 
 // Log is the stored event log of one account, read under this node's ownership.
 type Log interface {
@@ -54,7 +54,7 @@ type Feed struct {
 	log       Log
 	lastKnown chan struct{} // closed once last is known
 
-	mu       sync.Mutex // guards what follows
+	mu       sync.Mutex // guards the fields below
 	last     int64      // highest sequence number that the owner knows to be in the log, or unknown
 	lastRead int64      // highest sequence number that a reader found in the log, perhaps before the owner knows of it
 	readers  map[*Reader]struct{}
@@ -99,7 +99,7 @@ func (f *Feed) Advance(last int64) {
 	}
 }
 
-// setLast raises last. Holds mu.
+// setLast raises last. The caller must hold mu.
 func (f *Feed) setLast(last int64) {
 	if f.last == unknown {
 		close(f.lastKnown)
@@ -122,9 +122,9 @@ func (f *Feed) Last(ctx context.Context) (int64, error) {
 	return max(f.last, f.lastRead), nil
 }
 
-// Continues reports whether the log is the one that a client has read up to sequence. After an old copy of the store was put back, it may
-// end earlier, and later events get the same numbers under a greater epoch. epoch is that of the event or of a later owner; the zero Token
-// stands for any.
+// Continues reports whether this is the same log that a client has read up to sequence. After the store is restored
+// from a backup, the log may end earlier, and new events reuse the same numbers under a greater epoch. epoch is that of
+// the event or of a later owner; the zero Token matches any epoch.
 func (f *Feed) Continues(ctx context.Context, sequence int64, epoch ownership.Token) (bool, error) {
 	last, err := f.Last(ctx)
 	if err != nil || sequence > last {

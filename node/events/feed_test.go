@@ -19,45 +19,45 @@ import (
 func TestEachEventOnceInOrder(t *testing.T) {
 	for seed := range uint64(300) {
 		bubble.Test(t, func(t *testing.T) {
-			chance := rand.New(rand.NewPCG(seed, 1))
+			rng := rand.New(rand.NewPCG(seed, 1))
 			f, log, _ := newTestFeed(t)
 			stored := []int64{}
 			next := int64(1)
 			put := func() {
-				next += int64(chance.IntN(10) / 9) // leave a gap in the numbers
+				next += int64(rng.IntN(10) / 9) // leave a gap in the numbers
 				e := log.store(next)
 				stored = append(stored, next)
 				next++
-				if chance.IntN(20) == 0 {
-					time.Sleep(time.Duration(chance.IntN(5)) * time.Millisecond)
+				if rng.IntN(20) == 0 {
+					time.Sleep(time.Duration(rng.IntN(5)) * time.Millisecond)
 					f.Advance(e.Sequence) // as if the outcome of the write were unknown
 				} else {
 					f.Publish(e)
 				}
 			}
-			for range chance.IntN(300) { // stored by earlier owners
+			for range rng.IntN(300) { // stored by earlier owners
 				log.store(next)
 				stored = append(stored, next)
 				next++
 			}
 			got := make(chan []int64)
-			readers := 1 + chance.IntN(4)
+			readers := 1 + rng.IntN(4)
 			for range readers {
-				after := chance.Int64N(next)
-				pace := time.Duration(chance.IntN(4)) * time.Millisecond
+				after := rng.Int64N(next)
+				pace := time.Duration(rng.IntN(4)) * time.Millisecond
 				go func() { got <- read(t, f, after, pace) }()
 			}
-			if chance.IntN(2) == 0 {
-				time.Sleep(time.Duration(chance.IntN(5)) * time.Millisecond)
+			if rng.IntN(2) == 0 {
+				time.Sleep(time.Duration(rng.IntN(5)) * time.Millisecond)
 			}
 			f.Advance(next - 1) // the owner has loaded the device
 			log.mu.Lock()
-			log.broken = chance.IntN(3)
+			log.failNext = rng.IntN(3)
 			log.mu.Unlock()
-			for range 50 + chance.IntN(300) {
+			for range 50 + rng.IntN(300) {
 				put()
-				if chance.IntN(3) == 0 {
-					time.Sleep(time.Duration(chance.IntN(3)) * time.Millisecond)
+				if rng.IntN(3) == 0 {
+					time.Sleep(time.Duration(rng.IntN(3)) * time.Millisecond)
 				}
 			}
 			for range readers {
@@ -72,7 +72,8 @@ func TestEachEventOnceInOrder(t *testing.T) {
 	}
 }
 
-// read returns after, followed by the sequence numbers of all events until none came for a minute.
+// read returns after, followed by the sequence numbers of all events that arrive before the feed has been idle for a
+// minute.
 func read(t *testing.T, f *Feed, after int64, pace time.Duration) []int64 {
 	r := f.Read(after)
 	defer r.Close()
@@ -94,13 +95,13 @@ func read(t *testing.T, f *Feed, after int64, pace time.Duration) []int64 {
 }
 
 // Last waits until the owner has read the log's end, and returns ErrMoved if the ownership ends first.
-func TestLast(t *testing.T) {
+func TestLastWaitsForEndOfLog(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		f, _, hold := newTestFeed(t)
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
 		if _, err := f.Last(ctx); !errors.Is(err, context.DeadlineExceeded) {
-			t.Errorf("before anybody has looked: %v", err)
+			t.Errorf("Last before the end of the log is known: got %v, want a timeout", err)
 		}
 		time.AfterFunc(time.Second, func() { f.Advance(0) })
 		if last, err := f.Last(t.Context()); last != 0 || err != nil {
@@ -109,14 +110,14 @@ func TestLast(t *testing.T) {
 		other := NewFeed(hold)
 		time.AfterFunc(time.Second, func() { hold.End(ownership.ErrReleased) })
 		if _, err := other.Last(t.Context()); !errors.Is(err, ErrMoved) {
-			t.Errorf("of a cliente that moves: %v", err)
+			t.Errorf("Last after the account moved: got %v, want ErrMoved", err)
 		}
 	})
 }
 
 // A reader may find an event in the log before the owner knows that the write succeeded. Last must count that event,
 // because a client may reconnect with its number.
-func TestLastIsWhatReadersHave(t *testing.T) {
+func TestLastIncludesEventsFoundByReaders(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		f, log, _ := newTestFeed(t)
 		f.Advance(1)
@@ -134,25 +135,25 @@ func TestLastIsWhatReadersHave(t *testing.T) {
 }
 
 // Of finds a feed while the account is owned. The end of one ownership must not remove the feed of the next.
-func TestFeeds(t *testing.T) {
+func TestFeedsTrackOwnership(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		var feeds Feeds
 		_, _, first := newTestFeed(t)
 		_, _, second := newTestFeed(t)
 		if _, ok := feeds.Of(51); ok {
-			t.Error("a feed that nobody has opened")
+			t.Error("found a feed before Open")
 		}
 		feeds.Open(first)
 		next := feeds.Open(second)
 		first.End(ownership.ErrReleased)
 		synctest.Wait()
 		if found, ok := feeds.Of(51); !ok || found != next {
-			t.Error("the next ownership's feed is gone")
+			t.Error("the feed of the newer ownership was removed")
 		}
 		second.End(ownership.ErrReleased)
 		synctest.Wait()
 		if _, ok := feeds.Of(51); ok {
-			t.Error("the feed is found after the ownership")
+			t.Error("found a feed after the ownership ended")
 		}
 	})
 }
@@ -175,7 +176,7 @@ func TestSlowReaderReadsTheLog(t *testing.T) {
 			publish(row.publish)
 			events, err := r.Next(t.Context())
 			if err != nil || len(events) != row.got || events[len(events)-1].Sequence != next || log.reads != row.reads {
-				t.Errorf("of %d: %v, %v after %d reads, want %d", row.publish, numbers(events), err, log.reads, row.reads)
+				t.Errorf("published %d: got %v, %v after %d reads, want %d reads", row.publish, numbers(events), err, log.reads, row.reads)
 			}
 		}
 	})
@@ -197,17 +198,17 @@ func TestOwnershipEndsReaders(t *testing.T) {
 		synctest.Wait()
 		hold.End(ownership.ErrReleased)
 		if err := <-ended; !errors.Is(err, ErrMoved) {
-			t.Errorf("a reader that waits: %v", err)
+			t.Errorf("blocked reader: got %v, want ErrMoved", err)
 		}
 		f.Publish(log.store(1))
 		if events, err := busy.Next(t.Context()); !errors.Is(err, ErrMoved) {
-			t.Errorf("a reader that has an event: %v, %v", numbers(events), err)
+			t.Errorf("reader with a queued event: got %v, %v, want ErrMoved", numbers(events), err)
 		}
 	})
 }
 
 // Transient events are delivered once and never delay stored ones. When too many wait, the oldest are dropped.
-func TestPassingEvents(t *testing.T) {
+func TestTransientEvents(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		f, log, _ := newTestFeed(t)
 		f.Advance(0)
@@ -224,7 +225,7 @@ func TestPassingEvents(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
 		if events, err := r.Next(ctx); !errors.Is(err, context.DeadlineExceeded) {
-			t.Errorf("again: %+v, %v", events, err)
+			t.Errorf("second Next: got %+v, %v, want a timeout", events, err)
 		}
 	})
 }

@@ -22,11 +22,11 @@ func (f *Feeds) Open(hold *ownership.Hold) *Feed {
 	}
 	f.open[hold.Cliente()] = feed
 	f.mu.Unlock()
-	context.AfterFunc(hold.Context(), func() { f.forget(feed) })
+	context.AfterFunc(hold.Context(), func() { f.remove(feed) })
 	return feed
 }
 
-func (f *Feeds) forget(feed *Feed) {
+func (f *Feeds) remove(feed *Feed) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.open[feed.hold.Cliente()] == feed { // otherwise it belongs to a newer ownership

@@ -16,14 +16,14 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-var errUnavailable = errors.New("the database is away")
+var errUnavailable = errors.New("database unavailable")
 
 // fakeLog is an in-memory log. Each read takes two milliseconds.
 type fakeLog struct {
-	mu     sync.Mutex // guards what follows
-	rows   []account.Event
-	reads  int
-	broken int // how many of the next reads fail
+	mu       sync.Mutex // guards the fields below
+	rows     []account.Event
+	reads    int
+	failNext int // how many of the next reads fail
 }
 
 func (l *fakeLog) store(sequence int64) account.Event {
@@ -45,8 +45,8 @@ func (l *fakeLog) read(after int64, limit int) ([]account.Event, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.reads++
-	if l.broken > 0 {
-		l.broken--
+	if l.failNext > 0 {
+		l.failNext--
 		return nil, errUnavailable
 	}
 	from, _ := slices.BinarySearchFunc(l.rows, after+1, func(e account.Event, n int64) int { return int(e.Sequence - n) })

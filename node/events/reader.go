@@ -27,7 +27,7 @@ type Reader struct {
 	behind    bool // the log has events above after that are not in the queue
 }
 
-// enqueue queues an event. Holds feed.mu.
+// enqueue queues an event. The caller must hold feed.mu.
 func (r *Reader) enqueue(e account.Event) {
 	switch {
 	case e.Passes():
@@ -45,7 +45,7 @@ func (r *Reader) enqueue(e account.Event) {
 	r.wake()
 }
 
-// advance makes the reader read the log, unless it has already reached last. Holds feed.mu.
+// advance makes the reader fall back to the log, unless it has already reached last. The caller must hold feed.mu.
 func (r *Reader) advance(last int64) {
 	if r.after < last {
 		r.queue, r.behind = nil, true

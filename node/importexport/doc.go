@@ -1,9 +1,10 @@
-// Package importexport moves accounts between this product and other gateways, with their keys and ratchets, so that nobody scans a code again.
-// An account lives in one place: once it is stored at its destination, it is deleted where it was.
+// Package importexport moves accounts between this product and other gateways, together with their keys and ratchets,
+// so that they needn't be paired again. An account must live in only one place, so it is deleted from its origin once
+// it is stored at its destination. Start at Import.Execute and Export.Execute.
 //
-//	porting.go   what an account and its rows are
-//	tables.go    the tables that rows belong to
-//	move.go      the way of one account, and how far it has come
-//	import.go    another gateway's account comes here
-//	export.go    one of ours goes there
+//	importexport.go  accounts, rows, and the Source and Destination interfaces
+//	tables.go        whatsmeow's tables
+//	move.go          the persistent state of one import or export
+//	import.go        moving an account from another gateway to this one
+//	export.go        moving an account from this gateway to another
 package importexport

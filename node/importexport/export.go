@@ -8,19 +8,19 @@ import (
 	"session-manager/node/ownership"
 )
 
-// ExportStore is our credential store, as exports use it.
+// ExportStore is the part of the credential store that exports use.
 type ExportStore interface {
-	// FindExport returns the account of m.Cliente. The stage is Exporting or Exported if an earlier command has come so far, and Here
-	// otherwise.
+	// FindExport returns the account of m.Cliente. The stage is Exporting or Exported if an earlier command got that
+	// far, and Here otherwise.
 	FindExport(ctx context.Context, m Move) (Move, Stage, error)
-	// BeginExport takes the account from its cliente, so that nothing can start it.
+	// BeginExport detaches the device from its account, so that no node can start it.
 	BeginExport(ctx context.Context, m Move) error
 	ReadRows(ctx context.Context, m Move, put func(Rows) error) error
 	// CheckExport returns an error if another command has taken over the export since BeginExport.
 	CheckExport(ctx context.Context, m Move) error
-	// EndExport forgets the account.
+	// EndExport deletes the exported device.
 	EndExport(ctx context.Context, m Move) error
-	// UndoExport gives the account back to its cliente.
+	// UndoExport reattaches the device to its account.
 	UndoExport(ctx context.Context, m Move) error
 }
 
@@ -28,12 +28,13 @@ type ExportStore interface {
 type Export struct {
 	Destination Destination
 	Store       ExportStore
-	Place       string // of the destination, without a password
+	Place       string // location of the destination, without a password
 	Run         string // identifies this command
 }
 
-// Carry moves the account of a cliente. If the process dies, the account can't be started here, and the same command finishes the job:
-// whether the destination has the account says what is left to do, because its rows are committed at once.
+// Execute exports an account. If the process dies, the account can't be started here, and repeating the command
+// finishes the job. The destination commits all rows atomically, so whether it has the account determines what is left
+// to do.
 func (e *Export) Carry(ctx context.Context, c ownership.Cliente) (Move, error) {
 	m, stage, err := e.Store.FindExport(ctx, Move{Cliente: c, Place: e.Place, Run: e.Run})
 	if err != nil {
@@ -42,13 +43,13 @@ func (e *Export) Carry(ctx context.Context, c ownership.Cliente) (Move, error) {
 	if stage == Exported {
 		return m, nil
 	}
-	there, err := e.Destination.Has(ctx, m.JID)
+	exists, err := e.Destination.Has(ctx, m.JID)
 	switch {
 	case err != nil:
 		return m, err
-	case there && stage == Exporting:
+	case exists && stage == Exporting:
 		return m, e.end(ctx, m)
-	case there:
+	case exists:
 		return m, Refuse("%s has an account %s already, maybe an old copy: delete it there first", e.Place, m.JID)
 	}
 	if err := e.Store.BeginExport(ctx, m); err != nil {
@@ -58,7 +59,7 @@ func (e *Export) Carry(ctx context.Context, c ownership.Cliente) (Move, error) {
 		if err := e.Store.ReadRows(ctx, m, put); err != nil {
 			return err
 		}
-		return e.Store.CheckExport(ctx, m) // another command may have given the account back to its cliente
+		return e.Store.CheckExport(ctx, m) // another command may have undone the export
 	})
 	if err != nil {
 		return m, e.undo(ctx, m, err)
@@ -66,7 +67,7 @@ func (e *Export) Carry(ctx context.Context, c ownership.Cliente) (Move, error) {
 	return m, e.end(ctx, m)
 }
 
-// end forgets an account that the destination has. An interruption comes too late.
+// end deletes an account that the destination has committed. It ignores cancellation, since it is too late to stop.
 func (e *Export) end(ctx context.Context, m Move) error {
 	if err := e.Store.EndExport(context.WithoutCancel(ctx), m); err != nil {
 		return fmt.Errorf("%s has %s now. Repeat this command, which deletes its keys here: %w", e.Place, m.JID, err)
@@ -74,11 +75,11 @@ func (e *Export) end(ctx context.Context, m Move) error {
 	return nil
 }
 
-// undo gives the account back to its cliente, unless the destination has it in spite of the error.
+// undo restores the account, unless the destination has committed it despite the error.
 func (e *Export) undo(ctx context.Context, m Move, cause error) error {
 	ctx = context.WithoutCancel(ctx) // an interrupted export is undone, too
-	there, err := e.Destination.Has(ctx, m.JID)
-	if err == nil && there {
+	exists, err := e.Destination.Has(ctx, m.JID)
+	if err == nil && exists {
 		return e.end(ctx, m)
 	}
 	if err == nil {

@@ -12,88 +12,88 @@ import (
 	"session-manager/node/store"
 )
 
-// dyingDestination and dyingExports are a process that dies in the middle of an export.
-type dyingDestination struct {
+// crashingDestination and crashingExportStore simulate a process that dies during an export.
+type crashingDestination struct {
 	importexport.Destination
-	*life
+	*crashPoint
 }
 
-func (d dyingDestination) Has(ctx context.Context, jid types.JID) (there bool, err error) {
-	err = d.call(func() error { there, err = d.Destination.Has(ctx, jid); return err })
-	return there, err
+func (d crashingDestination) Has(ctx context.Context, jid types.JID) (exists bool, err error) {
+	err = d.call(func() error { exists, err = d.Destination.Has(ctx, jid); return err })
+	return exists, err
 }
 
-func (d dyingDestination) Put(ctx context.Context, jid types.JID, read func(func(importexport.Rows) error) error) error {
+func (d crashingDestination) Put(ctx context.Context, jid types.JID, read func(func(importexport.Rows) error) error) error {
 	return d.call(func() error { return d.Destination.Put(ctx, jid, read) })
 }
 
-type dyingExports struct {
+type crashingExportStore struct {
 	importexport.ExportStore
-	*life
+	*crashPoint
 }
 
-func (d dyingExports) BeginExport(ctx context.Context, m importexport.Move) error {
+func (d crashingExportStore) BeginExport(ctx context.Context, m importexport.Move) error {
 	return d.call(func() error { return d.ExportStore.BeginExport(ctx, m) })
 }
 
-func (d dyingExports) ReadRows(ctx context.Context, m importexport.Move, put func(importexport.Rows) error) error {
+func (d crashingExportStore) ReadRows(ctx context.Context, m importexport.Move, put func(importexport.Rows) error) error {
 	return d.call(func() error { return d.ExportStore.ReadRows(ctx, m, put) })
 }
 
-func (d dyingExports) EndExport(ctx context.Context, m importexport.Move) error {
+func (d crashingExportStore) EndExport(ctx context.Context, m importexport.Move) error {
 	return d.call(func() error { return d.ExportStore.EndExport(ctx, m) })
 }
 
-func (d dyingExports) UndoExport(ctx context.Context, m importexport.Move) error {
+func (d crashingExportStore) UndoExport(ctx context.Context, m importexport.Move) error {
 	return d.call(func() error { return d.ExportStore.UndoExport(ctx, m) })
 }
 
-func take(t *testing.T, s *store.Store, g *gateway, l *life) error {
+func runExport(t *testing.T, s *store.Store, g *gateway, l *crashPoint) error {
 	t.Helper()
-	e := &importexport.Export{Destination: dyingDestination{g, l}, Store: dyingExports{s, l}, Place: "the file", Run: "r"}
+	e := &importexport.Export{Destination: crashingDestination{g, l}, Store: crashingExportStore{s, l}, Place: "the file", Run: "r"}
 	_, err := e.Carry(t.Context(), 51)
 	return err
 }
 
-// TestAnExportThatDies lets the process die at each call of an export. While the other gateway has the account, nothing can start it here,
-// and the same command finishes the job.
-func TestAnExportThatDies(t *testing.T) {
+// The process dies at each call of an export in turn. While the other gateway has the account, it can't be started
+// here, and repeating the command finishes the job.
+func TestExportSurvivesCrashAtEachStep(t *testing.T) {
 	for _, after := range []bool{false, true} {
 		t.Run(fmt.Sprintf("after=%v", after), func(t *testing.T) {
 			for n, died := 0, true; died; n++ {
 				s, g := openStore(t), &gateway{}
-				if err := bring(t, &gateway{rows: rowsOf(ana, 3)}, s, &life{left: -1}, "r"); err != nil {
+				if err := runImport(t, &gateway{rows: accountRows(ana, 3)}, s, &crashPoint{left: -1}, "r"); err != nil {
 					t.Fatal(err)
 				}
 				stop(t, s, 51, 10)
-				err := take(t, s, g, &life{left: n, after: after})
-				if died = err != nil; died && !errors.Is(err, errDied) {
+				err := runExport(t, s, g, &crashPoint{left: n, after: after})
+				if died = err != nil; died && !errors.Is(err, errCrashed) {
 					t.Fatal(err)
 				}
 				if paired, err := s.Paired(t.Context(), 51); err != nil || paired && g.runs() || !died && paired {
-					t.Fatalf("died at call %d: it is there: %v, and here: %v, %v", n, g.runs(), paired, err)
+					t.Fatalf("crash at call %d: at the destination = %v, paired here = %v, %v", n, g.runs(), paired, err)
 				}
-				if err := take(t, s, g, &life{left: -1}); err != nil && died {
-					t.Fatalf("died at call %d, and then: %v", n, err)
+				if err := runExport(t, s, g, &crashPoint{left: -1}); err != nil && died {
+					t.Fatalf("retry after a crash at call %d: %v", n, err)
 				}
 				if paired, err := s.Paired(t.Context(), 51); err != nil || paired || ratchet(g.rows) != 3 {
-					t.Errorf("died at call %d: it is still here: %v, %v; there is step %d", n, paired, err, ratchet(g.rows))
+					t.Errorf("crash at call %d: paired here = %v, %v; the destination has ratchet step %d", n, paired, err, ratchet(g.rows))
 				}
 			}
 		})
 	}
 }
 
-// TestAFailedExportIsUndone checks that an account stays here if the other database doesn't take it, and that an account that is there
-// already isn't mistaken for the result of an earlier export.
-func TestAFailedExportIsUndone(t *testing.T) {
+// An account stays here if the destination doesn't accept it. An old copy at the destination isn't mistaken for the
+// result of an earlier export.
+func TestFailedExportIsUndone(t *testing.T) {
 	s := openStore(t)
-	if err := bring(t, &gateway{rows: rowsOf(ana, 3)}, s, &life{left: -1}, "r"); err != nil {
+	if err := runImport(t, &gateway{rows: accountRows(ana, 3)}, s, &crashPoint{left: -1}, "r"); err != nil {
 		t.Fatal(err)
 	}
 	want := "cliente 51 is running: stop it first (POST /session/stop)"
-	if err := take(t, s, &gateway{}, &life{left: -1}); err == nil || err.Error() != want {
-		t.Errorf("%v, want %s", err, want)
+	if err := runExport(t, s, &gateway{}, &crashPoint{left: -1}); err == nil || err.Error() != want {
+		t.Errorf("got %v, want %s", err, want)
 	}
 	stop(t, s, 51, 10)
 	full := errors.New("disk full")
@@ -101,9 +101,9 @@ func TestAFailedExportIsUndone(t *testing.T) {
 	if _, err := e.Carry(t.Context(), 51); !errors.Is(err, full) {
 		t.Error(err)
 	}
-	old := &gateway{rows: rowsOf(ana, 1)}
-	if err := take(t, s, old, &life{left: -1}); err == nil || ratchet(old.rows) != 1 {
-		t.Errorf("an old copy was taken for the account: %v", err)
+	old := &gateway{rows: accountRows(ana, 1)}
+	if err := runExport(t, s, old, &crashPoint{left: -1}); err == nil || ratchet(old.rows) != 1 {
+		t.Errorf("an old copy was mistaken for the exported account: %v", err)
 	}
 	if paired, err := s.Paired(t.Context(), 51); err != nil || !paired {
 		t.Errorf("the account is gone: %v", err)
@@ -119,10 +119,11 @@ func (f fullDisk) Put(context.Context, types.JID, func(func(importexport.Rows) e
 	return f.err
 }
 
-// TestTwoExportsAtOnce has a second command take over an export that is not dead, and fail. The account must not be at both gateways then.
-func TestTwoExportsAtOnce(t *testing.T) {
+// A second command takes over an export that is still running, and fails. The account must end up at exactly one
+// gateway.
+func TestConcurrentExports(t *testing.T) {
 	s, g := openStore(t), &gateway{}
-	if err := bring(t, &gateway{rows: rowsOf(ana, 3)}, s, &life{left: -1}, "r"); err != nil {
+	if err := runImport(t, &gateway{rows: accountRows(ana, 3)}, s, &crashPoint{left: -1}, "r"); err != nil {
 		t.Fatal(err)
 	}
 	stop(t, s, 51, 10)
@@ -132,21 +133,21 @@ func TestTwoExportsAtOnce(t *testing.T) {
 			t.Error(err)
 		}
 	}
-	e := &importexport.Export{Destination: g, Store: meanwhile{s, interrupted}, Place: "the file", Run: "first"}
+	e := &importexport.Export{Destination: g, Store: hookedExportStore{s, interrupted}, Place: "the file", Run: "first"}
 	_, err := e.Carry(t.Context(), 51)
 	paired, pairedErr := s.Paired(t.Context(), 51)
 	if pairedErr != nil || paired == g.runs() || (err == nil) != g.runs() {
-		t.Errorf("the account is here: %v, and there: %v; the command says %v, %v", paired, g.runs(), err, pairedErr)
+		t.Errorf("paired here = %v, at the destination = %v; errors: %v, %v", paired, g.runs(), err, pairedErr)
 	}
 }
 
-// meanwhile calls do while an export copies rows.
-type meanwhile struct {
+// hookedExportStore calls do after an export has read its rows.
+type hookedExportStore struct {
 	importexport.ExportStore
 	do func()
 }
 
-func (m meanwhile) ReadRows(ctx context.Context, move importexport.Move, put func(importexport.Rows) error) error {
+func (m hookedExportStore) ReadRows(ctx context.Context, move importexport.Move, put func(importexport.Rows) error) error {
 	err := m.ExportStore.ReadRows(ctx, move, put)
 	m.do()
 	return err

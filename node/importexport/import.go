@@ -13,19 +13,20 @@ import (
 	"session-manager/node/ownership"
 )
 
-// ImportStore is our credential store, as imports use it.
+// ImportStore is the part of the credential store that imports use.
 type ImportStore interface {
-	// Moved returns the move of an account, by its phone number or its whole JID. Of several devices it chooses one that is on its way, or
-	// else is here.
+	// Moved returns the move of an account, given its phone number or its full JID. Among several devices it prefers
+	// one that is being moved, and then one that is here.
 	Moved(ctx context.Context, name string) (Move, Stage, error)
-	// CheckImport returns how far an import has come, or why it is refused. It changes nothing.
+	// CheckImport returns the stage of an import, or the reason why it is rejected. It changes nothing.
 	CheckImport(ctx context.Context, m Move) (Stage, error)
-	// BeginImport prepares the cliente, and deletes what an earlier attempt has stored.
+	// BeginImport prepares the account, and deletes what an earlier attempt has stored.
 	BeginImport(ctx context.Context, m Move) error
 	PutRows(ctx context.Context, m Move, rows Rows) error
 	// EndImport records that all rows are stored.
 	EndImport(ctx context.Context, m Move) error
-	// StartImported lets the account run. For the duration shared the other gateway may still use the keys; -1 has no end.
+	// StartImported allows the account to run. shared is how long the other gateway may still use the keys; -1 means
+	// indefinitely.
 	StartImported(ctx context.Context, m Move, shared time.Duration) error
 }
 
@@ -33,31 +34,31 @@ type ImportStore interface {
 type Import struct {
 	Source Source
 	Store  ImportStore
-	Place  string // of the source, without a password
+	Place  string // location of the source, without a password
 	Run    string // identifies this command
-	// RetireFirst retires an account before it is copied. It is for gateways of which nothing shows whether they run: one that does
-	// can't step the ratchets any more after its next restart.
+	// RetireFirst retires an account at the source before it is copied. It is for gateways where there is no way to
+	// tell whether they are running: a running one can't advance the ratchets after its next restart.
 	RetireFirst bool
 	// KeepSource leaves the account in the source, which may be read-only.
 	KeepSource bool
 }
 
-// sharedAtFirst is how long a gateway may go on with an account that was taken from it while it ran unnoticed.
-const sharedAtFirst = 15 * time.Minute
+// sharedKeysWindow is how long a gateway that was running undetected may keep using an imported account.
+const sharedKeysWindow = 15 * time.Minute
 
-// Arrival is an account on its way to a cliente.
+// Plan describes the import of one account. Find returns it, and Execute runs it.
 type Arrival struct {
 	Move
-	Account Account // as the source has it; only its JID is known if it isn't there any more
-	Stage   Stage   // how far an earlier command has come
-	Gone    bool    // the source doesn't have the account any more
+	Account Account // as listed by the source; only the JID is set if the source no longer has it
+	Stage   Stage   // how far an earlier command got
+	Gone    bool    // the source no longer has the account
 }
 
 // Done reports whether an earlier command has moved the account.
 func (a Arrival) Done() bool { return a.Gone && a.Stage != Stored }
 
-// Find looks for an account in those that the source has, by its phone number or its whole JID, and checks that it can become the
-// cliente.
+// Find looks up name, a phone number or a full JID, among the source's accounts, and checks that it can be imported as
+// account c.
 func (i *Import) Find(ctx context.Context, accounts []Account, name string, c ownership.Cliente) (a Arrival, err error) {
 	var found []string
 	for _, one := range accounts {
@@ -103,18 +104,18 @@ func (i *Import) unknown(name string) error {
 	return Refuse("%s has no account %s: leave out --as to list those that it has", i.Place, name)
 }
 
-// Carry carries out an import. The order of its steps makes sure that the account never runs here while the other gateway can still use
-// it. If the process dies at any step, either the source is as it was, or the account is stopped here and the same command finishes the
-// job:
+// Execute runs an import. The order of its steps ensures that the account never runs here while the other gateway can
+// still use it. If the process dies at any step, either the source is unchanged, or the account is stopped here and
+// repeating the command finishes the job:
 //
-//	died before    | source            | here                    | the same command
-//	---------------|-------------------|-------------------------|---------------------------------
-//	BeginImport    | as it was         | nothing                 | begins
-//	EndImport      | as it was         | some rows, stopped      | copies everything anew
-//	Retire         | as it was         | all rows, stopped       | copies everything anew
-//	StartImported  | without it        | all rows, stopped       | starts it
+//	died before   | source          | here               | repeating the command
+//	--------------|-----------------|--------------------|------------------------
+//	BeginImport   | unchanged       | nothing            | starts the import
+//	EndImport     | unchanged       | some rows, stopped | copies everything again
+//	Retire        | unchanged       | all rows, stopped  | copies everything again
+//	StartImported | account removed | all rows, stopped  | starts the account
 //
-// With RetireFirst, Retire comes right after BeginImport, and the rows can be read until the end.
+// With RetireFirst, Retire comes right after BeginImport, and the rows stay readable until the end.
 func (i *Import) Carry(ctx context.Context, a Arrival) error {
 	if a.Done() {
 		return nil
@@ -129,7 +130,7 @@ func (i *Import) Carry(ctx context.Context, a Arrival) error {
 			return fmt.Errorf("%s is stored here, but %s still has it, so it stays stopped: %w", a.JID, i.Place, err)
 		}
 	}
-	// The other gateway doesn't have the account any more, so an interruption comes too late.
+	// The other gateway no longer has the account, so it is too late to cancel.
 	if err := i.Store.StartImported(context.WithoutCancel(ctx), a.Move, i.shared()); err != nil {
 		return fmt.Errorf("%s is stored here, and stopped until this command succeeds: %w", a.JID, err)
 	}
@@ -142,7 +143,7 @@ func (i *Import) shared() time.Duration {
 	case i.KeepSource:
 		return -1
 	case i.RetireFirst:
-		return sharedAtFirst
+		return sharedKeysWindow
 	}
 	return 0
 }
@@ -164,32 +165,33 @@ func (i *Import) copy(ctx context.Context, m Move) error {
 	return nil
 }
 
-// copyRows stores the account's rows. It calls begin once it has the first ones: if another command has moved the account since Find, the
-// source has none, and those that are here must stay.
+// copyRows stores the account's rows. It calls begin only once the first rows have been read: if another command has
+// imported the account since Find, the source has none, and the stored rows must be kept.
 func (i *Import) copyRows(ctx context.Context, m Move, begin func(context.Context, Move) error) error {
-	begun := false
-	var ours error // of the store: the source would add its own name
+	started := false
+	var storeErr error // kept separately, because the source would prefix it with its own name
 	err := i.Source.Read(ctx, m.JID, func(rows Rows) error {
-		if !begun {
-			if ours = begin(ctx, m); ours != nil {
-				return ours
+		if !started {
+			if storeErr = begin(ctx, m); storeErr != nil {
+				return storeErr
 			}
-			begun = true
+			started = true
 		}
-		for some := range slices.Chunk(rows.Values, MostRows) {
-			if ours = i.Store.PutRows(ctx, m, Rows{Table: rows.Table, Columns: rows.Columns, Values: some}); ours != nil {
-				return ours
+		for batch := range slices.Chunk(rows.Values, MostRows) {
+			if storeErr = i.Store.PutRows(ctx, m, Rows{Table: rows.Table, Columns: rows.Columns, Values: batch}); storeErr != nil {
+				return storeErr
 			}
 		}
 		return nil
 	})
-	if err = cmp.Or(ours, err); err != nil {
+	if err = cmp.Or(storeErr, err); err != nil {
 		return err
 	}
 	return i.Store.EndImport(ctx, m)
 }
 
-// Device returns how people name an account: its phone number, or the whole JID if several devices have that.
+// Device returns the name by which users identify an account: its phone number, or the full JID if several devices
+// share the number.
 func Device(accounts []Account, jid types.JID) string {
 	for _, one := range accounts {
 		if one.JID.User == jid.User && one.JID != jid {

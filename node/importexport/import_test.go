@@ -14,45 +14,45 @@ import (
 	"session-manager/node/store"
 )
 
-// dyingSource and dyingImports are a process that dies in the middle of an import.
-type dyingSource struct {
+// crashingSource and crashingImportStore simulate a process that dies during an import.
+type crashingSource struct {
 	importexport.Source
-	*life
+	*crashPoint
 }
 
-func (d dyingSource) Retire(ctx context.Context, jid types.JID) error {
+func (d crashingSource) Retire(ctx context.Context, jid types.JID) error {
 	return d.call(func() error { return d.Source.Retire(ctx, jid) })
 }
 
-func (d dyingSource) Read(ctx context.Context, jid types.JID, put func(importexport.Rows) error) error {
+func (d crashingSource) Read(ctx context.Context, jid types.JID, put func(importexport.Rows) error) error {
 	return d.call(func() error { return d.Source.Read(ctx, jid, put) })
 }
 
-type dyingImports struct {
+type crashingImportStore struct {
 	importexport.ImportStore
-	*life
+	*crashPoint
 }
 
-func (d dyingImports) BeginImport(ctx context.Context, m importexport.Move) error {
+func (d crashingImportStore) BeginImport(ctx context.Context, m importexport.Move) error {
 	return d.call(func() error { return d.ImportStore.BeginImport(ctx, m) })
 }
 
-func (d dyingImports) PutRows(ctx context.Context, m importexport.Move, rows importexport.Rows) error {
+func (d crashingImportStore) PutRows(ctx context.Context, m importexport.Move, rows importexport.Rows) error {
 	return d.call(func() error { return d.ImportStore.PutRows(ctx, m, rows) })
 }
 
-func (d dyingImports) EndImport(ctx context.Context, m importexport.Move) error {
+func (d crashingImportStore) EndImport(ctx context.Context, m importexport.Move) error {
 	return d.call(func() error { return d.ImportStore.EndImport(ctx, m) })
 }
 
-func (d dyingImports) StartImported(ctx context.Context, m importexport.Move, shared time.Duration) error {
+func (d crashingImportStore) StartImported(ctx context.Context, m importexport.Move, shared time.Duration) error {
 	return d.call(func() error { return d.ImportStore.StartImported(ctx, m, shared) })
 }
 
-// bring carries out one import command.
-func bring(t *testing.T, g *gateway, s *store.Store, l *life, run string) error {
+// runImport runs one import command.
+func runImport(t *testing.T, g *gateway, s *store.Store, l *crashPoint, run string) error {
 	t.Helper()
-	i := &importexport.Import{Source: dyingSource{g, l}, Store: dyingImports{s, l}, Place: "the file", Run: run, RetireFirst: g.keeps}
+	i := &importexport.Import{Source: crashingSource{g, l}, Store: crashingImportStore{s, l}, Place: "the file", Run: run, RetireFirst: g.keeps}
 	accounts, err := g.Accounts(t.Context())
 	if err != nil {
 		t.Fatal(err)
@@ -64,28 +64,28 @@ func bring(t *testing.T, g *gateway, s *store.Store, l *life, run string) error 
 	return i.Carry(t.Context(), a)
 }
 
-// TestAnImportThatDies lets the process die at each call of an import. The account never runs at both gateways, the other gateway may go on
-// as long as it has the account, and the same command finishes the job with the latest ratchets.
-func TestAnImportThatDies(t *testing.T) {
+// The process dies at each call of an import in turn. The account never runs at both gateways, the other gateway may
+// continue as long as it has the account, and repeating the command finishes the job with the latest ratchets.
+func TestImportSurvivesCrashAtEachStep(t *testing.T) {
 	for _, keeps := range []bool{false, true} {
 		for _, after := range []bool{false, true} {
 			t.Run(fmt.Sprintf("keeps=%v,after=%v", keeps, after), func(t *testing.T) {
 				for n, died := 0, true; died; n++ {
-					s, g, steps := openStore(t), &gateway{rows: rowsOf(ana, 1), keeps: keeps}, 1
-					err := bring(t, g, s, &life{left: n, after: after}, "first")
-					if died = err != nil; died && !errors.Is(err, errDied) {
+					s, g, steps := openStore(t), &gateway{rows: accountRows(ana, 1), keeps: keeps}, 1
+					err := runImport(t, g, s, &crashPoint{left: n, after: after}, "first")
+					if died = err != nil; died && !errors.Is(err, errCrashed) {
 						t.Fatal(err)
 					}
 					if g.runs() && runsHere(t, s) || !died && !runsHere(t, s) {
-						t.Fatalf("died at call %d: it runs there: %v, and here: %v", n, g.runs(), runsHere(t, s))
+						t.Fatalf("crash at call %d: runs at the source = %v, runs here = %v", n, g.runs(), runsHere(t, s))
 					}
-					if g.runs() { // it was started again, and chatted
-						steps, g.rows = 2, rowsOf(ana, 2)
+					if g.runs() { // the other gateway was restarted and exchanged messages
+						steps, g.rows = 2, accountRows(ana, 2)
 					}
-					if err := bring(t, g, s, &life{left: -1}, "second"); err != nil && !died && keeps {
+					if err := runImport(t, g, s, &crashPoint{left: -1}, "second"); err != nil && !died && keeps {
 						continue // the files are still there, and the account is here
 					} else if err != nil {
-						t.Fatalf("died at call %d, and then: %v", n, err)
+						t.Fatalf("retry after a crash at call %d: %v", n, err)
 					}
 					var rows []importexport.Rows
 					if err := s.ReadRows(t.Context(), importexport.Move{Cliente: 51, JID: ana}, func(r importexport.Rows) error {
@@ -95,7 +95,8 @@ func TestAnImportThatDies(t *testing.T) {
 						t.Fatal(err)
 					}
 					if g.runs() || !runsHere(t, s) || ratchet(rows) != steps {
-						t.Errorf("died at call %d: it runs there: %v, and here: %v, with step %d of %d", n, g.runs(), runsHere(t, s), ratchet(rows), steps)
+						t.Errorf("crash at call %d: runs at the source = %v, runs here = %v, ratchet step %d, want %d",
+							n, g.runs(), runsHere(t, s), ratchet(rows), steps)
 					}
 				}
 			})
@@ -103,16 +104,16 @@ func TestAnImportThatDies(t *testing.T) {
 	}
 }
 
-// TestImportsAreRefused checks what an import says where it would do harm. Nothing is changed then.
-func TestImportsAreRefused(t *testing.T) {
+// An import that would do harm is rejected with an explanation.
+func TestUnsafeImportsAreRejected(t *testing.T) {
 	s := openStore(t)
 	i := &importexport.Import{Source: &gateway{}, Store: s, Place: "the file", Run: "r"}
 	other := types.JID{User: "5491100000052", Device: 3, Server: types.DefaultUserServer}
 	second := types.JID{User: ana.User, Device: 2, Server: types.DefaultUserServer}
-	if err := bring(t, &gateway{rows: rowsOf(ana, 1)}, s, &life{left: -1}, "r"); err != nil {
+	if err := runImport(t, &gateway{rows: accountRows(ana, 1)}, s, &crashPoint{left: -1}, "r"); err != nil {
 		t.Fatal(err)
 	}
-	stop(t, s, 51, 10) // a node has taken it
+	stop(t, s, 51, 10) // a node has owned the account
 	for _, c := range []struct {
 		accounts []importexport.Account
 		name     string
@@ -139,11 +140,11 @@ func TestImportsAreRefused(t *testing.T) {
 	}
 }
 
-// TestTwoImportsAtOnce has a second command start when the first has moved the account, of which no node has taken it yet. It finds nothing
-// at the source any more, and must leave what the first has stored.
-func TestTwoImportsAtOnce(t *testing.T) {
+// A second command executes after the first has imported the account but before a node owns it. The second finds
+// nothing at the source, and must keep what the first has stored.
+func TestConcurrentImports(t *testing.T) {
 	for _, keeps := range []bool{false, true} {
-		s, g := openStore(t), &gateway{rows: rowsOf(ana, 1), keeps: keeps}
+		s, g := openStore(t), &gateway{rows: accountRows(ana, 1), keeps: keeps}
 		late := &importexport.Import{Source: g, Store: s, Place: "the file", Run: "late", RetireFirst: keeps}
 		accounts, err := g.Accounts(t.Context())
 		if err != nil {
@@ -153,11 +154,11 @@ func TestTwoImportsAtOnce(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := bring(t, g, s, &life{left: -1}, "early"); err != nil {
+		if err := runImport(t, g, s, &crashPoint{left: -1}, "early"); err != nil {
 			t.Fatal(err)
 		}
 		if err := late.Carry(t.Context(), a); (err == nil) != keeps {
-			t.Errorf("keeps=%v: the second command says %v", keeps, err)
+			t.Errorf("keeps=%v: the second command returned %v", keeps, err)
 		}
 		if !runsHere(t, s) {
 			t.Errorf("keeps=%v: the account is lost", keeps)
@@ -165,27 +166,27 @@ func TestTwoImportsAtOnce(t *testing.T) {
 	}
 }
 
-// TestAnInterruptionAfterTheMove presses Ctrl-C when the source has just lost the account: it runs here all the same.
-func TestAnInterruptionAfterTheMove(t *testing.T) {
-	s, g := openStore(t), &gateway{rows: rowsOf(ana, 1)}
+// If Ctrl-C arrives just after the account is retired at the source, the account still runs here.
+func TestImportIgnoresInterruptAfterRetire(t *testing.T) {
+	s, g := openStore(t), &gateway{rows: accountRows(ana, 1)}
 	ctx, interrupt := context.WithCancel(t.Context())
-	i := &importexport.Import{Source: interrupted{g, interrupt}, Store: s, Place: "the file", Run: "r"}
+	i := &importexport.Import{Source: interruptingSource{g, interrupt}, Store: s, Place: "the file", Run: "r"}
 	a, err := i.Find(ctx, []importexport.Account{{JID: ana, PreKeys: 1}}, ana.User, 51)
 	if err == nil {
 		err = i.Carry(ctx, a)
 	}
 	if err != nil || g.runs() || !runsHere(t, s) {
-		t.Errorf("%v; it runs there: %v, and here: %v", err, g.runs(), runsHere(t, s))
+		t.Errorf("got %v; runs at the source = %v, runs here = %v", err, g.runs(), runsHere(t, s))
 	}
 }
 
-// interrupted calls interrupt once the account is retired.
-type interrupted struct {
+// interruptingSource calls interrupt once the account is retired.
+type interruptingSource struct {
 	importexport.Source
 	interrupt func()
 }
 
-func (i interrupted) Retire(ctx context.Context, jid types.JID) error {
+func (i interruptingSource) Retire(ctx context.Context, jid types.JID) error {
 	defer i.interrupt()
 	return i.Source.Retire(ctx, jid)
 }

@@ -7,49 +7,51 @@ import (
 	"go.mau.fi/whatsmeow/types"
 )
 
-// Account is an account that another gateway has.
+// Account describes an account at another gateway.
 type Account struct {
-	JID     types.JID // with its device
-	Name    string    // of its profile; "": not known
-	Rows    int       // in all tables, about
-	PreKeys int       // 0: it was never fully paired
-	Changed time.Time // when its data last changed; zero: not known
-	Retired bool      // Retire was called, and its rows can still be read; an import that died goes on with it
-	// Notes say what else to know before it is moved, such as which files are damaged, and what follows from that. An account without a
-	// JID can't be moved, and its notes say why.
+	JID     types.JID // includes the device
+	Name    string    // profile name; "" if unknown
+	Rows    int       // approximate number of rows in all tables
+	PreKeys int       // 0 if the account was never fully paired
+	Changed time.Time // time of the last change to its data; zero if unknown
+	Retired bool      // Retire was called, but the rows are still readable, so an interrupted import can resume
+	// Notes are warnings to show before the import, such as which files are damaged and the consequences. An account
+	// without a JID can't be imported, and its notes explain why.
 	Notes []string
 	// UnknownTables are the tables with rows of the account that this release can't import.
 	UnknownTables []string
 }
 
-// Rows are some rows of one of whatsmeow's tables, with values as database/sql has them: booleans as bool, bytes as []byte.
+// Rows is a batch of rows from one of whatsmeow's tables. Values have their database/sql types: bool for booleans,
+// []byte for bytes.
 type Rows struct {
-	Table   string // without whatsmeow_
+	Table   string // without the whatsmeow_ prefix
 	Columns []string
 	Values  [][]any
 }
 
-// MostRows is how many rows are read and written at a time. Larger pieces would hold up a running node on SQLite.
+// MaxBatchRows is how many rows are read and written at a time. Larger batches would block a running node on SQLite.
 const MostRows = 500
 
-// Source is where accounts come from: another gateway's files or database.
+// Source is the origin of an import: another gateway's files or database.
 type Source interface {
-	// Accounts returns the accounts that are there, sorted by JID. Those that were retired are among them only if they can still be read.
+	// Accounts returns the source's accounts, sorted by JID. Retired accounts are included only if they are still
+	// readable.
 	Accounts(ctx context.Context) ([]Account, error)
-	// Read calls put with all rows of an account, at most MostRows at a time, whatsmeow_device first. Pairs of LIDs and numbers
-	// (lid_map) are those of all accounts.
+	// Read calls put with all rows of an account, at most MaxBatchRows at a time, whatsmeow_device first. The LID
+	// mappings (lid_map) are those of all accounts.
 	Read(ctx context.Context, account types.JID, put func(Rows) error) error
-	// Retire makes sure that the other gateway can't use the account any more. It may be called again.
+	// Retire ensures that the other gateway can no longer use the account. It is idempotent.
 	Retire(ctx context.Context, account types.JID) error
 	Close() error
 }
 
-// Destination is where accounts go to: another gateway's database.
+// Destination is the target of an export: another gateway's database.
 type Destination interface {
-	// Has reports whether the account is there. An export that died asks, to learn whether Put has committed.
+	// Has reports whether the destination has the account. A resumed export uses it to learn whether Put has committed.
 	Has(ctx context.Context, account types.JID) (bool, error)
-	// Put stores an account whose rows read gives to put, whatsmeow_device first. All of them are there afterwards, or none. It fails if
-	// the account is there. Pairs of LIDs and numbers (lid_map) that contradict those that are there are left out.
+	// Put atomically stores an account, whose rows read passes to put, whatsmeow_device first. It fails if the account
+	// already exists. LID mappings (lid_map) that conflict with existing ones are skipped.
 	Put(ctx context.Context, account types.JID, read func(put func(Rows) error) error) error
 	Close() error
 }

@@ -8,31 +8,31 @@ import (
 	"session-manager/node/ownership"
 )
 
-// Move is the way of one account from another gateway to a cliente, or back.
+// Move identifies the import or export of one account.
 type Move struct {
 	Cliente ownership.Cliente
-	JID     types.JID // of the device
+	JID     types.JID // the device's JID
 	Place   string    // the other gateway's database, without a password
-	Run     string    // identifies the command; an earlier one that still runs fails
+	Run     string    // identifies the command; an earlier command that is still running then fails
 }
 
-// Stage is how far a Move has come. The store keeps it, so that the same command can finish what a dead one began.
+// Stage is the progress of a Move. It is stored, so that repeating a command can finish an interrupted move.
 type Stage string
 
 const (
-	None      Stage = ""          // nothing was begun
-	Copying   Stage = "copying"   // an import; rows may be missing here
-	Stored    Stage = "stored"    // an import; all rows are here, and the other gateway may still have them
-	Started   Stage = "started"   // the account may run here, but no node has taken it yet
-	Here      Stage = "here"      // the account is the cliente's, and has run here
-	Exporting Stage = "exporting" // an export; the account is stopped here, and the other gateway may have it
-	Exported  Stage = "exported"  // the other gateway has the account
+	None      Stage = ""          // not started
+	Copying   Stage = "copying"   // import: some rows may be missing here
+	Stored    Stage = "stored"    // import: all rows are here, and the other gateway may still have them
+	Started   Stage = "started"   // import: the account may run here, but no node has owned it yet
+	Here      Stage = "here"      // the account belongs to this gateway and has run here
+	Exporting Stage = "exporting" // export: the account is stopped here, and the other gateway may have it
+	Exported  Stage = "exported"  // export: the other gateway has the account
 )
 
-// Refusal says why an account can't be moved, and what to do about it. Nothing was changed.
+// RejectedError explains why an account can't be moved, and what to do about it. Nothing was changed.
 type Refusal struct{ Reason string }
 
 func (r *Refusal) Error() string { return r.Reason }
 
-// Refuse returns a Refusal.
+// Rejectf returns a RejectedError with a formatted reason.
 func Refuse(format string, args ...any) error { return &Refusal{fmt.Sprintf(format, args...)} }

@@ -4,17 +4,17 @@ import "strings"
 
 // Table is one of whatsmeow's tables.
 type Table struct {
-	Name    string   // without whatsmeow_
+	Name    string   // without the whatsmeow_ prefix
 	Owner   string   // column with the account's JID; "" in lid_map, which all accounts share
 	Key     []string // primary key
-	Columns []string // all of them
-	Flags   []string // those that are booleans
+	Columns []string // all columns
+	Flags   []string // the boolean columns
 }
 
 // LIDMap is the table of LIDs and phone numbers.
 const LIDMap = "lid_map"
 
-// Tables has whatsmeow's tables in an order in which rows can be inserted: each comes after those that it refers to.
+// Tables lists whatsmeow's tables in insertion order: each comes after the tables that it references.
 var Tables = []Table{
 	table("device", "jid", 1, "jid lid facebook_uuid registration_id noise_key identity_key signed_pre_key signed_pre_key_id "+
 		"signed_pre_key_sig adv_key adv_details adv_account_sig adv_account_sig_key adv_device_sig platform business_name push_name "+
@@ -36,7 +36,7 @@ var Tables = []Table{
 	table(LIDMap, "", 1, "lid pn"),
 }
 
-// table returns a table whose first columns are its key.
+// table returns a Table whose primary key is its first key columns.
 func table(name, owner string, key int, columns string, flags ...string) Table {
 	all := strings.Fields(columns)
 	return Table{Name: name, Owner: owner, Key: all[:key], Columns: all, Flags: flags}

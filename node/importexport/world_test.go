@@ -24,8 +24,9 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 var ana = types.JID{User: "5491100000051", Device: 1, Server: types.DefaultUserServer}
 
-// empty is a store without rows. Migrations take longer than a test.
-var empty = sync.OnceValues(func() ([]byte, error) {
+// emptyDB returns the file of a migrated, empty store. It is built once, because the migrations take longer than a
+// test.
+var emptyDB = sync.OnceValues(func() ([]byte, error) {
 	dir, err := os.MkdirTemp("", "")
 	if err != nil {
 		return nil, err
@@ -45,7 +46,7 @@ var empty = sync.OnceValues(func() ([]byte, error) {
 func openStore(t *testing.T) *store.Store {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "store.db")
-	content, err := empty()
+	content, err := emptyDB()
 	if err == nil {
 		err = os.WriteFile(file, content, 0o600)
 	}
@@ -61,8 +62,8 @@ func openStore(t *testing.T) *store.Store {
 	return s
 }
 
-// rowsOf returns rows of an account: enough contacts for two pieces, and a ratchet that has taken so many steps.
-func rowsOf(jid types.JID, steps int) []importexport.Rows {
+// accountRows returns the rows of an account, with enough contacts for two batches and a ratchet at the given step.
+func accountRows(jid types.JID, steps int) []importexport.Rows {
 	key := func(n int) []byte { return make([]byte, n) }
 	device := importexport.Rows{Table: "device", Columns: []string{"jid", "lid", "registration_id", "noise_key", "identity_key", "signed_pre_key",
 		"signed_pre_key_id", "signed_pre_key_sig", "adv_key", "adv_details", "adv_account_sig", "adv_account_sig_key", "adv_device_sig"},
@@ -80,7 +81,7 @@ func rowsOf(jid types.JID, steps int) []importexport.Rows {
 	}
 }
 
-// ratchet returns the steps of the account's ratchet in rows, or -1 if there is none.
+// ratchet returns the step of the account's ratchet in rows, or -1 if there is none.
 func ratchet(rows []importexport.Rows) int {
 	for _, r := range rows {
 		if r.Table == "sessions" {
@@ -90,9 +91,9 @@ func ratchet(rows []importexport.Rows) int {
 	return -1
 }
 
-// gateway is another gateway in memory, as a source and as a destination.
+// gateway is an in-memory gateway that serves as a source and as a destination.
 type gateway struct {
-	rows    []importexport.Rows // nil: it has no account
+	rows    []importexport.Rows // nil if there is no account
 	retired bool
 	keeps   bool // the rows of a retired account can still be read, as with Baileys
 }
@@ -149,7 +150,7 @@ func runsHere(t *testing.T, s *store.Store) bool {
 	return len(wanted) > 0
 }
 
-// stop owns the cliente as a node does, and stops it as an order does.
+// stop acquires the account like a node, and stops it like the stop command.
 func stop(t *testing.T, s *store.Store, c ownership.Cliente, revision int64) {
 	t.Helper()
 	token := ownership.Token{Generation: 1, Revision: revision}
@@ -167,27 +168,27 @@ func stop(t *testing.T, s *store.Store, c ownership.Cliente, revision int64) {
 	a.Quiesce()
 }
 
-// life ends at one of the calls that a move makes: before it has an effect, or right after.
-type life struct {
-	left  int
-	after bool
-	over  bool
+// crashPoint simulates a crash at one of the calls of a move, either before the call takes effect or right after.
+type crashPoint struct {
+	left    int
+	after   bool
+	crashed bool
 }
 
-var errDied = errors.New("the process has died")
+var errCrashed = errors.New("simulated crash")
 
-func (l *life) call(do func() error) error {
-	if l.over {
-		return errDied
+func (l *crashPoint) call(do func() error) error {
+	if l.crashed {
+		return errCrashed
 	}
-	l.over = l.left == 0
+	l.crashed = l.left == 0
 	l.left--
-	if l.over && !l.after {
-		return errDied
+	if l.crashed && !l.after {
+		return errCrashed
 	}
 	err := do()
-	if l.over {
-		return errDied
+	if l.crashed {
+		return errCrashed
 	}
 	return err
 }

@@ -12,8 +12,8 @@ import (
 	"session-manager/node/account"
 )
 
-// A chat is listed once, by its last message, whatever address its person had then. What the account has sent, or a reaction of its own,
-// says that it has read what came before.
+// A chat is listed once, at its last message, whichever address the contact had at that time. A message or reaction
+// sent by the account marks everything before it as read.
 func TestChats(t *testing.T) {
 	l := &fakeLog{acks: map[string]account.Ack{"A2": account.AckRead}, people: []account.Person{
 		{Phone: "111", LID: "1@lid", Name: "Ana Roja"}, {Phone: "444", LID: "4@lid"},
@@ -27,20 +27,20 @@ func TestChats(t *testing.T) {
 	l.put("message", from("G1", "111", "1@lid", map[string]any{"chat": group}))
 	l.put("message.reaction", to("B3", "222", "2@lid", about("B1", "emoji", "+")))
 	l.put("message", from("B4", "222", "2@lid", nil))
-	l.put("message", from("D1", "", "4@lid", nil)) // whose number is known by now
+	l.put("message", from("D1", "", "4@lid", nil)) // the number has become known since
 	l.put("message.sent", map[string]any{"id": "L1", "chat": "7@broadcast", "from_me": true})
-	want := []string{"444" + phones + " by 4@lid D1 1", "222" + phones + " by 2@lid B4 1", group + " Family G1 1", "111" + phones + " Ana Roja A2 0"}
+	want := []string{"444" + phoneSuffix + " by 4@lid D1 1", "222" + phoneSuffix + " by 2@lid B4 1", group + " Family G1 1", "111" + phoneSuffix + " Ana Roja A2 0"}
 	for limit := 1; limit < 6; limit++ {
 		var all []string
 		for next, pages := "", 0; pages == 0 || next != ""; pages++ {
 			list, more, err := Reader{l}.Chats(t.Context(), 51, next, limit)
 			if err != nil || len(list) > limit || pages > 5 {
-				t.Fatalf("%q, %v", brief(list), err)
+				t.Fatalf("%q, %v", summarize(list), err)
 			}
-			all, next = append(all, brief(list)...), more
+			all, next = append(all, summarize(list)...), more
 		}
 		if !slices.Equal(all, want) {
-			t.Errorf("in pages of %d: %q", limit, all)
+			t.Errorf("page size %d: got %q", limit, all)
 		}
 	}
 	list, next, err := Reader{l}.Chats(t.Context(), 51, "", 4)
@@ -54,8 +54,8 @@ func TestChats(t *testing.T) {
 	}
 }
 
-// The messages of a chat have what happened to them since, also where a page ends between the two. Nobody changes messages of others, but for
-// admins, who revoke them.
+// Messages include their later changes, even if a page ends between a message and its change. Only the author can
+// change a message, except that group admins can revoke it.
 func TestMessages(t *testing.T) {
 	l := &fakeLog{acks: map[string]account.Ack{"M2": account.AckDevice}, people: []account.Person{{Phone: "111", LID: "1@lid"}}}
 	l.put("message", from("M1", "", "1@lid", nil))
@@ -80,7 +80,7 @@ func TestMessages(t *testing.T) {
 		`"edited":null,"revoked":null,"reactions":[{"from":"me@s.whatsapp.net","from_me":true,"emoji":"!","timestamp":"at R2"}],"ack":2,"ack_name":"DEVICE"}`,
 		`"edited":{"text":"second","caption":null,"timestamp":"at E2"},"revoked":null,"reactions":[],"ack":null,"ack_name":null}`,
 	}
-	for _, names := range [][]string{{"111" + phones, "9111" + phones}, {"9111" + phones, "111" + phones}, {"1@lid"}} {
+	for _, names := range [][]string{{"111" + phoneSuffix, "9111" + phoneSuffix}, {"9111" + phoneSuffix, "111" + phoneSuffix}, {"1@lid"}} {
 		for limit := 1; limit < 6; limit++ {
 			var all []json.RawMessage
 			for next, pages := "", 0; pages == 0 || next != ""; pages++ {
@@ -91,37 +91,38 @@ func TestMessages(t *testing.T) {
 				all, next = append(all, list...), more
 			}
 			if got := ids(t, all); !slices.Equal(got, []string{"M4", "M3", "M2", "M1"}) {
-				t.Fatalf("of %s in pages of %d: %s", names, limit, got)
+				t.Fatalf("chat %s, page size %d: got %s", names, limit, got)
 			}
 			for i, m := range all {
 				if !strings.HasSuffix(string(m), want[i]) {
-					t.Errorf("in pages of %d: %s, want %s", limit, m, want[i])
+					t.Errorf("page size %d: got %s, want %s", limit, m, want[i])
 				}
 			}
 		}
 	}
 	list, _, err := Reader{l}.Messages(t.Context(), 51, []string{group}, "", 5)
 	if err != nil || len(list) != 1 || !strings.Contains(string(list[0]), `"revoked":{"from":"333@s.whatsapp.net"`) {
-		t.Errorf("of the group: %s, %v", list, err)
+		t.Errorf("group: got %s, %v", list, err)
 	}
-	list, next, err := Reader{l}.Messages(t.Context(), 51, []string{"555" + phones}, "", 5)
+	list, next, err := Reader{l}.Messages(t.Context(), 51, []string{"555" + phoneSuffix}, "", 5)
 	if err != nil || len(list) != 0 || next != "" {
-		t.Errorf("of a stranger: %s, %q, %v", list, next, err)
+		t.Errorf("unknown chat: got %s, %q, %v", list, next, err)
 	}
 }
 
-// A request reads a bounded part of a long log, and cursors lead through the rest: each chat comes once, with its last message.
-func TestLongLog(t *testing.T) {
-	chance := rand.New(rand.NewPCG(1, 1))
-	l := &fakeLog{most: 333} // as if events were large
+// A request reads a bounded part of a long log, and cursors page through the rest. Each chat appears once, with its
+// last message.
+func TestPagingThroughLongLog(t *testing.T) {
+	rng := rand.New(rand.NewPCG(1, 1))
+	l := &fakeLog{maxScan: 333} // as if events were large
 	last := make(map[string]string)
 	for i := range 40_000 {
-		if chance.IntN(4) > 0 || i > 10_000 && i < 25_000 {
+		if rng.IntN(4) > 0 || i > 10_000 && i < 25_000 {
 			l.skip(1)
 			continue
 		}
-		lid, id := fmt.Sprint(chance.IntN(1+i/100), "@lid"), fmt.Sprint("M", i)
-		if chance.IntN(10) == 0 {
+		lid, id := fmt.Sprint(rng.IntN(1+i/100), "@lid"), fmt.Sprint("M", i)
+		if rng.IntN(10) == 0 {
 			l.put("message.reaction", from(id, "", lid, about("M0", "emoji", "+")))
 			continue
 		}
@@ -132,7 +133,7 @@ func TestLongLog(t *testing.T) {
 	for next := ""; pages == 0 || next != ""; pages++ {
 		l.read = 0
 		list, more, err := Reader{l}.Chats(t.Context(), 51, next, 50)
-		if err != nil || l.read > maxCounted || len(more) > maxText || pages > 50 {
+		if err != nil || l.read > maxChatScan || len(more) > maxCursorLen || pages > 50 {
 			t.Fatalf("page %d: %v, read %d, next %q", pages, err, l.read, more)
 		}
 		next = more
@@ -143,17 +144,17 @@ func TestLongLog(t *testing.T) {
 				t.Errorf("the last message of %s is %s, want %s", c.Chat, m.ID, last[c.Chat])
 			}
 			if fmt.Sscanf(m.ID, "M%d", &at); at >= previous {
-				t.Errorf("%s comes too late", m.ID)
+				t.Errorf("%s is out of order", m.ID)
 			}
 			delete(last, c.Chat)
 			previous = at
 		}
 	}
 	if len(last) > 0 {
-		t.Errorf("after %d pages these are left: %v", pages, last)
+		t.Errorf("chats not listed after %d pages: %v", pages, last)
 	}
 	l.read = 0
-	if _, next, err := (Reader{l}).Messages(t.Context(), 51, []string{"none@lid"}, "", 50); err != nil || next == "" || l.read > maxRead {
+	if _, next, err := (Reader{l}).Messages(t.Context(), 51, []string{"none@lid"}, "", 50); err != nil || next == "" || l.read > maxMessageScan {
 		t.Errorf("read %d, next %q, %v", l.read, next, err)
 	}
 }
@@ -170,7 +171,7 @@ func TestCursor(t *testing.T) {
 			t.Errorf("%.50s: %d with %d kept, %v", c, got.before, len(got.kept), err)
 		}
 	}
-	for _, text := range []string{"+1", ".", "1.", "a b", "ñ", "1=", strings.Repeat("1", maxText+1)} {
+	for _, text := range []string{"+1", ".", "1.", "a b", "ñ", "1=", strings.Repeat("1", maxCursorLen+1)} {
 		if _, err := parseCursor(text); !errors.Is(err, ErrCursor) {
 			t.Errorf("%.20q: %v", text, err)
 		}
@@ -179,13 +180,13 @@ func TestCursor(t *testing.T) {
 	for i := range 40 {
 		l.put("message", from(fmt.Sprint("M", i), "", fmt.Sprint(i%7, "@lid"), nil))
 	}
-	chance := rand.New(rand.NewPCG(1, 1))
-	for range 10_000 { // nobody is given these, and they do no harm
+	rng := rand.New(rand.NewPCG(1, 1))
+	for range 10_000 { // forged cursors must be harmless
 		text := ""
-		for range chance.IntN(20) {
-			text += alphabet[chance.IntN(len(alphabet)):][:1]
+		for range rng.IntN(20) {
+			text += alphabet[rng.IntN(len(alphabet)):][:1]
 		}
-		if _, _, err := (Reader{l}).Chats(t.Context(), 51, text, 1+chance.IntN(5)); err != nil {
+		if _, _, err := (Reader{l}).Chats(t.Context(), 51, text, 1+rng.IntN(5)); err != nil {
 			t.Errorf("%q: %v", text, err)
 		}
 		if _, _, err := (Reader{l}).Messages(t.Context(), 51, []string{"1@lid"}, text, 5); err != nil {
@@ -193,6 +194,6 @@ func TestCursor(t *testing.T) {
 		}
 	}
 	if list, next, err := (Reader{&fakeLog{}}).Chats(t.Context(), 51, "", 5); err != nil || list == nil || len(list) != 0 || next != "" {
-		t.Errorf("of an empty log: %v, %q, %v", list, next, err)
+		t.Errorf("empty log: got %v, %q, %v", list, next, err)
 	}
 }

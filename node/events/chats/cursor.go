@@ -7,43 +7,43 @@ import (
 	"strings"
 )
 
-// ErrCursor means that a text is no cursor.
-var ErrCursor = errors.New("no cursor")
+// ErrCursor is returned for a malformed cursor.
+var ErrCursor = errors.New("invalid cursor")
 
-// cursor is a place in a log that is read backwards.
+// cursor is a position in a log that is read backward.
 type cursor struct {
-	before int64   // the events that come next have lower numbers
-	kept   []int64 // numbers of earlier events that still matter, the highest first
+	before int64   // the next page has lower sequence numbers than this
+	kept   []int64 // sequence numbers of events already read that later pages need, in descending order
 }
 
-// newCursor takes the kept numbers in any order, also more than once.
+// newCursor returns a cursor. kept may be unsorted and contain duplicates.
 func newCursor(before int64, kept []int64) cursor {
 	slices.Sort(kept)
 	slices.Reverse(kept)
 	return cursor{before, slices.Compact(kept)}
 }
 
-// A cursor's text has the number before, the distance from there to the highest kept number, and the distance from each of these to the next
-// lower one, in digits of 5 bits, the lowest first. A sixth bit says that another digit follows. So a number that is kept
-// takes one or two characters.
+// A cursor is encoded as a list of varints: before, the distance from there to the highest kept number, and the
+// distance from each kept number to the next lower one. Each character holds 5 bits, least significant first, and a
+// continuation bit. A kept number therefore typically takes one or two characters.
 const (
-	alphabet = "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ-_"
-	follows  = 32
-	// maxText is the length of the longest cursor. Balancers take request lines of 8 kB.
-	maxText = 6000
+	alphabet     = "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ-_"
+	continuation = 32
+	// maxCursorLen is the maximum length of a cursor. Load balancers accept request lines of 8 kB.
+	maxCursorLen = 6000
 )
 
-// String leaves out the lowest kept numbers where they are too many. Of chats, these were quiet for longest, so that they are the least
-// likely to come again.
+// String encodes the cursor. It drops the lowest kept numbers if there are too many. In a list of chats, those have
+// been inactive the longest, so they are the least likely to appear again.
 func (c cursor) String() string {
-	text := appendNumber(nil, c.before)
+	text := appendVarint(nil, c.before)
 	for i, n := range c.kept {
 		distance := n - c.before
 		if i > 0 {
 			distance = c.kept[i-1] - n
 		}
-		longer := appendNumber(text, distance)
-		if len(longer) > maxText {
+		longer := appendVarint(text, distance)
+		if len(longer) > maxCursorLen {
 			break
 		}
 		text = longer
@@ -51,19 +51,19 @@ func (c cursor) String() string {
 	return string(text)
 }
 
-func appendNumber(text []byte, n int64) []byte {
-	for ; n >= follows; n /= follows {
-		text = append(text, alphabet[follows+n%follows])
+func appendVarint(text []byte, n int64) []byte {
+	for ; n >= continuation; n /= continuation {
+		text = append(text, alphabet[continuation+n%continuation])
 	}
 	return append(text, alphabet[n])
 }
 
-// parseCursor returns the end of the log for "".
+// parseCursor decodes a cursor. The empty string means the end of the log.
 func parseCursor(text string) (cursor, error) {
 	if text == "" {
 		return cursor{before: math.MaxInt64}, nil
 	}
-	if len(text) > maxText {
+	if len(text) > maxCursorLen {
 		return cursor{}, ErrCursor
 	}
 	var numbers []int64
@@ -73,8 +73,8 @@ func parseCursor(text string) (cursor, error) {
 		if digit < 0 {
 			return cursor{}, ErrCursor
 		}
-		n |= int64(digit%follows) << shift
-		if shift += 5; digit < follows {
+		n |= int64(digit%continuation) << shift
+		if shift += 5; digit < continuation {
 			numbers = append(numbers, n)
 			n, shift = 0, 0
 		}
@@ -89,7 +89,7 @@ func parseCursor(text string) (cursor, error) {
 		} else {
 			c.kept[i] = c.kept[i-1] - distance
 		}
-		if c.kept[i] < c.before { // nobody was given it
+		if c.kept[i] < c.before { // only a forged cursor has this
 			c.kept = c.kept[:i]
 			break
 		}

@@ -7,23 +7,23 @@ import (
 	"session-manager/node/account"
 )
 
-// entry is an event that concerns a chat, with what of its payload is looked at.
+// entry is an event that concerns a chat, with the relevant fields of its payload.
 type entry struct {
-	number  int64
-	event   string
-	payload []byte
-	said
+	sequence int64
+	event    string
+	payload  []byte
+	payloadFields
 }
 
-// said has fields of package payload's Message, and the subject of a group.
-type said struct {
+// payloadFields holds a subset of payload.Message, and the subject of a group.
+type payloadFields struct {
 	ID       string  `json:"id"`
 	Chat     string  `json:"chat"`
 	From     string  `json:"from"`
 	FromMe   bool    `json:"from_me"`
 	Source   string  `json:"source"`
-	Phone    *string `json:"phone"` // the sender, or the recipient of an own message; null for an own message to a group
-	LID      *string `json:"lid"`   // likewise
+	Phone    *string `json:"phone"` // the sender, or the recipient of an outgoing message; nil for an outgoing group message
+	LID      *string `json:"lid"`   // the same person as Phone
 	Name     *string `json:"name"`
 	Text     *string `json:"text"`
 	Caption  *string `json:"caption"`
@@ -37,12 +37,12 @@ type said struct {
 	Subject *string `json:"subject"`
 }
 
-// read returns the entries among events. Lists of one's own, which only their owner sees as chats, are left out.
-func read(events []account.Event) []entry {
+// parseEntries returns the events that concern chats. It omits broadcast lists, which only their owner sees as chats.
+func parseEntries(events []account.Event) []entry {
 	list := make([]entry, 0, len(events))
 	for _, e := range events {
-		one := entry{number: e.Sequence, event: e.Name, payload: e.Payload}
-		if json.Unmarshal(e.Payload, &one.said) == nil && one.Chat != "" && !strings.HasSuffix(one.Chat, "@broadcast") {
+		one := entry{sequence: e.Sequence, event: e.Name, payload: e.Payload}
+		if json.Unmarshal(e.Payload, &one.payloadFields) == nil && one.Chat != "" && !strings.HasSuffix(one.Chat, "@broadcast") {
 			list = append(list, one)
 		}
 	}
@@ -53,12 +53,12 @@ func (e *entry) isMessage() bool {
 	return e.event == account.EventMessage || e.event == account.EventSent
 }
 
-func isGroup(chat string) bool { return strings.HasSuffix(chat, groups) }
+func isGroup(chat string) bool { return strings.HasSuffix(chat, groupSuffix) }
 
-// Servers of JIDs.
+// JID suffixes.
 const (
-	groups = "@g.us"
-	phones = "@s.whatsapp.net"
+	groupSuffix = "@g.us"
+	phoneSuffix = "@s.whatsapp.net"
 )
 
 // addresses returns the JIDs of the entry's chat. A person has up to two.
@@ -69,7 +69,7 @@ func (e *entry) addresses() []string {
 			list = append(list, *e.LID)
 		}
 		if e.Phone != nil {
-			list = append(list, *e.Phone+phones)
+			list = append(list, *e.Phone+phoneSuffix)
 		}
 	}
 	if list == nil {
@@ -78,8 +78,8 @@ func (e *entry) addresses() []string {
 	return list
 }
 
-// hasAuthorOf reports whether two entries of one chat are from the same person.
-func (e *entry) hasAuthorOf(other *entry) bool {
+// sameAuthor reports whether two entries of one chat are from the same person.
+func (e *entry) sameAuthor(other *entry) bool {
 	same := func(a, b *string) bool { return a != nil && b != nil && *a == *b }
 	switch {
 	case e.FromMe || other.FromMe:

@@ -11,24 +11,24 @@ import (
 
 // Chat is a chat of an account.
 type Chat struct {
-	Chat   string          `json:"chat"` // a JID that can be sent to
+	Chat   string          `json:"chat"` // a JID that is valid as a recipient
 	Phone  *string         `json:"phone"`
 	LID    *string         `json:"lid"`
-	Name   *string         `json:"name"` // a person's, or a group's subject where an event that was read has it
+	Name   *string         `json:"name"` // the contact's name, or the group's subject if a scanned event has it
 	Group  bool            `json:"is_group"`
 	Last   json.RawMessage `json:"last_message"`
 	Unread int             `json:"unread"`
 }
 
-// A request for chats reads up to maxCounted numbers of the log. It looks for chats in all but the last countOnly, so that unread messages
-// are counted over at least that many.
+// A request for chats scans up to maxChatScan sequence numbers. It doesn't list chats from the last countReserve of
+// them, so that unread messages are counted over at least that many.
 const (
-	maxCounted = 5_000
-	countOnly  = 2_000
+	maxChatScan  = 5_000
+	countReserve = 2_000
 )
 
-// Chats returns up to limit chats, in the order of their last messages, the newest first. The next page begins at next; "": there is none.
-// A page may have few chats, or none, and a next one.
+// Chats returns up to limit chats, ordered by their last message, newest first. next is the cursor of the next page, or
+// "" at the end. A page may be short or empty even though more follow.
 func (r Reader) Chats(ctx context.Context, c ownership.Cliente, from string, limit int) (list []Chat, next string, err error) {
 	at, err := parseCursor(from)
 	if err != nil {
@@ -38,29 +38,29 @@ func (r Reader) Chats(ctx context.Context, c ownership.Cliente, from string, lim
 	if err != nil {
 		return nil, "", err
 	}
-	book := make(book)
+	threads := make(threadIndex)
 	for i := range kept {
-		if t, e := book.of(&kept[i]), &kept[i]; e.isMessage() {
+		if t, e := threads.threadFor(&kept[i]), &kept[i]; e.isMessage() {
 			t.earlier = e
 		} else {
 			t.change(e)
 		}
 	}
-	s, err := r.scan(ctx, c, at.before, nil, maxCounted)
+	s, err := r.scan(ctx, c, at.before, nil, maxChatScan)
 	if err != nil {
 		return nil, "", err
 	}
 	var listed []*thread
-	var end *cursor // of the page, once that is full
-	more := false   // there is a chat after it
-	for !s.ended() && !s.spent(0) && (end == nil || counting(listed)) {
+	var end *cursor // end of the page, set once the page is full
+	more := false   // another chat follows the page
+	for !s.ended() && !s.exhausted(0) && (end == nil || stillCounting(listed)) {
 		entries, err := s.next(ctx)
 		if err != nil {
 			return nil, "", err
 		}
 		for i := range entries {
 			e := &entries[i]
-			t := book.of(e)
+			t := threads.threadFor(e)
 			switch {
 			case t.earlier != nil:
 			case !e.isMessage():
@@ -71,18 +71,18 @@ func (r Reader) Chats(ctx context.Context, c ownership.Cliente, from string, lim
 				t.last = t.changes.take(e)
 				t.count(e)
 				if listed = append(listed, t); len(listed) == limit {
-					end = new(newCursor(e.number, book.numbers()))
+					end = new(newCursor(e.sequence, threads.sequences()))
 				}
 			default:
 				t.count(e)
 			}
 		}
-		if end == nil && s.spent(countOnly) {
-			end = new(newCursor(s.before, book.numbers()))
+		if end == nil && s.exhausted(countReserve) {
+			end = new(newCursor(s.before, threads.sequences()))
 		}
 	}
 	if end == nil {
-		end = new(newCursor(s.before, book.numbers()))
+		end = new(newCursor(s.before, threads.sequences()))
 	}
 	if more || !s.ended() {
 		next = end.String()
@@ -91,7 +91,7 @@ func (r Reader) Chats(ctx context.Context, c ownership.Cliente, from string, lim
 	return list, next, err
 }
 
-// describe returns chats as callers get them.
+// describe converts threads to their API form.
 func (r Reader) describe(ctx context.Context, c ownership.Cliente, threads []*thread) ([]Chat, error) {
 	last := make([]*message, len(threads))
 	var numbers, lids []string
@@ -122,9 +122,9 @@ func (r Reader) describe(ctx context.Context, c ownership.Cliente, threads []*th
 		one := Chat{Chat: t.last.Chat, Name: t.name, Group: isGroup(t.last.Chat), Last: texts[i], Unread: t.unread}
 		if !one.Group {
 			p := known[i]
-			one.Phone, one.LID = cmp.Or(t.last.Phone, orNull(p.Phone)), cmp.Or(t.last.LID, orNull(p.LID))
+			one.Phone, one.LID = cmp.Or(t.last.Phone, nilIfEmpty(p.Phone)), cmp.Or(t.last.LID, nilIfEmpty(p.LID))
 			if one.Phone != nil {
-				one.Chat = *one.Phone + phones
+				one.Chat = *one.Phone + phoneSuffix
 			}
 			if p.Name != "" {
 				one.Name = &p.Name
@@ -135,7 +135,7 @@ func (r Reader) describe(ctx context.Context, c ownership.Cliente, threads []*th
 	return list, nil
 }
 
-func orNull(text string) *string {
+func nilIfEmpty(text string) *string {
 	if text == "" {
 		return nil
 	}

@@ -12,13 +12,13 @@ import (
 	"session-manager/node/ownership"
 )
 
-// fakeLog is the log of one account in memory. It has the interface's bounds, and counts what is read.
+// fakeLog is the in-memory log of one account. It counts how much is scanned.
 type fakeLog struct {
-	rows   []account.Event // by number
-	acks   map[string]account.Ack
-	people []account.Person
-	read   int64 // numbers
-	most   int64 // numbers that one call reads
+	rows    []account.Event // in sequence order
+	acks    map[string]account.Ack
+	people  []account.Person
+	read    int64 // sequence numbers scanned
+	maxScan int64 // limit of sequence numbers per scan; 0: none
 }
 
 func (l *fakeLog) put(name string, payload map[string]any) {
@@ -29,7 +29,7 @@ func (l *fakeLog) put(name string, payload map[string]any) {
 	l.rows = append(l.rows, account.Event{Sequence: int64(len(l.rows)) + 1, Name: name, Payload: text})
 }
 
-// skip makes the log longer by events that concern no chat.
+// skip appends n events that concern no chat.
 func (l *fakeLog) skip(n int) {
 	l.rows = append(l.rows, make([]account.Event, n)...)
 }
@@ -39,8 +39,8 @@ func (l *fakeLog) Numbers(context.Context, ownership.Cliente) (first, last int64
 }
 
 func (l *fakeLog) Back(_ context.Context, _ ownership.Cliente, first, before int64, words []string) (list []account.Event, end int64, err error) {
-	if l.most > 0 {
-		first = max(first, before-l.most)
+	if l.maxScan > 0 {
+		first = max(first, before-l.maxScan)
 	}
 	l.read += before - first
 	for _, e := range slices.Backward(l.rows[first-1 : before-1]) {
@@ -66,11 +66,11 @@ func (l *fakeLog) Acks(context.Context, ownership.Cliente, []string) (map[string
 }
 
 func (l *fakeLog) People(_ context.Context, _ ownership.Cliente, phones, lids []string) (list []account.Person, err error) {
-	find := func(asked account.Person, is func(account.Person) bool) {
+	find := func(person account.Person, is func(account.Person) bool) {
 		if i := slices.IndexFunc(l.people, is); i >= 0 {
-			asked = l.people[i]
+			person = l.people[i]
 		}
-		list = append(list, asked)
+		list = append(list, person)
 	}
 	for _, phone := range phones {
 		find(account.Person{Phone: phone}, func(p account.Person) bool { return p.Phone == phone })
@@ -83,14 +83,14 @@ func (l *fakeLog) People(_ context.Context, _ ownership.Cliente, phones, lids []
 
 const group = "120363@g.us"
 
-// from returns the payload of what a person has written; more is added to it.
+// from returns the payload of an incoming message, with the fields of more added.
 func from(id, phone, lid string, more map[string]any) map[string]any {
 	p := map[string]any{"id": id, "phone": nil, "lid": nil, "name": "by " + lid, "from_me": false, "timestamp": "at " + id, "text": id}
 	if lid != "" {
 		p["lid"], p["chat"], p["from"] = lid, lid, lid
 	}
 	if phone != "" {
-		p["phone"], p["chat"], p["from"] = phone, phone+phones, phone+phones
+		p["phone"], p["chat"], p["from"] = phone, phone+phoneSuffix, phone+phoneSuffix
 	}
 	for key, value := range more {
 		p[key] = value
@@ -98,16 +98,16 @@ func from(id, phone, lid string, more map[string]any) map[string]any {
 	return p
 }
 
-// to returns the payload of what the account has written to a person.
+// to returns the payload of an outgoing message.
 func to(id, phone, lid string, more map[string]any) map[string]any {
-	p := from(id, phone, lid, map[string]any{"from_me": true, "from": "me" + phones, "name": nil, "source": "api"})
+	p := from(id, phone, lid, map[string]any{"from_me": true, "from": "me" + phoneSuffix, "name": nil, "source": "api"})
 	for key, value := range more {
 		p[key] = value
 	}
 	return p
 }
 
-// about returns the field that names a changed message.
+// about returns a payload that refers to the message with the given ID. more holds key-value pairs.
 func about(id string, more ...any) map[string]any {
 	p := map[string]any{"refers_to": map[string]any{"id": id}}
 	for i := 0; i < len(more); i += 2 {
@@ -116,8 +116,8 @@ func about(id string, more ...any) map[string]any {
 	return p
 }
 
-// brief returns chats as text, to compare: each as its address, name, last message and unread ones.
-func brief(list []Chat) (all []string) {
+// summarize formats each chat as its address, name, last message ID and unread count.
+func summarize(list []Chat) (all []string) {
 	for _, c := range list {
 		var last struct{ ID string }
 		_ = json.Unmarshal(c.Last, &last)

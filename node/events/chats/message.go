@@ -6,18 +6,18 @@ import (
 	"session-manager/node/account"
 )
 
-// message is a message with what happened to it since.
+// message is a message with its later changes.
 type message struct {
 	*entry
-	changes []*entry // that refer to it, the newest first
+	changes []*entry // edits, revocations and reactions, newest first
 }
 
-// fate is what is added to the payload of a message.
-type fate struct {
+// messageState holds the fields that are added to the payload of a message.
+type messageState struct {
 	Edited    *edit        `json:"edited"`
 	Revoked   *revoke      `json:"revoked"`
 	Reactions []reaction   `json:"reactions"`
-	Ack       *account.Ack `json:"ack"` // null: the message came in
+	Ack       *account.Ack `json:"ack"` // nil for an incoming message
 	AckName   *string      `json:"ack_name"`
 }
 
@@ -39,9 +39,9 @@ type reaction struct {
 	At     string `json:"timestamp"`
 }
 
-// fate returns what happened to the message.
-func (m *message) fate() fate {
-	f := fate{Reactions: []reaction{}}
+// state returns the result of applying the message's changes.
+func (m *message) state() messageState {
+	f := messageState{Reactions: []reaction{}}
 	reacted := make(map[string]bool)
 	for _, c := range m.changes {
 		switch c.event {
@@ -52,25 +52,25 @@ func (m *message) fate() fate {
 		case account.EventRevoked:
 			f.Revoked = &revoke{c.From, c.At}
 		case account.EventReaction:
-			who := c.From
+			author := c.From
 			if c.LID != nil && !c.FromMe {
-				who = *c.LID // which stays when a phone number becomes known
+				author = *c.LID // the LID stays the same when a phone number becomes known
 			}
-			if !reacted[who] && c.Emoji != nil && *c.Emoji != "" {
+			if !reacted[author] && c.Emoji != nil && *c.Emoji != "" {
 				f.Reactions = append(f.Reactions, reaction{c.From, c.FromMe, *c.Emoji, c.At})
 			}
-			reacted[who] = reacted[who] || c.Emoji != nil // nil: it could not be read
+			reacted[author] = reacted[author] || c.Emoji != nil // nil: the reaction was unreadable
 		}
 	}
 	return f
 }
 
-// render returns the payload with the fate of the message. acks has how far own messages have got.
+// render returns the payload extended by the message's state. acks holds the delivery status of outgoing messages.
 func (m *message) render(acks map[string]account.Ack) json.RawMessage {
-	f := m.fate()
+	f := m.state()
 	if m.FromMe {
 		ack, ok := acks[m.ID]
-		if !ok && m.Source != "api" { // what the phone has sent came here by WhatsApp
+		if !ok && m.Source != "api" { // a message sent from the phone has already passed through WhatsApp's server
 			ack = account.AckServer
 		}
 		name := ack.String()
@@ -78,13 +78,13 @@ func (m *message) render(acks map[string]account.Ack) json.RawMessage {
 	}
 	text, err := json.Marshal(f)
 	if err != nil {
-		panic(err) // none of its fields fails to marshal
+		panic(err) // all of its fields can be marshaled
 	}
-	whole := append([]byte(nil), m.payload[:len(m.payload)-1]...) // both are objects with fields
+	whole := append([]byte(nil), m.payload[:len(m.payload)-1]...) // both are non-empty JSON objects
 	return append(append(whole, ','), text[1:]...)
 }
 
-// changes are those whose message was not read yet, the newest first, by its ID.
+// changes holds the changes whose message hasn't been read yet, by message ID, newest first.
 type changes map[string][]*entry
 
 func (c changes) add(e *entry) {
@@ -93,7 +93,7 @@ func (c changes) add(e *entry) {
 	}
 }
 
-// take returns a message with its changes, which are then no longer among the others.
+// take removes the changes that apply to e and returns them with the message.
 func (c changes) take(e *entry) *message {
 	m := &message{entry: e}
 	var others []*entry
@@ -110,10 +110,10 @@ func (c changes) take(e *entry) *message {
 	return m
 }
 
-func (c changes) numbers() (list []int64) {
-	for _, of := range c {
-		for _, e := range of {
-			list = append(list, e.number)
+func (c changes) sequences() (list []int64) {
+	for _, pending := range c {
+		for _, e := range pending {
+			list = append(list, e.sequence)
 		}
 	}
 	return list

@@ -9,12 +9,14 @@ import (
 	"session-manager/node/ownership"
 )
 
-// maxRead is how many numbers of the log a request for messages reads. The database passes on only what the chat's addresses are in.
-const maxRead = 20_000
+// maxMessageScan is how many sequence numbers a request for messages scans. The database returns only events that
+// mention the chat's addresses.
+const maxMessageScan = 20_000
 
-// Messages returns up to limit messages of one chat, the newest first, each as the payload of its event with what happened to it since.
-// names are the JIDs by which a caller may mean the chat: the one that was written, and that of the number's other national
-// form. The next page begins at next; "": there is none. A page may have few messages, or none, and a next one.
+// Messages returns up to limit messages of one chat, newest first. Each is its event's payload, extended by later
+// changes. names holds the JIDs that may identify the chat: the one that the caller gave, and that of the number's
+// other national form. next is the cursor of the next page, or "" at the end. A page may be short or empty even though
+// more follow.
 func (r Reader) Messages(
 	ctx context.Context, c ownership.Cliente, names []string, from string, limit int,
 ) (list []json.RawMessage, next string, err error) {
@@ -28,50 +30,50 @@ func (r Reader) Messages(
 	}
 	words := make([]string, len(addresses))
 	for i, a := range addresses {
-		words[i] = strings.TrimSuffix(a, phones)
+		words[i] = strings.TrimSuffix(a, phoneSuffix)
 	}
-	isOf := func(e *entry) bool {
+	inChat := func(e *entry) bool {
 		return slices.ContainsFunc(e.addresses(), func(a string) bool { return slices.Contains(addresses, a) })
 	}
 	kept, err := r.pick(ctx, c, at.kept)
 	if err != nil {
 		return nil, "", err
 	}
-	open := make(changes)
+	pending := make(changes)
 	for i := range kept {
-		if e := &kept[i]; isOf(e) && !e.isMessage() {
-			open.add(e)
+		if e := &kept[i]; inChat(e) && !e.isMessage() {
+			pending.add(e)
 		}
 	}
-	s, err := r.scan(ctx, c, at.before, words, maxRead)
+	s, err := r.scan(ctx, c, at.before, words, maxMessageScan)
 	if err != nil {
 		return nil, "", err
 	}
 	var found []*message
-	var end cursor // of the page, once that is full
-	more := false  // there is a message after it
-	for !s.ended() && !s.spent(0) && len(found) < limit {
+	var end cursor // end of the page, set once the page is full
+	more := false  // another message follows the page
+	for !s.ended() && !s.exhausted(0) && len(found) < limit {
 		entries, err := s.next(ctx)
 		if err != nil {
 			return nil, "", err
 		}
 		for i := range entries {
 			switch e := &entries[i]; {
-			case !isOf(e):
+			case !inChat(e):
 			case !e.isMessage():
-				open.add(e)
+				pending.add(e)
 			case len(found) == limit:
 				more = true
 			default:
-				found = append(found, open.take(e))
+				found = append(found, pending.take(e))
 				if len(found) == limit {
-					end = newCursor(e.number, open.numbers())
+					end = newCursor(e.sequence, pending.sequences())
 				}
 			}
 		}
 	}
 	if len(found) < limit {
-		end = newCursor(s.before, open.numbers())
+		end = newCursor(s.before, pending.sequences())
 	}
 	if more || !s.ended() {
 		next = end.String()
@@ -80,15 +82,15 @@ func (r Reader) Messages(
 	return list, next, err
 }
 
-// render returns messages as callers get them.
+// render converts messages to their API form.
 func (r Reader) render(ctx context.Context, c ownership.Cliente, messages []*message) ([]json.RawMessage, error) {
-	var own []string
+	var outgoing []string
 	for _, m := range messages {
 		if m.FromMe {
-			own = append(own, m.ID)
+			outgoing = append(outgoing, m.ID)
 		}
 	}
-	acks, err := r.Log.Acks(ctx, c, own)
+	acks, err := r.Log.Acks(ctx, c, outgoing)
 	list := make([]json.RawMessage, len(messages))
 	for i, m := range messages {
 		list[i] = m.render(acks)
@@ -96,14 +98,14 @@ func (r Reader) render(ctx context.Context, c ownership.Cliente, messages []*mes
 	return list, err
 }
 
-// addresses returns the up to three JIDs under which the log may have a chat.
+// addresses returns up to three JIDs under which the log may have a chat.
 func (r Reader) addresses(ctx context.Context, c ownership.Cliente, names []string) ([]string, error) {
 	if isGroup(names[0]) {
 		return names[:1], nil
 	}
 	var numbers, lids []string
 	for _, name := range names {
-		if number, ok := strings.CutSuffix(name, phones); ok {
+		if number, ok := strings.CutSuffix(name, phoneSuffix); ok {
 			numbers = append(numbers, number)
 		} else {
 			lids = append(lids, name)
@@ -113,13 +115,13 @@ func (r Reader) addresses(ctx context.Context, c ownership.Cliente, names []stri
 	var list []string
 	for _, p := range people {
 		if p.Phone != "" {
-			list = append(list, p.Phone+phones)
+			list = append(list, p.Phone+phoneSuffix)
 		}
 		if p.LID != "" {
 			list = append(list, p.LID)
 		}
 		if p.Phone != "" && p.LID != "" && len(list) == 2 {
-			break // WhatsApp knows the number as it was written; somebody else may have the other form
+			break // WhatsApp knows the number as given; the other form may belong to another person
 		}
 	}
 	return list[:min(len(list), 3)], err

@@ -12,19 +12,19 @@ func (e *entry) targets(m *entry) bool {
 	author := e.RefersTo.Sender
 	switch {
 	case e.event == account.EventEdited, e.event == account.EventRevoked && !isGroup(e.Chat):
-		return e.hasAuthorOf(m) // only the author may make these changes
+		return e.sameAuthor(m) // only the author may make these changes
 	case author == "":
 		return true
 	case author == e.From, !e.FromMe && e.LID != nil && author == *e.LID:
-		return e.hasAuthorOf(m)
+		return e.sameAuthor(m)
 	case !isGroup(e.Chat):
-		return !e.hasAuthorOf(m)
+		return !e.sameAuthor(m)
 	case m.FromMe:
 		return author == m.From
-	case author == e.Own+phones:
+	case author == e.Own+phoneSuffix:
 		return false
-	case strings.HasSuffix(author, phones):
-		return m.Phone == nil || author == *m.Phone+phones // the number may have become known after the message
+	case strings.HasSuffix(author, phoneSuffix):
+		return m.Phone == nil || author == *m.Phone+phoneSuffix // the number may have become known after the message
 	}
 	return m.LID == nil || author == *m.LID
 }

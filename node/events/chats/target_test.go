@@ -7,13 +7,13 @@ import (
 )
 
 // A change applies to the message of the author that it names, even if someone else has reused that message's ID.
-func TestChangesFindTheirAuthor(t *testing.T) {
+func TestChangesMatchIDAndAuthor(t *testing.T) {
 	change := func(chat, id, author string, more ...any) map[string]any {
 		p := about(id, more...)
 		p["refers_to"], p["chat"], p["account_phone"] = map[string]any{"id": id, "sender": author}, chat, "me"
 		return p
 	}
-	const ana, bea, me = "111" + phones, "222" + phones, "me" + phones
+	const ana, bea, me = "111" + phoneSuffix, "222" + phoneSuffix, "me" + phoneSuffix
 	inGroup := map[string]any{"chat": group}
 	l := new(fakeLog)
 	l.put("message.sent", to("M", "111", "1@lid", nil))
@@ -25,9 +25,9 @@ func TestChangesFindTheirAuthor(t *testing.T) {
 	l.put("message", from("G", "", "1@lid", inGroup))
 	l.put("message", from("H", "111", "1@lid", inGroup))
 	l.put("message", from("H", "222", "2@lid", inGroup))
-	l.put("message.revoked", from("D2", "222", "2@lid", change(group, "G", bea))) // of a message of her own that was never sent
+	l.put("message.revoked", from("D2", "222", "2@lid", change(group, "G", bea))) // refers to a message of her own that doesn't exist
 	l.put("message.edited", from("E2", "222", "2@lid", change(group, "G", "1@lid", "text", "forged")))
-	l.put("message.reaction", from("R2", "222", "2@lid", change(group, "G", ana, "emoji", "+"))) // the number is known by now
+	l.put("message.reaction", from("R2", "222", "2@lid", change(group, "G", ana, "emoji", "+"))) // the number has become known since
 	l.put("message.revoked", from("D3", "333", "3@lid", change(group, "H", "1@lid")))            // by an admin
 
 	for chat, want := range map[string][]string{
@@ -42,7 +42,7 @@ func TestChangesFindTheirAuthor(t *testing.T) {
 		for _, text := range list {
 			var m struct {
 				ID, From string
-				fate
+				messageState
 			}
 			if err := json.Unmarshal(text, &m); err != nil {
 				t.Fatal(err)

@@ -2,18 +2,18 @@ package chats
 
 import "slices"
 
-// thread is what a request has read of a chat so far, beginning with the newest.
+// thread accumulates what a request has read of one chat, newest event first.
 type thread struct {
-	earlier *entry   // by which it was listed on an earlier page, else nil
-	last    *message // the newest one, by which it is listed
+	earlier *entry   // the message by which an earlier page listed the chat, or nil
+	last    *message // the newest message, by which the chat is listed
 	changes changes
-	notices []int64 // numbers of what is no change to a message and matters too
-	name    *string // the group's subject, or what the person calls themselves
+	notices []int64 // sequence numbers of other events that later pages need, such as a new subject
+	name    *string // the group's subject, or the contact's push name
 	unread  int
-	seen    bool // what is older has been read by the account, as it has sent something since
+	seen    bool // older messages count as read, because the account has sent something since
 }
 
-// change notes something that is no message.
+// change records an event that isn't a message.
 func (t *thread) change(e *entry) {
 	t.seen = t.seen || e.FromMe
 	if e.RefersTo != nil {
@@ -22,11 +22,11 @@ func (t *thread) change(e *entry) {
 	}
 	if t.name == nil && e.Subject != nil {
 		t.name = e.Subject
-		t.notices = append(t.notices, e.number)
+		t.notices = append(t.notices, e.sequence)
 	}
 }
 
-// count counts a message unless the account has read it.
+// count counts a message as unread unless the account has read it.
 func (t *thread) count(e *entry) {
 	if t.seen = t.seen || e.FromMe; !t.seen {
 		t.unread++
@@ -36,15 +36,16 @@ func (t *thread) count(e *entry) {
 	}
 }
 
-func counting(threads []*thread) bool {
+// stillCounting reports whether any of the threads may have more unread messages.
+func stillCounting(threads []*thread) bool {
 	return slices.ContainsFunc(threads, func(t *thread) bool { return !t.seen })
 }
 
-// book has chats by their addresses.
-type book map[string]*thread
+// threadIndex maps each address of a chat to its thread.
+type threadIndex map[string]*thread
 
-// of returns the chat of an entry.
-func (b book) of(e *entry) *thread {
+// threadFor returns the thread of an entry and creates it if needed.
+func (b threadIndex) threadFor(e *entry) *thread {
 	addresses := e.addresses()
 	var t *thread
 	for _, a := range addresses {
@@ -63,17 +64,17 @@ func (b book) of(e *entry) *thread {
 	return t
 }
 
-// numbers returns the numbers of the events that the next page has to know of: one of each chat that is listed by now, and those that
-// concern the others. People with two addresses are in it twice.
-func (b book) numbers() (list []int64) {
+// sequences returns the sequence numbers of the events that the next page needs: one for each chat that has been
+// listed, and the pending events of the other chats. A contact with two addresses appears twice.
+func (b threadIndex) sequences() (list []int64) {
 	for _, t := range b {
 		switch {
 		case t.earlier != nil:
-			list = append(list, t.earlier.number)
+			list = append(list, t.earlier.sequence)
 		case t.last != nil:
-			list = append(list, t.last.number)
+			list = append(list, t.last.sequence)
 		default:
-			list = append(append(list, t.changes.numbers()...), t.notices...)
+			list = append(append(list, t.changes.sequences()...), t.notices...)
 		}
 	}
 	return list

@@ -19,170 +19,171 @@ const (
 )
 
 // setWebhooks replaces the set of webhooks and updates the backlogs that it affects.
-func (c *Courier) setWebhooks(webhooks []account.Webhook) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	before := c.hooks
-	next := index(webhooks, before, c.version+1, c.maxCalls)
-	wasFailing := c.failing
-	c.failing = make(map[string]failure)
+func (d *Courier) setWebhooks(webhooks []account.Webhook) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	before := d.hooks
+	next := newHookIndex(webhooks, before, d.version+1, d.maxCalls)
+	wasFailing := d.failing
+	d.failing = make(map[string]failure)
 	unchanged := make(map[string]bool)
 	for id, h := range next.byID {
-		if was := before.byID[id]; was != nil && same(&was.Webhook, &h.Webhook) {
+		if old := before.byID[id]; old != nil && sameWebhook(&old.Webhook, &h.Webhook) {
 			unchanged[id] = true
 		}
 		if !h.FailingSince.IsZero() {
-			c.failing[id] = failure{h.FailingSince, h.LastAnswer}
+			d.failing[id] = failure{h.FailingSince, h.LastAnswer}
 		} else if !wasFailing[id].since.IsZero() { // another node has seen the endpoint recover
-			c.resume(id, false)
+			d.resume(id, false)
 		}
 	}
-	if c.version > 0 && len(unchanged) == len(next.byID) && len(unchanged) == len(before.byID) {
+	if d.version > 0 && len(unchanged) == len(next.byID) && len(unchanged) == len(before.byID) {
 		return
 	}
-	c.version++
-	c.hooks = next
-	for p := range c.posts {
-		for _, l := range p.backlogs {
-			if !unchanged[l.webhook] {
-				l.until, l.holdsUntil = time.Time{}, time.Time{}
+	d.version++
+	d.hooks = next
+	for q := range d.queues {
+		for _, b := range q.backlogs {
+			if !unchanged[b.webhook] {
+				b.pauseEnd, b.holdUntil = time.Time{}, time.Time{}
 			}
-			p.updateBacklog(l, next.byID[l.webhook])
+			q.updateBacklog(b, next.byID[b.webhook])
 		}
 	}
-	for k, e := range c.endpoints {
+	for k, e := range d.endpoints {
 		e.down = e.down && next.byID[k.webhook] != nil
 		if !unchanged[k.webhook] {
-			c.resume(k.webhook, false)
+			d.resume(k.webhook, false)
 			e.reset()
 		}
 	}
-	notify(c.staleCursors)
+	notify(d.staleCursors)
 }
 
-// same reports whether two versions of a webhook are equal.
-func same(a, b *account.Webhook) bool {
-	x, _ := json.Marshal(a) // neither can fail: they hold only strings and times
+// sameWebhook reports whether two versions of a webhook are equal.
+func sameWebhook(res, b *account.Webhook) bool {
+	x, _ := json.Marshal(res) // neither can fail: they hold only strings and times
 	y, _ := json.Marshal(b)
-	return slices.Equal(x, y) && a.MaxAttempts == b.MaxAttempts && a.UserIDInFrom == b.UserIDInFrom
+	return slices.Equal(x, y) && res.MaxAttempts == b.MaxAttempts && res.UserIDInFrom == b.UserIDInFrom
 }
 
-// updateBacklog gives a backlog the current version of its webhook, or nil if the webhook was deleted.
-func (p *Post) updateBacklog(l *backlog, h *hook) {
+// updateBacklog points a backlog at the current version of its webhook. h is nil if the webhook was deleted.
+func (q *Post) updateBacklog(b *backlog, h *hook) {
 	if h == nil || !h.active() {
-		l.hook = nil
-		if !l.busy {
-			l.dropQueue()
-			l.endpoint.remove(l)
-			delete(p.backlogs, l.key)
+		b.hook = nil
+		if !b.busy {
+			b.dropQueue()
+			b.endpoint.remove(b)
+			delete(q.backlogs, b.laneKey)
 		}
 		return
 	}
-	l.hook = h
+	b.hook = h
 }
 
 // readCursors reads the delivery positions of newly acquired accounts and newly activated webhooks, until ctx ends.
-func (c *Courier) readCursors(ctx context.Context) {
+func (d *Courier) readCursors(ctx context.Context) {
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case <-c.staleCursors:
+		case <-d.staleCursors:
 		}
-		pause(ctx, cursorDelay)
-		posts, version := c.missingCursors()
-		for some := range slices.Chunk(posts, maxCursorReads) {
-			if err := c.readSome(ctx, some, version); err != nil && ctx.Err() == nil {
-				c.throttle.Log(c.log, slog.LevelWarn, "how far webhooks have got was not read: their events wait, trying again", err)
-				pause(ctx, storeRetry)
-				notify(c.staleCursors)
+		sleep(ctx, cursorDelay)
+		queues, version := d.missingCursors()
+		for batch := range slices.Chunk(queues, maxCursorReads) {
+			if err := d.readCursorBatch(ctx, batch, version); err != nil && ctx.Err() == nil {
+				d.throttle.Log(d.log, slog.LevelWarn, "reading webhook cursors failed; retrying", err)
+				sleep(ctx, storeRetry)
+				notify(d.staleCursors)
 			}
 		}
 	}
 }
 
-// missingCursors returns the posts whose cursors must be read, and the version of the webhooks that they are needed for. A post is left
-// out until the end of its log is known.
-func (c *Courier) missingCursors() (posts []*Post, version int) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for p := range c.posts {
-		if p.readVersion == c.version || p.closing || !p.lastKnown {
+// missingCursors returns the queues whose cursors must be read, and the version of the webhook set that needs them. It
+// omits queues that don't know the end of their log yet.
+func (d *Courier) missingCursors() (queues []*Post, version int) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for q := range d.queues {
+		if q.readVersion == d.version || q.closing || !q.lastKnown {
 			continue
 		}
-		lacks := false
-		for _, h := range c.hooks.of(p.hold.Cliente()) {
-			lacks = lacks || h.active() && h.version() > p.readVersion
+		missing := false
+		for _, h := range d.hooks.forAccount(q.hold.Cliente()) {
+			missing = missing || h.active() && h.version() > q.readVersion
 		}
-		if lacks {
-			posts = append(posts, p)
+		if missing {
+			queues = append(queues, q)
 		} else {
-			p.readVersion = c.version
+			q.readVersion = d.version
 		}
 	}
-	return posts, c.version
+	return queues, d.version
 }
 
-func (c *Courier) readSome(ctx context.Context, posts []*Post, version int) error {
-	clientes, unsaved := make([]ownership.Cliente, len(posts)), make(map[*Post][]string)
-	c.mu.Lock() // before the store is read, which may get them meanwhile
-	for i, p := range posts {
-		clientes[i] = p.hold.Cliente()
-		for _, l := range p.deadLetters {
-			if l.Marked && !slices.Contains(unsaved[p], l.Webhook) {
-				unsaved[p] = append(unsaved[p], l.Webhook)
+// readCursorBatch reads the cursors and marked dead letters of the given queues, and opens their backlogs.
+func (d *Courier) readCursorBatch(ctx context.Context, queues []*Post, version int) error {
+	accounts, unsaved := make([]ownership.Cliente, len(queues)), make(map[*Post][]string)
+	d.mu.Lock() // collect unsaved letters before reading the store, since they may be saved in between
+	for i, q := range queues {
+		accounts[i] = q.hold.Cliente()
+		for _, l := range q.deadLetters {
+			if l.Marked && !slices.Contains(unsaved[q], l.Webhook) {
+				unsaved[q] = append(unsaved[q], l.Webhook)
 			}
 		}
 	}
-	c.mu.Unlock()
-	cursors, err := c.ledger.Cursors(ctx, clientes)
+	d.mu.Unlock()
+	cursors, err := d.deliveries.Cursors(ctx, accounts)
 	if err != nil {
 		return err
 	}
-	marked, err := c.ledger.Marked(ctx, clientes)
+	marked, err := d.deliveries.Marked(ctx, accounts)
 	if err != nil {
 		return err
 	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for _, p := range posts {
-		if !p.closing && !p.done {
-			p.openBacklogs(cursors[p.hold.Cliente()], append(unsaved[p], marked[p.hold.Cliente()]...), version)
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for _, q := range queues {
+		if !q.closing && !q.done {
+			q.openBacklogs(cursors[q.hold.Cliente()], append(unsaved[q], marked[q.hold.Cliente()]...), version)
 		}
 	}
 	return nil
 }
 
-// openBacklogs opens a backlog for each webhook that was activated up to version and still has events to receive. marked are the webhooks
-// that are to get some once more.
-func (p *Post) openBacklogs(cursors []account.Cursor, marked []string, version int) {
+// openBacklogs opens a backlog for each webhook that was activated up to version and still has events to receive.
+// marked lists the webhooks that have events marked for redelivery.
+func (q *Post) openBacklogs(cursors []account.Cursor, marked []string, version int) {
 	after := make(map[string]int64, len(cursors))
 	for _, cursor := range cursors {
 		after[cursor.Webhook] = cursor.Sequence
 	}
-	for _, h := range p.courier.hooks.of(p.hold.Cliente()) {
-		if !h.active() || h.version() <= p.readVersion || h.activeVersion > version {
+	for _, h := range q.dispatcher.hooks.forAccount(q.hold.Cliente()) {
+		if !h.active() || h.version() <= q.readVersion || h.activeVersion > version {
 			continue
 		}
 		if slices.Contains(marked, h.ID) {
-			l := p.backlogOf(h, deferred, 0)
-			l.hasMore, l.marked = true, 0
-			l.hasten(time.Now())
+			b := q.backlogFor(h, deferred, 0)
+			b.hasMore, b.marked = true, 0
+			b.expedite(time.Now())
 		}
-		if at := max(after[h.ID], p.cursors[h.ID]); h.activeVersion > p.readVersion && at < p.last {
-			p.backlogOf(h, ordered, at).schedule()
+		if at := max(after[h.ID], q.cursors[h.ID]); h.activeVersion > q.readVersion && at < q.last {
+			q.backlogFor(h, ordered, at).schedule()
 		}
 	}
-	p.readVersion = version
-	early := p.early
-	p.early = nil
+	q.readVersion = version
+	early := q.early
+	q.early = nil
 	for _, e := range early {
-		p.publishTransient(e)
+		q.publishTransient(e)
 	}
 }
 
-// pause sleeps for d or until ctx ends.
-func pause(ctx context.Context, d time.Duration) {
+// sleep waits for d or until ctx ends.
+func sleep(ctx context.Context, d time.Duration) {
 	timer := time.NewTimer(d)
 	defer timer.Stop()
 	select {

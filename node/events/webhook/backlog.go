@@ -13,13 +13,14 @@ const (
 	maxQueue = 64
 	// maxTransient limits the transient events that wait for one webhook. Further ones are dropped.
 	maxTransient = 16
-	// maxQueued limits the bytes of all events queued in memory. Events beyond it are read from the log when their turn comes.
-	maxQueued = 8 << 20
+	// maxQueuedBytes limits the total size of the events queued in memory. Further events are read from the log when
+	// needed.
+	maxQueuedBytes = 8 << 20
 	// transientMaxAge is how long a transient event stays useful: a QR code expires after 20 s.
 	transientMaxAge = 20 * time.Second
 )
 
-// lane is one of the ways to a webhook. They don't wait for each other.
+// lane is one of a webhook's delivery paths. Lanes run independently of each other.
 type lane uint8
 
 const (
@@ -28,153 +29,154 @@ const (
 	transient             // events that aren't stored
 )
 
-// key identifies a lane of a webhook.
-type key struct {
+// laneKey identifies a lane of a webhook.
+type laneKey struct {
 	webhook string
 	lane    lane
 }
 
-// backlog holds the events of one account that one lane of a webhook hasn't delivered yet. It exists only while there are some.
-// Courier.mu guards it.
+// backlog holds the events of one account that one lane of a webhook hasn't delivered yet. It exists only while it is
+// non-empty. Dispatcher.mu guards it.
 //
-// Invariant of the ordered lane: after ≤ read ≤ post.last. Events in (after, read] are in the queue or with the worker; later ones
-// are only in the log.
+// Invariant of the ordered lane: after ≤ read ≤ owner.last. Events in (after, read] are in the queue or with the
+// worker; later ones are only in the log.
 type backlog struct {
-	key
-	post      *Post
+	laneKey
+	owner     *Post
 	hook      *hook // nil: delivery has stopped
 	endpoint  *endpoint
-	after     int64 // sequence of the last event that was delivered, skipped, deferred or given up
+	after     int64 // sequence of the last event that was delivered, skipped, deferred or dead-lettered
 	read      int64
 	queue     []account.Event
 	transient []account.Event
-	deferred  timetable[*deferredEvent]
-	retries   map[int64]*deferredEvent // the same, by sequence
-	hasMore   bool                     // the store may have more deferred events, after sequence marked
+	deferred  dueHeap[*deferredEvent]
+	retries   map[int64]*deferredEvent // the events in deferred, by sequence
+	hasMore   bool                     // the store may have more deferred events after sequence marked
 	marked    int64
 
-	tries   int           // failed attempts at the next event; deferred lane: failed calls in a row
-	spent   time.Duration // time that these attempts took
-	isAlone bool          // the next event keeps failing, and there is no later one to compare it with
-	oldest  time.Time     // when the next event began to wait; zero: unknown until the log is read
-	opened  time.Time     // since when events have waited at this node
-	refused time.Time     // first failed attempt since the endpoint accepted an event of this account; zero: none
-	until   time.Time     // end of the pause from the last Retry-After for an event of this account
+	tries        int           // failed calls for the next event; in the deferred lane, consecutive failed calls
+	elapsed      time.Duration // total duration of these calls
+	needsProbe   bool          // the next event keeps failing, and there is no later event to probe with
+	oldest       time.Time     // when the next event began to wait; zero: unknown until the log is read
+	opened       time.Time     // when this node created the backlog
+	firstFailure time.Time     // first failure since the endpoint last accepted an event of this account; zero: none
+	pauseEnd     time.Time     // end of the pause from the last Retry-After for an event of this account
 
-	// Only the deferred lane has these.
-	holdsUntil time.Time // the ordered lane waits for a retry until then
-	rested     time.Time // end of the lane's pause after a failed call
+	// The fields below are used only in the deferred lane.
+	holdUntil  time.Time // the ordered lane waits for a retry until then
+	backoffEnd time.Time // end of the lane's pause after a failed call
 
-	// Only the worker uses these.
-	compared int   // how often a later event was sent because the next one keeps failing
-	searched int64 // searcher wants no event after the next one and up to this sequence
-	searcher *hook
+	// The fields below are used only by the worker.
+	probes     int   // number of later events sent as probes because the next one keeps failing
+	searched   int64 // searchHook wants none of the later events up to this sequence
+	searchHook *hook
 
-	due   time.Time
-	tried time.Time // last failed attempt
-	index int       // position in endpoint.waiting; -1: not waiting
-	busy  bool
-	abort context.CancelFunc // stops the worker; nil: none is running
+	due         time.Time
+	lastFailure time.Time // time of the last failed call
+	index       int       // position in endpoint.waiting; -1: not waiting
+	busy        bool
+	abort       context.CancelFunc // stops the worker; nil: none is running
 }
 
 // cancel aborts the call in flight.
-func (l *backlog) cancel() {
-	if l.abort != nil {
-		l.abort()
+func (b *backlog) cancel() {
+	if b.abort != nil {
+		b.abort()
 	}
 }
 
 // schedule queues the backlog at its endpoint unless it is queued or being delivered.
-func (l *backlog) schedule() {
-	if !l.busy && l.index < 0 {
-		l.endpoint.add(l, time.Now())
+func (b *backlog) schedule() {
+	if !b.busy && b.index < 0 {
+		b.endpoint.add(b, time.Now())
 	}
 }
 
-// hasten makes the backlog due at the given time if it would be later.
-func (l *backlog) hasten(due time.Time) {
+// expedite moves the backlog's due time forward to due, if that is earlier.
+func (b *backlog) expedite(due time.Time) {
 	switch {
-	case l.busy:
-		l.due = earlier(l.due, due)
-	case l.index < 0:
-		l.endpoint.add(l, due)
-	case due.Before(l.due):
-		l.due = due
-		heap.Fix(&l.endpoint.waiting, l.index)
-		l.endpoint.advance()
+	case b.busy:
+		b.due = earlier(b.due, due)
+	case b.index < 0:
+		b.endpoint.add(b, due)
+	case due.Before(b.due):
+		b.due = due
+		heap.Fix(&b.endpoint.waiting, b.index)
+		b.endpoint.dispatch()
 	}
 }
 
 // enqueue adds an event that was just stored. before is the sequence of the previous event.
-func (l *backlog) enqueue(e account.Event, before int64) {
-	c := l.post.courier
-	if l.read < before || l.read >= e.Sequence || l.tries > 0 || len(l.queue) == maxQueue || c.queued+size(&e) > maxQueued {
+func (b *backlog) enqueue(e account.Event, before int64) {
+	d := b.owner.dispatcher
+	if b.read < before || b.read >= e.Sequence || b.tries > 0 || len(b.queue) == maxQueue || d.queuedBytes+eventSize(&e) > maxQueuedBytes {
 		return // it will be read from the log, or already was
 	}
-	if l.after == before {
-		l.oldest = e.StoredAt
+	if b.after == before {
+		b.oldest = e.StoredAt
 	}
-	l.queue, l.read = append(l.queue, e), e.Sequence
-	c.queued += size(&e)
+	b.queue, b.read = append(b.queue, e), e.Sequence
+	d.queuedBytes += eventSize(&e)
 }
 
 // dropQueue discards the events in memory. They are still in the log.
-func (l *backlog) dropQueue() {
-	for i := range l.queue {
-		l.post.courier.queued -= size(&l.queue[i])
+func (b *backlog) dropQueue() {
+	for i := range b.queue {
+		b.owner.dispatcher.queuedBytes -= eventSize(&b.queue[i])
 	}
-	l.queue, l.read = nil, l.after
+	b.queue, b.read = nil, b.after
 }
 
 // isEmpty reports whether nothing is left to deliver.
-func (l *backlog) isEmpty() bool {
-	return (l.lane != ordered || l.after >= l.post.last) && len(l.queue)+len(l.transient)+len(l.deferred) == 0 && !l.hasMore
+func (b *backlog) isEmpty() bool {
+	return (b.lane != ordered || b.after >= b.owner.last) && len(b.queue)+len(b.transient)+len(b.deferred) == 0 && !b.hasMore
 }
 
-// expires returns when the next event becomes a dead letter if the endpoint accepts nothing until then. Its age isn't enough: it may have
-// waited through a pause, or without an owner. An outage that other owners have reported counts too, but this node must have seen its last
-// part, because the endpoint may not have been tried for long.
-func (l *backlog) expires() time.Time {
-	if l.oldest.IsZero() {
-		return l.oldest
+// expires returns when the next event becomes a dead letter if the endpoint accepts nothing until then. The event's age
+// isn't enough, because it may have waited through a pause or while the account had no owner. An outage reported by
+// earlier owners counts too, but this node must have observed its last part, since the endpoint may not have been tried
+// for a long time.
+func (b *backlog) expires() time.Time {
+	if b.oldest.IsZero() {
+		return b.oldest
 	}
-	t := l.post.courier.timing
-	since := l.failingSince()
+	t := b.owner.dispatcher.timing
+	since := b.failingSince()
 	end := since.Add(t.MaxAge / 2)
-	if stored := l.post.courier.failing[l.webhook].since; !stored.IsZero() {
+	if stored := b.owner.dispatcher.failing[b.webhook].since; !stored.IsZero() {
 		end = earlier(end, later(stored.Add(t.MaxAge/2), since.Add(t.MaxAge/8)))
 	}
-	return later(l.oldest.Add(t.MaxAge), end)
+	return later(b.oldest.Add(t.MaxAge), end)
 }
 
-// failingSince returns since when this node has seen the endpoint accept nothing while events of the account were waiting. If nothing has
-// failed, it returns the current time.
-func (l *backlog) failingSince() time.Time {
+// failingSince returns the start of the period in which this node has seen the endpoint accept nothing while the
+// account had pending events. If nothing has failed, it returns the current time.
+func (b *backlog) failingSince() time.Time {
 	since := time.Now()
-	if l.endpoint.failures > 0 {
-		since = l.endpoint.since
+	if b.endpoint.failures > 0 {
+		since = b.endpoint.since
 	}
-	if !l.refused.IsZero() {
-		since = earlier(since, l.refused)
+	if !b.firstFailure.IsZero() {
+		since = earlier(since, b.firstFailure)
 	}
-	if l.hook != nil {
-		since = later(since, l.hook.since)
+	if b.hook != nil {
+		since = later(since, b.hook.since)
 	}
-	return later(since, l.opened)
+	return later(since, b.opened)
 }
 
 // pausedUntil returns the end of the account's own pause, which applies to all lanes. The ordered lane may also wait for a retry.
-func (l *backlog) pausedUntil() (until time.Time) {
-	if main := l.post.backlogs[key{l.webhook, ordered}]; main != nil {
-		until = main.until
+func (b *backlog) pausedUntil() (pauseEnd time.Time) {
+	if orderedLane := b.owner.backlogs[laneKey{b.webhook, ordered}]; orderedLane != nil {
+		pauseEnd = orderedLane.pauseEnd
 	}
-	if side := l.post.backlogs[key{l.webhook, deferred}]; side != nil {
-		if until = later(until, side.until); l.lane == ordered {
-			until = later(until, side.holdsUntil)
+	if deferredLane := b.owner.backlogs[laneKey{b.webhook, deferred}]; deferredLane != nil {
+		if pauseEnd = later(pauseEnd, deferredLane.pauseEnd); b.lane == ordered {
+			pauseEnd = later(pauseEnd, deferredLane.holdUntil)
 		}
 	}
-	return until
+	return pauseEnd
 }
 
-// size estimates the memory that an event takes, in bytes.
-func size(e *account.Event) int { return len(e.Payload) + 256 }
+// eventSize estimates the memory that an event takes, in bytes.
+func eventSize(e *account.Event) int { return len(e.Payload) + 256 }

@@ -19,7 +19,7 @@ import (
 	"session-manager/node/ownership"
 )
 
-// generatedLog creates its events on each read, so that the test measures the courier's memory and not its own.
+// generatedLog creates its events on each read, so that the test measures the dispatcher's memory and not its own.
 type generatedLog struct{ last int64 }
 
 func (l generatedLog) Events(_ context.Context, after int64, limit int) (events []account.Event, err error) {
@@ -33,7 +33,7 @@ func (l generatedLog) Events(_ context.Context, after int64, limit int) (events 
 }
 
 // deliverBacklog delivers a backlog over the loopback network. It returns the duration and the peak growth of the heap in bytes.
-func deliverBacklog(tb testing.TB, clientes int, each int64) (took time.Duration, heap uint64) {
+func deliverBacklog(tb testing.TB, accounts int, each int64) (took time.Duration, heap uint64) {
 	var got atomic.Int64
 	server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		_, _ = io.Copy(io.Discard, r.Body)
@@ -42,7 +42,7 @@ func deliverBacklog(tb testing.TB, clientes int, each int64) (took time.Duration
 	defer server.Close()
 	s := newFakeStore()
 	s.webhooks["wh_1"] = account.Webhook{ID: "wh_1", URL: server.URL, Events: []string{"*"}, Secret: newSecret(), Enabled: true}
-	courier := New(Config{
+	dispatcher := New(Config{
 		Ledger: s, Registry: NewRegistry(s, s, s.publish, slog.New(slog.DiscardHandler)), Metrics: prometheus.NewRegistry(),
 		Log: slog.New(slog.DiscardHandler),
 	})
@@ -51,26 +51,26 @@ func deliverBacklog(tb testing.TB, clientes int, each int64) (took time.Duration
 	runtime.ReadMemStats(&before)
 	ctx, stop := context.WithCancel(context.Background())
 	done := make(chan struct{})
-	began := time.Now()
+	start := time.Now()
 	go func() {
 		defer close(done)
-		courier.Run(ctx)
+		dispatcher.Run(ctx)
 	}()
 	lease := ownership.NewLease(1, time.Now(), time.Hour, time.Second)
-	for c := range clientes {
-		p := courier.Own(ownership.NewHold(context.Background(), ownership.Cliente(c+1), ownership.Token{Generation: 1, Revision: 1}, lease))
+	for c := range accounts {
+		p := dispatcher.Own(ownership.NewHold(context.Background(), ownership.Cliente(c+1), ownership.Token{Generation: 1, Revision: 1}, lease))
 		p.Attach(generatedLog{each})
 		p.Advance(each)
 	}
-	for got.Load() < int64(clientes)*each {
+	for got.Load() < int64(accounts)*each {
 		runtime.ReadMemStats(&now)
 		heap = max(heap, now.HeapInuse-min(now.HeapInuse, before.HeapInuse))
 		time.Sleep(20 * time.Millisecond)
-		if time.Since(began) > 10*time.Minute {
-			tb.Fatalf("%d events in 10 minutes", got.Load())
+		if time.Since(start) > 10*time.Minute {
+			tb.Fatalf("delivered only %d events in 10 minutes", got.Load())
 		}
 	}
-	took = time.Since(began)
+	took = time.Since(start)
 	stop()
 	<-done
 	return took, heap
@@ -78,18 +78,18 @@ func deliverBacklog(tb testing.TB, clientes int, each int64) (took time.Duration
 
 func TestBacklogIsSmallInMemory(t *testing.T) {
 	took, heap := deliverBacklog(t, 1000, 5)
-	t.Logf("5,000 events of 1,000 clientes took %v, and %d MB at most", took, heap>>20)
+	t.Logf("5,000 events of 1,000 accounts took %v and at most %d MB", took, heap>>20)
 	if heap > 64<<20 {
-		t.Errorf("a backlog takes %d MB", heap>>20)
+		t.Errorf("the backlog used %d MB, want at most 64", heap>>20)
 	}
 }
 
 // BenchmarkBacklog delivers 100,000 waiting events that belong to one account or to many.
 func BenchmarkBacklog(b *testing.B) {
-	for _, clientes := range []int{1, 100, 10_000} {
-		b.Run(fmt.Sprintf("clientes=%d", clientes), func(b *testing.B) {
+	for _, accounts := range []int{1, 100, 10_000} {
+		b.Run(fmt.Sprintf("clientes=%d", accounts), func(b *testing.B) {
 			for b.Loop() {
-				took, heap := deliverBacklog(b, clientes, int64(100_000/clientes))
+				took, heap := deliverBacklog(b, accounts, int64(100_000/accounts))
 				b.ReportMetric(100_000/took.Seconds(), "events/s")
 				b.ReportMetric(float64(heap>>20), "MB")
 			}

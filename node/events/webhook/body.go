@@ -11,8 +11,8 @@ import (
 	"session-manager/node/payload"
 )
 
-// bodyOf returns the request body for an event.
-func bodyOf(h *hook, c ownership.Cliente, e *account.Event) ([]byte, error) {
+// encodeBody returns the request body for an event.
+func encodeBody(h *hook, c ownership.Cliente, e *account.Event) ([]byte, error) {
 	switch h.Format {
 	case account.FormatHub:
 		text, _ := hubText(e)
@@ -21,11 +21,11 @@ func bodyOf(h *hook, c ownership.Cliente, e *account.Event) ([]byte, error) {
 	case account.FormatCloud:
 		return cloudapi.Body(&h.Webhook, c, e)
 	}
-	return json.Marshal(eventBody{events.NewEnvelope(c, e, h.Metadata), e.Name, withoutLarge(e.Payload)})
+	return json.Marshal(eventBody{events.NewEnvelope(c, e, h.Metadata), e.Name, stripLargeValues(e.Payload)})
 }
 
-// maxRepeated is the size in bytes up to which a value of the payload also stands in data.
-const maxRepeated = 16 << 10
+// maxDataValue is the size in bytes of the largest payload value that is duplicated in the data field.
+const maxDataValue = 16 << 10
 
 // eventBody is an envelope that also has the fields of Standard Webhooks, whose receivers look for type and data.
 type eventBody struct {
@@ -34,17 +34,18 @@ type eventBody struct {
 	Data json.RawMessage `json:"data"` // the payload without its large values
 }
 
-// withoutLarge returns a JSON value without the texts and lists larger than maxRepeated, or nil if it is one itself.
-func withoutLarge(value json.RawMessage) json.RawMessage {
-	if len(value) <= maxRepeated {
+// stripLargeValues returns a JSON value without the strings and arrays larger than maxDataValue. It returns nil if the
+// value itself is such a string or array.
+func stripLargeValues(value json.RawMessage) json.RawMessage {
+	if len(value) <= maxDataValue {
 		return value
 	}
 	var fields map[string]json.RawMessage
-	if json.Unmarshal(value, &fields) != nil { // a text or a list
+	if json.Unmarshal(value, &fields) != nil { // a string or an array
 		return nil
 	}
 	for name, field := range fields {
-		if fields[name] = withoutLarge(field); fields[name] == nil {
+		if fields[name] = stripLargeValues(field); fields[name] == nil {
 			delete(fields, name)
 		}
 	}
@@ -60,14 +61,14 @@ type hubBody struct {
 	Timestamp int64             `json:"timestamp"` // Unix seconds
 }
 
-// hubText returns the sender and the text of an event, or false if it isn't an incoming message that a text can stand in for. The hub
-// knows only private chats and would answer a group message in private, so group messages are left out. So is imported history, which
-// the format can't mark as old.
+// hubText returns the sender and the text of an event, or false if it isn't an incoming message that can be represented
+// as text. The hub supports only private chats and would reply to a group message in private, so group messages are
+// excluded. So is imported history, which the format can't mark as old.
 func hubText(e *account.Event) (body hubBody, ok bool) {
 	if e.Name != "message" {
 		return hubBody{}, false
 	}
-	var p struct {
+	var q struct {
 		From    string  `json:"from"`
 		Phone   string  `json:"phone"`
 		Type    string  `json:"type"`
@@ -76,14 +77,14 @@ func hubText(e *account.Event) (body hubBody, ok bool) {
 		IsGroup bool    `json:"is_group"`
 		History bool    `json:"history"`
 	}
-	if json.Unmarshal(e.Payload, &p) != nil || !payload.StandsAsText(p.Type) || p.IsGroup || p.History {
+	if json.Unmarshal(e.Payload, &q) != nil || !payload.StandsAsText(q.Type) || q.IsGroup || q.History {
 		return hubBody{}, false
 	}
-	if p.Type == "product" { // a question about a product comes with the product's picture
-		p.Text = cmp.Or(p.Text, p.Caption)
+	if q.Type == "product" { // a question about a product comes with the product's picture
+		q.Text = cmp.Or(q.Text, q.Caption)
 	}
-	if p.Text == nil {
+	if q.Text == nil {
 		return hubBody{}, false
 	}
-	return hubBody{From: cmp.Or(p.Phone, p.From), Message: *p.Text}, true
+	return hubBody{From: cmp.Or(q.Phone, q.From), Message: *q.Text}, true
 }

@@ -9,8 +9,8 @@ import (
 	"session-manager/node/events"
 )
 
-// Receivers built on Standard Webhooks find an event by type and data. Those that read event and payload get the bytes that they know, and
-// nothing large stands in a body twice.
+// Receivers built on Standard Webhooks read type and data. The event and payload fields keep their exact bytes, and
+// large values are not duplicated.
 func TestBodyHasTheFieldsOfStandardWebhooks(t *testing.T) {
 	long := strings.Repeat("a", 60_000)
 	for payload, data := range map[string]string{
@@ -24,10 +24,10 @@ func TestBodyHasTheFieldsOfStandardWebhooks(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		body, err := bodyOf(&hook{Webhook: account.Webhook{Format: "event"}}, 51, e)
+		body, err := encodeBody(&hook{Webhook: account.Webhook{Format: "event"}}, 51, e)
 		want := strings.TrimSuffix(string(before), "}") + `,"type":"message","data":` + data + "}"
 		if err != nil || string(body) != want {
-			t.Errorf("%.200s…, %v\nwant %.200s…", body, err, want)
+			t.Errorf("got %.200s…, %v\nwant %.200s…", body, err, want)
 		}
 	}
 }

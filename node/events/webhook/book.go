@@ -11,33 +11,33 @@ import (
 )
 
 const (
-	// maxUnsaved is the number of unsaved dead letters at which no more events are given up. After a day's outage of an endpoint, hundreds
-	// of thousands may expire at once.
+	// maxUnsaved is the number of unsaved dead letters at which no more events are dead-lettered. After a day-long
+	// outage of an endpoint, hundreds of thousands may expire at the same time.
 	maxUnsaved = 2000
 	// maxWrites limits the cursors and dead letters per statement, so that none exceeds its time limit.
 	maxWrites = 2000
 )
 
-// unsaved holds the posts whose delivery state isn't stored yet. Courier.mu guards posts and deadLetters.
-type unsaved struct {
-	posts       map[*Post]struct{} // posts with cursors or dead letters to write
-	deadLetters int                // how many these have
-	wake        chan struct{}      // capacity 1: signals that posts isn't empty
-	flush       chan struct{}      // capacity 1: write now, because the next owner of an account waits for it
+// unsavedState tracks the queues whose delivery state isn't stored yet. Dispatcher.mu guards queues and deadLetters.
+type unsavedState struct {
+	queues      map[*Post]struct{} // queues with cursors or dead letters to write
+	deadLetters int                // total number of their dead letters
+	wake        chan struct{}      // capacity 1: signals that queues isn't empty
+	flush       chan struct{}      // capacity 1: requests an immediate write, because an account's next owner is waiting
 }
 
-func newUnsaved() unsaved {
-	return unsaved{posts: make(map[*Post]struct{}), wake: make(chan struct{}, 1), flush: make(chan struct{}, 1)}
+func newUnsavedState() unsavedState {
+	return unsavedState{queues: make(map[*Post]struct{}), wake: make(chan struct{}, 1), flush: make(chan struct{}, 1)}
 }
 
-// add schedules a write of the post's delivery state.
-func (u *unsaved) add(p *Post) {
-	u.posts[p] = struct{}{}
+// add schedules a write of the queue's delivery state.
+func (u *unsavedState) add(q *Post) {
+	u.queues[q] = struct{}{}
 	notify(u.wake)
 }
 
-// isFull reports whether no more events may be given up until the store has saved some dead letters.
-func (u *unsaved) isFull() bool { return u.deadLetters >= maxUnsaved }
+// isFull reports whether dead-lettering must pause until the store has saved some dead letters.
+func (u *unsavedState) isFull() bool { return u.deadLetters >= maxUnsaved }
 
 // notify sends a signal on a channel of capacity 1 unless one is pending.
 func notify(signal chan<- struct{}) {
@@ -47,114 +47,114 @@ func notify(signal chan<- struct{}) {
 	}
 }
 
-// write stores delivery state in batches until ctx ends.
-func (c *Courier) write(ctx context.Context) {
+// writeLoop stores delivery state in batches until ctx ends.
+func (d *Courier) writeLoop(ctx context.Context) {
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case <-c.unsaved.wake:
+		case <-d.unsaved.wake:
 		}
 		timer := time.NewTimer(writeDelay)
 		select {
 		case <-timer.C:
-		case <-c.unsaved.flush:
+		case <-d.unsaved.flush:
 		case <-ctx.Done():
 		}
 		timer.Stop()
-		if err := c.writeAll(ctx); err != nil {
+		if err := d.writeAll(ctx); err != nil {
 			if ctx.Err() == nil {
-				c.throttle.Log(c.log, slog.LevelWarn, "what was delivered to webhooks was not written down, trying again: a crash would repeat it", err)
+				d.throttle.Log(d.log, slog.LevelWarn, "saving webhook cursors failed; retrying", err)
 			}
-			pause(ctx, storeRetry)
-			notify(c.unsaved.flush)
+			sleep(ctx, storeRetry)
+			notify(d.unsaved.flush)
 		}
 	}
 }
 
-// snapshot is the delivery state of one post as it is being written.
+// snapshot is a copy of the delivery state of one queue, taken for a write.
 type snapshot struct {
 	cursors     map[string]int64
 	deadLetters map[deliveryKey]deadLetter
 }
 
 // writeAll stores all delivery state, in several statements if necessary.
-func (c *Courier) writeAll(ctx context.Context) error {
+func (d *Courier) writeAll(ctx context.Context) error {
 	for {
-		if isAll, err := c.writeSome(ctx); isAll || err != nil {
+		if done, err := d.writeBatch(ctx); done || err != nil {
 			return err
 		}
 	}
 }
 
-// writeSome stores the delivery state of some posts, and reports whether none are left.
-func (c *Courier) writeSome(ctx context.Context) (isAll bool, err error) {
+// writeBatch stores the delivery state of some queues, and reports whether it covered all of them.
+func (d *Courier) writeBatch(ctx context.Context) (done bool, err error) {
 	snapshots, cursors := make(map[*Post]snapshot), make(map[*ownership.Hold][]account.Cursor)
 	dead, dropped := make(map[*ownership.Hold][]account.DeadLetter), make(map[*ownership.Hold][]account.DeadLetter)
-	c.mu.Lock()
+	d.mu.Lock()
 	writes := 0
-	for p := range c.unsaved.posts {
+	for q := range d.unsaved.queues {
 		if writes >= maxWrites {
 			break
 		}
-		writes += len(p.cursors) + len(p.deadLetters)
-		snapshots[p] = snapshot{maps.Clone(p.cursors), maps.Clone(p.deadLetters)}
-		for webhook, sequence := range p.cursors {
-			cursors[p.hold] = append(cursors[p.hold], account.Cursor{Webhook: webhook, Sequence: sequence})
+		writes += len(q.cursors) + len(q.deadLetters)
+		snapshots[q] = snapshot{maps.Clone(q.cursors), maps.Clone(q.deadLetters)}
+		for webhook, sequence := range q.cursors {
+			cursors[q.hold] = append(cursors[q.hold], account.Cursor{Webhook: webhook, Sequence: sequence})
 		}
-		for _, l := range p.deadLetters {
+		for _, l := range q.deadLetters {
 			if l.delivered {
-				dropped[p.hold] = append(dropped[p.hold], l.DeadLetter)
+				dropped[q.hold] = append(dropped[q.hold], l.DeadLetter)
 			} else {
-				dead[p.hold] = append(dead[p.hold], l.DeadLetter)
+				dead[q.hold] = append(dead[q.hold], l.DeadLetter)
 			}
 		}
 	}
-	isAll = len(snapshots) == len(c.unsaved.posts)
-	c.mu.Unlock()
-	err = c.commit(ctx, cursors, dead, dropped)
-	c.mu.Lock()
-	defer c.mu.Unlock()
+	done = len(snapshots) == len(d.unsaved.queues)
+	d.mu.Unlock()
+	err = d.commit(ctx, cursors, dead, dropped)
+	d.mu.Lock()
+	defer d.mu.Unlock()
 	if err != nil {
-		notify(c.unsaved.wake)
+		notify(d.unsaved.wake)
 		return false, err
 	}
-	wasFull := c.unsaved.isFull()
-	for p, written := range snapshots {
-		before := len(p.deadLetters)
-		maps.DeleteFunc(p.deadLetters, func(at deliveryKey, l deadLetter) bool { return written.deadLetters[at] == l })
-		c.unsaved.deadLetters -= before - len(p.deadLetters)
-		maps.DeleteFunc(p.cursors, func(webhook string, sequence int64) bool { return written.cursors[webhook] == sequence })
-		if len(p.cursors) == 0 && len(p.deadLetters) == 0 {
-			p.cursors, p.deadLetters = nil, nil
-			delete(c.unsaved.posts, p)
+	wasFull := d.unsaved.isFull()
+	for q, written := range snapshots {
+		before := len(q.deadLetters)
+		maps.DeleteFunc(q.deadLetters, func(at deliveryKey, l deadLetter) bool { return written.deadLetters[at] == l })
+		d.unsaved.deadLetters -= before - len(q.deadLetters)
+		maps.DeleteFunc(q.cursors, func(webhook string, sequence int64) bool { return written.cursors[webhook] == sequence })
+		if len(q.cursors) == 0 && len(q.deadLetters) == 0 {
+			q.cursors, q.deadLetters = nil, nil
+			delete(d.unsaved.queues, q)
 		}
-		p.finishIfIdle()
+		q.finishIfIdle()
 	}
-	if wasFull && !c.unsaved.isFull() {
-		for _, e := range c.endpoints {
+	if wasFull && !d.unsaved.isFull() {
+		for _, e := range d.endpoints {
 			e.expire()
 		}
 	}
-	return isAll, nil
+	return done, nil
 }
 
 // commit writes dead letters before the cursors that skip them. In the other order a crash in between would lose the events.
-func (c *Courier) commit(
+func (d *Courier) commit(
 	ctx context.Context, cursors map[*ownership.Hold][]account.Cursor, dead, dropped map[*ownership.Hold][]account.DeadLetter,
 ) error {
 	if len(dead) > 0 {
-		if err := c.ledger.PutDeadLetters(ctx, dead); err != nil {
+		if err := d.deliveries.PutDeadLetters(ctx, dead); err != nil {
 			return err
 		}
 	}
 	if len(dropped) > 0 {
-		if err := c.ledger.DropDeadLetters(ctx, dropped); err != nil {
+		if err := d.deliveries.DropDeadLetters(ctx, dropped); err != nil {
 			return err
 		}
 	}
 	if len(cursors) == 0 {
 		return nil
 	}
-	return c.ledger.Delivered(ctx, cursors)
+	return d.deliveries.Delivered(ctx, cursors)
 }

@@ -20,60 +20,63 @@ import (
 )
 
 const (
-	// maxAnswer is how many bytes of a response body are read and discarded so that the connection can be reused.
-	maxAnswer = 64 << 10
-	// drainTime is how long that may take, and maxDrains how many bodies are read at once. The others are closed with their connection.
-	drainTime, maxDrains = time.Second, 64
-	// dialTime is the timeout for connecting, and for the TLS handshake.
-	dialTime = 5 * time.Second
-	// idleTime is how long an idle connection is kept open.
-	idleTime = 30 * time.Second
+	// maxResponseBytes is how much of a response body is read and discarded so that the connection can be reused.
+	maxResponseBytes = 64 << 10
+	// drainTimeout limits the time for draining one body, and maxDrains the number of bodies drained concurrently.
+	// Further bodies are closed along with their connection.
+	drainTimeout, maxDrains = time.Second, 64
+	// dialTimeout is the timeout for connecting, and for the TLS handshake.
+	dialTimeout = 5 * time.Second
+	// idleTimeout is how long an idle connection is kept open.
+	idleTimeout = 30 * time.Second
 )
 
-// transport returns the HTTP client transport for webhooks. It uses no proxy, because a proxy would resolve names without the
-// gate's check. All calls to an endpoint share an HTTP/2 connection, so a silent one is pinged before all of them time out. idle
-// limits the idle connections.
-func transport(g netguard.Gate, idle int) *http.Transport {
+// newTransport returns the HTTP client transport for webhooks. It uses no proxy, because a proxy would resolve names
+// without the guard's check. All calls to an endpoint share an HTTP/2 connection, so a silent connection is pinged
+// before all of them time out. idle limits the idle connections.
+func newTransport(g netguard.Gate, idle int) *http.Transport {
 	return &http.Transport{
-		DialContext: g.Dialer(net.Dialer{Timeout: dialTime}), TLSHandshakeTimeout: dialTime,
-		ForceAttemptHTTP2: true, HTTP2: &http.HTTP2Config{SendPingTimeout: dialTime, PingTimeout: dialTime},
-		MaxIdleConnsPerHost: idle, MaxIdleConns: idle, DisableKeepAlives: idle == 0, IdleConnTimeout: idleTime, DisableCompression: true,
-		MaxResponseHeaderBytes: maxAnswer,
+		DialContext: g.Dialer(net.Dialer{Timeout: dialTimeout}), TLSHandshakeTimeout: dialTimeout,
+		ForceAttemptHTTP2: true, HTTP2: &http.HTTP2Config{SendPingTimeout: dialTimeout, PingTimeout: dialTimeout},
+		MaxIdleConnsPerHost: idle, MaxIdleConns: idle, DisableKeepAlives: idle == 0, IdleConnTimeout: idleTimeout, DisableCompression: true,
+		MaxResponseHeaderBytes: maxResponseBytes,
 	}
 }
 
-// verdict classifies the outcome of a call.
-type verdict uint8
+// outcome classifies the result of a call.
+type outcome uint8
 
 const (
-	delivered verdict = iota
-	failed            // the event or the endpoint is at fault: the answer doesn't tell
-	gone              // the endpoint has been removed for good (410)
-	aborted           // we canceled the call
+	delivered outcome = iota
+	failed            // either the event or the endpoint is at fault
+	gone              // the endpoint has been removed permanently (410)
+	aborted           // this node canceled the call
 )
 
-// answer is the outcome of a call.
-type answer struct {
-	status int           // 0: no response
-	wait   time.Duration // the endpoint's Retry-After; 0: none
-	err    error
-	// isUnsent says that the call failed before it had a connection, so no byte of the request was written.
-	isUnsent bool
+// callResult is the result of an HTTP call to an endpoint.
+type callResult struct {
+	status     int           // 0: no response
+	retryAfter time.Duration // the endpoint's Retry-After; 0: none
+	err        error
+	// unsent is true if the call failed before it had a connection, so that no byte of the request was written.
+	unsent bool
 }
 
-// isAttempt reports whether the receiver may have processed the event in a call that failed. Only such calls count toward the limits of
-// an event. A 503 says that the receiver did nothing.
-func (a answer) isAttempt() bool { return !a.isUnsent && a.status != http.StatusServiceUnavailable }
+// isAttempt reports whether the receiver may have processed the event in a failed call. Only such calls count toward an
+// event's limits. A 503 means that the receiver did nothing.
+func (res callResult) isAttempt() bool {
+	return !res.unsent && res.status != http.StatusServiceUnavailable
+}
 
-func (a answer) verdict() verdict {
+func (res callResult) outcome() outcome {
 	switch {
-	case errors.Is(a.err, context.Canceled):
+	case errors.Is(res.err, context.Canceled):
 		return aborted
-	case a.err != nil:
+	case res.err != nil:
 		return failed
-	case a.status/100 == 2:
+	case res.status/100 == 2:
 		return delivered
-	case a.status == http.StatusGone:
+	case res.status == http.StatusGone:
 		return gone
 	}
 	return failed
@@ -81,22 +84,22 @@ func (a answer) verdict() verdict {
 
 // reason describes the failure, or returns "" after a success. It omits the URL, which may contain a secret, and details meant for
 // this node's operator. The text is safe to store in the database, even if the peer sent invalid UTF-8 or NUL.
-func (a answer) reason() string {
-	var network net.Error
+func (res callResult) reason() string {
+	var netErr net.Error
 	switch {
-	case errors.As(a.err, &network) && network.Timeout():
+	case errors.As(res.err, &netErr) && netErr.Timeout():
 		return "no answer in time"
-	case a.err != nil:
-		return strings.ReplaceAll(strings.ToValidUTF8(netguard.Text(a.err), "?"), "\x00", "?")
-	case a.status/100 == 3:
-		return "it answered " + strconv.Itoa(a.status) + ", and redirects are not followed: give the webhook the new url"
-	case a.status/100 != 2:
-		return "it answered " + strconv.Itoa(a.status)
+	case res.err != nil:
+		return strings.ReplaceAll(strings.ToValidUTF8(netguard.Text(res.err), "?"), "\x00", "?")
+	case res.status/100 == 3:
+		return "it answered " + strconv.Itoa(res.status) + ", and redirects are not followed: give the webhook the new url"
+	case res.status/100 != 2:
+		return "it answered " + strconv.Itoa(res.status)
 	}
 	return ""
 }
 
-// timeout returns how long the endpoint has to answer.
+// timeout returns how long the endpoint has to respond.
 func (h *hook) timeout(t Timing) time.Duration {
 	if h.Timeout > 0 {
 		return time.Duration(h.Timeout) * time.Second
@@ -105,17 +108,17 @@ func (h *hook) timeout(t Timing) time.Duration {
 }
 
 // post sends an event once. tries is the number of earlier attempts.
-func (c *Courier) post(ctx context.Context, h *hook, id ownership.Cliente, e *account.Event, tries int) answer {
-	body, err := bodyOf(h, id, e)
+func (d *Courier) post(ctx context.Context, h *hook, id ownership.Cliente, e *account.Event, tries int) callResult {
+	body, err := encodeBody(h, id, e)
 	if err != nil {
-		return answer{err: err, isUnsent: true}
+		return callResult{err: err, unsent: true}
 	}
-	request, err := h.request(ctx, http.MethodPost, bytes.NewReader(body))
+	request, err := h.newRequest(ctx, http.MethodPost, bytes.NewReader(body))
 	if err != nil {
-		return answer{err: err, isUnsent: true}
+		return callResult{err: err, unsent: true}
 	}
-	// The transport silently repeats a written request that has one of these headers, and such a call would escape the limits. It
-	// looks only for the canonical spelling.
+	// The transport silently retries a written request that has one of these headers, which would bypass the attempt
+	// limits. It only looks for the canonical spelling.
 	for _, name := range []string{"Idempotency-Key", "X-Idempotency-Key"} {
 		if value, ok := request.Header[name]; ok {
 			delete(request.Header, name)
@@ -124,13 +127,13 @@ func (c *Courier) post(ctx context.Context, h *hook, id ownership.Cliente, e *ac
 	}
 	request.Header.Set("Content-Type", "application/json")
 	if err := sign(request.Header, &h.Webhook, e.ID, time.Now(), body, tries); err != nil {
-		return answer{err: err, isUnsent: true}
+		return callResult{err: err, unsent: true}
 	}
-	return c.send(ctx, request, h.timeout(c.timing))
+	return d.send(ctx, request, h.timeout(d.timing))
 }
 
-// request returns a request to the endpoint, with the webhook's own headers.
-func (h *hook) request(ctx context.Context, method string, body io.Reader) (*http.Request, error) {
+// newRequest returns a request to the endpoint, with the webhook's custom headers.
+func (h *hook) newRequest(ctx context.Context, method string, body io.Reader) (*http.Request, error) {
 	request, err := http.NewRequestWithContext(ctx, method, h.URL, body)
 	if err != nil {
 		return nil, err
@@ -147,44 +150,44 @@ func (h *hook) request(ctx context.Context, method string, body io.Reader) (*htt
 	return request, nil
 }
 
-// send sends a request. It returns with the status, however long the body takes.
-func (c *Courier) send(ctx context.Context, request *http.Request, timeout time.Duration) answer {
-	lasting, cancel := context.WithTimeout(c.ctx, timeout) // the body may outlast ctx
+// send sends a request. It returns as soon as the status arrives, without waiting for the body.
+func (d *Courier) send(ctx context.Context, request *http.Request, timeout time.Duration) callResult {
+	callCtx, cancel := context.WithTimeout(d.ctx, timeout) // draining the body may outlast ctx
 	defer context.AfterFunc(ctx, cancel)()
-	var isConnected atomic.Bool
-	traced := httptrace.WithClientTrace(lasting, &httptrace.ClientTrace{
-		GetConn: func(string) { isConnected.Store(false) }, // the transport starts again if it has written nothing
-		GotConn: func(httptrace.GotConnInfo) { isConnected.Store(true) },
+	var connected atomic.Bool
+	traced := httptrace.WithClientTrace(callCtx, &httptrace.ClientTrace{
+		GetConn: func(string) { connected.Store(false) }, // the transport retries if it has written nothing
+		GotConn: func(httptrace.GotConnInfo) { connected.Store(true) },
 	})
-	response, err := c.transport.RoundTrip(request.WithContext(traced)) // RoundTrip doesn't follow redirects
+	response, err := d.transport.RoundTrip(request.WithContext(traced)) // RoundTrip doesn't follow redirects
 	if err != nil {
 		cancel()
-		return answer{err: cmp.Or(ctx.Err(), err), isUnsent: !isConnected.Load()}
+		return callResult{err: cmp.Or(ctx.Err(), err), unsent: !connected.Load()}
 	}
-	c.drain(response.Body, cancel)
-	return answer{status: response.StatusCode, wait: waitOf(response.Header.Get("Retry-After"), time.Now())}
+	d.drain(response.Body, cancel)
+	return callResult{status: response.StatusCode, retryAfter: parseRetryAfter(response.Header.Get("Retry-After"), time.Now())}
 }
 
 // drain reads a body in the background, so that its connection can be reused, and closes it. Then it calls done.
-func (c *Courier) drain(body io.ReadCloser, done func()) {
+func (d *Courier) drain(body io.ReadCloser, done func()) {
 	select {
-	case c.drains <- struct{}{}:
+	case d.drains <- struct{}{}:
 	default:
 		_ = body.Close()
 		done()
 		return
 	}
 	go func() { // Run waits for its slot
-		defer func() { <-c.drains }()
+		defer func() { <-d.drains }()
 		defer done()
 		defer body.Close()
-		defer time.AfterFunc(drainTime, done).Stop()
-		_, _ = io.CopyN(io.Discard, body, maxAnswer)
+		defer time.AfterFunc(drainTimeout, done).Stop()
+		_, _ = io.CopyN(io.Discard, body, maxResponseBytes)
 	}()
 }
 
-// waitOf parses a Retry-After header, in seconds or as a date. It returns 0 if the value is invalid.
-func waitOf(value string, now time.Time) time.Duration {
+// parseRetryAfter parses a Retry-After header, in seconds or as a date. It returns 0 if the value is invalid.
+func parseRetryAfter(value string, now time.Time) time.Duration {
 	if seconds, err := strconv.Atoi(value); err == nil {
 		return time.Duration(min(max(seconds, 0), 1<<30)) * time.Second
 	}

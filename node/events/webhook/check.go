@@ -12,28 +12,28 @@ import (
 )
 
 const (
-	// maxURL is in bytes. Servers commonly reject longer URLs.
+	// maxURL is the maximum length of a URL in bytes. Servers commonly reject longer ones.
 	maxURL = 2048
 	// maxList limits the number of entries in events, headers, metadata and ignore. maxName limits the names in metadata, and
 	// maxText the values of metadata and headers, in characters.
 	maxList, maxName, maxText = 50, 256, 1024
-	// maxTimeout is in seconds.
+	// maxTimeout is the upper bound of timeout_seconds.
 	maxTimeout = 60
-	// highestMaxAttempts is the upper bound of max_attempts.
-	highestMaxAttempts = 100
+	// maxAttemptsLimit is the upper bound of max_attempts.
+	maxAttemptsLimit = 100
 )
 
 // reservedHeaders can't be set on a webhook: they describe the body and authenticate the sender.
 var reservedHeaders = []string{"host", "content-length", "content-type", "transfer-encoding", "connection", "webhook-id",
 	"webhook-timestamp", "webhook-signature", "x-hub-signature-256"}
 
-// check validates a webhook and returns an error that wraps account.ErrInvalidWebhook. was is its stored version, whose URL stays valid,
-// or the zero value.
-func (d *Desk) check(w, was *account.Webhook) error {
-	former := was.URL
+// validate checks a webhook's settings and returns an error that wraps account.ErrInvalidWebhook. old is the stored
+// version, or the zero value for a new webhook. An unchanged URL is always accepted.
+func (s *Desk) validate(w, old *account.Webhook) error {
+	oldURL := old.URL
 	u, err := account.ParseURL(w.URL)
 	switch {
-	case err != nil && (w.URL == "" || w.URL != former):
+	case err != nil && (w.URL == "" || w.URL != oldURL):
 		return invalid("url %w", err)
 	case len(w.URL) > maxURL:
 		return invalid("url has %d bytes at most", maxURL)
@@ -51,12 +51,12 @@ func (d *Desk) check(w, was *account.Webhook) error {
 		return invalid("media must be link")
 	case w.Timeout < 0 || w.Timeout > maxTimeout:
 		return invalid("timeout_seconds must be 1 to %d, or 0 for the default", maxTimeout)
-	case w.MaxAttempts < 0 || w.MaxAttempts > highestMaxAttempts:
-		return invalid("max_attempts must be 1 to %d, or 0 for the default", highestMaxAttempts)
+	case w.MaxAttempts < 0 || w.MaxAttempts > maxAttemptsLimit:
+		return invalid("max_attempts must be 1 to %d, or 0 for the default", maxAttemptsLimit)
 	case len(w.Events) > maxList || len(w.Headers) > maxList || len(w.Metadata) > maxList || len(w.Ignore) > maxList:
 		return invalid("events, headers, metadata and ignore have %d entries at most", maxList)
 	}
-	if err := checkCloud(w, was); err != nil {
+	if err := validateCloud(w, old); err != nil {
 		return err
 	}
 	for name, value := range w.Headers {
@@ -77,10 +77,10 @@ func (d *Desk) check(w, was *account.Webhook) error {
 			return invalid("metadata: a name has %d characters at most, and a value %d", maxName, maxText)
 		}
 	}
-	if w.URL == former {
+	if w.URL == oldURL {
 		return nil
 	}
-	if err := d.Gate.Check(u); err != nil {
+	if err := s.Gate.Check(u); err != nil {
 		return invalid("url: %w - name another one, or start the nodes with --webhook-allow-private", err)
 	}
 	return nil

@@ -17,36 +17,36 @@ import (
 )
 
 const (
-	// minSecret and maxSecret are in characters. Both bound only a secret that the caller gives.
+	// minSecret and maxSecret limit the length, in characters, of a secret chosen by the caller.
 	minSecret, maxSecret = 16, 256
-	// lowChallenge and highChallenge bound the challenge, which some software reads as a number of 32 bits.
-	lowChallenge, highChallenge = 1_000_000_000, 2_147_483_647
-	// challengeTime is how long an endpoint may take to echo a challenge. The caller of the API waits for that.
-	challengeTime = 10 * time.Second
-	// testPhone is a number that nobody can have. A bot that answers the test writes to no stranger.
+	// minChallenge and maxChallenge bound the challenge, which some receivers parse as a 32-bit integer.
+	minChallenge, maxChallenge = 1_000_000_000, 2_147_483_647
+	// challengeTimeout is how long an endpoint may take to echo a challenge. The API caller waits meanwhile.
+	challengeTimeout = 10 * time.Second
+	// testPhone is a fictitious number, so a bot that replies to a test event doesn't message a real person.
 	testPhone = "12025550100"
 )
 
-// checkCloud validates what only format cloud has.
-func checkCloud(w, was *account.Webhook) error {
+// validateCloud checks the settings that are specific to the cloud format.
+func validateCloud(w, old *account.Webhook) error {
 	isCloud := w.Format == account.FormatCloud
-	formless := slices.IndexFunc(w.Events, func(name string) bool { return name != "*" && !slices.Contains(account.CloudEvents, name) })
+	unsupported := slices.IndexFunc(w.Events, func(name string) bool { return name != "*" && !slices.Contains(account.CloudEvents, name) })
 	switch secret := utf8.RuneCountInString(w.Secret); {
-	case was.Format != "" && isCloud != (was.Format == account.FormatCloud):
+	case old.Format != "" && isCloud != (old.Format == account.FormatCloud):
 		return invalid("format can't be changed to or from cloud, whose secret and events differ: make another webhook, and delete this one")
 	case !isCloud && w.VerifyToken != "":
 		return invalid("verify_token is for format cloud")
 	case !isCloud && w.UserIDInFrom:
 		return invalid("user_id_in_from requires format cloud")
-	case !isCloud && w.Secret != was.Secret:
+	case !isCloud && w.Secret != old.Secret:
 		return invalid("secret can be chosen for format cloud alone: the others need one that Standard Webhooks can use")
 	case !isCloud:
 		return nil
-	case formless >= 0:
-		return invalid(`events: %s has no form in format cloud, only "*", %s have`, w.Events[formless], strings.Join(account.CloudEvents, ", "))
+	case unsupported >= 0:
+		return invalid(`events: %s has no form in format cloud, only "*", %s have`, w.Events[unsupported], strings.Join(account.CloudEvents, ", "))
 	case w.Signature == "standard":
 		return invalid("signature must be github or none for format cloud")
-	case w.Secret != was.Secret && (secret < minSecret || secret > maxSecret || strings.TrimSpace(w.Secret) != w.Secret):
+	case w.Secret != old.Secret && (secret < minSecret || secret > maxSecret || strings.TrimSpace(w.Secret) != w.Secret):
 		return invalid("secret has %d to %d characters, and no space around it", minSecret, maxSecret)
 	case utf8.RuneCountInString(w.VerifyToken) > maxText:
 		return invalid("verify_token has %d characters at most", maxText)
@@ -54,32 +54,32 @@ func checkCloud(w, was *account.Webhook) error {
 	return nil
 }
 
-// verify has the endpoint echo a challenge if the webhook has a verify token, and the token or the URL is new. The error wraps
-// account.ErrUnverified.
-func (d *Desk) verify(ctx context.Context, w, was *account.Webhook) error {
-	if w.VerifyToken == "" || w.VerifyToken == was.VerifyToken && w.URL == was.URL {
+// verify makes the endpoint echo a challenge if the webhook has a verify token and either the token or the URL is new.
+// The error wraps account.ErrUnverified.
+func (s *Desk) verify(ctx context.Context, w, old *account.Webhook) error {
+	if w.VerifyToken == "" || w.VerifyToken == old.VerifyToken && w.URL == old.URL {
 		return nil
 	}
-	challenge := strconv.Itoa(lowChallenge + rand.IntN(highChallenge-lowChallenge))
-	if reason := d.Courier.challenge(ctx, &hook{Webhook: *w}, challenge); reason != "" {
+	challenge := strconv.Itoa(minChallenge + rand.IntN(maxChallenge-minChallenge))
+	if reason := s.Courier.challenge(ctx, &hook{Webhook: *w}, challenge); reason != "" {
 		return fmt.Errorf("%w: %s", account.ErrUnverified, reason)
 	}
 	return nil
 }
 
-// challenge asks the endpoint to echo a text, in the way of the Cloud API. It returns why that failed, or "".
-func (c *Courier) challenge(ctx context.Context, h *hook, text string) (reason string) {
-	ctx, cancel := context.WithTimeout(ctx, min(h.timeout(c.timing), challengeTime))
+// challenge asks the endpoint to echo text, as the Cloud API does. It returns the reason for a failure, or "".
+func (d *Courier) challenge(ctx context.Context, h *hook, text string) (reason string) {
+	ctx, cancel := context.WithTimeout(ctx, min(h.timeout(d.timing), challengeTimeout))
 	defer cancel()
-	request, err := h.request(ctx, http.MethodGet, nil)
+	request, err := h.newRequest(ctx, http.MethodGet, nil)
 	if err != nil {
-		return answer{err: err}.reason()
+		return callResult{err: err}.reason()
 	}
-	asks := url.Values{"hub.mode": {"subscribe"}, "hub.verify_token": {h.VerifyToken}, "hub.challenge": {text}}.Encode()
-	request.URL.RawQuery = strings.TrimPrefix(request.URL.RawQuery+"&"+asks, "&")
-	response, err := c.transport.RoundTrip(request)
+	query := url.Values{"hub.mode": {"subscribe"}, "hub.verify_token": {h.VerifyToken}, "hub.challenge": {text}}.Encode()
+	request.URL.RawQuery = strings.TrimPrefix(request.URL.RawQuery+"&"+query, "&")
+	response, err := d.transport.RoundTrip(request)
 	if err != nil {
-		return answer{err: err}.reason()
+		return callResult{err: err}.reason()
 	}
 	defer response.Body.Close()
 	if response.StatusCode != http.StatusOK {
@@ -87,7 +87,7 @@ func (c *Courier) challenge(ctx context.Context, h *hook, text string) (reason s
 	}
 	echo, err := io.ReadAll(io.LimitReader(response.Body, int64(len(text))+1))
 	if err != nil {
-		return answer{err: err}.reason()
+		return callResult{err: err}.reason()
 	}
 	if string(echo) != text {
 		return "it answered 200, but not with hub.challenge alone"
@@ -95,13 +95,14 @@ func (c *Courier) challenge(ctx context.Context, h *hook, text string) (reason s
 	return ""
 }
 
-// retire keeps the former secret of a webhook for the duration of overlap.
-func retire(w *account.Webhook, former string) {
-	w.Former, w.FormerEnds = former, time.Now().UTC().Add(overlap).Truncate(time.Millisecond)
+// retireSecret keeps the previous secret of a webhook valid for secretOverlap.
+func retireSecret(w *account.Webhook, previous string) {
+	w.Former, w.FormerEnds = previous, time.Now().UTC().Add(secretOverlap).Truncate(time.Millisecond)
 }
 
-// cloudTest returns the payload of a message that software for the Cloud API takes. id makes it a new message at each test.
-func cloudTest(id, phone string) []byte {
+// cloudTestPayload returns the payload of a test message that Cloud API receivers accept. id makes each test a distinct
+// message.
+func cloudTestPayload(id, phone string) []byte {
 	return fmt.Appendf(nil, `{"id":%q,"account_phone":%q,"phone":%q,"name":"session-manager","type":"text","text":"webhook.test"}`,
 		id, phone, testPhone)
 }

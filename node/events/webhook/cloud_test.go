@@ -21,16 +21,16 @@ import (
 	"session-manager/node/lib/netguard"
 )
 
-// cloud returns a webhook of format cloud with the defaults.
-func cloud(url string) account.Webhook {
+// cloudWebhook returns a webhook in the cloud format with default settings.
+func cloudWebhook(url string) account.Webhook {
 	return account.Webhook{
 		Cliente: 51, URL: url, Events: []string{"message"}, Signature: "github", Format: account.FormatCloud, Media: "link", Enabled: true,
 	}
 }
 
-func TestSettingsOfFormatCloud(t *testing.T) {
-	desk := &Desk{Gate: netguard.New(true)}
-	for says, change := range map[string]func(w, was *account.Webhook){
+func TestCloudFormatValidation(t *testing.T) {
+	service := &Desk{Gate: netguard.New(true)}
+	for wantErr, change := range map[string]func(w, old *account.Webhook){
 		"":                          func(w, _ *account.Webhook) { w.Events = []string{"*", "message.sent"} },
 		"group.joined has no form":  func(w, _ *account.Webhook) { w.Events = []string{"message", "group.joined"} },
 		"signature must be github":  func(w, _ *account.Webhook) { w.Signature = "standard" },
@@ -41,88 +41,89 @@ func TestSettingsOfFormatCloud(t *testing.T) {
 		"user_id_in_from requires":  func(w, _ *account.Webhook) { w.Format, w.UserIDInFrom = "hub", true },
 		"max_attempts must be 1 to": func(w, _ *account.Webhook) { w.MaxAttempts = 101 },
 		"secret can be chosen":      func(w, _ *account.Webhook) { w.Format, w.Secret = "hub", "a secret of some length" },
-		"can't be changed to or":    func(_, was *account.Webhook) { was.Format = "event" },
-		"or from cloud, whose":      func(w, was *account.Webhook) { was.Format, w.Format = "cloud", "hub" },
+		"can't be changed to or":    func(_, old *account.Webhook) { old.Format = "event" },
+		"or from cloud, whose":      func(w, old *account.Webhook) { old.Format, w.Format = "cloud", "hub" },
 		"format must be event, hub": func(w, _ *account.Webhook) { w.Format = "meta" },
 	} {
-		w, was := cloud("http://127.0.0.1/"), account.Webhook{}
-		change(&w, &was)
-		err := desk.check(&w, &was)
-		if says == "" && err != nil || says != "" && (!errors.Is(err, account.ErrInvalidWebhook) || !strings.Contains(err.Error(), says)) {
-			t.Errorf("%q: %v", says, err)
+		w, old := cloudWebhook("http://127.0.0.1/"), account.Webhook{}
+		change(&w, &old)
+		err := service.validate(&w, &old)
+		if wantErr == "" && err != nil || wantErr != "" && (!errors.Is(err, account.ErrInvalidWebhook) || !strings.Contains(err.Error(), wantErr)) {
+			t.Errorf("%q: %v", wantErr, err)
 		}
 	}
 }
 
-// software is a program for the Cloud API. Its path says how it answers a challenge.
-func software(w http.ResponseWriter, r *http.Request) {
-	asks, _ := url.ParseQuery(r.URL.RawQuery)
+// cloudReceiver is a Cloud API receiver. The request path selects how it responds to a challenge.
+func cloudReceiver(w http.ResponseWriter, r *http.Request) {
+	query, _ := url.ParseQuery(r.URL.RawQuery)
 	switch {
-	case r.Method != http.MethodGet || asks.Get("hub.mode") != "subscribe" || asks.Get("inbox") != "7" || r.Header.Get("X-Own") != "1":
+	case r.Method != http.MethodGet || query.Get("hub.mode") != "subscribe" || query.Get("inbox") != "7" || r.Header.Get("X-Own") != "1":
 		w.WriteHeader(http.StatusBadRequest)
-	case asks.Get("hub.verify_token") != "my token&":
+	case query.Get("hub.verify_token") != "my token&":
 		w.WriteHeader(http.StatusForbidden)
 	case r.URL.Path == "/longer":
-		_, _ = io.WriteString(w, asks.Get("hub.challenge")+"\n")
+		_, _ = io.WriteString(w, query.Get("hub.challenge")+"\n")
 	case r.URL.Path == "/silent":
 	case r.URL.Path == "/away":
 		panic(http.ErrAbortHandler)
 	default:
-		_, _ = io.WriteString(w, asks.Get("hub.challenge"))
+		_, _ = io.WriteString(w, query.Get("hub.challenge"))
 	}
 }
 
 // An endpoint has to echo a challenge before its webhook is stored, and again when the URL or the token changes.
-func TestVerification(t *testing.T) {
-	server := httptest.NewServer(http.HandlerFunc(software))
+func TestCloudEndpointMustEchoChallenge(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(cloudReceiver))
 	server.Config.ErrorLog = slog.NewLogLogger(slog.DiscardHandler, 0)
 	defer server.Close()
-	open := netguard.New(true)
+	guard := netguard.New(true)
 	store := newFakeStore()
 	registry := NewRegistry(store, store, store.publish, slog.New(slog.DiscardHandler))
-	tripper := transport(open, 1)
-	defer tripper.CloseIdleConnections()
-	courier := New(Config{Registry: registry, Transport: tripper, Metrics: prometheus.NewRegistry(), Log: slog.New(slog.DiscardHandler)})
-	desk := &Desk{Registry: registry, Letters: store, Courier: courier, Gate: open}
+	rt := newTransport(guard, 1)
+	defer rt.CloseIdleConnections()
+	dispatcher := New(Config{Registry: registry, Transport: rt, Metrics: prometheus.NewRegistry(), Log: slog.New(slog.DiscardHandler)})
+	service := &Desk{Registry: registry, Letters: store, Courier: dispatcher, Gate: guard}
 
-	var made account.Webhook
-	for path, says := range map[string]string{
+	var created account.Webhook
+	for path, wantErr := range map[string]string{
 		"/?inbox=7": "", "/": "answered 400", "/longer?inbox=7": "not with hub.challenge alone", "/silent?inbox=7": "not with hub.challenge",
 		"/away?inbox=7": "EOF",
 	} {
-		w := cloud(server.URL + path)
+		w := cloudWebhook(server.URL + path)
 		w.VerifyToken, w.Headers = "my token&", map[string]string{"X-Own": "1"}
-		w, err := desk.Create(t.Context(), w, account.From{})
-		if _, stored := store.webhooks[w.ID]; stored != (says == "") {
-			t.Errorf("%s: stored: %t", path, stored)
+		w, err := service.Create(t.Context(), w, account.From{})
+		if _, stored := store.webhooks[w.ID]; stored != (wantErr == "") {
+			t.Errorf("%s: stored = %t", path, stored)
 		}
-		if says == "" {
-			made = w
+		if wantErr == "" {
+			created = w
 		}
-		if says == "" && err != nil || says != "" && (!errors.Is(err, account.ErrUnverified) || !strings.Contains(err.Error(), says)) {
-			t.Errorf("%s: %v, want %q", path, err, says)
+		if wantErr == "" && err != nil || wantErr != "" && (!errors.Is(err, account.ErrUnverified) || !strings.Contains(err.Error(), wantErr)) {
+			t.Errorf("%s: got %v, want %q", path, err, wantErr)
 		}
 	}
-	for says, change := range map[string]func(w *account.Webhook){
+	for wantErr, change := range map[string]func(w *account.Webhook){
 		"answered 400": func(w *account.Webhook) { w.URL = server.URL + "/elsewhere" },
 		"answered 403": func(w *account.Webhook) { w.VerifyToken = "another" },
 	} {
-		_, err := desk.Change(t.Context(), 51, made.ID, change)
-		if !errors.Is(err, account.ErrUnverified) || !strings.Contains(err.Error(), says) {
-			t.Errorf("a change: %v, want %q", err, says)
+		_, err := service.Change(t.Context(), 51, created.ID, change)
+		if !errors.Is(err, account.ErrUnverified) || !strings.Contains(err.Error(), wantErr) {
+			t.Errorf("Change: got %v, want %q", err, wantErr)
 		}
 	}
-	server.Close() // nobody is asked for anything else
-	const own = "a secret of its own"
-	changed, err := desk.Change(t.Context(), 51, made.ID, func(w *account.Webhook) { w.Secret = own })
-	if err != nil || changed.Secret != own || changed.Former != made.Secret || !changed.FormerEnds.After(time.Now()) {
-		t.Errorf("another secret: %+v, %v", changed, err)
+	server.Close() // other changes must not contact the endpoint
+	const customSecret = "a secret of its own"
+	changed, err := service.Change(t.Context(), 51, created.ID, func(w *account.Webhook) { w.Secret = customSecret })
+	if err != nil || changed.Secret != customSecret || changed.Former != created.Secret || !changed.FormerEnds.After(time.Now()) {
+		t.Errorf("changing the secret: got %+v, %v", changed, err)
 	}
 }
 
-// A body is signed with the secret as it stands, and after a rotation with each secret in turn. Nothing of Standard Webhooks is signed.
-func TestSignatureOfFormatCloud(t *testing.T) {
-	w, now, body := cloud(""), time.Now(), []byte(`{"object":"whatsapp_business_account"}`)
+// The body is signed with the literal secret, and after a rotation with each secret in turn. There is no Standard
+// Webhooks signature.
+func TestCloudFormatSignature(t *testing.T) {
+	w, now, body := cloudWebhook(""), time.Now(), []byte(`{"object":"whatsapp_business_account"}`)
 	w.Secret, w.Former, w.FormerEnds = "whsec_not base64", "the former secret", now.Add(time.Hour)
 	for tries, secret := range []string{w.Secret, w.Former, w.Secret} {
 		header := make(http.Header)
@@ -138,18 +139,18 @@ func TestSignatureOfFormatCloud(t *testing.T) {
 	}
 }
 
-// What POST /webhooks/{id}/test sends is a message.
-func TestTestOfFormatCloud(t *testing.T) {
+// In the cloud format, POST /webhooks/{id}/test sends a message.
+func TestCloudFormatTestEvent(t *testing.T) {
 	r := &receiver{}
 	store := newFakeStore()
-	store.webhooks["wh_1"] = cloud("http://127.0.0.1/")
+	store.webhooks["wh_1"] = cloudWebhook("http://127.0.0.1/")
 	registry := NewRegistry(store, store, store.publish, slog.New(slog.DiscardHandler))
-	courier := New(Config{Registry: registry, Transport: r, Metrics: prometheus.NewRegistry(), Log: slog.New(slog.DiscardHandler)})
-	desk := &Desk{Registry: registry, Courier: courier}
-	if status, reason, err := desk.Test(t.Context(), 51, "wh_1", "5491100000051"); status != 200 || err != nil {
+	dispatcher := New(Config{Registry: registry, Transport: r, Metrics: prometheus.NewRegistry(), Log: slog.New(slog.DiscardHandler)})
+	service := &Desk{Registry: registry, Courier: dispatcher}
+	if status, reason, err := service.Test(t.Context(), 51, "wh_1", "5491100000051"); status != 200 || err != nil {
 		t.Fatal(status, reason, err)
 	}
-	if body := string(r.got()[0].body); !strings.Contains(body, `{"display_phone_number":"5491100000051"`) ||
+	if body := string(r.received()[0].body); !strings.Contains(body, `{"display_phone_number":"5491100000051"`) ||
 		!strings.Contains(body, `"from":"12025550100"`) || !strings.Contains(body, `"text":{"body":"webhook.test"}`) {
 		t.Error(body)
 	}

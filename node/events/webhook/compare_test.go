@@ -11,7 +11,8 @@ import (
 	"session-manager/node/account"
 )
 
-// Several bad events in a row, as when a customer writes the same thing again, hold up the account's later events only for a while.
+// Several bad events in a row, as when a customer repeats a message, delay the account's later events only for a
+// limited time.
 func TestBadEventsInARow(t *testing.T) {
 	for _, row := range []struct {
 		status int
@@ -24,8 +25,8 @@ func TestBadEventsInARow(t *testing.T) {
 				n := c.start(Timing{})
 				defer n.stop()
 				o := n.own(51)
-				n.webhook(51, hubURL, nil)
-				c.set(func(call *call, _ context.Context) (int, []string) {
+				n.addWebhook(51, hubURL, nil)
+				c.setHandler(func(call *call, _ context.Context) (int, []string) {
 					if call.event.Sequence <= bad {
 						return row.status, nil
 					}
@@ -36,29 +37,29 @@ func TestBadEventsInARow(t *testing.T) {
 				}
 				time.Sleep(within)
 				got := slices.DeleteFunc(c.sequences(hubURL, 51), func(n int64) bool { return n <= bad })
-				if !slices.Equal(got, numbers(bad+1, bad+3)) {
-					t.Fatalf("the good ones after %v: %v", within, got)
+				if !slices.Equal(got, seqRange(bad+1, bad+3)) {
+					t.Fatalf("good events delivered after %v: %v", within, got)
 				}
 				time.Sleep(10 * time.Minute)
-				if dead := c.dead(); dead != int(bad) {
-					t.Errorf("%d dead letters", dead)
+				if dead := c.countDead(); dead != int(bad) {
+					t.Errorf("got %d dead letters, want one per bad event", dead)
 				}
 			})
 		})
 	}
 }
 
-// An endpoint that recovers just when a later event is tried gets the others in order, but for one at most.
-func TestRecoveryDuringComparison(t *testing.T) {
-	for away := 1; away < 40; away += 3 {
+// An endpoint that recovers during a probe receives at most one event out of order.
+func TestRecoveryDuringProbe(t *testing.T) {
+	for failures := 1; failures < 40; failures += 3 {
 		withCluster(t, func(t *testing.T, c *cluster) {
 			n := c.start(Timing{})
 			defer n.stop()
 			o := n.own(51)
-			n.webhook(51, hubURL, nil)
+			n.addWebhook(51, hubURL, nil)
 			var accepted []int64
-			c.set(func(call *call, _ context.Context) (int, []string) {
-				if len(c.got()) <= away {
+			c.setHandler(func(call *call, _ context.Context) (int, []string) {
+				if len(c.received()) <= failures {
 					return 503, nil
 				}
 				if !slices.Contains(accepted, call.event.Sequence) {
@@ -78,20 +79,20 @@ func TestRecoveryDuringComparison(t *testing.T) {
 				}
 			}
 			if len(accepted) != 50 || late > 1 || len(c.letters) > 0 {
-				t.Errorf("back after %d calls: accepted %v, dead letters %+v", away, accepted, c.letters)
+				t.Errorf("recovery after %d calls: accepted %v, dead letters %+v", failures, accepted, c.letters)
 			}
 		})
 	}
 }
 
-// A bad event without a later one has the log searched once, not at each attempt.
-func TestLastBadEventReadsLittle(t *testing.T) {
+// If a bad event has no successor, the log is searched once, not at each retry.
+func TestProbeSearchesLogOnce(t *testing.T) {
 	withCluster(t, func(t *testing.T, c *cluster) {
 		n := c.start(Timing{})
 		defer n.stop()
 		o := n.own(51)
-		n.webhook(51, hubURL, func(w *account.Webhook) { w.Events = []string{"message"} })
-		c.set(refuses(1, 503))
+		n.addWebhook(51, hubURL, func(w *account.Webhook) { w.Events = []string{"message"} })
+		c.setHandler(rejectEvent(1, 503))
 		o.store("message", 0)
 		for range 100 * maxQueue {
 			o.store("message.ack", 0)
@@ -104,7 +105,7 @@ func TestLastBadEventReadsLittle(t *testing.T) {
 		c.fakeStore.mu.Lock()
 		defer c.fakeStore.mu.Unlock()
 		if reads := c.reads - before; reads > 200 {
-			t.Errorf("%d reads of the log in an hour", reads)
+			t.Errorf("got %d log reads in an hour, want at most 200", reads)
 		}
 	})
 }

@@ -16,10 +16,11 @@ import (
 	"session-manager/node/ownership"
 )
 
-// maxReads limits how many backlogs read the log at once, so that a large one leaves the store responsive for sessions.
+// maxReads limits how many backlogs read the log concurrently, so that a large backlog leaves the store responsive for
+// sessions.
 const maxReads = 4
 
-// Config holds the dependencies and settings of a Courier.
+// Config holds the dependencies and settings of a Dispatcher.
 type Config struct {
 	Ledger    Ledger
 	Registry  *Registry
@@ -31,17 +32,17 @@ type Config struct {
 	Log       *slog.Logger
 }
 
-// Courier delivers the events of all accounts that this node owns.
+// Dispatcher delivers the events of all accounts that this node owns.
 type Courier struct {
-	ledger    Ledger
-	registry  *Registry
-	transport http.RoundTripper
-	timing    Timing
-	metrics   *metrics
-	log       *slog.Logger
-	throttle  lograte.Lines
+	deliveries Ledger
+	registry   *Registry
+	transport  http.RoundTripper
+	timing     Timing
+	metrics    *metrics
+	log        *slog.Logger
+	throttle   lograte.Lines
 
-	maxCalls     int             // concurrent calls per webhook and per URL: an eighth of all, in case it hangs
+	maxCalls     int             // concurrent calls per webhook and per URL: an eighth of the total, in case the endpoint hangs
 	ctx          context.Context // parent of all calls
 	cancel       context.CancelFunc
 	workers      sync.WaitGroup // running workers
@@ -50,99 +51,100 @@ type Courier struct {
 	drains       chan struct{}  // one per response body that is being read
 	staleCursors chan struct{}  // capacity 1: signals that cursors may have to be read
 
-	mu        sync.Mutex // guards the fields below, and all posts, backlogs and endpoints
-	closed    bool
-	posts     map[*Post]struct{}
-	endpoints map[key]*endpoint  // only those with waiting events or a pause
-	failing   map[string]failure // as stored, by ID of the webhook
-	hooks     *hooks
-	version   int // counts changes of hooks
-	queued    int // bytes of events queued in memory
-	unsaved   unsaved
+	mu          sync.Mutex // guards the fields below, and all queues, backlogs and endpoints
+	closed      bool
+	queues      map[*Post]struct{}
+	endpoints   map[laneKey]*endpoint // only those with waiting events or a pause
+	failing     map[string]failure    // the stored failure state, by webhook ID
+	hooks       *hookIndex
+	version     int // counts changes of hooks
+	queuedBytes int // bytes of events queued in memory
+	unsaved     unsavedState
 }
 
-// New returns a courier. It delivers while Run runs.
+// New returns a Dispatcher. Call Run to start delivery.
 func New(cfg Config) *Courier {
-	files := cmp.Or(cfg.Files, 1024)
-	calls := max(files/2, 1)
-	c := &Courier{
-		ledger: cfg.Ledger, registry: cfg.Registry, transport: cfg.Transport, timing: cfg.Timing.complete(), log: cfg.Log,
+	conns := cmp.Or(cfg.Files, 1024)
+	calls := max(conns/2, 1)
+	d := &Courier{
+		deliveries: cfg.Ledger, registry: cfg.Registry, transport: cfg.Transport, timing: cfg.Timing.withDefaults(), log: cfg.Log,
 		slots: make(chan struct{}, calls), readSlots: make(chan struct{}, maxReads), staleCursors: make(chan struct{}, 1),
-		posts: make(map[*Post]struct{}), endpoints: make(map[key]*endpoint), hooks: new(hooks), unsaved: newUnsaved(),
+		queues: make(map[*Post]struct{}), endpoints: make(map[laneKey]*endpoint), hooks: new(hookIndex), unsaved: newUnsavedState(),
 		failing:  make(map[string]failure),
 		maxCalls: max(calls/8, 1), drains: make(chan struct{}, maxDrains),
 	}
-	if c.transport == nil {
-		c.transport = transport(cfg.Gate, files-calls)
+	if d.transport == nil {
+		d.transport = newTransport(cfg.Gate, conns-calls)
 	}
-	c.ctx, c.cancel = context.WithCancel(context.Background())
-	c.metrics = newMetrics(cfg.Metrics, c)
-	return c
+	d.ctx, d.cancel = context.WithCancel(context.Background())
+	d.metrics = newMetrics(cfg.Metrics, d)
+	return d
 }
 
 // Run delivers events until ctx ends. It returns when no call is in flight.
-func (c *Courier) Run(ctx context.Context) {
+func (d *Courier) Run(ctx context.Context) {
 	var loops sync.WaitGroup
-	loops.Go(func() { c.registry.follow(ctx, c.setWebhooks) })
-	loops.Go(func() { c.readCursors(ctx) })
-	loops.Go(func() { c.write(ctx) })
+	loops.Go(func() { d.registry.watch(ctx, d.setWebhooks) })
+	loops.Go(func() { d.readCursors(ctx) })
+	loops.Go(func() { d.writeLoop(ctx) })
 	<-ctx.Done()
-	c.mu.Lock()
-	c.closed = true
-	for _, e := range c.endpoints {
+	d.mu.Lock()
+	d.closed = true
+	for _, e := range d.endpoints {
 		e.stop()
 	}
-	c.mu.Unlock()
-	c.cancel()
-	c.workers.Wait()
+	d.mu.Unlock()
+	d.cancel()
+	d.workers.Wait()
 	loops.Wait()
-	for range maxDrains { // later answers find no slot
-		c.drains <- struct{}{}
+	for range maxDrains { // wait for running drains, and leave no slot for later ones
+		d.drains <- struct{}{}
 	}
-	if t, ok := c.transport.(*http.Transport); ok {
+	if t, ok := d.transport.(*http.Transport); ok {
 		t.CloseIdleConnections()
 	}
 }
 
-// goOn runs f in the background, and reports whether it could: not after the courier has stopped. Run waits for f.
-func (c *Courier) goOn(f func(context.Context)) bool {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if !c.closed {
-		c.workers.Go(func() { f(c.ctx) })
+// spawn runs f in the background and reports whether it started. It returns false once the dispatcher has stopped. Run
+// waits for f.
+func (d *Courier) spawn(f func(context.Context)) bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if !d.closed {
+		d.workers.Go(func() { f(d.ctx) })
 	}
-	return !c.closed
+	return !d.closed
 }
 
-// Own returns the Post for an account that this node has acquired. Delivery starts with Attach and ends with Finish or with the
-// hold.
-func (c *Courier) Own(hold *ownership.Hold) *Post { return &Post{courier: c, hold: hold} }
+// Own returns the queue for an account that this node has acquired. Delivery starts with Attach and ends with Finish or
+// with the hold.
+func (d *Courier) Own(hold *ownership.Hold) *Post { return &Post{dispatcher: d, hold: hold} }
 
-// endpointOf returns the endpoint for a lane of a webhook and creates it if needed. Holds mu.
-func (c *Courier) endpointOf(k key) *endpoint {
-	e := c.endpoints[k]
+// endpointFor returns the endpoint for a lane of a webhook and creates it if needed. The caller must hold mu.
+func (d *Courier) endpointFor(k laneKey) *endpoint {
+	e := d.endpoints[k]
 	if e == nil {
-		e = &endpoint{key: k, courier: c, limit: max(c.maxCalls/8, 1)}
+		e = &endpoint{laneKey: k, dispatcher: d, limit: max(d.maxCalls/8, 1)}
 		if k.lane == transient {
-			e.limit = c.maxCalls
+			e.limit = d.maxCalls
 		}
-		c.endpoints[k] = e
+		d.endpoints[k] = e
 	}
 	return e
 }
 
-// oldest returns the age of the oldest undelivered event, as far as it is known, or 0 if none waits.
-func (c *Courier) oldest() time.Duration {
+// lag returns the age of the oldest undelivered event, as far as it is known, or 0 if there is none.
+func (d *Courier) lag() time.Duration {
 	now := time.Now()
-	c.mu.Lock()
-	defer c.mu.Unlock()
+	d.mu.Lock()
+	defer d.mu.Unlock()
 	var oldest time.Duration
-	for p := range c.posts {
-		for _, l := range p.backlogs {
-			if !l.oldest.IsZero() {
-				oldest = max(oldest, now.Sub(l.oldest))
+	for q := range d.queues {
+		for _, b := range q.backlogs {
+			if !b.oldest.IsZero() {
+				oldest = max(oldest, now.Sub(b.oldest))
 			}
-			for _, m := range l.deferred {
+			for _, m := range b.deferred {
 				if m.blamed.IsZero() { // the event waits for the endpoint
 					oldest = max(oldest, now.Sub(m.firstFailure()))
 				}

@@ -10,256 +10,258 @@ import (
 	"session-manager/node/account"
 )
 
-// putAside moves an event to the deferred lane after a call failed with answer a. isPause says that the answer pauses the whole account.
-func (t *worker) putAside(h *hook, e *account.Event, a answer, isPause bool) {
-	m := &deferredEvent{DeadLetter: t.letter(h, e, a, a.reason()), added: time.Now()}
-	if m.record(a, t.timing); m.Attempts >= h.maxAttempts() {
-		t.saveDead(m.DeadLetter)
+// deferEvent moves an event to the deferred lane after a failed call. pauseAccount is true if the response pauses the
+// whole account.
+func (w *worker) deferEvent(h *hook, e *account.Event, res callResult, pauseAccount bool) {
+	ev := &deferredEvent{DeadLetter: w.newDeadLetter(h, e, res, res.reason()), added: time.Now()}
+	if ev.record(res, w.timing); ev.Attempts >= h.maxAttempts() {
+		w.saveDead(ev.DeadLetter)
 		return
 	}
-	m.Marked = true
-	t.throttle.Log(t.log, slog.LevelInfo, "a webhook call failed: the event is retried while later ones are delivered",
-		errors.New(m.Reason), "webhook", h.ID, "cliente", m.Cliente, "event", e.ID)
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	p := t.backlog.post
-	p.saveDeadLetter(deadLetter{DeadLetter: m.DeadLetter})
-	if t.backlog.hook == nil || p.closing || p.done { // the event is read from the store later
+	ev.Marked = true
+	w.throttle.Log(w.log, slog.LevelInfo, "webhook call failed; deferring the event",
+		errors.New(ev.Reason), "webhook", h.ID, "cliente", ev.Cliente, "event", e.ID)
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	q := w.backlog.owner
+	q.saveDeadLetter(deadLetter{DeadLetter: ev.DeadLetter})
+	if w.backlog.hook == nil || q.closing || q.done { // the event is read from the store later
 		return
 	}
-	l := p.backlogOf(t.backlog.hook, deferred, 0)
-	if len(l.deferred) > maxDeferred {
-		l.hasMore = true
+	b := q.backlogFor(w.backlog.hook, deferred, 0)
+	if len(b.deferred) > maxDeferred {
+		b.hasMore = true
 		return
 	}
-	m.due = m.scheduled(l, h)
-	l.add(m)
+	ev.due = ev.scheduled(b, h)
+	b.add(ev)
 	switch {
-	case isPause:
-		l.until = m.notBefore
-		l.holdFor(m, l.until)
-	case a.isAttempt():
-		l.holdFor(m, earlier(e.StoredAt, m.At)) // later events have waited no longer than this one
+	case pauseAccount:
+		b.pauseEnd = ev.notBefore
+		b.holdFor(ev, b.pauseEnd)
+	case res.isAttempt():
+		b.holdFor(ev, earlier(e.StoredAt, ev.At)) // later events have waited no longer than this one
 	}
 }
 
 // add puts an event into the deferred lane, unless it is there already.
-func (l *backlog) add(m *deferredEvent) {
-	if l.retries[m.Sequence] != nil {
+func (b *backlog) add(ev *deferredEvent) {
+	if b.retries[ev.Sequence] != nil {
 		return
 	}
-	if l.retries == nil {
-		l.retries = make(map[int64]*deferredEvent)
+	if b.retries == nil {
+		b.retries = make(map[int64]*deferredEvent)
 	}
-	l.retries[m.Sequence] = m
-	heap.Push(&l.deferred, m)
-	l.stall()
-	l.hasten(m.due)
+	b.retries[ev.Sequence] = ev
+	heap.Push(&b.deferred, ev)
+	b.stall()
+	b.expedite(ev.due)
 }
 
 // load adds a stored event to the deferred lane. The event keeps its schedule only while the webhook is known to fail.
-func (l *backlog) load(letter account.DeadLetter, h *hook) {
-	c, now := l.post.courier, time.Now()
-	m := &deferredEvent{DeadLetter: letter, added: now, due: now}
-	if m.Attempts > 0 {
-		m.due = later(m.scheduled(l, h), now)
+func (b *backlog) load(letter account.DeadLetter, h *hook) {
+	c, now := b.owner.dispatcher, time.Now()
+	ev := &deferredEvent{DeadLetter: letter, added: now, due: now}
+	if ev.Attempts > 0 {
+		ev.due = later(ev.scheduled(b, h), now)
 		if c.failing[h.ID].since.IsZero() {
-			m.retryEarly(now, c.timing)
+			ev.retryEarly(now, c.timing)
 		}
 	}
-	l.add(m)
+	b.add(ev)
 }
 
 // holdFor makes the ordered lane wait for the retry of an event, for at most maxHold after since. Waiting is pointless if the retry comes
 // later than that, or if other events are out of order already.
-func (l *backlog) holdFor(m *deferredEvent, since time.Time) {
-	if end := since.Add(maxHold); len(l.deferred) == 1 && m.due.Before(end) {
-		l.holdsUntil = end
+func (b *backlog) holdFor(ev *deferredEvent, since time.Time) {
+	if end := since.Add(maxHold); len(b.deferred) == 1 && ev.due.Before(end) {
+		b.holdUntil = end
 	}
 }
 
-// release ends the wait of the ordered lane.
-func (l *backlog) release() {
-	if l.holdsUntil.IsZero() {
+// releaseHold ends the wait of the ordered lane.
+func (b *backlog) releaseHold() {
+	if b.holdUntil.IsZero() {
 		return
 	}
-	l.holdsUntil = time.Time{}
-	if main := l.post.backlogs[key{l.webhook, ordered}]; main != nil {
-		main.hasten(time.Now())
+	b.holdUntil = time.Time{}
+	if orderedLane := b.owner.backlogs[laneKey{b.webhook, ordered}]; orderedLane != nil {
+		orderedLane.expedite(time.Now())
 	}
 }
 
-// readsMarked reports whether the store may have more deferred events, and there is room for them in memory.
-func (l *backlog) readsMarked() bool { return l.hasMore && len(l.deferred) <= maxDeferred }
+// canLoadMore reports whether the store may have more deferred events, and there is room for them in memory.
+func (b *backlog) canLoadMore() bool { return b.hasMore && len(b.deferred) <= maxDeferred }
 
 // retryDeferred sends the deferred events that are due. If none is, it reads more of them.
-func (t *worker) retryDeferred() {
+func (w *worker) retryDeferred() {
 	for {
-		h := t.hook()
-		t.mu.Lock()
-		var m *deferredEvent
-		if l := t.backlog; len(l.deferred) > 0 && !l.deferred[0].due.After(time.Now()) {
-			m = l.deferred[0]
+		h := w.hook()
+		w.mu.Lock()
+		var ev *deferredEvent
+		if b := w.backlog; len(b.deferred) > 0 && !b.deferred[0].due.After(time.Now()) {
+			ev = b.deferred[0]
 		}
-		mayRead := m == nil && t.backlog.readsMarked()
-		t.mu.Unlock()
+		mayRead := ev == nil && w.backlog.canLoadMore()
+		w.mu.Unlock()
 		switch {
 		case h == nil:
 			return
 		case mayRead:
-			if err := t.readMarked(h); err != nil {
-				t.readFailed(err)
+			if err := w.readMarked(h); err != nil {
+				w.readFailed(err)
 				return
 			}
-		case m == nil || !t.retryOne(h, m):
+		case ev == nil || !w.retryOne(h, ev):
 			return
 		}
 	}
 }
 
-// readMarked reads the next deferred events from the store: those that an earlier owner had, and dead letters that were redriven.
-func (t *worker) readMarked(h *hook) error {
-	l, settled := t.backlog, make(map[int64]bool)
-	t.mu.Lock()
-	after := l.marked
-	l.hasMore = false // until more are marked
-	for k, letter := range l.post.deadLetters {
-		switch { // the store doesn't have its new state yet
-		case k.webhook != l.webhook:
+// readMarked reads the next deferred events from the store: those left by an earlier owner, and redriven dead letters.
+func (w *worker) readMarked(h *hook) error {
+	b, finished := w.backlog, make(map[int64]bool)
+	w.mu.Lock()
+	after := b.marked
+	b.hasMore = false // until more are marked
+	for k, letter := range b.owner.deadLetters {
+		switch { // unsaved state takes precedence over the store's
+		case k.webhook != b.webhook:
 		case !letter.Marked:
-			settled[k.sequence] = true
+			finished[k.sequence] = true
 		default:
-			l.load(letter.DeadLetter, h)
+			b.load(letter.DeadLetter, h)
 		}
 	}
-	t.mu.Unlock()
+	w.mu.Unlock()
 	var letters []account.DeadLetter
-	err := t.inTurn(func() (err error) {
-		letters, err = t.ledger.NextMarked(t.ctx, l.post.hold.Cliente(), l.webhook, after, maxDeferred)
+	err := w.withReadSlot(func() (err error) {
+		letters, err = w.deliveries.NextMarked(w.ctx, b.owner.hold.Cliente(), b.webhook, after, maxDeferred)
 		return err
 	})
-	t.mu.Lock()
-	defer t.mu.Unlock()
+	w.mu.Lock()
+	defer w.mu.Unlock()
 	if err != nil {
-		l.hasMore = true
+		b.hasMore = true
 		return err
 	}
 	for _, letter := range letters {
-		if !settled[letter.Sequence] {
-			l.load(letter, h)
+		if !finished[letter.Sequence] {
+			b.load(letter, h)
 		}
 	}
-	if !l.hasMore && len(letters) == maxDeferred {
-		l.hasMore, l.marked = true, letters[len(letters)-1].Sequence
+	if !b.hasMore && len(letters) == maxDeferred {
+		b.hasMore, b.marked = true, letters[len(letters)-1].Sequence
 	}
 	return nil
 }
 
-// retryOne sends a deferred event once. It reports whether the worker may go on without a pause.
-func (t *worker) retryOne(h *hook, m *deferredEvent) bool {
-	found, err := t.backlog.post.log.Events(t.ctx, m.Sequence-1, 1)
+// retryOne sends a deferred event once. It reports whether the worker may continue without a pause.
+func (w *worker) retryOne(h *hook, ev *deferredEvent) bool {
+	found, err := w.backlog.owner.log.Events(w.ctx, ev.Sequence-1, 1)
 	if err != nil {
-		t.postpone(m, storeRetry)
+		w.postpone(ev, storeRetry)
 		return false
 	}
-	if len(found) == 0 || found[0].Sequence != m.Sequence {
-		t.drop(m, "it is not stored any more")
+	if len(found) == 0 || found[0].Sequence != ev.Sequence {
+		w.removeDeferred(ev, "it is not stored any more")
 		return true
 	}
-	if m.Attempts >= h.maxAttempts() { // max_attempts was lowered
-		t.drop(m, m.Reason)
+	if ev.Attempts >= h.maxAttempts() { // max_attempts was lowered
+		w.removeDeferred(ev, ev.Reason)
 		return true
 	}
-	a := t.post(t.ctx, h, t.backlog.post.hold.Cliente(), &found[0], m.Tries)
-	switch a.verdict() {
+	res := w.post(w.ctx, h, w.backlog.owner.hold.Cliente(), &found[0], ev.Tries)
+	switch res.outcome() {
 	case delivered:
-		t.drop(m, "")
-		t.accepted(h)
+		w.removeDeferred(ev, "")
+		w.recordSuccess(h)
 		return true
 	case gone:
-		t.disable(t.ctx, h)
-		t.postpone(m, storeRetry)
+		w.disable(w.ctx, h)
+		w.postpone(ev, storeRetry)
 	case aborted: // the next owner has to count the call, since the endpoint may have processed it
-		if a.isAttempt() {
-			t.mu.Lock()
-			defer t.mu.Unlock()
-			m.record(answer{err: errInterrupted}, t.timing)
-			m.Tries++
-			t.backlog.post.saveDeadLetter(deadLetter{DeadLetter: m.DeadLetter})
+		if res.isAttempt() {
+			w.mu.Lock()
+			defer w.mu.Unlock()
+			ev.record(callResult{err: errInterrupted}, w.timing)
+			ev.Tries++
+			w.backlog.owner.saveDeadLetter(deadLetter{DeadLetter: ev.DeadLetter})
 		}
 	default:
-		t.retryFailed(h, m, a)
+		w.retryFailed(h, ev, res)
 	}
 	return false
 }
 
-// errInterrupted is the reason of a call that the node canceled.
+// errInterrupted is recorded as the reason for a call that the node canceled.
 var errInterrupted = errors.New("the call was interrupted because the account moved")
 
-// retryFailed schedules the next call of a deferred event that has failed again, or gives the event up.
-func (t *worker) retryFailed(h *hook, m *deferredEvent, a answer) {
-	t.metrics.refused.Inc()
-	l, isPause := t.backlog, t.asksForPause(a)
-	t.mu.Lock()
-	if m.suggestsOutage(a) || t.endpoint.isFailing() {
-		m.blamed = time.Time{}
+// retryFailed schedules the next call of a deferred event that has failed again, or makes the event a dead letter.
+func (w *worker) retryFailed(h *hook, ev *deferredEvent, res callResult) {
+	w.metrics.deferredFailures.Inc()
+	b, pauseAccount := w.backlog, w.pausesAccount(res)
+	w.mu.Lock()
+	if ev.suggestsOutage(res) || w.endpoint.isFailing() {
+		ev.blamed = time.Time{}
 	}
-	m.record(a, t.timing)
-	m.Tries++
-	l.tries, l.tried = l.tries+1, m.At
-	l.rested = m.At.Add(min(t.timing.pause(l.tries), deferredRetry)) // the endpoint may be down
-	if a.status == http.StatusTooManyRequests {
-		l.rested = m.At.Add(deferredRetry)
+	ev.record(res, w.timing)
+	ev.Tries++
+	b.tries, b.lastFailure = b.tries+1, ev.At
+	b.backoffEnd = ev.At.Add(min(w.timing.retryDelay(b.tries), deferredRetry)) // the endpoint may be down
+	if res.status == http.StatusTooManyRequests {
+		b.backoffEnd = ev.At.Add(deferredRetry)
 	}
-	isBlamed, isSpent := !m.blamed.IsZero(), m.isSpent(l, h)
-	if !isSpent {
-		m.due = m.scheduled(l, h)
-		heap.Fix(&l.deferred, m.index)
-		if a.isAttempt() {
-			l.post.saveDeadLetter(deadLetter{DeadLetter: m.DeadLetter})
+	blamed, exhausted := !ev.blamed.IsZero(), ev.isExhausted(b, h)
+	if !exhausted {
+		ev.due = ev.scheduled(b, h)
+		heap.Fix(&b.deferred, ev.index)
+		if res.isAttempt() {
+			b.owner.saveDeadLetter(deadLetter{DeadLetter: ev.DeadLetter})
 		}
 	}
-	if !isBlamed {
-		l.stall()
+	if !blamed {
+		b.stall()
 	}
-	if isPause { // before the ordered lane is released
-		l.until = m.notBefore
+	if pauseAccount { // before the ordered lane is released
+		b.pauseEnd = ev.notBefore
 	}
-	if l.release(); isPause {
-		l.holdFor(m, l.until)
+	if b.releaseHold(); pauseAccount {
+		b.holdFor(ev, b.pauseEnd)
 	}
-	t.mu.Unlock()
-	if isSpent {
-		t.drop(m, m.Reason)
+	w.mu.Unlock()
+	if exhausted {
+		w.removeDeferred(ev, ev.Reason)
 	}
-	if !isBlamed {
-		t.noteFailure(h, a)
+	if !blamed {
+		w.recordFailedAttempt(h, res)
 	}
 }
 
-// postpone sets when a deferred event is tried again.
-func (t *worker) postpone(m *deferredEvent, pause time.Duration) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	m.due = time.Now().Add(pause)
-	heap.Fix(&t.backlog.deferred, m.index)
+// postpone schedules the next call of a deferred event.
+func (w *worker) postpone(ev *deferredEvent, pause time.Duration) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	ev.due = time.Now().Add(pause)
+	heap.Fix(&w.backlog.deferred, ev.index)
 }
 
-// drop removes an event from the deferred lane. reason says why it is a dead letter now, or is empty if it was delivered.
-func (t *worker) drop(m *deferredEvent, reason string) {
-	letter := m.DeadLetter // only this worker writes it
+// removeDeferred removes an event from the deferred lane. reason explains why it becomes a dead letter, or is empty if
+// it was delivered.
+func (w *worker) removeDeferred(ev *deferredEvent, reason string) {
+	letter := ev.DeadLetter // only this worker writes it
 	letter.Marked, letter.Reason, letter.At = false, reason, time.Now()
 	if reason != "" {
-		t.saveDead(letter)
+		w.saveDead(letter)
 	}
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	l := t.backlog
-	heap.Remove(&l.deferred, m.index)
-	delete(l.retries, m.Sequence)
-	l.release()
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	b := w.backlog
+	heap.Remove(&b.deferred, ev.index)
+	delete(b.retries, ev.Sequence)
+	b.releaseHold()
 	if reason == "" {
-		l.tries, l.rested = 0, time.Time{}
-		l.post.saveDeadLetter(deadLetter{DeadLetter: letter, delivered: true})
+		b.tries, b.backoffEnd = 0, time.Time{}
+		b.owner.saveDeadLetter(deadLetter{DeadLetter: letter, delivered: true})
 	}
 }

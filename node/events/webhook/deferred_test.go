@@ -11,8 +11,8 @@ import (
 	"session-manager/node/account"
 )
 
-// refuses returns an endpoint that treats one event badly for ever: status 0 hangs.
-func refuses(sequence int64, status int) func(*call, context.Context) (int, []string) {
+// rejectEvent returns a handler that always fails one event with the given status. With status 0 the call hangs.
+func rejectEvent(sequence int64, status int) func(*call, context.Context) (int, []string) {
 	return func(call *call, ctx context.Context) (int, []string) {
 		if call.event.Sequence != sequence {
 			return 200, nil
@@ -24,9 +24,9 @@ func refuses(sequence int64, status int) func(*call, context.Context) (int, []st
 	}
 }
 
-// An event that its endpoint refuses, whatever the answer, holds up the account's later events only until the next one is accepted. It is
+// A rejected event delays the account's later events only until the next one is accepted, whatever the status. It is
 // retried for five minutes and then becomes a dead letter, which can be redriven.
-func TestOneBadEvent(t *testing.T) {
+func TestBadEventBecomesDeadLetter(t *testing.T) {
 	for status, within := range map[int]time.Duration{
 		500: 2 * time.Second, 503: 100 * time.Millisecond, 404: 2 * time.Second, 422: 2 * time.Second, 0: 17 * time.Second,
 	} {
@@ -35,19 +35,19 @@ func TestOneBadEvent(t *testing.T) {
 				n := c.start(Timing{})
 				defer n.stop()
 				o := n.own(51)
-				w := n.webhook(51, hubURL, nil)
-				c.set(refuses(2, status))
+				w := n.addWebhook(51, hubURL, nil)
+				c.setHandler(rejectEvent(2, status))
 				for range 4 {
 					o.store("message", 0)
 				}
 				time.Sleep(within)
 				got := slices.DeleteFunc(c.sequences(hubURL, 51), func(n int64) bool { return n == 2 })
 				if !slices.Equal(got, []int64{1, 3, 4}) {
-					t.Fatalf("the others after %v: %v", within, got)
+					t.Fatalf("other events delivered after %v: %v", within, got)
 				}
 				dead := func() []account.DeadLetter {
 					t.Helper()
-					letters, err := n.desk.DeadLetters(t.Context(), 51, w.ID, 0, 10)
+					letters, err := n.service.DeadLetters(t.Context(), 51, w.ID, 0, 10)
 					if err != nil {
 						t.Fatal(err)
 					}
@@ -62,13 +62,13 @@ func TestOneBadEvent(t *testing.T) {
 				if len(letters) != 1 || letters[0].Sequence != 2 || letters[0].Status != status || letters[0].Tries != tries || tries < 5 {
 					t.Fatalf("dead letters %+v", letters)
 				}
-				if _, err := n.desk.DeadLetters(t.Context(), 52, w.ID, 0, 10); err != account.ErrNoWebhook {
-					t.Errorf("another cliente sees them: %v", err)
+				if _, err := n.service.DeadLetters(t.Context(), 52, w.ID, 0, 10); err != account.ErrNoWebhook {
+					t.Errorf("DeadLetters for another account: got %v, want ErrNoWebhook", err)
 				}
 
-				c.set(nil) // the receiver has been fixed
+				c.setHandler(nil) // the receiver has been fixed
 				calls := len(c.sequences(hubURL, 51))
-				if redriven, err := n.desk.Redrive(t.Context(), 51, w.ID); err != nil || redriven != 1 {
+				if redriven, err := n.service.Redrive(t.Context(), 51, w.ID); err != nil || redriven != 1 {
 					t.Fatal(redriven, err)
 				}
 				time.Sleep(2 * time.Second)
@@ -81,49 +81,49 @@ func TestOneBadEvent(t *testing.T) {
 	}
 }
 
-// A bad event that has no later one isn't at fault for sure. As soon as there is one, it is tried.
-func TestLastEventIsBad(t *testing.T) {
+// A failing event without a successor can't be blamed yet. As soon as a later event exists, it is sent.
+func TestNewEventProbesFailingEndpoint(t *testing.T) {
 	for status, want := range map[int][]int64{503: {1, 102}, 500: {102, 1}} {
 		withCluster(t, func(t *testing.T, c *cluster) {
 			n := c.start(Timing{})
 			defer n.stop()
 			o := n.own(51)
-			n.webhook(51, hubURL, func(w *account.Webhook) { w.Events = []string{"message"} })
-			c.set(refuses(1, status))
+			n.addWebhook(51, hubURL, func(w *account.Webhook) { w.Events = []string{"message"} })
+			c.setHandler(rejectEvent(1, status))
 			o.store("message", 0)
 			time.Sleep(time.Hour)
 			for range 100 {
-				o.store("message.ack", 0) // which the webhook doesn't want
+				o.store("message.ack", 0) // the webhook doesn't subscribe to these
 			}
 			time.Sleep(time.Millisecond)
-			calls := len(c.got())
+			calls := len(c.received())
 			o.store("message", 0)
 			time.Sleep(time.Millisecond)
 			if got := c.sequences(hubURL, 51)[calls:]; !slices.Equal(got, want) {
-				t.Errorf("%d: calls %v once there is another event", status, got)
+				t.Errorf("status %d: got calls %v after a new event", status, got)
 			}
 		})
 	}
 }
 
-// Whatever an endpoint answers, if it accepts nothing, it is down: nothing becomes a dead letter, and all goes out afterwards. The
-// order is exact if the events never reached the receiver. Otherwise the retry that finds the endpoint working again may come early,
-// and the events of the last minute may have to wait for their limit.
-func TestEndpointThatRefusesEverything(t *testing.T) {
+// An endpoint that accepts nothing is down, whatever its status: no event becomes a dead letter, and all are delivered
+// afterwards. The order is exact if the events never reached the receiver. Otherwise the retry that detects the
+// recovery may come early, and the events of the last minute may have to wait for their attempt limit.
+func TestEndpointThatRejectsEverythingIsDown(t *testing.T) {
 	for _, status := range []int{0, 401, 403, 404, 405, 422, 500, 502, 503} {
 		t.Run(fmt.Sprint(status), func(t *testing.T) {
 			withCluster(t, func(t *testing.T, c *cluster) {
 				n := c.start(Timing{})
 				defer n.stop()
-				clientes := []*owned{n.own(51), n.own(52)}
-				n.webhook(0, hubURL, nil)
-				n.webhook(51, hubURL+"/51", nil)
+				accounts := []*ownedAccount{n.own(51), n.own(52)}
+				n.addWebhook(0, hubURL, nil)
+				n.addWebhook(51, hubURL+"/51", nil)
 				accepted := make(map[string][]int64)
-				isAway := true
-				c.set(func(call *call, _ context.Context) (int, []string) {
+				down := true
+				c.setHandler(func(call *call, _ context.Context) (int, []string) {
 					c.receiver.mu.Lock()
 					defer c.receiver.mu.Unlock()
-					if isAway {
+					if down {
 						return status, nil
 					}
 					from := call.url + call.event.Cliente.String()
@@ -131,13 +131,13 @@ func TestEndpointThatRefusesEverything(t *testing.T) {
 					return 200, nil
 				})
 				for range 300 {
-					for _, o := range clientes {
+					for _, o := range accounts {
 						o.store("message", 0)
 					}
 					time.Sleep(time.Second)
 				}
 				c.receiver.mu.Lock()
-				isAway = false
+				down = false
 				c.receiver.mu.Unlock()
 				time.Sleep(31 * time.Second)
 				synctest.Wait()
@@ -148,7 +148,7 @@ func TestEndpointThatRefusesEverything(t *testing.T) {
 						got = slices.Insert(slices.Clone(got[1:]), at, got[0])
 						slices.Sort(got[min(len(got), 240):])
 					}
-					if !slices.Equal(got, numbers(1, 300)) {
+					if !slices.Equal(got, seqRange(1, 300)) {
 						t.Errorf("%s got %v", from, accepted[from])
 					}
 				}
@@ -160,15 +160,15 @@ func TestEndpointThatRefusesEverything(t *testing.T) {
 	}
 }
 
-// What was put aside survives its node: the next owner retries it, and doesn't hold up the queue for it.
-func TestDeferredEventsMove(t *testing.T) {
+// A deferred event survives its node: the next owner retries it without blocking the queue.
+func TestNextOwnerRetriesDeferredEvents(t *testing.T) {
 	for _, crashes := range []bool{false, true} {
 		withCluster(t, func(t *testing.T, c *cluster) {
 			n, next := c.start(Timing{}), c.start(Timing{})
 			defer next.stop()
 			o := n.own(51)
-			n.webhook(51, hubURL, nil)
-			c.set(refuses(1, 500))
+			n.addWebhook(51, hubURL, nil)
+			c.setHandler(rejectEvent(1, 500))
 			o.store("message", 0)
 			o.store("message", 0)
 			time.Sleep(1500 * time.Millisecond)
@@ -176,42 +176,42 @@ func TestDeferredEventsMove(t *testing.T) {
 				o.release()
 			}
 			n.stop()
-			c.set(nil)
-			calls := len(c.got())
+			c.setHandler(nil)
+			calls := len(c.received())
 			next.own(51).store("message", 0)
 			time.Sleep(time.Second)
 			synctest.Wait()
 			got := c.sequences(hubURL, 51)[calls:]
 			if slices.Sort(got); !slices.Equal(got, []int64{1, 3}) || len(c.letters) > 0 {
-				t.Errorf("the next owner sent %v, and is left with %+v", got, c.letters)
+				t.Errorf("the next owner sent %v; remaining dead letters %+v", got, c.letters)
 			}
 		})
 	}
 }
 
-// An event that is put aside while its account is released, or its webhook paused, is left to the store.
-func TestPutAsideAtTheEnd(t *testing.T) {
+// An event that is deferred while its account is being released, or its webhook paused, is only saved in the store.
+func TestEventDeferredDuringShutdownIsSaved(t *testing.T) {
 	for _, pauses := range []bool{false, true} {
 		withCluster(t, func(t *testing.T, c *cluster) {
 			n := c.start(Timing{})
 			defer n.stop()
 			o := n.own(51)
-			w := n.webhook(51, hubURL, nil)
-			isNext := make(chan struct{})
-			c.set(func(call *call, _ context.Context) (int, []string) {
+			w := n.addWebhook(51, hubURL, nil)
+			secondCalled := make(chan struct{})
+			c.setHandler(func(call *call, _ context.Context) (int, []string) {
 				if call.event.Sequence == 1 {
 					return 500, nil
 				}
-				close(isNext)
+				close(secondCalled)
 				time.Sleep(250 * time.Millisecond)
 				return 200, nil
 			})
 			o.store("message", 0)
 			o.store("message", 0)
-			<-isNext
-			begun := time.Now()
+			<-secondCalled
+			start := time.Now()
 			if pauses {
-				paused, _ := n.desk.Get(t.Context(), 51, w.ID)
+				paused, _ := n.service.Get(t.Context(), 51, w.ID)
 				paused.Paused = true
 				n.setWebhooks([]account.Webhook{paused})
 				time.Sleep(time.Second)
@@ -220,33 +220,33 @@ func TestPutAsideAtTheEnd(t *testing.T) {
 				if len(o.backlogs) > 0 {
 					t.Error("a paused webhook has a backlog")
 				}
-			} else if o.release(); time.Since(begun) > 300*time.Millisecond {
-				t.Errorf("the release took %v", time.Since(begun))
+			} else if o.release(); time.Since(start) > 300*time.Millisecond {
+				t.Errorf("the release took %v", time.Since(start))
 			}
 			if synctest.Wait(); len(c.letters) != 1 || !c.letters[0].Marked {
-				t.Errorf("the store has %+v", c.letters)
+				t.Errorf("stored dead letters = %+v, want one that is marked", c.letters)
 			}
 		})
 	}
 }
 
-// An endpoint that goes down while an event is retried beside the queue doesn't make it a dead letter.
+// A deferred event doesn't become a dead letter if the endpoint goes down during its retries.
 func TestDeferredEventsWaitForTheEndpoint(t *testing.T) {
 	withCluster(t, func(t *testing.T, c *cluster) {
 		n := c.start(Timing{})
 		defer n.stop()
 		o := n.own(51)
-		n.webhook(51, hubURL, nil)
-		c.set(refuses(1, 500))
+		n.addWebhook(51, hubURL, nil)
+		c.setHandler(rejectEvent(1, 500))
 		o.store("message", 0)
 		o.store("message", 0)
 		time.Sleep(3 * time.Second)
-		c.set(func(*call, context.Context) (int, []string) { return 404, nil })
+		c.setHandler(func(*call, context.Context) (int, []string) { return 404, nil })
 		o.store("message", 0)
 		o.store("message", 0)
 		time.Sleep(time.Hour)
-		c.set(nil)
-		calls := len(c.got())
+		c.setHandler(nil)
+		calls := len(c.received())
 		time.Sleep(time.Hour)
 		synctest.Wait()
 		if got := c.sequences(hubURL, 51)[calls:]; !slices.Equal(slices.Sorted(slices.Values(got)), []int64{1, 3, 4}) || len(c.letters) > 0 {
@@ -255,14 +255,14 @@ func TestDeferredEventsWaitForTheEndpoint(t *testing.T) {
 	})
 }
 
-// Two bad events, of which the last has no later one: that doesn't keep the first from becoming a dead letter.
+// The first of two bad events becomes a dead letter even though the second has no successor.
 func TestLastEventDelaysNoDeadLetter(t *testing.T) {
 	withCluster(t, func(t *testing.T, c *cluster) {
 		n := c.start(Timing{})
 		defer n.stop()
 		o := n.own(51)
-		w := n.webhook(51, hubURL, nil)
-		c.set(func(call *call, _ context.Context) (int, []string) {
+		w := n.addWebhook(51, hubURL, nil)
+		c.setHandler(func(call *call, _ context.Context) (int, []string) {
 			if call.event.Sequence%2 == 1 {
 				return 500, nil
 			}
@@ -279,49 +279,50 @@ func TestLastEventDelaysNoDeadLetter(t *testing.T) {
 	})
 }
 
-// Events that are too old already when they are first tried, as after a long pause, survive an endpoint that restarts.
+// Events that are older than MaxAge at their first call, as after a long pause, survive a restart of the endpoint.
 func TestOldEventsSurviveARestart(t *testing.T) {
 	withCluster(t, func(t *testing.T, c *cluster) {
 		n := c.start(Timing{MaxAge: time.Hour})
 		defer n.stop()
 		o := n.own(51)
-		w := n.webhook(51, hubURL, func(w *account.Webhook) { w.Paused = true })
+		w := n.addWebhook(51, hubURL, func(w *account.Webhook) { w.Paused = true })
 		for range 3 {
 			o.store("message", 0)
 		}
 		time.Sleep(2 * time.Hour)
-		c.set(func(*call, context.Context) (int, []string) { return 502, nil })
-		if _, err := n.desk.Change(t.Context(), 51, w.ID, func(w *account.Webhook) { w.Paused = false }); err != nil {
+		c.setHandler(func(*call, context.Context) (int, []string) { return 502, nil })
+		if _, err := n.service.Change(t.Context(), 51, w.ID, func(w *account.Webhook) { w.Paused = false }); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(time.Second)
-		c.set(nil)
+		c.setHandler(nil)
 		time.Sleep(10 * time.Second)
 		synctest.Wait()
-		if got := c.sequences(hubURL, 51); !slices.Equal(got[len(got)-3:], numbers(1, 3)) || len(c.letters) > 0 {
+		if got := c.sequences(hubURL, 51); !slices.Equal(got[len(got)-3:], seqRange(1, 3)) || len(c.letters) > 0 {
 			t.Errorf("got %v, dead letters %+v", got, c.letters)
 		}
 	})
 }
 
-// A deferred event that the store doesn't have yet, since its disk is full, is still sent after a pause of its webhook.
+// A deferred event that couldn't be saved because the disk is full is still sent after its webhook is paused and
+// resumed.
 func TestUnsavedDeferredEventOutlastsAPause(t *testing.T) {
 	withCluster(t, func(t *testing.T, c *cluster) {
-		c.refuses = true
+		c.diskFull = true
 		n := c.start(Timing{})
 		defer n.stop()
 		o := n.own(51)
-		w := n.webhook(51, hubURL, nil)
-		c.set(refuses(1, 500))
+		w := n.addWebhook(51, hubURL, nil)
+		c.setHandler(rejectEvent(1, 500))
 		o.store("message", 0)
 		o.store("message", 0)
 		calls := 0
 		for _, paused := range []bool{true, false} {
 			time.Sleep(time.Minute)
-			if calls = len(c.got()); !paused {
-				c.set(nil)
+			if calls = len(c.received()); !paused {
+				c.setHandler(nil)
 			}
-			if _, err := n.desk.Change(t.Context(), 51, w.ID, func(w *account.Webhook) { w.Paused = paused }); err != nil {
+			if _, err := n.service.Change(t.Context(), 51, w.ID, func(w *account.Webhook) { w.Paused = paused }); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -340,16 +341,16 @@ func TestOutageRightAfterAnAcceptedEventLosesNothing(t *testing.T) {
 				n := c.start(Timing{})
 				defer n.stop()
 				o := n.own(51)
-				n.webhook(51, hubURL, nil)
-				c.set(refuses(1, statuses[0]))
+				n.addWebhook(51, hubURL, nil)
+				c.setHandler(rejectEvent(1, statuses[0]))
 				o.store("message", 0)
 				o.store("message", 0)
 				time.Sleep(3 * time.Second)
-				c.set(always(statuses[1]))
+				c.setHandler(always(statuses[1]))
 				time.Sleep(3 * time.Hour)
-				c.set(nil)
+				c.setHandler(nil)
 				time.Sleep(6 * time.Hour)
-				if dead := c.dead(); dead > 0 || len(c.letters) > 0 {
+				if dead := c.countDead(); dead > 0 || len(c.letters) > 0 {
 					t.Errorf("the event was not delivered: %+v", c.letters)
 				}
 			})

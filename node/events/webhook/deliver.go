@@ -8,147 +8,147 @@ import (
 	"session-manager/node/account"
 )
 
-// deliver sends one event, or skips it if the webhook doesn't want it. It reports whether the worker may go on to the next event. rest
-// are the events after it, which cover the log up to sequence upTo.
-func (t *worker) deliver(e *account.Event, rest []account.Event, upTo int64) bool {
-	h := t.hook()
+// deliver sends one event, or skips it if the webhook doesn't want it. It reports whether the worker may continue with
+// the next event. rest holds the events after e, which cover the log up to sequence upTo.
+func (w *worker) deliver(e *account.Event, rest []account.Event, upTo int64) bool {
+	h := w.hook()
 	if h == nil {
 		return false
 	}
-	t.mu.Lock()
-	t.backlog.oldest = later(e.StoredAt, h.CreatedAt)
-	t.mu.Unlock()
+	w.mu.Lock()
+	w.backlog.oldest = later(e.StoredAt, h.CreatedAt)
+	w.mu.Unlock()
 	switch {
 	case !h.wants(e):
-		t.advanceCursor(e.Sequence)
+		w.advanceCursor(e.Sequence)
 		return true
-	case !t.calls && !t.isExpired():
+	case !w.mayCall && !w.isExpired():
 		return false
-	case !t.calls && t.hasManyUnsaved(): // continues once the store has saved some
+	case !w.mayCall && w.unsavedFull(): // endpoint.expire resumes this once the store has saved some
 		return false
-	case !t.calls:
-		t.giveUp(h, e, answer{}, "no endpoint took it within "+t.timing.MaxAge.String())
+	case !w.mayCall:
+		w.giveUp(h, e, callResult{}, "no endpoint took it within "+w.timing.MaxAge.String())
 		return true
 	}
-	begun := time.Now()
-	a := t.post(t.ctx, h, t.backlog.post.hold.Cliente(), e, t.backlog.tries)
-	if t.settled(h, e, a) {
-		return a.verdict() == delivered
+	start := time.Now()
+	res := w.post(w.ctx, h, w.backlog.owner.hold.Cliente(), e, w.backlog.tries)
+	if w.settle(h, e, res) {
+		return res.outcome() == delivered
 	}
-	if a.isAttempt() {
-		return t.leaveBehind(h, e, a)
+	if res.isAttempt() {
+		return w.deferAndAdvance(h, e, res)
 	}
-	t.failed(h, e, a)
-	t.countTry(time.Since(begun))
-	// The endpoint hasn't processed the event, so it is retried in place. Later events wait meanwhile, which is why a Retry-After or
-	// slow answers end these retries early.
-	isTried := t.backlog.tries >= quickTries || t.backlog.spent >= maxHold || a.wait > 0
-	if isTried && t.tryNext(h, e, a, rest, upTo) {
+	w.recordUnavailable(h, e, res)
+	w.countTry(time.Since(start))
+	// The endpoint hasn't processed the event, so it is retried in place. Later events wait meanwhile, which is why a
+	// Retry-After or slow responses end these retries early.
+	shouldProbe := w.backlog.tries >= quickTries || w.backlog.elapsed >= maxHold || res.retryAfter > 0
+	if shouldProbe && w.probe(h, e, res, rest, upTo) {
 		return true
 	}
-	if e.Sequence > t.backlog.after && t.isExpired() {
-		t.giveUp(h, e, a, a.reason())
+	if e.Sequence > w.backlog.after && w.isExpired() {
+		w.giveUp(h, e, res, res.reason())
 	}
 	return false
 }
 
-// leaveBehind defers an event after a failed attempt, so that later events don't wait for its retries. It reports whether the worker may
-// go on to the next event.
-func (t *worker) leaveBehind(h *hook, e *account.Event, a answer) bool {
-	isPause := t.asksForPause(a)
-	t.mu.Lock()
-	t.backlog.tries++
-	t.endpoint.reached(a)
-	t.mu.Unlock()
-	if isPause {
-		t.failed(h, e, a)
+// deferAndAdvance defers an event after a failed attempt, so that later events don't wait for its retries. It reports
+// whether the worker may continue with the next event.
+func (w *worker) deferAndAdvance(h *hook, e *account.Event, res callResult) bool {
+	pauseAccount := w.pausesAccount(res)
+	w.mu.Lock()
+	w.backlog.tries++
+	w.endpoint.recordRejection(res)
+	w.mu.Unlock()
+	if pauseAccount {
+		w.recordUnavailable(h, e, res)
 	} else {
-		t.metrics.unavailable.Inc()
+		w.metrics.orderedFailures.Inc()
 	}
-	t.putAside(h, e, a, isPause)
-	t.advanceCursor(e.Sequence)
-	if !isPause {
-		t.noteFailure(h, a)
+	w.deferEvent(h, e, res, pauseAccount)
+	w.advanceCursor(e.Sequence)
+	if !pauseAccount {
+		w.recordFailedAttempt(h, res)
 	}
-	if t.hasManyUnsaved() {
-		t.retryIn(storeRetry)
+	if w.unsavedFull() {
+		w.retryIn(storeRetry)
 		return false
 	}
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	return !t.backlog.pausedUntil().After(time.Now())
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return !w.backlog.pausedUntil().After(time.Now())
 }
 
-// isExpired reports whether the next event has to be given up.
-func (t *worker) isExpired() bool {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	return !t.backlog.expires().After(time.Now())
+// isExpired reports whether the next event must become a dead letter.
+func (w *worker) isExpired() bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return !w.backlog.expires().After(time.Now())
 }
 
-// hasManyUnsaved is isFull with the lock.
-func (t *worker) hasManyUnsaved() bool {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	return t.unsaved.isFull()
+// unsavedFull locks mu and calls unsavedState.isFull.
+func (w *worker) unsavedFull() bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.unsaved.isFull()
 }
 
-// tryNext sends a later event than e, which keeps failing with answer a. If that call reaches the receiver, the events before it are
-// deferred. Bad events may follow each other, so each call of tryNext goes one event further, up to maxQueue. It reports whether the
-// worker may go on.
-func (t *worker) tryNext(h *hook, e *account.Event, a answer, rest []account.Event, upTo int64) bool {
-	l, cliente := t.backlog, t.backlog.post.hold.Cliente()
-	found, err := t.following(h, rest, upTo, l.compared%maxQueue+1)
+// probe sends an event that comes after e, which keeps failing with result res. If that call reaches the receiver, the
+// events before it are deferred. Several bad events may follow each other, so each probe goes one event further, up to
+// maxQueue. probe reports whether the worker may continue.
+func (w *worker) probe(h *hook, e *account.Event, res callResult, rest []account.Event, upTo int64) bool {
+	b, cliente := w.backlog, w.backlog.owner.hold.Cliente()
+	found, err := w.nextWanted(h, rest, upTo, b.probes%maxQueue+1)
 	if err != nil {
-		t.readFailed(err)
+		w.readFailed(err)
 		return false
 	}
 	if len(found) == 0 {
-		t.mu.Lock()
-		defer t.mu.Unlock()
-		if l.isAlone = l.post.last <= l.searched; !l.isAlone { // there is one now
-			l.due = time.Now()
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		if b.needsProbe = b.owner.last <= b.searched; !b.needsProbe { // a later event has arrived meanwhile
+			b.due = time.Now()
 		}
 		return false
 	}
-	if t.hook() == nil {
+	if w.hook() == nil {
 		return false
 	}
-	l.compared++
+	b.probes++
 	bad, next := found[:len(found)-1], &found[len(found)-1]
-	b := t.post(t.ctx, h, cliente, next, 0)
+	probeRes := w.post(w.ctx, h, cliente, next, 0)
 	switch {
-	case b.verdict() == failed && !b.isAttempt():
-		t.failed(h, next, b)
+	case probeRes.outcome() == failed && !probeRes.isAttempt():
+		w.recordUnavailable(h, next, probeRes)
 		return false
-	case b.verdict() == gone, b.verdict() == aborted:
-		t.settled(h, next, b)
+	case probeRes.outcome() == gone, probeRes.outcome() == aborted:
+		w.settle(h, next, probeRes)
 		return false
 	}
-	own := a
-	if b.verdict() == delivered && len(bad) > 0 { // an endpoint that has just recovered accepts e, too, and then gets them all in order
-		if own = t.post(t.ctx, h, cliente, e, l.tries); t.settled(h, e, own) {
-			return own.verdict() == delivered
+	firstRes := res
+	if probeRes.outcome() == delivered && len(bad) > 0 { // an endpoint that has just recovered accepts e too, and then gets all events in order
+		if firstRes = w.post(w.ctx, h, cliente, e, b.tries); w.settle(h, e, firstRes) {
+			return firstRes.outcome() == delivered
 		}
 	}
-	t.retryIn(0) // the backoff of e doesn't apply to the events after it
-	t.putAside(h, e, own, false)
+	w.retryIn(0) // the backoff of e doesn't apply to the events after it
+	w.deferEvent(h, e, firstRes, false)
 	for i := range bad {
-		t.putAside(h, &bad[i], a, false)
+		w.deferEvent(h, &bad[i], res, false)
 	}
-	if t.settled(h, next, b) {
+	if w.settle(h, next, probeRes) {
 		return true
 	}
-	t.advanceCursor(next.Sequence - 1) // resets the count of calls
-	return t.leaveBehind(h, next, b)
+	w.advanceCursor(next.Sequence - 1) // resets the count of calls
+	return w.deferAndAdvance(h, next, probeRes)
 }
 
-// following returns the first n events of rest, and then of the log after upTo, that the webhook wants. It returns fewer if there are no
-// more in n batches of the log, and none only if there are none.
-func (t *worker) following(h *hook, rest []account.Event, upTo int64, n int) (found []account.Event, err error) {
-	l := t.backlog
-	if l.searcher != h {
-		l.searcher, l.searched = h, 0
+// nextWanted returns the first n events that the webhook wants, from rest and then from the log after upTo. It returns
+// fewer if n batches of the log hold no more, and none only if there are none at all.
+func (w *worker) nextWanted(h *hook, rest []account.Event, upTo int64, n int) (found []account.Event, err error) {
+	l := w.backlog
+	if l.searchHook != h {
+		l.searchHook, l.searched = h, 0
 	}
 	for batch := 1; ; batch++ {
 		for i := range rest {
@@ -165,152 +165,154 @@ func (t *worker) following(h *hook, rest []account.Event, upTo int64, n int) (fo
 			return found, nil
 		}
 		before := upTo
-		if rest, upTo, err = t.read(upTo); err != nil || upTo <= before {
+		if rest, upTo, err = w.read(upTo); err != nil || upTo <= before {
 			return found, err
 		}
 	}
 }
 
-// settled records the outcome of a call of the ordered lane. It records nothing and returns false if the call failed.
-func (t *worker) settled(h *hook, e *account.Event, a answer) bool {
-	switch a.verdict() {
+// settle records the result of a call in the ordered lane. If the call failed, it records nothing and returns false.
+func (w *worker) settle(h *hook, e *account.Event, res callResult) bool {
+	switch res.outcome() {
 	case delivered:
-		t.advanceCursor(e.Sequence)
-		t.mu.Lock()
-		t.backlog.refused, t.backlog.until = time.Time{}, time.Time{}
-		t.mu.Unlock()
-		t.accepted(h)
+		w.advanceCursor(e.Sequence)
+		w.mu.Lock()
+		w.backlog.firstFailure, w.backlog.pauseEnd = time.Time{}, time.Time{}
+		w.mu.Unlock()
+		w.recordSuccess(h)
 	case aborted: // the account is being released, or the node is shutting down
 	case gone:
-		t.disable(t.ctx, h)
-		t.retryIn(storeRetry)
+		w.disable(w.ctx, h)
+		w.retryIn(storeRetry)
 	default:
 		return false
 	}
 	return true
 }
 
-// accepted records that the endpoint has accepted an event, in whichever lane.
-func (t *worker) accepted(h *hook) {
-	t.metrics.delivered.Inc()
+// recordSuccess records that the endpoint has accepted an event, in any lane.
+func (w *worker) recordSuccess(h *hook) {
+	w.metrics.delivered.Inc()
 	wasDown := false
-	t.mu.Lock()
-	if main := t.endpoints[key{h.ID, ordered}]; main != nil {
-		wasDown = main.succeeded(t.backlog.post)
-		main.advance()
+	w.mu.Lock()
+	if orderedLane := w.endpoints[laneKey{h.ID, ordered}]; orderedLane != nil {
+		wasDown = orderedLane.recordSuccess(w.backlog.owner)
+		orderedLane.dispatch()
 	}
-	t.mu.Unlock()
-	t.report(h, time.Time{}, "")
-	t.mu.Lock()
-	t.resume(h.ID, true) // after the report, which decides the schedule of events that are loaded later
-	t.mu.Unlock()
+	w.mu.Unlock()
+	w.reportStatus(h, time.Time{}, "")
+	w.mu.Lock()
+	w.resume(h.ID, true) // after the report, which decides the schedule of events that are loaded later
+	w.mu.Unlock()
 	if wasDown {
-		t.log.Info("the endpoint of a webhook answers again: what has waited goes out", "webhook", h.ID)
+		w.log.Info("webhook endpoint recovered; delivering pending events", "webhook", h.ID)
 	}
 }
 
-// failed records a failed call that may pause the endpoint: one that was no attempt, or that asks for a pause.
-func (t *worker) failed(h *hook, e *account.Event, a answer) {
-	t.metrics.unavailable.Inc()
+// recordUnavailable records a failed call that may pause the endpoint: one that wasn't an attempt, or whose response
+// requests a pause.
+func (w *worker) recordUnavailable(h *hook, e *account.Event, res callResult) {
+	w.metrics.orderedFailures.Inc()
 	now := time.Now()
-	t.mu.Lock()
-	if a.wait > 0 {
-		t.backlog.until = now.Add(min(a.wait, t.timing.MaxAge))
+	w.mu.Lock()
+	if res.retryAfter > 0 {
+		w.backlog.pauseEnd = now.Add(min(res.retryAfter, w.timing.MaxAge))
 	}
-	if t.backlog.refused.IsZero() {
-		t.backlog.refused = now
+	if w.backlog.firstFailure.IsZero() {
+		w.backlog.firstFailure = now
 	}
-	isDown := t.endpoint.failed(now, t.backlog.post, e.ID, a.wait, t.timing)
-	since, isLasting := later(t.endpoint.since, h.since), t.endpoint.isLasting(now, a.wait)
-	t.mu.Unlock()
-	if isLasting {
-		t.report(h, since, a.reason())
+	wentDown := w.endpoint.recordFailure(now, w.backlog.owner, e.ID, res.retryAfter, w.timing)
+	since, persistent := later(w.endpoint.since, h.since), w.endpoint.isPersistent(now, res.retryAfter)
+	w.mu.Unlock()
+	if persistent {
+		w.reportStatus(h, since, res.reason())
 	}
-	if isDown {
-		t.log.Warn("the endpoint of a webhook is down: events wait, and it is tried now and then", "webhook", h.ID,
-			"cliente", t.backlog.post.hold.Cliente(), "cause", a.reason(), "every", t.timing.Probe.String(), "dead_after", t.timing.MaxAge.String())
-	}
-}
-
-// countTry counts a failed attempt at the next event and sets when it is tried again. Only the worker's goroutine writes tries and
-// spent.
-func (t *worker) countTry(took time.Duration) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	l := t.backlog
-	l.tries, l.spent, l.tried = l.tries+1, l.spent+took, time.Now()
-	l.due = l.tried.Add(t.timing.pause(l.tries))
-	if expires := l.expires(); expires.After(l.tried) {
-		l.due = earlier(l.due, expires)
+	if wentDown {
+		w.log.Warn("the endpoint of a webhook is down; keeping its events and probing periodically", "webhook", h.ID,
+			"cliente", w.backlog.owner.hold.Cliente(), "cause", res.reason(), "every", w.timing.Probe.String(), "dead_after", w.timing.MaxAge.String())
 	}
 }
 
-// advanceCursor records that every event up to sequence was delivered, skipped, deferred or given up.
-func (t *worker) advanceCursor(sequence int64) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	l := t.backlog
-	l.tries, l.spent, l.compared, l.isAlone, l.read = 0, 0, 0, false, max(l.read, sequence)
-	if sequence > l.after {
-		l.after = sequence
-		l.post.saveCursor(l.webhook, sequence)
+// countTry counts a failed call for the next event and schedules its retry. Only the worker's goroutine writes tries
+// and elapsed.
+func (w *worker) countTry(took time.Duration) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	b := w.backlog
+	b.tries, b.elapsed, b.lastFailure = b.tries+1, b.elapsed+took, time.Now()
+	b.due = b.lastFailure.Add(w.timing.retryDelay(b.tries))
+	if expires := b.expires(); expires.After(b.lastFailure) {
+		b.due = earlier(b.due, expires)
+	}
+}
+
+// advanceCursor records that every event up to sequence was delivered, skipped, deferred or dead-lettered.
+func (w *worker) advanceCursor(sequence int64) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	b := w.backlog
+	b.tries, b.elapsed, b.probes, b.needsProbe, b.read = 0, 0, 0, false, max(b.read, sequence)
+	if sequence > b.after {
+		b.after = sequence
+		b.owner.saveCursor(b.webhook, sequence)
 	}
 }
 
 // giveUp turns an event into a dead letter.
-func (t *worker) giveUp(h *hook, e *account.Event, a answer, reason string) {
-	letter := t.letter(h, e, a, reason)
-	t.saveDead(letter)
-	t.advanceCursor(e.Sequence)
+func (w *worker) giveUp(h *hook, e *account.Event, res callResult, reason string) {
+	letter := w.newDeadLetter(h, e, res, reason)
+	w.saveDead(letter)
+	w.advanceCursor(e.Sequence)
 }
 
-// letter returns a dead letter for the next event.
-func (t *worker) letter(h *hook, e *account.Event, a answer, reason string) account.DeadLetter {
+// newDeadLetter returns a dead letter for the next event.
+func (w *worker) newDeadLetter(h *hook, e *account.Event, res callResult, reason string) account.DeadLetter {
 	return account.DeadLetter{
-		Webhook: h.ID, Cliente: int64(t.backlog.post.hold.Cliente()), Sequence: e.Sequence, EventID: e.ID, Tries: t.backlog.tries,
-		Status: a.status, Reason: reason, At: time.Now(),
+		Webhook: h.ID, Cliente: int64(w.backlog.owner.hold.Cliente()), Sequence: e.Sequence, EventID: e.ID, Tries: w.backlog.tries,
+		Status: res.status, Reason: reason, At: time.Now(),
 	}
 }
 
-// saveDead schedules a write of a dead letter that isn't tried any more.
-func (t *worker) saveDead(l account.DeadLetter) {
+// saveDead schedules a write of a dead letter that is no longer retried.
+func (w *worker) saveDead(l account.DeadLetter) {
 	l.Attempts, l.FirstAttempt = 0, time.Time{} // a redrive starts a new schedule
-	t.metrics.dead.Inc()
-	t.throttle.Log(t.log, slog.LevelWarn, "an event was not delivered: it is a dead letter, which redrive delivers once more",
+	w.metrics.dead.Inc()
+	w.throttle.Log(w.log, slog.LevelWarn, "webhook delivery failed permanently; saving the event as a dead letter",
 		errors.New(l.Reason), "webhook", l.Webhook, "cliente", l.Cliente, "event", l.EventID, "sequence", l.Sequence)
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.backlog.post.saveDeadLetter(deadLetter{DeadLetter: l})
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.backlog.owner.saveDeadLetter(deadLetter{DeadLetter: l})
 }
 
 // failure is the stored state of a failing webhook.
 type failure struct {
-	since  time.Time
-	answer string
+	since    time.Time
+	response string
 }
 
-// report stores whether the endpoint fails, and its last answer, if that is news. since is when it began to fail, or zero.
-func (t *worker) report(h *hook, since time.Time, answer string) {
-	t.mu.Lock()
-	isKnown := t.failing[h.ID].answer == answer
-	t.mu.Unlock()
-	if isKnown {
+// reportStatus stores whether the endpoint is failing, and its last response, if that has changed. since is when it
+// began to fail, or zero.
+func (w *worker) reportStatus(h *hook, since time.Time, response string) {
+	w.mu.Lock()
+	unchanged := w.failing[h.ID].response == response
+	w.mu.Unlock()
+	if unchanged {
 		return
 	}
-	if err := t.registry.records.ReportWebhook(t.ctx, h.ID, since, answer); err != nil {
-		if t.ctx.Err() == nil {
-			t.throttle.Log(t.log, slog.LevelWarn, "whether a webhook fails was not stored", err, "webhook", h.ID)
+	if err := w.registry.store.ReportWebhook(w.ctx, h.ID, since, response); err != nil {
+		if w.ctx.Err() == nil {
+			w.throttle.Log(w.log, slog.LevelWarn, "saving webhook failure status failed", err, "webhook", h.ID)
 		}
 		return
 	}
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if answer == "" {
-		delete(t.failing, h.ID)
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if response == "" {
+		delete(w.failing, h.ID)
 		return
 	}
-	if known := t.failing[h.ID]; !known.since.IsZero() {
+	if known := w.failing[h.ID]; !known.since.IsZero() {
 		since = known.since
 	}
-	t.failing[h.ID] = failure{since, answer}
+	w.failing[h.ID] = failure{since, response}
 }

@@ -13,8 +13,8 @@ import (
 	"session-manager/node/ownership"
 )
 
-// Desk serves the API for webhooks, on any node. Its methods take the account whose webhooks the caller may access, or 0 for all.
-// For any other webhook they return account.ErrNoWebhook.
+// Service implements the webhook API, on any node. Its methods take the account whose webhooks the caller may access,
+// or 0 for all. For any other webhook they return account.ErrNoWebhook.
 type Desk struct {
 	Registry *Registry
 	Letters  Letters
@@ -23,8 +23,8 @@ type Desk struct {
 }
 
 // List returns the webhooks of an account, or with 0 the webhooks that receive the events of every account.
-func (d *Desk) List(ctx context.Context, c ownership.Cliente) ([]account.Webhook, error) {
-	all, err := d.Registry.records.Webhooks(ctx)
+func (s *Desk) List(ctx context.Context, c ownership.Cliente) ([]account.Webhook, error) {
+	all, err := s.Registry.store.Webhooks(ctx)
 	var own []account.Webhook
 	for _, w := range all {
 		if w.Cliente == int64(c) {
@@ -32,14 +32,14 @@ func (d *Desk) List(ctx context.Context, c ownership.Cliente) ([]account.Webhook
 		}
 	}
 	if err == nil {
-		err = d.Registry.records.CountWebhooks(ctx, own)
+		err = s.Registry.store.CountWebhooks(ctx, own)
 	}
 	return own, err
 }
 
 // find returns one webhook without its counts, which may take long to read.
-func (d *Desk) find(ctx context.Context, c ownership.Cliente, id string) (account.Webhook, error) {
-	w, err := d.Registry.records.Webhook(ctx, id)
+func (s *Desk) find(ctx context.Context, c ownership.Cliente, id string) (account.Webhook, error) {
+	w, err := s.Registry.store.Webhook(ctx, id)
 	if err == nil {
 		err = checkOwner(c, &w)
 	}
@@ -47,13 +47,13 @@ func (d *Desk) find(ctx context.Context, c ownership.Cliente, id string) (accoun
 }
 
 // Get returns one webhook.
-func (d *Desk) Get(ctx context.Context, c ownership.Cliente, id string) (account.Webhook, error) {
-	w, err := d.find(ctx, c, id)
+func (s *Desk) Get(ctx context.Context, c ownership.Cliente, id string) (account.Webhook, error) {
+	w, err := s.find(ctx, c, id)
 	if err != nil {
 		return w, err
 	}
 	one := []account.Webhook{w}
-	err = d.Registry.records.CountWebhooks(ctx, one)
+	err = s.Registry.store.CountWebhooks(ctx, one)
 	return one[0], err
 }
 
@@ -65,45 +65,45 @@ func checkOwner(c ownership.Cliente, w *account.Webhook) error {
 	return nil
 }
 
-// Create stores a new webhook. Without an ID or a secret it gets a new one. If a setting is invalid, the error wraps
-// account.ErrInvalidWebhook.
-func (d *Desk) Create(ctx context.Context, w account.Webhook, from account.From) (account.Webhook, error) {
-	if err := d.check(&w, new(account.Webhook)); err != nil {
+// Create stores a new webhook, and generates its ID and secret if they are empty. If a setting is invalid, the error
+// wraps account.ErrInvalidWebhook.
+func (s *Desk) Create(ctx context.Context, w account.Webhook, from account.From) (account.Webhook, error) {
+	if err := s.validate(&w, new(account.Webhook)); err != nil {
 		return w, err
 	}
 	w.ID, w.CreatedAt = cmp.Or(w.ID, "wh_"+ulid.Make().String()), time.Now().UTC().Truncate(time.Millisecond)
 	w.Secret = cmp.Or(w.Secret, newSecret())
-	if err := d.verify(ctx, &w, new(account.Webhook)); err != nil {
+	if err := s.verify(ctx, &w, new(account.Webhook)); err != nil {
 		return w, err
 	}
-	return w, d.Registry.Put(ctx, w, from)
+	return w, s.Registry.Put(ctx, w, from)
 }
 
-// Change updates a webhook. It checks where the URL leads only if the URL changes. Calls are signed with a former secret too, as after
-// Rotate.
-func (d *Desk) Change(
+// Change updates a webhook. It checks the URL's destination only if the URL changes. If the secret changes, calls are
+// also signed with the previous one for a while, as after Rotate.
+func (s *Desk) Change(
 	ctx context.Context, c ownership.Cliente, id string, change func(*account.Webhook),
 ) (account.Webhook, error) {
-	w, err := d.Get(ctx, c, id)
+	w, err := s.Get(ctx, c, id)
 	if err != nil {
 		return w, err
 	}
-	was := w
+	old := w
 	change(&w)
-	if err := d.check(&w, &was); err != nil { // check before Registry.Change, which locks the stored webhook
+	if err := s.validate(&w, &old); err != nil { // validate before Registry.Change, which locks the stored webhook
 		return w, err
 	}
-	if err := d.verify(ctx, &w, &was); err != nil {
+	if err := s.verify(ctx, &w, &old); err != nil {
 		return w, err
 	}
-	changed, err := d.Registry.Change(ctx, id, func(w *account.Webhook) error {
+	changed, err := s.Registry.Change(ctx, id, func(w *account.Webhook) error {
 		if err := checkOwner(c, w); err != nil {
 			return err
 		}
-		former := w.Secret
+		previous := w.Secret
 		change(w)
-		if w.Secret != former {
-			retire(w, former)
+		if w.Secret != previous {
+			retireSecret(w, previous)
 		}
 		return nil
 	})
@@ -112,42 +112,42 @@ func (d *Desk) Change(
 }
 
 // Delete deletes a webhook and drops its undelivered events.
-func (d *Desk) Delete(ctx context.Context, c ownership.Cliente, id string) error {
-	if _, err := d.find(ctx, c, id); err != nil {
+func (s *Desk) Delete(ctx context.Context, c ownership.Cliente, id string) error {
+	if _, err := s.find(ctx, c, id); err != nil {
 		return err
 	}
-	return d.Registry.Delete(ctx, id)
+	return s.Registry.Delete(ctx, id)
 }
 
-// Rotate gives a webhook a new secret. Calls carry signatures of both secrets for the duration of overlap.
-func (d *Desk) Rotate(ctx context.Context, c ownership.Cliente, id string) (account.Webhook, error) {
-	was, err := d.Get(ctx, c, id)
+// Rotate gives a webhook a new secret. Calls are signed with both secrets for secretOverlap.
+func (s *Desk) Rotate(ctx context.Context, c ownership.Cliente, id string) (account.Webhook, error) {
+	old, err := s.Get(ctx, c, id)
 	if err != nil {
-		return was, err
+		return old, err
 	}
 	secret := newSecret()
-	w, err := d.Registry.Change(ctx, id, func(w *account.Webhook) error {
-		retire(w, w.Secret)
+	w, err := s.Registry.Change(ctx, id, func(w *account.Webhook) error {
+		retireSecret(w, w.Secret)
 		w.Secret = secret
 		return nil
 	})
-	w.Waiting, w.Dead = was.Waiting, was.Dead
+	w.Waiting, w.Dead = old.Waiting, old.Dead
 	return w, err
 }
 
 // DeadLetters returns the dead letters of a webhook, latest first. before is the Number of the last one on the previous page, or 0
 // to start with the latest.
-func (d *Desk) DeadLetters(ctx context.Context, c ownership.Cliente, id string, before int64, limit int) ([]account.DeadLetter, error) {
-	if _, err := d.find(ctx, c, id); err != nil {
+func (s *Desk) DeadLetters(ctx context.Context, c ownership.Cliente, id string, before int64, limit int) ([]account.DeadLetter, error) {
+	if _, err := s.find(ctx, c, id); err != nil {
 		return nil, err
 	}
-	return d.Letters.DeadLetters(ctx, id, int64(c), before, limit)
+	return s.Letters.DeadLetters(ctx, id, int64(c), before, limit)
 }
 
-// Test posts a webhook.test event once, from this node. phone is the account's number, or "": some software finds its inbox by that. It
-// returns the HTTP status, or 0 without a response, and the reason of a failure.
-func (d *Desk) Test(ctx context.Context, c ownership.Cliente, id, phone string) (status int, reason string, err error) {
-	w, err := d.find(ctx, c, id)
+// Test posts a webhook.test event once, from this node. phone is the account's number, or ""; some receivers use it to
+// select an inbox. Test returns the HTTP status, or 0 without a response, and the reason for a failure.
+func (s *Desk) Test(ctx context.Context, c ownership.Cliente, id, phone string) (status int, reason string, err error) {
+	w, err := s.find(ctx, c, id)
 	if err != nil {
 		return 0, "", err
 	}
@@ -157,8 +157,8 @@ func (d *Desk) Test(ctx context.Context, c ownership.Cliente, id, phone string) 
 	case account.FormatHub:
 		e.Name, e.Payload = "message", fmt.Appendf(nil, `{"type":"text","phone":"0","text":"session-manager: webhook.test"}`)
 	case account.FormatCloud:
-		e.Name, e.Payload = "message", cloudTest(e.ID, phone)
+		e.Name, e.Payload = "message", cloudTestPayload(e.ID, phone)
 	}
-	a := d.Courier.post(ctx, &hook{Webhook: w}, ownership.Cliente(w.Cliente), &e, 0)
-	return a.status, a.reason(), nil
+	res := s.Courier.post(ctx, &hook{Webhook: w}, ownership.Cliente(w.Cliente), &e, 0)
+	return res.status, res.reason(), nil
 }

@@ -11,21 +11,21 @@ import (
 	"session-manager/node/account"
 )
 
-// uncounted is a store whose backlogs are too large to be counted in time.
-type uncounted struct{ *fakeStore }
+// countTimeoutStore is a store whose backlogs are too large to count in time.
+type countTimeoutStore struct{ *fakeStore }
 
-func (uncounted) CountWebhooks(context.Context, []account.Webhook) error {
+func (countTimeoutStore) CountWebhooks(context.Context, []account.Webhook) error {
 	return errors.New("timeout")
 }
 
 // A webhook with a huge backlog can be deleted, and its dead letters redriven.
-func TestDeskCountsOnlyForAnswers(t *testing.T) {
+func TestRedriveAndDeleteDoNotCountBacklog(t *testing.T) {
 	s := newFakeStore()
 	s.webhooks["wh_1"] = account.Webhook{ID: "wh_1", Cliente: 51}
 	log := slog.New(slog.DiscardHandler)
-	registry := NewRegistry(uncounted{s}, s, s.publish, log)
-	courier := New(Config{Ledger: s, Registry: registry, Metrics: prometheus.NewRegistry(), Log: log})
-	d := &Desk{Registry: registry, Letters: s, Courier: courier}
+	registry := NewRegistry(countTimeoutStore{s}, s, s.publish, log)
+	dispatcher := New(Config{Ledger: s, Registry: registry, Metrics: prometheus.NewRegistry(), Log: log})
+	d := &Desk{Registry: registry, Letters: s, Courier: dispatcher}
 	if _, err := d.Redrive(t.Context(), 51, "wh_1"); err != nil {
 		t.Errorf("redrive: %v", err)
 	}

@@ -5,98 +5,100 @@ import (
 	"time"
 )
 
-// endpoint is a lane of a webhook with the backlogs that wait for it. Courier.mu guards it.
+// endpoint is a lane of a webhook with the backlogs that wait for it. Dispatcher.mu guards it.
 //
-// What fails may be an event or the endpoint. If more than quickTries calls in a row don't reach the receiver, and not for a single
-// event, the endpoint is at fault: it pauses and then gets one call at a time. After quickTries such pauses it is down.
+// A failure may be caused by an event or by the endpoint. If more than quickTries consecutive calls don't reach the
+// receiver, and they were for more than one event, the endpoint is at fault: it is paused and then gets one call at a
+// time. After quickTries such pauses it is down.
 //
-// A Retry-After pauses the account whose event was sent. The other accounts pause for at most maxShared, or until the endpoint has accepted
-// an event of one of them.
+// A Retry-After pauses the account whose event was sent. The other accounts pause for at most maxSharedPause, or until
+// the endpoint has accepted an event of one of them.
 //
-// The number of concurrent calls starts low for a new endpoint and at one after an outage. Each success raises it by one, up to
-// Courier.maxCalls. So an endpoint that hangs occupies few slots, and a recovering one isn't overrun by its backlog. Each call
-// serves a different backlog. The other lanes pause with the ordered one, and their limit is constant.
+// The number of concurrent calls starts low for a new endpoint and at one after an outage. Each success raises it by
+// one, up to Dispatcher.maxCalls. An endpoint that hangs therefore occupies few slots, and a recovering one isn't
+// overrun by its backlog. Each call serves a different backlog. The other lanes pause with the ordered one, and their
+// limit is constant.
 type endpoint struct {
-	key
-	courier  *Courier
-	waiting  timetable[*backlog] // ordered by due time
-	busy     int                 // workers running
-	limit    int                 // how many calls may run at once
-	failures int                 // consecutive failed calls
-	since    time.Time           // time of the first of them
-	event    string              // ID of the event that failed first
-	isBroad  bool                // another event has failed since
-	pauses   int                 // since the last success
-	down     bool
-	until    time.Time             // no calls before this time
-	asker    *Post                 // account whose event was last answered with Retry-After
-	isFair   bool                  // another account's event was accepted after that, so each account has its own pauses
-	rejected int                   // events whose first attempt has failed since the last success
-	stalled  map[*backlog]struct{} // deferred lane: backlogs with events that Courier.resume retries early
-	timer    *time.Timer
+	laneKey
+	dispatcher       *Courier
+	waiting          dueHeap[*backlog] // ordered by due time
+	busy             int               // workers running
+	limit            int               // maximum number of concurrent calls
+	failures         int               // consecutive failed calls
+	since            time.Time         // time of the first of them
+	firstEvent       string            // ID of the event that failed first
+	multipleEvents   bool              // another event has failed since
+	pauses           int               // pauses since the last success
+	down             bool
+	pauseEnd         time.Time             // no calls before this time
+	throttled        *Post                 // account whose event last got a Retry-After
+	limitsPerAccount bool                  // another account's event was accepted after that, so pauses apply per account
+	rejected         int                   // events whose first attempt has failed since the last success
+	stalled          map[*backlog]struct{} // deferred lane: backlogs with events that Dispatcher.resume retries early
+	timer            *time.Timer
 }
 
 // pausedUntil returns the time before which no call may start.
 func (e *endpoint) pausedUntil() time.Time {
-	if main := e.courier.endpoints[key{e.webhook, ordered}]; main != nil {
-		return main.until
+	if orderedLane := e.dispatcher.endpoints[laneKey{e.webhook, ordered}]; orderedLane != nil {
+		return orderedLane.pauseEnd
 	}
-	return e.until
+	return e.pauseEnd
 }
 
 // isFailing reports whether the ordered lane of the webhook delivers nothing, and not because of a single event.
 func (e *endpoint) isFailing() bool {
-	main := e.courier.endpoints[key{e.webhook, ordered}]
-	return main != nil && (main.pauses > 0 || main.rejected > 1)
+	orderedLane := e.dispatcher.endpoints[laneKey{e.webhook, ordered}]
+	return orderedLane != nil && (orderedLane.pauses > 0 || orderedLane.rejected > 1)
 }
 
-// advance starts workers for the backlogs that are due, and sets the timer for the next one.
-func (e *endpoint) advance() {
+// dispatch starts workers for the backlogs that are due, and sets the timer for the next one.
+func (e *endpoint) dispatch() {
 	now := time.Now()
-	for len(e.waiting) > 0 && !e.courier.closed {
-		l := e.waiting[0]
-		due := later(e.pausedUntil(), l.pausedUntil())
-		isPaused := due.After(now)
-		if e.down && !e.courier.unsaved.isFull() { // expired events become dead letters without another call
-			due = earlier(due, l.expires())
+	for len(e.waiting) > 0 && !e.dispatcher.closed {
+		b := e.waiting[0]
+		due := later(e.pausedUntil(), b.pausedUntil())
+		paused := due.After(now)
+		if e.down && !e.dispatcher.unsaved.isFull() { // expired events become dead letters without another call
+			due = earlier(due, b.expires())
 		}
 		switch {
-		case l.due.After(now):
-			e.wake(l.due.Sub(now))
+		case b.due.After(now):
+			e.dispatchAfter(b.due.Sub(now))
 			return
 		case due.After(now):
-			l.due = due
+			b.due = due
 			heap.Fix(&e.waiting, 0)
-		case isPaused && e.busy < e.courier.maxCalls, e.busy < e.limit:
+		case paused && e.busy < e.dispatcher.maxCalls, e.busy < e.limit:
 			heap.Pop(&e.waiting)
-			l.busy = true
+			b.busy = true
 			e.busy++
-			e.courier.workers.Go(func() { e.courier.work(l, e, !isPaused) })
+			e.dispatcher.workers.Go(func() { e.dispatcher.work(b, e, !paused) })
 		default:
-			return // a worker that ends calls advance again
+			return // a worker calls dispatch again when it ends
 		}
 	}
-	if len(e.waiting) > 0 || e.busy > 0 || e.down || e.until.After(now) {
+	if len(e.waiting) > 0 || e.busy > 0 || e.down || e.pauseEnd.After(now) {
 		return
 	}
-	if e.lane == ordered && e.courier.endpoints[key{e.webhook, deferred}] != nil { // the deferred lane needs the record of failures
+	if e.lane == ordered && e.dispatcher.endpoints[laneKey{e.webhook, deferred}] != nil { // the deferred lane needs the record of failures
 		return
 	}
 	e.stop()
-	if main := e.courier.endpoints[key{e.webhook, ordered}]; main != nil && e.lane == deferred {
-		main.advance()
+	if orderedLane := e.dispatcher.endpoints[laneKey{e.webhook, ordered}]; orderedLane != nil && e.lane == deferred {
+		orderedLane.dispatch()
 	}
 }
 
-// wake schedules a call of advance.
-func (e *endpoint) wake(after time.Duration) {
+// dispatchAfter schedules a call of dispatch.
+func (e *endpoint) dispatchAfter(after time.Duration) {
 	if e.timer != nil {
 		e.timer.Stop()
 	}
 	e.timer = time.AfterFunc(after, func() {
-		e.courier.mu.Lock()
-		defer e.courier.mu.Unlock()
-		e.advance()
+		e.dispatcher.mu.Lock()
+		defer e.dispatcher.mu.Unlock()
+		e.dispatch()
 	})
 }
 
@@ -105,36 +107,36 @@ func (e *endpoint) stop() {
 	if e.timer != nil {
 		e.timer.Stop()
 	}
-	if e.courier.endpoints[e.key] == e {
-		delete(e.courier.endpoints, e.key)
+	if e.dispatcher.endpoints[e.laneKey] == e {
+		delete(e.dispatcher.endpoints, e.laneKey)
 	}
 }
 
 // add queues a backlog until due.
-func (e *endpoint) add(l *backlog, due time.Time) {
-	l.due = due
-	heap.Push(&e.waiting, l)
-	e.advance()
+func (e *endpoint) add(b *backlog, due time.Time) {
+	b.due = due
+	heap.Push(&e.waiting, b)
+	e.dispatch()
 }
 
 // remove takes a waiting backlog out of the queue.
-func (e *endpoint) remove(l *backlog) {
-	delete(e.stalled, l)
-	if l.index >= 0 {
-		heap.Remove(&e.waiting, l.index)
+func (e *endpoint) remove(b *backlog) {
+	delete(e.stalled, b)
+	if b.index >= 0 {
+		heap.Remove(&e.waiting, b.index)
 	}
 }
 
-// succeeded records a successful call for an account, and reports whether the endpoint was down. The endpoint's pause ends, but pauses of
-// single accounts don't.
-func (e *endpoint) succeeded(p *Post) (wasDown bool) {
-	e.isFair = e.isFair || e.asker != nil && e.asker != p
-	wasDown, wasPaused := e.down, !e.until.IsZero()
-	e.failures, e.isBroad, e.pauses, e.down, e.until = 0, false, 0, false, time.Time{}
-	e.limit, e.rejected = min(e.limit+1, e.courier.maxCalls), 0
+// recordSuccess records a successful call for an account, and reports whether the endpoint was down. The endpoint's
+// pause ends, but pauses of individual accounts don't.
+func (e *endpoint) recordSuccess(q *Post) (wasDown bool) {
+	e.limitsPerAccount = e.limitsPerAccount || e.throttled != nil && e.throttled != q
+	wasDown, wasPaused := e.down, !e.pauseEnd.IsZero()
+	e.failures, e.multipleEvents, e.pauses, e.down, e.pauseEnd = 0, false, 0, false, time.Time{}
+	e.limit, e.rejected = min(e.limit+1, e.dispatcher.maxCalls), 0
 	if wasPaused {
-		for of := range transient + 1 {
-			if other := e.courier.endpoints[key{e.webhook, of}]; other != nil {
+		for ln := range transient + 1 {
+			if other := e.dispatcher.endpoints[laneKey{e.webhook, ln}]; other != nil {
 				other.reset()
 			}
 		}
@@ -142,91 +144,94 @@ func (e *endpoint) succeeded(p *Post) (wasDown bool) {
 	return wasDown
 }
 
-// reached records the failed first attempt of an event. The receiver is reachable, so the backoff of an outage ends. An answer also raises
-// the limit on calls, or else accounts would wait for each other at a receiver that acts on events and then rejects them.
-func (e *endpoint) reached(a answer) {
+// recordRejection records the failed first attempt of an event. The receiver is reachable, so the backoff of an outage
+// ends. A response also raises the limit on calls; otherwise accounts would wait for each other at a receiver that acts
+// on events and then rejects them.
+func (e *endpoint) recordRejection(res callResult) {
 	e.rejected, e.pauses, e.down = e.rejected+1, 0, false
-	if a.status != 0 {
-		e.limit = min(e.limit+1, e.courier.maxCalls)
+	if res.status != 0 {
+		e.limit = min(e.limit+1, e.dispatcher.maxCalls)
 	}
 }
 
-// failed records a failed call for an account, and reports whether the endpoint has just gone down. wait is the requested pause, or 0.
-func (e *endpoint) failed(now time.Time, p *Post, event string, wait time.Duration, t Timing) (isNews bool) {
+// recordFailure records a failed call for an account, and reports whether the endpoint has just gone down. wait is the
+// requested pause, or 0.
+func (e *endpoint) recordFailure(now time.Time, q *Post, event string, wait time.Duration, t Timing) (wentDown bool) {
 	if wait > 0 {
-		e.asker = p
+		e.throttled = q
 	}
-	if wait = min(wait, maxShared); e.isFair {
+	if wait = min(wait, maxSharedPause); e.limitsPerAccount {
 		wait = 0
 	}
 	if e.failures == 0 {
-		e.since, e.event = now, event
+		e.since, e.firstEvent = now, event
 	}
 	e.failures++
-	e.isBroad = e.isBroad || event != e.event
-	if e.isBroad && e.failures > quickTries && !e.until.After(now) { // calls that were running when a pause began belong to it
+	e.multipleEvents = e.multipleEvents || event != e.firstEvent
+	if e.multipleEvents && e.failures > quickTries && !e.pauseEnd.After(now) { // calls that were in flight when a pause began don't start another
 		e.pauses++
-		wait = max(wait, t.doubled(t.Retry, e.pauses))
+		wait = max(wait, t.backoff(t.Retry, e.pauses))
 	}
 	if !e.down && e.pauses >= quickTries {
-		e.down, isNews = true, true
+		e.down, wentDown = true, true
 	}
 	if wait > 0 {
-		e.limit, e.until = 1, later(e.until, now.Add(wait))
+		e.limit, e.pauseEnd = 1, later(e.pauseEnd, now.Add(wait))
 	}
-	return isNews
+	return wentDown
 }
 
-// isLasting reports whether a failure should be reported in the webhook's state. An endpoint with a rate limit per account refuses one and
-// accepts the next all the time. wait is the pause that it has just requested, or 0.
-func (e *endpoint) isLasting(now time.Time, wait time.Duration) bool {
-	if e.isFair {
-		return now.Sub(e.since) >= maxShared
+// isPersistent reports whether a failure should be reported in the webhook's state. It filters out endpoints with a
+// per-account rate limit, which constantly reject one account and accept the next. wait is the pause that the endpoint
+// has just requested, or 0.
+func (e *endpoint) isPersistent(now time.Time, wait time.Duration) bool {
+	if e.limitsPerAccount {
+		return now.Sub(e.since) >= maxSharedPause
 	}
-	return e.failures >= quickTries || now.Sub(e.since)+wait >= maxShared
+	return e.failures >= quickTries || now.Sub(e.since)+wait >= maxSharedPause
 }
 
-// expire resumes giving up expired events, once the store has saved earlier ones.
+// expire resumes dead-lettering expired events, once the store has saved earlier ones.
 func (e *endpoint) expire() {
 	if !e.down {
 		return
 	}
-	for _, l := range e.waiting {
-		l.due = earlier(l.due, l.expires())
+	for _, b := range e.waiting {
+		b.due = earlier(b.due, b.expires())
 	}
 	heap.Init(&e.waiting)
-	e.advance()
+	e.dispatch()
 }
 
 // reset makes all backlogs due now. It is called after a webhook was changed or dead letters were redriven. The limit on calls
 // stays.
 func (e *endpoint) reset() {
 	now := time.Now()
-	e.until = time.Time{}
-	for _, l := range e.waiting {
-		l.due = now
+	e.pauseEnd = time.Time{}
+	for _, b := range e.waiting {
+		b.due = now
 	}
 	heap.Init(&e.waiting)
-	e.advance()
+	e.dispatch()
 }
 
-func earlier(a, b time.Time) time.Time {
-	if a.Before(b) {
-		return a
+func earlier(res, b time.Time) time.Time {
+	if res.Before(b) {
+		return res
 	}
 	return b
 }
 
-func later(a, b time.Time) time.Time {
-	if a.After(b) {
-		return a
+func later(res, b time.Time) time.Time {
+	if res.After(b) {
+		return res
 	}
 	return b
 }
 
-// before implements timed: by due time. Those that are due together take turns.
-func (l *backlog) before(o *backlog) bool {
-	return l.due.Before(o.due) || l.due.Equal(o.due) && l.tried.Before(o.tried)
+// before implements heapItem. Backlogs are ordered by due time, and ties go to the one that failed least recently.
+func (b *backlog) before(o *backlog) bool {
+	return b.due.Before(o.due) || b.due.Equal(o.due) && b.lastFailure.Before(o.lastFailure)
 }
 
-func (l *backlog) moved(to int) { l.index = to }
+func (b *backlog) setIndex(i int) { b.index = i }

@@ -13,97 +13,98 @@ import (
 	"session-manager/node/ownership"
 )
 
-// An endpoint that is down is tried eight times at once, then less and less, and every 30 s in the end, however many accounts wait. Once
-// it is back, all events go out in order.
-func TestEndpointThatIsDown(t *testing.T) {
+// An endpoint that is down gets eight quick retries, then exponential backoff up to 30 s, however many accounts are
+// waiting. Once it recovers, all events are delivered in order.
+func TestDownEndpointIsProbedWithBackoff(t *testing.T) {
 	withCluster(t, func(t *testing.T, c *cluster) {
 		n := c.start(Timing{})
 		defer n.stop()
-		var clientes []*owned
+		var accounts []*ownedAccount
 		for id := range 20 {
-			clientes = append(clientes, n.own(ownership.Cliente(id+1)))
+			accounts = append(accounts, n.own(ownership.Cliente(id+1)))
 		}
-		n.webhook(0, hubURL, nil)
-		c.set(func(*call, context.Context) (int, []string) { return 503, nil })
-		began := time.Now()
-		first := clientes[0].store("message", 0)
+		n.addWebhook(0, hubURL, nil)
+		c.setHandler(func(*call, context.Context) (int, []string) { return 503, nil })
+		start := time.Now()
+		first := accounts[0].store("message", 0)
 		time.Sleep(5 * time.Second)
 		var tries []time.Duration
-		for _, call := range c.got() {
-			tries = append(tries, call.at.Sub(began))
+		for _, call := range c.received() {
+			tries = append(tries, call.at.Sub(start))
 			if call.id != first.ID {
-				t.Errorf("a try has webhook-id %s, want %s", call.id, first.ID)
+				t.Errorf("a retry has webhook-id %s, want %s", call.id, first.ID)
 			}
 		}
 		if len(tries) != 16 || tries[7] > 70*time.Millisecond || tries[15] < 3*time.Second {
 			t.Fatalf("tries at %v, want eight within 70 ms, then pauses that double", tries)
 		}
 		for range 10 {
-			for _, o := range clientes {
+			for _, o := range accounts {
 				o.store("message", 0)
 			}
 		}
 		time.Sleep(10 * time.Minute)
-		outage := len(c.got())
+		outage := len(c.received())
 		time.Sleep(10 * time.Minute)
-		if probes := len(c.got()) - outage; probes < 20 || probes > 54 {
-			t.Errorf("%d probes in 10 minutes, want two at most each 30 s", probes)
+		if probes := len(c.received()) - outage; probes < 20 || probes > 54 {
+			t.Errorf("got %d probes in 10 minutes, want at most two every 30 s", probes)
 		}
-		c.set(nil)
-		before := len(c.got())
+		c.setHandler(nil)
+		before := len(c.received())
 		time.Sleep(31 * time.Second)
 		c.receiver.mu.Lock()
 		c.calls = c.calls[before:]
 		c.receiver.mu.Unlock()
-		for i := range clientes {
-			want := numbers(1, 10)
+		for i := range accounts {
+			want := seqRange(1, 10)
 			if i == 0 {
-				want = numbers(1, 11)
+				want = seqRange(1, 11)
 			}
 			if got := c.sequences(hubURL, ownership.Cliente(i+1)); !slices.Equal(got, want) {
-				t.Errorf("cliente %d: got %v after the outage", i+1, got)
+				t.Errorf("account %d: got %v after the outage", i+1, got)
 			}
 		}
 	})
 }
 
 // A short outage that hits many concurrent calls doesn't count as a long one.
-func TestEndpointThatRestarts(t *testing.T) {
+func TestShortOutageRecoversQuickly(t *testing.T) {
 	withCluster(t, func(t *testing.T, c *cluster) {
 		n := c.start(Timing{})
 		defer n.stop()
-		var clientes []*owned
+		var accounts []*ownedAccount
 		for id := range 200 {
-			clientes = append(clientes, n.own(ownership.Cliente(id+1)))
+			accounts = append(accounts, n.own(ownership.Cliente(id+1)))
 		}
-		n.webhook(0, hubURL, nil)
-		c.set(func(*call, context.Context) (int, []string) { return 0, nil })
-		for _, o := range clientes {
+		n.addWebhook(0, hubURL, nil)
+		c.setHandler(func(*call, context.Context) (int, []string) { return 0, nil })
+		for _, o := range accounts {
 			o.store("message", 0)
 		}
 		time.Sleep(time.Second)
-		if tries := len(c.got()); tries > 200 {
-			t.Errorf("%d calls in a second to an endpoint that is away", tries)
+		if tries := len(c.received()); tries > 200 {
+			t.Errorf("got %d calls in a second to an unreachable endpoint, want at most 200", tries)
 		}
-		c.set(nil)
+		c.setHandler(nil)
 		time.Sleep(3 * time.Second)
-		for i := range clientes {
+		for i := range accounts {
 			if got := c.sequences(hubURL, ownership.Cliente(i+1)); len(got) == 0 {
-				t.Fatalf("cliente %d has waited for 3 s since the endpoint is back", i+1)
+				t.Fatalf("account %d got no call within 3 s of the recovery", i+1)
 			}
 		}
 	})
 }
 
-// An endpoint may refuse an event once while it recovers from an outage. That counts as one refusal, not as the fifth.
-func TestTroubleIsNoRefusal(t *testing.T) {
+// An endpoint may reject an event while it recovers from an outage. The calls during the outage don't count as
+// attempts.
+func TestOutageCallsAreNotAttempts(t *testing.T) {
 	withCluster(t, func(t *testing.T, c *cluster) {
 		n := c.start(Timing{})
 		defer n.stop()
 		o := n.own(51)
-		n.webhook(51, hubURL, nil)
-		c.set(func(*call, context.Context) (int, []string) {
-			switch calls := len(c.got()); {
+		n.addWebhook(51, hubURL, nil)
+		c.setHandler(func(*call, context.Context) (int, []string) {
+			switch calls := len(c.received()); {
 			case calls <= 4:
 				return 503, nil
 			case calls <= 8:
@@ -114,59 +115,60 @@ func TestTroubleIsNoRefusal(t *testing.T) {
 		e := o.store("message", 0)
 		time.Sleep(5 * time.Minute)
 		synctest.Wait()
-		if letters, calls := c.letters, c.got(); len(letters) > 0 || len(calls) != 9 || calls[8].id != e.ID {
+		if letters, calls := c.letters, c.received(); len(letters) > 0 || len(calls) != 9 || calls[8].id != e.ID {
 			t.Errorf("%d calls, dead letters %+v", len(calls), letters)
 		}
 	})
 }
 
-// One call in seven fails, as behind a receiver's load balancer. No event waits long while others are accepted.
-func TestEndpointThatWavers(t *testing.T) {
+// One call in seven fails, as behind a receiver's load balancer. No event is delayed for long while others are
+// accepted.
+func TestFlakyEndpointDelaysEventsBriefly(t *testing.T) {
 	withCluster(t, func(t *testing.T, c *cluster) {
 		n := c.start(Timing{})
 		defer n.stop()
-		var clientes []*owned
+		var accounts []*ownedAccount
 		for id := range 30 {
-			clientes = append(clientes, n.own(ownership.Cliente(id+1)))
+			accounts = append(accounts, n.own(ownership.Cliente(id+1)))
 		}
-		n.webhook(0, hubURL, nil)
-		chance := rand.New(rand.NewPCG(1, 2))
-		taken := make(map[string]time.Time)
-		c.set(func(call *call, _ context.Context) (int, []string) {
+		n.addWebhook(0, hubURL, nil)
+		rng := rand.New(rand.NewPCG(1, 2))
+		acceptedAt := make(map[string]time.Time)
+		c.setHandler(func(call *call, _ context.Context) (int, []string) {
 			c.receiver.mu.Lock()
 			defer c.receiver.mu.Unlock()
-			if chance.Float64() < 0.15 {
+			if rng.Float64() < 0.15 {
 				return 503, nil
 			}
-			taken[call.id] = call.at
+			acceptedAt[call.id] = call.at
 			return 200, nil
 		})
 		var events []account.Event
 		for i := range 10_000 {
-			events = append(events, clientes[i%len(clientes)].store("message", 0))
+			events = append(events, accounts[i%len(accounts)].store("message", 0))
 			time.Sleep(20 * time.Millisecond)
 		}
 		time.Sleep(10 * time.Second)
 		synctest.Wait()
 		for _, e := range events {
-			if at := taken[e.ID]; at.IsZero() || at.Sub(e.StoredAt) > 5*time.Second {
-				t.Errorf("%s was stored at %v and taken at %v", e.ID, e.StoredAt, at)
+			if at := acceptedAt[e.ID]; at.IsZero() || at.Sub(e.StoredAt) > 5*time.Second {
+				t.Errorf("%s was stored at %v and accepted at %v", e.ID, e.StoredAt, at)
 			}
 		}
 	})
 }
 
-// An endpoint accepts one account's events at once, and another account's only at the fourth attempt. Since the pauses add up for
-// the events behind them, they must stay short. An event that is never accepted must still back off.
-func TestBadLuckIsShort(t *testing.T) {
+// An endpoint accepts one account's events immediately, and another account's only at the fourth call. The pauses add
+// up for the events behind them, so they must stay short. An event that is never accepted must still back off.
+func TestFirstRetriesAreQuick(t *testing.T) {
 	withCluster(t, func(t *testing.T, c *cluster) {
 		n := c.start(Timing{})
 		defer n.stop()
 		unlucky, lucky := n.own(51), n.own(52)
-		n.webhook(0, hubURL, nil)
+		n.addWebhook(0, hubURL, nil)
 		const last = 11
 		tries := make(map[int64]int)
-		c.set(func(call *call, _ context.Context) (int, []string) {
+		c.setHandler(func(call *call, _ context.Context) (int, []string) {
 			if call.event.Cliente == 52 {
 				return 200, nil
 			}
@@ -190,82 +192,82 @@ func TestBadLuckIsShort(t *testing.T) {
 			synctest.Wait()
 		}
 		if others(2 * time.Second); tries[last] == 0 {
-			t.Errorf("after 2 s the events were tried so often: %v", tries)
+			t.Errorf("the last event wasn't tried within 2 s; calls by sequence: %v", tries)
 		}
 		if others(time.Minute); tries[last] > 22 {
-			t.Errorf("%d tries in a minute of an event that is never taken", tries[last])
+			t.Errorf("got %d calls in a minute for an event that is never accepted, want at most 22", tries[last])
 		}
 	})
 }
 
-// An endpoint that answers and keeps the body open gets events as fast as any other.
-func TestStatusDecides(t *testing.T) {
+// An endpoint that responds but keeps the body open gets events as fast as any other.
+func TestOpenResponseBodyDoesNotDelayDelivery(t *testing.T) {
 	withCluster(t, func(t *testing.T, c *cluster) {
 		n := c.start(Timing{})
 		defer n.stop()
 		o := n.own(51)
-		n.webhook(51, hubURL, nil)
-		c.isOpen = true
+		n.addWebhook(51, hubURL, nil)
+		c.endlessBodies = true
 		for range 2 * maxDrains {
 			o.store("message", 0)
 		}
 		time.Sleep(time.Millisecond)
-		if got := c.sequences(hubURL, 51); !slices.Equal(got, numbers(1, 2*maxDrains)) {
+		if got := c.sequences(hubURL, 51); !slices.Equal(got, seqRange(1, 2*maxDrains)) {
 			t.Errorf("got %v", got)
 		}
 	})
 }
 
-func TestRetryAfterIsHeeded(t *testing.T) {
+func TestRetryAfterIsHonored(t *testing.T) {
 	withCluster(t, func(t *testing.T, c *cluster) {
 		n := c.start(Timing{})
 		defer n.stop()
-		a, b := n.own(51), n.own(52)
-		n.webhook(0, hubURL, nil)
-		began := time.Now()
-		c.set(func(call *call, _ context.Context) (int, []string) {
-			if call.at.Sub(began) < 7*time.Second {
+		res, b := n.own(51), n.own(52)
+		n.addWebhook(0, hubURL, nil)
+		start := time.Now()
+		c.setHandler(func(call *call, _ context.Context) (int, []string) {
+			if call.at.Sub(start) < 7*time.Second {
 				return 429, []string{"Retry-After", "7"}
 			}
 			return 200, nil
 		})
-		a.store("message", 0)
+		res.store("message", 0)
 		time.Sleep(time.Second)
 		b.store("message", 0)
 		time.Sleep(9 * time.Second)
-		calls := c.got()
-		if len(calls) != 3 || calls[1].at.Sub(began) < 7*time.Second || calls[1].at.Sub(began) > 8*time.Second {
-			t.Errorf("%d calls, the second after %v", len(calls), calls[1].at.Sub(began))
+		calls := c.received()
+		if len(calls) != 3 || calls[1].at.Sub(start) < 7*time.Second || calls[1].at.Sub(start) > 8*time.Second {
+			t.Errorf("%d calls, the second after %v", len(calls), calls[1].at.Sub(start))
 		}
 	})
 }
 
-func TestGoneDisables(t *testing.T) {
+func TestStatusGoneDisablesWebhook(t *testing.T) {
 	withCluster(t, func(t *testing.T, c *cluster) {
 		n, other := c.start(Timing{}), c.start(Timing{})
 		defer n.stop()
 		defer other.stop()
 		o, p := n.own(51), other.own(52)
-		w := n.webhook(0, hubURL, nil)
-		c.set(func(*call, context.Context) (int, []string) { return 410, nil })
+		w := n.addWebhook(0, hubURL, nil)
+		c.setHandler(func(*call, context.Context) (int, []string) { return 410, nil })
 		o.store("message", 0)
 		time.Sleep(2 * time.Second)
 		p.store("message", 0)
 		time.Sleep(time.Minute)
-		if calls := len(c.got()); calls != 1 {
-			t.Errorf("%d calls of an endpoint that is gone", calls)
+		if calls := len(c.received()); calls != 1 {
+			t.Errorf("got %d calls to an endpoint that is gone, want 1", calls)
 		}
-		now, _ := n.desk.Get(t.Context(), 0, w.ID)
-		if now.Enabled || !strings.Contains(now.Reason, "410") || n.disabled() != 1 {
+		now, _ := n.service.Get(t.Context(), 0, w.ID)
+		if now.Enabled || !strings.Contains(now.Reason, "410") || n.countDisabled() != 1 {
 			t.Errorf("enabled %v, reason %q", now.Enabled, now.Reason)
 		}
-		c.set(nil)
-		if _, err := n.desk.Change(t.Context(), 0, w.ID, func(w *account.Webhook) { w.Enabled, w.Reason = true, "" }); err != nil {
+		c.setHandler(nil)
+		if _, err := n.service.Change(t.Context(), 0, w.ID, func(w *account.Webhook) { w.Enabled, w.Reason = true, "" }); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(2 * time.Second)
-		if len(c.got()) != 3 {
-			t.Errorf("%d calls: what waited did not go out", len(c.got()))
+		if len(c.received()) != 3 {
+			t.Errorf("got %d calls, want 3: pending events must be delivered", len(c.received()))
 		}
 	})
 }
@@ -275,19 +277,19 @@ func TestOldEventsAreDeadLetters(t *testing.T) {
 	withCluster(t, func(t *testing.T, c *cluster) {
 		n := c.start(Timing{MaxAge: 20 * time.Second})
 		defer n.stop()
-		a, b := n.own(51), n.own(52)
-		w := n.webhook(0, hubURL, nil)
-		c.set(func(*call, context.Context) (int, []string) { return 503, nil })
-		a.store("message", 0)
+		res, b := n.own(51), n.own(52)
+		w := n.addWebhook(0, hubURL, nil)
+		c.setHandler(func(*call, context.Context) (int, []string) { return 503, nil })
+		res.store("message", 0)
 		time.Sleep(5 * time.Second)
 		b.store("message", 0)
-		a.store("message", 0)
+		res.store("message", 0)
 		for _, want := range []struct {
 			after time.Duration
 			dead  int
 		}{{14 * time.Second, 0}, {2 * time.Second, 1}, {5 * time.Second, 3}} {
 			time.Sleep(want.after)
-			letters, _ := n.desk.DeadLetters(t.Context(), 0, w.ID, 0, 10)
+			letters, _ := n.service.DeadLetters(t.Context(), 0, w.ID, 0, 10)
 			if len(letters) != want.dead {
 				t.Errorf("%d dead letters, want %d", len(letters), want.dead)
 			}
@@ -295,23 +297,23 @@ func TestOldEventsAreDeadLetters(t *testing.T) {
 	})
 }
 
-// A new or resumed webhook may have events older than MaxAge. Each of them is tried before it is given up.
+// A new or resumed webhook may have events older than MaxAge. Each of them is tried before it can become a dead letter.
 func TestOldEventsAreTried(t *testing.T) {
 	withCluster(t, func(t *testing.T, c *cluster) {
 		n := c.start(Timing{MaxAge: time.Hour})
 		defer n.stop()
 		o := n.own(51)
-		w := n.webhook(51, hubURL, func(w *account.Webhook) { w.Paused = true })
+		w := n.addWebhook(51, hubURL, func(w *account.Webhook) { w.Paused = true })
 		for range 3 {
 			o.store("message", 0)
 		}
 		time.Sleep(2 * time.Hour)
-		if _, err := n.desk.Change(t.Context(), 51, w.ID, func(w *account.Webhook) { w.Paused = false }); err != nil {
+		if _, err := n.service.Change(t.Context(), 51, w.ID, func(w *account.Webhook) { w.Paused = false }); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(time.Minute)
 		synctest.Wait()
-		if got := c.sequences(hubURL, 51); !slices.Equal(got, numbers(1, 3)) || len(c.letters) > 0 {
+		if got := c.sequences(hubURL, 51); !slices.Equal(got, seqRange(1, 3)) || len(c.letters) > 0 {
 			t.Errorf("got %v, dead letters %+v", got, c.letters)
 		}
 	})

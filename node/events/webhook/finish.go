@@ -7,7 +7,7 @@ import (
 	"session-manager/node/account"
 )
 
-// deadLetter is a dead letter to store, or to delete if it has been delivered after all.
+// deadLetter is a pending write: a dead letter to store, or to delete if it has since been delivered.
 type deadLetter struct {
 	account.DeadLetter
 	delivered bool
@@ -24,110 +24,111 @@ type deliveryKey struct {
 const maxSkips = 64
 
 // saveIdleCursors schedules a write of the cursors of all webhooks that have no backlog.
-func (p *Post) saveIdleCursors() {
-	p.skips = 0
-	for _, h := range p.courier.hooks.of(p.hold.Cliente()) {
-		if h.active() && h.activeVersion <= p.readVersion && p.backlogs[key{h.ID, ordered}] == nil {
-			p.saveCursor(h.ID, p.last)
+func (q *Post) saveIdleCursors() {
+	q.skips = 0
+	for _, h := range q.dispatcher.hooks.forAccount(q.hold.Cliente()) {
+		if h.active() && h.activeVersion <= q.readVersion && q.backlogs[laneKey{h.ID, ordered}] == nil {
+			q.saveCursor(h.ID, q.last)
 		}
 	}
 }
 
 // saveCursor schedules a write of a cursor.
-func (p *Post) saveCursor(webhook string, sequence int64) {
-	if p.cursors == nil {
-		p.cursors = make(map[string]int64)
+func (q *Post) saveCursor(webhook string, sequence int64) {
+	if q.cursors == nil {
+		q.cursors = make(map[string]int64)
 	}
-	p.cursors[webhook] = max(p.cursors[webhook], sequence)
-	p.courier.unsaved.add(p)
+	q.cursors[webhook] = max(q.cursors[webhook], sequence)
+	q.dispatcher.unsaved.add(q)
 }
 
 // saveDeadLetter schedules a write of a dead letter. It replaces an earlier one for the same event, because a statement takes only
 // one.
-func (p *Post) saveDeadLetter(l deadLetter) {
-	if p.deadLetters == nil {
-		p.deadLetters = make(map[deliveryKey]deadLetter)
+func (q *Post) saveDeadLetter(l deadLetter) {
+	if q.deadLetters == nil {
+		q.deadLetters = make(map[deliveryKey]deadLetter)
 	}
-	before := len(p.deadLetters)
-	p.deadLetters[deliveryKey{l.Webhook, l.Sequence}] = l
-	p.courier.unsaved.deadLetters += len(p.deadLetters) - before
-	p.courier.unsaved.add(p)
+	before := len(q.deadLetters)
+	q.deadLetters[deliveryKey{l.Webhook, l.Sequence}] = l
+	q.dispatcher.unsaved.deadLetters += len(q.deadLetters) - before
+	q.dispatcher.unsaved.add(q)
 }
 
-// Finish ends delivery for an account that is being released. No new call starts, running calls get finishTimeout to end, and their
-// outcome is stored. If the ownership is already lost or the courier has stopped, Finish waits for nothing.
-func (p *Post) Finish() {
-	cause := context.Cause(p.hold.Context())
-	c := p.courier
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	abandon := isLost(cause) || c.closed
-	if p.done || p.closing && !abandon {
+// Finish ends delivery for an account that is being released. No new call starts, calls in flight get finishTimeout to
+// end, and their results are stored. If the ownership is already lost or the dispatcher has stopped, Finish doesn't
+// wait.
+func (q *Post) Finish() {
+	cause := context.Cause(q.hold.Context())
+	d := q.dispatcher
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	abandon := isLost(cause) || d.closed
+	if q.done || q.closing && !abandon {
 		return
 	}
-	p.closing = true
-	for k, l := range p.backlogs {
-		l.dropQueue()
-		if !l.busy {
-			l.endpoint.remove(l)
-			delete(p.backlogs, k)
+	q.closing = true
+	for k, b := range q.backlogs {
+		b.dropQueue()
+		if !b.busy {
+			b.endpoint.remove(b)
+			delete(q.backlogs, k)
 		}
 	}
 	if abandon {
-		p.end()
+		q.end()
 		return
 	}
-	if p.finishIfIdle(); p.done {
+	if q.finishIfIdle(); q.done {
 		return
 	}
 	time.AfterFunc(finishTimeout, func() {
-		c.mu.Lock()
-		defer c.mu.Unlock()
-		for _, l := range p.backlogs {
-			l.cancel()
+		d.mu.Lock()
+		defer d.mu.Unlock()
+		for _, b := range q.backlogs {
+			b.cancel()
 		}
 	})
 	time.AfterFunc(2*finishTimeout, func() { // the store doesn't respond
-		c.mu.Lock()
-		defer c.mu.Unlock()
-		p.end()
+		d.mu.Lock()
+		defer d.mu.Unlock()
+		q.end()
 	})
 }
 
-// finishIfIdle ends a closing post once it has no calls in flight and its state is stored.
-func (p *Post) finishIfIdle() {
+// finishIfIdle ends a closing queue once it has no calls in flight and its state is stored.
+func (q *Post) finishIfIdle() {
 	switch {
-	case !p.closing || p.done || len(p.backlogs) > 0:
-	case len(p.cursors) > 0 || len(p.deadLetters) > 0:
-		notify(p.courier.unsaved.flush)
+	case !q.closing || q.done || len(q.backlogs) > 0:
+	case len(q.cursors) > 0 || len(q.deadLetters) > 0:
+		notify(q.dispatcher.unsaved.flush)
 	default:
-		p.end()
+		q.end()
 	}
 }
 
-// end drops whatever is left and runs the AfterDone callbacks.
-func (p *Post) end() {
-	if p.done {
+// end cancels the remaining calls and runs the AfterDone callbacks.
+func (q *Post) end() {
+	if q.done {
 		return
 	}
-	p.done = true
-	for _, l := range p.backlogs {
-		l.cancel()
+	q.done = true
+	for _, b := range q.backlogs {
+		b.cancel()
 	}
-	delete(p.courier.posts, p)
-	for _, f := range p.onDone {
+	delete(q.dispatcher.queues, q)
+	for _, f := range q.onDone {
 		go f()
 	}
-	p.onDone = nil
+	q.onDone = nil
 }
 
-// AfterDone calls f in a new goroutine once the post has ended.
-func (p *Post) AfterDone(f func()) {
-	p.courier.mu.Lock()
-	defer p.courier.mu.Unlock()
-	if p.done {
+// AfterDone calls f in a new goroutine once the queue has ended.
+func (q *Post) AfterDone(f func()) {
+	q.dispatcher.mu.Lock()
+	defer q.dispatcher.mu.Unlock()
+	if q.done {
 		go f()
 		return
 	}
-	p.onDone = append(p.onDone, f)
+	q.onDone = append(q.onDone, f)
 }

@@ -10,12 +10,12 @@ import (
 )
 
 // A message that arrived while the account was offline is new, and every format gets it.
-func TestImportedHistoryIsPostedOnlyWhereItIsMarked(t *testing.T) {
+func TestImportedHistoryIsPostedOnlyInEventFormat(t *testing.T) {
 	withCluster(t, func(t *testing.T, c *cluster) {
 		n := c.start(Timing{})
 		defer n.stop()
 		for _, format := range []string{account.FormatEvent, account.FormatHub, account.FormatCloud} {
-			n.webhook(51, "https://example.com/"+format, func(w *account.Webhook) {
+			n.addWebhook(51, "https://example.com/"+format, func(w *account.Webhook) {
 				w.Format, w.Signature, w.Events = format, "none", account.CloudEvents
 			})
 		}
@@ -28,7 +28,7 @@ func TestImportedHistoryIsPostedOnlyWhereItIsMarked(t *testing.T) {
 			"event": {"evt_51_1", "evt_51_2", "evt_51_3"}, "hub": {"evt_51_3"}, "cloud": {"evt_51_3"},
 		} {
 			var got []string
-			for _, call := range c.got() {
+			for _, call := range c.received() {
 				if strings.HasSuffix(call.url, format) {
 					got = append(got, call.id)
 				}
@@ -40,11 +40,11 @@ func TestImportedHistoryIsPostedOnlyWhereItIsMarked(t *testing.T) {
 	})
 }
 
-func TestUserIDReplacesAHiddenNumberOnceTheOptionIsSet(t *testing.T) {
+func TestUserIDInFromReplacesHiddenNumber(t *testing.T) {
 	withCluster(t, func(t *testing.T, c *cluster) {
 		n := c.start(Timing{})
 		defer n.stop()
-		w := n.webhook(51, "https://example.com/", func(w *account.Webhook) {
+		w := n.addWebhook(51, "https://example.com/", func(w *account.Webhook) {
 			w.Format, w.Signature, w.Events = account.FormatCloud, "none", account.CloudEvents
 		})
 		o := n.own(51)
@@ -53,7 +53,7 @@ func TestUserIDReplacesAHiddenNumberOnceTheOptionIsSet(t *testing.T) {
 			payload["lid"], payload["id"] = "77@lid", "3EB0C4"
 			o.store(event, payload)
 			time.Sleep(time.Second)
-			calls := c.got()
+			calls := c.received()
 			for _, part := range want {
 				if body := string(calls[len(calls)-1].body); !strings.Contains(body, part) {
 					t.Errorf("%s lacks %s", body, part)
@@ -61,7 +61,7 @@ func TestUserIDReplacesAHiddenNumberOnceTheOptionIsSet(t *testing.T) {
 			}
 		}
 		check("message", map[string]any{}, `"messages":[{"from_user_id":"ZZ.77"`)
-		if _, err := n.desk.Change(t.Context(), 51, w.ID, func(w *account.Webhook) { w.UserIDInFrom = true }); err != nil {
+		if _, err := n.service.Change(t.Context(), 51, w.ID, func(w *account.Webhook) { w.UserIDInFrom = true }); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(time.Second)

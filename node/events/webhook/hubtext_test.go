@@ -6,7 +6,7 @@ import (
 	"session-manager/node/account"
 )
 
-func TestHubGetsEveryMessageThatItsTextStandsFor(t *testing.T) {
+func TestHubFormatDeliversOnlyTextualMessages(t *testing.T) {
 	for payload, want := range map[string]string{
 		`{"type":"text","text":"Hi"}`:                      "Hi",
 		`{"type":"template","text":"Shipped"}`:             "Shipped",
@@ -20,7 +20,7 @@ func TestHubGetsEveryMessageThatItsTextStandsFor(t *testing.T) {
 	} {
 		body, ok := hubText(&account.Event{Name: account.EventMessage, Payload: []byte(payload)})
 		if ok != (want != "") || body.Message != want {
-			t.Errorf("%s: delivered: %t, with %q, want %q", payload, ok, body.Message, want)
+			t.Errorf("%s: got ok = %t and text %q, want %q", payload, ok, body.Message, want)
 		}
 	}
 }

@@ -11,15 +11,16 @@ import (
 	"session-manager/node/ownership"
 )
 
-// Events that have waited through a pause or without an owner are older than MaxAge when they are first tried. They become dead letters
-// only after the endpoint has accepted nothing for half that time. If it was failing before, and not paused, an eighth is enough.
+// Events that have waited through a pause or without an owner are older than MaxAge when they are first tried. They
+// become dead letters only after the endpoint has accepted nothing for half that time. If it was already failing, and
+// not paused, an eighth is enough.
 func TestOldEventsOutliveAnOutage(t *testing.T) {
 	down := func(*call, context.Context) (int, []string) { return 503, nil }
-	type waiting func(t *testing.T, n, next *node, w account.Webhook, o *owned)
-	for name, wait := range map[string]waiting{
-		"the webhook was paused": func(t *testing.T, n, _ *node, w account.Webhook, _ *owned) {
+	type waitFunc func(t *testing.T, n, next *node, w account.Webhook, o *ownedAccount)
+	for name, wait := range map[string]waitFunc{
+		"the webhook was paused": func(t *testing.T, n, _ *node, w account.Webhook, _ *ownedAccount) {
 			for _, paused := range []bool{true, false} {
-				if _, err := n.desk.Change(t.Context(), 0, w.ID, func(w *account.Webhook) { w.Paused = paused }); err != nil {
+				if _, err := n.service.Change(t.Context(), 0, w.ID, func(w *account.Webhook) { w.Paused = paused }); err != nil {
 					t.Fatal(err)
 				}
 				if paused {
@@ -27,17 +28,17 @@ func TestOldEventsOutliveAnOutage(t *testing.T) {
 				}
 			}
 		},
-		"the account was offline": func(_ *testing.T, n, _ *node, _ account.Webhook, o *owned) {
+		"the account was offline": func(_ *testing.T, n, _ *node, _ account.Webhook, o *ownedAccount) {
 			o.release()
 			time.Sleep(3 * time.Hour)
 			n.own(51)
 		},
-		"the account moved": func(_ *testing.T, _, next *node, _ account.Webhook, o *owned) {
+		"the account moved": func(_ *testing.T, _, next *node, _ account.Webhook, o *ownedAccount) {
 			o.release()
 			time.Sleep(3 * time.Hour)
 			next.own(51)
 		},
-		"the node was down": func(_ *testing.T, n, next *node, _ account.Webhook, _ *owned) {
+		"the node was down": func(_ *testing.T, n, next *node, _ account.Webhook, _ *ownedAccount) {
 			n.stop()
 			time.Sleep(3 * time.Hour)
 			next.own(51)
@@ -49,8 +50,8 @@ func TestOldEventsOutliveAnOutage(t *testing.T) {
 				defer next.stop()
 				defer n.stop()
 				o, other := n.own(51), n.own(52)
-				w := n.webhook(0, hubURL, nil)
-				c.set(down)
+				w := n.addWebhook(0, hubURL, nil)
+				c.setHandler(down)
 				for range 3 {
 					o.store("message", 0)
 					other.store("message", 0)
@@ -85,15 +86,15 @@ func TestOldEventsOutliveAnOutage(t *testing.T) {
 	}
 }
 
-// During a long outage, nodes restart each time before half of MaxAge is over. The events become dead letters all the same. Otherwise they
-// would be deleted with the log.
-func TestOutageOutlastsRestarts(t *testing.T) {
+// During a long outage, nodes restart more often than every MaxAge/2. The events must still become dead letters, or
+// they would be deleted with the log.
+func TestEventsExpireAcrossRestarts(t *testing.T) {
 	withCluster(t, func(t *testing.T, c *cluster) {
 		n := c.start(Timing{MaxAge: time.Hour})
 		defer func() { n.stop() }()
 		o := n.own(51)
-		n.webhook(0, hubURL, nil)
-		c.set(func(*call, context.Context) (int, []string) { return 503, nil })
+		n.addWebhook(0, hubURL, nil)
+		c.setHandler(func(*call, context.Context) (int, []string) { return 503, nil })
 		o.store("message", 0)
 		o.store("message", 0)
 		for range 6 {
@@ -114,8 +115,8 @@ func TestRetryAfterForABadEvent(t *testing.T) {
 		n := c.start(Timing{})
 		defer n.stop()
 		o := n.own(51)
-		n.webhook(51, hubURL, nil)
-		c.set(func(call *call, _ context.Context) (int, []string) {
+		n.addWebhook(51, hubURL, nil)
+		c.setHandler(func(call *call, _ context.Context) (int, []string) {
 			if call.event.Sequence == 2 {
 				return 503, []string{"Retry-After", "3600"}
 			}
@@ -125,42 +126,42 @@ func TestRetryAfterForABadEvent(t *testing.T) {
 			o.store("message", 0)
 		}
 		time.Sleep(time.Second)
-		if got := c.sequences(hubURL, 51); !slices.Equal(got, numbers(1, 4)) {
+		if got := c.sequences(hubURL, 51); !slices.Equal(got, seqRange(1, 4)) {
 			t.Errorf("calls %v", got)
 		}
 	})
 }
 
-// An endpoint with a rate limit per account always refuses some events. It doesn't count as failing, and the store isn't updated all the
-// time.
-func TestLimitsOfAccountsAreNoFailure(t *testing.T) {
+// An endpoint with a per-account rate limit always rejects some events. It doesn't count as failing, so the store isn't
+// updated constantly.
+func TestPerAccountRateLimitIsNotAFailure(t *testing.T) {
 	withCluster(t, func(t *testing.T, c *cluster) {
 		n := c.start(Timing{})
 		defer n.stop()
-		var clientes []*owned
+		var accounts []*ownedAccount
 		for id := range ownership.Cliente(20) {
-			clientes = append(clientes, n.own(id+1))
+			accounts = append(accounts, n.own(id+1))
 		}
-		w := n.webhook(0, hubURL, nil)
-		free := make(map[ownership.Cliente]time.Time)
-		c.set(func(call *call, _ context.Context) (int, []string) {
+		w := n.addWebhook(0, hubURL, nil)
+		nextAllowed := make(map[ownership.Cliente]time.Time)
+		c.setHandler(func(call *call, _ context.Context) (int, []string) {
 			c.receiver.mu.Lock()
 			defer c.receiver.mu.Unlock()
-			if call.at.Before(free[call.event.Cliente]) {
+			if call.at.Before(nextAllowed[call.event.Cliente]) {
 				return 429, []string{"Retry-After", "90"}
 			}
-			free[call.event.Cliente] = call.at.Add(90 * time.Second)
+			nextAllowed[call.event.Cliente] = call.at.Add(90 * time.Second)
 			return 200, nil
 		})
 		for range 600 {
-			for _, o := range clientes {
+			for _, o := range accounts {
 				o.store("message", 0)
 				time.Sleep(50 * time.Millisecond)
 			}
 		}
 		synctest.Wait()
 		if c.reports > 4 {
-			t.Errorf("the store was told %d times whether %s fails", c.reports, w.ID)
+			t.Errorf("got %d status writes for %s, want at most 4", c.reports, w.ID)
 		}
 	})
 }
@@ -170,9 +171,9 @@ func TestExpiredEventsWaitForTheStore(t *testing.T) {
 	withCluster(t, func(t *testing.T, c *cluster) {
 		n := c.start(Timing{MaxAge: time.Hour})
 		defer n.stop()
-		c.appends, c.refuses = true, true
-		n.webhook(0, hubURL, nil)
-		c.set(func(*call, context.Context) (int, []string) { return 503, nil })
+		c.appendOnly, c.diskFull = true, true
+		n.addWebhook(0, hubURL, nil)
+		c.setHandler(func(*call, context.Context) (int, []string) { return 503, nil })
 		for id := range ownership.Cliente(20) {
 			o := n.own(id + 1)
 			for range 200 {
@@ -190,11 +191,11 @@ func TestExpiredEventsWaitForTheStore(t *testing.T) {
 		if reads := c.reads - before; reads > 100 {
 			t.Errorf("%d reads of logs in 10 minutes", reads)
 		}
-		c.refuses = false
+		c.diskFull = false
 		c.fakeStore.mu.Unlock()
 		time.Sleep(20 * time.Second)
 		if synctest.Wait(); len(c.letters) != 4000 {
-			t.Errorf("%d dead letters once the store takes them", len(c.letters))
+			t.Errorf("got %d dead letters after the store recovered, want 4000", len(c.letters))
 		}
 	})
 }
@@ -206,15 +207,15 @@ func TestRetryAfterIsForOneAccount(t *testing.T) {
 		n := c.start(Timing{})
 		defer n.stop()
 		busy, other := n.own(51), n.own(52)
-		n.webhook(0, hubURL, nil)
-		taken := make(map[string]time.Time)
-		c.set(func(call *call, _ context.Context) (int, []string) {
+		n.addWebhook(0, hubURL, nil)
+		acceptedAt := make(map[string]time.Time)
+		c.setHandler(func(call *call, _ context.Context) (int, []string) {
 			if call.event.Cliente == ownership.Cliente(51) {
 				return 429, []string{"Retry-After", "3600"}
 			}
 			c.receiver.mu.Lock()
 			defer c.receiver.mu.Unlock()
-			taken[call.id] = call.at
+			acceptedAt[call.id] = call.at
 			return 200, nil
 		})
 		busy.store("message", 0)
@@ -230,32 +231,32 @@ func TestRetryAfterIsForOneAccount(t *testing.T) {
 			if i == 0 {
 				limit = time.Minute
 			}
-			if at := taken[e.ID]; at.IsZero() || at.Sub(e.StoredAt) > limit {
-				t.Errorf("event %d was taken after %v", i, at.Sub(e.StoredAt))
+			if at := acceptedAt[e.ID]; at.IsZero() || at.Sub(e.StoredAt) > limit {
+				t.Errorf("event %d was accepted after %v", i, at.Sub(e.StoredAt))
 			}
 		}
 		if got := c.sequences(hubURL, 51); len(got) != 5 {
-			t.Errorf("%d calls in 4.5 hours for the account that has to pause for an hour each time", len(got))
+			t.Errorf("got %d calls in 4.5 hours with a Retry-After of one hour, want 5", len(got))
 		}
 	})
 }
 
-// If an endpoint is down for days, very many events expire at once. They are stored in batches of limited size.
-func TestManyDeadLettersAtOnce(t *testing.T) {
+// If an endpoint is down for days, many events expire at the same time. They are stored in batches of limited size.
+func TestDeadLettersAreSavedInBatches(t *testing.T) {
 	withCluster(t, func(t *testing.T, c *cluster) {
 		n := c.start(Timing{MaxAge: time.Hour})
 		defer n.stop()
-		c.appends = true
+		c.appendOnly = true
 		o := n.own(51)
-		n.webhook(0, hubURL, nil)
-		c.set(func(*call, context.Context) (int, []string) { return 503, nil })
+		n.addWebhook(0, hubURL, nil)
+		c.setHandler(func(*call, context.Context) (int, []string) { return 503, nil })
 		for range 50_000 {
 			o.store("message", 0)
 		}
 		time.Sleep(2 * time.Hour)
 		synctest.Wait()
-		if len(c.letters) != 50_000 || c.largest > 2*maxUnsaved {
-			t.Errorf("%d dead letters, up to %d in one statement", len(c.letters), c.largest)
+		if len(c.letters) != 50_000 || c.maxBatch > 2*maxUnsaved {
+			t.Errorf("%d dead letters, up to %d in one statement", len(c.letters), c.maxBatch)
 		}
 	})
 }

@@ -8,67 +8,68 @@ import (
 	"time"
 )
 
-// stall notes that the backlog has events that wait for a sign that the endpoint works. Holds mu.
-func (l *backlog) stall() {
-	if l.endpoint.stalled == nil {
-		l.endpoint.stalled = make(map[*backlog]struct{})
+// stall records that the backlog has events that wait for a sign that the endpoint works. The caller must hold
+// Dispatcher.mu.
+func (b *backlog) stall() {
+	if b.endpoint.stalled == nil {
+		b.endpoint.stalled = make(map[*backlog]struct{})
 	}
-	l.endpoint.stalled[l] = struct{}{}
+	b.endpoint.stalled[b] = struct{}{}
 }
 
-// resume retries the deferred events of a webhook ahead of their schedule. isAccepted says that the endpoint has just accepted an event,
-// which puts the blame on the events that began to fail shortly before. Holds mu.
-func (c *Courier) resume(webhook string, isAccepted bool) {
-	e := c.endpoints[key{webhook, deferred}]
+// resume retries the deferred events of a webhook ahead of their schedule. accepted is true if the endpoint has just
+// accepted an event, which puts the blame on the events that began to fail shortly before. The caller must hold mu.
+func (d *Courier) resume(webhook string, accepted bool) {
+	e := d.endpoints[laneKey{webhook, deferred}]
 	if e == nil || len(e.stalled) == 0 {
 		return
 	}
 	now, stalled := time.Now(), e.stalled
 	e.stalled = nil
-	for l := range stalled {
-		start := later(now, l.tried.Add(deferredRetry)) // otherwise the others would overtake the event that failed last
-		for _, m := range l.deferred {
-			if !m.blamed.IsZero() {
+	for b := range stalled {
+		start := later(now, b.lastFailure.Add(deferredRetry)) // otherwise the others would overtake the event that failed last
+		for _, ev := range b.deferred {
+			if !ev.blamed.IsZero() {
 				continue
 			}
-			m.retryEarly(start, c.timing)
-			hasFailed := m.Attempts+m.misses > 0 && m.Status != http.StatusTooManyRequests
-			if isAccepted && hasFailed && now.Sub(m.firstFailure()) <= blameWindow {
-				m.blamed = now
+			ev.retryEarly(start, d.timing)
+			hasFailed := ev.Attempts+ev.misses > 0 && ev.Status != http.StatusTooManyRequests
+			if accepted && hasFailed && now.Sub(ev.firstFailure()) <= blameWindow {
+				ev.blamed = now
 			}
 		}
-		if heap.Init(&l.deferred); len(l.deferred) > 0 {
-			l.hasten(l.deferred[0].due)
+		if heap.Init(&b.deferred); len(b.deferred) > 0 {
+			b.expedite(b.deferred[0].due)
 		}
 	}
 }
 
-// noteFailure records a failed call in the state of the webhook. Unlike worker.failed, it doesn't pause the endpoint, which may be
-// acting on the events that it rejects.
-func (t *worker) noteFailure(h *hook, a answer) {
+// recordFailedAttempt records a failed call in the state of the webhook. Unlike recordUnavailable, it doesn't pause the
+// endpoint, which may be acting on the events that it rejects.
+func (w *worker) recordFailedAttempt(h *hook, res callResult) {
 	now := time.Now()
-	t.mu.Lock()
-	main := t.endpointOf(key{h.ID, ordered})
-	if main.failures++; main.failures == 1 {
-		main.since = now
+	w.mu.Lock()
+	orderedLane := w.endpointFor(laneKey{h.ID, ordered})
+	if orderedLane.failures++; orderedLane.failures == 1 {
+		orderedLane.since = now
 	}
-	since, isLasting := later(main.since, h.since), main.failures > 1 && (!main.isFair || main.isLasting(now, 0))
-	isNews := t.failing[h.ID].since.IsZero()
-	t.mu.Unlock()
-	if !isLasting {
+	since, persistent := later(orderedLane.since, h.since), orderedLane.failures > 1 && (!orderedLane.limitsPerAccount || orderedLane.isPersistent(now, 0))
+	firstReport := w.failing[h.ID].since.IsZero()
+	w.mu.Unlock()
+	if !persistent {
 		return
 	}
-	t.report(h, since, a.reason())
-	if isNews {
-		t.throttle.Log(t.log, slog.LevelWarn, "the endpoint of a webhook is down: failed events are retried with backoff",
-			errors.New(a.reason()), "webhook", h.ID, "cliente", t.backlog.post.hold.Cliente())
+	w.reportStatus(h, since, res.reason())
+	if firstReport {
+		w.throttle.Log(w.log, slog.LevelWarn, "the endpoint of a webhook is down; retrying failed events with backoff",
+			errors.New(res.reason()), "webhook", h.ID, "cliente", w.backlog.owner.hold.Cliente())
 	}
 }
 
-// asksForPause reports whether the Retry-After of a failed attempt applies to all events of the account. It applies only to the event
-// if that event alone may be at fault. Call it before the failure is recorded.
-func (t *worker) asksForPause(a answer) bool {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	return a.wait > 0 && (a.status == http.StatusTooManyRequests || t.backlog.lane == ordered && t.endpoint.failures > 0)
+// pausesAccount reports whether the Retry-After of a failed attempt applies to all events of the account. It applies
+// only to the event if that event alone may be at fault. Call it before the failure is recorded.
+func (w *worker) pausesAccount(res callResult) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return res.retryAfter > 0 && (res.status == http.StatusTooManyRequests || w.backlog.lane == ordered && w.endpoint.failures > 0)
 }

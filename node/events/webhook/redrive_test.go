@@ -11,13 +11,13 @@ import (
 	"session-manager/node/ownership"
 )
 
-// redriven returns a node with an account whose webhook has n dead letters, which have just been redriven.
-func redriven(t *testing.T, c *cluster, n int, answer func(*call, context.Context) (int, []string)) (*node, account.Webhook) {
+// startRedriven returns a node with an account whose webhook has n dead letters, which have just been redriven.
+func startRedriven(t *testing.T, c *cluster, n int, handler func(*call, context.Context) (int, []string)) (*node, account.Webhook) {
 	t.Helper()
 	node := c.start(Timing{MaxAge: time.Minute})
 	o := node.own(51)
-	w := node.webhook(51, hubURL, nil)
-	c.set(always(503))
+	w := node.addWebhook(51, hubURL, nil)
+	c.setHandler(always(503))
 	for range n {
 		o.store("message", 0)
 	}
@@ -25,8 +25,8 @@ func redriven(t *testing.T, c *cluster, n int, answer func(*call, context.Contex
 	if synctest.Wait(); len(c.letters) != n {
 		t.Fatalf("%d dead letters", len(c.letters))
 	}
-	c.set(answer)
-	if _, err := node.desk.Redrive(t.Context(), 51, w.ID); err != nil {
+	c.setHandler(handler)
+	if _, err := node.service.Redrive(t.Context(), 51, w.ID); err != nil {
 		t.Fatal(err)
 	}
 	return node, w
@@ -35,21 +35,21 @@ func redriven(t *testing.T, c *cluster, n int, answer func(*call, context.Contex
 // Dead letters that are redriven while their endpoint is still down don't flood it.
 func TestRedriveToADeadEndpoint(t *testing.T) {
 	withCluster(t, func(t *testing.T, c *cluster) {
-		n, _ := redriven(t, c, 500, func(*call, context.Context) (int, []string) { return 502, nil })
+		n, _ := startRedriven(t, c, 500, func(*call, context.Context) (int, []string) { return 502, nil })
 		defer n.stop()
-		before := len(c.got())
+		before := len(c.received())
 		time.Sleep(time.Minute)
-		if calls := len(c.got()) - before; calls < 10 || calls > 200 {
+		if calls := len(c.received()) - before; calls < 10 || calls > 200 {
 			t.Errorf("%d calls in a minute", calls)
 		}
 	})
 }
 
-// A dead letter that is redriven among many has its five minutes from its first failure.
-func TestLongRedrive(t *testing.T) {
+// In a long redrive, each event's five minutes of retries start at its own first failure.
+func TestRedrivenEventGetsFullRetryPeriod(t *testing.T) {
 	withCluster(t, func(t *testing.T, c *cluster) {
 		failed := make(map[string]bool)
-		n, _ := redriven(t, c, 500, func(call *call, _ context.Context) (int, []string) {
+		n, _ := startRedriven(t, c, 500, func(call *call, _ context.Context) (int, []string) {
 			time.Sleep(time.Second)
 			if call.event.Sequence > 400 && !failed[call.id] {
 				failed[call.id] = true
@@ -65,47 +65,47 @@ func TestLongRedrive(t *testing.T) {
 	})
 }
 
-// A webhook isn't failing any more once its endpoint has accepted a dead letter.
-func TestRedriveShowsThatAnEndpointIsBack(t *testing.T) {
+// A webhook stops counting as failing once its endpoint has accepted a redriven event.
+func TestRedriveClearsFailureStatus(t *testing.T) {
 	withCluster(t, func(t *testing.T, c *cluster) {
-		n, w := redriven(t, c, 20, nil)
+		n, w := startRedriven(t, c, 20, nil)
 		defer n.stop()
 		time.Sleep(10 * time.Second)
-		now, err := n.desk.Get(t.Context(), 51, w.ID)
+		now, err := n.service.Get(t.Context(), 51, w.ID)
 		if err != nil || !now.FailingSince.IsZero() {
 			t.Errorf("failing since %v: %q, %v", now.FailingSince, now.LastAnswer, err)
 		}
 	})
 }
 
-// Many dead letters are taken up at once without holding up the node's other accounts, which share a lock.
-func TestRedriveOfMany(t *testing.T) {
+// Loading many dead letters must be fast, because it holds a lock that all accounts of the node share.
+func TestLoadManyDeadLetters(t *testing.T) {
 	withCluster(t, func(t *testing.T, c *cluster) {
 		n := c.start(Timing{})
 		defer n.stop()
 		o := n.own(51)
-		w := n.webhook(51, hubURL, nil)
+		w := n.addWebhook(51, hubURL, nil)
 		n.Courier.mu.Lock()
 		defer n.Courier.mu.Unlock()
-		l := o.backlogOf(n.hooks.byID[w.ID], deferred, 0)
+		l := o.backlogFor(n.hooks.byID[w.ID], deferred, 0)
 		l.busy = true // no worker starts
 		for i := range 100_000 {
 			l.load(account.DeadLetter{Webhook: w.ID, Cliente: 51, Sequence: int64(i + 1)}, l.hook)
 		}
 		if first := l.deferred[0]; first.Sequence != 1 {
-			t.Errorf("first is %+v", first)
+			t.Errorf("first deferred event = %+v, want sequence 1", first)
 		}
 		l.hook, l.deferred = nil, nil
 	})
 }
 
-// flaky is a store in which every third batch of a redrive fails, but not the first.
-type flaky struct {
+// flakyStore is a store in which every third batch of a redrive fails, but not the first.
+type flakyStore struct {
 	*fakeStore
 	calls int
 }
 
-func (f *flaky) Redrive(ctx context.Context, webhook string, cliente, after, upTo int64) (n int, last int64, err error) {
+func (f *flakyStore) Redrive(ctx context.Context, webhook string, cliente, after, upTo int64) (n int, last int64, err error) {
 	if f.calls++; f.calls%3 == 0 {
 		return 0, 0, errors.New("timeout")
 	}
@@ -113,50 +113,50 @@ func (f *flaky) Redrive(ctx context.Context, webhook string, cliente, after, upT
 	return f.fakeStore.Redrive(ctx, webhook, cliente, after, upTo)
 }
 
-// Very many dead letters are put back in batches. The redrive survives failures of the store. It continues after the caller got the number
-// so far.
-func TestRedriveOutlastsFailures(t *testing.T) {
+// A large redrive runs in batches, survives failures of the store, and continues after the caller has received a
+// partial count.
+func TestRedriveSurvivesStoreFailures(t *testing.T) {
 	withCluster(t, func(t *testing.T, c *cluster) {
-		n, w := redriven(t, c, 0, nil)
+		n, w := startRedriven(t, c, 0, nil)
 		defer n.stop()
 		const all = 50 * redriveBatch
 		for i := range int64(all) {
 			c.letters = append(c.letters, account.DeadLetter{Number: i + 1, Webhook: w.ID, Cliente: 99, Sequence: i + 1})
 		}
-		n.desk.Letters = &flaky{fakeStore: c.fakeStore}
-		got, err := n.desk.Redrive(t.Context(), 51, w.ID)
+		n.service.Letters = &flakyStore{fakeStore: c.fakeStore}
+		got, err := n.service.Redrive(t.Context(), 51, w.ID)
 		if err != nil || got == 0 || got == all {
-			t.Errorf("%d put back, %v", got, err)
+			t.Errorf("Redrive = %d, %v, want a partial count", got, err)
 		}
 		time.Sleep(5 * time.Minute)
 		synctest.Wait()
 		for _, l := range c.letters {
 			if !l.Marked {
-				t.Fatalf("%d is left", l.Number)
+				t.Fatalf("dead letter %d wasn't marked", l.Number)
 			}
 		}
 	})
 }
 
-// A redrive that can't put anything back returns the error.
+// A redrive that can't mark anything returns the error.
 func TestRedriveFails(t *testing.T) {
 	withCluster(t, func(t *testing.T, c *cluster) {
-		n, w := redriven(t, c, 1, nil)
+		n, w := startRedriven(t, c, 1, nil)
 		defer n.stop()
-		n.desk.Letters = &flaky{fakeStore: c.fakeStore, calls: 2}
-		if got, err := n.desk.Redrive(t.Context(), 51, w.ID); err == nil || got != 0 {
-			t.Errorf("%d put back, %v", got, err)
+		n.service.Letters = &flakyStore{fakeStore: c.fakeStore, calls: 2}
+		if got, err := n.service.Redrive(t.Context(), 51, w.ID); err == nil || got != 0 {
+			t.Errorf("Redrive = %d, %v, want 0 and an error", got, err)
 		}
 	})
 }
 
 // All dead letters are redelivered, even if there are more than one read returns, for one account or for many.
-func TestRedriveInPortions(t *testing.T) {
+func TestRedriveDeliversAllBatches(t *testing.T) {
 	withCluster(t, func(t *testing.T, c *cluster) {
 		n := c.start(Timing{MaxAge: time.Minute})
 		defer n.stop()
-		w := n.webhook(0, hubURL, nil)
-		c.set(always(503))
+		w := n.addWebhook(0, hubURL, nil)
+		c.setHandler(always(503))
 		for id := range ownership.Cliente(200) {
 			o := n.own(id + 1)
 			o.store("message", 0)
@@ -168,15 +168,15 @@ func TestRedriveInPortions(t *testing.T) {
 		if synctest.Wait(); len(c.letters) != 1200 {
 			t.Fatalf("%d dead letters", len(c.letters))
 		}
-		c.set(nil)
-		before := len(c.got())
-		if got, err := n.desk.Redrive(t.Context(), 0, w.ID); err != nil || got != 1200 {
+		c.setHandler(nil)
+		before := len(c.received())
+		if got, err := n.service.Redrive(t.Context(), 0, w.ID); err != nil || got != 1200 {
 			t.Fatal(got, err)
 		}
 		time.Sleep(time.Minute)
 		synctest.Wait()
-		if calls := len(c.got()) - before; len(c.letters) > 0 || calls != 1200 {
-			t.Errorf("%d calls, %d are left", calls, len(c.letters))
+		if calls := len(c.received()) - before; len(c.letters) > 0 || calls != 1200 {
+			t.Errorf("got %d calls and %d remaining dead letters, want 1200 and 0", calls, len(c.letters))
 		}
 	})
 }
@@ -187,8 +187,8 @@ func TestRedriveWaitsForNoOtherWebhook(t *testing.T) {
 		n := c.start(Timing{MaxAge: time.Minute})
 		defer n.stop()
 		o := n.own(51)
-		down, up := n.webhook(51, hubURL+"/down", nil), n.webhook(51, hubURL, nil)
-		c.set(always(503))
+		down, up := n.addWebhook(51, hubURL+"/down", nil), n.addWebhook(51, hubURL, nil)
+		c.setHandler(always(503))
 		const each = 3 * maxDeferred
 		for range each {
 			o.store("message", 0)
@@ -197,14 +197,14 @@ func TestRedriveWaitsForNoOtherWebhook(t *testing.T) {
 		if synctest.Wait(); len(c.letters) != 2*each {
 			t.Fatalf("%d dead letters", len(c.letters))
 		}
-		c.set(func(call *call, _ context.Context) (int, []string) {
+		c.setHandler(func(call *call, _ context.Context) (int, []string) {
 			if call.url == hubURL {
 				return 200, nil
 			}
 			return 502, nil
 		})
 		for _, w := range []account.Webhook{down, up} {
-			if _, err := n.desk.Redrive(t.Context(), 51, w.ID); err != nil {
+			if _, err := n.service.Redrive(t.Context(), 51, w.ID); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -215,13 +215,13 @@ func TestRedriveWaitsForNoOtherWebhook(t *testing.T) {
 	})
 }
 
-// flooded is a store where new dead letters arrive faster than they are put back.
-type flooded struct {
+// floodedStore is a store in which new dead letters arrive faster than they are marked.
+type floodedStore struct {
 	*fakeStore
 	calls int
 }
 
-func (f *flooded) Redrive(ctx context.Context, webhook string, cliente, after, upTo int64) (n int, last int64, err error) {
+func (f *floodedStore) Redrive(ctx context.Context, webhook string, cliente, after, upTo int64) (n int, last int64, err error) {
 	f.calls++
 	f.mu.Lock()
 	for range 2 * redriveBatch * (1 - f.calls/1000) { // bounded, so that a failing test ends
@@ -236,20 +236,20 @@ func (f *flooded) Redrive(ctx context.Context, webhook string, cliente, after, u
 // A redrive ends even if new dead letters keep arriving, and the owners start redelivery before that.
 func TestRedriveDuringAFlood(t *testing.T) {
 	withCluster(t, func(t *testing.T, c *cluster) {
-		n, w := redriven(t, c, 0, nil)
+		n, w := startRedriven(t, c, 0, nil)
 		defer n.stop()
-		const batches = 5 * redriveTell
+		const batches = 5 * redriveNotifyBatches
 		for i := range int64(batches * redriveBatch) {
 			c.letters = append(c.letters, account.DeadLetter{Number: i + 1, Webhook: w.ID, Cliente: 99, Sequence: i + 1})
 		}
 		c.number = batches * redriveBatch
-		store := &flooded{fakeStore: c.fakeStore}
-		n.desk.Letters = store
-		if _, err := n.desk.Redrive(t.Context(), 51, w.ID); err != nil {
+		store := &floodedStore{fakeStore: c.fakeStore}
+		n.service.Letters = store
+		if _, err := n.service.Redrive(t.Context(), 51, w.ID); err != nil {
 			t.Fatal(err)
 		}
 		if now, err := c.fakeStore.Webhook(t.Context(), w.ID); err != nil || now.RedrivenAt.Equal(w.RedrivenAt) {
-			t.Errorf("nobody was told in %v, %v", redriveWait, err)
+			t.Errorf("the owners weren't notified within %v: %v", redriveWait, err)
 		}
 		time.Sleep(time.Minute)
 		if synctest.Wait(); store.calls != batches+1 {

@@ -20,51 +20,51 @@ const (
 	// refreshInterval is how often the store is read without a notified change: a node may crash between a change and its
 	// notification.
 	refreshInterval = 30 * time.Second
-	// A change takes effect at once, unless quickReads reads have just been made. Further ones are readInterval apart, so that creating a
-	// thousand webhooks doesn't cause a thousand reads.
-	quickReads   = 8
+	// A change takes effect immediately, unless readBurst reads have just been made. Further reads are readInterval
+	// apart, so that creating a thousand webhooks doesn't cause a thousand reads.
+	readBurst    = 8
 	readInterval = 200 * time.Millisecond
 )
 
-// Board notifies nodes of changed webhooks. It is this node's view of etcd.
+// Notifier reports changes to webhooks made by any node. It is this node's view of etcd.
 type Board interface {
-	Told(what string) string  // the topic's current mark; a new mark signals a change
+	Told(topic string) string // the topic's current version; a new version signals a change
 	Changed() <-chan struct{} // closed at the next change of any topic
 	Synced() bool             // whether etcd is reachable
 }
 
-// topic identifies webhooks on the board.
+// topic is the Notifier topic for webhooks.
 const topic = "webhooks"
 
 // Registry keeps every node's copy of the webhooks current. All changes to webhooks go through it.
 type Registry struct {
-	records  Records
-	board    Board
-	publish  func(ctx context.Context, what, mark string) error // sets a topic's mark on the board
+	store    Records
+	notifier Board
+	publish  func(ctx context.Context, topic, version string) error // sets a topic's version for all nodes
 	log      *slog.Logger
 	throttle lograte.Lines
 	changed  chan struct{} // capacity 1: signals a local change that must be published
 }
 
-// NewRegistry returns a registry. publish sets a topic's mark on the board, which every node sees.
-func NewRegistry(records Records, board Board, publish func(ctx context.Context, what, mark string) error, log *slog.Logger) *Registry {
-	return &Registry{records: records, board: board, publish: publish, log: log, changed: make(chan struct{}, 1)}
+// NewRegistry returns a Registry. publish sets a topic's version, which every node then sees through its Notifier.
+func NewRegistry(store Records, notifier Board, publish func(ctx context.Context, topic, version string) error, log *slog.Logger) *Registry {
+	return &Registry{store: store, notifier: notifier, publish: publish, log: log, changed: make(chan struct{}, 1)}
 }
 
 // Put stores a new webhook.
 func (r *Registry) Put(ctx context.Context, w account.Webhook, from account.From) error {
 	defer notify(r.changed) // even after an error, because the webhook may have been stored
-	return r.records.PutWebhook(ctx, w, from)
+	return r.store.PutWebhook(ctx, w, from)
 }
 
 // Change applies change to a stored webhook and returns the result. After a pause, or with a new URL, the webhook doesn't count as failing
 // until it has been tried.
 func (r *Registry) Change(ctx context.Context, id string, change func(*account.Webhook) error) (account.Webhook, error) {
 	defer notify(r.changed)
-	return r.records.ChangeWebhook(ctx, id, func(w *account.Webhook) error {
-		was := hook{Webhook: *w}
+	return r.store.ChangeWebhook(ctx, id, func(w *account.Webhook) error {
+		old := hook{Webhook: *w}
 		err := change(w)
-		if now := (&hook{Webhook: *w}); now.active() && !was.active() || now.URL != was.URL {
+		if now := (&hook{Webhook: *w}); now.active() && !old.active() || now.URL != old.URL {
 			w.FailingSince, w.LastAnswer = time.Time{}, ""
 		}
 		return err
@@ -74,35 +74,35 @@ func (r *Registry) Change(ctx context.Context, id string, change func(*account.W
 // Delete deletes a webhook.
 func (r *Registry) Delete(ctx context.Context, id string) error {
 	defer notify(r.changed)
-	return r.records.DeleteWebhook(ctx, id)
+	return r.store.DeleteWebhook(ctx, id)
 }
 
-// Gone reports that webhooks were deleted along with their account, bypassing the registry.
+// Invalidate tells the registry that webhooks were deleted directly in the store, along with their account.
 func (r *Registry) Gone() { notify(r.changed) }
 
-// follow calls update with all webhooks after each change, until ctx ends.
-func (r *Registry) follow(ctx context.Context, update func([]account.Webhook)) {
-	var mark string
-	var read time.Time // zero: a read is due
-	isPublished, reads := true, rate.NewLimiter(rate.Every(readInterval), quickReads)
+// watch calls update with all webhooks after each change, until ctx ends.
+func (r *Registry) watch(ctx context.Context, update func([]account.Webhook)) {
+	var version string
+	var lastRead time.Time // zero: a read is due
+	published, reads := true, rate.NewLimiter(rate.Every(readInterval), readBurst)
 	for ctx.Err() == nil {
-		changed := r.board.Changed()
-		if r.board.Told(topic) != mark || !r.board.Synced() || time.Since(read) > refreshInterval {
-			pause(ctx, reads.Reserve().Delay())
-			now := r.board.Told(topic)
-			webhooks, err := r.records.Webhooks(ctx)
+		changed := r.notifier.Changed()
+		if r.notifier.Told(topic) != version || !r.notifier.Synced() || time.Since(lastRead) > refreshInterval {
+			sleep(ctx, reads.Reserve().Delay())
+			now := r.notifier.Told(topic)
+			webhooks, err := r.store.Webhooks(ctx)
 			if err == nil {
-				mark, read = now, time.Now()
+				version, lastRead = now, time.Now()
 				update(webhooks)
 			} else if ctx.Err() == nil {
-				r.throttle.Log(r.log, slog.LevelWarn, "webhooks were not read, those known before stay: trying again", err)
+				r.throttle.Log(r.log, slog.LevelWarn, "loading webhooks failed; keeping the previous set and retrying", err)
 			}
 		}
-		if !isPublished && r.board.Synced() { // without etcd the attempt would only delay the next read
+		if !published && r.notifier.Synced() { // without etcd the attempt would only delay the next read
 			err := r.publish(ctx, topic, ulid.Make().String())
-			if isPublished = err == nil; err != nil && ctx.Err() == nil {
+			if published = err == nil; err != nil && ctx.Err() == nil {
 				r.throttle.Log(r.log, slog.LevelWarn,
-					"other nodes were not told of a change of webhooks, trying again: they read the store meanwhile", err)
+					"notifying other nodes of a webhook change failed; retrying", err)
 			}
 		}
 		timer := time.NewTimer(tick.Second().Within(pollInterval))
@@ -110,7 +110,7 @@ func (r *Registry) follow(ctx context.Context, update func([]account.Webhook)) {
 		case <-changed:
 		case <-timer.C:
 		case <-r.changed:
-			isPublished, read = false, time.Time{}
+			published, lastRead = false, time.Time{}
 		case <-ctx.Done():
 		}
 		timer.Stop()

@@ -20,23 +20,23 @@ func TestRegistryFollowsChanges(t *testing.T) {
 		var known, reads [2]atomic.Int64
 		for i := range registries {
 			registries[i] = NewRegistry(store, store, store.publish, slog.New(slog.DiscardHandler))
-			go registries[i].follow(t.Context(), func(all []account.Webhook) {
+			go registries[i].watch(t.Context(), func(all []account.Webhook) {
 				known[i].Store(int64(len(all)))
 				reads[i].Add(1)
 			})
 		}
-		made := int64(0)
+		created := int64(0)
 		put := func() {
-			made++
-			if err := registries[0].Put(t.Context(), account.Webhook{ID: fmt.Sprint(made)}, account.From{}); err != nil {
+			created++
+			if err := registries[0].Put(t.Context(), account.Webhook{ID: fmt.Sprint(created)}, account.From{}); err != nil {
 				t.Fatal(err)
 			}
 		}
 		expectAll := func() {
 			t.Helper()
 			synctest.Wait()
-			if here, there := known[0].Load(), known[1].Load(); here != made || there != made {
-				t.Fatalf("the nodes know %d and %d webhooks of %d", here, there, made)
+			if local, remote := known[0].Load(), known[1].Load(); local != created || remote != created {
+				t.Fatalf("the nodes have %d and %d webhooks, want %d", local, remote, created)
 			}
 		}
 		for range 3 {
@@ -50,8 +50,8 @@ func TestRegistryFollowsChanges(t *testing.T) {
 		}
 		time.Sleep(3 * readInterval)
 		expectAll()
-		if here, there := reads[0].Load(), reads[1].Load(); max(here, there) > 20 {
-			t.Errorf("the nodes have read the store %d and %d times", here, there)
+		if local, remote := reads[0].Load(), reads[1].Load(); max(local, remote) > 20 {
+			t.Errorf("the nodes read the store %d and %d times, want at most 20", local, remote)
 		}
 	})
 }

@@ -20,10 +20,10 @@ import (
 	"session-manager/node/ownership"
 )
 
-// hangs is the status of an endpoint that never answers.
+// hangs is the pseudo status of an endpoint that never responds.
 const hangs = -1
 
-// always returns an endpoint that answers every call with one status.
+// always returns a handler that responds to every call with the same status.
 func always(status int) func(*call, context.Context) (int, []string) {
 	return func(_ *call, ctx context.Context) (int, []string) {
 		if status == hangs {
@@ -36,7 +36,7 @@ func always(status int) func(*call, context.Context) (int, []string) {
 // callTimes returns the times of the calls, by event ID.
 func (c *cluster) callTimes() map[string][]time.Time {
 	times := make(map[string][]time.Time)
-	for _, call := range c.got() {
+	for _, call := range c.received() {
 		times[call.id] = append(times[call.id], call.at)
 	}
 	return times
@@ -56,8 +56,8 @@ func (c *cluster) checkLimits(total int) {
 	}
 }
 
-// dead returns the number of events that were given up.
-func (c *cluster) dead() (n int) {
+// countDead returns the number of dead letters that aren't marked for redelivery.
+func (c *cluster) countDead() (n int) {
 	synctest.Wait()
 	c.fakeStore.mu.Lock()
 	defer c.fakeStore.mu.Unlock()
@@ -77,14 +77,14 @@ func TestFailingReceiverGetsFewCalls(t *testing.T) {
 					n := c.start(Timing{MaxAge: 2 * time.Hour})
 					defer n.stop()
 					o := n.own(51)
-					n.webhook(51, hubURL, func(w *account.Webhook) { w.MaxAttempts = setting })
-					c.set(always(status))
+					n.addWebhook(51, hubURL, func(w *account.Webhook) { w.MaxAttempts = setting })
+					c.setHandler(always(status))
 					for range 3 {
 						o.store("message", 0)
 					}
 					time.Sleep(3 * time.Hour)
 					c.checkLimits(total)
-					if calls, dead := len(c.got()), c.dead(); calls != 3*total || dead != 3 {
+					if calls, dead := len(c.received()), c.countDead(); calls != 3*total || dead != 3 {
 						t.Errorf("%d calls and %d dead letters for 3 events", calls, dead)
 					}
 				})
@@ -102,9 +102,9 @@ func TestLaterEventsWaitAtMostTwoSeconds(t *testing.T) {
 			withCluster(t, func(t *testing.T, c *cluster) {
 				n := c.start(Timing{})
 				defer n.stop()
-				accounts := []*owned{n.own(51), n.own(52)}
-				n.webhook(0, hubURL, nil)
-				c.set(func(call *call, _ context.Context) (int, []string) {
+				accounts := []*ownedAccount{n.own(51), n.own(52)}
+				n.addWebhook(0, hubURL, nil)
+				c.setHandler(func(call *call, _ context.Context) (int, []string) {
 					if fails(call.event.Sequence) {
 						return 500, nil
 					}
@@ -136,9 +136,9 @@ func TestOrderSurvivesASingleFailure(t *testing.T) {
 			n := c.start(Timing{})
 			defer n.stop()
 			o := n.own(51)
-			n.webhook(51, hubURL, nil)
-			c.set(func(*call, context.Context) (int, []string) {
-				if len(c.got()) == 1 {
+			n.addWebhook(51, hubURL, nil)
+			c.setHandler(func(*call, context.Context) (int, []string) {
+				if len(c.received()) == 1 {
 					return http.StatusTooManyRequests, header
 				}
 				return 200, nil
@@ -155,7 +155,8 @@ func TestOrderSurvivesASingleFailure(t *testing.T) {
 	}
 }
 
-// A proxy answers for a receiver that is down. Shortly before the end, the receiver accepts one event and fails again.
+// A proxy responds for a receiver that is down. Shortly before the outage ends, the receiver accepts one event and
+// fails again.
 func TestLongOutageBehindAProxyLosesNothing(t *testing.T) {
 	for _, events := range []int{1, 20, 3 * maxDeferred} {
 		t.Run(fmt.Sprint(events), func(t *testing.T) {
@@ -163,10 +164,10 @@ func TestLongOutageBehindAProxyLosesNothing(t *testing.T) {
 				n := c.start(Timing{})
 				defer n.stop()
 				o := n.own(51)
-				n.webhook(0, hubURL, nil)
+				n.addWebhook(0, hubURL, nil)
 				var isUp atomic.Bool
 				var accepted atomic.Int64
-				c.set(func(call *call, _ context.Context) (int, []string) {
+				c.setHandler(func(call *call, _ context.Context) (int, []string) {
 					if !isUp.Load() && call.event.Event != "message.ack" {
 						return 502, nil
 					}
@@ -177,7 +178,7 @@ func TestLongOutageBehindAProxyLosesNothing(t *testing.T) {
 					o.store("message", 0)
 				}
 				time.Sleep(6 * time.Hour)
-				if lag := n.oldest(); lag < 5*time.Hour {
+				if lag := n.lag(); lag < 5*time.Hour {
 					t.Errorf("the lag is %v after 6 hours", lag)
 				}
 				o.store("message.ack", 0)
@@ -185,7 +186,7 @@ func TestLongOutageBehindAProxyLosesNothing(t *testing.T) {
 				isUp.Store(true)
 				time.Sleep(7 * time.Hour) // no new event shows the recovery
 				c.checkLimits(15)
-				if dead := c.dead(); accepted.Load() != int64(events)+1 || len(c.letters) > 0 {
+				if dead := c.countDead(); accepted.Load() != int64(events)+1 || len(c.letters) > 0 {
 					t.Errorf("%d events were accepted, %d are dead", accepted.Load(), dead)
 				}
 			})
@@ -201,20 +202,20 @@ func TestAcceptedEventEndsTheBackoff(t *testing.T) {
 				defer n.stop()
 				defer other.stop()
 				o := n.own(51)
-				next := map[string]*owned{"same account": o, "other account": n.own(52), "other node": other.own(53)}[where]
-				n.webhook(0, hubURL, nil)
-				c.set(always(502))
+				next := map[string]*ownedAccount{"same account": o, "other account": n.own(52), "other node": other.own(53)}[where]
+				n.addWebhook(0, hubURL, nil)
+				c.setHandler(always(502))
 				for range 10 {
 					o.store("message", 0)
 					time.Sleep(time.Minute)
 				}
 				time.Sleep(3 * time.Hour)
-				c.set(nil)
+				c.setHandler(nil)
 				before := len(c.sequences(hubURL, 51))
 				next.store("message", 0)
 				time.Sleep(refreshInterval + 2*time.Second)
 				got := slices.DeleteFunc(c.sequences(hubURL, 51)[before:], func(n int64) bool { return n == 11 })
-				if !slices.Equal(got, numbers(1, 10)) {
+				if !slices.Equal(got, seqRange(1, 10)) {
 					t.Errorf("calls after the outage: %v", got)
 				}
 			})
@@ -228,8 +229,8 @@ func TestLimitsHoldAcrossMovesAndChanges(t *testing.T) {
 			n := c.start(Timing{MaxAge: time.Hour})
 			defer func() { n.stop() }()
 			o := n.own(51)
-			w := n.webhook(0, hubURL, nil)
-			c.set(always(status))
+			w := n.addWebhook(0, hubURL, nil)
+			c.setHandler(always(status))
 			o.store("message", 0)
 			time.Sleep(20 * time.Second)
 			for i := range 600 {
@@ -239,13 +240,13 @@ func TestLimitsHoldAcrossMovesAndChanges(t *testing.T) {
 				n.stop()
 				n = c.start(Timing{MaxAge: time.Hour})
 				o = n.own(51)
-				if _, err := n.desk.Change(t.Context(), 0, w.ID, func(w *account.Webhook) { w.Timeout = 10 + i%2 }); err != nil {
+				if _, err := n.service.Change(t.Context(), 0, w.ID, func(w *account.Webhook) { w.Timeout = 10 + i%2 }); err != nil {
 					t.Fatal(err)
 				}
 				time.Sleep(7*time.Second + 300*time.Millisecond)
 			}
 			c.checkLimits(15)
-			if dead := c.dead(); dead != 1 {
+			if dead := c.countDead(); dead != 1 {
 				t.Errorf("status %d: %d dead letters", status, dead)
 			}
 		})
@@ -256,18 +257,18 @@ func TestRedriveStartsANewSchedule(t *testing.T) {
 	withCluster(t, func(t *testing.T, c *cluster) {
 		n := c.start(Timing{})
 		defer n.stop()
-		w := n.webhook(51, hubURL, func(w *account.Webhook) { w.MaxAttempts = 7 })
-		c.set(always(500))
+		w := n.addWebhook(51, hubURL, func(w *account.Webhook) { w.MaxAttempts = 7 })
+		c.setHandler(always(500))
 		n.own(51).store("message", 0)
 		time.Sleep(time.Hour)
 		synctest.Wait()
 		c.calls = nil
-		if redriven, err := n.desk.Redrive(t.Context(), 51, w.ID); redriven != 1 || err != nil {
+		if redriven, err := n.service.Redrive(t.Context(), 51, w.ID); redriven != 1 || err != nil {
 			t.Fatal(redriven, err)
 		}
 		time.Sleep(time.Hour)
 		c.checkLimits(7)
-		if calls, dead := len(c.got()), c.dead(); calls != 7 || dead != 1 {
+		if calls, dead := len(c.received()), c.countDead(); calls != 7 || dead != 1 {
 			t.Errorf("%d calls after the redrive, %d dead letters", calls, dead)
 		}
 	})
@@ -279,8 +280,8 @@ func TestProbesCountAsAttempts(t *testing.T) {
 		n := c.start(Timing{})
 		defer n.stop()
 		o := n.own(51)
-		n.webhook(51, hubURL, nil)
-		c.set(func(call *call, _ context.Context) (int, []string) {
+		n.addWebhook(51, hubURL, nil)
+		c.setHandler(func(call *call, _ context.Context) (int, []string) {
 			if call.event.Sequence == 1 {
 				return 503, nil
 			}
@@ -297,8 +298,9 @@ func TestProbesCountAsAttempts(t *testing.T) {
 	})
 }
 
-// The HTTP transport must not repeat a request by itself when a reused connection is closed after the request was written.
-func TestOnlyUnwrittenRequestsAreFree(t *testing.T) {
+// The HTTP transport must not retry a request automatically when a reused connection is closed after the request was
+// written.
+func TestWrittenRequestsCountAsAttempts(t *testing.T) {
 	var calls atomic.Int64
 	server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		_, _ = io.Copy(io.Discard, r.Body)
@@ -307,22 +309,22 @@ func TestOnlyUnwrittenRequestsAreFree(t *testing.T) {
 		}
 	}))
 	defer server.Close()
-	tripper := transport(netguard.New(true), 1)
-	c := New(Config{Transport: tripper, Metrics: prometheus.NewRegistry(), Log: slog.New(slog.DiscardHandler)})
-	post := func(headers map[string]string) answer {
+	rt := newTransport(netguard.New(true), 1)
+	c := New(Config{Transport: rt, Metrics: prometheus.NewRegistry(), Log: slog.New(slog.DiscardHandler)})
+	post := func(headers map[string]string) callResult {
 		h := &hook{Webhook: account.Webhook{URL: server.URL, Signature: "none", Headers: headers}}
 		return c.post(t.Context(), h, ownership.Cliente(51), &account.Event{ID: "evt_1", Name: "message", Payload: []byte(`{}`)}, 0)
 	}
 	for _, headers := range []map[string]string{nil, {"Idempotency-Key": "a"}} {
-		if a := post(headers); a.verdict() != delivered {
-			t.Fatalf("%+v", a)
+		if res := post(headers); res.outcome() != delivered {
+			t.Fatalf("%+v", res)
 		}
-		if a := post(headers); a.verdict() != failed || !a.isAttempt() {
-			t.Fatalf("a dropped connection: %+v after %d calls", a, calls.Load())
+		if res := post(headers); res.outcome() != failed || !res.isAttempt() {
+			t.Fatalf("a dropped connection: %+v after %d calls", res, calls.Load())
 		}
 	}
 	server.Close()
-	if a := post(nil); a.verdict() != failed || a.isAttempt() {
-		t.Errorf("a refused connection: %+v", a)
+	if res := post(nil); res.outcome() != failed || res.isAttempt() {
+		t.Errorf("a refused connection: %+v", res)
 	}
 }

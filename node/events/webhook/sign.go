@@ -16,8 +16,9 @@ import (
 	"session-manager/node/account"
 )
 
-// overlap is how long calls are also signed with the former secret after a rotation. People need that time to update the receiver.
-const overlap = 24 * time.Hour
+// secretOverlap is how long calls are also signed with the previous secret after a rotation, to leave time for updating
+// the receiver.
+const secretOverlap = 24 * time.Hour
 
 // newSecret returns a random 24-byte secret in the format of Standard Webhooks.
 func newSecret() string {
@@ -26,8 +27,8 @@ func newSecret() string {
 	return "whsec_" + base64.StdEncoding.EncodeToString(secret)
 }
 
-// sign adds the headers of Standard Webhooks, and the signature header that the webhook asks for. id is the same for every attempt. Format
-// cloud has no signature of the standard.
+// sign adds the Standard Webhooks headers and the signature header that the webhook is configured for. id is the same
+// for every attempt. The cloud format has no Standard Webhooks signature.
 func sign(header http.Header, w *account.Webhook, id string, now time.Time, body []byte, tries int) error {
 	header["webhook-id"] = []string{id} // lower case as in the specification; receivers ignore case
 	header["webhook-timestamp"] = []string{strconv.FormatInt(now.Unix(), 10)}
@@ -38,7 +39,7 @@ func sign(header http.Header, w *account.Webhook, id string, now time.Time, body
 	if w.Former != "" && now.Before(w.FormerEnds) {
 		secrets = append(secrets, w.Former)
 	}
-	if w.Format != account.FormatCloud { // there the secret may be one that the standard doesn't know
+	if w.Format != account.FormatCloud { // a cloud secret needn't be valid for Standard Webhooks
 		signatures := make([]string, len(secrets))
 		for i, secret := range secrets {
 			signer, err := standardwebhooks.NewWebhook(secret)

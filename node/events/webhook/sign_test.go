@@ -15,13 +15,13 @@ import (
 )
 
 // After a rotation, receivers may use either secret for a day.
-func TestSignatures(t *testing.T) {
+func TestSecretRotation(t *testing.T) {
 	withCluster(t, func(t *testing.T, c *cluster) {
 		n := c.start(Timing{})
 		defer n.stop()
 		o := n.own(51)
-		w := n.webhook(51, hubURL, func(w *account.Webhook) { w.Signature = "github" })
-		next, err := n.desk.Rotate(t.Context(), 51, w.ID)
+		w := n.addWebhook(51, hubURL, func(w *account.Webhook) { w.Signature = "github" })
+		next, err := n.service.Rotate(t.Context(), 51, w.ID)
 		if err != nil || next.Secret == w.Secret || !strings.HasPrefix(next.Secret, "whsec_") {
 			t.Fatal(next.Secret, err)
 		}
@@ -36,7 +36,8 @@ func TestSignatures(t *testing.T) {
 			return verifier.VerifyIgnoringTimestamp(call.body, call.header) == nil,
 				call.header.Get("X-Hub-Signature-256") == "sha256="+hex.EncodeToString(mac.Sum(nil))
 		}
-		c.set(func(call *call, _ context.Context) (int, []string) { // a receiver that has only the former secret and checks GitHub's header
+		// a receiver that has only the previous secret and checks GitHub's header
+		c.setHandler(func(call *call, _ context.Context) (int, []string) {
 			if _, ok := signedBy(call, w.Secret); !ok {
 				return 401, nil
 			}
@@ -44,23 +45,23 @@ func TestSignatures(t *testing.T) {
 		})
 		o.store("message", 0)
 		time.Sleep(2 * time.Second)
-		calls := c.got()
+		calls := c.received()
 		if len(calls) != 2 {
 			t.Fatalf("%d calls, want the second to have the other secret's signature", len(calls))
 		}
 		for _, secret := range []string{w.Secret, next.Secret} {
 			if ok, _ := signedBy(&calls[0], secret); !ok {
-				t.Error("a secret of two does not verify the call")
+				t.Error("one of the two secrets doesn't verify the call")
 			}
 		}
-		c.set(nil)
-		time.Sleep(overlap)
+		c.setHandler(nil)
+		time.Sleep(secretOverlap)
 		o.store("message", 0)
 		time.Sleep(time.Second)
-		calls = c.got()
+		calls = c.received()
 		last := calls[len(calls)-1]
 		if ok, _ := signedBy(&last, w.Secret); ok {
-			t.Error("the former secret counts after its end")
+			t.Error("the previous secret still verifies calls after the overlap")
 		}
 		if ok, github := signedBy(&last, next.Secret); !ok || !github {
 			t.Error("the secret does not verify the call")

@@ -8,54 +8,56 @@ import (
 	"session-manager/node/ownership"
 )
 
-// Records stores the webhooks.
+// Store stores the webhooks.
 type Records interface {
 	// Webhooks returns all webhooks, including disabled and paused ones.
 	Webhooks(ctx context.Context) ([]account.Webhook, error)
 	// Webhook returns one webhook, or account.ErrNoWebhook.
 	Webhook(ctx context.Context, id string) (account.Webhook, error)
-	// PutWebhook stores a new webhook. Delivery starts after the current end of each account's log, or where from says; the cursors
-	// are created in the same transaction. An account without a cursor hasn't delivered anything to the webhook yet.
+	// PutWebhook stores a new webhook. Delivery starts after the current end of each account's log, or at the position
+	// given by from; the cursors are created in the same transaction. An account without a cursor hasn't delivered
+	// anything to the webhook yet.
 	PutWebhook(ctx context.Context, w account.Webhook, from account.From) error
 	// ChangeWebhook applies change to the stored webhook under a lock and returns the result. If change fails, nothing is stored
 	// and its error is returned. A missing webhook is account.ErrNoWebhook.
 	ChangeWebhook(ctx context.Context, id string, change func(*account.Webhook) error) (account.Webhook, error)
 	// DeleteWebhook deletes a webhook with its cursors, or returns account.ErrNoWebhook. Its dead letters are deleted later.
 	DeleteWebhook(ctx context.Context, id string) error
-	// ReportWebhook stores since when a webhook fails and its last answer, or zero values once it accepts events again. A webhook that
-	// was failing already keeps its time.
-	ReportWebhook(ctx context.Context, id string, since time.Time, answer string) error
+	// ReportWebhook stores since when a webhook has been failing and its last response, or zero values once it accepts
+	// events again. A webhook that was already failing keeps its start time.
+	ReportWebhook(ctx context.Context, id string, since time.Time, response string) error
 	// CountWebhooks sets Waiting and Dead of webhooks.
 	CountWebhooks(ctx context.Context, webhooks []account.Webhook) error
 }
 
-// Letters gives API callers access to the stored dead letters.
+// DeadLetterStore gives API callers access to the stored dead letters.
 type Letters interface {
 	// DeadLetters returns up to limit dead letters of a webhook that aren't marked, latest first. cliente 0 means all accounts. before is
 	// the Number of the last one on the previous page, or 0 to start with the latest.
 	DeadLetters(ctx context.Context, webhook string, cliente, before int64, limit int) ([]account.DeadLetter, error)
 	// LastDeadLetter returns the highest Number of a webhook's dead letters, or 0 if it has none.
 	LastDeadLetter(ctx context.Context, webhook string) (int64, error)
-	// Redrive marks a batch of a webhook's dead letters for redelivery: the first ones with a Number above after and up to upTo. cliente 0
-	// means all accounts. It returns their number, and the Number of the last one. If n is 0, there are no more.
+	// Redrive marks a batch of a webhook's dead letters for redelivery: the first ones with a Number in (after, upTo].
+	// cliente 0 means all accounts. It returns their count and the Number of the last one. If n is 0, there are no
+	// more.
 	Redrive(ctx context.Context, webhook string, cliente, after, upTo int64) (n int, last int64, err error)
 }
 
-// Ledger stores the delivery state that owners report. Each write is one statement for many accounts. An entry takes effect only if
-// the account's fence holds the token of its Hold (Hold.Steady), even if the Hold has already ended: the last write of an ownership
-// comes after the session has ended and before the ownership key is deleted.
+// DeliveryStore stores the delivery state that owners report. Each write is one statement for many accounts. An entry
+// takes effect only if the account's fence holds the token of its Hold (Hold.PinToken), even if the Hold has already
+// ended: the last write of an ownership comes after the session has ended and before the ownership key is deleted.
 type Ledger interface {
 	// Cursors returns the delivery positions of all webhooks for the given accounts. Events stored by an earlier release count as
 	// delivered.
-	Cursors(ctx context.Context, clientes []ownership.Cliente) (map[ownership.Cliente][]account.Cursor, error)
+	Cursors(ctx context.Context, accounts []ownership.Cliente) (map[ownership.Cliente][]account.Cursor, error)
 	// Delivered advances cursors, and creates missing ones. It never moves one back, and ignores deleted webhooks.
 	Delivered(ctx context.Context, cursors map[*ownership.Hold][]account.Cursor) error
 	// PutDeadLetters stores dead letters, with their marks. One with the same webhook and event is replaced.
 	PutDeadLetters(ctx context.Context, letters map[*ownership.Hold][]account.DeadLetter) error
 	// Marked returns the webhooks with events of the accounts to be redelivered: deferred ones, and dead letters that Redrive has marked.
-	Marked(ctx context.Context, clientes []ownership.Cliente) (map[ownership.Cliente][]string, error)
+	Marked(ctx context.Context, accounts []ownership.Cliente) (map[ownership.Cliente][]string, error)
 	// NextMarked returns up to limit of these events for one webhook and account, in order, after a sequence.
 	NextMarked(ctx context.Context, c ownership.Cliente, webhook string, after int64, limit int) ([]account.DeadLetter, error)
-	// DropDeadLetters deletes dead letters that have been delivered after all.
+	// DropDeadLetters deletes dead letters that have since been delivered.
 	DropDeadLetters(ctx context.Context, letters map[*ownership.Hold][]account.DeadLetter) error
 }

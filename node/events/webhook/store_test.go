@@ -14,22 +14,22 @@ import (
 
 // fakeStore is an in-memory store of logs, webhooks, cursors and dead letters, with the fences that guard writes.
 type fakeStore struct {
-	mu       sync.Mutex // guards what follows
-	fences   map[ownership.Cliente]ownership.Token
-	logs     map[ownership.Cliente][]account.Event
-	webhooks map[string]account.Webhook
-	cursors  map[ownership.Cliente]map[string]int64
-	letters  []account.DeadLetter
-	number   int64  // of the last dead letter
-	largest  int    // most dead letters in one statement
-	appends  bool   // dead letters replace none, which would take long with very many
-	refuses  bool   // it stores no dead letters
-	reports  int    // statements that said whether a webhook fails
-	writes   int    // statements that stored cursors
-	reads    int    // reads of logs
-	err      error  // returned by every call
-	mark     string // the last published mark
-	changed  chan struct{}
+	mu         sync.Mutex // guards the fields below
+	fences     map[ownership.Cliente]ownership.Token
+	logs       map[ownership.Cliente][]account.Event
+	webhooks   map[string]account.Webhook
+	cursors    map[ownership.Cliente]map[string]int64
+	letters    []account.DeadLetter
+	number     int64  // Number of the last dead letter
+	maxBatch   int    // largest number of dead letters in one statement
+	appendOnly bool   // skip the search for a dead letter to replace, which is slow with many
+	diskFull   bool   // PutDeadLetters fails
+	reports    int    // calls of ReportWebhook
+	writes     int    // statements that stored cursors
+	reads      int    // reads of logs
+	err        error  // returned by every call
+	version    string // the last published version
+	changed    chan struct{}
 }
 
 func newFakeStore() *fakeStore {
@@ -40,13 +40,13 @@ func newFakeStore() *fakeStore {
 	}
 }
 
-// clienteLog is the log of one account.
-type clienteLog struct {
+// accountLog is the log of one account.
+type accountLog struct {
 	*fakeStore
 	cliente ownership.Cliente
 }
 
-func (l clienteLog) Events(_ context.Context, after int64, limit int) ([]account.Event, error) {
+func (l accountLog) Events(_ context.Context, after int64, limit int) ([]account.Event, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.reads++
@@ -118,7 +118,7 @@ func (s *fakeStore) DeleteWebhook(_ context.Context, id string) error {
 	return s.err
 }
 
-func (s *fakeStore) ReportWebhook(_ context.Context, id string, since time.Time, answer string) error {
+func (s *fakeStore) ReportWebhook(_ context.Context, id string, since time.Time, response string) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.reports++
@@ -126,18 +126,18 @@ func (s *fakeStore) ReportWebhook(_ context.Context, id string, since time.Time,
 	if w.FailingSince.IsZero() || since.IsZero() {
 		w.FailingSince = since
 	}
-	w.LastAnswer = answer
+	w.LastAnswer = response
 	s.webhooks[id] = w
 	return s.err
 }
 
 func (s *fakeStore) CountWebhooks(context.Context, []account.Webhook) error { return nil }
 
-func (s *fakeStore) Cursors(_ context.Context, clientes []ownership.Cliente) (map[ownership.Cliente][]account.Cursor, error) {
+func (s *fakeStore) Cursors(_ context.Context, accounts []ownership.Cliente) (map[ownership.Cliente][]account.Cursor, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	found := make(map[ownership.Cliente][]account.Cursor)
-	for _, c := range clientes {
+	for _, c := range accounts {
 		for webhook, at := range s.cursors[c] {
 			found[c] = append(found[c], account.Cursor{Webhook: webhook, Sequence: at})
 		}
@@ -165,13 +165,13 @@ func (s *fakeStore) Delivered(_ context.Context, cursors map[*ownership.Hold][]a
 func (s *fakeStore) PutDeadLetters(_ context.Context, letters map[*ownership.Hold][]account.DeadLetter) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.refuses {
+	if s.diskFull {
 		return errors.New("no space")
 	}
 	before := s.number
-	for _, some := range letters {
-		for _, l := range some {
-			if !s.appends {
+	for _, batch := range letters {
+		for _, l := range batch {
+			if !s.appendOnly {
 				s.drop(l)
 			}
 			s.number++
@@ -179,7 +179,7 @@ func (s *fakeStore) PutDeadLetters(_ context.Context, letters map[*ownership.Hol
 			s.letters = append(s.letters, l)
 		}
 	}
-	s.largest = max(s.largest, int(s.number-before))
+	s.maxBatch = max(s.maxBatch, int(s.number-before))
 	return s.err
 }
 
@@ -192,20 +192,20 @@ func (s *fakeStore) drop(l account.DeadLetter) {
 func (s *fakeStore) DropDeadLetters(_ context.Context, letters map[*ownership.Hold][]account.DeadLetter) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for _, some := range letters {
-		for _, l := range some {
+	for _, batch := range letters {
+		for _, l := range batch {
 			s.drop(l)
 		}
 	}
 	return s.err
 }
 
-func (s *fakeStore) Marked(_ context.Context, clientes []ownership.Cliente) (map[ownership.Cliente][]string, error) {
+func (s *fakeStore) Marked(_ context.Context, accounts []ownership.Cliente) (map[ownership.Cliente][]string, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	found := make(map[ownership.Cliente][]string)
 	for _, l := range s.letters {
-		if c := ownership.Cliente(l.Cliente); l.Marked && slices.Contains(clientes, c) && !slices.Contains(found[c], l.Webhook) {
+		if c := ownership.Cliente(l.Cliente); l.Marked && slices.Contains(accounts, c) && !slices.Contains(found[c], l.Webhook) {
 			found[c] = append(found[c], l.Webhook)
 		}
 	}
@@ -267,11 +267,11 @@ func (s *fakeStore) Redrive(_ context.Context, webhook string, _, after, upTo in
 	return n, last, nil
 }
 
-// Told, Changed and Synced implement Board.
+// The next three methods implement Notifier.
 func (s *fakeStore) Told(string) string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.mark
+	return s.version
 }
 
 func (s *fakeStore) Changed() <-chan struct{} {
@@ -282,10 +282,10 @@ func (s *fakeStore) Changed() <-chan struct{} {
 
 func (s *fakeStore) Synced() bool { return true }
 
-func (s *fakeStore) publish(_ context.Context, _, mark string) error {
+func (s *fakeStore) publish(_ context.Context, _, version string) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.mark = mark
+	s.version = version
 	close(s.changed)
 	s.changed = make(chan struct{})
 	return nil

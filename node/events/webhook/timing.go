@@ -27,35 +27,36 @@ const (
 	storeRetry = time.Second
 	// quickTries is how often an event is tried before the next one is, and how many pauses in a row mark an endpoint as down.
 	quickTries = 8
-	// maxShared is how long a Retry-After for one account may pause the others.
-	maxShared = time.Minute
-	// maxDeferred is how many deferred events of an account are read at once. More are read only while no more than that are in memory.
+	// maxSharedPause is how long a Retry-After for one account may pause the others.
+	maxSharedPause = time.Minute
+	// maxDeferred is how many deferred events of an account one query reads. More are read only while no more than that
+	// are in memory.
 	maxDeferred = 500
 	// deferredRetry is the shortest pause between two calls of a deferred event.
 	deferredRetry = time.Second
 )
 
-func (t Timing) complete() Timing {
+func (t Timing) withDefaults() Timing {
 	for _, row := range []struct {
 		value    *time.Duration
-		standard time.Duration
+		fallback time.Duration
 	}{
 		{&t.Call, 15 * time.Second}, {&t.Retry, 10 * time.Millisecond}, {&t.Probe, 30 * time.Second}, {&t.Defer, 5 * time.Minute},
 		{&t.MaxAge, 24 * time.Hour},
 	} {
 		if *row.value <= 0 {
-			*row.value = row.standard
+			*row.value = row.fallback
 		}
 	}
 	return t
 }
 
-// pause returns how long to wait after the given number of attempts.
-func (t Timing) pause(tries int) time.Duration { return t.doubled(t.Retry, tries-quickTries+1) }
+// retryDelay returns how long to wait after the given number of calls.
+func (t Timing) retryDelay(tries int) time.Duration { return t.backoff(t.Retry, tries-quickTries+1) }
 
-// doubled returns a pause that was doubled n times, but at most Probe. It is up to a quarter shorter at random, so that accounts that
+// backoff returns pause doubled n times, but at most Probe. It subtracts up to 25% random jitter, so that accounts that
 // failed together don't retry together.
-func (t Timing) doubled(pause time.Duration, n int) time.Duration {
+func (t Timing) backoff(pause time.Duration, n int) time.Duration {
 	if pause <<= min(max(n, 0), 20); pause <= 0 || pause > t.Probe { // 20 shifts of a sensible pause can't overflow
 		pause = t.Probe
 	}

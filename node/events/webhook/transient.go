@@ -3,24 +3,24 @@ package webhook
 import "time"
 
 // sendTransient sends the queued transient events, with one attempt each.
-func (t *worker) sendTransient() {
-	t.mu.Lock()
-	events := t.backlog.transient
-	t.backlog.transient = nil
-	t.mu.Unlock()
+func (w *worker) sendTransient() {
+	w.mu.Lock()
+	events := w.backlog.transient
+	w.backlog.transient = nil
+	w.mu.Unlock()
 	for i := range events {
 		e := &events[i]
-		h := t.hook()
+		h := w.hook()
 		if h == nil {
 			return
 		}
 		if time.Since(e.StoredAt) > transientMaxAge || !h.wants(e) {
 			continue
 		}
-		if a := t.post(t.ctx, h, t.backlog.post.hold.Cliente(), e, 0); a.verdict() == delivered {
-			t.metrics.delivered.Inc()
+		if res := w.post(w.ctx, h, w.backlog.owner.hold.Cliente(), e, 0); res.outcome() == delivered {
+			w.metrics.delivered.Inc()
 		} else {
-			t.metrics.lost.Inc()
+			w.metrics.transientDrops.Inc()
 		}
 	}
 }

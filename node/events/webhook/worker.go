@@ -14,153 +14,153 @@ type worker struct {
 	*Courier
 	backlog  *backlog
 	endpoint *endpoint
-	calls    bool // false while the endpoint pauses: then the worker only turns expired events into dead letters
+	mayCall  bool // false while the endpoint is paused; the worker then only turns expired events into dead letters
 	ctx      context.Context
 	complete bool // the whole batch was delivered or skipped
 }
 
 // work delivers a batch of a backlog, and queues the backlog again if there is more.
-func (c *Courier) work(l *backlog, e *endpoint, calls bool) {
-	ctx, cancel := context.WithCancel(c.ctx)
+func (d *Courier) work(b *backlog, e *endpoint, mayCall bool) {
+	ctx, cancel := context.WithCancel(d.ctx)
 	defer cancel()
-	c.mu.Lock()
-	l.abort = cancel
-	l.due = time.Time{}
-	h := l.hook
-	c.mu.Unlock()
-	t := &worker{Courier: c, backlog: l, endpoint: e, calls: calls, ctx: ctx}
+	d.mu.Lock()
+	b.abort = cancel
+	b.due = time.Time{}
+	h := b.hook
+	d.mu.Unlock()
+	w := &worker{Courier: d, backlog: b, endpoint: e, mayCall: mayCall, ctx: ctx}
 	if h != nil {
-		t.runWithin(h.slots[l.lane], c.slots)
+		w.runWithSlots(h.slots[b.lane], d.slots)
 	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	l.busy, l.abort = false, nil
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	b.busy, b.abort = false, nil
 	e.busy--
-	if !t.complete {
-		l.dropQueue()
+	if !w.complete {
+		b.dropQueue()
 	}
-	c.putBack(l, t.complete)
-	e.advance()
+	d.requeue(b, w.complete)
+	e.dispatch()
 }
 
-// runWithin runs the worker once it has one of each slots.
-func (t *worker) runWithin(slots ...chan struct{}) {
+// runWithSlots acquires a slot from each of the semaphores and then runs the worker.
+func (w *worker) runWithSlots(slots ...chan struct{}) {
 	for _, slot := range slots {
 		select {
 		case slot <- struct{}{}:
 			defer func() { <-slot }()
-		case <-t.ctx.Done():
+		case <-w.ctx.Done():
 			return
 		}
 	}
-	switch t.backlog.lane {
+	switch w.backlog.lane {
 	case ordered:
-		t.run()
+		w.runOrdered()
 	case deferred:
-		t.retryDeferred()
+		w.retryDeferred()
 	case transient:
-		t.sendTransient()
+		w.sendTransient()
 	}
 }
 
-// putBack queues a backlog for its next batch, or drops it if it is empty. Holds mu.
-func (c *Courier) putBack(l *backlog, complete bool) {
-	p := l.post
-	if p.closing || p.done || l.hook == nil || l.isEmpty() {
-		l.dropQueue()
-		l.endpoint.remove(l)
-		delete(p.backlogs, l.key)
-		p.finishIfIdle()
+// requeue queues a backlog for its next batch, or drops it if it is empty. The caller must hold mu.
+func (d *Courier) requeue(b *backlog, complete bool) {
+	q := b.owner
+	if q.closing || q.done || b.hook == nil || b.isEmpty() {
+		b.dropQueue()
+		b.endpoint.remove(b)
+		delete(q.backlogs, b.laneKey)
+		q.finishIfIdle()
 		return
 	}
 	switch {
-	case l.lane == deferred:
-		l.due = later(l.due, l.rested)
-		if !l.readsMarked() {
-			l.due = later(l.due, l.deferred[0].due)
+	case b.lane == deferred:
+		b.due = later(b.due, b.backoffEnd)
+		if !b.canLoadMore() {
+			b.due = later(b.due, b.deferred[0].due)
 		}
 	case !complete:
-	case len(l.queue) > 0:
-		l.oldest = l.queue[0].StoredAt
-	case l.after < p.last:
-		l.oldest = time.Time{}
+	case len(b.queue) > 0:
+		b.oldest = b.queue[0].StoredAt
+	case b.after < q.last:
+		b.oldest = time.Time{}
 	}
-	l.endpoint = c.endpointOf(l.key)
-	l.endpoint.add(l, later(l.due, time.Now()))
+	b.endpoint = d.endpointFor(b.laneKey)
+	b.endpoint.add(b, later(b.due, time.Now()))
 }
 
-// run delivers stored events in order.
-func (t *worker) run() {
-	batch, upTo, err := t.next()
+// runOrdered delivers stored events in order.
+func (w *worker) runOrdered() {
+	batch, upTo, err := w.next()
 	if err != nil {
-		t.readFailed(err)
+		w.readFailed(err)
 		return
 	}
 	for i := range batch {
-		if e := &batch[i]; e.Sequence > t.backlog.after && !t.deliver(e, batch[i+1:], upTo) {
+		if e := &batch[i]; e.Sequence > w.backlog.after && !w.deliver(e, batch[i+1:], upTo) {
 			return
 		}
 	}
-	t.advanceCursor(upTo)
-	t.complete = true
+	w.advanceCursor(upTo)
+	w.complete = true
 }
 
-// readFailed handles an error of the log.
-func (t *worker) readFailed(err error) {
-	if t.ctx.Err() == nil {
-		t.throttle.Log(t.log, slog.LevelWarn, "events that wait for a webhook were not read, trying again", err,
-			"cliente", t.backlog.post.hold.Cliente())
+// readFailed logs an error of the event log and schedules a retry.
+func (w *worker) readFailed(err error) {
+	if w.ctx.Err() == nil {
+		w.throttle.Log(w.log, slog.LevelWarn, "reading pending webhook events failed; retrying", err,
+			"cliente", w.backlog.owner.hold.Cliente())
 	}
-	t.retryIn(storeRetry)
+	w.retryIn(storeRetry)
 }
 
 // hook returns the current webhook, or nil if this worker must stop delivering to it.
-func (t *worker) hook() *hook {
-	p := t.backlog.post
-	if p.hold.Check(time.Now()) != nil || t.ctx.Err() != nil {
+func (w *worker) hook() *hook {
+	q := w.backlog.owner
+	if q.hold.Check(time.Now()) != nil || w.ctx.Err() != nil {
 		return nil
 	}
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if p.closing || p.done {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if q.closing || q.done {
 		return nil
 	}
-	return t.backlog.hook
+	return w.backlog.hook
 }
 
 // next returns the next events, from memory or from the log. Together they cover the log up to sequence upTo.
-func (t *worker) next() (batch []account.Event, upTo int64, err error) {
-	l := t.backlog
-	t.mu.Lock()
-	batch, upTo = l.queue, l.read
+func (w *worker) next() (batch []account.Event, upTo int64, err error) {
+	b := w.backlog
+	w.mu.Lock()
+	batch, upTo = b.queue, b.read
 	for i := range batch {
-		t.queued -= size(&batch[i])
+		w.queuedBytes -= eventSize(&batch[i])
 	}
-	l.queue = nil
-	t.mu.Unlock()
+	b.queue = nil
+	w.mu.Unlock()
 	if len(batch) > 0 {
 		return batch, upTo, nil
 	}
-	if batch, upTo, err = t.read(upTo); err != nil {
+	if batch, upTo, err = w.read(upTo); err != nil {
 		return nil, 0, err
 	}
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	l.read = upTo
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	b.read = upTo
 	return batch, upTo, nil
 }
 
 // read reads events after a sequence from the log. Together they cover it up to sequence upTo.
-func (t *worker) read(after int64) (batch []account.Event, upTo int64, err error) {
-	p := t.backlog.post
-	t.mu.Lock()
-	last := p.last // before the log is read: what comes meanwhile may be missing
-	t.mu.Unlock()
+func (w *worker) read(after int64) (batch []account.Event, upTo int64, err error) {
+	q := w.backlog.owner
+	w.mu.Lock()
+	last := q.last // taken before the read, which may miss events stored meanwhile
+	w.mu.Unlock()
 	if after >= last {
 		return nil, after, nil
 	}
-	err = t.inTurn(func() (err error) {
-		batch, err = p.log.Events(t.ctx, after, maxQueue)
+	err = w.withReadSlot(func() (err error) {
+		batch, err = q.log.Events(w.ctx, after, maxQueue)
 		return err
 	})
 	if err != nil {
@@ -175,39 +175,39 @@ func (t *worker) read(after int64) (batch []account.Event, upTo int64, err error
 	return batch, last, nil
 }
 
-// inTurn runs a long read of the store once there is a slot for it.
-func (t *worker) inTurn(read func() error) error {
+// withReadSlot runs a long read of the store once a slot is free.
+func (w *worker) withReadSlot(read func() error) error {
 	select {
-	case t.readSlots <- struct{}{}:
-		defer func() { <-t.readSlots }()
+	case w.readSlots <- struct{}{}:
+		defer func() { <-w.readSlots }()
 		return read()
-	case <-t.ctx.Done():
-		return t.ctx.Err()
+	case <-w.ctx.Done():
+		return w.ctx.Err()
 	}
 }
 
 // retryIn sets when the backlog is due again.
-func (t *worker) retryIn(pause time.Duration) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.backlog.due = time.Now().Add(pause)
+func (w *worker) retryIn(pause time.Duration) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.backlog.due = time.Now().Add(pause)
 }
 
-// disable disables a webhook whose endpoint answered 410 Gone.
-func (c *Courier) disable(ctx context.Context, h *hook) {
-	isNews := false
-	_, err := c.registry.Change(ctx, h.ID, func(w *account.Webhook) error {
-		isNews = w.Enabled && w.URL == h.URL
-		if isNews {
+// disable disables a webhook whose endpoint responded with 410 Gone.
+func (d *Courier) disable(ctx context.Context, h *hook) {
+	disabled := false
+	_, err := d.registry.Change(ctx, h.ID, func(w *account.Webhook) error {
+		disabled = w.Enabled && w.URL == h.URL
+		if disabled {
 			w.Enabled, w.Reason = false, fmt.Sprintf("its endpoint answered 410 (gone) at %s", time.Now().UTC().Format(time.RFC3339))
 		}
 		return nil
 	})
 	switch {
 	case err != nil:
-		c.throttle.Log(c.log, slog.LevelWarn, "a webhook whose endpoint is gone was not disabled, trying again", err, "webhook", h.ID)
-	case isNews:
-		c.log.Error("a webhook is disabled: its endpoint answered 410 (gone). Its events wait; PATCH it with a new url or \"enabled\":true",
+		d.throttle.Log(d.log, slog.LevelWarn, "disabling webhook after 410 Gone failed; retrying", err, "webhook", h.ID)
+	case disabled:
+		d.log.Error("webhook disabled after 410 Gone; to resume delivery, PATCH it with a new url or \"enabled\":true",
 			"webhook", h.ID, "cliente", h.Cliente)
 	}
 }

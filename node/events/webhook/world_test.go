@@ -34,12 +34,13 @@ type call struct {
 	}
 }
 
-// receiver plays all endpoints. answer returns the status of each call and headers in pairs; status 0 refuses the connection.
+// receiver fakes all endpoints. handler returns the status of each call and header name-value pairs; status 0 refuses
+// the connection.
 type receiver struct {
-	mu     sync.Mutex // guards calls
-	calls  []call
-	answer func(c *call, ctx context.Context) (status int, header []string)
-	isOpen bool // bodies of answers don't end
+	mu            sync.Mutex // guards calls
+	calls         []call
+	handler       func(c *call, ctx context.Context) (status int, header []string)
+	endlessBodies bool // response bodies never end
 }
 
 // openBody is a body that doesn't end before the call is canceled.
@@ -52,28 +53,28 @@ func (b openBody) Read([]byte) (int, error) {
 
 func (openBody) Close() error { return nil }
 
-func (r *receiver) RoundTrip(q *http.Request) (*http.Response, error) {
-	c := call{at: time.Now(), url: q.URL.String(), header: make(http.Header)}
-	for name, values := range q.Header {
+func (r *receiver) RoundTrip(req *http.Request) (*http.Response, error) {
+	c := call{at: time.Now(), url: req.URL.String(), header: make(http.Header)}
+	for name, values := range req.Header {
 		for _, value := range values {
 			c.header.Add(name, value) // canonical names, as a server sees them
 		}
 	}
 	c.id = c.header.Get("webhook-id")
-	c.body, _ = io.ReadAll(q.Body)
+	c.body, _ = io.ReadAll(req.Body)
 	_ = json.Unmarshal(c.body, &c.event)
 	r.mu.Lock()
 	r.calls = append(r.calls, c)
-	answer := r.answer
+	handler := r.handler
 	r.mu.Unlock()
 	status, pairs := 200, []string(nil)
-	if answer != nil {
-		status, pairs = answer(&c, q.Context())
+	if handler != nil {
+		status, pairs = handler(&c, req.Context())
 	}
-	if trace := httptrace.ContextClientTrace(q.Context()); trace != nil && (status != 0 || q.Context().Err() != nil) {
+	if trace := httptrace.ContextClientTrace(req.Context()); trace != nil && (status != 0 || req.Context().Err() != nil) {
 		trace.GotConn(httptrace.GotConnInfo{})
 	}
-	if err := q.Context().Err(); err != nil {
+	if err := req.Context().Err(); err != nil {
 		return nil, err
 	}
 	if status == 0 {
@@ -84,27 +85,27 @@ func (r *receiver) RoundTrip(q *http.Request) (*http.Response, error) {
 		header.Set(pairs[i], pairs[i+1])
 	}
 	response := &http.Response{StatusCode: status, Header: header, Body: io.NopCloser(bytes.NewReader(nil))}
-	if r.isOpen {
-		response.Body = openBody{q.Context()}
+	if r.endlessBodies {
+		response.Body = openBody{req.Context()}
 	}
 	return response, nil
 }
 
-func (r *receiver) got() []call {
+func (r *receiver) received() []call {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return append([]call(nil), r.calls...)
 }
 
-func (r *receiver) set(answer func(c *call, ctx context.Context) (int, []string)) {
+func (r *receiver) setHandler(handler func(c *call, ctx context.Context) (int, []string)) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.answer = answer
+	r.handler = handler
 }
 
 // sequences returns the sequence numbers of one account's events that a URL received, in order.
 func (r *receiver) sequences(url string, c ownership.Cliente) (list []int64) {
-	for _, call := range r.got() {
+	for _, call := range r.received() {
 		if call.url == url && call.event.Cliente == c {
 			list = append(list, call.event.Sequence)
 		}
@@ -112,7 +113,7 @@ func (r *receiver) sequences(url string, c ownership.Cliente) (list []int64) {
 	return list
 }
 
-// cluster is a store and endpoints, shared by several nodes.
+// cluster holds the store and the endpoints that several nodes share.
 type cluster struct {
 	*testing.T
 	*fakeStore
@@ -120,12 +121,12 @@ type cluster struct {
 	token int64
 }
 
-// node is a cluster node that runs a courier.
+// node is a cluster node that runs a dispatcher.
 type node struct {
 	*cluster
 	*Courier
-	desk *Desk
-	stop func() // simulates a crash: nothing more is stored
+	service *Desk
+	stop    func() // simulates a crash: nothing more is stored
 }
 
 func newCluster(t *testing.T) *cluster {
@@ -138,7 +139,7 @@ func (c *cluster) start(timing Timing) *node {
 		Ledger: c.fakeStore, Registry: registry, Transport: c.receiver, Timing: timing, Metrics: prometheus.NewRegistry(),
 		Log: slog.New(slog.DiscardHandler),
 	})}
-	n.desk = &Desk{Registry: registry, Letters: c.fakeStore, Courier: n.Courier}
+	n.service = &Desk{Registry: registry, Letters: c.fakeStore, Courier: n.Courier}
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan struct{})
 	go func() {
@@ -149,15 +150,15 @@ func (c *cluster) start(timing Timing) *node {
 	return n
 }
 
-// owned is an account that a node owns.
-type owned struct {
+// ownedAccount is an account that a node owns.
+type ownedAccount struct {
 	*Post
 	fakeStore *fakeStore
 	id        ownership.Cliente
 }
 
 // own makes the node the owner of the account, with a higher token than before.
-func (n *node) own(id ownership.Cliente) *owned {
+func (n *node) own(id ownership.Cliente) *ownedAccount {
 	n.token++
 	token := ownership.Token{Generation: 1, Revision: n.token}
 	hold := ownership.NewHold(context.Background(), id, token, ownership.NewLease(1, time.Now(), 1000*time.Hour, time.Second))
@@ -168,14 +169,14 @@ func (n *node) own(id ownership.Cliente) *owned {
 		last = events[len(events)-1].Sequence
 	}
 	n.fakeStore.mu.Unlock()
-	o := &owned{n.Own(hold), n.fakeStore, id}
-	o.Attach(clienteLog{n.fakeStore, id})
+	o := &ownedAccount{n.Own(hold), n.fakeStore, id}
+	o.Attach(accountLog{n.fakeStore, id})
 	o.Advance(last)
 	return o
 }
 
 // store appends an event to the log and publishes it.
-func (o *owned) store(name string, payload any) account.Event {
+func (o *ownedAccount) store(name string, payload any) account.Event {
 	text, _ := json.Marshal(payload)
 	o.fakeStore.mu.Lock()
 	next := int64(1)
@@ -190,7 +191,7 @@ func (o *owned) store(name string, payload any) account.Event {
 }
 
 // release ends the ownership cleanly, as the keeper does.
-func (o *owned) release() {
+func (o *ownedAccount) release() {
 	done := make(chan struct{})
 	o.Finish()
 	o.AfterDone(func() { close(done) })
@@ -198,8 +199,8 @@ func (o *owned) release() {
 	o.hold.End(ownership.ErrReleased)
 }
 
-// webhook creates a webhook for an account, or with 0 for all accounts.
-func (n *node) webhook(c ownership.Cliente, url string, change func(*account.Webhook)) account.Webhook {
+// addWebhook creates a webhook for an account, or with 0 for all accounts.
+func (n *node) addWebhook(c ownership.Cliente, url string, change func(*account.Webhook)) account.Webhook {
 	n.Helper()
 	w := account.Webhook{
 		Cliente: int64(c), URL: url, Events: []string{"*"}, Signature: "standard", Format: "event", Media: "link", Enabled: true,
@@ -207,7 +208,7 @@ func (n *node) webhook(c ownership.Cliente, url string, change func(*account.Web
 	if change != nil {
 		change(&w)
 	}
-	w, err := n.desk.Create(n.Context(), w, account.From{})
+	w, err := n.service.Create(n.Context(), w, account.From{})
 	if err != nil {
 		n.Fatal(err)
 	}
@@ -215,7 +216,7 @@ func (n *node) webhook(c ownership.Cliente, url string, change func(*account.Web
 	return w
 }
 
-// withCluster runs a test with a new cluster and synthetic time.
+// withCluster runs a test with a new cluster and a fake clock.
 func withCluster(t *testing.T, f func(t *testing.T, c *cluster)) {
 	bubble.Test(t, func(t *testing.T) { f(t, newCluster(t)) })
 }

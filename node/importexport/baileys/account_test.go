@@ -25,13 +25,13 @@ const (
 	betoLID = "1002"
 )
 
-// key returns 32 bytes that differ from those of other numbers.
+// key returns a distinct 32-byte key for each n.
 func key(n byte) []byte { return bytes.Repeat([]byte{n}, 32) }
 
-// public returns key with its type in front.
+// public returns key(n) prefixed with its type byte.
 func public(n byte) []byte { return append([]byte{5}, key(n)...) }
 
-// buffer is how Baileys writes bytes in most places.
+// buffer returns bytes in the form that Baileys uses in most places.
 func buffer(b []byte) any { return map[string]any{"type": "Buffer", "data": b} }
 
 func write(t *testing.T, dir, name string, value any) {
@@ -52,7 +52,7 @@ func write(t *testing.T, dir, name string, value any) {
 	}
 }
 
-// paired returns what creds.json has of an account.
+// paired returns the content of creds.json for a paired account.
 func paired(jid string) map[string]any {
 	keyPair := func(n byte) any { return map[string]any{"private": buffer(key(n)), "public": buffer(key(n + 100))} }
 	return map[string]any{
@@ -67,7 +67,7 @@ func paired(jid string) map[string]any {
 	}
 }
 
-// open returns the source in a directory.
+// open opens a directory as a source.
 func open(t *testing.T, dir string) importexport.Source {
 	t.Helper()
 	s, err := Open(t.Context(), dir)
@@ -77,7 +77,7 @@ func open(t *testing.T, dir string) importexport.Source {
 	return s
 }
 
-// rowsOf returns the rows of Ana's account, by table, each by column.
+// rowsOf returns the rows of Ana's account by table. Each row maps columns to values.
 func rowsOf(t *testing.T, dir string) map[string][]map[string]any {
 	t.Helper()
 	jid, err := types.ParseJID(ana)
@@ -101,7 +101,7 @@ func rowsOf(t *testing.T, dir string) map[string][]map[string]any {
 	return out
 }
 
-// notesOf returns the notes about the one account of a directory.
+// notesOf returns the notes of the only account in a directory.
 func notesOf(t *testing.T, dir string) []string {
 	t.Helper()
 	accounts, err := open(t, dir).Accounts(t.Context())
@@ -111,8 +111,8 @@ func notesOf(t *testing.T, dir string) []string {
 	return accounts[0].Notes
 }
 
-// moved returns Ana's account as whatsmeow has it, in a database of its own.
-func moved(t *testing.T, dir string) *store.Device {
+// importDevice copies Ana's account to a new whatsmeow database and returns its device.
+func importDevice(t *testing.T, dir string) *store.Device {
 	t.Helper()
 	jid, err := types.ParseJID(ana)
 	if err != nil {

@@ -8,26 +8,27 @@ import (
 // lidSuffix marks a LID in the address of a ratchet, in Baileys and in whatsmeow.
 const lidSuffix = "_1"
 
-// signalRecord is one of whatsmeow's records of ratchets, and the files that belong to it.
+// signalRecord identifies one of whatsmeow's Signal records, and lists the files that it is built from.
 type signalRecord struct {
-	group   string // "": it is with one device
-	address string // of the other device
+	group   string // "" for a session with one device
+	address string // Signal address of the other device
 	files   []string
 }
 
-// place is whose ratchet a file has.
-type place struct{ group, name, device string }
+// signalAddress is the peer that a ratchet file belongs to.
+type signalAddress struct{ group, name, device string }
 
-// ratchets returns the records that files make. Baileys and whatsmeow look for a ratchet under its user's LID, if that is known. A file
-// under the number is then an abandoned one. whatsmeow would replace the other by it, so its states follow those of the other.
-func (c *conversion) ratchets(files []file, placeOf func(id string) (place, bool)) []signalRecord {
+// signalRecords groups files into records. Baileys and whatsmeow look up a ratchet under the user's LID if that is
+// known, so a file under the phone number is then stale. whatsmeow would overwrite the LID's record with it, so its
+// states are appended to that record instead.
+func (c *conversion) signalRecords(files []file, parseAddress func(id string) (signalAddress, bool)) []signalRecord {
 	type found struct {
 		signalRecord
 		isRenamed bool
 	}
 	var all []found
 	for _, f := range files {
-		p, ok := placeOf(f.id)
+		p, ok := parseAddress(f.id)
 		if !ok {
 			c.damaged(f)
 			continue

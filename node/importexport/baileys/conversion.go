@@ -14,7 +14,7 @@ import (
 	"session-manager/node/importexport"
 )
 
-// columns are those of whatsmeow's tables that Baileys has something for.
+// columns lists, by table, the whatsmeow columns that Baileys has data for.
 var columns = map[string][]string{
 	"device": {"jid", "lid", "registration_id", "noise_key", "identity_key", "signed_pre_key", "signed_pre_key_id", "signed_pre_key_sig",
 		"adv_key", "adv_details", "adv_account_sig", "adv_account_sig_key", "adv_device_sig", "platform", "business_name", "push_name"},
@@ -27,8 +27,8 @@ var columns = map[string][]string{
 	"lid_map":             {"lid", "pn"},
 }
 
-// without says what an account misses without the files of a kind.
-var without = map[string]string{
+// consequences describes the effect of missing files of each kind.
+var consequences = map[string]string{
 	preKeys:    "a first message of a new contact may have to be sent again, which happens by itself",
 	sessions:   "the next message of these contacts has to be sent again, which happens by itself",
 	senderKeys: "the next message of these group members has to be sent again, which happens by itself",
@@ -38,23 +38,23 @@ var without = map[string]string{
 	tokens:     "WhatsApp may refuse a first message to these contacts",
 }
 
-// conversion gives out the rows of one account.
+// conversion converts the files of one account to rows.
 type conversion struct {
 	ctx    context.Context
 	folder *folder
 	creds  *creds
 	files  map[string][]file
-	lids   map[string]string // by number, without servers
+	lids   map[string]string // LIDs by phone number, both without the server part
 	put    func(importexport.Rows) error
 
-	now     importexport.Rows // rows that wait for more of their table
+	pending importexport.Rows // buffered rows of the current table
 	rows    int
 	preKeys int
 	bad     map[string][]string // names of damaged files, by kind
-	err     error               // of the first file that could not be read at all
+	err     error               // error of the first unreadable file
 }
 
-// convert calls put with the account's rows, and returns what it has seen.
+// convert calls put with the account's rows, and returns a summary of the account.
 func (f *folder) convert(ctx context.Context, put func(importexport.Rows) error) (importexport.Account, error) {
 	files, changed, err := f.files()
 	if err != nil {
@@ -76,32 +76,33 @@ func (f *folder) convert(ctx context.Context, put func(importexport.Rows) error)
 
 func (c *conversion) putDevice() error { return c.row("device", c.creds.device()...) }
 
-// row gives out a row, with others of its table.
+// row adds a row to the current batch. It flushes the batch first if that is full or belongs to another table.
 func (c *conversion) row(table string, values ...any) error {
-	if c.now.Table != table || len(c.now.Values) == importexport.MostRows {
+	if c.pending.Table != table || len(c.pending.Values) == importexport.MostRows {
 		if err := c.flush(); err != nil {
 			return err
 		}
-		c.now = importexport.Rows{Table: table, Columns: columns[table]}
+		c.pending = importexport.Rows{Table: table, Columns: columns[table]}
 	}
-	c.now.Values = append(c.now.Values, values)
+	c.pending.Values = append(c.pending.Values, values)
 	c.rows++
 	return nil
 }
 
 func (c *conversion) flush() error {
-	if len(c.now.Values) == 0 {
+	if len(c.pending.Values) == 0 {
 		return nil
 	}
-	now := c.now
-	c.now = importexport.Rows{}
+	batch := c.pending
+	c.pending = importexport.Rows{}
 	if err := c.ctx.Err(); err != nil {
 		return err
 	}
-	return c.put(now)
+	return c.put(batch)
 }
 
-// read parses a file. A damaged one is noted and left out. One that can't be read ends the conversion: it may be whole.
+// read parses a file. A damaged file is recorded and skipped. An unreadable one fails the conversion, because it may be
+// intact.
 func (c *conversion) read(f file, into any) bool {
 	raw, err := os.ReadFile(filepath.Join(c.folder.path, f.name))
 	if err != nil {
@@ -121,25 +122,25 @@ func (c *conversion) damaged(f file) {
 	}
 }
 
-// notes say what is damaged or missing, and what follows.
+// notes describes the damaged and missing files, and the consequences.
 func (c *conversion) notes() []string {
-	const most = 5 // names of files in a note
+	const maxNames = 5 // file names per note
 	var out []string
 	for _, kind := range slices.Sorted(maps.Keys(c.bad)) {
 		names := c.bad[kind]
-		list := strings.Join(names[:min(len(names), most)], ", ")
-		if n := len(names) - most; n > 0 {
+		list := strings.Join(names[:min(len(names), maxNames)], ", ")
+		if n := len(names) - maxNames; n > 0 {
 			list += fmt.Sprintf(" and %d more", n)
 		}
-		out = append(out, fmt.Sprintf("damaged: %s. The account works without: %s", list, without[kind]))
+		out = append(out, fmt.Sprintf("damaged: %s. The account works without: %s", list, consequences[kind]))
 	}
 	for _, kind := range []string{preKeys, sessions} {
 		if len(c.files[kind]) == 0 && c.creds.NextPreKeyID > 1 {
-			out = append(out, fmt.Sprintf("no files %s*. The account works without: %s", kind, without[kind]))
+			out = append(out, fmt.Sprintf("no files %s*. The account works without: %s", kind, consequences[kind]))
 		}
 	}
 	if id := c.creds.MyAppStateKeyID; id != "" && len(c.files[syncKeys]) == 0 {
-		out = append(out, fmt.Sprintf("no files %s*. The account works without: %s", syncKeys, without[syncKeys]))
+		out = append(out, fmt.Sprintf("no files %s*. The account works without: %s", syncKeys, consequences[syncKeys]))
 	}
 	return out
 }

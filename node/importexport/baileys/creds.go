@@ -9,17 +9,17 @@ import (
 	"go.mau.fi/whatsmeow/util/keys"
 )
 
-// errNotPaired says that a directory belongs to an account that nobody has linked to a phone yet.
+// errNotPaired means that a directory's account has not been linked to a phone yet.
 var errNotPaired = errors.New("it was never paired")
 
-// creds is what creds.json has of an account.
+// creds is the content of creds.json.
 type creds struct {
-	NoiseKey          pair `json:"noiseKey"`
-	SignedIdentityKey pair `json:"signedIdentityKey"`
+	NoiseKey          keyPair `json:"noiseKey"`
+	SignedIdentityKey keyPair `json:"signedIdentityKey"`
 	SignedPreKey      struct {
-		KeyPair   pair   `json:"keyPair"`
-		KeyID     uint32 `json:"keyId"`
-		Signature data   `json:"signature"`
+		KeyPair   keyPair `json:"keyPair"`
+		KeyID     uint32  `json:"keyId"`
+		Signature data    `json:"signature"`
 	} `json:"signedPreKey"`
 	RegistrationID uint32 `json:"registrationId"`
 	AdvSecretKey   data   `json:"advSecretKey"`
@@ -35,21 +35,21 @@ type creds struct {
 		AccountSignature    data `json:"accountSignature"`
 		DeviceSignature     data `json:"deviceSignature"`
 	} `json:"account"`
-	// SignalIdentities has the key of the account's phone, which older versions leave out of Account.
+	// SignalIdentities holds the key of the account's phone, which older versions omit from Account.
 	SignalIdentities []struct {
 		IdentifierKey data `json:"identifierKey"`
 	} `json:"signalIdentities"`
 	Platform        string `json:"platform"`
 	MyAppStateKeyID string `json:"myAppStateKeyId"`
-	// The keys with lower IDs are at WhatsApp, or exist.
+	// Pre-keys with lower IDs have been uploaded and generated, respectively.
 	FirstUnuploadedPreKeyID uint32 `json:"firstUnuploadedPreKeyId"`
 	NextPreKeyID            uint32 `json:"nextPreKeyId"`
 
 	jid, lid types.JID
 }
 
-// pair is a pair of keys. The public one follows from the private one.
-type pair struct {
+// keyPair is a key pair. The public key is derived from the private one.
+type keyPair struct {
 	Private data `json:"private"`
 }
 
@@ -97,7 +97,7 @@ func parseCreds(raw []byte) (*creds, error) {
 	return c, nil
 }
 
-// identity returns the account's own public key, as ratchets have it.
+// identity returns the account's own public key, in the form used in ratchets.
 func (c *creds) identity() []byte {
 	public := keys.NewKeyPairFromPrivateKey([32]byte(c.SignedIdentityKey.Private)).Pub
 	return append([]byte{5}, public[:]...)
@@ -105,7 +105,7 @@ func (c *creds) identity() []byte {
 
 // device returns the account's row of whatsmeow_device, in the order of columns.
 func (c *creds) device() []any {
-	lid, _ := c.lid.Value() // it has no error
+	lid, _ := c.lid.Value() // never fails
 	return []any{
 		c.jid.String(), lid, int64(c.RegistrationID), []byte(c.NoiseKey.Private), []byte(c.SignedIdentityKey.Private),
 		[]byte(c.SignedPreKey.KeyPair.Private), int64(c.SignedPreKey.KeyID), []byte(c.SignedPreKey.Signature),

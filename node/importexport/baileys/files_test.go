@@ -23,8 +23,8 @@ import (
 
 const group = "120363000000000001@g.us"
 
-// listed is how Baileys writes bytes within a group's ratchet.
-func listed(b []byte) any {
+// byteList returns bytes in the form that Baileys uses within a sender key.
+func byteList(b []byte) any {
 	list := make([]int, len(b))
 	for i := range b {
 		list[i] = int(b[i])
@@ -34,8 +34,8 @@ func listed(b []byte) any {
 
 func senderKeyOf(id int, public, private []byte, skipped any) any {
 	return map[string]any{
-		"senderKeyId": id, "senderChainKey": map[string]any{"iteration": 3, "seed": listed(key(byte(id)))},
-		"senderSigningKey": map[string]any{"public": listed(public), "private": listed(private)}, "senderMessageKeys": skipped,
+		"senderKeyId": id, "senderChainKey": map[string]any{"iteration": 3, "seed": byteList(key(byte(id)))},
+		"senderSigningKey": map[string]any{"public": byteList(public), "private": byteList(private)}, "senderMessageKeys": skipped,
 	}
 }
 
@@ -49,7 +49,7 @@ func writeAll(t *testing.T, dir string) {
 	write(t, dir, "session-"+betoLID+"_1.0.json", recordJSON(stateJSON(20, openState, 2, "")))
 	states, err := json.Marshal([]any{
 		senderKeyOf(1, public(40), nil, []any{}),
-		senderKeyOf(2, key(41), key(42), []any{map[string]any{"iteration": 1, "seed": listed(key(43))}}),
+		senderKeyOf(2, key(41), key(42), []any{map[string]any{"iteration": 1, "seed": byteList(key(43))}}),
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -65,7 +65,7 @@ func writeAll(t *testing.T, dir string) {
 	write(t, dir, "tctoken-1003@lid.json", map[string]any{"token": buffer(nil), "senderTimestamp": 1700000000})
 	write(t, dir, "tctoken-__index.json", map[string]any{"token": buffer([]byte("[]"))})
 	write(t, dir, "lid-mapping-"+beto+".json", `"`+betoLID+`"`)
-	write(t, dir, "lid-mapping-5491100000008.json", `"`+betoLID+`"`) // his former number
+	write(t, dir, "lid-mapping-5491100000008.json", `"`+betoLID+`"`) // his previous number
 	write(t, dir, "lid-mapping-"+betoLID+"_reverse.json", `"`+beto+`"`)
 }
 
@@ -77,7 +77,7 @@ func TestKeys(t *testing.T) {
 	}
 	rows := rowsOf(t, dir)
 	if n := len(rows["pre_keys"]); n != 3 || rows["pre_keys"][2]["key_id"] != int64(3) || rows["pre_keys"][2]["uploaded"] != true {
-		t.Errorf("one-time keys: %v", rows["pre_keys"])
+		t.Errorf("pre-keys: %v", rows["pre_keys"])
 	}
 	fingerprint := &waE2E.AppStateSyncKeyFingerprint{RawID: proto.Uint32(9), CurrentIndex: proto.Uint32(1), DeviceIndexes: []uint32{0, 1}}
 	raw, _ := proto.Marshal(fingerprint)
@@ -85,7 +85,7 @@ func TestKeys(t *testing.T) {
 		"jid": ana, "key_id": []byte{0, 15, 193}, "key_data": key(50), "timestamp": int64(1700000000000), "fingerprint": raw,
 	}}
 	if got := rows["app_state_sync_keys"]; !reflect.DeepEqual(got, wantSync) {
-		t.Errorf("keys of the address book: %v", got)
+		t.Errorf("app state sync keys: %v", got)
 	}
 	wantTokens := []map[string]any{{
 		"our_jid": ana, "their_jid": betoLID + "@lid", "token": key(51), "timestamp": int64(1700000000), "sender_timestamp": nil,
@@ -112,10 +112,10 @@ func TestSenderKeys(t *testing.T) {
 	}
 	states := record.Structure().SenderKeyStates
 	if len(states) != 2 || states[0].KeyID != 2 {
-		t.Fatalf("the newest is not the first: %+v", states)
+		t.Fatalf("states aren't ordered newest first: %+v", states)
 	}
 	if next := states[0].SenderChainKey; next.Iteration != 3 || !bytes.Equal(next.ChainKey, key(2)) {
-		t.Errorf("it goes on with %+v", next)
+		t.Errorf("chain key = %+v", next)
 	}
 	want, _ := ratchet.NewSenderMessageKey(1, key(43))
 	if got := states[0].Keys; len(got) != 1 || !reflect.DeepEqual(got[0], ratchet.NewStructFromSenderMessageKey(want)) {
@@ -126,7 +126,7 @@ func TestSenderKeys(t *testing.T) {
 	}
 }
 
-// A gateway that is killed while it writes leaves half a file, or an empty one.
+// A gateway that is killed during a write leaves a truncated or empty file.
 func TestDamagedFiles(t *testing.T) {
 	dir := t.TempDir()
 	writeAll(t, dir)
@@ -142,15 +142,15 @@ func TestDamagedFiles(t *testing.T) {
 	}
 	rows := rowsOf(t, dir)
 	if len(rows["sessions"]) != 1 || len(rows["sender_keys"]) != 1 {
-		t.Errorf("what is whole was not read: %v", rows)
+		t.Errorf("intact files were not read: %v", rows)
 	}
-	// The ID of the lost key is not given to another.
+	// The ID of the lost key is not reused.
 	if keys := rows["pre_keys"]; len(keys) != 3 || keys[2]["key_id"] != int64(4) || keys[2]["uploaded"] != false {
-		t.Errorf("one-time keys: %v", keys)
+		t.Errorf("pre-keys: %v", keys)
 	}
 }
 
-// What can't be read may be whole, so the account must not move without it.
+// An unreadable file may be intact, so the account must not be imported without it.
 func TestUnreadableFile(t *testing.T) {
 	dir := t.TempDir()
 	writeAll(t, dir)
@@ -162,7 +162,7 @@ func TestUnreadableFile(t *testing.T) {
 	}
 	jid, _ := types.ParseJID(ana)
 	if err := open(t, dir).Read(t.Context(), jid, func(importexport.Rows) error { return nil }); err == nil {
-		t.Error("the account was read without it")
+		t.Error("Read succeeded despite an unreadable file")
 	}
 }
 

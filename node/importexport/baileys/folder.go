@@ -12,11 +12,11 @@ import (
 
 const (
 	credsFile = "creds.json"
-	// retiredFile is what creds.json is called once the account has moved.
+	// retiredFile is the name of creds.json after the account has been retired.
 	retiredFile = "creds.json.moved"
 )
 
-// The kinds of files, by the beginning of their names.
+// The kinds of files, by name prefix.
 const (
 	preKeys    = "pre-key-"
 	sessions   = "session-"
@@ -35,14 +35,14 @@ type folder struct {
 	err       error // why the account can't be used; creds is nil then
 }
 
-// openFolder reads the account that a directory has. It returns nil if there is none.
+// openFolder reads the account in a directory. It returns nil if there is none.
 func openFolder(path string) *folder {
 	f := &folder{path: path}
 	raw, err := os.ReadFile(filepath.Join(path, credsFile))
 	if err == nil {
 		f.creds, err = parseCreds(raw)
 	}
-	// A gateway that is started after the account has moved begins a new one beside it.
+	// A gateway that starts after the account was retired creates a new, unpaired creds.json next to the retired one.
 	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, errNotPaired) {
 		if raw, readErr := os.ReadFile(filepath.Join(path, retiredFile)); readErr == nil {
 			f.isRetired = true
@@ -66,11 +66,11 @@ func (f *folder) retire() error {
 	from, to := filepath.Join(f.path, credsFile), filepath.Join(f.path, retiredFile)
 	raw, err := os.ReadFile(to)
 	if err == nil {
-		if former, err := parseCreds(raw); err != nil || former.jid != f.creds.jid {
+		if previous, err := parseCreds(raw); err != nil || previous.jid != f.creds.jid {
 			return fmt.Errorf("%s is of another account: put it elsewhere first", to)
 		}
 	}
-	renamed := err == nil // by another command, unless there is a new creds.json
+	renamed := err == nil // another command has already renamed it, unless there is a new creds.json
 	if err := os.Rename(from, to); err != nil && !(renamed && errors.Is(err, fs.ErrNotExist)) {
 		return err
 	}
@@ -78,10 +78,10 @@ func (f *folder) retire() error {
 	return nil
 }
 
-// file is one beside creds.json. Its name is its kind, an ID and .json.
+// file is a key file next to creds.json. Its name consists of its kind, an ID and ".json".
 type file struct{ name, kind, id string }
 
-// files returns those of each kind, sorted by name, and when the last of them changed.
+// files returns the key files by kind, sorted by name, and the latest modification time.
 func (f *folder) files() (map[string][]file, time.Time, error) {
 	entries, err := os.ReadDir(f.path)
 	if err != nil {

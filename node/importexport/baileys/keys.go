@@ -11,19 +11,19 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// mostPreKeyID is the highest ID that WhatsApp has room for.
-const mostPreKeyID = 1<<24 - 1
+// maxPreKeyID is the highest pre-key ID that WhatsApp supports.
+const maxPreKeyID = 1<<24 - 1
 
-// putPreKeys gives out the one-time keys that new contacts begin with.
+// putPreKeys emits the one-time keys that new contacts use to start a session.
 func (c *conversion) putPreKeys() error {
 	last := uint64(0)
 	for _, f := range c.files[preKeys] {
-		var key pair
+		var key keyPair
 		id, err := strconv.ParseUint(f.id, 10, 32)
 		if !c.read(f, &key) {
 			continue
 		}
-		if err != nil || id > mostPreKeyID || len(key.Private) != 32 {
+		if err != nil || id > maxPreKeyID || len(key.Private) != 32 {
 			c.damaged(f)
 			continue
 		}
@@ -32,8 +32,9 @@ func (c *conversion) putPreKeys() error {
 			return err
 		}
 	}
-	// whatsmeow goes on after the highest ID. If that key is used up or lost, it needs another, or it would give new keys the IDs of old ones.
-	if next := uint64(c.creds.NextPreKeyID); next > last+1 && next <= mostPreKeyID {
+	// whatsmeow continues after the highest stored ID. If that key was used or lost, add a new one so that old IDs
+	// aren't reused.
+	if next := uint64(c.creds.NextPreKeyID); next > last+1 && next <= maxPreKeyID {
 		return c.putPreKey(next, keys.NewKeyPair().Priv[:])
 	}
 	return nil
@@ -44,7 +45,7 @@ func (c *conversion) putPreKey(id uint64, private []byte) error {
 	return c.row("pre_keys", c.creds.jid.String(), int64(id), private, id < uint64(c.creds.FirstUnuploadedPreKeyID))
 }
 
-// putSyncKeys gives out the keys of what the account's devices share, such as the address book.
+// putSyncKeys emits the keys of the app state that the account's devices share, such as the address book.
 func (c *conversion) putSyncKeys() error {
 	for _, f := range c.files[syncKeys] {
 		var key struct {
@@ -78,10 +79,10 @@ func (c *conversion) putSyncKeys() error {
 	return nil
 }
 
-// putTokens gives out what contacts gave the account so that it may write to them.
+// putTokens emits the privacy tokens that allow the account to message its contacts.
 func (c *conversion) putTokens() error {
 	for _, f := range c.files[tokens] {
-		if f.id == "__index" { // lists the others
+		if f.id == "__index" { // an index of the other files
 			continue
 		}
 		var token struct {
@@ -97,7 +98,7 @@ func (c *conversion) putTokens() error {
 			c.damaged(f)
 			continue
 		}
-		if len(token.Token) == 0 { // it has expired
+		if len(token.Token) == 0 { // the token has expired
 			continue
 		}
 		var sent any
@@ -111,25 +112,25 @@ func (c *conversion) putTokens() error {
 	return nil
 }
 
-const reverse = "_reverse" // ends the ID of a file with the number of a LID
+const reverseSuffix = "_reverse" // marks a file that maps a LID to a phone number
 
-// readLIDs reads the LIDs that belong to numbers.
+// readLIDs loads the mapping from phone numbers to LIDs.
 func (c *conversion) readLIDs() {
 	c.lids = make(map[string]string)
 	for _, f := range c.files[lidPairs] {
 		var lid string
-		if !strings.HasSuffix(f.id, reverse) && c.read(f, &lid) && lid != "" {
+		if !strings.HasSuffix(f.id, reverseSuffix) && c.read(f, &lid) && lid != "" {
 			c.lids[f.id] = lid
 		}
 	}
 }
 
-// putLIDs gives out the pairs of LIDs and numbers. A contact who changed the number has two, and the latest is in the file of the LID.
+// putLIDs emits the LID mappings. A contact who changed numbers has two, and the reverse mapping names the current one.
 func (c *conversion) putLIDs() error {
 	latest := make(map[string]string)
 	for _, f := range c.files[lidPairs] {
 		var number string
-		if lid, ok := strings.CutSuffix(f.id, reverse); ok && c.read(f, &number) {
+		if lid, ok := strings.CutSuffix(f.id, reverseSuffix); ok && c.read(f, &number) {
 			latest[lid] = number
 		}
 	}

@@ -15,15 +15,15 @@ import (
 	"go.mau.fi/whatsmeow/types"
 )
 
-// letter is a message that arrived after the state was stored.
-type letter struct {
+// inboundMessage is a message that arrived after the state was stored.
+type inboundMessage struct {
 	From       types.JID
 	Type, Text string
 	Ciphertext []byte
 }
 
-// TestRecordedRatchets has whatsmeow read the messages that follow on what versions of Baileys have stored: one that was overtaken, the
-// next one, the first of a new contact, and one to a group. testdata/record.mjs has recorded them.
+// whatsmeow decrypts messages using the state that several versions of Baileys have stored: a delayed message, the next
+// one, the first from a new contact, and a group message. testdata/record.mjs recorded them.
 func TestRecordedRatchets(t *testing.T) {
 	for _, version := range []string{"6.7.18", "7.0.0-rc.6", "7.0.0-rc14"} {
 		t.Run(version, func(t *testing.T) {
@@ -35,42 +35,42 @@ func TestRecordedRatchets(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			var letters []letter
-			if err := json.Unmarshal(raw, &letters); err != nil || len(letters) != 4 {
-				t.Fatalf("%d letters, %v", len(letters), err)
+			var messages []inboundMessage
+			if err := json.Unmarshal(raw, &messages); err != nil || len(messages) != 4 {
+				t.Fatalf("got %d messages, %v", len(messages), err)
 			}
-			device := moved(t, dir)
-			for _, l := range letters {
-				if text, err := l.open(t.Context(), device); err != nil || text != l.Text {
-					t.Errorf("%q from %s: %q, %v", l.Text, l.From, text, err)
+			device := importDevice(t, dir)
+			for _, msg := range messages {
+				if text, err := msg.decrypt(t.Context(), device); err != nil || text != msg.Text {
+					t.Errorf("%q from %s: %q, %v", msg.Text, msg.From, text, err)
 				}
 			}
 		})
 	}
 }
 
-// open decrypts a message as whatsmeow does.
-func (l letter) open(ctx context.Context, device *store.Device) (string, error) {
-	serializer, from := store.SignalProtobufSerializer, l.From.SignalAddress()
+// decrypt decrypts a message as whatsmeow does.
+func (msg inboundMessage) decrypt(ctx context.Context, device *store.Device) (string, error) {
+	serializer, from := store.SignalProtobufSerializer, msg.From.SignalAddress()
 	cipher := session.NewCipher(session.NewBuilderFromSignal(device, from, serializer), from)
 	var text []byte
-	switch l.Type {
+	switch msg.Type {
 	case "pkmsg":
-		m, err := protocol.NewPreKeySignalMessageFromBytes(l.Ciphertext, serializer.PreKeySignalMessage, serializer.SignalMessage)
+		m, err := protocol.NewPreKeySignalMessageFromBytes(msg.Ciphertext, serializer.PreKeySignalMessage, serializer.SignalMessage)
 		if err != nil {
 			return "", err
 		}
 		text, err = cipher.DecryptMessage(ctx, m)
 		return string(text), err
 	case "msg":
-		m, err := protocol.NewSignalMessageFromBytes(l.Ciphertext, serializer.SignalMessage)
+		m, err := protocol.NewSignalMessageFromBytes(msg.Ciphertext, serializer.SignalMessage)
 		if err != nil {
 			return "", err
 		}
 		text, err = cipher.Decrypt(ctx, m)
 		return string(text), err
 	case "skmsg":
-		m, err := protocol.NewSenderKeyMessageFromBytes(l.Ciphertext, serializer.SenderKeyMessage)
+		m, err := protocol.NewSenderKeyMessageFromBytes(msg.Ciphertext, serializer.SenderKeyMessage)
 		if err != nil {
 			return "", err
 		}
@@ -78,5 +78,5 @@ func (l letter) open(ctx context.Context, device *store.Device) (string, error) 
 		text, err = groups.NewGroupCipher(builder, protocol.NewSenderKeyName(group, from), device).Decrypt(ctx, m)
 		return string(text), err
 	}
-	return "", fmt.Errorf("type %s", l.Type)
+	return "", fmt.Errorf("type %s", msg.Type)
 }

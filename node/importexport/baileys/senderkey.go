@@ -11,22 +11,22 @@ import (
 	"go.mau.fi/whatsmeow/store"
 )
 
-const mostSenderKeys = 5 // states of one sender, in Baileys and in whatsmeow
+const maxSenderKeys = 5 // states per sender, in Baileys and in whatsmeow
 
-// senderKeyState is a ratchet by which one device encrypts for a group.
+// senderKeyState is the ratchet that one device uses to encrypt for a group.
 type senderKeyState struct {
 	SenderKeyID    uint32
 	SenderChainKey struct {
-		Iteration uint32 // of the next message
+		Iteration uint32 // number of the next message
 		Seed      data
 	}
-	SenderSigningKey  struct{ Public, Private data } // private: of the account itself
-	SenderMessageKeys json.RawMessage                // a list, or nothing of use
+	SenderSigningKey  struct{ Public, Private data } // Private is set only for the account's own keys
+	SenderMessageKeys json.RawMessage                // normally a list; other values are ignored
 }
 
-// putSenderKeys gives out the ratchets of groups.
+// putSenderKeys emits the sender keys of groups.
 func (c *conversion) putSenderKeys() error {
-	for _, r := range c.ratchets(c.files[senderKeys], memberOf) {
+	for _, r := range c.signalRecords(c.files[senderKeys], parseSenderAddress) {
 		out := new(libsignal.SenderKeyStructure)
 		for _, name := range r.files {
 			f := file{name: name, kind: senderKeys}
@@ -38,7 +38,7 @@ func (c *conversion) putSenderKeys() error {
 				converted, err := s.convert()
 				if err != nil {
 					c.damaged(f)
-				} else if len(out.SenderKeyStates) < mostSenderKeys {
+				} else if len(out.SenderKeyStates) < maxSenderKeys {
 					out.SenderKeyStates = append(out.SenderKeyStates, converted)
 				}
 			}
@@ -54,16 +54,16 @@ func (c *conversion) putSenderKeys() error {
 	return nil
 }
 
-// memberOf reads GROUP--NAME--DEVICE.
-func memberOf(id string) (place, bool) {
+// parseSenderAddress parses a file ID of the form GROUP--NAME--DEVICE.
+func parseSenderAddress(id string) (signalAddress, bool) {
 	parts := strings.Split(id, "--")
 	if len(parts) != 3 {
-		return place{}, false
+		return signalAddress{}, false
 	}
-	return place{group: parts[0], name: parts[1], device: parts[2]}, true
+	return signalAddress{group: parts[0], name: parts[1], device: parts[2]}, true
 }
 
-// convert returns a state as whatsmeow has it, with keys beside their seeds.
+// convert returns the state in whatsmeow's form, which stores derived keys next to their seeds.
 func (s senderKeyState) convert() (*libsignal.SenderKeyStateStructure, error) {
 	public, err := s.SenderSigningKey.Public.point()
 	if err != nil {
@@ -80,7 +80,7 @@ func (s senderKeyState) convert() (*libsignal.SenderKeyStateStructure, error) {
 		Iteration uint32 `json:"iteration"`
 		Seed      data   `json:"seed"`
 	}
-	if json.Unmarshal(s.SenderMessageKeys, &skipped) != nil { // as Baileys does with what is no list
+	if json.Unmarshal(s.SenderMessageKeys, &skipped) != nil { // Baileys also ignores anything but a list
 		return out, nil
 	}
 	for _, k := range skipped {

@@ -17,17 +17,17 @@ import (
 )
 
 const (
-	signalVersion = 3
-	mostChains    = 5  // whatsmeow keeps so many of a state; Baileys keeps all
-	mostPrevious  = 40 // states before the present one, in both
-	openState     = -1 // instead of the time at which it was closed
-	sendingChain  = 1
+	signalVersion     = 3
+	maxChains         = 5  // receiver chains that whatsmeow keeps per state; Baileys keeps all
+	maxPreviousStates = 40 // previous states that both keep
+	openState         = -1 // value of IndexInfo.Closed for an open state
+	sendingChain      = 1
 )
 
-// sessionRecord is what a file has of the ratchets with one device: the state in use, and earlier ones.
+// sessionRecord is the content of a session file: the current state with one device, and previous ones.
 type sessionRecord struct {
 	Sessions members[sessionState] `json:"_sessions"`
-	// RegistrationID is where old versions have that of all states.
+	// RegistrationID applies to all states. Only old versions store it here.
 	RegistrationID uint32 `json:"registrationId"`
 }
 
@@ -38,14 +38,14 @@ type sessionState struct {
 			PubKey  data `json:"pubKey"`
 			PrivKey data `json:"privKey"`
 		} `json:"ephemeralKeyPair"`
-		PreviousCounter int64 `json:"previousCounter"` // -1: there was none
+		PreviousCounter int64 `json:"previousCounter"` // -1 if there was none
 		RootKey         data  `json:"rootKey"`
 	} `json:"currentRatchet"`
 	IndexInfo struct {
 		BaseKey           data  `json:"baseKey"`
 		RemoteIdentityKey data  `json:"remoteIdentityKey"`
 		Closed            int64 `json:"closed"`
-		Used              int64 `json:"used"` // ms
+		Used              int64 `json:"used"` // Unix milliseconds
 	} `json:"indexInfo"`
 	Chains        members[sessionChain] `json:"_chains"` // by public key, oldest first
 	PendingPreKey *struct {
@@ -57,17 +57,17 @@ type sessionState struct {
 
 type sessionChain struct {
 	ChainKey struct {
-		Counter int64 `json:"counter"` // of the last message; -1: there was none
-		Key     data  `json:"key"`     // none: no more messages will come
+		Counter int64 `json:"counter"` // number of the last message; -1 if there was none
+		Key     data  `json:"key"`     // empty if the chain is closed
 	} `json:"chainKey"`
 	ChainType   int             `json:"chainType"`
-	MessageKeys map[uint32]data `json:"messageKeys"` // of messages that are still to come, by number
+	MessageKeys map[uint32]data `json:"messageKeys"` // keys of skipped messages, by number
 }
 
-// putSessions gives out the ratchets with single devices, and the identities that belong to them.
+// putSessions emits the sessions with individual devices, and their identity keys.
 func (c *conversion) putSessions() error {
 	known := make(map[string][]byte)
-	for _, r := range c.ratchets(c.files[identities], deviceOf) {
+	for _, r := range c.signalRecords(c.files[identities], parseDeviceAddress) {
 		var key data
 		f := file{name: r.files[0], kind: identities}
 		if !c.read(f, &key) {
@@ -80,7 +80,7 @@ func (c *conversion) putSessions() error {
 		}
 		known[r.address] = point
 	}
-	for _, r := range c.ratchets(c.files[sessions], deviceOf) {
+	for _, r := range c.signalRecords(c.files[sessions], parseDeviceAddress) {
 		var states []sessionState
 		for _, name := range r.files {
 			states = append(states, c.readStates(file{name: name, kind: sessions})...)
@@ -103,10 +103,10 @@ func (c *conversion) putSessions() error {
 	return nil
 }
 
-// deviceOf reads NAME.DEVICE.
-func deviceOf(id string) (place, bool) {
+// parseDeviceAddress parses a file ID of the form NAME.DEVICE.
+func parseDeviceAddress(id string) (signalAddress, bool) {
 	name, device, ok := strings.Cut(id, ".")
-	return place{name: name, device: device}, ok && name != "" && device != ""
+	return signalAddress{name: name, device: device}, ok && name != "" && device != ""
 }
 
 func (c *conversion) readStates(f file) (states []sessionState) {
@@ -125,26 +125,27 @@ func (c *conversion) readStates(f file) (states []sessionState) {
 	return states
 }
 
-// session returns whatsmeow's record of the states, or nil if none is in use: the next message to the device then begins a new one.
+// session returns whatsmeow's record for the states. It returns nil if none is open; the next message to the device
+// then starts a new session.
 func (c *conversion) session(states []sessionState) *libsignal.SessionStructure {
 	slices.SortStableFunc(states, func(a, b sessionState) int { return cmp.Compare(b.IndexInfo.Used, a.IndexInfo.Used) })
-	present := slices.IndexFunc(states, func(s sessionState) bool { return s.IndexInfo.Closed == openState })
-	if present < 0 {
+	current := slices.IndexFunc(states, func(s sessionState) bool { return s.IndexInfo.Closed == openState })
+	if current < 0 {
 		return nil
 	}
 	out := new(libsignal.SessionStructure)
 	for i, s := range states {
-		state, _ := c.state(s) // readStates has left out what is damaged
-		if i == present {
+		state, _ := c.state(s) // readStates has dropped the damaged states
+		if i == current {
 			out.SessionState = state
-		} else if len(out.PreviousStates) < mostPrevious {
+		} else if len(out.PreviousStates) < maxPreviousStates {
 			out.PreviousStates = append(out.PreviousStates, state)
 		}
 	}
 	return out
 }
 
-// state returns a state as whatsmeow has it.
+// state converts a state to whatsmeow's form.
 func (c *conversion) state(s sessionState) (*libsignal.StateStructure, error) {
 	own, ownErr := s.CurrentRatchet.EphemeralKeyPair.PubKey.point()
 	base, baseErr := s.IndexInfo.BaseKey.point()
@@ -177,7 +178,7 @@ func (c *conversion) state(s sessionState) (*libsignal.StateStructure, error) {
 	if out.SenderChain == nil || len(out.SenderChain.SenderRatchetKeyPrivate) != 32 || len(out.RootKey) != 32 {
 		return nil, errors.New("it can't send")
 	}
-	out.ReceiverChains = out.ReceiverChains[max(len(out.ReceiverChains)-mostChains, 0):]
+	out.ReceiverChains = out.ReceiverChains[max(len(out.ReceiverChains)-maxChains, 0):]
 	if p := s.PendingPreKey; p != nil {
 		base, err := p.BaseKey.point()
 		if err != nil {
@@ -193,7 +194,8 @@ func (c *conversion) state(s sessionState) (*libsignal.StateStructure, error) {
 	return out, nil
 }
 
-// convert returns a chain as whatsmeow has it: with the number of the next message, and keys in place of their seeds.
+// convert returns the chain in whatsmeow's form, which stores the number of the next message, and derived keys instead
+// of their seeds.
 func (s sessionChain) convert(public []byte) (*libsignal.ChainStructure, error) {
 	out := &libsignal.ChainStructure{
 		SenderRatchetKeyPublic: public, ChainKey: &chain.KeyStructure{Key: s.ChainKey.Key, Index: uint32(s.ChainKey.Counter + 1)},

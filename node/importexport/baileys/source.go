@@ -14,12 +14,14 @@ import (
 	"session-manager/node/importexport"
 )
 
-// source is a directory with one account, or with one in each of its directories.
+// source is a directory that holds one account, or one account in each subdirectory.
 type source struct{ folders []*folder }
 
-// Open finds the accounts in a directory, which is that of one account or the parent of several. It fails if none can be used.
+// Open finds the accounts in dir, which is the directory of one account or the parent of several. It fails if none is
+// usable.
 //
-// Read works after Retire, too. Nothing shows whether the other gateway runs, so an import should retire an account before it reads it.
+// Read still works after Retire. There is no way to tell whether the other gateway is running, so an import should
+// retire an account before reading it.
 func Open(_ context.Context, dir string) (importexport.Source, error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
@@ -68,7 +70,7 @@ func (s *source) Accounts(ctx context.Context) ([]importexport.Account, error) {
 		if _, err := s.find(account.JID); err != nil {
 			account.Notes = append(account.Notes, err.Error())
 			if slices.ContainsFunc(out, func(a importexport.Account) bool { return a.JID == account.JID }) {
-				continue // it is the same account
+				continue // list a duplicate only once
 			}
 		}
 		out = append(out, account)
@@ -94,7 +96,7 @@ func (s *source) find(account types.JID) (found *folder, err error) {
 	return found, nil
 }
 
-// Read calls put with the account's rows. Damaged files are left out; Accounts has named them.
+// Read calls put with the account's rows. It skips damaged files, which Accounts reports.
 func (s *source) Read(ctx context.Context, account types.JID, put func(importexport.Rows) error) error {
 	f, err := s.find(account)
 	if err != nil {

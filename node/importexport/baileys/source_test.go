@@ -35,7 +35,7 @@ func TestParentOfSeveralAccounts(t *testing.T) {
 	}
 }
 
-func TestNothingToMove(t *testing.T) {
+func TestOpenFailsWithoutUsableAccount(t *testing.T) {
 	empty, torn := t.TempDir(), t.TempDir()
 	write(t, torn, credsFile, "")
 	incomplete := t.TempDir()
@@ -56,7 +56,7 @@ func TestRetire(t *testing.T) {
 	dir := t.TempDir()
 	write(t, dir, credsFile, paired(ana))
 	jid, _ := types.ParseJID(ana)
-	s, another := open(t, dir), open(t, dir) // as two commands have it
+	s, another := open(t, dir), open(t, dir) // two concurrent commands
 	for _, s := range []importexport.Source{s, s, another} {
 		if err := s.Retire(t.Context(), jid); err != nil {
 			t.Fatal(err)
@@ -65,27 +65,27 @@ func TestRetire(t *testing.T) {
 	if _, err := os.Stat(filepath.Join(dir, credsFile)); !os.IsNotExist(err) {
 		t.Fatalf("the gateway still finds the account: %v", err)
 	}
-	isThere := func(retired bool) {
+	checkListed := func(retired bool) {
 		t.Helper()
 		accounts, err := open(t, dir).Accounts(t.Context())
 		if err != nil || len(accounts) != 1 || accounts[0].JID != jid || accounts[0].Retired != retired {
 			t.Fatalf("accounts: %+v, %v", accounts, err)
 		}
 		if len(rowsOf(t, dir)["device"]) != 1 {
-			t.Fatal("it can't be read")
+			t.Fatal("the account is not readable")
 		}
 	}
-	isThere(true)
+	checkListed(true)
 	write(t, dir, credsFile, map[string]any{"registered": false}) // the gateway was started, and shows a QR code
-	isThere(true)
+	checkListed(true)
 	if err := os.Rename(filepath.Join(dir, retiredFile), filepath.Join(dir, credsFile)); err != nil {
 		t.Fatal(err)
 	}
-	isThere(false)
+	checkListed(false)
 }
 
-// Another account in the same directory must not replace what is left of the first.
-func TestRetireKeepsTheFirst(t *testing.T) {
+// Retiring a second account in the same directory must not overwrite the first one's credentials.
+func TestRetireKeepsEarlierRetiredAccount(t *testing.T) {
 	dir := t.TempDir()
 	write(t, dir, retiredFile, paired("5491100000009:1@s.whatsapp.net"))
 	write(t, dir, credsFile, paired(ana))
@@ -95,7 +95,7 @@ func TestRetireKeepsTheFirst(t *testing.T) {
 	}
 }
 
-// With a backup beside the original, nothing says which ratchets are the latest.
+// With a backup next to the original, there is no way to tell which ratchets are the latest.
 func TestTwoCopiesOfAnAccount(t *testing.T) {
 	dir := t.TempDir()
 	write(t, filepath.Join(dir, "one"), credsFile, paired(ana))
@@ -112,11 +112,11 @@ func TestTwoCopiesOfAnAccount(t *testing.T) {
 	}
 }
 
-// whatsmeow's own tables take the rows, and whatsmeow reads the device.
+// whatsmeow's own tables accept the rows, and whatsmeow can load the device.
 func TestRowsFitWhatsmeow(t *testing.T) {
 	dir := t.TempDir()
 	writeAll(t, dir)
-	device := moved(t, dir)
+	device := importDevice(t, dir)
 	if device.LID.String() != anasLID || device.PushName != "Ana" || device.RegistrationID != 77 ||
 		[32]byte(key(1)) != *device.NoiseKey.Priv || string(device.Account.Details) != "details" {
 		t.Fatalf("device: %+v", device)

@@ -10,7 +10,8 @@ import (
 	"strings"
 )
 
-// data are bytes. Baileys writes them as base64, as {"type":"Buffer","data":…} with base64 or a list of numbers, or as {"0":5,"1":17,…}.
+// data is a byte string. Baileys writes it as base64, as {"type":"Buffer","data":…} with base64 or a list of numbers,
+// or as {"0":5,"1":17,…}.
 type data []byte
 
 // UnmarshalJSON reads any of the forms.
@@ -83,7 +84,7 @@ func (r *record[T]) UnmarshalJSON(raw []byte) error {
 	return json.Unmarshal(raw, &r.value)
 }
 
-// members are those of a JSON object, in their order.
+// members holds the members of a JSON object in their original order.
 type members[T any] []member[T]
 
 type member[T any] struct {
@@ -111,7 +112,7 @@ func (m *members[T]) UnmarshalJSON(raw []byte) error {
 	return nil
 }
 
-// point returns a public key as libsignal has it: with its type, 5, in front.
+// point returns a public key in libsignal's form, prefixed with the type byte 5.
 func (d data) point() ([]byte, error) {
 	switch {
 	case len(d) == 32:
@@ -122,7 +123,7 @@ func (d data) point() ([]byte, error) {
 	return nil, fmt.Errorf("a public key has %d bytes", len(d))
 }
 
-// dataOf returns the bytes of base64, or none.
+// dataOf decodes base64 text, ignoring errors.
 func dataOf(text string) data {
 	out, _ := bytesOf(text)
 	return out

@@ -40,6 +40,6 @@ func TestFormsOfNumbers(t *testing.T) {
 		}
 	}
 	if err := json.Unmarshal([]byte(`"soon"`), new(number)); err == nil {
-		t.Error("a word is a number")
+		t.Error("a word was parsed as a number")
 	}
 }

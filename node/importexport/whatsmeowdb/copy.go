@@ -13,11 +13,11 @@ import (
 	"go.mau.fi/util/dbutil"
 )
 
-// parts are the suffixes of the files that make up a SQLite database.
-var parts = []string{"", "-wal", "-journal"}
+// fileSuffixes are the suffixes of the files that make up a SQLite database.
+var fileSuffixes = []string{"", "-wal", "-journal"}
 
-// openCopy copies the database to a private directory and opens the copy. The directory is gone once it is open, so that
-// no keys are left if this process dies. SQLite goes on with the open file.
+// openCopy copies the database to a private directory and opens the copy. It removes the directory right away, so that
+// no keys are left behind if this process dies. SQLite keeps using the open file.
 func (f file) openCopy(ctx context.Context) (*dbutil.Database, error) {
 	dir, err := os.MkdirTemp("", "session-manager-import-")
 	if err != nil {
@@ -25,7 +25,7 @@ func (f file) openCopy(ctx context.Context) (*dbutil.Database, error) {
 	}
 	defer os.RemoveAll(dir)
 	to := filepath.Join(dir, "copy")
-	for _, suffix := range parts {
+	for _, suffix := range fileSuffixes {
 		if err := copyFile(string(f)+suffix, to+suffix); err != nil && (suffix == "" || !errors.Is(err, fs.ErrNotExist)) {
 			return nil, explainCopy(err)
 		}

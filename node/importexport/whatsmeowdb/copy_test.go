@@ -11,9 +11,9 @@ import (
 	"time"
 )
 
-// A gateway that was killed leaves its latest keys in the log. They are read, the gateway's files stay as they are, and no copy
-// of its keys is left.
-func TestKilledGateway(t *testing.T) {
+// A killed gateway leaves its latest keys in the write-ahead log. They are read, the gateway's files stay unchanged,
+// and no copy of the keys remains.
+func TestImportReadsWALOfKilledGateway(t *testing.T) {
 	temporary := t.TempDir()
 	t.Setenv("TMPDIR", temporary)
 	file := filepath.Join(t.TempDir(), "wa.db")
@@ -21,23 +21,23 @@ func TestKilledGateway(t *testing.T) {
 	fill(t, c, ana)
 	files := filesOf(t, file)
 	_ = db.Close()
-	for suffix, content := range files { // as they were before the database was closed
+	for suffix, content := range files { // restore the files as they were before Close
 		if err := os.WriteFile(file+suffix, content, 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
 	if len(files["-wal"]) == 0 {
-		t.Fatal("the log is empty")
+		t.Fatal("the write-ahead log is empty")
 	}
 	from := openSource(t, "sqlite:"+file, Options{Warn: func(text string) { t.Errorf("warned: %s", text) }})
 	if left, err := os.ReadDir(temporary); err != nil || len(left) > 0 {
 		t.Errorf("%d files are left, %v", len(left), err)
 	}
 	if rows := rowsOf(t, from, ana); len(rows["retry_buffer"]) != 1 {
-		t.Errorf("it has %v", rows)
+		t.Errorf("got rows %v", rows)
 	}
 	if after := filesOf(t, file); !maps.EqualFunc(files, after, bytes.Equal) {
-		t.Errorf("there were %v, and are %v", slices.Collect(maps.Keys(files)), slices.Collect(maps.Keys(after)))
+		t.Errorf("files changed from %v to %v", slices.Collect(maps.Keys(files)), slices.Collect(maps.Keys(after)))
 	}
 }
 
@@ -50,7 +50,7 @@ func filesOf(t *testing.T, file string) map[string][]byte {
 	}
 	all := make(map[string][]byte)
 	for _, name := range found {
-		if strings.HasSuffix(name, "-shm") { // an index of the log, which SQLite makes anew
+		if strings.HasSuffix(name, "-shm") { // an index of the log, which SQLite rebuilds
 			continue
 		}
 		if all[strings.TrimPrefix(name, file)], err = os.ReadFile(name); err != nil {
@@ -60,8 +60,8 @@ func filesOf(t *testing.T, file string) map[string][]byte {
 	return all
 }
 
-// Someone who names an old copy, or one without the log, is warned.
-func TestCopiesAreSuspicious(t *testing.T) {
+// Opening an old copy, or one without its write-ahead log, produces a warning.
+func TestStaleCopyProducesWarnings(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "wa.db")
 	c, db := open(t, "sqlite:"+file)
 	fill(t, c, ana)

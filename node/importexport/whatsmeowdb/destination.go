@@ -14,18 +14,19 @@ import (
 	"session-manager/node/importexport"
 )
 
-// leastSchema is the oldest schema that accounts are exported to. Older programs don't know LIDs, which WhatsApp needs.
-const leastSchema = 8
+// minSchemaVersion is the oldest schema that accounts can be exported to. Older programs don't support LIDs, which
+// WhatsApp requires.
+const minSchemaVersion = 8
 
-// destination is the database of a gateway that gets accounts. It is open only while it is used: looking for other processes closes the
-// file once more, and with that Linux drops the locks that SQLite has on it.
+// destination is the database of a gateway that receives accounts. It is open only during each operation, because the
+// check for other processes opens and closes the file, which on Linux drops SQLite's locks on it.
 type destination struct {
-	place
+	location
 	name string
 }
 
-// OpenDestination finds a gateway's database to store accounts: sqlite:FILE or postgres://… It fails if the gateway runs. The
-// tables stay as they are: the gateway's own program has made them, and upgrades them when it starts.
+// OpenDestination returns the gateway database at url, sqlite:FILE or postgres://…, as an export destination. It fails
+// if the gateway is running. The schema is left unchanged: the gateway created it, and upgrades it at startup.
 func OpenDestination(ctx context.Context, url string) (importexport.Destination, error) {
 	d := &destination{}
 	switch scheme, path, _ := strings.Cut(url, ":"); scheme {
@@ -34,17 +35,17 @@ func OpenDestination(ctx context.Context, url string) (importexport.Destination,
 		if err != nil {
 			return nil, err
 		}
-		d.place, d.name = f, string(f)
+		d.location, d.name = f, string(f)
 	case "postgres", "postgresql":
 		s, err := findServer(url)
 		if err != nil {
 			return nil, err
 		}
-		d.place, d.name = s, s.name
+		d.location, d.name = s, s.name
 	default:
 		return nil, errScheme(scheme)
 	}
-	if err := d.using(ctx, func(context.Context, tables) error { return nil }); err != nil {
+	if err := d.withTx(ctx, func(context.Context, tables) error { return nil }); err != nil {
 		return nil, err
 	}
 	return d, nil
@@ -53,40 +54,40 @@ func OpenDestination(ctx context.Context, url string) (importexport.Destination,
 // Close does nothing.
 func (d *destination) Close() error { return nil }
 
-// using runs fn in a transaction.
-func (d *destination) using(ctx context.Context, fn func(ctx context.Context, t tables) error) error {
-	if err := d.idle(ctx); err != nil {
+// withTx opens the database and runs fn in a transaction.
+func (d *destination) withTx(ctx context.Context, fn func(ctx context.Context, t tables) error) error {
+	if err := d.checkIdle(ctx); err != nil {
 		return err
 	}
-	db, err := d.live(ctx)
+	db, err := d.openLive(ctx)
 	if err != nil {
 		return fmt.Errorf("%s: %w", d.name, err)
 	}
 	err = db.DoTxn(ctx, nil, func(ctx context.Context) error {
-		if err := patient(ctx, db); err != nil {
+		if err := relaxTimeouts(ctx, db); err != nil {
 			return err
 		}
-		columns, err := d.usable(ctx, db)
+		columns, err := d.checkSchema(ctx, db)
 		if err != nil {
 			return err
 		}
 		return fn(ctx, tables{db, columns})
 	})
-	if err = errors.Join(err, db.Close()); isForeign(err) {
-		return d.unknown()
+	if err = errors.Join(err, db.Close()); isNotDatabase(err) {
+		return d.errNoSchema()
 	}
 	return err
 }
 
-func (d *destination) unknown() error {
-	return fmt.Errorf("%w. If it is the right one, start the gateway once, so that it makes its tables, and stop it", errForeign(d.name))
+func (d *destination) errNoSchema() error {
+	return fmt.Errorf("%w. If it is the right one, start the gateway once, so that it makes its tables, and stop it", errNotWhatsmeow(d.name))
 }
 
-// usable returns the columns of the tables that are there, if accounts can be stored in them.
-func (d *destination) usable(ctx context.Context, db *dbutil.Database) (map[string][]string, error) {
+// checkSchema returns the columns of the existing tables, or an error if accounts can't be stored in them.
+func (d *destination) checkSchema(ctx context.Context, db *dbutil.Database) (map[string][]string, error) {
 	columns, err := columnsOf(ctx, db)
 	if err == nil && columns["device"] == nil {
-		return nil, d.unknown()
+		return nil, d.errNoSchema()
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", d.name, err)
@@ -96,32 +97,32 @@ func (d *destination) usable(ctx context.Context, db *dbutil.Database) (map[stri
 	case err != nil:
 		return nil, fmt.Errorf("%s: %w", d.name, err)
 	case compatible > len(upgrades.Table):
-		return nil, errNew(d.name, version, compatible)
-	case version < leastSchema:
+		return nil, errSchemaTooNew(d.name, version, compatible)
+	case version < minSchemaVersion:
 		return nil, fmt.Errorf("%s has schema version %d, and accounts need %d: start a newer release of the gateway once, and stop it",
-			d.name, version, leastSchema)
+			d.name, version, minSchemaVersion)
 	}
 	return columns, nil
 }
 
-// Has reports whether the account is there.
-func (d *destination) Has(ctx context.Context, account types.JID) (there bool, err error) {
-	err = d.using(ctx, func(ctx context.Context, t tables) error {
-		there, err = t.has(ctx, account)
+// Has reports whether the database has the account.
+func (d *destination) Has(ctx context.Context, account types.JID) (exists bool, err error) {
+	err = d.withTx(ctx, func(ctx context.Context, t tables) error {
+		exists, err = t.has(ctx, account)
 		return err
 	})
-	return there, err
+	return exists, err
 }
 
 // Put stores an account.
 func (d *destination) Put(ctx context.Context, account types.JID, read func(put func(importexport.Rows) error) error) error {
-	return d.using(ctx, func(ctx context.Context, t tables) error {
-		if there, err := t.has(ctx, account); err != nil {
+	return d.withTx(ctx, func(ctx context.Context, t tables) error {
+		if exists, err := t.has(ctx, account); err != nil {
 			return err
-		} else if there {
+		} else if exists {
 			return fmt.Errorf("%s is in %s already: delete it there first", account, d.name)
 		}
-		if t.columns["privacy_tokens"] != nil { // those of a device that was deleted stay
+		if t.columns["privacy_tokens"] != nil { // a deleted device leaves its tokens behind
 			if _, err := t.db.Exec(ctx, "DELETE FROM whatsmeow_privacy_tokens WHERE our_jid = $1", account.String()); err != nil {
 				return err
 			}

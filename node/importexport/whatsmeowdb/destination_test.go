@@ -8,8 +8,8 @@ import (
 	"session-manager/node/importexport"
 )
 
-// An account is stored whole or not at all, and never over one that is there.
-func TestPutIsWhole(t *testing.T) {
+// An account is stored atomically, and never overwrites an existing one.
+func TestPutIsAtomic(t *testing.T) {
 	home := "sqlite:" + filepath.Join(t.TempDir(), "home")
 	c, db := open(t, home)
 	fill(t, c, ana)
@@ -26,8 +26,8 @@ func TestPutIsWhole(t *testing.T) {
 			defer d.Close()
 			has := func(want bool) {
 				t.Helper()
-				if there, err := d.Has(t.Context(), ana); err != nil || there != want {
-					t.Errorf("Has: %v, %v", there, err)
+				if exists, err := d.Has(t.Context(), ana); err != nil || exists != want {
+					t.Errorf("Has: %v, %v", exists, err)
 				}
 			}
 			has(false)

@@ -14,23 +14,23 @@ import (
 // gateway is one database of another gateway.
 type gateway struct {
 	name string // for messages, without a password
-	// readable has the gateway's rows. For SQLite it is a private copy.
-	readable *dbutil.Database
-	place
+	// reader is the connection for reading the gateway's rows. For SQLite it uses a private copy.
+	reader *dbutil.Database
+	location
 }
 
-// place is where a database is.
-type place interface {
-	// idle returns an error if another program has the database open.
-	idle(ctx context.Context) error
-	// live opens the database itself, to change it. The caller closes it.
-	live(ctx context.Context) (*dbutil.Database, error)
+// location is a SQLite file or a Postgres database.
+type location interface {
+	// checkIdle returns an error if another program has the database open.
+	checkIdle(ctx context.Context) error
+	// openLive opens the actual database, not a copy, for writing. The caller closes it.
+	openLive(ctx context.Context) (*dbutil.Database, error)
 }
 
-// errRead ends the transaction of a read, which changes nothing.
-var errRead = errors.New("read")
+// errRollback rolls back a read transaction.
+var errRollback = errors.New("read")
 
-// openGateway opens a gateway's database for reading. It fails if the gateway runs.
+// openGateway opens a gateway's database for reading. It fails if the gateway is running.
 func openGateway(ctx context.Context, url string, warn func(string)) (*gateway, error) {
 	var g *gateway
 	var err error
@@ -45,13 +45,13 @@ func openGateway(ctx context.Context, url string, warn func(string)) (*gateway, 
 	if err != nil {
 		return nil, err
 	}
-	if err := g.reading(ctx, func(context.Context) error { return nil }); err != nil {
-		return nil, errors.Join(err, g.readable.Close())
+	if err := g.withReadTx(ctx, func(context.Context) error { return nil }); err != nil {
+		return nil, errors.Join(err, g.reader.Close())
 	}
 	return g, nil
 }
 
-// wrap gives a connection whatsmeow's schema.
+// wrap returns db with whatsmeow's migrations attached.
 func wrap(db *sql.DB, dialect string) (*dbutil.Database, error) {
 	wrapped, err := dbutil.NewWithDB(db, dialect)
 	if err != nil {
@@ -62,27 +62,28 @@ func wrap(db *sql.DB, dialect string) (*dbutil.Database, error) {
 	return wrapped, nil
 }
 
-// reading runs fn in a transaction that sees whatsmeow's latest schema. It is rolled back, so the gateway keeps its own.
-func (g *gateway) reading(ctx context.Context, fn func(ctx context.Context) error) error {
-	err := g.readable.DoTxn(ctx, &dbutil.TxnOptions{Isolation: isolation(g.readable)}, func(ctx context.Context) error {
-		if err := patient(ctx, g.readable); err != nil {
+// withReadTx runs fn in a transaction that sees whatsmeow's latest schema. The transaction is rolled back, so the
+// gateway's schema stays unchanged.
+func (g *gateway) withReadTx(ctx context.Context, fn func(ctx context.Context) error) error {
+	err := g.reader.DoTxn(ctx, &dbutil.TxnOptions{Isolation: isolation(g.reader)}, func(ctx context.Context) error {
+		if err := relaxTimeouts(ctx, g.reader); err != nil {
 			return err
 		}
-		if err := upgrade(ctx, g.readable, g.name); err != nil {
+		if err := upgrade(ctx, g.reader, g.name); err != nil {
 			return err
 		}
 		if err := fn(ctx); err != nil {
 			return err
 		}
-		return errRead
+		return errRollback
 	})
-	if errors.Is(err, errRead) {
+	if errors.Is(err, errRollback) {
 		return nil
 	}
 	return err
 }
 
-// isolation returns the level at which a transaction sees one state of the database. SQLite knows no other.
+// isolation returns the level at which a transaction sees a consistent snapshot. SQLite always provides one.
 func isolation(db *dbutil.Database) sql.IsolationLevel {
 	if db.Dialect == dbutil.Postgres {
 		return sql.LevelRepeatableRead
@@ -90,8 +91,8 @@ func isolation(db *dbutil.Database) sql.IsolationLevel {
 	return sql.LevelDefault
 }
 
-// patient keeps Postgres from ending a transaction that has much to do, or waits for the other database.
-func patient(ctx context.Context, db *dbutil.Database) error {
+// relaxTimeouts keeps Postgres from ending a transaction that runs long or waits for the other database.
+func relaxTimeouts(ctx context.Context, db *dbutil.Database) error {
 	if db.Dialect != dbutil.Postgres {
 		return nil
 	}
@@ -101,9 +102,9 @@ func patient(ctx context.Context, db *dbutil.Database) error {
 
 // upgrade brings whatsmeow's schema up to date.
 func upgrade(ctx context.Context, db *dbutil.Database, name string) error {
-	there, err := columnsOf(ctx, db)
-	if isForeign(err) || err == nil && there["device"] == nil {
-		return errForeign(name)
+	columns, err := columnsOf(ctx, db)
+	if isNotDatabase(err) || err == nil && columns["device"] == nil {
+		return errNotWhatsmeow(name)
 	}
 	if err != nil {
 		return fmt.Errorf("%s: %w", name, err)
@@ -114,7 +115,7 @@ func upgrade(ctx context.Context, db *dbutil.Database, name string) error {
 		if err != nil {
 			return fmt.Errorf("%s: %w", name, err)
 		}
-		return errNew(name, version, compatible)
+		return errSchemaTooNew(name, version, compatible)
 	}
 	if err != nil {
 		return fmt.Errorf("%s has an old schema, which can't be upgraded: start the gateway's newest release once: %w", name, err)

@@ -19,23 +19,23 @@ import (
 	"session-manager/node/importexport"
 )
 
-// Settings of SQLite, as gateways use them.
+// SQLite settings that gateways use.
 const (
-	withoutLog = "?_pragma=foreign_keys(1)&_pragma=busy_timeout(5000)&_pragma=synchronous(OFF)"
-	withLog    = withoutLog + "&_pragma=journal_mode(WAL)"
+	withoutWAL = "?_pragma=foreign_keys(1)&_pragma=busy_timeout(5000)&_pragma=synchronous(OFF)"
+	withWAL    = withoutWAL + "&_pragma=journal_mode(WAL)"
 )
 
 // ana is the account that most tests move.
 var ana = types.NewADJID("5491100000051", 0, 1)
 
-// open opens a database as a gateway's own program does.
+// open opens a database the way a gateway does.
 func open(t *testing.T, url string) (*sqlstore.Container, *sql.DB) {
 	t.Helper()
 	dialect, driver := "postgres", "pgx"
 	if file, ok := strings.CutPrefix(url, "sqlite:"); ok {
 		dialect, driver, url = "sqlite", "sqlite", "file:"+file
 		if !strings.Contains(file, "?") {
-			url += withLog
+			url += withWAL
 		}
 	}
 	db, err := sql.Open(driver, url)
@@ -98,7 +98,7 @@ func openSource(t *testing.T, url string, o Options) importexport.Source {
 	return s
 }
 
-// rowsOf returns what a source reads, by table, and checks the pieces.
+// rowsOf returns the rows that a source reads, by table, and checks the order and size of the batches.
 func rowsOf(t *testing.T, s importexport.Source, jid types.JID) map[string][][]any {
 	t.Helper()
 	all := make(map[string][][]any)
@@ -121,7 +121,7 @@ func rowsOf(t *testing.T, s importexport.Source, jid types.JID) map[string][][]a
 	return all
 }
 
-// storeIn stores an account that a source has in another gateway's database.
+// storeIn copies an account from a source to another gateway's database.
 func storeIn(t *testing.T, url string, jid types.JID, from importexport.Source) error {
 	t.Helper()
 	d, err := OpenDestination(t.Context(), url)
@@ -138,4 +138,4 @@ func rowsFrom(ctx context.Context, from importexport.Source, jid types.JID) func
 
 func ignore(importexport.Rows) error { return nil }
 
-func nothing(func(importexport.Rows) error) error { return nil }
+func noRows(func(importexport.Rows) error) error { return nil }

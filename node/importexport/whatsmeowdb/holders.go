@@ -10,41 +10,41 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// idle returns an error if another process has the file open.
-func (f file) idle(context.Context) error {
-	holder, found, err := f.locked()
+// checkIdle returns an error if another process has the file open.
+func (f file) checkIdle(context.Context) error {
+	holder, found, err := f.lockHolder()
 	if err != nil {
 		return explainCopy(err)
 	}
 	if !found {
-		holder, found = f.opened()
+		holder, found = f.findOpener()
 	}
 	switch {
 	case !found:
 		return nil
-	case holder <= 0: // in a container whose processes can't be seen from here
+	case holder <= 0: // the process is in another PID namespace
 		return fmt.Errorf("%s is open in a process of another container: stop the other gateway first, without logging out", f)
 	}
 	return fmt.Errorf("%s is open in process %d: stop the other gateway first, without logging out", f, holder)
 }
 
-// locked returns a process that has a lock on the file. With a write-ahead log, SQLite always holds one.
-func (f file) locked() (process int, found bool, err error) {
+// lockHolder returns a process that has a lock on the file. In WAL mode, SQLite always holds one.
+func (f file) lockHolder() (process int, found bool, err error) {
 	opened, err := os.Open(string(f))
 	if err != nil {
 		return 0, false, err
 	}
 	defer opened.Close()
-	lock := unix.Flock_t{Type: unix.F_WRLCK} // from the beginning to the end
+	lock := unix.Flock_t{Type: unix.F_WRLCK} // covers the whole file
 	if err := unix.FcntlFlock(opened.Fd(), unix.F_GETLK, &lock); err != nil {
 		return 0, false, fmt.Errorf("%s: %w", f, os.NewSyscallError("fcntl", err))
 	}
 	return int(lock.Pid), lock.Type != unix.F_UNLCK, nil
 }
 
-// opened returns a process that has the file open, among those that this user may look at.
-func (f file) opened() (process int, found bool) {
-	about, err := os.Stat(string(f))
+// findOpener returns a process that has the file open, among those that this user may inspect.
+func (f file) findOpener() (process int, found bool) {
+	info, err := os.Stat(string(f))
 	if err != nil {
 		return 0, false
 	}
@@ -57,7 +57,7 @@ func (f file) opened() (process int, found bool) {
 		if err != nil || process == os.Getpid() {
 			continue
 		}
-		if other, err := os.Stat(d); err == nil && os.SameFile(about, other) {
+		if other, err := os.Stat(d); err == nil && os.SameFile(info, other) {
 			return process, true
 		}
 	}

@@ -6,9 +6,9 @@ import (
 	"testing"
 )
 
-// A database is refused while its gateway runs, and at once afterwards it isn't.
-func TestGatewayThatRunsIsRefused(t *testing.T) {
-	for name, settings := range map[string]string{"with a log": withLog, "without": withoutLog} {
+// A database is rejected while its gateway is running, and accepted as soon as the gateway has exited.
+func TestRunningGatewayIsRejectedOnSQLite(t *testing.T) {
+	for name, settings := range map[string]string{"WAL": withWAL, "without": withoutWAL} {
 		t.Run(name, func(t *testing.T) {
 			file := filepath.Join(t.TempDir(), "wa.db")
 			c, db := open(t, "sqlite:"+file+settings)
@@ -28,15 +28,15 @@ func TestGatewayThatRunsIsRefused(t *testing.T) {
 			_, err = OpenDestination(t.Context(), "sqlite:"+file)
 			wantError(t, "OpenDestination", err, want)
 			wantError(t, "Retire", from.Retire(t.Context(), ana), want)
-			wantError(t, "Put", to.Put(t.Context(), ana, nothing), want)
+			wantError(t, "Put", to.Put(t.Context(), ana, noRows), want)
 			kill()
 			wantError(t, "Retire afterwards", from.Retire(t.Context(), ana), "")
 		})
 	}
 }
 
-// On Postgres, others' connections show that the gateway runs.
-func TestGatewayThatIsConnectedIsRefused(t *testing.T) {
+// On Postgres, other connections show that the gateway is running.
+func TestRunningGatewayIsRejectedOnPostgres(t *testing.T) {
 	url := servers.URL(t)
 	c, db := open(t, url)
 	fill(t, c, ana)

@@ -7,29 +7,29 @@ import (
 	"go.mau.fi/whatsmeow/store/sqlstore"
 )
 
-// GOWA with DB_KEYS_URI has an account's ratchets in the main database at first, and after a restart in the second. What the latter has
-// is newer, and the rest is still good.
+// With DB_KEYS_URI, GOWA keeps an account's ratchets in the main database at first, and in a second one after a
+// restart. Rows in the second database are newer, and the other rows are still valid.
 func TestRatchetsInASecondDatabase(t *testing.T) {
 	dir := t.TempDir()
 	main, keys := "sqlite:"+filepath.Join(dir, "whatsapp.db"), "sqlite:"+filepath.Join(dir, "keys.db")
 	c, db := open(t, main)
 	fill(t, c, ana)
-	apart, apartDB := open(t, keys)
+	keysStore, keysDB := open(t, keys)
 	d, err := c.GetDevice(t.Context(), ana)
 	if err != nil {
 		t.Fatal(err)
 	}
-	d.Container = apart
-	if err := apart.PutDevice(t.Context(), d); err != nil {
+	d.Container = keysStore
+	if err := keysStore.PutDevice(t.Context(), d); err != nil {
 		t.Fatal(err)
 	}
-	second := sqlstore.NewSQLStore(apart, ana)
-	for who, session := range map[string]string{"5491100000002:0": "newer", "5491100000003:0": "another"} {
-		if err := second.PutSession(t.Context(), who, []byte(session)); err != nil {
+	second := sqlstore.NewSQLStore(keysStore, ana)
+	for address, session := range map[string]string{"5491100000002:0": "newer", "5491100000003:0": "another"} {
+		if err := second.PutSession(t.Context(), address, []byte(session)); err != nil {
 			t.Fatal(err)
 		}
 	}
-	_, _ = db.Close(), apartDB.Close()
+	_, _ = db.Close(), keysDB.Close()
 
 	from := openSource(t, main, Options{Keys: keys})
 	rows := rowsOf(t, from, ana)
@@ -39,12 +39,12 @@ func TestRatchetsInASecondDatabase(t *testing.T) {
 	if len(rows["device"]) != 1 || len(rows["pre_keys"]) != 600 || len(rows["sender_keys"]) != 1 {
 		t.Errorf("%d devices, %d prekeys, %d sender keys", len(rows["device"]), len(rows["pre_keys"]), len(rows["sender_keys"]))
 	}
-	// The gateway ran again, and has newer keys in the second database alone. Neither loses the account.
-	apart, apartDB = open(t, keys)
-	if err := sqlstore.NewSQLStore(apart, ana).PutSession(t.Context(), "5491100000002:0", []byte("newest")); err != nil {
+	// The gateway ran again and has newer keys only in the second database. Retire must leave the account in both.
+	keysStore, keysDB = open(t, keys)
+	if err := sqlstore.NewSQLStore(keysStore, ana).PutSession(t.Context(), "5491100000002:0", []byte("newest")); err != nil {
 		t.Fatal(err)
 	}
-	_ = apartDB.Close()
+	_ = keysDB.Close()
 	wantError(t, "Retire", from.Retire(t.Context(), ana), "has run since the account was read")
 	_ = from.Close()
 	from = openSource(t, main, Options{Keys: keys})

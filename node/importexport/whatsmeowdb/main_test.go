@@ -14,20 +14,21 @@ import (
 	"session-manager/bench/testkit/postgres"
 )
 
-// holding is the variable that makes this program hold a SQLite file open, as a gateway does, until its input ends.
-const holding = "WHATSMEOWDB_HOLD"
+// holdEnv is the environment variable that makes the test binary hold a SQLite file open, like a gateway, until its
+// input ends.
+const holdEnv = "WHATSMEOWDB_HOLD"
 
 var servers = postgres.Tests{}
 
 func TestMain(m *testing.M) {
-	if url := os.Getenv(holding); url != "" {
+	if url := os.Getenv(holdEnv); url != "" {
 		hold(url)
 		return
 	}
 	code := servers.Run(m)
 	if code == 0 {
 		if err := goleak.Find(
-			goleak.IgnoreAnyFunction("go.mau.fi/whatsmeow/socket.(*FrameSocket).frameComplete"), // whatsmeow's own, after a disconnect
+			goleak.IgnoreAnyFunction("go.mau.fi/whatsmeow/socket.(*FrameSocket).frameComplete"), // left by whatsmeow after a disconnect
 			goleak.IgnoreAnyFunction("go.mau.fi/whatsmeow.(*Client).doHandshake")); err != nil {
 			fmt.Fprintln(os.Stderr, err)
 			code = 1
@@ -45,7 +46,7 @@ func hold(url string) {
 	_, _ = bufio.NewReader(os.Stdin).ReadString('\n')
 }
 
-// holdOpen has another process use a file. The function that it returns kills it.
+// holdOpen starts a process that keeps a file open. The returned function kills it.
 func holdOpen(t *testing.T, file, settings string) (process int, kill func()) {
 	t.Helper()
 	program, err := os.Executable()
@@ -53,7 +54,7 @@ func holdOpen(t *testing.T, file, settings string) (process int, kill func()) {
 		t.Fatal(err)
 	}
 	c := exec.Command(program)
-	c.Env = append(os.Environ(), holding+"=file:"+file+settings)
+	c.Env = append(os.Environ(), holdEnv+"=file:"+file+settings)
 	in, err := c.StdinPipe()
 	if err != nil {
 		t.Fatal(err)

@@ -8,9 +8,9 @@ import (
 	"go.mau.fi/util/dbutil"
 )
 
-// ratchets returns a digest of the keys that change with each message that an account sends or receives. If it differs from
-// an earlier one, the gateway has run in between.
-func ratchets(ctx context.Context, db *dbutil.Database, account string) (digest [sha256.Size]byte, err error) {
+// ratchetDigest returns a digest of the keys that change with each message that an account sends or receives. If it
+// differs from an earlier one, the gateway has run in between.
+func ratchetDigest(ctx context.Context, db *dbutil.Database, account string) (digest [sha256.Size]byte, err error) {
 	sum := sha256.New()
 	for _, query := range []string{
 		"SELECT their_id, '', session FROM whatsmeow_sessions WHERE our_jid = $1 ORDER BY their_id",

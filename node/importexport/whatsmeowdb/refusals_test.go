@@ -11,8 +11,7 @@ import (
 	"testing"
 )
 
-// Each refusal names its cause and the next step.
-func TestRefusals(t *testing.T) {
+func TestErrorsNameCauseAndNextStep(t *testing.T) {
 	dir := t.TempDir()
 	random := make([]byte, 8192)
 	_, _ = rand.Read(random)
@@ -64,7 +63,7 @@ func TestRefusals(t *testing.T) {
 		wantError(t, "reading "+c.url, err, c.reading)
 		to, err := OpenDestination(t.Context(), c.url)
 		if err == nil {
-			err = to.Put(t.Context(), ana, nothing)
+			err = to.Put(t.Context(), ana, noRows)
 			_ = to.Close()
 		}
 		wantError(t, "writing "+c.url, err, c.writing)
@@ -84,6 +83,6 @@ func withPassword(t *testing.T, text string) string {
 func wantError(t *testing.T, what string, err error, want string) {
 	t.Helper()
 	if got := fmt.Sprint(err); want == "" && err != nil || !strings.Contains(got, want) || strings.Contains(got, "hidden") {
-		t.Errorf("%s: %v, want %q", what, err, want)
+		t.Errorf("%s: got %v, want %q", what, err, want)
 	}
 }

@@ -11,43 +11,43 @@ import (
 	"go.mau.fi/whatsmeow/types"
 )
 
-// Retire deletes the account from the gateway's databases. It fails if the gateway runs, or has run since the account was
-// read: then its keys there are newer than those that were read.
+// Retire deletes the account from the gateway's databases. It fails if the gateway is running, or has run since the
+// account was read, because the gateway's keys are then newer than the imported ones.
 func (s *source) Retire(ctx context.Context, account types.JID) error {
 	if len(s.gateways) > 1 {
-		// The second database may be the only one with newer keys. Look at it while the first still has the account.
-		err := s.change(ctx, account, func(ctx context.Context, live *dbutil.Database, read *[sha256.Size]byte) error {
-			_, err := find(ctx, live, account.String(), read)
+		// Only the second database may have newer keys, so check both before deleting from the first.
+		err := s.updateEach(ctx, account, func(ctx context.Context, live *dbutil.Database, read *[sha256.Size]byte) error {
+			_, err := checkUnchanged(ctx, live, account.String(), read)
 			return err
 		})
 		if err != nil {
 			return err
 		}
 	}
-	return s.change(ctx, account, func(ctx context.Context, live *dbutil.Database, read *[sha256.Size]byte) error {
+	return s.updateEach(ctx, account, func(ctx context.Context, live *dbutil.Database, read *[sha256.Size]byte) error {
 		return remove(ctx, live, account.String(), read)
 	})
 }
 
-// change calls do with each database in a transaction, the main one first: without it, the gateway doesn't use the other. read is a digest
-// of the ratchets that were read of the account, or nil.
-func (s *source) change(
+// updateEach calls do with each database in a transaction. The main database comes first, because the gateway doesn't
+// use the other one without it. read is the digest of the account's ratchets when they were read, or nil.
+func (s *source) updateEach(
 	ctx context.Context, account types.JID, do func(ctx context.Context, live *dbutil.Database, read *[sha256.Size]byte) error,
 ) error {
 	for i, g := range s.gateways {
 		var read *[sha256.Size]byte
-		if digests := s.ratchets[account]; digests != nil {
+		if digests := s.digests[account]; digests != nil {
 			read = &digests[i]
 		}
-		if err := g.idle(ctx); err != nil {
+		if err := g.checkIdle(ctx); err != nil {
 			return err
 		}
-		live, err := g.live(ctx)
+		live, err := g.openLive(ctx)
 		if err != nil {
 			return fmt.Errorf("%s: %w", g.name, err)
 		}
 		err = live.DoTxn(ctx, nil, func(ctx context.Context) error {
-			if err := patient(ctx, live); err != nil {
+			if err := relaxTimeouts(ctx, live); err != nil {
 				return err
 			}
 			return do(ctx, live, read)
@@ -59,37 +59,37 @@ func (s *source) change(
 	return nil
 }
 
-// find returns the account's JID as the gateway writes it: schemas before version 5 have ".0" after the number. It fails if the ratchets
-// are not those that were read.
-func find(ctx context.Context, live *dbutil.Database, account string, read *[sha256.Size]byte) (there string, err error) {
-	err = live.QueryRow(ctx, "SELECT jid FROM whatsmeow_device WHERE REPLACE(jid, '.0', '') = $1", account).Scan(&there)
+// checkUnchanged returns an error if the ratchets differ from those that were read. It also returns the account's JID
+// as the gateway stores it: schemas before version 5 have ".0" after the number.
+func checkUnchanged(ctx context.Context, live *dbutil.Database, account string, read *[sha256.Size]byte) (storedJID string, err error) {
+	err = live.QueryRow(ctx, "SELECT jid FROM whatsmeow_device WHERE REPLACE(jid, '.0', '') = $1", account).Scan(&storedJID)
 	if errors.Is(err, sql.ErrNoRows) {
 		return account, nil
 	}
 	if err != nil || read == nil {
-		return there, err
+		return storedJID, err
 	}
-	now, err := ratchets(ctx, live, there)
+	now, err := ratchetDigest(ctx, live, storedJID)
 	if err == nil && now != *read {
 		err = errors.New("the other gateway has run since the account was read: stop it, and repeat this command")
 	}
-	return there, err
+	return storedJID, err
 }
 
 func remove(ctx context.Context, live *dbutil.Database, account string, read *[sha256.Size]byte) error {
-	there, err := find(ctx, live, account, read)
+	storedJID, err := checkUnchanged(ctx, live, account, read)
 	if err != nil {
 		return err
 	}
-	has, err := columnsOf(ctx, live)
+	columns, err := columnsOf(ctx, live)
 	if err != nil {
 		return err
 	}
-	if has["privacy_tokens"] != nil { // it doesn't refer to the device
-		if _, err := live.Exec(ctx, "DELETE FROM whatsmeow_privacy_tokens WHERE our_jid = $1", there); err != nil {
+	if columns["privacy_tokens"] != nil { // no foreign key deletes these with the device
+		if _, err := live.Exec(ctx, "DELETE FROM whatsmeow_privacy_tokens WHERE our_jid = $1", storedJID); err != nil {
 			return err
 		}
 	}
-	_, err = live.Exec(ctx, "DELETE FROM whatsmeow_device WHERE jid = $1", there)
+	_, err = live.Exec(ctx, "DELETE FROM whatsmeow_device WHERE jid = $1", storedJID)
 	return err
 }

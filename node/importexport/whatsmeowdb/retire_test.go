@@ -12,7 +12,7 @@ import (
 // beto is another account of the same gateway.
 var beto = types.NewADJID("5491100000052", 0, 2)
 
-// Nothing is left of an account that was retired, and everything of the others.
+// Retire removes all rows of one account and leaves the others intact.
 func TestRetire(t *testing.T) {
 	for name, url := range map[string]string{"sqlite": "sqlite:" + filepath.Join(t.TempDir(), "wa.db"), "postgres": servers.URL(t)} {
 		t.Run(name, func(t *testing.T) {
@@ -55,7 +55,7 @@ func TestRetire(t *testing.T) {
 	}
 }
 
-// If the gateway has run since the account was read, its keys there are the newer ones, and stay.
+// If the gateway has run since the account was read, its keys are newer and must be kept.
 func TestRetireKeepsNewerKeys(t *testing.T) {
 	for name, url := range map[string]string{"sqlite": "sqlite:" + filepath.Join(t.TempDir(), "wa.db"), "postgres": servers.URL(t)} {
 		t.Run(name, func(t *testing.T) {

@@ -11,8 +11,9 @@ import (
 	"session-manager/node/importexport"
 )
 
-// readTable calls put with the account's rows of a table, or with all rows if accounts share it, at most importexport.MostRows at a
-// time. It leaves out rows whose keys are in seen, and adds the others' keys. seen may be nil.
+// readTable calls put with the account's rows of a table, or with all rows if accounts share it, at most
+// importexport.MaxBatchRows at a time. It skips rows whose keys are in seen, and adds the keys of the others. seen may
+// be nil.
 func readTable(
 	ctx context.Context, db *dbutil.Database, t importexport.Table, account string, seen map[string]bool, put func(importexport.Rows) error,
 ) error {
@@ -25,7 +26,7 @@ func readTable(
 		return err
 	}
 	defer rows.Close()
-	piece := importexport.Rows{Table: t.Name, Columns: t.Columns}
+	batch := importexport.Rows{Table: t.Name, Columns: t.Columns}
 	for rows.Next() {
 		values, into := make([]any, len(t.Columns)), make([]any, len(t.Columns))
 		for i := range values {
@@ -35,7 +36,7 @@ func readTable(
 			return err
 		}
 		for i, column := range t.Columns {
-			values[i] = value(values[i], slices.Contains(t.Flags, column))
+			values[i] = normalize(values[i], slices.Contains(t.Flags, column))
 		}
 		if seen != nil {
 			key := fmt.Sprintf("%q", values[:len(t.Key)])
@@ -44,30 +45,31 @@ func readTable(
 			}
 			seen[key] = true
 		}
-		piece.Values = append(piece.Values, values)
-		if len(piece.Values) == importexport.MostRows {
-			if err := put(piece); err != nil {
+		batch.Values = append(batch.Values, values)
+		if len(batch.Values) == importexport.MostRows {
+			if err := put(batch); err != nil {
 				return err
 			}
-			piece.Values = nil // put may have kept them
+			batch.Values = nil // put may retain the slice
 		}
 	}
-	if err := rows.Err(); err != nil || len(piece.Values) == 0 {
+	if err := rows.Err(); err != nil || len(batch.Values) == 0 {
 		return err
 	}
-	return put(piece)
+	return put(batch)
 }
 
-// value returns a value as Postgres has it. SQLite's driver returns booleans as numbers, and an empty BLOB as nil bytes.
-func value(v any, flag bool) any {
-	switch is := v.(type) {
+// normalize converts a value to the type that Postgres returns. SQLite's driver returns booleans as numbers, and an
+// empty BLOB as nil.
+func normalize(v any, flag bool) any {
+	switch typed := v.(type) {
 	case []byte:
-		if is == nil {
+		if typed == nil {
 			return []byte{}
 		}
 	case int64:
 		if flag {
-			return is != 0
+			return typed != 0
 		}
 	}
 	return v

@@ -10,30 +10,30 @@ import (
 	"session-manager/node/importexport"
 )
 
-// A row has the same values whatever database it is in, and comes back unchanged from the other.
+// A row has the same values in SQLite and Postgres, and survives a copy from one to the other.
 func TestRowsAreTheSameOnBothDatabases(t *testing.T) {
 	dir := t.TempDir()
-	for _, way := range []struct{ name, from, to string }{
+	for _, tc := range []struct{ name, from, to string }{
 		{"from SQLite", "sqlite:" + filepath.Join(dir, "a"), servers.URL(t)},
 		{"from Postgres", servers.URL(t), "sqlite:" + filepath.Join(dir, "b")},
 	} {
-		t.Run(way.name, func(t *testing.T) {
-			c, db := open(t, way.from)
+		t.Run(tc.name, func(t *testing.T) {
+			c, db := open(t, tc.from)
 			fill(t, c, ana)
 			_ = db.Close()
-			from := openSource(t, way.from, Options{})
+			from := openSource(t, tc.from, Options{})
 			before := rowsOf(t, from, ana)
 			for _, table := range importexport.Tables {
 				if len(before[table.Name]) == 0 {
 					t.Errorf("%s has no row", table.Name)
 				}
 			}
-			_, db = open(t, way.to)
+			_, db = open(t, tc.to)
 			_ = db.Close()
-			if err := storeIn(t, way.to, ana, from); err != nil {
+			if err := storeIn(t, tc.to, ana, from); err != nil {
 				t.Fatal(err)
 			}
-			to := openSource(t, way.to, Options{})
+			to := openSource(t, tc.to, Options{})
 			for table, after := range rowsOf(t, to, ana) {
 				if !reflect.DeepEqual(before[table], after) {
 					t.Errorf("%s:\n%#v\n%#v", table, before[table][0], after[0])
@@ -44,7 +44,7 @@ func TestRowsAreTheSameOnBothDatabases(t *testing.T) {
 				t.Errorf("%d tables were lost", len(before))
 			}
 			_ = to.Close()
-			c, _ = open(t, way.to)
+			c, _ = open(t, tc.to)
 			if d, err := c.GetDevice(t.Context(), ana); err != nil || d == nil || d.FacebookUUID == uuid.Nil {
 				t.Errorf("whatsmeow finds %+v, %v", d, err)
 			}

@@ -8,7 +8,7 @@ import (
 	_ "modernc.org/sqlite" // registers the driver
 )
 
-// columnsOf returns the columns that a database really has, by table.
+// columnsOf returns the columns that exist in a database, by table.
 func columnsOf(ctx context.Context, db *dbutil.Database) (map[string][]string, error) {
 	query := `SELECT t.name, c.name FROM sqlite_master t, pragma_table_info(t.name) c
 		WHERE t.type = 'table' AND t.name LIKE 'whatsmeow\_%' ESCAPE '\'`
@@ -34,8 +34,8 @@ func columnsOf(ctx context.Context, db *dbutil.Database) (map[string][]string, e
 	return columns, rows.Err()
 }
 
-// versionOf returns the version of a database's schema, and the oldest that a program must know to use it. Old schemas lack the
-// column for the latter, compat.
+// versionOf returns the version of a database's schema, and the oldest version that a program must support to use it.
+// compat is false for old schemas, which lack the column for the latter.
 func versionOf(ctx context.Context, db *dbutil.Database, compat bool) (version, compatible int, err error) {
 	column := "version"
 	if compat {

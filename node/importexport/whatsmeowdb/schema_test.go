@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// Schemas that differ from ours.
+// schemas holds statements that turn our schema into that of another release.
 var schemas = map[string][]string{
 	"older": {
 		"DROP INDEX idx_whatsmeow_privacy_tokens_our_jid_timestamp",
@@ -27,8 +27,8 @@ var schemas = map[string][]string{
 	},
 }
 
-// A gateway may be older or newer than this release. Accounts come and go, and its schema stays as its own program has made it.
-func TestOtherSchemas(t *testing.T) {
+// A gateway may be older or newer than this release. Imports and exports work and leave its schema unchanged.
+func TestOlderAndNewerSchemas(t *testing.T) {
 	for name, changes := range schemas {
 		for kind, url := range map[string]string{"sqlite": "sqlite:" + filepath.Join(t.TempDir(), "wa.db"), "postgres": servers.URL(t)} {
 			t.Run(name+" "+kind, func(t *testing.T) {
@@ -49,7 +49,7 @@ func TestOtherSchemas(t *testing.T) {
 				before := columnsAt(t, url)
 				from := openSource(t, url, Options{})
 				if rows := rowsOf(t, from, ana); len(rows["sessions"]) != 1 || len(rows["device"][0]) != 19 {
-					t.Errorf("it has %v", rows["device"])
+					t.Errorf("got device rows %v", rows["device"])
 				}
 				if err := from.Retire(t.Context(), ana); err != nil {
 					t.Error(err)
@@ -59,9 +59,9 @@ func TestOtherSchemas(t *testing.T) {
 					t.Fatal(err)
 				}
 				if after := columnsAt(t, url); !reflect.DeepEqual(before, after) {
-					t.Errorf("the schema was %v, and is %v", before, after)
+					t.Errorf("the schema changed from %v to %v", before, after)
 				}
-				c, _ = open(t, url) // as the gateway's next release does
+				c, _ = open(t, url) // upgrades the schema, like the gateway's next release
 				if d, err := c.GetDevice(t.Context(), beto); err != nil || d == nil {
 					t.Errorf("whatsmeow finds %v, %v", d, err)
 				}
@@ -75,7 +75,7 @@ func columnsAt(t *testing.T, url string) (columns map[string][]string) {
 	t.Helper()
 	d, err := OpenDestination(t.Context(), url)
 	if err == nil {
-		err = d.(*destination).using(t.Context(), func(ctx context.Context, has tables) error {
+		err = d.(*destination).withTx(t.Context(), func(ctx context.Context, has tables) error {
 			var version string
 			err := has.db.QueryRow(ctx, "SELECT CAST(version AS TEXT) FROM whatsmeow_version").Scan(&version)
 			columns = has.columns
@@ -89,8 +89,8 @@ func columnsAt(t *testing.T, url string) (columns map[string][]string) {
 	return columns
 }
 
-// Until version 5 of the schema, accounts had ".0" in their names. They are retired under the name that they have there.
-func TestNamesOfAncientSchemas(t *testing.T) {
+// Before schema version 5, JIDs contained ".0". Retire must use the JID as it is stored.
+func TestRetireWithLegacyJID(t *testing.T) {
 	url := "sqlite:" + filepath.Join(t.TempDir(), "wa.db")
 	c, db := open(t, url)
 	fill(t, c, ana)
@@ -108,12 +108,12 @@ func TestNamesOfAncientSchemas(t *testing.T) {
 	_ = db.Close()
 	from := openSource(t, url, Options{})
 	if rows := rowsOf(t, from, ana); len(rows["sessions"]) != 1 {
-		t.Errorf("it has %v", rows)
+		t.Errorf("got rows %v", rows)
 	}
 	if err := from.Retire(t.Context(), ana); err != nil {
 		t.Fatal(err)
 	}
 	if accounts, err := openSource(t, url, Options{}).Accounts(t.Context()); err != nil || len(accounts) > 0 {
-		t.Errorf("it still has %+v, %v", accounts, err)
+		t.Errorf("accounts after Retire: %+v, %v", accounts, err)
 	}
 }

@@ -13,28 +13,30 @@ import (
 	"session-manager/node/importexport"
 )
 
-// Options are what a source may need besides its address.
+// Options holds the optional settings of a source.
 type Options struct {
-	// Keys is the second database of a gateway that keeps its ratchets apart, such as GOWA's DB_KEYS_URI. Empty: there is none.
+	// Keys is the URL of a second database in which the gateway keeps its ratchets, such as GOWA's DB_KEYS_URI. It may
+	// be empty.
 	Keys string
-	// Warn is called with what the operator should know, such as that a file looks like an old copy. It may be nil.
+	// Warn is called with warnings for the operator, such as that a file looks like an old copy. It may be nil.
 	Warn func(text string)
 }
 
-// source is the database of a gateway, or both its databases.
+// source reads accounts from the one or two databases of a gateway.
 type source struct {
-	// gateways are the main database and then that of the ratchets, if it has one.
+	// gateways holds the main database, followed by the keys database if there is one.
 	gateways []*gateway
-	// ratchets are digests of the keys that were read, by account, for each of gateways.
-	ratchets map[types.JID][][sha256.Size]byte
+	// digests holds, by account, the digest of the ratchets that were read from each of gateways.
+	digests map[types.JID][][sha256.Size]byte
 }
 
-// Open opens a gateway's database: sqlite:FILE or postgres://… It fails if the gateway runs. Only Retire changes the database.
+// Open opens a gateway's database: sqlite:FILE or postgres://… It fails if the gateway is running. Only Retire changes
+// the database.
 func Open(ctx context.Context, url string, o Options) (importexport.Source, error) {
 	if o.Warn == nil {
 		o.Warn = func(string) {}
 	}
-	s := &source{ratchets: make(map[types.JID][][sha256.Size]byte)}
+	s := &source{digests: make(map[types.JID][][sha256.Size]byte)}
 	for _, at := range []string{url, o.Keys} {
 		if at == "" && len(s.gateways) > 0 {
 			break
@@ -52,7 +54,7 @@ func Open(ctx context.Context, url string, o Options) (importexport.Source, erro
 func (s *source) Close() error {
 	var errs []error
 	for _, g := range s.gateways {
-		errs = append(errs, g.readable.Close())
+		errs = append(errs, g.reader.Close())
 	}
 	return errors.Join(errs...)
 }
@@ -60,7 +62,7 @@ func (s *source) Close() error {
 // Accounts returns the accounts in the main database.
 func (s *source) Accounts(ctx context.Context) (accounts []importexport.Account, err error) {
 	for i, g := range s.gateways {
-		err := g.reading(ctx, func(ctx context.Context) error {
+		err := g.withReadTx(ctx, func(ctx context.Context) error {
 			if i == 0 {
 				if accounts, err = g.accounts(ctx); err != nil {
 					return err
@@ -80,7 +82,7 @@ func (s *source) Accounts(ctx context.Context) (accounts []importexport.Account,
 }
 
 func (g *gateway) accounts(ctx context.Context) (accounts []importexport.Account, err error) {
-	rows, err := g.readable.Query(ctx, "SELECT jid, push_name, business_name FROM whatsmeow_device")
+	rows, err := g.reader.Query(ctx, "SELECT jid, push_name, business_name FROM whatsmeow_device")
 	if err != nil {
 		return nil, err
 	}
@@ -92,21 +94,21 @@ func (g *gateway) accounts(ctx context.Context) (accounts []importexport.Account
 			return nil, err
 		}
 		a.Name = cmp.Or(a.Name, business)
-		if f, ok := g.place.(file); ok {
-			a.Changed = f.changed()
+		if f, ok := g.location.(file); ok {
+			a.Changed = f.modTime()
 		}
 		accounts = append(accounts, a)
 	}
 	return accounts, rows.Err()
 }
 
-// count adds the rows that a database has to each account.
+// count adds the number of rows in this database to each account.
 func (g *gateway) count(ctx context.Context, accounts []importexport.Account) error {
 	for _, t := range importexport.Tables {
 		if t.Owner == "" {
 			continue
 		}
-		rows, err := g.readable.Query(ctx, "SELECT "+t.Owner+", count(*) FROM whatsmeow_"+t.Name+" GROUP BY "+t.Owner)
+		rows, err := g.reader.Query(ctx, "SELECT "+t.Owner+", count(*) FROM whatsmeow_"+t.Name+" GROUP BY "+t.Owner)
 		if err != nil {
 			return err
 		}
@@ -133,9 +135,9 @@ func (g *gateway) count(ctx context.Context, accounts []importexport.Account) er
 	return nil
 }
 
-// Read calls put with the account's rows. Where both databases have a row, that of the ratchets has the newer one.
+// Read calls put with the account's rows. If both databases have a row, the one in the keys database is newer.
 func (s *source) Read(ctx context.Context, account types.JID, put func(importexport.Rows) error) error {
-	return s.readingAll(ctx, s.gateways, func(ctx context.Context) error {
+	return s.withReadTxs(ctx, s.gateways, func(ctx context.Context) error {
 		for _, t := range importexport.Tables {
 			var seen map[string]bool
 			if len(s.gateways) > 1 {
@@ -146,7 +148,7 @@ func (s *source) Read(ctx context.Context, account types.JID, put func(importexp
 				if i > 0 && (t.Name == "device" || t.Owner == "") {
 					continue
 				}
-				err := readTable(ctx, g.readable, t, account.String(), seen, func(rows importexport.Rows) error {
+				err := readTable(ctx, g.reader, t, account.String(), seen, func(rows importexport.Rows) error {
 					found = true
 					return put(rows)
 				})
@@ -161,22 +163,22 @@ func (s *source) Read(ctx context.Context, account types.JID, put func(importexp
 				return fmt.Errorf("%s was never fully paired (it has no pre-keys): pair it again", account)
 			}
 		}
-		s.ratchets[account] = nil
+		s.digests[account] = nil
 		for _, g := range s.gateways {
-			digest, err := ratchets(ctx, g.readable, account.String())
+			digest, err := ratchetDigest(ctx, g.reader, account.String())
 			if err != nil {
 				return fmt.Errorf("%s: %w", g.name, err)
 			}
-			s.ratchets[account] = append(s.ratchets[account], digest)
+			s.digests[account] = append(s.digests[account], digest)
 		}
 		return nil
 	})
 }
 
-// readingAll runs fn while all gateways are being read.
-func (s *source) readingAll(ctx context.Context, gateways []*gateway, fn func(ctx context.Context) error) error {
+// withReadTxs runs fn inside a read transaction on each of gateways.
+func (s *source) withReadTxs(ctx context.Context, gateways []*gateway, fn func(ctx context.Context) error) error {
 	if len(gateways) == 0 {
 		return fn(ctx)
 	}
-	return gateways[0].reading(ctx, func(ctx context.Context) error { return s.readingAll(ctx, gateways[1:], fn) })
+	return gateways[0].withReadTx(ctx, func(ctx context.Context) error { return s.withReadTxs(ctx, gateways[1:], fn) })
 }

@@ -14,10 +14,12 @@ import (
 	"go.mau.fi/util/dbutil"
 )
 
-// quiet is how long a gateway's file may stay unchanged before it looks like an old copy. Accounts that are in use change it hourly.
-const quiet = 24 * time.Hour
+// staleAfter is how long a gateway's file may stay unchanged before it looks like an old copy. Active accounts change
+// it hourly.
+const staleAfter = 24 * time.Hour
 
-// file is the path of a SQLite database, without symbolic links: SQLite looks for the -wal beside the file itself.
+// file is the path of a SQLite database with symbolic links resolved, because SQLite looks for the -wal file next to
+// the real one.
 type file string
 
 // openFile copies a SQLite file, and opens the copy.
@@ -26,14 +28,14 @@ func openFile(ctx context.Context, path string, warn func(string)) (*gateway, er
 	if err != nil {
 		return nil, err
 	}
-	if err := f.idle(ctx); err != nil {
+	if err := f.checkIdle(ctx); err != nil {
 		return nil, err
 	}
-	if since := time.Since(f.changed()); since > quiet {
+	if since := time.Since(f.modTime()); since > staleAfter {
 		warn(fmt.Sprintf("%s hasn't changed for %d hours. If it is a copy, name the gateway's own file: old keys ruin the account",
 			f, int(since.Hours())))
 	}
-	if f.lacksLog() {
+	if f.lacksWAL() {
 		warn(fmt.Sprintf("there is no %s-wal. That is fine if the gateway stopped in good order. "+
 			"If %s is a copy, its latest keys are missing: name the gateway's own file", filepath.Base(string(f)), f))
 	}
@@ -41,35 +43,36 @@ func openFile(ctx context.Context, path string, warn func(string)) (*gateway, er
 	if err != nil {
 		return nil, err
 	}
-	return &gateway{name: string(f), readable: db, place: f}, nil
+	return &gateway{name: string(f), reader: db, location: f}, nil
 }
 
 func findFile(path string) (file, error) {
 	found, err := filepath.EvalSymlinks(path)
 	if errors.Is(err, fs.ErrNotExist) {
-		return "", fmt.Errorf("there is no file %q. %s", path, anotherPlace)
+		return "", fmt.Errorf("there is no file %q. %s", path, pathHint)
 	}
 	if err != nil {
 		return "", err
 	}
-	if about, err := os.Stat(found); err != nil || about.IsDir() {
-		return "", errors.Join(err, fmt.Errorf("%s is a directory: name the file in it. %s", path, anotherPlace))
+	if info, err := os.Stat(found); err != nil || info.IsDir() {
+		return "", errors.Join(err, fmt.Errorf("%s is a directory: name the file in it. %s", path, pathHint))
 	}
 	return file(found), nil
 }
 
-// changed returns when the file or its log was last written.
-func (f file) changed() (last time.Time) {
-	for _, suffix := range parts {
-		if about, err := os.Stat(string(f) + suffix); err == nil && about.ModTime().After(last) {
-			last = about.ModTime()
+// modTime returns when the file or its log was last written.
+func (f file) modTime() (last time.Time) {
+	for _, suffix := range fileSuffixes {
+		if info, err := os.Stat(string(f) + suffix); err == nil && info.ModTime().After(last) {
+			last = info.ModTime()
 		}
 	}
 	return last
 }
 
-// lacksLog reports whether the header asks for a write-ahead log, and there is none (https://www.sqlite.org/fileformat2.html, offset 18).
-func (f file) lacksLog() bool {
+// lacksWAL reports whether the header specifies WAL mode but there is no -wal file
+// (https://www.sqlite.org/fileformat2.html, offset 18).
+func (f file) lacksWAL() bool {
 	opened, err := os.Open(string(f))
 	if err != nil {
 		return false
@@ -83,12 +86,12 @@ func (f file) lacksLog() bool {
 	return errors.Is(err, fs.ErrNotExist)
 }
 
-func (f file) live(context.Context) (*dbutil.Database, error) {
-	// What is deleted is overwritten: the file must not keep the keys.
+func (f file) openLive(context.Context) (*dbutil.Database, error) {
+	// Overwrite deleted data, so that the file doesn't retain the keys.
 	return openSQLite(string(f), "secure_delete(ON)", "synchronous(FULL)")
 }
 
-// openSQLite opens a file that exists.
+// openSQLite opens an existing file.
 func openSQLite(path string, pragmas ...string) (*dbutil.Database, error) {
 	settings := url.Values{"mode": {"rw"}, "_txlock": {"immediate"},
 		"_pragma": append([]string{"busy_timeout(5000)", "foreign_keys(ON)", "temp_store(MEMORY)"}, pragmas...)}

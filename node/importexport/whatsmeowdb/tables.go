@@ -12,18 +12,18 @@ import (
 	"session-manager/node/importexport"
 )
 
-// tables are whatsmeow's tables in a gateway's database, for writing.
+// tables writes to whatsmeow's tables in a gateway's database.
 type tables struct {
 	db      *dbutil.Database
-	columns map[string][]string // that they really have
+	columns map[string][]string // the existing columns, by table
 }
 
-func (t tables) has(ctx context.Context, account types.JID) (there bool, err error) {
-	err = t.db.QueryRow(ctx, "SELECT EXISTS (SELECT 1 FROM whatsmeow_device WHERE jid = $1)", account.String()).Scan(&there)
-	return there, err
+func (t tables) has(ctx context.Context, account types.JID) (exists bool, err error) {
+	err = t.db.QueryRow(ctx, "SELECT EXISTS (SELECT 1 FROM whatsmeow_device WHERE jid = $1)", account.String()).Scan(&exists)
+	return exists, err
 }
 
-// insert stores rows, without the columns that their table doesn't have. Pairs of LIDs and numbers that are there stay.
+// insert stores rows, omitting columns that their table doesn't have. Existing LID mappings are kept.
 func (t tables) insert(ctx context.Context, rows importexport.Rows) error {
 	var columns []string
 	var from []int
@@ -38,7 +38,7 @@ func (t tables) insert(ctx context.Context, rows importexport.Rows) error {
 	args := make([]any, 0, len(columns)*len(rows.Values))
 	for _, row := range rows.Values {
 		for _, i := range from {
-			args = append(args, t.value(row[i]))
+			args = append(args, t.sanitize(row[i]))
 		}
 	}
 	query := "INSERT INTO whatsmeow_" + rows.Table + " (" + strings.Join(columns, ", ") + ") VALUES " +
@@ -50,8 +50,8 @@ func (t tables) insert(ctx context.Context, rows importexport.Rows) error {
 	return err
 }
 
-// value replaces what Postgres refuses in text: contacts choose their names.
-func (t tables) value(v any) any {
+// sanitize replaces bytes that Postgres rejects in text. Contacts choose their own names, so these can occur.
+func (t tables) sanitize(v any) any {
 	if text, ok := v.(string); ok && t.db.Dialect == dbutil.Postgres {
 		return strings.ReplaceAll(strings.ToValidUTF8(text, "\uFFFD"), "\x00", "\uFFFD")
 	}

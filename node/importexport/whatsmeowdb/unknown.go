@@ -13,7 +13,7 @@ import (
 // findUnknown records, for each account, the whatsmeow tables and columns that have its data and that this release doesn't know. A fork
 // or a newer version of whatsmeow may have added them. An import can't copy their data, and deleting the device would delete it.
 func (g *gateway) findUnknown(ctx context.Context, accounts []importexport.Account) error {
-	schema, err := columnsOf(ctx, g.readable)
+	schema, err := columnsOf(ctx, g.reader)
 	if err != nil {
 		return err
 	}
@@ -52,7 +52,7 @@ func (g *gateway) findUnknown(ctx context.Context, accounts []importexport.Accou
 func (g *gateway) eachAccountIn(
 	ctx context.Context, accounts []importexport.Account, table, column, filter string, found func(*importexport.Account),
 ) error {
-	rows, err := g.readable.Query(ctx, fmt.Sprintf("SELECT jid FROM whatsmeow_device WHERE jid IN (SELECT CAST(%s AS TEXT) FROM %s WHERE %s)",
+	rows, err := g.reader.Query(ctx, fmt.Sprintf("SELECT jid FROM whatsmeow_device WHERE jid IN (SELECT CAST(%s AS TEXT) FROM %s WHERE %s)",
 		quote(column), quote("whatsmeow_"+table), filter))
 	if err != nil {
 		return err

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestAccountsNameUnknownDataThatAnImportWouldLose(t *testing.T) {
+func TestAccountsReportUnknownData(t *testing.T) {
 	for kind, url := range map[string]string{"sqlite": "sqlite:" + filepath.Join(t.TempDir(), "wa.db"), "postgres": servers.URL(t)} {
 		t.Run(kind, func(t *testing.T) {
 			c, db := open(t, url)

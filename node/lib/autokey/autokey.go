@@ -1,8 +1,9 @@
-// Package autokey creates idempotency keys for sends that came without one. The node that receives such a send creates the key, and
-// every attempt at any node carries it. The key contains a space, which no caller's key can, and sorts by time.
+// Package autokey generates idempotency keys for sends that arrive without one. The node that receives such a send
+// generates the key, and every attempt at any node carries it. A generated key contains a space, which no caller's key
+// can, and sorts by time.
 //
-// If the caller didn't learn the outcome of such a send, sending the same body again without a key counts as the same message
-// (session/open.go).
+// If the caller never learned the outcome of such a send, the session treats another keyless send of the same body as a
+// retry of the same message.
 package autokey
 
 import (
@@ -15,11 +16,11 @@ import (
 const (
 	prefix = "minted "
 
-	// Open is how long after an unknown outcome the same body counts as the same message.
+	// RetryWindow is how long after an unknown outcome the same body counts as the same message.
 	Open = 10 * time.Minute
 
-	// skew is the largest expected difference between the clocks of two nodes.
-	skew = 30 * time.Minute
+	// maxClockSkew is the largest expected difference between the clocks of two nodes.
+	maxClockSkew = 30 * time.Minute
 )
 
 // NewKey returns a new key.
@@ -28,9 +29,9 @@ func NewKey() string { return prefix + ulid.Make().String() }
 // Is reports whether a key was created by NewKey.
 func Is(key string) bool { return strings.HasPrefix(key, prefix) }
 
-// Since returns the range that contains all keys created since then, in any collation of the database.
+// Since returns a range that contains all keys generated since then, under any database collation.
 func Since(then time.Time) (from, to string) {
 	first := ulid.ULID{}
-	_ = first.SetTime(ulid.Timestamp(then.Add(-skew))) // fails only after the year 10889
+	_ = first.SetTime(ulid.Timestamp(then.Add(-maxClockSkew))) // fails only after the year 10889
 	return prefix + first.String(), prefix + strings.Repeat("Z", ulid.EncodedSize)
 }

@@ -1,4 +1,4 @@
-// Package bubble runs tests on a fake clock. It imports nothing of this module, so every package's tests can use it.
+// Package bubble runs tests on a fake clock. It imports nothing from this module, so every package's tests can use it.
 package bubble
 
 import (
@@ -10,12 +10,13 @@ import (
 
 var (
 	mu      sync.Mutex // guards the variables below
-	running int        // bubbles
-	procs   int        // GOMAXPROCS before the first of them
+	running int        // number of active bubbles
+	procs   int        // GOMAXPROCS before the first bubble started
 )
 
-// Test is synctest.Test on one processor. The timers of a bubble share one context of the race detector, which crashes if two of them fire
-// on different threads at once (https://go.dev/issue/78156). It finds races on one processor, too.
+// Test runs synctest.Test with GOMAXPROCS set to 1. The timers of a bubble share one race detector context, which
+// crashes if two of them fire concurrently on different threads (https://go.dev/issue/78156). The detector still finds
+// races on one processor.
 func Test(t *testing.T, f func(*testing.T)) {
 	t.Helper()
 	mu.Lock()

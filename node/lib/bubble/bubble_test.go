@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// With -race and synctest.Test, timers that are due at once crash the process.
-func TestTimersThatAreDueAtOnce(t *testing.T) {
+// With -race and plain synctest.Test, simultaneous timers crash the process.
+func TestSimultaneousTimers(t *testing.T) {
 	before := runtime.GOMAXPROCS(0)
 	Test(t, func(t *testing.T) {
 		var loops sync.WaitGroup
@@ -23,6 +23,6 @@ func TestTimersThatAreDueAtOnce(t *testing.T) {
 		loops.Wait()
 	})
 	if now := runtime.GOMAXPROCS(0); now != before {
-		t.Errorf("GOMAXPROCS is %d, was %d", now, before)
+		t.Errorf("GOMAXPROCS = %d, want %d", now, before)
 	}
 }

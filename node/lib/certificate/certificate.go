@@ -9,41 +9,41 @@ import (
 	"time"
 )
 
-// Certificate is a certificate that is followed. It is safe for concurrent use, but for Follow,
-// which one goroutine calls.
+// Certificate is a TLS certificate that can be reloaded from its files. It is safe for concurrent use, except that only
+// one goroutine may call Watch.
 type Certificate struct {
-	files Files
-	now   atomic.Pointer[content]
-	bad   *content // the renewal that was refused last, nil once one was not; the follower's alone
+	files    Files
+	current  atomic.Pointer[bundle]
+	rejected *bundle // the last rejected renewal, or nil after a successful load; used only by Watch
 }
 
-// Open reads the files. An error says which file and why; in a mutual one that includes a
-// certificate that the authority did not issue, or which has expired. A one-sided certificate
-// may have expired: a node has sessions to run, whether its callers like what it shows or not.
+// Open loads the files. An error names the file and the cause. For mutual TLS, Open also rejects a certificate that has
+// expired or that the CA did not issue. A server-only certificate may be expired, because a node must run its sessions
+// even if callers reject its certificate.
 func Open(f Files) (*Certificate, error) {
 	first, err := load(f)
 	if err != nil {
 		return nil, err
 	}
 	c := &Certificate{files: f}
-	c.now.Store(first)
+	c.current.Store(first)
 	return c, nil
 }
 
-// Mutual says whether both sides show a certificate.
+// Mutual reports whether both sides present a certificate.
 func (c *Certificate) Mutual() bool { return c.files.CA != "" }
 
-// Authorities returns the fingerprints of the other side's authorities, separated by spaces.
-func (c *Certificate) Authorities() string { return c.now.Load().cas }
+// Authorities returns the fingerprints of the trusted CAs, separated by spaces.
+func (c *Certificate) Authorities() string { return c.current.Load().fingerprints }
 
-// Expires is when the certificate ends.
-func (c *Certificate) Expires() time.Time { return c.now.Load().pair.Leaf.NotAfter }
+// Expires returns the certificate's expiry time.
+func (c *Certificate) Expires() time.Time { return c.current.Load().pair.Leaf.NotAfter }
 
-// Follow reads the files again, every so often, until ctx ends. Files that cannot be used
-// leave the certificate as it was, and are told once. So does a certificate whose key has yet
-// to be written: the next look finds both.
-func (c *Certificate) Follow(ctx context.Context, every time.Duration, log *slog.Logger) {
-	ticker := time.NewTicker(every)
+// Watch reloads the files at the given interval until ctx ends. If they are unusable, it keeps the current certificate
+// and logs the error once. That includes a new certificate whose key hasn't been written yet; a later reload finds
+// both.
+func (c *Certificate) Follow(ctx context.Context, interval time.Duration, log *slog.Logger) {
+	ticker := time.NewTicker(interval)
 	defer ticker.Stop()
 	for {
 		select {
@@ -58,49 +58,49 @@ func (c *Certificate) Follow(ctx context.Context, every time.Duration, log *slog
 func (c *Certificate) reload(log *slog.Logger) {
 	next, err := load(c.files)
 	switch {
-	case next.sum == c.now.Load().sum:
-		c.bad = nil // as it was, or as it was again
+	case next.sum == c.current.Load().sum:
+		c.rejected = nil // the files are unchanged, or were restored
 	case err == nil:
-		c.now.Store(next)
-		c.bad = nil
+		c.current.Store(next)
+		c.rejected = nil
 		log.Info("certificate was renewed", "file", c.files.Cert, "expires", next.pair.Leaf.NotAfter)
-	case c.bad == nil || c.bad.sum != next.sum:
-		c.bad = next
+	case c.rejected == nil || c.rejected.sum != next.sum:
+		c.rejected = next
 		log.Error("certificate was not renewed, the former one stays", "file", c.files.Cert, "err", err)
 	}
 }
 
-// Server is the configuration of a port: a mutual one refuses who shows no certificate of the
-// authority.
+// Server returns the TLS configuration for a listener. With mutual TLS, it rejects clients without a certificate from
+// the CA.
 func (c *Certificate) Server() *tls.Config {
 	t := &tls.Config{
 		MinVersion:     tls.VersionTLS12,
-		GetCertificate: func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return &c.now.Load().pair, nil },
+		GetCertificate: func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return &c.current.Load().pair, nil },
 	}
 	if !c.Mutual() {
 		return t
 	}
-	t.MinVersion = tls.VersionTLS13 // all nodes are ours
+	t.MinVersion = tls.VersionTLS13 // all peers are nodes of this cluster
 	t.ClientAuth = tls.RequireAnyClientCert
 	t.VerifyConnection = c.verify(x509.ExtKeyUsageClientAuth)
-	// A ticket would carry the certificate of its day over a renewal.
+	// A resumed session would keep using a certificate after its renewal.
 	t.SessionTicketsDisabled = true
 	return t
 }
 
-// Client is the configuration of a connection to another node, for a mutual certificate.
+// Client returns the mutual TLS configuration for a connection to another node.
 func (c *Certificate) Client() *tls.Config {
 	return &tls.Config{
 		MinVersion: tls.VersionTLS13,
 		GetClientCertificate: func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
-			return &c.now.Load().pair, nil
+			return &c.current.Load().pair, nil
 		},
-		InsecureSkipVerify: true, // of the name alone: VerifyConnection checks the rest
+		InsecureSkipVerify: true, // skips only the host name; VerifyConnection checks the chain
 		VerifyConnection:   c.verify(x509.ExtKeyUsageServerAuth),
 	}
 }
 
-// verify checks the other side's certificate against the authority as it is now.
+// verify returns a function that checks the peer's certificate against the current CAs.
 func (c *Certificate) verify(usage x509.ExtKeyUsage) func(tls.ConnectionState) error {
-	return func(s tls.ConnectionState) error { return c.now.Load().check(s.PeerCertificates, usage) }
+	return func(s tls.ConnectionState) error { return c.current.Load().check(s.PeerCertificates, usage) }
 }

@@ -23,16 +23,16 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// files is where a test keeps a certificate.
-func files(t *testing.T, ca string) Files {
+// tempFiles returns paths for a certificate in a temporary directory.
+func tempFiles(t *testing.T, ca string) Files {
 	dir := t.TempDir()
 	return Files{Cert: filepath.Join(dir, "cert.pem"), Key: filepath.Join(dir, "key.pem"), CA: ca}
 }
 
-// issued is an open certificate of the authority.
-func issued(t *testing.T, a *ca.Authority, believed string) (*Certificate, *big.Int) {
+// issue returns a certificate issued by a that trusts the CAs in caFile.
+func issue(t *testing.T, a *ca.Authority, caFile string) (*Certificate, *big.Int) {
 	t.Helper()
-	f := files(t, believed)
+	f := tempFiles(t, caFile)
 	serial := a.Issue(f.Cert, f.Key, time.Hour)
 	c, err := Open(f)
 	if err != nil {
@@ -41,9 +41,9 @@ func issued(t *testing.T, a *ca.Authority, believed string) (*Certificate, *big.
 	return c, serial
 }
 
-// meet connects two sides and returns the serial that the server showed, and the error of each.
-// Both sides say a word, since a server's refusal reaches the client after its handshake.
-func meet(t *testing.T, server, client *tls.Config) (shown *big.Int, serverErr, clientErr error) {
+// connect connects a client to a server and returns the server's serial number and each side's error. It transfers one
+// byte, because the client learns of a rejection only after its handshake.
+func connect(t *testing.T, server, client *tls.Config) (gotSerial *big.Int, serverErr, clientErr error) {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -69,24 +69,24 @@ func meet(t *testing.T, server, client *tls.Config) (shown *big.Int, serverErr, 
 	conn := tls.Client(raw, client)
 	_, clientErr = io.ReadFull(conn, make([]byte, 1))
 	if state := conn.ConnectionState(); len(state.PeerCertificates) > 0 {
-		shown = state.PeerCertificates[0].SerialNumber
+		gotSerial = state.PeerCertificates[0].SerialNumber
 	}
-	_ = raw.Close() // a server that waits for us waits no longer
-	return shown, <-served, clientErr
+	_ = raw.Close() // unblock the server
+	return gotSerial, <-served, clientErr
 }
 
-// Two nodes compare what they trust, also where a file holds several authorities.
+// Nodes can compare their trusted CAs, even if a file holds several.
 func TestAuthorities(t *testing.T) {
 	a, b := ca.New(t), ca.New(t)
-	one, _ := issued(t, a, a.File)
+	one, _ := issue(t, a, a.File)
 	both := filepath.Join(t.TempDir(), "both.pem")
 	text := append(read(t, b.File), read(t, a.File)...)
 	if err := os.WriteFile(both, text, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	two, _ := issued(t, a, both)
+	two, _ := issue(t, a, both)
 	if got := two.Authorities(); len(strings.Fields(got)) != 2 || one.Authorities() == "" || !strings.Contains(got, one.Authorities()) {
-		t.Errorf("%q, and %q", one.Authorities(), got)
+		t.Errorf("got fingerprints %q and %q", one.Authorities(), got)
 	}
 }
 
@@ -99,95 +99,95 @@ func read(t *testing.T, file string) []byte {
 	return text
 }
 
-func TestOneSided(t *testing.T) {
+func TestServerOnlyTLS(t *testing.T) {
 	a := ca.New(t)
-	c, serial := issued(t, a, "")
-	shown, serverErr, clientErr := meet(t, c.Server(), &tls.Config{RootCAs: a.Pool(), ServerName: "127.0.0.1"})
-	if serverErr != nil || clientErr != nil || shown.Cmp(serial) != 0 {
-		t.Errorf("server %v, client %v, shown %v, want %v", serverErr, clientErr, shown, serial)
+	c, serial := issue(t, a, "")
+	gotSerial, serverErr, clientErr := connect(t, c.Server(), &tls.Config{RootCAs: a.Pool(), ServerName: "127.0.0.1"})
+	if serverErr != nil || clientErr != nil || gotSerial.Cmp(serial) != 0 {
+		t.Errorf("server error %v, client error %v, serial %v, want %v", serverErr, clientErr, gotSerial, serial)
 	}
-	if _, _, clientErr = meet(t, c.Server(), &tls.Config{RootCAs: ca.New(t).Pool(), ServerName: "127.0.0.1"}); clientErr == nil {
-		t.Error("a caller who trusts another authority was content")
+	if _, _, clientErr = connect(t, c.Server(), &tls.Config{RootCAs: ca.New(t).Pool(), ServerName: "127.0.0.1"}); clientErr == nil {
+		t.Error("a client that trusts another CA accepted the certificate")
 	}
 }
 
-// Each side of a mutual connection refuses what does not come from the authority.
-func TestMutual(t *testing.T) {
+// With mutual TLS, each side rejects certificates from other CAs.
+func TestMutualTLS(t *testing.T) {
 	a, b := ca.New(t), ca.New(t)
-	ours, _ := issued(t, a, a.File)
-	also, _ := issued(t, a, a.File)
-	// Whoever made its own authority and shows a certificate of that one, trusting ours.
-	theirs, _ := issued(t, b, b.File)
-	stranger := theirs.Client()
-	stranger.VerifyConnection = ours.Client().VerifyConnection
-	impostor := theirs.Server()
-	impostor.VerifyConnection = nil
+	ours, _ := issue(t, a, a.File)
+	also, _ := issue(t, a, a.File)
+	// A peer that trusts our CA but presents a certificate from its own.
+	theirs, _ := issue(t, b, b.File)
+	foreignClient := theirs.Client()
+	foreignClient.VerifyConnection = ours.Client().VerifyConnection
+	foreignServer := theirs.Server()
+	foreignServer.VerifyConnection = nil
 	for name, row := range map[string]struct {
 		server, client *tls.Config
 		ok             bool
-		serverSays     string
-		clientSays     string
+		wantServerErr  string
+		wantClientErr  string
 	}{
-		"two of ours":         {ours.Server(), also.Client(), true, "", ""},
-		"a client of another": {ours.Server(), stranger, false, "unknown authority", "bad certificate"},
-		"a client without any": {ours.Server(), &tls.Config{RootCAs: a.Pool(), ServerName: "127.0.0.1"}, false,
+		"same CA":                {ours.Server(), also.Client(), true, "", ""},
+		"client from another CA": {ours.Server(), foreignClient, false, "unknown authority", "bad certificate"},
+		"client without a certificate": {ours.Server(), &tls.Config{RootCAs: a.Pool(), ServerName: "127.0.0.1"}, false,
 			"didn't provide a certificate", "certificate required"},
-		"a server of another": {impostor, ours.Client(), false, "bad certificate", "unknown authority"},
-		"a client of TLS 1.2": {ours.Server(), &tls.Config{InsecureSkipVerify: true, MaxVersion: tls.VersionTLS12}, false,
+		"server from another CA": {foreignServer, ours.Client(), false, "bad certificate", "unknown authority"},
+		"TLS 1.2 client": {ours.Server(), &tls.Config{InsecureSkipVerify: true, MaxVersion: tls.VersionTLS12}, false,
 			"unsupported versions", "protocol version"},
-		"a one-sided port of ours": {func() *tls.Config { c, _ := issued(t, a, ""); return c.Server() }(), ours.Client(), true, "", ""},
+		"server-only listener": {func() *tls.Config { c, _ := issue(t, a, ""); return c.Server() }(), ours.Client(), true, "", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
-			_, serverErr, clientErr := meet(t, row.server, row.client)
+			_, serverErr, clientErr := connect(t, row.server, row.client)
 			if row.ok {
 				if serverErr != nil || clientErr != nil {
 					t.Errorf("server: %v, client: %v", serverErr, clientErr)
 				}
 				return
 			}
-			if serverErr == nil || clientErr == nil || !strings.Contains(serverErr.Error(), row.serverSays) ||
-				!strings.Contains(clientErr.Error(), row.clientSays) {
-				t.Errorf("server: %v, client: %v; want %q, %q", serverErr, clientErr, row.serverSays, row.clientSays)
+			if serverErr == nil || clientErr == nil || !strings.Contains(serverErr.Error(), row.wantServerErr) ||
+				!strings.Contains(clientErr.Error(), row.wantClientErr) {
+				t.Errorf("server: %v, client: %v; want %q, %q", serverErr, clientErr, row.wantServerErr, row.wantClientErr)
 			}
 		})
 	}
 }
 
-func TestWrongFiles(t *testing.T) {
+func TestOpenValidatesFiles(t *testing.T) {
 	a, b := ca.New(t), ca.New(t)
-	good := files(t, a.File)
+	good := tempFiles(t, a.File)
 	a.Issue(good.Cert, good.Key, time.Hour)
-	other := files(t, a.File)
+	other := tempFiles(t, a.File)
 	a.Issue(other.Cert, other.Key, time.Hour)
 	garbage := filepath.Join(t.TempDir(), "garbage")
 	if err := os.WriteFile(garbage, []byte("nothing of use"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	expired, oneSide := files(t, a.File), files(t, a.File)
+	expired, oneSide := tempFiles(t, a.File), tempFiles(t, a.File)
 	a.Issue(expired.Cert, expired.Key, -time.Minute)
 	a.Issue(oneSide.Cert, oneSide.Key, time.Hour, x509.ExtKeyUsageServerAuth)
 	for name, row := range map[string]struct {
-		files Files
-		says  string // "": fine
+		files   Files
+		wantErr string // "" for success
 	}{
 		"good":                     {good, ""},
 		"no certificate":           {Files{Cert: garbage + "2", Key: good.Key, CA: a.File}, garbage + "2"},
 		"no key":                   {Files{Cert: good.Cert, Key: garbage + "2", CA: a.File}, garbage + "2"},
 		"no authority":             {Files{Cert: good.Cert, Key: good.Key, CA: garbage + "2"}, garbage + "2"},
 		"garbage":                  {Files{Cert: garbage, Key: good.Key}, garbage},
-		"the key of another":       {Files{Cert: good.Cert, Key: other.Key}, "does not match"},
-		"authority of garbage":     {Files{Cert: good.Cert, Key: good.Key, CA: garbage}, ErrNoAuthority.Error()},
-		"authority of others":      {Files{Cert: good.Cert, Key: good.Key, CA: b.File}, "unknown authority"},
+		"mismatched key":           {Files{Cert: good.Cert, Key: other.Key}, "does not match"},
+		"malformed CA file":        {Files{Cert: good.Cert, Key: good.Key, CA: garbage}, ErrNoAuthority.Error()},
+		"wrong CA":                 {Files{Cert: good.Cert, Key: good.Key, CA: b.File}, "unknown authority"},
 		"expired":                  {expired, "expired"},
-		"expired, one-sided":       {Files{Cert: expired.Cert, Key: expired.Key}, ""},
-		"for servers alone":        {oneSide, "usage"},
-		"for servers, one-sided":   {Files{Cert: oneSide.Cert, Key: oneSide.Key}, ""},
-		"the authority's own file": {Files{Cert: a.File, Key: good.Key}, "does not match"},
+		"expired, server-only":     {Files{Cert: expired.Cert, Key: expired.Key}, ""},
+		"server usage only":        {oneSide, "usage"},
+		"server usage only, no CA": {Files{Cert: oneSide.Cert, Key: oneSide.Key}, ""},
+		"CA file as certificate":   {Files{Cert: a.File, Key: good.Key}, "does not match"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			_, err := Open(row.files)
-			if (err == nil) != (row.says == "") || err != nil && !strings.Contains(err.Error(), row.says) {
-				t.Errorf("%v, want %q", err, row.says)
+			if (err == nil) != (row.wantErr == "") || err != nil && !strings.Contains(err.Error(), row.wantErr) {
+				t.Errorf("got %v, want %q", err, row.wantErr)
 			}
 		})
 	}
@@ -196,46 +196,46 @@ func TestWrongFiles(t *testing.T) {
 	}
 }
 
-// A renewal counts for the next connection; a bad one changes nothing, and is told once.
+// A renewal applies to the next connection. An invalid one changes nothing and is logged once.
 func TestRenewal(t *testing.T) {
 	a := ca.New(t)
-	c, first := issued(t, a, a.File)
-	peer, _ := issued(t, a, a.File)
+	c, first := issue(t, a, a.File)
+	peer, _ := issue(t, a, a.File)
 	var lines bytes.Buffer
 	log := slog.New(slog.NewTextHandler(&lines, nil))
-	look := func(want *big.Int, told string) {
+	check := func(want *big.Int, wantLog string) {
 		t.Helper()
 		lines.Reset()
 		c.reload(log)
 		c.reload(log)
-		if shown, _, err := meet(t, c.Server(), peer.Client()); err != nil || shown.Cmp(want) != 0 {
-			t.Errorf("shows %v (%v), want %v", shown, err, want)
+		if gotSerial, _, err := connect(t, c.Server(), peer.Client()); err != nil || gotSerial.Cmp(want) != 0 {
+			t.Errorf("got serial %v, %v, want %v", gotSerial, err, want)
 		}
-		if got := strings.Count(lines.String(), "\n"); told == "" && got != 0 ||
-			told != "" && (got != 1 || !strings.Contains(lines.String(), told)) {
-			t.Errorf("log: %q, want one line with %q", lines.String(), told)
+		if got := strings.Count(lines.String(), "\n"); wantLog == "" && got != 0 ||
+			wantLog != "" && (got != 1 || !strings.Contains(lines.String(), wantLog)) {
+			t.Errorf("log: %q, want one line with %q", lines.String(), wantLog)
 		}
 	}
-	look(first, "")
+	check(first, "")
 	second := a.Issue(c.files.Cert, c.files.Key, 2*time.Hour)
-	look(second, "was renewed")
+	check(second, "was renewed")
 	if left := time.Until(c.Expires()); left < 119*time.Minute || left > 2*time.Hour {
 		t.Errorf("expires in %v", left)
 	}
 	a.Issue(c.files.Cert, c.files.Key, -time.Minute)
-	look(second, "expired")
+	check(second, "expired")
 	ca.New(t).Issue(c.files.Cert, c.files.Key, time.Hour)
-	look(second, "unknown authority")
+	check(second, "unknown authority")
 	if err := os.Remove(c.files.Key); err != nil {
 		t.Fatal(err)
 	}
-	look(second, "no such file")
+	check(second, "no such file")
 	third := a.Issue(c.files.Cert, c.files.Key, time.Hour)
-	look(third, "was renewed")
+	check(third, "was renewed")
 }
 
-// A cluster changes its authority: both are trusted for a while, then the new one alone.
-func TestAuthorityChanges(t *testing.T) {
+// During a CA rotation, a cluster trusts both CAs for a while and then only the new one.
+func TestCARotation(t *testing.T) {
 	before, after := ca.New(t), ca.New(t)
 	trusted := filepath.Join(t.TempDir(), "both.pem")
 	join := func(paths ...string) {
@@ -253,39 +253,39 @@ func TestAuthorityChanges(t *testing.T) {
 		}
 	}
 	join(before.File)
-	one, _ := issued(t, before, trusted)
-	two, _ := issued(t, before, trusted)
+	one, _ := issue(t, before, trusted)
+	two, _ := issue(t, before, trusted)
 	quiet := slog.New(slog.DiscardHandler)
 	step := func(what string) {
 		t.Helper()
 		one.reload(quiet)
 		two.reload(quiet)
 		for _, pair := range [][2]*Certificate{{one, two}, {two, one}} {
-			if _, serverErr, clientErr := meet(t, pair[0].Server(), pair[1].Client()); serverErr != nil || clientErr != nil {
+			if _, serverErr, clientErr := connect(t, pair[0].Server(), pair[1].Client()); serverErr != nil || clientErr != nil {
 				t.Errorf("%s: server %v, client %v", what, serverErr, clientErr)
 			}
 		}
 	}
 	step("before")
-	former := two.Client() // of somebody who has kept an old certificate, see below
-	kept := two.now.Load().pair
+	oldClient := two.Client() // a peer that keeps its old certificate; see below
+	kept := two.current.Load().pair
 	join(before.File, after.File)
 	step("both are trusted")
 	after.Issue(one.files.Cert, one.files.Key, time.Hour)
 	step("one has a new certificate")
 	after.Issue(two.files.Cert, two.files.Key, time.Hour)
-	step("both have")
+	step("both have new certificates")
 	join(after.File)
-	step("the former is trusted no more")
-	former.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return &kept, nil }
-	if _, serverErr, _ := meet(t, one.Server(), former); serverErr == nil {
-		t.Error("a certificate of the former authority was accepted")
+	step("the old CA is removed")
+	oldClient.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return &kept, nil }
+	if _, serverErr, _ := connect(t, one.Server(), oldClient); serverErr == nil {
+		t.Error("a certificate from the old CA was accepted")
 	}
 }
 
-func TestFollow(t *testing.T) {
+func TestWatchReloadsRenewedCertificate(t *testing.T) {
 	a := ca.New(t)
-	c, _ := issued(t, a, "")
+	c, _ := issue(t, a, "")
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan struct{})
 	go func() { c.Follow(ctx, time.Millisecond, slog.New(slog.DiscardHandler)); close(done) }()

@@ -1,11 +1,10 @@
-// Package certificate owns the certificates of a node's ports: read from PEM files, and read
-// again when these change, so that a renewal needs no restart and cuts no connection.
+// Package certificate loads the TLS certificates of a node's ports from PEM files and reloads them when the files
+// change, so that a renewal needs no restart and drops no connection. Start at Open.
 //
-// Without an authority (Files.CA) a certificate is one-sided: callers of the public port check
-// it, and show none. With one it is mutual, for the peer port: both sides show a certificate
-// and each checks that the other's comes from the authority. No name is compared: nodes come
-// and go at addresses that nobody knew when the certificates were made. Hence the authority
-// must be the cluster's own, for whoever has a certificate of it passes for a node.
+// Without a CA (Files.CA), a certificate is server-only: callers of the public port verify it and present none. With a
+// CA it is used for mutual TLS on the peer port: both sides present a certificate and verify that the CA issued the
+// other's. Host names aren't checked, because nodes come and go at addresses that are unknown when the certificates are
+// issued. The CA must therefore be private to the cluster: anyone with a certificate from it can act as a node.
 //
-// What is read again is good for new connections; those that stand are not looked at again.
+// A reload affects only new connections. Established ones are not verified again.
 package certificate

@@ -8,10 +8,11 @@ import (
 	"sync/atomic"
 )
 
-// handshake is the first byte of a TLS connection.
-const handshake = 22
+// recordTypeHandshake is the first byte of a TLS connection.
+const recordTypeHandshake = 22
 
-// Optional returns a listener that accepts connections with TLS and without: the first byte from the client decides.
+// Optional returns a listener that accepts both TLS and unencrypted connections. It tells them apart by the client's
+// first byte.
 func Optional(l net.Listener, config *tls.Config) net.Listener { return optionalListener{l, config} }
 
 type optionalListener struct {
@@ -24,27 +25,28 @@ func (l optionalListener) Accept() (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &optional{Conn: c, config: l.config}, nil
+	return &optionalConn{Conn: c, config: l.config}, nil
 }
 
-// optional is a connection that may turn out to use TLS. The client speaks first: nothing is written before the first Read.
-type optional struct {
+// optionalConn is a connection that may turn out to use TLS. The client must send first: nothing may be written before
+// the first Read.
+type optionalConn struct {
 	net.Conn
 	config *tls.Config
-	plain  io.Reader // of a connection without TLS; used only by Read
+	plain  io.Reader // set for an unencrypted connection; used only by Read
 	secure atomic.Pointer[tls.Conn]
 }
 
-// replayed is a connection whose first byte has been read.
-type replayed struct {
+// replayConn is a connection that replays the first byte, which has already been read.
+type replayConn struct {
 	net.Conn
 	io.Reader
 }
 
-func (r replayed) Read(b []byte) (int, error) { return r.Reader.Read(b) }
+func (r replayConn) Read(b []byte) (int, error) { return r.Reader.Read(b) }
 
 // Read implements net.Conn.
-func (c *optional) Read(b []byte) (int, error) {
+func (c *optionalConn) Read(b []byte) (int, error) {
 	if secure := c.secure.Load(); secure != nil {
 		return secure.Read(b)
 	}
@@ -54,8 +56,8 @@ func (c *optional) Read(b []byte) (int, error) {
 			return 0, err
 		}
 		all := io.MultiReader(bytes.NewReader(first), c.Conn)
-		if first[0] == handshake {
-			c.secure.Store(tls.Server(replayed{c.Conn, all}, c.config))
+		if first[0] == recordTypeHandshake {
+			c.secure.Store(tls.Server(replayConn{c.Conn, all}, c.config))
 			return c.Read(b)
 		}
 		c.plain = all
@@ -64,7 +66,7 @@ func (c *optional) Read(b []byte) (int, error) {
 }
 
 // Write implements net.Conn.
-func (c *optional) Write(b []byte) (int, error) {
+func (c *optionalConn) Write(b []byte) (int, error) {
 	if secure := c.secure.Load(); secure != nil {
 		return secure.Write(b)
 	}
@@ -72,7 +74,7 @@ func (c *optional) Write(b []byte) (int, error) {
 }
 
 // Close implements net.Conn.
-func (c *optional) Close() error {
+func (c *optionalConn) Close() error {
 	if secure := c.secure.Load(); secure != nil {
 		return secure.Close()
 	}
@@ -80,7 +82,7 @@ func (c *optional) Close() error {
 }
 
 // ConnectionState returns the zero value for a connection without TLS.
-func (c *optional) ConnectionState() (s tls.ConnectionState) {
+func (c *optionalConn) ConnectionState() (s tls.ConnectionState) {
 	if secure := c.secure.Load(); secure != nil {
 		s = secure.ConnectionState()
 	}

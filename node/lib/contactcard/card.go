@@ -90,7 +90,8 @@ func (c *Card) read() {
 	}
 }
 
-// literalSemicolon stands for an escaped semicolon while go-vcard splits a value, which it does at every semicolon. It is a noncharacter.
+// literalSemicolon replaces an escaped semicolon while go-vcard splits a value, which it does at every semicolon. It is
+// a noncharacter.
 const literalSemicolon = "\uffff"
 
 var hideSemicolons = strings.NewReplacer(`\\`, `\\`, `\;`, literalSemicolon)

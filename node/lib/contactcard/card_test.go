@@ -99,7 +99,7 @@ func FuzzParse(f *testing.F) {
 			card.SetWAID(i, "7")
 		}
 		if text := card.String(); len(Parse(text)) == 0 {
-			t.Errorf("%q became %q, which is no card", file, text)
+			t.Errorf("%q became %q, which is not a card", file, text)
 		}
 	})
 }

@@ -1,5 +1,5 @@
-// Package lograte limits repeated log lines. A message that a poll or retry would log again and again is logged once, and then at
-// intervals with the number of lines skipped.
+// Package lograte rate-limits repeated log lines. A message that a poll or retry loop would repeat is logged once, and
+// then at intervals with the number of suppressed lines.
 package lograte
 
 import (
@@ -10,18 +10,19 @@ import (
 	"time"
 )
 
-// Every is the default interval between two equal lines. It keeps a lasting problem visible without hiding earlier lines.
+// DefaultInterval is the default time between two equal lines. It keeps a lasting problem visible without flooding the
+// log.
 const Every = 10 * time.Minute
 
-// maxTexts limits how many texts are remembered. When it is reached, all are forgotten.
+// maxTexts limits how many distinct lines a Limiter tracks. When the limit is reached, it starts over.
 const maxTexts = 16
 
 // variable matches the parts that differ between occurrences of the same error, mostly port numbers.
 var variable = regexp.MustCompile(`[0-9a-fA-F]{8,}|[0-9]{4,}`)
 
-// Lines remembers which lines were logged. The zero value is ready to use.
+// Limiter suppresses lines that were logged recently. The zero value is ready to use.
 type Lines struct {
-	Every time.Duration // 0: the package's default
+	Every time.Duration // 0 means DefaultInterval
 
 	mu     sync.Mutex // guards logged
 	logged map[string]*line
@@ -33,16 +34,16 @@ type line struct {
 	skipped int
 }
 
-// Worth reports whether to log a text at the given time, and how often it was skipped since it was last logged.
-func (l *Lines) Worth(text string, at time.Time) (worth bool, skipped int) {
-	every := l.Every
-	if every == 0 {
-		every = Every
+// Allow reports whether text should be logged at the given time, and how often it was skipped since it was last logged.
+func (l *Lines) Worth(text string, at time.Time) (ok bool, skipped int) {
+	interval := l.Every
+	if interval == 0 {
+		interval = Every
 	}
 	text = variable.ReplaceAllString(text, "#")
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if r := l.logged[text]; r != nil && at.Sub(r.at) < every {
+	if r := l.logged[text]; r != nil && at.Sub(r.at) < interval {
 		r.skipped++
 		return false, 0
 	} else if r != nil {
@@ -55,7 +56,7 @@ func (l *Lines) Worth(text string, at time.Time) (worth bool, skipped int) {
 	return true, skipped
 }
 
-// Forget clears the memory, so that the next problem is logged at once. Call it after a recovery.
+// Reset clears the history, so that the next problem is logged immediately. Call it after a recovery.
 func (l *Lines) Forget() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -70,8 +71,8 @@ func (l *Lines) Log(log *slog.Logger, level slog.Level, message string, err erro
 		text += " " + err.Error()
 		attributes = append(attributes, "err", err)
 	}
-	worth, skipped := l.Worth(text, time.Now())
-	if !worth {
+	ok, skipped := l.Worth(text, time.Now())
+	if !ok {
 		return
 	}
 	if skipped > 0 {

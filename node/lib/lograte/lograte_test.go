@@ -11,40 +11,40 @@ import (
 )
 
 // Lines that differ only in ports or IDs count as equal. Lines with different status codes don't.
-func TestFaultB8News(t *testing.T) {
+func TestSimilarLinesAreSuppressed(t *testing.T) {
 	var l Lines
 	at := time.Unix(1_000_000, 0)
 	for i, c := range []struct {
-		text  string
-		later time.Duration
-		worth bool
+		text    string
+		later   time.Duration
+		allowed bool
 	}{
 		{"dial tcp 127.0.0.1:40001: refused", 0, true}, {"dial tcp 127.0.0.1:40002: refused", time.Second, false},
 		{"409: refused", time.Second, true}, {"415: refused", time.Second, true}, {"409: refused", time.Second, false},
 		{"dial tcp 127.0.0.1:40003: refused", Every, true},
 	} {
 		at = at.Add(c.later)
-		if worth, _ := l.Worth(c.text, at); worth != c.worth {
-			t.Errorf("line %d: %v", i, worth)
+		if allowed, _ := l.Worth(c.text, at); allowed != c.allowed {
+			t.Errorf("line %d: got %v", i, allowed)
 		}
 	}
-	if worth, _ := l.Worth("409: refused", at); !worth {
-		t.Error("what was said long ago is no news")
+	if allowed, _ := l.Worth("409: refused", at); !allowed {
+		t.Error("a line was suppressed after the interval")
 	}
 	l.Forget()
-	if worth, _ := l.Worth("409: refused", at); !worth {
-		t.Error("what was forgotten is no news")
+	if allowed, _ := l.Worth("409: refused", at); !allowed {
+		t.Error("a line was suppressed after Reset")
 	}
 	for i := range 3 * maxTexts {
 		l.Worth(strings.Repeat("x", i), at)
 	}
 	if len(l.logged) > maxTexts {
-		t.Errorf("%d lines are remembered", len(l.logged))
+		t.Errorf("the limiter tracks %d lines, want at most maxTexts", len(l.logged))
 	}
 }
 
 // A repeated line includes the number of lines skipped.
-func TestFaultB8Repeated(t *testing.T) {
+func TestLogReportsSkippedCount(t *testing.T) {
 	var text bytes.Buffer
 	log := slog.New(slog.NewTextHandler(&text, nil))
 	l := Lines{Every: time.Hour}

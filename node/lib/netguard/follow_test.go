@@ -16,7 +16,7 @@ import (
 	"golang.org/x/net/dns/dnsmessage"
 )
 
-// resolver answers each question for an IPv4 address with the current one.
+// resolver returns a fake resolver that responds to every A query with the current address.
 func resolver(current *atomic.Value) *net.Resolver {
 	return &net.Resolver{PreferGo: true, Dial: func(context.Context, string, string) (net.Conn, error) {
 		ours, theirs := net.Pipe()
@@ -26,9 +26,9 @@ func resolver(current *atomic.Value) *net.Resolver {
 			if binary.Read(ours, binary.BigEndian, &length) != nil {
 				return
 			}
-			question := make([]byte, length)
+			query := make([]byte, length)
 			var m dnsmessage.Message
-			if _, err := io.ReadFull(ours, question); err != nil || m.Unpack(question) != nil {
+			if _, err := io.ReadFull(ours, query); err != nil || m.Unpack(query) != nil {
 				return
 			}
 			m.Response, m.Additionals = true, nil
@@ -38,16 +38,16 @@ func resolver(current *atomic.Value) *net.Resolver {
 					Body:   &dnsmessage.AResource{A: current.Load().(netip.Addr).As4()},
 				}}
 			}
-			answer, _ := m.Pack()
-			_, _ = ours.Write(binary.BigEndian.AppendUint16(nil, uint16(len(answer))))
-			_, _ = ours.Write(answer)
+			response, _ := m.Pack()
+			_, _ = ours.Write(binary.BigEndian.AppendUint16(nil, uint16(len(response))))
+			_, _ = ours.Write(response)
 		}()
 		return theirs, nil
 	}}
 }
 
-// Neither a redirect nor a name that resolves to another address the second time leads to a private one.
-func TestEachConnectionIsJudged(t *testing.T) {
+// Neither a redirect nor DNS rebinding can reach a private address.
+func TestEachConnectionIsChecked(t *testing.T) {
 	reached := false
 	private := httptest.NewUnstartedServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { reached = true }))
 	l, err := net.Listen("tcp", "127.0.0.2:0")
@@ -66,7 +66,7 @@ func TestEachConnectionIsJudged(t *testing.T) {
 	defer public.Close()
 	_, port, _ := net.SplitHostPort(public.Listener.Addr().String())
 
-	// 127.0.0.1 stands for a public address.
+	// In this test, 127.0.0.1 counts as a public address.
 	g := Gate{guardian: ssrf.New(ssrf.WithAnyPort(), ssrf.WithAllowedV4Prefixes(netip.MustParsePrefix("127.0.0.1/32")))}
 	var current atomic.Value
 	current.Store(netip.MustParseAddr("127.0.0.1"))
@@ -88,6 +88,6 @@ func TestEachConnectionIsJudged(t *testing.T) {
 	}
 	current.Store(netip.MustParseAddr("127.0.0.2"))
 	if err := get(named); !errors.Is(err, ErrPrivate) || reached {
-		t.Errorf("with another answer: %v; reached %v", err, reached)
+		t.Errorf("after rebinding: got %v, reached = %v", err, reached)
 	}
 }

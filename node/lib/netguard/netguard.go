@@ -1,4 +1,6 @@
-// Package netguard stops callers from making the nodes connect to private addresses through webhooks, files and tenants' proxies (SSRF).
+// Package netguard prevents server-side request forgery (SSRF): it stops callers from making the nodes connect to
+// private addresses through webhooks, file URLs and tenants' proxies. Guard.Check validates a URL up front, and
+// Guard.Dialer enforces the rule for every connection.
 package netguard
 
 import (
@@ -26,15 +28,15 @@ var ErrPrivate = errors.New("it leads to no public address")
 // must not differ: a name server that is cut off from the internet returns it for every name except the private ones that exist.
 var errLookupTimeout = errors.New("the DNS lookup timed out")
 
-// Gate decides which addresses nodes may connect to on a caller's behalf. The zero Gate allows all.
+// Guard decides which addresses nodes may connect to on a caller's behalf. The zero Guard allows all.
 type Gate struct {
 	guardian *ssrf.Guardian
-	loopback bool         // this machine's own addresses are allowed beside public ones
+	loopback bool         // allow loopback addresses as well as public ones
 	log      *slog.Logger // may be nil
 	throttle *lograte.Lines
 }
 
-// New returns a gate that allows only public addresses, or all of them if allowPrivate is set.
+// New returns a guard that allows only public addresses, or all of them if allowPrivate is set.
 func New(allowPrivate bool) Gate {
 	if allowPrivate {
 		return Gate{}
@@ -42,27 +44,27 @@ func New(allowPrivate bool) Gate {
 	return Gate{guardian: ssrf.New(ssrf.WithAnyPort())}
 }
 
-// NewLocal returns a gate that allows public addresses and loopback ones. It is for nodes whose callers are all on the same machine, and
-// could connect to its loopback addresses themselves.
+// NewLocal returns a guard that allows public and loopback addresses. It is for nodes whose callers are all on the same
+// machine, and could connect to its loopback addresses themselves.
 func NewLocal() Gate {
 	return Gate{loopback: true, guardian: ssrf.New(ssrf.WithAnyPort())}
 }
 
-// Logged returns the gate with a log for the causes of refusals.
+// WithLogger returns a copy of the guard that logs the cause of each rejection.
 func (g Gate) Logged(log *slog.Logger) Gate {
 	g.log, g.throttle = log, new(lograte.Lines)
 	return g
 }
 
-// Check returns ErrPrivate if the URL itself says that its host isn't public. It doesn't resolve names: an answer that depended on it would
-// tell callers which names exist in the nodes' network. Dialer enforces the rule for each connection.
+// Check returns ErrPrivate if the text of the URL shows that its host isn't public. It doesn't resolve names, because
+// the result would tell callers which names exist in the nodes' network. Dialer enforces the rule for each connection.
 func (g Gate) Check(u *url.URL) error {
 	if g.guardian == nil {
 		return nil
 	}
 	host := strings.ToLower(strings.TrimSuffix(u.Hostname(), "."))
 	if a, err := netip.ParseAddr(host); err == nil {
-		if !g.local(a) && g.guardian.SafeAddr(target(a)) != nil {
+		if !g.allowsLoopback(a) && g.guardian.SafeAddr(target(a)) != nil {
 			return ErrPrivate
 		}
 		return nil
@@ -77,10 +79,10 @@ func (g Gate) Check(u *url.URL) error {
 	return nil
 }
 
-// local reports whether the address is this machine's own, and allowed for that.
-func (g Gate) local(a netip.Addr) bool { return g.loopback && a.Unmap().IsLoopback() }
+// allowsLoopback reports whether a is a loopback address and the guard allows those.
+func (g Gate) allowsLoopback(a netip.Addr) bool { return g.loopback && a.Unmap().IsLoopback() }
 
-// target returns the IPv4 address that an IPv6 address stands for, as a NAT64 gateway sees it (RFC 6052), or else the address itself.
+// target returns the IPv4 address embedded in a NAT64 (RFC 6052) or IPv4-mapped address, or else the address itself.
 func target(a netip.Addr) netip.Addr {
 	if ssrf.IPv6NAT64Prefix.Contains(a) {
 		b := a.As16()
@@ -89,19 +91,20 @@ func target(a netip.Addr) netip.Addr {
 	return a.Unmap()
 }
 
-// localDomains are top-level domains that only local networks have (RFC 6761, RFC 6762, ICANN's .internal), and what routers give out.
+// localDomains are the top-level domains reserved for local networks (RFC 6761, RFC 6762, ICANN's .internal), and those
+// commonly used by home routers.
 var localDomains = []string{"localhost", "local", "internal", "lan", "home", "corp", "localdomain", "intranet", "private"}
 
-// refuse logs why a host is refused, and returns ErrPrivate.
-func (g Gate) refuse(host string, cause error) error {
+// reject logs why a host is rejected, and returns ErrPrivate.
+func (g Gate) reject(host string, cause error) error {
 	if g.log != nil {
 		g.throttle.Log(g.log, slog.LevelWarn, "a URL of a caller leads to no public address", cause, "host", host)
 	}
 	return ErrPrivate
 }
 
-// Dialer returns the dialer's DialContext, restricted to the addresses that the gate allows. For others, and for names that don't
-// resolve, the error wraps ErrPrivate, unless the lookup timed out.
+// Dialer returns the dialer's DialContext, restricted to the addresses that the guard allows. For others, and for names
+// that don't resolve, the error wraps ErrPrivate, unless the lookup timed out.
 func (g Gate) Dialer(d net.Dialer) func(ctx context.Context, network, address string) (net.Conn, error) {
 	if g.guardian == nil {
 		return d.DialContext
@@ -114,16 +117,16 @@ func (g Gate) Dialer(d net.Dialer) func(ctx context.Context, network, address st
 		case unresolved && lookup.IsTimeout:
 			return nil, &net.OpError{Op: "dial", Net: network, Err: errLookupTimeout}
 		case errors.Is(err, ErrPrivate), unresolved && ctx.Err() == nil:
-			return nil, &net.OpError{Op: "dial", Net: network, Err: g.refuse(address, err)}
+			return nil, &net.OpError{Op: "dial", Net: network, Err: g.reject(address, err)}
 		}
 		return conn, err
 	}
 }
 
-// control implements net.Dialer.Control, which is called with each address before it is dialled.
+// control implements net.Dialer.Control, which is called with each address before it is dialed.
 func (g Gate) control(network, address string, c syscall.RawConn) error {
 	if a, err := netip.ParseAddrPort(address); err == nil {
-		if g.local(a.Addr()) {
+		if g.allowsLoopback(a.Addr()) {
 			return nil
 		}
 		address = netip.AddrPortFrom(target(a.Addr()), a.Port()).String()
@@ -134,8 +137,8 @@ func (g Gate) control(network, address string, c syscall.RawConn) error {
 	return nil
 }
 
-// Text returns the error of a request for the caller who has named its host: without the URL, which may contain a secret, and without the
-// addresses of both ends and of the name server.
+// SafeMessage returns the text of a request error in a form that the API caller may see. It omits the URL, which may
+// contain a secret, and the addresses of both ends and of the name server.
 func Text(err error) string {
 	if name, ok := errors.AsType[*net.DNSError](err); ok {
 		return "the name " + name.Name + " does not resolve"

@@ -12,8 +12,8 @@ import (
 	"testing"
 )
 
-// What a URL says itself is judged at once, without a name server.
-func TestHostsThatAreNotPublic(t *testing.T) {
+// Check looks only at the URL and doesn't use DNS.
+func TestCheckRejectsPrivateHosts(t *testing.T) {
 	for host, isPublic := range map[string]bool{
 		"hub.example": true, "8.8.8.8": true, "[2606:4700::1111]:443": true, "no..name": true,
 		"localhost": false, "hub": false, "HUB.internal.": false, "nas.local:80": false, "127.0.0.1:80": false, "10.0.0.1": false,
@@ -24,20 +24,20 @@ func TestHostsThatAreNotPublic(t *testing.T) {
 			t.Errorf("%s: %v", host, err)
 		}
 		if err := New(true).Check(&url.URL{Host: host}); err != nil {
-			t.Errorf("%s, with private ones allowed: %v", host, err)
+			t.Errorf("%s with allowPrivate: %v", host, err)
 		}
 	}
 }
 
-// Where all callers are on the node's own machine, they may name its loopback addresses, and no other ones that aren't public.
-func TestLocal(t *testing.T) {
-	here := httptest.NewServer(http.NotFoundHandler())
-	defer here.Close()
-	_, port, _ := net.SplitHostPort(here.Listener.Addr().String())
+// If all callers are on the node's own machine, they may use its loopback addresses, but no other private ones.
+func TestLocalGuardAllowsLoopback(t *testing.T) {
+	server := httptest.NewServer(http.NotFoundHandler())
+	defer server.Close()
+	_, port, _ := net.SplitHostPort(server.Listener.Addr().String())
 	for host, allowed := range map[string]bool{
 		"localhost": true, "127.0.0.1": true, "127.8.8.8": true, "[::1]": true, "hub.localhost": true, "hub.example": true,
 		"hub": false, "nas.local": false, "10.0.0.1": false, "192.168.1.2": false, "169.254.169.254": false, "[fe80::1]": false, "0.0.0.0": false,
-		"[::ffff:127.0.0.1]": true, "[64:ff9b::7f00:1]": false, // which a NAT64 gateway would take for its own
+		"[::ffff:127.0.0.1]": true, "[64:ff9b::7f00:1]": false, // the NAT64 gateway's own loopback address
 	} {
 		if err := NewLocal().Check(&url.URL{Host: host}); (err == nil) != allowed {
 			t.Errorf("%s: %v", host, err)
@@ -46,7 +46,7 @@ func TestLocal(t *testing.T) {
 	for host, allowed := range map[string]bool{"127.0.0.1": true, "localhost": true, "0.0.0.0": false} {
 		conn, err := NewLocal().Dialer(net.Dialer{})(t.Context(), "tcp", net.JoinHostPort(host, port))
 		if (err == nil) != allowed || !allowed && !errors.Is(err, ErrPrivate) {
-			t.Errorf("connected to %s: %v", host, err)
+			t.Errorf("dialing %s: got %v", host, err)
 		}
 		if err == nil {
 			_ = conn.Close()
@@ -55,7 +55,7 @@ func TestLocal(t *testing.T) {
 }
 
 // A caller can't tell a name in the nodes' network from one that doesn't exist. The log has the difference.
-func TestRefusalsAreAlike(t *testing.T) {
+func TestRejectionsAreIndistinguishable(t *testing.T) {
 	for host, cause := range map[string]string{"localhost": "prohibited IP address", "no..name": "no such host"} {
 		var log bytes.Buffer
 		g := New(false).Logged(slog.New(slog.NewTextHandler(&log, nil)))
@@ -66,7 +66,7 @@ func TestRefusalsAreAlike(t *testing.T) {
 	}
 }
 
-// Where a machine has only IPv6, names resolve to addresses that lead to IPv4 through NAT64: the IPv4 address decides.
+// On an IPv6-only machine, names resolve to NAT64 addresses. The embedded IPv4 address is what gets checked.
 func TestNAT64(t *testing.T) {
 	for address, isPublic := range map[string]bool{"[64:ff9b::808:808]:443": true, "[64:ff9b::a9fe:a9fe]:80": false} {
 		if err := New(false).control("tcp6", address, nil); (err == nil) != isPublic {

@@ -1,13 +1,13 @@
-// Package notify wakes whoever waits for the next change of something.
+// Package notify lets any number of goroutines wait for the next change of some shared state.
 package notify
 
 import "sync"
 
-// Change wakes everybody who waits for the next change of something. Take Wait's channel before looking at that
-// something, or a change in between goes unnoticed. The zero value is ready.
+// Change broadcasts changes of some state to waiting goroutines. Call Wait before reading the state, or a change in
+// between is missed. The zero value is ready to use.
 type Change struct {
 	mu   sync.Mutex    // guards next
-	next chan struct{} // closed by Raise; nil while nobody waits
+	next chan struct{} // closed by Broadcast; nil while there are no waiters
 }
 
 // Wait returns a channel that is closed at the next change.
@@ -20,7 +20,7 @@ func (s *Change) Wait() <-chan struct{} {
 	return s.next
 }
 
-// Raise says that something has changed.
+// Broadcast wakes all current waiters.
 func (s *Change) Raise() {
 	s.mu.Lock()
 	defer s.mu.Unlock()

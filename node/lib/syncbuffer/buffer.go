@@ -1,5 +1,5 @@
-// Package syncbuffer has a buffer that several goroutines may use, for tests of what is logged. It imports nothing of this module, so
-// that every package's own tests can use it.
+// Package syncbuffer provides a buffer that is safe for concurrent use, for tests that inspect log output. It imports
+// nothing from this module, so every package's tests can use it.
 package syncbuffer
 
 import (
@@ -7,7 +7,7 @@ import (
 	"sync"
 )
 
-// Buffer keeps what is written to it. The zero value is an empty one.
+// Buffer accumulates what is written to it. The zero value is an empty buffer.
 type Buffer struct {
 	mu   sync.Mutex // guards text
 	text strings.Builder
@@ -20,7 +20,7 @@ func (b *Buffer) Write(p []byte) (int, error) {
 	return b.text.Write(p)
 }
 
-// String returns all that was written until now.
+// String returns everything written so far.
 func (b *Buffer) String() string {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -1,5 +1,5 @@
-// Package textfile reads the files that people write for a node: keys, passwords, secrets and certificates. Editors save
-// them as UTF-8 or UTF-16, with a byte-order mark or without, and with the line ends of any system.
+// Package textfile reads the text files that operators write for a node: keys, passwords, secrets and certificates.
+// Editors save them as UTF-8 or UTF-16, with or without a byte-order mark, and with any kind of line ending.
 package textfile
 
 import (
@@ -11,10 +11,10 @@ import (
 	"golang.org/x/text/transform"
 )
 
-// clean removes byte-order marks, which are also in the middle where files were joined, and foreign line ends.
+// clean normalizes line endings and removes byte-order marks, which also occur in the middle of concatenated files.
 var clean = strings.NewReplacer("\uFEFF", "", "\r\n", "\n", "\r", "\n")
 
-// Read returns a text file as UTF-8, without a byte-order mark, and with "\n" at the end of lines.
+// Read returns a text file as UTF-8, without byte-order marks and with "\n" line endings.
 func Read(path string) ([]byte, error) {
 	content, err := os.ReadFile(path)
 	if err != nil {
@@ -23,10 +23,10 @@ func Read(path string) ([]byte, error) {
 	return Decode(content), nil
 }
 
-// Decode does what Read does to a file's content. Bytes that are no valid text stay as they are.
+// Decode converts a file's content as Read does. Invalid bytes are left unchanged.
 func Decode(content []byte) []byte {
 	var decoder transform.Transformer = transform.Nop
-	if len(content) >= 2 && bytes.IndexByte(content, 0) >= 0 { // UTF-16: text in UTF-8 has no zeros
+	if len(content) >= 2 && bytes.IndexByte(content, 0) >= 0 { // UTF-16, since UTF-8 text has no zero bytes
 		order := unicode.LittleEndian
 		if content[0] == 0 {
 			order = unicode.BigEndian
@@ -40,8 +40,8 @@ func Decode(content []byte) []byte {
 	return []byte(clean.Replace(string(text)))
 }
 
-// ReadSecret returns the size bytes of a secret. They may be any bytes, or as many characters that an editor has saved.
-// If the file has neither, it returns the file's bytes.
+// ReadSecret returns a secret of size bytes. The file may hold exactly that many raw bytes, or that many characters
+// saved by an editor. Otherwise ReadSecret returns the file's content unchanged.
 func ReadSecret(path string, size int) ([]byte, error) {
 	content, err := os.ReadFile(path)
 	if err != nil || len(content) == size {

@@ -7,8 +7,8 @@ import (
 	"unicode/utf16"
 )
 
-// saved returns a text as editors save it.
-func saved(text string) map[string][]byte {
+// encodings returns text in each of the encodings that editors use.
+func encodings(text string) map[string][]byte {
 	var little, big []byte
 	for _, unit := range utf16.Encode([]rune(text)) {
 		little, big = append(little, byte(unit), byte(unit>>8)), append(big, byte(unit>>8), byte(unit))
@@ -23,24 +23,24 @@ func saved(text string) map[string][]byte {
 	}
 }
 
-func TestFaultF26EncodingsAndLineEnds(t *testing.T) {
+func TestReadNormalizesEncodingsAndLineEndings(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "file")
 	for _, end := range []string{"\n", "\r\n", "\r"} {
-		for how, content := range saved("contraseña 1" + end + "€ 2" + end) {
+		for encoding, content := range encodings("contraseña 1" + end + "€ 2" + end) {
 			if err := os.WriteFile(path, content, 0o600); err != nil {
 				t.Fatal(err)
 			}
 			if got, err := Read(path); err != nil || string(got) != "contraseña 1\n€ 2\n" {
-				t.Errorf("%s, lines end with %q: got %q, %v", how, end, got, err)
+				t.Errorf("%s, lines end with %q: got %q, %v", encoding, end, got, err)
 			}
 		}
 	}
 	if got := Decode([]byte("a\n\uFEFFb\xe9")); string(got) != "a\nb\xe9" {
-		t.Errorf("joined files, and a byte that is no UTF-8: %q", got)
+		t.Errorf("concatenated files with an invalid byte: got %q", got)
 	}
 }
 
-func TestFaultF26Secrets(t *testing.T) {
+func TestReadSecretAcceptsBytesAndText(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "file")
 	read := func(content []byte) string {
 		t.Helper()
@@ -59,11 +59,11 @@ func TestFaultF26Secrets(t *testing.T) {
 		}
 	}
 	if got := read([]byte("ab \t\n")); got != "ab \t" {
-		t.Errorf("a line end after bytes that look like spaces: %q", got)
+		t.Errorf("whitespace bytes before a line ending: got %q", got)
 	}
-	for how, content := range saved(" key1 \r\n") {
+	for encoding, content := range encodings(" key1 \r\n") {
 		if got := read(content); got != "key1" {
-			t.Errorf("%s: got %q", how, got)
+			t.Errorf("%s: got %q", encoding, got)
 		}
 	}
 	if got := read([]byte("\uFEFFlonger\n")); len(got) != 10 {

@@ -1,25 +1,26 @@
-// Package tick lets periodic work share its wake-ups. Waking a process costs more than most of what an idle node does then, so its loops
-// end their waits at the same moments.
+// Package tick aligns the wake-ups of periodic work. On an idle node, waking the process costs more than the work
+// itself, so all loops end their waits on the same ticks.
 package tick
 
 import "time"
 
-// Beat is a series of moments, Every apart by the wall clock. The zero Beat changes no wait.
+// Schedule is a series of ticks, Every apart on the wall clock. The zero Schedule leaves waits unchanged.
 type Beat struct {
 	Every time.Duration
-	Phase time.Duration // of the moments, after the multiples of Every since 1970
+	Phase time.Duration // offset of the ticks from the multiples of Every since the Unix epoch
 }
 
-// Second returns the beat of a node's loops. Nodes whose clocks agree share it, so they also wake etcd and the store together.
+// Second returns the schedule of a node's loops. Nodes whose clocks agree share it, so they also wake etcd and the
+// store together.
 func Second() Beat { return Beat{Every: time.Second} }
 
-// Within returns the longest wait from now on that ends on the beat and doesn't exceed d. A d below Every stands in for Every: it meets the
-// beat if it divides it. The result is positive if d is.
-func (b Beat) Within(d time.Duration) time.Duration {
-	step := min(b.Every, d)
+// Within returns the longest wait from now that ends on a tick and doesn't exceed d. If d is less than Every, it is
+// used as the interval instead, which still hits every tick if d divides Every. The result is positive if d is.
+func (s Beat) Within(d time.Duration) time.Duration {
+	step := min(s.Every, d)
 	if step <= 0 {
 		return d
 	}
-	end := time.Duration(time.Now().UnixNano()) + d - b.Phase
+	end := time.Duration(time.Now().UnixNano()) + d - s.Phase
 	return d - (end%step+step)%step
 }

@@ -10,8 +10,8 @@ import (
 func TestWithin(t *testing.T) {
 	const ms = time.Millisecond
 	for _, test := range []struct {
-		beat        Beat
-		at, d, want time.Duration // at counts from a whole second
+		schedule    Beat
+		at, d, want time.Duration // at is the offset from a whole second
 	}{
 		{Beat{}, 3 * ms, time.Second, time.Second},
 		{Second(), 0, time.Second, time.Second},
@@ -27,8 +27,8 @@ func TestWithin(t *testing.T) {
 	} {
 		bubble.Test(t, func(t *testing.T) {
 			time.Sleep(test.at)
-			if got := test.beat.Within(test.d); got != test.want {
-				t.Errorf("%+v at %v: within %v is %v, want %v", test.beat, test.at, test.d, got, test.want)
+			if got := test.schedule.Within(test.d); got != test.want {
+				t.Errorf("%+v at %v: Within(%v) = %v, want %v", test.schedule, test.at, test.d, got, test.want)
 			}
 		})
 	}
