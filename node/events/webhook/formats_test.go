@@ -72,3 +72,65 @@ func TestUserIDInFromReplacesHiddenNumber(t *testing.T) {
 		check("message.sent", map[string]any{"from_me": true, "source": "phone"}, `"to":"ZZ.77"`)
 	})
 }
+
+func TestEventFilters(t *testing.T) {
+	message := func(text string) *account.Event { return &account.Event{Name: "message", Payload: []byte(text)} }
+	inGroup := message(`{"chat":"1@g.us","type":"text","text":"hola","is_group":true,"phone":"549"}`)
+	private := message(`{"chat":"549@s.whatsapp.net","type":"text","text":"hola","phone":"549"}`)
+	picture := message(`{"chat":"549@s.whatsapp.net","type":"image","text":null,"phone":"549"}`)
+	for _, row := range []struct {
+		name string
+		w    account.Webhook
+		e    *account.Event
+		want bool
+	}{
+		{"all", account.Webhook{Events: []string{"*"}}, private, true},
+		{"wildcard excludes QR codes", account.Webhook{Events: []string{"*"}}, &account.Event{Name: "session.qr"}, false},
+		{"a QR code by name", account.Webhook{Events: []string{"*", "session.qr"}}, &account.Event{Name: "session.qr"}, true},
+		{"another name", account.Webhook{Events: []string{"message.ack"}}, private, false},
+		{"groups are ignored", account.Webhook{Events: []string{"*"}, Ignore: []string{"@g.us"}}, inGroup, false},
+		{"groups are ignored, private chat", account.Webhook{Events: []string{"*"}, Ignore: []string{"@g.us"}}, private, true},
+		{"the hub: a text", account.Webhook{Events: []string{"*"}, Format: "hub"}, private, true},
+		{"the hub: a picture", account.Webhook{Events: []string{"*"}, Format: "hub"}, picture, false},
+		{"the hub: a group", account.Webhook{Events: []string{"*"}, Format: "hub"}, inGroup, false},
+		{"the hub: an outgoing message", account.Webhook{Events: []string{"*"}, Format: "hub"}, &account.Event{Name: "message.sent"}, false},
+	} {
+		if got := (&hook{Webhook: row.w}).wants(row.e); got != row.want {
+			t.Errorf("%s: %v", row.name, got)
+		}
+	}
+}
+
+// The hub's body has exactly the four fields that central-hub reads.
+func TestHubBody(t *testing.T) {
+	for payload, from := range map[string]string{
+		`{"type":"text","text":"¿hola?","from":"5491100000001@s.whatsapp.net","phone":"5491100000001"}`: "5491100000001",
+		`{"type":"text","text":"¿hola?","from":"700000000000001@lid","phone":null}`:                     "700000000000001@lid",
+	} {
+		e := &account.Event{Name: "message", At: time.Unix(1767530096, 0), Payload: []byte(payload)}
+		body, err := encodeBody(&hook{Webhook: account.Webhook{Format: "hub"}}, 51, e)
+		want := `{"cliente_id":51,"from":"` + from + `","message":"¿hola?","timestamp":1767530096}`
+		if err != nil || string(body) != want {
+			t.Errorf("%s, %v, want %s", body, err, want)
+		}
+	}
+}
+
+func TestHubFormatDeliversOnlyTextualMessages(t *testing.T) {
+	for payload, want := range map[string]string{
+		`{"type":"text","text":"Hi"}`:                      "Hi",
+		`{"type":"template","text":"Shipped"}`:             "Shipped",
+		`{"type":"buttonsResponse","text":"Yes"}`:          "Yes",
+		`{"type":"product","caption":"In red?"}`:           "In red?",
+		`{"type":"image","caption":"Look"}`:                "",
+		`{"type":"sendPayment","text":"Lunch"}`:            "",
+		`{"type":"unknown","text":null}`:                   "",
+		`{"type":"list","text":"Menu","is_group":true}`:    "",
+		`{"type":"template","text":"Sale","history":true}`: "",
+	} {
+		body, ok := hubText(&account.Event{Name: account.EventMessage, Payload: []byte(payload)})
+		if ok != (want != "") || body.Message != want {
+			t.Errorf("%s: got ok = %t and text %q, want %q", payload, ok, body.Message, want)
+		}
+	}
+}
