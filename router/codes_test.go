@@ -12,7 +12,7 @@ import (
 	"session-manager/node/codes"
 )
 
-var update = flag.Bool("update", false, "write the error codes into README.md and openapi.yaml")
+var update = flag.Bool("update", false, "write the error codes and events into README.md and openapi.yaml")
 
 // TestCodesAreDocumented: the manual and the OpenAPI document list all error codes. `go test ./router -run Documented -update` writes them.
 func TestCodesAreDocumented(t *testing.T) {
@@ -46,13 +46,13 @@ func between(t *testing.T, path, begin, end, want string) {
 	before, rest, found := strings.Cut(string(b), begin)
 	got, after, closed := strings.Cut(rest, end)
 	if !found || !closed {
-		t.Fatalf("%s has no place for the codes", path)
+		t.Fatalf("%s lacks the lines %q and %q", path, begin, end)
 	}
 	if got == want {
 		return
 	}
 	if !*update {
-		t.Errorf("%s does not list the codes as package codes has them: go test ./router -run Documented -update", path)
+		t.Errorf("%s is out of date; run: go test ./router -run Documented -update", path)
 		return
 	}
 	if err := os.WriteFile(path, []byte(before+begin+want+end+after), 0o644); err != nil {

@@ -89,6 +89,3 @@ type Piece struct {
 	Turn         byte   // the lowest is taken first
 	Announcement []byte // as protobuf
 }
-
-// Undecryptable is the Event of a message that could not be read. Its sender is asked to send it again.
-const Undecryptable = "message.undecryptable"

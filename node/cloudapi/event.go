@@ -93,7 +93,7 @@ func (e *event) roleOf(name string) role {
 	case e.History: // the format can't mark a message as old, so a bot would reply to it
 		return nothing
 	case name == account.EventAck && !e.Group && statuses[e.Ack] != "" && strings.HasPrefix(e.ID, webID),
-		isOwn && !e.Group && (name == account.EventSent || name == account.EventReaction):
+		isOwn && !e.Group && account.IsFirstAck(name):
 		return progress
 	case name == account.EventAck, isOwn:
 		return nothing

@@ -26,5 +26,5 @@ func (t Types) Has(name string) bool {
 	if slices.Contains(t, name) {
 		return true
 	}
-	return name != account.EventPresence && (len(t) == 0 || slices.Contains(t, "*"))
+	return account.InStreamWildcard(name) && (len(t) == 0 || slices.Contains(t, "*"))
 }

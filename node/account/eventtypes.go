@@ -1,0 +1,138 @@
+package account
+
+import "slices"
+
+// The names of events. Each has a row in EventTypes.
+const (
+	EventMessage          = "message"
+	EventSent             = "message.sent"
+	EventAck              = "message.ack"
+	EventReaction         = "message.reaction"
+	EventEdited           = "message.edited"
+	EventRevoked          = "message.revoked"
+	Undecryptable         = "message.undecryptable"
+	EventVote             = "poll.vote"
+	EventStatus           = "session.status"
+	EventQR               = "session.qr"
+	EventPasskey          = "session.passkey"
+	EventRestriction      = "session.restriction"
+	EventGroupJoined      = "group.joined"
+	EventGroupLeft        = "group.left"
+	EventParticipants     = "group.participants"
+	EventGroupUpdate      = "group.update"
+	EventGroupJoinRequest = "group.join_request"
+	EventCall             = "call.received"
+	EventCallEnded        = "call.ended"
+	EventPresence         = "chat.presence"
+)
+
+// EventType describes one type of event. Its texts are Markdown for router/README.md.
+type EventType struct {
+	Name        string
+	Transient   bool        // broadcast to current subscribers, and never stored
+	Wildcard    Subscribers // those for which "*" includes the event; others must name it
+	Hub         bool        // webhooks of FormatHub deliver it
+	FirstAck    bool        // in FormatCloud, the event of a message sent through the API becomes its status "sent"
+	CloudForm   string      // what it becomes in FormatCloud; empty if that format can't express it
+	Description string      // when it is sent
+}
+
+// Subscribers is a set of kinds of subscribers.
+type Subscribers uint8
+
+// The kinds of subscribers.
+const (
+	Streams       Subscribers = 1 << iota // GET /events
+	Webhooks                              // of any format but FormatCloud
+	CloudWebhooks                         // of FormatCloud
+)
+
+// EventTypes lists all types of events, in the order in which error messages and the documentation show them. Don't modify it.
+var EventTypes = []EventType{
+	{
+		Name: EventMessage, Wildcard: Streams | Webhooks | CloudWebhooks, Hub: true,
+		Description: "Someone wrote to the account or to one of its groups. Statuses and channel posts have no event",
+		CloudForm: "`messages` of the types text, image, video, audio, document, sticker, location and contacts; `interactive` for a reply to " +
+			"buttons, a list or a form (`nfm_reply`); `button` for a template's button. Business messages, orders, events and invitations are " +
+			"a text or a file, with a line for each button. Polls, payments, view-once messages and unknown types are `unsupported`. " +
+			"A file has an `id` for `GET /{media}`",
+	},
+	{
+		// Much Cloud API software would mistake the echo for an incoming message, so "*" leaves it out there.
+		Name: EventSent, Wildcard: Streams | Webhooks, FirstAck: true,
+		Description: "The account sent a message, through the API or from its phone (`source`)",
+		CloudForm:   "`message_echoes` in the field `smb_message_echoes`, for messages sent from the account's phone",
+	},
+	{
+		Name: EventAck, Wildcard: Streams | Webhooks | CloudWebhooks,
+		Description: "The status of a sent message changed. `ack` is -1 (rejected), 1 (WhatsApp has it), 2 (delivered), 3 (read) or 4 (played)",
+		CloudForm:   "`statuses`: `sent`, `delivered`, `read`, or `failed` with `errors` (131048 while new chats are limited). Groups have none",
+	},
+	{
+		Name: EventReaction, Wildcard: Streams | Webhooks | CloudWebhooks, FirstAck: true,
+		Description: "A reaction was added or removed", CloudForm: "`messages` of the type `reaction`",
+	},
+	{
+		Name: EventEdited, Wildcard: Streams | Webhooks | CloudWebhooks,
+		Description: "A message was edited", CloudForm: "`messages` of the type `edit`",
+	},
+	{
+		Name: EventRevoked, Wildcard: Streams | Webhooks | CloudWebhooks,
+		Description: "A message was deleted for everyone", CloudForm: "`messages` of the type `revoke`",
+	},
+	{Name: Undecryptable, Wildcard: Streams | Webhooks, Description: "A message can't be decrypted yet. Its sender is asked to resend it"},
+	{Name: EventVote, Wildcard: Streams | Webhooks, Description: "Someone voted in a poll"},
+	{Name: EventStatus, Wildcard: Streams | Webhooks, Description: "The account has been offline for over 10 s, needs attention, or is back"},
+	{Name: EventQR, Transient: true, Wildcard: Streams, Description: "A new QR code is ready to be scanned"},
+	{Name: EventPasskey, Transient: true, Wildcard: Streams, Description: "Linking needs a step with the owner's passkey"},
+	{Name: EventRestriction, Wildcard: Streams | Webhooks, Description: "A ban, a lock or a limit on new chats began or ended"},
+	{Name: EventGroupJoined, Wildcard: Streams | Webhooks, Description: "The account created or joined a group, or was added to one"},
+	{Name: EventGroupLeft, Wildcard: Streams | Webhooks, Description: "The account left a group or was removed, or the group was deleted"},
+	{Name: EventParticipants, Wildcard: Streams | Webhooks, Description: "Members of a group were added, removed, promoted or demoted"},
+	{Name: EventGroupUpdate, Wildcard: Streams | Webhooks, Description: "A group's subject, description or settings changed"},
+	{Name: EventGroupJoinRequest, Wildcard: Streams | Webhooks, Description: "A request to join a group was created or revoked"},
+	{Name: EventCall, Wildcard: Streams | Webhooks, Description: "Someone is calling the account"},
+	{Name: EventCallEnded, Wildcard: Streams | Webhooks, Description: "A call stopped ringing"},
+	{Name: EventPresence, Transient: true, Description: "Someone is typing or recording, or went online or offline"},
+}
+
+var (
+	// EventNames are the names of all events.
+	EventNames = eventNames(func(EventType) bool { return true })
+	// CloudEvents are the names of the events that have a form in the Cloud API.
+	CloudEvents = eventNames(func(t EventType) bool { return t.CloudForm != "" })
+
+	// These lists are searched for every event. They hold the exceptions, so they are short, and a name that only a newer release knows
+	// is treated like an ordinary event.
+	streamsMustName  = eventNames(func(t EventType) bool { return t.Wildcard&Streams == 0 })
+	webhooksMustName = eventNames(func(t EventType) bool { return t.Wildcard&Webhooks == 0 })
+	cloudWildcard    = eventNames(func(t EventType) bool { return t.Wildcard&CloudWebhooks != 0 })
+	hubEvents        = eventNames(func(t EventType) bool { return t.Hub })
+	firstAcks        = eventNames(func(t EventType) bool { return t.FirstAck })
+)
+
+// eventNames returns the names of the event types that match.
+func eventNames(match func(EventType) bool) []string {
+	var names []string
+	for _, t := range EventTypes {
+		if match(t) {
+			names = append(names, t.Name)
+		}
+	}
+	return slices.Clip(names)
+}
+
+// InStreamWildcard reports whether "*" includes the event in a stream.
+func InStreamWildcard(name string) bool { return !slices.Contains(streamsMustName, name) }
+
+// IsFirstAck reports whether the event's type has FirstAck set.
+func IsFirstAck(name string) bool { return slices.Contains(firstAcks, name) }
+
+// UnknownEvent returns the first of names that is neither an event's name nor "*", or "" if there is none.
+func UnknownEvent(names []string) string {
+	i := slices.IndexFunc(names, func(name string) bool { return name != "*" && !slices.Contains(EventNames, name) })
+	if i < 0 {
+		return ""
+	}
+	return names[i]
+}
