@@ -33,7 +33,8 @@ func TestCodesAreDocumented(t *testing.T) {
 		"\nThe event `session.status` and `last_error` of an account also have these, which are no answers:\n\n| `code` | |\n|---|---|\n" +
 		others.String()
 	between(t, "README.md", "<!-- codes, written by TestCodesAreDocumented -->\n", "<!-- end of codes -->\n", manual)
-	between(t, "openapi.yaml", "            For programs. A code never changes; new ones are added.\n", "        message: {type: string", list.String())
+	between(t, "openapi.yaml", "            For programs. A code never changes; new ones are added.\n", "        message: {type: string",
+		list.String())
 }
 
 // between compares what stands between two lines of a file, or replaces it.

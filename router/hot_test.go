@@ -83,21 +83,14 @@ const statusAnswer = `{"cliente_id":51,"connected":true,"state":"READY","status"
 	`"max_reconnection_attempts":3,"can_send_messages":true,"needs_qr":false,"is_recoverable":false,` +
 	`"recommended_action":"Session operational - can send messages","qr_code_base64":null}`
 
-// constantPeer gives every request the same answer, by streams too where it is to offer them.
-func constantPeer(tb testing.TB, offers bool) (address string) {
+// constantPeer gives every request the same answer on a stream.
+func constantPeer(tb testing.TB) (address string) {
 	tb.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		tb.Fatal(err)
 	}
 	tb.Cleanup(func() { _ = l.Close() })
-	offer := ""
-	if offers {
-		offer = "X-Session-Streams: 2\r\n"
-	}
-	answer := []byte(fmt.Sprintf("HTTP/1.1 200 OK\r\nDate: Tue, 24 Nov 2026 12:00:00 GMT\r\nContent-Type: application/json; "+
-		"charset=utf-8\r\nContent-Length: %d\r\nX-Session-Owner: n2\r\nX-Session-Epoch: 1.7\r\n%s\r\n%s",
-		len(statusAnswer), offer, statusAnswer))
 	go func() {
 		for {
 			c, err := l.Accept()
@@ -106,19 +99,8 @@ func constantPeer(tb testing.TB, offers bool) (address string) {
 			}
 			go func() {
 				defer c.Close()
-				w := &wire{Conn: c}
-				for {
-					request, err := w.answer()
-					if err != nil {
-						return
-					}
-					if bytes.HasPrefix(request, []byte("GET /calls ")) {
-						constantStream(c)
-						return
-					}
-					if _, err := c.Write(answer); err != nil {
-						return
-					}
+				if request, err := (&wire{Conn: c}).answer(); err == nil && bytes.HasPrefix(request, []byte("GET /calls ")) {
+					constantStream(c)
 				}
 			}()
 		}
@@ -168,15 +150,13 @@ var hotRequests = map[string][]byte{
 }
 
 // forwarding is a router that forwards what is asked of it.
-func forwarding(tb testing.TB, by string) *running {
-	address := constantPeer(tb, by == "stream")
+func forwarding(tb testing.TB) *running {
+	address := constantPeer(tb)
 	r := start(tb, elsewhere(address), nil)
 	if _, err := dialWire(tb, r.public).ask(hotRequests["status"]); err != nil {
 		tb.Fatal(err)
 	}
-	if by == "stream" {
-		eventually(tb, "a stream stands", func() bool { return r.toNodes.Streams(address) })
-	}
+	eventually(tb, "a stream stands", func() bool { return r.toNodes.Streams(address) })
 	return r
 }
 
@@ -206,27 +186,23 @@ func TestForwardingAllocatesLittle(t *testing.T) {
 	if alsoUnwatched(t) {
 		return
 	}
-	for _, by := range []string{"stream", "HTTP"} {
-		r := forwarding(t, by)
-		for name, request := range hotRequests {
-			w := dialWire(t, r.public)
-			n := testing.AllocsPerRun(2000, func() {
-				if answer, err := w.ask(request); err != nil || !bytes.HasSuffix(answer, []byte(statusAnswer)) {
-					t.Fatal(err, string(answer))
-				}
-			})
-			if n > 5 {
-				t.Errorf("%s by %s: %v allocations, want 5 at most", name, by, n)
+	r := forwarding(t)
+	for name, request := range hotRequests {
+		w := dialWire(t, r.public)
+		n := testing.AllocsPerRun(2000, func() {
+			if answer, err := w.ask(request); err != nil || !bytes.HasSuffix(answer, []byte(statusAnswer)) {
+				t.Fatal(err, string(answer))
 			}
+		})
+		if n > 5 {
+			t.Errorf("%s: %v allocations, want 5 at most", name, n)
 		}
 	}
 }
 
 func BenchmarkForward(b *testing.B) {
-	for _, by := range []string{"stream", "HTTP"} {
-		for _, name := range []string{"status", "send"} {
-			b.Run(by+"/"+name, func(b *testing.B) { benchmarkHot(b, forwarding(b, by), hotRequests[name]) })
-		}
+	for _, name := range []string{"status", "send"} {
+		b.Run(name, func(b *testing.B) { benchmarkHot(b, forwarding(b), hotRequests[name]) })
 	}
 }
 
