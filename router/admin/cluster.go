@@ -2,12 +2,14 @@ package admin
 
 import (
 	"context"
+	"errors"
 	"net/http"
 
 	"session-manager/node/account"
 	"session-manager/node/codes"
 	"session-manager/node/ownership"
 	"session-manager/router/call"
+	"session-manager/router/internal/jsonbody"
 )
 
 func (d *Desk) clusterRoutes() []call.Action {
@@ -80,4 +82,68 @@ func (d *Desk) Owner(_ context.Context, q *call.Call) call.Answer {
 		return q.Refuse(codes.InvalidClientID)
 	}
 	return call.JSON(http.StatusOK, d.cfg.Operator.Owner(c))
+}
+
+// ErrUnknownNode means that an order names a node that is not in the cluster.
+var ErrUnknownNode = errors.New("no such node in the cluster")
+
+// Orders takes the operator's orders, which stand until they are taken back. Both methods return ErrUnknownNode.
+type Orders interface {
+	// SetTarget moves the cliente to a node, or with "" to wherever the ring places it.
+	SetTarget(ctx context.Context, c ownership.Cliente, node string) error
+	// SetDrain moves all clientes away from the node, or takes that back.
+	SetDrain(ctx context.Context, node string, drain bool) error
+}
+
+// The operator's orders are PUT and DELETE: neither is a method that a page in a browser may call elsewhere without being
+// asked first, which counts on a port where no key is needed.
+
+// Target answers PUT /owners/{cliente}/target, which moves an account to a node.
+func (d *Desk) Target(ctx context.Context, q *call.Call) call.Answer {
+	var body struct {
+		Node string `json:"node"`
+	}
+	unknown, err := jsonbody.DecodeKnown(q.Body, &body)
+	if err != nil {
+		return q.Refuse(codes.InvalidRequest, err.Error()+` - want {"node":"NAME"}`)
+	}
+	if body.Node == "" {
+		return q.Refuse(codes.InvalidRequest, `Body must be {"node":"NAME"}`)
+	}
+	a := d.target(ctx, q, body.Node)
+	a.Ignore(unknown)
+	return a
+}
+
+// Untarget answers DELETE /owners/{cliente}/target.
+func (d *Desk) Untarget(ctx context.Context, q *call.Call) call.Answer { return d.target(ctx, q, "") }
+
+func (d *Desk) target(ctx context.Context, q *call.Call, node string) call.Answer {
+	c, err := ownership.ParseCliente(q.Arg("cliente"))
+	if err != nil {
+		return q.Refuse(codes.InvalidClientID)
+	}
+	return ordered(q, d.cfg.Orders.SetTarget(ctx, c, node))
+}
+
+// Drain answers PUT /drains/{node}, which moves all accounts away from a node.
+func (d *Desk) Drain(ctx context.Context, q *call.Call) call.Answer {
+	return ordered(q, d.cfg.Orders.SetDrain(ctx, q.Arg("node"), true))
+}
+
+// Undrain answers DELETE /drains/{node}.
+func (d *Desk) Undrain(ctx context.Context, q *call.Call) call.Answer {
+	return ordered(q, d.cfg.Orders.SetDrain(ctx, q.Arg("node"), false))
+}
+
+func ordered(q *call.Call, err error) call.Answer {
+	switch {
+	case err == nil:
+		return call.JSON(http.StatusOK, struct {
+			OK bool `json:"ok"`
+		}{true})
+	case errors.Is(err, ErrUnknownNode):
+		return q.Refuse(codes.NodeNotFound, err.Error())
+	}
+	return q.Refuse(codes.OrderNotTaken, "etcd did not take the order: "+err.Error())
 }
