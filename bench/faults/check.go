@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/workload"
 )
 
@@ -112,4 +113,16 @@ func (w *world) stories(r *Result, ids []string) {
 		}
 		r.noteAll("story of "+id+": %s", seen)
 	}
+}
+
+// finish ends the load and checks everything.
+func (w *world) finish(ctx context.Context, r *Result, l *workload.Load, failures int, worst time.Duration, overlaps int) error {
+	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
+		return err
+	}
+	l.Stop()
+	recordSends(r, l, failures, worst)
+	w.ready(ctx, r)
+	r.atMost("sessions not READY again", float64(w.notReady), "", 0)
+	return w.check(ctx, r, l, overlaps)
 }

@@ -9,10 +9,10 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
-	"session-manager/bench/emulator/phone"
 	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/testbin"
 	"session-manager/bench/testkit/upload"
@@ -126,19 +126,6 @@ func TestFilesHosts(t *testing.T) {
 func TestKinds(t *testing.T) {
 	if r := small(t, "kinds", Options{}); r.figure(t, "types") != 9 {
 		t.Errorf("%s", r)
-	}
-}
-
-// What a phone says of a message or of its file is a problem. A type that it shows as another has not arrived.
-func TestCompareKinds(t *testing.T) {
-	message := func(id, kind, problem, inFile string) phone.Message {
-		return phone.Message{ID: id, Content: phone.Content{Type: kind, Problem: problem, File: &phone.File{Problem: inFile}}}
-	}
-	missing, problems := compareKinds([]phone.Message{message("1", "image", "", ""), message("2", "audio", "", ""),
-		message("3", "poll", "no secret", ""), message("4", "sticker", "", "no WebP")},
-		map[string]string{"image": "1", "voice": "2", "poll": "3", "sticker": "4", "contact": "5"})
-	if !slices.Equal(missing, []string{"contact", "voice"}) || !slices.Equal(problems, []string{"poll: no secret", "sticker: no WebP"}) {
-		t.Errorf("missing %q, problems %q", missing, problems)
 	}
 }
 
@@ -277,4 +264,23 @@ func TestFaultA1PhonesForget(t *testing.T) {
 func TestLookups(t *testing.T) {
 	lively(t, "lookups", Options{Clientes: 3, Many: 200},
 		map[string]float64{"look-ups throttled": 5, "requests that were put off": 5, "texts to nobody, refused": 1})
+}
+
+func TestScenariosAreAsked(t *testing.T) {
+	for name, s := range scenarios {
+		if s.run == nil || s.about == "" {
+			t.Errorf("scenario %s is not complete", name)
+		}
+		if (Options{Scenario: name}).Cuts() != (s.cuts || s.storeMB > 0) {
+			t.Errorf("scenario %s: cuts %v", name, s.cuts)
+		}
+	}
+	if err := Run(t.Context(), Options{Scenario: "kill,floods"}); err == nil || !strings.Contains(err.Error(), `"floods"`) {
+		t.Errorf("an unknown scenario: %v", err)
+	}
+}
+
+// A group is created once, and owners did die while some were being created.
+func TestGroupCreate(t *testing.T) {
+	lively(t, "group-create", Options{Rounds: 4}, map[string]float64{"groups": 4, "under way at a kill": 1})
 }

@@ -1,12 +1,6 @@
 package faults
 
-import (
-	"context"
-	"fmt"
-	"time"
-
-	"session-manager/bench/testkit"
-)
+import "context"
 
 // filesKill kills the owner of all accounts that send files, in the middle.
 func filesKill(ctx context.Context, w *world, r *Result) error {
@@ -46,35 +40,4 @@ func filesRolling(ctx context.Context, w *world, r *Result) error {
 	r.tell("under way at each stop, at least", float64(least), "")
 	r.atMost("exit codes other than 0", float64(bad), "", 0)
 	return f.finish(ctx, r, 0)
-}
-
-// restartAll stops each node by SIGTERM and starts it again, one after the other, and returns how many ended with another code than 0.
-// It calls before before each stop.
-func (w *world) restartAll(ctx context.Context, r *Result, before func()) (bad int, err error) {
-	for _, n := range w.Nodes() {
-		before()
-		stopping := time.Now()
-		ending, cancel := context.WithTimeout(ctx, returnWait)
-		code, err := n.Terminate(ending)
-		cancel()
-		if err != nil {
-			return bad, err
-		}
-		w.o.say("%s ended with code %d after %v", n.Name(), code, time.Since(stopping).Round(time.Millisecond))
-		if code != 0 {
-			bad++
-			r.Notes = append(r.Notes, fmt.Sprintf("%s ended with code %d\n%s", n.Name(), code, n.Tail()))
-		}
-		if err := n.Start(ctx); err != nil {
-			return bad, err
-		}
-		if err := w.back(ctx, n, r); err != nil {
-			return bad, err
-		}
-		// The next node stops once the load balancer uses this one again.
-		if err := testkit.Sleep(ctx, fall*lookEvery); err != nil {
-			return bad, err
-		}
-	}
-	return bad, nil
 }

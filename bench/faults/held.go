@@ -4,11 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"session-manager/bench/testkit"
-	"session-manager/bench/testkit/cluster"
 	"session-manager/bench/testkit/quantile"
 )
 
@@ -97,14 +95,4 @@ func held(ctx context.Context, w *world, r *Result) error {
 		return err
 	}
 	return w.finish(ctx, r, l, -1, -1, -1)
-}
-
-// linesWith returns the lines of a node's log that hold a text.
-func linesWith(n *cluster.Node, text string) (lines []string) {
-	for line := range strings.Lines(n.Log()) {
-		if strings.Contains(line, text) {
-			lines = append(lines, strings.TrimSpace(line))
-		}
-	}
-	return lines
 }

@@ -11,7 +11,6 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"session-manager/bench/testkit"
-	"session-manager/bench/testkit/process"
 	"session-manager/node/ownership"
 )
 
@@ -111,10 +110,4 @@ func densest(at []time.Time, span time.Duration) (most int) {
 		most = max(most, last-first+1)
 	}
 	return most
-}
-
-// resident returns how much memory a process has, in MB.
-func resident(pid int) (float64, error) {
-	bytes, err := process.Resident(pid)
-	return float64(bytes) / 1e6, err
 }

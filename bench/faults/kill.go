@@ -9,7 +9,6 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"session-manager/bench/testkit"
-	"session-manager/node/ownership"
 )
 
 func kill(ctx context.Context, w *world, r *Result) error {
@@ -55,18 +54,4 @@ func kill(ctx context.Context, w *world, r *Result) error {
 	others := w.watch.gaps(without(w.clientes, its), killed, time.Now())
 	r.atMost("gaps of other nodes' clientes", float64(len(others)), "", 0)
 	return w.finish(ctx, r, l, -1, -1, 0)
-}
-
-// without returns what is in all and not in some.
-func without(all, some []ownership.Cliente) (rest []ownership.Cliente) {
-	in := make(map[ownership.Cliente]bool)
-	for _, c := range some {
-		in[c] = true
-	}
-	for _, c := range all {
-		if !in[c] {
-			rest = append(rest, c)
-		}
-	}
-	return rest
 }

@@ -29,19 +29,6 @@ const (
 	netnsDir   = "/run/netns" // where ip keeps the names of namespaces
 )
 
-// Cuts says whether a run needs its own networks, or file systems.
-func (o Options) Cuts() bool {
-	if o.Scenario == "all" {
-		return true
-	}
-	for name := range strings.SplitSeq(o.Scenario, ",") {
-		if s := scenarios[name]; s.cuts || s.storeMB > 0 {
-			return true
-		}
-	}
-	return false
-}
-
 // Inside says whether this process is the one that runs in its own network.
 func Inside() bool { return os.Getenv(insideMark) != "" }
 

@@ -3,14 +3,10 @@ package faults
 import (
 	"context"
 	"fmt"
-	"sync"
 	"time"
-
-	"golang.org/x/sync/errgroup"
 
 	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/cluster"
-	"session-manager/bench/testkit/workload"
 )
 
 // afterEtcd is how long etcd's return is watched: longer than its leases, and than a node that
@@ -105,36 +101,4 @@ func firstOf(errs ...error) error {
 		}
 	}
 	return nil
-}
-
-// everybodySends has every cliente send once, and tells when each was acknowledged from now on.
-func (w *world) everybodySends(ctx context.Context) (after []time.Duration, err error) {
-	begun := time.Now()
-	ctx, cancel := context.WithTimeoutCause(ctx, returnWait, fmt.Errorf("waited %v", returnWait))
-	defer cancel()
-	var mu sync.Mutex // guards after
-	var g errgroup.Group
-	g.SetLimit(16)
-	for _, c := range w.clientes {
-		g.Go(func() error {
-			text := fmt.Sprintf("%s-after-%d", c, begun.UnixNano())
-			_, _, err := w.balancer.Client().SendUntil(ctx, c, cluster.Message{To: friendOf(c), Text: text, Key: text})
-			mu.Lock()
-			defer mu.Unlock()
-			after = append(after, time.Since(begun))
-			return err
-		})
-	}
-	return after, g.Wait()
-}
-
-// lastFailure tells how long after a moment a caller was refused last.
-func lastFailure(r *Result, l *workload.Load, since time.Time, bar time.Duration) {
-	last := time.Duration(0)
-	for _, m := range l.Outgoing() {
-		for _, f := range m.Failures {
-			last = max(last, f.At.Sub(since))
-		}
-	}
-	r.atMost("last refusal after its return", ms(last), "ms", ms(bar))
 }

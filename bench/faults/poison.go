@@ -4,9 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"math/rand/v2"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -23,10 +21,6 @@ const (
 	supervisorPause = time.Second // before a supervisor starts a node again
 	supervisorPoll  = 20 * time.Millisecond
 	quietAfter      = 10 * time.Second // without a death, and it is over
-
-	// killEvery is the least time from one kill to the next. Each costs a device two logins, one at the node
-	// that takes over and one on its way home: four within 10 s, so that what is above mostLogins is the product's.
-	killEvery = 6 * time.Second
 )
 
 // deadly is a stanza on which a goroutine of whatsmeow's own panics. WhatsApp delivers it at each login
@@ -72,47 +66,6 @@ func poison(ctx context.Context, w *world, r *Result) error {
 	r.never("clientes that a kill convicted", len(convicted))
 	r.noteAll("at rest, and innocent: %s", convicted)
 	return w.finish(ctx, r, l, -1, -1, 0)
-}
-
-// killAgainAndAgain kills one owner after the other, each once the one before is back, and not before killEvery.
-func (w *world) killAgainAndAgain(ctx context.Context, r *Result) error {
-	rng := rand.New(rand.NewPCG(w.o.Seed, 0))
-	r.tell("seed", float64(w.o.Seed), "")
-	died := 0
-	for round := range w.o.Rounds {
-		owned, err := w.ownedBy(ctx)
-		if err != nil {
-			return err
-		}
-		owners, err := w.owners(owned)
-		if err != nil {
-			return err
-		}
-		n := owners[rng.IntN(len(owners))]
-		next := time.Now().Add(killEvery)
-		n.Kill()
-		w.o.say("kill %d: %s", round+1, n.Name())
-		if err := n.Start(ctx); err != nil {
-			return err
-		}
-		if err := w.back(ctx, n, r); err != nil {
-			return err
-		}
-		for _, other := range w.Nodes() {
-			if !other.Running() {
-				died++
-				if err := other.Start(ctx); err != nil {
-					return err
-				}
-			}
-		}
-		if err := testkit.Sleep(ctx, time.Until(next)); err != nil {
-			return err
-		}
-	}
-	r.tell("kills", float64(w.o.Rounds), "")
-	r.atMost("nodes that died beside", float64(died), "", 0)
-	return nil
 }
 
 // inState returns those of some clientes that are in a state, and why.
@@ -193,15 +146,4 @@ func (s *supervisor) end() (deaths int) {
 	s.stop()
 	s.done.Wait()
 	return s.deaths
-}
-
-// lastWords returns the line of a log that says of what a process died.
-func lastWords(n *cluster.Node) string {
-	said := "it does not say of what"
-	for line := range strings.Lines(n.Log()) {
-		if strings.HasPrefix(line, "panic: ") || strings.HasPrefix(line, "fatal error: ") {
-			said = strings.TrimSpace(line)
-		}
-	}
-	return said
 }

@@ -14,7 +14,6 @@ import (
 	"time"
 
 	"session-manager/bench/testkit/cluster"
-	"session-manager/bench/testkit/workload"
 )
 
 func TestVerdicts(t *testing.T) {
@@ -60,70 +59,6 @@ func TestResultKeepsItsJSONFormat(t *testing.T) {
 	}
 }
 
-// Sockets as the emulator logs them: a gap is where a device has none.
-func TestGaps(t *testing.T) {
-	type moment = workload.SocketEvent
-	begun := time.Now()
-	at := func(s float64) time.Time { return begun.Add(time.Duration(s * float64(time.Second))) }
-	in := func(s float64) moment { return moment{At: at(s), Login: true} }
-	out := func(s float64) moment { return moment{At: at(s)} }
-	for _, c := range []struct {
-		name    string
-		moments []moment
-		want    string
-	}{
-		{"never gone", []moment{in(-5)}, "[]"},
-		{"a move", []moment{in(-5), out(2), in(2.5)}, "[500ms]"},
-		{"gone before", []moment{in(-5), out(-2), in(2)}, "[]"},
-		{"an overlap is no gap: the new socket comes first", []moment{in(-5), in(2), out(2.1)}, "[]"},
-		{"two moves", []moment{in(-5), out(2), in(3), out(4), in(6)}, "[1s 2s]"},
-		{"not back", []moment{in(-5), out(7)}, "[3s]"},
-		{"back after the span", []moment{in(-5), out(7), in(12)}, "[3s]"},
-	} {
-		if got := gapsOf(c.moments, begun, at(10)); text(got) != c.want {
-			t.Errorf("%s: %v, want %s", c.name, got, c.want)
-		}
-	}
-}
-
-func text(all []time.Duration) string {
-	var words []string
-	for _, d := range all {
-		words = append(words, d.String())
-	}
-	return "[" + strings.Join(words, " ") + "]"
-}
-
-func TestDensest(t *testing.T) {
-	begun := time.Now()
-	var at []time.Time
-	for _, ms := range []int{0, 100, 900, 1500, 1600, 1700, 3000} {
-		at = append(at, begun.Add(time.Duration(ms)*time.Millisecond))
-	}
-	for span, want := range map[time.Duration]int{time.Second: 4, 100 * time.Millisecond: 2, time.Hour: 7, 0: 1} {
-		if got := densest(at, span); got != want {
-			t.Errorf("densest within %v: %d, want %d", span, got, want)
-		}
-	}
-	if densest(nil, time.Second) != 0 {
-		t.Error("moments in nothing")
-	}
-}
-
-func TestLogLines(t *testing.T) {
-	log := "time=2026-11-24T03:57:46.873Z level=ERROR msg=\"it stops\"\n" +
-		"time=2026-11-24T03:57:46.885Z level=INFO msg=\"nothing runs on the lease any more\" lease=7\n"
-	if got := loggedAt(log, "nothing runs"); got.Format("15:04:05.000") != "03:57:46.885" {
-		t.Errorf("logged at %v", got)
-	}
-	if !loggedAt(log, "something else").IsZero() {
-		t.Error("a line was found that is not there")
-	}
-	if got := warnings(log); len(got) != 2 {
-		t.Errorf("warnings %q", got)
-	}
-}
-
 func TestErrorsAreCountedByKind(t *testing.T) {
 	refused := &cluster.Refusal{Call: "POST /send", Status: 503, Code: "STORE_UNAVAILABLE"}
 	reset := &net.OpError{Op: "read", Err: syscall.ECONNRESET, Addr: &net.TCPAddr{Port: 1}}
@@ -140,20 +75,6 @@ func TestErrorsAreCountedByKind(t *testing.T) {
 		if got := kindOf(c.err); got != c.want {
 			t.Errorf("%v: %q, want %q", c.err, got, c.want)
 		}
-	}
-}
-
-func TestScenariosAreAsked(t *testing.T) {
-	for name, s := range scenarios {
-		if s.run == nil || s.about == "" {
-			t.Errorf("scenario %s is not complete", name)
-		}
-		if (Options{Scenario: name}).Cuts() != (s.cuts || s.storeMB > 0) {
-			t.Errorf("scenario %s: cuts %v", name, s.cuts)
-		}
-	}
-	if err := Run(t.Context(), Options{Scenario: "kill,floods"}); err == nil || !strings.Contains(err.Error(), `"floods"`) {
-		t.Errorf("an unknown scenario: %v", err)
 	}
 }
 

@@ -5,59 +5,17 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
-	"maps"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 	"time"
-
-	"session-manager/bench/testkit/cluster"
-	"session-manager/bench/testkit/upload"
 )
 
 // ErrBroken says that a promise was broken, or a scenario could not be carried out. The report says which.
 var ErrBroken = errors.New("a promise was broken, or a scenario not carried out")
-
-// Options of a run. A zero is the scenario's own size.
-type Options struct {
-	Scenario string // its name, several with commas, or "all"
-	BinDir   string // of the programs
-	Dir      string // of data and logs, each scenario's below its name; "": a temporary one
-	Out      io.Writer
-	File     string // the results go here as JSON; "": nowhere
-	Verbose  bool   // tell what goes on, too
-
-	Clientes int           // paired at the beginning, of all nodes together
-	Rate     int           // sends a second; negative: none
-	For      time.Duration // how long the fault lasts
-	WarmUp   time.Duration // load before the fault, and again after recovery
-	Rounds   int           // how often it is done
-	PauseMin time.Duration // of the scenario pause
-	PauseMax time.Duration
-	Start    int           // --start-rate of the nodes, in the scenario herd
-	Many     int           // requests, connections or clientes that a flood has
-	Size     int64         // bytes of a file
-	Form     upload.Form   // how a request has it; "": Multipart
-	Every    time.Duration // between two times that phones lose their sessions
-	Seed     uint64        // of what is random; 0: by the clock
-
-	Runs int // of each scenario, each in its own cluster; 0: 1
-	Busy int // processes beside that each want a core
-}
-
-// scenario is a row of what the product has promised.
-type scenario struct {
-	about    string
-	defaults Options // of its full size
-	cuts     bool    // needs its own networks: root
-	storeMB  int     // size of a file system of the store's own: root; 0: it has none
-	etcd     int     // how many members it has; 0: one
-	nodeArgs func(o Options) []string
-	cluster  func(o Options, c *cluster.Options) error // changes what it is made of
-	run      func(ctx context.Context, w *world, r *Result) error
-}
 
 // Names returns those of all scenarios, sorted.
 func Names() []string { return sortedKeys(scenarios) }
@@ -158,40 +116,6 @@ func Measure(ctx context.Context, name string, o Options) *Result {
 	return r
 }
 
-// filled has the scenario's sizes where none was asked for.
-func (o Options) filled(d Options) Options {
-	fill(&o.Clientes, d.Clientes, 300)
-	fill(&o.Rate, d.Rate, 50)
-	fill(&o.For, d.For, 20*time.Second)
-	fill(&o.WarmUp, 3*time.Second)
-	fill(&o.Rounds, d.Rounds, 1)
-	fill(&o.PauseMin, d.PauseMin, time.Second)
-	fill(&o.PauseMax, d.PauseMax, time.Minute)
-	fill(&o.Start, d.Start, 50)
-	fill(&o.Many, d.Many, 1)
-	fill(&o.Size, d.Size, 1_000_000)
-	fill(&o.Form, upload.Multipart)
-	fill(&o.Every, d.Every, 150*time.Millisecond)
-	fill(&o.Seed, uint64(time.Now().UnixNano()), 1)
-	return o
-}
-
-func fill[T comparable](v *T, choices ...T) {
-	var zero T
-	for _, c := range choices {
-		if *v == zero {
-			*v = c
-		}
-	}
-}
-
-// say tells what goes on.
-func (o Options) say(format string, args ...any) {
-	if o.Verbose {
-		fmt.Fprintf(o.Out, "    %s "+format+"\n", append([]any{time.Now().Format("15:04:05.000")}, args...)...)
-	}
-}
-
 func write(file string, results []*Result) error {
 	if file == "" {
 		return nil
@@ -203,4 +127,36 @@ func write(file string, results []*Result) error {
 	return os.WriteFile(file, append(raw, '\n'), 0o644)
 }
 
-func sortedKeys[T any](m map[string]T) []string { return slices.Sorted(maps.Keys(m)) }
+// busy starts so many processes that each want a core, and returns what ends them.
+func busy(n int) (end func(), err error) {
+	var all []*exec.Cmd
+	end = func() {
+		for _, c := range all {
+			_ = c.Process.Kill()
+			_ = c.Wait() // killed
+		}
+	}
+	for range n {
+		c := exec.Command("sh", "-c", "while :; do :; done")
+		c.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+		if err := c.Start(); err != nil {
+			end()
+			return nil, fmt.Errorf("a busy loop: %w", err)
+		}
+		all = append(all, c)
+	}
+	return end, nil
+}
+
+// Cuts says whether a run needs its own networks, or file systems.
+func (o Options) Cuts() bool {
+	if o.Scenario == "all" {
+		return true
+	}
+	for name := range strings.SplitSeq(o.Scenario, ",") {
+		if s := scenarios[name]; s.cuts || s.storeMB > 0 {
+			return true
+		}
+	}
+	return false
+}

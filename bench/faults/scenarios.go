@@ -1,21 +1,11 @@
 package faults
 
 import (
-	"context"
-	"errors"
 	"fmt"
-	"math/rand/v2"
-	"slices"
 	"time"
 
-	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/cluster"
-	"session-manager/bench/testkit/workload"
-	"session-manager/node/ownership"
 )
-
-// returnWait bounds the wait for a node to be back on every ring, or for a session to be READY.
-const returnWait = 2 * time.Minute
 
 // scenarios are the rows of what was promised, at their full sizes.
 var scenarios = map[string]scenario{
@@ -118,139 +108,4 @@ var scenarios = map[string]scenario{
 		defaults: Options{For: withoutWhatsApp}, cuts: true, run: cutWhatsApp},
 	"cut-whatsapp-all": {about: "all nodes are cut off from WhatsApp, and nothing moves",
 		defaults: Options{For: withoutWhatsApp, Rate: 10}, cuts: true, run: allCutFromWhatsApp},
-}
-
-// busiest returns the node with most clientes, and these.
-func (w *world) busiest(ctx context.Context) (*cluster.Node, []ownership.Cliente, error) {
-	owned, err := w.ownedBy(ctx)
-	if err != nil {
-		return nil, nil, err
-	}
-	most := ""
-	for _, name := range sortedKeys(owned) {
-		if len(owned[name]) > len(owned[most]) {
-			most = name
-		}
-	}
-	n := w.Node(most)
-	if n == nil {
-		return nil, nil, fmt.Errorf("most clientes are owned by %q, which is no node of ours", most)
-	}
-	return n, owned[most], nil
-}
-
-// owners returns the nodes that own clientes, one at least.
-func (w *world) owners(owned map[string][]ownership.Cliente) ([]*cluster.Node, error) {
-	owners := slices.DeleteFunc(w.Nodes(), func(n *cluster.Node) bool { return len(owned[n.Name()]) == 0 })
-	if len(owners) == 0 {
-		return nil, errors.New("no node owns anything")
-	}
-	return owners, nil
-}
-
-// back waits until a node is on every ring again, and every session READY.
-func (w *world) back(ctx context.Context, n *cluster.Node, r *Result) error {
-	waiting, cancel := context.WithTimeoutCause(ctx, returnWait, fmt.Errorf("waited %v", returnWait))
-	defer cancel()
-	if err := w.everybodySees(waiting, n); err != nil {
-		return err
-	}
-	w.ready(ctx, r)
-	return nil
-}
-
-// ready tells of sessions that are not READY in time.
-func (w *world) ready(ctx context.Context, r *Result) {
-	not := w.allReady(ctx, returnWait)
-	r.noteAll("not READY again: %s", not)
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.notReady += len(not)
-}
-
-// finish ends the load and checks everything.
-func (w *world) finish(ctx context.Context, r *Result, l *workload.Load, failures int, worst time.Duration, overlaps int) error {
-	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
-		return err
-	}
-	l.Stop()
-	recordSends(r, l, failures, worst)
-	w.ready(ctx, r)
-	r.atMost("sessions not READY again", float64(w.notReady), "", 0)
-	return w.check(ctx, r, l, overlaps)
-}
-
-func rolling(ctx context.Context, w *world, r *Result) error {
-	l := w.startUsualLoad(ctx)
-	defer l.Stop()
-	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
-		return err
-	}
-	begun, bad := time.Now(), 0
-	for range w.o.Rounds {
-		n, err := w.restartAll(ctx, r, func() {})
-		if err != nil {
-			return err
-		}
-		bad += n
-	}
-	r.atMost("exit codes other than 0", float64(bad), "", 0)
-	r.spread("gap", w.watch.gaps(w.clientes, begun, time.Now()), 0, 0, 0)
-	return w.finish(ctx, r, l, 0, 2*time.Second, 0)
-}
-
-func pause(ctx context.Context, w *world, r *Result) error {
-	rng := rand.New(rand.NewPCG(w.o.Seed, 0))
-	r.tell("seed", float64(w.o.Seed), "")
-	l := w.startUsualLoad(ctx)
-	defer l.Stop()
-	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
-		return err
-	}
-	var taken []time.Duration // from the pause to the login elsewhere
-	for round := range w.o.Rounds {
-		owned, err := w.ownedBy(ctx)
-		if err != nil {
-			return err
-		}
-		// An owner: a node that has lost its lease three times takes nothing for minutes, and to
-		// pause it then would prove nothing.
-		owners, err := w.owners(owned)
-		if err != nil {
-			return err
-		}
-		victim := owners[rng.IntN(len(owners))]
-		if err := testkit.Sleep(ctx, time.Duration(rng.Int64N(int64(time.Second)))); err != nil {
-			return err
-		}
-		d := w.o.PauseMin + time.Duration(rng.Int64N(int64(w.o.PauseMax-w.o.PauseMin)+1))
-		w.o.say("round %d: %s, with %d clientes, is paused for %v", round+1, victim.Name(), len(owned[victim.Name()]), d.Round(time.Millisecond))
-		paused := time.Now()
-		if err := victim.Pause(); err != nil {
-			return err
-		}
-		slept := testkit.Sleep(ctx, d)
-		resumed := time.Now()
-		if err := victim.Resume(); err != nil {
-			return err
-		}
-		if slept != nil {
-			return slept
-		}
-		// Not its return to the ring: who has lost its lease three times takes nothing for minutes.
-		waiting, cancel := context.WithTimeoutCause(ctx, returnWait, fmt.Errorf("waited %v", returnWait))
-		err = testkit.Await(waiting, victim.Name()+" ready again", func(ctx context.Context) (bool, string, error) {
-			return ready(ctx, victim.URL()), "not ready", nil
-		})
-		cancel()
-		if err != nil {
-			return err
-		}
-		w.ready(ctx, r)
-		taken = append(taken, w.watch.moved(owned[victim.Name()], paused, resumed)...)
-		w.o.say("all READY %v after it went on", time.Since(resumed).Round(time.Millisecond))
-	}
-	r.tell("pauses", float64(w.o.Rounds), "")
-	r.spread("takeover after a pause", taken, 0, 0, 0)
-	return w.finish(ctx, r, l, -1, -1, -1)
 }

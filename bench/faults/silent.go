@@ -19,7 +19,6 @@ import (
 
 const (
 	readEvery = 50 * time.Millisecond // of one cliente
-	readLimit = 5 * time.Second       // the callers' clock for a read
 )
 
 // reads are what callers ask of a cliente: what is said then decides whether a message goes out.
@@ -210,16 +209,4 @@ func (b *readings) sum(r *Result) {
 	for _, kind := range sortedKeys(b.kinds) {
 		r.Notes = append(r.Notes, fmt.Sprintf("%d × %s", b.kinds[kind], kind))
 	}
-}
-
-// get asks for one cliente at a URL.
-func get(ctx context.Context, url string, c ownership.Cliente) (status int, body []byte, err error) {
-	ctx, cancel := context.WithTimeout(ctx, 2*readLimit)
-	defer cancel()
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
-	if err != nil {
-		return 0, nil, err
-	}
-	req.Header.Set("X-Cliente-Id", c.String())
-	return do(req)
 }

@@ -1,6 +1,7 @@
 package faults
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -37,4 +38,38 @@ func TestWaitWithoutAbsence(t *testing.T) {
 	if got := wait.without(offlineSpans(events)); got != 6*time.Second {
 		t.Errorf("%v of the wait with a session, want 6 s", got)
 	}
+}
+
+// Sockets as the emulator logs them: a gap is where a device has none.
+func TestGaps(t *testing.T) {
+	type moment = workload.SocketEvent
+	begun := time.Now()
+	at := func(s float64) time.Time { return begun.Add(time.Duration(s * float64(time.Second))) }
+	in := func(s float64) moment { return moment{At: at(s), Login: true} }
+	out := func(s float64) moment { return moment{At: at(s)} }
+	for _, c := range []struct {
+		name    string
+		moments []moment
+		want    string
+	}{
+		{"never gone", []moment{in(-5)}, "[]"},
+		{"a move", []moment{in(-5), out(2), in(2.5)}, "[500ms]"},
+		{"gone before", []moment{in(-5), out(-2), in(2)}, "[]"},
+		{"an overlap is no gap: the new socket comes first", []moment{in(-5), in(2), out(2.1)}, "[]"},
+		{"two moves", []moment{in(-5), out(2), in(3), out(4), in(6)}, "[1s 2s]"},
+		{"not back", []moment{in(-5), out(7)}, "[3s]"},
+		{"back after the span", []moment{in(-5), out(7), in(12)}, "[3s]"},
+	} {
+		if got := gapsOf(c.moments, begun, at(10)); text(got) != c.want {
+			t.Errorf("%s: %v, want %s", c.name, got, c.want)
+		}
+	}
+}
+
+func text(all []time.Duration) string {
+	var words []string
+	for _, d := range all {
+		words = append(words, d.String())
+	}
+	return "[" + strings.Join(words, " ") + "]"
 }

@@ -2,9 +2,7 @@ package faults
 
 import (
 	"fmt"
-	"os/exec"
 	"strings"
-	"syscall"
 )
 
 // total returns a scenario's counts over all of its runs, as one line.
@@ -35,25 +33,4 @@ func total(name string, results []*Result) string {
 		text += fmt.Sprintf(", %s %s", n, number(sums[n], ""))
 	}
 	return text
-}
-
-// busy starts so many processes that each want a core, and returns what ends them.
-func busy(n int) (end func(), err error) {
-	var all []*exec.Cmd
-	end = func() {
-		for _, c := range all {
-			_ = c.Process.Kill()
-			_ = c.Wait() // killed
-		}
-	}
-	for range n {
-		c := exec.Command("sh", "-c", "while :; do :; done")
-		c.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
-		if err := c.Start(); err != nil {
-			end()
-			return nil, fmt.Errorf("a busy loop: %w", err)
-		}
-		all = append(all, c)
-	}
-	return end, nil
 }

@@ -86,8 +86,3 @@ func brokenStreams(n int, c ownership.Cliente) fault.Fault {
 	}
 	return f
 }
-
-// dropAll has WhatsApp close all sockets, once.
-func (w *world) dropAll(ctx context.Context) error {
-	return w.Emulator.SetFault(ctx, fault.Fault{Kind: fault.Drop, Number: "*"})
-}

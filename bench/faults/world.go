@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"session-manager/bench/emulator/fault"
 	"session-manager/bench/emulator/referee"
 	"session-manager/bench/testkit/cluster"
 	"session-manager/bench/testkit/workload"
@@ -223,4 +224,23 @@ func (w *world) close() error {
 		errs = append(errs, unmount(w.disk))
 	}
 	return errors.Join(errs...)
+}
+
+// dropAll has WhatsApp close all sockets, once.
+func (w *world) dropAll(ctx context.Context) error {
+	return w.Emulator.SetFault(ctx, fault.Fault{Kind: fault.Drop, Number: "*"})
+}
+
+// without returns what is in all and not in some.
+func without(all, some []ownership.Cliente) (rest []ownership.Cliente) {
+	in := make(map[ownership.Cliente]bool)
+	for _, c := range some {
+		in[c] = true
+	}
+	for _, c := range all {
+		if !in[c] {
+			rest = append(rest, c)
+		}
+	}
+	return rest
 }
