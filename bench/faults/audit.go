@@ -10,13 +10,13 @@ import (
 	_ "github.com/jackc/pgx/v5/stdlib" // database/sql driver "pgx"
 )
 
-// audit has Postgres itself look at every row of an account's state that is written: whether the
+// Audit has Postgres itself look at every row of an account's state that is written: whether the
 // process that writes it, by the name of its connection, still has the cliente's fence. Every
 // write keeps the fence as it is until its transaction ends, so the trigger sees what the write
 // saw, unless the write did not look. A fence that nobody has raised yet, as when an account comes from another gateway, keeps nobody
 // out. Who makes a webhook places its cursors in the logs of all clientes: those rows are new, and
 // nobody else's.
-type audit struct{ db *sql.DB }
+type Audit struct{ DB *sql.DB }
 
 // What is not an account's: a node's own, and what only grows for all accounts together. A fence
 // is raised by whom it does not belong to yet.
@@ -52,21 +52,21 @@ CREATE TRIGGER audited AFTER INSERT OR UPDATE OR DELETE ON %[1]s FOR EACH ROW EX
 const placed = ` AND NOT (TG_OP = 'INSERT' AND
 		EXISTS (SELECT 1 FROM webhooks WHERE id = line.webhook AND xmin = pg_current_xact_id()::xid))`
 
-func newAudit(ctx context.Context, url string) (*audit, error) {
+func newAudit(ctx context.Context, url string) (*Audit, error) {
 	db, err := sql.Open("pgx", url)
 	if err != nil {
 		return nil, err
 	}
 	db.SetMaxOpenConns(2)
-	a := &audit{db}
+	a := &Audit{db}
 	if err := a.setUp(ctx); err != nil {
 		return nil, fmt.Errorf("audit: %w", errors.Join(err, db.Close()))
 	}
 	return a, nil
 }
 
-func (a *audit) setUp(ctx context.Context) error {
-	columns, err := a.column(ctx, `SELECT table_name || ' ' ||
+func (a *Audit) setUp(ctx context.Context) error {
+	columns, err := a.Column(ctx, `SELECT table_name || ' ' ||
 			(array_agg(column_name::text ORDER BY column_name <> 'cliente', column_name = 'jid'))[1]
 		FROM information_schema.columns JOIN information_schema.tables USING (table_schema, table_name)
 		WHERE table_schema = current_schema() AND table_type = 'BASE TABLE' AND column_name IN ('cliente', 'our_jid', 'jid')
@@ -89,34 +89,34 @@ func (a *audit) setUp(ctx context.Context) error {
 		}
 	}
 	for _, s := range statements {
-		if _, err := a.db.ExecContext(ctx, s); err != nil {
+		if _, err := a.DB.ExecContext(ctx, s); err != nil {
 			return fmt.Errorf("%s: %w", strings.SplitN(s, "\n", 2)[0], err)
 		}
 	}
 	return nil
 }
 
-// sum tells how many rows were written that should not have been.
-func (a *audit) sum(ctx context.Context, r *Result) error {
-	stale, err := a.column(
+// Record tells how many rows were written that should not have been.
+func (a *Audit) Record(ctx context.Context, r *Result) error {
+	stale, err := a.Column(
 		ctx, "SELECT at || ' ' || who || ': ' || what || ' of cliente ' || cliente || ', whose fence was of ' || owner FROM audit ORDER BY at")
 	if err != nil {
 		return err
 	}
-	seen, err := a.column(ctx, "SELECT last_value FROM audit_seen")
+	seen, err := a.Column(ctx, "SELECT last_value FROM audit_seen")
 	if err != nil {
 		return err
 	}
 	if seen[0] == "1" {
 		return errors.New("the audit saw no row written: it is blind")
 	}
-	r.never("stale rows", len(stale))
-	r.noteAll("stale row: %s", stale)
+	r.RequireZero("stale rows", len(stale))
+	r.NoteAll("stale row: %s", stale)
 	return nil
 }
 
-func (a *audit) column(ctx context.Context, query string) (all []string, err error) {
-	rows, err := a.db.QueryContext(ctx, query)
+func (a *Audit) Column(ctx context.Context, query string) (all []string, err error) {
+	rows, err := a.DB.QueryContext(ctx, query)
 	if err != nil {
 		return nil, err
 	}
@@ -131,4 +131,4 @@ func (a *audit) column(ctx context.Context, query string) (all []string, err err
 	return all, rows.Err()
 }
 
-func (a *audit) close() { _ = a.db.Close() }
+func (a *Audit) close() { _ = a.DB.Close() }

@@ -14,13 +14,13 @@ import (
 // As deploy/haproxy.cfg has it: a node is looked at every 500 ms, leaves after two bad looks
 // and comes back after one good.
 const (
-	lookEvery = 500 * time.Millisecond
-	fall      = 2
+	PollInterval = 500 * time.Millisecond
+	fall         = 2
 )
 
-// balancer stands for the load balancer: requests go around the nodes whose /readyz is good, and
+// Balancer stands for the load balancer: requests go around the nodes whose /readyz is good, and
 // one that could not be connected goes to the next.
-type balancer struct {
+type Balancer struct {
 	client  atomic.Pointer[cluster.Client]
 	bases   atomic.Pointer[[]string] // URLs of the nodes that client has
 	next    atomic.Uint32            // of bases
@@ -37,12 +37,12 @@ type health struct {
 	bad    int  // looks in a row
 }
 
-func balance(c *cluster.Cluster) *balancer {
+func balance(c *cluster.Cluster) *Balancer {
 	ctx, stop := context.WithCancel(context.Background())
-	b := &balancer{cluster: c, stop: stop, state: make(map[*cluster.Node]*health)}
+	b := &Balancer{cluster: c, stop: stop, state: make(map[*cluster.Node]*health)}
 	b.store(urls(c.Nodes()))
 	b.looks.Go(func() {
-		tick := time.NewTicker(lookEvery)
+		tick := time.NewTicker(PollInterval)
 		defer tick.Stop()
 		for {
 			b.look(ctx)
@@ -63,28 +63,28 @@ func urls(nodes []*cluster.Node) (all []string) {
 	return all
 }
 
-func (b *balancer) store(bases []string) {
+func (b *Balancer) store(bases []string) {
 	b.client.Store(cluster.NewClient(bases...))
 	b.bases.Store(&bases)
 }
 
-func (b *balancer) close() {
+func (b *Balancer) close() {
 	b.stop()
 	b.looks.Wait()
 }
 
 // Client goes around the nodes that are good now.
-func (b *balancer) Client() *cluster.Client { return b.client.Load() }
+func (b *Balancer) Client() *cluster.Client { return b.client.Load() }
 
-// nodes returns the URLs of the nodes that are good now, another one first each time.
-func (b *balancer) nodes() []string {
+// URLs returns the URLs of the nodes that are good now, another one first each time.
+func (b *Balancer) URLs() []string {
 	all := *b.bases.Load()
 	first := int(b.next.Add(1)) % len(all)
 	return slices.Concat(all[first:], all[:first])
 }
 
 // look asks all nodes at once; the next round does not wait for one that does not answer.
-func (b *balancer) look(ctx context.Context) {
+func (b *Balancer) look(ctx context.Context) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	for _, n := range b.cluster.Nodes() {
@@ -98,7 +98,7 @@ func (b *balancer) look(ctx context.Context) {
 		}
 		h.looked = true
 		b.looks.Go(func() {
-			ok := ready(ctx, n.URL())
+			ok := IsReady(ctx, n.URL())
 			b.mu.Lock()
 			defer b.mu.Unlock()
 			h.looked = false
@@ -115,7 +115,7 @@ func (b *balancer) look(ctx context.Context) {
 
 // rebuildLocked puts the good nodes in. While there is none it leaves those before: a balancer
 // without servers would answer 503, and so do they.
-func (b *balancer) rebuildLocked() {
+func (b *Balancer) rebuildLocked() {
 	var bases []string
 	for _, n := range b.cluster.Nodes() {
 		if h := b.state[n]; h != nil && h.bad < fall {
@@ -128,9 +128,9 @@ func (b *balancer) rebuildLocked() {
 }
 
 // looker has no connections that stand: a cut one would make every further look wait.
-var looker = &http.Client{Timeout: lookEvery, Transport: &http.Transport{DisableKeepAlives: true}}
+var looker = &http.Client{Timeout: PollInterval, Transport: &http.Transport{DisableKeepAlives: true}}
 
-func ready(ctx context.Context, url string) bool {
+func IsReady(ctx context.Context, url string) bool {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, url+"/readyz", nil)
 	if err != nil {
 		return false

@@ -19,65 +19,72 @@ const (
 	withoutWhatsApp = 2 * time.Minute
 )
 
-func (w *world) fromStore(*cluster.Node) (out, in []string) { return tcp(hostOf(w.Store.URL())) }
+// dropRules returns the nftables rules that cut a node off, for outgoing and incoming packets.
+type dropRules func(*cluster.Node) (out, in []string)
 
-func (w *world) fromWhatsApp(*cluster.Node) (out, in []string) { return tcp(hostOf(w.EmulatorURL())) }
+func fromStore(fx *Fixture) dropRules {
+	return func(*cluster.Node) (out, in []string) { return tcp(hostOf(fx.Store.URL())) }
+}
 
-func cutStore(ctx context.Context, w *world, r *Result) error {
-	return cutting(ctx, w, r, 0, w.fromStore, w.givenAway(r, withoutStore))
+func fromWhatsApp(fx *Fixture) dropRules {
+	return func(*cluster.Node) (out, in []string) { return tcp(hostOf(fx.EmulatorURL())) }
+}
+
+func cutStore(ctx context.Context, fx *Fixture, r *Result) error {
+	return cutting(ctx, fx, r, 0, fromStore(fx), givenAway(fx, r, withoutStore))
 }
 
 // cutWhatsApp leaves sockets whose end the other side can't see. They overlap there, as in isolate.
-func cutWhatsApp(ctx context.Context, w *world, r *Result) error {
-	return cutting(ctx, w, r, -1, w.fromWhatsApp, w.givenAway(r, withoutWhatsApp))
+func cutWhatsApp(ctx context.Context, fx *Fixture, r *Result) error {
+	return cutting(ctx, fx, r, -1, fromWhatsApp(fx), givenAway(fx, r, withoutWhatsApp))
 }
 
-func (w *world) givenAway(r *Result, within time.Duration) func(*aCut) {
+func givenAway(fx *Fixture, r *Result, within time.Duration) func(*aCut) {
 	return func(c *aCut) {
-		moved := w.watch.moved(c.its, c.at, c.until)
-		r.never("clientes that stayed", len(c.its)-len(moved))
-		r.spread("login elsewhere after the cut", moved, 0, 0, within)
+		moved := fx.Timeline.Moved(c.its, c.at, c.until)
+		r.RequireZero("clientes that stayed", len(c.its)-len(moved))
+		r.RecordDurations("login elsewhere after the cut", moved, 0, 0, within)
 	}
 }
 
-func allCutFromStore(ctx context.Context, w *world, r *Result) error {
-	return allCut(ctx, w, r, w.fromStore, 0, 0)
+func allCutFromStore(ctx context.Context, fx *Fixture, r *Result) error {
+	return allCut(ctx, fx, r, fromStore(fx), 0, 0)
 }
 
-func allCutFromWhatsApp(ctx context.Context, w *world, r *Result) error {
-	return allCut(ctx, w, r, w.fromWhatsApp, -1, w.o.For)
+func allCutFromWhatsApp(ctx context.Context, fx *Fixture, r *Result) error {
+	return allCut(ctx, fx, r, fromWhatsApp(fx), -1, fx.Opts.For)
 }
 
 // allCut cuts off all nodes by the rules, one soon after the other, and heals them. Clients keep retrying for extraTimeout longer than usual.
-func allCut(ctx context.Context, w *world, r *Result, rules func(*cluster.Node) (out, in []string), overlaps int,
+func allCut(ctx context.Context, fx *Fixture, r *Result, rules dropRules, overlaps int,
 	extraTimeout time.Duration) error {
-	config := w.loadConfig(w.o.Rate)
+	config := fx.LoadConfig(fx.Opts.Rate)
 	config.Timeout += extraTimeout
-	l := startLoad(ctx, config)
+	l := StartLoad(ctx, config)
 	defer l.Stop()
-	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
+	if err := testkit.Sleep(ctx, fx.Opts.WarmUp); err != nil {
 		return err
 	}
-	before, err := w.ownedBy(ctx)
+	before, err := fx.AccountsByOwner(ctx)
 	if err != nil {
 		return err
 	}
-	for _, n := range w.Nodes() {
+	for _, n := range fx.Nodes() {
 		out, in := rules(n)
-		if err := w.network.drop(ctx, n.Name(), out, in); err != nil {
+		if err := fx.Network.Drop(ctx, n.Name(), out, in); err != nil {
 			return err
 		}
 	}
-	w.o.say("all nodes are cut off")
-	if err := testkit.Sleep(ctx, w.o.For); err != nil {
+	fx.Opts.Logf("all nodes are cut off")
+	if err := testkit.Sleep(ctx, fx.Opts.For); err != nil {
 		return err
 	}
-	after, err := w.ownedBy(ctx)
+	after, err := fx.AccountsByOwner(ctx)
 	if err != nil {
 		return err
 	}
-	for _, n := range w.Nodes() {
-		if err := w.network.heal(ctx, n.Name()); err != nil {
+	for _, n := range fx.Nodes() {
+		if err := fx.Network.Heal(ctx, n.Name()); err != nil {
 			return err
 		}
 	}
@@ -85,7 +92,7 @@ func allCut(ctx context.Context, w *world, r *Result, rules func(*cluster.Node) 
 	for node, clientes := range before {
 		moved += len(slices.DeleteFunc(slices.Clone(clientes), func(c ownership.Cliente) bool { return slices.Contains(after[node], c) }))
 	}
-	r.tell("nodes with clientes", float64(len(before)), "")
-	r.never("clientes that moved", moved)
-	return w.finish(ctx, r, l, -1, -1, overlaps)
+	r.Record("nodes with clientes", float64(len(before)), "")
+	r.RequireZero("clientes that moved", moved)
+	return fx.Finish(ctx, r, l, -1, -1, overlaps)
 }

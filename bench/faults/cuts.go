@@ -24,18 +24,18 @@ type aCut struct {
 
 // cutting cuts the busiest node off by the rules, for as long as is asked, and heals it. judge
 // tells what is special to the cut, and overlaps is that of check.
-func cutting(ctx context.Context, w *world, r *Result, overlaps int, rules func(*cluster.Node) (out, in []string),
+func cutting(ctx context.Context, fx *Fixture, r *Result, overlaps int, rules dropRules,
 	judge func(*aCut)) error {
-	l := w.startUsualLoad(ctx)
+	l := fx.StartUsualLoad(ctx)
 	defer l.Stop()
-	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
+	if err := testkit.Sleep(ctx, fx.Opts.WarmUp); err != nil {
 		return err
 	}
-	victim, its, err := w.busiest(ctx)
+	victim, its, err := fx.Busiest(ctx)
 	if err != nil {
 		return err
 	}
-	lease, err := watchLease(w.Etcd[0].Endpoint(), victim.Name())
+	lease, err := watchLease(fx.Etcd[0].Endpoint(), victim.Name())
 	if err != nil {
 		return err
 	}
@@ -43,13 +43,13 @@ func cutting(ctx context.Context, w *world, r *Result, overlaps int, rules func(
 	mark := len(victim.Log())
 	c := &aCut{victim: victim, its: its, at: time.Now()}
 	out, in := rules(victim)
-	if err := w.network.drop(ctx, victim.Name(), out, in); err != nil {
+	if err := fx.Network.Drop(ctx, victim.Name(), out, in); err != nil {
 		return err
 	}
-	w.o.say("%s with %d clientes is cut off", victim.Name(), len(its))
-	cut := testkit.Sleep(ctx, w.o.For)
+	fx.Opts.Logf("%s with %d clientes is cut off", victim.Name(), len(its))
+	cut := testkit.Sleep(ctx, fx.Opts.For)
 	c.until = time.Now()
-	if err := w.network.heal(context.WithoutCancel(ctx), victim.Name()); err != nil {
+	if err := fx.Network.Heal(context.WithoutCancel(ctx), victim.Name()); err != nil {
 		return err
 	}
 	if cut != nil {
@@ -57,16 +57,16 @@ func cutting(ctx context.Context, w *world, r *Result, overlaps int, rules func(
 	}
 	c.leaseEnd = lease.ended()
 	c.stopped = loggedAt(victim.Log()[mark:], "nothing runs on the lease any more")
-	if err := w.back(ctx, victim, r); err != nil {
+	if err := fx.AwaitRejoin(ctx, victim, r); err != nil {
 		return err
 	}
-	moved := len(w.watch.moved(its, c.at, c.until))
-	r.tell("its clientes", float64(len(its)), "")
-	r.tell("of these logged in elsewhere", float64(moved), "")
+	moved := len(fx.Timeline.Moved(its, c.at, c.until))
+	r.Record("its clientes", float64(len(its)), "")
+	r.Record("of these logged in elsewhere", float64(moved), "")
 	judge(c)
 	r.Notes = append(r.Notes, "cut "+c.at.Format("15:04:05.000")+", healed "+c.until.Format("15:04:05.000"))
-	r.noteAll(victim.Name()+": %s", warnings(victim.Log()[mark:]))
-	return w.finish(ctx, r, l, -1, -1, overlaps)
+	r.NoteAll(victim.Name()+": %s", warnings(victim.Log()[mark:]))
+	return fx.Finish(ctx, r, l, -1, -1, overlaps)
 }
 
 // loggedAt returns when a text was logged first; zero: never.
@@ -100,7 +100,7 @@ func tcp(address string) (out, in []string) {
 	return out, []string{fmt.Sprintf("ip saddr %s tcp sport %s drop", host, port)}
 }
 
-func (w *world) etcdAddress() string { return w.Etcd[0].Endpoint() }
+func etcdAddress(fx *Fixture) string { return fx.Etcd[0].Endpoint() }
 
 func hostOf(rawURL string) string {
 	u, err := url.Parse(rawURL)
@@ -112,65 +112,65 @@ func hostOf(rawURL string) string {
 
 // isolate leaves a node nothing. The emulator cannot see that its sockets are closed, so they
 // overlap there; that nobody uses them is in the node's log alone.
-func isolate(ctx context.Context, w *world, r *Result) error {
+func isolate(ctx context.Context, fx *Fixture, r *Result) error {
 	all := func(*cluster.Node) (out, in []string) {
 		return []string{`oifname "lo" accept`, "drop"}, []string{`iifname "lo" accept`, "drop"}
 	}
-	return cutting(ctx, w, r, -1, all, func(c *aCut) {
-		r.tell("lease end after", msSince(c.leaseEnd, c.at), "ms")
+	return cutting(ctx, fx, r, -1, all, func(c *aCut) {
+		r.Record("lease end after", msSince(c.leaseEnd, c.at), "ms")
 		var late []time.Duration
-		for _, after := range w.watch.moved(c.its, c.at, c.until) {
+		for _, after := range fx.Timeline.Moved(c.its, c.at, c.until) {
 			late = append(late, c.at.Add(after).Sub(c.leaseEnd))
 		}
-		r.spread("login after the lease's end", late, 0, 2*time.Second, 0)
-		r.atMost("stopped by itself after the lease's end", msSince(c.stopped, c.leaseEnd), "ms", 0)
-		r.atMost("not taken over", float64(len(c.its)-len(late)), "", 0)
+		r.RecordDurations("login after the lease's end", late, 0, 2*time.Second, 0)
+		r.AtMost("stopped by itself after the lease's end", msSince(c.stopped, c.leaseEnd), "ms", 0)
+		r.AtMost("not taken over", float64(len(c.its)-len(late)), "", 0)
 	})
 }
 
-func cutEtcd(ctx context.Context, w *world, r *Result) error {
-	return cutting(ctx, w, r, 0, func(*cluster.Node) (out, in []string) { return tcp(w.etcdAddress()) }, w.ridden(r, 2500*time.Millisecond))
+func cutEtcd(ctx context.Context, fx *Fixture, r *Result) error {
+	return cutting(ctx, fx, r, 0, func(*cluster.Node) (out, in []string) { return tcp(etcdAddress(fx)) }, ridden(fx, r, 2500*time.Millisecond))
 }
 
-func cutEtcdOut(ctx context.Context, w *world, r *Result) error {
-	return cutting(ctx, w, r, 0, func(*cluster.Node) (out, in []string) { out, _ = tcp(w.etcdAddress()); return out, nil },
-		w.ridden(r, 2500*time.Millisecond))
+func cutEtcdOut(ctx context.Context, fx *Fixture, r *Result) error {
+	return cutting(ctx, fx, r, 0, func(*cluster.Node) (out, in []string) { out, _ = tcp(etcdAddress(fx)); return out, nil },
+		ridden(fx, r, 2500*time.Millisecond))
 }
 
-func cutEtcdIn(ctx context.Context, w *world, r *Result) error {
-	return cutting(ctx, w, r, 0, func(*cluster.Node) (out, in []string) { _, in = tcp(w.etcdAddress()); return nil, in },
-		w.ridden(r, 2500*time.Millisecond))
+func cutEtcdIn(ctx context.Context, fx *Fixture, r *Result) error {
+	return cutting(ctx, fx, r, 0, func(*cluster.Node) (out, in []string) { _, in = tcp(etcdAddress(fx)); return nil, in },
+		ridden(fx, r, 2500*time.Millisecond))
 }
 
-func cutEtcdStore(ctx context.Context, w *world, r *Result) error {
-	judge := w.ridden(r, 5*time.Second)
-	return cutting(ctx, w, r, 0, func(*cluster.Node) (out, in []string) {
-		out, in = tcp(w.etcdAddress())
-		storeOut, storeIn := tcp(hostOf(w.Store.URL()))
+func cutEtcdStore(ctx context.Context, fx *Fixture, r *Result) error {
+	judge := ridden(fx, r, 5*time.Second)
+	return cutting(ctx, fx, r, 0, func(*cluster.Node) (out, in []string) {
+		out, in = tcp(etcdAddress(fx))
+		storeOut, storeIn := tcp(hostOf(fx.Store.URL()))
 		return append(out, storeOut...), append(in, storeIn...)
 	}, func(c *aCut) {
 		judge(c)
-		r.tell("lease end after", msSince(c.leaseEnd, c.at), "ms")
-		r.atMost("stopped by itself after the lease's end", msSince(c.stopped, c.leaseEnd), "ms", 0)
+		r.Record("lease end after", msSince(c.leaseEnd, c.at), "ms")
+		r.AtMost("stopped by itself after the lease's end", msSince(c.stopped, c.leaseEnd), "ms", 0)
 	})
 }
 
-func cutPeers(ctx context.Context, w *world, r *Result) error {
-	return cutting(ctx, w, r, 0, func(n *cluster.Node) (out, in []string) {
-		others := w.network.others(n.Name())
+func cutPeers(ctx context.Context, fx *Fixture, r *Result) error {
+	return cutting(ctx, fx, r, 0, func(n *cluster.Node) (out, in []string) {
+		others := fx.Network.Others(n.Name())
 		return []string{"ip daddr " + others + " drop"}, []string{"ip saddr " + others + " drop"}
-	}, w.ridden(r, 0))
+	}, ridden(fx, r, 0))
 }
 
 // ridden tells the gaps of the cut node's clientes, and holds them against a bar; 0 is none.
-func (w *world) ridden(r *Result, p99 time.Duration) func(*aCut) {
+func ridden(fx *Fixture, r *Result, p99 time.Duration) func(*aCut) {
 	return func(c *aCut) {
-		gaps := w.watch.gaps(c.its, c.at, time.Now())
+		gaps := fx.Timeline.Gaps(c.its, c.at, time.Now())
 		if len(gaps) == 0 {
 			p99 = 0 // nobody lost a socket: there is no gap to hold against it
 		}
-		r.spread("gap", gaps, 0, p99, 0)
-		others := w.watch.gaps(without(w.clientes, c.its), c.at, time.Now())
-		r.atMost("gaps of other nodes' clientes", float64(len(others)), "", 0)
+		r.RecordDurations("gap", gaps, 0, p99, 0)
+		others := fx.Timeline.Gaps(Without(fx.Accounts, c.its), c.at, time.Now())
+		r.AtMost("gaps of other nodes' clientes", float64(len(others)), "", 0)
 	}
 }

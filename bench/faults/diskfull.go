@@ -31,24 +31,24 @@ func fillDisk(dir string) (string, error) {
 
 // diskFull leaves the store no space for a while. A node that could not carry out any send must say so
 // where a load balancer looks, and nobody logs in again and again meanwhile.
-func diskFull(ctx context.Context, w *world, r *Result) error {
-	l := w.startUsualLoad(ctx)
+func diskFull(ctx context.Context, fx *Fixture, r *Result) error {
+	l := fx.StartUsualLoad(ctx)
 	defer l.Stop()
-	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
+	if err := testkit.Sleep(ctx, fx.Opts.WarmUp); err != nil {
 		return err
 	}
 	begun := time.Now()
-	ballast, err := fillDisk(w.disk)
+	ballast, err := fillDisk(fx.Disk)
 	if err != nil {
 		return err
 	}
-	if err := testkit.Sleep(ctx, w.o.For); err != nil {
+	if err := testkit.Sleep(ctx, fx.Opts.For); err != nil {
 		return err
 	}
 	said := 0
-	for _, n := range w.Nodes() {
-		status, body, err := get(ctx, n.URL()+"/readyz", firstCliente)
-		w.o.say("%s: /readyz %d %s %v", n.Name(), status, body, err)
+	for _, n := range fx.Nodes() {
+		status, body, err := Get(ctx, n.URL()+"/readyz", FirstAccount)
+		fx.Opts.Logf("%s: /readyz %d %s %v", n.Name(), status, body, err)
 		if status == 503 {
 			said++
 		}
@@ -57,20 +57,20 @@ func diskFull(ctx context.Context, w *world, r *Result) error {
 		return err
 	}
 	returned := time.Now()
-	r.tell("no space for", returned.Sub(begun).Seconds(), "s")
-	r.atMost("nodes that called themselves ready", float64(len(w.Nodes())-said), "", 0)
-	r.tell("logins meanwhile", float64(len(w.watch.Logins(begun, returned))), "")
-	if w.Store.Server != nil && !w.Store.Server.Running() { // it ends where it cannot write its journal
-		if err := w.Store.Server.Run(ctx); err != nil {
+	r.Record("no space for", returned.Sub(begun).Seconds(), "s")
+	r.AtMost("nodes that called themselves ready", float64(len(fx.Nodes())-said), "", 0)
+	r.Record("logins meanwhile", float64(len(fx.Timeline.Logins(begun, returned))), "")
+	if fx.Store.Server != nil && !fx.Store.Server.Running() { // it ends where it cannot write its journal
+		if err := fx.Store.Server.Run(ctx); err != nil {
 			return err
 		}
-		w.o.say("Postgres had ended, and runs again")
+		fx.Opts.Logf("Postgres had ended, and runs again")
 	}
-	back, err := w.everybodySends(ctx)
+	back, err := fx.SendFromAll(ctx)
 	if err != nil {
 		return err
 	}
-	r.spread("sent again after its return", back, 0, 0, 5*time.Second)
-	lastFailure(r, l, returned, 5*time.Second)
-	return w.finish(ctx, r, l, -1, -1, 0)
+	r.RecordDurations("sent again after its return", back, 0, 0, 5*time.Second)
+	RecordLastFailure(r, l, returned, 5*time.Second)
+	return fx.Finish(ctx, r, l, -1, -1, 0)
 }

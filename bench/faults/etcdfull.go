@@ -29,14 +29,14 @@ const (
 
 // etcdFull uses up etcd's space, so that it refuses to write, and then kills a node: its clientes cannot
 // be taken over. The others go on, requests for these are answered at once, and every node says why.
-func etcdFull(ctx context.Context, w *world, r *Result) error {
-	l := w.startUsualLoad(ctx)
+func etcdFull(ctx context.Context, fx *Fixture, r *Result) error {
+	l := fx.StartUsualLoad(ctx)
 	defer l.Stop()
-	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
+	if err := testkit.Sleep(ctx, fx.Opts.WarmUp); err != nil {
 		return err
 	}
 	var endpoints []string
-	for _, e := range w.Etcd {
+	for _, e := range fx.Etcd {
 		endpoints = append(endpoints, e.Endpoint())
 	}
 	client, err := clientv3.New(clientv3.Config{Endpoints: endpoints, Logger: zap.NewNop()})
@@ -47,54 +47,54 @@ func etcdFull(ctx context.Context, w *world, r *Result) error {
 	if err := useUp(ctx, client); err != nil {
 		return err
 	}
-	victim, its, err := w.busiest(ctx)
+	victim, its, err := fx.Busiest(ctx)
 	if err != nil {
 		return err
 	}
 	killed := time.Now()
 	victim.Kill()
-	w.o.say("etcd's space is used up, and %s with %d clientes is dead", victim.Name(), len(its))
+	fx.Opts.Logf("etcd's space is used up, and %s with %d clientes is dead", victim.Name(), len(its))
 	if err := testkit.Sleep(ctx, knownAfter); err != nil {
 		return err
 	}
-	waits, kinds, err := w.askAll(ctx, its, victim)
+	waits, kinds, err := askAll(ctx, fx, its, victim)
 	if err != nil {
 		return err
 	}
-	r.spread("answer for a cliente without an owner", waits, 0, 0, atOnce)
-	for _, kind := range sortedKeys(kinds) {
+	r.RecordDurations("answer for a cliente without an owner", waits, 0, 0, atOnce)
+	for _, kind := range SortedKeys(kinds) {
 		r.Notes = append(r.Notes, fmt.Sprintf("without an owner: %d × %s", kinds[kind], kind))
 	}
-	if err := w.whoSaysWhy(ctx, r, victim); err != nil {
+	if err := whoSaysWhy(ctx, fx, r, victim); err != nil {
 		return err
 	}
-	if err := testkit.Sleep(ctx, w.o.For); err != nil {
+	if err := testkit.Sleep(ctx, fx.Opts.For); err != nil {
 		return err
 	}
-	others := without(w.clientes, its)
-	r.atMost("gaps of other nodes' clientes", float64(len(w.watch.gaps(others, killed, time.Now()))), "", 0)
+	others := Without(fx.Accounts, its)
+	r.AtMost("gaps of other nodes' clientes", float64(len(fx.Timeline.Gaps(others, killed, time.Now()))), "", 0)
 	if err := freeAgain(ctx, client, endpoints); err != nil {
 		return err
 	}
 	freed := time.Now()
-	waiting, cancel := context.WithTimeoutCause(ctx, returnWait, fmt.Errorf("waited %v", returnWait))
+	waiting, cancel := context.WithTimeoutCause(ctx, RecoveryTimeout, fmt.Errorf("waited %v", RecoveryTimeout))
 	defer cancel()
 	var back []time.Duration
 	for _, c := range its {
-		at, err := w.watch.loginAfter(waiting, c, killed)
+		at, err := fx.Timeline.AwaitLogin(waiting, c, killed)
 		if err != nil {
 			return fmt.Errorf("cliente %s has not logged in though etcd has space again: %w", c, err)
 		}
 		back = append(back, max(0, at.Sub(freed)))
 	}
-	r.spread("login elsewhere once there is space", back, 0, 0, 30*time.Second)
+	r.RecordDurations("login elsewhere once there is space", back, 0, 0, 30*time.Second)
 	if err := victim.Start(ctx); err != nil {
 		return err
 	}
-	if err := w.back(ctx, victim, r); err != nil {
+	if err := fx.AwaitRejoin(ctx, victim, r); err != nil {
 		return err
 	}
-	return w.finish(ctx, r, l, -1, -1, 0)
+	return fx.Finish(ctx, r, l, -1, -1, 0)
 }
 
 // useUp writes until etcd refuses to.
@@ -139,10 +139,10 @@ func freeAgain(ctx context.Context, client *clientv3.Client, endpoints []string)
 }
 
 // askAll asks the survivors for each of some clientes, all at once: its state, and for a send.
-func (w *world) askAll(ctx context.Context, of []ownership.Cliente, dead *cluster.Node) (waits []time.Duration, kinds map[string]int,
+func askAll(ctx context.Context, fx *Fixture, of []ownership.Cliente, dead *cluster.Node) (waits []time.Duration, kinds map[string]int,
 	err error) {
 	kinds = make(map[string]int)
-	survivors := w.Cluster.Client(dead)
+	survivors := fx.Cluster.Client(dead)
 	var mu sync.Mutex // guards both
 	var g errgroup.Group
 	g.SetLimit(32)
@@ -150,7 +150,7 @@ func (w *world) askAll(ctx context.Context, of []ownership.Cliente, dead *cluste
 		ask := func() error { _, err := survivors.Status(ctx, c); return err }
 		if n%2 == 1 {
 			ask = func() error {
-				_, err := survivors.Send(ctx, c, cluster.Message{To: friendOf(c), Text: "in vain"})
+				_, err := survivors.Send(ctx, c, cluster.Message{To: FriendOf(c), Text: "in vain"})
 				return err
 			}
 		}
@@ -163,7 +163,7 @@ func (w *world) askAll(ctx context.Context, of []ownership.Cliente, dead *cluste
 			if err == nil {
 				kinds["answered"]++
 			} else {
-				kinds[kindOf(err)]++
+				kinds[ErrorKind(err)]++
 			}
 			return ctx.Err()
 		})
@@ -173,13 +173,13 @@ func (w *world) askAll(ctx context.Context, of []ownership.Cliente, dead *cluste
 
 // whoSaysWhy looks for the reason at the survivors: in /readyz, and in their logs. A node learns of it when
 // etcd refuses it something: the first that tries to take a cliente over, at the latest.
-func (w *world) whoSaysWhy(ctx context.Context, r *Result, dead *cluster.Node) error {
+func whoSaysWhy(ctx context.Context, fx *Fixture, r *Result, dead *cluster.Node) error {
 	told, logged := 0, 0
-	for _, n := range w.Nodes() {
+	for _, n := range fx.Nodes() {
 		if n == dead {
 			continue
 		}
-		status, body, err := get(ctx, n.URL()+"/readyz", firstCliente)
+		status, body, err := Get(ctx, n.URL()+"/readyz", FirstAccount)
 		if err != nil {
 			return err
 		}
@@ -191,8 +191,8 @@ func (w *world) whoSaysWhy(ctx context.Context, r *Result, dead *cluster.Node) e
 			logged++
 		}
 	}
-	r.tell("nodes whose /readyz says why", float64(told), "")
-	r.tell("nodes whose log says why", float64(logged), "")
-	r.atMost("it is said nowhere", float64(2-min(told, 1)-min(logged, 1)), "", 0)
+	r.Record("nodes whose /readyz says why", float64(told), "")
+	r.Record("nodes whose log says why", float64(logged), "")
+	r.AtMost("it is said nowhere", float64(2-min(told, 1)-min(logged, 1)), "", 0)
 	return nil
 }

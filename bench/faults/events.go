@@ -27,158 +27,158 @@ const (
 // killed, then one with a backlog, then Postgres is, then etcd is away, then WhatsApp lets one account not in while it is
 // written to. Every message that WhatsApp knows of, in either direction, must be at the webhook in the end: once, signed, and in
 // order.
-func events(ctx context.Context, w *world, r *Result) error {
-	hook, err := receiver.Start(w.o.Seed)
+func events(ctx context.Context, fx *Fixture, r *Result) error {
+	hook, err := receiver.Start(fx.Opts.Seed)
 	if err != nil {
 		return err
 	}
 	defer hook.Close()
-	made, err := w.balancer.Client().Deliver(ctx, 0, cluster.Webhook{}, hook)
+	made, err := fx.Balancer.Client().Deliver(ctx, 0, cluster.Webhook{}, hook)
 	if err != nil {
 		return err
 	}
 	hook.Behave(receiver.Conduct{FailShare: callsThatFail})
-	config := w.loadConfig(max(w.o.Rate/5, 1))
-	if w.o.Rate > 0 {
-		config.IncomingEvery = workload.Every(w.o.Rate)
+	config := fx.LoadConfig(max(fx.Opts.Rate/5, 1))
+	if fx.Opts.Rate > 0 {
+		config.IncomingEvery = workload.Every(fx.Opts.Rate)
 	}
-	l := startLoad(ctx, config)
+	l := StartLoad(ctx, config)
 	defer l.Stop()
-	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
+	if err := testkit.Sleep(ctx, fx.Opts.WarmUp); err != nil {
 		return err
 	}
-	if err := w.killAgainAndAgain(ctx, r); err != nil {
+	if err := fx.KillRepeatedly(ctx, r); err != nil {
 		return err
 	}
-	paused, err := w.killWithBacklog(ctx, r, made.ID)
+	paused, err := killWithBacklog(ctx, fx, r, made.ID)
 	if err != nil {
 		return err
 	}
-	outage, err := w.withoutPostgres(ctx)
+	outage, err := withoutPostgres(ctx, fx)
 	if err != nil {
 		return err
 	}
-	if err := w.withoutEtcd(ctx); err != nil {
+	if err := withoutEtcd(ctx, fx); err != nil {
 		return err
 	}
 	left := time.Now()
-	kept, err := w.writeToAbsent(ctx, l, w.clientes[0])
+	kept, err := writeToAbsent(ctx, fx, l, fx.Accounts[0])
 	if err != nil {
 		return err
 	}
-	absence := func(m workload.Message) bool { return m.Account == w.clientes[0] && m.Started.After(left) }
-	if err := w.finish(ctx, r, l, -1, -1, 0); err != nil {
+	absence := func(m workload.Message) bool { return m.Account == fx.Accounts[0] && m.Started.After(left) }
+	if err := fx.Finish(ctx, r, l, -1, -1, 0); err != nil {
 		return err
 	}
-	return w.judgeEvents(ctx, r, l, hook, []span{paused, outage}, kept, absence)
+	return judgeEvents(ctx, fx, r, l, hook, []Span{paused, outage}, kept, absence)
 }
 
 // killWithBacklog pauses the webhook, kills the node with most clientes once events wait, and has the webhook go on when all
 // have an owner again. It returns when the webhook was paused.
-func (w *world) killWithBacklog(ctx context.Context, r *Result, webhook string) (paused span, err error) {
-	paused.from = time.Now()
-	if err := w.balancer.Client().PauseWebhook(ctx, 0, webhook, true); err != nil {
+func killWithBacklog(ctx context.Context, fx *Fixture, r *Result, webhook string) (paused Span, err error) {
+	paused.From = time.Now()
+	if err := fx.Balancer.Client().PauseWebhook(ctx, 0, webhook, true); err != nil {
 		return paused, err
 	}
 	if err := testkit.Sleep(ctx, gathering); err != nil {
 		return paused, err
 	}
-	n, its, err := w.busiest(ctx)
+	n, its, err := fx.Busiest(ctx)
 	if err != nil {
 		return paused, err
 	}
 	n.Kill()
-	w.o.say("%s is dead, and events of %d clientes wait", n.Name(), len(its))
+	fx.Opts.Logf("%s is dead, and events of %d clientes wait", n.Name(), len(its))
 	if err := n.Start(ctx); err != nil {
 		return paused, err
 	}
-	if err := w.back(ctx, n, r); err != nil {
+	if err := fx.AwaitRejoin(ctx, n, r); err != nil {
 		return paused, err
 	}
-	err = w.balancer.Client().PauseWebhook(ctx, 0, webhook, false)
-	paused.to = time.Now()
+	err = fx.Balancer.Client().PauseWebhook(ctx, 0, webhook, false)
+	paused.To = time.Now()
 	return paused, err
 }
 
 // withoutPostgres kills Postgres, starts it again, and returns when it was away.
-func (w *world) withoutPostgres(ctx context.Context) (away span, err error) {
-	away.from = time.Now()
-	w.Store.Server.Kill()
-	w.o.say("Postgres is dead")
+func withoutPostgres(ctx context.Context, fx *Fixture) (away Span, err error) {
+	away.From = time.Now()
+	fx.Store.Server.Kill()
+	fx.Opts.Logf("Postgres is dead")
 	slept := testkit.Sleep(ctx, storeAway)
-	starting, cancel := context.WithTimeoutCause(ctx, returnWait, fmt.Errorf("waited %v", returnWait))
+	starting, cancel := context.WithTimeoutCause(ctx, RecoveryTimeout, fmt.Errorf("waited %v", RecoveryTimeout))
 	defer cancel()
-	err = firstOf(slept, w.Store.Server.Run(starting))
-	away.to = time.Now()
+	err = cmp.Or(slept, fx.Store.Server.Run(starting))
+	away.To = time.Now()
 	if err == nil {
-		_, err = w.everybodySends(ctx)
+		_, err = fx.SendFromAll(ctx)
 	}
 	return away, err
 }
 
 // withoutEtcd pauses etcd for as long as was asked for, which is longer than its leases.
-func (w *world) withoutEtcd(ctx context.Context) error {
-	w.o.say("etcd is away")
-	for _, e := range w.Etcd {
+func withoutEtcd(ctx context.Context, fx *Fixture) error {
+	fx.Opts.Logf("etcd is away")
+	for _, e := range fx.Etcd {
 		if err := e.Pause(); err != nil {
 			return err
 		}
 	}
-	slept := testkit.Sleep(ctx, w.o.For)
-	for _, e := range w.Etcd {
+	slept := testkit.Sleep(ctx, fx.Opts.For)
+	for _, e := range fx.Etcd {
 		if err := e.Resume(); err != nil {
 			return err
 		}
 	}
-	w.o.say("etcd is back")
+	fx.Opts.Logf("etcd is back")
 	return slept
 }
 
 // writeToAbsent has a phone write to a cliente that WhatsApp does not let in for as long as was asked for. It returns the
 // messages, in the order in which they were written.
-func (w *world) writeToAbsent(ctx context.Context, l *workload.Load, c ownership.Cliente) (written []workload.Message, err error) {
+func writeToAbsent(ctx context.Context, fx *Fixture, l *workload.Load, c ownership.Cliente) (written []workload.Message, err error) {
 	number := cluster.NumberOf(c)
 	begun := time.Now()
 	for _, kind := range []string{fault.Refuse, fault.Drop} {
-		if err := w.Emulator.SetFault(ctx, fault.Fault{Kind: kind, Number: number}); err != nil {
+		if err := fx.Emulator.SetFault(ctx, fault.Fault{Kind: kind, Number: number}); err != nil {
 			return nil, err
 		}
 	}
-	w.o.say("cliente %s is away", c)
-	for n := range w.o.Many {
-		m, err := l.Receive(ctx, workload.Message{Account: c, Phone: writerTo(c), Text: fmt.Sprintf("while %s was away: %d", c, n)})
+	fx.Opts.Logf("cliente %s is away", c)
+	for n := range fx.Opts.Many {
+		m, err := l.Receive(ctx, workload.Message{Account: c, Phone: WriterTo(c), Text: fmt.Sprintf("while %s was away: %d", c, n)})
 		if err != nil {
 			return nil, err
 		}
 		written = append(written, m)
 	}
-	slept := testkit.Sleep(ctx, w.o.For-time.Since(begun))
-	w.o.say("cliente %s may come back", c)
-	return written, firstOf(w.Emulator.ClearFaults(ctx), slept)
+	slept := testkit.Sleep(ctx, fx.Opts.For-time.Since(begun))
+	fx.Opts.Logf("cliente %s may come back", c)
+	return written, cmp.Or(fx.Emulator.ClearFaults(ctx), slept)
 }
 
 // judgeEvents compares what the webhook was given with what was written and sent. The load has ended. Nothing could be
 // delivered while the webhook or the store was away; what was kept for an absent account must come in the order in which it was
 // written. Its events have a backlog before them, so that letters since its absence are told apart.
-func (w *world) judgeEvents(ctx context.Context, r *Result, l *workload.Load, hook *receiver.Receiver, away []span,
+func judgeEvents(ctx context.Context, fx *Fixture, r *Result, l *workload.Load, hook *receiver.Receiver, away []Span,
 	kept []workload.Message, sinceAbsence func(workload.Message) bool) error {
 	all := workload.IDs(slices.Concat(l.Incoming(), l.Outgoing()))
 	waiting, cancel := context.WithTimeout(ctx, lastEvents)
 	defer cancel()
 	lost := hook.Await(waiting, all)
 	f := hook.Findings()
-	r.tell("messages with an event", float64(len(all)-len(lost)), "")
-	r.never("messages without an event", len(lost))
-	r.noteAll("it has no event: %s", lost)
-	r.never("events out of order", len(f.Disordered))
-	r.noteAll("out of order: %s", f.Disordered)
-	r.never("messages with two events", len(f.Doubled))
-	r.noteAll("two events: %s", f.Doubled)
-	r.never("calls not signed as they must be", len(f.Forged))
-	r.noteAll("not signed: %s", f.Forged)
-	r.never("kept for an absent account, and out of order", len(workload.Compare(kept, webhookArrivals(hook, kept)).Reordered))
-	r.tell("calls that failed as ordered", float64(f.Failed), "")
-	r.tell("events that came again", float64(f.Repeated), "")
+	r.Record("messages with an event", float64(len(all)-len(lost)), "")
+	r.RequireZero("messages without an event", len(lost))
+	r.NoteAll("it has no event: %s", lost)
+	r.RequireZero("events out of order", len(f.Disordered))
+	r.NoteAll("out of order: %s", f.Disordered)
+	r.RequireZero("messages with two events", len(f.Doubled))
+	r.NoteAll("two events: %s", f.Doubled)
+	r.RequireZero("calls not signed as they must be", len(f.Forged))
+	r.NoteAll("not signed: %s", f.Forged)
+	r.RequireZero("kept for an absent account, and out of order", len(workload.Compare(kept, webhookArrivals(hook, kept)).Reordered))
+	r.Record("calls that failed as ordered", float64(f.Failed), "")
+	r.Record("events that came again", float64(f.Repeated), "")
 	var waits, beyond, after []time.Duration
 	var late []string
 	for _, m := range l.Incoming() {
@@ -186,7 +186,7 @@ func (w *world) judgeEvents(ctx context.Context, r *Result, l *workload.Load, ho
 		if !ok {
 			continue
 		}
-		wait := span{m.Started, a.At}.without(append(w.watch.away(m.Account), away...))
+		wait := Span{m.Started, a.At}.Without(append(fx.Timeline.Offline(m.Account), away...))
 		switch {
 		case sinceAbsence(m):
 			after = append(after, wait)
@@ -197,11 +197,11 @@ func (w *world) judgeEvents(ctx context.Context, r *Result, l *workload.Load, ho
 		}
 		waits, beyond = append(waits, a.At.Sub(m.Started)), append(beyond, wait)
 	}
-	r.spread("from phone to webhook", waits, 0, 0, 0)
-	r.spread("of it while nothing was away", beyond, 0, 0, eventWait)
-	r.noteAll("late: %s", late)
-	r.spread("from an absent account's return to the webhook", after, 0, 0, 0)
-	w.stories(r, lost)
+	r.RecordDurations("from phone to webhook", waits, 0, 0, 0)
+	r.RecordDurations("of it while nothing was away", beyond, 0, 0, eventWait)
+	r.NoteAll("late: %s", late)
+	r.RecordDurations("from an absent account's return to the webhook", after, 0, 0, 0)
+	fx.Explain(r, lost)
 	return nil
 }
 

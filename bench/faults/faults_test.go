@@ -193,42 +193,42 @@ func TestCutOffNodesLoseTheirClientes(t *testing.T) {
 // What is told is what was: the checks find what they are for when it is put before them.
 func TestChecksFindWhatTheyLookFor(t *testing.T) {
 	testbin.Slow(t)
-	o := Options{BinDir: built.Dir(t), Out: &bytes.Buffer{}}.filled(Options{Clientes: 2, Rate: 20})
+	o := Options{BinDir: built.Dir(t), Out: &bytes.Buffer{}}.WithDefaults(Options{Clientes: 2, Rate: 20})
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
-	w, err := begin(ctx, o, scenario{})
+	fx, err := Start(ctx, o, Scenario{})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func() {
-		if err := w.close(); err != nil {
+		if err := fx.Close(); err != nil {
 			t.Error(err)
 		}
 	}()
-	l := w.startUsualLoad(ctx)
+	l := fx.StartUsualLoad(ctx)
 	if err := testkit.Sleep(ctx, time.Second); err != nil {
 		t.Fatal(err)
 	}
 	l.Stop()
 	sent := l.Outgoing()
-	if f, err := workload.CheckPhones(ctx, w.Emulator, friendNumbers(), sent, takeLimit); err != nil || f.Err() != nil || len(sent) == 0 {
+	if f, err := workload.CheckPhones(ctx, fx.Emulator, FriendNumbers(), sent, ArrivalTimeout); err != nil || f.Err() != nil || len(sent) == 0 {
 		t.Fatalf("checking %d sends: %v, %v", len(sent), f.Err(), err)
 	}
 	c := sent[0].Account
 	for range 2 {
-		if _, err := w.Emulator.SendMessage(ctx, writerTo(c), friendOf(c), "twice"); err != nil {
+		if _, err := fx.Emulator.SendMessage(ctx, WriterTo(c), FriendOf(c), "twice"); err != nil {
 			t.Fatal(err)
 		}
 	}
-	planted := []workload.Message{{Phone: friendOf(c), Text: "never sent", ID: "1"}, {Phone: friendOf(c), Text: "twice", ID: "2"}}
-	f, err := workload.CheckPhones(ctx, w.Emulator, friendNumbers(), slices.Concat(sent, planted), 0)
+	planted := []workload.Message{{Phone: FriendOf(c), Text: "never sent", ID: "1"}, {Phone: FriendOf(c), Text: "twice", ID: "2"}}
+	f, err := workload.CheckPhones(ctx, fx.Emulator, FriendNumbers(), slices.Concat(sent, planted), 0)
 	if len(f.Lost) != 1 || f.Lost[0].Text != "never sent" || len(f.Duplicated) != 1 || f.Duplicated[0].Text != "twice" || err != nil {
 		t.Errorf("got lost %v, duplicated %v, %v; want the planted ones", f.Lost, f.Duplicated, err)
 	}
 
 	stale := func() float64 {
 		r := &Result{}
-		if err := w.audit.sum(ctx, r); err != nil {
+		if err := fx.Audit.Record(ctx, r); err != nil {
 			t.Fatal(err)
 		}
 		return r.Figures[0].Median()
@@ -237,7 +237,7 @@ func TestChecksFindWhatTheyLookFor(t *testing.T) {
 		t.Errorf("%v stale rows before there was any", n)
 	}
 	// The harness's own connection has no fence: what it writes is stale.
-	if _, err := w.audit.db.ExecContext(ctx, "UPDATE sends SET done = done WHERE cliente = $1 AND key = $2", int64(c),
+	if _, err := fx.Audit.DB.ExecContext(ctx, "UPDATE sends SET done = done WHERE cliente = $1 AND key = $2", int64(c),
 		sent[0].Text); err != nil {
 		t.Fatal(err)
 	}
@@ -268,11 +268,11 @@ func TestLookups(t *testing.T) {
 
 func TestScenariosAreAsked(t *testing.T) {
 	for name, s := range scenarios {
-		if s.run == nil || s.about == "" {
+		if s.Run == nil || s.About == "" {
 			t.Errorf("scenario %s is not complete", name)
 		}
-		if (Options{Scenario: name}).Cuts() != (s.cuts || s.storeMB > 0) {
-			t.Errorf("scenario %s: cuts %v", name, s.cuts)
+		if NeedsNamespaces(Options{Scenario: name}) != (s.NeedsNetwork || s.StoreMB > 0) {
+			t.Errorf("scenario %s: cuts %v", name, s.NeedsNetwork)
 		}
 	}
 	if err := Run(t.Context(), Options{Scenario: "kill,floods"}); err == nil || !strings.Contains(err.Error(), `"floods"`) {

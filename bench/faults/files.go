@@ -21,7 +21,7 @@ const (
 
 // files is a load of documents at a steady pace, whatever becomes of those before. Clientes take turns.
 type files struct {
-	world    *world
+	world    *Fixture
 	clientes []ownership.Cliente
 	maker    *upload.Maker
 	caller   *upload.Caller
@@ -42,23 +42,23 @@ type sentFile struct {
 }
 
 // startFiles begins to send. The media hosts are slow from now on.
-func (w *world) startFiles(ctx context.Context, clientes []ownership.Cliente) (*files, error) {
-	err := w.Emulator.SetFault(ctx, fault.Fault{Kind: fault.Media, Method: http.MethodPost, Effect: fault.Slow,
-		Rate: max(1, int64(float64(w.o.Size)/fileLasts.Seconds()))})
+func startFiles(ctx context.Context, fx *Fixture, clientes []ownership.Cliente) (*files, error) {
+	err := fx.Emulator.SetFault(ctx, fault.Fault{Kind: fault.Media, Method: http.MethodPost, Effect: fault.Slow,
+		Rate: max(1, int64(float64(fx.Opts.Size)/fileLasts.Seconds()))})
 	if err != nil {
 		return nil, err
 	}
 	pace, stop := context.WithCancel(ctx)
-	f := &files{world: w, clientes: clientes, maker: upload.NewMaker(w.o.Size), caller: upload.NewCaller(0), stop: stop}
+	f := &files{world: fx, clientes: clientes, maker: upload.NewMaker(fx.Opts.Size), caller: upload.NewCaller(0), stop: stop}
 	f.done.Go(func() { f.begin(ctx, pace) })
 	return f, nil
 }
 
 // begin begins sends until pace ends, but as many as the scenario wants at least.
 func (f *files) begin(ctx, pace context.Context) {
-	tick := time.NewTicker(time.Second / time.Duration(f.world.o.Rate))
+	tick := time.NewTicker(time.Second / time.Duration(f.world.Opts.Rate))
 	defer tick.Stop()
-	for n := 0; n < f.world.o.Many || pace.Err() == nil; n++ {
+	for n := 0; n < f.world.Opts.Many || pace.Err() == nil; n++ {
 		select {
 		case <-ctx.Done():
 			return
@@ -77,9 +77,9 @@ func (f *files) carry(ctx context.Context, s *sentFile, c ownership.Cliente) {
 	ctx, cancel := context.WithTimeout(ctx, fileLimit)
 	defer cancel()
 	var failed []upload.Failure
-	body, err := s.Body(f.world.o.Form, friendOf(c))
+	body, err := s.Body(f.world.Opts.Form, FriendOf(c))
 	if err == nil {
-		_, failed, err = f.caller.Insist(ctx, upload.Request{Cliente: c, Key: s.Name, Body: body}, f.world.balancer.nodes)
+		_, failed, err = f.caller.Insist(ctx, upload.Request{Cliente: c, Key: s.Name, Body: body}, f.world.Balancer.URLs)
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -95,7 +95,7 @@ func (f *files) await(ctx context.Context, n int) error {
 		if begun >= n {
 			return nil
 		}
-		if err := testkit.Sleep(ctx, againAfter); err != nil {
+		if err := testkit.Sleep(ctx, RetryDelay); err != nil {
 			return err
 		}
 	}
@@ -123,7 +123,7 @@ func (f *files) end() {
 // finish ends the load and tells what callers saw and phones have. failures is the bar of failed requests where it isn't negative.
 func (f *files) finish(ctx context.Context, r *Result, failures int) error {
 	f.end()
-	w := f.world
+	fx := f.world
 	var waits []time.Duration
 	var want []upload.Document
 	var refused []string
@@ -131,7 +131,7 @@ func (f *files) finish(ctx context.Context, r *Result, failures int) error {
 	for _, s := range f.sends {
 		want, failed = append(want, s.Document), failed+len(s.failed)
 		for _, try := range s.failed {
-			kinds[kindOf(try.Err)]++
+			kinds[ErrorKind(try.Err)]++
 		}
 		if s.err == nil {
 			waits = append(waits, s.wait)
@@ -139,42 +139,42 @@ func (f *files) finish(ctx context.Context, r *Result, failures int) error {
 		}
 		refused = append(refused, fmt.Sprintf("%s after %v: %v", s.Name, s.wait.Round(time.Millisecond), s.err))
 	}
-	r.tell("files", float64(len(f.sends)), "")
+	r.Record("files", float64(len(f.sends)), "")
 	if failures < 0 {
-		r.tell("failed requests", float64(failed+len(refused)), "")
+		r.Record("failed requests", float64(failed+len(refused)), "")
 	} else {
-		r.atMost("failed requests", float64(failed+len(refused)), "", float64(failures))
+		r.AtMost("failed requests", float64(failed+len(refused)), "", float64(failures))
 	}
-	for _, kind := range sortedKeys(kinds) {
+	for _, kind := range SortedKeys(kinds) {
 		r.Notes = append(r.Notes, fmt.Sprintf("%d × %s", kinds[kind], kind))
 	}
-	r.atMost("callers that ended with an error", float64(len(refused)), "", 0)
-	r.noteAll("refused: %s", refused)
-	r.spread("send wait", waits, 0, 0, 0)
-	if err := errors.Join(w.Emulator.ClearFaults(ctx), w.arrived(ctx, r, want)); err != nil {
+	r.AtMost("callers that ended with an error", float64(len(refused)), "", 0)
+	r.NoteAll("refused: %s", refused)
+	r.RecordDurations("send wait", waits, 0, 0, 0)
+	if err := errors.Join(fx.Emulator.ClearFaults(ctx), checkFiles(ctx, fx, r, want)); err != nil {
 		return err
 	}
-	w.ready(ctx, r)
-	return w.check(ctx, r, nil, 0)
+	fx.AwaitReady(ctx, r)
+	return fx.Check(ctx, r, nil, 0)
 }
 
-// arrived tells which documents the phones do not have, each once and as it was sent.
-func (w *world) arrived(ctx context.Context, r *Result, want []upload.Document) error {
-	for end := time.Now().Add(takeLimit); ; {
-		a, err := upload.Look(ctx, w.Emulator, friendNumbers(), want)
+// checkFiles tells which documents the phones do not have, each once and as it was sent.
+func checkFiles(ctx context.Context, fx *Fixture, r *Result, want []upload.Document) error {
+	for end := time.Now().Add(ArrivalTimeout); ; {
+		a, err := upload.Look(ctx, fx.Emulator, FriendNumbers(), want)
 		if err != nil {
 			return err
 		}
 		if len(a.Missing) == 0 || time.Now().After(end) {
-			r.never("files lost", len(a.Missing))
-			r.noteAll("not on the phone: %s", a.Missing)
-			r.never("files doubled", len(a.Doubled))
-			r.noteAll("doubled: %s", a.Doubled)
-			r.never("files damaged", len(a.Damaged))
-			r.noteAll("damaged: %s", a.Damaged)
+			r.RequireZero("files lost", len(a.Missing))
+			r.NoteAll("not on the phone: %s", a.Missing)
+			r.RequireZero("files doubled", len(a.Doubled))
+			r.NoteAll("doubled: %s", a.Doubled)
+			r.RequireZero("files damaged", len(a.Damaged))
+			r.NoteAll("damaged: %s", a.Damaged)
 			return nil
 		}
-		if err := testkit.Sleep(ctx, lookEvery); err != nil {
+		if err := testkit.Sleep(ctx, PollInterval); err != nil {
 			return err
 		}
 	}

@@ -16,11 +16,11 @@ import (
 const mostSent = 1.6
 
 // filesHosts sends a large document each time that the media hosts misbehave, and counts the bytes that they got.
-func filesHosts(ctx context.Context, w *world, r *Result) error {
+func filesHosts(ctx context.Context, fx *Fixture, r *Result) error {
 	dead := fault.Fault{Host: media.Primary, Status: http.StatusServiceUnavailable}
 	ended := fault.Fault{Effect: fault.Expire}
-	cut := fault.Fault{Effect: fault.Cut, Count: 1, Above: w.o.Size / 2} // questions how much is there have no body
-	caller, maker := upload.NewCaller(0), upload.NewMaker(w.o.Size)
+	cut := fault.Fault{Effect: fault.Cut, Count: 1, Above: fx.Opts.Size / 2} // questions how much is there have no body
+	caller, maker := upload.NewCaller(0), upload.NewMaker(fx.Opts.Size)
 	defer caller.Close()
 	var sent []upload.Document
 	for n, on := range []struct {
@@ -34,47 +34,47 @@ func filesHosts(ctx context.Context, w *world, r *Result) error {
 		sent = append(sent, d)
 		for _, f := range on.faults {
 			f.Kind, f.Method = fault.Media, http.MethodPost
-			if err := w.Emulator.SetFault(ctx, f); err != nil {
+			if err := fx.Emulator.SetFault(ctx, f); err != nil {
 				return err
 			}
 		}
-		before, err := w.Emulator.Stats(ctx)
+		before, err := fx.Emulator.Stats(ctx)
 		if err != nil {
 			return err
 		}
-		c := w.clientes[0]
-		body, err := d.Body(w.o.Form, friendOf(c))
+		c := fx.Accounts[0]
+		body, err := d.Body(fx.Opts.Form, FriendOf(c))
 		if err != nil {
 			return err
 		}
 		begun := time.Now()
-		_, failed, err := caller.Insist(ctx, upload.Request{Cliente: c, Key: d.Name, Body: body}, w.balancer.nodes)
+		_, failed, err := caller.Insist(ctx, upload.Request{Cliente: c, Key: d.Name, Body: body}, fx.Balancer.URLs)
 		if err != nil {
 			r.Notes = append(r.Notes, fmt.Sprintf("%s: %v", on.what, err))
 		}
 		for _, try := range failed {
 			r.Notes = append(r.Notes, fmt.Sprintf("%s: %v", on.what, try.Err))
 		}
-		w.o.say("%s: sent after %v", on.what, time.Since(begun).Round(time.Millisecond))
-		size, broken, err := w.uploaded(ctx, before.LastEvent)
+		fx.Opts.Logf("%s: sent after %v", on.what, time.Since(begun).Round(time.Millisecond))
+		size, broken, err := uploaded(ctx, fx, before.LastEvent)
 		if err != nil {
 			return err
 		}
-		r.tell("requests that media hosts failed where "+on.what, float64(broken), "")
-		r.atMost("sent in all where "+on.what, float64(size)/1e6, "MB", mostSent*float64(w.o.Size)/1e6)
-		if err := w.Emulator.ClearFaults(ctx); err != nil {
+		r.Record("requests that media hosts failed where "+on.what, float64(broken), "")
+		r.AtMost("sent in all where "+on.what, float64(size)/1e6, "MB", mostSent*float64(fx.Opts.Size)/1e6)
+		if err := fx.Emulator.ClearFaults(ctx); err != nil {
 			return err
 		}
 	}
-	if err := w.arrived(ctx, r, sent); err != nil {
+	if err := checkFiles(ctx, fx, r, sent); err != nil {
 		return err
 	}
-	return w.check(ctx, r, nil, 0)
+	return fx.Check(ctx, r, nil, 0)
 }
 
 // uploaded returns how many bytes of files the media hosts got after an event, and how many requests were cut or refused.
-func (w *world) uploaded(ctx context.Context, since int64) (size int64, broken int, err error) {
-	events, err := w.Emulator.Events(ctx, since)
+func uploaded(ctx context.Context, fx *Fixture, since int64) (size int64, broken int, err error) {
+	events, err := fx.Emulator.Events(ctx, since)
 	for _, e := range events {
 		if e.Kind != referee.KindMedia || e.Detail != http.MethodPost+" mms/document" {
 			continue

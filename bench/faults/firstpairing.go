@@ -23,20 +23,20 @@ const (
 )
 
 // firstPairing has people link accounts by the code that is shown, scanned or typed in, while WhatsApp retires it at some moment.
-func firstPairing(ctx context.Context, w *world, r *Result) error {
-	rng := rand.New(rand.NewPCG(w.o.Seed, 0))
-	r.tell("seed", float64(w.o.Seed), "")
+func firstPairing(ctx context.Context, fx *Fixture, r *Result) error {
+	rng := rand.New(rand.NewPCG(fx.Opts.Seed, 0))
+	r.Record("seed", float64(fx.Opts.Seed), "")
 	var all tally
 	next := ownership.Cliente(7000)
-	for round := range w.o.Rounds {
+	for round := range fx.Opts.Rounds {
 		newcomer := func() *newcomer {
 			next++
 			return &newcomer{
-				w: w, tally: &all, cliente: next, isTyped: int(next)%2 == 0,
+				fx: fx, tally: &all, cliente: next, isTyped: int(next)%2 == 0,
 				refresh: time.Duration(rng.Int64N(int64(300 * time.Millisecond))), use: time.Duration(rng.Int64N(int64(300 * time.Millisecond))),
 			}
 		}
-		limited, cancel := context.WithTimeoutCause(ctx, returnWait, fmt.Errorf("waited %v", returnWait))
+		limited, cancel := context.WithTimeoutCause(ctx, RecoveryTimeout, fmt.Errorf("waited %v", RecoveryTimeout))
 		var work errgroup.Group
 		for range firstPairings - 1 {
 			work.Go(newcomer().link(limited))
@@ -50,11 +50,11 @@ func firstPairing(ctx context.Context, w *world, r *Result) error {
 			return fmt.Errorf("round %d: %w", round+1, err)
 		}
 	}
-	r.tell("codes that were dead when they were used", float64(all.dead), "")
-	r.tell("begun again after the owner's death", float64(all.again), "")
-	r.never("live codes that did not link", len(all.refused))
-	r.noteAll("%s", all.refused)
-	r.spread("from the first code to READY", all.took, 0, 0, 0)
+	r.Record("codes that were dead when they were used", float64(all.dead), "")
+	r.Record("begun again after the owner's death", float64(all.again), "")
+	r.RequireZero("live codes that did not link", len(all.refused))
+	r.NoteAll("%s", all.refused)
+	r.RecordDurations("from the first code to READY", all.took, 0, 0, 0)
 	return nil
 }
 
@@ -68,7 +68,7 @@ type tally struct {
 
 // newcomer is an account that its owner links.
 type newcomer struct {
-	w *world
+	fx *Fixture
 	*tally
 	cliente ownership.Cliente
 	isTyped bool
@@ -79,7 +79,7 @@ type newcomer struct {
 
 // linkWhileKilled links the account, whose node dies after a time, and is started again.
 func (n *newcomer) linkWhileKilled(ctx context.Context, after time.Duration, r *Result) error {
-	client := n.w.balancer.Client()
+	client := n.fx.Balancer.Client()
 	if _, err := client.Status(ctx, n.cliente); err != nil {
 		return err
 	}
@@ -87,7 +87,7 @@ func (n *newcomer) linkWhileKilled(ctx context.Context, after time.Duration, r *
 	if err != nil {
 		return err
 	}
-	owner := n.w.Node(o.Owner)
+	owner := n.fx.Node(o.Owner)
 	n.killed = true
 	kill := time.AfterFunc(after, owner.Kill)
 	if err := n.link(ctx)(); err != nil || kill.Stop() {
@@ -96,13 +96,13 @@ func (n *newcomer) linkWhileKilled(ctx context.Context, after time.Duration, r *
 	if err := owner.Start(ctx); err != nil {
 		return err
 	}
-	return n.w.back(ctx, owner, r)
+	return n.fx.AwaitRejoin(ctx, owner, r)
 }
 
 func (n *newcomer) link(ctx context.Context) func() error {
 	return func() error {
 		number := cluster.NumberOf(n.cliente)
-		if _, err := n.w.Emulator.AddPhone(ctx, number, "newcomer"); err != nil {
+		if _, err := n.fx.Emulator.AddPhone(ctx, number, "newcomer"); err != nil {
 			return err
 		}
 		var begun time.Time
@@ -114,7 +114,7 @@ func (n *newcomer) link(ctx context.Context) func() error {
 				if n.isTyped {
 					picture = ""
 				}
-				retire := time.AfterFunc(n.refresh, func() { _ = n.w.Emulator.Refresh(ctx, number, picture) }) // it may be linked by then
+				retire := time.AfterFunc(n.refresh, func() { _ = n.fx.Emulator.Refresh(ctx, number, picture) }) // it may be linked by then
 				defer retire.Stop()
 				err = testkit.Sleep(ctx, n.use)
 			}
@@ -122,7 +122,7 @@ func (n *newcomer) link(ctx context.Context) func() error {
 				err = n.enter(ctx, number, code)
 			}
 			if err == nil || errors.Is(err, errLinked) {
-				err = linked(ctx, n.w.balancer.Client(), n.cliente)
+				err = linked(ctx, n.fx.Balancer.Client(), n.cliente)
 			}
 			if err == nil {
 				n.mu.Lock()
@@ -140,7 +140,7 @@ func (n *newcomer) link(ctx context.Context) func() error {
 
 // code waits for a code that is not the one before. errLinked: none is needed any more.
 func (n *newcomer) code(ctx context.Context, before string) (code string, err error) {
-	client := n.w.balancer.Client()
+	client := n.fx.Balancer.Client()
 	err = testkit.Await(ctx, "a code", func(ctx context.Context) (bool, string, error) {
 		var err error
 		if n.isTyped {
@@ -161,9 +161,9 @@ func (n *newcomer) code(ctx context.Context, before string) (code string, err er
 
 func (n *newcomer) enter(ctx context.Context, number, code string) (err error) {
 	if n.isTyped {
-		_, err = n.w.Emulator.EnterCode(ctx, number, code)
+		_, err = n.fx.Emulator.EnterCode(ctx, number, code)
 	} else {
-		_, err = n.w.Emulator.Scan(ctx, number, code)
+		_, err = n.fx.Emulator.Scan(ctx, number, code)
 	}
 	return err
 }

@@ -34,58 +34,58 @@ const (
 // oneKey has one caller send very much at once to a cliente that cannot log in, so that every message
 // waits, all to one node that is not its owner. What others notice is measured there, too: those whose
 // owner is the same.
-func oneKey(ctx context.Context, w *world, r *Result) error {
-	owner, its, err := w.busiest(ctx)
+func oneKey(ctx context.Context, fx *Fixture, r *Result) error {
+	owner, its, err := fx.Busiest(ctx)
 	if err != nil {
 		return err
 	}
 	slow, others := its[0], its[1:]
-	all := w.Nodes()
+	all := fx.Nodes()
 	entry := all[slices.IndexFunc(all, func(n *cluster.Node) bool { return n != owner })]
-	p := w.probe(others, entry.Client)
+	p := startProbe(fx, others, entry.Client)
 	defer p.end()
-	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
+	if err := testkit.Sleep(ctx, fx.Opts.WarmUp); err != nil {
 		return err
 	}
 	waits, _ := p.since()
-	r.tell("others' answer before p99", quantile.Ms(waits, 0.99), "ms")
-	if err := w.stopsAtLogin(ctx, slow); err != nil {
+	r.Record("others' answer before p99", quantile.Ms(waits, 0.99), "ms")
+	if err := stopsAtLogin(ctx, fx, slow); err != nil {
 		return err
 	}
 	p.since()
 	begun := time.Now()
-	flood := w.sendAtOnce(ctx, entry, slow, w.o.Many)
+	flood := sendAtOnce(ctx, fx, entry, slow, fx.Opts.Many)
 	flood.asked.Wait() // so many connections take a small machine seconds, whatever is behind them
-	r.tell("all sent within", ms(time.Since(begun)), "ms")
+	r.Record("all sent within", Millis(time.Since(begun)), "ms")
 	coming, failed := p.since()
 	flood.answered.Wait()
-	r.tell("all answered within", ms(time.Since(begun)), "ms")
+	r.Record("all answered within", Millis(time.Since(begun)), "ms")
 	waiting, failedThen := p.since()
-	r.spread("others' answer while they come", coming, 0, 0, readLimit)
-	r.spread("others' answer while they wait", waiting, 0, othersP99, othersMax)
-	r.atMost("others' failed requests", float64(failed+failedThen), "", 0)
-	for _, kind := range sortedKeys(flood.kinds) {
+	r.RecordDurations("others' answer while they come", coming, 0, 0, ReadTimeout)
+	r.RecordDurations("others' answer while they wait", waiting, 0, othersP99, othersMax)
+	r.AtMost("others' failed requests", float64(failed+failedThen), "", 0)
+	for _, kind := range SortedKeys(flood.kinds) {
 		r.Notes = append(r.Notes, fmt.Sprintf("%d × %s", flood.kinds[kind], kind))
 	}
-	if err := w.Emulator.ClearFaults(ctx); err != nil {
+	if err := fx.Emulator.ClearFaults(ctx); err != nil {
 		return err
 	}
-	l := w.startUsualLoad(ctx)
+	l := fx.StartUsualLoad(ctx)
 	defer l.Stop()
-	return w.finish(ctx, r, l, -1, -1, 0)
+	return fx.Finish(ctx, r, l, -1, -1, 0)
 }
 
 // stopsAtLogin has a cliente log in at a server that does not answer, for as long as the faults are not cleared.
-func (w *world) stopsAtLogin(ctx context.Context, c ownership.Cliente) error {
+func stopsAtLogin(ctx context.Context, fx *Fixture, c ownership.Cliente) error {
 	for _, kind := range []string{fault.Drop, fault.Deaf} {
-		if err := w.Emulator.SetFault(ctx, fault.Fault{Kind: kind, Number: cluster.NumberOf(c)}); err != nil {
+		if err := fx.Emulator.SetFault(ctx, fault.Fault{Kind: kind, Number: cluster.NumberOf(c)}); err != nil {
 			return err
 		}
 	}
-	ctx, cancel := context.WithTimeoutCause(ctx, returnWait, fmt.Errorf("waited %v", returnWait))
+	ctx, cancel := context.WithTimeoutCause(ctx, RecoveryTimeout, fmt.Errorf("waited %v", RecoveryTimeout))
 	defer cancel()
 	return testkit.Await(ctx, "a login of cliente "+c.String(), func(ctx context.Context) (bool, string, error) {
-		s, err := w.balancer.Client().Status(ctx, c)
+		s, err := fx.Balancer.Client().Status(ctx, c)
 		return err == nil && s.State == "RECONNECTING", s.State, nil
 	})
 }
@@ -100,8 +100,8 @@ type flood struct {
 }
 
 // sendAtOnce begins so many sends of a cliente at one node, each without waiting for the answers to others.
-func (w *world) sendAtOnce(ctx context.Context, at *cluster.Node, c ownership.Cliente, many int) *flood {
-	ctx, cancel := context.WithTimeout(ctx, sendLimit)
+func sendAtOnce(ctx context.Context, fx *Fixture, at *cluster.Node, c ownership.Cliente, many int) *flood {
+	ctx, cancel := context.WithTimeout(ctx, SendTimeout)
 	// From another address than all others: a node bounds the connections of each.
 	dialer := &net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 0, 2)}}
 	client := &http.Client{Transport: &http.Transport{DisableKeepAlives: true, DialContext: dialer.DialContext}}
@@ -117,14 +117,14 @@ func (w *world) sendAtOnce(ctx context.Context, at *cluster.Node, c ownership.Cl
 				WroteRequest: func(httptrace.WroteRequestInfo) { wrote() },
 			}), client, at.URL(), c, fmt.Sprint("flood ", n))
 			if err != nil {
-				kind = kindOf(err)
+				kind = ErrorKind(err)
 			}
 			f.mu.Lock()
 			defer f.mu.Unlock()
 			f.kinds[kind]++
 		})
 	}
-	go func() { // ends with the last answer, within sendLimit
+	go func() { // ends with the last answer, within SendTimeout
 		f.answered.Wait()
 		cancel()
 	}()
@@ -133,7 +133,7 @@ func (w *world) sendAtOnce(ctx context.Context, at *cluster.Node, c ownership.Cl
 
 // sendTo sends a text once, and returns the status of the answer.
 func sendTo(ctx context.Context, client *http.Client, url string, c ownership.Cliente, text string) (string, error) {
-	body := fmt.Sprintf(`{"to":"%s","message":"%s"}`, friendOf(c), text)
+	body := fmt.Sprintf(`{"to":"%s","message":"%s"}`, FriendOf(c), text)
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, url+"/send", strings.NewReader(body))
 	if err != nil {
 		return "", err
@@ -149,68 +149,68 @@ func sendTo(ctx context.Context, client *http.Client, url string, c ownership.Cl
 
 // unpairedFlood asks for thousands of clientes that nobody has ever paired. A node takes a few hundred of
 // these, and they and their rows end when nobody asks any more; their fences stay.
-func unpairedFlood(ctx context.Context, w *world, r *Result) error {
-	l := w.startUsualLoad(ctx)
+func unpairedFlood(ctx context.Context, fx *Fixture, r *Result) error {
+	l := fx.StartUsualLoad(ctx)
 	defer l.Stop()
-	p := w.probe(w.clientes, w.balancer.Client)
+	p := startProbe(fx, fx.Accounts, fx.Balancer.Client)
 	defer p.end()
-	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
+	if err := testkit.Sleep(ctx, fx.Opts.WarmUp); err != nil {
 		return err
 	}
 	p.since()
 	begun := time.Now()
-	kinds, err := w.askForStrangers(ctx, w.o.Many)
+	kinds, err := askForStrangers(ctx, fx, fx.Opts.Many)
 	if err != nil {
 		return err
 	}
-	r.tell("asked within", time.Since(begun).Seconds(), "s")
-	for _, kind := range sortedKeys(kinds) {
+	r.Record("asked within", time.Since(begun).Seconds(), "s")
+	for _, kind := range SortedKeys(kinds) {
 		r.Notes = append(r.Notes, fmt.Sprintf("%d × %s", kinds[kind], kind))
 	}
 	waits, failed := p.since()
-	r.spread("others' answer", waits, 0, othersP99, othersMax)
-	r.atMost("others' failed requests", float64(failed), "", 0)
-	rows, fences, err := w.strangers(ctx)
+	r.RecordDurations("others' answer", waits, 0, othersP99, othersMax)
+	r.AtMost("others' failed requests", float64(failed), "", 0)
+	rows, fences, err := strangers(ctx, fx)
 	if err != nil {
 		return err
 	}
-	r.atMost("unpaired clientes that have rows", float64(rows), "", nodes*unpairedLimit)
+	r.AtMost("unpaired clientes that have rows", float64(rows), "", NodeCount*unpairedLimit)
 	most := fences
-	for end := time.Now().Add(w.o.For); rows > 0 && time.Now().Before(end); {
+	for end := time.Now().Add(fx.Opts.For); rows > 0 && time.Now().Before(end); {
 		if err := testkit.Sleep(ctx, lookForRows); err != nil {
 			return err
 		}
-		if rows, fences, err = w.strangers(ctx); err != nil {
+		if rows, fences, err = strangers(ctx, fx); err != nil {
 			return err
 		}
 		most = max(most, fences)
 	}
-	r.tell("rows gone after", time.Since(begun).Seconds(), "s")
-	r.atMost("unpaired clientes that have rows for ever", float64(rows), "", 0)
-	floors, err := w.audit.column(ctx, "SELECT 1 FROM information_schema.tables WHERE table_name LIKE '%floor%'")
+	r.Record("rows gone after", time.Since(begun).Seconds(), "s")
+	r.AtMost("unpaired clientes that have rows for ever", float64(rows), "", 0)
+	floors, err := fx.Audit.Column(ctx, "SELECT 1 FROM information_schema.tables WHERE table_name LIKE '%floor%'")
 	if err != nil {
 		return err
 	}
 	if len(floors) == 0 { // else their tokens may be kept there
-		r.atMost("fences that went with them", float64(most-fences), "", 0)
+		r.AtMost("fences that went with them", float64(most-fences), "", 0)
 	}
-	return w.finish(ctx, r, l, 0, -1, 0)
+	return fx.Finish(ctx, r, l, 0, -1, 0)
 }
 
 // askForStrangers asks for the states of so many clientes that are not paired, and counts the answers.
-func (w *world) askForStrangers(ctx context.Context, many int) (map[string]int, error) {
+func askForStrangers(ctx context.Context, fx *Fixture, many int) (map[string]int, error) {
 	kinds := make(map[string]int)
 	var mu sync.Mutex // guards kinds
 	var g errgroup.Group
 	g.SetLimit(strangersAt)
-	all := w.Nodes()
+	all := fx.Nodes()
 	for n := range many {
 		g.Go(func() error {
 			c := firstStranger + ownership.Cliente(n)
-			status, _, err := get(ctx, all[n%len(all)].URL()+"/api/whatsapp/"+c.String()+"/status", c)
+			status, _, err := Get(ctx, all[n%len(all)].URL()+"/api/whatsapp/"+c.String()+"/status", c)
 			kind := fmt.Sprint(status)
 			if err != nil {
-				kind = kindOf(err)
+				kind = ErrorKind(err)
 			}
 			mu.Lock()
 			defer mu.Unlock()
@@ -222,13 +222,13 @@ func (w *world) askForStrangers(ctx context.Context, many int) (map[string]int, 
 }
 
 // strangers counts what the store has of clientes that are not paired.
-func (w *world) strangers(ctx context.Context) (rows, fences int, err error) {
+func strangers(ctx context.Context, fx *Fixture) (rows, fences int, err error) {
 	for _, c := range []struct {
 		table string
 		count *int
 	}{{"clientes", &rows}, {"fences", &fences}} {
 		query := fmt.Sprintf("SELECT count(*) FROM %s WHERE cliente >= %d", c.table, firstStranger)
-		if err := w.audit.db.QueryRowContext(ctx, query).Scan(c.count); err != nil {
+		if err := fx.Audit.DB.QueryRowContext(ctx, query).Scan(c.count); err != nil {
 			return 0, 0, err
 		}
 	}

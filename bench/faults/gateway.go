@@ -17,19 +17,19 @@ import (
 
 // gateway is another gateway with one account, which is to become a cliente.
 type gateway struct {
-	w       *world
+	fx      *Fixture
 	cliente ownership.Cliente
 	dir     string
 	texts   int // that the account has sent
 }
 
 // newGateway pairs an account at another gateway and has it chat. Then the gateway stops.
-func (w *world) newGateway(ctx context.Context, c ownership.Cliente) (*gateway, error) {
-	dir, err := os.MkdirTemp(w.Dir(), "gateway-")
+func newGateway(ctx context.Context, fx *Fixture, c ownership.Cliente) (*gateway, error) {
+	dir, err := os.MkdirTemp(fx.Dir(), "gateway-")
 	if err != nil {
 		return nil, err
 	}
-	g := &gateway{w: w, cliente: c, dir: dir}
+	g := &gateway{fx: fx, cliente: c, dir: dir}
 	return g, g.run(ctx, func(p *baseline.Process) error {
 		if err := p.Pair(ctx, []string{g.number()}, 1); err != nil {
 			return err
@@ -43,7 +43,7 @@ func (g *gateway) number() string { return cluster.NumberOf(g.cliente) }
 
 // run starts the gateway, and stops it once do has ended.
 func (g *gateway) run(ctx context.Context, do func(p *baseline.Process) error) error {
-	p, err := baseline.Start(ctx, g.w.o.BinDir, g.dir, "sqlite:"+g.file(), g.w.EmulatorURL())
+	p, err := baseline.Start(ctx, g.fx.Opts.BinDir, g.dir, "sqlite:"+g.file(), g.fx.EmulatorURL())
 	if err != nil {
 		return err
 	}
@@ -53,20 +53,20 @@ func (g *gateway) run(ctx context.Context, do func(p *baseline.Process) error) e
 // chat has the account send texts, and take a letter.
 func (g *gateway) chat(ctx context.Context, p *baseline.Process) error {
 	g.texts++
-	_, err := p.Send(ctx, baseline.Texts{From: []string{g.number()}, To: []string{friendOf(g.cliente)}, Each: 2,
+	_, err := p.Send(ctx, baseline.Texts{From: []string{g.number()}, To: []string{FriendOf(g.cliente)}, Each: 2,
 		Text: fmt.Sprintf("%s at the other gateway %d", g.cliente, g.texts)})
 	return errors.Join(err, g.letter(ctx))
 }
 
 // letter has the friend write to the account, which must be able to read it.
 func (g *gateway) letter(ctx context.Context) error {
-	id, err := g.w.Emulator.SendMessage(ctx, friendOf(g.cliente), g.number(), "a letter")
+	id, err := g.fx.Emulator.SendMessage(ctx, FriendOf(g.cliente), g.number(), "a letter")
 	if err != nil {
 		return err
 	}
-	waiting, cancel := context.WithTimeoutCause(ctx, takeLimit, fmt.Errorf("waited %v", takeLimit))
+	waiting, cancel := context.WithTimeoutCause(ctx, ArrivalTimeout, fmt.Errorf("waited %v", ArrivalTimeout))
 	defer cancel()
-	_, err = g.w.WaitAcknowledged(waiting, g.number(), id, 0)
+	_, err = g.fx.WaitAcknowledged(waiting, g.number(), id, 0)
 	return err
 }
 
@@ -99,7 +99,7 @@ func (g *gateway) grow(ctx context.Context, rows int) error {
 
 // move runs an import of the account. after is when it is killed, unless it has ended before; 0: never.
 func (g *gateway) move(ctx context.Context, after time.Duration) (killed bool, err error) {
-	command := exec.CommandContext(ctx, filepath.Join(g.w.o.BinDir, "session-manager"), "import", "--store", g.w.Store.URL(),
+	command := exec.CommandContext(ctx, filepath.Join(g.fx.Opts.BinDir, "session-manager"), "import", "--store", g.fx.Store.URL(),
 		"--from", "sqlite:"+g.file(), "--as", fmt.Sprintf("%s=%s", g.number(), g.cliente), "--yes")
 	var said bytes.Buffer
 	command.Stdout, command.Stderr = &said, &said
@@ -121,7 +121,7 @@ func (g *gateway) move(ctx context.Context, after time.Duration) (killed bool, e
 
 // goesOn has the account chat at its new home.
 func (g *gateway) goesOn(ctx context.Context) error {
-	client := g.w.balancer.Client()
+	client := g.fx.Balancer.Client()
 	if _, err := client.WaitReady(ctx, g.cliente); err != nil {
 		return err
 	}
@@ -129,8 +129,8 @@ func (g *gateway) goesOn(ctx context.Context) error {
 		return err
 	}
 	text := fmt.Sprintf("%s-moved", g.cliente)
-	if _, _, err := client.SendUntil(ctx, g.cliente, cluster.Message{To: friendOf(g.cliente), Text: text, Key: text}); err != nil {
+	if _, _, err := client.SendUntil(ctx, g.cliente, cluster.Message{To: FriendOf(g.cliente), Text: text, Key: text}); err != nil {
 		return err
 	}
-	return g.w.WaitShownOnce(ctx, friendOf(g.cliente), text)
+	return g.fx.WaitShownOnce(ctx, FriendOf(g.cliente), text)
 }

@@ -22,17 +22,17 @@ const groupDelay = 100 * time.Millisecond
 
 // groupCreate has accounts create groups while their owner is killed, again and again. Whoever gets no answer repeats the request under its
 // key, until the group is named. In the end WhatsApp has one group for each key, and that is the one that was named.
-func groupCreate(ctx context.Context, w *world, r *Result) error {
-	rng := rand.New(rand.NewPCG(w.o.Seed, 0))
-	r.tell("seed", float64(w.o.Seed), "")
+func groupCreate(ctx context.Context, fx *Fixture, r *Result) error {
+	rng := rand.New(rand.NewPCG(fx.Opts.Seed, 0))
+	r.Record("seed", float64(fx.Opts.Seed), "")
 	delay := fault.Fault{Kind: fault.Delay, Number: fault.Everyone, DelayMS: groupDelay.Milliseconds()}
-	if err := w.Emulator.SetFault(ctx, delay); err != nil {
+	if err := fx.Emulator.SetFault(ctx, delay); err != nil {
 		return err
 	}
 	named := make(map[string]ownership.Cliente) // groups that callers were told of
 	var waiting, cutOff, repeated atomic.Int64
-	for round := range w.o.Rounds {
-		victim, its, err := w.busiest(ctx)
+	for round := range fx.Opts.Rounds {
+		victim, its, err := fx.Busiest(ctx)
 		if err != nil {
 			return err
 		}
@@ -48,7 +48,7 @@ func groupCreate(ctx context.Context, w *world, r *Result) error {
 			waiting.Add(1)
 			work.Go(func() (err error) {
 				defer waiting.Add(-1)
-				ids[i], err = w.createGroup(ctx, c, fmt.Sprintf("group-%d", round), &repeated)
+				ids[i], err = createGroup(ctx, fx, c, fmt.Sprintf("group-%d", round), &repeated)
 				return err
 			})
 		}
@@ -61,35 +61,35 @@ func groupCreate(ctx context.Context, w *world, r *Result) error {
 		if err := errors.Join(err, victim.Start(ctx)); err != nil {
 			return fmt.Errorf("round %d: %w", round+1, err)
 		}
-		if err := w.back(ctx, victim, r); err != nil {
+		if err := fx.AwaitRejoin(ctx, victim, r); err != nil {
 			return err
 		}
 		for i, id := range ids {
 			named[id] = its[i]
 		}
-		w.o.say("round %d: %d groups while %s was killed", round+1, len(its), victim.Name())
-		if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil { // accounts may not log in too often
+		fx.Opts.Logf("round %d: %d groups while %s was killed", round+1, len(its), victim.Name())
+		if err := testkit.Sleep(ctx, fx.Opts.WarmUp); err != nil { // accounts may not log in too often
 			return err
 		}
 	}
-	if err := w.Emulator.ClearFaults(ctx); err != nil {
+	if err := fx.Emulator.ClearFaults(ctx); err != nil {
 		return err
 	}
-	r.tell("groups", float64(len(named)), "")
-	r.tell("under way at a kill", float64(cutOff.Load()), "")
-	r.tell("requests repeated", float64(repeated.Load()), "")
-	if err := w.judgeGroups(ctx, r, named); err != nil {
+	r.Record("groups", float64(len(named)), "")
+	r.Record("under way at a kill", float64(cutOff.Load()), "")
+	r.Record("requests repeated", float64(repeated.Load()), "")
+	if err := judgeGroups(ctx, fx, r, named); err != nil {
 		return err
 	}
-	return w.check(ctx, r, nil, 0)
+	return fx.Check(ctx, r, nil, 0)
 }
 
 // createGroup repeats a request for a group under its key until it is answered with one.
-func (w *world) createGroup(ctx context.Context, c ownership.Cliente, key string, repeated *atomic.Int64) (id string, err error) {
-	ctx, cancel := context.WithTimeoutCause(ctx, returnWait, fmt.Errorf("waited %v", returnWait))
+func createGroup(ctx context.Context, fx *Fixture, c ownership.Cliente, key string, repeated *atomic.Int64) (id string, err error) {
+	ctx, cancel := context.WithTimeoutCause(ctx, RecoveryTimeout, fmt.Errorf("waited %v", RecoveryTimeout))
 	defer cancel()
 	err = testkit.Await(ctx, "a group", func(ctx context.Context) (bool, string, error) {
-		group, err := w.balancer.Client().CreateGroup(ctx, c, key, key, friendOf(c))
+		group, err := fx.Balancer.Client().CreateGroup(ctx, c, key, key, FriendOf(c))
 		var refused *cluster.Refusal
 		if errors.As(err, &refused) && refused.Status < 500 && refused.Status != 409 {
 			return false, "", err
@@ -105,8 +105,8 @@ func (w *world) createGroup(ctx context.Context, c ownership.Cliente, key string
 }
 
 // judgeGroups compares the groups that callers were told of with those that WhatsApp has.
-func (w *world) judgeGroups(ctx context.Context, r *Result, named map[string]ownership.Cliente) error {
-	events, err := w.Emulator.Events(ctx, 0)
+func judgeGroups(ctx context.Context, fx *Fixture, r *Result, named map[string]ownership.Cliente) error {
+	events, err := fx.Emulator.Events(ctx, 0)
 	if err != nil {
 		return err
 	}
@@ -121,8 +121,8 @@ func (w *world) judgeGroups(ctx context.Context, r *Result, named map[string]own
 			strays = append(strays, e.Peer+" of "+e.Number)
 		}
 	}
-	r.never("groups that nobody was told of", len(strays))
-	r.noteAll("nobody was told of %s", strays)
-	r.never("groups that WhatsApp doesn't have", len(named)-len(created)+len(strays))
+	r.RequireZero("groups that nobody was told of", len(strays))
+	r.NoteAll("nobody was told of %s", strays)
+	r.RequireZero("groups that WhatsApp doesn't have", len(named)-len(created)+len(strays))
 	return nil
 }

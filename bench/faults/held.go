@@ -17,13 +17,13 @@ const heldLock = 0x0fa7
 // measures by how much its takeover is later than those of the owner's other clientes. The
 // transaction is the owner's own, of a send: a trigger makes it wait in the database, after it
 // has locked the fence, for a lock that the harness has.
-func held(ctx context.Context, w *world, r *Result) error {
-	victim, its, err := w.busiest(ctx)
+func held(ctx context.Context, fx *Fixture, r *Result) error {
+	victim, its, err := fx.Busiest(ctx)
 	if err != nil {
 		return err
 	}
 	c := its[0]
-	lock, err := w.audit.db.Conn(ctx)
+	lock, err := fx.Audit.DB.Conn(ctx)
 	if err != nil {
 		return err
 	}
@@ -46,7 +46,7 @@ func held(ctx context.Context, w *world, r *Result) error {
 			return err
 		}
 	}
-	l := w.startUsualLoad(ctx)
+	l := fx.StartUsualLoad(ctx)
 	defer l.Stop()
 	waits := func(ctx context.Context) (bool, string, error) {
 		var n int
@@ -54,7 +54,7 @@ func held(ctx context.Context, w *world, r *Result) error {
 			WHERE l.locktype = 'advisory' AND NOT l.granted AND split_part(a.application_name, ' ', 2) = $1`, process).Scan(&n)
 		return n > 0, "none waits", err
 	}
-	waiting, cancel := context.WithTimeoutCause(ctx, returnWait, fmt.Errorf("waited %v", returnWait))
+	waiting, cancel := context.WithTimeoutCause(ctx, RecoveryTimeout, fmt.Errorf("waited %v", RecoveryTimeout))
 	defer cancel()
 	if err := testkit.Await(waiting, "a transaction of the owner that holds the fence", waits); err != nil {
 		return err
@@ -69,7 +69,7 @@ func held(ctx context.Context, w *world, r *Result) error {
 	var takenOver []time.Duration
 	var late time.Duration
 	for _, other := range its {
-		at, err := w.watch.loginAfter(waiting, other, paused)
+		at, err := fx.Timeline.AwaitLogin(waiting, other, paused)
 		if err != nil {
 			return errors.Join(fmt.Errorf("cliente %s was not taken over: %w", other, err), victim.Resume())
 		}
@@ -82,17 +82,17 @@ func held(ctx context.Context, w *world, r *Result) error {
 	if err := victim.Resume(); err != nil {
 		return err
 	}
-	r.spread("takeover of its other clientes", takenOver, 0, 0, 0)
-	r.tell("takeover of the held one", ms(late), "ms")
-	r.atMost("later by", ms(late)-quantile.Ms(takenOver, 1), "ms", 2500)
-	for _, n := range w.Nodes() {
-		r.noteAll(n.Name()+": %s", linesWith(n, "kept the fence locked"))
+	r.RecordDurations("takeover of its other clientes", takenOver, 0, 0, 0)
+	r.Record("takeover of the held one", Millis(late), "ms")
+	r.AtMost("later by", Millis(late)-quantile.Ms(takenOver, 1), "ms", 2500)
+	for _, n := range fx.Nodes() {
+		r.NoteAll(n.Name()+": %s", LogLines(n, "kept the fence locked"))
 	}
 	if _, err := lock.ExecContext(ctx, fmt.Sprintf("SELECT pg_advisory_unlock(%d)", heldLock)); err != nil {
 		return err
 	}
-	if err := w.back(ctx, victim, r); err != nil {
+	if err := fx.AwaitRejoin(ctx, victim, r); err != nil {
 		return err
 	}
-	return w.finish(ctx, r, l, -1, -1, -1)
+	return fx.Finish(ctx, r, l, -1, -1, -1)
 }

@@ -21,30 +21,30 @@ const (
 
 // herd has all nodes come back at once, each with a third of the sessions to restore, and callers
 // ask for some that still queue.
-func herd(ctx context.Context, w *world, r *Result) error {
+func herd(ctx context.Context, fx *Fixture, r *Result) error {
 	var g errgroup.Group
-	for _, n := range w.Nodes() {
+	for _, n := range fx.Nodes() {
 		n.Kill()
 	}
 	begun := time.Now()
-	for _, n := range w.Nodes() {
+	for _, n := range fx.Nodes() {
 		g.Go(func() error { return n.Start(ctx) })
 	}
 	if err := g.Wait(); err != nil {
 		return err
 	}
 	serving := time.Now()
-	r.tell("nodes ready after", ms(serving.Sub(begun)), "ms")
+	r.Record("nodes ready after", Millis(serving.Sub(begun)), "ms")
 
 	waiting, cancel := context.WithTimeoutCause(ctx, 5*time.Minute, errors.New("waited 5m"))
 	defer cancel()
-	client := w.Cluster.Client()
+	client := fx.Cluster.Client()
 	var mu sync.Mutex // guards waits
 	var waits []time.Duration
 	chosen := make(map[ownership.Cliente]bool)
 	for range asked {
 		// The last of those that have not logged in: nothing but the request can bring it forward.
-		c, ok := w.queued(begun, chosen)
+		c, ok := queued(fx, begun, chosen)
 		if !ok {
 			break
 		}
@@ -65,35 +65,35 @@ func herd(ctx context.Context, w *world, r *Result) error {
 	if err != nil {
 		return err
 	}
-	r.spread("requested, READY", waits, 0, 0, 2*time.Second)
-	for _, c := range w.clientes {
-		if _, err := w.watch.loginAfter(waiting, c, begun); err != nil {
+	r.RecordDurations("requested, READY", waits, 0, 0, 2*time.Second)
+	for _, c := range fx.Accounts {
+		if _, err := fx.Timeline.AwaitLogin(waiting, c, begun); err != nil {
 			return fmt.Errorf("cliente %s has not logged in: %w", c, err)
 		}
 	}
-	logins := w.watch.Logins(begun, time.Now())
+	logins := fx.Timeline.Logins(begun, time.Now())
 	slices.SortFunc(logins, time.Time.Compare)
-	r.tell("logins", float64(len(logins)), "")
-	r.tell("all logged in after", ms(logins[len(logins)-1].Sub(begun)), "ms")
+	r.Record("logins", float64(len(logins)), "")
+	r.Record("all logged in after", Millis(logins[len(logins)-1].Sub(begun)), "ms")
 	// An idle node lets a second's worth through at once, and then its rate.
 	for _, span := range []int{1, 5} {
-		r.atMost(fmt.Sprintf("most logins in %d s", span), float64(densest(logins, time.Duration(span)*time.Second)), "",
-			float64(nodes*w.o.Start*(span+1)))
+		r.AtMost(fmt.Sprintf("most logins in %d s", span), float64(densest(logins, time.Duration(span)*time.Second)), "",
+			float64(NodeCount*fx.Opts.Start*(span+1)))
 	}
-	for _, n := range w.Nodes() {
-		rss, err := resident(n.PID())
+	for _, n := range fx.Nodes() {
+		rss, err := ResidentMB(n.PID())
 		if err != nil {
 			return err
 		}
-		r.tell(n.Name()+" resident", rss, "MB")
+		r.Record(n.Name()+" resident", rss, "MB")
 	}
-	return w.finish(ctx, r, w.startUsualLoad(ctx), 0, -1, 0)
+	return fx.Finish(ctx, r, fx.StartUsualLoad(ctx), 0, -1, 0)
 }
 
 // queued returns a cliente that has not logged in since then, other than those before.
-func (w *world) queued(since time.Time, before map[ownership.Cliente]bool) (ownership.Cliente, bool) {
-	for _, c := range slices.Backward(w.clientes) {
-		if _, loggedIn := w.watch.firstLogin(c, since); !loggedIn && !before[c] {
+func queued(fx *Fixture, since time.Time, before map[ownership.Cliente]bool) (ownership.Cliente, bool) {
+	for _, c := range slices.Backward(fx.Accounts) {
+		if _, loggedIn := fx.Timeline.FirstLogin(c, since); !loggedIn && !before[c] {
 			return c, true
 		}
 	}

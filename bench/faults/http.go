@@ -15,8 +15,8 @@ var caller = &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 64}}
 // mostBody is far more than any answer that is looked at.
 const mostBody = 1 << 20
 
-// readLimit is how long clients are willing to wait for a read.
-const readLimit = 5 * time.Second
+// ReadTimeout is how long clients are willing to wait for a read.
+const ReadTimeout = 5 * time.Second
 
 // do makes a request and returns the whole answer.
 func do(req *http.Request) (status int, body []byte, err error) {
@@ -29,9 +29,9 @@ func do(req *http.Request) (status int, body []byte, err error) {
 	return resp.StatusCode, body, err
 }
 
-// get asks for one cliente at a URL.
-func get(ctx context.Context, url string, c ownership.Cliente) (status int, body []byte, err error) {
-	ctx, cancel := context.WithTimeout(ctx, 2*readLimit)
+// Get asks for one cliente at a URL.
+func Get(ctx context.Context, url string, c ownership.Cliente) (status int, body []byte, err error) {
+	ctx, cancel := context.WithTimeout(ctx, 2*ReadTimeout)
 	defer cancel()
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {

@@ -13,19 +13,19 @@ import (
 
 // importKilled kills imports at random moments. Then the other gateway runs again, and the same command is repeated: the account
 // must be whole here or there, and never at both.
-func importKilled(ctx context.Context, w *world, r *Result) error {
-	rng := rand.New(rand.NewPCG(w.o.Seed, 0))
-	r.tell("seed", float64(w.o.Seed), "")
-	l := w.startUsualLoad(ctx)
+func importKilled(ctx context.Context, fx *Fixture, r *Result) error {
+	rng := rand.New(rand.NewPCG(fx.Opts.Seed, 0))
+	r.Record("seed", float64(fx.Opts.Seed), "")
+	l := fx.StartUsualLoad(ctx)
 	defer l.Stop()
-	next := firstCliente + ownership.Cliente(len(w.clientes))
+	next := FirstAccount + ownership.Cliente(len(fx.Accounts))
 	prepare := func() (*gateway, error) {
-		g, err := w.newGateway(ctx, next)
+		g, err := newGateway(ctx, fx, next)
 		next++
 		if err != nil {
 			return nil, err
 		}
-		return g, g.grow(ctx, w.o.Many)
+		return g, g.grow(ctx, fx.Opts.Many)
 	}
 	g, err := prepare()
 	if err != nil {
@@ -36,9 +36,9 @@ func importKilled(ctx context.Context, w *world, r *Result) error {
 		return err
 	}
 	whole := time.Since(begun)
-	r.tell("an import that isn't killed", ms(whole), "ms")
+	r.Record("an import that isn't killed", Millis(whole), "ms")
 	killed, there, both, missing := 0, 0, 0, 0
-	for killed < w.o.Rounds {
+	for killed < fx.Opts.Rounds {
 		if g, err = prepare(); err != nil {
 			return err
 		}
@@ -51,7 +51,7 @@ func importKilled(ctx context.Context, w *world, r *Result) error {
 		if err != nil {
 			return err
 		}
-		w.o.say("killed: %v, after %v; the other gateway still has the account: %v", dead, after.Round(time.Millisecond), stayed)
+		fx.Opts.Logf("killed: %v, after %v; the other gateway still has the account: %v", dead, after.Round(time.Millisecond), stayed)
 		if dead {
 			killed++
 		}
@@ -64,12 +64,12 @@ func importKilled(ctx context.Context, w *world, r *Result) error {
 		if err := g.goesOn(ctx); err != nil {
 			return err
 		}
-		stored, err := w.audit.column(ctx,
+		stored, err := fx.Audit.Column(ctx,
 			"SELECT count(*) FROM whatsmeow_message_secrets WHERE our_jid LIKE '"+g.number()+":%' AND chat_jid = 'chat'")
 		if err != nil {
 			return err
 		}
-		if stored[0] != strconv.Itoa(w.o.Many) {
+		if stored[0] != strconv.Itoa(fx.Opts.Many) {
 			missing++
 		}
 		if stayed, err = g.restart(ctx); err != nil {
@@ -79,17 +79,17 @@ func importKilled(ctx context.Context, w *world, r *Result) error {
 			both++
 		}
 	}
-	r.tell("imports killed", float64(killed), "")
-	r.tell("accounts that stayed at first", float64(there), "")
-	r.never("accounts at both gateways", both)
-	r.never("accounts without all rows", missing)
-	stats, err := w.Emulator.Stats(ctx)
+	r.Record("imports killed", float64(killed), "")
+	r.Record("accounts that stayed at first", float64(there), "")
+	r.RequireZero("accounts at both gateways", both)
+	r.RequireZero("accounts without all rows", missing)
+	stats, err := fx.Emulator.Stats(ctx)
 	if err != nil {
 		return err
 	}
-	r.never("messages that had to be sent again", int(stats.Retries-w.begun.Retries))
-	r.never("conflicts with the other gateway", int(stats.Conflicts-w.begun.Conflicts))
-	return w.finish(ctx, r, l, 0, 2*time.Second, 0)
+	r.RequireZero("messages that had to be sent again", int(stats.Retries-fx.Baseline.Retries))
+	r.RequireZero("conflicts with the other gateway", int(stats.Conflicts-fx.Baseline.Conflicts))
+	return fx.Finish(ctx, r, l, 0, 2*time.Second, 0)
 }
 
 var importedLarge = Options{Clientes: 30, Rate: 20, Many: 300_000, For: 20 * time.Second}
@@ -98,17 +98,17 @@ var importedLarge = Options{Clientes: 30, Rate: 20, Many: 300_000, For: 20 * tim
 const barImport = 2
 
 // importLarge compares what the callers of other accounts wait while an account with many rows comes, and before and after.
-func importLarge(ctx context.Context, w *world, r *Result) error {
-	g, err := w.newGateway(ctx, firstCliente+ownership.Cliente(len(w.clientes)))
+func importLarge(ctx context.Context, fx *Fixture, r *Result) error {
+	g, err := newGateway(ctx, fx, FirstAccount+ownership.Cliente(len(fx.Accounts)))
 	if err != nil {
 		return err
 	}
-	if err := g.grow(ctx, w.o.Many); err != nil {
+	if err := g.grow(ctx, fx.Opts.Many); err != nil {
 		return err
 	}
-	l := w.startUsualLoad(ctx)
+	l := fx.StartUsualLoad(ctx)
 	defer l.Stop()
-	if err := testkit.Sleep(ctx, w.o.For); err != nil {
+	if err := testkit.Sleep(ctx, fx.Opts.For); err != nil {
 		return err
 	}
 	begun := time.Now()
@@ -119,7 +119,7 @@ func importLarge(ctx context.Context, w *world, r *Result) error {
 	if err := g.goesOn(ctx); err != nil {
 		return err
 	}
-	if err := testkit.Sleep(ctx, w.o.For); err != nil {
+	if err := testkit.Sleep(ctx, fx.Opts.For); err != nil {
 		return err
 	}
 	l.Stop()
@@ -131,10 +131,10 @@ func importLarge(ctx context.Context, w *world, r *Result) error {
 			otherwise = append(otherwise, s.Latency())
 		}
 	}
-	r.tell("rows", float64(w.o.Many), "")
-	r.tell("the import", ended.Sub(begun).Seconds(), "s")
-	r.spread("send wait meanwhile", meanwhile, 0, 0, 0)
-	r.spread("send wait before and after", otherwise, 0, 0, 0)
-	r.atMost("p99 meanwhile, against before and after", quantile.Ms(meanwhile, 0.99)/quantile.Ms(otherwise, 0.99), "x", barImport)
-	return w.finish(ctx, r, l, 0, -1, 0)
+	r.Record("rows", float64(fx.Opts.Many), "")
+	r.Record("the import", ended.Sub(begun).Seconds(), "s")
+	r.RecordDurations("send wait meanwhile", meanwhile, 0, 0, 0)
+	r.RecordDurations("send wait before and after", otherwise, 0, 0, 0)
+	r.AtMost("p99 meanwhile, against before and after", quantile.Ms(meanwhile, 0.99)/quantile.Ms(otherwise, 0.99), "x", barImport)
+	return fx.Finish(ctx, r, l, 0, -1, 0)
 }

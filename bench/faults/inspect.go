@@ -7,8 +7,8 @@ import (
 	"session-manager/bench/testkit/process"
 )
 
-// linesWith returns the lines of a node's log that hold a text.
-func linesWith(n *cluster.Node, text string) (lines []string) {
+// LogLines returns the lines of a node's log that hold a text.
+func LogLines(n *cluster.Node, text string) (lines []string) {
 	for line := range strings.Lines(n.Log()) {
 		if strings.Contains(line, text) {
 			lines = append(lines, strings.TrimSpace(line))
@@ -17,8 +17,8 @@ func linesWith(n *cluster.Node, text string) (lines []string) {
 	return lines
 }
 
-// lastWords returns the line of a log that says of what a process died.
-func lastWords(n *cluster.Node) string {
+// CrashReason returns the line of a log that says of what a process died.
+func CrashReason(n *cluster.Node) string {
 	said := "it does not say of what"
 	for line := range strings.Lines(n.Log()) {
 		if strings.HasPrefix(line, "panic: ") || strings.HasPrefix(line, "fatal error: ") {
@@ -28,8 +28,8 @@ func lastWords(n *cluster.Node) string {
 	return said
 }
 
-// resident returns how much memory a process has, in MB.
-func resident(pid int) (float64, error) {
+// ResidentMB returns how much memory a process has, in MB.
+func ResidentMB(pid int) (float64, error) {
 	bytes, err := process.Resident(pid)
 	return float64(bytes) / 1e6, err
 }

@@ -11,31 +11,31 @@ import (
 	"session-manager/bench/testkit"
 )
 
-func kill(ctx context.Context, w *world, r *Result) error {
-	l := w.startUsualLoad(ctx)
+func kill(ctx context.Context, fx *Fixture, r *Result) error {
+	l := fx.StartUsualLoad(ctx)
 	defer l.Stop()
-	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
+	if err := testkit.Sleep(ctx, fx.Opts.WarmUp); err != nil {
 		return err
 	}
-	victim, its, err := w.busiest(ctx)
+	victim, its, err := fx.Busiest(ctx)
 	if err != nil {
 		return err
 	}
-	survivors := w.Cluster.Client(victim)
+	survivors := fx.Cluster.Client(victim)
 	killed := time.Now()
 	victim.Kill()
-	w.o.say("%s with %d clientes is dead after %v", victim.Name(), len(its), time.Since(killed).Round(time.Millisecond))
+	fx.Opts.Logf("%s with %d clientes is dead after %v", victim.Name(), len(its), time.Since(killed).Round(time.Millisecond))
 
 	// READY is what a caller is told; it is asked once the emulator has seen the login, so that
 	// the questions themselves hurry nobody.
-	waiting, cancel := context.WithTimeoutCause(ctx, returnWait, fmt.Errorf("waited %v", returnWait))
+	waiting, cancel := context.WithTimeoutCause(ctx, RecoveryTimeout, fmt.Errorf("waited %v", RecoveryTimeout))
 	defer cancel()
 	var mu sync.Mutex // guards logins and gaps
 	var logins, gaps []time.Duration
 	var g errgroup.Group
 	for _, c := range its {
 		g.Go(func() error {
-			at, err := w.watch.loginAfter(waiting, c, killed)
+			at, err := fx.Timeline.AwaitLogin(waiting, c, killed)
 			if err != nil {
 				return fmt.Errorf("cliente %s has not logged in: %w", c, err)
 			}
@@ -49,9 +49,9 @@ func kill(ctx context.Context, w *world, r *Result) error {
 	if err := g.Wait(); err != nil {
 		return err
 	}
-	r.spread("login elsewhere", logins, 0, 0, 0)
-	r.spread("READY elsewhere", gaps, 1500*time.Millisecond, 3*time.Second, 0)
-	others := w.watch.gaps(without(w.clientes, its), killed, time.Now())
-	r.atMost("gaps of other nodes' clientes", float64(len(others)), "", 0)
-	return w.finish(ctx, r, l, -1, -1, 0)
+	r.RecordDurations("login elsewhere", logins, 0, 0, 0)
+	r.RecordDurations("READY elsewhere", gaps, 1500*time.Millisecond, 3*time.Second, 0)
+	others := fx.Timeline.Gaps(Without(fx.Accounts, its), killed, time.Now())
+	r.AtMost("gaps of other nodes' clientes", float64(len(others)), "", 0)
+	return fx.Finish(ctx, r, l, -1, -1, 0)
 }

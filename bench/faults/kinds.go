@@ -34,47 +34,47 @@ func oneOfEach() (map[string]object, error) {
 		"audio":    {"file": file(voice, "a.ogg")},
 		"voice":    {"file": file(voice, "a.ogg")},
 		"location": {"latitude": -34.6, "longitude": -58.4, "name": "Obelisco"},
-		"contact":  {"contacts": []object{{"name": "Ana", "phone": friend(1)}}},
+		"contact":  {"contacts": []object{{"name": "Ana", "phone": Friend(1)}}},
 		"poll":     {"poll": object{"name": "When?", "options": []string{"now", "later"}}},
 	}, nil
 }
 
 // kinds sends a message of each type to a phone, which says what is wrong with it.
-func kinds(ctx context.Context, w *world, r *Result) error {
+func kinds(ctx context.Context, fx *Fixture, r *Result) error {
 	all, err := oneOfEach()
 	if err != nil {
 		return err
 	}
-	caller, c := upload.NewCaller(0), w.clientes[0]
+	caller, c := upload.NewCaller(0), fx.Accounts[0]
 	defer caller.Close()
 	ids := make(map[string]string) // by type
-	for _, kind := range sortedKeys(all) {
-		all[kind]["to"], all[kind]["type"] = friendOf(c), kind
+	for _, kind := range SortedKeys(all) {
+		all[kind]["to"], all[kind]["type"] = FriendOf(c), kind
 		text, err := json.Marshal(all[kind])
 		if err != nil {
 			return err
 		}
-		ids[kind], err = caller.Send(ctx, upload.Request{Cliente: c, Key: kind, Body: upload.Text(text)}, w.balancer.nodes()...)
+		ids[kind], err = caller.Send(ctx, upload.Request{Cliente: c, Key: kind, Body: upload.Text(text)}, fx.Balancer.URLs()...)
 		if err != nil {
 			r.Notes = append(r.Notes, fmt.Sprintf("%s: %v", kind, err))
 		}
 	}
-	missing, problems, err := w.judgeKinds(ctx, friendOf(c), ids)
+	missing, problems, err := judgeKinds(ctx, fx, FriendOf(c), ids)
 	if err != nil {
 		return err
 	}
-	r.tell("types", float64(len(all)), "")
-	r.never("types that did not arrive", len(missing))
-	r.noteAll("did not arrive: %s", missing)
-	r.never("problems of the phone", len(problems))
-	r.noteAll("the phone says: %s", problems)
-	return w.check(ctx, r, nil, 0)
+	r.Record("types", float64(len(all)), "")
+	r.RequireZero("types that did not arrive", len(missing))
+	r.NoteAll("did not arrive: %s", missing)
+	r.RequireZero("problems of the phone", len(problems))
+	r.NoteAll("the phone says: %s", problems)
+	return fx.Check(ctx, r, nil, 0)
 }
 
 // judgeKinds returns the types that are not in a phone's inbox in time, and what the phone says of the others. ids has their messages.
-func (w *world) judgeKinds(ctx context.Context, number string, ids map[string]string) (missing, problems []string, err error) {
-	for end := time.Now().Add(takeLimit); ; {
-		inbox, err := w.Emulator.Inbox(ctx, number)
+func judgeKinds(ctx context.Context, fx *Fixture, number string, ids map[string]string) (missing, problems []string, err error) {
+	for end := time.Now().Add(ArrivalTimeout); ; {
+		inbox, err := fx.Emulator.Inbox(ctx, number)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -82,7 +82,7 @@ func (w *world) judgeKinds(ctx context.Context, number string, ids map[string]st
 		if len(missing) == 0 || time.Now().After(end) {
 			return missing, problems, nil
 		}
-		if err := testkit.Sleep(ctx, lookEvery); err != nil {
+		if err := testkit.Sleep(ctx, PollInterval); err != nil {
 			return nil, nil, err
 		}
 	}
@@ -93,7 +93,7 @@ func compareKinds(inbox []phone.Message, ids map[string]string) (missing, proble
 	for _, m := range inbox {
 		shown[m.ID] = m
 	}
-	for _, kind := range sortedKeys(ids) {
+	for _, kind := range SortedKeys(ids) {
 		m, ok := shown[ids[kind]]
 		if !ok || m.Type != kind {
 			missing = append(missing, kind)

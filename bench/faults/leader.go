@@ -17,19 +17,19 @@ const leaderPause = 5 * time.Second
 
 // leaderKilled kills the leader of a cluster of etcd members, again and again: renewals that were
 // under way have an unknown outcome, and the rest wait for an election.
-func leaderKilled(ctx context.Context, w *world, r *Result) error {
-	l := w.startUsualLoad(ctx)
+func leaderKilled(ctx context.Context, fx *Fixture, r *Result) error {
+	l := fx.StartUsualLoad(ctx)
 	defer l.Stop()
-	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
+	if err := testkit.Sleep(ctx, fx.Opts.WarmUp); err != nil {
 		return err
 	}
 	begun := time.Now()
-	for range w.o.Rounds {
-		leader, err := w.leader(ctx)
+	for range fx.Opts.Rounds {
+		leader, err := etcdLeader(ctx, fx)
 		if err != nil {
 			return err
 		}
-		w.o.say("%s, etcd's leader, is killed", leader.Name())
+		fx.Opts.Logf("%s, etcd's leader, is killed", leader.Name())
 		leader.Kill()
 		killed := testkit.Sleep(ctx, leaderPause)
 		if err := leader.Start(ctx); err != nil {
@@ -42,18 +42,18 @@ func leaderKilled(ctx context.Context, w *world, r *Result) error {
 			return err
 		}
 	}
-	r.tell("leaders killed", float64(w.o.Rounds), "")
-	r.atMost("extra logins", float64(len(w.watch.Logins(begun, time.Now()))), "", 0)
-	r.atMost("sessions lost", float64(len(w.watch.gaps(w.clientes, begun, time.Now()))), "", 0)
-	return w.finish(ctx, r, l, 0, -1, 0)
+	r.Record("leaders killed", float64(fx.Opts.Rounds), "")
+	r.AtMost("extra logins", float64(len(fx.Timeline.Logins(begun, time.Now()))), "", 0)
+	r.AtMost("sessions lost", float64(len(fx.Timeline.Gaps(fx.Accounts, begun, time.Now()))), "", 0)
+	return fx.Finish(ctx, r, l, 0, -1, 0)
 }
 
-// leader returns the member that leads etcd now.
-func (w *world) leader(ctx context.Context) (*cluster.Etcd, error) {
-	ctx, cancel := context.WithTimeout(ctx, returnWait)
+// etcdLeader returns the member that leads etcd now.
+func etcdLeader(ctx context.Context, fx *Fixture) (*cluster.Etcd, error) {
+	ctx, cancel := context.WithTimeout(ctx, RecoveryTimeout)
 	defer cancel()
 	var errs []error
-	for _, e := range w.Etcd {
+	for _, e := range fx.Etcd {
 		client, err := clientv3.New(clientv3.Config{Endpoints: []string{"http://" + e.Endpoint()}, Context: ctx})
 		if err != nil {
 			return nil, err

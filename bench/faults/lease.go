@@ -59,5 +59,5 @@ func msSince(at, from time.Time) float64 {
 	if at.IsZero() || from.IsZero() {
 		return math.NaN()
 	}
-	return ms(at.Sub(from))
+	return Millis(at.Sub(from))
 }

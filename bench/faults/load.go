@@ -16,44 +16,44 @@ import (
 )
 
 const (
-	sendLimit  = 90 * time.Second       // for all attempts of one send
-	againAfter = 100 * time.Millisecond // delay between two attempts
+	SendTimeout = 90 * time.Second       // for all attempts of one send
+	RetryDelay  = 100 * time.Millisecond // delay between two attempts
 )
 
-// loadConfig describes the usual load: the accounts send through the balancer at the given rate, and phones write to them at a fifth
+// LoadConfig describes the usual load: the accounts send through the balancer at the given rate, and phones write to them at a fifth
 // of it. A rate that isn't positive generates no traffic.
-func (w *world) loadConfig(perSecond int) workload.Config {
+func (fx *Fixture) LoadConfig(perSecond int) workload.Config {
 	c := workload.Config{
-		Accounts: w.clientes, Client: w.balancer.Client, Phones: w.Emulator, Timeout: sendLimit, Retry: workload.RetryAfter(againAfter),
+		Accounts: fx.Accounts, Client: fx.Balancer.Client, Phones: fx.Emulator, Timeout: SendTimeout, Retry: workload.RetryAfter(RetryDelay),
 		OutgoingEvery: workload.Every(perSecond), IncomingEvery: 5 * workload.Every(perSecond),
 	}
 	c.Outgoing = func(account ownership.Cliente, n int) workload.Message {
-		return workload.Message{Phone: friendOf(account), Text: fmt.Sprintf("%s-%d", account, n)}
+		return workload.Message{Phone: FriendOf(account), Text: fmt.Sprintf("%s-%d", account, n)}
 	}
 	c.Incoming = func(account ownership.Cliente, n int) workload.Message {
-		return workload.Message{Phone: writerTo(account), Text: fmt.Sprintf("to %s: %d", account, n)}
+		return workload.Message{Phone: WriterTo(account), Text: fmt.Sprintf("to %s: %d", account, n)}
 	}
 	return c
 }
 
-// startLoad starts a load. The caller stops it.
-func startLoad(ctx context.Context, c workload.Config) *workload.Load {
+// StartLoad starts a load. The caller stops it.
+func StartLoad(ctx context.Context, c workload.Config) *workload.Load {
 	l := workload.New(c)
 	l.Start(ctx)
 	return l
 }
 
-// startUsualLoad starts the usual load at the scenario's rate. The caller stops it.
-func (w *world) startUsualLoad(ctx context.Context) *workload.Load {
-	return startLoad(ctx, w.loadConfig(w.o.Rate))
+// StartUsualLoad starts the usual load at the scenario's rate. The caller stops it.
+func (fx *Fixture) StartUsualLoad(ctx context.Context) *workload.Load {
+	return StartLoad(ctx, fx.LoadConfig(fx.Opts.Rate))
 }
 
-// addGroups creates a group for each account and its friend, and redirects every fourth send of the load there. It returns the
+// AddGroups creates a group for each account and its friend, and redirects every fourth send of the load there. It returns the
 // groups' JIDs.
-func (w *world) addGroups(ctx context.Context, c *workload.Config) (map[ownership.Cliente]string, error) {
+func (fx *Fixture) AddGroups(ctx context.Context, c *workload.Config) (map[ownership.Cliente]string, error) {
 	groups := make(map[ownership.Cliente]string)
 	for _, account := range c.Accounts {
-		group, err := w.Emulator.AddGroup(ctx, "of "+account.String(), []string{cluster.NumberOf(account), friendOf(account)})
+		group, err := fx.Emulator.AddGroup(ctx, "of "+account.String(), []string{cluster.NumberOf(account), FriendOf(account)})
 		if err != nil {
 			return nil, err
 		}
@@ -77,28 +77,28 @@ func recordSends(r *Result, l *workload.Load, maxFailures int, maxLatency time.D
 	for _, m := range outgoing {
 		failures += len(m.Failures)
 		for _, f := range m.Failures {
-			kinds[kindOf(f.Err)]++
+			kinds[ErrorKind(f.Err)]++
 		}
 	}
 	latencies := workload.Latencies(outgoing)
-	r.tell("sends", float64(len(outgoing)), "")
+	r.Record("sends", float64(len(outgoing)), "")
 	if maxFailures < 0 {
-		r.tell("failed requests", float64(failures), "")
+		r.Record("failed requests", float64(failures), "")
 	} else {
-		r.atMost("failed requests", float64(failures), "", float64(maxFailures))
+		r.AtMost("failed requests", float64(failures), "", float64(maxFailures))
 	}
-	r.atMost("sends never acknowledged", float64(len(outgoing)-len(latencies)), "", 0)
-	r.spread("send wait", latencies, 0, 0, max(maxLatency, 0))
+	r.AtMost("sends never acknowledged", float64(len(outgoing)-len(latencies)), "", 0)
+	r.RecordDurations("send wait", latencies, 0, 0, max(maxLatency, 0))
 	if n := l.Skipped(); n > 0 {
-		r.tell("sends that were not begun", float64(n), "")
+		r.Record("sends that were not begun", float64(n), "")
 	}
-	for _, kind := range sortedKeys(kinds) {
+	for _, kind := range SortedKeys(kinds) {
 		r.Notes = append(r.Notes, fmt.Sprintf("%d × %s", kinds[kind], kind))
 	}
 }
 
-// kindOf returns an error without what is different in each.
-func kindOf(err error) string {
+// ErrorKind returns an error without what is different in each.
+func ErrorKind(err error) string {
 	var refused *cluster.Refusal
 	if errors.As(err, &refused) {
 		return refused.Error()
@@ -117,18 +117,18 @@ func kindOf(err error) string {
 	return err.Error()
 }
 
-// everybodySends has every cliente send once, and tells when each was acknowledged from now on.
-func (w *world) everybodySends(ctx context.Context) (after []time.Duration, err error) {
+// SendFromAll has every cliente send once, and tells when each was acknowledged from now on.
+func (fx *Fixture) SendFromAll(ctx context.Context) (after []time.Duration, err error) {
 	begun := time.Now()
-	ctx, cancel := context.WithTimeoutCause(ctx, returnWait, fmt.Errorf("waited %v", returnWait))
+	ctx, cancel := context.WithTimeoutCause(ctx, RecoveryTimeout, fmt.Errorf("waited %v", RecoveryTimeout))
 	defer cancel()
 	var mu sync.Mutex // guards after
 	var g errgroup.Group
 	g.SetLimit(16)
-	for _, c := range w.clientes {
+	for _, c := range fx.Accounts {
 		g.Go(func() error {
 			text := fmt.Sprintf("%s-after-%d", c, begun.UnixNano())
-			_, _, err := w.balancer.Client().SendUntil(ctx, c, cluster.Message{To: friendOf(c), Text: text, Key: text})
+			_, _, err := fx.Balancer.Client().SendUntil(ctx, c, cluster.Message{To: FriendOf(c), Text: text, Key: text})
 			mu.Lock()
 			defer mu.Unlock()
 			after = append(after, time.Since(begun))
@@ -138,13 +138,13 @@ func (w *world) everybodySends(ctx context.Context) (after []time.Duration, err 
 	return after, g.Wait()
 }
 
-// lastFailure tells how long after a moment a caller was refused last.
-func lastFailure(r *Result, l *workload.Load, since time.Time, bar time.Duration) {
+// RecordLastFailure tells how long after a moment a caller was refused last.
+func RecordLastFailure(r *Result, l *workload.Load, since time.Time, bar time.Duration) {
 	last := time.Duration(0)
 	for _, m := range l.Outgoing() {
 		for _, f := range m.Failures {
 			last = max(last, f.At.Sub(since))
 		}
 	}
-	r.atMost("last refusal after its return", ms(last), "ms", ms(bar))
+	r.AtMost("last refusal after its return", Millis(last), "ms", Millis(bar))
 }

@@ -46,24 +46,24 @@ func addressees(many int) []addressee {
 }
 
 // lookups writes to numbers that nobody has written to, while WhatsApp throttles every third look-up.
-func lookups(ctx context.Context, w *world, r *Result) error {
-	people := addressees(max(w.o.Many*textsOfOne/10, 20))
-	if err := w.join(ctx, people); err != nil {
+func lookups(ctx context.Context, fx *Fixture, r *Result) error {
+	people := addressees(max(fx.Opts.Many*textsOfOne/10, 20))
+	if err := addPhones(ctx, fx, people); err != nil {
 		return err
 	}
-	if err := w.Emulator.SetFault(ctx, fault.Fault{Kind: fault.Lookup, Every: 3, Backoff: lookupBackoff}); err != nil {
+	if err := fx.Emulator.SetFault(ctx, fault.Fault{Kind: fault.Lookup, Every: 3, Backoff: lookupBackoff}); err != nil {
 		return err
 	}
-	config := w.loadConfig(0)
+	config := fx.LoadConfig(0)
 	config.Retry = honorRetryAfter
 	l := workload.New(config)
 	begun := time.Now()
 	var all errgroup.Group
 	all.SetLimit(textsAtOnce)
-	for i := range w.o.Many {
+	for i := range fx.Opts.Many {
 		to := people[i%len(people)]
 		all.Go(func() error {
-			l.Send(ctx, workload.Message{Account: w.clientes[i%len(w.clientes)], Phone: to.known, To: to.written, Text: fmt.Sprint("look-up-", i)})
+			l.Send(ctx, workload.Message{Account: fx.Accounts[i%len(fx.Accounts)], Phone: to.known, To: to.written, Text: fmt.Sprint("look-up-", i)})
 			return ctx.Err()
 		})
 	}
@@ -71,20 +71,20 @@ func lookups(ctx context.Context, w *world, r *Result) error {
 		return err
 	}
 	took := time.Since(begun)
-	if err := w.Emulator.ClearFaults(ctx); err != nil {
+	if err := fx.Emulator.ClearFaults(ctx); err != nil {
 		return err
 	}
-	r.tell("texts", float64(w.o.Many), "")
-	r.tell("numbers", float64(len(people)), "")
-	r.tell("texts a second", float64(w.o.Many)/took.Seconds(), "")
-	if err := w.judgeLookups(ctx, r, people, l.Outgoing()); err != nil {
+	r.Record("texts", float64(fx.Opts.Many), "")
+	r.Record("numbers", float64(len(people)), "")
+	r.Record("texts a second", float64(fx.Opts.Many)/took.Seconds(), "")
+	if err := judgeLookups(ctx, fx, r, people, l.Outgoing()); err != nil {
 		return err
 	}
-	return w.check(ctx, r, nil, 0)
+	return fx.Check(ctx, r, nil, 0)
 }
 
-// join puts the people on WhatsApp. It knows the other form of every second number that is written in it.
-func (w *world) join(ctx context.Context, people []addressee) error {
+// addPhones puts the people on WhatsApp. It knows the other form of every second number that is written in it.
+func addPhones(ctx context.Context, fx *Fixture, people []addressee) error {
 	g, ctx := errgroup.WithContext(ctx)
 	g.SetLimit(addAtOnce)
 	for i, p := range people {
@@ -96,7 +96,7 @@ func (w *world) join(ctx context.Context, people []addressee) error {
 			forms = append(forms, p.written)
 		}
 		g.Go(func() error {
-			_, err := w.Emulator.AddPhone(ctx, p.known, p.known, forms...)
+			_, err := fx.Emulator.AddPhone(ctx, p.known, p.known, forms...)
 			return err
 		})
 	}
@@ -108,22 +108,22 @@ func honorRetryAfter(err error) (delay time.Duration, retry bool) {
 	var rejection *cluster.Refusal
 	switch {
 	case !errors.As(err, &rejection):
-		return againAfter, true
+		return RetryDelay, true
 	case rejection.Status == http.StatusTooManyRequests:
-		return max(againAfter, rejection.RetryAfter), true
+		return max(RetryDelay, rejection.RetryAfter), true
 	}
-	return againAfter, rejection.Status >= 500 || rejection.Status == http.StatusConflict
+	return RetryDelay, rejection.Status >= 500 || rejection.Status == http.StatusConflict
 }
 
 // judgeLookups compares the responses that clients got with what the phones show.
-func (w *world) judgeLookups(ctx context.Context, r *Result, people []addressee, texts []workload.Message) error {
+func judgeLookups(ctx context.Context, fx *Fixture, r *Result, people []addressee, texts []workload.Message) error {
 	var numbers []string
 	for _, p := range people {
 		if p.known != "" {
 			numbers = append(numbers, p.known)
 		}
 	}
-	found, err := workload.CheckPhones(ctx, w.Emulator, numbers, texts, takeLimit)
+	found, err := workload.CheckPhones(ctx, fx.Emulator, numbers, texts, ArrivalTimeout)
 	if err != nil {
 		return err
 	}
@@ -148,17 +148,17 @@ func (w *world) judgeLookups(ctx context.Context, r *Result, people []addressee,
 			given = append(given, description)
 		}
 	}
-	r.tell("texts to nobody, refused", float64(toNobody), "")
-	r.tell("requests that were put off", float64(throttled), "")
-	r.never("404 for somebody who is there", len(absent))
-	r.noteAll("404: %s", absent)
-	r.never("lost texts", len(lost))
-	r.noteAll("lost: %s", lost)
-	r.never("doubled texts", len(doubled))
-	r.noteAll("doubled: %s", doubled)
-	r.atMost("texts never acknowledged", float64(len(given)), "", 0)
-	r.noteAll("given up: %s", given)
-	events, err := w.Emulator.Events(ctx, 0)
+	r.Record("texts to nobody, refused", float64(toNobody), "")
+	r.Record("requests that were put off", float64(throttled), "")
+	r.RequireZero("404 for somebody who is there", len(absent))
+	r.NoteAll("404: %s", absent)
+	r.RequireZero("lost texts", len(lost))
+	r.NoteAll("lost: %s", lost)
+	r.RequireZero("doubled texts", len(doubled))
+	r.NoteAll("doubled: %s", doubled)
+	r.AtMost("texts never acknowledged", float64(len(given)), "", 0)
+	r.NoteAll("given up: %s", given)
+	events, err := fx.Emulator.Events(ctx, 0)
 	asked, refused := 0, 0
 	for _, e := range events {
 		if e.Kind == referee.KindLookup {
@@ -168,7 +168,7 @@ func (w *world) judgeLookups(ctx context.Context, r *Result, people []addressee,
 			}
 		}
 	}
-	r.tell("look-ups", float64(asked), "")
-	r.tell("look-ups throttled", float64(refused), "")
+	r.Record("look-ups", float64(asked), "")
+	r.Record("look-ups throttled", float64(refused), "")
 	return err
 }

@@ -18,35 +18,35 @@ func alone(_ Options, c *cluster.Options) error {
 
 // madeAnew ends the only node and removes its data directory, again and again: a container without a volume. Each time the node must come
 // back by itself, with all accounts. It is stopped and killed in turn.
-func madeAnew(ctx context.Context, w *world, r *Result) error {
-	l := w.startUsualLoad(ctx)
+func madeAnew(ctx context.Context, fx *Fixture, r *Result) error {
+	l := fx.StartUsualLoad(ctx)
 	defer l.Stop()
-	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
+	if err := testkit.Sleep(ctx, fx.Opts.WarmUp); err != nil {
 		return err
 	}
-	node := w.Nodes()[0]
+	node := fx.Nodes()[0]
 	var returned []time.Duration
-	for round := range w.o.Rounds {
+	for round := range fx.Opts.Rounds {
 		if round%2 == 0 {
 			node.Kill()
 		} else if code, err := node.Terminate(ctx); err != nil || code != 0 {
-			r.noteAll("%s", []string{"the node did not end as ordered"})
+			r.NoteAll("%s", []string{"the node did not end as ordered"})
 		}
-		if err := os.RemoveAll(filepath.Join(w.Dir(), node.Name())); err != nil {
+		if err := os.RemoveAll(filepath.Join(fx.Dir(), node.Name())); err != nil {
 			return err
 		}
 		begun := time.Now()
 		if err := node.Start(ctx); err != nil {
 			return err
 		}
-		w.ready(ctx, r)
+		fx.AwaitReady(ctx, r)
 		returned = append(returned, time.Since(begun))
-		w.o.say("round %d: back after %v", round+1, time.Since(begun).Round(time.Millisecond))
-		if err := testkit.Sleep(ctx, 2*w.o.WarmUp); err != nil { // callers get through what they could not send
+		fx.Opts.Logf("round %d: back after %v", round+1, time.Since(begun).Round(time.Millisecond))
+		if err := testkit.Sleep(ctx, 2*fx.Opts.WarmUp); err != nil { // callers get through what they could not send
 			return err
 		}
 	}
-	r.tell("times made anew", float64(len(returned)), "")
-	r.spread("from the start to all READY", returned, 0, 0, returnWait)
-	return w.finish(ctx, r, l, -1, -1, 0)
+	r.Record("times made anew", float64(len(returned)), "")
+	r.RecordDurations("from the start to all READY", returned, 0, 0, RecoveryTimeout)
+	return fx.Finish(ctx, r, l, -1, -1, 0)
 }

@@ -50,8 +50,8 @@ func Again(ctx context.Context, args ...string) (code int, err error) {
 	return 0, err
 }
 
-// furnish makes the namespace that Again made one to work in.
-func furnish(ctx context.Context) error {
+// PrepareNamespace makes the namespace that Again made one to work in.
+func PrepareNamespace(ctx context.Context) error {
 	if err := os.MkdirAll(netnsDir, 0o755); err != nil {
 		return err
 	}
@@ -61,19 +61,19 @@ func furnish(ctx context.Context) error {
 	return command(ctx, "", "ip", "link", "set", "lo", "up")
 }
 
-// network is a switch and what hangs on it.
-type network struct {
+// Network is a switch and what hangs on it.
+type Network struct {
 	dir string // of the cluster's secret
 
 	mu    sync.Mutex // guards hosts
 	hosts map[string]string
 }
 
-func newNetwork(ctx context.Context) (n *network, err error) {
+func newNetwork(ctx context.Context) (n *Network, err error) {
 	if !Inside() {
 		return nil, errors.New("not in a network of its own")
 	}
-	n = &network{hosts: make(map[string]string)}
+	n = &Network{hosts: make(map[string]string)}
 	if n.dir, err = os.MkdirTemp("", "faults-"); err != nil {
 		return nil, err
 	}
@@ -86,9 +86,9 @@ func newNetwork(ctx context.Context) (n *network, err error) {
 	return n, nil
 }
 
-// nodeArgs returns what nodes that others reach must be given. Callers need no keys here: there is
+// NodeArgs returns what nodes that others reach must be given. Callers need no keys here: there is
 // nobody else.
-func (n *network) nodeArgs() ([]string, error) {
+func (n *Network) nodeArgs() ([]string, error) {
 	secret := make([]byte, 32)
 	_, _ = rand.Read(secret) // never fails
 	file := filepath.Join(n.dir, "secret")
@@ -96,7 +96,7 @@ func (n *network) nodeArgs() ([]string, error) {
 }
 
 // place gives each node a namespace of its name; all else is at the switch.
-func (n *network) place(name string) (cluster.Place, error) {
+func (n *Network) place(name string) (cluster.Place, error) {
 	if !strings.HasPrefix(name, "node") {
 		return cluster.Place{Host: switchHost}, nil
 	}
@@ -124,9 +124,9 @@ func (n *network) place(name string) (cluster.Place, error) {
 	return place, nil
 }
 
-// drop has a node's kernel drop what goes out or comes in by the rules, which are nft's, from
+// Drop has a node's kernel drop what goes out or comes in by the rules, which are nft's, from
 // now on. It replaces what was cut before.
-func (n *network) drop(ctx context.Context, node string, out, in []string) error {
+func (n *Network) Drop(ctx context.Context, node string, out, in []string) error {
 	text := fmt.Sprintf(`table inet cut
 delete table inet cut
 table inet cut {
@@ -145,15 +145,15 @@ func statements(rules []string) string {
 	return strings.Join(rules, "; ")
 }
 
-// heal ends all cuts of a node.
-func (n *network) heal(ctx context.Context, node string) error { return n.drop(ctx, node, nil, nil) }
+// Heal ends all cuts of a node.
+func (n *Network) Heal(ctx context.Context, node string) error { return n.Drop(ctx, node, nil, nil) }
 
-// others returns the addresses of the other nodes, as nft takes a set.
-func (n *network) others(node string) string {
+// Others returns the addresses of the other nodes, as nft takes a set.
+func (n *Network) Others(node string) string {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	var all []string
-	for _, name := range sortedKeys(n.hosts) {
+	for _, name := range SortedKeys(n.hosts) {
 		if name != node {
 			all = append(all, n.hosts[name])
 		}
@@ -162,9 +162,9 @@ func (n *network) others(node string) string {
 }
 
 // close removes what later scenarios would stumble over.
-func (n *network) close() error {
+func (n *Network) close() error {
 	errs := []error{os.RemoveAll(n.dir)}
-	for _, name := range sortedKeys(n.hosts) {
+	for _, name := range SortedKeys(n.hosts) {
 		// The cable first: the kernel removes what is in a namespace some time later.
 		errs = append(errs, command(context.Background(), "", "ip", "link", "del", "to-"+name),
 			command(context.Background(), "", "ip", "netns", "del", name))

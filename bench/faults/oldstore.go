@@ -27,43 +27,43 @@ const (
 // oldStore restores a dump of Postgres that the cluster has gone on from, under the etcd that has gone on too. Accounts would send
 // with keys that were used already, so none may start before the operator's order. After it, the first message of each contact must
 // arrive.
-func oldStore(ctx context.Context, w *world, r *Result) error {
-	config := w.loadConfig(w.o.Rate)
-	groups, err := w.addGroups(ctx, &config)
+func oldStore(ctx context.Context, fx *Fixture, r *Result) error {
+	config := fx.LoadConfig(fx.Opts.Rate)
+	groups, err := fx.AddGroups(ctx, &config)
 	if err != nil {
 		return err
 	}
-	l := startLoad(ctx, config)
+	l := StartLoad(ctx, config)
 	defer l.Stop()
-	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
+	if err := testkit.Sleep(ctx, fx.Opts.WarmUp); err != nil {
 		return err
 	}
-	file := filepath.Join(w.Dir(), "dump")
-	if err := execute(ctx, "pg_dump", "--format=custom", "--file="+file, w.Store.URL()); err != nil {
+	file := filepath.Join(fx.Dir(), "dump")
+	if err := execute(ctx, "pg_dump", "--format=custom", "--file="+file, fx.Store.URL()); err != nil {
 		return err
 	}
-	if err := errors.Join(testkit.Sleep(ctx, w.o.For), w.letADayPass(ctx)); err != nil {
+	if err := errors.Join(testkit.Sleep(ctx, fx.Opts.For), letADayPass(ctx, fx)); err != nil {
 		return err
 	}
 	l.Stop()
-	for _, n := range w.Nodes() {
+	for _, n := range fx.Nodes() {
 		if _, err := n.Terminate(ctx); err != nil {
 			return err
 		}
 	}
-	if err := w.restore(ctx, file); err != nil {
+	if err := restoreDump(ctx, fx, file); err != nil {
 		return err
 	}
 	started := time.Now()
-	starting, cancel := context.WithTimeoutCause(ctx, startLimit, fmt.Errorf("waited %v", startLimit))
+	starting, cancel := context.WithTimeoutCause(ctx, StartTimeout, fmt.Errorf("waited %v", StartTimeout))
 	defer cancel()
 	var starts errgroup.Group // each ends when its node has a lease
-	for _, n := range w.Nodes() {
+	for _, n := range fx.Nodes() {
 		starts.Go(func() error { return n.Start(starting) })
 	}
-	for _, n := range w.Nodes() {
+	for _, n := range fx.Nodes() {
 		if err := testkit.Await(starting, n.Name()+"'s reason", func(ctx context.Context) (bool, string, error) {
-			_, body, err := get(ctx, n.URL()+"/readyz", firstCliente)
+			_, body, err := Get(ctx, n.URL()+"/readyz", FirstAccount)
 			return err == nil && strings.Contains(string(body), order), string(body), nil
 		}); err != nil {
 			return err
@@ -72,48 +72,48 @@ func oldStore(ctx context.Context, w *world, r *Result) error {
 	if err := testkit.Sleep(ctx, refusedFor); err != nil {
 		return err
 	}
-	r.never("logins before the order", len(w.watch.Logins(started, time.Now())))
-	if err := w.sayWhy(ctx, r); err != nil {
+	r.RequireZero("logins before the order", len(fx.Timeline.Logins(started, time.Now())))
+	if err := sayWhy(ctx, fx, r); err != nil {
 		return err
 	}
 
 	ordered := time.Now()
-	if err := execute(ctx, filepath.Join(w.o.BinDir, "session-manager"), order, "--store", w.Store.URL(), "--yes"); err != nil {
+	if err := execute(ctx, filepath.Join(fx.Opts.BinDir, "session-manager"), order, "--store", fx.Store.URL(), "--yes"); err != nil {
 		return err
 	}
-	if _, err := w.audit.db.ExecContext(ctx, "TRUNCATE audit"); err != nil { // the order writes rows of all accounts
+	if _, err := fx.Audit.DB.ExecContext(ctx, "TRUNCATE audit"); err != nil { // the order writes rows of all accounts
 		return err
 	}
 	if err := starts.Wait(); err != nil {
 		return err
 	}
-	w.ready(ctx, r)
-	r.tell("all READY after the order", time.Since(ordered).Seconds(), "s")
-	if err := w.everybodyWrites(ctx, l, groups); err != nil {
+	fx.AwaitReady(ctx, r)
+	r.Record("all READY after the order", time.Since(ordered).Seconds(), "s")
+	if err := everybodyWrites(ctx, fx, l, groups); err != nil {
 		return err
 	}
-	return w.finish(ctx, r, l, -1, -1, 0)
+	return fx.Finish(ctx, r, l, -1, -1, 0)
 }
 
 // aDay is how often the store's counter advances in a day, at most.
 const aDay = 24 * 3600 / 10
 
 // letADayPass advances the store's counter by a day, and waits until nodes have gone on from there.
-func (w *world) letADayPass(ctx context.Context) error {
+func letADayPass(ctx context.Context, fx *Fixture) error {
 	var from int64
-	if err := w.audit.db.QueryRowContext(ctx, "UPDATE birth SET counter = counter + $1 RETURNING counter", aDay).Scan(&from); err != nil {
+	if err := fx.Audit.DB.QueryRowContext(ctx, "UPDATE birth SET counter = counter + $1 RETURNING counter", aDay).Scan(&from); err != nil {
 		return err
 	}
 	return testkit.Await(ctx, "the next advance", func(ctx context.Context) (bool, string, error) {
 		var now int64
-		err := w.audit.db.QueryRowContext(ctx, "SELECT counter FROM birth").Scan(&now)
+		err := fx.Audit.DB.QueryRowContext(ctx, "SELECT counter FROM birth").Scan(&now)
 		return now > from, fmt.Sprint(now), err
 	})
 }
 
-// restore replaces the store's database by a dump.
-func (w *world) restore(ctx context.Context, file string) error {
-	admin, err := pgx.Connect(ctx, w.Store.Server.URL())
+// restoreDump replaces the store's database by a dump.
+func restoreDump(ctx context.Context, fx *Fixture, file string) error {
+	admin, err := pgx.Connect(ctx, fx.Store.Server.URL())
 	if err != nil {
 		return err
 	}
@@ -121,10 +121,10 @@ func (w *world) restore(ctx context.Context, file string) error {
 	if err = errors.Join(err, admin.Close(ctx)); err != nil {
 		return err
 	}
-	if _, err := w.Store.Server.NewDatabase(ctx, "sessions"); err != nil {
+	if _, err := fx.Store.Server.NewDatabase(ctx, "sessions"); err != nil {
 		return err
 	}
-	return execute(ctx, "pg_restore", "--exit-on-error", "--dbname="+w.Store.URL(), file)
+	return execute(ctx, "pg_restore", "--exit-on-error", "--dbname="+fx.Store.URL(), file)
 }
 
 func execute(ctx context.Context, name string, args ...string) error {
@@ -135,14 +135,14 @@ func execute(ctx context.Context, name string, args ...string) error {
 }
 
 // sayWhy counts the places that don't name the order: each node's /readyz and log, and the list of accounts.
-func (w *world) sayWhy(ctx context.Context, r *Result) error {
+func sayWhy(ctx context.Context, fx *Fixture, r *Result) error {
 	silent := 0
-	for _, n := range w.Nodes() {
-		status, ready, err := get(ctx, n.URL()+"/readyz", firstCliente)
+	for _, n := range fx.Nodes() {
+		status, ready, err := Get(ctx, n.URL()+"/readyz", FirstAccount)
 		if err != nil {
 			return err
 		}
-		_, list, err := get(ctx, n.URL()+"/sessions", firstCliente)
+		_, list, err := Get(ctx, n.URL()+"/sessions", FirstAccount)
 		if err != nil {
 			return err
 		}
@@ -154,7 +154,7 @@ func (w *world) sayWhy(ctx context.Context, r *Result) error {
 		if status != 503 || !strings.Contains(string(ready), order) {
 			silent++
 		}
-		if strings.Count(string(list), order) != len(w.clientes) {
+		if strings.Count(string(list), order) != len(fx.Accounts) {
 			silent++
 			r.Notes = append(r.Notes, fmt.Sprintf("%s: /sessions %.1000s", n.Name(), list))
 		}
@@ -162,20 +162,20 @@ func (w *world) sayWhy(ctx context.Context, r *Result) error {
 			silent++
 		}
 	}
-	r.never("places that do not name the order", silent)
+	r.RequireZero("places that do not name the order", silent)
 	return nil
 }
 
 // everybodyWrites has two phones write to each cliente, which then writes to one of them and to their group.
-func (w *world) everybodyWrites(ctx context.Context, l *workload.Load, groups map[ownership.Cliente]string) error {
-	for _, c := range w.clientes {
-		for _, from := range []string{friendOf(c), writerTo(c)} {
+func everybodyWrites(ctx context.Context, fx *Fixture, l *workload.Load, groups map[ownership.Cliente]string) error {
+	for _, c := range fx.Accounts {
+		for _, from := range []string{FriendOf(c), WriterTo(c)} {
 			if _, err := l.Receive(ctx, workload.Message{Account: c, Phone: from, Text: "after the order"}); err != nil {
 				return err
 			}
 		}
-		l.Send(ctx, workload.Message{Account: c, Phone: friendOf(c), Text: fmt.Sprintf("%s-after-the-order", c)})
-		l.Send(ctx, workload.Message{Account: c, Phone: friendOf(c), To: groups[c], Text: fmt.Sprintf("%s-after-the-order-group", c)})
+		l.Send(ctx, workload.Message{Account: c, Phone: FriendOf(c), Text: fmt.Sprintf("%s-after-the-order", c)})
+		l.Send(ctx, workload.Message{Account: c, Phone: FriendOf(c), To: groups[c], Text: fmt.Sprintf("%s-after-the-order-group", c)})
 	}
 	return nil
 }

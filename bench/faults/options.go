@@ -37,20 +37,20 @@ type Options struct {
 	Busy int // processes beside that each want a core
 }
 
-// scenario is a row of what the product has promised.
-type scenario struct {
-	about    string
-	defaults Options // of its full size
-	cuts     bool    // needs its own networks: root
-	storeMB  int     // size of a file system of the store's own: root; 0: it has none
-	etcd     int     // how many members it has; 0: one
-	nodeArgs func(o Options) []string
-	cluster  func(o Options, c *cluster.Options) error // changes what it is made of
-	run      func(ctx context.Context, w *world, r *Result) error
+// Scenario is a row of what the product has promised.
+type Scenario struct {
+	About        string
+	Defaults     Options // of its full size
+	NeedsNetwork bool    // needs its own networks: root
+	StoreMB      int     // size of a file system of the store's own: root; 0: it has none
+	EtcdMembers  int     // how many members it has; 0: one
+	NodeArgs     func(o Options) []string
+	Configure    func(o Options, c *cluster.Options) error // changes what it is made of
+	Run          func(ctx context.Context, fx *Fixture, r *Result) error
 }
 
-// filled has the scenario's sizes where none was asked for.
-func (o Options) filled(d Options) Options {
+// WithDefaults has the scenario's sizes where none was asked for.
+func (o Options) WithDefaults(d Options) Options {
 	fill(&o.Clientes, d.Clientes, 300)
 	fill(&o.Rate, d.Rate, 50)
 	fill(&o.For, d.For, 20*time.Second)
@@ -76,8 +76,8 @@ func fill[T comparable](v *T, choices ...T) {
 	}
 }
 
-// say tells what goes on.
-func (o Options) say(format string, args ...any) {
+// Logf tells what goes on.
+func (o Options) Logf(format string, args ...any) {
 	if o.Verbose {
 		fmt.Fprintf(o.Out, "    %s "+format+"\n", append([]any{time.Now().Format("15:04:05.000")}, args...)...)
 	}

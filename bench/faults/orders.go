@@ -21,15 +21,15 @@ const ordersAtOnce = 16
 // orders has every account stopped; a third is started again, and another third deleted. Meanwhile one node after the
 // other is killed. Whoever is told that an order may not have been carried out repeats it. In the end each account must be
 // as was ordered, and nothing may be left of a deleted one but its fence and the last number of its log.
-func orders(ctx context.Context, w *world, r *Result) error {
+func orders(ctx context.Context, fx *Fixture, r *Result) error {
 	killing, stop := context.WithCancel(ctx)
 	defer stop()
 	var kills errgroup.Group
 	killed := 0
 	kills.Go(func() error {
-		for killing.Err() == nil && killed < w.o.Rounds {
-			for _, n := range w.Nodes() {
-				if testkit.Sleep(killing, time.Second/2) != nil || killed == w.o.Rounds {
+		for killing.Err() == nil && killed < fx.Opts.Rounds {
+			for _, n := range fx.Nodes() {
+				if testkit.Sleep(killing, time.Second/2) != nil || killed == fx.Opts.Rounds {
 					break
 				}
 				n.Kill()
@@ -45,7 +45,7 @@ func orders(ctx context.Context, w *world, r *Result) error {
 	var repeated atomic.Int64
 	order := func(method, path string, c ownership.Cliente) error {
 		return testkit.Await(ctx, method+" "+path, func(ctx context.Context) (bool, string, error) {
-			err := w.balancer.Client().Order(ctx, method, path, c)
+			err := fx.Balancer.Client().Order(ctx, method, path, c)
 			var refused *cluster.Refusal
 			switch {
 			case err == nil:
@@ -61,7 +61,7 @@ func orders(ctx context.Context, w *world, r *Result) error {
 	}
 	var work errgroup.Group
 	work.SetLimit(ordersAtOnce)
-	for i, c := range w.clientes {
+	for i, c := range fx.Accounts {
 		work.Go(func() error {
 			if err := order(http.MethodPost, "/session/stop", c); err != nil {
 				return err
@@ -76,30 +76,30 @@ func orders(ctx context.Context, w *world, r *Result) error {
 		})
 	}
 	err := work.Wait()
-	r.tell("orders took", time.Since(begun).Seconds(), "s")
+	r.Record("orders took", time.Since(begun).Seconds(), "s")
 	stop()
 	if err := errors.Join(err, kills.Wait()); err != nil {
 		return err
 	}
-	r.tell("kills meanwhile", float64(killed), "")
-	r.tell("orders repeated", float64(repeated.Load()), "")
-	for _, n := range w.Nodes() {
-		if err := w.everybodySees(ctx, n); err != nil {
+	r.Record("kills meanwhile", float64(killed), "")
+	r.Record("orders repeated", float64(repeated.Load()), "")
+	for _, n := range fx.Nodes() {
+		if err := fx.AwaitMember(ctx, n); err != nil {
 			return err
 		}
 	}
-	return w.asOrdered(ctx, r)
+	return asOrdered(ctx, fx, r)
 }
 
 // asOrdered compares accounts with their orders, as a caller sees them, as WhatsApp does and as the store does.
-func (w *world) asOrdered(ctx context.Context, r *Result) error {
-	limited, cancel := context.WithTimeoutCause(ctx, returnWait, fmt.Errorf("waited %v", returnWait))
+func asOrdered(ctx context.Context, fx *Fixture, r *Result) error {
+	limited, cancel := context.WithTimeoutCause(ctx, RecoveryTimeout, fmt.Errorf("waited %v", RecoveryTimeout))
 	defer cancel()
 	var wrong []string
-	for i, c := range w.clientes {
+	for i, c := range fx.Accounts {
 		last := ""
 		err := testkit.Await(limited, "as ordered", func(ctx context.Context) (bool, string, error) {
-			a, err := w.balancer.Client().Account(ctx, c)
+			a, err := fx.Balancer.Client().Account(ctx, c)
 			var refused *cluster.Refusal
 			isGone := errors.As(err, &refused) && refused.Status == http.StatusNotFound
 			last = fmt.Sprintf("cliente %s: %+v, %v", c, a, err)
@@ -115,9 +115,9 @@ func (w *world) asOrdered(ctx context.Context, r *Result) error {
 			wrong = append(wrong, last)
 		}
 	}
-	r.never("accounts that are not as ordered", len(wrong))
-	r.noteAll("not as ordered: %s", wrong)
-	devices, err := w.Emulator.Devices(ctx)
+	r.RequireZero("accounts that are not as ordered", len(wrong))
+	r.NoteAll("not as ordered: %s", wrong)
+	devices, err := fx.Emulator.Devices(ctx)
 	if err != nil {
 		return err
 	}
@@ -127,30 +127,30 @@ func (w *world) asOrdered(ctx context.Context, r *Result) error {
 			connected++
 		}
 	}
-	r.never("sockets of accounts that are not to run", max(0, connected-(len(w.clientes)+1)/3))
+	r.RequireZero("sockets of accounts that are not to run", max(0, connected-(len(fx.Accounts)+1)/3))
 	var left []string
 	err = testkit.Await(limited, "nothing is left", func(ctx context.Context) (_ bool, _ string, err error) { // owners may have died over it
-		left, err = w.leftOf(ctx, func(i int) bool { return i%3 == 2 })
+		left, err = leftOf(ctx, fx, func(i int) bool { return i%3 == 2 })
 		return len(left) == 0, "", err
 	})
 	if err != nil && limited.Err() == nil {
 		return err
 	}
-	r.never("rows of deleted accounts", len(left))
-	r.noteAll("left of a deleted account: %s", left)
+	r.RequireZero("rows of deleted accounts", len(left))
+	r.NoteAll("left of a deleted account: %s", left)
 	return nil
 }
 
 // leftOf returns what there is of some clientes, their fences and last numbers apart.
-func (w *world) leftOf(ctx context.Context, chosen func(i int) bool) (left []string, err error) {
-	for i, c := range w.clientes {
+func leftOf(ctx context.Context, fx *Fixture, chosen func(i int) bool) (left []string, err error) {
+	for i, c := range fx.Accounts {
 		if !chosen(i) {
 			continue
 		}
 		for _, table := range []string{"clientes", "events", "sends", "states", "settings", "webhooks", "deliveries", "dead_letters", "crashes",
 			"known_numbers", "files"} {
 			n := 0
-			if err := w.audit.db.QueryRowContext(ctx, "SELECT count(*) FROM "+table+" WHERE cliente = $1", int64(c)).Scan(&n); err != nil {
+			if err := fx.Audit.DB.QueryRowContext(ctx, "SELECT count(*) FROM "+table+" WHERE cliente = $1", int64(c)).Scan(&n); err != nil {
 				return nil, err
 			}
 			if n > 0 {
@@ -159,7 +159,7 @@ func (w *world) leftOf(ctx context.Context, chosen func(i int) bool) (left []str
 		}
 		n := 0
 		const devices = "SELECT count(*) FROM whatsmeow_device WHERE jid LIKE $1"
-		if err := w.audit.db.QueryRowContext(ctx, devices, cluster.NumberOf(c)+":%").Scan(&n); err != nil {
+		if err := fx.Audit.DB.QueryRowContext(ctx, devices, cluster.NumberOf(c)+":%").Scan(&n); err != nil {
 			return nil, err
 		}
 		if n > 0 {

@@ -33,15 +33,15 @@ var pairings = map[string]func(context.Context, *cluster.Client, *control.Client
 }
 
 // pairing has accounts paired in all ways, and kills their owner at some moment meanwhile.
-func pairing(ctx context.Context, w *world, r *Result) error {
-	rng := rand.New(rand.NewPCG(w.o.Seed, 0))
-	r.tell("seed", float64(w.o.Seed), "")
+func pairing(ctx context.Context, fx *Fixture, r *Result) error {
+	rng := rand.New(rand.NewPCG(fx.Opts.Seed, 0))
+	r.Record("seed", float64(fx.Opts.Seed), "")
 	var mu sync.Mutex // guards what follows
 	unclear, again := 0, 0
 	var told []time.Duration // from the kill to the moment from which every caller knows
 	next := ownership.Cliente(5000)
-	for round := range w.o.Rounds {
-		clientes, owner, err := w.newcomers(ctx, &next)
+	for round := range fx.Opts.Rounds {
+		clientes, owner, err := newcomers(ctx, fx, &next)
 		if err != nil {
 			return err
 		}
@@ -53,14 +53,14 @@ func pairing(ctx context.Context, w *world, r *Result) error {
 			killed = time.Now()
 			owner.Kill()
 		})
-		limited, cancel := context.WithTimeoutCause(ctx, returnWait, fmt.Errorf("waited %v", returnWait))
+		limited, cancel := context.WithTimeoutCause(ctx, RecoveryTimeout, fmt.Errorf("waited %v", RecoveryTimeout))
 		var work errgroup.Group
 		for way, c := range clientes {
 			work.Go(func() error {
 				for {
-					err := pairings[way](limited, w.balancer.Client(), w.Emulator, c, cluster.NumberOf(c))
+					err := pairings[way](limited, fx.Balancer.Client(), fx.Emulator, c, cluster.NumberOf(c))
 					if errors.Is(err, errLinked) {
-						err = linked(limited, w.balancer.Client(), c)
+						err = linked(limited, fx.Balancer.Client(), c)
 					}
 					mu.Lock()
 					if !killed.IsZero() && (err == nil || errors.Is(err, errAgain)) {
@@ -89,28 +89,28 @@ func pairing(ctx context.Context, w *world, r *Result) error {
 			if err := owner.Start(ctx); err != nil {
 				return err
 			}
-			if err := w.back(ctx, owner, r); err != nil {
+			if err := fx.AwaitRejoin(ctx, owner, r); err != nil {
 				return err
 			}
 		}
 	}
-	r.tell("begun again", float64(again), "")
-	r.never("pairings of which a caller was told nothing clear", unclear)
-	r.spread("from the kill to a clear word", told, 0, 0, 3*time.Second)
-	r.never("accounts that were not READY in the end", 0) // else the round has failed
+	r.Record("begun again", float64(again), "")
+	r.RequireZero("pairings of which a caller was told nothing clear", unclear)
+	r.RecordDurations("from the kill to a clear word", told, 0, 0, 3*time.Second)
+	r.RequireZero("accounts that were not READY in the end", 0) // else the round has failed
 	return nil
 }
 
 // newcomers returns a new cliente for each way of pairing, which one node has, with their phones.
-func (w *world) newcomers(ctx context.Context, next *ownership.Cliente) (map[string]ownership.Cliente, *cluster.Node, error) {
+func newcomers(ctx context.Context, fx *Fixture, next *ownership.Cliente) (map[string]ownership.Cliente, *cluster.Node, error) {
 	byOwner := make(map[string][]ownership.Cliente)
 	for {
 		c := *next
 		*next++
-		if _, err := w.balancer.Client().Status(ctx, c); err != nil {
+		if _, err := fx.Balancer.Client().Status(ctx, c); err != nil {
 			return nil, nil, err
 		}
-		o, err := w.balancer.Client().Owner(ctx, c)
+		o, err := fx.Balancer.Client().Owner(ctx, c)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -120,17 +120,17 @@ func (w *world) newcomers(ctx context.Context, next *ownership.Cliente) (map[str
 			continue
 		}
 		chosen := make(map[string]ownership.Cliente)
-		for i, way := range sortedKeys(pairings) {
+		for i, way := range SortedKeys(pairings) {
 			chosen[way] = its[i]
-			add := func() error { _, err := w.Emulator.AddPhone(ctx, cluster.NumberOf(its[i]), way); return err }
+			add := func() error { _, err := fx.Emulator.AddPhone(ctx, cluster.NumberOf(its[i]), way); return err }
 			if way == "passkey" {
-				add = func() error { return w.Emulator.AddPasskeyPhone(ctx, cluster.NumberOf(its[i]), way) }
+				add = func() error { return fx.Emulator.AddPasskeyPhone(ctx, cluster.NumberOf(its[i]), way) }
 			}
 			if err := add(); err != nil {
 				return nil, nil, err
 			}
 		}
-		return chosen, w.Node(o.Owner), nil
+		return chosen, fx.Node(o.Owner), nil
 	}
 }
 

@@ -31,52 +31,52 @@ var deadly = stanza.Raw{
 
 // poison has WhatsApp send one cliente what ends the process of its owner, and then kills nodes, of
 // which nobody is to blame.
-func poison(ctx context.Context, w *world, r *Result) error {
-	culprit := w.clientes[len(w.clientes)-1]
-	w.clientes = w.clientes[:len(w.clientes)-1] // it is none of those who are to notice nothing
-	l := w.startUsualLoad(ctx)
+func poison(ctx context.Context, fx *Fixture, r *Result) error {
+	culprit := fx.Accounts[len(fx.Accounts)-1]
+	fx.Accounts = fx.Accounts[:len(fx.Accounts)-1] // it is none of those who are to notice nothing
+	l := fx.StartUsualLoad(ctx)
 	defer l.Stop()
-	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
+	if err := testkit.Sleep(ctx, fx.Opts.WarmUp); err != nil {
 		return err
 	}
-	s := w.supervise(ctx)
+	s := supervise(ctx, fx)
 	begun := time.Now()
-	if _, err := w.Emulator.SendStanza(ctx, server.RawStanza{Number: cluster.NumberOf(culprit), Queue: true, Node: deadly}); err != nil {
+	if _, err := fx.Emulator.SendStanza(ctx, server.RawStanza{Number: cluster.NumberOf(culprit), Queue: true, Node: deadly}); err != nil {
 		s.end()
 		return err
 	}
 	s.awaitQuiet(ctx)
 	deaths := s.end()
-	w.ready(ctx, r)
-	r.tell("clientes of others", float64(len(w.clientes)), "")
-	r.atMost("processes that died", float64(deaths), "", 2)
-	r.spread("gap of others", w.watch.gaps(w.clientes, begun, time.Now()), 1500*time.Millisecond, 3*time.Second, 0)
-	resting, err := w.inState(ctx, "ERROR", culprit)
+	fx.AwaitReady(ctx, r)
+	r.Record("clientes of others", float64(len(fx.Accounts)), "")
+	r.AtMost("processes that died", float64(deaths), "", 2)
+	r.RecordDurations("gap of others", fx.Timeline.Gaps(fx.Accounts, begun, time.Now()), 1500*time.Millisecond, 3*time.Second, 0)
+	resting, err := inState(ctx, fx, "ERROR", culprit)
 	if err != nil {
 		return err
 	}
-	r.atMost("culprits that do not rest", float64(1-len(resting)), "", 0)
-	if err := w.killAgainAndAgain(ctx, r); err != nil {
+	r.AtMost("culprits that do not rest", float64(1-len(resting)), "", 0)
+	if err := fx.KillRepeatedly(ctx, r); err != nil {
 		return err
 	}
-	convicted, err := w.inState(ctx, "ERROR", w.clientes...)
+	convicted, err := inState(ctx, fx, "ERROR", fx.Accounts...)
 	if err != nil {
 		return err
 	}
-	r.never("clientes that a kill convicted", len(convicted))
-	r.noteAll("at rest, and innocent: %s", convicted)
-	return w.finish(ctx, r, l, -1, -1, 0)
+	r.RequireZero("clientes that a kill convicted", len(convicted))
+	r.NoteAll("at rest, and innocent: %s", convicted)
+	return fx.Finish(ctx, r, l, -1, -1, 0)
 }
 
 // inState returns those of some clientes that are in a state, and why.
-func (w *world) inState(ctx context.Context, state string, of ...ownership.Cliente) (in []string, err error) {
+func inState(ctx context.Context, fx *Fixture, state string, of ...ownership.Cliente) (in []string, err error) {
 	var mu sync.Mutex // guards in
 	var g errgroup.Group
 	g.SetLimit(16)
 	for _, c := range of {
 		g.Go(func() error {
 			return testkit.Await(ctx, "the state of cliente "+c.String(), func(ctx context.Context) (bool, string, error) {
-				s, err := w.balancer.Client().Status(ctx, c)
+				s, err := fx.Balancer.Client().Status(ctx, c)
 				if err != nil {
 					return false, err.Error(), nil
 				}
@@ -104,10 +104,10 @@ type supervisor struct {
 	last   time.Time
 }
 
-func (w *world) supervise(ctx context.Context) *supervisor {
+func supervise(ctx context.Context, fx *Fixture) *supervisor {
 	ctx, stop := context.WithCancel(ctx)
 	s := &supervisor{stop: stop, last: time.Now()}
-	for _, n := range w.Nodes() {
+	for _, n := range fx.Nodes() {
 		s.done.Go(func() {
 			for testkit.Sleep(ctx, supervisorPoll) == nil {
 				if n.Running() {
@@ -117,12 +117,12 @@ func (w *world) supervise(ctx context.Context) *supervisor {
 				s.deaths++
 				s.last = time.Now()
 				s.mu.Unlock()
-				w.o.say("%s has died: %s", n.Name(), lastWords(n))
+				fx.Opts.Logf("%s has died: %s", n.Name(), CrashReason(n))
 				if testkit.Sleep(ctx, supervisorPause) != nil {
 					return
 				}
 				if err := n.Start(ctx); err != nil {
-					w.trouble(err)
+					fx.ReportTrouble(err)
 				}
 			}
 		})

@@ -13,7 +13,7 @@ import (
 // probeEvery is the pause between two questions of a caller that the fault does not concern.
 const probeEvery = 50 * time.Millisecond
 
-// probe asks for the state of clientes, one after the other, as their callers do.
+// startProbe asks for the state of clientes, one after the other, as their callers do.
 type probe struct {
 	stop context.CancelFunc
 	done sync.WaitGroup
@@ -31,8 +31,8 @@ type phase struct {
 	failed int
 }
 
-// probe asks the nodes that client gives.
-func (w *world) probe(of []ownership.Cliente, client func() *cluster.Client) *probe {
+// startProbe asks the nodes that client gives.
+func startProbe(fx *Fixture, of []ownership.Cliente, client func() *cluster.Client) *probe {
 	ctx, stop := context.WithCancel(context.Background())
 	p := &probe{stop: stop, now: &phase{}}
 	p.done.Go(func() {

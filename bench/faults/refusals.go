@@ -22,23 +22,23 @@ const (
 
 // refusedEvents has phones write to an account whose webhook accepts everything, and then as long while it refuses every hundredth
 // message for ever. The others must arrive in order and at most maxHold later, and the refused ones must become dead letters.
-func refusedEvents(ctx context.Context, w *world, r *Result) error {
-	hook, id, err := w.endpoint(ctx, w.clientes[0])
+func refusedEvents(ctx context.Context, fx *Fixture, r *Result) error {
+	hook, id, err := startEndpoint(ctx, fx, fx.Accounts[0])
 	if err != nil {
 		return err
 	}
 	defer hook.Close()
-	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
+	if err := testkit.Sleep(ctx, fx.Opts.WarmUp); err != nil {
 		return err
 	}
-	l := incomingOnly(w)
+	l := incomingOnly(fx)
 	var p99 [2]float64
 	lost, dead := 0, 0
 	for i, phase := range []string{"none refused", "every hundredth refused"} {
 		if i == 1 {
 			hook.Behave(receiver.Conduct{Refuse: refused})
 		}
-		letters, err := w.writeOnly(ctx, l)
+		letters, err := writeOnly(ctx, fx, l)
 		if err != nil {
 			return err
 		}
@@ -52,40 +52,40 @@ func refusedEvents(ctx context.Context, w *world, r *Result) error {
 		}
 		waits, missing := arrivals(ctx, hook, wanted)
 		lost += len(missing)
-		r.noteAll("it has no event: %s", missing)
-		r.spread("from phone to webhook, "+phase, waits, 0, 0, 0)
+		r.NoteAll("it has no event: %s", missing)
+		r.RecordDurations("from phone to webhook, "+phase, waits, 0, 0, 0)
 		p99[i] = quantile.Ms(waits, 0.99)
 	}
-	r.atMost("added to the p99 by refused events", p99[1]-p99[0], "ms", ms(maxHold))
-	r.never("messages without an event", lost)
+	r.AtMost("added to the p99 by refused events", p99[1]-p99[0], "ms", Millis(maxHold))
+	r.RequireZero("messages without an event", lost)
 	// The last message may have been refused, and only a later one shows that the endpoint is not at fault.
-	last := workload.Message{Account: w.clientes[0], Phone: writerTo(w.clientes[0]), Text: "the last one"}
+	last := workload.Message{Account: fx.Accounts[0], Phone: WriterTo(fx.Accounts[0]), Text: "the last one"}
 	if _, err := l.Receive(ctx, last); err != nil {
 		return err
 	}
-	shown, err := w.settled(ctx, w.clientes[0], id)
+	shown, err := awaitSettled(ctx, fx, fx.Accounts[0], id)
 	if err != nil {
 		return err
 	}
-	r.tell("messages refused", float64(dead), "")
-	r.never("of them no dead letters", dead-shown.Dead)
-	return w.judgeOrder(ctx, r, hook.Findings(), l)
+	r.Record("messages refused", float64(dead), "")
+	r.RequireZero("of them no dead letters", dead-shown.Dead)
+	return judgeOrder(ctx, fx, r, hook.Findings(), l)
 }
 
 // endpointAway has a webhook's endpoint answer 503 for a while, after which everything must arrive in order. Then it answers 404 for as
 // long. Everything must arrive afterwards too, but a 404 doesn't hold up later events, so their order isn't judged.
-func endpointAway(ctx context.Context, w *world, r *Result) error {
-	hook, id, err := w.endpoint(ctx, 0)
+func endpointAway(ctx context.Context, fx *Fixture, r *Result) error {
+	hook, id, err := startEndpoint(ctx, fx, 0)
 	if err != nil {
 		return err
 	}
 	defer hook.Close()
-	l := incomingOnly(w)
+	l := incomingOnly(fx)
 	var lost, disordered []string
 	for _, status := range []int{http.StatusServiceUnavailable, http.StatusNotFound} {
 		before := hook.Count()
 		hook.Behave(receiver.Conduct{Status: status})
-		letters, err := w.writeOnly(ctx, l)
+		letters, err := writeOnly(ctx, fx, l)
 		if err != nil {
 			return err
 		}
@@ -97,33 +97,33 @@ func endpointAway(ctx context.Context, w *world, r *Result) error {
 		_, missing := arrivals(ctx, hook, letters)
 		lost = append(lost, missing...)
 		if status == http.StatusServiceUnavailable {
-			r.tell("from its return until all had arrived", ms(time.Since(back)), "ms")
+			r.Record("from its return until all had arrived", Millis(time.Since(back)), "ms")
 			disordered = hook.Findings().Disordered
 		} else {
-			r.tell("the same after 404", ms(time.Since(back)), "ms")
+			r.Record("the same after 404", Millis(time.Since(back)), "ms")
 		}
 	}
-	r.tell("messages while it was away", float64(len(l.Incoming())), "")
-	r.tell("calls that it refused", float64(hook.Findings().Failed), "")
-	r.never("messages without an event", len(lost))
-	r.noteAll("it has no event: %s", lost)
-	shown, err := w.settled(ctx, 0, id)
+	r.Record("messages while it was away", float64(len(l.Incoming())), "")
+	r.Record("calls that it refused", float64(hook.Findings().Failed), "")
+	r.RequireZero("messages without an event", len(lost))
+	r.NoteAll("it has no event: %s", lost)
+	shown, err := awaitSettled(ctx, fx, 0, id)
 	if err != nil {
 		return err
 	}
-	r.never("dead letters", shown.Dead)
+	r.RequireZero("dead letters", shown.Dead)
 	f := hook.Findings()
 	f.Disordered = disordered
-	return w.judgeOrder(ctx, r, f, l)
+	return judgeOrder(ctx, fx, r, f, l)
 }
 
-// endpoint starts a receiver and makes a webhook for it, of a cliente or of every one.
-func (w *world) endpoint(ctx context.Context, c ownership.Cliente) (*receiver.Receiver, string, error) {
-	hook, err := receiver.Start(w.o.Seed)
+// startEndpoint starts a receiver and makes a webhook for it, of a cliente or of every one.
+func startEndpoint(ctx context.Context, fx *Fixture, c ownership.Cliente) (*receiver.Receiver, string, error) {
+	hook, err := receiver.Start(fx.Opts.Seed)
 	if err != nil {
 		return nil, "", err
 	}
-	made, err := w.balancer.Client().Deliver(ctx, c, cluster.Webhook{Events: []string{"message"}}, hook)
+	made, err := fx.Balancer.Client().Deliver(ctx, c, cluster.Webhook{Events: []string{"message"}}, hook)
 	if err != nil {
 		hook.Close()
 		return nil, "", err
@@ -132,17 +132,17 @@ func (w *world) endpoint(ctx context.Context, c ownership.Cliente) (*receiver.Re
 }
 
 // incomingOnly returns a load in which phones write at the scenario's rate, and the accounts send nothing.
-func incomingOnly(w *world) *workload.Load {
-	config := w.loadConfig(0)
-	config.IncomingEvery = workload.Every(w.o.Rate)
+func incomingOnly(fx *Fixture) *workload.Load {
+	config := fx.LoadConfig(0)
+	config.IncomingEvery = workload.Every(fx.Opts.Rate)
 	return workload.New(config)
 }
 
 // writeOnly runs the load for the scenario's duration. It returns the messages that phones wrote meanwhile, in order.
-func (w *world) writeOnly(ctx context.Context, l *workload.Load) ([]workload.Message, error) {
+func writeOnly(ctx context.Context, fx *Fixture, l *workload.Load) ([]workload.Message, error) {
 	before := len(l.Incoming())
 	l.Start(ctx)
-	err := testkit.Sleep(ctx, w.o.For)
+	err := testkit.Sleep(ctx, fx.Opts.For)
 	l.Stop()
 	return l.Incoming()[before:], err
 }
@@ -160,22 +160,22 @@ func arrivals(ctx context.Context, hook *receiver.Receiver, letters []workload.M
 	return waits, missing
 }
 
-// settled waits until nothing waits for a webhook: each event was delivered or is a dead letter.
-func (w *world) settled(ctx context.Context, c ownership.Cliente, id string) (shown cluster.Webhook, err error) {
-	waiting, cancel := context.WithTimeout(ctx, 2*w.o.For+lastEvents)
+// awaitSettled waits until nothing waits for a webhook: each event was delivered or is a dead letter.
+func awaitSettled(ctx context.Context, fx *Fixture, c ownership.Cliente, id string) (shown cluster.Webhook, err error) {
+	waiting, cancel := context.WithTimeout(ctx, 2*fx.Opts.For+lastEvents)
 	defer cancel()
 	err = testkit.Await(waiting, "a webhook without waiting events", func(ctx context.Context) (bool, string, error) {
-		shown, err = w.balancer.Client().Webhook(ctx, c, id)
+		shown, err = fx.Balancer.Client().Webhook(ctx, c, id)
 		return err == nil && shown.Waiting == 0, fmt.Sprintf("%d wait, %v", shown.Waiting, err), nil
 	})
 	return shown, err
 }
 
 // judgeOrder reports events that came out of order or twice, and makes the checks of every scenario.
-func (w *world) judgeOrder(ctx context.Context, r *Result, f receiver.Findings, l *workload.Load) error {
-	r.never("events out of order", len(f.Disordered))
-	r.noteAll("out of order: %s", f.Disordered)
-	r.never("messages with two events", len(f.Doubled))
-	r.noteAll("two events: %s", f.Doubled)
-	return w.check(ctx, r, l, 0)
+func judgeOrder(ctx context.Context, fx *Fixture, r *Result, f receiver.Findings, l *workload.Load) error {
+	r.RequireZero("events out of order", len(f.Disordered))
+	r.NoteAll("out of order: %s", f.Disordered)
+	r.RequireZero("messages with two events", len(f.Doubled))
+	r.NoteAll("two events: %s", f.Doubled)
+	return fx.Check(ctx, r, l, 0)
 }

@@ -105,20 +105,20 @@ func (r *Result) String() string {
 	return fmt.Sprintf("%s %s: %s", r.Verdict(), r.Scenario, strings.Join(words, ", "))
 }
 
-func (r *Result) tell(name string, v float64, unit string) {
+func (r *Result) Record(name string, v float64, unit string) {
 	r.Figures = append(r.Figures, report.NewFigure(name, unit, nil, v))
 }
 
-func (r *Result) atMost(name string, v float64, unit string, bar float64) {
+func (r *Result) AtMost(name string, v float64, unit string, bar float64) {
 	r.Figures = append(r.Figures, report.NewFigure(name, unit, &report.Threshold{Value: bar}, v))
 }
 
-// never adds a promise: a count that must be 0.
-func (r *Result) never(name string, n int) {
+// RequireZero adds a promise: a count that must be 0.
+func (r *Result) RequireZero(name string, n int) {
 	r.Figures = append(r.Figures, report.NewFigure(name, "", &report.Threshold{Invariant: true}, float64(n)))
 }
 
-func (r *Result) noteAll(format string, all []string) {
+func (r *Result) NoteAll(format string, all []string) {
 	const most = 10 // enough to see what it is
 	for _, s := range all[:min(len(all), most)] {
 		r.Notes = append(r.Notes, fmt.Sprintf(format, s))
@@ -128,9 +128,9 @@ func (r *Result) noteAll(format string, all []string) {
 	}
 }
 
-// spread tells median, p99 and longest of some durations; bars of 0 are none.
-func (r *Result) spread(name string, all []time.Duration, median, p99, longest time.Duration) {
-	r.tell(name+" count", float64(len(all)), "")
+// RecordDurations tells median, p99 and longest of some durations; bars of 0 are none.
+func (r *Result) RecordDurations(name string, all []time.Duration, median, p99, longest time.Duration) {
+	r.Record(name+" count", float64(len(all)), "")
 	if len(all) == 0 && median+p99+longest == 0 {
 		return
 	}
@@ -141,13 +141,13 @@ func (r *Result) spread(name string, all []time.Duration, median, p99, longest t
 	}{{"median", 0.5, median}, {"p99", 0.99, p99}, {"max", 1, longest}} {
 		v := quantile.Ms(all, q.at)
 		if q.bar == 0 {
-			r.tell(name+" "+q.name, v, "ms")
+			r.Record(name+" "+q.name, v, "ms")
 		} else {
-			r.atMost(name+" "+q.name, v, "ms", ms(q.bar))
+			r.AtMost(name+" "+q.name, v, "ms", Millis(q.bar))
 		}
 	}
 }
 
-func ms(d time.Duration) float64 { return float64(d) / float64(time.Millisecond) }
+func Millis(d time.Duration) float64 { return float64(d) / float64(time.Millisecond) }
 
-func sortedKeys[T any](m map[string]T) []string { return slices.Sorted(maps.Keys(m)) }
+func SortedKeys[T any](m map[string]T) []string { return slices.Sorted(maps.Keys(m)) }

@@ -24,13 +24,13 @@ func TestVerdicts(t *testing.T) {
 		broken  bool
 	}{
 		{"nothing measured", func(*Result) {}, "PASS", false},
-		{"a figure without a bar", func(r *Result) { r.tell("x", 1e9, "ms") }, "PASS", false},
-		{"at the bar", func(r *Result) { r.atMost("x", 10, "ms", 10) }, "PASS", false},
-		{"above the bar", func(r *Result) { r.atMost("x", 10.1, "ms", 10) }, "FALL SHORT", false},
-		{"a bar, and nothing to hold against it", func(r *Result) { r.atMost("x", math.NaN(), "ms", 10) }, "FALL SHORT", false},
-		{"a spread of nothing with a bar", func(r *Result) { r.spread("x", nil, 0, time.Second, 0) }, "FALL SHORT", false},
-		{"a promise that held", func(r *Result) { r.never("lost", 0) }, "PASS", false},
-		{"a promise that did not", func(r *Result) { r.never("lost", 1) }, "FALL SHORT", true},
+		{"a figure without a bar", func(r *Result) { r.Record("x", 1e9, "ms") }, "PASS", false},
+		{"at the bar", func(r *Result) { r.AtMost("x", 10, "ms", 10) }, "PASS", false},
+		{"above the bar", func(r *Result) { r.AtMost("x", 10.1, "ms", 10) }, "FALL SHORT", false},
+		{"a bar, and nothing to hold against it", func(r *Result) { r.AtMost("x", math.NaN(), "ms", 10) }, "FALL SHORT", false},
+		{"a spread of nothing with a bar", func(r *Result) { r.RecordDurations("x", nil, 0, time.Second, 0) }, "FALL SHORT", false},
+		{"a promise that held", func(r *Result) { r.RequireZero("lost", 0) }, "PASS", false},
+		{"a promise that did not", func(r *Result) { r.RequireZero("lost", 1) }, "FALL SHORT", true},
 		{"could not be carried out", func(r *Result) { r.Err = "no" }, "ERROR", true},
 	} {
 		r := &Result{Scenario: "s"}
@@ -49,9 +49,9 @@ func TestVerdicts(t *testing.T) {
 
 func TestResultKeepsItsJSONFormat(t *testing.T) {
 	r := &Result{Scenario: "s", Begun: time.Unix(0, 0).UTC(), Took: 1.5, Notes: []string{"note"}, Err: "failed"}
-	r.tell("sends", 7, "")
-	r.atMost("gap", math.NaN(), "ms", 10)
-	r.never("lost", 0)
+	r.Record("sends", 7, "")
+	r.AtMost("gap", math.NaN(), "ms", 10)
+	r.RequireZero("lost", 0)
 	const want = `{"scenario":"s","begun":"1970-01-01T00:00:00Z","took_s":1.5,"figures":[{"name":"sends","value":7},` +
 		`{"name":"gap","value":null,"unit":"ms","bar":10},{"name":"lost","value":0,"bar":0,"promise":true}],"notes":["note"],"error":"failed"}`
 	if got, err := json.Marshal(r); string(got) != want || err != nil {
@@ -72,7 +72,7 @@ func TestErrorsAreCountedByKind(t *testing.T) {
 		{&url.Error{Op: "Post", URL: "http://127.0.0.1:1/send", Err: context.DeadlineExceeded}, "no answer in time"},
 		{&url.Error{Op: "Post", URL: "http://127.0.0.1:1/send", Err: io.EOF}, "EOF"},
 	} {
-		if got := kindOf(c.err); got != c.want {
+		if got := ErrorKind(c.err); got != c.want {
 			t.Errorf("%v: %q, want %q", c.err, got, c.want)
 		}
 	}
@@ -81,12 +81,12 @@ func TestErrorsAreCountedByKind(t *testing.T) {
 func TestTotals(t *testing.T) {
 	good, bad := &Result{Scenario: "a"}, &Result{Scenario: "a"}
 	for n, r := range []*Result{good, bad} {
-		r.tell("sends", 10, "")
-		r.tell("wait", 7, "ms")
-		r.never("lost", n)
-		r.atMost("most logins of one device in 10 s", 1, "", mostLogins)
+		r.Record("sends", 10, "")
+		r.Record("wait", 7, "ms")
+		r.RequireZero("lost", n)
+		r.AtMost("most logins of one device in 10 s", 1, "", mostLogins)
 	}
-	if got, want := total("a", []*Result{good, bad, {Scenario: "b"}}), "TOTAL a: 2 runs, 1 broken, sends 20, lost 1"; got != want {
+	if got, want := Totals("a", []*Result{good, bad, {Scenario: "b"}}), "TOTAL a: 2 runs, 1 broken, sends 20, lost 1"; got != want {
 		t.Errorf("%s; want %s", got, want)
 	}
 }

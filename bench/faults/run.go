@@ -18,10 +18,10 @@ import (
 var ErrBroken = errors.New("a promise was broken, or a scenario not carried out")
 
 // Names returns those of all scenarios, sorted.
-func Names() []string { return sortedKeys(scenarios) }
+func Names() []string { return SortedKeys(scenarios) }
 
 // About returns a scenario in words.
-func About(name string) string { return scenarios[name].about }
+func About(name string) string { return scenarios[name].About }
 
 // Run runs scenarios one after the other, tells each in one line, and returns ErrBroken where a
 // promise was broken. A bar that was missed is told, and is no error.
@@ -36,7 +36,7 @@ func Run(ctx context.Context, o Options) error {
 		}
 	}
 	if Inside() {
-		if err := furnish(ctx); err != nil {
+		if err := PrepareNamespace(ctx); err != nil {
 			return err
 		}
 	}
@@ -81,7 +81,7 @@ func several(ctx context.Context, name string, o Options, results []*Result) ([]
 		}
 	}
 	if runs > 1 {
-		fmt.Fprintln(o.Out, total(name, results))
+		fmt.Fprintln(o.Out, Totals(name, results))
 	}
 	return results, nil
 }
@@ -89,25 +89,25 @@ func several(ctx context.Context, name string, o Options, results []*Result) ([]
 // Measure runs one scenario in its own cluster.
 func Measure(ctx context.Context, name string, o Options) *Result {
 	s := scenarios[name]
-	o = o.filled(s.defaults)
+	o = o.WithDefaults(s.Defaults)
 	if o.Dir != "" {
 		o.Dir = filepath.Join(o.Dir, name) // nodes refuse an etcd that the last scenario's store belonged to
 	}
 	r := &Result{Scenario: name, Begun: time.Now()}
 	err := func() error {
 		var args []string
-		if s.nodeArgs != nil {
-			args = s.nodeArgs(o)
+		if s.NodeArgs != nil {
+			args = s.NodeArgs(o)
 		}
-		w, err := begin(ctx, o, s, args...)
+		fx, err := Start(ctx, o, s, args...)
 		if err != nil {
 			return err
 		}
-		err = s.run(ctx, w, r)
+		err = s.Run(ctx, fx, r)
 		if err != nil {
-			err = fmt.Errorf("%w\n%s", err, w.Tails())
+			err = fmt.Errorf("%w\n%s", err, fx.Tails())
 		}
-		return errors.Join(err, w.close())
+		return errors.Join(err, fx.Close())
 	}()
 	if err != nil {
 		r.Err = err.Error()
@@ -148,13 +148,13 @@ func busy(n int) (end func(), err error) {
 	return end, nil
 }
 
-// Cuts says whether a run needs its own networks, or file systems.
-func (o Options) Cuts() bool {
+// NeedsNamespaces reports whether a run needs its own network and mount namespaces.
+func NeedsNamespaces(o Options) bool {
 	if o.Scenario == "all" {
 		return true
 	}
 	for name := range strings.SplitSeq(o.Scenario, ",") {
-		if s := scenarios[name]; s.cuts || s.storeMB > 0 {
+		if s := scenarios[name]; s.NeedsNetwork || s.StoreMB > 0 {
 			return true
 		}
 	}

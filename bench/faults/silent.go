@@ -27,37 +27,37 @@ var reads = []string{"/status", "/api/session-manager/sessions/sender_%d", "/qr-
 // ownerSilent takes an owner away, by SIGSTOP, SIGKILL and SIGTERM in turn, while all of its clientes
 // are asked for at the other nodes, and at itself once it is back. They are paired, and no answer may say
 // otherwise.
-func ownerSilent(ctx context.Context, w *world, r *Result) error {
-	l := w.startUsualLoad(ctx)
+func ownerSilent(ctx context.Context, fx *Fixture, r *Result) error {
+	l := fx.StartUsualLoad(ctx)
 	defer l.Stop()
-	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
+	if err := testkit.Sleep(ctx, fx.Opts.WarmUp); err != nil {
 		return err
 	}
 	b := &readings{kinds: make(map[string]int), resumed: make(map[string]time.Time)}
-	for round := range w.o.Rounds {
-		victim, its, err := w.busiest(ctx)
+	for round := range fx.Opts.Rounds {
+		victim, its, err := fx.Busiest(ctx)
 		if err != nil {
 			return err
 		}
 		reading, stop := context.WithCancel(ctx)
 		var readers errgroup.Group
 		for n, c := range its {
-			readers.Go(func() error { b.read(reading, w, c, n); return nil })
+			readers.Go(func() error { b.read(reading, fx, c, n); return nil })
 		}
-		err = w.takeAway(ctx, r, b, victim, its, round)
+		err = takeAway(ctx, fx, r, b, victim, its, round)
 		stop()
 		_ = readers.Wait() // returns none
 		if err != nil {
 			return err
 		}
 	}
-	r.tell("rounds", float64(w.o.Rounds), "")
+	r.Record("rounds", float64(fx.Opts.Rounds), "")
 	b.sum(r)
-	return w.finish(ctx, r, l, -1, -1, -1)
+	return fx.Finish(ctx, r, l, -1, -1, -1)
 }
 
 // takeAway takes a node away until its clientes have logged in elsewhere, and brings it back.
-func (w *world) takeAway(ctx context.Context, r *Result, b *readings, victim *cluster.Node, its []ownership.Cliente, round int) error {
+func takeAway(ctx context.Context, fx *Fixture, r *Result, b *readings, victim *cluster.Node, its []ownership.Cliente, round int) error {
 	if err := testkit.Sleep(ctx, time.Second); err != nil { // of reads before
 		return err
 	}
@@ -72,26 +72,26 @@ func (w *world) takeAway(ctx context.Context, r *Result, b *readings, victim *cl
 	case 1:
 		victim.Kill()
 	default:
-		ending, cancel := context.WithTimeout(ctx, returnWait)
+		ending, cancel := context.WithTimeout(ctx, RecoveryTimeout)
 		defer cancel()
 		if _, err := victim.Terminate(ending); err != nil {
 			return err
 		}
 	}
-	waiting, cancel := context.WithTimeoutCause(ctx, returnWait, fmt.Errorf("waited %v", returnWait))
+	waiting, cancel := context.WithTimeoutCause(ctx, RecoveryTimeout, fmt.Errorf("waited %v", RecoveryTimeout))
 	defer cancel()
 	for _, c := range its {
-		if _, err := w.watch.loginAfter(waiting, c, begun); err != nil {
+		if _, err := fx.Timeline.AwaitLogin(waiting, c, begun); err != nil {
 			_ = back(ctx)
 			return fmt.Errorf("cliente %s was not taken over: %w", c, err)
 		}
 	}
-	w.o.say("round %d: %s, with %d clientes, was away; all are back after %v", round+1, victim.Name(), len(its),
+	fx.Opts.Logf("round %d: %s, with %d clientes, was away; all are back after %v", round+1, victim.Name(), len(its),
 		time.Since(begun).Round(time.Millisecond))
 	if err := back(ctx); err != nil {
 		return err
 	}
-	return w.back(ctx, victim, r)
+	return fx.AwaitRejoin(ctx, victim, r)
 }
 
 // readings are what was answered to reads.
@@ -129,14 +129,14 @@ func (b *readings) stoodStill(node string, begun time.Time) bool {
 }
 
 // read asks for a cliente again and again, each time another route at another node.
-func (b *readings) read(ctx context.Context, w *world, c ownership.Cliente, n int) {
+func (b *readings) read(ctx context.Context, fx *Fixture, c ownership.Cliente, n int) {
 	for ; testkit.Sleep(ctx, readEvery) == nil; n++ {
-		nodes := slices.DeleteFunc(w.Nodes(), func(n *cluster.Node) bool { return !n.Running() })
+		nodes := slices.DeleteFunc(fx.Nodes(), func(n *cluster.Node) bool { return !n.Running() })
 		route := reads[n%len(reads)]
 		path := strings.ReplaceAll(route, "%d", c.String())
 		begun := time.Now()
 		asked := nodes[n%len(nodes)]
-		status, body, err := get(ctx, asked.URL()+path, c)
+		status, body, err := Get(ctx, asked.URL()+path, c)
 		if ctx.Err() != nil {
 			return
 		}
@@ -202,11 +202,11 @@ func unpaired(status int, body []byte) bool {
 }
 
 func (b *readings) sum(r *Result) {
-	r.tell("answers", float64(len(b.waits)), "")
-	r.never("answers that take a paired cliente for an unpaired one", len(b.wrong))
-	r.noteAll("wrong: %s", b.wrong)
-	r.spread("answer", b.waits, 0, 0, readLimit)
-	for _, kind := range sortedKeys(b.kinds) {
+	r.Record("answers", float64(len(b.waits)), "")
+	r.RequireZero("answers that take a paired cliente for an unpaired one", len(b.wrong))
+	r.NoteAll("wrong: %s", b.wrong)
+	r.RecordDurations("answer", b.waits, 0, 0, ReadTimeout)
+	for _, kind := range SortedKeys(b.kinds) {
 		r.Notes = append(r.Notes, fmt.Sprintf("%d × %s", b.kinds[kind], kind))
 	}
 }

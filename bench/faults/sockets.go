@@ -40,13 +40,13 @@ func fewDescriptors(_ Options, c *cluster.Options) error {
 
 // descriptors opens more connections to a node than it may open files, at each of its ports in turn. Its
 // clientes notice nothing, and it answers again when they are gone.
-func descriptors(ctx context.Context, w *world, r *Result) error {
-	l := w.startUsualLoad(ctx)
+func descriptors(ctx context.Context, fx *Fixture, r *Result) error {
+	l := fx.StartUsualLoad(ctx)
 	defer l.Stop()
-	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
+	if err := testkit.Sleep(ctx, fx.Opts.WarmUp); err != nil {
 		return err
 	}
-	n := w.Node("node1")
+	n := fx.Node("node1")
 	begun := time.Now()
 	targets := []string{n.URL(), n.PeerURL(), "http://" + n.GossipAddr()}
 	var late []time.Duration
@@ -55,18 +55,18 @@ func descriptors(ctx context.Context, w *world, r *Result) error {
 		if err != nil {
 			return err
 		}
-		slept := testkit.Sleep(ctx, w.o.For/time.Duration(len(targets)))
+		slept := testkit.Sleep(ctx, fx.Opts.For/time.Duration(len(targets)))
 		held.close()
 		if slept != nil {
 			return slept
 		}
 		freed := time.Now()
-		waiting, cancel := context.WithTimeoutCause(ctx, returnWait, fmt.Errorf("waited %v", returnWait))
+		waiting, cancel := context.WithTimeoutCause(ctx, RecoveryTimeout, fmt.Errorf("waited %v", RecoveryTimeout))
 		err = testkit.Await(waiting, n.Name()+" to answer", func(ctx context.Context) (bool, string, error) {
 			if !n.Running() {
-				return false, "", fmt.Errorf("%s has ended: %s", n.Name(), lastWords(n))
+				return false, "", fmt.Errorf("%s has ended: %s", n.Name(), CrashReason(n))
 			}
-			return ready(ctx, n.URL()), "not ready", nil
+			return IsReady(ctx, n.URL()), "not ready", nil
 		})
 		cancel()
 		if err != nil {
@@ -74,27 +74,27 @@ func descriptors(ctx context.Context, w *world, r *Result) error {
 		}
 		late = append(late, time.Since(freed))
 	}
-	r.spread("answers again", late, 0, 0, 5*time.Second)
-	r.atMost("extra logins", float64(len(w.watch.Logins(begun, time.Now()))), "", 0)
-	r.atMost("sessions lost", float64(len(w.watch.gaps(w.clientes, begun, time.Now()))), "", 0)
-	return w.finish(ctx, r, l, -1, -1, 0)
+	r.RecordDurations("answers again", late, 0, 0, 5*time.Second)
+	r.AtMost("extra logins", float64(len(fx.Timeline.Logins(begun, time.Now()))), "", 0)
+	r.AtMost("sessions lost", float64(len(fx.Timeline.Gaps(fx.Accounts, begun, time.Now()))), "", 0)
+	return fx.Finish(ctx, r, l, -1, -1, 0)
 }
 
 // memory opens very many connections that declare a megabyte each and send one byte, at each port of a node
 // that asks callers for keys, and shows none. The node stands beside the cluster, by itself.
-func memory(ctx context.Context, w *world, r *Result) error {
+func memory(ctx context.Context, fx *Fixture, r *Result) error {
 	trusted, err := ports.Keep(ports.Loopback)
 	if err != nil {
 		return err
 	}
 	defer trusted.Close()
-	file := filepath.Join(w.Dir(), "keys")
-	out, err := exec.CommandContext(ctx, filepath.Join(w.o.BinDir, "session-manager"), "keys", "make", "--file", file, "--name", "somebody",
+	file := filepath.Join(fx.Dir(), "keys")
+	out, err := exec.CommandContext(ctx, filepath.Join(fx.Opts.BinDir, "session-manager"), "keys", "make", "--file", file, "--name", "somebody",
 		"--clientes", "51").CombinedOutput()
 	if err != nil {
 		return fmt.Errorf("keys make: %w: %s", err, out)
 	}
-	alone, err := cluster.Start(ctx, cluster.Options{Nodes: 1, Embedded: true, BinDir: w.o.BinDir, Dir: filepath.Join(w.Dir(), "alone"),
+	alone, err := cluster.Start(ctx, cluster.Options{Nodes: 1, Embedded: true, BinDir: fx.Opts.BinDir, Dir: filepath.Join(fx.Dir(), "alone"),
 		NodeArgs: []string{"--api-keys-file", file, "--trusted-listen", trusted.Address()}})
 	if err != nil {
 		return err
@@ -103,24 +103,24 @@ func memory(ctx context.Context, w *world, r *Result) error {
 	for _, port := range []struct{ name, addr string }{
 		{"public", strings.TrimPrefix(n.URL(), "http://")}, {"trusted", trusted.Address()}, {"peer", strings.TrimPrefix(n.PeerURL(), "http://")},
 	} {
-		more, taken, err := memoryOf(ctx, n, port.addr, w.o.Many, w.o.For)
+		more, taken, err := memoryOf(ctx, n, port.addr, fx.Opts.Many, fx.Opts.For)
 		if err != nil {
 			return errors.Join(fmt.Errorf("%s port: %w", port.name, err), alone.Close())
 		}
-		r.tell(port.name+" port, connections", float64(taken), "")
-		r.atMost(port.name+" port, memory more", more, "MB", memoryMore)
+		r.Record(port.name+" port, connections", float64(taken), "")
+		r.AtMost(port.name+" port, memory more", more, "MB", memoryMore)
 	}
 	if err := alone.Close(); err != nil {
 		return err
 	}
-	l := w.startUsualLoad(ctx)
+	l := fx.StartUsualLoad(ctx)
 	defer l.Stop()
-	return w.finish(ctx, r, l, 0, -1, 0)
+	return fx.Finish(ctx, r, l, 0, -1, 0)
 }
 
 // memoryOf returns by how much a node grows, in MB, while so many callers begin a large request.
 func memoryOf(ctx context.Context, n *cluster.Node, addr string, many int, d time.Duration) (more float64, taken int, err error) {
-	before, err := resident(n.PID())
+	before, err := ResidentMB(n.PID())
 	if err != nil {
 		return 0, 0, err
 	}
@@ -133,9 +133,9 @@ func memoryOf(ctx context.Context, n *cluster.Node, addr string, many int, d tim
 	defer held.close()
 	most := before
 	for end := time.Now().Add(d); time.Now().Before(end); {
-		now, err := resident(n.PID())
+		now, err := ResidentMB(n.PID())
 		if err != nil {
-			return 0, 0, fmt.Errorf("%w: %s", err, lastWords(n))
+			return 0, 0, fmt.Errorf("%w: %s", err, CrashReason(n))
 		}
 		most = max(most, now)
 		if err := testkit.Sleep(ctx, sampleEvery); err != nil {

@@ -5,21 +5,21 @@ import (
 	"time"
 )
 
-// span is a time from one moment to another.
-type span struct{ from, to time.Time }
+// Span is a time from one moment to another.
+type Span struct{ From, To time.Time }
 
-// without returns how much of a span lies in none of others, which may overlap.
-func (s span) without(others []span) time.Duration {
-	others = slices.SortedFunc(slices.Values(others), func(a, b span) int { return a.from.Compare(b.from) })
-	left, at := time.Duration(0), s.from
+// Without returns how much of a span lies in none of others, which may overlap.
+func (s Span) Without(others []Span) time.Duration {
+	others = slices.SortedFunc(slices.Values(others), func(a, b Span) int { return a.From.Compare(b.From) })
+	left, at := time.Duration(0), s.From
 	for _, o := range others {
-		if o.from.After(s.to) {
+		if o.From.After(s.To) {
 			break
 		}
-		left += max(0, o.from.Sub(at))
-		if o.to.After(at) {
-			at = o.to
+		left += max(0, o.From.Sub(at))
+		if o.To.After(at) {
+			at = o.To
 		}
 	}
-	return left + max(0, s.to.Sub(at))
+	return left + max(0, s.To.Sub(at))
 }

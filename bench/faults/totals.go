@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// total returns a scenario's counts over all of its runs, as one line.
-func total(name string, results []*Result) string {
+// Totals returns a scenario's counts over all of its runs, as one line.
+func Totals(name string, results []*Result) string {
 	runs, broken := 0, 0
 	sums := make(map[string]float64)
 	var names []string // in the order of the first run

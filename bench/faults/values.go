@@ -19,11 +19,11 @@ const (
 
 // refusedValue has somebody write whose name, and whose texts, hold what Postgres refuses: this is no
 // fault of the database, and nobody needs to log in again.
-func refusedValue(ctx context.Context, w *world, r *Result) error {
-	if _, err := w.Emulator.AddPhone(ctx, stranger, strangerName); err != nil {
+func refusedValue(ctx context.Context, fx *Fixture, r *Result) error {
+	if _, err := fx.Emulator.AddPhone(ctx, stranger, strangerName); err != nil {
 		return err
 	}
-	config := w.loadConfig(w.o.Rate)
+	config := fx.LoadConfig(fx.Opts.Rate)
 	usual := config.Incoming
 	config.Incoming = func(c ownership.Cliente, n int) workload.Message {
 		m := usual(c, n)
@@ -33,42 +33,42 @@ func refusedValue(ctx context.Context, w *world, r *Result) error {
 		return m
 	}
 	begun := time.Now()
-	l := startLoad(ctx, config)
+	l := StartLoad(ctx, config)
 	defer l.Stop()
-	if err := testkit.Sleep(ctx, w.o.For); err != nil {
+	if err := testkit.Sleep(ctx, fx.Opts.For); err != nil {
 		return err
 	}
-	r.atMost("extra logins", float64(len(w.watch.Logins(begun, time.Now()))), "", 0)
-	return w.finish(ctx, r, l, 0, -1, 0)
+	r.AtMost("extra logins", float64(len(fx.Timeline.Logins(begun, time.Now()))), "", 0)
+	return fx.Finish(ctx, r, l, 0, -1, 0)
 }
 
 // streamErrors has WhatsApp break each stream soon after its login, for a while: every cliente's in one
 // of the ways that there are.
-func streamErrors(ctx context.Context, w *world, r *Result) error {
-	l := w.startUsualLoad(ctx)
+func streamErrors(ctx context.Context, fx *Fixture, r *Result) error {
+	l := fx.StartUsualLoad(ctx)
 	defer l.Stop()
-	if err := testkit.Sleep(ctx, w.o.WarmUp); err != nil {
+	if err := testkit.Sleep(ctx, fx.Opts.WarmUp); err != nil {
 		return err
 	}
 	begun := time.Now()
-	for n, c := range w.clientes {
-		if err := w.Emulator.SetFault(ctx, brokenStreams(n, c)); err != nil {
+	for n, c := range fx.Accounts {
+		if err := fx.Emulator.SetFault(ctx, brokenStreams(n, c)); err != nil {
 			return err
 		}
 	}
-	if err := w.dropAll(ctx); err != nil {
+	if err := fx.DropSockets(ctx); err != nil {
 		return err
 	}
-	if err := testkit.Sleep(ctx, w.o.For); err != nil {
+	if err := testkit.Sleep(ctx, fx.Opts.For); err != nil {
 		return err
 	}
-	if err := w.Emulator.ClearFaults(ctx); err != nil {
+	if err := fx.Emulator.ClearFaults(ctx); err != nil {
 		return err
 	}
-	r.tell("broken for", time.Since(begun).Seconds(), "s")
-	r.tell("logins meanwhile", float64(len(w.watch.Logins(begun, time.Now()))), "")
-	w.ready(ctx, r)
-	return w.finish(ctx, r, l, -1, -1, 0)
+	r.Record("broken for", time.Since(begun).Seconds(), "s")
+	r.Record("logins meanwhile", float64(len(fx.Timeline.Logins(begun, time.Now()))), "")
+	fx.AwaitReady(ctx, r)
+	return fx.Finish(ctx, r, l, -1, -1, 0)
 }
 
 // brokenStreams returns the fault of the n-th cliente.

@@ -18,55 +18,55 @@ import (
 )
 
 const (
-	nodes        = 3
-	firstCliente = ownership.Cliente(51)
+	NodeCount    = 3
+	FirstAccount = ownership.Cliente(51)
 	friends      = 8 // phones that are nobody's account: everybody's correspondents
 	pairAtOnce   = 8
 	pairLimit    = 20 * time.Minute // of all clientes
-	startLimit   = 90 * time.Second
+	StartTimeout = 90 * time.Second
 )
 
-// world is a cluster with paired clientes, and what watches it.
-type world struct {
+// Fixture is a cluster with paired clientes, and what watches it.
+type Fixture struct {
 	*cluster.Cluster
-	o         Options
-	network   *network // nil: all on loopback
-	disk      string   // mount point of the store\'s file system; "": it has none
-	clientes  []ownership.Cliente
-	balancer  *balancer
-	watch     timeline
-	audit     *audit
-	forgetful bool          // phones lose sessions: that they cannot decrypt is as it should be
-	begun     referee.Stats // when the clientes were paired
+	Opts         Options
+	Network      *Network // nil: all on loopback
+	Disk         string   // mount point of the store\'s file system; "": it has none
+	Accounts     []ownership.Cliente
+	Balancer     *Balancer
+	Timeline     Timeline
+	Audit        *Audit
+	PhonesForget bool          // phones lose sessions: that they cannot decrypt is as it should be
+	Baseline     referee.Stats // when the clientes were paired
 
 	mu       sync.Mutex // guards what follows
 	troubles []error    // of the harness itself
 	notReady int        // sessions that were not READY again in time
 }
 
-// begin starts a cluster, pairs the clientes and watches. The caller closes it.
-func begin(ctx context.Context, o Options, s scenario, nodeArgs ...string) (*world, error) {
-	w := &world{o: o}
-	co := cluster.Options{Nodes: nodes, BinDir: o.BinDir, Dir: o.Dir, Store: cluster.Postgres, Etcd: s.etcd, Emulator: true, FewPrekeys: true,
+// Start starts a cluster, pairs the clientes and watches. The caller closes it.
+func Start(ctx context.Context, o Options, s Scenario, nodeArgs ...string) (*Fixture, error) {
+	fx := &Fixture{Opts: o}
+	co := cluster.Options{Nodes: NodeCount, BinDir: o.BinDir, Dir: o.Dir, Store: cluster.Postgres, Etcd: s.EtcdMembers, Emulator: true, FewPrekeys: true,
 		NodeArgs: nodeArgs}
-	if s.storeMB > 0 {
+	if s.StoreMB > 0 {
 		var err error
-		if w.disk, err = mount(s.storeMB); err != nil {
+		if fx.Disk, err = mount(s.StoreMB); err != nil {
 			return nil, err
 		}
-		co.StoreDir = w.disk
+		co.StoreDir = fx.Disk
 	}
-	if s.cluster != nil {
-		if err := s.cluster(o, &co); err != nil {
+	if s.Configure != nil {
+		if err := s.Configure(o, &co); err != nil {
 			return nil, err
 		}
 	}
-	if s.cuts {
+	if s.NeedsNetwork {
 		network, err := newNetwork(ctx)
 		if err != nil {
 			return nil, err
 		}
-		w.network, co.Place = network, network.place
+		fx.Network, co.Place = network, network.place
 		args, err := network.nodeArgs()
 		if err != nil {
 			return nil, err
@@ -75,46 +75,46 @@ func begin(ctx context.Context, o Options, s scenario, nodeArgs ...string) (*wor
 	}
 	c, err := cluster.Start(ctx, co)
 	if err != nil {
-		return nil, errors.Join(err, w.close())
+		return nil, errors.Join(err, fx.Close())
 	}
-	w.Cluster = c
-	if err := w.settle(ctx); err != nil {
+	fx.Cluster = c
+	if err := fx.settle(ctx); err != nil {
 		err = fmt.Errorf("%w\n%s", err, c.Tails())
-		return nil, errors.Join(err, w.close())
+		return nil, errors.Join(err, fx.Close())
 	}
-	return w, nil
+	return fx, nil
 }
 
-func (w *world) settle(ctx context.Context) (err error) {
-	starting, cancel := context.WithTimeoutCause(ctx, startLimit, fmt.Errorf("waited %v", startLimit))
+func (fx *Fixture) settle(ctx context.Context) (err error) {
+	starting, cancel := context.WithTimeoutCause(ctx, StartTimeout, fmt.Errorf("waited %v", StartTimeout))
 	defer cancel()
-	for _, n := range w.Nodes() {
-		if err := w.everybodySees(starting, n); err != nil {
+	for _, n := range fx.Nodes() {
+		if err := fx.AwaitMember(starting, n); err != nil {
 			return err
 		}
 	}
-	w.balancer = balance(w.Cluster)
-	w.watch = timeline{workload.Watch(w.Emulator)}
+	fx.Balancer = balance(fx.Cluster)
+	fx.Timeline = Timeline{workload.Watch(fx.Emulator)}
 	for n := range friends {
-		if _, err := w.Emulator.AddPhone(ctx, friend(n), fmt.Sprintf("Friend %d", n)); err != nil {
+		if _, err := fx.Emulator.AddPhone(ctx, Friend(n), fmt.Sprintf("Friend %d", n)); err != nil {
 			return err
 		}
 	}
-	if w.Store.Server != nil { // there is a Postgres
-		if w.audit, err = newAudit(ctx, w.Store.URL()); err != nil {
+	if fx.Store.Server != nil { // there is a Postgres
+		if fx.Audit, err = newAudit(ctx, fx.Store.URL()); err != nil {
 			return err
 		}
 	}
-	if err := w.pair(ctx); err != nil {
+	if err := fx.pair(ctx); err != nil {
 		return err
 	}
-	w.begun, err = w.Emulator.Stats(ctx)
+	fx.Baseline, err = fx.Emulator.Stats(ctx)
 	return err
 }
 
-// everybodySees waits until all running nodes have n on their ring.
-func (w *world) everybodySees(ctx context.Context, n *cluster.Node) error {
-	for _, other := range w.Nodes() {
+// AwaitMember waits until all running nodes have n on their ring.
+func (fx *Fixture) AwaitMember(ctx context.Context, n *cluster.Node) error {
+	for _, other := range fx.Nodes() {
 		if other.Running() {
 			if err := other.Client().WaitMember(ctx, n.Name(), true); err != nil {
 				return err
@@ -124,55 +124,55 @@ func (w *world) everybodySees(ctx context.Context, n *cluster.Node) error {
 	return nil
 }
 
-func (w *world) pair(ctx context.Context) error {
+func (fx *Fixture) pair(ctx context.Context) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, pairLimit, fmt.Errorf("waited %v", pairLimit))
 	defer cancel()
 	begun := time.Now()
 	g, ctx := errgroup.WithContext(ctx)
 	g.SetLimit(pairAtOnce)
-	for n := range w.o.Clientes {
-		c := firstCliente + ownership.Cliente(n)
-		w.clientes = append(w.clientes, c)
+	for n := range fx.Opts.Clientes {
+		c := FirstAccount + ownership.Cliente(n)
+		fx.Accounts = append(fx.Accounts, c)
 		g.Go(func() error {
-			_, err := w.Pair(ctx, c, cluster.NumberOf(c))
+			_, err := fx.Pair(ctx, c, cluster.NumberOf(c))
 			return err
 		})
 	}
 	err := g.Wait()
-	w.o.say("%d clientes paired in %v", len(w.clientes), time.Since(begun).Round(time.Millisecond))
+	fx.Opts.Logf("%d clientes paired in %v", len(fx.Accounts), time.Since(begun).Round(time.Millisecond))
 	return err
 }
 
-func friend(n int) string { return fmt.Sprintf("5491122220%03d", n) }
+func Friend(n int) string { return fmt.Sprintf("5491122220%03d", n) }
 
-// friendOf returns who a cliente writes to.
-func friendOf(c ownership.Cliente) string { return friend(int(c) % friends) }
+// FriendOf returns who a cliente writes to.
+func FriendOf(c ownership.Cliente) string { return Friend(int(c) % friends) }
 
-// writerTo returns the phone that writes to an account. It differs from the account's friend, because messages that cross can go
+// WriterTo returns the phone that writes to an account. It differs from the account's friend, because messages that cross can go
 // wrong without any fault, which would hide the effect of the fault under test.
-func writerTo(c ownership.Cliente) string { return friend(int(c+1) % friends) }
+func WriterTo(c ownership.Cliente) string { return Friend(int(c+1) % friends) }
 
-// friendNumbers returns the numbers of all phones that the accounts write to.
-func friendNumbers() []string {
+// FriendNumbers returns the numbers of all phones that the accounts write to.
+func FriendNumbers() []string {
 	numbers := make([]string, friends)
 	for n := range numbers {
-		numbers[n] = friend(n)
+		numbers[n] = Friend(n)
 	}
 	return numbers
 }
 
-// trouble books that the harness could not do what it should have.
-func (w *world) trouble(err error) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.troubles = append(w.troubles, err)
+// ReportTrouble books that the harness could not do what it should have.
+func (fx *Fixture) ReportTrouble(err error) {
+	fx.mu.Lock()
+	defer fx.mu.Unlock()
+	fx.troubles = append(fx.troubles, err)
 }
 
-// ownedBy returns the clientes of each node, by its name.
-func (w *world) ownedBy(ctx context.Context) (map[string][]ownership.Cliente, error) {
+// AccountsByOwner returns the clientes of each node, by its name.
+func (fx *Fixture) AccountsByOwner(ctx context.Context) (map[string][]ownership.Cliente, error) {
 	owned := make(map[string][]ownership.Cliente)
-	for _, c := range w.clientes {
-		o, err := w.balancer.Client().Owner(ctx, c)
+	for _, c := range fx.Accounts {
+		o, err := fx.Balancer.Client().Owner(ctx, c)
 		if err != nil {
 			return nil, err
 		}
@@ -182,15 +182,15 @@ func (w *world) ownedBy(ctx context.Context) (map[string][]ownership.Cliente, er
 }
 
 // allReady waits until every cliente is READY, and returns those that were not in time.
-func (w *world) allReady(ctx context.Context, limit time.Duration) (not []string) {
+func (fx *Fixture) allReady(ctx context.Context, limit time.Duration) (not []string) {
 	ctx, cancel := context.WithTimeoutCause(ctx, limit, fmt.Errorf("waited %v", limit))
 	defer cancel()
 	var mu sync.Mutex // guards not
 	var g errgroup.Group
 	g.SetLimit(16)
-	for _, c := range w.clientes {
+	for _, c := range fx.Accounts {
 		g.Go(func() error {
-			if _, err := w.balancer.Client().WaitReady(ctx, c); err != nil {
+			if _, err := fx.Balancer.Client().WaitReady(ctx, c); err != nil {
 				mu.Lock()
 				defer mu.Unlock()
 				not = append(not, err.Error())
@@ -202,37 +202,38 @@ func (w *world) allReady(ctx context.Context, limit time.Duration) (not []string
 	return not
 }
 
-func (w *world) close() error {
+// Close stops the cluster and removes everything that was set up for it.
+func (fx *Fixture) Close() error {
 	var errs []error
 	caller.CloseIdleConnections()
-	if w.balancer != nil {
-		w.balancer.close()
+	if fx.Balancer != nil {
+		fx.Balancer.close()
 	}
-	if w.watch.Watcher != nil {
-		w.watch.Close()
+	if fx.Timeline.Watcher != nil {
+		fx.Timeline.Close()
 	}
-	if w.audit != nil {
-		w.audit.close()
+	if fx.Audit != nil {
+		fx.Audit.close()
 	}
-	if w.Cluster != nil {
-		errs = append(errs, w.Cluster.Close())
+	if fx.Cluster != nil {
+		errs = append(errs, fx.Cluster.Close())
 	}
-	if w.network != nil {
-		errs = append(errs, w.network.close())
+	if fx.Network != nil {
+		errs = append(errs, fx.Network.close())
 	}
-	if w.disk != "" {
-		errs = append(errs, unmount(w.disk))
+	if fx.Disk != "" {
+		errs = append(errs, unmount(fx.Disk))
 	}
 	return errors.Join(errs...)
 }
 
-// dropAll has WhatsApp close all sockets, once.
-func (w *world) dropAll(ctx context.Context) error {
-	return w.Emulator.SetFault(ctx, fault.Fault{Kind: fault.Drop, Number: "*"})
+// DropSockets has WhatsApp close all sockets, once.
+func (fx *Fixture) DropSockets(ctx context.Context) error {
+	return fx.Emulator.SetFault(ctx, fault.Fault{Kind: fault.Drop, Number: "*"})
 }
 
-// without returns what is in all and not in some.
-func without(all, some []ownership.Cliente) (rest []ownership.Cliente) {
+// Without returns what is in all and not in some.
+func Without(all, some []ownership.Cliente) (rest []ownership.Cliente) {
 	in := make(map[ownership.Cliente]bool)
 	for _, c := range some {
 		in[c] = true

@@ -51,7 +51,7 @@ func (c *faultsCommand) Run(ctx context.Context) error {
 		Seed: c.Seed,
 		Many: c.Many, Size: c.Size, Form: upload.Form(c.Form), Every: c.Every, Runs: c.Runs, Busy: c.Busy,
 	}
-	if o.Cuts() && !faults.Inside() {
+	if faults.NeedsNamespaces(o) && !faults.Inside() {
 		code, err := faults.Again(ctx, os.Args[1:]...)
 		if err == nil && code != 0 {
 			err = fmt.Errorf("in its own network: exit code %d", code)
