@@ -20,8 +20,9 @@ const (
 	friend         = "5491122220000"       // a phone that no cliente has: everybody's correspondent
 	runTimeout     = 3 * time.Minute       // of all steps together
 	stepTimeout    = 60 * time.Second
-	arrivalTimeout = stepTimeout / 2  // for a sent text to appear on the phone
-	moveTimeout    = 14 * time.Second // in which a cliente must be READY elsewhere, with what it was sent meanwhile; it is told how long it took
+	arrivalTimeout = stepTimeout / 2 // for a sent text to appear on the phone
+	// in which a cliente must be READY elsewhere, with what it was sent meanwhile; it is told how long it took
+	moveTimeout = 14 * time.Second
 )
 
 // ErrFailed says that a step did not hold. The report says which and why.

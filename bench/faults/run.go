@@ -12,20 +12,22 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"session-manager/bench/faults/harness"
 )
 
 // ErrBroken says that a promise was broken, or a scenario could not be carried out. The report says which.
 var ErrBroken = errors.New("a promise was broken, or a scenario not carried out")
 
 // Names returns those of all scenarios, sorted.
-func Names() []string { return SortedKeys(scenarios) }
+func Names() []string { return harness.SortedKeys(scenarios) }
 
 // About returns a scenario in words.
 func About(name string) string { return scenarios[name].About }
 
 // Run runs scenarios one after the other, tells each in one line, and returns ErrBroken where a
 // promise was broken. A bar that was missed is told, and is no error.
-func Run(ctx context.Context, o Options) error {
+func Run(ctx context.Context, o harness.Options) error {
 	names := strings.Split(o.Scenario, ",")
 	if o.Scenario == "all" {
 		names = Names()
@@ -35,8 +37,8 @@ func Run(ctx context.Context, o Options) error {
 			return fmt.Errorf("scenario %q: want %s or all", name, strings.Join(Names(), ", "))
 		}
 	}
-	if Inside() {
-		if err := PrepareNamespace(ctx); err != nil {
+	if harness.Inside() {
+		if err := harness.PrepareNamespace(ctx); err != nil {
 			return err
 		}
 	}
@@ -45,20 +47,20 @@ func Run(ctx context.Context, o Options) error {
 		return err
 	}
 	defer idle()
-	var results []*Result
+	var results []*harness.Result
 	for _, name := range names {
 		if results, err = several(ctx, name, o, results); err != nil {
 			return err
 		}
 	}
-	if slices.ContainsFunc(results, (*Result).Broken) {
+	if slices.ContainsFunc(results, (*harness.Result).Broken) {
 		return ErrBroken
 	}
 	return nil
 }
 
 // several runs a scenario as often as asked for, and appends to the results.
-func several(ctx context.Context, name string, o Options, results []*Result) ([]*Result, error) {
+func several(ctx context.Context, name string, o harness.Options, results []*harness.Result) ([]*harness.Result, error) {
 	runs := max(o.Runs, 1)
 	for n := range runs {
 		one := o
@@ -81,25 +83,25 @@ func several(ctx context.Context, name string, o Options, results []*Result) ([]
 		}
 	}
 	if runs > 1 {
-		fmt.Fprintln(o.Out, Totals(name, results))
+		fmt.Fprintln(o.Out, harness.Totals(name, results))
 	}
 	return results, nil
 }
 
 // Measure runs one scenario in its own cluster.
-func Measure(ctx context.Context, name string, o Options) *Result {
+func Measure(ctx context.Context, name string, o harness.Options) *harness.Result {
 	s := scenarios[name]
 	o = o.WithDefaults(s.Defaults)
 	if o.Dir != "" {
 		o.Dir = filepath.Join(o.Dir, name) // nodes refuse an etcd that the last scenario's store belonged to
 	}
-	r := &Result{Scenario: name, Begun: time.Now()}
+	r := &harness.Result{Scenario: name, Begun: time.Now()}
 	err := func() error {
 		var args []string
 		if s.NodeArgs != nil {
 			args = s.NodeArgs(o)
 		}
-		fx, err := Start(ctx, o, s, args...)
+		fx, err := harness.Start(ctx, o, s, args...)
 		if err != nil {
 			return err
 		}
@@ -116,7 +118,7 @@ func Measure(ctx context.Context, name string, o Options) *Result {
 	return r
 }
 
-func write(file string, results []*Result) error {
+func write(file string, results []*harness.Result) error {
 	if file == "" {
 		return nil
 	}
@@ -149,7 +151,7 @@ func busy(n int) (end func(), err error) {
 }
 
 // NeedsNamespaces reports whether a run needs its own network and mount namespaces.
-func NeedsNamespaces(o Options) bool {
+func NeedsNamespaces(o harness.Options) bool {
 	if o.Scenario == "all" {
 		return true
 	}

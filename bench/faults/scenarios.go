@@ -1,111 +1,24 @@
 package faults
 
 import (
-	"fmt"
-	"time"
+	"maps"
 
-	"session-manager/bench/testkit/cluster"
+	"session-manager/bench/faults/harness"
+	"session-manager/bench/faults/internal/accounts"
+	"session-manager/bench/faults/internal/messages"
+	"session-manager/bench/faults/internal/nodes"
+	"session-manager/bench/faults/internal/outages"
+	"session-manager/bench/faults/internal/overload"
 )
 
-// scenarios are the rows of what was promised, at their full sizes.
-var scenarios = map[string]Scenario{
-	"crossing": {About: "nothing happens, and letters cross with answers", Defaults: Options{Clientes: 6, Rate: 60}, Run: crossing},
-	"phones-forget": {About: "phones lose their Signal sessions again and again, and letters cross with answers",
-		Defaults: Options{Clientes: 8, Rate: 120}, Run: phonesForget},
-	"rolling":  {About: "each node in turn is stopped by SIGTERM and started again", Run: rolling},
-	"peer-tls": {About: "peer TLS turned on node by node: all accept it, then all offer it, then all require it", Run: peerTLS},
-	"files-kill": {About: "the owner of accounts that send files is killed",
-		Defaults: Options{Clientes: 60, Many: 200, Rate: 10}, Run: filesKill},
-	"files-rolling": {About: "each node in turn is stopped by SIGTERM and started again while files are sent",
-		Defaults: Options{Clientes: 60, Many: 200, Rate: 10}, Run: filesRolling},
-	"files-hosts": {About: "media hosts are dead, end authorisations early and cut connections while large files are sent",
-		Defaults: Options{Clientes: 3, Size: 50_000_000}, Run: filesHosts},
-	"kinds": {About: "nothing happens, and a phone looks at a message of each type", Defaults: Options{Clientes: 3}, Run: kinds},
-	"join":  {About: "a fourth node joins and takes its share", Run: join},
-	"move":  {About: "an operator moves clientes by hand", Run: move},
-	"kill":  {About: "the node with most clientes is killed", Defaults: Options{Clientes: 900}, Run: kill},
-	"pause": {About: "a node is stopped by SIGSTOP for a random time, again and again", Defaults: Options{Clientes: 60, Rounds: 30},
-		Run: pause},
-	"etcd-stop": {About: "etcd is paused for longer than its leases", Defaults: Options{Clientes: 60, For: 10 * time.Minute},
-		Run: etcdStopped},
-	"etcd-restart": {About: "etcd is killed, and comes back with its leases refreshed",
-		Defaults: Options{Clientes: 60, For: 10 * time.Minute}, Run: etcdRestarted},
-	"etcd-leader": {About: "etcd's leader is killed, one after the other",
-		Defaults: Options{Clientes: 60, Rounds: 6}, EtcdMembers: 3, Run: leaderKilled},
-	"postgres-restart": {About: "Postgres is stopped and started again", Defaults: Options{For: 5 * time.Second}, Run: postgresRestarted},
-	"postgres-kill":    {About: "Postgres is killed and started again", Defaults: Options{For: 5 * time.Second}, Run: postgresKilled},
-	"old-store": {About: "a dump of Postgres is restored that is older than its etcd", Defaults: Options{Clientes: 20, Rate: 20},
-		Run: oldStore},
-	"transaction-held": {About: "an owner is paused while a transaction of its holds a fence", Defaults: Options{Clientes: 30, Rate: 10},
-		Run: held},
-	"herd": {About: "all nodes start at once with every session to restore", Defaults: Options{Clientes: 1000, Start: 20},
-		NodeArgs: func(o Options) []string { return []string{"--start-rate", fmt.Sprint(o.Start)} }, Run: herd},
-	"owner-silent": {About: "an owner is paused, killed or stopped while all of its clientes are asked for",
-		Defaults: Options{Clientes: 60, Rounds: 6}, Run: ownerSilent},
-	"poison": {About: "WhatsApp sends one cliente what crashes a node; then nodes are killed, again and again",
-		Defaults: Options{Clientes: 600, Rounds: 50}, Run: poison},
-	"refused-value": {About: "a stranger writes whose name and texts hold what the store refuses", Defaults: Options{Clientes: 60},
-		Run: refusedValue},
-	"lookups": {About: "callers write to new numbers, and WhatsApp throttles every third look-up",
-		Defaults: Options{Clientes: 30, Many: 10_000}, Run: lookups},
-	"stream-errors": {About: "WhatsApp breaks each stream soon after its login", Defaults: Options{Clientes: 60, For: time.Minute},
-		Run: streamErrors},
-	"disk-full": {About: "the disk of the store, an SQLite file, is full for a while", Defaults: Options{Clientes: 30}, StoreMB: 64,
-		Configure: func(_ Options, c *cluster.Options) error { c.Store = cluster.SQLite; return nil }, Run: diskFull},
-	"disk-full-postgres": {About: "the disk of Postgres is full for a while", Defaults: Options{Clientes: 60}, StoreMB: 400, Run: diskFull},
-	"made-anew": {About: "the only node, with Postgres and without --etcd, loses its data directory again and again",
-		Defaults: Options{Clientes: 30, Rate: 3, Rounds: 10}, Configure: alone, Run: madeAnew},
-	"etcd-full": {About: "etcd's space is used up, and a node is killed", Defaults: Options{Clientes: 60},
-		Configure: func(_ Options, c *cluster.Options) error {
-			c.EtcdArgs = []string{"--quota-backend-bytes", fmt.Sprint(etcdQuota)}
-			return nil
-		}, Run: etcdFull},
-	"one-key": {About: "one caller sends 9,000 messages at once to a cliente that waits", Defaults: Options{Clientes: 30, Many: 9000},
-		Run: oneKey},
-	"unpaired-flood": {About: "somebody asks for thousands of clientes that nobody has paired",
-		Defaults: Options{Clientes: 30, Many: 3000, For: 6 * time.Minute}, Run: unpairedFlood},
-	"descriptors": {About: "more connections come to a node than it may open files", Defaults: Options{Clientes: 30}, Configure: fewDescriptors,
-		Run: descriptors},
-	"memory": {About: "thousands of callers without a key declare a megabyte each",
-		Defaults: Options{Clientes: 3, Rate: 10, Many: 2000, For: 6 * time.Second},
-		Run:      memory},
-	"events": {About: "a webhook waits for what happens while owners are killed, and Postgres, etcd and an account go away",
-		Defaults: Options{Clientes: 30, Rate: 50, Rounds: 50, For: time.Minute, Many: 100},
-		NodeArgs: func(Options) []string { return []string{cluster.AllowPrivate} }, Run: events},
-	"refused-events": {About: "a webhook refuses every hundredth event for ever",
-		Defaults: Options{Clientes: 1, Rate: 10, For: 2 * time.Minute},
-		NodeArgs: func(o Options) []string {
-			return []string{cluster.AllowPrivate, "--webhook-defer", (o.For / 2).String()}
-		},
-		Run: refusedEvents},
-	"endpoint-away": {About: "the endpoint of a webhook answers 503 for a while, and then 404",
-		Defaults: Options{Clientes: 30, Rate: 10, For: 5 * time.Minute},
-		NodeArgs: func(Options) []string { return []string{cluster.AllowPrivate} }, Run: endpointAway},
-	"pairing": {About: "the owner is killed while accounts are being paired, by QR code, by phone code and by passkey",
-		Defaults: Options{Clientes: 3, Rounds: 20}, Run: pairing},
-	"first-pairing": {About: "WhatsApp retires codes while accounts are linked by them for the first time; some of their owners are killed",
-		Defaults: Options{Clientes: 3, Rounds: 20}, Run: firstPairing},
-	"orders": {About: "accounts are stopped, started and deleted while nodes are killed", Defaults: Options{Clientes: 1000, Rounds: 10},
-		Run: orders},
-	"group-create": {About: "accounts create groups while their owner is killed, again and again", Defaults: Options{Clientes: 3, Rounds: 50},
-		Run: groupCreate},
-	"import": {About: "imports of accounts of another gateway are killed, which then runs again",
-		Defaults: Options{Clientes: 12, Rate: 10, Rounds: 10, Many: 20_000}, Run: importKilled},
-	"import-large": {About: "an account with 300,000 rows is imported into an SQLite store", Defaults: importedLarge,
-		Configure: func(_ Options, c *cluster.Options) error { c.Nodes, c.Store = 1, cluster.SQLite; return nil }, Run: importLarge},
-	"import-large-postgres": {About: "an account with 300,000 rows is imported into Postgres", Defaults: importedLarge, Run: importLarge},
-	"isolate":               {About: "a node is cut off from everything", NeedsNetwork: true, Run: isolate},
-	"cut-etcd":              {About: "a node is cut off from etcd alone", NeedsNetwork: true, Run: cutEtcd},
-	"cut-etcd-out":          {About: "what a node says does not reach etcd", NeedsNetwork: true, Run: cutEtcdOut},
-	"cut-etcd-in":           {About: "what etcd says does not reach a node", NeedsNetwork: true, Run: cutEtcdIn},
-	"cut-etcd-store":        {About: "a node is cut off from etcd and the store", NeedsNetwork: true, Run: cutEtcdStore},
-	"cut-store": {About: "a node is cut off from the store alone, and its clientes run elsewhere",
-		Defaults: Options{For: withoutStore}, NeedsNetwork: true, Run: cutStore},
-	"cut-store-all": {About: "all nodes are cut off from the store, and nothing moves",
-		Defaults: Options{For: withoutStore, Rate: 10}, NeedsNetwork: true, Run: allCutFromStore},
-	"cut-peers": {About: "a node is cut off from the other nodes alone", NeedsNetwork: true, Run: cutPeers},
-	"cut-whatsapp": {About: "a node is cut off from WhatsApp alone, and its clientes run elsewhere",
-		Defaults: Options{For: withoutWhatsApp}, NeedsNetwork: true, Run: cutWhatsApp},
-	"cut-whatsapp-all": {About: "all nodes are cut off from WhatsApp, and nothing moves",
-		Defaults: Options{For: withoutWhatsApp, Rate: 10}, NeedsNetwork: true, Run: allCutFromWhatsApp},
-}
+// subjects lists the scenarios of each subject. Their names are unique across all subjects.
+var subjects = []map[string]harness.Scenario{accounts.Scenarios, messages.Scenarios, nodes.Scenarios, outages.Scenarios, overload.Scenarios}
+
+// scenarios holds all scenarios by name.
+var scenarios = func() map[string]harness.Scenario {
+	all := make(map[string]harness.Scenario)
+	for _, subject := range subjects {
+		maps.Copy(all, subject)
+	}
+	return all
+}()

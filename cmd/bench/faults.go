@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"session-manager/bench/faults"
+	"session-manager/bench/faults/harness"
 	"session-manager/bench/testkit/upload"
 )
 
@@ -45,14 +46,14 @@ func (c *faultsCommand) Run(ctx context.Context) error {
 	if c.PauseMin <= 0 || c.PauseMax < c.PauseMin {
 		return fmt.Errorf("pauses of %v to %v: want 0 < --pause-min <= --pause-max", c.PauseMin, c.PauseMax)
 	}
-	o := faults.Options{
+	o := harness.Options{
 		Scenario: strings.ReplaceAll(c.Scenario, " ", ""), BinDir: c.BinDir, Dir: c.Dir, Out: os.Stdout, File: c.Out, Verbose: c.Verbose,
 		Clientes: c.Clientes, Rate: c.Rate, For: c.For, Rounds: c.Rounds, PauseMin: c.PauseMin, PauseMax: c.PauseMax, Start: c.Start,
 		Seed: c.Seed,
 		Many: c.Many, Size: c.Size, Form: upload.Form(c.Form), Every: c.Every, Runs: c.Runs, Busy: c.Busy,
 	}
-	if faults.NeedsNamespaces(o) && !faults.Inside() {
-		code, err := faults.Again(ctx, os.Args[1:]...)
+	if faults.NeedsNamespaces(o) && !harness.Inside() {
+		code, err := harness.Again(ctx, os.Args[1:]...)
 		if err == nil && code != 0 {
 			err = fmt.Errorf("in its own network: exit code %d", code)
 		}

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"session-manager/bench/faults"
+	"session-manager/bench/faults/harness"
 	"session-manager/bench/measure"
 	"session-manager/bench/measure/report"
 	"session-manager/bench/testkit/upload"
@@ -51,7 +52,7 @@ func (f *FilesFaults) Run(ctx context.Context, env measure.Env, into *report.Sce
 	}{{"kinds", 0}, {"files-hosts", f.Large}, {"files-kill", f.Size}, {"files-rolling", f.Size}}
 	for i, s := range scenarios {
 		env.Step(i, len(scenarios), s.name)
-		r := faults.Measure(ctx, s.name, faults.Options{
+		r := faults.Measure(ctx, s.name, harness.Options{
 			BinDir: env.BinDir, Dir: filepath.Join(env.Dir, s.name), Seed: env.Seed, Many: files, Size: s.size, Form: upload.Form(f.Form)})
 		if r.Err != "" {
 			return errors.New(r.Err)

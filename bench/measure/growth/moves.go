@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"session-manager/bench/faults"
+	"session-manager/bench/faults/harness"
 	"session-manager/bench/measure"
 	"session-manager/bench/measure/report"
 )
@@ -82,7 +83,7 @@ func run(ctx context.Context, env measure.Env, into *report.Scenario, clientes, 
 		var figures []report.Figure
 		for round := range rounds {
 			env.Step(i*rounds+round, len(names)*rounds, name)
-			r := faults.Measure(ctx, name, faults.Options{
+			r := faults.Measure(ctx, name, harness.Options{
 				BinDir: env.BinDir, Dir: filepath.Join(env.Dir, fmt.Sprintf("%s%d", name, round)), Clientes: clientes, Rate: rate, Seed: env.Seed})
 			if r.Err != "" {
 				return errors.New(r.Err)

@@ -1,0 +1,134 @@
+package harness
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"strings"
+
+	_ "github.com/jackc/pgx/v5/stdlib" // database/sql driver "pgx"
+)
+
+// Audit has Postgres itself look at every row of an account's state that is written: whether the
+// process that writes it, by the name of its connection, still has the cliente's fence. Every
+// write keeps the fence as it is until its transaction ends, so the trigger sees what the write
+// saw, unless the write did not look. A fence that nobody has raised yet, as when an account comes from another gateway, keeps nobody
+// out. Who makes a webhook places its cursors in the logs of all clientes: those rows are new, and
+// nobody else's.
+type Audit struct{ DB *sql.DB }
+
+// What is not an account's: a node's own, and what only grows for all accounts together. A fence
+// is raised by whom it does not belong to yet.
+var notAudited = map[string]bool{
+	"birth": true, "notes": true, "probes": true, "crashes": true, "goose_db_version": true, "fences": true, "clientes": true,
+	"audit": true, "audit_count": true, "whatsmeow_lid_map": true, "whatsmeow_version": true,
+}
+
+const auditSetup = `
+CREATE TABLE audit (at TIMESTAMPTZ NOT NULL DEFAULT clock_timestamp(), who TEXT, what TEXT, cliente BIGINT, owner TEXT);
+CREATE SEQUENCE audit_seen`
+
+// auditTable has the name of a table, and then the expression for whose a line of it is. Each table has a function of its own, so that
+// its rows need not be turned into anything to be looked at: the audit shares the machine with what is measured.
+const auditTable = `
+CREATE FUNCTION audited_%[1]s() RETURNS trigger LANGUAGE plpgsql AS $$
+DECLARE
+	line %[1]s := CASE TG_OP WHEN 'DELETE' THEN OLD ELSE NEW END;
+	whose bigint := %[2]s;
+	process text := split_part(current_setting('application_name'), ' ', 2);
+	keeper text;
+BEGIN
+	PERFORM nextval('audit_seen');
+	SELECT incarnation INTO keeper FROM fences WHERE cliente = whose AND incarnation NOT IN ('', process);
+	IF FOUND%[3]s THEN
+		INSERT INTO audit (who, what, cliente, owner) VALUES (current_setting('application_name'), TG_OP || ' ' || TG_TABLE_NAME, whose, keeper);
+	END IF;
+	RETURN NULL;
+END $$;
+CREATE TRIGGER audited AFTER INSERT OR UPDATE OR DELETE ON %[1]s FOR EACH ROW EXECUTE FUNCTION audited_%[1]s()`
+
+// placed is the exception for a webhook's first cursors.
+const placed = ` AND NOT (TG_OP = 'INSERT' AND
+		EXISTS (SELECT 1 FROM webhooks WHERE id = line.webhook AND xmin = pg_current_xact_id()::xid))`
+
+func newAudit(ctx context.Context, url string) (*Audit, error) {
+	db, err := sql.Open("pgx", url)
+	if err != nil {
+		return nil, err
+	}
+	db.SetMaxOpenConns(2)
+	a := &Audit{db}
+	if err := a.setUp(ctx); err != nil {
+		return nil, fmt.Errorf("audit: %w", errors.Join(err, db.Close()))
+	}
+	return a, nil
+}
+
+func (a *Audit) setUp(ctx context.Context) error {
+	columns, err := a.Column(ctx, `SELECT table_name || ' ' ||
+			(array_agg(column_name::text ORDER BY column_name <> 'cliente', column_name = 'jid'))[1]
+		FROM information_schema.columns JOIN information_schema.tables USING (table_schema, table_name)
+		WHERE table_schema = current_schema() AND table_type = 'BASE TABLE' AND column_name IN ('cliente', 'our_jid', 'jid')
+		GROUP BY table_name`)
+	if err != nil {
+		return err
+	}
+	statements := []string{auditSetup}
+	for _, c := range columns {
+		table, column, _ := strings.Cut(c, " ")
+		whose, except := "line.cliente", ""
+		if column != "cliente" {
+			whose = fmt.Sprintf("(SELECT cliente FROM clientes WHERE jid = line.%s)", column)
+		}
+		if table == "deliveries" {
+			except = placed
+		}
+		if !notAudited[table] {
+			statements = append(statements, fmt.Sprintf(auditTable, table, whose, except))
+		}
+	}
+	for _, s := range statements {
+		if _, err := a.DB.ExecContext(ctx, s); err != nil {
+			return fmt.Errorf("%s: %w", strings.SplitN(s, "\n", 2)[0], err)
+		}
+	}
+	return nil
+}
+
+// Record tells how many rows were written that should not have been.
+func (a *Audit) Record(ctx context.Context, r *Result) error {
+	stale, err := a.Column(
+		ctx, "SELECT at || ' ' || who || ': ' || what || ' of cliente ' || cliente || ', whose fence was of ' || owner FROM audit ORDER BY at")
+	if err != nil {
+		return err
+	}
+	seen, err := a.Column(ctx, "SELECT last_value FROM audit_seen")
+	if err != nil {
+		return err
+	}
+	if seen[0] == "1" {
+		return errors.New("the audit saw no row written: it is blind")
+	}
+	r.RequireZero("stale rows", len(stale))
+	r.NoteAll("stale row: %s", stale)
+	return nil
+}
+
+func (a *Audit) Column(ctx context.Context, query string) (all []string, err error) {
+	rows, err := a.DB.QueryContext(ctx, query)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	for rows.Next() {
+		var s string
+		if err := rows.Scan(&s); err != nil {
+			return nil, err
+		}
+		all = append(all, s)
+	}
+	return all, rows.Err()
+}
+
+func (a *Audit) close() { _ = a.DB.Close() }

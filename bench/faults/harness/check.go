@@ -1,0 +1,128 @@
+package harness
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"session-manager/bench/testkit"
+	"session-manager/bench/testkit/workload"
+)
+
+// ArrivalTimeout is how long after the end of the load incoming messages may still be on their way.
+const ArrivalTimeout = 15 * time.Second
+
+// mostLogins is the bar of every scenario: more logins of one device in 10 s, and WhatsApp takes it for
+// an attack.
+const mostLogins = 6
+
+// Check records the checks that end every scenario: lost and duplicated messages, the referee's counts and the audit. The load, which
+// is nil for a scenario without one, must have stopped. maxOverlaps limits overlapping sockets; it is negative for no limit, which is
+// right for scenarios that pause processes.
+func (fx *Fixture) Check(ctx context.Context, r *Result, l *workload.Load, maxOverlaps int) error {
+	if l == nil {
+		l = workload.New(workload.Config{})
+	}
+	var troubles []string
+	for _, err := range slices.Concat(fx.troubles, l.Errors(), fx.Timeline.Errors()) {
+		troubles = append(troubles, err.Error())
+	}
+	r.NoteAll("harness: %s", troubles)
+	if err := fx.checkMessages(ctx, r, l); err != nil {
+		return err
+	}
+	if err := fx.checkReferee(ctx, r, maxOverlaps); err != nil || fx.Audit == nil {
+		return err
+	}
+	return fx.Audit.Record(ctx, r)
+}
+
+// checkMessages records the messages of the load that were lost, duplicated or reordered.
+func (fx *Fixture) checkMessages(ctx context.Context, r *Result, l *workload.Load) error {
+	stuck := fx.Timeline.AwaitReceipts(ctx, l.Incoming(), ArrivalTimeout)
+	lostIncoming := stuck
+	if len(stuck) > 0 {
+		// WhatsApp delivers unacknowledged messages again at the next login, so force one.
+		if err := fx.DropSockets(ctx); err != nil {
+			return err
+		}
+		lostIncoming = fx.Timeline.AwaitReceipts(ctx, stuck, ArrivalTimeout)
+	}
+	r.AtMost("incoming that waits for the next login", float64(len(stuck)), "", 0)
+	r.NoteAll("not acknowledged before the next login: %s", workload.Describe(stuck))
+	f, err := workload.CheckPhones(ctx, fx.Emulator, FriendNumbers(), l.Outgoing(), ArrivalTimeout)
+	if err != nil {
+		return err
+	}
+	r.RequireZero("lost sent", len(f.Lost))
+	r.NoteAll("acknowledged, and not on the phone: %s", workload.Describe(f.Lost))
+	r.RequireZero("lost incoming", len(lostIncoming))
+	r.NoteAll("written to a cliente, and never acknowledged: %s", workload.Describe(lostIncoming))
+	r.RequireZero("doubled", len(f.Duplicated))
+	r.NoteAll("doubled: %s", workload.Describe(f.Duplicated))
+	r.Record("reordered", float64(len(f.Reordered)), "") // not a failure: a phone may have asked for a message again
+	fx.Explain(r, workload.IDs(slices.Concat(f.Lost, lostIncoming)))
+	return nil
+}
+
+// checkReferee records what the emulator's referee has counted since the accounts were paired.
+func (fx *Fixture) checkReferee(ctx context.Context, r *Result, maxOverlaps int) error {
+	stats, err := fx.Emulator.Stats(ctx)
+	if err != nil {
+		return err
+	}
+	r.RequireZero("forks", int(stats.RatchetForks-fx.Baseline.RatchetForks))
+	if n := int(stats.Undecryptable - fx.Baseline.Undecryptable); fx.PhonesForget {
+		r.Record("undecryptable", float64(n), "")
+	} else {
+		r.RequireZero("undecryptable", n)
+	}
+	r.RequireZero("empty sends", int(stats.Empty-fx.Baseline.Empty))
+	if n := float64(stats.Overlaps - fx.Baseline.Overlaps); maxOverlaps < 0 {
+		r.Record("overlaps", n, "")
+	} else {
+		r.AtMost("overlaps", n, "", float64(maxOverlaps))
+	}
+	r.AtMost("most logins of one device in 10 s", float64(stats.MostLogins10s), "", mostLogins)
+	r.Record("conflicts", float64(stats.Conflicts-fx.Baseline.Conflicts), "")
+	r.Record("same ID again", float64(stats.Duplicates-fx.Baseline.Duplicates), "")
+	var judged []string
+	for _, e := range fx.Timeline.Violations() {
+		judged = append(judged, fmt.Sprintf("#%d %s %s %s login %d %s", e.N, e.At.Format("15:04:05.000"), e.Kind, e.Device, e.Login, e.Detail))
+	}
+	r.NoteAll("referee: %s", judged)
+	return nil
+}
+
+// mostStories is how many messages are told of: they are mostly alike.
+const mostStories = 3
+
+// Explain tells what became of messages, by their IDs: what the emulator saw, and what the nodes said.
+func (fx *Fixture) Explain(r *Result, ids []string) {
+	for _, id := range ids[:min(len(ids), mostStories)] {
+		var seen []string
+		for _, e := range fx.Timeline.History(id) {
+			seen = append(seen, fmt.Sprintf("%s %s %s login %d peer %s code %d %s", e.At.Format("15:04:05.000"), e.Kind, e.Device, e.Login, e.Peer,
+				e.Code, e.Detail))
+		}
+		for _, n := range fx.Nodes() {
+			for _, line := range LogLines(n, id) {
+				seen = append(seen, n.Name()+": "+line)
+			}
+		}
+		r.NoteAll("story of "+id+": %s", seen)
+	}
+}
+
+// Finish ends the load and checks everything.
+func (fx *Fixture) Finish(ctx context.Context, r *Result, l *workload.Load, failures int, worst time.Duration, overlaps int) error {
+	if err := testkit.Sleep(ctx, fx.Opts.WarmUp); err != nil {
+		return err
+	}
+	l.Stop()
+	recordSends(r, l, failures, worst)
+	fx.AwaitReady(ctx, r)
+	r.AtMost("sessions not READY again", float64(fx.notReady), "", 0)
+	return fx.Check(ctx, r, l, overlaps)
+}

@@ -1,0 +1,26 @@
+package harness
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"syscall"
+)
+
+// mount makes a file system of a size, in memory. It is gone with this process's mount namespace.
+func mount(megabytes int) (dir string, err error) {
+	if !Inside() {
+		return "", errors.New("not in a mount namespace of its own")
+	}
+	if dir, err = os.MkdirTemp("", "disk-"); err != nil {
+		return "", err
+	}
+	if err := syscall.Mount("none", dir, "tmpfs", 0, fmt.Sprintf("size=%dm,mode=755", megabytes)); err != nil {
+		return "", fmt.Errorf("mount %s: %w", dir, err)
+	}
+	return dir, nil
+}
+
+func unmount(dir string) error {
+	return errors.Join(syscall.Unmount(dir, syscall.MNT_DETACH), os.Remove(dir))
+}

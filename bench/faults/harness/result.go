@@ -1,0 +1,153 @@
+package harness
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"session-manager/bench/measure/report"
+	"session-manager/bench/testkit/quantile"
+)
+
+// describe formats a figure for a scenario's summary line.
+func describe(f report.Figure) string {
+	value := "unknown"
+	if len(f.Values) > 0 {
+		value = number(f.Median(), f.Unit)
+	}
+	text := f.Name + " " + value
+	if f.Threshold != nil && !f.Threshold.Invariant {
+		text += fmt.Sprintf(" (bar %s)", number(f.Threshold.Value, f.Unit))
+	}
+	if !f.Met() {
+		text = "✘ " + text
+	}
+	return text
+}
+
+func number(v float64, unit string) string {
+	text := strconv.FormatFloat(math.Round(v*10)/10, 'f', -1, 64)
+	if unit != "" {
+		text += " " + unit
+	}
+	return text
+}
+
+// Result is the outcome of one run of a scenario.
+type Result struct {
+	Scenario string
+	Begun    time.Time
+	Took     float64         // seconds
+	Figures  []report.Figure // each with one value at most, and no lower limit
+	Notes    []string        // evidence of what went wrong
+	Err      string          // why the scenario couldn't be completed
+}
+
+// MarshalJSON writes the format of "bench faults --out", in which a figure has a single value, or null if it is unknown.
+func (r *Result) MarshalJSON() ([]byte, error) {
+	type figure struct {
+		Name      string   `json:"name"`
+		Value     *float64 `json:"value"`
+		Unit      string   `json:"unit,omitempty"`
+		Max       *float64 `json:"bar,omitempty"`
+		Invariant bool     `json:"promise,omitempty"`
+	}
+	var figures []figure
+	for _, f := range r.Figures {
+		out := figure{Name: f.Name, Unit: f.Unit}
+		if len(f.Values) > 0 {
+			out.Value = new(f.Median())
+		}
+		if f.Threshold != nil {
+			out.Max, out.Invariant = &f.Threshold.Value, f.Threshold.Invariant
+		}
+		figures = append(figures, out)
+	}
+	return json.Marshal(struct {
+		Scenario string    `json:"scenario"`
+		Begun    time.Time `json:"begun"`
+		Took     float64   `json:"took_s"`
+		Figures  []figure  `json:"figures"`
+		Notes    []string  `json:"notes,omitempty"`
+		Err      string    `json:"error,omitempty"`
+	}{r.Scenario, r.Begun, r.Took, figures, r.Notes, r.Err})
+}
+
+// Broken says whether a promise was, or the scenario not carried out.
+func (r *Result) Broken() bool {
+	return r.Err != "" || slices.ContainsFunc(r.Figures, func(f report.Figure) bool { return !f.Met() && f.Threshold.Invariant })
+}
+
+// Verdict returns PASS, or what keeps it from one.
+func (r *Result) Verdict() string {
+	switch {
+	case r.Err != "":
+		return "ERROR"
+	case slices.ContainsFunc(r.Figures, func(f report.Figure) bool { return !f.Met() }):
+		return "FALL SHORT"
+	}
+	return "PASS"
+}
+
+func (r *Result) String() string {
+	var words []string
+	for _, f := range r.Figures {
+		words = append(words, describe(f))
+	}
+	if r.Err != "" {
+		words = append(words, r.Err)
+	}
+	return fmt.Sprintf("%s %s: %s", r.Verdict(), r.Scenario, strings.Join(words, ", "))
+}
+
+func (r *Result) Record(name string, v float64, unit string) {
+	r.Figures = append(r.Figures, report.NewFigure(name, unit, nil, v))
+}
+
+func (r *Result) AtMost(name string, v float64, unit string, bar float64) {
+	r.Figures = append(r.Figures, report.NewFigure(name, unit, &report.Threshold{Value: bar}, v))
+}
+
+// RequireZero adds a promise: a count that must be 0.
+func (r *Result) RequireZero(name string, n int) {
+	r.Figures = append(r.Figures, report.NewFigure(name, "", &report.Threshold{Invariant: true}, float64(n)))
+}
+
+func (r *Result) NoteAll(format string, all []string) {
+	const most = 10 // enough to see what it is
+	for _, s := range all[:min(len(all), most)] {
+		r.Notes = append(r.Notes, fmt.Sprintf(format, s))
+	}
+	if len(all) > most {
+		r.Notes = append(r.Notes, fmt.Sprintf("... and %d more", len(all)-most))
+	}
+}
+
+// RecordDurations tells median, p99 and longest of some durations; bars of 0 are none.
+func (r *Result) RecordDurations(name string, all []time.Duration, median, p99, longest time.Duration) {
+	r.Record(name+" count", float64(len(all)), "")
+	if len(all) == 0 && median+p99+longest == 0 {
+		return
+	}
+	for _, q := range []struct {
+		name string
+		at   float64
+		bar  time.Duration
+	}{{"median", 0.5, median}, {"p99", 0.99, p99}, {"max", 1, longest}} {
+		v := quantile.Ms(all, q.at)
+		if q.bar == 0 {
+			r.Record(name+" "+q.name, v, "ms")
+		} else {
+			r.AtMost(name+" "+q.name, v, "ms", Millis(q.bar))
+		}
+	}
+}
+
+func Millis(d time.Duration) float64 { return float64(d) / float64(time.Millisecond) }
+
+func SortedKeys[T any](m map[string]T) []string { return slices.Sorted(maps.Keys(m)) }

@@ -1,0 +1,137 @@
+package accounts
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"time"
+
+	"session-manager/bench/faults/harness"
+	"session-manager/bench/measure/baseline"
+	"session-manager/bench/testkit/cluster"
+	"session-manager/node/ownership"
+)
+
+// gateway is another gateway with one account, which is to become a cliente.
+type gateway struct {
+	fx      *harness.Fixture
+	cliente ownership.Cliente
+	dir     string
+	texts   int // that the account has sent
+}
+
+// newGateway pairs an account at another gateway and has it chat. Then the gateway stops.
+func newGateway(ctx context.Context, fx *harness.Fixture, c ownership.Cliente) (*gateway, error) {
+	dir, err := os.MkdirTemp(fx.Dir(), "gateway-")
+	if err != nil {
+		return nil, err
+	}
+	g := &gateway{fx: fx, cliente: c, dir: dir}
+	return g, g.run(ctx, func(p *baseline.Process) error {
+		if err := p.Pair(ctx, []string{g.number()}, 1); err != nil {
+			return err
+		}
+		return g.chat(ctx, p)
+	})
+}
+
+func (g *gateway) file() string   { return filepath.Join(g.dir, "whatsapp.db") }
+func (g *gateway) number() string { return cluster.NumberOf(g.cliente) }
+
+// run starts the gateway, and stops it once do has ended.
+func (g *gateway) run(ctx context.Context, do func(p *baseline.Process) error) error {
+	p, err := baseline.Start(ctx, g.fx.Opts.BinDir, g.dir, "sqlite:"+g.file(), g.fx.EmulatorURL())
+	if err != nil {
+		return err
+	}
+	return errors.Join(do(p), p.Stop(ctx))
+}
+
+// chat has the account send texts, and take a letter.
+func (g *gateway) chat(ctx context.Context, p *baseline.Process) error {
+	g.texts++
+	_, err := p.Send(ctx, baseline.Texts{From: []string{g.number()}, To: []string{harness.FriendOf(g.cliente)}, Each: 2,
+		Text: fmt.Sprintf("%s at the other gateway %d", g.cliente, g.texts)})
+	return errors.Join(err, g.letter(ctx))
+}
+
+// letter has the friend write to the account, which must be able to read it.
+func (g *gateway) letter(ctx context.Context) error {
+	id, err := g.fx.Emulator.SendMessage(ctx, harness.FriendOf(g.cliente), g.number(), "a letter")
+	if err != nil {
+		return err
+	}
+	waiting, cancel := context.WithTimeoutCause(ctx, harness.ArrivalTimeout, fmt.Errorf("waited %v", harness.ArrivalTimeout))
+	defer cancel()
+	_, err = g.fx.WaitAcknowledged(waiting, g.number(), id, 0)
+	return err
+}
+
+// restart starts the gateway once more, as a supervisor does. It reports whether the account is still there; then it chats.
+func (g *gateway) restart(ctx context.Context) (there bool, err error) {
+	err = g.run(ctx, func(p *baseline.Process) error {
+		if err := p.Connect(ctx); err != nil {
+			return err
+		}
+		about, err := p.Report(ctx)
+		if there = about.Accounts > 0; err != nil || !there {
+			return err
+		}
+		return g.chat(ctx, p)
+	})
+	return there, err
+}
+
+// grow gives the account so many further rows.
+func (g *gateway) grow(ctx context.Context, rows int) error {
+	db, _, err := baseline.OpenDB("sqlite:" + g.file())
+	if err != nil {
+		return err
+	}
+	_, err = db.ExecContext(ctx, `WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < ?)
+		INSERT INTO whatsmeow_message_secrets (our_jid, chat_jid, sender_jid, message_id, key)
+		SELECT jid, 'chat', 'sender', i, randomblob(32) FROM n, whatsmeow_device`, rows)
+	return errors.Join(err, db.Close())
+}
+
+// move runs an import of the account. after is when it is killed, unless it has ended before; 0: never.
+func (g *gateway) move(ctx context.Context, after time.Duration) (killed bool, err error) {
+	command := exec.CommandContext(ctx, filepath.Join(g.fx.Opts.BinDir, "session-manager"), "import", "--store", g.fx.Store.URL(),
+		"--from", "sqlite:"+g.file(), "--as", fmt.Sprintf("%s=%s", g.number(), g.cliente), "--yes")
+	var said bytes.Buffer
+	command.Stdout, command.Stderr = &said, &said
+	if err := command.Start(); err != nil {
+		return false, err
+	}
+	if after > 0 {
+		defer time.AfterFunc(after, func() { _ = command.Process.Kill() }).Stop()
+	}
+	err = command.Wait()
+	if after > 0 && !command.ProcessState.Exited() && ctx.Err() == nil {
+		return true, nil
+	}
+	if err != nil {
+		err = fmt.Errorf("import of %s: %w: %s", g.number(), err, said.String())
+	}
+	return false, err
+}
+
+// goesOn has the account chat at its new home.
+func (g *gateway) goesOn(ctx context.Context) error {
+	client := g.fx.Balancer.Client()
+	if _, err := client.WaitReady(ctx, g.cliente); err != nil {
+		return err
+	}
+	if err := g.letter(ctx); err != nil {
+		return err
+	}
+	text := fmt.Sprintf("%s-moved", g.cliente)
+	if _, _, err := client.SendUntil(ctx, g.cliente, cluster.Message{To: harness.FriendOf(g.cliente), Text: text, Key: text}); err != nil {
+		return err
+	}
+	return g.fx.WaitShownOnce(ctx, harness.FriendOf(g.cliente), text)
+}

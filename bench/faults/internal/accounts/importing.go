@@ -1,0 +1,141 @@
+package accounts
+
+import (
+	"context"
+	"math/rand/v2"
+	"strconv"
+	"time"
+
+	"session-manager/bench/faults/harness"
+	"session-manager/bench/testkit"
+	"session-manager/bench/testkit/quantile"
+	"session-manager/node/ownership"
+)
+
+// importKilled kills imports at random moments. Then the other gateway runs again, and the same command is repeated: the account
+// must be whole here or there, and never at both.
+func importKilled(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
+	rng := rand.New(rand.NewPCG(fx.Opts.Seed, 0))
+	r.Record("seed", float64(fx.Opts.Seed), "")
+	l := fx.StartUsualLoad(ctx)
+	defer l.Stop()
+	next := harness.FirstAccount + ownership.Cliente(len(fx.Accounts))
+	prepare := func() (*gateway, error) {
+		g, err := newGateway(ctx, fx, next)
+		next++
+		if err != nil {
+			return nil, err
+		}
+		return g, g.grow(ctx, fx.Opts.Many)
+	}
+	g, err := prepare()
+	if err != nil {
+		return err
+	}
+	begun := time.Now()
+	if _, err := g.move(ctx, 0); err != nil {
+		return err
+	}
+	whole := time.Since(begun)
+	r.Record("an import that isn't killed", harness.Millis(whole), "ms")
+	killed, there, both, missing := 0, 0, 0, 0
+	for killed < fx.Opts.Rounds {
+		if g, err = prepare(); err != nil {
+			return err
+		}
+		after := time.Duration(1 + rng.Int64N(int64(whole)))
+		dead, err := g.move(ctx, after)
+		if err != nil {
+			return err
+		}
+		stayed, err := g.restart(ctx)
+		if err != nil {
+			return err
+		}
+		fx.Opts.Logf("killed: %v, after %v; the other gateway still has the account: %v", dead, after.Round(time.Millisecond), stayed)
+		if dead {
+			killed++
+		}
+		if stayed {
+			there++
+		}
+		if _, err := g.move(ctx, 0); err != nil {
+			return err
+		}
+		if err := g.goesOn(ctx); err != nil {
+			return err
+		}
+		stored, err := fx.Audit.Column(ctx,
+			"SELECT count(*) FROM whatsmeow_message_secrets WHERE our_jid LIKE '"+g.number()+":%' AND chat_jid = 'chat'")
+		if err != nil {
+			return err
+		}
+		if stored[0] != strconv.Itoa(fx.Opts.Many) {
+			missing++
+		}
+		if stayed, err = g.restart(ctx); err != nil {
+			return err
+		}
+		if stayed {
+			both++
+		}
+	}
+	r.Record("imports killed", float64(killed), "")
+	r.Record("accounts that stayed at first", float64(there), "")
+	r.RequireZero("accounts at both gateways", both)
+	r.RequireZero("accounts without all rows", missing)
+	stats, err := fx.Emulator.Stats(ctx)
+	if err != nil {
+		return err
+	}
+	r.RequireZero("messages that had to be sent again", int(stats.Retries-fx.Baseline.Retries))
+	r.RequireZero("conflicts with the other gateway", int(stats.Conflicts-fx.Baseline.Conflicts))
+	return fx.Finish(ctx, r, l, 0, 2*time.Second, 0)
+}
+
+var importedLarge = harness.Options{Clientes: 30, Rate: 20, Many: 300_000, For: 20 * time.Second}
+
+// barImport is how many times as long as else the slowest sends of other accounts may take while an account is imported.
+const barImport = 2
+
+// importLarge compares what the callers of other accounts wait while an account with many rows comes, and before and after.
+func importLarge(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
+	g, err := newGateway(ctx, fx, harness.FirstAccount+ownership.Cliente(len(fx.Accounts)))
+	if err != nil {
+		return err
+	}
+	if err := g.grow(ctx, fx.Opts.Many); err != nil {
+		return err
+	}
+	l := fx.StartUsualLoad(ctx)
+	defer l.Stop()
+	if err := testkit.Sleep(ctx, fx.Opts.For); err != nil {
+		return err
+	}
+	begun := time.Now()
+	if _, err := g.move(ctx, 0); err != nil {
+		return err
+	}
+	ended := time.Now()
+	if err := g.goesOn(ctx); err != nil {
+		return err
+	}
+	if err := testkit.Sleep(ctx, fx.Opts.For); err != nil {
+		return err
+	}
+	l.Stop()
+	var meanwhile, otherwise []time.Duration
+	for _, s := range l.Outgoing() {
+		if s.Started.After(begun) && s.Started.Before(ended) {
+			meanwhile = append(meanwhile, s.Latency())
+		} else {
+			otherwise = append(otherwise, s.Latency())
+		}
+	}
+	r.Record("rows", float64(fx.Opts.Many), "")
+	r.Record("the import", ended.Sub(begun).Seconds(), "s")
+	r.RecordDurations("send wait meanwhile", meanwhile, 0, 0, 0)
+	r.RecordDurations("send wait before and after", otherwise, 0, 0, 0)
+	r.AtMost("p99 meanwhile, against before and after", quantile.Ms(meanwhile, 0.99)/quantile.Ms(otherwise, 0.99), "x", barImport)
+	return fx.Finish(ctx, r, l, 0, -1, 0)
+}

@@ -1,0 +1,28 @@
+package nodes
+
+import (
+	"context"
+	"time"
+
+	"session-manager/bench/faults/harness"
+	"session-manager/bench/testkit"
+)
+
+func rolling(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
+	l := fx.StartUsualLoad(ctx)
+	defer l.Stop()
+	if err := testkit.Sleep(ctx, fx.Opts.WarmUp); err != nil {
+		return err
+	}
+	begun, bad := time.Now(), 0
+	for range fx.Opts.Rounds {
+		n, err := fx.RestartAll(ctx, r, func() {})
+		if err != nil {
+			return err
+		}
+		bad += n
+	}
+	r.AtMost("exit codes other than 0", float64(bad), "", 0)
+	r.RecordDurations("gap", fx.Timeline.Gaps(fx.Accounts, begun, time.Now()), 0, 0, 0)
+	return fx.Finish(ctx, r, l, 0, 2*time.Second, 0)
+}

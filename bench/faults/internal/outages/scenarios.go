@@ -1,0 +1,48 @@
+// Package outages has the fault scenarios in which etcd, the store or the network fails.
+package outages
+
+import (
+	"fmt"
+	"time"
+
+	"session-manager/bench/faults/harness"
+	"session-manager/bench/testkit/cluster"
+)
+
+// Scenarios lists this package's scenarios by name, with their full sizes.
+var Scenarios = map[string]harness.Scenario{
+	"etcd-stop": {About: "etcd is paused for longer than its leases", Defaults: harness.Options{Clientes: 60, For: 10 * time.Minute},
+		Run: etcdStopped},
+	"etcd-restart": {About: "etcd is killed, and comes back with its leases refreshed",
+		Defaults: harness.Options{Clientes: 60, For: 10 * time.Minute}, Run: etcdRestarted},
+	"etcd-leader": {About: "etcd's leader is killed, one after the other",
+		Defaults: harness.Options{Clientes: 60, Rounds: 6}, EtcdMembers: 3, Run: leaderKilled},
+	"postgres-restart": {About: "Postgres is stopped and started again", Defaults: harness.Options{For: 5 * time.Second},
+		Run: postgresRestarted},
+	"postgres-kill": {About: "Postgres is killed and started again", Defaults: harness.Options{For: 5 * time.Second}, Run: postgresKilled},
+	"old-store": {About: "a dump of Postgres is restored that is older than its etcd", Defaults: harness.Options{Clientes: 20, Rate: 20},
+		Run: oldStore},
+	"disk-full": {About: "the disk of the store, an SQLite file, is full for a while", Defaults: harness.Options{Clientes: 30}, StoreMB: 64,
+		Configure: func(_ harness.Options, c *cluster.Options) error { c.Store = cluster.SQLite; return nil }, Run: diskFull},
+	"disk-full-postgres": {About: "the disk of Postgres is full for a while", Defaults: harness.Options{Clientes: 60}, StoreMB: 400,
+		Run: diskFull},
+	"etcd-full": {About: "etcd's space is used up, and a node is killed", Defaults: harness.Options{Clientes: 60},
+		Configure: func(_ harness.Options, c *cluster.Options) error {
+			c.EtcdArgs = []string{"--quota-backend-bytes", fmt.Sprint(etcdQuota)}
+			return nil
+		}, Run: etcdFull},
+	"isolate":        {About: "a node is cut off from everything", NeedsNetwork: true, Run: isolate},
+	"cut-etcd":       {About: "a node is cut off from etcd alone", NeedsNetwork: true, Run: cutEtcd},
+	"cut-etcd-out":   {About: "what a node says does not reach etcd", NeedsNetwork: true, Run: cutEtcdOut},
+	"cut-etcd-in":    {About: "what etcd says does not reach a node", NeedsNetwork: true, Run: cutEtcdIn},
+	"cut-etcd-store": {About: "a node is cut off from etcd and the store", NeedsNetwork: true, Run: cutEtcdStore},
+	"cut-store": {About: "a node is cut off from the store alone, and its clientes run elsewhere",
+		Defaults: harness.Options{For: withoutStore}, NeedsNetwork: true, Run: cutStore},
+	"cut-store-all": {About: "all nodes are cut off from the store, and nothing moves",
+		Defaults: harness.Options{For: withoutStore, Rate: 10}, NeedsNetwork: true, Run: allCutFromStore},
+	"cut-peers": {About: "a node is cut off from the other nodes alone", NeedsNetwork: true, Run: cutPeers},
+	"cut-whatsapp": {About: "a node is cut off from WhatsApp alone, and its clientes run elsewhere",
+		Defaults: harness.Options{For: withoutWhatsApp}, NeedsNetwork: true, Run: cutWhatsApp},
+	"cut-whatsapp-all": {About: "all nodes are cut off from WhatsApp, and nothing moves",
+		Defaults: harness.Options{For: withoutWhatsApp, Rate: 10}, NeedsNetwork: true, Run: allCutFromWhatsApp},
+}
