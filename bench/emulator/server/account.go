@@ -16,14 +16,14 @@ import (
 	"session-manager/bench/emulator/vouch"
 )
 
-// Person names the owner of an account, in all ways that WhatsApp does. It never changes.
+// Person holds the identifiers of an account's owner. It is immutable.
 type Person struct {
 	Number  string
-	Name    string    // what recipients see as the push name
-	PN, LID types.JID // without device
+	Name    string    // push name
+	PN, LID types.JID // without a device number
 }
 
-// NewPerson names the person of a phone number; an empty name is the number.
+// NewPerson returns the Person for a phone number. An empty name defaults to the number.
 func NewPerson(number, name string) Person {
 	return Person{
 		Number: number,
@@ -33,96 +33,97 @@ func NewPerson(number, name string) Person {
 	}
 }
 
-// LIDOf makes an account's LID user from its number: 15 digits, the same in every run.
+// LIDOf derives an account's 15-digit LID user from its number. The result is the same in every run.
 func LIDOf(number string) string {
 	h := fnv.New64a()
 	h.Write([]byte(number))
 	return strconv.FormatUint(100_000_000_000_000+h.Sum64()%800_000_000_000_000, 10)
 }
 
-// Phone is an account's phone, device 0, as the server knows it. Unlike linked devices it is always
-// connected. The server holds its lock when it calls the first three: they neither block nor ask the server.
+// Phone is the server's view of an account's phone, device 0. Unlike a linked device, a phone is always connected. The
+// server calls Identity, Deliver and SetAway with its lock held, so they must not block or call the server.
 type Phone interface {
 	// Identity returns the account's identity key.
 	Identity() vouch.Identity
-	// Deliver hands the phone a stanza.
+	// Deliver passes a stanza to the phone.
 	Deliver(stanza.Node)
-	// SetAway tells the phone whether to leave unread what arrives.
+	// SetAway pauses or resumes the processing of incoming stanzas.
 	SetAway(bool)
-	// Keys returns the nodes of the keys that begin a session with the phone, a one-time key among them.
+	// Keys returns the phone's prekey bundle, including a one-time key.
 	Keys() []stanza.Node
-	// Introduce has the phone tell a linked device what a newly paired one waits for.
+	// InitialSync sends a newly paired device the app state key and the history.
 	Introduce(device types.JID) error
-	// Snapshot returns where all is that a collection holds, and its version; 0: it holds nothing.
-	Snapshot(collection string) (version int, where []byte, err error)
+	// Snapshot returns the version of an app state collection and a reference to its snapshot. Version 0 means that
+	// there is no snapshot.
+	Snapshot(collection string) (version int, ref []byte, err error)
 }
 
-// account is a phone number on WhatsApp, with its phone and the devices linked to it. Server.mu guards it, but for
-// Person and phone.
+// account is a registered phone number with its phone and linked devices. Server.mu guards all fields except Person and
+// phone.
 type account struct {
 	Person
-	row      attrs // in lists of members; nil: none had it yet
-	phone    Phone
-	sent     *referee.Sender
-	devices  map[uint16]*device // linked ones; the phone is device 0 and not among them
-	issued   uint16             // highest device number ever given
-	contacts map[*account]struct{}
-	trusted  map[*account]trust // the tokens that others have given it
-	listed   deviceList
-	shared   map[string][][]byte // patches of what its phone shares with linked devices, by collection
-	profile  profile
-	blocked  []blocked
-	shownTo  map[*account]bool // who sees the phone number; nil: everybody
-	presence presence
-	business string // verified name; "": no business
-	username string // "": none
-	groups   GroupRefusal
+	memberAttrs attrs // cached attributes for member lists; nil until first use
+	phone       Phone
+	sent        *referee.Sender
+	devices     map[uint16]*device // linked devices, excluding the phone
+	lastDevice  uint16             // highest device number issued so far
+	contacts    map[*account]struct{}
+	tokens      map[*account]privacyToken // privacy tokens received, by issuer
+	deviceList  deviceList
+	appState    map[string][][]byte // app state patches by collection
+	profile     profile
+	blocked     []blockEntry
+	visibleTo   map[*account]bool // accounts that can see the phone number; nil means all
+	presence    presence
+	business    string // verified business name, if any
+	username    string // optional
+	groupPolicy GroupRefusal
 }
 
-// device is one linked device. Server.mu guards it.
+// device is a linked device. Server.mu guards it.
 type device struct {
 	account  *account
 	number   uint16
 	pn, lid  types.JID // with the device number
-	noise    [32]byte  // its static key: what authenticates a login
-	identity []byte    // an ADVSignedDeviceIdentity by phone and device, as it was paired; nil if it was only linked
+	noise    [32]byte  // static Noise key, which authenticates logins
+	identity []byte    // ADVSignedDeviceIdentity from pairing; nil after LinkDevice
 	keys     deviceKeys
 	record   *referee.Device
 
-	conn        *conn
-	queue       []*queued
-	askedToFill bool // told that its one-time keys run out
-	fewKeys     bool // the first count was answered by Options.FewPrekeys
+	conn            *conn
+	queue           []*queued
+	lowKeysNotified bool // the device was notified that it is low on one-time keys
+	fewKeys         bool // Options.FewPrekeys was applied to the first key count
 
-	fresh        bool   // it was paired, and its phone has not told it all
-	introduction string // what it is to acknowledge next of what its phone tells
-	name         string // from its presence; empty: it has sent none with a name
+	fresh         bool   // paired, but the initial sync isn't complete
+	pendingSyncID string // ID of the initial sync stanza that awaits acknowledgement
+	name          string // push name from the device's presence; empty until it sends one
 }
 
-// AddAccount puts a phone on WhatsApp. forms are other national forms of its number (Argentina's without
-// the 9, Brazil's without the ninth digit): a look-up of one of them answers with the number itself, unless
-// another account has that form as its own number.
-func (s *Server) AddAccount(who Person, phone Phone, forms ...string) error {
-	for _, n := range append([]string{who.Number}, forms...) {
+// AddAccount registers a phone. forms are alternative national forms of its number, such as Argentina's without the 9
+// or Brazil's without the ninth digit. A lookup of such a form returns the canonical number, unless another account is
+// registered under that form.
+func (s *Server) AddAccount(person Person, phone Phone, forms ...string) error {
+	for _, n := range append([]string{person.Number}, forms...) {
 		if err := checkNumber(n); err != nil {
 			return err
 		}
 	}
 	a := &account{
-		Person:   who,
+		Person:   person,
 		phone:    phone,
 		sent:     s.referee.Sender(),
 		devices:  make(map[uint16]*device),
 		contacts: make(map[*account]struct{}),
-		trusted:  make(map[*account]trust),
+		tokens:   make(map[*account]privacyToken),
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.closed {
 		return ErrClosed
 	}
-	if s.accounts[who.Number] != nil {
-		return fmt.Errorf("%w: phone %s exists", ErrConflict, who.Number)
+	if s.accounts[person.Number] != nil {
+		return fmt.Errorf("%w: phone %s exists", ErrConflict, person.Number)
 	}
 	for _, n := range forms {
 		if s.forms[n] != nil {
@@ -141,7 +142,7 @@ func (s *Server) AddAccount(who Person, phone Phone, forms ...string) error {
 	return nil
 }
 
-// accountLocked finds the account of a JID in either form.
+// accountLocked returns the account of a phone number JID or LID, or nil.
 func (s *Server) accountLocked(j types.JID) *account {
 	switch j.Server {
 	case types.DefaultUserServer, types.LegacyUserServer:
@@ -152,7 +153,7 @@ func (s *Server) accountLocked(j types.JID) *account {
 	return nil
 }
 
-// deviceLocked finds a linked device of a JID in either form; nil for a phone.
+// deviceLocked returns the linked device of a phone number JID or LID. It returns nil for a phone.
 func (s *Server) deviceLocked(j types.JID) *device {
 	if a := s.accountLocked(j); a != nil {
 		return a.devices[j.Device]
@@ -160,12 +161,12 @@ func (s *Server) deviceLocked(j types.JID) *device {
 	return nil
 }
 
-// sortedDevices returns the account's linked devices by number.
+// sortedDevices returns the account's linked devices, ordered by device number.
 func (a *account) sortedDevices() []*device {
 	return slices.SortedFunc(maps.Values(a.devices), func(x, y *device) int { return cmp.Compare(x.number, y.number) })
 }
 
-// deviceJIDs returns every device of the account, the phone first, in LID or phone number form.
+// deviceJIDs returns the JIDs of all the account's devices, phone first. server selects the LID or phone number form.
 func (a *account) deviceJIDs(server string) []types.JID {
 	base := a.LID
 	if server != types.HiddenUserServer {
@@ -180,18 +181,18 @@ func (a *account) deviceJIDs(server string) []types.JID {
 	return out
 }
 
-// DeviceInfo is what GET /devices tells of a linked device.
+// DeviceInfo describes a linked device in the response to GET /devices.
 type DeviceInfo struct {
 	Device      string    `json:"device"`
 	Connected   bool      `json:"connected"`
 	Logins      int       `json:"logins"`
 	Conflicts   int       `json:"conflicts"`
 	LastLoginAt time.Time `json:"last_login_at,omitzero"`
-	Queued      int       `json:"queued"` // stanzas that wait to be acknowledged by it
-	Fresh       bool      `json:"fresh"`  // it was paired, and has not yet acknowledged all that its phone tells a new device
+	Queued      int       `json:"queued"` // unacknowledged stanzas
+	Fresh       bool      `json:"fresh"`  // paired, but the initial sync isn't fully acknowledged
 }
 
-// Devices lists all linked devices, by number and device.
+// Devices returns all linked devices, ordered by phone number and device number.
 func (s *Server) Devices() []DeviceInfo {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -8,59 +8,59 @@ import (
 	"session-manager/bench/emulator/stanza"
 )
 
-// What a phone shares with the linked devices of its account ("app state") are collections of values that the server cannot read. It keeps
-// the patches, numbers them, and tells the devices that there is a new one.
+// App state is the set of encrypted collections that a phone shares with its linked devices. The server can't read
+// them. It stores and numbers the patches, and notifies the devices of new ones.
 
-// Share keeps a patch of a phone's collection, and tells the account's linked devices.
+// PublishPatch appends a patch to one of a phone's collections and notifies the account's linked devices.
 func (s *Server) Share(phone Person, collection string, patch []byte) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	a := s.accounts[phone.Number]
-	if a.shared == nil {
-		a.shared = make(map[string][][]byte)
+	if a.appState == nil {
+		a.appState = make(map[string][][]byte)
 	}
-	a.shared[collection] = append(a.shared[collection], patch)
+	a.appState[collection] = append(a.appState[collection], patch)
 	for _, d := range a.sortedDevices() {
-		if !d.fresh || strings.HasPrefix(d.introduction, introduction) { // else it learns of all collections once it has the key
+		if !d.fresh || strings.HasPrefix(d.pendingSyncID, syncIDPrefix) { // other devices get all collections after the key
 			s.deliverLocked(d, notification("server_sync", s.nextIDLocked("appstate"), attrs{"from": types.ServerJID}, a.versionNode(collection)))
 		}
 	}
 }
 
-// versionNode says how many patches a collection has.
+// versionNode returns a collection's version, which is its number of patches.
 func (a *account) versionNode(collection string) node {
-	return node{Tag: "collection", Attrs: attrs{"name": collection, "version": len(a.shared[collection])}}
+	return node{Tag: "collection", Attrs: attrs{"name": collection, "version": len(a.appState[collection])}}
 }
 
-// answerAppState answers for each collection with the patches that the client does not have. A client that has none may ask for a
-// snapshot in their place.
-func (s *Server) answerAppState(d *device, sync *node) ([]node, *iqError) {
+// handleAppState returns the patches that the client lacks for each collection. A client without any may request a
+// snapshot instead.
+func (s *Server) handleAppState(d *device, sync *node) ([]node, *iqError) {
 	var collections []node
 	for _, c := range sync.GetChildren() {
-		name, has := stanza.Text(&c, "name"), stanza.Number(&c, "version")
+		name, clientVersion := stanza.Text(&c, "name"), stanza.Number(&c, "version")
 		if c.Tag != "collection" || name == "" {
 			continue
 		}
 		var content []node
-		if has == 0 && stanza.Text(&c, "return_snapshot") == "true" {
-			version, where, err := d.account.phone.Snapshot(name)
+		if clientVersion == 0 && stanza.Text(&c, "return_snapshot") == "true" {
+			version, ref, err := d.account.phone.Snapshot(name)
 			if err != nil {
 				return nil, &iqError{code: 500, text: "internal-server-error"}
 			}
-			if has = version; version > 0 {
-				content = []node{{Tag: "snapshot", Content: where}}
+			if clientVersion = version; version > 0 {
+				content = []node{{Tag: "snapshot", Content: ref}}
 			}
 		}
-		collections = append(collections, s.collectionSince(d, name, has, content))
+		collections = append(collections, s.collectionSince(d, name, clientVersion, content))
 	}
 	return []node{{Tag: "sync", Content: collections}}, nil
 }
 
-// collectionSince returns a collection's patches after a version, behind what else there is to say.
+// collectionSince returns a collection node with content followed by the patches after version.
 func (s *Server) collectionSince(d *device, name string, version int, content []node) node {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	patches := d.account.shared[name]
+	patches := d.account.appState[name]
 	if version < len(patches) {
 		var missing []node
 		for _, patch := range patches[version:] {
@@ -68,11 +68,11 @@ func (s *Server) collectionSince(d *device, name string, version int, content []
 		}
 		content = append(content, node{Tag: "patches", Content: missing})
 	}
-	answer := node{Tag: "collection", Attrs: attrs{
+	resp := node{Tag: "collection", Attrs: attrs{
 		"name": name, "version": max(version, len(patches)), "has_more_patches": false, "type": "result",
 	}}
 	if len(content) > 0 {
-		answer.Content = content
+		resp.Content = content
 	}
-	return answer
+	return resp
 }

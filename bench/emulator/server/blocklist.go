@@ -10,22 +10,22 @@ import (
 	"session-manager/bench/emulator/stanza"
 )
 
-// blocked is a blocked person. named has the identifiers that the client sent, which the blocklist shows.
-type blocked struct {
+// blockEntry is an entry of a blocklist. ids holds the identifier that the client sent, which the list echoes.
+type blockEntry struct {
 	*account
-	named attrs
+	ids attrs
 }
 
-// identifiers are what a block may name a person by, beside the LID.
+// identifiers are the attributes, besides the LID, that can identify a blocked person.
 var identifiers = []string{"pn_jid", "username", "display_name", "unknown_identifier"}
 
 func (a *account) blocks(other *account) bool {
-	return slices.ContainsFunc(a.blocked, func(b blocked) bool { return b.account == other })
+	return slices.ContainsFunc(a.blocked, func(b blockEntry) bool { return b.account == other })
 }
 
-// answerBlocklist carries out a change, if there is one, and returns the blocklist. If the client's copy was up to date before the change,
-// the answer leaves the list out.
-func (s *Server) answerBlocklist(d *device, n *node, set bool) ([]node, *iqError) {
+// handleBlocklist applies the requested change, if any, and returns the blocklist. The response omits the entries if
+// the client's copy was current before the change.
+func (s *Server) handleBlocklist(d *device, n *node, set bool) ([]node, *iqError) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	a := d.account
@@ -40,35 +40,35 @@ func (s *Server) answerBlocklist(d *device, n *node, set bool) ([]node, *iqError
 	if other == nil || other == a {
 		return nil, errNoItem
 	}
-	before := a.blockedHash()
-	if refused := a.block(other, item); refused != nil {
-		return nil, refused
+	before := a.blocklistHash()
+	if iqErr := a.block(other, item); iqErr != nil {
+		return nil, iqErr
 	}
-	s.tellBlockedLocked(d, before, node{Tag: "item", Attrs: attrs{"jid": other.LID, "action": stanza.Text(item, "action")}})
+	s.notifyBlocklistLocked(d, before, node{Tag: "item", Attrs: attrs{"jid": other.LID, "action": stanza.Text(item, "action")}})
 	if stanza.Text(item, "dhash") == before {
-		return []node{{Tag: "list", Attrs: attrs{"matched": "true", "dhash": a.blockedHash()}}}, nil
+		return []node{{Tag: "list", Attrs: attrs{"matched": "true", "dhash": a.blocklistHash()}}}, nil
 	}
 	return []node{a.blocklistNode()}, nil
 }
 
-// block blocks somebody, or ends that.
+// block blocks or unblocks other, depending on the item's action.
 func (a *account) block(other *account, item *node) *iqError {
-	without := slices.DeleteFunc(slices.Clone(a.blocked), func(b blocked) bool { return b.account == other })
+	without := slices.DeleteFunc(slices.Clone(a.blocked), func(b blockEntry) bool { return b.account == other })
 	switch stanza.Text(item, "action") {
 	case "unblock":
 		a.blocked = without
 		return nil
 	case "block":
-		named := attrs{}
+		ids := attrs{}
 		for _, key := range identifiers {
 			if value, ok := item.Attrs[key]; ok {
-				named[key] = value
+				ids[key] = value
 			}
 		}
-		if len(named) != 1 {
+		if len(ids) != 1 {
 			return badRequest(fmt.Errorf("a block names one of %v", identifiers))
 		}
-		a.blocked = append(without, blocked{other, named})
+		a.blocked = append(without, blockEntry{other, ids})
 		return nil
 	}
 	return badRequest(fmt.Errorf("an action is block or unblock"))
@@ -77,13 +77,13 @@ func (a *account) block(other *account, item *node) *iqError {
 func (a *account) blocklistNode() node {
 	items := []node{}
 	for _, b := range a.blocked {
-		items = append(items, stanza.With(node{Tag: "item", Attrs: b.named}, attrs{"jid": b.LID}))
+		items = append(items, stanza.With(node{Tag: "item", Attrs: b.ids}, attrs{"jid": b.LID}))
 	}
-	return node{Tag: "list", Attrs: attrs{"dhash": a.blockedHash(), "addressing_mode": "lid"}, Content: items}
+	return node{Tag: "list", Attrs: attrs{"dhash": a.blocklistHash(), "addressing_mode": "lid"}, Content: items}
 }
 
-// blockedHash returns the hash by which clients know the list.
-func (a *account) blockedHash() string {
+// blocklistHash returns the hash that clients use to compare blocklists.
+func (a *account) blocklistHash() string {
 	h := sha256.New()
 	for _, b := range a.blocked {
 		_, _ = h.Write([]byte(b.LID.User))
@@ -91,12 +91,12 @@ func (a *account) blockedHash() string {
 	return fmt.Sprintf("%x", h.Sum(nil)[:8])
 }
 
-// tellBlockedLocked tells the account's other devices of a change that one has made.
-func (s *Server) tellBlockedLocked(by *device, before string, change node) {
+// notifyBlocklistLocked notifies the account's other devices of a change made by one device.
+func (s *Server) notifyBlocklistLocked(by *device, before string, change node) {
 	for _, d := range by.account.sortedDevices() {
 		if d != by {
 			s.deliverLocked(d, notification("account_sync", s.nextIDLocked("blocklist"), attrs{"from": by.account.PN}, node{
-				Tag: "blocklist", Attrs: attrs{"dhash": by.account.blockedHash(), "prev_dhash": before}, Content: []node{change},
+				Tag: "blocklist", Attrs: attrs{"dhash": by.account.blocklistHash(), "prev_dhash": before}, Content: []node{change},
 			}))
 		}
 	}

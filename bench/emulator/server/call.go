@@ -12,21 +12,21 @@ import (
 	"session-manager/bench/emulator/stanza"
 )
 
-// Call is a call between two people, or to a group. No sound goes over it: only what is said about it is emulated.
+// Call is a one-to-one or group call. Only the signaling is emulated, not the media.
 type Call struct {
 	ID    string    `json:"id"`
-	From  string    `json:"from"` // number
-	To    string    `json:"to"`   // number, or a group's JID
+	From  string    `json:"from"` // phone number
+	To    string    `json:"to"`   // phone number or group JID
 	Video bool      `json:"video"`
-	Web   bool      `json:"web,omitempty"` // the caller's client is WhatsApp Web, which ignores a refusal
+	Web   bool      `json:"web,omitempty"` // the caller uses WhatsApp Web, which ignores rejections
 	At    time.Time `json:"at"`
 	// State is ringing, accepted, rejected or ended.
 	State string `json:"state"`
-	// By is the device that accepted, rejected or ended it, as a JID; a phone's has no device number.
+	// By is the JID of the device that accepted, rejected or ended the call. A phone's JID has no device number.
 	By string `json:"by,omitempty"`
 }
 
-// States of a call.
+// Call states.
 const (
 	callRinging  = "ringing"
 	callAccepted = "accepted"
@@ -35,31 +35,31 @@ const (
 )
 
 const (
-	// maxCalls is how many calls are remembered.
+	// maxCalls limits the call history.
 	maxCalls = 10_000
-	// ringTime is how long a caller waits for somebody to take the call.
-	ringTime = 90 * time.Second
+	// defaultRingTimeout is how long an unanswered call rings.
+	defaultRingTimeout = 90 * time.Second
 	// webDevice is the device number of callers on WhatsApp Web. The JID of a phone has none.
 	webDevice = 99
 )
 
-// call is a Call with those who speak. Server.mu guards it.
+// call is a Call with its participants. Server.mu guards it.
 type call struct {
 	Call
 	caller  *account
 	callees []*account
-	group   types.JID // zero: the call is between two
+	group   types.JID // zero for a one-to-one call
 }
 
-// Ringing says how somebody calls.
+// CallOptions configures an outgoing call.
 type Ringing struct {
 	Video, Web bool
-	For        time.Duration // until the caller gives up; 0: 90 s
+	For        time.Duration // ring timeout; 0 means 90 s
 }
 
-// Ring has somebody call a person or a group, whose linked devices are offered the call. A device that is offline learns of it at its next
-// login.
-func (s *Server) Ring(phone Person, to types.JID, how Ringing) (Call, error) {
+// Ring starts a call to a person or group and offers it to the callees' linked devices. An offline device receives the
+// offer at its next login.
+func (s *Server) Ring(phone Person, to types.JID, opts Ringing) (Call, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	c := &call{caller: s.accounts[phone.Number]}
@@ -73,8 +73,8 @@ func (s *Server) Ring(phone Person, to types.JID, how Ringing) (Call, error) {
 	}
 	s.sequence++
 	c.Call = Call{
-		ID:   fmt.Sprintf("%032X", s.sequence), // clients make 32 hex digits
-		From: c.caller.Number, To: c.group.String(), Video: how.Video, Web: how.Web, At: time.Now(), State: callRinging,
+		ID:   fmt.Sprintf("%032X", s.sequence), // clients use 32 hex digits
+		From: c.caller.Number, To: c.group.String(), Video: opts.Video, Web: opts.Web, At: time.Now(), State: callRinging,
 	}
 	if c.group.IsEmpty() {
 		c.To = c.callees[0].Number
@@ -86,13 +86,13 @@ func (s *Server) Ring(phone Person, to types.JID, how Ringing) (Call, error) {
 	offer := c.offer()
 	for _, a := range c.callees {
 		s.referee.Note(referee.Event{Kind: referee.KindCall, Number: c.From, Peer: a.PN.String(), ID: c.ID, Detail: offer.Tag})
-		s.tellCallLocked(c, c.caller, a, offer)
+		s.notifyCallLocked(c, c.caller, a, offer)
 	}
-	time.AfterFunc(cmp.Or(how.For, ringTime), func() { s.giveUp(c) })
+	time.AfterFunc(cmp.Or(opts.For, defaultRingTimeout), func() { s.timeOutCall(c) })
 	return c.Call, nil
 }
 
-// offer returns what rings. Members of a group get a notice that says less.
+// offer returns the node that makes a device ring. Group members get a shorter offer_notice.
 func (c *call) offer() node {
 	if !c.group.IsEmpty() {
 		n := c.node("offer_notice")
@@ -109,8 +109,8 @@ func (c *call) offer() node {
 	return n
 }
 
-// giveUp ends a call that nobody has taken.
-func (s *Server) giveUp(c *call) {
+// timeOutCall ends a call that is still ringing.
+func (s *Server) timeOutCall(c *call) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if c.State == callRinging && !s.closed {
@@ -118,25 +118,26 @@ func (s *Server) giveUp(c *call) {
 	}
 }
 
-// EndCall has a phone end a call that it made or got. One that still rings, and that it got, it refuses. reason is what the other side is
-// told, such as timeout; it may be empty. ErrNotFound: the phone has no such call; ErrConflict: it is over.
+// EndCall ends one of a phone's calls, or rejects it if it is incoming and still ringing. The optional reason, such as
+// "timeout", is passed to the other side. EndCall returns ErrNotFound if the phone has no such call and ErrConflict if
+// the call is over.
 func (s *Server) EndCall(phone Person, id, reason string) (Call, error) {
-	return s.atPhone(phone, id, func(c *call, a *account) {
+	return s.withCall(phone, id, func(c *call, a *account) {
 		if c.State == callRinging && a != c.caller {
-			s.answerLocked(c, a, a.PN, "reject")
+			s.respondToCallLocked(c, a, a.PN, "reject")
 			return
 		}
 		s.endCallLocked(c, a, reason)
 	})
 }
 
-// TakeCall has a phone take a call that rings. Errors are those of EndCall.
+// AcceptCall answers a ringing call on a phone. It returns the same errors as EndCall.
 func (s *Server) TakeCall(phone Person, id string) (Call, error) {
-	return s.atPhone(phone, id, func(c *call, a *account) { s.answerLocked(c, a, a.PN, "accept") })
+	return s.withCall(phone, id, func(c *call, a *account) { s.respondToCallLocked(c, a, a.PN, "accept") })
 }
 
-// atPhone has a phone do something about a call of its own.
-func (s *Server) atPhone(phone Person, id string, do func(c *call, a *account)) (Call, error) {
+// withCall runs do on one of a phone's active calls.
+func (s *Server) withCall(phone Person, id string, do func(c *call, a *account)) (Call, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	a := s.accounts[phone.Number]
@@ -144,14 +145,14 @@ func (s *Server) atPhone(phone Person, id string, do func(c *call, a *account)) 
 	if c == nil {
 		return Call{}, fmt.Errorf("%w: call %q of phone %s", ErrNotFound, id, phone.Number)
 	}
-	if c.over() {
+	if c.ended() {
 		return Call{}, fmt.Errorf("%w: call %s is %s", ErrConflict, id, c.State)
 	}
 	do(c, a)
 	return c.Call, nil
 }
 
-// endCallLocked ends a call for all.
+// endCallLocked ends a call for all participants.
 func (s *Server) endCallLocked(c *call, by *account, reason string) {
 	end := c.node("terminate")
 	if reason != "" {
@@ -160,96 +161,96 @@ func (s *Server) endCallLocked(c *call, by *account, reason string) {
 	c.State, c.By = callEnded, by.PN.String()
 	for _, a := range append([]*account{c.caller}, c.callees...) {
 		if a == by && a == c.caller {
-			continue // its linked devices did not ring
+			continue // the caller's linked devices never rang
 		}
 		s.referee.Note(referee.Event{Kind: referee.KindCall, Number: by.Number, Peer: a.PN.String(), ID: c.ID, Detail: "terminate"})
-		s.tellCallLocked(c, by, a, end)
+		s.notifyCallLocked(c, by, a, end)
 	}
 }
 
-// answerLocked has a device accept or reject a call that rings. WhatsApp tells the caller, and ends the call for all devices of the one
-// who was called, that device included. For other members of a group it rings on.
-func (s *Server) answerLocked(c *call, of *account, device types.JID, how string) {
+// respondToCallLocked accepts or rejects a ringing call. WhatsApp notifies the caller and terminates the call on all of
+// the callee's devices, including the one that responded. A group call keeps ringing for the other members.
+func (s *Server) respondToCallLocked(c *call, callee *account, device types.JID, action string) {
 	state, reason := callAccepted, "accepted_elsewhere"
-	if how == "reject" {
+	if action == "reject" {
 		state, reason = callRejected, "rejected_elsewhere"
 	}
 	if c.group.IsEmpty() {
 		c.State, c.By = state, device.String()
 	}
-	s.tellCallLocked(c, of, c.caller, c.node(how))
+	s.notifyCallLocked(c, callee, c.caller, c.node(action))
 	end := c.node("terminate")
 	end.Attrs["reason"] = reason
-	s.tellCallLocked(c, of, of, end)
+	s.notifyCallLocked(c, callee, callee, end)
 }
 
-// CallsOf returns the calls that a phone made or got, oldest first.
+// CallsOf returns a phone's incoming and outgoing calls, oldest first.
 func (s *Server) CallsOf(phone Person) []Call {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	a, out := s.accounts[phone.Number], []Call{}
 	for _, c := range s.calls {
-		if c.concerns(a) {
+		if c.involves(a) {
 			out = append(out, c.Call)
 		}
 	}
 	return out
 }
 
-// receiveCall takes what a client does to a call. A caller on WhatsApp Web ignores a refusal: the call rings on, also on the account's
-// other devices.
+// receiveCall handles a call stanza from a client. A caller on WhatsApp Web ignores a rejection, so the call keeps
+// ringing, also on the account's other devices.
 func (s *Server) receiveCall(c *conn, d *device, n *node) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	id, to := stanza.Text(n, "id"), from(n)
 	ev := referee.Event{Kind: referee.KindCall, Login: c.login, Peer: to.String(), ID: id}
 	ack := attrs{"class": "call", "id": id, "from": to}
-	does := n.GetChildren()
-	var about *call
-	if len(does) == 1 {
-		ev.Detail, ack["type"] = does[0].Tag, does[0].Tag
-		about = s.callLocked(d.account, stanza.Text(&does[0], "call-id"))
+	actions := n.GetChildren()
+	var target *call
+	if len(actions) == 1 {
+		ev.Detail, ack["type"] = actions[0].Tag, actions[0].Tag
+		target = s.callLocked(d.account, stanza.Text(&actions[0], "call-id"))
 	}
-	if about == nil {
+	if target == nil {
 		ev.Kind, ev.Detail = referee.KindClientError, cmp.Or(ev.Detail, "nothing")+" of a call that there is not"
-		ack["error"] = refuseUnknown
+		ack["error"] = nackNotFound
 	}
 	d.record.Note(ev)
 	s.sendLocked(c, node{Tag: "ack", Attrs: ack})
-	if about == nil || about.over() {
+	if target == nil || target.ended() {
 		return
 	}
-	switch how := does[0].Tag; {
-	case how == "terminate":
-		s.endCallLocked(about, d.account, "")
-	case about.State == callRinging && (how == "accept" || how == "reject" && !about.Web):
-		s.answerLocked(about, d.account, d.pn, how)
+	switch action := actions[0].Tag; {
+	case action == "terminate":
+		s.endCallLocked(target, d.account, "")
+	case target.State == callRinging && (action == "accept" || action == "reject" && !target.Web):
+		s.respondToCallLocked(target, d.account, d.pn, action)
 	}
 }
 
-// callLocked finds a call of an account.
+// callLocked returns the account's call with the given ID, or nil.
 func (s *Server) callLocked(a *account, id string) *call {
 	for _, c := range slices.Backward(s.calls) {
-		if c.ID == id && c.concerns(a) {
+		if c.ID == id && c.involves(a) {
 			return c
 		}
 	}
 	return nil
 }
 
-// tellCallLocked tells an account's linked devices what somebody does to a call.
-func (s *Server) tellCallLocked(c *call, by, whom *account, does node) {
+// notifyCallLocked sends a call action to an account's linked devices.
+func (s *Server) notifyCallLocked(c *call, by, to *account, action node) {
 	platform := "android"
 	if c.Web && by == c.caller {
 		platform = "web"
 	}
-	s.tellOthersLocked(whom, whom.LID, node{Tag: "call", Attrs: attrs{
+	s.deliverToOthersLocked(to, to.LID, node{Tag: "call", Attrs: attrs{
 		"from": by.LID, "id": s.nextIDLocked("call"), "t": time.Now().Unix(),
 		"notify": by.Name, "platform": platform, "version": "2.26.30.75", "e": 0,
-	}, Content: []node{does}})
+	}, Content: []node{action}})
 }
 
-// node says something about the call.
+// node returns a signaling node for the call.
 func (c *call) node(tag string, content ...node) node {
 	creator := c.caller.LID
 	if c.Web {
@@ -265,6 +266,6 @@ func (c *call) node(tag string, content ...node) node {
 	return n
 }
 
-func (c *call) over() bool { return c.State == callRejected || c.State == callEnded }
+func (c *call) ended() bool { return c.State == callRejected || c.State == callEnded }
 
-func (c *call) concerns(a *account) bool { return c.caller == a || slices.Contains(c.callees, a) }
+func (c *call) involves(a *account) bool { return c.caller == a || slices.Contains(c.callees, a) }

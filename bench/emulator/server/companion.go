@@ -12,18 +12,20 @@ import (
 	"session-manager/bench/emulator/stanza"
 )
 
-// Companion is a client that waits to be linked, as the phone sees it through the server.
+// Companion is a phone's handle on a client that is waiting to be linked.
 type Companion struct {
 	s *Server
 	p *pairing
 }
 
-// Noise and Identity return the client's public keys.
-func (c *Companion) Noise() [32]byte    { return c.p.noise }
+// Noise returns the client's static Noise key.
+func (c *Companion) Noise() [32]byte { return c.p.noise }
+
+// Identity returns the client's public identity key.
 func (c *Companion) Identity() [32]byte { return c.p.keys.identity }
 
-// CodeAsked returns the client that has asked for a pairing code for the phone, and what it has wrapped with the code.
-// ErrConflict: there is none, or it is too old.
+// PendingPairingCode returns the client that requested a pairing code for the phone, and the key that it wrapped with
+// the code. It returns ErrConflict if there is no such client or the client's version is too old.
 func (s *Server) CodeAsked(phone Person) (c *Companion, wrapped []byte, ref string, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -32,25 +34,26 @@ func (s *Server) CodeAsked(phone Person) (c *Companion, wrapped []byte, ref stri
 		return nil, nil, "", fmt.Errorf("%w: no client waits for a code for %s: its socket has closed, it has expired, or none was asked for",
 			ErrConflict, phone.Number)
 	}
-	if err := s.linksLocked(p); err != nil {
+	if err := s.checkVersionLocked(p); err != nil {
 		return nil, nil, "", err
 	}
 	return &Companion{s, p}, p.code.wrapped, p.code.ref, nil
 }
 
-// codeTime is how long a pairing code can be typed in. The socket stays for it, though the QR codes have expired.
-const codeTime = 3 * time.Minute
+// pairingCodeTTL is how long a pairing code is valid. The socket stays open that long, even after the QR codes have
+// expired.
+const pairingCodeTTL = 3 * time.Minute
 
-// codeAsked is a pairing code that a client has shown.
-type codeAsked struct {
+// codeRequest is a client's request for a pairing code.
+type codeRequest struct {
 	number  string
 	expires time.Time
 	wrapped []byte
 	ref     string
 }
 
-// askCodeLocked takes the question of a client for a pairing code.
-func (s *Server) askCodeLocked(p *pairing, registration *node) ([]node, *iqError) {
+// requestCodeLocked handles a client's request for a pairing code.
+func (s *Server) requestCodeLocked(p *pairing, registration *node) ([]node, *iqError) {
 	a := s.accountLocked(stanza.JID(registration, "jid"))
 	wrapped := stanza.ChildBytes(registration, "link_code_pairing_wrapped_companion_ephemeral_pub")
 	if len(wrapped) != 80 {
@@ -59,26 +62,27 @@ func (s *Server) askCodeLocked(p *pairing, registration *node) ([]node, *iqError
 	if a == nil {
 		return nil, errNoItem
 	}
-	p.code = codeAsked{number: a.Number, expires: s.options.Now().Add(codeTime), wrapped: wrapped, ref: s.nextIDLocked("code")}
+	p.code = codeRequest{number: a.Number, expires: s.options.Now().Add(pairingCodeTTL), wrapped: wrapped, ref: s.nextIDLocked("code")}
 	s.codes[a.Number] = p
 	return []node{{Tag: "link_code_companion_reg", Attrs: attrs{"stage": "companion_hello"},
 		Content: []node{{Tag: "link_code_pairing_ref", Content: []byte(p.code.ref)}}}}, nil
 }
 
-// answerUnpairedLocked answers a question of a client that waits to be linked. isLater says that the phone answers it.
-func (s *Server) answerUnpairedLocked(p *pairing, n *node) (content []node, refused *iqError, isLater bool) {
+// handleUnpairedIQLocked handles a query from a client that is waiting to be linked. deferred reports that the phone
+// will respond.
+func (s *Server) handleUnpairedIQLocked(p *pairing, n *node) (content []node, iqErr *iqError, deferred bool) {
 	registration, isCode := stanza.Child(n, "link_code_companion_reg")
 	switch {
 	case stanza.Text(n, "xmlns") != "md":
 	case isCode && stanza.Text(registration, "stage") == "companion_hello":
-		content, refused = s.askCodeLocked(p, registration)
-		return content, refused, false
+		content, iqErr = s.requestCodeLocked(p, registration)
+		return content, iqErr, false
 	case stanza.Has(n, "ref"):
 		return []node{{Tag: "ref", Content: []byte(s.nextIDLocked("ref"))}}, nil, false
-	case !p.expected: // no phone has begun to link the client
+	case !p.expected: // no phone has started linking this client
 	case isCode, stanza.Has(n, "passkey_prologue"), stanza.Has(n, "companion_nonce"), stanza.Has(n, "encrypted_pairing_request"):
 		select {
-		case p.questions <- n:
+		case p.requests <- n:
 			return nil, nil, true
 		default:
 			return nil, badRequest(fmt.Errorf("too many questions at once")), false
@@ -97,50 +101,50 @@ func (c *Companion) Notify(kind string, content ...node) {
 	}})
 }
 
-// Question waits for the client's next question, which has a child of that tag. ErrPairing: it asks for something else, asks nothing
-// within the time, or has gone. Answer or refuse it.
-func (c *Companion) Question(ctx context.Context, tag string, within time.Duration) (question, child *node, err error) {
-	timer := time.NewTimer(within)
+// AwaitRequest waits for the client's next request, which must have a child with the given tag. It returns ErrPairing
+// if the client sends something else, times out or disconnects. The caller must call Accept or Reject on the request.
+func (c *Companion) Question(ctx context.Context, tag string, timeout time.Duration) (req, child *node, err error) {
+	timer := time.NewTimer(timeout)
 	defer timer.Stop()
 	select {
-	case question = <-c.p.questions:
+	case req = <-c.p.requests:
 	case <-timer.C:
-		return nil, nil, fmt.Errorf("%w: no %s in %v", ErrPairing, tag, within)
+		return nil, nil, fmt.Errorf("%w: no %s in %v", ErrPairing, tag, timeout)
 	case <-ctx.Done():
 		return nil, nil, ctx.Err()
 	case <-c.s.ctx.Done():
 		return nil, nil, ErrClosed
 	}
-	if question == nil {
+	if req == nil {
 		return nil, nil, fmt.Errorf("%w: it closed the socket", ErrPairing)
 	}
-	child, ok := stanza.Child(question, tag)
+	child, ok := stanza.Child(req, tag)
 	if !ok {
-		c.Refuse(question, 400)
-		return nil, nil, fmt.Errorf("%w: it sent %s in place of %s", ErrPairing, describe(question), tag)
+		c.Refuse(req, 400)
+		return nil, nil, fmt.Errorf("%w: it sent %s in place of %s", ErrPairing, describe(req), tag)
 	}
-	return question, child, nil
+	return req, child, nil
 }
 
-// Answer tells the client that its question was taken.
-func (c *Companion) Answer(question *node) {
+// Accept responds to a request with an empty result.
+func (c *Companion) Answer(req *node) {
 	c.s.reply(c.p.conn, node{Tag: "iq", Attrs: attrs{
-		"from": from(question), "type": "result", "id": stanza.Text(question, "id"), "t": time.Now().Unix(),
+		"from": from(req), "type": "result", "id": stanza.Text(req, "id"), "t": time.Now().Unix(),
 	}})
 }
 
-// Refuse answers a question with an error's code.
-func (c *Companion) Refuse(question *node, code int) {
-	c.s.reply(c.p.conn, (&iqError{code: code, text: "not-authorized"}).answer(question))
+// Reject responds to a request with an error code.
+func (c *Companion) Refuse(req *node, code int) {
+	c.s.reply(c.p.conn, (&iqError{code: code, text: "not-authorized"}).response(req))
 }
 
-// Link links the client to the phone, which seals what it signs with a secret that only they know. It returns the new device's JID
-// once the client has accepted.
+// Link links the client to the phone, which authenticates the signed device identity with their shared secret. It
+// returns the new device's JID once the client has accepted.
 func (c *Companion) Link(ctx context.Context, phone Person, secret []byte) (string, error) {
 	s := c.s
 	s.mu.Lock()
 	c.p.scanned = true
-	d, err := s.accounts[phone.Number].issueLocked(s.referee, c.p.noise, c.p.keys)
+	d, err := s.accounts[phone.Number].newDeviceLocked(s.referee, c.p.noise, c.p.keys)
 	s.mu.Unlock()
 	if err != nil {
 		return "", err
@@ -154,12 +158,12 @@ func (c *Companion) Link(ctx context.Context, phone Person, secret []byte) (stri
 		return "", err
 	}
 	s.log.Info("paired", "device", d.pn.String())
-	streamError(c.p.conn, soon(), socket.Restart) // restart: the client comes back with a login
+	streamError(c.p.conn, closeTime(), socket.Restart) // the client reconnects and logs in
 	return d.pn.String(), nil
 }
 
-// Drop ends the client's connection, as the pairing has failed.
-func (c *Companion) Drop(phone Person, why error) {
-	c.s.referee.Note(referee.Event{Kind: referee.KindPairFailed, Number: phone.Number, Detail: why.Error()})
+// Drop records a failed pairing and closes the client's connection.
+func (c *Companion) Drop(phone Person, reason error) {
+	c.s.referee.Note(referee.Event{Kind: referee.KindPairFailed, Number: phone.Number, Detail: reason.Error()})
 	streamEnd(c.p.conn)
 }

@@ -5,22 +5,21 @@ import (
 	"session-manager/bench/emulator/socket"
 )
 
-// conn is a client's connection and how far the client has come on it. Server.mu guards it, but for Conn,
-// peer and host.
+// conn is a client connection and its protocol state. Server.mu guards all fields except Conn, peer and host.
 type conn struct {
 	*socket.Conn
 	peer *referee.Socket // nil in tests
-	host string          // what the client calls us
+	host string          // Host header of the client's request
 
-	device   *device  // after login
-	pairing  *pairing // before
-	login    int      // its number at that device, from 1
-	passive  bool     // it asked to be sent nothing until it is active
-	pulls    bool     // it asks for what waited, in batches
-	welcomed bool     // it was told of its login
+	device   *device  // set after login
+	pairing  *pairing // set while pairing
+	login    int      // the device's login number, starting at 1
+	passive  bool     // the client wants no stanzas until it reports that it is active
+	pulls    bool     // the client requests its offline queue in batches
+	welcomed bool     // <success> was sent
 
-	available  bool // its user looks at it
-	introduced bool // its phone has begun to tell it what a paired device waits for
-	offline    offlineState
-	replaced   bool // closed by us, or replaced: no longer the device's socket
+	available   bool // the client's presence is "available"
+	syncStarted bool // the initial sync has started on this connection
+	offline     offlineState
+	replaced    bool // closed by the server or replaced by a newer login
 }

@@ -9,8 +9,8 @@ import (
 	"session-manager/bench/emulator/stanza"
 )
 
-// copyFor returns the stanza that one device gets.
-func (m *routing) copyFor(s *Server, p part) node {
+// copyFor builds the message stanza for one device.
+func (m *envelope) copyFor(s *Server, p part) node {
 	a := attrs{
 		"from": m.from, "id": m.id, "t": time.Now().Unix(),
 		"type": cmp.Or(stanza.Text(m.node, "type"), "text"), "notify": m.name(),
@@ -28,7 +28,7 @@ func (m *routing) copyFor(s *Server, p part) node {
 		}
 		chat := m.target
 		if r := s.accountLocked(stanza.JID(m.node, "recipient")); r != nil {
-			chat = r // a resend to an own device names its chat
+			chat = r // a resend to the sender's own device specifies its chat
 		}
 		if chat != nil {
 			a["recipient"], a["peer_recipient_pn"], a["addressing_mode"] = chat.LID, chat.PN, "lid"
@@ -39,67 +39,66 @@ func (m *routing) copyFor(s *Server, p part) node {
 	return node{Tag: "message", Attrs: a, Content: m.content(p.to, p.enc)}
 }
 
-// noName is what recipients see for a linked device that has never sent its name.
+// noName is the push name of a linked device that has never sent one.
 const noName = "-"
 
-// name returns the sender's name as recipients see it. The server knows a linked device's from its presence alone.
-func (m *routing) name() string {
+// name returns the sender's push name. The server learns a linked device's name only from its presence.
+func (m *envelope) name() string {
 	if m.device == nil {
 		return m.sender.Name
 	}
 	return cmp.Or(m.device.name, noName)
 }
 
-// content returns what a device gets of a message: its ciphertexts, the sender's identity where one of
-// them begins a session, and whatever else stands beside them, such as <meta> and <reporting>.
-func (m *routing) content(to types.JID, ciphertexts ...*node) []node {
+// content returns the children of one device's copy: its ciphertexts, the sender's identity if a ciphertext starts a
+// session, and other nodes such as <meta> and <reporting>.
+func (m *envelope) content(to types.JID, ciphertexts ...*node) []node {
 	if to.Device != 0 && stanza.Text(m.node, "view_once") == "true" {
-		return []node{{Tag: "unavailable", Attrs: attrs{"type": "view_once"}}} // phones alone show what is to be seen once
+		return []node{{Tag: "unavailable", Attrs: attrs{"type": "view_once"}}} // only phones receive view-once content
 	}
 	var out []node
-	begins := false
+	startsSession := false
 	for _, enc := range ciphertexts {
 		if enc != nil {
 			out = append(out, *enc)
-			begins = begins || stanza.Text(enc, "type") == "pkmsg"
+			startsSession = startsSession || stanza.Text(enc, "type") == "pkmsg"
 		}
 	}
 	if len(out) == 0 {
 		return nil
 	}
-	for _, beside := range m.node.GetChildren() {
-		switch beside.Tag {
+	for _, child := range m.node.GetChildren() {
+		switch child.Tag {
 		case "enc", "participants":
-			continue // a share for each device
+			continue // per-device content
 		case "tctoken", "cstoken":
-			continue // shown to the server
+			continue // meant for the server only
 		case "device-identity":
-			if !begins {
+			if !startsSession {
 				continue
 			}
 		}
-		out = append(out, beside)
+		out = append(out, child)
 	}
 	return out
 }
 
-// notification tells a client of a change, about whom the attributes say.
-func notification(kind, id string, about attrs, content ...node) node {
-	n := stanza.With(node{Tag: "notification", Attrs: about}, attrs{"type": kind, "id": id, "t": time.Now().Unix()})
+// notification builds a notification stanza. subject holds the attributes that identify what changed.
+func notification(kind, id string, subject attrs, content ...node) node {
+	n := stanza.With(node{Tag: "notification", Attrs: subject}, attrs{"type": kind, "id": id, "t": time.Now().Unix()})
 	n.Content = content
 	return n
 }
 
-// Deliver gives a stanza to a linked device, which gets it now or at its next login, or to a phone.
+// Deliver sends a stanza to a phone or linked device. An offline device receives it at its next login.
 func (s *Server) Deliver(to types.JID, n stanza.Node) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.handOverLocked(to, n)
+	s.deliverToJIDLocked(to, n)
 }
 
-// handOverLocked gives a stanza to a linked device or to a phone. A device that is not there, or not any
-// more, gets nothing.
-func (s *Server) handOverLocked(to types.JID, n node) {
+// deliverToJIDLocked sends a stanza to a phone or linked device. It drops stanzas for unknown devices.
+func (s *Server) deliverToJIDLocked(to types.JID, n node) {
 	if d := s.deviceLocked(to); d != nil {
 		s.deliverLocked(d, n)
 		return

@@ -8,37 +8,37 @@ import (
 	"session-manager/bench/emulator/vouch"
 )
 
-// deviceList is the list of an account's devices as its phone signed it after the last change.
-// Clients drop the whole user where it is missing or does not verify.
+// deviceList is an account's device list, signed by its phone after the last change. Clients ignore the whole user if
+// the list is missing or invalid.
 type deviceList struct {
-	ts     int64    // Unix seconds; each list has a later one than the one before
+	ts     int64    // Unix seconds; strictly increasing
 	signer [32]byte // the identity key that signed it
 	signed []byte   // an ADVSignedKeyIndexList
 }
 
-// relistLocked has the phone sign a new list: its devices have changed.
-func (a *account) relistLocked() {
+// signDeviceListLocked signs a new list after the account's devices have changed.
+func (a *account) signDeviceListLocked() {
 	var numbers []uint16
 	for _, d := range a.sortedDevices() {
 		numbers = append(numbers, d.number)
 	}
-	a.listed.ts = max(a.listed.ts+1, time.Now().Unix())
+	a.deviceList.ts = max(a.deviceList.ts+1, time.Now().Unix())
 	identity := a.phone.Identity()
-	signed, err := identity.Devices(numbers, a.issued, a.listed.ts)
-	if err == nil { // always: the list is made of numbers
-		a.listed.signed, a.listed.signer = signed, identity.Key()
+	signed, err := identity.Devices(numbers, a.lastDevice, a.deviceList.ts)
+	if err == nil { // marshaling numbers can't fail
+		a.deviceList.signed, a.deviceList.signer = signed, identity.Key()
 	}
 }
 
-// keyIndexNodeLocked returns the signed list for wherever devices are named.
+// keyIndexNodeLocked returns the signed list, which accompanies every list of devices.
 func (a *account) keyIndexNodeLocked() node {
-	if a.listed.signer != a.phone.Identity().Key() {
-		a.relistLocked()
+	if a.deviceList.signer != a.phone.Identity().Key() {
+		a.signDeviceListLocked()
 	}
-	return node{Tag: "key-index-list", Attrs: attrs{"ts": a.listed.ts}, Content: a.listed.signed}
+	return node{Tag: "key-index-list", Attrs: attrs{"ts": a.deviceList.ts}, Content: a.deviceList.signed}
 }
 
-// devicesNodeLocked returns the account's device list, as queries are answered with it.
+// devicesNodeLocked returns the account's device list for a usync response.
 func (a *account) devicesNodeLocked() node {
 	list := []node{{Tag: "device", Attrs: attrs{"id": 0}}}
 	for _, d := range a.sortedDevices() {
@@ -50,41 +50,41 @@ func (a *account) devicesNodeLocked() node {
 	}}
 }
 
-// announceLocked tells the account's other devices and its contacts' devices that a device
-// came or went ("add", "remove"), after the list was changed. It does so by number and by LID, since
-// a client keeps a list for each form that it addresses the account by.
+// announceLocked notifies the account's other devices and its contacts' devices that d was added or removed. change is
+// "add" or "remove", and must already be applied. Clients keep one list per address form, so it notifies by phone
+// number and by LID.
 func (s *Server) announceLocked(d *device, change string) {
 	a := d.account
-	a.relistLocked()
+	a.signDeviceListLocked()
 	byNumber := attrs{"from": a.PN, "lid": a.LID}
 	byLID := attrs{"from": a.LID}
-	// The LID list's hash would have whatsmeow change that list twice, and drop it as wrong.
+	// Omit the LID list's hash here, or whatsmeow would apply the change to that list twice and discard it as invalid.
 	s.announceFormLocked(d, change, byNumber, a.deviceJIDs(types.DefaultUserServer),
 		node{Tag: "device", Attrs: attrs{"jid": d.pn, "lid": d.lid, "key-index": int(d.number)}})
 	s.announceFormLocked(d, change, byLID, a.deviceJIDs(types.HiddenUserServer),
 		node{Tag: "device", Attrs: attrs{"jid": d.lid, "key-index": int(d.number)}})
 }
 
-// announceFormLocked announces the change in one of the two forms.
-func (s *Server) announceFormLocked(d *device, change string, about attrs, list []types.JID, changed node) {
-	tell := func(to *device) {
-		s.deliverLocked(to, notification("devices", s.nextIDLocked("devices"), about, node{
+// announceFormLocked announces the change in one address form.
+func (s *Server) announceFormLocked(d *device, change string, subject attrs, list []types.JID, changed node) {
+	notify := func(to *device) {
+		s.deliverLocked(to, notification("devices", s.nextIDLocked("devices"), subject, node{
 			Tag: change, Attrs: attrs{"device_hash": vouch.Hash(list)}, Content: []node{changed, d.account.keyIndexNodeLocked()},
 		}))
 	}
 	for _, other := range d.account.sortedDevices() {
 		if other != d {
-			tell(other)
+			notify(other)
 		}
 	}
-	d.account.tellContactsLocked(tell)
+	d.account.forEachContactDeviceLocked(notify)
 }
 
-// tellContactsLocked tells every device of those who know the account.
-func (a *account) tellContactsLocked(tell func(*device)) {
+// forEachContactDeviceLocked calls fn for every linked device of the account's contacts.
+func (a *account) forEachContactDeviceLocked(fn func(*device)) {
 	for contact := range a.contacts {
 		for _, d := range contact.sortedDevices() {
-			tell(d)
+			fn(d)
 		}
 	}
 }

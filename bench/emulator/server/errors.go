@@ -2,16 +2,16 @@ package server
 
 import "errors"
 
-// Errors of what is ordered; the control API maps them to 400, 404, 409, 502 and 503.
+// Errors returned by control operations. The control API maps them to 400, 404, 409, 502 and 503.
 var (
-	// ErrBadInput: the request itself is wrong.
+	// ErrBadInput means that the request is invalid.
 	ErrBadInput = errors.New("bad input")
-	// ErrNotFound: no such phone, device or group.
+	// ErrNotFound means that the phone, device or group doesn't exist.
 	ErrNotFound = errors.New("not found")
-	// ErrConflict: the code is expired or unknown, or the phone exists.
+	// ErrConflict means that the current state forbids the operation, such as an expired code or an existing phone.
 	ErrConflict = errors.New("conflict")
-	// ErrPairing: the code was good and the client refused or did not answer.
+	// ErrPairing means that the code was valid, but the client rejected the pairing or didn't respond.
 	ErrPairing = errors.New("pairing refused by the client")
-	// ErrClosed: the emulator is closed.
+	// ErrClosed means that the emulator is closed.
 	ErrClosed = errors.New("emulator closed")
 )

@@ -8,9 +8,9 @@ import (
 	"session-manager/bench/emulator/referee"
 )
 
-// SetFault orders a fault. It may replace a former one (fault.Fault.Replaces).
+// SetFault injects a fault. It may replace an earlier one; see fault.Fault.Replaces.
 func (s *Server) SetFault(f fault.Fault) error {
-	f.Number = written(f.Number)
+	f.Number = normalizeNumber(f.Number)
 	if f.Number == "" && (f.Kind == fault.Lookup || f.Kind == fault.Media) {
 		f.Number = fault.Everyone
 	}
@@ -41,7 +41,7 @@ func (s *Server) SetFault(f fault.Fault) error {
 	case fault.Drop, fault.Ban:
 		s.dropNumberLocked(f.Number)
 	case fault.Away:
-		s.lookLocked()
+		s.applyAwayLocked()
 	case fault.Media:
 		if f.Effect == fault.Expire {
 			s.media.Expire()
@@ -54,7 +54,7 @@ func (s *Server) SetFault(f fault.Fault) error {
 	return nil
 }
 
-// ClearFaults ends all faults.
+// ClearFaults removes all faults.
 func (s *Server) ClearFaults() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -62,14 +62,14 @@ func (s *Server) ClearFaults() {
 	s.referee.Note(referee.Event{Kind: referee.KindFault, Number: fault.Everyone, Detail: "cleared"})
 }
 
-// Faults lists the faults in force.
+// Faults returns the active faults.
 func (s *Server) Faults() []fault.Fault {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.faults.List()
 }
 
-// endFault ends a fault whose time is over.
+// endFault removes a fault that has expired.
 func (s *Server) endFault(a *fault.Active) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -78,25 +78,25 @@ func (s *Server) endFault(a *fault.Active) {
 	}
 }
 
-// removeFaultsLocked ends the faults that fit, and does what they had kept from being done.
-func (s *Server) removeFaultsLocked(fits func(*fault.Active) bool) []*fault.Active {
-	removed := s.faults.Remove(fits)
+// removeFaultsLocked removes the matching faults and resumes the work that they suspended.
+func (s *Server) removeFaultsLocked(match func(*fault.Active) bool) []*fault.Active {
+	removed := s.faults.Remove(match)
 	if slices.ContainsFunc(removed, func(a *fault.Active) bool { return a.Kind == fault.Away }) {
-		s.lookLocked()
+		s.applyAwayLocked()
 	}
 	if slices.ContainsFunc(removed, func(a *fault.Active) bool { return a.Kind == fault.Deaf }) {
-		s.hearLocked()
+		s.resumeAfterDeafLocked()
 	}
 	return removed
 }
 
-// useLocked returns the fault of a kind in force for a number, or nil, and counts this as one of its uses.
-func (s *Server) useLocked(kind, number string) *fault.Active {
-	return s.usedLocked(s.faults.Use(kind, number))
+// useFaultLocked returns the active fault of a kind for a number, or nil, and counts one use.
+func (s *Server) useFaultLocked(kind, number string) *fault.Active {
+	return s.retireIfLastLocked(s.faults.Use(kind, number))
 }
 
-// usedLocked ends a fault after its last use.
-func (s *Server) usedLocked(a *fault.Active, last bool) *fault.Active {
+// retireIfLastLocked removes the fault if this was its last use. It returns a.
+func (s *Server) retireIfLastLocked(a *fault.Active, last bool) *fault.Active {
 	if last {
 		s.removeFaultsLocked(func(other *fault.Active) bool { return other == a })
 		s.referee.Note(referee.Event{Kind: referee.KindFault, Number: a.Number, Detail: "used up " + a.Kind})

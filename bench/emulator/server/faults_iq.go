@@ -7,22 +7,22 @@ import (
 	"session-manager/bench/emulator/stanza"
 )
 
-// iqTexts are the texts that WhatsApp writes beside its codes. Clients compare them too.
+// iqTexts maps error codes to the texts that WhatsApp sends with them. Clients compare both.
 var iqTexts = map[int]string{
 	400: "bad-request", 401: "not-authorized", 403: "forbidden", 404: "item-not-found", 405: "not-allowed", 406: "not-acceptable",
 	409: "conflict", 410: "gone", 419: "resource-limit", 423: "locked", 429: "rate-overlimit", 436: "growth-locked",
 	500: "internal-server-error", 503: "service-unavailable", 530: "partial-server-error",
 }
 
-// spoil returns what the fault iq refuses a query with, or that it is never answered.
-func (s *Server) spoil(d *device, n *node) (refused *iqError, unanswered bool) {
+// iqFault applies the iq fault to a query. It returns the error to respond with, or reports that no response is sent.
+func (s *Server) iqFault(d *device, n *node) (iqErr *iqError, dropped bool) {
 	tag := ""
 	if children := n.GetChildren(); len(children) > 0 {
 		tag = children[0].Tag
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	a := s.usedLocked(s.faults.UseIQ(d.account.Number, stanza.Text(n, "xmlns"), tag))
+	a := s.retireIfLastLocked(s.faults.UseIQ(d.account.Number, stanza.Text(n, "xmlns"), tag))
 	switch {
 	case a == nil:
 		return nil, false

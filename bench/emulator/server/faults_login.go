@@ -9,17 +9,17 @@ import (
 	"session-manager/bench/emulator/referee"
 )
 
-// closeSilently stands for a login that gets no failure, but the end of its socket.
+// closeSilently is a pseudo code that closes the socket without sending a <failure>.
 const closeSilently = -1
 
-// refusedByFault turns a client away if a fault says so. A client that is not paired yet is told in the
-// same way as one that logs in.
-func (s *Server) refusedByFault(c *conn, p *waWa6.ClientPayload) bool {
+// rejectedByFault rejects the client if a fault requires it, and reports whether it did. Unpaired clients are rejected
+// in the same way as logins.
+func (s *Server) rejectedByFault(c *conn, p *waWa6.ClientPayload) bool {
 	number := ""
 	if p.DevicePairingData == nil {
 		number = strconv.FormatUint(p.GetUsername(), 10)
 	}
-	code, more := s.loginFault(number, p)
+	code, extra := s.loginFault(number, p)
 	switch code {
 	case 0:
 		return false
@@ -27,17 +27,17 @@ func (s *Server) refusedByFault(c *conn, p *waWa6.ClientPayload) bool {
 		s.referee.Note(referee.Event{Kind: referee.KindRefused, Number: number, Detail: "closed by the fault drop"})
 		streamEnd(c)
 	default:
-		s.refuse(c, number, code, more, "fault")
+		s.rejectLogin(c, number, code, extra, "fault")
 	}
 	return true
 }
 
-// loginFault returns the failure that a login of number meets, or 0. A client that is not paired yet has
-// no number, and meets what is ordered for everybody.
+// loginFault returns the failure code for a login, or 0. An unpaired client has no number, so only faults for
+// fault.Everyone apply to it.
 func (s *Server) loginFault(number string, p *waWa6.ClientPayload) (int, attrs) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if a := s.useLocked(fault.Fail, number); a != nil {
+	if a := s.useFaultLocked(fault.Fail, number); a != nil {
 		return a.Failure()
 	}
 	if a := s.faults.Find(fault.Ban, number); a != nil {
@@ -46,7 +46,7 @@ func (s *Server) loginFault(number string, p *waWa6.ClientPayload) (int, attrs) 
 	if s.faults.Find(fault.Outdated, number) != nil && revision(p) < s.versions.Current {
 		return 405, nil
 	}
-	if s.useLocked(fault.Refuse, number) != nil {
+	if s.useFaultLocked(fault.Refuse, number) != nil {
 		return 503, nil
 	}
 	if s.faults.Find(fault.Drop, number) != nil {

@@ -6,15 +6,15 @@ import (
 	"session-manager/bench/emulator/fault"
 )
 
-// lookLocked tells each phone whether the fault away keeps it from looking at what arrives.
-func (s *Server) lookLocked() {
+// applyAwayLocked pauses or resumes each phone according to the away fault.
+func (s *Server) applyAwayLocked() {
 	for number, a := range s.accounts {
 		a.phone.SetAway(s.faults.Find(fault.Away, number) != nil)
 	}
 }
 
-// hearLocked sends what was kept back while the server was deaf to those whom it hears again.
-func (s *Server) hearLocked() {
+// resumeAfterDeafLocked sends what the deaf fault withheld to the clients that it no longer affects.
+func (s *Server) resumeAfterDeafLocked() {
 	for c := range s.conns {
 		if c.pairing != nil {
 			s.offerCodesLocked(c.pairing)
@@ -40,14 +40,14 @@ func (s *Server) delayLocked(number string) time.Time {
 	return time.Time{}
 }
 
-// refusesAll reports whether the fault refuse turns every new connection away.
-func (s *Server) refusesAll() bool {
+// rejectsAll reports whether the refuse fault applies to all new connections.
+func (s *Server) rejectsAll() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.useLocked(fault.Refuse, "") != nil
+	return s.useFaultLocked(fault.Refuse, "") != nil
 }
 
-// dropNumberLocked closes all sockets of a number, unregistered first.
+// dropNumberLocked unregisters and then closes all sockets of a number.
 func (s *Server) dropNumberLocked(number string) {
 	for c := range s.conns {
 		if number != fault.Everyone && (c.device == nil || c.device.account.Number != number) {

@@ -7,7 +7,7 @@ import (
 	"session-manager/bench/emulator/referee"
 )
 
-// breakStreamsLocked sends the fault's stream error to each socket of its number, or of everybody.
+// breakStreamsLocked sends the fault's stream error to every socket that the fault applies to.
 func (s *Server) breakStreamsLocked(f fault.Fault) {
 	for c := range s.conns {
 		if c.device == nil || c.replaced || (f.Number != fault.Everyone && c.device.account.Number != f.Number) {
@@ -17,16 +17,16 @@ func (s *Server) breakStreamsLocked(f fault.Fault) {
 	}
 }
 
-// breakAtLocked sends a stream error that is ordered for this moment of a login, a pause later.
+// breakAtLocked sends a stream error after closeDelay if a fault is set for this stage of the login.
 func (s *Server) breakAtLocked(c *conn, at string) {
 	number := c.device.account.Number
 	if a := s.faults.Find(fault.StreamError, number); c.replaced || a == nil || a.At != at {
 		return
 	}
-	f := s.useLocked(fault.StreamError, number).Fault
+	f := s.useFaultLocked(fault.StreamError, number).Fault
 	s.Go(func() {
 		select {
-		case <-time.After(pause):
+		case <-time.After(closeDelay):
 		case <-c.Done():
 		}
 		s.mu.Lock()

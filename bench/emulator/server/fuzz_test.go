@@ -17,25 +17,27 @@ import (
 	"session-manager/bench/emulator/vouch"
 )
 
-// still is a phone that does nothing with what it gets.
-type still struct{ identity vouch.Identity }
+// stubPhone is a Phone that ignores all stanzas.
+type stubPhone struct{ identity vouch.Identity }
 
-func (p still) Identity() vouch.Identity           { return p.identity }
-func (still) Deliver(stanza.Node)                  {}
-func (still) SetAway(bool)                         {}
-func (still) Keys() []stanza.Node                  { return nil }
-func (still) Introduce(types.JID) error            { return nil }
-func (still) Snapshot(string) (int, []byte, error) { return 0, nil, nil }
+func (p stubPhone) Identity() vouch.Identity           { return p.identity }
+func (stubPhone) Deliver(stanza.Node)                  {}
+func (stubPhone) SetAway(bool)                         {}
+func (stubPhone) Keys() []stanza.Node                  { return nil }
+func (stubPhone) Introduce(types.JID) error            { return nil }
+func (stubPhone) Snapshot(string) (int, []byte, error) { return 0, nil, nil }
 
-// closed is a websocket that nothing comes from or goes to.
-type closed struct{}
+// closedSocket is a websocket whose reads and writes fail.
+type closedSocket struct{}
 
-func (closed) Read(context.Context) (websocket.MessageType, []byte, error) { return 0, nil, io.EOF }
-func (closed) Write(context.Context, websocket.MessageType, []byte) error  { return io.EOF }
-func (closed) CloseNow() error                                             { return nil }
+func (closedSocket) Read(context.Context) (websocket.MessageType, []byte, error) {
+	return 0, nil, io.EOF
+}
+func (closedSocket) Write(context.Context, websocket.MessageType, []byte) error { return io.EOF }
+func (closedSocket) CloseNow() error                                            { return nil }
 
-// world is a server with two accounts of one linked device each, the first of which is connected.
-func world(t *testing.T) (*Server, *conn) {
+// newFixture returns a server with two accounts of one linked device each, and the connection of one of the devices.
+func newFixture(t *testing.T) (*Server, *conn) {
 	t.Helper()
 	s, err := New(Options{}, referee.New(100))
 	if err != nil {
@@ -44,33 +46,33 @@ func world(t *testing.T) (*Server, *conn) {
 	t.Cleanup(s.Close)
 	numbers := []string{"5491100000002", "5491100000001"}
 	for _, number := range numbers {
-		if err := s.AddAccount(NewPerson(number, ""), still{vouch.New(keys.NewKeyPair())}); err != nil {
+		if err := s.AddAccount(NewPerson(number, ""), stubPhone{vouch.New(keys.NewKeyPair())}); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if _, err := s.AddGroup("both", numbers); err != nil { // its JID is made of the first stanza ID
+	if _, err := s.AddGroup("both", numbers); err != nil { // the group's JID derives from the first sequence number
 		t.Fatal(err)
 	}
 	var first *device
 	for _, number := range numbers {
-		if first, err = s.accounts[number].issueLocked(s.referee, [32]byte{}, deviceKeys{}); err != nil {
+		if first, err = s.accounts[number].newDeviceLocked(s.referee, [32]byte{}, deviceKeys{}); err != nil {
 			t.Fatal(err)
 		}
-		s.linkedLocked(first)
+		s.addDeviceLocked(first)
 	}
-	c := unheard(s)
+	c := newQueueOnlyConn(s)
 	s.registerLocked(c, first, false)
 	s.welcomeLocked(c)
 	return s, c
 }
 
-// unheard is a connection whose stanzas stay in its queue.
-func unheard(s *Server) *conn {
-	return &conn{Conn: socket.New(s.ctx, closed{}, socket.Host{Go: func(func()) bool { return false }, Log: s.log})}
+// newQueueOnlyConn returns a connection that queues stanzas without writing them.
+func newQueueOnlyConn(s *Server) *conn {
+	return &conn{Conn: socket.New(s.ctx, closedSocket{}, socket.Host{Go: func(func()) bool { return false }, Log: s.log})}
 }
 
-// A client may send whatever can be decoded: the server neither panics nor keeps its lock, and hands other
-// clients nothing that kills their decoders.
+// For any decodable stanza, the server must not panic, keep its lock, or queue a stanza that would crash another
+// client's decoder.
 func FuzzStanza(f *testing.F) {
 	own, other := types.NewJID(LIDOf("5491100000001"), types.HiddenUserServer), types.NewJID("5491100000002", types.DefaultUserServer)
 	group := types.NewJID("120363000000000001", types.GroupServer)
@@ -124,21 +126,21 @@ func FuzzStanza(f *testing.F) {
 		if err != nil {
 			return
 		}
-		s, c := world(t)
+		s, c := newFixture(t)
 		s.receive(c, n)
-		unpaired := unheard(s)
+		unpaired := newQueueOnlyConn(s)
 		unpaired.pairing = &pairing{
-			conn: unpaired, timer: time.NewTimer(0), answerID: "pair-1", answer: make(chan *node, 1), questions: make(chan *node, 4)}
+			conn: unpaired, timer: time.NewTimer(0), responseID: "pair-1", response: make(chan *node, 1), requests: make(chan *node, 4)}
 		s.receive(unpaired, n)
 		if !s.mu.TryLock() {
-			t.Fatal("the server is locked")
+			t.Fatal("the server's mutex is still locked")
 		}
 		defer s.mu.Unlock()
 		for _, a := range s.accounts {
 			for _, d := range a.devices {
 				for _, q := range d.queue {
 					if !stanza.Sound(&q.node) {
-						t.Fatalf("%s is to get %v", d.pn, q.node)
+						t.Fatalf("unencodable stanza queued for %s: %v", d.pn, q.node)
 					}
 				}
 			}

@@ -8,50 +8,50 @@ import (
 	"session-manager/bench/emulator/stanza"
 )
 
-// gatherLocked puts the receipts that wait for a device into one for each message to a group and each kind, which
-// names the people. A group of a thousand would otherwise have a thousand wait for one message. It is done before
-// the device is told what waits. When the real server does so is not known; that it does, clients show.
-func (d *device) gatherLocked() {
-	type about struct {
+// mergeReceiptsLocked merges the queued receipts for each group message and receipt type into one that lists the
+// participants. Otherwise a group of 1,000 would queue 1,000 receipts per message. It runs before the offline preview.
+// Client code shows that the real server merges receipts too, but not when.
+func (d *device) mergeReceiptsLocked() {
+	type mergeKey struct {
 		group    types.JID
 		id, kind string
 	}
-	count := func(q *queued) (about, bool) {
-		of := about{q.from, q.id, stanza.Text(&q.node, "type")}
-		return of, q.class == "receipt" && !q.raw && !q.by.IsEmpty() && of.kind != "retry" && q.node.Content == nil &&
+	keyOf := func(q *queued) (mergeKey, bool) {
+		key := mergeKey{q.from, q.id, stanza.Text(&q.node, "type")}
+		return key, q.class == "receipt" && !q.raw && !q.by.IsEmpty() && key.kind != "retry" && q.node.Content == nil &&
 			stanza.JID(&q.node, "recipient").IsEmpty()
 	}
-	many := map[about]int{}
+	counts := map[mergeKey]int{}
 	for _, q := range d.queue {
-		if of, ok := count(q); ok {
-			many[of]++
+		if key, ok := keyOf(q); ok {
+			counts[key]++
 		}
 	}
-	gathered := map[about]*queued{}
+	merged := map[mergeKey]*queued{}
 	var queue []*queued
 	for _, q := range d.queue {
-		of, ok := count(q)
-		if !ok || many[of] < 2 {
+		key, ok := keyOf(q)
+		if !ok || counts[key] < 2 {
 			queue = append(queue, q)
 			continue
 		}
 		user := node{Tag: "user", Attrs: attrs{"jid": q.by.ToNonAD(), "t": q.node.Attrs["t"]}}
-		if one := gathered[of]; one != nil {
-			people := &one.node.Content.([]node)[0]
+		if combined := merged[key]; combined != nil {
+			people := &combined.node.Content.([]node)[0]
 			if all := people.GetChildren(); !slices.ContainsFunc(all, func(n node) bool { return n.Attrs["jid"] == user.Attrs["jid"] }) {
-				people.Content = append(all, user) // once, whichever of its devices it was
+				people.Content = append(all, user) // list each person once, whichever device sent the receipt
 			}
 			continue
 		}
 		a := attrs{"from": q.from, "id": q.id, "t": q.node.Attrs["t"]}
-		if of.kind != "" {
-			a["type"] = of.kind
+		if key.kind != "" {
+			a["type"] = key.kind
 		}
-		one := &queued{id: q.id, class: q.class, from: q.from, node: node{Tag: "receipt", Attrs: a, Content: []node{
+		combined := &queued{id: q.id, class: q.class, from: q.from, node: node{Tag: "receipt", Attrs: a, Content: []node{
 			{Tag: "participants", Attrs: attrs{"key": q.id}, Content: []node{user}},
 		}}}
-		gathered[of] = one
-		queue = append(queue, one)
+		merged[key] = combined
+		queue = append(queue, combined)
 	}
 	d.queue = queue
 }

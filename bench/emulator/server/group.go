@@ -14,30 +14,30 @@ import (
 // group is a group chat. Server.mu guards it.
 type group struct {
 	jid         types.JID
-	key         string // that the creator's client has given it; empty: none
+	key         string // idempotency key from the creator's client, if any
 	created     time.Time
 	creator     *account
 	picture     picture
 	subject     groupText
 	description groupText
-	announce    bool // only admins write
-	locked      bool // only admins change the subject and the description
-	adminAdd    bool // only admins add people
-	approval    bool // an admin approves those who join by the link
-	timer       int  // seconds that messages last; 0: for good
+	announce    bool // only admins can send
+	locked      bool // only admins can change the subject and description
+	adminAdd    bool // only admins can add members
+	approval    bool // joining by link requires an admin's approval
+	timer       int  // disappearing timer in seconds; 0 means off
 	kind        GroupKind
 	members     []*member
 	requests    []joinRequest
-	invite      string // the code of its link; empty until somebody asks for it
+	invite      string // invite link code; empty until first requested
 	revoked     []string
-	personal    map[string]invitation // by code
-	limit       int                   // of members; 0: maxMembers
-	gathering   bool                  // changes are told together, later
-	gathered    []node
-	version     int // of the list of members
+	invitations map[string]invitation // personal invitations by code
+	limit       int                   // member limit; 0 means maxMembers
+	batching    bool                  // changes are being collected for one notification
+	batch       []node
+	version     int // version of the member list
 }
 
-// groupText is what a member has written about a group.
+// groupText is a subject or description with its author.
 type groupText struct {
 	text, id string
 	by       *account
@@ -50,14 +50,14 @@ type member struct {
 	role string
 }
 
-// Roles of members, as the protocol names them.
+// Member roles, as named in the protocol.
 const (
 	roleMember  = ""
 	roleAdmin   = "admin"
 	roleCreator = "superadmin"
 )
 
-// joinRequest is an account that waits for an admin to let it in.
+// joinRequest is a request to join that awaits an admin's approval.
 type joinRequest struct {
 	*account
 	at time.Time
@@ -72,14 +72,14 @@ func (g *group) member(a *account) *member {
 
 func (g *group) has(a *account) bool { return g.member(a) != nil }
 
-// admin reports whether an account may delete others' messages, and change the group. The one that made the
-// group may, until another admin says otherwise.
+// admin reports whether an account can change the group and delete other members' messages. The creator is an admin
+// until demoted.
 func (g *group) admin(a *account) bool {
 	m := g.member(a)
 	return m != nil && m.role != roleMember
 }
 
-// accounts returns the members, or the admins alone.
+// accounts returns the members, or only the admins.
 func (g *group) accounts(admins bool) []*account {
 	var out []*account
 	for _, m := range g.members {
@@ -90,7 +90,7 @@ func (g *group) accounts(admins bool) []*account {
 	return out
 }
 
-// AddGroup makes a group of accounts, the first of which has made it, and returns its JID. All are told.
+// AddGroup creates a group, notifies its members and returns its JID. The first number is the creator.
 func (s *Server) AddGroup(subject string, numbers []string) (string, error) {
 	if subject == "" || len(numbers) < 2 {
 		return "", fmt.Errorf("%w: a group needs a subject and two numbers", ErrBadInput)
@@ -102,11 +102,11 @@ func (s *Server) AddGroup(subject string, numbers []string) (string, error) {
 		return "", err
 	}
 	g := s.addGroupLocked(subject, members)
-	s.tellJoinedLocked(g, g.creator, g.accounts(false), attrs{"type": "new"})
+	s.notifyJoinedLocked(g, g.creator, g.accounts(false), attrs{"type": "new"})
 	return g.jid.String(), nil
 }
 
-// addGroupLocked makes a group. Its first member has made it.
+// addGroupLocked creates a group whose first member is the creator.
 func (s *Server) addGroupLocked(subject string, members []*account) *group {
 	now := time.Now()
 	g := &group{created: now, creator: members[0], subject: groupText{text: subject, by: members[0], at: now}}
@@ -125,11 +125,11 @@ func (s *Server) addGroupLocked(subject string, members []*account) *group {
 	return g
 }
 
-// node returns all that a member is told of a group.
-func (g *group) node() node { return g.described(true, true) }
+// node returns the group's full metadata.
+func (g *group) node() node { return g.metadata(true, true) }
 
-// described returns what a member is told of a group, with its members and its description if the client asks for them.
-func (g *group) described(members, description bool) node {
+// metadata returns the group's metadata, optionally with the members and the description.
+func (g *group) metadata(members, description bool) node {
 	content := []node{}
 	if members {
 		for _, m := range g.members {
@@ -137,9 +137,9 @@ func (g *group) described(members, description bool) node {
 		}
 	}
 	if d := g.description; description && d.text != "" {
-		about := attrs{"id": d.id, "t": d.at.Unix()}
-		g.sign(about, "participant", d.by)
-		content = append(content, node{Tag: "description", Attrs: about, Content: []node{{Tag: "body", Content: []byte(d.text)}}})
+		a := attrs{"id": d.id, "t": d.at.Unix()}
+		g.setActor(a, "participant", d.by)
+		content = append(content, node{Tag: "description", Attrs: a, Content: []node{{Tag: "body", Content: []byte(d.text)}}})
 	}
 	for tag, on := range map[string]bool{"announcement": g.announce, "locked": g.locked, "suspended": g.kind.Suspended} {
 		if on {
@@ -153,13 +153,13 @@ func (g *group) described(members, description bool) node {
 		content = append(content, timerNode(g.timer))
 	}
 	content = append(content, node{Tag: "member_add_mode", Content: []byte(g.addMode())})
-	about := attrs{
+	a := attrs{
 		"id": g.jid.User, "subject": g.subject.text, "s_t": g.subject.at.Unix(), "creation": g.created.Unix(),
 		"addressing_mode": g.addressing(), "size": len(g.members), "p_v_id": g.versionID(),
 	}
-	g.sign(about, "s_o", g.subject.by)
-	g.sign(about, "creator", g.creator)
-	return node{Tag: "group", Attrs: about, Content: content}
+	g.setActor(a, "s_o", g.subject.by)
+	g.setActor(a, "creator", g.creator)
+	return node{Tag: "group", Attrs: a, Content: content}
 }
 
 func (g *group) addMode() types.GroupMemberAddMode {
@@ -171,7 +171,7 @@ func (g *group) addMode() types.GroupMemberAddMode {
 
 func (g *group) versionID() string { return strconv.Itoa(g.version + 1) }
 
-// approvalNode says whether whoever comes by a group's link waits for an admin.
+// approvalNode returns the setting that makes joining by link require approval.
 func approvalNode(on bool) node {
 	state := "off"
 	if on {
@@ -180,25 +180,25 @@ func approvalNode(on bool) node {
 	return node{Tag: "membership_approval_mode", Content: []node{{Tag: "group_join", Attrs: attrs{"state": state}}}}
 }
 
-// fanOutGroupLocked gives every device of every member its own copy. It holds the message, and the sender key
-// if the sender sent that device one.
-func (s *Server) fanOutGroupLocked(m *routing) {
-	own := map[types.JID]*node{}
+// fanOutGroupLocked delivers a copy of the message to every device of every member. A copy includes the sender key if
+// the sender encrypted one for that device.
+func (s *Server) fanOutGroupLocked(m *envelope) {
+	perDevice := map[types.JID]*node{}
 	for _, p := range m.parts {
-		own[s.lidLocked(p.to)] = p.enc
+		perDevice[s.lidLocked(p.to)] = p.enc
 	}
 	for _, member := range m.group.members {
 		for _, j := range member.deviceJIDs(types.HiddenUserServer) {
 			if j == m.from {
 				continue
 			}
-			content := m.content(j, own[j], m.direct)
+			content := m.content(j, perDevice[j], m.direct)
 			if len(content) == 0 {
 				continue
 			}
 			n := m.copyFor(s, part{to: j})
 			n.Content = content
-			s.handOverLocked(j, n)
+			s.deliverToJIDLocked(j, n)
 		}
 	}
 }

@@ -11,26 +11,26 @@ import (
 	"session-manager/bench/emulator/stanza"
 )
 
-// How long what is written about a group may be, in characters.
+// Length limits, in characters.
 const (
 	maxSubject     = 100
 	maxDescription = 2048
 )
 
-// Errors of changes.
+// Errors for group changes.
 var (
-	errConflict = &iqError{code: 409, text: "conflict"}
-	errGone     = &iqError{code: 410, text: "gone"}
-	errFull     = &iqError{code: 419, text: "resource-limit"}
-	errSilence  = &iqError{silent: true}
+	errConflict   = &iqError{code: 409, text: "conflict"}
+	errGone       = &iqError{code: 410, text: "gone"}
+	errFull       = &iqError{code: 419, text: "resource-limit"}
+	errNoResponse = &iqError{silent: true}
 )
 
-func goodSubject(text string) bool {
+func validSubject(text string) bool {
 	n := utf8.RuneCountInString(text)
 	return n > 0 && n <= maxSubject
 }
 
-// mayChange reports whether somebody may ask for a change, which is named as in changeGroupLocked.
+// mayChange reports whether an account is allowed to make a change. change is the tag of the request.
 func (g *group) mayChange(by *account, change string) bool {
 	switch change {
 	case "subject", "description", timerOn, timerOff:
@@ -41,100 +41,100 @@ func (g *group) mayChange(by *account, change string) bool {
 	return g.admin(by)
 }
 
-// changeGroupLocked does to a group what somebody asks for by a node, as clients send it, and tells the
-// members. It returns the answer.
-func (s *Server) changeGroupLocked(g *group, by *account, ask *node) ([]node, *iqError) {
-	if !g.mayChange(by, ask.Tag) {
+// changeGroupLocked applies a client's change request, notifies the members and returns the content of the response.
+func (s *Server) changeGroupLocked(g *group, by *account, req *node) ([]node, *iqError) {
+	if !g.mayChange(by, req.Tag) {
 		return nil, errForbidden
 	}
 	now := time.Now()
-	everybody := g.accounts(false)
-	switch ask.Tag {
+	members := g.accounts(false)
+	switch req.Tag {
 	case "subject":
-		text := string(stanza.Bytes(ask))
-		if !goodSubject(text) {
+		text := string(stanza.Bytes(req))
+		if !validSubject(text) {
 			return nil, errNotAcceptable
 		}
 		g.subject = groupText{text: text, by: by, at: now}
-		s.tellGroupLocked(g, by, everybody, node{Tag: ask.Tag, Attrs: attrs{
+		s.notifyGroupLocked(g, by, members, node{Tag: req.Tag, Attrs: attrs{
 			"subject": text, "s_t": now.Unix(), "s_o": by.LID, "s_o_pn": by.PN,
 		}})
 	case "description":
-		return nil, s.describeLocked(g, by, ask)
+		return nil, s.setDescriptionLocked(g, by, req)
 	case "add", "remove", "promote", "demote":
-		return []node{s.changeMembersLocked(g, by, ask)}, nil
+		return []node{s.changeMembersLocked(g, by, req)}, nil
 	case "membership_requests_action":
-		return s.decideLocked(g, by, ask)
+		return s.resolveJoinRequestsLocked(g, by, req)
 	case timerOn:
-		seconds := stanza.Number(ask, "expiration")
+		seconds := stanza.Number(req, "expiration")
 		if !GoodTimer(seconds) || seconds == 0 {
 			return nil, badRequest(fmt.Errorf("a timer of %d seconds", seconds))
 		}
 		g.timer = seconds
-		s.tellGroupLocked(g, by, everybody, timerNode(seconds))
+		s.notifyGroupLocked(g, by, members, timerNode(seconds))
 	case timerOff:
 		g.timer = 0
-		s.tellGroupLocked(g, by, everybody, timerNode(0))
+		s.notifyGroupLocked(g, by, members, timerNode(0))
 	case "invite":
 		g.revoked = append(g.revoked, g.invite)
 		g.invite = ""
 		code := g.inviteNode()
-		s.tellGroupLocked(g, by, g.accounts(true), code)
+		s.notifyGroupLocked(g, by, g.accounts(true), code)
 		return []node{code}, nil
 	default:
-		told, known := g.set(ask)
+		change, known := g.applySetting(req)
 		if !known {
 			return nil, errUnknownIQ
 		}
-		s.tellGroupLocked(g, by, everybody, told)
+		s.notifyGroupLocked(g, by, members, change)
 	}
 	return nil, nil
 }
 
-// undefined is the id of a description that was set without one. WhatsApp refuses all changes after it.
+// undefined is the ID of a description that was set without one. WhatsApp then rejects all further changes to the
+// description.
 const undefined = "undefined"
 
-// describeLocked changes a group's description. prev is the id of the one that its author has read: if that is another one by now, the
-// change is refused. An empty text that is not marked as a deletion gets no answer.
-func (s *Server) describeLocked(g *group, by *account, ask *node) *iqError {
-	text, isDeletion := string(stanza.ChildBytes(ask, "body")), stanza.Text(ask, "delete") == "true"
-	was := g.description
+// setDescriptionLocked changes a group's description. The request's prev attribute must be the ID of the current
+// description. An empty text that isn't marked as a deletion gets no response.
+func (s *Server) setDescriptionLocked(g *group, by *account, req *node) *iqError {
+	text, isDeletion := string(stanza.ChildBytes(req, "body")), stanza.Text(req, "delete") == "true"
+	prev := g.description
 	switch {
 	case text == "" && !isDeletion:
-		return errSilence
+		return errNoResponse
 	case utf8.RuneCountInString(text) > maxDescription:
 		return errNotAcceptable
-	case was.id == undefined, was.text != "" && was.id != stanza.Text(ask, "prev"):
+	case prev.id == undefined, prev.text != "" && prev.id != stanza.Text(req, "prev"):
 		return errConflict
 	}
-	g.description = groupText{text: text, id: cmp.Or(stanza.Text(ask, "id"), undefined), by: by, at: time.Now()}
-	says := node{Tag: "delete"}
+	g.description = groupText{text: text, id: cmp.Or(stanza.Text(req, "id"), undefined), by: by, at: time.Now()}
+	content := node{Tag: "delete"}
 	if text != "" {
-		says = node{Tag: "body", Content: []byte(text)}
+		content = node{Tag: "body", Content: []byte(text)}
 	}
-	s.tellGroupLocked(g, by, g.accounts(false), node{Tag: ask.Tag, Attrs: attrs{"id": g.description.id}, Content: []node{says}})
+	s.notifyGroupLocked(g, by, g.accounts(false), node{Tag: req.Tag, Attrs: attrs{"id": g.description.id}, Content: []node{content}})
 	return nil
 }
 
-// set turns a setting on or off, and returns what members are told of it. known is false where the node is no
+// applySetting turns a setting on or off and returns the change to announce. known is false if the node isn't a
 // setting.
-func (g *group) set(ask *node) (told node, known bool) {
-	told = node{Tag: ask.Tag}
-	switch ask.Tag {
+func (g *group) applySetting(req *node) (change node, known bool) {
+	change = node{Tag: req.Tag}
+	switch req.Tag {
 	case "announcement", "not_announcement":
-		g.announce = ask.Tag == "announcement"
-		told.Attrs = attrs{"v_id": g.versionID()}
+		g.announce = req.Tag == "announcement"
+		change.Attrs = attrs{"v_id": g.versionID()}
 	case "locked", "unlocked":
-		g.locked = ask.Tag == "locked"
+		g.locked = req.Tag == "locked"
 	case "member_add_mode":
-		g.adminAdd = string(stanza.Bytes(ask)) == string(types.GroupMemberAddModeAdmin)
-		told.Content = []byte(g.addMode())
+		g.adminAdd = string(stanza.Bytes(req)) == string(types.GroupMemberAddModeAdmin)
+		change.Content = []byte(g.addMode())
 	case "membership_approval_mode":
-		join, _ := stanza.Child(ask, "group_join")
+		join, _ := stanza.Child(req, "group_join")
 		g.approval = join != nil && stanza.Text(join, "state") == "on"
-		told = approvalNode(g.approval)
+		change = approvalNode(g.approval)
 	default:
-		return told, false
+		return change, false
 	}
-	return told, true
+	return change, true
 }

@@ -10,33 +10,33 @@ import (
 	"session-manager/bench/emulator/stanza"
 )
 
-// GroupChange is what one of its members does to a group. It is done in the order of the fields; what is left out
-// stays as it is. People are named by their numbers, or JIDs.
+// GroupChange describes changes that a member makes to a group. They are applied in field order, and omitted fields are
+// left unchanged. People are identified by phone number or JID.
 type GroupChange struct {
-	// By is who does it; empty is the first admin.
+	// By is the member who makes the changes. It defaults to the first admin.
 	By          string  `json:"by,omitempty"`
 	Subject     *string `json:"subject,omitempty"`
-	Description *string `json:"description,omitempty"` // empty deletes it
-	Announce    *bool   `json:"announce,omitempty"`    // only admins write
-	Locked      *bool   `json:"locked,omitempty"`      // only admins change subject and description
-	Approval    *bool   `json:"approval,omitempty"`    // an admin approves those who join by the link
-	// DisappearingSeconds is how long messages last; 0 is for good (GoodTimer).
+	Description *string `json:"description,omitempty"` // empty deletes the description
+	Announce    *bool   `json:"announce,omitempty"`    // only admins can send
+	Locked      *bool   `json:"locked,omitempty"`      // only admins can change the subject and description
+	Approval    *bool   `json:"approval,omitempty"`    // joining by link requires approval
+	// DisappearingSeconds sets the disappearing timer, and 0 turns it off. See ValidTimer.
 	DisappearingSeconds *int `json:"disappearing_seconds,omitempty"`
 
 	Add     []string `json:"add,omitempty"`
 	Remove  []string `json:"remove,omitempty"`
 	Promote []string `json:"promote,omitempty"`
 	Demote  []string `json:"demote,omitempty"`
-	// Join are people who come by the group's link, and Leave are people who go, each of its own accord. Approve
-	// and Reject decide on those who wait to come in.
+	// Join lists people who join by link, and Leave lists members who leave. Approve and Reject resolve pending join
+	// requests.
 	Join    []string `json:"join,omitempty"`
 	Leave   []string `json:"leave,omitempty"`
 	Approve []string `json:"approve,omitempty"`
 	Reject  []string `json:"reject,omitempty"`
 
-	// Together tells members of all that is done in one notification, as WhatsApp may.
+	// Together announces all changes in one notification, as WhatsApp sometimes does.
 	Together bool `json:"together,omitempty"`
-	// Limit is how many members WhatsApp allows the group; 0 leaves it as it is, 1,024 in a new one.
+	// Limit sets the member limit, which starts at 1,024. Zero leaves it unchanged.
 	Limit int `json:"limit,omitempty"`
 }
 
@@ -45,25 +45,25 @@ type GroupInfo struct {
 	ID           string             `json:"id"` // JID
 	Subject      string             `json:"subject"`
 	Description  string             `json:"description"`
-	Owner        string             `json:"owner"` // number of who made it
+	Owner        string             `json:"owner"` // the creator's phone number
 	Announce     bool               `json:"announce"`
 	Locked       bool               `json:"locked"`
 	Approval     bool               `json:"approval"`
 	CreatedAt    time.Time          `json:"created_at"`
 	Participants []GroupParticipant `json:"participants"`
 	Timer        int                `json:"disappearing_seconds"`
-	Requests     []string           `json:"requests"` // numbers of those who wait for an admin
-	Invite       string             `json:"invite"`   // the code of its link
+	Requests     []string           `json:"requests"` // phone numbers with pending join requests
+	Invite       string             `json:"invite"`   // invite link code
 }
 
 // GroupParticipant is one member of a group.
 type GroupParticipant struct {
-	Phone string `json:"phone"` // number
+	Phone string `json:"phone"` // phone number
 	LID   string `json:"lid"`   // JID
 	Role  string `json:"role"`  // member, admin or superadmin
 }
 
-// Group returns a group as it is. ErrNotFound: there is none of that JID.
+// Group returns a group's current state, or ErrNotFound.
 func (s *Server) Group(name string) (GroupInfo, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -74,9 +74,9 @@ func (s *Server) Group(name string) (GroupInfo, error) {
 	return g.info(), nil
 }
 
-// ChangeGroup has a member change a group, and returns it as it is then. Its members' devices are told.
-// ErrNotFound: no such group or person; ErrConflict: the server refuses it, as it would refuse a client. What was
-// done before the refusal stays done.
+// ChangeGroup applies a member's changes, notifies the members' devices and returns the updated group. It returns
+// ErrNotFound for an unknown group or person, and ErrConflict if the server would reject the change from a client.
+// Changes applied before the error are kept.
 func (s *Server) ChangeGroup(name string, c GroupChange) (GroupInfo, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -84,11 +84,11 @@ func (s *Server) ChangeGroup(name string, c GroupChange) (GroupInfo, error) {
 	if err != nil {
 		return GroupInfo{}, err
 	}
-	by, err := s.changerLocked(g, c.By)
+	by, err := s.actorLocked(g, c.By)
 	if err != nil {
 		return GroupInfo{}, err
 	}
-	asks, err := s.asksLocked(g, c)
+	reqs, err := s.changeRequestsLocked(g, c)
 	if err != nil {
 		return GroupInfo{}, err
 	}
@@ -96,22 +96,22 @@ func (s *Server) ChangeGroup(name string, c GroupChange) (GroupInfo, error) {
 		g.limit = c.Limit
 	}
 	if c.Together {
-		defer s.gatherNewsLocked(g, by)()
+		defer s.batchNotificationsLocked(g, by)()
 	}
-	for _, ask := range asks {
-		answer, refusal := s.carryOutLocked(g, by, &ask)
-		if refusal != nil {
-			return GroupInfo{}, fmt.Errorf("%w: %s by %s: %d %s", ErrConflict, ask.Tag, by.Number, refusal.code, refusal.text)
+	for _, req := range reqs {
+		resp, iqErr := s.runChangeLocked(g, by, &req)
+		if iqErr != nil {
+			return GroupInfo{}, fmt.Errorf("%w: %s by %s: %d %s", ErrConflict, req.Tag, by.Number, iqErr.code, iqErr.text)
 		}
-		if code := refusedAmong(answer); code != "" {
-			return GroupInfo{}, fmt.Errorf("%w: %s by %s: %s for one of them", ErrConflict, ask.Tag, by.Number, code)
+		if code := firstErrorCode(resp); code != "" {
+			return GroupInfo{}, fmt.Errorf("%w: %s by %s: %s for one of them", ErrConflict, req.Tag, by.Number, code)
 		}
 	}
 	return g.info(), nil
 }
 
-// changerLocked returns who changes a group.
-func (s *Server) changerLocked(g *group, number string) (*account, error) {
+// actorLocked returns the account that makes a change.
+func (s *Server) actorLocked(g *group, number string) (*account, error) {
 	if number != "" {
 		return s.accountByNumberLocked(number)
 	}
@@ -122,31 +122,31 @@ func (s *Server) changerLocked(g *group, number string) (*account, error) {
 	return admins[0], nil
 }
 
-// asksLocked returns what the client of a member would send for a change. There is no such query for join and
-// leave, since those are asked for by others.
-func (s *Server) asksLocked(g *group, c GroupChange) ([]node, error) {
-	var asks []node
+// changeRequestsLocked translates a change into the requests that a member's client would send. The "join" and "leave"
+// nodes aren't protocol requests, because other people perform those actions.
+func (s *Server) changeRequestsLocked(g *group, c GroupChange) ([]node, error) {
+	var reqs []node
 	if c.Subject != nil {
-		asks = append(asks, node{Tag: "subject", Content: []byte(*c.Subject)})
+		reqs = append(reqs, node{Tag: "subject", Content: []byte(*c.Subject)})
 	}
 	if c.Description != nil {
-		asks = append(asks, s.describingLocked(g, *c.Description))
+		reqs = append(reqs, s.descriptionRequestLocked(g, *c.Description))
 	}
 	for _, setting := range []struct {
 		wanted  *bool
 		on, off string
 	}{{c.Announce, "announcement", "not_announcement"}, {c.Locked, "locked", "unlocked"}} {
 		if setting.wanted != nil && *setting.wanted {
-			asks = append(asks, node{Tag: setting.on})
+			reqs = append(reqs, node{Tag: setting.on})
 		} else if setting.wanted != nil {
-			asks = append(asks, node{Tag: setting.off})
+			reqs = append(reqs, node{Tag: setting.off})
 		}
 	}
 	if c.Approval != nil {
-		asks = append(asks, approvalNode(*c.Approval))
+		reqs = append(reqs, approvalNode(*c.Approval))
 	}
 	if c.DisappearingSeconds != nil {
-		asks = append(asks, timerNode(*c.DisappearingSeconds))
+		reqs = append(reqs, timerNode(*c.DisappearingSeconds))
 	}
 	for _, people := range []struct {
 		change  string
@@ -158,44 +158,44 @@ func (s *Server) asksLocked(g *group, c GroupChange) ([]node, error) {
 		if len(people.numbers) == 0 {
 			continue
 		}
-		whom, err := s.accountsLocked(people.numbers)
+		targets, err := s.accountsLocked(people.numbers)
 		if err != nil {
 			return nil, err
 		}
-		ask := node{Tag: people.change, Content: g.participants(whom)}
+		req := node{Tag: people.change, Content: g.participants(targets)}
 		if people.change == "approve" || people.change == "reject" {
-			ask = node{Tag: "membership_requests_action", Content: []node{ask}}
+			req = node{Tag: "membership_requests_action", Content: []node{req}}
 		}
-		asks = append(asks, ask)
+		reqs = append(reqs, req)
 	}
-	return asks, nil
+	return reqs, nil
 }
 
-// describingLocked returns the query for another description, by somebody who has read the present one. An empty text deletes it.
-func (s *Server) describingLocked(g *group, text string) node {
-	ask := node{Tag: "description", Attrs: attrs{"id": s.nextIDLocked("description"), "prev": g.description.id}}
+// descriptionRequestLocked returns a request that replaces the current description. An empty text deletes it.
+func (s *Server) descriptionRequestLocked(g *group, text string) node {
+	req := node{Tag: "description", Attrs: attrs{"id": s.nextIDLocked("description"), "prev": g.description.id}}
 	if text == "" {
-		ask.Attrs["delete"] = "true"
+		req.Attrs["delete"] = "true"
 	} else {
-		ask.Content = []node{{Tag: "body", Content: []byte(text)}}
+		req.Content = []node{{Tag: "body", Content: []byte(text)}}
 	}
-	return ask
+	return req
 }
 
-// carryOutLocked does one thing to a group, as a client of by would ask for it.
-func (s *Server) carryOutLocked(g *group, by *account, ask *node) ([]node, *iqError) {
-	if ask.Tag != "join" && ask.Tag != "leave" {
-		return s.changeGroupLocked(g, by, ask)
+// runChangeLocked applies one request on behalf of by.
+func (s *Server) runChangeLocked(g *group, by *account, req *node) ([]node, *iqError) {
+	if req.Tag != "join" && req.Tag != "leave" {
+		return s.changeGroupLocked(g, by, req)
 	}
-	for _, p := range ask.GetChildren() {
-		who := s.accountLocked(stanza.JID(&p, "jid"))
+	for _, p := range req.GetChildren() {
+		person := s.accountLocked(stanza.JID(&p, "jid"))
 		switch {
-		case ask.Tag == "join":
-			if _, refusal := s.joinLocked(g, who); refusal != nil {
-				return nil, refusal
+		case req.Tag == "join":
+			if _, iqErr := s.joinLocked(g, person); iqErr != nil {
+				return nil, iqErr
 			}
-		case g.has(who):
-			s.leaveLocked(g, who)
+		case g.has(person):
+			s.leaveLocked(g, person)
 		default:
 			return nil, errNoItem
 		}
@@ -211,13 +211,13 @@ func (s *Server) groupLocked(name string) (*group, error) {
 	return nil, fmt.Errorf("%w: group %s", ErrNotFound, name)
 }
 
-// refusedAmong returns the code that refuses a change for one of several people.
-func refusedAmong(answer []node) string {
-	for i := range answer {
-		if code := stanza.Text(&answer[i], "error"); code != "" {
+// firstErrorCode returns the first per-participant error code in a response, or "".
+func firstErrorCode(resp []node) string {
+	for i := range resp {
+		if code := stanza.Text(&resp[i], "error"); code != "" {
 			return code
 		}
-		if code := refusedAmong(answer[i].GetChildren()); code != "" {
+		if code := firstErrorCode(resp[i].GetChildren()); code != "" {
 			return code
 		}
 	}

@@ -4,30 +4,31 @@ import (
 	"session-manager/bench/emulator/stanza"
 )
 
-// createGroupLocked makes the group that a client asks for. Its key stands for one group: a client that repeats it is told which.
-func (s *Server) createGroupLocked(by *account, ask *node) ([]node, *iqError) {
-	key := stanza.Text(ask, "key")
-	if g := s.createdLocked(by, key); g != nil {
+// createGroupLocked handles a request to create a group. A repeated request with the same key returns the existing
+// group.
+func (s *Server) createGroupLocked(by *account, req *node) ([]node, *iqError) {
+	key := stanza.Text(req, "key")
+	if g := s.groupByKeyLocked(by, key); g != nil {
 		return []node{{Tag: "group", Attrs: attrs{"jid": g.jid}}}, nil
 	}
-	subject := stanza.Text(ask, "subject")
-	if !goodSubject(subject) {
+	subject := stanza.Text(req, "subject")
+	if !validSubject(subject) {
 		return nil, errNotAcceptable
 	}
 	g := s.addGroupLocked(subject, []*account{by})
 	g.key = key
-	var refused []node
-	for _, p := range ask.GetChildrenByTag("participant") {
-		who := s.accountLocked(stanza.JID(&p, "jid"))
-		switch v := s.judgeLocked(g, by, "add", who); {
-		case who == by: // it is in the group anyway
-		case v.done():
-			g.apply("add", who)
+	var rejected []node
+	for _, p := range req.GetChildrenByTag("participant") {
+		person := s.accountLocked(stanza.JID(&p, "jid"))
+		switch v := s.checkMemberChangeLocked(g, by, "add", person); {
+		case person == by: // the creator is already a member
+		case v.ok():
+			g.apply("add", person)
 		case !v.leftOut:
-			refused = append(refused, g.outcome(&p, who, v))
+			rejected = append(rejected, g.resultNode(&p, person, v))
 		}
 	}
-	for _, setting := range ask.GetChildren() {
+	for _, setting := range req.GetChildren() {
 		switch setting.Tag {
 		case "description":
 			g.description = groupText{text: string(stanza.ChildBytes(&setting, "body")), id: stanza.Text(&setting, "id"), by: by, at: g.created}
@@ -36,21 +37,21 @@ func (s *Server) createGroupLocked(by *account, ask *node) ([]node, *iqError) {
 				g.timer = seconds
 			}
 		default:
-			g.set(&setting)
+			g.applySetting(&setting)
 		}
 	}
-	how := attrs{"type": "new"}
+	extra := attrs{"type": "new"}
 	if key != "" {
-		how["key"] = key // by which the creator's client knows the group again
+		extra["key"] = key // lets the creator's client recognize the group
 	}
-	s.tellJoinedLocked(g, by, g.accounts(false), how)
-	made := g.node()
-	made.Content = append(made.GetChildren(), refused...)
-	return []node{made}, nil
+	s.notifyJoinedLocked(g, by, g.accounts(false), extra)
+	created := g.node()
+	created.Content = append(created.GetChildren(), rejected...)
+	return []node{created}, nil
 }
 
-// createdLocked returns the group that an account has made under a key, or nil.
-func (s *Server) createdLocked(by *account, key string) *group {
+// groupByKeyLocked returns the group that an account created with a key, or nil.
+func (s *Server) groupByKeyLocked(by *account, key string) *group {
 	for _, g := range s.groups {
 		if key != "" && g.key == key && g.creator == by {
 			return g

@@ -10,36 +10,36 @@ import (
 	"session-manager/bench/emulator/stanza"
 )
 
-// Somebody who can't be added to a group can be invited to it. WhatsApp gives the member who has tried a code for this one person, which
-// travels in a message (GroupInviteMessage). It is no link: a link with it leads nowhere.
+// A person who can't be added to a group can be invited instead. WhatsApp gives the member who tried a code for that
+// one person, to be sent in a GroupInviteMessage. The code doesn't work in an invite link.
 
-// invitation is such a code.
+// invitation is a personal invitation to a group.
 type invitation struct {
-	whom, by *account
-	until    time.Time
+	invitee, by *account
+	until       time.Time
 }
 
-// keepInvitation is how long an invitation is good for.
-const keepInvitation = 3 * 24 * time.Hour
+// invitationTTL is how long an invitation is valid.
+const invitationTTL = 3 * 24 * time.Hour
 
-// invitePerson makes an invitation, and returns it as it stands in the person's row.
-func (g *group) invitePerson(by, whom *account) node {
-	if g.personal == nil {
-		g.personal = make(map[string]invitation)
+// invitePerson creates an invitation and returns the node for the person's participant entry.
+func (g *group) invitePerson(by, invitee *account) node {
+	if g.invitations == nil {
+		g.invitations = make(map[string]invitation)
 	}
-	code, until := rand.Text(), time.Now().Add(keepInvitation)
-	g.personal[code] = invitation{whom, by, until}
+	code, until := rand.Text(), time.Now().Add(invitationTTL)
+	g.invitations[code] = invitation{invitee, by, until}
 	return node{Tag: "add_request", Attrs: attrs{"code": code, "expiration": until.Unix()}}
 }
 
-// invites reports whether a query is one of somebody who isn't in the group: by its link, or by an invitation.
-func invites(n *node) bool {
+// isInviteQuery reports whether a query comes from a non-member who has an invite link or an invitation.
+func isInviteQuery(n *node) bool {
 	link, ok := stanza.Child(n, "invite")
 	return ok && stanza.Text(link, "code") != "" || stanza.Has(n, "accept")
 }
 
-// answerInvited answers such a query.
-func (s *Server) answerInvited(a *account, n *node, set bool) ([]node, *iqError) {
+// handleInvite handles a query for which isInviteQuery is true.
+func (s *Server) handleInvite(a *account, n *node, set bool) ([]node, *iqError) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if link, ok := stanza.Child(n, "invite"); ok {
@@ -49,14 +49,14 @@ func (s *Server) answerInvited(a *account, n *node, set bool) ([]node, *iqError)
 	return nil, s.acceptLocked(a, stanza.JID(n, "to"), stanza.Text(accept, "code"), stanza.JID(accept, "admin"))
 }
 
-// acceptLocked adds an account that was invited by a member.
+// acceptLocked adds an account that a member has invited.
 func (s *Server) acceptLocked(a *account, to types.JID, code string, by types.JID) *iqError {
 	g := s.groups[to.User]
 	if g == nil {
 		return errNoItem
 	}
-	switch i, ok := g.personal[code]; {
-	case !ok || i.whom != a || i.by != s.accountLocked(by):
+	switch i, ok := g.invitations[code]; {
+	case !ok || i.invitee != a || i.by != s.accountLocked(by):
 		return errNotAcceptable
 	case g.has(a):
 		return errConflict
@@ -65,17 +65,18 @@ func (s *Server) acceptLocked(a *account, to types.JID, code string, by types.JI
 	case g.full():
 		return errFull
 	}
-	delete(g.personal, code)
-	s.comeLocked(g, a)
+	delete(g.invitations, code)
+	s.addInvitedLocked(g, a)
 	return nil
 }
 
-// AcceptInvitation has a phone's owner accept an invitation to a group. ErrConflict: the server refuses it, as it would refuse a client.
-func (s *Server) AcceptInvitation(who Person, group types.JID, code string, by types.JID) error {
+// AcceptInvitation accepts a group invitation on behalf of a phone. It returns ErrConflict if the server would reject
+// the request from a client.
+func (s *Server) AcceptInvitation(person Person, group types.JID, code string, by types.JID) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if refusal := s.acceptLocked(s.accounts[who.Number], group, code, by); refusal != nil {
-		return fmt.Errorf("%w: accept by %s: %d %s", ErrConflict, who.Number, refusal.code, refusal.text)
+	if iqErr := s.acceptLocked(s.accounts[person.Number], group, code, by); iqErr != nil {
+		return fmt.Errorf("%w: accept by %s: %d %s", ErrConflict, person.Number, iqErr.code, iqErr.text)
 	}
 	return nil
 }

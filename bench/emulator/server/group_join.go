@@ -8,12 +8,12 @@ import (
 	"session-manager/bench/emulator/stanza"
 )
 
-// maxMembers is how many members a group has at most.
+// maxMembers is the default member limit.
 const maxMembers = 1024
 
 func (g *group) full() bool { return len(g.members) >= cmp.Or(g.limit, maxMembers) }
 
-// inviteNode returns the code of the group's link, which is made when it is first needed.
+// inviteNode returns the group's invite link code, creating it on first use.
 func (g *group) inviteNode() node {
 	if g.invite == "" {
 		g.invite = rand.Text()
@@ -21,7 +21,8 @@ func (g *group) inviteNode() node {
 	return node{Tag: "invite", Attrs: attrs{"code": g.invite}}
 }
 
-// followLinkLocked answers a client that has the code of a group's link: with the group, or, if it joins, with what became of that.
+// followLinkLocked handles an invite link code. It returns the group's metadata or, if joins is set, the result of
+// joining.
 func (s *Server) followLinkLocked(a *account, code string, joins bool) ([]node, *iqError) {
 	for _, g := range s.groups {
 		switch {
@@ -37,47 +38,47 @@ func (s *Server) followLinkLocked(a *account, code string, joins bool) ([]node, 
 	return nil, errNotAcceptable
 }
 
-// joinLocked adds an account that comes by the group's link, or has it wait for an admin. It returns what the client is
-// answered.
+// joinLocked adds an account that uses the invite link, or files a join request if the group requires approval. It
+// returns the content of the response.
 func (s *Server) joinLocked(g *group, a *account) ([]node, *iqError) {
 	switch {
 	case g.has(a):
 	case g.full():
 		return nil, errFull
 	case g.approval:
-		waits := node{Tag: "membership_approval_request", Attrs: attrs{"jid": g.jid}}
-		if !s.requestLocked(g, a, a, "invite_link") {
-			waits.Attrs["error"] = 304 // it has waited before
+		pending := node{Tag: "membership_approval_request", Attrs: attrs{"jid": g.jid}}
+		if !s.addJoinRequestLocked(g, a, a, "invite_link") {
+			pending.Attrs["error"] = 304 // the request is already pending
 		}
-		return []node{waits}, nil
+		return []node{pending}, nil
 	default:
-		s.comeLocked(g, a)
+		s.addInvitedLocked(g, a)
 	}
 	return []node{{Tag: "group", Attrs: attrs{"jid": g.jid}}}, nil
 }
 
-// comeLocked adds an account that was invited.
-func (s *Server) comeLocked(g *group, a *account) {
+// addInvitedLocked adds an invited account and notifies the members.
+func (s *Server) addInvitedLocked(g *group, a *account) {
 	before := g.accounts(false)
 	g.apply("add", a)
-	s.tellMembersLocked(g, a, before, "add", []*account{a}, "invite")
-	s.tellJoinedLocked(g, a, []*account{a}, attrs{"reason": "invite"})
+	s.notifyMembersLocked(g, a, before, "add", []*account{a}, "invite")
+	s.notifyJoinedLocked(g, a, []*account{a}, attrs{"reason": "invite"})
 }
 
-// decideLocked lets people in who wait for an admin, or turns them away.
-func (s *Server) decideLocked(g *group, by *account, ask *node) ([]node, *iqError) {
-	decision, approves := stanza.Child(ask, "approve")
+// resolveJoinRequestsLocked approves or rejects pending join requests.
+func (s *Server) resolveJoinRequestsLocked(g *group, by *account, req *node) ([]node, *iqError) {
+	decision, approves := stanza.Child(req, "approve")
 	if !approves {
 		var rejects bool
-		if decision, rejects = stanza.Child(ask, "reject"); !rejects {
+		if decision, rejects = stanza.Child(req, "reject"); !rejects {
 			return nil, errUnknownIQ
 		}
 	}
 	before := g.accounts(false)
 	var done []*account
-	answers := []node{}
+	results := []node{}
 	for _, p := range decision.GetChildrenByTag("participant") {
-		a, v := s.accountLocked(stanza.JID(&p, "jid")), verdict{}
+		a, v := s.accountLocked(stanza.JID(&p, "jid")), memberResult{}
 		i := slices.IndexFunc(g.requests, func(r joinRequest) bool { return r.account == a })
 		switch {
 		case a != nil && g.has(a):
@@ -91,18 +92,18 @@ func (s *Server) decideLocked(g *group, by *account, ask *node) ([]node, *iqErro
 		default:
 			g.requests = slices.Delete(g.requests, i, i+1)
 		}
-		if v.done() {
+		if v.ok() {
 			done = append(done, a)
 		}
-		answers = append(answers, g.outcome(&p, a, v))
+		results = append(results, g.resultNode(&p, a, v))
 	}
 	switch {
 	case len(done) == 0:
 	case approves:
-		s.tellMembersLocked(g, by, before, "add", done, "")
-		s.tellJoinedLocked(g, by, done, nil)
+		s.notifyMembersLocked(g, by, before, "add", done, "")
+		s.notifyJoinedLocked(g, by, done, nil)
 	default:
-		s.tellGroupLocked(g, by, g.accounts(true), node{Tag: "revoked_membership_requests", Content: g.participants(done)})
+		s.notifyGroupLocked(g, by, g.accounts(true), node{Tag: "revoked_membership_requests", Content: g.participants(done)})
 	}
-	return []node{{Tag: ask.Tag, Content: []node{{Tag: decision.Tag, Content: answers}}}}, nil
+	return []node{{Tag: req.Tag, Content: []node{{Tag: decision.Tag, Content: results}}}}, nil
 }

@@ -6,14 +6,14 @@ import (
 	"go.mau.fi/whatsmeow/types"
 )
 
-// GroupKind is what no member decides about a group.
+// GroupKind holds the properties of a group that members can't change.
 type GroupKind struct {
-	Suspended bool // WhatsApp has closed it
-	ByPhone   bool // people are addressed by phone number, as in groups that have not moved to LIDs
+	Suspended bool // WhatsApp has suspended the group
+	ByPhone   bool // members are addressed by phone number, as in groups not migrated to LIDs
 }
 
-// SetGroupKind makes a group one of another kind. Its members are told if it is closed, or open again. ErrNotFound: there is none of that
-// JID.
+// SetGroupKind changes a group's kind, and notifies the members if the group is suspended or reinstated. It returns
+// ErrNotFound for an unknown group.
 func (s *Server) SetGroupKind(name string, kind GroupKind) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -21,13 +21,13 @@ func (s *Server) SetGroupKind(name string, kind GroupKind) error {
 	if err != nil {
 		return err
 	}
-	was := g.kind
+	prev := g.kind
 	g.kind = kind
 	switch {
-	case kind.Suspended && !was.Suspended:
-		s.tellGroupLocked(g, g.creator, g.accounts(false), node{Tag: "suspended"})
-	case was.Suspended && !kind.Suspended:
-		s.tellGroupLocked(g, g.creator, g.accounts(false), node{Tag: "unsuspended"})
+	case kind.Suspended && !prev.Suspended:
+		s.notifyGroupLocked(g, g.creator, g.accounts(false), node{Tag: "suspended"})
+	case prev.Suspended && !kind.Suspended:
+		s.notifyGroupLocked(g, g.creator, g.accounts(false), node{Tag: "unsuspended"})
 	}
 	return nil
 }
@@ -39,12 +39,13 @@ func (g *group) addressing() string {
 	return string(types.AddressingModeLID)
 }
 
-// row returns a member as the list of members has it. Most rows of an account are alike in all groups, and tests have millions of them.
+// row returns a member's attributes for a member list. They are cached per account, because most are the same in all
+// groups and tests create millions of them.
 func (g *group) row(m *member) attrs {
-	if m.account.row == nil {
-		m.account.row = attrs{"jid": m.LID, "phone_number": m.PN}
+	if m.account.memberAttrs == nil {
+		m.account.memberAttrs = attrs{"jid": m.LID, "phone_number": m.PN}
 	}
-	a := m.account.row
+	a := m.account.memberAttrs
 	if g.kind.ByPhone {
 		a = attrs{"jid": m.PN, "lid": m.LID}
 	}
@@ -55,9 +56,9 @@ func (g *group) row(m *member) attrs {
 	return a
 }
 
-// sign sets the attributes that say who has done something: the address that the group uses, and the phone number beside a LID.
-func (g *group) sign(a attrs, key string, who *account) {
-	if a[key] = who.PN; !g.kind.ByPhone {
-		a[key], a[key+"_pn"] = who.LID, who.PN
+// setActor stores an account in a[key], in the group's address form. For a LID, it adds the phone number as key_pn.
+func (g *group) setActor(a attrs, key string, person *account) {
+	if a[key] = person.PN; !g.kind.ByPhone {
+		a[key], a[key+"_pn"] = person.LID, person.PN
 	}
 }

@@ -10,50 +10,52 @@ import (
 	"session-manager/bench/emulator/stanza"
 )
 
-// GroupLists are the limits of answers that hold many groups. Those of WhatsApp are not known; the zero value is a guess.
+// GroupListLimits limits responses that contain many groups. WhatsApp's real limits are unknown, so the defaults are
+// guesses.
 type GroupLists struct {
-	// Most is how many groups a list names; 0 is all. Accounts in more than 500 groups are said to get 500.
+	// MaxGroups limits the number of groups in a list; 0 means no limit. Accounts in more than 500 groups reportedly
+	// get 500.
 	Most int
-	// Members is how many members an answer lists in sum; 0 is 50,000, for which official clients ask at once. Groups for
-	// which there is no room come truncated: with their ID and size alone.
+	// MaxMembers limits the total number of members in a response. The default is 50,000, the most that official
+	// clients request at a time. Groups that don't fit are truncated to their ID and size.
 	Members int
-	// Strict truncates lists by the sizes of groups even if a client doesn't ask for their members.
+	// Strict applies MaxMembers even if the client doesn't request the members.
 	Strict bool
 }
 
-// listMembers is the default of GroupLists.Members.
-const listMembers = 50_000
+// defaultMaxListMembers is the default of GroupListLimits.MaxMembers.
+const defaultMaxListMembers = 50_000
 
-// listGroupsLocked answers a client that asks for all groups of its account.
-func (s *Server) listGroupsLocked(d *device, ask *node) []node {
-	s.askedLocked(d, ask)
-	room := s.newRoom()
+// listGroupsLocked returns all groups of the device's account.
+func (s *Server) listGroupsLocked(d *device, req *node) []node {
+	s.recordGroupQueryLocked(d, req)
+	budget := s.newMemberBudget()
 	rows := []node{}
 	for _, user := range slices.Backward(slices.Sorted(maps.Keys(s.groups))) {
-		if most := s.options.Groups.Most; most > 0 && len(rows) == most {
+		if limit := s.options.Groups.Most; limit > 0 && len(rows) == limit {
 			break
 		}
 		if g := s.groups[user]; g.has(d.account) {
-			rows = append(rows, room.row(g, stanza.Has(ask, "participants"), stanza.Has(ask, "description")))
+			rows = append(rows, budget.row(g, stanza.Has(req, "participants"), stanza.Has(req, "description")))
 		}
 	}
 	return []node{{Tag: "groups", Content: rows}}
 }
 
-// describeGroupsLocked answers a client that asks for several groups by their JIDs.
-func (s *Server) describeGroupsLocked(d *device, ask *node) ([]node, *iqError) {
-	s.askedLocked(d, ask)
-	room := s.newRoom()
+// describeGroupsLocked returns the metadata of the groups that a request lists by JID.
+func (s *Server) describeGroupsLocked(d *device, req *node) ([]node, *iqError) {
+	s.recordGroupQueryLocked(d, req)
+	budget := s.newMemberBudget()
 	rows := []node{}
-	for _, named := range ask.GetChildrenByTag("group") {
-		jid := stanza.JID(&named, "jid")
+	for _, child := range req.GetChildrenByTag("group") {
+		jid := stanza.JID(&child, "jid")
 		switch g := s.groups[jid.User]; {
 		case g == nil:
 			rows = append(rows, node{Tag: "group", Attrs: attrs{"id": jid.User, "error": errNoItem.code}})
 		case !g.has(d.account):
 			rows = append(rows, node{Tag: "group", Attrs: attrs{"id": jid.User, "error": errForbidden.code}})
 		default:
-			rows = append(rows, room.row(g, true, true))
+			rows = append(rows, budget.row(g, true, true))
 		}
 	}
 	if len(rows) == 0 {
@@ -62,28 +64,28 @@ func (s *Server) describeGroupsLocked(d *device, ask *node) ([]node, *iqError) {
 	return []node{{Tag: "groups", Content: rows}}, nil
 }
 
-func (s *Server) askedLocked(d *device, ask *node) {
-	d.record.Note(referee.Event{Kind: referee.KindGroupsAsked, Detail: ask.Tag})
+func (s *Server) recordGroupQueryLocked(d *device, req *node) {
+	d.record.Note(referee.Event{Kind: referee.KindGroupsAsked, Detail: req.Tag})
 }
 
-// room is what is left in an answer for the members of groups.
-type room struct {
+// memberBudget tracks how many more members fit in a response.
+type memberBudget struct {
 	members int
 	strict  bool
 }
 
-func (s *Server) newRoom() *room {
-	return &room{cmp.Or(s.options.Groups.Members, listMembers), s.options.Groups.Strict}
+func (s *Server) newMemberBudget() *memberBudget {
+	return &memberBudget{cmp.Or(s.options.Groups.Members, defaultMaxListMembers), s.options.Groups.Strict}
 }
 
-// row returns a group, truncated if there is no room for its members.
-func (r *room) row(g *group, members, description bool) node {
+// row returns a group's metadata, truncated if its members exceed the budget.
+func (r *memberBudget) row(g *group, members, description bool) node {
 	if !members && !r.strict {
-		return g.described(false, description)
+		return g.metadata(false, description)
 	}
 	if size := len(g.members); size > r.members {
 		return node{Tag: "group", Attrs: attrs{"id": g.jid.User, "truncated": "true", "size": size}}
 	}
 	r.members -= len(g.members)
-	return g.described(members, description)
+	return g.metadata(members, description)
 }

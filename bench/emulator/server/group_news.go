@@ -4,14 +4,14 @@ import (
 	"session-manager/bench/emulator/referee"
 )
 
-// tellGroupLocked tells people's devices of a change that somebody has made to a group. A device that is not
-// there gets it at its next login. The device that asked for the change is told too, as at WhatsApp.
-func (s *Server) tellGroupLocked(g *group, by *account, people []*account, changes ...node) {
+// notifyGroupLocked notifies people's devices of changes to a group. An offline device is notified at its next login.
+// As with WhatsApp, the device that requested the change is notified too.
+func (s *Server) notifyGroupLocked(g *group, by *account, people []*account, changes ...node) {
 	for _, change := range changes {
 		s.referee.Note(referee.Event{Kind: referee.KindGroup, Number: by.Number, Peer: g.jid.String(), Detail: change.Tag})
 	}
-	if g.gathering && changes[0].Tag != "create" { // which comes alone
-		g.gathered = append(g.gathered, changes...)
+	if g.batching && changes[0].Tag != "create" { // "create" is always sent on its own
+		g.batch = append(g.batch, changes...)
 		return
 	}
 	for _, a := range people {
@@ -23,38 +23,37 @@ func (s *Server) tellGroupLocked(g *group, by *account, people []*account, chang
 	}
 }
 
-// gatherNewsLocked has changes of a group wait until the caller calls tell, which tells the members of all in one notification.
-func (s *Server) gatherNewsLocked(g *group, by *account) (tell func()) {
-	g.gathering = true
+// batchNotificationsLocked collects a group's changes until flush is called, which sends them in one notification.
+func (s *Server) batchNotificationsLocked(g *group, by *account) (flush func()) {
+	g.batching = true
 	members := g.accounts(false)
 	return func() {
-		all := g.gathered
-		g.gathering, g.gathered = false, nil
+		all := g.batch
+		g.batching, g.batch = false, nil
 		if len(all) > 0 {
-			s.tellGroupLocked(g, by, members, all...)
+			s.notifyGroupLocked(g, by, members, all...)
 		}
 	}
 }
 
-// tellMembersLocked tells those who were in a group before whom a change (add, remove, promote, demote)
-// concerned. The list of members has a new version from then on. reason says how people came, where there is
-// something to say.
-func (s *Server) tellMembersLocked(g *group, by *account, before []*account, change string, whom []*account, reason string) {
-	was := g.versionID()
+// notifyMembersLocked increments the version of the member list and notifies the previous members of an add, remove,
+// promote or demote. The optional reason states how the people joined.
+func (s *Server) notifyMembersLocked(g *group, by *account, before []*account, change string, targets []*account, reason string) {
+	prev := g.versionID()
 	g.version++
-	a := attrs{"prev_v_id": was, "v_id": g.versionID()}
+	a := attrs{"prev_v_id": prev, "v_id": g.versionID()}
 	if reason != "" {
 		a["reason"] = reason
 	}
-	s.tellGroupLocked(g, by, before, node{Tag: change, Attrs: a, Content: g.participants(whom)})
+	s.notifyGroupLocked(g, by, before, node{Tag: change, Attrs: a, Content: g.participants(targets)})
 }
 
-// tellJoinedLocked tells people that they are in a group now, and all about it. how says how they came.
-func (s *Server) tellJoinedLocked(g *group, by *account, whom []*account, how attrs) {
-	s.tellGroupLocked(g, by, whom, node{Tag: "create", Attrs: how, Content: []node{g.node()}})
+// notifyJoinedLocked sends new members the group's metadata. extra states how they joined.
+func (s *Server) notifyJoinedLocked(g *group, by *account, targets []*account, extra attrs) {
+	s.notifyGroupLocked(g, by, targets, node{Tag: "create", Attrs: extra, Content: []node{g.node()}})
 }
 
-// participants names people as the group does.
+// participants returns participant nodes in the group's address form.
 func (g *group) participants(people []*account) []node {
 	out := []node{}
 	for _, a := range people {

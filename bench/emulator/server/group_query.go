@@ -6,19 +6,19 @@ import (
 	"session-manager/bench/emulator/stanza"
 )
 
-// Errors of queries about groups.
+// Errors for group queries.
 var (
 	errNotAuthorized = &iqError{code: 401, text: "not-authorized"}
 	errNotAcceptable = &iqError{code: 406, text: "not-acceptable"}
 )
 
-// answerGroup answers a query about groups, or carries out what it asks for.
-func (s *Server) answerGroup(d *device, n *node, set bool) ([]node, *iqError) {
+// handleGroup handles a query in the w:g2 namespace.
+func (s *Server) handleGroup(d *device, n *node, set bool) ([]node, *iqError) {
 	children := n.GetChildren()
 	if len(children) == 0 {
 		return nil, errUnknownIQ
 	}
-	ask := &children[0]
+	req := &children[0]
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if to := stanza.JID(n, "to"); to.User != "" {
@@ -29,26 +29,26 @@ func (s *Server) answerGroup(d *device, n *node, set bool) ([]node, *iqError) {
 		case !g.has(d.account):
 			return nil, errForbidden
 		case set:
-			return s.changeGroupLocked(g, d.account, ask)
+			return s.changeGroupLocked(g, d.account, req)
 		}
-		return g.answer(d.account, ask)
+		return g.handleGet(d.account, req)
 	}
 	switch {
-	case !set && ask.Tag == "participating":
-		return s.listGroupsLocked(d, ask), nil
-	case !set && ask.Tag == "query":
-		return s.describeGroupsLocked(d, ask)
-	case set && ask.Tag == "create":
-		return s.createGroupLocked(d.account, ask)
-	case set && ask.Tag == "leave":
-		return s.leaveGroupsLocked(d.account, ask)
+	case !set && req.Tag == "participating":
+		return s.listGroupsLocked(d, req), nil
+	case !set && req.Tag == "query":
+		return s.describeGroupsLocked(d, req)
+	case set && req.Tag == "create":
+		return s.createGroupLocked(d.account, req)
+	case set && req.Tag == "leave":
+		return s.leaveGroupsLocked(d.account, req)
 	}
 	return nil, errUnknownIQ
 }
 
-// answer tells a member about a group.
-func (g *group) answer(by *account, ask *node) ([]node, *iqError) {
-	switch ask.Tag {
+// handleGet handles a member's read-only query about the group.
+func (g *group) handleGet(by *account, req *node) ([]node, *iqError) {
+	switch req.Tag {
 	case "query":
 		return []node{g.node()}, nil
 	case "invite":
@@ -66,21 +66,21 @@ func (g *group) answer(by *account, ask *node) ([]node, *iqError) {
 				"jid": r.LID, "phone_number": r.PN, "request_time": r.at.Unix(), "request_method": "invite_link",
 			}})
 		}
-		return []node{{Tag: ask.Tag, Content: waiting}}, nil
+		return []node{{Tag: req.Tag, Content: waiting}}, nil
 	}
 	return nil, errUnknownIQ
 }
 
-// leaveGroupsLocked takes an account out of the groups that its client names.
-func (s *Server) leaveGroupsLocked(by *account, ask *node) ([]node, *iqError) {
+// leaveGroupsLocked removes an account from the groups that a request lists.
+func (s *Server) leaveGroupsLocked(by *account, req *node) ([]node, *iqError) {
 	left := []node{}
-	for _, named := range ask.GetChildrenByTag("group") {
-		j := stanza.JID(&named, "id")
+	for _, child := range req.GetChildrenByTag("group") {
+		j := stanza.JID(&child, "id")
 		a := attrs{"id": j}
 		if g := s.groups[j.User]; j.Server == types.GroupServer && g != nil && g.has(by) {
 			s.leaveLocked(g, by)
 		} else {
-			a["error"] = refuseUnknown
+			a["error"] = nackNotFound
 		}
 		left = append(left, node{Tag: "group", Attrs: a})
 	}

@@ -9,11 +9,12 @@ import (
 	"session-manager/bench/emulator/stanza"
 )
 
-// WhatsApp names people by LID, and adds the phone number for those who may have it: as an attribute that ends in _pn, and in rosters as
-// phone_number. Clients take both as optional. For all others it leaves them out; a roster then has a masked number to show.
+// WhatsApp identifies people by LID. For accounts that may see a phone number, it adds the number in an attribute that
+// ends in _pn, or in phone_number in member lists. Clients treat both as optional. For other accounts it omits them,
+// and member lists have a masked number instead.
 
-// HideNumber has a phone's owner hide the number from everybody but the accounts of shownTo, from now on. A client that asks for the number
-// is answered all the same. ErrNotFound: one of them is not on WhatsApp.
+// HideNumber hides a phone's number from all accounts except those in visibleTo. Lookups of the number still succeed. It
+// returns ErrNotFound if any of the numbers isn't registered.
 func (s *Server) HideNumber(number string, shownTo []string) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -25,48 +26,48 @@ func (s *Server) HideNumber(number string, shownTo []string) error {
 	if err != nil {
 		return err
 	}
-	a.shownTo = map[*account]bool{a: true}
+	a.visibleTo = map[*account]bool{a: true}
 	for _, other := range others {
-		a.shownTo[other] = true
+		a.visibleTo[other] = true
 	}
 	s.hiding = true
 	return nil
 }
 
-// shownLocked returns stanzas without the phone numbers that an account may not see.
-func (s *Server) shownLocked(to *account, nodes []node) []node {
+// redactLocked returns the nodes without the phone numbers that an account may not see.
+func (s *Server) redactLocked(to *account, nodes []node) []node {
 	if !s.hiding {
 		return nodes
 	}
-	shown := make([]node, len(nodes))
+	redacted := make([]node, len(nodes))
 	for i, n := range nodes {
-		shown[i] = s.shownNodeLocked(to, n)
+		redacted[i] = s.redactNodeLocked(to, n)
 	}
-	return shown
+	return redacted
 }
 
-func (s *Server) shownNodeLocked(to *account, n node) node {
+func (s *Server) redactNodeLocked(to *account, n node) node {
 	n.Attrs = maps.Clone(n.Attrs)
 	for key := range n.Attrs {
 		if key != "phone_number" && !strings.HasSuffix(key, "_pn") {
 			continue
 		}
-		whose := s.accountLocked(stanza.JID(&n, key))
-		if whose == nil || whose.shownTo == nil || whose.shownTo[to] {
+		owner := s.accountLocked(stanza.JID(&n, key))
+		if owner == nil || owner.visibleTo == nil || owner.visibleTo[to] {
 			continue
 		}
 		delete(n.Attrs, key)
 		if n.Tag == "participant" {
-			n.Attrs["display_name"] = masked(whose.PN)
+			n.Attrs["display_name"] = masked(owner.PN)
 		}
 	}
 	if children, ok := n.Content.([]node); ok {
-		n.Content = s.shownLocked(to, children)
+		n.Content = s.redactLocked(to, children)
 	}
 	return n
 }
 
-// masked returns a phone number with its first two digits and its last two.
+// masked returns a phone number with all but the first two and last two digits masked.
 func masked(pn types.JID) string {
 	return "+" + pn.User[:2] + strings.Repeat("∙", len(pn.User)-4) + pn.User[len(pn.User)-2:]
 }

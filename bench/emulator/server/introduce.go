@@ -6,25 +6,26 @@ import (
 	"go.mau.fi/whatsmeow/types"
 )
 
-// introduce has the phone tell a newly paired device what it waits for: first the key of the account's
-// settings, then (introducedLocked) that there are some. Nothing of this is queued: the device is told
-// again at each login until it has acknowledged both.
-func (s *Server) introduce(c *conn) {
+// startInitialSync starts the initial sync of a newly paired device. The phone sends the app state key first, and
+// advanceSyncLocked then announces the collections. Neither stanza is queued: the sync restarts at each login until the
+// device has acknowledged both.
+func (s *Server) startInitialSync(c *conn) {
 	s.mu.Lock()
 	d := c.device
-	wait := d == nil || !d.fresh || d.conn != c || c.passive || c.offline.pending || c.introduced
-	c.introduced = c.introduced || !wait
+	wait := d == nil || !d.fresh || d.conn != c || c.passive || c.offline.pending || c.syncStarted
+	c.syncStarted = c.syncStarted || !wait
 	s.mu.Unlock()
 	if wait {
 		return
 	}
 	if err := d.account.phone.Introduce(d.lid); err != nil {
-		s.log.Warn("the phone could not share its app state key", "device", d.pn.String(), "err", err)
+		s.log.Warn("sharing the app state key failed", "device", d.pn.String(), "err", err)
 	}
 }
 
-// BeginIntroduction hears of the message by which a phone is about to give a linked device the key of what it shares.
-// It returns the device's keys without a one-time key: those are for people who write. It reports false where the device is gone.
+// BeginInitialSync records the ID of the message in which a phone is about to send the app state key. It returns the
+// device's keys without a one-time key, since those are reserved for other senders. It returns false if the device is
+// no longer linked.
 func (s *Server) BeginIntroduction(device types.JID, message string) (node, bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -32,11 +33,11 @@ func (s *Server) BeginIntroduction(device types.JID, message string) (node, bool
 	if d == nil {
 		return node{}, false
 	}
-	d.introduction = message
-	return node{Tag: "user", Attrs: attrs{"jid": d.lid}, Content: d.keys.lasting()}, true
+	d.pendingSyncID = message
+	return node{Tag: "user", Attrs: attrs{"jid": d.lid}, Content: d.keys.longTerm()}, true
 }
 
-// LastingKeys returns a linked device's keys without a one-time key, as BeginIntroduction does.
+// LongTermKeys returns a linked device's keys without a one-time key.
 func (s *Server) LastingKeys(device types.JID) (node, bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -44,18 +45,18 @@ func (s *Server) LastingKeys(device types.JID) (node, bool) {
 	if d == nil {
 		return node{}, false
 	}
-	return node{Tag: "user", Attrs: attrs{"jid": d.lid}, Content: d.keys.lasting()}, true
+	return node{Tag: "user", Attrs: attrs{"jid": d.lid}, Content: d.keys.longTerm()}, true
 }
 
-// InlinesHistory says whether a device has asked at its pairing for the latest chats within a message.
+// InlinesHistory reports whether a device requested inline delivery of its recent chats when it was paired.
 func (s *Server) InlinesHistory(device types.JID) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	d := s.deviceLocked(device)
-	return d != nil && d.keys.history
+	return d != nil && d.keys.inlineHistory
 }
 
-// SendPeer sends a linked device a message of its own phone that no chat shows, if it is connected.
+// SendPeer sends a peer message from a phone to one of its linked devices, if the device is connected.
 func (s *Server) SendPeer(device types.JID, id string, enc *node) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -64,31 +65,33 @@ func (s *Server) SendPeer(device types.JID, id string, enc *node) {
 		return
 	}
 	own := d.account
-	m := &routing{id: id, from: own.LID, sender: own, to: d.lid, node: &node{Tag: "message", Attrs: attrs{"category": "peer"}}}
+	m := &envelope{id: id, from: own.LID, sender: own, to: d.lid, node: &node{Tag: "message", Attrs: attrs{"category": "peer"}}}
 	s.sendLiveLocked(d, m.copyFor(s, part{to: d.lid, enc: enc}))
 }
 
-// introducedLocked takes a device's acknowledgement. Once the device has the key, it is told of the settings.
-func (s *Server) introducedLocked(d *device, id string) {
+// advanceSyncLocked advances the initial sync when the device acknowledges a stanza. Once the device has the key, it is
+// notified of the collections.
+func (s *Server) advanceSyncLocked(d *device, id string) {
 	switch {
-	case id == "" || d.introduction != id:
+	case id == "" || d.pendingSyncID != id:
 		return
-	case strings.HasPrefix(id, introduction):
-		d.fresh, d.introduction = false, ""
+	case strings.HasPrefix(id, syncIDPrefix):
+		d.fresh, d.pendingSyncID = false, ""
 		return
 	}
-	d.introduction = s.nextIDLocked(introduction)
-	var written []node
-	for name := range d.account.shared {
-		written = append(written, d.account.versionNode(name))
+	d.pendingSyncID = s.nextIDLocked(syncIDPrefix)
+	var versions []node
+	for name := range d.account.appState {
+		versions = append(versions, d.account.versionNode(name))
 	}
-	s.sendLiveLocked(d, notification("server_sync", d.introduction, attrs{"from": types.ServerJID}, written...))
+	s.sendLiveLocked(d, notification("server_sync", d.pendingSyncID, attrs{"from": types.ServerJID}, versions...))
 }
 
-// introduction begins the ID of the notification that ends an introduction.
-const introduction = "sync"
+// syncIDPrefix is the ID prefix of the notification that completes the initial sync.
+const syncIDPrefix = "sync"
 
-// sendLiveLocked sends a stanza to a device that is connected and has caught up. Other devices never get it.
+// sendLiveLocked sends a stanza to a device that is connected and has drained its offline queue. Otherwise it drops the
+// stanza.
 func (s *Server) sendLiveLocked(d *device, n node) {
 	if c := d.conn; c != nil && c.welcomed && !c.offline.pending {
 		s.sendLocked(c, n)

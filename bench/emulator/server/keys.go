@@ -13,13 +13,13 @@ import (
 	"session-manager/bench/emulator/stanza"
 )
 
-// deviceKeys is a linked device's public Signal keys, as the server hands them out.
+// deviceKeys holds a linked device's public Signal keys.
 type deviceKeys struct {
-	registration uint32
-	identity     [32]byte
-	signed       stanza.SignedKey
-	oneTime      []stanza.OneTimeKey // in order of upload; each is handed out once
-	history      bool                // the device has asked for the latest chats within a message when it was paired
+	registration  uint32
+	identity      [32]byte
+	signed        stanza.SignedKey
+	oneTime       []stanza.OneTimeKey // in upload order; each is handed out once
+	inlineHistory bool                // the device requested inline history when it was paired
 }
 
 func keysOfRegistration(reg *waWa6.ClientPayload_DevicePairingRegistrationData) (deviceKeys, error) {
@@ -29,17 +29,16 @@ func keysOfRegistration(reg *waWa6.ClientPayload_DevicePairingRegistrationData) 
 	}
 	k.registration = binary.BigEndian.Uint32(reg.GetERegid())
 	k.identity = [32]byte(reg.GetEIdent())
-	var said waCompanionReg.DeviceProps
-	if proto.Unmarshal(reg.GetDeviceProps(), &said) == nil {
-		k.history = said.GetHistorySyncConfig().GetInlineInitialPayloadInE2EeMsg()
+	var props waCompanionReg.DeviceProps
+	if proto.Unmarshal(reg.GetDeviceProps(), &props) == nil {
+		k.inlineHistory = props.GetHistorySyncConfig().GetInlineInitialPayloadInE2EeMsg()
 	}
 	var err error
 	k.signed, err = stanza.NewSignedKey(k.identity, reg.GetESkeyID(), reg.GetESkeyVal(), reg.GetESkeySig())
 	return k, err
 }
 
-// upload takes the keys of `encrypt set` with <registration>. It replaces the signed key
-// and adds the one-time keys.
+// upload handles an "encrypt set" query with <registration>. It replaces the signed prekey and adds the one-time keys.
 func (k *deviceKeys) upload(iq *node) error {
 	registration, identity := stanza.ChildBytes(iq, "registration"), stanza.ChildBytes(iq, "identity")
 	if len(registration) != 4 || len(identity) != 32 {
@@ -80,8 +79,8 @@ func (k *deviceKeys) upload(iq *node) error {
 	return nil
 }
 
-// lasting returns the keys that everybody gets who begins a session with the device.
-func (k *deviceKeys) lasting() []node {
+// longTerm returns the part of the prekey bundle that is the same for every requester.
+func (k *deviceKeys) longTerm() []node {
 	return []node{
 		{Tag: "registration", Content: binary.BigEndian.AppendUint32(nil, k.registration)},
 		stanza.KeyType(),
@@ -90,7 +89,7 @@ func (k *deviceKeys) lasting() []node {
 	}
 }
 
-// take hands out one one-time key, the oldest first.
+// take removes and returns the oldest one-time key.
 func (k *deviceKeys) take() (stanza.OneTimeKey, bool) {
 	if len(k.oneTime) == 0 {
 		return stanza.OneTimeKey{}, false
@@ -100,7 +99,7 @@ func (k *deviceKeys) take() (stanza.OneTimeKey, bool) {
 	return key, true
 }
 
-// digest returns the answer to `encrypt get <digest/>`, by which a client checks that its keys are here.
+// digest returns the response to "encrypt get <digest/>", which clients use to verify their uploaded keys.
 func (k *deviceKeys) digest() node {
 	ids := make([]node, len(k.oneTime))
 	sum := sha1.New()

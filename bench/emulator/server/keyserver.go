@@ -9,8 +9,8 @@ import (
 	"session-manager/bench/emulator/stanza"
 )
 
-// answerEncrypt answers as the key server: devices upload their keys there, and fetch those of others.
-func (s *Server) answerEncrypt(d *device, n *node, set bool) ([]node, *iqError) {
+// handleEncrypt implements the key server, where devices upload their own keys and fetch those of others.
+func (s *Server) handleEncrypt(d *device, n *node, set bool) ([]node, *iqError) {
 	has := func(tag string) bool { return stanza.Has(n, tag) }
 	if !set && has("key") {
 		key, _ := stanza.Child(n, "key")
@@ -28,7 +28,7 @@ func (s *Server) answerEncrypt(d *device, n *node, set bool) ([]node, *iqError) 
 		return []node{{Tag: "count", Attrs: attrs{"value": count}}}, nil
 	case !set && has("digest"):
 		if len(d.keys.oneTime) == 0 {
-			return nil, errNoItem // the client uploads
+			return nil, errNoItem // prompts the client to upload keys
 		}
 		return []node{d.keys.digest()}, nil
 	case set && has("registration"):
@@ -36,7 +36,7 @@ func (s *Server) answerEncrypt(d *device, n *node, set bool) ([]node, *iqError) 
 			d.record.Note(referee.Event{Kind: referee.KindClientError, Detail: "key upload: " + err.Error()})
 			return nil, badRequest(err)
 		}
-		d.askedToFill = false
+		d.lowKeysNotified = false
 		d.record.Note(referee.Event{Kind: referee.KindKeys, Detail: strconv.Itoa(len(d.keys.oneTime)) + " one-time keys"})
 		return nil, nil
 	case set && has("rotate"):
@@ -55,11 +55,10 @@ func (s *Server) answerEncrypt(d *device, n *node, set bool) ([]node, *iqError) 
 	return nil, errUnknownIQ
 }
 
-// minOneTime is how many one-time keys a device is asked to keep on the server (whatsmeow:
-// MinPreKeyCount).
+// minOneTime is the number of one-time keys below which a device is asked for more (whatsmeow.MinPreKeyCount).
 const minOneTime = 5
 
-// bundles answers a request for the keys of several devices.
+// bundles returns the prekey bundles of the requested devices.
 func (s *Server) bundles(request *node) []node {
 	var users []node
 	for _, u := range request.GetChildren() {
@@ -72,8 +71,7 @@ func (s *Server) bundles(request *node) []node {
 	return []node{{Tag: "list", Content: users}}
 }
 
-// KeysOf returns the keys of a device or a phone as the key server hands them out, with a one-time key if it
-// has one left.
+// KeysOf returns the prekey bundle of a device or phone, with a one-time key if any is left.
 func (s *Server) KeysOf(j types.JID) node {
 	s.mu.Lock()
 	a, d := s.accountLocked(j), s.deviceLocked(j)
@@ -89,15 +87,15 @@ func (s *Server) KeysOf(j types.JID) node {
 }
 
 func (s *Server) takeKeysLocked(d *device) []node {
-	content := d.keys.lasting()
+	content := d.keys.longTerm()
 	if key, ok := d.keys.take(); ok {
 		content = append(content, key.Node())
 	}
 	if d.identity != nil {
 		content = append(content, node{Tag: "device-identity", Content: d.identity})
 	}
-	if left := len(d.keys.oneTime); left < minOneTime && !d.askedToFill {
-		d.askedToFill = true
+	if left := len(d.keys.oneTime); left < minOneTime && !d.lowKeysNotified {
+		d.lowKeysNotified = true
 		s.deliverLocked(d, notification("encrypt", s.nextIDLocked("keys"), attrs{"from": types.ServerJID},
 			node{Tag: "count", Attrs: attrs{"value": left}}))
 	}

@@ -9,24 +9,24 @@ import (
 	"session-manager/bench/emulator/stanza"
 )
 
-// WhatsApp limits new chats by a lock (the fault reachout with an end) and by a quota per cycle (the fault quota). Clients ask for
-// both with GraphQL queries in the namespace w:mex, which are identified by number.
+// WhatsApp limits new chats with a lock (the reachout fault with a duration) and with a quota per cycle (the quota
+// fault). Clients request both with GraphQL queries in the w:mex namespace, which are identified by number.
 
-// IDs of the queries. The quota has two, of different client versions.
+// Query IDs. The quota has two, for different client versions.
 const (
 	QueryLock       = "23983697327930364"
 	QueryQuota      = "27910975521856601"
 	QueryQuotaOlder = "24503548349331633"
 )
 
-// quotaTypes is the variable input.type that each query for the quota requires.
+// quotaTypes maps each quota query to the input.type that it requires.
 var quotaTypes = map[string]string{QueryQuota: "INDIVIDUAL_NEW_CHAT_THREAD", QueryQuotaOlder: "INDIVIDUAL_NEW_CHAT_MSG"}
 
-// refuseQuota is the code of an ack that refuses a new chat because the quota is used up.
-const refuseQuota = 475
+// nackQuota is the ack error for a new chat that exceeds the quota.
+const nackQuota = 475
 
-// quotaLocked counts a message that starts a chat under the fault quota. It returns the code that refuses the message, or 0.
-func (s *Server) quotaLocked(m *routing) int {
+// quotaLocked counts a message that starts a chat against the quota fault. It returns the error code for the ack, or 0.
+func (s *Server) quotaLocked(m *envelope) int {
 	quota := s.faults.Find(fault.Quota, m.sender.Number)
 	if _, known := m.sender.contacts[m.target]; quota == nil || known || m.target == nil || m.target == m.sender || m.resend() {
 		return 0
@@ -37,11 +37,11 @@ func (s *Server) quotaLocked(m *routing) int {
 	if quota.Code != 0 {
 		return int(quota.Code)
 	}
-	return refuseQuota
+	return nackQuota
 }
 
-// answerMex answers a GraphQL query. An unknown or retired ID and a missing variable get 400.
-func (s *Server) answerMex(d *device, query *node) ([]node, *iqError) {
+// handleMex handles a GraphQL query. It returns 400 for an unknown or retired ID or a missing variable.
+func (s *Server) handleMex(d *device, query *node) ([]node, *iqError) {
 	var request struct {
 		Variables struct{ Input struct{ Type string } }
 	}
@@ -64,7 +64,7 @@ func (s *Server) answerMex(d *device, query *node) ([]node, *iqError) {
 	default:
 		data = map[string]any{"xwa2_message_capping_info": quotaInfo(s.faults.Find(fault.Quota, number), number)}
 	}
-	result, _ := json.Marshal(map[string]any{"data": data}) // strings, numbers and booleans never fail
+	result, _ := json.Marshal(map[string]any{"data": data}) // can't fail for these types
 	return []node{{Tag: "result", Content: result}}, nil
 }
 
@@ -92,5 +92,5 @@ func quotaInfo(quota *fault.Active, number string) map[string]any {
 	return info
 }
 
-// endTimestamp returns the end of a fault in seconds since 1970, rounded up. WhatsApp writes such times as strings.
+// endTimestamp returns a fault's end in Unix seconds, rounded up. WhatsApp sends such times as strings.
 func endTimestamp(a *fault.Active) string { return strconv.FormatInt(a.End().Unix()+1, 10) }

@@ -7,31 +7,30 @@ import (
 	"session-manager/bench/emulator/stanza"
 )
 
-// Linking describes a device that is to be linked without a code, by what its screen would show, what its
-// client would register, and the one-time keys that it would upload at its first login.
+// LinkRequest describes a device to link without pairing. It holds the keys that the device would show in its QR code,
+// register, and upload at its first login.
 type Linking struct {
-	Number       string   `json:"number"` // its phone's, which is put on WhatsApp where it is not there
-	Name         string   `json:"name"`   // of such a phone
+	Number       string   `json:"number"` // the phone's number; registered if necessary
+	Name         string   `json:"name"`   // push name, if the phone is new
 	Registration uint32   `json:"registration"`
-	Noise        []byte   `json:"noise"`         // public keys of 32 bytes, here and below
-	Identity     []byte   `json:"identity"`      //
-	SignedKey    []byte   `json:"signed_key"`    // its ID is 1
-	Signature    []byte   `json:"signature"`     // 64 bytes, by the identity key
-	OneTimeKeys  [][]byte `json:"one_time_keys"` // their IDs are 1, 2, 3, …
+	Noise        []byte   `json:"noise"` // this and the other public keys have 32 bytes
+	Identity     []byte   `json:"identity"`
+	SignedKey    []byte   `json:"signed_key"`    // has ID 1
+	Signature    []byte   `json:"signature"`     // 64 bytes, made with the identity key
+	OneTimeKeys  [][]byte `json:"one_time_keys"` // numbered from 1
 }
 
-// Linked is what a pairing tells the client.
+// LinkResult holds what a client would learn from pairing.
 type Linked struct {
 	Device string `json:"device"` // JID
 	LID    string `json:"lid"`
-	// Identity is an ADVSignedDeviceIdentity with the phone's signature; the device's own is the
-	// client's to add, as when it is paired.
+	// Identity is an ADVSignedDeviceIdentity signed by the phone. The client adds the device's signature, as in
+	// pairing.
 	Identity []byte `json:"identity"`
 }
 
-// LinkDevice links a device without the screen and the camera of a pairing, for load tests that need
-// thousands. Its client must store what a pairing would have left with it, and can then log in. The
-// device's phone must be on WhatsApp.
+// LinkDevice links a device without pairing, for load tests that need thousands. The phone must be registered. The
+// client can log in once it has stored the result.
 func (s *Server) LinkDevice(r Registration) (Linked, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -39,7 +38,7 @@ func (s *Server) LinkDevice(r Registration) (Linked, error) {
 	if err != nil {
 		return Linked{}, err
 	}
-	d, err := a.issueLocked(s.referee, r.noise, r.keys)
+	d, err := a.newDeviceLocked(s.referee, r.noise, r.keys)
 	if err != nil {
 		return Linked{}, err
 	}
@@ -47,18 +46,18 @@ func (s *Server) LinkDevice(r Registration) (Linked, error) {
 	if err != nil {
 		return Linked{}, err
 	}
-	s.linkedLocked(d)
+	s.addDeviceLocked(d)
 	return Linked{Device: d.pn.String(), LID: d.lid.String(), Identity: identity}, nil
 }
 
-// Registration is what a device to be linked registers, checked.
+// Registration is a validated LinkRequest.
 type Registration struct {
-	number string // its phone's
+	number string // the phone's number
 	noise  [32]byte
 	keys   deviceKeys
 }
 
-// Check checks the public keys as those of a pairing are checked.
+// Validate applies the same checks to the public keys as pairing does.
 func (l Linking) Check() (Registration, error) {
 	keys, err := l.keys()
 	if err != nil {

@@ -11,11 +11,11 @@ import (
 	"session-manager/bench/emulator/referee"
 )
 
-// errRefused ends a connection whose login was refused; the client has been told.
-var errRefused = errors.New("login refused")
+// errLoginRejected ends a connection after the client was sent a login failure.
+var errLoginRejected = errors.New("login rejected")
 
-// login lets a linked device in: its number must be known and its Noise static key the one
-// that it was paired with. A device that is connected already is replaced.
+// login authenticates a linked device by its device number and the static Noise key from pairing. It replaces the
+// device's existing connection, if any.
 func (s *Server) login(c *conn, p *waWa6.ClientPayload, static [32]byte) error {
 	number := strconv.FormatUint(p.GetUsername(), 10)
 	s.mu.Lock()
@@ -26,16 +26,15 @@ func (s *Server) login(c *conn, p *waWa6.ClientPayload, static [32]byte) error {
 	}
 	if d == nil || p.GetDevice() > 255 || d.noise != static {
 		s.mu.Unlock()
-		why := "no such device"
+		reason := "no such device"
 		if d != nil {
-			why = "another Noise key than at pairing"
+			reason = "another Noise key than at pairing"
 		}
-		s.refuse(c, number, 401, nil, why)
+		s.rejectLogin(c, number, 401, nil, reason)
 		return s.waitEnd(c)
 	}
-	// Whether the old socket was open when the new one logged in decides whether this is an
-	// overlap. Finding out takes the old reader's help, so no lock is held meanwhile. If another
-	// socket has come by then, it is looked at in turn.
+	// The login is an overlap if the old socket is still open. That check depends on the old socket's reader, so it
+	// runs without the lock. If yet another socket logs in meanwhile, the check is repeated for that one.
 	overlap := false
 	for old := d.conn; old != nil; old = d.conn {
 		s.mu.Unlock()
@@ -45,9 +44,9 @@ func (s *Server) login(c *conn, p *waWa6.ClientPayload, static [32]byte) error {
 			break
 		}
 	}
-	if a.devices[d.number] != d { // unlinked meanwhile
+	if a.devices[d.number] != d { // unlinked in the meantime
 		s.mu.Unlock()
-		s.refuse(c, number, 401, nil, "no such device")
+		s.rejectLogin(c, number, 401, nil, "no such device")
 		return s.waitEnd(c)
 	}
 	defer s.mu.Unlock()
@@ -59,25 +58,26 @@ func (s *Server) login(c *conn, p *waWa6.ClientPayload, static [32]byte) error {
 	return nil
 }
 
-// registerLocked makes c the socket of d and kicks the one before; open says whether that was open still.
+// registerLocked makes c the device's connection and evicts the previous one. open reports whether that one was still
+// open.
 func (s *Server) registerLocked(c *conn, d *device, open bool) {
-	old, former := d.conn, 0
+	old, prevLogin := d.conn, 0
 	if old != nil {
 		old.replaced = true
-		former = old.login
+		prevLogin = old.login
 	}
-	c.device, c.login, d.conn = d, d.record.Login(former, open), c
+	c.device, c.login, d.conn = d, d.record.Login(prevLogin, open), c
 	if old == nil || !open {
 		return
 	}
-	s.log.Info("conflict: a second login kicked the first", "device", d.pn.String(), "login", c.login)
+	s.log.Info("second login replaced an open connection", "device", d.pn.String(), "login", c.login)
 	if !s.deafLocked(d) {
 		old.Put(node{Tag: "stream:error", Content: []node{{Tag: "conflict", Attrs: attrs{"type": "replaced"}}}}, time.Time{})
 	}
 	old.Finish()
 }
 
-// welcomeLocked greets a device that is in: <success>, then what waited for it.
+// welcomeLocked sends <success> and starts delivering the offline queue.
 func (s *Server) welcomeLocked(c *conn) {
 	c.welcomed = true
 	now := time.Now().Unix()
@@ -86,24 +86,24 @@ func (s *Server) welcomeLocked(c *conn) {
 		"display_name": c.device.account.Name,
 	}})
 	s.breakAtLocked(c, fault.AtLogin)
-	s.beginOfflineLocked(c, c.device)
+	s.startOfflineLocked(c, c.device)
 	if !c.passive {
 		s.breakAtLocked(c, fault.AtActive)
 	}
 }
 
-// refuse tells a client why it is not let in and books it.
-func (s *Server) refuse(c *conn, number string, code int, more attrs, why string) {
-	s.referee.Note(referee.Event{Kind: referee.KindRefused, Number: number, Code: code, Detail: why})
-	s.log.Info("login refused", "number", number, "code", code, "reason", why)
-	s.fail(c, code, more)
+// rejectLogin records a rejected login and sends the client the failure.
+func (s *Server) rejectLogin(c *conn, number string, code int, extra attrs, reason string) {
+	s.referee.Note(referee.Event{Kind: referee.KindRefused, Number: number, Code: code, Detail: reason})
+	s.log.Info("login rejected", "number", number, "code", code, "reason", reason)
+	s.fail(c, code, extra)
 }
 
-// waitEnd reads until the client has gone, so that it reads the refusal first.
+// waitEnd reads until the client disconnects, so that the client receives the failure before the socket closes.
 func (s *Server) waitEnd(c *conn) error {
 	for {
 		if _, err := c.Read(); err != nil {
-			return errRefused
+			return errLoginRejected
 		}
 	}
 }

@@ -8,8 +8,8 @@ import (
 // Media returns the media hosts.
 func (s *Server) Media() *media.Hosts { return s.media }
 
-// answerMediaConn tells a client where files are, and how it may upload some. The last host is for when the others fail.
-func (s *Server) answerMediaConn(c *conn) []node {
+// handleMediaConn returns the media hosts and an upload token. The last host is the fallback.
+func (s *Server) handleMediaConn(c *conn) []node {
 	kinds := func(tag string, names ...string) node {
 		n := node{Tag: tag}
 		var all []node
@@ -23,12 +23,12 @@ func (s *Server) answerMediaConn(c *conn) []node {
 	fallback := names[len(names)-1]
 	var hosts []node
 	for _, name := range names {
-		about := attrs{"hostname": name, "class": "pop", "type": "primary", "ip4": "127.0.0.1", "ip6": "::1",
+		a := attrs{"hostname": name, "class": "pop", "type": "primary", "ip4": "127.0.0.1", "ip6": "::1",
 			"fallback_hostname": fallback, "fallback_class": "pop", "fallback_ip4": "127.0.0.1", "fallback_ip6": "::1"}
 		if name == fallback {
-			about = attrs{"hostname": name, "class": "pop", "type": "fallback", "ip4": "127.0.0.1", "ip6": "::1"}
+			a = attrs{"hostname": name, "class": "pop", "type": "fallback", "ip4": "127.0.0.1", "ip6": "::1"}
 		}
-		hosts = append(hosts, node{Tag: "host", Attrs: about, Content: []node{
+		hosts = append(hosts, node{Tag: "host", Attrs: a, Content: []node{
 			{Tag: "upload"},
 			kinds("download", "video", "image", "gif", "audio", "ptt", "sticker", "document", "md-msg-hist", "md-app-state"),
 			kinds("download_buckets", "104", "118"),
@@ -39,11 +39,11 @@ func (s *Server) answerMediaConn(c *conn) []node {
 	}}}
 }
 
-// spoilMedia returns the fault that a request of a media host meets, or nil.
-func (s *Server) spoilMedia(host, method string, size int64) *fault.Fault {
+// mediaFault returns the fault that applies to a media request, or nil.
+func (s *Server) mediaFault(host, method string, size int64) *fault.Fault {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if a := s.usedLocked(s.faults.UseMedia(host, method, size)); a != nil {
+	if a := s.retireIfLastLocked(s.faults.UseMedia(host, method, size)); a != nil {
 		return &a.Fault
 	}
 	return nil

@@ -12,17 +12,16 @@ import (
 	"session-manager/bench/emulator/vouch"
 )
 
-// Codes of acks that refuse a message.
+// Error codes in the ack of a rejected message.
 const (
-	refuseBad     = 400 // nobody among its participants, or not readable
-	refuseGroup   = 403 // not a member, or no admin where only those write
-	refuseUnknown = 404 // not on WhatsApp
-	refuseServer  = 479 // a kind of chat that is not emulated
+	nackBadRequest  = 400 // malformed, or without any recipient
+	nackForbidden   = 403 // not a member, or not an admin in an announcement group
+	nackNotFound    = 404 // the recipient isn't registered
+	nackUnsupported = 479 // this kind of chat isn't emulated
 )
 
-// receiveMessage takes a message from a linked device. The referee looks at every
-// ciphertext, each addressed device gets its own, and the sender gets an ack. A refused message
-// is delivered to nobody.
+// receiveMessage handles a message from a linked device. It passes every ciphertext to the referee, delivers each
+// device's copy and acknowledges the message. A rejected message isn't delivered at all.
 func (s *Server) receiveMessage(c *conn, d *device, n *node) {
 	id, to := stanza.Text(n, "id"), stanza.JID(n, "to")
 	if id == "" || to.IsEmpty() {
@@ -31,11 +30,11 @@ func (s *Server) receiveMessage(c *conn, d *device, n *node) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	m := &routing{id: id, from: d.lid, sender: d.account, device: d, node: n, to: to}
-	m.readLocked(s, func(j types.JID, enc *node) { s.judge(c, d, j.SignalAddress().String(), enc, id) })
+	m := &envelope{id: id, from: d.lid, sender: d.account, device: d, node: n, to: to}
+	m.parseLocked(s, func(j types.JID, enc *node) { s.checkCiphertext(c, d, j.SignalAddress().String(), enc, id) })
 	if to.Server == types.GroupServer {
 		if skmsg, ok := stanza.Child(n, "enc"); ok && stanza.Text(skmsg, "type") == "skmsg" {
-			s.judge(c, d, to.String(), skmsg, id)
+			s.checkCiphertext(c, d, to.String(), skmsg, id)
 		}
 	}
 	code := cmp.Or(s.nackLocked(m), s.reachoutLocked(m))
@@ -52,7 +51,7 @@ func (s *Server) receiveMessage(c *conn, d *device, n *node) {
 		ev.Kind, ev.Code = referee.KindMessageFailed, code
 		s.referee.Note(ev)
 	} else if hash := s.staleListLocked(m); hash != "" {
-		ack["phash"] = hash // the client's device list is out of date: it fetches it anew
+		ack["phash"] = hash // makes the client refresh its stale device list
 	}
 	if code == 0 && s.losesAckLocked(d) {
 		ev.Kind = referee.KindLostAck
@@ -62,40 +61,40 @@ func (s *Server) receiveMessage(c *conn, d *device, n *node) {
 	s.ackLocked(c, d, ack)
 }
 
-// judge has the referee look at one ciphertext that a device sent to a Signal address or a group.
-func (s *Server) judge(c *conn, d *device, to string, enc *node, id string) {
+// checkCiphertext passes the referee a ciphertext that a device sent to a Signal address or group.
+func (s *Server) checkCiphertext(c *conn, d *device, to string, enc *node, id string) {
 	seen := referee.Ciphertext{To: to, Type: stanza.Text(enc, "type"), ID: id, Bytes: stanza.Bytes(enc)}
 	if d.record.Sent(c.login, seen) {
 		s.log.Warn("ratchet fork", "device", d.pn.String(), "login", c.login)
 	}
 }
 
-// routeLocked delivers a message, or returns the code that refuses it.
-func (s *Server) routeLocked(m *routing) int {
+// routeLocked delivers a message. It returns the error code for the ack, or 0.
+func (s *Server) routeLocked(m *envelope) int {
 	switch m.to.Server {
 	case types.DefaultUserServer, types.HiddenUserServer, types.LegacyUserServer:
 		if m.target == nil {
-			return refuseUnknown
+			return nackNotFound
 		}
 	case types.GroupServer:
 		if m.group == nil {
-			return refuseUnknown
+			return nackNotFound
 		}
 		if !m.group.has(m.sender) || m.group.announce && !m.group.admin(m.sender) {
-			return refuseGroup
+			return nackForbidden
 		}
 	default:
-		return refuseServer
+		return nackUnsupported
 	}
 	if code := s.checkPartsLocked(m); code != 0 {
 		return code
 	}
-	s.countLocked(m)
+	s.recordMessageLocked(m)
 	if m.target != nil && m.target != m.sender {
 		m.target.contacts[m.sender] = struct{}{}
 		m.sender.contacts[m.target] = struct{}{}
-		if m.device == nil { // linked devices say it themselves
-			m.sender.trustLocked(m.target)
+		if m.device == nil { // linked devices issue their tokens explicitly
+			m.sender.issueTokenLocked(m.target)
 		}
 	}
 	if m.group != nil && !m.resend() {
@@ -104,15 +103,15 @@ func (s *Server) routeLocked(m *routing) int {
 	}
 	for _, p := range m.parts {
 		if m.target == m.sender || s.accountLocked(p.to) != m.target || !m.target.blocks(m.sender) {
-			s.handOverLocked(p.to, m.copyFor(s, p))
+			s.deliverToJIDLocked(p.to, m.copyFor(s, p))
 		}
 	}
 	return 0
 }
 
-// checkPartsLocked refuses a message that would reach nobody. whatsmeow sends such a message, and
-// reports success, when it could not encrypt for any device.
-func (s *Server) checkPartsLocked(m *routing) int {
+// checkPartsLocked rejects a message that has no recipient. whatsmeow sends such a message, and reports success, when
+// encryption failed for every device.
+func (s *Server) checkPartsLocked(m *envelope) int {
 	reached := 0
 	for _, p := range m.parts {
 		if a := s.accountLocked(p.to); a != nil && (a == m.target || m.group != nil) {
@@ -130,15 +129,15 @@ func (s *Server) checkPartsLocked(m *routing) int {
 		ev.Device = m.device.pn.String()
 	}
 	s.referee.Note(ev)
-	return refuseBad
+	return nackBadRequest
 }
 
-// countLocked shows the referee an accepted message.
-func (s *Server) countLocked(m *routing) {
+// recordMessageLocked reports an accepted message to the referee.
+func (s *Server) recordMessageLocked(m *envelope) {
 	if m.device == nil && stanza.Text(m.node, "category") == "peer" {
-		return // nobody wrote it
+		return // not a user's message
 	}
-	ev := referee.Event{Number: m.sender.Number, Peer: m.to.String(), ID: m.id, Detail: m.marking()}
+	ev := referee.Event{Number: m.sender.Number, Peer: m.to.String(), ID: m.id, Detail: m.declaredType()}
 	if m.device != nil {
 		ev.Device = m.device.pn.String()
 		if m.device.conn != nil {
@@ -151,9 +150,9 @@ func (s *Server) countLocked(m *routing) {
 	m.sender.sent.Message(ev, m.resend())
 }
 
-// staleListLocked compares the devices that a direct message was encrypted for with those
-// that there are. If they differ, it books which were left out, and returns the hash of the right list.
-func (s *Server) staleListLocked(m *routing) string {
+// staleListLocked compares the devices that a direct message was encrypted for with the current ones. If they differ,
+// it records the omitted devices and returns the hash of the current list.
+func (s *Server) staleListLocked(m *envelope) string {
 	if m.target == nil || m.resend() {
 		return ""
 	}

@@ -19,34 +19,33 @@ func checkNumber(number string) error {
 	return nil
 }
 
-// Digits returns the digits of a number that is written as people do, "+49 1520 000702". A JID holds
-// nothing else.
-func Digits(written string) string {
+// Digits returns the digits of a formatted phone number such as "+49 1520 000702", as needed for a JID.
+func Digits(formatted string) string {
 	return strings.Map(func(r rune) rune {
 		if r < '0' || r > '9' {
 			return -1
 		}
 		return r
-	}, written)
+	}, formatted)
 }
 
-// writtenLikeANumber reports whether a text holds nothing but digits and what people put between
-// them: blanks, signs, and the marks that text copied from an address book brings along.
-func writtenLikeANumber(s string) bool {
+// looksLikeNumber reports whether s contains only digits, common separators, and the invisible marks that come with
+// text copied from an address book.
+func looksLikeNumber(s string) bool {
 	return strings.IndexFunc(s, func(r rune) bool {
 		return (r < '0' || r > '9') && !strings.ContainsRune("+-./() \t\u00a0\u2009\u202a\u202b\u202c\u2011", r)
 	}) < 0
 }
 
-// written returns the digits of a number as people write it, and anything else as it is.
-func written(number string) string {
-	if writtenLikeANumber(number) {
+// normalizeNumber returns the digits of a formatted phone number. It returns any other string unchanged.
+func normalizeNumber(number string) string {
+	if looksLikeNumber(number) {
 		return Digits(number)
 	}
 	return number
 }
 
-// accountByNumberLocked finds an account by its number as people write it, or by one of its JIDs.
+// accountByNumberLocked finds an account by its phone number, which may be formatted, or by one of its JIDs.
 func (s *Server) accountByNumberLocked(number string) (*account, error) {
 	j := types.NewJID(number, types.DefaultUserServer)
 	if strings.Contains(number, "@") {
@@ -56,7 +55,7 @@ func (s *Server) accountByNumberLocked(number string) (*account, error) {
 		}
 	}
 	if j.Server != types.HiddenUserServer {
-		j.User = written(j.User)
+		j.User = normalizeNumber(j.User)
 	}
 	if a := s.accountLocked(j); a != nil {
 		return a, nil

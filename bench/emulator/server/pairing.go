@@ -12,46 +12,46 @@ import (
 	"session-manager/bench/emulator/referee"
 )
 
-// codes is how many QR codes a pairing socket offers before it closes.
-const codes = 6
+// qrCodeCount is the number of QR codes offered before a pairing socket closes.
+const qrCodeCount = 6
 
-// pairing is a socket that waits to be scanned. Server.mu guards it, but for what is set at its start and
-// for answer.
+// pairing is the state of a client that is waiting to be linked. Server.mu guards it, except for response and the
+// fields set at creation.
 type pairing struct {
-	offered  bool // its codes were sent to the client
-	conn     *conn
-	noise    [32]byte
-	revision uint32 // of the client
-	keys     deviceKeys
-	refs     []string
-	expires  []time.Time // of each ref
-	timer    *time.Timer // closes the socket after the last, and after a code that can be typed in
-	scanned  bool
-	answerID string     // the iq whose result accepts the pairing
-	answer   chan *node // buffered
-	// questions are for the phone: of a client that is linked by a code that is typed in, or by a passkey.
-	questions chan *node // buffered
-	expected  bool       // a phone waits for them
-	code      codeAsked
+	offered    bool // the codes were sent to the client
+	conn       *conn
+	noise      [32]byte
+	revision   uint32 // the client's version
+	keys       deviceKeys
+	refs       []string
+	expires    []time.Time // one per ref
+	timer      *time.Timer // closes the socket when all QR and pairing codes have expired
+	scanned    bool
+	responseID string     // ID of the pair-success query
+	response   chan *node // buffered
+	// requests carries the client's requests to the phone during pairing by code or passkey.
+	requests chan *node // buffered
+	expected bool       // a phone is waiting for requests
+	code     codeRequest
 
-	refreshed bool                // the client was asked for another secret
-	retired   map[string]struct{} // secrets that link nothing any more
+	refreshed bool                // the client was asked for a new secret
+	retired   map[string]struct{} // secrets that are no longer valid
 }
 
-// beginPairing offers the codes to an unpaired client.
-func (s *Server) beginPairing(c *conn, payload *waWa6.ClientPayload, static [32]byte) error {
+// startPairing offers QR codes to an unpaired client.
+func (s *Server) startPairing(c *conn, payload *waWa6.ClientPayload, static [32]byte) error {
 	keys, err := keysOfRegistration(payload.DevicePairingData)
 	if err != nil {
-		s.refuse(c, "", 400, nil, "registration: "+err.Error())
+		s.rejectLogin(c, "", 400, nil, "registration: "+err.Error())
 		return s.waitEnd(c)
 	}
-	p := &pairing{conn: c, noise: static, revision: revision(payload), keys: keys, answer: make(chan *node, 1), questions: make(chan *node, 4)}
+	p := &pairing{conn: c, noise: static, revision: revision(payload), keys: keys, response: make(chan *node, 1), requests: make(chan *node, 4)}
 	now := s.options.Now()
 	end := now.Add(s.options.QRFirst)
-	for range codes {
+	for range qrCodeCount {
 		secret := make([]byte, 48)
 		_, _ = rand.Read(secret)                                   // never fails
-		ref := "2@" + base64.RawStdEncoding.EncodeToString(secret) // no comma: the code's fields are split by it
+		ref := "2@" + base64.RawStdEncoding.EncodeToString(secret) // no commas, which separate the QR code's fields
 		p.refs = append(p.refs, ref)
 		p.expires = append(p.expires, end)
 		end = end.Add(s.options.QRNext)
@@ -65,18 +65,18 @@ func (s *Server) beginPairing(c *conn, payload *waWa6.ClientPayload, static [32]
 	for _, ref := range p.refs {
 		s.refs[ref] = p
 	}
-	p.timer = time.AfterFunc(p.expires[codes-1].Sub(now), func() { s.expirePairing(p) })
+	p.timer = time.AfterFunc(p.expires[qrCodeCount-1].Sub(now), func() { s.expirePairing(p) })
 	s.offerCodesLocked(p)
 	return nil
 }
 
-// offerCodesLocked sends a client its codes, once the server is not deaf.
+// offerCodesLocked sends a client its codes, unless they were already sent or the deaf fault is active.
 func (s *Server) offerCodesLocked(p *pairing) {
 	if p.offered || s.faults.Find(fault.Deaf, "") != nil {
 		return
 	}
 	p.offered = true
-	refs := make([]node, 0, codes)
+	refs := make([]node, 0, qrCodeCount)
 	for _, ref := range p.refs {
 		refs = append(refs, node{Tag: "ref", Content: []byte(ref)})
 	}
@@ -109,7 +109,7 @@ func (s *Server) endPairingLocked(p *pairing) {
 	if s.codes[p.code.number] == p {
 		delete(s.codes, p.code.number)
 	}
-	close(p.answer)
-	close(p.questions)
+	close(p.response)
+	close(p.requests)
 	p.conn.pairing = nil
 }

@@ -7,23 +7,23 @@ import (
 	"session-manager/bench/emulator/stanza"
 )
 
-// What phones ask of the server. People and groups are named by JIDs, in either form; a device's holds its
-// number.
+// This file holds the operations that phones call on the server. People and groups are identified by JID, in either
+// address form. A device's JID includes its device number.
 
-// Find returns whose a number is, as people write it, or a JID. ErrBadInput: it is neither; ErrNotFound:
-// it is not on WhatsApp.
-func (s *Server) Find(written string) (Person, error) {
+// Find returns the owner of a JID or phone number, which may be formatted. It returns ErrBadInput for invalid input and
+// ErrNotFound if the number isn't registered.
+func (s *Server) Find(number string) (Person, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	a, err := s.accountByNumberLocked(written)
+	a, err := s.accountByNumberLocked(number)
 	if err != nil {
 		return Person{}, err
 	}
 	return a.Person, nil
 }
 
-// Who returns whose a JID is; ok is false where it is nobody's.
-func (s *Server) Who(j types.JID) (who Person, ok bool) {
+// Owner returns the owner of a JID. ok is false if the JID isn't registered.
+func (s *Server) Who(j types.JID) (person Person, ok bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if a := s.accountLocked(j); a != nil {
@@ -42,7 +42,7 @@ func (s *Server) IdentityKey(j types.JID) (key [32]byte, ok bool) {
 	return key, false
 }
 
-// Login returns the number of a linked device's present login, 0 where it has none.
+// Login returns a linked device's current login number, or 0 if it is offline.
 func (s *Server) Login(device types.JID) int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -52,7 +52,7 @@ func (s *Server) Login(device types.JID) int {
 	return 0
 }
 
-// FindGroup returns the JID of a group. ErrNotFound: there is none of that name.
+// FindGroup returns the JID of a group, or ErrNotFound.
 func (s *Server) FindGroup(name string) (types.JID, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -63,15 +63,15 @@ func (s *Server) FindGroup(name string) (types.JID, error) {
 	return g.jid, nil
 }
 
-// IsAdmin reports whether somebody is an admin of a group; of what is no group nobody is.
-func (s *Server) IsAdmin(group, who types.JID) bool {
+// IsAdmin reports whether a person is an admin of a group. It returns false for an unknown group.
+func (s *Server) IsAdmin(group, person types.JID) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	g := s.groups[group.User]
-	return g != nil && g.admin(s.accountLocked(who))
+	return g != nil && g.admin(s.accountLocked(person))
 }
 
-// DevicesIn returns every device of a person, or of a group's members, phones among them, in LID form.
+// DevicesIn returns the LIDs of all devices of a person or of a group's members, including phones.
 func (s *Server) DevicesIn(chat types.JID) []types.JID {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -88,46 +88,44 @@ func (s *Server) DevicesIn(chat types.JID) []types.JID {
 	return out
 }
 
-// Send delivers a message of a phone. It returns 0, or the code that refuses the message. The referee does
-// not see the ratchets of phones.
+// Send delivers a phone's message. It returns the error code for the ack, or 0. The referee doesn't track the ratchets
+// of phones.
 func (s *Server) Send(from Person, to types.JID, message *node) int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	m := &routing{id: stanza.Text(message, "id"), from: from.LID, sender: s.accounts[from.Number], node: message, to: to}
-	m.readLocked(s, func(types.JID, *node) {})
+	m := &envelope{id: stanza.Text(message, "id"), from: from.LID, sender: s.accounts[from.Number], node: message, to: to}
+	m.parseLocked(s, func(types.JID, *node) {})
 	return s.routeLocked(m)
 }
 
-// Receipt passes on a receipt of a phone.
+// Receipt forwards a phone's receipt.
 func (s *Server) Receipt(from Person, receipt *node) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.forwardReceiptLocked(s.accounts[from.Number], from.LID, receipt)
 }
 
-// Reinstalled unlinks the devices of an account whose phone was installed anew. With tell, the devices of
-// those who know it are told of its new identity; without, they find out by what it sends, and by what it
-// cannot read.
-func (s *Server) Reinstalled(phone Person, tell bool) {
+// Reinstalled unlinks all devices of a reinstalled phone. If notify is set, the contacts' devices are notified of the
+// new identity key. Otherwise they discover it from the phone's messages and retry receipts.
+func (s *Server) Reinstalled(phone Person, notify bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	a := s.accounts[phone.Number]
-	a.shared = nil
+	a.appState = nil
 	s.referee.Note(referee.Event{Kind: referee.KindReinstalled, Number: phone.Number})
 	for _, d := range a.sortedDevices() {
 		s.removeLocked(d, "the phone was installed anew")
 	}
-	if tell {
+	if notify {
 		s.announceIdentityLocked(a)
 	}
 }
 
-// announceIdentityLocked tells an account's contacts that its phone has another identity key, in both
-// forms that a client may know it by.
+// announceIdentityLocked notifies an account's contacts of its new identity key, in both address forms.
 func (s *Server) announceIdentityLocked(a *account) {
-	for _, about := range []attrs{{"from": a.PN, "lid": a.LID}, {"from": a.LID}} {
-		a.tellContactsLocked(func(to *device) {
-			s.deliverLocked(to, notification("encrypt", s.nextIDLocked("identity"), about, node{Tag: "identity"}))
+	for _, subject := range []attrs{{"from": a.PN, "lid": a.LID}, {"from": a.LID}} {
+		a.forEachContactDeviceLocked(func(to *device) {
+			s.deliverLocked(to, notification("encrypt", s.nextIDLocked("identity"), subject, node{Tag: "identity"}))
 		})
 	}
 }

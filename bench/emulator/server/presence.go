@@ -11,16 +11,16 @@ import (
 	"session-manager/bench/emulator/stanza"
 )
 
-// presence says whether somebody looks at WhatsApp, on the phone or on a linked device. Server.mu guards it.
+// presence tracks whether an account is online, on its phone or on a linked device. Server.mu guards it.
 type presence struct {
-	phone    bool // the phone is looked at
-	online   bool // as those who watch were told
+	phone    bool // the app is open on the phone
+	online   bool // the state last sent to the watchers
 	since    time.Time
-	watchers map[*conn]types.JID // by what name each knows the account
+	watchers map[*conn]types.JID // the JID that each watcher subscribed to
 }
 
-// receivePresence takes a client's word that its user is there or not, or its wish to be told that of somebody.
-// WhatsApp tells it only to those who are there themselves.
+// receivePresence handles a presence update or subscription. WhatsApp sends presence only to clients that are available
+// themselves.
 func (s *Server) receivePresence(c *conn, d *device, n *node) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -31,37 +31,37 @@ func (s *Server) receivePresence(c *conn, d *device, n *node) {
 		ev.Peer = to.String()
 		a := s.accountLocked(to)
 		if a == nil {
-			break // nobody, or a group: those have no presence
+			break // unknown accounts and groups have no presence
 		}
 		if a.presence.watchers == nil {
 			a.presence.watchers = make(map[*conn]types.JID)
 		}
 		a.presence.watchers[c] = to.ToNonAD()
-		s.tellPresenceLocked(a, c)
+		s.sendPresenceLocked(a, c)
 	case "unsubscribe":
 		ev.Peer = to.String()
 		if a := s.accountLocked(to); a != nil {
 			delete(a.presence.watchers, c)
 		}
-	case "available", "unavailable", "": // without a type it is available
+	case "available", "unavailable", "": // no type means available
 		c.available = kind != "unavailable"
 		d.name = cmp.Or(stanza.Text(n, "name"), d.name)
-		s.lookAtPresenceLocked(d.account)
+		s.updatePresenceLocked(d.account)
 	}
 	d.record.Note(ev)
 }
 
-// Present says whether the owner of a phone looks at it.
+// SetPhonePresence sets whether the app is open on a phone.
 func (s *Server) Present(phone Person, online bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	a := s.accounts[phone.Number]
 	a.presence.phone = online
-	s.lookAtPresenceLocked(a)
+	s.updatePresenceLocked(a)
 }
 
-// lookAtPresenceLocked tells those who watch an account if its owner has come or gone.
-func (s *Server) lookAtPresenceLocked(a *account) {
+// updatePresenceLocked notifies an account's watchers if its presence has changed.
+func (s *Server) updatePresenceLocked(a *account) {
 	online := a.presence.phone
 	for _, d := range a.devices {
 		online = online || d.conn != nil && d.conn.available
@@ -71,11 +71,11 @@ func (s *Server) lookAtPresenceLocked(a *account) {
 	}
 	a.presence.online, a.presence.since = online, time.Now()
 	for c := range a.presence.watchers {
-		s.tellPresenceLocked(a, c)
+		s.sendPresenceLocked(a, c)
 	}
 }
 
-func (s *Server) tellPresenceLocked(a *account, to *conn) {
+func (s *Server) sendPresenceLocked(a *account, to *conn) {
 	if _, open := s.conns[to]; !open {
 		delete(a.presence.watchers, to)
 		return
@@ -85,8 +85,8 @@ func (s *Server) tellPresenceLocked(a *account, to *conn) {
 	}
 	n := node{Tag: "presence", Attrs: attrs{"from": a.presence.watchers[to]}}
 	switch {
-	case a.presence.online: // WhatsApp says nothing more
-	case a.presence.since.IsZero(): // nobody has seen it yet
+	case a.presence.online: // WhatsApp sends no further attributes
+	case a.presence.since.IsZero(): // the account has never been online
 		n.Attrs["type"], n.Attrs["last"] = "unavailable", "deny"
 	default:
 		n.Attrs["type"], n.Attrs["last"] = "unavailable", a.presence.since.Unix()
@@ -94,40 +94,41 @@ func (s *Server) tellPresenceLocked(a *account, to *conn) {
 	s.sendLocked(to, n)
 }
 
-// receiveChatState takes a client's word that its user types, records or has paused.
+// receiveChatState handles a client's typing, recording or paused indicator.
 func (s *Server) receiveChatState(c *conn, d *device, n *node) {
-	does := n.GetChildren()
+	states := n.GetChildren()
 	to := stanza.JID(n, "to")
 	ev := referee.Event{Kind: referee.KindTyping, Login: c.login, Peer: to.String()}
-	if len(does) != 1 || to.IsEmpty() {
+	if len(states) != 1 || to.IsEmpty() {
 		ev.Kind, ev.Peer, ev.Detail = referee.KindClientError, "", "chatstate without to, or without one state"
 		d.record.Note(ev)
 		return
 	}
-	ev.Detail = does[0].Tag
-	if stanza.Text(&does[0], "media") == "audio" {
+	ev.Detail = states[0].Tag
+	if stanza.Text(&states[0], "media") == "audio" {
 		ev.Detail = "recording"
 	}
 	d.record.Note(ev)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.tellTypingLocked(d.account, to, does[0])
+	s.notifyTypingLocked(d.account, to, states[0])
 }
 
-// Typing passes on that the owner of a phone types, records or has paused. ErrConflict: the phone is not in the group.
-func (s *Server) Typing(phone Person, chat types.JID, does node) error {
+// Typing forwards a phone's typing, recording or paused indicator. It returns ErrConflict if the phone isn't in the
+// group.
+func (s *Server) Typing(phone Person, chat types.JID, state node) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if !s.tellTypingLocked(s.accounts[phone.Number], chat, does) {
+	if !s.notifyTypingLocked(s.accounts[phone.Number], chat, state) {
 		return fmt.Errorf("%w: phone %s is not in %s", ErrConflict, phone.Number, chat)
 	}
 	return nil
 }
 
-// tellTypingLocked tells the devices of a chat's other people, as far as they are online at this moment. It reports
-// whether somebody may say so there.
-func (s *Server) tellTypingLocked(by *account, chat types.JID, does node) bool {
-	n := node{Tag: "chatstate", Attrs: attrs{"from": by.LID}, Content: []node{does}}
+// notifyTypingLocked sends a chat state to the online devices of the chat's other participants. It returns false if the
+// sender isn't in the group.
+func (s *Server) notifyTypingLocked(by *account, chat types.JID, state node) bool {
+	n := node{Tag: "chatstate", Attrs: attrs{"from": by.LID}, Content: []node{state}}
 	people := []*account{s.accountLocked(chat)}
 	if chat.Server == types.GroupServer {
 		g := s.groups[chat.User]

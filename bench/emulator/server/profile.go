@@ -11,44 +11,44 @@ import (
 	"session-manager/bench/emulator/stanza"
 )
 
-// Profile is what the owner of a phone shows of themselves.
+// Profile is the public profile of a phone's owner.
 type Profile struct {
 	About   string `json:"about"`
-	Picture []byte `json:"picture"` // a JPEG, base64 in JSON; empty: none
-	// For is who sees both: everybody where it is empty, nobody, or trusted. These are the accounts to which the owner has given a privacy
-	// token, if they bring it. About the picture, WhatsApp answers nobody else.
+	Picture []byte `json:"picture"` // JPEG, base64 in JSON; empty for none
+	// For determines who sees the profile: "" for everyone, "nobody", or "trusted" for accounts that present a privacy
+	// token from the owner. With "trusted", picture queries from other accounts get no response.
 	For string `json:"for"`
 }
 
-// Who sees a profile.
+// Values of Profile.For.
 const (
 	forNobody  = "nobody"
 	forTrusted = "trusted"
 )
 
-// profile is a Profile as the server keeps it. Server.mu guards it.
+// profile is the stored form of a Profile. Server.mu guards it.
 type profile struct {
-	about   string
-	since   time.Time
-	picture picture
-	seenBy  string
+	about      string
+	since      time.Time
+	picture    picture
+	visibility string
 }
 
-// picture is that of a person or a group.
+// picture is the profile picture of a person or group.
 type picture struct {
-	id   string // empty: there is none
-	path string // at the media hosts
+	id   string // empty if there is no picture
+	path string // direct path on the media hosts
 }
 
-// Sides of a group's picture, in pixels.
+// Limits for the side of a group picture, in pixels.
 const minSide, maxSide = 190, 720
 
-// SetProfile changes what the owner of a phone shows. Those who know the account are told of its picture.
+// SetProfile replaces a phone's profile and notifies its contacts of the picture.
 func (s *Server) SetProfile(number string, p Profile) error {
 	if p.For != "" && p.For != forNobody && p.For != forTrusted {
 		return fmt.Errorf("%w: for %q: want nobody or trusted, or none for everybody", ErrBadInput, p.For)
 	}
-	kept, err := s.keepPicture(p.Picture)
+	stored, err := s.storePicture(p.Picture)
 	if err != nil {
 		return err
 	}
@@ -58,15 +58,15 @@ func (s *Server) SetProfile(number string, p Profile) error {
 	if err != nil {
 		return err
 	}
-	a.profile = profile{about: p.About, since: time.Now(), picture: kept, seenBy: p.For}
-	a.tellContactsLocked(func(to *device) {
-		s.deliverLocked(to, notification("picture", s.nextIDLocked("picture"), attrs{"from": a.LID}, kept.change(a.LID, a.LID)))
+	a.profile = profile{about: p.About, since: time.Now(), picture: stored, visibility: p.For}
+	a.forEachContactDeviceLocked(func(to *device) {
+		s.deliverLocked(to, notification("picture", s.nextIDLocked("picture"), attrs{"from": a.LID}, stored.change(a.LID, a.LID)))
 	})
 	return nil
 }
 
-// keepPicture uploads a picture. It holds no lock.
-func (s *Server) keepPicture(data []byte) (picture, error) {
+// storePicture uploads a picture. The caller must not hold s.mu.
+func (s *Server) storePicture(data []byte) (picture, error) {
 	if len(data) == 0 {
 		return picture{}, nil
 	}
@@ -77,29 +77,29 @@ func (s *Server) keepPicture(data []byte) (picture, error) {
 	return picture{id: fmt.Sprint(time.Now().Unix(), s.sequence), path: path}, err
 }
 
-// change returns what people are told of a picture: whose it is, and who has changed it.
-func (p picture) change(whose, by types.JID) node {
+// change returns the content of a picture notification.
+func (p picture) change(owner, by types.JID) node {
 	if p.id == "" {
-		return node{Tag: "delete", Attrs: attrs{"jid": whose, "author": by}}
+		return node{Tag: "delete", Attrs: attrs{"jid": owner, "author": by}}
 	}
-	return node{Tag: "set", Attrs: attrs{"jid": whose, "author": by, "id": p.id}}
+	return node{Tag: "set", Attrs: attrs{"jid": owner, "author": by, "id": p.id}}
 }
 
-// shows reports whether somebody sees the account's profile, who brings a privacy token.
-func (a *account) shows(to *account, token []byte) bool {
-	switch a.profile.seenBy {
+// profileVisible reports whether an account that presents token can see the profile.
+func (a *account) profileVisible(to *account, token []byte) bool {
+	switch a.profile.visibility {
 	case forNobody:
 		return a == to
 	case forTrusted:
-		given := to.trusted[a].token
-		return a == to || given != nil && bytes.Equal(given, token)
+		provided := to.tokens[a].token
+		return a == to || provided != nil && bytes.Equal(provided, token)
 	}
 	return true
 }
 
-// aboutNode returns the account's about text, or that it is hidden.
+// aboutNode returns the account's about text, or a 401 status if it is hidden.
 func (a *account) aboutNode(to *account, token []byte) node {
-	if !a.shows(to, token) {
+	if !a.profileVisible(to, token) {
 		return node{Tag: "status", Attrs: attrs{"code": 401}}
 	}
 	n := node{Tag: "status", Attrs: attrs{}, Content: []byte(a.profile.about)}
@@ -109,11 +109,12 @@ func (a *account) aboutNode(to *account, token []byte) node {
 	return n
 }
 
-// answerPicture says where the picture of a person or a group is. A query about oneself that brings a token is never answered.
-func (s *Server) answerPicture(d *device, n *node) ([]node, *iqError) {
-	ask, _ := stanza.Child(n, "picture")
+// handlePicture returns the location of a person's or group's picture. A query for one's own picture that includes a
+// token gets no response.
+func (s *Server) handlePicture(d *device, n *node) ([]node, *iqError) {
+	req, _ := stanza.Child(n, "picture")
 	target := stanza.JID(n, "target")
-	if ask == nil || target.IsEmpty() {
+	if req == nil || target.IsEmpty() {
 		return nil, badRequest(fmt.Errorf("a picture of nobody"))
 	}
 	s.mu.Lock()
@@ -126,13 +127,13 @@ func (s *Server) answerPicture(d *device, n *node) ([]node, *iqError) {
 		}
 		found = g.picture
 	} else {
-		a, token := s.accountLocked(target), stanza.ChildBytes(ask, "tctoken")
+		a, token := s.accountLocked(target), stanza.ChildBytes(req, "tctoken")
 		switch {
 		case a == nil:
 			return nil, errNoItem
-		case a == d.account && token != nil, a.profile.seenBy == forTrusted && !a.shows(d.account, token):
-			return nil, errSilence
-		case !a.shows(d.account, token):
+		case a == d.account && token != nil, a.profile.visibility == forTrusted && !a.profileVisible(d.account, token):
+			return nil, errNoResponse
+		case !a.profileVisible(d.account, token):
 			return nil, errNotAuthorized
 		}
 		found = a.profile.picture
@@ -140,24 +141,24 @@ func (s *Server) answerPicture(d *device, n *node) ([]node, *iqError) {
 	switch found.id {
 	case "":
 		return nil, errNoItem
-	case stanza.Text(ask, "id"):
+	case stanza.Text(req, "id"):
 		return []node{{Tag: "picture", Attrs: attrs{"status": 304}}}, nil
 	}
 	return []node{{Tag: "picture", Attrs: attrs{
-		"id": found.id, "type": stanza.Text(ask, "type"), "url": s.media.URL(found.path), "direct_path": found.path,
+		"id": found.id, "type": stanza.Text(req, "type"), "url": s.media.URL(found.path), "direct_path": found.path,
 	}}}, nil
 }
 
-// setGroupPicture gives a group a picture, or removes it, and tells the members.
+// setGroupPicture sets or removes a group's picture and notifies the members.
 func (s *Server) setGroupPicture(d *device, n *node) ([]node, *iqError) {
-	var kept picture
-	if given, ok := stanza.Child(n, "picture"); ok {
-		data := stanza.Bytes(given)
+	var stored picture
+	if provided, ok := stanza.Child(n, "picture"); ok {
+		data := stanza.Bytes(provided)
 		size, err := jpeg.DecodeConfig(bytes.NewReader(data))
 		if err != nil || size.Width != size.Height || size.Width < minSide || size.Width > maxSide {
 			return nil, errNotAcceptable
 		}
-		if kept, err = s.keepPicture(data); err != nil {
+		if stored, err = s.storePicture(data); err != nil {
 			return nil, &iqError{code: 500, text: "internal-server-error"}
 		}
 	}
@@ -170,14 +171,14 @@ func (s *Server) setGroupPicture(d *device, n *node) ([]node, *iqError) {
 	case !g.has(d.account), g.locked && !g.admin(d.account):
 		return nil, errNotAuthorized
 	}
-	g.picture = kept
+	g.picture = stored
 	for _, a := range g.accounts(false) {
 		for _, to := range a.sortedDevices() {
-			s.deliverLocked(to, notification("picture", s.nextIDLocked("picture"), attrs{"from": g.jid}, kept.change(g.jid, d.account.LID)))
+			s.deliverLocked(to, notification("picture", s.nextIDLocked("picture"), attrs{"from": g.jid}, stored.change(g.jid, d.account.LID)))
 		}
 	}
-	if kept.id == "" {
+	if stored.id == "" {
 		return nil, nil
 	}
-	return []node{{Tag: "picture", Attrs: attrs{"id": kept.id}}}, nil
+	return []node{{Tag: "picture", Attrs: attrs{"id": stored.id}}}, nil
 }

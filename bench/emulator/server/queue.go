@@ -10,34 +10,33 @@ import (
 	"session-manager/bench/emulator/stanza"
 )
 
-// queued is a stanza that a device has not acknowledged. It is sent again at every login
-// until it is.
+// queued is a stanza that a device hasn't acknowledged yet. It is sent again at every login.
 type queued struct {
-	node     node
-	id       string
-	class    string // its tag
-	from     types.JID
-	by       types.JID // participant, of a group's
-	waitedOn *conn     // the socket at whose login it waited
-	sentOn   *conn     // the socket that it last left on
-	raw      bool      // ordered by SendStanza: sent as it is
+	node      node
+	id        string
+	class     string // the stanza's tag
+	from      types.JID
+	by        types.JID // the participant, in a group
+	offlineOn *conn     // the connection whose offline queue includes the stanza
+	sentOn    *conn     // the connection on which it was last sent
+	raw       bool      // queued by SendStanza; sent unmodified
 }
 
-// primer is how many of the stanzas that waited are sent unasked to a client that pulls. WhatsApp sends
-// about as many, and keeps the rest until the client asks for a batch.
-const primer = 5
+// initialBatch is the number of offline stanzas sent unrequested to a client that pulls. WhatsApp sends about as many,
+// and holds the rest until the client requests a batch.
+const initialBatch = 5
 
-// offlineState says how much a connection has been sent of what had waited for its device.
+// offlineState tracks the delivery of the offline queue on a connection.
 type offlineState struct {
-	pending bool // the preview was sent, the end was not
-	total   int  // stanzas that waited at login
-	batched bool // the client asks for batches
+	pending bool // the preview was sent, but not the end marker
+	total   int  // queue length at login
+	batched bool // the client requests batches
 }
 
-// deliverLocked queues a stanza for a device, and sends it if it is connected and has caught
-// up with what waited before.
+// deliverLocked queues a stanza for a device. It sends the stanza immediately if the device is connected and has
+// drained its offline queue.
 func (s *Server) deliverLocked(d *device, n node) {
-	s.queueLocked(d, &queued{node: s.shownLocked(d.account, []node{n})[0]})
+	s.queueLocked(d, &queued{node: s.redactLocked(d.account, []node{n})[0]})
 }
 
 func (s *Server) queueLocked(d *device, q *queued) {
@@ -49,9 +48,9 @@ func (s *Server) queueLocked(d *device, q *queued) {
 	}
 }
 
-// sendLocked puts a stanza on a socket, through the faults of its device.
+// sendLocked writes a stanza to a connection, subject to the deaf and delay faults.
 func (s *Server) sendLocked(c *conn, n node) {
-	number := "" // nobody's yet
+	number := "" // not logged in
 	if d := c.device; d != nil {
 		number = d.account.Number
 	}
@@ -60,14 +59,14 @@ func (s *Server) sendLocked(c *conn, n node) {
 	}
 }
 
-// beginOfflineLocked announces what waited. A client that pulls gets a primer, and then the batches
-// that it asks for. A passive client gets everything once it says that it is active, unless it has asked
-// for batches by then. All others get everything at once.
-func (s *Server) beginOfflineLocked(c *conn, d *device) {
-	d.gatherLocked()
+// startOfflineLocked sends the offline preview and starts delivery. A client that pulls gets an initial batch, then the
+// batches that it requests. A passive client gets the whole queue when it becomes active, unless it has requested a
+// batch by then. Other clients get the whole queue immediately.
+func (s *Server) startOfflineLocked(c *conn, d *device) {
+	d.mergeReceiptsLocked()
 	c.offline = offlineState{pending: true, total: len(d.queue)}
 	for _, q := range d.queue {
-		q.waitedOn = c
+		q.offlineOn = c
 	}
 	if len(d.queue) > 0 {
 		count := map[string]int{}
@@ -86,13 +85,13 @@ func (s *Server) beginOfflineLocked(c *conn, d *device) {
 	case c.passive:
 	case c.pulls:
 		c.offline.batched = true
-		s.sendOfflineLocked(c, d, primer)
+		s.sendOfflineLocked(c, d, initialBatch)
 	default:
 		s.sendOfflineLocked(c, d, 0)
 	}
 }
 
-// activeLocked takes the client's word that it is ready for stanzas.
+// activeLocked marks the client as ready for stanzas.
 func (s *Server) activeLocked(c *conn) {
 	c.passive = false
 	if c.offline.pending && !c.offline.batched {
@@ -100,24 +99,24 @@ func (s *Server) activeLocked(c *conn) {
 	}
 }
 
-// batchLocked sends up to count of the stanzas that waited: the client has asked for them.
+// batchLocked handles a request for count more offline stanzas.
 func (s *Server) batchLocked(c *conn, count int) {
 	if c.device == nil || !c.offline.pending || count <= 0 {
 		return
 	}
 	if !c.offline.batched {
 		c.offline.batched = true
-		count += primer
+		count += initialBatch
 	}
 	s.sendOfflineLocked(c, c.device, count)
 }
 
-// sendOfflineLocked sends up to limit of the stanzas that waited, or all of them if limit is 0. After the last
-// come the end mark, and what has arrived since the login.
+// sendOfflineLocked sends up to limit offline stanzas, or all if limit is 0. After the last one, it sends the end
+// marker and the stanzas that arrived since the login.
 func (s *Server) sendOfflineLocked(c *conn, d *device, limit int) {
 	sent, left := 0, 0
 	for i, q := range d.queue {
-		if q.waitedOn != c || q.sentOn == c {
+		if q.offlineOn != c || q.sentOn == c {
 			continue
 		}
 		if limit > 0 && sent == limit {
@@ -142,7 +141,7 @@ func (s *Server) sendOfflineLocked(c *conn, d *device, limit int) {
 	s.sendUnsentLocked(c, d)
 }
 
-// sendUnsentLocked sends what this socket has not been sent.
+// sendUnsentLocked sends the queued stanzas that haven't been sent on this connection.
 func (s *Server) sendUnsentLocked(c *conn, d *device) {
 	for _, q := range d.queue {
 		if q.sentOn != c {
@@ -152,7 +151,7 @@ func (s *Server) sendUnsentLocked(c *conn, d *device) {
 	}
 }
 
-// flushLocked sends what did not reach a connected device while the server was deaf.
+// flushLocked sends a connected device what the deaf fault withheld.
 func (s *Server) flushLocked(d *device) {
 	c := d.conn
 	if c == nil {
@@ -167,23 +166,22 @@ func (s *Server) flushLocked(d *device) {
 	}
 }
 
-// acknowledgement is a device's word that it has a stanza. It names the stanza by class and ID, and whom it
-// came from; in a group that is a participant too.
+// acknowledgement identifies an acknowledged stanza by class, ID and sender. For a group stanza, by is the participant.
 type acknowledgement struct {
 	class, id string
 	to, by    types.JID
 }
 
-// settleLocked takes an acknowledged stanza off the queue. If it is acknowledged to somebody else than it came
-// from, it stays, and the mistake is booked: WhatsApp would send it again, too.
-func (s *Server) settleLocked(c *conn, d *device, a acknowledgement) {
+// dequeueLocked removes an acknowledged stanza from the queue. If the acknowledgement names the wrong sender, it
+// records a client error and keeps the stanza, as WhatsApp would.
+func (s *Server) dequeueLocked(c *conn, d *device, a acknowledgement) {
 	var other *queued
 	for i, q := range d.queue {
 		if q.id != a.id || q.class != a.class {
 			continue
 		}
 		if q.class == "iq" || q.from.IsEmpty() {
-			// A query is named by its id alone. A stanza that comes from nobody is a raw one.
+			// A query is identified by its ID alone. Only raw stanzas have no sender.
 			d.queue = append(d.queue[:i:i], d.queue[i+1:]...)
 			return
 		}
@@ -198,12 +196,12 @@ func (s *Server) settleLocked(c *conn, d *device, a acknowledgement) {
 	}
 	s.referee.Note(referee.Event{
 		Kind: referee.KindClientError, Number: d.account.Number, Device: d.pn.String(), Login: c.login, Peer: a.to.String(), ID: a.id,
-		Detail: fmt.Sprintf("acknowledged to %s for a %s from %s", named(a.to, a.by), a.class, named(other.from, other.by)),
+		Detail: fmt.Sprintf("acknowledged to %s for a %s from %s", formatSender(a.to, a.by), a.class, formatSender(other.from, other.by)),
 	})
 }
 
-// named returns a JID as text, and in a group which participant is meant.
-func named(j, by types.JID) string {
+// formatSender formats a JID, with the participant if there is one.
+func formatSender(j, by types.JID) string {
 	switch {
 	case j.IsEmpty():
 		return "nobody"

@@ -10,27 +10,26 @@ import (
 	"session-manager/bench/emulator/stanza"
 )
 
-// RawStanza is a stanza to be sent to a client as it is, whatever the protocol says of it.
+// RawStanza is a stanza to send to clients unmodified, even if it violates the protocol.
 type RawStanza struct {
-	// Number is the phone's whose linked devices get it; "*" is everybody.
+	// Number selects the phone whose linked devices get the stanza. "*" selects all phones.
 	Number string `json:"number"`
-	// Device is one of them, as a JID; empty is all.
+	// Device selects one device by JID. Empty selects all.
 	Device string     `json:"device,omitempty"`
 	Node   stanza.Raw `json:"node"`
-	// Queue keeps it until the client answers it (a result or error of an iq, a receipt or an ack
-	// of anything else, each by its id) and sends it again at each login until then. Without it,
-	// it is sent once, to the devices that are connected.
+	// Queue resends the stanza at each login until the client responds with its ID: with a result or error for an iq,
+	// or a receipt or ack otherwise. Without Queue, the stanza is sent once to the connected devices.
 	Queue bool `json:"queue,omitempty"`
 }
 
-// StanzaSent counts the devices that a RawStanza was sent to now, and those that it was queued for.
+// StanzaSent counts the devices that a RawStanza was sent to and queued for.
 type StanzaSent struct {
 	Sent   int `json:"sent"`
 	Queued int `json:"queued"`
 }
 
-// SendStanza sends a raw stanza to the linked devices of an account. ErrBadInput: it is no stanza;
-// ErrConflict: nobody is there to take it.
+// SendStanza sends a raw stanza to an account's linked devices. It returns ErrBadInput for an invalid node and
+// ErrConflict if no device can receive it.
 func (s *Server) SendStanza(raw RawStanza) (StanzaSent, error) {
 	n, err := raw.Node.Node()
 	if err != nil {
@@ -64,8 +63,8 @@ func (s *Server) SendStanza(raw RawStanza) (StanzaSent, error) {
 	return out, nil
 }
 
-// DropStanzas takes back what SendStanza has queued for a number, or for everybody ("*"), and returns
-// how many stanzas that were. It is the only end of a stanza without an id, which is never answered.
+// DropStanzas removes the stanzas that SendStanza queued for a number, or for all with "*", and returns their count. It
+// is the only way to remove a stanza without an ID, which can't be acknowledged.
 func (s *Server) DropStanzas(number string) (int, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -79,10 +78,11 @@ func (s *Server) DropStanzas(number string) (int, error) {
 	return dropped, err
 }
 
-// devicesOfLocked returns the linked devices of a number or of everybody; with a name, the one that bears it.
+// devicesOfLocked returns the linked devices of a number, or of all numbers. A non-empty name selects one device by
+// JID.
 func (s *Server) devicesOfLocked(number, name string) ([]*device, error) {
 	var out []*device
-	switch a := s.accounts[written(number)]; {
+	switch a := s.accounts[normalizeNumber(number)]; {
 	case number == fault.Everyone:
 		for _, number := range slices.Sorted(maps.Keys(s.accounts)) {
 			out = append(out, s.accounts[number].sortedDevices()...)

@@ -11,7 +11,7 @@ import (
 	"session-manager/bench/emulator/stanza"
 )
 
-// receive takes one stanza from a client.
+// receive handles one stanza from a client.
 func (s *Server) receive(c *conn, n *node) {
 	if s.options.Tap != nil {
 		s.options.Tap(*n)
@@ -25,7 +25,7 @@ func (s *Server) receive(c *conn, n *node) {
 	}
 	switch {
 	case c.replaced:
-		// Evidence that the kicked client was alive: it spoke after it was replaced.
+		// A stanza on a replaced connection proves that its client was still alive.
 		if n.Tag != "ack" && n.Tag != "receipt" {
 			d.record.Note(referee.Event{Kind: referee.KindStale, Login: c.login, ID: stanza.Text(n, "id"), Detail: n.Tag})
 		}
@@ -52,7 +52,7 @@ func (s *Server) receive(c *conn, n *node) {
 			s.mu.Lock()
 			s.batchLocked(c, stanza.Number(batch, "count"))
 			s.mu.Unlock()
-			s.introduce(c)
+			s.startInitialSync(c)
 		}
 	case "presence":
 		s.receivePresence(c, d, n)
@@ -67,8 +67,8 @@ func (s *Server) receive(c *conn, n *node) {
 	}
 }
 
-// receiveUnpaired takes a stanza of a client that waits to be scanned. The client may ping, and ask for
-// what links it. Any other query gets the error that an unknown one gets from a paired client.
+// receiveUnpaired handles a stanza from a client that is waiting to be linked. It accepts pings and pairing requests,
+// and rejects other queries as unknown.
 func (s *Server) receiveUnpaired(c *conn, n *node) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -80,44 +80,44 @@ func (s *Server) receiveUnpaired(c *conn, n *node) {
 	case n.Tag != "iq":
 		s.referee.Note(referee.Event{Kind: referee.KindUnknown, ID: id, Detail: "unpaired: stanza " + n.Tag})
 	case kind == "result" || kind == "error":
-		if p.answerID != "" && id == p.answerID {
-			p.answerID = ""
-			p.answer <- n
+		if p.responseID != "" && id == p.responseID {
+			p.responseID = ""
+			p.response <- n
 		}
 	case id == "":
 		s.referee.Note(referee.Event{Kind: referee.KindClientError, Detail: "unpaired: iq without id"})
 	case isPing(n):
 		s.sendLocked(c, node{Tag: "iq", Attrs: attrs{"from": from(n), "type": "result", "id": id, "t": time.Now().Unix()}})
 	default:
-		content, refused, isLater := s.answerUnpairedLocked(p, n)
+		content, iqErr, deferred := s.handleUnpairedIQLocked(p, n)
 		switch {
-		case isLater:
-		case refused != nil:
-			if refused.unknown {
+		case deferred:
+		case iqErr != nil:
+			if iqErr.unknown {
 				s.referee.Note(referee.Event{Kind: referee.KindUnknown, ID: id, Detail: "unpaired: " + describe(n)})
 			}
-			s.sendLocked(c, refused.answer(n))
+			s.sendLocked(c, iqErr.response(n))
 		default:
 			s.sendLocked(c, node{Tag: "iq", Attrs: attrs{"from": from(n), "type": "result", "id": id, "t": time.Now().Unix()}, Content: content})
 		}
 	}
 }
 
-// reply sends a stanza to a client now.
+// reply sends a stanza to a client without queuing it.
 func (s *Server) reply(c *conn, n node) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.sendLocked(c, n)
 }
 
-// receiveIQ answers a query. An unknown query gets an error, and never a blank result that could pass for
-// an answer.
+// receiveIQ handles a query. An unknown query gets an error, because an empty result could be mistaken for a valid
+// response.
 func (s *Server) receiveIQ(c *conn, d *device, n *node) {
 	kind := stanza.Text(n, "type")
 	id := stanza.Text(n, "id")
 	if kind == "result" || kind == "error" {
 		s.mu.Lock()
-		s.settleLocked(c, d, acknowledgement{class: "iq", id: id, to: stanza.JID(n, "to")})
+		s.dequeueLocked(c, d, acknowledgement{class: "iq", id: id, to: stanza.JID(n, "to")})
 		s.mu.Unlock()
 		return
 	}
@@ -125,23 +125,23 @@ func (s *Server) receiveIQ(c *conn, d *device, n *node) {
 		d.record.Note(referee.Event{Kind: referee.KindClientError, Detail: "iq without id"})
 		return
 	}
-	refused, unanswered := s.spoil(d, n)
-	if unanswered {
+	iqErr, dropped := s.iqFault(d, n)
+	if dropped {
 		return
 	}
 	var content []node
-	if refused == nil {
-		content, refused = s.answer(c, d, n)
+	if iqErr == nil {
+		content, iqErr = s.dispatchIQ(c, d, n)
 	}
-	if refused != nil {
-		if refused.silent {
+	if iqErr != nil {
+		if iqErr.silent {
 			d.record.Note(referee.Event{Kind: referee.KindUnheard, ID: id, Detail: describe(n)})
 			return
 		}
-		if refused.unknown {
+		if iqErr.unknown {
 			d.record.Note(referee.Event{Kind: referee.KindUnknown, ID: id, Detail: describe(n)})
 		}
-		s.reply(c, refused.answer(n))
+		s.reply(c, iqErr.response(n))
 		return
 	}
 	out := node{Tag: "iq", Attrs: attrs{"from": from(n), "type": "result", "id": id, "t": time.Now().Unix()}}
@@ -159,7 +159,7 @@ func (s *Server) receiveIQ(c *conn, d *device, n *node) {
 	}
 }
 
-// from returns the sender of an answer, which is the one that the query was sent to.
+// from returns the sender for a response to n, which is n's addressee.
 func from(n *node) types.JID {
 	if to := stanza.JID(n, "to"); !to.IsEmpty() {
 		return to
@@ -175,14 +175,14 @@ func describe(n *node) string {
 	return fmt.Sprintf("iq %s %s <%s>", stanza.Text(n, "xmlns"), stanza.Text(n, "type"), tag)
 }
 
-// receiveAck takes a client's acknowledgement. A NACK is booked too: the client says that it could not use the
-// stanza.
+// receiveAck handles a client's acknowledgement. It also records a NACK, which means that the client couldn't process
+// the stanza.
 func (s *Server) receiveAck(c *conn, d *device, n *node) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	id, class := stanza.Text(n, "id"), stanza.Text(n, "class")
-	s.introducedLocked(d, id)
-	s.settleLocked(c, d, acknowledgement{class: class, id: id, to: stanza.JID(n, "to"), by: stanza.JID(n, "participant")})
+	s.advanceSyncLocked(d, id)
+	s.dequeueLocked(c, d, acknowledgement{class: class, id: id, to: stanza.JID(n, "to"), by: stanza.JID(n, "participant")})
 	if code := stanza.Text(n, "error"); code != "" {
 		d.record.Note(referee.Event{Kind: referee.KindNack, Login: c.login, ID: id, Code: stanza.Number(n, "error"), Detail: class})
 	}

@@ -8,14 +8,15 @@ import (
 	"session-manager/bench/emulator/referee"
 )
 
-// Since July 2026 WhatsApp asks some clients that wait to be linked for another secret, mostly when a phone has scanned the first
-// one. The client makes one and shows the same reference with it. A code with a secret from before links nothing: the phone says
-// that it couldn't link the device, and the client hears nothing of the scan.
+// Since July 2026, WhatsApp asks some unpaired clients for a new secret, usually after a phone has scanned the first
+// one. The client then shows the same reference with the new secret. Scanning a code with an old secret fails on the
+// phone, and the client isn't notified.
 //
-// The real server can tell an old secret from a new one, and nobody outside knows how. This one knows the secrets that it was shown.
+// How the real server recognizes an old secret isn't public. The emulator remembers the secrets that were scanned.
 
-// RefreshShown asks for another secret: the client that shows the code, whose secret is retired, or else the one that has asked for a
-// code for the phone, or else each client that waits to be linked. ErrConflict: there is none.
+// RefreshSecret asks clients for a new secret. If shown is set, it asks the client that displays that code and retires
+// the code's secret. Otherwise it asks the client that requested a pairing code for the phone or, failing that, all
+// unpaired clients. It returns ErrConflict if there is no such client.
 func (s *Server) RefreshShown(phone Person, shown *QR) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -49,7 +50,8 @@ func (p *pairing) isRetired(secret []byte) bool {
 	return retired
 }
 
-// refreshLocked asks a client for another secret; retired is the one on its screen, where that is known. Clients must take either tag.
+// refreshLocked asks a client for a new secret. retired is the secret on its screen, if known. Clients must accept both
+// tags that WhatsApp uses.
 func (s *Server) refreshLocked(p *pairing, retired []byte, tag string) {
 	p.refreshed = true
 	if retired != nil {
@@ -62,8 +64,8 @@ func (s *Server) refreshLocked(p *pairing, retired []byte, tag string) {
 	s.sendLocked(p.conn, notification("companion_reg_refresh", s.nextIDLocked("refresh"), attrs{"from": types.ServerJID}, node{Tag: tag}))
 }
 
-// RefreshAnswered asks the client for another secret after its phone has answered. WhatsApp does so too, and the client must keep the
-// secret that it has agreed on with the phone.
+// RefreshAfterReply asks the client for a new secret after the phone has replied, if Options.RefreshCodes is set.
+// WhatsApp does this too, and the client must keep the secret that it agreed on with the phone.
 func (c *Companion) RefreshAnswered() {
 	c.s.mu.Lock()
 	defer c.s.mu.Unlock()

@@ -6,43 +6,43 @@ import (
 	"session-manager/bench/emulator/stanza"
 )
 
-// routing is one message on its way through the server, from a device or from a phone.
-type routing struct {
+// envelope is a message being routed from a device or phone.
+type envelope struct {
 	id     string
-	from   types.JID // LID form, with device
+	from   types.JID // LID with device number
 	sender *account
-	device *device // nil: the phone
+	device *device // nil if the phone is the sender
 	node   *node
 	to     types.JID
 
-	direct *node    // the enc of a resend, group or peer message
+	direct *node    // the <enc> of a resend, group message or peer message
 	parts  []part   // one per addressed device
-	group  *group   // of a group message
-	target *account // of a direct message
+	group  *group   // set for a group message
+	target *account // set for a direct message
 }
 
-// part is one device's share of a message.
+// part is the ciphertext for one device.
 type part struct {
 	to  types.JID
 	enc *node
 }
 
-// readLocked takes the message apart and shows each device's ciphertext to see.
-func (m *routing) readLocked(s *Server, see func(types.JID, *node)) {
+// parseLocked splits the message into parts and calls visit with each device's ciphertext.
+func (m *envelope) parseLocked(s *Server, visit func(types.JID, *node)) {
 	m.target = s.accountLocked(m.to)
 	if m.to.Server == types.GroupServer {
 		m.group = s.groups[m.to.User]
 	}
 	m.direct, _ = stanza.Child(m.node, "enc")
 	if m.resend() {
-		// A resend delivers its direct enc only, whatever stands beside it.
+		// A resend delivers only its top-level <enc>, even if it has participants.
 		j := m.to
 		if p := stanza.JID(m.node, "participant"); !p.IsEmpty() {
 			j = p
 		}
 		if m.direct != nil {
 			m.parts = []part{{j, m.direct}}
-			see(s.lidLocked(j), m.direct)
+			visit(s.lidLocked(j), m.direct)
 		}
 		return
 	}
@@ -57,14 +57,13 @@ func (m *routing) readLocked(s *Server, see func(types.JID, *node)) {
 			continue
 		}
 		m.parts = append(m.parts, part{j, enc})
-		see(s.lidLocked(j), enc)
+		visit(s.lidLocked(j), enc)
 	}
 }
 
-// resend reports whether the message answers a retry receipt, or is for one device for another
-// reason (a message to the own phone is "peer"). Clients mark it in different ways, or only by a
-// ciphertext that is not within participants.
-func (m *routing) resend() bool {
+// resend reports whether the message targets a single device, as the response to a retry receipt or a peer message
+// does. Clients mark this in different ways, or only by placing the ciphertext outside <participants>.
+func (m *envelope) resend() bool {
 	if stanza.Text(m.node, "device_fanout") == "false" || stanza.Text(m.node, "category") == "peer" {
 		return true
 	}
@@ -74,8 +73,9 @@ func (m *routing) resend() bool {
 	return m.to.Device != 0 || stanza.Has(m.node, "enc") && !stanza.Has(m.node, "participants")
 }
 
-// marking returns what a message is said to be, such as "media image"; empty is a text. Clients differ in it, and all are taken.
-func (m *routing) marking() string {
+// declaredType returns the message's declared type, such as "media image", or "" for text. Clients differ here, so any
+// value is accepted.
+func (m *envelope) declaredType() string {
 	kind, enc := stanza.Text(m.node, "type"), m.direct
 	if enc == nil && len(m.parts) > 0 {
 		enc = m.parts[0].enc
@@ -91,7 +91,7 @@ func (m *routing) marking() string {
 	return kind
 }
 
-// lidLocked returns a JID in LID form, with its device. A JID of an unknown account stays as it is.
+// lidLocked converts a JID to LID form, keeping the device number. It returns the JID of an unknown account unchanged.
 func (s *Server) lidLocked(j types.JID) types.JID {
 	if a := s.accountLocked(j); a != nil {
 		out := a.LID

@@ -17,15 +17,15 @@ import (
 	"session-manager/bench/emulator/vouch"
 )
 
-// QR is what a linked-device QR code says.
+// QR is the content of a pairing QR code.
 type QR struct {
 	Ref             string
 	Noise, Identity [32]byte
-	Secret          []byte // known to the screen and to the phone alone
+	Secret          []byte // known only to the client and the phone
 }
 
-// Scanned returns the client that showed a code, which is not to be scanned again. ErrConflict: the code is expired, unknown or
-// does not fit the socket that showed it, or the client is too old.
+// ClaimQR marks a code as scanned and returns the client that displayed it. It returns ErrConflict if the code is
+// expired, unknown or doesn't match the client's keys, or if the client's version is too old.
 func (s *Server) Scanned(code QR) (*Companion, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -45,28 +45,28 @@ func (s *Server) Scanned(code QR) (*Companion, error) {
 		s.refreshLocked(p, code.Secret, "pair-device-rotate-qr")
 		return nil, fmt.Errorf("%w: the phone could not link the device, which shows another code now: scan that", ErrConflict)
 	}
-	if err := s.linksLocked(p); err != nil {
+	if err := s.checkVersionLocked(p); err != nil {
 		return nil, err
 	}
 	p.scanned = true
 	return &Companion{s, p}, nil
 }
 
-// issueLocked makes the account's next device; it is not linked yet.
-func (a *account) issueLocked(judge *referee.Referee, noise [32]byte, keys deviceKeys) (*device, error) {
-	if a.issued == 255 {
+// newDeviceLocked allocates the account's next device without linking it.
+func (a *account) newDeviceLocked(ref *referee.Referee, noise [32]byte, keys deviceKeys) (*device, error) {
+	if a.lastDevice == 255 {
 		return nil, fmt.Errorf("%w: phone %s has given out all 255 device numbers", ErrConflict, a.Number)
 	}
-	a.issued++
-	d := &device{account: a, number: a.issued, noise: noise, keys: keys}
+	a.lastDevice++
+	d := &device{account: a, number: a.lastDevice, noise: noise, keys: keys}
 	d.pn, d.lid = a.PN, a.LID
 	d.pn.Device, d.lid.Device = d.number, d.number
-	d.record = judge.Device(a.Number, d.pn.String())
+	d.record = ref.Device(a.Number, d.pn.String())
 	return d, nil
 }
 
-// linkedLocked books a device as linked, and tells those who write to it.
-func (s *Server) linkedLocked(d *device) {
+// addDeviceLocked links a device and announces it.
+func (s *Server) addDeviceLocked(d *device) {
 	d.account.devices[d.number] = d
 	d.record.Note(referee.Event{Kind: referee.KindPaired})
 	s.announceLocked(d, "add")
@@ -74,16 +74,16 @@ func (s *Server) linkedLocked(d *device) {
 
 // offerPairing sends pair-success and waits for the client's signature.
 func (s *Server) offerPairing(ctx context.Context, p *pairing, d *device, identity []byte) error {
-	// A client that is told that the phone's chats are by LID addresses people by LID.
+	// This property makes the client address people by LID.
 	props, err := proto.Marshal(&waCompanionReg.ClientPairingProps{IsChatDbLidMigrated: proto.Bool(true)})
 	if err != nil {
 		return err
 	}
 	s.mu.Lock()
-	p.answerID = s.nextIDLocked("pair")
+	p.responseID = s.nextIDLocked("pair")
 	s.sendLocked(p.conn, node{
 		Tag:   "iq",
-		Attrs: attrs{"from": types.ServerJID, "type": "set", "id": p.answerID, "xmlns": "md", "t": time.Now().Unix()},
+		Attrs: attrs{"from": types.ServerJID, "type": "set", "id": p.responseID, "xmlns": "md", "t": time.Now().Unix()},
 		Content: []node{{Tag: "pair-success", Content: []node{
 			{Tag: "device-identity", Content: identity},
 			{Tag: "device", Attrs: attrs{"jid": d.pn, "lid": d.lid}},
@@ -93,9 +93,9 @@ func (s *Server) offerPairing(ctx context.Context, p *pairing, d *device, identi
 	})
 	s.mu.Unlock()
 
-	var answer *node
+	var resp *node
 	select {
-	case answer = <-p.answer:
+	case resp = <-p.response:
 	case <-time.After(s.options.PairTimeout):
 		return fmt.Errorf("%w: no answer in %v", ErrPairing, s.options.PairTimeout)
 	case <-ctx.Done():
@@ -103,29 +103,29 @@ func (s *Server) offerPairing(ctx context.Context, p *pairing, d *device, identi
 	case <-s.ctx.Done():
 		return ErrClosed
 	}
-	if answer == nil {
+	if resp == nil {
 		return fmt.Errorf("%w: it closed the socket", ErrPairing)
 	}
-	if err := d.checkAnswer(answer); err != nil {
+	if err := d.verifyPairResponse(resp); err != nil {
 		return fmt.Errorf("%w: %w", ErrPairing, err)
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	d.fresh = !s.options.FewPrekeys && !s.options.SilentPhones
-	s.linkedLocked(d)
+	s.addDeviceLocked(d)
 	return nil
 }
 
-// checkAnswer verifies pair-device-sign, where the device signs with the key that it will be known by.
-func (d *device) checkAnswer(answer *node) error {
-	if stanza.Text(answer, "type") == "error" {
-		refusal, _ := stanza.Child(answer, "error")
-		if refusal == nil {
+// verifyPairResponse verifies the device's signature in pair-device-sign.
+func (d *device) verifyPairResponse(resp *node) error {
+	if stanza.Text(resp, "type") == "error" {
+		errNode, _ := stanza.Child(resp, "error")
+		if errNode == nil {
 			return errors.New("an error without a code")
 		}
-		return fmt.Errorf("error %s %s", stanza.Text(refusal, "code"), stanza.Text(refusal, "text"))
+		return fmt.Errorf("error %s %s", stanza.Text(errNode, "code"), stanza.Text(errNode, "text"))
 	}
-	sign, ok := stanza.Child(answer, "pair-device-sign")
+	sign, ok := stanza.Child(resp, "pair-device-sign")
 	if !ok {
 		return errors.New("no pair-device-sign")
 	}

@@ -17,34 +17,34 @@ import (
 	"session-manager/bench/emulator/stanza"
 )
 
-// pause lies between what a client says and the end of the stream that follows from it. No server far
-// away is quicker, and clients trip over one that is.
-const pause = 150 * time.Millisecond
+// closeDelay is the delay between a client's stanza and the end of the stream that it causes. A remote server is never
+// faster, and clients misbehave if the emulator is.
+const closeDelay = 150 * time.Millisecond
 
-// soon returns when such an end is due.
-func soon() time.Time { return time.Now().Add(pause) }
+// closeTime returns the earliest time for such an end of the stream.
+func closeTime() time.Time { return time.Now().Add(closeDelay) }
 
-// ServeSocket serves one connection, from the upgrade to its end.
+// ServeSocket upgrades the request to a websocket and serves it until it closes.
 func (s *Server) ServeSocket(w http.ResponseWriter, r *http.Request) {
-	if s.refusesAll() {
+	if s.rejectsAll() {
 		http.Error(w, "service unavailable (fault)", http.StatusServiceUnavailable)
 		return
 	}
-	// Clients say Origin: https://web.whatsapp.com whatever the host; compression is declined:
-	// encrypted frames do not compress and the context costs 1 MB a connection.
+	// Skip the origin check, because clients send https://web.whatsapp.com for any host. Disable compression, because
+	// encrypted frames don't compress and the context costs 1 MB per connection.
 	ws, err := websocket.Accept(w, r, &websocket.AcceptOptions{InsecureSkipVerify: true, CompressionMode: websocket.CompressionDisabled})
 	if err != nil {
-		return // Accept has answered
+		return // Accept has written the response
 	}
 	ws.SetReadLimit(socket.MaxMessage)
 	s.serve(ws, r.Host, referee.SocketOf(r))
 }
 
-// serve serves one connection over an open websocket, from the handshake to its end. host is what its client calls us.
+// serve runs a connection from the handshake until it closes. host is the request's Host header.
 func (s *Server) serve(ws socket.Websocket, host string, peer *referee.Socket) {
 	c := &conn{peer: peer, host: host}
 	c.Conn = socket.New(s.ctx, ws, socket.Host{
-		Go: s.Go, Log: s.log, Unsound: func(tag string) { s.unsound(c, tag) }, NoLinger: s.options.NoLinger,
+		Go: s.Go, Log: s.log, Unsound: func(tag string) { s.recordUnencodable(c, tag) }, NoLinger: s.options.NoLinger,
 	})
 	s.mu.Lock()
 	if s.closed {
@@ -57,14 +57,14 @@ func (s *Server) serve(ws socket.Websocket, host string, peer *referee.Socket) {
 	s.mu.Unlock()
 	defer s.wg.Done()
 
-	err := s.converse(c)
+	err := s.runConn(c)
 	c.End()
 	s.unregister(c, err)
 	c.Close()
 }
 
-// unsound books a stanza of ours that no client could have read.
-func (s *Server) unsound(c *conn, tag string) {
+// recordUnencodable records that the server built a stanza that no client could decode.
+func (s *Server) recordUnencodable(c *conn, tag string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	ev := referee.Event{Kind: referee.KindFault, Detail: "emulator: unsound stanza not sent: " + tag}
@@ -74,27 +74,27 @@ func (s *Server) unsound(c *conn, tag string) {
 	s.referee.Note(ev)
 }
 
-func (s *Server) converse(c *conn) error {
+func (s *Server) runConn(c *conn) error {
 	payload, static, err := c.Handshake(s.identity)
 	if err != nil {
 		if !isClosed(err) {
 			s.referee.Note(referee.Event{Kind: referee.KindRefused, Detail: "handshake: " + err.Error()})
-			s.log.Warn("handshake refused", "err", err)
+			s.log.Warn("handshake rejected", "err", err)
 		}
 		return err
 	}
-	if s.refusedByFault(c, payload) {
+	if s.rejectedByFault(c, payload) {
 		return s.waitEnd(c)
 	}
 	if payload.DevicePairingData != nil {
-		err = s.beginPairing(c, payload, static)
+		err = s.startPairing(c, payload, static)
 	} else {
 		err = s.login(c, payload, static)
 	}
 	if err != nil {
 		return err
 	}
-	s.introduce(c)
+	s.startInitialSync(c)
 	for {
 		n, err := c.Read()
 		if err != nil {
@@ -104,7 +104,7 @@ func (s *Server) converse(c *conn) error {
 	}
 }
 
-// unregister books the end of a socket that the client, or the network, ended.
+// unregister cleans up after a connection has closed.
 func (s *Server) unregister(c *conn, cause error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -118,19 +118,19 @@ func (s *Server) unregister(c *conn, cause error) {
 	}
 	if d.conn == c {
 		d.conn = nil
-		why := ""
+		reason := ""
 		if !isClosed(cause) {
-			why = cause.Error()
+			reason = cause.Error()
 		}
-		d.record.Logout(c.login, why)
+		d.record.Logout(c.login, reason)
 	}
 	if c.available {
-		s.lookAtPresenceLocked(d.account)
+		s.updatePresenceLocked(d.account)
 	}
 }
 
-// hangUp closes a socket from our side, at once. The socket is unregistered first, so that a quick
-// reconnect of its client does not look like a second socket.
+// hangUp closes a connection immediately. It unregisters the connection first, so that a quick reconnect doesn't count
+// as an overlap.
 func (s *Server) hangUp(c *conn) {
 	s.mu.Lock()
 	s.dropLocked(c, "closed by the server")
@@ -138,21 +138,21 @@ func (s *Server) hangUp(c *conn) {
 	c.Close()
 }
 
-func (s *Server) dropLocked(c *conn, why string) {
+func (s *Server) dropLocked(c *conn, reason string) {
 	if d := c.device; d != nil && d.conn == c {
 		d.conn = nil
-		d.record.Logout(c.login, why)
+		d.record.Logout(c.login, reason)
 	}
 	c.replaced = true
 }
 
-// fail refuses a login with a <failure>, and ends its socket.
-func (s *Server) fail(c *conn, code int, more attrs) {
-	c.Put(stanza.With(node{Tag: "failure", Attrs: attrs{"reason": strconv.Itoa(code), "location": "emu"}}, more), soon())
+// fail sends a <failure> and closes the connection.
+func (s *Server) fail(c *conn, code int, extra attrs) {
+	c.Put(stanza.With(node{Tag: "failure", Attrs: attrs{"reason": strconv.Itoa(code), "location": "emu"}}, extra), closeTime())
 	c.Finish()
 }
 
-// streamError ends a stream, not before due, with an error that the client is to read first.
+// streamError sends a stream error no earlier than due, then closes the connection.
 func streamError(c *conn, due time.Time, code string, content ...node) {
 	n := node{Tag: "stream:error", Attrs: attrs{}}
 	if code != "" {
@@ -165,13 +165,13 @@ func streamError(c *conn, due time.Time, code string, content ...node) {
 	c.Finish()
 }
 
-// streamEnd ends a stream without an error, as a server that goes does.
+// streamEnd ends the stream without an error, as a server does when it shuts down.
 func streamEnd(c *conn) {
-	c.Put(node{Tag: "xmlstreamend"}, soon())
+	c.Put(node{Tag: "xmlstreamend"}, closeTime())
 	c.Finish()
 }
 
-// isClosed tells the ordinary end of a socket from an error worth telling.
+// isClosed reports whether err is the normal end of a connection.
 func isClosed(err error) bool {
 	if err == nil || errors.Is(err, context.Canceled) {
 		return true

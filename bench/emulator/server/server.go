@@ -1,10 +1,11 @@
-// Package server is WhatsApp's server. It holds the accounts with their linked devices, what is queued for
-// those, the groups, the calls, the sockets and the faults in force, and decides what goes between devices and phones.
+// Package server emulates WhatsApp's server. It holds the accounts, linked devices, offline queues, groups, calls,
+// connections and active faults, and routes stanzas between devices and phones. Start reading at ServeSocket in
+// serve.go and receive in receive.go.
 //
-// This is one room, and not one for pairing, one for messages and one for queries, because nearly every stanza
-// reads or changes several of these at once: a message looks at the sender's device, the group, the lists of
-// devices and the faults before it is in anybody's queue. Server.mu guards them all. Names that end in Locked
-// want it held. Below it there are only leaves, and it is never held over I/O.
+// Pairing, messaging and queries share one package because nearly every stanza touches several kinds of state. Routing
+// a message, for example, reads the sender's device, the group, the device lists and the faults. Server.mu guards all
+// of it, and methods whose names end in Locked require it. The mutex is never held during I/O, and only leaf locks are
+// acquired under it.
 package server
 
 import (
@@ -26,7 +27,7 @@ type (
 	attrs = stanza.Attrs
 )
 
-// Server is one stand-in for WhatsApp's. All methods are safe for concurrent use.
+// Server is an emulated WhatsApp server. It is safe for concurrent use.
 type Server struct {
 	options  Options
 	log      *slog.Logger
@@ -34,31 +35,31 @@ type Server struct {
 	referee  *referee.Referee
 	media    *media.Hosts
 
-	ctx    context.Context // ends at Close
+	ctx    context.Context // canceled by Close
 	cancel context.CancelFunc
 
-	spawning sync.RWMutex   // guards ended; a leaf
-	ended    bool           // no goroutine is begun any more
-	wg       sync.WaitGroup // every goroutine of ours, and of the phones
+	spawnMu sync.RWMutex   // guards stopped; a leaf lock
+	stopped bool           // Go starts no more goroutines
+	wg      sync.WaitGroup // all goroutines of the server and the phones
 
-	mu       sync.Mutex // guards what follows
+	mu       sync.Mutex // guards the fields below
 	closed   bool
 	accounts map[string]*account // by phone number
 	lids     map[string]*account // by LID user
-	forms    map[string]*account // by another national form of the number
+	forms    map[string]*account // by alternative national form of the number
 	groups   map[string]*group   // by group user
-	hiding   bool                // somebody hides a phone number
+	hiding   bool                // at least one account hides its phone number
 	calls    []*call             // oldest first
 	refs     map[string]*pairing // by QR reference
-	codes    map[string]*pairing // by the number of the phone that a pairing code was asked for
+	codes    map[string]*pairing // pairing code requests by phone number
 	conns    map[*conn]struct{}
 	faults   fault.Book
 	versions Versions
-	sequence uint64 // of stanza IDs
+	sequence uint64 // counter for generated IDs
 }
 
-// New makes a server without sockets, which the referee watches.
-func New(options Options, judge *referee.Referee) (*Server, error) {
+// New returns a server that reports to the given referee.
+func New(options Options, ref *referee.Referee) (*Server, error) {
 	options = options.withDefaults()
 	id, err := socket.NewIdentity(options.RootKeySeed, time.Now())
 	if err != nil {
@@ -68,7 +69,7 @@ func New(options Options, judge *referee.Referee) (*Server, error) {
 		options:  options,
 		log:      options.Log,
 		identity: id,
-		referee:  judge,
+		referee:  ref,
 		accounts: make(map[string]*account),
 		lids:     make(map[string]*account),
 		forms:    make(map[string]*account),
@@ -78,18 +79,18 @@ func New(options Options, judge *referee.Referee) (*Server, error) {
 		conns:    make(map[*conn]struct{}),
 		versions: Versions{Current: ClientRevision, LinksFrom: linksFrom},
 	}
-	s.media = media.New(media.Surroundings{Now: options.Now, Judge: judge, Spoil: s.spoilMedia, Dir: options.MediaDir})
+	s.media = media.New(media.Surroundings{Now: options.Now, Judge: ref, Spoil: s.mediaFault, Dir: options.MediaDir})
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	return s, nil
 }
 
-// RootKey is the public key that clients must trust (whatsmeow.WACertPubKey).
+// RootKey returns the public key that clients must trust (whatsmeow.WACertPubKey).
 func (s *Server) RootKey() [32]byte { return s.identity.RootKey() }
 
-// Now returns the time as the server has it.
+// Now returns the time on the server's clock.
 func (s *Server) Now() time.Time { return s.options.Now() }
 
-// Close drops every socket and waits for all goroutines.
+// Close closes all connections and waits for all goroutines.
 func (s *Server) Close() {
 	s.mu.Lock()
 	s.closed = true
@@ -100,9 +101,9 @@ func (s *Server) Close() {
 	s.faults.Remove(func(*fault.Active) bool { return true })
 	s.mu.Unlock()
 	s.cancel()
-	s.spawning.Lock()
-	s.ended = true
-	s.spawning.Unlock()
+	s.spawnMu.Lock()
+	s.stopped = true
+	s.spawnMu.Unlock()
 	for _, c := range open {
 		s.hangUp(c)
 	}
@@ -111,16 +112,16 @@ func (s *Server) Close() {
 
 // Go runs f in a goroutine that Close waits for. Once the server is closed it does nothing and returns false.
 func (s *Server) Go(f func()) bool {
-	s.spawning.RLock()
-	defer s.spawning.RUnlock()
-	if s.ended {
+	s.spawnMu.RLock()
+	defer s.spawnMu.RUnlock()
+	if s.stopped {
 		return false
 	}
 	s.wg.Go(f)
 	return true
 }
 
-// nextIDLocked is a stanza ID that is unique in this process.
+// nextIDLocked returns a stanza ID that is unique within this server.
 func (s *Server) nextIDLocked(prefix string) string {
 	s.sequence++
 	return fmt.Sprintf("%s-%d", prefix, s.sequence)

@@ -6,16 +6,16 @@ import (
 	"go.mau.fi/whatsmeow/types"
 )
 
-// Groups have a timer: members' apps delete each message so many seconds after it was sent. A chat of two has one that only its
-// members know, by their messages.
+// A group's disappearing timer makes the members' apps delete each message that many seconds after it was sent. The
+// server doesn't know the timer of a direct chat, whose participants exchange it in messages.
 
-// The tags by which a group's timer is set, and told.
+// Tags that set and announce a group's timer.
 const (
 	timerOn  = "ephemeral"
 	timerOff = "not_ephemeral"
 )
 
-// GoodTimer reports whether WhatsApp has a timer of so many seconds: a day, a week, 90 days, or 0 for none.
+// ValidTimer reports whether WhatsApp supports a timer of this many seconds: a day, a week, 90 days, or 0 for off.
 func GoodTimer(seconds int) bool {
 	return slices.Contains([]int{0, 86_400, 604_800, 7_776_000}, seconds)
 }
@@ -27,7 +27,7 @@ func timerNode(seconds int) node {
 	return node{Tag: timerOn, Attrs: attrs{"expiration": seconds}}
 }
 
-// GroupTimer returns a group's timer in seconds; 0: it has none.
+// GroupTimer returns a group's timer in seconds, or 0 if it is off.
 func (s *Server) GroupTimer(jid types.JID) int {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -13,77 +13,77 @@ import (
 	"session-manager/bench/emulator/stanza"
 )
 
-// A privacy token ("trusted contact token", tctoken) lets somebody write to the person who has given it to him. Clients give
-// one to whom they write, a new one each week, and it is good for four weeks.
+// A privacy token (trusted contact token, tctoken) lets its holder message the account that issued it. Clients issue
+// one to each person they message and renew it weekly. A token is valid for four weeks.
 
 const (
-	trustPeriod  = 7 * 24 * time.Hour
-	trustPeriods = 4
+	tokenPeriod  = 7 * 24 * time.Hour
+	tokenPeriods = 4
 )
 
-// refuseReachout is the code of an ack that refuses a message which would begin a chat.
-const refuseReachout = 463
+// nackReachout is the ack error for a restricted account's message that would start a chat.
+const nackReachout = 463
 
-// trust is a token that an account was given.
-type trust struct {
+// privacyToken is a token that an account has received.
+type privacyToken struct {
 	token []byte
 	at    time.Time
 }
 
-func (t trust) period() int64 { return t.at.Unix() / int64(trustPeriod.Seconds()) }
+func (t privacyToken) period() int64 { return t.at.Unix() / int64(tokenPeriod.Seconds()) }
 
-// trustLocked has an account give another one a token, unless it has given one in this period.
-func (a *account) trustLocked(other *account) {
-	fresh := trust{make([]byte, 11), time.Now()}
-	if a == other || other.trusted[a].period() == fresh.period() {
+// issueTokenLocked gives other a token, unless it already has one from this period.
+func (a *account) issueTokenLocked(other *account) {
+	fresh := privacyToken{make([]byte, 11), time.Now()}
+	if a == other || other.tokens[a].period() == fresh.period() {
 		return
 	}
 	_, _ = rand.Read(fresh.token)
-	other.trusted[a] = fresh
+	other.tokens[a] = fresh
 }
 
-// trustAllLocked takes the tokens that a linked device gives in its account's name.
-func (s *Server) trustAllLocked(d *device, tokens *node) {
+// issueTokensLocked handles the tokens that a linked device issues for its account.
+func (s *Server) issueTokensLocked(d *device, tokens *node) {
 	for _, n := range tokens.GetChildren() {
 		if other := s.accountLocked(stanza.JID(&n, "jid")); other != nil && stanza.Text(&n, "type") == "trusted_contact" {
-			d.account.trustLocked(other)
+			d.account.issueTokenLocked(other)
 		}
 	}
 }
 
-// reachoutLocked returns the code that refuses a message of a restricted account (fault reachout) to somebody whose token it
-// does not bring, or 0.
-func (s *Server) reachoutLocked(m *routing) int {
+// reachoutLocked applies the reachout fault. It returns the error code for a restricted account's message that lacks a
+// valid token from the recipient, or 0.
+func (s *Server) reachoutLocked(m *envelope) int {
 	if m.target == nil || m.target == m.sender || m.resend() || s.faults.Find(fault.Reachout, m.sender.Number) == nil {
 		return 0
 	}
-	given := m.sender.trusted[m.target]
-	now := trust{at: time.Now()}.period()
-	if given.token != nil && bytes.Equal(given.token, stanza.ChildBytes(m.node, "tctoken")) && now-given.period() < trustPeriods {
+	provided := m.sender.tokens[m.target]
+	now := privacyToken{at: time.Now()}.period()
+	if provided.token != nil && bytes.Equal(provided.token, stanza.ChildBytes(m.node, "tctoken")) && now-provided.period() < tokenPeriods {
 		return 0
 	}
-	return refuseReachout
+	return nackReachout
 }
 
-// Acquaintance is somebody whom an account has exchanged messages with.
+// Contact is a person with whom an account has exchanged messages.
 type Acquaintance struct {
 	Person
-	Token   []byte // that he has given to the account; nil: none
+	Token   []byte // the contact's privacy token for the account, or nil
 	TokenAt time.Time
 }
 
-// Acquaintances returns whom an account has exchanged messages with, by number.
-func (s *Server) Acquaintances(who types.JID) []Acquaintance {
+// Contacts returns an account's contacts, ordered by phone number.
+func (s *Server) Acquaintances(person types.JID) []Acquaintance {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	a := s.accountLocked(who)
+	a := s.accountLocked(person)
 	if a == nil {
 		return nil
 	}
 	var all []Acquaintance
 	for other := range a.contacts {
-		given := a.trusted[other]
-		all = append(all, Acquaintance{Person: other.Person, Token: given.token, TokenAt: given.at})
+		provided := a.tokens[other]
+		all = append(all, Acquaintance{Person: other.Person, Token: provided.token, TokenAt: provided.at})
 	}
 	slices.SortFunc(all, func(x, y Acquaintance) int { return cmp.Compare(x.Number, y.Number) })
 	return all

@@ -9,8 +9,7 @@ import (
 	"session-manager/bench/emulator/referee"
 )
 
-// Unlink has the phone of number remove a linked device. The device's client gets 401, and can never
-// log in again.
+// Unlink removes a linked device from a phone. The device's client gets a 401 and can never log in again.
 func (s *Server) Unlink(number, name string) error {
 	j, err := types.ParseJID(name)
 	if err != nil || j.Device == 0 {
@@ -30,12 +29,12 @@ func (s *Server) Unlink(number, name string) error {
 	return nil
 }
 
-func (s *Server) removeLocked(d *device, why string) {
+func (s *Server) removeLocked(d *device, reason string) {
 	delete(d.account.devices, d.number)
-	d.record.Note(referee.Event{Kind: referee.KindUnlinked, Detail: why})
+	d.record.Note(referee.Event{Kind: referee.KindUnlinked, Detail: reason})
 	if c := d.conn; c != nil {
 		deaf := s.deafLocked(d)
-		s.dropLocked(c, why)
+		s.dropLocked(c, reason)
 		if deaf {
 			s.Go(c.Close)
 		} else {
@@ -45,7 +44,7 @@ func (s *Server) removeLocked(d *device, why string) {
 	s.announceLocked(d, "remove")
 }
 
-// loggedOut ends a device that removed itself. Its client has been answered.
+// loggedOut removes a device that has logged itself out. The caller has already responded to the request.
 func (s *Server) loggedOut(c *conn, d *device) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -14,9 +14,8 @@ import (
 	"session-manager/bench/emulator/stanza"
 )
 
-// answerUsync answers a query about users. It may ask which devices and which LID they have, and whether a
-// number is on WhatsApp.
-func (s *Server) answerUsync(d *device, usync *node) ([]node, *iqError) {
+// handleUsync handles a user query, which can request devices, LIDs and whether numbers are registered.
+func (s *Server) handleUsync(d *device, usync *node) ([]node, *iqError) {
 	query, _ := stanza.Child(usync, "query")
 	list, _ := stanza.Child(usync, "list")
 	if query == nil || list == nil {
@@ -30,11 +29,11 @@ func (s *Server) answerUsync(d *device, usync *node) ([]node, *iqError) {
 		if u.Tag != "user" || throttled {
 			continue
 		}
-		if answer, ok := s.usyncUserLocked(d, query, &u); ok {
-			users = append(users, answer)
+		if resp, ok := s.usyncUserLocked(d, query, &u); ok {
+			users = append(users, resp)
 		}
 	}
-	if stanza.Has(query, "contact") { // clients match the rows by the text that they have asked for
+	if stanza.Has(query, "contact") { // clients must match the entries by the queried text, not by position
 		slices.SortFunc(users, func(a, b node) int {
 			return cmp.Compare(stanza.JID(&a, "jid").String(), stanza.JID(&b, "jid").String())
 		})
@@ -45,9 +44,9 @@ func (s *Server) answerUsync(d *device, usync *node) ([]node, *iqError) {
 	}, Content: []node{{Tag: "result", Content: result}, {Tag: "list", Content: users}}}}, nil
 }
 
-// lookUpLocked returns the result node of each protocol that a query names. The fault lookup throttles queries that resolve
-// numbers: their answer is a result as any other, with an error inside and an empty list. Queries for the devices of a
-// message's recipients are no look-ups.
+// lookUpLocked returns the result node for each protocol in a query. The lookup fault throttles queries that resolve
+// numbers: they get a normal result with a nested error and an empty list. Queries for the devices of a message's
+// recipients don't count as lookups.
 func (s *Server) lookUpLocked(d *device, usync, query *node) (result []node, throttled bool) {
 	for _, q := range query.GetChildren() {
 		result = append(result, node{Tag: q.Tag})
@@ -59,59 +58,59 @@ func (s *Server) lookUpLocked(d *device, usync, query *node) (result []node, thr
 	if i < 0 || stanza.Text(usync, "context") == "message" {
 		return result, false
 	}
-	seen := referee.Event{Kind: referee.KindLookup}
-	if f := s.useLocked(fault.Lookup, d.account.Number); f != nil {
-		seen.Code = 429
-		refusal := attrs{"code": seen.Code, "text": "rate-overlimit"}
+	ev := referee.Event{Kind: referee.KindLookup}
+	if f := s.useFaultLocked(fault.Lookup, d.account.Number); f != nil {
+		ev.Code = 429
+		errAttrs := attrs{"code": ev.Code, "text": "rate-overlimit"}
 		if f.Backoff > 0 {
-			refusal["backoff"] = f.Backoff
+			errAttrs["backoff"] = f.Backoff
 		}
-		result[i].Content = []node{{Tag: "error", Attrs: refusal}}
+		result[i].Content = []node{{Tag: "error", Attrs: errAttrs}}
 	}
-	d.record.Note(seen)
-	return result, seen.Code != 0
+	d.record.Note(ev)
+	return result, ev.Code != 0
 }
 
 func (s *Server) usyncUserLocked(d *device, query, u *node) (node, bool) {
-	asked := stanza.JID(u, "jid")
+	requested := stanza.JID(u, "jid")
 	contact, byContact := stanza.Child(u, "contact")
-	byContact = byContact && asked.IsEmpty()
+	byContact = byContact && requested.IsEmpty()
 	international := true
 	if byContact {
 		before, _, _ := strings.Cut(string(stanza.Bytes(contact)), "@")
-		asked = types.NewJID(before, types.DefaultUserServer)
+		requested = types.NewJID(before, types.DefaultUserServer)
 		international = strings.Contains(before, "+")
 	}
-	if asked.Server == types.DefaultUserServer || asked.Server == types.LegacyUserServer {
-		asked.User = Digits(asked.User)
+	if requested.Server == types.DefaultUserServer || requested.Server == types.LegacyUserServer {
+		requested.User = Digits(requested.User)
 	}
-	a := s.accountLocked(asked)
+	a := s.accountLocked(requested)
 	if !international {
-		a = nil // the same digits may be a national number: nobody is found by them
+		a = nil // without "+", the digits could be a national number, so nothing matches
 	} else if a == nil && byContact {
-		if a = s.forms[asked.User]; a != nil {
-			asked = a.PN // whoever looks a number up is told the form that it is known by
+		if a = s.forms[requested.User]; a != nil {
+			requested = a.PN // a lookup returns the canonical form of the number
 		}
 	}
 	if a == nil {
-		if stanza.Has(query, "contact") && asked.User != "" {
-			return node{Tag: "user", Attrs: attrs{"jid": asked.ToNonAD()}, Content: []node{contactNode("out", contact)}}, true
+		if stanza.Has(query, "contact") && requested.User != "" {
+			return node{Tag: "user", Attrs: attrs{"jid": requested.ToNonAD()}, Content: []node{contactNode("out", contact)}}, true
 		}
-		return node{}, false // not on WhatsApp: absent
+		return node{}, false // unregistered users are omitted
 	}
-	// A client that asks for somebody's devices is told when they change.
+	// A client that queries an account's devices is notified when they change.
 	if a != d.account {
 		a.contacts[d.account] = struct{}{}
 	}
-	byLID := asked.Server == types.HiddenUserServer
-	out := node{Tag: "user", Attrs: attrs{"jid": asked.ToNonAD()}}
+	byLID := requested.Server == types.HiddenUserServer
+	out := node{Tag: "user", Attrs: attrs{"jid": requested.ToNonAD()}}
 	var content []node
 	for _, q := range query.GetChildren() {
 		switch q.Tag {
 		case "devices":
 			content = append(content, a.devicesNodeLocked())
 		case "lid":
-			if !byLID { // a query by LID carries none
+			if !byLID { // the response to a query by LID omits the LID
 				content = append(content, node{Tag: "lid", Attrs: attrs{"val": a.LID}})
 			}
 		case "contact":
@@ -122,7 +121,7 @@ func (s *Server) usyncUserLocked(d *device, query, u *node) (node, bool) {
 		case "status":
 			content = append(content, a.aboutNode(d.account, stanza.ChildBytes(u, "tctoken")))
 		case "picture":
-			if p := a.profile.picture; p.id != "" && a.shows(d.account, stanza.ChildBytes(u, "tctoken")) {
+			if p := a.profile.picture; p.id != "" && a.profileVisible(d.account, stanza.ChildBytes(u, "tctoken")) {
 				content = append(content, node{Tag: "picture", Attrs: attrs{"id": p.id}})
 			}
 		case "business":
@@ -134,22 +133,22 @@ func (s *Server) usyncUserLocked(d *device, query, u *node) (node, bool) {
 				content = append(content, node{Tag: "username", Content: []byte(a.username)})
 			}
 		case "disappearing_mode", "sidelist", "bot", "feature":
-			// Nobody here has any.
+			// Not emulated.
 		}
 	}
 	out.Content = content
 	return out, true
 }
 
-func contactNode(kind string, asked *node) node {
+func contactNode(kind string, requested *node) node {
 	n := node{Tag: "contact", Attrs: attrs{"type": kind}}
-	if b := stanza.Bytes(asked); len(b) > 0 {
+	if b := stanza.Bytes(requested); len(b) > 0 {
 		n.Content = b
 	}
 	return n
 }
 
-// businessNode returns the certificate of a business's verified name.
+// businessNode returns the certificate for a verified business name.
 func businessNode(name string) node {
 	details, _ := proto.Marshal(&waVnameCert.VerifiedNameCertificate_Details{VerifiedName: &name})
 	certificate, _ := proto.Marshal(&waVnameCert.VerifiedNameCertificate{Details: details})
@@ -158,7 +157,7 @@ func businessNode(name string) node {
 	}}
 }
 
-// Describe gives the account of a number, or a JID, a verified business name and a username. Empty ones are none.
+// SetNames sets an account's verified business name and username. An empty value removes the name.
 func (s *Server) Describe(number, business, username string) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()

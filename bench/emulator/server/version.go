@@ -6,29 +6,30 @@ import (
 	"go.mau.fi/whatsmeow/proto/waWa6"
 )
 
-// ClientRevision is the N of WhatsApp Web's version, 2.3000.N, at the start: newer than what any client was built with.
+// ClientRevision is the initial N in WhatsApp Web's version 2.3000.N. It is newer than any real client.
 const ClientRevision = 2_000_000_000
 
-// linksFrom is the oldest N that phones link at the start. WhatsApp has stopped linking clients of 1035194821, which could still log in
-// where they were linked before.
+// linksFrom is the initial oldest N that phones will link. WhatsApp has stopped linking clients with 1035194821,
+// although linked ones could still log in.
 const linksFrom = 1_036_000_000
 
-// Versions of WhatsApp Web, as the N in 2.3000.N.
+// Versions holds WhatsApp Web versions as the N in 2.3000.N.
 type Versions struct {
-	// Current is what web.whatsapp.com names. While the fault "outdated" is in force, older clients get 405.
+	// Current is the version that web.whatsapp.com serves. While the outdated fault is active, older clients get 405.
 	Current uint32 `json:"current"`
-	// LinksFrom is the oldest that phones link. An older client gets its codes all the same, and hears nothing when one is scanned.
+	// LinksFrom is the oldest version that phones will link. An older client still gets QR codes, but isn't notified of
+	// a scan.
 	LinksFrom uint32 `json:"links_from"`
 }
 
-// Versions returns the versions in force.
+// Versions returns the current versions.
 func (s *Server) Versions() Versions {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.versions
 }
 
-// SetVersions has WhatsApp release a version, or link no older ones. What is 0 stays.
+// SetVersions updates the versions. Zero fields are left unchanged.
 func (s *Server) SetVersions(v Versions) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -43,8 +44,8 @@ func (s *Server) SetVersions(v Versions) {
 // revision returns the N of a client's version.
 func revision(p *waWa6.ClientPayload) uint32 { return p.GetUserAgent().GetAppVersion().GetTertiary() }
 
-// linksLocked returns why phones cannot link a client, or nil. The client is told nothing.
-func (s *Server) linksLocked(p *pairing) error {
+// checkVersionLocked returns an error if the client is too old to link. The client isn't notified.
+func (s *Server) checkVersionLocked(p *pairing) error {
 	if p.revision < s.versions.LinksFrom {
 		return fmt.Errorf("%w: the phone could not link the device: its version 2.3000.%d is older than 2.3000.%d",
 			ErrConflict, p.revision, s.versions.LinksFrom)
