@@ -1,10 +1,9 @@
-// Command whatsapp-emulator stands in for WhatsApp: its server, its phones and a referee, in
-// one process, in memory. It serves the websocket at /ws/chat and the control API on the same
-// port, and prints one line when it does:
+// Command whatsapp-emulator runs an emulator of WhatsApp's server and phones, with a referee that checks the clients. It serves the
+// websocket at /ws/chat and the control API on the same port, and prints one line when it is ready:
 //
 //	ready listen=ADDR root_key=HEX
 //
-// SIGTERM and SIGINT end it with exit code 0.
+// It exits with code 0 on SIGTERM or SIGINT.
 package main
 
 import (

@@ -10,9 +10,9 @@ import (
 	"go.mau.fi/whatsmeow/types"
 )
 
-// routePhones adds the calls of phones to the control API.
+// routePhones registers the routes for phones.
 func (e Emulated) routePhones(mux *http.ServeMux) {
-	mux.HandleFunc("POST /phones", control(http.StatusCreated, func(r *http.Request) (any, error) {
+	mux.HandleFunc("POST /phones", jsonHandler(http.StatusCreated, func(r *http.Request) (any, error) {
 		var in struct {
 			Number, Name string
 			Forms        []string
@@ -32,7 +32,7 @@ func (e Emulated) routePhones(mux *http.ServeMux) {
 		}
 		return map[string]string{"jid": jid}, err
 	}))
-	mux.HandleFunc("POST /phones/{number}/scan", control(http.StatusOK, func(r *http.Request) (any, error) {
+	mux.HandleFunc("POST /phones/{number}/scan", jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {
 		var in struct{ QR string }
 		if err := decode(r, &in); err != nil {
 			return nil, err
@@ -40,7 +40,7 @@ func (e Emulated) routePhones(mux *http.ServeMux) {
 		device, err := e.Phones.Scan(r.Context(), r.PathValue("number"), in.QR)
 		return map[string]string{"device": device}, err
 	}))
-	mux.HandleFunc("POST /phones/{number}/refresh", control(http.StatusOK, func(r *http.Request) (any, error) {
+	mux.HandleFunc("POST /phones/{number}/refresh", jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {
 		var in struct{ QR string }
 		if r.ContentLength != 0 {
 			if err := decode(r, &in); err != nil {
@@ -49,7 +49,7 @@ func (e Emulated) routePhones(mux *http.ServeMux) {
 		}
 		return struct{}{}, e.Phones.Refresh(r.PathValue("number"), in.QR)
 	}))
-	mux.HandleFunc("POST /phones/{number}/code", control(http.StatusOK, func(r *http.Request) (any, error) {
+	mux.HandleFunc("POST /phones/{number}/code", jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {
 		var in struct{ Code string }
 		if err := decode(r, &in); err != nil {
 			return nil, err
@@ -57,25 +57,25 @@ func (e Emulated) routePhones(mux *http.ServeMux) {
 		device, err := e.Phones.EnterCode(r.Context(), r.PathValue("number"), in.Code)
 		return map[string]string{"device": device}, err
 	}))
-	mux.HandleFunc("GET /phones/{number}/passkey", control(http.StatusOK, func(r *http.Request) (any, error) {
+	mux.HandleFunc("GET /phones/{number}/passkey", jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {
 		code, err := e.Phones.ShownCode(r.PathValue("number"))
 		return map[string]string{"code": code}, err
 	}))
-	mux.HandleFunc("POST /phones/{number}/passkey", control(http.StatusOK, func(r *http.Request) (any, error) {
+	mux.HandleFunc("POST /phones/{number}/passkey", jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {
 		var in struct{ Request types.WebAuthnPublicKey }
 		if err := decode(r, &in); err != nil {
 			return nil, err
 		}
 		return e.Phones.AnswerPasskey(r.PathValue("number"), in.Request)
 	}))
-	mux.HandleFunc("POST /phones/{number}/unlink", control(http.StatusOK, func(r *http.Request) (any, error) {
+	mux.HandleFunc("POST /phones/{number}/unlink", jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {
 		var in struct{ Device string }
 		if err := decode(r, &in); err != nil {
 			return nil, err
 		}
 		return struct{}{}, e.Server.Unlink(r.PathValue("number"), in.Device)
 	}))
-	mux.HandleFunc("POST /phones/{number}/hide", control(http.StatusOK, func(r *http.Request) (any, error) {
+	mux.HandleFunc("POST /phones/{number}/hide", jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {
 		var in struct {
 			ShownTo []string `json:"shown_to"`
 		}
@@ -84,28 +84,28 @@ func (e Emulated) routePhones(mux *http.ServeMux) {
 		}
 		return struct{}{}, e.Server.HideNumber(r.PathValue("number"), in.ShownTo)
 	}))
-	mux.HandleFunc("POST /phones/{number}/groups", control(http.StatusOK, func(r *http.Request) (any, error) {
+	mux.HandleFunc("POST /phones/{number}/groups", jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {
 		var in server.GroupRefusal
 		if err := decode(r, &in); err != nil {
 			return nil, err
 		}
 		return struct{}{}, e.Server.RefuseGroups(r.PathValue("number"), in)
 	}))
-	mux.HandleFunc("POST /phones/{number}/accept", control(http.StatusOK, func(r *http.Request) (any, error) {
+	mux.HandleFunc("POST /phones/{number}/accept", jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {
 		var in struct{ ID string }
 		if err := decode(r, &in); err != nil {
 			return nil, err
 		}
 		return struct{}{}, e.Phones.Accept(r.PathValue("number"), in.ID)
 	}))
-	mux.HandleFunc("POST /phones/{number}/forget", control(http.StatusOK, func(r *http.Request) (any, error) {
+	mux.HandleFunc("POST /phones/{number}/forget", jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {
 		return struct{}{}, e.Phones.ForgetSessions(r.PathValue("number"))
 	}))
-	for what, write := range map[string]func(string, phone.Writing) (string, error){
+	for action, write := range map[string]func(string, phone.Writing) (string, error){
 		"messages": e.Phones.Write, "react": e.Phones.React, "edit": e.Phones.Edit, "revoke": e.Phones.Revoke,
 		"vote": e.Phones.Vote,
 	} {
-		mux.HandleFunc("POST /phones/{number}/"+what, controlWith(maxFile, http.StatusOK, func(r *http.Request) (any, error) {
+		mux.HandleFunc("POST /phones/{number}/"+action, jsonHandlerLimit(maxFile, http.StatusOK, func(r *http.Request) (any, error) {
 			var in phone.Writing
 			if err := decode(r, &in); err != nil {
 				return nil, err
@@ -114,44 +114,44 @@ func (e Emulated) routePhones(mux *http.ServeMux) {
 			return map[string]string{"id": id}, err
 		}))
 	}
-	mux.HandleFunc("POST /phones/{number}/reinstall", control(http.StatusOK, func(r *http.Request) (any, error) {
+	mux.HandleFunc("POST /phones/{number}/reinstall", jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {
 		var in struct{ Tell bool }
-		if r.ContentLength != 0 { // nobody is told unless it is said
+		if r.ContentLength != 0 { // the body is optional, and tell defaults to false
 			if err := decode(r, &in); err != nil {
 				return nil, err
 			}
 		}
 		return struct{}{}, e.Phones.Reinstall(r.PathValue("number"), in.Tell)
 	}))
-	mux.HandleFunc("POST /phones/{number}/read", control(http.StatusOK, func(r *http.Request) (any, error) {
+	mux.HandleFunc("POST /phones/{number}/read", jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {
 		var in phone.Reading
 		if err := decode(r, &in); err != nil {
 			return nil, err
 		}
 		return struct{}{}, e.Phones.Read(r.PathValue("number"), in)
 	}))
-	mux.HandleFunc("POST /phones/{number}/typing", control(http.StatusOK, func(r *http.Request) (any, error) {
+	mux.HandleFunc("POST /phones/{number}/typing", jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {
 		var in phone.Typing
 		if err := decode(r, &in); err != nil {
 			return nil, err
 		}
 		return struct{}{}, e.Phones.Type(r.PathValue("number"), in)
 	}))
-	mux.HandleFunc("POST /phones/{number}/timer", control(http.StatusOK, func(r *http.Request) (any, error) {
+	mux.HandleFunc("POST /phones/{number}/timer", jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {
 		var in phone.Timing
 		if err := decode(r, &in); err != nil {
 			return nil, err
 		}
 		return struct{}{}, e.Phones.SetTimer(r.PathValue("number"), in)
 	}))
-	mux.HandleFunc("POST /phones/{number}/media", control(http.StatusOK, func(r *http.Request) (any, error) {
+	mux.HandleFunc("POST /phones/{number}/media", jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {
 		var in phone.Reuploads
 		if err := decode(r, &in); err != nil {
 			return nil, err
 		}
 		return struct{}{}, e.Phones.SetReuploads(r.PathValue("number"), in)
 	}))
-	mux.HandleFunc("POST /phones/{number}/presence", control(http.StatusOK, func(r *http.Request) (any, error) {
+	mux.HandleFunc("POST /phones/{number}/presence", jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {
 		var in struct{ State string }
 		if err := decode(r, &in); err != nil {
 			return nil, err
@@ -161,10 +161,10 @@ func (e Emulated) routePhones(mux *http.ServeMux) {
 		}
 		return struct{}{}, e.Phones.SetOnline(r.PathValue("number"), in.State == "online")
 	}))
-	for what, call := range map[string]func(string, phone.Calling) (server.Call, error){
+	for action, call := range map[string]func(string, phone.Calling) (server.Call, error){
 		"call": e.Phones.Call, "hangup": e.Phones.HangUp, "pickup": e.Phones.PickUp,
 	} {
-		mux.HandleFunc("POST /phones/{number}/"+what, control(http.StatusOK, func(r *http.Request) (any, error) {
+		mux.HandleFunc("POST /phones/{number}/"+action, jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {
 			var in phone.Calling
 			if err := decode(r, &in); err != nil {
 				return nil, err
@@ -172,13 +172,13 @@ func (e Emulated) routePhones(mux *http.ServeMux) {
 			return call(r.PathValue("number"), in)
 		}))
 	}
-	mux.HandleFunc("GET /phones/{number}/calls", control(http.StatusOK, func(r *http.Request) (any, error) {
+	mux.HandleFunc("GET /phones/{number}/calls", jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {
 		return e.Phones.Calls(r.PathValue("number"))
 	}))
-	mux.HandleFunc("GET /phones/{number}/inbox", control(http.StatusOK, func(r *http.Request) (any, error) {
+	mux.HandleFunc("GET /phones/{number}/inbox", jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {
 		return e.Phones.Inbox(r.PathValue("number"))
 	}))
-	mux.HandleFunc("GET /phones/{number}/sent", control(http.StatusOK, func(r *http.Request) (any, error) {
+	mux.HandleFunc("GET /phones/{number}/sent", jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {
 		return e.Phones.Sent(r.PathValue("number"))
 	}))
 }

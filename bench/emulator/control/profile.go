@@ -8,16 +8,16 @@ import (
 	"session-manager/bench/emulator/server"
 )
 
-// routeProfiles adds the calls by which people say what others see of them, and keep their address books.
+// routeProfiles registers the routes for profiles and address books.
 func (e Emulated) routeProfiles(mux *http.ServeMux) {
-	mux.HandleFunc("POST /phones/{number}/profile", control(http.StatusOK, func(r *http.Request) (any, error) {
+	mux.HandleFunc("POST /phones/{number}/profile", jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {
 		var in server.Profile
 		if err := decode(r, &in); err != nil {
 			return nil, err
 		}
 		return struct{}{}, e.Server.SetProfile(r.PathValue("number"), in)
 	}))
-	mux.HandleFunc("POST /phones/{number}/contacts", control(http.StatusOK, func(r *http.Request) (any, error) {
+	mux.HandleFunc("POST /phones/{number}/contacts", jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {
 		var in struct{ Contacts []phone.Saved }
 		if err := decode(r, &in); err != nil {
 			return nil, err
@@ -26,12 +26,12 @@ func (e Emulated) routeProfiles(mux *http.ServeMux) {
 	}))
 }
 
-// SetProfile has a phone's owner decide what others see of them.
+// SetProfile replaces a phone's profile.
 func (c *Client) SetProfile(ctx context.Context, number string, p server.Profile) error {
 	return c.call(ctx, http.MethodPost, phonePath(number, "profile"), p, nil)
 }
 
-// SaveContacts has a phone save people in its address book, or delete those without a name.
+// SaveContacts saves contacts in a phone's address book. An entry without a name deletes the contact.
 func (c *Client) SaveContacts(ctx context.Context, number string, contacts ...phone.Saved) error {
 	return c.call(ctx, http.MethodPost, phonePath(number, "contacts"), map[string]any{"contacts": contacts}, nil)
 }

@@ -5,24 +5,24 @@ import (
 	"time"
 )
 
-// Book holds the faults that are in force. It is not safe for concurrent use.
+// Set holds the active faults. It is not safe for concurrent use.
 type Book struct{ active []*Active }
 
-// Active is a fault in force.
+// Active is a fault that is in effect.
 type Active struct {
 	Fault
-	until time.Time   // zero: until cleared
-	timer *time.Timer // nil with it
-	left  int         // uses, where Count is set
-	seen  int         // occasions, where Every is set
+	until time.Time   // zero if the fault lasts until cleared
+	timer *time.Timer // nil if until is zero
+	left  int         // remaining uses, if Count is set
+	seen  int         // matches so far, for Every
 
-	started map[string]int // new chats by number, for quota
+	started map[string]int // new chats by phone number, for the quota fault
 }
 
-// Add puts a fault into force, if it is one that lasts. If it has an end, ended is called then, in
-// another goroutine.
+// Add activates a fault, unless it is a one-time fault. If the fault has a duration, ended is called in another
+// goroutine when it expires.
 func (b *Book) Add(f Fault, ended func(*Active)) {
-	if !f.lasts() {
+	if !f.persistent() {
 		return
 	}
 	a := &Active{Fault: f, left: f.Count}
@@ -34,27 +34,27 @@ func (b *Book) Add(f Fault, ended func(*Active)) {
 	b.active = append(b.active, a)
 }
 
-// Find returns the fault of a kind that is in force for a number, or nil. An empty number is nobody's yet.
+// Find returns the active fault of a kind for a number, or nil. An empty number matches only faults for Everyone.
 func (b *Book) Find(kind, number string) *Active {
 	return b.find(number, func(f *Fault) bool { return f.Kind == kind })
 }
 
-func (b *Book) find(number string, fits func(*Fault) bool) *Active {
+func (b *Book) find(number string, match func(*Fault) bool) *Active {
 	for _, a := range b.active {
-		if fits(&a.Fault) && (a.Number == Everyone || a.Number == number) && (a.until.IsZero() || time.Now().Before(a.until)) {
+		if match(&a.Fault) && (a.Number == Everyone || a.Number == number) && (a.until.IsZero() || time.Now().Before(a.until)) {
 			return a
 		}
 	}
 	return nil
 }
 
-// Use does what Find does, and counts it as one of the uses after which the fault ends. last is true at the last
-// one; the caller then removes the fault. It returns nil on the occasions that Every leaves out.
+// Use is like Find, but also counts one use. last reports that the fault is used up, and the caller must then remove
+// it. Use returns nil for the matches that Every skips.
 func (b *Book) Use(kind, number string) (a *Active, last bool) {
 	return b.Find(kind, number).use()
 }
 
-// UseIQ does what Use does, for a query with a first child of that tag.
+// UseIQ is like Use for a query, given its namespace and the tag of its first child.
 func (b *Book) UseIQ(number, xmlns, tag string) (a *Active, last bool) {
 	return b.find(number, func(f *Fault) bool { return f.Kind == IQ && f.XMLNS == xmlns && (f.Tag == "" || f.Tag == tag) }).use()
 }
@@ -73,10 +73,10 @@ func (a *Active) use() (_ *Active, last bool) {
 	return a, a.left == 0
 }
 
-// Remove ends the faults that fit, and returns them.
-func (b *Book) Remove(fits func(*Active) bool) (removed []*Active) {
+// Remove removes and returns the matching faults.
+func (b *Book) Remove(match func(*Active) bool) (removed []*Active) {
 	b.active = slices.DeleteFunc(b.active, func(a *Active) bool {
-		if !fits(a) {
+		if !match(a) {
 			return false
 		}
 		if a.timer != nil {
@@ -88,7 +88,7 @@ func (b *Book) Remove(fits func(*Active) bool) (removed []*Active) {
 	return removed
 }
 
-// List returns the faults in force, the oldest first.
+// List returns the active faults, oldest first.
 func (b *Book) List() []Fault {
 	out := []Fault{}
 	for _, a := range b.active {

@@ -9,13 +9,13 @@ import (
 
 const (
 	defaultDelay = 500 * time.Millisecond
-	banned       = 402  // the failure that a temporary ban is
+	banned       = 402  // failure code of a temporary ban
 	banCode      = 101  // "sent to too many people"
-	banSeconds   = 3600 // where the fault has no end
+	banSeconds   = 3600 // used if the fault has no duration
 )
 
-// Failure returns what a login is refused with under the faults fail and ban. A temporary ban tells why it was
-// laid on, and for how many seconds it still holds.
+// Failure returns the login failure for the fail and ban faults. A temporary ban includes its reason code and remaining
+// seconds.
 func (a *Active) Failure() (int, stanza.Attrs) {
 	code := int(a.Code)
 	switch {
@@ -31,7 +31,7 @@ func (a *Active) Failure() (int, stanza.Attrs) {
 	return banned, stanza.Attrs{"code": code, "expire": seconds}
 }
 
-// Delay returns how much later everything comes under the fault delay.
+// Delay returns the latency that the delay fault adds.
 func (a *Active) Delay() time.Duration {
 	if a.DelayMS == 0 {
 		return defaultDelay
@@ -39,8 +39,8 @@ func (a *Active) Delay() time.Duration {
 	return time.Duration(a.DelayMS) * time.Millisecond
 }
 
-// StreamError returns the stanza that the fault stream_error orders. A conflict with code 401 says that the
-// device was removed, and with any other that it was replaced.
+// StreamError returns the stanza for the stream_error fault. A conflict means that the device was removed if the code
+// is 401, and replaced otherwise.
 func (f Fault) StreamError() stanza.Node {
 	n := stanza.Node{Tag: "stream:error", Attrs: stanza.Attrs{}}
 	if f.Code != 0 {

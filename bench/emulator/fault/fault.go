@@ -1,5 +1,5 @@
-// Package fault says which misbehaviour can be ordered of the emulator, and keeps book of what is in force.
-// The server carries it out.
+// Package fault defines the faults that can be injected into the emulator, and tracks which are active. Packages server
+// and media apply them. Start with Fault.
 package fault
 
 import (
@@ -10,91 +10,92 @@ import (
 	"strconv"
 )
 
-// Kinds of faults.
+// Fault kinds.
 const (
-	Drop     = "drop"     // close the number's sockets; with ForMS, go on closing them
-	Delay    = "delay"    // everything sent to the number comes DelayMS later
-	Refuse   = "refuse"   // logins get 503; for "*" new connections too (HTTP 503)
-	Ban      = "ban"      // sockets are closed and logins get 402, a temporary ban
-	Outdated = "outdated" // logins get 405 where the client is older than the current version
-	Deaf     = "deaf"     // sockets stay open, nothing is answered or delivered
-	LoseAck  = "lose_ack" // messages are delivered, their acks are not sent
+	Drop     = "drop"     // closes the number's sockets, repeatedly if ForMS is set
+	Delay    = "delay"    // delays everything sent to the number by DelayMS
+	Refuse   = "refuse"   // logins get 503; with "*", new connections get HTTP 503
+	Ban      = "ban"      // closes sockets, and logins get 402, a temporary ban
+	Outdated = "outdated" // clients older than the current version get 405
+	Deaf     = "deaf"     // sockets stay open, but get no responses or deliveries
+	LoseAck  = "lose_ack" // messages are delivered, but not acknowledged
 	Fail     = "fail"     // logins get <failure> with Code
-	Away     = "away"     // phones look at what arrives, and acknowledge it, once it ends
+	Away     = "away"     // phones process and acknowledge nothing until the fault ends
 
-	Reachout    = "reachout"     // messages to those who have not given the account a privacy token are refused with 463; ForMS: by a lock
-	Quota       = "quota"        // new chats beyond Chats are refused with Code (0: 475); ForMS is the rest of the cycle
+	Reachout    = "reachout"     // messages without the recipient's privacy token get 463; ForMS makes it a time lock
+	Quota       = "quota"        // new chats beyond Chats get Code (default 475); ForMS is the rest of the cycle
 	Retired     = "retired"      // the GraphQL query whose ID is Tag gets 400
-	Nack        = "nack"         // messages are refused with Code, and delivered to nobody
-	DupAck      = "dup_ack"      // acks of messages are sent twice
-	StreamError = "stream_error" // streams get an error, see At
-	Lookup      = "lookup"       // look-ups of numbers are throttled: a result that holds an error and nobody
-	IQ          = "iq"           // queries of XMLNS and Tag are refused with Code, or never answered where it is 0
-	Media       = "media"        // media hosts do not do their work: see Status and Effect
+	Nack        = "nack"         // messages get Code and aren't delivered
+	DupAck      = "dup_ack"      // messages are acknowledged twice
+	StreamError = "stream_error" // streams get an error; see At
+	Lookup      = "lookup"       // number lookups are throttled with a nested error and no users
+	IQ          = "iq"           // queries matching XMLNS and Tag get Code, or no response if it is 0
+	Media       = "media"        // media requests fail; see Status and Effect
 )
 
-// Everyone is the number that stands for all.
+// Everyone is the Number that matches all phones.
 const Everyone = "*"
 
-// When a stream error comes (Fault.At).
+// Values of Fault.At, the time of a stream error.
 const (
-	AtNow    = "now"    // once, at whoever is connected
+	AtNow    = "now"    // once, to the connected devices
 	AtLogin  = "login"  // after each <success>
-	AtActive = "active" // after each login, once the client has said that it is active
+	AtActive = "active" // after each login, once the client is active
 )
 
-// What becomes of a file on its way (Fault.Effect).
+// Values of Fault.Effect, the effect on a media transfer.
 const (
-	Damage = "damage" // some of its bytes are others
-	Stall  = "stall"  // a download stops halfway, an upload is never answered
-	Cut    = "cut"    // the connection ends halfway
-	Slow   = "slow"   // it comes at Rate
-	Expire = "expire" // once, at once: the auths that clients have for uploads end
+	Damage = "damage" // some bytes are corrupted
+	Stall  = "stall"  // a download stops halfway; an upload gets no response
+	Cut    = "cut"    // the connection closes halfway
+	Slow   = "slow"   // the transfer is limited to Rate
+	Expire = "expire" // all upload tokens expire, once and immediately
 )
 
-// Fault is a misbehaviour to order.
+// Fault describes a fault to inject.
 type Fault struct {
 	Kind   string `json:"kind"`
-	Number string `json:"number"`           // of a phone, or "*" for all
-	ForMS  int64  `json:"for_ms,omitempty"` // 0: until cleared; a drop: once
-	// DelayMS is how much later, for delay; 0 is 500.
+	Number string `json:"number"`           // phone number, or "*" for all
+	ForMS  int64  `json:"for_ms,omitempty"` // duration; 0 means until cleared, or once for drop
+	// DelayMS is the latency for delay. It defaults to 500.
 	DelayMS int64 `json:"delay_ms,omitempty"`
-	// Code is for fail and nack (400 to 599), for stream_error, and for ban: the failure (402 is
-	// temporary, 403 a lock, 406 for good), or a temporary ban's own code, 101 where it is 0.
+	// Code is the error code for fail and nack (400 to 599), stream_error, iq and quota. For ban, it is either the
+	// failure (402 temporary, 403 locked, 406 permanent) or the reason code of a temporary ban, which defaults to 101.
 	Code Code `json:"code,omitempty"`
-	// Count ends the fault after so many uses; 0 is no end. It is for fail, refuse, lose_ack, nack,
+	// Count ends the fault after this many uses, and 0 means no limit. It applies to fail, refuse, lose_ack, nack,
 	// dup_ack, stream_error, lookup, iq and media.
 	Count int `json:"count,omitempty"`
-	// Chats is for quota: how many new chats each number may start.
+	// Chats is the number of new chats that each number may start under quota.
 	Chats int `json:"chats,omitempty"`
-	// Every leaves out uses: 3 is for every third one. 0 and 1 are for each. It is for lookup, iq and media.
+	// Every applies the fault only to every nth match, and 0 means 1. It applies to lookup, iq and media.
 	Every int `json:"every,omitempty"`
-	// Backoff is for lookup, iq and media: the seconds that the client is to wait. 0: WhatsApp names none.
+	// Backoff is the number of seconds that the client is asked to wait, and 0 omits it. It applies to lookup, iq and
+	// media.
 	Backoff int `json:"backoff,omitempty"`
-	// Tag is for stream_error: what stands in the error, such as "conflict" or "xml-not-well-formed". For iq it is the
-	// query's first child; empty is any.
+	// Tag is the child of a stream_error, such as "conflict" or "xml-not-well-formed". For iq, it matches the query's
+	// first child, and empty matches any.
 	Tag string `json:"tag,omitempty"`
-	// XMLNS is for iq: the namespace of the queries, such as "w:g2".
+	// XMLNS is the namespace that iq matches, such as "w:g2".
 	XMLNS string `json:"xmlns,omitempty"`
-	// At is for stream_error: now, login or active; empty is now.
+	// At is when stream_error fires: now (the default), login or active.
 	At string `json:"at,omitempty"`
-	// Close is for stream_error: whether the server closes the socket behind it; absent is yes.
+	// Close determines whether the server closes the socket after a stream_error. It defaults to true.
 	Close *bool `json:"close,omitempty"`
-	// These are for media, which needs no number. Host is one that media_conn names, with or without its port, and Method is POST or
-	// GET; empty is any. Above spares files of fewer bytes, and of as many.
+	// Host, Method and Above select the requests for media, which needs no Number. Host is a name from media_conn, with
+	// or without its port, and Method is POST or GET. Empty matches any. Above exempts files of up to that many bytes.
 	Host   string `json:"host,omitempty"`
 	Method string `json:"method,omitempty"`
 	Above  int64  `json:"above,omitempty"`
-	// Status is what the hosts answer, 400 to 599, and Effect what they do instead; there is one of the two.
+	// Status (400 to 599) is the media hosts' response, and Effect is their misbehavior. Exactly one must be set.
 	Status int    `json:"status,omitempty"`
 	Effect string `json:"effect,omitempty"`
-	Rate   int64  `json:"rate,omitempty"` // of slow, in bytes a second
+	Rate   int64  `json:"rate,omitempty"` // bytes per second, for slow
 }
 
-// Code is a number that JSON may hold as a string too: WhatsApp writes its codes as strings.
+// Code is an error code. It may be a string in JSON, because WhatsApp sends its codes as strings.
 type Code int
 
-// UnmarshalJSON takes a number, or a string of digits.
+// UnmarshalJSON accepts a number or a string of digits.
 func (c *Code) UnmarshalJSON(raw []byte) error {
 	text := string(raw)
 	if text == "null" {
@@ -113,11 +114,11 @@ func (c *Code) UnmarshalJSON(raw []byte) error {
 	return nil
 }
 
-// bans are the failures that bans are: temporary, a lock, for good.
+// bans lists the failure codes of bans: temporary, locked and permanent.
 var bans = []Code{banned, 403, 406}
 
-// lasts reports whether the fault goes on after it was set.
-func (f Fault) lasts() bool {
+// persistent reports whether the fault stays active after it is set.
+func (f Fault) persistent() bool {
 	switch f.Kind {
 	case Drop:
 		return f.ForMS > 0
@@ -129,14 +130,14 @@ func (f Fault) lasts() bool {
 	return true
 }
 
-// Replaces reports whether an order takes the place of a former one: of the same kind for the same number, and of queries or media hosts
-// for the same ones too.
-func (f Fault) Replaces(former Fault) bool {
-	return f.Kind == former.Kind && f.Number == former.Number && f.XMLNS == former.XMLNS && (f.Kind != IQ || f.Tag == former.Tag) &&
-		f.Host == former.Host && f.Method == former.Method
+// Replaces reports whether f replaces an earlier fault. It does if both have the same kind and number, and select the
+// same queries or media requests.
+func (f Fault) Replaces(old Fault) bool {
+	return f.Kind == old.Kind && f.Number == old.Number && f.XMLNS == old.XMLNS && (f.Kind != IQ || f.Tag == old.Tag) &&
+		f.Host == old.Host && f.Method == old.Method
 }
 
-// Validate returns what is wrong with an order. It does not look at its number.
+// Validate checks the fields that the fault's kind uses. The server checks the number.
 func (f Fault) Validate() error {
 	switch f.Kind {
 	case Drop, Delay, Refuse, Outdated, Deaf, LoseAck, Away, DupAck, Lookup, Reachout:

@@ -32,7 +32,7 @@ func (f Fault) validateMedia() error {
 	return nil
 }
 
-// UseMedia does what Use does, for a request of a media host. size is the file's in bytes.
+// UseMedia is like Use for a media request. size is the file's size in bytes.
 func (b *Book) UseMedia(host, method string, size int64) (a *Active, last bool) {
 	name, _, err := net.SplitHostPort(host)
 	if err != nil {

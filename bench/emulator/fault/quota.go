@@ -5,7 +5,7 @@ import "time"
 // End returns when the fault ends, or the zero time if it lasts until it is cleared.
 func (a *Active) End() time.Time { return a.until }
 
-// StartChat counts a new chat of a number under the fault quota. It returns false if the quota is used up.
+// StartChat counts a new chat against a number's quota. It returns false if the quota is used up.
 func (a *Active) StartChat(number string) bool {
 	if a.started[number] >= a.Chats {
 		return false

@@ -11,28 +11,28 @@ import (
 	"session-manager/bench/emulator/fault"
 )
 
-// spoil answers with the status that a fault orders.
-func spoil(a *answer, f *fault.Fault) {
+// writeFault responds with a fault's status.
+func writeFault(rec *recorder, f *fault.Fault) {
 	if f.Backoff > 0 {
-		a.Header().Set("Retry-After", strconv.Itoa(f.Backoff))
+		rec.Header().Set("Retry-After", strconv.Itoa(f.Backoff))
 	}
-	refuse(a, f.Status, "FAULT", http.StatusText(f.Status))
+	writeError(rec, f.Status, "FAULT", http.StatusText(f.Status))
 }
 
-// counted counts what is read of a file as bytes of an answer.
-type counted struct {
+// countingReader adds the bytes read to a recorder's size.
+type countingReader struct {
 	io.Reader
-	a *answer
+	rec *recorder
 }
 
-func (c *counted) Read(b []byte) (int, error) {
+func (c *countingReader) Read(b []byte) (int, error) {
 	n, err := c.Reader.Read(b)
-	c.a.size += int64(n)
+	c.rec.size += int64(n)
 	return n, err
 }
 
-// Seek is for files alone.
-func (c *counted) Seek(offset int64, whence int) (int64, error) {
+// Seek works only if the underlying reader is a file.
+func (c *countingReader) Seek(offset int64, whence int) (int64, error) {
 	return seek(c.Reader, offset, whence)
 }
 
@@ -43,41 +43,41 @@ func seek(r io.Reader, offset int64, whence int) (int64, error) {
 	return 0, errors.ErrUnsupported
 }
 
-var errCut = errors.New("the connection is cut by a fault")
+var errCut = errors.New("connection cut by a fault")
 
-// damageEvery is how many bytes lie between two damaged ones.
+// damageEvery is the distance between corrupted bytes.
 const damageEvery = 4096
 
-// spoiled is a file on its way, to which a fault happens.
-type spoiled struct {
+// faultyReader applies a fault's effect to a transfer.
+type faultyReader struct {
 	io.Reader
 	fault.Fault
-	left <-chan struct{} // closed when the client has gone
-	size int64           // of the whole
-	at   int64
+	done   <-chan struct{} // closed when the client disconnects
+	size   int64           // size of the whole body
+	offset int64
 }
 
-// onItsWay returns a body as it arrives under a fault, which may be nil. size is the whole body's.
-func onItsWay(r *http.Request, f *fault.Fault, body io.ReadSeeker, size int64) io.ReadSeeker {
+// withFault wraps a body of the given size in a fault's effect. f may be nil.
+func withFault(r *http.Request, f *fault.Fault, body io.ReadSeeker, size int64) io.ReadSeeker {
 	if f == nil {
 		return body
 	}
 	if f.Effect == fault.Stall && r.Method == http.MethodPost {
-		return body // all of it arrives, and is not answered: before that no server hears that its client has gone
+		return body // a server notices a disconnect only after reading the whole body, so stall the response instead
 	}
-	return &spoiled{Reader: body, Fault: *f, left: r.Context().Done(), size: size}
+	return &faultyReader{Reader: body, Fault: *f, done: r.Context().Done(), size: size}
 }
 
-func (s *spoiled) Read(b []byte) (int, error) {
+func (s *faultyReader) Read(b []byte) (int, error) {
 	half := s.size / 2
 	switch {
-	case s.Effect == fault.Stall && s.at >= half:
-		<-s.left
+	case s.Effect == fault.Stall && s.offset >= half:
+		<-s.done
 		return 0, context.Canceled
-	case s.Effect == fault.Cut && s.at >= half:
+	case s.Effect == fault.Cut && s.offset >= half:
 		return 0, errCut
 	case s.Effect == fault.Stall, s.Effect == fault.Cut:
-		b = b[:min(int64(len(b)), half-s.at)]
+		b = b[:min(int64(len(b)), half-s.offset)]
 	case s.Effect == fault.Slow:
 		b = b[:min(int64(len(b)), max(s.Rate/10, 1))]
 	}
@@ -86,19 +86,19 @@ func (s *spoiled) Read(b []byte) (int, error) {
 	case fault.Slow:
 		select {
 		case <-time.After(time.Duration(n) * time.Second / time.Duration(s.Rate)):
-		case <-s.left:
+		case <-s.done:
 		}
 	case fault.Damage:
-		for i := (damageEvery - s.at%damageEvery) % damageEvery; i < int64(n); i += damageEvery {
+		for i := (damageEvery - s.offset%damageEvery) % damageEvery; i < int64(n); i += damageEvery {
 			b[i] ^= 1
 		}
 	}
-	s.at += int64(n)
+	s.offset += int64(n)
 	return n, err
 }
 
-func (s *spoiled) Seek(offset int64, whence int) (int64, error) {
+func (s *faultyReader) Seek(offset int64, whence int) (int64, error) {
 	at, err := seek(s.Reader, offset, whence)
-	s.at = at
+	s.offset = at
 	return at, err
 }

@@ -16,28 +16,28 @@ import (
 	"strings"
 )
 
-// Why there is no file under a path.
+// Errors returned by Open.
 var (
 	ErrEnded   = errors.New("the path is not signed, or has ended")
 	ErrDropped = errors.New("the file was deleted")
 	ErrNone    = errors.New("no file is there")
 )
 
-// buckets are the parts of paths that go with the kinds of files.
+// buckets maps each media kind to its path segment.
 var buckets = map[string]string{
 	"image": "t62.7118-24", "video": "t62.7161-24", "audio": "t62.7117-24", "document": "t62.7119-24",
 	"thumbnail-link": "t62.36144-24", "md-msg-hist": "t62.24694-24", "md-app-state": "t62.36147-24", "sticker-pack": "t62.15575-24",
 	"picture": "t61.24694-24",
 }
 
-// Suffixes of files on disk beside those that are served.
+// Suffixes of files that aren't served.
 const (
-	partly  = ".part" // what came of an upload that was cut
-	dropped = ".gone" // what WhatsApp has deleted, and phones still have
+	partSuffix    = ".part" // an interrupted upload
+	droppedSuffix = ".gone" // deleted from the hosts, but still available to phones
 )
 
-// folder returns where the files are. Nothing is on disk before the first.
-func (h *Hosts) folder() (string, error) {
+// mediaDir returns the media directory, creating it on first use.
+func (h *Hosts) mediaDir() (string, error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.closed {
@@ -51,7 +51,7 @@ func (h *Hosts) folder() (string, error) {
 	return dir, err
 }
 
-// Close deletes all files, once the uploads have ended. The caller has closed their connections.
+// Close waits for uploads in flight and deletes all files. The caller must close their connections first.
 func (h *Hosts) Close() error {
 	h.mu.Lock()
 	h.closed = true
@@ -66,12 +66,12 @@ func (h *Hosts) Close() error {
 	return os.RemoveAll(dir)
 }
 
-// stem returns what the names of a file begin with, which its hash decides.
+// stem returns the prefix of a file's name, which derives from its hash.
 func stem(hash []byte) string {
 	return fmt.Sprintf("%d_%d_", binary.BigEndian.Uint32(hash), binary.BigEndian.Uint64(hash[4:])>>4)
 }
 
-// name returns a name that no file has had.
+// name returns a new, unique file name.
 func (h *Hosts) name(stem string) string {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -79,30 +79,30 @@ func (h *Hosts) name(stem string) string {
 	return fmt.Sprintf("%s%d_n.enc", stem, h.last)
 }
 
-// Upload keeps a phone's encrypted file of a kind, and returns the path by which it is downloaded.
-func (h *Hosts) Upload(kind string, sealed []byte) (path string, err error) {
-	dir, err := h.folder()
+// Upload stores a phone's encrypted file and returns its direct path.
+func (h *Hosts) Upload(kind string, ciphertext []byte) (path string, err error) {
+	dir, err := h.mediaDir()
 	if err != nil {
 		return "", err
 	}
-	sum := sha256.Sum256(sealed)
+	sum := sha256.Sum256(ciphertext)
 	name := h.name(stem(sum[:]))
 	f, err := os.Create(filepath.Join(dir, name))
 	if err == nil {
-		_, err = io.Copy(f, bytes.NewReader(sealed))
+		_, err = io.Copy(f, bytes.NewReader(ciphertext))
 		err = errors.Join(err, f.Close())
 	}
 	return h.directPath(buckets[kind], name), err
 }
 
-// Open returns the file under a path, as a phone gets it. The errors are ErrEnded, ErrDropped and ErrNone.
+// Open opens the file at a direct path. It returns ErrExpired, ErrDropped or ErrNotFound if the file is unavailable.
 func (h *Hosts) Open(directPath string) (*os.File, error) {
 	path, query, _ := strings.Cut(directPath, "?")
 	q, err := url.ParseQuery(query)
-	if err != nil || !h.fresh(path, q) {
+	if err != nil || !h.validPath(path, q) {
 		return nil, ErrEnded
 	}
-	dir, err := h.folder()
+	dir, err := h.mediaDir()
 	if err != nil {
 		return nil, err
 	}
@@ -111,15 +111,16 @@ func (h *Hosts) Open(directPath string) (*os.File, error) {
 	if !errors.Is(err, fs.ErrNotExist) {
 		return f, err
 	}
-	if _, err = os.Stat(file + dropped); err == nil {
+	if _, err = os.Stat(file + droppedSuffix); err == nil {
 		return nil, ErrDropped
 	}
 	return nil, ErrNone
 }
 
-// Drop deletes the file under a path, as WhatsApp does after some weeks; an empty path stands for all. It returns how many there were.
+// Drop deletes the file at a direct path, as WhatsApp does after a few weeks. An empty path deletes all files. It
+// returns the number of files deleted.
 func (h *Hosts) Drop(directPath string) int {
-	dir, err := h.folder()
+	dir, err := h.mediaDir()
 	if err != nil {
 		return 0
 	}
@@ -127,16 +128,16 @@ func (h *Hosts) Drop(directPath string) int {
 	if path, _, _ := strings.Cut(directPath, "?"); path != "" {
 		pattern = filepath.Base(path)
 	}
-	found, _ := filepath.Glob(filepath.Join(dir, pattern)) // a pattern that is none finds nothing
+	found, _ := filepath.Glob(filepath.Join(dir, pattern)) // an invalid pattern matches nothing
 	for _, file := range found {
-		_ = os.Rename(file, file+dropped) // another call may have dropped it
+		_ = os.Rename(file, file+droppedSuffix) // a concurrent call may have dropped it
 	}
 	return len(found)
 }
 
-// Again uploads a file once more, as the phone does that has it, and returns its new path.
+// Reupload stores a file again on behalf of a phone and returns its new path.
 func (h *Hosts) Again(directPath string) (string, error) {
-	dir, err := h.folder()
+	dir, err := h.mediaDir()
 	if err != nil {
 		return "", err
 	}
@@ -147,7 +148,7 @@ func (h *Hosts) Again(directPath string) (string, error) {
 		return "", ErrNone
 	}
 	name := h.name(parts[0] + parts[1])
-	if os.Link(old, filepath.Join(dir, name)) != nil && os.Link(old+dropped, filepath.Join(dir, name)) != nil {
+	if os.Link(old, filepath.Join(dir, name)) != nil && os.Link(old+droppedSuffix, filepath.Join(dir, name)) != nil {
 		return "", ErrNone
 	}
 	return h.directPath(bucket, name), nil

@@ -18,10 +18,10 @@ import (
 	"time"
 )
 
-// Clients ask the hosts by https alone. Where their dial is led to the emulator they may leave TLS out; others trust the emulator's own CA,
-// and both come to the same port.
+// Clients always use https URLs for media. A client whose connections are redirected to the emulator may skip TLS, and
+// others trust the emulator's CA. Both connect to the same port.
 
-// certificate is what the emulator shows of itself: a CA, and the hosts' own at once.
+// certificate is a self-signed certificate that serves as both the CA and the server certificate.
 type certificate struct {
 	tls.Certificate
 	pem []byte
@@ -32,13 +32,13 @@ func newCertificate() (certificate, error) {
 	if err != nil {
 		return certificate{}, err
 	}
-	about := &x509.Certificate{
+	template := &x509.Certificate{
 		SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: "WhatsApp emulator"},
 		NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().AddDate(1, 0, 0),
 		IsCA: true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign | x509.KeyUsageDigitalSignature,
 		DNSNames: []string{"localhost", Primary, Fallback}, IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1), net.IPv6loopback},
 	}
-	raw, err := x509.CreateCertificate(rand.Reader, about, about, key.Public(), key)
+	raw, err := x509.CreateCertificate(rand.Reader, template, template, key.Public(), key)
 	if err != nil {
 		return certificate{}, err
 	}
@@ -48,7 +48,7 @@ func newCertificate() (certificate, error) {
 	}, nil
 }
 
-// CA returns the certificate that clients by TLS have to trust, as PEM.
+// CA returns the PEM certificate that TLS clients must trust.
 func (h *Hosts) CA() ([]byte, error) {
 	c, err := h.certificate()
 	return c.pem, err
@@ -64,20 +64,20 @@ func (h *Hosts) serveCA(w http.ResponseWriter, _ *http.Request) {
 	_, _ = w.Write(ca)
 }
 
-// Listener takes connections with and without TLS.
+// Listener wraps l to accept both TLS and plain connections.
 func (h *Hosts) Listener(l net.Listener) net.Listener {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.address = l.Addr().String()
-	return either{l, h}
+	return sniffListener{l, h}
 }
 
-type either struct {
+type sniffListener struct {
 	net.Listener
 	hosts *Hosts
 }
 
-func (e either) Accept() (net.Conn, error) {
+func (e sniffListener) Accept() (net.Conn, error) {
 	c, err := e.Listener.Accept()
 	if err != nil {
 		return nil, err
@@ -85,15 +85,15 @@ func (e either) Accept() (net.Conn, error) {
 	return &conn{Conn: c, hosts: e.hosts}, nil
 }
 
-// conn is a connection whose first byte tells whether it is one by TLS. Its first Read comes before all Writes.
+// conn is a connection that detects TLS from its first byte. Its first Read must precede all Writes.
 type conn struct {
 	net.Conn
-	hosts *Hosts
-	begun bool
-	tls   atomic.Pointer[tls.Conn] // nil without
+	hosts   *Hosts
+	sniffed bool
+	tls     atomic.Pointer[tls.Conn] // nil for a plain connection
 }
 
-// helloByte is what a TLS connection begins with.
+// helloByte is the first byte of a TLS connection.
 const helloByte = 22
 
 func (c *conn) Read(b []byte) (int, error) {
@@ -101,19 +101,19 @@ func (c *conn) Read(b []byte) (int, error) {
 		return secure.Read(b)
 	}
 	n, err := c.Conn.Read(b)
-	if c.begun || n == 0 {
+	if c.sniffed || n == 0 {
 		return n, err
 	}
-	c.begun = true
+	c.sniffed = true
 	if b[0] != helloByte {
 		return n, err
 	}
-	own, err := c.hosts.certificate()
+	cert, err := c.hosts.certificate()
 	if err != nil {
 		return 0, err
 	}
-	again := replayed{c.Conn, io.MultiReader(bytes.NewReader(bytes.Clone(b[:n])), c.Conn)}
-	secure := tls.Server(again, &tls.Config{Certificates: []tls.Certificate{own.Certificate}})
+	replay := replayConn{c.Conn, io.MultiReader(bytes.NewReader(bytes.Clone(b[:n])), c.Conn)}
+	secure := tls.Server(replay, &tls.Config{Certificates: []tls.Certificate{cert.Certificate}})
 	c.tls.Store(secure)
 	return secure.Read(b)
 }
@@ -132,7 +132,7 @@ func (c *conn) Close() error {
 	return c.Conn.Close()
 }
 
-// SyscallConn lets the referee look at the socket.
+// SyscallConn lets the referee peek at the socket.
 func (c *conn) SyscallConn() (syscall.RawConn, error) {
 	if s, ok := c.Conn.(syscall.Conn); ok {
 		return s.SyscallConn()
@@ -140,10 +140,10 @@ func (c *conn) SyscallConn() (syscall.RawConn, error) {
 	return nil, syscall.EINVAL
 }
 
-// replayed is a connection of which some bytes were read before.
-type replayed struct {
+// replayConn is a connection that replays bytes that were already read.
+type replayConn struct {
 	net.Conn
 	from io.Reader
 }
 
-func (r replayed) Read(b []byte) (int, error) { return r.from.Read(b) }
+func (r replayConn) Read(b []byte) (int, error) { return r.from.Read(b) }

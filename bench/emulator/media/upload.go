@@ -18,70 +18,72 @@ import (
 	"session-manager/bench/emulator/fault"
 )
 
-// grace is how long an upload may go on once its client has begun anew. What of it is on its way still arrives.
+// grace is how long an upload may continue after a new upload of the same file has started, so that data in flight
+// still arrives.
 const grace = time.Second
 
-// upload is one that has not ended.
+// upload is an upload in flight.
 type upload struct {
 	done chan struct{}
 	conn *http.ResponseController
 }
 
-// upload takes a file, or the rest of one, or tells how much of it is there. The token is the hash of the whole.
-func (h *Hosts) upload(a *answer, r *http.Request) {
+// upload receives a file or its remainder, or reports the progress of an earlier upload. The token is the hash of the
+// whole file.
+func (h *Hosts) upload(rec *recorder, r *http.Request) {
 	q, kind := r.URL.Query(), r.PathValue("kind")
 	hash, err := base64.RawURLEncoding.DecodeString(strings.TrimRight(r.PathValue("token"), "="))
 	f := h.Spoil(r.Host, r.Method, r.ContentLength)
-	body := &counted{http.MaxBytesReader(a, r.Body, MaxSize), a}
-	spoilt, allowed := f != nil && f.Status != 0, h.allowed(q.Get("auth"))
+	body := &countingReader{http.MaxBytesReader(rec, r.Body, MaxSize), rec}
+	faulted, allowed := f != nil && f.Status != 0, h.validAuth(q.Get("auth"))
 	known := buckets[kind] != "" && err == nil && len(hash) == sha256.Size && q.Get("token") == r.PathValue("token")
-	if spoilt || !allowed || !known {
-		_, _ = io.Copy(io.Discard, body) // a client that still writes would not read the answer
+	if faulted || !allowed || !known {
+		_, _ = io.Copy(io.Discard, body) // a client that is still writing wouldn't read the response
 		switch {
-		case spoilt:
-			spoil(a, f)
+		case faulted:
+			writeFault(rec, f)
 		case !allowed:
-			refuse(a, http.StatusUnauthorized, "AUTH", "auth is wrong or has ended")
+			writeError(rec, http.StatusUnauthorized, "AUTH", "auth is wrong or has ended")
 		default:
-			refuse(a, http.StatusNotFound, "PATH", "no such kind, or no token")
+			writeError(rec, http.StatusNotFound, "PATH", "no such kind, or no token")
 		}
 		return
 	}
-	defer h.turn(stem(hash), a)()
-	dir, err := h.folder()
+	defer h.lockFile(stem(hash), rec)()
+	dir, err := h.mediaDir()
 	if err != nil {
-		refuse(a, http.StatusInsufficientStorage, "DISK", err.Error())
+		writeError(rec, http.StatusInsufficientStorage, "DISK", err.Error())
 		return
 	}
-	part := filepath.Join(dir, stem(hash)+partly)
+	part := filepath.Join(dir, stem(hash)+partSuffix)
 	if q.Get("resume") == "1" {
-		h.tellProgress(a, buckets[kind], hash, part)
+		h.writeProgress(rec, buckets[kind], hash, part)
 		return
 	}
-	name, err := h.receive(part, q.Get("file_offset"), hash, onItsWay(r, f, body, r.ContentLength))
+	name, err := h.receive(part, q.Get("file_offset"), hash, withFault(r, f, body, r.ContentLength))
 	var tooLarge *http.MaxBytesError
 	switch {
 	case err == nil && f != nil && f.Effect == fault.Stall:
-		a.status = 0
-		<-r.Context().Done() // which ends with the client, once its body was read
+		rec.status = 0
+		<-r.Context().Done() // canceled when the client disconnects, now that the body is read
 		panic(http.ErrAbortHandler)
 	case errors.As(err, &tooLarge):
-		refuse(a, http.StatusRequestEntityTooLarge, "TOO_LARGE", err.Error())
+		writeError(rec, http.StatusRequestEntityTooLarge, "TOO_LARGE", err.Error())
 	case errors.Is(err, errOffset):
-		refuse(a, http.StatusBadRequest, "BAD_OFFSET", err.Error())
+		writeError(rec, http.StatusBadRequest, "BAD_OFFSET", err.Error())
 	case errors.Is(err, errHash):
-		refuse(a, http.StatusBadRequest, "BAD_CHECKSUM", "Hash mismatch")
+		writeError(rec, http.StatusBadRequest, "BAD_CHECKSUM", "Hash mismatch")
 	case err != nil:
-		a.status = 0
-		panic(http.ErrAbortHandler) // there is nobody to answer
+		rec.status = 0
+		panic(http.ErrAbortHandler) // the connection is gone
 	default:
-		write(a, http.StatusOK, h.located(h.directPath(buckets[kind], name), hash))
+		writeJSON(rec, http.StatusOK, h.location(h.directPath(buckets[kind], name), hash))
 	}
 }
 
-// turn lets one upload of a file end before the next begins. The caller calls what it returns when its own has ended.
-func (h *Hosts) turn(file string, a *answer) (end func()) {
-	own := &upload{make(chan struct{}), http.NewResponseController(a)}
+// lockFile serializes the uploads of one file. The caller must call unlock when its upload ends.
+func (h *Hosts) lockFile(file string, rec *recorder) (unlock func()) {
+	own := &upload{make(chan struct{}), http.NewResponseController(rec)}
 	for {
 		h.mu.Lock()
 		other := h.running[file]
@@ -111,20 +113,20 @@ var (
 	errHash   = errors.New("the token is not the hash of the file")
 )
 
-// receive puts a file together, of what is there up to an offset and the body, and returns its name. What came of a body that was cut
-// is kept as part.
+// receive appends body to the partial file at offset, verifies the hash and returns the file's name. It keeps the
+// partial file if the body is interrupted.
 func (h *Hosts) receive(part, offset string, hash []byte, body io.Reader) (name string, err error) {
 	f, err := os.OpenFile(part, os.O_CREATE|os.O_RDWR, 0o600)
 	if err != nil {
 		return "", err
 	}
 	defer f.Close()
-	there, err := f.Seek(0, io.SeekEnd)
+	size, err := f.Seek(0, io.SeekEnd)
 	if err != nil {
 		return "", err
 	}
 	from, err := strconv.ParseInt("0"+offset, 10, 64)
-	if err != nil || from > there {
+	if err != nil || from > size {
 		return "", errOffset
 	}
 	if err = f.Truncate(from); err != nil {
@@ -150,36 +152,36 @@ func (h *Hosts) receive(part, offset string, hash []byte, body io.Reader) (name 
 	return name, os.Rename(part, filepath.Join(filepath.Dir(part), name))
 }
 
-// tellProgress answers how much of a file is there.
-func (h *Hosts) tellProgress(a *answer, bucket string, hash []byte, part string) {
-	whole, _ := filepath.Glob(strings.TrimSuffix(part, partly) + "*_n.enc")
+// writeProgress responds with how much of a file has been uploaded.
+func (h *Hosts) writeProgress(rec *recorder, bucket string, hash []byte, part string) {
+	whole, _ := filepath.Glob(strings.TrimSuffix(part, partSuffix) + "*_n.enc")
 	if len(whole) > 0 {
-		complete := h.located(h.directPath(bucket, filepath.Base(slices.Max(whole))), hash)
+		complete := h.location(h.directPath(bucket, filepath.Base(slices.Max(whole))), hash)
 		complete["resume"] = "complete"
-		write(a, http.StatusOK, complete)
+		writeJSON(rec, http.StatusOK, complete)
 		return
 	}
 	size := int64(0)
-	if about, err := os.Stat(part); err == nil {
-		size = about.Size()
+	if stat, err := os.Stat(part); err == nil {
+		size = stat.Size()
 	}
-	write(a, http.StatusOK, map[string]string{"resume": strconv.FormatInt(size, 10)})
+	writeJSON(rec, http.StatusOK, map[string]string{"resume": strconv.FormatInt(size, 10)})
 }
 
-// located says where everybody finds a file from now on, by whatever name its sender has reached the host.
-func (h *Hosts) located(path string, hash []byte) map[string]string {
+// location returns the response to a completed upload. Its URL doesn't depend on the host name that the sender used.
+func (h *Hosts) location(path string, hash []byte) map[string]string {
 	return map[string]string{
 		"url": h.URL(path) + "&mms3=true", "direct_path": path,
 		"handle": base64.RawURLEncoding.EncodeToString(hash), "object_id": strconv.FormatUint(uint64(binary.BigEndian.Uint32(hash)), 10),
 	}
 }
 
-func refuse(a *answer, status int, kind, why string) {
-	write(a, status, map[string]any{"debug_info": map[string]any{"retriable": false, "type": kind, "message": why}})
+func writeError(rec *recorder, status int, kind, message string) {
+	writeJSON(rec, status, map[string]any{"debug_info": map[string]any{"retriable": false, "type": kind, "message": message}})
 }
 
-func write(a *answer, status int, body any) {
-	a.Header().Set("Content-Type", "application/json")
-	a.WriteHeader(status)
-	_ = json.NewEncoder(a).Encode(body) // a client that has gone cannot be told
+func writeJSON(rec *recorder, status int, body any) {
+	rec.Header().Set("Content-Type", "application/json")
+	rec.WriteHeader(status)
+	_ = json.NewEncoder(rec).Encode(body) // fails only if the client has disconnected
 }

@@ -6,32 +6,31 @@ import (
 	"fmt"
 )
 
-// ErrOtherKey says that a client's first message by IK was meant for another static key than the
-// server's, or was tampered with; both look the same. The server goes on with StartFallback.
-var ErrOtherKey = errors.New("the client knows another static key of the server")
+// ErrOtherKey means that a client's IK hello was encrypted for another static key or was tampered with. The two are
+// indistinguishable. The server continues with StartFallback.
+var ErrOtherKey = errors.New("client used another server static key")
 
-// HelloIK is a client's first message by IK: the last two parts are encrypted.
+// HelloIK is a client's first message in an IK handshake. Static and Payload are encrypted.
 type HelloIK struct {
 	Ephemeral, Static, Payload []byte
 }
 
-// AnswerIK is what the server makes of a HelloIK.
+// ResponseIK is the result of processing a HelloIK.
 type AnswerIK struct {
-	Ephemeral, Certificate []byte   // of ServerHello, which has no static key; the certificate is encrypted
-	Static                 [32]byte // the client's key, by which a login is authenticated
+	Ephemeral, Certificate []byte   // for ServerHello, which has no static key; Certificate is encrypted
+	Static                 [32]byte // the client's key, which authenticates a login
 	Payload                []byte   // decrypted
 }
 
-// StartIK begins a handshake by IK on a connection that opened with header. The client's message
-// follows by Respond.
+// StartIK starts an IK handshake on a connection that opened with header. Call Respond next.
 func StartIK(header []byte) (*Handshake, error) { return start(nameIK, header) }
 
-// StartFallback begins anew by XX where IK has failed, on the same connection: Answer takes the same
-// ephemeral key of the client, and Finish follows as by XX.
+// StartFallback restarts the handshake as XX after IK has failed on the same connection. Call Hello with the same
+// ephemeral key of the client, then Finish.
 func StartFallback(header []byte) (*Handshake, error) { return start(nameFallback, header) }
 
-// Respond reads the client's message and completes the handshake: Ciphers may follow. The error is
-// ErrOtherKey where the message does not open with the server's static key.
+// Respond processes the client's hello and completes the handshake, after which Ciphers may be called. It returns
+// ErrOtherKey if the server's static key can't decrypt the hello.
 func (h *Handshake) Respond(hello HelloIK, static *ecdh.PrivateKey, certificate []byte) (AnswerIK, error) {
 	var out AnswerIK
 	peer, err := ecdh.X25519().NewPublicKey(hello.Ephemeral)

@@ -1,10 +1,9 @@
-// Package noise is the server's half of WhatsApp's handshakes, and the cipher of the frames that
-// follow them. It does no I/O: the caller carries the messages. whatsmeow's own implementation
-// cannot be used for this half, since its order of keys and messages is fixed for the client.
+// Package noise implements the server side of WhatsApp's Noise handshakes and the cipher for the frames that follow. It
+// does no I/O. whatsmeow's implementation can't be reused, because its order of keys and messages is fixed to the
+// client side.
 //
-// A client that does not know the server's static key begins with XX (noise.go). One that kept the
-// key of an earlier connection begins with IK, and falls back to XX where the server has another
-// one by now (ik.go).
+// A client that doesn't know the server's static key uses XX (noise.go). A client that has cached the key uses IK, and
+// falls back to XX if the key has changed (ik.go).
 package noise
 
 import (
@@ -19,17 +18,17 @@ import (
 	"fmt"
 )
 
-// Names of the handshakes, which each begins its hash with.
+// Protocol names, which initialize the handshake hash.
 const (
 	nameXX       = "Noise_XX_25519_AESGCM_SHA256"
 	nameIK       = "Noise_IK_25519_AESGCM_SHA256"
 	nameFallback = "Noise_XXfallback_25519_AESGCM_SHA256"
 )
 
-// ErrHandshake: the peer's message does not fit the handshake.
+// ErrHandshake means that the peer's handshake message is invalid.
 var ErrHandshake = errors.New("noise handshake")
 
-// Handshake is one handshake in progress. It is not safe for concurrent use.
+// Handshake is a handshake in progress. It is not safe for concurrent use.
 type Handshake struct {
 	hash, salt []byte
 	aead       cipher.AEAD
@@ -37,7 +36,7 @@ type Handshake struct {
 	ephemeral  *ecdh.PrivateKey
 }
 
-// Start begins a handshake by XX on a connection that opened with header (four bytes).
+// Start starts an XX handshake on a connection that opened with the four-byte header.
 func Start(header []byte) (*Handshake, error) { return start(nameXX, header) }
 
 func start(name string, header []byte) (*Handshake, error) {
@@ -53,7 +52,7 @@ func start(name string, header []byte) (*Handshake, error) {
 	return h, err
 }
 
-// firstHash is a handshake's name filled up to the length of a hash, or its hash where it is longer.
+// firstHash returns the protocol name padded to the hash length, or its hash if it is longer.
 func firstHash(name string) []byte {
 	if len(name) > sha256.Size {
 		sum := sha256.Sum256([]byte(name))
@@ -62,9 +61,8 @@ func firstHash(name string) []byte {
 	return append([]byte(name), make([]byte, sha256.Size-len(name))...)
 }
 
-// Answer takes the client's ephemeral key (32 bytes) and returns the three parts of
-// ServerHello: the server's ephemeral key, its static key and its certificate, the last two
-// encrypted.
+// Hello takes the client's 32-byte ephemeral key and returns the parts of ServerHello: the server's ephemeral key, its
+// encrypted static key and its encrypted certificate.
 func (h *Handshake) Answer(client []byte, static *ecdh.PrivateKey, certificate []byte) (
 	ephemeral, encStatic, encCertificate []byte, err error,
 ) {
@@ -85,8 +83,8 @@ func (h *Handshake) Answer(client []byte, static *ecdh.PrivateKey, certificate [
 	return ephemeral, encStatic, h.seal(certificate), nil
 }
 
-// Finish takes both parts of ClientFinish and returns the client's static key, by which a
-// login is authenticated, and its decrypted payload.
+// Finish takes the two parts of ClientFinish. It returns the client's static key, which authenticates a login, and the
+// decrypted payload.
 func (h *Handshake) Finish(encStatic, encPayload []byte) (static [32]byte, payload []byte, err error) {
 	raw, err := h.open(encStatic)
 	if err != nil {

@@ -13,13 +13,13 @@ import (
 	"session-manager/bench/emulator/server"
 )
 
-// Saved is somebody in a phone's address book.
+// AddressBookEntry is a contact in a phone's address book.
 type Saved struct {
 	Number string `json:"number"`
-	Name   string `json:"name"` // empty: the contact is deleted
+	Name   string `json:"name"` // empty deletes the contact
 }
 
-// SaveContacts saves people in the address book of the phone of number, in one patch. They need not be on WhatsApp.
+// SaveContacts saves contacts in a phone's address book as one patch. The numbers don't have to be registered.
 func (ps *Phones) SaveContacts(number string, contacts []Saved) error {
 	p, err := ps.find(number)
 	if err != nil {
@@ -34,29 +34,29 @@ func (ps *Phones) SaveContacts(number string, contacts []Saved) error {
 		if pn.User == "" {
 			return fmt.Errorf("%w: number %q has no digits", server.ErrBadInput, c.Number)
 		}
-		says := &waSyncAction.ContactAction{}
+		action := &waSyncAction.ContactAction{}
 		if first, _, _ := strings.Cut(c.Name, " "); c.Name != "" {
-			says.FullName, says.FirstName, says.SaveOnPrimaryAddressbook = &c.Name, &first, proto.Bool(true)
+			action.FullName, action.FirstName, action.SaveOnPrimaryAddressbook = &c.Name, &first, proto.Bool(true)
 		}
-		if who, ok := ps.server.Who(pn); ok {
-			says.LidJID = proto.String(who.LID.String())
+		if person, ok := ps.server.Who(pn); ok {
+			action.LidJID = proto.String(person.LID.String())
 		}
 		entries = append(entries, entry{
 			index: []string{appstate.IndexContact, pn.String()}, version: 2, removed: c.Name == "",
-			value: &waSyncAction.SyncActionValue{ContactAction: says},
+			value: &waSyncAction.SyncActionValue{ContactAction: action},
 		})
 	}
 	p.mu.Lock()
 	isFirst := p.state == nil
 	_, err = p.stateLocked()
 	if err == nil {
-		err = p.shareLocked(appstate.WAPatchCriticalUnblockLow, entries...)
+		err = p.publishLocked(appstate.WAPatchCriticalUnblockLow, entries...)
 	}
 	p.mu.Unlock()
 	if err != nil || !isFirst {
 		return err
 	}
-	for _, device := range ps.server.DevicesIn(p.own.LID) { // with Options.FewPrekeys, they were linked without the key
+	for _, device := range ps.server.DevicesIn(p.self.LID) { // with Options.FewPrekeys, they don't have the key yet
 		if device.Device != 0 {
 			err = errors.Join(err, p.Introduce(device))
 		}

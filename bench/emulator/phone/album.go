@@ -10,8 +10,8 @@ import (
 	"session-manager/bench/emulator/server"
 )
 
-// newAlbum returns the message that announces an album, whose items follow it.
-func newAlbum(items []Writing, about *waE2E.ContextInfo) (*waE2E.AlbumMessage, error) {
+// newAlbum returns the message that announces an album. The items are sent separately.
+func newAlbum(items []Writing, info *waE2E.ContextInfo) (*waE2E.AlbumMessage, error) {
 	images, videos := uint32(0), uint32(0)
 	for _, item := range items {
 		switch {
@@ -26,29 +26,29 @@ func newAlbum(items []Writing, about *waE2E.ContextInfo) (*waE2E.AlbumMessage, e
 	if len(items) < 2 {
 		return nil, fmt.Errorf("%w: an album of %d items: want 2 or more", server.ErrBadInput, len(items))
 	}
-	return &waE2E.AlbumMessage{ExpectedImageCount: &images, ExpectedVideoCount: &videos, ContextInfo: about}, nil
+	return &waE2E.AlbumMessage{ExpectedImageCount: &images, ExpectedVideoCount: &videos, ContextInfo: info}, nil
 }
 
-// fillAlbum sends the items of an album.
-func (p *Phone) fillAlbum(album letter, items []Writing) error {
+// sendAlbumItems sends each item of an album as its own message.
+func (p *Phone) sendAlbumItems(album outgoing, items []Writing) error {
 	parent := &waCommon.MessageKey{RemoteJID: proto.String(album.to.String()), FromMe: proto.Bool(true), ID: &album.id}
 	for i, item := range items {
-		l := letter{id: newMessageID(), to: album.to}
-		if err := p.compose(&l, item); err != nil {
+		msg := outgoing{id: newMessageID(), to: album.to}
+		if err := p.compose(&msg, item); err != nil {
 			return err
 		}
-		l.message.MessageContextInfo.MessageAssociation = &waE2E.MessageAssociation{
+		msg.message.MessageContextInfo.MessageAssociation = &waE2E.MessageAssociation{
 			AssociationType: waE2E.MessageAssociation_MEDIA_ALBUM.Enum(), ParentMessageKey: parent, MessageIndex: proto.Int32(int32(i)),
 		}
-		if err := p.send(l); err != nil {
+		if err := p.send(msg); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// parentOf returns the ID of the album that a message belongs to; empty is none.
-func parentOf(m *waE2E.Message) string {
+// albumID returns the ID of the album that a message belongs to, or "".
+func albumID(m *waE2E.Message) string {
 	for ; m != nil; m = wrapped(m) {
 		if in := m.GetMessageContextInfo().GetMessageAssociation(); in.GetAssociationType() == waE2E.MessageAssociation_MEDIA_ALBUM {
 			return in.GetParentMessageKey().GetID()
@@ -57,8 +57,8 @@ func parentOf(m *waE2E.Message) string {
 	return ""
 }
 
-// seenOnce reports whether a message is to be seen once.
-func seenOnce(m *waE2E.Message) bool {
+// isViewOnce reports whether m is a view-once message.
+func isViewOnce(m *waE2E.Message) bool {
 	for ; m != nil; m = wrapped(m) {
 		if m.ViewOnceMessage != nil || m.ViewOnceMessageV2 != nil || m.ViewOnceMessageV2Extension != nil {
 			return true

@@ -20,12 +20,12 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// appState is what a phone shares with its linked devices: collections of encrypted values, such as its address book. Each change of a
-// collection is a patch with a hash of all that the collection holds then, so that a device notices if it has missed one.
+// appState holds the encrypted collections that a phone shares with its linked devices, such as its address book. Each
+// change is a patch that includes a hash of the resulting collection, so that a device can detect a missed patch.
 type appState struct {
 	key         []byte
-	written     time.Time // when the key was made
-	index       []byte    // this and the next ones are derived from the key
+	created     time.Time // when the key was created
+	index       []byte    // this and the following keys are derived from key
 	value       []byte
 	valueMAC    []byte
 	snapshotMAC []byte
@@ -33,31 +33,31 @@ type appState struct {
 	collections map[appstate.WAPatchName]*collection
 }
 
-// stateKeyID is the key's ID. It holds the device that made it (2 bytes, the phone) and its epoch (4 bytes).
+// stateKeyID is the ID of the app state key: the device that created it (2 bytes, the phone) and its epoch (4 bytes).
 var stateKeyID = []byte{0, 0, 0, 0, 0, 1}
 
 type collection struct {
 	contents
-	before contents // the last patch, for snapshots
+	before contents // state before the last patch, for snapshots
 }
 
-// contents is what a collection holds after a patch.
+// contents is the state of a collection after a patch.
 type contents struct {
-	version uint64 // of the patch; the first is 1
+	version uint64 // patch number, starting at 1
 	hash    []byte
-	records map[string]*waServerSync.SyncdRecord // by the MAC of their index
+	records map[string]*waServerSync.SyncdRecord // by index MAC
 }
 
-// entry is a value that a patch sets, or removes.
+// entry is a value that a patch sets or removes.
 type entry struct {
 	index   []string
-	version int32 // of the kind of value
+	version int32 // schema version of the value
 	value   *waSyncAction.SyncActionValue
 	removed bool
 }
 
 func newAppState() (*appState, error) {
-	s := &appState{key: random(32), written: time.Now(), collections: make(map[appstate.WAPatchName]*collection)}
+	s := &appState{key: random(32), created: time.Now(), collections: make(map[appstate.WAPatchName]*collection)}
 	keys, err := hkdf.Key(sha256.New, s.key, nil, "WhatsApp Mutation Keys", 160)
 	if err != nil {
 		return nil, err
@@ -66,7 +66,7 @@ func newAppState() (*appState, error) {
 	return s, nil
 }
 
-// change changes a collection, and returns the patch.
+// change applies entries to a collection and returns the encoded patch.
 func (s *appState) change(name appstate.WAPatchName, entries ...entry) ([]byte, error) {
 	c := s.collections[name]
 	if c == nil {
@@ -82,8 +82,8 @@ func (s *appState) change(name appstate.WAPatchName, entries ...entry) ([]byte, 
 			return nil, err
 		}
 		at := string(m.Record.Index.Blob)
-		if former := c.records[at]; former != nil {
-			before = append(before, macOf(former))
+		if old := c.records[at]; old != nil {
+			before = append(before, macOf(old))
 		}
 		if delete(c.records, at); !e.removed {
 			c.records[at], after = m.Record, append(after, macOf(m.Record))
@@ -130,20 +130,20 @@ func (s *appState) seal(e entry) (*waServerSync.SyncdMutation, error) {
 	}}, nil
 }
 
-// snapshot returns all that a collection held before its last patch, and the version of that; 0: there was nothing. WhatsApp's snapshots
-// are older than the last patches, too.
+// snapshot returns a collection's state before its last patch and that state's version, which is 0 if it was empty.
+// WhatsApp's snapshots also lag behind the latest patches.
 func (s *appState) snapshot(name appstate.WAPatchName) (all []byte, version uint64, err error) {
 	if s.collections[name] == nil {
 		return nil, 0, nil
 	}
 	c := s.collections[name].before
-	whole := &waServerSync.SyncdSnapshot{
+	snap := &waServerSync.SyncdSnapshot{
 		Version: &waServerSync.SyncdVersion{Version: &c.version}, Mac: s.sum(name, c), KeyID: &waServerSync.KeyId{ID: stateKeyID},
 	}
 	for _, r := range c.records {
-		whole.Records = append(whole.Records, r)
+		snap.Records = append(snap.Records, r)
 	}
-	all, err = proto.Marshal(whole)
+	all, err = proto.Marshal(snap)
 	return all, c.version, err
 }
 
@@ -151,7 +151,7 @@ func (s *appState) sum(name appstate.WAPatchName, c contents) []byte {
 	return mac(sha256.New, s.snapshotMAC, c.hash, binary.BigEndian.AppendUint64(nil, c.version), []byte(name))
 }
 
-// macOf returns the MAC of a record's value, which stands at its end.
+// macOf returns the MAC at the end of a record's value.
 func macOf(r *waServerSync.SyncdRecord) []byte {
 	blob := r.GetValue().GetBlob()
 	return blob[len(blob)-32:]

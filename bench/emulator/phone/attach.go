@@ -16,21 +16,21 @@ import (
 	"session-manager/bench/emulator/server"
 )
 
-// Attachment is a file that a phone writes with, and what it says of it. It may say what is not true.
+// Attachment is a file to send, with its declared metadata. The metadata doesn't have to match the data.
 type Attachment struct {
 	Data     []byte `json:"data"`               // base64 in JSON
-	Mimetype string `json:"mimetype,omitempty"` // empty: the usual one of the type
-	Filename string `json:"filename,omitempty"` // of a document, as it is written
-	Seconds  uint32 `json:"seconds,omitempty"`  // of a video, an audio and a voice note; 0: 1
-	URL      string `json:"url,omitempty"`      // another one than the file's; directPath stays
-	Size     uint64 `json:"size,omitempty"`     // in bytes; 0: the true one
+	Mimetype string `json:"mimetype,omitempty"` // defaults to the usual one for the message type
+	Filename string `json:"filename,omitempty"` // for a document; sent unmodified
+	Seconds  uint32 `json:"seconds,omitempty"`  // duration of a video, audio or voice note; 0 means 1
+	URL      string `json:"url,omitempty"`      // overrides the URL, but not directPath
+	Size     uint64 `json:"size,omitempty"`     // declared size in bytes; 0 means the real size
 }
 
-// fileType is how phones write a type of messages that bring a file.
+// fileType describes how phones send one type of media message.
 type fileType struct {
-	keys, upload string // kinds of keys and of uploads
+	keys, upload string // HKDF info and upload kind
 	mimetype     string
-	media        string // the ciphertexts' mediatype
+	media        string // mediatype attribute of the ciphertexts
 }
 
 var fileTypes = map[string]fileType{
@@ -44,45 +44,45 @@ var fileTypes = map[string]fileType{
 	"sticker":    {imageKeys, "image", "image/webp", "sticker"},
 }
 
-// attach makes the letter one that brings a file, which is uploaded first.
-func (p *Phone) attach(l *letter, w Writing, about *waE2E.ContextInfo) error {
+// attach uploads the request's file and makes l a media message.
+func (p *Phone) attach(msg *outgoing, w Writing, info *waE2E.ContextInfo) error {
 	kind := fileTypes[w.Type]
 	if w.File == nil {
 		return fmt.Errorf("%w: type %s: file is missing", server.ErrBadInput, w.Type)
 	}
-	f := seal(w.File.Data, kind.keys)
-	path, err := p.media.Upload(kind.upload, f.sealed)
+	f := encryptFile(w.File.Data, kind.keys)
+	path, err := p.media.Upload(kind.upload, f.ciphertext)
 	if err != nil {
 		return err
 	}
-	says := map[protoreflect.Name]any{
+	fields := map[protoreflect.Name]any{
 		"URL": cmp.Or(w.File.URL, p.media.URL(path)), "directPath": path, "mediaKey": f.key, "mediaKeyTimestamp": time.Now().Unix(),
-		"fileSHA256": f.hash, "fileEncSHA256": f.sealedHash, "fileLength": cmp.Or(w.File.Size, uint64(len(w.File.Data))),
+		"fileSHA256": f.hash, "fileEncSHA256": f.encHash, "fileLength": cmp.Or(w.File.Size, uint64(len(w.File.Data))),
 		"mimetype": cmp.Or(w.File.Mimetype, kind.mimetype), "seconds": cmp.Or(w.File.Seconds, 1),
 	}
 	if w.ViewOnce {
-		says["viewOnce"] = true
+		fields["viewOnce"] = true
 	}
 	if w.Caption != "" {
-		says["caption"] = w.Caption
+		fields["caption"] = w.Caption
 	}
 	if w.File.Filename != "" {
-		says["fileName"], says["title"] = w.File.Filename, w.File.Filename
+		fields["fileName"], fields["title"] = w.File.Filename, w.File.Filename
 	}
-	l.kind, l.media = "media", kind.media
-	m := l.message
+	msg.kind, msg.media = "media", kind.media
+	m := msg.message
 	switch w.Type {
 	case "image":
-		says["JPEGThumbnail"] = preview()
+		fields["JPEGThumbnail"] = thumbnail()
 		if size, _, err := image.DecodeConfig(bytes.NewReader(w.File.Data)); err == nil {
-			says["width"], says["height"] = uint32(size.Width), uint32(size.Height)
+			fields["width"], fields["height"] = uint32(size.Width), uint32(size.Height)
 		}
-		m.ImageMessage = &waE2E.ImageMessage{ContextInfo: about}
-		fill(m.ImageMessage, says)
+		m.ImageMessage = &waE2E.ImageMessage{ContextInfo: info}
+		setFields(m.ImageMessage, fields)
 	case "video", "gif", "video_note":
-		says["JPEGThumbnail"], says["gifPlayback"] = preview(), w.Type == "gif"
-		video := &waE2E.VideoMessage{ContextInfo: about}
-		fill(video, says)
+		fields["JPEGThumbnail"], fields["gifPlayback"] = thumbnail(), w.Type == "gif"
+		video := &waE2E.VideoMessage{ContextInfo: info}
+		setFields(video, fields)
 		if w.Type == "video_note" {
 			m.PtvMessage = video
 		} else {
@@ -90,17 +90,17 @@ func (p *Phone) attach(l *letter, w Writing, about *waE2E.ContextInfo) error {
 		}
 	case "audio", "voice":
 		if w.Type == "voice" {
-			says["PTT"], says["waveform"] = true, bytes.Repeat([]byte{0, 30, 60, 90}, waveformSize/4)
+			fields["PTT"], fields["waveform"] = true, bytes.Repeat([]byte{0, 30, 60, 90}, waveformSize/4)
 		}
-		m.AudioMessage = &waE2E.AudioMessage{ContextInfo: about}
-		fill(m.AudioMessage, says)
+		m.AudioMessage = &waE2E.AudioMessage{ContextInfo: info}
+		setFields(m.AudioMessage, fields)
 	case "sticker":
-		says["width"], says["height"] = uint32(stickerSide), uint32(stickerSide)
-		m.StickerMessage = &waE2E.StickerMessage{ContextInfo: about}
-		fill(m.StickerMessage, says)
+		fields["width"], fields["height"] = uint32(stickerSide), uint32(stickerSide)
+		m.StickerMessage = &waE2E.StickerMessage{ContextInfo: info}
+		setFields(m.StickerMessage, fields)
 	case "document":
-		document := &waE2E.DocumentMessage{ContextInfo: about}
-		fill(document, says)
+		document := &waE2E.DocumentMessage{ContextInfo: info}
+		setFields(document, fields)
 		if w.Caption == "" {
 			m.DocumentMessage = document
 		} else {
@@ -108,24 +108,24 @@ func (p *Phone) attach(l *letter, w Writing, about *waE2E.ContextInfo) error {
 		}
 	}
 	if w.ViewOnce {
-		l.once, l.message = true, &waE2E.Message{ViewOnceMessageV2: &waE2E.FutureProofMessage{Message: m}}
+		msg.viewOnce, msg.message = true, &waE2E.Message{ViewOnceMessageV2: &waE2E.FutureProofMessage{Message: m}}
 	}
 	return nil
 }
 
-// fill sets the fields that a message has of these.
-func fill(m proto.Message, says map[protoreflect.Name]any) {
+// setFields sets the given fields of m, and skips those that m doesn't have.
+func setFields(m proto.Message, fields map[protoreflect.Name]any) {
 	r := m.ProtoReflect()
-	for name, value := range says {
+	for name, value := range fields {
 		if field := r.Descriptor().Fields().ByName(name); field != nil {
 			r.Set(field, protoreflect.ValueOf(value))
 		}
 	}
 }
 
-// preview returns the small picture that phones show until a file is loaded.
-func preview() []byte {
+// thumbnail returns a placeholder JPEG thumbnail.
+func thumbnail() []byte {
 	var out bytes.Buffer
-	_ = jpeg.Encode(&out, image.NewGray(image.Rect(0, 0, 32, 32)), nil) // a buffer takes everything
+	_ = jpeg.Encode(&out, image.NewGray(image.Rect(0, 0, 32, 32)), nil) // writing to a buffer can't fail
 	return out.Bytes()
 }

@@ -7,64 +7,64 @@ import (
 	"session-manager/bench/emulator/server"
 )
 
-// Calling is a call that a phone makes, or what it does to one.
+// CallRequest describes a call to start, accept or end.
 type Calling struct {
-	To    string `json:"to,omitempty"` // number, or a group's JID
+	To    string `json:"to,omitempty"` // phone number or group JID
 	Video bool   `json:"video,omitempty"`
-	// Web has the phone's owner call from WhatsApp Web, which ignores a refusal.
+	// Web places the call from WhatsApp Web, which ignores rejections.
 	Web bool `json:"web,omitempty"`
-	// Seconds is when the caller gives up; 0: after 90.
+	// Seconds is the ring timeout. It defaults to 90.
 	Seconds int `json:"seconds,omitempty"`
-	// ID is the call that is to be taken, refused or ended.
+	// ID identifies the call to accept, reject or end.
 	ID string `json:"id,omitempty"`
-	// Reason is what the other side is told of a call's end, such as timeout.
+	// Reason is passed to the other side when the call ends, such as "timeout".
 	Reason string `json:"reason,omitempty"`
 }
 
-// Call has the phone of number call somebody, or a group. It rings until somebody takes or rejects the call, or the caller gives up.
+// Call starts a call from a phone to a person or group. It rings until it is accepted, is rejected or times out.
 func (ps *Phones) Call(number string, c Calling) (server.Call, error) {
 	p, err := ps.find(number)
 	if err != nil {
 		return server.Call{}, err
 	}
-	how := server.Ringing{Video: c.Video, Web: c.Web, For: time.Duration(c.Seconds) * time.Second}
+	opts := server.Ringing{Video: c.Video, Web: c.Web, For: time.Duration(c.Seconds) * time.Second}
 	if strings.Contains(c.To, "@g.us") {
 		group, err := p.server.FindGroup(c.To)
 		if err != nil {
 			return server.Call{}, err
 		}
-		return p.server.Ring(p.own, group, how)
+		return p.server.Ring(p.self, group, opts)
 	}
 	to, err := p.server.Find(c.To)
 	if err != nil {
 		return server.Call{}, err
 	}
-	return p.server.Ring(p.own, to.LID, how)
+	return p.server.Ring(p.self, to.LID, opts)
 }
 
-// HangUp has the phone of number end a call, or refuse it (server.EndCall).
+// HangUp ends or rejects one of a phone's calls. See server.Server.EndCall.
 func (ps *Phones) HangUp(number string, c Calling) (server.Call, error) {
 	p, err := ps.find(number)
 	if err != nil {
 		return server.Call{}, err
 	}
-	return p.server.EndCall(p.own, c.ID, c.Reason)
+	return p.server.EndCall(p.self, c.ID, c.Reason)
 }
 
-// PickUp has the phone of number take a call that rings (server.TakeCall).
+// PickUp accepts a ringing call on a phone. See server.Server.AcceptCall.
 func (ps *Phones) PickUp(number string, c Calling) (server.Call, error) {
 	p, err := ps.find(number)
 	if err != nil {
 		return server.Call{}, err
 	}
-	return p.server.TakeCall(p.own, c.ID)
+	return p.server.TakeCall(p.self, c.ID)
 }
 
-// Calls returns the calls that the phone of number made or got, oldest first.
+// Calls returns a phone's incoming and outgoing calls, oldest first.
 func (ps *Phones) Calls(number string) ([]server.Call, error) {
 	p, err := ps.find(number)
 	if err != nil {
 		return nil, err
 	}
-	return p.server.CallsOf(p.own), nil
+	return p.server.CallsOf(p.self), nil
 }

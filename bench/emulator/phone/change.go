@@ -14,7 +14,7 @@ import (
 	"session-manager/bench/emulator/stanza"
 )
 
-// Types of entries that say what was done to another message.
+// Types of inbox entries that modify another message.
 const (
 	typeReaction = "reaction"
 	typeEdit     = "edit"
@@ -22,41 +22,40 @@ const (
 	typeVote     = "vote"
 )
 
-// change is what a message does to another.
+// change is a reaction, edit, revocation or vote that targets another message.
 type change struct {
 	kind   string
-	by     types.JID // LID, with device
+	by     types.JID // LID with device number
 	target messageKey
 	emoji  string
 	edited *waE2E.Message
-	chosen [][]byte // hashes of a poll's options
+	chosen [][]byte // hashes of the selected poll options
 }
 
-// readChange returns what a message does to another, or nil if it does nothing of the kind. The caller
-// holds p.mu.
+// readChange returns the change that a message makes to another, or nil if it makes none. The caller holds p.mu.
 func (p *Phone) readChange(n *node, sender types.JID, m *waE2E.Message) (*change, error) {
 	c := &change{by: sender}
-	aim := func(kind string, key *waCommon.MessageKey) {
+	setTarget := func(kind string, key *waCommon.MessageKey) {
 		c.kind, c.target = kind, p.target(n, sender, key)
 	}
 	_, inner := body(unwrap(m))
 	switch v := inner.(type) {
 	case *waE2E.ReactionMessage:
-		aim(typeReaction, v.GetKey())
+		setTarget(typeReaction, v.GetKey())
 		c.emoji = v.GetText()
 	case *waE2E.EncReactionMessage:
-		aim(typeReaction, v.GetTargetMessageKey())
+		setTarget(typeReaction, v.GetTargetMessageKey())
 		var reaction waE2E.ReactionMessage
-		if err := p.openSecret(c, secretReaction, v, &reaction); err != nil {
+		if err := p.decryptChange(c, secretReaction, v, &reaction); err != nil {
 			return c, err
 		}
 		c.emoji = reaction.GetText()
 	case *waE2E.ProtocolMessage:
 		switch v.GetType() {
 		case waE2E.ProtocolMessage_REVOKE:
-			aim(typeRevoke, v.GetKey())
+			setTarget(typeRevoke, v.GetKey())
 		case waE2E.ProtocolMessage_MESSAGE_EDIT:
-			aim(typeEdit, v.GetKey())
+			setTarget(typeEdit, v.GetKey())
 			c.edited = v.GetEditedMessage()
 		default:
 			return nil, nil
@@ -66,19 +65,19 @@ func (p *Phone) readChange(n *node, sender types.JID, m *waE2E.Message) (*change
 		if !ok {
 			return nil, nil
 		}
-		aim(typeEdit, v.GetTargetMessageKey())
+		setTarget(typeEdit, v.GetTargetMessageKey())
 		var edited waE2E.Message
-		if err := p.openSecret(c, use, v, &edited); err != nil {
+		if err := p.decryptChange(c, use, v, &edited); err != nil {
 			return c, err
 		}
 		c.edited = unwrap(&edited)
-		if again := c.edited.GetProtocolMessage().GetEditedMessage(); again != nil {
-			c.edited = again
+		if nested := c.edited.GetProtocolMessage().GetEditedMessage(); nested != nil {
+			c.edited = nested
 		}
 	case *waE2E.PollUpdateMessage:
-		aim(typeVote, v.GetPollCreationMessageKey())
+		setTarget(typeVote, v.GetPollCreationMessageKey())
 		var vote waE2E.PollVoteMessage
-		if err := p.openSecret(c, secretVote, v.GetVote(), &vote); err != nil {
+		if err := p.decryptChange(c, secretVote, v.GetVote(), &vote); err != nil {
 			return c, err
 		}
 		c.chosen = vote.GetSelectedOptions()
@@ -88,27 +87,27 @@ func (p *Phone) readChange(n *node, sender types.JID, m *waE2E.Message) (*change
 	return c, nil
 }
 
-// target returns which message a key names. The key describes the chat as its sender sees it: "from me" is
-// from the sender, and in a chat of two the other side needs no name.
+// target resolves a message key. The key is written from its sender's point of view: FromMe refers to the sender, and
+// the other party of a direct chat is implicit.
 func (p *Phone) target(n *node, sender types.JID, key *waCommon.MessageKey) messageKey {
 	author := sender
 	switch by, err := types.ParseJID(key.GetParticipant()); {
 	case key.GetFromMe():
 	case err == nil && by.User != "":
 		author = by
-	case sender.User != p.own.LID.User:
-		author = p.own.LID
+	case sender.User != p.self.LID.User:
+		author = p.self.LID
 	default:
-		author = stanza.JID(n, "recipient") // an own device says it of the other side's
+		author = stanza.JID(n, "recipient") // one of this account's devices refers to the other party's message
 	}
-	if who, ok := p.server.Who(author); ok {
-		author = who.LID
+	if person, ok := p.server.Who(author); ok {
+		author = person.LID
 	}
 	return messageKey{author.User, key.GetID()}
 }
 
-// apply changes the message that c is about, if the phone shows it, and returns whether it does.
-// A sender who may not is told nothing, as at WhatsApp, but the referee books it. The caller holds p.mu.
+// apply applies c to its target and reports whether the phone has that message. As with WhatsApp, an unauthorized
+// change is silently ignored, but the referee records it. The caller holds p.mu.
 func (p *Phone) apply(n *node, id string, c *change) bool {
 	shown := p.shown[c.target]
 	if shown == nil {
@@ -116,25 +115,26 @@ func (p *Phone) apply(n *node, id string, c *change) bool {
 	}
 	author := c.by.User == c.target.sender
 	if (c.kind == typeEdit && !author) || (c.kind == typeRevoke && !author && !p.server.IsAdmin(stanza.JID(n, "from"), c.by)) {
-		p.event(referee.KindClientError, c.by, id, fmt.Sprintf("%s of message %s, which is another's", c.kind, c.target.id))
+		p.recordEvent(referee.KindClientError, c.by, id, fmt.Sprintf("%s of message %s, which is another's", c.kind, c.target.id))
 		return true
 	}
 	if window, late := p.tooLate(c); late {
 		what := map[string]string{typeEdit: "an edit", typeRevoke: "a deletion"}[c.kind]
-		shown.blame(fmt.Sprintf("%s that came later than %v after the message, and is not shown", what, window))
+		shown.addProblem(fmt.Sprintf("%s that came later than %v after the message, and is not shown", what, window))
 		return true
 	}
-	c.do(shown, p.numberOf(c.by), p.numberOf)
+	c.applyTo(shown, p.numberOf(c.by), p.numberOf)
 	if c.kind == typeEdit && shown.File != nil {
-		if f, _, _ := parcelOf(c.edited); f.path == "" || len(f.key) == 0 {
-			shown.blame("an edit without the file of the message: a new caption needs all of it")
+		if f, _, _ := mediaRefOf(c.edited); f.path == "" || len(f.key) == 0 {
+			shown.addProblem("an edit without the file of the message: a new caption needs all of it")
 		}
 	}
 	return true
 }
 
-// do changes what a phone shows. It replaces slices and pointers, since callers have copies of the entry.
-func (c *change) do(m *Content, by string, numberOf func(types.JID) string) {
+// applyTo updates a displayed message. It replaces slices and pointers instead of modifying them, because callers hold
+// copies of the entry.
+func (c *change) applyTo(m *Content, by string, numberOf func(types.JID) string) {
 	switch c.kind {
 	case typeReaction:
 		m.Reactions = slices.DeleteFunc(slices.Clone(m.Reactions), func(r Reaction) bool { return r.From == by })
@@ -145,11 +145,11 @@ func (c *change) do(m *Content, by string, numberOf func(types.JID) string) {
 			m.Reactions = []Reaction{}
 		}
 	case typeEdit:
-		now := contentOf(c.edited, numberOf)
-		m.Edited, m.Text, m.Caption, m.Mentions = true, now.Text, now.Caption, now.Mentions
-		if now.Poll != nil && m.Poll != nil {
-			now.Poll.Votes = m.Poll.Votes
-			m.Poll = now.Poll
+		updated := contentOf(c.edited, numberOf)
+		m.Edited, m.Text, m.Caption, m.Mentions = true, updated.Text, updated.Caption, updated.Mentions
+		if updated.Poll != nil && m.Poll != nil {
+			updated.Poll.Votes = m.Poll.Votes
+			m.Poll = updated.Poll
 		}
 	case typeRevoke:
 		*m = Content{Type: m.Type, Revoked: true, Edited: m.Edited}
@@ -166,7 +166,7 @@ func (c *change) do(m *Content, by string, numberOf func(types.JID) string) {
 	}
 }
 
-// chosen returns the options whose hashes a vote holds.
+// chosen returns the options that match a vote's hashes.
 func (p *Poll) chosen(hashes [][]byte) []string {
 	var out []string
 	for _, option := range p.Options {
@@ -178,7 +178,7 @@ func (p *Poll) chosen(hashes [][]byte) []string {
 	return out
 }
 
-// entry returns the change as an entry in the list, for where there is no message to change.
+// entry returns the change as an inbox entry of its own, for when its target isn't displayed.
 func (c *change) entry(numberOf func(types.JID) string) Content {
 	out := Content{Type: c.kind, Text: c.emoji}
 	if c.edited != nil {
@@ -189,8 +189,8 @@ func (c *change) entry(numberOf func(types.JID) string) Content {
 	return out
 }
 
-// secret returns the key that a message brought along for later changes to it.
-func secret(m *waE2E.Message) []byte {
+// messageSecret returns the secret that encrypts later changes to a message, or nil.
+func messageSecret(m *waE2E.Message) []byte {
 	for ; m != nil; m = wrapped(m) {
 		if s := m.GetMessageContextInfo().GetMessageSecret(); s != nil {
 			return s
@@ -199,28 +199,28 @@ func secret(m *waE2E.Message) []byte {
 	return nil
 }
 
-// secretOf returns the secret of a message that the phone received or sent. The caller holds p.mu.
+// secretOf returns the secret of a message that the phone sent or received. The caller holds p.mu.
 func (p *Phone) secretOf(key messageKey) []byte {
-	if key.sender == p.own.LID.User {
+	if key.sender == p.self.LID.User {
 		if m := p.sent[key.id]; m != nil {
-			return secret(m.message)
+			return messageSecret(m.message)
 		}
 	}
 	return p.secrets[key]
 }
 
-// openSecret decrypts what a change says into a message. The caller holds p.mu.
-func (p *Phone) openSecret(c *change, use string, sealed sealed, into proto.Message) error {
+// decryptChange decrypts the payload of a change. The caller holds p.mu.
+func (p *Phone) decryptChange(c *change, use string, payload encryptedPayload, into proto.Message) error {
 	key := p.secretOf(c.target)
 	if key == nil {
 		return fmt.Errorf("%s of message %s, whose secret the phone has not", c.kind, c.target.id)
 	}
 	by, known := p.server.Who(c.by)
-	author, alsoKnown := p.server.Who(types.NewJID(c.target.sender, types.HiddenUserServer))
-	if !known || !alsoKnown {
+	author, authorKnown := p.server.Who(types.NewJID(c.target.sender, types.HiddenUserServer))
+	if !known || !authorKnown {
 		return fmt.Errorf("%s of message %s: its sender is unknown", c.kind, c.target.id)
 	}
-	plain, err := open(key, use, c.target.id, author, by, sealed)
+	plain, err := decryptWithSecret(key, use, c.target.id, author, by, payload)
 	if err != nil {
 		return fmt.Errorf("%s of message %s: %w", c.kind, c.target.id, err)
 	}

@@ -13,7 +13,7 @@ import (
 	"session-manager/bench/emulator/server"
 )
 
-// Types of messages that phones write, beside those with files (attach.go). An empty one is a text.
+// Message types that phones send, in addition to the media types in attach.go. An empty type means text.
 const (
 	typeText     = "text"
 	typeLocation = "location"
@@ -22,46 +22,46 @@ const (
 	typeAlbum    = "album"
 )
 
-// compose fills in what a letter says, and how its stanza is marked.
-func (p *Phone) compose(l *letter, w Writing) error {
+// compose builds the message and its stanza attributes from a request.
+func (p *Phone) compose(msg *outgoing, w Writing) error {
 	if w.Raw != nil || w.Files != nil || w.UnknownField != 0 {
-		return p.composeRaw(l, w)
+		return p.composeRaw(msg, w)
 	}
-	about, err := p.contextOf(w)
+	info, err := p.contextOf(w)
 	if err != nil {
 		return err
 	}
-	about = p.timed(l.to, about)
-	l.message = &waE2E.Message{}
+	info = p.withTimer(msg.to, info)
+	msg.message = &waE2E.Message{}
 	switch w.Type {
 	case "", typeText:
-		if l.message, err = w.text(); err != nil {
+		if msg.message, err = w.text(); err != nil {
 			return err
 		}
-		if about != nil { // a plain text has no place for it
-			l.message = &waE2E.Message{ExtendedTextMessage: &waE2E.ExtendedTextMessage{
-				Text: l.message.Conversation, ContextInfo: about,
+		if info != nil { // a plain conversation message can't carry context
+			msg.message = &waE2E.Message{ExtendedTextMessage: &waE2E.ExtendedTextMessage{
+				Text: msg.message.Conversation, ContextInfo: info,
 			}}
 		}
 	case typeLocation:
 		if w.Latitude < -90 || w.Latitude > 90 || w.Longitude < -180 || w.Longitude > 180 {
 			return fmt.Errorf("%w: no place is at %v, %v", server.ErrBadInput, w.Latitude, w.Longitude)
 		}
-		l.message.LocationMessage = &waE2E.LocationMessage{
+		msg.message.LocationMessage = &waE2E.LocationMessage{
 			DegreesLatitude: proto.Float64(w.Latitude), DegreesLongitude: proto.Float64(w.Longitude),
-			Name: proto.String(w.Name), Address: proto.String(w.Address), ContextInfo: about,
+			Name: proto.String(w.Name), Address: proto.String(w.Address), ContextInfo: info,
 		}
-		l.kind, l.media = "media", "location"
+		msg.kind, msg.media = "media", "location"
 	case typeContact:
-		if err = l.introduce(w.Contacts, about); err != nil {
+		if err = msg.setContacts(w.Contacts, info); err != nil {
 			return err
 		}
 	case typePoll:
-		if err = l.ask(w.Poll, about); err != nil {
+		if err = msg.setPoll(w.Poll, info); err != nil {
 			return err
 		}
 	case typeAlbum:
-		if l.message.AlbumMessage, err = newAlbum(w.Items, about); err != nil {
+		if msg.message.AlbumMessage, err = newAlbum(w.Items, info); err != nil {
 			return err
 		}
 	default:
@@ -69,17 +69,17 @@ func (p *Phone) compose(l *letter, w Writing) error {
 			return fmt.Errorf("%w: type %q: phones write text, location, contact, poll, album, %s", server.ErrBadInput, w.Type,
 				strings.Join(slices.Sorted(maps.Keys(fileTypes)), ", "))
 		}
-		if err = p.attach(l, w, about); err != nil {
+		if err = p.attach(msg, w, info); err != nil {
 			return err
 		}
 	}
-	// Whatever is done to the message later may be encrypted with this.
-	l.message.MessageContextInfo = &waE2E.MessageContextInfo{MessageSecret: random(32)}
+	// Later changes to the message may be encrypted with this secret.
+	msg.message.MessageContextInfo = &waE2E.MessageContextInfo{MessageSecret: random(32)}
 	return nil
 }
 
-// introduce makes the letter one of somebody's card, or several people's.
-func (l *letter) introduce(people []Contact, about *waE2E.ContextInfo) error {
+// setContacts makes l a message with one or more contact cards.
+func (msg *outgoing) setContacts(people []Contact, info *waE2E.ContextInfo) error {
 	var cards []*waE2E.ContactMessage
 	for _, c := range people {
 		if c.VCard == "" && (c.Name == "" || c.Phone == "") {
@@ -91,14 +91,14 @@ func (l *letter) introduce(people []Contact, about *waE2E.ContextInfo) error {
 	case 0:
 		return fmt.Errorf("%w: contacts is empty", server.ErrBadInput)
 	case 1:
-		cards[0].ContextInfo = about
-		l.message.ContactMessage = cards[0]
-		l.kind, l.media = "media", "vcard"
+		cards[0].ContextInfo = info
+		msg.message.ContactMessage = cards[0]
+		msg.kind, msg.media = "media", "vcard"
 	default:
-		l.message.ContactsArrayMessage = &waE2E.ContactsArrayMessage{
-			DisplayName: proto.String(fmt.Sprintf("%d contacts", len(cards))), Contacts: cards, ContextInfo: about,
+		msg.message.ContactsArrayMessage = &waE2E.ContactsArrayMessage{
+			DisplayName: proto.String(fmt.Sprintf("%d contacts", len(cards))), Contacts: cards, ContextInfo: info,
 		}
-		l.kind, l.media = "media", "contact_array"
+		msg.kind, msg.media = "media", "contact_array"
 	}
 	return nil
 }
@@ -112,60 +112,60 @@ func (c Contact) card() string {
 		"TEL;type=CELL;type=VOICE;waid=" + digits + ":+" + digits, "END:VCARD"}, "\n")
 }
 
-// ask makes the letter a poll. One that takes a single answer is of another kind than others, as phones write it.
-func (l *letter) ask(poll *Poll, about *waE2E.ContextInfo) error {
+// setPoll makes l a poll. Like real phones, it uses the V3 message for single-choice polls.
+func (msg *outgoing) setPoll(poll *Poll, info *waE2E.ContextInfo) error {
 	if poll == nil || poll.Name == "" || len(poll.Options) < 2 || len(poll.Options) > 12 ||
 		poll.Selectable < 0 || poll.Selectable > len(poll.Options) {
 		return fmt.Errorf("%w: a poll needs a name, 2 to 12 options, and as many selectable at most", server.ErrBadInput)
 	}
-	made := &waE2E.PollCreationMessage{
-		Name: proto.String(poll.Name), SelectableOptionsCount: proto.Uint32(uint32(poll.Selectable)), ContextInfo: about,
+	creation := &waE2E.PollCreationMessage{
+		Name: proto.String(poll.Name), SelectableOptionsCount: proto.Uint32(uint32(poll.Selectable)), ContextInfo: info,
 	}
 	for _, option := range poll.Options {
-		made.Options = append(made.Options, &waE2E.PollCreationMessage_Option{OptionName: proto.String(option)})
+		creation.Options = append(creation.Options, &waE2E.PollCreationMessage_Option{OptionName: proto.String(option)})
 	}
 	if poll.Selectable == 1 {
-		l.message.PollCreationMessageV3 = made
+		msg.message.PollCreationMessageV3 = creation
 	} else {
-		l.message.PollCreationMessage = made
+		msg.message.PollCreationMessage = creation
 	}
-	l.kind, l.poll = "poll", "creation"
+	msg.kind, msg.poll = "poll", "creation"
 	return nil
 }
 
-// contextOf returns whom a message mentions and which one it answers, or nil where there is neither.
+// contextOf returns the mentions and the quoted message of a request, or nil if it has neither.
 func (p *Phone) contextOf(w Writing) (*waE2E.ContextInfo, error) {
 	if w.ReplyTo == nil && len(w.Mentions) == 0 {
 		return nil, nil
 	}
-	about := &waE2E.ContextInfo{}
+	info := &waE2E.ContextInfo{}
 	for _, mentioned := range w.Mentions {
 		if mentioned == "all" {
-			about.NonJIDMentions = proto.Uint32(1)
+			info.NonJIDMentions = proto.Uint32(1)
 			continue
 		}
-		who, err := p.server.Find(mentioned)
+		person, err := p.server.Find(mentioned)
 		if err != nil {
 			return nil, err
 		}
-		about.MentionedJID = append(about.MentionedJID, who.LID.String())
+		info.MentionedJID = append(info.MentionedJID, person.LID.String())
 	}
 	if w.ReplyTo == nil {
-		return about, nil
+		return info, nil
 	}
-	answered, known := p.find(w.ReplyTo.ID, w.ReplyTo.Sender)
-	author := answered.author
+	quoted, known := p.find(w.ReplyTo.ID, w.ReplyTo.Sender)
+	author := quoted.author
 	if !known {
 		if w.ReplyTo.Sender == "" {
 			return nil, fmt.Errorf("%w: the phone knows no message %s: say whose it is (sender)", server.ErrNotFound, w.ReplyTo.ID)
 		}
-		who, err := p.server.Find(w.ReplyTo.Sender)
+		person, err := p.server.Find(w.ReplyTo.Sender)
 		if err != nil {
 			return nil, err
 		}
-		author = who.LID
+		author = person.LID
 	}
-	about.StanzaID, about.Participant = proto.String(w.ReplyTo.ID), proto.String(author.String())
-	about.QuotedMessage = &waE2E.Message{Conversation: proto.String(cmp.Or(w.ReplyTo.Text, answered.text))}
-	return about, nil
+	info.StanzaID, info.Participant = proto.String(w.ReplyTo.ID), proto.String(author.String())
+	info.QuotedMessage = &waE2E.Message{Conversation: proto.String(cmp.Or(w.ReplyTo.Text, quoted.text))}
+	return info, nil
 }

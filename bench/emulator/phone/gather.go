@@ -6,39 +6,39 @@ import (
 	"session-manager/bench/emulator/stanza"
 )
 
-// maxGathered is how many messages a phone acknowledges in one receipt, so that nobody waits for it for long.
-const maxGathered = 50
+// maxReceiptBatch limits the number of messages in one receipt, so that senders don't wait long for it.
+const maxReceiptBatch = 50
 
-// gather puts the receipt of a message that arrived together with the one that waits, if both are for the same
-// person in the same chat. Phones do so when many messages come at once.
-func (p *Phone) gather(receipt node) {
-	waits := &p.gathered
-	if waits.Tag == "" {
-		*waits = receipt
+// batchReceipt merges a delivery receipt into the pending one if both are for the same sender and chat. Otherwise it
+// sends the pending one first. Real phones batch receipts when many messages arrive together.
+func (p *Phone) batchReceipt(receipt node) {
+	pending := &p.pendingReceipt
+	if pending.Tag == "" {
+		*pending = receipt
 		return
 	}
 	same := maps.Clone(receipt.Attrs)
-	same["id"] = waits.Attrs["id"]
-	list, _ := stanza.Child(waits, "list")
-	if !maps.Equal(same, waits.Attrs) || list != nil && len(list.GetChildren())+1 >= maxGathered {
-		p.sendReceipt()
-		*waits = receipt
+	same["id"] = pending.Attrs["id"]
+	list, _ := stanza.Child(pending, "list")
+	if !maps.Equal(same, pending.Attrs) || list != nil && len(list.GetChildren())+1 >= maxReceiptBatch {
+		p.flushReceipt()
+		*pending = receipt
 		return
 	}
 	item := node{Tag: "item", Attrs: attrs{"id": receipt.Attrs["id"]}}
 	if list == nil {
-		waits.Content = []node{{Tag: "list", Content: []node{item}}}
+		pending.Content = []node{{Tag: "list", Content: []node{item}}}
 		return
 	}
 	list.Content = append(list.GetChildren(), item)
 }
 
-// sendReceipt sends the receipt that waits.
-func (p *Phone) sendReceipt() {
-	if p.gathered.Tag == "" {
+// flushReceipt sends the pending receipt, if any.
+func (p *Phone) flushReceipt() {
+	if p.pendingReceipt.Tag == "" {
 		return
 	}
-	receipt := p.gathered
-	p.gathered = node{}
-	p.server.Receipt(p.own, &receipt)
+	receipt := p.pendingReceipt
+	p.pendingReceipt = node{}
+	p.server.Receipt(p.self, &receipt)
 }

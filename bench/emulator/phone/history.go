@@ -17,98 +17,98 @@ import (
 	"session-manager/bench/emulator/server"
 )
 
-// A phone tells a new device of its chats, and of the people in them, in pieces: the latest chats first, then names, what
-// else there is, and the older chats. Each piece is a file, and a message of the phone says where it is. The first piece comes within
-// its message where the device has asked for that when it was paired.
+// A phone sends its history to a new device in chunks: the most recent chats, then push names, then other data, then
+// older chats. Each chunk is an uploaded file that a peer message refers to. The first chunk is inlined in its message
+// if the device requested that when it was paired.
 
-// latestChats is how many chats the first piece has.
-const latestChats = 10
+// bootstrapChats is the number of chats in the first chunk.
+const bootstrapChats = 10
 
-// shareHistory sends a linked device all pieces.
-func (p *Phone) shareHistory(device types.JID, keys *node) error {
+// sendHistory sends all history chunks to a linked device.
+func (p *Phone) sendHistory(device types.JID, keys *node) error {
 	inline := p.server.InlinesHistory(device)
-	for _, piece := range p.history() {
-		within := inline && piece.GetSyncType() == waHistorySync.HistorySync_INITIAL_BOOTSTRAP
-		if err := p.sharePiece(device, keys, piece, within); err != nil {
+	for _, chunk := range p.history() {
+		inlineChunk := inline && chunk.GetSyncType() == waHistorySync.HistorySync_INITIAL_BOOTSTRAP
+		if err := p.sendChunk(device, keys, chunk, inlineChunk); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// sharePiece sends a linked device one piece, within the message or as a file.
-func (p *Phone) sharePiece(device types.JID, keys *node, piece *waHistorySync.HistorySync, within bool) error {
-	plain, err := proto.Marshal(piece)
+// sendChunk sends one history chunk to a linked device, inline or as a file.
+func (p *Phone) sendChunk(device types.JID, keys *node, chunk *waHistorySync.HistorySync, inlineChunk bool) error {
+	plain, err := proto.Marshal(chunk)
 	if err != nil {
 		return err
 	}
 	var packed bytes.Buffer
-	to, err := zlib.NewWriterLevel(&packed, zlib.BestSpeed)
+	zw, err := zlib.NewWriterLevel(&packed, zlib.BestSpeed)
 	if err != nil {
 		return err
 	}
-	if _, err := to.Write(plain); err != nil {
+	if _, err := zw.Write(plain); err != nil {
 		return err
 	}
-	if err := to.Close(); err != nil {
+	if err := zw.Close(); err != nil {
 		return err
 	}
 	notice := &waE2E.HistorySyncNotification{
-		SyncType: waE2E.HistorySyncType(piece.GetSyncType()).Enum(), ChunkOrder: piece.ChunkOrder, Progress: piece.Progress,
+		SyncType: waE2E.HistorySyncType(chunk.GetSyncType()).Enum(), ChunkOrder: chunk.ChunkOrder, Progress: chunk.Progress,
 	}
-	if within {
+	if inlineChunk {
 		notice.InitialHistBootstrapInlinePayload = packed.Bytes()
 	} else {
-		f := seal(packed.Bytes(), "WhatsApp History Keys")
-		path, err := p.media.Upload("md-msg-hist", f.sealed)
+		f := encryptFile(packed.Bytes(), "WhatsApp History Keys")
+		path, err := p.media.Upload("md-msg-hist", f.ciphertext)
 		if err != nil {
 			return err
 		}
-		notice.MediaKey, notice.FileSHA256, notice.FileEncSHA256 = f.key, f.hash, f.sealedHash
+		notice.MediaKey, notice.FileSHA256, notice.FileEncSHA256 = f.key, f.hash, f.encHash
 		notice.FileLength, notice.DirectPath = proto.Uint64(uint64(packed.Len())), &path
 	}
-	return p.sendPeer(letter{id: newMessageID(), to: device, message: &waE2E.Message{ProtocolMessage: &waE2E.ProtocolMessage{
+	return p.sendPeer(outgoing{id: newMessageID(), to: device, message: &waE2E.Message{ProtocolMessage: &waE2E.ProtocolMessage{
 		Type: waE2E.ProtocolMessage_HISTORY_SYNC_NOTIFICATION.Enum(), HistorySyncNotification: notice,
 	}}}, keys)
 }
 
-// history returns the pieces: the texts that the phone shows, and its contacts.
+// history builds the history chunks from the phone's inbox texts and contacts.
 func (p *Phone) history() []*waHistorySync.HistorySync {
 	chats := p.chats()
 	var names []*waHistorySync.Pushname
 	var pairs []*waHistorySync.PhoneNumberToLIDMapping
-	for _, who := range p.server.Acquaintances(p.own.PN) {
-		lid, pn := who.LID.String(), who.PN.String()
+	for _, person := range p.server.Acquaintances(p.self.PN) {
+		lid, pn := person.LID.String(), person.PN.String()
 		chat := chats[lid]
 		if chat == nil {
 			chat = &waHistorySync.Conversation{ID: &lid}
 			chats[lid] = chat
 		}
 		chat.PnJID = &pn
-		if who.Token != nil {
-			chat.TcToken, chat.TcTokenTimestamp = who.Token, proto.Uint64(uint64(who.TokenAt.Unix()))
+		if person.Token != nil {
+			chat.TcToken, chat.TcTokenTimestamp = person.Token, proto.Uint64(uint64(person.TokenAt.Unix()))
 		}
-		names = append(names, &waHistorySync.Pushname{ID: &pn, Pushname: proto.String(who.Name)})
+		names = append(names, &waHistorySync.Pushname{ID: &pn, Pushname: proto.String(person.Name)})
 		pairs = append(pairs, &waHistorySync.PhoneNumberToLIDMapping{PnJID: &pn, LidJID: &lid})
 	}
 	all := slices.SortedFunc(maps.Values(chats), func(a, b *waHistorySync.Conversation) int {
 		return cmp.Or(cmp.Compare(b.GetLastMsgTimestamp(), a.GetLastMsgTimestamp()), cmp.Compare(a.GetID(), b.GetID()))
 	})
-	latest := min(len(all), latestChats)
-	pieces := []*waHistorySync.HistorySync{
+	latest := min(len(all), bootstrapChats)
+	chunks := []*waHistorySync.HistorySync{
 		{SyncType: waHistorySync.HistorySync_INITIAL_BOOTSTRAP.Enum(), Conversations: all[:latest], NctSalt: p.salt[:],
 			ChunkOrder: proto.Uint32(1), Progress: proto.Uint32(100)},
 		{SyncType: waHistorySync.HistorySync_PUSH_NAME.Enum(), Pushnames: names},
 		{SyncType: waHistorySync.HistorySync_NON_BLOCKING_DATA.Enum(), PhoneNumberToLidMappings: pairs},
 	}
 	if len(all) > latest {
-		pieces = append(pieces, &waHistorySync.HistorySync{SyncType: waHistorySync.HistorySync_RECENT.Enum(), Conversations: all[latest:],
+		chunks = append(chunks, &waHistorySync.HistorySync{SyncType: waHistorySync.HistorySync_RECENT.Enum(), Conversations: all[latest:],
 			ChunkOrder: proto.Uint32(1), Progress: proto.Uint32(100)})
 	}
-	return pieces
+	return chunks
 }
 
-// chats returns the chats of what the phone shows, by JID.
+// chats groups the inbox by chat JID.
 func (p *Phone) chats() map[string]*waHistorySync.Conversation {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -127,21 +127,21 @@ func (p *Phone) chats() map[string]*waHistorySync.Conversation {
 	return chats
 }
 
-// ShareHistory has the phone of number send its linked devices one more piece of history, as a file.
-func (ps *Phones) ShareHistory(number string, piece *waHistorySync.HistorySync) error {
+// ShareHistory sends an additional history chunk, as a file, to a phone's linked devices.
+func (ps *Phones) ShareHistory(number string, chunk *waHistorySync.HistorySync) error {
 	p, err := ps.find(number)
 	if err != nil {
 		return err
 	}
-	for _, device := range ps.server.DevicesIn(p.own.LID) {
+	for _, device := range ps.server.DevicesIn(p.self.LID) {
 		if device.Device == 0 {
 			continue
 		}
 		keys, ok := ps.server.LastingKeys(device)
 		if !ok {
-			continue // unlinked meanwhile
+			continue // unlinked in the meantime
 		}
-		if err := p.sharePiece(device, &keys, piece, false); err != nil {
+		if err := p.sendChunk(device, &keys, chunk, false); err != nil {
 			return err
 		}
 	}

@@ -10,7 +10,7 @@ import (
 	"session-manager/bench/emulator/server"
 )
 
-// Invitation is a message that invites the phone's owner to a group.
+// Invitation is an invitation to join a group.
 type Invitation struct {
 	Group     string    `json:"group"` // JID
 	Subject   string    `json:"subject"`
@@ -22,8 +22,8 @@ func invitationOf(m *waE2E.GroupInviteMessage) *Invitation {
 	return &Invitation{m.GetGroupJID(), m.GetGroupName(), m.GetInviteCode(), time.Unix(m.GetInviteExpiration(), 0).UTC()}
 }
 
-// Accept has the owner of the phone of number accept the invitation in a message. ErrNotFound: the inbox has no such message;
-// ErrConflict: the server refuses it.
+// Accept accepts the group invitation in a message that a phone has received. It returns ErrNotFound if the inbox has
+// no such invitation and ErrConflict if the server rejects it.
 func (ps *Phones) Accept(number, messageID string) error {
 	inbox, err := ps.Inbox(number)
 	if err != nil {
@@ -33,7 +33,7 @@ func (ps *Phones) Accept(number, messageID string) error {
 		if m.ID != messageID || m.Invitation == nil {
 			continue
 		}
-		who, err := ps.server.Find(number)
+		person, err := ps.server.Find(number)
 		if err != nil {
 			return err
 		}
@@ -45,7 +45,7 @@ func (ps *Phones) Accept(number, messageID string) error {
 		if err != nil {
 			return fmt.Errorf("%w: %w", server.ErrBadInput, err)
 		}
-		return ps.server.AcceptInvitation(who, group, m.Invitation.Code, by.LID)
+		return ps.server.AcceptInvitation(person, group, m.Invitation.Code, by.LID)
 	}
 	return fmt.Errorf("%w: no invitation in message %q", server.ErrNotFound, messageID)
 }

@@ -13,154 +13,154 @@ import (
 	"session-manager/bench/emulator/server"
 )
 
-// letter is a message of a phone, to a person or to a group.
-type letter struct {
-	id      string
-	to      types.JID // a person's LID, or a group
-	message *waE2E.Message
-	kind    string     // the stanza's type; empty is text
-	edit    string     // its attribute edit: what is done to another message
-	media   string     // the ciphertexts' mediatype
-	poll    string     // what it is of a poll: its creation, or a vote
-	once    bool       // it is to be seen once
-	about   messageKey // the message that something is done to
+// outgoing is a message that a phone sends to a person or group.
+type outgoing struct {
+	id       string
+	to       types.JID // a person's LID or a group JID
+	message  *waE2E.Message
+	kind     string // the stanza's type; empty means text
+	edit     string // the stanza's edit attribute
+	media    string // mediatype attribute of the ciphertexts
+	poll     string // polltype attribute: "creation" or "vote"
+	viewOnce bool
+	target   messageKey // the message that this one modifies
 }
 
-// What the attribute edit of a stanza says is done to another message (whatsmeow: types.EditAttribute).
+// Values of a stanza's edit attribute (types.EditAttribute in whatsmeow).
 const (
-	editsText    = "1"
-	revokesOwn   = "7"
-	revokesOther = "8" // as an admin of the group
+	editMessage      = "1"
+	editSenderRevoke = "7"
+	editAdminRevoke  = "8" // by a group admin
 )
 
-func (l *letter) inGroup() bool { return l.to.Server == types.GroupServer }
+func (msg *outgoing) inGroup() bool { return msg.to.Server == types.GroupServer }
 
-// stanza returns the message's stanza without its ciphertexts.
-func (l *letter) stanza() *node {
-	n := &node{Tag: "message", Attrs: attrs{"id": l.id, "to": l.to, "type": cmp.Or(l.kind, "text")}}
-	if l.edit != "" {
-		n.Attrs["edit"] = l.edit
+// stanza returns the message's stanza without the ciphertexts.
+func (msg *outgoing) stanza() *node {
+	n := &node{Tag: "message", Attrs: attrs{"id": msg.id, "to": msg.to, "type": cmp.Or(msg.kind, "text")}}
+	if msg.edit != "" {
+		n.Attrs["edit"] = msg.edit
 	}
-	if l.inGroup() {
+	if msg.inGroup() {
 		n.Attrs["addressing_mode"] = "lid"
 	}
-	if l.once {
-		n.Attrs["view_once"] = "true" // for the server, which passes no such attribute on
+	if msg.viewOnce {
+		n.Attrs["view_once"] = "true" // read by the server, which doesn't forward it
 	}
 	return n
 }
 
-// share marks a ciphertext of the message. A device that cannot decrypt what changes another message shows
-// nothing in its place.
-func (l *letter) share(enc *node) {
-	if l.kind == "reaction" || l.edit == editsText || l.poll == "vote" {
+// annotate sets the attributes of a ciphertext. Reactions, edits and votes are marked so that a device shows no
+// placeholder if it can't decrypt them.
+func (msg *outgoing) annotate(enc *node) {
+	if msg.kind == "reaction" || msg.edit == editMessage || msg.poll == "vote" {
 		enc.Attrs["decrypt-fail"] = "hide"
 	}
-	if l.media != "" {
-		enc.Attrs["mediatype"] = l.media
+	if msg.media != "" {
+		enc.Attrs["mediatype"] = msg.media
 	}
 }
 
-// beside returns what stands beside the message's ciphertexts, for everybody to read.
-func (l *letter) beside() []node {
-	if l.poll == "" {
+// meta returns the unencrypted nodes that accompany the ciphertexts.
+func (msg *outgoing) meta() []node {
+	if msg.poll == "" {
 		return nil
 	}
-	return []node{{Tag: "meta", Attrs: attrs{"polltype": l.poll}}}
+	return []node{{Tag: "meta", Attrs: attrs{"polltype": msg.poll}}}
 }
 
-// letterTo begins a message to a chat.
-func (p *Phone) letterTo(chat string) (letter, error) {
+// newOutgoing starts a message to a chat.
+func (p *Phone) newOutgoing(chat string) (outgoing, error) {
 	if chat == "" {
-		return letter{}, fmt.Errorf("%w: to is missing: a number, or a group's JID", server.ErrBadInput)
+		return outgoing{}, fmt.Errorf("%w: to is missing: a number, or a group's JID", server.ErrBadInput)
 	}
 	if strings.HasSuffix(chat, "@"+types.GroupServer) {
 		group, err := p.server.FindGroup(chat)
-		return letter{to: group}, err
+		return outgoing{to: group}, err
 	}
 	target, err := p.server.Find(chat)
-	return letter{to: target.LID}, err
+	return outgoing{to: target.LID}, err
 }
 
-// letterAbout begins a message of the phone of number that does something to another, and returns that
-// one's key as the phone names it.
-func (ps *Phones) letterAbout(number string, w Writing) (*Phone, letter, *waCommon.MessageKey, error) {
+// newChange starts a message that modifies another one. It also returns the target's key from the phone's point of
+// view.
+func (ps *Phones) newChange(number string, w Writing) (*Phone, outgoing, *waCommon.MessageKey, error) {
 	if err := checkMessageID(w.ID); err != nil {
-		return nil, letter{}, nil, err
+		return nil, outgoing{}, nil, err
 	}
 	p, err := ps.find(number)
 	if err != nil {
-		return nil, letter{}, nil, err
+		return nil, outgoing{}, nil, err
 	}
-	about, known := p.find(w.ID, w.Sender)
-	chat := cmp.Or(w.To, w.Chat, about.chat)
+	original, known := p.find(w.ID, w.Sender)
+	chat := cmp.Or(w.To, w.Chat, original.chat)
 	if !known && chat == "" {
-		return nil, letter{}, nil, fmt.Errorf("%w: phone %s knows no message %s: say in which chat it is (to)", server.ErrNotFound, number, w.ID)
+		return nil, outgoing{}, nil, fmt.Errorf("%w: phone %s knows no message %s: say in which chat it is (to)", server.ErrNotFound, number, w.ID)
 	}
-	l, err := p.letterTo(chat)
+	msg, err := p.newOutgoing(chat)
 	if err != nil {
-		return nil, letter{}, nil, err
+		return nil, outgoing{}, nil, err
 	}
-	author := about.author
+	author := original.author
 	if !known {
-		if author, err = p.authorOf(l, w.Sender); err != nil {
-			return nil, letter{}, nil, err
+		if author, err = p.authorOf(msg, w.Sender); err != nil {
+			return nil, outgoing{}, nil, err
 		}
 	}
-	l.id, l.about = newMessageID(), messageKey{author.User, w.ID}
-	own := author == p.own.LID
-	key := &waCommon.MessageKey{RemoteJID: proto.String(l.to.String()), FromMe: proto.Bool(own), ID: proto.String(w.ID)}
-	if l.inGroup() && !own {
+	msg.id, msg.target = newMessageID(), messageKey{author.User, w.ID}
+	own := author == p.self.LID
+	key := &waCommon.MessageKey{RemoteJID: proto.String(msg.to.String()), FromMe: proto.Bool(own), ID: proto.String(w.ID)}
+	if msg.inGroup() && !own {
 		key.Participant = proto.String(author.String())
 	}
-	return p, l, key, nil
+	return p, msg, key, nil
 }
 
-// authorOf returns who wrote a message that the phone does not know.
-func (p *Phone) authorOf(l letter, sender string) (types.JID, error) {
+// authorOf returns the author of a message that the phone doesn't have.
+func (p *Phone) authorOf(msg outgoing, sender string) (types.JID, error) {
 	switch {
 	case sender != "":
-		who, err := p.server.Find(sender)
-		return who.LID, err
-	case l.inGroup():
+		person, err := p.server.Find(sender)
+		return person.LID, err
+	case msg.inGroup():
 		return types.EmptyJID, fmt.Errorf("%w: the phone knows no such message in the group: say whose it is (sender)", server.ErrBadInput)
 	}
-	return l.to, nil
+	return msg.to, nil
 }
 
-// known says where a phone has a message, and who wrote it.
-type known struct {
-	chat   string    // a number, or a group's JID
-	author types.JID // LID, without device
-	text   string    // what it says, or its caption
+// knownMessage identifies the chat and author of a message that the phone has.
+type knownMessage struct {
+	chat   string    // phone number or group JID
+	author types.JID // LID without a device number
+	text   string    // text or caption
 }
 
-// find looks for a message by its ID among what the phone sent, what its linked devices sent, and
-// what it received, the newest first; sender is a number, or empty for anybody.
-func (p *Phone) find(id, sender string) (known, bool) {
-	p.mail.caughtUp()
+// find looks up a message by ID among those sent by the phone, sent by its linked devices, and received, newest first.
+// sender is a phone number, or empty for any sender.
+func (p *Phone) find(id, sender string) (knownMessage, bool) {
+	p.mail.waitProcessed()
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	own := sender == "" || sender == p.own.Number
+	own := sender == "" || sender == p.self.Number
 	if m := p.sent[id]; m != nil && own && !m.peer {
-		says := contentOf(m.message, p.numberOf)
-		return known{chat: m.to.String(), author: p.own.LID, text: says.Text + says.Caption}, true
+		content := contentOf(m.message, p.numberOf)
+		return knownMessage{chat: m.to.String(), author: p.self.LID, text: content.Text + content.Caption}, true
 	}
 	for i := len(p.copies) - 1; i >= 0 && own; i-- {
 		if c := p.copies[i]; c.ID == id {
-			return known{chat: c.To, author: p.own.LID, text: c.Text + c.Caption}, true
+			return knownMessage{chat: c.To, author: p.self.LID, text: c.Text + c.Caption}, true
 		}
 	}
 	for i := len(p.inbox) - 1; i >= 0; i-- {
 		if m := p.inbox[i]; m.ID == id && (sender == "" || sender == m.From) {
 			author := types.NewJID(server.LIDOf(m.From), types.HiddenUserServer)
-			return known{chat: cmp.Or(m.Chat, m.From), author: author, text: m.Text + m.Caption}, true
+			return knownMessage{chat: cmp.Or(m.Chat, m.From), author: author, text: m.Text + m.Caption}, true
 		}
 	}
-	return known{}, false
+	return knownMessage{}, false
 }
 
-// maxMessageID is the longest ID of a message that is taken; clients make 16 to 32 characters.
+// maxMessageID is the maximum length of a message ID. Clients use 16 to 32 characters.
 const maxMessageID = 128
 
 func checkMessageID(id string) error {

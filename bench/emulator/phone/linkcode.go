@@ -18,20 +18,21 @@ import (
 	"session-manager/bench/emulator/stanza"
 )
 
-// A device is linked by a code that its screen shows and the phone's user types in, as whatsmeow's pair-code.go has the other side.
-// Each side wraps the public half of a new key with the code. What they agree on then seals what links them.
+// In pairing by code, the device displays a code that the user enters on the phone. whatsmeow's pair-code.go is the
+// client side. Each side wraps an ephemeral public key with the code, and the resulting shared secret authenticates the
+// pairing.
 
 const (
 	// codeAlphabet is Crockford's base 32 without the zero.
 	codeAlphabet = "123456789ABCDEFGHJKLMNPQRSTVWXYZ"
 	codeLength   = 8
-	codeRounds   = 2 << 16 // of PBKDF2
-	// answerTime is how long a client that is connected may take for a step which needs nobody.
-	answerTime = 10 * time.Second
+	codeRounds   = 2 << 16 // PBKDF2 iterations
+	// clientTimeout limits a pairing step that needs no user interaction.
+	clientTimeout = 10 * time.Second
 )
 
-// EnterCode has the user of the phone of number type in a pairing code, "ABCD-EFGH". It returns the new device's JID once the client has
-// accepted. ErrConflict: no client waits for one, or it shows another.
+// EnterCode enters a pairing code such as "ABCD-EFGH" on a phone. It returns the new device's JID once the client has
+// accepted. It returns ErrConflict if no client has requested a code or the code is wrong.
 func (ps *Phones) EnterCode(ctx context.Context, number, code string) (string, error) {
 	p, err := ps.find(number)
 	if err != nil {
@@ -41,7 +42,7 @@ func (ps *Phones) EnterCode(ctx context.Context, number, code string) (string, e
 	if len(code) != codeLength || strings.Trim(code, codeAlphabet) != "" {
 		return "", fmt.Errorf("%w: code %q: want eight letters and digits, as ABCD-EFGH", server.ErrBadInput, code)
 	}
-	c, wrapped, ref, err := ps.server.CodeAsked(p.own)
+	c, wrapped, ref, err := ps.server.CodeAsked(p.self)
 	if err != nil {
 		return "", err
 	}
@@ -56,11 +57,11 @@ func (ps *Phones) EnterCode(ctx context.Context, number, code string) (string, e
 		{Tag: "primary_identity_pub", Content: key[:]},
 		{Tag: "link_code_pairing_ref", Content: []byte(ref)},
 	}})
-	question, finish, err := c.Question(ctx, "link_code_companion_reg", answerTime)
+	req, finish, err := c.Question(ctx, "link_code_companion_reg", clientTimeout)
 	if err != nil {
 		return "", err
 	}
-	c.Answer(question)
+	c.Answer(req)
 	theirs := wrap(code, wrapped[:32], wrapped[32:48], wrapped[48:])
 	secret, err := p.openBundle(own, theirs, stanza.ChildBytes(finish, "link_code_pairing_wrapped_key_bundle"), c.Identity())
 	if err != nil {
@@ -70,11 +71,11 @@ func (ps *Phones) EnterCode(ctx context.Context, number, code string) (string, e
 	return p.link(ctx, c, secret)
 }
 
-// wrap encrypts a key with a code, or decrypts it.
+// wrap encrypts or decrypts a key with a pairing code.
 func wrap(code string, salt, iv, key []byte) []byte {
 	secret, err := pbkdf2.Key(sha256.New, code, salt, codeRounds, 32)
 	if err != nil {
-		panic(err) // the sizes are right
+		panic(err) // the sizes are valid constants
 	}
 	block, err := aes.NewCipher(secret)
 	if err != nil {
@@ -85,7 +86,8 @@ func wrap(code string, salt, iv, key []byte) []byte {
 	return out
 }
 
-// openBundle reads what the client has sealed, and returns the secret that both sides know now. ErrConflict: the code was another.
+// openBundle decrypts the client's key bundle and returns the shared secret. It returns ErrConflict if the code was
+// wrong.
 func (p *Phone) openBundle(own *ecdh.PrivateKey, theirs, bundle []byte, identity [32]byte) ([]byte, error) {
 	const saltSize, nonceSize = 32, 12
 	if len(bundle) < saltSize+nonceSize {
@@ -95,7 +97,7 @@ func (p *Phone) openBundle(own *ecdh.PrivateKey, theirs, bundle []byte, identity
 	if err != nil {
 		return nil, err
 	}
-	plain, err := unseal(shared, bundle[:saltSize], "link_code_pairing_key_bundle_encryption_key", bundle[saltSize:][:nonceSize],
+	plain, err := decryptGCM(shared, bundle[:saltSize], "link_code_pairing_key_bundle_encryption_key", bundle[saltSize:][:nonceSize],
 		bundle[saltSize+nonceSize:])
 	if err != nil || len(plain) != 96 {
 		return nil, fmt.Errorf("%w: the client shows another code", server.ErrConflict)
@@ -104,14 +106,14 @@ func (p *Phone) openBundle(own *ecdh.PrivateKey, theirs, bundle []byte, identity
 	if [32]byte(plain[:32]) != identity || [32]byte(plain[32:64]) != key {
 		return nil, fmt.Errorf("%w: the key bundle has other identities", server.ErrPairing)
 	}
-	lasting, err := p.Identity().Agree(identity)
+	identitySecret, err := p.Identity().Agree(identity)
 	if err != nil {
 		return nil, err
 	}
-	return hkdf.Key(sha256.New, slices.Concat(shared, lasting, plain[64:]), nil, "adv_secret", 32)
+	return hkdf.Key(sha256.New, slices.Concat(shared, identitySecret, plain[64:]), nil, "adv_secret", 32)
 }
 
-// agree returns what an own key and another's public one make together.
+// agree returns the X25519 shared secret of two keys.
 func agree(own *ecdh.PrivateKey, theirs []byte) ([]byte, error) {
 	public, err := ecdh.X25519().NewPublicKey(theirs)
 	if err != nil {
@@ -120,8 +122,8 @@ func agree(own *ecdh.PrivateKey, theirs []byte) ([]byte, error) {
 	return own.ECDH(public)
 }
 
-// unseal decrypts with a key that is derived from a secret.
-func unseal(secret, salt []byte, info string, nonce, sealed []byte) ([]byte, error) {
+// decryptGCM decrypts with an AES-GCM key derived from secret.
+func decryptGCM(secret, salt []byte, info string, nonce, sealed []byte) ([]byte, error) {
 	key, err := hkdf.Key(sha256.New, secret, salt, info, 32)
 	if err != nil {
 		return nil, err

@@ -2,44 +2,44 @@ package phone
 
 import "sync"
 
-// mailbox is a queue with at most one reader.
+// mailbox is a queue of stanzas with at most one reader.
 type mailbox struct {
-	mu      sync.Mutex // guards what follows
-	waiting []node
-	busy    bool
-	away    bool       // nobody reads
-	arrived int        // so many stanzas, ever
-	taken   int        // of them; what came of these is done
-	read    *sync.Cond // tells of taken and busy
+	mu        sync.Mutex // guards the fields below
+	queue     []node
+	busy      bool
+	away      bool       // reading is paused
+	arrived   int        // total number of stanzas added
+	processed int        // total number of stanzas fully processed
+	cond      *sync.Cond // signals changes to processed and busy
 }
 
-// put appends a stanza, and returns whether the caller must start a reader.
+// put appends a stanza and reports whether the caller must start a reader.
 func (m *mailbox) put(n node) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.waiting = append(m.waiting, n)
+	m.queue = append(m.queue, n)
 	m.arrived++
-	return m.beginLocked()
+	return m.claimLocked()
 }
 
-// caughtUp returns when all that has arrived by now is taken, or nobody reads.
-func (m *mailbox) caughtUp() {
+// waitProcessed waits until all stanzas that have arrived so far are processed, or the reader stops.
+func (m *mailbox) waitProcessed() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	for arrived := m.arrived; m.busy && m.taken < arrived; {
-		m.read.Wait()
+	for arrived := m.arrived; m.busy && m.processed < arrived; {
+		m.cond.Wait()
 	}
 }
 
-// setAway stops the reader or lets one read again. It returns whether the caller must start one.
+// setAway pauses or resumes reading. It reports whether the caller must start a reader.
 func (m *mailbox) setAway(away bool) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.away = away
-	return len(m.waiting) > 0 && m.beginLocked()
+	return len(m.queue) > 0 && m.claimLocked()
 }
 
-func (m *mailbox) beginLocked() bool {
+func (m *mailbox) claimLocked() bool {
 	if m.busy || m.away {
 		return false
 	}
@@ -47,31 +47,31 @@ func (m *mailbox) beginLocked() bool {
 	return true
 }
 
-// close frees all who wait for a reader that could not be started.
+// close releases all waiters after a reader has failed to start.
 func (m *mailbox) close() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.busy, m.away = false, true
-	m.read.Broadcast()
+	m.cond.Broadcast()
 }
 
-// drain hands on what waits, one stanza after the other; more says whether another follows at once.
-func (m *mailbox) drain(take func(n node, more bool)) {
+// drain calls handle for each queued stanza in order. more reports whether another stanza is already queued.
+func (m *mailbox) drain(handle func(n node, more bool)) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	for len(m.waiting) > 0 && !m.away {
-		next := m.waiting[0]
-		m.waiting = m.waiting[1:]
-		more := len(m.waiting) > 0
+	for len(m.queue) > 0 && !m.away {
+		next := m.queue[0]
+		m.queue = m.queue[1:]
+		more := len(m.queue) > 0
 		m.mu.Unlock()
-		take(next, more)
+		handle(next, more)
 		m.mu.Lock()
-		m.taken++
-		m.read.Broadcast()
+		m.processed++
+		m.cond.Broadcast()
 	}
 	m.busy = false
-	if len(m.waiting) == 0 {
-		m.waiting = nil
+	if len(m.queue) == 0 {
+		m.queue = nil
 	}
-	m.read.Broadcast()
+	m.cond.Broadcast()
 }

@@ -22,14 +22,15 @@ import (
 	"session-manager/bench/emulator/stanza"
 )
 
-// Since 2026 WhatsApp asks some accounts for a passkey once a code was scanned, as whatsmeow's pair-passkey.go has the other side. The
-// client proves that its user has it, and phone and client agree on a secret. Where the client has also proved that it is the screen that
-// was scanned, it is linked. Else both show a code that is made of the secret, and the client's user says that they are the same.
+// Since 2026, WhatsApp asks some accounts for a passkey after a code is scanned. whatsmeow's pair-passkey.go is the
+// client side. The client presents a passkey assertion, then phone and client agree on a secret. If the client also
+// proves that it displayed the scanned code, it is linked. Otherwise both sides display a code derived from the
+// exchange, and the client's user confirms that they match.
 
-// passkeyTime is how long people may take for a step.
-const passkeyTime = 5 * time.Minute
+// passkeyTimeout limits a pairing step that needs user interaction.
+const passkeyTimeout = 5 * time.Minute
 
-// RequirePasskey has WhatsApp ask for a passkey when a device is to be linked to the phone of number.
+// RequirePasskey makes linking a device to a phone require a passkey.
 func (ps *Phones) RequirePasskey(number string) error {
 	p, err := ps.find(number)
 	if err != nil {
@@ -41,7 +42,7 @@ func (ps *Phones) RequirePasskey(number string) error {
 	return nil
 }
 
-// AnswerPasskey has the user of the phone of number sign a request with the passkey, as a browser would on WhatsApp's page.
+// AnswerPasskey signs a request with a phone's passkey, as a browser would on WhatsApp's page.
 func (ps *Phones) AnswerPasskey(number string, request types.WebAuthnPublicKey) (types.WebAuthnResponse, error) {
 	p, err := ps.find(number)
 	if err != nil {
@@ -54,7 +55,7 @@ func (ps *Phones) AnswerPasskey(number string, request types.WebAuthnPublicKey) 
 	return key.sign(request)
 }
 
-// ShownCode returns the code that the phone of number shows, "" where it shows none.
+// ShownCode returns the confirmation code on a phone's screen, or "".
 func (ps *Phones) ShownCode(number string) (string, error) {
 	p, err := ps.find(number)
 	if err != nil {
@@ -77,20 +78,20 @@ func (p *Phone) showCode(code string) {
 	p.code = code
 }
 
-// linkByPasskey goes on once the phone has scanned the code of a client, which is linked or dropped.
+// linkByPasskey continues pairing after the scan, until the client is linked or dropped.
 func (p *Phone) linkByPasskey(ctx context.Context, c *server.Companion, key *authenticator, scanned []byte) {
 	defer p.showCode("")
 	secret, err := p.provePasskey(ctx, c, key, scanned)
 	if err != nil {
-		c.Drop(p.own, err)
+		c.Drop(p.self, err)
 		return
 	}
-	if _, err := c.Link(ctx, p.own, secret); err != nil {
-		p.log.Warn("a device was not linked", "number", p.own.Number, "err", err)
+	if _, err := c.Link(ctx, p.self, secret); err != nil {
+		p.log.Warn("linking a device failed", "number", p.self.Number, "err", err)
 	}
 }
 
-// provePasskey returns the secret that seals what the phone signs.
+// provePasskey runs the passkey exchange and returns the secret that authenticates the pairing.
 func (p *Phone) provePasskey(ctx context.Context, c *server.Companion, key *authenticator, scanned []byte) ([]byte, error) {
 	request := key.request()
 	options, err := json.Marshal(request)
@@ -100,17 +101,17 @@ func (p *Phone) provePasskey(ctx context.Context, c *server.Companion, key *auth
 	c.Notify("passkey_prologue_request", node{Tag: "passkey_request_options", Content: options})
 	var prologue *node
 	for prologue == nil {
-		question, said, err := c.Question(ctx, "passkey_prologue", passkeyTime)
+		req, child, err := c.Question(ctx, "passkey_prologue", passkeyTimeout)
 		if err != nil {
 			return nil, err
 		}
-		if err := checkPrologue(key, request, scanned, said); err != nil {
-			p.log.Warn("an answer to the request for a passkey is refused", "number", p.own.Number, "err", err)
-			c.Refuse(question, 401)
+		if err := checkPrologue(key, request, scanned, child); err != nil {
+			p.log.Warn("passkey assertion rejected", "number", p.self.Number, "err", err)
+			c.Refuse(req, 401)
 			continue
 		}
-		prologue = said
-		c.Answer(question)
+		prologue = child
+		c.Answer(req)
 	}
 	var payload waCompanionReg.ProloguePayload
 	var companion waCompanionReg.CompanionEphemeralIdentity
@@ -129,30 +130,30 @@ func (p *Phone) provePasskey(ctx context.Context, c *server.Companion, key *auth
 		return nil, err
 	}
 	c.Notify("crsc_continuation", node{Tag: "primary_ephemeral_identity", Content: hello})
-	question, _, err := c.Question(ctx, "companion_nonce", answerTime)
+	req, _, err := c.Question(ctx, "companion_nonce", clientTimeout)
 	if err != nil {
 		return nil, err
 	}
-	theirs := stanza.ChildBytes(question, "companion_nonce")
+	theirs := stanza.ChildBytes(req, "companion_nonce")
 	sum := sha256.Sum256(slices.Concat(payload.GetCompanionEphemeralIdentity(), theirs))
 	if !slices.Equal(sum[:], payload.GetCommitment().GetHash()) {
-		c.Refuse(question, 401)
+		c.Refuse(req, 401)
 		return nil, fmt.Errorf("%w: its nonce is not the one that it was committed to", server.ErrPairing)
 	}
-	c.Answer(question)
+	c.Answer(req)
 	if !stanza.Has(prologue, "pairing_handoff_proof") {
-		p.showCode(codeOf(theirs, own.PublicKey().Bytes(), nonce))
+		p.showCode(confirmationCode(theirs, own.PublicKey().Bytes(), nonce))
 	}
-	return p.takeSecret(ctx, c, own, &companion)
+	return p.receiveSecret(ctx, c, own, &companion)
 }
 
-// checkPrologue returns why an answer to the request for a passkey is none.
-func checkPrologue(key *authenticator, request types.WebAuthnPublicKey, scanned []byte, said *node) error {
-	var answer types.WebAuthnResponse
-	if err := json.Unmarshal(stanza.ChildBytes(said, "webauthn_assertion"), &answer); err != nil {
+// checkPrologue verifies the passkey assertion and the optional handoff proof.
+func checkPrologue(key *authenticator, request types.WebAuthnPublicKey, scanned []byte, child *node) error {
+	var resp types.WebAuthnResponse
+	if err := json.Unmarshal(stanza.ChildBytes(child, "webauthn_assertion"), &resp); err != nil {
 		return err
 	}
-	if err := key.check(request, answer); err != nil {
+	if err := key.check(request, resp); err != nil {
 		return err
 	}
 	proof, err := hkdf.Key(sha256.New, scanned, nil, "shortcake-passkey-handoff-v1", 32)
@@ -160,15 +161,15 @@ func checkPrologue(key *authenticator, request types.WebAuthnPublicKey, scanned 
 		return err
 	}
 	mac := hmac.New(sha256.New, proof)
-	mac.Write(stanza.ChildBytes(said, "prologue_payload"))
-	if shown := stanza.ChildBytes(said, "pairing_handoff_proof"); shown != nil && !hmac.Equal(shown, mac.Sum(nil)) {
-		return errors.New("it is not from the screen that was scanned")
+	mac.Write(stanza.ChildBytes(child, "prologue_payload"))
+	if handoff := stanza.ChildBytes(child, "pairing_handoff_proof"); handoff != nil && !hmac.Equal(handoff, mac.Sum(nil)) {
+		return errors.New("handoff proof doesn't match the scanned code")
 	}
 	return nil
 }
 
-// codeOf returns what both sides show.
-func codeOf(theirNonce, ownKey, ownNonce []byte) string {
+// confirmationCode returns the code that both sides display.
+func confirmationCode(theirNonce, ownKey, ownNonce []byte) string {
 	digest := sha256.Sum256(slices.Concat(theirNonce, ownKey))
 	code := make([]byte, 5)
 	for i := range code {
@@ -178,16 +179,16 @@ func codeOf(theirNonce, ownKey, ownNonce []byte) string {
 	return text[:4] + "-" + text[4:]
 }
 
-// takeSecret waits for the client's user to confirm the code, and reads what the client sends then.
-func (p *Phone) takeSecret(
+// receiveSecret waits for the user to confirm the code and decrypts the pairing request that follows.
+func (p *Phone) receiveSecret(
 	ctx context.Context, c *server.Companion, own *ecdh.PrivateKey, companion *waCompanionReg.CompanionEphemeralIdentity,
 ) ([]byte, error) {
-	question, _, err := c.Question(ctx, "encrypted_pairing_request", passkeyTime)
+	req, _, err := c.Question(ctx, "encrypted_pairing_request", passkeyTimeout)
 	if err != nil {
 		return nil, err
 	}
 	var sealed waCompanionReg.EncryptedPairingRequest
-	if err := proto.Unmarshal(stanza.ChildBytes(question, "encrypted_pairing_request"), &sealed); err != nil {
+	if err := proto.Unmarshal(stanza.ChildBytes(req, "encrypted_pairing_request"), &sealed); err != nil {
 		return nil, err
 	}
 	shared, err := agree(own, companion.GetPublicKey())
@@ -195,9 +196,9 @@ func (p *Phone) takeSecret(
 		return nil, err
 	}
 	salt := fmt.Sprintf("Companion Pairing %d with ref %s", companion.GetDeviceType(), companion.GetRef())
-	plain, err := unseal(shared, []byte(salt), "Pairing Information Encryption Key", sealed.GetIV(), sealed.GetEncryptedPayload())
+	plain, err := decryptGCM(shared, []byte(salt), "Pairing Information Encryption Key", sealed.GetIV(), sealed.GetEncryptedPayload())
 	if err != nil {
-		c.Refuse(question, 401)
+		c.Refuse(req, 401)
 		return nil, fmt.Errorf("%w: what it has sealed cannot be opened: %w", server.ErrPairing, err)
 	}
 	var pairing waCompanionReg.PairingRequest
@@ -206,9 +207,9 @@ func (p *Phone) takeSecret(
 	}
 	noise, identity := c.Noise(), c.Identity()
 	if !slices.Equal(pairing.GetCompanionPublicKey(), noise[:]) || !slices.Equal(pairing.GetCompanionIdentityKey(), identity[:]) {
-		c.Refuse(question, 401)
+		c.Refuse(req, 401)
 		return nil, fmt.Errorf("%w: it names other keys than its socket has", server.ErrPairing)
 	}
-	c.Answer(question)
+	c.Answer(req)
 	return pairing.GetAdvSecret(), nil
 }

@@ -1,8 +1,9 @@
-// Package phone holds the phones: what people do with them (phones.go, write.go), what they send and receive,
-// and what they show of it. Their cryptography is in package signal, below.
+// Package phone emulates WhatsApp phones: what they send, receive and display. Start with Phones in phones.go and
+// write.go for the actions of a user, and with receive.go for incoming stanzas. The Signal cryptography is in package
+// signal.
 //
-// Phone.mu guards a phone's state, and Phones.mu the list of phones. A holder of either may ask the server, which
-// takes its own lock; the server never waits for one of these while it holds its own.
+// Phone.mu guards a phone's state, and Phones.mu guards the list of phones. A holder of either may call the server,
+// which takes its own lock. The server never waits for either while it holds its own.
 package phone
 
 import (
@@ -17,50 +18,50 @@ import (
 	"session-manager/bench/emulator/server"
 )
 
-// Phones are all phones, and what people do with them. Numbers are taken as people write them, or as a
-// JID. All methods are safe for concurrent use. Errors are the server's: ErrBadInput, ErrNotFound,
-// ErrConflict.
+// Phones holds all phones and performs their users' actions. Methods identify a phone by its number, which may be
+// formatted, or by a JID. They return the server's errors ErrBadInput, ErrNotFound and ErrConflict. Phones is safe for
+// concurrent use.
 type Phones struct {
 	server  *server.Server
 	referee *referee.Referee
 	log     *slog.Logger
 	media   *media.Hosts
 
-	mu  sync.Mutex        // guards all; taken before the server's
-	all map[string]*Phone // by number
+	mu  sync.Mutex        // guards all; acquired before the server's lock
+	all map[string]*Phone // by phone number
 }
 
-// New returns the phones of a server, none yet. They upload files to the media hosts.
-func New(s *server.Server, judge *referee.Referee, files *media.Hosts, log *slog.Logger) *Phones {
-	return &Phones{server: s, referee: judge, media: files, log: log, all: make(map[string]*Phone)}
+// New returns an empty set of phones that use the given server and media hosts.
+func New(s *server.Server, ref *referee.Referee, files *media.Hosts, log *slog.Logger) *Phones {
+	return &Phones{server: s, referee: ref, media: files, log: log, all: make(map[string]*Phone)}
 }
 
-// AddPhone puts a phone with that number on WhatsApp and returns its JID. name is what recipients see as its
-// push name. forms are other national forms of the number (server.AddAccount).
+// AddPhone registers a phone and returns its JID. name is its push name. forms are alternative national forms of the
+// number; see server.Server.AddAccount.
 func (ps *Phones) AddPhone(number, name string, forms ...string) (string, error) {
 	p := ps.newPhone(server.NewPerson(number, name))
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
-	if err := ps.server.AddAccount(p.own, p, forms...); err != nil {
+	if err := ps.server.AddAccount(p.self, p, forms...); err != nil {
 		return "", err
 	}
 	ps.all[number] = p
-	return p.own.PN.String(), nil
+	return p.self.PN.String(), nil
 }
 
-// find returns the phone of a number.
+// find returns the phone with the given number.
 func (ps *Phones) find(number string) (*Phone, error) {
-	who, err := ps.server.Find(number)
+	person, err := ps.server.Find(number)
 	if err != nil {
 		return nil, err
 	}
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
-	return ps.all[who.Number], nil
+	return ps.all[person.Number], nil
 }
 
-// Scan has the phone of number scan a QR code. code is its picture, as a data URL or bare base64 of a PNG, or its
-// text. It returns the new device's JID once the client has accepted, and "" where WhatsApp asks the client's user for a passkey first.
+// Scan scans a QR code with a phone. code is the code's text, or a PNG as a data URL or bare base64. Scan returns the
+// new device's JID once the client has accepted, or "" if the account requires a passkey first.
 func (ps *Phones) Scan(ctx context.Context, number, code string) (string, error) {
 	p, err := ps.find(number)
 	if err != nil {
@@ -77,39 +78,39 @@ func (ps *Phones) Scan(ctx context.Context, number, code string) (string, error)
 	return p.link(ctx, c, qr.Secret)
 }
 
-// link links a client whose code was scanned or typed in, so that both sides know a secret. It returns "" where WhatsApp asks the
-// client's user for a passkey first.
+// link links a client that shares a secret with the phone through a QR or pairing code. It returns "" if the account
+// requires a passkey first.
 func (p *Phone) link(ctx context.Context, c *server.Companion, secret []byte) (string, error) {
 	if key := p.authenticator(); key != nil {
-		p.server.Go(func() { p.linkByPasskey(context.Background(), c, key, secret) }) // the end of the server ends it
+		p.server.Go(func() { p.linkByPasskey(context.Background(), c, key, secret) }) // ends when the server closes
 		return "", nil
 	}
-	return c.Link(ctx, p.own, secret)
+	return c.Link(ctx, p.self, secret)
 }
 
-// Refresh has WhatsApp ask a client that waits to be linked for another secret (server.RefreshShown). code is what its screen shows, as
-// for Scan, and may be empty.
+// Refresh asks an unpaired client for a new secret; see server.Server.RefreshSecret. The optional code is the one that
+// the client displays, in any form that Scan accepts.
 func (ps *Phones) Refresh(number, code string) error {
 	p, err := ps.find(number)
 	if err != nil {
 		return err
 	}
 	if code == "" {
-		return ps.server.RefreshShown(p.own, nil)
+		return ps.server.RefreshShown(p.self, nil)
 	}
 	qr, err := readCode(code)
 	if err != nil {
 		return err
 	}
-	return ps.server.RefreshShown(p.own, &qr)
+	return ps.server.RefreshShown(p.self, &qr)
 }
 
-// Link links devices without codes, for load tests that need thousands (server.LinkDevice). It puts their phones on
-// WhatsApp where they are not there.
+// Link links devices without pairing, for load tests that need thousands; see server.Server.LinkDevice. It registers
+// their phones if necessary.
 func (ps *Phones) Link(devices []server.Linking) ([]server.Linked, error) {
 	linked := make([]server.Linked, 0, len(devices))
-	for _, l := range devices {
-		one, err := ps.link(l)
+	for _, msg := range devices {
+		one, err := ps.link(msg)
 		if err != nil {
 			return nil, fmt.Errorf("device %d: %w", len(linked)+1, err)
 		}
@@ -118,41 +119,41 @@ func (ps *Phones) Link(devices []server.Linking) ([]server.Linked, error) {
 	return linked, nil
 }
 
-func (ps *Phones) link(l server.Linking) (server.Linked, error) {
-	device, err := l.Check()
+func (ps *Phones) link(msg server.Linking) (server.Linked, error) {
+	device, err := msg.Check()
 	if err != nil {
 		return server.Linked{}, err
 	}
-	if _, err := ps.AddPhone(l.Number, l.Name); err != nil && !errors.Is(err, server.ErrConflict) {
+	if _, err := ps.AddPhone(msg.Number, msg.Name); err != nil && !errors.Is(err, server.ErrConflict) {
 		return server.Linked{}, err
 	}
 	return ps.server.LinkDevice(device)
 }
 
-// Inbox returns what the phone of number has received and decrypted, oldest first. Whatever was
-// acknowledged to its sender before the call is among it, unless the phone is away or could not
-// decrypt it, since the phone first works off what has arrived.
+// Inbox returns the messages that a phone has received and decrypted, oldest first. It waits for the phone to process
+// pending stanzas, so the result includes every message acknowledged to its sender before the call, unless the phone is
+// away or couldn't decrypt it.
 func (ps *Phones) Inbox(number string) ([]Message, error) {
 	return entries(ps, number, func(p *Phone) []*Message { return p.inbox })
 }
 
-// Sent returns what the linked devices of number have sent, as its phone was told. It waits for the
-// phone as Inbox does.
+// Sent returns a phone's copies of the messages that its linked devices have sent. Like Inbox, it waits for pending
+// stanzas.
 func (ps *Phones) Sent(number string) ([]SentCopy, error) {
 	return entries(ps, number, func(p *Phone) []*SentCopy { return p.copies })
 }
 
-// entries returns copies of a list of the phone of number, once the phone has worked off what has arrived.
+// entries returns a copy of one of a phone's lists after pending stanzas are processed.
 func entries[T any](ps *Phones, number string, list func(*Phone) []*T) ([]T, error) {
 	p, err := ps.find(number)
 	if err != nil {
 		return nil, err
 	}
-	p.mail.caughtUp()
+	p.mail.waitProcessed()
 	p.mu.Lock()
-	for p.looking { // a message that came meanwhile is listed, and its file is not
+	for p.downloading { // a newer message is listed, but its file isn't downloaded yet
 		p.mu.Unlock()
-		p.mail.caughtUp()
+		p.mail.waitProcessed()
 		p.mu.Lock()
 	}
 	defer p.mu.Unlock()
@@ -164,8 +165,8 @@ func entries[T any](ps *Phones, number string, list func(*Phone) []*T) ([]T, err
 	return out, nil
 }
 
-// ForgetSessions has the phone of number lose its Signal sessions, as after a restored backup. It
-// asks again for what comes in them, and begins new ones for what it sends.
+// ForgetSessions deletes a phone's Signal sessions, as restoring a backup does. The phone then sends retry receipts for
+// messages in the old sessions, and starts new sessions when it sends.
 func (ps *Phones) ForgetSessions(number string) error {
 	p, err := ps.find(number)
 	if err != nil {
@@ -177,10 +178,10 @@ func (ps *Phones) ForgetSessions(number string) error {
 	return nil
 }
 
-// Reinstall has the phone of number installed anew: it keeps its number and what it had received, as
-// from a backup, and has another identity key, other prekeys and no sessions. As at WhatsApp, its
-// linked devices are unlinked (server.Reinstalled, which also says what tell is).
-func (ps *Phones) Reinstall(number string, tell bool) error {
+// Reinstall simulates reinstalling the app from a backup. The phone keeps its number and messages, but gets a new
+// identity key and prekeys and loses its sessions. As with WhatsApp, its devices are unlinked. See
+// server.Server.Reinstalled for notify.
+func (ps *Phones) Reinstall(number string, notify bool) error {
 	p, err := ps.find(number)
 	if err != nil {
 		return err
@@ -188,6 +189,6 @@ func (ps *Phones) Reinstall(number string, tell bool) error {
 	p.mu.Lock()
 	p.install()
 	p.mu.Unlock()
-	ps.server.Reinstalled(p.own, tell)
+	ps.server.Reinstalled(p.self, notify)
 	return nil
 }

@@ -7,23 +7,22 @@ import (
 	"session-manager/bench/emulator/server"
 )
 
-// Typing is what a phone's owner does in a chat, short of sending something.
+// Typing describes a chat state to send.
 type Typing struct {
 	To    string `json:"to,omitempty"`
-	Chat  string `json:"chat,omitempty"` // the same
+	Chat  string `json:"chat,omitempty"` // alias of To
 	State string `json:"state"`          // typing, recording or paused
 }
 
-// Type has the phone of number tell a chat that its owner types, records or has paused. It reaches devices that are
-// online at this moment, and is not kept.
+// Type sends a typing, recording or paused indicator from a phone. Only devices that are online receive it.
 func (ps *Phones) Type(number string, t Typing) error {
-	does := node{Tag: "composing"}
+	state := node{Tag: "composing"}
 	switch t.State {
 	case "typing", "composing":
 	case "recording":
-		does.Attrs = attrs{"media": "audio"}
+		state.Attrs = attrs{"media": "audio"}
 	case "paused":
-		does.Tag = "paused"
+		state.Tag = "paused"
 	default:
 		return fmt.Errorf("%w: state %q: want typing, recording or paused", server.ErrBadInput, t.State)
 	}
@@ -31,19 +30,19 @@ func (ps *Phones) Type(number string, t Typing) error {
 	if err != nil {
 		return err
 	}
-	l, err := p.letterTo(cmp.Or(t.To, t.Chat))
+	msg, err := p.newOutgoing(cmp.Or(t.To, t.Chat))
 	if err != nil {
 		return err
 	}
-	return p.server.Typing(p.own, l.to, does)
+	return p.server.Typing(p.self, msg.to, state)
 }
 
-// SetOnline has the owner of the phone of number look at WhatsApp, or put it away. Those who watch are told.
+// SetOnline opens or closes the app on a phone, which notifies the subscribers to its presence.
 func (ps *Phones) SetOnline(number string, online bool) error {
 	p, err := ps.find(number)
 	if err != nil {
 		return err
 	}
-	p.server.Present(p.own, online)
+	p.server.Present(p.self, online)
 	return nil
 }

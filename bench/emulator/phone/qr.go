@@ -16,10 +16,10 @@ import (
 	"session-manager/bench/emulator/server"
 )
 
-// qrURL is what the code begins with in current clients; older ones show the bare fields.
+// qrURL is the prefix of QR codes from current clients. Older clients omit it.
 const qrURL = "https://wa.me/settings/linked_devices#"
 
-// readCode reads a code from its picture, as a camera would, or from its text.
+// readCode parses a QR code from an image or from its text.
 func readCode(code string) (server.QR, error) {
 	code = strings.TrimSpace(code)
 	if code == "" {
@@ -37,8 +37,7 @@ func readCode(code string) (server.QR, error) {
 	return parseCode(code)
 }
 
-// margin is the quiet zone that is put around a picture, in pixels. A picture drawn without one could not
-// be read.
+// margin is the quiet zone added around an image, in pixels. A code without one can't be decoded.
 const margin = 40
 
 // readPicture decodes the QR code in a PNG.
@@ -48,15 +47,14 @@ func readPicture(raw []byte) (string, error) {
 		return "", err
 	}
 	b := picture.Bounds()
-	const most = 4096
-	if b.Dx() > most || b.Dy() > most {
-		return "", fmt.Errorf("it is %dx%d pixels, the most is %dx%d", b.Dx(), b.Dy(), most, most)
+	const maxSide = 4096
+	if b.Dx() > maxSide || b.Dy() > maxSide {
+		return "", fmt.Errorf("it is %dx%d pixels, the most is %dx%d", b.Dx(), b.Dy(), maxSide, maxSide)
 	}
 	canvas := image.NewGray(image.Rect(0, 0, b.Dx()+2*margin, b.Dy()+2*margin))
 	draw.Draw(canvas, canvas.Bounds(), image.White, image.Point{}, draw.Src)
 	draw.Draw(canvas, image.Rect(margin, margin, margin+b.Dx(), margin+b.Dy()), picture, b.Min, draw.Over)
-	// A picture drawn for a screen is exact and is read as such: the detector for photographs
-	// misses one in a hundred of them, always the same ones.
+	// Try the exact reader first. The detector for photographs consistently misses about 1% of rendered codes.
 	if text, ok := readDrawing(canvas); ok {
 		return text, nil
 	}
@@ -71,10 +69,9 @@ func readPicture(raw []byte) (string, error) {
 	return result.GetText(), nil
 }
 
-// readDrawing reads a code that is upright and alone in the picture, whose modules may be
-// some a pixel wider than others (a drawing that was stretched to its size). Its corner is the
-// first dark pixel; the run from there is the seven modules of the finder pattern's upper edge
-// and tells about how many modules there are. Only the right number decodes.
+// readDrawing decodes an upright code that is alone in the image. Scaling may have made some modules a pixel wider than
+// others. The first dark pixel is the corner, and the run from there is the seven-module top edge of the finder
+// pattern, which gives an estimate of the module count. Only the right count decodes.
 func readDrawing(picture *image.Gray) (string, bool) {
 	dark := func(x, y int) bool { return picture.GrayAt(x, y).Y < 128 }
 	size := picture.Bounds().Size()
@@ -95,7 +92,7 @@ func readDrawing(picture *image.Gray) (string, bool) {
 	if edge < 7 || width < 21 || max(width, bottom-top+1)-min(width, bottom-top+1) > 1 {
 		return "", false
 	}
-	version := (width*7/edge - 17 + 2) / 4 // a code has 4*version+17 modules a side
+	version := (width*7/edge - 17 + 2) / 4 // a code has 4*version+17 modules per side
 	for _, v := range []int{version, version + 1, version - 1, version + 2, version - 2} {
 		if v < 1 || v > 40 {
 			continue

@@ -15,18 +15,18 @@ import (
 
 // Every code must be readable at every size and redundancy that a screen may show. Even a rare miss would make a pairing fail for no
 // reason.
-func TestPicturesAreReadAtEverySize(t *testing.T) {
-	const rounds, patience = 5, 5 * time.Second // the race detector makes one round as slow as ten
-	for began, round := time.Now(), 0; round == 0 || round < rounds && time.Since(began) < patience; round++ {
+func TestQRImagesDecodeAtEverySize(t *testing.T) {
+	const rounds, budget = 5, 5 * time.Second // a round takes ten times as long under the race detector
+	for start, round := time.Now(), 0; round == 0 || round < rounds && time.Since(start) < budget; round++ {
 		for _, level := range []qr.Level{qr.L, qr.M, qr.Q} {
 			for _, size := range []int{200, 256, 300, 320, 400, 512} {
-				text := someCode()
+				text := randomCode()
 				wantRead(t, stretched(t, text, level, size), text)
 			}
 		}
 		for _, level := range []qr.Level{qr.L, qr.M, qr.Q} {
 			for scale := range 8 {
-				text := someCode()
+				text := randomCode()
 				picture, err := qr.Encode(text, level)
 				if err != nil {
 					t.Fatal(err)
@@ -62,7 +62,7 @@ func stretched(t *testing.T, text string, level qr.Level, size int) []byte {
 	return b.Bytes()
 }
 
-func someCode() string {
+func randomCode() string {
 	key := func() string { return base64.StdEncoding.EncodeToString(random(32)) }
 	return qrURL + "2@" + base64.RawStdEncoding.EncodeToString(random(48)) + "," + strings.Join([]string{key(), key(), key(), "1"}, ",")
 }
@@ -70,9 +70,9 @@ func someCode() string {
 func wantRead(t *testing.T, png []byte, text string) {
 	t.Helper()
 	if got, err := readPicture(png); err != nil || got != text {
-		t.Fatalf("%d bytes of picture: %v", len(png), err)
+		t.Fatalf("reading an image of %d bytes: wrong text or error %v", len(png), err)
 	}
 	if _, err := readCode(base64.StdEncoding.EncodeToString(png)); err != nil {
-		t.Fatalf("bare base64 was not taken: %v", err)
+		t.Fatalf("reading bare base64: %v", err)
 	}
 }

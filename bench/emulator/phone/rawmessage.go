@@ -15,11 +15,11 @@ import (
 	"session-manager/bench/emulator/server"
 )
 
-// secretComment is the use of a message's secret for comments (whatsmeow: EncSecretComment).
+// secretComment is the key derivation label for comments (whatsmeow.EncSecretComment).
 const secretComment = "Enc Comment"
 
-// composeRaw makes the letter carry the waE2E.Message that the caller has given as JSON.
-func (p *Phone) composeRaw(l *letter, w Writing) error {
+// composeRaw builds the message from the waE2E.Message that the request gives as JSON.
+func (p *Phone) composeRaw(msg *outgoing, w Writing) error {
 	if w.Type != "" || w.Text+w.Message+w.Caption != "" || w.File != nil || w.ReplyTo != nil || w.Mentions != nil || w.ViewOnce {
 		return fmt.Errorf("%w: raw is the whole message: only to, id, files, unknown_field and encrypted may accompany it", server.ErrBadInput)
 	}
@@ -37,7 +37,7 @@ func (p *Phone) composeRaw(l *letter, w Writing) error {
 		return err
 	}
 	if w.Encrypted {
-		if err := p.sealComment(inner); err != nil {
+		if err := p.encryptComment(inner); err != nil {
 			return err
 		}
 	}
@@ -47,14 +47,14 @@ func (p *Phone) composeRaw(l *letter, w Writing) error {
 	if m.MessageContextInfo.MessageSecret == nil {
 		m.MessageContextInfo.MessageSecret = random(32)
 	}
-	l.message = m
+	msg.message = m
 	switch _, content := body(inner); content.(type) {
 	case *waE2E.PollCreationMessage:
-		l.kind, l.poll = "poll", "creation"
+		msg.kind, msg.poll = "poll", "creation"
 	case *waE2E.ReactionMessage:
-		l.kind = "reaction"
+		msg.kind = "reaction"
 	case attachment:
-		l.kind, l.media = "media", fileTypes[fileTypeOf(content)].media
+		msg.kind, msg.media = "media", fileTypes[fileTypeOf(content)].media
 	}
 	return nil
 }
@@ -86,23 +86,23 @@ func (p *Phone) uploadNested(m *waE2E.Message, files map[string]Attachment) erro
 	return nil
 }
 
-// uploadInto uploads a file and writes its address, keys and hashes into a part of a message.
+// uploadInto uploads a file and stores its location, keys and hashes in a part of a message.
 func (p *Phone) uploadInto(part protoreflect.Message, file Attachment) error {
 	kind := fileTypes[fileTypeOf(part.Interface())]
-	f := seal(file.Data, kind.keys)
-	path, err := p.media.Upload(kind.upload, f.sealed)
+	f := encryptFile(file.Data, kind.keys)
+	path, err := p.media.Upload(kind.upload, f.ciphertext)
 	if err != nil {
 		return err
 	}
 	if invoice, ok := part.Interface().(*waE2E.InvoiceMessage); ok {
 		invoice.AttachmentDirectPath, invoice.AttachmentMediaKey = &path, f.key
-		invoice.AttachmentFileSHA256, invoice.AttachmentFileEncSHA256 = f.hash, f.sealedHash
+		invoice.AttachmentFileSHA256, invoice.AttachmentFileEncSHA256 = f.hash, f.encHash
 		invoice.AttachmentMimetype = new(cmp.Or(file.Mimetype, invoice.GetAttachmentMimetype(), kind.mimetype))
 		return nil
 	}
 	fields := map[protoreflect.Name]any{
 		"URL": cmp.Or(file.URL, p.media.URL(path)), "directPath": path, "mediaKey": f.key, "mediaKeyTimestamp": time.Now().Unix(),
-		"fileSHA256": f.hash, "fileEncSHA256": f.sealedHash, "fileLength": cmp.Or(file.Size, uint64(len(file.Data))),
+		"fileSHA256": f.hash, "fileEncSHA256": f.encHash, "fileLength": cmp.Or(file.Size, uint64(len(file.Data))),
 		"mimetype": cmp.Or(file.Mimetype, part.Interface().(attachment).GetMimetype(), kind.mimetype),
 	}
 	if file.Filename != "" {
@@ -111,7 +111,7 @@ func (p *Phone) uploadInto(part protoreflect.Message, file Attachment) error {
 	if file.Seconds != 0 {
 		fields["seconds"] = file.Seconds
 	}
-	fill(part.Interface(), fields)
+	setFields(part.Interface(), fields)
 	return nil
 }
 
@@ -147,14 +147,14 @@ func addUnknownField(m *waE2E.Message, number protowire.Number) error {
 	return nil
 }
 
-// sealComment encrypts a comment with the secret of the message that it comments on, as phones do in communities.
-func (p *Phone) sealComment(m *waE2E.Message) error {
+// encryptComment encrypts a comment with the secret of its target message, as phones do in communities.
+func (p *Phone) encryptComment(m *waE2E.Message) error {
 	key := m.GetCommentMessage().GetTargetMessageKey()
 	target, ok := p.find(key.GetID(), "")
 	if !ok {
 		return fmt.Errorf("%w: encrypted needs a commentMessage about a message that the phone knows", server.ErrBadInput)
 	}
-	payload, iv, err := p.seal(secretComment, messageKey{target.author.User, key.GetID()}, m.GetCommentMessage().GetMessage())
+	payload, iv, err := p.encryptWithSecret(secretComment, messageKey{target.author.User, key.GetID()}, m.GetCommentMessage().GetMessage())
 	m.CommentMessage, m.EncCommentMessage = nil, &waE2E.EncCommentMessage{TargetMessageKey: key, EncPayload: payload, EncIV: iv}
 	return err
 }

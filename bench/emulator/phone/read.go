@@ -11,26 +11,26 @@ import (
 	"session-manager/bench/emulator/server"
 )
 
-// Reading names the messages that a phone's owner has looked at.
+// ReadRequest lists messages to mark as read or played.
 type Reading struct {
 	IDs []string `json:"ids"`
-	// To is the chat, and Sender the author's number. Messages that the phone knows need neither. The chat may
-	// be named Chat too.
+	// To is the chat, and Sender is the author's phone number. Both are optional for messages that the phone has. Chat
+	// is an alias of To.
 	To     string `json:"to,omitempty"`
 	Chat   string `json:"chat,omitempty"`
 	Sender string `json:"sender,omitempty"`
-	// Type is read or played. Where it is empty, all are read, and voice notes are played too.
+	// Type is "read" or "played". If it is empty, all messages are read and voice notes are also played.
 	Type string `json:"type,omitempty"`
 }
 
-// Types of receipts that tell what somebody has done with a message.
+// Receipt types for user actions.
 const (
 	receiptRead   = "read"
 	receiptPlayed = "played"
 )
 
-// Read has the phone of number show messages to its owner, which their senders are told: in one receipt for all of
-// one chat and sender. ErrConflict: a message is the phone's own.
+// Read marks messages as read on a phone and sends one receipt per chat and sender. It returns ErrConflict for the
+// phone's own messages.
 func (ps *Phones) Read(number string, r Reading) error {
 	if len(r.IDs) == 0 {
 		return fmt.Errorf("%w: ids is empty", server.ErrBadInput)
@@ -42,33 +42,33 @@ func (ps *Phones) Read(number string, r Reading) error {
 	if err != nil {
 		return err
 	}
-	var receipts []*looked
-	add := func(kind, id string, l letter) {
-		about := looked{kind: kind, chat: l.to, author: l.about.sender}
-		i := slices.IndexFunc(receipts, func(s *looked) bool {
-			return s.kind == about.kind && s.chat == about.chat && s.author == about.author
+	var receipts []*readBatch
+	add := func(kind, id string, msg outgoing) {
+		batch := readBatch{kind: kind, chat: msg.to, author: msg.target.sender}
+		i := slices.IndexFunc(receipts, func(s *readBatch) bool {
+			return s.kind == batch.kind && s.chat == batch.chat && s.author == batch.author
 		})
 		if i < 0 {
-			i, receipts = len(receipts), append(receipts, &about)
+			i, receipts = len(receipts), append(receipts, &batch)
 		}
 		receipts[i].ids = append(receipts[i].ids, id)
 	}
 	for _, id := range r.IDs {
-		_, l, key, err := ps.letterAbout(number, Writing{ID: id, To: cmp.Or(r.To, r.Chat), Sender: r.Sender})
+		_, msg, key, err := ps.newChange(number, Writing{ID: id, To: cmp.Or(r.To, r.Chat), Sender: r.Sender})
 		if err != nil {
 			return err
 		}
 		if key.GetFromMe() {
 			return fmt.Errorf("%w: message %s is the phone's own", server.ErrConflict, id)
 		}
-		add(cmp.Or(r.Type, receiptRead), id, l)
-		if r.Type == "" && p.isVoice(l.about) {
-			add(receiptPlayed, id, l)
+		add(cmp.Or(r.Type, receiptRead), id, msg)
+		if r.Type == "" && p.isVoice(msg.target) {
+			add(receiptPlayed, id, msg)
 		}
 	}
 	for _, s := range receipts {
 		receipt := s.receipt()
-		p.server.Receipt(p.own, &receipt)
+		p.server.Receipt(p.self, &receipt)
 	}
 	return nil
 }
@@ -80,15 +80,15 @@ func (p *Phone) isVoice(key messageKey) bool {
 	return shown != nil && shown.Type == "voice"
 }
 
-// looked are messages of one author in one chat that somebody has read, or played.
-type looked struct {
+// readBatch holds the read or played messages of one author in one chat.
+type readBatch struct {
 	kind   string
 	chat   types.JID
 	author string // LID user
 	ids    []string
 }
 
-func (s *looked) receipt() node {
+func (s *readBatch) receipt() node {
 	n := node{Tag: "receipt", Attrs: attrs{"id": s.ids[0], "type": s.kind, "to": s.chat, "t": time.Now().Unix()}}
 	if s.chat.Server == types.GroupServer {
 		n.Attrs["participant"] = types.NewJID(s.author, types.HiddenUserServer)

@@ -11,10 +11,10 @@ import (
 	"session-manager/bench/emulator/stanza"
 )
 
-// maxRetries is how often a phone asks for one message (whatsmeow: 4).
+// maxRetries limits the retry receipts for one message. whatsmeow also uses 4.
 const maxRetries = 4
 
-// retryReceipt asks for a message again. From the second time on it brings keys for a new session.
+// retryReceipt returns a request to resend a message. From the second attempt, it includes keys for a new session.
 func (p *Phone) retryReceipt(n *node, key messageKey) node {
 	p.retries[key]++
 	count := p.retries[key]
@@ -37,8 +37,8 @@ func (p *Phone) retryReceipt(n *node, key messageKey) node {
 	return node{Tag: "receipt", Attrs: a, Content: content}
 }
 
-// answerRetry sends a message of the phone again, to the one device that asked.
-func (p *Phone) answerRetry(n *node) {
+// handleRetry resends one of the phone's messages to the device that requested it.
+func (p *Phone) handleRetry(n *node) {
 	from := stanza.JID(n, "from")
 	if by := stanza.JID(n, "participant"); !by.IsEmpty() {
 		from = by
@@ -52,60 +52,60 @@ func (p *Phone) answerRetry(n *node) {
 		return
 	}
 	bundle, err := signal.ReadBundle(from, n)
-	if err != nil { // a first retry carries no keys: fetch them
+	if err != nil { // the first retry has no keys, so fetch them
 		fresh := p.server.KeysOf(from)
 		if bundle, err = signal.ReadBundle(from, &fresh); err != nil {
 			return
 		}
 	}
 	p.mu.Lock()
-	was := p.sent[id]
-	if was == nil {
+	sent := p.sent[id]
+	if sent == nil {
 		p.mu.Unlock()
-		p.event(referee.KindRetry, from, id, "asked for a message that is not kept")
+		p.recordEvent(referee.KindRetry, from, id, "asked for a message that is not kept")
 		return
 	}
-	plain, err := p.retried(was, from)
+	plain, err := p.retryPlaintext(sent, from)
 	var enc *node
 	if err == nil {
 		enc, err = p.signal.Encrypt(from, plain, bundle)
 	}
 	p.mu.Unlock()
 	if err != nil {
-		p.event(referee.KindRetry, from, id, err.Error())
+		p.recordEvent(referee.KindRetry, from, id, err.Error())
 		return
 	}
-	was.share(enc)
+	sent.annotate(enc)
 	enc.Attrs["count"] = count
-	again := was.stanza()
-	again.Attrs["device_fanout"], again.Content = "false", append([]node{*enc}, was.beside()...)
+	resend := sent.stanza()
+	resend.Attrs["device_fanout"], resend.Content = "false", append([]node{*enc}, sent.meta()...)
 	to := from
 	switch {
-	case was.to.Server == types.GroupServer:
-		again.Attrs["participant"], to = from, was.to
-	case was.peer:
-		again.Attrs["category"] = "peer"
+	case sent.to.Server == types.GroupServer:
+		resend.Attrs["participant"], to = from, sent.to
+	case sent.peer:
+		resend.Attrs["category"] = "peer"
 		fallthrough
 	default:
-		again.Attrs["to"], again.Attrs["recipient"] = from, was.to
+		resend.Attrs["to"], resend.Attrs["recipient"] = from, sent.to
 	}
-	p.server.Send(p.own, to, again)
+	p.server.Send(p.self, to, resend)
 }
 
-// retried returns a message in the form that a device gets which has asked for it again. In a group it
-// brings the sender key. The caller holds p.mu.
-func (p *Phone) retried(was *sentMessage, to types.JID) ([]byte, error) {
-	message := was.message
+// retryPlaintext encodes a message for a device that requested a resend. A group message includes the sender key. The
+// caller holds p.mu.
+func (p *Phone) retryPlaintext(sent *sentMessage, to types.JID) ([]byte, error) {
+	message := sent.message
 	switch {
-	case was.to.Server == types.GroupServer:
-		key, err := p.signal.SenderKey(was.to)
+	case sent.to.Server == types.GroupServer:
+		key, err := p.signal.SenderKey(sent.to)
 		if err != nil {
 			return nil, err
 		}
 		message = proto.CloneOf(message)
 		message.SenderKeyDistributionMessage = key
-	case to.User == p.own.LID.User && !was.peer:
-		message = sentCopy(was.to, message)
+	case to.User == p.self.LID.User && !sent.peer:
+		message = sentCopy(sent.to, message)
 	}
 	return proto.Marshal(message)
 }

@@ -14,38 +14,40 @@ import (
 	"session-manager/bench/emulator/stanza"
 )
 
-// WhatsApp deletes files after some weeks. Phones keep them, and upload one again when a linked device of their account asks.
+// WhatsApp deletes media after a few weeks. Phones keep their copies, and upload one again when a linked device
+// requests it.
 
-// Reuploads is how a phone answers devices that ask for a file.
+// ReuploadPolicy configures how a phone responds to re-upload requests.
 type Reuploads struct {
-	// Available is false while the phone is off: it answers once it is true again. Absent is true.
+	// Available defaults to true. While it is false, the phone is off and defers its responses.
 	Available *bool `json:"available,omitempty"`
-	// Code is the error that it answers with: 2 is for a file that it has not, 3 for a request that it cannot decrypt. 0: it uploads the file.
+	// Code is the error to respond with: 2 for a missing file, or 3 for an undecryptable request. Zero uploads the
+	// file.
 	Code int `json:"code,omitempty"`
-	// ErrorWithPath has it answer with an error, and with the path of the file all the same.
+	// ErrorWithPath makes the response report an error but still include the file's path.
 	ErrorWithPath bool `json:"error_with_path,omitempty"`
 }
 
-// Codes of errors.
+// Error codes in re-upload responses.
 const (
-	codeNotFound    = int(waMmsRetry.MediaRetryNotification_NOT_FOUND)
-	codeUndecrypted = int(waMmsRetry.MediaRetryNotification_DECRYPTION_ERROR)
+	codeNotFound        = int(waMmsRetry.MediaRetryNotification_NOT_FOUND)
+	codeDecryptionError = int(waMmsRetry.MediaRetryNotification_DECRYPTION_ERROR)
 )
 
-// SetReuploads says how the phone of number answers devices that ask for a file from now on.
+// SetReuploadPolicy sets how a phone responds to re-upload requests.
 func (ps *Phones) SetReuploads(number string, r Reuploads) error {
 	p, err := ps.find(number)
 	if err != nil {
 		return err
 	}
-	if r.Code != 0 && r.Code != codeNotFound && r.Code != codeUndecrypted {
+	if r.Code != 0 && r.Code != codeNotFound && r.Code != codeDecryptionError {
 		return fmt.Errorf("%w: code %d: want 2 or 3", server.ErrBadInput, r.Code)
 	}
 	p.mu.Lock()
 	p.reuploads = r
 	var waiting []node
 	if r.available() {
-		waiting, p.asked = p.asked, nil
+		waiting, p.pendingReuploads = p.pendingReuploads, nil
 	}
 	p.mu.Unlock()
 	for _, n := range waiting {
@@ -56,42 +58,42 @@ func (ps *Phones) SetReuploads(number string, r Reuploads) error {
 
 func (r Reuploads) available() bool { return r.Available == nil || *r.Available }
 
-// uploadAgain answers a linked device that asks for the file of a message.
-func (p *Phone) uploadAgain(n *node) {
+// handleReupload handles a linked device's request to upload a message's file again.
+func (p *Phone) handleReupload(n *node) {
 	p.mu.Lock()
-	how := p.reuploads
-	if !how.available() {
-		p.asked = append(p.asked, *n)
+	policy := p.reuploads
+	if !policy.available() {
+		p.pendingReuploads = append(p.pendingReuploads, *n)
 		p.mu.Unlock()
 		return
 	}
-	about, _ := stanza.Child(n, "rmr")
-	if about == nil {
+	rmr, _ := stanza.Child(n, "rmr")
+	if rmr == nil {
 		p.mu.Unlock()
 		return
 	}
 	id := stanza.Text(n, "id")
-	file, known := p.kept(about, id)
+	file, known := p.findFile(rmr, id)
 	p.mu.Unlock()
 
-	answer := &waMmsRetry.MediaRetryNotification{StanzaID: &id, Result: waMmsRetry.MediaRetryNotification_SUCCESS.Enum()}
-	code := how.Code
-	if how.ErrorWithPath {
-		answer.Result = waMmsRetry.MediaRetryNotification_GENERAL_ERROR.Enum()
+	resp := &waMmsRetry.MediaRetryNotification{StanzaID: &id, Result: waMmsRetry.MediaRetryNotification_SUCCESS.Enum()}
+	code := policy.Code
+	if policy.ErrorWithPath {
+		resp.Result = waMmsRetry.MediaRetryNotification_GENERAL_ERROR.Enum()
 	}
 	key := hkdfutil.SHA256(file.key, nil, []byte("WhatsApp Media Retry Notification"), 32)
 	if code == 0 {
 		path, err := p.media.Again(file.path)
-		answer.DirectPath = &path
+		resp.DirectPath = &path
 		if !known || err != nil {
 			code = codeNotFound
-		} else if !asksFor(n, key, id) {
-			code = codeUndecrypted
+		} else if !validReuploadRequest(n, key, id) {
+			code = codeDecryptionError
 		}
 	}
 	content := node{Tag: "error", Attrs: attrs{"code": code}}
 	if code == 0 {
-		plain, err := proto.Marshal(answer)
+		plain, err := proto.Marshal(resp)
 		if err != nil {
 			return
 		}
@@ -102,37 +104,37 @@ func (p *Phone) uploadAgain(n *node) {
 		}
 		content = node{Tag: "encrypt", Content: []node{{Tag: "enc_p", Content: sealed}, {Tag: "enc_iv", Content: iv}}}
 	}
-	p.server.Deliver(stanza.JID(n, "from"), node{Tag: "notification", Content: []node{content, *about},
-		Attrs: attrs{"type": "mediaretry", "id": id, "from": p.own.PN, "t": time.Now().Unix()}})
+	p.server.Deliver(stanza.JID(n, "from"), node{Tag: "notification", Content: []node{content, *rmr},
+		Attrs: attrs{"type": "mediaretry", "id": id, "from": p.self.PN, "t": time.Now().Unix()}})
 }
 
-// kept returns the file of a message, which about names as its chat, and in a group by its author too. The caller holds p.mu.
-func (p *Phone) kept(about *node, id string) (parcel, bool) {
-	author := stanza.JID(about, "jid")
-	if by := stanza.JID(about, "participant"); author.Server == types.GroupServer {
+// findFile returns the file of a message. rmr identifies the chat and, in a group, the author. The caller holds p.mu.
+func (p *Phone) findFile(rmr *node, id string) (mediaRef, bool) {
+	author := stanza.JID(rmr, "jid")
+	if by := stanza.JID(rmr, "participant"); author.Server == types.GroupServer {
 		author = by
 	}
-	if stanza.Text(about, "from_me") == "true" {
+	if stanza.Text(rmr, "from_me") == "true" {
 		if m := p.sent[id]; m != nil {
-			f, _, ok := parcelOf(m.message)
+			f, _, ok := mediaRefOf(m.message)
 			return f, ok
 		}
-		author = p.own.LID
+		author = p.self.LID
 	}
-	if who, ok := p.server.Who(author); ok {
-		author = who.LID
+	if person, ok := p.server.Who(author); ok {
+		author = person.LID
 	}
 	f, ok := p.files[messageKey{author.User, id}]
 	return f, ok
 }
 
-// asksFor reports whether a request is encrypted with the key of the file, and names its message.
-func asksFor(n *node, key []byte, id string) bool {
+// validReuploadRequest reports whether a request is encrypted with the file's key and names its message.
+func validReuploadRequest(n *node, key []byte, id string) bool {
 	request, _ := stanza.Child(n, "encrypt")
 	if request == nil {
 		return false
 	}
-	plain, err := unlock(key, stanza.ChildBytes(request, "enc_iv"), stanza.ChildBytes(request, "enc_p"), []byte(id))
-	var asked waMmsRetry.ServerErrorReceipt
-	return err == nil && proto.Unmarshal(plain, &asked) == nil && asked.GetStanzaID() == id
+	plain, err := openGCM(key, stanza.ChildBytes(request, "enc_iv"), stanza.ChildBytes(request, "enc_p"), []byte(id))
+	var receipt waMmsRetry.ServerErrorReceipt
+	return err == nil && proto.Unmarshal(plain, &receipt) == nil && receipt.GetStanzaID() == id
 }

@@ -8,38 +8,39 @@ import (
 	"crypto/sha256"
 )
 
-// file is a file as phones upload it, with what its receivers need.
-type file struct {
-	key, hash          []byte // of the plain file
-	sealed, sealedHash []byte
+// encryptedFile is a file ready for upload, with the values that recipients need.
+type encryptedFile struct {
+	key, hash           []byte // hash is of the plaintext
+	ciphertext, encHash []byte
 }
 
-// macSize is how many bytes of the MAC stand behind the ciphertext.
+// macSize is the length of the truncated MAC that follows the ciphertext.
 const macSize = 10
 
-// seal encrypts a file with a new key. kind is part of the key: who takes the file for another kind cannot read it.
-func seal(plain []byte, kind string) file {
-	f := file{key: random(32)}
+// encryptFile encrypts a file with a new key. kind is the HKDF info, so a recipient that assumes another media type
+// can't decrypt the file.
+func encryptFile(plain []byte, kind string) encryptedFile {
+	f := encryptedFile{key: random(32)}
 	keys, err := hkdf.Key(sha256.New, f.key, nil, kind, 112)
 	if err != nil {
 		panic(err) // the length is a constant
 	}
 	block, err := aes.NewCipher(keys[16:48])
 	if err != nil {
-		panic(err) // likewise
+		panic(err) // the key size is a constant
 	}
 	padding := aes.BlockSize - len(plain)%aes.BlockSize
-	f.sealed = make([]byte, len(plain)+padding, len(plain)+padding+macSize)
-	copy(f.sealed, plain)
+	f.ciphertext = make([]byte, len(plain)+padding, len(plain)+padding+macSize)
+	copy(f.ciphertext, plain)
 	for i := range padding {
-		f.sealed[len(plain)+i] = byte(padding)
+		f.ciphertext[len(plain)+i] = byte(padding)
 	}
-	cipher.NewCBCEncrypter(block, keys[:16]).CryptBlocks(f.sealed, f.sealed)
+	cipher.NewCBCEncrypter(block, keys[:16]).CryptBlocks(f.ciphertext, f.ciphertext)
 	mac := hmac.New(sha256.New, keys[48:80])
 	mac.Write(keys[:16])
-	mac.Write(f.sealed)
-	f.sealed = append(f.sealed, mac.Sum(nil)[:macSize]...)
-	hash, sealedHash := sha256.Sum256(plain), sha256.Sum256(f.sealed)
-	f.hash, f.sealedHash = hash[:], sealedHash[:]
+	mac.Write(f.ciphertext)
+	f.ciphertext = append(f.ciphertext, mac.Sum(nil)[:macSize]...)
+	hash, encHash := sha256.Sum256(plain), sha256.Sum256(f.ciphertext)
+	f.hash, f.encHash = hash[:], encHash[:]
 	return f
 }

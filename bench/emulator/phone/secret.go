@@ -13,70 +13,70 @@ import (
 	"session-manager/bench/emulator/server"
 )
 
-// What a message's secret is used for (whatsmeow: MsgSecretType).
+// Key derivation labels for a message's secret (whatsmeow.MsgSecretType).
 const (
 	secretVote     = "Poll Vote"
 	secretReaction = "Enc Reaction"
 )
 
-// secretEdits are the encrypted edits.
+// secretEdits maps the types of encrypted edits to their labels.
 var secretEdits = map[waE2E.SecretEncryptedMessage_SecretEncType]string{
 	waE2E.SecretEncryptedMessage_MESSAGE_EDIT: "Message Edit",
 	waE2E.SecretEncryptedMessage_POLL_EDIT:    "Poll Edit",
 	waE2E.SecretEncryptedMessage_EVENT_EDIT:   "Event Edit",
 }
 
-// sealed is a part of a message that is encrypted with another message's secret.
-type sealed interface {
+// encryptedPayload is a part of a message that is encrypted with another message's secret.
+type encryptedPayload interface {
 	GetEncIV() []byte
 	GetEncPayload() []byte
 }
 
-// open decrypts what one person (by) has sealed with the secret of another's (author's) message. The key is
-// made of both people's JIDs, in the form that the chat is addressed in.
-func open(secret []byte, use, id string, author, by server.Person, s sealed) (plain []byte, err error) {
+// decryptWithSecret decrypts a payload that by encrypted with the secret of author's message. The key depends on both
+// JIDs in the chat's address form, so all combinations are tried.
+func decryptWithSecret(secret []byte, use, id string, author, by server.Person, s encryptedPayload) (plain []byte, err error) {
 	for _, forms := range [][2]types.JID{{author.LID, by.LID}, {author.PN, by.PN}, {author.PN, by.LID}, {author.LID, by.PN}} {
-		key, beside := secretKey(secret, use, id, forms[0], forms[1])
-		if plain, err = unlock(key, s.GetEncIV(), s.GetEncPayload(), beside); err == nil {
+		key, aad := secretKey(secret, use, id, forms[0], forms[1])
+		if plain, err = openGCM(key, s.GetEncIV(), s.GetEncPayload(), aad); err == nil {
 			return plain, nil
 		}
 	}
 	return nil, err
 }
 
-// ivSize is what AES-GCM takes; it panics where it is given another.
+// ivSize is the AES-GCM nonce size. Any other size causes a panic.
 const ivSize = 12
 
-func unlock(key, iv, payload, beside []byte) ([]byte, error) {
+func openGCM(key, iv, payload, aad []byte) ([]byte, error) {
 	if len(iv) != ivSize {
 		return nil, fmt.Errorf("iv of %d bytes: want %d", len(iv), ivSize)
 	}
-	return gcmutil.Decrypt(key, iv, payload, beside)
+	return gcmutil.Decrypt(key, iv, payload, aad)
 }
 
-// secretKey returns the key of one use of a message's secret, and what is authenticated beside the ciphertext.
-func secretKey(secret []byte, use, id string, author, by types.JID) (key, beside []byte) {
+// secretKey derives the key and the additional authenticated data for one use of a message's secret.
+func secretKey(secret []byte, use, id string, author, by types.JID) (key, aad []byte) {
 	info := slices.Concat([]byte(id), []byte(author.String()), []byte(by.String()), []byte(use))
 	if use == secretVote {
-		beside = fmt.Appendf(nil, "%s\x00%s", id, by)
+		aad = fmt.Appendf(nil, "%s\x00%s", id, by)
 	}
-	return hkdfutil.SHA256(secret, nil, info, 32), beside
+	return hkdfutil.SHA256(secret, nil, info, 32), aad
 }
 
-// seal encrypts what the phone says about a message with that one's secret.
-func (p *Phone) seal(use string, about messageKey, says proto.Message) (payload, iv []byte, err error) {
+// encryptWithSecret encrypts a message with the secret of the message that it targets.
+func (p *Phone) encryptWithSecret(use string, target messageKey, message proto.Message) (payload, iv []byte, err error) {
 	p.mu.Lock()
-	secret := p.secretOf(about)
+	secret := p.secretOf(target)
 	p.mu.Unlock()
 	if secret == nil {
-		return nil, nil, fmt.Errorf("%w: the phone has not the secret of message %s", server.ErrConflict, about.id)
+		return nil, nil, fmt.Errorf("%w: the phone has not the secret of message %s", server.ErrConflict, target.id)
 	}
-	plain, err := proto.Marshal(says)
+	plain, err := proto.Marshal(message)
 	if err != nil {
 		return nil, nil, err
 	}
-	key, beside := secretKey(secret, use, about.id, types.NewJID(about.sender, types.HiddenUserServer), p.own.LID)
+	key, aad := secretKey(secret, use, target.id, types.NewJID(target.sender, types.HiddenUserServer), p.self.LID)
 	iv = random(ivSize)
-	payload, err = gcmutil.Encrypt(key, iv, plain, beside)
+	payload, err = gcmutil.Encrypt(key, iv, plain, aad)
 	return payload, iv, err
 }

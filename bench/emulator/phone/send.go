@@ -13,88 +13,88 @@ import (
 	"session-manager/bench/emulator/server"
 )
 
-// maxSent is how many messages a phone can send again on a retry receipt.
+// maxSent limits the sent messages that a phone keeps for retries.
 const maxSent = 10_000
 
-// send encrypts a message for each device that it goes to, and hands it to the server, whose refusal is an
-// error.
-func (p *Phone) send(l letter) error {
-	targets := p.targets(l.to)
+// send encrypts a message for each target device and passes it to the server. It returns an error if the server rejects
+// it.
+func (p *Phone) send(msg outgoing) error {
+	targets := p.targets(msg.to)
 	switch {
 	case len(targets) > 0:
-	case l.inGroup():
-		return fmt.Errorf("%w: group %s has no device but phone %s", server.ErrConflict, l.to, p.own.Number)
+	case msg.inGroup():
+		return fmt.Errorf("%w: group %s has no device but phone %s", server.ErrConflict, msg.to, p.self.Number)
 	default:
-		return fmt.Errorf("%w: phone %s has no linked device to write to", server.ErrConflict, p.own.Number)
+		return fmt.Errorf("%w: phone %s has no linked device to write to", server.ErrConflict, p.self.Number)
 	}
-	n := l.stanza()
+	n := msg.stanza()
 	bundles := p.lockWithKeys(targets)
-	content, err := p.encrypt(l, targets, bundles)
+	content, err := p.encrypt(msg, targets, bundles)
 	if err == nil {
-		p.remember(l)
+		p.remember(msg)
 	}
 	p.mu.Unlock()
 	if err != nil {
 		return err
 	}
-	n.Content = append(content, l.beside()...)
-	if code := p.server.Send(p.own, l.to, n); code != 0 {
+	n.Content = append(content, msg.meta()...)
+	if code := p.server.Send(p.self, msg.to, n); code != 0 {
 		return fmt.Errorf("%w: the server refused the message with %d", server.ErrConflict, code)
 	}
 	return nil
 }
 
-// encrypt returns the content of a message's stanza. The caller holds p.mu.
-func (p *Phone) encrypt(l letter, targets []types.JID, bundles map[types.JID]*prekey.Bundle) ([]node, error) {
-	if l.inGroup() {
-		return p.encryptGroup(l, targets, bundles)
+// encrypt returns the children of a message's stanza. The caller holds p.mu.
+func (p *Phone) encrypt(msg outgoing, targets []types.JID, bundles map[types.JID]*prekey.Bundle) ([]node, error) {
+	if msg.inGroup() {
+		return p.encryptGroup(msg, targets, bundles)
 	}
-	plain, err := proto.Marshal(l.message)
+	plain, err := proto.Marshal(msg.message)
 	if err != nil {
 		return nil, err
 	}
-	own, err := proto.Marshal(sentCopy(l.to, l.message))
+	own, err := proto.Marshal(sentCopy(msg.to, msg.message))
 	if err != nil {
 		return nil, err
 	}
-	return p.encryptEach(l, targets, bundles, func(j types.JID) []byte {
-		if j.User == p.own.LID.User {
+	return p.encryptEach(msg, targets, bundles, func(j types.JID) []byte {
+		if j.User == p.self.LID.User {
 			return own
 		}
 		return plain
 	})
 }
 
-// encryptGroup encrypts a message to a group once, with the phone's sender key, which every device of the group
-// gets with it. The caller holds p.mu.
-func (p *Phone) encryptGroup(l letter, targets []types.JID, bundles map[types.JID]*prekey.Bundle) ([]node, error) {
-	key, err := p.signal.SenderKey(l.to)
+// encryptGroup encrypts a group message once with the phone's sender key, and distributes that key to every device in
+// the group. The caller holds p.mu.
+func (p *Phone) encryptGroup(msg outgoing, targets []types.JID, bundles map[types.JID]*prekey.Bundle) ([]node, error) {
+	key, err := p.signal.SenderKey(msg.to)
 	if err != nil {
 		return nil, err
 	}
-	share, err := proto.Marshal(&waE2E.Message{SenderKeyDistributionMessage: key})
+	distribution, err := proto.Marshal(&waE2E.Message{SenderKeyDistributionMessage: key})
 	if err != nil {
 		return nil, err
 	}
-	shares, err := p.encryptEach(l, targets, bundles, func(types.JID) []byte { return share })
+	parts, err := p.encryptEach(msg, targets, bundles, func(types.JID) []byte { return distribution })
 	if err != nil {
 		return nil, err
 	}
-	plain, err := proto.Marshal(l.message)
+	plain, err := proto.Marshal(msg.message)
 	if err != nil {
 		return nil, err
 	}
-	enc, err := p.signal.EncryptGroup(l.to, plain)
+	enc, err := p.signal.EncryptGroup(msg.to, plain)
 	if err != nil {
 		return nil, err
 	}
-	l.share(enc)
-	return append(shares, *enc), nil
+	msg.annotate(enc)
+	return append(parts, *enc), nil
 }
 
-// encryptEach returns a <participants> with each device's share of a message. The caller holds p.mu.
+// encryptEach returns a <participants> node with a ciphertext for each device. The caller holds p.mu.
 func (p *Phone) encryptEach(
-	l letter, targets []types.JID, bundles map[types.JID]*prekey.Bundle, content func(types.JID) []byte,
+	msg outgoing, targets []types.JID, bundles map[types.JID]*prekey.Bundle, content func(types.JID) []byte,
 ) ([]node, error) {
 	parts := make([]node, 0, len(targets))
 	for _, j := range targets {
@@ -102,34 +102,34 @@ func (p *Phone) encryptEach(
 		if err != nil {
 			return nil, fmt.Errorf("encrypt for %s: %w", j, err)
 		}
-		l.share(enc)
+		msg.annotate(enc)
 		parts = append(parts, node{Tag: "to", Attrs: attrs{"jid": j}, Content: []node{*enc}})
 	}
 	return []node{{Tag: "participants", Content: parts}}, nil
 }
 
-// targets returns every device that a message to a chat goes to. Those are the group's; or the person's, and
-// the phone's own linked ones. The phone itself is never among them.
+// targets returns the devices that receive a message to a chat: all devices in a group, or the recipient's devices and
+// the phone's linked ones. It excludes the phone itself.
 func (p *Phone) targets(chat types.JID) []types.JID {
 	all := p.server.DevicesIn(chat)
-	if chat.Server != types.GroupServer && chat != p.own.LID {
-		all = append(all, p.server.DevicesIn(p.own.LID)...)
+	if chat.Server != types.GroupServer && chat != p.self.LID {
+		all = append(all, p.server.DevicesIn(p.self.LID)...)
 	}
-	return slices.DeleteFunc(all, func(j types.JID) bool { return j == p.own.LID })
+	return slices.DeleteFunc(all, func(j types.JID) bool { return j == p.self.LID })
 }
 
 // remember keeps a message for retries. The caller holds p.mu.
-func (p *Phone) remember(l letter) *sentMessage {
+func (p *Phone) remember(msg outgoing) *sentMessage {
 	if len(p.sent) >= maxSent {
 		clear(p.sent)
 	}
-	kept := &sentMessage{letter: l}
-	p.sent[l.id] = kept
+	kept := &sentMessage{outgoing: msg}
+	p.sent[msg.id] = kept
 	return kept
 }
 
-// sentCopy wraps a message for the devices of its sender's own account. What changes the message later is sealed with
-// its secret, which clients read from the wrapping.
+// sentCopy wraps a message for the sender's own devices. Clients read the message secret from the wrapper, so it is
+// copied there.
 func sentCopy(to types.JID, message *waE2E.Message) *waE2E.Message {
 	return &waE2E.Message{
 		DeviceSentMessage:  &waE2E.DeviceSentMessage{DestinationJID: proto.String(to.String()), Message: message},
@@ -137,16 +137,15 @@ func sentCopy(to types.JID, message *waE2E.Message) *waE2E.Message {
 	}
 }
 
-// lockWithKeys locks p.mu, and returns the keys of the devices that the phone has no session with. They
-// are fetched before the lock is taken, as another phone's may be needed, and again where a session was
-// lost meanwhile.
+// lockWithKeys locks p.mu and returns prekey bundles for the devices that the phone has no session with. Fetching a
+// bundle may need another phone's lock, so it happens first, and is repeated if a session was lost in the meantime.
 func (p *Phone) lockWithKeys(targets []types.JID) map[types.JID]*prekey.Bundle {
 	for {
-		bundles := p.fetch(targets)
+		bundles := p.fetchBundles(targets)
 		p.mu.Lock()
 		lost := slices.ContainsFunc(targets, func(j types.JID) bool {
-			_, asked := bundles[j]
-			return !asked && !p.signal.HasSession(j)
+			_, fetched := bundles[j]
+			return !fetched && !p.signal.HasSession(j)
 		})
 		if !lost {
 			return bundles
@@ -155,8 +154,8 @@ func (p *Phone) lockWithKeys(targets []types.JID) map[types.JID]*prekey.Bundle {
 	}
 }
 
-// fetch gets the keys of the devices that the phone has no session with.
-func (p *Phone) fetch(targets []types.JID) map[types.JID]*prekey.Bundle {
+// fetchBundles fetches prekey bundles for the devices that the phone has no session with.
+func (p *Phone) fetchBundles(targets []types.JID) map[types.JID]*prekey.Bundle {
 	var fresh []types.JID
 	p.mu.Lock()
 	for _, j := range targets {
@@ -168,7 +167,7 @@ func (p *Phone) fetch(targets []types.JID) map[types.JID]*prekey.Bundle {
 	bundles := make(map[types.JID]*prekey.Bundle, len(fresh))
 	for _, j := range fresh {
 		n := p.server.KeysOf(j)
-		bundles[j], _ = signal.ReadBundle(j, &n) // nil where none can be had
+		bundles[j], _ = signal.ReadBundle(j, &n) // nil if unavailable
 	}
 	return bundles
 }

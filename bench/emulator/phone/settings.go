@@ -11,7 +11,7 @@ import (
 	"session-manager/bench/emulator/phone/signal"
 )
 
-// Introduce sends a linked device the key of the account's settings.
+// InitialSync sends a linked device the app state key and the history.
 func (p *Phone) Introduce(device types.JID) error {
 	p.mu.Lock()
 	s, err := p.stateLocked()
@@ -22,111 +22,113 @@ func (p *Phone) Introduce(device types.JID) error {
 	id := newMessageID()
 	keys, ok := p.server.BeginIntroduction(device, id)
 	if !ok {
-		return nil // unlinked meanwhile
+		return nil // unlinked in the meantime
 	}
 	index := uint32(device.Device)
 	share := &waE2E.AppStateSyncKeyShare{Keys: []*waE2E.AppStateSyncKey{{
 		KeyID: &waE2E.AppStateSyncKeyId{KeyID: stateKeyID},
 		KeyData: &waE2E.AppStateSyncKeyData{
 			KeyData:   s.key,
-			Timestamp: proto.Int64(s.written.UnixMilli()),
+			Timestamp: proto.Int64(s.created.UnixMilli()),
 			Fingerprint: &waE2E.AppStateSyncKeyFingerprint{
 				RawID: proto.Uint32(p.Identity().RawID()), CurrentIndex: proto.Uint32(index), DeviceIndexes: []uint32{0, index},
 			},
 		},
 	}}}
-	err = p.sendPeer(letter{id: id, to: device, message: &waE2E.Message{ProtocolMessage: &waE2E.ProtocolMessage{
+	err = p.sendPeer(outgoing{id: id, to: device, message: &waE2E.Message{ProtocolMessage: &waE2E.ProtocolMessage{
 		Type: waE2E.ProtocolMessage_APP_STATE_SYNC_KEY_SHARE.Enum(), AppStateSyncKeyShare: share,
 	}}}, &keys)
 	if err != nil {
 		return err
 	}
-	return p.shareHistory(device, &keys)
+	return p.sendHistory(device, &keys)
 }
 
-// stateLocked returns what the phone shares, which begins with its push name when it is first needed.
+// stateLocked returns the phone's app state. On first use, it creates the state with the push name.
 func (p *Phone) stateLocked() (*appState, error) {
 	if p.state != nil {
 		return p.state, nil
 	}
-	made, err := newAppState()
+	state, err := newAppState()
 	if err != nil {
 		return nil, err
 	}
-	p.state = made
-	return made, p.shareLocked(appstate.WAPatchCriticalBlock, entry{
+	p.state = state
+	return state, p.publishLocked(appstate.WAPatchCriticalBlock, entry{
 		index: []string{appstate.IndexSettingPushName}, version: 1,
-		value: &waSyncAction.SyncActionValue{PushNameSetting: &waSyncAction.PushNameSetting{Name: &p.own.Name}},
+		value: &waSyncAction.SyncActionValue{PushNameSetting: &waSyncAction.PushNameSetting{Name: &p.self.Name}},
 	})
 }
 
-// shareLocked changes a collection, of which the server tells the linked devices.
-func (p *Phone) shareLocked(name appstate.WAPatchName, entries ...entry) error {
+// publishLocked changes a collection and has the server notify the linked devices.
+func (p *Phone) publishLocked(name appstate.WAPatchName, entries ...entry) error {
 	patch, err := p.state.change(name, entries...)
 	if err == nil {
-		p.server.Share(p.own, string(name), patch)
+		p.server.Share(p.self, string(name), patch)
 	}
 	return err
 }
 
-// Snapshot uploads all that a collection holds. It returns the version, and an ExternalBlobReference; version 0: there is nothing.
-func (p *Phone) Snapshot(name string) (version int, where []byte, err error) {
+// Snapshot uploads a snapshot of a collection and returns its version and an ExternalBlobReference. Version 0 means
+// that there is no snapshot.
+func (p *Phone) Snapshot(name string) (version int, ref []byte, err error) {
 	p.mu.Lock()
 	if p.state == nil {
 		p.mu.Unlock()
 		return 0, nil, nil
 	}
-	all, written, err := p.state.snapshot(appstate.WAPatchName(name))
+	all, snapVersion, err := p.state.snapshot(appstate.WAPatchName(name))
 	p.mu.Unlock()
-	if err != nil || written == 0 {
+	if err != nil || snapVersion == 0 {
 		return 0, nil, err
 	}
-	f := seal(all, "WhatsApp App State Keys")
-	path, err := p.media.Upload("md-app-state", f.sealed)
+	f := encryptFile(all, "WhatsApp App State Keys")
+	path, err := p.media.Upload("md-app-state", f.ciphertext)
 	if err != nil {
 		return 0, nil, err
 	}
-	where, err = proto.Marshal(&waServerSync.ExternalBlobReference{
-		MediaKey: f.key, DirectPath: &path, FileSizeBytes: proto.Uint64(uint64(len(all))), FileSHA256: f.hash, FileEncSHA256: f.sealedHash,
+	ref, err = proto.Marshal(&waServerSync.ExternalBlobReference{
+		MediaKey: f.key, DirectPath: &path, FileSizeBytes: proto.Uint64(uint64(len(all))), FileSHA256: f.hash, FileEncSHA256: f.encHash,
 	})
-	return int(written), where, err
+	return int(snapVersion), ref, err
 }
 
-// sendPeer sends one of the account's own devices, which has these keys, a message that no chat shows.
-func (p *Phone) sendPeer(l letter, keys *node) error {
-	plain, err := proto.Marshal(l.message)
+// sendPeer sends a peer message to one of the account's own devices. keys is that device's prekey bundle.
+func (p *Phone) sendPeer(msg outgoing, keys *node) error {
+	plain, err := proto.Marshal(msg.message)
 	if err != nil {
 		return err
 	}
-	bundle, err := signal.ReadBundle(l.to, keys)
+	bundle, err := signal.ReadBundle(msg.to, keys)
 	if err != nil {
 		return err
 	}
 	p.mu.Lock()
-	if p.signal.HasSession(l.to) {
+	if p.signal.HasSession(msg.to) {
 		bundle = nil
 	}
-	enc, err := p.signal.Encrypt(l.to, plain, bundle)
+	enc, err := p.signal.Encrypt(msg.to, plain, bundle)
 	if err == nil {
-		p.remember(l).peer = true
+		p.remember(msg).peer = true
 	}
 	p.mu.Unlock()
 	if err == nil {
-		p.server.SendPeer(l.to, l.id, enc)
+		p.server.SendPeer(msg.to, msg.id, enc)
 	}
 	return err
 }
 
-// introduceAgain answers a device that asks for the key again. It does not wait: the caller holds p.mu.
-func (p *Phone) introduceAgain(device types.JID) {
+// repeatInitialSync responds to a device's request for the app state key. It runs in the background, because the caller
+// holds p.mu.
+func (p *Phone) repeatInitialSync(device types.JID) {
 	p.server.Go(func() {
 		if err := p.Introduce(device); err != nil {
-			p.log.Warn("the phone could not share its app state key", "device", device.String(), "err", err)
+			p.log.Warn("sharing the app state key failed", "device", device.String(), "err", err)
 		}
 	})
 }
 
-// asksForKey reports whether a device's peer message asks for the key again.
-func asksForKey(m *waE2E.Message) bool {
+// isKeyRequest reports whether a peer message requests the app state key.
+func isKeyRequest(m *waE2E.Message) bool {
 	return m.GetProtocolMessage().GetAppStateSyncKeyRequest() != nil
 }

@@ -13,16 +13,16 @@ import (
 	"os"
 )
 
-// parcel is what a message says of its file.
-type parcel struct {
-	path             string
-	key              []byte
-	hash, sealedHash []byte // of the plain file, and as it was uploaded
-	kind             string // of the keys
+// mediaRef holds the location, key and hashes of a message's file.
+type mediaRef struct {
+	path          string
+	key           []byte
+	hash, encHash []byte // SHA-256 of the plaintext and of the uploaded file
+	kind          string // HKDF info
 }
 
-// opened is what a phone finds in a parcel. It looks at the whole file, and keeps its beginning.
-type opened struct {
+// decryptedFile summarizes a downloaded file. The whole file is hashed, but only its beginning is kept.
+type decryptedFile struct {
 	size int64
 	hash []byte
 	head []byte // up to headSize bytes
@@ -30,10 +30,10 @@ type opened struct {
 
 const (
 	headSize   = 512
-	bufferSize = 64 << 10 // a multiple of the cipher's block
+	bufferSize = 64 << 10 // a multiple of the AES block size
 )
 
-// Kinds of keys that files are encrypted with.
+// HKDF info strings for the media types.
 const (
 	imageKeys    = "WhatsApp Image Keys"
 	videoKeys    = "WhatsApp Video Keys"
@@ -42,31 +42,32 @@ const (
 	linkKeys     = "WhatsApp Link Thumbnail Keys"
 )
 
-// unpack downloads a file and decrypts it. An error says why a phone could not show it; what it found comes beside it as far as it got.
-func (p *Phone) unpack(f parcel) (found opened, err error) {
+// download fetches and decrypts a file. The error explains why a phone couldn't display it. Partial results are
+// returned with the error.
+func (p *Phone) download(f mediaRef) (found decryptedFile, err error) {
 	if f.path == "" || len(f.key) == 0 {
 		return found, errors.New("directPath or mediaKey is missing")
 	}
-	from, err := p.media.Open(f.path)
+	src, err := p.media.Open(f.path)
 	if err != nil {
 		return found, fmt.Errorf("directPath: %w", err)
 	}
-	defer from.Close()
-	about, err := from.Stat()
+	defer src.Close()
+	stat, err := src.Stat()
 	if err != nil {
 		return found, err
 	}
-	size := about.Size() - macSize
+	size := stat.Size() - macSize
 	if size < aes.BlockSize || size%aes.BlockSize != 0 {
-		return found, fmt.Errorf("a file of %d bytes is not encrypted", about.Size())
+		return found, fmt.Errorf("a file of %d bytes is not encrypted", stat.Size())
 	}
 	keys, mac := keysOf(f.key, f.kind)
 	block, err := aes.NewCipher(keys[16:48])
 	if err != nil {
 		return found, err
 	}
-	sealedHash, plainHash := sha256.New(), sha256.New()
-	whole := io.TeeReader(from, sealedHash)
+	encHash, plainHash := sha256.New(), sha256.New()
+	whole := io.TeeReader(src, encHash)
 	text, padding := io.TeeReader(io.LimitReader(whole, size), mac), byte(0)
 	buffer, decrypt := make([]byte, bufferSize), cipher.NewCBCDecrypter(block, keys[:16])
 	for left := size; left > 0; {
@@ -84,14 +85,14 @@ func (p *Phone) unpack(f parcel) (found opened, err error) {
 		found.head = append(found.head, part[:min(len(part), headSize-len(found.head))]...)
 	}
 	found.hash = plainHash.Sum(nil)
-	written, err := io.ReadAll(whole)
+	gotMAC, err := io.ReadAll(whole)
 	switch {
 	case err != nil:
 		return found, err
-	case !hmac.Equal(sealedHash.Sum(nil), f.sealedHash):
+	case !hmac.Equal(encHash.Sum(nil), f.encHash):
 		return found, errors.New("fileEncSHA256 is not the uploaded file's")
-	case !hmac.Equal(mac.Sum(nil)[:macSize], written):
-		return found, wrongKey(from, f, size, written)
+	case !hmac.Equal(mac.Sum(nil)[:macSize], gotMAC):
+		return found, explainBadMAC(src, f, size, gotMAC)
 	case padding == 0 || padding > aes.BlockSize:
 		return found, errors.New("the padding is wrong")
 	case !hmac.Equal(found.hash, f.hash):
@@ -100,7 +101,7 @@ func (p *Phone) unpack(f parcel) (found opened, err error) {
 	return found, nil
 }
 
-// keysOf returns the keys of a file, and the MAC that stands behind its ciphertext, which is still to be written to it.
+// keysOf derives a file's keys and returns an HMAC that is ready for the ciphertext.
 func keysOf(key []byte, kind string) ([]byte, hash.Hash) {
 	keys, err := hkdf.Key(sha256.New, key, nil, kind, 112)
 	if err != nil {
@@ -111,14 +112,14 @@ func keysOf(key []byte, kind string) ([]byte, hash.Hash) {
 	return keys, mac
 }
 
-// wrongKey returns why a file's MAC is wrong: it may have been encrypted as one of another kind.
-func wrongKey(from *os.File, f parcel, size int64, written []byte) error {
+// explainBadMAC returns the error for a wrong MAC. It detects a file that was encrypted as another media type.
+func explainBadMAC(src *os.File, f mediaRef, size int64, gotMAC []byte) error {
 	for _, kind := range []string{imageKeys, videoKeys, audioKeys, documentKeys, linkKeys} {
 		_, mac := keysOf(f.key, kind)
-		if _, err := io.Copy(mac, io.NewSectionReader(from, 0, size)); err != nil {
+		if _, err := io.Copy(mac, io.NewSectionReader(src, 0, size)); err != nil {
 			return err
 		}
-		if hmac.Equal(mac.Sum(nil)[:macSize], written) {
+		if hmac.Equal(mac.Sum(nil)[:macSize], gotMAC) {
 			return fmt.Errorf("the file was encrypted with %s, and not with %s", kind, f.kind)
 		}
 	}

@@ -12,34 +12,34 @@ import (
 	"session-manager/bench/emulator/server"
 )
 
-// Vote has the phone of number choose among the options of a poll; none takes its vote back. It returns the vote's
-// own ID.
+// Vote selects options of a poll from a phone and returns the ID of the vote message. An empty selection retracts the
+// vote.
 func (ps *Phones) Vote(number string, w Writing) (string, error) {
-	p, l, key, err := ps.letterAbout(number, w)
+	p, msg, key, err := ps.newChange(number, w)
 	if err != nil {
 		return "", err
 	}
 	vote := &waE2E.PollVoteMessage{}
 	for _, option := range w.Options {
-		if poll := p.pollOf(l.about); poll != nil && !slices.Contains(poll.Options, option) {
+		if poll := p.pollOf(msg.target); poll != nil && !slices.Contains(poll.Options, option) {
 			return "", fmt.Errorf("%w: %q is no option of the poll", server.ErrBadInput, option)
 		}
 		sum := sha256.Sum256([]byte(option))
 		vote.SelectedOptions = append(vote.SelectedOptions, sum[:])
 	}
-	payload, iv, err := p.seal(secretVote, l.about, vote)
+	payload, iv, err := p.encryptWithSecret(secretVote, msg.target, vote)
 	if err != nil {
 		return "", err
 	}
-	l.kind, l.poll = "poll", "vote"
-	l.message = &waE2E.Message{PollUpdateMessage: &waE2E.PollUpdateMessage{
+	msg.kind, msg.poll = "poll", "vote"
+	msg.message = &waE2E.Message{PollUpdateMessage: &waE2E.PollUpdateMessage{
 		PollCreationMessageKey: key, Vote: &waE2E.PollEncValue{EncPayload: payload, EncIV: iv},
 		SenderTimestampMS: proto.Int64(time.Now().UnixMilli()),
 	}}
-	return l.id, p.send(l)
+	return msg.id, p.send(msg)
 }
 
-// pollOf returns a poll that the phone shows, or has written itself; nil where it knows none.
+// pollOf returns a poll that the phone has received or sent, or nil.
 func (p *Phone) pollOf(key messageKey) *Poll {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -49,9 +49,9 @@ func (p *Phone) pollOf(key messageKey) *Poll {
 	return p.ownPoll(key)
 }
 
-// ownPoll returns a poll that the phone has written itself, or nil. The caller holds p.mu.
+// ownPoll returns a poll that the phone has sent, or nil. The caller holds p.mu.
 func (p *Phone) ownPoll(key messageKey) *Poll {
-	if m := p.sent[key.id]; m != nil && key.sender == p.own.LID.User {
+	if m := p.sent[key.id]; m != nil && key.sender == p.self.LID.User {
 		return contentOf(m.message, p.numberOf).Poll
 	}
 	return nil

@@ -14,39 +14,41 @@ import (
 	"session-manager/bench/emulator/server"
 )
 
-// maxText is how many characters a text may have. Phones refuse a longer one.
+// maxText is the maximum length of a text, in characters.
 const maxText = 65_536
 
-// Writing describes what a phone is to write, or to do to a message.
+// SendRequest describes a new message, or a change to an existing one.
 type Writing struct {
-	// To is the chat: a number, a JID, or a group's JID. What is done to a message that the phone
-	// knows needs none. The chat may be named Chat too, as the product's routes name it.
+	// To is the chat: a phone number, a JID or a group JID. It is optional for a change to a message that the phone
+	// has. Chat is an alias that matches the product's routes.
 	To   string `json:"to,omitempty"`
 	Chat string `json:"chat,omitempty"`
-	// ID is a new message's, where it is to be chosen, or the ID of the message that something is
-	// done to.
+	// ID is the optional ID of a new message, or the ID of the message to change.
 	ID string `json:"id,omitempty"`
-	// Text is a new message's, or what an edited one says from now on. It may be named Message too.
+	// Text is the text of a new or edited message. Message is an alias.
 	Text    string `json:"text,omitempty"`
 	Message string `json:"message,omitempty"`
-	// Type is a new message's: text (or empty), location, contact or poll; image, video, gif, video_note, audio, voice, document or sticker,
-	// with a file, and all but audio, voice and sticker with a caption; or album, with items.
+	// Type is the type of a new message: text (the default), location, contact, poll or album, or one of the media
+	// types image, video, gif, video_note, audio, voice, document and sticker. Media types require File, and all except
+	// audio, voice and sticker accept a Caption.
 	Type    string      `json:"type,omitempty"`
 	File    *Attachment `json:"file,omitempty"`
 	Caption string      `json:"caption,omitempty"`
 	// ViewOnce makes phones show the file once. Linked devices get a placeholder without the file.
 	ViewOnce bool `json:"view_once,omitempty"`
-	// Items are an album's: images and videos, each with type, file and caption. Each is a message of its own, after that of the album.
+	// Items are an album's images and videos, each with Type, File and Caption. They are sent as separate messages
+	// after the album message.
 	Items []Writing `json:"items,omitempty"`
-	// ReplyTo is the message that a new one answers, and Mentions are the numbers that it names, or "all".
+	// ReplyTo is the message to quote. Mentions lists phone numbers, or "all".
 	ReplyTo  *ReplyTo `json:"reply_to,omitempty"`
 	Mentions []string `json:"mentions,omitempty"`
-	// These are a location's, in degrees.
+	// Fields of a location. The coordinates are in degrees.
 	Latitude  float64 `json:"latitude,omitempty"`
 	Longitude float64 `json:"longitude,omitempty"`
 	Name      string  `json:"name,omitempty"`
 	Address   string  `json:"address,omitempty"`
-	// Contacts are a contact's, each with a name and a phone, or a vcard. Poll is a poll's.
+	// Contacts holds the cards of a contact message, each with a name and phone number or with a vCard. Poll holds a
+	// poll.
 	Contacts []Contact `json:"contacts,omitempty"`
 	Poll     *Poll     `json:"poll,omitempty"`
 	// Raw is any waE2E.Message in protobuf's JSON form, and replaces Type and its fields. A part of it whose directPath is a key of
@@ -54,23 +56,23 @@ type Writing struct {
 	Raw          json.RawMessage       `json:"raw,omitempty"`
 	Files        map[string]Attachment `json:"files,omitempty"`
 	UnknownField protowire.Number      `json:"unknown_field,omitempty"`
-	// Options are those that a vote chooses; none takes the vote back.
+	// Options is the selection of a vote. An empty selection retracts the vote.
 	Options []string `json:"options,omitempty"`
-	// Encrypted seals an edit, or a comment in Raw, with the secret of the message that it refers to, as newer phones do.
+	// Encrypted encrypts an edit, or a comment in Raw, with the secret of its target message, as newer phones do.
 	Encrypted bool `json:"encrypted,omitempty"`
-	// Emoji is a reaction; empty takes it back.
+	// Emoji is the reaction. Empty removes it.
 	Emoji string `json:"emoji,omitempty"`
-	// Sender is the number of the author of the message that something is done to, for a message that
-	// the phone does not know. Empty is the other side of the chat.
+	// Sender is the phone number of the target message's author, needed if the phone doesn't have that message. It
+	// defaults to the other party of the chat.
 	Sender string `json:"sender,omitempty"`
 }
 
-// SendMessage has the phone of number send a text to a person or a group. It returns the message's ID.
+// SendMessage sends a text from a phone to a person or group and returns the message's ID.
 func (ps *Phones) SendMessage(number, to, body string) (string, error) {
 	return ps.Write(number, Writing{To: to, Text: body})
 }
 
-// Write has the phone of number send a message to a person or a group, under an ID that may be chosen.
+// Write sends a message of any type from a phone and returns its ID.
 func (ps *Phones) Write(number string, w Writing) (string, error) {
 	if w.ID != "" {
 		if err := checkMessageID(w.ID); err != nil {
@@ -81,86 +83,85 @@ func (ps *Phones) Write(number string, w Writing) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	l, err := p.letterTo(cmp.Or(w.To, w.Chat))
+	msg, err := p.newOutgoing(cmp.Or(w.To, w.Chat))
 	if err != nil {
 		return "", err
 	}
-	l.id = cmp.Or(w.ID, newMessageID())
-	if err = p.compose(&l, w); err != nil {
+	msg.id = cmp.Or(w.ID, newMessageID())
+	if err = p.compose(&msg, w); err != nil {
 		return "", err
 	}
-	if err = p.send(l); err != nil || w.Type != typeAlbum {
-		return l.id, err
+	if err = p.send(msg); err != nil || w.Type != typeAlbum {
+		return msg.id, err
 	}
-	return l.id, p.fillAlbum(l, w.Items)
+	return msg.id, p.sendAlbumItems(msg, w.Items)
 }
 
-// React has the phone of number react to a message, or take its reaction back. It returns the
-// reaction's own ID.
+// React adds or removes a phone's reaction to a message. It returns the ID of the reaction message.
 func (ps *Phones) React(number string, w Writing) (string, error) {
-	p, l, key, err := ps.letterAbout(number, w)
+	p, msg, key, err := ps.newChange(number, w)
 	if err != nil {
 		return "", err
 	}
-	l.kind = "reaction"
+	msg.kind = "reaction"
 	if w.Emoji == "" {
-		l.edit = revokesOwn
+		msg.edit = editSenderRevoke
 	}
-	l.message = &waE2E.Message{ReactionMessage: &waE2E.ReactionMessage{
+	msg.message = &waE2E.Message{ReactionMessage: &waE2E.ReactionMessage{
 		Key: key, Text: proto.String(w.Emoji), SenderTimestampMS: proto.Int64(time.Now().UnixMilli()),
 	}}
-	return l.id, p.send(l)
+	return msg.id, p.send(msg)
 }
 
-// Edit has the phone of number change what a text of its own says. It returns the edit's own ID.
+// Edit changes the text of a phone's own message. It returns the ID of the edit message.
 func (ps *Phones) Edit(number string, w Writing) (string, error) {
 	text, err := w.text()
 	if err != nil {
 		return "", err
 	}
-	p, l, key, err := ps.letterAbout(number, w)
+	p, msg, key, err := ps.newChange(number, w)
 	if err != nil {
 		return "", err
 	}
 	if !key.GetFromMe() {
 		return "", fmt.Errorf("%w: message %s is not of phone %s: only its author can edit it", server.ErrConflict, w.ID, number)
 	}
-	l.edit = editsText
+	msg.edit = editMessage
 	edit := &waE2E.Message{ProtocolMessage: &waE2E.ProtocolMessage{
 		Key: key, Type: waE2E.ProtocolMessage_MESSAGE_EDIT.Enum(), EditedMessage: text, TimestampMS: proto.Int64(time.Now().UnixMilli()),
 	}}
-	l.message = &waE2E.Message{EditedMessage: &waE2E.FutureProofMessage{Message: edit}}
+	msg.message = &waE2E.Message{EditedMessage: &waE2E.FutureProofMessage{Message: edit}}
 	if w.Encrypted {
-		payload, iv, err := p.seal(secretEdits[waE2E.SecretEncryptedMessage_MESSAGE_EDIT], l.about, edit)
+		payload, iv, err := p.encryptWithSecret(secretEdits[waE2E.SecretEncryptedMessage_MESSAGE_EDIT], msg.target, edit)
 		if err != nil {
 			return "", err
 		}
-		l.message = &waE2E.Message{SecretEncryptedMessage: &waE2E.SecretEncryptedMessage{
+		msg.message = &waE2E.Message{SecretEncryptedMessage: &waE2E.SecretEncryptedMessage{
 			TargetMessageKey: key, EncPayload: payload, EncIV: iv, SecretEncType: waE2E.SecretEncryptedMessage_MESSAGE_EDIT.Enum(),
 		}}
 	}
-	return l.id, p.send(l)
+	return msg.id, p.send(msg)
 }
 
-// Revoke has the phone of number delete a message for everyone: its own, or any of a group that it
-// is an admin of. It returns the ID of the revocation.
+// Revoke deletes a message for everyone: the phone's own, or any message in a group where it is an admin. It returns
+// the ID of the revocation message.
 func (ps *Phones) Revoke(number string, w Writing) (string, error) {
-	p, l, key, err := ps.letterAbout(number, w)
+	p, msg, key, err := ps.newChange(number, w)
 	if err != nil {
 		return "", err
 	}
-	l.edit = revokesOwn
+	msg.edit = editSenderRevoke
 	if !key.GetFromMe() {
-		if !p.server.IsAdmin(l.to, p.own.LID) {
+		if !p.server.IsAdmin(msg.to, p.self.LID) {
 			return "", fmt.Errorf("%w: message %s is not of phone %s, which is no admin there", server.ErrConflict, w.ID, number)
 		}
-		l.edit = revokesOther
+		msg.edit = editAdminRevoke
 	}
-	l.message = &waE2E.Message{ProtocolMessage: &waE2E.ProtocolMessage{Key: key, Type: waE2E.ProtocolMessage_REVOKE.Enum()}}
-	return l.id, p.send(l)
+	msg.message = &waE2E.Message{ProtocolMessage: &waE2E.ProtocolMessage{Key: key, Type: waE2E.ProtocolMessage_REVOKE.Enum()}}
+	return msg.id, p.send(msg)
 }
 
-// text returns the message that the phone writes.
+// text returns the request's text as a message.
 func (w Writing) text() (*waE2E.Message, error) {
 	body := cmp.Or(w.Text, w.Message)
 	if n := utf8.RuneCountInString(body); n == 0 || n > maxText {

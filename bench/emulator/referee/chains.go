@@ -1,53 +1,52 @@
 package referee
 
-// Chains finds the fork that ratchets cannot see: a device that goes back to a chain of the same session
-// that it has left. It holds what one phone has received, in the order in which the devices used their
-// chains. The phone's lock guards it.
+// Chains detects a fork that ratchets can't: a device returning to an earlier chain of the same session. It tracks the
+// chains of the messages that one phone has received. The phone's lock guards it.
 type Chains struct {
-	referee *Referee
-	lines   map[chainLineID]*chainLine
+	referee  *Referee
+	sessions map[sessionID]*sessionChains
 }
 
-type chainLineID struct{ device, session string }
+type sessionID struct{ device, session string }
 
-type chainLine struct {
+type sessionChains struct {
 	current [32]byte
-	login   int // in which current was used first
+	login   int // the login that first used current
 	past    map[[32]byte]bool
 }
 
-// Chains begins the record of a phone.
+// Chains returns a new tracker for one phone.
 func (r *Referee) Chains() *Chains {
-	return &Chains{referee: r, lines: make(map[chainLineID]*chainLine)}
+	return &Chains{referee: r, sessions: make(map[sessionID]*sessionChains)}
 }
 
-// Received is a message that a phone has decrypted.
+// Received describes a message that a phone has decrypted.
 type Received struct {
-	Device  string   // the sender's
-	Session string   // names the session among the device's
+	Device  string   // the sending device
+	Session string   // distinguishes the device's sessions
 	Chain   [32]byte // the ratchet key
-	Login   int      // the device's present one, 0 where it has none
+	Login   int      // the device's current login, or 0 if it is offline
 }
 
-// Judge books a message as ev if it is a fork. A session's chains only follow one another, but of two
-// frames of one login that are made at the same moment the earlier may leave later (see ratchets).
+// Check records ev as a fork if the message returns to an earlier chain. Within one login that is allowed, because
+// concurrent frames may be sent out of order (see ratchets).
 func (c *Chains) Judge(m Received, ev Event) {
-	at := chainLineID{m.Device, m.Session}
-	line := c.lines[at]
-	if line == nil {
-		line = &chainLine{past: make(map[[32]byte]bool)}
-		c.lines[at] = line
+	at := sessionID{m.Device, m.Session}
+	session := c.sessions[at]
+	if session == nil {
+		session = &sessionChains{past: make(map[[32]byte]bool)}
+		c.sessions[at] = session
 	}
 	switch {
-	case line.past[m.Chain]:
-		if m.Login != line.login {
+	case session.past[m.Chain]:
+		if m.Login != session.login {
 			ev.Kind, ev.Login, ev.Detail = KindFork, m.Login, "went back to a chain that its session had left"
 			c.referee.Note(ev)
 		}
-	case line.current != m.Chain:
-		if line.current != ([32]byte{}) {
-			line.past[line.current] = true
+	case session.current != m.Chain:
+		if session.current != ([32]byte{}) {
+			session.past[session.current] = true
 		}
-		line.current, line.login = m.Chain, m.Login
+		session.current, session.login = m.Chain, m.Login
 	}
 }

@@ -7,48 +7,48 @@ import (
 	"time"
 )
 
-// loginWindow is the time over which Stats.MostLogins10s counts.
+// loginWindow is the window for Stats.MaxLogins10s.
 const loginWindow = 10 * time.Second
 
-// Device judges one linked device by its logins and by its ciphertexts. It is safe for concurrent use.
+// Device checks the logins and ciphertexts of one linked device. It is safe for concurrent use.
 type Device struct {
 	referee      *Referee
-	number, name string // of its phone; its JID
+	number, name string // the phone's number and the device's JID
 
-	mu       sync.Mutex // guards what follows
+	mu       sync.Mutex // guards the fields below
 	logins   Logins
-	recent   []time.Time // logins of the last 10 s
+	recent   []time.Time // logins within loginWindow
 	ratchets *ratchets
 }
 
-// Logins says how often a device has logged in.
+// Logins holds a device's login counters.
 type Logins struct {
 	Count     int
-	Conflicts int // logins that kicked a socket
+	Conflicts int // logins that replaced an open socket
 	Last      time.Time
 }
 
-// Device begins the record of the linked device of that JID, whose phone has that number.
+// Device returns a new tracker for a linked device, given its phone's number and its JID.
 func (r *Referee) Device(number, jid string) *Device {
 	return &Device{referee: r, number: number, name: jid, ratchets: newRatchets()}
 }
 
-// Note books an event of this device.
+// Record records an event of this device.
 func (d *Device) Note(ev Event) {
 	ev.Number, ev.Device = d.number, d.name
 	d.referee.Note(ev)
 }
 
-// Logins returns how often the device has logged in so far.
+// Logins returns the device's login counters.
 func (d *Device) Logins() Logins {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.logins
 }
 
-// Login books a login and returns its number, from 1. former is the login whose socket it replaces, 0
-// where there is none; open says whether that socket was still open, which is an overlap.
-func (d *Device) Login(former int, open bool) int {
+// Login records a login and returns its number, starting at 1. previous is the login that it replaces, or 0. open
+// reports whether that login's socket was still open, which is an overlap.
+func (d *Device) Login(previous int, open bool) int {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	now := time.Now()
@@ -58,45 +58,45 @@ func (d *Device) Login(former int, open bool) int {
 	login := d.logins.Count
 	d.Note(Event{Kind: KindLogin, Login: login})
 	switch {
-	case former == 0:
+	case previous == 0:
 		d.referee.connected(1)
 	case !open:
-		d.Note(Event{Kind: KindLogout, Login: former}) // its client had gone; the server had not noticed yet
+		d.Note(Event{Kind: KindLogout, Login: previous}) // the client had disconnected before the server noticed
 	default:
 		d.logins.Conflicts++
-		d.Note(Event{Kind: KindOverlap, Login: former, Detail: fmt.Sprintf("the socket of login %d was open when login %d came", former, login)})
-		d.Note(Event{Kind: KindConflict, Login: former, Detail: fmt.Sprintf("kicked by login %d", login)})
-		d.Note(Event{Kind: KindLogout, Login: former, Detail: "replaced"})
+		d.Note(Event{Kind: KindOverlap, Login: previous, Detail: fmt.Sprintf("the socket of login %d was open when login %d came", previous, login)})
+		d.Note(Event{Kind: KindConflict, Login: previous, Detail: fmt.Sprintf("kicked by login %d", login)})
+		d.Note(Event{Kind: KindLogout, Login: previous, Detail: "replaced"})
 	}
 	return login
 }
 
-// recentLocked books a login at now and returns how many there were in the window that ends then.
+// recentLocked records a login at now and returns the number of logins in the window that ends then.
 func (d *Device) recentLocked(now time.Time) int {
 	d.recent = slices.DeleteFunc(append(d.recent, now), func(t time.Time) bool { return now.Sub(t) > loginWindow })
 	return len(d.recent)
 }
 
-// Logout books that the device has no socket any more; why is empty where its client closed it.
-func (d *Device) Logout(login int, why string) {
+// Logout records that the device has disconnected. reason is empty if the client closed the socket.
+func (d *Device) Logout(login int, reason string) {
 	d.referee.connected(-1)
-	d.Note(Event{Kind: KindLogout, Login: login, Detail: why})
+	d.Note(Event{Kind: KindLogout, Login: login, Detail: reason})
 }
 
-// Ciphertext is one ciphertext that a device has sent.
+// Ciphertext is a ciphertext that a device has sent.
 type Ciphertext struct {
-	To    string // the Signal address that it is for, or a group
+	To    string // Signal address or group JID
 	Type  string // pkmsg, msg or skmsg
-	ID    string // of its message
+	ID    string // message ID
 	Bytes []byte
 }
 
-// Sent judges a ciphertext that was sent under a login, and reports whether it is a fork.
+// Sent checks a ciphertext sent during a login, and reports whether it is a fork.
 func (d *Device) Sent(login int, c Ciphertext) (fork bool) {
 	d.mu.Lock()
-	v, why, err := d.ratchets.observe(c, login)
+	v, reason, err := d.ratchets.observe(c, login)
 	d.mu.Unlock()
-	ev := Event{Login: login, Peer: c.To, ID: c.ID, Detail: why}
+	ev := Event{Login: login, Peer: c.To, ID: c.ID, Detail: reason}
 	switch {
 	case err != nil:
 		ev.Kind, ev.Detail = KindClientError, "ciphertext: "+err.Error()

@@ -9,54 +9,52 @@ import (
 	"go.mau.fi/whatsmeow/store"
 )
 
-// ratchets is what the referee knows of one device's sending state: for every chain that it
-// used, how far it went. Device.mu guards it.
+// ratchets tracks how far one device has advanced each of its sending chains. Device.mu guards it.
 //
-// A chain is (recipient, ratchet key) for pkmsg and msg, and (group, sender key ID) for
-// skmsg. Within a chain the counter only grows, so:
+// A chain is identified by recipient and ratchet key for pkmsg and msg, and by group and sender key ID for skmsg. Its
+// counter only increases, so each ciphertext is one of the following:
 //
-//	the counter is the next          → as it should be
-//	the counter is further           → a gap: a state was stored whose frame never left, or leaves late; harmless
-//	the counter was skipped before   → a late frame, if by the same login: an answer to a retry receipt and
-//	                                   a send step in turn, and their frames may leave in the other order
-//	counter and ciphertext are known → the network's resend, if the message ID is the same too
-//	anything else                    → a fork: two copies of the state have been used
+//   - Normal: it has the next counter.
+//   - A gap: it skips counters, because state was stored for a frame that was lost or is late. This is harmless.
+//   - A late frame: it has a counter that the same login skipped. A retry response and a send can advance the chain in
+//     one order and be written in the other.
+//   - A network resend: its counter, ciphertext and message ID were all seen before.
+//   - A fork: anything else, which means that two copies of the state were used.
 //
-// A device that restarts from an old copy of its store is caught by the first message that it
-// sends on a chain that the other copy had used. What remains is a stale chain that the
-// other copy has left for a newer one without using it: the receiving phone tells that (see
-// Chains), since only it knows which chains are of one session.
+// A device that restarts from an old copy of its store is caught by its first message on a chain that the other copy
+// has used. That leaves stale chains that the other copy abandoned without using. Only the receiving phone knows which
+// chains belong to one session, so Chains detects those.
 type ratchets struct {
 	chains map[chainID]*chain
 }
 
 type chainID struct {
-	to  string // Signal address, or group
+	to  string // Signal address or group JID
 	key [32]byte
 }
 
 type chain struct {
-	next   uint32 // the counter that follows
-	login  int    // that used it last
-	recent []step // the last ones, for telling a resend
+	next   uint32 // the next expected counter
+	login  int    // the last login that used the chain
+	recent []step // recent steps, to recognize resends
 
-	skipped map[uint32]int // the last counters that were gone past, each with the login that did
+	skipped map[uint32]int // recently skipped counters, and the login that skipped each
 }
 
 type step struct {
 	counter uint32
 	login   int
 	content [16]byte // hash of the ciphertext
-	id      string   // of the message
+	id      string   // message ID
 }
 
-// remembered is how many steps of a chain can be told from a fork when they come again. A
-// resend is of the last frame; the rest is margin.
-const remembered = 32
+// maxRecentSteps is the number of steps per chain that are kept to distinguish a resend from a fork. Only the last
+// frame is ever resent, so the rest is margin.
+const maxRecentSteps = 32
 
 func newRatchets() *ratchets { return &ratchets{chains: make(map[chainID]*chain)} }
 
-// verdict is what the referee says of one ciphertext.
+// verdict classifies a ciphertext.
 type verdict int
 
 const (
@@ -66,18 +64,18 @@ const (
 	verdictFork
 )
 
-// observe books one ciphertext. The error says that it could not be read.
+// observe records and classifies a ciphertext. It returns an error if the ciphertext can't be parsed.
 func (r *ratchets) observe(c Ciphertext, login int) (verdict, string, error) {
 	key, counter, err := position(c.Type, c.Bytes)
 	if err != nil {
 		return verdictGood, "", err
 	}
 	sum := sha256.Sum256(c.Bytes)
-	v, why := r.book(chainID{to: c.To, key: key}, step{counter: counter, login: login, content: [16]byte(sum[:16]), id: c.ID})
-	return v, why, nil
+	v, reason := r.advance(chainID{to: c.To, key: key}, step{counter: counter, login: login, content: [16]byte(sum[:16]), id: c.ID})
+	return v, reason, nil
 }
 
-func (r *ratchets) book(at chainID, s step) (verdict, string) {
+func (r *ratchets) advance(at chainID, s step) (verdict, string) {
 	c := r.chains[at]
 	if c == nil {
 		c = &chain{}
@@ -103,7 +101,7 @@ func (r *ratchets) book(at chainID, s step) (verdict, string) {
 			at.to, s.counter, s.login, c.login, c.next-1)
 	}
 	skipped := s.counter - c.next
-	for n := s.counter - min(skipped, remembered); n < s.counter; n++ {
+	for n := s.counter - min(skipped, maxRecentSteps); n < s.counter; n++ {
 		c.skip(n, s.login)
 	}
 	c.next, c.login = s.counter+1, s.login
@@ -116,8 +114,8 @@ func (r *ratchets) book(at chainID, s step) (verdict, string) {
 
 func (c *chain) remember(s step) {
 	c.recent = append(c.recent, s)
-	if len(c.recent) > remembered {
-		c.recent = append([]step(nil), c.recent[len(c.recent)-remembered/2:]...)
+	if len(c.recent) > maxRecentSteps {
+		c.recent = append([]step(nil), c.recent[len(c.recent)-maxRecentSteps/2:]...)
 	}
 }
 
@@ -125,13 +123,13 @@ func (c *chain) skip(counter uint32, login int) {
 	if c.skipped == nil {
 		c.skipped = make(map[uint32]int)
 	}
-	maps.DeleteFunc(c.skipped, func(n uint32, _ int) bool { return n+remembered < counter })
+	maps.DeleteFunc(c.skipped, func(n uint32, _ int) bool { return n+maxRecentSteps < counter })
 	c.skipped[counter] = login
 }
 
 var signal = store.SignalProtobufSerializer
 
-// position returns the chain and the counter that a ciphertext was made with. Both are in clear.
+// position returns a ciphertext's chain and counter, both of which are unencrypted.
 func position(kind string, ciphertext []byte) (key [32]byte, counter uint32, err error) {
 	switch kind {
 	case "pkmsg":

@@ -1,13 +1,12 @@
-// Package referee judges how the linked devices behave: who was connected twice at once, who used Signal
-// state that another copy of it had gone past, which message came twice. It numbers all events of the
-// emulator with one clock, and counts.
+// Package referee detects misbehaving linked devices: concurrent connections of one device, use of outdated Signal
+// state, and duplicate messages. It also keeps the emulator's event log, ordered by one clock, and its counters.
 //
-// Each judgement is in a file of its own: overlaps and conflicts of logins (device.go, and socket.go for
-// whether the former socket was open), forks within a chain (ratchet.go) and between the chains of a
-// session (chains.go), duplicates (sender.go).
+// Each check has its own file: overlapping and conflicting logins (device.go, with socket.go to determine whether the
+// previous socket was open), forks within a chain (ratchet.go), forks between the chains of a session (chains.go), and
+// duplicates (sender.go).
 //
-// All locks here are leaves: a holder takes no lock of another room. Sender's and Device's are taken
-// before Referee's.
+// No lock of another package is acquired while one of this package is held. The locks of Sender and Device are acquired
+// before that of Referee.
 package referee
 
 import (
@@ -15,38 +14,38 @@ import (
 	"time"
 )
 
-// Stats are the referee's counters since the start.
+// Stats holds the referee's counters since it was created.
 type Stats struct {
 	Logins        int64 `json:"logins"`
 	Connected     int64 `json:"connected"`
-	Conflicts     int64 `json:"conflicts"`     // logins that kicked a socket
-	Overlaps      int64 `json:"overlaps"`      // two sockets of one device open at once
-	Messages      int64 `json:"messages"`      // accepted from devices and phones, each ID once
-	Duplicates    int64 `json:"duplicates"`    // accepted with an ID of before, re-encrypted or not
-	Undecryptable int64 `json:"undecryptable"` // arrivals that a phone could not decrypt
+	Conflicts     int64 `json:"conflicts"`     // logins that replaced an open socket
+	Overlaps      int64 `json:"overlaps"`      // two sockets of one device were open at the same time
+	Messages      int64 `json:"messages"`      // distinct messages accepted from devices and phones
+	Duplicates    int64 `json:"duplicates"`    // messages that reused an ID, whether re-encrypted or not
+	Undecryptable int64 `json:"undecryptable"` // messages that a phone couldn't decrypt
 	RatchetForks  int64 `json:"ratchet_forks"`
-	RatchetGaps   int64 `json:"ratchet_gaps"` // skipped counters: no harm
+	RatchetGaps   int64 `json:"ratchet_gaps"` // skipped counters, which are harmless
 	Empty         int64 `json:"empty_participants"`
 	Retries       int64 `json:"retries"`
-	Unknown       int64 `json:"unknown"` // stanzas and queries that nothing here knows
-	// MostLogins10s is the most logins of one device within any 10 s.
+	Unknown       int64 `json:"unknown"` // stanzas and queries that the emulator doesn't implement
+	// MaxLogins10s is the highest number of logins by one device within any 10 s.
 	MostLogins10s int64 `json:"most_logins_10s"`
 	LastEvent     int64 `json:"last_event"`
 }
 
-// Referee numbers the events and counts. It is safe for concurrent use.
+// Referee holds the event log and the counters. It is safe for concurrent use.
 type Referee struct {
 	limit int
 
-	mu     sync.Mutex // guards what follows
-	events []Event    // the newest, at most twice limit
+	mu     sync.Mutex // guards the fields below
+	events []Event    // the most recent events, at most 2*limit
 	stats  Stats
 }
 
-// New makes a referee that keeps at least the newest limit events.
+// New returns a referee that keeps at least the most recent limit events.
 func New(limit int) *Referee { return &Referee{limit: limit} }
 
-// Note books an event: its number, its time, and the counter of its kind.
+// Record numbers and timestamps an event, appends it to the log and updates the counters.
 func (r *Referee) Note(ev Event) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -88,15 +87,15 @@ func (r *Referee) connected(change int64) {
 	r.stats.Connected += change
 }
 
-// loggedIn books how often one device has logged in within the last 10 s.
+// loggedIn updates Stats.MaxLogins10s with one device's recent login count.
 func (r *Referee) loggedIn(recent int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.stats.MostLogins10s = max(r.stats.MostLogins10s, int64(recent))
 }
 
-// Events returns the events after number since, oldest first. The oldest may have been
-// dropped; the numbers tell.
+// Events returns the events numbered above since, oldest first. Old events may have been discarded, which their numbers
+// reveal.
 func (r *Referee) Events(since int64) []Event {
 	r.mu.Lock()
 	defer r.mu.Unlock()

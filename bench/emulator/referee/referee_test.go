@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-func TestRatchetBook(t *testing.T) {
+func TestRatchetVerdicts(t *testing.T) {
 	type send struct {
 		counter uint32
 		login   int
@@ -15,36 +15,36 @@ func TestRatchetBook(t *testing.T) {
 		want    verdict
 	}
 	for name, sends := range map[string][]send{
-		"in order":                          {{0, 1, 'a', "A", verdictGood}, {1, 1, 'b', "B", verdictGood}, {2, 2, 'c', "C", verdictGood}},
-		"a kill skips a counter":            {{0, 1, 'a', "A", verdictGood}, {2, 2, 'b', "B", verdictGap}, {3, 2, 'c', "C", verdictGood}},
-		"the network's resend":              {{0, 1, 'a', "A", verdictGood}, {0, 2, 'a', "A", verdictResend}, {1, 2, 'b', "B", verdictGood}},
-		"the same ID encrypted anew":        {{0, 1, 'a', "A", verdictGood}, {1, 2, 'b', "A", verdictGood}},
-		"one key for two plaintexts":        {{0, 1, 'a', "A", verdictGood}, {0, 2, 'b', "B", verdictFork}},
-		"one key, same ID, new ciphertext":  {{0, 1, 'a', "A", verdictGood}, {0, 2, 'b', "A", verdictFork}},
-		"the same ciphertext as another ID": {{0, 1, 'a', "A", verdictGood}, {0, 2, 'a', "B", verdictFork}},
-		"a step back into a gap":            {{0, 1, 'a', "A", verdictGood}, {5, 1, 'b', "B", verdictGap}, {3, 2, 'c', "C", verdictFork}},
-		"two frames in the other order":     {{1, 1, 'b', "B", verdictGap}, {0, 1, 'a', "A", verdictGood}, {0, 1, 'c', "C", verdictFork}},
+		"in order":                              {{0, 1, 'a', "A", verdictGood}, {1, 1, 'b', "B", verdictGood}, {2, 2, 'c', "C", verdictGood}},
+		"counter skipped after a crash":         {{0, 1, 'a', "A", verdictGood}, {2, 2, 'b', "B", verdictGap}, {3, 2, 'c', "C", verdictGood}},
+		"network resend":                        {{0, 1, 'a', "A", verdictGood}, {0, 2, 'a', "A", verdictResend}, {1, 2, 'b', "B", verdictGood}},
+		"same ID re-encrypted":                  {{0, 1, 'a', "A", verdictGood}, {1, 2, 'b', "A", verdictGood}},
+		"one key for two plaintexts":            {{0, 1, 'a', "A", verdictGood}, {0, 2, 'b', "B", verdictFork}},
+		"one key, same ID, new ciphertext":      {{0, 1, 'a', "A", verdictGood}, {0, 2, 'b', "A", verdictFork}},
+		"same ciphertext with another ID":       {{0, 1, 'a', "A", verdictGood}, {0, 2, 'a', "B", verdictFork}},
+		"skipped counter used by a later login": {{0, 1, 'a', "A", verdictGood}, {5, 1, 'b', "B", verdictGap}, {3, 2, 'c', "C", verdictFork}},
+		"two frames out of order":               {{1, 1, 'b', "B", verdictGap}, {0, 1, 'a', "A", verdictGood}, {0, 1, 'c', "C", verdictFork}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := newRatchets()
 			for i, s := range sends {
-				got, _ := r.book(chainID{to: "x"}, step{counter: s.counter, login: s.login, content: [16]byte{s.content}, id: s.id})
+				got, _ := r.advance(chainID{to: "x"}, step{counter: s.counter, login: s.login, content: [16]byte{s.content}, id: s.id})
 				if got != s.want {
 					t.Fatalf("send %d: verdict %d, want %d", i+1, got, s.want)
 				}
 			}
 		})
 	}
-	t.Run("a resend is known for as long as it can come", func(t *testing.T) {
+	t.Run("resend is recognized on a long chain", func(t *testing.T) {
 		r := newRatchets()
 		for i := range uint32(1000) {
-			r.book(chainID{}, step{counter: i, id: fmt.Sprint(i), content: [16]byte{byte(i)}})
+			r.advance(chainID{}, step{counter: i, id: fmt.Sprint(i), content: [16]byte{byte(i)}})
 		}
-		if v, _ := r.book(chainID{}, step{counter: 999, id: "999", content: [16]byte{byte(999 % 256)}}); v != verdictResend {
+		if v, _ := r.advance(chainID{}, step{counter: 999, id: "999", content: [16]byte{byte(999 % 256)}}); v != verdictResend {
 			t.Fatal(v)
 		}
-		if n := len(r.chains[chainID{}].recent); n > remembered {
-			t.Fatalf("%d steps are kept", n)
+		if n := len(r.chains[chainID{}].recent); n > maxRecentSteps {
+			t.Fatalf("%d steps kept, want at most maxRecentSteps", n)
 		}
 	})
 }
@@ -67,26 +67,25 @@ func TestEventsAreNumberedWithoutGaps(t *testing.T) {
 		t.Fatalf("since 33: %+v", late)
 	}
 	if none := r.Events(35); none == nil || len(none) != 0 {
-		t.Fatalf("since the last: %+v", none)
+		t.Fatalf("events since the last one: got %+v, want an empty list", none)
 	}
 }
 
-// One device's logins within any ten seconds are counted, and no two devices' together.
-func TestMostLoginsWithinTenSeconds(t *testing.T) {
+func TestRecentLoginsAreCountedPerDevice(t *testing.T) {
 	r := New(10)
 	d, other := r.Device("1", "1:1"), r.Device("1", "1:2")
-	begin := time.Now()
+	start := time.Now()
 	for i, want := range []int{1, 2, 3, 3, 1} {
-		if got := d.recentLocked(begin.Add([]time.Duration{0, 1, 9, 11, 30}[i] * time.Second)); got != want {
+		if got := d.recentLocked(start.Add([]time.Duration{0, 1, 9, 11, 30}[i] * time.Second)); got != want {
 			t.Errorf("login %d: %d within 10 s, want %d", i+1, got, want)
 		}
 	}
-	if got := other.recentLocked(begin); got != 1 {
+	if got := other.recentLocked(start); got != 1 {
 		t.Errorf("another device's logins were counted: %d", got)
 	}
 }
 
-// A message counts once. The same ID again is a duplicate, unless somebody has asked for it.
+// A repeated ID is a duplicate, unless a device requested the resend.
 func TestDuplicates(t *testing.T) {
 	r := New(10)
 	s := r.Sender()
@@ -94,27 +93,26 @@ func TestDuplicates(t *testing.T) {
 	message("A", false)
 	message("A", false) // a duplicate
 	s.AskedAgain("A")
-	message("A", false) // the whole message for everybody, as asked
-	message("A", true)  // for one device, which needs no request
-	message("A", false) // the request was answered before
+	message("A", false) // a requested resend to all devices
+	message("A", true)  // a resend to one device needs no request
+	message("A", false) // a duplicate, since the request is used up
 	message("B", true)
 	if got := r.Stats(); got.Messages != 2 || got.Duplicates != 2 {
 		t.Fatalf("%+v", got)
 	}
 }
 
-// A second login is an overlap if the first one's socket was open, and nothing worth telling if it was not.
-func TestOverlaps(t *testing.T) {
+func TestLoginOverlapsOnlyWithOpenSocket(t *testing.T) {
 	r := New(100)
 	d := r.Device("1", "1:1@s.whatsapp.net")
 	first := d.Login(0, false)
 	second := d.Login(first, false)
 	if got := r.Stats(); got.Overlaps != 0 || got.Conflicts != 0 || got.Connected != 1 {
-		t.Fatalf("its client had gone: %+v", got)
+		t.Fatalf("after replacing a closed socket: %+v", got)
 	}
 	third := d.Login(second, true)
 	if got := r.Stats(); got.Overlaps != 1 || got.Conflicts != 1 || got.Connected != 1 || got.Logins != 3 {
-		t.Fatalf("two sockets at once: %+v", got)
+		t.Fatalf("after replacing an open socket: %+v", got)
 	}
 	d.Logout(third, "")
 	if got := r.Stats(); got.Connected != 0 || d.Logins().Count != 3 || d.Logins().Conflicts != 1 {
@@ -122,8 +120,7 @@ func TestOverlaps(t *testing.T) {
 	}
 }
 
-// Chains of a session follow one another. A later login that goes back to one that was left uses an old state.
-func TestChainsOnlyFollow(t *testing.T) {
+func TestReturningToOldChainIsFork(t *testing.T) {
 	used := func(session string, chain byte, login int) Received {
 		return Received{Session: session, Chain: [32]byte{chain}, Login: login}
 	}
@@ -131,10 +128,10 @@ func TestChainsOnlyFollow(t *testing.T) {
 		sent  []Received
 		forks int64
 	}{
-		"one after the other":        {[]Received{used("a", 1, 1), used("a", 2, 1), used("a", 3, 2)}, 0},
-		"late frames of one login":   {[]Received{used("a", 1, 1), used("a", 2, 1), used("a", 1, 1)}, 0},
-		"an old state comes back":    {[]Received{used("a", 1, 1), used("a", 2, 1), used("a", 1, 2)}, 1},
-		"another session's old name": {[]Received{used("a", 1, 1), used("a", 2, 1), used("b", 1, 2)}, 0},
+		"in order":                          {[]Received{used("a", 1, 1), used("a", 2, 1), used("a", 3, 2)}, 0},
+		"late frames within one login":      {[]Received{used("a", 1, 1), used("a", 2, 1), used("a", 1, 1)}, 0},
+		"later login reuses an old chain":   {[]Received{used("a", 1, 1), used("a", 2, 1), used("a", 1, 2)}, 1},
+		"same chain key in another session": {[]Received{used("a", 1, 1), used("a", 2, 1), used("b", 1, 2)}, 0},
 	} {
 		r := New(10)
 		chains := r.Chains()

@@ -2,36 +2,35 @@ package referee
 
 import "sync"
 
-// Sender tells an account's new messages from duplicates, by the IDs that it has sent. It is safe for
-// concurrent use.
+// Sender detects duplicates among one account's messages by their IDs. It is safe for concurrent use.
 type Sender struct {
 	referee *Referee
 
-	mu       sync.Mutex // guards what follows
+	mu       sync.Mutex // guards the fields below
 	accepted map[string]struct{}
-	asked    map[string]int // of them: how often each was asked for again, and has not been resent
+	retries  map[string]int // outstanding retry requests by message ID
 }
 
-// Sender begins the record of an account.
+// Sender returns a new tracker for one account.
 func (r *Referee) Sender() *Sender {
-	return &Sender{referee: r, accepted: make(map[string]struct{}), asked: make(map[string]int)}
+	return &Sender{referee: r, accepted: make(map[string]struct{}), retries: make(map[string]int)}
 }
 
-// AskedAgain books that a device asks for a message again.
+// RetryRequested records that a device has requested a resend.
 func (s *Sender) AskedAgain(id string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.asked[id]++
+	s.retries[id]++
 }
 
-// Message books an accepted message, and every further one of the same ID as a duplicate. A resend that a
-// device asked for is neither, be it for that device alone (resend) or for all again.
+// Message records an accepted message, or a duplicate if its ID was seen before. It ignores a repeated ID that targets
+// a single device (resend) or that a device has requested.
 func (s *Sender) Message(ev Event, resend bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	ev.Kind = KindMessage
-	if _, again := s.accepted[ev.ID]; again {
-		if s.askedLocked(ev.ID) || resend {
+	if _, seen := s.accepted[ev.ID]; seen {
+		if s.takeRetryLocked(ev.ID) || resend {
 			return
 		}
 		ev.Kind = KindDuplicate
@@ -40,14 +39,14 @@ func (s *Sender) Message(ev Event, resend bool) {
 	s.referee.Note(ev)
 }
 
-// askedLocked takes one of the requests to send a message again, and reports whether there was one.
-func (s *Sender) askedLocked(id string) bool {
-	left, ok := s.asked[id]
+// takeRetryLocked consumes one retry request for a message and reports whether there was one.
+func (s *Sender) takeRetryLocked(id string) bool {
+	left, ok := s.retries[id]
 	switch {
 	case left > 1:
-		s.asked[id]--
+		s.retries[id]--
 	case ok:
-		delete(s.asked, id)
+		delete(s.retries, id)
 	}
 	return ok
 }

@@ -10,12 +10,12 @@ import (
 	"time"
 )
 
-// Listener hands out connections that can say whether their other end is still open. The
-// referee needs it: when a device logs in again, its old socket may be registered still while
-// the peer's close is already in the kernel. Only a socket that was truly open at that moment
-// is an overlap.
+// Listener wraps connections so that they can report whether the peer is still connected. When a device logs in again,
+// its old socket may still be registered although the peer's close has reached the kernel. Only a socket that is really
+// open at that moment counts as an overlap.
 type Listener struct{ net.Listener }
 
+// Accept returns the next connection as a *Socket.
 func (l Listener) Accept() (net.Conn, error) {
 	c, err := l.Listener.Accept()
 	if err != nil {
@@ -24,9 +24,10 @@ func (l Listener) Accept() (net.Conn, error) {
 	return &Socket{Conn: c}, nil
 }
 
+// Socket is a connection that can report whether its peer is still connected.
 type Socket struct {
 	net.Conn
-	reading atomic.Bool // a Read is in the kernel, so everything before was processed
+	reading atomic.Bool // a Read is in progress, so all earlier data was processed
 }
 
 func (c *Socket) Read(b []byte) (int, error) {
@@ -39,8 +40,8 @@ func (c *Socket) Read(b []byte) (int, error) {
 type peekState int
 
 const (
-	peekOpen    peekState = iota // nothing waits in the kernel: the peer has it open
-	peekPending                  // bytes wait, maybe a close
+	peekOpen    peekState = iota // no data is pending, and the peer is connected
+	peekPending                  // data is pending, possibly a close frame
 	peekClosed                   // the peer has closed
 )
 
@@ -70,11 +71,11 @@ func (c *Socket) peek() peekState {
 	return state
 }
 
-// Open reports whether the peer of a socket has it open. What the peer sent before is given
-// time to be processed, since a close frame may be among it; ended tells that it was.
+// Open reports whether the peer is still connected. Pending data may include a close frame, so Open gives the reader
+// time to process it. ended reports whether the reader has stopped.
 func (c *Socket) Open(ended func() bool) bool {
-	const looks = 500 // a busy machine may keep our reader waiting, or all of us: so these are counted, not the time
-	for range looks {
+	const maxAttempts = 500 // count attempts instead of time, since a busy machine may stall the reader or the whole process
+	for range maxAttempts {
 		if ended() {
 			return false
 		}
@@ -93,10 +94,12 @@ func (c *Socket) Open(ended func() bool) bool {
 
 type socketKey struct{}
 
+// ConnContext stores a connection in its context for SocketOf. Use it as http.Server.ConnContext.
 func ConnContext(ctx context.Context, c net.Conn) context.Context {
 	return context.WithValue(ctx, socketKey{}, c)
 }
 
+// SocketOf returns the Socket on which a request arrived, or nil.
 func SocketOf(r *http.Request) *Socket {
 	c, _ := r.Context().Value(socketKey{}).(*Socket)
 	return c

@@ -13,23 +13,23 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// Identity is the server's own: the root key that clients are told to trust, the static key
-// of its handshakes and the certificate chain between the two.
+// Identity is the server's identity: the root key that clients trust, the static handshake key, and the certificate
+// chain between them.
 type Identity struct {
 	root   *keys.KeyPair
 	static *ecdh.PrivateKey
 	chain  []byte
 }
 
-// Serial numbers as the real chain has them: the root is 0 (whatsmeow.WACertIssuerSerial).
+// Serial numbers as in the real chain, whose root is 0 (whatsmeow.WACertIssuerSerial).
 const (
 	rootSerial uint32 = iota
 	intermediateSerial
 	leafSerial
 )
 
-// NewIdentity makes the server's identity. The same seed gives the same root key, so that a
-// restarted emulator is trusted by clients that were told of the first; nil is a random one.
+// NewIdentity creates a server identity. The same seed yields the same root key, so that clients still trust a
+// restarted emulator. An empty seed yields a random key.
 func NewIdentity(seed []byte, now time.Time) (*Identity, error) {
 	id := &Identity{root: keys.NewKeyPair()}
 	if len(seed) > 0 {
@@ -40,11 +40,11 @@ func NewIdentity(seed []byte, now time.Time) (*Identity, error) {
 		return nil, err
 	}
 	middle := keys.NewKeyPair()
-	intermediate, err := signed(id.root, intermediateSerial, rootSerial, middle.Pub[:], now)
+	intermediate, err := signCertificate(id.root, intermediateSerial, rootSerial, middle.Pub[:], now)
 	if err != nil {
 		return nil, err
 	}
-	leaf, err := signed(middle, leafSerial, intermediateSerial, id.static.PublicKey().Bytes(), now)
+	leaf, err := signCertificate(middle, leafSerial, intermediateSerial, id.static.PublicKey().Bytes(), now)
 	if err != nil {
 		return nil, err
 	}
@@ -52,10 +52,10 @@ func NewIdentity(seed []byte, now time.Time) (*Identity, error) {
 	return id, err
 }
 
-// RootKey is the public key that clients are told to trust.
+// RootKey returns the public key that clients must trust.
 func (id *Identity) RootKey() [32]byte { return *id.root.Pub }
 
-func signed(issuer *keys.KeyPair, serial, issuerSerial uint32, key []byte, now time.Time) (*waCert.CertChain_NoiseCertificate, error) {
+func signCertificate(issuer *keys.KeyPair, serial, issuerSerial uint32, key []byte, now time.Time) (*waCert.CertChain_NoiseCertificate, error) {
 	details, err := proto.Marshal(&waCert.CertChain_NoiseCertificate_Details{
 		Serial:       proto.Uint32(serial),
 		IssuerSerial: proto.Uint32(issuerSerial),
@@ -70,7 +70,7 @@ func signed(issuer *keys.KeyPair, serial, issuerSerial uint32, key []byte, now t
 	return &waCert.CertChain_NoiseCertificate{Details: details, Signature: signature[:]}, nil
 }
 
-// clamp makes any 32 bytes a Curve25519 private key.
+// clamp turns any 32 bytes into a Curve25519 private key.
 func clamp(key [32]byte) [32]byte {
 	key[0] &= 248
 	key[31] &= 127

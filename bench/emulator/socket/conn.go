@@ -1,5 +1,5 @@
-// Package socket is one connection of a client: a websocket that carries frames, the Noise handshake that
-// begins it, and the stanzas that follow. It keeps nothing of who the client is.
+// Package socket implements a client connection: the framing on the websocket, the Noise handshake and the stanzas that
+// follow. It keeps no state about the client's identity. Start with Conn.
 package socket
 
 import (
@@ -16,74 +16,74 @@ import (
 	"session-manager/bench/emulator/stanza"
 )
 
-// MaxMessage is how long a websocket message may be.
+// MaxMessage is the maximum size of a websocket message.
 const MaxMessage = maxFrame + 64
 
 const (
-	maxFrame     = 1 << 24 // three bytes of length
-	lingerTime   = 500 * time.Millisecond
-	restartTime  = 20 * time.Second // for a client that is told to come back: closing is its part
-	writeTimeout = 90 * time.Second // a paused client's socket stays open until it is replaced or killed
+	maxFrame       = 1 << 24 // the length prefix has three bytes
+	lingerTimeout  = 500 * time.Millisecond
+	restartTimeout = 20 * time.Second // time for a client to close the socket after Restart
+	writeTimeout   = 90 * time.Second // a paused client's socket stays open until the client is replaced or killed
 )
 
-// Restart is the code of the stream error that tells a client to come back, as after a pairing.
+// Restart is the stream error code that asks a client to reconnect, as after pairing.
 const Restart = "515"
 
 var errHeader = errors.New("connection header")
 
-// Websocket is what a Conn needs of a websocket.
+// Websocket is the part of a websocket that a Conn uses.
 type Websocket interface {
 	Read(context.Context) (websocket.MessageType, []byte, error)
 	Write(context.Context, websocket.MessageType, []byte) error
 	CloseNow() error
 }
 
-// Host is what a Conn needs of the server that it belongs to.
+// Host holds what a Conn needs from its server.
 type Host struct {
-	Go      func(func()) bool // runs a goroutine that the server waits for
+	Go      func(func()) bool // starts a goroutine that the server waits for
 	Log     *slog.Logger
-	Unsound func(tag string) // is told of a stanza that no client could read, and that was not sent
+	Unsound func(tag string) // called for a stanza that was dropped because it can't be encoded
 
-	NoLinger bool // Finish closes right behind the last stanza, except after Restart
+	NoLinger bool // Finish closes right after the last stanza, except after Restart
 }
 
-// Conn is the connection of one client. The HTTP handler's goroutine reads from it. Another one writes, and
-// exists only while something waits to be written, so that an idle connection costs one goroutine.
+// Conn is a client connection. The HTTP handler's goroutine reads from it. A writer goroutine runs only while the queue
+// isn't empty, so an idle connection costs one goroutine.
 type Conn struct {
 	host   Host
 	ws     Websocket
 	ctx    context.Context
 	cancel context.CancelFunc
-	rest   []byte // read and not yet taken as a frame
+	rest   []byte // bytes read but not yet consumed
 
 	receive, send *noise.Cipher // set once by the handshake, before any other use
 
 	ended chan struct{} // closed when reading has ended
 
-	mu      sync.Mutex // guards what follows; a leaf
+	mu      sync.Mutex // guards the fields below; a leaf lock
 	queue   []outgoing
 	writing bool
 	closing bool // close after the queue is written
-	restart bool // the client was told to close and to come back
+	restart bool // Restart was queued
 }
 
-// New returns the connection over an open websocket. It ends with ctx.
+// New returns a connection over an open websocket. Canceling ctx ends it.
 func New(ctx context.Context, ws Websocket, host Host) *Conn {
 	c := &Conn{host: host, ws: ws, ended: make(chan struct{})}
 	c.ctx, c.cancel = context.WithCancel(ctx)
 	return c
 }
 
-// readFrame returns the next frame, however the client cut it into websocket messages.
+// readFrame returns the next frame, which may span websocket messages.
 func (c *Conn) readFrame(ctx context.Context) ([]byte, error) {
-	header, err := c.take(ctx, 3)
+	header, err := c.readN(ctx, 3)
 	if err != nil {
 		return nil, err
 	}
-	return c.take(ctx, int(header[0])<<16|int(header[1])<<8|int(header[2]))
+	return c.readN(ctx, int(header[0])<<16|int(header[1])<<8|int(header[2]))
 }
 
-func (c *Conn) take(ctx context.Context, n int) ([]byte, error) {
+func (c *Conn) readN(ctx context.Context, n int) ([]byte, error) {
 	for len(c.rest) < n {
 		kind, data, err := c.ws.Read(ctx)
 		if err != nil {
@@ -102,11 +102,10 @@ func (c *Conn) take(ctx context.Context, n int) ([]byte, error) {
 	return out, nil
 }
 
-// readHeader takes what a connection begins with: "WA", magic 6, dictionary 3; before it,
-// maybe a routing blob (45 44 00 01, three bytes of length), which is not part of the
-// handshake.
+// readHeader reads the connection header: "WA", magic 6, dictionary 3. It skips an optional routing prefix (45 44 00 01
+// and a frame), which isn't part of the handshake.
 func (c *Conn) readHeader(ctx context.Context) ([]byte, error) {
-	header, err := c.take(ctx, 4)
+	header, err := c.readN(ctx, 4)
 	if err != nil {
 		return nil, err
 	}
@@ -114,7 +113,7 @@ func (c *Conn) readHeader(ctx context.Context) ([]byte, error) {
 		if _, err = c.readFrame(ctx); err != nil {
 			return nil, err
 		}
-		if header, err = c.take(ctx, 4); err != nil {
+		if header, err = c.readN(ctx, 4); err != nil {
 			return nil, err
 		}
 	}
@@ -137,7 +136,7 @@ func (c *Conn) Read() (*stanza.Node, error) {
 	return stanza.Decode(plain)
 }
 
-// End says that nobody reads any more. It is called once, by the reader.
+// End marks reading as ended. The reader calls it once.
 func (c *Conn) End() { close(c.ended) }
 
 // HasEnded reports whether reading has ended.
@@ -150,5 +149,5 @@ func (c *Conn) HasEnded() bool {
 	}
 }
 
-// Done is closed once the socket is.
+// Done returns a channel that is closed when the connection closes.
 func (c *Conn) Done() <-chan struct{} { return c.ctx.Done() }

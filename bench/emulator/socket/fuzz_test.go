@@ -17,13 +17,13 @@ import (
 	"session-manager/bench/emulator/stanza"
 )
 
-// said is a websocket on which a client has said something, size bytes a message, and then gone.
-type said struct {
+// scriptedSocket is a websocket that yields rest in messages of size bytes, then io.EOF.
+type scriptedSocket struct {
 	rest []byte
 	size int
 }
 
-func (s *said) Read(context.Context) (websocket.MessageType, []byte, error) {
+func (s *scriptedSocket) Read(context.Context) (websocket.MessageType, []byte, error) {
 	if len(s.rest) == 0 {
 		return 0, nil, io.EOF
 	}
@@ -33,19 +33,19 @@ func (s *said) Read(context.Context) (websocket.MessageType, []byte, error) {
 	return websocket.MessageBinary, message, nil
 }
 
-func (*said) Write(context.Context, websocket.MessageType, []byte) error { return io.EOF }
-func (*said) CloseNow() error                                            { return nil }
+func (*scriptedSocket) Write(context.Context, websocket.MessageType, []byte) error { return io.EOF }
+func (*scriptedSocket) CloseNow() error                                            { return nil }
 
-// hearing returns a connection to a client that has said something. What it is answered is never sent.
-func hearing(t *testing.T, all []byte, size int) *Conn {
-	return New(t.Context(), &said{rest: all, size: size}, Host{Go: func(func()) bool { return false }, Log: slog.New(slog.DiscardHandler)})
+// newScriptedConn returns a connection that reads the given bytes and never writes.
+func newScriptedConn(t *testing.T, all []byte, size int) *Conn {
+	return New(t.Context(), &scriptedSocket{rest: all, size: size}, Host{Go: func(func()) bool { return false }, Log: slog.New(slog.DiscardHandler)})
 }
 
 func framed(frame []byte) []byte {
 	return append([]byte{byte(len(frame) >> 16), byte(len(frame) >> 8), byte(len(frame))}, frame...)
 }
 
-// Whatever a connection begins with, however it is cut into messages, it is refused with an error.
+// Any input must fail the handshake with an error, however it is split into messages.
 func FuzzHandshake(f *testing.F) {
 	id, err := NewIdentity([]byte("fuzz"), time.Now())
 	if err != nil {
@@ -60,19 +60,19 @@ func FuzzHandshake(f *testing.F) {
 		if err1 != nil || err2 != nil {
 			f.Fatal(err1, err2)
 		}
-		talk := append(append([]byte("WA\x06\x03"), framed(first)...), framed(finish)...)
-		f.Add(talk, 1)
-		f.Add(append([]byte("ED\x00\x01\x00\x00\x03abc"), talk...), 1000)
+		input := append(append([]byte("WA\x06\x03"), framed(first)...), framed(finish)...)
+		f.Add(input, 1)
+		f.Add(append([]byte("ED\x00\x01\x00\x00\x03abc"), input...), 1000)
 	}
 	f.Add([]byte("WA\x06\x02"), 4)
 	f.Fuzz(func(t *testing.T, all []byte, size int) {
-		if _, _, err := hearing(t, all, max(size, 1)).Handshake(id); err == nil {
-			t.Fatal("a client got in without a key")
+		if _, _, err := newScriptedConn(t, all, max(size, 1)).Handshake(id); err == nil {
+			t.Fatal("the handshake succeeded without a valid key")
 		}
 	})
 }
 
-// A client that is in may send any bytes as a stanza: they are one, or an error.
+// After the handshake, any plaintext must yield a stanza or an error.
 func FuzzRead(f *testing.F) {
 	for _, n := range []stanza.Node{
 		{Tag: "iq", Attrs: stanza.Attrs{"id": "1", "to": types.ServerJID, "xmlns": "w:p", "type": "get"}},
@@ -86,7 +86,7 @@ func FuzzRead(f *testing.F) {
 		f.Add(raw)
 	}
 	f.Add([]byte{})
-	f.Add([]byte{2, 0x78, 0x9c}) // compressed, and cut off
+	f.Add([]byte{2, 0x78, 0x9c}) // compressed and truncated
 	f.Add([]byte{0, 0, 0})       // a node without a tag
 	f.Fuzz(func(t *testing.T, plain []byte) {
 		h, err := noise.Start([]byte("WA\x06\x03"))
@@ -97,12 +97,12 @@ func FuzzRead(f *testing.F) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		c := hearing(t, framed(send.Seal(nil, plain)), 1<<20)
-		if _, c.receive, err = h.Ciphers(); err != nil { // the same keys: the other end
+		c := newScriptedConn(t, framed(send.Seal(nil, plain)), 1<<20)
+		if _, c.receive, err = h.Ciphers(); err != nil { // the same keys act as the other end
 			t.Fatal(err)
 		}
 		if n, err := c.Read(); err == nil && n == nil {
-			t.Fatal("neither a stanza nor an error")
+			t.Fatal("Read returned neither a stanza nor an error")
 		}
 	})
 }

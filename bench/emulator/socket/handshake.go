@@ -12,13 +12,12 @@ import (
 	"session-manager/bench/emulator/noise"
 )
 
-// handshakeTimeout is how long a client may take to introduce itself; whatsmeow itself gives
-// up on the server after 20 s.
+// handshakeTimeout limits the handshake. whatsmeow gives up on the server after 20 s.
 const handshakeTimeout = 30 * time.Second
 
-// Handshake answers ClientHello, and returns what the client says of itself and the static key that proves
-// it. A client that has kept our static key begins with IK, and is in after one message from each side.
-// All others need the two of XX.
+// Handshake runs the server side of the handshake and returns the client's payload and static key. A client that has
+// cached the server's static key uses IK, which takes one message from each side. Other clients use XX, which takes a
+// second message from the client.
 func (c *Conn) Handshake(id *Identity) (*waWa6.ClientPayload, [32]byte, error) {
 	var static [32]byte
 	ctx, cancel := context.WithTimeout(c.ctx, handshakeTimeout)
@@ -39,11 +38,11 @@ func (c *Conn) Handshake(id *Identity) (*waWa6.ClientPayload, [32]byte, error) {
 		}
 		return c.finishXX(ctx, id, hs, hello)
 	}
-	payload, static, err := c.answerIK(id, header, hello)
+	payload, static, err := c.handshakeIK(id, header, hello)
 	if !errors.Is(err, noise.ErrOtherKey) {
 		return payload, static, err
 	}
-	c.host.Log.Debug("the client knows another static key: falling back", "err", err)
+	c.host.Log.Debug("IK handshake failed; falling back to XX", "err", err)
 	hs, err := noise.StartFallback(header)
 	if err != nil {
 		return nil, static, err
@@ -51,26 +50,25 @@ func (c *Conn) Handshake(id *Identity) (*waWa6.ClientPayload, [32]byte, error) {
 	return c.finishXX(ctx, id, hs, hello)
 }
 
-// answerIK lets a client in whose first message says everything. If the error is noise.ErrOtherKey, nothing
-// has been answered yet.
-func (c *Conn) answerIK(id *Identity, header []byte, hello *waWa6.HandshakeMessage_ClientHello) (*waWa6.ClientPayload, [32]byte, error) {
+// handshakeIK completes an IK handshake. If it returns noise.ErrOtherKey, it has sent nothing.
+func (c *Conn) handshakeIK(id *Identity, header []byte, hello *waWa6.HandshakeMessage_ClientHello) (*waWa6.ClientPayload, [32]byte, error) {
 	hs, err := noise.StartIK(header)
 	if err != nil {
 		return nil, [32]byte{}, err
 	}
-	said := noise.HelloIK{Ephemeral: hello.GetEphemeral(), Static: hello.GetStatic(), Payload: hello.GetPayload()}
-	answer, err := hs.Respond(said, id.static, id.chain)
+	helloIK := noise.HelloIK{Ephemeral: hello.GetEphemeral(), Static: hello.GetStatic(), Payload: hello.GetPayload()}
+	resp, err := hs.Respond(helloIK, id.static, id.chain)
 	if err != nil {
 		return nil, [32]byte{}, err
 	}
-	if err = c.putServerHello(&waWa6.HandshakeMessage_ServerHello{Ephemeral: answer.Ephemeral, Payload: answer.Certificate}); err != nil {
+	if err = c.putServerHello(&waWa6.HandshakeMessage_ServerHello{Ephemeral: resp.Ephemeral, Payload: resp.Certificate}); err != nil {
 		return nil, [32]byte{}, err
 	}
-	payload, err := c.begin(hs, answer.Payload)
-	return payload, answer.Static, err
+	payload, err := c.establish(hs, resp.Payload)
+	return payload, resp.Static, err
 }
 
-// finishXX sends ServerHello and takes ClientFinish.
+// finishXX sends ServerHello and reads ClientFinish.
 func (c *Conn) finishXX(ctx context.Context, id *Identity, hs *noise.Handshake, hello *waWa6.HandshakeMessage_ClientHello) (
 	*waWa6.ClientPayload, [32]byte, error) {
 	var static [32]byte
@@ -89,12 +87,12 @@ func (c *Conn) finishXX(ctx context.Context, id *Identity, hs *noise.Handshake, 
 	if err != nil {
 		return nil, static, err
 	}
-	payload, err := c.begin(hs, raw)
+	payload, err := c.establish(hs, raw)
 	return payload, static, err
 }
 
-// begin takes the ciphers of a completed handshake and reads the client's payload.
-func (c *Conn) begin(hs *noise.Handshake, raw []byte) (*waWa6.ClientPayload, error) {
+// establish installs the ciphers of a completed handshake and parses the client's payload.
+func (c *Conn) establish(hs *noise.Handshake, raw []byte) (*waWa6.ClientPayload, error) {
 	var err error
 	if c.receive, c.send, err = hs.Ciphers(); err != nil {
 		return nil, err
@@ -107,11 +105,11 @@ func (c *Conn) begin(hs *noise.Handshake, raw []byte) (*waWa6.ClientPayload, err
 }
 
 func (c *Conn) putServerHello(hello *waWa6.HandshakeMessage_ServerHello) error {
-	answer, err := proto.Marshal(&waWa6.HandshakeMessage{ServerHello: hello})
+	resp, err := proto.Marshal(&waWa6.HandshakeMessage{ServerHello: hello})
 	if err != nil {
 		return err
 	}
-	c.putRaw(answer)
+	c.putRaw(resp)
 	return nil
 }
 

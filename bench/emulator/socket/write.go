@@ -11,14 +11,14 @@ import (
 	"session-manager/bench/emulator/stanza"
 )
 
-// outgoing is a frame that waits to be written.
+// outgoing is a queued frame.
 type outgoing struct {
 	node stanza.Node
-	raw  []byte    // a frame of the handshake, unencrypted
-	due  time.Time // not before, for the fault "delay"
+	raw  []byte    // an unencrypted handshake frame
+	due  time.Time // earliest time to write it
 }
 
-// Put queues a stanza; it never blocks. Stanzas leave in order, none before due.
+// Put queues a stanza without blocking. Stanzas are written in order, and none before its due time.
 func (c *Conn) Put(n stanza.Node, due time.Time) { c.enqueue(outgoing{node: n, due: due}) }
 
 func (c *Conn) putRaw(frame []byte) { c.enqueue(outgoing{raw: frame}) }
@@ -34,7 +34,7 @@ func (c *Conn) enqueue(o outgoing) {
 	c.startLocked()
 }
 
-// Finish closes the connection once what was queued is written.
+// Finish closes the connection once the queue is written.
 func (c *Conn) Finish() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -55,15 +55,15 @@ func (c *Conn) drain() {
 		if len(c.queue) == 0 {
 			c.queue = nil
 			c.writing = false
-			closing, patience := c.closing, lingerTime
+			closing, timeout := c.closing, lingerTimeout
 			if c.restart {
-				patience = restartTime
+				timeout = restartTimeout
 			} else if c.host.NoLinger {
-				patience = 0
+				timeout = 0
 			}
 			c.mu.Unlock()
 			if closing {
-				c.linger(patience)
+				c.linger(timeout)
 			}
 			return
 		}
@@ -71,7 +71,7 @@ func (c *Conn) drain() {
 		c.queue = c.queue[1:]
 		c.mu.Unlock()
 		if err := c.write(next); err != nil {
-			c.host.Log.Debug("write ended", "err", err)
+			c.host.Log.Debug("write failed", "err", err)
 			c.Close()
 			c.mu.Lock()
 			c.queue, c.closing = nil, true
@@ -112,11 +112,11 @@ func (c *Conn) write(o outgoing) error {
 	return c.ws.Write(ctx, websocket.MessageBinary, frame)
 }
 
-// linger gives the client time to read the last stanza and to close by itself: closing with
-// bytes of it unread would reset the connection, and the stanza with it. whatsmeow forgets what it has
-// read and not yet looked at when its socket ends: it would not come back from a restart.
-func (c *Conn) linger(patience time.Duration) {
-	end := time.NewTimer(patience)
+// linger gives the client time to read the last stanza and close the socket itself. Closing with unread data from the
+// client would reset the connection and lose the stanza. whatsmeow also discards unprocessed stanzas when its socket
+// closes, so it would miss a Restart.
+func (c *Conn) linger(timeout time.Duration) {
+	end := time.NewTimer(timeout)
 	defer end.Stop()
 	select {
 	case <-c.ended:
@@ -126,7 +126,7 @@ func (c *Conn) linger(patience time.Duration) {
 	c.Close()
 }
 
-// Close ends the socket at once. Unregister it first, or its end looks like the peer's.
+// Close closes the connection immediately. Unregister it first, or the close is attributed to the peer.
 func (c *Conn) Close() {
 	c.cancel()
 	_ = c.ws.CloseNow()

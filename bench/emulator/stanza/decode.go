@@ -7,15 +7,15 @@ import (
 	waBinary "go.mau.fi/whatsmeow/binary"
 )
 
-// Decode reads the plaintext of a frame. Whatever a stranger has sent, it returns a node or an error.
+// Decode parses the plaintext of a frame. It returns a node or an error for any input, and never panics.
 func Decode(plain []byte) (n *Node, err error) {
 	if len(plain) == 0 {
 		return nil, io.ErrUnexpectedEOF
 	}
-	// whatsmeow's decoder trusts its server, and panics where a tag or a name is missing.
+	// whatsmeow's decoder trusts its input, and panics on a missing tag or name.
 	defer func() {
 		if reason := recover(); reason != nil {
-			n, err = nil, fmt.Errorf("no stanza: %v", reason)
+			n, err = nil, fmt.Errorf("malformed stanza: %v", reason)
 		}
 	}()
 	if plain, err = waBinary.Unpack(plain); err != nil {

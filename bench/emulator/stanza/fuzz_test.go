@@ -7,7 +7,7 @@ import (
 	waBinary "go.mau.fi/whatsmeow/binary"
 )
 
-// What is taken as a node can be sent, and any client can read it.
+// Every accepted Raw must survive encoding and decoding.
 func FuzzRaw(f *testing.F) {
 	for _, raw := range []string{
 		`{"tag":"a"}`,
@@ -28,14 +28,14 @@ func FuzzRaw(f *testing.F) {
 			return
 		}
 		if !Sound(&n) {
-			t.Fatalf("not sound: %v", n)
+			t.Fatalf("accepted an unencodable node: %v", n)
 		}
 		sent, err := waBinary.Marshal(n)
 		if err != nil {
 			t.Fatal(err)
 		}
 		if _, err = waBinary.Unmarshal(sent[1:]); err != nil {
-			t.Fatalf("%v cannot be read: %v", n, err)
+			t.Fatalf("decoding %v: %v", n, err)
 		}
 	})
 }

@@ -6,7 +6,7 @@ import (
 	"go.mau.fi/libsignal/ecc"
 )
 
-// SignedKey is a device's signed prekey, which all who begin a session with it get.
+// SignedKey is a device's signed prekey, which is part of every prekey bundle.
 type SignedKey struct {
 	ID        uint32 // 24 bits
 	Public    [32]byte
@@ -19,7 +19,7 @@ type OneTimeKey struct {
 	Public [32]byte
 }
 
-// NewSignedKey checks the parts of a signed prekey, and that identity has signed it.
+// NewSignedKey validates the parts of a signed prekey and verifies its signature against identity.
 func NewSignedKey(identity [32]byte, id, public, signature []byte) (SignedKey, error) {
 	if len(id) != 3 || len(public) != 32 || len(signature) != 64 {
 		return SignedKey{}, errors.New("signed prekey of wrong length")
@@ -32,12 +32,12 @@ func NewSignedKey(identity [32]byte, id, public, signature []byte) (SignedKey, e
 	return k, nil
 }
 
-// ReadSignedKey reads a <skey>.
+// ReadSignedKey parses a <skey>.
 func ReadSignedKey(identity [32]byte, skey *Node) (SignedKey, error) {
 	return NewSignedKey(identity, ChildBytes(skey, "id"), ChildBytes(skey, "value"), ChildBytes(skey, "signature"))
 }
 
-// ReadOneTimeKey reads a <key>.
+// ReadOneTimeKey parses a <key>.
 func ReadOneTimeKey(key *Node) (OneTimeKey, error) {
 	id, value := ChildBytes(key, "id"), ChildBytes(key, "value")
 	if key.Tag != "key" || len(id) != 3 || len(value) != 32 {
@@ -46,7 +46,7 @@ func ReadOneTimeKey(key *Node) (OneTimeKey, error) {
 	return OneTimeKey{ID: uint24(id), Public: [32]byte(value)}, nil
 }
 
-// Node is the key as a <skey>.
+// Node returns the key as a <skey>.
 func (k SignedKey) Node() Node {
 	return Node{Tag: "skey", Content: []Node{
 		{Tag: "id", Content: Bytes24(k.ID)},
@@ -55,15 +55,15 @@ func (k SignedKey) Node() Node {
 	}}
 }
 
-// Node is the key as a <key>.
+// Node returns the key as a <key>.
 func (k OneTimeKey) Node() Node {
 	return Node{Tag: "key", Content: []Node{{Tag: "id", Content: Bytes24(k.ID)}, {Tag: "value", Content: k.Public[:]}}}
 }
 
-// KeyType is the node that names the curve of the keys beside it.
+// KeyType returns the node that identifies the curve of a prekey bundle.
 func KeyType() Node { return Node{Tag: "type", Content: []byte{ecc.DjbType}} }
 
-// Bytes24 returns the ID of a key as it is on the wire.
+// Bytes24 encodes a key ID in its three-byte wire format.
 func Bytes24(i uint32) []byte { return []byte{byte(i >> 16), byte(i >> 8), byte(i)} }
 
 func uint24(b []byte) uint32 { return uint32(b[0])<<16 | uint32(b[1])<<8 | uint32(b[2]) }

@@ -11,27 +11,27 @@ import (
 	"go.mau.fi/whatsmeow/types"
 )
 
-// Raw is a node as JSON holds it.
+// Raw is the JSON form of a node.
 type Raw struct {
 	Tag string `json:"tag"`
-	// Attrs are texts, whole numbers and booleans. A text that begins with "jid:" is sent as a JID;
-	// "jid:s.whatsapp.net" is the server's.
+	// Attrs holds strings, integers and booleans. A string with the prefix "jid:" is sent as a JID, such as
+	// "jid:s.whatsapp.net" for the server.
 	Attrs map[string]any `json:"attrs,omitempty"`
-	// Content is a list of nodes, a text, or bytes as {"base64":"…"}.
+	// Content is a list of nodes, a string, or bytes as {"base64":"…"}.
 	Content json.RawMessage `json:"content,omitempty"`
 }
 
-// jidPrefix begins an attribute that is a JID.
+// jidPrefix marks an attribute as a JID.
 const jidPrefix = "jid:"
 
-// most is how many children or attributes a node can have on the wire, where 16 bits count both a
-// list's entries and, for attributes, their names and values.
+// Limits of the wire format, which has 16 bits for the length of a list. An attribute takes two entries, its name and
+// its value.
 const (
-	mostChildren = 1<<16 - 1
-	mostAttrs    = 1<<14 - 1
+	maxChildren = 1<<16 - 1
+	maxAttrs    = 1<<14 - 1
 )
 
-// Node is the stanza that r stands for; an error says why it can stand for none.
+// Node converts r to a stanza, and checks that it can be encoded.
 func (r Raw) Node() (Node, error) {
 	n, err := r.read()
 	if err != nil {
@@ -48,8 +48,8 @@ func (r Raw) read() (Node, error) {
 	if r.Tag == "" {
 		return n, fmt.Errorf("tag is missing")
 	}
-	if len(r.Attrs) > mostAttrs {
-		return n, fmt.Errorf("<%s> has %d attributes, the most is %d", r.Tag, len(r.Attrs), mostAttrs)
+	if len(r.Attrs) > maxAttrs {
+		return n, fmt.Errorf("<%s> has %d attributes, the most is %d", r.Tag, len(r.Attrs), maxAttrs)
 	}
 	if len(r.Attrs) > 0 {
 		n.Attrs = make(Attrs, len(r.Attrs))
@@ -77,7 +77,7 @@ func rawAttr(value any) (any, error) {
 			return nil, fmt.Errorf("%s is no whole number", v)
 		}
 		return v.String(), nil
-	case float64: // of a caller in this process
+	case float64: // from a caller in this process
 		if v != float64(int64(v)) {
 			return nil, fmt.Errorf("%v is no whole number", v)
 		}
@@ -127,8 +127,8 @@ func rawContent(raw json.RawMessage) (any, error) {
 		if err := decodeStrictly(raw, &list); err != nil {
 			return nil, err
 		}
-		if len(list) > mostChildren {
-			return nil, fmt.Errorf("%d nodes, the most is %d", len(list), mostChildren)
+		if len(list) > maxChildren {
+			return nil, fmt.Errorf("%d nodes, the most is %d", len(list), maxChildren)
 		}
 		children := make([]Node, len(list))
 		for i, r := range list {
@@ -142,8 +142,8 @@ func rawContent(raw json.RawMessage) (any, error) {
 	return nil, fmt.Errorf(`want a list of nodes, a text or {"base64":…}, not %.20s`, raw)
 }
 
-// decodeStrictly reads JSON whose every field must be known: what is left out of a stanza by a typing
-// error would be hard to find. Numbers keep their digits.
+// decodeStrictly decodes JSON and rejects unknown fields, since a typo would silently omit part of a stanza. Numbers
+// keep their digits.
 func decodeStrictly(raw []byte, into any) error {
 	d := json.NewDecoder(bytes.NewReader(raw))
 	d.DisallowUnknownFields()
@@ -151,8 +151,8 @@ func decodeStrictly(raw []byte, into any) error {
 	return d.Decode(into)
 }
 
-// UnmarshalJSON reads a node strictly.
+// UnmarshalJSON decodes a node and rejects unknown fields.
 func (r *Raw) UnmarshalJSON(raw []byte) error {
-	type plain Raw // without this method
+	type plain Raw // avoids recursion
 	return decodeStrictly(raw, (*plain)(r))
 }

@@ -1,5 +1,5 @@
-// Package stanza reads and makes the stanzas of WhatsApp's protocol: its nodes, the keys that they
-// carry, and nodes that are written as JSON. It keeps no state.
+// Package stanza has stateless helpers to read and build the stanzas of WhatsApp's protocol: nodes, the keys that they
+// carry, and their JSON form.
 package stanza
 
 import (
@@ -14,10 +14,10 @@ import (
 // Node is a stanza or a part of one.
 type Node = waBinary.Node
 
-// Attrs are the attributes of a Node.
+// Attrs holds the attributes of a Node.
 type Attrs = waBinary.Attrs
 
-// Text returns an attribute as it would be on the wire, or "" where it is absent or a JID.
+// Text returns an attribute in its wire form, or "" if it is absent or a JID.
 func Text(n *Node, key string) string {
 	switch v := n.Attrs[key].(type) {
 	case string:
@@ -25,11 +25,11 @@ func Text(n *Node, key string) string {
 	case nil, types.JID:
 		return ""
 	default:
-		return fmt.Sprint(v) // a stanza of a phone, which was never on a wire
+		return fmt.Sprint(v) // stanzas from phones are never encoded, so values keep their types
 	}
 }
 
-// Number returns an integer attribute, or 0: on the wire they are strings.
+// Number parses an integer attribute. It returns 0 if the attribute is absent or invalid.
 func Number(n *Node, key string) int {
 	i, _ := strconv.Atoi(Text(n, key))
 	return i
@@ -41,8 +41,8 @@ func JID(n *Node, key string) types.JID {
 	return j
 }
 
-// Child returns the first child of that tag. Unlike whatsmeow's GetChildByTag it does not
-// return the parent where there is none.
+// Child returns the first child with the given tag. Unlike whatsmeow's GetChildByTag, it doesn't return the parent if
+// there is none.
 func Child(n *Node, tag string) (*Node, bool) {
 	children := n.GetChildren()
 	for i := range children {
@@ -53,13 +53,13 @@ func Child(n *Node, tag string) (*Node, bool) {
 	return nil, false
 }
 
-// Has reports whether a node has a child of that tag.
+// Has reports whether a node has a child with the given tag.
 func Has(n *Node, tag string) bool {
 	_, ok := Child(n, tag)
 	return ok
 }
 
-// Bytes returns a node's content where it is bytes or a text.
+// Bytes returns a node's content if it is bytes or a string, and nil otherwise.
 func Bytes(n *Node) []byte {
 	if n == nil {
 		return nil
@@ -73,26 +73,26 @@ func Bytes(n *Node) []byte {
 	return nil
 }
 
-// ChildBytes returns the content of the first child of that tag.
+// ChildBytes returns the content of the first child with the given tag.
 func ChildBytes(n *Node, tag string) []byte {
 	c, _ := Child(n, tag)
 	return Bytes(c)
 }
 
-// With returns n with more attributes, leaving n's own map alone: a stanza may be queued for
+// With returns a copy of n with additional attributes. It doesn't modify n's map, because a stanza may be queued for
 // several connections.
-func With(n Node, more Attrs) Node {
+func With(n Node, extra Attrs) Node {
 	all := maps.Clone(n.Attrs)
 	if all == nil {
 		all = Attrs{}
 	}
-	maps.Copy(all, more)
+	maps.Copy(all, extra)
 	n.Attrs = all
 	return n
 }
 
-// Sound reports whether a stanza can be encoded for any client: an empty JID kills other
-// clients' decoders, and an attribute of another type than these panics in the encoder.
+// Encodable reports whether a stanza is safe to send to any client. An empty JID crashes the decoders of some clients,
+// and an attribute of an unsupported type panics in the encoder.
 func Sound(n *Node) bool {
 	for _, value := range n.Attrs {
 		switch v := value.(type) {

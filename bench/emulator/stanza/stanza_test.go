@@ -7,7 +7,7 @@ import (
 	"go.mau.fi/whatsmeow/types"
 )
 
-func TestSoundRefusesWhatKillsDecoders(t *testing.T) {
+func TestEncodableRejectsNodesThatCrashCodecs(t *testing.T) {
 	for _, n := range []Node{
 		{Tag: "a", Attrs: Attrs{"jid": types.JID{}}},
 		{Tag: "a", Attrs: Attrs{"n": uint16(1)}},
@@ -15,10 +15,10 @@ func TestSoundRefusesWhatKillsDecoders(t *testing.T) {
 		{Tag: "a", Content: []Node{{Tag: "b", Attrs: Attrs{"t": time.Second.Seconds()}}}},
 	} {
 		if Sound(&n) {
-			t.Errorf("%v passed", n)
+			t.Errorf("%v is reported as encodable", n)
 		}
 	}
 	if n := (Node{Tag: "a", Attrs: Attrs{"to": types.ServerJID, "n": 1}, Content: []Node{{Tag: "b", Content: []byte{1}}}}); !Sound(&n) {
-		t.Error("a good one did not pass")
+		t.Error("a valid node is reported as unencodable")
 	}
 }

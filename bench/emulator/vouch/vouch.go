@@ -1,5 +1,5 @@
-// Package vouch holds what a phone signs with its identity key of the devices that are linked to it,
-// and how others check it. It does no I/O and keeps no state.
+// Package vouch creates and verifies the signatures with which a phone vouches for its linked devices. It does no I/O
+// and keeps no state.
 package vouch
 
 import (
@@ -20,16 +20,15 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// Prefixes of what is signed (whatsmeow pair.go: AdvAccountSignaturePrefix, AdvDeviceSignaturePrefix;
-// adv.go of other clients for the list).
+// Prefixes of the signed messages. See AdvAccountSignaturePrefix and AdvDeviceSignaturePrefix in whatsmeow's pair.go,
+// and adv.go of other clients for the list.
 var (
 	accountPrefix = []byte{6, 0}
 	devicePrefix  = []byte{6, 1}
 	listPrefix    = []byte{6, 2}
 )
 
-// Identity is an account's identity key, which only its phone can make. Whoever holds an Identity can
-// have things signed, and does not see the private key.
+// Identity is an account's identity key, created by its phone. It signs without exposing the private key.
 type Identity struct{ pair *keys.KeyPair }
 
 // New returns the identity of a key pair.
@@ -38,15 +37,15 @@ func New(pair *keys.KeyPair) Identity { return Identity{pair} }
 // Key returns the public key.
 func (i Identity) Key() [32]byte { return *i.pair.Pub }
 
-// RawID names the account in what its phone signs of its devices. It stays the same as long as the
-// account has this identity key; a phone that is installed anew has another.
+// RawID identifies the account in signed device data. It derives from the identity key, so it changes when the phone is
+// reinstalled.
 func (i Identity) RawID() uint32 {
 	key := i.Key()
 	sum := sha256.Sum256(key[:])
-	return binary.BigEndian.Uint32(sum[:]) >> 1 // clients keep it in 31 bits
+	return binary.BigEndian.Uint32(sum[:]) >> 1 // clients store it in 31 bits
 }
 
-// Agree returns the secret that the account's key and another's public one make together.
+// Agree returns the X25519 shared secret of the identity key and another public key.
 func (i Identity) Agree(other [32]byte) ([]byte, error) {
 	own, err := ecdh.X25519().NewPrivateKey(i.pair.Priv[:])
 	if err != nil {
@@ -65,8 +64,8 @@ func (i Identity) sign(prefix []byte, parts ...[]byte) []byte {
 	return signature[:]
 }
 
-// Device signs a linked device of that number, whose own identity key is key. It returns the bytes of
-// an ADVSignedDeviceIdentity, to which the device adds its signature.
+// Device signs the number and identity key of a linked device. It returns an encoded ADVSignedDeviceIdentity, to which
+// the device adds its own signature.
 func (i Identity) Device(number uint16, key [32]byte) ([]byte, error) {
 	details, err := proto.Marshal(&waAdv.ADVDeviceIdentity{
 		RawID:       proto.Uint32(i.RawID()),
@@ -83,8 +82,8 @@ func (i Identity) Device(number uint16, key [32]byte) ([]byte, error) {
 	})
 }
 
-// Scanned signs a device whose code was scanned: it does what Device does, and seals the result with
-// the secret that only the scanned screen showed. It returns the bytes of an ADVSignedDeviceIdentityHMAC.
+// DeviceWithHMAC is like Device, but also authenticates the result with the pairing secret. It returns an encoded
+// ADVSignedDeviceIdentityHMAC.
 func (i Identity) Scanned(number uint16, key [32]byte, secret []byte) ([]byte, error) {
 	signed, err := i.Device(number, key)
 	if err != nil {
@@ -97,10 +96,10 @@ func (i Identity) Scanned(number uint16, key [32]byte, secret []byte) ([]byte, e
 	})
 }
 
-// Devices signs the list of the numbers of an account's linked devices; issued is the highest number ever
-// given, and at is in Unix seconds. It returns the bytes of an ADVSignedKeyIndexList.
+// Devices signs the list of an account's device numbers. issued is the highest number ever issued, and at is in Unix
+// seconds. It returns an encoded ADVSignedKeyIndexList.
 func (i Identity) Devices(numbers []uint16, issued uint16, at int64) ([]byte, error) {
-	valid := []uint32{0} // the phone's
+	valid := []uint32{0} // the phone
 	for _, number := range numbers {
 		valid = append(valid, uint32(number))
 	}
@@ -131,8 +130,7 @@ func Hash(devices []types.JID) string {
 	return "2:" + base64.RawStdEncoding.EncodeToString(sum[:6])
 }
 
-// Check verifies what a device shows of itself: the account's key must have signed the device's, and the
-// device's key the account's.
+// Check verifies that the account has signed the device's key and that the device has signed the account's.
 func Check(identity *waAdv.ADVSignedDeviceIdentity, account, device [32]byte) error {
 	if len(identity.GetAccountSignature()) != 64 || len(identity.GetDeviceSignature()) != 64 {
 		return errors.New("a signature is missing")

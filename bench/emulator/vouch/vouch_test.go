@@ -13,9 +13,8 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// A device is believed if the account has signed it and it has signed the account, each for the other.
-func TestBothMustVouch(t *testing.T) {
-	account, device, stranger := keys.NewKeyPair(), keys.NewKeyPair(), keys.NewKeyPair()
+func TestCheckRequiresBothSignatures(t *testing.T) {
+	account, device, other := keys.NewKeyPair(), keys.NewKeyPair(), keys.NewKeyPair()
 	raw, err := New(account).Device(3, *device.Pub)
 	if err != nil {
 		t.Fatal(err)
@@ -25,7 +24,7 @@ func TestBothMustVouch(t *testing.T) {
 		t.Fatal(err)
 	}
 	if Check(&identity, *account.Pub, *device.Pub) == nil {
-		t.Fatal("the device has not signed yet")
+		t.Fatal("Check accepted an identity without the device's signature")
 	}
 	signAs := func(who *keys.KeyPair) {
 		message := slices.Concat([]byte{6, 1}, identity.Details, device.Pub[:], account.Pub[:])
@@ -36,17 +35,16 @@ func TestBothMustVouch(t *testing.T) {
 	if err := Check(&identity, *account.Pub, *device.Pub); err != nil {
 		t.Fatal(err)
 	}
-	if Check(&identity, *stranger.Pub, *device.Pub) == nil || Check(&identity, *account.Pub, *stranger.Pub) == nil {
-		t.Fatal("it was believed of another account or of another device")
+	if Check(&identity, *other.Pub, *device.Pub) == nil || Check(&identity, *account.Pub, *other.Pub) == nil {
+		t.Fatal("Check accepted the wrong account key or device key")
 	}
-	signAs(stranger)
+	signAs(other)
 	if Check(&identity, *account.Pub, *device.Pub) == nil {
-		t.Fatal("a stranger signed for the device")
+		t.Fatal("Check accepted a device signature made with another key")
 	}
 }
 
-// The secret of the screen seals what the phone has signed.
-func TestScannedIsSealed(t *testing.T) {
+func TestDeviceIdentityHMACUsesPairingSecret(t *testing.T) {
 	secret := []byte("what only the screen has shown")
 	raw, err := New(keys.NewKeyPair()).Scanned(1, *keys.NewKeyPair().Pub, secret)
 	if err != nil {
@@ -59,16 +57,15 @@ func TestScannedIsSealed(t *testing.T) {
 	mac := hmac.New(sha256.New, secret)
 	mac.Write(sealed.Details)
 	if !hmac.Equal(mac.Sum(nil), sealed.HMAC) {
-		t.Fatal("another seal")
+		t.Fatal("wrong HMAC")
 	}
 }
 
-// A list's hash does not depend on its order.
-func TestHash(t *testing.T) {
+func TestHashIgnoresOrder(t *testing.T) {
 	phone := types.NewJID("5491100000001", types.DefaultUserServer)
 	device := phone
 	device.Device = 2
 	if Hash([]types.JID{phone, device}) != Hash([]types.JID{device, phone}) || Hash([]types.JID{phone}) == Hash([]types.JID{device}) {
-		t.Fatal("the hash is of the order, or not of the devices")
+		t.Fatal("the hash depends on the order, or doesn't depend on the devices")
 	}
 }

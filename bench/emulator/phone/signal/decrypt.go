@@ -16,15 +16,15 @@ import (
 	"session-manager/bench/emulator/stanza"
 )
 
-// Opened is the content of a ciphertext between two devices, and its place in their session.
+// Decrypted is the plaintext of a pairwise message and its position in the session.
 type Opened struct {
 	Plain   []byte
-	Session string   // names the session among those with the sender
+	Session string   // distinguishes the sessions with one sender
 	Chain   [32]byte // the ratchet key
 }
 
-// Decrypt opens a ciphertext of type pkmsg or msg. If it begins a session, trust is asked whether the identity
-// key in it is the sender's. If only the padding is wrong, Decrypt returns its place beside the error.
+// Decrypt decrypts a ciphertext of type pkmsg or msg. For a pkmsg, it calls trust to verify the sender's identity key.
+// If only the padding is invalid, Decrypt returns the position along with the error.
 func (p *Party) Decrypt(sender types.JID, enc *stanza.Node, trust func(key [32]byte) error) (Opened, error) {
 	ctx := context.Background()
 	address := sender.SignalAddress()
@@ -58,11 +58,11 @@ func (p *Party) Decrypt(sender types.JID, enc *stanza.Node, trust func(key [32]b
 	default:
 		return Opened{}, fmt.Errorf("ciphertext of type %q", kind)
 	}
-	padded, stepped, err := decryptWith(ctx, session.NewCipher(builder, address), known, inner)
+	padded, updated, err := decryptWith(ctx, session.NewCipher(builder, address), known, inner)
 	if err != nil {
 		return Opened{}, err
 	}
-	if err = p.Sessions.PutSession(ctx, address.String(), format.Session.Serialize(stepped)); err != nil {
+	if err = p.Sessions.PutSession(ctx, address.String(), format.Session.Serialize(updated)); err != nil {
 		return Opened{}, err
 	}
 	if !used.IsEmpty {
@@ -78,10 +78,9 @@ func (p *Party) Decrypt(sender types.JID, enc *stanza.Node, trust func(key [32]b
 	return Opened{Plain: plain, Session: string(current.SessionState().SenderBaseKey()), Chain: inner.SenderRatchetKey().PublicKey()}, err
 }
 
-// decryptWith decrypts with the session that the message belongs to, which becomes the current one, and
-// returns the stepped record. All other sessions stay as they are: if both sides have begun one at the same
-// time there are two, and either may be used next. libsignal's Go port, unlike those in phones, also steps
-// the sessions that it tries in vain.
+// decryptWith decrypts a message with the session that it belongs to, makes that session current and returns the
+// updated record. Other sessions are left unchanged: if both sides started one at the same time, either may be used
+// next. libsignal's Go port, unlike the versions in phones, also advances the sessions that fail to decrypt.
 func decryptWith(ctx context.Context, cipher *session.Cipher, known *record.Session, message *protocol.SignalMessage) (
 	[]byte, *record.SessionStructure, error,
 ) {
@@ -113,7 +112,7 @@ func decryptWith(ctx context.Context, cipher *session.Cipher, known *record.Sess
 	return nil, nil, signalerror.ErrNoValidSessions
 }
 
-// unpad takes away what pad has appended.
+// unpad reverses pad.
 func unpad(padded []byte) ([]byte, error) {
 	if len(padded) == 0 || int(padded[len(padded)-1]) > len(padded) || padded[len(padded)-1] == 0 {
 		return nil, errors.New("bad padding")

@@ -13,7 +13,7 @@ import (
 	"session-manager/bench/emulator/stanza"
 )
 
-// SenderKey returns the device's key for a group, as the group's devices get it.
+// SenderKey returns the message that distributes the device's sender key to a group.
 func (p *Party) SenderKey(group types.JID) (*waE2E.SenderKeyDistributionMessage, error) {
 	key, err := p.groups().Create(context.Background(), senderKeyName(group.String(), p.LID))
 	if err != nil {
@@ -24,7 +24,7 @@ func (p *Party) SenderKey(group types.JID) (*waE2E.SenderKeyDistributionMessage,
 	}, nil
 }
 
-// TakeSenderKey keeps another device's key for a group.
+// StoreSenderKey stores another device's sender key for a group.
 func (p *Party) TakeSenderKey(key *waE2E.SenderKeyDistributionMessage, sender types.JID) error {
 	raw := key.GetAxolotlSenderKeyDistributionMessage()
 	message, err := protocol.NewSenderKeyDistributionMessageFromBytes(raw, format.SenderKeyDistributionMessage)
@@ -34,7 +34,7 @@ func (p *Party) TakeSenderKey(key *waE2E.SenderKeyDistributionMessage, sender ty
 	return p.groups().Process(context.Background(), senderKeyName(key.GetGroupID(), sender), message)
 }
 
-// EncryptGroup makes the ciphertext that all devices of a group get.
+// EncryptGroup encrypts a message for all devices in a group.
 func (p *Party) EncryptGroup(group types.JID, plain []byte) (*stanza.Node, error) {
 	message, err := p.groupCipher(group, p.LID).Encrypt(context.Background(), pad(plain))
 	if err != nil {
@@ -43,7 +43,7 @@ func (p *Party) EncryptGroup(group types.JID, plain []byte) (*stanza.Node, error
 	return ciphertext("skmsg", message.SignedSerialize()), nil
 }
 
-// DecryptGroup opens a ciphertext of type skmsg.
+// DecryptGroup decrypts a ciphertext of type skmsg.
 func (p *Party) DecryptGroup(group, sender types.JID, enc *stanza.Node) ([]byte, error) {
 	message, err := protocol.NewSenderKeyMessageFromBytes(stanza.Bytes(enc), format.SenderKeyMessage)
 	if err != nil {

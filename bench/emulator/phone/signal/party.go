@@ -1,5 +1,5 @@
-// Package signal is one device's side of Signal: its keys, its sessions with other devices and its keys for
-// groups. It knows neither the server nor what messages say.
+// Package signal implements one device's side of the Signal protocol: its keys, its sessions with other devices and its
+// sender keys for groups. It doesn't depend on the server or on message content. Start with Party.
 package signal
 
 import (
@@ -23,13 +23,13 @@ import (
 	"session-manager/bench/emulator/stanza"
 )
 
-// format is how Signal state and messages are written as bytes.
+// format serializes Signal state and messages.
 var format = store.SignalProtobufSerializer
 
 // Party is one device with its Signal state. It is not safe for concurrent use.
 type Party struct{ *store.Device }
 
-// New makes a phone of that LID with new keys and an empty state in memory.
+// New returns a device with the given LID, new keys and an empty in-memory state.
 func New(lid types.JID) *Party {
 	m := newMemStore()
 	identity := keys.NewKeyPair()
@@ -40,7 +40,7 @@ func New(lid types.JID) *Party {
 		NoiseKey:       keys.NewKeyPair(),
 		IdentityKey:    identity,
 		SignedPreKey:   identity.CreateSignedPreKey(1),
-		RegistrationID: binary.BigEndian.Uint32(id[:])%16380 + 1, // as clients: 14 bits, not 0
+		RegistrationID: binary.BigEndian.Uint32(id[:])%16380 + 1, // 14 bits and nonzero, as in real clients
 		LIDs:           m.NoopStore,
 		Container:      m.NoopStore,
 	}
@@ -48,7 +48,7 @@ func New(lid types.JID) *Party {
 	return &Party{d}
 }
 
-// Forget drops all sessions of a Party made by New.
+// Forget deletes all sessions. p must have been created by New.
 func (p *Party) Forget() { clear(p.Sessions.(*memStore).sessions) }
 
 // HasSession reports whether there is a session with a device.
@@ -62,7 +62,7 @@ func (p *Party) Registration() stanza.Node {
 	return stanza.Node{Tag: "registration", Content: binary.BigEndian.AppendUint32(nil, p.RegistrationID)}
 }
 
-// Keys returns the nodes of the keys that begin a session with the device, a new one-time key among them.
+// Keys returns the device's prekey bundle with a new one-time key.
 func (p *Party) Keys() []stanza.Node {
 	oneTime, _ := p.PreKeys.GenOnePreKey(context.Background())
 	signed := p.SignedPreKey
@@ -74,7 +74,7 @@ func (p *Party) Keys() []stanza.Node {
 	}
 }
 
-// ReadBundle reads a device's keys from an answer of the key server, or from a retry receipt.
+// ReadBundle parses a device's prekey bundle from a key server response or a retry receipt.
 func ReadBundle(j types.JID, n *stanza.Node) (*prekey.Bundle, error) {
 	keys := n
 	if inner, ok := stanza.Child(n, "keys"); ok {
@@ -101,7 +101,7 @@ func ReadBundle(j types.JID, n *stanza.Node) (*prekey.Bundle, error) {
 		ecc.NewDjbECPublicKey(signed.Public), signed.Signature, signalidentity.NewKey(ecc.NewDjbECPublicKey([32]byte(identity)))), nil
 }
 
-// Encrypt makes the ciphertext for one device; a bundle begins a new session.
+// Encrypt encrypts a message for one device. A non-nil bundle starts a new session.
 func (p *Party) Encrypt(to types.JID, plain []byte, bundle *prekey.Bundle) (*stanza.Node, error) {
 	ctx := context.Background()
 	address := to.SignalAddress()

@@ -8,8 +8,8 @@ import (
 	"go.mau.fi/whatsmeow/util/keys"
 )
 
-// memStore holds a phone's Signal state in memory. With it a whatsmeow store.Device is a
-// libsignal store. What a phone does not need is a no-op.
+// memStore holds a phone's Signal state in memory, and lets a whatsmeow store.Device act as a libsignal store. Methods
+// that a phone doesn't need are no-ops.
 type memStore struct {
 	*store.NoopStore
 	identities map[string][32]byte
@@ -39,9 +39,8 @@ func (m *memStore) DeleteIdentity(_ context.Context, address string) error {
 	return nil
 }
 
-// IsTrustedIdentity takes a linked device's first key as its key for good. Device numbers are
-// never given out twice, so another key is somebody else. A phone's own key changes when it is
-// installed anew, and people are not asked before they are written to.
+// IsTrustedIdentity pins the first key of a linked device. Device numbers are never reused, so a different key means an
+// impostor. A phone's key changes on reinstall, and is accepted without confirmation.
 func (m *memStore) IsTrustedIdentity(_ context.Context, address string, key [32]byte) (bool, error) {
 	known, ok := m.identities[address]
 	return !ok || known == key || strings.HasSuffix(address, ":0"), nil
