@@ -12,14 +12,13 @@ import (
 	"session-manager/bench/emulator/vouch"
 )
 
-// A device list change reaches contacts.
-func TestDeviceListsAreAnnounced(t *testing.T) {
+func TestDeviceListChangesReachContacts(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
-	writer := pair(t, e, ana)
-	sendTo(t, writer, beto, "antes") // caches beto's devices
+	sender := pair(t, e, ana)
+	sendTo(t, sender, beto, "antes") // caches beto's devices
 	second := pair(t, e, beto)
-	eventually(t, "the announcement to be settled", func() bool {
+	eventually(t, "the announcement to be acknowledged", func() bool {
 		for _, d := range e.Devices() {
 			if d.Queued > 0 {
 				return false
@@ -27,36 +26,36 @@ func TestDeviceListsAreAnnounced(t *testing.T) {
 		}
 		return true
 	})
-	id := sendTo(t, writer, beto, "a los dos")
+	id := sendTo(t, sender, beto, "a los dos")
 	await(second, func(m *events.Message) bool { return m.Info.ID == id })
 	for _, ev := range e.Events(0) {
 		if ev.Kind == referee.KindMissed {
-			t.Fatalf("a stale list: %+v", ev)
+			t.Fatalf("a message used a stale device list: %+v", ev)
 		}
 	}
 	if err := e.Unlink(beto, beto+":1@s.whatsapp.net"); err != nil {
 		t.Fatal(err)
 	}
 	await[*events.LoggedOut](second, nil)
-	sendTo(t, writer, beto, "al teléfono")
+	sendTo(t, sender, beto, "al teléfono")
 	inboxOf(t, e, beto, 3)
 }
 
-// The keys of a paired device come with the identity that its phone and it have signed, which names the
-// account as the list does.
-func TestKeysComeWithTheDevicesIdentity(t *testing.T) {
+// A paired device's prekey bundle includes the identity signed by phone and device, with the same raw ID as the device
+// list.
+func TestPrekeyBundleIncludesDeviceIdentity(t *testing.T) {
 	e := start(t, Options{FewPrekeys: true})
 	addPhones(t, e, beto)
 	pair(t, e, beto)
-	w := newWire(t, e, ana)
-	w.login(loginAs{})
+	w := newRawClient(t, e, ana)
+	w.login(loginOptions{})
 	to := lidJID(beto)
 	to.Device = 1
-	answer := w.ask("encrypt", "get", node{Tag: "key", Content: []node{{Tag: "user", Attrs: attrs{"jid": to}}}})
-	list, _ := stanza.Child(answer, "list")
+	resp := w.query("encrypt", "get", node{Tag: "key", Content: []node{{Tag: "user", Attrs: attrs{"jid": to}}}})
+	list, _ := stanza.Child(resp, "list")
 	user, ok := stanza.Child(list, "user")
 	if !ok {
-		t.Fatal(answer)
+		t.Fatal(resp)
 	}
 	var identity waAdv.ADVSignedDeviceIdentity
 	if err := proto.Unmarshal(stanza.ChildBytes(user, "device-identity"), &identity); err != nil {

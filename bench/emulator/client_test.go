@@ -22,19 +22,19 @@ import (
 	"rsc.io/qr"
 )
 
-// patience is how long a test waits for what must come; -race on a busy machine is slow.
-const patience = 30 * time.Second
+// testTimeout limits every wait. It is generous, because -race on a busy machine is slow.
+const testTimeout = 30 * time.Second
 
-// start runs an emulator for a test. Its devices upload 50 one-time keys: 812 of them, in a database
-// under the race detector, take longer than most tests.
+// start runs an emulator with Options.FewPrekeys. Storing 812 prekeys under the race detector takes longer than most
+// tests.
 func start(t *testing.T, options Options) *Emulator {
 	t.Helper()
 	options.FewPrekeys = true
-	return startWhole(t, options)
+	return startFull(t, options)
 }
 
-// startWhole runs an emulator whose devices upload as many keys as ever, and are told of their settings.
-func startWhole(t *testing.T, options Options) *Emulator {
+// startFull runs an emulator whose devices upload all their prekeys and get the initial sync.
+func startFull(t *testing.T, options Options) *Emulator {
 	t.Helper()
 	options.RootKeySeed = testSeed
 	e, err := New(options)
@@ -52,7 +52,7 @@ func startWhole(t *testing.T, options Options) *Emulator {
 	return e
 }
 
-// addPhones puts phones on WhatsApp.
+// addPhones registers phones with the push name "phone NUMBER".
 func addPhones(t *testing.T, e *Emulator, numbers ...string) {
 	t.Helper()
 	for _, n := range numbers {
@@ -62,8 +62,8 @@ func addPhones(t *testing.T, e *Emulator, numbers ...string) {
 	}
 }
 
-// redirect makes an unmodified whatsmeow talk to the emulator: its URL is a constant, so the
-// dial of its TLS connections is led elsewhere, without TLS.
+// redirect returns an HTTP client that makes an unmodified whatsmeow connect to the emulator. whatsmeow's URL is a
+// constant, so its TLS dials are replaced by plain connections to the emulator.
 func redirect(t *testing.T, e *Emulator) *http.Client {
 	t.Helper()
 	return redirectTo(t, e.Addr())
@@ -78,7 +78,7 @@ func redirectTo(t *testing.T, addr string) *http.Client {
 	return &http.Client{Transport: transport}
 }
 
-// openStore is a SQLite store in a file; empty name is a new one.
+// openStore opens a SQLite store. An empty file name creates a temporary one.
 func openStore(t *testing.T, file string) *sqlstore.Container {
 	t.Helper()
 	if file == "" {
@@ -93,28 +93,28 @@ func openStore(t *testing.T, file string) *sqlstore.Container {
 	return c
 }
 
-// client is a whatsmeow client whose events a test can wait for.
+// client is a whatsmeow client that records its events.
 type client struct {
 	*whatsmeow.Client
 	t  *testing.T
-	mu sync.Mutex // guards what follows
-	// seen are the events so far; more is closed at the next.
-	seen []any
-	more chan struct{}
+	mu sync.Mutex // guards the fields below
+	// seen holds the events so far. changed is closed and replaced on each new event.
+	seen    []any
+	changed chan struct{}
 }
 
-// newClient is a client over a stored device; nil is a new one.
+// newClient returns a client for a stored device, or for a new one if device is nil.
 func newClient(t *testing.T, e *Emulator, device *store.Device) *client {
 	t.Helper()
 	if device == nil {
 		device = openStore(t, "").NewDevice()
 	}
-	return newClientOver(t, redirect(t, e), device)
+	return newClientWithHTTP(t, redirect(t, e), device)
 }
 
-func newClientOver(t *testing.T, h *http.Client, device *store.Device) *client {
+func newClientWithHTTP(t *testing.T, h *http.Client, device *store.Device) *client {
 	t.Helper()
-	c := &client{Client: whatsmeow.NewClient(device, nil), t: t, more: make(chan struct{})}
+	c := &client{Client: whatsmeow.NewClient(device, nil), t: t, changed: make(chan struct{})}
 	c.SetWebsocketHTTPClient(h)
 	c.SetPreLoginHTTPClient(h)
 	c.SetMediaHTTPClient(h)
@@ -122,27 +122,27 @@ func newClientOver(t *testing.T, h *http.Client, device *store.Device) *client {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		c.seen = append(c.seen, event)
-		close(c.more)
-		c.more = make(chan struct{})
+		close(c.changed)
+		c.changed = make(chan struct{})
 	})
-	t.Cleanup(c.part)
+	t.Cleanup(c.disconnect)
 	return c
 }
 
-// part disconnects. Where the emulator closes the connection it waits until the client has done with it:
-// whatsmeow's Disconnect is no match for that at the same time (NoiseSocket.Stop, FrameSocket.Close).
-func (c *client) part() {
+// disconnect disconnects the client. If the emulator is closing the connection, it first waits for the client to
+// notice, because whatsmeow's Disconnect races with that (NoiseSocket.Stop, FrameSocket.Close).
+func (c *client) disconnect() {
 	c.t.Helper()
-	ended, end := context.WithCancel(context.Background())
-	end()
-	eventually(c.t, "the client to know that it is offline", func() bool {
-		return c.IsConnected() && !c.isLeft() || errors.Is(c.SetPassive(ended, false), whatsmeow.ErrNotConnected)
+	canceled, cancel := context.WithCancel(context.Background())
+	cancel()
+	eventually(c.t, "the client to notice the disconnect", func() bool {
+		return c.IsConnected() && !c.closedByServer() || errors.Is(c.SetPassive(canceled, false), whatsmeow.ErrNotConnected)
 	})
 	c.Disconnect()
 }
 
-// isLeft says whether the last word on the connection was one after which the emulator closes it.
-func (c *client) isLeft() bool {
+// closedByServer reports whether the last connection event is one after which the emulator closes the socket.
+func (c *client) closedByServer() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, event := range slices.Backward(c.seen) {
@@ -164,41 +164,41 @@ func (c *client) connect() {
 	}
 }
 
-// await waits for an event of type T that fits, among those after the first from events.
-func await[T any](c *client, fits func(T) bool) T {
+// await returns the first event of type T that matches, and waits for one if necessary. A nil match accepts any.
+func await[T any](c *client, match func(T) bool) T {
 	c.t.Helper()
-	timeout := time.After(patience)
+	timeout := time.After(testTimeout)
 	for {
 		c.mu.Lock()
-		seen, more := slices.Clone(c.seen), c.more
+		seen, changed := slices.Clone(c.seen), c.changed
 		c.mu.Unlock()
 		for _, event := range seen {
-			if e, ok := event.(T); ok && (fits == nil || fits(e)) {
+			if e, ok := event.(T); ok && (match == nil || match(e)) {
 				return e
 			}
 		}
 		select {
-		case <-more:
+		case <-changed:
 		case <-timeout:
 			var zero T
 			kinds := make([]string, len(seen))
 			for i, event := range seen {
 				kinds[i] = fmt.Sprintf("%T", event)
 			}
-			c.t.Fatalf("no %T in %v; events: %v; connected: %v", zero, patience, kinds, c.IsConnected())
+			c.t.Fatalf("no %T in %v; events: %v; connected: %v", zero, testTimeout, kinds, c.IsConnected())
 		}
 	}
 }
 
-// forget drops the events seen so far, so that await waits for new ones.
-func (c *client) forget() {
+// clearEvents discards the recorded events, so that await waits for new ones.
+func (c *client) clearEvents() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.seen = nil
 }
 
-// picture draws a code as the product does.
-func picture(t *testing.T, code string) string {
+// qrImage renders a QR code as the product does.
+func qrImage(t *testing.T, code string) string {
 	t.Helper()
 	drawn, err := qr.Encode(code, qr.M)
 	if err != nil {
@@ -208,7 +208,7 @@ func picture(t *testing.T, code string) string {
 	return "data:image/png;base64," + base64.StdEncoding.EncodeToString(drawn.PNG())
 }
 
-// pair links a client to a phone by the picture of its code and waits until it is connected.
+// pair links a new client to a phone by QR image and waits until it is connected.
 func pair(t *testing.T, e *Emulator, number string) *client {
 	t.Helper()
 	c := newClient(t, e, nil)
@@ -220,31 +220,31 @@ func link(t *testing.T, e *Emulator, c *client, number string) {
 	t.Helper()
 	c.connect()
 	code := await[*events.QR](c, nil).Codes[0]
-	if _, err := e.Scan(t.Context(), number, picture(t, code)); err != nil {
+	if _, err := e.Scan(t.Context(), number, qrImage(t, code)); err != nil {
 		t.Fatal(err)
 	}
 	await[*events.Connected](c, nil)
 }
 
 // eventually waits until something holds.
-func eventually(t *testing.T, what string, holds func() bool) {
+func eventually(t *testing.T, name string, holds func() bool) {
 	t.Helper()
-	for deadline := time.Now().Add(patience); !holds(); time.Sleep(2 * time.Millisecond) {
+	for deadline := time.Now().Add(testTimeout); !holds(); time.Sleep(2 * time.Millisecond) {
 		if time.Now().After(deadline) {
-			t.Fatalf("not in %v: %s", patience, what)
+			t.Fatalf("not in %v: %s", testTimeout, name)
 		}
 	}
 }
 
 type clientPayload = waWa6.ClientPayload
 
-// nopContainer keeps a copied device from deleting the row that its original uses.
+// nopContainer keeps a copied device from deleting the original's row.
 type nopContainer struct{}
 
 func (nopContainer) PutDevice(context.Context, *store.Device) error    { return nil }
 func (nopContainer) DeleteDevice(context.Context, *store.Device) error { return nil }
 
-// internals sends what whatsmeow's own API would not: stanzas of other clients.
+// internals exposes whatsmeow's internals, to send stanzas that only other clients would.
 //
 //lint:ignore SA1019 they are marked deprecated so that nobody uses them by accident
 func internals(c *client) *whatsmeow.DangerousInternalClient { return c.DangerousInternals() }

@@ -19,8 +19,7 @@ import (
 	"session-manager/bench/emulator/server"
 )
 
-// What a message may be beside a text.
-func TestKindsOfMessages(t *testing.T) {
+func TestPhonesDisplayEachMessageType(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
@@ -28,9 +27,9 @@ func TestKindsOfMessages(t *testing.T) {
 	card := "BEGIN:VCARD\nVERSION:3.0\nFN:Eva\nTEL;type=CELL;waid=5491100000009:+54 9 11 0000-0009\nEND:VCARD"
 	plainCard := "BEGIN:VCARD\nFN:Bar\nitem1.TEL:+54 11 4000-0000\nEND:VCARD"
 	wrap := func(m *waE2E.Message) *waE2E.FutureProofMessage { return &waE2E.FutureProofMessage{Message: m} }
-	first := sends(t, c, to, say("primero"))
+	first := sendMessage(t, c, to, textMessage("primero"))
 	mentioning := &waE2E.ContextInfo{
-		StanzaID: &first, Participant: proto.String(server.LIDOf(ana) + "@lid"), QuotedMessage: say("primero"),
+		StanzaID: &first, Participant: proto.String(server.LIDOf(ana) + "@lid"), QuotedMessage: textMessage("primero"),
 		MentionedJID: []string{server.LIDOf(beto) + "@lid", beto + "@s.whatsapp.net"}, NonJIDMentions: proto.Uint32(1),
 	}
 	for _, k := range []struct {
@@ -53,7 +52,7 @@ func TestKindsOfMessages(t *testing.T) {
 		{&waE2E.Message{ExtendedTextMessage: &waE2E.ExtendedTextMessage{Text: proto.String("@todos"), ContextInfo: mentioning}},
 			phone.Content{Type: "text", Text: "@todos", Mentions: []string{beto, beto, "all"},
 				ReplyTo: &phone.ReplyTo{ID: first, Sender: ana, Text: "primero"}}},
-		{&waE2E.Message{EphemeralMessage: wrap(say("se borra"))}, phone.Content{Type: "text", Text: "se borra"}},
+		{&waE2E.Message{EphemeralMessage: wrap(textMessage("se borra"))}, phone.Content{Type: "text", Text: "se borra"}},
 		{&waE2E.Message{ViewOnceMessageV2: wrap(&waE2E.Message{ImageMessage: &waE2E.ImageMessage{Caption: proto.String("una vez")}})},
 			phone.Content{Type: "image", Caption: "una vez", ViewOnce: true}},
 		{&waE2E.Message{DocumentWithCaptionMessage: wrap(&waE2E.Message{DocumentMessage: &waE2E.DocumentMessage{Caption: proto.String("pdf")}})},
@@ -63,16 +62,16 @@ func TestKindsOfMessages(t *testing.T) {
 		{&waE2E.Message{StickerMessage: &waE2E.StickerMessage{}}, phone.Content{Type: "sticker"}},
 		{&waE2E.Message{EventMessage: &waE2E.EventMessage{Name: proto.String("asado")}}, phone.Content{Type: "event"}},
 	} {
-		got := shown(t, e, beto, sends(t, c, to, k.message), nil).Content
-		got.File, got.Problem = nil, "" // they have tests of their own
+		got := awaitInbox(t, e, beto, sendMessage(t, c, to, k.message), nil).Content
+		got.File, got.Problem = nil, "" // covered by other tests
 		if !reflect.DeepEqual(got, k.want) {
 			t.Errorf("%+v, want %+v", got, k.want)
 		}
 	}
 }
 
-// What is encrypted with another message's secret: votes, edits and reactions.
-func TestWhatIsEncryptedWithAMessagesSecret(t *testing.T) {
+// Votes, edits and reactions can be encrypted with the secret of their target message.
+func TestPhonesDecryptChangesWithMessageSecret(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
@@ -81,8 +80,8 @@ func TestWhatIsEncryptedWithAMessagesSecret(t *testing.T) {
 	info := func(id string) *types.MessageInfo {
 		return &types.MessageInfo{ID: id, MessageSource: types.MessageSource{Chat: to, Sender: own, IsFromMe: true}}
 	}
-	poll := sends(t, c, to, c.BuildPollCreation("¿Cuándo?", []string{"hoy", "mañana", "nunca"}, 2))
-	got := shown(t, e, beto, poll, nil)
+	poll := sendMessage(t, c, to, c.BuildPollCreation("¿Cuándo?", []string{"hoy", "mañana", "nunca"}, 2))
+	got := awaitInbox(t, e, beto, poll, nil)
 	want := &phone.Poll{Name: "¿Cuándo?", Options: []string{"hoy", "mañana", "nunca"}, Selectable: 2}
 	if got.Type != "poll" || !reflect.DeepEqual(got.Poll, want) {
 		t.Fatalf("%+v", got.Poll)
@@ -92,21 +91,21 @@ func TestWhatIsEncryptedWithAMessagesSecret(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		sends(t, c, to, vote)
+		sendMessage(t, c, to, vote)
 		var want []phone.Vote
 		if len(chosen) > 0 {
 			want = []phone.Vote{{From: ana, Options: chosen}}
 		}
-		shown(t, e, beto, poll, func(m phone.Message) bool {
+		awaitInbox(t, e, beto, poll, func(m phone.Message) bool {
 			return slices.EqualFunc(m.Poll.Votes, want, func(a, b phone.Vote) bool { return reflect.DeepEqual(a, b) })
 		})
 	}
 
 	key := random(32)
-	text := say("hola")
+	text := textMessage("hola")
 	text.MessageContextInfo = &waE2E.MessageContextInfo{MessageSecret: key}
-	id := sends(t, c, to, text)
-	edited, err := proto.Marshal(c.BuildEdit(to, id, say("chau")).GetEditedMessage().GetMessage())
+	id := sendMessage(t, c, to, text)
+	edited, err := proto.Marshal(c.BuildEdit(to, id, textMessage("chau")).GetEditedMessage().GetMessage())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -117,23 +116,23 @@ func TestWhatIsEncryptedWithAMessagesSecret(t *testing.T) {
 		t.Fatal(err)
 	}
 	target := &waCommon.MessageKey{RemoteJID: proto.String(to.String()), FromMe: proto.Bool(true), ID: &id}
-	sends(t, c, to, &waE2E.Message{SecretEncryptedMessage: &waE2E.SecretEncryptedMessage{
+	sendMessage(t, c, to, &waE2E.Message{SecretEncryptedMessage: &waE2E.SecretEncryptedMessage{
 		TargetMessageKey: target, EncIV: iv, EncPayload: payload, SecretEncType: waE2E.SecretEncryptedMessage_MESSAGE_EDIT.Enum()}})
-	shown(t, e, beto, id, func(m phone.Message) bool { return m.Edited && m.Text == "chau" })
+	awaitInbox(t, e, beto, id, func(m phone.Message) bool { return m.Edited && m.Text == "chau" })
 
-	sealed, err := c.EncryptReaction(t.Context(), info(id), &waE2E.ReactionMessage{Text: proto.String("👍")})
+	encrypted, err := c.EncryptReaction(t.Context(), info(id), &waE2E.ReactionMessage{Text: proto.String("👍")})
 	if err != nil {
 		t.Fatal(err)
 	}
-	sealed.TargetMessageKey = target
-	sends(t, c, to, &waE2E.Message{EncReactionMessage: sealed})
-	shown(t, e, beto, id, func(m phone.Message) bool {
+	encrypted.TargetMessageKey = target
+	sendMessage(t, c, to, &waE2E.Message{EncReactionMessage: encrypted})
+	awaitInbox(t, e, beto, id, func(m phone.Message) bool {
 		return reflect.DeepEqual(m.Reactions, []phone.Reaction{{From: ana, Emoji: "👍"}})
 	})
 
-	// What cannot be read is booked, and changes nothing.
-	sealed.EncPayload[0] ^= 1
-	awaitKind(t, e, referee.KindUndecryptable, sends(t, c, to, &waE2E.Message{EncReactionMessage: sealed}))
+	// An undecryptable reaction is recorded.
+	encrypted.EncPayload[0] ^= 1
+	awaitKind(t, e, referee.KindUndecryptable, sendMessage(t, c, to, &waE2E.Message{EncReactionMessage: encrypted}))
 }
 
 func extra(id string) whatsmeow.SendRequestExtra { return whatsmeow.SendRequestExtra{ID: id} }

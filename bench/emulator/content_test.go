@@ -14,8 +14,8 @@ import (
 	"session-manager/bench/emulator/server"
 )
 
-// sends sends a message as a client does and returns its ID.
-func sends(t *testing.T, c *client, to types.JID, m *waE2E.Message) string {
+// sendMessage sends a message from a client and returns its ID.
+func sendMessage(t *testing.T, c *client, to types.JID, m *waE2E.Message) string {
 	t.Helper()
 	sent, err := c.SendMessage(t.Context(), to, m)
 	if err != nil {
@@ -24,8 +24,8 @@ func sends(t *testing.T, c *client, to types.JID, m *waE2E.Message) string {
 	return sent.ID
 }
 
-// shown is the entry of that ID in the inbox of a phone, which may still be on its way.
-func shown(t *testing.T, e *Emulator, number, id string, fits func(phone.Message) bool) phone.Message {
+// awaitInbox waits until a phone's inbox has a matching entry with the given ID. A nil match accepts any.
+func awaitInbox(t *testing.T, e *Emulator, number, id string, match func(phone.Message) bool) phone.Message {
 	t.Helper()
 	var out phone.Message
 	eventually(t, "message "+id+" on phone "+number, func() bool {
@@ -35,13 +35,13 @@ func shown(t *testing.T, e *Emulator, number, id string, fits func(phone.Message
 			return false
 		}
 		out = inbox[i]
-		return fits == nil || fits(out)
+		return match == nil || match(out)
 	})
 	return out
 }
 
-// sentCopyOf is the entry of that ID among what a phone shows as sent.
-func sentCopyOf(t *testing.T, e *Emulator, number, id string, fits func(phone.SentCopy) bool) phone.SentCopy {
+// awaitSentCopy is like awaitInbox for the messages that a phone lists as sent.
+func awaitSentCopy(t *testing.T, e *Emulator, number, id string, match func(phone.SentCopy) bool) phone.SentCopy {
 	t.Helper()
 	var out phone.SentCopy
 	eventually(t, "message "+id+" as sent on phone "+number, func() bool {
@@ -51,13 +51,13 @@ func sentCopyOf(t *testing.T, e *Emulator, number, id string, fits func(phone.Se
 			return false
 		}
 		out = sent[i]
-		return fits == nil || fits(out)
+		return match == nil || match(out)
 	})
 	return out
 }
 
-// What a linked device sends to a group its own phone shows as sent, with what becomes of it.
-func TestAGroupMessageIsSentNotReceived(t *testing.T) {
+// A phone lists its linked device's group message as sent, and applies later changes to it.
+func TestOwnGroupMessageIsListedAsSent(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	name, err := e.AddGroup("los dos", []string{beto, ana})
@@ -66,31 +66,30 @@ func TestAGroupMessageIsSentNotReceived(t *testing.T) {
 	}
 	g, _ := types.ParseJID(name)
 	c := pair(t, e, ana)
-	id := sends(t, c, g, say("a todos"))
-	if got := sentCopyOf(t, e, ana, id, nil); got.To != name || got.Text != "a todos" || got.FromDevice != ana+":1@s.whatsapp.net" {
+	id := sendMessage(t, c, g, textMessage("a todos"))
+	if got := awaitSentCopy(t, e, ana, id, nil); got.To != name || got.Text != "a todos" || got.FromDevice != ana+":1@s.whatsapp.net" {
 		t.Fatalf("%+v", got)
 	}
-	if got := shown(t, e, beto, id, nil); got.Chat != name || got.From != ana {
+	if got := awaitInbox(t, e, beto, id, nil); got.Chat != name || got.From != ana {
 		t.Fatalf("%+v", got)
 	}
 	lid := types.NewJID(server.LIDOf(ana), types.HiddenUserServer)
-	sends(t, c, g, c.BuildReaction(g, lid, id, "👍"))
-	sends(t, c, g, c.BuildEdit(g, id, say("a los dos")))
-	sentCopyOf(t, e, ana, id, func(m phone.SentCopy) bool { return m.Edited && m.Text == "a los dos" && len(m.Reactions) == 1 })
-	shown(t, e, beto, id, func(m phone.Message) bool { return m.Edited && m.Text == "a los dos" && len(m.Reactions) == 1 })
-	sends(t, c, g, c.BuildRevoke(g, types.EmptyJID, id))
-	sentCopyOf(t, e, ana, id, func(m phone.SentCopy) bool { return m.Revoked && m.Text == "" })
+	sendMessage(t, c, g, c.BuildReaction(g, lid, id, "👍"))
+	sendMessage(t, c, g, c.BuildEdit(g, id, textMessage("a los dos")))
+	awaitSentCopy(t, e, ana, id, func(m phone.SentCopy) bool { return m.Edited && m.Text == "a los dos" && len(m.Reactions) == 1 })
+	awaitInbox(t, e, beto, id, func(m phone.Message) bool { return m.Edited && m.Text == "a los dos" && len(m.Reactions) == 1 })
+	sendMessage(t, c, g, c.BuildRevoke(g, types.EmptyJID, id))
+	awaitSentCopy(t, e, ana, id, func(m phone.SentCopy) bool { return m.Revoked && m.Text == "" })
 	if inbox, err := e.Inbox(ana); err != nil || len(inbox) != 0 {
-		t.Fatalf("the sender's own phone shows as received: %+v %v", inbox, err)
+		t.Fatalf("the sender's phone lists the message as received: %+v %v", inbox, err)
 	}
 	if sent, err := e.Sent(ana); err != nil || len(sent) != 1 {
 		t.Fatalf("%+v %v", sent, err)
 	}
 }
 
-// A group may be of one account alone: what its device writes there its phone shows as sent, and what
-// the phone writes there its device gets.
-func TestAGroupOfOneAccount(t *testing.T) {
+// In a group with one member, messages still go between the phone and its linked device.
+func TestSingleMemberGroup(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana)
 	name, err := e.AddGroup("sola", []string{ana, ana})
@@ -102,8 +101,8 @@ func TestAGroupOfOneAccount(t *testing.T) {
 		t.Fatal(err)
 	}
 	c := pair(t, e, ana)
-	id := sends(t, c, g, say("para mí"))
-	sentCopyOf(t, e, ana, id, func(m phone.SentCopy) bool { return m.To == name && m.Text == "para mí" })
+	id := sendMessage(t, c, g, textMessage("para mí"))
+	awaitSentCopy(t, e, ana, id, func(m phone.SentCopy) bool { return m.To == name && m.Text == "para mí" })
 	if id, err = e.Write(ana, phone.Writing{To: name, Text: "del teléfono"}); err != nil {
 		t.Fatal(err)
 	}
@@ -115,15 +114,14 @@ func TestAGroupOfOneAccount(t *testing.T) {
 	}
 }
 
-// Reactions, edits and deletions change what the phone shows.
-func TestWhatIsDoneToAMessage(t *testing.T) {
+func TestReactionsEditsAndRevocationsUpdateInbox(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
 	to := userJID(beto)
 	own := types.NewJID(server.LIDOf(ana), types.HiddenUserServer)
-	id := sends(t, c, to, say("hola"))
-	if got := shown(t, e, beto, id, nil); got.Type != "text" || got.Reactions != nil || got.Edited || got.Revoked {
+	id := sendMessage(t, c, to, textMessage("hola"))
+	if got := awaitInbox(t, e, beto, id, nil); got.Type != "text" || got.Reactions != nil || got.Edited || got.Revoked {
 		t.Fatalf("%+v", got)
 	}
 	for _, emoji := range []string{"👍", "❤", ""} {
@@ -131,33 +129,32 @@ func TestWhatIsDoneToAMessage(t *testing.T) {
 		if emoji != "" {
 			want = []phone.Reaction{{From: ana, Emoji: emoji}}
 		}
-		sends(t, c, to, c.BuildReaction(to, own, id, emoji))
-		shown(t, e, beto, id, func(m phone.Message) bool { return reflect.DeepEqual(m.Reactions, want) })
+		sendMessage(t, c, to, c.BuildReaction(to, own, id, emoji))
+		awaitInbox(t, e, beto, id, func(m phone.Message) bool { return reflect.DeepEqual(m.Reactions, want) })
 	}
-	sends(t, c, to, c.BuildEdit(to, id, say("chau")))
-	shown(t, e, beto, id, func(m phone.Message) bool { return m.Edited && m.Text == "chau" })
-	sends(t, c, to, c.BuildRevoke(to, types.EmptyJID, id))
-	shown(t, e, beto, id, func(m phone.Message) bool { return m.Revoked && m.Text == "" })
+	sendMessage(t, c, to, c.BuildEdit(to, id, textMessage("chau")))
+	awaitInbox(t, e, beto, id, func(m phone.Message) bool { return m.Edited && m.Text == "chau" })
+	sendMessage(t, c, to, c.BuildRevoke(to, types.EmptyJID, id))
+	awaitInbox(t, e, beto, id, func(m phone.Message) bool { return m.Revoked && m.Text == "" })
 	if inbox, err := e.Inbox(beto); err != nil || len(inbox) != 1 {
 		t.Fatalf("%+v %v", inbox, err)
 	}
-	sentCopyOf(t, e, ana, id, func(m phone.SentCopy) bool { return m.Revoked }) // on the own phone too
+	awaitSentCopy(t, e, ana, id, func(m phone.SentCopy) bool { return m.Revoked }) // on the sender's phone too
 
-	// What is done to what the phone wrote itself is an entry of its own.
+	// A change to the phone's own message is a separate inbox entry.
 	mine, err := e.SendMessage(beto, ana, "de mi parte")
 	if err != nil {
 		t.Fatal(err)
 	}
 	awaitID(c, mine)
-	reaction := sends(t, c, to, c.BuildReaction(to, types.NewJID(server.LIDOf(beto), types.HiddenUserServer), mine, "😀"))
-	got := shown(t, e, beto, reaction, nil)
+	reaction := sendMessage(t, c, to, c.BuildReaction(to, types.NewJID(server.LIDOf(beto), types.HiddenUserServer), mine, "😀"))
+	got := awaitInbox(t, e, beto, reaction, nil)
 	if got.Type != "reaction" || got.Text != "😀" || got.ReplyTo == nil || *got.ReplyTo != (phone.ReplyTo{ID: mine, Sender: beto}) {
 		t.Fatalf("%+v", got)
 	}
 }
 
-// An edit of what is listed changes it only where its author sent the edit.
-func TestNobodyChangesWhatIsAnothers(t *testing.T) {
+func TestUnauthorizedEditsAndRevocationsAreIgnored(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto, caro)
 	name, err := e.AddGroup("los tres", []string{beto, ana, caro})
@@ -166,34 +163,33 @@ func TestNobodyChangesWhatIsAnothers(t *testing.T) {
 	}
 	g, _ := types.ParseJID(name)
 	a, c := pair(t, e, ana), pair(t, e, caro)
-	id := sends(t, a, g, say("de Ana"))
-	shown(t, e, beto, id, nil)
+	id := sendMessage(t, a, g, textMessage("de Ana"))
+	awaitInbox(t, e, beto, id, nil)
 	author := types.NewJID(server.LIDOf(ana), types.HiddenUserServer)
-	edit := c.BuildEdit(g, id, say("nunca lo dije"))
+	edit := c.BuildEdit(g, id, textMessage("nunca lo dije"))
 	edit.EditedMessage.Message.ProtocolMessage.Key = c.BuildMessageKey(g, author, id)
-	awaitKind(t, e, referee.KindClientError, sends(t, c, g, edit))
-	awaitKind(t, e, referee.KindClientError, sends(t, c, g, c.BuildRevoke(g, author, id)))
-	if got := shown(t, e, beto, id, nil); got.Text != "de Ana" || got.Edited || got.Revoked {
+	awaitKind(t, e, referee.KindClientError, sendMessage(t, c, g, edit))
+	awaitKind(t, e, referee.KindClientError, sendMessage(t, c, g, c.BuildRevoke(g, author, id)))
+	if got := awaitInbox(t, e, beto, id, nil); got.Text != "de Ana" || got.Edited || got.Revoked {
 		t.Fatalf("%+v", got)
 	}
-	// Who made the group may delete.
+	// An admin can revoke any message.
 	admin := pair(t, e, beto)
-	sends(t, admin, g, admin.BuildRevoke(g, author, id))
-	shown(t, e, caro, id, func(m phone.Message) bool { return m.Revoked })
+	sendMessage(t, admin, g, admin.BuildRevoke(g, author, id))
+	awaitInbox(t, e, caro, id, func(m phone.Message) bool { return m.Revoked })
 }
 
-// A change that comes before its message is done once that comes.
-func TestAChangeBeforeItsMessage(t *testing.T) {
+func TestEarlyEditIsAppliedWhenMessageArrives(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
 	to := userJID(beto)
-	early := sends(t, c, to, c.BuildEdit(to, "LATER", say("ya corregido")))
-	if got := shown(t, e, beto, early, nil); got.Type != "edit" || got.Text != "ya corregido" || got.ReplyTo.ID != "LATER" {
+	early := sendMessage(t, c, to, c.BuildEdit(to, "LATER", textMessage("ya corregido")))
+	if got := awaitInbox(t, e, beto, early, nil); got.Type != "edit" || got.Text != "ya corregido" || got.ReplyTo.ID != "LATER" {
 		t.Fatalf("%+v", got)
 	}
-	if _, err := c.SendMessage(t.Context(), to, say("errado"), extra("LATER")); err != nil {
+	if _, err := c.SendMessage(t.Context(), to, textMessage("errado"), extra("LATER")); err != nil {
 		t.Fatal(err)
 	}
-	shown(t, e, beto, "LATER", func(m phone.Message) bool { return m.Edited && m.Text == "ya corregido" })
+	awaitInbox(t, e, beto, "LATER", func(m phone.Message) bool { return m.Edited && m.Text == "ya corregido" })
 }

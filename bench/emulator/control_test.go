@@ -22,7 +22,7 @@ import (
 	"session-manager/bench/emulator/server"
 )
 
-// The whole job over HTTP, as other processes drive it.
+// This test runs pairing, messaging and faults over HTTP, as other processes do.
 func TestControlAPI(t *testing.T) {
 	e := start(t, Options{})
 	ctl := control.Dial("http://" + e.Addr() + "/")
@@ -41,7 +41,7 @@ func TestControlAPI(t *testing.T) {
 	}
 	c := newClient(t, e, nil)
 	c.connect()
-	device, err := ctl.Scan(ctx, ana, picture(t, await[*events.QR](c, nil).Codes[0]))
+	device, err := ctl.Scan(ctx, ana, qrImage(t, await[*events.QR](c, nil).Codes[0]))
 	if err != nil || device != ana+":1@s.whatsapp.net" {
 		t.Fatal(device, err)
 	}
@@ -90,24 +90,23 @@ func TestControlAPI(t *testing.T) {
 	}
 }
 
-// Every call that is listed is there.
-func TestCallsThatAreDocumented(t *testing.T) {
+func TestDocumentedRoutesExist(t *testing.T) {
 	e := start(t, Options{})
 	calls := regexp.MustCompile(`(?m)^([A-Z]+) (\S+) `).FindAllStringSubmatch(control.Calls, -1)
 	if len(calls) < 30 {
-		t.Fatalf("only %d calls", len(calls))
+		t.Fatalf("calls.txt lists only %d routes", len(calls))
 	}
 	for _, c := range calls {
-		if _, answer := call(t, e, c[1], c[2], ""); strings.Contains(answer, "no such call") {
-			t.Errorf("%s %s: %s", c[1], c[2], answer)
+		if _, resp := call(t, e, c[1], c[2], ""); strings.Contains(resp, "no such call") {
+			t.Errorf("%s %s: %s", c[1], c[2], resp)
 		}
 	}
 }
 
-// The list has the fields of each body, and no type of Go's.
-func TestFieldsThatAreDocumented(t *testing.T) {
+// calls.txt lists every field of each request body, and names no Go types.
+func TestRequestFieldsAreDocumented(t *testing.T) {
 	if types := regexp.MustCompile(`\b[a-z]+\.[A-Z]\w+`).FindAllString(control.Calls, -1); len(types) > 0 {
-		t.Errorf("callers don't know what %v is", types)
+		t.Errorf("calls.txt names the Go types %v", types)
 	}
 	for calls, body := range map[string]any{
 		"POST /phones/{n}/(messages|react|edit|revoke|vote)": phone.Writing{}, "POST /phones/{n}/(react|read)": phone.Reading{},
@@ -117,30 +116,30 @@ func TestFieldsThatAreDocumented(t *testing.T) {
 		"POST /stanza": server.RawStanza{}, "POST /versions": server.Versions{}, "POST /faults": fault.Fault{},
 	} {
 		entry := regexp.MustCompile(`(?m)^` + strings.NewReplacer("{", `\{`, "}", `\}`).Replace(calls) + ` .*\n(?: .*\n)*`)
-		said := strings.Join(entry.FindAllString(control.Calls, -1), "")
+		doc := strings.Join(entry.FindAllString(control.Calls, -1), "")
 		for field := range reflect.TypeOf(body).Fields() {
 			name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
-			if other := map[string]string{"chat": "to", "message": "text"}[name]; !strings.Contains(said, `"`+name+`"`) && other == "" {
-				t.Errorf("%s: no word of %q:\n%s", calls, name, said)
+			if other := map[string]string{"chat": "to", "message": "text"}[name]; !strings.Contains(doc, `"`+name+`"`) && other == "" {
+				t.Errorf("%s doesn't document %q:\n%s", calls, name, doc)
 			}
 		}
 	}
 }
 
-func TestBadControlInput(t *testing.T) {
+func TestControlAPIRejectsInvalidInput(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana)
 	blank := new(bytes.Buffer)
 	if err := png.Encode(blank, image.NewGray(image.Rect(0, 0, 64, 64))); err != nil {
 		t.Fatal(err)
 	}
-	nothing := "data:image/png;base64," + base64.StdEncoding.EncodeToString(blank.Bytes())
+	blankImage := "data:image/png;base64," + base64.StdEncoding.EncodeToString(blank.Bytes())
 	key := base64.StdEncoding.EncodeToString(make([]byte, 32))
 	unknown := "2@abc," + key + "," + key + "," + key
 	for _, c := range []struct {
 		method, path, body string
 		status             int
-		says               string
+		wantText           string
 	}{
 		{"POST", "/phones", `{`, 400, "JSON"},
 		{"POST", "/phones", ``, 400, "JSON"},
@@ -157,7 +156,7 @@ func TestBadControlInput(t *testing.T) {
 		{"POST", "/phones/" + ana + "/scan", `{"qr":"a,b,c,d"}`, 400, "field 2"},
 		{"POST", "/phones/" + ana + "/scan", `{"qr":"data:image/png;base64,!!"}`, 400, "picture"},
 		{"POST", "/phones/" + ana + "/scan", `{"qr":"data:image/png;base64,AAAA"}`, 400, "picture"},
-		{"POST", "/phones/" + ana + "/scan", `{"qr":"` + nothing + `"}`, 400, "no QR code"},
+		{"POST", "/phones/" + ana + "/scan", `{"qr":"` + blankImage + `"}`, 400, "no QR code"},
 		{"POST", "/phones/" + ana + "/scan", `{"qr":"` + unknown + `"}`, 409, "unknown"},
 		{"POST", "/phones/" + ana + "/unlink", `{"device":"x"}`, 400, "device"},
 		{"POST", "/phones/" + ana + "/unlink", `{"device":"` + ana + `:9@s.whatsapp.net"}`, 404, "9"},
@@ -190,8 +189,8 @@ func TestBadControlInput(t *testing.T) {
 		var out struct{ Error string }
 		err = json.NewDecoder(resp.Body).Decode(&out)
 		resp.Body.Close()
-		if err != nil || resp.StatusCode != c.status || out.Error == "" || !strings.Contains(out.Error, c.says) {
-			t.Errorf("%s: %d %q (%v), want %d and %q", name, resp.StatusCode, out.Error, err, c.status, c.says)
+		if err != nil || resp.StatusCode != c.status || out.Error == "" || !strings.Contains(out.Error, c.wantText) {
+			t.Errorf("%s: %d %q (%v), want %d and %q", name, resp.StatusCode, out.Error, err, c.status, c.wantText)
 		}
 	}
 	http.DefaultClient.CloseIdleConnections()

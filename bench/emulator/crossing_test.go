@@ -10,9 +10,9 @@ import (
 	"session-manager/bench/emulator/fault"
 )
 
-// Two phones begin a session at the same moment, and their texts go on crossing: each is of the
-// session that the other side began, and none needs a retry.
-func TestPhonesUnderstandEachOtherAfterCrossing(t *testing.T) {
+// Two phones start a session at the same time and keep sending simultaneously. Each message uses the session that the
+// other side started, and none needs a retry.
+func TestSimultaneousSessionsDecrypt(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	for round := range 6 {
@@ -36,9 +36,8 @@ func TestPhonesUnderstandEachOtherAfterCrossing(t *testing.T) {
 	}
 }
 
-// A phone that loses its sessions asks again for what comes in them, and begins a new one for what it
-// sends.
-func TestAPhoneForgetsItsSessions(t *testing.T) {
+// A phone that has lost its sessions requests resends of incoming messages, and starts a new session to send.
+func TestPhoneRecoversFromLostSessions(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
@@ -46,7 +45,7 @@ func TestAPhoneForgetsItsSessions(t *testing.T) {
 	for n := range 3 {
 		text := fmt.Sprint("hola ", n)
 		texts = append(texts, text)
-		if _, err := c.SendMessage(t.Context(), userJID(beto), say(text)); err != nil {
+		if _, err := c.SendMessage(t.Context(), userJID(beto), textMessage(text)); err != nil {
 			t.Fatal(err)
 		}
 		inboxOf(t, e, beto, n+1)
@@ -67,6 +66,6 @@ func TestAPhoneForgetsItsSessions(t *testing.T) {
 		t.Errorf("inbox %q, stats %+v", got, s)
 	}
 	if err := e.ForgetSessions("999"); err == nil {
-		t.Error("nobody's phone has lost its sessions")
+		t.Error("ForgetSessions accepted an unknown number")
 	}
 }

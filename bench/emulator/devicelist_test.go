@@ -17,8 +17,7 @@ import (
 	"session-manager/bench/emulator/vouch"
 )
 
-// signedList reads a <key-index-list> as the strictest client does: signed by the account's key, of
-// the account that its devices name, with the time that stands beside it.
+// signedList parses a <key-index-list> and verifies its signature and timestamp, as the strictest client does.
 func signedList(t *testing.T, e *Emulator, n *node, number string) *waAdv.ADVKeyIndexList {
 	t.Helper()
 	var signed waAdv.ADVSignedKeyIndexList
@@ -27,7 +26,7 @@ func signedList(t *testing.T, e *Emulator, n *node, number string) *waAdv.ADVKey
 	}
 	key, ok := e.IdentityKey(lidJID(number))
 	if !ok {
-		t.Fatal("nobody has the number ", number)
+		t.Fatal("unregistered number ", number)
 	}
 	if !slices.Equal(signed.AccountSignatureKey, key[:]) || len(signed.AccountSignature) != 64 {
 		t.Fatalf("list of %s: signed by %x with %d bytes", number, signed.AccountSignatureKey, len(signed.AccountSignature))
@@ -42,13 +41,13 @@ func signedList(t *testing.T, e *Emulator, n *node, number string) *waAdv.ADVKey
 	}
 	index, _ := stanza.Child(n, "key-index-list")
 	if stanza.Text(index, "ts") != fmt.Sprint(list.GetTimestamp()) {
-		t.Fatalf("ts %s beside a list of %d", stanza.Text(index, "ts"), list.GetTimestamp())
+		t.Fatalf("ts attribute is %s, want the list's timestamp %d", stanza.Text(index, "ts"), list.GetTimestamp())
 	}
 	return list
 }
 
-// rawIDOf is the account that a device's own identity names.
-func rawIDOf(t *testing.T, w *wire) uint32 {
+// rawIDOf returns the account's raw ID from a device's own identity.
+func rawIDOf(t *testing.T, w *rawClient) uint32 {
 	t.Helper()
 	var details waAdv.ADVDeviceIdentity
 	if err := proto.Unmarshal(w.device.Account.Details, &details); err != nil {
@@ -57,34 +56,34 @@ func rawIDOf(t *testing.T, w *wire) uint32 {
 	return details.GetRawID()
 }
 
-// usync asks for one thing about one user, and returns what is answered of that user.
-func (w *wire) usync(about string, wanted, user node) *node {
+// usync queries one protocol for one user and returns that user's entry.
+func (w *rawClient) usync(queryContext string, protocol, user node) *node {
 	w.t.Helper()
-	answer := w.ask("usync", "get", el("usync",
-		attrs{"sid": "1", "mode": "query", "last": "true", "index": "0", "context": about},
-		el("query", nil, wanted), el("list", nil, user)))
-	usync, _ := stanza.Child(answer, "usync")
+	resp := w.query("usync", "get", el("usync",
+		attrs{"sid": "1", "mode": "query", "last": "true", "index": "0", "context": queryContext},
+		el("query", nil, protocol), el("list", nil, user)))
+	usync, _ := stanza.Child(resp, "usync")
 	list, _ := stanza.Child(usync, "list")
 	found, ok := stanza.Child(list, "user")
 	if !ok {
-		w.t.Fatalf("no answer for %v: %v", user, answer)
+		w.t.Fatalf("no entry for %v in %v", user, resp)
 	}
 	return found
 }
 
-// contact asks whether a number is on WhatsApp, as somebody has written it.
-func (w *wire) contact(written string) (user, contact *node) {
+// contact looks up a phone number, which may be formatted.
+func (w *rawClient) contact(formatted string) (user, contact *node) {
 	w.t.Helper()
-	user = w.usync("interactive", el("contact", nil), el("user", nil, node{Tag: "contact", Content: []byte(written)}))
+	user = w.usync("interactive", el("contact", nil), el("user", nil, node{Tag: "contact", Content: []byte(formatted)}))
 	contact, ok := stanza.Child(user, "contact")
 	if !ok {
-		w.t.Fatalf("%q: %v", written, user)
+		w.t.Fatalf("%q: %v", formatted, user)
 	}
 	return user, contact
 }
 
-// devicesOf asks for the devices of a user in whichever form.
-func (w *wire) devicesOf(j types.JID) (user, devices *node) {
+// devicesOf queries a user's devices by phone number JID or LID.
+func (w *rawClient) devicesOf(j types.JID) (user, devices *node) {
 	w.t.Helper()
 	user = w.usync("message", el("devices", attrs{"version": "2"}), el("user", attrs{"jid": j}))
 	devices, ok := stanza.Child(user, "devices")
@@ -94,23 +93,22 @@ func (w *wire) devicesOf(j types.JID) (user, devices *node) {
 	return user, devices
 }
 
-// Whoever reads a list of devices finds it signed by the account: where it is asked for, and in each
-// notification. It names the same account in all of them.
+// Device lists in query results and notifications are signed by the account, and all have the same raw ID.
 func TestDeviceListsAreSigned(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, beto)
-	w := newWire(t, e, ana)
-	w.login(loginAs{})
+	w := newRawClient(t, e, ana)
+	w.login(loginOptions{})
 	_, devices := w.devicesOf(lidJID(beto))
 	alone := signedList(t, e, devices, beto)
 	if !slices.Equal(alone.ValidIndexes, []uint32{0}) || alone.GetCurrentIndex() != 0 {
-		t.Fatalf("a phone alone: %v", alone)
+		t.Fatalf("list without linked devices: %v", alone)
 	}
-	first, second := newWire(t, e, beto), newWire(t, e, beto)
+	first, second := newRawClient(t, e, beto), newRawClient(t, e, beto)
 	if rawIDOf(t, first) != alone.GetRawID() || rawIDOf(t, second) != alone.GetRawID() || rawIDOf(t, w) == alone.GetRawID() {
-		t.Fatal("an account has one raw ID, and no other account's")
+		t.Fatal("want the same raw ID within an account, and different ones across accounts")
 	}
-	for _, want := range [][]uint32{{0, 1}, {0, 1}, {0, 1, 2}, {0, 1, 2}} { // each in two forms
+	for _, want := range [][]uint32{{0, 1}, {0, 1}, {0, 1, 2}, {0, 1, 2}} { // each change arrives in both address forms
 		n := w.next("notification", nil)
 		add, ok := stanza.Child(n, "add")
 		if !ok {
@@ -124,7 +122,7 @@ func TestDeviceListsAreSigned(t *testing.T) {
 	for _, form := range []types.JID{lidJID(beto), userJID(beto)} {
 		_, devices = w.devicesOf(form)
 		if list := signedList(t, e, devices, beto); !slices.Equal(list.ValidIndexes, []uint32{0, 1, 2}) || list.GetCurrentIndex() != 2 {
-			t.Fatalf("asked: %v", list)
+			t.Fatalf("queried list: %v", list)
 		}
 	}
 	if err := e.Unlink(beto, beto+":1@s.whatsapp.net"); err != nil {
@@ -132,24 +130,23 @@ func TestDeviceListsAreSigned(t *testing.T) {
 	}
 	remove, ok := stanza.Child(w.next("notification", nil), "remove")
 	if !ok {
-		t.Fatal("no removal")
+		t.Fatal("the notification has no <remove>")
 	}
 	if list := signedList(t, e, remove, beto); !slices.Equal(list.ValidIndexes, []uint32{0, 2}) || list.GetCurrentIndex() != 2 {
 		t.Fatalf("after the removal: %v", list)
 	}
 }
 
-// A contact that is addressed by number is announced by number, and one by LID by LID; own devices
-// hear both, too.
-func TestChangesAreAnnouncedInBothForms(t *testing.T) {
+// Contacts and the account's own devices are notified both by phone number and by LID.
+func TestDeviceChangesAreAnnouncedInBothForms(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, beto)
-	w, own := newWire(t, e, ana), newWire(t, e, beto)
-	w.login(loginAs{})
-	own.login(loginAs{})
+	w, own := newRawClient(t, e, ana), newRawClient(t, e, beto)
+	w.login(loginOptions{})
+	own.login(loginOptions{})
 	w.devicesOf(userJID(beto))
-	second := newWire(t, e, beto)
-	check := func(to *wire, change string, want []string) {
+	second := newRawClient(t, e, beto)
+	check := func(to *rawClient, change string, want []string) {
 		t.Helper()
 		forms := map[types.JID]bool{}
 		for range 2 {
@@ -161,20 +158,20 @@ func TestChangesAreAnnouncedInBothForms(t *testing.T) {
 			device, _ := stanza.Child(changed, "device")
 			from, j := stanza.JID(n, "from"), stanza.JID(device, "jid")
 			if j.User != from.User || j.Server != from.Server || j.Device != second.device.ID.Device || stanza.Number(device, "key-index") != 2 {
-				t.Fatalf("%s changes %v", from, device)
+				t.Fatalf("notification from %s has the wrong device: %v", from, device)
 			}
 			var list []types.JID
 			for _, name := range want {
-				of, _ := types.ParseJID(from.User + name + "@" + from.Server)
-				list = append(list, of)
+				jid, _ := types.ParseJID(from.User + name + "@" + from.Server)
+				list = append(list, jid)
 			}
 			if stanza.Text(changed, "device_hash") != vouch.Hash(list) {
-				t.Fatalf("%s: hash %s, want of %v", from, stanza.Text(changed, "device_hash"), list)
+				t.Fatalf("%s: got hash %s, want the hash of %v", from, stanza.Text(changed, "device_hash"), list)
 			}
 			forms[from] = true
 		}
 		if !forms[lidJID(beto)] || !forms[userJID(beto)] {
-			t.Fatalf("announced by %v", forms)
+			t.Fatalf("announced by %v, want both address forms", forms)
 		}
 	}
 	check(w, "add", []string{"", ":1", ":2"})
@@ -186,31 +183,31 @@ func TestChangesAreAnnouncedInBothForms(t *testing.T) {
 	check(own, "remove", []string{"", ":1"})
 }
 
-// A number is digits, however it was written and wherever it was asked for. A look-up finds it only with its plus.
-func TestNumbersAsPeopleWriteThem(t *testing.T) {
+// Formatted phone numbers are accepted everywhere, but a lookup matches only with a "+".
+func TestFormattedNumbersAreAccepted(t *testing.T) {
 	e := start(t, Options{})
 	const german = "491520000702"
 	addPhones(t, e, german)
-	w := newWire(t, e, ana)
-	w.login(loginAs{})
-	for _, written := range []string{
+	w := newRawClient(t, e, ana)
+	w.login(loginOptions{})
+	for _, formatted := range []string{
 		german, "+" + german, "+49 1520 000702", "+49 (1520) 000-702", "\u202a+49\u00a01520\u00a0000702\u202c", german + "@s.whatsapp.net",
 	} {
 		kind := "out"
-		if strings.Contains(written, "+") {
+		if strings.Contains(formatted, "+") {
 			kind = "in"
 		}
-		user, contact := w.contact(written)
-		if stanza.JID(user, "jid") != userJID(german) || stanza.Text(contact, "type") != kind || string(stanza.Bytes(contact)) != written {
-			t.Fatalf("%q: %v", written, user)
+		user, contact := w.contact(formatted)
+		if stanza.JID(user, "jid") != userJID(german) || stanza.Text(contact, "type") != kind || string(stanza.Bytes(contact)) != formatted {
+			t.Fatalf("%q: %v", formatted, user)
 		}
-		id, err := e.SendMessage(german, ana, "hola a "+written)
+		id, err := e.SendMessage(german, ana, "hola a "+formatted)
 		if err != nil {
 			t.Fatal(err)
 		}
 		w.next("message", func(n *node) bool { return stanza.Text(n, "id") == id })
-		if _, err := e.Inbox(written); err != nil {
-			t.Fatal(written, err)
+		if _, err := e.Inbox(formatted); err != nil {
+			t.Fatal(formatted, err)
 		}
 	}
 	for _, to := range []string{"+54 9 11 0000-0001", ana + "@c.us", ana + "@s.whatsapp.net", server.LIDOf(ana) + "@lid"} {

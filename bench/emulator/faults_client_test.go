@@ -11,23 +11,23 @@ import (
 	"session-manager/bench/emulator/referee"
 )
 
-// A refused message is acknowledged with its code, and reaches nobody.
-func TestNack(t *testing.T) {
+// A rejected message is acknowledged with the error code and isn't delivered.
+func TestNackFaultRejectsMessages(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
 	sendTo(t, c, beto, "antes")
-	if status, answer := call(t, e, "POST", "/faults", `{"kind":"nack","number":"`+ana+`","code":"463","count":2}`); status != 200 {
-		t.Fatal(status, answer)
+	if status, resp := call(t, e, "POST", "/faults", `{"kind":"nack","number":"`+ana+`","code":"463","count":2}`); status != 200 {
+		t.Fatal(status, resp)
 	}
 	for range 2 {
-		_, err := c.SendMessage(t.Context(), userJID(beto), say("no"))
+		_, err := c.SendMessage(t.Context(), userJID(beto), textMessage("no"))
 		if err == nil || !strings.Contains(err.Error(), "463") {
 			t.Fatal(err)
 		}
 	}
 	if len(e.Faults()) != 0 {
-		t.Fatal("two uses did not use it up")
+		t.Fatal("the fault is still active after two uses")
 	}
 	sendTo(t, c, beto, "después")
 	inbox := inboxOf(t, e, beto, 2)
@@ -39,7 +39,7 @@ func TestNack(t *testing.T) {
 	}
 }
 
-func TestDupAck(t *testing.T) {
+func TestDupAckFaultRepeatsAcks(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
@@ -48,53 +48,52 @@ func TestDupAck(t *testing.T) {
 		sendTo(t, c, beto, "hola")
 	}
 	inboxOf(t, e, beto, 3)
-	twice := 0
+	duplicates := 0
 	for _, ev := range e.Events(0) {
 		if ev.Kind == referee.KindDupAck {
-			twice++
+			duplicates++
 		}
 	}
-	if twice != 3 {
-		t.Fatalf("%d acks came twice", twice)
+	if duplicates != 3 {
+		t.Fatalf("got %d duplicate acks, want 3", duplicates)
 	}
 }
 
-// A stream error comes now, at each login or once a client is active, with a code or a tag, and the
-// socket goes with it unless it is said to stay.
-func TestStreamErrors(t *testing.T) {
+// A stream error has a code or a tag, and closes the socket unless "close" is false.
+func TestStreamErrorFault(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana)
 	c := pair(t, e, ana)
-	order := func(body string) {
+	inject := func(body string) {
 		t.Helper()
-		if status, answer := call(t, e, "POST", "/faults", body); status != 200 {
-			t.Fatal(status, answer)
+		if status, resp := call(t, e, "POST", "/faults", body); status != 200 {
+			t.Fatal(status, resp)
 		}
 	}
-	order(`{"kind":"stream_error","number":"` + ana + `","code":599,"close":false}`)
+	inject(`{"kind":"stream_error","number":"` + ana + `","code":599,"close":false}`)
 	if got := await[*events.StreamError](c, nil); got.Code != "599" {
 		t.Fatalf("%+v", got)
 	}
 	if e.Stats().Connected != 1 {
-		t.Fatal("the socket was closed, though it was to stay")
+		t.Fatal("the socket was closed despite close=false")
 	}
 	if len(e.Faults()) != 0 {
-		t.Fatal("an error that comes now stays in force")
+		t.Fatal("a one-time stream error is still active")
 	}
-	c.forget()
-	order(`{"kind":"stream_error","number":"*","code":"503"}`)
+	c.clearEvents()
+	inject(`{"kind":"stream_error","number":"*","code":"503"}`)
 	await[*events.Disconnected](c, nil)
-	await[*events.Connected](c, nil) // by its own reconnect
+	await[*events.Connected](c, nil) // reconnects automatically
 
-	order(`{"kind":"stream_error","number":"` + ana + `","tag":"conflict"}`)
+	inject(`{"kind":"stream_error","number":"` + ana + `","tag":"conflict"}`)
 	await[*events.StreamReplaced](c, nil)
 	if s := e.Stats(); s.Overlaps+s.Conflicts != 0 {
 		t.Fatalf("%+v", s)
 	}
 }
 
-// A stream error at login comes at each, and ends when it is used up.
-func TestStreamErrorsAtLogin(t *testing.T) {
+// A stream error at login repeats for each login until the fault is used up.
+func TestStreamErrorFaultAtLogin(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana)
 	c := pair(t, e, ana)
@@ -109,7 +108,7 @@ func TestStreamErrorsAtLogin(t *testing.T) {
 			await[*events.Disconnected](x, nil)
 		}
 		if len(e.Faults()) != 0 {
-			t.Fatal(at, "two uses did not use it up")
+			t.Fatal(at, "the fault is still active after two uses")
 		}
 	}
 	x := reopened(t, e, c)
@@ -120,9 +119,9 @@ func TestStreamErrorsAtLogin(t *testing.T) {
 	}
 }
 
-func TestBadFaults(t *testing.T) {
+func TestInvalidFaultsAreRejected(t *testing.T) {
 	e := start(t, Options{})
-	for body, says := range map[string]string{
+	for body, wantText := range map[string]string{
 		`{"kind":"nack","number":"*"}`:                                  "code",
 		`{"kind":"nack","number":"*","code":"x"}`:                       "code",
 		`{"kind":"nack","number":"*","code":200}`:                       "400 to 599",
@@ -133,13 +132,13 @@ func TestBadFaults(t *testing.T) {
 		`{"kind":"fail","number":"*","code":-1}`:                        "whole number",
 		`{"kind":"fail","number":"*","code":4.5}`:                       "whole number",
 	} {
-		if status, answer := call(t, e, "POST", "/faults", body); status != 400 || !strings.Contains(answer, says) {
-			t.Errorf("%s: %d %s", body, status, answer)
+		if status, resp := call(t, e, "POST", "/faults", body); status != 400 || !strings.Contains(resp, wantText) {
+			t.Errorf("%s: %d %s", body, status, resp)
 		}
 	}
 	for _, body := range []string{`{"kind":"fail","number":"*","code":"406"}`, `{"kind":"fail","number":"*","code":406}`} {
-		if status, answer := call(t, e, "POST", "/faults", body); status != 200 {
-			t.Errorf("%s: %d %s", body, status, answer)
+		if status, resp := call(t, e, "POST", "/faults", body); status != 200 {
+			t.Errorf("%s: %d %s", body, status, resp)
 		}
 	}
 	if f := e.Faults(); len(f) != 1 || f[0].Code != 406 {
@@ -147,30 +146,30 @@ func TestBadFaults(t *testing.T) {
 	}
 }
 
-// The emulator answers an unpaired client's pings, and reports the queries that it doesn't know.
-func TestAnUnpairedClientIsAnswered(t *testing.T) {
+// The emulator responds to an unpaired client's pings and records its unknown queries.
+func TestUnpairedClientGetsResponses(t *testing.T) {
 	e := start(t, Options{})
 	c := newClient(t, e, nil)
 	c.connect()
 	await[*events.QR](c, nil)
-	if _, err := ask(t, c, "w:p", "get"); err != nil {
+	if _, err := sendIQ(t, c, "w:p", "get"); err != nil {
 		t.Fatal("a ping:", err)
 	}
-	if _, err := ask(t, c, "urn:xmpp:ping", "get", node{Tag: "ping"}); err != nil {
-		t.Fatal("a ping of another kind:", err)
+	if _, err := sendIQ(t, c, "urn:xmpp:ping", "get", node{Tag: "ping"}); err != nil {
+		t.Fatal("urn:xmpp:ping:", err)
 	}
 	before := e.Stats().Unknown
 	for _, n := range []node{
 		{Tag: "link_code_companion_reg", Attrs: attrs{"stage": "companion_future", "jid": userJID(ana)}},
 		{Tag: "novelty"},
 	} {
-		if _, err := ask(t, c, "md", "set", n); err == nil || !strings.Contains(err.Error(), "501") {
+		if _, err := sendIQ(t, c, "md", "set", n); err == nil || !strings.Contains(err.Error(), "501") {
 			t.Fatalf("%s: %v", n.Tag, err)
 		}
 	}
-	raw(t, c, node{Tag: "presence", Attrs: attrs{"id": "P"}})
-	raw(t, c, node{Tag: "iq", Attrs: attrs{"type": "get", "xmlns": "w:p", "to": types.ServerJID}}) // without id
-	eventually(t, "the events", func() bool {
+	sendRaw(t, c, node{Tag: "presence", Attrs: attrs{"id": "P"}})
+	sendRaw(t, c, node{Tag: "iq", Attrs: attrs{"type": "get", "xmlns": "w:p", "to": types.ServerJID}}) // no id
+	eventually(t, "one client error and three unknown stanzas", func() bool {
 		failed := 0
 		for _, ev := range e.Events(0) {
 			if ev.Kind == referee.KindClientError {

@@ -13,8 +13,8 @@ import (
 	"session-manager/bench/emulator/referee"
 )
 
-// The fault iq refuses queries of one namespace and tag as WhatsApp does, with the time to wait, or leaves them without an answer.
-func TestFaultsByQuery(t *testing.T) {
+// The iq fault rejects queries of one namespace and tag, with an optional backoff, or sends no response.
+func TestIQFaultMatchesNamespaceAndTag(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	name, err := e.AddGroup("los dos", []string{ana, beto})
@@ -26,29 +26,29 @@ func TestFaultsByQuery(t *testing.T) {
 		t.Fatal(err)
 	}
 	c := pair(t, e, ana)
-	order := func(f fault.Fault) {
+	inject := func(f fault.Fault) {
 		t.Helper()
 		f.Kind, f.Number, f.XMLNS = fault.IQ, ana, "w:g2"
 		if err := e.SetFault(f); err != nil {
 			t.Fatal(err)
 		}
 	}
-	order(fault.Fault{Tag: "query", Code: 429, Backoff: 7, Count: 1})
-	order(fault.Fault{Tag: "participating", Code: 500}) // another one, beside it
+	inject(fault.Fault{Tag: "query", Code: 429, Backoff: 7, Count: 1})
+	inject(fault.Fault{Tag: "participating", Code: 500}) // coexists with the first fault
 	_, err = c.GetGroupInfo(t.Context(), group)
 	var refused *whatsmeow.IQError
 	if !errors.As(err, &refused) || !errors.Is(err, whatsmeow.ErrIQRateOverLimit) || refused.ErrorNode.AttrGetter().Int("backoff") != 7 {
-		t.Errorf("the first time: %v", err)
+		t.Errorf("first query: got %v, want 429 with backoff 7", err)
 	}
 	if _, err := c.GetGroupInfo(t.Context(), group); err != nil {
-		t.Errorf("the second time: %v", err)
+		t.Errorf("second query: %v", err)
 	}
-	order(fault.Fault{Tag: "query"})
+	inject(fault.Fault{Tag: "query"})
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	ended := make(chan error, 1)
 	go func() { _, err := c.GetGroupInfo(ctx, group); ended <- err }()
-	eventually(t, "the query that is not answered", func() bool {
+	eventually(t, "the query to be dropped", func() bool {
 		return slices.ContainsFunc(e.Events(0), func(ev referee.Event) bool { return ev.Kind == referee.KindUnheard })
 	})
 	cancel()
@@ -56,6 +56,6 @@ func TestFaultsByQuery(t *testing.T) {
 		t.Error(err)
 	}
 	if err := e.SetFault(fault.Fault{Kind: fault.IQ, Number: ana}); err == nil {
-		t.Error("a fault without a namespace is taken")
+		t.Error("an iq fault without a namespace was accepted")
 	}
 }

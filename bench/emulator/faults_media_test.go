@@ -16,68 +16,68 @@ import (
 	"session-manager/bench/emulator/referee"
 )
 
-// Faults of the media hosts, as an unmodified client meets them. It uploads to the first host alone, and downloads from the second too.
-func TestFaultsOfMediaHosts(t *testing.T) {
+// An unmodified client uploads only to the primary host, but also downloads from the fallback.
+func TestMediaFaults(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana)
 	c := pair(t, e, ana)
 	plain := random(100_000)
 	m := document(t, c, plain)
-	uploads := func(refusal string) {
+	checkUpload := func(wantErr string) {
 		t.Helper()
 		_, err := c.Upload(t.Context(), plain, whatsmeow.MediaImage)
-		if refusal == "" && err != nil || refusal != "" && (err == nil || !strings.Contains(err.Error(), refusal)) {
-			t.Errorf("uploading: %v, want %q", err, refusal)
+		if wantErr == "" && err != nil || wantErr != "" && (err == nil || !strings.Contains(err.Error(), wantErr)) {
+			t.Errorf("uploading: %v, want %q", err, wantErr)
 		}
 	}
-	order := func(f fault.Fault) {
+	inject := func(f fault.Fault) {
 		t.Helper()
 		e.ClearFaults()
 		f.Kind = fault.Media
 		setFault(t, e, f)
 	}
 
-	order(fault.Fault{Host: media.Primary, Method: http.MethodPost, Status: 503, Count: 1})
-	downloads(t, c, m, plain)
-	uploads("503")
-	uploads("")
-	order(fault.Fault{Status: 413, Above: 100_000})
-	uploads("413")
+	inject(fault.Fault{Host: media.Primary, Method: http.MethodPost, Status: 503, Count: 1})
+	checkDownload(t, c, m, plain)
+	checkUpload("503")
+	checkUpload("")
+	inject(fault.Fault{Status: 413, Above: 100_000})
+	checkUpload("413")
 	plain = plain[:50_000]
-	uploads("")
-	order(fault.Fault{Method: http.MethodPost, Effect: fault.Damage})
-	uploads("400")
-	order(fault.Fault{Effect: fault.Expire})
+	checkUpload("")
+	inject(fault.Fault{Method: http.MethodPost, Effect: fault.Damage})
+	checkUpload("400")
+	inject(fault.Fault{Effect: fault.Expire})
 	if len(e.Faults()) != 0 {
-		t.Errorf("still in force: %+v", e.Faults())
+		t.Errorf("a one-time fault is still active: %+v", e.Faults())
 	}
-	uploads("401")
+	checkUpload("401")
 	if _, err := internals(c).RefreshMediaConn(t.Context(), true); err != nil {
 		t.Fatal(err)
 	}
-	uploads("")
+	checkUpload("")
 
 	m = document(t, c, plain)
 	for _, f := range []fault.Fault{{Status: 500}, {Effect: fault.Damage}, {Effect: fault.Slow, Rate: 1_000_000}} {
 		f.Host = media.Primary
-		order(f)
-		downloads(t, c, m, plain)
+		inject(f)
+		checkDownload(t, c, m, plain)
 	}
-	order(fault.Fault{Status: 410})
+	inject(fault.Fault{Status: 410})
 	if _, err := c.Download(t.Context(), m); !errors.Is(err, whatsmeow.ErrMediaDownloadFailedWith410) {
 		t.Error(err)
 	}
 }
 
-// A file that is cut or stalls comes halfway; a client that was cut off goes on by itself.
-func TestFilesThatComeHalfway(t *testing.T) {
+// The cut and stall effects interrupt a transfer halfway. whatsmeow recovers from a cut download.
+func TestInterruptedMediaTransfers(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana)
 	c := pair(t, e, ana)
 	plain := random(1 << 20)
 	m := document(t, c, plain)
 	setFault(t, e, fault.Fault{Kind: fault.Media, Effect: fault.Cut, Count: 1})
-	downloads(t, c, m, plain)
+	checkDownload(t, c, m, plain)
 
 	setFault(t, e, fault.Fault{Kind: fault.Media, Effect: fault.Stall})
 	ctx, cancel := context.WithCancel(t.Context())
@@ -99,30 +99,30 @@ func TestFilesThatComeHalfway(t *testing.T) {
 		t.Error(err)
 	}
 
-	// Half of an upload that is cut is there.
-	h := hostsOf(t, e, c)
-	sealed := random(1 << 20)
+	// The host keeps the first half of a cut upload.
+	h := newMediaClient(t, e, c)
+	encrypted := random(1 << 20)
 	setFault(t, e, fault.Fault{Kind: fault.Media, Effect: fault.Cut, Count: 1})
-	if status, answer := h.post(tokenOf(sealed), "", bytes.NewReader(sealed)); status != 0 {
-		t.Errorf("a cut upload was answered with %d %v", status, answer)
+	if status, resp := h.post(tokenOf(encrypted), "", bytes.NewReader(encrypted)); status != 0 {
+		t.Errorf("cut upload: got %d %v, want no response", status, resp)
 	}
-	if _, answer := h.post(tokenOf(sealed), "&resume=1", nil); answer["resume"] != "524288" {
-		t.Errorf("of a cut upload there is %v", answer)
+	if _, resp := h.post(tokenOf(encrypted), "&resume=1", nil); resp["resume"] != "524288" {
+		t.Errorf("progress of a cut upload: got %v, want 524288", resp)
 	}
 
-	// An upload whose answer never comes is there all the same, as its client learns when it begins anew.
+	// A stalled upload is stored, which its client learns when it resumes.
 	setFault(t, e, fault.Fault{Kind: fault.Media, Effect: fault.Stall})
 	ended := make(chan int, 1)
 	go func() {
-		status, _ := h.post(tokenOf(sealed), "", bytes.NewReader(sealed))
+		status, _ := h.post(tokenOf(encrypted), "", bytes.NewReader(encrypted))
 		ended <- status
 	}()
-	eventually(t, "the file", func() bool {
-		_, answer := h.post(tokenOf(sealed), "&resume=1", nil)
-		return answer["resume"] == "complete"
+	eventually(t, "the upload to complete", func() bool {
+		_, resp := h.post(tokenOf(encrypted), "&resume=1", nil)
+		return resp["resume"] == "complete"
 	})
 	if status := <-ended; status != 0 {
-		t.Errorf("a stalled upload was answered with %d", status)
+		t.Errorf("stalled upload: got %d, want no response", status)
 	}
 	var sizes []int64
 	for _, ev := range e.Events(0) {
@@ -131,6 +131,6 @@ func TestFilesThatComeHalfway(t *testing.T) {
 		}
 	}
 	if len(sizes) != 2 || sizes[0] != 1<<19 || sizes[1] != 1<<20 {
-		t.Errorf("the referee has uploads of %v bytes", sizes)
+		t.Errorf("recorded upload sizes %v, want half of the file and all of it", sizes)
 	}
 }

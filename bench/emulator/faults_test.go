@@ -20,7 +20,7 @@ func setFault(t *testing.T, e *Emulator, f fault.Fault) {
 	}
 }
 
-func TestRefusedLogins(t *testing.T) {
+func TestLoginFaults(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana)
 	c := pair(t, e, ana)
@@ -44,7 +44,7 @@ func TestRefusedLogins(t *testing.T) {
 		await[*events.ClientOutdated](x, nil)
 		for _, revision := range []uint32{server.ClientRevision, server.ClientRevision + 1} {
 			y := reopened(t, e, c)
-			pretend(y, revision)
+			setRevision(y, revision)
 			y.connect()
 			await[*events.Connected](y, nil)
 			y.Disconnect()
@@ -61,16 +61,16 @@ func TestRefusedLogins(t *testing.T) {
 			t.Fatalf("%+v", out)
 		}
 	})
-	t.Run("503, then let in", func(t *testing.T) {
+	t.Run("503 then success", func(t *testing.T) {
 		setFault(t, e, fault.Fault{Kind: fault.Refuse, Number: ana})
 		x := reopened(t, e, c)
 		x.connect()
-		eventually(t, "a refusal", func() bool { return e.Devices()[0].Connected == false && refusals(e, 503) > 0 })
+		eventually(t, "a refusal", func() bool { return e.Devices()[0].Connected == false && countRejections(e, 503) > 0 })
 		e.ClearFaults()
-		await[*events.Connected](x, nil) // by its own reconnect
+		await[*events.Connected](x, nil) // reconnects automatically
 		x.Disconnect()
 	})
-	t.Run("503 for all: not even a socket", func(t *testing.T) {
+	t.Run("503 for everyone fails the dial", func(t *testing.T) {
 		setFault(t, e, fault.Fault{Kind: fault.Refuse, Number: "*"})
 		defer e.ClearFaults()
 		if err := reopened(t, e, c).Connect(); err == nil {
@@ -79,7 +79,7 @@ func TestRefusedLogins(t *testing.T) {
 	})
 }
 
-func refusals(e *Emulator, code int) int {
+func countRejections(e *Emulator, code int) int {
 	n := 0
 	for _, ev := range e.Events(0) {
 		if ev.Kind == referee.KindRefused && ev.Code == code {
@@ -89,11 +89,11 @@ func refusals(e *Emulator, code int) int {
 	return n
 }
 
-func TestDropGoesOnForItsTime(t *testing.T) {
+func TestClientReconnectsAfterDropFaultExpires(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana)
 	c := pair(t, e, ana)
-	c.forget()
+	c.clearEvents()
 	setFault(t, e, fault.Fault{Kind: fault.Drop, Number: ana, ForMS: 700})
 	await[*events.Disconnected](c, nil)
 	await[*events.Connected](c, nil)
@@ -102,16 +102,16 @@ func TestDropGoesOnForItsTime(t *testing.T) {
 	}
 }
 
-// The ack is lost, the client resends the identical frame after its reconnect: one message,
-// two copies, no fork.
-func TestALostAckIsAResendNotAFork(t *testing.T) {
+// After a lost ack, the client reconnects and resends the identical frame. That counts as one message with two copies,
+// and not as a fork.
+func TestResendAfterLostAckIsNotFork(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
 	setFault(t, e, fault.Fault{Kind: fault.LoseAck, Number: ana})
 	result := make(chan error, 1)
 	go func() {
-		_, err := c.SendMessage(t.Context(), userJID(beto), say("¿llegó?"))
+		_, err := c.SendMessage(t.Context(), userJID(beto), textMessage("¿llegó?"))
 		result <- err
 	}()
 	inboxOf(t, e, beto, 1)
@@ -129,17 +129,17 @@ func TestALostAckIsAResendNotAFork(t *testing.T) {
 	}
 }
 
-func TestADeafServerKeepsTheSocketAndSaysNothing(t *testing.T) {
+func TestDeafFaultKeepsSocketOpenWithoutResponding(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
-	if _, err := c.SendMessage(t.Context(), userJID(beto), say("antes")); err != nil {
+	if _, err := c.SendMessage(t.Context(), userJID(beto), textMessage("antes")); err != nil {
 		t.Fatal(err)
 	}
 	setFault(t, e, fault.Fault{Kind: fault.Deaf, Number: ana})
-	_, err := c.SendMessage(t.Context(), userJID(beto), say("nadie oye"), whatsmeow.SendRequestExtra{Timeout: 300 * time.Millisecond})
+	_, err := c.SendMessage(t.Context(), userJID(beto), textMessage("nadie oye"), whatsmeow.SendRequestExtra{Timeout: 300 * time.Millisecond})
 	if err == nil {
-		t.Fatal("a deaf server acknowledged")
+		t.Fatal("a message was acknowledged under the deaf fault")
 	}
 	id, err := e.SendMessage(beto, ana, "¿estás?")
 	if err != nil {
@@ -156,13 +156,13 @@ func TestADeafServerKeepsTheSocketAndSaysNothing(t *testing.T) {
 	}
 }
 
-func TestDelayComesLaterInOrder(t *testing.T) {
+func TestDelayFaultDelaysDelivery(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
 	setFault(t, e, fault.Fault{Kind: fault.Delay, Number: ana, DelayMS: 1000})
 	const messages = 30
-	var last time.Time // when the last one was written
+	var last time.Time // when the last message was sent
 	for n := range messages {
 		last = time.Now()
 		if _, err := e.SendMessage(beto, ana, strconv.Itoa(n+1)); err != nil {
@@ -175,16 +175,16 @@ func TestDelayComesLaterInOrder(t *testing.T) {
 	}
 }
 
-func TestAFaultEndsByItself(t *testing.T) {
+func TestFaultExpires(t *testing.T) {
 	e := start(t, Options{})
 	setFault(t, e, fault.Fault{Kind: fault.Deaf, Number: "*", ForMS: 30})
 	if len(e.Faults()) != 1 {
-		t.Fatal("not set")
+		t.Fatal("the fault isn't active")
 	}
-	eventually(t, "the end", func() bool { return len(e.Faults()) == 0 })
+	eventually(t, "the fault to expire", func() bool { return len(e.Faults()) == 0 })
 }
 
-func TestALoginAtADeafServerWaits(t *testing.T) {
+func TestDeafFaultDefersLogin(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana)
 	c := pair(t, e, ana)
@@ -194,14 +194,14 @@ func TestALoginAtADeafServerWaits(t *testing.T) {
 	x.connect()
 	eventually(t, "the login", func() bool { return e.Stats().Logins == 2 })
 	if x.IsLoggedIn() {
-		t.Fatal("a deaf server let it in")
+		t.Fatal("the login succeeded under the deaf fault")
 	}
 	e.ClearFaults()
 	await[*events.Connected](x, nil)
 }
 
-// A phone that is away takes nothing, and all of it in order once it is back.
-func TestAway(t *testing.T) {
+// A phone that is away processes nothing, and catches up in order when it is back.
+func TestAwayFaultPausesPhone(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
@@ -213,7 +213,7 @@ func TestAway(t *testing.T) {
 	for _, text := range []string{"one", "two", "three"} {
 		sendTo(t, c, beto, text)
 	}
-	eventually(t, "Ana's phone, which is at hand, to see the copies", func() bool {
+	eventually(t, "the sender's phone to get its copies", func() bool {
 		sent, err := e.Sent(ana)
 		return err == nil && len(sent) == 4
 	})

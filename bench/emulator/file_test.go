@@ -28,19 +28,19 @@ func thumbnail(t *testing.T) []byte {
 	return out.Bytes()
 }
 
-// voiceNote is as much of an Opus file as phones look at.
+// voiceNote returns data with just enough of an Opus header to pass a phone's checks.
 func voiceNote() []byte {
 	return append([]byte("OggS"+strings.Repeat("\x00", 24)+"OpusHead"), random(5000)...)
 }
 
-// sticker is as much of a square WebP as phones look at; side is in pixels, size in bytes.
+// sticker returns size bytes that start with the header of a square WebP image of side pixels.
 func sticker(side, size int) []byte {
 	less := string([]byte{byte(side - 1), byte((side - 1) >> 8), 0})
 	return append([]byte("RIFF\x00\x00\x00\x00WEBPVP8X\x0a\x00\x00\x00\x00\x00\x00\x00"+less+less), random(size-30)...)
 }
 
-// bring has a message bring an uploaded file. What it says already stays.
-func bring(m proto.Message, up whatsmeow.UploadResponse) *waE2E.Message {
+// withUpload wraps m in a message that refers to an uploaded file. Fields that are already set are kept.
+func withUpload(m proto.Message, up whatsmeow.UploadResponse) *waE2E.Message {
 	r := m.ProtoReflect()
 	for name, value := range map[protoreflect.Name]protoreflect.Value{
 		"directPath": protoreflect.ValueOfString(up.DirectPath), "mediaKey": protoreflect.ValueOfBytes(up.MediaKey),
@@ -64,7 +64,7 @@ func bring(m proto.Message, up whatsmeow.UploadResponse) *waE2E.Message {
 	return &waE2E.Message{DocumentMessage: m.(*waE2E.DocumentMessage)}
 }
 
-// What phones find wrong with the files that an unmodified client uploads, and with what it says of them.
+// Phones report defects in uploaded files and in their declared metadata.
 func TestPhonesCheckFiles(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
@@ -75,7 +75,7 @@ func TestPhonesCheckFiles(t *testing.T) {
 		plain   []byte
 		as      whatsmeow.MediaType
 		message proto.Message
-		problem string // empty: none
+		problem string // empty for none
 	}{
 		{random(300_000), whatsmeow.MediaImage, &waE2E.ImageMessage{Mimetype: kind, JPEGThumbnail: small}, ""},
 		{nil, whatsmeow.MediaImage, &waE2E.ImageMessage{Mimetype: kind, JPEGThumbnail: small}, ""},
@@ -115,8 +115,8 @@ func TestPhonesCheckFiles(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		m := bring(k.message, up)
-		got := shown(t, e, beto, sends(t, c, userJID(beto), m), nil).File
+		m := withUpload(k.message, up)
+		got := awaitInbox(t, e, beto, sendMessage(t, c, userJID(beto), m), nil).File
 		sum := sha256.Sum256(k.plain)
 		if got == nil || (got.Problem == "") != (k.problem == "") || !strings.Contains(got.Problem, k.problem) ||
 			k.problem == "" && (got.Size != int64(len(k.plain)) || got.SHA256 != hex.EncodeToString(sum[:])) {
@@ -125,8 +125,8 @@ func TestPhonesCheckFiles(t *testing.T) {
 	}
 }
 
-// A caption stands beside a document, and a new one comes with the whole file again.
-func TestCaptionsOfFiles(t *testing.T) {
+// A document's caption needs its wrapper, and an edit of the caption must repeat the file.
+func TestDocumentCaptionEditNeedsFile(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
@@ -137,16 +137,16 @@ func TestCaptionsOfFiles(t *testing.T) {
 		m.Caption = &caption
 		return &waE2E.Message{DocumentWithCaptionMessage: &waE2E.FutureProofMessage{Message: &waE2E.Message{DocumentMessage: m}}}
 	}
-	id := sends(t, c, to, captioned("mirá"))
-	if marked := awaitKind(t, e, referee.KindMessage, id).Detail; marked != "media document" {
-		t.Errorf("it is marked %q", marked)
+	id := sendMessage(t, c, to, captioned("mirá"))
+	if declared := awaitKind(t, e, referee.KindMessage, id).Detail; declared != "media document" {
+		t.Errorf("declared type = %q, want \"media document\"", declared)
 	}
-	got := shown(t, e, beto, id, nil)
+	got := awaitInbox(t, e, beto, id, nil)
 	if got.Caption != "mirá" || got.File.Problem != "" || got.File.Filename != "informe.pdf" {
 		t.Errorf("%+v, %+v", got, got.File)
 	}
-	sends(t, c, to, c.BuildEdit(to, id, captioned("mirá bien")))
-	shown(t, e, beto, id, func(m phone.Message) bool { return m.Caption == "mirá bien" && m.Problem == "" })
-	sends(t, c, to, c.BuildEdit(to, id, say("¿y?")))
-	shown(t, e, beto, id, func(m phone.Message) bool { return strings.Contains(m.Problem, "an edit without the file") })
+	sendMessage(t, c, to, c.BuildEdit(to, id, captioned("mirá bien")))
+	awaitInbox(t, e, beto, id, func(m phone.Message) bool { return m.Caption == "mirá bien" && m.Problem == "" })
+	sendMessage(t, c, to, c.BuildEdit(to, id, textMessage("¿y?")))
+	awaitInbox(t, e, beto, id, func(m phone.Message) bool { return strings.Contains(m.Problem, "an edit without the file") })
 }

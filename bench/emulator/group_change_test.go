@@ -14,14 +14,14 @@ import (
 	"session-manager/bench/emulator/server"
 )
 
-// awaitChange waits for a change of a group that fits.
-func awaitChange(c *client, fits func(*events.GroupInfo) bool) *events.GroupInfo {
+// awaitChange waits for a matching group notification.
+func awaitChange(c *client, match func(*events.GroupInfo) bool) *events.GroupInfo {
 	c.t.Helper()
-	return await(c, fits)
+	return await(c, match)
 }
 
-// A member's client is told of whatever changes in the group, and knows it when it asks.
-func TestAGroupThatChanges(t *testing.T) {
+// A member's client is notified of every change, and sees it in the group's metadata.
+func TestGroupChangesAreAnnounced(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto, caro)
 	ctl := control.Dial("http://" + e.Addr())
@@ -35,21 +35,21 @@ func TestAGroupThatChanges(t *testing.T) {
 	if joined.JID.String() != name || joined.Name != "antes" || joined.Type != "new" || len(joined.Participants) != 2 {
 		t.Fatalf("%+v", joined)
 	}
-	change := func(what server.GroupChange) server.GroupInfo {
+	change := func(req server.GroupChange) server.GroupInfo {
 		t.Helper()
-		out, err := ctl.ChangeGroup(t.Context(), name, what)
+		out, err := ctl.ChangeGroup(t.Context(), name, req)
 		if err != nil {
 			t.Fatal(err)
 		}
 		return out
 	}
-	now := change(server.GroupChange{
+	got := change(server.GroupChange{
 		Subject: new("después"), Description: new("de qué va"), Announce: new(true), Locked: new(true), Approval: new(true),
 		Add: []string{caro}, Promote: []string{ana},
 	})
-	if now.Subject != "después" || now.Description != "de qué va" || !now.Announce || !now.Locked || !now.Approval ||
-		now.Owner != beto || len(now.Participants) != 3 || now.Participants[1].Role != "admin" || now.Participants[2].Phone != caro {
-		t.Fatalf("%+v", now)
+	if got.Subject != "después" || got.Description != "de qué va" || !got.Announce || !got.Locked || !got.Approval ||
+		got.Owner != beto || len(got.Participants) != 3 || got.Participants[1].Role != "admin" || got.Participants[2].Phone != caro {
+		t.Fatalf("%+v", got)
 	}
 	subject := awaitChange(c, func(i *events.GroupInfo) bool { return i.Name != nil })
 	if subject.Name.Name != "después" || subject.JID.String() != name ||
@@ -72,7 +72,7 @@ func TestAGroupThatChanges(t *testing.T) {
 	awaitChange(c, func(i *events.GroupInfo) bool { return slices.Equal(i.Demote, []types.JID{lidJID(ana)}) })
 	awaitChange(c, func(i *events.GroupInfo) bool { return slices.Equal(i.Leave, []types.JID{lidJID(caro)}) })
 
-	// Who was thrown out is told, and is out.
+	// A removed member is notified and loses access.
 	change(server.GroupChange{Remove: []string{ana}})
 	awaitChange(c, func(i *events.GroupInfo) bool { return slices.Equal(i.Leave, []types.JID{lidJID(ana)}) })
 	if _, err := c.GetGroupInfo(t.Context(), joined.JID); !errors.Is(err, whatsmeow.ErrNotInGroup) {
@@ -84,20 +84,19 @@ func TestAGroupThatChanges(t *testing.T) {
 	if _, err := ctl.ChangeGroup(t.Context(), name, server.GroupChange{By: caro, Subject: new("x")}); !errors.Is(err, server.ErrConflict) {
 		t.Fatal(err)
 	}
-	eventually(t, "all to be acknowledged", func() bool { return e.Devices()[0].Queued == 0 })
+	eventually(t, "all notifications to be acknowledged", func() bool { return e.Devices()[0].Queued == 0 })
 	if s := e.Stats(); s.Unknown != 0 {
 		t.Fatalf("%+v", s)
 	}
 }
 
-// What changed while a device was away waits for it.
-func TestAGroupChangesWhileADeviceIsAway(t *testing.T) {
+func TestGroupChangesAreQueuedForOfflineDevice(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
-	c.part()
-	eventually(t, "the device to be gone", func() bool { return !e.Devices()[0].Connected })
-	c.forget()
+	c.disconnect()
+	eventually(t, "the device to disconnect", func() bool { return !e.Devices()[0].Connected })
+	c.clearEvents()
 	name, err := e.AddGroup("de noche", []string{beto, ana})
 	if err != nil {
 		t.Fatal(err)
@@ -111,11 +110,11 @@ func TestAGroupChangesWhileADeviceIsAway(t *testing.T) {
 	if p := await[*events.OfflineSyncPreview](c, nil); p.Notifications != 2 {
 		t.Fatalf("%+v", p)
 	}
-	eventually(t, "all to be acknowledged", func() bool { return e.Devices()[0].Queued == 0 })
+	eventually(t, "all notifications to be acknowledged", func() bool { return e.Devices()[0].Queued == 0 })
 }
 
-// Clients make groups and change them too, as far as they may.
-func TestAClientRunsAGroup(t *testing.T) {
+// Clients can create and change groups, within their permissions.
+func TestClientManagesGroup(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto, caro)
 	a, b := pair(t, e, ana), pair(t, e, beto)
@@ -126,18 +125,18 @@ func TestAClientRunsAGroup(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	// A client writes to people by LID, and learns those by asking.
+	// The client needs the LIDs, which it learns from this query.
 	_, err := a.GetUserInfo(ctx, []types.JID{userJID(beto), userJID(caro)})
 	must(err)
-	made, err := a.CreateGroup(ctx, whatsmeow.ReqCreateGroup{Name: "nuevo", Participants: []types.JID{lidJID(beto)}})
+	created, err := a.CreateGroup(ctx, whatsmeow.ReqCreateGroup{Name: "nuevo", Participants: []types.JID{lidJID(beto)}})
 	must(err)
-	g := made.JID
+	g := created.JID
 	await(b, func(j *events.JoinedGroup) bool { return j.JID == g && *j.Sender == lidJID(ana) })
 	_, err = b.UpdateGroupParticipants(ctx, g, []types.JID{lidJID(ana)}, whatsmeow.ParticipantChangeDemote)
 	if !errors.Is(err, whatsmeow.ErrIQForbidden) {
 		t.Fatal(err)
 	}
-	must(b.SetGroupName(ctx, g, "de todos")) // it is not locked
+	must(b.SetGroupName(ctx, g, "de todos")) // the group isn't locked yet
 	awaitChange(a, func(i *events.GroupInfo) bool {
 		return i.Name != nil && i.Name.Name == "de todos" && *i.Sender == lidJID(beto)
 	})
@@ -148,7 +147,7 @@ func TestAClientRunsAGroup(t *testing.T) {
 	must(a.SetGroupTopic(ctx, g, "", "", "tema"))
 	must(a.SetGroupAnnounce(ctx, g, true))
 	awaitChange(b, func(i *events.GroupInfo) bool { return i.Announce != nil && i.Announce.IsAnnounce })
-	if _, err := b.SendMessage(ctx, g, say("¿hola?")); !errors.Is(err, whatsmeow.ErrServerReturnedError) {
+	if _, err := b.SendMessage(ctx, g, textMessage("¿hola?")); !errors.Is(err, whatsmeow.ErrServerReturnedError) {
 		t.Fatal(err)
 	}
 	must(a.SetGroupJoinApprovalMode(ctx, g, true))
@@ -186,8 +185,8 @@ func TestAClientRunsAGroup(t *testing.T) {
 	}
 }
 
-// Whoever comes by the link waits for an admin, where the group is so.
-func TestRequestsToJoin(t *testing.T) {
+// If the group requires approval, joining by link creates a request for the admins.
+func TestJoinRequests(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto, caro)
 	c := pair(t, e, ana)
@@ -195,16 +194,16 @@ func TestRequestsToJoin(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	change := func(what server.GroupChange) server.GroupInfo {
+	change := func(req server.GroupChange) server.GroupInfo {
 		t.Helper()
-		out, err := e.ChangeGroup(name, what)
+		out, err := e.ChangeGroup(name, req)
 		if err != nil {
 			t.Fatal(err)
 		}
 		return out
 	}
-	if now := change(server.GroupChange{Approval: new(true), Join: []string{caro}}); !slices.Equal(now.Requests, []string{caro}) {
-		t.Fatalf("%+v", now)
+	if got := change(server.GroupChange{Approval: new(true), Join: []string{caro}}); !slices.Equal(got.Requests, []string{caro}) {
+		t.Fatalf("%+v", got)
 	}
 	requested := awaitChange(c, func(i *events.GroupInfo) bool {
 		return len(i.UnknownChanges) == 1 && i.UnknownChanges[0].Tag == "created_membership_requests"
@@ -212,11 +211,11 @@ func TestRequestsToJoin(t *testing.T) {
 	if *requested.Sender != lidJID(caro) {
 		t.Fatalf("%+v", requested)
 	}
-	if now := change(server.GroupChange{Reject: []string{caro}}); len(now.Requests) != 0 || len(now.Participants) != 2 {
-		t.Fatalf("%+v", now)
+	if got := change(server.GroupChange{Reject: []string{caro}}); len(got.Requests) != 0 || len(got.Participants) != 2 {
+		t.Fatalf("%+v", got)
 	}
-	if now := change(server.GroupChange{Approval: new(false), Join: []string{caro}}); len(now.Participants) != 3 {
-		t.Fatalf("%+v", now)
+	if got := change(server.GroupChange{Approval: new(false), Join: []string{caro}}); len(got.Participants) != 3 {
+		t.Fatalf("%+v", got)
 	}
 	awaitChange(c, func(i *events.GroupInfo) bool {
 		return i.JoinReason == "invite" && slices.Equal(i.Join, []types.JID{lidJID(caro)})

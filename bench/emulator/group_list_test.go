@@ -11,34 +11,34 @@ import (
 	"session-manager/bench/emulator/stanza"
 )
 
-// askGroups sends a query about many groups, and returns its rows by the groups' JIDs.
-func askGroups(c *client, query node) map[string]node {
+// queryGroups sends a query for several groups and returns the results by group JID.
+func queryGroups(c *client, query node) map[string]node {
 	c.t.Helper()
-	answer, err := internals(c).SendIQ(c.t.Context(), whatsmeow.DangerousInfoQuery{
+	resp, err := internals(c).SendIQ(c.t.Context(), whatsmeow.DangerousInfoQuery{
 		Namespace: "w:g2", Type: "get", To: types.GroupServerJID, Content: []node{query},
 	})
 	if err != nil {
 		c.t.Fatal(err)
 	}
 	rows := make(map[string]node)
-	groups, _ := stanza.Child(answer, "groups")
+	groups, _ := stanza.Child(resp, "groups")
 	for _, row := range groups.GetChildren() {
 		rows[stanza.Text(&row, "id")+"@g.us"] = row
 	}
 	return rows
 }
 
-func namedGroups(names ...string) (named []node) {
+func groupNodes(names ...string) (nodes []node) {
 	for _, name := range names {
 		g, _ := types.ParseJID(name)
-		named = append(named, node{Tag: "group", Attrs: attrs{"jid": g}})
+		nodes = append(nodes, node{Tag: "group", Attrs: attrs{"jid": g}})
 	}
-	return named
+	return nodes
 }
 
-// A list has members and descriptions only if the client asks for them. Where there are too many members in sum, it has some groups with
-// their size alone, and whatsmeow takes those for empty.
-func TestListsOfGroups(t *testing.T) {
+// A list includes members and descriptions only on request. Groups beyond the member limit are truncated to their size,
+// and whatsmeow treats them as empty.
+func TestGroupListsAreTruncated(t *testing.T) {
 	e := start(t, Options{Groups: server.GroupLists{Members: 5}})
 	addPhones(t, e, ana, beto, caro)
 	c := pair(t, e, ana)
@@ -57,17 +57,17 @@ func TestListsOfGroups(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for what, list := range map[string]struct {
+	for name, list := range map[string]struct {
 		query                            node
 		members, descriptions, truncated int
 	}{
 		"all":          {node{Tag: "participating"}, 0, 0, 0},
 		"descriptions": {node{Tag: "participating", Content: []node{{Tag: "description"}}}, 0, 2, 0},
 		"members":      {node{Tag: "participating", Content: []node{{Tag: "participants"}}}, 3, 0, 1},
-		"by JID":       {node{Tag: "query", Content: namedGroups(groups...)}, 3, 1, 1},
+		"by JID":       {node{Tag: "query", Content: groupNodes(groups...)}, 3, 1, 1},
 	} {
 		members, descriptions, truncated := 0, 0, 0
-		rows := askGroups(c, list.query)
+		rows := queryGroups(c, list.query)
 		for _, row := range rows {
 			members += len(row.GetChildrenByTag("participant"))
 			descriptions += len(row.GetChildrenByTag("description"))
@@ -75,16 +75,16 @@ func TestListsOfGroups(t *testing.T) {
 				truncated++
 			}
 			if stanza.Number(&row, "size") != 3 || (stanza.Text(&row, "subject") == "") != (stanza.Text(&row, "truncated") == "true") {
-				t.Errorf("%s: %v", what, &row)
+				t.Errorf("%s: %v", name, &row)
 			}
 		}
 		if len(rows) != 2 || members != list.members || descriptions != list.descriptions || truncated != list.truncated {
-			t.Errorf("%s: %d rows, %d members, %d descriptions, %d truncated", what, len(rows), members, descriptions, truncated)
+			t.Errorf("%s: %d rows, %d members, %d descriptions, %d truncated", name, len(rows), members, descriptions, truncated)
 		}
 	}
-	refused := askGroups(c, node{Tag: "query", Content: namedGroups(others, "1@g.us")})
+	rejected := queryGroups(c, node{Tag: "query", Content: groupNodes(others, "1@g.us")})
 	for name, code := range map[string]string{others: "403", "1@g.us": "404"} {
-		if row := refused[name]; stanza.Text(&row, "error") != code {
+		if row := rejected[name]; stanza.Text(&row, "error") != code {
 			t.Errorf("%s: %v", name, &row)
 		}
 	}
@@ -94,8 +94,8 @@ func TestListsOfGroups(t *testing.T) {
 	}
 }
 
-// A group that has not moved to LIDs names people by phone number, and takes texts as any other.
-func TestAGroupThatIsAddressedByPhone(t *testing.T) {
+// A group that isn't migrated to LIDs identifies members by phone number, and delivers messages normally.
+func TestGroupAddressedByPhoneNumber(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
@@ -119,7 +119,7 @@ func TestAGroupThatIsAddressedByPhone(t *testing.T) {
 		t.Fatal(err)
 	}
 	awaitChange(c, func(i *events.GroupInfo) bool { return i.Unsuspended })
-	if _, err := c.SendMessage(t.Context(), g, say("hola")); err != nil {
+	if _, err := c.SendMessage(t.Context(), g, textMessage("hola")); err != nil {
 		t.Fatal(err)
 	}
 	if m := inboxOf(t, e, beto, 1)[0]; m.Text != "hola" || m.Chat != name {

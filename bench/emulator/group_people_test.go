@@ -17,104 +17,104 @@ import (
 
 const dora = "5491100000004"
 
-// creation is a query for a group of a subject, and a member's number, under a key.
-func creation(key, subject, number string) whatsmeow.DangerousInfoQuery {
+// createGroupQuery returns a query that creates a group with one other member.
+func createGroupQuery(key, subject, number string) whatsmeow.DangerousInfoQuery {
 	return whatsmeow.DangerousInfoQuery{Namespace: "w:g2", Type: "set", To: types.GroupServerJID, Content: []waBinary.Node{{
 		Tag: "create", Attrs: waBinary.Attrs{"subject": subject, "key": key},
 		Content: []waBinary.Node{{Tag: "participant", Attrs: waBinary.Attrs{"jid": userJID(number)}}},
 	}}}
 }
 
-// A client that creates a group again under its key learns which group that is. It is known for an account's own key alone.
-func TestAGroupIsCreatedOnceUnderItsKey(t *testing.T) {
+// Repeating a create request with the same key returns the existing group. Keys are scoped to the account.
+func TestGroupCreationIsIdempotentByKey(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	a, b := pair(t, e, ana), pair(t, e, beto)
-	made, err := internals(a).SendIQ(t.Context(), creation("K", "uno", beto))
+	created, err := internals(a).SendIQ(t.Context(), createGroupQuery("K", "uno", beto))
 	if err != nil {
 		t.Fatal(err)
 	}
-	id := made.GetChildByTag("group").Attrs["id"]
+	id := created.GetChildByTag("group").Attrs["id"]
 	if joined := await[*events.JoinedGroup](a, nil); joined.CreateKey != "K" || joined.JID.User != id {
 		t.Errorf("%+v", joined)
 	}
-	again, err := internals(a).SendIQ(t.Context(), creation("K", "uno", beto))
+	again, err := internals(a).SendIQ(t.Context(), createGroupQuery("K", "uno", beto))
 	if err != nil {
 		t.Fatal(err)
 	}
 	if jid, _ := again.GetChildByTag("group").Attrs["jid"].(types.JID); jid.User != id {
-		t.Errorf("another group: %v", again)
+		t.Errorf("the repeated request created another group: %v", again)
 	}
-	other, err := internals(b).SendIQ(t.Context(), creation("K", "dos", ana))
+	other, err := internals(b).SendIQ(t.Context(), createGroupQuery("K", "dos", ana))
 	if err != nil || other.GetChildByTag("group").Attrs["id"] == id {
-		t.Errorf("the group of another account: %v, %v", other, err)
+		t.Errorf("another account with the same key: got %v, %v, want a new group", other, err)
 	}
 }
 
-// The answer to a change of members has a row for each person. A refused person has an error code there.
-func TestPeopleWhoAreRefused(t *testing.T) {
+// The response to a membership change has one entry per person, with an error code for each failure.
+func TestAddingMembersReportsErrorPerPerson(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto, caro, dora)
 	a := pair(t, e, ana)
-	for number, refusal := range map[string]server.GroupRefusal{beto: {Code: 403}, caro: {Code: 408}, dora: {LeftOut: true}} {
-		if err := e.RefuseGroups(number, refusal); err != nil {
+	for number, policy := range map[string]server.GroupRefusal{beto: {Code: 403}, caro: {Code: 408}, dora: {LeftOut: true}} {
+		if err := e.RefuseGroups(number, policy); err != nil {
 			t.Fatal(err)
 		}
 	}
 	people := []types.JID{userJID(beto), userJID(caro), userJID(dora), userJID("5491199999999")}
-	made, err := a.CreateGroup(t.Context(), whatsmeow.ReqCreateGroup{Name: "sola", Participants: people})
+	created, err := a.CreateGroup(t.Context(), whatsmeow.ReqCreateGroup{Name: "sola", Participants: people})
 	if err != nil {
 		t.Fatal(err)
 	}
-	check := func(what string, rows []types.GroupParticipant) {
+	check := func(name string, rows []types.GroupParticipant) {
 		t.Helper()
 		codes := make(map[string]int)
 		for _, row := range rows {
 			codes[row.PhoneNumber.User] = row.Error
 			if invited := row.AddRequest != nil && row.AddRequest.Code != ""; invited != (row.Error == 403) {
-				t.Errorf("%s: an invitation: %+v", what, row)
+				t.Errorf("%s: want an invitation only with error 403, got %+v", name, row)
 			}
 		}
 		if len(rows) != 3 || codes[beto] != 403 || codes[caro] != 408 || codes["5491199999999"] != 404 {
-			t.Errorf("%s: %+v", what, rows)
+			t.Errorf("%s: %+v", name, rows)
 		}
 	}
-	check("created", slices.DeleteFunc(made.Participants, func(p types.GroupParticipant) bool { return p.PhoneNumber.User == ana }))
-	rows, err := a.UpdateGroupParticipants(t.Context(), made.JID, people, whatsmeow.ParticipantChangeAdd)
+	check("created", slices.DeleteFunc(created.Participants, func(p types.GroupParticipant) bool { return p.PhoneNumber.User == ana }))
+	rows, err := a.UpdateGroupParticipants(t.Context(), created.JID, people, whatsmeow.ParticipantChangeAdd)
 	if err != nil {
 		t.Fatal(err)
 	}
 	check("added", rows)
-	if now, err := e.Group(made.JID.String()); err != nil || len(now.Participants) != 1 {
-		t.Errorf("%+v, %v", now, err)
+	if got, err := e.Group(created.JID.String()); err != nil || len(got.Participants) != 1 {
+		t.Errorf("%+v, %v", got, err)
 	}
 	if rows[0].JID.Server != types.HiddenUserServer {
-		t.Errorf("somebody who was asked for by number is answered as %s", rows[0].JID)
+		t.Errorf("a participant requested by phone number is returned as %s, want a LID", rows[0].JID)
 	}
 }
 
 // Only the invited person can use an invitation, and only once.
-func TestAnInvitationToAGroup(t *testing.T) {
+func TestGroupInvitation(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto, caro)
 	a, c := pair(t, e, ana), pair(t, e, caro)
 	if err := e.RefuseGroups(beto, server.GroupRefusal{Code: 403}); err != nil {
 		t.Fatal(err)
 	}
-	made, err := a.CreateGroup(t.Context(), whatsmeow.ReqCreateGroup{Name: "con invitación", Participants: []types.JID{userJID(beto)}})
+	created, err := a.CreateGroup(t.Context(), whatsmeow.ReqCreateGroup{Name: "con invitación", Participants: []types.JID{userJID(beto)}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	row := made.Participants[slices.IndexFunc(made.Participants, func(p types.GroupParticipant) bool { return p.AddRequest != nil })]
-	group, code, until := made.JID.String(), row.AddRequest.Code, row.AddRequest.Expiration.Unix()
-	if err := c.JoinGroupWithInvite(t.Context(), made.JID, lidJID(ana), code, until); !errors.Is(err, whatsmeow.ErrIQNotAcceptable) {
-		t.Errorf("somebody else accepts it: %v", err)
+	row := created.Participants[slices.IndexFunc(created.Participants, func(p types.GroupParticipant) bool { return p.AddRequest != nil })]
+	group, code, until := created.JID.String(), row.AddRequest.Code, row.AddRequest.Expiration.Unix()
+	if err := c.JoinGroupWithInvite(t.Context(), created.JID, lidJID(ana), code, until); !errors.Is(err, whatsmeow.ErrIQNotAcceptable) {
+		t.Errorf("accepting as another person: got %v, want 406", err)
 	}
 	if _, err := c.JoinGroupWithLink(t.Context(), code); !errors.Is(err, whatsmeow.ErrInviteLinkInvalid) {
-		t.Errorf("its code as a link: %v", err)
+		t.Errorf("using the code as an invite link: got %v, want an invalid link", err)
 	}
 	sent, err := a.SendMessage(t.Context(), userJID(beto), &waE2E.Message{GroupInviteMessage: &waE2E.GroupInviteMessage{
-		GroupJID: &group, GroupName: &made.Name, InviteCode: &code, InviteExpiration: &until,
+		GroupJID: &group, GroupName: &created.Name, InviteCode: &code, InviteExpiration: &until,
 	}})
 	if err != nil {
 		t.Fatal(err)
@@ -127,13 +127,13 @@ func TestAnInvitationToAGroup(t *testing.T) {
 	}
 	awaitChange(a, func(i *events.GroupInfo) bool { return slices.Equal(i.Join, []types.JID{lidJID(beto)}) })
 	if err := e.Accept(beto, sent.ID); !errors.Is(err, server.ErrConflict) {
-		t.Errorf("twice: %v", err)
+		t.Errorf("accepting twice: got %v, want ErrConflict", err)
 	}
 }
 
-// A change of the description must have the id of the present one. A description without an id can't be changed any more, and the server
-// doesn't answer an empty text without the attribute delete.
-func TestDescriptionsHaveIDs(t *testing.T) {
+// A description change must name the ID of the current description. A description without an ID can no longer be
+// changed.
+func TestDescriptionChangeNeedsCurrentID(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	a := pair(t, e, ana)
@@ -148,14 +148,14 @@ func TestDescriptionsHaveIDs(t *testing.T) {
 	if _, err := e.ChangeGroup(name, server.GroupChange{Description: new("del teléfono")}); err != nil {
 		t.Fatal(err)
 	}
-	conflict := func(what string, err error) {
+	conflict := func(name string, err error) {
 		t.Helper()
-		var refused *whatsmeow.IQError
-		if !errors.As(err, &refused) || refused.Code != 409 {
-			t.Errorf("%s: %v", what, err)
+		var iqErr *whatsmeow.IQError
+		if !errors.As(err, &iqErr) || iqErr.Code != 409 {
+			t.Errorf("%s: %v", name, err)
 		}
 	}
-	conflict("over one that was not read", a.SetGroupTopic(t.Context(), g, "ID1", "ID2", "dos"))
+	conflict("stale previous ID", a.SetGroupTopic(t.Context(), g, "ID1", "ID2", "dos"))
 	for _, text := range []string{"dos", "", "tres", ""} {
 		if err := a.SetGroupTopic(t.Context(), g, "", "", text); err != nil {
 			t.Errorf("%q: %v", text, err)
@@ -164,11 +164,11 @@ func TestDescriptionsHaveIDs(t *testing.T) {
 	if err := a.SetGroupDescription(t.Context(), g, "sin id"); err != nil {
 		t.Fatal(err)
 	}
-	conflict("after one without an id", a.SetGroupTopic(t.Context(), g, "", "", "cuatro"))
+	conflict("after a description without an ID", a.SetGroupTopic(t.Context(), g, "", "", "cuatro"))
 }
 
-// A revoked link is refused as gone. Repeated requests to join are one. A full group refuses new members.
-func TestLinksToGroups(t *testing.T) {
+// A full group rejects new members, repeated join requests count once, and a revoked link is gone.
+func TestGroupInviteLinks(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto, caro)
 	c := pair(t, e, caro)
@@ -178,16 +178,16 @@ func TestLinksToGroups(t *testing.T) {
 	}
 	change := func(what server.GroupChange) server.GroupInfo {
 		t.Helper()
-		now, err := e.ChangeGroup(name, what)
+		got, err := e.ChangeGroup(name, what)
 		if err != nil {
 			t.Fatal(err)
 		}
-		return now
+		return got
 	}
 	old := change(server.GroupChange{Limit: 2}).Invite
-	var refused *whatsmeow.IQError
-	if _, err := c.JoinGroupWithLink(t.Context(), old); !errors.As(err, &refused) || refused.Code != 419 {
-		t.Errorf("a full group: %v", err)
+	var iqErr *whatsmeow.IQError
+	if _, err := c.JoinGroupWithLink(t.Context(), old); !errors.As(err, &iqErr) || iqErr.Code != 419 {
+		t.Errorf("joining a full group: got %v, want 419", err)
 	}
 	change(server.GroupChange{Limit: 3, Approval: new(true)})
 	for range 2 {
@@ -195,8 +195,8 @@ func TestLinksToGroups(t *testing.T) {
 			t.Error(err)
 		}
 	}
-	if now := change(server.GroupChange{Approve: []string{caro}}); len(now.Participants) != 3 {
-		t.Errorf("%+v", now)
+	if got := change(server.GroupChange{Approve: []string{caro}}); len(got.Participants) != 3 {
+		t.Errorf("%+v", got)
 	}
 	a := pair(t, e, ana)
 	g, _ := types.ParseJID(name)
@@ -204,12 +204,12 @@ func TestLinksToGroups(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, err := c.GetGroupInfoFromLink(t.Context(), old); !errors.Is(err, whatsmeow.ErrInviteLinkRevoked) {
-		t.Errorf("a revoked link: %v", err)
+		t.Errorf("using a revoked link: got %v, want ErrInviteLinkRevoked", err)
 	}
 }
 
-// WhatsApp may tell of several changes at once, and names the time to wait where too many people are added.
-func TestNewsAndLimitsOfGroups(t *testing.T) {
+// WhatsApp can announce several changes in one notification, and includes a backoff when it rate-limits group creation.
+func TestBatchedGroupChangesAndRateLimit(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto, caro)
 	a := pair(t, e, ana)
@@ -229,11 +229,11 @@ func TestNewsAndLimitsOfGroups(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, err = a.CreateGroup(t.Context(), whatsmeow.ReqCreateGroup{Name: "otro"})
-	var refused *whatsmeow.IQError
-	if !errors.As(err, &refused) {
+	var iqErr *whatsmeow.IQError
+	if !errors.As(err, &iqErr) {
 		t.Fatal(err)
 	}
-	if limit, ok := refused.ErrorNode.GetOptionalChildByTag("rate_limit"); !ok || limit.AttrGetter().Int("backoff") != 7 {
-		t.Errorf("%v", refused.ErrorNode)
+	if limit, ok := iqErr.ErrorNode.GetOptionalChildByTag("rate_limit"); !ok || limit.AttrGetter().Int("backoff") != 7 {
+		t.Errorf("%v", iqErr.ErrorNode)
 	}
 }

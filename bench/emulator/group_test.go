@@ -10,7 +10,7 @@ import (
 	"session-manager/bench/emulator/server"
 )
 
-func TestGroups(t *testing.T) {
+func TestGroupMessageReachesAllMembers(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto, caro)
 	name, err := e.AddGroup("los tres", []string{ana, beto, caro})
@@ -19,7 +19,7 @@ func TestGroups(t *testing.T) {
 	}
 	g, _ := types.ParseJID(name)
 	a, b := pair(t, e, ana), pair(t, e, beto)
-	sent, err := a.SendMessage(t.Context(), g, say("a todos"))
+	sent, err := a.SendMessage(t.Context(), g, textMessage("a todos"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -29,7 +29,7 @@ func TestGroups(t *testing.T) {
 			t.Fatalf("%+v", m)
 		}
 	}
-	if _, err = a.SendMessage(t.Context(), g, say("otra vez")); err != nil {
+	if _, err = a.SendMessage(t.Context(), g, textMessage("otra vez")); err != nil {
 		t.Fatal(err)
 	}
 	inboxOf(t, e, caro, 2)

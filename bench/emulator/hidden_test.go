@@ -7,11 +7,11 @@ import (
 	"go.mau.fi/whatsmeow/types/events"
 )
 
-// Somebody who hides the phone number is named by LID alone, in messages and in rosters, but to those who may see it.
-func TestAHiddenNumberIsShownToSome(t *testing.T) {
+// A person with a hidden number appears only by LID in messages and member lists, except to the allowed accounts.
+func TestHiddenNumberIsVisibleOnlyToAllowedAccounts(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto, caro)
-	may, mayNot := pair(t, e, beto), pair(t, e, caro)
+	allowed, denied := pair(t, e, beto), pair(t, e, caro)
 	if err := e.HideNumber(ana, []string{beto}); err != nil {
 		t.Fatal(err)
 	}
@@ -25,7 +25,7 @@ func TestAHiddenNumberIsShownToSome(t *testing.T) {
 		number string
 		pn     types.JID
 		masked string
-	}{{may, beto, userJID(ana), ""}, {mayNot, caro, types.EmptyJID, "+54∙∙∙∙∙∙∙∙∙" + ana[len(ana)-2:]}} {
+	}{{allowed, beto, userJID(ana), ""}, {denied, caro, types.EmptyJID, "+54∙∙∙∙∙∙∙∙∙" + ana[len(ana)-2:]}} {
 		id, err := e.SendMessage(ana, c.number, "hola")
 		if err != nil {
 			t.Fatal(err)
@@ -34,13 +34,13 @@ func TestAHiddenNumberIsShownToSome(t *testing.T) {
 			t.Errorf("%s has a message from %s, %s", c.number, m.Info.Sender, m.Info.SenderAlt)
 		}
 		joined := await(c.client, func(j *events.JoinedGroup) bool { return j.JID == g })
-		asked, err := c.GetGroupInfo(t.Context(), g)
+		queried, err := c.GetGroupInfo(t.Context(), g)
 		if err != nil {
 			t.Fatal(err)
 		}
-		for how, roster := range map[string][]types.GroupParticipant{"told": joined.Participants, "asked for": asked.Participants} {
+		for source, roster := range map[string][]types.GroupParticipant{"told": joined.Participants, "queried": queried.Participants} {
 			if p := roster[0]; p.LID != lidJID(ana) || p.PhoneNumber != c.pn || p.DisplayName != c.masked {
-				t.Errorf("in the roster that %s has %s: %+v", c.number, how, p)
+				t.Errorf("member list of %s (%s): %+v", c.number, source, p)
 			}
 		}
 	}

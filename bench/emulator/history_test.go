@@ -11,10 +11,10 @@ import (
 	"session-manager/bench/emulator/fault"
 )
 
-// A phone sends a new device its history: the latest chats within a message, the rest as files. The privacy tokens in it let a
-// restricted account write to its old chats, and to no others.
-func TestAPhoneSharesItsHistory(t *testing.T) {
-	e := startWhole(t, Options{})
+// A phone sends its history to a new device, with the recent chats inline and the rest as files. The history's privacy
+// tokens let a restricted account write to its existing chats only.
+func TestPhoneSendsHistoryToNewDevice(t *testing.T) {
+	e := startFull(t, Options{})
 	addPhones(t, e, ana, beto, caro)
 	if _, err := e.SendMessage(beto, ana, "hace años"); err != nil {
 		t.Fatal(err)
@@ -24,32 +24,31 @@ func TestAPhoneSharesItsHistory(t *testing.T) {
 		t.Fatal(err)
 	}
 	c := pair(t, e, ana)
-	piece := func(kind waHistorySync.HistorySync_HistorySyncType) *waHistorySync.HistorySync {
+	chunk := func(kind waHistorySync.HistorySync_HistorySyncType) *waHistorySync.HistorySync {
 		return await(c, func(h *events.HistorySync) bool { return h.Data.GetSyncType() == kind }).Data
 	}
-	chats := piece(waHistorySync.HistorySync_INITIAL_BOOTSTRAP)
+	chats := chunk(waHistorySync.HistorySync_INITIAL_BOOTSTRAP)
 	if len(chats.GetConversations()) != 1 || len(chats.GetConversations()[0].GetMessages()) != 1 ||
 		len(chats.GetConversations()[0].GetTcToken()) == 0 || len(chats.GetNctSalt()) == 0 {
 		t.Errorf("chats: %v", chats)
 	}
-	if names := piece(waHistorySync.HistorySync_PUSH_NAME).GetPushnames(); len(names) != 1 || names[0].GetPushname() != "phone "+beto {
+	if names := chunk(waHistorySync.HistorySync_PUSH_NAME).GetPushnames(); len(names) != 1 || names[0].GetPushname() != "phone "+beto {
 		t.Errorf("names: %v", names)
 	}
-	if pairs := piece(waHistorySync.HistorySync_NON_BLOCKING_DATA).GetPhoneNumberToLidMappings(); len(pairs) != 1 ||
+	if pairs := chunk(waHistorySync.HistorySync_NON_BLOCKING_DATA).GetPhoneNumberToLidMappings(); len(pairs) != 1 ||
 		pairs[0].GetPnJID() != userJID(beto).String() || pairs[0].GetLidJID() != lidJID(beto).String() {
 		t.Errorf("pairs: %v", pairs)
 	}
 	eventually(t, "the token to be stored", func() bool {
-		_, err := c.SendMessage(t.Context(), userJID(beto), say("hola"))
+		_, err := c.SendMessage(t.Context(), userJID(beto), textMessage("hola"))
 		return err == nil
 	})
-	if _, err := c.SendMessage(t.Context(), userJID(caro), say("hola")); err == nil || !strings.Contains(err.Error(), "463") {
-		t.Errorf("to a stranger: %v", err)
+	if _, err := c.SendMessage(t.Context(), userJID(caro), textMessage("hola")); err == nil || !strings.Contains(err.Error(), "463") {
+		t.Errorf("sending to a new chat: got %v, want 463", err)
 	}
 }
 
-// A file is had under its signed path alone.
-func TestFilesAreSigned(t *testing.T) {
+func TestDownloadNeedsSignedPath(t *testing.T) {
 	e := start(t, Options{})
 	path, err := e.Media.Upload("md-msg-hist", []byte("sealed"))
 	if err != nil {
@@ -57,18 +56,18 @@ func TestFilesAreSigned(t *testing.T) {
 	}
 	path += "&mms-type=md-msg-hist&hash=" + "x"
 	for altered, want := range map[string]int{
-		path:                                      http.StatusBadRequest, // another hash
+		path:                                      http.StatusBadRequest, // wrong hash
 		strings.Replace(path, "oe=", "oe=f", 1):   http.StatusForbidden,
 		strings.Replace(path, "/v/t", "/v/u", 1):  http.StatusForbidden,
 		strings.Replace(path, "oh=01_", "oh=", 1): http.StatusForbidden,
 	} {
-		answer, err := http.Get("http://" + e.Addr() + altered)
+		resp, err := http.Get("http://" + e.Addr() + altered)
 		if err != nil {
 			t.Fatal(err)
 		}
-		_ = answer.Body.Close()
-		if answer.StatusCode != want {
-			t.Errorf("%s: %s", altered, answer.Status)
+		_ = resp.Body.Close()
+		if resp.StatusCode != want {
+			t.Errorf("%s: %s", altered, resp.Status)
 		}
 	}
 }

@@ -9,9 +9,9 @@ import (
 	"session-manager/bench/emulator/phone"
 )
 
-// A sender that was told that its message was taken finds it on the phone, however much the phone has to
-// decrypt just then. Callers compare what they were told with the inbox (bench smoke, faults).
-func TestWhatWasAcknowledgedIsInTheInbox(t *testing.T) {
+// Once a message is acknowledged, Inbox includes it, however busy the phone is. bench/smoke and bench/faults rely on
+// this when they compare acknowledged messages with the inbox.
+func TestAcknowledgedMessageIsInInbox(t *testing.T) {
 	const senders, each = 8, 25
 	e := start(t, Options{})
 	addPhones(t, e, beto)
@@ -25,7 +25,7 @@ func TestWhatWasAcknowledgedIsInTheInbox(t *testing.T) {
 	for n, c := range clients {
 		sending.Go(func() {
 			for i := range each {
-				sent, err := c.SendMessage(t.Context(), userJID(beto), say(fmt.Sprint(n, " ", i)))
+				sent, err := c.SendMessage(t.Context(), userJID(beto), textMessage(fmt.Sprint(n, " ", i)))
 				if err != nil {
 					t.Error(err)
 					return

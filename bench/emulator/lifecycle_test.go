@@ -15,14 +15,14 @@ import (
 	"session-manager/bench/emulator/server"
 )
 
-// reopened is a new client over the stored device of another, as after a restart.
+// reopened returns a new client for the same stored device, as after a restart.
 func reopened(t *testing.T, e *Emulator, old *client) *client {
 	t.Helper()
 	device := *old.Store
 	return newClient(t, e, &device)
 }
 
-func TestWhatCameWhileOfflineComesAtLogin(t *testing.T) {
+func TestOfflineMessagesAreDeliveredAtLogin(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
@@ -48,23 +48,22 @@ func TestWhatCameWhileOfflineComesAtLogin(t *testing.T) {
 	if done := await[*events.OfflineSyncCompleted](again, nil); done.Count != 3 {
 		t.Fatalf("completed: %+v", done)
 	}
-	eventually(t, "the queue to be settled", func() bool { return e.Devices()[0].Queued == 0 })
+	eventually(t, "the queue to be empty", func() bool { return e.Devices()[0].Queued == 0 })
 	if s := e.Stats(); s.Overlaps+s.Conflicts != 0 || s.Logins != 2 {
 		t.Fatalf("stats: %+v", s)
 	}
 }
 
-// A client that closes and comes back at once must not be taken for two.
-func TestQuickReconnectsAreNoOverlaps(t *testing.T) {
+func TestQuickReconnectIsNotOverlap(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana)
 	c := pair(t, e, ana)
 	const rounds = 20
 	for i := range rounds {
 		c.Disconnect()
-		c.forget()
+		c.clearEvents()
 		if i%2 == 1 {
-			_ = e.SetFault(fault.Fault{Kind: fault.Drop, Number: ana}) // a drop from our side beside it
+			_ = e.SetFault(fault.Fault{Kind: fault.Drop, Number: ana}) // the server drops the connection too
 		}
 		c.connect()
 		await[*events.Connected](c, nil)
@@ -74,7 +73,7 @@ func TestQuickReconnectsAreNoOverlaps(t *testing.T) {
 	}
 }
 
-func TestUnlinkLogsTheDeviceOutForGood(t *testing.T) {
+func TestUnlinkLogsDeviceOutPermanently(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana)
 	c := pair(t, e, ana)
@@ -85,7 +84,7 @@ func TestUnlinkLogsTheDeviceOutForGood(t *testing.T) {
 	if out := await[*events.LoggedOut](c, nil); out.OnConnect {
 		t.Fatalf("%+v", out)
 	}
-	c.part()
+	c.disconnect()
 	again := newClient(t, e, &stale)
 	again.connect()
 	if out := await[*events.LoggedOut](again, nil); !out.OnConnect || out.Reason != events.ConnectFailureLoggedOut {
@@ -99,24 +98,24 @@ func TestUnlinkLogsTheDeviceOutForGood(t *testing.T) {
 	}
 }
 
-func TestADeviceCanLogItselfOut(t *testing.T) {
+func TestDeviceCanLogOut(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana)
 	c := pair(t, e, ana)
 	if err := c.Logout(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "the device to be gone", func() bool { return len(e.Devices()) == 0 && e.Stats().Connected == 0 })
+	eventually(t, "the device to be unlinked", func() bool { return len(e.Devices()) == 0 && e.Stats().Connected == 0 })
 }
 
-func TestALoginIsKnownByItsNoiseKey(t *testing.T) {
+func TestLoginWithWrongNoiseKeyIsRejected(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana)
 	c := pair(t, e, ana)
 	c.Disconnect()
-	thief := *c.Store
-	thief.NoiseKey = openStore(t, "").NewDevice().NoiseKey
-	other := newClient(t, e, &thief)
+	impostor := *c.Store
+	impostor.NoiseKey = openStore(t, "").NewDevice().NoiseKey
+	other := newClient(t, e, &impostor)
 	other.connect()
 	await[*events.LoggedOut](other, nil)
 	if s := e.Stats(); s.Logins != 1 {
@@ -131,24 +130,24 @@ func TestCodesExpireAndAreScannedOnce(t *testing.T) {
 	c.connect()
 	codes := await[*events.QR](c, nil).Codes
 	if len(codes) != 6 {
-		t.Fatalf("%d codes", len(codes))
+		t.Fatalf("got %d codes, want 6", len(codes))
 	}
 	if _, err := e.Scan(t.Context(), ana, codes[0]); !errors.Is(err, server.ErrConflict) || !strings.Contains(err.Error(), "expired") {
-		t.Fatal("an expired code:", err)
+		t.Fatal("scanning an expired code:", err)
 	}
 	if _, err := e.Scan(t.Context(), ana, codes[1]); err != nil {
-		t.Fatal("the raw text of a good code:", err)
+		t.Fatal("scanning the text of a valid code:", err)
 	}
 	if _, err := e.Scan(t.Context(), beto, codes[2]); !errors.Is(err, server.ErrConflict) {
-		t.Fatal("another phone scans the same socket:", err)
+		t.Fatal("scanning with a second phone:", err)
 	}
 	await[*events.Connected](c, nil)
 	if _, err := e.Scan(t.Context(), beto, codes[3]); !errors.Is(err, server.ErrConflict) {
-		t.Fatal("a code of a socket that has closed:", err)
+		t.Fatal("scanning the code of a closed socket:", err)
 	}
 }
 
-func TestTheSocketClosesWhenNobodyScans(t *testing.T) {
+func TestSocketClosesWhenCodesExpire(t *testing.T) {
 	e := start(t, Options{QRFirst: time.Millisecond, QRNext: time.Millisecond})
 	c := newClient(t, e, nil)
 	c.EnableAutoReconnect = false
@@ -156,30 +155,30 @@ func TestTheSocketClosesWhenNobodyScans(t *testing.T) {
 	await[*events.Disconnected](c, nil)
 }
 
-func TestAClientThatRefusesIsNotPaired(t *testing.T) {
+func TestPairingFailsIfClientRejectsIt(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana)
 	c := newClient(t, e, nil)
 	c.connect()
 	code := await[*events.QR](c, nil).Codes[0]
 	fields := strings.Split(code, ",")
-	fields[3] = fields[1] // another secret than the screen's
+	fields[3] = fields[1] // a wrong secret
 	_, err := e.Scan(t.Context(), ana, strings.Join(fields, ","))
 	if !errors.Is(err, server.ErrPairing) || !strings.Contains(err.Error(), "hmac-mismatch") {
 		t.Fatal(err)
 	}
 	if len(e.Devices()) != 0 {
-		t.Fatal("a device was stored")
+		t.Fatal("a device was linked")
 	}
 }
 
-func TestCloseEndsEverything(t *testing.T) {
+func TestCloseDisconnectsClientsAndRejectsCalls(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana)
 	c := newClient(t, e, nil)
 	c.EnableAutoReconnect = false
 	link(t, e, c, ana)
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), testTimeout)
 	defer cancel()
 	if err := e.Close(); err != nil {
 		t.Fatal(err)
@@ -193,29 +192,29 @@ func TestCloseEndsEverything(t *testing.T) {
 	}
 }
 
-// However many come at once, each but the last is kicked, and one stays.
-func TestLoginsAtOnceLeaveOne(t *testing.T) {
+// Of any number of concurrent logins, only the last stays connected.
+func TestConcurrentLoginsLeaveOneConnection(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana)
 	c := pair(t, e, ana)
-	const more = 6
+	const extraLogins = 6
 	var wg sync.WaitGroup
 	all := []*client{c}
-	for range more {
+	for range extraLogins {
 		x := reopened(t, e, c)
 		all = append(all, x)
 		wg.Go(func() { _ = x.Connect() })
 	}
 	wg.Wait()
-	eventually(t, "all logins", func() bool { return e.Stats().Logins == more+1 })
-	eventually(t, "the kicked to be gone", func() bool {
+	eventually(t, "all logins", func() bool { return e.Stats().Logins == extraLogins+1 })
+	eventually(t, "the evicted clients to disconnect", func() bool {
 		return len(slices.DeleteFunc(slices.Clone(all), func(x *client) bool { return !x.IsConnected() })) == 1
 	})
 	await[*events.StreamReplaced](c, nil)
-	if s := e.Stats(); s.Conflicts != more || s.Overlaps != more || s.Connected != 1 {
+	if s := e.Stats(); s.Conflicts != extraLogins || s.Overlaps != extraLogins || s.Connected != 1 {
 		t.Fatalf("stats: %+v; %+v", s, e.Events(0))
 	}
-	if d := e.Devices()[0]; d.Conflicts != more || d.Logins != more+1 || !d.Connected {
+	if d := e.Devices()[0]; d.Conflicts != extraLogins || d.Logins != extraLogins+1 || !d.Connected {
 		t.Fatalf("device: %+v", d)
 	}
 }

@@ -18,8 +18,8 @@ import (
 	"session-manager/bench/emulator/stanza"
 )
 
-// linking is what a client shows of a device.
-func linking(d *store.Device, number string, oneTime []*keys.PreKey) server.Linking {
+// linkRequest returns the request to link a device.
+func linkRequest(d *store.Device, number string, oneTime []*keys.PreKey) server.Linking {
 	l := server.Linking{
 		Number: number, Name: "linked", Registration: d.RegistrationID, Noise: d.NoiseKey.Pub[:], Identity: d.IdentityKey.Pub[:],
 		SignedKey: d.SignedPreKey.Pub[:], Signature: d.SignedPreKey.Signature[:],
@@ -30,8 +30,8 @@ func linking(d *store.Device, number string, oneTime []*keys.PreKey) server.Link
 	return l
 }
 
-// accept stores what a pairing would have stored.
-func accept(t *testing.T, d *store.Device, linked server.Linked) {
+// storeLink saves what pairing would have stored in the device.
+func storeLink(t *testing.T, d *store.Device, linked server.Linked) {
 	t.Helper()
 	identity := &waAdv.ADVSignedDeviceIdentity{}
 	jid, err1 := types.ParseJID(linked.Device)
@@ -48,17 +48,16 @@ func accept(t *testing.T, d *store.Device, linked server.Linked) {
 	}
 }
 
-// A device that was linked without a code logs in, writes and is written to like another.
-func TestLink(t *testing.T) {
+func TestDeviceLinkedWithoutPairingSendsAndReceives(t *testing.T) {
 	const number, friend = "5491100000001", "5491100000002"
 	e := start(t, Options{})
 	addPhones(t, e, friend)
 	device := openStore(t, "").NewDevice()
-	linked, err := e.Link([]server.Linking{linking(device, number, nil)})
+	linked, err := e.Link([]server.Linking{linkRequest(device, number, nil)})
 	if err != nil || len(linked) != 1 || linked[0].Device != number+":1@s.whatsapp.net" {
 		t.Fatal(linked, err)
 	}
-	accept(t, device, linked[0])
+	storeLink(t, device, linked[0])
 	c := newClient(t, e, device)
 	c.connect()
 	await[*events.Connected](c, nil)
@@ -77,33 +76,32 @@ func TestLink(t *testing.T) {
 	}
 }
 
-// What is linked by the control API comes back as it should be stored, and a key that nobody
-// could use is refused before anything is linked.
-func TestLinkByControl(t *testing.T) {
+// The control API returns what the client must store, and rejects an invalid key without linking the device.
+func TestLinkThroughControlAPI(t *testing.T) {
 	e := start(t, Options{})
 	ctl := control.Dial("http://" + e.Addr())
 	t.Cleanup(ctl.Close)
 	container := openStore(t, "")
-	good := linking(container.NewDevice(), "5491100000001", []*keys.PreKey{keys.NewPreKey(1), keys.NewPreKey(2)})
-	other := linking(container.NewDevice(), "5491100000001", nil)
-	bad := linking(container.NewDevice(), "5491100000002", nil)
+	good := linkRequest(container.NewDevice(), "5491100000001", []*keys.PreKey{keys.NewPreKey(1), keys.NewPreKey(2)})
+	other := linkRequest(container.NewDevice(), "5491100000001", nil)
+	bad := linkRequest(container.NewDevice(), "5491100000002", nil)
 	bad.Signature = make([]byte, 64)
 	linked, err := ctl.Link(t.Context(), []server.Linking{good, other})
 	if err != nil || len(linked) != 2 || linked[1].Device != "5491100000001:2@s.whatsapp.net" || len(linked[1].Identity) == 0 {
 		t.Errorf("%+v, %v", linked, err)
 	}
 	if _, err := ctl.Link(t.Context(), []server.Linking{bad}); !errors.Is(err, server.ErrBadInput) {
-		t.Errorf("a signature that does not verify: %v", err)
+		t.Errorf("invalid signature: got %v, want ErrBadInput", err)
 	}
 	if devices := e.Devices(); len(devices) != 2 {
-		t.Errorf("%d devices", len(devices))
+		t.Errorf("got %d devices, want 2", len(devices))
 	}
 	first := lidJID("5491100000001")
 	first.Device = 1
 	for n, want := range []bool{true, true, false} {
 		keys := e.KeysOf(first)
 		if _, has := stanza.Child(&keys, "key"); has != want {
-			t.Errorf("a one-time key at request %d: %v; want 2 in all", n+1, has)
+			t.Errorf("request %d: has a one-time key = %v, want one in the first two requests only", n+1, has)
 		}
 	}
 }

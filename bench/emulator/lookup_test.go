@@ -8,40 +8,40 @@ import (
 	"session-manager/bench/emulator/stanza"
 )
 
-// A throttled look-up is a result that holds an error and lists nobody. Others find everybody, and so does the next one.
-func TestLookupThrottled(t *testing.T) {
+// A throttled lookup gets a result with a nested error and no users. The lookups in between succeed.
+func TestLookupFaultThrottlesEveryNth(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, beto)
-	w := newWire(t, e, ana)
-	w.login(loginAs{})
-	ask := func() (refusal *node, rows int) {
+	w := newRawClient(t, e, ana)
+	w.login(loginOptions{})
+	lookUp := func() (errNode *node, rows int) {
 		t.Helper()
-		answer := w.ask("usync", "get", el("usync",
+		resp := w.query("usync", "get", el("usync",
 			attrs{"sid": "1", "mode": "query", "last": "true", "index": "0", "context": "interactive"},
 			el("query", nil, el("contact", nil)), el("list", nil, el("user", nil, node{Tag: "contact", Content: []byte("+" + beto)}))))
-		if stanza.Text(answer, "type") != "result" {
-			t.Fatal(answer)
+		if stanza.Text(resp, "type") != "result" {
+			t.Fatal(resp)
 		}
-		usync, _ := stanza.Child(answer, "usync")
+		usync, _ := stanza.Child(resp, "usync")
 		list, _ := stanza.Child(usync, "list")
 		result, _ := stanza.Child(usync, "result")
 		contact, ok := stanza.Child(result, "contact")
 		if !ok {
-			t.Fatal(answer)
+			t.Fatal(resp)
 		}
-		refusal, _ = stanza.Child(contact, "error")
-		return refusal, len(list.GetChildren())
+		errNode, _ = stanza.Child(contact, "error")
+		return errNode, len(list.GetChildren())
 	}
 	if err := e.SetFault(fault.Fault{Kind: fault.Lookup, Backoff: 7, Every: 3, Count: 2}); err != nil {
 		t.Fatal(err)
 	}
 	for i := 1; i <= 9; i++ {
-		refusal, rows := ask()
-		if throttled := i == 3 || i == 6; throttled != (refusal != nil) || throttled != (rows == 0) {
-			t.Fatalf("look-up %d: %v, %d rows", i, refusal, rows)
+		errNode, rows := lookUp()
+		if throttled := i == 3 || i == 6; throttled != (errNode != nil) || throttled != (rows == 0) {
+			t.Fatalf("lookup %d: error %v, %d rows", i, errNode, rows)
 		}
-		if refusal != nil && (stanza.Text(refusal, "code") != "429" || stanza.Text(refusal, "backoff") != "7") {
-			t.Fatal(refusal)
+		if errNode != nil && (stanza.Text(errNode, "code") != "429" || stanza.Text(errNode, "backoff") != "7") {
+			t.Fatal(errNode)
 		}
 	}
 	codes := map[int]int{}

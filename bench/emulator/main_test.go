@@ -9,7 +9,7 @@ import (
 	"go.uber.org/goleak"
 )
 
-// testSeed is one root key for all tests of the package: whatsmeow trusts one, in a global.
+// testSeed gives all tests the same root key, because whatsmeow keeps the trusted key in a global.
 var testSeed = []byte("tests of the emulator")
 
 func TestMain(m *testing.M) {
@@ -22,10 +22,9 @@ func TestMain(m *testing.M) {
 	whatsmeow.WACertPubKey = e.RootKey()
 	code := m.Run()
 	if code == 0 {
-		// whatsmeow's reader blocks for good when its client is disconnected while a frame has
-		// been read and not yet taken.
+		// whatsmeow's reader blocks forever if its client disconnects while a frame is unconsumed.
 		ignore := goleak.IgnoreAnyFunction("go.mau.fi/whatsmeow/socket.(*FrameSocket).frameComplete")
-		old := goleak.IgnoreAnyFunction("go.mau.fi/whatsmeow.(*Client).handleHistorySyncNotificationLoop") // it ends after a minute
+		old := goleak.IgnoreAnyFunction("go.mau.fi/whatsmeow.(*Client).handleHistorySyncNotificationLoop") // exits after a minute
 		if err := goleak.Find(ignore, old); err != nil {
 			println(err.Error())
 			code = 1

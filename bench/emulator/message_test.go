@@ -17,11 +17,11 @@ const (
 	caro = "5491100000003"
 )
 
-func say(text string) *waE2E.Message { return &waE2E.Message{Conversation: proto.String(text)} }
+func textMessage(text string) *waE2E.Message { return &waE2E.Message{Conversation: proto.String(text)} }
 
 func userJID(number string) types.JID { return types.NewJID(number, types.DefaultUserServer) }
 
-// inboxOf waits for a phone's inbox to hold n messages.
+// inboxOf waits until a phone's inbox has at least n messages, and returns it.
 func inboxOf(t *testing.T, e *Emulator, number string, n int) []phone.Message {
 	t.Helper()
 	var inbox []phone.Message
@@ -32,12 +32,12 @@ func inboxOf(t *testing.T, e *Emulator, number string, n int) []phone.Message {
 	return inbox
 }
 
-func TestAMessageGoesBothWays(t *testing.T) {
+func TestMessagesGoBothWays(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
 
-	sent, err := c.SendMessage(t.Context(), userJID(beto), say("hola"))
+	sent, err := c.SendMessage(t.Context(), userJID(beto), textMessage("hola"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -47,7 +47,7 @@ func TestAMessageGoesBothWays(t *testing.T) {
 		t.Fatalf("inbox: %+v", got)
 	}
 	await(c, func(r *events.Receipt) bool { return r.MessageIDs[0] == sent.ID && r.Sender.Device == 0 })
-	eventually(t, "the own phone's copy", func() bool {
+	eventually(t, "the copy on the sender's phone", func() bool {
 		own, _ := e.Sent(ana)
 		return len(own) == 1 && own[0].Text == "hola" && own[0].To == beto
 	})
@@ -60,7 +60,7 @@ func TestAMessageGoesBothWays(t *testing.T) {
 	if m.Message.GetConversation() != "qué tal" || m.Info.SenderAlt.User != beto || m.Info.PushName != "phone "+beto {
 		t.Fatalf("message: %+v", m.Info)
 	}
-	eventually(t, "the queue to be settled", func() bool { return e.Devices()[0].Queued == 0 })
+	eventually(t, "the queue to be empty", func() bool { return e.Devices()[0].Queued == 0 })
 	s := e.Stats()
 	if s.Messages != 2 || s.Duplicates+s.Undecryptable+s.RatchetForks+s.Overlaps+s.Conflicts+s.Unknown != 0 || s.Logins != 1 {
 		t.Fatalf("stats: %+v; events: %+v", s, e.Events(0))

@@ -11,43 +11,42 @@ import (
 	"session-manager/bench/emulator/stanza"
 )
 
-// A client that kept the server's static key begins with IK, and is in after one message each.
-func TestASecondLoginByIK(t *testing.T) {
+// A client that has cached the server's static key logs in with IK.
+func TestSecondLoginUsesIK(t *testing.T) {
 	e := start(t, Options{})
-	w := newWire(t, e, ana)
-	w.login(loginAs{})
-	w.login(loginAs{ik: true})
-	if w.ask("w:p", "get"); len(e.Devices()) != 1 || e.Devices()[0].Logins != 2 {
+	w := newRawClient(t, e, ana)
+	w.login(loginOptions{})
+	w.login(loginOptions{ik: true})
+	if w.query("w:p", "get"); len(e.Devices()) != 1 || e.Devices()[0].Logins != 2 {
 		t.Fatalf("devices: %+v", e.Devices())
 	}
-	// An unpaired client may know the key, too.
+	// IK succeeds again with the default payload.
 	if w.connect(w.device.GetClientPayload(), true) {
-		t.Fatal("fell back although the key is right")
+		t.Fatal("fell back to XX despite the correct key")
 	}
 }
 
-// One that kept the key of an earlier server, or whatever else, is taken back to XX.
-func TestAnotherKeyFallsBack(t *testing.T) {
+func TestWrongServerKeyFallsBackToXX(t *testing.T) {
 	e := start(t, Options{})
-	w := newWire(t, e, ana)
+	w := newRawClient(t, e, ana)
 	w.server = *keys.NewKeyPair().Pub
 	if !w.connect(w.device.GetClientPayload(), true) {
-		t.Fatal("the server took a message that it cannot read")
+		t.Fatal("IK succeeded with the wrong server key")
 	}
 	w.next("success", nil)
-	other := newWire(t, e, beto)
-	other.login(loginAs{})
-	if w.ask("w:p", "get"); w.server != other.server {
+	other := newRawClient(t, e, beto)
+	other.login(loginOptions{})
+	if w.query("w:p", "get"); w.server != other.server {
 		t.Fatal("the client did not learn the key")
 	}
-	w.login(loginAs{ik: true}) // with the key that it learnt
+	w.login(loginOptions{ik: true}) // with the key that it has learned
 }
 
-// What is refused at XX is refused at IK: a device that is not linked.
+// IK rejects a wrong Noise key, as XX does.
 func TestIKIsAuthenticated(t *testing.T) {
 	e := start(t, Options{})
-	w := newWire(t, e, ana)
-	w.login(loginAs{})
+	w := newRawClient(t, e, ana)
+	w.login(loginOptions{})
 	right := w.device.NoiseKey
 	w.device.NoiseKey = keys.NewKeyPair()
 	w.connect(w.device.GetClientPayload(), true)
@@ -55,7 +54,7 @@ func TestIKIsAuthenticated(t *testing.T) {
 		t.Fatal(n)
 	}
 	w.device.NoiseKey = right
-	w.login(loginAs{ik: true})
+	w.login(loginOptions{ik: true})
 	for _, ev := range e.Events(0) {
 		if ev.Kind == referee.KindRefused && !strings.Contains(ev.Detail, "another Noise key") {
 			t.Fatalf("%+v", ev)
@@ -65,7 +64,7 @@ func TestIKIsAuthenticated(t *testing.T) {
 
 func TestConnectionHeaders(t *testing.T) {
 	e := start(t, Options{})
-	say := func(first []byte) error {
+	send := func(first []byte) error {
 		ws, _, err := websocket.Dial(t.Context(), "ws://"+e.Addr()+"/ws/chat", nil)
 		if err != nil {
 			t.Fatal(err)
@@ -77,21 +76,21 @@ func TestConnectionHeaders(t *testing.T) {
 		_, _, err = ws.Read(t.Context())
 		return err
 	}
-	if err := say([]byte("WA\x06\x02rest of it")); err == nil {
-		t.Fatal("another version was answered")
+	if err := send([]byte("WA\x06\x02rest of it")); err == nil {
+		t.Fatal("the server responded to an unsupported version")
 	}
-	eventually(t, "the refusal to be booked", func() bool {
+	eventually(t, "the rejection to be recorded", func() bool {
 		ev := e.Events(0)
 		return len(ev) == 1 && ev[0].Kind == referee.KindRefused
 	})
 	hello := []byte{0, 0, 36, 0x12, 34, 0x0a, 32}
 	hello = append(hello, make([]byte, 32)...)
-	hello[7] = 9 // a point that is not the zero point
+	hello[7] = 9 // the base point, since zero is invalid
 	routed := append([]byte("ED\x00\x01\x00\x00\x03abcWA\x06\x03"), hello...)
-	if err := say(routed); err != nil {
-		t.Fatal("a connection with a routing blob:", err)
+	if err := send(routed); err != nil {
+		t.Fatal("connecting with a routing prefix:", err)
 	}
-	// The same, cut into single bytes.
+	// The same bytes, one per websocket message.
 	ws, _, err := websocket.Dial(t.Context(), "ws://"+e.Addr()+"/ws/chat", nil)
 	if err != nil {
 		t.Fatal(err)

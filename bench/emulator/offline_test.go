@@ -11,18 +11,18 @@ import (
 	"session-manager/bench/emulator/stanza"
 )
 
-// primer is how much of what waited a client that pulls is sent unasked.
-const primer = 5
+// initialBatch is the number of offline stanzas sent unrequested to a client that pulls.
+const initialBatch = 5
 
-// queuedFor queues stanzas for a device.
-func queuedFor(w *wire, all ...node) {
+// enqueue queues stanzas for a device.
+func enqueue(w *rawClient, all ...node) {
 	w.t.Helper()
 	for _, n := range all {
 		w.e.Deliver(*w.device.ID, n)
 	}
 }
 
-func queueOf(w *wire) int {
+func queueLen(w *rawClient) int {
 	w.t.Helper()
 	devices := w.e.Devices()
 	i := slices.IndexFunc(devices, func(d server.DeviceInfo) bool { return d.Device == w.device.ID.String() })
@@ -32,26 +32,25 @@ func queueOf(w *wire) int {
 	return devices[i].Queued
 }
 
-// A stanza that is acknowledged to somebody else than it came from is not acknowledged, whatever its
-// class.
-func TestAnAcknowledgementNamesWhomItCameFrom(t *testing.T) {
+// An acknowledgement that names the wrong sender leaves the stanza queued, for every class of stanza.
+func TestAcknowledgementMustNameSender(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, beto, caro)
-	w := newWire(t, e, ana)
-	w.login(loginAs{})
+	w := newRawClient(t, e, ana)
+	w.login(loginOptions{})
 	group := types.NewJID("120363000000000001", types.GroupServer)
 	from := lidJID(beto)
 	fromDevice := from
 	fromDevice.Device = 3
 	third := []node{el("list", nil, el("item", attrs{"id": "M3"}))}
 	for _, c := range []struct {
-		what   string
+		name   string
 		stanza node
 		wrong  []node
 		right  node
 	}{
 		{"message", node{Tag: "message", Attrs: attrs{"id": "M1", "from": fromDevice}}, []node{
-			{Tag: "receipt", Attrs: attrs{"id": "M1", "to": from}}, // the device belongs to it
+			{Tag: "receipt", Attrs: attrs{"id": "M1", "to": from}}, // lacks the device number
 			{Tag: "receipt", Attrs: attrs{"id": "M1", "to": lidJID(caro)}},
 			{Tag: "receipt", Attrs: attrs{"id": "M1", "to": userJID(beto), "type": "inactive"}},
 			{Tag: "ack", Attrs: attrs{"id": "M1", "class": "message", "to": from}},
@@ -60,7 +59,7 @@ func TestAnAcknowledgementNamesWhomItCameFrom(t *testing.T) {
 			{Tag: "receipt", Attrs: attrs{"id": "M2", "to": fromDevice}},
 			{Tag: "receipt", Attrs: attrs{"id": "M2", "to": group, "participant": lidJID(caro)}},
 		}, node{Tag: "receipt", Attrs: attrs{"id": "M2", "to": group, "participant": fromDevice}}},
-		{"second of a list", node{Tag: "message", Attrs: attrs{"id": "M3", "from": from}}, []node{
+		{"second item of a list", node{Tag: "message", Attrs: attrs{"id": "M3", "from": from}}, []node{
 			{Tag: "receipt", Attrs: attrs{"id": "X", "to": lidJID(caro)}, Content: third},
 		}, node{Tag: "receipt", Attrs: attrs{"id": "X", "to": from}, Content: third}},
 		{"receipt", node{Tag: "receipt", Attrs: attrs{"id": "R1", "from": from}}, []node{
@@ -77,9 +76,9 @@ func TestAnAcknowledgementNamesWhomItCameFrom(t *testing.T) {
 		{"call's offer", node{Tag: "call", Attrs: attrs{"id": "C2", "from": from}}, nil,
 			node{Tag: "receipt", Attrs: attrs{"id": "C2", "to": from}, Content: []node{{Tag: "offer"}}}},
 	} {
-		queuedFor(w, c.stanza)
+		enqueue(w, c.stanza)
 		w.next(c.stanza.Tag, nil)
-		mistakes := func() (count int) {
+		clientErrors := func() (count int) {
 			for _, ev := range e.Events(0) {
 				if ev.Kind == referee.KindClientError && ev.ID == stanza.Text(&c.stanza, "id") {
 					count++
@@ -90,32 +89,31 @@ func TestAnAcknowledgementNamesWhomItCameFrom(t *testing.T) {
 		for _, wrong := range c.wrong {
 			w.send(wrong)
 		}
-		w.seen()
-		if queueOf(w) != 1 || mistakes() != len(c.wrong) {
-			t.Fatalf("%s: %d queued, %d of %d mistakes booked: %+v", c.what, queueOf(w), mistakes(), len(c.wrong), e.Events(0))
+		w.drain()
+		if queueLen(w) != 1 || clientErrors() != len(c.wrong) {
+			t.Fatalf("%s: %d queued, %d of %d client errors recorded: %+v", c.name, queueLen(w), clientErrors(), len(c.wrong), e.Events(0))
 		}
 		w.send(c.right)
-		w.seen()
-		if queueOf(w) != 0 {
-			t.Fatalf("%s: still queued", c.what)
+		w.drain()
+		if queueLen(w) != 0 {
+			t.Fatalf("%s: still queued", c.name)
 		}
 	}
-	w.login(loginAs{}) // and nothing comes again
-	if again := tagged(w.seen(), "message"); len(again) != 0 {
+	w.login(loginOptions{}) // nothing is sent again
+	if again := tagged(w.drain(), "message"); len(again) != 0 {
 		t.Fatal(again)
 	}
 }
 
-func waiting(n int) (all []node) {
+func offlineMessages(n int) (all []node) {
 	for i := range n {
 		all = append(all, node{Tag: "message", Attrs: attrs{"id": string(rune('A' + i)), "from": lidJID(beto)}})
 	}
 	return all
 }
 
-// countOffline tells how many of what came had waited, and whether the end mark was among it and
-// what stood before it.
-func countOffline(all []*node) (waited, live int, ended bool) {
+// countOffline counts the offline and live messages, and reports whether the end marker is among the stanzas.
+func countOffline(all []*node) (offline, live int, ended bool) {
 	for _, n := range all {
 		switch {
 		case n.Tag == "ib":
@@ -123,80 +121,80 @@ func countOffline(all []*node) (waited, live int, ended bool) {
 				ended = true
 			}
 		case n.Tag == "message" && stanza.Text(n, "offline") != "":
-			waited++
+			offline++
 		case n.Tag == "message":
 			live++
 		}
 	}
-	return waited, live, ended
+	return offline, live, ended
 }
 
-// A client that pulls gets a primer, then what it asks for; what comes meanwhile waits until it has
-// caught up.
+// A client that pulls gets an initial batch, then the batches that it requests. Live messages wait until it has caught
+// up.
 func TestOfflineBatches(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, beto)
-	w := newWire(t, e, ana)
-	queuedFor(w, waiting(20)...)
-	w.login(loginAs{pull: true})
+	w := newRawClient(t, e, ana)
+	enqueue(w, offlineMessages(20)...)
+	w.login(loginOptions{pull: true})
 	batch := func(count int) {
 		w.send(node{Tag: "ib", Content: []node{{Tag: "offline_batch", Attrs: attrs{"count": count}}}})
 	}
-	first := w.seen()
-	if waited, live, ended := countOffline(first); waited != primer || live != 0 || ended {
-		t.Fatalf("the primer: %d, %d live, ended %v", waited, live, ended)
+	first := w.drain()
+	if offline, live, ended := countOffline(first); offline != initialBatch || live != 0 || ended {
+		t.Fatalf("initial batch: %d offline, %d live, ended %v", offline, live, ended)
 	}
 	preview, ok := stanza.Child(first[0], "offline_preview")
 	if !ok || stanza.Number(preview, "count") != 20 || stanza.Number(preview, "message") != 20 {
 		t.Fatal(first[0])
 	}
-	queuedFor(w, node{Tag: "message", Attrs: attrs{"id": "LIVE", "from": lidJID(beto)}})
+	enqueue(w, node{Tag: "message", Attrs: attrs{"id": "LIVE", "from": lidJID(beto)}})
 	batch(3)
-	if waited, live, ended := countOffline(w.seen()); waited != 3 || live != 0 || ended {
-		t.Fatalf("a batch of 3: %d, %d live, ended %v", waited, live, ended)
+	if offline, live, ended := countOffline(w.drain()); offline != 3 || live != 0 || ended {
+		t.Fatalf("batch of 3: %d offline, %d live, ended %v", offline, live, ended)
 	}
 	batch(200)
-	last := w.seen()
-	if waited, live, ended := countOffline(last); waited != 12 || live != 1 || !ended {
-		t.Fatalf("the rest: %d, %d live, ended %v", waited, live, ended)
+	last := w.drain()
+	if offline, live, ended := countOffline(last); offline != 12 || live != 1 || !ended {
+		t.Fatalf("last batch: %d offline, %d live, ended %v", offline, live, ended)
 	}
 	end := last[len(last)-2]
 	if mark, ok := stanza.Child(end, "offline"); !ok || stanza.Number(mark, "count") != 20 || stanza.Text(last[len(last)-1], "id") != "LIVE" {
-		t.Fatal("what is live does not follow the end mark")
+		t.Fatal("the live message doesn't follow the end marker")
 	}
-	queuedFor(w, node{Tag: "message", Attrs: attrs{"id": "LIVE2", "from": lidJID(beto)}})
+	enqueue(w, node{Tag: "message", Attrs: attrs{"id": "LIVE2", "from": lidJID(beto)}})
 	w.next("message", func(n *node) bool { return stanza.Text(n, "id") == "LIVE2" && stanza.Text(n, "offline") == "" })
 }
 
-// Clients that do not pull, or do not ask, get everything.
-func TestWhoDoesNotAskGetsEverything(t *testing.T) {
+// A client that doesn't request batches gets the whole queue once it is active.
+func TestOfflineDeliveryByLoginMode(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, beto)
 	active := node{Tag: "active"}
 	for _, c := range []struct {
 		name          string
-		as            loginAs
-		before, after int // it says that it is active
-		ask           int // for a batch, before
+		as            loginOptions
+		before, after int // messages received before and after becoming active
+		batch         int // size of the batch requested before becoming active
 	}{
-		{"it comes active", loginAs{}, 20, 0, 0},
-		{"it comes passive", loginAs{passive: true}, 0, 20, 0},
-		{"it comes passive, could pull, and does not", loginAs{passive: true, pull: true}, 0, 20, 0},
-		{"it comes passive and pulls", loginAs{passive: true, pull: true}, primer + 10, 0, 10},
-		{"it comes passive and pulls it all", loginAs{passive: true, pull: true}, 20, 0, 100},
+		{"active", loginOptions{}, 20, 0, 0},
+		{"passive", loginOptions{passive: true}, 0, 20, 0},
+		{"passive, pull flag, no batch request", loginOptions{passive: true, pull: true}, 0, 20, 0},
+		{"passive, partial batch", loginOptions{passive: true, pull: true}, initialBatch + 10, 0, 10},
+		{"passive, full batch", loginOptions{passive: true, pull: true}, 20, 0, 100},
 	} {
-		w := newWire(t, e, ana)
-		queuedFor(w, waiting(20)...)
+		w := newRawClient(t, e, ana)
+		enqueue(w, offlineMessages(20)...)
 		w.login(c.as)
-		if c.ask > 0 {
-			w.send(node{Tag: "ib", Content: []node{{Tag: "offline_batch", Attrs: attrs{"count": c.ask}}}})
+		if c.batch > 0 {
+			w.send(node{Tag: "ib", Content: []node{{Tag: "offline_batch", Attrs: attrs{"count": c.batch}}}})
 		}
-		if waited, live, ended := countOffline(w.seen()); waited != c.before || live != 0 || ended != (c.before == 20) {
-			t.Fatalf("%s: %d before, %d live, ended %v", c.name, waited, live, ended)
+		if offline, live, ended := countOffline(w.drain()); offline != c.before || live != 0 || ended != (c.before == 20) {
+			t.Fatalf("%s: %d before, %d live, ended %v", c.name, offline, live, ended)
 		}
 		w.send(node{Tag: "iq", Attrs: attrs{"id": "active", "to": types.ServerJID, "xmlns": "passive", "type": "set"}, Content: []node{active}})
-		if waited, live, ended := countOffline(w.seen()); waited != c.after || live != 0 || ended != (c.after == 20) {
-			t.Fatalf("%s: %d after, %d live, ended %v", c.name, waited, live, ended)
+		if offline, live, ended := countOffline(w.drain()); offline != c.after || live != 0 || ended != (c.after == 20) {
+			t.Fatalf("%s: %d after, %d live, ended %v", c.name, offline, live, ended)
 		}
 	}
 }

@@ -13,8 +13,8 @@ import (
 	"session-manager/bench/emulator/server"
 )
 
-// What an account's phone writes, its linked devices show as their own: to a person, to a group, and to itself.
-func TestWhatThePhoneWritesItsDevicesShow(t *testing.T) {
+// Linked devices get their phone's messages to a person, a group or itself as their own.
+func TestLinkedDevicesReceivePhonesMessages(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	group, err := e.AddGroup("los dos", []string{ana, beto})
@@ -36,18 +36,17 @@ func TestWhatThePhoneWritesItsDevicesShow(t *testing.T) {
 			t.Fatalf("%+v", m.Info)
 		}
 		if to != ana {
-			shown(t, e, beto, id, nil)
+			awaitInbox(t, e, beto, id, nil)
 		}
 	}
-	eventually(t, "the queue to be settled", func() bool { return e.Devices()[0].Queued == 0 })
+	eventually(t, "the queue to be empty", func() bool { return e.Devices()[0].Queued == 0 })
 	if s := e.Stats(); s.Undecryptable+s.Retries != 0 {
 		t.Fatalf("%+v", s)
 	}
 }
 
-// What an account's phone seals with a message's secret, its linked devices can read: they have the secret too, whoever wrote
-// the message.
-func TestWhatThePhoneSealsItsDevicesRead(t *testing.T) {
+// Linked devices can decrypt their phone's edits and votes, because they have the secret of every message.
+func TestLinkedDevicesDecryptPhonesChanges(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
@@ -74,8 +73,8 @@ func TestWhatThePhoneSealsItsDevicesRead(t *testing.T) {
 	}
 }
 
-// An account that was away gets what it has missed in the order in which it happened, of whatever kind it is.
-func TestWhatAnAccountHasMissedComesInOrder(t *testing.T) {
+// An offline device gets all kinds of missed events in their original order.
+func TestMissedEventsArriveInOrder(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	group, err := e.AddGroup("los dos", []string{ana, beto})
@@ -83,15 +82,15 @@ func TestWhatAnAccountHasMissedComesInOrder(t *testing.T) {
 		t.Fatal(err)
 	}
 	c := pair(t, e, ana)
-	read := sends(t, c, userJID(beto), say("a leer"))
-	shown(t, e, beto, read, nil)
+	read := sendMessage(t, c, userJID(beto), textMessage("a leer"))
+	awaitInbox(t, e, beto, read, nil)
 	eventually(t, "the queue to be empty", func() bool { return e.Devices()[0].Queued == 0 })
-	c.part()
-	eventually(t, "the device to be gone", func() bool { return !e.Devices()[0].Connected })
-	c.forget()
+	c.disconnect()
+	eventually(t, "the device to disconnect", func() bool { return !e.Devices()[0].Connected })
+	c.clearEvents()
 
 	var want []string
-	happens := func(id string, err error) string {
+	expect := func(id string, err error) string {
 		t.Helper()
 		if err != nil {
 			t.Fatal(err)
@@ -100,18 +99,18 @@ func TestWhatAnAccountHasMissedComesInOrder(t *testing.T) {
 		return id
 	}
 	for range 3 {
-		first := happens(e.Write(beto, phone.Writing{To: ana, Text: "uno"}))
-		happens(e.React(beto, phone.Writing{ID: first, Emoji: "👍"}))
-		happens(read, e.Read(beto, phone.Reading{IDs: []string{read}}))
-		happens(e.Write(ana, phone.Writing{To: beto, Text: "del teléfono"}))
+		first := expect(e.Write(beto, phone.Writing{To: ana, Text: "uno"}))
+		expect(e.React(beto, phone.Writing{ID: first, Emoji: "👍"}))
+		expect(read, e.Read(beto, phone.Reading{IDs: []string{read}}))
+		expect(e.Write(ana, phone.Writing{To: beto, Text: "del teléfono"}))
 		subject := "asunto " + first
 		_, err = e.ChangeGroup(group, server.GroupChange{Subject: &subject})
-		happens(subject, err)
-		happens(e.Write(beto, phone.Writing{To: group, Text: "a todos"}))
+		expect(subject, err)
+		expect(e.Write(beto, phone.Writing{To: group, Text: "a todos"}))
 		call, err := e.Call(beto, phone.Calling{To: ana})
-		happens(call.ID, err)
-		happens(e.Edit(beto, phone.Writing{ID: first, Text: "dos", Encrypted: true}))
-		happens(e.Revoke(beto, phone.Writing{ID: first}))
+		expect(call.ID, err)
+		expect(e.Edit(beto, phone.Writing{ID: first, Text: "dos", Encrypted: true}))
+		expect(e.Revoke(beto, phone.Writing{ID: first}))
 	}
 	c.connect()
 	awaitID(c, want[len(want)-1])
@@ -135,6 +134,6 @@ func TestWhatAnAccountHasMissedComesInOrder(t *testing.T) {
 		}
 	}
 	if !slices.Equal(got, want) {
-		t.Fatalf("it came as\n%q, and happened as\n%q", got, want)
+		t.Fatalf("got events\n%q, want\n%q", got, want)
 	}
 }

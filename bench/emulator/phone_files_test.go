@@ -12,8 +12,8 @@ import (
 	"session-manager/bench/emulator/phone"
 )
 
-// A phone writes with files of every type, which an unmodified client downloads and another phone finds to be right.
-func TestFilesThatPhonesWrite(t *testing.T) {
+// A phone sends every media type. An unmodified client downloads each file, and the recipient's phone finds no defects.
+func TestPhonesSendEachMediaType(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
@@ -44,11 +44,11 @@ func TestFilesThatPhonesWrite(t *testing.T) {
 			file = got.AudioMessage
 		case got.StickerMessage != nil:
 			file = got.StickerMessage
-		case got.DocumentMessage != nil: // whatsmeow has taken it out of its wrapping
+		case got.DocumentMessage != nil: // whatsmeow has unwrapped it
 			file = got.DocumentMessage
 		}
-		downloads(t, c, file, data)
-		if m := shown(t, e, ana, id, nil); m.File == nil || m.File.Problem != "" || m.File.Size != int64(len(data)) || m.Caption != w.Caption {
+		checkDownload(t, c, file, data)
+		if m := awaitInbox(t, e, ana, id, nil); m.File == nil || m.File.Problem != "" || m.File.Size != int64(len(data)) || m.Caption != w.Caption {
 			t.Errorf("%s: %+v, %+v", kind, m, m.File)
 		}
 	}
@@ -58,8 +58,8 @@ func TestFilesThatPhonesWrite(t *testing.T) {
 	}
 }
 
-// What a phone says of its file may be a trap.
-func TestFilesWithTraps(t *testing.T) {
+// A phone can declare misleading metadata for a file.
+func TestPhonesSendMisleadingFileMetadata(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
@@ -79,8 +79,8 @@ func TestFilesWithTraps(t *testing.T) {
 	}
 }
 
-// The items of an album are messages of their own, which name it.
-func TestAlbumsThatPhonesWrite(t *testing.T) {
+// An album's items are separate messages that refer to the album.
+func TestPhonesSendAlbums(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
@@ -94,9 +94,9 @@ func TestAlbumsThatPhonesWrite(t *testing.T) {
 	if album.GetExpectedImageCount() != 1 || album.GetExpectedVideoCount() != 1 {
 		t.Errorf("%v", album)
 	}
-	within := await(c, func(m *events.Message) bool { return m.Message.GetVideoMessage() != nil }).Message
-	if got := within.GetMessageContextInfo().GetMessageAssociation().GetParentMessageKey().GetID(); got != id {
-		t.Errorf("the video belongs to %q", got)
+	video := await(c, func(m *events.Message) bool { return m.Message.GetVideoMessage() != nil }).Message
+	if got := video.GetMessageContextInfo().GetMessageAssociation().GetParentMessageKey().GetID(); got != id {
+		t.Errorf("the video's parent is %q, want the album", got)
 	}
 	for _, m := range inboxOf(t, e, ana, 3)[1:] {
 		if m.Album != id || m.File.Problem != "" {
@@ -104,7 +104,7 @@ func TestAlbumsThatPhonesWrite(t *testing.T) {
 		}
 	}
 	if _, err := e.Write(beto, phone.Writing{To: ana, Type: "album", Items: []phone.Writing{{Type: "text", Text: "x"}}}); err == nil {
-		t.Error("an album of texts is taken")
+		t.Error("an album of texts was accepted")
 	}
 }
 
@@ -126,13 +126,13 @@ func TestViewOnceStaysOnPhones(t *testing.T) {
 		if !stub.IsUnavailable || stub.UnavailableType != events.UnavailableTypeViewOnce {
 			t.Errorf("%+v", stub)
 		}
-		if m := shown(t, e, ana, id, nil); !m.ViewOnce || m.File == nil || m.File.Problem != "" {
+		if m := awaitInbox(t, e, ana, id, nil); !m.ViewOnce || m.File == nil || m.File.Problem != "" {
 			t.Errorf("%+v, %+v", m, m.File)
 		}
 		if _, err := e.Write(beto, phone.Writing{To: to, Text: "y después"}); err != nil {
 			t.Fatal(err)
 		}
 		await(c, func(m *events.Message) bool { return m.Message.GetConversation() == "y después" })
-		c.forget()
+		c.clearEvents()
 	}
 }

@@ -12,39 +12,39 @@ import (
 	"session-manager/bench/emulator/phone"
 )
 
-// written has a phone write by the control API, and returns what a client makes of it, and another phone.
-func written(t *testing.T, e *Emulator, c *client, from, body string) (string, phone.Message) {
+// postMessage sends a message from a phone through the control API, and waits until the client and ana's phone have it.
+// It returns the ID and the inbox entry.
+func postMessage(t *testing.T, e *Emulator, c *client, from, body string) (string, phone.Message) {
 	t.Helper()
-	status, answer := call(t, e, "POST", "/phones/"+from+"/messages", body)
+	status, resp := call(t, e, "POST", "/phones/"+from+"/messages", body)
 	if status != 200 {
-		t.Fatal(status, answer)
+		t.Fatal(status, resp)
 	}
-	id := strings.Split(answer, `"`)[3]
+	id := strings.Split(resp, `"`)[3]
 	awaitID(c, id)
-	return id, shown(t, e, ana, id, nil)
+	return id, awaitInbox(t, e, ana, id, nil)
 }
 
-// What a phone writes, of whatever type, another shows as it was meant.
-func TestTypesThatPhonesWrite(t *testing.T) {
+func TestPhonesSendLocationsContactsAndMentions(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto, caro)
 	c := pair(t, e, ana)
-	asked, err := e.SendMessage(beto, ana, "¿dónde?")
+	question, err := e.SendMessage(beto, ana, "¿dónde?")
 	if err != nil {
 		t.Fatal(err)
 	}
-	shown(t, e, ana, asked, nil)
+	awaitInbox(t, e, ana, question, nil)
 
-	id, place := written(t, e, c, beto, `{"to":"`+ana+`","type":"location","latitude":-34.6,"longitude":-58.4,"name":"Obelisco",
-		"address":"Av. 9 de Julio","reply_to":"`+asked+`"}`)
+	id, place := postMessage(t, e, c, beto, `{"to":"`+ana+`","type":"location","latitude":-34.6,"longitude":-58.4,"name":"Obelisco",
+		"address":"Av. 9 de Julio","reply_to":"`+question+`"}`)
 	obelisk := phone.Location{Latitude: -34.6, Longitude: -58.4, Name: "Obelisco", Address: "Av. 9 de Julio"}
-	if place.Type != "location" || *place.Location != obelisk || *place.ReplyTo != (phone.ReplyTo{ID: asked, Sender: beto, Text: "¿dónde?"}) {
+	if place.Type != "location" || *place.Location != obelisk || *place.ReplyTo != (phone.ReplyTo{ID: question, Sender: beto, Text: "¿dónde?"}) {
 		t.Fatalf("%+v", place)
 	}
-	if l := awaitID(c, id).Message.GetLocationMessage(); l.GetDegreesLatitude() != -34.6 || l.GetContextInfo().GetStanzaID() != asked {
+	if l := awaitID(c, id).Message.GetLocationMessage(); l.GetDegreesLatitude() != -34.6 || l.GetContextInfo().GetStanzaID() != question {
 		t.Fatalf("%+v", l)
 	}
-	id, cards := written(t, e, c, beto, `{"to":"`+ana+`","type":"contact","contacts":[
+	id, cards := postMessage(t, e, c, beto, `{"to":"`+ana+`","type":"contact","contacts":[
 		{"name":"Caro","phone":"+`+caro+`"},{"name":"Ana","phone":"`+ana+`"}]}`)
 	if cards.Type != "contact" || len(cards.Contacts) != 2 || cards.Contacts[0].Name != "Caro" || cards.Contacts[0].Phone != caro {
 		t.Fatalf("%+v", cards)
@@ -52,14 +52,14 @@ func TestTypesThatPhonesWrite(t *testing.T) {
 	if a := awaitID(c, id).Message.GetContactsArrayMessage(); len(a.GetContacts()) != 2 {
 		t.Fatalf("%+v", a)
 	}
-	id, text := written(t, e, c, beto, `{"to":"`+ana+`","text":"@`+ana+` mirá","mentions":["`+ana+`","all"]}`)
+	id, text := postMessage(t, e, c, beto, `{"to":"`+ana+`","text":"@`+ana+` mirá","mentions":["`+ana+`","all"]}`)
 	if text.Type != "text" || text.Text != "@"+ana+" mirá" || !slices.Equal(text.Mentions, []string{ana, "all"}) {
 		t.Fatalf("%+v", text)
 	}
 	if m := awaitID(c, id).Message.GetExtendedTextMessage(); m.GetContextInfo().GetMentionedJID()[0] != lidJID(ana).String() {
 		t.Fatalf("%+v", m)
 	}
-	for body, says := range map[string]string{
+	for body, wantText := range map[string]string{
 		`{"to":"` + ana + `","type":"location","latitude":91}`:                      "place",
 		`{"to":"` + ana + `","type":"contact"}`:                                     "contacts",
 		`{"to":"` + ana + `","type":"contact","contacts":[{"name":"x"}]}`:           "vcard",
@@ -67,13 +67,13 @@ func TestTypesThatPhonesWrite(t *testing.T) {
 		`{"to":"` + ana + `","text":"x","reply_to":"UNKNOWN"}`:                      "UNKNOWN",
 		`{"to":"` + ana + `","text":"x","mentions":["5490000000000"]}`:              "5490000000000",
 	} {
-		if status, answer := call(t, e, "POST", "/phones/"+beto+"/messages", body); status/100 != 4 || !strings.Contains(answer, says) {
-			t.Errorf("%s: %d %s", body, status, answer)
+		if status, resp := call(t, e, "POST", "/phones/"+beto+"/messages", body); status/100 != 4 || !strings.Contains(resp, wantText) {
+			t.Errorf("%s: %d %s", body, status, resp)
 		}
 	}
 }
 
-// Phones and clients make polls, and vote in those of one another.
+// Phones and clients create polls and vote in each other's.
 func TestPolls(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
@@ -86,8 +86,8 @@ func TestPolls(t *testing.T) {
 	options := []string{"sí", "no", "quizás"}
 	for chat, to := range map[string]types.JID{ana: lidJID(beto), group: g} {
 		for _, selectable := range []int{1, 2} {
-			asked := phone.Poll{Name: "¿vamos?", Options: options, Selectable: selectable}
-			id, err := e.Write(beto, phone.Writing{To: chat, Type: "poll", Poll: &asked})
+			question := phone.Poll{Name: "¿vamos?", Options: options, Selectable: selectable}
+			id, err := e.Write(beto, phone.Writing{To: chat, Type: "poll", Poll: &question})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -96,14 +96,14 @@ func TestPolls(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			got := shown(t, e, beto, sends(t, c, to, vote), nil)
+			got := awaitInbox(t, e, beto, sendMessage(t, c, to, vote), nil)
 			if got.Type != "vote" || got.ReplyTo.ID != id ||
 				!reflect.DeepEqual(got.Poll.Votes, []phone.Vote{{From: ana, Options: options[:selectable]}}) {
 				t.Fatalf("%+v", got)
 			}
 		}
-		id := sends(t, c, to, c.BuildPollCreation("¿y vos?", options, 1))
-		shown(t, e, beto, id, nil)
+		id := sendMessage(t, c, to, c.BuildPollCreation("¿y vos?", options, 1))
+		awaitInbox(t, e, beto, id, nil)
 		voted, err := e.Vote(beto, phone.Writing{ID: id, Options: options[1:2]})
 		if err != nil {
 			t.Fatal(err)
@@ -112,18 +112,18 @@ func TestPolls(t *testing.T) {
 		if err != nil || !reflect.DeepEqual(plain.GetSelectedOptions(), whatsmeow.HashPollOptions(options[1:2])) {
 			t.Fatal(plain, err)
 		}
-		// Ana's own phone shows the vote under the poll.
-		sentCopyOf(t, e, ana, id, func(m phone.SentCopy) bool {
+		// Ana's phone shows the vote on the poll.
+		awaitSentCopy(t, e, ana, id, func(m phone.SentCopy) bool {
 			return m.Poll != nil && reflect.DeepEqual(m.Poll.Votes, []phone.Vote{{From: beto, Options: options[1:2]}})
 		})
 		if _, err := e.Vote(beto, phone.Writing{ID: id, Options: []string{"otra"}}); err == nil {
-			t.Fatal("it chose what is no option")
+			t.Fatal("a vote for an unknown option was accepted")
 		}
 	}
 }
 
-// Newer phones seal an edit with the secret of the message that it changes.
-func TestAnEncryptedEdit(t *testing.T) {
+// Newer phones encrypt an edit with the secret of its target message.
+func TestPhonesSendEncryptedEdits(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
@@ -136,13 +136,13 @@ func TestAnEncryptedEdit(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	sealed := awaitID(c, edit)
-	if target := sealed.Message.GetSecretEncryptedMessage().GetTargetMessageKey(); target.GetID() != id {
-		t.Fatalf("%+v", sealed.Message)
+	encrypted := awaitID(c, edit)
+	if target := encrypted.Message.GetSecretEncryptedMessage().GetTargetMessageKey(); target.GetID() != id {
+		t.Fatalf("%+v", encrypted.Message)
 	}
-	plain, err := c.DecryptSecretEncryptedMessage(t.Context(), sealed)
+	plain, err := c.DecryptSecretEncryptedMessage(t.Context(), encrypted)
 	if err != nil || plain.GetProtocolMessage().GetEditedMessage().GetConversation() != "chau" {
 		t.Fatal(plain, err)
 	}
-	shown(t, e, ana, id, func(m phone.Message) bool { return m.Edited && m.Text == "chau" })
+	awaitInbox(t, e, ana, id, func(m phone.Message) bool { return m.Edited && m.Text == "chau" })
 }

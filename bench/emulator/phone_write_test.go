@@ -14,16 +14,16 @@ import (
 	"session-manager/bench/emulator/server"
 )
 
-// awaitID waits until a client has shown its user the message of that ID. whatsmeow shows a group's
-// sender key by itself, before the message that it came with.
+// awaitID waits until a client has received the message with the given ID. It skips the separate event that whatsmeow
+// emits for a group's sender key.
 func awaitID(c *client, id string) *events.Message {
 	c.t.Helper()
 	return await(c, func(m *events.Message) bool { return m.Info.ID == id && m.Message.SenderKeyDistributionMessage == nil })
 }
 
-// A phone reacts to, edits and deletes messages, in a chat and in a group; the client is told which
-// message is meant, and whose it is.
-func TestAPhoneReactsEditsAndRevokes(t *testing.T) {
+// A phone reacts to, edits and revokes messages in a direct chat and a group. Each change identifies its target and the
+// target's author.
+func TestPhonesReactEditAndRevoke(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto, caro)
 	group, err := e.AddGroup("los tres", []string{beto, ana, caro})
@@ -49,9 +49,9 @@ func TestAPhoneReactsEditsAndRevokes(t *testing.T) {
 			changed.GetEditedMessage().GetConversation() != "chau" {
 			t.Fatalf("%+v", edit)
 		}
-		gone := awaitID(c, must(e.Revoke(beto, phone.Writing{ID: own}))).Message.GetProtocolMessage()
-		if gone.GetType() != waE2E.ProtocolMessage_REVOKE || gone.GetKey().GetID() != own || !gone.GetKey().GetFromMe() {
-			t.Fatalf("%+v", gone)
+		revoked := awaitID(c, must(e.Revoke(beto, phone.Writing{ID: own}))).Message.GetProtocolMessage()
+		if revoked.GetType() != waE2E.ProtocolMessage_REVOKE || revoked.GetKey().GetID() != own || !revoked.GetKey().GetFromMe() {
+			t.Fatalf("%+v", revoked)
 		}
 		for _, emoji := range []string{"👍", ""} {
 			reaction := awaitID(c, must(e.React(beto, phone.Writing{ID: own, Emoji: emoji}))).Message.GetReactionMessage()
@@ -60,9 +60,9 @@ func TestAPhoneReactsEditsAndRevokes(t *testing.T) {
 			}
 		}
 	}
-	// What the client itself wrote is known by whose it is.
+	// A reaction to the client's message identifies the client as the author.
 	to := userJID(beto)
-	sent, err := c.SendMessage(t.Context(), to, say("mío"))
+	sent, err := c.SendMessage(t.Context(), to, textMessage("mío"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -72,7 +72,7 @@ func TestAPhoneReactsEditsAndRevokes(t *testing.T) {
 		t.Fatalf("%+v", key)
 	}
 	g, _ := types.ParseJID(group)
-	if sent, err = c.SendMessage(t.Context(), g, say("de todos")); err != nil {
+	if sent, err = c.SendMessage(t.Context(), g, textMessage("de todos")); err != nil {
 		t.Fatal(err)
 	}
 	inboxOf(t, e, beto, 2)
@@ -80,18 +80,18 @@ func TestAPhoneReactsEditsAndRevokes(t *testing.T) {
 	if key.GetFromMe() || key.GetParticipant() != server.LIDOf(ana)+"@lid" || key.GetRemoteJID() != group {
 		t.Fatalf("%+v", key)
 	}
-	// An admin deletes what another has written, and nobody else does.
+	// Only an admin can revoke another member's message.
 	if deleted := awaitID(c, must(e.Revoke(beto, phone.Writing{ID: sent.ID}))); deleted.Info.Edit != types.EditAttributeAdminRevoke {
 		t.Fatalf("%+v", deleted.Info)
 	}
-	for what, err := range map[string]error{
-		"a stranger's edit":      second(e.Edit(beto, phone.Writing{ID: sent.ID, Text: "x"})),
-		"a stranger's deletion":  second(e.Revoke(caro, phone.Writing{ID: sent.ID})),
-		"a deletion in a chat":   second(e.Revoke(caro, phone.Writing{ID: sent.ID, To: ana})),
-		"a second phone's claim": second(e.Edit(caro, phone.Writing{ID: sent.ID, To: group, Sender: ana, Text: "x"})),
+	for name, err := range map[string]error{
+		"a stranger's edit":            errOnly(e.Edit(beto, phone.Writing{ID: sent.ID, Text: "x"})),
+		"a stranger's deletion":        errOnly(e.Revoke(caro, phone.Writing{ID: sent.ID})),
+		"revocation in a direct chat":  errOnly(e.Revoke(caro, phone.Writing{ID: sent.ID, To: ana})),
+		"edit with an explicit sender": errOnly(e.Edit(caro, phone.Writing{ID: sent.ID, To: group, Sender: ana, Text: "x"})),
 	} {
 		if !errors.Is(err, server.ErrConflict) {
-			t.Errorf("%s: %v", what, err)
+			t.Errorf("%s: %v", name, err)
 		}
 	}
 	if s := e.Stats(); s.Undecryptable+s.RatchetForks+s.Retries != 0 {
@@ -99,10 +99,10 @@ func TestAPhoneReactsEditsAndRevokes(t *testing.T) {
 	}
 }
 
-func second(_ string, err error) error { return err }
+func errOnly(_ string, err error) error { return err }
 
-// IDs are chosen by senders: two may choose the same one, and both messages come and are settled.
-func TestTwoPhonesWriteWithOneID(t *testing.T) {
+// Senders choose their message IDs, so two may use the same one. Both messages are delivered and acknowledged.
+func TestTwoPhonesCanUseSameMessageID(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto, caro)
 	c := pair(t, e, ana)
@@ -116,18 +116,17 @@ func TestTwoPhonesWriteWithOneID(t *testing.T) {
 			return m.Info.ID == "SAME" && m.Message.GetConversation() == "de "+number
 		})
 	}
-	eventually(t, "both to be settled", func() bool { return e.Devices()[0].Queued == 0 })
+	eventually(t, "both messages to be acknowledged", func() bool { return e.Devices()[0].Queued == 0 })
 	if s := e.Stats(); s.Messages != 2 || s.Duplicates != 0 {
 		t.Fatalf("%+v", s)
 	}
 }
 
-// A name may hold whatever a phone lets its user type, a NUL too.
-func TestANameWithANUL(t *testing.T) {
+func TestPushNameMayContainNUL(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana)
-	if status, answer := call(t, e, "POST", "/phones", `{"number":"`+beto+`","name":"Eva\u0000X"}`); status != 201 {
-		t.Fatal(status, answer)
+	if status, resp := call(t, e, "POST", "/phones", `{"number":"`+beto+`","name":"Eva\u0000X"}`); status != 201 {
+		t.Fatal(status, resp)
 	}
 	c := pair(t, e, ana)
 	id, err := e.SendMessage(beto, ana, "hola")
@@ -139,10 +138,10 @@ func TestANameWithANUL(t *testing.T) {
 	}
 }
 
-// A phone that was installed anew has another identity. Clients that write to it or hear from it go on
-// as before, whether they were told or not.
-func TestReinstall(t *testing.T) {
-	for _, tell := range []bool{false, true} {
+// A reinstalled phone has a new identity key. Clients keep exchanging messages with it, whether or not they were
+// notified.
+func TestMessagingSurvivesReinstall(t *testing.T) {
+	for _, notify := range []bool{false, true} {
 		e := start(t, Options{})
 		addPhones(t, e, ana, beto)
 		c := pair(t, e, ana)
@@ -154,12 +153,12 @@ func TestReinstall(t *testing.T) {
 			t.Fatal(err)
 		}
 		awaitID(c, id)
-		was, _ := e.IdentityKey(userJID(beto))
-		if status, answer := call(t, e, "POST", "/phones/"+beto+"/reinstall", fmt.Sprintf(`{"tell":%v}`, tell)); status != 200 {
-			t.Fatal(status, answer)
+		oldKey, _ := e.IdentityKey(userJID(beto))
+		if status, resp := call(t, e, "POST", "/phones/"+beto+"/reinstall", fmt.Sprintf(`{"tell":%v}`, notify)); status != 200 {
+			t.Fatal(status, resp)
 		}
-		if now, _ := e.IdentityKey(userJID(beto)); now == was {
-			t.Fatal("the same identity")
+		if newKey, _ := e.IdentityKey(userJID(beto)); newKey == oldKey {
+			t.Fatal("the identity key didn't change")
 		}
 		await[*events.LoggedOut](linked, nil)
 		sendTo(t, c, beto, "después")
@@ -176,16 +175,16 @@ func TestReinstall(t *testing.T) {
 	}
 }
 
-// A look-up of another national form returns the number itself, unless the form is somebody else's number.
-func TestFormsOfANumber(t *testing.T) {
+// A lookup of another national form returns the canonical number, unless that form is registered itself.
+func TestLookupResolvesNationalForms(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana)
-	if status, answer := call(t, e, "POST", "/phones", `{"number":"5491155550001","name":"Eva","forms":["541155550001"]}`); status != 201 {
-		t.Fatal(status, answer)
+	if status, resp := call(t, e, "POST", "/phones", `{"number":"5491155550001","name":"Eva","forms":["541155550001"]}`); status != 201 {
+		t.Fatal(status, resp)
 	}
 	for _, taken := range []string{`{"number":"5491155550001"}`, `{"number":"` + beto + `","forms":["541155550001"]}`} {
-		if status, answer := call(t, e, "POST", "/phones", taken); status != 409 {
-			t.Fatal(taken, status, answer)
+		if status, resp := call(t, e, "POST", "/phones", taken); status != 409 {
+			t.Fatal(taken, status, resp)
 		}
 	}
 	c := pair(t, e, ana)
@@ -194,23 +193,23 @@ func TestFormsOfANumber(t *testing.T) {
 		t.Fatalf("%+v %v", found, err)
 	}
 	for _, f := range found {
-		if asked := f.Query == "+541155550001"; f.IsIn != asked || asked && f.PhoneNumber.User != "5491155550001" {
+		if isAlias := f.Query == "+541155550001"; f.IsIn != isAlias || isAlias && f.PhoneNumber.User != "5491155550001" {
 			t.Fatalf("%+v", f)
 		}
 	}
 	info, err := c.GetUserInfo(t.Context(), []types.JID{userJID("541155550001")})
 	if err != nil || len(info) != 0 {
-		t.Fatalf("a JID is known by one form only: %+v %v", info, err)
+		t.Fatalf("a JID in the alternative form: got %+v %v, want no user", info, err)
 	}
 	addPhones(t, e, "541155550001")
 	for _, number := range []string{"541155550001", "5491155550001"} {
 		if found, err := c.IsOnWhatsApp(t.Context(), []string{"+" + number}); err != nil || found[0].PhoneNumber.User != number {
-			t.Fatalf("both are people: %+v %v", found, err)
+			t.Fatalf("both forms are registered: got %+v %v, want the queried number", found, err)
 		}
 	}
 }
 
-func TestWhatAPhoneDoesNotWrite(t *testing.T) {
+func TestSendRequestsAreValidated(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	pair(t, e, ana)
@@ -221,9 +220,9 @@ func TestWhatAPhoneDoesNotWrite(t *testing.T) {
 	addPhones(t, e, caro)
 	long := strings.Repeat("ñ", 65_536)
 	for _, c := range []struct {
-		what, body string
+		name, body string
 		status     int
-		says       string
+		wantText   string
 	}{
 		{"messages", `{"to":"` + ana + `","text":"` + long + `"}`, 200, "id"},
 		{"messages", `{"to":"` + ana + `","text":"` + long + `x"}`, 400, "65537 characters"},
@@ -242,9 +241,9 @@ func TestWhatAPhoneDoesNotWrite(t *testing.T) {
 		{"revoke", `{}`, 400, "id"},
 		{"reinstall", `{"tell":"yes"}`, 400, "JSON"},
 	} {
-		status, answer := call(t, e, "POST", "/phones/"+caro+"/"+c.what, c.body)
-		if status != c.status || !strings.Contains(answer, c.says) {
-			t.Errorf("%s %.60s: %d %s, want %d and %q", c.what, c.body, status, answer, c.status, c.says)
+		status, resp := call(t, e, "POST", "/phones/"+caro+"/"+c.name, c.body)
+		if status != c.status || !strings.Contains(resp, c.wantText) {
+			t.Errorf("%s %.60s: %d %s, want %d and %q", c.name, c.body, status, resp, c.status, c.wantText)
 		}
 	}
 }

@@ -11,17 +11,18 @@ import (
 	"session-manager/bench/emulator/referee"
 )
 
-// online has a client say that its user is there.
-func online(t *testing.T, c *client) {
+// setAvailable sends a client's "available" presence.
+func setAvailable(t *testing.T, c *client) {
 	t.Helper()
-	c.Store.PushName = "Ana" // without a name a client cannot say so
+	c.Store.PushName = "Ana" // whatsmeow requires a push name for presence
 	if err := c.SendPresence(t.Context(), types.PresenceAvailable); err != nil {
 		t.Fatal(err)
 	}
 }
 
-// A client that is online hears of typing, in a chat and in a group, and of the presence of those that it watches.
-func TestPresence(t *testing.T) {
+// An available client receives chat states in direct chats and groups, and the presence of the accounts that it
+// subscribes to.
+func TestClientReceivesPhonesPresence(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	group, err := e.AddGroup("los dos", []string{ana, beto})
@@ -37,17 +38,17 @@ func TestPresence(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	typing(ana, "paused") // nobody is there to see it
-	online(t, c)
+	typing(ana, "paused") // the client isn't available yet
+	setAvailable(t, c)
 	if err := c.SubscribePresence(t.Context(), userJID(beto)); err != nil {
 		t.Fatal(err)
 	}
 	await(c, func(p *events.Presence) bool { return p.From == userJID(beto) && p.Unavailable && p.LastSeen.IsZero() })
-	for _, there := range []bool{true, false} {
-		if err := ctl.SetOnline(t.Context(), beto, there); err != nil {
+	for _, isOnline := range []bool{true, false} {
+		if err := ctl.SetOnline(t.Context(), beto, isOnline); err != nil {
 			t.Fatal(err)
 		}
-		await(c, func(p *events.Presence) bool { return p.Unavailable != there && p.LastSeen.IsZero() == there })
+		await(c, func(p *events.Presence) bool { return p.Unavailable != isOnline && p.LastSeen.IsZero() == isOnline })
 	}
 	for _, chat := range []string{ana, group} {
 		typing(chat, "typing")
@@ -64,24 +65,24 @@ func TestPresence(t *testing.T) {
 	c.mu.Lock()
 	for _, event := range c.seen {
 		if p, ok := event.(*events.ChatPresence); ok && p.State == "paused" {
-			t.Error("it was told who typed before it was online")
+			t.Error("received a chat state from before the client was available")
 		}
 	}
 	c.mu.Unlock()
 	typing(group, "paused")
 	await(c, func(p *events.ChatPresence) bool { return p.State == "paused" })
 	if e.Devices()[0].Queued != 0 {
-		t.Fatal("presence is kept for nobody")
+		t.Fatal("presence stanzas were queued")
 	}
 }
 
-// Clients say that they type, and are there; those who watch them are told, until their sockets end.
-func TestAClientsPresence(t *testing.T) {
+// A client's presence and chat states reach its subscribers. Disconnecting makes it unavailable.
+func TestClientPresenceReachesSubscribers(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	a, b := pair(t, e, ana), pair(t, e, beto)
-	online(t, a)
-	online(t, b)
+	setAvailable(t, a)
+	setAvailable(t, b)
 	if err := a.SubscribePresence(t.Context(), userJID(beto)); err != nil {
 		t.Fatal(err)
 	}
@@ -93,18 +94,18 @@ func TestAClientsPresence(t *testing.T) {
 	if ev := awaitKind(t, e, referee.KindTyping, ""); ev.Number != beto || ev.Detail != "recording" {
 		t.Fatalf("%+v", ev)
 	}
-	b.part()
+	b.disconnect()
 	await(a, func(p *events.Presence) bool { return p.Unavailable })
 }
 
-// The server knows a linked device's name from its presence alone, and keeps it over logins. A phone's it always knows.
-func TestRecipientsSeeTheNameThatADevicesPresenceTold(t *testing.T) {
+// The server learns a linked device's push name only from its presence, and keeps it across logins.
+func TestPushNameComesFromPresence(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
-	shown := func(text, want string) {
+	checkName := func(text, want string) {
 		t.Helper()
-		if _, err := c.SendMessage(t.Context(), userJID(beto), say(text)); err != nil {
+		if _, err := c.SendMessage(t.Context(), userJID(beto), textMessage(text)); err != nil {
 			t.Fatal(err)
 		}
 		inbox, err := e.Inbox(beto)
@@ -112,18 +113,18 @@ func TestRecipientsSeeTheNameThatADevicesPresenceTold(t *testing.T) {
 			t.Fatal(len(inbox), err)
 		}
 		if last := inbox[len(inbox)-1]; last.Text != text || last.Name != want {
-			t.Errorf("%q comes from %q, want %q", last.Text, last.Name, want)
+			t.Errorf("%q has the push name %q, want %q", last.Text, last.Name, want)
 		}
 	}
-	shown("before", "-")
+	checkName("before", "-")
 	c.Store.PushName = "Ana"
 	if err := c.SendPresence(t.Context(), types.PresenceUnavailable); err != nil {
 		t.Fatal(err)
 	}
-	shown("after", "Ana")
-	c.part()
-	c.forget()
+	checkName("after", "Ana")
+	c.disconnect()
+	c.clearEvents()
 	c.connect()
 	await[*events.Connected](c, nil)
-	shown("at the next login", "Ana")
+	checkName("at the next login", "Ana")
 }

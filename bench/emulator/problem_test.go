@@ -14,10 +14,10 @@ import (
 	"session-manager/bench/emulator/server"
 )
 
-// What people would miss in a message, though phones show it.
-func TestProblemsOfMessages(t *testing.T) {
-	var later atomic.Int64
-	e := start(t, Options{Now: func() time.Time { return time.Now().Add(time.Duration(later.Load())) }})
+// Phones display these messages, but report the defects that a user would notice.
+func TestPhonesReportMessageProblems(t *testing.T) {
+	var offset atomic.Int64
+	e := start(t, Options{Now: func() time.Time { return time.Now().Add(time.Duration(offset.Load())) }})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
 	to := userJID(beto)
@@ -37,10 +37,10 @@ func TestProblemsOfMessages(t *testing.T) {
 		return &waE2E.Message{ExtendedTextMessage: &waE2E.ExtendedTextMessage{Text: proto.String("https://x.invalid"), JPEGThumbnail: preview}}
 	}
 	pin := &waE2E.Message{PinInChatMessage: &waE2E.PinInChatMessage{Type: waE2E.PinInChatMessage_PIN_FOR_ALL.Enum()}}
-	lasting := proto.CloneOf(pin)
-	lasting.MessageContextInfo = &waE2E.MessageContextInfo{MessageAddOnDurationInSecs: proto.Uint32(86_400)}
-	brief := proto.CloneOf(lasting)
-	brief.MessageContextInfo.MessageAddOnDurationInSecs = proto.Uint32(60)
+	dayPin := proto.CloneOf(pin)
+	dayPin.MessageContextInfo = &waE2E.MessageContextInfo{MessageAddOnDurationInSecs: proto.Uint32(86_400)}
+	minutePin := proto.CloneOf(dayPin)
+	minutePin.MessageContextInfo.MessageAddOnDurationInSecs = proto.Uint32(60)
 	for _, k := range []struct {
 		message *waE2E.Message
 		problem string
@@ -57,12 +57,12 @@ func TestProblemsOfMessages(t *testing.T) {
 		{secretless, "a messageSecret of 0 bytes"},
 		{keyed, "a messageSecret of 16 bytes"},
 		{pin, "a pin for 0 seconds"},
-		{brief, "a pin for 60 seconds"},
-		{lasting, ""},
+		{minutePin, "a pin for 60 seconds"},
+		{dayPin, ""},
 		{link(thumbnail(t)), ""},
 		{link(random(20_000)), "jpegThumbnail is no JPEG; jpegThumbnail of 20000 bytes"},
 	} {
-		got := shown(t, e, beto, sends(t, c, to, k.message), nil)
+		got := awaitInbox(t, e, beto, sendMessage(t, c, to, k.message), nil)
 		if (got.Problem == "") != (k.problem == "") || !strings.Contains(got.Problem, k.problem) {
 			t.Errorf("%v: %q, want %q", k.message, got.Problem, k.problem)
 		}
@@ -75,29 +75,29 @@ func TestProblemsOfMessages(t *testing.T) {
 	g, _ := types.ParseJID(group)
 	byNumber := mention("hola @" + beto)
 	byNumber.ExtendedTextMessage.ContextInfo.MentionedJID = []string{to.String()}
-	if got := shown(t, e, beto, sends(t, c, to, byNumber), nil); got.Problem != "" {
-		t.Errorf("a number in a chat of two: %q", got.Problem)
+	if got := awaitInbox(t, e, beto, sendMessage(t, c, to, byNumber), nil); got.Problem != "" {
+		t.Errorf("mention by number in a direct chat: got problem %q, want none", got.Problem)
 	}
-	if got := shown(t, e, beto, sends(t, c, g, byNumber), nil); !strings.Contains(got.Problem, "by number") {
-		t.Errorf("a number in a group: %q", got.Problem)
+	if got := awaitInbox(t, e, beto, sendMessage(t, c, g, byNumber), nil); !strings.Contains(got.Problem, "by number") {
+		t.Errorf("mention by number in a group: got problem %q, want \"by number\"", got.Problem)
 	}
-	if got := shown(t, e, beto, sends(t, c, g, mention("hola @"+lid)), nil); got.Problem != "" {
-		t.Errorf("a LID in a group: %q", got.Problem)
+	if got := awaitInbox(t, e, beto, sendMessage(t, c, g, mention("hola @"+lid)), nil); got.Problem != "" {
+		t.Errorf("mention by LID in a group: got problem %q, want none", got.Problem)
 	}
 
-	id := sends(t, c, to, say("uno"))
-	shown(t, e, beto, id, nil)
-	later.Store(int64(14 * time.Minute))
-	sends(t, c, to, c.BuildEdit(to, id, say("dos")))
-	shown(t, e, beto, id, func(m phone.Message) bool { return m.Text == "dos" && m.Problem == "" })
-	later.Store(int64(16 * time.Minute))
-	sends(t, c, to, c.BuildEdit(to, id, say("tres")))
-	shown(t, e, beto, id, func(m phone.Message) bool { return m.Text == "dos" && strings.Contains(m.Problem, "15m") })
+	id := sendMessage(t, c, to, textMessage("uno"))
+	awaitInbox(t, e, beto, id, nil)
+	offset.Store(int64(14 * time.Minute))
+	sendMessage(t, c, to, c.BuildEdit(to, id, textMessage("dos")))
+	awaitInbox(t, e, beto, id, func(m phone.Message) bool { return m.Text == "dos" && m.Problem == "" })
+	offset.Store(int64(16 * time.Minute))
+	sendMessage(t, c, to, c.BuildEdit(to, id, textMessage("tres")))
+	awaitInbox(t, e, beto, id, func(m phone.Message) bool { return m.Text == "dos" && strings.Contains(m.Problem, "15m") })
 
 	if err := e.SetTimer(beto, phone.Timing{To: ana, Seconds: 86_400}); err != nil {
 		t.Fatal(err)
 	}
-	if got := shown(t, e, beto, sends(t, c, to, say("hola")), nil); !strings.Contains(got.Problem, "without expiration") {
+	if got := awaitInbox(t, e, beto, sendMessage(t, c, to, textMessage("hola")), nil); !strings.Contains(got.Problem, "without expiration") {
 		t.Errorf("%q", got.Problem)
 	}
 }

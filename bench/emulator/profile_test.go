@@ -22,7 +22,7 @@ import (
 
 func numberJID(number string) types.JID { return types.NewJID(number, types.DefaultUserServer) }
 
-// jpegOf returns a grey picture.
+// jpegOf returns a blank JPEG of the given size.
 func jpegOf(t *testing.T, width, height int) []byte {
 	t.Helper()
 	var b bytes.Buffer
@@ -32,12 +32,12 @@ func jpegOf(t *testing.T, width, height int) []byte {
 	return b.Bytes()
 }
 
-// A person shows a picture and an about text to everybody, to those who bring the token that they were given, or to nobody.
-func TestProfiles(t *testing.T) {
+// A profile is visible to everyone, to no one, or to the holders of a privacy token.
+func TestProfileVisibility(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
-	show := func(p server.Profile) {
+	setProfile := func(p server.Profile) {
 		t.Helper()
 		if err := e.SetProfile(beto, p); err != nil {
 			t.Fatal(err)
@@ -51,50 +51,50 @@ func TestProfiles(t *testing.T) {
 		}
 		return found[numberJID(beto)].Status + found[numberJID(beto)].PictureID
 	}
-	look := func(params *whatsmeow.GetProfilePictureParams) (*types.ProfilePictureInfo, error) {
+	getPicture := func(params *whatsmeow.GetProfilePictureParams) (*types.ProfilePictureInfo, error) {
 		return c.GetProfilePictureInfo(t.Context(), numberJID(beto), params)
 	}
-	if _, err := look(nil); !errors.Is(err, whatsmeow.ErrProfilePictureNotSet) {
+	if _, err := getPicture(nil); !errors.Is(err, whatsmeow.ErrProfilePictureNotSet) {
 		t.Error(err)
 	}
 	data := jpegOf(t, 200, 200)
-	show(server.Profile{About: "hola", Picture: data})
-	found, err := look(nil)
+	setProfile(server.Profile{About: "hola", Picture: data})
+	found, err := getPicture(nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if stored := download(t, e, found.URL); !bytes.Equal(stored, data) {
 		t.Errorf("%d bytes at %s", len(stored), found.URL)
 	}
-	if same, err := look(&whatsmeow.GetProfilePictureParams{ExistingID: found.ID}); same != nil || err != nil {
-		t.Errorf("%v %v, though the picture is known", same, err)
+	if same, err := getPicture(&whatsmeow.GetProfilePictureParams{ExistingID: found.ID}); same != nil || err != nil {
+		t.Errorf("query with the current ID: got %v %v, want no picture", same, err)
 	}
 	if got := about(); got != "hola"+found.ID {
 		t.Errorf("about %q", got)
 	}
-	show(server.Profile{About: "hola", Picture: data, For: "nobody"})
-	if _, err := look(nil); !errors.Is(err, whatsmeow.ErrProfilePictureUnauthorized) {
+	setProfile(server.Profile{About: "hola", Picture: data, For: "nobody"})
+	if _, err := getPicture(nil); !errors.Is(err, whatsmeow.ErrProfilePictureUnauthorized) {
 		t.Error(err)
 	}
 	if got := about(); got != "" {
-		t.Errorf("hidden, and about %q", got)
+		t.Errorf("hidden profile: got about %q, want none", got)
 	}
-	show(server.Profile{About: "hola", Picture: data, For: "trusted"})
+	setProfile(server.Profile{About: "hola", Picture: data, For: "trusted"})
 	short, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
 	defer cancel()
 	if _, err := c.GetProfilePictureInfo(short, numberJID(beto), nil); !errors.Is(err, context.DeadlineExceeded) {
-		t.Errorf("%v without a token, want silence", err)
+		t.Errorf("query without a token: got %v, want no response", err)
 	}
-	if _, err := e.Write(beto, phone.Writing{To: ana, Text: "hola"}); err != nil { // which gives ana a token
+	if _, err := e.Write(beto, phone.Writing{To: ana, Text: "hola"}); err != nil { // gives ana a token
 		t.Fatal(err)
 	}
-	for _, who := range e.Acquaintances(numberJID(ana)) { // as the history has them
-		err := c.Store.PrivacyTokens.PutPrivacyTokens(t.Context(), store.PrivacyToken{User: who.LID, Token: who.Token, Timestamp: who.TokenAt})
+	for _, contact := range e.Acquaintances(numberJID(ana)) { // as a history sync would
+		err := c.Store.PrivacyTokens.PutPrivacyTokens(t.Context(), store.PrivacyToken{User: contact.LID, Token: contact.Token, Timestamp: contact.TokenAt})
 		if err != nil {
 			t.Fatal(err)
 		}
 	}
-	if _, err := look(nil); err != nil {
+	if _, err := getPicture(nil); err != nil {
 		t.Errorf("with a token: %v", err)
 	}
 }
@@ -118,7 +118,7 @@ func download(t *testing.T, e *Emulator, link string) []byte {
 	return data
 }
 
-// A group's picture is a square JPEG, and its members learn of a new one.
+// A group's picture must be a square JPEG, and the members are notified of changes.
 func TestGroupPictures(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto, caro)
@@ -128,8 +128,8 @@ func TestGroupPictures(t *testing.T) {
 		t.Fatal(err)
 	}
 	group, _ := types.ParseJID(jid)
-	for _, unfit := range [][]byte{[]byte("no picture"), jpegOf(t, 200, 210), jpegOf(t, 100, 100), jpegOf(t, 1000, 1000)} {
-		if _, err := c.SetGroupPhoto(t.Context(), group, unfit); !errors.Is(err, whatsmeow.ErrInvalidImageFormat) {
+	for _, invalid := range [][]byte{[]byte("no picture"), jpegOf(t, 200, 210), jpegOf(t, 100, 100), jpegOf(t, 1000, 1000)} {
+		if _, err := c.SetGroupPhoto(t.Context(), group, invalid); !errors.Is(err, whatsmeow.ErrInvalidImageFormat) {
 			t.Error(err)
 		}
 	}
@@ -147,7 +147,7 @@ func TestGroupPictures(t *testing.T) {
 	await(other, func(p *events.Picture) bool { return p.JID == group && p.Remove })
 }
 
-// Whom an account has blocked writes in vain, and all its devices know the list.
+// Messages from a blocked person aren't delivered, and all of the account's devices are notified of the blocklist.
 func TestBlocklist(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
@@ -171,16 +171,16 @@ func TestBlocklist(t *testing.T) {
 	}
 	write("dos")
 	if m := await[*events.Message](c, nil); m.Message.GetConversation() != "dos" {
-		t.Errorf("%q came", m.Message.GetConversation())
+		t.Errorf("got %q, want only the message sent after unblocking", m.Message.GetConversation())
 	}
 	if left, err := second.GetBlocklist(t.Context()); err != nil || len(left.JIDs) != 0 {
 		t.Error(left, err)
 	}
 }
 
-// A device gets the phone's address book when it is paired, and then each change.
-func TestAddressBook(t *testing.T) {
-	e := startWhole(t, Options{})
+// A device gets the phone's address book when it is paired, and each later change.
+func TestAddressBookSyncsToDevices(t *testing.T) {
+	e := startFull(t, Options{})
 	addPhones(t, e, ana, beto, caro)
 	save := func(contacts ...phone.Saved) {
 		t.Helper()
@@ -193,18 +193,18 @@ func TestAddressBook(t *testing.T) {
 	c := pair(t, e, ana)
 	name := func(number string) string {
 		t.Helper()
-		all, err := c.Store.Contacts.GetAllContacts(t.Context()) // GetContact reads outside its lock
+		all, err := c.Store.Contacts.GetAllContacts(t.Context()) // GetContact has a data race
 		if err != nil {
 			t.Fatal(err)
 		}
 		return all[numberJID(number)].FullName
 	}
 	eventually(t, "the address book", func() bool { return name(beto) == "Beto Paz" })
-	eventually(t, "the phone to have told it all", func() bool { return !e.Devices()[0].Fresh })
+	eventually(t, "the initial sync to complete", func() bool { return !e.Devices()[0].Fresh })
 	save(phone.Saved{Number: beto, Name: "Beto"}, phone.Saved{Number: caro, Name: "Carolina"})
 	eventually(t, "the changes", func() bool { return name(beto) == "Beto" && name(caro) == "Carolina" })
 	save(phone.Saved{Number: caro})
-	save(phone.Saved{Number: beto, Name: "Alberto"}) // a client that has missed a patch would refuse this one
+	save(phone.Saved{Number: beto, Name: "Alberto"}) // a client that missed a patch would reject this one
 	eventually(t, "the change after a deletion", func() bool { return name(beto) == "Alberto" })
 	if s := e.Stats(); s.Unknown != 0 {
 		t.Errorf("stats: %+v", s)

@@ -14,7 +14,7 @@ import (
 	"session-manager/bench/emulator/stanza"
 )
 
-// call posts a JSON body to the control API as other processes do, and returns status and answer.
+// call sends a request to the control API and returns the response's status and body.
 func call(t *testing.T, e *Emulator, method, path, body string) (int, string) {
 	t.Helper()
 	req, err := http.NewRequestWithContext(t.Context(), method, "http://"+e.Addr()+path, strings.NewReader(body))
@@ -34,19 +34,19 @@ func call(t *testing.T, e *Emulator, method, path, body string) (int, string) {
 	return resp.StatusCode, string(out)
 }
 
-// A raw stanza arrives as it was ordered: JIDs as JIDs, texts, numbers and bytes as such.
-func TestARawStanzaIsSentAsItIs(t *testing.T) {
+// A raw stanza keeps its JIDs, strings, numbers and bytes.
+func TestRawStanzaIsSentUnmodified(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana)
 	c := pair(t, e, ana)
-	status, answer := call(t, e, "POST", "/stanza", `{"number":"`+ana+`","node":{"tag":"stream:error",
+	status, resp := call(t, e, "POST", "/stanza", `{"number":"`+ana+`","node":{"tag":"stream:error",
 		"attrs":{"code":"599","n":7,"yes":true,"from":"jid:s.whatsapp.net"},
 		"content":[{"tag":"a","content":"text"},{"tag":"b","content":{"base64":"AAEC"}},{"tag":"c"}]}}`)
-	if status != 200 || strings.TrimSpace(answer) != `{"sent":1,"queued":0}` {
-		t.Fatal(status, answer)
+	if status != 200 || strings.TrimSpace(resp) != `{"sent":1,"queued":0}` {
+		t.Fatal(status, resp)
 	}
 	got := await[*events.StreamError](c, nil).Raw
-	c.forget() // the emulator does not close the connection for it
+	c.clearEvents() // the emulator doesn't close the socket after a raw stream error
 	if got.Tag != "stream:error" || stanza.Text(got, "n") != "7" || stanza.Text(got, "yes") != "true" ||
 		stanza.JID(got, "from").Server != "s.whatsapp.net" {
 		t.Fatalf("%v", got)
@@ -56,12 +56,11 @@ func TestARawStanzaIsSentAsItIs(t *testing.T) {
 	}
 }
 
-// What is queued comes at each login, until the client answers it.
-func TestAQueuedStanzaComesAgainUntilItIsAnswered(t *testing.T) {
+func TestQueuedRawStanzaRepeatsUntilAcknowledged(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana)
 	c := pair(t, e, ana)
-	order := func(node string) server.StanzaSent {
+	queue := func(node string) server.StanzaSent {
 		t.Helper()
 		var in server.RawStanza
 		if err := json.Unmarshal([]byte(`{"number":"`+ana+`","queue":true,"node":`+node+`}`), &in); err != nil {
@@ -73,29 +72,29 @@ func TestAQueuedStanzaComesAgainUntilItIsAnswered(t *testing.T) {
 		}
 		return sent
 	}
-	waiting := func() int { return e.Devices()[0].Queued }
-	// whatsmeow acknowledges any notification, and answers no iq that it does not know.
-	order(`{"tag":"notification","attrs":{"id":"N1","from":"jid:s.whatsapp.net","type":"novelty","t":1}}`)
-	eventually(t, "the ack", func() bool { return waiting() == 0 })
+	queued := func() int { return e.Devices()[0].Queued }
+	// whatsmeow acknowledges any notification.
+	queue(`{"tag":"notification","attrs":{"id":"N1","from":"jid:s.whatsapp.net","type":"novelty","t":1}}`)
+	eventually(t, "the ack", func() bool { return queued() == 0 })
 	c.Disconnect()
-	eventually(t, "the end of the socket", func() bool { return e.Stats().Connected == 0 })
-	if sent := order(`{"tag":"ib","content":[{"tag":"offline","attrs":{"count":"4711"}}]}`); sent.Sent != 0 || sent.Queued != 1 {
+	eventually(t, "the socket to close", func() bool { return e.Stats().Connected == 0 })
+	if sent := queue(`{"tag":"ib","content":[{"tag":"offline","attrs":{"count":"4711"}}]}`); sent.Sent != 0 || sent.Queued != 1 {
 		t.Fatalf("%+v", sent)
 	}
-	fits := func(o *events.OfflineSyncCompleted) bool { return o.Count == 4711 }
+	match := func(o *events.OfflineSyncCompleted) bool { return o.Count == 4711 }
 	for range 2 {
 		x := reopened(t, e, c)
 		x.connect()
-		await(x, fits)
+		await(x, match)
 		x.Disconnect()
-		eventually(t, "the end of the socket", func() bool { return e.Stats().Connected == 0 })
+		eventually(t, "the socket to close", func() bool { return e.Stats().Connected == 0 })
 	}
-	if n, err := e.DropStanzas(ana); n != 1 || err != nil || waiting() != 0 {
-		t.Fatal(n, err, waiting())
+	if n, err := e.DropStanzas(ana); n != 1 || err != nil || queued() != 0 {
+		t.Fatal(n, err, queued())
 	}
 }
 
-func TestBadStanzas(t *testing.T) {
+func TestInvalidRawStanzasAreRejected(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana)
 	for body, want := range map[string]int{
@@ -116,8 +115,8 @@ func TestBadStanzas(t *testing.T) {
 		`{"number":"` + ana + `","node":{"tag":"a","content":[{"tag":"b"},{"attrs":{}}]}}`: 400,
 		`{"number":"` + ana + `","node":"a"}`:                                              400,
 	} {
-		if status, answer := call(t, e, "POST", "/stanza", body); status != want || !strings.Contains(answer, `"error"`) {
-			t.Errorf("%s: %d %s, want %d", body, status, answer, want)
+		if status, resp := call(t, e, "POST", "/stanza", body); status != want || !strings.Contains(resp, `"error"`) {
+			t.Errorf("%s: %d %s, want %d", body, status, resp, want)
 		}
 	}
 	if _, err := e.DropStanzas(beto); !errors.Is(err, server.ErrNotFound) {
@@ -125,7 +124,7 @@ func TestBadStanzas(t *testing.T) {
 	}
 }
 
-func TestMostLoginsWithinTenSecondsAreCounted(t *testing.T) {
+func TestMaxLoginsWithinTenSeconds(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	pair(t, e, beto)

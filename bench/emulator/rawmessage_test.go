@@ -36,16 +36,16 @@ func TestPhonesSendAnyMessageGivenAsJSON(t *testing.T) {
 	if got.GetHydratedContentText() != "Your bill" || got.GetDocumentMessage().GetFileName() != "bill.pdf" {
 		t.Errorf("the template arrived as %v", got)
 	}
-	downloads(t, c, got.GetDocumentMessage(), pdf)
+	checkDownload(t, c, got.GetDocumentMessage(), pdf)
 
 	newer := awaitID(c, write(phone.Writing{Raw: []byte(`{"ephemeralMessage":{"message":{}}}`), UnknownField: 9999}))
 	if number, _, _ := protowire.ConsumeField(newer.Message.ProtoReflect().GetUnknown()); number != 9999 || !newer.IsEphemeral {
 		t.Errorf("the unknown field has the number %d in %v", number, newer.RawMessage)
 	}
 
-	sealed := awaitID(c, write(phone.Writing{Encrypted: true,
+	encrypted := awaitID(c, write(phone.Writing{Encrypted: true,
 		Raw: []byte(`{"commentMessage":{"message":{"conversation":"Paid"},"targetMessageKey":{"fromMe":true,"ID":"` + template + `"}}}`)}))
-	if comment, err := c.DecryptComment(t.Context(), sealed); err != nil || comment.GetConversation() != "Paid" {
+	if comment, err := c.DecryptComment(t.Context(), encrypted); err != nil || comment.GetConversation() != "Paid" {
 		t.Errorf("the comment is %v: %v", comment, err)
 	}
 

@@ -15,7 +15,7 @@ import (
 	"session-manager/bench/emulator/server"
 )
 
-// awaitReceipt waits for a receipt of a kind by somebody, about a message.
+// awaitReceipt waits for a person's receipt of the given type for a message.
 func awaitReceipt(c *client, by string, kind types.ReceiptType, id string) *events.Receipt {
 	c.t.Helper()
 	return await(c, func(r *events.Receipt) bool {
@@ -23,19 +23,19 @@ func awaitReceipt(c *client, by string, kind types.ReceiptType, id string) *even
 	})
 }
 
-// A message is delivered, read and played, and every device of its sender's account is told.
+// Delivery, read and played receipts reach every device of the sender.
 func TestReceiptsReachTheSendersDevices(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
-	sender, beside := pair(t, e, ana), pair(t, e, ana)
+	sender, other := pair(t, e, ana), pair(t, e, ana)
 	to := userJID(beto)
-	text := sends(t, sender, to, say("hola"))
-	voice := sends(t, sender, to, &waE2E.Message{AudioMessage: &waE2E.AudioMessage{PTT: proto.Bool(true)}})
-	shown(t, e, beto, voice, nil)
+	text := sendMessage(t, sender, to, textMessage("hola"))
+	voice := sendMessage(t, sender, to, &waE2E.Message{AudioMessage: &waE2E.AudioMessage{PTT: proto.Bool(true)}})
+	awaitInbox(t, e, beto, voice, nil)
 	if err := e.Read(beto, phone.Reading{IDs: []string{text, voice}}); err != nil {
 		t.Fatal(err)
 	}
-	for _, c := range []*client{sender, beside} {
+	for _, c := range []*client{sender, other} {
 		awaitReceipt(c, beto, types.ReceiptTypeDelivered, text)
 		read := awaitReceipt(c, beto, types.ReceiptTypeRead, text)
 		if !slices.Equal(read.MessageIDs, []string{text, voice}) || read.IsFromMe || read.Chat != lidJID(beto) {
@@ -57,8 +57,8 @@ func TestReceiptsReachTheSendersDevices(t *testing.T) {
 	eventually(t, "all receipts to be acknowledged", func() bool { return e.Devices()[0].Queued+e.Devices()[1].Queued == 0 })
 }
 
-// What a phone has read, the account's linked devices learn, and whose it was.
-func TestWhatThePhoneReadIsReadEverywhere(t *testing.T) {
+// A phone's read receipts reach its linked devices, and identify the message's sender.
+func TestPhonesReadReceiptsReachLinkedDevices(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	group, err := e.AddGroup("los dos", []string{ana, beto})
@@ -82,8 +82,7 @@ func TestWhatThePhoneReadIsReadEverywhere(t *testing.T) {
 	}
 }
 
-// Many messages that come at once are acknowledged in one receipt.
-func TestABurstHasOneReceipt(t *testing.T) {
+func TestMessageBurstGetsOneReceipt(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
@@ -92,7 +91,7 @@ func TestABurstHasOneReceipt(t *testing.T) {
 	}
 	var sent []string
 	for range 5 {
-		sent = append(sent, sends(t, c, userJID(beto), say("otra")))
+		sent = append(sent, sendMessage(t, c, userJID(beto), textMessage("otra")))
 	}
 	e.ClearFaults()
 	if r := awaitReceipt(c, beto, types.ReceiptTypeDelivered, sent[0]); !slices.Equal(r.MessageIDs, sent) {
@@ -100,8 +99,8 @@ func TestABurstHasOneReceipt(t *testing.T) {
 	}
 }
 
-// In a group each member has receipts of its own. Those that waited for a device come gathered, by message.
-func TestReceiptsOfAGroup(t *testing.T) {
+// Each group member sends its own receipts. Those queued for an offline device are merged per message.
+func TestOfflineGroupReceiptsAreMerged(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto, caro)
 	name, err := e.AddGroup("los tres", []string{ana, beto, caro})
@@ -110,17 +109,17 @@ func TestReceiptsOfAGroup(t *testing.T) {
 	}
 	g, _ := types.ParseJID(name)
 	c := pair(t, e, ana)
-	id := sends(t, c, g, say("a todos"))
+	id := sendMessage(t, c, g, textMessage("a todos"))
 	for _, number := range []string{beto, caro} {
 		if r := awaitReceipt(c, number, types.ReceiptTypeDelivered, id); r.Chat != g || !r.IsGroup {
 			t.Fatalf("%+v", r)
 		}
 	}
-	awaitReceipt(c, ana, types.ReceiptTypeSender, id) // the own phone's, or it would wait among the others
+	awaitReceipt(c, ana, types.ReceiptTypeSender, id) // wait for the own phone's receipt, or it would be queued too
 	eventually(t, "the queue to be empty", func() bool { return e.Devices()[0].Queued == 0 })
-	c.part()
-	eventually(t, "the device to be gone", func() bool { return !e.Devices()[0].Connected })
-	c.forget()
+	c.disconnect()
+	eventually(t, "the device to disconnect", func() bool { return !e.Devices()[0].Connected })
+	c.clearEvents()
 	for _, number := range []string{beto, caro} {
 		if err := e.Read(number, phone.Reading{IDs: []string{id}}); err != nil {
 			t.Fatal(err)

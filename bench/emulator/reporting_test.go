@@ -13,7 +13,7 @@ func TestPhonesCheckReportingTokens(t *testing.T) {
 	c := pair(t, e, ana)
 	send := func(extra whatsmeow.SendRequestExtra) {
 		t.Helper()
-		if _, err := c.SendMessage(t.Context(), userJID(beto), say("hola"), extra); err != nil {
+		if _, err := c.SendMessage(t.Context(), userJID(beto), textMessage("hola"), extra); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -14,7 +14,7 @@ import (
 	"session-manager/bench/emulator/stanza"
 )
 
-// marshal is a message as it is encrypted.
+// marshal returns a message's plaintext.
 func marshal(t *testing.T, m *waE2E.Message) []byte {
 	t.Helper()
 	raw, err := proto.Marshal(m)
@@ -26,15 +26,15 @@ func marshal(t *testing.T, m *waE2E.Message) []byte {
 
 var unreadable = node{Tag: "enc", Attrs: attrs{"v": "2", "type": "msg"}, Content: []byte("nobody can read this")}
 
-// acked waits for the server's word on a message and returns the code that it was refused with.
-func (w *wire) acked(id string) int {
+// awaitAck waits for a message's ack and returns its error code, or 0.
+func (w *rawClient) awaitAck(id string) int {
 	w.t.Helper()
 	ack := w.next("ack", func(n *node) bool { return stanza.Text(n, "id") == id && stanza.Text(n, "class") == "message" })
 	return stanza.Number(ack, "error")
 }
 
-// asked waits until a device asks for a message again.
-func (w *wire) asked(id string, by types.JID) {
+// awaitRetry waits for a device's retry receipt and acknowledges it.
+func (w *rawClient) awaitRetry(id string, by types.JID) {
 	w.t.Helper()
 	n := w.next("receipt", func(n *node) bool {
 		return stanza.Text(n, "id") == id && stanza.Text(n, "type") == "retry" &&
@@ -45,7 +45,7 @@ func (w *wire) asked(id string, by types.JID) {
 	}))
 }
 
-func shows(t *testing.T, e *Emulator, number, id string) {
+func awaitText(t *testing.T, e *Emulator, number, id string) {
 	t.Helper()
 	eventually(t, number+" shows "+id, func() bool {
 		inbox, err := e.Inbox(number)
@@ -53,139 +53,139 @@ func shows(t *testing.T, e *Emulator, number, id string) {
 	})
 }
 
-// A message that was asked for again may come in any of the ways that clients send it: it is
-// delivered, and it is no duplicate. The request is an event.
-func TestAResendThatWasAskedFor(t *testing.T) {
+// A requested resend is delivered and isn't a duplicate, in every form that clients use. The request is recorded as an
+// event.
+func TestRequestedResendIsNotDuplicate(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, beto)
-	w := newWire(t, e, ana)
-	w.login(loginAs{})
+	w := newRawClient(t, e, ana)
+	w.login(loginOptions{})
 	to := lidJID(beto)
 	for _, c := range []struct {
-		id   string
-		more attrs
-		to   types.JID
-		wrap bool
+		id         string
+		extraAttrs attrs
+		to         types.JID
+		wrap       bool
 	}{
-		{"DIRECT", nil, to, false},            // nothing but the ciphertext
-		{"NUMBER", nil, userJID(beto), false}, // the same, by number
-		{"WHOLE", nil, to, true},              // the whole message for everybody
+		{"DIRECT", nil, to, false},            // only the ciphertext
+		{"NUMBER", nil, userJID(beto), false}, // the same, addressed by phone number
+		{"WHOLE", nil, to, true},              // a full message for all devices
 		{"WHOLE-NUMBER", nil, userJID(beto), true},
-		{"MARKED", attrs{"device_fanout": "false"}, to, false}, // as whatsmeow does
+		{"MARKED", attrs{"device_fanout": "false"}, to, false}, // as whatsmeow sends it
 	} {
-		w.send(el("message", attrs{"id": c.id, "to": c.to, "type": "text"}, el("participants", nil, within(to, unreadable))))
-		if code := w.acked(c.id); code != 0 {
-			t.Fatalf("%s: refused with %d", c.id, code)
+		w.send(el("message", attrs{"id": c.id, "to": c.to, "type": "text"}, el("participants", nil, toNode(to, unreadable))))
+		if code := w.awaitAck(c.id); code != 0 {
+			t.Fatalf("%s: rejected with %d", c.id, code)
 		}
-		w.asked(c.id, to)
+		w.awaitRetry(c.id, to)
 		if ev := awaitKind(t, e, referee.KindRetry, c.id); ev.Number != beto || ev.Code != 1 {
 			t.Fatalf("%s: %+v", c.id, ev)
 		}
-		enc := w.seal(to, marshal(t, say("otra vez")))
+		enc := w.encrypt(to, marshal(t, textMessage("otra vez")))
 		content := []node{enc, w.identity()}
 		if c.wrap {
-			content = []node{{Tag: "participants", Content: []node{within(to, enc)}}, w.identity()}
+			content = []node{{Tag: "participants", Content: []node{toNode(to, enc)}}, w.identity()}
 		}
-		w.send(stanza.With(node{Tag: "message", Attrs: attrs{"id": c.id, "to": c.to, "type": "text"}, Content: content}, c.more))
-		if code := w.acked(c.id); code != 0 {
-			t.Fatalf("%s: the resend was refused with %d", c.id, code)
+		w.send(stanza.With(node{Tag: "message", Attrs: attrs{"id": c.id, "to": c.to, "type": "text"}, Content: content}, c.extraAttrs))
+		if code := w.awaitAck(c.id); code != 0 {
+			t.Fatalf("%s: the resend was rejected with %d", c.id, code)
 		}
-		shows(t, e, beto, c.id)
+		awaitText(t, e, beto, c.id)
 	}
 	if s := e.Stats(); s.Duplicates != 0 || s.Empty != 0 || s.Messages != 5 {
 		t.Fatalf("stats: %+v", s)
 	}
-	// Nobody asked for this one.
-	enc := w.seal(to, marshal(t, say("y otra")))
-	w.send(el("message", attrs{"id": "WHOLE", "to": to, "type": "text"}, el("participants", nil, within(to, enc)), w.identity()))
-	w.acked("WHOLE")
+	// An unrequested resend is a duplicate.
+	enc := w.encrypt(to, marshal(t, textMessage("y otra")))
+	w.send(el("message", attrs{"id": "WHOLE", "to": to, "type": "text"}, el("participants", nil, toNode(to, enc)), w.identity()))
+	w.awaitAck("WHOLE")
 	if s := e.Stats(); s.Duplicates != 1 {
-		t.Fatalf("%d duplicates, want the one that nobody asked for", s.Duplicates)
+		t.Fatalf("got %d duplicates, want 1", s.Duplicates)
 	}
 }
 
-// senderKey makes a group message as the client's own device: the key for others, and a ciphertext.
-func (w *wire) senderKey(group types.JID, m *waE2E.Message) (*waE2E.Message, node) {
+// senderKey encrypts a group message and returns the sender key distribution and the ciphertext.
+func (w *rawClient) senderKey(group types.JID, m *waE2E.Message) (*waE2E.Message, node) {
 	w.t.Helper()
 	key, err := w.device.SenderKey(group)
 	if err != nil {
 		w.t.Fatal(err)
 	}
-	sealed, err := w.device.EncryptGroup(group, marshal(w.t, m))
+	encrypted, err := w.device.EncryptGroup(group, marshal(w.t, m))
 	if err != nil {
 		w.t.Fatal(err)
 	}
-	return &waE2E.Message{SenderKeyDistributionMessage: key}, *sealed
+	return &waE2E.Message{SenderKeyDistributionMessage: key}, *encrypted
 }
 
-// In a group each member without the key asks. The answer is for one of them, or for all again.
-func TestAResendInAGroup(t *testing.T) {
+// Each group member without the sender key requests a resend, which can target one member or all.
+func TestResendInGroup(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, beto, caro)
-	w := newWire(t, e, ana)
+	w := newRawClient(t, e, ana)
 	name, err := e.AddGroup("grupo", []string{ana, beto, caro})
 	if err != nil {
 		t.Fatal(err)
 	}
 	group, _ := types.ParseJID(name)
-	w.login(loginAs{})
-	send := func(id string, more attrs, content ...node) {
+	w.login(loginOptions{})
+	send := func(id string, extraAttrs attrs, content ...node) {
 		t.Helper()
-		w.send(stanza.With(node{Tag: "message", Attrs: attrs{"id": id, "to": group, "type": "text"}, Content: content}, more))
-		if code := w.acked(id); code != 0 {
-			t.Fatalf("%s: refused with %d", id, code)
+		w.send(stanza.With(node{Tag: "message", Attrs: attrs{"id": id, "to": group, "type": "text"}, Content: content}, extraAttrs))
+		if code := w.awaitAck(id); code != 0 {
+			t.Fatalf("%s: rejected with %d", id, code)
 		}
 	}
-	key, sealed := w.senderKey(group, say("a todos"))
-	send("ALL", nil, sealed)
-	for range 2 { // whichever is first
+	key, encrypted := w.senderKey(group, textMessage("a todos"))
+	send("ALL", nil, encrypted)
+	for range 2 { // in any order
 		n := w.next("receipt", func(n *node) bool { return stanza.Text(n, "type") == "retry" && stanza.JID(n, "from") == group })
 		if by := stanza.JID(n, "participant"); by.User != server.LIDOf(ana) && by.User != server.LIDOf(beto) && by.User != server.LIDOf(caro) {
 			t.Fatal(n)
 		}
 	}
-	var shares []node
+	var parts []node
 	for _, number := range []string{ana, beto, caro} {
-		shares = append(shares, within(lidJID(number), w.seal(lidJID(number), marshal(t, key))))
+		parts = append(parts, toNode(lidJID(number), w.encrypt(lidJID(number), marshal(t, key))))
 	}
-	send("ALL", nil, el("participants", nil, shares...), sealed, w.identity())
-	shows(t, e, beto, "ALL")
-	shows(t, e, caro, "ALL")
-	_, other := w.senderKey(group, say("a uno"))
-	other.Content = append(slices.Clone(stanza.Bytes(&other)), 0) // nobody can read it
+	send("ALL", nil, el("participants", nil, parts...), encrypted, w.identity())
+	awaitText(t, e, beto, "ALL")
+	awaitText(t, e, caro, "ALL")
+	_, other := w.senderKey(group, textMessage("a uno"))
+	other.Content = append(slices.Clone(stanza.Bytes(&other)), 0) // corrupt it
 	send("ONE", nil, other)
-	w.asked("ONE", lidJID(beto))
-	send("ONE", attrs{"participant": lidJID(beto), "device_fanout": "false"}, w.seal(lidJID(beto), marshal(t, say("a uno"))), w.identity())
-	shows(t, e, beto, "ONE")
+	w.awaitRetry("ONE", lidJID(beto))
+	send("ONE", attrs{"participant": lidJID(beto), "device_fanout": "false"}, w.encrypt(lidJID(beto), marshal(t, textMessage("a uno"))), w.identity())
+	awaitText(t, e, beto, "ONE")
 	if s := e.Stats(); s.Duplicates != 0 || s.Empty != 0 || s.Messages != 2 || s.Retries < 3 {
 		t.Fatalf("stats: %+v", s)
 	}
 }
 
-// What stands beside a ciphertext is passed on with it, but for what is the server's.
-func TestWhatStandsBesideACiphertext(t *testing.T) {
+// Nodes that accompany a ciphertext are forwarded with it, except those meant for the server.
+func TestMessageMetadataIsForwarded(t *testing.T) {
 	e := start(t, Options{})
-	w, other := newWire(t, e, ana), newWire(t, e, beto)
+	w, other := newRawClient(t, e, ana), newRawClient(t, e, beto)
 	name, err := e.AddGroup("grupo", []string{ana, beto})
 	if err != nil {
 		t.Fatal(err)
 	}
 	group, _ := types.ParseJID(name)
-	w.login(loginAs{})
-	other.login(loginAs{})
-	beside := []node{
+	w.login(loginOptions{})
+	other.login(loginOptions{})
+	metadata := []node{
 		{Tag: "meta", Attrs: attrs{"polltype": "creation"}},
 		{Tag: "reporting", Content: []node{{Tag: "reporting_tag", Content: []byte{1, 2, 3}}}},
 		{Tag: "tctoken", Content: []byte{4}},
 	}
 	lid := other.device.LID
-	key, sealed := w.senderKey(group, say("encuesta"))
+	key, encrypted := w.senderKey(group, textMessage("encuesta"))
 	for id, sent := range map[string]node{
 		"POLL": {Attrs: attrs{"to": lidJID(beto)}, Content: append([]node{
-			el("participants", nil, within(lid, w.seal(lid, marshal(t, say("encuesta"))))), w.identity()}, beside...)},
-		"AGAIN": {Attrs: attrs{"to": lid}, Content: append([]node{w.seal(lid, marshal(t, say("encuesta"))), w.identity()}, beside...)},
+			el("participants", nil, toNode(lid, w.encrypt(lid, marshal(t, textMessage("encuesta"))))), w.identity()}, metadata...)},
+		"AGAIN": {Attrs: attrs{"to": lid}, Content: append([]node{w.encrypt(lid, marshal(t, textMessage("encuesta"))), w.identity()}, metadata...)},
 		"GROUP": {Attrs: attrs{"to": group}, Content: append([]node{
-			el("participants", nil, within(lid, w.seal(lid, marshal(t, key)))), sealed, w.identity()}, beside...)},
+			el("participants", nil, toNode(lid, w.encrypt(lid, marshal(t, key)))), encrypted, w.identity()}, metadata...)},
 	} {
 		sent.Tag = "message"
 		w.send(stanza.With(sent, attrs{"id": id, "type": "poll"}))
@@ -198,11 +198,11 @@ func TestWhatStandsBesideACiphertext(t *testing.T) {
 		}
 		for _, c := range n.GetChildren() {
 			if c.Tag == "tctoken" || c.Tag == "participants" {
-				t.Fatalf("%s: <%s> was passed on", id, c.Tag)
+				t.Fatalf("%s: <%s> was forwarded", id, c.Tag)
 			}
 		}
 		if identities := len(n.GetChildrenByTag("device-identity")); identities != 1 {
-			t.Fatalf("%s: %d identities", id, identities)
+			t.Fatalf("%s: got %d device identities, want 1", id, identities)
 		}
 	}
 }

@@ -8,18 +8,18 @@ import (
 	"session-manager/bench/emulator/server"
 )
 
-// The device has lost its session with the phone: it asks again and gets the message.
-func TestAPhoneAnswersRetryReceipts(t *testing.T) {
+// A device that has lost its session sends a retry receipt, and the phone resends the message.
+func TestPhoneResendsOnRetryReceipt(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
-	if _, err := c.SendMessage(t.Context(), userJID(beto), say("hola")); err != nil {
+	if _, err := c.SendMessage(t.Context(), userJID(beto), textMessage("hola")); err != nil {
 		t.Fatal(err)
 	}
 	inboxOf(t, e, beto, 1)
 	id, _ := e.SendMessage(beto, ana, "primero")
 	await(c, func(m *events.Message) bool { return m.Info.ID == id })
-	// A session from a pkmsg stays unacknowledged until an answer; this one is settled.
+	// The phone has replied, so the session is established before it is deleted.
 	if err := c.Store.Sessions.DeleteAllSessions(t.Context(), server.LIDOf(beto)+"_1"); err != nil {
 		t.Fatal(err)
 	}

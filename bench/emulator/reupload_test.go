@@ -16,8 +16,8 @@ import (
 	"session-manager/bench/emulator/referee"
 )
 
-// A phone uploads again what WhatsApp has deleted, in a chat of two and in a group, and what its account has sent itself.
-func TestPhonesUploadAgain(t *testing.T) {
+// A phone re-uploads deleted files from a direct chat, from a group, and from its own account.
+func TestPhonesReuploadFiles(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	ctl := control.Dial("http://" + e.Addr())
@@ -34,7 +34,7 @@ func TestPhonesUploadAgain(t *testing.T) {
 			t.Fatal(err)
 		}
 		got := await(c, func(m *events.Message) bool { return m.Info.ID == id && m.Message.GetVideoMessage() != nil })
-		shown(t, e, ana, id, func(m phone.Message) bool { return m.File != nil })
+		awaitInbox(t, e, ana, id, func(m phone.Message) bool { return m.File != nil })
 		file := got.Message.GetVideoMessage()
 		if n, err := ctl.DropMedia(t.Context(), file.GetDirectPath()); err != nil || n != 1 {
 			t.Fatal(n, err)
@@ -42,39 +42,39 @@ func TestPhonesUploadAgain(t *testing.T) {
 		if _, err := c.Download(t.Context(), file); !errors.Is(err, whatsmeow.ErrMediaDownloadFailedWith410) {
 			t.Fatal(err)
 		}
-		answer, err := asked(t, c, &got.Info, file.MediaKey)
-		if err != nil || answer.GetResult() != waMmsRetry.MediaRetryNotification_SUCCESS || answer.GetDirectPath() == file.GetDirectPath() {
-			t.Fatalf("%v, %v", answer, err)
+		resp, err := requestReupload(t, c, &got.Info, file.MediaKey)
+		if err != nil || resp.GetResult() != waMmsRetry.MediaRetryNotification_SUCCESS || resp.GetDirectPath() == file.GetDirectPath() {
+			t.Fatalf("%v, %v", resp, err)
 		}
-		file.DirectPath = answer.DirectPath
-		downloads(t, c, file, plain)
+		file.DirectPath = resp.DirectPath
+		checkDownload(t, c, file, plain)
 	}
 
 	own := document(t, c, plain)
-	id := sends(t, c, userJID(beto), bring(own, whatsmeow.UploadResponse{}))
-	sentCopyOf(t, e, ana, id, func(s phone.SentCopy) bool { return s.File != nil && s.File.Problem == "" })
+	id := sendMessage(t, c, userJID(beto), withUpload(own, whatsmeow.UploadResponse{}))
+	awaitSentCopy(t, e, ana, id, func(s phone.SentCopy) bool { return s.File != nil && s.File.Problem == "" })
 	e.Media.Drop("")
 	from := types.MessageSource{Chat: userJID(beto), IsFromMe: true}
-	answer, err := asked(t, c, &types.MessageInfo{ID: id, MessageSource: from}, own.MediaKey)
+	resp, err := requestReupload(t, c, &types.MessageInfo{ID: id, MessageSource: from}, own.MediaKey)
 	if err != nil {
 		t.Fatal(err)
 	}
-	own.DirectPath = answer.DirectPath
-	downloads(t, c, own, plain)
+	own.DirectPath = resp.DirectPath
+	checkDownload(t, c, own, plain)
 }
 
-// asked has a client ask its phone for a file, and returns the answer.
-func asked(t *testing.T, c *client, about *types.MessageInfo, key []byte) (*waMmsRetry.MediaRetryNotification, error) {
+// requestReupload sends a re-upload request and returns the phone's response.
+func requestReupload(t *testing.T, c *client, info *types.MessageInfo, key []byte) (*waMmsRetry.MediaRetryNotification, error) {
 	t.Helper()
-	c.forget()
-	if err := c.SendMediaRetryReceipt(t.Context(), about, key); err != nil {
+	c.clearEvents()
+	if err := c.SendMediaRetryReceipt(t.Context(), info, key); err != nil {
 		t.Fatal(err)
 	}
-	return whatsmeow.DecryptMediaRetryNotification(await(c, func(r *events.MediaRetry) bool { return r.MessageID == about.ID }), key)
+	return whatsmeow.DecryptMediaRetryNotification(await(c, func(r *events.MediaRetry) bool { return r.MessageID == info.ID }), key)
 }
 
-// A phone may be off, may not have the file, or may answer with an error and a path.
-func TestPhonesThatDoNotUploadAgain(t *testing.T) {
+// A phone may be off, lack the file, or respond with both an error and a path.
+func TestReuploadFailures(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	ctl := control.Dial("http://" + e.Addr())
@@ -85,47 +85,47 @@ func TestPhonesThatDoNotUploadAgain(t *testing.T) {
 		t.Fatal(err)
 	}
 	got := await(c, func(m *events.Message) bool { return m.Info.ID == id })
-	shown(t, e, ana, id, func(m phone.Message) bool { return m.File != nil })
+	awaitInbox(t, e, ana, id, func(m phone.Message) bool { return m.File != nil })
 	key := got.Message.GetDocumentMessage().GetMediaKey()
-	order := func(r phone.Reuploads) {
+	setPolicy := func(r phone.Reuploads) {
 		t.Helper()
 		if err := ctl.SetReuploads(t.Context(), ana, r); err != nil {
 			t.Fatal(err)
 		}
 	}
-	order(phone.Reuploads{Code: 2})
-	if _, err := asked(t, c, &got.Info, key); !errors.Is(err, whatsmeow.ErrMediaNotAvailableOnPhone) {
+	setPolicy(phone.Reuploads{Code: 2})
+	if _, err := requestReupload(t, c, &got.Info, key); !errors.Is(err, whatsmeow.ErrMediaNotAvailableOnPhone) {
 		t.Errorf("code 2: %v", err)
 	}
-	order(phone.Reuploads{Code: 3})
-	if _, err := asked(t, c, &got.Info, key); !errors.Is(err, whatsmeow.ErrUnknownMediaRetryError) {
+	setPolicy(phone.Reuploads{Code: 3})
+	if _, err := requestReupload(t, c, &got.Info, key); !errors.Is(err, whatsmeow.ErrUnknownMediaRetryError) {
 		t.Errorf("code 3: %v", err)
 	}
-	order(phone.Reuploads{ErrorWithPath: true})
-	if answer, err := asked(t, c, &got.Info, key); err != nil || answer.GetResult() != waMmsRetry.MediaRetryNotification_GENERAL_ERROR ||
-		answer.GetDirectPath() == "" {
-		t.Errorf("an error with a path: %v, %v", answer, err)
+	setPolicy(phone.Reuploads{ErrorWithPath: true})
+	if resp, err := requestReupload(t, c, &got.Info, key); err != nil || resp.GetResult() != waMmsRetry.MediaRetryNotification_GENERAL_ERROR ||
+		resp.GetDirectPath() == "" {
+		t.Errorf("an error with a path: %v, %v", resp, err)
 	}
-	order(phone.Reuploads{})
-	if _, err := asked(t, c, &got.Info, random(32)); !errors.Is(err, whatsmeow.ErrUnknownMediaRetryError) {
+	setPolicy(phone.Reuploads{})
+	if _, err := requestReupload(t, c, &got.Info, random(32)); !errors.Is(err, whatsmeow.ErrUnknownMediaRetryError) {
 		t.Errorf("with another file's key: %v", err)
 	}
 
-	order(phone.Reuploads{Available: proto.Bool(false)})
-	c.forget()
+	setPolicy(phone.Reuploads{Available: proto.Bool(false)})
+	c.clearEvents()
 	if err := c.SendMediaRetryReceipt(t.Context(), &got.Info, key); err != nil {
 		t.Fatal(err)
 	}
 	awaitKind(t, e, referee.KindReceipt, id)
-	if _, err := e.Inbox(ana); err != nil { // the phone has worked off what came
+	if _, err := e.Inbox(ana); err != nil { // waits until the phone has processed the request
 		t.Fatal(err)
 	}
 	c.mu.Lock()
 	early := slices.ContainsFunc(c.seen, func(event any) bool { _, ok := event.(*events.MediaRetry); return ok })
 	c.mu.Unlock()
 	if early {
-		t.Error("a phone that is off has answered")
+		t.Error("an unavailable phone responded")
 	}
-	order(phone.Reuploads{Available: proto.Bool(true)})
+	setPolicy(phone.Reuploads{Available: proto.Bool(true)})
 	await[*events.MediaRetry](c, nil)
 }

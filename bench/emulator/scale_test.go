@@ -15,10 +15,9 @@ import (
 	"session-manager/bench/emulator/fault"
 )
 
-// TestManyDevices pairs many devices, keeps them connected, drops them all at once and sees
-// them back, then has each send and receive a message. EMULATOR_SCALE is their number;
-// EMULATOR_ADDR is that of an emulator in another process, whose memory can then be measured
-// alone (start it with --root-seed "tests of the emulator" --few-prekeys).
+// TestManyDevices pairs many devices, drops all their connections, waits for them to reconnect, and has each send and
+// receive a message. EMULATOR_SCALE sets the number of devices. EMULATOR_ADDR selects an emulator in another process,
+// so that its memory can be measured separately; start it with --root-seed "tests of the emulator" --few-prekeys.
 func TestManyDevices(t *testing.T) {
 	n := 40
 	if s := os.Getenv("EMULATOR_SCALE"); s != "" {
@@ -44,7 +43,7 @@ func TestManyDevices(t *testing.T) {
 	db := openStore(t, "")
 	shared := redirectTo(t, addr)
 	clients := make([]*client, n)
-	each := func(what string, do func(i int)) {
+	each := func(name string, do func(i int)) {
 		t.Helper()
 		before := time.Now()
 		next := make(chan int)
@@ -61,14 +60,14 @@ func TestManyDevices(t *testing.T) {
 		}
 		close(next)
 		wg.Wait()
-		t.Logf("%s: %d in %v", what, n, time.Since(before).Round(time.Millisecond))
+		t.Logf("%s: %d in %v", name, n, time.Since(before).Round(time.Millisecond))
 	}
 	each("paired and logged in", func(i int) {
 		if _, err := ctl.AddPhone(ctx, number(i), ""); err != nil {
 			t.Error(err)
 			return
 		}
-		c := newClientOver(t, shared, db.NewDevice())
+		c := newClientWithHTTP(t, shared, db.NewDevice())
 		clients[i] = c
 		c.connect()
 		code := await[*events.QR](c, nil).Codes[0]
@@ -77,7 +76,7 @@ func TestManyDevices(t *testing.T) {
 			return
 		}
 		await[*events.Connected](c, nil)
-		c.forget()
+		c.clearEvents()
 	})
 	if t.Failed() {
 		return
@@ -89,7 +88,7 @@ func TestManyDevices(t *testing.T) {
 	for _, c := range clients {
 		await[*events.Connected](c, nil)
 	}
-	t.Logf("all dropped and back: %v", time.Since(before).Round(time.Millisecond))
+	t.Logf("all dropped and reconnected: %v", time.Since(before).Round(time.Millisecond))
 	each("sent to one phone", func(i int) { sendTo(t, clients[i], peer, "hola") })
 	each("received", func(i int) {
 		id, err := ctl.SendMessage(ctx, peer, number(i), "chau")

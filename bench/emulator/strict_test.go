@@ -11,11 +11,11 @@ import (
 	"session-manager/bench/emulator/stanza"
 )
 
-// ask sends a query as another client might and returns its answer's first child.
-func ask(t *testing.T, c *client, space, kind string, content ...node) (*node, error) {
+// sendIQ sends an arbitrary query and returns the first child of the response.
+func sendIQ(t *testing.T, c *client, xmlns, kind string, content ...node) (*node, error) {
 	t.Helper()
 	resp, err := internals(c).SendIQ(t.Context(), whatsmeow.DangerousInfoQuery{
-		Namespace: space, Type: whatsmeow.DangerousInfoQueryType(kind), To: types.ServerJID, Content: content, Timeout: patience,
+		Namespace: xmlns, Type: whatsmeow.DangerousInfoQueryType(kind), To: types.ServerJID, Content: content, Timeout: testTimeout,
 	})
 	if err != nil {
 		return nil, err
@@ -26,8 +26,8 @@ func ask(t *testing.T, c *client, space, kind string, content ...node) (*node, e
 	return resp, nil
 }
 
-func TestQueriesGetAnswersWithContentOrErrors(t *testing.T) {
-	e := startWhole(t, Options{})
+func TestQueriesGetContentOrError(t *testing.T) {
+	e := startFull(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
 	must := func(n *node, err error) *node {
@@ -37,7 +37,7 @@ func TestQueriesGetAnswersWithContentOrErrors(t *testing.T) {
 		}
 		return n
 	}
-	digest := must(ask(t, c, "encrypt", "get", node{Tag: "digest"}))
+	digest := must(sendIQ(t, c, "encrypt", "get", node{Tag: "digest"}))
 	for _, tag := range []string{"registration", "type", "identity", "skey", "list", "hash"} {
 		if _, ok := stanza.Child(digest, tag); digest.Tag != "digest" || !ok {
 			t.Fatalf("digest has no %s: %v", tag, digest)
@@ -45,45 +45,45 @@ func TestQueriesGetAnswersWithContentOrErrors(t *testing.T) {
 	}
 	list, _ := stanza.Child(digest, "list")
 	if n := len(list.GetChildren()); n != 812 {
-		t.Fatalf("%d one-time keys", n)
+		t.Fatalf("got %d one-time keys, want 812", n)
 	}
-	if props := must(ask(t, c, "abt", "get", node{Tag: "props"})); stanza.Text(props, "hash") == "" || len(props.GetChildren()) == 0 {
+	if props := must(sendIQ(t, c, "abt", "get", node{Tag: "props"})); stanza.Text(props, "hash") == "" || len(props.GetChildren()) == 0 {
 		t.Fatal(props)
 	}
-	if l := must(ask(t, c, "blocklist", "get")); stanza.Text(l, "dhash") == "" {
+	if l := must(sendIQ(t, c, "blocklist", "get")); stanza.Text(l, "dhash") == "" {
 		t.Fatal(l)
 	}
-	if p := must(ask(t, c, "privacy", "get", node{Tag: "privacy"})); len(p.GetChildren()) == 0 {
+	if p := must(sendIQ(t, c, "privacy", "get", node{Tag: "privacy"})); len(p.GetChildren()) == 0 {
 		t.Fatal(p)
 	}
-	sync := must(ask(t, c, "w:sync:app:state", "set", node{Tag: "sync", Content: []node{
+	sync := must(sendIQ(t, c, "w:sync:app:state", "set", node{Tag: "sync", Content: []node{
 		{Tag: "collection", Attrs: attrs{"name": "regular"}}, {Tag: "collection", Attrs: attrs{"name": "critical_block"}}}}))
 	if len(sync.GetChildren()) != 2 {
 		t.Fatal(sync)
 	}
-	if m := must(ask(t, c, "w:m", "set", node{Tag: "media_conn"})); stanza.Text(m, "auth") == "" {
+	if m := must(sendIQ(t, c, "w:m", "set", node{Tag: "media_conn"})); stanza.Text(m, "auth") == "" {
 		t.Fatal(m)
 	}
-	must(ask(t, c, "w:p", "get", node{Tag: "ping"}))
-	if g := must(ask(t, c, "w:g2", "get", node{Tag: "participating"})); g.Tag != "groups" {
+	must(sendIQ(t, c, "w:p", "get", node{Tag: "ping"}))
+	if g := must(sendIQ(t, c, "w:g2", "get", node{Tag: "participating"})); g.Tag != "groups" {
 		t.Fatal(g)
 	}
 	before := e.Stats().Unknown
-	if _, err := ask(t, c, "future", "get", node{Tag: "thing"}); err == nil {
+	if _, err := sendIQ(t, c, "future", "get", node{Tag: "thing"}); err == nil {
 		t.Fatal("an unknown query got a result")
 	}
-	if _, err := ask(t, c, "encrypt", "set", node{Tag: "key_upload_of_another_kind"}); err == nil {
-		t.Fatal("an unknown query was taken for a known one")
+	if _, err := sendIQ(t, c, "encrypt", "set", node{Tag: "key_upload_of_another_kind"}); err == nil {
+		t.Fatal("an unknown query in a known namespace got a result")
 	}
 	if n := e.Stats().Unknown - before; n != 2 {
 		t.Fatalf("%d unknown queries were recorded", n)
 	}
-	if _, err := ask(t, c, "encrypt", "set", node{Tag: "rotate", Content: []node{{Tag: "skey"}}}); err == nil {
-		t.Fatal("a rotation without a key was taken")
+	if _, err := sendIQ(t, c, "encrypt", "set", node{Tag: "rotate", Content: []node{{Tag: "skey"}}}); err == nil {
+		t.Fatal("a rotation without a key was accepted")
 	}
 }
 
-func TestUsync(t *testing.T) {
+func TestUsyncFindsOnlyRegisteredNumbers(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
@@ -102,14 +102,14 @@ func TestUsync(t *testing.T) {
 	}
 }
 
-func raw(t *testing.T, c *client, n node) {
+func sendRaw(t *testing.T, c *client, n node) {
 	t.Helper()
 	if err := internals(c).SendNode(t.Context(), n); err != nil {
 		t.Fatal(err)
 	}
 }
 
-// awaitKind waits for an event of that kind with that stanza ID.
+// awaitKind waits for a referee event with the given kind and stanza ID.
 func awaitKind(t *testing.T, e *Emulator, kind, id string) referee.Event {
 	t.Helper()
 	var out referee.Event
@@ -125,18 +125,18 @@ func awaitKind(t *testing.T, e *Emulator, kind, id string) referee.Event {
 	return out
 }
 
-func TestMessagesThatReachNobodyAreRefused(t *testing.T) {
+func TestMessagesWithoutRecipientAreRejected(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
 	lid := types.NewJID(server.LIDOf(beto), types.HiddenUserServer)
-	raw(t, c, node{Tag: "message", Attrs: attrs{"id": "EMPTY", "to": lid, "type": "text"}, Content: []node{{Tag: "participants"}}})
+	sendRaw(t, c, node{Tag: "message", Attrs: attrs{"id": "EMPTY", "to": lid, "type": "text"}, Content: []node{{Tag: "participants"}}})
 	awaitKind(t, e, referee.KindEmpty, "EMPTY")
 	if ev := awaitKind(t, e, referee.KindMessageFailed, "EMPTY"); ev.Code != 400 {
 		t.Fatalf("%+v", ev)
 	}
-	nobody := userJID(caro)
-	raw(t, c, el("message", attrs{"id": "NOBODY", "to": nobody, "type": "text"}, el("participants", nil, within(nobody, unreadable))))
+	unregistered := userJID(caro)
+	sendRaw(t, c, el("message", attrs{"id": "NOBODY", "to": unregistered, "type": "text"}, el("participants", nil, toNode(unregistered, unreadable))))
 	if ev := awaitKind(t, e, referee.KindMessageFailed, "NOBODY"); ev.Code != 404 {
 		t.Fatalf("%+v", ev)
 	}
@@ -145,34 +145,34 @@ func TestMessagesThatReachNobodyAreRefused(t *testing.T) {
 	}
 }
 
-func TestAResendDeliversItsDirectCiphertextOnly(t *testing.T) {
+func TestResendDeliversOnlyDirectCiphertext(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto, caro)
 	c := pair(t, e, ana)
 	sendTo(t, c, beto, "hola")
 	inboxOf(t, e, beto, 1)
 	lid := types.NewJID(server.LIDOf(beto), types.HiddenUserServer)
-	raw(t, c, el("message", attrs{"id": "RESENT", "to": lid, "type": "text", "device_fanout": false},
-		unreadable, el("participants", nil, within(lidJID(caro), unreadable))))
+	sendRaw(t, c, el("message", attrs{"id": "RESENT", "to": lid, "type": "text", "device_fanout": false},
+		unreadable, el("participants", nil, toNode(lidJID(caro), unreadable))))
 	awaitKind(t, e, referee.KindUndecryptable, "RESENT")
 	for _, ev := range e.Events(0) {
 		if ev.ID == "RESENT" && ev.Number == caro {
-			t.Fatalf("it was delivered beside: %+v", ev)
+			t.Fatalf("the resend was also delivered to a participant: %+v", ev)
 		}
 	}
 }
 
-func TestClientsFaultsAreRecordedNotCrashedOn(t *testing.T) {
+func TestClientErrorsAreRecordedWithoutDisconnecting(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana)
 	c := pair(t, e, ana)
-	raw(t, c, node{Tag: "receipt", Attrs: attrs{"id": "NOTO"}})
+	sendRaw(t, c, node{Tag: "receipt", Attrs: attrs{"id": "NOTO"}})
 	awaitKind(t, e, referee.KindClientError, "NOTO")
-	raw(t, c, node{Tag: "message", Attrs: attrs{"id": "NOTO2"}})
+	sendRaw(t, c, node{Tag: "message", Attrs: attrs{"id": "NOTO2"}})
 	awaitKind(t, e, referee.KindClientError, "NOTO2")
-	raw(t, c, node{Tag: "novelty", Attrs: attrs{"id": "NEW"}})
+	sendRaw(t, c, node{Tag: "novelty", Attrs: attrs{"id": "NEW"}})
 	awaitKind(t, e, referee.KindUnknown, "NEW")
-	raw(t, c, node{Tag: "ack", Attrs: attrs{"id": "BAD", "class": "message", "error": 487, "to": types.ServerJID}})
+	sendRaw(t, c, node{Tag: "ack", Attrs: attrs{"id": "BAD", "class": "message", "error": 487, "to": types.ServerJID}})
 	if ev := awaitKind(t, e, referee.KindNack, "BAD"); ev.Code != 487 {
 		t.Fatalf("%+v", ev)
 	}

@@ -12,9 +12,9 @@ import (
 	"session-manager/bench/emulator/server"
 )
 
-// A phone sets a chat's timer by a message, which the account's devices get too. What it writes there says for how long it lasts, and a
-// device's text that does not is booked.
-func TestADisappearingChat(t *testing.T) {
+// A phone sets a direct chat's timer with a message and adds the expiration to its later messages. A device's message
+// without the expiration is recorded.
+func TestDirectChatTimer(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	ctl := control.Dial("http://" + e.Addr())
@@ -34,9 +34,9 @@ func TestADisappearingChat(t *testing.T) {
 	}
 	text := await(c, func(m *events.Message) bool { return m.Message.GetExtendedTextMessage() != nil })
 	if got := text.Message.GetExtendedTextMessage().GetContextInfo(); got.GetExpiration() != 86_400 {
-		t.Errorf("its text has %v", got)
+		t.Errorf("context of the phone's text = %v, want an expiration of a day", got)
 	}
-	sent, err := c.SendMessage(t.Context(), userJID(beto), say("from an old app"))
+	sent, err := c.SendMessage(t.Context(), userJID(beto), textMessage("from an old app"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -46,8 +46,8 @@ func TestADisappearingChat(t *testing.T) {
 	}
 }
 
-// A group's timer is among its settings, and its members are told of a change.
-func TestAGroupsTimer(t *testing.T) {
+// A group's timer is part of its metadata, and the members are notified of changes.
+func TestGroupTimer(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	name, err := e.AddGroup("los dos", []string{beto, ana})
@@ -60,18 +60,18 @@ func TestAGroupsTimer(t *testing.T) {
 	}
 	c := pair(t, e, ana)
 	for _, seconds := range []int{604_800, 0} {
-		c.forget()
+		c.clearEvents()
 		if got, err := e.ChangeGroup(name, server.GroupChange{DisappearingSeconds: &seconds}); err != nil || got.Timer != seconds {
 			t.Fatalf("%+v, %v", got, err)
 		}
-		told := await(c, func(g *events.GroupInfo) bool { return g.Ephemeral != nil })
+		notified := await(c, func(g *events.GroupInfo) bool { return g.Ephemeral != nil })
 		info, err := c.GetGroupInfo(t.Context(), group)
-		if err != nil || told.Ephemeral.DisappearingTimer != uint32(seconds) || info.GroupEphemeral != *told.Ephemeral {
-			t.Errorf("%d s: told %+v, asked %+v, %v", seconds, told.Ephemeral, info, err)
+		if err != nil || notified.Ephemeral.DisappearingTimer != uint32(seconds) || info.GroupEphemeral != *notified.Ephemeral {
+			t.Errorf("%d s: notified %+v, queried %+v, %v", seconds, notified.Ephemeral, info, err)
 		}
 	}
 	odd := 5
 	if _, err := e.ChangeGroup(name, server.GroupChange{DisappearingSeconds: &odd}); err == nil {
-		t.Error("a timer of 5 s is taken")
+		t.Error("a timer of 5 s was accepted")
 	}
 }

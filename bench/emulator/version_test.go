@@ -11,8 +11,8 @@ import (
 	"session-manager/bench/emulator/server"
 )
 
-// pretend has a client say that its version is 2.3000.revision.
-func pretend(c *client, revision uint32) {
+// setRevision makes a client report the version 2.3000.revision.
+func setRevision(c *client, revision uint32) {
 	c.GetClientPayload = func() *clientPayload {
 		payload := c.Store.GetClientPayload()
 		payload.UserAgent.AppVersion.Tertiary = &revision
@@ -20,21 +20,21 @@ func pretend(c *client, revision uint32) {
 	}
 }
 
-// A client of an old version gets its codes, and phones cannot link it. Where it was linked before, it logs in.
+// An outdated client gets QR codes, but phones can't link it. It can still log in if it is already linked.
 func TestOldVersionsCannotBeLinked(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	linked := pair(t, e, ana)
 	linked.Disconnect()
-	links := e.Versions().LinksFrom
+	oldest := e.Versions().LinksFrom
 
 	old := newClient(t, e, nil)
-	pretend(old, links-1)
+	setRevision(old, oldest-1)
 	old.connect()
 	code := await[*events.QR](old, nil).Codes[0]
-	for range 2 { // a phone may try again
+	for range 2 { // the phone can retry
 		if _, err := e.Scan(t.Context(), beto, code); !errors.Is(err, server.ErrConflict) || !strings.Contains(err.Error(), "could not link") {
-			t.Fatalf("scanned: %v", err)
+			t.Fatalf("scanning: got %v, want ErrConflict", err)
 		}
 	}
 	typed, err := old.PairPhone(t.Context(), beto, false, whatsmeow.PairClientChrome, "Chrome (Linux)")
@@ -42,26 +42,25 @@ func TestOldVersionsCannotBeLinked(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, err := e.EnterCode(t.Context(), beto, typed); !errors.Is(err, server.ErrConflict) {
-		t.Fatalf("typed: %v", err)
+		t.Fatalf("entering the code: got %v, want ErrConflict", err)
 	}
 	old.mu.Lock()
 	if seen := old.seen; len(seen) != 1 || !old.IsConnected() {
-		t.Errorf("the client was told: %v", seen)
+		t.Errorf("want only the QR event and an open socket, got %v", seen)
 	}
 	old.mu.Unlock()
 
-	present := newClient(t, e, nil)
-	pretend(present, links)
-	link(t, e, present, beto)
+	current := newClient(t, e, nil)
+	setRevision(current, oldest)
+	link(t, e, current, beto)
 
 	again := reopened(t, e, linked)
-	pretend(again, links-1)
+	setRevision(again, oldest-1)
 	again.connect()
 	await[*events.Connected](again, nil)
 }
 
-// The page names the version that was released last.
-func TestVersionsAreReleased(t *testing.T) {
+func TestVersionPageServesCurrentVersion(t *testing.T) {
 	e := start(t, Options{})
 	for _, released := range []uint32{server.ClientRevision, server.ClientRevision + 7} {
 		v, err := whatsmeow.GetLatestVersion(t.Context(), redirect(t, e))
@@ -71,6 +70,6 @@ func TestVersionsAreReleased(t *testing.T) {
 		e.SetVersions(server.Versions{Current: server.ClientRevision + 7})
 	}
 	if e.Versions().LinksFrom == 0 {
-		t.Error("what was not set has changed")
+		t.Error("SetVersions cleared an omitted field")
 	}
 }

@@ -12,9 +12,8 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// connect does the handshake with a payload. It returns whether the server answered IK by falling
-// back to XX.
-func (w *wire) connect(payload *waWa6.ClientPayload, ik bool) (fellBack bool) {
+// connect runs the handshake with a payload. It reports whether the server fell back from IK to XX.
+func (w *rawClient) connect(payload *waWa6.ClientPayload, ik bool) (fellBack bool) {
 	w.t.Helper()
 	fs := socket.NewFrameSocket(waLog.Noop, redirect(w.t, w.e))
 	if err := fs.Connect(w.t.Context()); err != nil {
@@ -25,7 +24,7 @@ func (w *wire) connect(payload *waWa6.ClientPayload, ik bool) (fellBack bool) {
 	if err != nil {
 		w.t.Fatal(err)
 	}
-	header := fs.Header // it is gone once it was sent
+	header := fs.Header // cleared once it is sent
 	ephemeral := keys.NewKeyPair()
 	hello := &waWa6.HandshakeMessage_ClientHello{Ephemeral: ephemeral.Pub[:]}
 	hs := socket.NewNoiseHandshake()
@@ -38,19 +37,19 @@ func (w *wire) connect(payload *waWa6.ClientPayload, ik bool) (fellBack bool) {
 		w.mix(hs, w.device.NoiseKey.Priv, w.server)
 		hello.Payload = hs.Encrypt(raw)
 	}
-	w.say(fs, &waWa6.HandshakeMessage{ClientHello: hello})
-	answer := w.hear(fs).GetServerHello()
-	if len(answer.GetEphemeral()) != 32 {
+	w.writeHandshake(fs, &waWa6.HandshakeMessage{ClientHello: hello})
+	resp := w.readHandshake(fs).GetServerHello()
+	if len(resp.GetEphemeral()) != 32 {
 		w.t.Fatal("ServerHello without a key")
 	}
-	theirs := [32]byte(answer.GetEphemeral())
-	fellBack = ik && len(answer.GetStatic()) > 0
+	theirs := [32]byte(resp.GetEphemeral())
+	fellBack = ik && len(resp.GetStatic()) > 0
 	switch {
 	case ik && !fellBack:
 		hs.Authenticate(theirs[:])
 		w.mix(hs, ephemeral.Priv, theirs)
 		w.mix(hs, w.device.NoiseKey.Priv, theirs)
-		if _, err := hs.Decrypt(answer.GetPayload()); err != nil {
+		if _, err := hs.Decrypt(resp.GetPayload()); err != nil {
 			w.t.Fatal("the server's certificate: ", err)
 		}
 	default:
@@ -63,29 +62,29 @@ func (w *wire) connect(payload *waWa6.ClientPayload, ik bool) (fellBack bool) {
 		hs.Authenticate(ephemeral.Pub[:])
 		hs.Authenticate(theirs[:])
 		w.mix(hs, ephemeral.Priv, theirs)
-		static, err := hs.Decrypt(answer.GetStatic())
+		static, err := hs.Decrypt(resp.GetStatic())
 		if err != nil {
 			w.t.Fatal("the server's static key: ", err)
 		}
 		w.server = [32]byte(static)
 		w.mix(hs, ephemeral.Priv, w.server)
-		if _, err := hs.Decrypt(answer.GetPayload()); err != nil {
+		if _, err := hs.Decrypt(resp.GetPayload()); err != nil {
 			w.t.Fatal("the server's certificate: ", err)
 		}
 		mine := hs.Encrypt(w.device.NoiseKey.Pub[:])
 		w.mix(hs, w.device.NoiseKey.Priv, theirs)
-		w.say(fs, &waWa6.HandshakeMessage{ClientFinish: &waWa6.HandshakeMessage_ClientFinish{Static: mine, Payload: hs.Encrypt(raw)}})
+		w.writeHandshake(fs, &waWa6.HandshakeMessage{ClientFinish: &waWa6.HandshakeMessage_ClientFinish{Static: mine, Payload: hs.Encrypt(raw)}})
 	}
 	ignore := func(context.Context, *socket.NoiseSocket, bool) {}
 	switch finish := any(hs.Finish).(type) {
 	case func(context.Context, *socket.FrameSocket, socket.FrameHandler, socket.DisconnectHandler) (*socket.NoiseSocket, error):
 		ctx, cancel := context.WithCancel(context.Background())
 		w.t.Cleanup(cancel)
-		w.ns, err = finish(ctx, fs, w.take, ignore)
+		w.ns, err = finish(ctx, fs, w.onFrame, ignore)
 	case func(*socket.FrameSocket, socket.FrameHandler, socket.DisconnectHandler) (*socket.NoiseSocket, error): // since September 2026
-		w.ns, err = finish(fs, w.take, ignore)
+		w.ns, err = finish(fs, w.onFrame, ignore)
 	default:
-		w.t.Fatalf("whatsmeow's handshake ends by a %T", finish)
+		w.t.Fatalf("unexpected signature of whatsmeow's Finish: %T", finish)
 	}
 	if err != nil {
 		w.t.Fatal(err)
@@ -93,14 +92,14 @@ func (w *wire) connect(payload *waWa6.ClientPayload, ik bool) (fellBack bool) {
 	return fellBack
 }
 
-func (w *wire) mix(hs *socket.NoiseHandshake, private *[32]byte, public [32]byte) {
+func (w *rawClient) mix(hs *socket.NoiseHandshake, private *[32]byte, public [32]byte) {
 	w.t.Helper()
 	if err := hs.MixSharedSecretIntoKey(*private, public); err != nil {
 		w.t.Fatal(err)
 	}
 }
 
-func (w *wire) say(fs *socket.FrameSocket, m *waWa6.HandshakeMessage) {
+func (w *rawClient) writeHandshake(fs *socket.FrameSocket, m *waWa6.HandshakeMessage) {
 	w.t.Helper()
 	raw, err := proto.Marshal(m)
 	if err == nil {
@@ -111,7 +110,7 @@ func (w *wire) say(fs *socket.FrameSocket, m *waWa6.HandshakeMessage) {
 	}
 }
 
-func (w *wire) hear(fs *socket.FrameSocket) *waWa6.HandshakeMessage {
+func (w *rawClient) readHandshake(fs *socket.FrameSocket) *waWa6.HandshakeMessage {
 	w.t.Helper()
 	m := &waWa6.HandshakeMessage{}
 	select {
@@ -119,8 +118,8 @@ func (w *wire) hear(fs *socket.FrameSocket) *waWa6.HandshakeMessage {
 		if err := proto.Unmarshal(raw, m); err != nil {
 			w.t.Fatal(err)
 		}
-	case <-time.After(patience):
-		w.t.Fatal("no answer to the handshake")
+	case <-time.After(testTimeout):
+		w.t.Fatal("no response to the handshake")
 	}
 	return m
 }

@@ -27,7 +27,7 @@ type (
 	attrs = stanza.Attrs
 )
 
-// el makes a node.
+// el builds a node.
 func el(tag string, a attrs, content ...node) node {
 	n := node{Tag: tag, Attrs: a}
 	if len(content) > 0 {
@@ -36,49 +36,48 @@ func el(tag string, a attrs, content ...node) node {
 	return n
 }
 
-// wire is a client of few words: it says what a test has it say and answers nothing by itself, so
-// that a test can be any client.
-type wire struct {
+// rawClient is a minimal client that sends only what the test tells it to, so that a test can imitate any client.
+type rawClient struct {
 	t      *testing.T
 	e      *Emulator
 	number string
-	device *signal.Party // with an ID and a LID once it is linked
-	server [32]byte      // static key of the server, learnt by XX
+	device *signal.Party // has an ID and a LID once linked
+	server [32]byte      // the server's static key, learned from XX
 
-	ns   *socket.NoiseSocket
-	asks int
+	ns      *socket.NoiseSocket
+	queries int
 
-	mu   sync.Mutex // guards what follows
-	got  []*node
-	more chan struct{}
+	mu      sync.Mutex // guards the fields below
+	got     []*node
+	changed chan struct{}
 }
 
-// newWire links a device to a phone, which may be new, without a code. It is not connected.
-func newWire(t *testing.T, e *Emulator, number string) *wire {
+// newRawClient links a device without pairing, registering its phone if necessary. It doesn't connect.
+func newRawClient(t *testing.T, e *Emulator, number string) *rawClient {
 	t.Helper()
 	d := signal.New(types.EmptyJID)
 	one, _ := d.PreKeys.GenOnePreKey(t.Context())
-	linked, err := e.Link([]server.Linking{linking(d.Device, number, []*keys.PreKey{one})})
+	linked, err := e.Link([]server.Linking{linkRequest(d.Device, number, []*keys.PreKey{one})})
 	if err != nil {
 		t.Fatal(err)
 	}
-	accept(t, d.Device, linked[0])
-	return wireOf(t, e, number, d.Device)
+	storeLink(t, d.Device, linked[0])
+	return rawClientOf(t, e, number, d.Device)
 }
 
-// wireOf is a client of a linked device.
-func wireOf(t *testing.T, e *Emulator, number string, device *store.Device) *wire {
-	return &wire{t: t, e: e, number: number, device: &signal.Party{Device: device}, more: make(chan struct{})}
+// rawClientOf returns a rawClient for a device that is already linked.
+func rawClientOf(t *testing.T, e *Emulator, number string, device *store.Device) *rawClient {
+	return &rawClient{t: t, e: e, number: number, device: &signal.Party{Device: device}, changed: make(chan struct{})}
 }
 
-// loginAs is how a client says that it comes.
-type loginAs struct {
+// loginOptions configures a login.
+type loginOptions struct {
 	passive, pull bool
-	ik            bool // with the key of the server that it knows
+	ik            bool // use the cached server key
 }
 
-// login connects and waits to be let in.
-func (w *wire) login(as loginAs) {
+// login connects and waits for <success>.
+func (w *rawClient) login(as loginOptions) {
 	w.t.Helper()
 	payload := w.device.GetClientPayload()
 	payload.Passive, payload.Pull = proto.Bool(as.passive), proto.Bool(as.pull)
@@ -86,8 +85,8 @@ func (w *wire) login(as loginAs) {
 	w.next("success", nil)
 }
 
-// take keeps a stanza for the test.
-func (w *wire) take(_ context.Context, frame []byte) {
+// onFrame records an incoming stanza.
+func (w *rawClient) onFrame(_ context.Context, frame []byte) {
 	plain, err := waBinary.Unpack(frame)
 	if err != nil {
 		return
@@ -99,34 +98,34 @@ func (w *wire) take(_ context.Context, frame []byte) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.got = append(w.got, n)
-	close(w.more)
-	w.more = make(chan struct{})
+	close(w.changed)
+	w.changed = make(chan struct{})
 }
 
-// next waits for a stanza of a tag that fits, and takes it and all before it away.
-func (w *wire) next(tag string, fits func(*node) bool) *node {
+// next waits for a matching stanza with the given tag, and discards those before it. A nil match accepts any.
+func (w *rawClient) next(tag string, match func(*node) bool) *node {
 	w.t.Helper()
-	timeout := time.After(patience)
+	timeout := time.After(testTimeout)
 	for {
 		w.mu.Lock()
-		i := slices.IndexFunc(w.got, func(n *node) bool { return n.Tag == tag && (fits == nil || fits(n)) })
+		i := slices.IndexFunc(w.got, func(n *node) bool { return n.Tag == tag && (match == nil || match(n)) })
 		if i >= 0 {
 			n := w.got[i]
 			w.got = w.got[i+1:]
 			w.mu.Unlock()
 			return n
 		}
-		more, seen := w.more, len(w.got)
+		changed, seen := w.changed, len(w.got)
 		w.mu.Unlock()
 		select {
-		case <-more:
+		case <-changed:
 		case <-timeout:
-			w.t.Fatalf("no <%s> in %v, but %d other stanzas", tag, patience, seen)
+			w.t.Fatalf("no <%s> within %v; %d other stanzas", tag, testTimeout, seen)
 		}
 	}
 }
 
-func (w *wire) send(n node) {
+func (w *rawClient) send(n node) {
 	w.t.Helper()
 	raw, err := waBinary.Marshal(n)
 	if err == nil {
@@ -137,23 +136,23 @@ func (w *wire) send(n node) {
 	}
 }
 
-// ask sends a query and returns its answer.
-func (w *wire) ask(space, kind string, content ...node) *node {
+// query sends a query and returns the response.
+func (w *rawClient) query(xmlns, kind string, content ...node) *node {
 	w.t.Helper()
-	w.asks++
-	id := fmt.Sprint("test-", w.asks)
-	w.send(node{Tag: "iq", Attrs: attrs{"id": id, "to": types.ServerJID, "xmlns": space, "type": kind}, Content: content})
+	w.queries++
+	id := fmt.Sprint("test-", w.queries)
+	w.send(node{Tag: "iq", Attrs: attrs{"id": id, "to": types.ServerJID, "xmlns": xmlns, "type": kind}, Content: content})
 	return w.next("iq", func(n *node) bool { return stanza.Text(n, "id") == id })
 }
 
-// seen returns what has come by the time that the server has answered a ping, and takes it away.
-func (w *wire) seen() []*node {
+// drain sends a ping, waits for the response, and removes and returns all other stanzas received by then.
+func (w *rawClient) drain() []*node {
 	w.t.Helper()
 	w.mu.Lock()
 	before := len(w.got)
 	w.mu.Unlock()
 	w.send(node{Tag: "iq", Attrs: attrs{"id": "seen", "to": types.ServerJID, "xmlns": "w:p", "type": "get"}})
-	timeout := time.After(patience)
+	timeout := time.After(testTimeout)
 	for {
 		w.mu.Lock()
 		i := slices.IndexFunc(w.got, func(n *node) bool { return n.Tag == "iq" && stanza.Text(n, "id") == "seen" })
@@ -163,24 +162,23 @@ func (w *wire) seen() []*node {
 			w.mu.Unlock()
 			return out
 		}
-		more := w.more
+		changed := w.changed
 		w.mu.Unlock()
 		select {
-		case <-more:
+		case <-changed:
 		case <-timeout:
-			w.t.Fatalf("no answer to a ping in %v; %d stanzas before", patience, before)
+			w.t.Fatalf("no response to a ping within %v; %d stanzas before it", testTimeout, before)
 		}
 	}
 }
 
-// tagged returns those stanzas that have a tag.
+// tagged returns the stanzas with the given tag.
 func tagged(all []*node, tag string) []*node {
 	return slices.DeleteFunc(slices.Clone(all), func(n *node) bool { return n.Tag != tag })
 }
 
-// seal encrypts a text for a device as the client's own device; the first time it fetches the
-// other's keys.
-func (w *wire) seal(to types.JID, plain []byte) node {
+// encrypt encrypts a plaintext for a device, fetching its prekey bundle if there is no session.
+func (w *rawClient) encrypt(to types.JID, plain []byte) node {
 	w.t.Helper()
 	var bundle *prekey.Bundle
 	if !w.device.HasSession(to) {
@@ -197,8 +195,8 @@ func (w *wire) seal(to types.JID, plain []byte) node {
 	return *enc
 }
 
-// open decrypts what a message holds for the client's device.
-func (w *wire) open(from types.JID, message *node) *waE2E.Message {
+// decrypt decrypts a message for the client's device.
+func (w *rawClient) decrypt(from types.JID, message *node) *waE2E.Message {
 	w.t.Helper()
 	enc, ok := stanza.Child(message, "enc")
 	if !ok {
@@ -215,8 +213,8 @@ func (w *wire) open(from types.JID, message *node) *waE2E.Message {
 	return m
 }
 
-// identity is what stands beside a ciphertext that begins a session.
-func (w *wire) identity() node {
+// identity returns the device-identity node that accompanies a pkmsg.
+func (w *rawClient) identity() node {
 	w.t.Helper()
 	raw, err := proto.Marshal(w.device.Account)
 	if err != nil {
@@ -229,7 +227,7 @@ func lidJID(number string) types.JID {
 	return types.NewJID(server.LIDOf(number), types.HiddenUserServer)
 }
 
-// within wraps each device's ciphertext as a message to several carries them.
-func within(to types.JID, enc node) node {
+// toNode wraps one device's ciphertext for a <participants> node.
+func toNode(to types.JID, enc node) node {
 	return node{Tag: "to", Attrs: attrs{"jid": to}, Content: []node{enc}}
 }
