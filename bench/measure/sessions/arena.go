@@ -202,3 +202,10 @@ func turns(round int, product, rival func() error) error {
 	}
 	return nil
 }
+
+func joinClose(err error, a *arena) error {
+	if closing := a.close(); err == nil {
+		return closing
+	}
+	return err
+}

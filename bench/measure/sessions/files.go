@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"strings"
 	"sync/atomic"
-	"syscall"
 	"time"
 
 	"session-manager/bench/measure"
@@ -139,13 +138,6 @@ func (s *senders) product(ctx context.Context, each int, into *side) error {
 		err := s.send(ctx, i, f.FileName(i, n), s.node().URL())
 		return time.Since(begun), err
 	})
-}
-
-// ownCPU returns the user and system time that this process has used.
-func ownCPU() time.Duration {
-	var u syscall.Rusage
-	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &u) // which cannot fail
-	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
 // send has the i-th cliente send a document by a node.

@@ -3,11 +3,9 @@ package sessions
 import (
 	"context"
 	"fmt"
-	"os"
 	"strings"
 	"time"
 
-	"github.com/prometheus/procfs"
 	"golang.org/x/sync/errgroup"
 
 	"session-manager/bench/measure"
@@ -129,19 +127,6 @@ func (c *crowded) round(ctx context.Context, documents int, idle [2]float64) err
 	return nil
 }
 
-// rest waits until the memory of both nodes has settled, and returns it in MB. Their peaks count from then on.
-func (w *writers) rest(ctx context.Context) (idle [2]float64, err error) {
-	for i, n := range w.Nodes() {
-		if _, err := w.settled(ctx, n.PID(), collectNode(n)); err != nil {
-			return idle, err
-		}
-		if idle[i], err = newPeak(n.PID()); err != nil {
-			return idle, err
-		}
-	}
-	return idle, nil
-}
-
 // atOnce sends n documents, which the clientes share.
 func (c *crowded) atOnce(ctx context.Context, what string, n int) error {
 	c.batch++
@@ -152,23 +137,4 @@ func (c *crowded) atOnce(ctx context.Context, what string, n int) error {
 		g.Go(func() error { return c.send(ctx, i%c.n, name, c.Nodes()[1].URL()) })
 	}
 	return g.Wait()
-}
-
-// newPeak has the kernel forget the most memory that a process has held, and returns what it holds, in MB.
-func newPeak(pid int) (float64, error) {
-	const forget = "5" // proc(5), clear_refs
-	if err := os.WriteFile(fmt.Sprintf("/proc/%d/clear_refs", pid), []byte(forget), 0); err != nil {
-		return 0, err
-	}
-	return peak(pid)
-}
-
-// peak returns the most memory that a process has held since newPeak, in MB.
-func peak(pid int) (float64, error) {
-	p, err := procfs.NewProc(pid)
-	if err != nil {
-		return 0, err
-	}
-	s, err := p.NewStatus()
-	return float64(s.VmHWM) / 1e6, err
 }

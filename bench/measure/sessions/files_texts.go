@@ -11,9 +11,7 @@ import (
 	"session-manager/bench/emulator/fault"
 	"session-manager/bench/measure"
 	"session-manager/bench/measure/report"
-	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/cluster"
-	"session-manager/bench/testkit/quantile"
 	"session-manager/bench/testkit/upload"
 )
 
@@ -109,33 +107,7 @@ func (f *FilesTexts) beside(ctx context.Context, s *senders, into *pace) error {
 	return g.Wait()
 }
 
-// pace is how long texts took at a steady pace, a value a round, in ms.
-type pace struct {
-	median, p99 []float64
-	later       []float64 // p99 without the first second
-}
-
 // texts has the account send texts, one after the other.
 func (f *FilesTexts) texts(ctx context.Context, w *writers, into *pace) error {
 	return w.paced(ctx, f.Rate, f.lasts(), func(int) int { return 0 }, into)
-}
-
-// paced sends so many texts a second for some time. who returns the cliente that writes the n-th.
-func (w *writers) paced(ctx context.Context, rate int, lasts time.Duration, who func(n int) int, into *pace) error {
-	w.batch++
-	every, begun := time.Second/time.Duration(rate), time.Now()
-	waits := make([]float64, max(rate+1, int(lasts/every)))
-	for n := range waits {
-		due := begun.Add(time.Duration(n) * every)
-		if err := testkit.Sleep(ctx, time.Until(due)); err != nil {
-			return err
-		}
-		if _, err := w.text(ctx, w.caller(), who(n), n); err != nil {
-			return err
-		}
-		waits[n] = ms(time.Since(due))
-	}
-	into.median, into.p99 = append(into.median, quantile.Of(waits, 0.5)), append(into.p99, quantile.Of(waits, 0.99))
-	into.later = append(into.later, quantile.Of(waits[rate:], 0.99))
-	return nil
 }

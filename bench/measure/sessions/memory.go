@@ -6,8 +6,11 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"os"
 	"regexp"
 	"time"
+
+	"github.com/prometheus/procfs"
 
 	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/cluster"
@@ -93,4 +96,36 @@ func collectNode(n *cluster.Node) func(context.Context) error {
 		}
 		return nil
 	}
+}
+
+// rest waits until the memory of both nodes has settled, and returns it in MB. Their peaks count from then on.
+func (w *writers) rest(ctx context.Context) (idle [2]float64, err error) {
+	for i, n := range w.Nodes() {
+		if _, err := w.settled(ctx, n.PID(), collectNode(n)); err != nil {
+			return idle, err
+		}
+		if idle[i], err = newPeak(n.PID()); err != nil {
+			return idle, err
+		}
+	}
+	return idle, nil
+}
+
+// newPeak has the kernel forget the most memory that a process has held, and returns what it holds, in MB.
+func newPeak(pid int) (float64, error) {
+	const forget = "5" // proc(5), clear_refs
+	if err := os.WriteFile(fmt.Sprintf("/proc/%d/clear_refs", pid), []byte(forget), 0); err != nil {
+		return 0, err
+	}
+	return peak(pid)
+}
+
+// peak returns the most memory that a process has held since newPeak, in MB.
+func peak(pid int) (float64, error) {
+	p, err := procfs.NewProc(pid)
+	if err != nil {
+		return 0, err
+	}
+	s, err := p.NewStatus()
+	return float64(s.VmHWM) / 1e6, err
 }

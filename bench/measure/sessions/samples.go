@@ -1,9 +1,11 @@
 package sessions
 
 import (
+	"syscall"
 	"time"
 
 	"session-manager/bench/testkit/process"
+	"session-manager/bench/testkit/quantile"
 )
 
 func ms(d time.Duration) float64 { return float64(d) / float64(time.Millisecond) }
@@ -45,4 +47,29 @@ func spent(own, store []int, work func() error) (ownMS, storeMS float64, err err
 	}
 	own1, store1, err := read()
 	return ms(own1 - own0), ms(store1 - store0), err
+}
+
+// sums returns the CPU of a side, with its store's.
+func sums(s side) []float64 {
+	out := make([]float64, len(s.cpu))
+	for i := range out {
+		out[i] = s.cpu[i] + s.store[i]
+	}
+	return out
+}
+
+// ownCPU returns the user and system time that this process has used.
+func ownCPU() time.Duration {
+	var u syscall.Rusage
+	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &u) // which cannot fail
+	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
+}
+
+func (s *side) add(waits []float64, seconds, cpu, store float64) {
+	n := float64(len(waits))
+	s.rate = append(s.rate, n/seconds)
+	s.median = append(s.median, quantile.Of(waits, 0.5))
+	s.p99 = append(s.p99, quantile.Of(waits, 0.99))
+	s.cpu = append(s.cpu, cpu/n)
+	s.store = append(s.store, store/n)
 }

@@ -117,13 +117,6 @@ func (s *Send) over(ctx context.Context, env measure.Env, store string, nth int,
 	return a.judge(ctx)
 }
 
-func joinClose(err error, a *arena) error {
-	if closing := a.close(); err == nil {
-		return closing
-	}
-	return err
-}
-
 // tell tells what so many clientes at once came to.
 func (c sendCharts) tell(into *report.Scenario, store string, clientes int, both [2]side) {
 	label := fmt.Sprintf("%s, %d at once", store, clientes)
@@ -153,11 +146,18 @@ func (c sendCharts) tell(into *report.Scenario, store string, clientes int, both
 	}
 }
 
-// sums returns the CPU of a side, with its store's.
-func sums(s side) []float64 {
-	out := make([]float64, len(s.cpu))
-	for i := range out {
-		out[i] = s.cpu[i] + s.store[i]
+// statements counts what Postgres is asked per text.
+func (w *writers) statements(ctx context.Context, into *report.Scenario) error {
+	var none side
+	counts, err := w.counted(ctx, "text", float64(w.n*countedTexts), into,
+		func() error { return w.product(ctx, w.n, countedTexts, &none) },
+		func() error { return w.rival(ctx, w.n, countedTexts, &none) })
+	if err != nil {
+		return err
 	}
-	return out
+	into.AtMost(barStatements, "store statements per text, without BEGIN and COMMIT", "", counts[0].asked)
+	into.Tell("BEGIN, COMMIT and their like per text", "", counts[0].frames)
+	into.Tell("bare whatsmeow, store statements per text, without BEGIN and COMMIT", "", counts[1].asked)
+	into.Tell("bare whatsmeow, BEGIN, COMMIT and their like per text", "", counts[1].frames)
+	return nil
 }

@@ -23,22 +23,6 @@ const (
 	logSettle = 300 * time.Millisecond
 )
 
-// statements counts what Postgres is asked per text.
-func (w *writers) statements(ctx context.Context, into *report.Scenario) error {
-	var none side
-	counts, err := w.counted(ctx, "text", float64(w.n*countedTexts), into,
-		func() error { return w.product(ctx, w.n, countedTexts, &none) },
-		func() error { return w.rival(ctx, w.n, countedTexts, &none) })
-	if err != nil {
-		return err
-	}
-	into.AtMost(barStatements, "store statements per text, without BEGIN and COMMIT", "", counts[0].asked)
-	into.Tell("BEGIN, COMMIT and their like per text", "", counts[0].frames)
-	into.Tell("bare whatsmeow, store statements per text, without BEGIN and COMMIT", "", counts[1].asked)
-	into.Tell("bare whatsmeow, BEGIN, COMMIT and their like per text", "", counts[1].frames)
-	return nil
-}
-
 // perPiece is what Postgres is asked per piece of work.
 type perPiece struct{ asked, frames float64 }
 

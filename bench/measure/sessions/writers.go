@@ -10,6 +10,7 @@ import (
 
 	"session-manager/bench/emulator/fault"
 	"session-manager/bench/measure/baseline"
+	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/quantile"
 	"session-manager/node/ownership"
 )
@@ -137,11 +138,28 @@ func (w *writers) rival(ctx context.Context, accounts, each int, into *side) err
 	return nil
 }
 
-func (s *side) add(waits []float64, seconds, cpu, store float64) {
-	n := float64(len(waits))
-	s.rate = append(s.rate, n/seconds)
-	s.median = append(s.median, quantile.Of(waits, 0.5))
-	s.p99 = append(s.p99, quantile.Of(waits, 0.99))
-	s.cpu = append(s.cpu, cpu/n)
-	s.store = append(s.store, store/n)
+// pace is how long texts took at a steady pace, a value a round, in ms.
+type pace struct {
+	median, p99 []float64
+	later       []float64 // p99 without the first second
+}
+
+// paced sends so many texts a second for some time. who returns the cliente that writes the n-th.
+func (w *writers) paced(ctx context.Context, rate int, lasts time.Duration, who func(n int) int, into *pace) error {
+	w.batch++
+	every, begun := time.Second/time.Duration(rate), time.Now()
+	waits := make([]float64, max(rate+1, int(lasts/every)))
+	for n := range waits {
+		due := begun.Add(time.Duration(n) * every)
+		if err := testkit.Sleep(ctx, time.Until(due)); err != nil {
+			return err
+		}
+		if _, err := w.text(ctx, w.caller(), who(n), n); err != nil {
+			return err
+		}
+		waits[n] = ms(time.Since(due))
+	}
+	into.median, into.p99 = append(into.median, quantile.Of(waits, 0.5)), append(into.p99, quantile.Of(waits, 0.99))
+	into.later = append(into.later, quantile.Of(waits[rate:], 0.99))
+	return nil
 }

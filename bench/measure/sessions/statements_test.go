@@ -1,0 +1,25 @@
+package sessions
+
+import "testing"
+
+// Statements are told apart by their database and by what they do; those of several lines count once.
+func TestReadStatements(t *testing.T) {
+	l := readStatements(`@sessions@ LOG:  execute stmtcache_1: INSERT INTO sends (cliente, key)
+	SELECT $1, $2 FROM f ON CONFLICT DO NOTHING
+@sessions@ DETAIL:  parameters: $1 = '1'
+@sessions@ LOG:  statement: begin
+@sessions@ LOG:  execute <unnamed>: WITH f AS (SELECT 1 FROM fences) UPDATE sends SET done = true
+@sessions@ LOG:  statement: -- ping
+@floor@ LOG:  execute stmtcache_2: SELECT session FROM whatsmeow_sessions WHERE our_jid=$1
+@@ LOG:  checkpoint starting
+@sessions@ LOG:  statement: commit
+`)
+	asked, frames := l.count("sessions")
+	if asked != 2 || frames != 2 || l[statement{"sessions", "write sends"}] != 2 || l[statement{"floor", "read whatsmeow_sessions"}] != 1 ||
+		len(l) != 4 {
+		t.Errorf("%v asked, %v frames, %v", asked, frames, l)
+	}
+	if text := l.list("sessions", 2); text != "1.00 × write sends, 0.50 × BEGIN, 0.50 × COMMIT" {
+		t.Error(text)
+	}
+}
