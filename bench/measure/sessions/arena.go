@@ -15,42 +15,42 @@ import (
 	"session-manager/node/ownership"
 )
 
-// setup is what an arena is made of.
-type setup struct {
-	store      string // cluster.SQLite or cluster.Postgres
-	nodes      int
-	allPrekeys bool     // a first pairing stores 812 of them
-	nodeArgs   []string // more flags for every node
-	etcdArgs   []string // and for etcd
-	program    string   // what the nodes run; "": this release
-	isLone     bool     // runs without the rival; a single node runs without --etcd
+// Config is what an arena is made of.
+type Config struct {
+	Store      string // cluster.SQLite or cluster.Postgres
+	Nodes      int
+	AllPrekeys bool     // a first pairing stores 812 of them
+	NodeArgs   []string // more flags for every node
+	EtcdArgs   []string // and for etcd
+	Program    string   // what the nodes run; "": this release
+	Standalone bool     // runs without the rival; a single node runs without --etcd
 }
 
-// arena is where the product and its rival are compared: a cluster, and a store of the same kind
+// Testbed is where the product and its rival are compared: a cluster, and a store of the same kind
 // for bare whatsmeow.
-type arena struct {
+type Testbed struct {
 	*cluster.Cluster
-	env        measure.Env
+	Env        measure.Env
 	server     *postgres.Server // of both stores; nil: SQLite
 	store      string           // the product's
 	rivalStore string
-	rival      *baseline.Process
-	callers    []*caller // of the product's nodes, in their order
+	Rival      *baseline.Process
+	Callers    []*Caller // of the product's nodes, in their order
 }
 
-// begin starts the cluster, and the rival where its store is empty. The caller closes it.
-func begin(ctx context.Context, env measure.Env, s setup) (_ *arena, err error) {
+// Start2 starts the cluster, and the rival where its store is empty. The caller closes it.
+func Start2(ctx context.Context, env measure.Env, s Config) (_ *Testbed, err error) {
 	dir, err := os.MkdirTemp(env.Dir, "arena-")
 	if err != nil {
 		return nil, err
 	}
-	a := &arena{env: env}
+	a := &Testbed{Env: env}
 	defer func() {
 		if err != nil {
-			err = errors.Join(err, a.close())
+			err = errors.Join(err, a.Close())
 		}
 	}()
-	switch s.store {
+	switch s.Store {
 	case cluster.SQLite:
 		a.store, a.rivalStore = "sqlite:"+filepath.Join(dir, "sessions.db"), "sqlite:"+filepath.Join(dir, "floor.db")
 	case cluster.Postgres:
@@ -64,21 +64,21 @@ func begin(ctx context.Context, env measure.Env, s setup) (_ *arena, err error) 
 		}
 		a.store, a.rivalStore = store, rivalStore
 	default:
-		return nil, fmt.Errorf("store %q: want %s or %s", s.store, cluster.SQLite, cluster.Postgres)
+		return nil, fmt.Errorf("store %q: want %s or %s", s.Store, cluster.SQLite, cluster.Postgres)
 	}
 	a.Cluster, err = cluster.Start(ctx, cluster.Options{
-		Nodes: s.nodes, BinDir: env.BinDir, Program: s.program, Embedded: s.isLone && s.nodes == 1, Dir: dir, Store: a.store, Emulator: true,
-		FewPrekeys: !s.allPrekeys, EtcdArgs: s.etcdArgs,
+		Nodes: s.Nodes, BinDir: env.BinDir, Program: s.Program, Embedded: s.Standalone && s.Nodes == 1, Dir: dir, Store: a.store, Emulator: true,
+		FewPrekeys: !s.AllPrekeys, EtcdArgs: s.EtcdArgs,
 		// Nothing is to start slowly, or to move by itself.
-		NodeArgs: append([]string{"--start-rate", "0", "--rebalance-rate", "0", "--pprof-listen", "127.0.0.1:0"}, s.nodeArgs...), Log: env.Log,
+		NodeArgs: append([]string{"--start-rate", "0", "--rebalance-rate", "0", "--pprof-listen", "127.0.0.1:0"}, s.NodeArgs...), Log: env.Log,
 	})
 	if err != nil {
 		return nil, err
 	}
-	if a.reach(); s.isLone {
+	if a.Reconnect(); s.Standalone {
 		return a, nil
 	}
-	a.rival, err = baseline.Start(ctx, env.BinDir, env.Dir, a.rivalStore, a.EmulatorURL())
+	a.Rival, err = baseline.Start(ctx, env.BinDir, env.Dir, a.rivalStore, a.EmulatorURL())
 	return a, err
 }
 
@@ -88,38 +88,39 @@ const (
 	rivalDatabase   = "floor"
 )
 
-// reach makes callers of all nodes again: connections to one that was started again are gone.
-func (a *arena) reach() {
-	for _, c := range a.callers {
-		c.close()
+// Reconnect makes callers of all nodes again: connections to one that was started again are gone.
+func (a *Testbed) Reconnect() {
+	for _, c := range a.Callers {
+		c.Close()
 	}
-	a.callers = nil
+	a.Callers = nil
 	for _, n := range a.Nodes() {
-		a.callers = append(a.callers, newCaller(n.URL()))
+		a.Callers = append(a.Callers, newCaller(n.URL()))
 	}
 }
 
-// node returns the first node, which owns everything unless a scenario says otherwise.
-func (a *arena) node() *cluster.Node { return a.Nodes()[0] }
+// FirstNode returns the first node, which owns everything unless a scenario says otherwise.
+func (a *Testbed) FirstNode() *cluster.Node { return a.Nodes()[0] }
 
-// caller calls the first node.
-func (a *arena) caller() *caller { return a.callers[0] }
+// Caller calls the first node.
+func (a *Testbed) Caller() *Caller { return a.Callers[0] }
 
-// postgres returns the processes of the store's server, none with SQLite.
-func (a *arena) postgres() []int {
+// PostgresPIDs returns the processes of the store's server, none with SQLite.
+func (a *Testbed) PostgresPIDs() []int {
 	if a.server == nil {
 		return nil
 	}
 	return []int{a.server.PID()}
 }
 
-func (a *arena) close() error {
+// Close stops the cluster, the rival and Postgres.
+func (a *Testbed) Close() error {
 	var errs []error
-	for _, c := range a.callers {
-		c.close()
+	for _, c := range a.Callers {
+		c.Close()
 	}
-	if a.rival != nil {
-		a.rival.Kill()
+	if a.Rival != nil {
+		a.Rival.Kill()
 	}
 	if a.Cluster != nil {
 		errs = append(errs, a.Cluster.Close())
@@ -130,28 +131,28 @@ func (a *arena) close() error {
 	return errors.Join(errs...)
 }
 
-// drain ends the first node in good order.
-func (a *arena) drain(ctx context.Context) error {
-	ctx, cancel := limited(ctx)
+// Drain ends the first node in good order.
+func (a *Testbed) Drain(ctx context.Context) error {
+	ctx, cancel := WithTimeout(ctx)
 	defer cancel()
-	code, err := a.node().Terminate(ctx)
+	code, err := a.FirstNode().Terminate(ctx)
 	if err == nil && code != 0 {
-		err = fmt.Errorf("%s ended with exit code %d\n%s", a.node().Name(), code, a.node().Tail())
+		err = fmt.Errorf("%s ended with exit code %d\n%s", a.FirstNode().Name(), code, a.FirstNode().Tail())
 	}
 	return err
 }
 
-// startAgain starts the first node after drain.
-func (a *arena) startAgain(ctx context.Context) error {
-	ctx, cancel := limited(ctx)
+// StartAgain starts the first node after drain.
+func (a *Testbed) StartAgain(ctx context.Context) error {
+	ctx, cancel := WithTimeout(ctx)
 	defer cancel()
-	err := a.node().Start(ctx)
-	a.reach()
+	err := a.FirstNode().Start(ctx)
+	a.Reconnect()
 	return err
 }
 
-// judge returns an error where the referee saw what makes a measurement worthless.
-func (a *arena) judge(ctx context.Context) error {
+// CheckReferee returns an error where the referee saw what makes a measurement worthless.
+func (a *Testbed) CheckReferee(ctx context.Context) error {
 	s, err := a.Emulator.Stats(ctx)
 	if err != nil {
 		return err
@@ -165,12 +166,12 @@ func (a *arena) judge(ctx context.Context) error {
 }
 
 // Numbers of phones: an account of the product, one of the rival, and one who is nobody's account.
-func productNumber(c ownership.Cliente) string { return cluster.NumberOf(c) }
-func rivalNumber(n int) string                 { return fmt.Sprintf("54922%08d", n) }
+func ProductNumber(c ownership.Cliente) string { return cluster.NumberOf(c) }
+func RivalNumber(n int) string                 { return fmt.Sprintf("54922%08d", n) }
 func friendNumber(n int) string                { return fmt.Sprintf("54933%08d", n) }
 
 // addFriends puts phones on WhatsApp that are nobody's accounts, and returns their numbers.
-func (a *arena) addFriends(ctx context.Context, n int) (numbers []string, err error) {
+func (a *Testbed) addFriends(ctx context.Context, n int) (numbers []string, err error) {
 	for i := range n {
 		numbers = append(numbers, friendNumber(i))
 		if _, err := a.Emulator.AddPhone(ctx, friendNumber(i), fmt.Sprintf("Friend %d", i)); err != nil {
@@ -180,8 +181,8 @@ func (a *arena) addFriends(ctx context.Context, n int) (numbers []string, err er
 	return numbers, nil
 }
 
-// clientes returns 1 to n.
-func clientes(n int) []ownership.Cliente {
+// AccountIDs returns 1 to n.
+func AccountIDs(n int) []ownership.Cliente {
 	all := make([]ownership.Cliente, n)
 	for i := range all {
 		all[i] = ownership.Cliente(i + 1)
@@ -189,8 +190,8 @@ func clientes(n int) []ownership.Cliente {
 	return all
 }
 
-// turns calls two in one order in even rounds and in the other in odd ones.
-func turns(round int, product, rival func() error) error {
+// Alternate calls two in one order in even rounds and in the other in odd ones.
+func Alternate(round int, product, rival func() error) error {
 	both := []func() error{product, rival}
 	if round%2 == 1 {
 		slices.Reverse(both)
@@ -203,8 +204,9 @@ func turns(round int, product, rival func() error) error {
 	return nil
 }
 
-func joinClose(err error, a *arena) error {
-	if closing := a.close(); err == nil {
+// CloseAfter closes the testbed. It returns err, or the error from closing if err is nil.
+func (a *Testbed) CloseAfter(err error) error {
+	if closing := a.Close(); err == nil {
 		return closing
 	}
 	return err

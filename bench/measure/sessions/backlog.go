@@ -17,26 +17,26 @@ const (
 	lookAtDrain = 100 * time.Millisecond
 )
 
-// backlog has phones write while nobody waits for events, then makes a webhook from that time on, and measures how fast it gets
+// drainBacklog has phones write while nobody waits for events, then makes a webhook from that time on, and measures how fast it gets
 // them, and what memory that takes.
-func (w *writers) backlog(ctx context.Context, events int, into *report.Scenario) error {
+func drainBacklog(ctx context.Context, w *Accounts, events int, into *report.Scenario) error {
 	// The webhook's time may be rounded, and the databases and this machine have one clock.
 	if err := testkit.Sleep(ctx, time.Second); err != nil {
 		return err
 	}
 	since := time.Now()
-	each := max(events/w.n, 1)
-	var none side
+	each := max(events/w.Count, 1)
+	var none Samples
 	for done := 0; done < each; done += atOnce {
-		if err := w.letters(ctx, w.n, min(atOnce, each-done), productOf, w.node().PID(), &none); err != nil {
+		if err := w.Receive(ctx, w.Count, min(atOnce, each-done), ProductOf, w.FirstNode().PID(), &none); err != nil {
 			return err
 		}
 	}
-	before, err := w.settled(ctx, w.node().PID(), collectNode(w.node()))
+	before, err := w.SettledMemory(ctx, w.FirstNode().PID(), CollectNode(w.FirstNode()))
 	if err != nil {
 		return err
 	}
-	hook, err := receiver.Start(w.env.Seed)
+	hook, err := receiver.Start(w.Env.Seed)
 	if err != nil {
 		return err
 	}
@@ -47,12 +47,12 @@ func (w *writers) backlog(ctx context.Context, events int, into *report.Scenario
 		return err
 	}
 	most := before
-	draining, cancel := limited(ctx)
+	draining, cancel := WithTimeout(ctx)
 	defer cancel()
 	err = testkit.AwaitEvery(draining, lookAtDrain, "the backlog at the webhook", func(context.Context) (bool, string, error) {
-		now, err := process.Resident(w.node().PID())
+		now, err := process.Resident(w.FirstNode().PID())
 		most = max(most, now)
-		return hook.Count() >= w.n*each, fmt.Sprint(hook.Count(), " events"), err
+		return hook.Count() >= w.Count*each, fmt.Sprint(hook.Count(), " events"), err
 	})
 	if err != nil {
 		return fmt.Errorf("%w\n%s", err, w.Tails())
@@ -60,7 +60,7 @@ func (w *writers) backlog(ctx context.Context, events int, into *report.Scenario
 	arrivals := hook.Arrivals(0)
 	took := arrivals[len(arrivals)-1].At.Sub(begun)
 	f := hook.Findings()
-	prefix := fmt.Sprintf("a backlog of %d events of %d clientes: ", w.n*each, w.n)
+	prefix := fmt.Sprintf("a backlog of %d events of %d clientes: ", w.Count*each, w.Count)
 	into.AtLeast(barDrained, prefix+"drained", "1/s", float64(len(arrivals))/took.Seconds())
 	into.AtMost(barBacklogMB, prefix+"memory more while it is drained", "MB", float64(most-before)/(1<<20))
 	into.AtMost(0, prefix+"out of order, twice under two IDs, or not signed", "", float64(len(f.Disordered)+len(f.Doubled)+len(f.Forged)))

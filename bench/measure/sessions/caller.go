@@ -17,11 +17,11 @@ import (
 	"session-manager/node/ownership"
 )
 
-// caller calls one node over connections that it keeps, as a backend behind a load balancer
+// Caller calls one node over connections that it keeps, as a backend behind a load balancer
 // does. It costs a tenth of what net/http's client would take from the machine that is measured,
 // and leaves no goroutines behind, as fasthttp's would.
-type caller struct {
-	base, host string
+type Caller struct {
+	base, Host string
 
 	mu   sync.Mutex // guards idle
 	idle []*line
@@ -36,16 +36,16 @@ type line struct {
 }
 
 const (
-	callTimeout = 60 * time.Second
+	CallTimeout = 60 * time.Second
 	// keepIdle is below what any server keeps an idle connection for.
 	keepIdle = 5 * time.Second
 )
 
-func newCaller(base string) *caller {
-	return &caller{base: base, host: strings.TrimPrefix(base, "http://")}
+func newCaller(base string) *Caller {
+	return &Caller{base: base, Host: strings.TrimPrefix(base, "http://")}
 }
 
-func (c *caller) close() {
+func (c *Caller) Close() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, l := range c.idle {
@@ -55,7 +55,7 @@ func (c *caller) close() {
 }
 
 // line takes the connection that was used last, or makes one.
-func (c *caller) line() (*line, error) {
+func (c *Caller) line() (*line, error) {
 	c.mu.Lock()
 	for n := len(c.idle); n > 0; n = len(c.idle) {
 		l := c.idle[n-1]
@@ -67,22 +67,22 @@ func (c *caller) line() (*line, error) {
 		_ = l.Close()
 	}
 	c.mu.Unlock()
-	conn, err := net.DialTimeout("tcp", c.host, callTimeout)
+	conn, err := net.DialTimeout("tcp", c.Host, CallTimeout)
 	if err != nil {
 		return nil, err
 	}
 	return &line{Conn: conn, r: bufio.NewReader(conn), w: bufio.NewWriter(conn)}, nil
 }
 
-func (c *caller) giveBack(l *line) {
+func (c *Caller) giveBack(l *line) {
 	l.used = time.Now()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.idle = append(c.idle, l)
 }
 
-// do makes a request and returns the body of a 200. key "": none is shown.
-func (c *caller) do(method, path string, cliente ownership.Cliente, key string, body []byte) ([]byte, error) {
+// Do makes a request and returns the body of a 200. key "": none is shown.
+func (c *Caller) Do(method, path string, cliente ownership.Cliente, key string, body []byte) ([]byte, error) {
 	req, resp := fasthttp.AcquireRequest(), fasthttp.AcquireResponse()
 	defer fasthttp.ReleaseRequest(req)
 	defer fasthttp.ReleaseResponse(resp)
@@ -107,12 +107,12 @@ func (c *caller) do(method, path string, cliente ownership.Cliente, key string, 
 	return bytes.Clone(resp.Body()), nil
 }
 
-func (c *caller) exchange(req *fasthttp.Request, resp *fasthttp.Response) error {
+func (c *Caller) exchange(req *fasthttp.Request, resp *fasthttp.Response) error {
 	l, err := c.line()
 	if err != nil {
 		return err
 	}
-	err = errors.Join(l.SetDeadline(time.Now().Add(callTimeout)), req.Write(l.w), l.w.Flush())
+	err = errors.Join(l.SetDeadline(time.Now().Add(CallTimeout)), req.Write(l.w), l.w.Flush())
 	if err == nil {
 		err = resp.Read(l.r)
 	}
@@ -124,20 +124,20 @@ func (c *caller) exchange(req *fasthttp.Request, resp *fasthttp.Response) error 
 	return nil
 }
 
-// send sends a text under a key and returns how long it took.
-func (c *caller) send(cliente ownership.Cliente, to, text, key string) (time.Duration, error) {
+// Send sends a text under a key and returns how long it took.
+func (c *Caller) Send(cliente ownership.Cliente, to, text, key string) (time.Duration, error) {
 	body, err := json.Marshal(map[string]string{"to": to, "message": text})
 	if err != nil {
 		return 0, err
 	}
 	begun := time.Now()
-	_, err = c.do(fasthttp.MethodPost, "/send", cliente, key, body)
+	_, err = c.Do(fasthttp.MethodPost, "/send", cliente, key, body)
 	return time.Since(begun), err
 }
 
-// state returns the session's, which a look starts.
-func (c *caller) state(cliente ownership.Cliente) (string, error) {
-	raw, err := c.do(fasthttp.MethodGet, "/status", cliente, "", nil)
+// State returns the session's, which a look starts.
+func (c *Caller) State(cliente ownership.Cliente) (string, error) {
+	raw, err := c.Do(fasthttp.MethodGet, "/status", cliente, "", nil)
 	if err != nil {
 		return "", err
 	}
@@ -147,9 +147,9 @@ func (c *caller) state(cliente ownership.Cliente) (string, error) {
 	return out.State, json.Unmarshal(raw, &out)
 }
 
-// code returns the picture of the session's QR code, "" where there is none yet.
-func (c *caller) code(cliente ownership.Cliente) string {
-	raw, err := c.do(fasthttp.MethodGet, "/qr-code", cliente, "", nil)
+// QRCode returns the picture of the session's QR code, "" where there is none yet.
+func (c *Caller) QRCode(cliente ownership.Cliente) string {
+	raw, err := c.Do(fasthttp.MethodGet, "/qr-code", cliente, "", nil)
 	if err != nil {
 		return ""
 	}
@@ -162,9 +162,9 @@ func (c *caller) code(cliente ownership.Cliente) string {
 
 var errNoMetric = errors.New("no such metric")
 
-// metric reads one of the node's; a gauge of a state that no session was in yet is 0.
-func (c *caller) metric(name string) (float64, error) {
-	raw, err := c.do(fasthttp.MethodGet, "/metrics", 0, "", nil)
+// Metric reads one of the node's; a gauge of a state that no session was in yet is 0.
+func (c *Caller) Metric(name string) (float64, error) {
+	raw, err := c.Do(fasthttp.MethodGet, "/metrics", 0, "", nil)
 	if err != nil {
 		return 0, err
 	}

@@ -42,33 +42,33 @@ func (c *Cloud) Run(ctx context.Context, env measure.Env, into *report.Scenario)
 		o.Clientes, o.Each = min(o.Clientes, 20), min(o.Each, 40)
 	}
 	env.Step(0, env.Rounds+1, "accounts")
-	a, err := begin(ctx, env, setup{store: cluster.SQLite, nodes: 1})
+	a, err := Start2(ctx, env, Config{Store: cluster.SQLite, Nodes: 1})
 	if err != nil {
 		return err
 	}
-	defer func() { err = joinClose(err, a) }()
-	w, err := a.writers(ctx, o.Clientes)
+	defer func() { err = a.CloseAfter(err) }()
+	w, err := a.NewAccounts(ctx, o.Clientes)
 	if err != nil {
 		return err
 	}
-	var shaped, own side
+	var shaped, own Samples
 	for round := range env.Rounds {
 		env.Step(1+round, env.Rounds+1, "texts by both ways")
-		err := turns(round,
+		err := Alternate(round,
 			func() error { return o.texts(ctx, w, &shaped, cloudText) },
 			func() error { return o.texts(ctx, w, &own, ownText) })
 		if err != nil {
 			return err
 		}
 	}
-	into.AtMost(barCloud, "CPU per text, against /send", "x", ratios(shaped.cpu, own.cpu)...)
+	into.AtMost(barCloud, "CPU per text, against /send", "x", Ratios(shaped.CPU, own.CPU)...)
 	for i, who := range []string{"Cloud API", "/send"} {
-		s := []side{shaped, own}[i]
-		into.Tell(who+", CPU per text", "ms", s.cpu...)
-		into.Tell(who+", texts a second", "1/s", s.rate...)
-		into.Tell(who+", median", "ms", s.median...)
+		s := []Samples{shaped, own}[i]
+		into.Tell(who+", CPU per text", "ms", s.CPU...)
+		into.Tell(who+", texts a second", "1/s", s.Rate...)
+		into.Tell(who+", median", "ms", s.Median...)
 	}
-	return a.judge(ctx)
+	return a.CheckReferee(ctx)
 }
 
 // request returns the path and the body by which a cliente sends a text.
@@ -85,17 +85,17 @@ func cloudText(from ownership.Cliente, to, text string) (string, any) {
 }
 
 // texts has all clientes send at once.
-func (c *Cloud) texts(ctx context.Context, w *writers, into *side, as request) error {
-	w.batch++
-	return w.atOnce(ctx, c.Clientes, c.Each, into, func(ctx context.Context, i, n int) (time.Duration, error) {
+func (c *Cloud) texts(ctx context.Context, w *Accounts, into *Samples, as request) error {
+	w.Batch++
+	return w.SendConcurrently(ctx, c.Clientes, c.Each, into, func(ctx context.Context, i, n int) (time.Duration, error) {
 		from := ownership.Cliente(i + 1)
-		path, content := as(from, w.friends[i%len(w.friends)], fmt.Sprintf("text %d-%d-%d", w.batch, i, n))
+		path, content := as(from, w.Friends[i%len(w.Friends)], fmt.Sprintf("text %d-%d-%d", w.Batch, i, n))
 		body, err := json.Marshal(content)
 		if err != nil {
 			return 0, err
 		}
 		begun := time.Now()
-		_, err = w.caller().do(fasthttp.MethodPost, path, from, "", body)
+		_, err = w.Caller().Do(fasthttp.MethodPost, path, from, "", body)
 		return time.Since(begun), err
 	})
 }

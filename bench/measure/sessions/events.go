@@ -57,36 +57,36 @@ func (o *Events) Run(ctx context.Context, env measure.Env, into *report.Scenario
 	const steps = 4
 	env.Step(0, steps, "accounts")
 	callers := fmt.Sprint(s.Streams + 1000)
-	a, err := begin(ctx, env, setup{store: s.Store, nodes: 1, nodeArgs: []string{cluster.AllowPrivate,
+	a, err := Start2(ctx, env, Config{Store: s.Store, Nodes: 1, NodeArgs: []string{cluster.AllowPrivate,
 		"--webhook-probe", hasteProbe.String(), "--webhook-retry", hasteRetry.String(),
 		"--max-connections", callers, "--max-connections-per-source", callers}})
 	if err != nil {
 		return err
 	}
-	defer func() { err = joinClose(err, a) }()
-	a.rival.Kill()
-	w, err := a.listeners(ctx, streamed)
+	defer func() { err = a.CloseAfter(err) }()
+	a.Rival.Kill()
+	w, err := a.NewReceivers(ctx, streamed)
 	if err != nil {
 		return err
 	}
 	env.Step(1, steps, fmt.Sprintf("%d streams", s.Streams))
-	if err := w.streams(ctx, s.Streams, into); err != nil {
+	if err := measureStreams(ctx, w, s.Streams, into); err != nil {
 		return err
 	}
 	env.Step(2, steps, fmt.Sprintf("a group of %d", s.Members))
-	if err := w.answered(ctx, s.Members, into); err != nil {
+	if err := groupReceipts(ctx, w, s.Members, into); err != nil {
 		return err
 	}
 	env.Step(3, steps, "an endpoint that is away")
-	if err := w.absence(ctx, s.Rate, s.Away, into); err != nil {
+	if err := endpointOutage(ctx, w, s.Rate, s.Away, into); err != nil {
 		return err
 	}
-	return a.judge(ctx)
+	return a.CheckReferee(ctx)
 }
 
-// absence has phones write while the one endpoint of all clientes refuses each call, and looks at how it gets what has waited.
-func (w *writers) absence(ctx context.Context, perSecond int, away time.Duration, into *report.Scenario) error {
-	return w.delivering(ctx, receiver.Conduct{FailShare: 1}, func(hook *receiver.Receiver) error {
+// endpointOutage has phones write while the one endpoint of all clientes refuses each call, and looks at how it gets what has waited.
+func endpointOutage(ctx context.Context, w *Accounts, perSecond int, away time.Duration, into *report.Scenario) error {
+	return w.WithWebhook(ctx, receiver.Conduct{FailShare: 1}, func(hook *receiver.Receiver) error {
 		var tries int
 		var back time.Time
 		returned := make(chan error, 1)
@@ -96,7 +96,7 @@ func (w *writers) absence(ctx context.Context, perSecond int, away time.Duration
 			hook.Behave(receiver.Conduct{})
 			returned <- err
 		}()
-		waits, err := w.oneFor(hook).waits(ctx, perSecond, away)
+		waits, err := w.SharedEndpoint(hook).MeasureLatency(ctx, perSecond, away)
 		if err := errors.Join(err, <-returned); err != nil {
 			return err
 		}
@@ -107,7 +107,7 @@ func (w *writers) absence(ctx context.Context, perSecond int, away time.Duration
 		into.AtMost(barTries, prefix+"calls meanwhile, against one each probe", "x", float64(tries)/(away.Seconds()/hasteProbe.Seconds()))
 		into.Tell(prefix+"messages that waited, all delivered", "", float64(len(waits)))
 		into.Tell(prefix+"most calls at once", "", float64(f.AtOnce))
-		into.Tell(prefix+"until all had come", "ms", ms(arrivals[len(arrivals)-1].At.Sub(back)))
+		into.Tell(prefix+"until all had come", "ms", Millis(arrivals[len(arrivals)-1].At.Sub(back)))
 		return nil
 	})
 }

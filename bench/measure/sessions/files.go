@@ -54,57 +54,57 @@ func (f *Files) Run(ctx context.Context, env measure.Env, into *report.Scenario)
 		o.Each = min(o.Each, 6)
 	}
 	env.Step(0, env.Rounds+1, "accounts")
-	a, err := begin(ctx, env, setup{store: o.Store, nodes: 1})
+	a, err := Start2(ctx, env, Config{Store: o.Store, Nodes: 1})
 	if err != nil {
 		return err
 	}
-	defer func() { err = joinClose(err, a) }()
-	w, err := a.writers(ctx, o.Clientes)
+	defer func() { err = a.CloseAfter(err) }()
+	w, err := a.NewAccounts(ctx, o.Clientes)
 	if err != nil {
 		return err
 	}
 	s := newSenders(w, o.Size, upload.Form(o.Form))
 	defer s.caller.Close()
-	var first, product, rival side
+	var first, product, rival Samples
 	for round := -1; round < env.Rounds; round++ { // the first is not counted: accounts ask for their media hosts in it
 		env.Step(round+1, env.Rounds+1, "documents")
-		each, both := o.Each, []*side{&product, &rival}
+		each, both := o.Each, []*Samples{&product, &rival}
 		if round < 0 {
-			each, both = 1, []*side{&first, &first}
+			each, both = 1, []*Samples{&first, &first}
 		}
-		err := turns(max(round, 0),
+		err := Alternate(max(round, 0),
 			func() error { return s.product(ctx, each, both[0]) },
 			func() error { return s.rival(ctx, each, both[1]) })
 		if err != nil {
 			return err
 		}
 	}
-	into.AtLeast(barFilesRate, "documents a second, against bare whatsmeow", "x", ratios(product.rate, rival.rate)...)
-	into.AtMost(barFilesCPU, "CPU per document with the store's, against bare whatsmeow", "x", ratios(sums(product), sums(rival))...)
-	into.Tell("CPU per document without the store's, against bare whatsmeow", "x", ratios(product.cpu, rival.cpu)...)
-	for i, who := range []string{productName, rivalName} {
-		s := []side{product, rival}[i]
-		into.Tell(who+", documents a second", "1/s", s.rate...)
-		into.Tell(who+", median", "ms", s.median...)
-		into.Tell(who+", p99", "ms", s.p99...)
-		into.Tell(who+", CPU per document", "ms", s.cpu...)
+	into.AtLeast(barFilesRate, "documents a second, against bare whatsmeow", "x", Ratios(product.Rate, rival.Rate)...)
+	into.AtMost(barFilesCPU, "CPU per document with the store's, against bare whatsmeow", "x", Ratios(TotalCPU(product), TotalCPU(rival))...)
+	into.Tell("CPU per document without the store's, against bare whatsmeow", "x", Ratios(product.CPU, rival.CPU)...)
+	for i, who := range []string{ProductName, RivalName} {
+		s := []Samples{product, rival}[i]
+		into.Tell(who+", documents a second", "1/s", s.Rate...)
+		into.Tell(who+", median", "ms", s.Median...)
+		into.Tell(who+", p99", "ms", s.P99...)
+		into.Tell(who+", CPU per document", "ms", s.CPU...)
 		if o.Store == cluster.Postgres {
-			into.Tell(who+", Postgres's CPU per document", "ms", s.store...)
+			into.Tell(who+", Postgres's CPU per document", "ms", s.StoreCPU...)
 		}
 	}
-	into.Tell("callers' CPU per document, not counted", "ms", product.callers...)
+	into.Tell("callers' CPU per document, not counted", "ms", product.CallerCPU...)
 	into.Note("CPU is that of the node's process, and of the rival's. The rival makes its documents itself, by changing 32 bytes of a " +
 		"buffer; those for the node are made, and sent over loopback, by the process of the measurement, which is not counted " +
 		"but shares the machine.")
 	if err := s.arrived(ctx, into, ""); err != nil {
 		return err
 	}
-	return a.judge(ctx)
+	return a.CheckReferee(ctx)
 }
 
 // senders are accounts that send documents of one size.
 type senders struct {
-	*writers
+	*Accounts
 	caller *upload.Caller
 	maker  *upload.Maker
 	form   upload.Form
@@ -113,16 +113,16 @@ type senders struct {
 	refused atomic.Int64 // requests that a caller had to repeat
 }
 
-func newSenders(w *writers, size int64, form upload.Form) *senders {
-	return &senders{writers: w, caller: upload.NewCaller(w.n), maker: upload.NewMaker(size), form: form}
+func newSenders(w *Accounts, size int64, form upload.Form) *senders {
+	return &senders{Accounts: w, caller: upload.NewCaller(w.Count), maker: upload.NewMaker(size), form: form}
 }
 
 // next names the documents of one more batch.
 func (s *senders) next(each int) baseline.Files {
-	s.batch++
-	f := baseline.Files{To: s.friends, Each: each, Size: s.maker.Size(), Name: fmt.Sprintf("batch%d", s.batch)}
-	for i := range s.n {
-		f.From = append(f.From, rivalNumber(i+1))
+	s.Batch++
+	f := baseline.Files{To: s.Friends, Each: each, Size: s.maker.Size(), Name: fmt.Sprintf("batch%d", s.Batch)}
+	for i := range s.Count {
+		f.From = append(f.From, RivalNumber(i+1))
 		for n := range each {
 			s.sent = append(s.sent, s.maker.Document(f.FileName(i, n)))
 		}
@@ -131,22 +131,22 @@ func (s *senders) next(each int) baseline.Files {
 }
 
 // product has all clientes send, each its documents one after the other.
-func (s *senders) product(ctx context.Context, each int, into *side) error {
+func (s *senders) product(ctx context.Context, each int, into *Samples) error {
 	f := s.next(each)
-	return s.atOnce(ctx, s.n, each, into, func(ctx context.Context, i, n int) (time.Duration, error) {
+	return s.SendConcurrently(ctx, s.Count, each, into, func(ctx context.Context, i, n int) (time.Duration, error) {
 		begun := time.Now()
-		err := s.send(ctx, i, f.FileName(i, n), s.node().URL())
+		err := s.send(ctx, i, f.FileName(i, n), s.FirstNode().URL())
 		return time.Since(begun), err
 	})
 }
 
 // send has the i-th cliente send a document by a node.
 func (s *senders) send(ctx context.Context, i int, name, node string) error {
-	body, err := s.maker.Document(name).Body(s.form, s.friends[i%len(s.friends)])
+	body, err := s.maker.Document(name).Body(s.form, s.Friends[i%len(s.Friends)])
 	if err != nil {
 		return err
 	}
-	ctx, cancel := limited(ctx)
+	ctx, cancel := WithTimeout(ctx)
 	defer cancel()
 	_, failed, err := s.caller.Insist(ctx, upload.Request{Cliente: ownership.Cliente(i + 1), Key: name, Body: body},
 		func() []string { return []string{node} })
@@ -158,23 +158,23 @@ func (s *senders) send(ctx context.Context, i int, name, node string) error {
 }
 
 // rival has accounts of the rival do the same.
-func (s *senders) rival(ctx context.Context, each int, into *side) error {
+func (s *senders) rival(ctx context.Context, each int, into *Samples) error {
 	f := s.next(each)
 	var sent baseline.Sent
-	cpu, store, err := s.spent(ctx, s.arena.rival.PID(), func() (err error) {
-		sent, err = s.arena.rival.SendFiles(ctx, f)
+	cpu, store, err := s.MeasureCPU(ctx, s.Testbed.Rival.PID(), func() (err error) {
+		sent, err = s.Testbed.Rival.SendFiles(ctx, f)
 		return err
 	})
 	if err != nil {
 		return err
 	}
-	into.add(sent.Waits, sent.Seconds, cpu, store)
+	into.Add(sent.Waits, sent.Seconds, cpu, store)
 	return nil
 }
 
 // arrived tells how many documents the phones do not have as they were sent, and forgets them.
 func (s *senders) arrived(ctx context.Context, into *report.Scenario, prefix string) error {
-	a, err := upload.Look(ctx, s.Emulator, s.friends, s.sent)
+	a, err := upload.Look(ctx, s.Emulator, s.Friends, s.sent)
 	if err != nil {
 		return err
 	}

@@ -49,19 +49,19 @@ func (f *FilesMemory) Run(ctx context.Context, env measure.Env, into *report.Sce
 	}
 	steps := 1 + rounds*len(o.Forms)
 	env.Step(0, steps, "accounts")
-	a, err := begin(ctx, env, setup{store: cluster.Postgres, nodes: 1})
+	a, err := Start2(ctx, env, Config{Store: cluster.Postgres, Nodes: 1})
 	if err != nil {
 		return err
 	}
-	defer func() { err = joinClose(err, a) }()
-	w, err := a.writers(ctx, o.Clientes)
+	defer func() { err = a.CloseAfter(err) }()
+	w, err := a.NewAccounts(ctx, o.Clientes)
 	if err != nil {
 		return err
 	}
 	if _, err := a.AddNode(ctx); err != nil { // it owns nothing
 		return err
 	}
-	if err := a.acquainted(ctx); err != nil {
+	if err := a.AwaitRing(ctx); err != nil {
 		return err
 	}
 	forms := make([]*crowded, len(o.Forms))
@@ -72,7 +72,7 @@ func (f *FilesMemory) Run(ctx context.Context, env measure.Env, into *report.Sce
 			return fmt.Errorf("%s: %w", form, err)
 		}
 	}
-	idle, err := w.rest(ctx)
+	idle, err := w.SettleNodes(ctx)
 	if err != nil {
 		return err
 	}
@@ -97,7 +97,7 @@ func (f *FilesMemory) Run(ctx context.Context, env measure.Env, into *report.Sce
 	}
 	into.Note("Idle is before the first round, after a few documents of the same size, two collections of garbage, and once the memory " +
 		"shrinks no more. The most in a round is the kernel's VmHWM.")
-	return a.judge(ctx)
+	return a.CheckReferee(ctx)
 }
 
 // crowded are senders of large documents in one form, and what came of them, a value a round.
@@ -109,7 +109,7 @@ type crowded struct {
 
 // round sends documents at once by the second node. idle is the memory of both before the first round, in MB.
 func (c *crowded) round(ctx context.Context, documents int, idle [2]float64) error {
-	if _, err := c.rest(ctx); err != nil {
+	if _, err := c.SettleNodes(ctx); err != nil {
 		return err
 	}
 	begun := time.Now()
@@ -118,7 +118,7 @@ func (c *crowded) round(ctx context.Context, documents int, idle [2]float64) err
 	}
 	c.took = append(c.took, time.Since(begun).Seconds())
 	for i, n := range c.Nodes() {
-		most, err := peak(n.PID())
+		most, err := PeakMemory(n.PID())
 		if err != nil {
 			return err
 		}
@@ -127,14 +127,14 @@ func (c *crowded) round(ctx context.Context, documents int, idle [2]float64) err
 	return nil
 }
 
-// atOnce sends n documents, which the clientes share.
+// SendConcurrently sends n documents, which the clientes share.
 func (c *crowded) atOnce(ctx context.Context, what string, n int) error {
-	c.batch++
+	c.Batch++
 	g, ctx := errgroup.WithContext(ctx)
 	for i := range n {
-		name := fmt.Sprintf("%s%d-%d.bin", what, c.batch, i)
+		name := fmt.Sprintf("%s%d-%d.bin", what, c.Batch, i)
 		c.sent = append(c.sent, c.maker.Document(name))
-		g.Go(func() error { return c.send(ctx, i%c.n, name, c.Nodes()[1].URL()) })
+		g.Go(func() error { return c.send(ctx, i%c.Count, name, c.Nodes()[1].URL()) })
 	}
 	return g.Wait()
 }

@@ -47,12 +47,12 @@ func (f *FilesTexts) Run(ctx context.Context, env measure.Env, into *report.Scen
 		o.Size = min(o.Size, 4*o.Speed)
 	}
 	env.Step(0, env.Rounds+1, "an account")
-	a, err := begin(ctx, env, setup{store: cluster.Postgres, nodes: 1})
+	a, err := Start2(ctx, env, Config{Store: cluster.Postgres, Nodes: 1})
 	if err != nil {
 		return err
 	}
-	defer func() { err = joinClose(err, a) }()
-	w, err := a.writers(ctx, 1)
+	defer func() { err = a.CloseAfter(err) }()
+	w, err := a.NewAccounts(ctx, 1)
 	if err != nil {
 		return err
 	}
@@ -62,31 +62,31 @@ func (f *FilesTexts) Run(ctx context.Context, env measure.Env, into *report.Scen
 	if err := a.Emulator.SetFault(ctx, slow); err != nil {
 		return err
 	}
-	var beside, alone pace
+	var beside, alone Latencies
 	for round := range env.Rounds {
 		env.Step(1+round, env.Rounds+1, "texts with and without uploads")
-		err := turns(round,
+		err := Alternate(round,
 			func() error { return o.beside(ctx, s, &beside) },
 			func() error { return o.texts(ctx, w, &alone) })
 		if err != nil {
 			return err
 		}
 	}
-	into.AtMost(barFilesTexts, "texts beside uploads, against without: p99", "x", ratios(beside.p99, alone.p99)...)
-	into.Tell("texts beside uploads, against without: p99 after the first second", "x", ratios(beside.later, alone.later)...)
-	into.Tell("texts beside uploads, against without: median", "x", ratios(beside.median, alone.median)...)
+	into.AtMost(barFilesTexts, "texts beside uploads, against without: p99", "x", Ratios(beside.P99, alone.P99)...)
+	into.Tell("texts beside uploads, against without: p99 after the first second", "x", Ratios(beside.LaterP99, alone.LaterP99)...)
+	into.Tell("texts beside uploads, against without: median", "x", Ratios(beside.Median, alone.Median)...)
 	for i, who := range []string{"texts beside uploads", "texts without uploads"} {
-		p := []pace{beside, alone}[i]
-		into.Tell(who+", median", "ms", p.median...)
-		into.Tell(who+", p99", "ms", p.p99...)
-		into.Tell(who+", p99 after the first second", "ms", p.later...)
+		p := []Latencies{beside, alone}[i]
+		into.Tell(who+", median", "ms", p.Median...)
+		into.Tell(who+", p99", "ms", p.P99...)
+		into.Tell(who+", p99 after the first second", "ms", p.LaterP99...)
 	}
 	into.Note("A text's time is counted from when it was due. The texts take as long as the media hosts need for one document, %v. In the "+
 		"first second the documents come to the node as fast as loopback brings them, and are encrypted: that takes both cores.", o.lasts())
 	if err := s.arrived(ctx, into, ""); err != nil {
 		return err
 	}
-	return a.judge(ctx)
+	return a.CheckReferee(ctx)
 }
 
 // lasts returns how long an upload takes at least.
@@ -95,19 +95,19 @@ func (f *FilesTexts) lasts() time.Duration {
 }
 
 // beside sends texts while all uploads are under way.
-func (f *FilesTexts) beside(ctx context.Context, s *senders, into *pace) error {
-	s.batch++
+func (f *FilesTexts) beside(ctx context.Context, s *senders, into *Latencies) error {
+	s.Batch++
 	g, ctx := errgroup.WithContext(ctx)
 	for i := range f.Uploads {
-		name := fmt.Sprintf("slow%d-%d.bin", s.batch, i)
+		name := fmt.Sprintf("slow%d-%d.bin", s.Batch, i)
 		s.sent = append(s.sent, s.maker.Document(name))
-		g.Go(func() error { return s.send(ctx, 0, name, s.node().URL()) })
+		g.Go(func() error { return s.send(ctx, 0, name, s.FirstNode().URL()) })
 	}
-	g.Go(func() error { return f.texts(ctx, s.writers, into) })
+	g.Go(func() error { return f.texts(ctx, s.Accounts, into) })
 	return g.Wait()
 }
 
 // texts has the account send texts, one after the other.
-func (f *FilesTexts) texts(ctx context.Context, w *writers, into *pace) error {
-	return w.paced(ctx, f.Rate, f.lasts(), func(int) int { return 0 }, into)
+func (f *FilesTexts) texts(ctx context.Context, w *Accounts, into *Latencies) error {
+	return w.SendPaced(ctx, f.Rate, f.lasts(), func(int) int { return 0 }, into)
 }

@@ -72,59 +72,59 @@ func (f *Former) Run(ctx context.Context, env measure.Env, into *report.Scenario
 
 // over measures a single node: texts over any store, and the rest over SQLite.
 func (f *Former) over(ctx context.Context, env measure.Env, store, program string, tell func(versus, float64)) (err error) {
-	a, err := begin(ctx, env, setup{store: store, nodes: 1, program: program, isLone: true, nodeArgs: []string{cluster.AllowPrivate}})
+	a, err := Start2(ctx, env, Config{Store: store, Nodes: 1, Program: program, Standalone: true, NodeArgs: []string{cluster.AllowPrivate}})
 	if err != nil {
 		return err
 	}
-	defer func() { err = joinClose(err, a) }()
-	w, err := a.listeners(ctx, f.Clientes)
+	defer func() { err = a.CloseAfter(err) }()
+	w, err := a.NewReceivers(ctx, f.Clientes)
 	if err != nil {
 		return err
 	}
-	var first, texts side
-	if err := errors.Join(w.product(ctx, f.Clientes, 1, &first), w.product(ctx, f.Clientes, f.Each, &texts)); err != nil {
+	var first, texts Samples
+	if err := errors.Join(w.SendTexts(ctx, f.Clientes, 1, &first), w.SendTexts(ctx, f.Clientes, f.Each, &texts)); err != nil {
 		return err
 	}
 	prefix := fmt.Sprintf("%s, texts of %d clientes at once: ", store, f.Clientes)
-	tell(versus{name: prefix + "a second", unit: "1/s", isMore: true, withinSpread: true}, texts.rate[0])
-	tell(versus{name: prefix + "CPU of each, the store's included", unit: "ms", withinSpread: true}, sums(texts)[0])
+	tell(versus{name: prefix + "a second", unit: "1/s", isMore: true, withinSpread: true}, texts.Rate[0])
+	tell(versus{name: prefix + "CPU of each, the store's included", unit: "ms", withinSpread: true}, TotalCPU(texts)[0])
 	if store == cluster.SQLite {
 		if err := errors.Join(f.statuses(ctx, w, tell), f.received(ctx, w, tell)); err != nil {
 			return err
 		}
 	}
-	return a.judge(ctx)
+	return a.CheckReferee(ctx)
 }
 
 // idleMemory measures the memory per idle account: the growth of a restarted node over an empty one, both after garbage collection.
 func (f *Former) idleMemory(ctx context.Context, env measure.Env, program string, tell func(versus, float64)) (err error) {
-	a, err := begin(ctx, env, setup{store: cluster.SQLite, nodes: 1, program: program, isLone: true})
+	a, err := Start2(ctx, env, Config{Store: cluster.SQLite, Nodes: 1, Program: program, Standalone: true})
 	if err != nil {
 		return err
 	}
-	defer func() { err = joinClose(err, a) }()
-	empty, err := a.settled(ctx, a.node().PID(), collectNode(a.node()))
+	defer func() { err = a.CloseAfter(err) }()
+	empty, err := a.SettledMemory(ctx, a.FirstNode().PID(), CollectNode(a.FirstNode()))
 	if err != nil {
 		return err
 	}
-	if err := a.seedClientes(ctx, 1, f.Idle); err != nil {
+	if err := a.SeedAccounts(ctx, 1, f.Idle); err != nil {
 		return err
 	}
-	loaded, err := a.idleNode(ctx, f.Idle, 0)
+	loaded, err := a.IdleNode(ctx, f.Idle, 0)
 	if err != nil {
 		return err
 	}
-	tell(versus{name: fmt.Sprintf("%d idle accounts: memory of each", f.Idle), unit: "KB", withinSpread: true}, loaded.less(empty).perSession())
-	return a.judge(ctx)
+	tell(versus{name: fmt.Sprintf("%d idle accounts: memory of each", f.Idle), unit: "KB", withinSpread: true}, loaded.Less(empty).PerSession())
+	return a.CheckReferee(ctx)
 }
 
 // statuses measures a status at its owner.
-func (f *Former) statuses(ctx context.Context, w *writers, tell func(versus, float64)) error {
-	requests := make([][]byte, w.n)
+func (f *Former) statuses(ctx context.Context, w *Accounts, tell func(versus, float64)) error {
+	requests := make([][]byte, w.Count)
 	for i := range requests {
 		requests[i] = load.Status(ownership.Cliente(i + 1).String())
 	}
-	o := load.Options{Addresses: []string{w.caller().host}, Connections: 16, For: f.Load / 8,
+	o := load.Options{Addresses: []string{w.Caller().Host}, Connections: 16, For: f.Load / 8,
 		Next: func(connection, n int) []byte { return requests[(connection+n)%len(requests)] }}
 	answered := 0
 	ask := func() error {
@@ -139,29 +139,29 @@ func (f *Former) statuses(ctx context.Context, w *writers, tell func(versus, flo
 		return err
 	}
 	o.For = f.Load
-	used, _, err := spent([]int{w.node().PID()}, nil, ask)
+	used, _, err := CPUDuring([]int{w.FirstNode().PID()}, nil, ask)
 	tell(versus{name: "a status: CPU", unit: "us"}, 1000*used/float64(answered))
 	return err
 }
 
 // received measures messages from phones to a webhook: all at once, and at a steady pace.
-func (f *Former) received(ctx context.Context, w *writers, tell func(versus, float64)) error {
-	var burst side
-	rate, err := w.delivered(ctx, w.n, f.Each, &burst)
+func (f *Former) received(ctx context.Context, w *Accounts, tell func(versus, float64)) error {
+	var burst Samples
+	rate, err := w.ReceiveAtWebhook(ctx, w.Count, f.Each, &burst)
 	if err != nil {
 		return err
 	}
-	prefix := fmt.Sprintf("%d messages at once, until a webhook has them: ", w.n*f.Each)
+	prefix := fmt.Sprintf("%d messages at once, until a webhook has them: ", w.Count*f.Each)
 	tell(versus{name: prefix + "a second", unit: "1/s", isMore: true}, rate)
-	tell(versus{name: prefix + "CPU of each", unit: "ms", withinSpread: true}, burst.cpu[0])
-	return w.delivering(ctx, receiver.Conduct{}, func(hook *receiver.Receiver) error {
-		first, err := w.oneFor(hook).waits(ctx, w.n, time.Second) // apart, since a new webhook takes a moment to have effect
+	tell(versus{name: prefix + "CPU of each", unit: "ms", withinSpread: true}, burst.CPU[0])
+	return w.WithWebhook(ctx, receiver.Conduct{}, func(hook *receiver.Receiver) error {
+		first, err := w.SharedEndpoint(hook).MeasureLatency(ctx, w.Count, time.Second) // apart, since a new webhook takes a moment to have effect
 		if err != nil {
 			return err
 		}
 		tell(versus{name: "the first second of a new webhook, from phone to webhook: the longest", unit: "ms"}, slices.Max(first))
 		for _, perSecond := range f.Rates {
-			waits, err := w.oneFor(hook).waits(ctx, perSecond, f.For)
+			waits, err := w.SharedEndpoint(hook).MeasureLatency(ctx, perSecond, f.For)
 			if err != nil {
 				return err
 			}
@@ -179,13 +179,13 @@ func (f *Former) failover(ctx context.Context, env measure.Env, program string, 
 	if err != nil {
 		return err
 	}
-	defer func() { err = joinClose(err, a) }()
+	defer func() { err = a.CloseAfter(err) }()
 	killed := time.Now()
-	a.node().Kill()
-	if err := a.readyAt(ctx, f.Cluster, a.callers[1:]...); err != nil {
+	a.FirstNode().Kill()
+	if err := a.AwaitReadyAt(ctx, f.Cluster, a.Callers[1:]...); err != nil {
 		return err
 	}
 	tell(versus{name: fmt.Sprintf("one of three nodes with %d clientes is killed: until all are READY", f.Cluster), unit: "ms",
-		withinSpread: true}, ms(time.Since(killed)))
-	return a.judge(ctx)
+		withinSpread: true}, Millis(time.Since(killed)))
+	return a.CheckReferee(ctx)
 }

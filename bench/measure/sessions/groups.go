@@ -57,15 +57,15 @@ func (o *Groups) Params() map[string]string {
 func (o *Groups) Run(ctx context.Context, env measure.Env, into *report.Scenario) (err error) {
 	steps := 1 + 2*env.Rounds
 	env.Step(0, steps, "accounts and groups")
-	a, err := begin(ctx, env, setup{store: cluster.Postgres, nodes: 1})
+	a, err := Start2(ctx, env, Config{Store: cluster.Postgres, Nodes: 1})
 	if err != nil {
 		return err
 	}
-	defer func() { err = joinClose(err, a) }()
+	defer func() { err = a.CloseAfter(err) }()
 	if err := o.populate(ctx, a); err != nil {
 		return err
 	}
-	w, err := a.writers(ctx, 1+groupsWriters)
+	w, err := a.NewAccounts(ctx, 1+groupsWriters)
 	if err != nil {
 		return err
 	}
@@ -75,35 +75,35 @@ func (o *Groups) Run(ctx context.Context, env measure.Env, into *report.Scenario
 	var more, took, cpu, lists, members, bare []float64
 	for round := range env.Rounds {
 		env.Step(1+round, steps, "lists")
-		idle, err := w.rest(ctx)
+		idle, err := w.SettleNodes(ctx)
 		if err != nil {
 			return err
 		}
 		var l, m float64
 		begun := time.Now()
-		used, _, err := spent([]int{w.node().PID()}, nil, func() (err error) {
-			l, m, err = w.groupQueries(ctx, func() error { return o.list(ctx, w, "", 0) })
+		used, _, err := CPUDuring([]int{w.FirstNode().PID()}, nil, func() (err error) {
+			l, m, err = groupQueries(ctx, w, func() error { return o.list(ctx, w, "", 0) })
 			return err
 		})
 		if err != nil {
 			return err
 		}
 		took, cpu = append(took, time.Since(begun).Seconds()), append(cpu, used/1000)
-		most, err := peak(w.node().PID())
+		most, err := PeakMemory(w.FirstNode().PID())
 		if err != nil {
 			return err
 		}
 		more, lists, members = append(more, most-idle[0]), append(lists, l), append(members, m)
-		l, m, err = w.groupQueries(ctx, func() error { return o.list(ctx, w, "&exclude=participants", 0) })
+		l, m, err = groupQueries(ctx, w, func() error { return o.list(ctx, w, "&exclude=participants", 0) })
 		if err != nil {
 			return err
 		}
 		bare = append(bare, l+m)
 	}
-	var beside, alone pace
+	var beside, alone Latencies
 	for round := range env.Rounds {
 		env.Step(1+env.Rounds+round, steps, "texts with and without lists")
-		err := turns(round,
+		err := Alternate(round,
 			func() error { return o.beside(ctx, w, &beside) },
 			func() error { return o.texts(ctx, w, &alone) })
 		if err != nil {
@@ -114,22 +114,22 @@ func (o *Groups) Run(ctx context.Context, env measure.Env, into *report.Scenario
 	into.AtMost(barGroupsQueries, "queries for members", "", members...)
 	into.AtMost(1, "queries for groups", "", lists...)
 	into.AtMost(1, "queries of a list without members", "", bare...)
-	into.AtMost(barGroupsTexts, "texts beside lists, against without: p99", "x", ratios(beside.p99, alone.p99)...)
+	into.AtMost(barGroupsTexts, "texts beside lists, against without: p99", "x", Ratios(beside.P99, alone.P99)...)
 	into.Tell("until all pages were read", "s", took...)
 	into.Tell("the owner's CPU for them", "s", cpu...)
 	for i, who := range []string{"texts beside lists", "texts without lists"} {
-		p := []pace{beside, alone}[i]
-		into.Tell(who+", median", "ms", p.median...)
-		into.Tell(who+", p99", "ms", p.p99...)
+		p := []Latencies{beside, alone}[i]
+		into.Tell(who+", median", "ms", p.Median...)
+		into.Tell(who+", p99", "ms", p.P99...)
 	}
 	into.Note("Idle is after two collections of garbage, and once the memory shrinks no more. The most is the kernel's VmHWM. Beside the " +
 		"texts, an account reads all pages again and again, with a pause after each.")
-	return a.judge(ctx)
+	return a.CheckReferee(ctx)
 }
 
 // populate puts the first cliente into groups before it is linked, or else it would get a notice of each.
-func (o *Groups) populate(ctx context.Context, a *arena) error {
-	numbers := []string{productOf(0)}
+func (o *Groups) populate(ctx context.Context, a *Testbed) error {
+	numbers := []string{ProductOf(0)}
 	for i := range o.Members - 1 {
 		numbers = append(numbers, memberNumber(i))
 	}
@@ -153,10 +153,10 @@ func (o *Groups) populate(ctx context.Context, a *arena) error {
 var nextCursor = regexp.MustCompile(`"next_cursor":"([^"]+)"`)
 
 // list reads all pages, with a pause after each, and checks that nobody is missing.
-func (o *Groups) list(ctx context.Context, w *writers, more string, pause time.Duration) error {
+func (o *Groups) list(ctx context.Context, w *Accounts, more string, pause time.Duration) error {
 	roles, cursor := 0, "&refresh=true"
 	for cursor != "" {
-		body, err := w.caller().do(http.MethodGet, listPath+more+cursor, 1, "", nil)
+		body, err := w.Caller().Do(http.MethodGet, listPath+more+cursor, 1, "", nil)
 		if err != nil {
 			return err
 		}
@@ -179,7 +179,7 @@ func (o *Groups) list(ctx context.Context, w *writers, more string, pause time.D
 }
 
 // groupQueries returns how many lists of groups, and how many groups with their members, WhatsApp is asked for during work.
-func (w *writers) groupQueries(ctx context.Context, work func() error) (lists, members float64, err error) {
+func groupQueries(ctx context.Context, w *Accounts, work func() error) (lists, members float64, err error) {
 	before, err := w.Emulator.Stats(ctx)
 	if err != nil {
 		return 0, 0, err
@@ -199,7 +199,7 @@ func (w *writers) groupQueries(ctx context.Context, work func() error) (lists, m
 }
 
 // beside has accounts write while another one reads its groups.
-func (o *Groups) beside(ctx context.Context, w *writers, into *pace) error {
+func (o *Groups) beside(ctx context.Context, w *Accounts, into *Latencies) error {
 	g, ctx := errgroup.WithContext(ctx)
 	written := make(chan struct{})
 	g.Go(func() error { defer close(written); return o.texts(ctx, w, into) })
@@ -219,6 +219,6 @@ func (o *Groups) beside(ctx context.Context, w *writers, into *pace) error {
 }
 
 // texts has the other accounts write in turn.
-func (o *Groups) texts(ctx context.Context, w *writers, into *pace) error {
-	return w.paced(ctx, o.Rate, o.Lasts, func(n int) int { return 1 + n%groupsWriters }, into)
+func (o *Groups) texts(ctx context.Context, w *Accounts, into *Latencies) error {
+	return w.SendPaced(ctx, o.Rate, o.Lasts, func(n int) int { return 1 + n%groupsWriters }, into)
 }

@@ -8,35 +8,35 @@ import (
 	"session-manager/bench/testkit/quantile"
 )
 
-// hops adds a node that owns nothing, and sends texts one by one: each at the owner and through
+// measureHops adds a node that owns nothing, and sends texts one by one: each at the owner and through
 // the other node, in changing order, so that both meet the same machine.
-func (w *writers) hops(ctx context.Context, pairs int, into *report.Scenario) error {
+func measureHops(ctx context.Context, w *Accounts, pairs int, into *report.Scenario) error {
 	second, err := w.AddNode(ctx)
 	if err != nil {
 		return err
 	}
-	if err := w.acquainted(ctx); err != nil {
+	if err := w.AwaitRing(ctx); err != nil {
 		return err
 	}
-	w.reach()
-	defer second.Kill()  // what is measured after this is of one node again
-	for i := range w.n { // it opens its connection to the owner
-		if _, err := w.text(ctx, w.callers[1], i, -1); err != nil {
+	w.Reconnect()
+	defer second.Kill()      // what is measured after this is of one node again
+	for i := range w.Count { // it opens its connection to the owner
+		if _, err := w.SendText(ctx, w.Callers[1], i, -1); err != nil {
 			return err
 		}
 	}
 	var adds99, adds50, direct, hopped []float64
-	for round := range w.env.Rounds {
-		w.batch++
+	for round := range w.Env.Rounds {
+		w.Batch++
 		var waits [2][]float64
-		_, _, err := w.spent(ctx, w.node().PID(), func() error {
+		_, _, err := w.MeasureCPU(ctx, w.FirstNode().PID(), func() error {
 			for n := range 2 * pairs {
 				at := (n/2 + round + n) % 2 // the owner first, then the other first
-				wait, err := w.text(ctx, w.callers[at], n/2%w.n, n)
+				wait, err := w.SendText(ctx, w.Callers[at], n/2%w.Count, n)
 				if err != nil {
 					return fmt.Errorf("at %s: %w", w.Nodes()[at].Name(), err)
 				}
-				waits[at] = append(waits[at], ms(wait))
+				waits[at] = append(waits[at], Millis(wait))
 			}
 			return nil
 		})

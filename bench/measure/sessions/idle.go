@@ -54,40 +54,40 @@ func (i *Idle) Run(ctx context.Context, env measure.Env, into *report.Scenario) 
 	}
 	step := func(n int, what string) { env.Step(n, 2*rounds+3, what) }
 	step(0, "processes without sessions")
-	a, err := begin(ctx, env, setup{store: o.Store, nodes: 1})
+	a, err := Start2(ctx, env, Config{Store: o.Store, Nodes: 1})
 	if err != nil {
 		return err
 	}
-	defer func() { err = joinClose(err, a) }()
-	emptyNode, err := a.settled(ctx, a.node().PID(), collectNode(a.node()))
+	defer func() { err = a.CloseAfter(err) }()
+	emptyNode, err := a.SettledMemory(ctx, a.FirstNode().PID(), CollectNode(a.FirstNode()))
 	if err != nil {
 		return err
 	}
-	emptyRival, err := a.settled(ctx, a.rival.PID(), a.rival.Collect)
+	emptyRival, err := a.SettledMemory(ctx, a.Rival.PID(), a.Rival.Collect)
 	if err != nil {
 		return err
 	}
 	step(1, "accounts")
-	if err := a.seedRival(ctx, 1, o.Sessions); err != nil {
+	if err := a.SeedRival(ctx, 1, o.Sessions); err != nil {
 		return err
 	}
-	if err := a.seedClientes(ctx, 1, o.Sessions); err != nil {
+	if err := a.SeedAccounts(ctx, 1, o.Sessions); err != nil {
 		return err
 	}
-	var product, bare []idle
+	var product, bare []Usage
 	for round := range rounds {
 		at := 2 + 2*round
-		err := turns(round,
+		err := Alternate(round,
 			func() error {
 				step(at+round%2, fmt.Sprintf("session-manager, round %d", round+1))
-				now, err := a.idleNode(ctx, o.Sessions, o.Watch)
-				product = append(product, now.less(emptyNode))
+				now, err := a.IdleNode(ctx, o.Sessions, o.Watch)
+				product = append(product, now.Less(emptyNode))
 				return err
 			},
 			func() error {
 				step(at+1-round%2, fmt.Sprintf("bare whatsmeow, round %d", round+1))
-				now, err := a.idleRival(ctx, o.Watch)
-				bare = append(bare, now.less(emptyRival))
+				now, err := a.IdleRival(ctx, o.Watch)
+				bare = append(bare, now.Less(emptyRival))
 				return err
 			})
 		if err != nil {
@@ -95,29 +95,29 @@ func (i *Idle) Run(ctx context.Context, env measure.Env, into *report.Scenario) 
 		}
 	}
 	o.tell(into, product, bare, emptyNode, emptyRival)
-	memory := newChart("idle-memory.svg", "Memory of an idle session", "KB")
-	memory.add(fmt.Sprintf("%d sessions, %s", o.Sessions, o.Store), each(product, idle.perSession), each(bare, idle.perSession))
-	memory.draw(into)
+	memory := NewChart("idle-memory.svg", "Memory of an idle session", "KB")
+	memory.Add(fmt.Sprintf("%d sessions, %s", o.Sessions, o.Store), each(product, Usage.PerSession), each(bare, Usage.PerSession))
+	memory.AddTo(into)
 	into.Notes = append(into.Notes,
 		"Memory is what is resident after two garbage collections, once it shrinks no more; what the same process holds without a session "+
 			"is taken off and told by itself. Nothing else is forced out of either.")
 	if o.Most > o.Sessions {
 		step(2+2*rounds, "very many sessions")
-		a.rival.Kill()
-		if err := a.seedClientes(ctx, clientes(o.Sessions + 1)[o.Sessions], o.Most-o.Sessions); err != nil {
+		a.Rival.Kill()
+		if err := a.SeedAccounts(ctx, AccountIDs(o.Sessions + 1)[o.Sessions], o.Most-o.Sessions); err != nil {
 			return err
 		}
-		many, err := a.idleNode(ctx, o.Most, o.Watch)
+		many, err := a.IdleNode(ctx, o.Most, o.Watch)
 		if err != nil {
 			return err
 		}
 		o.tellMany(into, many)
 	}
-	return a.judge(ctx)
+	return a.CheckReferee(ctx)
 }
 
 // each returns one figure of every round.
-func each(rounds []idle, figure func(idle) float64) []float64 {
+func each(rounds []Usage, figure func(Usage) float64) []float64 {
 	var values []float64
 	for _, r := range rounds {
 		values = append(values, figure(r))

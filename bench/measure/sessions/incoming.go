@@ -12,9 +12,9 @@ import (
 	"session-manager/bench/testkit"
 )
 
-// letters queues messages to n accounts while the server is deaf, lets them go, and appends how
+// Receive queues messages to n accounts while the server is deaf, lets them go, and appends how
 // fast all were acknowledged, by the emulator's clock.
-func (w *writers) letters(ctx context.Context, n, each int, number func(i int) string, pid int, into *side) error {
+func (w *Accounts) Receive(ctx context.Context, n, each int, number func(i int) string, pid int, into *Samples) error {
 	if err := w.Emulator.SetFault(ctx, fault.Fault{Kind: fault.Deaf, Number: "*"}); err != nil {
 		return err
 	}
@@ -23,7 +23,7 @@ func (w *writers) letters(ctx context.Context, n, each int, number func(i int) s
 		return err
 	}
 	var since, last time.Time
-	cpu, store, err := spent([]int{pid}, w.postgres(), func() error {
+	cpu, store, err := CPUDuring([]int{pid}, w.PostgresPIDs(), func() error {
 		if err := w.Emulator.ClearFaults(ctx); err != nil {
 			return err
 		}
@@ -35,18 +35,18 @@ func (w *writers) letters(ctx context.Context, n, each int, number func(i int) s
 	if err != nil {
 		return err
 	}
-	into.add(make([]float64, n*each), last.Sub(since).Seconds(), cpu, store)
-	return w.quiet(ctx)
+	into.Add(make([]float64, n*each), last.Sub(since).Seconds(), cpu, store)
+	return w.AwaitQuiet(ctx)
 }
 
 // write has friends write to accounts, and returns the number of the last event.
-func (w *writers) write(ctx context.Context, n, each int, number func(i int) string) (last int64, err error) {
+func (w *Accounts) write(ctx context.Context, n, each int, number func(i int) string) (last int64, err error) {
 	g, gctx := errgroup.WithContext(ctx)
 	g.SetLimit(8)
 	for i := range n {
 		g.Go(func() error {
 			for m := range each {
-				from := w.friends[(i+1)%len(w.friends)] // not whom it writes to: letters do not cross
+				from := w.Friends[(i+1)%len(w.Friends)] // not whom it writes to: letters do not cross
 				if _, err := w.Emulator.SendMessage(gctx, from, number(i), fmt.Sprintf("letter %d", m)); err != nil {
 					return err
 				}
@@ -67,8 +67,8 @@ const acknowledgedPoll = 50 * time.Millisecond
 
 // acknowledged waits for this many receipts of devices. It returns when the fault ended that held the messages back (after event since),
 // and when the last receipt came.
-func (w *writers) acknowledged(ctx context.Context, since int64, want int) (first, last time.Time, err error) {
-	ctx, cancel := limited(ctx)
+func (w *Accounts) acknowledged(ctx context.Context, since int64, want int) (first, last time.Time, err error) {
+	ctx, cancel := WithTimeout(ctx)
 	defer cancel()
 	got := 0
 	for {

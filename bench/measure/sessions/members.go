@@ -23,12 +23,12 @@ const (
 
 func memberNumber(n int) string { return fmt.Sprintf("54944%08d", n) }
 
-// answered has the first cliente write to a group whose members get and read that, so that it has two receipts of each, and measures
+// groupReceipts has the first cliente write to a group whose members get and read that, so that it has two receipts of each, and measures
 // how long the next message takes that is behind all of them. The node stands still while the phones decrypt, or it would be their work
 // that is measured.
-func (w *writers) answered(ctx context.Context, members int, into *report.Scenario) error {
-	e, err := w.endpoints(ctx, 1)
-	defer e.close()
+func groupReceipts(ctx context.Context, w *Accounts, members int, into *report.Scenario) error {
+	e, err := w.NewEndpoints(ctx, 1)
+	defer e.CloseReceivers()
 	if err != nil {
 		return err
 	}
@@ -45,17 +45,17 @@ func (w *writers) answered(ctx context.Context, members int, into *report.Scenar
 	if err := phones.Wait(); err != nil {
 		return err
 	}
-	group, err := w.Emulator.AddGroup(ctx, "Everybody", append([]string{productOf(0)}, numbers...))
+	group, err := w.Emulator.AddGroup(ctx, "Everybody", append([]string{ProductOf(0)}, numbers...))
 	if err != nil {
 		return err
 	}
-	first, err := w.caller().send(1, group, "hola", "group")
-	if err := errors.Join(err, w.quiet(ctx)); err != nil {
+	first, err := w.Caller().Send(1, group, "hola", "group")
+	if err := errors.Join(err, w.AwaitQuiet(ctx)); err != nil {
 		return err
 	}
 	var alone, behind []float64
 	for range answers {
-		wait, err := e.afterPause(ctx, func() error { return nil })
+		wait, err := afterPause(ctx, e, func() error { return nil })
 		if err != nil {
 			return err
 		}
@@ -63,12 +63,12 @@ func (w *writers) answered(ctx context.Context, members int, into *report.Scenar
 		if err := w.Emulator.SetFault(ctx, fault.Fault{Kind: fault.Away, Number: fault.Everyone}); err != nil {
 			return err
 		}
-		sent, err := w.node().Client().Send(ctx, 1, cluster.Message{To: group, Text: "¿quién viene?"})
+		sent, err := w.FirstNode().Client().Send(ctx, 1, cluster.Message{To: group, Text: "¿quién viene?"})
 		if err != nil {
 			return err
 		}
-		wait, err = e.afterPause(ctx, func() error {
-			return errors.Join(w.Emulator.ClearFaults(ctx), w.read(ctx, numbers, sent.MessageID))
+		wait, err = afterPause(ctx, e, func() error {
+			return errors.Join(w.Emulator.ClearFaults(ctx), markRead(ctx, w, numbers, sent.MessageID))
 		})
 		if err != nil {
 			return err
@@ -79,29 +79,29 @@ func (w *writers) answered(ctx context.Context, members int, into *report.Scenar
 	into.AtMost(barReceipts, prefix+"the next message waits", "ms", less(behind, alone)...)
 	into.Tell(prefix+"from the node's return to the webhook", "ms", behind...)
 	into.Tell(prefix+"the same without receipts", "ms", alone...)
-	into.Tell(prefix+"first text to it", "ms", ms(first))
-	return e.remove(ctx)
+	into.Tell(prefix+"first text to it", "ms", Millis(first))
+	return e.Remove(ctx)
 }
 
 // afterPause has the node stand still while others work and then somebody writes to the first cliente. It returns how long that message
 // takes from then on to its webhook, in ms.
-func (e *endpoints) afterPause(ctx context.Context, work func() error) (float64, error) {
-	if err := e.node().Pause(); err != nil {
+func afterPause(ctx context.Context, e *Endpoints, work func() error) (float64, error) {
+	if err := e.FirstNode().Pause(); err != nil {
 		return 0, err
 	}
 	err := work()
-	id, err1 := e.Emulator.SendMessage(ctx, e.friends[0], productOf(0), receiver.Stamp("next"))
+	id, err1 := e.Emulator.SendMessage(ctx, e.Friends[0], ProductOf(0), receiver.Stamp("next"))
 	begun := time.Now()
-	if err := errors.Join(err, err1, e.node().Resume()); err != nil {
+	if err := errors.Join(err, err1, e.FirstNode().Resume()); err != nil {
 		return 0, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, lastEvents)
+	ctx, cancel := context.WithTimeout(ctx, EventTimeout)
 	defer cancel()
-	if missing := e.hooks[0].Await(ctx, []string{id}); len(missing) > 0 {
+	if missing := e.Hooks[0].Await(ctx, []string{id}); len(missing) > 0 {
 		return 0, fmt.Errorf("a message has no event\n%s", e.Tails())
 	}
-	a, _ := e.hooks[0].Message(id)
-	return ms(a.At.Sub(begun)), e.quiet(ctx)
+	a, _ := e.Hooks[0].Message(id)
+	return Millis(a.At.Sub(begun)), e.AwaitQuiet(ctx)
 }
 
 // less returns the differences of what was measured in the same round.
@@ -113,8 +113,8 @@ func less(values, other []float64) []float64 {
 	return differences
 }
 
-// read has all phones show a message to their owners, once they have it.
-func (w *writers) read(ctx context.Context, numbers []string, id string) error {
+// markRead has all phones show a message to their owners, once they have it.
+func markRead(ctx context.Context, w *Accounts, numbers []string, id string) error {
 	var readers errgroup.Group
 	readers.SetLimit(phonesAtOnce)
 	for _, number := range numbers {

@@ -27,14 +27,14 @@ const (
 	restAtMost = 60 * time.Second
 )
 
-// settled has a process collect its garbage and returns its memory, in bytes, once that does not
+// SettledMemory has a process collect its garbage and returns its memory, in bytes, once that does not
 // shrink any more. Both sides are treated alike: nothing is forced out of them but the garbage.
-func (a *arena) settled(ctx context.Context, pid int, collect func(context.Context) error) (int64, error) {
+func (a *Testbed) SettledMemory(ctx context.Context, pid int, collect func(context.Context) error) (int64, error) {
 	if err := collect(ctx); err != nil {
 		return 0, err
 	}
 	every := restEvery
-	if a.env.Quick {
+	if a.Env.Quick {
 		every = restHasty
 	}
 	last, same := int64(0), 0
@@ -69,8 +69,8 @@ func profiles(n *cluster.Node) (string, error) {
 	return "http://" + all[len(all)-1][1] + "/debug/pprof/", nil // the last start's
 }
 
-// collectNode has a node collect its garbage, twice as the rival: finalizers run between.
-func collectNode(n *cluster.Node) func(context.Context) error {
+// CollectNode has a node collect its garbage, twice as the rival: finalizers run between.
+func CollectNode(n *cluster.Node) func(context.Context) error {
 	return func(ctx context.Context) error {
 		base, err := profiles(n)
 		if err != nil {
@@ -98,10 +98,10 @@ func collectNode(n *cluster.Node) func(context.Context) error {
 	}
 }
 
-// rest waits until the memory of both nodes has settled, and returns it in MB. Their peaks count from then on.
-func (w *writers) rest(ctx context.Context) (idle [2]float64, err error) {
+// SettleNodes waits until the memory of both nodes has settled, and returns it in MB. Their peaks count from then on.
+func (w *Accounts) SettleNodes(ctx context.Context) (idle [2]float64, err error) {
 	for i, n := range w.Nodes() {
-		if _, err := w.settled(ctx, n.PID(), collectNode(n)); err != nil {
+		if _, err := w.SettledMemory(ctx, n.PID(), CollectNode(n)); err != nil {
 			return idle, err
 		}
 		if idle[i], err = newPeak(n.PID()); err != nil {
@@ -117,11 +117,11 @@ func newPeak(pid int) (float64, error) {
 	if err := os.WriteFile(fmt.Sprintf("/proc/%d/clear_refs", pid), []byte(forget), 0); err != nil {
 		return 0, err
 	}
-	return peak(pid)
+	return PeakMemory(pid)
 }
 
-// peak returns the most memory that a process has held since newPeak, in MB.
-func peak(pid int) (float64, error) {
+// PeakMemory returns the most memory that a process has held since newPeak, in MB.
+func PeakMemory(pid int) (float64, error) {
 	p, err := procfs.NewProc(pid)
 	if err != nil {
 		return 0, err

@@ -16,7 +16,7 @@ import (
 
 // mix is the soak scenario's traffic: messages in both directions, status requests and dropped sockets, each at a steady rate.
 type mix struct {
-	*writers
+	*Accounts
 	o    Soak
 	load *workload.Load
 
@@ -26,17 +26,17 @@ type mix struct {
 	err      error // first failure of a status request or a drop
 }
 
-func newMix(w *writers, o Soak) *mix {
+func newMix(w *Accounts, o Soak) *mix {
 	balancer := w.Client()
-	return &mix{writers: w, o: o, load: workload.New(workload.Config{
-		Accounts: clientes(w.n), Client: func() *cluster.Client { return balancer }, Phones: w.Emulator,
+	return &mix{Accounts: w, o: o, load: workload.New(workload.Config{
+		Accounts: AccountIDs(w.Count), Client: func() *cluster.Client { return balancer }, Phones: w.Emulator,
 		OutgoingEvery: workload.Every(o.Sends), IncomingEvery: workload.Every(o.Letters),
 		Outgoing: func(c ownership.Cliente, n int) workload.Message {
-			return workload.Message{Phone: w.friends[int(c-1)%len(w.friends)], Text: fmt.Sprintf("mix-%s-%d", c, n)}
+			return workload.Message{Phone: w.Friends[int(c-1)%len(w.Friends)], Text: fmt.Sprintf("mix-%s-%d", c, n)}
 		},
 		// An account receives from another phone than it sends to. Messages that cross are a fault scenario of their own.
 		Incoming: func(c ownership.Cliente, _ int) workload.Message {
-			return workload.Message{Phone: w.friends[int(c)%len(w.friends)], Text: "letter"}
+			return workload.Message{Phone: w.Friends[int(c)%len(w.Friends)], Text: "letter"}
 		},
 	})}
 }
@@ -68,10 +68,10 @@ func (m *mix) recordError(err error) {
 
 func (m *mix) status(n int) error {
 	start := time.Now()
-	if _, err := m.callers[n%len(m.callers)].state(ownership.Cliente(n%m.n + 1)); err != nil {
+	if _, err := m.Callers[n%len(m.Callers)].State(ownership.Cliente(n%m.Count + 1)); err != nil {
 		return err
 	}
-	latency := ms(time.Since(start))
+	latency := Millis(time.Since(start))
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.statuses = append(m.statuses, latency)
@@ -79,7 +79,7 @@ func (m *mix) status(n int) error {
 }
 
 func (m *mix) drop(ctx context.Context, n int) error {
-	number := productNumber(ownership.Cliente(n*7%m.n + 1))
+	number := ProductNumber(ownership.Cliente(n*7%m.Count + 1))
 	if err := m.Emulator.SetFault(ctx, fault.Fault{Kind: fault.Drop, Number: number}); err != nil {
 		return err
 	}

@@ -17,15 +17,15 @@ import (
 func (s *Start) pairings(ctx context.Context, env measure.Env, store string, step func(int, string), into *report.Scenario,
 	charts startCharts) (err error) {
 	step(1+env.Rounds, "a store for pairings")
-	a, err := begin(ctx, env, setup{store: store, nodes: 1, allPrekeys: true})
+	a, err := Start2(ctx, env, Config{Store: store, Nodes: 1, AllPrekeys: true})
 	if err != nil {
 		return err
 	}
-	defer func() { err = joinClose(err, a) }()
+	defer func() { err = a.CloseAfter(err) }()
 	var cpu, stored, took [2][]float64
 	pair := func(side, pid int, first int, one func(n int) error) error {
 		begun := time.Now()
-		own, ofStore, err := spent([]int{pid}, a.postgres(), func() error {
+		own, ofStore, err := CPUDuring([]int{pid}, a.PostgresPIDs(), func() error {
 			for n := range s.Pairings {
 				if err := one(first + n); err != nil {
 					return err
@@ -35,53 +35,53 @@ func (s *Start) pairings(ctx context.Context, env measure.Env, store string, ste
 		})
 		per := float64(s.Pairings)
 		cpu[side], stored[side] = append(cpu[side], own/per), append(stored[side], ofStore/per)
-		took[side] = append(took[side], ms(time.Since(begun))/per)
+		took[side] = append(took[side], Millis(time.Since(begun))/per)
 		return err
 	}
 	for round := range env.Rounds {
 		step(2+env.Rounds+round, fmt.Sprintf("first pairings, round %d", round+1))
 		first := 1 + round*s.Pairings
-		err := turns(round,
+		err := Alternate(round,
 			func() error {
-				return pair(0, a.node().PID(), first, func(n int) error { return a.pairCliente(ctx, ownership.Cliente(n)) })
+				return pair(0, a.FirstNode().PID(), first, func(n int) error { return pairByQR(ctx, a, ownership.Cliente(n)) })
 			},
 			func() error {
-				return pair(1, a.rival.PID(), first, func(n int) error { return a.rival.Pair(ctx, []string{rivalNumber(n)}, 1) })
+				return pair(1, a.Rival.PID(), first, func(n int) error { return a.Rival.Pair(ctx, []string{RivalNumber(n)}, 1) })
 			})
 		if err != nil {
 			return err
 		}
 	}
-	product, bare := sums(side{cpu: cpu[0], store: stored[0]}), sums(side{cpu: cpu[1], store: stored[1]})
-	charts.pairing.add(store, product, bare)
+	product, bare := TotalCPU(Samples{CPU: cpu[0], StoreCPU: stored[0]}), TotalCPU(Samples{CPU: cpu[1], StoreCPU: stored[1]})
+	charts.pairing.Add(store, product, bare)
 	prefix := store + ", a first pairing: "
-	into.AtMost(barPairing, prefix+"CPU with the store's, against bare whatsmeow", "x", ratios(product, bare)...)
-	for i, who := range []string{productName, rivalName} {
+	into.AtMost(barPairing, prefix+"CPU with the store's, against bare whatsmeow", "x", Ratios(product, bare)...)
+	for i, who := range []string{ProductName, RivalName} {
 		into.Tell(prefix+who+", CPU", "ms", cpu[i]...)
 		if store == cluster.Postgres {
 			into.Tell(prefix+who+", Postgres's CPU", "ms", stored[i]...)
 		}
 		into.Tell(prefix+who+", time", "ms", took[i]...)
 	}
-	return a.judge(ctx)
+	return a.CheckReferee(ctx)
 }
 
-// pairCliente pairs as a user does, by the picture of the code.
-func (a *arena) pairCliente(ctx context.Context, c ownership.Cliente) error {
-	ctx, cancel := limited(ctx)
+// pairByQR pairs as a user does, by the picture of the code.
+func pairByQR(ctx context.Context, a *Testbed, c ownership.Cliente) error {
+	ctx, cancel := WithTimeout(ctx)
 	defer cancel()
-	number := productNumber(c)
+	number := ProductNumber(c)
 	if _, err := a.Emulator.AddPhone(ctx, number, "Cliente "+c.String()); err != nil {
 		return err
 	}
-	picture := a.caller().code(c)
-	for ; picture == ""; picture = a.caller().code(c) {
-		if err := testkit.Sleep(ctx, pollEvery); err != nil {
+	picture := a.Caller().QRCode(c)
+	for ; picture == ""; picture = a.Caller().QRCode(c) {
+		if err := testkit.Sleep(ctx, PollInterval); err != nil {
 			return fmt.Errorf("no QR code: %w", context.Cause(ctx))
 		}
 	}
 	if _, err := a.Emulator.Scan(ctx, number, picture); err != nil {
 		return err
 	}
-	return a.awaitReady(ctx, c, pollEvery)
+	return a.AwaitAccount(ctx, c, PollInterval)
 }

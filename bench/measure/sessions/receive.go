@@ -41,13 +41,13 @@ func (r *Receive) Run(ctx context.Context, env measure.Env, into *report.Scenari
 	if env.Quick {
 		o.Accounts, o.Each, o.Stores = min(o.Accounts, 40), min(o.Each, 5), o.Stores[len(o.Stores)-1:]
 	}
-	rate := newChart("receive-rate.svg", "Messages a second until they are acknowledged", "messages / s")
+	rate := NewChart("receive-rate.svg", "Messages a second until they are acknowledged", "messages / s")
 	for i, store := range o.Stores {
 		if err := o.over(ctx, env, store, i, into, rate); err != nil {
 			return fmt.Errorf("%s: %w", store, err)
 		}
 	}
-	rate.draw(into)
+	rate.AddTo(into)
 	into.Notes = append(into.Notes,
 		"The messages are encrypted and queued at the emulator before the clock starts, and then delivered all at once.",
 		"Bare whatsmeow acknowledges before anybody has stored the message: what is under way when its process dies is lost.")
@@ -55,62 +55,62 @@ func (r *Receive) Run(ctx context.Context, env measure.Env, into *report.Scenari
 }
 
 // over measures with one kind of store.
-func (r *Receive) over(ctx context.Context, env measure.Env, store string, nth int, into *report.Scenario, rate *chart) (err error) {
+func (r *Receive) over(ctx context.Context, env measure.Env, store string, nth int, into *report.Scenario, rate *Chart) (err error) {
 	steps := env.Rounds + 1
 	env.Step(nth*steps, len(r.Stores)*steps, "accounts over "+store)
-	a, err := begin(ctx, env, setup{store: store, nodes: 1, nodeArgs: []string{cluster.AllowPrivate}})
+	a, err := Start2(ctx, env, Config{Store: store, Nodes: 1, NodeArgs: []string{cluster.AllowPrivate}})
 	if err != nil {
 		return err
 	}
-	defer func() { err = joinClose(err, a) }()
-	w, err := a.writers(ctx, r.Accounts)
+	defer func() { err = a.CloseAfter(err) }()
+	w, err := a.NewAccounts(ctx, r.Accounts)
 	if err != nil {
 		return err
 	}
-	rival := func(i int) string { return rivalNumber(i + 1) }
-	for _, number := range []func(int) string{productOf, rival} { // a first letter costs a prekey
-		var none side
-		if err := w.letters(ctx, r.Accounts, 1, number, w.node().PID(), &none); err != nil {
+	rival := func(i int) string { return RivalNumber(i + 1) }
+	for _, number := range []func(int) string{ProductOf, rival} { // a first letter costs a prekey
+		var none Samples
+		if err := w.Receive(ctx, r.Accounts, 1, number, w.FirstNode().PID(), &none); err != nil {
 			return err
 		}
 	}
-	var both [2]side
-	var delivered side // by the product, while a webhook waits for everything
+	var both [2]Samples
+	var delivered Samples // by the product, while a webhook waits for everything
 	for round := range env.Rounds {
 		env.Step(nth*steps+1+round, len(r.Stores)*steps, fmt.Sprintf("messages over %s, round %d", store, round+1))
-		err := turns(round,
-			func() error { return w.letters(ctx, r.Accounts, r.Each, productOf, w.node().PID(), &both[0]) },
-			func() error { return w.letters(ctx, r.Accounts, r.Each, rival, w.arena.rival.PID(), &both[1]) })
+		err := Alternate(round,
+			func() error { return w.Receive(ctx, r.Accounts, r.Each, ProductOf, w.FirstNode().PID(), &both[0]) },
+			func() error { return w.Receive(ctx, r.Accounts, r.Each, rival, w.Testbed.Rival.PID(), &both[1]) })
 		if err != nil {
 			return err
 		}
-		if _, err := w.delivered(ctx, r.Accounts, r.Each, &delivered); err != nil {
+		if _, err := w.ReceiveAtWebhook(ctx, r.Accounts, r.Each, &delivered); err != nil {
 			return err
 		}
 	}
-	rate.add(store, both[0].rate, both[1].rate)
+	rate.Add(store, both[0].Rate, both[1].Rate)
 	prefix := fmt.Sprintf("%s, %d at once: ", store, r.Accounts)
-	into.Tell(prefix+"messages a second, against bare whatsmeow", "x", ratios(both[0].rate, both[1].rate)...)
-	into.Tell(prefix+"CPU per message with the store's, against bare whatsmeow", "x", ratios(sums(both[0]), sums(both[1]))...)
-	into.Tell(prefix+"messages a second while a webhook gets them, against without", "x", ratios(delivered.rate, both[0].rate)...)
+	into.Tell(prefix+"messages a second, against bare whatsmeow", "x", Ratios(both[0].Rate, both[1].Rate)...)
+	into.Tell(prefix+"CPU per message with the store's, against bare whatsmeow", "x", Ratios(TotalCPU(both[0]), TotalCPU(both[1]))...)
+	into.Tell(prefix+"messages a second while a webhook gets them, against without", "x", Ratios(delivered.Rate, both[0].Rate)...)
 	into.AtMost(barReceived, prefix+"CPU per message stored and delivered to a webhook, with the store's, against bare whatsmeow", "x",
-		ratios(sums(delivered), sums(both[1]))...)
-	for i, who := range []string{productName, rivalName} {
-		into.Tell(prefix+who+", messages a second", "1/s", both[i].rate...)
-		into.Tell(prefix+who+", CPU per message", "ms", both[i].cpu...)
+		Ratios(TotalCPU(delivered), TotalCPU(both[1]))...)
+	for i, who := range []string{ProductName, RivalName} {
+		into.Tell(prefix+who+", messages a second", "1/s", both[i].Rate...)
+		into.Tell(prefix+who+", CPU per message", "ms", both[i].CPU...)
 		if store == cluster.Postgres {
-			into.Tell(prefix+who+", Postgres's CPU per message", "ms", both[i].store...)
+			into.Tell(prefix+who+", Postgres's CPU per message", "ms", both[i].StoreCPU...)
 		}
 	}
 	if store == cluster.Postgres {
-		var none side
-		counts, err := a.counted(ctx, "message", float64(r.Accounts*countedTexts), into,
-			func() error { return w.letters(ctx, r.Accounts, countedTexts, productOf, w.node().PID(), &none) },
-			func() error { return w.letters(ctx, r.Accounts, countedTexts, rival, w.arena.rival.PID(), &none) })
+		var none Samples
+		counts, err := a.CountStatements(ctx, "message", float64(r.Accounts*CountedTexts), into,
+			func() error { return w.Receive(ctx, r.Accounts, CountedTexts, ProductOf, w.FirstNode().PID(), &none) },
+			func() error { return w.Receive(ctx, r.Accounts, CountedTexts, rival, w.Testbed.Rival.PID(), &none) })
 		if err != nil {
 			return err
 		}
-		tellStatements(into, prefix, "message", counts)
+		RecordStatements(into, prefix, "message", counts)
 	}
-	return a.judge(ctx)
+	return a.CheckReferee(ctx)
 }

@@ -42,7 +42,7 @@ func releases(env measure.Env, into *report.Scenario, trials ...trial) error {
 		for round := range env.Rounds {
 			for i := range programs {
 				which := (i + round) % len(programs)
-				who := []string{productName, otherName}[which]
+				who := []string{ProductName, otherName}[which]
 				env.Step(done, total, fmt.Sprintf("%s, %s", t.what, who))
 				done++
 				err := t.run(programs[which], func(of versus, value float64) {
@@ -65,31 +65,31 @@ func releases(env measure.Env, into *report.Scenario, trials ...trial) error {
 }
 
 // threeNodes starts three nodes of a program, with etcd and Postgres, and waits until the clientes are READY. The caller closes the result.
-func threeNodes(ctx context.Context, env measure.Env, program string, clientes int) (*arena, error) {
+func threeNodes(ctx context.Context, env measure.Env, program string, clientes int) (*Testbed, error) {
 	usual := []string{"--heartbeat-interval", "100", "--election-timeout", "1000"} // etcd's defaults: that of tests wakes twice as often
-	a, err := begin(ctx, env, setup{store: cluster.Postgres, nodes: 3, program: program, isLone: true, etcdArgs: usual})
+	a, err := Start2(ctx, env, Config{Store: cluster.Postgres, Nodes: 3, Program: program, Standalone: true, EtcdArgs: usual})
 	if err != nil {
 		return nil, err
 	}
-	if err = a.acquainted(ctx); err == nil {
-		err = a.seedClientes(ctx, 1, clientes)
+	if err = a.AwaitRing(ctx); err == nil {
+		err = a.SeedAccounts(ctx, 1, clientes)
 	}
 	if err == nil {
-		err = a.ready(ctx, clientes)
+		err = a.AwaitReady(ctx, clientes)
 	}
 	if err != nil {
-		return nil, joinClose(err, a)
+		return nil, a.CloseAfter(err)
 	}
 	return a, nil
 }
 
 func (v *versus) tell(into *report.Scenario) {
-	into.Tell(v.name+": "+productName, v.unit, v.rounds[0]...)
+	into.Tell(v.name+": "+ProductName, v.unit, v.rounds[0]...)
 	if v.rounds[1] == nil {
 		return
 	}
 	into.Tell(v.name+": "+otherName, v.unit, v.rounds[1]...)
-	name, ratio := v.name+", against "+otherName, ratios(v.rounds[0], v.rounds[1])
+	name, ratio := v.name+", against "+otherName, Ratios(v.rounds[0], v.rounds[1])
 	switch {
 	case !v.withinSpread:
 		into.Tell(name, "x", ratio...)

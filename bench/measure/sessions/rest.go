@@ -62,16 +62,16 @@ func (r *Rest) Run(ctx context.Context, env measure.Env, into *report.Scenario) 
 
 // alone measures a single node after a restart with n accounts.
 func (r *Rest) alone(ctx context.Context, env measure.Env, program string, n int, tell func(versus, float64)) (err error) {
-	a, err := begin(ctx, env, setup{store: cluster.SQLite, nodes: 1, program: program, isLone: true})
+	a, err := Start2(ctx, env, Config{Store: cluster.SQLite, Nodes: 1, Program: program, Standalone: true})
 	if err != nil {
 		return err
 	}
-	defer func() { err = joinClose(err, a) }()
-	if err := a.seedClientes(ctx, 1, n); err != nil {
+	defer func() { err = a.CloseAfter(err) }()
+	if err := a.SeedAccounts(ctx, 1, n); err != nil {
 		return err
 	}
 	var took, cpu, none []float64
-	if err := a.restart(ctx, n, &took, &cpu, &none); err != nil {
+	if err := a.Restart(ctx, n, &took, &cpu, &none); err != nil {
 		return err
 	}
 	prefix := fmt.Sprintf("%d accounts: ", n)
@@ -79,12 +79,12 @@ func (r *Rest) alone(ctx context.Context, env measure.Env, program string, n int
 		tell(versus{name: prefix + "from a restart until all are READY", unit: "ms"}, took[0])
 		tell(versus{name: prefix + "CPU of each until then", unit: "ms"}, cpu[0])
 	}
-	spent, err := r.atRest(ctx, a, n, a.node().PID())
+	spent, err := r.atRest(ctx, a, n, a.FirstNode().PID())
 	if err != nil {
 		return err
 	}
 	tell(versus{name: fmt.Sprintf("%sCPU in %v", prefix, r.Watch), unit: "ms"}, spent)
-	anonymous, files, err := process.Own(a.node().PID())
+	anonymous, files, err := process.Own(a.FirstNode().PID())
 	tell(versus{name: prefix + "memory", unit: "MB"}, float64(anonymous+files)/(1<<20))
 	tell(versus{name: prefix + "memory without mapped files", unit: "MB"}, float64(anonymous)/(1<<20))
 	return err
@@ -96,8 +96,8 @@ func (r *Rest) together(ctx context.Context, env measure.Env, program string, te
 	if err != nil {
 		return err
 	}
-	defer func() { err = joinClose(err, a) }()
-	pids := a.postgres()
+	defer func() { err = a.CloseAfter(err) }()
+	pids := a.PostgresPIDs()
 	for _, n := range a.Nodes() {
 		pids = append(pids, n.PID())
 	}
@@ -111,9 +111,9 @@ func (r *Rest) together(ctx context.Context, env measure.Env, program string, te
 }
 
 // atRest waits until the accounts have settled, and returns the CPU that the processes use after that, in ms.
-func (r *Rest) atRest(ctx context.Context, a *arena, accounts int, pids ...int) (float64, error) {
-	for _, c := range a.callers {
-		c.close()
+func (r *Rest) atRest(ctx context.Context, a *Testbed, accounts int, pids ...int) (float64, error) {
+	for _, c := range a.Callers {
+		c.Close()
 	}
 	settle := r.Settle
 	if accounts <= fewAccounts {
@@ -122,6 +122,6 @@ func (r *Rest) atRest(ctx context.Context, a *arena, accounts int, pids ...int) 
 	if err := testkit.Sleep(ctx, settle); err != nil {
 		return 0, err
 	}
-	used, _, err := spent(pids, nil, func() error { return testkit.Sleep(ctx, r.Watch) })
+	used, _, err := CPUDuring(pids, nil, func() error { return testkit.Sleep(ctx, r.Watch) })
 	return used, err
 }

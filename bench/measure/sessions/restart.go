@@ -11,9 +11,9 @@ import (
 	"session-manager/node/ownership"
 )
 
-// restart drains the node, starts it again, and appends the time until so many sessions are READY.
-func (a *arena) restart(ctx context.Context, n int, took, cpu, store *[]float64) error {
-	if err := a.drain(ctx); err != nil {
+// Restart drains the node, starts it again, and appends the time until so many sessions are READY.
+func (a *Testbed) Restart(ctx context.Context, n int, took, cpu, store *[]float64) error {
+	if err := a.Drain(ctx); err != nil {
 		return err
 	}
 	before, err := a.storeCPU()
@@ -21,19 +21,19 @@ func (a *arena) restart(ctx context.Context, n int, took, cpu, store *[]float64)
 		return err
 	}
 	begun := time.Now()
-	if err := a.startAgain(ctx); err != nil {
+	if err := a.StartAgain(ctx); err != nil {
 		return err
 	}
-	if err := a.ready(ctx, n); err != nil {
+	if err := a.AwaitReady(ctx, n); err != nil {
 		return err
 	}
-	*took = append(*took, ms(time.Since(begun)))
-	return a.since(a.node().PID(), before, n, cpu, store)
+	*took = append(*took, Millis(time.Since(begun)))
+	return a.since(a.FirstNode().PID(), before, n, cpu, store)
 }
 
-// restartRival does the same with the rival: all that is stored logs in.
-func (a *arena) restartRival(ctx context.Context, took, cpu, store *[]float64) (err error) {
-	if err := a.rival.Stop(ctx); err != nil {
+// RestartRival does the same with the rival: all that is stored logs in.
+func (a *Testbed) RestartRival(ctx context.Context, took, cpu, store *[]float64) (err error) {
+	if err := a.Rival.Stop(ctx); err != nil {
 		return err
 	}
 	before, err := a.storeCPU()
@@ -41,21 +41,21 @@ func (a *arena) restartRival(ctx context.Context, took, cpu, store *[]float64) (
 		return err
 	}
 	begun := time.Now()
-	if a.rival, err = baseline.Start(ctx, a.env.BinDir, a.env.Dir, a.rivalStore, a.EmulatorURL()); err != nil {
+	if a.Rival, err = baseline.Start(ctx, a.Env.BinDir, a.Env.Dir, a.rivalStore, a.EmulatorURL()); err != nil {
 		return err
 	}
-	if err := a.rival.Connect(ctx); err != nil {
+	if err := a.Rival.Connect(ctx); err != nil {
 		return err
 	}
-	*took = append(*took, ms(time.Since(begun)))
-	r, err := a.rival.Report(ctx)
+	*took = append(*took, Millis(time.Since(begun)))
+	r, err := a.Rival.Report(ctx)
 	if err != nil {
 		return err
 	}
-	return a.since(a.rival.PID(), before, r.Connected, cpu, store)
+	return a.since(a.Rival.PID(), before, r.Connected, cpu, store)
 }
 
-func (a *arena) storeCPU() (time.Duration, error) {
+func (a *Testbed) storeCPU() (time.Duration, error) {
 	if a.server == nil {
 		return 0, nil
 	}
@@ -63,22 +63,22 @@ func (a *arena) storeCPU() (time.Duration, error) {
 }
 
 // since appends what a process has used since its start, and the store since before, for each of n.
-func (a *arena) since(pid int, before time.Duration, n int, cpu, store *[]float64) error {
+func (a *Testbed) since(pid int, before time.Duration, n int, cpu, store *[]float64) error {
 	own, err := process.CPU(pid)
 	if err != nil {
 		return err
 	}
 	after, err := a.storeCPU()
-	*cpu, *store = append(*cpu, ms(own)/float64(n)), append(*store, ms(after-before)/float64(n))
+	*cpu, *store = append(*cpu, Millis(own)/float64(n)), append(*store, Millis(after-before)/float64(n))
 	return err
 }
 
-// awaitReady asks, every so often, until a cliente's session is READY.
-func (a *arena) awaitReady(ctx context.Context, c ownership.Cliente, every time.Duration) error {
-	ctx, cancel := limited(ctx)
+// AwaitAccount asks, every so often, until a cliente's session is READY.
+func (a *Testbed) AwaitAccount(ctx context.Context, c ownership.Cliente, every time.Duration) error {
+	ctx, cancel := WithTimeout(ctx)
 	defer cancel()
 	for {
-		state, err := a.caller().state(c)
+		state, err := a.Caller().State(c)
 		if err != nil || state == "READY" {
 			return err
 		}

@@ -8,17 +8,17 @@ import (
 	"session-manager/bench/testkit/quantile"
 )
 
-func ms(d time.Duration) float64 { return float64(d) / float64(time.Millisecond) }
+func Millis(d time.Duration) float64 { return float64(d) / float64(time.Millisecond) }
 
-// side is what one of the two has done, a value a round.
-type side struct {
-	rate, median, p99 []float64 // texts a second, ms, ms
-	cpu, store        []float64 // ms of CPU of the process, and of Postgres, per piece of work
-	callers           []float64 // ms of CPU of this process, likewise; the rival has none
+// Samples is what one of the two has done, a value a round.
+type Samples struct {
+	Rate, Median, P99 []float64 // texts a second, ms, ms
+	CPU, StoreCPU     []float64 // ms of CPU of the process, and of Postgres, per piece of work
+	CallerCPU         []float64 // ms of CPU of this process, likewise; the rival has none
 }
 
-// ratios divides round by round. It skips rounds in which the divisor is 0.
-func ratios(above, below []float64) (out []float64) {
+// Ratios divides round by round. It skips rounds in which the divisor is 0.
+func Ratios(above, below []float64) (out []float64) {
 	for i := range above {
 		if below[i] > 0 {
 			out = append(out, above[i]/below[i])
@@ -27,8 +27,8 @@ func ratios(above, below []float64) (out []float64) {
 	return out
 }
 
-// spent runs work and returns the CPU that two groups of processes have used meanwhile.
-func spent(own, store []int, work func() error) (ownMS, storeMS float64, err error) {
+// CPUDuring runs work and returns the CPU that two groups of processes have used meanwhile.
+func CPUDuring(own, store []int, work func() error) (ownMS, storeMS float64, err error) {
 	read := func() (a, b time.Duration, err error) {
 		if a, err = process.CPU(own...); err != nil {
 			return 0, 0, err
@@ -46,14 +46,14 @@ func spent(own, store []int, work func() error) (ownMS, storeMS float64, err err
 		return 0, 0, err
 	}
 	own1, store1, err := read()
-	return ms(own1 - own0), ms(store1 - store0), err
+	return Millis(own1 - own0), Millis(store1 - store0), err
 }
 
-// sums returns the CPU of a side, with its store's.
-func sums(s side) []float64 {
-	out := make([]float64, len(s.cpu))
+// TotalCPU returns the CPU of a side, with its store's.
+func TotalCPU(s Samples) []float64 {
+	out := make([]float64, len(s.CPU))
 	for i := range out {
-		out[i] = s.cpu[i] + s.store[i]
+		out[i] = s.CPU[i] + s.StoreCPU[i]
 	}
 	return out
 }
@@ -65,11 +65,11 @@ func ownCPU() time.Duration {
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
-func (s *side) add(waits []float64, seconds, cpu, store float64) {
+func (s *Samples) Add(waits []float64, seconds, cpu, store float64) {
 	n := float64(len(waits))
-	s.rate = append(s.rate, n/seconds)
-	s.median = append(s.median, quantile.Of(waits, 0.5))
-	s.p99 = append(s.p99, quantile.Of(waits, 0.99))
-	s.cpu = append(s.cpu, cpu/n)
-	s.store = append(s.store, store/n)
+	s.Rate = append(s.Rate, n/seconds)
+	s.Median = append(s.Median, quantile.Of(waits, 0.5))
+	s.P99 = append(s.P99, quantile.Of(waits, 0.99))
+	s.CPU = append(s.CPU, cpu/n)
+	s.StoreCPU = append(s.StoreCPU, store/n)
 }

@@ -33,7 +33,7 @@ const (
 // Seed gives clientes first to first+n-1 to a cluster, paired, by its store. Its nodes find them
 // with their next sweep.
 func Seed(ctx context.Context, phones *control.Client, store string, first ownership.Cliente, n int) error {
-	return seed(ctx, phones, store, n, func(i int) string { return productNumber(first + ownership.Cliente(i)) },
+	return seed(ctx, phones, store, n, func(i int) string { return ProductNumber(first + ownership.Cliente(i)) },
 		func(ctx context.Context, db *dbutil.Database, i int, jid types.JID) error {
 			_, err := db.Exec(ctx, "INSERT INTO clientes (cliente, jid, created_at) VALUES ($1, $2, $3)", int64(first)+int64(i), jid.String(),
 				time.Now().UnixMicro())
@@ -41,14 +41,14 @@ func Seed(ctx context.Context, phones *control.Client, store string, first owner
 		})
 }
 
-// seedClientes gives the product clientes first to first+n-1.
-func (a *arena) seedClientes(ctx context.Context, first ownership.Cliente, n int) error {
+// SeedAccounts gives the product clientes first to first+n-1.
+func (a *Testbed) SeedAccounts(ctx context.Context, first ownership.Cliente, n int) error {
 	return Seed(ctx, a.Emulator, a.store, first, n)
 }
 
-// seedRival gives the rival accounts first to first+n-1 in its store.
-func (a *arena) seedRival(ctx context.Context, first, n int) error {
-	return seed(ctx, a.Emulator, a.rivalStore, n, func(i int) string { return rivalNumber(first + i) },
+// SeedRival gives the rival accounts first to first+n-1 in its store.
+func (a *Testbed) SeedRival(ctx context.Context, first, n int) error {
+	return seed(ctx, a.Emulator, a.rivalStore, n, func(i int) string { return RivalNumber(first + i) },
 		func(context.Context, *dbutil.Database, int, types.JID) error { return nil })
 }
 

@@ -51,8 +51,8 @@ func (s *Send) Run(ctx context.Context, env measure.Env, into *report.Scenario) 
 		o.Clientes, o.Each, o.Alone, o.Hops = min(o.Clientes, 100), min(o.Each, 6), min(o.Alone, 40), min(o.Hops, 60)
 	}
 	charts := sendCharts{
-		rate: newChart("send-rate.svg", "Texts a second, by how many send at once", "texts / s"),
-		cpu:  newChart("send-cpu.svg", "CPU per text, the store's included", "ms"),
+		rate: NewChart("send-rate.svg", "Texts a second, by how many send at once", "texts / s"),
+		cpu:  NewChart("send-cpu.svg", "CPU per text, the store's included", "ms"),
 	}
 	for i, store := range o.Stores {
 		env.Step(i*(env.Rounds+2), len(o.Stores)*(env.Rounds+2), "accounts over "+store)
@@ -60,8 +60,8 @@ func (s *Send) Run(ctx context.Context, env measure.Env, into *report.Scenario) 
 			return fmt.Errorf("%s: %w", store, err)
 		}
 	}
-	charts.rate.draw(into)
-	charts.cpu.draw(into)
+	charts.rate.AddTo(into)
+	charts.cpu.AddTo(into)
 	if !o.AtHand {
 		into.Notes = append(into.Notes,
 			"Phones are away while texts are timed: they decrypt and acknowledge them afterwards, since the emulator's cost is not to be "+
@@ -71,31 +71,31 @@ func (s *Send) Run(ctx context.Context, env measure.Env, into *report.Scenario) 
 	return nil
 }
 
-type sendCharts struct{ rate, cpu *chart }
+type sendCharts struct{ rate, cpu *Chart }
 
 // over measures with one kind of store.
 func (s *Send) over(ctx context.Context, env measure.Env, store string, nth int, into *report.Scenario, charts sendCharts) (err error) {
-	a, err := begin(ctx, env, setup{store: store, nodes: 1})
+	a, err := Start2(ctx, env, Config{Store: store, Nodes: 1})
 	if err != nil {
 		return err
 	}
-	defer func() { err = joinClose(err, a) }()
-	w, err := a.writers(ctx, s.Clientes)
+	defer func() { err = a.CloseAfter(err) }()
+	w, err := a.NewAccounts(ctx, s.Clientes)
 	if err != nil {
 		return err
 	}
-	w.atHand = s.AtHand
+	w.PhonesOnline = s.AtHand
 	total := len(s.Stores) * (env.Rounds + 2)
-	var alone, many [2]side // product, rival
+	var alone, many [2]Samples // product, rival
 	for round := range env.Rounds {
 		env.Step(nth*(env.Rounds+2)+1+round, total, fmt.Sprintf("texts over %s, round %d", store, round+1))
 		for _, size := range []struct {
 			clientes, each int
-			into           *[2]side
+			into           *[2]Samples
 		}{{1, s.Alone, &alone}, {s.Clientes, s.Each, &many}} {
-			err := turns(round,
-				func() error { return w.product(ctx, size.clientes, size.each, &size.into[0]) },
-				func() error { return w.rival(ctx, size.clientes, size.each, &size.into[1]) })
+			err := Alternate(round,
+				func() error { return w.SendTexts(ctx, size.clientes, size.each, &size.into[0]) },
+				func() error { return w.SendRivalTexts(ctx, size.clientes, size.each, &size.into[1]) })
 			if err != nil {
 				return err
 			}
@@ -105,25 +105,25 @@ func (s *Send) over(ctx context.Context, env measure.Env, store string, nth int,
 	charts.tell(into, store, s.Clientes, many)
 	env.Step(nth*(env.Rounds+2)+1+env.Rounds, total, "statements and hops over "+store)
 	if store == cluster.Postgres {
-		if err := w.statements(ctx, into); err != nil {
+		if err := countStatements(ctx, w, into); err != nil {
 			return err
 		}
 		if s.Hops > 0 {
-			if err := w.hops(ctx, s.Hops, into); err != nil {
+			if err := measureHops(ctx, w, s.Hops, into); err != nil {
 				return err
 			}
 		}
 	}
-	return a.judge(ctx)
+	return a.CheckReferee(ctx)
 }
 
 // tell tells what so many clientes at once came to.
-func (c sendCharts) tell(into *report.Scenario, store string, clientes int, both [2]side) {
+func (c sendCharts) tell(into *report.Scenario, store string, clientes int, both [2]Samples) {
 	label := fmt.Sprintf("%s, %d at once", store, clientes)
-	c.rate.add(label, both[0].rate, both[1].rate)
-	c.cpu.add(label, sums(both[0]), sums(both[1]))
+	c.rate.Add(label, both[0].Rate, both[1].Rate)
+	c.cpu.Add(label, TotalCPU(both[0]), TotalCPU(both[1]))
 	prefix := label + ": "
-	ratio := ratios(both[0].rate, both[1].rate)
+	ratio := Ratios(both[0].Rate, both[1].Rate)
 	name := prefix + "texts a second, against bare whatsmeow"
 	switch {
 	case clientes < 100:
@@ -133,31 +133,31 @@ func (c sendCharts) tell(into *report.Scenario, store string, clientes int, both
 	default:
 		into.AtLeast(barSendSQLite, name, "x", ratio...)
 	}
-	into.Tell(prefix+"CPU per text with the store's, against bare whatsmeow", "x", ratios(sums(both[0]), sums(both[1]))...)
-	for i, who := range []string{productName, rivalName} {
+	into.Tell(prefix+"CPU per text with the store's, against bare whatsmeow", "x", Ratios(TotalCPU(both[0]), TotalCPU(both[1]))...)
+	for i, who := range []string{ProductName, RivalName} {
 		s := both[i]
-		into.Tell(prefix+who+", texts a second", "1/s", s.rate...)
-		into.Tell(prefix+who+", median", "ms", s.median...)
-		into.Tell(prefix+who+", p99", "ms", s.p99...)
-		into.Tell(prefix+who+", CPU per text", "ms", s.cpu...)
+		into.Tell(prefix+who+", texts a second", "1/s", s.Rate...)
+		into.Tell(prefix+who+", median", "ms", s.Median...)
+		into.Tell(prefix+who+", p99", "ms", s.P99...)
+		into.Tell(prefix+who+", CPU per text", "ms", s.CPU...)
 		if store == cluster.Postgres {
-			into.Tell(prefix+who+", Postgres's CPU per text", "ms", s.store...)
+			into.Tell(prefix+who+", Postgres's CPU per text", "ms", s.StoreCPU...)
 		}
 	}
 }
 
-// statements counts what Postgres is asked per text.
-func (w *writers) statements(ctx context.Context, into *report.Scenario) error {
-	var none side
-	counts, err := w.counted(ctx, "text", float64(w.n*countedTexts), into,
-		func() error { return w.product(ctx, w.n, countedTexts, &none) },
-		func() error { return w.rival(ctx, w.n, countedTexts, &none) })
+// countStatements counts what Postgres is asked per text.
+func countStatements(ctx context.Context, w *Accounts, into *report.Scenario) error {
+	var none Samples
+	counts, err := w.CountStatements(ctx, "text", float64(w.Count*CountedTexts), into,
+		func() error { return w.SendTexts(ctx, w.Count, CountedTexts, &none) },
+		func() error { return w.SendRivalTexts(ctx, w.Count, CountedTexts, &none) })
 	if err != nil {
 		return err
 	}
-	into.AtMost(barStatements, "store statements per text, without BEGIN and COMMIT", "", counts[0].asked)
-	into.Tell("BEGIN, COMMIT and their like per text", "", counts[0].frames)
-	into.Tell("bare whatsmeow, store statements per text, without BEGIN and COMMIT", "", counts[1].asked)
-	into.Tell("bare whatsmeow, BEGIN, COMMIT and their like per text", "", counts[1].frames)
+	into.AtMost(barStatements, "store statements per text, without BEGIN and COMMIT", "", counts[0].Queries)
+	into.Tell("BEGIN, COMMIT and their like per text", "", counts[0].Control)
+	into.Tell("bare whatsmeow, store statements per text, without BEGIN and COMMIT", "", counts[1].Queries)
+	into.Tell("bare whatsmeow, BEGIN, COMMIT and their like per text", "", counts[1].Control)
 	return nil
 }

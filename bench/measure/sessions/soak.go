@@ -55,36 +55,36 @@ func (s *Soak) Run(ctx context.Context, env measure.Env, into *report.Scenario) 
 		o.Clientes, o.For = min(o.Clientes, 30), min(o.For, 10*time.Second)
 	}
 	env.Step(0, soakSteps, "accounts")
-	a, err := begin(ctx, env, setup{store: o.Store, nodes: o.Nodes})
+	a, err := Start2(ctx, env, Config{Store: o.Store, Nodes: o.Nodes})
 	if err != nil {
 		return err
 	}
-	defer func() { err = joinClose(err, a) }()
-	if err := a.acquainted(ctx); err != nil {
+	defer func() { err = a.CloseAfter(err) }()
+	if err := a.AwaitRing(ctx); err != nil {
 		return err
 	}
-	w, err := a.writers(ctx, o.Clientes)
+	w, err := a.NewAccounts(ctx, o.Clientes)
 	if err != nil {
 		return err
 	}
-	a.rival.Kill()
+	a.Rival.Kill()
 	m := newMix(w, o)
 	env.Step(1, soakSteps, "warming up")
 	if err := m.run(ctx, min(soakWarm, o.For/4)); err != nil {
 		return err
 	}
-	before, err := a.grown(ctx)
+	before, err := totalUsage(ctx, a)
 	if err != nil {
 		return err
 	}
 	env.Step(2, soakSteps, fmt.Sprintf("a mix for %v", o.For))
-	memory, err := a.follow(func() error { return m.run(ctx, o.For) })
+	memory, err := plotMemory(a, func() error { return m.run(ctx, o.For) })
 	if err != nil {
 		return err
 	}
 	into.Plots = append(into.Plots, memory)
 	env.Step(3, soakSteps, "memory at the end")
-	after, err := a.grown(ctx)
+	after, err := totalUsage(ctx, a)
 	if err != nil {
 		return err
 	}
@@ -92,20 +92,20 @@ func (s *Soak) Run(ctx context.Context, env measure.Env, into *report.Scenario) 
 	if err := m.tell(ctx, into); err != nil {
 		return err
 	}
-	into.AtMost(soakGrowth, "memory of the nodes at the end, against the start", "x", float64(after.resident)/float64(before.resident))
-	into.Tell("memory of the nodes at the start", "MB", float64(before.resident)/(1<<20))
-	into.Tell("memory of the nodes at the end", "MB", float64(after.resident)/(1<<20))
-	into.AtMost(soakGrowth, "goroutines of the nodes at the end, against the start", "x", float64(after.goroutines)/float64(before.goroutines))
-	into.Tell("goroutines of the nodes at the start", "", float64(before.goroutines))
-	into.Tell("goroutines of the nodes at the end", "", float64(after.goroutines))
+	into.AtMost(soakGrowth, "memory of the nodes at the end, against the start", "x", float64(after.Resident)/float64(before.Resident))
+	into.Tell("memory of the nodes at the start", "MB", float64(before.Resident)/(1<<20))
+	into.Tell("memory of the nodes at the end", "MB", float64(after.Resident)/(1<<20))
+	into.AtMost(soakGrowth, "goroutines of the nodes at the end, against the start", "x", float64(after.Goroutines)/float64(before.Goroutines))
+	into.Tell("goroutines of the nodes at the start", "", float64(before.Goroutines))
+	into.Tell("goroutines of the nodes at the end", "", float64(after.Goroutines))
 	return nil
 }
 
 // followEvery is between two looks at the memory of nodes at work.
 const followEvery = time.Second
 
-// follow runs work and draws what memory each node has meanwhile.
-func (a *arena) follow(work func() error) (report.Plot, error) {
+// plotMemory runs work and draws what memory each node has meanwhile.
+func plotMemory(a *Testbed, work func() error) (report.Plot, error) {
 	p := report.Plot{File: "soak-memory.svg", Title: "Memory of the nodes under the mix", X: "s", Y: "MB"}
 	for _, n := range a.Nodes() {
 		p.Series = append(p.Series, report.Series{Name: n.Name()})
@@ -129,27 +129,27 @@ func (a *arena) follow(work func() error) (report.Plot, error) {
 	}
 }
 
-// grown looks at all nodes once they have nothing to do.
-func (a *arena) grown(ctx context.Context) (sum idle, err error) {
+// totalUsage looks at all nodes once they have nothing to do.
+func totalUsage(ctx context.Context, a *Testbed) (sum Usage, err error) {
 	for i, n := range a.Nodes() {
-		resident, err1 := a.settled(ctx, n.PID(), collectNode(n))
-		goroutines, err2 := a.callers[i].metric("go_goroutines")
+		resident, err1 := a.SettledMemory(ctx, n.PID(), CollectNode(n))
+		goroutines, err2 := a.Callers[i].Metric("go_goroutines")
 		if err := errors.Join(err1, err2); err != nil {
-			return idle{}, err
+			return Usage{}, err
 		}
-		sum.resident += resident
-		sum.goroutines += int(goroutines)
+		sum.Resident += resident
+		sum.Goroutines += int(goroutines)
 	}
 	return sum, nil
 }
 
 // tell compares what was acknowledged with what the phones show and the accounts have taken.
 func (m *mix) tell(ctx context.Context, into *report.Scenario) error {
-	if err := m.quiet(ctx); err != nil {
+	if err := m.AwaitQuiet(ctx); err != nil {
 		return err
 	}
 	outgoing, incoming := m.load.Outgoing(), m.load.Incoming()
-	found, err := workload.CheckPhones(ctx, m.Emulator, m.friends, outgoing, 0)
+	found, err := workload.CheckPhones(ctx, m.Emulator, m.Friends, outgoing, 0)
 	if err != nil {
 		return err
 	}

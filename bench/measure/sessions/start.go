@@ -50,8 +50,8 @@ func (s *Start) Run(ctx context.Context, env measure.Env, into *report.Scenario)
 		o.Sessions, o.Lazy, o.Pairings, o.Stores = min(o.Sessions, 100), min(o.Lazy, 5), min(o.Pairings, 2), o.Stores[len(o.Stores)-1:]
 	}
 	charts := startCharts{
-		restart: newChart("start-restart.svg", fmt.Sprintf("From the start of the process until all of %d sessions are READY", o.Sessions), "ms"),
-		pairing: newChart("start-pairing.svg", "CPU of a first pairing, the store's included", "ms"),
+		restart: NewChart("start-restart.svg", fmt.Sprintf("From the start of the process until all of %d sessions are READY", o.Sessions), "ms"),
+		pairing: NewChart("start-pairing.svg", "CPU of a first pairing, the store's included", "ms"),
 	}
 	for i, store := range o.Stores {
 		steps := 2 + 2*env.Rounds
@@ -66,55 +66,55 @@ func (s *Start) Run(ctx context.Context, env measure.Env, into *report.Scenario)
 			return fmt.Errorf("%s: first pairing: %w", store, err)
 		}
 	}
-	charts.restart.draw(into)
-	charts.pairing.draw(into)
+	charts.restart.AddTo(into)
+	charts.pairing.AddTo(into)
 	into.Notes = append(into.Notes, fmt.Sprintf("Bare whatsmeow logs %d accounts in at once. Both times begin with the start of the process.",
 		baseline.LoginsAtOnce))
 	return nil
 }
 
-type startCharts struct{ restart, pairing *chart }
+type startCharts struct{ restart, pairing *Chart }
 
 // restarts measures a restart and lazy starts with one kind of store.
 func (s *Start) restarts(ctx context.Context, env measure.Env, store string, step func(int, string), into *report.Scenario,
 	charts startCharts) (err error) {
 	step(0, fmt.Sprintf("%d accounts", s.Sessions))
-	a, err := begin(ctx, env, setup{store: store, nodes: 1})
+	a, err := Start2(ctx, env, Config{Store: store, Nodes: 1})
 	if err != nil {
 		return err
 	}
-	defer func() { err = joinClose(err, a) }()
-	if err := a.seedClientes(ctx, 1, s.Sessions); err != nil {
+	defer func() { err = a.CloseAfter(err) }()
+	if err := a.SeedAccounts(ctx, 1, s.Sessions); err != nil {
 		return err
 	}
-	if err := a.seedRival(ctx, 1, s.Sessions); err != nil {
+	if err := a.SeedRival(ctx, 1, s.Sessions); err != nil {
 		return err
 	}
-	if err := a.ready(ctx, s.Sessions); err != nil {
+	if err := a.AwaitReady(ctx, s.Sessions); err != nil {
 		return err
 	}
 	var took, cpu, stored, lazy [2][]float64
 	for round := range env.Rounds {
 		step(1+round, fmt.Sprintf("restarts and lazy starts, round %d", round+1))
 		extra := round * s.Lazy // started lazily in the rounds before: they start with the others now
-		err := turns(round,
-			func() error { return a.restart(ctx, s.Sessions+extra, &took[0], &cpu[0], &stored[0]) },
-			func() error { return a.restartRival(ctx, &took[1], &cpu[1], &stored[1]) })
+		err := Alternate(round,
+			func() error { return a.Restart(ctx, s.Sessions+extra, &took[0], &cpu[0], &stored[0]) },
+			func() error { return a.RestartRival(ctx, &took[1], &cpu[1], &stored[1]) })
 		if err != nil {
 			return err
 		}
 		for n := range s.Lazy {
 			c := ownership.Cliente(s.Sessions + extra + n + 1)
-			err := turns(n, func() error { return a.lazy(ctx, c, &lazy[0]) }, func() error { return a.lazyRival(ctx, int(c), &lazy[1]) })
+			err := Alternate(n, func() error { return lazyStart(ctx, a, c, &lazy[0]) }, func() error { return lazyStartRival(ctx, a, int(c), &lazy[1]) })
 			if err != nil {
 				return err
 			}
 		}
 	}
-	charts.restart.add(store, took[0], took[1])
+	charts.restart.Add(store, took[0], took[1])
 	prefix := fmt.Sprintf("%s, %d sessions after a restart: ", store, s.Sessions)
-	into.AtMost(barRestart, prefix+"time until all are READY, against bare whatsmeow", "x", ratios(took[0], took[1])...)
-	for i, who := range []string{productName, rivalName} {
+	into.AtMost(barRestart, prefix+"time until all are READY, against bare whatsmeow", "x", Ratios(took[0], took[1])...)
+	for i, who := range []string{ProductName, RivalName} {
 		into.Tell(prefix+who, "ms", took[i]...)
 		into.Tell(prefix+who+", CPU of each", "ms", cpu[i]...)
 		if store == cluster.Postgres {
@@ -129,42 +129,42 @@ func (s *Start) restarts(ctx context.Context, env measure.Env, store string, ste
 	if store == cluster.Postgres {
 		all := s.Sessions + env.Rounds*s.Lazy
 		var none []float64
-		counts, err := a.counted(ctx, "session of a restart, its end included", float64(all), into,
-			func() error { return a.restart(ctx, all, &none, &none, &none) },
-			func() error { return a.restartRival(ctx, &none, &none, &none) })
+		counts, err := a.CountStatements(ctx, "session of a restart, its end included", float64(all), into,
+			func() error { return a.Restart(ctx, all, &none, &none, &none) },
+			func() error { return a.RestartRival(ctx, &none, &none, &none) })
 		if err != nil {
 			return err
 		}
-		tellStatements(into, store+", a restart: ", "session", counts)
+		RecordStatements(into, store+", a restart: ", "session", counts)
 	}
-	return a.judge(ctx)
+	return a.CheckReferee(ctx)
 }
 
 // lazyPoll is between two looks whether a session is READY.
 const lazyPoll = 2 * time.Millisecond
 
-// lazy asks for a cliente that is paired and was never started, and appends the time until it is
+// lazyStart asks for a cliente that is paired and was never started, and appends the time until it is
 // READY.
-func (a *arena) lazy(ctx context.Context, c ownership.Cliente, took *[]float64) error {
-	if err := a.seedClientes(ctx, c, 1); err != nil {
+func lazyStart(ctx context.Context, a *Testbed, c ownership.Cliente, took *[]float64) error {
+	if err := a.SeedAccounts(ctx, c, 1); err != nil {
 		return err
 	}
 	begun := time.Now()
-	if err := a.awaitReady(ctx, c, lazyPoll); err != nil {
+	if err := a.AwaitAccount(ctx, c, lazyPoll); err != nil {
 		return err
 	}
-	*took = append(*took, ms(time.Since(begun)))
+	*took = append(*took, Millis(time.Since(begun)))
 	return nil
 }
 
-func (a *arena) lazyRival(ctx context.Context, n int, took *[]float64) error {
-	if err := a.seedRival(ctx, n, 1); err != nil {
+func lazyStartRival(ctx context.Context, a *Testbed, n int, took *[]float64) error {
+	if err := a.SeedRival(ctx, n, 1); err != nil {
 		return err
 	}
 	begun := time.Now()
-	if err := a.rival.Connect(ctx, rivalNumber(n)); err != nil {
+	if err := a.Rival.Connect(ctx, RivalNumber(n)); err != nil {
 		return err
 	}
-	*took = append(*took, ms(time.Since(begun)))
+	*took = append(*took, Millis(time.Since(begun)))
 	return nil
 }

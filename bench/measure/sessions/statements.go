@@ -18,27 +18,27 @@ import (
 )
 
 const (
-	countedTexts = 5 // of each account, while statements are logged
+	CountedTexts = 5 // of each account, while statements are logged
 	// logSettle is what Postgres's processes get to take up a setting, and to write their lines.
 	logSettle = 300 * time.Millisecond
 )
 
-// perPiece is what Postgres is asked per piece of work.
-type perPiece struct{ asked, frames float64 }
+// StatementCounts is what Postgres is asked per piece of work.
+type StatementCounts struct{ Queries, Control float64 }
 
-// tellStatements tells both without a bar.
-func tellStatements(into *report.Scenario, prefix, what string, counts [2]perPiece) {
-	for i, who := range []string{productName, rivalName} {
-		into.Tell(fmt.Sprintf("%s%s, store statements per %s", prefix, who, what), "", counts[i].asked)
-		into.Tell(fmt.Sprintf("%s%s, BEGIN, COMMIT and their like per %s", prefix, who, what), "", counts[i].frames)
+// RecordStatements tells both without a bar.
+func RecordStatements(into *report.Scenario, prefix, what string, counts [2]StatementCounts) {
+	for i, who := range []string{ProductName, RivalName} {
+		into.Tell(fmt.Sprintf("%s%s, store statements per %s", prefix, who, what), "", counts[i].Queries)
+		into.Tell(fmt.Sprintf("%s%s, BEGIN, COMMIT and their like per %s", prefix, who, what), "", counts[i].Control)
 	}
 }
 
-// counted counts what Postgres is asked per piece of so many that both sides do, by its own log
+// CountStatements counts what Postgres is asked per piece of so many that both sides do, by its own log
 // of every statement, and notes which statements those are. What the product asks without being
 // asked itself (its sweeps) is counted in as much time without work, and taken off.
-func (a *arena) counted(ctx context.Context, what string, pieces float64, into *report.Scenario, product,
-	rival func() error) (counts [2]perPiece, err error) {
+func (a *Testbed) CountStatements(ctx context.Context, what string, pieces float64, into *report.Scenario, product,
+	rival func() error) (counts [2]StatementCounts, err error) {
 	var busy time.Duration
 	worked, err := a.logged(ctx, func() error {
 		begun := time.Now()
@@ -59,13 +59,13 @@ func (a *arena) counted(ctx context.Context, what string, pieces float64, into *
 	asked, frames := worked.count(productDatabase)
 	askedIdle, framesIdle := idle.count(productDatabase)
 	askedBare, framesBare := bare.count(rivalDatabase)
-	into.Notes = append(into.Notes, fmt.Sprintf("Statements of %s per %s: %s. Of %s: %s.", productName, what,
-		worked.list(productDatabase, pieces), rivalName, bare.list(rivalDatabase, pieces)))
-	return [2]perPiece{{(asked - askedIdle) / pieces, (frames - framesIdle) / pieces}, {askedBare / pieces, framesBare / pieces}}, nil
+	into.Notes = append(into.Notes, fmt.Sprintf("Statements of %s per %s: %s. Of %s: %s.", ProductName, what,
+		worked.list(productDatabase, pieces), RivalName, bare.list(rivalDatabase, pieces)))
+	return [2]StatementCounts{{(asked - askedIdle) / pieces, (frames - framesIdle) / pieces}, {askedBare / pieces, framesBare / pieces}}, nil
 }
 
 // logged runs work while Postgres logs its statements, and returns those.
-func (a *arena) logged(ctx context.Context, work func() error) (statementLog, error) {
+func (a *Testbed) logged(ctx context.Context, work func() error) (statementLog, error) {
 	conn, err := pgx.Connect(ctx, a.server.URL())
 	if err != nil {
 		return nil, err

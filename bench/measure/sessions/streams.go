@@ -20,13 +20,13 @@ import (
 // dialsAtOnce is how many connections are made at a time.
 const dialsAtOnce = 16
 
-// streams measures the memory that a node takes for an open stream of events, against a connection that is kept after a status.
-func (w *writers) streams(ctx context.Context, n int, into *report.Scenario) error {
-	idle, err := w.connections(ctx, n, "/status")
+// measureStreams measures the memory that a node takes for an open stream of events, against a connection that is kept after a status.
+func measureStreams(ctx context.Context, w *Accounts, n int, into *report.Scenario) error {
+	idle, err := connectionCost(ctx, w, n, "/status")
 	if err != nil {
 		return err
 	}
-	open, err := w.connections(ctx, n, "/events")
+	open, err := connectionCost(ctx, w, n, "/events")
 	if err != nil {
 		return err
 	}
@@ -37,12 +37,12 @@ func (w *writers) streams(ctx context.Context, n int, into *report.Scenario) err
 	return nil
 }
 
-// connections starts the node again, makes so many connections that each ask once, and returns what each costs the node, in bytes.
-func (w *writers) connections(ctx context.Context, n int, path string) (each float64, err error) {
-	if err := errors.Join(w.drain(ctx), w.startAgain(ctx), w.ready(ctx, w.n)); err != nil {
+// connectionCost starts the node again, makes so many connections that each ask once, and returns what each costs the node, in bytes.
+func connectionCost(ctx context.Context, w *Accounts, n int, path string) (each float64, err error) {
+	if err := errors.Join(w.Drain(ctx), w.StartAgain(ctx), w.AwaitReady(ctx, w.Count)); err != nil {
 		return 0, err
 	}
-	before, err := w.settled(ctx, w.node().PID(), collectNode(w.node()))
+	before, err := w.SettledMemory(ctx, w.FirstNode().PID(), CollectNode(w.FirstNode()))
 	if err != nil {
 		return 0, err
 	}
@@ -58,25 +58,25 @@ func (w *writers) connections(ctx context.Context, n int, path string) (each flo
 	dials.SetLimit(dialsAtOnce)
 	for i := range conns {
 		dials.Go(func() (err error) {
-			conns[i], err = ask(w.node().URL(), path, ownership.Cliente(i%w.n+1))
+			conns[i], err = ask(w.FirstNode().URL(), path, ownership.Cliente(i%w.Count+1))
 			return err
 		})
 	}
 	if err := dials.Wait(); err != nil {
 		return 0, err
 	}
-	after, err := w.settled(ctx, w.node().PID(), collectNode(w.node()))
+	after, err := w.SettledMemory(ctx, w.FirstNode().PID(), CollectNode(w.FirstNode()))
 	return float64(after-before) / float64(n), err
 }
 
 // ask makes a connection, asks for a path, and returns when the answer has come, or has begun where it does not end.
 func ask(base, path string, c ownership.Cliente) (net.Conn, error) {
 	host := strings.TrimPrefix(base, "http://")
-	conn, err := net.DialTimeout("tcp", host, callTimeout)
+	conn, err := net.DialTimeout("tcp", host, CallTimeout)
 	if err != nil {
 		return nil, err
 	}
-	err = conn.SetDeadline(time.Now().Add(callTimeout))
+	err = conn.SetDeadline(time.Now().Add(CallTimeout))
 	if err == nil {
 		_, err = fmt.Fprintf(conn, "GET %s HTTP/1.1\r\nHost: %s\r\nX-Cliente-Id: %d\r\n\r\n", path, host, c)
 	}

@@ -9,77 +9,77 @@ import (
 	"session-manager/bench/testkit/process"
 )
 
-// idle is what a process with sessions uses.
-type idle struct {
-	sessions   int
-	resident   int64 // bytes
-	most       int64 // while it was watched
-	goroutines int
-	cores      float64
-	began      time.Duration // from the start of the process until all were in
+// Usage is what a process with sessions uses.
+type Usage struct {
+	Sessions   int
+	Resident   int64 // bytes
+	Peak       int64 // while it was watched
+	Goroutines int
+	Cores      float64
+	StartTime  time.Duration // from the start of the process until all were in
 }
 
-// less takes off what the process holds without sessions.
-func (i idle) less(empty int64) idle {
-	i.resident -= empty
+// Less takes off what the process holds without sessions.
+func (i Usage) Less(empty int64) Usage {
+	i.Resident -= empty
 	return i
 }
 
-func (i idle) perSession() float64 { return float64(i.resident) / 1024 / float64(i.sessions) }
+func (i Usage) PerSession() float64 { return float64(i.Resident) / 1024 / float64(i.Sessions) }
 
-// idleNode starts the node again, so that its memory is not that of other work, and measures it
+// IdleNode starts the node again, so that its memory is not that of other work, and measures it
 // with so many sessions READY.
-func (a *arena) idleNode(ctx context.Context, n int, watch time.Duration) (out idle, err error) {
-	if err := a.drain(ctx); err != nil {
-		return idle{}, err
+func (a *Testbed) IdleNode(ctx context.Context, n int, watch time.Duration) (out Usage, err error) {
+	if err := a.Drain(ctx); err != nil {
+		return Usage{}, err
 	}
 	begun := time.Now()
-	if err := a.startAgain(ctx); err != nil {
-		return idle{}, err
+	if err := a.StartAgain(ctx); err != nil {
+		return Usage{}, err
 	}
-	if err := a.ready(ctx, n); err != nil {
-		return idle{}, err
+	if err := a.AwaitReady(ctx, n); err != nil {
+		return Usage{}, err
 	}
-	out = idle{sessions: n, began: time.Since(begun)}
-	if err := out.watch(ctx, a, a.node().PID(), collectNode(a.node()), watch); err != nil {
-		return idle{}, err
+	out = Usage{Sessions: n, StartTime: time.Since(begun)}
+	if err := out.watch(ctx, a, a.FirstNode().PID(), CollectNode(a.FirstNode()), watch); err != nil {
+		return Usage{}, err
 	}
-	goroutines, err := a.caller().metric("go_goroutines")
-	out.goroutines = int(goroutines)
+	goroutines, err := a.Caller().Metric("go_goroutines")
+	out.Goroutines = int(goroutines)
 	if err != nil {
-		return idle{}, err
+		return Usage{}, err
 	}
-	return out, a.ready(ctx, n) // they have stayed so
+	return out, a.AwaitReady(ctx, n) // they have stayed so
 }
 
-func (a *arena) idleRival(ctx context.Context, watch time.Duration) (out idle, err error) {
-	if err := a.rival.Stop(ctx); err != nil {
-		return idle{}, err
+func (a *Testbed) IdleRival(ctx context.Context, watch time.Duration) (out Usage, err error) {
+	if err := a.Rival.Stop(ctx); err != nil {
+		return Usage{}, err
 	}
 	begun := time.Now()
-	if a.rival, err = baseline.Start(ctx, a.env.BinDir, a.env.Dir, a.rivalStore, a.EmulatorURL()); err != nil {
-		return idle{}, err
+	if a.Rival, err = baseline.Start(ctx, a.Env.BinDir, a.Env.Dir, a.rivalStore, a.EmulatorURL()); err != nil {
+		return Usage{}, err
 	}
-	if err := a.rival.Connect(ctx); err != nil {
-		return idle{}, err
+	if err := a.Rival.Connect(ctx); err != nil {
+		return Usage{}, err
 	}
-	out.began = time.Since(begun)
-	if err := out.watch(ctx, a, a.rival.PID(), a.rival.Collect, watch); err != nil {
-		return idle{}, err
+	out.StartTime = time.Since(begun)
+	if err := out.watch(ctx, a, a.Rival.PID(), a.Rival.Collect, watch); err != nil {
+		return Usage{}, err
 	}
-	r, err := a.rival.Report(ctx)
-	out.sessions, out.goroutines = r.Connected, r.Goroutines
+	r, err := a.Rival.Report(ctx)
+	out.Sessions, out.Goroutines = r.Connected, r.Goroutines
 	return out, err
 }
 
 // watch measures memory once it has settled, and then CPU and the most memory for a while.
-func (i *idle) watch(ctx context.Context, a *arena, pid int, collect func(context.Context) error, d time.Duration) (err error) {
-	if i.resident, err = a.settled(ctx, pid, collect); err != nil {
+func (i *Usage) watch(ctx context.Context, a *Testbed, pid int, collect func(context.Context) error, d time.Duration) (err error) {
+	if i.Resident, err = a.SettledMemory(ctx, pid, collect); err != nil {
 		return err
 	}
-	i.most = i.resident
+	i.Peak = i.Resident
 	begun := time.Now()
-	used, _, err := spent([]int{pid}, nil, func() error {
+	used, _, err := CPUDuring([]int{pid}, nil, func() error {
 		for time.Since(begun) < d {
 			if err := testkit.Sleep(ctx, min(restEvery, d)); err != nil {
 				return err
@@ -88,10 +88,10 @@ func (i *idle) watch(ctx context.Context, a *arena, pid int, collect func(contex
 			if err != nil {
 				return err
 			}
-			i.most = max(i.most, now)
+			i.Peak = max(i.Peak, now)
 		}
 		return nil
 	})
-	i.cores = used / ms(time.Since(begun))
+	i.Cores = used / Millis(time.Since(begun))
 	return err
 }

@@ -55,18 +55,18 @@ func (o *Webhook) Run(ctx context.Context, env measure.Env, into *report.Scenari
 	}
 	steps := env.Rounds + 2
 	env.Step(0, steps, "accounts")
-	a, err := begin(ctx, env, setup{store: s.Store, nodes: 1, nodeArgs: []string{cluster.AllowPrivate}})
+	a, err := Start2(ctx, env, Config{Store: s.Store, Nodes: 1, NodeArgs: []string{cluster.AllowPrivate}})
 	if err != nil {
 		return err
 	}
-	defer func() { err = joinClose(err, a) }()
-	a.rival.Kill()
-	w, err := a.listeners(ctx, s.Clientes)
+	defer func() { err = a.CloseAfter(err) }()
+	a.Rival.Kill()
+	w, err := a.NewReceivers(ctx, s.Clientes)
 	if err != nil {
 		return err
 	}
-	e, err := w.endpoints(ctx, s.Clientes-1)
-	defer e.close()
+	e, err := w.NewEndpoints(ctx, s.Clientes-1)
+	defer e.CloseReceivers()
 	if err != nil {
 		return err
 	}
@@ -74,13 +74,13 @@ func (o *Webhook) Run(ctx context.Context, env measure.Env, into *report.Scenari
 	for round := range env.Rounds {
 		env.Step(1+round, steps, fmt.Sprintf("endpoints, round %d", round+1))
 		alone := func() error {
-			waits, err := e.waits(ctx, s.Rate, s.For)
+			waits, err := e.MeasureLatency(ctx, s.Rate, s.For)
 			median, p99 = append(median, quantile.Of(waits, 0.5)), append(p99, quantile.Of(waits, 0.99))
 			return err
 		}
-		err := turns(round, alone, func() error {
-			return w.delivering(ctx, receiver.Conduct{Hang: hangs}, func(*receiver.Receiver) error {
-				waits, err := e.waits(ctx, s.Rate, s.For)
+		err := Alternate(round, alone, func() error {
+			return w.WithWebhook(ctx, receiver.Conduct{Hang: hangs}, func(*receiver.Receiver) error {
+				waits, err := e.MeasureLatency(ctx, s.Rate, s.For)
 				beside = append(beside, quantile.Of(waits, 0.99))
 				return err
 			})
@@ -92,20 +92,20 @@ func (o *Webhook) Run(ctx context.Context, env measure.Env, into *report.Scenari
 	into.AtMost(barDelivered, "from phone to webhook, median", "ms", median...)
 	into.AtMost(barDeliveredP99, "from phone to webhook, p99", "ms", p99...)
 	into.Tell("beside an endpoint that hangs, p99", "ms", beside...)
-	into.AtMost(barBeside, "beside an endpoint that hangs, against without: p99", "x", ratios(beside, p99)...)
+	into.AtMost(barBeside, "beside an endpoint that hangs, against without: p99", "x", Ratios(beside, p99)...)
 	into.Notes = append(into.Notes, "The endpoint that hangs is a webhook of every cliente, so that each of the others is "+
 		"beside it twice: at its node, and in its cliente.")
-	if err := e.judge(into); err != nil {
+	if err := e.Record(into); err != nil {
 		return err
 	}
-	if err := e.remove(ctx); err != nil {
+	if err := e.Remove(ctx); err != nil {
 		return err
 	}
 	if s.Backlog > 0 {
 		env.Step(1+env.Rounds, steps, fmt.Sprintf("a backlog of %d", s.Backlog))
-		if err := w.backlog(ctx, s.Backlog, into); err != nil {
+		if err := drainBacklog(ctx, w, s.Backlog, into); err != nil {
 			return err
 		}
 	}
-	return a.judge(ctx)
+	return a.CheckReferee(ctx)
 }
