@@ -15,7 +15,7 @@ import (
 	"session-manager/bench/measure"
 	"session-manager/bench/measure/load"
 	"session-manager/bench/measure/report"
-	"session-manager/bench/measure/sessions"
+	"session-manager/bench/measure/testbed"
 	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/cluster"
 	"session-manager/bench/testkit/process"
@@ -43,7 +43,7 @@ func (s *Scale) crowds(ctx context.Context, env measure.Env, into *report.Scenar
 	have := 0
 	for i, n := range s.Crowds {
 		env.Step(len(s.Nodes)+i, len(s.Nodes)+len(s.Crowds), fmt.Sprintf("%d clientes", n))
-		if err := sessions.Seed(ctx, c.Emulator, c.Store.URL(), ownership.Cliente(have+1), n-have); err != nil {
+		if err := testbed.Seed(ctx, c.Emulator, c.Store.URL(), ownership.Cliente(have+1), n-have); err != nil {
 			return err
 		}
 		have = n

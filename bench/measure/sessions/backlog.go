@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"session-manager/bench/measure/report"
+	"session-manager/bench/measure/testbed"
 	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/cluster"
 	"session-manager/bench/testkit/process"
@@ -19,20 +20,20 @@ const (
 
 // drainBacklog has phones write while nobody waits for events, then makes a webhook from that time on, and measures how fast it gets
 // them, and what memory that takes.
-func drainBacklog(ctx context.Context, w *Accounts, events int, into *report.Scenario) error {
+func drainBacklog(ctx context.Context, w *testbed.Accounts, events int, into *report.Scenario) error {
 	// The webhook's time may be rounded, and the databases and this machine have one clock.
 	if err := testkit.Sleep(ctx, time.Second); err != nil {
 		return err
 	}
 	since := time.Now()
 	each := max(events/w.Count, 1)
-	var none Samples
+	var none testbed.Samples
 	for done := 0; done < each; done += atOnce {
-		if err := w.Receive(ctx, w.Count, min(atOnce, each-done), ProductOf, w.FirstNode().PID(), &none); err != nil {
+		if err := w.Receive(ctx, w.Count, min(atOnce, each-done), testbed.ProductOf, w.FirstNode().PID(), &none); err != nil {
 			return err
 		}
 	}
-	before, err := w.SettledMemory(ctx, w.FirstNode().PID(), CollectNode(w.FirstNode()))
+	before, err := w.SettledMemory(ctx, w.FirstNode().PID(), testbed.CollectNode(w.FirstNode()))
 	if err != nil {
 		return err
 	}
@@ -47,7 +48,7 @@ func drainBacklog(ctx context.Context, w *Accounts, events int, into *report.Sce
 		return err
 	}
 	most := before
-	draining, cancel := WithTimeout(ctx)
+	draining, cancel := testbed.WithTimeout(ctx)
 	defer cancel()
 	err = testkit.AwaitEvery(draining, lookAtDrain, "the backlog at the webhook", func(context.Context) (bool, string, error) {
 		now, err := process.Resident(w.FirstNode().PID())

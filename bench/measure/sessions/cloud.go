@@ -10,6 +10,7 @@ import (
 
 	"session-manager/bench/measure"
 	"session-manager/bench/measure/report"
+	"session-manager/bench/measure/testbed"
 	"session-manager/bench/testkit/cluster"
 	"session-manager/node/ownership"
 )
@@ -42,7 +43,7 @@ func (c *Cloud) Run(ctx context.Context, env measure.Env, into *report.Scenario)
 		o.Clientes, o.Each = min(o.Clientes, 20), min(o.Each, 40)
 	}
 	env.Step(0, env.Rounds+1, "accounts")
-	a, err := Start2(ctx, env, Config{Store: cluster.SQLite, Nodes: 1})
+	a, err := testbed.Start(ctx, env, testbed.Config{Store: cluster.SQLite, Nodes: 1})
 	if err != nil {
 		return err
 	}
@@ -51,19 +52,19 @@ func (c *Cloud) Run(ctx context.Context, env measure.Env, into *report.Scenario)
 	if err != nil {
 		return err
 	}
-	var shaped, own Samples
+	var shaped, own testbed.Samples
 	for round := range env.Rounds {
 		env.Step(1+round, env.Rounds+1, "texts by both ways")
-		err := Alternate(round,
+		err := testbed.Alternate(round,
 			func() error { return o.texts(ctx, w, &shaped, cloudText) },
 			func() error { return o.texts(ctx, w, &own, ownText) })
 		if err != nil {
 			return err
 		}
 	}
-	into.AtMost(barCloud, "CPU per text, against /send", "x", Ratios(shaped.CPU, own.CPU)...)
+	into.AtMost(barCloud, "CPU per text, against /send", "x", testbed.Ratios(shaped.CPU, own.CPU)...)
 	for i, who := range []string{"Cloud API", "/send"} {
-		s := []Samples{shaped, own}[i]
+		s := []testbed.Samples{shaped, own}[i]
 		into.Tell(who+", CPU per text", "ms", s.CPU...)
 		into.Tell(who+", texts a second", "1/s", s.Rate...)
 		into.Tell(who+", median", "ms", s.Median...)
@@ -85,7 +86,7 @@ func cloudText(from ownership.Cliente, to, text string) (string, any) {
 }
 
 // texts has all clientes send at once.
-func (c *Cloud) texts(ctx context.Context, w *Accounts, into *Samples, as request) error {
+func (c *Cloud) texts(ctx context.Context, w *testbed.Accounts, into *testbed.Samples, as request) error {
 	w.Batch++
 	return w.SendConcurrently(ctx, c.Clientes, c.Each, into, func(ctx context.Context, i, n int) (time.Duration, error) {
 		from := ownership.Cliente(i + 1)

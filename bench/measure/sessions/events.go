@@ -8,6 +8,7 @@ import (
 
 	"session-manager/bench/measure"
 	"session-manager/bench/measure/report"
+	"session-manager/bench/measure/testbed"
 	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/cluster"
 	"session-manager/bench/testkit/receiver"
@@ -57,7 +58,7 @@ func (o *Events) Run(ctx context.Context, env measure.Env, into *report.Scenario
 	const steps = 4
 	env.Step(0, steps, "accounts")
 	callers := fmt.Sprint(s.Streams + 1000)
-	a, err := Start2(ctx, env, Config{Store: s.Store, Nodes: 1, NodeArgs: []string{cluster.AllowPrivate,
+	a, err := testbed.Start(ctx, env, testbed.Config{Store: s.Store, Nodes: 1, NodeArgs: []string{cluster.AllowPrivate,
 		"--webhook-probe", hasteProbe.String(), "--webhook-retry", hasteRetry.String(),
 		"--max-connections", callers, "--max-connections-per-source", callers}})
 	if err != nil {
@@ -85,7 +86,7 @@ func (o *Events) Run(ctx context.Context, env measure.Env, into *report.Scenario
 }
 
 // endpointOutage has phones write while the one endpoint of all clientes refuses each call, and looks at how it gets what has waited.
-func endpointOutage(ctx context.Context, w *Accounts, perSecond int, away time.Duration, into *report.Scenario) error {
+func endpointOutage(ctx context.Context, w *testbed.Accounts, perSecond int, away time.Duration, into *report.Scenario) error {
 	return w.WithWebhook(ctx, receiver.Conduct{FailShare: 1}, func(hook *receiver.Receiver) error {
 		var tries int
 		var back time.Time
@@ -107,7 +108,7 @@ func endpointOutage(ctx context.Context, w *Accounts, perSecond int, away time.D
 		into.AtMost(barTries, prefix+"calls meanwhile, against one each probe", "x", float64(tries)/(away.Seconds()/hasteProbe.Seconds()))
 		into.Tell(prefix+"messages that waited, all delivered", "", float64(len(waits)))
 		into.Tell(prefix+"most calls at once", "", float64(f.AtOnce))
-		into.Tell(prefix+"until all had come", "ms", Millis(arrivals[len(arrivals)-1].At.Sub(back)))
+		into.Tell(prefix+"until all had come", "ms", testbed.Millis(arrivals[len(arrivals)-1].At.Sub(back)))
 		return nil
 	})
 }

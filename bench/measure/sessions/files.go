@@ -10,6 +10,7 @@ import (
 	"session-manager/bench/measure"
 	"session-manager/bench/measure/baseline"
 	"session-manager/bench/measure/report"
+	"session-manager/bench/measure/testbed"
 	"session-manager/bench/testkit/cluster"
 	"session-manager/bench/testkit/upload"
 	"session-manager/node/ownership"
@@ -54,7 +55,7 @@ func (f *Files) Run(ctx context.Context, env measure.Env, into *report.Scenario)
 		o.Each = min(o.Each, 6)
 	}
 	env.Step(0, env.Rounds+1, "accounts")
-	a, err := Start2(ctx, env, Config{Store: o.Store, Nodes: 1})
+	a, err := testbed.Start(ctx, env, testbed.Config{Store: o.Store, Nodes: 1})
 	if err != nil {
 		return err
 	}
@@ -65,25 +66,26 @@ func (f *Files) Run(ctx context.Context, env measure.Env, into *report.Scenario)
 	}
 	s := newSenders(w, o.Size, upload.Form(o.Form))
 	defer s.caller.Close()
-	var first, product, rival Samples
+	var first, product, rival testbed.Samples
 	for round := -1; round < env.Rounds; round++ { // the first is not counted: accounts ask for their media hosts in it
 		env.Step(round+1, env.Rounds+1, "documents")
-		each, both := o.Each, []*Samples{&product, &rival}
+		each, both := o.Each, []*testbed.Samples{&product, &rival}
 		if round < 0 {
-			each, both = 1, []*Samples{&first, &first}
+			each, both = 1, []*testbed.Samples{&first, &first}
 		}
-		err := Alternate(max(round, 0),
+		err := testbed.Alternate(max(round, 0),
 			func() error { return s.product(ctx, each, both[0]) },
 			func() error { return s.rival(ctx, each, both[1]) })
 		if err != nil {
 			return err
 		}
 	}
-	into.AtLeast(barFilesRate, "documents a second, against bare whatsmeow", "x", Ratios(product.Rate, rival.Rate)...)
-	into.AtMost(barFilesCPU, "CPU per document with the store's, against bare whatsmeow", "x", Ratios(TotalCPU(product), TotalCPU(rival))...)
-	into.Tell("CPU per document without the store's, against bare whatsmeow", "x", Ratios(product.CPU, rival.CPU)...)
-	for i, who := range []string{ProductName, RivalName} {
-		s := []Samples{product, rival}[i]
+	into.AtLeast(barFilesRate, "documents a second, against bare whatsmeow", "x", testbed.Ratios(product.Rate, rival.Rate)...)
+	into.AtMost(barFilesCPU, "CPU per document with the store's, against bare whatsmeow", "x",
+		testbed.Ratios(testbed.TotalCPU(product), testbed.TotalCPU(rival))...)
+	into.Tell("CPU per document without the store's, against bare whatsmeow", "x", testbed.Ratios(product.CPU, rival.CPU)...)
+	for i, who := range []string{testbed.ProductName, testbed.RivalName} {
+		s := []testbed.Samples{product, rival}[i]
 		into.Tell(who+", documents a second", "1/s", s.Rate...)
 		into.Tell(who+", median", "ms", s.Median...)
 		into.Tell(who+", p99", "ms", s.P99...)
@@ -104,7 +106,7 @@ func (f *Files) Run(ctx context.Context, env measure.Env, into *report.Scenario)
 
 // senders are accounts that send documents of one size.
 type senders struct {
-	*Accounts
+	*testbed.Accounts
 	caller *upload.Caller
 	maker  *upload.Maker
 	form   upload.Form
@@ -113,7 +115,7 @@ type senders struct {
 	refused atomic.Int64 // requests that a caller had to repeat
 }
 
-func newSenders(w *Accounts, size int64, form upload.Form) *senders {
+func newSenders(w *testbed.Accounts, size int64, form upload.Form) *senders {
 	return &senders{Accounts: w, caller: upload.NewCaller(w.Count), maker: upload.NewMaker(size), form: form}
 }
 
@@ -122,7 +124,7 @@ func (s *senders) next(each int) baseline.Files {
 	s.Batch++
 	f := baseline.Files{To: s.Friends, Each: each, Size: s.maker.Size(), Name: fmt.Sprintf("batch%d", s.Batch)}
 	for i := range s.Count {
-		f.From = append(f.From, RivalNumber(i+1))
+		f.From = append(f.From, testbed.RivalNumber(i+1))
 		for n := range each {
 			s.sent = append(s.sent, s.maker.Document(f.FileName(i, n)))
 		}
@@ -131,7 +133,7 @@ func (s *senders) next(each int) baseline.Files {
 }
 
 // product has all clientes send, each its documents one after the other.
-func (s *senders) product(ctx context.Context, each int, into *Samples) error {
+func (s *senders) product(ctx context.Context, each int, into *testbed.Samples) error {
 	f := s.next(each)
 	return s.SendConcurrently(ctx, s.Count, each, into, func(ctx context.Context, i, n int) (time.Duration, error) {
 		begun := time.Now()
@@ -146,7 +148,7 @@ func (s *senders) send(ctx context.Context, i int, name, node string) error {
 	if err != nil {
 		return err
 	}
-	ctx, cancel := WithTimeout(ctx)
+	ctx, cancel := testbed.WithTimeout(ctx)
 	defer cancel()
 	_, failed, err := s.caller.Insist(ctx, upload.Request{Cliente: ownership.Cliente(i + 1), Key: name, Body: body},
 		func() []string { return []string{node} })
@@ -158,7 +160,7 @@ func (s *senders) send(ctx context.Context, i int, name, node string) error {
 }
 
 // rival has accounts of the rival do the same.
-func (s *senders) rival(ctx context.Context, each int, into *Samples) error {
+func (s *senders) rival(ctx context.Context, each int, into *testbed.Samples) error {
 	f := s.next(each)
 	var sent baseline.Sent
 	cpu, store, err := s.MeasureCPU(ctx, s.Testbed.Rival.PID(), func() (err error) {

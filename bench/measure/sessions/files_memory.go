@@ -10,6 +10,7 @@ import (
 
 	"session-manager/bench/measure"
 	"session-manager/bench/measure/report"
+	"session-manager/bench/measure/testbed"
 	"session-manager/bench/testkit/cluster"
 	"session-manager/bench/testkit/upload"
 )
@@ -49,7 +50,7 @@ func (f *FilesMemory) Run(ctx context.Context, env measure.Env, into *report.Sce
 	}
 	steps := 1 + rounds*len(o.Forms)
 	env.Step(0, steps, "accounts")
-	a, err := Start2(ctx, env, Config{Store: cluster.Postgres, Nodes: 1})
+	a, err := testbed.Start(ctx, env, testbed.Config{Store: cluster.Postgres, Nodes: 1})
 	if err != nil {
 		return err
 	}
@@ -118,7 +119,7 @@ func (c *crowded) round(ctx context.Context, documents int, idle [2]float64) err
 	}
 	c.took = append(c.took, time.Since(begun).Seconds())
 	for i, n := range c.Nodes() {
-		most, err := PeakMemory(n.PID())
+		most, err := testbed.PeakMemory(n.PID())
 		if err != nil {
 			return err
 		}

@@ -11,6 +11,7 @@ import (
 	"session-manager/bench/emulator/fault"
 	"session-manager/bench/measure"
 	"session-manager/bench/measure/report"
+	"session-manager/bench/measure/testbed"
 	"session-manager/bench/testkit/cluster"
 	"session-manager/bench/testkit/upload"
 )
@@ -47,7 +48,7 @@ func (f *FilesTexts) Run(ctx context.Context, env measure.Env, into *report.Scen
 		o.Size = min(o.Size, 4*o.Speed)
 	}
 	env.Step(0, env.Rounds+1, "an account")
-	a, err := Start2(ctx, env, Config{Store: cluster.Postgres, Nodes: 1})
+	a, err := testbed.Start(ctx, env, testbed.Config{Store: cluster.Postgres, Nodes: 1})
 	if err != nil {
 		return err
 	}
@@ -62,21 +63,21 @@ func (f *FilesTexts) Run(ctx context.Context, env measure.Env, into *report.Scen
 	if err := a.Emulator.SetFault(ctx, slow); err != nil {
 		return err
 	}
-	var beside, alone Latencies
+	var beside, alone testbed.Latencies
 	for round := range env.Rounds {
 		env.Step(1+round, env.Rounds+1, "texts with and without uploads")
-		err := Alternate(round,
+		err := testbed.Alternate(round,
 			func() error { return o.beside(ctx, s, &beside) },
 			func() error { return o.texts(ctx, w, &alone) })
 		if err != nil {
 			return err
 		}
 	}
-	into.AtMost(barFilesTexts, "texts beside uploads, against without: p99", "x", Ratios(beside.P99, alone.P99)...)
-	into.Tell("texts beside uploads, against without: p99 after the first second", "x", Ratios(beside.LaterP99, alone.LaterP99)...)
-	into.Tell("texts beside uploads, against without: median", "x", Ratios(beside.Median, alone.Median)...)
+	into.AtMost(barFilesTexts, "texts beside uploads, against without: p99", "x", testbed.Ratios(beside.P99, alone.P99)...)
+	into.Tell("texts beside uploads, against without: p99 after the first second", "x", testbed.Ratios(beside.LaterP99, alone.LaterP99)...)
+	into.Tell("texts beside uploads, against without: median", "x", testbed.Ratios(beside.Median, alone.Median)...)
 	for i, who := range []string{"texts beside uploads", "texts without uploads"} {
-		p := []Latencies{beside, alone}[i]
+		p := []testbed.Latencies{beside, alone}[i]
 		into.Tell(who+", median", "ms", p.Median...)
 		into.Tell(who+", p99", "ms", p.P99...)
 		into.Tell(who+", p99 after the first second", "ms", p.LaterP99...)
@@ -95,7 +96,7 @@ func (f *FilesTexts) lasts() time.Duration {
 }
 
 // beside sends texts while all uploads are under way.
-func (f *FilesTexts) beside(ctx context.Context, s *senders, into *Latencies) error {
+func (f *FilesTexts) beside(ctx context.Context, s *senders, into *testbed.Latencies) error {
 	s.Batch++
 	g, ctx := errgroup.WithContext(ctx)
 	for i := range f.Uploads {
@@ -108,6 +109,6 @@ func (f *FilesTexts) beside(ctx context.Context, s *senders, into *Latencies) er
 }
 
 // texts has the account send texts, one after the other.
-func (f *FilesTexts) texts(ctx context.Context, w *Accounts, into *Latencies) error {
+func (f *FilesTexts) texts(ctx context.Context, w *testbed.Accounts, into *testbed.Latencies) error {
 	return w.SendPaced(ctx, f.Rate, f.lasts(), func(int) int { return 0 }, into)
 }

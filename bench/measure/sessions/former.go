@@ -11,6 +11,7 @@ import (
 	"session-manager/bench/measure"
 	"session-manager/bench/measure/load"
 	"session-manager/bench/measure/report"
+	"session-manager/bench/measure/testbed"
 	"session-manager/bench/testkit/cluster"
 	"session-manager/bench/testkit/quantile"
 	"session-manager/bench/testkit/receiver"
@@ -72,7 +73,8 @@ func (f *Former) Run(ctx context.Context, env measure.Env, into *report.Scenario
 
 // over measures a single node: texts over any store, and the rest over SQLite.
 func (f *Former) over(ctx context.Context, env measure.Env, store, program string, tell func(versus, float64)) (err error) {
-	a, err := Start2(ctx, env, Config{Store: store, Nodes: 1, Program: program, Standalone: true, NodeArgs: []string{cluster.AllowPrivate}})
+	a, err := testbed.Start(ctx, env, testbed.Config{Store: store, Nodes: 1, Program: program, Standalone: true,
+		NodeArgs: []string{cluster.AllowPrivate}})
 	if err != nil {
 		return err
 	}
@@ -81,13 +83,13 @@ func (f *Former) over(ctx context.Context, env measure.Env, store, program strin
 	if err != nil {
 		return err
 	}
-	var first, texts Samples
+	var first, texts testbed.Samples
 	if err := errors.Join(w.SendTexts(ctx, f.Clientes, 1, &first), w.SendTexts(ctx, f.Clientes, f.Each, &texts)); err != nil {
 		return err
 	}
 	prefix := fmt.Sprintf("%s, texts of %d clientes at once: ", store, f.Clientes)
 	tell(versus{name: prefix + "a second", unit: "1/s", isMore: true, withinSpread: true}, texts.Rate[0])
-	tell(versus{name: prefix + "CPU of each, the store's included", unit: "ms", withinSpread: true}, TotalCPU(texts)[0])
+	tell(versus{name: prefix + "CPU of each, the store's included", unit: "ms", withinSpread: true}, testbed.TotalCPU(texts)[0])
 	if store == cluster.SQLite {
 		if err := errors.Join(f.statuses(ctx, w, tell), f.received(ctx, w, tell)); err != nil {
 			return err
@@ -98,12 +100,12 @@ func (f *Former) over(ctx context.Context, env measure.Env, store, program strin
 
 // idleMemory measures the memory per idle account: the growth of a restarted node over an empty one, both after garbage collection.
 func (f *Former) idleMemory(ctx context.Context, env measure.Env, program string, tell func(versus, float64)) (err error) {
-	a, err := Start2(ctx, env, Config{Store: cluster.SQLite, Nodes: 1, Program: program, Standalone: true})
+	a, err := testbed.Start(ctx, env, testbed.Config{Store: cluster.SQLite, Nodes: 1, Program: program, Standalone: true})
 	if err != nil {
 		return err
 	}
 	defer func() { err = a.CloseAfter(err) }()
-	empty, err := a.SettledMemory(ctx, a.FirstNode().PID(), CollectNode(a.FirstNode()))
+	empty, err := a.SettledMemory(ctx, a.FirstNode().PID(), testbed.CollectNode(a.FirstNode()))
 	if err != nil {
 		return err
 	}
@@ -114,12 +116,13 @@ func (f *Former) idleMemory(ctx context.Context, env measure.Env, program string
 	if err != nil {
 		return err
 	}
-	tell(versus{name: fmt.Sprintf("%d idle accounts: memory of each", f.Idle), unit: "KB", withinSpread: true}, loaded.Less(empty).PerSession())
+	tell(versus{name: fmt.Sprintf("%d idle accounts: memory of each", f.Idle), unit: "KB", withinSpread: true},
+		loaded.Less(empty).PerSession())
 	return a.CheckReferee(ctx)
 }
 
 // statuses measures a status at its owner.
-func (f *Former) statuses(ctx context.Context, w *Accounts, tell func(versus, float64)) error {
+func (f *Former) statuses(ctx context.Context, w *testbed.Accounts, tell func(versus, float64)) error {
 	requests := make([][]byte, w.Count)
 	for i := range requests {
 		requests[i] = load.Status(ownership.Cliente(i + 1).String())
@@ -139,14 +142,14 @@ func (f *Former) statuses(ctx context.Context, w *Accounts, tell func(versus, fl
 		return err
 	}
 	o.For = f.Load
-	used, _, err := CPUDuring([]int{w.FirstNode().PID()}, nil, ask)
+	used, _, err := testbed.CPUDuring([]int{w.FirstNode().PID()}, nil, ask)
 	tell(versus{name: "a status: CPU", unit: "us"}, 1000*used/float64(answered))
 	return err
 }
 
 // received measures messages from phones to a webhook: all at once, and at a steady pace.
-func (f *Former) received(ctx context.Context, w *Accounts, tell func(versus, float64)) error {
-	var burst Samples
+func (f *Former) received(ctx context.Context, w *testbed.Accounts, tell func(versus, float64)) error {
+	var burst testbed.Samples
 	rate, err := w.ReceiveAtWebhook(ctx, w.Count, f.Each, &burst)
 	if err != nil {
 		return err
@@ -186,6 +189,6 @@ func (f *Former) failover(ctx context.Context, env measure.Env, program string, 
 		return err
 	}
 	tell(versus{name: fmt.Sprintf("one of three nodes with %d clientes is killed: until all are READY", f.Cluster), unit: "ms",
-		withinSpread: true}, Millis(time.Since(killed)))
+		withinSpread: true}, testbed.Millis(time.Since(killed)))
 	return a.CheckReferee(ctx)
 }

@@ -14,6 +14,7 @@ import (
 	"session-manager/bench/emulator/referee"
 	"session-manager/bench/measure"
 	"session-manager/bench/measure/report"
+	"session-manager/bench/measure/testbed"
 	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/cluster"
 )
@@ -57,7 +58,7 @@ func (o *Groups) Params() map[string]string {
 func (o *Groups) Run(ctx context.Context, env measure.Env, into *report.Scenario) (err error) {
 	steps := 1 + 2*env.Rounds
 	env.Step(0, steps, "accounts and groups")
-	a, err := Start2(ctx, env, Config{Store: cluster.Postgres, Nodes: 1})
+	a, err := testbed.Start(ctx, env, testbed.Config{Store: cluster.Postgres, Nodes: 1})
 	if err != nil {
 		return err
 	}
@@ -81,7 +82,7 @@ func (o *Groups) Run(ctx context.Context, env measure.Env, into *report.Scenario
 		}
 		var l, m float64
 		begun := time.Now()
-		used, _, err := CPUDuring([]int{w.FirstNode().PID()}, nil, func() (err error) {
+		used, _, err := testbed.CPUDuring([]int{w.FirstNode().PID()}, nil, func() (err error) {
 			l, m, err = groupQueries(ctx, w, func() error { return o.list(ctx, w, "", 0) })
 			return err
 		})
@@ -89,7 +90,7 @@ func (o *Groups) Run(ctx context.Context, env measure.Env, into *report.Scenario
 			return err
 		}
 		took, cpu = append(took, time.Since(begun).Seconds()), append(cpu, used/1000)
-		most, err := PeakMemory(w.FirstNode().PID())
+		most, err := testbed.PeakMemory(w.FirstNode().PID())
 		if err != nil {
 			return err
 		}
@@ -100,10 +101,10 @@ func (o *Groups) Run(ctx context.Context, env measure.Env, into *report.Scenario
 		}
 		bare = append(bare, l+m)
 	}
-	var beside, alone Latencies
+	var beside, alone testbed.Latencies
 	for round := range env.Rounds {
 		env.Step(1+env.Rounds+round, steps, "texts with and without lists")
-		err := Alternate(round,
+		err := testbed.Alternate(round,
 			func() error { return o.beside(ctx, w, &beside) },
 			func() error { return o.texts(ctx, w, &alone) })
 		if err != nil {
@@ -114,11 +115,11 @@ func (o *Groups) Run(ctx context.Context, env measure.Env, into *report.Scenario
 	into.AtMost(barGroupsQueries, "queries for members", "", members...)
 	into.AtMost(1, "queries for groups", "", lists...)
 	into.AtMost(1, "queries of a list without members", "", bare...)
-	into.AtMost(barGroupsTexts, "texts beside lists, against without: p99", "x", Ratios(beside.P99, alone.P99)...)
+	into.AtMost(barGroupsTexts, "texts beside lists, against without: p99", "x", testbed.Ratios(beside.P99, alone.P99)...)
 	into.Tell("until all pages were read", "s", took...)
 	into.Tell("the owner's CPU for them", "s", cpu...)
 	for i, who := range []string{"texts beside lists", "texts without lists"} {
-		p := []Latencies{beside, alone}[i]
+		p := []testbed.Latencies{beside, alone}[i]
 		into.Tell(who+", median", "ms", p.Median...)
 		into.Tell(who+", p99", "ms", p.P99...)
 	}
@@ -128,8 +129,8 @@ func (o *Groups) Run(ctx context.Context, env measure.Env, into *report.Scenario
 }
 
 // populate puts the first cliente into groups before it is linked, or else it would get a notice of each.
-func (o *Groups) populate(ctx context.Context, a *Testbed) error {
-	numbers := []string{ProductOf(0)}
+func (o *Groups) populate(ctx context.Context, a *testbed.Testbed) error {
+	numbers := []string{testbed.ProductOf(0)}
 	for i := range o.Members - 1 {
 		numbers = append(numbers, memberNumber(i))
 	}
@@ -153,7 +154,7 @@ func (o *Groups) populate(ctx context.Context, a *Testbed) error {
 var nextCursor = regexp.MustCompile(`"next_cursor":"([^"]+)"`)
 
 // list reads all pages, with a pause after each, and checks that nobody is missing.
-func (o *Groups) list(ctx context.Context, w *Accounts, more string, pause time.Duration) error {
+func (o *Groups) list(ctx context.Context, w *testbed.Accounts, more string, pause time.Duration) error {
 	roles, cursor := 0, "&refresh=true"
 	for cursor != "" {
 		body, err := w.Caller().Do(http.MethodGet, listPath+more+cursor, 1, "", nil)
@@ -179,7 +180,7 @@ func (o *Groups) list(ctx context.Context, w *Accounts, more string, pause time.
 }
 
 // groupQueries returns how many lists of groups, and how many groups with their members, WhatsApp is asked for during work.
-func groupQueries(ctx context.Context, w *Accounts, work func() error) (lists, members float64, err error) {
+func groupQueries(ctx context.Context, w *testbed.Accounts, work func() error) (lists, members float64, err error) {
 	before, err := w.Emulator.Stats(ctx)
 	if err != nil {
 		return 0, 0, err
@@ -199,7 +200,7 @@ func groupQueries(ctx context.Context, w *Accounts, work func() error) (lists, m
 }
 
 // beside has accounts write while another one reads its groups.
-func (o *Groups) beside(ctx context.Context, w *Accounts, into *Latencies) error {
+func (o *Groups) beside(ctx context.Context, w *testbed.Accounts, into *testbed.Latencies) error {
 	g, ctx := errgroup.WithContext(ctx)
 	written := make(chan struct{})
 	g.Go(func() error { defer close(written); return o.texts(ctx, w, into) })
@@ -219,6 +220,6 @@ func (o *Groups) beside(ctx context.Context, w *Accounts, into *Latencies) error
 }
 
 // texts has the other accounts write in turn.
-func (o *Groups) texts(ctx context.Context, w *Accounts, into *Latencies) error {
+func (o *Groups) texts(ctx context.Context, w *testbed.Accounts, into *testbed.Latencies) error {
 	return w.SendPaced(ctx, o.Rate, o.Lasts, func(n int) int { return 1 + n%groupsWriters }, into)
 }

@@ -5,12 +5,13 @@ import (
 	"fmt"
 
 	"session-manager/bench/measure/report"
+	"session-manager/bench/measure/testbed"
 	"session-manager/bench/testkit/quantile"
 )
 
 // measureHops adds a node that owns nothing, and sends texts one by one: each at the owner and through
 // the other node, in changing order, so that both meet the same machine.
-func measureHops(ctx context.Context, w *Accounts, pairs int, into *report.Scenario) error {
+func measureHops(ctx context.Context, w *testbed.Accounts, pairs int, into *report.Scenario) error {
 	second, err := w.AddNode(ctx)
 	if err != nil {
 		return err
@@ -36,7 +37,7 @@ func measureHops(ctx context.Context, w *Accounts, pairs int, into *report.Scena
 				if err != nil {
 					return fmt.Errorf("at %s: %w", w.Nodes()[at].Name(), err)
 				}
-				waits[at] = append(waits[at], Millis(wait))
+				waits[at] = append(waits[at], testbed.Millis(wait))
 			}
 			return nil
 		})

@@ -7,6 +7,7 @@ import (
 
 	"session-manager/bench/measure"
 	"session-manager/bench/measure/report"
+	"session-manager/bench/measure/testbed"
 )
 
 // The bars.
@@ -54,12 +55,12 @@ func (i *Idle) Run(ctx context.Context, env measure.Env, into *report.Scenario) 
 	}
 	step := func(n int, what string) { env.Step(n, 2*rounds+3, what) }
 	step(0, "processes without sessions")
-	a, err := Start2(ctx, env, Config{Store: o.Store, Nodes: 1})
+	a, err := testbed.Start(ctx, env, testbed.Config{Store: o.Store, Nodes: 1})
 	if err != nil {
 		return err
 	}
 	defer func() { err = a.CloseAfter(err) }()
-	emptyNode, err := a.SettledMemory(ctx, a.FirstNode().PID(), CollectNode(a.FirstNode()))
+	emptyNode, err := a.SettledMemory(ctx, a.FirstNode().PID(), testbed.CollectNode(a.FirstNode()))
 	if err != nil {
 		return err
 	}
@@ -74,10 +75,10 @@ func (i *Idle) Run(ctx context.Context, env measure.Env, into *report.Scenario) 
 	if err := a.SeedAccounts(ctx, 1, o.Sessions); err != nil {
 		return err
 	}
-	var product, bare []Usage
+	var product, bare []testbed.Usage
 	for round := range rounds {
 		at := 2 + 2*round
-		err := Alternate(round,
+		err := testbed.Alternate(round,
 			func() error {
 				step(at+round%2, fmt.Sprintf("session-manager, round %d", round+1))
 				now, err := a.IdleNode(ctx, o.Sessions, o.Watch)
@@ -95,8 +96,9 @@ func (i *Idle) Run(ctx context.Context, env measure.Env, into *report.Scenario) 
 		}
 	}
 	o.tell(into, product, bare, emptyNode, emptyRival)
-	memory := NewChart("idle-memory.svg", "Memory of an idle session", "KB")
-	memory.Add(fmt.Sprintf("%d sessions, %s", o.Sessions, o.Store), each(product, Usage.PerSession), each(bare, Usage.PerSession))
+	memory := testbed.NewChart("idle-memory.svg", "Memory of an idle session", "KB")
+	memory.Add(fmt.Sprintf("%d sessions, %s", o.Sessions, o.Store), each(product, testbed.Usage.PerSession),
+		each(bare, testbed.Usage.PerSession))
 	memory.AddTo(into)
 	into.Notes = append(into.Notes,
 		"Memory is what is resident after two garbage collections, once it shrinks no more; what the same process holds without a session "+
@@ -104,7 +106,7 @@ func (i *Idle) Run(ctx context.Context, env measure.Env, into *report.Scenario) 
 	if o.Most > o.Sessions {
 		step(2+2*rounds, "very many sessions")
 		a.Rival.Kill()
-		if err := a.SeedAccounts(ctx, AccountIDs(o.Sessions + 1)[o.Sessions], o.Most-o.Sessions); err != nil {
+		if err := a.SeedAccounts(ctx, testbed.AccountIDs(o.Sessions + 1)[o.Sessions], o.Most-o.Sessions); err != nil {
 			return err
 		}
 		many, err := a.IdleNode(ctx, o.Most, o.Watch)
@@ -117,7 +119,7 @@ func (i *Idle) Run(ctx context.Context, env measure.Env, into *report.Scenario) 
 }
 
 // each returns one figure of every round.
-func each(rounds []Usage, figure func(Usage) float64) []float64 {
+func each(rounds []testbed.Usage, figure func(testbed.Usage) float64) []float64 {
 	var values []float64
 	for _, r := range rounds {
 		values = append(values, figure(r))

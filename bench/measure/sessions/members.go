@@ -11,6 +11,7 @@ import (
 	"session-manager/bench/emulator/fault"
 	"session-manager/bench/emulator/phone"
 	"session-manager/bench/measure/report"
+	"session-manager/bench/measure/testbed"
 	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/cluster"
 	"session-manager/bench/testkit/receiver"
@@ -26,7 +27,7 @@ func memberNumber(n int) string { return fmt.Sprintf("54944%08d", n) }
 // groupReceipts has the first cliente write to a group whose members get and read that, so that it has two receipts of each, and measures
 // how long the next message takes that is behind all of them. The node stands still while the phones decrypt, or it would be their work
 // that is measured.
-func groupReceipts(ctx context.Context, w *Accounts, members int, into *report.Scenario) error {
+func groupReceipts(ctx context.Context, w *testbed.Accounts, members int, into *report.Scenario) error {
 	e, err := w.NewEndpoints(ctx, 1)
 	defer e.CloseReceivers()
 	if err != nil {
@@ -45,7 +46,7 @@ func groupReceipts(ctx context.Context, w *Accounts, members int, into *report.S
 	if err := phones.Wait(); err != nil {
 		return err
 	}
-	group, err := w.Emulator.AddGroup(ctx, "Everybody", append([]string{ProductOf(0)}, numbers...))
+	group, err := w.Emulator.AddGroup(ctx, "Everybody", append([]string{testbed.ProductOf(0)}, numbers...))
 	if err != nil {
 		return err
 	}
@@ -79,29 +80,29 @@ func groupReceipts(ctx context.Context, w *Accounts, members int, into *report.S
 	into.AtMost(barReceipts, prefix+"the next message waits", "ms", less(behind, alone)...)
 	into.Tell(prefix+"from the node's return to the webhook", "ms", behind...)
 	into.Tell(prefix+"the same without receipts", "ms", alone...)
-	into.Tell(prefix+"first text to it", "ms", Millis(first))
+	into.Tell(prefix+"first text to it", "ms", testbed.Millis(first))
 	return e.Remove(ctx)
 }
 
 // afterPause has the node stand still while others work and then somebody writes to the first cliente. It returns how long that message
 // takes from then on to its webhook, in ms.
-func afterPause(ctx context.Context, e *Endpoints, work func() error) (float64, error) {
+func afterPause(ctx context.Context, e *testbed.Endpoints, work func() error) (float64, error) {
 	if err := e.FirstNode().Pause(); err != nil {
 		return 0, err
 	}
 	err := work()
-	id, err1 := e.Emulator.SendMessage(ctx, e.Friends[0], ProductOf(0), receiver.Stamp("next"))
+	id, err1 := e.Emulator.SendMessage(ctx, e.Friends[0], testbed.ProductOf(0), receiver.Stamp("next"))
 	begun := time.Now()
 	if err := errors.Join(err, err1, e.FirstNode().Resume()); err != nil {
 		return 0, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, EventTimeout)
+	ctx, cancel := context.WithTimeout(ctx, testbed.EventTimeout)
 	defer cancel()
 	if missing := e.Hooks[0].Await(ctx, []string{id}); len(missing) > 0 {
 		return 0, fmt.Errorf("a message has no event\n%s", e.Tails())
 	}
 	a, _ := e.Hooks[0].Message(id)
-	return Millis(a.At.Sub(begun)), e.AwaitQuiet(ctx)
+	return testbed.Millis(a.At.Sub(begun)), e.AwaitQuiet(ctx)
 }
 
 // less returns the differences of what was measured in the same round.
@@ -114,7 +115,7 @@ func less(values, other []float64) []float64 {
 }
 
 // markRead has all phones show a message to their owners, once they have it.
-func markRead(ctx context.Context, w *Accounts, numbers []string, id string) error {
+func markRead(ctx context.Context, w *testbed.Accounts, numbers []string, id string) error {
 	var readers errgroup.Group
 	readers.SetLimit(phonesAtOnce)
 	for _, number := range numbers {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"session-manager/bench/emulator/fault"
+	"session-manager/bench/measure/testbed"
 	"session-manager/bench/testkit/cluster"
 	"session-manager/bench/testkit/workload"
 	"session-manager/node/ownership"
@@ -16,7 +17,7 @@ import (
 
 // mix is the soak scenario's traffic: messages in both directions, status requests and dropped sockets, each at a steady rate.
 type mix struct {
-	*Accounts
+	*testbed.Accounts
 	o    Soak
 	load *workload.Load
 
@@ -26,10 +27,10 @@ type mix struct {
 	err      error // first failure of a status request or a drop
 }
 
-func newMix(w *Accounts, o Soak) *mix {
+func newMix(w *testbed.Accounts, o Soak) *mix {
 	balancer := w.Client()
 	return &mix{Accounts: w, o: o, load: workload.New(workload.Config{
-		Accounts: AccountIDs(w.Count), Client: func() *cluster.Client { return balancer }, Phones: w.Emulator,
+		Accounts: testbed.AccountIDs(w.Count), Client: func() *cluster.Client { return balancer }, Phones: w.Emulator,
 		OutgoingEvery: workload.Every(o.Sends), IncomingEvery: workload.Every(o.Letters),
 		Outgoing: func(c ownership.Cliente, n int) workload.Message {
 			return workload.Message{Phone: w.Friends[int(c-1)%len(w.Friends)], Text: fmt.Sprintf("mix-%s-%d", c, n)}
@@ -71,7 +72,7 @@ func (m *mix) status(n int) error {
 	if _, err := m.Callers[n%len(m.Callers)].State(ownership.Cliente(n%m.Count + 1)); err != nil {
 		return err
 	}
-	latency := Millis(time.Since(start))
+	latency := testbed.Millis(time.Since(start))
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.statuses = append(m.statuses, latency)
@@ -79,7 +80,7 @@ func (m *mix) status(n int) error {
 }
 
 func (m *mix) drop(ctx context.Context, n int) error {
-	number := ProductNumber(ownership.Cliente(n*7%m.Count + 1))
+	number := testbed.ProductNumber(ownership.Cliente(n*7%m.Count + 1))
 	if err := m.Emulator.SetFault(ctx, fault.Fault{Kind: fault.Drop, Number: number}); err != nil {
 		return err
 	}

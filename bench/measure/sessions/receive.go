@@ -7,6 +7,7 @@ import (
 
 	"session-manager/bench/measure"
 	"session-manager/bench/measure/report"
+	"session-manager/bench/measure/testbed"
 	"session-manager/bench/testkit/cluster"
 )
 
@@ -41,7 +42,7 @@ func (r *Receive) Run(ctx context.Context, env measure.Env, into *report.Scenari
 	if env.Quick {
 		o.Accounts, o.Each, o.Stores = min(o.Accounts, 40), min(o.Each, 5), o.Stores[len(o.Stores)-1:]
 	}
-	rate := NewChart("receive-rate.svg", "Messages a second until they are acknowledged", "messages / s")
+	rate := testbed.NewChart("receive-rate.svg", "Messages a second until they are acknowledged", "messages / s")
 	for i, store := range o.Stores {
 		if err := o.over(ctx, env, store, i, into, rate); err != nil {
 			return fmt.Errorf("%s: %w", store, err)
@@ -55,10 +56,11 @@ func (r *Receive) Run(ctx context.Context, env measure.Env, into *report.Scenari
 }
 
 // over measures with one kind of store.
-func (r *Receive) over(ctx context.Context, env measure.Env, store string, nth int, into *report.Scenario, rate *Chart) (err error) {
+func (r *Receive) over(ctx context.Context, env measure.Env, store string, nth int, into *report.Scenario,
+	rate *testbed.Chart) (err error) {
 	steps := env.Rounds + 1
 	env.Step(nth*steps, len(r.Stores)*steps, "accounts over "+store)
-	a, err := Start2(ctx, env, Config{Store: store, Nodes: 1, NodeArgs: []string{cluster.AllowPrivate}})
+	a, err := testbed.Start(ctx, env, testbed.Config{Store: store, Nodes: 1, NodeArgs: []string{cluster.AllowPrivate}})
 	if err != nil {
 		return err
 	}
@@ -67,19 +69,21 @@ func (r *Receive) over(ctx context.Context, env measure.Env, store string, nth i
 	if err != nil {
 		return err
 	}
-	rival := func(i int) string { return RivalNumber(i + 1) }
-	for _, number := range []func(int) string{ProductOf, rival} { // a first letter costs a prekey
-		var none Samples
+	rival := func(i int) string { return testbed.RivalNumber(i + 1) }
+	for _, number := range []func(int) string{testbed.ProductOf, rival} { // a first letter costs a prekey
+		var none testbed.Samples
 		if err := w.Receive(ctx, r.Accounts, 1, number, w.FirstNode().PID(), &none); err != nil {
 			return err
 		}
 	}
-	var both [2]Samples
-	var delivered Samples // by the product, while a webhook waits for everything
+	var both [2]testbed.Samples
+	var delivered testbed.Samples // by the product, while a webhook waits for everything
 	for round := range env.Rounds {
 		env.Step(nth*steps+1+round, len(r.Stores)*steps, fmt.Sprintf("messages over %s, round %d", store, round+1))
-		err := Alternate(round,
-			func() error { return w.Receive(ctx, r.Accounts, r.Each, ProductOf, w.FirstNode().PID(), &both[0]) },
+		err := testbed.Alternate(round,
+			func() error {
+				return w.Receive(ctx, r.Accounts, r.Each, testbed.ProductOf, w.FirstNode().PID(), &both[0])
+			},
 			func() error { return w.Receive(ctx, r.Accounts, r.Each, rival, w.Testbed.Rival.PID(), &both[1]) })
 		if err != nil {
 			return err
@@ -90,12 +94,13 @@ func (r *Receive) over(ctx context.Context, env measure.Env, store string, nth i
 	}
 	rate.Add(store, both[0].Rate, both[1].Rate)
 	prefix := fmt.Sprintf("%s, %d at once: ", store, r.Accounts)
-	into.Tell(prefix+"messages a second, against bare whatsmeow", "x", Ratios(both[0].Rate, both[1].Rate)...)
-	into.Tell(prefix+"CPU per message with the store's, against bare whatsmeow", "x", Ratios(TotalCPU(both[0]), TotalCPU(both[1]))...)
-	into.Tell(prefix+"messages a second while a webhook gets them, against without", "x", Ratios(delivered.Rate, both[0].Rate)...)
+	into.Tell(prefix+"messages a second, against bare whatsmeow", "x", testbed.Ratios(both[0].Rate, both[1].Rate)...)
+	into.Tell(prefix+"CPU per message with the store's, against bare whatsmeow", "x",
+		testbed.Ratios(testbed.TotalCPU(both[0]), testbed.TotalCPU(both[1]))...)
+	into.Tell(prefix+"messages a second while a webhook gets them, against without", "x", testbed.Ratios(delivered.Rate, both[0].Rate)...)
 	into.AtMost(barReceived, prefix+"CPU per message stored and delivered to a webhook, with the store's, against bare whatsmeow", "x",
-		Ratios(TotalCPU(delivered), TotalCPU(both[1]))...)
-	for i, who := range []string{ProductName, RivalName} {
+		testbed.Ratios(testbed.TotalCPU(delivered), testbed.TotalCPU(both[1]))...)
+	for i, who := range []string{testbed.ProductName, testbed.RivalName} {
 		into.Tell(prefix+who+", messages a second", "1/s", both[i].Rate...)
 		into.Tell(prefix+who+", CPU per message", "ms", both[i].CPU...)
 		if store == cluster.Postgres {
@@ -103,14 +108,18 @@ func (r *Receive) over(ctx context.Context, env measure.Env, store string, nth i
 		}
 	}
 	if store == cluster.Postgres {
-		var none Samples
-		counts, err := a.CountStatements(ctx, "message", float64(r.Accounts*CountedTexts), into,
-			func() error { return w.Receive(ctx, r.Accounts, CountedTexts, ProductOf, w.FirstNode().PID(), &none) },
-			func() error { return w.Receive(ctx, r.Accounts, CountedTexts, rival, w.Testbed.Rival.PID(), &none) })
+		var none testbed.Samples
+		counts, err := a.CountStatements(ctx, "message", float64(r.Accounts*testbed.CountedTexts), into,
+			func() error {
+				return w.Receive(ctx, r.Accounts, testbed.CountedTexts, testbed.ProductOf, w.FirstNode().PID(), &none)
+			},
+			func() error {
+				return w.Receive(ctx, r.Accounts, testbed.CountedTexts, rival, w.Testbed.Rival.PID(), &none)
+			})
 		if err != nil {
 			return err
 		}
-		RecordStatements(into, prefix, "message", counts)
+		testbed.RecordStatements(into, prefix, "message", counts)
 	}
 	return a.CheckReferee(ctx)
 }

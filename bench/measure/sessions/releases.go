@@ -7,6 +7,7 @@ import (
 
 	"session-manager/bench/measure"
 	"session-manager/bench/measure/report"
+	"session-manager/bench/measure/testbed"
 	"session-manager/bench/testkit/cluster"
 )
 
@@ -42,7 +43,7 @@ func releases(env measure.Env, into *report.Scenario, trials ...trial) error {
 		for round := range env.Rounds {
 			for i := range programs {
 				which := (i + round) % len(programs)
-				who := []string{ProductName, otherName}[which]
+				who := []string{testbed.ProductName, otherName}[which]
 				env.Step(done, total, fmt.Sprintf("%s, %s", t.what, who))
 				done++
 				err := t.run(programs[which], func(of versus, value float64) {
@@ -65,9 +66,9 @@ func releases(env measure.Env, into *report.Scenario, trials ...trial) error {
 }
 
 // threeNodes starts three nodes of a program, with etcd and Postgres, and waits until the clientes are READY. The caller closes the result.
-func threeNodes(ctx context.Context, env measure.Env, program string, clientes int) (*Testbed, error) {
+func threeNodes(ctx context.Context, env measure.Env, program string, clientes int) (*testbed.Testbed, error) {
 	usual := []string{"--heartbeat-interval", "100", "--election-timeout", "1000"} // etcd's defaults: that of tests wakes twice as often
-	a, err := Start2(ctx, env, Config{Store: cluster.Postgres, Nodes: 3, Program: program, Standalone: true, EtcdArgs: usual})
+	a, err := testbed.Start(ctx, env, testbed.Config{Store: cluster.Postgres, Nodes: 3, Program: program, Standalone: true, EtcdArgs: usual})
 	if err != nil {
 		return nil, err
 	}
@@ -84,12 +85,12 @@ func threeNodes(ctx context.Context, env measure.Env, program string, clientes i
 }
 
 func (v *versus) tell(into *report.Scenario) {
-	into.Tell(v.name+": "+ProductName, v.unit, v.rounds[0]...)
+	into.Tell(v.name+": "+testbed.ProductName, v.unit, v.rounds[0]...)
 	if v.rounds[1] == nil {
 		return
 	}
 	into.Tell(v.name+": "+otherName, v.unit, v.rounds[1]...)
-	name, ratio := v.name+", against "+otherName, Ratios(v.rounds[0], v.rounds[1])
+	name, ratio := v.name+", against "+otherName, testbed.Ratios(v.rounds[0], v.rounds[1])
 	switch {
 	case !v.withinSpread:
 		into.Tell(name, "x", ratio...)

@@ -8,6 +8,7 @@ import (
 
 	"session-manager/bench/measure"
 	"session-manager/bench/measure/report"
+	"session-manager/bench/measure/testbed"
 	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/cluster"
 	"session-manager/bench/testkit/process"
@@ -62,7 +63,7 @@ func (r *Rest) Run(ctx context.Context, env measure.Env, into *report.Scenario) 
 
 // alone measures a single node after a restart with n accounts.
 func (r *Rest) alone(ctx context.Context, env measure.Env, program string, n int, tell func(versus, float64)) (err error) {
-	a, err := Start2(ctx, env, Config{Store: cluster.SQLite, Nodes: 1, Program: program, Standalone: true})
+	a, err := testbed.Start(ctx, env, testbed.Config{Store: cluster.SQLite, Nodes: 1, Program: program, Standalone: true})
 	if err != nil {
 		return err
 	}
@@ -111,7 +112,7 @@ func (r *Rest) together(ctx context.Context, env measure.Env, program string, te
 }
 
 // atRest waits until the accounts have settled, and returns the CPU that the processes use after that, in ms.
-func (r *Rest) atRest(ctx context.Context, a *Testbed, accounts int, pids ...int) (float64, error) {
+func (r *Rest) atRest(ctx context.Context, a *testbed.Testbed, accounts int, pids ...int) (float64, error) {
 	for _, c := range a.Callers {
 		c.Close()
 	}
@@ -122,6 +123,6 @@ func (r *Rest) atRest(ctx context.Context, a *Testbed, accounts int, pids ...int
 	if err := testkit.Sleep(ctx, settle); err != nil {
 		return 0, err
 	}
-	used, _, err := CPUDuring(pids, nil, func() error { return testkit.Sleep(ctx, r.Watch) })
+	used, _, err := testbed.CPUDuring(pids, nil, func() error { return testkit.Sleep(ctx, r.Watch) })
 	return used, err
 }

@@ -7,6 +7,7 @@ import (
 
 	"session-manager/bench/measure"
 	"session-manager/bench/measure/report"
+	"session-manager/bench/measure/testbed"
 	"session-manager/bench/testkit/cluster"
 )
 
@@ -51,8 +52,8 @@ func (s *Send) Run(ctx context.Context, env measure.Env, into *report.Scenario) 
 		o.Clientes, o.Each, o.Alone, o.Hops = min(o.Clientes, 100), min(o.Each, 6), min(o.Alone, 40), min(o.Hops, 60)
 	}
 	charts := sendCharts{
-		rate: NewChart("send-rate.svg", "Texts a second, by how many send at once", "texts / s"),
-		cpu:  NewChart("send-cpu.svg", "CPU per text, the store's included", "ms"),
+		rate: testbed.NewChart("send-rate.svg", "Texts a second, by how many send at once", "texts / s"),
+		cpu:  testbed.NewChart("send-cpu.svg", "CPU per text, the store's included", "ms"),
 	}
 	for i, store := range o.Stores {
 		env.Step(i*(env.Rounds+2), len(o.Stores)*(env.Rounds+2), "accounts over "+store)
@@ -71,11 +72,11 @@ func (s *Send) Run(ctx context.Context, env measure.Env, into *report.Scenario) 
 	return nil
 }
 
-type sendCharts struct{ rate, cpu *Chart }
+type sendCharts struct{ rate, cpu *testbed.Chart }
 
 // over measures with one kind of store.
 func (s *Send) over(ctx context.Context, env measure.Env, store string, nth int, into *report.Scenario, charts sendCharts) (err error) {
-	a, err := Start2(ctx, env, Config{Store: store, Nodes: 1})
+	a, err := testbed.Start(ctx, env, testbed.Config{Store: store, Nodes: 1})
 	if err != nil {
 		return err
 	}
@@ -86,14 +87,14 @@ func (s *Send) over(ctx context.Context, env measure.Env, store string, nth int,
 	}
 	w.PhonesOnline = s.AtHand
 	total := len(s.Stores) * (env.Rounds + 2)
-	var alone, many [2]Samples // product, rival
+	var alone, many [2]testbed.Samples // product, rival
 	for round := range env.Rounds {
 		env.Step(nth*(env.Rounds+2)+1+round, total, fmt.Sprintf("texts over %s, round %d", store, round+1))
 		for _, size := range []struct {
 			clientes, each int
-			into           *[2]Samples
+			into           *[2]testbed.Samples
 		}{{1, s.Alone, &alone}, {s.Clientes, s.Each, &many}} {
-			err := Alternate(round,
+			err := testbed.Alternate(round,
 				func() error { return w.SendTexts(ctx, size.clientes, size.each, &size.into[0]) },
 				func() error { return w.SendRivalTexts(ctx, size.clientes, size.each, &size.into[1]) })
 			if err != nil {
@@ -118,12 +119,12 @@ func (s *Send) over(ctx context.Context, env measure.Env, store string, nth int,
 }
 
 // tell tells what so many clientes at once came to.
-func (c sendCharts) tell(into *report.Scenario, store string, clientes int, both [2]Samples) {
+func (c sendCharts) tell(into *report.Scenario, store string, clientes int, both [2]testbed.Samples) {
 	label := fmt.Sprintf("%s, %d at once", store, clientes)
 	c.rate.Add(label, both[0].Rate, both[1].Rate)
-	c.cpu.Add(label, TotalCPU(both[0]), TotalCPU(both[1]))
+	c.cpu.Add(label, testbed.TotalCPU(both[0]), testbed.TotalCPU(both[1]))
 	prefix := label + ": "
-	ratio := Ratios(both[0].Rate, both[1].Rate)
+	ratio := testbed.Ratios(both[0].Rate, both[1].Rate)
 	name := prefix + "texts a second, against bare whatsmeow"
 	switch {
 	case clientes < 100:
@@ -133,8 +134,9 @@ func (c sendCharts) tell(into *report.Scenario, store string, clientes int, both
 	default:
 		into.AtLeast(barSendSQLite, name, "x", ratio...)
 	}
-	into.Tell(prefix+"CPU per text with the store's, against bare whatsmeow", "x", Ratios(TotalCPU(both[0]), TotalCPU(both[1]))...)
-	for i, who := range []string{ProductName, RivalName} {
+	into.Tell(prefix+"CPU per text with the store's, against bare whatsmeow", "x",
+		testbed.Ratios(testbed.TotalCPU(both[0]), testbed.TotalCPU(both[1]))...)
+	for i, who := range []string{testbed.ProductName, testbed.RivalName} {
 		s := both[i]
 		into.Tell(prefix+who+", texts a second", "1/s", s.Rate...)
 		into.Tell(prefix+who+", median", "ms", s.Median...)
@@ -147,11 +149,11 @@ func (c sendCharts) tell(into *report.Scenario, store string, clientes int, both
 }
 
 // countStatements counts what Postgres is asked per text.
-func countStatements(ctx context.Context, w *Accounts, into *report.Scenario) error {
-	var none Samples
-	counts, err := w.CountStatements(ctx, "text", float64(w.Count*CountedTexts), into,
-		func() error { return w.SendTexts(ctx, w.Count, CountedTexts, &none) },
-		func() error { return w.SendRivalTexts(ctx, w.Count, CountedTexts, &none) })
+func countStatements(ctx context.Context, w *testbed.Accounts, into *report.Scenario) error {
+	var none testbed.Samples
+	counts, err := w.CountStatements(ctx, "text", float64(w.Count*testbed.CountedTexts), into,
+		func() error { return w.SendTexts(ctx, w.Count, testbed.CountedTexts, &none) },
+		func() error { return w.SendRivalTexts(ctx, w.Count, testbed.CountedTexts, &none) })
 	if err != nil {
 		return err
 	}

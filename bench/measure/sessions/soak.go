@@ -8,6 +8,7 @@ import (
 
 	"session-manager/bench/measure"
 	"session-manager/bench/measure/report"
+	"session-manager/bench/measure/testbed"
 	"session-manager/bench/testkit/process"
 	"session-manager/bench/testkit/quantile"
 	"session-manager/bench/testkit/workload"
@@ -55,7 +56,7 @@ func (s *Soak) Run(ctx context.Context, env measure.Env, into *report.Scenario) 
 		o.Clientes, o.For = min(o.Clientes, 30), min(o.For, 10*time.Second)
 	}
 	env.Step(0, soakSteps, "accounts")
-	a, err := Start2(ctx, env, Config{Store: o.Store, Nodes: o.Nodes})
+	a, err := testbed.Start(ctx, env, testbed.Config{Store: o.Store, Nodes: o.Nodes})
 	if err != nil {
 		return err
 	}
@@ -105,7 +106,7 @@ func (s *Soak) Run(ctx context.Context, env measure.Env, into *report.Scenario) 
 const followEvery = time.Second
 
 // plotMemory runs work and draws what memory each node has meanwhile.
-func plotMemory(a *Testbed, work func() error) (report.Plot, error) {
+func plotMemory(a *testbed.Testbed, work func() error) (report.Plot, error) {
 	p := report.Plot{File: "soak-memory.svg", Title: "Memory of the nodes under the mix", X: "s", Y: "MB"}
 	for _, n := range a.Nodes() {
 		p.Series = append(p.Series, report.Series{Name: n.Name()})
@@ -130,12 +131,12 @@ func plotMemory(a *Testbed, work func() error) (report.Plot, error) {
 }
 
 // totalUsage looks at all nodes once they have nothing to do.
-func totalUsage(ctx context.Context, a *Testbed) (sum Usage, err error) {
+func totalUsage(ctx context.Context, a *testbed.Testbed) (sum testbed.Usage, err error) {
 	for i, n := range a.Nodes() {
-		resident, err1 := a.SettledMemory(ctx, n.PID(), CollectNode(n))
+		resident, err1 := a.SettledMemory(ctx, n.PID(), testbed.CollectNode(n))
 		goroutines, err2 := a.Callers[i].Metric("go_goroutines")
 		if err := errors.Join(err1, err2); err != nil {
-			return Usage{}, err
+			return testbed.Usage{}, err
 		}
 		sum.Resident += resident
 		sum.Goroutines += int(goroutines)

@@ -9,6 +9,7 @@ import (
 	"session-manager/bench/measure"
 	"session-manager/bench/measure/baseline"
 	"session-manager/bench/measure/report"
+	"session-manager/bench/measure/testbed"
 	"session-manager/bench/testkit/cluster"
 	"session-manager/bench/testkit/quantile"
 	"session-manager/node/ownership"
@@ -50,8 +51,9 @@ func (s *Start) Run(ctx context.Context, env measure.Env, into *report.Scenario)
 		o.Sessions, o.Lazy, o.Pairings, o.Stores = min(o.Sessions, 100), min(o.Lazy, 5), min(o.Pairings, 2), o.Stores[len(o.Stores)-1:]
 	}
 	charts := startCharts{
-		restart: NewChart("start-restart.svg", fmt.Sprintf("From the start of the process until all of %d sessions are READY", o.Sessions), "ms"),
-		pairing: NewChart("start-pairing.svg", "CPU of a first pairing, the store's included", "ms"),
+		restart: testbed.NewChart("start-restart.svg", fmt.Sprintf("From the start of the process until all of %d sessions are READY",
+			o.Sessions), "ms"),
+		pairing: testbed.NewChart("start-pairing.svg", "CPU of a first pairing, the store's included", "ms"),
 	}
 	for i, store := range o.Stores {
 		steps := 2 + 2*env.Rounds
@@ -73,13 +75,13 @@ func (s *Start) Run(ctx context.Context, env measure.Env, into *report.Scenario)
 	return nil
 }
 
-type startCharts struct{ restart, pairing *Chart }
+type startCharts struct{ restart, pairing *testbed.Chart }
 
 // restarts measures a restart and lazy starts with one kind of store.
 func (s *Start) restarts(ctx context.Context, env measure.Env, store string, step func(int, string), into *report.Scenario,
 	charts startCharts) (err error) {
 	step(0, fmt.Sprintf("%d accounts", s.Sessions))
-	a, err := Start2(ctx, env, Config{Store: store, Nodes: 1})
+	a, err := testbed.Start(ctx, env, testbed.Config{Store: store, Nodes: 1})
 	if err != nil {
 		return err
 	}
@@ -97,7 +99,7 @@ func (s *Start) restarts(ctx context.Context, env measure.Env, store string, ste
 	for round := range env.Rounds {
 		step(1+round, fmt.Sprintf("restarts and lazy starts, round %d", round+1))
 		extra := round * s.Lazy // started lazily in the rounds before: they start with the others now
-		err := Alternate(round,
+		err := testbed.Alternate(round,
 			func() error { return a.Restart(ctx, s.Sessions+extra, &took[0], &cpu[0], &stored[0]) },
 			func() error { return a.RestartRival(ctx, &took[1], &cpu[1], &stored[1]) })
 		if err != nil {
@@ -105,7 +107,8 @@ func (s *Start) restarts(ctx context.Context, env measure.Env, store string, ste
 		}
 		for n := range s.Lazy {
 			c := ownership.Cliente(s.Sessions + extra + n + 1)
-			err := Alternate(n, func() error { return lazyStart(ctx, a, c, &lazy[0]) }, func() error { return lazyStartRival(ctx, a, int(c), &lazy[1]) })
+			err := testbed.Alternate(n, func() error { return lazyStart(ctx, a, c, &lazy[0]) },
+				func() error { return lazyStartRival(ctx, a, int(c), &lazy[1]) })
 			if err != nil {
 				return err
 			}
@@ -113,8 +116,8 @@ func (s *Start) restarts(ctx context.Context, env measure.Env, store string, ste
 	}
 	charts.restart.Add(store, took[0], took[1])
 	prefix := fmt.Sprintf("%s, %d sessions after a restart: ", store, s.Sessions)
-	into.AtMost(barRestart, prefix+"time until all are READY, against bare whatsmeow", "x", Ratios(took[0], took[1])...)
-	for i, who := range []string{ProductName, RivalName} {
+	into.AtMost(barRestart, prefix+"time until all are READY, against bare whatsmeow", "x", testbed.Ratios(took[0], took[1])...)
+	for i, who := range []string{testbed.ProductName, testbed.RivalName} {
 		into.Tell(prefix+who, "ms", took[i]...)
 		into.Tell(prefix+who+", CPU of each", "ms", cpu[i]...)
 		if store == cluster.Postgres {
@@ -135,7 +138,7 @@ func (s *Start) restarts(ctx context.Context, env measure.Env, store string, ste
 		if err != nil {
 			return err
 		}
-		RecordStatements(into, store+", a restart: ", "session", counts)
+		testbed.RecordStatements(into, store+", a restart: ", "session", counts)
 	}
 	return a.CheckReferee(ctx)
 }
@@ -145,7 +148,7 @@ const lazyPoll = 2 * time.Millisecond
 
 // lazyStart asks for a cliente that is paired and was never started, and appends the time until it is
 // READY.
-func lazyStart(ctx context.Context, a *Testbed, c ownership.Cliente, took *[]float64) error {
+func lazyStart(ctx context.Context, a *testbed.Testbed, c ownership.Cliente, took *[]float64) error {
 	if err := a.SeedAccounts(ctx, c, 1); err != nil {
 		return err
 	}
@@ -153,18 +156,18 @@ func lazyStart(ctx context.Context, a *Testbed, c ownership.Cliente, took *[]flo
 	if err := a.AwaitAccount(ctx, c, lazyPoll); err != nil {
 		return err
 	}
-	*took = append(*took, Millis(time.Since(begun)))
+	*took = append(*took, testbed.Millis(time.Since(begun)))
 	return nil
 }
 
-func lazyStartRival(ctx context.Context, a *Testbed, n int, took *[]float64) error {
+func lazyStartRival(ctx context.Context, a *testbed.Testbed, n int, took *[]float64) error {
 	if err := a.SeedRival(ctx, n, 1); err != nil {
 		return err
 	}
 	begun := time.Now()
-	if err := a.Rival.Connect(ctx, RivalNumber(n)); err != nil {
+	if err := a.Rival.Connect(ctx, testbed.RivalNumber(n)); err != nil {
 		return err
 	}
-	*took = append(*took, Millis(time.Since(begun)))
+	*took = append(*took, testbed.Millis(time.Since(begun)))
 	return nil
 }

@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"session-manager/bench/measure/report"
+	"session-manager/bench/measure/testbed"
 	"session-manager/node/ownership"
 )
 
@@ -21,7 +22,7 @@ import (
 const dialsAtOnce = 16
 
 // measureStreams measures the memory that a node takes for an open stream of events, against a connection that is kept after a status.
-func measureStreams(ctx context.Context, w *Accounts, n int, into *report.Scenario) error {
+func measureStreams(ctx context.Context, w *testbed.Accounts, n int, into *report.Scenario) error {
 	idle, err := connectionCost(ctx, w, n, "/status")
 	if err != nil {
 		return err
@@ -38,11 +39,11 @@ func measureStreams(ctx context.Context, w *Accounts, n int, into *report.Scenar
 }
 
 // connectionCost starts the node again, makes so many connections that each ask once, and returns what each costs the node, in bytes.
-func connectionCost(ctx context.Context, w *Accounts, n int, path string) (each float64, err error) {
+func connectionCost(ctx context.Context, w *testbed.Accounts, n int, path string) (each float64, err error) {
 	if err := errors.Join(w.Drain(ctx), w.StartAgain(ctx), w.AwaitReady(ctx, w.Count)); err != nil {
 		return 0, err
 	}
-	before, err := w.SettledMemory(ctx, w.FirstNode().PID(), CollectNode(w.FirstNode()))
+	before, err := w.SettledMemory(ctx, w.FirstNode().PID(), testbed.CollectNode(w.FirstNode()))
 	if err != nil {
 		return 0, err
 	}
@@ -65,18 +66,18 @@ func connectionCost(ctx context.Context, w *Accounts, n int, path string) (each 
 	if err := dials.Wait(); err != nil {
 		return 0, err
 	}
-	after, err := w.SettledMemory(ctx, w.FirstNode().PID(), CollectNode(w.FirstNode()))
+	after, err := w.SettledMemory(ctx, w.FirstNode().PID(), testbed.CollectNode(w.FirstNode()))
 	return float64(after-before) / float64(n), err
 }
 
 // ask makes a connection, asks for a path, and returns when the answer has come, or has begun where it does not end.
 func ask(base, path string, c ownership.Cliente) (net.Conn, error) {
 	host := strings.TrimPrefix(base, "http://")
-	conn, err := net.DialTimeout("tcp", host, CallTimeout)
+	conn, err := net.DialTimeout("tcp", host, testbed.CallTimeout)
 	if err != nil {
 		return nil, err
 	}
-	err = conn.SetDeadline(time.Now().Add(CallTimeout))
+	err = conn.SetDeadline(time.Now().Add(testbed.CallTimeout))
 	if err == nil {
 		_, err = fmt.Fprintf(conn, "GET %s HTTP/1.1\r\nHost: %s\r\nX-Cliente-Id: %d\r\n\r\n", path, host, c)
 	}

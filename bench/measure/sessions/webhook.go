@@ -7,6 +7,7 @@ import (
 
 	"session-manager/bench/measure"
 	"session-manager/bench/measure/report"
+	"session-manager/bench/measure/testbed"
 	"session-manager/bench/testkit/cluster"
 	"session-manager/bench/testkit/quantile"
 	"session-manager/bench/testkit/receiver"
@@ -55,7 +56,7 @@ func (o *Webhook) Run(ctx context.Context, env measure.Env, into *report.Scenari
 	}
 	steps := env.Rounds + 2
 	env.Step(0, steps, "accounts")
-	a, err := Start2(ctx, env, Config{Store: s.Store, Nodes: 1, NodeArgs: []string{cluster.AllowPrivate}})
+	a, err := testbed.Start(ctx, env, testbed.Config{Store: s.Store, Nodes: 1, NodeArgs: []string{cluster.AllowPrivate}})
 	if err != nil {
 		return err
 	}
@@ -78,7 +79,7 @@ func (o *Webhook) Run(ctx context.Context, env measure.Env, into *report.Scenari
 			median, p99 = append(median, quantile.Of(waits, 0.5)), append(p99, quantile.Of(waits, 0.99))
 			return err
 		}
-		err := Alternate(round, alone, func() error {
+		err := testbed.Alternate(round, alone, func() error {
 			return w.WithWebhook(ctx, receiver.Conduct{Hang: hangs}, func(*receiver.Receiver) error {
 				waits, err := e.MeasureLatency(ctx, s.Rate, s.For)
 				beside = append(beside, quantile.Of(waits, 0.99))
@@ -92,7 +93,7 @@ func (o *Webhook) Run(ctx context.Context, env measure.Env, into *report.Scenari
 	into.AtMost(barDelivered, "from phone to webhook, median", "ms", median...)
 	into.AtMost(barDeliveredP99, "from phone to webhook, p99", "ms", p99...)
 	into.Tell("beside an endpoint that hangs, p99", "ms", beside...)
-	into.AtMost(barBeside, "beside an endpoint that hangs, against without: p99", "x", Ratios(beside, p99)...)
+	into.AtMost(barBeside, "beside an endpoint that hangs, against without: p99", "x", testbed.Ratios(beside, p99)...)
 	into.Notes = append(into.Notes, "The endpoint that hangs is a webhook of every cliente, so that each of the others is "+
 		"beside it twice: at its node, and in its cliente.")
 	if err := e.Record(into); err != nil {

@@ -1,4 +1,4 @@
-package sessions
+package testbed
 
 import (
 	"context"
@@ -38,8 +38,8 @@ type Testbed struct {
 	Callers    []*Caller // of the product's nodes, in their order
 }
 
-// Start2 starts the cluster, and the rival where its store is empty. The caller closes it.
-func Start2(ctx context.Context, env measure.Env, s Config) (_ *Testbed, err error) {
+// Start starts the cluster, and the rival where its store is empty. The caller closes it.
+func Start(ctx context.Context, env measure.Env, s Config) (_ *Testbed, err error) {
 	dir, err := os.MkdirTemp(env.Dir, "arena-")
 	if err != nil {
 		return nil, err

@@ -1,4 +1,4 @@
-package sessions
+package testbed
 
 import "session-manager/bench/measure/report"
 

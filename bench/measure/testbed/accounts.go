@@ -1,4 +1,4 @@
-package sessions
+package testbed
 
 import (
 	"context"
@@ -64,8 +64,8 @@ func (w *Accounts) SendTexts(ctx context.Context, clientes, each int, into *Samp
 	})
 }
 
-// SendConcurrently has clientes send at the same time, each its messages one after the other, and adds what that took. send returns how long the
-// n-th message of the i-th cliente took.
+// SendConcurrently has clientes send at the same time, each its messages one after the other, and adds what that took. send returns how
+// long the n-th message of the i-th cliente took.
 func (w *Accounts) SendConcurrently(
 	ctx context.Context, clientes, each int, into *Samples, send func(ctx context.Context, i, n int) (time.Duration, error),
 ) error {
