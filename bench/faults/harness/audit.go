@@ -115,6 +115,7 @@ func (a *Audit) Record(ctx context.Context, r *Result) error {
 	return nil
 }
 
+// Column runs a query that returns one column, and returns its values as text.
 func (a *Audit) Column(ctx context.Context, query string) (all []string, err error) {
 	rows, err := a.DB.QueryContext(ctx, query)
 	if err != nil {

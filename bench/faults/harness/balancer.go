@@ -130,6 +130,7 @@ func (b *Balancer) rebuildLocked() {
 // looker has no connections that stand: a cut one would make every further look wait.
 var looker = &http.Client{Timeout: PollInterval, Transport: &http.Transport{DisableKeepAlives: true}}
 
+// IsReady reports whether the node at a base URL responds to /readyz with 200.
 func IsReady(ctx context.Context, url string) bool {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, url+"/readyz", nil)
 	if err != nil {

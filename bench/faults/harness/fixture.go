@@ -144,6 +144,7 @@ func (fx *Fixture) pair(ctx context.Context) error {
 	return err
 }
 
+// Friend returns the number of the n-th phone that the accounts write to.
 func Friend(n int) string { return fmt.Sprintf("5491122220%03d", n) }
 
 // FriendOf returns who a cliente writes to.

@@ -94,6 +94,7 @@ func (r *Result) Verdict() string {
 	return "PASS"
 }
 
+// String returns the verdict and all figures in one line.
 func (r *Result) String() string {
 	var words []string
 	for _, f := range r.Figures {
@@ -105,10 +106,12 @@ func (r *Result) String() string {
 	return fmt.Sprintf("%s %s: %s", r.Verdict(), r.Scenario, strings.Join(words, ", "))
 }
 
+// Record adds a figure without a threshold.
 func (r *Result) Record(name string, v float64, unit string) {
 	r.Figures = append(r.Figures, report.NewFigure(name, unit, nil, v))
 }
 
+// AtMost adds a figure with an upper limit. Exceeding the limit is reported, but doesn't fail the run.
 func (r *Result) AtMost(name string, v float64, unit string, bar float64) {
 	r.Figures = append(r.Figures, report.NewFigure(name, unit, &report.Threshold{Value: bar}, v))
 }
@@ -118,6 +121,7 @@ func (r *Result) RequireZero(name string, n int) {
 	r.Figures = append(r.Figures, report.NewFigure(name, "", &report.Threshold{Invariant: true}, float64(n)))
 }
 
+// NoteAll adds a note for each of the first ten items, and one that counts the rest.
 func (r *Result) NoteAll(format string, all []string) {
 	const most = 10 // enough to see what it is
 	for _, s := range all[:min(len(all), most)] {
@@ -148,6 +152,8 @@ func (r *Result) RecordDurations(name string, all []time.Duration, median, p99, 
 	}
 }
 
+// Millis converts a duration to milliseconds.
 func Millis(d time.Duration) float64 { return float64(d) / float64(time.Millisecond) }
 
+// SortedKeys returns the keys of a map in ascending order.
 func SortedKeys[T any](m map[string]T) []string { return slices.Sorted(maps.Keys(m)) }

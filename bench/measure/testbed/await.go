@@ -48,6 +48,7 @@ const PollInterval = 20 * time.Millisecond
 // waitLimit bounds each wait: 10,000 logins take a minute and a half on a busy machine.
 const waitLimit = 5 * time.Minute
 
+// WithTimeout returns a context for one wait of a benchmark.
 func WithTimeout(ctx context.Context) (context.Context, context.CancelFunc) {
 	return context.WithTimeoutCause(ctx, waitLimit, fmt.Errorf("waited %v", waitLimit))
 }

@@ -45,6 +45,7 @@ func newCaller(base string) *Caller {
 	return &Caller{base: base, Host: strings.TrimPrefix(base, "http://")}
 }
 
+// Close closes the idle connections. The caller remains usable.
 func (c *Caller) Close() {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -11,6 +11,7 @@ const (
 // Chart is a picture of both sides: two bars for each thing that was compared.
 type Chart struct{ report.Plot }
 
+// NewChart returns an empty chart that will be written to the given file.
 func NewChart(file, title, unit string) *Chart {
 	return &Chart{report.Plot{File: file, Title: title, Y: unit, Bars: true, Series: []report.Series{{Name: ProductName}, {Name: RivalName}}}}
 }

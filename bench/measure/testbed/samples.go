@@ -8,6 +8,7 @@ import (
 	"session-manager/bench/testkit/quantile"
 )
 
+// Millis converts a duration to milliseconds.
 func Millis(d time.Duration) float64 { return float64(d) / float64(time.Millisecond) }
 
 // Samples is what one of the two has done, a value a round.
@@ -65,6 +66,8 @@ func ownCPU() time.Duration {
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
+// Add appends one round, given the latency of each operation, the round's duration, and the total CPU of the process
+// and of the store. Latencies and CPU are in ms.
 func (s *Samples) Add(waits []float64, seconds, cpu, store float64) {
 	n := float64(len(waits))
 	s.Rate = append(s.Rate, n/seconds)

@@ -165,10 +165,14 @@ func (a *Testbed) CheckReferee(ctx context.Context) error {
 	return nil
 }
 
-// Numbers of phones: an account of the product, one of the rival, and one who is nobody's account.
+// ProductNumber returns the phone number of one of the product's accounts.
 func ProductNumber(c ownership.Cliente) string { return cluster.NumberOf(c) }
-func RivalNumber(n int) string                 { return fmt.Sprintf("54922%08d", n) }
-func friendNumber(n int) string                { return fmt.Sprintf("54933%08d", n) }
+
+// RivalNumber returns the phone number of the rival's n-th account.
+func RivalNumber(n int) string { return fmt.Sprintf("54922%08d", n) }
+
+// friendNumber returns the number of the n-th phone that belongs to neither side.
+func friendNumber(n int) string { return fmt.Sprintf("54933%08d", n) }
 
 // addFriends puts phones on WhatsApp that are nobody's accounts, and returns their numbers.
 func (a *Testbed) addFriends(ctx context.Context, n int) (numbers []string, err error) {

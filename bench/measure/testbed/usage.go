@@ -25,6 +25,7 @@ func (i Usage) Less(empty int64) Usage {
 	return i
 }
 
+// PerSession returns the resident memory per session, in KB.
 func (i Usage) PerSession() float64 { return float64(i.Resident) / 1024 / float64(i.Sessions) }
 
 // IdleNode starts the node again, so that its memory is not that of other work, and measures it
@@ -52,6 +53,7 @@ func (a *Testbed) IdleNode(ctx context.Context, n int, watch time.Duration) (out
 	return out, a.AwaitReady(ctx, n) // they have stayed so
 }
 
+// IdleRival is like IdleNode, for the rival.
 func (a *Testbed) IdleRival(ctx context.Context, watch time.Duration) (out Usage, err error) {
 	if err := a.Rival.Stop(ctx); err != nil {
 		return Usage{}, err

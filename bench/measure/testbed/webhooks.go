@@ -102,6 +102,7 @@ func (w *Accounts) NewEndpoints(ctx context.Context, n int) (*Endpoints, error) 
 	return e, nil
 }
 
+// CloseReceivers stops the endpoints' HTTP servers.
 func (e *Endpoints) CloseReceivers() {
 	for _, hook := range e.Hooks {
 		hook.Close()
