@@ -23,7 +23,7 @@ func axe(t *testing.T) string {
 	if err := os.CopyFS(dir, os.DirFS("axe")); err != nil {
 		t.Fatal(err)
 	}
-	ci := exec.CommandContext(within(t, 6*soon), "npm", "ci")
+	ci := exec.CommandContext(testCtx(t), "npm", "ci")
 	ci.Dir = dir
 	if out, err := ci.CombinedOutput(); err != nil {
 		t.Fatalf("npm ci: %v\n%s", err, out)
@@ -38,6 +38,7 @@ func axe(t *testing.T) string {
 // Each view can be used with a screen reader, and read with weak eyes, dark and light.
 func TestConsoleIsAccessible(t *testing.T) {
 	testbin.Slow(t)
+	t.Parallel()
 	if _, err := exec.LookPath("npm"); err != nil && os.Getenv("TEST_ALL") == "" {
 		t.Skip("needs npm")
 	}
@@ -46,7 +47,7 @@ func TestConsoleIsAccessible(t *testing.T) {
 	ops := w.Client()
 	ops.APIKey = operator
 	const c = ownership.Cliente(51)
-	_, err := cluster.Pair(within(t, 2*soon), ops, w.Emulator, c, cluster.NumberOf(c))
+	_, err := cluster.Pair(waitCtx(t), ops, w.Emulator, c, cluster.NumberOf(c))
 	w.must(err)
 	b := w.browse(w.Nodes()[0], "/")
 	check := func(view string) {

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"session-manager/bench/testkit/cluster"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 )
 
@@ -47,6 +48,7 @@ func (w *world) ordered(n *cluster.Node, method, path string, c ownership.Client
 
 // An account is listed, stopped, started, logged out and deleted from nodes that do not own it. What was ordered outlives its owner.
 func TestAccountIsOrdered(t *testing.T) {
+	t.Parallel()
 	w := begin(t, 3, cluster.Options{Nodes: 3})
 	c := w.clientes[0]
 	owner := w.owner(c)
@@ -56,7 +58,7 @@ func TestAccountIsOrdered(t *testing.T) {
 			other = n
 		}
 	}
-	w.await("all are listed as READY", func() bool {
+	testwait.Eventually(t, "all are listed as READY", func() bool {
 		_, body, err := w.told(other, "GET", "/sessions?state=READY", c)
 		w.must(err)
 		return strings.Count(body, `"state":"READY"`) == 3
@@ -72,40 +74,40 @@ func TestAccountIsOrdered(t *testing.T) {
 		t.Error(body)
 	}
 	owner.Kill()
-	w.await("it stays stopped at its next owner", func() bool {
+	testwait.Eventually(t, "it stays stopped at its next owner", func() bool {
 		status, body, err := w.told(other, "GET", "/status", c)
 		return err == nil && status == 200 && strings.Contains(body, `"state":"NOT_INITIALIZED"`)
 	})
-	w.await("it is listed as stopped", func() bool { // which is stored a moment later
+	testwait.Eventually(t, "it is listed as stopped", func() bool { // which is stored a moment later
 		s := w.session(other, c)
 		return s.Desired == "stopped" && s.State == "NOT_INITIALIZED"
 	})
 
 	w.ordered(other, "POST", "/session/start", c, 200)
-	w.took(c, missed, soon)
+	w.took(c, missed)
 	w.send(w.Client(owner), c, "after the start")
 
 	w.ordered(other, "POST", "/disconnect", c, 200) // as the newest hub does it
 	w.ordered(other, "POST", "/connect", c, 200)
-	w.await("it is started again", func() bool { return w.session(other, c).State == "READY" })
+	testwait.Eventually(t, "it is started again", func() bool { return w.session(other, c).State == "READY" })
 
 	w.ordered(other, "POST", "/session/logout", c, 200)
 	if s := w.session(other, c); s == nil || s.Phone != nil || s.State != "DISCONNECTED_LOGOUT" {
 		t.Errorf("right after the logout: %+v", s)
 	}
-	_, err := w.Pair(within(t, soon), c, cluster.NumberOf(c))
+	_, err := w.Pair(waitCtx(t), c, cluster.NumberOf(c))
 	w.must(err)
 
 	w.ordered(other, "DELETE", "/session", c, 204)
 	if s := w.session(other, c); s != nil {
 		t.Errorf("right after the deletion: %+v", s)
 	}
-	w.await("there is nothing to delete", func() bool { // the other node may not know yet that it has no owner
+	testwait.Eventually(t, "there is nothing to delete", func() bool { // the other node may not know yet that it has no owner
 		status, _, err := w.told(other, "DELETE", "/session", c)
 		return err == nil && status == 404
 	})
 	w.ask(other, "PATCH", "/session/settings", c, map[string]bool{"mark_read": true}, 200, nil)
-	_, err = w.Pair(within(t, soon), c, cluster.NumberOf(c))
+	_, err = w.Pair(waitCtx(t), c, cluster.NumberOf(c))
 	w.must(err)
 	if set := w.ask(other, "GET", "/session/settings", c, nil, 200, nil); !strings.Contains(set, `"mark_read":true`) {
 		t.Errorf("what was set after the deletion has gone with it: %s", set)

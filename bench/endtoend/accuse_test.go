@@ -15,6 +15,7 @@ import (
 // all its keys go at once. It learns of it at its next renewal; whoever takes over holds back
 // for that long: at no moment are two sockets of an account open.
 func TestWrongAccusationOverlapsNobody(t *testing.T) {
+	t.Parallel()
 	w := begin(t, 9, cluster.Options{Nodes: 3, Store: cluster.Postgres})
 	client, err := etcd.Open(etcd.Config{Endpoints: []string{w.Etcd[0].Endpoint()}, Prefix: "/session-manager/",
 		Timing: ownership.DefaultTiming()})
@@ -22,7 +23,7 @@ func TestWrongAccusationOverlapsNobody(t *testing.T) {
 	defer client.Close()
 	for round := range 4 {
 		victim := w.Nodes()[round%3]
-		ctx := within(t, 2*soon)
+		ctx := testCtx(t)
 		m, ok, err := client.Member(ctx, victim.Name())
 		w.must(err)
 		if !ok {
@@ -40,7 +41,7 @@ func TestWrongAccusationOverlapsNobody(t *testing.T) {
 		}
 		t.Logf("%s accused: all READY after %v", victim.Name(), time.Since(begun).Round(time.Millisecond))
 		for _, c := range w.clientes {
-			w.took(c, w.write(c, "after an accusation"), soon)
+			w.took(c, w.write(c, "after an accusation"))
 		}
 	}
 	w.clean(0)

@@ -25,7 +25,7 @@ func (w *world) browse(n *cluster.Node, path string) browser {
 	w.t.Helper()
 	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.NoSandbox, // tests run as root, too
 		chromedp.WindowSize(1180, 900), chromedp.Flag("accept-lang", "en"))
-	ctx, end := chromedp.NewExecAllocator(within(w.t, 6*soon), options...)
+	ctx, end := chromedp.NewExecAllocator(testCtx(w.t), options...)
 	w.t.Cleanup(end)
 	ctx, end = chromedp.NewContext(ctx)
 	w.t.Cleanup(end)

@@ -25,12 +25,13 @@ func (w *world) calls(c ownership.Cliente, events int) (list []string) {
 // A caller who is rejected by the settings gets one text, though the account's owner dies and the person calls again. Each call is received
 // and ended once.
 func TestRejectedCallersGetOneTextOverAFailover(t *testing.T) {
+	t.Parallel()
 	const text = "No atendemos llamadas: escribinos"
 	w := begin(t, 1, cluster.Options{Nodes: 3})
 	c := w.clientes[0]
 	ring := func() string {
 		t.Helper()
-		call, err := w.Emulator.Call(within(t, soon), ana, phone.Calling{To: cluster.NumberOf(c)})
+		call, err := w.Emulator.Call(waitCtx(t), w.ana, phone.Calling{To: cluster.NumberOf(c)})
 		w.must(err)
 		return call.ID
 	}
@@ -44,12 +45,12 @@ func TestRejectedCallersGetOneTextOverAFailover(t *testing.T) {
 
 	w.set(n, c, settings{"reject_calls": true, "reject_calls_text": text})
 	first := ring()
-	w.must(w.WaitShownOnce(within(t, soon), ana, text))
+	w.must(w.WaitShownOnce(waitCtx(t), w.ana, text))
 	owner := w.owner(c)
 	owner.Kill()
 	second := ring() // it waits for the next owner
-	w.back([]ownership.Cliente{c}, owner, moveLimit)
-	w.must(owner.Restart(within(t, soon)))
+	w.back([]ownership.Cliente{c}, owner)
+	w.must(owner.Restart(waitCtx(t)))
 	for _, id := range []string{first, second} {
 		want = append(want, "call.received "+id, "call.ended "+id)
 	}
@@ -57,6 +58,6 @@ func TestRejectedCallersGetOneTextOverAFailover(t *testing.T) {
 		t.Errorf("the log has %q, want %q", got, want)
 	}
 	w.send(w.Client(), c, "after the calls")
-	w.must(w.WaitShownOnce(within(t, soon), ana, text))
+	w.must(w.WaitShownOnce(waitCtx(t), w.ana, text))
 	w.clean(0)
 }

@@ -13,6 +13,7 @@ import (
 	"session-manager/bench/emulator/referee"
 	"session-manager/bench/testkit/cluster"
 	"session-manager/node/cloudapi"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 )
 
@@ -33,7 +34,8 @@ func (s *cloudSent) id() string { return cloudapi.ParseMessageID(s.Messages[0].I
 
 // Software for Meta's Cloud API sends by a node that doesn't own the account, and people get what it has sent.
 func TestCloudMessages(t *testing.T) {
-	w := begin(t, 1, cluster.Options{Nodes: 2, NodeArgs: []string{cluster.FilesPrivate}})
+	t.Parallel()
+	w := joinShared(t, cluster.SQLite, 1)
 	c := w.clientes[0]
 	at := w.another(c)
 	send := func(body object) string {
@@ -41,15 +43,15 @@ func TestCloudMessages(t *testing.T) {
 		body["messaging_product"] = "whatsapp"
 		var sent cloudSent
 		w.ask(at, "POST", "/N/messages", c, body, http.StatusOK, &sent)
-		if to := sent.Contacts[0]; to.Number != ana || !strings.HasPrefix(to.User, "ZZ.") {
+		if to := sent.Contacts[0]; to.Number != w.ana || !strings.HasPrefix(to.User, "ZZ.") {
 			t.Errorf("%v was sent to %+v", body, to)
 		}
 		return sent.id()
 	}
 	shown := func(id string, fits func(m *phone.Message) bool) {
 		t.Helper()
-		w.await("message "+id, func() bool {
-			inbox, err := w.Emulator.Inbox(within(t, soon), ana)
+		testwait.Eventually(t, "message "+id, func() bool {
+			inbox, err := w.Emulator.Inbox(waitCtx(t), w.ana)
 			w.must(err)
 			return slices.ContainsFunc(inbox, func(m phone.Message) bool { return m.ID == id && fits(&m) })
 		})
@@ -57,28 +59,28 @@ func TestCloudMessages(t *testing.T) {
 	text := func(want string) func(m *phone.Message) bool {
 		return func(m *phone.Message) bool { return m.Text == want }
 	}
-	first := send(object{"to": "+54 9 11 2222 0000", "type": "text", "text": object{"body": "hola"}})
+	first := send(object{"to": "+54 9 11 2222 " + w.ana[9:], "type": "text", "text": object{"body": "hola"}})
 	shown(first, text("hola"))
-	shown(send(object{"to": ana, "type": "text", "text": object{"body": "again"}, "context": object{"message_id": cloudapi.MessageID(first)}}),
+	shown(send(object{"to": w.ana, "type": "text", "text": object{"body": "again"}, "context": object{"message_id": cloudapi.MessageID(first)}}),
 		func(m *phone.Message) bool { return m.Text == "again" && m.ReplyTo != nil && m.ReplyTo.ID == first })
-	shown(send(object{"to": ana, "type": "interactive", "interactive": object{"type": "button", "body": object{"text": "When?"},
+	shown(send(object{"to": w.ana, "type": "interactive", "interactive": object{"type": "button", "body": object{"text": "When?"},
 		"action": object{"buttons": []object{{"type": "reply", "reply": object{"id": "n", "title": "Now"}}}}}}), text("When?\n\n1. Now"))
-	shown(send(object{"to": ana, "type": "location", "location": object{"latitude": "1.5", "longitude": 2}}),
+	shown(send(object{"to": w.ana, "type": "location", "location": object{"latitude": "1.5", "longitude": 2}}),
 		func(m *phone.Message) bool { return m.Location != nil && m.Location.Latitude == 1.5 })
-	shown(send(object{"to": ana, "type": "contacts", "contacts": []object{{"name": object{"formatted_name": "Eva"},
+	shown(send(object{"to": w.ana, "type": "contacts", "contacts": []object{{"name": object{"formatted_name": "Eva"},
 		"phones": []object{{"phone": "+54 9 11 2223 0000"}}}}}), func(m *phone.Message) bool { return len(m.Contacts) == 1 })
 	link := w.from([]byte("%PDF-1.4 hola")) + "/a.pdf"
-	shown(send(object{"to": ana, "type": "document", "document": object{"link": link, "caption": "read", "filename": "b.pdf"}}),
+	shown(send(object{"to": w.ana, "type": "document", "document": object{"link": link, "caption": "read", "filename": "b.pdf"}}),
 		func(m *phone.Message) bool { return m.File != nil && m.File.Filename == "b.pdf" && m.Caption == "read" })
 
 	one := w.write(c, "one")
 	two := w.write(c, "two")
 	w.event(c, func(e *envelope) bool { return e.Payload["id"] == two })
-	send(object{"to": ana, "type": "reaction", "reaction": object{"message_id": cloudapi.MessageID(one), "emoji": "👍"}})
+	send(object{"to": w.ana, "type": "reaction", "reaction": object{"message_id": cloudapi.MessageID(one), "emoji": "👍"}})
 	w.ask(at, "POST", "/N/messages", c, object{"status": "read", "message_id": cloudapi.MessageID(two),
 		"typing_indicator": object{"type": "text"}}, http.StatusOK, nil)
-	w.await("the message's ticks", func() bool {
-		events, err := w.Emulator.Events(within(t, soon), 0)
+	testwait.Eventually(t, "the message's ticks", func() bool {
+		events, err := w.Emulator.Events(waitCtx(t), 0)
 		w.must(err)
 		return slices.ContainsFunc(events, func(e referee.Event) bool {
 			return e.Kind == referee.KindReceipt && e.ID == two && e.Detail == "read"
@@ -93,11 +95,11 @@ func TestCloudMessages(t *testing.T) {
 	}{
 		{c, object{"to": "5491199999999", "text": object{"body": "a"}}, `"code":131026`},
 		{c, object{"to": "abc", "text": object{"body": "a"}}, `"code":131009`},
-		{c, object{"to": ana, "type": "poll"}, `"code":131051`},
-		{c, object{"to": ana, "type": "image", "image": object{"link": link}}, `"code":131053`},
-		{c, object{"to": ana, "type": "reaction", "reaction": object{"message_id": one, "emoji": "ok thanks"}}, `"code":131009`},
+		{c, object{"to": w.ana, "type": "poll"}, `"code":131051`},
+		{c, object{"to": w.ana, "type": "image", "image": object{"link": link}}, `"code":131053`},
+		{c, object{"to": w.ana, "type": "reaction", "reaction": object{"message_id": one, "emoji": "ok thanks"}}, `"code":131009`},
 		{c, object{"status": "read", "message_id": "GONE"}, `"code":131009`},
-		{fresh, object{"to": ana, "text": object{"body": "a"}}, `"error_subcode":33`},
+		{fresh, object{"to": w.ana, "text": object{"body": "a"}}, `"error_subcode":33`},
 	} {
 		if answer := w.ask(at, "POST", "/N/messages", row.c, row.body, http.StatusBadRequest, nil); !strings.Contains(answer, row.want) {
 			t.Errorf("%v: %s, want %s", row.body, answer, row.want)
@@ -108,7 +110,8 @@ func TestCloudMessages(t *testing.T) {
 
 // The same software looks at its number, its templates and its webhook.
 func TestCloudNumber(t *testing.T) {
-	w := begin(t, 1, cluster.Options{Nodes: 2, NodeArgs: []string{cluster.AllowPrivate}})
+	t.Parallel()
+	w := joinShared(t, cluster.SQLite, 1)
 	c := w.clientes[0]
 	at := w.another(c)
 	var challenged atomic.Int32
@@ -124,7 +127,7 @@ func TestCloudNumber(t *testing.T) {
 	number := func(want string) {
 		t.Helper()
 		for _, path := range []string{"/N", "/N/phone_numbers"} {
-			w.await(path+" with "+want, func() bool { // other nodes see a state a moment later
+			testwait.Eventually(t, path+" with "+want, func() bool { // other nodes see a state a moment later
 				got := w.ask(at, "GET", path, c, nil, http.StatusOK, nil)
 				return strings.Contains(got, want) && strings.Contains(got, `"display_phone_number":"+`+cluster.NumberOf(c)+`"`)
 			})

@@ -13,11 +13,13 @@ import (
 	"session-manager/bench/emulator/phone"
 	"session-manager/bench/testkit/cluster"
 	"session-manager/node/cloudapi"
+	"session-manager/node/lib/testwait"
 )
 
 // Software for Meta's Cloud API uploads a file, sends it by its ID, as another type too, and reads what people have sent by such an ID.
 func TestCloudFiles(t *testing.T) {
-	w := begin(t, 1, cluster.Options{Nodes: 2})
+	t.Parallel()
+	w := joinShared(t, cluster.SQLite, 1)
 	c := w.clientes[0]
 	at := w.another(c)
 	content := []byte("%PDF-1.4 " + string(bytes.Repeat([]byte("0123456789abcdef"), 100_000)))
@@ -32,7 +34,7 @@ func TestCloudFiles(t *testing.T) {
 	w.must(form.WriteField("type", "application/pdf"))
 	w.must(form.WriteField("messaging_product", "whatsapp"))
 	w.must(form.Close())
-	request, err := http.NewRequestWithContext(within(t, soon), http.MethodPost, at.URL()+"/v22.0/"+c.String()+"/media", body)
+	request, err := http.NewRequestWithContext(waitCtx(t), http.MethodPost, at.URL()+"/v22.0/"+c.String()+"/media", body)
 	w.must(err)
 	request.Header.Set("Content-Type", form.FormDataContentType())
 	answer, err := http.DefaultClient.Do(request)
@@ -67,10 +69,10 @@ func TestCloudFiles(t *testing.T) {
 	}
 	same(uploaded.ID, "application/pdf")
 	var sent cloudSent
-	w.ask(at, "POST", "/N/messages", c, object{"to": ana, "type": "document", "document": object{"id": uploaded.ID, "filename": "b.pdf"}},
+	w.ask(at, "POST", "/N/messages", c, object{"to": w.ana, "type": "document", "document": object{"id": uploaded.ID, "filename": "b.pdf"}},
 		http.StatusOK, &sent)
-	w.await("the document", func() bool {
-		inbox, err := w.Emulator.Inbox(within(t, soon), ana)
+	testwait.Eventually(t, "the document", func() bool {
+		inbox, err := w.Emulator.Inbox(waitCtx(t), w.ana)
 		w.must(err)
 		for _, m := range inbox {
 			if m.ID == sent.id() && m.File != nil && m.File.Problem == "" && m.File.Filename == "b.pdf" {
@@ -83,10 +85,10 @@ func TestCloudFiles(t *testing.T) {
 	w.ask(at, "GET", "/"+uploaded.ID, c, nil, http.StatusBadRequest, nil)
 	w.ask(at, "GET", "/"+uploaded.ID+"/content", c, nil, http.StatusBadRequest, nil)
 	w.ask(at, "POST", "/N/media", c, nil, http.StatusBadRequest, nil)
-	w.ask(at, "POST", "/N/messages", c, object{"to": ana, "type": "document", "document": object{"id": uploaded.ID}},
+	w.ask(at, "POST", "/N/messages", c, object{"to": w.ana, "type": "document", "document": object{"id": uploaded.ID}},
 		http.StatusBadRequest, nil)
 
-	id, err := w.Emulator.Write(within(t, soon), ana, phone.Writing{To: cluster.NumberOf(c), Type: "document",
+	id, err := w.Emulator.Write(waitCtx(t), w.ana, phone.Writing{To: cluster.NumberOf(c), Type: "document",
 		File: &phone.Attachment{Data: content, Filename: "c.pdf", Mimetype: "application/pdf"}})
 	w.must(err)
 	came := w.event(c, func(e *envelope) bool { return fmt.Sprint(e.Payload["id"]) == id })

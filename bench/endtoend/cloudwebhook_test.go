@@ -16,6 +16,7 @@ import (
 	"testing"
 
 	"session-manager/bench/testkit/cluster"
+	"session-manager/node/lib/testwait"
 )
 
 // callback is a program for WhatsApp's Cloud API, which confirms its webhook and takes calls, or refuses them.
@@ -79,7 +80,8 @@ func (c *callback) got(text string) (refused, accepted [][]byte) {
 
 // A callback that software sets by several nodes at once is one webhook, beside the account's others.
 func TestCallbackIsOneWebhook(t *testing.T) {
-	w := begin(t, 1, cluster.Options{Nodes: 2, Store: cluster.Postgres, NodeArgs: []string{cluster.AllowPrivate}})
+	t.Parallel()
+	w := joinShared(t, cluster.Postgres, 1)
 	c, nodes := w.clientes[0], w.Nodes()
 	server := httptest.NewServer(&callback{t: t})
 	defer server.Close()
@@ -111,6 +113,7 @@ func TestCallbackIsOneWebhook(t *testing.T) {
 // A program for the Cloud API gets an event in the same bytes at each try, also from the next owner: it knows a repetition by them. Each
 // call is signed with the program's secret, and the states of a message come in their order.
 func TestCloudWebhookOutlivesItsOwner(t *testing.T) {
+	t.Parallel()
 	w := begin(t, 1, cluster.Options{Nodes: 2, Store: cluster.Postgres, NodeArgs: []string{cluster.AllowPrivate}})
 	c, nodes := w.clientes[0], w.Nodes()
 	program := &callback{t: t}
@@ -128,13 +131,13 @@ func TestCloudWebhookOutlivesItsOwner(t *testing.T) {
 
 	program.leave(true)
 	id := w.write(c, "hola")
-	w.await("a refused call", func() bool { refused, _ := program.got("hola"); return len(refused) > 0 })
+	testwait.Eventually(t, "a refused call", func() bool { refused, _ := program.got("hola"); return len(refused) > 0 })
 	former := w.owner(c)
 	former.Kill()
-	w.back(w.clientes, former, moveLimit)
+	w.back(w.clientes, former)
 	before, _ := program.got("hola")
 	program.leave(false)
-	w.await("a call of the next owner", func() bool { _, accepted := program.got("hola"); return len(accepted) > 0 })
+	testwait.Eventually(t, "a call of the next owner", func() bool { _, accepted := program.got("hola"); return len(accepted) > 0 })
 	_, after := program.got("hola")
 	for _, body := range append(before, after...) {
 		if !bytes.Equal(body, before[0]) {
@@ -157,8 +160,8 @@ func TestCloudWebhookOutlivesItsOwner(t *testing.T) {
 	}
 	w.must(json.Unmarshal(before[0], &got))
 	v := got.Entry[0].Changes[0].Value
-	if got.Entry[0].ID != c.String() || v.Metadata["display_phone_number"] != cluster.NumberOf(c) || v.Contacts[0].Phone != ana ||
-		v.Messages[0].From != ana || v.Messages[0].ID == id {
+	if got.Entry[0].ID != c.String() || v.Metadata["display_phone_number"] != cluster.NumberOf(c) || v.Contacts[0].Phone != w.ana ||
+		v.Messages[0].From != w.ana || v.Messages[0].ID == id {
 		t.Errorf("%s", before[0])
 	}
 
@@ -172,7 +175,7 @@ func TestCloudWebhookOutlivesItsOwner(t *testing.T) {
 		}
 		return slices.Compact(all) // a call whose answer was late comes again
 	}
-	w.await("the states of a message", func() bool { return len(states()) > 1 })
+	testwait.Eventually(t, "the states of a message", func() bool { return len(states()) > 1 })
 	if all := states(); all[0] != "sent" || all[1] != "delivered" {
 		t.Errorf("the states are %q", all)
 	}

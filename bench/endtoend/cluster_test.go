@@ -12,12 +12,13 @@ import (
 
 // Any node takes any request and gets it to the owner.
 func TestRequestsAtAnyNodeReachTheOwner(t *testing.T) {
+	t.Parallel()
 	w := begin(t, 3, cluster.Options{Nodes: 3, Store: cluster.Postgres})
 	for _, c := range w.clientes {
 		owner := w.owner(c)
 		epochs := make(map[string]bool)
 		for _, n := range w.Nodes() {
-			s, err := n.Client().Status(within(t, soon), c)
+			s, err := n.Client().Status(waitCtx(t), c)
 			if err != nil || s.State != "READY" || s.Owner != owner.Name() {
 				t.Errorf("cliente %s at %s: %+v, %v; want READY by %s", c, n.Name(), s, err, owner.Name())
 			}
@@ -31,9 +32,9 @@ func TestRequestsAtAnyNodeReachTheOwner(t *testing.T) {
 		if len(epochs) != 1 || epochs[""] {
 			t.Errorf("cliente %s: epochs %v, want one", c, epochs)
 		}
-		w.took(c, w.write(c, "hola"), soon)
+		w.took(c, w.write(c, "hola"))
 	}
-	info, err := w.Client().ClusterInfo(within(t, soon))
+	info, err := w.Client().ClusterInfo(waitCtx(t))
 	w.must(err)
 	owned := 0
 	for _, n := range info.Nodes {
@@ -47,8 +48,10 @@ func TestRequestsAtAnyNodeReachTheOwner(t *testing.T) {
 
 // An owner is killed, round after round, each time another one; the dead come back empty.
 func TestKilledOwner(t *testing.T) {
+	t.Parallel()
 	for _, store := range []string{cluster.Postgres, cluster.SQLite} {
 		t.Run(store, func(t *testing.T) {
+			t.Parallel()
 			w := begin(t, 6, cluster.Options{Nodes: 3, Store: store})
 			for round := range 3 {
 				w.killOwner(w.clientes[0], round)
@@ -71,15 +74,15 @@ func (w *world) killOwner(c ownership.Cliente, round int) {
 		err  error
 	}
 	inFlight := make(chan outcome, 1)
-	ctx := within(w.t, moveLimit)
+	ctx := testCtx(w.t)
 	go func() {
-		sent, _, err := survivors.SendUntil(ctx, c, message(c, text("during")))
+		sent, _, err := survivors.SendUntil(ctx, c, w.message(c, text("during")))
 		inFlight <- outcome{sent, err}
 	}()
 	victim.Kill()
 	incoming := w.write(c, text("while dead at"))
-	w.back(its, victim, moveLimit)
-	w.took(c, incoming, soon)
+	w.back(its, victim)
+	w.took(c, incoming)
 	during := <-inFlight
 	w.must(during.err)
 
@@ -91,30 +94,32 @@ func (w *world) killOwner(c ownership.Cliente, round int) {
 	}
 	w.send(survivors, c, text("after"))
 	w.arrivedOnce(c, text("before"), text("during"), text("after"))
-	w.must(victim.Restart(within(w.t, soon)))
-	w.must(victim.Client().WaitMember(within(w.t, soon), victim.Name(), true))
+	w.must(victim.Restart(waitCtx(w.t)))
+	w.must(victim.Client().WaitMember(waitCtx(w.t), victim.Name(), true))
 }
 
 // A planned end: the clientes move before the node is gone, and it exits with 0.
 func TestTerminatedOwnerHandsOver(t *testing.T) {
-	w := begin(t, 4, cluster.Options{Nodes: 3, Store: cluster.Postgres})
+	t.Parallel()
+	w := begin(t, 4, cluster.Options{Nodes: 3, Store: cluster.Postgres, NodeArgs: []string{drainGrace, "3s"}})
 	victim := w.owner(w.clientes[0])
 	its := w.ownedBy(victim)
 	w.must(victim.Signal(syscall.SIGTERM))
-	w.back(its, victim, moveLimit)
-	if code, err := victim.Wait(within(t, soon)); code != 0 || err != nil {
+	w.back(its, victim)
+	if code, err := victim.Wait(waitCtx(t)); code != 0 || err != nil {
 		t.Errorf("exit code %d, %v", code, err)
 	}
 	for _, c := range its {
 		w.send(w.Client(), c, "after the move")
 		w.arrivedOnce(c, "after the move")
-		w.took(c, w.write(c, "hola"), soon)
+		w.took(c, w.write(c, "hola"))
 	}
 	w.clean(0)
 }
 
 // A single node, with nothing but itself: every paired cliente comes back by itself.
 func TestSingleNodeRestarts(t *testing.T) {
+	t.Parallel()
 	w := begin(t, 4, cluster.Options{Nodes: 1, Embedded: true})
 	n := w.Nodes()[0]
 	for round, stop := range []struct {
@@ -122,7 +127,7 @@ func TestSingleNodeRestarts(t *testing.T) {
 		end  func()
 	}{
 		{"SIGTERM", func() {
-			if code, err := n.Terminate(within(t, soon)); code != 0 || err != nil {
+			if code, err := n.Terminate(waitCtx(t)); code != 0 || err != nil {
 				t.Errorf("exit code %d, %v", code, err)
 			}
 		}},
@@ -134,21 +139,21 @@ func TestSingleNodeRestarts(t *testing.T) {
 			ids[c] = w.write(c, "hola after "+stop.name)
 		}
 		begun := time.Now()
-		w.must(n.Start(within(t, soon)))
+		w.must(n.Start(waitCtx(t)))
 		// No request has come for them: the message proves that they run.
 		for c, id := range ids {
-			w.took(c, id, soon)
+			w.took(c, id)
 		}
 		t.Logf("%s: all back %v after the start", stop.name, time.Since(begun).Round(time.Millisecond))
 		for _, c := range w.clientes {
-			s, err := n.Client().Status(within(t, soon), c)
+			s, err := n.Client().Status(waitCtx(t), c)
 			if err != nil || s.State != "READY" {
 				t.Errorf("after %s: cliente %s: %+v, %v", stop.name, c, s, err)
 			}
 			w.send(n.Client(), c, "after "+stop.name)
 			w.arrivedOnce(c, "after "+stop.name)
 		}
-		devices, err := w.Emulator.Devices(within(t, soon))
+		devices, err := w.Emulator.Devices(waitCtx(t))
 		w.must(err)
 		for _, d := range devices {
 			if d.Logins != round+2 {

@@ -18,6 +18,7 @@ import (
 // An operator stops and starts an account, links one by a code that is scanned from the page, and another by a code that is typed in. The
 // page sees how a node dies, and how its accounts come back elsewhere.
 func TestConsole(t *testing.T) {
+	t.Parallel()
 	w := begin(t, 3, cluster.Options{Nodes: 3})
 	c := w.clientes[1]
 	lost := w.owner(c)
@@ -33,13 +34,13 @@ func TestConsole(t *testing.T) {
 
 	const scanned, typed = ownership.Cliente(90), ownership.Cliente(91)
 	for _, fresh := range []ownership.Cliente{scanned, typed} {
-		_, err := w.Emulator.AddPhone(within(t, soon), cluster.NumberOf(fresh), "Eva")
+		_, err := w.Emulator.AddPhone(waitCtx(t), cluster.NumberOf(fresh), "Eva")
 		w.must(err)
 	}
 	b.begins(scanned)
 	picture, err := chromedp.Run(b.ctx, chromedp.AttributeValue("#qr", "src"))
 	w.must(err)
-	_, err = w.Emulator.Scan(within(t, soon), cluster.NumberOf(scanned), picture.Value)
+	_, err = w.Emulator.Scan(waitCtx(t), cluster.NumberOf(scanned), picture.Value)
 	w.must(err)
 	b.shows("state", "Ready")
 	b.does(chromedp.WaitNotVisible("#qr"))
@@ -49,7 +50,7 @@ func TestConsole(t *testing.T) {
 		chromedp.WaitVisible(`//output[contains(., "-")]`))
 	code, err := chromedp.Run(b.ctx, chromedp.TextContent("#code"))
 	w.must(err)
-	_, err = w.Emulator.EnterCode(within(t, soon), cluster.NumberOf(typed), code)
+	_, err = w.Emulator.EnterCode(waitCtx(t), cluster.NumberOf(typed), code)
 	w.must(err)
 	b.shows("state", "Ready")
 
@@ -66,7 +67,8 @@ func TestConsole(t *testing.T) {
 
 // Somebody asks where a message is. The page shows it as it comes and goes, how far it got, and what people have written as they wrote it.
 func TestConsoleShowsMessages(t *testing.T) {
-	w := begin(t, 1, cluster.Options{Nodes: 2})
+	t.Parallel()
+	w := joinShared(t, cluster.SQLite, 1)
 	c := w.clientes[0]
 	const question, answer, thanks = "Hello! Where is order 4711?", "It left at 9:15, and is with you by noon.", "Great, thank you!"
 	w.write(c, question)
@@ -74,15 +76,15 @@ func TestConsoleShowsMessages(t *testing.T) {
 	b.shows("feed", question)
 	sends := func(text string) (id string) {
 		t.Helper()
-		b.does(chromedp.SetValue("#to", "+"+ana), chromedp.SendKeys("#text", text), chromedp.Click("#send button"))
+		b.does(chromedp.SetValue("#to", "+"+w.ana), chromedp.SendKeys("#text", text), chromedp.Click("#send button"))
 		b.shows("feed", text)
-		w.must(w.WaitShownOnce(within(t, soon), ana, text))
+		w.must(w.WaitShownOnce(waitCtx(t), w.ana, text))
 		sent, err := chromedp.Run(b.ctx, chromedp.AttributeValue(fmt.Sprintf(`//*[@id="feed"]/li[contains(., %q)]`, text), "data-id"))
 		w.must(err)
 		return sent.Value
 	}
 	id := sends(answer)
-	w.must(w.Emulator.Read(within(t, soon), ana, phone.Reading{IDs: []string{id}, Type: "read"}))
+	w.must(w.Emulator.Read(waitCtx(t), w.ana, phone.Reading{IDs: []string{id}, Type: "read"}))
 	b.shows("feed", "Read")
 	w.write(c, thanks)
 	b.shows("feed", thanks)
@@ -92,8 +94,8 @@ func TestConsoleShowsMessages(t *testing.T) {
 
 	b.does(chromedp.SendKeys("#where", id), chromedp.Click("#find button"))
 	b.shows("answer", "The recipient has read it.")
-	b.does(chromedp.Click(`//button[.="Show all"]`), chromedp.SendKeys("#where", ana), chromedp.Click("#find button"))
-	b.shows("answer", "Messages with "+ana)
+	b.does(chromedp.Click(`//button[.="Show all"]`), chromedp.SendKeys("#where", w.ana), chromedp.Click("#find button"))
+	b.shows("answer", "Messages with "+w.ana)
 	const markup = `<img src=x onerror=document.title='owned'><b>hola</b>`
 	w.write(c, markup)
 	b.shows("feed", markup)
@@ -104,7 +106,8 @@ func TestConsoleShowsMessages(t *testing.T) {
 
 // A webhook is added, and tested. One that fails says why.
 func TestConsoleTestsWebhooks(t *testing.T) {
-	w := begin(t, 1, cluster.Options{Nodes: 1, NodeArgs: []string{"--webhook-allow-private"}})
+	t.Parallel()
+	w := joinShared(t, cluster.SQLite, 1)
 	endpoint := httptest.NewServer(http.HandlerFunc(func(to http.ResponseWriter, r *http.Request) {
 		if r.URL.Path != "/events" {
 			to.WriteHeader(http.StatusNotFound)
@@ -121,13 +124,14 @@ func TestConsoleTestsWebhooks(t *testing.T) {
 
 // Where callers need a key, the page asks for one, says when it isn't valid, and offers no more than it allows.
 func TestConsoleAsksForAKey(t *testing.T) {
+	t.Parallel()
 	w, operator := beginWithKeys(t, 1)
 	ops := w.Client()
 	ops.APIKey = operator
 	const c = ownership.Cliente(51)
-	_, err := cluster.Pair(within(t, 2*soon), ops, w.Emulator, c, cluster.NumberOf(c))
+	_, err := cluster.Pair(waitCtx(t), ops, w.Emulator, c, cluster.NumberOf(c))
 	w.must(err)
-	tenant, err := ops.MakeKey(within(t, soon), "shop", c.String(), "read")
+	tenant, err := ops.MakeKey(waitCtx(t), "shop", c.String(), "read")
 	w.must(err)
 	b := w.browse(w.Nodes()[0], "/")
 	signIn := func(key string) {
@@ -151,6 +155,7 @@ func TestConsoleAsksForAKey(t *testing.T) {
 
 // All can be done without a mouse: find an account, write from it, and change one's mind about stopping it.
 func TestConsoleByKeyboard(t *testing.T) {
+	t.Parallel()
 	w := begin(t, 2, cluster.Options{Nodes: 1})
 	c := w.clientes[1]
 	b := w.browse(w.Nodes()[0], "/")
@@ -174,12 +179,12 @@ func TestConsoleByKeyboard(t *testing.T) {
 	tabTo("#orders button")
 	b.does(chromedp.KeyEvent(kb.Enter), chromedp.WaitVisible("dialog"), chromedp.KeyEvent(kb.Escape), chromedp.WaitNotPresent("dialog"))
 	tabTo("#to")
-	b.does(chromedp.KeyEvent("+" + ana))
+	b.does(chromedp.KeyEvent("+" + w.ana))
 	tabTo("#text")
 	b.does(chromedp.KeyEvent("by keyboard"))
 	tabTo("#send button")
 	b.does(chromedp.KeyEvent(kb.Enter))
-	w.must(w.WaitShownOnce(within(t, soon), ana, "by keyboard"))
+	w.must(w.WaitShownOnce(waitCtx(t), w.ana, "by keyboard"))
 	if url, err := chromedp.Run(b.ctx, chromedp.Location()); err != nil || !strings.HasSuffix(url, "/accounts/"+c.String()) {
 		t.Errorf("the arrow led to %s: %v", url, err)
 	}
@@ -187,7 +192,8 @@ func TestConsoleByKeyboard(t *testing.T) {
 
 // The API can be read, and a request tried, with nothing from another host.
 func TestDocs(t *testing.T) {
-	w := begin(t, 1, cluster.Options{Nodes: 1})
+	t.Parallel()
+	w := joinShared(t, cluster.SQLite, 1)
 	b := w.browse(w.Nodes()[0], "/docs")
 	const list = "operations-accounts-listSessions"
 	b.does(chromedp.Click("#"+list+" .opblock-summary-control"), chromedp.Click("#"+list+" .execute"))

@@ -11,10 +11,11 @@ import (
 
 // An operator copies the directory of a running single node, and later starts the node on that copy.
 func TestSingleNodeOnACopyReusesNoKeys(t *testing.T) {
+	t.Parallel()
 	storeDir := filepath.Join(t.TempDir(), "store")
 	w := begin(t, 1, cluster.Options{Nodes: 1, Embedded: true, StoreDir: storeDir})
 	c, node := w.clientes[0], w.Nodes()[0]
-	w.took(c, w.write(c, "hola"), soon)
+	w.took(c, w.write(c, "hola"))
 	w.send(node.Client(), c, "before the copy")
 
 	dirs := []string{storeDir, filepath.Join(w.Dir(), node.Name(), "etcd")}
@@ -24,14 +25,14 @@ func TestSingleNodeOnACopyReusesNoKeys(t *testing.T) {
 	}
 	w.must(node.Resume())
 	w.send(node.Client(), c, "after the copy")
-	_, err := node.Terminate(within(t, soon))
+	_, err := node.Terminate(waitCtx(t))
 	w.must(err)
 	for _, dir := range dirs {
 		w.must(os.RemoveAll(dir))
 		w.must(os.Rename(dir+".copy", dir))
 	}
 
-	w.must(node.Start(within(t, soon)))
+	w.must(node.Start(waitCtx(t)))
 	w.send(node.Client(), c, "on the copy")
 	w.arrivedOnce(c, "before the copy", "after the copy", "on the copy")
 	w.clean(0)

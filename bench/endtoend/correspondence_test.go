@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"session-manager/bench/testkit/cluster"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 )
 
@@ -39,7 +40,7 @@ func (w *world) correspond(every time.Duration) *correspondence {
 			}
 			cliente := w.clientes[n%len(w.clientes)]
 			c.work.Go(func() { c.send(cliente, fmt.Sprintf("release %d", n)) })
-			id, err := w.Emulator.SendMessage(context.Background(), ana, cluster.NumberOf(cliente), fmt.Sprintf("hola %d", n))
+			id, err := w.Emulator.SendMessage(context.Background(), w.ana, cluster.NumberOf(cliente), fmt.Sprintf("hola %d", n))
 			if err != nil {
 				w.t.Errorf("Ana writes: %v", err)
 				continue
@@ -54,9 +55,9 @@ func (w *world) correspond(every time.Duration) *correspondence {
 
 // send sends by a careful caller: it asks again until it has an answer.
 func (c *correspondence) send(cliente ownership.Cliente, text string) {
-	ctx, cancel := context.WithTimeout(context.Background(), 60*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), testwait.Timeout)
 	defer cancel()
-	m := message(cliente, text)
+	m := c.w.message(cliente, text)
 	for ctx.Err() == nil {
 		client := c.w.Client() // of those that run now
 		try, stop := context.WithTimeout(ctx, 25*time.Second)

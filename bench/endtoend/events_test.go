@@ -15,6 +15,7 @@ import (
 	"session-manager/bench/emulator/phone"
 	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/cluster"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 )
 
@@ -106,11 +107,12 @@ func (w *world) others(c ownership.Cliente) []*cluster.Node {
 // A receiver at a node that is not the owner hears each message once and in order, though the cliente is moved, and then its
 // owner killed.
 func TestEventsOutliveTheirOwner(t *testing.T) {
+	t.Parallel()
 	const messages = 60
 	w := begin(t, 1, cluster.Options{Nodes: 3, Store: cluster.Postgres})
 	c := w.clientes[0]
 	at, to := w.others(c)[0], w.others(c)[1]
-	ctx := within(t, 5*time.Minute)
+	ctx := testCtx(t)
 	h := newHeard()
 	w.must(h.listen(ctx, at, c, 0)) // from here on
 	heardAll := make(chan int)
@@ -125,7 +127,7 @@ func TestEventsOutliveTheirOwner(t *testing.T) {
 	var want []string
 	for i := range messages {
 		if i > 0 && i%(messages/3) == 0 {
-			w.await("all that was written so far", func() bool { return h.count.Load() == int64(i) })
+			testwait.Eventually(t, "all that was written so far", func() bool { return h.count.Load() == int64(i) })
 		}
 		switch i {
 		case messages / 3:
@@ -146,10 +148,11 @@ func TestEventsOutliveTheirOwner(t *testing.T) {
 
 // A receiver of all clientes hears of each in order, on one connection, while they move from node to node.
 func TestAllClientesAreHeardAtOneNode(t *testing.T) {
+	t.Parallel()
 	const messages = 12
 	w := begin(t, 3, cluster.Options{Nodes: 3, Store: cluster.Postgres})
 	at, h := w.Nodes()[0], newHeard()
-	ctx := within(t, 5*time.Minute)
+	ctx := testCtx(t)
 	w.must(h.listen(ctx, at, 0, 0)) // from here on
 	done := make(chan error, 1)
 	go func() { done <- h.listen(ctx, at, 0, messages*len(w.clientes)) }()
@@ -176,12 +179,13 @@ func TestAllClientesAreHeardAtOneNode(t *testing.T) {
 
 // What became of a message is known at every node.
 func TestSentMessagesAreFollowed(t *testing.T) {
-	w := begin(t, 1, cluster.Options{Nodes: 3, Store: cluster.Postgres})
+	t.Parallel()
+	w := joinShared(t, cluster.Postgres, 1)
 	c := w.clientes[0]
 	sent := w.send(w.Client(), c, "hola")
 	state := func(n *cluster.Node, id, want string) {
 		t.Helper()
-		w.must(testkit.Await(within(t, soon), want+" at "+n.Name(), func(context.Context) (bool, string, error) {
+		w.must(testkit.Await(waitCtx(t), want+" at "+n.Name(), func(context.Context) (bool, string, error) {
 			status, body, err := w.told(n, http.MethodGet, "/sends/"+id, c)
 			return status == http.StatusOK && strings.Contains(body, `"state":"`+want+`"`), body, err
 		}))
@@ -190,7 +194,7 @@ func TestSentMessagesAreFollowed(t *testing.T) {
 		state(n, sent.MessageID, "delivered")
 		state(n, "3EB0", "unknown")
 	}
-	w.must(w.Emulator.Read(within(t, soon), ana, phone.Reading{IDs: []string{sent.MessageID}}))
+	w.must(w.Emulator.Read(waitCtx(t), w.ana, phone.Reading{IDs: []string{sent.MessageID}}))
 	for _, n := range w.Nodes() {
 		state(n, sent.MessageID, "read")
 	}

@@ -5,15 +5,16 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-	"time"
 
 	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/cluster"
+	"session-manager/node/lib/testwait"
 )
 
 // A node dies, and the only one left may not open enough files for all clientes of both. It takes over what it
 // can hold, serves that, and lives; the rest is READY when the other node is back.
 func TestFaultF9TheSurvivorLives(t *testing.T) {
+	t.Parallel()
 	w := begin(t, 70, cluster.Options{Nodes: 2, Store: cluster.Postgres, Place: func(name string) (cluster.Place, error) {
 		if !strings.HasPrefix(name, "node") {
 			return cluster.Place{}, nil
@@ -35,13 +36,19 @@ func TestFaultF9TheSurvivorLives(t *testing.T) {
 		}
 		return 0
 	}
-	w.must(testkit.Await(within(t, 30*time.Second), "a takeover", func(ctx context.Context) (bool, string, error) {
+	w.must(testkit.Await(waitCtx(t), "a takeover", func(ctx context.Context) (bool, string, error) {
 		n := owned(ctx)
 		return n > len(its), fmt.Sprint(n, " owned"), nil
 	}))
-	time.Sleep(5 * time.Second) // in which it would take over all of them
+	// A request for an account without an owner makes the node try to take it over.
+	for _, c := range lost {
+		testwait.Eventually(t, "account "+c.String()+" to be READY or rejected", func() bool {
+			_, body, err := w.told(alive, "GET", "/status", c)
+			return err == nil && (strings.Contains(body, `"READY"`) || strings.Contains(body, "NODE_FULL"))
+		})
+	}
 	n := 0
-	w.await("it says how many it has", func() bool { n = owned(within(t, soon)); return n > 0 })
+	testwait.Eventually(t, "it says how many it has", func() bool { n = owned(waitCtx(t)); return n > 0 })
 	t.Logf("%d clientes on the node that died, %d on the other, which has %d now", len(lost), len(its), n)
 	if !alive.Running() || n <= len(its) || n >= len(w.clientes) {
 		t.Fatalf("running: %v, with %d of %d clientes", alive.Running(), n, len(w.clientes))
@@ -50,8 +57,8 @@ func TestFaultF9TheSurvivorLives(t *testing.T) {
 		w.send(alive.Client(), c, "after")
 		w.arrivedOnce(c, "after")
 	}
-	w.must(dead.Start(within(t, 30*time.Second)))
-	ctx := within(t, 60*time.Second)
+	w.must(dead.Start(waitCtx(t)))
+	ctx := testCtx(t)
 	for _, c := range w.clientes {
 		_, err := w.Client().WaitReady(ctx, c)
 		w.must(err)

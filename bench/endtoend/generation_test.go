@@ -14,35 +14,39 @@ import (
 	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/cluster"
 	"session-manager/bench/testkit/testbin"
+	"session-manager/node/ownership"
 )
 
 // etcd loses its data, or gets old data back. The nodes take nothing more and say what to do,
 // while their sessions go on; the operator's command lets the cluster go on from there.
 func TestEtcdLosesItsData(t *testing.T) {
 	testbin.Slow(t)
+	t.Parallel()
 	t.Run("wiped", func(t *testing.T) {
+		t.Parallel()
 		w, data := withEtcdData(t)
 		w.Etcd[0].Kill()
 		w.must(os.RemoveAll(data))
-		w.must(w.Etcd[0].Restart(within(t, 20*time.Second)))
+		w.must(w.Etcd[0].Restart(waitCtx(t)))
 		w.barred("or it was wiped")
 	})
 	t.Run("restored", func(t *testing.T) {
+		t.Parallel()
 		w, data := withEtcdData(t)
 		old := filepath.Join(t.TempDir(), "old")
 		w.Etcd[0].Kill()
 		w.must(os.CopyFS(old, os.DirFS(data)))
-		w.must(w.Etcd[0].Restart(within(t, 20*time.Second)))
+		w.must(w.Etcd[0].Restart(waitCtx(t)))
 		before := w.revisionSeen()
 		w.operate("drain", "node1") // what the copy has not seen
 		w.operate("drain", "node1", "--undo")
-		w.must(testkit.Await(within(t, 20*time.Second), "etcd's revision in the store", func(context.Context) (bool, string, error) {
+		w.must(testkit.Await(waitCtx(t), "etcd's revision in the store", func(context.Context) (bool, string, error) {
 			return w.revisionSeen() > before+4, "as before", nil
 		}))
 		w.Etcd[0].Kill()
 		w.must(os.RemoveAll(data))
 		w.must(os.CopyFS(data, os.DirFS(old)))
-		w.must(w.Etcd[0].Restart(within(t, 20*time.Second)))
+		w.must(w.Etcd[0].Restart(waitCtx(t)))
 		w.barred("etcd was restored")
 	})
 }
@@ -54,7 +58,7 @@ func withEtcdData(t *testing.T) (*world, string) {
 
 // revisionSeen is the highest of etcd's revisions that the nodes have written down.
 func (w *world) revisionSeen() (revision int64) {
-	ctx := within(w.t, soon)
+	ctx := testCtx(w.t)
 	db, err := pgx.Connect(ctx, w.Store.URL())
 	w.must(err)
 	defer db.Close(ctx)
@@ -66,7 +70,7 @@ func (w *world) revisionSeen() (revision int64) {
 // operator's command.
 func (w *world) barred(cause string) {
 	t := w.t
-	w.must(testkit.Await(within(t, 40*time.Second), "nodes that say so", func(context.Context) (bool, string, error) {
+	w.must(testkit.Await(waitCtx(t), "nodes that say so", func(context.Context) (bool, string, error) {
 		for _, n := range w.Nodes() {
 			log, err := os.ReadFile(n.LogPath())
 			if err != nil || !strings.Contains(string(log), cause) {
@@ -75,24 +79,24 @@ func (w *world) barred(cause string) {
 		}
 		return true, "", nil
 	}))
-	time.Sleep(8 * time.Second) // longer than a lease
+	time.Sleep(ownership.DefaultTiming().Failover()) // the sessions must outlast their leases
 	for _, c := range w.clientes {
 		w.send(w.Client(), c, "while etcd is not to be trusted")
-		w.took(c, w.write(c, "while etcd is not to be trusted"), soon)
+		w.took(c, w.write(c, "while etcd is not to be trusted"))
 	}
-	out, err := exec.CommandContext(within(t, 30*time.Second), filepath.Join(built.Dir(t), "session-manager"),
+	out, err := exec.CommandContext(waitCtx(t), filepath.Join(built.Dir(t), "session-manager"),
 		"new-generation", "--store", w.Store.URL(), "--yes").CombinedOutput()
 	if err != nil || !strings.Contains(string(out), "generation 2") {
 		t.Fatalf("new-generation: %v\n%s", err, out)
 	}
 	for _, c := range w.clientes {
-		w.must(testkit.Await(within(t, 30*time.Second), "an owner of the new generation", func(ctx context.Context) (bool, string, error) {
+		w.must(testkit.Await(waitCtx(t), "an owner of the new generation", func(ctx context.Context) (bool, string, error) {
 			o, err := w.Client().Owner(ctx, c)
 			return err == nil && strings.HasPrefix(o.Epoch, "2."), o.Owner + " " + o.Epoch, nil
 		}))
 		w.send(w.Client(), c, "in the new generation")
 		w.arrivedOnce(c, "while etcd is not to be trusted", "in the new generation")
-		w.took(c, w.write(c, "in the new generation"), soon)
+		w.took(c, w.write(c, "in the new generation"))
 	}
 	w.clean(0)
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"net/url"
 	"testing"
-	"time"
 
 	"session-manager/bench/emulator/fault"
 	"session-manager/bench/emulator/referee"
@@ -15,15 +14,12 @@ import (
 
 // A group is created, changed and left at a node that does not own the account. Answers are as the document says.
 func TestGroupsAreRunByTheAPI(t *testing.T) {
-	w := begin(t, 1, cluster.Options{Nodes: 2})
+	t.Parallel()
+	w := joinShared(t, cluster.SQLite, 1)
 	c := w.clientes[0]
 	n := w.another(c)
-	ctx := within(t, 60*time.Second)
-	const eva, leo = "5491133330000", "5491144440000"
-	for _, number := range []string{eva, leo} {
-		_, err := w.Emulator.AddPhone(ctx, number, "phone")
-		w.must(err)
-	}
+	ctx := testCtx(t)
+	eva, leo := w.addPhone("Eva"), w.addPhone("Leo")
 	w.must(w.Emulator.RefuseGroups(ctx, eva, server.GroupRefusal{Code: 403}))
 	type results []struct {
 		Phone, Reason string
@@ -37,7 +33,7 @@ func TestGroupsAreRunByTheAPI(t *testing.T) {
 		Size     int
 		Results  results
 	}
-	w.ask(n, "POST", "/groups", c, map[string]any{"subject": "Order 4711", "participants": []string{ana, eva}, "invite": true}, 201, &made)
+	w.ask(n, "POST", "/groups", c, map[string]any{"subject": "Order 4711", "participants": []string{w.ana, eva}, "invite": true}, 201, &made)
 	r := made.Results
 	if made.Role != "superadmin" || made.Size != 2 || len(r) != 2 || !r[0].OK || r[1].Reason != "PRIVACY" || r[1].Invite == nil {
 		t.Fatalf("%+v", made)
@@ -71,15 +67,16 @@ func TestGroupsAreRunByTheAPI(t *testing.T) {
 
 // The owner is killed when WhatsApp has created a group, and before it can say so. Whoever asks again under the same key gets that group.
 func TestAGroupOfAKilledOwnerIsCreatedOnce(t *testing.T) {
+	t.Parallel()
 	w := begin(t, 1, cluster.Options{Nodes: 2, Store: cluster.Postgres})
 	c := w.clientes[0]
 	owner := w.owner(c)
-	ctx := within(t, 3*soon)
+	ctx := testCtx(t)
 	w.send(w.Client(), c, "before") // which looks Ana up
 	w.must(w.Emulator.SetFault(ctx, fault.Fault{Kind: fault.Delay, Number: cluster.NumberOf(c), DelayMS: 8000}))
 	lost := make(chan error, 1)
 	go func() {
-		_, err := owner.Client().CreateGroup(ctx, c, "Order 4711", "order-4711", ana)
+		_, err := owner.Client().CreateGroup(ctx, c, "Order 4711", "order-4711", w.ana)
 		lost <- err
 	}()
 	var created string
@@ -97,9 +94,9 @@ func TestAGroupOfAKilledOwnerIsCreatedOnce(t *testing.T) {
 		t.Fatal("the owner answered before it was killed")
 	}
 	w.must(w.Emulator.ClearFaults(ctx))
-	w.back(w.clientes, owner, 30*time.Second)
+	w.back(w.clientes, owner)
 	for range 2 {
-		again, err := w.Client(owner).CreateGroup(ctx, c, "Order 4711", "order-4711", ana)
+		again, err := w.Client(owner).CreateGroup(ctx, c, "Order 4711", "order-4711", w.ana)
 		w.must(err)
 		if again.ID != created {
 			t.Errorf("another group: %s, want %s", again.ID, created)

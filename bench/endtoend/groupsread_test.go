@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"net/http"
 	"testing"
-	"time"
 
 	"session-manager/bench/emulator/server"
 	"session-manager/bench/testkit/cluster"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 )
 
@@ -25,12 +25,13 @@ type groupPage struct {
 // Any node lists an account's groups, and a list that was begun before a failover goes on after it. Admins read a group's link, and who
 // waits to come in.
 func TestGroupsAreReadAcrossAFailover(t *testing.T) {
+	t.Parallel()
 	w := begin(t, 1, cluster.Options{Nodes: 2})
-	c, ctx := w.clientes[0], within(t, 2*time.Minute)
+	c, ctx := w.clientes[0], testCtx(t)
 	own, want := cluster.NumberOf(c), make(map[string]bool)
 	var last string
 	for i := range 3 {
-		group, err := w.Emulator.AddGroup(ctx, fmt.Sprint("group ", i), []string{own, ana})
+		group, err := w.Emulator.AddGroup(ctx, fmt.Sprint("group ", i), []string{own, w.ana})
 		w.must(err)
 		want[group], last = true, group
 	}
@@ -38,7 +39,7 @@ func TestGroupsAreReadAcrossAFailover(t *testing.T) {
 	cursor := ""
 	for i := range 3 {
 		var page groupPage
-		w.await("a page", func() bool { // nobody owns the account for a moment
+		testwait.Eventually(t, "a page", func() bool { // nobody owns the account for a moment
 			status, text, err := w.told(w.another(c), http.MethodGet, "/groups?limit=1"+cursor, c)
 			return err == nil && status == http.StatusOK && json.Unmarshal([]byte(text), &page) == nil
 		})
@@ -72,13 +73,15 @@ func TestGroupsAreReadAcrossAFailover(t *testing.T) {
 
 // A roster shows a hidden phone number to the account that knows it, and not to another one of the same cluster.
 func TestAHiddenNumberStaysOutOfRosters(t *testing.T) {
+	t.Parallel()
 	for _, store := range []string{cluster.Postgres, cluster.SQLite} {
 		t.Run(store, func(t *testing.T) {
-			w := begin(t, 2, cluster.Options{Nodes: 1, Store: store})
+			t.Parallel()
+			w := joinShared(t, store, 2)
 			mayNot, may := w.clientes[0], w.clientes[1]
-			ctx := within(t, 90*time.Second)
-			w.must(w.Emulator.HideNumber(ctx, ana, cluster.NumberOf(may)))
-			group, err := w.Emulator.AddGroup(ctx, "los tres", []string{ana, cluster.NumberOf(may), cluster.NumberOf(mayNot)})
+			ctx := testCtx(t)
+			w.must(w.Emulator.HideNumber(ctx, w.ana, cluster.NumberOf(may)))
+			group, err := w.Emulator.AddGroup(ctx, "los tres", []string{w.ana, cluster.NumberOf(may), cluster.NumberOf(mayNot)})
 			w.must(err)
 			for _, c := range []ownership.Cliente{may, mayNot} {
 				w.event(c, func(e *envelope) bool { return e.Event == "group.joined" })
@@ -88,7 +91,7 @@ func TestAHiddenNumberStaysOutOfRosters(t *testing.T) {
 					t.Fatalf("%+v", page)
 				}
 				g := page.Groups[0]
-				if who := g.Participants[0]; (who.Phone != nil) != (c == may) || *who.LID != server.LIDOf(ana)+"@lid" {
+				if who := g.Participants[0]; (who.Phone != nil) != (c == may) || *who.LID != server.LIDOf(w.ana)+"@lid" {
 					t.Errorf("cliente %d sees %v", c, who.Phone)
 				}
 				if g.Role == nil || *g.Role != "member" {

@@ -3,7 +3,6 @@ package endtoend_test
 import (
 	"net/http"
 	"testing"
-	"time"
 
 	"session-manager/bench/emulator/server"
 	"session-manager/bench/testkit/cluster"
@@ -23,14 +22,16 @@ func (w *world) event(c ownership.Cliente, fits func(e *envelope) bool) (found e
 // A phone number that its owner shows to one account is not shown to another, in messages and rosters, until a caller of that account
 // names it. Texts to the group and to the LID reach its owner all the same.
 func TestAHiddenNumberStaysWithTheAccountThatKnowsIt(t *testing.T) {
+	t.Parallel()
 	for _, store := range []string{cluster.Postgres, cluster.SQLite} {
 		t.Run(store, func(t *testing.T) {
-			w := begin(t, 2, cluster.Options{Nodes: 1, Store: store})
+			t.Parallel()
+			w := joinShared(t, store, 2)
 			mayNot, may := w.clientes[0], w.clientes[1]
-			ctx, lid := within(t, 90*time.Second), server.LIDOf(ana)+"@lid"
-			w.must(w.Emulator.HideNumber(ctx, ana, cluster.NumberOf(may)))
+			ctx, lid := testCtx(t), server.LIDOf(w.ana)+"@lid"
+			w.must(w.Emulator.HideNumber(ctx, w.ana, cluster.NumberOf(may)))
 			message := func(c ownership.Cliente, text string) map[string]any {
-				w.took(c, w.write(c, text), soon)
+				w.took(c, w.write(c, text))
 				return w.event(c, func(e *envelope) bool { return e.Event == "message" && e.Payload["text"] == text }).Payload
 			}
 			check := func(what string, got map[string]any, phone, from any) {
@@ -39,25 +40,25 @@ func TestAHiddenNumberStaysWithTheAccountThatKnowsIt(t *testing.T) {
 					t.Errorf("%s: %v", what, got)
 				}
 			}
-			check("a message to the account that may see it", message(may, "uno"), ana, ana+"@s.whatsapp.net")
+			check("a message to the account that may see it", message(may, "uno"), w.ana, w.ana+"@s.whatsapp.net")
 			check("a message to the other", message(mayNot, "dos"), nil, lid)
-			group, err := w.Emulator.AddGroup(ctx, "los tres", []string{ana, cluster.NumberOf(may), cluster.NumberOf(mayNot)})
+			group, err := w.Emulator.AddGroup(ctx, "los tres", []string{w.ana, cluster.NumberOf(may), cluster.NumberOf(mayNot)})
 			w.must(err)
-			for c, phone := range map[ownership.Cliente]any{may: ana, mayNot: nil} {
+			for c, phone := range map[ownership.Cliente]any{may: w.ana, mayNot: nil} {
 				joined := w.event(c, func(e *envelope) bool { return e.Event == "group.joined" })
 				check("a roster", joined.Payload["participants"].([]any)[0].(map[string]any), phone, nil)
 			}
 			_, _, err = w.Client().SendUntil(ctx, mayNot, cluster.Message{To: group, Text: "a todos", Key: "all"})
 			w.must(err)
-			w.must(w.WaitShownOnce(ctx, ana, "a todos"))
+			w.must(w.WaitShownOnce(ctx, w.ana, "a todos"))
 			_, _, err = w.Client().SendUntil(ctx, mayNot, cluster.Message{To: lid, Text: "a ella", Key: "one"})
 			w.must(err)
-			w.must(w.WaitShownOnce(ctx, ana, "a ella"))
+			w.must(w.WaitShownOnce(ctx, w.ana, "a ella"))
 			check("a message after a text to the LID", message(mayNot, "y dos"), nil, lid)
 			for _, c := range []ownership.Cliente{may, mayNot} { // the second answer needs no query
-				w.ask(w.Nodes()[0], http.MethodGet, "/contacts/"+ana, c, nil, http.StatusOK, nil)
+				w.ask(w.Nodes()[0], http.MethodGet, "/contacts/"+w.ana, c, nil, http.StatusOK, nil)
 			}
-			check("a message after a caller has named the number", message(mayNot, "tres"), ana, ana+"@s.whatsapp.net")
+			check("a message after a caller has named the number", message(mayNot, "tres"), w.ana, w.ana+"@s.whatsapp.net")
 			w.clean(0)
 		})
 	}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"session-manager/bench/testkit/cluster"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 )
 
@@ -24,23 +25,19 @@ func beginWithKeys(t *testing.T, nodes int) (w *world, key string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c, err := cluster.Start(within(t, 3*soon), cluster.Options{Nodes: nodes, BinDir: bin, Dir: dir, Emulator: true, FewPrekeys: true,
-		NodeArgs: []string{"--api-keys-file", file}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = c.Close() })
+	c := startPrivate(t, cluster.Options{Nodes: nodes, FewPrekeys: true, NodeArgs: []string{"--api-keys-file", file}})
 	return &world{Cluster: c, t: t}, strings.TrimSpace(string(operator))
 }
 
 // A tenant's key works at every node, for what it is for, and at none once it is revoked: open streams end too.
 // So it is while etcd is away.
 func TestAKeyIsRevokedEverywhere(t *testing.T) {
+	t.Parallel()
 	w, operator := beginWithKeys(t, 3)
 	ops := w.Client()
 	ops.APIKey = operator
 	const cliente = ownership.Cliente(51)
-	_, err := cluster.Pair(within(t, 2*soon), ops, w.Emulator, cliente, cluster.NumberOf(cliente))
+	_, err := cluster.Pair(waitCtx(t), ops, w.Emulator, cliente, cluster.NumberOf(cliente))
 	w.must(err)
 
 	for _, isAway := range []bool{false, true} {
@@ -50,21 +47,21 @@ func TestAKeyIsRevokedEverywhere(t *testing.T) {
 				defer e.Resume()
 			}
 		}
-		key, err := ops.MakeKey(within(t, soon), "shop", "51", "read")
+		key, err := ops.MakeKey(waitCtx(t), "shop", "51", "read")
 		w.must(err)
 		var streams sync.WaitGroup
 		var ended [3]time.Time
 		for i, n := range w.Nodes() {
 			tenant := n.Client()
 			tenant.APIKey = key
-			w.await("the key is known", func() bool { _, err := tenant.Status(within(t, soon), cliente); return err == nil })
-			if _, err := tenant.Status(within(t, soon), 52); !refusedWith(err, http.StatusForbidden) {
+			testwait.Eventually(t, "the key is known", func() bool { _, err := tenant.Status(waitCtx(t), cliente); return err == nil })
+			if _, err := tenant.Status(waitCtx(t), 52); !refusedWith(err, http.StatusForbidden) {
 				t.Errorf("%s, another cliente: %v", n.Name(), err)
 			}
-			if err := tenant.Order(within(t, soon), "POST", "/session/stop", cliente); !refusedWith(err, http.StatusForbidden) {
+			if err := tenant.Order(waitCtx(t), "POST", "/session/stop", cliente); !refusedWith(err, http.StatusForbidden) {
 				t.Errorf("%s, an order: %v", n.Name(), err)
 			}
-			request, err := http.NewRequestWithContext(within(t, 2*soon), "GET", n.URL()+"/events", nil)
+			request, err := http.NewRequestWithContext(waitCtx(t), "GET", n.URL()+"/events", nil)
 			w.must(err)
 			request.Header.Set("X-Cliente-Id", cliente.String())
 			request.Header.Set("X-API-Key", key)
@@ -77,12 +74,12 @@ func TestAKeyIsRevokedEverywhere(t *testing.T) {
 			})
 		}
 		begun := time.Now()
-		w.must(ops.Order(within(t, soon), "DELETE", "/keys/shop", 0))
+		w.must(ops.Order(waitCtx(t), "DELETE", "/keys/shop", 0))
 		for _, n := range w.Nodes() {
 			tenant := n.Client()
 			tenant.APIKey = key
-			w.await("the key is refused", func() bool {
-				_, err := tenant.Status(within(t, soon), cliente)
+			testwait.Eventually(t, "the key is refused", func() bool {
+				_, err := tenant.Status(waitCtx(t), cliente)
 				return refusedWith(err, http.StatusUnauthorized)
 			})
 		}

@@ -80,7 +80,7 @@ func (w *world) logged(at *cluster.Node, c ownership.Cliente, events int) (ids [
 // log streams a cliente's events from the first one, until do returns false.
 func (w *world) log(at *cluster.Node, c ownership.Cliente, do func(e *envelope) bool) {
 	w.t.Helper()
-	request, err := http.NewRequestWithContext(within(w.t, soon), http.MethodGet, at.URL()+"/events", nil)
+	request, err := http.NewRequestWithContext(waitCtx(w.t), http.MethodGet, at.URL()+"/events", nil)
 	w.must(err)
 	request.Header.Set("X-Cliente-Id", c.String())
 	request.Header.Set("Last-Event-ID", "0")
@@ -108,22 +108,23 @@ func (w *world) stanza(ctx context.Context, c ownership.Cliente, tag string, att
 
 // Whatever happens to an account comes to a webhook as an event of its kind, and is in the log that any node streams.
 func TestEachKindOfEvent(t *testing.T) {
+	t.Parallel()
 	// With all prekeys phones share their accounts' names, without which none can be online.
 	w := beginWith(t, 0, cluster.Options{Nodes: 3, Store: cluster.Postgres, NodeArgs: []string{cluster.AllowPrivate}}, "")
 	told := &gathered{}
 	endpoint := httptest.NewServer(told)
 	defer endpoint.Close()
-	_, err := w.Client().AddWebhook(within(t, soon), 0, cluster.Webhook{URL: endpoint.URL,
+	_, err := w.Client().AddWebhook(waitCtx(t), 0, cluster.Webhook{URL: endpoint.URL,
 		Events: []string{"*", "session.qr", "session.passkey", "chat.presence"}})
 	w.must(err)
 
 	const c, eva = ownership.Cliente(51), "5491122230000"
-	own, ctx, e := cluster.NumberOf(c), within(t, 3*time.Minute), w.Emulator
-	anaLID, evaLID := server.LIDOf(ana)+"@lid", server.LIDOf(eva)+"@lid"
-	chat, group := ana+"@s.whatsapp.net", ""
+	own, ctx, e := cluster.NumberOf(c), testCtx(t), w.Emulator
+	anaLID, evaLID := server.LIDOf(w.ana)+"@lid", server.LIDOf(eva)+"@lid"
+	chat, group := w.ana+"@s.whatsapp.net", ""
 	now := func() string { return fmt.Sprint(time.Now().Unix()) }
 	write := func(how func(context.Context, string, phone.Writing) (string, error), what phone.Writing) func() error {
-		return func() error { what.To = own; _, err := how(ctx, ana, what); return err }
+		return func() error { what.To = own; _, err := how(ctx, w.ana, what); return err }
 	}
 	change := func(c server.GroupChange) func() error {
 		return func() error { _, err := e.ChangeGroup(ctx, group, c); return err }
@@ -149,55 +150,55 @@ func TestEachKindOfEvent(t *testing.T) {
 		{"session.status", map[string]string{"state": "QR_REQUIRED", "previous": "<nil>"},
 			func() error { _, err := w.Pair(ctx, c, own); return err }},
 		{"session.status", map[string]string{"state": "READY", "previous": "QR_REQUIRED", "reason": "<nil>"}, nil},
-		{"message", map[string]string{"id": "TEXT01", "chat": chat, "from": chat, "phone": ana, "lid": anaLID, "name": "Ana", "is_group": "false",
+		{"message", map[string]string{"id": "TEXT01", "chat": chat, "from": chat, "phone": w.ana, "lid": anaLID, "name": "Ana", "is_group": "false",
 			"type": "text", "text": "hola", "caption": "<nil>", "reply_to": "<nil>", "mentions": "[]", "media": "<nil>", "offline": "false"},
 			write(e.Write, phone.Writing{ID: "TEXT01", Text: "hola"})},
-		{"message.reaction", map[string]string{"phone": ana, "emoji": "👍", "refers_to": about},
+		{"message.reaction", map[string]string{"phone": w.ana, "emoji": "👍", "refers_to": about},
 			write(e.React, phone.Writing{ID: "TEXT01", Emoji: "👍"})},
 		{"message.edited", map[string]string{"text": "adiós", "refers_to": about}, write(e.Edit, phone.Writing{ID: "TEXT01", Text: "adiós"})},
 		{"message.edited", map[string]string{"text": "sealed", "refers_to": about},
 			write(e.Edit, phone.Writing{ID: "TEXT01", Text: "sealed", Encrypted: true})},
-		{"message.revoked", map[string]string{"phone": ana, "refers_to": about}, write(e.Revoke, phone.Writing{ID: "TEXT01"})},
+		{"message.revoked", map[string]string{"phone": w.ana, "refers_to": about}, write(e.Revoke, phone.Writing{ID: "TEXT01"})},
 		{"message", map[string]string{"type": "poll", "poll": "map[name:? options:[a b] selectable:1]"},
 			write(e.Write, phone.Writing{ID: "POLL01", Type: "poll", Poll: &phone.Poll{Name: "?", Options: []string{"a", "b"}, Selectable: 1}})},
 		{"poll.vote", map[string]string{"votes": "[ca978112ca1bbdcafac231b39a23dc4da786eff8147c4e72b9807785afee48bb]"}, // SHA-256 of a
 			write(e.Vote, phone.Writing{ID: "POLL01", Options: []string{"a"}})},
-		{"message.undecryptable", map[string]string{"id": "NOISE1", "phone": ana, "lid": anaLID, "text": "<nil>"}, func() error {
+		{"message.undecryptable", map[string]string{"id": "NOISE1", "phone": w.ana, "lid": anaLID, "text": "<nil>"}, func() error {
 			return w.stanza(ctx, c, "message", map[string]any{"from": "jid:" + anaLID, "id": "NOISE1", "type": "text", "t": now()},
 				`[{"tag":"enc","attrs":{"v":"2","type":"msg"},"content":"this was never encrypted by anybody"}]`)
 		}},
-		{"message.sent", map[string]string{"source": "phone", "chat": chat, "phone": ana, "lid": anaLID, "text": "by hand"},
-			func() error { _, err := e.SendMessage(ctx, own, ana, "by hand"); return err }},
-		{"message.sent", map[string]string{"source": "api", "chat": chat, "phone": ana, "lid": anaLID, "text": "51: by a caller"},
+		{"message.sent", map[string]string{"source": "phone", "chat": chat, "phone": w.ana, "lid": anaLID, "text": "by hand"},
+			func() error { _, err := e.SendMessage(ctx, own, w.ana, "by hand"); return err }},
+		{"message.sent", map[string]string{"source": "api", "chat": chat, "phone": w.ana, "lid": anaLID, "text": "51: by a caller"},
 			func() error { sent = w.send(w.Client(), c, "by a caller"); return nil }},
-		{"message.ack", map[string]string{"chat": chat, "phone": ana, "lid": anaLID, "ack": "2", "ack_name": "DEVICE"}, nil},
+		{"message.ack", map[string]string{"chat": chat, "phone": w.ana, "lid": anaLID, "ack": "2", "ack_name": "DEVICE"}, nil},
 		{"message.ack", map[string]string{"ack": "3", "ack_name": "READ"},
-			func() error { return e.Read(ctx, ana, phone.Reading{IDs: []string{sent.MessageID}}) }},
-		{"call.received", map[string]string{"chat": chat, "phone": ana, "lid": anaLID, "video": "true", "offline": "false"},
-			func() error { _, err := e.Call(ctx, ana, phone.Calling{To: own, Video: true}); return err }},
-		{"call.ended", map[string]string{"chat": chat, "phone": ana, "lid": anaLID, "video": "true", "missed": "true", "reason": "missed"},
+			func() error { return e.Read(ctx, w.ana, phone.Reading{IDs: []string{sent.MessageID}}) }},
+		{"call.received", map[string]string{"chat": chat, "phone": w.ana, "lid": anaLID, "video": "true", "offline": "false"},
+			func() error { _, err := e.Call(ctx, w.ana, phone.Calling{To: own, Video: true}); return err }},
+		{"call.ended", map[string]string{"chat": chat, "phone": w.ana, "lid": anaLID, "video": "true", "missed": "true", "reason": "missed"},
 			func() error {
-				calls, err := e.Calls(ctx, ana)
+				calls, err := e.Calls(ctx, w.ana)
 				if err == nil {
-					_, err = e.HangUp(ctx, ana, phone.Calling{ID: calls[0].ID})
+					_, err = e.HangUp(ctx, w.ana, phone.Calling{ID: calls[0].ID})
 				}
 				return err
 			}},
 		{"group.joined", map[string]string{"subject": "friends", "reason": "new"},
-			func() (err error) { group, err = e.AddGroup(ctx, "friends", []string{ana, own}); return err }},
+			func() (err error) { group, err = e.AddGroup(ctx, "friends", []string{w.ana, own}); return err }},
 		{"group.update", map[string]string{"subject": subject}, change(server.GroupChange{Subject: &subject, Approval: &yes})},
-		{"group.participants", map[string]string{"action": "promote", "by": "map[lid:" + anaLID + " phone:" + ana + "]"},
+		{"group.participants", map[string]string{"action": "promote", "by": "map[lid:" + anaLID + " phone:" + w.ana + "]"},
 			change(server.GroupChange{Promote: []string{own}})},
 		{"group.join_request", map[string]string{"action": "created", "participants": "[map[lid:" + evaLID + " phone:" + eva + "]]"},
 			change(server.GroupChange{Join: []string{eva}})},
 		{"group.left", map[string]string{"reason": "removed"}, change(server.GroupChange{Remove: []string{own}})},
-		{"chat.presence", map[string]string{"chat": chat, "phone": ana, "lid": anaLID, "state": "online"}, func() error {
+		{"chat.presence", map[string]string{"chat": chat, "phone": w.ana, "lid": anaLID, "state": "online"}, func() error {
 			w.ask(w.Nodes()[0], "POST", "/presence", c, map[string]string{"state": "online"}, 204, nil)
-			w.ask(w.Nodes()[1], "PUT", "/chats/"+ana+"/presence", c, nil, 204, nil)
-			return e.SetOnline(ctx, ana, true)
+			w.ask(w.Nodes()[1], "PUT", "/chats/"+w.ana+"/presence", c, nil, 204, nil)
+			return e.SetOnline(ctx, w.ana, true)
 		}},
-		{"chat.presence", map[string]string{"chat": chat, "phone": ana, "lid": anaLID, "state": "typing"},
-			func() error { return e.Type(ctx, ana, phone.Typing{To: own, State: "typing"}) }},
+		{"chat.presence", map[string]string{"chat": chat, "phone": w.ana, "lid": anaLID, "state": "typing"},
+			func() error { return e.Type(ctx, w.ana, phone.Typing{To: own, State: "typing"}) }},
 		{"session.passkey", map[string]string{"stage": "challenge", "code": "<nil>"}, func() error {
 			return w.stanza(ctx, c, "notification", map[string]any{"from": "jid:s.whatsapp.net", "id": "PASS01", "type": "passkey_prologue_request",
 				"t": now()}, `[{"tag":"passkey_request_options","content":"{\"challenge\":\"AAAA\",\"rpId\":\"web.whatsapp.com\"}"}]`)
@@ -214,7 +215,7 @@ func TestEachKindOfEvent(t *testing.T) {
 		if kind.do != nil {
 			w.must(kind.do())
 		}
-		w.must(testkit.Await(within(t, soon), fmt.Sprint(kind.event, " with ", kind.has), func(context.Context) (bool, string, error) {
+		w.must(testkit.Await(waitCtx(t), fmt.Sprint(kind.event, " with ", kind.has), func(context.Context) (bool, string, error) {
 			events := told.of(c)
 			return slices.ContainsFunc(events, func(e envelope) bool { return e.Event == kind.event && e.has(kind.has) }),
 				fmt.Sprint(events[max(0, len(events)-3):]), nil

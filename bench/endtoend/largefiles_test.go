@@ -13,12 +13,12 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"golang.org/x/sync/errgroup"
 
 	"session-manager/bench/emulator/fault"
 	"session-manager/bench/testkit/cluster"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 )
 
@@ -30,16 +30,16 @@ func document(n int) []byte {
 }
 
 // post sends a document as a form, under its number as the key.
-func post(t *testing.T, at string, c ownership.Cliente, n int) (status int, err error) {
+func (w *world) post(at string, c ownership.Cliente, n int) (status int, err error) {
 	var body bytes.Buffer
 	form := multipart.NewWriter(&body)
-	_ = form.WriteField("to", ana)
+	_ = form.WriteField("to", w.ana)
 	_ = form.WriteField("type", "document")
 	_ = form.WriteField("caption", fmt.Sprint("document ", n))
 	part, _ := form.CreateFormFile("file", "a.bin")
 	_, _ = part.Write(document(n))
 	_ = form.Close()
-	request, err := http.NewRequestWithContext(within(t, time.Minute), http.MethodPost, at+"/send", &body)
+	request, err := http.NewRequestWithContext(waitCtx(w.t), http.MethodPost, at+"/send", &body)
 	if err != nil {
 		return 0, err
 	}
@@ -60,9 +60,10 @@ func post(t *testing.T, at string, c ownership.Cliente, n int) (status int, err 
 
 // Files go on while their owner leaves, without an error, and also when it dies. Each arrives once, and nothing of them stays on a disk.
 func TestLargeFilesOutliveTheirOwner(t *testing.T) {
-	w := begin(t, 1, cluster.Options{Nodes: 3, Store: cluster.Postgres})
+	t.Parallel()
+	w := begin(t, 1, cluster.Options{Nodes: 3, Store: cluster.Postgres, NodeArgs: []string{drainGrace, "3s"}})
 	c := w.clientes[0]
-	w.must(w.Emulator.SetFault(within(t, soon), fault.Fault{Kind: fault.Media, Method: http.MethodPost, Effect: fault.Slow, Rate: 1 << 20}))
+	w.must(w.Emulator.SetFault(waitCtx(t), fault.Fault{Kind: fault.Media, Method: http.MethodPost, Effect: fault.Slow, Rate: 1 << 20}))
 	documents := 0
 	during := func(disturb func(owner *cluster.Node)) {
 		t.Helper()
@@ -72,26 +73,26 @@ func TestLargeFilesOutliveTheirOwner(t *testing.T) {
 			documents++
 			n := documents
 			sends.Go(func() error {
-				_, err := post(t, at.URL(), c, n)
+				_, err := w.post(at.URL(), c, n)
 				return err
 			})
 		}
-		w.await("files on their way", func() bool { return takenBy(t, w.Dir(), owner) > 0 })
+		testwait.Eventually(t, "files on their way", func() bool { return takenBy(t, w.Dir(), owner) > 0 })
 		takenBy(t, w.Dir(), at)
 		disturb(owner)
 		w.must(sends.Wait())
-		w.back(w.clientes, owner, 30*time.Second)
-		w.must(owner.Start(within(t, 30*time.Second)))
+		w.back(w.clientes, owner)
+		w.must(owner.Start(waitCtx(t)))
 	}
 	during(func(owner *cluster.Node) {
-		_, err := owner.Terminate(within(t, 40*time.Second))
+		_, err := owner.Terminate(waitCtx(t))
 		w.must(err)
 	})
 	during(func(owner *cluster.Node) { owner.Kill() })
 
 	arrived := make(map[string]int)
-	w.await("all documents", func() bool {
-		inbox, err := w.Emulator.Inbox(within(t, soon), ana)
+	testwait.Eventually(t, "all documents", func() bool {
+		inbox, err := w.Emulator.Inbox(waitCtx(t), w.ana)
 		w.must(err)
 		clear(arrived)
 		for _, m := range inbox {

@@ -13,12 +13,13 @@ import (
 // Everything listens on [::1] alone: nodes find one another, etcd, Postgres and WhatsApp there, requests go
 // round, and the operator's commands reach a node.
 func TestFaultF4AllOfItOverIPv6(t *testing.T) {
+	t.Parallel()
 	l, err := net.Listen("tcp", "[::1]:0")
 	if err != nil {
 		t.Skip("this machine has no IPv6: ", err)
 	}
 	_ = l.Close()
-	w := begin(t, 4, cluster.Options{Nodes: 2, Store: cluster.Postgres,
+	w := begin(t, 4, cluster.Options{Nodes: 2, Store: dedicatedPostgres,
 		Place: func(string) (cluster.Place, error) { return cluster.Place{Host: "::1"}, nil }})
 	for _, c := range w.clientes {
 		owner := w.owner(c)
@@ -38,7 +39,7 @@ func TestFaultF4AllOfItOverIPv6(t *testing.T) {
 	// One is killed, and the other one takes over.
 	w.Nodes()[0].Kill()
 	for _, c := range w.clientes {
-		_, err := w.Nodes()[1].Client().WaitReady(within(t, soon), c)
+		_, err := w.Nodes()[1].Client().WaitReady(waitCtx(t), c)
 		w.must(err)
 	}
 }

@@ -9,7 +9,7 @@ import (
 	"session-manager/bench/testkit/testbin"
 )
 
-var built = testbin.Programs{Further: []string{baseline.Program}}
+var built = testbin.Programs{Further: []string{baseline.Program}, Cleanup: closeClusters}
 
 func TestMain(m *testing.M) {
 	// whatsmeow's clients end it after a minute.

@@ -13,6 +13,7 @@ import (
 	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/cluster"
 	"session-manager/bench/testkit/testbin"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 )
 
@@ -42,16 +43,16 @@ func (w *world) traffic(every time.Duration) (stop func() (sent []string, longes
 			work.Go(func() {
 				text := fmt.Sprintf("traffic %d", n)
 				begun := time.Now()
-				ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
+				ctx, cancel := context.WithTimeout(context.Background(), testwait.Timeout)
 				defer cancel()
-				_, err := client.Send(ctx, c, message(c, text))
+				_, err := client.Send(ctx, c, w.message(c, text))
 				mu.Lock()
 				defer mu.Unlock()
 				if err != nil {
 					w.t.Errorf("%s for cliente %s: %v", text, c, err)
 					return
 				}
-				sent = append(sent, message(c, text).Text)
+				sent = append(sent, w.message(c, text).Text)
 				longest = max(longest, time.Since(begun))
 			})
 		}
@@ -68,7 +69,7 @@ func (w *world) traffic(every time.Duration) (stop func() (sent []string, longes
 // shownOnce checks that Ana's phone shows each text once.
 func (w *world) shownOnce(texts []string) {
 	w.t.Helper()
-	inbox, err := w.Emulator.Inbox(within(w.t, soon), ana)
+	inbox, err := w.Emulator.Inbox(waitCtx(w.t), w.ana)
 	w.must(err)
 	shown := make(map[string]int)
 	for _, m := range inbox {
@@ -85,7 +86,7 @@ func (w *world) shownOnce(texts []string) {
 func (w *world) operate(args ...string) string {
 	w.t.Helper()
 	args = append(args, "--url", w.Nodes()[0].URL())
-	out, err := exec.CommandContext(within(w.t, 60*time.Second), filepath.Join(built.Dir(w.t), "session-manager"), args...).CombinedOutput()
+	out, err := exec.CommandContext(waitCtx(w.t), filepath.Join(built.Dir(w.t), "session-manager"), args...).CombinedOutput()
 	if err != nil {
 		w.t.Fatalf("session-manager %q: %v\n%s", args, err, out)
 	}
@@ -105,9 +106,10 @@ func (w *world) owned() map[string]int {
 // it stays, and empties a node, which stays empty.
 func TestPlannedMoves(t *testing.T) {
 	testbin.Slow(t)
+	t.Parallel()
 	w := begin(t, 24, cluster.Options{Nodes: 2, Store: cluster.Postgres, NodeArgs: []string{rebalance, "5"}})
 	stop := w.traffic(20 * time.Millisecond)
-	joined, err := w.AddNode(within(t, 30*time.Second))
+	joined, err := w.AddNode(waitCtx(t))
 	w.must(err)
 	begun := time.Now()
 	placed := func(ctx context.Context) (bool, string, error) {
@@ -120,7 +122,7 @@ func TestPlannedMoves(t *testing.T) {
 		}
 		return misplaced == 0, fmt.Sprintf("%d clientes are not where the ring places them", misplaced), nil
 	}
-	w.must(testkit.Await(within(t, 60*time.Second), "balance", placed))
+	w.must(testkit.Await(waitCtx(t), "balance", placed))
 	t.Logf("%s joined; balanced after %v: %v", joined.Name(), time.Since(begun).Round(time.Millisecond), w.owned())
 	if w.owned()[joined.Name()] == 0 {
 		t.Error("the new node has nothing")
@@ -142,12 +144,12 @@ func TestPlannedMoves(t *testing.T) {
 		t.Errorf("the drained node owns %d clientes", n)
 	}
 	w.operate("drain", joined.Name(), "--undo")
-	w.must(testkit.Await(within(t, 60*time.Second), "balance", placed))
+	w.must(testkit.Await(waitCtx(t), "balance", placed))
 	if o := w.owner(c); o != joined {
 		t.Errorf("cliente %s, which an operator moved to %s, is at %s", c, joined.Name(), o.Name())
 	}
 	w.operate("move", c.String(), "--undo")
-	w.must(testkit.Await(within(t, 60*time.Second), "balance", placed))
+	w.must(testkit.Await(waitCtx(t), "balance", placed))
 	if o := w.owner(c); o == joined {
 		t.Errorf("cliente %s is still at %s", c, o.Name())
 	}

@@ -14,6 +14,7 @@ import (
 	"session-manager/bench/measure/baseline"
 	"session-manager/bench/testkit/cluster"
 	"session-manager/node/importexport"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 )
 
@@ -37,7 +38,7 @@ func (w *world) otherGateway() *gateway {
 // run starts the gateway again.
 func (g *gateway) run() {
 	g.t.Helper()
-	p, err := baseline.Start(within(g.t, soon), built.Dir(g.t), g.dir, "sqlite:"+g.file, g.EmulatorURL())
+	p, err := baseline.Start(waitCtx(g.t), built.Dir(g.t), g.dir, "sqlite:"+g.file, g.EmulatorURL())
 	g.must(err)
 	g.Process = p
 	g.t.Cleanup(p.Kill)
@@ -46,15 +47,15 @@ func (g *gateway) run() {
 // stop ends the gateway without logging out.
 func (g *gateway) stop(c ownership.Cliente) {
 	g.t.Helper()
-	g.must(g.Process.Stop(within(g.t, soon)))
+	g.must(g.Process.Stop(waitCtx(g.t)))
 	g.offline(c)
 }
 
 // offline waits until WhatsApp has noticed that the account's program has ended. A login before that would count as a conflict.
 func (w *world) offline(c ownership.Cliente) {
 	w.t.Helper()
-	w.await(cluster.NumberOf(c)+" is offline", func() bool {
-		devices, err := w.Emulator.Devices(within(w.t, soon))
+	testwait.Eventually(w.t, cluster.NumberOf(c)+" is offline", func() bool {
+		devices, err := w.Emulator.Devices(waitCtx(w.t))
 		return err == nil && !slices.ContainsFunc(devices, func(d server.DeviceInfo) bool {
 			return d.Connected && strings.HasPrefix(d.Device, cluster.NumberOf(c)+":")
 		})
@@ -64,7 +65,7 @@ func (w *world) offline(c ownership.Cliente) {
 // pair links an account for what is to be cliente c, and has it chat.
 func (g *gateway) pair(c ownership.Cliente) {
 	g.t.Helper()
-	g.must(g.Process.Pair(within(g.t, soon), []string{cluster.NumberOf(c)}, 1))
+	g.must(g.Process.Pair(waitCtx(g.t), []string{cluster.NumberOf(c)}, 1))
 	g.chat(c, "at first")
 }
 
@@ -72,11 +73,11 @@ func (g *gateway) pair(c ownership.Cliente) {
 func (g *gateway) chat(c ownership.Cliente, text string) {
 	g.t.Helper()
 	for n := range 2 {
-		_, err := g.Process.Send(within(g.t, soon), baseline.Texts{
-			From: []string{cluster.NumberOf(c)}, To: []string{ana}, Each: 2, Text: fmt.Sprintf("%s: %s %d", c, text, n),
+		_, err := g.Process.Send(waitCtx(g.t), baseline.Texts{
+			From: []string{cluster.NumberOf(c)}, To: []string{g.ana}, Each: 2, Text: fmt.Sprintf("%s: %s %d", c, text, n),
 		})
 		g.must(err)
-		g.took(c, g.write(c, fmt.Sprint("an answer to ", text, n)), soon)
+		g.took(c, g.write(c, fmt.Sprint("an answer to ", text, n)))
 	}
 }
 
@@ -84,7 +85,7 @@ func (g *gateway) chat(c ownership.Cliente, text string) {
 func (w *world) moved(args ...string) (string, error) {
 	w.t.Helper()
 	args = append([]string{"import", "--store", w.Store.URL()}, args...)
-	out, err := exec.CommandContext(within(w.t, soon), filepath.Join(built.Dir(w.t), "session-manager"), args...).CombinedOutput()
+	out, err := exec.CommandContext(waitCtx(w.t), filepath.Join(built.Dir(w.t), "session-manager"), args...).CombinedOutput()
 	return string(out), err
 }
 
@@ -94,7 +95,7 @@ func (w *world) move(c ownership.Cliente, file string, more ...string) {
 	if out, err := w.moved(append([]string{"--from", "sqlite:" + file, "--as", as(c), "--yes"}, more...)...); err != nil {
 		w.t.Fatalf("import: %v\n%s", err, out)
 	}
-	_, err := w.Client().WaitReady(within(w.t, soon), c)
+	_, err := w.Client().WaitReady(waitCtx(w.t), c)
 	w.must(err)
 }
 
@@ -104,7 +105,7 @@ func as(c ownership.Cliente) string { return fmt.Sprintf("%s=%s", cluster.Number
 func (w *world) goesOn(c ownership.Cliente) {
 	w.t.Helper()
 	for n := range 2 {
-		w.took(c, w.write(c, fmt.Sprint("a question ", n)), soon)
+		w.took(c, w.write(c, fmt.Sprint("a question ", n)))
 		text := fmt.Sprint("from its new home ", n)
 		w.send(w.Client(), c, text)
 		w.arrivedOnce(c, text)
@@ -122,11 +123,12 @@ func (w *world) refused(c ownership.Cliente, file, want string) {
 
 // What ruins an account when it moves here from another gateway. In the end no ratchet has forked, and nobody had to send anything again.
 func TestMovingIn(t *testing.T) {
+	t.Parallel()
 	w := begin(t, 0, cluster.Options{Nodes: 2, Store: cluster.Postgres})
 	trap := func(name string, test func(w *world, c ownership.Cliente)) {
 		c := ownership.Cliente(51 + len(w.clientes))
 		w.clientes = append(w.clientes, c)
-		_, err := w.Emulator.AddPhone(within(t, soon), cluster.NumberOf(c), name)
+		_, err := w.Emulator.AddPhone(waitCtx(t), cluster.NumberOf(c), name)
 		w.must(err)
 		t.Run(name, func(t *testing.T) {
 			inner := *w
@@ -146,8 +148,8 @@ func TestMovingIn(t *testing.T) {
 		g.stop(c)
 		w.move(c, g.file)
 		g.run()
-		w.must(g.Process.Connect(within(w.t, soon)))
-		if r, err := g.Process.Report(within(w.t, soon)); err != nil || r.Accounts != 0 {
+		w.must(g.Process.Connect(waitCtx(w.t)))
+		if r, err := g.Process.Report(waitCtx(w.t)); err != nil || r.Accounts != 0 {
 			w.t.Errorf("the other gateway has %d accounts, %v", r.Accounts, err)
 		}
 		w.goesOn(c)
@@ -181,22 +183,22 @@ func TestMovingIn(t *testing.T) {
 		g := w.otherGateway()
 		g.pair(c)
 		g.stop(c)
-		if stats, err := w.Emulator.Stats(within(w.t, soon)); err != nil || stats.Retries > 0 {
+		if stats, err := w.Emulator.Stats(waitCtx(w.t)); err != nil || stats.Retries > 0 {
 			w.t.Errorf("messages of the other accounts had to be sent again: %+v, %v", stats, err)
 		}
 		main := g.file
 		g.file = secondDatabase(w.t, main)
 		g.run()
-		w.must(g.Process.Connect(within(w.t, soon)))
+		w.must(g.Process.Connect(waitCtx(w.t)))
 		g.chat(c, "after a restart") // Ana has to send again what was for the old ratchets
 		g.stop(c)
 		var err error
-		before, err = w.Emulator.Stats(within(w.t, soon))
+		before, err = w.Emulator.Stats(waitCtx(w.t))
 		w.must(err)
 		w.move(c, main, "--keys-from", "sqlite:"+g.file)
 		w.goesOn(c)
 	})
-	stats, err := w.Emulator.Stats(within(t, soon))
+	stats, err := w.Emulator.Stats(waitCtx(t))
 	if err != nil || stats.Conflicts > 0 || stats.Retries > before.Retries {
 		t.Errorf("referee: %+v, %v", stats, err)
 	}

@@ -19,6 +19,7 @@ import (
 	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/cluster"
 	"session-manager/bench/testkit/ports"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 )
 
@@ -67,6 +68,7 @@ func run(t *testing.T, environment []string, program string, args ...string) {
 // Who comes from one Node.js process behind NGINX changes nothing but the process: PORT, the NGINX block and the callers
 // stay, as deploy/README.md says.
 func TestInThePlaceOfOneProcess(t *testing.T) {
+	t.Parallel()
 	emu, err := emulator.New(emulator.Options{FewPrekeys: true})
 	if err != nil {
 		t.Fatal(err)
@@ -102,8 +104,8 @@ func TestInThePlaceOfOneProcess(t *testing.T) {
 	block := strings.NewReplacer("DIR", dir, "NODE", at[0], "LISTEN", at[1]).Replace(site)
 	run(t, nil, nginx, "-e", "stderr", "-c", write("nginx.conf", block))
 
-	const c = ownership.Cliente(51)
-	ctx := within(t, 3*soon)
+	const c, anaNumber = ownership.Cliente(51), "5491122220000"
+	ctx := testCtx(t)
 	call := func(method, path, body string) (int, map[string]any) {
 		request, err := http.NewRequestWithContext(ctx, method, "http://"+at[1]+path, strings.NewReader(body))
 		if err != nil {
@@ -137,7 +139,7 @@ func TestInThePlaceOfOneProcess(t *testing.T) {
 	if _, err := emu.AddPhone(cluster.NumberOf(c), "Shop"); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := emu.AddPhone(ana, "Ana"); err != nil {
+	if _, err := emu.AddPhone(anaNumber, "Ana"); err != nil {
 		t.Fatal(err)
 	}
 	begun := time.Now()
@@ -148,7 +150,7 @@ func TestInThePlaceOfOneProcess(t *testing.T) {
 	}
 	await("READY", func(said map[string]any) bool { return said["state"] == "READY" && said["can_send_messages"] == true })
 	t.Logf("from nothing to READY in %v", time.Since(begun).Round(time.Millisecond))
-	if code, said := call("POST", "/send", `{"to":"`+ana+`","message":"hola","cliente_id":51}`); code != http.StatusOK || said["ok"] != true {
+	if code, said := call("POST", "/send", `{"to":"`+anaNumber+`","message":"hola","cliente_id":51}`); code != http.StatusOK || said["ok"] != true {
 		t.Errorf("a send: %d %v", code, said)
 	}
 	if code, said := call("GET", "/qr-code", ""); code != http.StatusConflict || said["error"] != "QR_NOT_REQUIRED" {
@@ -158,10 +160,11 @@ func TestInThePlaceOfOneProcess(t *testing.T) {
 
 // The last node takes what it may hold, and says so of the rest.
 func TestANodeHoldsNoMoreThanItMay(t *testing.T) {
+	t.Parallel()
 	w := begin(t, 4, cluster.Options{Nodes: 2, NodeArgs: []string{"--max-sessions", "3"}})
 	w.Nodes()[0].Kill()
 	last := w.Nodes()[1]
-	w.await("three are READY, and the fourth is refused", func() bool {
+	testwait.Eventually(t, "three are READY, and the fourth is refused", func() bool {
 		ready, refused := 0, 0
 		for _, c := range w.clientes {
 			status, answer, err := w.told(last, "GET", "/status", c)

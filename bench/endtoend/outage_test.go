@@ -9,6 +9,7 @@ import (
 
 	"session-manager/bench/testkit/cluster"
 	"session-manager/bench/testkit/testbin"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 )
 
@@ -17,6 +18,7 @@ import (
 // counted, and with them after a restart, which renews them.
 func TestEtcdOutageCostsNoSession(t *testing.T) {
 	testbin.Slow(t)
+	t.Parallel()
 	const away = 12 * time.Second
 	for _, c := range []struct {
 		name       string
@@ -24,9 +26,10 @@ func TestEtcdOutageCostsNoSession(t *testing.T) {
 	}{
 		{"paused", func(e *cluster.Etcd) error { return e.Pause() }, func(e *cluster.Etcd) error { return e.Resume() }},
 		{"restarted", func(e *cluster.Etcd) error { e.Kill(); return nil },
-			func(e *cluster.Etcd) error { return e.Restart(within(t, 20*time.Second)) }},
+			func(e *cluster.Etcd) error { return e.Restart(waitCtx(t)) }},
 	} {
 		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
 			w := begin(t, 9, cluster.Options{Nodes: 3, Store: cluster.Postgres})
 			logins := w.logins(w.clientes)
 			owners := make(map[ownership.Cliente]string)
@@ -41,19 +44,19 @@ func TestEtcdOutageCostsNoSession(t *testing.T) {
 					<-pace.C
 					for _, c := range w.clientes {
 						text := fmt.Sprintf("%s %d.%d", limit, c, n)
-						ctx, cancel := context.WithTimeout(context.Background(), soon)
-						if _, err := w.Client().Send(ctx, c, message(c, text)); err != nil {
+						ctx, cancel := context.WithTimeout(context.Background(), testwait.Timeout)
+						if _, err := w.Client().Send(ctx, c, w.message(c, text)); err != nil {
 							t.Errorf("send during the outage: %v", err)
 						}
 						cancel()
-						sent = append(sent, message(c, text).Text)
+						sent = append(sent, w.message(c, text).Text)
 					}
 				}
 			}
 			w.must(c.stop(w.Etcd[0]))
 			sends(away)
 			for _, c := range w.clientes {
-				w.took(c, w.write(c, "while etcd is away"), soon)
+				w.took(c, w.write(c, "while etcd is away"))
 			}
 			w.must(c.cont(w.Etcd[0]))
 			sends(8 * time.Second)
@@ -73,7 +76,7 @@ func TestEtcdOutageCostsNoSession(t *testing.T) {
 			victim := w.owner(w.clientes[0])
 			its := w.ownedBy(victim)
 			victim.Kill()
-			w.back(its, victim, moveLimit)
+			w.back(its, victim)
 		})
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"session-manager/bench/testkit/cluster"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 )
 
@@ -45,9 +46,9 @@ func (w *world) another(c ownership.Cliente) *cluster.Node {
 // qr returns the code that a cliente shows, and waits for it.
 func (w *world) qr(c ownership.Cliente) (code string) {
 	w.t.Helper()
-	w.await("a QR code", func() bool {
+	testwait.Eventually(w.t, "a QR code", func() bool {
 		var err error
-		code, err = w.Client().QRCode(within(w.t, soon), c)
+		code, err = w.Client().QRCode(waitCtx(w.t), c)
 		return err == nil
 	})
 	return code
@@ -57,10 +58,11 @@ type phoneBody map[string]string
 
 // An account is linked by a code that its phone's user types in, asked for at a node that does not own it. Wrong ones are refused.
 func TestPairsByPhoneCode(t *testing.T) {
+	t.Parallel()
 	w := begin(t, 1, cluster.Options{Nodes: 3, RefreshCodes: true})
 	const c = ownership.Cliente(77)
 	number := cluster.NumberOf(c)
-	_, err := w.Emulator.AddPhone(within(t, soon), number, "Eva")
+	_, err := w.Emulator.AddPhone(waitCtx(t), number, "Eva")
 	w.must(err)
 	w.qr(c)
 	n := w.another(c)
@@ -83,16 +85,16 @@ func TestPairsByPhoneCode(t *testing.T) {
 		State   string
 		Pairing struct{ Method, Stage string }
 	}
-	w.await("it is shown how the account is paired", func() bool {
+	testwait.Eventually(t, "it is shown how the account is paired", func() bool {
 		w.ask(n, "GET", "/session", c, nil, 200, &one)
 		return one.State == "QR_REQUIRED" && one.Pairing.Method == "code" && one.Pairing.Stage == "code"
 	})
-	if _, err := w.Emulator.EnterCode(within(t, soon), number, "1111-1111"); err == nil {
+	if _, err := w.Emulator.EnterCode(waitCtx(t), number, "1111-1111"); err == nil {
 		t.Error("another code was taken")
 	}
-	_, err = w.Emulator.EnterCode(within(t, soon), number, code.Code)
+	_, err = w.Emulator.EnterCode(waitCtx(t), number, code.Code)
 	w.must(err)
-	_, err = w.Client(w.Nodes()[0]).WaitReady(within(t, soon), c)
+	_, err = w.Client(w.Nodes()[0]).WaitReady(waitCtx(t), c)
 	w.must(err)
 	w.send(w.Client(), c, "paired by a code")
 	w.arrivedOnce(c, "paired by a code")
@@ -112,10 +114,11 @@ type passkeyBody struct {
 
 // WhatsApp asks an account for its passkey: the request and the answer go through nodes that do not own it.
 func TestPairsByPasskey(t *testing.T) {
-	w := begin(t, 0, cluster.Options{Nodes: 3})
-	const c = ownership.Cliente(78)
+	t.Parallel()
+	w := joinShared(t, cluster.Postgres, 0)
+	c := newAccountID()
 	number := cluster.NumberOf(c)
-	ctx := within(t, 2*soon)
+	ctx := testCtx(t)
 	w.must(w.Emulator.AddPasskeyPhone(ctx, number, "Eva"))
 	qr := w.qr(c)
 	n := w.another(c)
@@ -131,12 +134,12 @@ func TestPairsByPasskey(t *testing.T) {
 	w.must(err)
 
 	var now passkeyBody
-	w.await("a passkey is asked for", func() bool {
+	testwait.Eventually(t, "a passkey is asked for", func() bool {
 		w.ask(n, "GET", "/passkey", c, nil, 200, &now)
 		return now.Stage == "challenge" && len(now.Request) > 10
 	})
-	for _, path := range []string{"/session", "/status", "/api/whatsapp/78/status", "/api/session-manager/sessions/sender_78"} {
-		w.await(path+" says that a passkey is awaited", func() bool { // /session is a moment behind
+	for _, path := range []string{"/session", "/status", "/api/whatsapp/N/status", "/api/session-manager/sessions/sender_N"} {
+		testwait.Eventually(t, path+" says that a passkey is awaited", func() bool { // /session is a moment behind
 			answer := w.ask(n, "GET", path, c, nil, 200, nil)
 			return strings.Contains(answer, "passkey") && !strings.Contains(answer, `"data:image`)
 		})
@@ -163,17 +166,18 @@ func TestPairsByPasskey(t *testing.T) {
 
 // A pairing whose owner dies says that it has to be begun again, and can be.
 func TestPairingSurvivesNoOwner(t *testing.T) {
+	t.Parallel()
 	w := begin(t, 0, cluster.Options{Nodes: 3})
 	const c = ownership.Cliente(79)
 	number := cluster.NumberOf(c)
-	ctx := within(t, 3*soon)
+	ctx := testCtx(t)
 	w.must(w.Emulator.AddPasskeyPhone(ctx, number, "Eva"))
 	qr := w.qr(c)
 	_, err := w.Emulator.Scan(ctx, number, qr)
 	w.must(err)
 	n := w.another(c)
 	var now passkeyBody
-	w.await("a passkey is asked for", func() bool {
+	testwait.Eventually(t, "a passkey is asked for", func() bool {
 		w.ask(n, "GET", "/passkey", c, nil, 200, &now)
 		return now.Stage == "challenge"
 	})
@@ -181,18 +185,18 @@ func TestPairingSurvivesNoOwner(t *testing.T) {
 		Pairing   struct{ Method string }
 		LastError *struct{ Code string } `json:"last_error"`
 	}
-	w.await("it is written down", func() bool {
+	testwait.Eventually(t, "it is written down", func() bool {
 		w.ask(n, "GET", "/session", c, nil, 200, &one)
 		return one.Pairing.Method == "passkey"
 	})
 	answer, err := w.Emulator.SignPasskey(ctx, number, now.Request)
 	w.must(err)
 	w.owner(c).Kill()
-	w.await("the next owner says that it is over", func() bool {
+	testwait.Eventually(t, "the next owner says that it is over", func() bool {
 		status, said, err := w.say(n, "POST", "/passkey", c, string(answer))
 		return err == nil && status == 410 && strings.Contains(said, "PAIRING_EXPIRED")
 	})
-	w.await("so does the account", func() bool {
+	testwait.Eventually(t, "so does the account", func() bool {
 		w.ask(n, "GET", "/session", c, nil, 200, &one)
 		return one.LastError != nil && one.LastError.Code == "PAIRING_INTERRUPTED"
 	})
@@ -200,7 +204,7 @@ func TestPairingSurvivesNoOwner(t *testing.T) {
 	qr = w.qr(c)
 	_, err = w.Emulator.Scan(ctx, "5491144440000", qr)
 	w.must(err)
-	w.await("it can be begun again", func() bool {
+	testwait.Eventually(t, "it can be begun again", func() bool {
 		w.ask(n, "GET", "/passkey", c, nil, 200, &now)
 		return now.Stage == "challenge"
 	})

@@ -19,7 +19,7 @@ import (
 // until it is answered, which nobody lives to do.
 func (w *world) poison(c ownership.Cliente) {
 	w.t.Helper()
-	_, err := w.Emulator.SendStanza(within(w.t, soon), server.RawStanza{Number: cluster.NumberOf(c), Queue: true, Node: stanza.Raw{
+	_, err := w.Emulator.SendStanza(waitCtx(w.t), server.RawStanza{Number: cluster.NumberOf(c), Queue: true, Node: stanza.Raw{
 		Tag: "iq", Attrs: map[string]any{"type": "set", "from": "jid:s.whatsapp.net"},
 		Content: json.RawMessage(`[{"tag":"pair-success"}]`),
 	}})
@@ -29,6 +29,7 @@ func (w *world) poison(c ownership.Cliente) {
 // TestFaultB1: a stanza that crashes whatsmeow ends two processes at most. The cliente that got it rests,
 // at whichever node and over restarts, and all others are READY within the time of a failover.
 func TestFaultB1(t *testing.T) {
+	t.Parallel()
 	w := begin(t, 9, cluster.Options{Nodes: 3, Store: cluster.Postgres})
 	const victim = ownership.Cliente(51)
 	w.poison(victim)
@@ -46,16 +47,16 @@ func TestFaultB1(t *testing.T) {
 		}
 		return names
 	}
-	w.must(testkit.Await(within(t, 30*time.Second), "a process to die",
+	w.must(testkit.Await(waitCtx(t), "a process to die",
 		func(context.Context) (bool, string, error) { return len(dead()) > 0, "", nil }))
 	for _, c := range w.clientes {
 		if c != victim {
-			_, err := client.WaitReady(within(t, 30*time.Second), c)
+			_, err := client.WaitReady(waitCtx(t), c)
 			w.must(err)
 		}
 	}
 	took := time.Since(begun)
-	w.must(testkit.Await(within(t, 30*time.Second), "the cliente to rest", rests))
+	w.must(testkit.Await(waitCtx(t), "the cliente to rest", rests))
 	for _, c := range w.clientes {
 		if c != victim {
 			w.send(client, c, "after")
@@ -72,11 +73,11 @@ func TestFaultB1(t *testing.T) {
 		if kept, err := filepath.Glob(filepath.Join(w.Dir(), name, "crashes", "*.judged")); err != nil || len(kept) != 1 {
 			t.Errorf("%s: reports %v, %v", name, kept, err)
 		}
-		w.must(n.Restart(within(t, 30*time.Second)))
+		w.must(n.Restart(waitCtx(t)))
 	}
 	// It rests wherever it is started next.
 	w.owner(victim).Kill()
-	w.must(testkit.Await(within(t, 30*time.Second), "the cliente to rest elsewhere", rests))
+	w.must(testkit.Await(waitCtx(t), "the cliente to rest elsewhere", rests))
 	if now := dead(); len(now) != 1 {
 		t.Errorf("%v are dead, want the one that was killed", now)
 	}

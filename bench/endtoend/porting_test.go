@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"session-manager/bench/testkit/cluster"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 )
 
@@ -23,9 +24,9 @@ type correspondents struct {
 // write has both people write to the account and to the group.
 func (c *correspondents) write(text string) {
 	c.t.Helper()
-	for _, who := range []string{ana, beto} {
+	for _, who := range []string{c.ana, beto} {
 		for _, to := range []string{c.number, c.group} {
-			id, err := c.Emulator.SendMessage(within(c.t, soon), who, to, text+" "+who+" "+to)
+			id, err := c.Emulator.SendMessage(waitCtx(c.t), who, to, text+" "+who+" "+to)
 			c.must(err)
 			c.waiting = append(c.waiting, id)
 		}
@@ -36,12 +37,12 @@ func (c *correspondents) write(text string) {
 func (c *correspondents) chat(text string, send func(ctx context.Context, to, text string) error) {
 	c.t.Helper()
 	for _, text := range []string{text, "again " + text} {
-		for _, to := range []string{ana, beto, c.group} {
-			c.must(send(within(c.t, soon), to, text+" to "+to))
+		for _, to := range []string{c.ana, beto, c.group} {
+			c.must(send(waitCtx(c.t), to, text+" to "+to))
 		}
-		for _, who := range []string{ana, beto} {
-			c.must(c.WaitShownOnce(within(c.t, soon), who, text+" to "+who))
-			c.must(c.WaitShownOnce(within(c.t, soon), who, text+" to "+c.group))
+		for _, who := range []string{c.ana, beto} {
+			c.must(c.WaitShownOnce(waitCtx(c.t), who, text+" to "+who))
+			c.must(c.WaitShownOnce(waitCtx(c.t), who, text+" to "+c.group))
 		}
 		c.write("answer to " + text)
 		c.received()
@@ -52,7 +53,7 @@ func (c *correspondents) chat(text string, send func(ctx context.Context, to, te
 func (c *correspondents) received() {
 	c.t.Helper()
 	for _, id := range c.waiting {
-		_, err := c.WaitAcknowledged(within(c.t, soon), c.number, id, 0)
+		_, err := c.WaitAcknowledged(waitCtx(c.t), c.number, id, 0)
 		c.must(err)
 	}
 	c.waiting = nil
@@ -61,7 +62,7 @@ func (c *correspondents) received() {
 // command runs session-manager, and returns what it says.
 func (w *world) command(args ...string) string {
 	w.t.Helper()
-	out, err := exec.CommandContext(within(w.t, soon), filepath.Join(built.Dir(w.t), "session-manager"), args...).CombinedOutput()
+	out, err := exec.CommandContext(waitCtx(w.t), filepath.Join(built.Dir(w.t), "session-manager"), args...).CombinedOutput()
 	if err != nil {
 		w.t.Fatalf("%v: %v\n%s", args, err, out)
 	}
@@ -71,22 +72,24 @@ func (w *world) command(args ...string) string {
 // TestAccountMovesInAndOut has an account of another gateway chat, come here while messages wait for it, and go back. Nobody scans a code
 // again, no message is lost, and no ratchet is used twice.
 func TestAccountMovesInAndOut(t *testing.T) {
+	t.Parallel()
+	// The subtests run in sequence, because startStock sets a global variable of whatsmeow.
 	for _, store := range []string{cluster.Postgres, cluster.SQLite} {
 		t.Run(store, func(t *testing.T) {
 			w := beginWith(t, 0, cluster.Options{Nodes: 2, Store: store}, "") // with all prekeys, as only then the phone sends history
 			c := &correspondents{world: w, number: cluster.NumberOf(51)}
 			for number, name := range map[string]string{c.number: "the account", beto: "Beto"} {
-				_, err := w.Emulator.AddPhone(within(t, soon), number, name)
+				_, err := w.Emulator.AddPhone(waitCtx(t), number, name)
 				w.must(err)
 			}
-			group, err := w.Emulator.AddGroup(within(t, soon), "everybody", []string{c.number, ana, beto})
+			group, err := w.Emulator.AddGroup(waitCtx(t), "everybody", []string{c.number, w.ana, beto})
 			w.must(err)
 			c.group = group
 			file := filepath.Join(t.TempDir(), "whatsapp.db")
 
 			former := w.startStock(file, c.number)
 			c.chat("there", former.write)
-			running := exec.CommandContext(within(t, soon), filepath.Join(built.Dir(t), "session-manager"), "import", "--from", "sqlite:"+file)
+			running := exec.CommandContext(waitCtx(t), filepath.Join(built.Dir(t), "session-manager"), "import", "--from", "sqlite:"+file)
 			if out, err := running.CombinedOutput(); err == nil || !strings.Contains(string(out), "stop the other gateway first") {
 				t.Errorf("while it runs: %v, %s", err, out)
 			}
@@ -99,16 +102,16 @@ func TestAccountMovesInAndOut(t *testing.T) {
 				_, _, err := w.Client().SendUntil(ctx, 51, cluster.Message{To: to, Text: text, Key: strings.ReplaceAll(text, " ", "-")})
 				return err
 			}
-			w.await("cliente 51 starts by itself", func() bool {
-				owner, err := w.Client().Owner(within(t, soon), 51)
+			testwait.Eventually(t, "cliente 51 starts by itself", func() bool {
+				owner, err := w.Client().Owner(waitCtx(t), 51)
 				return err == nil && owner.Owner != ""
 			})
 			c.chat("here", here)
 
-			w.must(w.Client().Order(within(t, soon), "POST", "/session/stop", ownership.Cliente(51)))
+			w.must(w.Client().Order(waitCtx(t), "POST", "/session/stop", ownership.Cliente(51)))
 			c.write("on the way back")
-			w.await("the session has ended", func() bool {
-				out, err := exec.CommandContext(within(t, soon), filepath.Join(built.Dir(t), "session-manager"),
+			testwait.Eventually(t, "the session has ended", func() bool {
+				out, err := exec.CommandContext(waitCtx(t), filepath.Join(built.Dir(t), "session-manager"),
 					"export", "51", "--to", "sqlite:"+file, "--store", w.Store.URL()).CombinedOutput()
 				if err != nil && !strings.Contains(string(out), "has not ended yet") {
 					t.Fatalf("%v: %s", err, out)
@@ -124,11 +127,11 @@ func TestAccountMovesInAndOut(t *testing.T) {
 
 			// The node that had the account stopped is not misled by what it remembers of it.
 			w.command("import", "--from", "sqlite:"+file, "--as", c.number+"=51", "--store", w.Store.URL(), "--yes")
-			_, err = w.Client().WaitReady(within(t, soon), 51)
+			_, err = w.Client().WaitReady(waitCtx(t), 51)
 			w.must(err)
 			c.chat("here again", here)
 			w.clean(0)
-			if stats, err := w.Emulator.Stats(within(t, soon)); err != nil || stats.Retries+stats.Conflicts > 0 {
+			if stats, err := w.Emulator.Stats(waitCtx(t)); err != nil || stats.Retries+stats.Conflicts > 0 {
 				t.Errorf("%d messages were sent again, %d conflicts, %v", stats.Retries, stats.Conflicts, err)
 			}
 		})
@@ -138,9 +141,10 @@ func TestAccountMovesInAndOut(t *testing.T) {
 // TestAKeptSourceConnects starts another gateway that kept the keys of an account. The account stops here, before the two have stepped the
 // same ratchets, and goes on after an order.
 func TestAKeptSourceConnects(t *testing.T) {
+	t.Parallel()
 	w := begin(t, 0, cluster.Options{Nodes: 1, Store: cluster.SQLite})
 	w.clientes = []ownership.Cliente{51}
-	_, err := w.Emulator.AddPhone(within(t, soon), cluster.NumberOf(51), "the account")
+	_, err := w.Emulator.AddPhone(waitCtx(t), cluster.NumberOf(51), "the account")
 	w.must(err)
 	g := w.otherGateway()
 	g.pair(51)
@@ -148,18 +152,18 @@ func TestAKeptSourceConnects(t *testing.T) {
 	w.move(51, g.file, "--keep-source")
 	w.goesOn(51)
 	g.run()
-	w.must(g.Process.Connect(within(t, soon)))
-	w.await("the account stops", func() bool {
-		s, err := w.Client().Status(within(t, soon), 51)
+	w.must(g.Process.Connect(waitCtx(t)))
+	testwait.Eventually(t, "the account stops", func() bool {
+		s, err := w.Client().Status(waitCtx(t), 51)
 		return err == nil && s.State == "NOT_INITIALIZED"
 	})
 	g.stop(51)
-	w.must(w.Client().Order(within(t, soon), "POST", "/session/start", 51))
-	_, err = w.Client().WaitReady(within(t, soon), 51)
+	w.must(w.Client().Order(waitCtx(t), "POST", "/session/start", 51))
+	_, err = w.Client().WaitReady(waitCtx(t), 51)
 	w.must(err)
 	w.send(w.Client(), 51, "back again")
 	w.arrivedOnce(51, "back again")
-	if stats, err := w.Emulator.Stats(within(t, soon)); err != nil || stats.RatchetForks+stats.Undecryptable > 0 || stats.Conflicts != 1 {
+	if stats, err := w.Emulator.Stats(waitCtx(t)); err != nil || stats.RatchetForks+stats.Undecryptable > 0 || stats.Conflicts != 1 {
 		t.Errorf("%+v, %v", stats, err)
 	}
 }

@@ -50,20 +50,34 @@ func buildRelease(t *testing.T, commit string) string {
 // Nodes of the previous release run beside new ones during an upgrade, and alone on the new schema after a rollback.
 func TestUpgradeFrom03a8744c(t *testing.T) {
 	testbin.Slow(t)
+	t.Parallel()
 	before, now := buildRelease(t, "03a8744c"), filepath.Join(built.Dir(t), "session-manager")
-	t.Run("cluster under load", func(t *testing.T) { upgradeUnderLoad(t, before, now) })
-	t.Run("single node on SQLite", func(t *testing.T) { runInSequence(t, cluster.SQLite, before, now, before, now) })
+	t.Run("cluster under load", func(t *testing.T) {
+		t.Parallel()
+		upgradeUnderLoad(t, before, now)
+	})
+	t.Run("single node on SQLite", func(t *testing.T) {
+		t.Parallel()
+		runInSequence(t, cluster.SQLite, before, now, before, now)
+	})
 	for _, store := range []string{cluster.SQLite, cluster.Postgres} {
-		t.Run("stored requests and files on "+store, func(t *testing.T) { upgradeWithStoredData(t, store, before, now) })
+		t.Run("stored requests and files on "+store, func(t *testing.T) {
+			t.Parallel()
+			upgradeWithStoredData(t, store, before, now)
+		})
 	}
 }
 
 // Nodes of 700ff08 can't run beside this release, but the data that they stored must keep working.
 func TestUpgradeFromDataOf700ff08(t *testing.T) {
 	testbin.Slow(t)
+	t.Parallel()
 	before, now := buildRelease(t, "700ff08"), filepath.Join(built.Dir(t), "session-manager")
 	for _, store := range []string{cluster.SQLite, cluster.Postgres} {
-		t.Run(store, func(t *testing.T) { runInSequence(t, store, before, now) })
+		t.Run(store, func(t *testing.T) {
+			t.Parallel()
+			runInSequence(t, store, before, now)
+		})
 	}
 }
 
@@ -78,7 +92,7 @@ func upgradeUnderLoad(t *testing.T, before, now string) {
 
 	c := w.correspond(100 * time.Millisecond)
 	version := func() int {
-		n, err := strconv.Atoi(column(within(t, soon), t, db, "SELECT max(version_id) FROM goose_db_version")[0])
+		n, err := strconv.Atoi(column(waitCtx(t), t, db, "SELECT max(version_id) FROM goose_db_version")[0])
 		w.must(err)
 		return n
 	}
@@ -94,7 +108,7 @@ func upgradeUnderLoad(t *testing.T, before, now string) {
 				}
 				answered[text] = sent.MessageID
 			}
-			ctx := within(t, 60*time.Second)
+			ctx := testCtx(t)
 			if _, err := n.Terminate(ctx); err != nil {
 				t.Fatal(err)
 			}
@@ -111,11 +125,11 @@ func upgradeUnderLoad(t *testing.T, before, now string) {
 	}
 	c.stop()
 	for id, cliente := range c.incoming {
-		if _, err := w.WaitAcknowledged(within(t, soon), cluster.NumberOf(cliente), id, 0); err != nil {
+		if _, err := w.WaitAcknowledged(waitCtx(t), cluster.NumberOf(cliente), id, 0); err != nil {
 			t.Error(err)
 		}
 	}
-	have := stored(within(t, soon), t, db)
+	have := stored(waitCtx(t), t, db)
 	for _, id := range slices.Sorted(maps.Keys(c.incoming)) {
 		if have[id] != 1 {
 			t.Errorf("message %s is stored %d times", id, have[id])
@@ -135,7 +149,7 @@ func runInSequence(t *testing.T, store string, programs ...string) {
 	var texts []string
 	for round, program := range programs {
 		if round > 0 {
-			ctx := within(t, 60*time.Second)
+			ctx := testCtx(t)
 			if _, err := n.Terminate(ctx); err != nil {
 				t.Fatal(err)
 			}
@@ -148,7 +162,7 @@ func runInSequence(t *testing.T, store string, programs ...string) {
 		for _, text := range texts { // a key that an earlier round has used sends nothing
 			w.send(w.Client(), cliente, text)
 		}
-		w.took(cliente, w.write(cliente, fmt.Sprint("hola ", round)), soon)
+		w.took(cliente, w.write(cliente, fmt.Sprint("hola ", round)))
 	}
 	w.arrivedOnce(cliente, texts...)
 	w.clean(0)

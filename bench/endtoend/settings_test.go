@@ -14,6 +14,7 @@ import (
 	"session-manager/bench/testkit/cluster"
 	"session-manager/bench/testkit/ports"
 	"session-manager/bench/testkit/proxy"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 )
 
@@ -40,6 +41,7 @@ func (w *world) set(n *cluster.Node, c ownership.Cliente, s settings) string {
 // An account gets to WhatsApp by its own proxy: from its first connection on, at its next owner too, and by another one once that is set.
 // One that is away is the account's trouble alone.
 func TestEachAccountHasItsProxy(t *testing.T) {
+	t.Parallel()
 	w := begin(t, 1, cluster.Options{Nodes: 3})
 	other := w.clientes[0]
 	const c = ownership.Cliente(81)
@@ -53,7 +55,7 @@ func TestEachAccountHasItsProxy(t *testing.T) {
 	if strings.Contains(shown, proxyPassword) || !strings.Contains(shown, first.Addr()) {
 		t.Errorf("the settings are shown as %s", shown)
 	}
-	_, err = w.Pair(within(t, 2*soon), c, cluster.NumberOf(c))
+	_, err = w.Pair(waitCtx(t), c, cluster.NumberOf(c))
 	w.must(err)
 	if first.Opened() < 2 { // to pair, and to log in
 		t.Errorf("%d connections went through the proxy", first.Opened())
@@ -65,16 +67,16 @@ func TestEachAccountHasItsProxy(t *testing.T) {
 	former := w.owner(c)
 	before := first.Opened()
 	former.Kill()
-	w.back([]ownership.Cliente{c}, former, soon)
+	w.back([]ownership.Cliente{c}, former)
 	if second.Opened() == 0 || first.Opened() != before {
 		t.Errorf("after the failover %d connections went through the new proxy, %d more through the old one",
 			second.Opened(), first.Opened()-before)
 	}
-	w.must(former.Restart(within(t, soon)))
+	w.must(former.Restart(waitCtx(t)))
 
 	second.Close()
 	n = w.another(c)
-	w.await("the account says that its proxy is away", func() bool {
+	testwait.Eventually(t, "the account says that its proxy is away", func() bool {
 		answer := w.ask(n, "GET", "/session", c, nil, 200, nil)
 		return strings.Contains(answer, "PROXY_FAILED") && strings.Contains(answer, "proxy")
 	})
@@ -94,8 +96,9 @@ func TestEachAccountHasItsProxy(t *testing.T) {
 
 // What is set for an account is done by its owner, whichever node was told.
 func TestSettingsAreHeeded(t *testing.T) {
-	w := begin(t, 2, cluster.Options{Nodes: 2})
-	c, other := w.clientes[0], w.clientes[1]
+	t.Parallel()
+	w := joinShared(t, cluster.SQLite, 3)
+	c, other, waiter := w.clientes[0], w.clientes[1], w.clientes[2]
 	n := w.another(c)
 	for _, bad := range []any{
 		settings{"proxy": "ftp://x"}, settings{"send_pace_ms": -1}, settings{"history": "all"}, settings{"hurry": true}, []int{},
@@ -104,26 +107,30 @@ func TestSettingsAreHeeded(t *testing.T) {
 			t.Error(answer)
 		}
 	}
-	const pace = 5 * time.Second
-	w.set(n, c, settings{"reject_calls": true, "mark_read": true, "send_pace_ms": pace.Milliseconds()})
+	// The long pace can't elapse during the test, and the short one is quick to wait for.
+	const longPace, shortPace = 10 * time.Minute, time.Second
+	w.set(n, c, settings{"reject_calls": true, "mark_read": true, "send_pace_ms": longPace.Milliseconds()})
+	w.set(n, waiter, settings{"reject_calls": true, "send_pace_ms": shortPace.Milliseconds()})
 
-	call, err := w.Emulator.Call(within(t, soon), ana, phone.Calling{To: cluster.NumberOf(c)})
+	call, err := w.Emulator.Call(waitCtx(t), w.ana, phone.Calling{To: cluster.NumberOf(c)})
 	w.must(err)
-	ignored, err := w.Emulator.Call(within(t, soon), ana, phone.Calling{To: cluster.NumberOf(other)})
+	waiterCall, err := w.Emulator.Call(waitCtx(t), w.ana, phone.Calling{To: cluster.NumberOf(waiter)})
 	w.must(err)
-	w.await("the call is rejected", func() bool {
-		calls, err := w.Emulator.Calls(within(t, soon), ana)
+	ignored, err := w.Emulator.Call(waitCtx(t), w.ana, phone.Calling{To: cluster.NumberOf(other)})
+	w.must(err)
+	testwait.Eventually(t, "the call is rejected", func() bool {
+		calls, err := w.Emulator.Calls(waitCtx(t), w.ana)
 		w.must(err)
 		states := make(map[string]string)
 		for _, one := range calls {
 			states[one.ID] = one.State
 		}
-		return states[call.ID] == "rejected" && states[ignored.ID] == "ringing"
+		return states[call.ID] == "rejected" && states[waiterCall.ID] == "rejected" && states[ignored.ID] == "ringing"
 	})
 
 	id := w.write(c, "read me")
-	w.await("the message is marked as read", func() bool {
-		events, err := w.Emulator.Events(within(t, soon), 0)
+	testwait.Eventually(t, "the message is marked as read", func() bool {
+		events, err := w.Emulator.Events(waitCtx(t), 0)
 		w.must(err)
 		for _, e := range events {
 			if e.Kind == referee.KindReceipt && e.Number == cluster.NumberOf(c) && e.ID == id && e.Detail == "read" {
@@ -133,9 +140,9 @@ func TestSettingsAreHeeded(t *testing.T) {
 		return false
 	})
 
-	paced := func(prefer string) (status int, after string) {
+	paced := func(c ownership.Cliente, prefer string) (status int, after string) {
 		t.Helper()
-		request, err := http.NewRequest("POST", n.URL()+"/send", strings.NewReader(fmt.Sprintf(`{"to":%q,"message":"hola"}`, ana)))
+		request, err := http.NewRequest("POST", n.URL()+"/send", strings.NewReader(fmt.Sprintf(`{"to":%q,"message":"hola"}`, w.ana)))
 		w.must(err)
 		request.Header.Set("X-Cliente-Id", c.String())
 		request.Header.Set("Prefer", prefer)
@@ -145,15 +152,18 @@ func TestSettingsAreHeeded(t *testing.T) {
 		_, _ = io.Copy(io.Discard, response.Body)
 		return response.StatusCode, response.Header.Get("Retry-After")
 	}
-	begun := time.Now()
-	if status, _ := paced(""); status != 200 {
+	if status, _ := paced(c, ""); status != 200 {
 		t.Errorf("the first message: %d", status)
 	}
-	status, after := paced("")
-	if seconds, err := strconv.Atoi(after); status != 429 || err != nil || seconds < 1 || seconds > 8 {
+	status, after := paced(c, "")
+	if seconds, err := strconv.Atoi(after); status != 429 || err != nil || seconds < 1 || seconds > int(1.5*longPace.Seconds())+1 {
 		t.Errorf("a message right after another one: %d, Retry-After %q", status, after)
 	}
-	if status, _ := paced("respond-async, wait=20"); status != 200 || time.Since(begun) < pace {
+	begun := time.Now()
+	if status, _ := paced(waiter, ""); status != 200 {
+		t.Errorf("first message: got status %d, want 200", status)
+	}
+	if status, _ := paced(waiter, "respond-async, wait=20"); status != 200 || time.Since(begun) < shortPace {
 		t.Errorf("a message that may wait: %d, %v after the first", status, time.Since(begun))
 	}
 	w.send(w.Client(), other, "without a pace")

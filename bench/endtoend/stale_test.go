@@ -11,6 +11,7 @@ import (
 	"session-manager/bench/emulator/referee"
 	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/cluster"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 )
 
@@ -19,14 +20,16 @@ import (
 // neither store the ratchet's step nor acknowledge them (invariant B). Its sockets overlap
 // with the successors', which a pause cannot prevent; each is kicked (invariant C).
 func TestStaleOwnerChangesNothing(t *testing.T) {
+	t.Parallel()
 	for _, store := range []string{cluster.Postgres, cluster.SQLite} {
 		t.Run(store, func(t *testing.T) {
+			t.Parallel()
 			w := begin(t, 6, cluster.Options{Nodes: 3, Store: store})
 			victim := w.owner(w.clientes[0])
 			its := w.ownedBy(victim)
 			for _, c := range its { // so that what follows is on a session that stands
 				w.send(w.Client(), c, "before")
-				w.took(c, w.write(c, "before"), soon)
+				w.took(c, w.write(c, "before"))
 			}
 			logins := w.logins(its)
 
@@ -36,16 +39,16 @@ func TestStaleOwnerChangesNothing(t *testing.T) {
 			for _, c := range its {
 				ids[c] = w.write(c, "into the paused socket")
 			}
-			w.back(its, victim, moveLimit+5*time.Second)
+			w.back(its, victim)
 			for _, c := range its {
-				w.took(c, ids[c], soon)
+				w.took(c, ids[c])
 				w.send(w.Client(victim), c, "by the successor")
 			}
 			stored := w.settled()
 			mark := w.lastEvent()
 
 			w.must(victim.Resume())
-			w.must(victim.Client().WaitMember(within(t, soon), victim.Name(), true))
+			w.must(victim.Client().WaitMember(waitCtx(t), victim.Name(), true))
 			w.staleEnded(its, logins)
 			if now := w.settled(); now != stored {
 				t.Errorf("the stale owner changed what is stored: %s", firstDifference(stored, now))
@@ -58,7 +61,7 @@ func TestStaleOwnerChangesNothing(t *testing.T) {
 				}
 				w.send(victim.Client(), c, "after")
 				w.arrivedOnce(c, "before", "by the successor", "after")
-				w.took(c, w.write(c, "after"), soon)
+				w.took(c, w.write(c, "after"))
 			}
 			w.clean(int64(len(its)))
 		})
@@ -68,13 +71,14 @@ func TestStaleOwnerChangesNothing(t *testing.T) {
 // The same with sends under way in the node that is paused and after it goes on: whatever it
 // believes for a moment, it writes nothing of an account, and each key's message arrives once.
 func TestStaleOwnerWithSendsUnderWay(t *testing.T) {
+	t.Parallel()
 	w := begin(t, 3, cluster.Options{Nodes: 3, Store: cluster.Postgres})
 	c := w.clientes[0]
 	victim := w.owner(c)
 	its := w.ownedBy(victim)
-	audit := newAudit(within(t, soon), t, w.Store.URL())
-	begun := audit.now(within(t, soon), t)
-	ctx, stop := context.WithCancel(within(t, 10*soon))
+	audit := newAudit(waitCtx(t), t, w.Store.URL())
+	begun := audit.now(waitCtx(t), t)
+	ctx, stop := context.WithCancel(testCtx(t))
 	defer stop()
 	var (
 		texts []string
@@ -87,7 +91,7 @@ func TestStaleOwnerWithSendsUnderWay(t *testing.T) {
 		wg.Go(func() {
 			for k := 0; ctx.Err() == nil; k++ {
 				text := fmt.Sprintf("%d of caller %d", k, caller)
-				err := insist(n.Client(), c, text)
+				err := w.insist(n.Client(), c, text)
 				mu.Lock()
 				texts, errs = append(texts, text), append(errs, err)
 				mu.Unlock()
@@ -101,23 +105,23 @@ func TestStaleOwnerWithSendsUnderWay(t *testing.T) {
 			return len(texts) >= n
 		}
 	}
-	w.await("sends before the pause", arrived(10))
+	testwait.Eventually(t, "sends before the pause", arrived(10))
 	w.must(victim.Pause())
-	w.back(its, victim, moveLimit+5*time.Second)
-	succeeded := audit.now(within(t, soon), t)
-	if audit.of(within(t, soon), t, victim.Name(), begun) == "" {
+	w.back(its, victim)
+	succeeded := audit.now(waitCtx(t), t)
+	if audit.of(waitCtx(t), t, victim.Name(), begun) == "" {
 		t.Error("the audit has nothing of what the owner wrote before the pause: it is blind")
 	}
 	mu.Lock()
 	n := len(texts)
 	mu.Unlock()
-	w.await("sends by the successor", arrived(n+10))
+	testwait.Eventually(t, "sends by the successor", arrived(n+10))
 	w.must(victim.Resume())
-	w.must(victim.Client().WaitMember(within(t, soon), victim.Name(), true))
+	w.must(victim.Client().WaitMember(waitCtx(t), victim.Name(), true))
 	mu.Lock()
 	n = len(texts)
 	mu.Unlock()
-	w.await("sends after the pause", arrived(n+10))
+	testwait.Eventually(t, "sends after the pause", arrived(n+10))
 	stop()
 	wg.Wait()
 	for i, err := range errs {
@@ -125,7 +129,7 @@ func TestStaleOwnerWithSendsUnderWay(t *testing.T) {
 			t.Errorf("%s: %v", texts[i], err)
 		}
 	}
-	if wrote := audit.of(within(t, soon), t, victim.Name(), succeeded); wrote != "" {
+	if wrote := audit.of(waitCtx(t), t, victim.Name(), succeeded); wrote != "" {
 		t.Errorf("the stale owner wrote when others owned its clientes: %s", wrote)
 	}
 	w.arrivedOnce(c, texts...)
@@ -136,10 +140,10 @@ func TestStaleOwnerWithSendsUnderWay(t *testing.T) {
 // insist sends until acknowledged, whether or not the test wants more by then: what was begun
 // must arrive. Its caller is an impatient one, who leaves a request behind after two seconds
 // and repeats it: the paused node finds the old ones in its sockets when it goes on.
-func insist(client *cluster.Client, c ownership.Cliente, text string) (err error) {
+func (w *world) insist(client *cluster.Client, c ownership.Cliente, text string) (err error) {
 	for range 60 {
 		ctx, cancel := context.WithTimeoutCause(context.Background(), 2*time.Second, errors.New("waited 2s"))
-		_, _, err = client.SendUntil(ctx, c, message(c, text))
+		_, _, err = client.SendUntil(ctx, c, w.message(c, text))
 		cancel()
 		if err == nil {
 			return nil
@@ -151,7 +155,7 @@ func insist(client *cluster.Client, c ownership.Cliente, text string) (err error
 // logins are the numbers of the devices' latest logins, by phone number.
 func (w *world) logins(clientes []ownership.Cliente) map[string]int {
 	w.t.Helper()
-	devices, err := w.Emulator.Devices(within(w.t, soon))
+	devices, err := w.Emulator.Devices(waitCtx(w.t))
 	w.must(err)
 	logins := make(map[string]int)
 	for _, c := range clientes {
@@ -169,7 +173,7 @@ func (w *world) logins(clientes []ownership.Cliente) map[string]int {
 
 func (w *world) lastEvent() int64 {
 	w.t.Helper()
-	stats, err := w.Emulator.Stats(within(w.t, soon))
+	stats, err := w.Emulator.Stats(waitCtx(w.t))
 	w.must(err)
 	return stats.LastEvent
 }
@@ -177,9 +181,9 @@ func (w *world) lastEvent() int64 {
 // settled waits until what is stored has not changed for a second, and returns it.
 func (w *world) settled() string {
 	w.t.Helper()
-	ctx := within(w.t, 2*soon)
+	ctx := testCtx(w.t)
 	last, since := "", time.Now()
-	w.must(testkit.Await(ctx, "store at rest", func(context.Context) (bool, string, error) {
+	w.must(testkit.AwaitEvery(ctx, 200*time.Millisecond, "store at rest", func(context.Context) (bool, string, error) {
 		now := dump(ctx, w.t, w.Store.URL())
 		if now != last {
 			if last != "" {
@@ -197,7 +201,7 @@ func (w *world) staleEnded(clientes []ownership.Cliente, logins map[string]int) 
 	w.t.Helper()
 	for _, c := range clientes {
 		number := cluster.NumberOf(c)
-		w.must(testkit.Await(within(w.t, soon), "end of the old socket of "+number, func(ctx context.Context) (bool, string, error) {
+		w.must(testkit.Await(waitCtx(w.t), "end of the old socket of "+number, func(ctx context.Context) (bool, string, error) {
 			events, err := w.Emulator.Events(ctx, 0)
 			for _, e := range events {
 				if e.Kind == referee.KindLogout && e.Number == number && e.Login == logins[number] {
@@ -213,7 +217,7 @@ func (w *world) staleEnded(clientes []ownership.Cliente, logins map[string]int) 
 // close its socket, no more.
 func (w *world) silentSince(mark int64, clientes []ownership.Cliente, logins map[string]int) {
 	w.t.Helper()
-	events, err := w.Emulator.Events(within(w.t, soon), mark)
+	events, err := w.Emulator.Events(waitCtx(w.t), mark)
 	w.must(err)
 	for _, e := range events {
 		if e.Login != 0 && e.Login <= logins[e.Number] && e.Kind != referee.KindLogout {

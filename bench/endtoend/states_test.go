@@ -14,6 +14,7 @@ import (
 	"session-manager/bench/emulator/fault"
 	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/cluster"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 )
 
@@ -35,7 +36,7 @@ func (w *world) say(n *cluster.Node, method, path string, c ownership.Cliente, s
 		return 0, "", err
 	}
 	request.Header.Set("X-Cliente-Id", c.String())
-	client := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}, Timeout: 30 * time.Second}
+	client := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}, Timeout: testwait.Timeout}
 	response, err := client.Do(request)
 	if err != nil {
 		return 0, "", err
@@ -44,8 +45,10 @@ func (w *world) say(n *cluster.Node, method, path string, c ownership.Cliente, s
 	text, err := io.ReadAll(response.Body)
 	if err == nil {
 		w.must(described.read())
-		if wrong := described.check(request, said, response, text); wrong != nil {
-			w.t.Error(wrong)
+		if operationID, err := described.check(request, said, response, text); err != nil {
+			w.t.Error(err)
+		} else if w.operations != nil {
+			w.operations.Store(operationID, true)
 		}
 	}
 	return response.StatusCode, string(text), err
@@ -63,7 +66,7 @@ func firstTimer(status int, body string) bool {
 // paired cliente is.
 func (w *world) readAll(nodes []*cluster.Node, clientes []ownership.Cliente) {
 	w.t.Helper()
-	ctx := within(w.t, 60*time.Second)
+	ctx := testCtx(w.t)
 	var work sync.WaitGroup
 	var mu sync.Mutex
 	wrong, answers := map[string]int{}, 0
@@ -96,6 +99,7 @@ func (w *world) readAll(nodes []*cluster.Node, clientes []ownership.Cliente) {
 // Reads during a takeover, and after a plain restart of everything, tell of no paired cliente that it is
 // one's first time.
 func TestFaultA2(t *testing.T) {
+	t.Parallel()
 	w := begin(t, 8, cluster.Options{Nodes: 3, Store: cluster.Postgres})
 	victim := w.owner(51)
 	its := w.ownedBy(victim)
@@ -115,13 +119,13 @@ func TestFaultA2(t *testing.T) {
 	victim.Kill()
 	w.readAll(rest(), its)
 	took("a takeover")
-	w.must(victim.Restart(within(t, 60*time.Second)))
+	w.must(victim.Restart(waitCtx(t)))
 	took("back")
 	for _, n := range w.Nodes() {
 		n.Kill()
 	}
 	for _, n := range w.Nodes() {
-		w.must(n.Restart(within(t, 60*time.Second)))
+		w.must(n.Restart(waitCtx(t)))
 	}
 	took("restarts")
 	w.readAll(w.Nodes(), w.clientes)
@@ -132,18 +136,19 @@ func TestFaultA2(t *testing.T) {
 // A permanent ban survives a failover and a restart of all nodes; nothing pairs until it is lifted, by a
 // restart that any node takes, as often as one likes.
 func TestFaultA7(t *testing.T) {
+	t.Parallel()
 	w := begin(t, 2, cluster.Options{Nodes: 3, Store: cluster.Postgres})
 	const banned = ownership.Cliente(51)
 	number := cluster.NumberOf(banned)
-	w.must(w.Emulator.SetFault(within(t, soon), fault.Fault{Kind: fault.Fail, Number: number, Code: 406}))
-	w.must(w.Emulator.SetFault(within(t, soon), fault.Fault{Kind: fault.Drop, Number: number}))
+	w.must(w.Emulator.SetFault(waitCtx(t), fault.Fault{Kind: fault.Fail, Number: number, Code: 406}))
+	w.must(w.Emulator.SetFault(waitCtx(t), fault.Fault{Kind: fault.Drop, Number: number}))
 	isBanned := func(what string) {
 		t.Helper()
 		for _, n := range w.Nodes() {
 			if !n.Running() {
 				continue
 			}
-			w.must(testkit.Await(within(t, 60*time.Second), what, func(context.Context) (bool, string, error) {
+			w.must(testkit.Await(waitCtx(t), what, func(context.Context) (bool, string, error) {
 				status, body, err := w.told(n, "GET", "/status", banned)
 				return err == nil && status == 200 && strings.Contains(body, "DISCONNECTED_BANNED"), fmt.Sprint(status, body, err), nil
 			}))
@@ -161,7 +166,7 @@ func TestFaultA7(t *testing.T) {
 		}
 	}
 	isBanned("the ban")
-	w.must(w.Emulator.ClearFaults(within(t, soon)))
+	w.must(w.Emulator.ClearFaults(waitCtx(t)))
 	killed := w.owner(banned)
 	killed.Kill()
 	isBanned("the ban after a failover")
@@ -169,7 +174,7 @@ func TestFaultA7(t *testing.T) {
 		n.Kill()
 	}
 	for _, n := range w.Nodes() {
-		w.must(n.Restart(within(t, 60*time.Second)))
+		w.must(n.Restart(waitCtx(t)))
 	}
 	isBanned("the ban after a restart")
 	for _, n := range w.Nodes() {
@@ -183,7 +188,7 @@ func TestFaultA7(t *testing.T) {
 			t.Errorf("restart at %s: %d %s, %v", n.Name(), status, body, err)
 		}
 	}
-	ctx := within(t, 60*time.Second)
+	ctx := testCtx(t)
 	_, err := w.Pair(ctx, banned, number)
 	w.must(err)
 	w.send(w.Client(), banned, "after the ban")

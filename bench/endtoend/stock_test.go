@@ -17,6 +17,7 @@ import (
 	_ "modernc.org/sqlite" // the stock program's database
 
 	"session-manager/bench/testkit"
+	"session-manager/node/lib/testwait"
 )
 
 // stock is another gateway: whatsmeow with its own store, as its README shows it.
@@ -33,7 +34,7 @@ type stock struct {
 // startStock starts a program that keeps its account in a SQLite file. Without one, it has the phone of number scan its code.
 func (w *world) startStock(file, number string) *stock {
 	w.t.Helper()
-	ctx := within(w.t, soon)
+	ctx := testCtx(w.t)
 	about, err := w.Emulator.About(ctx)
 	w.must(err)
 	key, err := hex.DecodeString(about.RootKey)
@@ -63,7 +64,7 @@ func (w *world) startStock(file, number string) *stock {
 		w.must(s.Connect())
 		return s
 	}
-	codes, err := s.GetQRChannel(within(w.t, soon))
+	codes, err := s.GetQRChannel(waitCtx(w.t))
 	w.must(err)
 	w.must(s.Connect())
 	for code := range codes {
@@ -73,7 +74,7 @@ func (w *world) startStock(file, number string) *stock {
 		}
 	}
 	// Before its history is complete, whatsmeow may set back the ratchet to the account's own phone.
-	w.await("the history of the new device", func() bool {
+	testwait.Eventually(w.t, "the history of the new device", func() bool {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		return s.pieces >= 3 && s.IsLoggedIn()
@@ -106,7 +107,7 @@ func (s *stock) stop() {
 	s.Disconnect()
 	s.http.CloseIdleConnections()
 	_ = s.db.Close()
-	ctx, cancel := context.WithTimeout(context.Background(), soon)
+	ctx, cancel := context.WithTimeout(context.Background(), testwait.Timeout)
 	defer cancel()
 	// An import refuses a file that is open, and says so: this only waits for a handler's transaction.
 	_ = testkit.Await(ctx, "the database is closed", func(context.Context) (bool, string, error) {

@@ -13,9 +13,10 @@ import (
 // Postgres crashes: sends are refused as not carried out, letters stay unacknowledged, and all is
 // made good when it is back.
 func TestStoreOutageLosesNoMessage(t *testing.T) {
-	w := begin(t, 6, cluster.Options{Nodes: 2, Store: cluster.Postgres})
+	t.Parallel()
+	w := begin(t, 6, cluster.Options{Nodes: 2, Store: dedicatedPostgres})
 	for _, c := range w.clientes {
-		w.took(c, w.write(c, "before"), soon) // ratchets are there
+		w.took(c, w.write(c, "before")) // ratchets are there
 	}
 	w.settled() // a session whose statement is under way when the store dies has to log in again
 	logins := w.logins(w.clientes)
@@ -27,17 +28,17 @@ func TestStoreOutageLosesNoMessage(t *testing.T) {
 		}
 	}
 	for _, c := range w.clientes {
-		_, err := w.Client().Send(within(t, soon), c, message(c, "during"))
+		_, err := w.Client().Send(waitCtx(t), c, w.message(c, "during"))
 		var refusal *cluster.Refusal
 		if !errors.As(err, &refusal) || refusal.Status != http.StatusServiceUnavailable {
 			t.Errorf("send while the store is away: %v, want 503", err)
 		}
 	}
-	w.must(w.Store.Server.Run(within(t, 30*time.Second)))
+	w.must(w.Store.Server.Run(waitCtx(t)))
 	back := time.Now()
 	for i, c := range w.clientes[:3] {
 		for _, id := range letters[i] {
-			w.took(c, id, soon)
+			w.took(c, id)
 		}
 	}
 	t.Logf("all letters taken %v after the return", time.Since(back).Round(time.Millisecond))

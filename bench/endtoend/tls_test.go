@@ -17,11 +17,13 @@ import (
 	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/ca"
 	"session-manager/bench/testkit/cluster"
+	"session-manager/node/lib/testwait"
 )
 
 // The peer ports have TLS with certificates on both sides: requests go round, an owner's end is
 // seen, a stranger is refused, and a renewal is noticed by nodes that run on.
 func TestPeersByTLS(t *testing.T) {
+	t.Parallel()
 	a := ca.New(t)
 	dir := t.TempDir()
 	cert, key := filepath.Join(dir, "cert"), filepath.Join(dir, "key")
@@ -42,7 +44,7 @@ func TestPeersByTLS(t *testing.T) {
 
 	// peer calls a peer port as somebody with these certificates would.
 	peer := func(n *cluster.Node, certificates ...tls.Certificate) (code int, serial *big.Int, err error) {
-		client := &http.Client{Timeout: soon, Transport: &http.Transport{DisableKeepAlives: true,
+		client := &http.Client{Timeout: testwait.Timeout, Transport: &http.Transport{DisableKeepAlives: true,
 			TLSClientConfig: &tls.Config{RootCAs: a.Pool(), Certificates: certificates, MinVersion: tls.VersionTLS13}}}
 		answer, err := client.Get(strings.Replace(n.PeerURL(), "http://", "https://", 1) + "/readyz")
 		if err != nil {
@@ -78,7 +80,7 @@ func TestPeersByTLS(t *testing.T) {
 	mine := pair(a)
 	begun := time.Now()
 	for _, n := range w.Nodes() {
-		w.must(testkit.Await(within(t, soon), n.Name()+" with the renewed certificate",
+		w.must(testkit.Await(waitCtx(t), n.Name()+" with the renewed certificate",
 			func(context.Context) (bool, string, error) {
 				_, shown, err := peer(n, mine)
 				return err == nil && shown.Cmp(serial) == 0, fmt.Sprint("the old one, ", err), nil
@@ -89,8 +91,8 @@ func TestPeersByTLS(t *testing.T) {
 	victim := w.owner(w.clientes[0])
 	its := w.ownedBy(victim)
 	victim.Kill()
-	w.back(its, victim, moveLimit)
-	w.await("a node has seen the end by its standing connection", func() bool {
+	w.back(its, victim)
+	testwait.Eventually(t, "a node has seen the end by its standing connection", func() bool {
 		return slices.ContainsFunc(w.Nodes(), func(n *cluster.Node) bool {
 			return n != victim && strings.Contains(n.Log(), "peer process exited")
 		})
@@ -102,7 +104,7 @@ func TestPeersByTLS(t *testing.T) {
 
 	leaver := w.owner(w.clientes[0])
 	begun = time.Now()
-	code, err := leaver.Terminate(within(t, soon))
+	code, err := leaver.Terminate(waitCtx(t))
 	w.must(err)
 	if code != 0 {
 		t.Errorf("%s ended with code %d", leaver.Name(), code)
@@ -113,9 +115,10 @@ func TestPeersByTLS(t *testing.T) {
 
 // A node that alone requires TLS between nodes gets no accounts and says why. Callers notice nothing. It takes its share once it fits.
 func TestPeerTLSOnOneNode(t *testing.T) {
+	t.Parallel()
 	w := begin(t, 6, cluster.Options{Nodes: 3, Store: cluster.Postgres})
 	odd := w.Nodes()[2]
-	if _, err := odd.Terminate(within(t, soon)); err != nil {
+	if _, err := odd.Terminate(waitCtx(t)); err != nil {
 		t.Fatal(err)
 	}
 	a := ca.New(t)
@@ -123,7 +126,7 @@ func TestPeerTLSOnOneNode(t *testing.T) {
 	a.Issue(cert, key, time.Hour)
 	files := []string{"--peer-tls-cert-file", cert, "--peer-tls-key-file", key, "--peer-tls-ca-file", a.File}
 	odd.Add(files...)
-	if err := odd.Start(within(t, time.Second)); err == nil {
+	if err := odd.Start(withTimeout(t, time.Second)); err == nil {
 		t.Fatal("it says that it is ready")
 	}
 	readiness := func(context.Context) (bool, string, error) {
@@ -135,8 +138,8 @@ func TestPeerTLSOnOneNode(t *testing.T) {
 		text, err := io.ReadAll(answer.Body)
 		return answer.StatusCode == http.StatusServiceUnavailable && strings.Contains(string(text), "--peer-tls"), string(text), err
 	}
-	w.must(testkit.Await(within(t, soon), "the reason in /readyz", readiness))
-	w.must(testkit.Await(within(t, soon), "the reason at the other nodes", func(ctx context.Context) (bool, string, error) {
+	w.must(testkit.Await(waitCtx(t), "the reason in /readyz", readiness))
+	w.must(testkit.Await(waitCtx(t), "the reason at the other nodes", func(ctx context.Context) (bool, string, error) {
 		info, err := w.Nodes()[0].Client().ClusterInfo(ctx)
 		names := func(s string) bool { return strings.HasPrefix(s, odd.Name()+": its TLS") }
 		return slices.ContainsFunc(info.Troubles, names), fmt.Sprintf("%q, %v", info.Troubles, err), nil
@@ -148,10 +151,10 @@ func TestPeerTLSOnOneNode(t *testing.T) {
 			}
 		}
 	}
-	_, err := odd.Terminate(within(t, soon))
+	_, err := odd.Terminate(waitCtx(t))
 	w.must(err)
 	odd.Add(append(files, "--peer-tls", "accept")...)
-	w.must(odd.Start(within(t, soon)))
+	w.must(odd.Start(waitCtx(t)))
 	w.send(odd.Client(), w.clientes[0], "by a node that fits")
 	w.clean(0)
 }

@@ -1,11 +1,8 @@
 package endtoend_test
 
 import (
-	"bytes"
 	"encoding/base64"
 	"encoding/json"
-	"image"
-	"image/jpeg"
 	"io"
 	"net/http"
 	"regexp"
@@ -24,19 +21,19 @@ import (
 func upgradeWithStoredData(t *testing.T, store, before, now string) {
 	w := beginWith(t, 1, cluster.Options{Nodes: 1, Embedded: true, Store: store, NodeArgs: []string{cluster.FilesPrivate}}, before)
 	c, node := w.clientes[0], w.Nodes()[0]
-	received, err := w.Emulator.Write(within(t, soon), ana, phone.Writing{To: cluster.NumberOf(c), Type: "document",
+	received, err := w.Emulator.Write(waitCtx(t), w.ana, phone.Writing{To: cluster.NumberOf(c), Type: "document",
 		File: &phone.Attachment{Data: []byte(samplePDF), Filename: "x.pdf"}})
 	w.must(err)
-	w.took(c, received, soon)
+	w.took(c, received)
 	requests := w.keyedRequests(received)
 	ids := make(map[string]string) // by idempotency key
 	for round, program := range []string{before, now, before} {
 		if round > 0 {
-			_, err := node.Terminate(within(t, soon))
+			_, err := node.Terminate(waitCtx(t))
 			w.must(err)
 			node.Use(program)
-			w.must(node.Start(within(t, soon)))
-			_, err = w.Client().WaitReady(within(t, soon), c)
+			w.must(node.Start(waitCtx(t)))
+			_, err = w.Client().WaitReady(waitCtx(t), c)
 			w.must(err)
 		}
 		for _, r := range requests {
@@ -50,7 +47,7 @@ func upgradeWithStoredData(t *testing.T, store, before, now string) {
 		if got := w.ask(node, "GET", "/messages/"+received+"/media", c, nil, http.StatusOK, nil); got != samplePDF {
 			t.Errorf("round %d: got the received file %q, want %q", round, got, samplePDF)
 		}
-		vote, err := w.Emulator.Vote(within(t, soon), ana, phone.Writing{To: cluster.NumberOf(c), ID: ids["poll"], Options: []string{"a"}})
+		vote, err := w.Emulator.Vote(waitCtx(t), w.ana, phone.Writing{To: cluster.NumberOf(c), ID: ids["poll"], Options: []string{"a"}})
 		w.must(err)
 		w.event(c, func(e *envelope) bool { return e.Event == "poll.vote" && e.Payload["id"] == vote })
 	}
@@ -75,15 +72,14 @@ func (w *world) keyedRequests(received string) []keyedRequest {
 		return object{"data": base64.StdEncoding.EncodeToString(content), "filename": name}
 	}
 	send := func(key string, body object) keyedRequest {
-		body["to"] = ana
+		body["to"] = w.ana
 		return keyedRequest{key, "POST", "/send", body}
 	}
 
-	var picture bytes.Buffer
-	w.must(jpeg.Encode(&picture, image.NewGray(image.Rect(0, 0, 300, 200)), nil))
+	picture := sampleJPEG(w.t)
 	untyped := file([]byte(samplePDF), "Factura 001/2026")
 	untyped["mimetype"] = "application/octet-stream"
-	form, err := upload.File(ana, "form.pdf", []byte(samplePDF))
+	form, err := upload.File(w.ana, "form.pdf", []byte(samplePDF))
 	w.must(err)
 	event := w.event(c, func(e *envelope) bool { return e.Event == "message" && e.Payload["id"] == received })
 	mediaID := cloudapi.MediaID{Cliente: c, Number: *event.Sequence}.String()
@@ -91,14 +87,12 @@ func (w *world) keyedRequests(received string) []keyedRequest {
 	choices := object{"kind": "list", "options": []object{{"id": "a", "title": "Hoy", "description": "antes de las 6"}}}
 
 	toEdit, toRevoke := w.send(w.Client(), c, "hola").MessageID, w.send(w.Client(), c, "oops").MessageID
-	captioned, _ := w.doKeyed(send("captioned", object{"type": "image", "caption": "old", "file": file(picture.Bytes(), "")}))
+	captioned, _ := w.doKeyed(send("captioned", object{"type": "image", "caption": "old", "file": file(picture, "")}))
 
 	// Eva's privacy settings don't let anyone add her to a group, so she gets an invitation message.
-	const eva = "5491133330000"
-	_, err = w.Emulator.AddPhone(within(w.t, soon), eva, "Eva")
-	w.must(err)
-	w.must(w.Emulator.RefuseGroups(within(w.t, soon), eva, server.GroupRefusal{Code: 403}))
-	group, err := w.Client().CreateGroup(within(w.t, soon), c, "Order 1", "first-group", ana)
+	eva := w.addPhone("Eva")
+	w.must(w.Emulator.RefuseGroups(waitCtx(w.t), eva, server.GroupRefusal{Code: 403}))
+	group, err := w.Client().CreateGroup(waitCtx(w.t), c, "Order 1", "first-group", w.ana)
 	w.must(err)
 
 	return []keyedRequest{
@@ -106,10 +100,10 @@ func (w *world) keyedRequests(received string) []keyedRequest {
 		send("scheduled-text", object{"message": "later", "send_at": "2099-01-01T09:00:00Z"}),
 		send("typed-text", object{"type": "text", "message": "typed", "typing_ms": 1, "expires_in_seconds": 86400}),
 		send("choices", object{"message": "1. Hoy", "callback_data": "order-7", "choices": choices}),
-		send("reply", object{"message": "@" + ana, "reply_to": received, "mentions": []string{ana}}),
-		send("quoted-reply", object{"message": "yes", "reply_to": object{"id": "3EB0AA", "sender": ana, "text": "ready?"}}),
+		send("reply", object{"message": "@" + w.ana, "reply_to": received, "mentions": []string{w.ana}}),
+		send("quoted-reply", object{"message": "yes", "reply_to": object{"id": "3EB0AA", "sender": w.ana, "text": "ready?"}}),
 
-		send("image", object{"type": "image", "caption": "look", "file": file(picture.Bytes(), "a.jpg")}),
+		send("image", object{"type": "image", "caption": "look", "file": file(picture, "a.jpg")}),
 		send("video", object{"type": "video", "caption": "watch", "file": file(samples.MP4(320, 240, 1000), "a.mp4")}),
 		send("audio", object{"type": "audio", "file": file(samples.OggOpus(20, 0), "a.ogg")}),
 		send("voice", object{"type": "voice", "caption": "x", "file": file(samples.OggOpus(9, 0), "")}),
@@ -120,29 +114,29 @@ func (w *world) keyedRequests(received string) []keyedRequest {
 		send("file-by-url", object{"type": "document", "file": object{"url": w.from([]byte(samplePDF)) + "/b.pdf"}}),
 		send("file-by-media-id", object{"type": "document", "file": object{"media_id": mediaID}}),
 		send("forward", object{"type": "document", "file": object{"message_id": received}}),
-		send("forward-from-chat", object{"type": "document", "file": object{"message_id": received, "chat": ana, "sender": ana}}),
+		send("forward-from-chat", object{"type": "document", "file": object{"message_id": received, "chat": w.ana, "sender": w.ana}}),
 		{"multipart", "POST", "/send", form},
 
 		send("location", object{"type": "location", "latitude": 1.5, "longitude": 2}),
 		send("named-location", object{"type": "location", "latitude": 1.5, "longitude": 2, "name": "Shop", "address": "Calle 1"}),
 		send("card", object{"type": "contact", "contacts": []object{{"vcard": card}}}),
 		send("contacts", object{"type": "contact", "contacts": []object{
-			{"name": "Eva", "phone": eva, "organization": "Shop"}, {"name": "Ana", "phone": ana}}}),
+			{"name": "Eva", "phone": eva, "organization": "Shop"}, {"name": "Ana", "phone": w.ana}}}),
 		send("poll", object{"type": "poll", "poll": object{"name": "When?", "options": []string{"a", "b"}}}),
 
-		{"reaction", "POST", "/messages/" + received + "/reaction", object{"chat": ana, "emoji": "ok thanks"}},
-		{"reaction-removal", "POST", "/messages/" + received + "/reaction", object{"chat": ana, "sender": ana, "emoji": ""}},
-		{"edit", "PUT", "/messages/" + toEdit, object{"chat": ana, "message": "chau"}},
-		{"caption-edit", "PUT", "/messages/" + captioned, object{"chat": ana, "caption": "new"}},
-		{"revoke", "DELETE", "/messages/" + toRevoke + "?chat=" + ana, nil},
+		{"reaction", "POST", "/messages/" + received + "/reaction", object{"chat": w.ana, "emoji": "ok thanks"}},
+		{"reaction-removal", "POST", "/messages/" + received + "/reaction", object{"chat": w.ana, "sender": w.ana, "emoji": ""}},
+		{"edit", "PUT", "/messages/" + toEdit, object{"chat": w.ana, "message": "chau"}},
+		{"caption-edit", "PUT", "/messages/" + captioned, object{"chat": w.ana, "caption": "new"}},
+		{"revoke", "DELETE", "/messages/" + toRevoke + "?chat=" + w.ana, nil},
 
-		{"cloud-text", "POST", "/" + c.String() + "/messages", object{"to": ana, "type": "text", "text": object{"body": "cloud"}}},
-		{"cloud-buttons", "POST", "/" + c.String() + "/messages", object{"to": ana, "type": "interactive", "interactive": object{
+		{"cloud-text", "POST", "/" + c.String() + "/messages", object{"to": w.ana, "type": "text", "text": object{"body": "cloud"}}},
+		{"cloud-buttons", "POST", "/" + c.String() + "/messages", object{"to": w.ana, "type": "interactive", "interactive": object{
 			"type": "button", "body": object{"text": "When?"},
 			"action": object{"buttons": []object{{"type": "reply", "reply": object{"id": "n", "title": "Now"}}}}}}},
 
 		{"group", "POST", "/groups", object{"subject": "Order 2", "description": "Shoes", "disappearing_seconds": 86400,
-			"join_approval": true, "participants": []string{ana, eva}, "invite": true}},
+			"join_approval": true, "participants": []string{w.ana, eva}, "invite": true}},
 		{"invitation", "POST", "/groups/" + group.ID + "/participants", object{"action": "add", "participants": []string{eva}, "invite": true}},
 	}
 }
@@ -161,7 +155,7 @@ func (w *world) doKeyed(r keyedRequest) (id string, replayed bool) {
 		}
 		body = upload.Text(encoded)
 	}
-	request, err := http.NewRequestWithContext(within(w.t, soon), r.method, w.Nodes()[0].URL()+r.path, body.Open())
+	request, err := http.NewRequestWithContext(waitCtx(w.t), r.method, w.Nodes()[0].URL()+r.path, body.Open())
 	w.must(err)
 	request.Header.Set("Content-Type", body.Type)
 	request.Header.Set("X-Cliente-Id", w.clientes[0].String())

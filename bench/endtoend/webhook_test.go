@@ -25,7 +25,7 @@ func (w *world) hook() *hooked {
 	r, err := receiver.Start(1)
 	w.must(err)
 	w.t.Cleanup(r.Close)
-	_, err = w.Client().Deliver(within(w.t, soon), 0, cluster.Webhook{Events: []string{"message"}}, r)
+	_, err = w.Client().Deliver(waitCtx(w.t), 0, cluster.Webhook{Events: []string{"message"}}, r)
 	w.must(err)
 	return &hooked{w, r, make(map[ownership.Cliente][]string)}
 }
@@ -52,7 +52,7 @@ func (h *hooked) arrived() {
 		return ids
 	}
 	for c, want := range h.written {
-		h.must(testkit.Await(within(h.t, soon), "all messages of "+c.String(), func(context.Context) (bool, string, error) {
+		h.must(testkit.Await(waitCtx(h.t), "all messages of "+c.String(), func(context.Context) (bool, string, error) {
 			n := len(got(c))
 			return n >= len(want), fmt.Sprintf("%d of %d", n, len(want)), nil
 		}))
@@ -68,6 +68,7 @@ func (h *hooked) arrived() {
 // Messages reach a webhook in order, each under one ID, though an owner is drained and another one killed. Only the death may
 // repeat some.
 func TestWebhookOutlivesItsOwners(t *testing.T) {
+	t.Parallel()
 	w := begin(t, 6, cluster.Options{Nodes: 3, Store: cluster.Postgres, NodeArgs: []string{cluster.AllowPrivate}})
 	h := w.hook()
 	h.writeAll(5)
@@ -78,7 +79,7 @@ func TestWebhookOutlivesItsOwners(t *testing.T) {
 		before := h.Findings().Repeated
 		drained := w.owner(w.clientes[0])
 		h.writeAll(5)
-		code, err := drained.Terminate(within(t, soon))
+		code, err := drained.Terminate(waitCtx(t))
 		if err != nil || code != 0 {
 			t.Fatalf("exit code %d, %v", code, err)
 		}
@@ -87,7 +88,7 @@ func TestWebhookOutlivesItsOwners(t *testing.T) {
 		if repeated = append(repeated, h.Findings().Repeated-before); slices.Contains(repeated, 0) {
 			break
 		}
-		w.must(drained.Start(within(t, soon)))
+		w.must(drained.Start(waitCtx(t)))
 	}
 	if !slices.Contains(repeated, 0) {
 		t.Errorf("planned moves have repeated %d events", repeated)

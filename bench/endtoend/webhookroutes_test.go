@@ -18,6 +18,7 @@ import (
 
 	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/cluster"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 )
 
@@ -108,7 +109,7 @@ type shown struct {
 // order sends a request for webhooks of a cliente to a node, and checks its status.
 func (w *world) order(n *cluster.Node, method, path, body string, c ownership.Cliente, want int) (s shown) {
 	w.t.Helper()
-	request, err := http.NewRequestWithContext(within(w.t, soon), method, n.URL()+"/webhooks"+path, strings.NewReader(body))
+	request, err := http.NewRequestWithContext(waitCtx(w.t), method, n.URL()+"/webhooks"+path, strings.NewReader(body))
 	w.must(err)
 	request.Header.Set("X-Cliente-Id", c.String())
 	answer, err := (&http.Transport{DisableKeepAlives: true}).RoundTrip(request)
@@ -126,8 +127,8 @@ func (w *world) order(n *cluster.Node, method, path, body string, c ownership.Cl
 
 // Each order for a webhook is taken by any node, and heeded by the one that delivers.
 func TestWebhookOrders(t *testing.T) {
-	w := begin(t, 1, cluster.Options{Nodes: 3, Store: cluster.Postgres,
-		NodeArgs: []string{cluster.AllowPrivate, "--webhook-defer", "500ms"}})
+	t.Parallel()
+	w := joinShared(t, cluster.Postgres, 1)
 	c, nodes := w.clientes[0], w.Nodes()
 	e := &endpoints{status: http.StatusNoContent}
 	e.Server = httptest.NewServer(e)
@@ -137,7 +138,7 @@ func TestWebhookOrders(t *testing.T) {
 	at := "/" + made.ID
 	taken := func(path, text string) posted {
 		t.Helper()
-		w.await(text+" at "+path, func() bool { return len(e.got(path, text)) > 0 })
+		testwait.Eventually(t, text+" at "+path, func() bool { return len(e.got(path, text)) > 0 })
 		return e.got(path, text)[0]
 	}
 
@@ -151,7 +152,7 @@ func TestWebhookOrders(t *testing.T) {
 	w.write(c, "next")
 	taken("/main", "next")
 	var dead shown
-	w.await("a dead letter", func() bool {
+	testwait.Eventually(t, "a dead letter", func() bool {
 		dead = w.order(nodes[2], "GET", at+"/deliveries?state=dead", "", c, http.StatusOK)
 		return len(dead.Deliveries) == 1
 	})
@@ -168,8 +169,8 @@ func TestWebhookOrders(t *testing.T) {
 	if n := w.order(nodes[1], "POST", at+"/redrive", "", c, http.StatusOK).Redriven; n != 1 {
 		t.Errorf("%d dead letters are to be delivered once more", n)
 	}
-	w.await("the dead letter", func() bool { return len(e.got("/main", "refused")) > before })
-	w.await("nothing left", func() bool {
+	testwait.Eventually(t, "the dead letter", func() bool { return len(e.got("/main", "refused")) > before })
+	testwait.Eventually(t, "nothing left", func() bool {
 		s := w.order(nodes[0], "GET", at, "", c, http.StatusOK)
 		return s.Waiting+s.Dead == 0
 	})
@@ -177,14 +178,14 @@ func TestWebhookOrders(t *testing.T) {
 	// The hub gets its four fields.
 	var hub map[string]any
 	w.must(json.Unmarshal(taken("/hub", "next").body, &hub))
-	if len(hub) != 4 || hub["cliente_id"] != float64(c) || hub["from"] != ana || hub["timestamp"] == nil {
+	if len(hub) != 4 || hub["cliente_id"] != float64(c) || hub["from"] != w.ana || hub["timestamp"] == nil {
 		t.Errorf("the hub got %v", hub)
 	}
 
 	// While a webhook is paused its events wait, for as long as another one gets them; then they come in order.
 	w.order(nodes[2], "POST", at+"/pause", "", c, http.StatusOK)
 	var texts []string
-	w.must(testkit.Await(within(t, soon), "a pause", func(context.Context) (bool, string, error) {
+	w.must(testkit.Await(waitCtx(t), "a pause", func(context.Context) (bool, string, error) {
 		texts = append(texts, fmt.Sprintf("while paused %d", len(texts)))
 		last := texts[len(texts)-1]
 		w.write(c, last)
@@ -205,7 +206,7 @@ func TestWebhookOrders(t *testing.T) {
 
 	// After a rotation either secret verifies a call.
 	next := w.order(nodes[0], "POST", at+"/rotate-secret", "", c, http.StatusOK)
-	w.await("a call with both signatures", func() bool {
+	testwait.Eventually(t, "a call with both signatures", func() bool {
 		text := fmt.Sprint("signed at ", time.Now().UnixNano())
 		w.write(c, text)
 		call := taken("/main", text)
@@ -222,14 +223,14 @@ func TestWebhookOrders(t *testing.T) {
 	// An endpoint that is gone disables its webhook, and nothing is lost by that.
 	e.answer(http.StatusGone)
 	w.write(c, "gone")
-	w.await("a disabled webhook", func() bool {
+	testwait.Eventually(t, "a disabled webhook", func() bool {
 		s := w.order(nodes[2], "GET", at, "", c, http.StatusOK)
 		return !s.Enabled && strings.Contains(s.Reason, "410")
 	})
 	e.answer(http.StatusNoContent)
 	before = len(e.got("/main", "gone"))
 	w.order(nodes[1], "PATCH", at, `{"enabled":true}`, c, http.StatusOK)
-	w.await("what waited", func() bool { return len(e.got("/main", "gone")) > before })
+	testwait.Eventually(t, "what waited", func() bool { return len(e.got("/main", "gone")) > before })
 
 	w.order(nodes[2], "DELETE", at, "", c, http.StatusNoContent)
 	w.order(nodes[0], "GET", at, "", c, http.StatusNotFound)

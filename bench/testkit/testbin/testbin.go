@@ -4,6 +4,7 @@
 package testbin
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -49,7 +50,8 @@ func Build(dir string, further ...string) error {
 
 // Programs are built once for all tests of a package, by the first that asks.
 type Programs struct {
-	Further []string // beside those of a cluster
+	Further []string     // beside those of a cluster
+	Cleanup func() error // if not nil, Main calls it after the last test to stop what the tests share
 
 	mu   sync.Mutex // guards what follows
 	path string
@@ -78,8 +80,12 @@ func (p *Programs) Dir(t testing.TB) string {
 // Main serves as a TestMain: it runs the tests, removes what was built for them, and looks for leaks, except those to ignore.
 func (p *Programs) Main(m *testing.M, ignore ...goleak.Option) {
 	code := m.Run()
+	var err error
+	if p.Cleanup != nil {
+		err = p.Cleanup()
+	}
 	p.remove()
-	if err := goleak.Find(ignore...); code == 0 && err != nil {
+	if err := errors.Join(err, goleak.Find(ignore...)); code == 0 && err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		code = 1
 	}

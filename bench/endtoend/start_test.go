@@ -1,0 +1,211 @@
+package endtoend_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"golang.org/x/sync/errgroup"
+
+	"session-manager/bench/testkit/cluster"
+	"session-manager/bench/testkit/postgres"
+	"session-manager/node/ownership"
+)
+
+// Node flags that are 0 unless a test sets them.
+const (
+	rebalance  = "--rebalance-rate" // otherwise nodes start moving accounts 10 s after a node has rejoined
+	drainGrace = "--drain-grace"    // otherwise every graceful shutdown takes at least 3 s
+)
+
+// dedicatedPostgres is a value for Options.Store that gives the cluster a Postgres server of its own, which the test may stop or move.
+// With cluster.Postgres, the cluster gets a new database on a server that is already running.
+const dedicatedPostgres = "dedicated postgres"
+
+// maxPrivateClusters limits the private clusters that run at a time. With more of them, nodes on a two-core machine could be too slow to
+// renew their leases.
+const maxPrivateClusters = 4
+
+// slots holds one token for each private cluster that may run. A token is a Postgres server, which starts on first use. Clusters take
+// turns on it, which saves them an initdb each.
+var slots = func() chan *postgres.Tests {
+	slots := make(chan *postgres.Tests, maxPrivateClusters)
+	for range maxPrivateClusters {
+		slots <- new(postgres.Tests)
+	}
+	return slots
+}()
+
+// begin starts a private cluster and pairs the given number of accounts, with the IDs 51, 52 and so on. A test needs a private cluster if
+// it stops a process, sets node flags, or looks at the whole cluster. Other tests use joinShared.
+func begin(t *testing.T, accounts int, o cluster.Options) *world {
+	t.Helper()
+	o.FewPrekeys = true
+	return beginWith(t, accounts, o, "")
+}
+
+// beginWith is like begin, but pairs with the full number of prekeys. The nodes run program, or the current build if program is "".
+func beginWith(t *testing.T, accounts int, o cluster.Options, program string) *world {
+	t.Helper()
+	o.Program = program
+	w := &world{Cluster: startPrivate(t, o), t: t}
+	w.must(waitForRing(waitCtx(t), w.Cluster))
+	w.ana = w.addPhone("Ana")
+	for i := range accounts {
+		w.clientes = append(w.clientes, ownership.Cliente(51+i))
+	}
+	w.pairAccounts()
+	return w
+}
+
+// startPrivate waits for a free slot and starts a cluster that is closed when the test ends.
+func startPrivate(t *testing.T, o cluster.Options) *cluster.Cluster {
+	t.Helper()
+	o.BinDir = built.Dir(t)
+	server := <-slots
+	t.Cleanup(func() { slots <- server })
+	switch o.Store {
+	case cluster.Postgres:
+		o.Store = server.URL(t)
+	case dedicatedPostgres:
+		o.Store = cluster.Postgres
+	}
+	o.Dir = t.TempDir()
+	c, err := cluster.Start(testCtx(t), withDefaults(o))
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		if err := c.Close(); err != nil {
+			t.Error(err)
+		}
+	})
+	logOnFailure(t, c)
+	return c
+}
+
+// sharedCluster is a cluster that starts on first use and runs until all tests have ended.
+type sharedCluster struct {
+	nodes int
+
+	once    sync.Once
+	cluster *cluster.Cluster
+	err     error
+}
+
+// sharedClusters has one cluster for each database.
+var sharedClusters = map[string]*sharedCluster{cluster.Postgres: {nodes: 3}, cluster.SQLite: {nodes: 2}}
+
+// joinShared pairs the given number of new accounts in the shared cluster of a database. The test must not disturb other tests: it may
+// use only its own accounts and phones, and must not stop processes, drain nodes or inject faults for all numbers.
+//
+// The accounts of one test have the same owner, so that a test can see whether a node leaks data from one account to another.
+func joinShared(t *testing.T, store string, accounts int) *world {
+	t.Helper()
+	s, bin := sharedClusters[store], built.Dir(t)
+	s.once.Do(func() {
+		s.cluster, s.err = cluster.Start(testCtx(t), withDefaults(cluster.Options{Nodes: s.nodes, Store: store, BinDir: bin, FewPrekeys: true,
+			NodeArgs: []string{cluster.AllowPrivate, cluster.FilesPrivate, "--webhook-defer", "500ms"}}))
+		if s.err == nil {
+			s.err = waitForRing(waitCtx(t), s.cluster)
+		}
+	})
+	w := &world{Cluster: s.cluster, t: t}
+	w.must(s.err)
+	logOnFailure(t, s.cluster)
+	w.ana = w.addPhone("Ana")
+
+	node := ""
+	for len(w.clientes) < accounts {
+		c := newAccountID()
+		location, err := w.Client().Owner(waitCtx(t), c)
+		w.must(err)
+		if node == "" || location.Placement == node {
+			node, w.clientes = location.Placement, append(w.clientes, c)
+		}
+	}
+	w.pairAccounts()
+	for _, c := range w.clientes {
+		if owner := w.owner(c).Name(); owner != node {
+			t.Fatalf("account %s: got owner %s, want %s", c, owner, node)
+		}
+	}
+	return w
+}
+
+// closeClusters stops the shared clusters and the Postgres servers after the last test.
+func closeClusters() error {
+	var errs []error
+	for _, s := range sharedClusters {
+		if s.cluster != nil {
+			errs = append(errs, s.cluster.Close())
+		}
+	}
+	for range maxPrivateClusters {
+		(<-slots).Close()
+	}
+	return errors.Join(errs...)
+}
+
+// withDefaults adds the emulator and the node flags that every cluster gets.
+func withDefaults(o cluster.Options) cluster.Options {
+	o.Emulator = true
+	for _, flag := range []string{rebalance, drainGrace} {
+		if !slices.Contains(o.NodeArgs, flag) {
+			o.NodeArgs = append(slices.Clip(o.NodeArgs), flag, "0")
+		}
+	}
+	return o
+}
+
+// logOnFailure prints the end of each node's log if the test fails.
+func logOnFailure(t *testing.T, c *cluster.Cluster) {
+	t.Cleanup(func() {
+		if t.Failed() {
+			t.Log("\n" + c.Tails())
+		}
+	})
+}
+
+// waitForRing waits until every node sees all nodes on the ring.
+func waitForRing(ctx context.Context, c *cluster.Cluster) error {
+	for _, n := range c.Nodes() {
+		for _, other := range c.Nodes() {
+			if err := n.Client().WaitMember(ctx, other.Name(), true); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (w *world) pairAccounts() {
+	w.t.Helper()
+	ctx := testCtx(w.t)
+	var g errgroup.Group
+	for _, c := range w.clientes {
+		g.Go(func() error {
+			_, err := w.Pair(ctx, c, cluster.NumberOf(c))
+			return err
+		})
+	}
+	w.must(g.Wait())
+}
+
+var accountCount, phoneCount atomic.Int64
+
+// newAccountID returns an account ID that no other test uses.
+func newAccountID() ownership.Cliente { return ownership.Cliente(1000 + accountCount.Add(1)) }
+
+// addPhone adds a phone to the emulator and returns its number, which no other test uses.
+func (w *world) addPhone(name string) string {
+	w.t.Helper()
+	number := fmt.Sprint(5491122220100 + phoneCount.Add(1))
+	_, err := w.Emulator.AddPhone(waitCtx(w.t), number, name)
+	w.must(err)
+	return number
+}
