@@ -1,2 +1,3 @@
-// Package readme runs the commands and programs of README.md as they stand there, against an emulated WhatsApp. It has nothing but tests.
+// Package readme tests the commands and programs in README.md by running them against the emulator. It contains only
+// tests.
 package readme

@@ -9,11 +9,11 @@ import (
 	"testing"
 )
 
-const top = "../.."
+const repoRoot = "../.."
 
 func read(t *testing.T, file string) string {
 	t.Helper()
-	text, err := os.ReadFile(top + "/" + file)
+	text, err := os.ReadFile(repoRoot + "/" + file)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -22,78 +22,76 @@ func read(t *testing.T, file string) string {
 
 var fenced = regexp.MustCompile("(?ms)^```(\\w+)\n(.*?)^```$")
 
-// TestReadme does what README.md shows, from its first block to its last, in one directory. Ports are replaced, as the usual ones may be
-// in use; phones and WhatsApp are the emulator's.
+// TestReadme runs the code blocks of README.md in order, in one directory. It replaces the ports, because the usual
+// ones may be in use.
 func TestReadme(t *testing.T) {
 	text := read(t, "README.md")
 	if rest := regexp.MustCompile(`(?m)^(    |\t).+`).FindString(fenced.ReplaceAllString(text, "")); rest != "" {
-		t.Errorf("a block has no fence, so that nobody knows whether to run it: %q", rest)
+		t.Errorf("a code block has no fence, so its language is unknown: %q", rest)
 	}
 	for _, picture := range regexp.MustCompile(`<img src="(.+?)"`).FindAllStringSubmatch(text, -1) {
 		read(t, picture[1])
 	}
-	w := begin(t)
+	f := newFixture(t)
 	for _, block := range fenced.FindAllStringSubmatch(text, -1) {
 		switch language, code := block[1], block[2]; language {
 		case "sh":
-			w.shell(code)
+			f.shell(code)
 		case "js":
-			w.receiver("node", code)
+			f.runReceiver("node", code)
 		case "python":
-			w.receiver("python3", code)
+			f.runReceiver("python3", code)
 		case "text":
 		default:
-			t.Errorf("a block of %s: nobody runs it", language)
+			t.Errorf("the test can't run a block in the language %s", language)
 		}
 	}
 }
 
-// TestCommands runs the commands of router/README.md, but for those that need an operator's key, an ID or an endpoint that answers, that end
-// by Ctrl-C, or that come before an account is paired.
-func TestCommands(t *testing.T) {
-	w := begin(t)
-	w.must(os.WriteFile(filepath.Join(w.dir, "invoice.pdf"), []byte("%PDF-1.4\n%%EOF\n"), 0o600))
-	w.shell("make run\n")
-	w.shell("bin/session-manager pair 51\n")
-	others := regexp.MustCompile(`\$OPERATOR|/ID/|curl -N|/pairing-code|verify_token`)
+// TestRouterReadmeCommands runs the commands of router/README.md. It skips those that need an operator key, an ID or a
+// live endpoint, that run until Ctrl-C, or that need an unpaired account.
+func TestRouterReadmeCommands(t *testing.T) {
+	f := newFixture(t)
+	f.must(os.WriteFile(filepath.Join(f.dir, "invoice.pdf"), []byte("%PDF-1.4\n%%EOF\n"), 0o600))
+	f.shell("make run\n")
+	f.shell("bin/session-manager pair 51\n")
+	skipped := regexp.MustCompile(`\$OPERATOR|/ID/|curl -N|/pairing-code|verify_token`)
 	commands := regexp.MustCompile(`(?m)^    (curl (?:.*\\\n)*.*)$`).FindAllStringSubmatch(read(t, "router/README.md"), -1)
 	ran := 0
 	for _, command := range commands {
-		if !others.MatchString(command[1]) {
-			w.run(command[1])
+		if !skipped.MatchString(command[1]) {
+			f.run(command[1])
 			ran++
 		}
 	}
 	if ran < 8 {
-		t.Errorf("only %d of %d commands", ran, len(commands))
+		t.Errorf("ran %d of %d commands, want at least 8", ran, len(commands))
 	}
 }
 
-// make run passes flags to the node.
-func TestRunWithFlags(t *testing.T) {
+func TestMakeRunPassesFlags(t *testing.T) {
 	command := regexp.MustCompile("`make (run ARGS=\"(.+?)\")`").FindStringSubmatch(read(t, "README.md"))
 	if command == nil {
-		t.Fatal("README.md doesn't name ARGS")
+		t.Fatal("README.md doesn't mention ARGS")
 	}
 	dry := exec.Command("sh", "-c", "MAKEFLAGS= make --no-print-directory --dry-run "+command[1])
-	dry.Dir = top
+	dry.Dir = repoRoot
 	if out, err := dry.CombinedOutput(); err != nil || !strings.HasSuffix(string(out), " serve --data ./data "+command[2]+"\n") {
 		t.Errorf("%v: %s", err, out)
 	}
 }
 
-// TestFigures finds figures of README.md that bench/README.md doesn't have, or not any more.
-func TestFigures(t *testing.T) {
+func TestReadmeFiguresMatchBenchReadme(t *testing.T) {
 	_, table, _ := strings.Cut(read(t, "README.md"), "\n## What it does\n")
 	table, _, _ = strings.Cut(table, "\n## ")
 	figures := regexp.MustCompile(`[\d.,]*\d (ms|×|GB|cores)`).FindAllString(table, -1)
 	if len(figures) < 6 {
-		t.Errorf("only %q", figures)
+		t.Errorf("got the figures %q, want at least 6", figures)
 	}
 	measured := read(t, "bench/README.md")
 	for _, figure := range figures {
 		if !strings.Contains(measured, "| "+figure+" |") {
-			t.Errorf("%s is not in bench/README.md: take the present figure", figure)
+			t.Errorf("%s is not in bench/README.md: use the current figure", figure)
 		}
 	}
 }

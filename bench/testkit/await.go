@@ -1,5 +1,6 @@
-// Package testkit waits for what happens elsewhere. Its folders run the things that tests and measurements need:
-// a cluster of real processes, Postgres, single programs, ports that stay free, and a certificate authority.
+// Package testkit polls for conditions in code that has a context rather than a testing.T, such as benchmarks and
+// helpers. Its subdirectories provide what tests and measurements run: clusters of real processes, Postgres, reserved
+// ports, a certificate authority and more.
 package testkit
 
 import (
@@ -10,29 +11,29 @@ import (
 )
 
 const (
-	pollEvery = 25 * time.Millisecond
-	// pollTimeout bounds one look: a node that holds a request while a cliente moves must not keep
-	// the next look from asking another.
+	pollInterval = 25 * time.Millisecond
+	// pollTimeout limits one poll. A node may hold a request while an account moves, and the next poll should get to
+	// try another node.
 	pollTimeout = 2 * time.Second
 )
 
-// Look reports whether the awaited state is reached, and what it saw otherwise. An error ends the waiting, except a timeout of the look
-// itself: on a busy machine the next one may be quicker.
+// Condition reports whether the awaited state is reached. If it isn't, seen describes the current state. An error ends
+// the wait, unless it is the timeout of this one poll: on a busy machine, the next poll may be faster.
 type Look func(ctx context.Context) (done bool, seen string, err error)
 
-// Await looks every 25 ms until look says done, or fails. When ctx ends first, the error says what was
-// awaited and what was seen last.
-func Await(ctx context.Context, what string, look Look) error {
-	return AwaitEvery(ctx, pollEvery, what, look)
+// Await polls condition every 25 ms until it is done or fails. If ctx is done first, the error includes what and the
+// last state seen.
+func Await(ctx context.Context, what string, condition Look) error {
+	return AwaitEvery(ctx, pollInterval, what, condition)
 }
 
-// AwaitEvery is Await with another pause between two looks.
-func AwaitEvery(ctx context.Context, pause time.Duration, what string, look Look) error {
+// AwaitEvery is like Await, with the given interval between polls.
+func AwaitEvery(ctx context.Context, interval time.Duration, what string, condition Look) error {
 	last := "nothing"
 	for {
-		one, cancel := context.WithTimeout(ctx, pollTimeout)
-		done, seen, err := look(one)
-		if err != nil && one.Err() != nil && errors.Is(err, context.DeadlineExceeded) {
+		pollCtx, cancel := context.WithTimeout(ctx, pollTimeout)
+		done, seen, err := condition(pollCtx)
+		if err != nil && pollCtx.Err() != nil && errors.Is(err, context.DeadlineExceeded) {
 			done, seen, err = false, err.Error(), nil
 		}
 		cancel()
@@ -45,13 +46,13 @@ func AwaitEvery(ctx context.Context, pause time.Duration, what string, look Look
 		if ctx.Err() == nil {
 			last = seen
 		}
-		if Sleep(ctx, pause) != nil {
+		if Sleep(ctx, interval) != nil {
 			return fmt.Errorf("%s: %w; last seen: %s", what, context.Cause(ctx), last)
 		}
 	}
 }
 
-// Sleep returns nil after d, or the reason why ctx ended before.
+// Sleep waits for d. If ctx is done first, it returns the cause.
 func Sleep(ctx context.Context, d time.Duration) error {
 	timer := time.NewTimer(d)
 	defer timer.Stop()

@@ -1,5 +1,4 @@
-// Package ca is a throw-away certificate authority: tests and measurements give the nodes certificates
-// of it, as an operator would.
+// Package ca provides a temporary certificate authority that issues node certificates for tests and measurements.
 package ca
 
 import (
@@ -17,23 +16,23 @@ import (
 	"time"
 )
 
-// Owner is the part of testing.TB that an authority needs.
+// TB is the part of testing.TB that an Authority needs.
 type Owner interface {
 	Helper()
 	Fatal(why ...any)
 	TempDir() string
 }
 
-// Authority issues certificates. Its own is in File.
+// Authority issues certificates.
 type Authority struct {
-	File string // PEM
+	File string // path of the authority's own certificate, in PEM
 
 	t    Owner
 	cert *x509.Certificate
 	key  *ecdsa.PrivateKey
 }
 
-// New makes an authority whose certificate is in a temporary directory of its owner.
+// New creates an authority and writes its certificate to a temporary directory of t.
 func New(t Owner) *Authority {
 	t.Helper()
 	a := &Authority{t: t, File: filepath.Join(t.TempDir(), "ca.pem")}
@@ -49,9 +48,8 @@ func New(t Owner) *Authority {
 	return a
 }
 
-// Issue writes a certificate for a node on loopback and its key to the two files. It is good
-// for so long from now on; where that is negative, it has expired. Usages default to both
-// sides of a connection. It returns the serial number.
+// Issue writes a certificate for a node on loopback, and its key, to the given files, and returns the serial number. A
+// negative lifetime yields an expired certificate. The default usages are server and client authentication.
 func (a *Authority) Issue(cert, key string, lifetime time.Duration, usages ...x509.ExtKeyUsage) *big.Int {
 	a.t.Helper()
 	if len(usages) == 0 {
@@ -70,7 +68,7 @@ func (a *Authority) Issue(cert, key string, lifetime time.Duration, usages ...x5
 	return template.SerialNumber
 }
 
-// Pool holds the authority alone.
+// Pool returns a pool that contains only this authority.
 func (a *Authority) Pool() *x509.CertPool {
 	pool := x509.NewCertPool()
 	pool.AddCert(a.cert)
@@ -90,7 +88,7 @@ func (a *Authority) newKey() *ecdsa.PrivateKey {
 	return key
 }
 
-// write replaces the file in one step, as those who renew certificates do.
+// write replaces a file atomically, as certificate renewal tools do.
 func (a *Authority) write(path, kind string, der []byte) {
 	a.t.Helper()
 	var text bytes.Buffer

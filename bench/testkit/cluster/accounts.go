@@ -8,7 +8,7 @@ import (
 	"session-manager/node/ownership"
 )
 
-// Account is the answer to GET /session.
+// Account is the response to GET /session.
 type Account struct {
 	State     string
 	Desired   string
@@ -16,19 +16,20 @@ type Account struct {
 	LastError *struct{ Code, Message string } `json:"last_error"`
 }
 
-// Account tells of an account, and begins nothing. A Refusal with status 404: there is none.
+// Account returns an account without starting its session. If the account doesn't exist, the error is an APIError with
+// status 404.
 func (c *Client) Account(ctx context.Context, cliente ownership.Cliente) (out Account, err error) {
 	_, err = c.call(ctx, request{method: http.MethodGet, path: "/session", cliente: cliente, into: &out})
 	return out, err
 }
 
-// Order gives an order that has no body, such as POST /session/stop.
+// Command sends a request that has no body, such as POST /session/stop.
 func (c *Client) Order(ctx context.Context, method, path string, cliente ownership.Cliente) error {
 	_, err := c.call(ctx, request{method: method, path: path, cliente: cliente})
 	return err
 }
 
-// MakeKey makes an API key that all nodes take.
+// CreateKey creates an API key that every node accepts.
 func (c *Client) MakeKey(ctx context.Context, name, clientes, scopes string) (string, error) {
 	var out struct{ Key string }
 	body := map[string]string{"name": name, "clientes": clientes, "scopes": scopes}
@@ -36,7 +37,7 @@ func (c *Client) MakeKey(ctx context.Context, name, clientes, scopes string) (st
 	return out.Key, err
 }
 
-// PairingCode asks for a code that the phone's user types in.
+// PairingCode requests a code for the user to type into the phone.
 func (c *Client) PairingCode(ctx context.Context, cliente ownership.Cliente, number string) (string, error) {
 	var out struct{ Code string }
 	body := map[string]string{"phone": number}
@@ -44,20 +45,20 @@ func (c *Client) PairingCode(ctx context.Context, cliente ownership.Cliente, num
 	return out.Code, err
 }
 
-// Passkey is what WhatsApp waits for, where it asks an account for its passkey.
+// Passkey is the state of a pairing in which WhatsApp asks for a passkey.
 type Passkey struct {
-	Stage   string          // none, challenge, confirm
-	Request json.RawMessage // to be signed
-	Code    *string         // that the phone must show
+	Stage   string          // none, challenge or confirm
+	Request json.RawMessage // the challenge to sign
+	Code    *string         // the code that the phone must show
 }
 
-// Passkey asks what WhatsApp waits for.
+// Passkey returns the state of a passkey pairing.
 func (c *Client) Passkey(ctx context.Context, cliente ownership.Cliente) (out Passkey, err error) {
 	_, err = c.call(ctx, request{method: http.MethodGet, path: "/passkey", cliente: cliente, into: &out})
 	return out, err
 }
 
-// AnswerPasskey posts what was signed.
+// SubmitPasskey posts the signed credential.
 func (c *Client) AnswerPasskey(ctx context.Context, cliente ownership.Cliente, credential json.RawMessage) (out Passkey, err error) {
 	_, err = c.call(ctx, request{method: http.MethodPost, path: "/passkey", cliente: cliente, body: credential, into: &out})
 	return out, err

@@ -17,95 +17,94 @@ import (
 	"session-manager/node/ownership"
 )
 
-// The callers' clock (contract): what a caller of a node waits.
+// The timeouts are those that the API contract assumes of callers.
 const (
-	dialTimeout   = 5 * time.Second
-	answerTimeout = 30 * time.Second
-	maxAnswer     = 1 << 20 // bytes; a QR picture is some 10 KB
+	dialTimeout     = 5 * time.Second
+	responseTimeout = 30 * time.Second
+	maxResponseSize = 1 << 20 // bytes; a QR code image is about 10 KB
 )
 
-// Client speaks the HTTP contract as the hub does. With several base URLs it stands for the
-// load balancer: requests go around, and one that could not be connected goes to the next.
-// It is safe for concurrent use.
+// Client calls the HTTP API as the hub does. With several base URLs it acts as a round-robin load balancer, and tries
+// the next node if it can't connect. It is safe for concurrent use.
 type Client struct {
-	APIKey string // "": none is shown
+	APIKey string // sent as X-API-Key unless empty
 
 	bases []string
 	next  atomic.Uint32
 	http  *http.Client
 }
 
-// NewClient returns a client of the nodes at those base URLs, one at least.
+// NewClient returns a client for the nodes at the given base URLs. It needs at least one.
 func NewClient(bases ...string) *Client {
 	return &Client{bases: bases, http: &http.Client{
-		Timeout: answerTimeout,
+		Timeout: responseTimeout,
 		Transport: &http.Transport{
 			DialContext: (&net.Dialer{Timeout: dialTimeout}).DialContext,
-			// A connection of its own for each request: one that a killed node has left half
-			// open would make the client, not the cluster, the one that is measured.
+			// Each request gets its own connection. Otherwise a connection that a killed node left half open would
+			// delay the client, and distort measurements of the cluster.
 			DisableKeepAlives: true,
 		},
 	}}
 }
 
-// Client goes around all nodes that run now, but for those to leave out.
+// Client returns a client for all nodes that are running, except the given ones.
 func (c *Cluster) Client(without ...*Node) *Client {
 	var bases []string
 	for _, n := range c.Nodes() {
-		if n.Running() && n.word("listen") != "" && !slices.Contains(without, n) {
+		if n.Running() && n.readyField("listen") != "" && !slices.Contains(without, n) {
 			bases = append(bases, n.URL())
 		}
 	}
 	return NewClient(bases...)
 }
 
-// Status is the answer to GET /status.
+// Status is the response to GET /status.
 type Status struct {
 	Cliente  ownership.Cliente `json:"cliente_id"`
 	State    string            `json:"state"`
 	CanSend  bool              `json:"can_send_messages"`
 	NeedsQR  bool              `json:"needs_qr"`
 	Attempts int               `json:"reconnection_attempts"`
-	Served                     // by whom
+	Served
 }
 
-// Served is what every answer of a session tells in its headers.
+// Served identifies the owner that served a request. It comes from the response headers.
 type Served struct {
-	Owner string `json:"-"` // node; X-Session-Owner
-	Epoch string `json:"-"` // token of the ownership; X-Session-Epoch
+	Owner string `json:"-"` // node name, from X-Session-Owner
+	Epoch string `json:"-"` // ownership token, from X-Session-Epoch
 }
 
-// Status asks for a session's state, and thereby starts it if it is not running.
+// Status returns the state of a session. The request starts the session if it isn't running.
 func (c *Client) Status(ctx context.Context, cliente ownership.Cliente) (out Status, err error) {
 	out.Served, err = c.call(ctx, request{method: http.MethodGet, path: "/status", cliente: cliente, into: &out})
 	return out, err
 }
 
-// QRCode returns the picture of the code to scan as a data URL. A Refusal with status 404:
-// it is being made; 409: none is due.
+// QRCode returns the QR code image as a data URL. The error is an APIError with status 404 while the code is being
+// generated, and with status 409 if the account doesn't need one.
 func (c *Client) QRCode(ctx context.Context, cliente ownership.Cliente) (string, error) {
 	var out struct{ QR string }
 	_, err := c.call(ctx, request{method: http.MethodGet, path: "/qr-code", cliente: cliente, into: &out})
 	return out.QR, err
 }
 
-// Message is what to send. Key is the Idempotency-Key, "" for none.
+// Message is a text to send. Key is the optional Idempotency-Key.
 type Message struct{ To, Text, Key string }
 
-// Sent is the answer to a send that WhatsApp has acknowledged.
+// Sent is the response to a send that WhatsApp has acknowledged.
 type Sent struct {
 	MessageID string `json:"message_id"`
 	Served
 }
 
-// Send sends once.
+// Send sends a message without retrying.
 func (c *Client) Send(ctx context.Context, cliente ownership.Cliente, m Message) (out Sent, err error) {
 	body := map[string]any{"to": m.To, "message": m.Text, "cliente_id": cliente}
 	out.Served, err = c.call(ctx, request{method: http.MethodPost, path: "/send", cliente: cliente, body: body, key: m.Key, into: &out})
 	return out, err
 }
 
-// Owner is the answer to GET /owners/<cliente>; "" stands for null.
+// Owner is the response to GET /owners/{cliente}. Null fields are empty.
 type Owner struct {
 	Owner     string `json:"owner"`
 	Epoch     string `json:"epoch"`
@@ -113,13 +112,13 @@ type Owner struct {
 	VouchedBy string `json:"vouched_by"`
 }
 
-// Owner tells who owns a cliente. It starts nothing.
+// Owner returns the owner of an account without starting its session.
 func (c *Client) Owner(ctx context.Context, cliente ownership.Cliente) (out Owner, err error) {
 	_, err = c.call(ctx, request{method: http.MethodGet, path: "/owners/" + cliente.String(), into: &out})
 	return out, err
 }
 
-// Info is the answer to GET /cluster.
+// Info is the response to GET /cluster.
 type Info struct {
 	Nodes []NodeInfo `json:"nodes"`
 	Ring  struct {
@@ -128,7 +127,7 @@ type Info struct {
 	Troubles []string `json:"troubles"`
 }
 
-// NodeInfo is a node as the one that was asked sees it.
+// NodeInfo describes a node as the responding node sees it.
 type NodeInfo struct {
 	Name      string `json:"name"`
 	State     string `json:"state"`
@@ -138,7 +137,7 @@ type NodeInfo struct {
 	VouchedBy string `json:"vouched_by"`
 }
 
-// ClusterInfo tells who is a member and how much each owns.
+// ClusterInfo returns the members of the cluster and the number of accounts that each one owns.
 func (c *Client) ClusterInfo(ctx context.Context) (out Info, err error) {
 	_, err = c.call(ctx, request{method: http.MethodGet, path: "/cluster", into: &out})
 	return out, err
@@ -146,16 +145,16 @@ func (c *Client) ClusterInfo(ctx context.Context) (out Info, err error) {
 
 type request struct {
 	method, path string
-	cliente      ownership.Cliente // 0: none
+	cliente      ownership.Cliente // 0 omits the X-Cliente-Id header
 	body         any
 	key          string
-	into         any // nil: the answer has no body
+	into         any // receives the decoded response, unless nil
 }
 
-// call makes a request at one node, or at the next where the connection is refused.
+// call sends a request to the next node in turn, and skips nodes that refuse the connection.
 func (c *Client) call(ctx context.Context, r request) (Served, error) {
 	if len(c.bases) == 0 {
-		return Served{}, errors.New("no node runs")
+		return Served{}, errors.New("no node is running")
 	}
 	var body []byte
 	if r.body != nil {
@@ -195,22 +194,22 @@ func (c *Client) callOne(ctx context.Context, base string, r request, body []byt
 	}
 	resp, err := c.http.Do(req)
 	if err != nil {
-		return Served{}, err // names method and URL
+		return Served{}, err // already names the method and URL
 	}
 	defer resp.Body.Close()
 	served := Served{Owner: resp.Header.Get("X-Session-Owner"), Epoch: resp.Header.Get("X-Session-Epoch")}
-	raw, err := io.ReadAll(io.LimitReader(resp.Body, maxAnswer))
+	raw, err := io.ReadAll(io.LimitReader(resp.Body, maxResponseSize))
 	if err != nil {
 		return served, fmt.Errorf("%s %s: %w", r.method, r.path, err)
 	}
 	if resp.StatusCode/100 != 2 {
-		return served, refusal(r, resp.StatusCode, resp.Header, raw)
+		return served, newAPIError(r, resp.StatusCode, resp.Header, raw)
 	}
 	if r.into == nil {
 		return served, nil
 	}
 	if err := json.Unmarshal(raw, r.into); err != nil {
-		return served, fmt.Errorf("%s %s: answer is not the JSON of the contract: %w", r.method, r.path, err)
+		return served, fmt.Errorf("%s %s: decoding the response: %w", r.method, r.path, err)
 	}
 	return served, nil
 }

@@ -17,46 +17,45 @@ import (
 	"session-manager/bench/testkit/process"
 )
 
-// Process is a program of the cluster.
+// Process is one process of the cluster.
 type Process = process.Process
 
-// ErrNotRunning says that a process has ended, or was never started.
+// ErrNotRunning means that a process has exited or was never started.
 var ErrNotRunning = process.ErrNotRunning
 
-// startTimeout bounds the start of one process on a busy machine.
+// startTimeout limits the start of one process. It allows for a busy machine.
 const startTimeout = time.Minute
 
 var errClosed = errors.New("cluster is closed")
 
-// Cluster is what Start started.
+// Cluster is a running cluster.
 type Cluster struct {
-	// Emulator controls the emulator; nil without one.
+	// Emulator controls the emulator. It is nil if the cluster has none.
 	Emulator *control.Client
-	// EmulatorProcess is the emulator's own process: it keeps everything in memory, so that
-	// a restart forgets all phones.
+	// EmulatorProcess is the emulator's process. The emulator keeps its state in memory, so a restart loses all phones.
 	EmulatorProcess *Process
-	// Etcd are etcd's members; none where it is embedded.
+	// Etcd lists the etcd members. It is empty if etcd is embedded.
 	Etcd []*Etcd
-	// Store is the credential store.
+	// Store is the cluster's database.
 	Store *Store
 
 	o           Options
 	dir         string
-	own         bool // dir goes at Close
+	ownsDir     bool // Close removes dir
 	emulatorURL string
 	about       control.About
 
-	mu        sync.Mutex // guards what follows
-	nodes     []*Node    // in the order of their names
-	processes []*Process // every one, in the order of their start
+	mu        sync.Mutex // guards the fields below
+	nodes     []*Node    // sorted by name
+	processes []*Process // all processes, in the order they were created
 	ports     []*ports.Port
 	closed    bool
 }
 
-// Start starts etcd, the store and the emulator, then all nodes at once, and returns when
-// every one of them is ready. On an error nothing is left running.
+// Start starts etcd, the store and the emulator, and then all nodes concurrently. It returns when every node is ready.
+// If it fails, it leaves nothing running.
 func Start(ctx context.Context, o Options) (*Cluster, error) {
-	if err := o.complete(); err != nil {
+	if err := o.setDefaults(); err != nil {
 		return nil, err
 	}
 	c := &Cluster{o: o, dir: o.Dir}
@@ -72,7 +71,7 @@ func (c *Cluster) start(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		c.dir, c.own = dir, true
+		c.dir, c.ownsDir = dir, true
 	}
 	if err := os.MkdirAll(c.dir, 0o755); err != nil {
 		return err
@@ -84,7 +83,7 @@ func (c *Cluster) start(ctx context.Context) error {
 	if c.o.Emulator {
 		steps = append(steps, c.startEmulator)
 	}
-	if err := together(ctx, steps...); err != nil {
+	if err := runConcurrently(ctx, steps...); err != nil {
 		return err
 	}
 	steps = nil
@@ -95,11 +94,11 @@ func (c *Cluster) start(ctx context.Context) error {
 		}
 		steps = append(steps, n.Start)
 	}
-	return together(ctx, steps...)
+	return runConcurrently(ctx, steps...)
 }
 
-// together runs steps at once, each within startTimeout, and joins their errors.
-func together(ctx context.Context, steps ...func(context.Context) error) error {
+// runConcurrently runs the steps concurrently, with a limit of startTimeout, and joins their errors.
+func runConcurrently(ctx context.Context, steps ...func(context.Context) error) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, startTimeout, fmt.Errorf("waited %v", startTimeout))
 	defer cancel()
 	errs := make([]error, len(steps))
@@ -111,9 +110,9 @@ func together(ctx context.Context, steps ...func(context.Context) error) error {
 	return errors.Join(errs...)
 }
 
-// freeAddr returns an address of the host with a port that nobody else gets until Close: a process
-// that is down for a restart finds it as it left it. The port is kept on this machine's loopback,
-// where the host may not be.
+// freeAddr returns an address on host with a port that stays reserved until Close, so that a restarted process can
+// listen there again. The port is reserved on this machine's loopback interface, even if host is in another network
+// namespace.
 func (c *Cluster) freeAddr(host string) (string, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -128,17 +127,17 @@ func (c *Cluster) freeAddr(host string) (string, error) {
 	return net.JoinHostPort(host, strconv.Itoa(p.Number())), nil
 }
 
-// Dir returns where data and logs are.
+// Dir returns the directory that holds data and logs.
 func (c *Cluster) Dir() string { return c.dir }
 
-// Nodes returns all nodes, running or not, in the order in which they were added.
+// Nodes returns all nodes, running or not, in the order they were added.
 func (c *Cluster) Nodes() []*Node {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return slices.Clone(c.nodes)
 }
 
-// Node returns the node of that name, nil where there is none.
+// Node returns the node with the given name, or nil.
 func (c *Cluster) Node(name string) *Node {
 	for _, n := range c.Nodes() {
 		if n.Name() == name {
@@ -148,16 +147,16 @@ func (c *Cluster) Node(name string) *Node {
 	return nil
 }
 
-// AddNode starts one more node and returns when it is ready.
+// AddNode starts another node and waits until it is ready.
 func (c *Cluster) AddNode(ctx context.Context) (*Node, error) {
 	n, err := c.newNode()
 	if err != nil {
 		return nil, err
 	}
-	return n, together(ctx, n.Start)
+	return n, runConcurrently(ctx, n.Start)
 }
 
-// newProcess books a process that Close is to end.
+// newProcess creates a process and registers it for Close.
 func (c *Cluster) newProcess(name string, at Place, program string, args []string,
 	ready func(context.Context, string) (bool, error),
 ) (*Process, error) {
@@ -174,7 +173,7 @@ func (c *Cluster) newProcess(name string, at Place, program string, args []strin
 	return p, nil
 }
 
-// PIDs returns those of all processes that run now, the store's server excepted.
+// PIDs returns the IDs of all running processes, except the database server.
 func (c *Cluster) PIDs() []int {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -187,15 +186,15 @@ func (c *Cluster) PIDs() []int {
 	return pids
 }
 
-// Close kills what still runs, waits for all of it and removes the directory that Start made.
-// An error names what could not be ended or removed. It may be called again.
+// Close kills all processes, waits for them, and removes the directory if Start created it. The error lists what it
+// could not stop or remove. Close may be called more than once.
 func (c *Cluster) Close() error {
 	c.mu.Lock()
 	c.closed = true
-	processes, kept := slices.Clone(c.processes), c.ports
+	processes, reserved := slices.Clone(c.processes), c.ports
 	c.ports = nil
 	c.mu.Unlock()
-	// Backwards: nodes before what they rely on, so that their logs end without complaints.
+	// Kill the nodes before their dependencies, so that their logs don't end with errors.
 	var errs []error
 	for _, p := range slices.Backward(processes) {
 		p.Kill()
@@ -209,16 +208,16 @@ func (c *Cluster) Close() error {
 	if c.Store != nil {
 		c.Store.close()
 	}
-	for _, p := range kept {
+	for _, p := range reserved {
 		p.Close()
 	}
-	if c.own {
+	if c.ownsDir {
 		errs = append(errs, os.RemoveAll(c.dir))
 	}
 	return errors.Join(errs...)
 }
 
-// Tails returns the end of every node's log: what to show when a test fails.
+// Tails returns the end of every node's log, for a failing test to print.
 func (c *Cluster) Tails() string {
 	var text string
 	for _, n := range c.Nodes() {

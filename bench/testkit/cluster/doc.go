@@ -1,12 +1,10 @@
-// Package cluster runs a whole cluster on this machine out of the real programs: nodes, etcd,
-// a credential store and the WhatsApp emulator, each in its own process. The end-to-end
-// tests, the demo and the benchmarks share it.
+// Package cluster runs a complete cluster of real processes on this machine: nodes, etcd, a database and the WhatsApp
+// emulator. The end-to-end tests, the demo and the benchmarks use it. Start with [Start] and [Options]; [Client] calls
+// the nodes' HTTP API.
 //
-// Every process leads a process group and dies with the process that started it (Pdeathsig),
-// so that a test which is killed leaves nothing; Close kills what is left and waits for all of
-// it. What a process prints goes to a file of its name in Cluster.Dir, and the end of that
-// file into the error of whatever went wrong with it.
+// Every process leads its own process group and dies with its parent (Pdeathsig), so a killed test leaves nothing
+// behind. A process writes its output to a log file in [Cluster.Dir], and errors about the process include the end of
+// that file.
 //
-// Addresses are chosen once and kept over restarts, as a service manager would do it: a node
-// that comes back has the name, the addresses and the data directory that it had.
+// A restarted node keeps its name, addresses and data directory, as it would under a service manager.
 package cluster

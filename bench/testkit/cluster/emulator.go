@@ -17,7 +17,7 @@ func (c *Cluster) startEmulator(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	args := []string{"--listen", addr, "--media-dir", c.dir} // it is killed, and removes nothing
+	args := []string{"--listen", addr, "--media-dir", c.dir} // the emulator is killed, so it can't remove its own files
 	if c.o.FewPrekeys {
 		args = append(args, "--few-prekeys")
 	}
@@ -25,9 +25,9 @@ func (c *Cluster) startEmulator(ctx context.Context) error {
 		args = append(args, "--refresh-codes")
 	}
 	p, err := c.newProcess("emulator", place, emulatorProgram, args, func(_ context.Context, out string) (bool, error) {
-		words, ok := process.ReadyLine(out)
-		if ok && (words["listen"] == "" || words["root_key"] == "") {
-			return false, errors.New("its ready line lacks listen= or root_key=")
+		fields, ok := process.ReadyLine(out)
+		if ok && (fields["listen"] == "" || fields["root_key"] == "") {
+			return false, errors.New("ready line lacks listen= or root_key=")
 		}
 		return ok, nil
 	})
@@ -43,5 +43,5 @@ func (c *Cluster) startEmulator(ctx context.Context) error {
 	return err
 }
 
-// EmulatorURL returns the base URL of the emulator's control API; "" without one.
+// EmulatorURL returns the base URL of the emulator's control API, or "" if the cluster has no emulator.
 func (c *Cluster) EmulatorURL() string { return c.emulatorURL }

@@ -10,20 +10,19 @@ import (
 	"strings"
 )
 
-// Etcd is one member of the etcd cluster. Restart, after Kill or Terminate, comes back with
-// its data on the same addresses.
+// Etcd is one member of the etcd cluster. It keeps its data and addresses across restarts.
 type Etcd struct {
 	*Process
-	client, peer string // addresses
+	client, peer string // host:port
 	place        Place
 }
 
 func etcdName(i int) string { return fmt.Sprintf("etcd%d", i+1) }
 
-// Endpoint returns where clients connect, host:port.
+// Endpoint returns the client address as host:port.
 func (e *Etcd) Endpoint() string { return e.client }
 
-// startEtcd starts all members at once: none is ready before most of them are.
+// startEtcd starts the members concurrently, because none is ready until a majority is running.
 func (c *Cluster) startEtcd(ctx context.Context) error {
 	var initial []string
 	members := make([]*Etcd, c.o.Etcd)
@@ -52,9 +51,9 @@ func (c *Cluster) startEtcd(ctx context.Context) error {
 			"--listen-peer-urls", "http://" + e.peer, "--initial-advertise-peer-urls", "http://" + e.peer,
 			"--initial-cluster", strings.Join(initial, ","), "--initial-cluster-state", "new",
 			"--log-level", "warn", "--logger", "zap",
-			// A follower that starts late must not wait a second for a leader.
+			// Short timeouts, so that a member doesn't wait a second for a leader.
 			"--heartbeat-interval", "50", "--election-timeout", "500",
-			"--unsafe-no-fsync", // a crash of this machine ends the whole cluster anyway
+			"--unsafe-no-fsync", // the data needn't survive a crash of this machine
 		}, c.o.EtcdArgs), e.healthy)
 		if err != nil {
 			return err
@@ -63,10 +62,10 @@ func (c *Cluster) startEtcd(ctx context.Context) error {
 		starts = append(starts, p.Start)
 	}
 	c.Etcd = members
-	return together(ctx, starts...)
+	return runConcurrently(ctx, starts...)
 }
 
-// healthy asks the member whether it has a leader and can commit.
+// healthy reports whether the member has a leader and can commit.
 func (e *Etcd) healthy(ctx context.Context, _ string) (bool, error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+e.client+"/health", nil)
 	if err != nil {

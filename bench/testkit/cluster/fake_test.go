@@ -12,11 +12,10 @@ import (
 	"testing"
 )
 
-// fakeProgram is the name under which this test program plays a node.
+// fakeProgram is the name under which the test binary acts as a node.
 const fakeProgram = "session-manager"
 
-// fakeDir is a directory with a fake node and, where they are needed too, the real programs of
-// built.
+// fakeDir returns a directory with a fake node and the named real programs.
 func fakeDir(t *testing.T, real ...string) string {
 	t.Helper()
 	dir := t.TempDir()
@@ -36,35 +35,38 @@ func fakeDir(t *testing.T, real ...string) string {
 	return dir
 }
 
-// fakeNode takes a node's flags, says that it is ready and ends by SIGTERM with code 0. The
-// directory beside its --data tells it to misbehave by files: "end" (code 7 at start), "deaf"
-// (to SIGTERM), "mute" (never ready), "parent" (has a child of its own).
+// fakeNode accepts a node's flags, prints the ready line, and exits with code 0 on SIGTERM. Files in the parent of its
+// --data directory make it misbehave:
+//   - "end": exit with code 7 at startup
+//   - "deaf": ignore SIGTERM
+//   - "mute": never become ready
+//   - "parent": start a child process
 func fakeNode(args []string) int {
 	flags := flag.NewFlagSet(fakeProgram, flag.ContinueOnError)
-	words := map[string]*string{}
+	values := map[string]*string{}
 	for _, name := range []string{"node-name", "data", "store", "listen", "peer-listen", "gossip-listen", "etcd", "whatsapp-endpoint",
 		"whatsapp-root-key"} {
-		words[name] = flags.String(name, "", "")
+		values[name] = flags.String(name, "", "")
 	}
 	if len(args) == 0 || args[0] != "serve" || flags.Parse(args[1:]) != nil {
 		return 2
 	}
-	told := func(what string) bool {
-		_, err := os.Stat(filepath.Join(filepath.Dir(*words["data"]), what))
+	hasFault := func(what string) bool {
+		_, err := os.Stat(filepath.Join(filepath.Dir(*values["data"]), what))
 		return err == nil
 	}
-	if told("end") {
+	if hasFault("end") {
 		fmt.Fprintln(os.Stderr, "told to end")
 		return 7
 	}
-	if told("parent") {
+	if hasFault("parent") {
 		child := exec.Command("sleep", "600")
 		if err := child.Start(); err != nil {
 			return 1
 		}
 		fmt.Println("child", child.Process.Pid)
 	}
-	l, err := net.Listen("tcp", *words["listen"])
+	l, err := net.Listen("tcp", *values["listen"])
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		return 1
@@ -73,11 +75,11 @@ func fakeNode(args []string) int {
 	term := make(chan os.Signal, 1)
 	signal.Notify(term, syscall.SIGTERM)
 	fmt.Println("not ready yet")
-	if !told("mute") {
-		fmt.Printf("ready listen=%s peer=%s gossip=%s node=%s\n", l.Addr(), *words["peer-listen"], *words["gossip-listen"], *words["node-name"])
+	if !hasFault("mute") {
+		fmt.Printf("ready listen=%s peer=%s gossip=%s node=%s\n", l.Addr(), *values["peer-listen"], *values["gossip-listen"], *values["node-name"])
 	}
 	for range term {
-		if !told("deaf") {
+		if !hasFault("deaf") {
 			return 0
 		}
 	}

@@ -10,8 +10,8 @@ import (
 
 var built testbin.Programs
 
-// TestMain runs the tests, or, called by another name, plays a node or one who starts a
-// cluster: see fake_test.go and orphan_test.go.
+// TestMain runs the tests, unless the binary was invoked as a fake node (fake_test.go) or as the parent of a cluster
+// (orphan_test.go).
 func TestMain(m *testing.M) {
 	switch filepath.Base(os.Args[0]) {
 	case fakeProgram:

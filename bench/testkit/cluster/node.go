@@ -9,7 +9,7 @@ import (
 	"session-manager/bench/testkit/process"
 )
 
-// Node is one session-manager. Restart comes back with its name, addresses and data.
+// Node is one session-manager process. It keeps its name, addresses and data across restarts.
 type Node struct {
 	*Process
 
@@ -17,26 +17,26 @@ type Node struct {
 	ready map[string]string
 }
 
-// URL returns the base URL of the public HTTP.
-func (n *Node) URL() string { return "http://" + n.word("listen") }
+// URL returns the base URL of the public API.
+func (n *Node) URL() string { return "http://" + n.readyField("listen") }
 
-// PeerURL returns the base URL of the node-to-node HTTP.
-func (n *Node) PeerURL() string { return "http://" + n.word("peer") }
+// PeerURL returns the base URL of the peer port.
+func (n *Node) PeerURL() string { return "http://" + n.readyField("peer") }
 
-// GossipAddr returns memberlist's, host:port.
-func (n *Node) GossipAddr() string { return n.word("gossip") }
+// GossipAddr returns the memberlist address as host:port.
+func (n *Node) GossipAddr() string { return n.readyField("gossip") }
 
-// word returns one of the ready line's; "" before the first start.
-func (n *Node) word(key string) string {
+// readyField returns a field of the node's ready line, or "" before the first start.
+func (n *Node) readyField(key string) string {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return n.ready[key]
 }
 
-// Client talks to this node and no other.
+// Client returns a client for this node only.
 func (n *Node) Client() *Client { return NewClient(n.URL()) }
 
-// newNode books the next node: node1, node2, ...
+// newNode creates the next node without starting it. Nodes are named node1, node2 and so on.
 func (c *Cluster) newNode() (*Node, error) {
 	c.mu.Lock()
 	name := fmt.Sprintf("node%d", len(c.nodes)+1)
@@ -75,17 +75,17 @@ func (c *Cluster) newNode() (*Node, error) {
 }
 
 func (n *Node) isReady(_ context.Context, out string) (bool, error) {
-	words, ok := process.ReadyLine(out)
+	fields, ok := process.ReadyLine(out)
 	if !ok {
 		return false, nil
 	}
 	for _, key := range []string{"listen", "peer", "gossip", "node"} {
-		if words[key] == "" {
-			return false, fmt.Errorf("its ready line lacks %s=", key)
+		if fields[key] == "" {
+			return false, fmt.Errorf("ready line lacks %s=", key)
 		}
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.ready = words
+	n.ready = fields
 	return true, nil
 }

@@ -10,51 +10,53 @@ import (
 	"session-manager/bench/testkit/ports"
 )
 
-// The kinds of Store that Start provides by itself.
+// Values of Options.Store for which Start creates the store.
 const (
-	SQLite   = "sqlite"   // one file that all nodes share: for trying out, on one machine
-	Postgres = "postgres" // a throw-away server
+	SQLite   = "sqlite"   // one file that all nodes share; works on a single machine only
+	Postgres = "postgres" // a temporary server
 )
 
-// Options say what a cluster is made of.
+// Options configures a cluster.
 type Options struct {
-	Nodes  int    // started at once; AddNode adds more
-	BinDir string // of the programs; "": bin
-	// Program is what the nodes run at first; "": that of BinDir. Node.Use changes it.
+	Nodes  int    // number of nodes to start; AddNode adds more
+	BinDir string // directory of the programs; defaults to "bin"
+	// Program is the path of the program that nodes run until Node.SetProgram changes it. The default is the one in
+	// BinDir.
 	Program string
-	Dir     string // of data and logs; "": a temporary one, removed at Close
-	// Store is SQLite, Postgres or the URL of a store that is there already; "": SQLite.
+	Dir     string // directory for data and logs; defaults to a temporary one that Close removes
+	// Store is SQLite (the default), Postgres, or the URL of an existing store.
 	Store string
-	// StoreDir is where the store that Start provides keeps its data; "": in Dir.
+	// StoreDir is the data directory of a store that Start creates. The default is Dir for SQLite, and a temporary
+	// directory for Postgres.
 	StoreDir string
-	// Etcd is how many members the etcd cluster has, each a process: 0 is 1. Embedded has
-	// none: the one node carries its own.
+	// Etcd is the number of etcd members, 1 by default. If Embedded is set, there are none, and the single node
+	// coordinates by itself.
 	Etcd     int
 	Embedded bool
-	// Emulator starts the emulator and points the nodes at it. Without it nodes would go to
-	// the real WhatsApp: for what needs no account only.
+	// Emulator starts the emulator and points the nodes at it. Without it, nodes would connect to the real WhatsApp, so
+	// leave it off only if no account is used.
 	Emulator bool
-	// FewPrekeys makes pairing an eighth as costly (see emulator.Options).
+	// FewPrekeys reduces the cost of pairing to an eighth (see emulator.Options).
 	FewPrekeys bool
-	// RefreshCodes has WhatsApp refuse the first scan of each device's code (see emulator.Options). 700ff08 can't pair then.
+	// RefreshCodes makes the emulator reject the first scan of each device's QR code (see emulator.Options).
 	RefreshCodes bool
-	NodeArgs     []string // more flags for every node
-	EtcdArgs     []string // more flags for every member of etcd
-	// Place says where a process runs, by its name: node1, etcd1, emulator, postgres. nil: all
-	// on this machine's loopback.
+	NodeArgs     []string // extra flags for every node
+	EtcdArgs     []string // extra flags for every etcd member
+	// Place returns the network of a process, given its name: node1, etcd1, emulator or postgres. If Place is nil, all
+	// processes use this machine's loopback interface.
 	Place func(name string) (Place, error)
 	Log   *slog.Logger
 }
 
-// Place is a network that a process runs in. The zero Place is this process's own, on loopback.
+// Place is the network that a process runs in. The zero value is the loopback interface of the current process.
 type Place struct {
-	Host  string   // address to listen on; "": 127.0.0.1
-	Enter []string // command that runs what follows it there; postgres must be in ours
+	Host  string   // address to listen on; defaults to 127.0.0.1
+	Enter []string // command prefix that enters the network; not supported for postgres
 }
 
-// Files returns a Place, on loopback, of a process that may open so many files.
-func Files(most int) Place {
-	return Place{Enter: []string{"sh", "-c", fmt.Sprintf(`ulimit -n %d && exec "$@"`, most), "sh"}}
+// WithFileLimit returns a Place on loopback whose process may open at most limit files.
+func Files(limit int) Place {
+	return Place{Enter: []string{"sh", "-c", fmt.Sprintf(`ulimit -n %d && exec "$@"`, limit), "sh"}}
 }
 
 func (o *Options) place(name string) (Place, error) {
@@ -68,7 +70,7 @@ func (o *Options) place(name string) (Place, error) {
 	return p, err
 }
 
-// ErrNotBuilt says that a program is missing in BinDir.
+// ErrNotBuilt means that a program is missing from BinDir.
 var ErrNotBuilt = errors.New("program is not built: run make build")
 
 const (
@@ -77,7 +79,7 @@ const (
 	emulatorProgram = "whatsapp-emulator"
 )
 
-func (o *Options) complete() error {
+func (o *Options) setDefaults() error {
 	if o.Log == nil {
 		o.Log = slog.New(slog.DiscardHandler)
 	}

@@ -13,13 +13,14 @@ import (
 
 	"session-manager/bench/testkit/cluster"
 	"session-manager/bench/testkit/process"
+	"session-manager/node/lib/testwait"
 )
 
-// fakeParent is the name under which this test program starts a cluster and never ends it.
+// fakeParent is the name under which the test binary starts a cluster and never closes it.
 const fakeParent = "cluster-parent"
 
 func parent(bin, dir string) int {
-	ctx, cancel := context.WithTimeout(context.Background(), soon)
+	ctx, cancel := context.WithTimeout(context.Background(), testwait.Timeout)
 	defer cancel()
 	c, err := cluster.Start(ctx, cluster.Options{Nodes: 1, Embedded: true, BinDir: bin, Dir: dir})
 	if err != nil {
@@ -30,7 +31,6 @@ func parent(bin, dir string) int {
 	select {}
 }
 
-// Who started the cluster is killed, and has closed nothing: the processes go all the same.
 func TestProcessesDieWithTheirParent(t *testing.T) {
 	bin, dir := fakeDir(t), t.TempDir()
 	self, err := os.Executable()
@@ -51,7 +51,7 @@ func TestProcessesDieWithTheirParent(t *testing.T) {
 	}
 	line, err := bufio.NewReader(out).ReadString('\n')
 	_ = cmd.Process.Kill()
-	_ = cmd.Wait() // it was killed
+	_ = cmd.Wait() // fails, because it was killed
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -59,5 +59,5 @@ func TestProcessesDieWithTheirParent(t *testing.T) {
 	if err != nil {
 		t.Fatal(line)
 	}
-	await(t, "end of the orphan", func() bool { return process.Gone(pid) })
+	testwait.Eventually(t, "the orphaned node to exit", func() bool { return process.Gone(pid) })
 }

@@ -12,13 +12,11 @@ import (
 	"session-manager/node/ownership"
 )
 
-// NumberOf returns a number for the phone of a cliente: made up, and another for each.
+// NumberOf returns a fictitious phone number that is unique to the account.
 func NumberOf(cliente ownership.Cliente) string { return fmt.Sprintf("54911%08d", cliente) }
 
-// Pair links a cliente to a phone as a user does: it puts the phone on WhatsApp where it is
-// not there yet, asks for the QR code until there is one, holds the picture before the phone's
-// camera, again where the phone could not link the device and its code has changed, and waits until
-// the session is READY. It returns that status.
+// Pair links an account to a phone as a user would. It adds the phone to the emulator if necessary, waits for a QR code
+// and scans it. If the scan is rejected, Pair scans the next code. It returns the status once the session is READY.
 func (c *Cluster) Pair(ctx context.Context, cliente ownership.Cliente, number string) (Status, error) {
 	if c.Emulator == nil {
 		return Status{}, errors.New("pairing needs the emulator")
@@ -26,7 +24,7 @@ func (c *Cluster) Pair(ctx context.Context, cliente ownership.Cliente, number st
 	return Pair(ctx, c.Client(), c.Emulator, cliente, number)
 }
 
-// PairByCode links a cliente to a phone, which is on WhatsApp, by a code that its user types in there.
+// PairByCode links an account to an existing phone with a pairing code.
 func (c *Cluster) PairByCode(ctx context.Context, cliente ownership.Cliente, number string) (Status, error) {
 	client := c.Client()
 	code, err := client.PairingCode(ctx, cliente, number)
@@ -34,12 +32,12 @@ func (c *Cluster) PairByCode(ctx context.Context, cliente ownership.Cliente, num
 		return Status{}, err
 	}
 	if _, err := c.Emulator.EnterCode(ctx, number, code); err != nil {
-		return Status{}, fmt.Errorf("type in the code for cliente %s: %w", cliente, err)
+		return Status{}, fmt.Errorf("entering the pairing code of account %s: %w", cliente, err)
 	}
 	return client.WaitReady(ctx, cliente)
 }
 
-// Pair is Cluster.Pair for a cluster that runs elsewhere.
+// Pair is like Cluster.Pair, for a cluster that was started in another way.
 func Pair(ctx context.Context, client *Client, phones *control.Client, cliente ownership.Cliente, number string) (Status, error) {
 	if _, err := phones.AddPhone(ctx, number, "Cliente "+cliente.String()); err != nil && !errors.Is(err, server.ErrConflict) {
 		return Status{}, err
@@ -53,22 +51,22 @@ func Pair(ctx context.Context, client *Client, phones *control.Client, cliente o
 			return client.WaitReady(ctx, cliente)
 		}
 		if !errors.Is(err, server.ErrConflict) {
-			return Status{}, fmt.Errorf("scan for cliente %s: %w", cliente, err)
+			return Status{}, fmt.Errorf("scanning the QR code of account %s: %w", cliente, err)
 		}
 	}
 }
 
-// nextCode waits for a QR code of a cliente that is not the one before.
-func nextCode(ctx context.Context, client *Client, cliente ownership.Cliente, before string) (picture string, err error) {
-	err = testkit.Await(ctx, fmt.Sprintf("QR code of cliente %s", cliente), func(ctx context.Context) (bool, string, error) {
+// nextCode waits for a QR code that differs from previous.
+func nextCode(ctx context.Context, client *Client, cliente ownership.Cliente, previous string) (picture string, err error) {
+	err = testkit.Await(ctx, fmt.Sprintf("QR code of account %s", cliente), func(ctx context.Context) (bool, string, error) {
 		var err error
 		picture, err = client.QRCode(ctx, cliente)
 		if err == nil {
-			return picture != before, "the same code", nil
+			return picture != previous, "the same code", nil
 		}
-		var refused *Refusal
-		if errors.As(err, &refused) && refused.Status == http.StatusConflict {
-			return false, "", err // no code is due: this cliente is paired, or cannot be
+		var apiErr *Refusal
+		if errors.As(err, &apiErr) && apiErr.Status == http.StatusConflict {
+			return false, "", err // the account is already paired, or can't be paired
 		}
 		return false, err.Error(), nil
 	})

@@ -13,30 +13,28 @@ import (
 
 	"github.com/prometheus/procfs"
 
-	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/cluster"
 	"session-manager/bench/testkit/process"
+	"session-manager/node/lib/testwait"
 )
 
-const soon = time.Minute // limits waits that usually take no time; machines may stall
-
-func within(t *testing.T, d time.Duration) context.Context {
+func withTimeout(t *testing.T, d time.Duration) context.Context {
 	t.Helper()
 	ctx, cancel := context.WithTimeoutCause(context.Background(), d, errors.New("waited "+d.String()))
 	t.Cleanup(cancel)
 	return ctx
 }
 
-// fakes starts fake nodes, which need nothing else.
-func fakes(t *testing.T, nodes int, told ...string) (*cluster.Cluster, error) {
+// startFakes starts a cluster of fake nodes with the given faults (see fakeNode).
+func startFakes(t *testing.T, nodes int, faults ...string) (*cluster.Cluster, error) {
 	t.Helper()
 	dir := t.TempDir()
-	for _, what := range told {
+	for _, what := range faults {
 		if err := os.WriteFile(filepath.Join(dir, what), nil, 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
-	c, err := cluster.Start(within(t, soon), cluster.Options{
+	c, err := cluster.Start(withTimeout(t, testwait.Timeout), cluster.Options{
 		Nodes: nodes, Embedded: true, BinDir: fakeDir(t), Dir: dir,
 	})
 	if c != nil {
@@ -49,9 +47,9 @@ func fakes(t *testing.T, nodes int, told ...string) (*cluster.Cluster, error) {
 	return c, err
 }
 
-func mustFakes(t *testing.T, told ...string) *cluster.Node {
+func startFakeNode(t *testing.T, faults ...string) *cluster.Node {
 	t.Helper()
-	c, err := fakes(t, 1, told...)
+	c, err := startFakes(t, 1, faults...)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -59,75 +57,75 @@ func mustFakes(t *testing.T, told ...string) *cluster.Node {
 }
 
 func TestTerminateReturnsTheExitCode(t *testing.T) {
-	n := mustFakes(t)
+	n := startFakeNode(t)
 	if !n.Running() || n.URL() == "http://" || n.PeerURL() == "http://" || n.GossipAddr() == "" {
 		t.Fatalf("running %v, url %s, peer %s, gossip %s", n.Running(), n.URL(), n.PeerURL(), n.GossipAddr())
 	}
-	code, err := n.Terminate(within(t, soon))
+	code, err := n.Terminate(withTimeout(t, testwait.Timeout))
 	if code != 0 || err != nil || n.Running() {
 		t.Fatalf("code %d, %v, running %v", code, err, n.Running())
 	}
 	if err := n.Signal(syscall.SIGTERM); !errors.Is(err, cluster.ErrNotRunning) {
-		t.Fatalf("signal after the end: %v", err)
+		t.Fatalf("Signal after exit: got %v, want ErrNotRunning", err)
 	}
 }
 
-func TestTerminateSaysWhoDoesNotEnd(t *testing.T) {
-	n := mustFakes(t, "deaf")
-	_, err := n.Terminate(within(t, 300*time.Millisecond))
-	if err == nil || !strings.Contains(err.Error(), "node1 does not end") || !strings.Contains(err.Error(), "not ready yet") {
+func TestTerminateTimeoutNamesProcess(t *testing.T) {
+	n := startFakeNode(t, "deaf")
+	_, err := n.Terminate(withTimeout(t, 300*time.Millisecond))
+	if err == nil || !strings.Contains(err.Error(), "node1 did not exit") || !strings.Contains(err.Error(), "not ready yet") {
 		t.Fatalf("want an error with the node's name and its log, got %v", err)
 	}
 	if !n.Running() {
-		t.Fatal("it was ended all the same")
+		t.Fatal("the node exited, want it to keep running")
 	}
 }
 
-func TestKillIsCode137(t *testing.T) {
-	n := mustFakes(t, "deaf")
+func TestKillGivesExitCode137(t *testing.T) {
+	n := startFakeNode(t, "deaf")
 	n.Kill()
-	if code, err := n.Wait(within(t, soon)); code != 128+int(syscall.SIGKILL) || err != nil {
+	if code, err := n.Wait(withTimeout(t, testwait.Timeout)); code != 128+int(syscall.SIGKILL) || err != nil {
 		t.Fatalf("code %d, %v", code, err)
 	}
 }
 
 func TestRestartKeepsAddresses(t *testing.T) {
-	n := mustFakes(t)
+	n := startFakeNode(t)
 	url, pid := n.URL(), n.PID()
 	for range 3 {
-		if err := n.Restart(within(t, soon)); err != nil {
+		if err := n.Restart(withTimeout(t, testwait.Timeout)); err != nil {
 			t.Fatal(err)
 		}
 	}
 	if n.URL() != url || n.PID() == pid {
 		t.Fatalf("url %s, was %s; pid %d, was %d", n.URL(), url, n.PID(), pid)
 	}
-	if err := n.Start(within(t, soon)); err == nil {
-		t.Fatal("started twice")
+	if err := n.Start(withTimeout(t, testwait.Timeout)); err == nil {
+		t.Fatal("Start of a running node succeeded")
 	}
 }
 
-func TestPauseStopsAndResumeGoesOn(t *testing.T) {
-	n := mustFakes(t)
+func TestPauseAndResume(t *testing.T) {
+	n := startFakeNode(t)
 	if err := n.Pause(); err != nil {
 		t.Fatal(err)
 	}
-	await(t, "stopped", func() bool { return state(t, n.PID()) == "T" })
+	testwait.Eventually(t, "stopped", func() bool { return state(t, n.PID()) == "T" })
 	if err := n.Signal(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := n.Wait(within(t, 100*time.Millisecond)); err == nil {
-		t.Fatal("a paused process ended by SIGTERM")
+	if _, err := n.Wait(withTimeout(t, 100*time.Millisecond)); err == nil {
+		t.Fatal("a paused process exited on SIGTERM")
 	}
 	if err := n.Resume(); err != nil {
 		t.Fatal(err)
 	}
-	if code, err := n.Wait(within(t, soon)); code != 0 || err != nil {
+	if code, err := n.Wait(withTimeout(t, testwait.Timeout)); code != 0 || err != nil {
 		t.Fatalf("code %d, %v", code, err)
 	}
 }
 
-// state is the kernel's letter: T is stopped.
+// state returns the state letter from /proc. T means stopped.
 func state(t *testing.T, pid int) string {
 	t.Helper()
 	p, err := procfs.NewProc(pid)
@@ -141,27 +139,19 @@ func state(t *testing.T, pid int) string {
 	return s.State
 }
 
-func await(t *testing.T, what string, ok func() bool) {
-	t.Helper()
-	err := testkit.Await(within(t, soon), what, func(context.Context) (bool, string, error) { return ok(), "no", nil })
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
-func TestStartOfWhatEndsShowsItsLog(t *testing.T) {
-	_, err := fakes(t, 1, "end")
+func TestStartReportsEarlyExitWithLog(t *testing.T) {
+	_, err := startFakes(t, 1, "end")
 	if err == nil || !strings.Contains(err.Error(), "code 7") || !strings.Contains(err.Error(), "told to end") {
 		t.Fatalf("want code and log, got %v", err)
 	}
 }
 
-func TestStartOfWhatIsNeverReadyEndsWithCtx(t *testing.T) {
+func TestStartStopsWaitingWhenContextEnds(t *testing.T) {
 	dir := t.TempDir()
 	if err := os.WriteFile(filepath.Join(dir, "mute"), nil, 0o644); err != nil {
 		t.Fatal(err)
 	}
-	ctx, end := context.WithCancelCause(within(t, soon))
+	ctx, end := context.WithCancelCause(withTimeout(t, testwait.Timeout))
 	go func() {
 		defer end(errors.New("waited long enough"))
 		for ctx.Err() == nil {
@@ -172,25 +162,25 @@ func TestStartOfWhatIsNeverReadyEndsWithCtx(t *testing.T) {
 		}
 	}()
 	_, err := cluster.Start(ctx, cluster.Options{Nodes: 1, Embedded: true, BinDir: fakeDir(t), Dir: dir})
-	if err == nil || !strings.Contains(err.Error(), "node1: it is not ready: waited long enough") {
+	if err == nil || !strings.Contains(err.Error(), "node1: waiting until ready: waited long enough") {
 		t.Fatalf("got %v", err)
 	}
 }
 
 func TestStartNamesMissingPrograms(t *testing.T) {
-	_, err := cluster.Start(within(t, soon), cluster.Options{Nodes: 1, BinDir: t.TempDir()})
+	_, err := cluster.Start(withTimeout(t, testwait.Timeout), cluster.Options{Nodes: 1, BinDir: t.TempDir()})
 	if !errors.Is(err, cluster.ErrNotBuilt) {
 		t.Fatalf("got %v", err)
 	}
 }
 
-// Children of a node belong to its group and go with it.
+// A node's children are in its process group, so Close kills them too.
 func TestCloseLeavesNothing(t *testing.T) {
 	dir := t.TempDir()
 	if err := os.WriteFile(filepath.Join(dir, "parent"), nil, 0o644); err != nil {
 		t.Fatal(err)
 	}
-	c, err := cluster.Start(within(t, soon), cluster.Options{Nodes: 1, Embedded: true, BinDir: fakeDir(t), Dir: dir})
+	c, err := cluster.Start(withTimeout(t, testwait.Timeout), cluster.Options{Nodes: 1, Embedded: true, BinDir: fakeDir(t), Dir: dir})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -213,11 +203,11 @@ func TestCloseLeavesNothing(t *testing.T) {
 	if err := c.Close(); err != nil {
 		t.Error(err)
 	}
-	await(t, "child gone", func() bool { return process.Gone(child) && process.Gone(pid) })
+	testwait.Eventually(t, "the node and its child to exit", func() bool { return process.Gone(child) && process.Gone(pid) })
 	if len(c.PIDs()) != 0 {
 		t.Errorf("PIDs after Close: %v", c.PIDs())
 	}
-	if _, err := c.AddNode(within(t, soon)); err == nil {
+	if _, err := c.AddNode(withTimeout(t, testwait.Timeout)); err == nil {
 		t.Error("a node was added to a closed cluster")
 	}
 }

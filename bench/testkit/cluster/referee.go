@@ -9,9 +9,9 @@ import (
 	"session-manager/bench/testkit"
 )
 
-// judged returns the referee's counters that must stay 0 in a cluster that keeps its promise, with
-// the events that explain each.
-func judged(s referee.Stats) []struct {
+// violationCounters returns the referee's counters that stay 0 in a correct cluster, each with the kind of event that
+// explains it.
+func violationCounters(s referee.Stats) []struct {
 	name  string
 	count int64
 	kind  string
@@ -28,37 +28,37 @@ func judged(s referee.Stats) []struct {
 	}
 }
 
-// Clean asks the referee: nil while nothing happened that must not, else what did, with the
-// events. Repeated message IDs are judged by what the phones show (see Copies): a send whose
-// acknowledgement died with its node goes out again under its ID on purpose.
+// CheckReferee returns the referee's statistics, and an error that lists the violations if there are any. A repeated
+// message ID is not a violation: if a node dies before it sees the acknowledgement, the message is deliberately sent
+// again with the same ID. Use CountShown to detect duplicates that a recipient would see.
 func (c *Cluster) Clean(ctx context.Context) (referee.Stats, error) {
 	stats, err := c.Emulator.Stats(ctx)
 	if err != nil {
 		return stats, err
 	}
-	var wrong []string
-	for _, j := range judged(stats) {
-		if j.count == 0 {
+	var violations []string
+	for _, counter := range violationCounters(stats) {
+		if counter.count == 0 {
 			continue
 		}
-		wrong = append(wrong, fmt.Sprintf("%d %s", j.count, j.name))
+		violations = append(violations, fmt.Sprintf("%d %s", counter.count, counter.name))
 		events, err := c.Emulator.Events(ctx, 0)
 		if err != nil {
 			return stats, err
 		}
 		for _, e := range events {
-			if e.Kind == j.kind {
-				wrong = append(wrong, fmt.Sprintf("#%d %s %s login %d id %s: %s", e.N, e.At.Format("15:04:05.000"), e.Device, e.Login, e.ID, e.Detail))
+			if e.Kind == counter.kind {
+				violations = append(violations, fmt.Sprintf("#%d %s %s login %d id %s: %s", e.N, e.At.Format("15:04:05.000"), e.Device, e.Login, e.ID, e.Detail))
 			}
 		}
 	}
-	if wrong != nil {
-		return stats, fmt.Errorf("referee: %s", strings.Join(wrong, "\n  "))
+	if violations != nil {
+		return stats, fmt.Errorf("referee: %s", strings.Join(violations, "\n  "))
 	}
 	return stats, nil
 }
 
-// Shown returns how often a phone shows a text, and under how many IDs: once means once.
+// CountShown returns how many messages with the given text a phone shows, and how many copies of them it received.
 func (c *Cluster) Shown(ctx context.Context, number, text string) (shown int, copies int, err error) {
 	inbox, err := c.Emulator.Inbox(ctx, number)
 	for _, m := range inbox {
@@ -70,8 +70,8 @@ func (c *Cluster) Shown(ctx context.Context, number, text string) (shown int, co
 	return shown, copies, err
 }
 
-// Acknowledged finds the receipt by which an account's device took a message from a phone: it
-// has it among its events by then. ok is false while there is none.
+// Acknowledged looks for the receipt with which an account's device acknowledged a message. A node sends it only after
+// storing the event. ok is false if there is no receipt yet.
 func (c *Cluster) Acknowledged(ctx context.Context, number, id string, since int64) (receipt referee.Event, ok bool, err error) {
 	events, err := c.Emulator.Events(ctx, since)
 	for _, e := range events {
@@ -82,7 +82,7 @@ func (c *Cluster) Acknowledged(ctx context.Context, number, id string, since int
 	return referee.Event{}, false, err
 }
 
-// WaitAcknowledged polls until Acknowledged.
+// WaitAcknowledged polls until Acknowledged finds the receipt.
 func (c *Cluster) WaitAcknowledged(ctx context.Context, number, id string, since int64) (receipt referee.Event, err error) {
 	err = testkit.Await(ctx, fmt.Sprintf("message %s to %s acknowledged", id, number), func(ctx context.Context) (bool, string, error) {
 		e, ok, err := c.Acknowledged(ctx, number, id, since)
@@ -92,8 +92,7 @@ func (c *Cluster) WaitAcknowledged(ctx context.Context, number, id string, since
 	return receipt, err
 }
 
-// WaitShownOnce polls until a phone shows a text, and is an error where it shows it more
-// than once.
+// WaitShownOnce polls until a phone shows a text. It returns an error if the phone shows the text more than once.
 func (c *Cluster) WaitShownOnce(ctx context.Context, number, text string) error {
 	shown := 0
 	err := testkit.Await(ctx, fmt.Sprintf("%q on phone %s", text, number), func(ctx context.Context) (bool, string, error) {

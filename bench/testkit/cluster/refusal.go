@@ -11,33 +11,33 @@ import (
 	"time"
 )
 
-// Refusal is an answer other than 2xx.
+// APIError is a response with a status other than 2xx.
 type Refusal struct {
 	Call    string // method and path
-	Status  int    // of HTTP
-	Code    string // "code", else "error" where it is a text
+	Status  int    // HTTP status
+	Code    string // the "code" field, or else the "error" field if that is a string
 	Message string
-	State   string // of the session, where the answer tells
+	State   string // session state, if the response includes it
 
-	RetryAfter time.Duration // 0: the answer names no time
+	RetryAfter time.Duration // 0 if the response has no Retry-After header
 }
 
 func (e *Refusal) Error() string {
 	text := fmt.Sprintf("%s: %d", e.Call, e.Status)
-	for _, word := range []string{e.Code, e.State, e.Message} {
-		if word != "" {
-			text += " " + word
+	for _, part := range []string{e.Code, e.State, e.Message} {
+		if part != "" {
+			text += " " + part
 		}
 	}
 	return text
 }
 
-// NotCarriedOut says whether err promises that the request did nothing, so that any may be
-// repeated: 503, or no connection.
+// NotExecuted reports whether err guarantees that the request had no effect, so that it is safe to retry. That holds
+// for status 503 and for a failure to connect.
 func NotCarriedOut(err error) bool {
-	var refusal *Refusal
-	if errors.As(err, &refusal) {
-		return refusal.Status == http.StatusServiceUnavailable
+	var apiErr *Refusal
+	if errors.As(err, &apiErr) {
+		return apiErr.Status == http.StatusServiceUnavailable
 	}
 	return isDialError(err)
 }
@@ -47,9 +47,9 @@ func isDialError(err error) bool {
 	return errors.As(err, &op) && op.Op == "dial"
 }
 
-// refusal reads the several shapes of the contract's errors.
-func refusal(r request, status int, head http.Header, raw []byte) *Refusal {
-	seconds, _ := strconv.Atoi(head.Get("Retry-After"))
+// newAPIError decodes any of the API's error formats.
+func newAPIError(r request, status int, header http.Header, raw []byte) *Refusal {
+	seconds, _ := strconv.Atoi(header.Get("Retry-After"))
 	e := &Refusal{Call: r.method + " " + r.path, Status: status, RetryAfter: time.Duration(seconds) * time.Second}
 	var body struct {
 		Error         any    `json:"error"`

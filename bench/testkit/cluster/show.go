@@ -7,7 +7,7 @@ import (
 	"sync"
 )
 
-// Show writes where everything is, a line each: what is up, its address, its process.
+// PrintAddresses writes one line for each running process, with its address and process ID.
 func (c *Cluster) Show(w io.Writer) {
 	line := func(name, where string, p *Process) {
 		fmt.Fprintf(w, "    %-9s %s  pid %d\n", name, where, p.PID())
@@ -26,17 +26,16 @@ func (c *Cluster) Show(w io.Writer) {
 	fmt.Fprintf(w, "    %-9s %s\n    %-9s %s\n", "store", c.Store.URL(), "logs", c.Dir())
 }
 
-// Tell writes a line for each node that ends, until ctx ends: whoever tries things out may
-// have killed it, or may wonder.
+// ReportExits writes a line whenever a node exits, until ctx is done.
 func (c *Cluster) Tell(ctx context.Context, w io.Writer) {
-	var waiting sync.WaitGroup
+	var wg sync.WaitGroup
 	for _, n := range c.Nodes() {
-		waiting.Go(func() {
+		wg.Go(func() {
 			if code, err := n.Wait(ctx); err == nil {
 				fmt.Fprintf(w, "%s has ended with code %d; its log is %s\n", n.Name(), code, n.LogPath())
 			}
 		})
 	}
 	<-ctx.Done()
-	waiting.Wait()
+	wg.Wait()
 }

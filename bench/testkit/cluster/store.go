@@ -8,15 +8,15 @@ import (
 	"session-manager/bench/testkit/postgres"
 )
 
-// Store is the credential store of a cluster.
+// Store is the database of a cluster.
 type Store struct {
 	url string
-	// Server is the Postgres server that was started for this cluster: it can be paused,
-	// stopped and run again. nil with SQLite, or with a store that was there before.
+	// Server is the Postgres server that Start created, which a test may pause, stop and restart. It is nil for SQLite
+	// and for an existing store.
 	Server *postgres.Server
 }
 
-// URL returns what nodes are given as --store.
+// URL returns the value of the nodes' --store flag.
 func (s *Store) URL() string { return s.url }
 
 func (c *Cluster) startStore(ctx context.Context) error {

@@ -8,61 +8,61 @@ import (
 	"session-manager/node/ownership"
 )
 
-// AllowPrivate is what nodes need as a flag before they post to a receiver, which is on loopback.
+// AllowPrivate is the flag that lets nodes post webhooks to a loopback address.
 const AllowPrivate = "--webhook-allow-private"
 
-// FilesPrivate is what nodes need as a flag before they fetch a file from this machine.
+// FilesPrivate is the flag that lets nodes fetch files from a loopback address.
 const FilesPrivate = "--files-allow-private"
 
-// Webhook is one, as its routes take and answer it.
+// Webhook is the request and response body of the webhook routes.
 type Webhook struct {
 	ID     string   `json:"id,omitempty"`
 	URL    string   `json:"url,omitempty"`
-	Events []string `json:"events,omitempty"` // names; nil: all
-	From   string   `json:"from,omitempty"`   // RFC 3339: events since then come, too; "": only those that happen from now on
-	Secret string   `json:"secret,omitempty"` // answered when it is made, and never again
+	Events []string `json:"events,omitempty"` // event names; nil means all
+	From   string   `json:"from,omitempty"`   // RFC 3339 time from which past events are delivered too
+	Secret string   `json:"secret,omitempty"` // returned only when it is created
 
-	Waiting int `json:"waiting,omitempty"` // answered: events that it has not received
-	Dead    int `json:"dead,omitempty"`    // answered: dead letters
+	Waiting int `json:"waiting,omitempty"` // response only: number of undelivered events
+	Dead    int `json:"dead,omitempty"`    // response only: number of dead letters
 }
 
-// AddWebhook makes a webhook of a cliente, or of every one where that is 0.
+// AddWebhook creates a webhook for an account, or for all accounts if cliente is 0.
 func (c *Client) AddWebhook(ctx context.Context, cliente ownership.Cliente, w Webhook) (out Webhook, err error) {
 	_, err = c.call(ctx, request{method: http.MethodPost, path: "/webhooks", cliente: cliente, body: w, into: &out})
 	return out, err
 }
 
-// Webhook returns one that AddWebhook made for the same cliente.
+// Webhook returns a webhook. cliente must be the value that was passed to AddWebhook.
 func (c *Client) Webhook(ctx context.Context, cliente ownership.Cliente, id string) (out Webhook, err error) {
 	_, err = c.call(ctx, request{method: http.MethodGet, path: "/webhooks/" + id, cliente: cliente, into: &out})
 	return out, err
 }
 
-// DeleteWebhook ends one that AddWebhook made for the same cliente.
+// DeleteWebhook deletes a webhook. cliente must be the value that was passed to AddWebhook.
 func (c *Client) DeleteWebhook(ctx context.Context, cliente ownership.Cliente, id string) error {
 	_, err := c.call(ctx, request{method: http.MethodDelete, path: "/webhooks/" + id, cliente: cliente})
 	return err
 }
 
-// PauseWebhook has a webhook's events wait, or go on.
+// PauseWebhook pauses or resumes the deliveries of a webhook.
 func (c *Client) PauseWebhook(ctx context.Context, cliente ownership.Cliente, id string, paused bool) error {
 	_, err := c.call(ctx, request{method: http.MethodPost, path: "/webhooks/" + id + "/pause", cliente: cliente,
 		body: map[string]bool{"paused": paused}})
 	return err
 }
 
-// RotateSecret gives a webhook another secret, which is in what it returns. Calls are signed by the former one, too, for a while.
+// RotateSecret returns the webhook with a new secret. For a while, deliveries are also signed with the previous one.
 func (c *Client) RotateSecret(ctx context.Context, cliente ownership.Cliente, id string) (out Webhook, err error) {
 	_, err = c.call(ctx, request{method: http.MethodPost, path: "/webhooks/" + id + "/rotate-secret", cliente: cliente, into: &out})
 	return out, err
 }
 
-// Deliver makes a webhook that posts to a receiver, and tells that one its secret.
+// AddReceiver creates a webhook that posts to a receiver, and gives the receiver its secret.
 func (c *Client) Deliver(ctx context.Context, cliente ownership.Cliente, w Webhook, to *receiver.Receiver) (Webhook, error) {
 	w.URL = to.URL()
-	made, err := c.AddWebhook(ctx, cliente, w)
+	created, err := c.AddWebhook(ctx, cliente, w)
 	if err != nil {
-		return made, err
+		return created, err
 	}
-	return made, to.Trust(made.Secret)
+	return created, to.Trust(created.Secret)
 }

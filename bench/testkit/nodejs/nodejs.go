@@ -1,4 +1,4 @@
-// Package nodejs runs programs for Node.js that use what others have published: clients that judge the emulator or the product.
+// Package nodejs runs Node.js scripts that check the emulator or the product with third-party clients.
 package nodejs
 
 import (
@@ -16,28 +16,29 @@ import (
 )
 
 const (
-	major      = 20              // the oldest that the clients run on
-	endTimeout = 5 * time.Second // until the output of a killed script is closed
+	minMajorVersion = 20              // oldest Node.js version that the clients support
+	waitDelay       = 5 * time.Second // limit for a killed script to close its output
 )
 
 var (
-	// ErrMissing says that something has to be installed first.
+	// ErrMissing means that a dependency is not installed.
 	ErrMissing = errors.New("missing")
-	// ErrFailed says that a program has found something. What it printed tells what.
+	// ErrFailed means that a check in the script failed. The script's output has the details.
 	ErrFailed = errors.New("a check failed")
 )
 
-// Program has the scripts of a directory where npm has installed what a lock file pins.
+// Program is a directory of scripts whose locked dependencies npm has installed.
 type Program struct {
-	path string // of Node.js
+	path string // path of the node executable
 	dir  string
 }
 
-// Find returns the program in dir. An error that wraps ErrMissing says what to install: Node.js, or the package that the program uses.
-func Find(ctx context.Context, dir, uses string) (*Program, error) {
+// Find returns the program in dir. If Node.js or the npm package dependency is not installed, the error wraps
+// ErrMissing and says how to install it.
+func Find(ctx context.Context, dir, dependency string) (*Program, error) {
 	path, err := exec.LookPath("node")
 	if err != nil {
-		return nil, fmt.Errorf("%w: Node.js %d: deploy/install.sh npm", ErrMissing, major)
+		return nil, fmt.Errorf("%w: Node.js %d: deploy/install.sh npm", ErrMissing, minMajorVersion)
 	}
 	out, err := exec.CommandContext(ctx, path, "--version").Output()
 	if err != nil {
@@ -45,16 +46,16 @@ func Find(ctx context.Context, dir, uses string) (*Program, error) {
 	}
 	version := strings.TrimSpace(string(out))
 	first, _, _ := strings.Cut(strings.TrimPrefix(version, "v"), ".")
-	if n, err := strconv.Atoi(first); err != nil || n < major {
-		return nil, fmt.Errorf("%w: Node.js %d or newer; %s is %s", ErrMissing, major, path, version)
+	if n, err := strconv.Atoi(first); err != nil || n < minMajorVersion {
+		return nil, fmt.Errorf("%w: Node.js %d or newer; %s is %s", ErrMissing, minMajorVersion, path, version)
 	}
-	if _, err := os.Stat(filepath.Join(dir, "node_modules", uses, "package.json")); err != nil {
-		return nil, fmt.Errorf("%w: %s in %s: npm ci --ignore-scripts there", ErrMissing, uses, dir)
+	if _, err := os.Stat(filepath.Join(dir, "node_modules", dependency, "package.json")); err != nil {
+		return nil, fmt.Errorf("%w: %s in %s: npm ci --ignore-scripts there", ErrMissing, dependency, dir)
 	}
 	return &Program{path: path, dir: dir}, nil
 }
 
-// Run runs a script in a process group of its own, which has ended when it returns. env comes on top of this process's variables.
+// Run runs a script in its own process group and waits for it. env is added to the current environment.
 func (p *Program) Run(ctx context.Context, script string, out io.Writer, env ...string) error {
 	cmd := exec.CommandContext(ctx, p.path, script)
 	cmd.Dir = p.dir
@@ -62,13 +63,13 @@ func (p *Program) Run(ctx context.Context, script string, out io.Writer, env ...
 	cmd.Stdout, cmd.Stderr = out, out
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
-	cmd.WaitDelay = endTimeout
+	cmd.WaitDelay = waitDelay
 	err := cmd.Run()
-	var ended *exec.ExitError
+	var exitErr *exec.ExitError
 	switch {
 	case ctx.Err() != nil:
 		return context.Cause(ctx)
-	case errors.As(err, &ended):
+	case errors.As(err, &exitErr):
 		return ErrFailed
 	}
 	return err

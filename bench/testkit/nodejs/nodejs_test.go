@@ -9,8 +9,9 @@ import (
 	"testing"
 )
 
-// What judges is the version that was read, and the bytes that were read: npm refuses others. Where it gets them is the machine's business.
-func TestJudgesArePinned(t *testing.T) {
+// The third-party clients are pinned by version and hash, so npm installs only the code that was reviewed. The registry
+// is not pinned.
+func TestClientDependenciesArePinned(t *testing.T) {
 	for _, name := range []string{"cloudclient", "baileys", "signatures"} {
 		dir := filepath.Join("..", "..", "interop", name, "js")
 		var wanted struct{ Dependencies map[string]string }
@@ -24,7 +25,7 @@ func TestJudgesArePinned(t *testing.T) {
 		raw := read(t, filepath.Join(dir, "package-lock.json"), &lock)
 		for library, version := range wanted.Dependencies {
 			if lock.Packages["node_modules/"+library].Version != version {
-				t.Errorf("%s: %s is wanted as %s, which is no single version, or not the locked one", name, library, version)
+				t.Errorf("%s: %s is required as %s, want exactly the locked version", name, library, version)
 			}
 		}
 		for library, p := range lock.Packages {
@@ -52,8 +53,7 @@ func read(t *testing.T, file string, into any) string {
 	return string(raw)
 }
 
-// The error names what is not installed.
-func TestWhatIsMissingIsNamed(t *testing.T) {
+func TestFindNamesMissingDependency(t *testing.T) {
 	if _, err := Find(t.Context(), t.TempDir(), "chat"); !errors.Is(err, ErrMissing) {
 		t.Errorf("without the package: %v", err)
 	}

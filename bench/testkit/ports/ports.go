@@ -1,11 +1,10 @@
-// Package ports keeps ports for programs that are told where to listen.
+// Package ports reserves ports for child processes to listen on.
 //
-// To look for a free port by listening on it, and to close that again, keeps nothing: anybody may
-// take the port until the program does, and a child that is forked meanwhile holds the listener
-// open until it runs its own program (up to 20 ms were seen). A port is kept here by a socket that
-// is bound and never listens. With SO_REUSEADDR, which servers set and clients do not, Linux lets a
-// program listen where such a socket is bound; it gives the port to no outgoing connection, to
-// nobody who asks for any port, and to nobody else who keeps one in this way.
+// The usual trick of listening on a port and closing it again reserves nothing. Any process may take the port before
+// the child does, and a child that is forked in the meantime keeps the listener open until it calls exec (up to 20 ms
+// in practice). This package instead holds a socket that is bound but never listens. Linux lets a server that sets
+// SO_REUSEADDR listen on such a port, but doesn't give it to an outgoing connection, to a bind to port 0, or to another
+// reservation.
 package ports
 
 import (
@@ -19,35 +18,35 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Loopback is the host of whatever needs no other.
+// Loopback is the default host.
 const Loopback = "127.0.0.1"
 
-// Ports are taken from below the range from which the kernel serves who asks for any port (32768
-// and up): UDP, where gossip listens too, has nothing that keeps a port.
+// Ports are chosen below the kernel's ephemeral range, which starts at 32768, because gossip also listens on UDP, and a
+// UDP port can't be reserved.
 const (
-	lowest  = 12000
-	highest = 32000
-	tries   = 200
+	minPort  = 12000
+	maxPort  = 32000
+	maxTries = 200
 )
 
-// ErrNone says that none of many ports was free.
+// ErrNoFreePort means that every port that Reserve tried was in use.
 var ErrNone = errors.New("no free port")
 
-// Port is one that is kept until Close.
+// Port is a port that is reserved until Close.
 type Port struct {
 	address netip.AddrPort
 	socket  *os.File
 }
 
-// Keep keeps a port of the host, an address of this machine, on which nobody listens by TCP
-// or UDP. A program with SO_REUSEADDR may listen on it, end and listen again.
+// Reserve reserves a port that is free for both TCP and UDP on host, which must be an IP address of this machine. A
+// program that sets SO_REUSEADDR can listen on it any number of times.
 func Keep(host string) (*Port, error) {
 	ip, err := netip.ParseAddr(host)
 	if err != nil {
-		return nil, fmt.Errorf("keep a port of %q: want an address: %w", host, err)
+		return nil, fmt.Errorf("reserving a port on %q: want an IP address: %w", host, err)
 	}
-	for range tries {
-		p, err := keep(netip.AddrPortFrom(ip, uint16(lowest+rand.IntN(highest-lowest))))
+	for range maxTries {
+		p, err := reserve(netip.AddrPortFrom(ip, uint16(minPort+rand.IntN(maxPort-minPort))))
 		if !errors.Is(err, unix.EADDRINUSE) {
 			return p, err
 		}
@@ -55,17 +54,17 @@ func Keep(host string) (*Port, error) {
 	return nil, fmt.Errorf("%w on %s", ErrNone, host)
 }
 
-// keep keeps this port. EADDRINUSE: somebody has it.
-func keep(address netip.AddrPort) (*Port, error) {
-	socket, err := bound(unix.SOCK_STREAM, address)
+// reserve reserves the given port. It fails with EADDRINUSE if the port is taken.
+func reserve(address netip.AddrPort) (*Port, error) {
+	socket, err := bindSocket(unix.SOCK_STREAM, address)
 	if err != nil {
 		return nil, err
 	}
 	p := &Port{address: address, socket: os.NewFile(uintptr(socket), "port")}
-	// After bind, which else would not mind another who keeps the port.
+	// Set the option after bind, so that bind fails if the port is already reserved.
 	err = os.NewSyscallError("setsockopt", unix.SetsockoptInt(socket, unix.SOL_SOCKET, unix.SO_REUSEADDR, 1))
 	if err == nil {
-		err = freeOfUDP(address)
+		err = checkUDPFree(address)
 	}
 	if err != nil {
 		p.Close()
@@ -74,17 +73,17 @@ func keep(address netip.AddrPort) (*Port, error) {
 	return p, nil
 }
 
-func freeOfUDP(address netip.AddrPort) error {
-	syscall.ForkLock.RLock() // no child of ours is to hold the socket open
+func checkUDPFree(address netip.AddrPort) error {
+	syscall.ForkLock.RLock() // so that no forked child holds the socket open
 	defer syscall.ForkLock.RUnlock()
-	socket, err := bound(unix.SOCK_DGRAM, address)
+	socket, err := bindSocket(unix.SOCK_DGRAM, address)
 	if err != nil {
 		return err
 	}
 	return os.NewSyscallError("close", unix.Close(socket))
 }
 
-func bound(kind int, address netip.AddrPort) (socket int, err error) {
+func bindSocket(kind int, address netip.AddrPort) (socket int, err error) {
 	family, to := unix.AF_INET6, unix.Sockaddr(&unix.SockaddrInet6{Port: int(address.Port()), Addr: address.Addr().As16()})
 	if address.Addr().Is4() {
 		family, to = unix.AF_INET, &unix.SockaddrInet4{Port: int(address.Port()), Addr: address.Addr().As4()}
@@ -94,17 +93,17 @@ func bound(kind int, address netip.AddrPort) (socket int, err error) {
 		return 0, os.NewSyscallError("socket", err)
 	}
 	if err := unix.Bind(socket, to); err != nil {
-		_ = unix.Close(socket) // nothing went through it
+		_ = unix.Close(socket) // never used
 		return 0, os.NewSyscallError("bind", err)
 	}
 	return socket, nil
 }
 
-// Number returns the port's, 12000 to 31999.
+// Number returns the port number, from 12000 to 31999.
 func (p *Port) Number() int { return int(p.address.Port()) }
 
 // Address returns host:port.
 func (p *Port) Address() string { return p.address.String() }
 
-// Close lets anybody have the port. A second call does nothing.
-func (p *Port) Close() { _ = p.socket.Close() } // nothing went through it
+// Close releases the port. It may be called more than once.
+func (p *Port) Close() { _ = p.socket.Close() }

@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-func kept(t *testing.T) *Port {
+func mustReserve(t *testing.T) *Port {
 	t.Helper()
 	p, err := Keep(Loopback)
 	if err != nil {
@@ -20,9 +20,9 @@ func kept(t *testing.T) *Port {
 	return p
 }
 
-// A program listens, ends and listens again, with its connections of before still in TIME_WAIT.
-func TestListens(t *testing.T) {
-	p := kept(t)
+// A program can listen again while its earlier connections are in TIME_WAIT.
+func TestReservedPortCanBeListenedOnRepeatedly(t *testing.T) {
+	p := mustReserve(t)
 	for range 3 {
 		l, err := net.Listen("tcp", p.Address())
 		if err != nil {
@@ -32,11 +32,11 @@ func TestListens(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		near, err := l.Accept()
+		accepted, err := l.Accept()
 		if err != nil {
 			t.Fatal(err)
 		}
-		_ = near.Close() // the server first: TIME_WAIT is on its side
+		_ = accepted.Close() // the server closes first, so that TIME_WAIT is on its side
 		_ = c.Close()
 		if err := l.Close(); err != nil {
 			t.Fatal(err)
@@ -49,53 +49,51 @@ func TestListens(t *testing.T) {
 	}
 }
 
-// Nobody listens where a port is merely kept.
-func TestNobodyAnswers(t *testing.T) {
-	if c, err := net.Dial("tcp", kept(t).Address()); !errors.Is(err, syscall.ECONNREFUSED) {
+func TestReservedPortRefusesConnections(t *testing.T) {
+	if c, err := net.Dial("tcp", mustReserve(t).Address()); !errors.Is(err, syscall.ECONNREFUSED) {
 		t.Errorf("%v, %v", c, err)
 	}
 }
 
-// Nobody else keeps it, and a client that wants this very port does not get it, before, while and
-// after a program listens.
-func TestKept(t *testing.T) {
-	p := kept(t)
-	other := func(when string) {
+// Neither another reservation nor an outgoing connection gets the port, whether or not a program is listening on it.
+func TestReservedPortIsExclusive(t *testing.T) {
+	p := mustReserve(t)
+	checkTaken := func(when string) {
 		t.Helper()
-		if _, err := keep(netip.MustParseAddrPort(p.Address())); !errors.Is(err, syscall.EADDRINUSE) {
-			t.Errorf("%s: kept twice: %v", when, err)
+		if _, err := reserve(netip.MustParseAddrPort(p.Address())); !errors.Is(err, syscall.EADDRINUSE) {
+			t.Errorf("%s: second reservation: got %v, want EADDRINUSE", when, err)
 		}
 		from := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.ParseIP(Loopback), Port: p.Number()}}
-		if c, err := from.Dial("tcp", kept(t).Address()); !errors.Is(err, syscall.EADDRINUSE) {
+		if c, err := from.Dial("tcp", mustReserve(t).Address()); !errors.Is(err, syscall.EADDRINUSE) {
 			t.Errorf("%s: %v, %v", when, c, err)
 		}
 	}
-	other("before")
+	checkTaken("before")
 	l, err := net.Listen("tcp", p.Address())
 	if err != nil {
 		t.Fatal(err)
 	}
-	other("while")
+	checkTaken("while")
 	if err := l.Close(); err != nil {
 		t.Fatal(err)
 	}
-	other("after")
+	checkTaken("after")
 }
 
-func TestUDPHasIt(t *testing.T) {
+func TestReserveFailsIfUDPPortIsTaken(t *testing.T) {
 	u, err := net.ListenPacket("udp", Loopback+":0")
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer u.Close()
-	if _, err := keep(netip.MustParseAddrPort(u.LocalAddr().String())); !errors.Is(err, syscall.EADDRINUSE) {
+	if _, err := reserve(netip.MustParseAddrPort(u.LocalAddr().String())); !errors.Is(err, syscall.EADDRINUSE) {
 		t.Error(err)
 	}
 }
 
-// Children that are forked meanwhile hold nothing that stands in a program's way.
-func TestForks(t *testing.T) {
-	if err := exec.Command("true").Run(); err != nil { // before its first child, Go tries a clone that ignores syscall.ForkLock
+// Children that are forked concurrently don't keep a program from listening.
+func TestReserveDuringForks(t *testing.T) {
+	if err := exec.Command("true").Run(); err != nil { // before its first child, Go probes with a clone that ignores syscall.ForkLock
 		t.Fatal(err)
 	}
 	stop := make(chan struct{})
@@ -142,7 +140,7 @@ func TestForks(t *testing.T) {
 	forking.Wait()
 }
 
-func TestRefused(t *testing.T) {
+func TestReserveRejectsInvalidHosts(t *testing.T) {
 	for _, host := range []string{"", "localhost", "2001:db8::1", "192.0.2.1"} {
 		if p, err := Keep(host); err == nil {
 			t.Errorf("%s: %v", host, p)
@@ -151,8 +149,7 @@ func TestRefused(t *testing.T) {
 	}
 }
 
-// A port of an IPv6 address is kept as well.
-func TestFaultF4KeepsIPv6(t *testing.T) {
+func TestReserveIPv6(t *testing.T) {
 	p, err := Keep("::1")
 	if errors.Is(err, syscall.EADDRNOTAVAIL) || errors.Is(err, syscall.EAFNOSUPPORT) {
 		t.Skip("this machine has no IPv6: ", err)

@@ -1,5 +1,6 @@
-// Package postgres runs a throw-away Postgres server: the real one, in its own directory,
-// on a free port of loopback. Tests, the demo and the benchmarks use it.
+// Package postgres runs a temporary Postgres server on a free port, for tests, the demo and the benchmarks. [Start]
+// returns a server that can be paused, killed and failed over. [Tests] gives each test of a package its own database on
+// one server.
 package postgres
 
 import (
@@ -22,34 +23,34 @@ import (
 	"session-manager/bench/testkit/process"
 )
 
-// ErrMissing says that the server's programs are not installed.
+// ErrMissing means that Postgres is not installed.
 var ErrMissing = errors.New("no Postgres server found: install it (apt-get install postgresql)")
 
-// Options say where a server keeps its data and how careful it is.
+// Options configures a server.
 type Options struct {
-	Dir     string // "": a temporary one, removed at Close; one with a cluster in it goes on with that
-	Durable bool   // fsync on, as in earnest; off is faster and enough for tests
-	// Host is the address to listen on; "": 127.0.0.1. Whoever is on its network is let in: it
-	// must be one that the caller has made for itself.
+	Dir     string // data directory, which may hold existing data; defaults to a temporary one that Close removes
+	Durable bool   // turns fsync on, as in production; tests are faster without it
+	// Host is the address to listen on, 127.0.0.1 by default. The server trusts every client on that network, so the
+	// network must be private to the caller.
 	Host string
 }
 
-// Server is a running server.
+// Server is a Postgres server.
 type Server struct {
-	dir     string
-	own     bool // the directory goes at Close
-	bin     string
-	host    string
-	port    *ports.Port
-	durable bool
-	account *syscall.Credential // whom it runs as; nil: as ourselves
-	process *process.Process    // nil before the first Run
+	dir        string
+	ownsDir    bool // Close removes dir
+	bin        string
+	host       string
+	port       *ports.Port
+	durable    bool
+	credential *syscall.Credential // user to run as; nil means the current one
+	process    *process.Process    // nil before the first Run
 }
 
-// Start makes a new cluster and starts its server. As root it runs under an unprivileged
-// user, since Postgres refuses root.
+// Start initializes the data directory and starts a server. Postgres refuses to run as root, so under root the server
+// runs as an unprivileged user.
 func Start(ctx context.Context, o Options) (*Server, error) {
-	bin, err := find()
+	bin, err := findBinDir()
 	if err != nil {
 		return nil, err
 	}
@@ -58,27 +59,27 @@ func Start(ctx context.Context, o Options) (*Server, error) {
 		if s.dir, err = os.MkdirTemp("", "postgres-"); err != nil {
 			return nil, err
 		}
-		s.own = true
+		s.ownsDir = true
 	} else if err := os.MkdirAll(s.dir, 0o700); err != nil {
 		return nil, err
 	}
 	if os.Geteuid() == 0 {
-		if s.account, err = unprivileged(); err != nil {
+		if s.credential, err = unprivileged(); err != nil {
 			return nil, err
 		}
-		if err := os.Chown(s.dir, int(s.account.Uid), int(s.account.Gid)); err != nil {
+		if err := os.Chown(s.dir, int(s.credential.Uid), int(s.credential.Gid)); err != nil {
 			return nil, err
 		}
 	}
-	if err := s.begin(ctx); err != nil {
+	if err := s.initAndRun(ctx); err != nil {
 		s.Close()
 		return nil, err
 	}
 	return s, nil
 }
 
-// begin makes the cluster and runs the server on a port that is its own.
-func (s *Server) begin(ctx context.Context) error {
+// initAndRun initializes the data directory if necessary, reserves a port and starts the server.
+func (s *Server) initAndRun(ctx context.Context) error {
 	if _, err := os.Stat(filepath.Join(s.data(), "PG_VERSION")); errors.Is(err, os.ErrNotExist) {
 		if err := s.create(ctx); err != nil {
 			return err
@@ -91,9 +92,9 @@ func (s *Server) begin(ctx context.Context) error {
 	return s.Run(ctx)
 }
 
-// find returns the directory of initdb and postgres: of the newest version where Debian keeps
-// them, else of those in PATH.
-func find() (string, error) {
+// findBinDir returns the directory of initdb and postgres. It prefers the newest Debian installation, and falls back to
+// PATH.
+func findBinDir() (string, error) {
 	dirs, _ := filepath.Glob("/usr/lib/postgresql/*/bin")
 	slices.SortFunc(dirs, func(a, b string) int { return version(b) - version(a) })
 	for _, dir := range dirs {
@@ -131,7 +132,7 @@ func unprivileged() (*syscall.Credential, error) {
 func (s *Server) command(ctx context.Context, name string, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, filepath.Join(s.bin, name), args...)
 	cmd.Dir = s.dir
-	cmd.SysProcAttr = &syscall.SysProcAttr{Credential: s.account, Setpgid: true, Pdeathsig: syscall.SIGQUIT}
+	cmd.SysProcAttr = &syscall.SysProcAttr{Credential: s.credential, Setpgid: true, Pdeathsig: syscall.SIGQUIT}
 	return cmd
 }
 
@@ -154,14 +155,13 @@ func (s *Server) create(ctx context.Context) error {
 	return errors.Join(err, hba.Close())
 }
 
-// Restart stops the server and runs it again on the same port and data.
+// Restart stops the server and starts it again with the same port and data.
 func (s *Server) Restart(ctx context.Context) error {
 	s.Stop()
 	return s.Run(ctx)
 }
 
-// Run starts the server, again after Stop or Kill, on the same port and data, and waits until
-// it answers.
+// Run starts the server and waits until it accepts connections. After Stop or Kill, it reuses the port and the data.
 func (s *Server) Run(ctx context.Context) error {
 	if s.process == nil {
 		onOff := map[bool]string{true: "on", false: "off"}[s.durable]
@@ -169,56 +169,56 @@ func (s *Server) Run(ctx context.Context) error {
 			Name: "postgres", Path: filepath.Join(s.bin, "postgres"), Dir: s.dir, Log: s.LogPath(),
 			Args: []string{"-D", s.data(), "-h", s.host, "-p", strconv.Itoa(s.port.Number()), "-k", "",
 				"-c", "fsync=" + onOff, "-c", "full_page_writes=" + onOff, "-c", "max_connections=200"},
-			Ready: s.answers, Orphaned: syscall.SIGQUIT, Account: s.account,
+			Ready: s.acceptsConnections, Orphaned: syscall.SIGQUIT, Account: s.credential,
 		})
 	}
 	return s.process.Start(ctx)
 }
 
-func (s *Server) answers(ctx context.Context, _ string) (bool, error) {
+func (s *Server) acceptsConnections(ctx context.Context, _ string) (bool, error) {
 	conn, err := pgx.Connect(ctx, s.URL())
 	if err != nil {
-		return false, nil // not yet
+		return false, nil // not ready yet
 	}
 	return true, conn.Close(ctx)
 }
 
-// Running says whether the server has not ended by itself.
+// Running reports whether the server process is running.
 func (s *Server) Running() bool { return s.process != nil && s.process.Running() }
 
-// PID returns that of the server; those of its backends are its children.
+// PID returns the process ID of the server. The backends are its children.
 func (s *Server) PID() int { return s.process.PID() }
 
-// LogPath returns the file that the server prints to.
+// LogPath returns the path of the server's log file.
 func (s *Server) LogPath() string { return filepath.Join(s.dir, "log") }
 
-// URL returns that of the administrator's database.
+// URL returns the URL of the maintenance database.
 func (s *Server) URL() string { return s.url("postgres") }
 
 func (s *Server) url(database string) string {
 	return fmt.Sprintf("postgres://postgres@%s/%s?sslmode=disable", s.port.Address(), database)
 }
 
-// NewDatabase makes an empty database and returns its URL.
+// NewDatabase creates an empty database and returns its URL.
 func (s *Server) NewDatabase(ctx context.Context, name string) (string, error) {
 	return s.CopyDatabase(ctx, name, "template1")
 }
 
-// CopyDatabase makes a copy of a database that nobody is connected to, and returns its URL.
+// CopyDatabase copies a database and returns the URL of the copy. The template must have no open connections.
 func (s *Server) CopyDatabase(ctx context.Context, name, template string) (string, error) {
 	conn, err := pgx.Connect(ctx, s.URL())
 	if err != nil {
 		return "", err
 	}
 	defer conn.Close(ctx)
-	order := "CREATE DATABASE " + pgx.Identifier{name}.Sanitize() + " TEMPLATE " + pgx.Identifier{template}.Sanitize()
-	if _, err := conn.Exec(ctx, order); err != nil {
+	statement := "CREATE DATABASE " + pgx.Identifier{name}.Sanitize() + " TEMPLATE " + pgx.Identifier{template}.Sanitize()
+	if _, err := conn.Exec(ctx, statement); err != nil {
 		return "", err
 	}
 	return s.url(name), nil
 }
 
-// Close stops the server, and removes a directory that Start made.
+// Close stops the server, and removes the data directory if Start created it.
 func (s *Server) Close() {
 	s.Stop()
 	if s.port != nil {
@@ -228,7 +228,7 @@ func (s *Server) Close() {
 }
 
 func (s *Server) removeDir() {
-	if s.own {
+	if s.ownsDir {
 		_ = os.RemoveAll(s.dir)
 	}
 }

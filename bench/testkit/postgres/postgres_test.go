@@ -57,9 +57,9 @@ func wantKept(t *testing.T, url, after string) {
 	}
 }
 
-func TestDataOutlivesTheServer(t *testing.T) {
+func TestDataSurvivesRestartsAndCrashes(t *testing.T) {
 	dir := t.TempDir()
-	if err := os.Chmod(filepath.Dir(dir), 0o755); err != nil { // the unprivileged user passes through
+	if err := os.Chmod(filepath.Dir(dir), 0o755); err != nil { // the unprivileged user must be able to traverse it
 		t.Fatal(err)
 	}
 	s := start(t, Options{Dir: dir, Durable: true})
@@ -72,10 +72,10 @@ func TestDataOutlivesTheServer(t *testing.T) {
 		t.Fatal(err)
 	}
 	wantKept(t, url, "a restart")
-	for range 10 { // a backend that outlives its server by a moment keeps the next from starting
+	for range 10 { // repeated, because a backend that briefly outlives its server would block the next start
 		s.Kill()
 		if _, err := query(deadline(t), url, "SELECT 1"); err == nil {
-			t.Error("a killed server answers")
+			t.Error("a killed server responded")
 		}
 		if err := s.Run(deadline(t)); err != nil {
 			t.Fatal(err)
@@ -84,7 +84,7 @@ func TestDataOutlivesTheServer(t *testing.T) {
 	wantKept(t, url, "a crash")
 	s.Close()
 	again := start(t, Options{Dir: dir})
-	wantKept(t, again.url("one"), "another Start on its directory")
+	wantKept(t, again.url("one"), "another Start in the same directory")
 }
 
 func TestPause(t *testing.T) {
@@ -95,7 +95,7 @@ func TestPause(t *testing.T) {
 	short, cancel := context.WithTimeout(context.Background(), 300*time.Millisecond)
 	defer cancel()
 	if _, err := query(short, s.URL(), "SELECT 1"); err == nil || short.Err() == nil {
-		t.Errorf("a paused server answers: %v", err)
+		t.Errorf("query on a paused server: got %v, want a timeout", err)
 	}
 	if err := s.Resume(); err != nil {
 		t.Fatal(err)
@@ -105,7 +105,7 @@ func TestPause(t *testing.T) {
 	}
 }
 
-// Close ends even a server that is paused, leaves nothing behind, and may be called again.
+// Close stops even a paused server, leaves nothing behind, and may be called again.
 func TestClose(t *testing.T) {
 	s := start(t, Options{})
 	if err := s.Pause(); err != nil {
@@ -115,12 +115,12 @@ func TestClose(t *testing.T) {
 	s.Close()
 	s.Kill()
 	if code, err := s.process.Wait(deadline(t)); code != 0 || err != nil {
-		t.Errorf("it had to be killed: exit code %d, %v", code, err)
+		t.Errorf("got exit code %d, %v; want a clean shutdown", code, err)
 	}
 	if _, err := os.Stat(s.dir); !errors.Is(err, os.ErrNotExist) {
-		t.Errorf("the directory stands: %v", err)
+		t.Errorf("the directory still exists: %v", err)
 	}
 	if _, err := query(deadline(t), s.URL(), "SELECT 1"); err == nil {
-		t.Error("the server answers")
+		t.Error("a closed server responded")
 	}
 }

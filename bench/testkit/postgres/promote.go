@@ -10,9 +10,9 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// FailOver kills the server, and has a standby of it promoted on its address, as a failover to a
-// synchronous one does: nothing that was committed is lost, and the timeline is the next. The
-// standby is the server's own data, so that none need be copied.
+// FailOver kills the server and promotes a standby at the same address. As in a failover to a synchronous standby, no
+// committed data is lost and the timeline advances. The standby uses the server's own data directory, which saves a
+// copy.
 func (s *Server) FailOver(ctx context.Context) error {
 	s.Kill()
 	if err := s.Standby(ctx); err != nil {
@@ -21,22 +21,21 @@ func (s *Server) FailOver(ctx context.Context) error {
 	return s.Promote(ctx)
 }
 
-// Standby runs the server, after Stop or Kill, as a standby that has nobody to follow: it answers
-// and cannot be written.
+// Standby starts a stopped server as a read-only standby that has no primary.
 func (s *Server) Standby(ctx context.Context) error {
 	signal := filepath.Join(s.data(), "standby.signal")
 	if err := os.WriteFile(signal, nil, 0o600); err != nil {
 		return err
 	}
-	if s.account != nil {
-		if err := os.Chown(signal, int(s.account.Uid), int(s.account.Gid)); err != nil {
+	if s.credential != nil {
+		if err := os.Chown(signal, int(s.credential.Uid), int(s.credential.Gid)); err != nil {
 			return err
 		}
 	}
 	return s.Run(ctx)
 }
 
-// Promote makes a standby the primary, and returns when it can be written.
+// Promote turns a standby into the primary, and returns when it accepts writes.
 func (s *Server) Promote(ctx context.Context) error {
 	conn, err := pgx.Connect(ctx, s.URL())
 	if err != nil {

@@ -2,7 +2,7 @@ package postgres
 
 import "testing"
 
-// A failover keeps what was committed, and is on the next timeline.
+// A failover keeps committed data and advances the timeline.
 func TestFailOver(t *testing.T) {
 	s := start(t, Options{})
 	fill(t, s.URL())
@@ -20,8 +20,8 @@ func TestFailOver(t *testing.T) {
 	if err := s.Standby(deadline(t)); err != nil {
 		t.Fatal(err)
 	}
-	wantKept(t, s.URL(), "a stop, by a standby")
+	wantKept(t, s.URL(), "a restart as a standby")
 	if _, err := query(deadline(t), s.URL(), "CREATE TABLE other AS SELECT 1 AS n"); err == nil {
-		t.Error("a standby can be written")
+		t.Error("a standby accepted a write")
 	}
 }

@@ -14,48 +14,48 @@ import (
 )
 
 const (
-	stopWait = time.Minute // how long a server may take to stop
-	killWait = time.Minute // how long a killed process may take to vanish; it is some milliseconds
+	stopTimeout = time.Minute // limit for a graceful shutdown
+	killTimeout = time.Minute // limit for killed processes to exit, which usually takes milliseconds
 )
 
-// Stop ends the server in its "fast" way: connections are cut, data is safe. One that is
-// paused goes on to do so.
+// Stop shuts the server down in "fast" mode, which closes connections and keeps the data safe. A paused server is
+// resumed first.
 func (s *Server) Stop() {
 	if !s.Running() {
 		return
 	}
 	_ = s.Resume()
-	_ = send(s.PID(), syscall.SIGINT) // where it fails, Kill follows
-	ctx, cancel := context.WithTimeout(context.Background(), stopWait)
+	_ = send(s.PID(), syscall.SIGINT) // if this fails, Kill follows
+	ctx, cancel := context.WithTimeout(context.Background(), stopTimeout)
 	defer cancel()
 	if _, err := s.process.Wait(ctx); err != nil {
 		s.Kill()
 	}
 }
 
-// Kill ends the server's processes at once, as a crash would. None of them is left when it
-// returns: one that still holds the shared memory would keep the next Run from starting.
+// Kill kills all processes of the server, as a crash would. It waits until they have exited, because one that still
+// holds the shared memory would make the next Run fail.
 func (s *Server) Kill() {
 	if !s.Running() {
 		return
 	}
 	pids, _ := s.signal(syscall.SIGKILL)
 	s.process.Kill()
-	ctx, cancel := context.WithTimeout(context.Background(), killWait)
+	ctx, cancel := context.WithTimeout(context.Background(), killTimeout)
 	defer cancel()
-	_ = process.AwaitGone(ctx, pids...) // the next Run would say so
+	_ = process.AwaitGone(ctx, pids...) // the next Run reports any survivor
 }
 
 // signal sends a signal to the server and all its backends, and returns their process IDs.
 func (s *Server) signal(sig syscall.Signal) ([]int, error) {
 	if !s.Running() {
-		return nil, nil // its process ID may be another's by now
+		return nil, nil // the process ID may have been reused
 	}
 	server := s.PID()
-	if err := send(server, syscall.SIGSTOP); err != nil { // it shall start no backend meanwhile
+	if err := send(server, syscall.SIGSTOP); err != nil { // so that it starts no more backends
 		return nil, err
 	}
-	// Backends are in sessions of their own, so the process group does not reach them.
+	// Each backend has its own session, so a signal to the process group would miss it.
 	var pids []int
 	children, _ := os.ReadFile(fmt.Sprintf("/proc/%d/task/%d/children", server, server))
 	for field := range strings.FieldsSeq(string(children)) {
@@ -72,7 +72,7 @@ func (s *Server) signal(sig syscall.Signal) ([]int, error) {
 	return pids, nil
 }
 
-// send signals a process, unless it is gone.
+// send signals a process, and ignores one that has exited.
 func send(pid int, sig syscall.Signal) error {
 	if err := syscall.Kill(pid, sig); err != nil && !errors.Is(err, syscall.ESRCH) {
 		return err
@@ -80,7 +80,7 @@ func send(pid int, sig syscall.Signal) error {
 	return nil
 }
 
-// Pause stops the server's processes where they are (SIGSTOP); Resume lets them go on.
+// Pause suspends all processes of the server with SIGSTOP.
 func (s *Server) Pause() error {
 	pids, err := s.signal(syscall.SIGSTOP)
 	if err != nil {
@@ -89,7 +89,7 @@ func (s *Server) Pause() error {
 	return process.AwaitStopped(pids...)
 }
 
-// Resume undoes Pause.
+// Resume continues a paused server.
 func (s *Server) Resume() error {
 	_, err := s.signal(syscall.SIGCONT)
 	return err

@@ -9,27 +9,27 @@ import (
 	"time"
 )
 
-// shared is the one server of a test program, started by the first test that asks for it.
+// shared is a server that starts when a test first needs it.
 type shared struct {
-	mu     sync.Mutex // guards what follows
+	mu     sync.Mutex // guards the fields below
 	server *Server
 	err    error
 	count  int
 
-	template string // name of the database that prepare made
+	template string // name of the database that Prepared copies
 }
 
-// Tests gives the tests of one package fresh databases on one server.
+// Tests gives each test of a package a new database on one shared server.
 type Tests struct{ shared shared }
 
-// Run runs the tests, then stops the server. TestMain passes its result to os.Exit.
+// Run runs the tests, stops the server, and returns the exit code for TestMain.
 func (t *Tests) Run(m *testing.M) int {
 	code := m.Run()
 	t.Close()
 	return code
 }
 
-// Close stops the server where one was started.
+// Close stops the server if it was started.
 func (t *Tests) Close() {
 	t.shared.mu.Lock()
 	defer t.shared.mu.Unlock()
@@ -39,7 +39,7 @@ func (t *Tests) Close() {
 	}
 }
 
-// URL returns that of a new, empty database. It fails the test where there is no Postgres.
+// URL returns the URL of a new, empty database. It fails the test if Postgres is not installed.
 func (t *Tests) URL(tb testing.TB) string {
 	tb.Helper()
 	t.shared.mu.Lock()
@@ -47,7 +47,8 @@ func (t *Tests) URL(tb testing.TB) string {
 	return t.shared.next(tb, "template1")
 }
 
-// Prepared returns the URL of a new copy of a database that prepare made, in the first test that asks for one.
+// Prepared returns the URL of a new copy of a template database. The first call creates the template and calls prepare
+// to fill it.
 func (t *Tests) Prepared(tb testing.TB, prepare func(url string)) string {
 	tb.Helper()
 	t.shared.mu.Lock()
@@ -59,7 +60,7 @@ func (t *Tests) Prepared(tb testing.TB, prepare func(url string)) string {
 	return t.shared.next(tb, t.shared.template)
 }
 
-// next makes another database. Holds mu.
+// next creates a database from a template. The caller must hold mu.
 func (s *shared) next(tb testing.TB, template string) string {
 	tb.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Minute)

@@ -5,13 +5,13 @@ import (
 	"strings"
 )
 
-// Log returns all that it has printed, over all its lives; "" where that cannot be read.
+// Log returns the output of all runs of the process, or "" if the log can't be read.
 func (p *Process) Log() string {
 	out, _ := readFrom(p.spec.Log, 0)
 	return out
 }
 
-// Tail returns the end of the log, each line indented and named.
+// Tail returns the last lines of the log, each prefixed with the name of the process.
 func (p *Process) Tail() string {
 	out, err := readFrom(p.spec.Log, 0)
 	if err != nil {
@@ -22,20 +22,20 @@ func (p *Process) Tail() string {
 	return "  " + p.spec.Name + " | " + strings.Join(lines, "\n  "+p.spec.Name+" | ")
 }
 
-// ReadyLine finds the complete line that a program of ours prints once it serves, and
-// returns its words: "ready listen=ADDR" is {"listen": ADDR}.
+// ReadyLine finds the complete line that our programs print once they are serving, and returns its fields. For example,
+// "ready listen=ADDR" yields {"listen": "ADDR"}.
 func ReadyLine(out string) (map[string]string, bool) {
 	for line := range strings.Lines(out) {
 		rest, ok := strings.CutPrefix(line, "ready ")
 		if !ok || !strings.HasSuffix(line, "\n") {
 			continue
 		}
-		words := make(map[string]string)
+		fields := make(map[string]string)
 		for field := range strings.FieldsSeq(rest) {
 			key, value, _ := strings.Cut(field, "=")
-			words[key] = value
+			fields[key] = value
 		}
-		return words, true
+		return fields, true
 	}
 	return nil, false
 }

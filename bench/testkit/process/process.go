@@ -1,4 +1,5 @@
-// Package process runs programs that can be stopped, paused and started again, and tells what they use.
+// Package process runs programs that can be stopped, paused and restarted, and measures their CPU and memory use. Start
+// with [New] and [Spec].
 package process
 
 import (
@@ -18,39 +19,39 @@ import (
 )
 
 const (
-	probeEvery = 10 * time.Millisecond // between looks whether a process is ready
-	tailLines  = 15                    // of a log, in an error
+	pollInterval = 10 * time.Millisecond // interval between readiness checks
+	tailLines    = 15                    // log lines to include in an error
 )
 
-// ErrNotRunning says that the process has ended, or was never started.
+// ErrNotRunning means that the process has exited or was never started.
 var ErrNotRunning = errors.New("process is not running")
 
-// Spec says what a Process is.
+// Spec describes how to run a Process.
 type Spec struct {
-	Name  string   // in errors
-	Enter []string // command that runs the program elsewhere; nil: here
-	Path  string   // of the program
+	Name  string   // used in errors
+	Enter []string // optional command prefix, for example to enter a network namespace
+	Path  string   // path of the program
 	Args  []string
-	Env   []string // beside our own
-	Dir   string   // "": ours
-	Log   string   // file that stdout and stderr go to, appended to over restarts
-	// Ready says whether the program serves, by what this life has printed.
+	Env   []string // added to the current environment
+	Dir   string   // working directory; defaults to the current one
+	Log   string   // file for stdout and stderr; restarts append to it
+	// Ready reports whether the program is serving, given the output of the current run.
 	Ready func(ctx context.Context, out string) (bool, error)
-	// Orphaned is the signal that it gets if this process dies; 0: SIGKILL.
+	// ParentDeathSignal is sent to the program if the current process dies. The default is SIGKILL.
 	Orphaned syscall.Signal
-	Account  *syscall.Credential // whom it runs as; nil: as ourselves
-	Trace    *slog.Logger        // nil: none
+	Account  *syscall.Credential // user to run as; defaults to the current one
+	Trace    *slog.Logger        // optional
 }
 
-// Process is one program that can be stopped, paused and started again. It is safe for
-// concurrent use; of several Starts at once the later ones fail.
+// Process is a program that can be stopped, paused and restarted. It is safe for concurrent use. Start fails if the
+// program is already running.
 type Process struct {
 	spec Spec
 
-	mu   sync.Mutex // guards what follows
-	path string     // of the program of the next life
-	more []string   // arguments of the next life
-	run  *run       // the latest; nil before the first Start
+	mu        sync.Mutex // guards the fields below
+	path      string     // program of the next run
+	extraArgs []string   // extra arguments of the next run
+	run       *run       // latest run; nil before the first Start
 }
 
 // New returns a process that has not been started.
@@ -64,20 +65,20 @@ func New(s Spec) *Process {
 	return &Process{spec: s, path: s.Path}
 }
 
-// run is one life of a Process.
+// run is one execution of a Process.
 type run struct {
 	cmd  *exec.Cmd
-	done chan struct{} // closed when it has ended and been waited for
-	code int           // valid once done is closed
+	done chan struct{} // closed when the program has exited and been reaped
+	code int           // exit code; valid once done is closed
 }
 
-// Name returns what the log file and the errors call it.
+// Name returns the name of the process in logs and errors.
 func (p *Process) Name() string { return p.spec.Name }
 
-// LogPath returns the file that it prints to.
+// LogPath returns the path of the log file.
 func (p *Process) LogPath() string { return p.spec.Log }
 
-// PID returns that of the latest life; 0 before the first.
+// PID returns the process ID of the latest run, or 0 before the first Start.
 func (p *Process) PID() int {
 	if r := p.current(); r != nil {
 		return r.cmd.Process.Pid
@@ -85,7 +86,7 @@ func (p *Process) PID() int {
 	return 0
 }
 
-// Running says whether it runs (or is paused).
+// Running reports whether the process is running or paused.
 func (p *Process) Running() bool {
 	r := p.current()
 	if r == nil {
@@ -105,14 +106,14 @@ func (p *Process) current() *run {
 	return p.run
 }
 
-// Start starts the program and waits until it is ready. A program that ends before, or is not
-// ready when ctx ends, is an error with the end of its log; in the latter case it runs on.
+// Start starts the program and waits until it is ready. If the program exits first or ctx is done, Start returns an
+// error that includes the end of the log. In the latter case the program keeps running.
 func (p *Process) Start(ctx context.Context) error {
 	r, from, err := p.launch()
 	if err != nil {
 		return fmt.Errorf("start %s: %w", p.spec.Name, err)
 	}
-	err = testkit.AwaitEvery(ctx, probeEvery, "it is not ready", func(ctx context.Context) (bool, string, error) {
+	err = testkit.AwaitEvery(ctx, pollInterval, "waiting until ready", func(ctx context.Context) (bool, string, error) {
 		out, err := readFrom(p.spec.Log, from)
 		if err != nil {
 			return false, "", err
@@ -122,9 +123,9 @@ func (p *Process) Start(ctx context.Context) error {
 		}
 		select {
 		case <-r.done:
-			return false, "", fmt.Errorf("it ended with code %d: %v", r.code, r.cmd.ProcessState)
+			return false, "", fmt.Errorf("exited with code %d: %v", r.code, r.cmd.ProcessState)
 		default:
-			return false, "its log", nil
+			return false, "see the log", nil
 		}
 	})
 	if err != nil {
@@ -133,21 +134,21 @@ func (p *Process) Start(ctx context.Context) error {
 	return nil
 }
 
-// Use has the next life run another program of the same name, as in an upgrade.
+// SetProgram sets the path of the program for later runs, as an upgrade would.
 func (p *Process) Use(path string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.path = path
 }
 
-// Add gives the next life, and those after it, more arguments, in the place of what was added before.
+// SetExtraArgs sets arguments that later runs get in addition to Spec.Args.
 func (p *Process) Add(args ...string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.more = args
+	p.extraArgs = args
 }
 
-// Restart is Kill, where it still runs, and Start.
+// Restart kills the process if it is running, and starts it again.
 func (p *Process) Restart(ctx context.Context) error {
 	if p.Running() {
 		p.Kill()
@@ -155,10 +156,10 @@ func (p *Process) Restart(ctx context.Context) error {
 	return p.Start(ctx)
 }
 
-// launch starts a new life and says where in the log its output begins.
+// launch starts a new run, and returns the offset of its output in the log.
 func (p *Process) launch() (*run, int64, error) {
 	if p.Running() {
-		return nil, 0, fmt.Errorf("process %d runs", p.PID())
+		return nil, 0, fmt.Errorf("process %d is already running", p.PID())
 	}
 	log, err := os.OpenFile(p.spec.Log, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
 	if err != nil {
@@ -170,11 +171,11 @@ func (p *Process) launch() (*run, int64, error) {
 		return nil, 0, err
 	}
 	p.mu.Lock()
-	line := slices.Concat(p.spec.Enter, []string{p.path}, p.spec.Args, p.more)
+	line := slices.Concat(p.spec.Enter, []string{p.path}, p.spec.Args, p.extraArgs)
 	p.mu.Unlock()
 	cmd := exec.Command(line[0], line[1:]...)
 	cmd.Dir, cmd.Env = p.spec.Dir, append(environment(), p.spec.Env...)
-	cmd.Stdout, cmd.Stderr = log, log // a file, not a pipe: a slow reader must not stop the program
+	cmd.Stdout, cmd.Stderr = log, log // a file rather than a pipe, so that a slow reader can't block the program
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: p.spec.Orphaned, Credential: p.spec.Account}
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -184,15 +185,15 @@ func (p *Process) launch() (*run, int64, error) {
 	r := &run{cmd: cmd, done: make(chan struct{})}
 	p.run = r
 	p.spec.Trace.Info("process started", "process", p.spec.Name, "pid", cmd.Process.Pid)
-	go func() { // ends with the process, which Close kills and waits for
+	go func() { // ends when the program exits; Kill and Wait wait for it
 		defer close(r.done)
-		_ = cmd.Wait() // the state says it all
+		_ = cmd.Wait() // ProcessState has the result
 		r.code = exitCode(cmd.ProcessState)
 	}()
 	return r, info.Size(), nil
 }
 
-// exitCode returns the program's own, or 128 + the signal that ended it, as shells have it.
+// exitCode returns the program's exit code or, as shells do, 128 plus the number of the signal that killed it.
 func exitCode(s *os.ProcessState) int {
 	if w, ok := s.Sys().(syscall.WaitStatus); ok && w.Signaled() {
 		return 128 + int(w.Signal())
@@ -200,7 +201,7 @@ func exitCode(s *os.ProcessState) int {
 	return s.ExitCode()
 }
 
-// environment returns ours without what would configure a node behind our back.
+// environment returns the current environment without the variables that would configure a node or etcd.
 func environment() []string {
 	var env []string
 	for _, e := range os.Environ() {

@@ -17,16 +17,16 @@ func (p *Process) Signal(s syscall.Signal) error {
 	return nil
 }
 
-// Kill ends it with SIGKILL and waits. It is nothing to a process that has ended.
+// Kill sends SIGKILL and waits for the process to exit. It does nothing if the process isn't running.
 func (p *Process) Kill() {
 	if r := p.current(); r != nil {
-		_ = p.Signal(syscall.SIGKILL) // gone already: the same to us
+		_ = p.Signal(syscall.SIGKILL) // fails only if the process has already exited
 		<-r.done
 	}
 }
 
-// Terminate asks it to end with SIGTERM, waits, and returns its exit code: 128 + n where
-// signal n ended it. When ctx ends first it runs on, and that is an error.
+// Terminate sends SIGTERM, waits, and returns the exit code, which is 128+n if signal n killed the process. If ctx is
+// done first, Terminate returns an error and the process keeps running.
 func (p *Process) Terminate(ctx context.Context) (int, error) {
 	if err := p.Signal(syscall.SIGTERM); err != nil {
 		return 0, err
@@ -34,7 +34,7 @@ func (p *Process) Terminate(ctx context.Context) (int, error) {
 	return p.Wait(ctx)
 }
 
-// Wait waits for the end and returns the exit code as Terminate does.
+// Wait waits for the process to exit, and returns the exit code as Terminate does.
 func (p *Process) Wait(ctx context.Context) (int, error) {
 	r := p.current()
 	if r == nil {
@@ -44,12 +44,11 @@ func (p *Process) Wait(ctx context.Context) (int, error) {
 	case <-r.done:
 		return r.code, nil
 	case <-ctx.Done():
-		return 0, fmt.Errorf("%s does not end: %w\n%s", p.spec.Name, context.Cause(ctx), p.Tail())
+		return 0, fmt.Errorf("%s did not exit: %w\n%s", p.spec.Name, context.Cause(ctx), p.Tail())
 	}
 }
 
-// Pause stops it where it is (SIGSTOP): its sockets stay open, its clocks go on. Resume lets
-// it go on.
+// Pause suspends the process with SIGSTOP. Its sockets stay open and its clocks keep running.
 func (p *Process) Pause() error {
 	if err := p.Signal(syscall.SIGSTOP); err != nil {
 		return err
@@ -57,5 +56,5 @@ func (p *Process) Pause() error {
 	return AwaitStopped(p.PID())
 }
 
-// Resume undoes Pause.
+// Resume continues a paused process.
 func (p *Process) Resume() error { return p.Signal(syscall.SIGCONT) }

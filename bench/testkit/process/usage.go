@@ -11,14 +11,13 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// tick is the unit of times in /proc/PID/stat: USER_HZ, which Linux shows as 100 everywhere.
+// tick is the unit of the times in /proc/PID/stat. It is USER_HZ, which is 100 on every Linux system.
 const tick = 10 * time.Millisecond
 
-// CPU returns the user and system time that the processes have used up to now, with all that they
-// have started: workers count as their master does, and those that have ended do where they
-// were waited for, up to 20 ms short.
+// CPU returns the user and system time that the processes and their descendants have used. Descendants that have exited
+// are included if they were reaped, but their time may be up to 20 ms too low.
 func CPU(pids ...int) (time.Duration, error) {
-	all, err := family(pids)
+	all, err := withDescendants(pids)
 	var sum time.Duration
 	for _, p := range all {
 		sum += p.used
@@ -26,17 +25,17 @@ func CPU(pids ...int) (time.Duration, error) {
 	return sum, err
 }
 
-// Resident returns the memory that the processes hold at the moment, in bytes, with all that they
-// have started. Pages that several of them share count in each.
+// Resident returns the resident memory of the processes and their descendants, in bytes. Shared pages are counted once
+// for each process.
 func Resident(pids ...int) (int64, error) {
-	all, err := family(pids)
+	all, err := withDescendants(pids)
 	if err != nil {
 		return 0, err
 	}
 	var sum int64
 	for _, p := range all {
 		n, err := resident(p.pid)
-		// A child may end meanwhile.
+		// A child may have exited in the meantime.
 		if err != nil && !errors.Is(err, os.ErrNotExist) && !errors.Is(err, syscall.ESRCH) {
 			return 0, err
 		}
@@ -45,10 +44,10 @@ func Resident(pids ...int) (int64, error) {
 	return sum, nil
 }
 
-// Own returns the memory of the processes and of all that they have started, in bytes: what is anonymous of each, and the mapped pages of
-// files. Since they may map the same files, the latter are those of the process that has most.
+// Memory returns the memory of the processes and their descendants, in bytes. anonymous is the sum of their anonymous
+// pages. files is the largest amount of file-backed pages in any one of them, because they may map the same files.
 func Own(pids ...int) (anonymous, files int64, err error) {
-	all, err := family(pids)
+	all, err := withDescendants(pids)
 	if err != nil {
 		return 0, 0, err
 	}
@@ -67,38 +66,38 @@ func Own(pids ...int) (anonymous, files int64, err error) {
 	return anonymous, files, nil
 }
 
-// used is what a process and its ended children have used.
-type used struct {
+// cpuUsage is the CPU time of a process and its reaped children.
+type cpuUsage struct {
 	pid  int
 	used time.Duration
 }
 
-// family returns the processes and their descendants. One of pids that does not live is an error.
-func family(pids []int) ([]used, error) {
+// withDescendants returns the processes and their descendants. It fails if one of pids doesn't exist.
+func withDescendants(pids []int) ([]cpuUsage, error) {
 	procs, err := procfs.AllProcs()
 	if err != nil {
 		return nil, err
 	}
-	living := make(map[int]used)
+	byPID := make(map[int]cpuUsage)
 	children := make(map[int][]int)
 	for _, p := range procs {
 		s, err := p.Stat()
 		if err != nil {
-			continue // ended meanwhile
+			continue // exited in the meantime
 		}
-		own, err := clock(p.PID)
+		own, err := cpuClock(p.PID)
 		if err != nil {
 			continue
 		}
-		living[p.PID] = used{p.PID, own + time.Duration(s.CUTime+s.CSTime)*tick}
+		byPID[p.PID] = cpuUsage{p.PID, own + time.Duration(s.CUTime+s.CSTime)*tick}
 		children[s.PPID] = append(children[s.PPID], p.PID)
 	}
-	var all []used
+	var all []cpuUsage
 	seen := make(map[int]bool)
 	for next := pids; len(next) > 0; {
 		var after []int
 		for _, pid := range next {
-			p, ok := living[pid]
+			p, ok := byPID[pid]
 			if !ok {
 				return nil, fmt.Errorf("process %d: %w", pid, os.ErrNotExist)
 			}
@@ -113,16 +112,17 @@ func family(pids []int) ([]used, error) {
 	return all, nil
 }
 
-// clock returns the CPU time of a process in ns. /proc/PID/stat is too coarse for an idle process.
-func clock(pid int) (time.Duration, error) {
-	const schedule = 2 // Linux's CPUCLOCK_SCHED, the kind of clock that clock_getcpuclockid(3) returns
+// cpuClock returns the CPU time of a process with nanosecond resolution. /proc/PID/stat is too coarse for an idle
+// process.
+func cpuClock(pid int) (time.Duration, error) {
+	const schedule = 2 // CPUCLOCK_SCHED, the kind of clock that clock_getcpuclockid(3) returns
 	var used unix.Timespec
 	err := unix.ClockGettime(int32(^pid<<3|schedule), &used)
 	return time.Duration(used.Nano()), err
 }
 
-// resident reads the exact sum over a process's mappings: the counter in its status lags behind
-// by up to 64 pages a thread.
+// resident returns the exact sum over the mappings of a process. The counter in /proc/PID/status lags by up to 64 pages
+// per thread.
 func resident(pid int) (int64, error) {
 	p, err := procfs.NewProc(pid)
 	if err != nil {

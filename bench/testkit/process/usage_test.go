@@ -8,8 +8,7 @@ import (
 	"time"
 )
 
-// A shell that waits while its child works has used what the child has: while the child lives
-// and once it was waited for.
+// A shell's CPU time includes its child's, both while the child runs and after it has been reaped.
 func TestCPUCountsChildren(t *testing.T) {
 	cmd := exec.Command("sh", "-c", "sh -c 'while :; do :; done' & child=$!; read line; kill $child; wait $child; echo; read line")
 	stdin, err := cmd.StdinPipe()
@@ -24,46 +23,45 @@ func TestCPUCountsChildren(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _, _ = stdin.Close(), cmd.Wait() }()
-	var living time.Duration
-	for living < 10*tick { // ends with the test's time at the latest
-		if living, err = CPU(cmd.Process.Pid); err != nil {
+	var whileRunning time.Duration
+	for whileRunning < 10*tick { // bounded by the test timeout
+		if whileRunning, err = CPU(cmd.Process.Pid); err != nil {
 			t.Fatal(err)
 		}
 	}
 	if n, err := Resident(cmd.Process.Pid); err != nil || n < 64<<10 || n > 64<<20 {
-		t.Errorf("two shells hold %d bytes, %v", n, err)
+		t.Errorf("Resident of two shells: got %d bytes, %v", n, err)
 	}
 	if _, err := stdin.Write([]byte("\n")); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := stdout.Read(make([]byte, 1)); err != nil { // waited for, by now
+	if _, err := stdout.Read(make([]byte, 1)); err != nil { // the child has been reaped
 		t.Fatal(err)
 	}
-	ended, err := CPU(cmd.Process.Pid)
-	if err != nil || ended < living-2*tick { // its user time and its system time are each rounded down
-		t.Errorf("%v after the child has ended, %v; it was %v before", ended, err, living)
+	afterExit, err := CPU(cmd.Process.Pid)
+	if err != nil || afterExit < whileRunning-2*tick { // user and system time are each rounded down
+		t.Errorf("got %v, %v after the child exited, want at least %v", afterExit, err, whileRunning)
 	}
 	both, err := CPU(cmd.Process.Pid, os.Getpid(), os.Getpid())
-	if err != nil || both < ended {
-		t.Errorf("%v with this process, %v; want %v at least", both, err, ended)
+	if err != nil || both < afterExit {
+		t.Errorf("got %v, %v including this process, want at least %v", both, err, afterExit)
 	}
 }
 
-func TestProcessThatIsGone(t *testing.T) {
+func TestUsageOfExitedProcessFails(t *testing.T) {
 	cmd := exec.Command("true")
 	if err := cmd.Run(); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := CPU(cmd.Process.Pid); !errors.Is(err, os.ErrNotExist) {
-		t.Errorf("its CPU: %v, want os.ErrNotExist", err)
+		t.Errorf("CPU: got %v, want os.ErrNotExist", err)
 	}
 	if _, err := Resident(cmd.Process.Pid); !errors.Is(err, os.ErrNotExist) {
-		t.Errorf("its memory: %v, want os.ErrNotExist", err)
+		t.Errorf("Resident: got %v, want os.ErrNotExist", err)
 	}
 }
 
-// What is allocated and written to is resident.
-func TestResidentGrows(t *testing.T) {
+func TestResidentGrowsWithWrittenMemory(t *testing.T) {
 	before, err := Resident(os.Getpid())
 	if err != nil {
 		t.Fatal(err)
@@ -75,9 +73,9 @@ func TestResidentGrows(t *testing.T) {
 	}
 	after, err := Resident(os.Getpid())
 	if err != nil || after-before < size*9/10 {
-		t.Errorf("%d bytes more, %v; want about %d", after-before, err, size)
+		t.Errorf("grew by %d bytes, %v; want about %d", after-before, err, size)
 	}
 	if block[0] != 1 {
-		t.Error("block is gone")
+		t.Error("the block was overwritten")
 	}
 }

@@ -1,4 +1,5 @@
-// Package proxy is a proxy to test through: SOCKS5 (RFC 1928, 1929) and HTTP's CONNECT on one port, on loopback.
+// Package proxy provides a proxy server for tests. It speaks SOCKS5 (RFC 1928 and 1929) and HTTP CONNECT on one
+// loopback port.
 package proxy
 
 import (
@@ -15,20 +16,20 @@ import (
 	"sync/atomic"
 )
 
-// Proxy is a running proxy, which asks for a name and a password.
+// Proxy is a running proxy that requires a user name and a password.
 type Proxy struct {
 	listener net.Listener
 	user     string
 	password string
 	opened   atomic.Int64
-	work     sync.WaitGroup
+	wg       sync.WaitGroup
 
-	mu     sync.Mutex // guards what follows
+	mu     sync.Mutex // guards the fields below
 	conns  map[net.Conn]struct{}
 	closed bool
 }
 
-// Start starts a proxy on a free port, or on the address where that is not "".
+// Start starts a proxy at address, or on a free port if address is empty.
 func Start(address, user, password string) (*Proxy, error) {
 	if address == "" {
 		address = "127.0.0.1:0"
@@ -38,25 +39,25 @@ func Start(address, user, password string) (*Proxy, error) {
 		return nil, err
 	}
 	p := &Proxy{listener: l, user: user, password: password, conns: make(map[net.Conn]struct{})}
-	p.work.Go(func() {
+	p.wg.Go(func() {
 		for {
 			conn, err := l.Accept()
 			if err != nil {
 				return
 			}
-			p.work.Go(func() { p.serve(conn) })
+			p.wg.Go(func() { p.serve(conn) })
 		}
 	})
 	return p, nil
 }
 
-// Addr returns HOST:PORT.
+// Addr returns the address of the proxy as host:port.
 func (p *Proxy) Addr() string { return p.listener.Addr().String() }
 
-// Opened returns how many connections it has opened for others.
+// Opened returns the number of tunnels that the proxy has opened.
 func (p *Proxy) Opened() int { return int(p.opened.Load()) }
 
-// Close ends the proxy and all connections through it.
+// Close stops the proxy and closes all its connections.
 func (p *Proxy) Close() {
 	_ = p.listener.Close()
 	p.mu.Lock()
@@ -65,11 +66,11 @@ func (p *Proxy) Close() {
 		_ = c.Close()
 	}
 	p.mu.Unlock()
-	p.work.Wait()
+	p.wg.Wait()
 }
 
-// keep has a connection closed with the proxy.
-func (p *Proxy) keep(c net.Conn) (forget func()) {
+// track registers a connection for Close. The returned function closes and unregisters it.
+func (p *Proxy) track(c net.Conn) (release func()) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.closed {
@@ -85,7 +86,7 @@ func (p *Proxy) keep(c net.Conn) (forget func()) {
 }
 
 func (p *Proxy) serve(c net.Conn) {
-	defer p.keep(c)()
+	defer p.track(c)()
 	in := bufio.NewReader(c)
 	first, err := in.Peek(1)
 	if err != nil {
@@ -99,58 +100,58 @@ func (p *Proxy) serve(c net.Conn) {
 	if err != nil {
 		return
 	}
-	defer p.keep(to)()
+	defer p.track(to)()
 	p.opened.Add(1)
-	p.work.Go(func() {
+	p.wg.Go(func() {
 		_, _ = io.Copy(to, in)
 		_ = to.Close()
 	})
 	_, _ = io.Copy(c, to)
 }
 
-// connect answers an HTTP request.
+// connect handles an HTTP CONNECT request and returns the upstream connection.
 func (p *Proxy) connect(in *bufio.Reader, out io.Writer) (net.Conn, error) {
 	r, err := http.ReadRequest(in)
 	if err != nil {
 		return nil, err
 	}
-	say := func(status string) { _, _ = fmt.Fprintf(out, "HTTP/1.1 %s\r\n\r\n", status) }
+	respond := func(status string) { _, _ = fmt.Fprintf(out, "HTTP/1.1 %s\r\n\r\n", status) }
 	want := "Basic " + base64.StdEncoding.EncodeToString([]byte(p.user+":"+p.password))
 	if r.Header.Get("Proxy-Authorization") != want {
-		say("407 Proxy Authentication Required")
-		return nil, errRefused
+		respond("407 Proxy Authentication Required")
+		return nil, errRejected
 	}
 	if r.Method != http.MethodConnect {
-		say("405 Method Not Allowed")
-		return nil, errRefused
+		respond("405 Method Not Allowed")
+		return nil, errRejected
 	}
 	to, err := net.Dial("tcp", r.Host)
 	if err != nil {
-		say("502 Bad Gateway")
+		respond("502 Bad Gateway")
 		return nil, err
 	}
-	say("200 Connection established")
+	respond("200 Connection established")
 	return to, nil
 }
 
-var errRefused = errors.New("refused")
+var errRejected = errors.New("refused")
 
-// socks answers a SOCKS5 client.
+// socks performs a SOCKS5 handshake and returns the upstream connection.
 func (p *Proxy) socks(in *bufio.Reader, out io.Writer) (net.Conn, error) {
 	read := func(n int) []byte {
 		b := make([]byte, n)
 		if _, err := io.ReadFull(in, b); err != nil {
-			return make([]byte, n) // zeros are refused
+			return make([]byte, n) // zeros fail the authentication
 		}
 		return b
 	}
 	field := func() string { return string(read(int(read(1)[0]))) }
 	read(1)
-	field() // the methods that it offers
+	field() // the client's authentication methods
 	_, _ = out.Write([]byte{5, 2})
 	if read(1); field() != p.user || field() != p.password {
 		_, _ = out.Write([]byte{1, 1})
-		return nil, errRefused
+		return nil, errRejected
 	}
 	_, _ = out.Write([]byte{1, 0})
 	head := read(4)

@@ -1,4 +1,4 @@
-// Package quantile has the one definition of a median and of a p99 that all measurements share.
+// Package quantile defines the median and other quantiles for all measurements.
 package quantile
 
 import (
@@ -9,8 +9,8 @@ import (
 	"gonum.org/v1/gonum/stat"
 )
 
-// Of returns the smallest of the values that a share q of them does not exceed; NaN of none.
-// That is gonum's stat.Empirical: nothing is interpolated, so that it is always a value which was measured.
+// Of returns the smallest value that at least a fraction q of the values doesn't exceed, or NaN if there are no values.
+// It doesn't interpolate (gonum's stat.Empirical), so the result is always a measured value.
 func Of(values []float64, q float64) float64 {
 	if len(values) == 0 {
 		return math.NaN()
@@ -18,7 +18,7 @@ func Of(values []float64, q float64) float64 {
 	return stat.Quantile(q, stat.Empirical, slices.Sorted(slices.Values(values)), nil)
 }
 
-// Ms returns Of of durations, in ms.
+// Ms is like Of for durations, and returns milliseconds.
 func Ms(all []time.Duration, q float64) float64 {
 	values := make([]float64, len(all))
 	for i, d := range all {

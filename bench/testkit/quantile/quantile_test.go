@@ -19,10 +19,10 @@ func TestQuantiles(t *testing.T) {
 		{hundred[:1], 0.5, 100}, {hundred[:1], 0.99, 100},
 	} {
 		if got := Ms(c.all, c.q); got != c.want {
-			t.Errorf("quantile %v of %d: %v, want %v", c.q, len(c.all), got, c.want)
+			t.Errorf("quantile %v of %d values: got %v, want %v", c.q, len(c.all), got, c.want)
 		}
 	}
 	if !math.IsNaN(Ms(nil, 0.5)) {
-		t.Error("a quantile of nothing is known")
+		t.Error("the quantile of no values is not NaN")
 	}
 }

@@ -10,49 +10,49 @@ import (
 	"time"
 )
 
-// Arrival is an event that was taken: answered by 2xx, and for the first time.
+// Arrival is the first accepted delivery of an event.
 type Arrival struct {
-	ID       string // of the event: webhook-id
-	Event    string // its name
+	ID       string // event ID, from the webhook-id header
+	Event    string // event name
 	Cliente  int64
-	Sequence int64     // 0: the event passes
-	Message  string    // WhatsApp's ID of what it tells of; "" where there is none
-	Caption  string    // of the message's file
-	MediaURL string    // "": the message has no file
-	Sent     time.Time // as its text tells (Stamp); zero: it does not
-	At       time.Time // when the call came that was answered by 2xx
-	Failed   int       // calls before that, which failed as ordered
+	Sequence int64     // 0 for a transient event
+	Message  string    // WhatsApp's message ID, if the event has one
+	Caption  string    // caption of the message's file
+	MediaURL string    // empty if the message has no file
+	Sent     time.Time // time that Stamp put in the text, or zero
+	At       time.Time // when the accepted request arrived
+	Failed   int       // earlier attempts that the receiver failed on purpose
 }
 
-// Findings are what a receiver has judged.
+// Findings summarizes the requests that a receiver has seen.
 type Findings struct {
-	Calls      int      // all
-	Failed     int      // that failed as ordered
-	AtOnce     int      // most calls that were under way at a time
-	Repeated   int      // that brought what was taken already, under the same ID: as may be after a crash
-	Forged     []string // calls whose signature, headers or body are not as they must be
-	Disordered []string // events that came after a later one of their cliente
-	Doubled    []string // messages that came as two events
+	Calls      int      // all requests
+	Failed     int      // requests that the receiver failed on purpose
+	AtOnce     int      // maximum number of concurrent requests
+	Repeated   int      // deliveries of an event that was already accepted, which are allowed after a crash
+	Forged     []string // requests with an invalid signature, headers or body
+	Disordered []string // events that arrived after a later event of the same account
+	Doubled    []string // messages that arrived as two different events
 }
 
-// book has what a receiver was given.
-type book struct {
-	calls, failed, repeated     int
-	underWay, atOnce            int
-	forged, disordered, doubled []string
+// history records the requests that a receiver has seen.
+type history struct {
+	calls, failed, repeated        int
+	inFlight, maxInFlight          int
+	forged, outOfOrder, duplicated []string
 
-	arrivals []Arrival         // in their order
-	ids      map[string]bool   // of events
-	tries    map[string]int    // calls that failed of events that were not taken yet, by ID
-	messages map[string]int    // index of the arrival that told of a message, by WhatsApp's ID
-	last     map[int64]Arrival // with the highest number, by cliente
+	arrivals []Arrival         // in order of arrival
+	ids      map[string]bool   // IDs of accepted events
+	tries    map[string]int    // failed attempts of events that are not accepted yet, by event ID
+	messages map[string]int    // index into arrivals, by message ID
+	last     map[int64]Arrival // arrival with the highest sequence number, by account
 }
 
-func newBook() book {
-	return book{ids: make(map[string]bool), tries: make(map[string]int), messages: make(map[string]int), last: make(map[int64]Arrival)}
+func newHistory() history {
+	return history{ids: make(map[string]bool), tries: make(map[string]int), messages: make(map[string]int), last: make(map[int64]Arrival)}
 }
 
-// event is what is looked at of an envelope.
+// event holds the fields of an event that the receiver checks.
 type event struct {
 	ID       string `json:"id"`
 	Event    string `json:"event"`
@@ -68,74 +68,76 @@ type event struct {
 	} `json:"payload"`
 }
 
-// read reads an event that came under an ID.
-func read(body []byte, id string) (e event, err error) {
+// parseEvent decodes an event, and checks it against the value of the webhook-id header.
+func parseEvent(body []byte, id string) (e event, err error) {
 	if err := json.Unmarshal(body, &e); err != nil {
 		return e, err
 	}
 	switch {
 	case e.ID != id:
-		return e, fmt.Errorf("webhook-id is not the event's own, %q", e.ID)
+		return e, fmt.Errorf("webhook-id differs from the event ID %q", e.ID)
 	case e.Event == "", e.Cliente <= 0, e.Sequence != nil && *e.Sequence <= 0:
-		return e, errors.New("the event lacks its name, its cliente or its number")
+		return e, errors.New("the event lacks a valid name, account or sequence number")
 	}
 	return e, nil
 }
 
-// add books an event that is taken.
-func (b *book) add(at time.Time, e event) {
-	if b.ids[e.ID] {
-		b.repeated++
+// add records an accepted event.
+func (h *history) add(at time.Time, e event) {
+	if h.ids[e.ID] {
+		h.repeated++
 		return
 	}
-	b.ids[e.ID] = true
-	a := Arrival{ID: e.ID, Event: e.Event, Cliente: e.Cliente, Message: e.Payload.ID, Sent: sent(e.Payload.Text), At: at,
-		Caption: e.Payload.Caption, MediaURL: e.Payload.Media.URL, Failed: b.tries[e.ID]}
-	delete(b.tries, e.ID)
+	h.ids[e.ID] = true
+	a := Arrival{ID: e.ID, Event: e.Event, Cliente: e.Cliente, Message: e.Payload.ID, Sent: parseStamp(e.Payload.Text), At: at,
+		Caption: e.Payload.Caption, MediaURL: e.Payload.Media.URL, Failed: h.tries[e.ID]}
+	delete(h.tries, e.ID)
 	if e.Sequence != nil {
 		a.Sequence = *e.Sequence
-		if last := b.last[a.Cliente]; a.Sequence <= last.Sequence {
-			b.disordered = append(b.disordered, fmt.Sprintf("cliente %d: %s %d (%s) after %s %d (%s)", a.Cliente, a.Event, a.Sequence, a.ID,
+		if last := h.last[a.Cliente]; a.Sequence <= last.Sequence {
+			h.outOfOrder = append(h.outOfOrder, fmt.Sprintf("account %d: %s %d (%s) after %s %d (%s)", a.Cliente, a.Event, a.Sequence, a.ID,
 				last.Event, last.Sequence, last.ID))
 		} else {
-			b.last[a.Cliente] = a
+			h.last[a.Cliente] = a
 		}
 	}
 	if a.Message != "" && (a.Event == "message" || a.Event == "message.sent") {
-		if n, ok := b.messages[a.Message]; ok {
-			b.doubled = append(b.doubled, fmt.Sprintf("cliente %d: message %s came as %s and as %s", a.Cliente, a.Message, b.arrivals[n].ID, a.ID))
+		if n, ok := h.messages[a.Message]; ok {
+			h.duplicated = append(h.duplicated, fmt.Sprintf("account %d: message %s arrived as %s and as %s",
+				a.Cliente, a.Message, h.arrivals[n].ID, a.ID))
 		} else {
-			b.messages[a.Message] = len(b.arrivals)
+			h.messages[a.Message] = len(h.arrivals)
 		}
 	}
-	b.arrivals = append(b.arrivals, a)
+	h.arrivals = append(h.arrivals, a)
 }
 
-// Findings returns what has been judged so far.
+// Findings returns the findings so far.
 func (r *Receiver) Findings() Findings {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	b := &r.book
-	return Findings{Calls: b.calls, Failed: b.failed, AtOnce: b.atOnce, Repeated: b.repeated, Forged: slices.Clone(b.forged),
-		Disordered: slices.Clone(b.disordered), Doubled: slices.Clone(b.doubled)}
+	h := &r.history
+	return Findings{Calls: h.calls, Failed: h.failed, AtOnce: h.maxInFlight, Repeated: h.repeated, Forged: slices.Clone(h.forged),
+		Disordered: slices.Clone(h.outOfOrder), Doubled: slices.Clone(h.duplicated)}
 }
 
-// Arrivals returns all events after the first n, in the order in which they were taken.
+// Arrivals returns the accepted events after the first n, in order of arrival.
 func (r *Receiver) Arrivals(n int) []Arrival {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return slices.Clone(r.book.arrivals[n:])
+	return slices.Clone(r.history.arrivals[n:])
 }
 
 const stampMark = " @"
 
-// Stamp returns a text that tells when it was written. The receiver and the writer must have one clock.
+// Stamp appends the current time to a text, so that the receiver can measure latency. The sender and the receiver must
+// share a clock.
 func Stamp(text string) string {
 	return text + stampMark + strconv.FormatInt(time.Now().UnixMicro(), 10)
 }
 
-// sent returns the time in a text, or zero.
-func sent(text string) time.Time {
+// parseStamp returns the time that Stamp put in a text, or the zero time.
+func parseStamp(text string) time.Time {
 	i := strings.LastIndex(text, stampMark)
 	if i < 0 {
 		return time.Time{}

@@ -1,8 +1,8 @@
-// Package receiver is an endpoint of one webhook, on loopback, that judges what it is given: whether signatures are
-// valid, whether each cliente's events come in their order, and whether one event comes as two.
+// Package receiver provides a webhook endpoint on loopback that checks its deliveries: signatures must be valid, each
+// account's events must arrive in order, and no message may arrive as two events.
 //
-// It misbehaves as it is told to (Conduct, Down). What it has taken stays known to it, so that whoever knows what there was
-// to deliver finds what is lost.
+// [Receiver.SetBehavior] and [Receiver.Down] make the endpoint fail. It remembers every accepted event, so that a
+// caller can find the lost ones.
 package receiver
 
 import (
@@ -24,41 +24,42 @@ import (
 )
 
 const (
-	maxBody = 1 << 20 // bytes; a text has 65,536 characters at most
-	// untrusted is what is answered to a call that nobody can have signed: an event that is refused so is given up.
-	untrusted = http.StatusBadRequest
+	maxBody = 1 << 20 // bytes; a text has at most 65,536 characters
+	// statusInvalid is the response to a request with an invalid signature or body. The sender eventually gives up on
+	// such an event.
+	statusInvalid = http.StatusBadRequest
 )
 
-// Conduct is how an endpoint treats its callers. The zero value takes everything at once.
+// Behavior determines how the endpoint responds. The zero value accepts every event immediately.
 type Conduct struct {
-	FailShare float64       // of the calls, 0 to 1, are answered by 503
-	Hang      time.Duration // before each answer
-	Status    int           // of every answer; 0: events are taken
-	Refuse    string        // messages whose text ends so are answered by 500; "": none
+	FailShare float64       // fraction of requests, from 0 to 1, that get status 503
+	Hang      time.Duration // delay before each response
+	Status    int           // if not 0, the status of every response
+	Refuse    string        // if not empty, messages whose text has this suffix get status 500
 }
 
-// Receiver is an endpoint of one webhook. It is safe for concurrent use.
+// Receiver is the endpoint of one webhook. It is safe for concurrent use.
 type Receiver struct {
-	port    *ports.Port
-	trusted chan struct{} // closed by Trust
-	calls   sync.WaitGroup
-	served  sync.WaitGroup
+	port      *ports.Port
+	hasSecret chan struct{} // closed by SetSecret
+	calls     sync.WaitGroup
+	served    sync.WaitGroup
 
-	mu      sync.Mutex // guards what follows
-	key     *standardwebhooks.Webhook
-	conduct Conduct
-	random  *rand.Rand
-	server  *http.Server // nil: down
-	book    book
+	mu       sync.Mutex // guards the fields below
+	key      *standardwebhooks.Webhook
+	behavior Conduct
+	random   *rand.Rand
+	server   *http.Server // nil while down
+	history  history
 }
 
-// Start listens. seed is of which calls fail. The caller closes it.
+// Start starts a receiver, which the caller must close. seed determines which requests fail under Behavior.FailRate.
 func Start(seed uint64) (*Receiver, error) {
 	port, err := ports.Keep(ports.Loopback)
 	if err != nil {
 		return nil, err
 	}
-	r := &Receiver{port: port, trusted: make(chan struct{}), random: rand.New(rand.NewPCG(seed, 0)), book: newBook()}
+	r := &Receiver{port: port, hasSecret: make(chan struct{}), random: rand.New(rand.NewPCG(seed, 0)), history: newHistory()}
 	if err := r.Up(); err != nil {
 		port.Close()
 		return nil, err
@@ -66,46 +67,46 @@ func Start(seed uint64) (*Receiver, error) {
 	return r, nil
 }
 
-// URL returns where events are to be posted to.
+// URL returns the URL to post events to.
 func (r *Receiver) URL() string { return "http://" + r.port.Address() + "/events" }
 
-// Trust sets the webhook's secret, "whsec_…", once. Calls that come before wait for it.
+// SetSecret sets the webhook's secret ("whsec_…"). It may be called only once, and earlier requests wait for it.
 func (r *Receiver) Trust(secret string) error {
 	key, err := standardwebhooks.NewWebhook(secret)
 	if err != nil {
-		return fmt.Errorf("the webhook's secret: %w", err)
+		return fmt.Errorf("parsing the webhook secret: %w", err)
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.key != nil {
-		return errors.New("the webhook has a secret already")
+		return errors.New("the webhook secret is already set")
 	}
 	r.key = key
-	close(r.trusted)
+	close(r.hasSecret)
 	return nil
 }
 
-// Behave changes how callers are treated from the next call on.
+// SetBehavior sets the behavior for later requests.
 func (r *Receiver) Behave(c Conduct) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.conduct = c
+	r.behavior = c
 }
 
-// Down ends all connections, and lets nobody connect. It returns when no call is under way.
+// Down closes the listener and all connections, and waits for the requests in flight.
 func (r *Receiver) Down() {
 	r.mu.Lock()
 	server := r.server
 	r.server = nil
 	r.mu.Unlock()
 	if server != nil {
-		_ = server.Close() // callers are to notice
+		_ = server.Close() // abrupt on purpose
 	}
 	r.served.Wait()
 	r.calls.Wait()
 }
 
-// Up listens again after Down, at the same address.
+// Up listens again at the same address after Down.
 func (r *Receiver) Up() error {
 	listener, err := net.Listen("tcp", r.port.Address())
 	if err != nil {
@@ -115,130 +116,131 @@ func (r *Receiver) Up() error {
 	r.mu.Lock()
 	r.server = server
 	r.mu.Unlock()
-	r.served.Go(func() { _ = server.Serve(listener) }) // until Down
+	r.served.Go(func() { _ = server.Serve(listener) }) // runs until Down
 	return nil
 }
 
-// Close ends it. What it has taken can be asked for still.
+// Close stops the receiver. Its findings and arrivals remain available.
 func (r *Receiver) Close() {
 	r.Down()
 	r.port.Close()
 }
 
-// ServeHTTP takes a call, or treats it as it was told to.
+// ServeHTTP accepts or fails a delivery, according to the current behavior.
 func (r *Receiver) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 	at := time.Now()
-	if !r.begin() {
-		panic(http.ErrAbortHandler) // no answer, as the connection has none
+	if !r.startRequest() {
+		panic(http.ErrAbortHandler) // the connection is closed, so send no response
 	}
-	defer r.finish()
+	defer r.finishRequest()
 	body, err := io.ReadAll(http.MaxBytesReader(w, req.Body, maxBody))
 	if err != nil {
-		return // the caller has gone
+		return // the sender has disconnected
 	}
 	select {
-	case <-r.trusted:
+	case <-r.hasSecret:
 	case <-req.Context().Done():
 		return
 	}
-	hang, status := r.treatment()
-	if testkit.Sleep(req.Context(), hang) != nil {
+	delay, status := r.nextResponse()
+	if testkit.Sleep(req.Context(), delay) != nil {
 		return
 	}
-	w.WriteHeader(r.take(at, req.Header, body, status))
+	w.WriteHeader(r.record(at, req.Header, body, status))
 }
 
-// begin books a call that Down waits for, unless it is down already.
-func (r *Receiver) begin() bool {
+// startRequest registers a request for Down to wait for. It returns false if the receiver is already down.
+func (r *Receiver) startRequest() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.server == nil {
 		return false
 	}
 	r.calls.Add(1)
-	r.book.underWay++
-	r.book.atOnce = max(r.book.atOnce, r.book.underWay)
+	r.history.inFlight++
+	r.history.maxInFlight = max(r.history.maxInFlight, r.history.inFlight)
 	return true
 }
 
-func (r *Receiver) finish() {
+func (r *Receiver) finishRequest() {
 	r.mu.Lock()
-	r.book.underWay--
+	r.history.inFlight--
 	r.mu.Unlock()
 	r.calls.Done()
 }
 
-// treatment says what becomes of the next call. status is 0 if its event may be taken.
-func (r *Receiver) treatment() (hang time.Duration, status int) {
+// nextResponse returns the delay and status for the next request. The status is 0 if the event may be accepted.
+func (r *Receiver) nextResponse() (delay time.Duration, status int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.random.Float64() < r.conduct.FailShare {
-		return r.conduct.Hang, http.StatusServiceUnavailable
+	if r.random.Float64() < r.behavior.FailShare {
+		return r.behavior.Hang, http.StatusServiceUnavailable
 	}
-	return r.conduct.Hang, r.conduct.Status
+	return r.behavior.Hang, r.behavior.Status
 }
 
-// take judges a call, and books its event unless the call is to fail with a status. It returns the status of the answer.
-func (r *Receiver) take(at time.Time, header http.Header, body []byte, status int) int {
-	wrong := r.key.Verify(body, header) // set before trusted was closed, and never changed
+// record checks a request and returns the status of the response. It accepts the event only if status is 0.
+func (r *Receiver) record(at time.Time, header http.Header, body []byte, status int) int {
+	err := r.key.Verify(body, header) // key doesn't change once hasSecret is closed
 	var e event
-	if wrong == nil {
-		e, wrong = read(body, header.Get(standardwebhooks.HeaderWebhookID))
+	if err == nil {
+		e, err = parseEvent(body, header.Get(standardwebhooks.HeaderWebhookID))
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.book.calls++
-	if status == 0 && r.conduct.Refuse != "" && strings.HasSuffix(e.Payload.Text, r.conduct.Refuse) {
+	r.history.calls++
+	if status == 0 && r.behavior.Refuse != "" && strings.HasSuffix(e.Payload.Text, r.behavior.Refuse) {
 		status = http.StatusInternalServerError
 	}
 	switch {
-	case wrong != nil:
-		r.book.forged = append(r.book.forged, fmt.Sprintf("%s: %v", header.Get(standardwebhooks.HeaderWebhookID), wrong))
-		return untrusted
+	case err != nil:
+		r.history.forged = append(r.history.forged, fmt.Sprintf("%s: %v", header.Get(standardwebhooks.HeaderWebhookID), err))
+		return statusInvalid
 	case status != 0:
-		r.book.failed++
-		r.book.tries[e.ID]++
+		r.history.failed++
+		r.history.tries[e.ID]++
 		return status
 	}
-	r.book.add(at, e)
+	r.history.add(at, e)
 	return http.StatusNoContent
 }
 
-// Await waits until messages, by WhatsApp's IDs, have all arrived, and returns those that have not when ctx ends.
+// Await waits until the messages with the given IDs have arrived or ctx is done. It returns the IDs that are still
+// missing.
 func (r *Receiver) Await(ctx context.Context, messages []string) (missing []string) {
 	missing = messages
-	_ = testkit.Await(ctx, "messages at the webhook", func(context.Context) (bool, string, error) { // in time or not: what is missing tells
-		missing = r.without(missing)
+	_ = testkit.Await(ctx, "messages at the webhook", func(context.Context) (bool, string, error) { // a timeout shows in the result
+		missing = r.notArrived(missing)
 		return len(missing) == 0, "", nil
 	})
 	return missing
 }
 
-func (r *Receiver) without(messages []string) (missing []string) {
+func (r *Receiver) notArrived(messages []string) (missing []string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, id := range messages {
-		if _, ok := r.book.messages[id]; !ok {
+		if _, ok := r.history.messages[id]; !ok {
 			missing = append(missing, id)
 		}
 	}
 	return missing
 }
 
-// Message returns the arrival of a message, by WhatsApp's ID.
+// Message returns the arrival of the message with the given ID.
 func (r *Receiver) Message(id string) (Arrival, bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	n, ok := r.book.messages[id]
+	n, ok := r.history.messages[id]
 	if !ok {
 		return Arrival{}, false
 	}
-	return r.book.arrivals[n], true
+	return r.history.arrivals[n], true
 }
 
-// Count returns how many events have been taken, each counted once.
+// Count returns the number of distinct events that were accepted.
 func (r *Receiver) Count() int {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return len(r.book.arrivals)
+	return len(r.history.arrivals)
 }

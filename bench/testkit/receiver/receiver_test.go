@@ -14,7 +14,7 @@ import (
 
 const secret = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"
 
-// sender posts events as the product is to.
+// sender posts signed events as a node would.
 type sender struct {
 	t      *testing.T
 	to     *Receiver
@@ -37,7 +37,7 @@ func start(t *testing.T) (*Receiver, *sender) {
 	return r, s
 }
 
-// post returns the status, 0 where there is no answer.
+// post returns the status of the response, or 0 if there is none.
 func (s *sender) post(cliente int, sequence int, message, text string) int {
 	return s.postAs(fmt.Sprintf("evt_%d_%d", cliente, sequence), cliente, sequence, message, text)
 }
@@ -76,19 +76,19 @@ func (s *sender) postAs(id string, cliente int, sequence int, message, text stri
 func (s *sender) want(status, got int) {
 	s.t.Helper()
 	if got != status {
-		s.t.Errorf("answered by %d, want %d", got, status)
+		s.t.Errorf("got status %d, want %d", got, status)
 	}
 }
 
-// Each thing that may go wrong is found, and nothing else.
-func TestReceiverJudges(t *testing.T) {
+// The receiver reports each kind of violation, and nothing else.
+func TestReceiverFindsViolations(t *testing.T) {
 	r, s := start(t)
 	s.want(204, s.post(51, 1, "A", Stamp("hola @ home")))
 	s.want(204, s.post(51, 3, "B", "no time"))
 	s.want(204, s.post(52, 1, "C", ""))
-	s.want(204, s.post(51, 1, "A", "")) // again, as after a crash
+	s.want(204, s.post(51, 1, "A", "")) // a redelivery, as after a crash
 	if f := r.Findings(); f.Calls != 4 || f.Repeated != 1 || len(f.Forged)+len(f.Disordered)+len(f.Doubled) != 0 {
-		t.Fatalf("nothing is wrong yet: %+v", f)
+		t.Fatalf("got %+v, want 4 calls, 1 repeated and no violations", f)
 	}
 	s.want(204, s.post(51, 2, "D", ""))
 	s.want(204, s.post(51, 4, "B", ""))
@@ -96,10 +96,10 @@ func TestReceiverJudges(t *testing.T) {
 	s.want(400, s.post(51, 5, "E", ""))
 	f := r.Findings()
 	if len(f.Disordered) != 1 || !strings.Contains(f.Disordered[0], "message 2 (evt_51_2) after message 3 (evt_51_3)") {
-		t.Errorf("disordered: %q", f.Disordered)
+		t.Errorf("out of order: %q", f.Disordered)
 	}
-	if len(f.Doubled) != 1 || !strings.Contains(f.Doubled[0], "message B came as evt_51_3 and as evt_51_4") {
-		t.Errorf("doubled: %q", f.Doubled)
+	if len(f.Doubled) != 1 || !strings.Contains(f.Doubled[0], "message B arrived as evt_51_3 and as evt_51_4") {
+		t.Errorf("duplicated: %q", f.Doubled)
 	}
 	if len(f.Forged) != 1 || !strings.Contains(f.Forged[0], "evt_51_5") {
 		t.Errorf("forged: %q", f.Forged)
@@ -118,8 +118,7 @@ func TestReceiverJudges(t *testing.T) {
 	}
 }
 
-// What an event says of itself is what its headers say.
-func TestReceiverReadsHeadersAndBody(t *testing.T) {
+func TestParseEventRejectsInvalidEvents(t *testing.T) {
 	for body, id := range map[string]string{
 		`{"id":"evt_1","event":"message","cliente_id":51,"sequence":1}`: "evt_2",
 		`{"id":"evt_1","cliente_id":51,"sequence":1}`:                   "evt_1",
@@ -127,23 +126,23 @@ func TestReceiverReadsHeadersAndBody(t *testing.T) {
 		`{"id":"evt_1","event":"message","cliente_id":51,"sequence":0}`: "evt_1",
 		`hola`: "evt_1",
 	} {
-		if _, err := read([]byte(body), id); err == nil {
-			t.Errorf("%s under %s is taken", body, id)
+		if _, err := parseEvent([]byte(body), id); err == nil {
+			t.Errorf("parseEvent(%s, %s) succeeded, want an error", body, id)
 		}
 	}
-	e, err := read([]byte(`{"id":"evt_1","event":"session.qr","cliente_id":51,"sequence":null}`), "evt_1")
+	e, err := parseEvent([]byte(`{"id":"evt_1","event":"session.qr","cliente_id":51,"sequence":null}`), "evt_1")
 	if err != nil || e.Sequence != nil {
-		t.Errorf("one that passes: %+v, %v", e, err)
+		t.Errorf("transient event: got %+v, %v", e, err)
 	}
 }
 
-// It fails, hangs and is away as it was told to, and what failed has not been taken.
-func TestReceiverMisbehaves(t *testing.T) {
+// The receiver fails, delays and goes down on demand, and doesn't count a failed delivery as accepted.
+func TestReceiverFailsOnDemand(t *testing.T) {
 	r, s := start(t)
 	r.Behave(Conduct{FailShare: 1})
 	s.want(503, s.post(51, 1, "A", ""))
 	if r.Count() != 0 || r.Findings().Failed != 1 {
-		t.Errorf("%d taken, %+v", r.Count(), r.Findings())
+		t.Errorf("got %d accepted events and %+v, want 0 accepted and 1 failed", r.Count(), r.Findings())
 	}
 	r.Behave(Conduct{FailShare: 0.5})
 	statuses := make(map[int]int)
@@ -151,14 +150,14 @@ func TestReceiverMisbehaves(t *testing.T) {
 		statuses[s.post(52, n+1, "", "")]++
 	}
 	if statuses[204]+statuses[503] != 200 || statuses[204] < 50 || statuses[503] < 50 {
-		t.Errorf("half of them: %v", statuses)
+		t.Errorf("got statuses %v, want about half to fail", statuses)
 	}
 	r.Behave(Conduct{Hang: time.Minute})
 	done := make(chan int)
 	go func() { done <- s.post(51, 1, "A", "") }()
 	select {
 	case status := <-done:
-		t.Errorf("it does not hang: %d", status)
+		t.Errorf("got status %d, want the request to hang", status)
 	case <-time.After(50 * time.Millisecond):
 	}
 	r.Down()
@@ -170,6 +169,6 @@ func TestReceiverMisbehaves(t *testing.T) {
 	}
 	s.want(204, s.post(51, 1, "A", ""))
 	if a, ok := r.Message("A"); !ok || a.Failed != 1 {
-		t.Errorf("it is back, and has taken %+v", a)
+		t.Errorf("after Up: got %+v, want an arrival after 1 failed attempt", a)
 	}
 }

@@ -1,4 +1,4 @@
-// Package samples makes recordings and stickers for tests, as small as WhatsApp takes them.
+// Package samples generates minimal media files for tests.
 package samples
 
 import (
@@ -7,9 +7,9 @@ import (
 	"math/rand/v2"
 )
 
-// AppendPage writes one page that has all the packets.
+// AppendPage appends an Ogg page that contains the packets.
 func AppendPage(out []byte, serial, number uint32, flags byte, granule int64, packets ...[]byte) []byte {
-	begin := len(out)
+	start := len(out)
 	out = append(out, "OggS\x00"...)
 	out = binary.LittleEndian.AppendUint64(append(out, flags), uint64(granule))
 	out = binary.LittleEndian.AppendUint32(out, serial)
@@ -24,37 +24,37 @@ func AppendPage(out []byte, serial, number uint32, flags byte, granule int64, pa
 		out = append(out, p...)
 	}
 	var crc uint32
-	for _, b := range out[begin:] {
+	for _, b := range out[start:] {
 		crc ^= uint32(b) << 24
 		for range 8 {
 			top := crc >> 31
 			crc = crc<<1 ^ top*0x04c11db7
 		}
 	}
-	binary.LittleEndian.PutUint32(out[begin+22:], crc)
+	binary.LittleEndian.PutUint32(out[start+22:], crc)
 	return out
 }
 
-// OpusHead is the first packet of a recording.
+// OpusHead returns the first packet of an Opus stream.
 func OpusHead(preSkip int) []byte {
 	head := binary.LittleEndian.AppendUint16([]byte("OpusHead\x01\x01"), uint16(preSkip))
 	return append(binary.LittleEndian.AppendUint32(head, 16000), 0, 0, 0)
 }
 
-// OpusTags is the second one.
+// OpusTags is the second packet of an Opus stream.
 var OpusTags = []byte("OpusTags\x04\x00\x00\x00test\x00\x00\x00\x00")
 
-// OggOpus is a recording of n packets of 20 ms, the second half of them silent, ten to a page.
+// OggOpus returns a recording of n packets of 20 ms, ten to a page. The second half is silent.
 func OggOpus(n, preSkip int) []byte {
 	out := AppendPage(nil, 7, 0, 2, 0, OpusHead(preSkip))
 	out = AppendPage(out, 7, 1, 0, 0, OpusTags)
 	noise := make([]byte, 80)
 	_, _ = rand.NewChaCha8([32]byte{1}).Read(noise)
-	noise[0] &= 0x7f // the first bits would say that it is silent
+	noise[0] &= 0x7f // a leading 1 bit would mark the frame as silent
 	for at := 0; at < n; at += 10 {
 		var page [][]byte
 		for i := at; i < min(n, at+10); i++ {
-			packet := []byte{31 << 3} // CELT, 20 ms, one frame, which is silent without bytes
+			packet := []byte{31 << 3} // CELT, 20 ms, one frame; an empty frame is silent
 			if i < n/2 {
 				packet = append(packet, noise...)
 			}
@@ -69,7 +69,7 @@ func OggOpus(n, preSkip int) []byte {
 	return out
 }
 
-// WebP is a header with the size of a picture, and bytes behind it that no decoder takes.
+// WebP returns a file of the given size with a valid WebP header, followed by data that can't be decoded.
 func WebP(w, h int, animated bool, size int) []byte {
 	flags := byte(0)
 	if animated {

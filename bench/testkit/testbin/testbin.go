@@ -17,28 +17,28 @@ import (
 
 const commands = "session-manager/cmd/"
 
-// Built names the environment variable that says where the programs of the present sources are, if they are built: make test has
-// just done that, and several packages need them.
+// DirEnv is the environment variable that names a directory of programs that are already built from the current
+// sources. make test sets it, so that packages don't each build them again.
 const Built = "TEST_PROGRAMS"
 
-// Build puts the programs of a cluster into dir, and further ones of cmd.
-func Build(dir string, further ...string) error {
+// Build puts the programs of a cluster into dir, together with the extra programs from cmd.
+func Build(dir string, extra ...string) error {
 	sources := map[string]string{
 		"session-manager":   commands + "session-manager",
 		"whatsapp-emulator": commands + "whatsapp-emulator",
 		"etcd":              "go.etcd.io/etcd/server/v3",
 	}
-	for _, name := range further {
+	for _, name := range extra {
 		sources[name] = commands + name
 	}
 	for name, source := range sources {
-		if dirBuilt := os.Getenv(Built); dirBuilt != "" {
-			if err := os.Symlink(filepath.Join(dirBuilt, name), filepath.Join(dir, name)); err != nil {
+		if prebuilt := os.Getenv(Built); prebuilt != "" {
+			if err := os.Symlink(filepath.Join(prebuilt, name), filepath.Join(dir, name)); err != nil {
 				return err
 			}
 			continue
 		}
-		// Compiled as by make build, which the cache remembers; without what only a debugger reads they link sooner.
+		// These flags match those of make build, so the build cache is shared. Omitting DWARF speeds up linking.
 		cmd := exec.Command("go", "build", "-trimpath", "-ldflags", "-w", "-o", filepath.Join(dir, name), source)
 		cmd.Env = append(os.Environ(), "CGO_ENABLED=0")
 		if out, err := cmd.CombinedOutput(); err != nil {
@@ -48,17 +48,17 @@ func Build(dir string, further ...string) error {
 	return nil
 }
 
-// Programs are built once for all tests of a package, by the first that asks.
+// Programs builds the programs once for all tests of a package, when the first test needs them.
 type Programs struct {
-	Further []string     // beside those of a cluster
+	Further []string     // programs from cmd to build in addition to those of a cluster
 	Cleanup func() error // if not nil, Main calls it after the last test to stop what the tests share
 
-	mu   sync.Mutex // guards what follows
+	mu   sync.Mutex // guards the fields below
 	path string
 	err  error
 }
 
-// Dir returns where they are.
+// Dir returns the directory of the programs, and builds them if necessary.
 func (p *Programs) Dir(t testing.TB) string {
 	t.Helper()
 	p.mu.Lock()
@@ -68,7 +68,7 @@ func (p *Programs) Dir(t testing.TB) string {
 			p.err = Build(p.path, p.Further...)
 		}
 		if p.err == nil {
-			p.err = os.Setenv(Built, p.path) // for other processes of these tests
+			p.err = os.Setenv(Built, p.path) // for child processes of the tests
 		}
 	}
 	if p.err != nil {
@@ -77,7 +77,8 @@ func (p *Programs) Dir(t testing.TB) string {
 	return p.path
 }
 
-// Main serves as a TestMain: it runs the tests, removes what was built for them, and looks for leaks, except those to ignore.
+// Main implements TestMain. It runs the tests, removes the programs, and checks for goroutine leaks with the given
+// options.
 func (p *Programs) Main(m *testing.M, ignore ...goleak.Option) {
 	code := m.Run()
 	var err error

@@ -8,14 +8,14 @@ import (
 	"session-manager/bench/emulator/phone"
 )
 
-// Arrived is what phones say of documents. Each entry names one.
+// Report lists the documents that did not arrive intact and exactly once.
 type Arrived struct {
 	Missing []string
 	Doubled []string
-	Damaged []string // they cannot be opened, or are not what was sent
+	Damaged []string // can't be opened, or differ from what was sent
 }
 
-// Look compares the inboxes of phones with the documents that they should have, each once.
+// Check compares the inboxes of the phones with the documents that should each have arrived once.
 func Look(ctx context.Context, phones *control.Client, numbers []string, want []Document) (a Arrived, err error) {
 	var all []phone.Message
 	for _, number := range numbers {
@@ -41,7 +41,7 @@ func compare(inbox []phone.Message, want []Document) (a Arrived) {
 			a.Missing = append(a.Missing, d.Name)
 		}
 		if len(found) > 1 {
-			a.Doubled = append(a.Doubled, fmt.Sprintf("%s came %d times", d.Name, len(found)))
+			a.Doubled = append(a.Doubled, fmt.Sprintf("%s arrived %d times", d.Name, len(found)))
 		}
 		for _, f := range found {
 			if f.SHA256 != d.SHA256 || f.Problem != "" {

@@ -10,27 +10,27 @@ import (
 	"net/textproto"
 )
 
-// Form is how a request has its file.
+// Form is the encoding of the file in a request.
 type Form string
 
-// The forms that /send takes.
+// The forms that POST /send accepts.
 const (
-	JSON      Form = "json"      // in base64
-	Multipart Form = "multipart" // as it is
+	JSON      Form = "json"      // base64 in a JSON field
+	Multipart Form = "multipart" // raw bytes in a form part
 )
 
-const octets = "application/octet-stream"
+const octetStream = "application/octet-stream"
 
-// Body is that of a request. It may be read any number of times.
+// Body is a request body that can be read any number of times.
 type Body struct {
 	Type   string // Content-Type
 	Size   int64
 	before []byte
-	file   func() io.Reader // nil: all is in before
+	file   func() io.Reader // nil if before holds the whole body
 	after  []byte
 }
 
-// Open returns a reader of the whole body.
+// Open returns a new reader for the body.
 func (b *Body) Open() io.Reader {
 	if b.file == nil {
 		return bytes.NewReader(b.before)
@@ -38,42 +38,42 @@ func (b *Body) Open() io.Reader {
 	return io.MultiReader(bytes.NewReader(b.before), b.file(), bytes.NewReader(b.after))
 }
 
-// Text returns a body of JSON that is in memory.
+// Text returns a body with the given JSON.
 func Text(json []byte) *Body {
 	return &Body{Type: "application/json", Size: int64(len(json)), before: json}
 }
 
-// Body returns the request that sends a document to a number.
+// Body returns the body of a request that sends the document to a number.
 func (d Document) Body(form Form, to string) (*Body, error) {
 	switch form {
 	case JSON:
-		return d.inJSON(to), nil
+		return d.jsonBody(to), nil
 	case Multipart:
-		return d.inParts(to)
+		return d.multipartBody(to)
 	}
 	return nil, fmt.Errorf("form %q: want %s or %s", form, JSON, Multipart)
 }
 
-func (d Document) inJSON(to string) *Body {
-	own := base64.StdEncoding.AppendEncode(nil, d.own)
+func (d Document) jsonBody(to string) *Body {
+	own := base64.StdEncoding.AppendEncode(nil, d.suffix)
 	b := &Body{
 		Type:   "application/json",
-		before: fmt.Appendf(nil, `{"to":%q,"type":"document","file":{"filename":%q,"mimetype":%q,"data":"`, to, d.Name, octets),
+		before: fmt.Appendf(nil, `{"to":%q,"type":"document","file":{"filename":%q,"mimetype":%q,"data":"`, to, d.Name, octetStream),
 		after:  append(own, `"}}`...),
 	}
-	shared := d.maker.shared / 3 * 4
-	b.file = func() io.Reader { return &repeated{of: d.maker.encoded, left: shared} }
+	shared := d.generator.shared / 3 * 4
+	b.file = func() io.Reader { return &repeatReader{block: d.generator.encoded, left: shared} }
 	b.Size = int64(len(b.before)) + shared + int64(len(b.after))
 	return b
 }
 
-func (d Document) inParts(to string) (*Body, error) {
-	b, err := aroundPart(to, d.Name, d.own)
+func (d Document) multipartBody(to string) (*Body, error) {
+	b, err := aroundPart(to, d.Name, d.suffix)
 	if err != nil {
 		return nil, err
 	}
-	b.file = func() io.Reader { return &repeated{of: d.maker.block, left: d.maker.shared} }
-	b.Size += d.maker.shared
+	b.file = func() io.Reader { return &repeatReader{block: d.generator.block, left: d.generator.shared} }
+	b.Size += d.generator.shared
 	return b, nil
 }
 
@@ -87,7 +87,8 @@ func File(to, name string, content []byte) (*Body, error) {
 	return b, nil
 }
 
-// aroundPart returns a multipart request, split where its file begins. The second half starts with end, the last bytes of the file.
+// aroundPart returns a multipart body that is split where the file begins. The second half starts with end, the last
+// bytes of the file.
 func aroundPart(to, name string, end []byte) (*Body, error) {
 	var text bytes.Buffer
 	w := multipart.NewWriter(&text)
@@ -98,7 +99,7 @@ func aroundPart(to, name string, end []byte) (*Body, error) {
 	}
 	_, err := w.CreatePart(textproto.MIMEHeader{
 		"Content-Disposition": {mime.FormatMediaType("form-data", map[string]string{"name": "file", "filename": name})},
-		"Content-Type":        {octets},
+		"Content-Type":        {octetStream},
 	})
 	if err != nil {
 		return nil, err

@@ -16,41 +16,41 @@ import (
 )
 
 const (
-	answerLimit = 5*time.Minute + 10*time.Second // a file may take 5 minutes
-	dialLimit   = 5 * time.Second
-	keepIdle    = 5 * time.Second // below what any server keeps an idle connection for
-	bufferSize  = 64 << 10
-	mostAnswer  = 64 << 10
+	responseTimeout = 5*time.Minute + 10*time.Second // a send may take up to 5 minutes
+	dialTimeout     = 5 * time.Second
+	idleTimeout     = 5 * time.Second // shorter than any server's idle timeout
+	bufferSize      = 64 << 10
+	maxResponseSize = 64 << 10
 )
 
-// Caller sends files. It is safe for concurrent use.
+// Client sends files. It is safe for concurrent use.
 type Caller struct {
 	http *http.Client
 }
 
-// NewCaller returns a caller that keeps so many connections to a node. With 0 each request has one of its own, and none is broken
-// because its node was restarted since.
-func NewCaller(keep int) *Caller {
-	return &Caller{http: &http.Client{Timeout: answerLimit, Transport: &http.Transport{
-		DialContext:       (&net.Dialer{Timeout: dialLimit}).DialContext,
-		DisableKeepAlives: keep == 0, MaxIdleConnsPerHost: keep, IdleConnTimeout: keepIdle, WriteBufferSize: bufferSize, DisableCompression: true,
+// NewClient returns a client that keeps up to maxIdle idle connections to each node. With 0, every request opens its
+// own connection, so that none fails because the node has restarted.
+func NewCaller(maxIdle int) *Caller {
+	return &Caller{http: &http.Client{Timeout: responseTimeout, Transport: &http.Transport{
+		DialContext:       (&net.Dialer{Timeout: dialTimeout}).DialContext,
+		DisableKeepAlives: maxIdle == 0, MaxIdleConnsPerHost: maxIdle, IdleConnTimeout: idleTimeout, WriteBufferSize: bufferSize, DisableCompression: true,
 	}}}
 }
 
-// Close ends the connections that are idle.
+// Close closes the idle connections.
 func (c *Caller) Close() { c.http.CloseIdleConnections() }
 
-// Request is one to POST /send.
+// Request is a request to POST /send.
 type Request struct {
 	Cliente ownership.Cliente
 	Key     string // Idempotency-Key
 	Body    *Body
 }
 
-// Send sends a request once, to the first of the nodes that can be connected, and returns the message's ID. An answer other than 200
-// is a *cluster.Refusal.
+// Send sends a request to the first node that accepts a connection, and returns the message ID. It doesn't retry. For a
+// status other than 200, the error is a *cluster.APIError.
 func (c *Caller) Send(ctx context.Context, r Request, nodes ...string) (id string, err error) {
-	err = errors.New("no node runs")
+	err = errors.New("no node is running")
 	for _, base := range nodes {
 		var dial *net.OpError
 		if id, err = c.send(ctx, r, base); !errors.As(err, &dial) || dial.Op != "dial" {
@@ -61,36 +61,36 @@ func (c *Caller) Send(ctx context.Context, r Request, nodes ...string) (id strin
 }
 
 func (c *Caller) send(ctx context.Context, r Request, base string) (string, error) {
-	q, err := http.NewRequestWithContext(ctx, http.MethodPost, base+"/send", r.Body.Open())
+	req, err := http.NewRequestWithContext(ctx, http.MethodPost, base+"/send", r.Body.Open())
 	if err != nil {
 		return "", err
 	}
-	q.ContentLength = r.Body.Size
-	q.Header.Set("Content-Type", r.Body.Type)
-	q.Header.Set("X-Cliente-Id", r.Cliente.String())
-	q.Header.Set("Idempotency-Key", r.Key)
-	answer, err := c.http.Do(q)
+	req.ContentLength = r.Body.Size
+	req.Header.Set("Content-Type", r.Body.Type)
+	req.Header.Set("X-Cliente-Id", r.Cliente.String())
+	req.Header.Set("Idempotency-Key", r.Key)
+	response, err := c.http.Do(req)
 	if err != nil {
 		return "", err
 	}
-	defer answer.Body.Close()
-	text, err := io.ReadAll(io.LimitReader(answer.Body, mostAnswer))
+	defer response.Body.Close()
+	text, err := io.ReadAll(io.LimitReader(response.Body, maxResponseSize))
 	if err != nil {
 		return "", fmt.Errorf("POST /send: %w", err)
 	}
-	var said struct {
+	var result struct {
 		ID      string `json:"message_id"`
 		Code    string `json:"code"`
 		Message string `json:"message"`
 	}
-	err = json.Unmarshal(text, &said)
-	if answer.StatusCode != http.StatusOK {
-		seconds, _ := strconv.Atoi(answer.Header.Get("Retry-After"))
-		return "", &cluster.Refusal{Call: "POST /send", Status: answer.StatusCode, Code: said.Code, Message: said.Message,
+	err = json.Unmarshal(text, &result)
+	if response.StatusCode != http.StatusOK {
+		seconds, _ := strconv.Atoi(response.Header.Get("Retry-After"))
+		return "", &cluster.Refusal{Call: "POST /send", Status: response.StatusCode, Code: result.Code, Message: result.Message,
 			RetryAfter: time.Duration(seconds) * time.Second}
 	}
-	if err == nil && said.ID == "" {
-		err = errors.New("the answer has no message_id")
+	if err == nil && result.ID == "" {
+		err = errors.New("the response has no message_id")
 	}
-	return said.ID, err
+	return result.ID, err
 }

@@ -1,5 +1,6 @@
-// Package upload makes files, sends them to nodes by POST /send, and looks for them on the phones. It costs little, since it shares the
-// machine with what is measured: documents differ in their last bytes alone, and are written from one block of memory.
+// Package upload generates documents, sends them with POST /send, and checks that they arrive on the phones. It shares
+// the machine with the nodes being measured, so it is cheap: documents differ only in their last bytes, and are
+// streamed from one block of memory.
 package upload
 
 import (
@@ -13,82 +14,83 @@ import (
 )
 
 const (
-	// blockSize is a multiple of 3, so that the block's base64 repeats as the block does.
+	// blockSize is a multiple of 3, so that the base64 encoding of repeated blocks also repeats.
 	blockSize = 48 << 10
-	// ownSize is how many bytes at the end are a document's own, and up to 2 more.
-	ownSize = sha256.Size
+	// suffixSize is the minimum number of final bytes that are unique to a document. There may be up to 2 more.
+	suffixSize = sha256.Size
 )
 
-// Maker makes documents of one size.
+// Generator generates documents of one size.
 type Maker struct {
-	shared         int64  // bytes that all have in common, a multiple of 3
-	own            int    // bytes at the end
-	block, encoded []byte // shared repeats the first, its base64 the second
+	shared         int64  // length of the prefix that all documents share; a multiple of 3
+	suffixLen      int    // length of the unique suffix
+	block, encoded []byte // the block that the prefix repeats, and its base64 encoding
 	sum            hash.Cloner
 }
 
-// NewMaker returns a maker of documents of size bytes, 32 at least.
+// NewGenerator returns a generator of documents with the given size in bytes. The minimum size is 32.
 func NewMaker(size int64) *Maker {
-	size = max(size, ownSize)
-	m := &Maker{shared: (size - ownSize) / 3 * 3, block: make([]byte, blockSize)}
-	m.own = int(size - m.shared)
+	size = max(size, suffixSize)
+	m := &Maker{shared: (size - suffixSize) / 3 * 3, block: make([]byte, blockSize)}
+	m.suffixLen = int(size - m.shared)
 	_, _ = rand.NewChaCha8([32]byte{}).Read(m.block)
 	m.encoded = base64.StdEncoding.AppendEncode(nil, m.block)
 	sum := sha256.New()
-	_, _ = io.Copy(sum, &repeated{of: m.block, left: m.shared})
+	_, _ = io.Copy(sum, &repeatReader{block: m.block, left: m.shared})
 	m.sum = sum.(hash.Cloner)
 	return m
 }
 
-// Size returns the bytes of each document.
-func (m *Maker) Size() int64 { return m.shared + int64(m.own) }
+// Size returns the size of each document in bytes.
+func (m *Maker) Size() int64 { return m.shared + int64(m.suffixLen) }
 
-// Document is a file that no other name has.
+// Document is a file whose content is unique to its name.
 type Document struct {
 	Name   string
-	SHA256 string // in hexadecimal
+	SHA256 string // hexadecimal
 
-	maker *Maker
-	own   []byte // its last bytes
+	generator *Maker
+	suffix    []byte // the unique last bytes
 }
 
-// Document returns the document of a name.
+// Document returns the document with the given name.
 func (m *Maker) Document(name string) Document {
-	own := make([]byte, m.own)
+	suffix := make([]byte, m.suffixLen)
 	id := sha256.Sum256([]byte(name))
-	copy(own, id[:])
+	copy(suffix, id[:])
 	sum, err := m.sum.Clone()
 	if err != nil {
-		panic(err) // SHA-256 can be cloned
+		panic(err) // cloning SHA-256 never fails
 	}
 	all := sum.(hash.Hash)
-	all.Write(own)
-	return Document{Name: name, SHA256: hex.EncodeToString(all.Sum(nil)), maker: m, own: own}
+	all.Write(suffix)
+	return Document{Name: name, SHA256: hex.EncodeToString(all.Sum(nil)), generator: m, suffix: suffix}
 }
 
-// Over returns the document's bytes. It writes them into buffer, which holds another document of the same maker, or nothing.
+// Bytes returns the content of the document. It reuses buffer, which must be nil or hold another document of the same
+// generator.
 func (d Document) Over(buffer []byte) []byte {
-	if size := int(d.maker.Size()); len(buffer) != size {
+	if size := int(d.generator.Size()); len(buffer) != size {
 		buffer = slices.Grow(buffer[:0], size)[:size]
-		_, _ = io.ReadFull(&repeated{of: d.maker.block, left: d.maker.shared}, buffer[:d.maker.shared])
+		_, _ = io.ReadFull(&repeatReader{block: d.generator.block, left: d.generator.shared}, buffer[:d.generator.shared])
 	}
-	copy(buffer[d.maker.shared:], d.own)
+	copy(buffer[d.generator.shared:], d.suffix)
 	return buffer
 }
 
-// repeated reads a block again and again.
-type repeated struct {
-	of   []byte
-	at   int
-	left int64
+// repeatReader repeats a block until it has returned a given number of bytes.
+type repeatReader struct {
+	block  []byte
+	offset int
+	left   int64
 }
 
-func (r *repeated) Read(b []byte) (int, error) {
+func (r *repeatReader) Read(b []byte) (int, error) {
 	if r.left == 0 {
 		return 0, io.EOF
 	}
-	n := copy(b[:min(int64(len(b)), r.left)], r.of[r.at:])
-	r.at = (r.at + n) % len(r.of)
+	n := copy(b[:min(int64(len(b)), r.left)], r.block[r.offset:])
+	r.offset = (r.offset + n) % len(r.block)
 	r.left -= int64(n)
 	return n, nil
 }

@@ -10,26 +10,26 @@ import (
 	"session-manager/bench/testkit/cluster"
 )
 
-// pause is how long callers wait before they repeat a request, where the answer names no time.
-const pause = 100 * time.Millisecond
+// retryDelay is the minimum pause before a retry. A Retry-After header can extend it.
+const retryDelay = 100 * time.Millisecond
 
-// Failure is a try that was not answered by 200.
+// Failure is a failed attempt.
 type Failure struct {
 	At  time.Time
 	Err error
 }
 
-// Insist repeats a request under its key, as callers do, until it is answered by 200 or by something that they do not repeat. nodes
-// returns those that a load balancer has at the moment. failed are the tries before the last one.
+// SendWithRetry retries a request with the same key until it succeeds or fails with an error that is not Retryable.
+// nodes returns the load balancer's current backends. failed lists the attempts that were retryable.
 func (c *Caller) Insist(ctx context.Context, r Request, nodes func() []string) (id string, failed []Failure, err error) {
 	for {
 		if id, err = c.Send(ctx, r, nodes()...); !MayRepeat(err) {
 			return id, failed, err
 		}
-		wait := pause
-		var refusal *cluster.Refusal
-		if errors.As(err, &refusal) {
-			wait = max(wait, refusal.RetryAfter)
+		wait := retryDelay
+		var apiErr *cluster.Refusal
+		if errors.As(err, &apiErr) {
+			wait = max(wait, apiErr.RetryAfter)
 		}
 		failed = append(failed, Failure{time.Now(), err})
 		if testkit.Sleep(ctx, wait) != nil {
@@ -38,13 +38,14 @@ func (c *Caller) Insist(ctx context.Context, r Request, nodes func() []string) (
 	}
 }
 
-// MayRepeat reports whether callers repeat a request under its key after this error: a broken connection, 502, 503 or 504.
+// Retryable reports whether a caller should retry after err, which is so for a connection error and for status 502, 503
+// or 504.
 func MayRepeat(err error) bool {
-	var refusal *cluster.Refusal
-	if !errors.As(err, &refusal) {
+	var apiErr *cluster.Refusal
+	if !errors.As(err, &apiErr) {
 		return err != nil
 	}
-	switch refusal.Status {
+	switch apiErr.Status {
 	case http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout:
 		return true
 	}

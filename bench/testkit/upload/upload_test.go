@@ -16,43 +16,43 @@ import (
 	"session-manager/bench/testkit/cluster"
 )
 
-// Both forms have the same file, of the size and the hash that the document says.
-func TestBodies(t *testing.T) {
+// Both forms contain the same file, with the document's size and hash.
+func TestBothFormsContainTheDocument(t *testing.T) {
 	var before []byte
-	for _, size := range []int{32, 33, 34, 1000, blockSize + ownSize, 3*blockSize + 7} {
+	for _, size := range []int{32, 33, 34, 1000, blockSize + suffixSize, 3*blockSize + 7} {
 		d := NewMaker(int64(size)).Document("a.bin")
 		plain := d.Over(nil)
 		sum := sha256.Sum256(plain)
 		if len(plain) != size || hex.EncodeToString(sum[:]) != d.SHA256 {
-			t.Errorf("%d bytes: there are %d, and the hash is %x, not %s", size, len(plain), sum, d.SHA256)
+			t.Errorf("size %d: got %d bytes with hash %x, want hash %s", size, len(plain), sum, d.SHA256)
 		}
 		if bytes.Equal(plain, before) {
-			t.Error("documents are alike")
+			t.Error("documents of different sizes are equal")
 		}
 		before = plain
 
-		var said struct {
+		var decoded struct {
 			To, Type string
 			File     struct {
 				Filename, Mimetype string
 				Data               []byte
 			}
 		}
-		if err := json.Unmarshal(read(t, d, JSON), &said); err != nil {
+		if err := json.Unmarshal(read(t, d, JSON), &decoded); err != nil {
 			t.Fatal(err)
 		}
-		if said.To != "549" || said.Type != "document" || said.File.Filename != "a.bin" || !bytes.Equal(said.File.Data, plain) {
-			t.Errorf("%d bytes: JSON has %d to %q", size, len(said.File.Data), said.To)
+		if decoded.To != "549" || decoded.Type != "document" || decoded.File.Filename != "a.bin" || !bytes.Equal(decoded.File.Data, plain) {
+			t.Errorf("size %d: the JSON has %d bytes for %q", size, len(decoded.File.Data), decoded.To)
 		}
 		b, err := d.Body(Multipart, "549")
 		if err != nil {
 			t.Fatal(err)
 		}
-		_, about, err := mime.ParseMediaType(b.Type)
+		_, params, err := mime.ParseMediaType(b.Type)
 		if err != nil {
 			t.Fatal(err)
 		}
-		form, err := multipart.NewReader(b.Open(), about["boundary"]).ReadForm(1 << 20)
+		form, err := multipart.NewReader(b.Open(), params["boundary"]).ReadForm(1 << 20)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -62,7 +62,7 @@ func TestBodies(t *testing.T) {
 		}
 		got, err := io.ReadAll(file)
 		if err != nil || !bytes.Equal(got, plain) || form.File["file"][0].Filename != "a.bin" || form.Value["to"][0] != "549" {
-			t.Errorf("%d bytes: the form has %d, %v, %v", size, len(got), form.Value, err)
+			t.Errorf("size %d: the form has %d bytes, %v, %v", size, len(got), form.Value, err)
 		}
 	}
 }
@@ -80,14 +80,13 @@ func read(t *testing.T, d Document, form Form) []byte {
 	return text
 }
 
-// A buffer is used again for another document of the maker.
-func TestOver(t *testing.T) {
+func TestBytesReusesBuffer(t *testing.T) {
 	m := NewMaker(100_000)
 	buffer := m.Document("a").Over(nil)
 	first := bytes.Clone(buffer)
 	again, want := m.Document("b").Over(buffer), m.Document("b").Over(nil)
 	if &again[0] != &buffer[0] || !bytes.Equal(again, want) || bytes.Equal(again, first) {
-		t.Error("the second document is wrong")
+		t.Error("the second document is wrong, or doesn't reuse the buffer")
 	}
 }
 
@@ -104,13 +103,13 @@ func TestCompare(t *testing.T) {
 	}
 }
 
-func TestMayRepeat(t *testing.T) {
+func TestRetryable(t *testing.T) {
 	for status, want := range map[int]bool{400: false, 409: false, 413: false, 429: false, 500: false, 502: true, 503: true, 504: true} {
 		if MayRepeat(&cluster.Refusal{Status: status}) != want {
-			t.Errorf("%d: want %v", status, want)
+			t.Errorf("status %d: want %v", status, want)
 		}
 	}
 	if !MayRepeat(errors.New("connection reset")) || MayRepeat(nil) {
-		t.Error("errors without an answer are judged wrongly")
+		t.Error("want a connection error to be retryable, and nil not to be")
 	}
 }
