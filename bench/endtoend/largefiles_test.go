@@ -88,7 +88,19 @@ func TestLargeFilesOutliveTheirOwner(t *testing.T) {
 		_, err := owner.Terminate(waitCtx(t))
 		w.must(err)
 	})
-	during(func(owner *cluster.Node) { owner.Kill() })
+	during(func(owner *cluster.Node) {
+		// A node creates a spool file and then unlinks it. A kill between these two calls leaves an empty file behind.
+		testwait.Eventually(t, "a moment when the owner isn't creating a file", func() bool {
+			w.must(owner.Pause())
+			named, err := filepath.Glob(filepath.Join(w.Dir(), owner.Name(), "media-[0-9]*"))
+			w.must(err)
+			if len(named) > 0 {
+				w.must(owner.Resume())
+			}
+			return len(named) == 0
+		})
+		owner.Kill()
+	})
 
 	arrived := make(map[string]int)
 	testwait.Eventually(t, "all documents", func() bool {

@@ -29,7 +29,7 @@ func (w *world) poison(c ownership.Cliente) {
 // TestFaultB1: a stanza that crashes whatsmeow ends two processes at most. The cliente that got it rests,
 // at whichever node and over restarts, and all others are READY within the time of a failover.
 func TestFaultB1(t *testing.T) {
-	t.Parallel()
+	// Not parallel: the crash watcher races with the next owner's login, and loses if it gets no CPU for seconds.
 	w := begin(t, 9, cluster.Options{Nodes: 3, Store: cluster.Postgres})
 	const victim = ownership.Cliente(51)
 	w.poison(victim)
