@@ -48,7 +48,7 @@ func TestStoreFailover(t *testing.T) {
 	}
 	for _, n := range w.Nodes() {
 		testwait.Eventually(t, n.Name()+" says why its sessions have ended", func() bool {
-			return strings.Contains(n.Log(), "the credential store has failed over")
+			return strings.Contains(n.Log(), "credential store failed over")
 		})
 	}
 	w.clean(0)
