@@ -1,48 +1,46 @@
-// Package ownership has the rules by which an account has one owner.
+// Package ownership holds the rules that give each account a single owner.
 //
-// A cliente (one WhatsApp account) is a long-lived socket plus key material that changes
-// with every message, so a second owner is not a slow page but a ruined account. No lease
-// can rule out two sockets while a process is paused; what is promised is therefore
+// A WhatsApp account is a long-lived socket plus encryption keys that change with every message, so a second owner would corrupt
+// it. No lease can rule out two sockets while a process is paused. The guarantees are therefore:
 //
-//	A  no two running owners of a cliente;
-//	B  a stale owner never changes stored state, whatever its clock believes;
-//	C  if sockets overlap after a pause, WhatsApp kicks the older one, and the node that is
-//	   kicked stops by itself.
+//	A  An account never has two running owners.
+//	B  A stale owner never changes stored state, whatever its clock says.
+//	C  If sockets overlap after a pause, WhatsApp closes the older one, and that node stops the session.
 //
-// The ring proposes, etcd decides (CreateOwner in node/cluster/etcd), the store enforces. etcd decides A: owning means
-// that the key owners/<cliente> stands under my lease, and a Lease here ends before it can end there:
+// # Why A holds
 //
-//	deadline = sent + TTL - Margin,   Stop < Exit < Margin
+// A node owns an account while the key owners/<cliente> exists under its etcd lease, and the node gives up its Lease before etcd
+// can expire it:
 //
-// where sent is when the last good renewal was sent. etcd counts the TTL from a moment after
-// sent, so it keeps the key until at least sent + TTL. At the deadline every Hold ends and
-// its session has Stop to end; past Exit the process ends itself. Exit < Margin, so
-// whoever creates the key next does so when nothing of the former owner runs: that is A for a
-// process that runs. One that was paused wakes up with a passed deadline, and its first
-// outward act (Hold.Check) stops it; what it had under way meets the fence.
+//	deadline = sent + TTL - Margin, with Stop < Exit < Margin
 //
-// A node cannot tell an outage of etcd from its own isolation, but the store can: a Lease has a
-// second deadline, by the store's word, and has passed when both have (rule 5). A node that goes on
-// without etcd writes a note into the store first. A successor raises the fence first, and then looks
-// for such a note. One of the two finds the other, so A holds without a lease too:
+// Here sent is when the last successful renewal was sent. etcd counts the TTL from a later moment, so it keeps the key until at
+// least sent + TTL. At the deadline every Hold ends and its session has Stop to finish; after Exit the process exits. Because
+// Exit < Margin, nothing of the former owner runs by the time another node can create the key. A process that was paused wakes up
+// after its deadline, and Hold.Check stops it before it sends anything. Its writes in flight fail at the fence.
 //
-//	deadline = sending of the last good poll + Vouch,   HoldBack >= Vouch + Stop
+// A node can't distinguish an outage of etcd from its own isolation, but the store can. A Lease therefore has a second deadline,
+// which heartbeats to the store extend, and expires when both have passed (rule 5):
 //
-// The store enforces B: the successor raises the fence to its own Token, which is greater
-// because create revisions grow, before it reads any credentials, and every write commits only
-// where the fence still equals the writer's token. C is the session's: see StreamReplaced there.
+//	deadline = send time of the last successful poll + Vouch, with TakeoverDelay >= Vouch + Stop
 //
-// Where to read on:
-//   - Machine: one cliente's way from free to running and back, as one switch (rules 3, 6);
-//   - Lease, Hold: what a running session checks (rules 2, 4, 12);
-//   - Timing: every duration, and the inequalities between them;
-//   - Found, Next: which cluster and which store belong together (rule 1);
-//   - Queue: which cliente is started next;  Flaps: whether a node had better take nothing (rule 8).
+// A node without etcd writes its heartbeat and then checks its fences. A new owner raises the fence and then looks for a
+// heartbeat. At least one of them sees the other, so A also holds without etcd.
 //
-// The package does no I/O and asks no clock: moments come in as arguments, and calls go out as Effects. The
-// keeper (node/cluster/claims) steps the machines and carries the effects out. Two events of one Machine are never
-// stepped at once.
+// # Why B and C hold
 //
-// What looks outward is elsewhere: the lease's renewals and the polls of the store in node/cluster/liveness; the
-// hold-back of a successor, grace, and the evidence of a dead process in node/cluster/takeover.
+// A new owner raises the account's fence in the store to its own Token before it reads any credentials. That token is higher than
+// all earlier ones because create revisions only grow. A write commits only if the fence equals the writer's token. Package session
+// provides C by stopping on StreamReplaced.
+//
+// # Where to start
+//
+//   - Machine takes one account from free to running and back (rules 3, 6).
+//   - Lease and Hold are what a running session checks (rules 2, 4, 12).
+//   - Timing holds all durations and checks the inequalities between them.
+//   - BootstrapState.Next checks that etcd and the store belong together (rule 1).
+//   - Queue decides which account starts next, and Flaps whether a node should pause (rule 8).
+//
+// The package does no I/O and reads no clock: times come in as arguments, and requests go out as Effects. The packages under
+// node/cluster do the I/O, and node/DESIGN.md explains the numbered rules.
 package ownership

@@ -14,10 +14,10 @@ import (
 	"session-manager/node/ownership"
 )
 
-// Rebalancer hands over accounts that should run at another node. It obeys an operator's order at once. Moves that the ring asks
-// for are slow, start with idle accounts, and happen only while the cluster is stable. A changed ring never cuts a session off: the
-// session is closed cleanly, and the next owner starts it when etcd's watch reports the deleted key. A node that is cut off hands over all
-// its accounts, like a drained one.
+// Rebalancer hands over accounts that should run at another node. It applies an operator's moves and drains
+// immediately. Moves that follow from the ring are slow, start with idle accounts, and happen only while the cluster is
+// stable. A changed ring never cuts a session off: the session is closed cleanly, and the next owner starts it when its
+// watch reports the deleted key. A node that is cut off hands over all its accounts, like a drained one.
 type Rebalancer struct {
 	Timing    ownership.Timing
 	Beat      tick.Beat
@@ -36,7 +36,7 @@ type Rebalancer struct {
 	Log     *slog.Logger
 	Metrics *Metrics
 
-	balanced time.Time // when no account was misplaced; zero if a key has changed since
+	balanced time.Time // when a search last found no misplaced account; zero if a key has changed since
 }
 
 // Run hands accounts over until ctx ends.
@@ -47,11 +47,11 @@ func (r *Rebalancer) Run(ctx context.Context) {
 	for {
 		tick.Reset(r.Beat.Within(r.Timing.Renew))
 		changed := r.Records.Changed()
-		r.applyOrders(ctx)
-		if now := r.Placement.Ring(); now != ring {
-			ring, since = now, time.Now()
+		r.applyDirectives(ctx)
+		if current := r.Placement.Ring(); current != ring {
+			ring, since = current, time.Now()
 		}
-		if r.relieve(ctx) {
+		if r.handOverIfCutOff(ctx) {
 			since = time.Now() // the ring changes when this node is back
 		}
 		if time.Since(since) >= r.Timing.Quiet && !r.rebalance(ctx) {
@@ -67,10 +67,10 @@ func (r *Rebalancer) Run(ctx context.Context) {
 	}
 }
 
-// applyOrders carries out the operator's orders.
-func (r *Rebalancer) applyOrders(ctx context.Context) {
+// applyDirectives applies the operator's drains and moves. It also drains a node with a TLS mismatch.
+func (r *Rebalancer) applyDirectives(ctx context.Context) {
 	if drain := r.Records.Drained(r.Node); r.Leaser.Order(ctx, drain) && drain {
-		r.Log.Info("draining, as an operator wants it", "node", r.Node)
+		r.Log.Info("draining at operator's request", "node", r.Node)
 		r.Keeper.Drain(ctx, r.DrainRate())
 		return
 	}
@@ -86,17 +86,17 @@ func (r *Rebalancer) applyOrders(ctx context.Context) {
 	}
 }
 
-// relieve hands over this node's accounts if it is cut off and another node can take them. It reports whether the node is cut off. An
-// account that is READY through its own proxy stays if only WhatsApp is lacking.
-func (r *Rebalancer) relieve(ctx context.Context) bool {
+// handOverIfCutOff hands over this node's accounts if it is cut off and another node can take them. It reports whether
+// the node is cut off. An account that is READY through its own proxy stays if only WhatsApp is unreachable.
+func (r *Rebalancer) handOverIfCutOff(ctx context.Context) bool {
 	r.Leaser.CompareReach(ctx)
 	if isCutOff, _ := r.Leaser.CutOff(); !isCutOff {
 		return false
 	}
 	released := r.Keeper.HandOver(ctx, r.DrainRate(), func(s claims.Session) bool {
-		isCutOff, hasTaker := r.Leaser.CutOff() // may have changed since the last move
+		isCutOff, hasTarget := r.Leaser.CutOff() // may have changed since the last move
 		staysOnline := r.Leaser.Lacking() == etcd.LacksWhatsApp && s != nil && s.HasOwnWay() && s.Snapshot().State == account.Ready
-		return isCutOff && hasTaker && r.isVouchedFor() && !staysOnline
+		return isCutOff && hasTarget && r.isVouchedFor() && !staysOnline
 	})
 	if released > 0 {
 		r.Log.Info("clientes were handed over, as this node is cut off", "node", r.Node, "clientes", released)
@@ -105,10 +105,10 @@ func (r *Rebalancer) relieve(ctx context.Context) bool {
 	return true
 }
 
-// rebalance hands over up to one second's worth of misplaced accounts. It returns false if no node took over one of them. A search
-// goes through all accounts, so one that found nothing stands for Timing.Sweep.
+// rebalance hands over up to one second's worth of misplaced accounts. It returns false if no node took over one of
+// them. A search scans all accounts, so one that found nothing isn't repeated for Timing.Sweep.
 func (r *Rebalancer) rebalance(ctx context.Context) bool {
-	if r.Rate == 0 || time.Since(r.balanced) < r.Timing.Sweep || !r.atRest() {
+	if r.Rate == 0 || time.Since(r.balanced) < r.Timing.Sweep || !r.isStable() {
 		return true
 	}
 	pace := time.NewTicker(time.Second / time.Duration(r.Rate))
@@ -131,8 +131,8 @@ func (r *Rebalancer) rebalance(ctx context.Context) bool {
 	return true
 }
 
-// atRest reports whether the cluster is stable enough for a move.
-func (r *Rebalancer) atRest() bool {
+// isStable reports whether the cluster is stable enough for a move.
+func (r *Rebalancer) isStable() bool {
 	return r.isVouchedFor() && r.Keeper.Queued() == 0
 }
 
@@ -159,7 +159,7 @@ func (r *Rebalancer) misplaced() (c ownership.Cliente, to string, ok bool) {
 
 // handOver releases an account and reports whether another node has taken it within Timing.Sweep.
 func (r *Rebalancer) handOver(ctx context.Context, c ownership.Cliente, to string) bool {
-	begun := time.Now()
+	start := time.Now()
 	token, _ := r.Keeper.Owned(c)
 	gone := r.Keeper.Release(c, ownership.ErrHandedOver)
 	if gone == nil {
@@ -176,18 +176,18 @@ func (r *Rebalancer) handOver(ctx context.Context, c ownership.Cliente, to strin
 		changed := r.Records.Changed()
 		if owner, ok := r.Placement.Records.Owner(c); ok && owner.Revision != token.Revision {
 			if owner.Process.Node == r.Node {
-				r.Log.Info("cliente was to be handed over, and came back", "cliente", c, "node", r.Node, "to", to)
+				r.Log.Info("handover failed: account came back to this node", "cliente", c, "node", r.Node, "to", to)
 				return false
 			}
 			r.Log.Info("cliente handed over", "cliente", c, "node", r.Node, "to", owner.Process.Node,
-				"took", time.Since(begun).Round(time.Millisecond).String())
+				"took", time.Since(start).Round(time.Millisecond).String())
 			r.Metrics.moved.Inc()
 			return true
 		}
 		select {
 		case <-changed:
 		case <-ctx.Done():
-			r.Log.Warn("cliente was handed over, but nobody has taken it yet", "cliente", c, "node", r.Node, "to", to)
+			r.Log.Warn("account released for handover has no new owner yet", "cliente", c, "node", r.Node, "to", to)
 			return false
 		}
 	}

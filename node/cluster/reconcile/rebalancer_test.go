@@ -23,13 +23,13 @@ import (
 	"session-manager/node/ownership"
 )
 
-// moverTest is node n1 with a rebalancer and accounts 1 to 20, on a ring of its own. n2 takes over what n1 releases, unless the
-// test says otherwise.
-type moverTest struct {
+// rebalancerTest is node n1 with a rebalancer and accounts 1 to 20, alone on its ring. By default n2 takes over what n1
+// releases.
+type rebalancerTest struct {
 	*livenesstest.Node
 	*Rebalancer
-	takes bool // whether n2 takes over accounts; set before time advances
-	back  bool // n1 gets back every account that it releases
+	takes     bool // whether n2 takes over accounts; set before time advances
+	comesBack bool // n1 gets back every account that it releases
 
 	mu      sync.Mutex // guards the fields below
 	targets map[ownership.Cliente]string
@@ -37,52 +37,52 @@ type moverTest struct {
 	changed *notify.Change
 }
 
-func (m *moverTest) Changed() <-chan struct{} { return m.changed.Wait() }
-func (m *moverTest) Synced() bool             { return true }
+func (m *rebalancerTest) Changed() <-chan struct{} { return m.changed.Wait() }
+func (m *rebalancerTest) Synced() bool             { return true }
 
-func (m *moverTest) Drained(string) bool {
+func (m *rebalancerTest) Drained(string) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.drained
 }
 
-func (m *moverTest) Targets() map[ownership.Cliente]string {
+func (m *rebalancerTest) Targets() map[ownership.Cliente]string {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return maps.Clone(m.targets)
 }
 
-func (m *moverTest) Target(c ownership.Cliente) (string, bool) {
+func (m *rebalancerTest) Target(c ownership.Cliente) (string, bool) {
 	to, ok := m.Targets()[c]
 	return to, ok
 }
 
-func (m *moverTest) order(change func()) {
+func (m *rebalancerTest) update(change func()) {
 	m.mu.Lock()
 	change()
 	m.mu.Unlock()
 	m.changed.Raise()
 }
 
-// Owner plays etcd's view: n2 owns all accounts that n1 doesn't, if it takes any.
-func (m *moverTest) Owner(c ownership.Cliente) (etcd.Owner, bool) {
+// Owner simulates etcd's view: n2 owns all accounts that n1 doesn't, if it takes any.
+func (m *rebalancerTest) Owner(c ownership.Cliente) (etcd.Owner, bool) {
 	if token, mine := m.Node.Keeper.Owned(c); mine {
 		return etcd.Owner{Process: ownership.Process{Node: "n1"}, Revision: token.Revision}, true
 	}
-	if m.back {
+	if m.comesBack {
 		return etcd.Owner{Process: ownership.Process{Node: "n1"}, Revision: 1 << 40}, true
 	}
 	return etcd.Owner{Process: ownership.Process{Node: "n2"}, Revision: 1 << 40}, m.takes
 }
 
-// TestFaultF13: an account that returns to the node that released it doesn't count as handed over.
-func TestFaultF13(t *testing.T) {
-	withMover(t, func(t *testing.T, m *moverTest) {
+// An account that returns to the node that released it doesn't count as handed over.
+func TestReturningAccountIsNotHandedOver(t *testing.T) {
+	withRebalancer(t, func(t *testing.T, m *rebalancerTest) {
 		var lines syncbuffer.Buffer
 		m.Rebalancer.Log = slog.New(slog.NewTextHandler(&lines, nil))
-		m.back = true
+		m.comesBack = true
 		if m.handOver(t.Context(), 7, "n2") {
-			t.Error("counts as handed over")
+			t.Error("handOver returned true, want false")
 		}
 		if strings.Contains(lines.String(), "cliente handed over") || !strings.Contains(lines.String(), "came back") {
 			t.Error(lines.String())
@@ -90,12 +90,12 @@ func TestFaultF13(t *testing.T) {
 	})
 }
 
-// has returns the number of accounts that n1 serves.
-func (m *moverTest) has() int { return m.Node.Keeper.Serving() }
+// serving returns the number of accounts that n1 serves.
+func (m *rebalancerTest) serving() int { return m.Node.Keeper.Serving() }
 
-func withMover(t *testing.T, test func(t *testing.T, m *moverTest)) {
+func withRebalancer(t *testing.T, test func(t *testing.T, m *rebalancerTest)) {
 	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
-		m := &moverTest{Node: l, changed: &notify.Change{}, takes: true}
+		m := &rebalancerTest{Node: l, changed: &notify.Change{}, takes: true}
 		m.Rebalancer = &Rebalancer{
 			Timing: l.Timing, Node: "n1", Rate: 5, DrainRate: func() int { return 0 }, Keeper: l.Leaser.Keeper, Leaser: l.Leaser,
 			Placement: &placement.Placement{Config: placement.Config{Records: ownersOnly{nil, m}, Orders: m}}, Records: m,
@@ -117,17 +117,17 @@ func withMover(t *testing.T, test func(t *testing.T, m *moverTest)) {
 
 type ownersOnly struct {
 	placement.Records
-	owners *moverTest
+	owners *rebalancerTest
 }
 
 func (o ownersOnly) Owner(c ownership.Cliente) (etcd.Owner, bool) { return o.owners.Owner(c) }
 func (o ownersOnly) Member(string) (etcd.Member, bool)            { return etcd.Member{}, false }
 func (o ownersOnly) Changed() <-chan struct{}                     { return o.owners.Changed() }
 
-func (m *moverTest) ring(names ...string) { m.Placement.Place(names, nil) }
+func (m *rebalancerTest) ring(names ...string) { m.Placement.Place(names, nil) }
 
 // share returns how many of the accounts the ring places at n1.
-func (m *moverTest) share() (n int) {
+func (m *rebalancerTest) share() (n int) {
 	for c := range ownership.Cliente(20) {
 		if at, _ := m.Placement.Of(c + 1); at == "n1" {
 			n++
@@ -138,62 +138,62 @@ func (m *moverTest) share() (n int) {
 
 // A node that joins gets its share slowly, and only after the ring has been stable for a while.
 func TestRebalance(t *testing.T) {
-	withMover(t, func(t *testing.T, m *moverTest) {
+	withRebalancer(t, func(t *testing.T, m *rebalancerTest) {
 		m.ring("n1", "n2")
 		share := m.share()
 		if share == 0 || share > 14 {
 			t.Fatalf("a ring that places %d of 20 at n1 proves nothing", share)
 		}
 		time.Sleep(m.Timing.Quiet - time.Second)
-		if m.has() != 20 {
-			t.Errorf("%d of 20 are left before the ring was at rest", m.has())
+		if m.serving() != 20 {
+			t.Errorf("%d of 20 are left before the ring has settled", m.serving())
 		}
 		time.Sleep(2*time.Second + time.Millisecond)
-		if n := m.has(); n < 20-2*m.Rate-1 || n == 20 {
+		if n := m.serving(); n < 20-2*m.Rate-1 || n == 20 {
 			t.Errorf("%d of 20 are left after a second or two at %d a second", n, m.Rate)
 		}
 		time.Sleep(10 * time.Second)
-		if m.has() != share {
-			t.Errorf("%d are left, the ring places %d here", m.has(), share)
+		if m.serving() != share {
+			t.Errorf("%d are left, the ring places %d here", m.serving(), share)
 		}
 	})
 }
 
 // If no node takes over an account, the rebalancer pauses instead of releasing the rest.
-func TestRebalanceStopsWhereNobodyTakes(t *testing.T) {
-	withMover(t, func(t *testing.T, m *moverTest) {
+func TestRebalancePausesIfNoNodeTakesOver(t *testing.T) {
+	withRebalancer(t, func(t *testing.T, m *rebalancerTest) {
 		m.takes = false
 		m.ring("n2")
 		time.Sleep(m.Timing.Quiet + 2*m.Timing.Sweep)
-		if m.has() != 19 {
-			t.Errorf("%d of 20 are left", m.has())
+		if m.serving() != 19 {
+			t.Errorf("%d of 20 are left", m.serving())
 		}
 	})
 }
 
 // A session that is showing a QR code isn't moved until it is paired.
 func TestRebalanceLeavesPairingsAlone(t *testing.T) {
-	withMover(t, func(t *testing.T, m *moverTest) {
+	withRebalancer(t, func(t *testing.T, m *rebalancerTest) {
 		for _, s := range m.Sessions.Started {
 			s.State.Store(account.QRRequired)
 		}
 		m.ring("n2")
 		time.Sleep(time.Minute)
-		if m.has() != 20 {
-			t.Errorf("%d of 20 are left", m.has())
+		if m.serving() != 20 {
+			t.Errorf("%d of 20 are left", m.serving())
 		}
-		for _, s := range m.Sessions.Started { // which changes no key
+		for _, s := range m.Sessions.Started { // no key changes with this
 			s.State.Store(account.Ready)
 		}
 		time.Sleep(m.Timing.Sweep + time.Duration(20/m.Rate+1)*time.Second)
-		if m.has() != 0 {
-			t.Errorf("%d of 20 are left after their pairings", m.has())
+		if m.serving() != 0 {
+			t.Errorf("%d of 20 are left after their pairings", m.serving())
 		}
 	})
 }
 
 // cutOff makes n1 fail to reach WhatsApp for a minute, while n2 can reach it, or can't either.
-func (m *moverTest) cutOff(others etcd.Lack) {
+func (m *rebalancerTest) cutOff(others etcd.Lack) {
 	m.Others.Store(&[]etcd.Member{{Name: "n2", State: liveness.StateReady, Lacks: others}})
 	for range 60 {
 		m.Node.TriedWhatsApp(time.Now(), errors.New("no route to host"))
@@ -203,55 +203,55 @@ func (m *moverTest) cutOff(others etcd.Lack) {
 
 // If one node is cut off, it hands over all its accounts, ready or not, except those that are online through their own proxy.
 func TestRule8CutOffNodeHandsOver(t *testing.T) {
-	withMover(t, func(t *testing.T, m *moverTest) {
+	withRebalancer(t, func(t *testing.T, m *rebalancerTest) {
 		m.Sessions.Started[0].State.Store(account.Reconnecting)
 		m.Sessions.Started[1].OwnWay.Store(true)
 		m.Sessions.Started[2].OwnWay.Store(true)
 		m.Sessions.Started[2].State.Store(account.Reconnecting)
 		m.cutOff(etcd.LacksNothing)
-		if !m.Sessions.Started[1].Runs() || m.has() != 1 {
-			t.Errorf("%d are left; the one with a proxy runs: %v", m.has(), m.Sessions.Started[1].Runs())
+		if !m.Sessions.Started[1].Runs() || m.serving() != 1 {
+			t.Errorf("%d are left; the one with a proxy runs: %v", m.serving(), m.Sessions.Started[1].Runs())
 		}
 	})
 }
 
-// In an outage for all, nothing moves.
+// In a general outage, nothing moves.
 func TestRule8OutageMovesNothing(t *testing.T) {
-	withMover(t, func(t *testing.T, m *moverTest) {
-		if m.cutOff(etcd.LacksWhatsApp); m.has() != 20 {
-			t.Errorf("%d of 20 are left", m.has())
+	withRebalancer(t, func(t *testing.T, m *rebalancerTest) {
+		if m.cutOff(etcd.LacksWhatsApp); m.serving() != 20 {
+			t.Errorf("%d of 20 are left", m.serving())
 		}
 	})
 }
 
-// An operator's order takes precedence over the ring and is carried out at once.
-func TestOrderedMove(t *testing.T) {
-	withMover(t, func(t *testing.T, m *moverTest) {
-		m.order(func() { m.targets = map[ownership.Cliente]string{7: "n2"} })
+// An operator's move takes precedence over the ring and happens immediately.
+func TestOperatorMove(t *testing.T) {
+	withRebalancer(t, func(t *testing.T, m *rebalancerTest) {
+		m.update(func() { m.targets = map[ownership.Cliente]string{7: "n2"} })
 		time.Sleep(time.Second)
-		if m.has() != 20 {
-			t.Error("moved to a node that takes nothing")
+		if m.serving() != 20 {
+			t.Error("the account moved to a node that is not on the ring")
 		}
 		m.ring("n1", "n2")
-		m.order(func() {})
+		m.update(func() {})
 		time.Sleep(time.Millisecond)
-		if _, owned := m.Node.Keeper.Owned(7); owned || m.has() != 19 {
-			t.Errorf("7 is here: %v; %d are left", owned, m.has())
+		if _, owned := m.Node.Keeper.Owned(7); owned || m.serving() != 19 {
+			t.Errorf("7 is here: %v; %d are left", owned, m.serving())
 		}
 	})
 }
 
-func TestOrderedDrain(t *testing.T) {
-	withMover(t, func(t *testing.T, m *moverTest) {
-		m.order(func() { m.drained = true })
+func TestOperatorDrain(t *testing.T) {
+	withRebalancer(t, func(t *testing.T, m *rebalancerTest) {
+		m.update(func() { m.drained = true })
 		time.Sleep(time.Second)
-		if m.has() != 0 || m.Reason.Get() != liveness.ErrOrdered {
-			t.Errorf("%d are left; not ready: %v", m.has(), m.Reason.Get())
+		if m.serving() != 0 || m.Reason.Get() != liveness.ErrOrdered {
+			t.Errorf("%d are left; not ready: %v", m.serving(), m.Reason.Get())
 		}
 		if member, _, _ := m.Etcd.Member(context.Background(), "n1"); member.State != liveness.StateDrained {
 			t.Errorf("state %q", member.State)
 		}
-		m.order(func() { m.drained = false })
+		m.update(func() { m.drained = false })
 		time.Sleep(time.Second)
 		if member, _, _ := m.Etcd.Member(context.Background(), "n1"); member.State != liveness.StateReady || m.Reason.Get() != nil {
 			t.Errorf("state %q; not ready: %v", member.State, m.Reason.Get())

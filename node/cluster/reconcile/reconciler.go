@@ -15,7 +15,7 @@ import (
 	"session-manager/node/ownership"
 )
 
-// Wanted is the part of the store that the reconciler needs. Its method returns the accounts that should run.
+// Store is the part of the store that the reconciler needs. Its method returns the accounts that should run.
 type Wanted interface {
 	Wanted(ctx context.Context, of ...ownership.Cliente) ([]ownership.Cliente, error)
 }
@@ -33,35 +33,36 @@ type Reconciler struct {
 	Events    <-chan etcd.Event
 	Store     Wanted
 	Grace     *takeover.Grace
-	Ends      interface{ Changed() <-chan struct{} } // ends of other processes, as seen by the failure detector
+	Ends      interface{ Changed() <-chan struct{} } // signals exits of other processes, from the failure detector
 	Changed   *notify.Change                         // raised when routes may have changed
-	Synced    func() bool                            // reports whether Records is in touch with etcd
-	Doubt     func()                                 // reports that the lease may have ended
+	Synced    func() bool                            // reports whether Records is current
+	Doubt     func()                                 // makes the leaser check whether the lease has ended
 	Recheck   func(ctx context.Context)              // checks that etcd and the store belong together (rule 1)
 	Publish   func(ctx context.Context)              // publishes this node's state, which may change with time alone
-	// Backlog returns the unpaired accounts with undelivered events. Errand makes the account's next session deliver them. Both may
-	// be nil.
+	// Backlog returns the unpaired accounts with undelivered events. MarkDeliveryOnly makes the account's next session
+	// only deliver them. Both may be nil.
 	Backlog func(ctx context.Context) ([]ownership.Cliente, error)
 	Errand  func(c ownership.Cliente)
-	// Doomed returns the deleted accounts whose data isn't completely erased yet. It may be nil.
+	// PendingDeletion returns the deleted accounts whose data isn't completely erased yet. It may be nil.
 	Doomed   func(ctx context.Context) ([]ownership.Cliente, error)
 	Metrics  *Metrics
 	Log      *slog.Logger
 	throttle lograte.Lines
 
-	lastErrands  time.Time                       // time of the last call of Backlog
+	lastBacklog  time.Time                       // time of the last call of Backlog
 	maybeStrays  map[ownership.Cliente]int64     // keys without a session at the last check, by revision
 	maybeOrphans map[ownership.Cliente]int64     // sessions without a key at the last check, by revision
-	doomed       map[ownership.Cliente]time.Time // when each was first returned by Doomed
+	deletionSeen map[ownership.Cliente]time.Time // when PendingDeletion first returned each account
 }
 
-// Run reconciles until ctx ends. Work that is due comes before the next event, because many events may arrive at once, and each may wait
-// for the store. Checks that find nothing rest until a key or an entry of the keeper changes, or until the next sweep.
+// Run reconciles until ctx ends. Work that is due comes before the next event, because many events may arrive together,
+// and each may wait for the store. After a check for strays and orphans has found nothing, checks pause until a key or
+// an entry of the keeper changes, or until the next sweep.
 func (r *Reconciler) Run(ctx context.Context) {
 	sweep, check := time.Now(), time.Now().Add(r.Timing.Orphan) // when the next ones are due
-	soon := false                                               // the sweep is due Timing.Gather after something has changed
-	var settled <-chan struct{}                                 // not nil while checks rest
-	ends, able := r.Ends.Changed(), r.Keeper.Able()
+	soon := false                                               // the next sweep was triggered by an event
+	var settled <-chan struct{}                                 // not nil while checks are paused
+	ends, capacity := r.Ends.Changed(), r.Keeper.Able()
 	due := time.NewTimer(0)
 	defer due.Stop()
 	for ctx.Err() == nil {
@@ -71,8 +72,8 @@ func (r *Reconciler) Run(ctx context.Context) {
 			ends = r.Ends.Changed()
 			r.Changed.Raise()
 			soon, sweep = true, now.Add(r.Timing.Gather)
-		case isClosed(able): // accounts may be waiting for capacity, and the other nodes must learn this node's new state
-			able = r.Keeper.Able()
+		case isClosed(capacity): // accounts may be waiting for capacity, and the other nodes must learn this node's new state
+			capacity = r.Keeper.Able()
 			soon, sweep = true, now.Add(r.Timing.Gather)
 		case isClosed(settled):
 			settled = nil
@@ -85,10 +86,10 @@ func (r *Reconciler) Run(ctx context.Context) {
 			soon, settled = false, nil
 			r.Publish(ctx)
 			r.Keeper.EndUnasked(time.Now())
-			graced := r.Grace.Look(ctx)
+			inGrace := r.Grace.Look(ctx)
 			r.sweep(ctx)
-			if graced {
-				sweep = time.Now().Add(r.Timing.Poll) // the former owner may return, or end for good
+			if inGrace {
+				sweep = time.Now().Add(r.Timing.Poll) // the former owner may return or exit
 			} else {
 				sweep = time.Now().Add(r.Beat.Within(r.Timing.Sweep))
 			}
@@ -101,7 +102,7 @@ func (r *Reconciler) Run(ctx context.Context) {
 			select {
 			case <-ctx.Done():
 			case <-ends:
-			case <-able:
+			case <-capacity:
 			case <-settled:
 			case <-due.C:
 			case e := <-r.Events:
@@ -138,50 +139,52 @@ func isClosed(changed <-chan struct{}) bool {
 
 func (r *Reconciler) sweep(ctx context.Context) {
 	if r.Keeper.Lease() == nil {
-		r.Metrics.unowned.Set(0) // nodes that have a lease know
+		r.Metrics.unowned.Set(0) // only nodes with a lease report this
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, r.Timing.Sweep)
 	defer cancel()
 	r.restore(ctx)
 	if r.Doomed != nil {
-		r.erase(ctx, time.Now())
+		r.resumeDeletions(ctx, time.Now())
 	}
-	if r.Backlog != nil && time.Since(r.lastErrands) >= errandInterval {
-		r.lastErrands = time.Now()
-		r.runErrands(ctx)
+	if r.Backlog != nil && time.Since(r.lastBacklog) >= backlogInterval {
+		r.lastBacklog = time.Now()
+		r.startDeliveryOnly(ctx)
 	}
 }
 
-// erase acquires deleted accounts whose owner died before it could erase them. An owner in good health erases its account within a
-// moment, so erase leaves it a regular sweep's time: otherwise the next owner would find no data and create the account anew.
-func (r *Reconciler) erase(ctx context.Context, now time.Time) {
+// resumeDeletions acquires deleted accounts whose owner died before it could erase them. A healthy owner erases its
+// account within moments, so resumeDeletions first waits for one sweep interval. Otherwise the next owner would find no
+// data and create the account again.
+func (r *Reconciler) resumeDeletions(ctx context.Context, now time.Time) {
 	clientes, err := r.Doomed(ctx)
 	if err != nil {
-		r.throttle.Log(r.Log, slog.LevelWarn, "the store does not say which clientes are to be deleted, asking again", err)
+		r.throttle.Log(r.Log, slog.LevelWarn, "listing accounts pending deletion failed; retrying", err)
 		return
 	}
 	since := make(map[ownership.Cliente]time.Time, len(clientes))
 	for _, c := range clientes {
 		since[c] = now
-		if seen, ok := r.doomed[c]; ok {
+		if seen, ok := r.deletionSeen[c]; ok {
 			since[c] = seen
 		}
 		if now.Sub(since[c]) >= r.Timing.Sweep-r.Beat.Every && r.shouldStart(c) {
 			r.Keeper.Restore(c)
 		}
 	}
-	r.doomed = since
+	r.deletionSeen = since
 }
 
-// errandInterval is the interval between calls of Backlog. No request depends on it, and each account costs a query of its own.
-const errandInterval = time.Minute
+// backlogInterval is the interval between calls of Backlog. No request depends on it, and each account costs a query of
+// its own.
+const backlogInterval = time.Minute
 
-// runErrands acquires accounts that need an owner only to deliver their remaining events.
-func (r *Reconciler) runErrands(ctx context.Context) {
+// startDeliveryOnly acquires accounts that need an owner only to deliver their remaining events.
+func (r *Reconciler) startDeliveryOnly(ctx context.Context) {
 	clientes, err := r.Backlog(ctx)
 	if err != nil {
-		r.throttle.Log(r.Log, slog.LevelWarn, "the store does not say which clientes have events to be delivered, asking again", err)
+		r.throttle.Log(r.Log, slog.LevelWarn, "listing accounts with undelivered events failed; retrying", err)
 		return
 	}
 	for _, c := range clientes {
@@ -227,16 +230,17 @@ func (r *Reconciler) restore(ctx context.Context, of ...ownership.Cliente) {
 		r.Metrics.unowned.Set(float64(unowned))
 	}
 	if len(halted) > 0 {
-		r.renew(ctx, halted)
+		r.restartHalted(ctx, halted)
 	}
 }
 
-// renew releases accounts that are stopped here and should run, so that their next owner reads them anew. An import has stored them since.
-// The store is asked again, because a stop may have come after the first answer.
-func (r *Reconciler) renew(ctx context.Context, halted []ownership.Cliente) {
+// restartHalted releases accounts that are stopped here but should run, because an import has stored them since. Their
+// next owner loads them again. It queries the store a second time, because an account may have been stopped after the
+// first query.
+func (r *Reconciler) restartHalted(ctx context.Context, halted []ownership.Cliente) {
 	clientes, err := r.Store.Wanted(ctx, halted...)
 	if err != nil {
-		return // the next sweep asks again
+		return // the next sweep retries
 	}
 	for _, c := range clientes {
 		r.Keeper.Release(c, ownership.ErrReleased)
@@ -251,6 +255,6 @@ func (r *Reconciler) shouldStart(c ownership.Cliente) bool {
 	if node, ok := r.Placement.Of(c); !ok || node != r.Node {
 		return false
 	}
-	_, bound := r.Grace.Binds(c)
-	return !bound
+	_, inGrace := r.Grace.Binds(c)
+	return !inGrace
 }

@@ -23,7 +23,7 @@ type noFormers struct{ takeover.Formers }
 func (noFormers) Former(ownership.Cliente) (etcd.Former, bool) { return etcd.Former{}, false }
 func (noFormers) AnyFormer() bool                              { return false }
 
-// wanted is a store's paired accounts.
+// wanted is a store with the given paired accounts.
 type wanted []ownership.Cliente
 
 func (w wanted) Wanted(_ context.Context, of ...ownership.Cliente) ([]ownership.Cliente, error) {
@@ -34,23 +34,23 @@ func (w wanted) Wanted(_ context.Context, of ...ownership.Cliente) ([]ownership.
 }
 
 // An unpaired account with undelivered events gets an owner to deliver them. Such accounts are looked up only at long intervals.
-func TestErrands(t *testing.T) {
+func TestBacklogGetsDeliveryOnlyOwner(t *testing.T) {
 	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
-		looks, errands := 0, []ownership.Cliente(nil)
+		queries, deliveryOnly := 0, []ownership.Cliente(nil)
 		r := &Reconciler{
 			Node: "n1", Timing: l.Timing, Keeper: l.Keeper, Store: wanted(nil), Grace: &takeover.Grace{Records: noFormers{}},
-			Placement: &placement.Placement{Config: placement.Config{Orders: &moverTest{Node: l, changed: &notify.Change{}}}},
-			Records:   standing{owners: map[ownership.Cliente]etcd.Owner{6: {Lease: 1, Revision: 42}}}, // another node delivers for 6
+			Placement: &placement.Placement{Config: placement.Config{Orders: &rebalancerTest{Node: l, changed: &notify.Change{}}}},
+			Records:   staticView{owners: map[ownership.Cliente]etcd.Owner{6: {Lease: 1, Revision: 42}}}, // another node delivers for 6
 			Metrics:   NewMetrics(prometheus.NewRegistry()),
 			Backlog: func(context.Context) ([]ownership.Cliente, error) {
-				looks++
+				queries++
 				return []ownership.Cliente{5, 6}, nil
 			},
 			Errand: func(c ownership.Cliente) {
 				if l.Keeper.Kept(c) {
-					t.Errorf("cliente %s was taken before it was known what for", c)
+					t.Errorf("account %s was acquired before it was marked as delivery-only", c)
 				}
-				errands = append(errands, c)
+				deliveryOnly = append(deliveryOnly, c)
 			},
 		}
 		r.Placement.Place([]string{"n1"}, nil)
@@ -58,26 +58,26 @@ func TestErrands(t *testing.T) {
 			r.sweep(t.Context())
 			time.Sleep(r.Timing.Sweep)
 		}
-		if _, owned := l.Keeper.Owned(5); looks != 1 || !owned || l.Keeper.Count() != 1 || !slices.Equal(errands, []ownership.Cliente{5}) {
-			t.Errorf("%d looks, errands %v, cliente 5 is owned: %v, of %d", looks, errands, owned, l.Keeper.Count())
+		if _, owned := l.Keeper.Owned(5); queries != 1 || !owned || l.Keeper.Count() != 1 || !slices.Equal(deliveryOnly, []ownership.Cliente{5}) {
+			t.Errorf("%d backlog queries, delivery-only %v, account 5 owned: %v, %d accounts", queries, deliveryOnly, owned, l.Keeper.Count())
 		}
 		l.Sessions.At(0).End(ownership.ErrReleased)
-		time.Sleep(errandInterval)
+		time.Sleep(backlogInterval)
 		r.sweep(t.Context())
 		time.Sleep(time.Second)
-		if _, owned := l.Keeper.Owned(5); looks != 2 || !owned {
-			t.Errorf("%d looks, cliente 5 is owned again: %v", looks, owned)
+		if _, owned := l.Keeper.Owned(5); queries != 2 || !owned {
+			t.Errorf("%d backlog queries, account 5 owned again: %v", queries, owned)
 		}
 	})
 }
 
-// An import stores an account while this node has the cliente, stopped. The account then runs without an order.
+// If an import stores an account that is stopped at this node, the account starts without a command.
 func TestImportedAccountRuns(t *testing.T) {
 	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
-		owned := standing{owners: map[ownership.Cliente]etcd.Owner{}}
+		owned := staticView{owners: map[ownership.Cliente]etcd.Owner{}}
 		r := &Reconciler{
 			Node: "n1", Timing: l.Timing, Keeper: l.Keeper, Store: wanted{5, 6}, Grace: &takeover.Grace{Records: noFormers{}},
-			Placement: &placement.Placement{Config: placement.Config{Orders: &moverTest{Node: l, changed: &notify.Change{}}}},
+			Placement: &placement.Placement{Config: placement.Config{Orders: &rebalancerTest{Node: l, changed: &notify.Change{}}}},
 			Records:   owned, Metrics: NewMetrics(prometheus.NewRegistry()),
 		}
 		r.Placement.Place([]string{"n1"}, nil)
@@ -90,7 +90,7 @@ func TestImportedAccountRuns(t *testing.T) {
 		r.sweep(t.Context())
 		time.Sleep(time.Second)
 		if l.Sessions.Count() != 3 || l.Sessions.At(2).Hold.Cliente() != halted.Hold.Cliente() || running.Hold.Context().Err() != nil {
-			t.Errorf("%d sessions were started; the one that ran has ended: %v", l.Sessions.Count(), running.Hold.Context().Err())
+			t.Errorf("%d sessions were started; error of the running one: %v", l.Sessions.Count(), running.Hold.Context().Err())
 		}
 	})
 }
@@ -101,8 +101,8 @@ func TestUnownedAreCounted(t *testing.T) {
 		registry := prometheus.NewRegistry()
 		r := &Reconciler{
 			Node: "n1", Timing: l.Timing, Keeper: l.Keeper, Store: wanted{5, 6, 7}, Metrics: NewMetrics(registry),
-			Placement: &placement.Placement{Config: placement.Config{Orders: &moverTest{Node: l, changed: &notify.Change{}}}},
-			Records:   standing{owners: map[ownership.Cliente]etcd.Owner{6: {Lease: 1, Revision: 42}}},
+			Placement: &placement.Placement{Config: placement.Config{Orders: &rebalancerTest{Node: l, changed: &notify.Change{}}}},
+			Records:   staticView{owners: map[ownership.Cliente]etcd.Owner{6: {Lease: 1, Revision: 42}}},
 		}
 		r.Placement.Place([]string{"n2"}, nil)
 		r.sweep(t.Context())
@@ -118,7 +118,7 @@ func TestUnownedAreCounted(t *testing.T) {
 	})
 }
 
-// hanging is a store that answers which accounts should run, but hangs if asked about a single one.
+// hanging is a store that lists all accounts that should run, but hangs on a query for specific ones.
 type hanging struct{ wanted }
 
 func (h hanging) Wanted(ctx context.Context, of ...ownership.Cliente) ([]ownership.Cliente, error) {
@@ -137,8 +137,8 @@ func TestSweepsComeBeforeEvents(t *testing.T) {
 		events, last, longest, sweeps := make(chan etcd.Event), time.Now(), time.Duration(0), 0
 		r := &Reconciler{
 			Node: "n1", Timing: l.Timing, Keeper: l.Keeper, Store: hanging{}, Grace: &takeover.Grace{Records: noFormers{}},
-			Placement: &placement.Placement{Config: placement.Config{Orders: &moverTest{Node: l, changed: &notify.Change{}}}},
-			Records:   standing{}, Events: events, Ends: &moverTest{changed: &notify.Change{}}, Changed: &notify.Change{},
+			Placement: &placement.Placement{Config: placement.Config{Orders: &rebalancerTest{Node: l, changed: &notify.Change{}}}},
+			Records:   staticView{}, Events: events, Ends: &rebalancerTest{changed: &notify.Change{}}, Changed: &notify.Change{},
 			Synced: func() bool { return false }, Recheck: func(context.Context) {},
 			Publish: func(context.Context) {
 				longest, last, sweeps = max(longest, time.Since(last)), time.Now(), sweeps+1
@@ -156,8 +156,8 @@ func TestSweepsComeBeforeEvents(t *testing.T) {
 		}
 		cancel()
 		<-done
-		if most := r.Timing.Sweep + r.Timing.Renew; sweeps < 50 || longest > most {
-			t.Errorf("%d sweeps, up to %s apart, want %s at most", sweeps, longest, most)
+		if limit := r.Timing.Sweep + r.Timing.Renew; sweeps < 50 || longest > limit {
+			t.Errorf("%d sweeps, up to %s apart, want at most %s", sweeps, longest, limit)
 		}
 	})
 }

@@ -12,38 +12,38 @@ import (
 	"session-manager/node/store"
 )
 
-// Limits of the cleaning. Cleaning isn't part of the ownership protocol, and nothing depends on its timing.
+// Limits of the cleanup. It isn't part of the ownership protocol, and nothing depends on its timing.
 const (
 	cleanInterval  = time.Minute
 	cleanBatch     = 500                   // rows per statement; takes some milliseconds, in which a send may wait
 	cleanPause     = 50 * time.Millisecond // pause between statements; allows up to 5,000 rows per second, more than are sent
 	cleanTimeout   = 10 * time.Second      // timeout of a statement
 	cleanLogRows   = 10_000                // deleted rows that are worth a log line
-	crashMaxAge    = 7 * 24 * time.Hour    // how long crash records are kept; they are meaningless after the rest that follows a crash
+	crashMaxAge    = 7 * 24 * time.Hour    // how long crash records are kept; they don't matter after the quarantine
 	unpairedMaxAge = time.Hour             // age at which an account without an owner that was never paired is deleted
 	// maxEvents is how many events the log of one account keeps, some 500 MB. An account with more than one event per second keeps
 	// less than Retention.Events.
-	maxEvents  = 1_000_000
-	noteMaxAge = 24 * time.Hour // age at which a process's note is deleted; successors wait only seconds for it
+	maxEvents       = 1_000_000
+	heartbeatMaxAge = 24 * time.Hour // age at which a heartbeat row is deleted; new owners need it only for seconds
 )
 
 // KeepTexts is how long sent texts are kept for retry receipts, which a phone sends when it comes back online. WhatsApp delivers
 // for about 30 days, and whatsmeow keeps texts for 7.
 const KeepTexts = 7 * 24 * time.Hour
 
-// keepFiles is how long the keys of files are kept. WhatsApp keeps the files for some 30 days.
+// keepFiles is how long the keys of files are kept. WhatsApp keeps the files for about 30 days.
 const keepFiles = 35 * 24 * time.Hour
 
 // MinRetention is the shortest configurable retention of idempotency keys and events. Callers retry for minutes, and the clocks of
 // their nodes may be off by as much.
 const MinRetention = time.Hour
 
-// Retention deletes old data from the store: events with their dead letters, keys of files, questions, sent texts, sends under old
-// idempotency keys, logged-out devices, accounts that were never paired, crash records, and notes of processes that ended long ago.
-// A daily sweep deletes expired message secrets and unused prekeys.
+// Retention deletes old data from the store: events with their dead letters, keys of files, questions, sent texts,
+// sends under old idempotency keys, logged-out devices, accounts that were never paired, crash records, and old
+// heartbeats. A daily sweep deletes expired message secrets and unused prekeys.
 //
-// One node cleans at a time: the one where the ring places account 0, which doesn't exist. If two nodes briefly disagree about it,
-// both delete the same rows, which is harmless.
+// One node cleans at a time: the one where the ring places account 0, which doesn't exist. If two nodes briefly
+// disagree about that, both delete the same rows, which is harmless.
 type Retention struct {
 	Node      string
 	Keep      time.Duration // retention of sends; 0: forever
@@ -55,7 +55,7 @@ type Retention struct {
 		ForgetTexts(ctx context.Context, age time.Duration, limit int) (int64, error)
 		ForgetSends(ctx context.Context, age time.Duration, limit int) (int64, error)
 		ForgetEvents(ctx context.Context, age time.Duration, limit int) (int64, error)
-		TrimEvents(ctx context.Context, most int64, limit int) (int64, error)
+		TrimEvents(ctx context.Context, maxEvents int64, limit int) (int64, error)
 		ForgetDevices(ctx context.Context, age time.Duration, limit int) (int64, error)
 		ForgetDeadLetters(ctx context.Context, age time.Duration, limit int) (int64, error)
 		ForgetFiles(ctx context.Context, age time.Duration, limit int) (int64, error)
@@ -85,7 +85,7 @@ func (r *Retention) Run(ctx context.Context) {
 		case <-tick.C:
 		}
 		if err := errors.Join(r.clean(ctx), r.sweep(ctx)); err != nil && ctx.Err() == nil {
-			r.Log.Warn("the store was not cleaned, trying again", "err", err)
+			r.Log.Warn("store cleanup failed; retrying", "err", err)
 		}
 	}
 }
@@ -95,8 +95,8 @@ func (r *Retention) clean(ctx context.Context) error {
 	if !r.isCleaner() {
 		return nil
 	}
-	notes, err := r.batch(ctx, func(ctx context.Context) (int64, error) { return r.Store.ForgetNotes(ctx, noteMaxAge) })
-	r.Metrics.cleaned.WithLabelValues("notes").Add(float64(notes))
+	heartbeats, err := r.batch(ctx, func(ctx context.Context) (int64, error) { return r.Store.ForgetNotes(ctx, heartbeatMaxAge) })
+	r.Metrics.cleaned.WithLabelValues("notes").Add(float64(heartbeats))
 	if err != nil {
 		return err
 	}
@@ -105,7 +105,7 @@ func (r *Retention) clean(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := r.forsake(ctx); err != nil {
+	if err := r.deleteUnpaired(ctx); err != nil {
 		return err
 	}
 	if _, err := r.batches(ctx, "devices", 0, r.Store.ForgetDevices); err != nil {
@@ -135,43 +135,43 @@ func (r *Retention) clean(ctx context.Context) error {
 	if _, err := r.batches(ctx, "texts", KeepTexts, r.Store.ForgetTexts); err != nil || r.Keep == 0 {
 		return err
 	}
-	all, err := r.batches(ctx, "sends", r.Keep, r.Store.ForgetSends)
-	if all >= cleanLogRows {
-		r.Log.Info("old idempotency keys were deleted", "rows", all, "older_than", r.Keep.String())
+	total, err := r.batches(ctx, "sends", r.Keep, r.Store.ForgetSends)
+	if total >= cleanLogRows {
+		r.Log.Info("deleted old idempotency keys", "rows", total, "older_than", r.Keep.String())
 	}
 	return err
 }
 
 // batches deletes the rows of a table that are older than age, one batch at a time, and returns their number.
 func (r *Retention) batches(
-	ctx context.Context, table string, age time.Duration, forget func(context.Context, time.Duration, int) (int64, error),
-) (all int64, err error) {
+	ctx context.Context, table string, age time.Duration, prune func(context.Context, time.Duration, int) (int64, error),
+) (total int64, err error) {
 	for r.isCleaner() {
-		n, err := r.batch(ctx, func(ctx context.Context) (int64, error) { return forget(ctx, age, cleanBatch) })
+		n, err := r.batch(ctx, func(ctx context.Context) (int64, error) { return prune(ctx, age, cleanBatch) })
 		r.Metrics.cleaned.WithLabelValues(table).Add(float64(n))
-		all += n
+		total += n
 		if err != nil || n < cleanBatch {
-			return all, err
+			return total, err
 		}
 		select {
 		case <-ctx.Done():
-			return all, nil
+			return total, nil
 		case <-time.After(cleanPause):
 		}
 	}
-	return all, nil
+	return total, nil
 }
 
-// forsake deletes accounts that were never paired and have no owner. They are left over when a node dies, or when requests still
-// came after the last QR code had expired.
-func (r *Retention) forsake(ctx context.Context) error {
+// deleteUnpaired deletes accounts that were never paired and have no owner. They are left over when a node dies, or
+// when requests still came after the last QR code had expired.
+func (r *Retention) deleteUnpaired(ctx context.Context) error {
 	for last := ownership.Cliente(0); r.isCleaner(); {
 		n, err := r.batch(ctx, func(ctx context.Context) (int64, error) {
-			some, err := r.forsakeSome(ctx, last)
-			if len(some) > 0 {
-				last = some[len(some)-1].Cliente
+			page, err := r.deleteUnpairedPage(ctx, last)
+			if len(page) > 0 {
+				last = page[len(page)-1].Cliente
 			}
-			return int64(len(some)), err
+			return int64(len(page)), err
 		})
 		if err != nil || n < cleanBatch {
 			return err
@@ -185,13 +185,13 @@ func (r *Retention) forsake(ctx context.Context) error {
 	return nil
 }
 
-// forsakeSome returns the next accounts after last that were never paired, and deletes those without an owner.
-func (r *Retention) forsakeSome(ctx context.Context, last ownership.Cliente) ([]store.Unpaired, error) {
-	some, err := r.Store.NeverPaired(ctx, unpairedMaxAge, last, cleanBatch)
+// deleteUnpairedPage returns the next accounts after last that were never paired, and deletes those without an owner.
+func (r *Retention) deleteUnpairedPage(ctx context.Context, last ownership.Cliente) ([]store.Unpaired, error) {
+	page, err := r.Store.NeverPaired(ctx, unpairedMaxAge, last, cleanBatch)
 	if err != nil {
 		return nil, err
 	}
-	for _, u := range some {
+	for _, u := range page {
 		if r.Owned(u.Cliente) {
 			continue
 		}
@@ -200,13 +200,13 @@ func (r *Retention) forsakeSome(ctx context.Context, last ownership.Cliente) ([]
 		}
 		r.Metrics.cleaned.WithLabelValues("clientes").Inc()
 	}
-	return some, nil
+	return page, nil
 }
 
-func (r *Retention) batch(ctx context.Context, forget func(context.Context) (int64, error)) (int64, error) {
+func (r *Retention) batch(ctx context.Context, prune func(context.Context) (int64, error)) (int64, error) {
 	ctx, cancel := context.WithTimeout(ctx, cleanTimeout)
 	defer cancel()
-	return forget(ctx)
+	return prune(ctx)
 }
 
 // isCleaner reports whether this node is the one that cleans.

@@ -9,7 +9,7 @@ import (
 
 // The store's sweep reads every message secret, so it runs once a day, and in parts between the other deletions.
 const (
-	sweepDelay    = time.Hour      // before a process's first pass, which should not compete with the logins after a restart
+	sweepDelay    = time.Hour      // before the first pass, which should not compete with the logins after a restart
 	sweepInterval = 24 * time.Hour // between two passes
 	sweepSteps    = 500            // steps per cleanInterval; allows 360 million rows a day
 )

@@ -21,20 +21,20 @@ import (
 
 // fakeStore is a store with expired rows.
 type fakeStore struct {
-	mu       sync.Mutex // guards the fields below
-	forsaken []ownership.Cliente
-	sends    int64
-	texts    int64
-	notes    int64
-	events   int64 // older than a week
-	excess   int64 // events above an account's limit
-	letters  int64 // dead letters older than a week
-	devices  int64 // rows of logged-out devices
-	files    int64 // keys of files older than 35 days
-	secrets  int64 // expired message secrets
-	err      error
-	calls    int
-	keep     time.Duration
+	mu          sync.Mutex // guards the fields below
+	deleted     []ownership.Cliente
+	sends       int64
+	texts       int64
+	heartbeats  int64
+	events      int64 // older than a week
+	excess      int64 // events above an account's limit
+	deadLetters int64 // dead letters older than a week
+	devices     int64 // rows of logged-out devices
+	files       int64 // keys of files older than 35 days
+	secrets     int64 // expired message secrets
+	err         error
+	calls       int
+	keep        time.Duration
 }
 
 func (f *fakeStore) ForgetSends(_ context.Context, age time.Duration, limit int) (int64, error) {
@@ -77,7 +77,7 @@ func (f *fakeStore) ForgetEvents(_ context.Context, age time.Duration, limit int
 	return n, nil
 }
 
-func (f *fakeStore) TrimEvents(_ context.Context, most int64, limit int) (int64, error) {
+func (f *fakeStore) TrimEvents(_ context.Context, maxEvents int64, limit int) (int64, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	n := min(f.excess, int64(limit))
@@ -91,8 +91,8 @@ func (f *fakeStore) ForgetDeadLetters(_ context.Context, age time.Duration, limi
 	if age != 7*24*time.Hour {
 		return 0, nil
 	}
-	n := min(f.letters, int64(limit))
-	f.letters -= n
+	n := min(f.deadLetters, int64(limit))
+	f.deadLetters -= n
 	return n, nil
 }
 
@@ -123,7 +123,7 @@ func (f *fakeStore) NeverPaired(_ context.Context, _ time.Duration, after owners
 func (f *fakeStore) Forsake(_ context.Context, c ownership.Cliente, t ownership.Token) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.forsaken = append(f.forsaken, c)
+	f.deleted = append(f.deleted, c)
 	return nil
 }
 
@@ -132,8 +132,8 @@ func (f *fakeStore) ForgetCrashes(context.Context, time.Duration) (int64, error)
 func (f *fakeStore) ForgetNotes(context.Context, time.Duration) (int64, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	n := f.notes
-	f.notes = 0
+	n := f.heartbeats
+	f.heartbeats = 0
 	return n, f.err
 }
 
@@ -149,8 +149,8 @@ func withRetention(
 ) {
 	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
 		var lines syncbuffer.Buffer
-		f := &fakeStore{sends: cleanLogRows, texts: cleanBatch + 1, notes: 3}
-		m := &moverTest{Node: l, changed: &notify.Change{}}
+		f := &fakeStore{sends: cleanLogRows, texts: cleanBatch + 1, heartbeats: 3}
+		m := &rebalancerTest{Node: l, changed: &notify.Change{}}
 		c := &Retention{Node: "n1", Keep: keep, Events: 7 * 24 * time.Hour,
 			Keeper: l.Keeper, Placement: &placement.Placement{Config: placement.Config{Orders: m}}, Store: f,
 			Owned: func(c ownership.Cliente) bool { return c == 7 },
@@ -169,9 +169,10 @@ func TestCleaning(t *testing.T) {
 	withRetention(t, 24*time.Hour, func(t *testing.T, _ *livenesstest.Node, c *Retention, f *fakeStore, log func() string) {
 		time.Sleep(cleanInterval + 2*time.Second)
 		f.with(func() {
-			if want := cleanLogRows/cleanBatch + 1; f.sends != 0 && f.calls < want || f.notes != 0 ||
-				len(f.forsaken) != 1 || f.forsaken[0] != 8 || f.keep != 24*time.Hour {
-				t.Errorf("%d sends and %d notes left after %d calls of %v; %v forsaken", f.sends, f.notes, f.calls, f.keep, f.forsaken)
+			if want := cleanLogRows/cleanBatch + 1; f.sends != 0 && f.calls < want || f.heartbeats != 0 ||
+				len(f.deleted) != 1 || f.deleted[0] != 8 || f.keep != 24*time.Hour {
+				t.Errorf("%d sends and %d heartbeats left after %d calls with age %v; deleted accounts %v",
+					f.sends, f.heartbeats, f.calls, f.keep, f.deleted)
 			}
 		})
 		time.Sleep(cleanInterval)
@@ -181,7 +182,7 @@ func TestCleaning(t *testing.T) {
 			}
 		})
 		if got := fake.Counted(t, c.Metrics.cleaned.WithLabelValues("sends")); got != cleanLogRows {
-			t.Errorf("%v counted", got)
+			t.Errorf("metric counts %v rows", got)
 		}
 		if n := strings.Count(log(), "rows=10000"); n != 1 {
 			t.Errorf("%d lines: %s", n, log())
@@ -190,7 +191,7 @@ func TestCleaning(t *testing.T) {
 }
 
 // Sent texts are deleted after a week, even if their idempotency keys are kept longer.
-func TestTextsGoAfterAWeek(t *testing.T) {
+func TestTextsAreDeletedAfterAWeek(t *testing.T) {
 	withRetention(t, 0, func(t *testing.T, _ *livenesstest.Node, c *Retention, f *fakeStore, _ func() string) {
 		time.Sleep(cleanInterval + time.Second)
 		f.with(func() {
@@ -199,29 +200,29 @@ func TestTextsGoAfterAWeek(t *testing.T) {
 			}
 		})
 		if got := fake.Counted(t, c.Metrics.cleaned.WithLabelValues("texts")); got != cleanBatch+1 {
-			t.Errorf("%v counted", got)
+			t.Errorf("metric counts %v rows", got)
 		}
 	})
 }
 
 // Events are deleted when they expire, delivered or not, and earlier if an account has too many.
-func TestOldEventsGo(t *testing.T) {
+func TestOldEventsAreDeleted(t *testing.T) {
 	withRetention(t, 0, func(t *testing.T, _ *livenesstest.Node, c *Retention, f *fakeStore, _ func() string) {
-		f.with(func() { f.events, f.excess, f.letters = cleanBatch+1, 2*cleanBatch, cleanBatch+7 })
+		f.with(func() { f.events, f.excess, f.deadLetters = cleanBatch+1, 2*cleanBatch, cleanBatch+7 })
 		time.Sleep(cleanInterval + time.Second)
 		f.with(func() {
-			if f.events != 0 || f.excess != 0 || f.letters != 0 {
-				t.Errorf("%d old events, %d too many and %d dead letters left", f.events, f.excess, f.letters)
+			if f.events != 0 || f.excess != 0 || f.deadLetters != 0 {
+				t.Errorf("%d old events, %d too many and %d dead letters left", f.events, f.excess, f.deadLetters)
 			}
 		})
 		if got := fake.Counted(t, c.Metrics.cleaned.WithLabelValues("events")); got != 3*cleanBatch+1 {
-			t.Errorf("%v counted", got)
+			t.Errorf("metric counts %v rows", got)
 		}
 	})
 }
 
-// The keys of files outlive events by as much as the files do.
-func TestOldFilesGo(t *testing.T) {
+// The keys of files are kept longer than events, as long as WhatsApp keeps the files.
+func TestOldFileKeysAreDeleted(t *testing.T) {
 	withRetention(t, 0, func(t *testing.T, _ *livenesstest.Node, _ *Retention, f *fakeStore, _ func() string) {
 		f.with(func() { f.files = cleanBatch + 1 })
 		time.Sleep(cleanInterval + time.Second)
@@ -233,37 +234,37 @@ func TestOldFilesGo(t *testing.T) {
 	})
 }
 
-// Only one node cleans, and only while it is in touch with etcd. A retention of 0 keeps sends forever.
-func TestWhoCleans(t *testing.T) {
+// Only one node cleans, and only while it has a lease. A retention of 0 keeps sends forever.
+func TestOnlyOneNodeCleans(t *testing.T) {
 	for name, c := range map[string]struct {
-		keep    time.Duration
-		prepare func(l *livenesstest.Node, c *Retention)
-		sends   int64 // sends left
-		notes   int64
+		keep       time.Duration
+		prepare    func(l *livenesstest.Node, c *Retention)
+		sends      int64 // sends left
+		heartbeats int64
 	}{
 		"another node":    {time.Hour, func(_ *livenesstest.Node, c *Retention) { c.Placement.Place([]string{"n2"}, nil) }, cleanLogRows, 3},
 		"nobody":          {time.Hour, func(_ *livenesstest.Node, c *Retention) { c.Placement.Place(nil, nil) }, cleanLogRows, 3},
 		"without a lease": {time.Hour, func(l *livenesstest.Node, _ *Retention) { l.CutEtcd(true) }, cleanLogRows, 3},
-		"for ever":        {0, func(*livenesstest.Node, *Retention) {}, cleanLogRows, 0},
+		"forever":         {0, func(*livenesstest.Node, *Retention) {}, cleanLogRows, 0},
 	} {
 		withRetention(t, c.keep, func(t *testing.T, l *livenesstest.Node, cl *Retention, f *fakeStore, _ func() string) {
 			c.prepare(l, cl)
 			time.Sleep(3 * cleanInterval)
 			f.with(func() {
-				if f.sends != c.sends || f.notes != c.notes {
-					t.Errorf("%s: %d sends and %d notes left", name, f.sends, f.notes)
+				if f.sends != c.sends || f.heartbeats != c.heartbeats {
+					t.Errorf("%s: %d sends and %d heartbeats left", name, f.sends, f.heartbeats)
 				}
 			})
 		})
 	}
 }
 
-func TestCleaningIsTriedAgain(t *testing.T) {
+func TestFailedCleanupIsRetried(t *testing.T) {
 	withRetention(t, time.Hour, func(t *testing.T, _ *livenesstest.Node, _ *Retention, f *fakeStore, log func() string) {
 		f.with(func() { f.err = fake.ErrGone })
 		time.Sleep(2*cleanInterval + time.Second)
 		if n := strings.Count(log(), fake.ErrGone.Error()); n != 2 {
-			t.Errorf("%d complaints: %s", n, log())
+			t.Errorf("%d errors logged, want 2: %s", n, log())
 		}
 		f.with(func() { f.err = nil })
 		time.Sleep(2 * cleanInterval)

@@ -6,20 +6,20 @@ import (
 	"session-manager/node/ownership"
 )
 
-// check looks for strays and orphans. If there are certainly none, it returns a channel that is closed when routes may have changed, as
-// when the keeper drops an entry. Otherwise it returns nil.
+// check looks for strays and orphans. If there are definitely none, it returns a channel that is closed when routes may
+// have changed, as when the keeper drops an entry. Otherwise it returns nil.
 func (r *Reconciler) check() (settled <-chan struct{}) {
 	settled = r.Changed.Wait()
-	r.strays()
-	if !r.orphans() || len(r.maybeStrays)+len(r.maybeOrphans) > 0 {
+	r.deleteStrays()
+	if !r.endOrphans() || len(r.maybeStrays)+len(r.maybeOrphans) > 0 {
 		return nil
 	}
 	return settled
 }
 
-// strays deletes keys under the current lease that have no entry in the keeper. Because the view lags behind the keeper, a key must
-// be seen in two consecutive checks.
-func (r *Reconciler) strays() {
+// deleteStrays deletes keys under the current lease that have no entry in the keeper. Because the view lags behind the
+// keeper, a key must be seen in two consecutive checks.
+func (r *Reconciler) deleteStrays() {
 	lease := r.Keeper.Lease()
 	if lease == nil {
 		return
@@ -38,10 +38,10 @@ func (r *Reconciler) strays() {
 	r.maybeStrays = found
 }
 
-// orphans ends sessions whose keys no longer exist. That happens if the keys vanish while the store vouches for the sessions, and
-// etcd then resumes a lease that had never ended. An orphan, too, must be seen in two consecutive checks. orphans reports
-// whether it could look.
-func (r *Reconciler) orphans() bool {
+// endOrphans ends sessions whose keys no longer exist. That happens if the keys disappear while the node runs on
+// heartbeats, and etcd then returns with the lease still alive. An orphan, too, must be seen in two consecutive checks.
+// endOrphans returns false if it couldn't check because the view isn't current.
+func (r *Reconciler) endOrphans() bool {
 	lease := r.Keeper.Lease()
 	if lease == nil || lease.Lapsed() || lease.Riding(time.Now()) || !r.Synced() {
 		r.maybeOrphans = nil

@@ -19,69 +19,69 @@ import (
 	"session-manager/node/ownership"
 )
 
-// standing is a view of etcd with the given ownership keys.
-type standing struct {
+// staticView is a view of etcd with the given ownership keys.
+type staticView struct {
 	placement.Records
 	owners map[ownership.Cliente]etcd.Owner
 }
 
-func (s standing) Owners() map[ownership.Cliente]etcd.Owner { return s.owners }
+func (s staticView) Owners() map[ownership.Cliente]etcd.Owner { return s.owners }
 
-func (s standing) Owner(c ownership.Cliente) (etcd.Owner, bool) {
+func (s staticView) Owner(c ownership.Cliente) (etcd.Owner, bool) {
 	o, ok := s.owners[c]
 	return o, ok
 }
 
 // A key under this node's lease without an entry in the keeper is deleted at the second check.
-func TestRule6ReleaseOfAStray(t *testing.T) {
+func TestRule6StrayKeyIsDeleted(t *testing.T) {
 	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
 		lease := l.Keeper.Lease().ID()
 		l.Keys.Keys[5] = fake.Key{Lease: lease, Revision: 42}
-		r := &Reconciler{Keeper: l.Keeper, Records: standing{owners: map[ownership.Cliente]etcd.Owner{5: {Lease: lease, Revision: 42}}}}
-		for look, stands := range []bool{true, false} {
-			r.strays()
+		r := &Reconciler{Keeper: l.Keeper, Records: staticView{owners: map[ownership.Cliente]etcd.Owner{5: {Lease: lease, Revision: 42}}}}
+		for check, exists := range []bool{true, false} {
+			r.deleteStrays()
 			synctest.Wait()
-			if l.Keys.Stands(5) != stands {
-				t.Errorf("after look %d it stands: %v", look+1, !stands)
+			if l.Keys.Stands(5) != exists {
+				t.Errorf("after check %d the key exists: %v", check+1, !exists)
 			}
 		}
 	})
 }
 
 // A session without a key ends at the second check, but never while the store vouches for it.
-func TestRule6ReleaseOfAnOrphan(t *testing.T) {
+func TestRule6OrphanSessionIsStopped(t *testing.T) {
 	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
 		l.Store.With(func() { l.Store.Cut = false })
 		five := l.Own(t, 5)
-		r := &Reconciler{Keeper: l.Keeper, Records: standing{}, Synced: func() bool { return true }}
+		r := &Reconciler{Keeper: l.Keeper, Records: staticView{}, Synced: func() bool { return true }}
 		l.CutEtcd(true)
 		time.Sleep(l.Timing.TTL)
 		for range 3 {
-			r.orphans()
+			r.endOrphans()
 		}
 		if !five.Runs() || !l.Keeper.Riding() {
-			t.Errorf("while it rides: runs %v, rides %v", five.Runs(), l.Keeper.Riding())
+			t.Errorf("during the outage: runs %v, on heartbeats %v", five.Runs(), l.Keeper.Riding())
 		}
 		l.CutEtcd(false)
 		time.Sleep(2 * l.Timing.Renew)
-		for look, runs := range []bool{true, false} {
-			r.orphans()
+		for check, runs := range []bool{true, false} {
+			r.endOrphans()
 			synctest.Wait()
 			if five.Runs() != runs {
-				t.Errorf("after look %d it runs: %v", look+1, !runs)
+				t.Errorf("after check %d the session runs: %v", check+1, !runs)
 			}
 		}
 	})
 }
 
-// counting is a view of etcd that counts the searches through its keys. It has that of cliente 5 at most.
-type counting struct {
+// countingView is a view of etcd that counts the scans of its keys. It has at most one key, for account 5.
+type countingView struct {
 	placement.Records
 	five     atomic.Pointer[etcd.Owner]
 	searches atomic.Int64
 }
 
-func (c *counting) Owners() map[ownership.Cliente]etcd.Owner {
+func (c *countingView) Owners() map[ownership.Cliente]etcd.Owner {
 	c.searches.Add(1)
 	if o := c.five.Load(); o != nil {
 		return map[ownership.Cliente]etcd.Owner{5: *o}
@@ -89,15 +89,15 @@ func (c *counting) Owners() map[ownership.Cliente]etcd.Owner {
 	return nil
 }
 
-// While nothing changes, only sweeps look for strays. A key is checked as soon as it is new or its entry has gone, and again after
-// Timing.Orphan.
-func TestChecksRestUntilAChange(t *testing.T) {
+// While nothing changes, only sweeps look for strays. A key is checked as soon as it is new or its entry has gone, and
+// again after Timing.OrphanCheck.
+func TestChecksPauseUntilAChange(t *testing.T) {
 	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
 		ctx, cancel := context.WithCancel(t.Context())
-		events, view := make(chan etcd.Event), &counting{}
+		events, view := make(chan etcd.Event), &countingView{}
 		r := &Reconciler{
 			Timing: l.Timing, Keeper: l.Keeper, Store: wanted(nil), Grace: &takeover.Grace{Records: noFormers{}}, Records: view,
-			Events: events, Ends: &moverTest{changed: &notify.Change{}}, Changed: &notify.Change{},
+			Events: events, Ends: &rebalancerTest{changed: &notify.Change{}}, Changed: &notify.Change{},
 			Synced: func() bool { return true }, Recheck: func(context.Context) {}, Publish: func(context.Context) {},
 			Metrics: NewMetrics(prometheus.NewRegistry()),
 		}
@@ -116,10 +116,10 @@ func TestChecksRestUntilAChange(t *testing.T) {
 			l.Keys.Keys[5] = fake.Key{Lease: lease, Revision: 42}
 			view.five.Store(&etcd.Owner{Lease: lease, Revision: 42})
 			change()
-			for _, stands := range []bool{true, false} {
+			for _, exists := range []bool{true, false} {
 				time.Sleep(r.Timing.Orphan * 3 / 4)
-				if synctest.Wait(); l.Keys.Stands(5) != stands {
-					t.Errorf("the stray stands: %v", !stands)
+				if synctest.Wait(); l.Keys.Stands(5) != exists {
+					t.Errorf("the stray key exists: %v", !exists)
 				}
 			}
 			view.five.Store(nil)
