@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"go.uber.org/goleak"
+
+	"session-manager/node/lib/testwait"
 )
 
 // probeEnds is how long TestMain waits for goroutines. memberlist's Shutdown doesn't wait for a probe in flight, which
@@ -49,7 +51,7 @@ func start(t *testing.T, name string, secret []byte, seeds ...string) *Gossip {
 // waitAlive waits until g sees exactly these names.
 func waitAlive(t *testing.T, g *Gossip, want ...string) {
 	t.Helper()
-	deadline := time.After(15 * time.Second)
+	deadline := time.After(testwait.Timeout)
 	for {
 		changed := g.Changed()
 		var names []string
@@ -92,11 +94,7 @@ func TestRestartTakesTheNameBack(t *testing.T) {
 	waitAlive(t, a, "a")
 	again := start(t, "b", nil, a.Addr()) // on another port
 	waitAlive(t, a, "a", "b")
-	for deadline := time.Now().Add(5 * time.Second); a.Alive()[1].Address != again.Addr(); time.Sleep(10 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("b is still at %s", a.Alive()[1].Address)
-		}
-	}
+	testwait.Eventually(t, "b to be at its new address", func() bool { return a.Alive()[1].Address == again.Addr() })
 }
 
 // lines collects log lines.
@@ -136,11 +134,7 @@ func TestRestartAtNewAddressIsLoggedOnce(t *testing.T) {
 	moved := func() bool {
 		return slices.ContainsFunc(a.Alive(), func(m Member) bool { return m.Name == "b" && m.Address == again.Addr() })
 	}
-	for deadline := time.Now().Add(20 * time.Second); !moved(); time.Sleep(10 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("alive: %v", a.Alive())
-		}
-	}
+	testwait.Eventually(t, "b to be at its new address", moved)
 	log.mu.Lock()
 	defer log.mu.Unlock()
 	conflicts := 0
@@ -168,11 +162,7 @@ func TestWrongSecretStaysOut(t *testing.T) {
 func TestNameConflictIsNoticed(t *testing.T) {
 	a := start(t, "same", nil)
 	start(t, "same", nil, a.Addr())
-	for deadline := time.Now().Add(5 * time.Second); a.Conflict() == nil; time.Sleep(10 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatal("two nodes of one name, and none notices")
-		}
-	}
+	testwait.Eventually(t, "the name conflict to be noticed", func() bool { return a.Conflict() != nil })
 }
 
 func TestBadAddresses(t *testing.T) {

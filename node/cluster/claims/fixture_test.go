@@ -12,6 +12,7 @@ import (
 
 	"session-manager/node/cluster/internal/fake"
 	"session-manager/node/lib/notify"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 )
 
@@ -26,7 +27,7 @@ type keeperTest struct {
 }
 
 func newKeeperTest(t *testing.T) *keeperTest {
-	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), 2*testwait.Timeout)
 	k := &keeperTest{
 		etcd:   &fake.Etcd{Keys: make(map[ownership.Cliente]fake.Key), Revision: 100},
 		fences: &fake.Fences{}, sessions: &fake.Sessions{}, ctx: ctx, end: cancel,
@@ -66,17 +67,7 @@ func wait(t *testing.T, what string, ch <-chan struct{}) {
 	t.Helper()
 	select {
 	case <-ch:
-	case <-time.After(5 * time.Second):
+	case <-time.After(testwait.Timeout):
 		t.Fatalf("timed out waiting for %s", what)
-	}
-}
-
-// eventually polls until ok returns true.
-func (k *keeperTest) eventually(t *testing.T, ok func() bool) {
-	t.Helper()
-	for deadline := time.Now().Add(20 * time.Second); !ok(); time.Sleep(time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatal("waited in vain")
-		}
 	}
 }

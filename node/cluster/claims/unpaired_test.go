@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 )
 
@@ -117,7 +118,7 @@ func TestIdleUnpairedAccountIsReleased(t *testing.T) {
 	if !k.runs(2) || !k.runs(3) {
 		t.Error("an account that was just unlinked or just requested was released")
 	}
-	k.eventually(t, func() bool {
+	testwait.Eventually(t, "the account's data to be deleted", func() bool {
 		k.fences.Mu.Lock()
 		defer k.fences.Mu.Unlock()
 		return slices.Equal(k.fences.Forsaken, []ownership.Cliente{1})
@@ -135,7 +136,7 @@ func TestIdleUnpairedAccountIsReleased(t *testing.T) {
 	// idle timeout.
 	setLastUse(2, -2*recentUse)
 	k.sessions.At(1).End(account.ErrPairingExpired)
-	k.eventually(t, func() bool {
+	testwait.Eventually(t, "the account's data to be deleted", func() bool {
 		k.fences.Mu.Lock()
 		defer k.fences.Mu.Unlock()
 		return slices.Equal(k.fences.Forsaken, []ownership.Cliente{1, 2})

@@ -13,6 +13,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 )
 
@@ -48,19 +49,20 @@ func TestServerErrorsGetAdvice(t *testing.T) {
 
 // When etcd's quota is exceeded, creating keys and leases fails with advice. Renewals and releases still work.
 func TestExceededQuotaBlocksOnlyNewKeys(t *testing.T) {
+	t.Parallel()
 	e := embeddedIn(t, t.TempDir(), func(c *embed.Config) { c.QuotaBackendBytes = 64 << 10 })
-	c, ctx := client(t, e.Endpoint()), testContext(t)
-	lease := grantLong(t, c)
+	c, ctx := patientClient(t, e.Endpoint()), testContext(t)
+	lease := grant(t, c)
 	revision, err := c.CreateOwner(ctx, 1, lease, me)
 	if err != nil {
 		t.Fatal(err)
 	}
 	filler := strings.Repeat("x", 32<<10)
-	eventually(t, 30*time.Second, "the quota to be exceeded", func() bool {
+	testwait.Eventually(t, "the quota to be exceeded", func() bool {
 		_, err := c.kv.Put(ctx, fmt.Sprint("filler ", time.Now().UnixNano()), filler)
 		return err != nil
 	})
-	eventually(t, 30*time.Second, "the alarm", func() bool {
+	testwait.Eventually(t, "the alarm", func() bool {
 		_, _, err := c.Grant(context.WithoutCancel(ctx), time.Minute)
 		return err != nil
 	})

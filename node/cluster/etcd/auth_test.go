@@ -23,6 +23,7 @@ import (
 	"go.etcd.io/etcd/server/v3/embed"
 
 	"session-manager/node/cluster/etcd/etcdtest"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 )
 
@@ -50,11 +51,11 @@ func enableAuth(t *testing.T, c *clientv3.Client) {
 	}
 }
 
-func userClient(t *testing.T, endpoint, prefix, password string) *Client {
+func userClient(t *testing.T, endpoint, prefix, password string, timing ownership.Timing) *Client {
 	t.Helper()
 	c, err := Open(Config{
 		Endpoints: []string{endpoint}, Prefix: prefix, Username: "node", Password: password,
-		Timing: ownership.DefaultTiming(), Log: quiet,
+		Timing: timing, Log: quiet,
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -66,11 +67,11 @@ func userClient(t *testing.T, endpoint, prefix, password string) *Client {
 func TestUserAndPassword(t *testing.T) {
 	dir := t.TempDir()
 	e := authServer(t, dir)
-	enableAuth(t, client(t, e.Endpoint()).remote)
+	enableAuth(t, patientClient(t, e.Endpoint()).remote)
 	relay := newRelay(t, e.Endpoint())
 	ctx := testContext(t)
-	c := userClient(t, relay.address(), "/test/", "secret")
-	lease := grantLong(t, c)
+	c := userClient(t, relay.address(), "/test/", "secret", ownership.DefaultTiming())
+	lease := grant(t, c)
 	if _, err := c.Renew(ctx, lease); err != nil {
 		t.Errorf("renew: %v", err)
 	}
@@ -82,13 +83,13 @@ func TestUserAndPassword(t *testing.T) {
 		t.Errorf("%+v", ev)
 	}
 
-	elsewhere := userClient(t, e.Endpoint(), "/elsewhere/", "secret")
+	elsewhere := userClient(t, e.Endpoint(), "/elsewhere/", "secret", patientTiming())
 	_, err := elsewhere.CreateOwner(ctx, 5, lease, me)
 	wantErr(t, "outside of the user's prefix", err, rpctypes.ErrPermissionDenied)
 	if errors.Is(err, ownership.ErrUnknownOutcome) {
 		t.Errorf("a rejected request has an unknown outcome: %v", err)
 	}
-	wantErr(t, "wrong password", userClient(t, e.Endpoint(), "/test/", "wrong").Ping(ctx), rpctypes.ErrAuthFailed)
+	wantErr(t, "wrong password", userClient(t, e.Endpoint(), "/test/", "wrong", patientTiming()).Ping(ctx), rpctypes.ErrAuthFailed)
 
 	// A restart invalidates the server's tokens. The first request afterwards gets a new one automatically.
 	relay.cut()
@@ -96,7 +97,7 @@ func TestUserAndPassword(t *testing.T) {
 	e = authServer(t, dir)
 	t.Cleanup(relay.cut) // before the server closes, which would wait for the watch
 	relay.to(e.Endpoint())
-	eventually(t, 30*time.Second, "a request to succeed", func() bool {
+	testwait.Eventually(t, "a request to succeed", func() bool {
 		_, err := c.CreateOwner(ctx, 6, lease, me)
 		if err != nil && !errors.Is(err, ErrUnreachable) && !errors.Is(err, ownership.ErrUnknownOutcome) {
 			t.Fatal(err)
@@ -110,18 +111,20 @@ func TestUserAndPassword(t *testing.T) {
 
 // Open with a user name doesn't wait for a server, and the client works once there is one.
 func TestOpenBeforeTheServer(t *testing.T) {
+	t.Parallel()
 	relay := newRelay(t, "")
-	c := userClient(t, relay.address(), "/test/", "secret")
+	c := userClient(t, relay.address(), "/test/", "secret", patientTiming())
 	short, cancel := context.WithTimeout(context.Background(), 300*time.Millisecond)
 	defer cancel()
 	wantErr(t, "ping", c.Ping(short), ErrUnreachable)
 	e := authServer(t, t.TempDir())
-	enableAuth(t, client(t, e.Endpoint()).remote)
+	enableAuth(t, patientClient(t, e.Endpoint()).remote)
 	relay.to(e.Endpoint())
-	eventually(t, 30*time.Second, "a request to succeed", func() bool { return c.Ping(testContext(t)) == nil })
+	testwait.Eventually(t, "a request to succeed", func() bool { return c.Ping(testContext(t)) == nil })
 }
 
 func TestTLS(t *testing.T) {
+	t.Parallel()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		t.Fatal(err)
@@ -142,14 +145,15 @@ func TestTLS(t *testing.T) {
 	endpoint := terminateTLS(t, embedded(t).Endpoint(), tls.Certificate{Certificate: [][]byte{der}, PrivateKey: key})
 	ctx := testContext(t)
 	for _, test := range []struct {
-		name string
-		tls  *tls.Config
-		want error
+		name   string
+		tls    *tls.Config
+		want   error
+		timing ownership.Timing
 	}{
-		{"trusted", &tls.Config{RootCAs: roots}, nil},
-		{"untrusted", &tls.Config{RootCAs: x509.NewCertPool()}, ErrUnreachable},
+		{"trusted", &tls.Config{RootCAs: roots}, nil, patientTiming()},
+		{"untrusted", &tls.Config{RootCAs: x509.NewCertPool()}, ErrUnreachable, ownership.DefaultTiming()},
 	} {
-		c, err := Open(Config{Endpoints: []string{endpoint}, TLS: test.tls, Timing: ownership.DefaultTiming(), Log: quiet})
+		c, err := Open(Config{Endpoints: []string{endpoint}, TLS: test.tls, Timing: test.timing, Log: quiet})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -192,10 +196,11 @@ func terminateTLS(t *testing.T, target string, certificate tls.Certificate) (end
 // The password file is read at each login, so it can be changed while nodes run. Until it is updated, errors point to
 // it.
 func TestPasswordFileIsReread(t *testing.T) {
+	t.Parallel()
 	e := authServer(t, t.TempDir())
-	enableAuth(t, client(t, e.Endpoint()).remote)
+	enableAuth(t, patientClient(t, e.Endpoint()).remote)
 	root, err := Open(Config{Endpoints: []string{e.Endpoint()}, Prefix: "/test/", Username: "root", Password: "root",
-		Timing: ownership.DefaultTiming(), Log: quiet})
+		Timing: patientTiming(), Log: quiet})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -209,13 +214,13 @@ func TestPasswordFileIsReread(t *testing.T) {
 	}
 	put("secret")
 	c, err := Open(Config{Endpoints: []string{e.Endpoint()}, Prefix: "/test/", Username: "node", PasswordFile: file,
-		Timing: ownership.DefaultTiming(), Log: quiet})
+		Timing: patientTiming(), Log: quiet})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = c.Close() })
 	ctx := testContext(t)
-	lease := grantLong(t, c)
+	lease := grant(t, c)
 	if _, err := root.remote.UserChangePassword(ctx, "node", "other"); err != nil {
 		t.Fatal(err)
 	}

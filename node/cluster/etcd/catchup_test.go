@@ -9,57 +9,60 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"golang.org/x/sync/errgroup"
 
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 )
 
 // A view that has fallen behind by more than 1,000 revisions misses none of them. etcd sends them in batches of 1,000,
 // each with its current revision in the header.
 func TestViewCatchesUp(t *testing.T) {
-	c := server(t)
-	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
-	defer cancel()
-	v := &View{client: c, events: newEventQueue(), changed: make(chan struct{}), former: make(map[ownership.Cliente]Former),
-		directives: newDirectives()}
-	defer v.events.close()
-	if err := v.list(ctx); err != nil {
-		t.Fatal(err)
-	}
-	lease := grantLong(t, c)
-	const n = 1500
-	var all errgroup.Group
-	all.SetLimit(20)
-	for i := range n { // one revision each
-		all.Go(func() error {
-			_, err := c.CreateOwner(ctx, ownership.Cliente(i+1), lease, me)
-			for errors.Is(err, ownership.ErrUnknownOutcome) && ctx.Err() == nil { // timed out on a busy machine
-				_, err = c.CreateOwner(ctx, ownership.Cliente(i+1), lease, me)
-			}
-			return err
-		})
-	}
-	if err := all.Wait(); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := c.kv.Delete(ctx, c.ownerKey(1)); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := c.kv.Delete(ctx, c.ownerKey(ownership.Cliente(n))); err != nil {
-		t.Fatal(err)
-	}
-	last, err := c.kv.Get(ctx, c.ownerKey(2), clientv3.WithLimit(1))
-	if err != nil {
-		t.Fatal(err)
-	}
-	v.mu.Lock()
-	v.confirmed = time.Now() // otherwise the watch has less time to start
-	v.mu.Unlock()
-	watching, stop := context.WithCancel(ctx)
-	ended := make(chan error, 1)
-	go func() { ended <- v.watch(watching) }()
-	eventually(t, time.Minute, "the view to catch up", func() bool { return v.Revision() >= last.Header.Revision })
-	if got := len(v.Owners()); got != n-2 {
-		t.Errorf("%d owners, want %d", got, n-2)
-	}
-	stop()
-	<-ended
+	onEachBackend(t, func(t *testing.T, connect func() *Client) {
+		c := connect()
+		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
+		defer cancel()
+		v := &View{client: c, events: newEventQueue(), changed: make(chan struct{}), former: make(map[ownership.Cliente]Former),
+			directives: newDirectives()}
+		defer v.events.close()
+		if err := v.list(ctx); err != nil {
+			t.Fatal(err)
+		}
+		lease := grant(t, c)
+		const n = 1500
+		var all errgroup.Group
+		all.SetLimit(20)
+		for i := range n { // one revision each
+			all.Go(func() error {
+				_, err := c.CreateOwner(ctx, ownership.Cliente(i+1), lease, me)
+				for errors.Is(err, ownership.ErrUnknownOutcome) && ctx.Err() == nil { // timed out on a busy machine
+					_, err = c.CreateOwner(ctx, ownership.Cliente(i+1), lease, me)
+				}
+				return err
+			})
+		}
+		if err := all.Wait(); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := c.kv.Delete(ctx, c.ownerKey(1)); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := c.kv.Delete(ctx, c.ownerKey(ownership.Cliente(n))); err != nil {
+			t.Fatal(err)
+		}
+		last, err := c.kv.Get(ctx, c.ownerKey(2), clientv3.WithLimit(1))
+		if err != nil {
+			t.Fatal(err)
+		}
+		v.mu.Lock()
+		v.confirmed = time.Now() // otherwise the watch has less time to start
+		v.mu.Unlock()
+		watching, stop := context.WithCancel(ctx)
+		ended := make(chan error, 1)
+		go func() { ended <- v.watch(watching) }()
+		testwait.Eventually(t, "the view to catch up", func() bool { return v.Revision() >= last.Header.Revision })
+		if got := len(v.Owners()); got != n-2 {
+			t.Errorf("%d owners, want %d", got, n-2)
+		}
+		stop()
+		<-ended
+	})
 }

@@ -3,6 +3,7 @@ package etcd
 import (
 	"context"
 	"errors"
+	"flag"
 	"log/slog"
 	"testing"
 	"time"
@@ -10,12 +11,21 @@ import (
 	"go.etcd.io/etcd/server/v3/embed"
 	"go.uber.org/goleak"
 
+	"session-manager/bench/testkit/ports"
 	"session-manager/node/cluster/etcd/etcdtest"
 	"session-manager/node/cluster/etcd/local"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) {
+	// These tests mostly wait for timeouts, so run more of them concurrently than there are processors. The -parallel flag
+	// overrides this.
+	if err := flag.Set("test.parallel", "8"); err != nil {
+		panic(err)
+	}
+	goleak.VerifyTestMain(m)
+}
 
 var quiet = slog.New(slog.DiscardHandler)
 
@@ -32,49 +42,74 @@ func embeddedIn(t *testing.T, dir string, change ...func(*embed.Config)) *etcdte
 	return e
 }
 
-// isLone makes server and servers use a local.Authority.
-var isLone bool
-
-// server starts an etcd, and returns a client of it.
-func server(t *testing.T) *Client {
-	t.Helper()
-	return servers(t)()
-}
-
-// servers starts an etcd, and returns a function that creates clients of it.
-func servers(t *testing.T) func() *Client {
-	t.Helper()
-	if !isLone {
+// onEachBackend runs a test against a real etcd and against a local.Authority, which must behave the same. connect returns a new
+// client of the test's own backend.
+func onEachBackend(t *testing.T, test func(t *testing.T, connect func() *Client)) {
+	t.Run("etcd", func(t *testing.T) {
+		t.Parallel()
 		e := embedded(t)
-		return func() *Client { return client(t, e.Endpoint()) }
-	}
-	a, err := local.Open(testContext(t), local.Config{Dir: t.TempDir(), Log: quiet})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(a.Close)
-	return func() *Client {
-		c, err := Open(Config{Lone: a, Prefix: "/test/", Timing: ownership.DefaultTiming(), Log: quiet})
+		test(t, func() *Client { return patientClient(t, e.Endpoint()) })
+	})
+	t.Run("local", func(t *testing.T) {
+		t.Parallel()
+		a, err := local.Open(testContext(t), local.Config{Dir: t.TempDir(), Log: quiet})
 		if err != nil {
 			t.Fatal(err)
 		}
-		t.Cleanup(func() {
-			if err := c.Close(); err != nil {
-				t.Error(err)
+		t.Cleanup(a.Close)
+		test(t, func() *Client {
+			c, err := Open(Config{Lone: a, Prefix: "/test/", Timing: patientTiming(), Log: quiet})
+			if err != nil {
+				t.Fatal(err)
 			}
+			t.Cleanup(func() {
+				if err := c.Close(); err != nil {
+					t.Error(err)
+				}
+			})
+			return c
 		})
-		return c
-	}
+	})
 }
 
-func client(t *testing.T, endpoint string) *Client {
+// patientTiming has a request timeout that a busy machine doesn't exceed. It is for clients whose requests should all get a response.
+func patientTiming() ownership.Timing {
+	timing := ownership.DefaultTiming()
+	timing.RenewTimeout = testwait.Timeout
+	timing.Renew, timing.NoteLead, timing.TTL = 2*testwait.Timeout, 2*testwait.Timeout, 5*testwait.Timeout
+	return timing
+}
+
+func openClient(t *testing.T, endpoint string, timing ownership.Timing, log *slog.Logger) *Client {
 	t.Helper()
-	c, err := Open(Config{Endpoints: []string{endpoint}, Prefix: "/test/", Timing: ownership.DefaultTiming(), Log: quiet})
+	c, err := Open(Config{Endpoints: []string{endpoint}, Prefix: "/test/", Timing: timing, Log: log})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = c.Close() })
 	return c
+}
+
+// client returns a client with the default timing, for tests that wait for its requests to time out.
+func client(t *testing.T, endpoint string) *Client {
+	t.Helper()
+	return openClient(t, endpoint, ownership.DefaultTiming(), quiet)
+}
+
+func patientClient(t *testing.T, endpoint string) *Client {
+	t.Helper()
+	return openClient(t, endpoint, patientTiming(), quiet)
+}
+
+// closedPort returns a loopback address that refuses connections until the test ends.
+func closedPort(t *testing.T) string {
+	t.Helper()
+	port, err := ports.Keep(ports.Loopback)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { port.Close() })
+	return port.Address()
 }
 
 // fastClient returns a client that checks its view four times a second, and gives up on a watch after the given
@@ -84,35 +119,21 @@ func fastClient(t *testing.T, endpoint string, silence time.Duration, log *slog.
 	timing := ownership.DefaultTiming()
 	timing.TTL, timing.Margin, timing.Exit, timing.Stop = silence, 1200*time.Millisecond, time.Second, 500*time.Millisecond
 	timing.Renew, timing.RenewTimeout, timing.NoteLead = 250*time.Millisecond, 240*time.Millisecond, 500*time.Millisecond
-	c, err := Open(Config{Endpoints: []string{endpoint}, Prefix: "/test/", Timing: timing, Log: log})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = c.Close() })
-	return c
+	return openClient(t, endpoint, timing, log)
 }
 
 func testContext(t *testing.T) context.Context {
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+	ctx, cancel := context.WithTimeout(context.Background(), 5*testwait.Timeout)
 	t.Cleanup(cancel)
 	return ctx
 }
 
+// grant grants a lease that outlives the test.
 func grant(t *testing.T, c *Client) int64 {
 	t.Helper()
-	id, ttl, err := c.Grant(testContext(t), 5*time.Second)
-	if err != nil || ttl < 5*time.Second {
+	id, ttl, err := c.Grant(testContext(t), 10*time.Minute)
+	if err != nil || ttl < 10*time.Minute {
 		t.Fatalf("grant: %v, ttl %v", err, ttl)
-	}
-	return id
-}
-
-// grantLong grants a lease that outlives the test.
-func grantLong(t *testing.T, c *Client) int64 {
-	t.Helper()
-	id, _, err := c.Grant(testContext(t), 10*time.Minute)
-	if err != nil {
-		t.Fatal(err)
 	}
 	return id
 }
@@ -137,23 +158,10 @@ func next(t *testing.T, v *View) Event {
 	select {
 	case e := <-v.Events():
 		return e
-	case <-time.After(30 * time.Second):
+	case <-time.After(testwait.Timeout):
 		t.Fatal("no event")
 		return Event{}
 	}
-}
-
-// eventually waits for what a view or a server comes to by itself.
-func eventually(t *testing.T, within time.Duration, what string, ok func() bool) time.Duration {
-	t.Helper()
-	start := time.Now()
-	for !ok() {
-		if time.Since(start) > within {
-			t.Fatalf("not within %v: %s", within, what)
-		}
-		time.Sleep(10 * time.Millisecond)
-	}
-	return time.Since(start)
 }
 
 func wantErr(t *testing.T, what string, err, want error) {

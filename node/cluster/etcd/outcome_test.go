@@ -10,7 +10,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"session-manager/bench/testkit/ports"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 )
 
@@ -59,21 +59,31 @@ func TestOutcomeOfErrors(t *testing.T) {
 
 // A write whose response is lost has an unknown outcome, and reading back shows that it was applied.
 func TestLostReplies(t *testing.T) {
+	t.Parallel()
 	e := embedded(t)
 	relay := newRelay(t, e.Endpoint())
-	c, direct := client(t, relay.address()), client(t, e.Endpoint())
+	c, direct := client(t, relay.address()), patientClient(t, e.Endpoint())
 	ctx := testContext(t)
-	lease := grantLong(t, c)
+	lease := grant(t, direct)
 
 	// heal waits until the client is connected again, because an unsent request doesn't have an unknown outcome.
 	heal := func() {
 		relay.heal(e.Endpoint())
-		eventually(t, 30*time.Second, "a request to succeed", func() bool { return c.Ping(ctx) == nil })
+		testwait.Eventually(t, "a request to succeed", func() bool { return c.Ping(ctx) == nil })
 	}
 
+	heal()
 	relay.loseReplies()
 	_, err := c.CreateOwner(ctx, 5, lease, me)
 	wantErr(t, "create", err, ownership.ErrUnknownOutcome)
+	hasKey := func() bool {
+		_, ok, err := direct.Owner(ctx, 5)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return ok
+	}
+	testwait.Eventually(t, "the key to be created", hasKey)
 	created, ok, err := direct.Owner(ctx, 5)
 	if err != nil || !ok || created.Process != me || created.Lease != lease {
 		t.Fatalf("the key doesn't exist: %+v, %v, %v", created, ok, err)
@@ -85,11 +95,9 @@ func TestLostReplies(t *testing.T) {
 
 	relay.loseReplies()
 	wantErr(t, "delete", c.DeleteOwner(ctx, 5, created.Revision), ownership.ErrUnknownOutcome)
-	if _, ok, err := direct.Owner(ctx, 5); ok || err != nil {
-		t.Fatalf("the key was not deleted: %v, %v", ok, err)
-	}
+	testwait.Eventually(t, "the key to be deleted", func() bool { return !hasKey() })
 	// Another node creates the key meanwhile. The retried delete must not remove it.
-	other, err := direct.CreateOwner(ctx, 5, grantLong(t, direct), ownership.Process{Node: "n2", Incarnation: "i2"})
+	other, err := direct.CreateOwner(ctx, 5, grant(t, direct), ownership.Process{Node: "n2", Incarnation: "i2"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -114,14 +122,10 @@ func TestLostReplies(t *testing.T) {
 
 // A request that was never sent is definitely not applied, even though it times out like one whose response was lost.
 func TestNoConnection(t *testing.T) {
-	port, err := ports.Keep(ports.Loopback)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer port.Close()
-	c := client(t, port.Address())
+	t.Parallel()
+	c := client(t, closedPort(t))
 	ctx := testContext(t)
-	_, err = c.CreateOwner(ctx, 5, 1, me)
+	_, err := c.CreateOwner(ctx, 5, 1, me)
 	wantErr(t, "create", err, ErrUnreachable)
 	if errors.Is(err, ownership.ErrUnknownOutcome) {
 		t.Errorf("never sent, but unknown: %v", err)

@@ -39,20 +39,24 @@ func serveVersion(t *testing.T, version string) (endpoint string) {
 
 // One member that is too old is enough for an error. A member that is down is skipped.
 func TestOldServersAreRejected(t *testing.T) {
+	t.Parallel()
 	for version, old := range map[string]bool{
 		"3.4.30": true, "3.5.12": true, "3.5.13": false, "3.5.21": false, "3.6.0": false, "3.10.1": false,
 	} {
-		c, err := Open(Config{Endpoints: []string{serveVersion(t, "3.6.1"), "http://127.0.0.1:1", serveVersion(t, version)},
-			Timing: ownership.DefaultTiming()})
-		if err != nil {
-			t.Fatal(err)
-		}
-		err = c.CheckVersions(t.Context())
-		if errors.Is(err, ErrOldServer) != old || old && !strings.Contains(err.Error(), version) {
-			t.Errorf("%s: %v", version, err)
-		}
-		if err := c.Close(); err != nil {
-			t.Error(err)
-		}
+		t.Run(version, func(t *testing.T) {
+			t.Parallel()
+			c, err := Open(Config{Endpoints: []string{serveVersion(t, "3.6.1"), "http://" + closedPort(t), serveVersion(t, version)},
+				Timing: ownership.DefaultTiming()})
+			if err != nil {
+				t.Fatal(err)
+			}
+			err = c.CheckVersions(t.Context())
+			if errors.Is(err, ErrOldServer) != old || old && !strings.Contains(err.Error(), version) {
+				t.Errorf("%s: %v", version, err)
+			}
+			if err := c.Close(); err != nil {
+				t.Error(err)
+			}
+		})
 	}
 }

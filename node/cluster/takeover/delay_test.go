@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"session-manager/node/lib/notify"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 	"session-manager/node/store"
 )
@@ -67,40 +68,44 @@ func newTakeoverTest(t *testing.T, revoked bool) *takeoverTest {
 	return s
 }
 
-// timeRaise raises n2's fence and returns the time from start until the takeover delay is over.
+// timeRaise raises n2's fence and returns the time from start until the takeover delay is over. It fails the test
+// after testwait.Timeout.
 func (s *takeoverTest) timeRaise(t *testing.T, start time.Time) time.Duration {
 	t.Helper()
-	if err := s.Raise(context.Background(), 5, ownership.Token{Generation: 1, Revision: 20}); err != nil {
+	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
+	defer cancel()
+	if err := s.Raise(ctx, 5, ownership.Token{Generation: 1, Revision: 20}); err != nil {
 		t.Fatal(err)
 	}
 	return time.Since(start)
 }
 
 func TestRule3cNoDelayWithoutHeartbeat(t *testing.T) {
+	t.Parallel()
 	s := newTakeoverTest(t, false)
-	s.Timing.Vouch, s.Timing.HoldBack = time.Minute, time.Minute // too long to wait out
-	if elapsed := s.timeRaise(t, time.Now()); elapsed > s.Timing.Vouch/2 {
-		t.Errorf("waited %v, want no delay", elapsed)
-	}
+	s.Timing.Vouch, s.Timing.HoldBack = time.Hour, time.Hour // too long to wait out
+	s.timeRaise(t, time.Now())
 }
 
 // Without this delay, the simulation in package cluster finds two owners running concurrently.
 func TestRule3cDelayUntilHeartbeatIsStale(t *testing.T) {
+	t.Parallel()
 	s := newTakeoverTest(t, false)
-	s.Timing.HoldBack = time.Minute // too long to wait out
+	s.Timing.HoldBack = time.Hour // too long to wait out
 	start := time.Now()
 	if _, err := s.n1.Poll(context.Background()); err != nil {
 		t.Fatal(err)
 	}
 	minimum := s.Timing.Vouch + s.Timing.Stop - time.Millisecond // SQLite's clock has a resolution of one millisecond
-	if elapsed := s.timeRaise(t, start); elapsed < minimum || elapsed > s.Timing.HoldBack/2 {
+	if elapsed := s.timeRaise(t, start); elapsed < minimum {
 		t.Errorf("waited %v after a heartbeat that was not renewed", elapsed)
 	}
 }
 
 func TestRule3cDelayIsBounded(t *testing.T) {
+	t.Parallel()
 	s := newTakeoverTest(t, false)
-	s.Timing.Vouch = time.Minute // otherwise the delay may end early on a slow database
+	s.Timing.Vouch = time.Hour // otherwise the delay may end early on a slow database
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan struct{})
 	if _, err := s.n1.Poll(ctx); err != nil {
@@ -121,6 +126,7 @@ func TestRule3cDelayIsBounded(t *testing.T) {
 }
 
 func TestRule3cDelayEndsWhenSessionStops(t *testing.T) {
+	t.Parallel()
 	for name, stop := range map[string]func(s *takeoverTest) error{
 		"this session": func(s *takeoverTest) error { return s.n1.Stopped(context.Background(), 5, s.former) },
 		"all sessions": func(s *takeoverTest) error { return s.n1.AllStopped(context.Background(), s.former) },
@@ -128,13 +134,13 @@ func TestRule3cDelayEndsWhenSessionStops(t *testing.T) {
 	} {
 		for _, revoked := range []bool{false, true} {
 			s := newTakeoverTest(t, revoked)
-			s.Timing.Vouch, s.Timing.HoldBack, s.Timing.TTL = time.Minute, time.Minute, time.Minute // too long to wait out
+			s.Timing.Vouch, s.Timing.HoldBack, s.Timing.TTL = time.Hour, time.Hour, time.Hour // too long to wait out
 			if _, err := s.n1.Poll(context.Background()); err != nil {
 				t.Fatal(err)
 			}
 			stopped, start := make(chan error, 1), time.Now()
 			time.AfterFunc(50*time.Millisecond, func() { stopped <- stop(s) })
-			if elapsed := s.timeRaise(t, start); elapsed < 50*time.Millisecond || elapsed > s.Timing.Vouch/2 {
+			if elapsed := s.timeRaise(t, start); elapsed < 50*time.Millisecond {
 				t.Errorf("%s, revoked %v: waited %v", name, revoked, elapsed)
 			}
 			if err := <-stopped; err != nil {
@@ -145,6 +151,7 @@ func TestRule3cDelayEndsWhenSessionStops(t *testing.T) {
 }
 
 func TestRule3cDelayAfterRevocation(t *testing.T) {
+	t.Parallel()
 	s := newTakeoverTest(t, true)
 	if elapsed := s.timeRaise(t, time.Now()); elapsed < s.Timing.AccusedHoldBack() {
 		t.Errorf("waited %v, want at least %v", elapsed, s.Timing.AccusedHoldBack())
@@ -157,8 +164,9 @@ func TestRule3cDelayAfterRevocation(t *testing.T) {
 }
 
 func TestDelayFailsIfFenceIsRaisedAgain(t *testing.T) {
+	t.Parallel()
 	s := newTakeoverTest(t, false)
-	s.Timing.HoldBack, s.Timing.Vouch = time.Minute, time.Minute
+	s.Timing.HoldBack, s.Timing.Vouch = time.Hour, time.Hour
 	if _, err := s.n1.Poll(context.Background()); err != nil {
 		t.Fatal(err)
 	}

@@ -14,9 +14,11 @@ import (
 	"time"
 
 	"session-manager/bench/testkit/ca"
+	"session-manager/bench/testkit/ports"
 	"session-manager/node/cluster/etcd"
 	"session-manager/node/lib/certificate"
 	"session-manager/node/lib/notify"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 	"session-manager/router/peer"
 )
@@ -126,7 +128,7 @@ func startDetectorTLS(t *testing.T, address string, secure *tls.Config) (*Detect
 			return peer.Watcher{TLS: secure}.Open(ctx, peer.Other{Name: m.Name, Address: m.Address}, m.Incarnation)
 		},
 		Records: &fakeRecords{changed: &notify.Change{}, members: []etcd.Member{
-			{Name: "n1", Incarnation: "me", Address: "127.0.0.1:1"}, {Name: "n2", Incarnation: "i2", Address: address, Lease: 7}}},
+			{Name: "n1", Incarnation: "me"}, {Name: "n2", Incarnation: "i2", Address: address, Lease: 7}}},
 		Accuse: func(_ context.Context, m etcd.Member, _ string) error { revoked <- m; return nil },
 	}
 	ctx, cancel := context.WithCancel(context.Background())
@@ -152,7 +154,7 @@ func TestRule9ExitIsDetected(t *testing.T) {
 		if m.Lease != 8 || !w.SawEnd("i2") {
 			t.Errorf("revoked %+v, saw its exit: %v", m, w.SawEnd("i2"))
 		}
-	case <-time.After(5 * time.Second):
+	case <-time.After(testwait.Timeout):
 		t.Fatal("the lease was not revoked")
 	}
 	<-changed
@@ -169,7 +171,7 @@ func TestExitIsDetectedOverTLS(t *testing.T) {
 	peer.end()
 	select {
 	case <-revoked:
-	case <-time.After(5 * time.Second):
+	case <-time.After(testwait.Timeout):
 		t.Fatal("the lease was not revoked")
 	}
 	if !w.SawEnd("i2") {
@@ -185,9 +187,7 @@ func TestExitIsDetectedOverTLS(t *testing.T) {
 			_ = peer.listener.Close()
 			successor := newSecurePeer(t, address, "i3", secure)
 			peer.drop()
-			for successor.accepted() < 3 {
-				time.Sleep(time.Millisecond)
-			}
+			testwait.Eventually(t, "three dials", func() bool { return successor.accepted() >= 3 })
 			if len(revoked) != 0 || w.SawEnd("i2") {
 				t.Error("revoked although the port accepts connections")
 			}
@@ -239,7 +239,12 @@ func TestRule9OnlyRefusedDialsProveExit(t *testing.T) {
 		}
 	})
 	t.Run("never connected", func(t *testing.T) {
-		w, revoked := startDetector(t, "127.0.0.1:1")
+		port, err := ports.Keep(ports.Loopback)
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { port.Close() })
+		w, revoked := startDetector(t, port.Address())
 		time.Sleep(5 * w.Timing.Renew) // time for some dials, all refused
 		if len(revoked) != 0 || w.SawEnd("i2") {
 			t.Error("revoked without an earlier connection")
