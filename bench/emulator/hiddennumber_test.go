@@ -38,7 +38,7 @@ func TestHiddenNumberIsVisibleOnlyToAllowedAccounts(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for source, roster := range map[string][]types.GroupParticipant{"told": joined.Participants, "queried": queried.Participants} {
+		for source, roster := range map[string][]types.GroupParticipant{"notified": joined.Participants, "queried": queried.Participants} {
 			if p := roster[0]; p.LID != lidJID(ana) || p.PhoneNumber != c.pn || p.DisplayName != c.masked {
 				t.Errorf("member list of %s (%s): %+v", c.number, source, p)
 			}

@@ -48,7 +48,8 @@ func TestPhonesSendEachMediaType(t *testing.T) {
 			file = got.DocumentMessage
 		}
 		checkDownload(t, c, file, data)
-		if m := awaitInbox(t, e, ana, id, nil); m.File == nil || m.File.Problem != "" || m.File.Size != int64(len(data)) || m.Caption != w.Caption {
+		m := awaitInbox(t, e, ana, id, nil)
+		if m.File == nil || m.File.Problem != "" || m.File.Size != int64(len(data)) || m.Caption != w.Caption {
 			t.Errorf("%s: %+v, %+v", kind, m, m.File)
 		}
 	}

@@ -38,7 +38,8 @@ func TestPhonesSendLocationsContactsAndMentions(t *testing.T) {
 	id, place := postMessage(t, e, c, beto, `{"to":"`+ana+`","type":"location","latitude":-34.6,"longitude":-58.4,"name":"Obelisco",
 		"address":"Av. 9 de Julio","reply_to":"`+question+`"}`)
 	obelisk := phone.Location{Latitude: -34.6, Longitude: -58.4, Name: "Obelisco", Address: "Av. 9 de Julio"}
-	if place.Type != "location" || *place.Location != obelisk || *place.ReplyTo != (phone.ReplyTo{ID: question, Sender: beto, Text: "¿dónde?"}) {
+	if place.Type != "location" || *place.Location != obelisk ||
+		*place.ReplyTo != (phone.ReplyTo{ID: question, Sender: beto, Text: "¿dónde?"}) {
 		t.Fatalf("%+v", place)
 	}
 	if l := awaitID(c, id).Message.GetLocationMessage(); l.GetDegreesLatitude() != -34.6 || l.GetContextInfo().GetStanzaID() != question {

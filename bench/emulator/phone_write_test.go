@@ -85,8 +85,8 @@ func TestPhonesReactEditAndRevoke(t *testing.T) {
 		t.Fatalf("%+v", deleted.Info)
 	}
 	for name, err := range map[string]error{
-		"a stranger's edit":            errOnly(e.Edit(beto, phone.Writing{ID: sent.ID, Text: "x"})),
-		"a stranger's deletion":        errOnly(e.Revoke(caro, phone.Writing{ID: sent.ID})),
+		"edit by a non-author":         errOnly(e.Edit(beto, phone.Writing{ID: sent.ID, Text: "x"})),
+		"revocation by a non-admin":    errOnly(e.Revoke(caro, phone.Writing{ID: sent.ID})),
 		"revocation in a direct chat":  errOnly(e.Revoke(caro, phone.Writing{ID: sent.ID, To: ana})),
 		"edit with an explicit sender": errOnly(e.Edit(caro, phone.Writing{ID: sent.ID, To: group, Sender: ana, Text: "x"})),
 	} {

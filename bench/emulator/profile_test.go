@@ -89,8 +89,8 @@ func TestProfileVisibility(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, contact := range e.Acquaintances(numberJID(ana)) { // as a history sync would
-		err := c.Store.PrivacyTokens.PutPrivacyTokens(t.Context(), store.PrivacyToken{User: contact.LID, Token: contact.Token, Timestamp: contact.TokenAt})
-		if err != nil {
+		token := store.PrivacyToken{User: contact.LID, Token: contact.Token, Timestamp: contact.TokenAt}
+		if err := c.Store.PrivacyTokens.PutPrivacyTokens(t.Context(), token); err != nil {
 			t.Fatal(err)
 		}
 	}

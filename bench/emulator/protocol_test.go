@@ -136,7 +136,8 @@ func TestMessagesWithoutRecipientAreRejected(t *testing.T) {
 		t.Fatalf("%+v", ev)
 	}
 	unregistered := userJID(caro)
-	sendRaw(t, c, el("message", attrs{"id": "NOBODY", "to": unregistered, "type": "text"}, el("participants", nil, toNode(unregistered, unreadable))))
+	sendRaw(t, c, el("message", attrs{"id": "NOBODY", "to": unregistered, "type": "text"},
+		el("participants", nil, toNode(unregistered, unreadable))))
 	if ev := awaitKind(t, e, referee.KindMessageFailed, "NOBODY"); ev.Code != 404 {
 		t.Fatalf("%+v", ev)
 	}

@@ -155,7 +155,8 @@ func TestResendInGroup(t *testing.T) {
 	other.Content = append(slices.Clone(stanza.Bytes(&other)), 0) // corrupt it
 	send("ONE", nil, other)
 	w.awaitRetry("ONE", lidJID(beto))
-	send("ONE", attrs{"participant": lidJID(beto), "device_fanout": "false"}, w.encrypt(lidJID(beto), marshal(t, textMessage("a uno"))), w.identity())
+	send("ONE", attrs{"participant": lidJID(beto), "device_fanout": "false"},
+		w.encrypt(lidJID(beto), marshal(t, textMessage("a uno"))), w.identity())
 	awaitText(t, e, beto, "ONE")
 	if s := e.Stats(); s.Duplicates != 0 || s.Empty != 0 || s.Messages != 2 || s.Retries < 3 {
 		t.Fatalf("stats: %+v", s)
@@ -183,7 +184,8 @@ func TestMessageMetadataIsForwarded(t *testing.T) {
 	for id, sent := range map[string]node{
 		"POLL": {Attrs: attrs{"to": lidJID(beto)}, Content: append([]node{
 			el("participants", nil, toNode(lid, w.encrypt(lid, marshal(t, textMessage("encuesta"))))), w.identity()}, metadata...)},
-		"AGAIN": {Attrs: attrs{"to": lid}, Content: append([]node{w.encrypt(lid, marshal(t, textMessage("encuesta"))), w.identity()}, metadata...)},
+		"AGAIN": {Attrs: attrs{"to": lid}, Content: append([]node{
+			w.encrypt(lid, marshal(t, textMessage("encuesta"))), w.identity()}, metadata...)},
 		"GROUP": {Attrs: attrs{"to": group}, Content: append([]node{
 			el("participants", nil, toNode(lid, w.encrypt(lid, marshal(t, key)))), encrypted, w.identity()}, metadata...)},
 	} {

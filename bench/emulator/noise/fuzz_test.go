@@ -39,7 +39,8 @@ func FuzzHandshake(f *testing.F) {
 			}
 		}
 		hello := HelloIK{Ephemeral: ephemeral, Static: encStatic, Payload: encPayload}
-		if _, err := mustStart(StartIK).Respond(hello, static, []byte("certificate")); !errors.Is(err, ErrHandshake) && !errors.Is(err, ErrOtherKey) {
+		_, err := mustStart(StartIK).Respond(hello, static, []byte("certificate"))
+		if !errors.Is(err, ErrHandshake) && !errors.Is(err, ErrOtherKey) {
 			t.Fatal("IK: ", err)
 		}
 	})

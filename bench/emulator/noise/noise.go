@@ -135,13 +135,13 @@ func (h *Handshake) seal(plain []byte) []byte {
 	return out
 }
 
-func (h *Handshake) open(sealed []byte) ([]byte, error) {
-	out, err := h.aead.Open(nil, nonce(h.counter), sealed, h.hash)
+func (h *Handshake) open(ciphertext []byte) ([]byte, error) {
+	out, err := h.aead.Open(nil, nonce(h.counter), ciphertext, h.hash)
 	if err != nil {
 		return nil, err
 	}
 	h.counter++
-	h.authenticate(sealed)
+	h.authenticate(ciphertext)
 	return out, nil
 }
 
@@ -174,8 +174,8 @@ func (c *Cipher) Seal(dst, plain []byte) []byte {
 }
 
 // Open decrypts the next frame.
-func (c *Cipher) Open(sealed []byte) ([]byte, error) {
-	out, err := c.aead.Open(nil, nonce(c.counter), sealed, nil)
+func (c *Cipher) Open(ciphertext []byte) ([]byte, error) {
+	out, err := c.aead.Open(nil, nonce(c.counter), ciphertext, nil)
 	if err != nil {
 		return nil, fmt.Errorf("frame %d: %w", c.counter, err)
 	}

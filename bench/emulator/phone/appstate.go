@@ -113,7 +113,7 @@ func (s *appState) seal(e entry) (*waServerSync.SyncdMutation, error) {
 	if err != nil {
 		return nil, err
 	}
-	sealed, err := cbcutil.Encrypt(s.value, nil, plain)
+	encrypted, err := cbcutil.Encrypt(s.value, nil, plain)
 	if err != nil {
 		return nil, err
 	}
@@ -122,10 +122,10 @@ func (s *appState) seal(e entry) (*waServerSync.SyncdMutation, error) {
 		operation = waServerSync.SyncdMutation_REMOVE
 	}
 	length := binary.BigEndian.AppendUint64(nil, uint64(len(stateKeyID)+1))
-	sum := mac(sha512.New, s.valueMAC, []byte{byte(operation) + 1}, stateKeyID, sealed, length)
+	sum := mac(sha512.New, s.valueMAC, []byte{byte(operation) + 1}, stateKeyID, encrypted, length)
 	return &waServerSync.SyncdMutation{Operation: operation.Enum(), Record: &waServerSync.SyncdRecord{
 		Index: &waServerSync.SyncdIndex{Blob: mac(sha256.New, s.index, index)},
-		Value: &waServerSync.SyncdValue{Blob: append(sealed, sum[:32]...)},
+		Value: &waServerSync.SyncdValue{Blob: append(encrypted, sum[:32]...)},
 		KeyID: &waServerSync.KeyId{ID: stateKeyID},
 	}}, nil
 }

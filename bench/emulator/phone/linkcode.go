@@ -123,7 +123,7 @@ func agree(own *ecdh.PrivateKey, theirs []byte) ([]byte, error) {
 }
 
 // decryptGCM decrypts with an AES-GCM key derived from secret.
-func decryptGCM(secret, salt []byte, info string, nonce, sealed []byte) ([]byte, error) {
+func decryptGCM(secret, salt []byte, info string, nonce, encrypted []byte) ([]byte, error) {
 	key, err := hkdf.Key(sha256.New, secret, salt, info, 32)
 	if err != nil {
 		return nil, err
@@ -136,5 +136,5 @@ func decryptGCM(secret, salt []byte, info string, nonce, sealed []byte) ([]byte,
 	if err != nil {
 		return nil, err
 	}
-	return gcm.Open(nil, nonce, sealed, nil)
+	return gcm.Open(nil, nonce, encrypted, nil)
 }

@@ -95,7 +95,8 @@ func (ps *Phones) newChange(number string, w Writing) (*Phone, outgoing, *waComm
 	original, known := p.find(w.ID, w.Sender)
 	chat := cmp.Or(w.To, w.Chat, original.chat)
 	if !known && chat == "" {
-		return nil, outgoing{}, nil, fmt.Errorf("%w: phone %s knows no message %s: say in which chat it is (to)", server.ErrNotFound, number, w.ID)
+		return nil, outgoing{}, nil, fmt.Errorf("%w: phone %s knows no message %s: say in which chat it is (to)",
+			server.ErrNotFound, number, w.ID)
 	}
 	msg, err := p.newOutgoing(chat)
 	if err != nil {

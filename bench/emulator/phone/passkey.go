@@ -187,8 +187,8 @@ func (p *Phone) receiveSecret(
 	if err != nil {
 		return nil, err
 	}
-	var sealed waCompanionReg.EncryptedPairingRequest
-	if err := proto.Unmarshal(stanza.ChildBytes(req, "encrypted_pairing_request"), &sealed); err != nil {
+	var encrypted waCompanionReg.EncryptedPairingRequest
+	if err := proto.Unmarshal(stanza.ChildBytes(req, "encrypted_pairing_request"), &encrypted); err != nil {
 		return nil, err
 	}
 	shared, err := agree(own, companion.GetPublicKey())
@@ -196,7 +196,7 @@ func (p *Phone) receiveSecret(
 		return nil, err
 	}
 	salt := fmt.Sprintf("Companion Pairing %d with ref %s", companion.GetDeviceType(), companion.GetRef())
-	plain, err := decryptGCM(shared, []byte(salt), "Pairing Information Encryption Key", sealed.GetIV(), sealed.GetEncryptedPayload())
+	plain, err := decryptGCM(shared, []byte(salt), "Pairing Information Encryption Key", encrypted.GetIV(), encrypted.GetEncryptedPayload())
 	if err != nil {
 		c.Refuse(req, 401)
 		return nil, fmt.Errorf("%w: what it has sealed cannot be opened: %w", server.ErrPairing, err)

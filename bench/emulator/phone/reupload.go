@@ -98,11 +98,11 @@ func (p *Phone) handleReupload(n *node) {
 			return
 		}
 		iv := random(ivSize)
-		sealed, err := gcmutil.Encrypt(key, iv, plain, []byte(id))
+		encrypted, err := gcmutil.Encrypt(key, iv, plain, []byte(id))
 		if err != nil {
 			return
 		}
-		content = node{Tag: "encrypt", Content: []node{{Tag: "enc_p", Content: sealed}, {Tag: "enc_iv", Content: iv}}}
+		content = node{Tag: "encrypt", Content: []node{{Tag: "enc_p", Content: encrypted}, {Tag: "enc_iv", Content: iv}}}
 	}
 	p.server.Deliver(stanza.JID(n, "from"), node{Tag: "notification", Content: []node{content, *rmr},
 		Attrs: attrs{"type": "mediaretry", "id": id, "from": p.self.PN, "t": time.Now().Unix()}})

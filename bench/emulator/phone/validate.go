@@ -70,7 +70,8 @@ func (c *Content) validate(m *waE2E.Message, inGroup bool) {
 	}
 	if pin := m.GetPinInChatMessage(); pin.GetType() == waE2E.PinInChatMessage_PIN_FOR_ALL {
 		if seconds := addOnDuration(outer); !slices.Contains(pinDurations, seconds) {
-			c.addProblem(fmt.Sprintf("a pin for %d seconds: want a messageAddOnDurationInSecs of %v, or its sender alone sees it", seconds, pinDurations))
+			c.addProblem(fmt.Sprintf("a pin for %d seconds: want a messageAddOnDurationInSecs of %v, or its sender alone sees it",
+				seconds, pinDurations))
 		}
 	}
 }

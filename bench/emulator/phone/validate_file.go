@@ -60,7 +60,8 @@ func fileProblems(m *waE2E.Message, a attachment, found decryptedFile) (out []st
 		width, height, animated, ok := parseWebP(found.head)
 		reportIf(!ok, "a sticker that is no WebP")
 		reportIf(animated != v.GetIsAnimated(), "isAnimated is %t, and the sticker's own flag %t", v.GetIsAnimated(), animated)
-		reportIf(ok && (width != stickerSide || height != stickerSide), "a sticker of %d by %d pixels: want %d by %[3]d", width, height, stickerSide)
+		reportIf(ok && (width != stickerSide || height != stickerSide),
+			"a sticker of %d by %d pixels: want %d by %[3]d", width, height, stickerSide)
 		limit := int64(maxSticker)
 		if animated {
 			limit = maxAnimated

@@ -64,7 +64,8 @@ func (d *Device) Login(previous int, open bool) int {
 		d.Note(Event{Kind: KindLogout, Login: previous}) // the client had disconnected before the server noticed
 	default:
 		d.logins.Conflicts++
-		d.Note(Event{Kind: KindOverlap, Login: previous, Detail: fmt.Sprintf("the socket of login %d was open when login %d came", previous, login)})
+		detail := fmt.Sprintf("the socket of login %d was open when login %d came", previous, login)
+		d.Note(Event{Kind: KindOverlap, Login: previous, Detail: detail})
 		d.Note(Event{Kind: KindConflict, Login: previous, Detail: fmt.Sprintf("kicked by login %d", login)})
 		d.Note(Event{Kind: KindLogout, Login: previous, Detail: "replaced"})
 	}

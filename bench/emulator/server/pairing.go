@@ -45,7 +45,10 @@ func (s *Server) startPairing(c *conn, payload *waWa6.ClientPayload, static [32]
 		s.rejectLogin(c, "", 400, nil, "registration: "+err.Error())
 		return s.waitEnd(c)
 	}
-	p := &pairing{conn: c, noise: static, revision: revision(payload), keys: keys, response: make(chan *node, 1), requests: make(chan *node, 4)}
+	p := &pairing{
+		conn: c, noise: static, revision: revision(payload), keys: keys,
+		response: make(chan *node, 1), requests: make(chan *node, 4),
+	}
 	now := s.options.Now()
 	end := now.Add(s.options.QRFirst)
 	for range qrCodeCount {

@@ -55,7 +55,9 @@ func NewIdentity(seed []byte, now time.Time) (*Identity, error) {
 // RootKey returns the public key that clients must trust.
 func (id *Identity) RootKey() [32]byte { return *id.root.Pub }
 
-func signCertificate(issuer *keys.KeyPair, serial, issuerSerial uint32, key []byte, now time.Time) (*waCert.CertChain_NoiseCertificate, error) {
+func signCertificate(
+	issuer *keys.KeyPair, serial, issuerSerial uint32, key []byte, now time.Time,
+) (*waCert.CertChain_NoiseCertificate, error) {
 	details, err := proto.Marshal(&waCert.CertChain_NoiseCertificate_Details{
 		Serial:       proto.Uint32(serial),
 		IssuerSerial: proto.Uint32(issuerSerial),

@@ -38,7 +38,8 @@ func (*scriptedSocket) CloseNow() error                                         
 
 // newScriptedConn returns a connection that reads the given bytes and never writes.
 func newScriptedConn(t *testing.T, all []byte, size int) *Conn {
-	return New(t.Context(), &scriptedSocket{rest: all, size: size}, Host{Go: func(func()) bool { return false }, Log: slog.New(slog.DiscardHandler)})
+	host := Host{Go: func(func()) bool { return false }, Log: slog.New(slog.DiscardHandler)}
+	return New(t.Context(), &scriptedSocket{rest: all, size: size}, host)
 }
 
 func framed(frame []byte) []byte {
