@@ -10,15 +10,17 @@ import (
 	"session-manager/bench/emulator/referee"
 	"session-manager/bench/emulator/stanza"
 	"session-manager/bench/emulator/vouch"
+	"session-manager/node/lib/testwait"
 )
 
 func TestDeviceListChangesReachContacts(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	sender := pair(t, e, ana)
 	sendTo(t, sender, beto, "antes") // caches beto's devices
 	second := pair(t, e, beto)
-	eventually(t, "the announcement to be acknowledged", func() bool {
+	testwait.Eventually(t, "the announcement to be acknowledged", func() bool {
 		for _, d := range e.Devices() {
 			if d.Queued > 0 {
 				return false
@@ -44,6 +46,7 @@ func TestDeviceListChangesReachContacts(t *testing.T) {
 // A paired device's prekey bundle includes the identity signed by phone and device, with the same raw ID as the device
 // list.
 func TestPrekeyBundleIncludesDeviceIdentity(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{FewPrekeys: true})
 	addPhones(t, e, beto)
 	pair(t, e, beto)

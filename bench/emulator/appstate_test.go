@@ -8,10 +8,12 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"session-manager/bench/emulator/stanza"
+	"session-manager/node/lib/testwait"
 )
 
 // A newly paired device gets the app state key from its phone and reads the push name from the app state.
 func TestPairedDeviceSyncsPushName(t *testing.T) {
+	t.Parallel()
 	e := startFull(t, Options{})
 	addPhones(t, e, ana)
 	c := newClient(t, e, nil)
@@ -21,7 +23,7 @@ func TestPairedDeviceSyncsPushName(t *testing.T) {
 		t.Fatalf("unexpected push name: %v", name.Action)
 	}
 	await(c, func(s *events.AppStateSyncComplete) bool { return s.Name == "regular_low" })
-	eventually(t, "the initial sync to complete", func() bool { return !e.Devices()[0].Fresh })
+	testwait.Eventually(t, "the initial sync to complete", func() bool { return !e.Devices()[0].Fresh })
 	w := rawClientOf(t, e, ana, c.Store) // replaces c's connection
 	w.login(loginOptions{})
 	if again := tagged(w.drain(), "message"); len(again) != 0 {
@@ -34,6 +36,7 @@ func TestPairedDeviceSyncsPushName(t *testing.T) {
 
 // The phone repeats the initial sync at each login until it is acknowledged, and resends the key on request.
 func TestInitialSyncRepeatsUntilAcknowledged(t *testing.T) {
+	t.Parallel()
 	e := startFull(t, Options{})
 	addPhones(t, e, ana)
 	c := newClient(t, e, nil)

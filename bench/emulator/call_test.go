@@ -11,10 +11,12 @@ import (
 	"session-manager/bench/emulator/phone"
 	"session-manager/bench/emulator/referee"
 	"session-manager/bench/emulator/server"
+	"session-manager/node/lib/testwait"
 )
 
 // A client's rejection ends a call on all of the account's devices. A phone's hang-up does too.
 func TestCallsAreRejectedAndEnded(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	ctl := control.Dial("http://" + e.Addr())
@@ -44,9 +46,9 @@ func TestCallsAreRejectedAndEnded(t *testing.T) {
 	}
 
 	// A call that started and ended while a device was offline is queued for it.
-	eventually(t, "all stanzas to be acknowledged", func() bool { return e.Devices()[0].Queued+e.Devices()[1].Queued == 0 })
+	testwait.Eventually(t, "all stanzas to be acknowledged", func() bool { return e.Devices()[0].Queued+e.Devices()[1].Queued == 0 })
 	c.disconnect()
-	eventually(t, "the device to disconnect", func() bool { return !e.Devices()[0].Connected })
+	testwait.Eventually(t, "the device to disconnect", func() bool { return !e.Devices()[0].Connected })
 	c.clearEvents()
 	if placed, err = ctl.Call(t.Context(), beto, phone.Calling{To: ana}); err != nil {
 		t.Fatal(err)
@@ -59,11 +61,12 @@ func TestCallsAreRejectedAndEnded(t *testing.T) {
 		await(device, func(o *events.CallOffer) bool { return o.CallID == placed.ID })
 		await(device, func(e *events.CallTerminate) bool { return e.CallID == placed.ID && e.Reason == "timeout" })
 	}
-	eventually(t, "the queued call to be acknowledged", func() bool { return e.Devices()[0].Queued+e.Devices()[1].Queued == 0 })
+	testwait.Eventually(t, "the queued call to be acknowledged", func() bool { return e.Devices()[0].Queued+e.Devices()[1].Queued == 0 })
 }
 
 // A caller on WhatsApp Web ignores a rejection, so the call rings until it is accepted on the phone or times out.
 func TestWebCallerIgnoresRejection(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
@@ -83,7 +86,7 @@ func TestWebCallerIgnoresRejection(t *testing.T) {
 		return placed.ID
 	}
 	accepted := ring(0)
-	eventually(t, "the rejection to arrive", func() bool {
+	testwait.Eventually(t, "the rejection to arrive", func() bool {
 		return slices.ContainsFunc(e.Events(0), func(e referee.Event) bool { return e.Kind == referee.KindCall && e.Detail == "reject" })
 	})
 	if call, err := e.PickUp(ana, phone.Calling{ID: accepted}); err != nil || call.State != "accepted" {
@@ -96,6 +99,7 @@ func TestWebCallerIgnoresRejection(t *testing.T) {
 
 // Group members get an offer notice with the group's JID.
 func TestGroupCallSendsOfferNotice(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)

@@ -20,10 +20,9 @@ import (
 	"go.mau.fi/whatsmeow/types/events"
 	_ "modernc.org/sqlite"
 	"rsc.io/qr"
-)
 
-// testTimeout limits every wait. It is generous, because -race on a busy machine is slow.
-const testTimeout = 30 * time.Second
+	"session-manager/node/lib/testwait"
+)
 
 // start runs an emulator with Options.FewPrekeys. Storing 812 prekeys under the race detector takes longer than most
 // tests.
@@ -37,6 +36,7 @@ func start(t *testing.T, options Options) *Emulator {
 func startFull(t *testing.T, options Options) *Emulator {
 	t.Helper()
 	options.RootKeySeed = testSeed
+	options.PairTimeout = testwait.Timeout
 	e, err := New(options)
 	if err != nil {
 		t.Fatal(err)
@@ -135,7 +135,7 @@ func (c *client) disconnect() {
 	c.t.Helper()
 	canceled, cancel := context.WithCancel(context.Background())
 	cancel()
-	eventually(c.t, "the client to notice the disconnect", func() bool {
+	testwait.Eventually(c.t, "the client to notice the disconnect", func() bool {
 		return c.IsConnected() && !c.closedByServer() || errors.Is(c.SetPassive(canceled, false), whatsmeow.ErrNotConnected)
 	})
 	c.Disconnect()
@@ -167,7 +167,7 @@ func (c *client) connect() {
 // await returns the first event of type T that matches, and waits for one if necessary. A nil match accepts any.
 func await[T any](c *client, match func(T) bool) T {
 	c.t.Helper()
-	timeout := time.After(testTimeout)
+	timeout := time.After(testwait.Timeout)
 	for {
 		c.mu.Lock()
 		seen, changed := slices.Clone(c.seen), c.changed
@@ -185,7 +185,7 @@ func await[T any](c *client, match func(T) bool) T {
 			for i, event := range seen {
 				kinds[i] = fmt.Sprintf("%T", event)
 			}
-			c.t.Fatalf("no %T in %v; events: %v; connected: %v", zero, testTimeout, kinds, c.IsConnected())
+			c.t.Fatalf("no %T in %v; events: %v; connected: %v", zero, testwait.Timeout, kinds, c.IsConnected())
 		}
 	}
 }
@@ -208,7 +208,7 @@ func qrImage(t *testing.T, code string) string {
 	return "data:image/png;base64," + base64.StdEncoding.EncodeToString(drawn.PNG())
 }
 
-// pair links a new client to a phone by QR image and waits until it is connected.
+// pair links a new client to a phone and waits until it is connected. It scans the text of the QR code, since decoding an image is slow.
 func pair(t *testing.T, e *Emulator, number string) *client {
 	t.Helper()
 	c := newClient(t, e, nil)
@@ -220,20 +220,10 @@ func link(t *testing.T, e *Emulator, c *client, number string) {
 	t.Helper()
 	c.connect()
 	code := await[*events.QR](c, nil).Codes[0]
-	if _, err := e.Scan(t.Context(), number, qrImage(t, code)); err != nil {
+	if _, err := e.Scan(t.Context(), number, code); err != nil {
 		t.Fatal(err)
 	}
 	await[*events.Connected](c, nil)
-}
-
-// eventually waits until something holds.
-func eventually(t *testing.T, name string, holds func() bool) {
-	t.Helper()
-	for deadline := time.Now().Add(testTimeout); !holds(); time.Sleep(2 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("not in %v: %s", testTimeout, name)
-		}
-	}
 }
 
 type clientPayload = waWa6.ClientPayload

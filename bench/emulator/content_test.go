@@ -12,6 +12,7 @@ import (
 	"session-manager/bench/emulator/phone"
 	"session-manager/bench/emulator/referee"
 	"session-manager/bench/emulator/server"
+	"session-manager/node/lib/testwait"
 )
 
 // sendMessage sends a message from a client and returns its ID.
@@ -28,7 +29,7 @@ func sendMessage(t *testing.T, c *client, to types.JID, m *waE2E.Message) string
 func awaitInbox(t *testing.T, e *Emulator, number, id string, match func(phone.Message) bool) phone.Message {
 	t.Helper()
 	var out phone.Message
-	eventually(t, "message "+id+" on phone "+number, func() bool {
+	testwait.Eventually(t, "message "+id+" on phone "+number, func() bool {
 		inbox, err := e.Inbox(number)
 		i := slices.IndexFunc(inbox, func(m phone.Message) bool { return m.ID == id })
 		if err != nil || i < 0 {
@@ -44,7 +45,7 @@ func awaitInbox(t *testing.T, e *Emulator, number, id string, match func(phone.M
 func awaitSentCopy(t *testing.T, e *Emulator, number, id string, match func(phone.SentCopy) bool) phone.SentCopy {
 	t.Helper()
 	var out phone.SentCopy
-	eventually(t, "message "+id+" as sent on phone "+number, func() bool {
+	testwait.Eventually(t, "message "+id+" as sent on phone "+number, func() bool {
 		sent, err := e.Sent(number)
 		i := slices.IndexFunc(sent, func(m phone.SentCopy) bool { return m.ID == id })
 		if err != nil || i < 0 {
@@ -58,6 +59,7 @@ func awaitSentCopy(t *testing.T, e *Emulator, number, id string, match func(phon
 
 // A phone lists its linked device's group message as sent, and applies later changes to it.
 func TestOwnGroupMessageIsListedAsSent(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	name, err := e.AddGroup("los dos", []string{beto, ana})
@@ -90,6 +92,7 @@ func TestOwnGroupMessageIsListedAsSent(t *testing.T) {
 
 // In a group with one member, messages still go between the phone and its linked device.
 func TestSingleMemberGroup(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana)
 	name, err := e.AddGroup("sola", []string{ana, ana})
@@ -115,6 +118,7 @@ func TestSingleMemberGroup(t *testing.T) {
 }
 
 func TestReactionsEditsAndRevocationsUpdateInbox(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
@@ -155,6 +159,7 @@ func TestReactionsEditsAndRevocationsUpdateInbox(t *testing.T) {
 }
 
 func TestUnauthorizedEditsAndRevocationsAreIgnored(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto, caro)
 	name, err := e.AddGroup("los tres", []string{beto, ana, caro})
@@ -180,6 +185,7 @@ func TestUnauthorizedEditsAndRevocationsAreIgnored(t *testing.T) {
 }
 
 func TestEarlyEditIsAppliedWhenMessageArrives(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)

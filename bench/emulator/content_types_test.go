@@ -20,6 +20,7 @@ import (
 )
 
 func TestPhonesDisplayEachMessageType(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
@@ -72,6 +73,7 @@ func TestPhonesDisplayEachMessageType(t *testing.T) {
 
 // Votes, edits and reactions can be encrypted with the secret of their target message.
 func TestPhonesDecryptChangesWithMessageSecret(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)

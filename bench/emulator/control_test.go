@@ -24,6 +24,7 @@ import (
 
 // This test runs pairing, messaging and faults over HTTP, as other processes do.
 func TestControlAPI(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	ctl := control.Dial("http://" + e.Addr() + "/")
 	defer ctl.Close()
@@ -91,6 +92,7 @@ func TestControlAPI(t *testing.T) {
 }
 
 func TestDocumentedRoutesExist(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	calls := regexp.MustCompile(`(?m)^([A-Z]+) (\S+) `).FindAllStringSubmatch(control.Calls, -1)
 	if len(calls) < 30 {
@@ -105,6 +107,7 @@ func TestDocumentedRoutesExist(t *testing.T) {
 
 // calls.txt lists every field of each request body, and names no Go types.
 func TestRequestFieldsAreDocumented(t *testing.T) {
+	t.Parallel()
 	if types := regexp.MustCompile(`\b[a-z]+\.[A-Z]\w+`).FindAllString(control.Calls, -1); len(types) > 0 {
 		t.Errorf("calls.txt names the Go types %v", types)
 	}
@@ -127,6 +130,7 @@ func TestRequestFieldsAreDocumented(t *testing.T) {
 }
 
 func TestControlAPIRejectsInvalidInput(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana)
 	blank := new(bytes.Buffer)
@@ -136,6 +140,8 @@ func TestControlAPIRejectsInvalidInput(t *testing.T) {
 	blankImage := "data:image/png;base64," + base64.StdEncoding.EncodeToString(blank.Bytes())
 	key := base64.StdEncoding.EncodeToString(make([]byte, 32))
 	unknown := "2@abc," + key + "," + key + "," + key
+	httpClient := &http.Client{Transport: &http.Transport{}}
+	defer httpClient.CloseIdleConnections()
 	for _, c := range []struct {
 		method, path, body string
 		status             int
@@ -182,7 +188,7 @@ func TestControlAPIRejectsInvalidInput(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		resp, err := http.DefaultClient.Do(req)
+		resp, err := httpClient.Do(req)
 		if err != nil {
 			t.Fatal(name, err)
 		}
@@ -193,5 +199,4 @@ func TestControlAPIRejectsInvalidInput(t *testing.T) {
 			t.Errorf("%s: %d %q (%v), want %d and %q", name, resp.StatusCode, out.Error, err, c.status, c.wantText)
 		}
 	}
-	http.DefaultClient.CloseIdleConnections()
 }

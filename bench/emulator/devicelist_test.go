@@ -95,6 +95,7 @@ func (w *rawClient) devicesOf(j types.JID) (user, devices *node) {
 
 // Device lists in query results and notifications are signed by the account, and all have the same raw ID.
 func TestDeviceListsAreSigned(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, beto)
 	w := newRawClient(t, e, ana)
@@ -139,6 +140,7 @@ func TestDeviceListsAreSigned(t *testing.T) {
 
 // Contacts and the account's own devices are notified both by phone number and by LID.
 func TestDeviceChangesAreAnnouncedInBothForms(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, beto)
 	w, own := newRawClient(t, e, ana), newRawClient(t, e, beto)
@@ -185,6 +187,7 @@ func TestDeviceChangesAreAnnouncedInBothForms(t *testing.T) {
 
 // Formatted phone numbers are accepted everywhere, but a lookup matches only with a "+".
 func TestFormattedNumbersAreAccepted(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	const german = "491520000702"
 	addPhones(t, e, german)

@@ -9,10 +9,12 @@ import (
 
 	"session-manager/bench/emulator/fault"
 	"session-manager/bench/emulator/referee"
+	"session-manager/node/lib/testwait"
 )
 
 // A rejected message is acknowledged with the error code and isn't delivered.
 func TestNackFaultRejectsMessages(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
@@ -40,6 +42,7 @@ func TestNackFaultRejectsMessages(t *testing.T) {
 }
 
 func TestDupAckFaultRepeatsAcks(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
@@ -61,6 +64,7 @@ func TestDupAckFaultRepeatsAcks(t *testing.T) {
 
 // A stream error has a code or a tag, and closes the socket unless "close" is false.
 func TestStreamErrorFault(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana)
 	c := pair(t, e, ana)
@@ -94,6 +98,7 @@ func TestStreamErrorFault(t *testing.T) {
 
 // A stream error at login repeats for each login until the fault is used up.
 func TestStreamErrorFaultAtLogin(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana)
 	c := pair(t, e, ana)
@@ -120,6 +125,7 @@ func TestStreamErrorFaultAtLogin(t *testing.T) {
 }
 
 func TestInvalidFaultsAreRejected(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	for body, wantText := range map[string]string{
 		`{"kind":"nack","number":"*"}`:                                  "code",
@@ -148,6 +154,7 @@ func TestInvalidFaultsAreRejected(t *testing.T) {
 
 // The emulator responds to an unpaired client's pings and records its unknown queries.
 func TestUnpairedClientGetsResponses(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	c := newClient(t, e, nil)
 	c.connect()
@@ -169,7 +176,7 @@ func TestUnpairedClientGetsResponses(t *testing.T) {
 	}
 	sendRaw(t, c, node{Tag: "presence", Attrs: attrs{"id": "P"}})
 	sendRaw(t, c, node{Tag: "iq", Attrs: attrs{"type": "get", "xmlns": "w:p", "to": types.ServerJID}}) // no id
-	eventually(t, "one client error and three unknown stanzas", func() bool {
+	testwait.Eventually(t, "one client error and three unknown stanzas", func() bool {
 		failed := 0
 		for _, ev := range e.Events(0) {
 			if ev.Kind == referee.KindClientError {

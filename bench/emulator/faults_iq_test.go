@@ -11,10 +11,12 @@ import (
 
 	"session-manager/bench/emulator/fault"
 	"session-manager/bench/emulator/referee"
+	"session-manager/node/lib/testwait"
 )
 
 // The iq fault rejects queries of one namespace and tag, with an optional backoff, or sends no response.
 func TestIQFaultMatchesNamespaceAndTag(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	name, err := e.AddGroup("los dos", []string{ana, beto})
@@ -36,8 +38,8 @@ func TestIQFaultMatchesNamespaceAndTag(t *testing.T) {
 	inject(fault.Fault{Tag: "query", Code: 429, Backoff: 7, Count: 1})
 	inject(fault.Fault{Tag: "participating", Code: 500}) // coexists with the first fault
 	_, err = c.GetGroupInfo(t.Context(), group)
-	var refused *whatsmeow.IQError
-	if !errors.As(err, &refused) || !errors.Is(err, whatsmeow.ErrIQRateOverLimit) || refused.ErrorNode.AttrGetter().Int("backoff") != 7 {
+	var iqErr *whatsmeow.IQError
+	if !errors.As(err, &iqErr) || !errors.Is(err, whatsmeow.ErrIQRateOverLimit) || iqErr.ErrorNode.AttrGetter().Int("backoff") != 7 {
 		t.Errorf("first query: got %v, want 429 with backoff 7", err)
 	}
 	if _, err := c.GetGroupInfo(t.Context(), group); err != nil {
@@ -48,7 +50,7 @@ func TestIQFaultMatchesNamespaceAndTag(t *testing.T) {
 	defer cancel()
 	ended := make(chan error, 1)
 	go func() { _, err := c.GetGroupInfo(ctx, group); ended <- err }()
-	eventually(t, "the query to be dropped", func() bool {
+	testwait.Eventually(t, "the query to be dropped", func() bool {
 		return slices.ContainsFunc(e.Events(0), func(ev referee.Event) bool { return ev.Kind == referee.KindUnheard })
 	})
 	cancel()

@@ -14,10 +14,12 @@ import (
 	"session-manager/bench/emulator/fault"
 	"session-manager/bench/emulator/media"
 	"session-manager/bench/emulator/referee"
+	"session-manager/node/lib/testwait"
 )
 
 // An unmodified client uploads only to the primary host, but also downloads from the fallback.
 func TestMediaFaults(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana)
 	c := pair(t, e, ana)
@@ -71,6 +73,7 @@ func TestMediaFaults(t *testing.T) {
 
 // The cut and stall effects interrupt a transfer halfway. whatsmeow recovers from a cut download.
 func TestInterruptedMediaTransfers(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana)
 	c := pair(t, e, ana)
@@ -117,7 +120,7 @@ func TestInterruptedMediaTransfers(t *testing.T) {
 		status, _ := h.post(tokenOf(encrypted), "", bytes.NewReader(encrypted))
 		ended <- status
 	}()
-	eventually(t, "the upload to complete", func() bool {
+	testwait.Eventually(t, "the upload to complete", func() bool {
 		_, resp := h.post(tokenOf(encrypted), "&resume=1", nil)
 		return resp["resume"] == "complete"
 	})

@@ -1,6 +1,7 @@
 package emulator
 
 import (
+	"slices"
 	"strconv"
 	"testing"
 	"time"
@@ -11,6 +12,7 @@ import (
 	"session-manager/bench/emulator/fault"
 	"session-manager/bench/emulator/referee"
 	"session-manager/bench/emulator/server"
+	"session-manager/node/lib/testwait"
 )
 
 func setFault(t *testing.T, e *Emulator, f fault.Fault) {
@@ -21,6 +23,7 @@ func setFault(t *testing.T, e *Emulator, f fault.Fault) {
 }
 
 func TestLoginFaults(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana)
 	c := pair(t, e, ana)
@@ -65,7 +68,7 @@ func TestLoginFaults(t *testing.T) {
 		setFault(t, e, fault.Fault{Kind: fault.Refuse, Number: ana})
 		x := reopened(t, e, c)
 		x.connect()
-		eventually(t, "a refusal", func() bool { return e.Devices()[0].Connected == false && countRejections(e, 503) > 0 })
+		testwait.Eventually(t, "a rejected login", func() bool { return e.Devices()[0].Connected == false && countRejections(e, 503) > 0 })
 		e.ClearFaults()
 		await[*events.Connected](x, nil) // reconnects automatically
 		x.Disconnect()
@@ -90,6 +93,7 @@ func countRejections(e *Emulator, code int) int {
 }
 
 func TestClientReconnectsAfterDropFaultExpires(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana)
 	c := pair(t, e, ana)
@@ -105,6 +109,7 @@ func TestClientReconnectsAfterDropFaultExpires(t *testing.T) {
 // After a lost ack, the client reconnects and resends the identical frame. That counts as one message with two copies,
 // and not as a fork.
 func TestResendAfterLostAckIsNotFork(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
@@ -120,7 +125,7 @@ func TestResendAfterLostAckIsNotFork(t *testing.T) {
 	if err := <-result; err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "two copies of one message", func() bool {
+	testwait.Eventually(t, "two copies of one message", func() bool {
 		inbox, _ := e.Inbox(beto)
 		return len(inbox) == 1 && inbox[0].Copies == 2
 	})
@@ -130,6 +135,7 @@ func TestResendAfterLostAckIsNotFork(t *testing.T) {
 }
 
 func TestDeafFaultKeepsSocketOpenWithoutResponding(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
@@ -156,12 +162,15 @@ func TestDeafFaultKeepsSocketOpenWithoutResponding(t *testing.T) {
 	}
 }
 
-func TestDelayFaultDelaysDelivery(t *testing.T) {
+func TestDelayFaultDoesNotAccumulate(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
-	setFault(t, e, fault.Fault{Kind: fault.Delay, Number: ana, DelayMS: 1000})
-	const messages = 30
+	const delay = time.Second
+	setFault(t, e, fault.Fault{Kind: fault.Delay, Number: ana, DelayMS: delay.Milliseconds()})
+	// If the delays added up, the last of this many messages would arrive after await has timed out.
+	const messages = int(testwait.Timeout/delay) * 3 / 2
 	var last time.Time // when the last message was sent
 	for n := range messages {
 		last = time.Now()
@@ -170,21 +179,26 @@ func TestDelayFaultDelaysDelivery(t *testing.T) {
 		}
 	}
 	await(c, func(m *events.Message) bool { return m.Message.GetConversation() == strconv.Itoa(messages) })
-	if took := time.Since(last); took < time.Second || took > messages*time.Second*3/4 {
-		t.Fatalf("the last of %d messages took %v: want 1 s, not 1 s for each", messages, took)
+	if took := time.Since(last); took < delay {
+		t.Fatalf("the last message took %v, want at least %v", took, delay)
 	}
 }
 
 func TestFaultExpires(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
+	setFault(t, e, fault.Fault{Kind: fault.Away, Number: "*", ForMS: time.Hour.Milliseconds()})
 	setFault(t, e, fault.Fault{Kind: fault.Deaf, Number: "*", ForMS: 30})
-	if len(e.Faults()) != 1 {
-		t.Fatal("the fault isn't active")
+	testwait.Eventually(t, "the short fault to expire", func() bool {
+		return slices.ContainsFunc(e.Events(0), func(ev referee.Event) bool { return ev.Detail == "ended "+fault.Deaf })
+	})
+	if got := e.Faults(); len(got) != 1 || got[0].Kind != fault.Away {
+		t.Fatalf("active faults = %+v, want only the long one", got)
 	}
-	eventually(t, "the fault to expire", func() bool { return len(e.Faults()) == 0 })
 }
 
 func TestDeafFaultDefersLogin(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana)
 	c := pair(t, e, ana)
@@ -192,7 +206,7 @@ func TestDeafFaultDefersLogin(t *testing.T) {
 	setFault(t, e, fault.Fault{Kind: fault.Deaf, Number: ana})
 	x := reopened(t, e, c)
 	x.connect()
-	eventually(t, "the login", func() bool { return e.Stats().Logins == 2 })
+	testwait.Eventually(t, "the login", func() bool { return e.Stats().Logins == 2 })
 	if x.IsLoggedIn() {
 		t.Fatal("the login succeeded under the deaf fault")
 	}
@@ -202,6 +216,7 @@ func TestDeafFaultDefersLogin(t *testing.T) {
 
 // A phone that is away processes nothing, and catches up in order when it is back.
 func TestAwayFaultPausesPhone(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
@@ -213,7 +228,7 @@ func TestAwayFaultPausesPhone(t *testing.T) {
 	for _, text := range []string{"one", "two", "three"} {
 		sendTo(t, c, beto, text)
 	}
-	eventually(t, "the sender's phone to get its copies", func() bool {
+	testwait.Eventually(t, "the sender's phone to get its copies", func() bool {
 		sent, err := e.Sent(ana)
 		return err == nil && len(sent) == 4
 	})

@@ -66,6 +66,7 @@ func withUpload(m proto.Message, up whatsmeow.UploadResponse) *waE2E.Message {
 
 // Phones report defects in uploaded files and in their declared metadata.
 func TestPhonesCheckFiles(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
@@ -127,6 +128,7 @@ func TestPhonesCheckFiles(t *testing.T) {
 
 // A document's caption needs its wrapper, and an edit of the caption must repeat the file.
 func TestDocumentCaptionEditNeedsFile(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)

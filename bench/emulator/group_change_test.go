@@ -12,6 +12,7 @@ import (
 
 	"session-manager/bench/emulator/control"
 	"session-manager/bench/emulator/server"
+	"session-manager/node/lib/testwait"
 )
 
 // awaitChange waits for a matching group notification.
@@ -22,6 +23,7 @@ func awaitChange(c *client, match func(*events.GroupInfo) bool) *events.GroupInf
 
 // A member's client is notified of every change, and sees it in the group's metadata.
 func TestGroupChangesAreAnnounced(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto, caro)
 	ctl := control.Dial("http://" + e.Addr())
@@ -84,18 +86,19 @@ func TestGroupChangesAreAnnounced(t *testing.T) {
 	if _, err := ctl.ChangeGroup(t.Context(), name, server.GroupChange{By: caro, Subject: new("x")}); !errors.Is(err, server.ErrConflict) {
 		t.Fatal(err)
 	}
-	eventually(t, "all notifications to be acknowledged", func() bool { return e.Devices()[0].Queued == 0 })
+	testwait.Eventually(t, "all notifications to be acknowledged", func() bool { return e.Devices()[0].Queued == 0 })
 	if s := e.Stats(); s.Unknown != 0 {
 		t.Fatalf("%+v", s)
 	}
 }
 
 func TestGroupChangesAreQueuedForOfflineDevice(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
 	c.disconnect()
-	eventually(t, "the device to disconnect", func() bool { return !e.Devices()[0].Connected })
+	testwait.Eventually(t, "the device to disconnect", func() bool { return !e.Devices()[0].Connected })
 	c.clearEvents()
 	name, err := e.AddGroup("de noche", []string{beto, ana})
 	if err != nil {
@@ -110,11 +113,12 @@ func TestGroupChangesAreQueuedForOfflineDevice(t *testing.T) {
 	if p := await[*events.OfflineSyncPreview](c, nil); p.Notifications != 2 {
 		t.Fatalf("%+v", p)
 	}
-	eventually(t, "all notifications to be acknowledged", func() bool { return e.Devices()[0].Queued == 0 })
+	testwait.Eventually(t, "all notifications to be acknowledged", func() bool { return e.Devices()[0].Queued == 0 })
 }
 
 // Clients can create and change groups, within their permissions.
 func TestClientManagesGroup(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto, caro)
 	a, b := pair(t, e, ana), pair(t, e, beto)
@@ -187,6 +191,7 @@ func TestClientManagesGroup(t *testing.T) {
 
 // If the group requires approval, joining by link creates a request for the admins.
 func TestJoinRequests(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto, caro)
 	c := pair(t, e, ana)

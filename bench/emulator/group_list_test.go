@@ -39,6 +39,7 @@ func groupNodes(names ...string) (nodes []node) {
 // A list includes members and descriptions only on request. Groups beyond the member limit are truncated to their size,
 // and whatsmeow treats them as empty.
 func TestGroupListsAreTruncated(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{Groups: server.GroupLists{Members: 5}})
 	addPhones(t, e, ana, beto, caro)
 	c := pair(t, e, ana)
@@ -96,6 +97,7 @@ func TestGroupListsAreTruncated(t *testing.T) {
 
 // A group that isn't migrated to LIDs identifies members by phone number, and delivers messages normally.
 func TestGroupAddressedByPhoneNumber(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)

@@ -27,6 +27,7 @@ func createGroupQuery(key, subject, number string) whatsmeow.DangerousInfoQuery 
 
 // Repeating a create request with the same key returns the existing group. Keys are scoped to the account.
 func TestGroupCreationIsIdempotentByKey(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	a, b := pair(t, e, ana), pair(t, e, beto)
@@ -53,6 +54,7 @@ func TestGroupCreationIsIdempotentByKey(t *testing.T) {
 
 // The response to a membership change has one entry per person, with an error code for each failure.
 func TestAddingMembersReportsErrorPerPerson(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto, caro, dora)
 	a := pair(t, e, ana)
@@ -95,6 +97,7 @@ func TestAddingMembersReportsErrorPerPerson(t *testing.T) {
 
 // Only the invited person can use an invitation, and only once.
 func TestGroupInvitation(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto, caro)
 	a, c := pair(t, e, ana), pair(t, e, caro)
@@ -134,6 +137,7 @@ func TestGroupInvitation(t *testing.T) {
 // A description change must name the ID of the current description. A description without an ID can no longer be
 // changed.
 func TestDescriptionChangeNeedsCurrentID(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	a := pair(t, e, ana)
@@ -169,6 +173,7 @@ func TestDescriptionChangeNeedsCurrentID(t *testing.T) {
 
 // A full group rejects new members, repeated join requests count once, and a revoked link is gone.
 func TestGroupInviteLinks(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto, caro)
 	c := pair(t, e, caro)
@@ -210,6 +215,7 @@ func TestGroupInviteLinks(t *testing.T) {
 
 // WhatsApp can announce several changes in one notification, and includes a backoff when it rate-limits group creation.
 func TestBatchedGroupChangesAndRateLimit(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto, caro)
 	a := pair(t, e, ana)

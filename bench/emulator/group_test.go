@@ -11,6 +11,7 @@ import (
 )
 
 func TestGroupMessageReachesAllMembers(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto, caro)
 	name, err := e.AddGroup("los tres", []string{ana, beto, caro})

@@ -9,6 +9,7 @@ import (
 
 // A person with a hidden number appears only by LID in messages and member lists, except to the allowed accounts.
 func TestHiddenNumberIsVisibleOnlyToAllowedAccounts(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto, caro)
 	allowed, denied := pair(t, e, beto), pair(t, e, caro)

@@ -9,11 +9,13 @@ import (
 	"go.mau.fi/whatsmeow/types/events"
 
 	"session-manager/bench/emulator/fault"
+	"session-manager/node/lib/testwait"
 )
 
 // A phone sends its history to a new device, with the recent chats inline and the rest as files. The history's privacy
 // tokens let a restricted account write to its existing chats only.
 func TestPhoneSendsHistoryToNewDevice(t *testing.T) {
+	t.Parallel()
 	e := startFull(t, Options{})
 	addPhones(t, e, ana, beto, caro)
 	if _, err := e.SendMessage(beto, ana, "hace años"); err != nil {
@@ -39,7 +41,7 @@ func TestPhoneSendsHistoryToNewDevice(t *testing.T) {
 		pairs[0].GetPnJID() != userJID(beto).String() || pairs[0].GetLidJID() != lidJID(beto).String() {
 		t.Errorf("pairs: %v", pairs)
 	}
-	eventually(t, "the token to be stored", func() bool {
+	testwait.Eventually(t, "the token to be stored", func() bool {
 		_, err := c.SendMessage(t.Context(), userJID(beto), textMessage("hola"))
 		return err == nil
 	})
@@ -49,6 +51,7 @@ func TestPhoneSendsHistoryToNewDevice(t *testing.T) {
 }
 
 func TestDownloadNeedsSignedPath(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	path, err := e.Media.Upload("md-msg-hist", []byte("sealed"))
 	if err != nil {
@@ -61,13 +64,8 @@ func TestDownloadNeedsSignedPath(t *testing.T) {
 		strings.Replace(path, "/v/t", "/v/u", 1):  http.StatusForbidden,
 		strings.Replace(path, "oh=01_", "oh=", 1): http.StatusForbidden,
 	} {
-		resp, err := http.Get("http://" + e.Addr() + altered)
-		if err != nil {
-			t.Fatal(err)
-		}
-		_ = resp.Body.Close()
-		if resp.StatusCode != want {
-			t.Errorf("%s: %s", altered, resp.Status)
+		if status, _ := call(t, e, "GET", altered, ""); status != want {
+			t.Errorf("%s: got %d, want %d", altered, status, want)
 		}
 	}
 }

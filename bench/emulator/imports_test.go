@@ -12,6 +12,7 @@ import (
 
 // The imports between the packages match the list in doc.go exactly.
 func TestImportsMatchDoc(t *testing.T) {
+	t.Parallel()
 	doc, err := os.ReadFile("doc.go")
 	if err != nil {
 		t.Fatal(err)

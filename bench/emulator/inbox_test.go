@@ -12,6 +12,7 @@ import (
 // Once a message is acknowledged, Inbox includes it, however busy the phone is. bench/smoke and bench/faults rely on
 // this when they compare acknowledged messages with the inbox.
 func TestAcknowledgedMessageIsInInbox(t *testing.T) {
+	t.Parallel()
 	const senders, each = 8, 25
 	e := start(t, Options{})
 	addPhones(t, e, beto)

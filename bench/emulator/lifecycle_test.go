@@ -13,6 +13,7 @@ import (
 
 	"session-manager/bench/emulator/fault"
 	"session-manager/bench/emulator/server"
+	"session-manager/node/lib/testwait"
 )
 
 // reopened returns a new client for the same stored device, as after a restart.
@@ -23,11 +24,12 @@ func reopened(t *testing.T, e *Emulator, old *client) *client {
 }
 
 func TestOfflineMessagesAreDeliveredAtLogin(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
 	c.Disconnect()
-	eventually(t, "the logout", func() bool { return e.Stats().Connected == 0 })
+	testwait.Eventually(t, "the logout", func() bool { return e.Stats().Connected == 0 })
 	var ids []string
 	for _, text := range []string{"uno", "dos", "tres"} {
 		id, err := e.SendMessage(beto, ana, text)
@@ -48,13 +50,14 @@ func TestOfflineMessagesAreDeliveredAtLogin(t *testing.T) {
 	if done := await[*events.OfflineSyncCompleted](again, nil); done.Count != 3 {
 		t.Fatalf("completed: %+v", done)
 	}
-	eventually(t, "the queue to be empty", func() bool { return e.Devices()[0].Queued == 0 })
+	testwait.Eventually(t, "the queue to be empty", func() bool { return e.Devices()[0].Queued == 0 })
 	if s := e.Stats(); s.Overlaps+s.Conflicts != 0 || s.Logins != 2 {
 		t.Fatalf("stats: %+v", s)
 	}
 }
 
 func TestQuickReconnectIsNotOverlap(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana)
 	c := pair(t, e, ana)
@@ -74,6 +77,7 @@ func TestQuickReconnectIsNotOverlap(t *testing.T) {
 }
 
 func TestUnlinkLogsDeviceOutPermanently(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana)
 	c := pair(t, e, ana)
@@ -99,16 +103,18 @@ func TestUnlinkLogsDeviceOutPermanently(t *testing.T) {
 }
 
 func TestDeviceCanLogOut(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana)
 	c := pair(t, e, ana)
 	if err := c.Logout(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "the device to be unlinked", func() bool { return len(e.Devices()) == 0 && e.Stats().Connected == 0 })
+	testwait.Eventually(t, "the device to be unlinked", func() bool { return len(e.Devices()) == 0 && e.Stats().Connected == 0 })
 }
 
 func TestLoginWithWrongNoiseKeyIsRejected(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana)
 	c := pair(t, e, ana)
@@ -124,6 +130,7 @@ func TestLoginWithWrongNoiseKeyIsRejected(t *testing.T) {
 }
 
 func TestCodesExpireAndAreScannedOnce(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{QRFirst: time.Nanosecond, QRNext: time.Hour})
 	addPhones(t, e, ana, beto)
 	c := newClient(t, e, nil)
@@ -148,6 +155,7 @@ func TestCodesExpireAndAreScannedOnce(t *testing.T) {
 }
 
 func TestSocketClosesWhenCodesExpire(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{QRFirst: time.Millisecond, QRNext: time.Millisecond})
 	c := newClient(t, e, nil)
 	c.EnableAutoReconnect = false
@@ -156,6 +164,7 @@ func TestSocketClosesWhenCodesExpire(t *testing.T) {
 }
 
 func TestPairingFailsIfClientRejectsIt(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana)
 	c := newClient(t, e, nil)
@@ -173,12 +182,13 @@ func TestPairingFailsIfClientRejectsIt(t *testing.T) {
 }
 
 func TestCloseDisconnectsClientsAndRejectsCalls(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana)
 	c := newClient(t, e, nil)
 	c.EnableAutoReconnect = false
 	link(t, e, c, ana)
-	ctx, cancel := context.WithTimeout(t.Context(), testTimeout)
+	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
 	if err := e.Close(); err != nil {
 		t.Fatal(err)
@@ -194,6 +204,7 @@ func TestCloseDisconnectsClientsAndRejectsCalls(t *testing.T) {
 
 // Of any number of concurrent logins, only the last stays connected.
 func TestConcurrentLoginsLeaveOneConnection(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana)
 	c := pair(t, e, ana)
@@ -206,8 +217,8 @@ func TestConcurrentLoginsLeaveOneConnection(t *testing.T) {
 		wg.Go(func() { _ = x.Connect() })
 	}
 	wg.Wait()
-	eventually(t, "all logins", func() bool { return e.Stats().Logins == extraLogins+1 })
-	eventually(t, "the evicted clients to disconnect", func() bool {
+	testwait.Eventually(t, "all logins", func() bool { return e.Stats().Logins == extraLogins+1 })
+	testwait.Eventually(t, "the evicted clients to disconnect", func() bool {
 		return len(slices.DeleteFunc(slices.Clone(all), func(x *client) bool { return !x.IsConnected() })) == 1
 	})
 	await[*events.StreamReplaced](c, nil)

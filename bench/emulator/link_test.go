@@ -16,6 +16,7 @@ import (
 	"session-manager/bench/emulator/control"
 	"session-manager/bench/emulator/server"
 	"session-manager/bench/emulator/stanza"
+	"session-manager/node/lib/testwait"
 )
 
 // linkRequest returns the request to link a device.
@@ -49,6 +50,7 @@ func storeLink(t *testing.T, d *store.Device, linked server.Linked) {
 }
 
 func TestDeviceLinkedWithoutPairingSendsAndReceives(t *testing.T) {
+	t.Parallel()
 	const number, friend = "5491100000001", "5491100000002"
 	e := start(t, Options{})
 	addPhones(t, e, friend)
@@ -67,7 +69,7 @@ func TestDeviceLinkedWithoutPairingSendsAndReceives(t *testing.T) {
 		t.Fatal(err)
 	}
 	await(c, func(m *events.Message) bool { return m.Info.ID == id })
-	eventually(t, "the friend's inbox", func() bool {
+	testwait.Eventually(t, "the friend's inbox", func() bool {
 		inbox, err := e.Inbox(friend)
 		return err == nil && len(inbox) == 1 && inbox[0].Text == "hola"
 	})
@@ -78,6 +80,7 @@ func TestDeviceLinkedWithoutPairingSendsAndReceives(t *testing.T) {
 
 // The control API returns what the client must store, and rejects an invalid key without linking the device.
 func TestLinkThroughControlAPI(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	ctl := control.Dial("http://" + e.Addr())
 	t.Cleanup(ctl.Close)

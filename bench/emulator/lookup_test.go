@@ -10,6 +10,7 @@ import (
 
 // A throttled lookup gets a result with a nested error and no users. The lookups in between succeed.
 func TestLookupFaultThrottlesEveryNth(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, beto)
 	w := newRawClient(t, e, ana)

@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"session-manager/bench/emulator/phone"
+	"session-manager/node/lib/testwait"
 )
 
 const (
@@ -25,7 +26,7 @@ func userJID(number string) types.JID { return types.NewJID(number, types.Defaul
 func inboxOf(t *testing.T, e *Emulator, number string, n int) []phone.Message {
 	t.Helper()
 	var inbox []phone.Message
-	eventually(t, "inbox of "+number, func() bool {
+	testwait.Eventually(t, "inbox of "+number, func() bool {
 		inbox, _ = e.Inbox(number)
 		return len(inbox) >= n
 	})
@@ -33,6 +34,7 @@ func inboxOf(t *testing.T, e *Emulator, number string, n int) []phone.Message {
 }
 
 func TestMessagesGoBothWays(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
@@ -47,7 +49,7 @@ func TestMessagesGoBothWays(t *testing.T) {
 		t.Fatalf("inbox: %+v", got)
 	}
 	await(c, func(r *events.Receipt) bool { return r.MessageIDs[0] == sent.ID && r.Sender.Device == 0 })
-	eventually(t, "the copy on the sender's phone", func() bool {
+	testwait.Eventually(t, "the copy on the sender's phone", func() bool {
 		own, _ := e.Sent(ana)
 		return len(own) == 1 && own[0].Text == "hola" && own[0].To == beto
 	})
@@ -60,7 +62,7 @@ func TestMessagesGoBothWays(t *testing.T) {
 	if m.Message.GetConversation() != "qué tal" || m.Info.SenderAlt.User != beto || m.Info.PushName != "phone "+beto {
 		t.Fatalf("message: %+v", m.Info)
 	}
-	eventually(t, "the queue to be empty", func() bool { return e.Devices()[0].Queued == 0 })
+	testwait.Eventually(t, "the queue to be empty", func() bool { return e.Devices()[0].Queued == 0 })
 	s := e.Stats()
 	if s.Messages != 2 || s.Duplicates+s.Undecryptable+s.RatchetForks+s.Overlaps+s.Conflicts+s.Unknown != 0 || s.Logins != 1 {
 		t.Fatalf("stats: %+v; events: %+v", s, e.Events(0))

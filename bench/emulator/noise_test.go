@@ -9,10 +9,12 @@ import (
 
 	"session-manager/bench/emulator/referee"
 	"session-manager/bench/emulator/stanza"
+	"session-manager/node/lib/testwait"
 )
 
 // A client that has cached the server's static key logs in with IK.
 func TestSecondLoginUsesIK(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	w := newRawClient(t, e, ana)
 	w.login(loginOptions{})
@@ -27,6 +29,7 @@ func TestSecondLoginUsesIK(t *testing.T) {
 }
 
 func TestWrongServerKeyFallsBackToXX(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	w := newRawClient(t, e, ana)
 	w.server = *keys.NewKeyPair().Pub
@@ -44,6 +47,7 @@ func TestWrongServerKeyFallsBackToXX(t *testing.T) {
 
 // IK rejects a wrong Noise key, as XX does.
 func TestIKIsAuthenticated(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	w := newRawClient(t, e, ana)
 	w.login(loginOptions{})
@@ -63,6 +67,7 @@ func TestIKIsAuthenticated(t *testing.T) {
 }
 
 func TestConnectionHeaders(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	send := func(first []byte) error {
 		ws, _, err := websocket.Dial(t.Context(), "ws://"+e.Addr()+"/ws/chat", nil)
@@ -79,7 +84,7 @@ func TestConnectionHeaders(t *testing.T) {
 	if err := send([]byte("WA\x06\x02rest of it")); err == nil {
 		t.Fatal("the server responded to an unsupported version")
 	}
-	eventually(t, "the rejection to be recorded", func() bool {
+	testwait.Eventually(t, "the rejection to be recorded", func() bool {
 		ev := e.Events(0)
 		return len(ev) == 1 && ev[0].Kind == referee.KindRefused
 	})

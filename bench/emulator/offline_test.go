@@ -34,6 +34,7 @@ func queueLen(w *rawClient) int {
 
 // An acknowledgement that names the wrong sender leaves the stanza queued, for every class of stanza.
 func TestAcknowledgementMustNameSender(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, beto, caro)
 	w := newRawClient(t, e, ana)
@@ -132,6 +133,7 @@ func countOffline(all []*node) (offline, live int, ended bool) {
 // A client that pulls gets an initial batch, then the batches that it requests. Live messages wait until it has caught
 // up.
 func TestOfflineBatches(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, beto)
 	w := newRawClient(t, e, ana)
@@ -168,6 +170,7 @@ func TestOfflineBatches(t *testing.T) {
 
 // A client that doesn't request batches gets the whole queue once it is active.
 func TestOfflineDeliveryByLoginMode(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, beto)
 	active := node{Tag: "active"}

@@ -11,10 +11,12 @@ import (
 
 	"session-manager/bench/emulator/phone"
 	"session-manager/bench/emulator/server"
+	"session-manager/node/lib/testwait"
 )
 
 // Linked devices get their phone's messages to a person, a group or itself as their own.
 func TestLinkedDevicesReceivePhonesMessages(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	group, err := e.AddGroup("los dos", []string{ana, beto})
@@ -39,7 +41,7 @@ func TestLinkedDevicesReceivePhonesMessages(t *testing.T) {
 			awaitInbox(t, e, beto, id, nil)
 		}
 	}
-	eventually(t, "the queue to be empty", func() bool { return e.Devices()[0].Queued == 0 })
+	testwait.Eventually(t, "the queue to be empty", func() bool { return e.Devices()[0].Queued == 0 })
 	if s := e.Stats(); s.Undecryptable+s.Retries != 0 {
 		t.Fatalf("%+v", s)
 	}
@@ -47,6 +49,7 @@ func TestLinkedDevicesReceivePhonesMessages(t *testing.T) {
 
 // Linked devices can decrypt their phone's edits and votes, because they have the secret of every message.
 func TestLinkedDevicesDecryptPhonesChanges(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
@@ -75,6 +78,7 @@ func TestLinkedDevicesDecryptPhonesChanges(t *testing.T) {
 
 // An offline device gets all kinds of missed events in their original order.
 func TestMissedEventsArriveInOrder(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	group, err := e.AddGroup("los dos", []string{ana, beto})
@@ -84,9 +88,9 @@ func TestMissedEventsArriveInOrder(t *testing.T) {
 	c := pair(t, e, ana)
 	read := sendMessage(t, c, userJID(beto), textMessage("a leer"))
 	awaitInbox(t, e, beto, read, nil)
-	eventually(t, "the queue to be empty", func() bool { return e.Devices()[0].Queued == 0 })
+	testwait.Eventually(t, "the queue to be empty", func() bool { return e.Devices()[0].Queued == 0 })
 	c.disconnect()
-	eventually(t, "the device to disconnect", func() bool { return !e.Devices()[0].Connected })
+	testwait.Eventually(t, "the device to disconnect", func() bool { return !e.Devices()[0].Connected })
 	c.clearEvents()
 
 	var want []string

@@ -22,6 +22,7 @@ const (
 // An unpaired client stays connected through all six codes and gets responses to its pings. Expired codes are rejected,
 // and the last one still pairs.
 func TestUnpairedClientRotatesThroughSixCodes(t *testing.T) {
+	t.Parallel()
 	var offset atomic.Int64 // added to the real time
 	e := start(t, Options{
 		QRFirst: time.Hour, QRNext: time.Hour, // the test advances the clock
@@ -51,6 +52,7 @@ func TestUnpairedClientRotatesThroughSixCodes(t *testing.T) {
 
 // An unpaired client gets the same failure as a login, instead of a QR code.
 func TestLoginFaultsApplyToUnpairedClients(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	store := openStore(t, "")
 	checkFailure := func(code int) {
@@ -89,6 +91,7 @@ func TestLoginFaultsApplyToUnpairedClients(t *testing.T) {
 }
 
 func TestDeafFaultDefersQRCodes(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	setFault(t, e, fault.Fault{Kind: fault.Deaf, Number: "*"})
 	c := newClient(t, e, nil)
@@ -101,6 +104,7 @@ func TestDeafFaultDefersQRCodes(t *testing.T) {
 
 // The server never ends a stream immediately after the client's stanza.
 func TestStreamsEndAfterCloseDelay(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana)
 	c := newClient(t, e, nil)
@@ -143,6 +147,7 @@ func TestStreamsEndAfterCloseDelay(t *testing.T) {
 
 // After a restart request, the server leaves it to the client to close the socket.
 func TestServerWaitsForClientToCloseOnRestart(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana)
 	c := newClient(t, e, nil)
@@ -152,7 +157,7 @@ func TestServerWaitsForClientToCloseOnRestart(t *testing.T) {
 		t.Fatal(err)
 	}
 	await[*events.ManualLoginReconnect](c, nil)
-	time.Sleep(lingerTimeout + 100*time.Millisecond)
+	time.Sleep(lingerTimeout + 100*time.Millisecond) // there is no event to wait for, since nothing must happen
 	if !c.IsConnected() {
 		t.Fatal("the server closed the socket before the client did")
 	}

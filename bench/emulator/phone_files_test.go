@@ -14,6 +14,7 @@ import (
 
 // A phone sends every media type. An unmodified client downloads each file, and the recipient's phone finds no defects.
 func TestPhonesSendEachMediaType(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
@@ -61,6 +62,7 @@ func TestPhonesSendEachMediaType(t *testing.T) {
 
 // A phone can declare misleading metadata for a file.
 func TestPhonesSendMisleadingFileMetadata(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
@@ -82,6 +84,7 @@ func TestPhonesSendMisleadingFileMetadata(t *testing.T) {
 
 // An album's items are separate messages that refer to the album.
 func TestPhonesSendAlbums(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
@@ -111,6 +114,7 @@ func TestPhonesSendAlbums(t *testing.T) {
 
 // Phones get view-once messages. Linked devices get a placeholder.
 func TestViewOnceStaysOnPhones(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	group, err := e.AddGroup("los dos", []string{ana, beto})

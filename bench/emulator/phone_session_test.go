@@ -13,6 +13,7 @@ import (
 // Two phones start a session at the same time and keep sending simultaneously. Each message uses the session that the
 // other side started, and none needs a retry.
 func TestSimultaneousSessionsDecrypt(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	for round := range 6 {
@@ -38,6 +39,7 @@ func TestSimultaneousSessionsDecrypt(t *testing.T) {
 
 // A phone that has lost its sessions requests resends of incoming messages, and starts a new session to send.
 func TestPhoneRecoversFromLostSessions(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)

@@ -26,6 +26,7 @@ func postMessage(t *testing.T, e *Emulator, c *client, from, body string) (strin
 }
 
 func TestPhonesSendLocationsContactsAndMentions(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto, caro)
 	c := pair(t, e, ana)
@@ -76,6 +77,7 @@ func TestPhonesSendLocationsContactsAndMentions(t *testing.T) {
 
 // Phones and clients create polls and vote in each other's.
 func TestPolls(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	group, err := e.AddGroup("los dos", []string{ana, beto})
@@ -125,6 +127,7 @@ func TestPolls(t *testing.T) {
 
 // Newer phones encrypt an edit with the secret of its target message.
 func TestPhonesSendEncryptedEdits(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)

@@ -12,6 +12,7 @@ import (
 
 	"session-manager/bench/emulator/phone"
 	"session-manager/bench/emulator/server"
+	"session-manager/node/lib/testwait"
 )
 
 // awaitID waits until a client has received the message with the given ID. It skips the separate event that whatsmeow
@@ -24,6 +25,7 @@ func awaitID(c *client, id string) *events.Message {
 // A phone reacts to, edits and revokes messages in a direct chat and a group. Each change identifies its target and the
 // target's author.
 func TestPhonesReactEditAndRevoke(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto, caro)
 	group, err := e.AddGroup("los tres", []string{beto, ana, caro})
@@ -103,6 +105,7 @@ func errOnly(_ string, err error) error { return err }
 
 // Senders choose their message IDs, so two may use the same one. Both messages are delivered and acknowledged.
 func TestTwoPhonesCanUseSameMessageID(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto, caro)
 	c := pair(t, e, ana)
@@ -116,13 +119,14 @@ func TestTwoPhonesCanUseSameMessageID(t *testing.T) {
 			return m.Info.ID == "SAME" && m.Message.GetConversation() == "de "+number
 		})
 	}
-	eventually(t, "both messages to be acknowledged", func() bool { return e.Devices()[0].Queued == 0 })
+	testwait.Eventually(t, "both messages to be acknowledged", func() bool { return e.Devices()[0].Queued == 0 })
 	if s := e.Stats(); s.Messages != 2 || s.Duplicates != 0 {
 		t.Fatalf("%+v", s)
 	}
 }
 
 func TestPushNameMayContainNUL(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana)
 	if status, resp := call(t, e, "POST", "/phones", `{"number":"`+beto+`","name":"Eva\u0000X"}`); status != 201 {
@@ -141,6 +145,7 @@ func TestPushNameMayContainNUL(t *testing.T) {
 // A reinstalled phone has a new identity key. Clients keep exchanging messages with it, whether or not they were
 // notified.
 func TestMessagingSurvivesReinstall(t *testing.T) {
+	t.Parallel()
 	for _, notify := range []bool{false, true} {
 		e := start(t, Options{})
 		addPhones(t, e, ana, beto)
@@ -177,6 +182,7 @@ func TestMessagingSurvivesReinstall(t *testing.T) {
 
 // A lookup of another national form returns the canonical number, unless that form is registered itself.
 func TestLookupResolvesNationalForms(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana)
 	if status, resp := call(t, e, "POST", "/phones", `{"number":"5491155550001","name":"Eva","forms":["541155550001"]}`); status != 201 {
@@ -210,6 +216,7 @@ func TestLookupResolvesNationalForms(t *testing.T) {
 }
 
 func TestSendRequestsAreValidated(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	pair(t, e, ana)

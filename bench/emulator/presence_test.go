@@ -23,6 +23,7 @@ func setAvailable(t *testing.T, c *client) {
 // An available client receives chat states in direct chats and groups, and the presence of the accounts that it
 // subscribes to.
 func TestClientReceivesPhonesPresence(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	group, err := e.AddGroup("los dos", []string{ana, beto})
@@ -78,6 +79,7 @@ func TestClientReceivesPhonesPresence(t *testing.T) {
 
 // A client's presence and chat states reach its subscribers. Disconnecting makes it unavailable.
 func TestClientPresenceReachesSubscribers(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	a, b := pair(t, e, ana), pair(t, e, beto)
@@ -100,6 +102,7 @@ func TestClientPresenceReachesSubscribers(t *testing.T) {
 
 // The server learns a linked device's push name only from its presence, and keeps it across logins.
 func TestPushNameComesFromPresence(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)

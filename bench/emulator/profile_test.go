@@ -18,6 +18,7 @@ import (
 
 	"session-manager/bench/emulator/phone"
 	"session-manager/bench/emulator/server"
+	"session-manager/node/lib/testwait"
 )
 
 func numberJID(number string) types.JID { return types.NewJID(number, types.DefaultUserServer) }
@@ -34,6 +35,7 @@ func jpegOf(t *testing.T, width, height int) []byte {
 
 // A profile is visible to everyone, to no one, or to the holders of a privacy token.
 func TestProfileVisibility(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
@@ -120,6 +122,7 @@ func download(t *testing.T, e *Emulator, link string) []byte {
 
 // A group's picture must be a square JPEG, and the members are notified of changes.
 func TestGroupPictures(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto, caro)
 	c, other := pair(t, e, ana), pair(t, e, beto)
@@ -149,6 +152,7 @@ func TestGroupPictures(t *testing.T) {
 
 // Messages from a blocked person aren't delivered, and all of the account's devices are notified of the blocklist.
 func TestBlocklist(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c, second := pair(t, e, ana), pair(t, e, ana)
@@ -180,6 +184,7 @@ func TestBlocklist(t *testing.T) {
 
 // A device gets the phone's address book when it is paired, and each later change.
 func TestAddressBookSyncsToDevices(t *testing.T) {
+	t.Parallel()
 	e := startFull(t, Options{})
 	addPhones(t, e, ana, beto, caro)
 	save := func(contacts ...phone.Saved) {
@@ -199,13 +204,13 @@ func TestAddressBookSyncsToDevices(t *testing.T) {
 		}
 		return all[numberJID(number)].FullName
 	}
-	eventually(t, "the address book", func() bool { return name(beto) == "Beto Paz" })
-	eventually(t, "the initial sync to complete", func() bool { return !e.Devices()[0].Fresh })
+	testwait.Eventually(t, "the address book", func() bool { return name(beto) == "Beto Paz" })
+	testwait.Eventually(t, "the initial sync to complete", func() bool { return !e.Devices()[0].Fresh })
 	save(phone.Saved{Number: beto, Name: "Beto"}, phone.Saved{Number: caro, Name: "Carolina"})
-	eventually(t, "the changes", func() bool { return name(beto) == "Beto" && name(caro) == "Carolina" })
+	testwait.Eventually(t, "the changes", func() bool { return name(beto) == "Beto" && name(caro) == "Carolina" })
 	save(phone.Saved{Number: caro})
 	save(phone.Saved{Number: beto, Name: "Alberto"}) // a client that missed a patch would reject this one
-	eventually(t, "the change after a deletion", func() bool { return name(beto) == "Alberto" })
+	testwait.Eventually(t, "the change after a deletion", func() bool { return name(beto) == "Alberto" })
 	if s := e.Stats(); s.Unknown != 0 {
 		t.Errorf("stats: %+v", s)
 	}

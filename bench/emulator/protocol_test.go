@@ -9,13 +9,14 @@ import (
 	"session-manager/bench/emulator/referee"
 	"session-manager/bench/emulator/server"
 	"session-manager/bench/emulator/stanza"
+	"session-manager/node/lib/testwait"
 )
 
 // sendIQ sends an arbitrary query and returns the first child of the response.
 func sendIQ(t *testing.T, c *client, xmlns, kind string, content ...node) (*node, error) {
 	t.Helper()
 	resp, err := internals(c).SendIQ(t.Context(), whatsmeow.DangerousInfoQuery{
-		Namespace: xmlns, Type: whatsmeow.DangerousInfoQueryType(kind), To: types.ServerJID, Content: content, Timeout: testTimeout,
+		Namespace: xmlns, Type: whatsmeow.DangerousInfoQueryType(kind), To: types.ServerJID, Content: content, Timeout: testwait.Timeout,
 	})
 	if err != nil {
 		return nil, err
@@ -27,6 +28,7 @@ func sendIQ(t *testing.T, c *client, xmlns, kind string, content ...node) (*node
 }
 
 func TestQueriesGetContentOrError(t *testing.T) {
+	t.Parallel()
 	e := startFull(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
@@ -84,6 +86,7 @@ func TestQueriesGetContentOrError(t *testing.T) {
 }
 
 func TestUsyncFindsOnlyRegisteredNumbers(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
@@ -113,7 +116,7 @@ func sendRaw(t *testing.T, c *client, n node) {
 func awaitKind(t *testing.T, e *Emulator, kind, id string) referee.Event {
 	t.Helper()
 	var out referee.Event
-	eventually(t, "event "+kind+" of "+id, func() bool {
+	testwait.Eventually(t, "event "+kind+" of "+id, func() bool {
 		for _, ev := range e.Events(0) {
 			if ev.Kind == kind && ev.ID == id {
 				out = ev
@@ -126,6 +129,7 @@ func awaitKind(t *testing.T, e *Emulator, kind, id string) referee.Event {
 }
 
 func TestMessagesWithoutRecipientAreRejected(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
@@ -147,6 +151,7 @@ func TestMessagesWithoutRecipientAreRejected(t *testing.T) {
 }
 
 func TestResendDeliversOnlyDirectCiphertext(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto, caro)
 	c := pair(t, e, ana)
@@ -164,6 +169,7 @@ func TestResendDeliversOnlyDirectCiphertext(t *testing.T) {
 }
 
 func TestClientErrorsAreRecordedWithoutDisconnecting(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana)
 	c := pair(t, e, ana)

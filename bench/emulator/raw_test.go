@@ -12,6 +12,7 @@ import (
 
 	"session-manager/bench/emulator/server"
 	"session-manager/bench/emulator/stanza"
+	"session-manager/node/lib/testwait"
 )
 
 // call sends a request to the control API and returns the response's status and body.
@@ -36,6 +37,7 @@ func call(t *testing.T, e *Emulator, method, path, body string) (int, string) {
 
 // A raw stanza keeps its JIDs, strings, numbers and bytes.
 func TestRawStanzaIsSentUnmodified(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana)
 	c := pair(t, e, ana)
@@ -57,6 +59,7 @@ func TestRawStanzaIsSentUnmodified(t *testing.T) {
 }
 
 func TestQueuedRawStanzaRepeatsUntilAcknowledged(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana)
 	c := pair(t, e, ana)
@@ -75,9 +78,9 @@ func TestQueuedRawStanzaRepeatsUntilAcknowledged(t *testing.T) {
 	queued := func() int { return e.Devices()[0].Queued }
 	// whatsmeow acknowledges any notification.
 	queue(`{"tag":"notification","attrs":{"id":"N1","from":"jid:s.whatsapp.net","type":"novelty","t":1}}`)
-	eventually(t, "the ack", func() bool { return queued() == 0 })
+	testwait.Eventually(t, "the ack", func() bool { return queued() == 0 })
 	c.Disconnect()
-	eventually(t, "the socket to close", func() bool { return e.Stats().Connected == 0 })
+	testwait.Eventually(t, "the socket to close", func() bool { return e.Stats().Connected == 0 })
 	if sent := queue(`{"tag":"ib","content":[{"tag":"offline","attrs":{"count":"4711"}}]}`); sent.Sent != 0 || sent.Queued != 1 {
 		t.Fatalf("%+v", sent)
 	}
@@ -87,7 +90,7 @@ func TestQueuedRawStanzaRepeatsUntilAcknowledged(t *testing.T) {
 		x.connect()
 		await(x, match)
 		x.Disconnect()
-		eventually(t, "the socket to close", func() bool { return e.Stats().Connected == 0 })
+		testwait.Eventually(t, "the socket to close", func() bool { return e.Stats().Connected == 0 })
 	}
 	if n, err := e.DropStanzas(ana); n != 1 || err != nil || queued() != 0 {
 		t.Fatal(n, err, queued())
@@ -95,6 +98,7 @@ func TestQueuedRawStanzaRepeatsUntilAcknowledged(t *testing.T) {
 }
 
 func TestInvalidRawStanzasAreRejected(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana)
 	for body, want := range map[string]int{
@@ -125,11 +129,12 @@ func TestInvalidRawStanzasAreRejected(t *testing.T) {
 }
 
 func TestMaxLoginsWithinTenSeconds(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	pair(t, e, beto)
 	c := pair(t, e, ana)
 	c.Disconnect()
 	reopened(t, e, c).connect()
-	eventually(t, "two logins", func() bool { return e.Stats().MostLogins10s == 2 })
+	testwait.Eventually(t, "two logins", func() bool { return e.Stats().MostLogins10s == 2 })
 }

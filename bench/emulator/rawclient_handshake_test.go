@@ -10,6 +10,8 @@ import (
 	"go.mau.fi/whatsmeow/util/keys"
 	waLog "go.mau.fi/whatsmeow/util/log"
 	"google.golang.org/protobuf/proto"
+
+	"session-manager/node/lib/testwait"
 )
 
 // connect runs the handshake with a payload. It reports whether the server fell back from IK to XX.
@@ -118,7 +120,7 @@ func (w *rawClient) readHandshake(fs *socket.FrameSocket) *waWa6.HandshakeMessag
 		if err := proto.Unmarshal(raw, m); err != nil {
 			w.t.Fatal(err)
 		}
-	case <-time.After(testTimeout):
+	case <-time.After(testwait.Timeout):
 		w.t.Fatal("no response to the handshake")
 	}
 	return m

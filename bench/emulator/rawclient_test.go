@@ -20,6 +20,7 @@ import (
 	"session-manager/bench/emulator/phone/signal"
 	"session-manager/bench/emulator/server"
 	"session-manager/bench/emulator/stanza"
+	"session-manager/node/lib/testwait"
 )
 
 type (
@@ -105,7 +106,7 @@ func (w *rawClient) onFrame(_ context.Context, frame []byte) {
 // next waits for a matching stanza with the given tag, and discards those before it. A nil match accepts any.
 func (w *rawClient) next(tag string, match func(*node) bool) *node {
 	w.t.Helper()
-	timeout := time.After(testTimeout)
+	timeout := time.After(testwait.Timeout)
 	for {
 		w.mu.Lock()
 		i := slices.IndexFunc(w.got, func(n *node) bool { return n.Tag == tag && (match == nil || match(n)) })
@@ -120,7 +121,7 @@ func (w *rawClient) next(tag string, match func(*node) bool) *node {
 		select {
 		case <-changed:
 		case <-timeout:
-			w.t.Fatalf("no <%s> within %v; %d other stanzas", tag, testTimeout, seen)
+			w.t.Fatalf("no <%s> within %v; %d other stanzas", tag, testwait.Timeout, seen)
 		}
 	}
 }
@@ -152,7 +153,7 @@ func (w *rawClient) drain() []*node {
 	before := len(w.got)
 	w.mu.Unlock()
 	w.send(node{Tag: "iq", Attrs: attrs{"id": "seen", "to": types.ServerJID, "xmlns": "w:p", "type": "get"}})
-	timeout := time.After(testTimeout)
+	timeout := time.After(testwait.Timeout)
 	for {
 		w.mu.Lock()
 		i := slices.IndexFunc(w.got, func(n *node) bool { return n.Tag == "iq" && stanza.Text(n, "id") == "seen" })
@@ -167,7 +168,7 @@ func (w *rawClient) drain() []*node {
 		select {
 		case <-changed:
 		case <-timeout:
-			w.t.Fatalf("no response to a ping within %v; %d stanzas before it", testTimeout, before)
+			w.t.Fatalf("no response to a ping within %v; %d stanzas before it", testwait.Timeout, before)
 		}
 	}
 }

@@ -12,6 +12,7 @@ import (
 )
 
 func TestPhonesSendAnyMessageGivenAsJSON(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)

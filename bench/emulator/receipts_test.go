@@ -13,6 +13,7 @@ import (
 	"session-manager/bench/emulator/fault"
 	"session-manager/bench/emulator/phone"
 	"session-manager/bench/emulator/server"
+	"session-manager/node/lib/testwait"
 )
 
 // awaitReceipt waits for a person's receipt of the given type for a message.
@@ -25,6 +26,7 @@ func awaitReceipt(c *client, by string, kind types.ReceiptType, id string) *even
 
 // Delivery, read and played receipts reach every device of the sender.
 func TestReceiptsReachTheSendersDevices(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	sender, other := pair(t, e, ana), pair(t, e, ana)
@@ -54,11 +56,12 @@ func TestReceiptsReachTheSendersDevices(t *testing.T) {
 			t.Errorf("%v, want %v", err, want)
 		}
 	}
-	eventually(t, "all receipts to be acknowledged", func() bool { return e.Devices()[0].Queued+e.Devices()[1].Queued == 0 })
+	testwait.Eventually(t, "all receipts to be acknowledged", func() bool { return e.Devices()[0].Queued+e.Devices()[1].Queued == 0 })
 }
 
 // A phone's read receipts reach its linked devices, and identify the message's sender.
 func TestPhonesReadReceiptsReachLinkedDevices(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	group, err := e.AddGroup("los dos", []string{ana, beto})
@@ -83,6 +86,7 @@ func TestPhonesReadReceiptsReachLinkedDevices(t *testing.T) {
 }
 
 func TestMessageBurstGetsOneReceipt(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
@@ -101,6 +105,7 @@ func TestMessageBurstGetsOneReceipt(t *testing.T) {
 
 // Each group member sends its own receipts. Those queued for an offline device are merged per message.
 func TestOfflineGroupReceiptsAreMerged(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto, caro)
 	name, err := e.AddGroup("los tres", []string{ana, beto, caro})
@@ -116,9 +121,9 @@ func TestOfflineGroupReceiptsAreMerged(t *testing.T) {
 		}
 	}
 	awaitReceipt(c, ana, types.ReceiptTypeSender, id) // wait for the own phone's receipt, or it would be queued too
-	eventually(t, "the queue to be empty", func() bool { return e.Devices()[0].Queued == 0 })
+	testwait.Eventually(t, "the queue to be empty", func() bool { return e.Devices()[0].Queued == 0 })
 	c.disconnect()
-	eventually(t, "the device to disconnect", func() bool { return !e.Devices()[0].Connected })
+	testwait.Eventually(t, "the device to disconnect", func() bool { return !e.Devices()[0].Connected })
 	c.clearEvents()
 	for _, number := range []string{beto, caro} {
 		if err := e.Read(number, phone.Reading{IDs: []string{id}}); err != nil {
@@ -132,5 +137,5 @@ func TestOfflineGroupReceiptsAreMerged(t *testing.T) {
 	if p := await[*events.OfflineSyncPreview](c, nil); p.Receipts != 1 || p.Total != 1 {
 		t.Fatalf("%+v", p)
 	}
-	eventually(t, "the queue to be empty again", func() bool { return e.Devices()[0].Queued == 0 })
+	testwait.Eventually(t, "the queue to be empty again", func() bool { return e.Devices()[0].Queued == 0 })
 }

@@ -15,6 +15,7 @@ import (
 
 // After a refresh, the same reference links with the new secret, and never with the old one.
 func TestRefreshedCodeLinksOnlyWithNewSecret(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{RefreshCodes: true})
 	addPhones(t, e, ana)
 	c := newClient(t, e, nil)
@@ -40,6 +41,7 @@ func TestRefreshedCodeLinksOnlyWithNewSecret(t *testing.T) {
 
 // A refresh can be requested before any scan.
 func TestRefreshBeforeScan(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana)
 	if err := e.Refresh(ana, ""); !errors.Is(err, server.ErrConflict) {

@@ -8,6 +8,7 @@ import (
 )
 
 func TestPhonesCheckReportingTokens(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)

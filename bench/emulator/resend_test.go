@@ -12,6 +12,7 @@ import (
 	"session-manager/bench/emulator/referee"
 	"session-manager/bench/emulator/server"
 	"session-manager/bench/emulator/stanza"
+	"session-manager/node/lib/testwait"
 )
 
 // marshal returns a message's plaintext.
@@ -47,7 +48,7 @@ func (w *rawClient) awaitRetry(id string, by types.JID) {
 
 func awaitText(t *testing.T, e *Emulator, number, id string) {
 	t.Helper()
-	eventually(t, number+" shows "+id, func() bool {
+	testwait.Eventually(t, "message "+id+" on phone "+number, func() bool {
 		inbox, err := e.Inbox(number)
 		return err == nil && slices.ContainsFunc(inbox, func(m phone.Message) bool { return m.ID == id && m.Text != "" })
 	})
@@ -56,6 +57,7 @@ func awaitText(t *testing.T, e *Emulator, number, id string) {
 // A requested resend is delivered and isn't a duplicate, in every form that clients use. The request is recorded as an
 // event.
 func TestRequestedResendIsNotDuplicate(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, beto)
 	w := newRawClient(t, e, ana)
@@ -120,6 +122,7 @@ func (w *rawClient) senderKey(group types.JID, m *waE2E.Message) (*waE2E.Message
 
 // Each group member without the sender key requests a resend, which can target one member or all.
 func TestResendInGroup(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, beto, caro)
 	w := newRawClient(t, e, ana)
@@ -165,6 +168,7 @@ func TestResendInGroup(t *testing.T) {
 
 // Nodes that accompany a ciphertext are forwarded with it, except those meant for the server.
 func TestMessageMetadataIsForwarded(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	w, other := newRawClient(t, e, ana), newRawClient(t, e, beto)
 	name, err := e.AddGroup("grupo", []string{ana, beto})

@@ -10,6 +10,7 @@ import (
 
 // A device that has lost its session sends a retry receipt, and the phone resends the message.
 func TestPhoneResendsOnRetryReceipt(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)

@@ -18,6 +18,7 @@ import (
 
 // A phone re-uploads deleted files from a direct chat, from a group, and from its own account.
 func TestPhonesReuploadFiles(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	ctl := control.Dial("http://" + e.Addr())
@@ -75,6 +76,7 @@ func requestReupload(t *testing.T, c *client, info *types.MessageInfo, key []byt
 
 // A phone may be off, lack the file, or respond with both an error and a path.
 func TestReuploadFailures(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	ctl := control.Dial("http://" + e.Addr())

@@ -13,12 +13,14 @@ import (
 
 	"session-manager/bench/emulator/control"
 	"session-manager/bench/emulator/fault"
+	"session-manager/node/lib/testwait"
 )
 
 // TestManyDevices pairs many devices, drops all their connections, waits for them to reconnect, and has each send and
 // receive a message. EMULATOR_SCALE sets the number of devices. EMULATOR_ADDR selects an emulator in another process,
 // so that its memory can be measured separately; start it with --root-seed "tests of the emulator" --few-prekeys.
 func TestManyDevices(t *testing.T) {
+	t.Parallel()
 	n := 40
 	if s := os.Getenv("EMULATOR_SCALE"); s != "" {
 		var err error
@@ -98,7 +100,7 @@ func TestManyDevices(t *testing.T) {
 		}
 		await(clients[i], func(m *events.Message) bool { return m.Info.ID == id })
 	})
-	eventually(t, "the peer's inbox to be full", func() bool {
+	testwait.Eventually(t, "the peer's inbox to be full", func() bool {
 		inbox, _ := ctl.Inbox(ctx, peer)
 		return len(inbox) == n
 	})

@@ -15,6 +15,7 @@ import (
 // A phone sets a direct chat's timer with a message and adds the expiration to its later messages. A device's message
 // without the expiration is recorded.
 func TestDirectChatTimer(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	ctl := control.Dial("http://" + e.Addr())
@@ -48,6 +49,7 @@ func TestDirectChatTimer(t *testing.T) {
 
 // A group's timer is part of its metadata, and the members are notified of changes.
 func TestGroupTimer(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	name, err := e.AddGroup("los dos", []string{beto, ana})

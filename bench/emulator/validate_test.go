@@ -16,6 +16,7 @@ import (
 
 // Phones display these messages, but report the defects that a user would notice.
 func TestPhonesReportMessageProblems(t *testing.T) {
+	t.Parallel()
 	var offset atomic.Int64
 	e := start(t, Options{Now: func() time.Time { return time.Now().Add(time.Duration(offset.Load())) }})
 	addPhones(t, e, ana, beto)

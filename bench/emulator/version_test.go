@@ -22,6 +22,7 @@ func setRevision(c *client, revision uint32) {
 
 // An outdated client gets QR codes, but phones can't link it. It can still log in if it is already linked.
 func TestOldVersionsCannotBeLinked(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	linked := pair(t, e, ana)
@@ -61,6 +62,7 @@ func TestOldVersionsCannotBeLinked(t *testing.T) {
 }
 
 func TestVersionPageServesCurrentVersion(t *testing.T) {
+	t.Parallel()
 	e := start(t, Options{})
 	for _, released := range []uint32{server.ClientRevision, server.ClientRevision + 7} {
 		v, err := whatsmeow.GetLatestVersion(t.Context(), redirect(t, e))

@@ -26,9 +26,9 @@ func TestCheckRequiresBothSignatures(t *testing.T) {
 	if Check(&identity, *account.Pub, *device.Pub) == nil {
 		t.Fatal("Check accepted an identity without the device's signature")
 	}
-	signAs := func(who *keys.KeyPair) {
+	signAs := func(signer *keys.KeyPair) {
 		message := slices.Concat([]byte{6, 1}, identity.Details, device.Pub[:], account.Pub[:])
-		signature := ecc.CalculateSignature(ecc.NewDjbECPrivateKey(*who.Priv), message)
+		signature := ecc.CalculateSignature(ecc.NewDjbECPrivateKey(*signer.Priv), message)
 		identity.DeviceSignature = signature[:]
 	}
 	signAs(device)
