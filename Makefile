@@ -120,7 +120,7 @@ check:
 	$(GO) mod verify
 	$(GO) mod tidy -diff
 	$(GO) test -vet=off ./cmd/session-manager -run 'TestImports|TestPackagesSay|TestRulesStand|TestLinksLead'
-	$(GO) test -vet=off ./bench/emulator -run 'TestRooms'
+	$(GO) test -vet=off ./bench/emulator -run 'TestImportsMatchDoc'
 	$(GO) run ./deploy/tools/licenses --check
 
 # Regenerates the license notices. Run it after changing go.mod.
