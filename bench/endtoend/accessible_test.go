@@ -16,8 +16,8 @@ import (
 	"session-manager/node/ownership"
 )
 
-// axe returns axe-core, which finds what keeps people from using a page. npm gets the release that the lock file pins.
-func axe(t *testing.T) string {
+// installAxe returns the source of axe-core, an accessibility checker, in the version that the lock file pins.
+func installAxe(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
 	if err := os.CopyFS(dir, os.DirFS("axe")); err != nil {
@@ -35,25 +35,25 @@ func axe(t *testing.T) string {
 	return string(script)
 }
 
-// Each view can be used with a screen reader, and read with weak eyes, dark and light.
+// No view has a serious accessibility violation, in either the light or the dark theme.
 func TestConsoleIsAccessible(t *testing.T) {
 	testbin.Slow(t)
 	t.Parallel()
 	if _, err := exec.LookPath("npm"); err != nil && os.Getenv("TEST_ALL") == "" {
 		t.Skip("needs npm")
 	}
-	script := axe(t)
-	w, operator := beginWithKeys(t, 1)
-	ops := w.Client()
+	script := installAxe(t)
+	f, operator := startClusterWithKeys(t, 1)
+	ops := f.Client()
 	ops.APIKey = operator
 	const c = ownership.Cliente(51)
-	_, err := cluster.Pair(waitCtx(t), ops, w.Emulator, c, cluster.NumberOf(c))
-	w.must(err)
-	b := w.browse(w.Nodes()[0], "/")
+	_, err := cluster.Pair(waitCtx(t), ops, f.Emulator, c, cluster.NumberOf(c))
+	f.must(err)
+	b := f.browse(f.Nodes()[0], "/")
 	check := func(view string) {
 		t.Helper()
 		for _, scheme := range []string{"light", "dark"} {
-			b.does(chromedp.Func(func(ctx context.Context, _ *chromedp.Target) error {
+			b.run(chromedp.Func(func(ctx context.Context, _ *chromedp.Target) error {
 				_, err := chromedp.Call(ctx, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{
 					Features: []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: scheme}}})
 				return err
@@ -61,30 +61,30 @@ func TestConsoleIsAccessible(t *testing.T) {
 			found, err := chromedp.Run(b.ctx, chromedp.Evaluate[[]string](script+`;
 				axe.run().then(r => r.violations.filter(v => v.impact === "serious" || v.impact === "critical")
 					.map(v => v.help + ": " + v.nodes.map(n => n.html).join("  ")))`, chromedp.EvalAwaitPromise))
-			w.must(err)
+			f.must(err)
 			if len(found) > 0 {
 				t.Errorf("%s, %s:\n%s", view, scheme, strings.Join(found, "\n"))
 			}
 		}
 	}
-	b.does(chromedp.WaitVisible("#key"))
-	check("sign in")
-	b.does(chromedp.SendKeys("#key", operator), chromedp.Click("#login button"))
-	b.shows("accounts", cluster.NumberOf(c))
+	b.run(chromedp.WaitVisible("#key"))
+	check("sign-in")
+	b.run(chromedp.SendKeys("#key", operator), chromedp.Click("#login button"))
+	b.waitText("accounts", cluster.NumberOf(c))
 	check("accounts")
-	b.does(chromedp.Click("#accounts a"))
-	b.shows("state", "Ready")
-	b.does(chromedp.Click("summary"), chromedp.WaitVisible("#settings"))
-	check("an account")
-	b.presses(`*[@id="orders"]`, "Delete")
-	b.does(chromedp.WaitVisible("dialog"))
+	b.run(chromedp.Click("#accounts a"))
+	b.waitText("state", "Ready")
+	b.run(chromedp.Click("summary"), chromedp.WaitVisible("#settings"))
+	check("account")
+	b.clickButton(`*[@id="orders"]`, "Delete")
+	b.run(chromedp.WaitVisible("dialog"))
 	check("a question")
-	b.presses("dialog", "Cancel")
-	b.begins(90)
-	check("an account to be linked")
-	b.does(chromedp.Click("#to-cluster"), chromedp.WaitVisible("#nodes li"))
-	check("the cluster")
-	b.does(chromedp.Click("#to-docs"), chromedp.Click("#operations-messages-send .opblock-summary-control"),
+	b.clickButton("dialog", "Cancel")
+	b.startPairing(90)
+	check("pairing")
+	b.run(chromedp.Click("#to-cluster"), chromedp.WaitVisible("#nodes li"))
+	check("cluster")
+	b.run(chromedp.Click("#to-docs"), chromedp.Click("#operations-messages-send .opblock-summary-control"),
 		chromedp.WaitVisible(".execute"))
-	check("the API")
+	check("API documentation")
 }

@@ -11,38 +11,37 @@ import (
 	"session-manager/node/ownership"
 )
 
-// A node that lives and works is accused of being dead (protocol rule 9), so that its lease and
-// all its keys go at once. It learns of it at its next renewal; whoever takes over holds back
-// for that long: at no moment are two sockets of an account open.
-func TestWrongAccusationOverlapsNobody(t *testing.T) {
+// The lease of a healthy node is revoked by mistake (rule 9), which deletes all its keys. The node finds out at its
+// next renewal, and its successors delay their takeover until then, so an account never has two open sockets.
+func TestRevokingHealthyNodesLeaseCausesNoOverlap(t *testing.T) {
 	t.Parallel()
-	w := begin(t, 9, cluster.Options{Nodes: 3, Store: cluster.Postgres})
-	client, err := etcd.Open(etcd.Config{Endpoints: []string{w.Etcd[0].Endpoint()}, Prefix: "/session-manager/",
+	f := startCluster(t, 9, cluster.Options{Nodes: 3, Store: cluster.Postgres})
+	client, err := etcd.Open(etcd.Config{Endpoints: []string{f.Etcd[0].Endpoint()}, Prefix: "/session-manager/",
 		Timing: ownership.DefaultTiming()})
-	w.must(err)
+	f.must(err)
 	defer client.Close()
 	for round := range 4 {
-		victim := w.Nodes()[round%3]
+		victim := f.Nodes()[round%3]
 		ctx := testCtx(t)
 		m, ok, err := client.Member(ctx, victim.Name())
-		w.must(err)
+		f.must(err)
 		if !ok {
-			t.Fatalf("round %d: %s has no key", round, victim.Name())
+			t.Fatalf("round %d: %s is not a member", round, victim.Name())
 		}
-		w.must(client.Accuse(ctx, m, "a test"))
-		begun := time.Now()
-		w.must(testkit.Await(ctx, "another lease of "+victim.Name(), func(ctx context.Context) (bool, string, error) {
+		f.must(client.Accuse(ctx, m, "a test"))
+		start := time.Now()
+		f.must(testkit.Await(ctx, "a new lease for "+victim.Name(), func(ctx context.Context) (bool, string, error) {
 			now, ok, err := client.Member(ctx, victim.Name())
 			return ok && now.Lease != m.Lease, "none", err
 		}))
-		for _, c := range w.clientes {
-			_, err := w.Client().WaitReady(ctx, c)
-			w.must(err)
+		for _, c := range f.accounts {
+			_, err := f.Client().WaitReady(ctx, c)
+			f.must(err)
 		}
-		t.Logf("%s accused: all READY after %v", victim.Name(), time.Since(begun).Round(time.Millisecond))
-		for _, c := range w.clientes {
-			w.took(c, w.write(c, "after an accusation"))
+		t.Logf("revoked the lease of %s: all READY after %v", victim.Name(), time.Since(start).Round(time.Millisecond))
+		for _, c := range f.accounts {
+			f.waitAcked(c, f.sendInbound(c, "after an accusation"))
 		}
 	}
-	w.clean(0)
+	f.wantNoViolations(0)
 }

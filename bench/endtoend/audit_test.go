@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// audit has Postgres book who changes an account's state, by the names that nodes give to
-// their connections: what a stale owner writes shows among all that its successor does.
+// audit makes Postgres record every write to account state, together with the writer's application_name. That tells the
+// writes of a stale owner from those of its successor.
 type audit struct{ db *sql.DB }
 
 func newAudit(ctx context.Context, t *testing.T, url string) *audit {
@@ -30,7 +30,7 @@ func newAudit(ctx context.Context, t *testing.T, url string) *audit {
 		END $$`,
 	}
 	for _, table := range tables {
-		if !nodesOwn[table] {
+		if !nodeTables[table] {
 			statements = append(statements,
 				fmt.Sprintf(`CREATE TRIGGER audited AFTER INSERT OR UPDATE OR DELETE ON "%s" FOR EACH ROW EXECUTE FUNCTION audited()`, table))
 		}
@@ -43,7 +43,7 @@ func newAudit(ctx context.Context, t *testing.T, url string) *audit {
 	return &audit{db}
 }
 
-// now is the database's clock, which the audit goes by.
+// now returns the time on the database's clock, which the audit uses.
 func (a *audit) now(ctx context.Context, t *testing.T) (now time.Time) {
 	t.Helper()
 	if err := a.db.QueryRowContext(ctx, "SELECT clock_timestamp()").Scan(&now); err != nil {
@@ -52,8 +52,8 @@ func (a *audit) now(ctx context.Context, t *testing.T) (now time.Time) {
 	return now
 }
 
-// of lists what a node has changed since then, and how often.
-func (a *audit) of(ctx context.Context, t *testing.T, node string, since time.Time) string {
+// writesBy summarizes the writes of a node since the given time.
+func (a *audit) writesBy(ctx context.Context, t *testing.T, node string, since time.Time) string {
 	t.Helper()
 	r, err := a.db.QueryContext(ctx, `SELECT what, count(*) FROM audit WHERE who LIKE '%' || $1 AND at > $2 GROUP BY what ORDER BY what`,
 		" "+node, since)

@@ -10,10 +10,10 @@ import (
 	"session-manager/node/ownership"
 )
 
-// calls returns the call events in a cliente's log, each as its name and the call's ID, once there are so many.
-func (w *world) calls(c ownership.Cliente, events int) (list []string) {
-	w.t.Helper()
-	w.log(w.running(), c, func(e *envelope) bool {
+// waitCallEvents waits until an account has the given number of call events, and returns the name and call ID of each.
+func (f *fixture) waitCallEvents(c ownership.Cliente, events int) (list []string) {
+	f.t.Helper()
+	f.streamEvents(f.runningNode(), c, func(e *envelope) bool {
 		if e.Event == "call.received" || e.Event == "call.ended" {
 			list = append(list, fmt.Sprint(e.Event, " ", e.Payload["id"]))
 		}
@@ -22,42 +22,42 @@ func (w *world) calls(c ownership.Cliente, events int) (list []string) {
 	return list
 }
 
-// A caller who is rejected by the settings gets one text, though the account's owner dies and the person calls again. Each call is received
-// and ended once.
-func TestRejectedCallersGetOneTextOverAFailover(t *testing.T) {
+// A caller who is rejected automatically gets the reply only once, even if the owner dies and the person calls again.
+// Each call produces one call.received and one call.ended event.
+func TestRejectedCallerGetsOneReplyAcrossFailover(t *testing.T) {
 	t.Parallel()
 	const text = "No atendemos llamadas: escribinos"
-	w := begin(t, 1, cluster.Options{Nodes: 3})
-	c := w.clientes[0]
+	f := startCluster(t, 1, cluster.Options{Nodes: 3})
+	c := f.accounts[0]
 	ring := func() string {
 		t.Helper()
-		call, err := w.Emulator.Call(waitCtx(t), w.ana, phone.Calling{To: cluster.NumberOf(c)})
-		w.must(err)
+		call, err := f.Emulator.Call(waitCtx(t), f.ana, phone.Calling{To: cluster.NumberOf(c)})
+		f.must(err)
 		return call.ID
 	}
 	open := ring()
 	want := []string{"call.received " + open}
-	w.calls(c, 1)
-	n := w.another(c)
-	w.ask(n, "POST", "/calls/"+open+"/reject", c, nil, 204, nil)
-	w.ask(n, "POST", "/calls/"+open+"/reject", c, nil, 404, nil)
+	f.waitCallEvents(c, 1)
+	n := f.nonOwner(c)
+	f.mustDo(n, "POST", "/calls/"+open+"/reject", c, nil, 204, nil)
+	f.mustDo(n, "POST", "/calls/"+open+"/reject", c, nil, 404, nil)
 	want = append(want, "call.ended "+open)
 
-	w.set(n, c, settings{"reject_calls": true, "reject_calls_text": text})
+	f.patchSettings(n, c, settings{"reject_calls": true, "reject_calls_text": text})
 	first := ring()
-	w.must(w.WaitShownOnce(waitCtx(t), w.ana, text))
-	owner := w.owner(c)
+	f.must(f.WaitShownOnce(waitCtx(t), f.ana, text))
+	owner := f.owner(c)
 	owner.Kill()
-	second := ring() // it waits for the next owner
-	w.back([]ownership.Cliente{c}, owner)
-	w.must(owner.Restart(waitCtx(t)))
+	second := ring() // queued for the next owner
+	f.waitFailover([]ownership.Cliente{c}, owner)
+	f.must(owner.Restart(waitCtx(t)))
 	for _, id := range []string{first, second} {
 		want = append(want, "call.received "+id, "call.ended "+id)
 	}
-	if got := w.calls(c, len(want)); !slices.Equal(got, want) {
-		t.Errorf("the log has %q, want %q", got, want)
+	if got := f.waitCallEvents(c, len(want)); !slices.Equal(got, want) {
+		t.Errorf("got events %q, want %q", got, want)
 	}
-	w.send(w.Client(), c, "after the calls")
-	w.must(w.WaitShownOnce(waitCtx(t), w.ana, text))
-	w.clean(0)
+	f.send(f.Client(), c, "after the calls")
+	f.must(f.WaitShownOnce(waitCtx(t), f.ana, text))
+	f.wantNoViolations(0)
 }

@@ -19,18 +19,19 @@ import (
 	"session-manager/node/lib/testwait"
 )
 
-// callback is a program for WhatsApp's Cloud API, which confirms its webhook and takes calls, or refuses them.
-type callback struct {
+// cloudEndpoint is the webhook endpoint of a Cloud API client. It responds to the verification challenge and checks
+// signatures.
+type cloudEndpoint struct {
 	t        *testing.T
-	mu       sync.Mutex // guards what follows
-	isAway   bool
-	refused  [][]byte // bodies
+	mu       sync.Mutex // guards the fields below
+	failing  bool
+	rejected [][]byte // request bodies
 	accepted [][]byte
 }
 
 const appSecret = "the program's own secret"
 
-func (c *callback) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+func (c *cloudEndpoint) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if r.Method == http.MethodGet {
 		if r.URL.Query().Get("hub.verify_token") == "letmein" && r.URL.Query().Get("inbox") == "7" {
 			_, _ = io.WriteString(w, r.URL.Query().Get("hub.challenge"))
@@ -39,35 +40,35 @@ func (c *callback) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	body, err := io.ReadAll(r.Body)
 	if err != nil {
-		return // its node was killed
+		return // the node was killed
 	}
 	mac := hmac.New(sha256.New, []byte(appSecret))
 	mac.Write(body)
 	if r.Header.Get("X-Hub-Signature-256") != "sha256="+hex.EncodeToString(mac.Sum(nil)) {
-		c.t.Errorf("%v does not verify %s", r.Header, body)
+		c.t.Errorf("invalid signature: headers %v, body %s", r.Header, body)
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.isAway {
-		c.refused = append(c.refused, body)
+	if c.failing {
+		c.rejected = append(c.rejected, body)
 		w.WriteHeader(http.StatusServiceUnavailable)
 		return
 	}
 	c.accepted = append(c.accepted, body)
 }
 
-// leave has the program refuse calls, or take them again.
-func (c *callback) leave(isAway bool) {
+// setFailing makes the endpoint reject deliveries with status 503, or accept them again.
+func (c *cloudEndpoint) setFailing(failing bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.isAway = isAway
+	c.failing = failing
 }
 
-// got returns the bodies that have a text.
-func (c *callback) got(text string) (refused, accepted [][]byte) {
+// bodies returns the request bodies that contain text.
+func (c *cloudEndpoint) bodies(text string) (rejected, accepted [][]byte) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	of := func(all [][]byte) (found [][]byte) {
+	filter := func(all [][]byte) (found [][]byte) {
 		for _, body := range all {
 			if bytes.Contains(body, []byte(text)) {
 				found = append(found, body)
@@ -75,73 +76,74 @@ func (c *callback) got(text string) (refused, accepted [][]byte) {
 		}
 		return found
 	}
-	return of(c.refused), of(c.accepted)
+	return filter(c.rejected), filter(c.accepted)
 }
 
-// A callback that software sets by several nodes at once is one webhook, beside the account's others.
-func TestCallbackIsOneWebhook(t *testing.T) {
+// Concurrent requests that set the callback URL at several nodes create one webhook, and leave the account's other
+// webhooks alone.
+func TestConcurrentCloudSubscriptionsCreateOneWebhook(t *testing.T) {
 	t.Parallel()
-	w := joinShared(t, cluster.Postgres, 1)
-	c, nodes := w.clientes[0], w.Nodes()
-	server := httptest.NewServer(&callback{t: t})
+	f := joinShared(t, cluster.Postgres, 1)
+	c, nodes := f.accounts[0], f.Nodes()
+	server := httptest.NewServer(&cloudEndpoint{t: t})
 	defer server.Close()
-	w.order(nodes[1], "POST", "", fmt.Sprintf(`{"url":%q,"format":"cloud"}`, server.URL+"/callback?inbox=7"), c, http.StatusCreated)
+	f.doWebhook(nodes[1], "POST", "", fmt.Sprintf(`{"url":%q,"format":"cloud"}`, server.URL+"/callback?inbox=7"), c, http.StatusCreated)
 	expect := func(want int) {
 		t.Helper()
-		var list struct{ Webhooks []shown }
-		w.ask(nodes[0], "GET", "/webhooks", c, nil, http.StatusOK, &list)
+		var list struct{ Webhooks []webhookResponse }
+		f.mustDo(nodes[0], "GET", "/webhooks", c, nil, http.StatusOK, &list)
 		if len(list.Webhooks) != want {
-			t.Errorf("there are %d webhooks, want %d", len(list.Webhooks), want)
+			t.Errorf("got %d webhooks, want %d", len(list.Webhooks), want)
 		}
 	}
-	var asks sync.WaitGroup
+	var wg sync.WaitGroup
 	for i := range 6 {
-		asks.Go(func() {
-			status, answer, err := w.say(nodes[i%2], "POST", "/N/subscribed_apps", c,
+		wg.Go(func() {
+			status, response, err := f.doBody(nodes[i%2], "POST", "/N/subscribed_apps", c,
 				`{"override_callback_uri":"`+server.URL+`/callback?inbox=7","verify_token":"letmein"}`)
 			if err != nil || status != http.StatusOK {
-				t.Errorf("set a callback: %d %s, %v", status, answer, err)
+				t.Errorf("setting the callback: %d %s, %v", status, response, err)
 			}
 		})
 	}
-	asks.Wait()
+	wg.Wait()
 	expect(2)
-	w.ask(nodes[1], "DELETE", "/N/subscribed_apps", c, nil, http.StatusOK, nil)
+	f.mustDo(nodes[1], "DELETE", "/N/subscribed_apps", c, nil, http.StatusOK, nil)
 	expect(1)
 }
 
-// A program for the Cloud API gets an event in the same bytes at each try, also from the next owner: it knows a repetition by them. Each
-// call is signed with the program's secret, and the states of a message come in their order.
-func TestCloudWebhookOutlivesItsOwner(t *testing.T) {
+// Cloud API clients detect a redelivery by comparing bodies, so every attempt has the same bytes, even from the next
+// owner. Deliveries are signed with the client's secret, and the statuses of a message arrive in order.
+func TestCloudWebhookSurvivesFailover(t *testing.T) {
 	t.Parallel()
-	w := begin(t, 1, cluster.Options{Nodes: 2, Store: cluster.Postgres, NodeArgs: []string{cluster.AllowPrivate}})
-	c, nodes := w.clientes[0], w.Nodes()
-	program := &callback{t: t}
-	server := httptest.NewServer(program)
+	f := startCluster(t, 1, cluster.Options{Nodes: 2, Store: cluster.Postgres, NodeArgs: []string{cluster.AllowPrivate}})
+	c, nodes := f.accounts[0], f.Nodes()
+	endpoint := &cloudEndpoint{t: t}
+	server := httptest.NewServer(endpoint)
 	defer server.Close()
-	order := `{"url":"` + server.URL + `/callback?inbox=7","format":"cloud","verify_token":%q,"secret":"` + appSecret + `"}`
-	w.order(nodes[0], "POST", "", fmt.Sprintf(order, "wrong"), c, http.StatusBadRequest)
-	made := w.order(nodes[1], "POST", "", fmt.Sprintf(order, "letmein"), c, http.StatusCreated)
-	if made.Secret != appSecret {
-		t.Errorf("the secret is %q", made.Secret)
+	format := `{"url":"` + server.URL + `/callback?inbox=7","format":"cloud","verify_token":%q,"secret":"` + appSecret + `"}`
+	f.doWebhook(nodes[0], "POST", "", fmt.Sprintf(format, "wrong"), c, http.StatusBadRequest)
+	created := f.doWebhook(nodes[1], "POST", "", fmt.Sprintf(format, "letmein"), c, http.StatusCreated)
+	if created.Secret != appSecret {
+		t.Errorf("got the secret %q, want the one in the request", created.Secret)
 	}
-	if !w.order(nodes[0], "POST", "/"+made.ID+"/test", "", c, http.StatusOK).OK {
-		t.Error("the test call was not taken")
+	if !f.doWebhook(nodes[0], "POST", "/"+created.ID+"/test", "", c, http.StatusOK).OK {
+		t.Error("the test delivery failed")
 	}
 
-	program.leave(true)
-	id := w.write(c, "hola")
-	testwait.Eventually(t, "a refused call", func() bool { refused, _ := program.got("hola"); return len(refused) > 0 })
-	former := w.owner(c)
+	endpoint.setFailing(true)
+	id := f.sendInbound(c, "hola")
+	testwait.Eventually(t, "a rejected delivery", func() bool { rejected, _ := endpoint.bodies("hola"); return len(rejected) > 0 })
+	former := f.owner(c)
 	former.Kill()
-	w.back(w.clientes, former)
-	before, _ := program.got("hola")
-	program.leave(false)
-	testwait.Eventually(t, "a call of the next owner", func() bool { _, accepted := program.got("hola"); return len(accepted) > 0 })
-	_, after := program.got("hola")
+	f.waitFailover(f.accounts, former)
+	before, _ := endpoint.bodies("hola")
+	endpoint.setFailing(false)
+	testwait.Eventually(t, "a delivery from the next owner", func() bool { _, accepted := endpoint.bodies("hola"); return len(accepted) > 0 })
+	_, after := endpoint.bodies("hola")
 	for _, body := range append(before, after...) {
 		if !bytes.Equal(body, before[0]) {
-			t.Errorf("one event is\n%s and\n%s", before[0], body)
+			t.Errorf("one event has two bodies:\n%s\n%s", before[0], body)
 		}
 	}
 	var got struct {
@@ -158,26 +160,26 @@ func TestCloudWebhookOutlivesItsOwner(t *testing.T) {
 			}
 		}
 	}
-	w.must(json.Unmarshal(before[0], &got))
+	f.must(json.Unmarshal(before[0], &got))
 	v := got.Entry[0].Changes[0].Value
-	if got.Entry[0].ID != c.String() || v.Metadata["display_phone_number"] != cluster.NumberOf(c) || v.Contacts[0].Phone != w.ana ||
-		v.Messages[0].From != w.ana || v.Messages[0].ID == id {
+	if got.Entry[0].ID != c.String() || v.Metadata["display_phone_number"] != cluster.NumberOf(c) || v.Contacts[0].Phone != f.ana ||
+		v.Messages[0].From != f.ana || v.Messages[0].ID == id {
 		t.Errorf("%s", before[0])
 	}
 
-	w.send(w.Client(former), c, "how are you?")
+	f.send(f.Client(former), c, "how are you?")
 	states := func() (all []string) {
-		_, bodies := program.got(`"statuses"`)
+		_, bodies := endpoint.bodies(`"statuses"`)
 		for _, body := range bodies {
 			_, rest, _ := bytes.Cut(body, []byte(`"status":"`))
 			state, _, _ := strings.Cut(string(rest), `"`)
 			all = append(all, state)
 		}
-		return slices.Compact(all) // a call whose answer was late comes again
+		return slices.Compact(all) // a delivery is repeated if its response was late
 	}
-	testwait.Eventually(t, "the states of a message", func() bool { return len(states()) > 1 })
+	testwait.Eventually(t, "two statuses of the message", func() bool { return len(states()) > 1 })
 	if all := states(); all[0] != "sent" || all[1] != "delivered" {
-		t.Errorf("the states are %q", all)
+		t.Errorf("got statuses %q, want sent and then delivered", all)
 	}
-	w.clean(0)
+	f.wantNoViolations(0)
 }

@@ -15,187 +15,189 @@ import (
 	"session-manager/node/ownership"
 )
 
-// An operator stops and starts an account, links one by a code that is scanned from the page, and another by a code that is typed in. The
-// page sees how a node dies, and how its accounts come back elsewhere.
-func TestConsole(t *testing.T) {
+// An operator stops and starts an account, pairs one by QR code and another by pairing code, and then sees a node die
+// and its accounts move.
+func TestConsoleManagesAccountsAndShowsFailover(t *testing.T) {
 	t.Parallel()
-	w := begin(t, 3, cluster.Options{Nodes: 3})
-	c := w.clientes[1]
-	lost := w.owner(c)
-	b := w.browse(w.another(c), "/")
-	b.shows("accounts", cluster.NumberOf(w.clientes[2]))
-	b.does(chromedp.Click(`//*[@id="accounts"]//a[.="` + c.String() + `"]`))
-	b.shows("state", "Ready")
-	b.presses(`*[@id="orders"]`, "Stop")
-	b.presses("dialog", "Stop")
-	b.shows("state", "Stopped")
-	b.presses(`*[@id="orders"]`, "Start")
-	b.shows("state", "Ready")
+	f := startCluster(t, 3, cluster.Options{Nodes: 3})
+	c := f.accounts[1]
+	lost := f.owner(c)
+	b := f.browse(f.nonOwner(c), "/")
+	b.waitText("accounts", cluster.NumberOf(f.accounts[2]))
+	b.run(chromedp.Click(`//*[@id="accounts"]//a[.="` + c.String() + `"]`))
+	b.waitText("state", "Ready")
+	b.clickButton(`*[@id="orders"]`, "Stop")
+	b.clickButton("dialog", "Stop")
+	b.waitText("state", "Stopped")
+	b.clickButton(`*[@id="orders"]`, "Start")
+	b.waitText("state", "Ready")
 
 	const scanned, typed = ownership.Cliente(90), ownership.Cliente(91)
 	for _, fresh := range []ownership.Cliente{scanned, typed} {
-		_, err := w.Emulator.AddPhone(waitCtx(t), cluster.NumberOf(fresh), "Eva")
-		w.must(err)
+		_, err := f.Emulator.AddPhone(waitCtx(t), cluster.NumberOf(fresh), "Eva")
+		f.must(err)
 	}
-	b.begins(scanned)
+	b.startPairing(scanned)
 	picture, err := chromedp.Run(b.ctx, chromedp.AttributeValue("#qr", "src"))
-	w.must(err)
-	_, err = w.Emulator.Scan(waitCtx(t), cluster.NumberOf(scanned), picture.Value)
-	w.must(err)
-	b.shows("state", "Ready")
-	b.does(chromedp.WaitNotVisible("#qr"))
+	f.must(err)
+	_, err = f.Emulator.Scan(waitCtx(t), cluster.NumberOf(scanned), picture.Value)
+	f.must(err)
+	b.waitText("state", "Ready")
+	b.run(chromedp.WaitNotVisible("#qr"))
 
-	b.begins(typed)
-	b.does(chromedp.SendKeys("#phone", "+"+cluster.NumberOf(typed)), chromedp.Click("#typed button"),
+	b.startPairing(typed)
+	b.run(chromedp.SendKeys("#phone", "+"+cluster.NumberOf(typed)), chromedp.Click("#typed button"),
 		chromedp.WaitVisible(`//output[contains(., "-")]`))
 	code, err := chromedp.Run(b.ctx, chromedp.TextContent("#code"))
-	w.must(err)
-	_, err = w.Emulator.EnterCode(waitCtx(t), cluster.NumberOf(typed), code)
-	w.must(err)
-	b.shows("state", "Ready")
+	f.must(err)
+	_, err = f.Emulator.EnterCode(waitCtx(t), cluster.NumberOf(typed), code)
+	f.must(err)
+	b.waitText("state", "Ready")
 
-	b.does(chromedp.Click("#to-cluster"))
-	b.shows("health", "All is well")
+	b.run(chromedp.Click("#to-cluster"))
+	b.waitText("health", "All is well")
 	lost.Kill()
-	b.shows("log", "Accounts have moved")
-	b.shows("log", lost.Name()+" doesn't answer")
-	b.shows("health", "Other nodes take its accounts within seconds")
-	b.keeps("cluster.png")
-	b.does(chromedp.Click("#to-accounts"), chromedp.WaitVisible(fmt.Sprintf(
+	b.waitText("log", "Accounts have moved")
+	b.waitText("log", lost.Name()+" doesn't answer")
+	b.waitText("health", "Other nodes take its accounts within seconds")
+	b.screenshot("cluster.png")
+	b.run(chromedp.Click("#to-accounts"), chromedp.WaitVisible(fmt.Sprintf(
 		`//*[@id="accounts"]/*[.//a[.="%s"] and contains(., "Ready") and not(contains(., "%s"))]`, c, lost.Name())))
 }
 
-// Somebody asks where a message is. The page shows it as it comes and goes, how far it got, and what people have written as they wrote it.
+// The console shows incoming and outgoing messages and their delivery status, finds a message by ID or number, and
+// escapes message text.
 func TestConsoleShowsMessages(t *testing.T) {
 	t.Parallel()
-	w := joinShared(t, cluster.SQLite, 1)
-	c := w.clientes[0]
-	const question, answer, thanks = "Hello! Where is order 4711?", "It left at 9:15, and is with you by noon.", "Great, thank you!"
-	w.write(c, question)
-	b := w.browse(w.another(c), "/#/accounts/"+c.String())
-	b.shows("feed", question)
-	sends := func(text string) (id string) {
+	f := joinShared(t, cluster.SQLite, 1)
+	c := f.accounts[0]
+	const question, reply, thanks = "Hello! Where is order 4711?", "It left at 9:15, and is with you by noon.", "Great, thank you!"
+	f.sendInbound(c, question)
+	b := f.browse(f.nonOwner(c), "/#/accounts/"+c.String())
+	b.waitText("feed", question)
+	send := func(text string) (id string) {
 		t.Helper()
-		b.does(chromedp.SetValue("#to", "+"+w.ana), chromedp.SendKeys("#text", text), chromedp.Click("#send button"))
-		b.shows("feed", text)
-		w.must(w.WaitShownOnce(waitCtx(t), w.ana, text))
+		b.run(chromedp.SetValue("#to", "+"+f.ana), chromedp.SendKeys("#text", text), chromedp.Click("#send button"))
+		b.waitText("feed", text)
+		f.must(f.WaitShownOnce(waitCtx(t), f.ana, text))
 		sent, err := chromedp.Run(b.ctx, chromedp.AttributeValue(fmt.Sprintf(`//*[@id="feed"]/li[contains(., %q)]`, text), "data-id"))
-		w.must(err)
+		f.must(err)
 		return sent.Value
 	}
-	id := sends(answer)
-	w.must(w.Emulator.Read(waitCtx(t), w.ana, phone.Reading{IDs: []string{id}, Type: "read"}))
-	b.shows("feed", "Read")
-	w.write(c, thanks)
-	b.shows("feed", thanks)
-	sends("You are welcome.")
-	b.shows("feed", "Delivered")
-	b.keeps("console.png")
+	id := send(reply)
+	f.must(f.Emulator.Read(waitCtx(t), f.ana, phone.Reading{IDs: []string{id}, Type: "read"}))
+	b.waitText("feed", "Read")
+	f.sendInbound(c, thanks)
+	b.waitText("feed", thanks)
+	send("You are welcome.")
+	b.waitText("feed", "Delivered")
+	b.screenshot("console.png")
 
-	b.does(chromedp.SendKeys("#where", id), chromedp.Click("#find button"))
-	b.shows("answer", "The recipient has read it.")
-	b.does(chromedp.Click(`//button[.="Show all"]`), chromedp.SendKeys("#where", w.ana), chromedp.Click("#find button"))
-	b.shows("answer", "Messages with "+w.ana)
+	b.run(chromedp.SendKeys("#where", id), chromedp.Click("#find button"))
+	b.waitText("answer", "The recipient has read it.")
+	b.run(chromedp.Click(`//button[.="Show all"]`), chromedp.SendKeys("#where", f.ana), chromedp.Click("#find button"))
+	b.waitText("answer", "Messages with "+f.ana)
 	const markup = `<img src=x onerror=document.title='owned'><b>hola</b>`
-	w.write(c, markup)
-	b.shows("feed", markup)
-	if n := b.counts("#feed img, #feed b"); n != 0 {
-		t.Errorf("what somebody wrote became %d elements", n)
+	f.sendInbound(c, markup)
+	b.waitText("feed", markup)
+	if n := b.count("#feed img, #feed b"); n != 0 {
+		t.Errorf("markup in a message created %d elements, want 0", n)
 	}
 }
 
-// A webhook is added, and tested. One that fails says why.
+// The console adds a webhook and tests it, and shows why a test failed.
 func TestConsoleTestsWebhooks(t *testing.T) {
 	t.Parallel()
-	w := joinShared(t, cluster.SQLite, 1)
-	endpoint := httptest.NewServer(http.HandlerFunc(func(to http.ResponseWriter, r *http.Request) {
+	f := joinShared(t, cluster.SQLite, 1)
+	endpoint := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path != "/events" {
-			to.WriteHeader(http.StatusNotFound)
+			w.WriteHeader(http.StatusNotFound)
 		}
 	}))
 	t.Cleanup(endpoint.Close)
-	b := w.browse(w.Nodes()[0], "/#/accounts/"+w.clientes[0].String())
-	for path, says := range map[string]string{"/events": "It answered 200", "/elsewhere": "404"} {
-		b.does(chromedp.SendKeys("#url", endpoint.URL+path), chromedp.Click("#hook button"))
-		b.presses(fmt.Sprintf(`*[@id="webhooks"]/li[contains(., %q)]`, path), "Test")
-		b.shows("webhooks", says)
+	b := f.browse(f.Nodes()[0], "/#/accounts/"+f.accounts[0].String())
+	for path, want := range map[string]string{"/events": "It answered 200", "/elsewhere": "404"} {
+		b.run(chromedp.SendKeys("#url", endpoint.URL+path), chromedp.Click("#hook button"))
+		b.clickButton(fmt.Sprintf(`*[@id="webhooks"]/li[contains(., %q)]`, path), "Test")
+		b.waitText("webhooks", want)
 	}
 }
 
-// Where callers need a key, the page asks for one, says when it isn't valid, and offers no more than it allows.
+// If the API requires a key, the console asks for one, reports an invalid key, and offers only the actions that the key
+// allows.
 func TestConsoleAsksForAKey(t *testing.T) {
 	t.Parallel()
-	w, operator := beginWithKeys(t, 1)
-	ops := w.Client()
+	f, operator := startClusterWithKeys(t, 1)
+	ops := f.Client()
 	ops.APIKey = operator
 	const c = ownership.Cliente(51)
-	_, err := cluster.Pair(waitCtx(t), ops, w.Emulator, c, cluster.NumberOf(c))
-	w.must(err)
+	_, err := cluster.Pair(waitCtx(t), ops, f.Emulator, c, cluster.NumberOf(c))
+	f.must(err)
 	tenant, err := ops.MakeKey(waitCtx(t), "shop", c.String(), "read")
-	w.must(err)
-	b := w.browse(w.Nodes()[0], "/")
+	f.must(err)
+	b := f.browse(f.Nodes()[0], "/")
 	signIn := func(key string) {
 		t.Helper()
-		b.does(chromedp.WaitVisible("#key"), chromedp.SendKeys("#key", key), chromedp.Click("#login button"))
+		b.run(chromedp.WaitVisible("#key"), chromedp.SendKeys("#key", key), chromedp.Click("#login button"))
 	}
 	signIn("nobody-has-this-one")
-	b.shows("why", "not valid")
+	b.waitText("why", "not valid")
 	signIn(tenant)
-	b.shows("state", "Ready")
-	b.does(chromedp.WaitNotVisible("#to-accounts"), chromedp.WaitNotVisible("#to-cluster"))
-	if n := b.counts("#orders button, #send, #settings, #webhooks"); n != 0 {
-		t.Errorf("a key that may only read is offered %d other things", n)
+	b.waitText("state", "Ready")
+	b.run(chromedp.WaitNotVisible("#to-accounts"), chromedp.WaitNotVisible("#to-cluster"))
+	if n := b.count("#orders button, #send, #settings, #webhooks"); n != 0 {
+		t.Errorf("a read-only key is offered %d controls, want 0", n)
 	}
-	b.does(chromedp.Click("#leave"))
+	b.run(chromedp.Click("#leave"))
 	signIn(operator)
-	b.shows("accounts", cluster.NumberOf(c))
-	b.does(chromedp.Reload())
-	b.shows("accounts", cluster.NumberOf(c)) // the tab keeps the key
+	b.waitText("accounts", cluster.NumberOf(c))
+	b.run(chromedp.Reload())
+	b.waitText("accounts", cluster.NumberOf(c)) // the tab remembers the key
 }
 
-// All can be done without a mouse: find an account, write from it, and change one's mind about stopping it.
+// Without a mouse, an operator can find an account, cancel a dialog and send a message.
 func TestConsoleByKeyboard(t *testing.T) {
 	t.Parallel()
-	w := begin(t, 2, cluster.Options{Nodes: 1})
-	c := w.clientes[1]
-	b := w.browse(w.Nodes()[0], "/")
-	b.shows("accounts", cluster.NumberOf(c))
+	f := startCluster(t, 2, cluster.Options{Nodes: 1})
+	c := f.accounts[1]
+	b := f.browse(f.Nodes()[0], "/")
+	b.waitText("accounts", cluster.NumberOf(c))
 	tabTo := func(selector string) {
 		t.Helper()
 		for range 40 {
-			b.does(chromedp.KeyEvent(kb.Tab))
-			at, err := chromedp.Run(b.ctx, chromedp.Evaluate[bool](fmt.Sprintf("document.activeElement.matches(%q)", selector)))
-			w.must(err)
-			if at {
+			b.run(chromedp.KeyEvent(kb.Tab))
+			focused, err := chromedp.Run(b.ctx, chromedp.Evaluate[bool](fmt.Sprintf("document.activeElement.matches(%q)", selector)))
+			f.must(err)
+			if focused {
 				return
 			}
 		}
-		t.Fatalf("Tab doesn't lead to %s", selector)
+		t.Fatalf("the Tab key doesn't reach %s", selector)
 	}
 	tabTo("#accounts a")
-	b.does(chromedp.KeyEvent(kb.ArrowDown), chromedp.KeyEvent(kb.Enter))
-	b.shows("state", "Ready")
+	b.run(chromedp.KeyEvent(kb.ArrowDown), chromedp.KeyEvent(kb.Enter))
+	b.waitText("state", "Ready")
 	tabTo("#orders button")
 	tabTo("#orders button")
-	b.does(chromedp.KeyEvent(kb.Enter), chromedp.WaitVisible("dialog"), chromedp.KeyEvent(kb.Escape), chromedp.WaitNotPresent("dialog"))
+	b.run(chromedp.KeyEvent(kb.Enter), chromedp.WaitVisible("dialog"), chromedp.KeyEvent(kb.Escape), chromedp.WaitNotPresent("dialog"))
 	tabTo("#to")
-	b.does(chromedp.KeyEvent("+" + w.ana))
+	b.run(chromedp.KeyEvent("+" + f.ana))
 	tabTo("#text")
-	b.does(chromedp.KeyEvent("by keyboard"))
+	b.run(chromedp.KeyEvent("by keyboard"))
 	tabTo("#send button")
-	b.does(chromedp.KeyEvent(kb.Enter))
-	w.must(w.WaitShownOnce(waitCtx(t), w.ana, "by keyboard"))
+	b.run(chromedp.KeyEvent(kb.Enter))
+	f.must(f.WaitShownOnce(waitCtx(t), f.ana, "by keyboard"))
 	if url, err := chromedp.Run(b.ctx, chromedp.Location()); err != nil || !strings.HasSuffix(url, "/accounts/"+c.String()) {
-		t.Errorf("the arrow led to %s: %v", url, err)
+		t.Errorf("the arrow key led to %s, %v; want the second account", url, err)
 	}
 }
 
-// The API can be read, and a request tried, with nothing from another host.
-func TestDocs(t *testing.T) {
+// The API documentation can execute a request, and loads nothing from another host.
+func TestDocsPageExecutesRequest(t *testing.T) {
 	t.Parallel()
-	w := joinShared(t, cluster.SQLite, 1)
-	b := w.browse(w.Nodes()[0], "/docs")
+	f := joinShared(t, cluster.SQLite, 1)
+	b := f.browse(f.Nodes()[0], "/docs")
 	const list = "operations-accounts-listSessions"
-	b.does(chromedp.Click("#"+list+" .opblock-summary-control"), chromedp.Click("#"+list+" .execute"))
-	b.shows(list, cluster.NumberOf(w.clientes[0]))
+	b.run(chromedp.Click("#"+list+" .opblock-summary-control"), chromedp.Click("#"+list+" .execute"))
+	b.waitText(list, cluster.NumberOf(f.accounts[0]))
 }

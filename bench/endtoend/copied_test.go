@@ -13,29 +13,29 @@ import (
 func TestSingleNodeOnACopyReusesNoKeys(t *testing.T) {
 	t.Parallel()
 	storeDir := filepath.Join(t.TempDir(), "store")
-	w := begin(t, 1, cluster.Options{Nodes: 1, Embedded: true, StoreDir: storeDir})
-	c, node := w.clientes[0], w.Nodes()[0]
-	w.took(c, w.write(c, "hola"))
-	w.send(node.Client(), c, "before the copy")
+	f := startCluster(t, 1, cluster.Options{Nodes: 1, Embedded: true, StoreDir: storeDir})
+	c, node := f.accounts[0], f.Nodes()[0]
+	f.waitAcked(c, f.sendInbound(c, "hola"))
+	f.send(node.Client(), c, "before the copy")
 
-	dirs := []string{storeDir, filepath.Join(w.Dir(), node.Name(), "etcd")}
-	w.must(node.Pause()) // makes the copy consistent
+	dirs := []string{storeDir, filepath.Join(f.Dir(), node.Name(), "etcd")}
+	f.must(node.Pause()) // makes the copy consistent
 	for _, dir := range dirs {
-		w.must(os.CopyFS(dir+".copy", os.DirFS(dir)))
+		f.must(os.CopyFS(dir+".copy", os.DirFS(dir)))
 	}
-	w.must(node.Resume())
-	w.send(node.Client(), c, "after the copy")
+	f.must(node.Resume())
+	f.send(node.Client(), c, "after the copy")
 	_, err := node.Terminate(waitCtx(t))
-	w.must(err)
+	f.must(err)
 	for _, dir := range dirs {
-		w.must(os.RemoveAll(dir))
-		w.must(os.Rename(dir+".copy", dir))
+		f.must(os.RemoveAll(dir))
+		f.must(os.Rename(dir+".copy", dir))
 	}
 
-	w.must(node.Start(waitCtx(t)))
-	w.send(node.Client(), c, "on the copy")
-	w.arrivedOnce(c, "before the copy", "after the copy", "on the copy")
-	w.clean(0)
+	f.must(node.Start(waitCtx(t)))
+	f.send(node.Client(), c, "on the copy")
+	f.waitShownOnce(c, "before the copy", "after the copy", "on the copy")
+	f.wantNoViolations(0)
 	if !strings.Contains(node.Log(), "the store is a copy that was made while the node was running") {
 		t.Error("the log doesn't explain the reset")
 	}

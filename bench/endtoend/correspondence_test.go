@@ -13,24 +13,23 @@ import (
 	"session-manager/node/ownership"
 )
 
-// correspondence is what goes out and what comes in until stop is called: texts that were acknowledged to their
-// callers, and IDs that the accounts have acknowledged.
-type correspondence struct {
-	w      *world
-	cancel context.CancelFunc
-	work   sync.WaitGroup
+// conversation sends and receives messages on all accounts until stop is called.
+type conversation struct {
+	fixture *fixture
+	cancel  context.CancelFunc
+	wg      sync.WaitGroup
 
-	mu       sync.Mutex // guards what follows
+	mu       sync.Mutex // guards the fields below
 	sent     []string
 	incoming map[string]ownership.Cliente
 }
 
-func (w *world) correspond(every time.Duration) *correspondence {
-	c := &correspondence{w: w, incoming: make(map[string]ownership.Cliente)}
+func (f *fixture) startConversation(interval time.Duration) *conversation {
+	c := &conversation{fixture: f, incoming: make(map[string]ownership.Cliente)}
 	var ctx context.Context
 	ctx, c.cancel = context.WithCancel(context.Background())
-	c.work.Go(func() {
-		pace := time.NewTicker(every)
+	c.wg.Go(func() {
+		pace := time.NewTicker(interval)
 		defer pace.Stop()
 		for n := 0; ; n++ {
 			select {
@@ -38,11 +37,11 @@ func (w *world) correspond(every time.Duration) *correspondence {
 				return
 			case <-pace.C:
 			}
-			cliente := w.clientes[n%len(w.clientes)]
-			c.work.Go(func() { c.send(cliente, fmt.Sprintf("release %d", n)) })
-			id, err := w.Emulator.SendMessage(context.Background(), w.ana, cluster.NumberOf(cliente), fmt.Sprintf("hola %d", n))
+			cliente := f.accounts[n%len(f.accounts)]
+			c.wg.Go(func() { c.send(cliente, fmt.Sprintf("release %d", n)) })
+			id, err := f.Emulator.SendMessage(context.Background(), f.ana, cluster.NumberOf(cliente), fmt.Sprintf("hola %d", n))
 			if err != nil {
-				w.t.Errorf("Ana writes: %v", err)
+				f.t.Errorf("sending from Ana's phone: %v", err)
 				continue
 			}
 			c.mu.Lock()
@@ -53,15 +52,15 @@ func (w *world) correspond(every time.Duration) *correspondence {
 	return c
 }
 
-// send sends by a careful caller: it asks again until it has an answer.
-func (c *correspondence) send(cliente ownership.Cliente, text string) {
+// send retries a message with the same key until it is acknowledged.
+func (c *conversation) send(cliente ownership.Cliente, text string) {
 	ctx, cancel := context.WithTimeout(context.Background(), testwait.Timeout)
 	defer cancel()
-	m := c.w.message(cliente, text)
+	m := c.fixture.message(cliente, text)
 	for ctx.Err() == nil {
-		client := c.w.Client() // of those that run now
-		try, stop := context.WithTimeout(ctx, 25*time.Second)
-		_, err := client.Send(try, cliente, m)
+		client := c.fixture.Client() // only the nodes that are running now
+		tryCtx, stop := context.WithTimeout(ctx, 25*time.Second)
+		_, err := client.Send(tryCtx, cliente, m)
 		stop()
 		if err == nil {
 			c.mu.Lock()
@@ -71,16 +70,16 @@ func (c *correspondence) send(cliente ownership.Cliente, text string) {
 		}
 		time.Sleep(100 * time.Millisecond)
 	}
-	c.w.t.Errorf("%q was never acknowledged", m.Text)
+	c.fixture.t.Errorf("%q was never acknowledged", m.Text)
 }
 
-func (c *correspondence) stop() {
+func (c *conversation) stop() {
 	c.cancel()
-	c.work.Wait()
+	c.wg.Wait()
 }
 
-// stored counts the events of incoming messages in the store, by the messages' IDs.
-func stored(ctx context.Context, t *testing.T, db *sql.DB) map[string]int {
+// storedMessages counts the stored events of incoming messages, by message ID.
+func storedMessages(ctx context.Context, t *testing.T, db *sql.DB) map[string]int {
 	t.Helper()
 	counts := make(map[string]int)
 	for _, id := range column(ctx, t, db, "SELECT substr(identity, strpos(identity, '/') + 1) FROM events WHERE event = 'message'") {

@@ -1,7 +1,10 @@
-// Package endtoend tests the whole product: nodes as processes of their own, with a real etcd, a real Postgres and an
-// emulated WhatsApp, while owners are killed, paused, cut off and moved. It has nothing but tests; package
-// bench/testkit/cluster runs the processes for them.
+// Package endtoend tests the whole product: nodes as separate processes, with a real etcd, a real database and the
+// WhatsApp emulator, while owners are killed, paused and moved. It contains only tests. Package bench/testkit/cluster
+// runs the processes.
 //
-// A test begins a world (world_test.go), does one thing to it, and asks in the end what callers and recipients saw, and
-// what the emulator's referee says of the devices.
+// A test gets a fixture (fixture_test.go) in one of two ways (start_test.go). joinShared gives it its own accounts in a
+// cluster that other tests are using too. startCluster gives it a private cluster, which it may break. The test then
+// checks what callers and recipients saw, and that the emulator's referee found no violation.
+//
+// Tests run in parallel, and must not assume that anything happens quickly.
 package endtoend

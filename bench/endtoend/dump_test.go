@@ -12,12 +12,12 @@ import (
 	_ "modernc.org/sqlite"             // database/sql driver "sqlite"
 )
 
-// What a node writes about itself rather than about an account: it may change at any time.
-var nodesOwn = map[string]bool{
+// nodeTables lists the tables that hold the state of nodes rather than accounts. They may change at any time.
+var nodeTables = map[string]bool{
 	"birth": true, "notes": true, "probes": true, "crashes": true, "goose_db_version": true, "sqlite_sequence": true,
 }
 
-// dump is every row of every account's state, one a line, sorted.
+// dump returns all rows of account state as sorted lines.
 func dump(ctx context.Context, t *testing.T, url string) string {
 	t.Helper()
 	driver, source, list := "pgx", url, "SELECT table_name FROM information_schema.tables WHERE table_schema = current_schema()"
@@ -33,10 +33,10 @@ func dump(ctx context.Context, t *testing.T, url string) string {
 	var lines []string
 	tables := column(ctx, t, db, list)
 	if len(tables) < 10 {
-		t.Fatalf("%d tables: %v; whatsmeow alone has more", len(tables), tables)
+		t.Fatalf("got %d tables, want at least 10: %v", len(tables), tables)
 	}
 	for _, table := range tables {
-		if !nodesOwn[table] {
+		if !nodeTables[table] {
 			lines = append(lines, rows(ctx, t, db, table)...)
 		}
 	}
@@ -64,7 +64,7 @@ func column(ctx context.Context, t *testing.T, db *sql.DB, query string) (all []
 	return all
 }
 
-// rows are a table's rows as text, whatever their columns are.
+// rows returns the rows of a table as text.
 func rows(ctx context.Context, t *testing.T, db *sql.DB, table string) (lines []string) {
 	t.Helper()
 	r, err := db.QueryContext(ctx, `SELECT * FROM "`+table+`"`)
@@ -96,7 +96,7 @@ func rows(ctx context.Context, t *testing.T, db *sql.DB, table string) (lines []
 	return lines
 }
 
-// firstDifference is the first line that only one of two dumps has, shortened.
+// firstDifference returns the start of a line that only one of two dumps contains.
 func firstDifference(before, after string) string {
 	in := func(text string) map[string]bool {
 		set := make(map[string]bool)

@@ -19,61 +19,62 @@ import (
 	"session-manager/node/ownership"
 )
 
-// heard is what a receiver has of a stream of messages, over all its connections.
-type heard struct {
-	last  string // id, taken as browsers do: with the empty line that ends an event
-	seen  map[string]bool
-	again int // events that came more than once
-	texts map[ownership.Cliente][]string
-	count atomic.Int64 // of events, for who looks on
+// subscriber collects the message events of a stream, across reconnections.
+type subscriber struct {
+	lastID     string // last event ID; as in browsers, it is set by the blank line that ends the event
+	seen       map[string]bool
+	duplicates int // number of events that arrived more than once
+	texts      map[ownership.Cliente][]string
+	count      atomic.Int64 // number of distinct events; safe to read from other goroutines
 }
 
-func newHeard() *heard {
-	return &heard{seen: make(map[string]bool), texts: make(map[ownership.Cliente][]string)}
+func newSubscriber() *subscriber {
+	return &subscriber{seen: make(map[string]bool), texts: make(map[ownership.Cliente][]string)}
 }
 
-// listen hears messages at a node until there are enough, or until the stream ends, which is an error. Cliente 0 stands for all.
-func (h *heard) listen(ctx context.Context, at *cluster.Node, c ownership.Cliente, enough int) error {
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, at.URL()+"/events?types=message", nil)
+// listen reads events from a node until it has seen want messages in total. It returns an error if the stream ends
+// first. Account 0 means all accounts.
+func (sub *subscriber) listen(ctx context.Context, node *cluster.Node, c ownership.Cliente, want int) error {
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, node.URL()+"/events?types=message", nil)
 	if err != nil {
 		return err
 	}
 	if c != 0 {
 		request.Header.Set("X-Cliente-Id", c.String())
 	}
-	if h.last != "" {
-		request.Header.Set("Last-Event-ID", h.last)
+	if sub.lastID != "" {
+		request.Header.Set("Last-Event-ID", sub.lastID)
 	}
-	answer, err := (&http.Transport{DisableKeepAlives: true}).RoundTrip(request)
+	response, err := (&http.Transport{DisableKeepAlives: true}).RoundTrip(request)
 	if err != nil {
 		return err
 	}
-	defer answer.Body.Close()
-	if answer.StatusCode != http.StatusOK {
-		return fmt.Errorf("status %d", answer.StatusCode)
+	defer response.Body.Close()
+	if response.StatusCode != http.StatusOK {
+		return fmt.Errorf("status %d", response.StatusCode)
 	}
 	id, data := "", ""
-	for in := bufio.NewScanner(answer.Body); in.Scan(); {
+	for in := bufio.NewScanner(response.Body); in.Scan(); {
 		switch field, value, _ := strings.Cut(in.Text(), ": "); field {
 		case "id":
 			id = value
 		case "data":
 			data = value
 		case "":
-			if err := h.take(data); err != nil {
+			if err := sub.record(data); err != nil {
 				return err
 			}
-			h.last, data = id, ""
-			if len(h.seen) >= enough {
+			sub.lastID, data = id, ""
+			if len(sub.seen) >= want {
 				return nil
 			}
 		}
 	}
-	return fmt.Errorf("the stream has ended after %d messages", len(h.seen))
+	return fmt.Errorf("the stream ended after %d messages", len(sub.seen))
 }
 
-// take books an event, "" is none.
-func (h *heard) take(data string) error {
+// record records an event. It ignores empty data.
+func (sub *subscriber) record(data string) error {
 	if data == "" {
 		return nil
 	}
@@ -87,115 +88,116 @@ func (h *heard) take(data string) error {
 	if err := json.Unmarshal([]byte(data), &event); err != nil {
 		return err
 	}
-	if h.seen[event.ID] {
-		h.again++
+	if sub.seen[event.ID] {
+		sub.duplicates++
 		return nil
 	}
-	h.seen[event.ID] = true
-	h.count.Add(1)
-	h.texts[event.Cliente] = append(h.texts[event.Cliente], event.Payload.Text)
+	sub.seen[event.ID] = true
+	sub.count.Add(1)
+	sub.texts[event.Cliente] = append(sub.texts[event.Cliente], event.Payload.Text)
 	return nil
 }
 
-// others returns the nodes that do not own a cliente.
-func (w *world) others(c ownership.Cliente) []*cluster.Node {
-	w.t.Helper()
-	owner := w.owner(c)
-	return slices.DeleteFunc(slices.Clone(w.Nodes()), func(n *cluster.Node) bool { return n == owner })
+// nonOwners returns the nodes that don't own an account.
+func (f *fixture) nonOwners(c ownership.Cliente) []*cluster.Node {
+	f.t.Helper()
+	owner := f.owner(c)
+	return slices.DeleteFunc(slices.Clone(f.Nodes()), func(n *cluster.Node) bool { return n == owner })
 }
 
-// A receiver at a node that is not the owner hears each message once and in order, though the cliente is moved, and then its
-// owner killed.
-func TestEventsOutliveTheirOwner(t *testing.T) {
+// A subscriber at a node that isn't the owner gets each message once and in order, while the account is moved and then
+// its owner is killed.
+func TestEventStreamSurvivesMoveAndFailover(t *testing.T) {
 	t.Parallel()
 	const messages = 60
-	w := begin(t, 1, cluster.Options{Nodes: 3, Store: cluster.Postgres})
-	c := w.clientes[0]
-	at, to := w.others(c)[0], w.others(c)[1]
+	f := startCluster(t, 1, cluster.Options{Nodes: 3, Store: cluster.Postgres})
+	c := f.accounts[0]
+	node, to := f.nonOwners(c)[0], f.nonOwners(c)[1]
 	ctx := testCtx(t)
-	h := newHeard()
-	w.must(h.listen(ctx, at, c, 0)) // from here on
-	heardAll := make(chan int)
+	sub := newSubscriber()
+	f.must(sub.listen(ctx, node, c, 0)) // gets the current event ID
+	done := make(chan int)
 	go func() {
-		ends := 0
-		for ctx.Err() == nil && h.listen(ctx, at, c, messages) != nil {
-			ends++
-			_ = testkit.Sleep(ctx, 250*time.Millisecond) // as the stream asks for
+		reconnects := 0
+		for ctx.Err() == nil && sub.listen(ctx, node, c, messages) != nil {
+			reconnects++
+			_ = testkit.Sleep(ctx, 250*time.Millisecond) // the retry interval that the stream specifies
 		}
-		heardAll <- ends
+		done <- reconnects
 	}()
 	var want []string
 	for i := range messages {
 		if i > 0 && i%(messages/3) == 0 {
-			testwait.Eventually(t, "all that was written so far", func() bool { return h.count.Load() == int64(i) })
+			testwait.Eventually(t, "the subscriber to catch up", func() bool { return sub.count.Load() == int64(i) })
 		}
 		switch i {
 		case messages / 3:
-			w.operate("move", c.String(), "--to", to.Name())
+			f.operate("move", c.String(), "--to", to.Name())
 		case 2 * messages / 3:
 			to.Kill()
 		}
 		want = append(want, fmt.Sprint(i))
-		w.write(c, want[i])
+		f.sendInbound(c, want[i])
 	}
-	ends := <-heardAll
-	t.Logf("heard after %d ends of the stream", ends)
-	if ends < 2 || h.again > 0 || !slices.Equal(h.texts[c], want) {
-		t.Errorf("after %d ends, %d events again, the messages are %q", ends, h.again, h.texts[c])
+	reconnects := <-done
+	t.Logf("the stream ended %d times", reconnects)
+	if reconnects < 2 || sub.duplicates > 0 || !slices.Equal(sub.texts[c], want) {
+		t.Errorf("got %d reconnections, %d duplicates and the messages %q; want at least 2, none, and all in order", reconnects, sub.duplicates,
+			sub.texts[c])
 	}
-	w.clean(0)
+	f.wantNoViolations(0)
 }
 
-// A receiver of all clientes hears of each in order, on one connection, while they move from node to node.
-func TestAllClientesAreHeardAtOneNode(t *testing.T) {
+// One connection that subscribes to all accounts gets the messages of each in order, while the accounts move between
+// nodes.
+func TestEventStreamOfAllAccountsSurvivesMoves(t *testing.T) {
 	t.Parallel()
 	const messages = 12
-	w := begin(t, 3, cluster.Options{Nodes: 3, Store: cluster.Postgres})
-	at, h := w.Nodes()[0], newHeard()
+	f := startCluster(t, 3, cluster.Options{Nodes: 3, Store: cluster.Postgres})
+	node, sub := f.Nodes()[0], newSubscriber()
 	ctx := testCtx(t)
-	w.must(h.listen(ctx, at, 0, 0)) // from here on
+	f.must(sub.listen(ctx, node, 0, 0)) // gets the current event ID
 	done := make(chan error, 1)
-	go func() { done <- h.listen(ctx, at, 0, messages*len(w.clientes)) }()
+	go func() { done <- sub.listen(ctx, node, 0, messages*len(f.accounts)) }()
 	var want []string
 	for i := range messages {
 		want = append(want, fmt.Sprint(i))
 		if i == messages/2 {
-			for _, c := range w.clientes {
-				w.operate("move", c.String(), "--to", w.others(c)[0].Name())
+			for _, c := range f.accounts {
+				f.operate("move", c.String(), "--to", f.nonOwners(c)[0].Name())
 			}
 		}
-		for _, c := range w.clientes {
-			w.write(c, want[i])
+		for _, c := range f.accounts {
+			f.sendInbound(c, want[i])
 		}
 	}
-	w.must(<-done)
-	for _, c := range w.clientes {
-		if !slices.Equal(h.texts[c], want) {
-			t.Errorf("of cliente %s came %q", c, h.texts[c])
+	f.must(<-done)
+	for _, c := range f.accounts {
+		if !slices.Equal(sub.texts[c], want) {
+			t.Errorf("account %s: got the messages %q", c, sub.texts[c])
 		}
 	}
-	w.clean(0)
+	f.wantNoViolations(0)
 }
 
-// What became of a message is known at every node.
-func TestSentMessagesAreFollowed(t *testing.T) {
+func TestEveryNodeReportsDeliveryStatus(t *testing.T) {
 	t.Parallel()
-	w := joinShared(t, cluster.Postgres, 1)
-	c := w.clientes[0]
-	sent := w.send(w.Client(), c, "hola")
-	state := func(n *cluster.Node, id, want string) {
+	f := joinShared(t, cluster.Postgres, 1)
+	c := f.accounts[0]
+	sent := f.send(f.Client(), c, "hola")
+	waitState := func(n *cluster.Node, id, want string) {
 		t.Helper()
-		w.must(testkit.Await(waitCtx(t), want+" at "+n.Name(), func(context.Context) (bool, string, error) {
-			status, body, err := w.told(n, http.MethodGet, "/sends/"+id, c)
+		f.must(testkit.Await(waitCtx(t), want+" at "+n.Name(), func(context.Context) (bool, string, error) {
+			status, body, err := f.do(n, http.MethodGet, "/sends/"+id, c)
 			return status == http.StatusOK && strings.Contains(body, `"state":"`+want+`"`), body, err
 		}))
 	}
-	for _, n := range w.Nodes() {
-		state(n, sent.MessageID, "delivered")
-		state(n, "3EB0", "unknown")
+	for _, n := range f.Nodes() {
+		waitState(n, sent.MessageID, "delivered")
+		waitState(n, "3EB0", "unknown")
 	}
-	w.must(w.Emulator.Read(waitCtx(t), w.ana, phone.Reading{IDs: []string{sent.MessageID}}))
-	for _, n := range w.Nodes() {
-		state(n, sent.MessageID, "read")
+	f.must(f.Emulator.Read(waitCtx(t), f.ana, phone.Reading{IDs: []string{sent.MessageID}}))
+	for _, n := range f.Nodes() {
+		waitState(n, sent.MessageID, "read")
 	}
 }

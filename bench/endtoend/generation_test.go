@@ -17,86 +17,86 @@ import (
 	"session-manager/node/ownership"
 )
 
-// etcd loses its data, or gets old data back. The nodes take nothing more and say what to do,
-// while their sessions go on; the operator's command lets the cluster go on from there.
-func TestEtcdLosesItsData(t *testing.T) {
+// etcd is wiped, or restored from an old copy. The nodes keep their sessions, acquire no more accounts, and log what to
+// do. The new-generation command recovers the cluster.
+func TestClusterRecoversFromEtcdDataLoss(t *testing.T) {
 	testbin.Slow(t)
 	t.Parallel()
 	t.Run("wiped", func(t *testing.T) {
 		t.Parallel()
-		w, data := withEtcdData(t)
-		w.Etcd[0].Kill()
-		w.must(os.RemoveAll(data))
-		w.must(w.Etcd[0].Restart(waitCtx(t)))
-		w.barred("or it was wiped")
+		f, data := startClusterWithEtcdDir(t)
+		f.Etcd[0].Kill()
+		f.must(os.RemoveAll(data))
+		f.must(f.Etcd[0].Restart(waitCtx(t)))
+		f.checkEtcdMismatch("or it was wiped")
 	})
 	t.Run("restored", func(t *testing.T) {
 		t.Parallel()
-		w, data := withEtcdData(t)
+		f, data := startClusterWithEtcdDir(t)
 		old := filepath.Join(t.TempDir(), "old")
-		w.Etcd[0].Kill()
-		w.must(os.CopyFS(old, os.DirFS(data)))
-		w.must(w.Etcd[0].Restart(waitCtx(t)))
-		before := w.revisionSeen()
-		w.operate("drain", "node1") // what the copy has not seen
-		w.operate("drain", "node1", "--undo")
-		w.must(testkit.Await(waitCtx(t), "etcd's revision in the store", func(context.Context) (bool, string, error) {
-			return w.revisionSeen() > before+4, "as before", nil
+		f.Etcd[0].Kill()
+		f.must(os.CopyFS(old, os.DirFS(data)))
+		f.must(f.Etcd[0].Restart(waitCtx(t)))
+		before := f.storedRevision()
+		f.operate("drain", "node1") // changes that the copy lacks
+		f.operate("drain", "node1", "--undo")
+		f.must(testkit.Await(waitCtx(t), "a higher etcd revision in the store", func(context.Context) (bool, string, error) {
+			return f.storedRevision() > before+4, "unchanged", nil
 		}))
-		w.Etcd[0].Kill()
-		w.must(os.RemoveAll(data))
-		w.must(os.CopyFS(data, os.DirFS(old)))
-		w.must(w.Etcd[0].Restart(waitCtx(t)))
-		w.barred("etcd was restored")
+		f.Etcd[0].Kill()
+		f.must(os.RemoveAll(data))
+		f.must(os.CopyFS(data, os.DirFS(old)))
+		f.must(f.Etcd[0].Restart(waitCtx(t)))
+		f.checkEtcdMismatch("etcd was restored")
 	})
 }
 
-func withEtcdData(t *testing.T) (*world, string) {
-	w := begin(t, 4, cluster.Options{Nodes: 2, Store: cluster.Postgres})
-	return w, filepath.Join(w.Dir(), "etcd1")
+func startClusterWithEtcdDir(t *testing.T) (*fixture, string) {
+	f := startCluster(t, 4, cluster.Options{Nodes: 2, Store: cluster.Postgres})
+	return f, filepath.Join(f.Dir(), "etcd1")
 }
 
-// revisionSeen is the highest of etcd's revisions that the nodes have written down.
-func (w *world) revisionSeen() (revision int64) {
-	ctx := testCtx(w.t)
-	db, err := pgx.Connect(ctx, w.Store.URL())
-	w.must(err)
+// storedRevision returns the highest etcd revision that the nodes have recorded in the store.
+func (f *fixture) storedRevision() (revision int64) {
+	ctx := testCtx(f.t)
+	db, err := pgx.Connect(ctx, f.Store.URL())
+	f.must(err)
 	defer db.Close(ctx)
-	w.must(db.QueryRow(ctx, "SELECT revision FROM birth").Scan(&revision))
+	f.must(db.QueryRow(ctx, "SELECT revision FROM birth").Scan(&revision))
 	return revision
 }
 
-// barred checks what holds while etcd is not the one that the store knows, and after the
-// operator's command.
-func (w *world) barred(cause string) {
-	t := w.t
-	w.must(testkit.Await(waitCtx(t), "nodes that say so", func(context.Context) (bool, string, error) {
-		for _, n := range w.Nodes() {
+// checkEtcdMismatch checks that the nodes log cause and keep their sessions while etcd doesn't match the store, and
+// that they recover after the new-generation command.
+func (f *fixture) checkEtcdMismatch(cause string) {
+	t := f.t
+	f.must(testkit.Await(waitCtx(t), "every node to log the cause", func(context.Context) (bool, string, error) {
+		for _, n := range f.Nodes() {
 			log, err := os.ReadFile(n.LogPath())
 			if err != nil || !strings.Contains(string(log), cause) {
-				return false, n.Name() + " does not", err
+				return false, n.Name() + " has not logged it", err
 			}
 		}
 		return true, "", nil
 	}))
 	time.Sleep(ownership.DefaultTiming().Failover()) // the sessions must outlast their leases
-	for _, c := range w.clientes {
-		w.send(w.Client(), c, "while etcd is not to be trusted")
-		w.took(c, w.write(c, "while etcd is not to be trusted"))
+	for _, c := range f.accounts {
+		f.send(f.Client(), c, "while etcd is not to be trusted")
+		f.waitAcked(c, f.sendInbound(c, "while etcd is not to be trusted"))
 	}
 	out, err := exec.CommandContext(waitCtx(t), filepath.Join(built.Dir(t), "session-manager"),
-		"new-generation", "--store", w.Store.URL(), "--yes").CombinedOutput()
+		"new-generation", "--store", f.Store.URL(), "--yes").CombinedOutput()
 	if err != nil || !strings.Contains(string(out), "generation 2") {
 		t.Fatalf("new-generation: %v\n%s", err, out)
 	}
-	for _, c := range w.clientes {
-		w.must(testkit.Await(waitCtx(t), "an owner of the new generation", func(ctx context.Context) (bool, string, error) {
-			o, err := w.Client().Owner(ctx, c)
+	for _, c := range f.accounts {
+		f.must(testkit.Await(waitCtx(t), "an owner in the new generation", func(ctx context.Context) (bool, string, error) {
+			o, err := f.Client().Owner(ctx, c)
 			return err == nil && strings.HasPrefix(o.Epoch, "2."), o.Owner + " " + o.Epoch, nil
 		}))
-		w.send(w.Client(), c, "in the new generation")
-		w.arrivedOnce(c, "while etcd is not to be trusted", "in the new generation")
-		w.took(c, w.write(c, "in the new generation"))
+		f.send(f.Client(), c, "in the new generation")
+		f.waitShownOnce(c, "while etcd is not to be trusted", "in the new generation")
+		f.waitAcked(c, f.sendInbound(c, "in the new generation"))
 	}
-	w.clean(0)
+	f.wantNoViolations(0)
 }

@@ -12,15 +12,15 @@ import (
 	"session-manager/bench/testkit/cluster"
 )
 
-// A group is created, changed and left at a node that does not own the account. Answers are as the document says.
-func TestGroupsAreRunByTheAPI(t *testing.T) {
+// A group is created, changed, left and joined again through a node that doesn't own the account.
+func TestGroupCommands(t *testing.T) {
 	t.Parallel()
-	w := joinShared(t, cluster.SQLite, 1)
-	c := w.clientes[0]
-	n := w.another(c)
+	f := joinShared(t, cluster.SQLite, 1)
+	c := f.accounts[0]
+	n := f.nonOwner(c)
 	ctx := testCtx(t)
-	eva, leo := w.addPhone("Eva"), w.addPhone("Leo")
-	w.must(w.Emulator.RefuseGroups(ctx, eva, server.GroupRefusal{Code: 403}))
+	eva, leo := f.addPhone("Eva"), f.addPhone("Leo")
+	f.must(f.Emulator.RefuseGroups(ctx, eva, server.GroupRefusal{Code: 403}))
 	type results []struct {
 		Phone, Reason string
 		OK            bool
@@ -28,60 +28,62 @@ func TestGroupsAreRunByTheAPI(t *testing.T) {
 			MessageID string `json:"message_id"`
 		}
 	}
-	var made struct {
+	var created struct {
 		ID, Role string
 		Size     int
 		Results  results
 	}
-	w.ask(n, "POST", "/groups", c, map[string]any{"subject": "Order 4711", "participants": []string{w.ana, eva}, "invite": true}, 201, &made)
-	r := made.Results
-	if made.Role != "superadmin" || made.Size != 2 || len(r) != 2 || !r[0].OK || r[1].Reason != "PRIVACY" || r[1].Invite == nil {
-		t.Fatalf("%+v", made)
+	f.mustDo(n, "POST", "/groups", c, map[string]any{"subject": "Order 4711", "participants": []string{f.ana, eva}, "invite": true}, 201,
+		&created)
+	r := created.Results
+	if created.Role != "superadmin" || created.Size != 2 || len(r) != 2 || !r[0].OK || r[1].Reason != "PRIVACY" || r[1].Invite == nil {
+		t.Fatalf("%+v", created)
 	}
-	w.must(w.WaitShownOnce(ctx, eva, ""))
-	w.must(w.Emulator.Accept(ctx, eva, r[1].Invite.MessageID))
-	at := "/groups/" + url.PathEscape(made.ID)
+	f.must(f.WaitShownOnce(ctx, eva, ""))
+	f.must(f.Emulator.Accept(ctx, eva, r[1].Invite.MessageID))
+	path := "/groups/" + url.PathEscape(created.ID)
 	change := map[string]any{"subject": "Order 4712", "description": "What it is about", "disappearing_seconds": 86400}
-	w.ask(n, "PATCH", at, c, change, 200, nil)
-	w.ask(n, "PATCH", at, c, map[string]any{"description": nil, "join_approval": true}, 200, nil)
-	w.ask(n, "PATCH", at, c, map[string]any{}, 400, nil)
+	f.mustDo(n, "PATCH", path, c, change, 200, nil)
+	f.mustDo(n, "PATCH", path, c, map[string]any{"description": nil, "join_approval": true}, 200, nil)
+	f.mustDo(n, "PATCH", path, c, map[string]any{}, 400, nil)
 	var added struct{ Results results }
-	w.ask(n, "POST", at+"/participants", c, map[string]any{"action": "promote", "participants": []string{eva, leo}}, 200, &added)
+	f.mustDo(n, "POST", path+"/participants", c, map[string]any{"action": "promote", "participants": []string{eva, leo}}, 200, &added)
 	if r := added.Results; !r[0].OK || r[1].Reason != "NOT_MEMBER" {
 		t.Errorf("%+v", r)
 	}
 	var link struct{ Code, URL string }
-	w.ask(n, "DELETE", at+"/invite", c, nil, 200, &link)
-	_, err := w.Emulator.ChangeGroup(ctx, made.ID, server.GroupChange{Join: []string{leo}})
-	w.must(err)
-	w.ask(n, "POST", at+"/requests", c, map[string]any{"action": "approve", "participants": []string{leo}}, 200, &added)
-	w.ask(n, "POST", at+"/leave", c, nil, 204, nil)
-	w.ask(n, "PATCH", at, c, map[string]any{"subject": "mine"}, 403, nil)
+	f.mustDo(n, "DELETE", path+"/invite", c, nil, 200, &link)
+	_, err := f.Emulator.ChangeGroup(ctx, created.ID, server.GroupChange{Join: []string{leo}})
+	f.must(err)
+	f.mustDo(n, "POST", path+"/requests", c, map[string]any{"action": "approve", "participants": []string{leo}}, 200, &added)
+	f.mustDo(n, "POST", path+"/leave", c, nil, 204, nil)
+	f.mustDo(n, "PATCH", path, c, map[string]any{"subject": "mine"}, 403, nil)
 	var joined struct{ ID, State string }
-	w.ask(n, "POST", "/groups/join", c, map[string]any{"code": link.URL}, 200, &joined)
-	if joined.ID != made.ID || joined.State != "requested" {
+	f.mustDo(n, "POST", "/groups/join", c, map[string]any{"code": link.URL}, 200, &joined)
+	if joined.ID != created.ID || joined.State != "requested" {
 		t.Errorf("%+v", joined)
 	}
-	w.clean(0)
+	f.wantNoViolations(0)
 }
 
-// The owner is killed when WhatsApp has created a group, and before it can say so. Whoever asks again under the same key gets that group.
-func TestAGroupOfAKilledOwnerIsCreatedOnce(t *testing.T) {
+// The owner is killed after WhatsApp has created a group, but before it can respond. A retry with the same key returns
+// that group.
+func TestGroupIsCreatedOnceAcrossFailover(t *testing.T) {
 	t.Parallel()
-	w := begin(t, 1, cluster.Options{Nodes: 2, Store: cluster.Postgres})
-	c := w.clientes[0]
-	owner := w.owner(c)
+	f := startCluster(t, 1, cluster.Options{Nodes: 2, Store: cluster.Postgres})
+	c := f.accounts[0]
+	owner := f.owner(c)
 	ctx := testCtx(t)
-	w.send(w.Client(), c, "before") // which looks Ana up
-	w.must(w.Emulator.SetFault(ctx, fault.Fault{Kind: fault.Delay, Number: cluster.NumberOf(c), DelayMS: 8000}))
+	f.send(f.Client(), c, "before") // resolves Ana's number before the delay starts
+	f.must(f.Emulator.SetFault(ctx, fault.Fault{Kind: fault.Delay, Number: cluster.NumberOf(c), DelayMS: 8000}))
 	lost := make(chan error, 1)
 	go func() {
-		_, err := owner.Client().CreateGroup(ctx, c, "Order 4711", "order-4711", w.ana)
+		_, err := owner.Client().CreateGroup(ctx, c, "Order 4711", "order-4711", f.ana)
 		lost <- err
 	}()
 	var created string
-	w.must(testkit.Await(ctx, "the group", func(ctx context.Context) (bool, string, error) {
-		events, err := w.Emulator.Events(ctx, 0)
+	f.must(testkit.Await(ctx, "the group to be created", func(ctx context.Context) (bool, string, error) {
+		events, err := f.Emulator.Events(ctx, 0)
 		for _, e := range events {
 			if e.Kind == referee.KindGroup {
 				created = e.Peer
@@ -91,16 +93,16 @@ func TestAGroupOfAKilledOwnerIsCreatedOnce(t *testing.T) {
 	}))
 	owner.Kill()
 	if err := <-lost; err == nil {
-		t.Fatal("the owner answered before it was killed")
+		t.Fatal("the owner responded before it was killed")
 	}
-	w.must(w.Emulator.ClearFaults(ctx))
-	w.back(w.clientes, owner)
+	f.must(f.Emulator.ClearFaults(ctx))
+	f.waitFailover(f.accounts, owner)
 	for range 2 {
-		again, err := w.Client(owner).CreateGroup(ctx, c, "Order 4711", "order-4711", w.ana)
-		w.must(err)
+		again, err := f.Client(owner).CreateGroup(ctx, c, "Order 4711", "order-4711", f.ana)
+		f.must(err)
 		if again.ID != created {
-			t.Errorf("another group: %s, want %s", again.ID, created)
+			t.Errorf("got group %s, want %s", again.ID, created)
 		}
 	}
-	w.clean(0)
+	f.wantNoViolations(0)
 }

@@ -15,8 +15,8 @@ import (
 	"session-manager/node/ownership"
 )
 
-// beginWithKeys starts a cluster that wants keys, and returns an operator's.
-func beginWithKeys(t *testing.T, nodes int) (w *world, key string) {
+// startClusterWithKeys starts a private cluster that requires API keys, and returns an operator key.
+func startClusterWithKeys(t *testing.T, nodes int) (f *fixture, key string) {
 	t.Helper()
 	dir, bin := t.TempDir(), built.Dir(t)
 	file := filepath.Join(dir, "keys")
@@ -26,75 +26,75 @@ func beginWithKeys(t *testing.T, nodes int) (w *world, key string) {
 		t.Fatal(err)
 	}
 	c := startPrivate(t, cluster.Options{Nodes: nodes, FewPrekeys: true, NodeArgs: []string{"--api-keys-file", file}})
-	return &world{Cluster: c, t: t}, strings.TrimSpace(string(operator))
+	return &fixture{Cluster: c, t: t}, strings.TrimSpace(string(operator))
 }
 
-// A tenant's key works at every node, for what it is for, and at none once it is revoked: open streams end too.
-// So it is while etcd is away.
-func TestAKeyIsRevokedEverywhere(t *testing.T) {
+// A tenant's key works at every node, within its scope. Revoking it takes effect everywhere and ends open streams, even
+// while etcd is unavailable.
+func TestKeyIsRevokedEverywhere(t *testing.T) {
 	t.Parallel()
-	w, operator := beginWithKeys(t, 3)
-	ops := w.Client()
+	f, operator := startClusterWithKeys(t, 3)
+	ops := f.Client()
 	ops.APIKey = operator
 	const cliente = ownership.Cliente(51)
-	_, err := cluster.Pair(waitCtx(t), ops, w.Emulator, cliente, cluster.NumberOf(cliente))
-	w.must(err)
+	_, err := cluster.Pair(waitCtx(t), ops, f.Emulator, cliente, cluster.NumberOf(cliente))
+	f.must(err)
 
-	for _, isAway := range []bool{false, true} {
-		if isAway {
-			for _, e := range w.Etcd {
-				w.must(e.Pause())
+	for _, etcdPaused := range []bool{false, true} {
+		if etcdPaused {
+			for _, e := range f.Etcd {
+				f.must(e.Pause())
 				defer e.Resume()
 			}
 		}
 		key, err := ops.MakeKey(waitCtx(t), "shop", "51", "read")
-		w.must(err)
+		f.must(err)
 		var streams sync.WaitGroup
 		var ended [3]time.Time
-		for i, n := range w.Nodes() {
+		for i, n := range f.Nodes() {
 			tenant := n.Client()
 			tenant.APIKey = key
-			testwait.Eventually(t, "the key is known", func() bool { _, err := tenant.Status(waitCtx(t), cliente); return err == nil })
-			if _, err := tenant.Status(waitCtx(t), 52); !refusedWith(err, http.StatusForbidden) {
-				t.Errorf("%s, another cliente: %v", n.Name(), err)
+			testwait.Eventually(t, "the node to accept the key", func() bool { _, err := tenant.Status(waitCtx(t), cliente); return err == nil })
+			if _, err := tenant.Status(waitCtx(t), 52); !hasStatus(err, http.StatusForbidden) {
+				t.Errorf("%s, another account: got %v, want 403", n.Name(), err)
 			}
-			if err := tenant.Order(waitCtx(t), "POST", "/session/stop", cliente); !refusedWith(err, http.StatusForbidden) {
-				t.Errorf("%s, an order: %v", n.Name(), err)
+			if err := tenant.Order(waitCtx(t), "POST", "/session/stop", cliente); !hasStatus(err, http.StatusForbidden) {
+				t.Errorf("%s, a command: got %v, want 403", n.Name(), err)
 			}
 			request, err := http.NewRequestWithContext(waitCtx(t), "GET", n.URL()+"/events", nil)
-			w.must(err)
+			f.must(err)
 			request.Header.Set("X-Cliente-Id", cliente.String())
 			request.Header.Set("X-API-Key", key)
-			answer, err := (&http.Transport{DisableKeepAlives: true}).RoundTrip(request)
-			w.must(err)
+			response, err := (&http.Transport{DisableKeepAlives: true}).RoundTrip(request)
+			f.must(err)
 			streams.Go(func() {
-				defer answer.Body.Close()
-				_, _ = io.Copy(io.Discard, answer.Body)
+				defer response.Body.Close()
+				_, _ = io.Copy(io.Discard, response.Body)
 				ended[i] = time.Now()
 			})
 		}
-		begun := time.Now()
-		w.must(ops.Order(waitCtx(t), "DELETE", "/keys/shop", 0))
-		for _, n := range w.Nodes() {
+		start := time.Now()
+		f.must(ops.Order(waitCtx(t), "DELETE", "/keys/shop", 0))
+		for _, n := range f.Nodes() {
 			tenant := n.Client()
 			tenant.APIKey = key
-			testwait.Eventually(t, "the key is refused", func() bool {
+			testwait.Eventually(t, "the node to reject the key", func() bool {
 				_, err := tenant.Status(waitCtx(t), cliente)
-				return refusedWith(err, http.StatusUnauthorized)
+				return hasStatus(err, http.StatusUnauthorized)
 			})
 		}
-		all := time.Since(begun)
+		all := time.Since(start)
 		streams.Wait()
 		last := time.Duration(0)
-		for _, at := range ended {
-			last = max(last, at.Sub(begun))
+		for _, end := range ended {
+			last = max(last, end.Sub(start))
 		}
-		t.Logf("etcd away: %v; refused by all nodes after %v, the last stream ended after %v",
-			isAway, all.Round(time.Millisecond), last.Round(time.Millisecond))
+		t.Logf("etcd paused: %v; all nodes rejected the key after %v, and the last stream ended after %v",
+			etcdPaused, all.Round(time.Millisecond), last.Round(time.Millisecond))
 	}
 }
 
-func refusedWith(err error, status int) bool {
-	refused, ok := err.(*cluster.Refusal)
-	return ok && refused.Status == status
+func hasStatus(err error, status int) bool {
+	apiErr, ok := err.(*cluster.Refusal)
+	return ok && apiErr.Status == status
 }

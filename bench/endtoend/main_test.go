@@ -12,6 +12,6 @@ import (
 var built = testbin.Programs{Further: []string{baseline.Program}, Cleanup: closeClusters}
 
 func TestMain(m *testing.M) {
-	// whatsmeow's clients end it after a minute.
+	// whatsmeow ends this goroutine only after a minute.
 	built.Main(m, goleak.IgnoreAnyFunction("go.mau.fi/whatsmeow.(*Client).handleHistorySyncNotificationLoop"))
 }

@@ -10,104 +10,105 @@ import (
 	"session-manager/node/lib/testwait"
 )
 
-// Every kind of message goes out by a node that doesn't own the account, and what refers to an earlier one finds that in the event log,
-// also at the account's next owner.
-func TestMessagesOfEveryKind(t *testing.T) {
+// Every type of message is sent through a node that doesn't own the account. Replies, edits and reactions find the
+// original in the event log, even after a failover.
+func TestSendEveryMessageType(t *testing.T) {
 	t.Parallel()
 	for _, store := range []string{cluster.Postgres, cluster.SQLite} {
 		t.Run(store, func(t *testing.T) {
 			t.Parallel()
 			killOwner := store == cluster.Postgres
-			var w *world
+			var f *fixture
 			if killOwner {
-				w = begin(t, 1, cluster.Options{Nodes: 2, Store: store, NodeArgs: []string{cluster.FilesPrivate}})
+				f = startCluster(t, 1, cluster.Options{Nodes: 2, Store: store, NodeArgs: []string{cluster.FilesPrivate}})
 			} else {
-				w = joinShared(t, store, 1)
+				f = joinShared(t, store, 1)
 			}
-			c := w.clientes[0]
-			at := w.another(c)
+			c := f.accounts[0]
+			node := f.nonOwner(c)
 			var sent struct {
 				ID   string `json:"message_id"`
 				Chat string `json:"chat"`
 			}
 			send := func(method, path string, body object) string {
 				t.Helper()
-				w.ask(at, method, path, c, body, http.StatusOK, &sent)
+				f.mustDo(node, method, path, c, body, http.StatusOK, &sent)
 				return sent.ID
 			}
-			shown := func(id string, fits func(m *phone.Message) bool) {
+			waitMessage := func(id string, match func(m *phone.Message) bool) {
 				t.Helper()
 				testwait.Eventually(t, "message "+id, func() bool {
-					inbox, err := w.Emulator.Inbox(waitCtx(t), w.ana)
-					w.must(err)
+					inbox, err := f.Emulator.Inbox(waitCtx(t), f.ana)
+					f.must(err)
 					for i := range inbox {
-						if inbox[i].ID == id && fits(&inbox[i]) {
+						if inbox[i].ID == id && match(&inbox[i]) {
 							return true
 						}
 					}
 					return false
 				})
 			}
-			shown(send("POST", "/send", object{"to": w.ana, "type": "location", "latitude": 1.5, "longitude": 2}),
+			waitMessage(send("POST", "/send", object{"to": f.ana, "type": "location", "latitude": 1.5, "longitude": 2}),
 				func(m *phone.Message) bool { return m.Location != nil && m.Location.Latitude == 1.5 })
-			if sent.Chat != w.ana+"@s.whatsapp.net" {
-				t.Errorf("the chat is %q", sent.Chat)
+			if sent.Chat != f.ana+"@s.whatsapp.net" {
+				t.Errorf("got chat %q, want Ana's JID", sent.Chat)
 			}
-			file := w.from([]byte("%PDF-1.4 hola"))
-			shown(send("POST", "/send", object{"to": w.ana, "type": "document", "caption": "read", "file": object{"url": file + "/report.pdf"}}),
+			file := f.serveFile([]byte("%PDF-1.4 hola"))
+			waitMessage(send("POST", "/send", object{"to": f.ana, "type": "document", "caption": "read",
+				"file": object{"url": file + "/report.pdf"}}),
 				func(m *phone.Message) bool {
 					return m.File != nil && m.File.Problem == "" && m.File.Filename == "report.pdf" && m.Caption == "read"
 				})
-			poll := send("POST", "/send", object{"to": w.ana, "type": "poll", "poll": object{"name": "When?", "options": []string{"now", "later"}}})
-			shown(poll, func(m *phone.Message) bool { return m.Poll != nil })
-			_, err := w.Emulator.Vote(waitCtx(t), w.ana, phone.Writing{To: cluster.NumberOf(c), ID: poll, Options: []string{"now"}})
-			w.must(err)
-			w.event(c, func(e *envelope) bool {
+			poll := send("POST", "/send", object{"to": f.ana, "type": "poll", "poll": object{"name": "When?", "options": []string{"now", "later"}}})
+			waitMessage(poll, func(m *phone.Message) bool { return m.Poll != nil })
+			_, err := f.Emulator.Vote(waitCtx(t), f.ana, phone.Writing{To: cluster.NumberOf(c), ID: poll, Options: []string{"now"}})
+			f.must(err)
+			f.waitEvent(c, func(e *envelope) bool {
 				votes, _ := e.Payload["votes"].([]any)
 				return e.Event == "poll.vote" && len(votes) == 1
 			})
 
-			came, err := w.Emulator.Write(waitCtx(t), w.ana, phone.Writing{To: cluster.NumberOf(c), Type: "document",
+			incoming, err := f.Emulator.Write(waitCtx(t), f.ana, phone.Writing{To: cluster.NumberOf(c), Type: "document",
 				File: &phone.Attachment{Data: []byte("%PDF-1.4 adiós"), Filename: "../x.pdf"}})
-			w.must(err)
-			w.took(c, came)
-			if got := w.ask(at, "GET", "/messages/"+came+"/media", c, nil, http.StatusOK, nil); got != "%PDF-1.4 adiós" {
-				t.Errorf("the file is %q", got)
+			f.must(err)
+			f.waitAcked(c, incoming)
+			if got := f.mustDo(node, "GET", "/messages/"+incoming+"/media", c, nil, http.StatusOK, nil); got != "%PDF-1.4 adiós" {
+				t.Errorf("got the file %q", got)
 			}
 
-			asked, own := w.write(c, "question"), send("POST", "/send", object{"to": w.ana, "message": "first"})
-			w.took(c, asked)
+			question, own := f.sendInbound(c, "question"), send("POST", "/send", object{"to": f.ana, "message": "first"})
+			f.waitAcked(c, question)
 			if killOwner {
-				killed := w.owner(c)
+				killed := f.owner(c)
 				killed.Kill()
-				w.back(w.clientes, killed)
+				f.waitFailover(f.accounts, killed)
 			}
-			shown(send("POST", "/send", object{"to": w.ana, "message": "answer", "reply_to": asked}),
+			waitMessage(send("POST", "/send", object{"to": f.ana, "message": "answer", "reply_to": question}),
 				func(m *phone.Message) bool {
-					return m.ReplyTo != nil && m.ReplyTo.ID == asked && m.ReplyTo.Text == "question"
+					return m.ReplyTo != nil && m.ReplyTo.ID == question && m.ReplyTo.Text == "question"
 				})
-			send("PUT", "/messages/"+own, object{"chat": w.ana, "message": "second"})
-			shown(own, func(m *phone.Message) bool { return m.Edited && m.Text == "second" })
-			send("POST", "/messages/"+asked+"/reaction", object{"chat": w.ana, "emoji": "👍"})
-			w.event(c, func(e *envelope) bool {
+			send("PUT", "/messages/"+own, object{"chat": f.ana, "message": "second"})
+			waitMessage(own, func(m *phone.Message) bool { return m.Edited && m.Text == "second" })
+			send("POST", "/messages/"+question+"/reaction", object{"chat": f.ana, "emoji": "👍"})
+			f.waitEvent(c, func(e *envelope) bool {
 				return e.Event == "message.reaction" && e.Payload["emoji"] == "👍" && e.Payload["source"] == "api"
 			})
-			w.ask(at, "POST", "/chats/"+w.ana+"/read", c, object{"message_ids": []string{asked}}, http.StatusNoContent, nil)
-			w.ask(at, "POST", "/chats/"+w.ana+"/typing", c, object{"state": "typing"}, http.StatusNoContent, nil)
-			send("DELETE", "/messages/"+own+"?chat="+w.ana, nil)
-			shown(own, func(m *phone.Message) bool { return m.Revoked })
-			w.ask(at, "PUT", "/messages/"+own, c, object{"chat": w.ana, "message": "third"}, http.StatusConflict, nil)
-			w.ask(at, "POST", "/messages/"+asked+"/reaction", c, object{"chat": w.ana, "emoji": "ok thanks"}, http.StatusBadRequest, nil)
-			shown(send("POST", "/send", object{"to": w.ana, "message": "sorry", "reply_to": own}),
+			f.mustDo(node, "POST", "/chats/"+f.ana+"/read", c, object{"message_ids": []string{question}}, http.StatusNoContent, nil)
+			f.mustDo(node, "POST", "/chats/"+f.ana+"/typing", c, object{"state": "typing"}, http.StatusNoContent, nil)
+			send("DELETE", "/messages/"+own+"?chat="+f.ana, nil)
+			waitMessage(own, func(m *phone.Message) bool { return m.Revoked })
+			f.mustDo(node, "PUT", "/messages/"+own, c, object{"chat": f.ana, "message": "third"}, http.StatusConflict, nil)
+			f.mustDo(node, "POST", "/messages/"+question+"/reaction", c, object{"chat": f.ana, "emoji": "ok thanks"}, http.StatusBadRequest, nil)
+			waitMessage(send("POST", "/send", object{"to": f.ana, "message": "sorry", "reply_to": own}),
 				func(m *phone.Message) bool { return m.ReplyTo != nil && m.ReplyTo.ID == own && m.ReplyTo.Text == "" })
-			w.clean(0)
+			f.wantNoViolations(0)
 		})
 	}
 }
 
-// from serves a file under any path.
-func (w *world) from(file []byte) (url string) {
+// serveFile starts a server that returns the file for any path, and returns its URL.
+func (f *fixture) serveFile(file []byte) (url string) {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(file) }))
-	w.t.Cleanup(server.Close)
+	f.t.Cleanup(server.Close)
 	return server.URL
 }

@@ -17,16 +17,16 @@ import (
 	"session-manager/node/ownership"
 )
 
-// traffic sends through all nodes in turn until stop, and then says how many sends there were
-// and what went wrong.
-func (w *world) traffic(every time.Duration) (stop func() (sent []string, longest time.Duration)) {
+// startTraffic sends messages through all nodes in turn, and fails the test if a send fails. The returned function
+// stops it, and returns the texts that were sent and the longest latency.
+func (f *fixture) startTraffic(interval time.Duration) (stop func() (sent []string, longest time.Duration)) {
 	ctx, cancel := context.WithCancel(context.Background())
-	var mu sync.Mutex // guards what follows
+	var mu sync.Mutex // guards sent and longest
 	var sent []string
 	var longest time.Duration
-	var work sync.WaitGroup
-	work.Go(func() {
-		pace := time.NewTicker(every)
+	var wg sync.WaitGroup
+	wg.Go(func() {
+		pace := time.NewTicker(interval)
 		defer pace.Stop()
 		for n := 0; ; n++ {
 			select {
@@ -34,127 +34,127 @@ func (w *world) traffic(every time.Duration) (stop func() (sent []string, longes
 				return
 			case <-pace.C:
 			}
-			c := w.clientes[n%len(w.clientes)]
-			node := w.Nodes()[n%len(w.Nodes())]
+			c := f.accounts[n%len(f.accounts)]
+			node := f.Nodes()[n%len(f.Nodes())]
 			if node.URL() == "http://" { // not started yet
-				node = w.Nodes()[0]
+				node = f.Nodes()[0]
 			}
 			client := node.Client()
-			work.Go(func() {
+			wg.Go(func() {
 				text := fmt.Sprintf("traffic %d", n)
-				begun := time.Now()
+				start := time.Now()
 				ctx, cancel := context.WithTimeout(context.Background(), testwait.Timeout)
 				defer cancel()
-				_, err := client.Send(ctx, c, w.message(c, text))
+				_, err := client.Send(ctx, c, f.message(c, text))
 				mu.Lock()
 				defer mu.Unlock()
 				if err != nil {
-					w.t.Errorf("%s for cliente %s: %v", text, c, err)
+					f.t.Errorf("%s from account %s: %v", text, c, err)
 					return
 				}
-				sent = append(sent, w.message(c, text).Text)
-				longest = max(longest, time.Since(begun))
+				sent = append(sent, f.message(c, text).Text)
+				longest = max(longest, time.Since(start))
 			})
 		}
 	})
 	stop = func() ([]string, time.Duration) {
 		cancel()
-		work.Wait()
+		wg.Wait()
 		return sent, longest
 	}
-	w.t.Cleanup(func() { stop() }) // a test that fails does not come to it
+	f.t.Cleanup(func() { stop() }) // in case the test fails early
 	return stop
 }
 
-// shownOnce checks that Ana's phone shows each text once.
-func (w *world) shownOnce(texts []string) {
-	w.t.Helper()
-	inbox, err := w.Emulator.Inbox(waitCtx(w.t), w.ana)
-	w.must(err)
+// wantShownOnce checks, without waiting, that Ana's phone shows each text once.
+func (f *fixture) wantShownOnce(texts []string) {
+	f.t.Helper()
+	inbox, err := f.Emulator.Inbox(waitCtx(f.t), f.ana)
+	f.must(err)
 	shown := make(map[string]int)
 	for _, m := range inbox {
 		shown[m.Text]++
 	}
 	for _, text := range texts {
 		if shown[text] != 1 {
-			w.t.Errorf("%q is shown %d times", text, shown[text])
+			f.t.Errorf("%q is shown %d times, want 1", text, shown[text])
 		}
 	}
 }
 
-// operate runs the operator's tool against the first node.
-func (w *world) operate(args ...string) string {
-	w.t.Helper()
-	args = append(args, "--url", w.Nodes()[0].URL())
-	out, err := exec.CommandContext(waitCtx(w.t), filepath.Join(built.Dir(w.t), "session-manager"), args...).CombinedOutput()
+// operate runs a session-manager command against the first node, and returns its output.
+func (f *fixture) operate(args ...string) string {
+	f.t.Helper()
+	args = append(args, "--url", f.Nodes()[0].URL())
+	out, err := exec.CommandContext(waitCtx(f.t), filepath.Join(built.Dir(f.t), "session-manager"), args...).CombinedOutput()
 	if err != nil {
-		w.t.Fatalf("session-manager %q: %v\n%s", args, err, out)
+		f.t.Fatalf("session-manager %q: %v\n%s", args, err, out)
 	}
 	return string(bytes.TrimSpace(out))
 }
 
-// owned counts the clientes of each node.
-func (w *world) owned() map[string]int {
+// ownedCounts returns the number of accounts that each node owns.
+func (f *fixture) ownedCounts() map[string]int {
 	counts := make(map[string]int)
-	for _, c := range w.clientes {
-		counts[w.owner(c).Name()]++
+	for _, c := range f.accounts {
+		counts[f.owner(c).Name()]++
 	}
 	return counts
 }
 
-// A node that joins gets its share without a failed request; an operator moves one cliente, where
-// it stays, and empties a node, which stays empty.
-func TestPlannedMoves(t *testing.T) {
+// A new node gets its share of accounts without any request failing. An account that an operator moves stays on its
+// node, and a drained node stays empty, until the operator undoes it.
+func TestRebalanceMoveAndDrain(t *testing.T) {
 	testbin.Slow(t)
 	t.Parallel()
-	w := begin(t, 24, cluster.Options{Nodes: 2, Store: cluster.Postgres, NodeArgs: []string{rebalance, "5"}})
-	stop := w.traffic(20 * time.Millisecond)
-	joined, err := w.AddNode(waitCtx(t))
-	w.must(err)
-	begun := time.Now()
+	f := startCluster(t, 24, cluster.Options{Nodes: 2, Store: cluster.Postgres, NodeArgs: []string{rebalanceRate, "5"}})
+	stop := f.startTraffic(20 * time.Millisecond)
+	joined, err := f.AddNode(waitCtx(t))
+	f.must(err)
+	start := time.Now()
 	placed := func(ctx context.Context) (bool, string, error) {
 		misplaced := 0
-		for _, c := range w.clientes {
-			o, err := w.Client().Owner(ctx, c)
+		for _, c := range f.accounts {
+			o, err := f.Client().Owner(ctx, c)
 			if err != nil || o.Owner != o.Placement {
 				misplaced++
 			}
 		}
-		return misplaced == 0, fmt.Sprintf("%d clientes are not where the ring places them", misplaced), nil
+		return misplaced == 0, fmt.Sprintf("%d accounts are not on their ring node", misplaced), nil
 	}
-	w.must(testkit.Await(waitCtx(t), "balance", placed))
-	t.Logf("%s joined; balanced after %v: %v", joined.Name(), time.Since(begun).Round(time.Millisecond), w.owned())
-	if w.owned()[joined.Name()] == 0 {
-		t.Error("the new node has nothing")
+	f.must(testkit.Await(waitCtx(t), "balance", placed))
+	t.Logf("%s joined; balanced after %v: %v", joined.Name(), time.Since(start).Round(time.Millisecond), f.ownedCounts())
+	if f.ownedCounts()[joined.Name()] == 0 {
+		t.Error("the new node owns no accounts")
 	}
 
 	var c ownership.Cliente
-	for _, one := range w.clientes {
-		if w.owner(one) != joined {
+	for _, one := range f.accounts {
+		if f.owner(one) != joined {
 			c = one
 		}
 	}
-	if out, want := w.operate("move", c.String(), "--to", joined.Name()), fmt.Sprintf("cliente %s is at %s", c, joined.Name()); out != want {
-		t.Errorf("move says %q, want %q", out, want)
+	if out, want := f.operate("move", c.String(), "--to", joined.Name()), fmt.Sprintf("cliente %s is at %s", c, joined.Name()); out != want {
+		t.Errorf("move printed %q, want %q", out, want)
 	}
-	if out, want := w.operate("drain", joined.Name()), joined.Name()+" has no clientes"; out != want {
-		t.Errorf("drain says %q, want %q", out, want)
+	if out, want := f.operate("drain", joined.Name()), joined.Name()+" has no clientes"; out != want {
+		t.Errorf("drain printed %q, want %q", out, want)
 	}
-	if n := w.owned()[joined.Name()]; n != 0 {
-		t.Errorf("the drained node owns %d clientes", n)
+	if n := f.ownedCounts()[joined.Name()]; n != 0 {
+		t.Errorf("the drained node owns %d accounts, want 0", n)
 	}
-	w.operate("drain", joined.Name(), "--undo")
-	w.must(testkit.Await(waitCtx(t), "balance", placed))
-	if o := w.owner(c); o != joined {
-		t.Errorf("cliente %s, which an operator moved to %s, is at %s", c, joined.Name(), o.Name())
+	f.operate("drain", joined.Name(), "--undo")
+	f.must(testkit.Await(waitCtx(t), "balance", placed))
+	if o := f.owner(c); o != joined {
+		t.Errorf("account %s was moved to %s, but is at %s", c, joined.Name(), o.Name())
 	}
-	w.operate("move", c.String(), "--undo")
-	w.must(testkit.Await(waitCtx(t), "balance", placed))
-	if o := w.owner(c); o == joined {
-		t.Errorf("cliente %s is still at %s", c, o.Name())
+	f.operate("move", c.String(), "--undo")
+	f.must(testkit.Await(waitCtx(t), "balance", placed))
+	if o := f.owner(c); o == joined {
+		t.Errorf("account %s is still at %s", c, o.Name())
 	}
 	sent, longest := stop()
-	t.Logf("%d sends meanwhile, the longest took %v", len(sent), longest.Round(time.Millisecond))
-	w.shownOnce(sent)
-	w.clean(0)
+	t.Logf("%d sends, of which the slowest took %v", len(sent), longest.Round(time.Millisecond))
+	f.wantShownOnce(sent)
+	f.wantNoViolations(0)
 }

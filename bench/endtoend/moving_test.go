@@ -18,25 +18,25 @@ import (
 	"session-manager/node/ownership"
 )
 
-// gateway is another gateway, of which an account is to be moved: bare whatsmeow in its own process.
+// gateway is another gateway from which accounts are imported. It is plain whatsmeow in a separate process.
 type gateway struct {
-	*world
+	*fixture
 	*baseline.Process
-	file string // its database
+	file string // path of its SQLite database
 	dir  string
 }
 
-// otherGateway starts a gateway over a database in a directory of its own.
-func (w *world) otherGateway() *gateway {
-	w.t.Helper()
-	dir := w.t.TempDir()
-	g := &gateway{world: w, file: filepath.Join(dir, "whatsapp.db"), dir: dir}
-	g.run()
+// startGateway starts a gateway with a new database.
+func (f *fixture) startGateway() *gateway {
+	f.t.Helper()
+	dir := f.t.TempDir()
+	g := &gateway{fixture: f, file: filepath.Join(dir, "whatsapp.db"), dir: dir}
+	g.start()
 	return g
 }
 
-// run starts the gateway again.
-func (g *gateway) run() {
+// start starts the gateway's process.
+func (g *gateway) start() {
 	g.t.Helper()
 	p, err := baseline.Start(waitCtx(g.t), built.Dir(g.t), g.dir, "sqlite:"+g.file, g.EmulatorURL())
 	g.must(err)
@@ -44,32 +44,32 @@ func (g *gateway) run() {
 	g.t.Cleanup(p.Kill)
 }
 
-// stop ends the gateway without logging out.
+// stop stops the gateway without logging out.
 func (g *gateway) stop(c ownership.Cliente) {
 	g.t.Helper()
 	g.must(g.Process.Stop(waitCtx(g.t)))
-	g.offline(c)
+	g.waitOffline(c)
 }
 
-// offline waits until WhatsApp has noticed that the account's program has ended. A login before that would count as a conflict.
-func (w *world) offline(c ownership.Cliente) {
-	w.t.Helper()
-	testwait.Eventually(w.t, cluster.NumberOf(c)+" is offline", func() bool {
-		devices, err := w.Emulator.Devices(waitCtx(w.t))
+// waitOffline waits until the emulator has seen the account disconnect. An earlier login would count as a conflict.
+func (f *fixture) waitOffline(c ownership.Cliente) {
+	f.t.Helper()
+	testwait.Eventually(f.t, cluster.NumberOf(c)+" to go offline", func() bool {
+		devices, err := f.Emulator.Devices(waitCtx(f.t))
 		return err == nil && !slices.ContainsFunc(devices, func(d server.DeviceInfo) bool {
 			return d.Connected && strings.HasPrefix(d.Device, cluster.NumberOf(c)+":")
 		})
 	})
 }
 
-// pair links an account for what is to be cliente c, and has it chat.
+// pair links the phone of account c to the gateway, and exchanges some messages.
 func (g *gateway) pair(c ownership.Cliente) {
 	g.t.Helper()
 	g.must(g.Process.Pair(waitCtx(g.t), []string{cluster.NumberOf(c)}, 1))
 	g.chat(c, "at first")
 }
 
-// chat has the account and Ana write to each other in turn.
+// chat exchanges messages between the account and Ana.
 func (g *gateway) chat(c ownership.Cliente, text string) {
 	g.t.Helper()
 	for n := range 2 {
@@ -77,143 +77,146 @@ func (g *gateway) chat(c ownership.Cliente, text string) {
 			From: []string{cluster.NumberOf(c)}, To: []string{g.ana}, Each: 2, Text: fmt.Sprintf("%s: %s %d", c, text, n),
 		})
 		g.must(err)
-		g.took(c, g.write(c, fmt.Sprint("an answer to ", text, n)))
+		g.waitAcked(c, g.sendInbound(c, fmt.Sprint("an answer to ", text, n)))
 	}
 }
 
-// moved runs session-manager import, and returns what it says.
-func (w *world) moved(args ...string) (string, error) {
-	w.t.Helper()
-	args = append([]string{"import", "--store", w.Store.URL()}, args...)
-	out, err := exec.CommandContext(waitCtx(w.t), filepath.Join(built.Dir(w.t), "session-manager"), args...).CombinedOutput()
+// runImport runs session-manager import and returns its output.
+func (f *fixture) runImport(args ...string) (string, error) {
+	f.t.Helper()
+	args = append([]string{"import", "--store", f.Store.URL()}, args...)
+	out, err := exec.CommandContext(waitCtx(f.t), filepath.Join(built.Dir(f.t), "session-manager"), args...).CombinedOutput()
 	return string(out), err
 }
 
-// move moves an account from a file.
-func (w *world) move(c ownership.Cliente, file string, more ...string) {
-	w.t.Helper()
-	if out, err := w.moved(append([]string{"--from", "sqlite:" + file, "--as", as(c), "--yes"}, more...)...); err != nil {
-		w.t.Fatalf("import: %v\n%s", err, out)
+// importAccount imports an account from a SQLite file, and waits until it is READY.
+func (f *fixture) importAccount(c ownership.Cliente, file string, extraArgs ...string) {
+	f.t.Helper()
+	if out, err := f.runImport(append([]string{"--from", "sqlite:" + file, "--as", importMapping(c), "--yes"}, extraArgs...)...); err != nil {
+		f.t.Fatalf("import: %v\n%s", err, out)
 	}
-	_, err := w.Client().WaitReady(waitCtx(w.t), c)
-	w.must(err)
+	_, err := f.Client().WaitReady(waitCtx(f.t), c)
+	f.must(err)
 }
 
-func as(c ownership.Cliente) string { return fmt.Sprintf("%s=%s", cluster.NumberOf(c), c) }
+func importMapping(c ownership.Cliente) string { return fmt.Sprintf("%s=%s", cluster.NumberOf(c), c) }
 
-// goesOn has an account chat that has come from another gateway. Ana begins: her phone uses the latest ratchets that it knows.
-func (w *world) goesOn(c ownership.Cliente) {
-	w.t.Helper()
+// checkChat exchanges messages with an imported account. Ana writes first, because her phone uses the latest ratchets
+// that it knows.
+func (f *fixture) checkChat(c ownership.Cliente) {
+	f.t.Helper()
 	for n := range 2 {
-		w.took(c, w.write(c, fmt.Sprint("a question ", n)))
+		f.waitAcked(c, f.sendInbound(c, fmt.Sprint("a question ", n)))
 		text := fmt.Sprint("from its new home ", n)
-		w.send(w.Client(), c, text)
-		w.arrivedOnce(c, text)
+		f.send(f.Client(), c, text)
+		f.waitShownOnce(c, text)
 	}
 }
 
-// refused checks that an import fails, and says why.
-func (w *world) refused(c ownership.Cliente, file, want string) {
-	w.t.Helper()
-	out, err := w.moved("--from", "sqlite:"+file, "--as", as(c), "--yes")
+// wantImportError checks that an import fails with a message that contains want.
+func (f *fixture) wantImportError(c ownership.Cliente, file, want string) {
+	f.t.Helper()
+	out, err := f.runImport("--from", "sqlite:"+file, "--as", importMapping(c), "--yes")
 	if err == nil || !strings.Contains(out, want) {
-		w.t.Errorf("import says %q, %v, want %q", out, err, want)
+		f.t.Errorf("import: got %q, %v; want an error with %q", out, err, want)
 	}
 }
 
-// What ruins an account when it moves here from another gateway. In the end no ratchet has forked, and nobody had to send anything again.
-func TestMovingIn(t *testing.T) {
+// Each subtest is a mistake that could ruin an account during an import. In the end no ratchet has forked, and no
+// message had to be sent again.
+func TestImportPitfalls(t *testing.T) {
 	t.Parallel()
-	w := begin(t, 0, cluster.Options{Nodes: 2, Store: cluster.Postgres})
-	trap := func(name string, test func(w *world, c ownership.Cliente)) {
-		c := ownership.Cliente(51 + len(w.clientes))
-		w.clientes = append(w.clientes, c)
-		_, err := w.Emulator.AddPhone(waitCtx(t), cluster.NumberOf(c), name)
-		w.must(err)
+	f := startCluster(t, 0, cluster.Options{Nodes: 2, Store: cluster.Postgres})
+	run := func(name string, test func(f *fixture, c ownership.Cliente)) {
+		c := ownership.Cliente(51 + len(f.accounts))
+		f.accounts = append(f.accounts, c)
+		_, err := f.Emulator.AddPhone(waitCtx(t), cluster.NumberOf(c), name)
+		f.must(err)
 		t.Run(name, func(t *testing.T) {
-			inner := *w
+			inner := *f
 			inner.t = t
 			test(&inner, c)
 		})
 	}
-	trap("the other gateway still runs", func(w *world, c ownership.Cliente) {
-		g := w.otherGateway()
+	run("source is still running", func(f *fixture, c ownership.Cliente) {
+		g := f.startGateway()
 		g.pair(c)
-		w.refused(c, g.file, fmt.Sprintf("%s is open in process %d: stop the other gateway first, without logging out", g.file, g.PID()))
+		f.wantImportError(c, g.file, fmt.Sprintf("%s is open in process %d: stop the other gateway first, without logging out", g.file, g.PID()))
 		g.chat(c, "undisturbed")
 	})
-	trap("it is started again later", func(w *world, c ownership.Cliente) {
-		g := w.otherGateway()
+	run("source is restarted after the import", func(f *fixture, c ownership.Cliente) {
+		g := f.startGateway()
 		g.pair(c)
 		g.stop(c)
-		w.move(c, g.file)
-		g.run()
-		w.must(g.Process.Connect(waitCtx(w.t)))
-		if r, err := g.Process.Report(waitCtx(w.t)); err != nil || r.Accounts != 0 {
-			w.t.Errorf("the other gateway has %d accounts, %v", r.Accounts, err)
+		f.importAccount(c, g.file)
+		g.start()
+		f.must(g.Process.Connect(waitCtx(f.t)))
+		if r, err := g.Process.Report(waitCtx(f.t)); err != nil || r.Accounts != 0 {
+			f.t.Errorf("the source has %d accounts, %v; want 0", r.Accounts, err)
 		}
-		w.goesOn(c)
+		f.checkChat(c)
 	})
-	trap("it was killed after a chat", func(w *world, c ownership.Cliente) {
-		g := w.otherGateway()
+	run("source was killed after a chat", func(f *fixture, c ownership.Cliente) {
+		g := f.startGateway()
 		g.pair(c)
 		g.Kill()
-		w.offline(c)
+		f.waitOffline(c)
 		if log, err := os.Stat(g.file + "-wal"); err != nil || log.Size() == 0 {
-			w.t.Fatalf("it has left no log: %v", err)
+			f.t.Fatalf("the source left no write-ahead log: %v", err)
 		}
-		w.move(c, g.file)
-		w.goesOn(c)
+		f.importAccount(c, g.file)
+		f.checkChat(c)
 	})
-	trap("a copy is imported again", func(w *world, c ownership.Cliente) {
-		g := w.otherGateway()
+	run("old copy is imported again", func(f *fixture, c ownership.Cliente) {
+		g := f.startGateway()
 		g.pair(c)
 		g.stop(c)
-		whole, err := os.ReadFile(g.file)
-		w.must(err)
-		w.move(c, g.file)
-		w.goesOn(c)
-		old := filepath.Join(w.t.TempDir(), "copy.db")
-		w.must(os.WriteFile(old, whole, 0o600))
-		w.refused(c, old, fmt.Sprintf("is already here, as cliente %s: a second import would set its keys back", c))
-		w.goesOn(c)
+		content, err := os.ReadFile(g.file)
+		f.must(err)
+		f.importAccount(c, g.file)
+		f.checkChat(c)
+		old := filepath.Join(f.t.TempDir(), "copy.db")
+		f.must(os.WriteFile(old, content, 0o600))
+		f.wantImportError(c, old, fmt.Sprintf("is already here, as cliente %s: a second import would set its keys back", c))
+		f.checkChat(c)
 	})
 	var before referee.Stats
-	trap("the ratchets are in a second database", func(w *world, c ownership.Cliente) {
-		g := w.otherGateway()
+	run("ratchets are in a second database", func(f *fixture, c ownership.Cliente) {
+		g := f.startGateway()
 		g.pair(c)
 		g.stop(c)
-		if stats, err := w.Emulator.Stats(waitCtx(w.t)); err != nil || stats.Retries > 0 {
-			w.t.Errorf("messages of the other accounts had to be sent again: %+v, %v", stats, err)
+		if stats, err := f.Emulator.Stats(waitCtx(f.t)); err != nil || stats.Retries > 0 {
+			f.t.Errorf("earlier subtests caused retries: %+v, %v", stats, err)
 		}
 		main := g.file
-		g.file = secondDatabase(w.t, main)
-		g.run()
-		w.must(g.Process.Connect(waitCtx(w.t)))
-		g.chat(c, "after a restart") // Ana has to send again what was for the old ratchets
+		g.file = secondDatabase(f.t, main)
+		g.start()
+		f.must(g.Process.Connect(waitCtx(f.t)))
+		g.chat(c, "after a restart") // Ana has to resend what she encrypted with the old ratchets
 		g.stop(c)
 		var err error
-		before, err = w.Emulator.Stats(waitCtx(w.t))
-		w.must(err)
-		w.move(c, main, "--keys-from", "sqlite:"+g.file)
-		w.goesOn(c)
+		before, err = f.Emulator.Stats(waitCtx(f.t))
+		f.must(err)
+		f.importAccount(c, main, "--keys-from", "sqlite:"+g.file)
+		f.checkChat(c)
 	})
-	stats, err := w.Emulator.Stats(waitCtx(t))
+	stats, err := f.Emulator.Stats(waitCtx(t))
 	if err != nil || stats.Conflicts > 0 || stats.Retries > before.Retries {
 		t.Errorf("referee: %+v, %v", stats, err)
 	}
-	w.clean(0)
+	f.wantNoViolations(0)
 }
 
-// secondDatabase returns a database as GOWA makes it for DB_KEYS_URI when it is restarted: it has the device, and no ratchets yet.
+// secondDatabase returns a database like the one that GOWA creates for DB_KEYS_URI on restart. It has the device, but
+// no ratchets.
 func secondDatabase(t *testing.T, file string) string {
 	t.Helper()
 	second := filepath.Join(t.TempDir(), "keys.db")
-	whole, err := os.ReadFile(file)
+	content, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := os.WriteFile(second, whole, 0o600); err != nil {
+	if err := os.WriteFile(second, content, 0o600); err != nil {
 		t.Fatal(err)
 	}
 	db, _, err := baseline.OpenDB("sqlite:" + second)

@@ -23,8 +23,8 @@ import (
 	"session-manager/node/ownership"
 )
 
-// site is the block that people put before one Node.js process: NODE and LISTEN are addresses.
-const site = `daemon off; pid DIR/pid; error_log stderr; events {}
+// nginxConfig is a typical configuration in front of a single Node.js process. The test replaces DIR, NODE and LISTEN.
+const nginxConfig = `daemon off; pid DIR/pid; error_log stderr; events {}
 http {
 	access_log off;
 	client_body_temp_path DIR/b; proxy_temp_path DIR/p; fastcgi_temp_path DIR/f; uwsgi_temp_path DIR/u; scgi_temp_path DIR/s;
@@ -43,14 +43,14 @@ http {
 }
 `
 
-// run starts a program that ends with the test.
-func run(t *testing.T, environment []string, program string, args ...string) {
+// startProgram starts a program that runs until the test ends.
+func startProgram(t *testing.T, environment []string, program string, args ...string) {
 	t.Helper()
 	command := exec.Command(program, args...)
 	command.Env = append(os.Environ(), environment...)
 	command.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
-	var said strings.Builder
-	command.Stdout, command.Stderr = &said, &said
+	var output strings.Builder
+	command.Stdout, command.Stderr = &output, &output
 	if err := command.Start(); err != nil {
 		t.Fatal(err)
 	}
@@ -60,14 +60,14 @@ func run(t *testing.T, environment []string, program string, args ...string) {
 		_ = command.Process.Signal(syscall.SIGTERM)
 		<-ended
 		if t.Failed() {
-			t.Log(said.String())
+			t.Log(output.String())
 		}
 	})
 }
 
-// Who comes from one Node.js process behind NGINX changes nothing but the process: PORT, the NGINX block and the callers
-// stay, as deploy/README.md says.
-func TestInThePlaceOfOneProcess(t *testing.T) {
+// A node can replace a single Node.js process behind NGINX without changes to PORT, the NGINX configuration or the
+// callers, as deploy/README.md promises.
+func TestNodeReplacesSingleProcessBehindNGINX(t *testing.T) {
 	t.Parallel()
 	emu, err := emulator.New(emulator.Options{FewPrekeys: true})
 	if err != nil {
@@ -78,14 +78,14 @@ func TestInThePlaceOfOneProcess(t *testing.T) {
 		t.Fatal(err)
 	}
 	dir := t.TempDir()
-	var at [2]string
-	for i := range at {
+	var addrs [2]string
+	for i := range addrs {
 		port, err := ports.Keep(ports.Loopback)
 		if err != nil {
 			t.Fatal(err)
 		}
 		defer port.Close()
-		at[i] = port.Address()
+		addrs[i] = port.Address()
 	}
 	write := func(name, text string) string {
 		t.Helper()
@@ -96,45 +96,45 @@ func TestInThePlaceOfOneProcess(t *testing.T) {
 		return file
 	}
 	key := emu.RootKey()
-	_, port, _ := strings.Cut(at[0], ":")
-	run(t, []string{"PORT=" + port}, filepath.Join(built.Dir(t), "session-manager"), "serve", "--data", filepath.Join(dir, "data"),
+	_, port, _ := strings.Cut(addrs[0], ":")
+	startProgram(t, []string{"PORT=" + port}, filepath.Join(built.Dir(t), "session-manager"), "serve", "--data", filepath.Join(dir, "data"),
 		"--config", write("session-manager.yaml", "allowed-host: [app.example.com]\n"),
 		"--whatsapp-endpoint", emu.About().Endpoint, "--whatsapp-root-key", hex.EncodeToString(key[:]))
 	nginx := "/usr/sbin/nginx"
-	block := strings.NewReplacer("DIR", dir, "NODE", at[0], "LISTEN", at[1]).Replace(site)
-	run(t, nil, nginx, "-e", "stderr", "-c", write("nginx.conf", block))
+	block := strings.NewReplacer("DIR", dir, "NODE", addrs[0], "LISTEN", addrs[1]).Replace(nginxConfig)
+	startProgram(t, nil, nginx, "-e", "stderr", "-c", write("nginx.conf", block))
 
 	const c, anaNumber = ownership.Cliente(51), "5491122220000"
 	ctx := testCtx(t)
 	call := func(method, path, body string) (int, map[string]any) {
-		request, err := http.NewRequestWithContext(ctx, method, "http://"+at[1]+path, strings.NewReader(body))
+		request, err := http.NewRequestWithContext(ctx, method, "http://"+addrs[1]+path, strings.NewReader(body))
 		if err != nil {
 			t.Fatal(err)
 		}
 		request.Host = "app.example.com"
 		request.Header.Set("X-Cliente-Id", c.String())
 		request.Header.Set("Content-Type", "application/json")
-		answer, err := http.DefaultClient.Do(request)
+		response, err := http.DefaultClient.Do(request)
 		if err != nil {
 			return 0, nil
 		}
-		defer answer.Body.Close()
-		text, _ := io.ReadAll(answer.Body)
-		var said map[string]any
-		_ = json.Unmarshal(text, &said)
-		return answer.StatusCode, said
+		defer response.Body.Close()
+		text, _ := io.ReadAll(response.Body)
+		var result map[string]any
+		_ = json.Unmarshal(text, &result)
+		return response.StatusCode, result
 	}
-	await := func(what string, ok func(said map[string]any) bool) (said map[string]any) {
+	waitStatus := func(what string, ok func(result map[string]any) bool) (result map[string]any) {
 		t.Helper()
 		err := testkit.Await(ctx, what, func(context.Context) (bool, string, error) {
 			var code int
-			code, said = call("GET", "/status", "")
-			return code == http.StatusOK && ok(said), fmt.Sprint(code, said), nil
+			code, result = call("GET", "/status", "")
+			return code == http.StatusOK && ok(result), fmt.Sprint(code, result), nil
 		})
 		if err != nil {
 			t.Fatal(err)
 		}
-		return said
+		return result
 	}
 	if _, err := emu.AddPhone(cluster.NumberOf(c), "Shop"); err != nil {
 		t.Fatal(err)
@@ -142,40 +142,45 @@ func TestInThePlaceOfOneProcess(t *testing.T) {
 	if _, err := emu.AddPhone(anaNumber, "Ana"); err != nil {
 		t.Fatal(err)
 	}
-	begun := time.Now()
-	shown := await("a QR code", func(said map[string]any) bool { return said["needs_qr"] == true && said["qr_code_base64"] != nil })
-	picture := shown["qr_code_base64"]
+	start := time.Now()
+	status := waitStatus("a QR code", func(result map[string]any) bool {
+		return result["needs_qr"] == true && result["qr_code_base64"] != nil
+	})
+	picture := status["qr_code_base64"]
 	if _, err := emu.Scan(ctx, cluster.NumberOf(c), picture.(string)); err != nil {
 		t.Fatal(err)
 	}
-	await("READY", func(said map[string]any) bool { return said["state"] == "READY" && said["can_send_messages"] == true })
-	t.Logf("from nothing to READY in %v", time.Since(begun).Round(time.Millisecond))
-	if code, said := call("POST", "/send", `{"to":"`+anaNumber+`","message":"hola","cliente_id":51}`); code != http.StatusOK || said["ok"] != true {
-		t.Errorf("a send: %d %v", code, said)
+	waitStatus("READY", func(result map[string]any) bool {
+		return result["state"] == "READY" && result["can_send_messages"] == true
+	})
+	t.Logf("paired in %v", time.Since(start).Round(time.Millisecond))
+	if code, result := call("POST", "/send", `{"to":"`+anaNumber+`","message":"hola","cliente_id":51}`); code != http.StatusOK ||
+		result["ok"] != true {
+		t.Errorf("POST /send: got %d %v, want success", code, result)
 	}
-	if code, said := call("GET", "/qr-code", ""); code != http.StatusConflict || said["error"] != "QR_NOT_REQUIRED" {
-		t.Errorf("a QR code that is not due: %d %v", code, said)
+	if code, result := call("GET", "/qr-code", ""); code != http.StatusConflict || result["error"] != "QR_NOT_REQUIRED" {
+		t.Errorf("GET /qr-code when paired: got %d %v, want 409 QR_NOT_REQUIRED", code, result)
 	}
 }
 
-// The last node takes what it may hold, and says so of the rest.
-func TestANodeHoldsNoMoreThanItMay(t *testing.T) {
+// The last remaining node takes over accounts up to --max-sessions, and responds with NODE_FULL for the rest.
+func TestNodeHonorsMaxSessions(t *testing.T) {
 	t.Parallel()
-	w := begin(t, 4, cluster.Options{Nodes: 2, NodeArgs: []string{"--max-sessions", "3"}})
-	w.Nodes()[0].Kill()
-	last := w.Nodes()[1]
-	testwait.Eventually(t, "three are READY, and the fourth is refused", func() bool {
-		ready, refused := 0, 0
-		for _, c := range w.clientes {
-			status, answer, err := w.told(last, "GET", "/status", c)
-			w.must(err)
+	f := startCluster(t, 4, cluster.Options{Nodes: 2, NodeArgs: []string{"--max-sessions", "3"}})
+	f.Nodes()[0].Kill()
+	last := f.Nodes()[1]
+	testwait.Eventually(t, "three READY accounts and one rejected", func() bool {
+		ready, rejected := 0, 0
+		for _, c := range f.accounts {
+			status, response, err := f.do(last, "GET", "/status", c)
+			f.must(err)
 			switch {
-			case strings.Contains(answer, `"READY"`):
+			case strings.Contains(response, `"READY"`):
 				ready++
-			case status == http.StatusServiceUnavailable && strings.Contains(answer, "NODE_FULL"):
-				refused++
+			case status == http.StatusServiceUnavailable && strings.Contains(response, "NODE_FULL"):
+				rejected++
 			}
 		}
-		return ready == 3 && refused == 1
+		return ready == 3 && rejected == 1
 	})
 }

@@ -24,74 +24,77 @@ import (
 	"session-manager/node/ownership"
 )
 
-// description is the OpenAPI document. Every answer that tests get by world.say is held against it.
-type description struct {
-	once sync.Once
-	err  error
-	text *openapi3.T
-	find routers.Router
+// apiSpec is the OpenAPI document. fixture.doBody validates every response against it.
+type apiSpec struct {
+	once   sync.Once
+	err    error
+	doc    *openapi3.T
+	router routers.Router
 }
 
-var described description
+var spec apiSpec
 
-// read reads the document, once.
-func (d *description) read() error {
-	d.once.Do(func() {
+// load loads the document on the first call.
+func (s *apiSpec) load() error {
+	s.once.Do(func() {
 		for _, kind := range []string{"text/html", "text/javascript", "text/css"} {
 			openapi3filter.RegisterBodyDecoder(kind, openapi3filter.FileBodyDecoder)
 		}
 		text, err := os.ReadFile("../../router/openapi.yaml")
 		if err != nil {
-			d.err = err
+			s.err = err
 			return
 		}
-		if d.text, d.err = openapi3.NewLoader().LoadFromData(text); d.err != nil {
+		if s.doc, s.err = openapi3.NewLoader().LoadFromData(text); s.err != nil {
 			return
 		}
-		if d.err = d.text.Validate(context.Background()); d.err == nil {
-			d.find, d.err = gorillamux.NewRouter(d.text)
+		if s.err = s.doc.Validate(context.Background()); s.err == nil {
+			s.router, s.err = gorillamux.NewRouter(s.doc)
 		}
 	})
-	return d.err
+	return s.err
 }
 
-// check returns what the document does not say of an answer, or of a request that was taken.
-func (d *description) check(request *http.Request, said string, response *http.Response, answer []byte) (operationID string, err error) {
-	request.Body = io.NopCloser(strings.NewReader(said))
-	if said != "" {
+// check validates a response and, if the response is a success, its request. It returns the ID of the operation.
+func (s *apiSpec) check(request *http.Request, requestBody string, response *http.Response,
+	responseBody []byte,
+) (operationID string, err error) {
+	request.Body = io.NopCloser(strings.NewReader(requestBody))
+	if requestBody != "" {
 		request.Header.Set("Content-Type", "application/json")
 	}
-	route, part, err := d.find.FindRoute(request)
+	route, params, err := s.router.FindRoute(request)
 	if err != nil {
-		return "", fmt.Errorf("%s %s is not in the document: %w", request.Method, request.URL.Path, err)
+		return "", fmt.Errorf("%s %s is not in the OpenAPI document: %w", request.Method, request.URL.Path, err)
 	}
 	in := &openapi3filter.RequestValidationInput{
-		Request: request, PathParams: part, Route: route,
+		Request: request, PathParams: params, Route: route,
 		Options: &openapi3filter.Options{AuthenticationFunc: openapi3filter.NoopAuthenticationFunc, IncludeResponseStatus: true},
 	}
 	if err := openapi3filter.ValidateRequest(request.Context(), in); err != nil && response.StatusCode < 300 {
-		return "", fmt.Errorf("%s was taken, and the document does not allow it: %w", route.Operation.OperationID, err)
+		return "", fmt.Errorf("%s: the node accepted a request that the OpenAPI document doesn't allow: %w", route.Operation.OperationID, err)
 	}
 	out := &openapi3filter.ResponseValidationInput{
 		RequestValidationInput: in, Status: response.StatusCode, Header: response.Header, Options: in.Options}
-	out.SetBodyBytes(bytes.Clone(answer))
+	out.SetBodyBytes(bytes.Clone(responseBody))
 	if err := openapi3filter.ValidateResponse(request.Context(), out); err != nil {
-		return "", fmt.Errorf("%s answers %d with what the document does not have: %w", route.Operation.OperationID, response.StatusCode, err)
+		return "", fmt.Errorf("%s: the %d response doesn't match the OpenAPI document: %w", route.Operation.OperationID, response.StatusCode, err)
 	}
 	return route.Operation.OperationID, nil
 }
 
-// All operations of the document are asked for at a node that does not own the cliente, and are carried out. Their answers are as it says.
+// The test requests every operation in the OpenAPI document at a node that doesn't own the account, and validates the
+// responses.
 func TestOpenAPIIsWhatNodesDo(t *testing.T) {
 	t.Parallel()
-	w := begin(t, 1, cluster.Options{Nodes: 2, NodeArgs: []string{cluster.AllowPrivate}})
-	w.operations = new(sync.Map)
-	c := w.clientes[0]
-	n := w.another(c)
+	f := startCluster(t, 1, cluster.Options{Nodes: 2, NodeArgs: []string{cluster.AllowPrivate}})
+	f.operations = new(sync.Map)
+	c := f.accounts[0]
+	n := f.nonOwner(c)
 	const fresh = ownership.Cliente(90)
 	must := func(status int, method, path string, c ownership.Cliente, body any, out any) {
 		t.Helper()
-		w.ask(n, method, path, c, body, status, out)
+		f.mustDo(n, method, path, c, body, status, out)
 	}
 	for _, path := range []string{
 		"/console/dom.js", "/docs", "/docs/docs.js", "/key",
@@ -103,45 +106,45 @@ func TestOpenAPIIsWhatNodesDo(t *testing.T) {
 	}
 	must(200, "PATCH", "/session/settings", c, map[string]any{"device_name": "Shop", "proxy": nil}, nil)
 	must(204, "POST", "/presence", c, map[string]string{"state": "offline"}, nil)
-	must(204, "PUT", "/chats/"+w.ana+"/presence", c, nil, nil)
-	must(204, "DELETE", "/chats/"+w.ana+"/presence", c, nil, nil)
+	must(204, "PUT", "/chats/"+f.ana+"/presence", c, nil, nil)
+	must(204, "DELETE", "/chats/"+f.ana+"/presence", c, nil, nil)
 	for _, path := range []string{"/connect", "/session/start", "/session/restart"} {
 		must(200, "POST", path, c, nil, nil)
 	}
-	_, err := w.Client().WaitReady(waitCtx(t), c)
-	w.must(err)
+	_, err := f.Client().WaitReady(waitCtx(t), c)
+	f.must(err)
 	var sent struct {
 		ID string `json:"message_id"`
 	}
-	must(200, "POST", "/send", c, map[string]string{"to": "+54 9 11 2222 " + w.ana[9:], "message": "hola"}, &sent)
+	must(200, "POST", "/send", c, map[string]string{"to": "+54 9 11 2222 " + f.ana[9:], "message": "hola"}, &sent)
 	must(200, "GET", "/sends/"+sent.ID, c, nil, nil)
 	must(200, "GET", "/chats", c, nil, nil)
-	must(200, "GET", "/chats/"+w.ana+"/messages", c, nil, nil)
-	must(200, "GET", "/contacts/"+w.ana, c, nil, nil)
-	must(200, "POST", "/contacts/check", c, map[string]any{"numbers": []string{w.ana, "12"}}, nil)
+	must(200, "GET", "/chats/"+f.ana+"/messages", c, nil, nil)
+	must(200, "GET", "/contacts/"+f.ana, c, nil, nil)
+	must(200, "POST", "/contacts/check", c, map[string]any{"numbers": []string{f.ana, "12"}}, nil)
 	must(200, "GET", "/contacts?q=ana&limit=5", c, nil, nil)
-	must(404, "GET", "/contacts/"+w.ana+"/picture", c, nil, nil)
-	must(200, "GET", "/contacts/"+w.ana+"/about", c, nil, nil)
-	must(204, "PUT", "/contacts/"+w.ana+"/block", c, nil, nil)
+	must(404, "GET", "/contacts/"+f.ana+"/picture", c, nil, nil)
+	must(200, "GET", "/contacts/"+f.ana+"/about", c, nil, nil)
+	must(204, "PUT", "/contacts/"+f.ana+"/block", c, nil, nil)
 	must(200, "GET", "/blocklist", c, nil, nil)
-	must(204, "DELETE", "/contacts/"+w.ana+"/block", c, nil, nil)
+	must(204, "DELETE", "/contacts/"+f.ana+"/block", c, nil, nil)
 
-	w.requestMessageRoutes(n, c)
-	w.requestGroupRoutes(n, c)
-	w.requestCloudRoutes(n, c)
-	must(204, "DELETE", "/contacts/"+w.ana+"/data", c, nil, nil)
+	f.requestMessageRoutes(n, c)
+	f.requestGroupRoutes(n, c)
+	f.requestCloudRoutes(n, c)
+	must(204, "DELETE", "/contacts/"+f.ana+"/data", c, nil, nil)
 
 	var hook struct{ ID string }
 	must(201, "POST", "/webhooks", c, map[string]any{"url": "http://127.0.0.1:1/", "events": []string{"message"}}, &hook)
 	must(201, "POST", "/webhooks", c, map[string]any{"url": "http://127.0.0.1:1/", "format": "cloud", "secret": "that of a program"}, nil)
-	at := "/webhooks/" + hook.ID
-	must(200, "GET", at, c, nil, nil)
-	must(200, "PATCH", at, c, map[string]any{"enabled": true}, nil)
-	must(200, "GET", at+"/deliveries", c, nil, nil)
+	hookPath := "/webhooks/" + hook.ID
+	must(200, "GET", hookPath, c, nil, nil)
+	must(200, "PATCH", hookPath, c, map[string]any{"enabled": true}, nil)
+	must(200, "GET", hookPath+"/deliveries", c, nil, nil)
 	for _, what := range []string{"/test", "/rotate-secret", "/redrive", "/pause"} {
-		must(200, "POST", at+what, c, nil, nil)
+		must(200, "POST", hookPath+what, c, nil, nil)
 	}
-	must(204, "DELETE", at, c, nil, nil)
+	must(204, "DELETE", hookPath, c, nil, nil)
 
 	must(201, "POST", "/keys", c, map[string]string{"name": "shop", "clientes": "51"}, nil)
 	must(204, "DELETE", "/keys/shop", c, nil, nil)
@@ -151,14 +154,14 @@ func TestOpenAPIIsWhatNodesDo(t *testing.T) {
 	must(200, "DELETE", "/drains/"+n.Name(), c, nil, nil)
 
 	for _, path := range []string{"/qr-code", "/qr"} {
-		testwait.Eventually(t, path+" has a code", func() bool { // WhatsApp replaces the code from time to time
-			status, _, err := w.told(n, "GET", path, fresh)
+		testwait.Eventually(t, path+" to return a code", func() bool { // WhatsApp replaces the code periodically
+			status, _, err := f.do(n, "GET", path, fresh)
 			return err == nil && status == http.StatusOK
 		})
 	}
 	must(200, "POST", "/api/session-manager/sessions/sender_N/qr", fresh, nil, nil)
-	_, err = w.Emulator.AddPhone(waitCtx(t), "5491133330000", "Leo")
-	w.must(err)
+	_, err = f.Emulator.AddPhone(waitCtx(t), "5491133330000", "Leo")
+	f.must(err)
 	must(200, "POST", "/pairing-code", fresh, phoneBody{"phone": "5491133330000"}, nil)
 	must(409, "POST", "/passkey", fresh, phoneBody{}, nil)
 	must(409, "POST", "/passkey/confirm", fresh, nil, nil)
@@ -169,80 +172,80 @@ func TestOpenAPIIsWhatNodesDo(t *testing.T) {
 	must(200, "POST", "/session/logout", c, nil, nil)
 	must(204, "DELETE", "/session", c, nil, nil)
 
-	for path, item := range described.text.Paths.Map() {
+	for path, item := range spec.doc.Paths.Map() {
 		for method, operation := range item.Operations() {
-			if _, seen := w.operations.Load(operation.OperationID); !seen && path != "/events" { // which has an answer without end: events_test.go
-				t.Errorf("nobody has asked for %s %s", method, path)
+			if _, seen := f.operations.Load(operation.OperationID); !seen && path != "/events" { // an endless stream; see events_test.go
+				t.Errorf("the test doesn't request %s %s", method, path)
 			}
 		}
 	}
 }
 
 // requestMessageRoutes requests the routes that refer to an existing message, contact or call.
-func (w *world) requestMessageRoutes(n *cluster.Node, c ownership.Cliente) {
-	w.t.Helper()
-	received, err := w.Emulator.Write(waitCtx(w.t), w.ana, phone.Writing{To: cluster.NumberOf(c), Type: "document",
+func (f *fixture) requestMessageRoutes(n *cluster.Node, c ownership.Cliente) {
+	f.t.Helper()
+	received, err := f.Emulator.Write(waitCtx(f.t), f.ana, phone.Writing{To: cluster.NumberOf(c), Type: "document",
 		File: &phone.Attachment{Data: []byte(samplePDF), Filename: "x.pdf"}})
-	w.must(err)
-	w.took(c, received)
-	w.ask(n, "GET", "/messages/"+received+"/media", c, nil, 200, nil)
-	w.ask(n, "POST", "/messages/"+received+"/reaction", c, object{"chat": w.ana, "emoji": "👍"}, 200, nil)
-	w.ask(n, "POST", "/chats/"+w.ana+"/read", c, object{"message_ids": []string{received}}, 204, nil)
-	w.ask(n, "POST", "/chats/"+w.ana+"/typing", c, object{"state": "typing"}, 204, nil)
-	sent := w.send(w.Client(), c, "first").MessageID
-	w.ask(n, "PUT", "/messages/"+sent, c, object{"chat": w.ana, "message": "second"}, 200, nil)
-	w.ask(n, "DELETE", "/messages/"+sent+"?chat="+w.ana, c, nil, 200, nil)
-	w.ask(n, "GET", "/lids", c, nil, 200, nil)
-	w.ask(n, "GET", "/lids/"+server.LIDOf(w.ana), c, nil, 200, nil)
+	f.must(err)
+	f.waitAcked(c, received)
+	f.mustDo(n, "GET", "/messages/"+received+"/media", c, nil, 200, nil)
+	f.mustDo(n, "POST", "/messages/"+received+"/reaction", c, object{"chat": f.ana, "emoji": "👍"}, 200, nil)
+	f.mustDo(n, "POST", "/chats/"+f.ana+"/read", c, object{"message_ids": []string{received}}, 204, nil)
+	f.mustDo(n, "POST", "/chats/"+f.ana+"/typing", c, object{"state": "typing"}, 204, nil)
+	sent := f.send(f.Client(), c, "first").MessageID
+	f.mustDo(n, "PUT", "/messages/"+sent, c, object{"chat": f.ana, "message": "second"}, 200, nil)
+	f.mustDo(n, "DELETE", "/messages/"+sent+"?chat="+f.ana, c, nil, 200, nil)
+	f.mustDo(n, "GET", "/lids", c, nil, 200, nil)
+	f.mustDo(n, "GET", "/lids/"+server.LIDOf(f.ana), c, nil, 200, nil)
 
-	call, err := w.Emulator.Call(waitCtx(w.t), w.ana, phone.Calling{To: cluster.NumberOf(c)})
-	w.must(err)
-	w.calls(c, 1)
-	w.ask(n, "POST", "/calls/"+call.ID+"/reject", c, nil, 204, nil)
+	call, err := f.Emulator.Call(waitCtx(f.t), f.ana, phone.Calling{To: cluster.NumberOf(c)})
+	f.must(err)
+	f.waitCallEvents(c, 1)
+	f.mustDo(n, "POST", "/calls/"+call.ID+"/reject", c, nil, 204, nil)
 }
 
 // requestGroupRoutes creates a group and requests every group route for it.
-func (w *world) requestGroupRoutes(n *cluster.Node, c ownership.Cliente) {
-	w.t.Helper()
+func (f *fixture) requestGroupRoutes(n *cluster.Node, c ownership.Cliente) {
+	f.t.Helper()
 	var group struct{ ID string }
-	w.ask(n, "POST", "/groups", c, object{"subject": "Order 4711", "participants": []string{w.ana}}, 201, &group)
+	f.mustDo(n, "POST", "/groups", c, object{"subject": "Order 4711", "participants": []string{f.ana}}, 201, &group)
 	path := "/groups/" + group.ID
-	w.ask(n, "GET", "/groups", c, nil, 200, nil)
-	w.ask(n, "GET", path, c, nil, 200, nil)
-	w.ask(n, "PATCH", path, c, object{"join_approval": true}, 200, nil)
-	w.ask(n, "POST", path+"/participants", c, object{"action": "promote", "participants": []string{w.ana}}, 200, nil)
+	f.mustDo(n, "GET", "/groups", c, nil, 200, nil)
+	f.mustDo(n, "GET", path, c, nil, 200, nil)
+	f.mustDo(n, "PATCH", path, c, object{"join_approval": true}, 200, nil)
+	f.mustDo(n, "POST", path+"/participants", c, object{"action": "promote", "participants": []string{f.ana}}, 200, nil)
 
-	w.ask(n, "PUT", path+"/picture", c, object{"file": object{"data": sampleJPEG(w.t)}}, 200, nil)
-	w.ask(n, "GET", path+"/picture", c, nil, 200, nil)
-	w.ask(n, "DELETE", path+"/picture", c, nil, 204, nil)
+	f.mustDo(n, "PUT", path+"/picture", c, object{"file": object{"data": sampleJPEG(f.t)}}, 200, nil)
+	f.mustDo(n, "GET", path+"/picture", c, nil, 200, nil)
+	f.mustDo(n, "DELETE", path+"/picture", c, nil, 204, nil)
 
-	applicant := w.addPhone("Eva")
-	_, err := w.Emulator.ChangeGroup(waitCtx(w.t), group.ID, server.GroupChange{Join: []string{applicant}})
-	w.must(err)
-	w.ask(n, "GET", path+"/requests", c, nil, 200, nil)
-	w.ask(n, "POST", path+"/requests", c, object{"action": "approve", "participants": []string{applicant}}, 200, nil)
+	applicant := f.addPhone("Eva")
+	_, err := f.Emulator.ChangeGroup(waitCtx(f.t), group.ID, server.GroupChange{Join: []string{applicant}})
+	f.must(err)
+	f.mustDo(n, "GET", path+"/requests", c, nil, 200, nil)
+	f.mustDo(n, "POST", path+"/requests", c, object{"action": "approve", "participants": []string{applicant}}, 200, nil)
 
 	var link struct{ Code string }
-	w.ask(n, "GET", path+"/invite", c, nil, 200, nil)
-	w.ask(n, "DELETE", path+"/invite", c, nil, 200, &link)
-	w.ask(n, "GET", "/groups/invite/"+link.Code, c, nil, 200, nil)
-	w.ask(n, "POST", path+"/leave", c, nil, 204, nil)
-	w.ask(n, "POST", "/groups/join", c, object{"code": link.Code}, 200, nil)
+	f.mustDo(n, "GET", path+"/invite", c, nil, 200, nil)
+	f.mustDo(n, "DELETE", path+"/invite", c, nil, 200, &link)
+	f.mustDo(n, "GET", "/groups/invite/"+link.Code, c, nil, 200, nil)
+	f.mustDo(n, "POST", path+"/leave", c, nil, 204, nil)
+	f.mustDo(n, "POST", "/groups/join", c, object{"code": link.Code}, 200, nil)
 }
 
-// requestCloudRoutes requests the routes of the Cloud API. TestCloudFiles covers a successful upload and download.
-func (w *world) requestCloudRoutes(n *cluster.Node, c ownership.Cliente) {
-	w.t.Helper()
+// requestCloudRoutes requests the routes of the Cloud API. TestCloudAPIFiles covers a successful upload and download.
+func (f *fixture) requestCloudRoutes(n *cluster.Node, c ownership.Cliente) {
+	f.t.Helper()
 	for _, path := range []string{"/N", "/N/phone_numbers", "/N/message_templates", "/N/subscribed_apps", "/debug_token"} {
-		w.ask(n, "GET", path, c, nil, 200, nil)
+		f.mustDo(n, "GET", path, c, nil, 200, nil)
 	}
-	w.ask(n, "POST", "/N/messages", c, object{"messaging_product": "whatsapp", "to": w.ana, "text": object{"body": "cloud"}}, 200, nil)
-	w.ask(n, "POST", "/N/subscribed_apps", c, nil, 200, nil)
-	w.ask(n, "DELETE", "/N/subscribed_apps", c, nil, 200, nil)
-	w.ask(n, "POST", "/N", c, object{"webhook_configuration": object{"override_callback_uri": ""}}, 200, nil)
+	f.mustDo(n, "POST", "/N/messages", c, object{"messaging_product": "whatsapp", "to": f.ana, "text": object{"body": "cloud"}}, 200, nil)
+	f.mustDo(n, "POST", "/N/subscribed_apps", c, nil, 200, nil)
+	f.mustDo(n, "DELETE", "/N/subscribed_apps", c, nil, 200, nil)
+	f.mustDo(n, "POST", "/N", c, object{"webhook_configuration": object{"override_callback_uri": ""}}, 200, nil)
 
 	unknown := "/" + cloudapi.MediaID{Cliente: c, Number: 1 << 20}.String()
-	w.ask(n, "POST", "/N/media", c, nil, 400, nil)
-	w.ask(n, "GET", unknown+"/content", c, nil, 400, nil)
-	w.ask(n, "DELETE", unknown, c, nil, 400, nil)
+	f.mustDo(n, "POST", "/N/media", c, nil, 400, nil)
+	f.mustDo(n, "GET", unknown+"/content", c, nil, 400, nil)
+	f.mustDo(n, "DELETE", unknown, c, nil, 400, nil)
 }

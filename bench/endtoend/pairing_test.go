@@ -10,45 +10,46 @@ import (
 	"session-manager/node/ownership"
 )
 
-// ask has a node carry out a request with a JSON body, checks the status of its answer, and reads the answer into out, unless that is nil.
-func (w *world) ask(n *cluster.Node, method, path string, c ownership.Cliente, body any, want int, out any) string {
-	w.t.Helper()
+// mustDo sends a request with an optional JSON body, checks the status, and returns the response body. It also decodes
+// the response into out, unless out is nil.
+func (f *fixture) mustDo(n *cluster.Node, method, path string, c ownership.Cliente, body any, want int, out any) string {
+	f.t.Helper()
 	text := []byte(nil)
 	if body != nil {
 		var err error
 		text, err = json.Marshal(body)
-		w.must(err)
+		f.must(err)
 	}
-	status, answer, err := w.say(n, method, path, c, string(text))
-	w.must(err)
+	status, response, err := f.doBody(n, method, path, c, string(text))
+	f.must(err)
 	if status != want {
-		w.t.Fatalf("%s %s %s: %d %s, want %d", method, path, text, status, answer, want)
+		f.t.Fatalf("%s %s %s: %d %s, want %d", method, path, text, status, response, want)
 	}
 	if out != nil {
-		w.must(json.Unmarshal([]byte(answer), out))
+		f.must(json.Unmarshal([]byte(response), out))
 	}
-	return answer
+	return response
 }
 
-// another returns a node that does not own a cliente.
-func (w *world) another(c ownership.Cliente) *cluster.Node {
-	w.t.Helper()
-	owner := w.owner(c)
-	for _, n := range w.Nodes() {
+// nonOwner returns a node that doesn't own an account.
+func (f *fixture) nonOwner(c ownership.Cliente) *cluster.Node {
+	f.t.Helper()
+	owner := f.owner(c)
+	for _, n := range f.Nodes() {
 		if n != owner {
 			return n
 		}
 	}
-	w.t.Fatal("there is one node only")
+	f.t.Fatal("the cluster has only one node")
 	return nil
 }
 
-// qr returns the code that a cliente shows, and waits for it.
-func (w *world) qr(c ownership.Cliente) (code string) {
-	w.t.Helper()
-	testwait.Eventually(w.t, "a QR code", func() bool {
+// waitQR waits for an account's QR code and returns it.
+func (f *fixture) waitQR(c ownership.Cliente) (code string) {
+	f.t.Helper()
+	testwait.Eventually(f.t, "a QR code", func() bool {
 		var err error
-		code, err = w.Client().QRCode(waitCtx(w.t), c)
+		code, err = f.Client().QRCode(waitCtx(f.t), c)
 		return err == nil
 	})
 	return code
@@ -56,156 +57,158 @@ func (w *world) qr(c ownership.Cliente) (code string) {
 
 type phoneBody map[string]string
 
-// An account is linked by a code that its phone's user types in, asked for at a node that does not own it. Wrong ones are refused.
+// An account is linked by a pairing code that is requested at a node that doesn't own it. Invalid numbers and a wrong
+// code are rejected.
 func TestPairsByPhoneCode(t *testing.T) {
 	t.Parallel()
-	w := begin(t, 1, cluster.Options{Nodes: 3, RefreshCodes: true})
+	f := startCluster(t, 1, cluster.Options{Nodes: 3, RefreshCodes: true})
 	const c = ownership.Cliente(77)
 	number := cluster.NumberOf(c)
-	_, err := w.Emulator.AddPhone(waitCtx(t), number, "Eva")
-	w.must(err)
-	w.qr(c)
-	n := w.another(c)
+	_, err := f.Emulator.AddPhone(waitCtx(t), number, "Eva")
+	f.must(err)
+	f.waitQR(c)
+	n := f.nonOwner(c)
 
 	tooLong := phoneBody{"phone": "549110000000101234"}
 	for _, bad := range []any{phoneBody{"phone": "0111"}, phoneBody{"phone": "five"}, tooLong, phoneBody{}, []int{1}} {
-		if answer := w.ask(n, "POST", "/pairing-code", c, bad, 400, nil); !strings.Contains(answer, "INVALID_PHONE") {
-			t.Error(answer)
+		if response := f.mustDo(n, "POST", "/pairing-code", c, bad, 400, nil); !strings.Contains(response, "INVALID_PHONE") {
+			t.Error(response)
 		}
 	}
 	var code struct {
 		Code    string
 		Expires string `json:"expires_at"`
 	}
-	w.ask(n, "POST", "/pairing-code", c, phoneBody{"phone": "+" + number}, 200, &code)
+	f.mustDo(n, "POST", "/pairing-code", c, phoneBody{"phone": "+" + number}, 200, &code)
 	if len(code.Code) != 9 || code.Expires == "" {
 		t.Fatalf("%+v", code)
 	}
-	var one struct {
+	var account struct {
 		State   string
 		Pairing struct{ Method, Stage string }
 	}
-	testwait.Eventually(t, "it is shown how the account is paired", func() bool {
-		w.ask(n, "GET", "/session", c, nil, 200, &one)
-		return one.State == "QR_REQUIRED" && one.Pairing.Method == "code" && one.Pairing.Stage == "code"
+	testwait.Eventually(t, "the account to show the pairing method", func() bool {
+		f.mustDo(n, "GET", "/session", c, nil, 200, &account)
+		return account.State == "QR_REQUIRED" && account.Pairing.Method == "code" && account.Pairing.Stage == "code"
 	})
-	if _, err := w.Emulator.EnterCode(waitCtx(t), number, "1111-1111"); err == nil {
-		t.Error("another code was taken")
+	if _, err := f.Emulator.EnterCode(waitCtx(t), number, "1111-1111"); err == nil {
+		t.Error("a wrong code was accepted")
 	}
-	_, err = w.Emulator.EnterCode(waitCtx(t), number, code.Code)
-	w.must(err)
-	_, err = w.Client(w.Nodes()[0]).WaitReady(waitCtx(t), c)
-	w.must(err)
-	w.send(w.Client(), c, "paired by a code")
-	w.arrivedOnce(c, "paired by a code")
-	answer := w.ask(n, "POST", "/pairing-code", c, phoneBody{"phone": number}, 409, nil)
-	if !strings.Contains(answer, "SESSION_ALREADY_CONNECTED") {
-		t.Error(answer)
+	_, err = f.Emulator.EnterCode(waitCtx(t), number, code.Code)
+	f.must(err)
+	_, err = f.Client(f.Nodes()[0]).WaitReady(waitCtx(t), c)
+	f.must(err)
+	f.send(f.Client(), c, "paired by a code")
+	f.waitShownOnce(c, "paired by a code")
+	response := f.mustDo(n, "POST", "/pairing-code", c, phoneBody{"phone": number}, 409, nil)
+	if !strings.Contains(response, "SESSION_ALREADY_CONNECTED") {
+		t.Error(response)
 	}
-	w.clean(0)
+	f.wantNoViolations(0)
 }
 
-// passkeyBody is what GET /passkey and the steps of such a pairing answer with.
+// passkeyBody is the response of the passkey routes.
 type passkeyBody struct {
 	Stage   string
 	Request json.RawMessage
 	Code    *string
 }
 
-// WhatsApp asks an account for its passkey: the request and the answer go through nodes that do not own it.
+// WhatsApp asks for a passkey. The challenge and the signed credential pass through a node that doesn't own the
+// account.
 func TestPairsByPasskey(t *testing.T) {
 	t.Parallel()
-	w := joinShared(t, cluster.Postgres, 0)
+	f := joinShared(t, cluster.Postgres, 0)
 	c := newAccountID()
 	number := cluster.NumberOf(c)
 	ctx := testCtx(t)
-	w.must(w.Emulator.AddPasskeyPhone(ctx, number, "Eva"))
-	qr := w.qr(c)
-	n := w.another(c)
-	refused := func(path string, body any, status int, code string) {
+	f.must(f.Emulator.AddPasskeyPhone(ctx, number, "Eva"))
+	qr := f.waitQR(c)
+	n := f.nonOwner(c)
+	wantError := func(path string, body any, status int, code string) {
 		t.Helper()
-		if answer := w.ask(n, "POST", path, c, body, status, nil); !strings.Contains(answer, code) {
-			t.Errorf("%s: %s", path, answer)
+		if response := f.mustDo(n, "POST", path, c, body, status, nil); !strings.Contains(response, code) {
+			t.Errorf("%s: %s", path, response)
 		}
 	}
-	refused("/passkey", phoneBody{}, 409, "PASSKEY_NOT_EXPECTED")
-	refused("/passkey/confirm", nil, 409, "PASSKEY_NOT_EXPECTED")
-	_, err := w.Emulator.Scan(ctx, number, qr)
-	w.must(err)
+	wantError("/passkey", phoneBody{}, 409, "PASSKEY_NOT_EXPECTED")
+	wantError("/passkey/confirm", nil, 409, "PASSKEY_NOT_EXPECTED")
+	_, err := f.Emulator.Scan(ctx, number, qr)
+	f.must(err)
 
-	var now passkeyBody
-	testwait.Eventually(t, "a passkey is asked for", func() bool {
-		w.ask(n, "GET", "/passkey", c, nil, 200, &now)
-		return now.Stage == "challenge" && len(now.Request) > 10
+	var passkey passkeyBody
+	testwait.Eventually(t, "the passkey challenge", func() bool {
+		f.mustDo(n, "GET", "/passkey", c, nil, 200, &passkey)
+		return passkey.Stage == "challenge" && len(passkey.Request) > 10
 	})
 	for _, path := range []string{"/session", "/status", "/api/whatsapp/N/status", "/api/session-manager/sessions/sender_N"} {
-		testwait.Eventually(t, path+" says that a passkey is awaited", func() bool { // /session is a moment behind
-			answer := w.ask(n, "GET", path, c, nil, 200, nil)
-			return strings.Contains(answer, "passkey") && !strings.Contains(answer, `"data:image`)
+		testwait.Eventually(t, path+" to show that a passkey is required", func() bool { // /session is updated asynchronously
+			response := f.mustDo(n, "GET", path, c, nil, 200, nil)
+			return strings.Contains(response, "passkey") && !strings.Contains(response, `"data:image`)
 		})
 	}
-	refused("/pairing-code", phoneBody{"phone": number}, 409, "PASSKEY_REQUIRED") // it would end this pairing
-	refused("/passkey", phoneBody{"id": "AQID"}, 400, "INVALID_REQUEST")
-	answer, err := w.Emulator.SignPasskey(ctx, number, now.Request)
-	w.must(err)
+	wantError("/pairing-code", phoneBody{"phone": number}, 409, "PASSKEY_REQUIRED") // a pairing code would abort this pairing
+	wantError("/passkey", phoneBody{"id": "AQID"}, 400, "INVALID_REQUEST")
+	response, err := f.Emulator.SignPasskey(ctx, number, passkey.Request)
+	f.must(err)
 	var forged map[string]any
-	w.must(json.Unmarshal(answer, &forged))
+	f.must(json.Unmarshal(response, &forged))
 	forged["response"].(map[string]any)["signature"] = "AQIDBA"
-	refused("/passkey", forged, 422, "PASSKEY_REFUSED")
-	w.ask(n, "POST", "/passkey", c, answer, 200, &now)
-	if now.Stage != "none" || now.Code != nil {
-		t.Fatalf("%+v, and the phone shows no code", now)
+	wantError("/passkey", forged, 422, "PASSKEY_REFUSED")
+	f.mustDo(n, "POST", "/passkey", c, response, 200, &passkey)
+	if passkey.Stage != "none" || passkey.Code != nil {
+		t.Fatalf("got %+v, want stage none and no code", passkey)
 	}
-	w.ask(n, "POST", "/passkey/confirm", c, nil, 200, &now) // as callers of the release before do
-	_, err = w.Client().WaitReady(ctx, c)
-	w.must(err)
-	w.send(w.Client(), c, "paired by a passkey")
-	w.arrivedOnce(c, "paired by a passkey")
-	w.clean(0)
+	f.mustDo(n, "POST", "/passkey/confirm", c, nil, 200, &passkey) // older callers still confirm
+	_, err = f.Client().WaitReady(ctx, c)
+	f.must(err)
+	f.send(f.Client(), c, "paired by a passkey")
+	f.waitShownOnce(c, "paired by a passkey")
+	f.wantNoViolations(0)
 }
 
-// A pairing whose owner dies says that it has to be begun again, and can be.
-func TestPairingSurvivesNoOwner(t *testing.T) {
+// If the owner dies during a pairing, the API reports that the pairing has expired, and a new one can be started.
+func TestPairingExpiresWhenOwnerDies(t *testing.T) {
 	t.Parallel()
-	w := begin(t, 0, cluster.Options{Nodes: 3})
+	f := startCluster(t, 0, cluster.Options{Nodes: 3})
 	const c = ownership.Cliente(79)
 	number := cluster.NumberOf(c)
 	ctx := testCtx(t)
-	w.must(w.Emulator.AddPasskeyPhone(ctx, number, "Eva"))
-	qr := w.qr(c)
-	_, err := w.Emulator.Scan(ctx, number, qr)
-	w.must(err)
-	n := w.another(c)
-	var now passkeyBody
-	testwait.Eventually(t, "a passkey is asked for", func() bool {
-		w.ask(n, "GET", "/passkey", c, nil, 200, &now)
-		return now.Stage == "challenge"
+	f.must(f.Emulator.AddPasskeyPhone(ctx, number, "Eva"))
+	qr := f.waitQR(c)
+	_, err := f.Emulator.Scan(ctx, number, qr)
+	f.must(err)
+	n := f.nonOwner(c)
+	var passkey passkeyBody
+	testwait.Eventually(t, "the passkey challenge", func() bool {
+		f.mustDo(n, "GET", "/passkey", c, nil, 200, &passkey)
+		return passkey.Stage == "challenge"
 	})
-	var one struct {
+	var account struct {
 		Pairing   struct{ Method string }
 		LastError *struct{ Code string } `json:"last_error"`
 	}
-	testwait.Eventually(t, "it is written down", func() bool {
-		w.ask(n, "GET", "/session", c, nil, 200, &one)
-		return one.Pairing.Method == "passkey"
+	testwait.Eventually(t, "the pairing method to be stored", func() bool {
+		f.mustDo(n, "GET", "/session", c, nil, 200, &account)
+		return account.Pairing.Method == "passkey"
 	})
-	answer, err := w.Emulator.SignPasskey(ctx, number, now.Request)
-	w.must(err)
-	w.owner(c).Kill()
-	testwait.Eventually(t, "the next owner says that it is over", func() bool {
-		status, said, err := w.say(n, "POST", "/passkey", c, string(answer))
-		return err == nil && status == 410 && strings.Contains(said, "PAIRING_EXPIRED")
+	response, err := f.Emulator.SignPasskey(ctx, number, passkey.Request)
+	f.must(err)
+	f.owner(c).Kill()
+	testwait.Eventually(t, "the next owner to report PAIRING_EXPIRED", func() bool {
+		status, body, err := f.doBody(n, "POST", "/passkey", c, string(response))
+		return err == nil && status == 410 && strings.Contains(body, "PAIRING_EXPIRED")
 	})
-	testwait.Eventually(t, "so does the account", func() bool {
-		w.ask(n, "GET", "/session", c, nil, 200, &one)
-		return one.LastError != nil && one.LastError.Code == "PAIRING_INTERRUPTED"
+	testwait.Eventually(t, "the account to report PAIRING_INTERRUPTED", func() bool {
+		f.mustDo(n, "GET", "/session", c, nil, 200, &account)
+		return account.LastError != nil && account.LastError.Code == "PAIRING_INTERRUPTED"
 	})
-	w.must(w.Emulator.AddPasskeyPhone(ctx, "5491144440000", "Max"))
-	qr = w.qr(c)
-	_, err = w.Emulator.Scan(ctx, "5491144440000", qr)
-	w.must(err)
-	testwait.Eventually(t, "it can be begun again", func() bool {
-		w.ask(n, "GET", "/passkey", c, nil, 200, &now)
-		return now.Stage == "challenge"
+	f.must(f.Emulator.AddPasskeyPhone(ctx, "5491144440000", "Max"))
+	qr = f.waitQR(c)
+	_, err = f.Emulator.Scan(ctx, "5491144440000", qr)
+	f.must(err)
+	testwait.Eventually(t, "the challenge of the new pairing", func() bool {
+		f.mustDo(n, "GET", "/passkey", c, nil, 200, &passkey)
+		return passkey.Stage == "challenge"
 	})
 }

@@ -15,70 +15,70 @@ import (
 	"session-manager/node/ownership"
 )
 
-// poison is a stanza on which a goroutine of whatsmeow's own panics. WhatsApp delivers it at each login
-// until it is answered, which nobody lives to do.
-func (w *world) poison(c ownership.Cliente) {
-	w.t.Helper()
-	_, err := w.Emulator.SendStanza(waitCtx(w.t), server.RawStanza{Number: cluster.NumberOf(c), Queue: true, Node: stanza.Raw{
+// poison queues a stanza that makes one of whatsmeow's goroutines panic. WhatsApp delivers it again at every login,
+// because no process survives to acknowledge it.
+func (f *fixture) poison(c ownership.Cliente) {
+	f.t.Helper()
+	_, err := f.Emulator.SendStanza(waitCtx(f.t), server.RawStanza{Number: cluster.NumberOf(c), Queue: true, Node: stanza.Raw{
 		Tag: "iq", Attrs: map[string]any{"type": "set", "from": "jid:s.whatsapp.net"},
 		Content: json.RawMessage(`[{"tag":"pair-success"}]`),
 	}})
-	w.must(err)
+	f.must(err)
 }
 
-// TestFaultB1: a stanza that crashes whatsmeow ends two processes at most. The cliente that got it rests,
-// at whichever node and over restarts, and all others are READY within the time of a failover.
-func TestFaultB1(t *testing.T) {
+// A stanza that crashes whatsmeow kills at most two nodes. Its account is quarantined on every node and across
+// restarts, and the other accounts fail over as usual.
+func TestCrashingStanzaQuarantinesItsAccount(t *testing.T) {
 	// Not parallel: the crash watcher races with the next owner's login, and loses if it gets no CPU for seconds.
-	w := begin(t, 9, cluster.Options{Nodes: 3, Store: cluster.Postgres})
+	f := startCluster(t, 9, cluster.Options{Nodes: 3, Store: cluster.Postgres})
 	const victim = ownership.Cliente(51)
-	w.poison(victim)
-	begun := time.Now()
-	client := w.Client()
-	rests := func(ctx context.Context) (bool, string, error) {
+	f.poison(victim)
+	start := time.Now()
+	client := f.Client()
+	quarantined := func(ctx context.Context) (bool, string, error) {
 		status, err := client.Status(ctx, victim)
 		return err == nil && status.State == "ERROR", fmt.Sprint(status.State, err), nil
 	}
 	dead := func() (names []string) {
-		for _, n := range w.Nodes() {
+		for _, n := range f.Nodes() {
 			if !n.Running() {
 				names = append(names, n.Name())
 			}
 		}
 		return names
 	}
-	w.must(testkit.Await(waitCtx(t), "a process to die",
+	f.must(testkit.Await(waitCtx(t), "a process to die",
 		func(context.Context) (bool, string, error) { return len(dead()) > 0, "", nil }))
-	for _, c := range w.clientes {
+	for _, c := range f.accounts {
 		if c != victim {
 			_, err := client.WaitReady(waitCtx(t), c)
-			w.must(err)
+			f.must(err)
 		}
 	}
-	took := time.Since(begun)
-	w.must(testkit.Await(waitCtx(t), "the cliente to rest", rests))
-	for _, c := range w.clientes {
+	elapsed := time.Since(start)
+	f.must(testkit.Await(waitCtx(t), "the account to be quarantined", quarantined))
+	for _, c := range f.accounts {
 		if c != victim {
-			w.send(client, c, "after")
-			w.arrivedOnce(c, "after")
+			f.send(client, c, "after")
+			f.waitShownOnce(c, "after")
 		}
 	}
 	died := dead()
-	t.Logf("%v died; all others READY after %v", died, took.Round(time.Millisecond))
+	t.Logf("%v died; all others READY after %v", died, elapsed.Round(time.Millisecond))
 	if len(died) < 1 || len(died) > 2 {
-		t.Fatalf("%v died, want one, or two", died)
+		t.Fatalf("%v died, want one or two nodes", died)
 	}
 	for _, name := range died {
-		n := w.Node(name)
-		if kept, err := filepath.Glob(filepath.Join(w.Dir(), name, "crashes", "*.judged")); err != nil || len(kept) != 1 {
-			t.Errorf("%s: reports %v, %v", name, kept, err)
+		n := f.Node(name)
+		if reports, err := filepath.Glob(filepath.Join(f.Dir(), name, "crashes", "*.judged")); err != nil || len(reports) != 1 {
+			t.Errorf("%s: got crash reports %v, %v; want one", name, reports, err)
 		}
-		w.must(n.Restart(waitCtx(t)))
+		f.must(n.Restart(waitCtx(t)))
 	}
-	// It rests wherever it is started next.
-	w.owner(victim).Kill()
-	w.must(testkit.Await(waitCtx(t), "the cliente to rest elsewhere", rests))
+	// The quarantine also applies at the next owner.
+	f.owner(victim).Kill()
+	f.must(testkit.Await(waitCtx(t), "the account to be quarantined at the next owner", quarantined))
 	if now := dead(); len(now) != 1 {
-		t.Errorf("%v are dead, want the one that was killed", now)
+		t.Errorf("%v are dead, want only the node that was killed", now)
 	}
 }

@@ -12,29 +12,29 @@ import (
 	"session-manager/node/ownership"
 )
 
-const beto = "5491122220001" // another phone that is nobody's account
+const beto = "5491122220001" // a second phone that is not linked to an account
 
-// correspondents are two people and a group that an account chats with.
-type correspondents struct {
-	*world
+// chatPartners are two people and a group that an account chats with.
+type chatPartners struct {
+	*fixture
 	number, group string
-	waiting       []string // IDs of messages that the account has not acknowledged yet
+	pending       []string // IDs of messages that the account has not acknowledged yet
 }
 
-// write has both people write to the account and to the group.
-func (c *correspondents) write(text string) {
+// write makes both people write to the account and to the group.
+func (c *chatPartners) write(text string) {
 	c.t.Helper()
 	for _, who := range []string{c.ana, beto} {
 		for _, to := range []string{c.number, c.group} {
 			id, err := c.Emulator.SendMessage(waitCtx(c.t), who, to, text+" "+who+" "+to)
 			c.must(err)
-			c.waiting = append(c.waiting, id)
+			c.pending = append(c.pending, id)
 		}
 	}
 }
 
-// chat has the account answer everybody twice, and receive all that was written to it.
-func (c *correspondents) chat(text string, send func(ctx context.Context, to, text string) error) {
+// chat runs two rounds in which the account writes to everyone and receives their replies.
+func (c *chatPartners) chat(text string, send func(ctx context.Context, to, text string) error) {
 	c.t.Helper()
 	for _, text := range []string{text, "again " + text} {
 		for _, to := range []string{c.ana, beto, c.group} {
@@ -45,125 +45,125 @@ func (c *correspondents) chat(text string, send func(ctx context.Context, to, te
 			c.must(c.WaitShownOnce(waitCtx(c.t), who, text+" to "+c.group))
 		}
 		c.write("answer to " + text)
-		c.received()
+		c.waitReceived()
 	}
 }
 
-// received waits until the account has taken all that was written to it.
-func (c *correspondents) received() {
+// waitReceived waits until the account has acknowledged all pending messages.
+func (c *chatPartners) waitReceived() {
 	c.t.Helper()
-	for _, id := range c.waiting {
+	for _, id := range c.pending {
 		_, err := c.WaitAcknowledged(waitCtx(c.t), c.number, id, 0)
 		c.must(err)
 	}
-	c.waiting = nil
+	c.pending = nil
 }
 
-// command runs session-manager, and returns what it says.
-func (w *world) command(args ...string) string {
-	w.t.Helper()
-	out, err := exec.CommandContext(waitCtx(w.t), filepath.Join(built.Dir(w.t), "session-manager"), args...).CombinedOutput()
+// runCLI runs session-manager and returns its output.
+func (f *fixture) runCLI(args ...string) string {
+	f.t.Helper()
+	out, err := exec.CommandContext(waitCtx(f.t), filepath.Join(built.Dir(f.t), "session-manager"), args...).CombinedOutput()
 	if err != nil {
-		w.t.Fatalf("%v: %v\n%s", args, err, out)
+		f.t.Fatalf("%v: %v\n%s", args, err, out)
 	}
 	return string(out)
 }
 
-// TestAccountMovesInAndOut has an account of another gateway chat, come here while messages wait for it, and go back. Nobody scans a code
-// again, no message is lost, and no ratchet is used twice.
-func TestAccountMovesInAndOut(t *testing.T) {
+// An account is imported from another gateway while messages are queued for it, exported again, and imported once more.
+// It never has to pair again, no message is lost, and no ratchet step is used twice.
+func TestImportExportRoundTrip(t *testing.T) {
 	t.Parallel()
-	// The subtests run in sequence, because startStock sets a global variable of whatsmeow.
+	// The subtests run in sequence, because startStockClient sets a global variable of whatsmeow.
 	for _, store := range []string{cluster.Postgres, cluster.SQLite} {
 		t.Run(store, func(t *testing.T) {
-			w := beginWith(t, 0, cluster.Options{Nodes: 2, Store: store}, "") // with all prekeys, as only then the phone sends history
-			c := &correspondents{world: w, number: cluster.NumberOf(51)}
+			f := startClusterWith(t, 0, cluster.Options{Nodes: 2, Store: store}, "") // the phone sends history only with the full number of prekeys
+			c := &chatPartners{fixture: f, number: cluster.NumberOf(51)}
 			for number, name := range map[string]string{c.number: "the account", beto: "Beto"} {
-				_, err := w.Emulator.AddPhone(waitCtx(t), number, name)
-				w.must(err)
+				_, err := f.Emulator.AddPhone(waitCtx(t), number, name)
+				f.must(err)
 			}
-			group, err := w.Emulator.AddGroup(waitCtx(t), "everybody", []string{c.number, w.ana, beto})
-			w.must(err)
+			group, err := f.Emulator.AddGroup(waitCtx(t), "everybody", []string{c.number, f.ana, beto})
+			f.must(err)
 			c.group = group
 			file := filepath.Join(t.TempDir(), "whatsapp.db")
 
-			former := w.startStock(file, c.number)
+			former := f.startStockClient(file, c.number)
 			c.chat("there", former.write)
 			running := exec.CommandContext(waitCtx(t), filepath.Join(built.Dir(t), "session-manager"), "import", "--from", "sqlite:"+file)
 			if out, err := running.CombinedOutput(); err == nil || !strings.Contains(string(out), "stop the other gateway first") {
-				t.Errorf("while it runs: %v, %s", err, out)
+				t.Errorf("import from a running gateway: got %v, %s; want an error", err, out)
 			}
 			former.stop()
-			w.offline(51)
+			f.waitOffline(51)
 			c.write("meanwhile")
 
-			w.command("import", "--from", "sqlite:"+file, "--as", c.number+"=51", "--store", w.Store.URL(), "--yes")
+			f.runCLI("import", "--from", "sqlite:"+file, "--as", c.number+"=51", "--store", f.Store.URL(), "--yes")
 			here := func(ctx context.Context, to, text string) error {
-				_, _, err := w.Client().SendUntil(ctx, 51, cluster.Message{To: to, Text: text, Key: strings.ReplaceAll(text, " ", "-")})
+				_, _, err := f.Client().SendUntil(ctx, 51, cluster.Message{To: to, Text: text, Key: strings.ReplaceAll(text, " ", "-")})
 				return err
 			}
-			testwait.Eventually(t, "cliente 51 starts by itself", func() bool {
-				owner, err := w.Client().Owner(waitCtx(t), 51)
+			testwait.Eventually(t, "account 51 to start automatically", func() bool {
+				owner, err := f.Client().Owner(waitCtx(t), 51)
 				return err == nil && owner.Owner != ""
 			})
 			c.chat("here", here)
 
-			w.must(w.Client().Order(waitCtx(t), "POST", "/session/stop", ownership.Cliente(51)))
+			f.must(f.Client().Order(waitCtx(t), "POST", "/session/stop", ownership.Cliente(51)))
 			c.write("on the way back")
-			testwait.Eventually(t, "the session has ended", func() bool {
+			testwait.Eventually(t, "the export to succeed", func() bool {
 				out, err := exec.CommandContext(waitCtx(t), filepath.Join(built.Dir(t), "session-manager"),
-					"export", "51", "--to", "sqlite:"+file, "--store", w.Store.URL()).CombinedOutput()
+					"export", "51", "--to", "sqlite:"+file, "--store", f.Store.URL()).CombinedOutput()
 				if err != nil && !strings.Contains(string(out), "has not ended yet") {
 					t.Fatalf("%v: %s", err, out)
 				}
 				return err == nil
 			})
-			w.offline(51)
-			back := w.startStock(file, "")
-			c.received() // whatsmeow's own store may set back the ratchet of a contact that it writes to while it reads a message from there
+			f.waitOffline(51)
+			back := f.startStockClient(file, "")
+			c.waitReceived() // whatsmeow's own store can roll back a ratchet if it sends to a contact while receiving from it
 			c.chat("there again", back.write)
 			back.stop()
-			w.offline(51)
+			f.waitOffline(51)
 
-			// The node that had the account stopped is not misled by what it remembers of it.
-			w.command("import", "--from", "sqlite:"+file, "--as", c.number+"=51", "--store", w.Store.URL(), "--yes")
-			_, err = w.Client().WaitReady(waitCtx(t), 51)
-			w.must(err)
+			// The node must not reuse its cached state of the stopped account.
+			f.runCLI("import", "--from", "sqlite:"+file, "--as", c.number+"=51", "--store", f.Store.URL(), "--yes")
+			_, err = f.Client().WaitReady(waitCtx(t), 51)
+			f.must(err)
 			c.chat("here again", here)
-			w.clean(0)
-			if stats, err := w.Emulator.Stats(waitCtx(t)); err != nil || stats.Retries+stats.Conflicts > 0 {
-				t.Errorf("%d messages were sent again, %d conflicts, %v", stats.Retries, stats.Conflicts, err)
+			f.wantNoViolations(0)
+			if stats, err := f.Emulator.Stats(waitCtx(t)); err != nil || stats.Retries+stats.Conflicts > 0 {
+				t.Errorf("got %d retries and %d conflicts, %v; want none", stats.Retries, stats.Conflicts, err)
 			}
 		})
 	}
 }
 
-// TestAKeptSourceConnects starts another gateway that kept the keys of an account. The account stops here, before the two have stepped the
-// same ratchets, and goes on after an order.
-func TestAKeptSourceConnects(t *testing.T) {
+// After an import with --keep-source, the old gateway connects again. The node stops the account before both advance
+// the same ratchets, and resumes when it is told to start.
+func TestAccountStopsWhenKeptSourceConnects(t *testing.T) {
 	t.Parallel()
-	w := begin(t, 0, cluster.Options{Nodes: 1, Store: cluster.SQLite})
-	w.clientes = []ownership.Cliente{51}
-	_, err := w.Emulator.AddPhone(waitCtx(t), cluster.NumberOf(51), "the account")
-	w.must(err)
-	g := w.otherGateway()
+	f := startCluster(t, 0, cluster.Options{Nodes: 1, Store: cluster.SQLite})
+	f.accounts = []ownership.Cliente{51}
+	_, err := f.Emulator.AddPhone(waitCtx(t), cluster.NumberOf(51), "the account")
+	f.must(err)
+	g := f.startGateway()
 	g.pair(51)
 	g.stop(51)
-	w.move(51, g.file, "--keep-source")
-	w.goesOn(51)
-	g.run()
-	w.must(g.Process.Connect(waitCtx(t)))
-	testwait.Eventually(t, "the account stops", func() bool {
-		s, err := w.Client().Status(waitCtx(t), 51)
+	f.importAccount(51, g.file, "--keep-source")
+	f.checkChat(51)
+	g.start()
+	f.must(g.Process.Connect(waitCtx(t)))
+	testwait.Eventually(t, "the account to stop", func() bool {
+		s, err := f.Client().Status(waitCtx(t), 51)
 		return err == nil && s.State == "NOT_INITIALIZED"
 	})
 	g.stop(51)
-	w.must(w.Client().Order(waitCtx(t), "POST", "/session/start", 51))
-	_, err = w.Client().WaitReady(waitCtx(t), 51)
-	w.must(err)
-	w.send(w.Client(), 51, "back again")
-	w.arrivedOnce(51, "back again")
-	if stats, err := w.Emulator.Stats(waitCtx(t)); err != nil || stats.RatchetForks+stats.Undecryptable > 0 || stats.Conflicts != 1 {
+	f.must(f.Client().Order(waitCtx(t), "POST", "/session/start", 51))
+	_, err = f.Client().WaitReady(waitCtx(t), 51)
+	f.must(err)
+	f.send(f.Client(), 51, "back again")
+	f.waitShownOnce(51, "back again")
+	if stats, err := f.Emulator.Stats(waitCtx(t)); err != nil || stats.RatchetForks+stats.Undecryptable > 0 || stats.Conflicts != 1 {
 		t.Errorf("%+v, %v", stats, err)
 	}
 }

@@ -9,34 +9,34 @@ import (
 	"session-manager/node/ownership"
 )
 
-// The account is online again at its next owner, and is told of the people whom it follows.
-func TestPresenceGoesOnAfterAFailover(t *testing.T) {
+// After a failover, the account goes online again and renews its presence subscriptions.
+func TestPresenceSurvivesFailover(t *testing.T) {
 	t.Parallel()
-	// With all prekeys phones share their accounts' names, without which none can be online.
-	w := beginWith(t, 0, cluster.Options{Nodes: 3, NodeArgs: []string{cluster.AllowPrivate}}, "")
+	// Only with the full number of prekeys does the phone sync the push name, which an account needs to go online.
+	f := startClusterWith(t, 0, cluster.Options{Nodes: 3, NodeArgs: []string{cluster.AllowPrivate}}, "")
 	const c = ownership.Cliente(51)
-	_, err := w.Pair(waitCtx(t), c, cluster.NumberOf(c))
-	w.must(err)
-	told := &gathered{}
-	endpoint := httptest.NewServer(told)
+	_, err := f.Pair(waitCtx(t), c, cluster.NumberOf(c))
+	f.must(err)
+	sink := &eventSink{}
+	endpoint := httptest.NewServer(sink)
 	defer endpoint.Close()
-	_, err = w.Client().AddWebhook(waitCtx(t), c, cluster.Webhook{URL: endpoint.URL, Events: []string{"chat.presence"}})
-	w.must(err)
-	n := w.another(c)
-	w.ask(n, "POST", "/presence", c, map[string]string{"state": "online"}, 204, nil)
-	w.ask(n, "PUT", "/chats/"+w.ana+"/presence", c, nil, 204, nil)
-	hears := func(when string) {
+	_, err = f.Client().AddWebhook(waitCtx(t), c, cluster.Webhook{URL: endpoint.URL, Events: []string{"chat.presence"}})
+	f.must(err)
+	n := f.nonOwner(c)
+	f.mustDo(n, "POST", "/presence", c, map[string]string{"state": "online"}, 204, nil)
+	f.mustDo(n, "PUT", "/chats/"+f.ana+"/presence", c, nil, 204, nil)
+	waitPresence := func(when string) {
 		t.Helper()
-		before, online := len(told.of(c)), false
-		testwait.Eventually(t, "presence "+when, func() bool { // subscriptions follow the login, and nothing that happens before is told
+		before, online := len(sink.eventsOf(c)), false
+		testwait.Eventually(t, "presence "+when, func() bool { // subscribing follows the login, and earlier changes are lost
 			online = !online
-			w.must(w.Emulator.SetOnline(waitCtx(t), w.ana, online))
-			return len(told.of(c)) > before
+			f.must(f.Emulator.SetOnline(waitCtx(t), f.ana, online))
+			return len(sink.eventsOf(c)) > before
 		})
 	}
-	hears("at the first owner")
-	owner := w.owner(c)
+	waitPresence("at the first owner")
+	owner := f.owner(c)
 	owner.Kill()
-	w.back([]ownership.Cliente{c}, owner)
-	hears("at the next one")
+	f.waitFailover([]ownership.Cliente{c}, owner)
+	waitPresence("at the next owner")
 }

@@ -51,19 +51,19 @@ func buildRelease(t *testing.T, commit string) string {
 func TestUpgradeFrom03a8744c(t *testing.T) {
 	testbin.Slow(t)
 	t.Parallel()
-	before, now := buildRelease(t, "03a8744c"), filepath.Join(built.Dir(t), "session-manager")
+	previous, current := buildRelease(t, "03a8744c"), filepath.Join(built.Dir(t), "session-manager")
 	t.Run("cluster under load", func(t *testing.T) {
 		t.Parallel()
-		upgradeUnderLoad(t, before, now)
+		upgradeUnderLoad(t, previous, current)
 	})
 	t.Run("single node on SQLite", func(t *testing.T) {
 		t.Parallel()
-		runInSequence(t, cluster.SQLite, before, now, before, now)
+		runInSequence(t, cluster.SQLite, previous, current, previous, current)
 	})
 	for _, store := range []string{cluster.SQLite, cluster.Postgres} {
 		t.Run("stored requests and files on "+store, func(t *testing.T) {
 			t.Parallel()
-			upgradeWithStoredData(t, store, before, now)
+			upgradeWithStoredData(t, store, previous, current)
 		})
 	}
 }
@@ -72,80 +72,80 @@ func TestUpgradeFrom03a8744c(t *testing.T) {
 func TestUpgradeFromDataOf700ff08(t *testing.T) {
 	testbin.Slow(t)
 	t.Parallel()
-	before, now := buildRelease(t, "700ff08"), filepath.Join(built.Dir(t), "session-manager")
+	previous, current := buildRelease(t, "700ff08"), filepath.Join(built.Dir(t), "session-manager")
 	for _, store := range []string{cluster.SQLite, cluster.Postgres} {
 		t.Run(store, func(t *testing.T) {
 			t.Parallel()
-			runInSequence(t, store, before, now)
+			runInSequence(t, store, previous, current)
 		})
 	}
 }
 
-// upgradeUnderLoad upgrades a cluster from the release before node by node, takes that back, and upgrades it again. No message is
-// lost, and none comes twice. Once taken back, the nodes of the release before are alone with the migrations of this one.
-func upgradeUnderLoad(t *testing.T, before, now string) {
+// upgradeUnderLoad upgrades a cluster node by node, rolls it back, and upgrades it again. No message is lost or
+// duplicated. After the rollback, the old nodes run alone on the new schema.
+func upgradeUnderLoad(t *testing.T, previous, current string) {
 	t.Helper()
-	w := beginWith(t, 4, cluster.Options{Nodes: 2, Store: cluster.Postgres, NodeArgs: []string{rebalance, "5"}}, before)
-	db, err := sql.Open("pgx", w.Store.URL())
-	w.must(err)
+	f := startClusterWith(t, 4, cluster.Options{Nodes: 2, Store: cluster.Postgres, NodeArgs: []string{rebalanceRate, "5"}}, previous)
+	db, err := sql.Open("pgx", f.Store.URL())
+	f.must(err)
 	defer db.Close()
 
-	c := w.correspond(100 * time.Millisecond)
+	c := f.startConversation(100 * time.Millisecond)
 	version := func() int {
 		n, err := strconv.Atoi(column(waitCtx(t), t, db, "SELECT max(version_id) FROM goose_db_version")[0])
-		w.must(err)
+		f.must(err)
 		return n
 	}
-	ofBefore := version()
-	answered := make(map[string]string) // message IDs by text
-	for round, program := range []string{now, before, now} {
-		for _, n := range w.Nodes() {
-			for _, cliente := range w.clientes { // a key has one answer, whoever gives it
+	oldVersion := version()
+	messageIDs := make(map[string]string) // message IDs by text
+	for round, program := range []string{current, previous, current} {
+		for _, n := range f.Nodes() {
+			for _, cliente := range f.accounts { // a key returns the same ID from every release
 				text := fmt.Sprint("kept ", cliente)
-				sent := w.send(w.Client(), cliente, text)
-				if id, known := answered[text]; known && id != sent.MessageID {
-					t.Errorf("round %d: %q went out as %s and as %s", round, text, id, sent.MessageID)
+				sent := f.send(f.Client(), cliente, text)
+				if id, known := messageIDs[text]; known && id != sent.MessageID {
+					t.Errorf("round %d: %q was sent as %s and as %s", round, text, id, sent.MessageID)
 				}
-				answered[text] = sent.MessageID
+				messageIDs[text] = sent.MessageID
 			}
 			ctx := testCtx(t)
 			if _, err := n.Terminate(ctx); err != nil {
 				t.Fatal(err)
 			}
 			n.Use(program)
-			w.must(n.Start(ctx))
-			for _, cliente := range w.clientes {
-				_, err := w.Client().WaitReady(ctx, cliente)
-				w.must(err)
+			f.must(n.Start(ctx))
+			for _, cliente := range f.accounts {
+				_, err := f.Client().WaitReady(ctx, cliente)
+				f.must(err)
 			}
 		}
-		if now := version(); now <= ofBefore {
-			t.Errorf("round %d: the schema has version %d, and the release before made %d", round, now, ofBefore)
+		if current := version(); current <= oldVersion {
+			t.Errorf("round %d: got schema version %d, want more than the old release's %d", round, current, oldVersion)
 		}
 	}
 	c.stop()
 	for id, cliente := range c.incoming {
-		if _, err := w.WaitAcknowledged(waitCtx(t), cluster.NumberOf(cliente), id, 0); err != nil {
+		if _, err := f.WaitAcknowledged(waitCtx(t), cluster.NumberOf(cliente), id, 0); err != nil {
 			t.Error(err)
 		}
 	}
-	have := stored(waitCtx(t), t, db)
+	have := storedMessages(waitCtx(t), t, db)
 	for _, id := range slices.Sorted(maps.Keys(c.incoming)) {
 		if have[id] != 1 {
-			t.Errorf("message %s is stored %d times", id, have[id])
+			t.Errorf("message %s is stored %d times, want 1", id, have[id])
 		}
 	}
-	w.shownOnce(c.sent)
+	f.wantShownOnce(c.sent)
 	t.Logf("%d texts sent, %d received", len(c.sent), len(c.incoming))
-	w.clean(0)
+	f.wantNoViolations(0)
 }
 
 // runInSequence runs a single node with each program in turn, on the same store. The account must stay paired, and idempotency keys that
 // an earlier program stored must replay.
 func runInSequence(t *testing.T, store string, programs ...string) {
 	t.Helper()
-	w := beginWith(t, 1, cluster.Options{Nodes: 1, Store: store}, programs[0])
-	cliente, n := w.clientes[0], w.Nodes()[0]
+	f := startClusterWith(t, 1, cluster.Options{Nodes: 1, Store: store}, programs[0])
+	cliente, n := f.accounts[0], f.Nodes()[0]
 	var texts []string
 	for round, program := range programs {
 		if round > 0 {
@@ -154,16 +154,16 @@ func runInSequence(t *testing.T, store string, programs ...string) {
 				t.Fatal(err)
 			}
 			n.Use(program)
-			w.must(n.Start(ctx))
-			_, err := w.Client().WaitReady(ctx, cliente)
-			w.must(err)
+			f.must(n.Start(ctx))
+			_, err := f.Client().WaitReady(ctx, cliente)
+			f.must(err)
 		}
 		texts = append(texts, fmt.Sprint("round ", round))
-		for _, text := range texts { // a key that an earlier round has used sends nothing
-			w.send(w.Client(), cliente, text)
+		for _, text := range texts { // keys from earlier rounds send nothing
+			f.send(f.Client(), cliente, text)
 		}
-		w.took(cliente, w.write(cliente, fmt.Sprint("hola ", round)))
+		f.waitAcked(cliente, f.sendInbound(cliente, fmt.Sprint("hola ", round)))
 	}
-	w.arrivedOnce(cliente, texts...)
-	w.clean(0)
+	f.waitShownOnce(cliente, texts...)
+	f.wantNoViolations(0)
 }

@@ -18,8 +18,8 @@ import (
 
 // Node flags that are 0 unless a test sets them.
 const (
-	rebalance  = "--rebalance-rate" // otherwise nodes start moving accounts 10 s after a node has rejoined
-	drainGrace = "--drain-grace"    // otherwise every graceful shutdown takes at least 3 s
+	rebalanceRate = "--rebalance-rate" // otherwise nodes start moving accounts 10 s after a node has rejoined
+	drainGrace    = "--drain-grace"    // otherwise every graceful shutdown takes at least 3 s
 )
 
 // dedicatedPostgres is a value for Options.Store that gives the cluster a Postgres server of its own, which the test may stop or move.
@@ -40,26 +40,26 @@ var slots = func() chan *postgres.Tests {
 	return slots
 }()
 
-// begin starts a private cluster and pairs the given number of accounts, with the IDs 51, 52 and so on. A test needs a private cluster if
-// it stops a process, sets node flags, or looks at the whole cluster. Other tests use joinShared.
-func begin(t *testing.T, accounts int, o cluster.Options) *world {
+// startCluster starts a private cluster and pairs the given number of accounts, with the IDs 51, 52 and so on. A test needs a private
+// cluster if it stops a process, sets node flags, or looks at the whole cluster. Other tests use joinShared.
+func startCluster(t *testing.T, accounts int, o cluster.Options) *fixture {
 	t.Helper()
 	o.FewPrekeys = true
-	return beginWith(t, accounts, o, "")
+	return startClusterWith(t, accounts, o, "")
 }
 
-// beginWith is like begin, but pairs with the full number of prekeys. The nodes run program, or the current build if program is "".
-func beginWith(t *testing.T, accounts int, o cluster.Options, program string) *world {
+// startClusterWith is like begin, but pairs with the full number of prekeys. The nodes run program, or the current build if program is "".
+func startClusterWith(t *testing.T, accounts int, o cluster.Options, program string) *fixture {
 	t.Helper()
 	o.Program = program
-	w := &world{Cluster: startPrivate(t, o), t: t}
-	w.must(waitForRing(waitCtx(t), w.Cluster))
-	w.ana = w.addPhone("Ana")
+	f := &fixture{Cluster: startPrivate(t, o), t: t}
+	f.must(waitForRing(waitCtx(t), f.Cluster))
+	f.ana = f.addPhone("Ana")
 	for i := range accounts {
-		w.clientes = append(w.clientes, ownership.Cliente(51+i))
+		f.accounts = append(f.accounts, ownership.Cliente(51+i))
 	}
-	w.pairAccounts()
-	return w
+	f.pairAccounts()
+	return f
 }
 
 // startPrivate waits for a free slot and starts a cluster that is closed when the test ends.
@@ -104,7 +104,7 @@ var sharedClusters = map[string]*sharedCluster{cluster.Postgres: {nodes: 3}, clu
 // use only its own accounts and phones, and must not stop processes, drain nodes or inject faults for all numbers.
 //
 // The accounts of one test have the same owner, so that a test can see whether a node leaks data from one account to another.
-func joinShared(t *testing.T, store string, accounts int) *world {
+func joinShared(t *testing.T, store string, accounts int) *fixture {
 	t.Helper()
 	s, bin := sharedClusters[store], built.Dir(t)
 	s.once.Do(func() {
@@ -114,27 +114,27 @@ func joinShared(t *testing.T, store string, accounts int) *world {
 			s.err = waitForRing(waitCtx(t), s.cluster)
 		}
 	})
-	w := &world{Cluster: s.cluster, t: t}
-	w.must(s.err)
+	f := &fixture{Cluster: s.cluster, t: t}
+	f.must(s.err)
 	logOnFailure(t, s.cluster)
-	w.ana = w.addPhone("Ana")
+	f.ana = f.addPhone("Ana")
 
 	node := ""
-	for len(w.clientes) < accounts {
+	for len(f.accounts) < accounts {
 		c := newAccountID()
-		location, err := w.Client().Owner(waitCtx(t), c)
-		w.must(err)
+		location, err := f.Client().Owner(waitCtx(t), c)
+		f.must(err)
 		if node == "" || location.Placement == node {
-			node, w.clientes = location.Placement, append(w.clientes, c)
+			node, f.accounts = location.Placement, append(f.accounts, c)
 		}
 	}
-	w.pairAccounts()
-	for _, c := range w.clientes {
-		if owner := w.owner(c).Name(); owner != node {
+	f.pairAccounts()
+	for _, c := range f.accounts {
+		if owner := f.owner(c).Name(); owner != node {
 			t.Fatalf("account %s: got owner %s, want %s", c, owner, node)
 		}
 	}
-	return w
+	return f
 }
 
 // closeClusters stops the shared clusters and the Postgres servers after the last test.
@@ -154,7 +154,7 @@ func closeClusters() error {
 // withDefaults adds the emulator and the node flags that every cluster gets.
 func withDefaults(o cluster.Options) cluster.Options {
 	o.Emulator = true
-	for _, flag := range []string{rebalance, drainGrace} {
+	for _, flag := range []string{rebalanceRate, drainGrace} {
 		if !slices.Contains(o.NodeArgs, flag) {
 			o.NodeArgs = append(slices.Clip(o.NodeArgs), flag, "0")
 		}
@@ -183,17 +183,17 @@ func waitForRing(ctx context.Context, c *cluster.Cluster) error {
 	return nil
 }
 
-func (w *world) pairAccounts() {
-	w.t.Helper()
-	ctx := testCtx(w.t)
+func (f *fixture) pairAccounts() {
+	f.t.Helper()
+	ctx := testCtx(f.t)
 	var g errgroup.Group
-	for _, c := range w.clientes {
+	for _, c := range f.accounts {
 		g.Go(func() error {
-			_, err := w.Pair(ctx, c, cluster.NumberOf(c))
+			_, err := f.Pair(ctx, c, cluster.NumberOf(c))
 			return err
 		})
 	}
-	w.must(g.Wait())
+	f.must(g.Wait())
 }
 
 var accountCount, phoneCount atomic.Int64
@@ -202,10 +202,10 @@ var accountCount, phoneCount atomic.Int64
 func newAccountID() ownership.Cliente { return ownership.Cliente(1000 + accountCount.Add(1)) }
 
 // addPhone adds a phone to the emulator and returns its number, which no other test uses.
-func (w *world) addPhone(name string) string {
-	w.t.Helper()
+func (f *fixture) addPhone(name string) string {
+	f.t.Helper()
 	number := fmt.Sprint(5491122220100 + phoneCount.Add(1))
-	_, err := w.Emulator.AddPhone(waitCtx(w.t), number, name)
-	w.must(err)
+	_, err := f.Emulator.AddPhone(waitCtx(f.t), number, name)
+	f.must(err)
 	return number
 }

@@ -20,38 +20,39 @@ import (
 	"session-manager/node/lib/testwait"
 )
 
-// stock is another gateway: whatsmeow with its own store, as its README shows it.
-type stock struct {
+// stockClient is another gateway: whatsmeow with its own store, set up as in its README.
+type stockClient struct {
 	*whatsmeow.Client
 	db   *sql.DB
 	http *http.Transport
 
-	mu     sync.Mutex // guards what follows
-	pieces int        // of history
+	mu     sync.Mutex // guards the fields below
+	chunks int        // number of history chunks received
 	texts  map[string]bool
 }
 
-// startStock starts a program that keeps its account in a SQLite file. Without one, it has the phone of number scan its code.
-func (w *world) startStock(file, number string) *stock {
-	w.t.Helper()
-	ctx := testCtx(w.t)
-	about, err := w.Emulator.About(ctx)
-	w.must(err)
+// startStockClient starts a client that keeps its account in a SQLite file. If the file has no account, it pairs with
+// the phone of number.
+func (f *fixture) startStockClient(file, number string) *stockClient {
+	f.t.Helper()
+	ctx := testCtx(f.t)
+	about, err := f.Emulator.About(ctx)
+	f.must(err)
 	key, err := hex.DecodeString(about.RootKey)
-	w.must(err)
+	f.must(err)
 	whatsmeow.WACertPubKey = [32]byte(key)
 	endpoint, err := url.Parse(about.Endpoint)
-	w.must(err)
+	f.must(err)
 
 	db, err := sql.Open("sqlite", "file:"+file+"?_pragma=foreign_keys(1)&_pragma=journal_mode(WAL)&_pragma=busy_timeout(5000)")
-	w.must(err)
+	f.must(err)
 	db.SetMaxOpenConns(1)
 	container := sqlstore.NewWithDB(db, "sqlite", nil)
-	w.must(container.Upgrade(ctx))
+	f.must(container.Upgrade(ctx))
 	device, err := container.GetFirstDevice(ctx)
-	w.must(err)
-	s := &stock{Client: whatsmeow.NewClient(device, nil), db: db, texts: make(map[string]bool)}
-	// whatsmeow's URL is a constant, so its connections are led elsewhere, without TLS.
+	f.must(err)
+	s := &stockClient{Client: whatsmeow.NewClient(device, nil), db: db, texts: make(map[string]bool)}
+	// whatsmeow's URL is a constant, so redirect its connections to the emulator, without TLS.
 	s.http = &http.Transport{DialTLSContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
 		return new(net.Dialer).DialContext(ctx, "tcp", endpoint.Host)
 	}}
@@ -59,41 +60,41 @@ func (w *world) startStock(file, number string) *stock {
 	s.SetPreLoginHTTPClient(&http.Client{Transport: s.http})
 	s.SetMediaHTTPClient(&http.Client{Transport: s.http})
 	s.AddEventHandler(s.handle)
-	w.t.Cleanup(s.stop)
+	f.t.Cleanup(s.stop)
 	if device.ID != nil {
-		w.must(s.Connect())
+		f.must(s.Connect())
 		return s
 	}
-	codes, err := s.GetQRChannel(waitCtx(w.t))
-	w.must(err)
-	w.must(s.Connect())
+	codes, err := s.GetQRChannel(waitCtx(f.t))
+	f.must(err)
+	f.must(s.Connect())
 	for code := range codes {
 		if code.Event == whatsmeow.QRChannelEventCode {
-			_, err := w.Emulator.Scan(ctx, number, code.Code)
-			w.must(err)
+			_, err := f.Emulator.Scan(ctx, number, code.Code)
+			f.must(err)
 		}
 	}
-	// Before its history is complete, whatsmeow may set back the ratchet to the account's own phone.
-	testwait.Eventually(w.t, "the history of the new device", func() bool {
+	// Until the history is complete, whatsmeow may roll back the ratchet that it shares with the account's own phone.
+	testwait.Eventually(f.t, "the history of the new device", func() bool {
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		return s.pieces >= 3 && s.IsLoggedIn()
+		return s.chunks >= 3 && s.IsLoggedIn()
 	})
 	return s
 }
 
-func (s *stock) handle(event any) {
+func (s *stockClient) handle(event any) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	switch e := event.(type) {
 	case *events.HistorySync:
-		s.pieces++
+		s.chunks++
 	case *events.Message:
 		s.texts[e.Message.GetConversation()+e.Message.GetExtendedTextMessage().GetText()] = true
 	}
 }
 
-func (s *stock) write(ctx context.Context, to, text string) error {
+func (s *stockClient) write(ctx context.Context, to, text string) error {
 	jid := types.NewJID(to, types.DefaultUserServer)
 	if parsed, err := types.ParseJID(to); err == nil && parsed.User != "" {
 		jid = parsed
@@ -102,15 +103,15 @@ func (s *stock) write(ctx context.Context, to, text string) error {
 	return err
 }
 
-// stop ends the program without logging out. It may be called again.
-func (s *stock) stop() {
+// stop stops the client without logging out. It may be called more than once.
+func (s *stockClient) stop() {
 	s.Disconnect()
 	s.http.CloseIdleConnections()
 	_ = s.db.Close()
 	ctx, cancel := context.WithTimeout(context.Background(), testwait.Timeout)
 	defer cancel()
-	// An import refuses a file that is open, and says so: this only waits for a handler's transaction.
-	_ = testkit.Await(ctx, "the database is closed", func(context.Context) (bool, string, error) {
+	// An import rejects a database that is open, so wait for any handler to finish its transaction.
+	_ = testkit.Await(ctx, "the database to close", func(context.Context) (bool, string, error) {
 		return s.db.Stats().OpenConnections == 0, "", nil
 	})
 }

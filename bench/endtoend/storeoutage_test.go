@@ -10,47 +10,46 @@ import (
 	"session-manager/bench/testkit/cluster"
 )
 
-// Postgres crashes: sends are refused as not carried out, letters stay unacknowledged, and all is
-// made good when it is back.
+// While Postgres is down, sends fail with 503 and incoming messages stay unacknowledged. Both recover when it is back.
 func TestStoreOutageLosesNoMessage(t *testing.T) {
 	t.Parallel()
-	w := begin(t, 6, cluster.Options{Nodes: 2, Store: dedicatedPostgres})
-	for _, c := range w.clientes {
-		w.took(c, w.write(c, "before")) // ratchets are there
+	f := startCluster(t, 6, cluster.Options{Nodes: 2, Store: dedicatedPostgres})
+	for _, c := range f.accounts {
+		f.waitAcked(c, f.sendInbound(c, "before")) // establishes the Signal sessions
 	}
-	w.settled() // a session whose statement is under way when the store dies has to log in again
-	logins := w.logins(w.clientes)
-	w.Store.Server.Kill()
-	letters := make(map[int][]string)
+	f.waitStoreIdle() // a session with a statement in flight would have to log in again
+	logins := f.logins(f.accounts)
+	f.Store.Server.Kill()
+	inbound := make(map[int][]string)
 	for n := range 3 {
-		for i, c := range w.clientes[:3] {
-			letters[i] = append(letters[i], w.write(c, fmt.Sprintf("letter %d", n)))
+		for i, c := range f.accounts[:3] {
+			inbound[i] = append(inbound[i], f.sendInbound(c, fmt.Sprintf("letter %d", n)))
 		}
 	}
-	for _, c := range w.clientes {
-		_, err := w.Client().Send(waitCtx(t), c, w.message(c, "during"))
-		var refusal *cluster.Refusal
-		if !errors.As(err, &refusal) || refusal.Status != http.StatusServiceUnavailable {
-			t.Errorf("send while the store is away: %v, want 503", err)
+	for _, c := range f.accounts {
+		_, err := f.Client().Send(waitCtx(t), c, f.message(c, "during"))
+		var apiErr *cluster.Refusal
+		if !errors.As(err, &apiErr) || apiErr.Status != http.StatusServiceUnavailable {
+			t.Errorf("send while the store is down: got %v, want 503", err)
 		}
 	}
-	w.must(w.Store.Server.Run(waitCtx(t)))
-	back := time.Now()
-	for i, c := range w.clientes[:3] {
-		for _, id := range letters[i] {
-			w.took(c, id)
+	f.must(f.Store.Server.Run(waitCtx(t)))
+	restarted := time.Now()
+	for i, c := range f.accounts[:3] {
+		for _, id := range inbound[i] {
+			f.waitAcked(c, id)
 		}
 	}
-	t.Logf("all letters taken %v after the return", time.Since(back).Round(time.Millisecond))
-	for _, c := range w.clientes {
-		w.send(w.Client(), c, "during")
-		w.arrivedOnce(c, "during")
+	t.Logf("all incoming messages acknowledged %v after the restart", time.Since(restarted).Round(time.Millisecond))
+	for _, c := range f.accounts {
+		f.send(f.Client(), c, "during")
+		f.waitShownOnce(c, "during")
 	}
-	now := w.logins(w.clientes)
-	for _, c := range w.clientes[3:] { // nobody wrote to them: their sockets stayed
+	now := f.logins(f.accounts)
+	for _, c := range f.accounts[3:] { // these received nothing, so their sockets stayed open
 		if number := cluster.NumberOf(c); now[number] != logins[number] {
-			t.Errorf("cliente %s logged in %d times more", c, now[number]-logins[number])
+			t.Errorf("account %s logged in %d more times, want 0", c, now[number]-logins[number])
 		}
 	}
-	w.clean(0)
+	f.wantNoViolations(0)
 }

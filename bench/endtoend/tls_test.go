@@ -20,104 +20,105 @@ import (
 	"session-manager/node/lib/testwait"
 )
 
-// The peer ports have TLS with certificates on both sides: requests go round, an owner's end is
-// seen, a stranger is refused, and a renewal is noticed by nodes that run on.
-func TestPeersByTLS(t *testing.T) {
+// With mutual TLS on the peer ports, requests are forwarded, an owner's death is detected, other clients are rejected,
+// and running nodes pick up a renewed certificate.
+func TestPeerTLS(t *testing.T) {
 	t.Parallel()
 	a := ca.New(t)
 	dir := t.TempDir()
 	cert, key := filepath.Join(dir, "cert"), filepath.Join(dir, "key")
 	a.Issue(cert, key, time.Hour)
-	w := begin(t, 6, cluster.Options{Nodes: 3, Store: cluster.Postgres, NodeArgs: []string{
+	f := startCluster(t, 6, cluster.Options{Nodes: 3, Store: cluster.Postgres, NodeArgs: []string{
 		"--peer-tls-cert-file", cert, "--peer-tls-key-file", key, "--peer-tls-ca-file", a.File}})
 
-	for _, c := range w.clientes {
-		owner := w.owner(c)
-		for _, n := range w.Nodes() {
-			sent := w.send(n.Client(), c, "by "+n.Name())
+	for _, c := range f.accounts {
+		owner := f.owner(c)
+		for _, n := range f.Nodes() {
+			sent := f.send(n.Client(), c, "by "+n.Name())
 			if sent.Owner != owner.Name() {
-				t.Errorf("cliente %s by %s was served by %s, want %s", c, n.Name(), sent.Owner, owner.Name())
+				t.Errorf("account %s through %s: served by %s, want %s", c, n.Name(), sent.Owner, owner.Name())
 			}
 		}
-		w.arrivedOnce(c, "by node1", "by node2", "by node3")
+		f.waitShownOnce(c, "by node1", "by node2", "by node3")
 	}
 
-	// peer calls a peer port as somebody with these certificates would.
+	// peer requests /readyz at a node's peer port with the given client certificates.
 	peer := func(n *cluster.Node, certificates ...tls.Certificate) (code int, serial *big.Int, err error) {
 		client := &http.Client{Timeout: testwait.Timeout, Transport: &http.Transport{DisableKeepAlives: true,
 			TLSClientConfig: &tls.Config{RootCAs: a.Pool(), Certificates: certificates, MinVersion: tls.VersionTLS13}}}
-		answer, err := client.Get(strings.Replace(n.PeerURL(), "http://", "https://", 1) + "/readyz")
+		response, err := client.Get(strings.Replace(n.PeerURL(), "http://", "https://", 1) + "/readyz")
 		if err != nil {
 			return 0, nil, err
 		}
-		defer answer.Body.Close()
-		return answer.StatusCode, answer.TLS.PeerCertificates[0].SerialNumber, nil
+		defer response.Body.Close()
+		return response.StatusCode, response.TLS.PeerCertificates[0].SerialNumber, nil
 	}
-	pair := func(a *ca.Authority) tls.Certificate {
+	clientCert := func(a *ca.Authority) tls.Certificate {
 		cert, key := filepath.Join(dir, "caller"), filepath.Join(dir, "caller-key")
 		a.Issue(cert, key, time.Hour, x509.ExtKeyUsageClientAuth)
 		loaded, err := tls.LoadX509KeyPair(cert, key)
-		w.must(err)
+		f.must(err)
 		return loaded
 	}
-	n := w.Nodes()[0]
-	// A certificate of the authority lets a caller speak, and no more: nodes know a secret besides.
-	if code, _, err := peer(n, pair(a)); code != http.StatusForbidden {
-		t.Errorf("a certificate of the authority: %d, %v", code, err)
+	n := f.Nodes()[0]
+	// A valid certificate completes the handshake, but a peer also needs the cluster's secret.
+	if code, _, err := peer(n, clientCert(a)); code != http.StatusForbidden {
+		t.Errorf("valid certificate without the secret: got %d, %v; want 403", code, err)
 	}
 	if _, _, err := peer(n); err == nil {
 		t.Error("a caller without a certificate was served")
 	}
-	if _, _, err := peer(n, pair(ca.New(t))); err == nil {
+	if _, _, err := peer(n, clientCert(ca.New(t))); err == nil {
 		t.Error("a caller with a certificate of another authority was served")
 	}
-	if answer, err := http.Get(n.PeerURL() + "/readyz"); err == nil {
-		answer.Body.Close()
-		t.Errorf("plain HTTP was served: %s", answer.Status)
+	if response, err := http.Get(n.PeerURL() + "/readyz"); err == nil {
+		response.Body.Close()
+		t.Errorf("plain HTTP was served: %s", response.Status)
 	}
 
 	serial := a.Issue(cert, key, time.Hour)
-	mine := pair(a)
-	begun := time.Now()
-	for _, n := range w.Nodes() {
-		w.must(testkit.Await(waitCtx(t), n.Name()+" with the renewed certificate",
+	validCert := clientCert(a)
+	start := time.Now()
+	for _, n := range f.Nodes() {
+		f.must(testkit.Await(waitCtx(t), n.Name()+" with the renewed certificate",
 			func(context.Context) (bool, string, error) {
-				_, shown, err := peer(n, mine)
-				return err == nil && shown.Cmp(serial) == 0, fmt.Sprint("the old one, ", err), nil
+				_, served, err := peer(n, validCert)
+				return err == nil && served.Cmp(serial) == 0, fmt.Sprint("the old one, ", err), nil
 			}))
 	}
-	t.Logf("all nodes show the renewed certificate after %v", time.Since(begun).Round(time.Millisecond))
+	t.Logf("all nodes show the renewed certificate after %v", time.Since(start).Round(time.Millisecond))
 
-	victim := w.owner(w.clientes[0])
-	its := w.ownedBy(victim)
+	victim := f.owner(f.accounts[0])
+	owned := f.ownedBy(victim)
 	victim.Kill()
-	w.back(its, victim)
-	testwait.Eventually(t, "a node has seen the end by its standing connection", func() bool {
-		return slices.ContainsFunc(w.Nodes(), func(n *cluster.Node) bool {
+	f.waitFailover(owned, victim)
+	testwait.Eventually(t, "a node to detect the death through its peer connection", func() bool {
+		return slices.ContainsFunc(f.Nodes(), func(n *cluster.Node) bool {
 			return n != victim && strings.Contains(n.Log(), "peer process exited")
 		})
 	})
-	for _, c := range its {
-		w.send(w.Client(victim), c, "after the failover")
-		w.arrivedOnce(c, "after the failover")
+	for _, c := range owned {
+		f.send(f.Client(victim), c, "after the failover")
+		f.waitShownOnce(c, "after the failover")
 	}
 
-	leaver := w.owner(w.clientes[0])
-	begun = time.Now()
+	leaver := f.owner(f.accounts[0])
+	start = time.Now()
 	code, err := leaver.Terminate(waitCtx(t))
-	w.must(err)
+	f.must(err)
 	if code != 0 {
-		t.Errorf("%s ended with code %d", leaver.Name(), code)
+		t.Errorf("%s exited with code %d, want 0", leaver.Name(), code)
 	}
-	t.Logf("%s left within %v", leaver.Name(), time.Since(begun).Round(time.Millisecond))
-	w.clean(0)
+	t.Logf("%s shut down in %v", leaver.Name(), time.Since(start).Round(time.Millisecond))
+	f.wantNoViolations(0)
 }
 
-// A node that alone requires TLS between nodes gets no accounts and says why. Callers notice nothing. It takes its share once it fits.
-func TestPeerTLSOnOneNode(t *testing.T) {
+// If only one node requires peer TLS, it gets no accounts and reports why, and callers are unaffected. It serves again
+// once its setting is compatible.
+func TestNodeWithMismatchedPeerTLSGetsNoAccounts(t *testing.T) {
 	t.Parallel()
-	w := begin(t, 6, cluster.Options{Nodes: 3, Store: cluster.Postgres})
-	odd := w.Nodes()[2]
+	f := startCluster(t, 6, cluster.Options{Nodes: 3, Store: cluster.Postgres})
+	odd := f.Nodes()[2]
 	if _, err := odd.Terminate(waitCtx(t)); err != nil {
 		t.Fatal(err)
 	}
@@ -127,34 +128,34 @@ func TestPeerTLSOnOneNode(t *testing.T) {
 	files := []string{"--peer-tls-cert-file", cert, "--peer-tls-key-file", key, "--peer-tls-ca-file", a.File}
 	odd.Add(files...)
 	if err := odd.Start(withTimeout(t, time.Second)); err == nil {
-		t.Fatal("it says that it is ready")
+		t.Fatal("the node reported that it is ready")
 	}
 	readiness := func(context.Context) (bool, string, error) {
-		answer, err := http.Get(odd.URL() + "/readyz")
+		response, err := http.Get(odd.URL() + "/readyz")
 		if err != nil {
 			return false, err.Error(), nil
 		}
-		defer answer.Body.Close()
-		text, err := io.ReadAll(answer.Body)
-		return answer.StatusCode == http.StatusServiceUnavailable && strings.Contains(string(text), "--peer-tls"), string(text), err
+		defer response.Body.Close()
+		text, err := io.ReadAll(response.Body)
+		return response.StatusCode == http.StatusServiceUnavailable && strings.Contains(string(text), "--peer-tls"), string(text), err
 	}
-	w.must(testkit.Await(waitCtx(t), "the reason in /readyz", readiness))
-	w.must(testkit.Await(waitCtx(t), "the reason at the other nodes", func(ctx context.Context) (bool, string, error) {
-		info, err := w.Nodes()[0].Client().ClusterInfo(ctx)
+	f.must(testkit.Await(waitCtx(t), "the reason in /readyz", readiness))
+	f.must(testkit.Await(waitCtx(t), "the reason at the other nodes", func(ctx context.Context) (bool, string, error) {
+		info, err := f.Nodes()[0].Client().ClusterInfo(ctx)
 		names := func(s string) bool { return strings.HasPrefix(s, odd.Name()+": its TLS") }
 		return slices.ContainsFunc(info.Troubles, names), fmt.Sprintf("%q, %v", info.Troubles, err), nil
 	}))
-	for _, c := range w.clientes {
-		for _, n := range w.Nodes()[:2] {
-			if sent := w.send(n.Client(), c, "by "+n.Name()); sent.Owner == odd.Name() {
-				t.Errorf("cliente %s is at %s", c, sent.Owner)
+	for _, c := range f.accounts {
+		for _, n := range f.Nodes()[:2] {
+			if sent := f.send(n.Client(), c, "by "+n.Name()); sent.Owner == odd.Name() {
+				t.Errorf("account %s is at %s, want another node", c, sent.Owner)
 			}
 		}
 	}
 	_, err := odd.Terminate(waitCtx(t))
-	w.must(err)
+	f.must(err)
 	odd.Add(append(files, "--peer-tls", "accept")...)
-	w.must(odd.Start(waitCtx(t)))
-	w.send(odd.Client(), w.clientes[0], "by a node that fits")
-	w.clean(0)
+	f.must(odd.Start(waitCtx(t)))
+	f.send(odd.Client(), f.accounts[0], "by a node that fits")
+	f.wantNoViolations(0)
 }

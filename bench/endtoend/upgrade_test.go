@@ -18,40 +18,40 @@ import (
 
 // upgradeWithStoredData checks that idempotency keys, received files and poll secrets that the old release stored keep working after an
 // upgrade and after a rollback.
-func upgradeWithStoredData(t *testing.T, store, before, now string) {
-	w := beginWith(t, 1, cluster.Options{Nodes: 1, Embedded: true, Store: store, NodeArgs: []string{cluster.FilesPrivate}}, before)
-	c, node := w.clientes[0], w.Nodes()[0]
-	received, err := w.Emulator.Write(waitCtx(t), w.ana, phone.Writing{To: cluster.NumberOf(c), Type: "document",
+func upgradeWithStoredData(t *testing.T, store, previous, current string) {
+	f := startClusterWith(t, 1, cluster.Options{Nodes: 1, Embedded: true, Store: store, NodeArgs: []string{cluster.FilesPrivate}}, previous)
+	c, node := f.accounts[0], f.Nodes()[0]
+	received, err := f.Emulator.Write(waitCtx(t), f.ana, phone.Writing{To: cluster.NumberOf(c), Type: "document",
 		File: &phone.Attachment{Data: []byte(samplePDF), Filename: "x.pdf"}})
-	w.must(err)
-	w.took(c, received)
-	requests := w.keyedRequests(received)
+	f.must(err)
+	f.waitAcked(c, received)
+	requests := f.keyedRequests(received)
 	ids := make(map[string]string) // by idempotency key
-	for round, program := range []string{before, now, before} {
+	for round, program := range []string{previous, current, previous} {
 		if round > 0 {
 			_, err := node.Terminate(waitCtx(t))
-			w.must(err)
+			f.must(err)
 			node.Use(program)
-			w.must(node.Start(waitCtx(t)))
-			_, err = w.Client().WaitReady(waitCtx(t), c)
-			w.must(err)
+			f.must(node.Start(waitCtx(t)))
+			_, err = f.Client().WaitReady(waitCtx(t), c)
+			f.must(err)
 		}
 		for _, r := range requests {
-			id, replayed := w.doKeyed(r)
+			id, replayed := f.doKeyed(r)
 			if round == 0 {
 				ids[r.key] = id
 			} else if id != ids[r.key] || !replayed {
 				t.Errorf("round %d: %s: got ID %q (replayed: %v), want a replay of %q", round, r.key, id, replayed, ids[r.key])
 			}
 		}
-		if got := w.ask(node, "GET", "/messages/"+received+"/media", c, nil, http.StatusOK, nil); got != samplePDF {
+		if got := f.mustDo(node, "GET", "/messages/"+received+"/media", c, nil, http.StatusOK, nil); got != samplePDF {
 			t.Errorf("round %d: got the received file %q, want %q", round, got, samplePDF)
 		}
-		vote, err := w.Emulator.Vote(waitCtx(t), w.ana, phone.Writing{To: cluster.NumberOf(c), ID: ids["poll"], Options: []string{"a"}})
-		w.must(err)
-		w.event(c, func(e *envelope) bool { return e.Event == "poll.vote" && e.Payload["id"] == vote })
+		vote, err := f.Emulator.Vote(waitCtx(t), f.ana, phone.Writing{To: cluster.NumberOf(c), ID: ids["poll"], Options: []string{"a"}})
+		f.must(err)
+		f.waitEvent(c, func(e *envelope) bool { return e.Event == "poll.vote" && e.Payload["id"] == vote })
 	}
-	w.clean(0)
+	f.wantNoViolations(0)
 }
 
 const samplePDF = "%PDF-1.4 hola\n%%EOF\n"
@@ -65,43 +65,43 @@ type keyedRequest struct {
 // keyedRequests returns a request for every message type, file source and option that 03a8744c could send, and for the group commands
 // whose keys it stored. The stored hash of a request depends on Go field names, so each field must be set in at least one of them. Later
 // releases reject or correct several of these requests, but their retries must still replay. received is the ID of an incoming document.
-func (w *world) keyedRequests(received string) []keyedRequest {
-	w.t.Helper()
-	c := w.clientes[0]
+func (f *fixture) keyedRequests(received string) []keyedRequest {
+	f.t.Helper()
+	c := f.accounts[0]
 	file := func(content []byte, name string) object {
 		return object{"data": base64.StdEncoding.EncodeToString(content), "filename": name}
 	}
 	send := func(key string, body object) keyedRequest {
-		body["to"] = w.ana
+		body["to"] = f.ana
 		return keyedRequest{key, "POST", "/send", body}
 	}
 
-	picture := sampleJPEG(w.t)
+	picture := sampleJPEG(f.t)
 	untyped := file([]byte(samplePDF), "Factura 001/2026")
 	untyped["mimetype"] = "application/octet-stream"
-	form, err := upload.File(w.ana, "form.pdf", []byte(samplePDF))
-	w.must(err)
-	event := w.event(c, func(e *envelope) bool { return e.Event == "message" && e.Payload["id"] == received })
+	form, err := upload.File(f.ana, "form.pdf", []byte(samplePDF))
+	f.must(err)
+	event := f.waitEvent(c, func(e *envelope) bool { return e.Event == "message" && e.Payload["id"] == received })
 	mediaID := cloudapi.MediaID{Cliente: c, Number: *event.Sequence}.String()
 	const card = "BEGIN:VCARD\nVERSION:2.1\nFN;CHARSET=UTF-8:Beto\nTEL;CELL:+5491100000002\nEND:VCARD"
 	choices := object{"kind": "list", "options": []object{{"id": "a", "title": "Hoy", "description": "antes de las 6"}}}
 
-	toEdit, toRevoke := w.send(w.Client(), c, "hola").MessageID, w.send(w.Client(), c, "oops").MessageID
-	captioned, _ := w.doKeyed(send("captioned", object{"type": "image", "caption": "old", "file": file(picture, "")}))
+	toEdit, toRevoke := f.send(f.Client(), c, "hola").MessageID, f.send(f.Client(), c, "oops").MessageID
+	captioned, _ := f.doKeyed(send("captioned", object{"type": "image", "caption": "old", "file": file(picture, "")}))
 
 	// Eva's privacy settings don't let anyone add her to a group, so she gets an invitation message.
-	eva := w.addPhone("Eva")
-	w.must(w.Emulator.RefuseGroups(waitCtx(w.t), eva, server.GroupRefusal{Code: 403}))
-	group, err := w.Client().CreateGroup(waitCtx(w.t), c, "Order 1", "first-group", w.ana)
-	w.must(err)
+	eva := f.addPhone("Eva")
+	f.must(f.Emulator.RefuseGroups(waitCtx(f.t), eva, server.GroupRefusal{Code: 403}))
+	group, err := f.Client().CreateGroup(waitCtx(f.t), c, "Order 1", "first-group", f.ana)
+	f.must(err)
 
 	return []keyedRequest{
 		send("text", object{"message": "plain", "campaign": 7}),
 		send("scheduled-text", object{"message": "later", "send_at": "2099-01-01T09:00:00Z"}),
 		send("typed-text", object{"type": "text", "message": "typed", "typing_ms": 1, "expires_in_seconds": 86400}),
 		send("choices", object{"message": "1. Hoy", "callback_data": "order-7", "choices": choices}),
-		send("reply", object{"message": "@" + w.ana, "reply_to": received, "mentions": []string{w.ana}}),
-		send("quoted-reply", object{"message": "yes", "reply_to": object{"id": "3EB0AA", "sender": w.ana, "text": "ready?"}}),
+		send("reply", object{"message": "@" + f.ana, "reply_to": received, "mentions": []string{f.ana}}),
+		send("quoted-reply", object{"message": "yes", "reply_to": object{"id": "3EB0AA", "sender": f.ana, "text": "ready?"}}),
 
 		send("image", object{"type": "image", "caption": "look", "file": file(picture, "a.jpg")}),
 		send("video", object{"type": "video", "caption": "watch", "file": file(samples.MP4(320, 240, 1000), "a.mp4")}),
@@ -110,65 +110,65 @@ func (w *world) keyedRequests(received string) []keyedRequest {
 		send("sticker", object{"type": "sticker", "file": file(samples.WebP(512, 512, true, 1000), "")}),
 		send("document", object{"type": "document", "file": untyped}),
 		send("login-page", object{"type": "document", "file": file([]byte("<!DOCTYPE html><html></html>"), "a.pdf")}),
-		send("untyped-file", object{"message": "see", "file": object{"url": w.from([]byte(samplePDF)) + "/a.pdf"}}),
-		send("file-by-url", object{"type": "document", "file": object{"url": w.from([]byte(samplePDF)) + "/b.pdf"}}),
+		send("untyped-file", object{"message": "see", "file": object{"url": f.serveFile([]byte(samplePDF)) + "/a.pdf"}}),
+		send("file-by-url", object{"type": "document", "file": object{"url": f.serveFile([]byte(samplePDF)) + "/b.pdf"}}),
 		send("file-by-media-id", object{"type": "document", "file": object{"media_id": mediaID}}),
 		send("forward", object{"type": "document", "file": object{"message_id": received}}),
-		send("forward-from-chat", object{"type": "document", "file": object{"message_id": received, "chat": w.ana, "sender": w.ana}}),
+		send("forward-from-chat", object{"type": "document", "file": object{"message_id": received, "chat": f.ana, "sender": f.ana}}),
 		{"multipart", "POST", "/send", form},
 
 		send("location", object{"type": "location", "latitude": 1.5, "longitude": 2}),
 		send("named-location", object{"type": "location", "latitude": 1.5, "longitude": 2, "name": "Shop", "address": "Calle 1"}),
 		send("card", object{"type": "contact", "contacts": []object{{"vcard": card}}}),
 		send("contacts", object{"type": "contact", "contacts": []object{
-			{"name": "Eva", "phone": eva, "organization": "Shop"}, {"name": "Ana", "phone": w.ana}}}),
+			{"name": "Eva", "phone": eva, "organization": "Shop"}, {"name": "Ana", "phone": f.ana}}}),
 		send("poll", object{"type": "poll", "poll": object{"name": "When?", "options": []string{"a", "b"}}}),
 
-		{"reaction", "POST", "/messages/" + received + "/reaction", object{"chat": w.ana, "emoji": "ok thanks"}},
-		{"reaction-removal", "POST", "/messages/" + received + "/reaction", object{"chat": w.ana, "sender": w.ana, "emoji": ""}},
-		{"edit", "PUT", "/messages/" + toEdit, object{"chat": w.ana, "message": "chau"}},
-		{"caption-edit", "PUT", "/messages/" + captioned, object{"chat": w.ana, "caption": "new"}},
-		{"revoke", "DELETE", "/messages/" + toRevoke + "?chat=" + w.ana, nil},
+		{"reaction", "POST", "/messages/" + received + "/reaction", object{"chat": f.ana, "emoji": "ok thanks"}},
+		{"reaction-removal", "POST", "/messages/" + received + "/reaction", object{"chat": f.ana, "sender": f.ana, "emoji": ""}},
+		{"edit", "PUT", "/messages/" + toEdit, object{"chat": f.ana, "message": "chau"}},
+		{"caption-edit", "PUT", "/messages/" + captioned, object{"chat": f.ana, "caption": "new"}},
+		{"revoke", "DELETE", "/messages/" + toRevoke + "?chat=" + f.ana, nil},
 
-		{"cloud-text", "POST", "/" + c.String() + "/messages", object{"to": w.ana, "type": "text", "text": object{"body": "cloud"}}},
-		{"cloud-buttons", "POST", "/" + c.String() + "/messages", object{"to": w.ana, "type": "interactive", "interactive": object{
+		{"cloud-text", "POST", "/" + c.String() + "/messages", object{"to": f.ana, "type": "text", "text": object{"body": "cloud"}}},
+		{"cloud-buttons", "POST", "/" + c.String() + "/messages", object{"to": f.ana, "type": "interactive", "interactive": object{
 			"type": "button", "body": object{"text": "When?"},
 			"action": object{"buttons": []object{{"type": "reply", "reply": object{"id": "n", "title": "Now"}}}}}}},
 
 		{"group", "POST", "/groups", object{"subject": "Order 2", "description": "Shoes", "disappearing_seconds": 86400,
-			"join_approval": true, "participants": []string{w.ana, eva}, "invite": true}},
+			"join_approval": true, "participants": []string{f.ana, eva}, "invite": true}},
 		{"invitation", "POST", "/groups/" + group.ID + "/participants", object{"action": "add", "participants": []string{eva}, "invite": true}},
 	}
 }
 
 // doKeyed sends a request for the first account and expects it to succeed. It returns the ID of the message or group in the response,
 // and whether the node replayed a stored result.
-func (w *world) doKeyed(r keyedRequest) (id string, replayed bool) {
-	w.t.Helper()
+func (f *fixture) doKeyed(r keyedRequest) (id string, replayed bool) {
+	f.t.Helper()
 	body, isForm := r.body.(*upload.Body)
 	if !isForm {
 		var encoded []byte
 		if r.body != nil {
 			var err error
 			encoded, err = json.Marshal(r.body)
-			w.must(err)
+			f.must(err)
 		}
 		body = upload.Text(encoded)
 	}
-	request, err := http.NewRequestWithContext(waitCtx(w.t), r.method, w.Nodes()[0].URL()+r.path, body.Open())
-	w.must(err)
+	request, err := http.NewRequestWithContext(waitCtx(f.t), r.method, f.Nodes()[0].URL()+r.path, body.Open())
+	f.must(err)
 	request.Header.Set("Content-Type", body.Type)
-	request.Header.Set("X-Cliente-Id", w.clientes[0].String())
+	request.Header.Set("X-Cliente-Id", f.accounts[0].String())
 	request.Header.Set("Idempotency-Key", r.key)
 	response, err := (&http.Transport{DisableKeepAlives: true}).RoundTrip(request)
-	w.must(err)
+	f.must(err)
 	defer response.Body.Close()
 	text, err := io.ReadAll(response.Body)
-	w.must(err)
+	f.must(err)
 	// The first ID in every response is that of the message, the group or the invitation.
 	match := regexp.MustCompile(`"(?:message_)?id":"(.+?)"`).FindSubmatch(text)
 	if response.StatusCode/100 != 2 || match == nil {
-		w.t.Errorf("%s: got %s %s, want success with an ID", r.key, response.Status, text)
+		f.t.Errorf("%s: got %s %s, want success with an ID", r.key, response.Status, text)
 		return "", false
 	}
 	return string(match[1]), response.Header.Get("Idempotent-Replayed") == "true"

@@ -12,36 +12,36 @@ import (
 	"session-manager/node/ownership"
 )
 
-// hooked is a world whose clientes are written to, and the endpoint of one webhook of them all.
-type hooked struct {
-	*world
+// webhookFixture is a fixture with one webhook that receives the messages of all accounts.
+type webhookFixture struct {
+	*fixture
 	*receiver.Receiver
-	written map[ownership.Cliente][]string // IDs of messages, in their order
+	written map[ownership.Cliente][]string // message IDs, in order
 }
 
-// hook has the messages of all clientes posted to an endpoint.
-func (w *world) hook() *hooked {
-	w.t.Helper()
+// withWebhook starts a receiver and subscribes it to the messages of all accounts.
+func (f *fixture) withWebhook() *webhookFixture {
+	f.t.Helper()
 	r, err := receiver.Start(1)
-	w.must(err)
-	w.t.Cleanup(r.Close)
-	_, err = w.Client().Deliver(waitCtx(w.t), 0, cluster.Webhook{Events: []string{"message"}}, r)
-	w.must(err)
-	return &hooked{w, r, make(map[ownership.Cliente][]string)}
+	f.must(err)
+	f.t.Cleanup(r.Close)
+	_, err = f.Client().Deliver(waitCtx(f.t), 0, cluster.Webhook{Events: []string{"message"}}, r)
+	f.must(err)
+	return &webhookFixture{f, r, make(map[ownership.Cliente][]string)}
 }
 
-// writeAll has Ana write so many texts to each cliente.
-func (h *hooked) writeAll(texts int) {
+// writeAll sends the given number of texts from Ana to each account.
+func (h *webhookFixture) writeAll(texts int) {
 	h.t.Helper()
 	for i := range texts {
-		for _, c := range h.clientes {
-			h.written[c] = append(h.written[c], h.write(c, fmt.Sprint(i)))
+		for _, c := range h.accounts {
+			h.written[c] = append(h.written[c], h.sendInbound(c, fmt.Sprint(i)))
 		}
 	}
 }
 
-// arrived checks that the endpoint has taken all that was written, in its order.
-func (h *hooked) arrived() {
+// waitDelivered waits until the receiver has every message, and checks their order.
+func (h *webhookFixture) waitDelivered() {
 	h.t.Helper()
 	got := func(c ownership.Cliente) (ids []string) {
 		for _, a := range h.Arrivals(0) {
@@ -57,48 +57,48 @@ func (h *hooked) arrived() {
 			return n >= len(want), fmt.Sprintf("%d of %d", n, len(want)), nil
 		}))
 		if ids := got(c); !slices.Equal(ids, want) {
-			h.t.Errorf("cliente %s: got %v, want %v", c, ids, want)
+			h.t.Errorf("account %s: got %v, want %v", c, ids, want)
 		}
 	}
-	if f := h.Findings(); len(f.Forged)+len(f.Disordered)+len(f.Doubled) > 0 {
-		h.t.Errorf("%+v", f)
+	if findings := h.Findings(); len(findings.Forged)+len(findings.Disordered)+len(findings.Doubled) > 0 {
+		h.t.Errorf("%+v", findings)
 	}
 }
 
-// Messages reach a webhook in order, each under one ID, though an owner is drained and another one killed. Only the death may
-// repeat some.
-func TestWebhookOutlivesItsOwners(t *testing.T) {
+// Messages reach a webhook in order, each with one event ID, while one owner is drained and another is killed. Only the
+// kill may cause redeliveries.
+func TestWebhookSurvivesDrainAndFailover(t *testing.T) {
 	t.Parallel()
-	w := begin(t, 6, cluster.Options{Nodes: 3, Store: cluster.Postgres, NodeArgs: []string{cluster.AllowPrivate}})
-	h := w.hook()
+	f := startCluster(t, 6, cluster.Options{Nodes: 3, Store: cluster.Postgres, NodeArgs: []string{cluster.AllowPrivate}})
+	h := f.withWebhook()
 	h.writeAll(5)
-	h.arrived()
+	h.waitDelivered()
 
 	repeated := make([]int, 0, 3)
-	for range cap(repeated) { // on a stalled machine a call may outlast the time that a leaving owner waits for it
+	for range cap(repeated) { // on a stalled machine, a delivery may take longer than a draining owner waits for it
 		before := h.Findings().Repeated
-		drained := w.owner(w.clientes[0])
+		drained := f.owner(f.accounts[0])
 		h.writeAll(5)
 		code, err := drained.Terminate(waitCtx(t))
 		if err != nil || code != 0 {
 			t.Fatalf("exit code %d, %v", code, err)
 		}
 		h.writeAll(5)
-		h.arrived()
+		h.waitDelivered()
 		if repeated = append(repeated, h.Findings().Repeated-before); slices.Contains(repeated, 0) {
 			break
 		}
-		w.must(drained.Start(waitCtx(t)))
+		f.must(drained.Start(waitCtx(t)))
 	}
 	if !slices.Contains(repeated, 0) {
-		t.Errorf("planned moves have repeated %d events", repeated)
+		t.Errorf("graceful shutdowns redelivered %d events, want 0", repeated)
 	}
 
-	killed := w.owner(w.clientes[0])
+	killed := f.owner(f.accounts[0])
 	h.writeAll(5)
 	killed.Kill()
 	h.writeAll(5)
-	h.arrived()
-	t.Logf("%d events were repeated by a death", h.Findings().Repeated)
-	w.clean(0)
+	h.waitDelivered()
+	t.Logf("the kill caused %d redeliveries", h.Findings().Repeated)
+	f.wantNoViolations(0)
 }

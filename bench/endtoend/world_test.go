@@ -17,11 +17,11 @@ import (
 	"session-manager/node/ownership"
 )
 
-// world is a running cluster of real programs, with paired clientes 51, 52, ...
-type world struct {
+// fixture is one test's view of a running cluster, with the accounts that are paired for the test.
+type fixture struct {
 	*cluster.Cluster
 	t        *testing.T
-	clientes []ownership.Cliente
+	accounts []ownership.Cliente
 	ana      string // number of a phone that chats with the accounts and is not linked to any
 
 	operations *sync.Map // if not nil, records the IDs of the OpenAPI operations that the test requests
@@ -39,108 +39,109 @@ func withTimeout(t *testing.T, d time.Duration) context.Context {
 	return ctx
 }
 
-func (w *world) must(err error) {
-	w.t.Helper()
+func (f *fixture) must(err error) {
+	f.t.Helper()
 	if err != nil {
-		w.t.Fatal(err)
+		f.t.Fatal(err)
 	}
 }
 
-// owner is the node that owns a cliente. Nobody may for a moment.
-func (w *world) owner(c ownership.Cliente) (owner *cluster.Node) {
-	w.t.Helper()
-	w.must(testkit.Await(waitCtx(w.t), fmt.Sprintf("an owner of cliente %s", c), func(ctx context.Context) (bool, string, error) {
-		o, err := w.Client().Owner(ctx, c)
-		owner = w.Node(o.Owner)
+// owner returns the node that owns an account, and waits if it has none.
+func (f *fixture) owner(c ownership.Cliente) (owner *cluster.Node) {
+	f.t.Helper()
+	f.must(testkit.Await(waitCtx(f.t), fmt.Sprintf("an owner of account %s", c), func(ctx context.Context) (bool, string, error) {
+		o, err := f.Client().Owner(ctx, c)
+		owner = f.Node(o.Owner)
 		return err == nil && owner != nil, fmt.Sprintf("%q, %v", o.Owner, err), nil
 	}))
 	return owner
 }
 
-// running returns a running node.
-func (w *world) running() *cluster.Node {
-	w.t.Helper()
-	for _, n := range w.Nodes() {
+// runningNode returns any running node.
+func (f *fixture) runningNode() *cluster.Node {
+	f.t.Helper()
+	for _, n := range f.Nodes() {
 		if n.Running() {
 			return n
 		}
 	}
-	w.t.Fatal("no node runs")
+	f.t.Fatal("no node is running")
 	return nil
 }
 
-// ownedBy are the clientes of a node.
-func (w *world) ownedBy(n *cluster.Node) (its []ownership.Cliente) {
-	w.t.Helper()
-	for _, c := range w.clientes {
-		if w.owner(c) == n {
-			its = append(its, c)
+// ownedBy returns the test's accounts that a node owns.
+func (f *fixture) ownedBy(n *cluster.Node) (owned []ownership.Cliente) {
+	f.t.Helper()
+	for _, c := range f.accounts {
+		if f.owner(c) == n {
+			owned = append(owned, c)
 		}
 	}
-	return its
+	return owned
 }
 
-// back waits until clientes are READY at another node than former, without a QR on the way.
-func (w *world) back(clientes []ownership.Cliente, former *cluster.Node) {
-	w.t.Helper()
-	ctx := waitCtx(w.t)
-	begun := time.Now()
-	client := w.Client(former)
+// waitFailover waits until the accounts are READY at a node other than former. It fails if one asks for a QR code.
+func (f *fixture) waitFailover(accounts []ownership.Cliente, former *cluster.Node) {
+	f.t.Helper()
+	ctx := waitCtx(f.t)
+	start := time.Now()
+	client := f.Client(former)
 	var g errgroup.Group
-	for _, c := range clientes {
+	for _, c := range accounts {
 		g.Go(func() error {
 			_, err := client.WaitBack(ctx, c, former.Name())
 			return err
 		})
 	}
-	w.must(g.Wait())
-	w.t.Logf("%d clientes of %s READY elsewhere after %v", len(clientes), former.Name(), time.Since(begun).Round(time.Millisecond))
+	f.must(g.Wait())
+	f.t.Logf("%d accounts of %s READY elsewhere after %v", len(accounts), former.Name(), time.Since(start).Round(time.Millisecond))
 }
 
-// send sends until acknowledged; a text is a key.
-func (w *world) send(client *cluster.Client, c ownership.Cliente, text string) cluster.Sent {
-	w.t.Helper()
-	sent, _, err := client.SendUntil(waitCtx(w.t), c, w.message(c, text))
-	w.must(err)
+// send sends a text to Ana, and retries until it is acknowledged. The idempotency key is derived from the text.
+func (f *fixture) send(client *cluster.Client, c ownership.Cliente, text string) cluster.Sent {
+	f.t.Helper()
+	sent, _, err := client.SendUntil(waitCtx(f.t), c, f.message(c, text))
+	f.must(err)
 	return sent
 }
 
-func (w *world) message(c ownership.Cliente, text string) cluster.Message {
-	return cluster.Message{To: w.ana, Text: fmt.Sprintf("%s: %s", c, text), Key: strings.ReplaceAll("key of "+text, " ", "-")}
+func (f *fixture) message(c ownership.Cliente, text string) cluster.Message {
+	return cluster.Message{To: f.ana, Text: fmt.Sprintf("%s: %s", c, text), Key: strings.ReplaceAll("key of "+text, " ", "-")}
 }
 
-// arrivedOnce checks that Ana's phone shows each text of a cliente once.
-func (w *world) arrivedOnce(c ownership.Cliente, texts ...string) {
-	w.t.Helper()
+// waitShownOnce waits until Ana's phone shows each of an account's texts, and checks that it shows each once.
+func (f *fixture) waitShownOnce(c ownership.Cliente, texts ...string) {
+	f.t.Helper()
 	for _, text := range texts {
-		w.must(w.WaitShownOnce(waitCtx(w.t), w.ana, w.message(c, text).Text))
+		f.must(f.WaitShownOnce(waitCtx(f.t), f.ana, f.message(c, text).Text))
 	}
 }
 
-// write has Ana write to a cliente.
-func (w *world) write(c ownership.Cliente, text string) (id string) {
-	w.t.Helper()
-	id, err := w.Emulator.SendMessage(waitCtx(w.t), w.ana, cluster.NumberOf(c), text)
-	w.must(err)
+// sendInbound sends a text from Ana to an account, and returns its ID.
+func (f *fixture) sendInbound(c ownership.Cliente, text string) (id string) {
+	f.t.Helper()
+	id, err := f.Emulator.SendMessage(waitCtx(f.t), f.ana, cluster.NumberOf(c), text)
+	f.must(err)
 	return id
 }
 
-// took waits until a cliente's device has acknowledged a message.
-func (w *world) took(c ownership.Cliente, id string) {
-	w.t.Helper()
-	_, err := w.WaitAcknowledged(waitCtx(w.t), cluster.NumberOf(c), id, 0)
-	w.must(err)
+// waitAcked waits until an account has acknowledged an incoming message.
+func (f *fixture) waitAcked(c ownership.Cliente, id string) {
+	f.t.Helper()
+	_, err := f.WaitAcknowledged(waitCtx(f.t), cluster.NumberOf(c), id, 0)
+	f.must(err)
 }
 
-// clean is the referee's word: nothing forked, nothing undecryptable, nothing sent to nobody,
-// and as many overlaps as the test has forced.
-func (w *world) clean(overlaps int64) {
-	w.t.Helper()
-	stats, err := w.Clean(waitCtx(w.t))
+// wantNoViolations checks that the referee saw no ratchet fork, no undecryptable message and no send without
+// recipients, and exactly the number of overlapping sockets that the test has forced.
+func (f *fixture) wantNoViolations(overlaps int64) {
+	f.t.Helper()
+	stats, err := f.Clean(waitCtx(f.t))
 	if stats.Overlaps == overlaps && stats.RatchetForks == 0 && stats.Undecryptable == 0 && stats.Empty == 0 {
-		w.t.Logf("referee: %d logins, %d messages, %d again under their ID, %d gaps, %d overlaps", stats.Logins, stats.Messages, stats.Duplicates,
+		f.t.Logf("referee: %d logins, %d messages, %d resent with the same ID, %d gaps, %d overlaps",
+			stats.Logins, stats.Messages, stats.Duplicates,
 			stats.RatchetGaps, stats.Overlaps)
 		return
 	}
-	w.t.Errorf("%d overlaps, want %d; %v", stats.Overlaps, overlaps, err)
+	f.t.Errorf("got %d overlaps, want %d; %v", stats.Overlaps, overlaps, err)
 }

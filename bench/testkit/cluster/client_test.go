@@ -138,7 +138,8 @@ func TestSendUntilRetriesWithSameKey(t *testing.T) {
 		t.Fatalf("%+v after %d tries, keys %v, %v", sent, tries, keys, err)
 	}
 	url, n := fakeServer(t, respond(422, `{"error":true,"code":"KEY_REUSED"}`))
-	if _, _, err := cluster.NewClient(url).SendUntil(withTimeout(t, testwait.Timeout), 51, cluster.Message{Key: "k"}); err == nil || n.Load() != 1 {
+	if _, _, err := cluster.NewClient(url).SendUntil(withTimeout(t, testwait.Timeout), 51, cluster.Message{Key: "k"}); err == nil ||
+		n.Load() != 1 {
 		t.Fatalf("a permanent error was tried %d times, want 1: %v", n.Load(), err)
 	}
 	if _, _, err := cluster.NewClient(url).SendUntil(context.Background(), 51, cluster.Message{}); err == nil {

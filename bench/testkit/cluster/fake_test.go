@@ -76,7 +76,8 @@ func fakeNode(args []string) int {
 	signal.Notify(term, syscall.SIGTERM)
 	fmt.Println("not ready yet")
 	if !hasFault("mute") {
-		fmt.Printf("ready listen=%s peer=%s gossip=%s node=%s\n", l.Addr(), *values["peer-listen"], *values["gossip-listen"], *values["node-name"])
+		fmt.Printf("ready listen=%s peer=%s gossip=%s node=%s\n", l.Addr(), *values["peer-listen"], *values["gossip-listen"],
+			*values["node-name"])
 	}
 	for range term {
 		if !hasFault("deaf") {

@@ -48,7 +48,8 @@ func (c *Cluster) Clean(ctx context.Context) (referee.Stats, error) {
 		}
 		for _, e := range events {
 			if e.Kind == counter.kind {
-				violations = append(violations, fmt.Sprintf("#%d %s %s login %d id %s: %s", e.N, e.At.Format("15:04:05.000"), e.Device, e.Login, e.ID, e.Detail))
+				violations = append(violations, fmt.Sprintf("#%d %s %s login %d id %s: %s", e.N, e.At.Format("15:04:05.000"), e.Device, e.Login, e.ID,
+					e.Detail))
 			}
 		}
 	}

@@ -33,7 +33,8 @@ type Caller struct {
 func NewCaller(maxIdle int) *Caller {
 	return &Caller{http: &http.Client{Timeout: responseTimeout, Transport: &http.Transport{
 		DialContext:       (&net.Dialer{Timeout: dialTimeout}).DialContext,
-		DisableKeepAlives: maxIdle == 0, MaxIdleConnsPerHost: maxIdle, IdleConnTimeout: idleTimeout, WriteBufferSize: bufferSize, DisableCompression: true,
+		DisableKeepAlives: maxIdle == 0, MaxIdleConnsPerHost: maxIdle, IdleConnTimeout: idleTimeout, WriteBufferSize: bufferSize,
+		DisableCompression: true,
 	}}}
 }
 
