@@ -1,175 +1,169 @@
 package endtoend_test
 
 import (
-	"encoding/base64"
-	"encoding/json"
-	"io"
-	"net/http"
-	"regexp"
+	"database/sql"
+	"fmt"
+	"maps"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strconv"
 	"testing"
+	"time"
 
-	"session-manager/bench/emulator/phone"
-	"session-manager/bench/emulator/server"
 	"session-manager/bench/testkit/cluster"
-	"session-manager/bench/testkit/samples"
-	"session-manager/bench/testkit/upload"
-	"session-manager/node/cloudapi"
+	"session-manager/bench/testkit/testbin"
 )
 
-// upgradeWithStoredData checks that idempotency keys, received files and poll secrets that the old release stored keep working after an
-// upgrade and after a rollback.
-func upgradeWithStoredData(t *testing.T, store, previous, current string) {
-	f := startClusterWith(t, 1, cluster.Options{Nodes: 1, Embedded: true, Store: store, NodeArgs: []string{cluster.FilesPrivate}}, previous)
-	c, node := f.accounts[0], f.Nodes()[0]
-	received, err := f.Emulator.Write(waitCtx(t), f.ana, phone.Writing{To: cluster.NumberOf(c), Type: "document",
-		File: &phone.Attachment{Data: []byte(samplePDF), Filename: "x.pdf"}})
-	f.must(err)
-	f.waitAcked(c, received)
-	requests := f.keyedRequests(received)
-	ids := make(map[string]string) // by idempotency key
-	for round, program := range []string{previous, current, previous} {
-		if round > 0 {
-			_, err := node.Terminate(waitCtx(t))
-			f.must(err)
-			node.Use(program)
-			f.must(node.Start(waitCtx(t)))
-			_, err = f.Client().WaitReady(waitCtx(t), c)
-			f.must(err)
+// buildRelease builds session-manager at a commit of the git history and returns the path of the program. A source archive has no
+// history, so the test is skipped there. In CI a missing commit is a failure, because a skip would go unnoticed.
+func buildRelease(t *testing.T, commit string) string {
+	t.Helper()
+	dir := t.TempDir()
+	archive := filepath.Join(dir, "source.tar")
+	git := exec.Command("git", "-C", "../..", "archive", "--output", archive, commit, "cmd", "node", "ring", "router", "go.mod", "go.sum")
+	if out, err := git.CombinedOutput(); err != nil {
+		if os.Getenv("CI") != "" {
+			t.Fatalf("commit %s is not in the git history; check out with fetch-depth: 0: %v\n%s", commit, err, out)
 		}
-		for _, r := range requests {
-			id, replayed := f.doKeyed(r)
-			if round == 0 {
-				ids[r.key] = id
-			} else if id != ids[r.key] || !replayed {
-				t.Errorf("round %d: %s: got ID %q (replayed: %v), want a replay of %q", round, r.key, id, replayed, ids[r.key])
+		t.Skipf("this test builds commit %s, and needs a clone with the full git history: %v\n%s", commit, err, out)
+	}
+	if out, err := exec.Command("tar", "-xf", archive, "-C", dir).CombinedOutput(); err != nil {
+		t.Fatalf("unpacking %s: %v\n%s", commit, err, out)
+	}
+	program := filepath.Join(dir, "session-manager")
+	var out []byte
+	var err error
+	for range 3 { // the build may have to download modules that this release doesn't use
+		build := exec.Command("go", "build", "-trimpath", "-ldflags", "-w", "-o", program, "./cmd/session-manager")
+		build.Dir = dir
+		build.Env = append(os.Environ(), "CGO_ENABLED=0")
+		if out, err = build.CombinedOutput(); err == nil {
+			return program
+		}
+	}
+	t.Fatalf("building %s: %v\n%s", commit, err, out)
+	return ""
+}
+
+// Nodes of the previous release run beside new ones during an upgrade, and alone on the new schema after a rollback.
+func TestUpgradeFrom03a8744c(t *testing.T) {
+	testbin.Slow(t)
+	t.Parallel()
+	previous, current := buildRelease(t, "03a8744c"), filepath.Join(built.Dir(t), "session-manager")
+	t.Run("cluster under load", func(t *testing.T) {
+		t.Parallel()
+		upgradeUnderLoad(t, previous, current)
+	})
+	t.Run("single node on SQLite", func(t *testing.T) {
+		t.Parallel()
+		runInSequence(t, cluster.SQLite, previous, current, previous, current)
+	})
+	for _, store := range []string{cluster.SQLite, cluster.Postgres} {
+		t.Run("stored requests and files on "+store, func(t *testing.T) {
+			t.Parallel()
+			upgradeWithStoredData(t, store, previous, current)
+		})
+	}
+}
+
+// Nodes of 700ff08 can't run beside this release, but the data that they stored must keep working.
+func TestUpgradeFromDataOf700ff08(t *testing.T) {
+	testbin.Slow(t)
+	t.Parallel()
+	previous, current := buildRelease(t, "700ff08"), filepath.Join(built.Dir(t), "session-manager")
+	for _, store := range []string{cluster.SQLite, cluster.Postgres} {
+		t.Run(store, func(t *testing.T) {
+			t.Parallel()
+			runInSequence(t, store, previous, current)
+		})
+	}
+}
+
+// upgradeUnderLoad upgrades a cluster node by node, rolls it back, and upgrades it again. No message is lost or
+// duplicated. After the rollback, the old nodes run alone on the new schema.
+func upgradeUnderLoad(t *testing.T, previous, current string) {
+	t.Helper()
+	f := startClusterWith(t, 4, cluster.Options{Nodes: 2, Store: cluster.Postgres, NodeArgs: []string{rebalanceRate, "5"}}, previous)
+	db, err := sql.Open("pgx", f.Store.URL())
+	f.must(err)
+	defer db.Close()
+
+	c := f.startConversation(100 * time.Millisecond)
+	version := func() int {
+		n, err := strconv.Atoi(column(waitCtx(t), t, db, "SELECT max(version_id) FROM goose_db_version")[0])
+		f.must(err)
+		return n
+	}
+	oldVersion := version()
+	messageIDs := make(map[string]string) // message IDs by text
+	for round, program := range []string{current, previous, current} {
+		for _, n := range f.Nodes() {
+			for _, cliente := range f.accounts { // a key returns the same ID from every release
+				text := fmt.Sprint("kept ", cliente)
+				sent := f.send(f.Client(), cliente, text)
+				if id, known := messageIDs[text]; known && id != sent.MessageID {
+					t.Errorf("round %d: %q was sent as %s and as %s", round, text, id, sent.MessageID)
+				}
+				messageIDs[text] = sent.MessageID
+			}
+			ctx := testCtx(t)
+			if _, err := n.Terminate(ctx); err != nil {
+				t.Fatal(err)
+			}
+			n.Use(program)
+			f.must(n.Start(ctx))
+			for _, cliente := range f.accounts {
+				_, err := f.Client().WaitReady(ctx, cliente)
+				f.must(err)
 			}
 		}
-		if got := f.mustDo(node, "GET", "/messages/"+received+"/media", c, nil, http.StatusOK, nil); got != samplePDF {
-			t.Errorf("round %d: got the received file %q, want %q", round, got, samplePDF)
+		if current := version(); current <= oldVersion {
+			t.Errorf("round %d: got schema version %d, want more than the old release's %d", round, current, oldVersion)
 		}
-		vote, err := f.Emulator.Vote(waitCtx(t), f.ana, phone.Writing{To: cluster.NumberOf(c), ID: ids["poll"], Options: []string{"a"}})
-		f.must(err)
-		f.waitEvent(c, func(e *envelope) bool { return e.Event == "poll.vote" && e.Payload["id"] == vote })
 	}
+	c.stop()
+	for id, cliente := range c.incoming {
+		if _, err := f.WaitAcknowledged(waitCtx(t), cluster.NumberOf(cliente), id, 0); err != nil {
+			t.Error(err)
+		}
+	}
+	have := storedMessages(waitCtx(t), t, db)
+	for _, id := range slices.Sorted(maps.Keys(c.incoming)) {
+		if have[id] != 1 {
+			t.Errorf("message %s is stored %d times, want 1", id, have[id])
+		}
+	}
+	f.wantShownOnce(c.sent)
+	t.Logf("%d texts sent, %d received", len(c.sent), len(c.incoming))
 	f.wantNoViolations(0)
 }
 
-const samplePDF = "%PDF-1.4 hola\n%%EOF\n"
-
-// keyedRequest is a request with an Idempotency-Key. The body is nil, an *upload.Body, or a value to encode as JSON.
-type keyedRequest struct {
-	key, method, path string
-	body              any
-}
-
-// keyedRequests returns a request for every message type, file source and option that 03a8744c could send, and for the group commands
-// whose keys it stored. The stored hash of a request depends on Go field names, so each field must be set in at least one of them. Later
-// releases reject or correct several of these requests, but their retries must still replay. received is the ID of an incoming document.
-func (f *fixture) keyedRequests(received string) []keyedRequest {
-	f.t.Helper()
-	c := f.accounts[0]
-	file := func(content []byte, name string) object {
-		return object{"data": base64.StdEncoding.EncodeToString(content), "filename": name}
-	}
-	send := func(key string, body object) keyedRequest {
-		body["to"] = f.ana
-		return keyedRequest{key, "POST", "/send", body}
-	}
-
-	picture := sampleJPEG(f.t)
-	untyped := file([]byte(samplePDF), "Factura 001/2026")
-	untyped["mimetype"] = "application/octet-stream"
-	form, err := upload.File(f.ana, "form.pdf", []byte(samplePDF))
-	f.must(err)
-	event := f.waitEvent(c, func(e *envelope) bool { return e.Event == "message" && e.Payload["id"] == received })
-	mediaID := cloudapi.MediaID{Cliente: c, Number: *event.Sequence}.String()
-	const card = "BEGIN:VCARD\nVERSION:2.1\nFN;CHARSET=UTF-8:Beto\nTEL;CELL:+5491100000002\nEND:VCARD"
-	choices := object{"kind": "list", "options": []object{{"id": "a", "title": "Hoy", "description": "antes de las 6"}}}
-
-	toEdit, toRevoke := f.send(f.Client(), c, "hola").MessageID, f.send(f.Client(), c, "oops").MessageID
-	captioned, _ := f.doKeyed(send("captioned", object{"type": "image", "caption": "old", "file": file(picture, "")}))
-
-	// Eva's privacy settings don't let anyone add her to a group, so she gets an invitation message.
-	eva := f.addPhone("Eva")
-	f.must(f.Emulator.RefuseGroups(waitCtx(f.t), eva, server.GroupRefusal{Code: 403}))
-	group, err := f.Client().CreateGroup(waitCtx(f.t), c, "Order 1", "first-group", f.ana)
-	f.must(err)
-
-	return []keyedRequest{
-		send("text", object{"message": "plain", "campaign": 7}),
-		send("scheduled-text", object{"message": "later", "send_at": "2099-01-01T09:00:00Z"}),
-		send("typed-text", object{"type": "text", "message": "typed", "typing_ms": 1, "expires_in_seconds": 86400}),
-		send("choices", object{"message": "1. Hoy", "callback_data": "order-7", "choices": choices}),
-		send("reply", object{"message": "@" + f.ana, "reply_to": received, "mentions": []string{f.ana}}),
-		send("quoted-reply", object{"message": "yes", "reply_to": object{"id": "3EB0AA", "sender": f.ana, "text": "ready?"}}),
-
-		send("image", object{"type": "image", "caption": "look", "file": file(picture, "a.jpg")}),
-		send("video", object{"type": "video", "caption": "watch", "file": file(samples.MP4(320, 240, 1000), "a.mp4")}),
-		send("audio", object{"type": "audio", "file": file(samples.OggOpus(20, 0), "a.ogg")}),
-		send("voice", object{"type": "voice", "caption": "x", "file": file(samples.OggOpus(9, 0), "")}),
-		send("sticker", object{"type": "sticker", "file": file(samples.WebP(512, 512, true, 1000), "")}),
-		send("document", object{"type": "document", "file": untyped}),
-		send("login-page", object{"type": "document", "file": file([]byte("<!DOCTYPE html><html></html>"), "a.pdf")}),
-		send("untyped-file", object{"message": "see", "file": object{"url": f.serveFile([]byte(samplePDF)) + "/a.pdf"}}),
-		send("file-by-url", object{"type": "document", "file": object{"url": f.serveFile([]byte(samplePDF)) + "/b.pdf"}}),
-		send("file-by-media-id", object{"type": "document", "file": object{"media_id": mediaID}}),
-		send("forward", object{"type": "document", "file": object{"message_id": received}}),
-		send("forward-from-chat", object{"type": "document", "file": object{"message_id": received, "chat": f.ana, "sender": f.ana}}),
-		{"multipart", "POST", "/send", form},
-
-		send("location", object{"type": "location", "latitude": 1.5, "longitude": 2}),
-		send("named-location", object{"type": "location", "latitude": 1.5, "longitude": 2, "name": "Shop", "address": "Calle 1"}),
-		send("card", object{"type": "contact", "contacts": []object{{"vcard": card}}}),
-		send("contacts", object{"type": "contact", "contacts": []object{
-			{"name": "Eva", "phone": eva, "organization": "Shop"}, {"name": "Ana", "phone": f.ana}}}),
-		send("poll", object{"type": "poll", "poll": object{"name": "When?", "options": []string{"a", "b"}}}),
-
-		{"reaction", "POST", "/messages/" + received + "/reaction", object{"chat": f.ana, "emoji": "ok thanks"}},
-		{"reaction-removal", "POST", "/messages/" + received + "/reaction", object{"chat": f.ana, "sender": f.ana, "emoji": ""}},
-		{"edit", "PUT", "/messages/" + toEdit, object{"chat": f.ana, "message": "chau"}},
-		{"caption-edit", "PUT", "/messages/" + captioned, object{"chat": f.ana, "caption": "new"}},
-		{"revoke", "DELETE", "/messages/" + toRevoke + "?chat=" + f.ana, nil},
-
-		{"cloud-text", "POST", "/" + c.String() + "/messages", object{"to": f.ana, "type": "text", "text": object{"body": "cloud"}}},
-		{"cloud-buttons", "POST", "/" + c.String() + "/messages", object{"to": f.ana, "type": "interactive", "interactive": object{
-			"type": "button", "body": object{"text": "When?"},
-			"action": object{"buttons": []object{{"type": "reply", "reply": object{"id": "n", "title": "Now"}}}}}}},
-
-		{"group", "POST", "/groups", object{"subject": "Order 2", "description": "Shoes", "disappearing_seconds": 86400,
-			"join_approval": true, "participants": []string{f.ana, eva}, "invite": true}},
-		{"invitation", "POST", "/groups/" + group.ID + "/participants", object{"action": "add", "participants": []string{eva}, "invite": true}},
-	}
-}
-
-// doKeyed sends a request for the first account and expects it to succeed. It returns the ID of the message or group in the response,
-// and whether the node replayed a stored result.
-func (f *fixture) doKeyed(r keyedRequest) (id string, replayed bool) {
-	f.t.Helper()
-	body, isForm := r.body.(*upload.Body)
-	if !isForm {
-		var encoded []byte
-		if r.body != nil {
-			var err error
-			encoded, err = json.Marshal(r.body)
+// runInSequence runs a single node with each program in turn, on the same store. The account must stay paired, and idempotency keys that
+// an earlier program stored must replay.
+func runInSequence(t *testing.T, store string, programs ...string) {
+	t.Helper()
+	f := startClusterWith(t, 1, cluster.Options{Nodes: 1, Store: store}, programs[0])
+	cliente, n := f.accounts[0], f.Nodes()[0]
+	var texts []string
+	for round, program := range programs {
+		if round > 0 {
+			ctx := testCtx(t)
+			if _, err := n.Terminate(ctx); err != nil {
+				t.Fatal(err)
+			}
+			n.Use(program)
+			f.must(n.Start(ctx))
+			_, err := f.Client().WaitReady(ctx, cliente)
 			f.must(err)
 		}
-		body = upload.Text(encoded)
+		texts = append(texts, fmt.Sprint("round ", round))
+		for _, text := range texts { // keys from earlier rounds send nothing
+			f.send(f.Client(), cliente, text)
+		}
+		f.waitAcked(cliente, f.sendInbound(cliente, fmt.Sprint("hola ", round)))
 	}
-	request, err := http.NewRequestWithContext(waitCtx(f.t), r.method, f.Nodes()[0].URL()+r.path, body.Open())
-	f.must(err)
-	request.Header.Set("Content-Type", body.Type)
-	request.Header.Set("X-Cliente-Id", f.accounts[0].String())
-	request.Header.Set("Idempotency-Key", r.key)
-	response, err := (&http.Transport{DisableKeepAlives: true}).RoundTrip(request)
-	f.must(err)
-	defer response.Body.Close()
-	text, err := io.ReadAll(response.Body)
-	f.must(err)
-	// The first ID in every response is that of the message, the group or the invitation.
-	match := regexp.MustCompile(`"(?:message_)?id":"(.+?)"`).FindSubmatch(text)
-	if response.StatusCode/100 != 2 || match == nil {
-		f.t.Errorf("%s: got %s %s, want success with an ID", r.key, response.Status, text)
-		return "", false
-	}
-	return string(match[1]), response.Header.Get("Idempotent-Replayed") == "true"
+	f.waitShownOnce(cliente, texts...)
+	f.wantNoViolations(0)
 }
