@@ -35,17 +35,6 @@ func (f *fixture) getAccount(n *cluster.Node, c ownership.Cliente) *accountInfo 
 	return &s
 }
 
-// mustCommand sends a request without a body, checks the status, and returns the response body.
-func (f *fixture) mustCommand(n *cluster.Node, method, path string, c ownership.Cliente, want int) string {
-	f.t.Helper()
-	status, body, err := f.do(n, method, path, c)
-	f.must(err)
-	if status != want {
-		f.t.Fatalf("%s %s: %d %s, want %d", method, path, status, body, want)
-	}
-	return body
-}
-
 // A node that doesn't own an account can list, stop, start, log out and delete it. The effect of a command survives a
 // failover.
 func TestAccountCommandsWorkAtAnyNode(t *testing.T) {

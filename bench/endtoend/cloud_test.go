@@ -17,8 +17,6 @@ import (
 	"session-manager/node/ownership"
 )
 
-type object = map[string]any
-
 // cloudSent is the Cloud API's response to a send.
 type cloudSent struct {
 	Contacts []struct {

@@ -98,13 +98,6 @@ func (sub *subscriber) record(data string) error {
 	return nil
 }
 
-// nonOwners returns the nodes that don't own an account.
-func (f *fixture) nonOwners(c ownership.Cliente) []*cluster.Node {
-	f.t.Helper()
-	owner := f.owner(c)
-	return slices.DeleteFunc(slices.Clone(f.Nodes()), func(n *cluster.Node) bool { return n == owner })
-}
-
 // A subscriber at a node that isn't the owner gets each message once and in order, while the account is moved and then
 // its owner is killed.
 func TestEventStreamSurvivesMoveAndFailover(t *testing.T) {

@@ -4,6 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -144,4 +147,66 @@ func (f *fixture) wantNoViolations(overlaps int64) {
 		return
 	}
 	f.t.Errorf("got %d overlaps, want %d; %v", stats.Overlaps, overlaps, err)
+}
+
+// nonOwner returns a node that doesn't own an account.
+func (f *fixture) nonOwner(c ownership.Cliente) *cluster.Node {
+	f.t.Helper()
+	owner := f.owner(c)
+	for _, n := range f.Nodes() {
+		if n != owner {
+			return n
+		}
+	}
+	f.t.Fatal("the cluster has only one node")
+	return nil
+}
+
+// nonOwners returns the nodes that don't own an account.
+func (f *fixture) nonOwners(c ownership.Cliente) []*cluster.Node {
+	f.t.Helper()
+	owner := f.owner(c)
+	return slices.DeleteFunc(slices.Clone(f.Nodes()), func(n *cluster.Node) bool { return n == owner })
+}
+
+// wantShownOnce checks, without waiting, that Ana's phone shows each text once.
+func (f *fixture) wantShownOnce(texts []string) {
+	f.t.Helper()
+	inbox, err := f.Emulator.Inbox(waitCtx(f.t), f.ana)
+	f.must(err)
+	shown := make(map[string]int)
+	for _, m := range inbox {
+		shown[m.Text]++
+	}
+	for _, text := range texts {
+		if shown[text] != 1 {
+			f.t.Errorf("%q is shown %d times, want 1", text, shown[text])
+		}
+	}
+}
+
+// logins returns the number of each account's latest login, by phone number.
+func (f *fixture) logins(accounts []ownership.Cliente) map[string]int {
+	f.t.Helper()
+	devices, err := f.Emulator.Devices(waitCtx(f.t))
+	f.must(err)
+	logins := make(map[string]int)
+	for _, c := range accounts {
+		for _, d := range devices {
+			if len(d.Device) > len(cluster.NumberOf(c)) && d.Device[:len(cluster.NumberOf(c))] == cluster.NumberOf(c) {
+				logins[cluster.NumberOf(c)] = d.Logins
+			}
+		}
+	}
+	if len(logins) != len(accounts) {
+		f.t.Fatalf("accounts %v, devices %+v: found only the logins %v", accounts, devices, logins)
+	}
+	return logins
+}
+
+// serveFile starts a server that returns the file for any path, and returns its URL.
+func (f *fixture) serveFile(file []byte) (url string) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(file) }))
+	f.t.Cleanup(server.Close)
+	return server.URL
 }

@@ -9,16 +9,6 @@ import (
 	"session-manager/node/ownership"
 )
 
-// waitEvent returns the first event of an account for which match returns true, and waits for it if necessary.
-func (f *fixture) waitEvent(c ownership.Cliente, match func(e *envelope) bool) (found envelope) {
-	f.t.Helper()
-	f.streamEvents(f.runningNode(), c, func(e *envelope) bool {
-		found = *e
-		return !match(e)
-	})
-	return found
-}
-
 // A phone number that is revealed to one account stays hidden from another, in messages and in rosters, until a caller
 // of that account uses the number. Texts to the group and to the LID are still delivered.
 func TestHiddenNumberIsShownOnlyToAccountThatKnowsIt(t *testing.T) {

@@ -59,16 +59,6 @@ func (c *chatPartners) waitReceived() {
 	c.pending = nil
 }
 
-// runCLI runs session-manager and returns its output.
-func (f *fixture) runCLI(args ...string) string {
-	f.t.Helper()
-	out, err := exec.CommandContext(waitCtx(f.t), filepath.Join(built.Dir(f.t), "session-manager"), args...).CombinedOutput()
-	if err != nil {
-		f.t.Fatalf("%v: %v\n%s", args, err, out)
-	}
-	return string(out)
-}
-
 // An account is imported from another gateway while messages are queued for it, exported again, and imported once more.
 // It never has to pair again, no message is lost, and no ratchet step is used twice.
 func TestImportExportRoundTrip(t *testing.T) {

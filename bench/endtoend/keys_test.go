@@ -3,9 +3,6 @@ package endtoend_test
 import (
 	"io"
 	"net/http"
-	"os/exec"
-	"path/filepath"
-	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -14,20 +11,6 @@ import (
 	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 )
-
-// startClusterWithKeys starts a private cluster that requires API keys, and returns an operator key.
-func startClusterWithKeys(t *testing.T, nodes int) (f *fixture, key string) {
-	t.Helper()
-	dir, bin := t.TempDir(), built.Dir(t)
-	file := filepath.Join(dir, "keys")
-	operator, err := exec.Command(filepath.Join(bin, "session-manager"),
-		"keys", "make", "--file", file, "--name", "ops", "--clientes", "*,operator").Output()
-	if err != nil {
-		t.Fatal(err)
-	}
-	c := startPrivate(t, cluster.Options{Nodes: nodes, FewPrekeys: true, NodeArgs: []string{"--api-keys-file", file}})
-	return &fixture{Cluster: c, t: t}, strings.TrimSpace(string(operator))
-}
 
 // A tenant's key works at every node, within its scope. Revoking it takes effect everywhere and ends open streams, even
 // while etcd is unavailable.

@@ -2,7 +2,6 @@ package endtoend_test
 
 import (
 	"net/http"
-	"net/http/httptest"
 	"testing"
 
 	"session-manager/bench/emulator/phone"
@@ -104,11 +103,4 @@ func TestSendEveryMessageType(t *testing.T) {
 			f.wantNoViolations(0)
 		})
 	}
-}
-
-// serveFile starts a server that returns the file for any path, and returns its URL.
-func (f *fixture) serveFile(file []byte) (url string) {
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(file) }))
-	f.t.Cleanup(server.Close)
-	return server.URL
 }

@@ -1,11 +1,8 @@
 package endtoend_test
 
 import (
-	"bytes"
 	"context"
 	"fmt"
-	"os/exec"
-	"path/filepath"
 	"sync"
 	"testing"
 	"time"
@@ -64,33 +61,6 @@ func (f *fixture) startTraffic(interval time.Duration) (stop func() (sent []stri
 	}
 	f.t.Cleanup(func() { stop() }) // in case the test fails early
 	return stop
-}
-
-// wantShownOnce checks, without waiting, that Ana's phone shows each text once.
-func (f *fixture) wantShownOnce(texts []string) {
-	f.t.Helper()
-	inbox, err := f.Emulator.Inbox(waitCtx(f.t), f.ana)
-	f.must(err)
-	shown := make(map[string]int)
-	for _, m := range inbox {
-		shown[m.Text]++
-	}
-	for _, text := range texts {
-		if shown[text] != 1 {
-			f.t.Errorf("%q is shown %d times, want 1", text, shown[text])
-		}
-	}
-}
-
-// operate runs a session-manager command against the first node, and returns its output.
-func (f *fixture) operate(args ...string) string {
-	f.t.Helper()
-	args = append(args, "--url", f.Nodes()[0].URL())
-	out, err := exec.CommandContext(waitCtx(f.t), filepath.Join(built.Dir(f.t), "session-manager"), args...).CombinedOutput()
-	if err != nil {
-		f.t.Fatalf("session-manager %q: %v\n%s", args, err, out)
-	}
-	return string(bytes.TrimSpace(out))
 }
 
 // ownedCounts returns the number of accounts that each node owns.

@@ -19,7 +19,6 @@ import (
 	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/cluster"
 	"session-manager/bench/testkit/ports"
-	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 )
 
@@ -161,26 +160,4 @@ func TestNodeReplacesSingleProcessBehindNGINX(t *testing.T) {
 	if code, result := call("GET", "/qr-code", ""); code != http.StatusConflict || result["error"] != "QR_NOT_REQUIRED" {
 		t.Errorf("GET /qr-code when paired: got %d %v, want 409 QR_NOT_REQUIRED", code, result)
 	}
-}
-
-// The last remaining node takes over accounts up to --max-sessions, and responds with NODE_FULL for the rest.
-func TestNodeHonorsMaxSessions(t *testing.T) {
-	t.Parallel()
-	f := startCluster(t, 4, cluster.Options{Nodes: 2, NodeArgs: []string{"--max-sessions", "3"}})
-	f.Nodes()[0].Kill()
-	last := f.Nodes()[1]
-	testwait.Eventually(t, "three READY accounts and one rejected", func() bool {
-		ready, rejected := 0, 0
-		for _, c := range f.accounts {
-			status, response, err := f.do(last, "GET", "/status", c)
-			f.must(err)
-			switch {
-			case strings.Contains(response, `"READY"`):
-				ready++
-			case status == http.StatusServiceUnavailable && strings.Contains(response, "NODE_FULL"):
-				rejected++
-			}
-		}
-		return ready == 3 && rejected == 1
-	})
 }

@@ -10,40 +10,6 @@ import (
 	"session-manager/node/ownership"
 )
 
-// mustDo sends a request with an optional JSON body, checks the status, and returns the response body. It also decodes
-// the response into out, unless out is nil.
-func (f *fixture) mustDo(n *cluster.Node, method, path string, c ownership.Cliente, body any, want int, out any) string {
-	f.t.Helper()
-	text := []byte(nil)
-	if body != nil {
-		var err error
-		text, err = json.Marshal(body)
-		f.must(err)
-	}
-	status, response, err := f.doBody(n, method, path, c, string(text))
-	f.must(err)
-	if status != want {
-		f.t.Fatalf("%s %s %s: %d %s, want %d", method, path, text, status, response, want)
-	}
-	if out != nil {
-		f.must(json.Unmarshal([]byte(response), out))
-	}
-	return response
-}
-
-// nonOwner returns a node that doesn't own an account.
-func (f *fixture) nonOwner(c ownership.Cliente) *cluster.Node {
-	f.t.Helper()
-	owner := f.owner(c)
-	for _, n := range f.Nodes() {
-		if n != owner {
-			return n
-		}
-	}
-	f.t.Fatal("the cluster has only one node")
-	return nil
-}
-
 // waitQR waits for an account's QR code and returns it.
 func (f *fixture) waitQR(c ownership.Cliente) (code string) {
 	f.t.Helper()

@@ -150,25 +150,6 @@ func (f *fixture) sendImpatiently(client *cluster.Client, c ownership.Cliente, t
 	return err
 }
 
-// logins returns the number of each account's latest login, by phone number.
-func (f *fixture) logins(accounts []ownership.Cliente) map[string]int {
-	f.t.Helper()
-	devices, err := f.Emulator.Devices(waitCtx(f.t))
-	f.must(err)
-	logins := make(map[string]int)
-	for _, c := range accounts {
-		for _, d := range devices {
-			if len(d.Device) > len(cluster.NumberOf(c)) && d.Device[:len(cluster.NumberOf(c))] == cluster.NumberOf(c) {
-				logins[cluster.NumberOf(c)] = d.Logins
-			}
-		}
-	}
-	if len(logins) != len(accounts) {
-		f.t.Fatalf("accounts %v, devices %+v: found only the logins %v", accounts, devices, logins)
-	}
-	return logins
-}
-
 func (f *fixture) lastEvent() int64 {
 	f.t.Helper()
 	stats, err := f.Emulator.Stats(waitCtx(f.t))

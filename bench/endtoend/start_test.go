@@ -4,7 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os/exec"
+	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -208,4 +211,18 @@ func (f *fixture) addPhone(name string) string {
 	_, err := f.Emulator.AddPhone(waitCtx(f.t), number, name)
 	f.must(err)
 	return number
+}
+
+// startClusterWithKeys starts a private cluster that requires API keys, and returns an operator key.
+func startClusterWithKeys(t *testing.T, nodes int) (f *fixture, key string) {
+	t.Helper()
+	dir, bin := t.TempDir(), built.Dir(t)
+	file := filepath.Join(dir, "keys")
+	operator, err := exec.Command(filepath.Join(bin, "session-manager"),
+		"keys", "make", "--file", file, "--name", "ops", "--clientes", "*,operator").Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := startPrivate(t, cluster.Options{Nodes: nodes, FewPrekeys: true, NodeArgs: []string{"--api-keys-file", file}})
+	return &fixture{Cluster: c, t: t}, strings.TrimSpace(string(operator))
 }

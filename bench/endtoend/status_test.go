@@ -4,8 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"io"
-	"net/http"
 	"strings"
 	"sync"
 	"testing"
@@ -14,48 +12,8 @@ import (
 	"session-manager/bench/emulator/fault"
 	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/cluster"
-	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 )
-
-// do sends a request without a body for an account.
-func (f *fixture) do(n *cluster.Node, method, path string, c ownership.Cliente) (status int, body string, err error) {
-	return f.doBody(n, method, path, c, "")
-}
-
-// doBody sends a request for an account, and validates the response against the OpenAPI document. In the path, the
-// segments N and sender_N stand for the account's ID.
-func (f *fixture) doBody(n *cluster.Node, method, path string, c ownership.Cliente,
-	requestBody string,
-) (status int, body string, err error) {
-	parts := strings.Split(path, "/")
-	for i, part := range parts {
-		if part == "N" || part == "sender_N" {
-			parts[i] = strings.Replace(part, "N", c.String(), 1)
-		}
-	}
-	request, err := http.NewRequest(method, n.URL()+strings.Join(parts, "/"), strings.NewReader(requestBody))
-	if err != nil {
-		return 0, "", err
-	}
-	request.Header.Set("X-Cliente-Id", c.String())
-	client := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}, Timeout: testwait.Timeout}
-	response, err := client.Do(request)
-	if err != nil {
-		return 0, "", err
-	}
-	defer response.Body.Close()
-	text, err := io.ReadAll(response.Body)
-	if err == nil {
-		f.must(spec.load())
-		if operationID, err := spec.check(request, requestBody, response, text); err != nil {
-			f.t.Error(err)
-		} else if f.operations != nil {
-			f.operations.Store(operationID, true)
-		}
-	}
-	return response.StatusCode, string(text), err
-}
 
 var statusRoutes = []string{"/status", "/qr-code", "/qr", "/api/whatsapp/N/status", "/api/session-manager/sessions/sender_N"}
 

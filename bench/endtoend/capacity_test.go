@@ -3,6 +3,7 @@ package endtoend_test
 import (
 	"context"
 	"fmt"
+	"net/http"
 	"strings"
 	"testing"
 
@@ -64,4 +65,26 @@ func TestSurvivorStaysWithinOpenFileLimit(t *testing.T) {
 		f.must(err)
 	}
 	f.wantNoViolations(0)
+}
+
+// The last remaining node takes over accounts up to --max-sessions, and responds with NODE_FULL for the rest.
+func TestNodeHonorsMaxSessions(t *testing.T) {
+	t.Parallel()
+	f := startCluster(t, 4, cluster.Options{Nodes: 2, NodeArgs: []string{"--max-sessions", "3"}})
+	f.Nodes()[0].Kill()
+	last := f.Nodes()[1]
+	testwait.Eventually(t, "three READY accounts and one rejected", func() bool {
+		ready, rejected := 0, 0
+		for _, c := range f.accounts {
+			status, response, err := f.do(last, "GET", "/status", c)
+			f.must(err)
+			switch {
+			case strings.Contains(response, `"READY"`):
+				ready++
+			case status == http.StatusServiceUnavailable && strings.Contains(response, "NODE_FULL"):
+				rejected++
+			}
+		}
+		return ready == 3 && rejected == 1
+	})
 }
