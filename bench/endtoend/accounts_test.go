@@ -54,7 +54,7 @@ func TestAccountCommandsWorkAtAnyNode(t *testing.T) {
 		return strings.Count(body, `"state":"READY"`) == 3
 	})
 	if s := f.getAccount(other, c); s.Owner == nil || *s.Owner != owner.Name() || s.Phone == nil || *s.Phone != cluster.NumberOf(c) {
-		t.Errorf("%+v", s)
+		t.Errorf("got %+v, want the owner and the phone number", s)
 	}
 
 	f.mustCommand(other, "POST", "/session/stop", c, 200)

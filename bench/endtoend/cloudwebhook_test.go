@@ -164,7 +164,7 @@ func TestCloudWebhookSurvivesFailover(t *testing.T) {
 	v := got.Entry[0].Changes[0].Value
 	if got.Entry[0].ID != c.String() || v.Metadata["display_phone_number"] != cluster.NumberOf(c) || v.Contacts[0].Phone != f.ana ||
 		v.Messages[0].From != f.ana || v.Messages[0].ID == id {
-		t.Errorf("%s", before[0])
+		t.Errorf("unexpected body: %s", before[0])
 	}
 
 	f.send(f.Client(former), c, "how are you?")

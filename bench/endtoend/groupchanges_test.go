@@ -37,7 +37,7 @@ func TestGroupCommands(t *testing.T) {
 		&created)
 	r := created.Results
 	if created.Role != "superadmin" || created.Size != 2 || len(r) != 2 || !r[0].OK || r[1].Reason != "PRIVACY" || r[1].Invite == nil {
-		t.Fatalf("%+v", created)
+		t.Fatalf("got %+v, want Ana added and Eva invited", created)
 	}
 	f.must(f.WaitShownOnce(ctx, eva, ""))
 	f.must(f.Emulator.Accept(ctx, eva, r[1].Invite.MessageID))
@@ -49,7 +49,7 @@ func TestGroupCommands(t *testing.T) {
 	var added struct{ Results results }
 	f.mustDo(n, "POST", path+"/participants", c, map[string]any{"action": "promote", "participants": []string{eva, leo}}, 200, &added)
 	if r := added.Results; !r[0].OK || r[1].Reason != "NOT_MEMBER" {
-		t.Errorf("%+v", r)
+		t.Errorf("got %+v, want Eva promoted and NOT_MEMBER for Leo", r)
 	}
 	var link struct{ Code, URL string }
 	f.mustDo(n, "DELETE", path+"/invite", c, nil, 200, &link)
@@ -61,7 +61,7 @@ func TestGroupCommands(t *testing.T) {
 	var joined struct{ ID, State string }
 	f.mustDo(n, "POST", "/groups/join", c, map[string]any{"code": link.URL}, 200, &joined)
 	if joined.ID != created.ID || joined.State != "requested" {
-		t.Errorf("%+v", joined)
+		t.Errorf("got %+v, want a pending join request", joined)
 	}
 	f.wantNoViolations(0)
 }

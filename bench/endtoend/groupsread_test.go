@@ -88,7 +88,7 @@ func TestHiddenNumberStaysOutOfRosters(t *testing.T) {
 				var page groupPage
 				f.mustDo(f.Nodes()[0], http.MethodGet, "/groups", c, nil, http.StatusOK, &page)
 				if len(page.Groups) != 1 || page.Groups[0].ID != group || !page.Complete {
-					t.Fatalf("%+v", page)
+					t.Fatalf("got %+v, want a complete list of one group", page)
 				}
 				g := page.Groups[0]
 				if who := g.Participants[0]; (who.Phone != nil) != (c == revealedTo) || *who.LID != server.LIDOf(f.ana)+"@lid" {

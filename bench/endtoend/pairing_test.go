@@ -47,7 +47,7 @@ func TestPairsByPhoneCode(t *testing.T) {
 	}
 	f.mustDo(n, "POST", "/pairing-code", c, phoneBody{"phone": "+" + number}, 200, &code)
 	if len(code.Code) != 9 || code.Expires == "" {
-		t.Fatalf("%+v", code)
+		t.Fatalf("got %+v, want a code of 9 characters and its expiry", code)
 	}
 	var account struct {
 		State   string

@@ -78,7 +78,7 @@ func TestReceivedFiles(t *testing.T) {
 		if disposition := header.Get("Content-Disposition"); header.Get("Set-Cookie") != "" || !strings.HasPrefix(disposition, "attachment") ||
 			strings.Contains(disposition, "/") ||
 			header.Get("X-Content-Type-Options") != "nosniff" {
-			t.Errorf("%v", header)
+			t.Errorf("unsafe response headers: %v", header)
 		}
 	}
 

@@ -61,7 +61,7 @@ func (h *webhookFixture) waitDelivered() {
 		}
 	}
 	if findings := h.Findings(); len(findings.Forged)+len(findings.Disordered)+len(findings.Doubled) > 0 {
-		h.t.Errorf("%+v", findings)
+		h.t.Errorf("invalid deliveries: %+v", findings)
 	}
 }
 
