@@ -1,16 +1,10 @@
 package endtoend_test
 
 import (
-	"context"
-	"fmt"
-	"net/http"
-	"slices"
-	"strings"
 	"testing"
 
 	"session-manager/bench/emulator/phone"
 	"session-manager/bench/emulator/server"
-	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/cluster"
 )
 
@@ -24,16 +18,6 @@ func TestChatsAreReadFromEvents(t *testing.T) {
 			f := joinShared(t, store, 1)
 			c, ctx := f.accounts[0], testCtx(t)
 			own, lid := cluster.NumberOf(c), server.LIDOf(f.ana)+"@lid"
-			waitBody := func(path string, want ...string) {
-				t.Helper()
-				for _, n := range f.Nodes() {
-					f.must(testkit.Await(waitCtx(t), fmt.Sprint(path, " shows ", want), func(context.Context) (bool, string, error) {
-						status, body, err := f.do(n, http.MethodGet, path, c)
-						lacks := slices.ContainsFunc(want, func(text string) bool { return !strings.Contains(body, text) })
-						return status == http.StatusOK && !lacks, body, err
-					}))
-				}
-			}
 			group, err := f.Emulator.AddGroup(ctx, "friends", []string{f.ana, own})
 			f.must(err)
 			_, err = f.Emulator.Write(ctx, f.ana, phone.Writing{To: group, Text: "to all"})
@@ -42,18 +26,18 @@ func TestChatsAreReadFromEvents(t *testing.T) {
 			f.sendInbound(c, "¿hay alguien?")
 			address := `{"chat":"` + f.ana + `@s.whatsapp.net","phone":"` + f.ana + `","lid":"` + lid +
 				`","name":"Ana","is_group":false,"last_message":`
-			waitBody("/chats", `{"chats":[`+address, `"unread":2},{"chat":"`+group+`","phone":null,"lid":null,"name":"friends","is_group":true`,
+			f.waitBody(c, "/chats", `{"chats":[`+address, `"unread":2},{"chat":"`+group+`","phone":null,"lid":null,"name":"friends","is_group":true`,
 				`"unread":1}],"next_cursor":null}`)
 
 			sent := f.send(f.Client(), c, "yes")
 			f.must(f.Emulator.Read(ctx, f.ana, phone.Reading{IDs: []string{sent.MessageID}}))
 			_, err = f.Emulator.Edit(ctx, f.ana, phone.Writing{To: own, ID: first, Text: "buenas"})
 			f.must(err)
-			waitBody("/chats", `"unread":0},{`)
+			f.waitBody(c, "/chats", `"unread":0},{`)
 			for _, chat := range []string{"+" + f.ana, f.ana + "@c.us", lid} {
-				waitBody("/chats/"+chat+"/messages", `{"messages":[{"id":"`+sent.MessageID+`"`, `"ack_name":"READ"`, `"edited":{"text":"buenas"`)
+				f.waitBody(c, "/chats/"+chat+"/messages", `{"messages":[{"id":"`+sent.MessageID+`"`, `"ack_name":"READ"`, `"edited":{"text":"buenas"`)
 			}
-			waitBody("/chats/"+group+"/messages", `"text":"to all"`)
+			f.waitBody(c, "/chats/"+group+"/messages", `"text":"to all"`)
 
 			f.mustDo(f.Nodes()[0], "POST", "/session/stop", c, nil, 200, nil)
 			var ids []string

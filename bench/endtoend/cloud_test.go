@@ -47,30 +47,22 @@ func TestCloudAPISendsMessages(t *testing.T) {
 		}
 		return sent.id()
 	}
-	waitMessage := func(id string, match func(m *phone.Message) bool) {
-		t.Helper()
-		testwait.Eventually(t, "message "+id, func() bool {
-			inbox, err := f.Emulator.Inbox(waitCtx(t), f.ana)
-			f.must(err)
-			return slices.ContainsFunc(inbox, func(m phone.Message) bool { return m.ID == id && match(&m) })
-		})
-	}
 	text := func(want string) func(m *phone.Message) bool {
 		return func(m *phone.Message) bool { return m.Text == want }
 	}
 	first := send(object{"to": "+54 9 11 2222 " + f.ana[9:], "type": "text", "text": object{"body": "hola"}})
-	waitMessage(first, text("hola"))
-	waitMessage(send(object{"to": f.ana, "type": "text", "text": object{"body": "again"},
+	f.waitInbox(first, text("hola"))
+	f.waitInbox(send(object{"to": f.ana, "type": "text", "text": object{"body": "again"},
 		"context": object{"message_id": cloudapi.MessageID(first)}}),
 		func(m *phone.Message) bool { return m.Text == "again" && m.ReplyTo != nil && m.ReplyTo.ID == first })
-	waitMessage(send(object{"to": f.ana, "type": "interactive", "interactive": object{"type": "button", "body": object{"text": "When?"},
+	f.waitInbox(send(object{"to": f.ana, "type": "interactive", "interactive": object{"type": "button", "body": object{"text": "When?"},
 		"action": object{"buttons": []object{{"type": "reply", "reply": object{"id": "n", "title": "Now"}}}}}}), text("When?\n\n1. Now"))
-	waitMessage(send(object{"to": f.ana, "type": "location", "location": object{"latitude": "1.5", "longitude": 2}}),
+	f.waitInbox(send(object{"to": f.ana, "type": "location", "location": object{"latitude": "1.5", "longitude": 2}}),
 		func(m *phone.Message) bool { return m.Location != nil && m.Location.Latitude == 1.5 })
-	waitMessage(send(object{"to": f.ana, "type": "contacts", "contacts": []object{{"name": object{"formatted_name": "Eva"},
+	f.waitInbox(send(object{"to": f.ana, "type": "contacts", "contacts": []object{{"name": object{"formatted_name": "Eva"},
 		"phones": []object{{"phone": "+54 9 11 2223 0000"}}}}}), func(m *phone.Message) bool { return len(m.Contacts) == 1 })
 	link := f.serveFile([]byte("%PDF-1.4 hola")) + "/a.pdf"
-	waitMessage(send(object{"to": f.ana, "type": "document", "document": object{"link": link, "caption": "read", "filename": "b.pdf"}}),
+	f.waitInbox(send(object{"to": f.ana, "type": "document", "document": object{"link": link, "caption": "read", "filename": "b.pdf"}}),
 		func(m *phone.Message) bool { return m.File != nil && m.File.Filename == "b.pdf" && m.Caption == "read" })
 
 	one := f.sendInbound(c, "one")

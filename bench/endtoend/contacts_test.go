@@ -2,17 +2,13 @@ package endtoend_test
 
 import (
 	"bytes"
-	"context"
-	"fmt"
 	"image"
 	"image/jpeg"
 	"net/http"
-	"strings"
 	"testing"
 
 	"session-manager/bench/emulator/phone"
 	"session-manager/bench/emulator/server"
-	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/cluster"
 )
 
@@ -26,36 +22,27 @@ func TestContactsAndPictures(t *testing.T) {
 			f := joinShared(t, store, 1)
 			c, ctx := f.accounts[0], testCtx(t)
 			own := cluster.NumberOf(c)
-			waitBody := func(path, want string) {
-				t.Helper()
-				for _, n := range f.Nodes() {
-					f.must(testkit.Await(waitCtx(t), fmt.Sprint(path, " shows ", want), func(context.Context) (bool, string, error) {
-						status, body, err := f.do(n, http.MethodGet, path, c)
-						return status == http.StatusOK && strings.Contains(body, want), body, err
-					}))
-				}
-			}
 			f.sendInbound(c, "hola") // reveals Ana's push name
 			contact := func(name string) string {
 				return `{"contacts":[{"phone":"` + f.ana + `","lid":"` + server.LIDOf(f.ana) + `@lid","jid":"` + f.ana + `@s.whatsapp.net","name":` +
 					name +
 					`,"push_name":"Ana","business_name":null}],"next_cursor":null}`
 			}
-			waitBody("/contacts", contact("null"))
+			f.waitBody(c, "/contacts", contact("null"))
 			f.must(f.Emulator.SaveContacts(ctx, own, phone.Saved{Number: f.ana, Name: "Ana María Paz"}))
-			waitBody("/contacts?q=maria", contact(`"Ana María Paz"`))
+			f.waitBody(c, "/contacts?q=maria", contact(`"Ana María Paz"`))
 			f.must(f.Emulator.SaveContacts(ctx, own, phone.Saved{Number: f.ana}))
-			waitBody("/contacts?q=ana", contact("null"))
+			f.waitBody(c, "/contacts?q=ana", contact("null"))
 
 			picture := sampleJPEG(t)
 			f.must(f.Emulator.SetProfile(ctx, f.ana, server.Profile{Picture: picture}))
-			waitBody("/contacts/"+f.ana+"/picture", `"url":"https://`)
+			f.waitBody(c, "/contacts/"+f.ana+"/picture", `"url":"https://`)
 			group, err := f.Emulator.AddGroup(ctx, "friends", []string{own, f.ana})
 			f.must(err)
 			var set struct{ ID string }
 			body := map[string]any{"file": map[string]any{"data": picture}}
 			f.mustDo(f.Nodes()[0], http.MethodPut, "/groups/"+group+"/picture", c, body, 200, &set)
-			waitBody("/groups/"+group+"/picture?size=full", `"id":"`+set.ID+`"`)
+			f.waitBody(c, "/groups/"+group+"/picture?size=full", `"id":"`+set.ID+`"`)
 			f.mustDo(f.Nodes()[len(f.Nodes())-1], http.MethodDelete, "/groups/"+group+"/picture", c, nil, 204, nil)
 		})
 	}

@@ -14,6 +14,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"session-manager/bench/emulator/phone"
 	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/cluster"
 	"session-manager/node/lib/testwait"
@@ -120,6 +121,16 @@ func (f *fixture) waitShownOnce(c ownership.Cliente, texts ...string) {
 	}
 }
 
+// waitInbox waits until Ana's phone has the message with the given ID, and match returns true for it.
+func (f *fixture) waitInbox(id string, match func(m *phone.Message) bool) {
+	f.t.Helper()
+	testwait.Eventually(f.t, "message "+id, func() bool {
+		inbox, err := f.Emulator.Inbox(waitCtx(f.t), f.ana)
+		f.must(err)
+		return slices.ContainsFunc(inbox, func(m phone.Message) bool { return m.ID == id && match(&m) })
+	})
+}
+
 // sendInbound sends a text from Ana to an account, and returns its ID.
 func (f *fixture) sendInbound(c ownership.Cliente, text string) (id string) {
 	f.t.Helper()
@@ -142,8 +153,7 @@ func (f *fixture) wantNoViolations(overlaps int64) {
 	stats, err := f.Clean(waitCtx(f.t))
 	if stats.Overlaps == overlaps && stats.RatchetForks == 0 && stats.Undecryptable == 0 && stats.Empty == 0 {
 		f.t.Logf("referee: %d logins, %d messages, %d resent with the same ID, %d gaps, %d overlaps",
-			stats.Logins, stats.Messages, stats.Duplicates,
-			stats.RatchetGaps, stats.Overlaps)
+			stats.Logins, stats.Messages, stats.Duplicates, stats.RatchetGaps, stats.Overlaps)
 		return
 	}
 	f.t.Errorf("got %d overlaps, want %d; %v", stats.Overlaps, overlaps, err)

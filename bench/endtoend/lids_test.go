@@ -1,14 +1,12 @@
 package endtoend_test
 
 import (
-	"context"
 	"fmt"
 	"net/http"
 	"strings"
 	"testing"
 
 	"session-manager/bench/emulator/server"
-	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/cluster"
 )
 
@@ -37,21 +35,13 @@ func TestLIDMappingsArePerAccount(t *testing.T) {
 			if got := f.mustDo(n, http.MethodGet, "/lids", hiddenFrom, nil, 200, nil); strings.Contains(got, lid) {
 				t.Errorf("/lids shows %s to an account that doesn't know the number", got)
 			}
-			waitBody := func(path, want string) {
-				t.Helper()
-				for _, c := range f.accounts {
-					f.must(testkit.Await(waitCtx(t), path+" shows "+want, func(context.Context) (bool, string, error) {
-						status, body, err := f.do(n, http.MethodGet, path, c)
-						return status == http.StatusOK && strings.Contains(body, want), body, err
-					}))
-				}
-			}
 			_, _, err := f.Client().SendUntil(waitCtx(t), hiddenFrom, cluster.Message{To: lid, Text: "a quien sea", Key: "hidden"})
 			f.must(err)
 			f.must(f.WaitShownOnce(waitCtx(t), f.ana, "a quien sea"))
 			f.mustDo(n, http.MethodGet, "/contacts/"+f.ana, hiddenFrom, nil, 200, nil) // a caller uses the number
 			for _, path := range []string{"/lids/" + strings.TrimSuffix(lid, "@lid"), "/lids?phone=%2B" + f.ana, "/lids"} {
-				waitBody(path, known)
+				f.waitBody(hiddenFrom, path, known)
+				f.waitBody(revealedTo, path, known)
 			}
 			f.waitAcked(hiddenFrom, f.sendInbound(hiddenFrom, "tres"))
 			var list struct {

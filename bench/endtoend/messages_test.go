@@ -6,7 +6,6 @@ import (
 
 	"session-manager/bench/emulator/phone"
 	"session-manager/bench/testkit/cluster"
-	"session-manager/node/lib/testwait"
 )
 
 // Every type of message is sent through a node that doesn't own the account. Replies, edits and reactions find the
@@ -34,32 +33,19 @@ func TestSendEveryMessageType(t *testing.T) {
 				f.mustDo(node, method, path, c, body, http.StatusOK, &sent)
 				return sent.ID
 			}
-			waitMessage := func(id string, match func(m *phone.Message) bool) {
-				t.Helper()
-				testwait.Eventually(t, "message "+id, func() bool {
-					inbox, err := f.Emulator.Inbox(waitCtx(t), f.ana)
-					f.must(err)
-					for i := range inbox {
-						if inbox[i].ID == id && match(&inbox[i]) {
-							return true
-						}
-					}
-					return false
-				})
-			}
-			waitMessage(send("POST", "/send", object{"to": f.ana, "type": "location", "latitude": 1.5, "longitude": 2}),
+			f.waitInbox(send("POST", "/send", object{"to": f.ana, "type": "location", "latitude": 1.5, "longitude": 2}),
 				func(m *phone.Message) bool { return m.Location != nil && m.Location.Latitude == 1.5 })
 			if sent.Chat != f.ana+"@s.whatsapp.net" {
 				t.Errorf("got chat %q, want Ana's JID", sent.Chat)
 			}
 			file := f.serveFile([]byte("%PDF-1.4 hola"))
-			waitMessage(send("POST", "/send", object{"to": f.ana, "type": "document", "caption": "read",
+			f.waitInbox(send("POST", "/send", object{"to": f.ana, "type": "document", "caption": "read",
 				"file": object{"url": file + "/report.pdf"}}),
 				func(m *phone.Message) bool {
 					return m.File != nil && m.File.Problem == "" && m.File.Filename == "report.pdf" && m.Caption == "read"
 				})
 			poll := send("POST", "/send", object{"to": f.ana, "type": "poll", "poll": object{"name": "When?", "options": []string{"now", "later"}}})
-			waitMessage(poll, func(m *phone.Message) bool { return m.Poll != nil })
+			f.waitInbox(poll, func(m *phone.Message) bool { return m.Poll != nil })
 			_, err := f.Emulator.Vote(waitCtx(t), f.ana, phone.Writing{To: cluster.NumberOf(c), ID: poll, Options: []string{"now"}})
 			f.must(err)
 			f.waitEvent(c, func(e *envelope) bool {
@@ -82,12 +68,12 @@ func TestSendEveryMessageType(t *testing.T) {
 				killed.Kill()
 				f.waitFailover(f.accounts, killed)
 			}
-			waitMessage(send("POST", "/send", object{"to": f.ana, "message": "answer", "reply_to": question}),
+			f.waitInbox(send("POST", "/send", object{"to": f.ana, "message": "answer", "reply_to": question}),
 				func(m *phone.Message) bool {
 					return m.ReplyTo != nil && m.ReplyTo.ID == question && m.ReplyTo.Text == "question"
 				})
 			send("PUT", "/messages/"+own, object{"chat": f.ana, "message": "second"})
-			waitMessage(own, func(m *phone.Message) bool { return m.Edited && m.Text == "second" })
+			f.waitInbox(own, func(m *phone.Message) bool { return m.Edited && m.Text == "second" })
 			send("POST", "/messages/"+question+"/reaction", object{"chat": f.ana, "emoji": "👍"})
 			f.waitEvent(c, func(e *envelope) bool {
 				return e.Event == "message.reaction" && e.Payload["emoji"] == "👍" && e.Payload["source"] == "api"
@@ -95,10 +81,10 @@ func TestSendEveryMessageType(t *testing.T) {
 			f.mustDo(node, "POST", "/chats/"+f.ana+"/read", c, object{"message_ids": []string{question}}, http.StatusNoContent, nil)
 			f.mustDo(node, "POST", "/chats/"+f.ana+"/typing", c, object{"state": "typing"}, http.StatusNoContent, nil)
 			send("DELETE", "/messages/"+own+"?chat="+f.ana, nil)
-			waitMessage(own, func(m *phone.Message) bool { return m.Revoked })
+			f.waitInbox(own, func(m *phone.Message) bool { return m.Revoked })
 			f.mustDo(node, "PUT", "/messages/"+own, c, object{"chat": f.ana, "message": "third"}, http.StatusConflict, nil)
 			f.mustDo(node, "POST", "/messages/"+question+"/reaction", c, object{"chat": f.ana, "emoji": "ok thanks"}, http.StatusBadRequest, nil)
-			waitMessage(send("POST", "/send", object{"to": f.ana, "message": "sorry", "reply_to": own}),
+			f.waitInbox(send("POST", "/send", object{"to": f.ana, "message": "sorry", "reply_to": own}),
 				func(m *phone.Message) bool { return m.ReplyTo != nil && m.ReplyTo.ID == own && m.ReplyTo.Text == "" })
 			f.wantNoViolations(0)
 		})

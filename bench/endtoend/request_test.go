@@ -2,13 +2,17 @@ package endtoend_test
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
+	"fmt"
 	"io"
 	"net/http"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 
+	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/cluster"
 	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
@@ -21,9 +25,7 @@ func (f *fixture) do(n *cluster.Node, method, path string, c ownership.Cliente) 
 
 // doBody sends a request for an account, and validates the response against the OpenAPI document. In the path, the
 // segments N and sender_N stand for the account's ID.
-func (f *fixture) doBody(n *cluster.Node, method, path string, c ownership.Cliente,
-	requestBody string,
-) (status int, body string, err error) {
+func (f *fixture) doBody(n *cluster.Node, method, path string, c ownership.Cliente, requestBody string) (int, string, error) {
 	parts := strings.Split(path, "/")
 	for i, part := range parts {
 		if part == "N" || part == "sender_N" {
@@ -106,4 +108,16 @@ func (f *fixture) runCLI(args ...string) string {
 		f.t.Fatalf("%v: %v\n%s", args, err, out)
 	}
 	return string(out)
+}
+
+// waitBody waits until every node responds to a GET request with a body that contains all the given texts.
+func (f *fixture) waitBody(c ownership.Cliente, path string, want ...string) {
+	f.t.Helper()
+	for _, n := range f.Nodes() {
+		f.must(testkit.Await(waitCtx(f.t), fmt.Sprint(path, " to contain ", want), func(context.Context) (bool, string, error) {
+			status, body, err := f.do(n, http.MethodGet, path, c)
+			missing := slices.ContainsFunc(want, func(text string) bool { return !strings.Contains(body, text) })
+			return status == http.StatusOK && !missing, body, err
+		}))
+	}
 }
