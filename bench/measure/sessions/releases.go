@@ -92,7 +92,7 @@ func (v *versus) tell(into *report.Scenario) {
 	into.Tell(v.name+": "+otherName, v.unit, v.rounds[1]...)
 	name, ratio := v.name+", against "+otherName, testbed.Ratios(v.rounds[0], v.rounds[1])
 	switch {
-	case !v.withinSpread:
+	case !v.withinSpread || len(ratio) < 2: // a single round has no spread
 		into.Tell(name, "x", ratio...)
 	case v.isMore:
 		into.AtLeast(v.spread(), name, "x", ratio...)

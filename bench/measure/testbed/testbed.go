@@ -15,7 +15,7 @@ import (
 	"session-manager/node/ownership"
 )
 
-// Config is what an arena is made of.
+// Config describes a testbed.
 type Config struct {
 	Store      string // cluster.SQLite or cluster.Postgres
 	Nodes      int

@@ -22,7 +22,7 @@ const (
 
 // files is a load of documents at a steady pace, whatever becomes of those before. Clientes take turns.
 type files struct {
-	world    *harness.Fixture
+	fixture  *harness.Fixture
 	clientes []ownership.Cliente
 	maker    *upload.Maker
 	caller   *upload.Caller
@@ -50,16 +50,16 @@ func startFiles(ctx context.Context, fx *harness.Fixture, clientes []ownership.C
 		return nil, err
 	}
 	pace, stop := context.WithCancel(ctx)
-	f := &files{world: fx, clientes: clientes, maker: upload.NewMaker(fx.Opts.Size), caller: upload.NewCaller(0), stop: stop}
+	f := &files{fixture: fx, clientes: clientes, maker: upload.NewMaker(fx.Opts.Size), caller: upload.NewCaller(0), stop: stop}
 	f.done.Go(func() { f.begin(ctx, pace) })
 	return f, nil
 }
 
 // begin begins sends until pace ends, but as many as the scenario wants at least.
 func (f *files) begin(ctx, pace context.Context) {
-	tick := time.NewTicker(time.Second / time.Duration(f.world.Opts.Rate))
+	tick := time.NewTicker(time.Second / time.Duration(f.fixture.Opts.Rate))
 	defer tick.Stop()
-	for n := 0; n < f.world.Opts.Many || pace.Err() == nil; n++ {
+	for n := 0; n < f.fixture.Opts.Many || pace.Err() == nil; n++ {
 		select {
 		case <-ctx.Done():
 			return
@@ -78,9 +78,9 @@ func (f *files) carry(ctx context.Context, s *sentFile, c ownership.Cliente) {
 	ctx, cancel := context.WithTimeout(ctx, fileLimit)
 	defer cancel()
 	var failed []upload.Failure
-	body, err := s.Body(f.world.Opts.Form, harness.FriendOf(c))
+	body, err := s.Body(f.fixture.Opts.Form, harness.FriendOf(c))
 	if err == nil {
-		_, failed, err = f.caller.Insist(ctx, upload.Request{Cliente: c, Key: s.Name, Body: body}, f.world.Balancer.URLs)
+		_, failed, err = f.caller.Insist(ctx, upload.Request{Cliente: c, Key: s.Name, Body: body}, f.fixture.Balancer.URLs)
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -124,7 +124,7 @@ func (f *files) end() {
 // finish ends the load and tells what callers saw and phones have. failures is the bar of failed requests where it isn't negative.
 func (f *files) finish(ctx context.Context, r *harness.Result, failures int) error {
 	f.end()
-	fx := f.world
+	fx := f.fixture
 	var waits []time.Duration
 	var want []upload.Document
 	var refused []string
