@@ -10,8 +10,9 @@ import (
 	"session-manager/node/account"
 )
 
-// TestBodies holds the body for each kind of event, byte for byte. testdata/bodies.txt has them: a name, the name of the event and its
-// payload, and what stands for the entry's first change. A body of "none" means that webhooks of this format don't get the event.
+// TestBodies checks the body for each kind of event, byte for byte. Each block of testdata/bodies.txt has a name, the
+// event's name and payload, and the expected first change of the entry. "none" means that webhooks in this format don't
+// get the event.
 func TestBodies(t *testing.T) {
 	text, err := os.ReadFile("testdata/bodies.txt")
 	if err != nil {
@@ -28,21 +29,21 @@ func TestBodies(t *testing.T) {
 		e := &account.Event{ID: "evt_1", Sequence: 1042, Name: event, At: time.Unix(1797824350, 999_000_000), Payload: []byte(payload)}
 		wants := all.Reads(event) && Wants(all, e)
 		if wants != (lines[2] != "none") {
-			t.Errorf("%s: wanted: %t", lines[0], wants)
+			t.Errorf("%s: Wants = %t", lines[0], wants)
 		}
 		if !wants {
 			continue
 		}
 		want := `{"object":"whatsapp_business_account","entry":[{"id":"51","changes":[` + lines[2] + `]}]}`
-		e.Node, e.Epoch, e.StoredAt = "node2", "1.77", time.Now() // of a delivery, or of the event's owner
+		e.Node, e.Epoch, e.StoredAt = "node2", "1.77", time.Now() // these must not affect the body
 		if body, err := Body(all, 51, e); err != nil || string(body) != want {
 			t.Errorf("%s: %v\n got %s\nwant %s", lines[0], err, body, want)
 		}
 	}
 }
 
-// A webhook that doesn't name message.sent gets the statuses of messages and not what is written on the phone.
-func TestWhatAWebhookGets(t *testing.T) {
+// A webhook that doesn't subscribe to message.sent gets message statuses, but no messages sent from the phone.
+func TestWantsFollowsSubscriptions(t *testing.T) {
 	events := map[string]*account.Event{
 		"message":       {Name: "message", Payload: []byte(`{"type":"text","text":"hola"}`)},
 		"own":           {Name: "message.sent", Payload: []byte(`{"from_me":true,"source":"api"}`)},

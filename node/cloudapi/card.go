@@ -7,10 +7,10 @@ import (
 	"session-manager/node/lib/contactcard"
 )
 
-// card is a contact that somebody has sent.
+// card is a contact card in a message.
 type card struct {
 	Name   cardName `json:"name"`
-	Phones []phone  `json:"phones"` // never empty: some software reads the first one without a check
+	Phones []phone  `json:"phones"` // never empty, because some clients read the first element without a check
 }
 
 type cardName struct {
@@ -24,7 +24,7 @@ type phone struct {
 	Type   string `json:"type,omitempty"`
 }
 
-// newCard returns a contact by its vCard. number has the digits of its first number, "" if it has none.
+// newCard builds a card from a vCard. number holds the digits of its first phone number, or is empty.
 func newCard(name, number, vcard string) card {
 	var c card
 	for _, p := range contactcard.First(vcard).Phones {

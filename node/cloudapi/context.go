@@ -5,7 +5,7 @@ import "cmp"
 // frequentlyForwarded is the forwarding score from which phones show "forwarded many times".
 const frequentlyForwarded = 5
 
-// context is the message to which this one replies, or the mark of a forwarded one.
+// context identifies the message that this one replies to, or marks it as forwarded.
 type context struct {
 	From string `json:"from,omitempty"`
 	ID   string `json:"id,omitempty"`

@@ -1,3 +1,4 @@
-// Package cloudapi has the names and the webhook bodies of Meta's WhatsApp Cloud API, for software that was written for it. This is not
-// Meta's service. Requests of that shape are package router/internal/cloud's.
+// Package cloudapi produces the IDs and webhook bodies of Meta's WhatsApp Cloud API, so that software written for that
+// API works with this product. It doesn't talk to Meta's service. Start at Body. Package router/internal/cloud handles
+// Cloud API requests.
 package cloudapi

@@ -9,15 +9,15 @@ import (
 	"session-manager/node/payload"
 )
 
-// event has what bodies need of the payloads of events.
+// event holds the fields of an event's payload that the webhook body needs.
 type event struct {
 	ID      string `json:"id"`
 	Chat    string `json:"chat"`
 	From    string `json:"from"`
 	FromMe  bool   `json:"from_me"`
 	Source  string `json:"source"`
-	Account string `json:"account_phone"` // the account's own number; "" in events of releases before
-	Phone   string `json:"phone"`         // the other side's, as LID and Name; "": not known
+	Account string `json:"account_phone"` // the account's own number; "" in events stored by older releases
+	Phone   string `json:"phone"`         // Phone, LID and Name describe the other party; "" if unknown
 	LID     string `json:"lid"`
 	Name    string `json:"name"`
 	Group   bool   `json:"is_group"`
@@ -27,27 +27,27 @@ type event struct {
 	Emoji    *string     `json:"emoji"`
 	Ack      account.Ack `json:"ack"`
 	Refusal  int         `json:"whatsapp_code"`
-	Until    string      `json:"until"` // the end of the limit on new chats that caused the refusal
+	Until    string      `json:"until"` // the end of the limit on new chats that caused the rejection
 	Data     string      `json:"callback_data"`
 
 	userIDInFrom bool // the webhook wants the user ID wherever a phone number is hidden
 }
 
-// content is the part of an event that a message holds.
+// content is the message content of an event.
 type content struct {
 	Type    string     `json:"type"`
 	Text    *string    `json:"text"`
 	Caption string     `json:"caption"`
 	ReplyTo *reference `json:"reply_to"`
 	Media   *struct {
-		Type     string `json:"type"` // "": that of the message
+		Type     string `json:"type"` // "" if it equals the message's type
 		URL      string `json:"url"`
 		Mimetype string `json:"mimetype"`
 		Filename string `json:"filename"`
 		SHA256   string `json:"sha256"`
 		Animated bool   `json:"animated"`
 	} `json:"media"`
-	Location *place `json:"location"`
+	Location *location `json:"location"`
 	Contacts []struct {
 		Name  string `json:"name"`
 		Phone string `json:"phone"`
@@ -69,41 +69,41 @@ type reference struct {
 	Sender string `json:"sender"` // JID
 }
 
-// sourceAPI is the source of messages that were sent by this API, and not on the account's phone.
+// sourceAPI is the source of messages that were sent through this API, as opposed to from the account's phone.
 const sourceAPI = "api"
 
-// webID begins the IDs of messages that linked devices have sent, this product among them. What the phone itself has sent has other IDs,
-// and no software waits for its acks.
-const webID = "3EB0"
+// linkedDeviceIDPrefix starts the IDs of messages sent by linked devices, including this product. Messages sent by the
+// phone have other IDs, and no client waits for their acks.
+const linkedDeviceIDPrefix = "3EB0"
 
-// role says what an event is to software for the Cloud API.
+// role classifies an event in terms of the Cloud API.
 type role uint8
 
 const (
-	nothing  role = iota
-	incoming      // somebody has written, or has changed what they wrote
-	echo          // the account has, on its phone
-	progress      // a message of this API has got further
+	ignored      role = iota
+	incoming          // an incoming message, or a change to one
+	echo              // a message or change that the account sent from its phone
+	statusUpdate      // a new status of a message sent through this API
 )
 
-// roleOf returns the role of an event of that name.
+// roleOf returns the role of the event, given its name.
 func (e *event) roleOf(name string) role {
-	isOwn := e.FromMe && e.Source == sourceAPI
+	viaAPI := e.FromMe && e.Source == sourceAPI
 	switch {
 	case e.History: // the format can't mark a message as old, so a bot would reply to it
-		return nothing
-	case name == account.EventAck && !e.Group && statuses[e.Ack] != "" && strings.HasPrefix(e.ID, webID),
-		isOwn && !e.Group && account.IsFirstAck(name):
-		return progress
-	case name == account.EventAck, isOwn:
-		return nothing
+		return ignored
+	case name == account.EventAck && !e.Group && statuses[e.Ack] != "" && strings.HasPrefix(e.ID, linkedDeviceIDPrefix),
+		viaAPI && !e.Group && account.IsFirstAck(name):
+		return statusUpdate
+	case name == account.EventAck, viaAPI:
+		return ignored
 	case e.FromMe:
 		return echo
 	}
 	return incoming
 }
 
-// Wants reports whether a webhook is to get an event that it reads.
+// Wants reports whether a webhook should receive an event for which Webhook.Reads is true.
 func Wants(w *account.Webhook, stored *account.Event) bool {
 	var e event
 	if json.Unmarshal(stored.Payload, &e) != nil {
@@ -114,7 +114,7 @@ func Wants(w *account.Webhook, stored *account.Event) bool {
 		return w.Names(stored.Name)
 	case echo:
 		return w.Names(account.EventSent) && w.Names(stored.Name)
-	case progress:
+	case statusUpdate:
 		return w.Names(account.EventAck)
 	}
 	return false
@@ -130,29 +130,29 @@ func Body(w *account.Webhook, c ownership.Cliente, stored *account.Event) ([]byt
 	if e.Account == "" && e.FromMe {
 		e.Account = phoneOf(e.From)
 	}
-	v := value{Product: "whatsapp", Metadata: metadata{Phone: e.Account, ID: c.String()}, Contacts: []contact{e.other()}}
+	v := value{Product: "whatsapp", Metadata: metadata{Phone: e.Account, ID: c.String()}, Contacts: []contact{e.otherParty()}}
 	field := "messages"
 	switch e.roleOf(stored.Name) {
-	case progress:
+	case statusUpdate:
 		v.Statuses = []status{e.status(stored)}
 	case echo:
 		field, v.Echoes = "smb_message_echoes", []message{e.message(c, stored)}
 	default:
 		v.Messages = []message{e.message(c, stored)}
 	}
-	return json.Marshal(frame{"whatsapp_business_account", [1]entry{{c.String(), [1]change{{field, v}}}}})
+	return json.Marshal(envelope{"whatsapp_business_account", [1]entry{{c.String(), [1]change{{field, v}}}}})
 }
 
 // address returns the value of a field that holds a person's phone number. If the number is hidden, the value is empty, or the user ID
 // if the webhook asks for that.
 func (e *event) address(phone, lid string) string {
-	if phone == "" && e.userIDInFrom && strings.HasSuffix(lid, hiddenUser) {
+	if phone == "" && e.userIDInFrom && strings.HasSuffix(lid, lidSuffix) {
 		return UserID(lid, "")
 	}
 	return phone
 }
 
-// phoneOf returns the number of a JID, "" if it has none.
+// phoneOf returns the phone number of a JID, or "" if it has none.
 func phoneOf(jid string) string {
 	number, _ := strings.CutSuffix(jid, "@s.whatsapp.net")
 	if strings.Trim(number, "0123456789") != "" {

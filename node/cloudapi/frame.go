@@ -2,9 +2,9 @@ package cloudapi
 
 import "cmp"
 
-// frame is the body of a call. Software reads only the first entry, the first change and the first message or status, so there is one of
-// each.
-type frame struct {
+// envelope is the body of a webhook call. Clients read only the first entry, the first change and the first message or
+// status, so there is one of each.
+type envelope struct {
 	Object string   `json:"object"`
 	Entry  [1]entry `json:"entry"`
 }
@@ -22,7 +22,7 @@ type change struct {
 type value struct {
 	Product  string    `json:"messaging_product"`
 	Metadata metadata  `json:"metadata"`
-	Contacts []contact `json:"contacts"` // one; some software fails without it, for statuses too
+	Contacts []contact `json:"contacts"` // exactly one; some clients fail without it, even for statuses
 	Messages []message `json:"messages,omitempty"`
 	Echoes   []message `json:"message_echoes,omitempty"`
 	Statuses []status  `json:"statuses,omitempty"`
@@ -35,7 +35,7 @@ type metadata struct {
 
 type contact struct {
 	Profile profile `json:"profile"`
-	Phone   string  `json:"wa_id,omitempty"` // never a LID's digits: software would write to them as a number
+	Phone   string  `json:"wa_id,omitempty"` // never a LID's digits, which clients would use as a phone number
 	UserID  string  `json:"user_id"`
 }
 
@@ -43,14 +43,14 @@ type profile struct {
 	Name string `json:"name"`
 }
 
-// other returns the other side. In a group to which the account has written, that is the account.
-func (e *event) other() contact {
+// otherParty returns the contact that the event is about. For an outgoing group message, that is the account itself.
+func (e *event) otherParty() contact {
 	phone, lid, name := e.Phone, e.LID, e.Name
 	switch {
 	case e.FromMe && e.Group:
 		phone, lid = e.Account, ""
 	case e.FromMe:
-		name = "" // it is the account's
+		name = "" // Name is the account's own
 	}
 	id := UserID(lid, phone)
 	return contact{Profile: profile{cmp.Or(name, phone, id)}, Phone: e.address(phone, lid), UserID: id}

@@ -10,22 +10,23 @@ import (
 	"session-manager/node/payload"
 )
 
-// message is one that somebody has written, or a change to it.
+// message is a message, or a change to one.
 type message struct {
 	Context *context `json:"context,omitempty"`
-	From    string   `json:"from,omitempty"` // "": only the LID is known
+	From    string   `json:"from,omitempty"` // "" if only the LID is known
 	UserID  string   `json:"from_user_id"`
-	To      string   `json:"to,omitempty"` // of an echo
+	To      string   `json:"to,omitempty"` // set for an echo
 	ToUser  string   `json:"to_user_id,omitempty"`
 	GroupID string   `json:"group_id,omitempty"`
 	ID      string   `json:"id"`
 	At      string   `json:"timestamp"`
 	body
-	Referral *referral `json:"referral,omitempty"`
-	Errors   []fault   `json:"errors,omitempty"`
+	Referral *referral  `json:"referral,omitempty"`
+	Errors   []apiError `json:"errors,omitempty"`
 }
 
-// body is what a message says. It has an object named after its type: some software reads that, whichever the type is.
+// body is the content of a message. It always has an object named after its type, because some clients read that for
+// any type.
 type body struct {
 	Type        string          `json:"type"`
 	Text        *text           `json:"text,omitempty"`
@@ -34,7 +35,7 @@ type body struct {
 	Audio       *file           `json:"audio,omitempty"`
 	Document    *file           `json:"document,omitempty"`
 	Sticker     *file           `json:"sticker,omitempty"`
-	Location    *place          `json:"location,omitempty"`
+	Location    *location       `json:"location,omitempty"`
 	Contacts    []card          `json:"contacts,omitempty"`
 	Interactive *interactive    `json:"interactive,omitempty"`
 	Button      *templateButton `json:"button,omitempty"`
@@ -49,7 +50,7 @@ type text struct {
 }
 
 type file struct {
-	ID       string `json:"id,omitempty"` // an edit has none: its file is that of the message
+	ID       string `json:"id,omitempty"` // empty in an edit, whose file belongs to the original message
 	Mimetype string `json:"mime_type"`
 	SHA256   string `json:"sha256"`
 	Filename string `json:"filename,omitempty"`
@@ -58,7 +59,7 @@ type file struct {
 	Animated *bool  `json:"animated,omitempty"`
 }
 
-type place struct {
+type location struct {
 	Latitude  float64 `json:"latitude"`
 	Longitude float64 `json:"longitude"`
 	Name      string  `json:"name,omitempty"`
@@ -67,7 +68,7 @@ type place struct {
 
 type reaction struct {
 	MessageID string `json:"message_id"`
-	Emoji     string `json:"emoji"` // "": taken back
+	Emoji     string `json:"emoji"` // "" if the reaction was removed
 }
 
 type edit struct {
@@ -83,9 +84,9 @@ type unsupported struct {
 	Type string `json:"type"`
 }
 
-// message returns what somebody has written, or the account on its phone.
+// message converts the event of an incoming message, or of one that the account sent from its phone.
 func (e *event) message(c ownership.Cliente, stored *account.Event) message {
-	m := message{From: e.address(e.Phone, e.LID), UserID: UserID(e.LID, e.Phone), ID: MessageID(e.ID), At: seconds(stored)}
+	m := message{From: e.address(e.Phone, e.LID), UserID: UserID(e.LID, e.Phone), ID: MessageID(e.ID), At: unixTimestamp(stored)}
 	m.Context, m.Referral = e.context(), e.referral()
 	if e.FromMe {
 		m.From, m.UserID, m.To, m.ToUser = e.Account, UserID("", e.Account), m.From, m.UserID
@@ -104,26 +105,26 @@ func (e *event) message(c ownership.Cliente, stored *account.Event) message {
 		m.body = body{Type: "edit", Edit: &edit{MessageID(e.RefersTo.ID), e.content.body("")}}
 	case e.RefersTo != nil && stored.Name == account.EventRevoked:
 		m.body = body{Type: "revoke", Revoke: &revoke{MessageID(e.RefersTo.ID)}}
-	case stored.Name == account.EventReaction: // it can't be read
+	case stored.Name == account.EventReaction: // the reaction is unreadable
 		m.body = body{Type: "unsupported", Unsupported: &unsupported{"reaction"}}
 	default:
 		m.body = e.content.body(id)
 	}
 	if m.Unsupported != nil {
-		m.Errors = newFault(131051, "Message type unknown", "A message of the type "+m.Unsupported.Type+" has no form here")
+		m.Errors = newErrors(131051, "Message type unknown", "A message of the type "+m.Unsupported.Type+" has no form here")
 	}
 	return m
 }
 
-// body returns what a message says. id is that of its file.
+// body converts the content of a message. id is the media ID of its file.
 func (c *content) body(id string) body {
 	if reply, ok := c.reply(); ok {
 		return reply
 	}
-	words := c.words()
+	msgText := c.fullText()
 	switch {
-	case c.Type == "text", words != "" && c.isText():
-		return body{Type: "text", Text: &text{words}}
+	case c.Type == "text", msgText != "" && c.isText():
+		return body{Type: "text", Text: &text{msgText}}
 	case c.ViewOnce && (c.Media == nil || c.Media.URL == "" && id != ""):
 		return body{Type: "unsupported", Unsupported: &unsupported{"view_once"}}
 	case c.Location != nil:
@@ -137,7 +138,7 @@ func (c *content) body(id string) body {
 	case c.Media == nil:
 		return body{Type: "unsupported", Unsupported: &unsupported{cmp.Or(c.Type, "unknown")}}
 	}
-	f := &file{ID: id, Mimetype: c.Media.Mimetype, SHA256: hexToBase64(c.Media.SHA256), Filename: c.Media.Filename, Caption: words}
+	f := &file{ID: id, Mimetype: c.Media.Mimetype, SHA256: hexToBase64(c.Media.SHA256), Filename: c.Media.Filename, Caption: msgText}
 	switch kind := cmp.Or(c.Media.Type, c.Type); kind {
 	case "image":
 		return body{Type: "image", Image: f}
@@ -153,7 +154,8 @@ func (c *content) body(id string) body {
 	return body{Type: "document", Document: f}
 }
 
-// isText reports whether the format shows a message as a text. Meta delivers a question about a product so, without its picture.
+// isText reports whether the format represents the message as text. Meta delivers a question about a product that way,
+// without its picture.
 func (c *content) isText() bool {
 	return payload.StandsAsText(c.Type) && (c.Text != nil || c.Type == "product" || c.Media == nil && c.Caption == "")
 }

@@ -14,58 +14,59 @@ import (
 
 const (
 	messagePrefix = "wamid."
-	// userPrefix stands where Meta has the user's country. A real one would change once the number is known.
+	// userPrefix replaces the country code in Meta's user IDs. A real code would change once the number becomes known.
 	userPrefix = "ZZ."
-	// byNumber follows userPrefix where only the number is known. No LID begins with it.
-	byNumber = "0"
+	// phoneMarker follows userPrefix if only the phone number is known. No LID begins with it.
+	phoneMarker = "0"
 
-	hiddenUser = "@lid"
+	lidSuffix = "@lid"
 )
 
-// MessageID returns the ID that callers see of a message: some decode it, to find WhatsApp's own in it.
+// MessageID returns the Cloud API form of a message ID. Some clients decode it to extract WhatsApp's own ID.
 func MessageID(id string) string {
 	return messagePrefix + base64.StdEncoding.EncodeToString([]byte(id))
 }
 
-// ParseMessageID returns WhatsApp's ID of a message. A caller may have it without its shape here.
+// ParseMessageID returns WhatsApp's ID for a Cloud API message ID. It returns any other text unchanged.
 func ParseMessageID(text string) string {
-	coded, ok := strings.CutPrefix(text, messagePrefix)
+	encoded, ok := strings.CutPrefix(text, messagePrefix)
 	if !ok {
 		return text
 	}
-	id, err := base64.StdEncoding.DecodeString(coded)
+	id, err := base64.StdEncoding.DecodeString(encoded)
 	if err != nil {
 		return text
 	}
 	return string(id)
 }
 
-// UserID returns the business-scoped ID of a person, by the LID, which may be "", or else by the number's digits.
+// UserID returns the business-scoped ID of a person. It uses the LID, or the phone number's digits if lid is "".
 func UserID(lid, phone string) string {
 	if user, _, _ := strings.Cut(lid, "@"); user != "" {
 		return userPrefix + user
 	}
-	return userPrefix + byNumber + phone
+	return userPrefix + phoneMarker + phone
 }
 
-// ParseUserID returns the recipient that a user ID stands for, as POST /send takes it.
+// ParseUserID converts a user ID to a recipient in the form that POST /send accepts.
 func ParseUserID(text string) (to string, ok bool) {
 	country, digits, ok := strings.Cut(text, ".")
 	isCountry := len(country) == len(userPrefix)-1 && strings.Trim(country, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") == ""
 	if !ok || !isCountry || digits == "" || strings.Trim(digits, "0123456789") != "" {
 		return "", false
 	}
-	if number, isNumber := strings.CutPrefix(digits, byNumber); isNumber {
+	if number, isNumber := strings.CutPrefix(digits, phoneMarker); isNumber {
 		return number, number != ""
 	}
-	return digits + hiddenUser, true
+	return digits + lidSuffix, true
 }
 
-// MediaID names a file: the cliente, and 18 digits. More than 16 digits are never a cliente.
+// MediaID identifies a file. Its text is the account number followed by 18 digits, so it can't be mistaken for an
+// account number, which has at most 16.
 type MediaID struct {
 	Cliente  ownership.Cliente
 	IsUpload bool
-	Number   int64 // of the event that the file came with, or a random one of an upload; 17 digits at most
+	Number   int64 // sequence of the file's event, or random for an upload; at most 17 digits
 }
 
 const (
@@ -84,7 +85,7 @@ func (m MediaID) String() string {
 	return fmt.Sprintf("%d%s%017d", m.Cliente, kind, m.Number)
 }
 
-// ParseMediaID reads the ID of a file.
+// ParseMediaID parses the result of MediaID.String.
 func ParseMediaID(text string) (m MediaID, ok bool) {
 	at := len(text) - mediaDigits
 	if at < 1 {
@@ -98,7 +99,8 @@ func ParseMediaID(text string) (m MediaID, ok bool) {
 	return MediaID{Cliente: c, IsUpload: text[at:at+1] == uploaded, Number: int64(n)}, err == nil && n <= maxMediaNumber
 }
 
-// AppSecret returns the secret that signs the webhooks made with an API key. Keys are stored hashed, so that they can't sign themselves.
+// AppSecret derives the secret that signs the webhooks created with an API key. Keys are stored hashed, so they can't
+// be used for signing.
 func AppSecret(key string) string {
 	mac := hmac.New(sha256.New, []byte(key))
 	mac.Write([]byte("app secret"))

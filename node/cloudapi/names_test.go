@@ -2,7 +2,7 @@ package cloudapi
 
 import "testing"
 
-func TestNames(t *testing.T) {
+func TestIDFormats(t *testing.T) {
 	for _, one := range []struct{ got, want string }{
 		{MessageID("3EB0C4"), "wamid.M0VCMEM0"},
 		{ParseMessageID("wamid.M0VCMEM0"), "3EB0C4"},
@@ -13,7 +13,7 @@ func TestNames(t *testing.T) {
 		{MediaID{Cliente: 51, IsUpload: true, Number: 7}.String(), "51900000000000000007"},
 	} {
 		if one.got != one.want {
-			t.Errorf("%s, want %s", one.got, one.want)
+			t.Errorf("got %s, want %s", one.got, one.want)
 		}
 	}
 	for text, want := range map[string]string{

@@ -40,7 +40,7 @@ func (c *content) reply() (b body, ok bool) {
 	var i interactive
 	switch {
 	case c.Form != nil:
-		i = interactive{Type: "nfm_reply", Form: &formReply{Name: c.Form.Name, Body: c.words(), Response: "{}"}}
+		i = interactive{Type: "nfm_reply", Form: &formReply{Name: c.Form.Name, Body: c.fullText(), Response: "{}"}}
 		if c.Form.Name == "galaxy_message" { // what phones call a flow
 			i.Form.Name = "flow"
 		}
@@ -59,15 +59,15 @@ func (c *content) reply() (b body, ok bool) {
 	return body{Type: "interactive", Interactive: &i}, true
 }
 
-// words returns the text or caption of a message, followed by a line for its order and for each button. The format has no incoming
-// buttons, and a link or a code often stands only in one.
-func (c *content) words() string {
-	words := c.Caption
+// fullText returns the text or caption of a message, followed by a line for its order and for each button. The format
+// has no incoming buttons, and a link or a code often appears only in a button.
+func (c *content) fullText() string {
+	result := c.Caption
 	if c.Text != nil {
-		words = *c.Text
+		result = *c.Text
 	}
 	var lines []string
-	if o := c.Order; o != nil { // Meta's type order needs the items, which the message doesn't list
+	if o := c.Order; o != nil { // Meta's order type needs the items, which the message doesn't list
 		amount := strconv.FormatFloat(o.Amount, 'f', -1, 64)
 		lines = append(lines, strings.TrimSpace(fmt.Sprintf("Order %s: %d item(s), %s %s", o.ID, o.ItemCount, amount, o.Currency)))
 	}
@@ -78,8 +78,8 @@ func (c *content) words() string {
 			lines = append(lines, "- "+b.Title)
 		}
 	}
-	if words != "" && lines != nil {
-		words += "\n\n"
+	if result != "" && lines != nil {
+		result += "\n\n"
 	}
-	return words + strings.Join(lines, "\n")
+	return result + strings.Join(lines, "\n")
 }

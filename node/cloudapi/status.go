@@ -8,22 +8,22 @@ import (
 	"session-manager/node/account"
 )
 
-// statuses are the names of acks. The others aren't told: that WhatsApp has a message is said when it is sent, and some software refuses
-// what it doesn't know.
+// statuses maps acks to status names. Other acks aren't reported: "sent" is reported at send time, and some clients
+// reject unknown statuses.
 var statuses = map[account.Ack]string{account.AckDevice: "delivered", account.AckRead: "read", account.AckError: "failed"}
 
 type status struct {
-	ID          string  `json:"id"`
-	Status      string  `json:"status"`
-	Timestamp   string  `json:"timestamp"`
-	Recipient   string  `json:"recipient_id"` // "": only the LID is known
-	RecipientID string  `json:"recipient_user_id"`
-	Data        string  `json:"biz_opaque_callback_data,omitempty"`
-	Errors      []fault `json:"errors,omitempty"`
+	ID          string     `json:"id"`
+	Status      string     `json:"status"`
+	Timestamp   string     `json:"timestamp"`
+	Recipient   string     `json:"recipient_id"` // "" if only the LID is known
+	RecipientID string     `json:"recipient_user_id"`
+	Data        string     `json:"biz_opaque_callback_data,omitempty"`
+	Errors      []apiError `json:"errors,omitempty"`
 }
 
-// fault says why something failed. Software wants title, message or details, so it has all.
-type fault struct {
+// apiError describes a failure. Different clients read title, message or details, so all are set.
+type apiError struct {
 	Code    int    `json:"code"`
 	Title   string `json:"title"`
 	Message string `json:"message"`
@@ -32,46 +32,46 @@ type fault struct {
 	} `json:"error_data"`
 }
 
-func newFault(code int, title, details string) []fault {
-	f := fault{Code: code, Title: title, Message: title}
+func newErrors(code int, title, details string) []apiError {
+	f := apiError{Code: code, Title: title, Message: title}
 	f.Data.Details = details
-	return []fault{f}
+	return []apiError{f}
 }
 
-// status returns how far a message has got.
+// status returns the delivery status of an outgoing message.
 func (e *event) status(stored *account.Event) status {
 	s := status{
-		ID: MessageID(e.ID), Status: "sent", Timestamp: seconds(stored),
+		ID: MessageID(e.ID), Status: "sent", Timestamp: unixTimestamp(stored),
 		Recipient: e.address(e.Phone, e.LID), RecipientID: UserID(e.LID, e.Phone), Data: e.Data,
 	}
 	if stored.Name == account.EventAck {
 		s.Status = statuses[e.Ack]
 	}
 	if s.Status == "failed" {
-		s.Errors = refusal(e.Refusal, e.Until)
+		s.Errors = rejectionErrors(e.Refusal, e.Until)
 	}
 	return s
 }
 
-// refusal returns the error for a code of WhatsApp's server; 0 means that no device of the recipient could be reached. until is the
-// end of the limit on new chats that caused the refusal, if any.
-func refusal(code int, until string) []fault {
+// rejectionErrors returns the error for a code of WhatsApp's server; 0 means that no device of the recipient could be
+// reached. until is the end of the limit on new chats that caused the rejection, if any.
+func rejectionErrors(code int, until string) []apiError {
 	details := fmt.Sprintf("WhatsApp refused the message with code %d", code)
 	if until != "" {
-		return newFault(131048, "Spam rate limit hit", details+". The account may start no new chats until "+until)
+		return newErrors(131048, "Spam rate limit hit", details+". The account may start no new chats until "+until)
 	}
 	switch code {
 	case 0:
-		return newFault(131026, "Message undeliverable", "The message reached no device")
-	case account.RefusedReachout: // no limit is known, so the recipient accepts no messages from strangers
-		return newFault(131026, "Message undeliverable", details)
+		return newErrors(131026, "Message undeliverable", "The message reached no device")
+	case account.RefusedReachout: // no limit is known, so the recipient must be blocking unknown senders
+		return newErrors(131026, "Message undeliverable", details)
 	case account.RefusedQuota:
-		return newFault(131048, "Spam rate limit hit", details)
+		return newErrors(131048, "Spam rate limit hit", details)
 	case http.StatusTooManyRequests, 420:
-		return newFault(130429, "Rate limit hit", details)
+		return newErrors(130429, "Rate limit hit", details)
 	}
-	return newFault(131000, "Something went wrong", details)
+	return newErrors(131000, "Something went wrong", details)
 }
 
-// seconds returns when an event happened, as a text: some software refuses a number.
-func seconds(stored *account.Event) string { return strconv.FormatInt(stored.At.Unix(), 10) }
+// unixTimestamp returns the time of an event as a string, because some clients reject a number.
+func unixTimestamp(stored *account.Event) string { return strconv.FormatInt(stored.At.Unix(), 10) }

@@ -1,17 +1,17 @@
 // Package codes lists the error codes of the product.
 //
-// A code is what programs compare: the field `code` of a refusal, of `last_error` and of an event. It never changes. OpenAPI and
-// router/README.md list them from here.
+// Programs compare the code, which appears in the `code` field of an error response, of `last_error` and of an event. A
+// code never changes. The lists in the OpenAPI document and in router/README.md come from this package.
 package codes
 
 import "net/http"
 
-// Code is a reason for an error.
+// Code describes one error code.
 type Code struct {
 	Name   string
-	Status int    // of the HTTP answer; 0: it is only in last_error and in events
-	Text   string // for people, where the error has no more to say
-	Means  string // one sentence for the manual
+	Status int    // HTTP status; 0 if the code appears only in last_error and in events
+	Text   string // default message, used if the error has no details
+	Means  string // one-sentence description for the documentation
 }
 
 // Retryable reports whether the same request may succeed later. Nothing was done, so repeating it is safe.
@@ -19,7 +19,7 @@ func (c *Code) Retryable() bool {
 	return c.Status == http.StatusServiceUnavailable || c.Status == http.StatusTooManyRequests || c.Status == http.StatusFailedDependency
 }
 
-// All are the codes in the order of the manual.
+// All lists the codes in the order of the documentation.
 var All []*Code
 
 func add(name string, status int, text, means string) *Code {
@@ -28,7 +28,7 @@ func add(name string, status int, text, means string) *Code {
 	return c
 }
 
-// Requests that can't be read, or whose key doesn't allow them.
+// Malformed and unauthorized requests.
 var (
 	BadRequest      = add("BAD_REQUEST", 400, "Malformed HTTP request", "The request is no HTTP")
 	MissingHeader   = add("MISSING_HEADER", 400, "Header X-Cliente-Id es requerido", "`X-Cliente-Id` is missing")
@@ -196,7 +196,7 @@ var (
 	WhatsAppAway    = add("WHATSAPP_UNAVAILABLE", 503, "WhatsApp did not answer - retry", "WhatsApp doesn't answer, or can't be reached")
 )
 
-// Webhooks, keys and orders of operators.
+// Webhooks, API keys and operator commands.
 var (
 	InvalidWebhook    = add("INVALID_WEBHOOK", 400, "", "A field of the webhook has no such value")
 	WebhookUnverified = add("WEBHOOK_NOT_VERIFIED", 400, "",
@@ -215,7 +215,7 @@ var (
 	OrderNotTaken = add("ORDER_NOT_TAKEN", 503, "", "etcd didn't take the order")
 )
 
-// Codes of last_error and of the event session.status: why an account isn't READY.
+// Codes of last_error and of the session.status event, which explain why an account isn't READY.
 var (
 	ConnectFailed   = add("CONNECT_FAILED", 0, "", "The node can't reach WhatsApp")
 	ProxyFailed     = add("PROXY_FAILED", 0, "", "The account's own proxy doesn't lead to WhatsApp")

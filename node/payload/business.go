@@ -31,14 +31,14 @@ func (c *Content) readBusiness(body any) {
 		c.readInteractive(b)
 	case *waE2E.ButtonsMessage:
 		caption := c.readHeader(b)
-		c.setWords(b.GetText(), cmp.Or(b.GetContentText(), caption), b.GetFooterText())
+		c.setText(b.GetText(), cmp.Or(b.GetContentText(), caption), b.GetFooterText())
 		for _, button := range b.GetButtons() {
 			flow := button.GetNativeFlowInfo()
 			c.addFlowButton(cmp.Or(flow.GetName(), "quick_reply"), flow.GetParamsJSON(),
 				Button{ID: button.GetButtonID(), Title: button.GetButtonText().GetDisplayText()})
 		}
 	case *waE2E.ListMessage:
-		c.setWords(b.GetTitle(), b.GetDescription(), b.GetFooterText())
+		c.setText(b.GetTitle(), b.GetDescription(), b.GetFooterText())
 		for _, section := range b.GetSections() {
 			for _, row := range section.GetRows() {
 				c.Buttons = append(c.Buttons, Button{
@@ -50,15 +50,15 @@ func (c *Content) readBusiness(body any) {
 	}
 }
 
-// maxSectionTitle is the length in bytes at which the title of a section is cut. Every row repeats the title, so a long one over many
-// rows would turn a small message into a huge event. WhatsApp allows businesses 24 characters.
+// maxSectionTitle is the length in bytes at which the title of a section is truncated. Every row repeats the title, so
+// a long one over many rows would turn a small message into a huge event. WhatsApp allows businesses 24 characters.
 const maxSectionTitle = 100
 
 func sectionTitle(title string) string {
 	return strings.ToValidUTF8(title[:min(len(title), maxSectionTitle)], "")
 }
 
-// header is the top of a business message, which may be a file or a place.
+// header is the top of a business message, which may be a file or a location.
 type header interface {
 	GetDocumentMessage() *waE2E.DocumentMessage
 	GetImageMessage() *waE2E.ImageMessage
@@ -66,7 +66,8 @@ type header interface {
 	GetLocationMessage() *waE2E.LocationMessage
 }
 
-// readHeader takes the file or place of a header, and returns the file's own caption. A message keeps only its first file.
+// readHeader reads the file or location of a header, and returns the file's own caption. A message keeps only its first
+// file.
 func (c *Content) readHeader(h header) (caption string) {
 	c.Location = cmp.Or(c.Location, locationOf(h.GetLocationMessage()))
 	switch {
@@ -88,7 +89,7 @@ func (c *Content) readTemplate(m *waE2E.TemplateMessage) {
 		return
 	}
 	caption := cmp.Or(c.readHeader(t), c.readHeader(m.GetFourRowTemplate()))
-	c.setWords(t.GetHydratedTitleText(), cmp.Or(t.GetHydratedContentText(), caption), t.GetHydratedFooterText())
+	c.setText(t.GetHydratedTitleText(), cmp.Or(t.GetHydratedContentText(), caption), t.GetHydratedFooterText())
 	for _, button := range t.GetHydratedButtons() {
 		switch reply, link, call := button.GetQuickReplyButton(), button.GetUrlButton(), button.GetCallButton(); {
 		case reply != nil:
@@ -103,15 +104,15 @@ func (c *Content) readTemplate(m *waE2E.TemplateMessage) {
 
 // readInteractive reads an interactive message, followed by the cards of its carousel. Phones show no cards within cards.
 func (c *Content) readInteractive(m *waE2E.InteractiveMessage) {
-	words := c.readCard(m, "")
+	parts := c.readCard(m, "")
 	for _, card := range m.GetCarouselMessage().GetCards() {
-		words = append(words, c.readCard(card, sectionTitle(card.GetHeader().GetTitle()))...)
+		parts = append(parts, c.readCard(card, sectionTitle(card.GetHeader().GetTitle()))...)
 	}
-	c.setWords(words...)
+	c.setText(parts...)
 }
 
-// readCard takes the file and the buttons of an interactive message or a card, and returns its words.
-func (c *Content) readCard(m *waE2E.InteractiveMessage, section string) (words []string) {
+// readCard reads the file and the buttons of an interactive message or a card, and returns its text parts.
+func (c *Content) readCard(m *waE2E.InteractiveMessage, section string) (parts []string) {
 	top := m.GetHeader()
 	caption := c.readHeader(top)
 	if product := top.GetProductMessage(); product != nil && c.Product == nil {
@@ -148,7 +149,7 @@ func (c *Content) addFlowButton(name, paramsJSON string, b Button) {
 			} `json:"rows"`
 		} `json:"sections"`
 	}
-	_ = json.Unmarshal([]byte(paramsJSON), &params) // the sender wrote it: use the fields that can be read
+	_ = json.Unmarshal([]byte(paramsJSON), &params) // untrusted input: use whichever fields parse
 	for _, section := range params.Sections {
 		for _, row := range section.Rows {
 			c.Buttons = append(c.Buttons, Button{

@@ -19,14 +19,14 @@ type Call struct {
 	Offline bool   `json:"offline"` // it was offered while the account was offline
 }
 
-// CallEnd says how a call ended for the account.
+// CallEnd describes how a call ended for the account.
 type CallEnd string
 
-// The ends of a call.
+// The ways in which a call can end.
 const (
-	CallMissed   CallEnd = "missed"   // nobody has taken it
+	CallMissed   CallEnd = "missed"   // no one answered
 	CallAnswered CallEnd = "answered" // on the phone, or on another linked device
-	CallRejected CallEnd = "rejected" // there, or by this API
+	CallRejected CallEnd = "rejected" // on the phone, on another linked device, or through this API
 )
 
 // NewCall returns the payload of a call.
@@ -37,7 +37,7 @@ func NewCall(call types.BasicCallMeta, video, offline bool, people People) Call 
 	}
 	name, _ := people.Chat(chat, call.CallCreatorAlt)
 	return Call{
-		call.CallID, name, people.name(call.CallCreator, call.CallCreatorAlt), group,
+		call.CallID, name, people.address(call.CallCreator, call.CallCreatorAlt), group,
 		people.person(call.CallCreator, call.CallCreatorAlt), video, Time(call.Timestamp), offline,
 	}
 }
@@ -48,13 +48,13 @@ func ParseCall(payload []byte) (c Call, err error) { return c, json.Unmarshal(pa
 // JSON returns the encoded payload.
 func (c *Call) JSON() []byte { return encode(c) }
 
-// Began returns when the call was offered.
+// StartTime returns when the call was offered.
 func (c *Call) Began() time.Time {
-	at, _ := time.Parse(time.RFC3339, c.At) // Time has written it
+	at, _ := time.Parse(time.RFC3339, c.At) // formatted by Time, so it parses
 	return at
 }
 
-// Caller returns the JIDs of the caller, the zero JID for one that is unknown.
+// Caller returns the JIDs of the caller. An unknown one is the zero JID.
 func (c *Call) Caller() (lid, pn types.JID) {
 	if c.LID != nil {
 		lid, _ = types.ParseJID(*c.LID)

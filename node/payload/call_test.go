@@ -7,21 +7,22 @@ import (
 	"go.mau.fi/whatsmeow/types"
 )
 
-// The events of a call have the caller and the chat. The second is made of the first, which the next owner reads from the log.
+// Both call events name the caller and the chat. call.ended is built from the stored call.received, which the next
+// owner reads from the log.
 func TestCall(t *testing.T) {
 	call := types.BasicCallMeta{From: ana, CallCreator: ana, CallID: "C1", Timestamp: noon}
-	received := NewCall(call, true, false, us)
-	same(t, "received", received.JSON(), `{"id":"C1","chat":"52@s.whatsapp.net","from":"52@s.whatsapp.net","is_group":false,
+	received := NewCall(call, true, false, testPeople)
+	checkJSON(t, "received", received.JSON(), `{"id":"C1","chat":"52@s.whatsapp.net","from":"52@s.whatsapp.net","is_group":false,
 		"phone":"52","lid":"520@lid","video":true,"timestamp":"2026-01-02T12:00:00.000Z","offline":false}`)
 	stored, err := ParseCall(received.JSON())
 	lid, pn := stored.Caller()
 	if err != nil || lid.String() != "520@lid" || pn.String() != "52@s.whatsapp.net" || !stored.Began().Equal(noon) {
 		t.Errorf("%+v, %v", stored, err)
 	}
-	same(t, "ended", stored.Ended(CallMissed, noon.Add(time.Minute)), `{"id":"C1","chat":"52@s.whatsapp.net","from":"52@s.whatsapp.net",
+	checkJSON(t, "ended", stored.Ended(CallMissed, noon.Add(time.Minute)), `{"id":"C1","chat":"52@s.whatsapp.net","from":"52@s.whatsapp.net",
 		"is_group":false,"phone":"52","lid":"520@lid","video":true,"timestamp":"2026-01-02T12:01:00.000Z","missed":true,"reason":"missed"}`)
 	call.GroupJID = group
-	if c := NewCall(call, false, true, us); c.Chat != group.String() || !c.Group || !c.Offline {
-		t.Errorf("to a group: %+v", c)
+	if c := NewCall(call, false, true, testPeople); c.Chat != group.String() || !c.Group || !c.Offline {
+		t.Errorf("group call: got %+v", c)
 	}
 }

@@ -6,7 +6,7 @@ import (
 	"go.mau.fi/whatsmeow/proto/waE2E"
 )
 
-// A received card has its name and number, however the sender's program has exported it.
+// A received card has its name and number, whichever vCard version the sender uses.
 func TestReceivedCardsOfEveryVersion(t *testing.T) {
 	for _, lines := range []string{
 		"VERSION:2.1\r\nFN;CHARSET=UTF-8;ENCODING=QUOTED-PRINTABLE:Jos=C3=A9\r\nTEL;CELL:+1 415 555 0100",

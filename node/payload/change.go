@@ -7,14 +7,14 @@ import (
 	"session-manager/node/account"
 )
 
-// Describe fills the payload and returns the name of the event, "" if the message has nothing for people to read.
-// opened is the decrypted content of a message that is sealed with a secret of the message it refers to, else nil.
-func (m *Message) Describe(message, opened *waE2E.Message) (event string) {
-	return m.DescribeClassified(Classify(message), opened)
+// Describe fills in the payload and returns the name of the event, or "" if the message has no user-visible content.
+// decrypted is the plaintext of a message that is encrypted with the secret of the message it refers to, or nil.
+func (m *Message) Describe(message, decrypted *waE2E.Message) (event string) {
+	return m.DescribeClassified(Classify(message), decrypted)
 }
 
 // DescribeClassified is Describe for a message that is already classified.
-func (m *Message) DescribeClassified(c Classified, opened *waE2E.Message) (event string) {
+func (m *Message) DescribeClassified(c Classified, decrypted *waE2E.Message) (event string) {
 	switch message := c.Message; {
 	case message.GetProtocolMessage() != nil:
 		return m.protocol(message.GetProtocolMessage())
@@ -22,14 +22,14 @@ func (m *Message) DescribeClassified(c Classified, opened *waE2E.Message) (event
 		m.react(message.GetReactionMessage().GetKey(), message.GetReactionMessage())
 		return account.EventReaction
 	case message.GetEncReactionMessage() != nil:
-		m.react(message.GetEncReactionMessage().GetTargetMessageKey(), opened.GetReactionMessage())
+		m.react(message.GetEncReactionMessage().GetTargetMessageKey(), decrypted.GetReactionMessage())
 		return account.EventReaction
 	case message.GetSecretEncryptedMessage() != nil:
-		if inner := opened.GetProtocolMessage().GetEditedMessage(); inner != nil {
-			opened = inner
+		if inner := decrypted.GetProtocolMessage().GetEditedMessage(); inner != nil {
+			decrypted = inner
 		}
 		m.RefersTo = m.reference(message.GetSecretEncryptedMessage().GetTargetMessageKey())
-		m.Content.read(opened, m.people)
+		m.Content.read(decrypted, m.people)
 		return account.EventEdited
 	case message.GetPollUpdateMessage() != nil:
 		m.RefersTo = m.reference(message.GetPollUpdateMessage().GetPollCreationMessageKey())
@@ -37,11 +37,11 @@ func (m *Message) DescribeClassified(c Classified, opened *waE2E.Message) (event
 	case c.typ == "", c.isPart():
 		return ""
 	}
-	if sealed, ok := c.body.(*waE2E.EncCommentMessage); ok {
-		c.body = &waE2E.CommentMessage{Message: opened, TargetMessageKey: sealed.GetTargetMessageKey()}
+	if encrypted, ok := c.body.(*waE2E.EncCommentMessage); ok {
+		c.body = &waE2E.CommentMessage{Message: decrypted, TargetMessageKey: encrypted.GetTargetMessageKey()}
 	}
 	m.Content.fill(c, m.people)
-	m.link()
+	m.setMediaURL()
 	m.Choice = m.choice
 	if m.ReplyTo == nil {
 		m.ReplyTo = m.reference(m.parent)
@@ -67,10 +67,10 @@ func (m *Message) messageEvent() string {
 	return account.EventMessage
 }
 
-// Edits marks the message as the replacement of an earlier one.
+// MarkAsEditOf marks the message as the replacement of an earlier one.
 func (m *Message) Edits(id string) {
 	if m.RefersTo = (&Reference{ID: id, Sender: textOrNil(m.From)}); m.Media != nil {
-		m.Media.URL = nil // its file is that of the earlier one
+		m.Media.URL = nil // the file belongs to the original message
 	}
 }
 
@@ -96,8 +96,8 @@ func (m *Message) react(to *waCommon.MessageKey, r *waE2E.ReactionMessage) {
 	}
 }
 
-// reference returns the message that a key names. The key is written from the point of view of the event's sender:
-// "from me" means from them.
+// reference returns the message that a key identifies. The key is relative to the event's sender, so FromMe means that
+// they wrote the message.
 func (m *Message) reference(key *waCommon.MessageKey) *Reference {
 	if key.GetID() == "" {
 		return nil
@@ -105,7 +105,7 @@ func (m *Message) reference(key *waCommon.MessageKey) *Reference {
 	r := &Reference{ID: key.GetID(), Status: isStatus(key.GetRemoteJID())}
 	switch {
 	case key.GetParticipant() != "":
-		r.Sender = textOrNil(m.people.written(key.GetParticipant()))
+		r.Sender = textOrNil(m.people.resolveText(key.GetParticipant()))
 	case key.GetFromMe():
 		r.Sender = textOrNil(m.From)
 	case !m.Group && m.FromMe:

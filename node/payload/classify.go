@@ -13,7 +13,7 @@ import (
 // maxDepth limits how many wrappers are removed, and how deep messages within messages are read. Phones nest three or four.
 const maxDepth = 16
 
-// Classified is a message without its wrappers, with what the wrappers said about it.
+// Classified is a message without its wrappers, together with the attributes that the wrappers carried.
 type Classified struct {
 	Message *waE2E.Message // the innermost message; may be nil
 	Edit    bool           // it replaces an earlier message
@@ -65,18 +65,19 @@ func ClassifyEvent(e *events.Message) Classified {
 	return c
 }
 
-// isForDevices reports whether the stanza shows that a message of an unknown type is nothing that a person wrote.
+// isForDevices reports whether the stanza shows that a message of an unknown type is protocol traffic, not user
+// content.
 //
-// A group message has two parts with one ID: the sender's key, then the content. An event for the first part would make the store drop
-// the second as a duplicate. Only a retry has both in one part.
+// A group message has two parts with one ID: the sender's key, then the content. An event for the first part would make
+// the store drop the second as a duplicate. Only a retry has both in one part.
 func isForDevices(e *events.Message) bool {
 	isKey := e.Message.GetSenderKeyDistributionMessage() != nil || e.Message.GetFastRatchetKeySenderKeyDistributionMessage() != nil
 	hasTwoParts := e.Info.Chat.Server == types.GroupServer || e.Info.Chat.Server == types.BroadcastServer
 	return isKey && hasTwoParts && e.RetryCount == 0 || e.Info.Category == "peer"
 }
 
-// mainField returns the field that says what a message is. Content and wrappers win over hidden fields, and among equals the lowest
-// field number wins. The role is metadata if the message has no other field.
+// mainField returns the field that determines a message's type. Content and wrappers win over hidden fields, and among
+// equals the lowest field number wins. The role is metadata if the message has no other field.
 func mainField(m *waE2E.Message) (main kind, body any) {
 	var first protoreflect.FieldNumber
 	best := metadata

@@ -16,7 +16,7 @@ import (
 
 // describeEvent describes a message as it comes from whatsmeow.
 func describeEvent(e *events.Message) (event string, p Message) {
-	p = NewMessage(&e.Info, us, false)
+	p = NewMessage(&e.Info, testPeople, false)
 	return p.DescribeClassified(ClassifyEvent(e.UnwrapRaw()), nil), p
 }
 
@@ -36,7 +36,7 @@ func TestEveryFieldOfAMessageIsClassified(t *testing.T) {
 		m := &waE2E.Message{}
 		m.ProtoReflect().Set(field, m.ProtoReflect().NewField(field))
 		var c Content
-		if c.read(m, us); c.Type != k.typ || (k.typ != "") != (k.role >= shown) {
+		if c.read(m, testPeople); c.Type != k.typ || (k.typ != "") != (k.role >= shown) {
 			t.Errorf("%s has the type %q, and its row is %+v", field.Name(), c.Type, k)
 		}
 	}
@@ -76,7 +76,7 @@ func TestEventsOfMessages(t *testing.T) {
 			delete(fields, shared)
 		}
 		dropEmpty(fields)
-		same(t, lines[0], encode(fields), strings.ReplaceAll(want, `"URL"`, `"/messages/ID1/media?sender=52%40s.whatsapp.net"`))
+		checkJSON(t, lines[0], encode(fields), strings.ReplaceAll(want, `"URL"`, `"/messages/ID1/media?sender=52%40s.whatsapp.net"`))
 		if (p.Media != nil) != (p.File() != nil) || !proto.Equal(FileOf(m), p.File()) {
 			t.Errorf("%s: the event has the file %v, the stored message %v", lines[0], p.File(), FileOf(m))
 		}

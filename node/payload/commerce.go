@@ -35,10 +35,10 @@ func (c *Content) readCommerce(body any, depth int) {
 	switch b := body.(type) {
 	case *waE2E.OrderMessage:
 		c.Order = &Order{b.GetOrderID(), b.GetOrderTitle(), b.GetItemCount(), thousandths(b.GetTotalAmount1000(), b.GetTotalCurrencyCode())}
-		c.setWords(cmp.Or(b.GetMessage(), b.GetOrderTitle()))
+		c.setText(cmp.Or(b.GetMessage(), b.GetOrderTitle()))
 	case *waE2E.ProductMessage:
 		c.readProduct(b)
-		c.setWords(cmp.Or(b.GetBody(), b.GetProduct().GetTitle(), b.GetCatalog().GetTitle()), b.GetFooter())
+		c.setText(cmp.Or(b.GetBody(), b.GetProduct().GetTitle(), b.GetCatalog().GetTitle()), b.GetFooter())
 	case *waE2E.InvoiceMessage:
 		c.readInvoice(b)
 	case *waE2E.RequestPaymentMessage:
@@ -54,7 +54,7 @@ func (c *Content) readCommerce(body any, depth int) {
 	}
 }
 
-// readProduct takes the details and the picture of a product, or the picture of a whole catalog.
+// readProduct reads the details and the picture of a product, or the picture of a whole catalog.
 func (c *Content) readProduct(m *waE2E.ProductMessage) {
 	if p := m.GetProduct(); p != nil {
 		c.Product = &Product{
@@ -84,7 +84,7 @@ func (c *Content) readInvoice(m *waE2E.InvoiceMessage) {
 			FileSHA256: m.AttachmentFileSHA256, FileEncSHA256: m.AttachmentFileEncSHA256,
 		})
 	}
-	c.setWords(m.GetNote())
+	c.setText(m.GetNote())
 }
 
 func thousandths[N int64 | uint64](amount N, currency string) Price {

@@ -17,7 +17,7 @@ import (
 type Content struct {
 	// Type is text, image, video, audio, voice, document, sticker, location, contact, poll or unknown, else WhatsApp's name for it.
 	Type     string     `json:"type,omitempty"`
-	Text     *string    `json:"text"` // null if the message has a file: its words are then in Caption
+	Text     *string    `json:"text"` // null if the message has a file; its text is then in Caption
 	Caption  *string    `json:"caption"`
 	ReplyTo  *Reference `json:"reply_to"`
 	Mentions []string   `json:"mentions"` // "all": every member of the group
@@ -71,7 +71,7 @@ type Contact struct {
 type Poll struct {
 	Name       string   `json:"name"`
 	Options    []string `json:"options"`
-	Selectable uint32   `json:"selectable"` // most options that one person may choose; 0: any number
+	Selectable uint32   `json:"selectable"` // maximum number of options that one person may choose; 0: unlimited
 }
 
 // File returns a message that holds only the file that Media describes, or nil.
@@ -87,7 +87,7 @@ func (c *Content) fill(m Classified, people People) {
 	c.readContext(contextOf(m.body), people)
 }
 
-// readBody fills in the type, the words, the file and the details of a message. depth counts the messages around it.
+// readBody fills in the type, the text, the file and the details of a message. depth is its nesting level.
 func (c *Content) readBody(m Classified, depth int) {
 	if m.typ == "" || depth > maxDepth {
 		return
@@ -118,7 +118,7 @@ func (c *Content) readBody(m Classified, depth int) {
 	case *waE2E.LocationMessage:
 		c.Location, c.Caption = locationOf(b), textOrNil(b.GetComment())
 	case *waE2E.LiveLocationMessage:
-		c.Location, c.Caption = place(b.GetDegreesLatitude(), b.GetDegreesLongitude(), "", ""), textOrNil(b.GetCaption())
+		c.Location, c.Caption = newLocation(b.GetDegreesLatitude(), b.GetDegreesLongitude(), "", ""), textOrNil(b.GetCaption())
 	case *waE2E.ContactMessage:
 		c.Contacts = []Contact{contactOf(b)}
 	case *waE2E.ContactsArrayMessage:
@@ -144,26 +144,27 @@ func (c *Content) readBody(m Classified, depth int) {
 	}
 }
 
-// setWords joins the parts that aren't empty into paragraphs. They become the caption if the message has a file, else the text.
-func (c *Content) setWords(parts ...string) {
-	words := textOrNil(strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), "\n\n"))
+// setText joins the non-empty parts into paragraphs. They become the caption if the message has a file, and the text
+// otherwise.
+func (c *Content) setText(parts ...string) {
+	text := textOrNil(strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), "\n\n"))
 	if c.Media != nil {
-		c.Caption = words
+		c.Caption = text
 	} else {
-		c.Text = words
+		c.Text = text
 	}
 }
 
-// locationOf returns the place of a message, or nil if there is none.
+// locationOf returns the location of a message, or nil if there is none.
 func locationOf(m *waE2E.LocationMessage) *Location {
 	if m == nil {
 		return nil
 	}
-	return place(m.GetDegreesLatitude(), m.GetDegreesLongitude(), m.GetName(), m.GetAddress())
+	return newLocation(m.GetDegreesLatitude(), m.GetDegreesLongitude(), m.GetName(), m.GetAddress())
 }
 
-// place returns a location, or nil if a coordinate isn't a finite number, which JSON can't express.
-func place(latitude, longitude float64, name, address string) *Location {
+// newLocation returns a location, or nil if a coordinate isn't a finite number, which JSON can't express.
+func newLocation(latitude, longitude float64, name, address string) *Location {
 	for _, degrees := range []float64{latitude, longitude} {
 		if math.IsNaN(degrees) || math.IsInf(degrees, 0) {
 			return nil

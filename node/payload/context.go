@@ -42,13 +42,13 @@ func contextOf(body any) *waE2E.ContextInfo {
 }
 
 // readContext fills in the mentions, the quoted message, and where the message came from.
-func (c *Content) readContext(about *waE2E.ContextInfo, people People) {
-	if about == nil {
+func (c *Content) readContext(info *waE2E.ContextInfo, people People) {
+	if info == nil {
 		return
 	}
-	c.mention(about, people)
-	c.Forwarded, c.ForwardingScore = about.GetIsForwarded(), about.GetForwardingScore()
-	ad := about.GetExternalAdReply()
+	c.mention(info, people)
+	c.Forwarded, c.ForwardingScore = info.GetIsForwarded(), info.GetForwardingScore()
+	ad := info.GetExternalAdReply()
 	referral := Referral{
 		ClickID: ad.GetCtwaClid(), SourceID: ad.GetSourceID(), SourceType: ad.GetSourceType(), SourceURL: ad.GetSourceURL(),
 		Title: ad.GetTitle(), Body: ad.GetBody(), ThumbnailURL: ad.GetThumbnailURL(),
@@ -56,24 +56,24 @@ func (c *Content) readContext(about *waE2E.ContextInfo, people People) {
 	if referral != (Referral{}) {
 		c.Referral = new(referral)
 	}
-	if about.GetStanzaID() != "" || about.GetQuotedMessage() != nil {
-		c.quote(about, people)
+	if info.GetStanzaID() != "" || info.GetQuotedMessage() != nil {
+		c.quote(info, people)
 	}
 }
 
 // quote fills in the quoted message. It doesn't follow what that message quotes in turn.
-func (c *Content) quote(about *waE2E.ContextInfo, people People) {
+func (c *Content) quote(info *waE2E.ContextInfo, people People) {
 	var quoted Content
-	m := Classify(about.GetQuotedMessage())
+	m := Classify(info.GetQuotedMessage())
 	quoted.readBody(m, 0)
 	c.Product = cmp.Or(c.Product, quoted.Product) // a question about a product quotes it
-	if about.GetStanzaID() == "" {
+	if info.GetStanzaID() == "" {
 		return
 	}
 	quoted.mention(contextOf(m.body), people)
 	c.ReplyTo = &Reference{
-		ID: about.GetStanzaID(), Sender: textOrNil(people.written(about.GetParticipant())), Text: cmp.Or(quoted.Text, quoted.Caption),
-		Status: isStatus(about.GetRemoteJID()),
+		ID: info.GetStanzaID(), Sender: textOrNil(people.resolveText(info.GetParticipant())), Text: cmp.Or(quoted.Text, quoted.Caption),
+		Status: isStatus(info.GetRemoteJID()),
 	}
 	if c.choice != nil {
 		c.choice.MessageID = c.ReplyTo.ID
@@ -85,22 +85,23 @@ func isStatus(chat string) bool { return chat != "" && chat == types.StatusBroad
 // mentionInText matches a mention in a text.
 var mentionInText = regexp.MustCompile(`@\d+`)
 
-// mention fills in the mentions. Phones write a person's LID into the text. Where Mentions has the phone number, the text gets it too.
-func (c *Content) mention(about *waE2E.ContextInfo, people People) {
+// mention fills in the mentions. Phones write a person's LID into the text. Where Mentions has the phone number
+// instead, the text is changed to match.
+func (c *Content) mention(info *waE2E.ContextInfo, people People) {
 	renamed := make(map[string]string)
-	for _, mentioned := range about.GetMentionedJID() {
-		name := people.written(mentioned)
+	for _, mentioned := range info.GetMentionedJID() {
+		name := people.resolveText(mentioned)
 		c.Mentions = append(c.Mentions, name)
-		if was, now := userOf(mentioned), userOf(name); was != now {
-			renamed["@"+was] = "@" + now
+		if old, resolved := userOf(mentioned), userOf(name); old != resolved {
+			renamed["@"+old] = "@" + resolved
 		}
 	}
-	if about.GetNonJIDMentions() > 0 {
+	if info.GetNonJIDMentions() > 0 {
 		c.Mentions = append(c.Mentions, "all")
 	}
-	for _, words := range []*string{c.Text, c.Caption} {
-		if words != nil && len(renamed) > 0 {
-			*words = mentionInText.ReplaceAllStringFunc(*words, func(was string) string { return cmp.Or(renamed[was], was) })
+	for _, text := range []*string{c.Text, c.Caption} {
+		if text != nil && len(renamed) > 0 {
+			*text = mentionInText.ReplaceAllStringFunc(*text, func(old string) string { return cmp.Or(renamed[old], old) })
 		}
 	}
 }

@@ -24,7 +24,7 @@ type groupEvent struct {
 	At   string  `json:"timestamp"`
 }
 
-type joined struct {
+type groupJoined struct {
 	groupEvent
 	Reason       string   `json:"reason"` // new: the group was created with the account in it; invite: by a link; added
 	Subject      *string  `json:"subject"`
@@ -40,20 +40,20 @@ type member struct {
 	Role string `json:"role"` // superadmin, admin, member
 }
 
-type left struct {
+type groupLeft struct {
 	groupEvent
 	Reason string `json:"reason"` // left, removed, deleted
 }
 
-type participants struct {
+type participantsChange struct {
 	groupEvent
 	Action       string   `json:"action"` // add, remove, promote, demote; for requests to join: created, revoked (by the person or an admin)
 	Participants []Person `json:"participants"`
 	Method       string   `json:"method,omitempty"` // how the person asked to join, as WhatsApp calls it
 }
 
-// update has only the fields that have changed.
-type update struct {
+// groupUpdate has only the fields that have changed.
+type groupUpdate struct {
 	groupEvent
 	Subject     *string `json:"subject,omitempty"`
 	Description *string `json:"description,omitempty"`
@@ -64,15 +64,15 @@ type update struct {
 	Suspended   *bool   `json:"suspended,omitempty"`
 }
 
-// Joined returns the event that the account has joined a group. WhatsApp gives the time only for a new group.
+// Joined returns the event for the account joining a group. WhatsApp gives the time only for a new group.
 func Joined(e *events.JoinedGroup, people People, now time.Time) Event {
 	at := now
 	if e.Type == "new" && !e.GroupCreated.IsZero() {
 		at = e.GroupCreated
 	}
-	j := joined{
-		groupEvent: groupEvent{Chat: e.JID.String(), By: people.by(e.Sender, e.SenderPN), At: Time(at)},
-		Reason:     "added", Subject: textOrNil(e.Name), Description: textOrNil(e.Topic), Owner: people.by(&e.OwnerJID, &e.OwnerPN),
+	j := groupJoined{
+		groupEvent: groupEvent{Chat: e.JID.String(), By: people.actor(e.Sender, e.SenderPN), At: Time(at)},
+		Reason:     "added", Subject: textOrNil(e.Name), Description: textOrNil(e.Topic), Owner: people.actor(&e.OwnerJID, &e.OwnerPN),
 		Announce: e.IsAnnounce, Locked: e.IsLocked, Participants: make([]member, 0, len(e.Participants)),
 	}
 	switch {
@@ -97,41 +97,41 @@ func Joined(e *events.JoinedGroup, people People, now time.Time) Event {
 	return Event{account.EventGroupJoined, at, encode(&j)}
 }
 
-// Changed returns the events for one of WhatsApp's notices about a group.
+// Changed returns the events for one of WhatsApp's group notifications.
 func Changed(e *events.GroupInfo, people People) (list []Event) {
-	about := groupEvent{Chat: e.JID.String(), By: people.by(e.Sender, e.SenderPN), At: Time(e.Timestamp)}
+	common := groupEvent{Chat: e.JID.String(), By: people.actor(e.Sender, e.SenderPN), At: Time(e.Timestamp)}
 	add := func(name string, payload any) { list = append(list, Event{name, e.Timestamp, encode(payload)}) }
 	for _, change := range []struct {
 		action string
-		whom   []types.JID
+		jids   []types.JID
 	}{{"add", e.Join}, {"remove", e.Leave}, {"promote", e.Promote}, {"demote", e.Demote}} {
-		if len(change.whom) == 0 {
+		if len(change.jids) == 0 {
 			continue
 		}
-		add(account.EventParticipants, &participants{groupEvent: about, Action: change.action, Participants: people.list(change.whom)})
-		if change.action == "remove" && slices.ContainsFunc(change.whom, people.own) {
+		add(account.EventParticipants, &participantsChange{groupEvent: common, Action: change.action, Participants: people.list(change.jids)})
+		if change.action == "remove" && slices.ContainsFunc(change.jids, people.isSelf) {
 			reason := "removed"
-			if e.Sender != nil && people.own(*e.Sender) {
+			if e.Sender != nil && people.isSelf(*e.Sender) {
 				reason = "left"
 			}
-			add(account.EventGroupLeft, &left{about, reason})
+			add(account.EventGroupLeft, &groupLeft{common, reason})
 		}
 	}
-	if u := changes(e, about); u != (update{groupEvent: about}) {
+	if u := settingsUpdate(e, common); u != (groupUpdate{groupEvent: common}) {
 		add(account.EventGroupUpdate, &u)
 	}
-	for _, r := range requests(e, about, people) {
+	for _, r := range joinRequests(e, common, people) {
 		add(account.EventGroupJoinRequest, &r)
 	}
 	if e.Delete != nil {
-		add(account.EventGroupLeft, &left{about, "deleted"})
+		add(account.EventGroupLeft, &groupLeft{common, "deleted"})
 	}
 	return list
 }
 
-// changes returns the changes to the group's settings.
-func changes(e *events.GroupInfo, about groupEvent) update {
-	u := update{groupEvent: about, Invite: e.NewInviteLink}
+// settingsUpdate returns the changes to the group's settings.
+func settingsUpdate(e *events.GroupInfo, common groupEvent) groupUpdate {
+	u := groupUpdate{groupEvent: common, Invite: e.NewInviteLink}
 	if e.Name != nil {
 		u.Subject = &e.Name.Name
 	}
@@ -153,10 +153,10 @@ func changes(e *events.GroupInfo, about groupEvent) update {
 	return u
 }
 
-// requests returns new and revoked requests to join. whatsmeow doesn't parse these stanzas.
-func requests(e *events.GroupInfo, about groupEvent, people People) (list []participants) {
+// joinRequests returns new and revoked requests to join. whatsmeow doesn't parse these stanzas.
+func joinRequests(e *events.GroupInfo, common groupEvent, people People) (list []participantsChange) {
 	for _, n := range e.UnknownChanges {
-		r := participants{groupEvent: about, Participants: []Person{}, Method: n.AttrGetter().OptionalString("request_method")}
+		r := participantsChange{groupEvent: common, Participants: []Person{}, Method: n.AttrGetter().OptionalString("request_method")}
 		switch n.Tag {
 		case "created_membership_requests", "membership_approval_request":
 			r.Action = "created"
@@ -167,12 +167,12 @@ func requests(e *events.GroupInfo, about groupEvent, people People) (list []part
 		}
 		for _, child := range n.GetChildren() {
 			if attributes := child.AttrGetter(); child.Tag == "requested_user" || child.Tag == "participant" {
-				who := people.person(attributes.OptionalJIDOrEmpty("jid"), attributes.OptionalJIDOrEmpty("phone_number"))
-				r.Participants = append(r.Participants, who)
+				person := people.person(attributes.OptionalJIDOrEmpty("jid"), attributes.OptionalJIDOrEmpty("phone_number"))
+				r.Participants = append(r.Participants, person)
 			}
 		}
-		if len(r.Participants) == 0 && about.By != nil {
-			r.Participants = append(r.Participants, *about.By)
+		if len(r.Participants) == 0 && common.By != nil {
+			r.Participants = append(r.Participants, *common.By)
 		}
 		list = append(list, r)
 	}

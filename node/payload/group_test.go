@@ -15,45 +15,45 @@ var (
 	group = types.NewJID("5", types.GroupServer)
 	ana   = types.NewJID("520", types.HiddenUserServer)
 	eva   = types.NewJID("990", types.HiddenUserServer)
-	we    = types.NewJID("510", types.HiddenUserServer)
+	self  = types.NewJID("510", types.HiddenUserServer)
 )
 
 const (
-	head    = `"chat":"5@g.us","by":{"phone":"52","lid":"520@lid"},"timestamp":"2026-01-02T12:00:00.000Z"`
-	unknown = `{"phone":null,"lid":"990@lid"}`
-	ours    = `{"phone":"51","lid":"510@lid"}`
+	head     = `"chat":"5@g.us","by":{"phone":"52","lid":"520@lid"},"timestamp":"2026-01-02T12:00:00.000Z"`
+	unknown  = `{"phone":null,"lid":"990@lid"}`
+	selfJSON = `{"phone":"51","lid":"510@lid"}`
 )
 
-// Each change in a notice about a group becomes an event.
+// Each change in a group notification becomes an event.
 func TestChanged(t *testing.T) {
-	asked := &waBinary.Node{Tag: "created_membership_requests", Attrs: waBinary.Attrs{"request_method": "invite_link"},
+	joinRequest := &waBinary.Node{Tag: "created_membership_requests", Attrs: waBinary.Attrs{"request_method": "invite_link"},
 		Content: []waBinary.Node{{Tag: "requested_user", Attrs: waBinary.Attrs{"jid": eva}}}}
 	type event struct{ name, payload string }
 	for name, c := range map[string]struct {
 		notice events.GroupInfo
 		want   []event
 	}{
-		"somebody comes": {events.GroupInfo{Join: []types.JID{eva}},
+		"member added": {events.GroupInfo{Join: []types.JID{eva}},
 			[]event{{account.EventParticipants, `{` + head + `,"action":"add","participants":[` + unknown + `]}`}}},
-		"we are removed": {events.GroupInfo{Leave: []types.JID{we}}, []event{
-			{account.EventParticipants, `{` + head + `,"action":"remove","participants":[` + ours + `]}`},
+		"account removed": {events.GroupInfo{Leave: []types.JID{self}}, []event{
+			{account.EventParticipants, `{` + head + `,"action":"remove","participants":[` + selfJSON + `]}`},
 			{account.EventGroupLeft, `{` + head + `,"reason":"removed"}`}}},
 		"a new name": {events.GroupInfo{Name: &types.GroupName{Name: "x"}, Announce: &types.GroupAnnounce{}},
 			[]event{{account.EventGroupUpdate, `{` + head + `,"subject":"x","announce":false}`}}},
-		"a request": {events.GroupInfo{UnknownChanges: []*waBinary.Node{asked}}, []event{{account.EventGroupJoinRequest,
+		"a request": {events.GroupInfo{UnknownChanges: []*waBinary.Node{joinRequest}}, []event{{account.EventGroupJoinRequest,
 			`{` + head + `,"action":"created","method":"invite_link","participants":[` + unknown + `]}`}}},
-		"the end": {events.GroupInfo{Delete: &types.GroupDelete{Deleted: true}},
+		"group deleted": {events.GroupInfo{Delete: &types.GroupDelete{Deleted: true}},
 			[]event{{account.EventGroupLeft, `{` + head + `,"reason":"deleted"}`}}},
-		"something new": {events.GroupInfo{UnknownChanges: []*waBinary.Node{{Tag: "x"}}}, nil},
+		"unknown change": {events.GroupInfo{UnknownChanges: []*waBinary.Node{{Tag: "x"}}}, nil},
 	} {
 		c.notice.JID, c.notice.Sender, c.notice.Timestamp = group, &ana, noon
-		got := Changed(&c.notice, us)
+		got := Changed(&c.notice, testPeople)
 		if !slices.EqualFunc(got, c.want, func(g Event, w event) bool { return g.Name == w.name }) {
 			t.Errorf("%s: %d events, want %d: %s", name, len(got), len(c.want), got)
 			continue
 		}
 		for i, e := range got {
-			same(t, name, e.Payload, c.want[i].payload)
+			checkJSON(t, name, e.Payload, c.want[i].payload)
 		}
 	}
 }
@@ -62,9 +62,9 @@ func TestChanged(t *testing.T) {
 func TestJoined(t *testing.T) {
 	e := Joined(&events.JoinedGroup{Type: "new", Sender: &ana, GroupInfo: types.GroupInfo{
 		JID: group, GroupName: types.GroupName{Name: "x"}, OwnerJID: ana, GroupCreated: noon,
-		Participants: []types.GroupParticipant{{JID: ana, IsAdmin: true, IsSuperAdmin: true}, {JID: we}},
-	}}, us, noon.AddDate(0, 0, 1))
-	same(t, "joined", e.Payload, `{`+head+`,"reason":"new","subject":"x","description":null,"owner":{"phone":"52","lid":"520@lid"},
+		Participants: []types.GroupParticipant{{JID: ana, IsAdmin: true, IsSuperAdmin: true}, {JID: self}},
+	}}, testPeople, noon.AddDate(0, 0, 1))
+	checkJSON(t, "joined", e.Payload, `{`+head+`,"reason":"new","subject":"x","description":null,"owner":{"phone":"52","lid":"520@lid"},
 		"announce":false,"locked":false,
 		"participants":[{"phone":"52","lid":"520@lid","role":"superadmin"},{"phone":"51","lid":"510@lid","role":"member"}]}`)
 }

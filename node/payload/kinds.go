@@ -13,10 +13,10 @@ const (
 	hidden               // isn't shown as a message of its own
 	wrapper              // holds another message
 	shown                // is shown as a message
-	labeled              // is shown as a message, but its text can't stand in for it
+	labeled              // is shown as a message, but its text alone would be misleading
 )
 
-// kind is a row of the table kinds.
+// kind is a row of the kinds table.
 type kind struct {
 	role role
 	typ  string // the payload's type. Callers rely on these, misspellings included
@@ -160,7 +160,7 @@ var kinds = map[protoreflect.Name]kind{
 	"fastRatchetKeySenderKeyDistributionMessage": {role: metadata},
 }
 
-// textTypes has the types for which StandsAsText is true.
+// textTypes holds the types for which HasTextFallback is true.
 var textTypes = func() map[string]bool {
 	types := make(map[string]bool)
 	for _, k := range kinds {
@@ -171,5 +171,6 @@ var textTypes = func() map[string]bool {
 	return types
 }()
 
-// StandsAsText reports whether the text of a message of this type can stand in for the message in a format that lacks the type.
+// HasTextFallback reports whether a message of this type can be represented by its text in a format that lacks the
+// type.
 func StandsAsText(typ string) bool { return textTypes[typ] }

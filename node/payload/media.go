@@ -13,23 +13,23 @@ import (
 // MaxThumbnail is the size of the largest thumbnail that is kept, in bytes. Phones' own are smaller.
 const MaxThumbnail = 5 << 10
 
-// Media is a file on WhatsApp's servers. What its sender doesn't say is 0, or false.
+// Media describes a file on WhatsApp's servers. Fields that the sender omitted are zero.
 type Media struct {
 	Type      string  `json:"type,omitempty"` // image, video, document, ...; only where that isn't the type of the message
 	Mimetype  string  `json:"mimetype"`
 	Filename  *string `json:"filename"`
 	Size      uint64  `json:"size"`   // bytes
 	SHA256    string  `json:"sha256"` // of the file, hexadecimal
-	URL       *string `json:"url"`    // null: there is no download here
+	URL       *string `json:"url"`    // null if the file can't be downloaded through the API
 	Seconds   uint32  `json:"seconds,omitempty"`
 	Width     uint32  `json:"width,omitempty"` // pixels
 	Height    uint32  `json:"height,omitempty"`
-	Animated  bool    `json:"animated,omitempty"` // a GIF, which is a video, or a sticker that moves
+	Animated  bool    `json:"animated,omitempty"` // a GIF, which is a video, or an animated sticker
 	Voice     bool    `json:"voice,omitempty"`
 	ViewOnce  bool    `json:"view_once,omitempty"`
-	Thumbnail bool    `json:"thumbnail,omitempty"` // there is a small picture at URL with thumbnail=1
+	Thumbnail bool    `json:"thumbnail,omitempty"` // a thumbnail is available at URL with thumbnail=1
 
-	path string // at WhatsApp's hosts
+	path string // path on WhatsApp's media hosts
 }
 
 // file is implemented by all kinds of media.
@@ -89,8 +89,9 @@ func mediaOf(f file) *Media {
 	return m
 }
 
-// link sets where the file of a message can be had. The sender is in the URL because another person may choose the same ID.
-func (m *Message) link() {
+// setMediaURL sets the download URL of the message's file. The URL includes the sender because another person may
+// choose the same ID.
+func (m *Message) setMediaURL() {
 	if m.Media == nil || m.Media.path == "" || !account.IsMessageID(m.ID) {
 		return
 	}

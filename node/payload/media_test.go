@@ -9,12 +9,12 @@ import (
 	"session-manager/node/account"
 )
 
-// A file is described by what its sender says of it, and nothing more.
+// Media has exactly the attributes that the sender provided.
 func TestMedia(t *testing.T) {
 	small, large := make([]byte, MaxThumbnail), make([]byte, MaxThumbnail+1)
 	for name, c := range map[string]struct {
 		message *waE2E.Message
-		want    string // beside the fields that all have
+		want    string // in addition to the common fields
 	}{
 		"image": {&waE2E.Message{ImageMessage: &waE2E.ImageMessage{Width: proto.Uint32(3), Height: proto.Uint32(2), JPEGThumbnail: small,
 			ViewOnce: proto.Bool(true)}}, `"width":3,"height":2,"view_once":true,"thumbnail":true`},
@@ -25,25 +25,25 @@ func TestMedia(t *testing.T) {
 			`"seconds":4,"voice":true`},
 		"document": {&waE2E.Message{DocumentMessage: &waE2E.DocumentMessage{JPEGThumbnail: small}}, `"thumbnail":true`},
 	} {
-		p := NewMessage(from("52@s.whatsapp.net", "52@s.whatsapp.net"), us, false)
+		p := NewMessage(from("52@s.whatsapp.net", "52@s.whatsapp.net"), testPeople, false)
 		p.Describe(c.message, nil)
-		same(t, name, encode(p.Media), `{"mimetype":"","filename":null,"size":0,"sha256":"","url":null,`+c.want+`}`)
+		checkJSON(t, name, encode(p.Media), `{"mimetype":"","filename":null,"size":0,"sha256":"","url":null,`+c.want+`}`)
 	}
 }
 
-// A link leads to this product's API, wherever callers reach that. There is none where there is no file.
-func TestLinksToFiles(t *testing.T) {
-	at := us
+// A media URL points to this product's API at its public address. Without a file there is no URL.
+func TestMediaURL(t *testing.T) {
+	at := testPeople
 	at.Site = "https://whatsapp.example/api"
 	for name, c := range map[string]struct {
 		id, path string
 		isEdit   bool
 		want     string
 	}{
-		"a file":             {"3EB0", "/v/1", false, "https://whatsapp.example/api/messages/3EB0/media?sender=52%40s.whatsapp.net"},
-		"nothing to fetch":   {"3EB0", "", false, ""},
-		"a new caption":      {"3EB0", "/v/1", true, ""},
-		"an ID that is none": {"../x", "/v/1", false, ""},
+		"a file":           {"3EB0", "/v/1", false, "https://whatsapp.example/api/messages/3EB0/media?sender=52%40s.whatsapp.net"},
+		"nothing to fetch": {"3EB0", "", false, ""},
+		"a new caption":    {"3EB0", "/v/1", true, ""},
+		"invalid ID":       {"../x", "/v/1", false, ""},
 	} {
 		info := from("52@s.whatsapp.net", "52@s.whatsapp.net")
 		info.ID = c.id

@@ -19,8 +19,8 @@ type Message struct {
 	FromMe bool    `json:"from_me"`
 	Source string  `json:"source,omitempty"` // for message.sent: SourceAPI or SourcePhone
 	Own    string  `json:"account_phone"`    // the account's own number, digits
-	Person         // the sender of an incoming message, or the recipient of an own one; null in an own group message
-	Name   *string `json:"name"` // the sender's own choice
+	Person         // the sender of an incoming message, or the recipient of an outgoing one; null in an outgoing group message
+	Name   *string `json:"name"` // the sender's push name
 	Group  bool    `json:"is_group"`
 	Content
 	RefersTo *Reference `json:"refers_to,omitempty"` // the message that an edit, revoke, reaction or vote changes
@@ -46,7 +46,7 @@ const (
 // NewMessage fills in the fields that all message events share.
 func NewMessage(info *types.MessageInfo, people People, offline bool) Message {
 	m := Message{
-		ID: info.ID, From: people.name(info.Sender, info.SenderAlt), FromMe: info.IsFromMe, Name: textOrNil(info.PushName),
+		ID: info.ID, From: people.address(info.Sender, info.SenderAlt), FromMe: info.IsFromMe, Name: textOrNil(info.PushName),
 		Own: people.Own.User, Group: info.Chat.Server == types.GroupServer, At: Time(info.Timestamp), Offline: offline,
 		Content: Content{Mentions: []string{}}, people: people,
 	}
@@ -64,7 +64,7 @@ func NewMessage(info *types.MessageInfo, people People, offline bool) Message {
 
 // Sent returns the name and the payload of the event for a message that a caller sends.
 func Sent(
-	id string, chat types.JID, m *waE2E.Message, at time.Time, people People, remarks account.Remarks,
+	id string, chat types.JID, m *waE2E.Message, at time.Time, people People, annotations account.Remarks,
 ) (event string, payload []byte) {
 	p := NewMessage(&types.MessageInfo{
 		MessageSource: types.MessageSource{Chat: chat, Sender: people.Own, IsFromMe: true}, ID: id, Timestamp: at,
@@ -75,7 +75,7 @@ func Sent(
 	} else {
 		event = p.Describe(m, nil)
 	}
-	p.Source, p.Remarks = SourceAPI, remarks
+	p.Source, p.Remarks = SourceAPI, annotations
 	return event, p.JSON()
 }
 
@@ -96,7 +96,7 @@ func encode(payload any) []byte {
 // People resolves the addresses of people.
 type People struct {
 	Own, OwnLID types.JID // the account's two addresses
-	Site        string    // URL of the product's API, for links; "": they are paths
+	Site        string    // base URL of the product's API, for links; "" makes them relative
 	// Other returns a person's other address: the LID of a phone number, or the phone number of a LID. It returns the
 	// zero JID if that is unknown. If Other is nil, all are.
 	Other func(types.JID) types.JID
@@ -108,8 +108,9 @@ type Person struct {
 	LID   *string `json:"lid"`   // a JID
 }
 
-// both returns a person's phone number and LID, without the device. alt is the other address, if WhatsApp has sent it.
-func (p People) both(jid, alt types.JID) (pn, lid types.JID) {
+// addresses returns a person's phone number and LID, without the device. alt is the other address, if WhatsApp has sent
+// it.
+func (p People) addresses(jid, alt types.JID) (pn, lid types.JID) {
 	for _, j := range []types.JID{jid, alt} {
 		switch j.Server {
 		case types.DefaultUserServer, types.HostedServer, types.LegacyUserServer:
@@ -119,7 +120,7 @@ func (p People) both(jid, alt types.JID) (pn, lid types.JID) {
 		}
 	}
 	switch {
-	case p.own(pn), p.own(lid):
+	case p.isSelf(pn), p.isSelf(lid):
 		return p.Own, p.OwnLID
 	case p.Other == nil:
 	case pn.IsEmpty() && !lid.IsEmpty():
@@ -130,52 +131,52 @@ func (p People) both(jid, alt types.JID) (pn, lid types.JID) {
 	return pn, lid
 }
 
-// own reports whether a JID is the account itself.
-func (p People) own(jid types.JID) bool {
+// isSelf reports whether a JID is the account itself.
+func (p People) isSelf(jid types.JID) bool {
 	return jid.User != "" && (jid.User == p.Own.User || jid.User == p.OwnLID.User)
 }
 
 // person returns both addresses of a person.
 func (p People) person(jid, alt types.JID) Person {
-	pn, lid := p.both(jid, alt)
+	pn, lid := p.addresses(jid, alt)
 	return Person{Phone: textOrNil(pn.User), LID: textOrNil(lid.String())}
 }
 
-// name returns the address at which callers can write to a person.
-func (p People) name(jid, alt types.JID) string {
-	pn, lid := p.both(jid, alt)
+// address returns the JID at which callers can message a person.
+func (p People) address(jid, alt types.JID) string {
+	pn, lid := p.addresses(jid, alt)
 	return cmp.Or(pn.String(), lid.String(), jid.ToNonAD().String())
 }
 
-// written converts a JID in a message like name. It returns other texts unchanged.
-func (p People) written(text string) string {
+// resolveText is address for a JID in text form. It returns any other text unchanged.
+func (p People) resolveText(text string) string {
 	jid, err := types.ParseJID(text)
 	if err != nil || jid.User == "" {
 		return text
 	}
-	return p.name(jid, types.EmptyJID)
+	return p.address(jid, types.EmptyJID)
 }
 
-// Chat returns the address at which callers can write to a chat, and the other person in it. For a group there is none,
-// and alt is ignored.
+// Chat returns the JID at which callers can message a chat, and the other person in it. For a group there is no such
+// person, and alt is ignored.
 func (p People) Chat(chat, alt types.JID) (name string, other Person) {
 	switch chat.Server {
 	case types.DefaultUserServer, types.HiddenUserServer, types.HostedServer, types.HostedLIDServer, types.LegacyUserServer:
-		return p.name(chat, alt), p.person(chat, alt)
+		return p.address(chat, alt), p.person(chat, alt)
 	}
 	return chat.ToNonAD().String(), Person{}
 }
 
-// by returns the person who did something, nil if WhatsApp doesn't say.
-func (p People) by(jid, alt *types.JID) *Person {
+// actor returns the person who made a change, or nil if WhatsApp doesn't name one.
+func (p People) actor(jid, alt *types.JID) *Person {
 	if jid == nil || jid.IsEmpty() {
 		return nil
 	}
 	if alt == nil {
 		alt = &types.EmptyJID
 	}
-	who := p.person(*jid, *alt)
-	return &who
+	person := p.person(*jid, *alt)
+	return &person
 }
 
 func textOrNil(text string) *string {

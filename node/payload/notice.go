@@ -18,7 +18,7 @@ type presence struct {
 	Group bool   `json:"is_group"`
 	Person
 	State    string  `json:"state"`     // typing, recording, paused, online, offline
-	LastSeen *string `json:"last_seen"` // of a person who is offline; null: hidden
+	LastSeen *string `json:"last_seen"` // set for a person who is offline; null if hidden
 }
 
 // Typing returns the payload of chat.presence for a person who is typing or recording, or has stopped.
@@ -31,14 +31,14 @@ func Typing(e *events.ChatPresence, people People) []byte {
 		state = "typing"
 	}
 	chat, _ := people.Chat(e.Chat, e.SenderAlt)
-	return encode(&presence{Chat: chat, From: people.name(e.Sender, e.SenderAlt), Group: e.IsGroup,
+	return encode(&presence{Chat: chat, From: people.address(e.Sender, e.SenderAlt), Group: e.IsGroup,
 		Person: people.person(e.Sender, e.SenderAlt), State: state})
 }
 
 // Online returns the payload of chat.presence for a person who has come online or gone offline.
 func Online(e *events.Presence, people People) []byte {
-	who := people.name(e.From, types.EmptyJID)
-	p := presence{Chat: who, From: who, Person: people.person(e.From, types.EmptyJID), State: "online"}
+	from := people.address(e.From, types.EmptyJID)
+	p := presence{Chat: from, From: from, Person: people.person(e.From, types.EmptyJID), State: "online"}
 	if e.Unavailable {
 		p.State = "offline"
 		if !e.LastSeen.IsZero() {
@@ -54,7 +54,7 @@ func Status(now account.Snapshot, previous account.State) []byte {
 		State    account.State `json:"state"`
 		Previous *string       `json:"previous"`
 		Reason   *string       `json:"reason"`  // a code, as in last_error
-		Message  *string       `json:"message"` // the same in words
+		Message  *string       `json:"message"` // the human-readable reason
 	}{now.State, textOrNil(string(previous)), textOrNil(now.LastError.Code), textOrNil(account.Discreet(now.LastError.Message))})
 }
 

@@ -15,8 +15,8 @@ import (
 	"session-manager/node/account"
 )
 
-// The account is 51 with the LID 510, Ana 52 with 520; of 99 only the LID 990 is known.
-var us = People{
+// testPeople knows the account (51, LID 510) and Ana (52, LID 520). For 99, only the LID 990 is known.
+var testPeople = People{
 	Own: types.NewJID("51", types.DefaultUserServer), OwnLID: types.NewJID("510", types.HiddenUserServer),
 	Other: func(jid types.JID) types.JID {
 		switch jid {
@@ -35,11 +35,11 @@ func from(jid string, chat string) *types.MessageInfo {
 	sender, _ := types.ParseJID(jid)
 	where, _ := types.ParseJID(chat)
 	return &types.MessageInfo{ID: "ID1", Timestamp: noon, PushName: "Ana", MessageSource: types.MessageSource{
-		Sender: sender, Chat: where, IsFromMe: us.own(sender), IsGroup: where.Server == types.GroupServer}}
+		Sender: sender, Chat: where, IsFromMe: testPeople.isSelf(sender), IsGroup: where.Server == types.GroupServer}}
 }
 
-// same compares two JSON texts by value.
-func same(t *testing.T, name string, got []byte, want string) {
+// checkJSON compares two JSON texts by value.
+func checkJSON(t *testing.T, name string, got []byte, want string) {
 	t.Helper()
 	var g, w any
 	if err := json.Unmarshal(got, &g); err != nil {
@@ -63,18 +63,18 @@ func TestMessage(t *testing.T) {
 			MentionedJID: []string{"510:3@lid", "990@lid"}, NonJIDMentions: proto.Uint32(1),
 		},
 	}}
-	p := NewMessage(from("520:2@lid", "520@lid"), us, true)
+	p := NewMessage(from("520:2@lid", "520@lid"), testPeople, true)
 	if event := p.Describe(m, nil); event != account.EventMessage {
-		t.Errorf("it is %q", event)
+		t.Errorf("event = %q, want message", event)
 	}
-	same(t, "image", p.JSON(), `{"id":"ID1","chat":"52@s.whatsapp.net","from":"52@s.whatsapp.net","from_me":false,
+	checkJSON(t, "image", p.JSON(), `{"id":"ID1","chat":"52@s.whatsapp.net","from":"52@s.whatsapp.net","from_me":false,
 		"account_phone":"51","phone":"52","lid":"520@lid","name":"Ana","is_group":false,"type":"image","text":null,"caption":"look",
 		"reply_to":{"id":"OLD","sender":"51@s.whatsapp.net","text":"where?"},"mentions":["51@s.whatsapp.net","990@lid","all"],
 		"media":{"mimetype":"image/jpeg","filename":null,"size":7,"sha256":"ab","url":"/messages/ID1/media?sender=52%40s.whatsapp.net"},
 		"timestamp":"2026-01-02T12:00:00.000Z","offline":true}`)
 }
 
-// A chat has the address at which callers can write to it, whatever other addresses WhatsApp sends.
+// A chat is identified by the JID at which callers can message it, whatever other addresses WhatsApp sends.
 func TestChat(t *testing.T) {
 	for name, c := range map[string]struct {
 		by, alt, chat string
@@ -87,7 +87,7 @@ func TestChat(t *testing.T) {
 	} {
 		info := from(c.by, c.chat)
 		info.SenderAlt, _ = types.ParseJID(c.alt)
-		if p := NewMessage(info, us, false); p.Chat != c.want || p.Phone == nil || *p.Phone != c.phone {
+		if p := NewMessage(info, testPeople, false); p.Chat != c.want || p.Phone == nil || *p.Phone != c.phone {
 			t.Errorf("%s: %s", name, p.JSON())
 		}
 	}
@@ -100,11 +100,11 @@ func TestSent(t *testing.T) {
 		"account_phone":"51","phone":"52","lid":"520@lid",
 		"name":null,"is_group":false,"type":"text","text":"hola","caption":null,"reply_to":null,"mentions":[],"media":null,
 		"timestamp":"2026-01-02T12:00:00.000Z","offline":false}`
-	event, sent := Sent("ID1", types.NewJID("52", types.DefaultUserServer), text, noon, us, account.Remarks{})
-	if same(t, "by a caller", sent, want); event != account.EventSent {
+	event, sent := Sent("ID1", types.NewJID("52", types.DefaultUserServer), text, noon, testPeople, account.Remarks{})
+	if checkJSON(t, "by a caller", sent, want); event != account.EventSent {
 		t.Errorf("by a caller: %s", event)
 	}
-	p := NewMessage(from("510@lid", "5@g.us"), us, false)
+	p := NewMessage(from("510@lid", "5@g.us"), testPeople, false)
 	if event := p.Describe(text, nil); event != account.EventSent || p.Source != SourcePhone || p.Phone != nil || !p.Group {
 		t.Errorf("by the phone, to a group: %s, %s", event, p.JSON())
 	}
@@ -137,7 +137,7 @@ func TestContent(t *testing.T) {
 		"keys": {&waE2E.Message{SenderKeyDistributionMessage: &waE2E.SenderKeyDistributionMessage{}}, `{}`},
 	} {
 		got := Content{}
-		got.read(c.message, us)
+		got.read(c.message, testPeople)
 		got.Media = nil
 		var fields map[string]any
 		_ = json.Unmarshal(encode(got), &fields)
@@ -146,11 +146,11 @@ func TestContent(t *testing.T) {
 				delete(fields, field)
 			}
 		}
-		same(t, name, encode(fields), c.want)
+		checkJSON(t, name, encode(fields), c.want)
 	}
 }
 
-// An event about another message has that message's ID and author, whoever caused the event.
+// An event about another message has that message's ID and author, regardless of who caused the event.
 func TestReference(t *testing.T) {
 	key := func(fromMe bool, participant string) *waCommon.MessageKey {
 		k := &waCommon.MessageKey{ID: proto.String("OLD"), FromMe: proto.Bool(fromMe)}
@@ -170,7 +170,7 @@ func TestReference(t *testing.T) {
 		"theirs, by our phone": {"510@lid", "52@s.whatsapp.net", key(false, ""), "52@s.whatsapp.net"},
 		"in a group":           {"520@lid", "5@g.us", key(false, "510@lid"), "51@s.whatsapp.net"},
 	} {
-		p := NewMessage(from(c.by, c.chat), us, false)
+		p := NewMessage(from(c.by, c.chat), testPeople, false)
 		event := p.Describe(&waE2E.Message{ReactionMessage: &waE2E.ReactionMessage{Key: c.key, Text: proto.String("👍")}}, nil)
 		if event != account.EventReaction || p.RefersTo == nil || p.RefersTo.ID != "OLD" || *p.RefersTo.Sender != c.want || *p.Emoji != "👍" {
 			t.Errorf("%s: %s %s", name, event, p.JSON())

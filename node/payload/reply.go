@@ -45,7 +45,7 @@ func (c *Content) readFlowResponse(text string, flow *waE2E.InteractiveResponseM
 		Text        string `json:"display_text"`
 		Description string `json:"description"`
 	}
-	_ = json.Unmarshal([]byte(flow.GetParamsJSON()), &params) // the sender wrote it: use the fields that can be read
+	_ = json.Unmarshal([]byte(flow.GetParamsJSON()), &params) // untrusted input: use whichever fields parse
 	option := account.Option{ID: params.ID, Title: cmp.Or(text, params.Text), Description: params.Description}
 	switch name := flow.GetName(); {
 	case flow == nil:

@@ -13,7 +13,7 @@ type Meeting struct {
 	Description string `json:"description,omitempty"`
 	StartsAt    string `json:"starts_at,omitempty"`
 	EndsAt      string `json:"ends_at,omitempty"`
-	Link        string `json:"link,omitempty"` // to join the call
+	Link        string `json:"link,omitempty"` // URL for joining the call
 	Canceled    bool   `json:"canceled,omitempty"`
 }
 
@@ -34,25 +34,25 @@ func (c *Content) readSocial(body any, depth int) {
 			Link: b.GetJoinLink(), Canceled: b.GetIsCanceled(),
 		}
 		c.Location = locationOf(b.GetLocation())
-		c.setWords(b.GetName(), b.GetDescription())
+		c.setText(b.GetName(), b.GetDescription())
 	case *waE2E.EventInviteMessage:
 		c.Event = &Meeting{
 			Name: b.GetEventTitle(), StartsAt: unixTime(b.GetStartTime()), EndsAt: unixTime(b.GetEndTime()),
 			Link: b.GetCallLink(), Canceled: b.GetIsCanceled(),
 		}
-		c.setWords(b.GetEventTitle(), b.GetCaption())
+		c.setText(b.GetEventTitle(), b.GetCaption())
 	case *waE2E.ScheduledCallCreationMessage:
 		c.Event = &Meeting{Name: b.GetTitle(), StartsAt: unixTime(b.GetScheduledTimestampMS() / 1000)}
-		c.setWords(b.GetTitle())
+		c.setText(b.GetTitle())
 	case *waE2E.GroupInviteMessage:
 		c.Invite = &Invite{Chat: b.GetGroupJID(), Name: b.GetGroupName(), Code: b.GetInviteCode(), ExpiresAt: unixTime(b.GetInviteExpiration())}
-		c.setWords(cmp.Or(b.GetCaption(), b.GetGroupName()))
+		c.setText(cmp.Or(b.GetCaption(), b.GetGroupName()))
 	case *waE2E.NewsletterAdminInviteMessage:
 		c.Invite = &Invite{Chat: b.GetNewsletterJID(), Name: b.GetNewsletterName(), ExpiresAt: unixTime(b.GetInviteExpiration())}
-		c.setWords(cmp.Or(b.GetCaption(), b.GetNewsletterName()))
+		c.setText(cmp.Or(b.GetCaption(), b.GetNewsletterName()))
 	case *waE2E.NewsletterFollowerInviteMessage:
 		c.Invite = &Invite{Chat: b.GetNewsletterJID(), Name: b.GetNewsletterName()}
-		c.setWords(cmp.Or(b.GetCaption(), b.GetNewsletterName()))
+		c.setText(cmp.Or(b.GetCaption(), b.GetNewsletterName()))
 	case *waE2E.CommentMessage:
 		c.readBody(Classify(b.GetMessage()), depth+1)
 		c.parent = b.GetTargetMessageKey()
@@ -67,22 +67,22 @@ func (c *Content) readSocial(body any, depth int) {
 		for _, part := range b.GetSubmessages() {
 			parts = append(parts, part.GetMessageText())
 		}
-		c.setWords(parts...)
+		c.setText(parts...)
 	case *waE2E.StickerPackMessage:
-		c.setWords(b.GetName(), b.GetCaption())
+		c.setText(b.GetName(), b.GetCaption())
 	case *waE2E.PollResultSnapshotMessage:
-		c.setWords(b.GetName())
+		c.setText(b.GetName())
 	case *waE2E.MusicMessage:
-		c.setWords(b.GetSongUri())
+		c.setText(b.GetSongUri())
 	case *waE2E.BCallMessage:
-		c.setWords(b.GetCaption())
+		c.setText(b.GetCaption())
 	}
 }
 
 // lastUnixTime is the last second of the year 9999, after which RFC 3339 has no dates.
 const lastUnixTime = 253_402_300_799
 
-// unixTime formats a time that a sender gave in Unix seconds. It returns "" if there is none or it can't be written.
+// unixTime formats a time that a sender gave in Unix seconds. It returns "" if there is none or it is out of range.
 func unixTime(seconds int64) string {
 	if seconds <= 0 || seconds > lastUnixTime {
 		return ""

@@ -8,6 +8,6 @@ import (
 
 // Someone returns both addresses of a person, as far as the account knows them. alt is the other address, if WhatsApp has sent it.
 func (p People) Someone(jid, alt types.JID) account.Someone {
-	pn, lid := p.both(jid, alt)
+	pn, lid := p.addresses(jid, alt)
 	return account.Someone{Phone: pn.User, LID: lid.String()}
 }

@@ -1,5 +1,5 @@
-// Package cache has a file fetched once for all who ask for it at the same time, and keeps files that were fetched, so that they can be
-// read again.
+// Package cache is an on-disk LRU cache of downloaded media files. Concurrent requests for the same file share one
+// fetch. Start at Cache.Get.
 package cache
 
 import (
@@ -17,10 +17,11 @@ import (
 	"time"
 )
 
-// Key names a file. Whoever has it could decrypt the file as well, so that nobody reads what others have fetched by claiming its hash.
+// Key identifies a file. Computing it requires the file's decryption key, so a sender can't read another account's
+// cached file by claiming its hash.
 type Key [sha256.Size]byte
 
-// KeyOf returns the key of a file, by all that its message says of it.
+// KeyOf returns the key of a file, given all attributes that its message has for it.
 func KeyOf(parts ...[]byte) Key {
 	h := sha256.New()
 	for _, part := range parts {
@@ -30,85 +31,86 @@ func KeyOf(parts ...[]byte) Key {
 	return Key(h.Sum(nil))
 }
 
-// keepTime is how long a file is kept. Somebody may have it deleted at another node, which this one doesn't hear of.
-const keepTime = 24 * time.Hour
+// ttl is how long a file is cached. It bounds the life of a copy whose deletion was requested at another node.
+const ttl = 24 * time.Hour
 
-// fetchTime bounds a fetch, which goes on without those who asked: they come back for the file.
-const fetchTime = 5 * time.Minute
+// fetchTimeout bounds a fetch. A fetch continues after its callers have given up, since they are likely to retry.
+const fetchTimeout = 5 * time.Minute
 
-// Source is a file that was fetched.
+// Source is a fetched file.
 type Source interface {
 	io.ReaderAt
 	io.Closer
 	Size() int64
 }
 
-// Fetch gets a file.
+// Fetch downloads a file.
 type Fetch func(ctx context.Context) (Source, error)
 
-// Cache is a directory with files. It is safe for concurrent use. When the files exceed its size, those go that were read longest ago.
+// Cache is a directory of files. It is safe for concurrent use. When the files exceed its size, it evicts the least
+// recently used ones.
 type Cache struct {
-	dir  string
-	most int64 // bytes
+	dir      string
+	maxBytes int64 // bytes
 
-	life context.Context // of fetches
-	end  context.CancelFunc
-	work sync.WaitGroup
+	ctx    context.Context // parent context of all fetches
+	cancel context.CancelFunc
+	wg     sync.WaitGroup
 
-	mu      sync.Mutex            // guards what follows
-	taken   int64                 // bytes of entries, and of what is being written
-	entries map[Key]*list.Element // of recent
-	recent  list.List             // of *entry, the latest first
-	fetches map[place]*fetch
+	mu      sync.Mutex            // guards the fields below
+	used    int64                 // bytes of the entries and of the files being written
+	entries map[Key]*list.Element // elements of lru
+	lru     list.List             // of *entry, most recently used first
+	fetches map[fetchKey]*fetch
 }
 
-// place is where a file is fetched from. A file may be gone from one, and be at another.
-type place struct {
-	key Key
-	at  string
+// fetchKey identifies a fetch by file and origin. A file may be gone from one origin and still exist at another.
+type fetchKey struct {
+	key    Key
+	origin string
 }
 
 type entry struct {
-	key  Key
-	size int64
-	end  *time.Timer // of keepTime
+	key    Key
+	size   int64
+	expiry *time.Timer // evicts the entry after ttl
 }
 
-// New returns a cache of so many bytes in a directory, whose former content it deletes. With 0 bytes, or without a directory, it keeps
-// nothing.
-func New(dir string, most int64) (*Cache, error) {
-	c := &Cache{dir: dir, most: most, entries: make(map[Key]*list.Element), fetches: make(map[place]*fetch)}
-	c.life, c.end = context.WithCancel(context.Background())
+// New returns a cache of maxBytes in dir, and deletes the directory's previous content. If maxBytes is 0 or dir is
+// empty, nothing is cached.
+func New(dir string, maxBytes int64) (*Cache, error) {
+	c := &Cache{dir: dir, maxBytes: maxBytes, entries: make(map[Key]*list.Element), fetches: make(map[fetchKey]*fetch)}
+	c.ctx, c.cancel = context.WithCancel(context.Background())
 	if err := os.RemoveAll(dir); err != nil {
 		return nil, err
 	}
-	if dir == "" || most == 0 {
-		c.most = 0
+	if dir == "" || maxBytes == 0 {
+		c.maxBytes = 0
 		return c, nil
 	}
 	return c, os.MkdirAll(dir, 0o700)
 }
 
-// Close ends all fetches.
+// Close cancels all fetches and waits for them.
 func (c *Cache) Close() {
-	c.end()
-	c.work.Wait()
+	c.cancel()
+	c.wg.Wait()
 }
 
-// Get returns a file from the cache, or has it fetched. All who want it fetched from the same place share that. Its errors are those of get
-// and ctx. The file must be closed.
-func (c *Cache) Get(ctx context.Context, key Key, at string, get Fetch) (Source, error) {
+// Get returns a file from the cache, or fetches it with get. Concurrent calls with the same key and origin share one
+// fetch. Errors come from get or ctx. The caller must close the file.
+func (c *Cache) Get(ctx context.Context, key Key, origin string, get Fetch) (Source, error) {
 	c.mu.Lock()
-	if kept := c.openLocked(key); kept != nil {
+	if cached := c.openLocked(key); cached != nil {
 		c.mu.Unlock()
-		return kept, nil
+		return cached, nil
 	}
-	from := place{key, at}
+	from := fetchKey{key, origin}
 	f := c.fetches[from]
 	if f == nil {
-		f = &fetch{done: make(chan struct{}), readers: 1} // it reads the file itself, to keep it
+		f = &fetch{done: make(chan struct{}), readers: 1} // the fetch itself reads the file to cache it
 		c.fetches[from] = f
-		c.work.Go(func() { c.run(from, f, get) })
+		c.wg.Go(func() { c.run(from, f, get) })
 	}
 	f.readers++
 	c.mu.Unlock()
@@ -125,7 +127,7 @@ func (c *Cache) Get(ctx context.Context, key Key, at string, get Fetch) (Source,
 	return r, nil
 }
 
-// fetch is a file on its way, or one that is being read.
+// fetch is a download in flight, or its result while that is being read.
 type fetch struct {
 	done chan struct{} // closed when file and err are set
 	file Source
@@ -134,24 +136,24 @@ type fetch struct {
 	readers int // guarded by Cache.mu
 }
 
-// run fetches a file, and keeps it if there is room.
-func (c *Cache) run(from place, f *fetch, get Fetch) {
-	ctx, cancel := context.WithTimeout(c.life, fetchTime)
+// run fetches a file and caches it if there is room.
+func (c *Cache) run(from fetchKey, f *fetch, get Fetch) {
+	ctx, cancel := context.WithTimeout(c.ctx, fetchTimeout)
 	defer cancel()
-	f.file, f.err = recovered(ctx, get)
+	f.file, f.err = safeFetch(ctx, get)
 	if f.err != nil {
-		c.forget(from) // before its readers return: their next try is a new fetch
+		c.removeFetch(from) // before waking the callers, so that a retry starts a new fetch
 		close(f.done)
 		return
 	}
 	close(f.done)
 	defer (&reader{f, c}).Close()
-	c.keep(from.key, f.file)
-	c.forget(from)
+	c.store(from.key, f.file)
+	c.removeFetch(from)
 }
 
-// recovered calls get, and makes an error of a panic.
-func recovered(ctx context.Context, get Fetch) (_ Source, err error) {
+// safeFetch calls get and converts a panic to an error.
+func safeFetch(ctx context.Context, get Fetch) (_ Source, err error) {
 	defer func() {
 		if p := recover(); p != nil {
 			err = fmt.Errorf("panic: %v", p)
@@ -160,40 +162,40 @@ func recovered(ctx context.Context, get Fetch) (_ Source, err error) {
 	return get(ctx)
 }
 
-func (c *Cache) forget(from place) {
+func (c *Cache) removeFetch(from fetchKey) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	delete(c.fetches, from)
 }
 
-// keep copies a file into the directory, unless it is too large, or the disk full.
-func (c *Cache) keep(key Key, from Source) {
+// store copies a file into the cache, unless it is too large or the disk is full.
+func (c *Cache) store(key Key, from Source) {
 	size := from.Size()
-	if size > c.most || c.most == 0 {
+	if size > c.maxBytes || c.maxBytes == 0 {
 		return
 	}
 	c.mu.Lock()
-	for c.taken += size; c.taken > c.most && c.recent.Len() > 0; {
-		c.dropLocked(c.recent.Back())
+	for c.used += size; c.used > c.maxBytes && c.lru.Len() > 0; {
+		c.dropLocked(c.lru.Back())
 	}
 	c.mu.Unlock()
 	copied, err := c.write(from)
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.entries[key] != nil { // it came from another place meanwhile
-		err = errors.Join(err, os.Remove(copied), errKept)
+	if c.entries[key] != nil { // already cached from another origin
+		err = errors.Join(err, os.Remove(copied), errAlreadyCached)
 	}
 	if err == nil {
 		err = os.Rename(copied, c.path(key))
 	}
 	if err != nil {
-		c.taken -= size
+		c.used -= size
 		return
 	}
-	c.entries[key] = c.recent.PushFront(&entry{key, size, time.AfterFunc(keepTime, func() { c.Drop(key) })})
+	c.entries[key] = c.lru.PushFront(&entry{key, size, time.AfterFunc(ttl, func() { c.Drop(key) })})
 }
 
-// Drop removes a file from the directory, if it is there.
+// Drop removes a file from the cache, if present.
 func (c *Cache) Drop(key Key) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -202,11 +204,11 @@ func (c *Cache) Drop(key Key) {
 	}
 }
 
-var errKept = errors.New("the file is kept already")
+var errAlreadyCached = errors.New("file is already cached")
 
 func (c *Cache) path(key Key) string { return filepath.Join(c.dir, hex.EncodeToString(key[:])) }
 
-// write copies a file, and returns the name of the copy.
+// write copies a file into the directory and returns the path of the copy.
 func (c *Cache) write(from Source) (name string, err error) {
 	to, err := os.CreateTemp(c.dir, "new-*")
 	if err != nil {
@@ -220,55 +222,55 @@ func (c *Cache) write(from Source) (name string, err error) {
 }
 
 func (c *Cache) dropLocked(e *list.Element) {
-	old := c.recent.Remove(e).(*entry)
-	old.end.Stop()
+	old := c.lru.Remove(e).(*entry)
+	old.expiry.Stop()
 	delete(c.entries, old.key)
-	c.taken -= old.size
-	_ = os.Remove(c.path(old.key)) // who reads it reads on
+	c.used -= old.size
+	_ = os.Remove(c.path(old.key)) // open readers are unaffected
 }
 
-// openLocked returns a file from the directory, or nil.
+// openLocked opens a cached file, or returns nil.
 func (c *Cache) openLocked(key Key) Source {
 	e := c.entries[key]
 	if e == nil {
 		return nil
 	}
 	f, err := os.Open(c.path(key))
-	if err != nil { // somebody has tidied up
+	if err != nil { // the file was removed externally
 		c.dropLocked(e)
 		return nil
 	}
-	c.recent.MoveToFront(e)
-	return kept{f, e.Value.(*entry).size}
+	c.lru.MoveToFront(e)
+	return cachedFile{f, e.Value.(*entry).size}
 }
 
-// kept is a file of the directory.
-type kept struct {
+// cachedFile is an open file in the cache directory.
+type cachedFile struct {
 	*os.File
 	size int64
 }
 
-// Size returns how many bytes the file has.
-func (k kept) Size() int64 { return k.size }
+// Size returns the size of the file in bytes.
+func (k cachedFile) Size() int64 { return k.size }
 
-// reader is one of those who read a fetched file. The last one closes it.
+// reader is a reference to a fetched file. Closing the last one closes the file.
 type reader struct {
 	*fetch
-	of *Cache
+	cache *Cache
 }
 
-// ReadAt reads a part of the file.
+// ReadAt implements io.ReaderAt.
 func (r *reader) ReadAt(b []byte, offset int64) (int, error) { return r.file.ReadAt(b, offset) }
 
-// Size returns how many bytes the file has.
+// Size returns the size of the file in bytes.
 func (r *reader) Size() int64 { return r.file.Size() }
 
-// Close ends the reading.
+// Close releases the reference.
 func (r *reader) Close() error {
-	r.of.mu.Lock()
+	r.cache.mu.Lock()
 	r.readers--
 	isLast := r.readers == 0
-	r.of.mu.Unlock()
+	r.cache.mu.Unlock()
 	if isLast {
 		return r.file.Close()
 	}

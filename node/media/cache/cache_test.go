@@ -17,17 +17,17 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// fetched is a file that counts how often it was closed.
-type fetched struct {
+// fakeFile is a file that counts how often it was closed.
+type fakeFile struct {
 	*bytes.Reader
 	closed *atomic.Int32
 }
 
-func (f fetched) Close() error { f.closed.Add(1); return nil }
+func (f fakeFile) Close() error { f.closed.Add(1); return nil }
 
-func open(t *testing.T, dir string, most int64) *Cache {
+func open(t *testing.T, dir string, maxBytes int64) *Cache {
 	t.Helper()
-	c, err := New(dir, most)
+	c, err := New(dir, maxBytes)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -35,13 +35,13 @@ func open(t *testing.T, dir string, most int64) *Cache {
 	return c
 }
 
-// read returns the content of a file, and whether it was fetched for that.
+// read reads a file through the cache, checks its content, and reports whether it had to be fetched.
 func read(t *testing.T, c *Cache, name string, size int) (isFetched bool) {
 	t.Helper()
 	content := bytes.Repeat([]byte(name), size)
 	f, err := c.Get(t.Context(), KeyOf([]byte(name)), "", func(context.Context) (Source, error) {
 		isFetched = true
-		return fetched{bytes.NewReader(content), new(atomic.Int32)}, nil
+		return fakeFile{bytes.NewReader(content), new(atomic.Int32)}, nil
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -53,11 +53,11 @@ func read(t *testing.T, c *Cache, name string, size int) (isFetched bool) {
 	return isFetched
 }
 
-// settled waits until what was fetched is kept.
-func settled(c *Cache) { c.work.Wait() }
+// waitCached waits until all fetched files are cached.
+func waitCached(c *Cache) { c.wg.Wait() }
 
-// The files that were read longest ago make room for others, and those that are too large are not kept.
-func TestLeastRecentlyUsedGoes(t *testing.T) {
+// The least recently used files are evicted, and files that are too large are not cached.
+func TestLeastRecentlyUsedIsEvicted(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "cache")
 	if err := os.MkdirAll(filepath.Join(dir, "left", "behind"), 0o700); err != nil {
 		t.Fatal(err)
@@ -72,12 +72,12 @@ func TestLeastRecentlyUsedGoes(t *testing.T) {
 		{"d", 11, true}, {"d", 11, true}, {"c", 4, false},
 	} {
 		if got := read(t, c, step.name, step.size); got != step.isFetched {
-			t.Errorf("%s was fetched: %v", step.name, got)
+			t.Errorf("%s: fetched = %v", step.name, got)
 		}
-		settled(c)
+		waitCached(c)
 	}
-	if files, err := os.ReadDir(dir); err != nil || len(files) != 2 || c.taken != 8 {
-		t.Errorf("%v, %d bytes: %v", files, c.taken, err)
+	if files, err := os.ReadDir(dir); err != nil || len(files) != 2 || c.used != 8 {
+		t.Errorf("%v, %d bytes: %v", files, c.used, err)
 	}
 	if err := os.RemoveAll(dir); err != nil {
 		t.Fatal(err)
@@ -87,28 +87,28 @@ func TestLeastRecentlyUsedGoes(t *testing.T) {
 	}
 }
 
-// All who ask at the same time get the one file that was fetched, which lasts until the last of them has read it. Who leaves does not
-// end the fetch.
-func TestOneFetchForAll(t *testing.T) {
-	for _, most := range []int64{0, 100} {
-		c := open(t, filepath.Join(t.TempDir(), "cache"), most)
-		begun, proceed, closed, fetches := make(chan struct{}), make(chan struct{}), new(atomic.Int32), new(atomic.Int32)
+// Concurrent callers share one fetched file, which stays open until the last of them closes it. A canceled caller
+// doesn't cancel the fetch.
+func TestConcurrentCallersShareOneFetch(t *testing.T) {
+	for _, maxBytes := range []int64{0, 100} {
+		c := open(t, filepath.Join(t.TempDir(), "cache"), maxBytes)
+		started, proceed, closed, fetches := make(chan struct{}), make(chan struct{}), new(atomic.Int32), new(atomic.Int32)
 		get := func(context.Context) (Source, error) {
 			fetches.Add(1)
-			close(begun)
+			close(started)
 			<-proceed
-			return fetched{bytes.NewReader([]byte("hola")), closed}, nil
+			return fakeFile{bytes.NewReader([]byte("hola")), closed}, nil
 		}
-		leaving, leave := context.WithCancel(t.Context())
-		var all sync.WaitGroup
-		all.Go(func() {
-			if _, err := c.Get(leaving, Key{}, "", get); !errors.Is(err, context.Canceled) {
+		cancelCtx, cancel := context.WithCancel(t.Context())
+		var wg sync.WaitGroup
+		wg.Go(func() {
+			if _, err := c.Get(cancelCtx, Key{}, "", get); !errors.Is(err, context.Canceled) {
 				t.Error(err)
 			}
 		})
-		<-begun
-		leave()
-		all.Wait()
+		<-started
+		cancel()
+		wg.Wait()
 		readers := make([]Source, 10)
 		var joined sync.WaitGroup
 		for i := range readers {
@@ -120,14 +120,14 @@ func TestOneFetchForAll(t *testing.T) {
 				readers[i] = f
 			})
 		}
-		for waiting := 0; waiting < 11; { // and the one that fetches
+		for waiting := 0; waiting < 11; { // ten callers and the fetch itself
 			c.mu.Lock()
-			waiting = c.fetches[place{}].readers
+			waiting = c.fetches[fetchKey{}].readers
 			c.mu.Unlock()
 		}
 		close(proceed)
 		joined.Wait()
-		settled(c)
+		waitCached(c)
 		for i, f := range readers {
 			if closed.Load() != 0 {
 				t.Fatalf("the file was closed before reader %d", i)
@@ -144,8 +144,8 @@ func TestOneFetchForAll(t *testing.T) {
 	}
 }
 
-// An error is everybody's who waits, and is not kept: who tries again at once has a new fetch.
-func TestFailedFetches(t *testing.T) {
+// Errors are not cached: an immediate retry starts a new fetch.
+func TestErrorsAreNotCached(t *testing.T) {
 	c := open(t, filepath.Join(t.TempDir(), "cache"), 100)
 	for i := range 1000 {
 		gone := fmt.Errorf("gone %d", i)
@@ -154,27 +154,28 @@ func TestFailedFetches(t *testing.T) {
 		}
 	}
 	if _, err := c.Get(t.Context(), KeyOf([]byte("a")), "", func(context.Context) (Source, error) { panic("on purpose") }); err == nil {
-		t.Error("a panic is no error")
+		t.Error("Get returned no error after a panic")
 	}
 	if !read(t, c, "a", 4) {
-		t.Error("nobody has fetched it")
+		t.Error("the file wasn't fetched again after the failures")
 	}
 }
 
-// A file is gone from one place while others fetch it from another: each hears of his own place alone, and one copy is kept.
-func TestPlacesOfOneFile(t *testing.T) {
+// A file is gone from one origin while it is fetched from others. Each caller gets the result of its own origin, and
+// one copy is cached.
+func TestOriginsAreFetchedIndependently(t *testing.T) {
 	c := open(t, filepath.Join(t.TempDir(), "cache"), 100)
 	gone, arrived, proceed := errors.New("gone"), make(chan struct{}), make(chan struct{})
 	get := func(err error) Fetch {
 		return func(context.Context) (Source, error) {
 			arrived <- struct{}{}
 			<-proceed
-			return fetched{bytes.NewReader([]byte("hola")), new(atomic.Int32)}, err
+			return fakeFile{bytes.NewReader([]byte("hola")), new(atomic.Int32)}, err
 		}
 	}
-	var all sync.WaitGroup
+	var wg sync.WaitGroup
 	for at, want := range map[string]error{"a": gone, "b": nil, "c": nil} {
-		all.Go(func() {
+		wg.Go(func() {
 			f, err := c.Get(t.Context(), Key{}, at, get(want))
 			if !errors.Is(err, want) {
 				t.Errorf("from %s: %v", at, err)
@@ -188,32 +189,32 @@ func TestPlacesOfOneFile(t *testing.T) {
 		<-arrived
 	}
 	close(proceed)
-	all.Wait()
-	settled(c)
-	if files, err := os.ReadDir(c.dir); err != nil || len(files) != 1 || c.taken != 4 {
-		t.Errorf("%v, %d bytes: %v", files, c.taken, err)
+	wg.Wait()
+	waitCached(c)
+	if files, err := os.ReadDir(c.dir); err != nil || len(files) != 1 || c.used != 4 {
+		t.Errorf("%v, %d bytes: %v", files, c.used, err)
 	}
 }
 
-// The parts of a key are its own: no two files share one because their parts do when they are put together.
-func TestKeysAreOfParts(t *testing.T) {
+// Keys differ even if the concatenation of their parts is equal.
+func TestKeyOfSeparatesParts(t *testing.T) {
 	if KeyOf([]byte("ab"), []byte("c")) == KeyOf([]byte("a"), []byte("bc")) {
 		t.Error("two files have one key")
 	}
 }
 
-// A file that somebody has deleted is fetched again, and so is one that was never kept.
+// A dropped file is fetched again. Dropping an unknown file does nothing.
 func TestDrop(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "cache")
 	c := open(t, dir, 100)
 	read(t, c, "a", 4)
-	settled(c)
+	waitCached(c)
 	c.Drop(KeyOf([]byte("a")))
 	c.Drop(KeyOf([]byte("b")))
-	if files, err := os.ReadDir(dir); err != nil || len(files) != 0 || c.taken != 0 {
-		t.Errorf("%v, %d bytes: %v", files, c.taken, err)
+	if files, err := os.ReadDir(dir); err != nil || len(files) != 0 || c.used != 0 {
+		t.Errorf("%v, %d bytes: %v", files, c.used, err)
 	}
 	if !read(t, c, "a", 4) {
-		t.Error("it was still there")
+		t.Error("the dropped file was still cached")
 	}
 }

@@ -1,4 +1,5 @@
-// Package cpulimit bounds how many processors work on large files at once, so that the others are free for texts.
+// Package cpulimit limits how many CPUs work on large files concurrently, so that the others stay free for text
+// messages. Wrap the expensive side of a copy in a Writer or a Reader.
 package cpulimit
 
 import (
@@ -6,14 +7,14 @@ import (
 	"runtime"
 )
 
-// taken has an entry for each processor that works on a file. Half of them may.
-var taken = make(chan struct{}, max(1, runtime.GOMAXPROCS(0)/2))
+// slots is a semaphore with one slot for every two CPUs.
+var slots = make(chan struct{}, max(1, runtime.GOMAXPROCS(0)/2))
 
-// small is how many bytes of a file need no turn.
-const small = 256 << 10
+// freeBytes is how many bytes of a file are processed without a slot.
+const freeBytes = 256 << 10
 
-// Writer returns a writer that waits for a turn before it hands on to w what is written. w is what takes the time: it hashes, or writes
-// to the disk.
+// Writer returns a writer that holds a slot during each write to w. w should be the expensive step, such as a hash or a
+// disk write.
 func Writer(w io.Writer) io.Writer { return &writer{w: w} }
 
 type writer struct {
@@ -22,36 +23,36 @@ type writer struct {
 }
 
 func (t *writer) Write(b []byte) (int, error) {
-	if t.n += len(b); t.n > small {
-		taken <- struct{}{}
-		defer func() { <-taken }()
+	if t.n += len(b); t.n > freeBytes {
+		slots <- struct{}{}
+		defer func() { <-slots }()
 	}
 	return t.w.Write(b)
 }
 
-// Reader is a reader whose user works on what it has read until it reads on. It must be closed.
+// Reader holds a slot from one Read to the next, while the caller processes the data. It must be closed.
 type Reader struct {
-	R   io.Reader
-	n   int
-	has bool
+	R         io.Reader
+	n         int
+	holdsSlot bool
 }
 
-// Read waits for a turn, and reads.
+// Read releases the previous slot, waits for a new one, and reads.
 func (t *Reader) Read(b []byte) (int, error) {
 	t.Close()
-	if t.n > small {
-		taken <- struct{}{}
-		t.has = true
+	if t.n > freeBytes {
+		slots <- struct{}{}
+		t.holdsSlot = true
 	}
 	n, err := t.R.Read(b)
 	t.n += n
 	return n, err
 }
 
-// Close ends the last turn.
+// Close releases the slot.
 func (t *Reader) Close() {
-	if t.has {
-		<-taken
-		t.has = false
+	if t.holdsSlot {
+		<-slots
+		t.holdsSlot = false
 	}
 }

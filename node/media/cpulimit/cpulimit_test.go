@@ -8,22 +8,22 @@ import (
 	"testing"
 )
 
-// However many files come at once, few are worked on, and all get there.
-func TestFewWorkAtOnce(t *testing.T) {
-	var now, most atomic.Int64
+// However many files arrive together, only a few are processed concurrently, and all complete.
+func TestConcurrencyIsLimited(t *testing.T) {
+	var active, peak atomic.Int64
 	work := func() {
-		n := now.Add(1)
-		defer now.Add(-1)
+		n := active.Add(1)
+		defer active.Add(-1)
 		for {
-			if was := most.Load(); n <= was || most.CompareAndSwap(was, n) {
+			if old := peak.Load(); n <= old || peak.CompareAndSwap(old, n) {
 				return
 			}
 		}
 	}
-	file := bytes.Repeat([]byte("0123456789abcdef"), small/8)
-	var all sync.WaitGroup
-	for range 4 * cap(taken) {
-		all.Go(func() {
+	file := bytes.Repeat([]byte("0123456789abcdef"), freeBytes/8)
+	var wg sync.WaitGroup
+	for range 4 * cap(slots) {
+		wg.Go(func() {
 			var got bytes.Buffer
 			to := Writer(&got)
 			for at := 0; at < len(file); at += 4096 {
@@ -33,13 +33,13 @@ func TestFewWorkAtOnce(t *testing.T) {
 				t.Error("the writer has changed the file")
 			}
 		})
-		all.Go(func() {
+		wg.Go(func() {
 			from := Reader{R: bytes.NewReader(file)}
 			defer from.Close()
 			read := 0
 			for b := make([]byte, 4096); ; {
 				n, err := from.Read(b)
-				if read += n; read > small+4096 {
+				if read += n; read > freeBytes+4096 {
 					work()
 				}
 				if err == io.EOF {
@@ -47,12 +47,12 @@ func TestFewWorkAtOnce(t *testing.T) {
 				}
 			}
 			if read != len(file) {
-				t.Errorf("%d bytes, want %d", read, len(file))
+				t.Errorf("read %d bytes, want %d", read, len(file))
 			}
 		})
 	}
-	all.Wait()
-	if most.Load() > int64(cap(taken)) || len(taken) > 0 {
-		t.Errorf("%d at once, want %d; %d have a turn after the end", most.Load(), cap(taken), len(taken))
+	wg.Wait()
+	if peak.Load() > int64(cap(slots)) || len(slots) > 0 {
+		t.Errorf("peak concurrency %d, want at most %d; %d slots still held", peak.Load(), cap(slots), len(slots))
 	}
 }

@@ -10,27 +10,27 @@ import (
 	"github.com/gabriel-vasile/mimetype"
 )
 
-// content is what a file holds, whatever its name.
+// content describes what a file contains, regardless of its name.
 type content struct {
-	mimetype      string // without parameters, but for Ogg Opus
+	mimetype      string // without parameters, except for Ogg Opus
 	extension     string // with its dot, or ""
 	width, height int
 	duration      time.Duration
 	animated      bool
-	picture       *picture // nil unless it is a picture that can be decoded
+	picture       *picture // nil unless the file is an image that can be decoded
 	opus          *opusStream
 }
 
 // opusType is the only mimetype with which phones play a voice note.
 const opusType = "audio/ogg; codecs=opus"
 
-// names are the mimetypes that WhatsApp knows by another name.
-var names = map[string]string{"audio/x-m4a": "audio/mp4", "video/x-m4v": "video/mp4", "image/apng": "image/png"}
+// mimetypeAliases maps detected mimetypes to the names that WhatsApp uses.
+var mimetypeAliases = map[string]string{"audio/x-m4a": "audio/mp4", "video/x-m4v": "video/mp4", "image/apng": "image/png"}
 
-// look reads what the headers of a file say.
-func look(in *io.SectionReader, found *mimetype.MIME) content {
+// readContent parses the headers of a file.
+func readContent(in *io.SectionReader, found *mimetype.MIME) content {
 	kind, _, _ := strings.Cut(found.String(), ";")
-	if name := names[kind]; name != "" {
+	if name := mimetypeAliases[kind]; name != "" {
 		kind = name
 	}
 	c := content{mimetype: kind, extension: found.Extension()}
@@ -38,13 +38,13 @@ func look(in *io.SectionReader, found *mimetype.MIME) content {
 	case "image/jpeg", "image/png", "image/gif", "image/webp":
 		if p, err := readPicture(in, kind); err == nil {
 			c.picture = &p
-			c.width, c.height = p.shown()
+			c.width, c.height = p.displaySize()
 		}
 		c.animated = kind == "image/webp" && animatedWebP(in)
 	case "video/mp4", "video/3gpp", "audio/mp4", "video/quicktime":
 		m := readMovie(in)
 		c.width, c.height, c.duration = m.width, m.height, m.duration
-		if m.onlySound && kind != "video/quicktime" { // recorders on phones write M4A under the name of a video
+		if m.audioOnly && kind != "video/quicktime" { // phone recorders write M4A with a video brand
 			c.mimetype, c.extension = "audio/mp4", ".m4a"
 		}
 	case "audio/ogg", "video/ogg", "application/ogg":
@@ -55,8 +55,8 @@ func look(in *io.SectionReader, found *mimetype.MIME) content {
 	return c
 }
 
-// taken are the mimetypes that phones show, by type.
-var taken = map[Type][]string{
+// supportedMimetypes lists the mimetypes that phones display, by type.
+var supportedMimetypes = map[Type][]string{
 	Image:   {"image/jpeg", "image/png"},
 	Video:   {"video/mp4", "video/3gpp"},
 	Audio:   {"audio/mpeg", "audio/mp4", "audio/aac", "audio/amr", opusType},
@@ -64,8 +64,8 @@ var taken = map[Type][]string{
 	Sticker: {"image/webp"},
 }
 
-// instead says in words what is taken.
-var instead = map[Type]string{
+// formatHints describes the supported formats of each type for error messages.
+var formatHints = map[Type]string{
 	Image:   "an image is JPEG or PNG",
 	Video:   "a video is MP4 or 3GPP",
 	Audio:   "audio is MP3, M4A, AAC, AMR or Ogg with Opus",
@@ -73,49 +73,49 @@ var instead = map[Type]string{
 	Sticker: "a sticker is WebP with 512x512 pixels, up to 100 KB, or up to 500 KB if it is animated",
 }
 
-// Sizes of stickers in bytes: phones show larger ones as empty bubbles.
+// Maximum sizes of stickers in bytes. Phones show larger ones as empty bubbles.
 const (
 	maxSticker  = 100 << 10
 	maxAnimated = 500_000
 )
 
 func (c content) isSticker(size int64) bool {
-	most := int64(maxSticker)
+	limit := int64(maxSticker)
 	if c.animated {
-		most = maxAnimated
+		limit = maxAnimated
 	}
-	return c.mimetype == "image/webp" && c.width == 512 && c.height == 512 && size <= most
+	return c.mimetype == "image/webp" && c.width == 512 && c.height == 512 && size <= limit
 }
 
-// shownAs chooses the type of a file whose sender named none.
-func (c content) shownAs(size int64) Type {
-	if size > maxShown {
+// defaultType chooses the type of a file whose sender specified none.
+func (c content) defaultType(size int64) Type {
+	if size > maxInlineSize {
 		return Document
 	}
 	if c.isSticker(size) {
 		return Sticker
 	}
 	for _, t := range []Type{Image, Video, Audio} {
-		if slices.Contains(taken[t], c.mimetype) {
+		if slices.Contains(supportedMimetypes[t], c.mimetype) {
 			return t
 		}
 	}
 	return Document
 }
 
-// refuse returns a Refusal if phones would not show the file as t.
-func (c content) refuse(t Type, size int64) error {
+// checkType returns a RejectedError if phones can't display the file as t.
+func (c content) checkType(t Type, size int64) error {
 	switch {
 	case t == Document:
 		return nil
-	case taken[t] == nil:
+	case supportedMimetypes[t] == nil:
 		return Refusal(fmt.Sprintf("type %q is not known: image, video, document, sticker, audio and voice are", t))
 	case c.mimetype == "text/html" || c.mimetype == "application/json":
-		return Refusal(fmt.Sprintf("the file is %s, probably a login page or an error message; %s", c.mimetype, instead[t]))
-	case !slices.Contains(taken[t], c.mimetype):
-		return Refusal(fmt.Sprintf("the file is %s; %s. Any file can be sent as a document", c.mimetype, instead[t]))
+		return Refusal(fmt.Sprintf("the file is %s, probably a login page or an error message; %s", c.mimetype, formatHints[t]))
+	case !slices.Contains(supportedMimetypes[t], c.mimetype):
+		return Refusal(fmt.Sprintf("the file is %s; %s. Any file can be sent as a document", c.mimetype, formatHints[t]))
 	case t == Sticker && !c.isSticker(size):
-		return Refusal(fmt.Sprintf("the file has %dx%d pixels and %d bytes; %s", c.width, c.height, size, instead[t]))
+		return Refusal(fmt.Sprintf("the file has %dx%d pixels and %d bytes; %s", c.width, c.height, size, formatHints[t]))
 	}
 	return nil
 }

@@ -8,8 +8,8 @@ import (
 	"slices"
 )
 
-// checkIntact returns a Refusal if phones can't show or play a file because it is incomplete or corrupt. A recording in Ogg, MP3, AAC or
-// AMR that ends early passes, because it plays up to that point.
+// checkIntact returns a RejectedError if phones can't show or play a file because it is incomplete or corrupt. A
+// recording in Ogg, MP3, AAC or AMR that ends early passes, because it plays up to that point.
 func (c content) checkIntact(in *io.SectionReader) error {
 	var problem string
 	switch c.mimetype {

@@ -25,7 +25,7 @@ func TestTruncatedMediaIsRejected(t *testing.T) {
 		"MP4 with its index first": {made.MP4(640, 360, 2500), Video},
 	} {
 		for size := 32; size < len(c.file)-8; size += 1 + len(c.file)/64 {
-			if why := refused(t, c.file[:size], Asked{Type: c.as}); !strings.Contains(why, "truncated") {
+			if why := rejection(t, c.file[:size], Asked{Type: c.as}); !strings.Contains(why, "truncated") {
 				t.Fatalf("%s, %d of %d bytes: %s", name, size, len(c.file), why)
 			}
 		}
@@ -49,14 +49,14 @@ func TestMediaWithoutUsableContentIsRejected(t *testing.T) {
 		as   Type
 		want string
 	}{
-		"PNG with a wrong bit":   {flipped, Image, "checksum"},
-		"JPEG signature":         {[]byte{0xff, 0xd8, 0xff}, Image, "truncated"},
-		"JPEG without an image":  {[]byte{0xff, 0xd8, 0xff, 0xd9}, Image, "no image"},
-		"recording of no length": {made.OggOpus(0, 312), Voice, "no audio"},
-		"recording cut in tags":  {made.OggOpus(50, 312)[:60], Voice, "no audio"},
-		"MP3 cut in its cover":   {append([]byte("ID3\x04\x00\x00\x00\x00\x02\x01"), make([]byte, 100)...), Audio, "truncated"},
+		"PNG with a wrong bit":  {flipped, Image, "checksum"},
+		"JPEG signature":        {[]byte{0xff, 0xd8, 0xff}, Image, "truncated"},
+		"JPEG without an image": {[]byte{0xff, 0xd8, 0xff, 0xd9}, Image, "no image"},
+		"empty recording":       {made.OggOpus(0, 312), Voice, "no audio"},
+		"recording cut in tags": {made.OggOpus(50, 312)[:60], Voice, "no audio"},
+		"MP3 cut in its cover":  {append([]byte("ID3\x04\x00\x00\x00\x00\x02\x01"), make([]byte, 100)...), Audio, "truncated"},
 	} {
-		if why := refused(t, c.file, Asked{Type: c.as}); !strings.Contains(why, c.want) {
+		if why := rejection(t, c.file, Asked{Type: c.as}); !strings.Contains(why, c.want) {
 			t.Errorf("%s: %s", name, why)
 		}
 	}
@@ -64,7 +64,7 @@ func TestMediaWithoutUsableContentIsRejected(t *testing.T) {
 
 func TestPagesSentAsMediaAreExplained(t *testing.T) {
 	for _, file := range [][]byte{loginPage, []byte(`{"error":"token expired"}`)} {
-		if why := refused(t, file, Asked{Type: Image}); !strings.Contains(why, "login page") || strings.Contains(why, "as a document") {
+		if why := rejection(t, file, Asked{Type: Image}); !strings.Contains(why, "login page") || strings.Contains(why, "as a document") {
 			t.Errorf("%s: %s", file, why)
 		}
 	}

@@ -10,21 +10,21 @@ import (
 	"strings"
 )
 
-// claims is what the caller and the file's source say about a document.
+// claims holds the names and types that the caller and the file's source have declared for a document.
 type claims struct {
 	name       string            // cleaned; "" if there is none
 	custom     string            // the caller's media type, if formats doesn't list it
 	declared   format            // the caller's media type, if formats lists it
-	parameters map[string]string // of the caller's media type
+	parameters map[string]string // parameters of the caller's media type
 	formats    []format          // all claimed formats, the most credible first
 }
 
-func claimsOf(asked Asked) claims {
-	declared, parameters := parseType(asked.Mimetype)
-	source := CleanName(cmp.Or(asked.SourceName, parameters["name"], parameters["filename"])) // some data: URLs have these parameters
+func claimsOf(opts Asked) claims {
+	declared, parameters := parseType(opts.Mimetype)
+	source := CleanName(cmp.Or(opts.SourceName, parameters["name"], parameters["filename"])) // some data: URLs have these parameters
 	delete(parameters, "name")
 	delete(parameters, "filename")
-	c := claims{name: cmp.Or(CleanName(asked.Filename), source), parameters: parameters}
+	c := claims{name: cmp.Or(CleanName(opts.Filename), source), parameters: parameters}
 	add := func(f format, ok bool) {
 		if ok {
 			c.formats = append(c.formats, f)
@@ -37,7 +37,7 @@ func claimsOf(asked Asked) claims {
 	add(c.declared, isListed && !isContainer(c.declared))
 	add(formatOfName(c.name))
 	add(formatOfName(source))
-	served, _ := parseType(asked.SourceType)
+	served, _ := parseType(opts.SourceType)
 	f, ok := formatOfType(served)
 	add(f, ok && !isContainer(f) && served != "text/html") // the default of PHP and others; real HTML is recognized by its content
 	return c
@@ -60,7 +60,7 @@ func (c claims) choose(found format) format {
 		return found
 	}
 	for _, f := range c.formats {
-		if f != c.declared || f.family != textFamily { // a text type on a binary file is the header of the request, repeated
+		if f != c.declared || f.family != textFamily { // a text type on a binary file was merely copied from the request's header
 			return f
 		}
 	}
@@ -70,7 +70,8 @@ func (c claims) choose(found format) format {
 	return found
 }
 
-// isStream reports whether files of a family hold audio or video. Their content tells which, and their extension often doesn't.
+// isStream reports whether files of a family hold audio or video. Their content shows which, and their extension often
+// doesn't.
 func isStream(f family) bool { return f == mp4Family || f == oggFamily }
 
 // isCertain reports whether content of this family proves that a claim of another family is wrong.
@@ -88,9 +89,10 @@ func (c claims) label(f format, found family) (filename, mimetype string) {
 	return withExtension(c.name, f, found), mimetype
 }
 
-// labelDocument returns the file name and the media type with which a phone can open a document. The error is a Refusal.
-func labelDocument(in *io.SectionReader, found format, asked Asked) (filename, mimetype string, err error) {
-	c := claimsOf(asked)
+// labelDocument returns the file name and the media type with which a phone can open a document. The error is a
+// RejectedError.
+func labelDocument(in *io.SectionReader, found format, opts Asked) (filename, mimetype string, err error) {
+	c := claimsOf(opts)
 	if err := c.checkNotPage(in, found); err != nil {
 		return "", "", err
 	}
@@ -100,9 +102,9 @@ func labelDocument(in *io.SectionReader, found format, asked Asked) (filename, m
 
 // Label returns the file name and the media type of a document without reading it, for a file that WhatsApp already has. If the names and
 // types are missing or contradict each other, isCertain is false, and File gives a better result.
-func Label(asked Asked) (filename, mimetype string, isCertain bool) {
-	c := claimsOf(asked)
-	stored, _ := parseType(asked.SourceType)
+func Label(opts Asked) (filename, mimetype string, isCertain bool) {
+	c := claimsOf(opts)
+	stored, _ := parseType(opts.SourceType)
 	found, ok := formatOfType(stored)
 	if !ok {
 		found = format{mimetype: cmp.Or(stored, binaryType)}

@@ -46,7 +46,7 @@ func TestDocumentsGetMatchingNamesAndTypes(t *testing.T) {
 	archive := made.ZIP([2]string{"a.txt", "a"})
 	for _, c := range []struct {
 		file           []byte
-		asked          Asked
+		opts           Asked
 		name, mimetype string
 	}{
 		{pdfFile, Asked{SourceName: "blob"}, "file.pdf", pdf},
@@ -79,9 +79,9 @@ func TestDocumentsGetMatchingNamesAndTypes(t *testing.T) {
 		{rawFile, Asked{Filename: "firmware.bin"}, "firmware.bin", binaryType},
 		{made.OggOpus(10, 0), Asked{Filename: "a.opus"}, "a.opus", opusType},
 	} {
-		c.asked.Type = Document
-		if got := inspect(t, c.file, c.asked); got.Filename != c.name || got.Mimetype != c.mimetype {
-			t.Errorf("%+v: got %q, %s, want %q, %s", c.asked, got.Filename, got.Mimetype, c.name, c.mimetype)
+		c.opts.Type = Document
+		if got := inspect(t, c.file, c.opts); got.Filename != c.name || got.Mimetype != c.mimetype {
+			t.Errorf("%+v: got %q, %s, want %q, %s", c.opts, got.Filename, got.Mimetype, c.name, c.mimetype)
 		}
 	}
 }
@@ -141,15 +141,15 @@ func TestNameInURLs(t *testing.T) {
 
 func TestPagesUnderBinaryTypesAreRejected(t *testing.T) {
 	failure := []byte(`{"error":"token expired"}`)
-	for _, asked := range []Asked{
+	for _, opts := range []Asked{
 		{Filename: "invoice.pdf"}, {Mimetype: "application/pdf"}, {Filename: "invoice.pdf", Mimetype: "text/html"}, {Mimetype: zipType},
 		{Filename: "Invoice", SourceName: "7.pdf", SourceType: "text/html"}, {SourceType: "application/pdf"}, {Filename: "a.xlsx"},
 		{Filename: "a.xls"}, {Filename: "a.doc"}, {Filename: "a.mp3"},
 	} {
-		asked.Type = Document
-		if page, text := refused(t, loginPage, asked), refused(t, failure, asked); !strings.Contains(page, "HTML") ||
+		opts.Type = Document
+		if page, text := rejection(t, loginPage, opts), rejection(t, failure, opts); !strings.Contains(page, "HTML") ||
 			!strings.Contains(text, "JSON") {
-			t.Errorf("%+v: %s; %s", asked, page, text)
+			t.Errorf("%+v: %s; %s", opts, page, text)
 		}
 	}
 	for name, file := range map[string][]byte{

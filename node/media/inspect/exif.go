@@ -5,27 +5,28 @@ import (
 	"image"
 )
 
-// orientation is how a picture has to be turned to be seen as it was taken: the value of EXIF's tag, 1 to 8.
+// orientation is the value of the EXIF orientation tag, 1 to 8. It specifies how to rotate or flip an image for
+// display.
 type orientation uint16
 
 const upright orientation = 1
 
-func (o orientation) onItsSide() bool { return o >= 5 }
+func (o orientation) swapsAxes() bool { return o >= 5 }
 
-// apply returns the picture turned.
+// apply returns the image in its display orientation.
 func (o orientation) apply(from *image.RGBA) *image.RGBA {
 	if o == upright {
 		return from
 	}
 	w, h := from.Rect.Dx(), from.Rect.Dy()
 	to := image.NewRGBA(image.Rect(0, 0, w, h))
-	if o.onItsSide() {
+	if o.swapsAxes() {
 		to = image.NewRGBA(image.Rect(0, 0, h, w))
 	}
 	for y := range to.Rect.Dy() {
 		for x := range to.Rect.Dx() {
-			a, b := x, y // the pixel of from that comes here
-			if o.onItsSide() {
+			a, b := x, y // the source pixel
+			if o.swapsAxes() {
 				a, b = y, x
 			}
 			if o == 2 || o == 3 || o == 7 || o == 8 {
@@ -40,7 +41,7 @@ func (o orientation) apply(from *image.RGBA) *image.RGBA {
 	return to
 }
 
-// readOrientation looks for the tag in the first directory of EXIF's data.
+// readOrientation looks for the tag in the first IFD of the EXIF data.
 func readOrientation(tiff []byte) orientation {
 	if len(tiff) < 8 {
 		return upright

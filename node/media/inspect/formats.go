@@ -33,7 +33,7 @@ type format struct {
 	extensions string // separated by spaces, the usual one first
 }
 
-// The media types that other files of the package name.
+// Media types that other files of the package refer to.
 const (
 	binaryType = "application/octet-stream"
 	textType   = "text/plain"
@@ -153,7 +153,7 @@ func findFormat(matches func(format) bool) (format, bool) {
 	return format{}, false
 }
 
-// formatOfName returns the format that a file name's extension stands for.
+// formatOfName returns the format that a file name's extension indicates.
 func formatOfName(name string) (format, bool) {
 	extension := strings.ToLower(path.Ext(name))
 	return findFormat(func(f format) bool { return slices.Contains(strings.Fields(f.extensions), extension) })
@@ -175,7 +175,8 @@ var defaultSubtypes = []string{
 	"www-form-urlencoded", "form-data", "ole-storage", "cdfv2", "msdownload",
 }
 
-// parseType splits a media type from its parameters. It returns "" for an invalid type, and for a default that says nothing about the file.
+// parseType splits a media type from its parameters. It returns "" for an invalid type, and for a default that carries
+// no information.
 func parseType(text string) (mimetype string, parameters map[string]string) {
 	mimetype, parameters, _ = mime.ParseMediaType(text) // the type is returned even if a parameter is invalid
 	_, subtype, ok := strings.Cut(mimetype, "/")

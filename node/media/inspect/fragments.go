@@ -10,16 +10,16 @@ import (
 	"github.com/abema/go-mp4"
 )
 
-// fragments finds the end of a film whose header was written before the film was over, as browsers record: it consists of fragments, each
-// of one track, which say when they begin and how long their samples last.
+// fragments computes the duration of a fragmented MP4, such as a browser recording, whose header was written before the
+// duration was known. Each fragment belongs to one track and specifies its start time and the durations of its samples.
 type fragments struct {
-	units map[uint32]uint32 // in a second, of each track
-	each  map[uint32]uint32 // of a sample, of each track, unless a fragment says otherwise
-	end   time.Duration
+	timescales       map[uint32]uint32 // time units per second, by track
+	defaultDurations map[uint32]uint32 // default sample duration by track, which a fragment may override
+	end              time.Duration
 
-	track  uint32 // the one that is read
-	sample uint32 // units of a sample
-	at     uint64 // units
+	track          uint32 // the current track
+	sampleDuration uint32 // sample duration in the current fragment, in time units
+	at             uint64 // current position, in time units
 }
 
 func (f *fragments) read(box any) {
@@ -27,46 +27,46 @@ func (f *fragments) read(box any) {
 	case *mp4.Tkhd:
 		f.track = b.TrackID
 	case *mp4.Mdhd:
-		f.units[f.track] = b.Timescale
+		f.timescales[f.track] = b.Timescale
 	case *mp4.Trex:
-		f.each[b.TrackID] = b.DefaultSampleDuration
+		f.defaultDurations[b.TrackID] = b.DefaultSampleDuration
 	case *mp4.Tfhd:
-		f.track, f.sample = b.TrackID, f.each[b.TrackID]
+		f.track, f.sampleDuration = b.TrackID, f.defaultDurations[b.TrackID]
 		if b.GetFlags()&mp4.TfhdDefaultSampleDurationPresent != 0 {
-			f.sample = b.DefaultSampleDuration
+			f.sampleDuration = b.DefaultSampleDuration
 		}
 	case *mp4.Tfdt:
 		f.at = b.GetBaseMediaDecodeTime()
-	case run:
-		f.at += b.length + uint64(b.samples)*uint64(f.sample)
-		f.end = max(f.end, lasting(f.at, f.units[f.track]))
+	case trackRun:
+		f.at += b.length + uint64(b.samples)*uint64(f.sampleDuration)
+		f.end = max(f.end, toDuration(f.at, f.timescales[f.track]))
 	}
 }
 
-// run is a row of samples.
-type run struct {
-	samples uint32 // that say nothing of their length
-	length  uint64 // units of those that do
+// trackRun summarizes a trun box: a run of samples.
+type trackRun struct {
+	samples uint32 // number of samples with the default duration
+	length  uint64 // total duration of the other samples, in time units
 }
 
-// What the flags of a run say that it has.
+// Flags of a trun box that mark optional fields.
 const (
 	runOffset    = 0x1
 	runFirst     = 0x4
 	runDurations = 0x100
-	runEntries   = 0xf00 // 4 bytes of each sample for each of these bits
+	runEntries   = 0xf00 // each of these bits adds 4 bytes per sample
 )
 
-// readRun reads a box trun. mp4.Trun would make as many entries as the box claims to have.
-func readRun(in io.Reader) (r run) {
+// readRun parses a trun box. It avoids mp4.Trun, which allocates as many entries as the box claims to have.
+func readRun(in io.Reader) (r trackRun) {
 	from := bufio.NewReader(in)
 	var head [8]byte
 	if _, err := io.ReadFull(from, head[:]); err != nil {
-		return run{}
+		return trackRun{}
 	}
 	flags, samples := binary.BigEndian.Uint32(head[:]), binary.BigEndian.Uint32(head[4:])
 	if flags&runDurations == 0 {
-		return run{samples: samples}
+		return trackRun{samples: samples}
 	}
 	_, _ = from.Discard(4 * bits.OnesCount32(flags&(runOffset|runFirst)))
 	var entry [16]byte

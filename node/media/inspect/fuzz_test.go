@@ -10,7 +10,8 @@ import (
 	made "session-manager/bench/testkit/samples"
 )
 
-// Whatever a file holds, it is taken as a document, and as all else it is taken or refused.
+// Any non-empty file is accepted as a document. As any other type, it is either accepted or rejected with a
+// RejectedError.
 func FuzzFile(f *testing.F) {
 	picture := halves(40, 20)
 	for _, file := range [][]byte{asJPEG(f, picture), asPNG(f, picture), asGIF(f, picture), made.OggOpus(20, 312), made.WebP(512, 512, true, 200),

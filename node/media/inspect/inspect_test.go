@@ -17,27 +17,27 @@ import (
 	made "session-manager/bench/testkit/samples"
 )
 
-func inspect(t *testing.T, file []byte, asked Asked) Info {
+func inspect(t *testing.T, file []byte, opts Asked) Info {
 	t.Helper()
-	info, err := File(t.Context(), bytes.NewReader(file), int64(len(file)), asked)
+	info, err := File(t.Context(), bytes.NewReader(file), int64(len(file)), opts)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return info
 }
 
-// refused returns the text with which a file is not taken.
-func refused(t *testing.T, file []byte, asked Asked) string {
+// rejection returns the message with which a file is rejected, and fails the test if it is accepted.
+func rejection(t *testing.T, file []byte, opts Asked) string {
 	t.Helper()
-	info, err := File(t.Context(), bytes.NewReader(file), int64(len(file)), asked)
+	info, err := File(t.Context(), bytes.NewReader(file), int64(len(file)), opts)
 	var why Refusal
 	if !errors.As(err, &why) {
-		t.Fatalf("%+v was taken as %+v, %v", asked, info, err)
+		t.Fatalf("%+v: got %+v, %v, want a rejection", opts, info, err)
 	}
 	return why.Error()
 }
 
-// halves is a picture whose left half is red and whose right half is blue.
+// halves returns an image whose left half is red and whose right half is blue.
 func halves(w, h int) image.Image {
 	m := image.NewRGBA(image.Rect(0, 0, w, h))
 	for y := range h {
@@ -61,7 +61,7 @@ func asPNG(t testing.TB, m image.Image) []byte {
 	return b.Bytes()
 }
 
-// asAPNG announces an animation of one picture behind the header.
+// asAPNG returns a PNG with a chunk that declares a one-frame animation.
 func asAPNG(t testing.TB, m image.Image) []byte {
 	t.Helper()
 	return slices.Insert(asPNG(t, m), 33, []byte("\x00\x00\x00\x08acTL\x00\x00\x00\x01\x00\x00\x00\x00\xb4\x2d\xe9\xa0")...)
@@ -89,7 +89,7 @@ func TestTypeIsChosenByContent(t *testing.T) {
 	picture := halves(90, 60)
 	for name, c := range map[string]struct {
 		file     []byte
-		asked    Asked
+		opts     Asked
 		want     Type
 		mimetype string
 	}{
@@ -107,63 +107,61 @@ func TestTypeIsChosenByContent(t *testing.T) {
 		"webp of another size":   {made.WebP(500, 512, false, 1000), Asked{}, Document, "image/webp"},
 		"text":                   {[]byte("hola"), Asked{}, Document, "text/plain"},
 		"text by name":           {[]byte("a;b\nc;d"), Asked{Filename: "a.csv"}, Document, "text/csv"},
-		"what the caller says":   {[]byte("hola"), Asked{Mimetype: "Text/Markdown; charset=utf-8"}, Document, "text/markdown; charset=utf-8"},
+		"declared mimetype":      {[]byte("hola"), Asked{Mimetype: "Text/Markdown; charset=utf-8"}, Document, "text/markdown; charset=utf-8"},
 		"a header in a mimetype": {[]byte("hola"), Asked{Mimetype: "text/html\r\nSet-Cookie: a=b"}, Document, "text/plain"},
 	} {
-		if info := inspect(t, c.file, c.asked); info.Type != c.want || info.Mimetype != c.mimetype {
+		if info := inspect(t, c.file, c.opts); info.Type != c.want || info.Mimetype != c.mimetype {
 			t.Errorf("%s: %s, %s", name, info.Type, info.Mimetype)
 		}
 	}
-	large := append(asJPEG(t, picture), make([]byte, maxShown)...)
+	large := append(asJPEG(t, picture), make([]byte, maxInlineSize)...)
 	if info := inspect(t, large, Asked{}); info.Type != Document || info.Thumbnail == nil {
-		t.Errorf("a picture over 16 MB goes as %s", info.Type)
+		t.Errorf("an image over 16 MB has type %s, want document", info.Type)
 	}
 	if info := inspect(t, large, Asked{Type: Image}); info.Type != Image {
-		t.Errorf("a picture over 16 MB, asked for as such, goes as %s", info.Type)
+		t.Errorf("an image over 16 MB that was requested as an image has type %s", info.Type)
 	}
 }
 
-// A refusal says what is taken instead.
-func TestRefusals(t *testing.T) {
+func TestRejectionsNameAcceptedFormats(t *testing.T) {
 	vorbis := oggPages(1, [][]byte{append([]byte("\x01vorbis"), make([]byte, 23)...)}, []int64{0})
 	for name, c := range map[string]struct {
-		file []byte
-		as   Type
-		says string
+		file    []byte
+		as      Type
+		wantErr string
 	}{
-		"vorbis as voice":      {vorbis, Voice, "Ogg with Opus"},
-		"vorbis as audio":      {vorbis, Audio, "Ogg with Opus"},
-		"jpeg as voice":        {asJPEG(t, halves(9, 9)), Voice, "Ogg with Opus"},
-		"png as sticker":       {asPNG(t, halves(512, 512)), Sticker, "WebP with 512x512"},
-		"small sticker":        {made.WebP(96, 96, false, 1000), Sticker, "96x96 pixels"},
-		"heavy sticker":        {made.WebP(512, 512, false, 110_000), Sticker, "100 KB"},
-		"heavy animation":      {made.WebP(512, 512, true, 500_001), Sticker, "500 KB"},
-		"gif as image":         {asGIF(t, halves(9, 9)), Image, "JPEG or PNG"},
-		"webp as image":        {made.WebP(512, 512, false, 1000), Image, "JPEG or PNG"},
-		"text as video":        {[]byte("hola"), Video, "MP4 or 3GPP"},
-		"sound as video":       {mp4File(t, 0, 0, 2500, false, "soun"), Video, "MP4 or 3GPP"},
-		"playlist as audio":    {[]byte("#EXTM3U\nfile:///etc/hostname\n"), Audio, "MP3"},
-		"nothing":              {nil, Document, "empty"},
-		"a type of the future": {[]byte("hola"), "hologram", "not known"},
+		"vorbis as voice":   {vorbis, Voice, "Ogg with Opus"},
+		"vorbis as audio":   {vorbis, Audio, "Ogg with Opus"},
+		"jpeg as voice":     {asJPEG(t, halves(9, 9)), Voice, "Ogg with Opus"},
+		"png as sticker":    {asPNG(t, halves(512, 512)), Sticker, "WebP with 512x512"},
+		"small sticker":     {made.WebP(96, 96, false, 1000), Sticker, "96x96 pixels"},
+		"heavy sticker":     {made.WebP(512, 512, false, 110_000), Sticker, "100 KB"},
+		"heavy animation":   {made.WebP(512, 512, true, 500_001), Sticker, "500 KB"},
+		"gif as image":      {asGIF(t, halves(9, 9)), Image, "JPEG or PNG"},
+		"webp as image":     {made.WebP(512, 512, false, 1000), Image, "JPEG or PNG"},
+		"text as video":     {[]byte("hola"), Video, "MP4 or 3GPP"},
+		"sound as video":    {mp4File(t, 0, 0, 2500, false, "soun"), Video, "MP4 or 3GPP"},
+		"playlist as audio": {[]byte("#EXTM3U\nfile:///etc/hostname\n"), Audio, "MP3"},
+		"nothing":           {nil, Document, "empty"},
+		"unknown type":      {[]byte("hola"), "hologram", "not known"},
 	} {
-		if why := refused(t, c.file, Asked{Type: c.as}); !strings.Contains(why, c.says) {
+		if why := rejection(t, c.file, Asked{Type: c.as}); !strings.Contains(why, c.wantErr) {
 			t.Errorf("%s: %s", name, why)
 		}
 	}
 }
 
 func TestFilenames(t *testing.T) {
-	for asked, want := range map[string]string{
+	for opts, want := range map[string]string{
 		"informe.pdf": "informe.png", "": "file.png", "..": "file.png", `C:\fotos\yo.png`: "yo.png", "../../etc/passwd": "passwd.png",
 		"a\"b\r\nSet-Cookie: c.png": "a\"bSet-Cookie: c.png", "año 2026.png": "año 2026.png", "/": "file.png",
 	} {
-		if info := inspect(t, asPNG(t, halves(9, 9)), Asked{Type: Document, Filename: asked}); info.Filename != want {
-			t.Errorf("%q became %q", asked, info.Filename)
+		if info := inspect(t, asPNG(t, halves(9, 9)), Asked{Type: Document, Filename: opts}); info.Filename != want {
+			t.Errorf("%q became %q", opts, info.Filename)
 		}
 	}
 }
 
-// Whoever has gone is not worked for.
 func TestContextEndsInspection(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
@@ -179,9 +177,9 @@ func TestMovies(t *testing.T) {
 		t.Errorf("%+v", info)
 	}
 	if info := inspect(t, mp4File(t, 640, 360, 2500, true, "vide"), Asked{}); info.Width != 360 || info.Height != 640 {
-		t.Errorf("filmed upright: %dx%d", info.Width, info.Height)
+		t.Errorf("portrait video: got %dx%d", info.Width, info.Height)
 	}
-	for n := range file { // one that is cut short is sent as what it still is
+	for n := range file { // a truncated video can still be sent as a document
 		if _, err := File(t.Context(), bytes.NewReader(file[:n]), int64(n), Asked{Type: Document}); err != nil && n > 0 {
 			t.Fatalf("cut at %d: %v", n, err)
 		}

@@ -8,15 +8,15 @@ import (
 	"io"
 )
 
-// jpegHeader is what stands in a JPEG before the picture itself.
+// jpegHeader holds information from the segments before a JPEG's image data.
 type jpegHeader struct {
-	turn   orientation
-	memory float64 // bytes that the decoder takes for a pixel
+	orientation orientation
+	memory      float64 // bytes per pixel that the decoder needs
 }
 
-// readJPEG walks the segments up to the one that describes the picture.
+// readJPEG reads the segments up to the frame header.
 func readJPEG(in *io.SectionReader) jpegHeader {
-	h := jpegHeader{turn: upright, memory: 20} // the most there is, for what only the decoder understands
+	h := jpegHeader{orientation: upright, memory: 20} // assume the worst case if the header can't be parsed here
 	r := bufio.NewReader(io.NewSectionReader(in, 2, in.Size()))
 	for {
 		marker, segment, err := nextSegment(r)
@@ -25,25 +25,25 @@ func readJPEG(in *io.SectionReader) jpegHeader {
 		}
 		switch marker {
 		case 0xc0, 0xc1, 0xc2:
-			h.memory = stored(segment)
-			if marker == 0xc2 { // progressive: coefficients of 4 bytes are kept until the last scan
+			h.memory = samplesPerPixel(segment)
+			if marker == 0xc2 { // a progressive decoder keeps 4-byte coefficients until the last scan
 				h.memory *= 5
 			}
 			return h
 		case 0xe1:
 			if tiff, ok := bytes.CutPrefix(segment, []byte("Exif\x00\x00")); ok {
-				h.turn = readOrientation(tiff)
+				h.orientation = readOrientation(tiff)
 			}
 		}
 	}
 }
 
-// nextSegment reads a segment, of 64 KB at most.
+// nextSegment reads one segment, which is at most 64 KB.
 func nextSegment(r *bufio.Reader) (marker byte, segment []byte, err error) {
 	if b, err := r.ReadByte(); err != nil || b != 0xff {
 		return 0, nil, errNoJPEG
 	}
-	for marker = 0xff; marker == 0xff; { // more of them are padding
+	for marker = 0xff; marker == 0xff; { // repeated 0xff bytes are padding
 		if marker, err = r.ReadByte(); err != nil {
 			return 0, nil, err
 		}
@@ -64,14 +64,15 @@ func nextSegment(r *bufio.Reader) (marker byte, segment []byte, err error) {
 	return marker, segment, err
 }
 
-var errNoJPEG = errors.New("not a segment of JPEG")
+var errNoJPEG = errors.New("invalid JPEG segment")
 
-// stored returns how many samples there are for each pixel: 3, or 1.5 where colours are stored at half the resolution.
-func stored(frame []byte) float64 {
-	all, most := 0, 1
-	for at := 7; at < len(frame); at += 3 { // behind precision, size and number; number, sampling and table of each component
+// samplesPerPixel returns the average number of samples per pixel: for example 3, or 1.5 with chroma subsampling.
+func samplesPerPixel(frame []byte) float64 {
+	total, largest := 0, 1
+	// after the precision, size and count, each component has an ID, sampling factors and a table
+	for at := 7; at < len(frame); at += 3 {
 		n := int(frame[at]>>4) * int(frame[at]&15)
-		all, most = all+n, max(most, n)
+		total, largest = total+n, max(largest, n)
 	}
-	return float64(all) / float64(most)
+	return float64(total) / float64(largest)
 }

@@ -7,67 +7,67 @@ import (
 	"github.com/abema/go-mp4"
 )
 
-// movie is what the headers of an MP4 file, or one of its relatives, say.
+// movie holds information from the headers of an MP4 file or a related format.
 type movie struct {
-	width, height int // as shown; 0 without a picture
+	width, height int // display size; 0 without a video track
 	duration      time.Duration
-	onlySound     bool
+	audioOnly     bool
 }
 
-// What is read of a stranger's headers.
+// Limits on parsing untrusted headers.
 const (
-	maxBox   = 64 << 10 // bytes of a box that is read; those that matter here have some hundred
-	maxBoxes = 20_000   // that are looked at: an hour of fragments
+	maxBox   = 64 << 10 // size of a box that is parsed; the relevant ones have a few hundred bytes
+	maxBoxes = 20_000   // number of boxes visited; enough for an hour of fragments
 )
 
-// readMovie reads what it can, and leaves the rest empty.
+// readMovie parses as much as it can, and leaves the other fields zero.
 func readMovie(in *io.SectionReader) movie {
 	var m movie
-	var sound, pictures bool
-	clock := fragments{units: map[uint32]uint32{}, each: map[uint32]uint32{}}
+	var hasAudio, hasVideo bool
+	clock := fragments{timescales: map[uint32]uint32{}, defaultDurations: map[uint32]uint32{}}
 	left := maxBoxes
 	r := io.NewSectionReader(in, 0, in.Size())
 	walk(r, 0, in.Size(), &left, 0, func(box any) {
 		clock.read(box)
 		switch b := box.(type) {
 		case *mp4.Mvhd:
-			m.duration = lasting(b.GetDuration(), b.Timescale)
+			m.duration = toDuration(b.GetDuration(), b.Timescale)
 		case *mp4.Tkhd:
 			w, h := int(b.Width>>16), int(b.Height>>16)
-			if b.Matrix[0] == 0 && b.Matrix[4] == 0 { // phones store what was filmed upright on its side
+			if b.Matrix[0] == 0 && b.Matrix[4] == 0 { // phones store portrait video rotated by 90 degrees
 				w, h = h, w
 			}
 			if w*h > m.width*m.height {
 				m.width, m.height = w, h
 			}
 		case *mp4.Hdlr:
-			sound = sound || string(b.HandlerType[:]) == "soun"
-			pictures = pictures || string(b.HandlerType[:]) == "vide"
+			hasAudio = hasAudio || string(b.HandlerType[:]) == "soun"
+			hasVideo = hasVideo || string(b.HandlerType[:]) == "vide"
 		}
 	})
-	m.onlySound = sound && !pictures
+	m.audioOnly = hasAudio && !hasVideo
 	if m.duration == 0 && left > 0 {
 		m.duration = clock.end
 	}
 	return m
 }
 
-// maxSeconds is a duration that nobody sends: 30 days. Unknown ones are stored as the largest number.
+// maxSeconds bounds a plausible duration: 30 days. Files store an unknown duration as the largest integer.
 const maxSeconds = 30 * 24 * 3600
 
-// lasting returns a number of units, of which a second has some, as a duration; 0 if it is unknown.
-func lasting(units uint64, second uint32) time.Duration {
-	if second == 0 || float64(units)/float64(second) >= maxSeconds {
+// toDuration converts units of a timescale to a duration. It returns 0 if the duration is unknown.
+func toDuration(units uint64, timescale uint32) time.Duration {
+	if timescale == 0 || float64(units)/float64(timescale) >= maxSeconds {
 		return 0
 	}
-	return time.Duration(float64(units) / float64(second) * float64(time.Second))
+	return time.Duration(float64(units) / float64(timescale) * float64(time.Second))
 }
 
-// maxDepth is how deep boxes are read: a handler is in a medium, in a track, in a film.
+// maxDepth limits the nesting of boxes. The deepest relevant path is moov/trak/mdia/hdlr.
 const maxDepth = 4
 
-// walk visits the boxes between two positions that say something of the whole film or of a track. It goes by the lengths in the
-// headers alone, so that no table of samples is ever in memory.
+// walk visits the boxes between two offsets that describe the movie or a track. It skips other boxes by their length,
+// so it never loads a sample table into memory.
 func walk(r *io.SectionReader, at, end int64, left *int, depth int, visit func(any)) {
 	for at+8 <= end && *left > 0 && depth <= maxDepth {
 		*left--

@@ -10,7 +10,7 @@ import (
 	"github.com/abema/go-mp4"
 )
 
-// buffer is a file in memory, as the writer of boxes wants one.
+// buffer is an in-memory io.WriteSeeker for the MP4 writer.
 type buffer struct {
 	b  []byte
 	at int64
@@ -34,7 +34,7 @@ func (b *buffer) Seek(to int64, whence int) (int64, error) {
 	return at, err
 }
 
-// mp4File has the headers of a film, with a track for each handler.
+// mp4File returns the headers of a movie, with a track for each handler.
 func mp4File(t testing.TB, width, height uint32, ms uint32, upright bool, handlers ...string) []byte {
 	t.Helper()
 	var out buffer
@@ -75,8 +75,8 @@ func mp4File(t testing.TB, width, height uint32, ms uint32, upright bool, handle
 	return out.b
 }
 
-// Boxes within boxes end at a depth that films don't have: a stack that overflows would end the process.
-func TestDeepMovies(t *testing.T) {
+// The nesting of boxes is limited, because a stack overflow would end the process.
+func TestDeeplyNestedBoxesDoNotOverflowStack(t *testing.T) {
 	const levels = 200_000
 	file := make([]byte, 0, 8*levels)
 	for i := range levels {

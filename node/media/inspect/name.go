@@ -56,9 +56,9 @@ func withExtension(name string, f format, found family) string {
 		stem, extension = name, f.extension()
 	case isListed:
 		extension = cmp.Or(f.extension(), extension)
-	case isEveryday(f, found) && (slices.Contains(scriptExtensions, lower) || slices.Contains(placeholderExtensions, lower)):
+	case hasDistinctFormat(f, found) && (slices.Contains(scriptExtensions, lower) || slices.Contains(placeholderExtensions, lower)):
 		extension = f.extension()
-	case isEveryday(f, found) || !extensionLike.MatchString(extension): // the dot is part of the name, as in "Acme S.A"
+	case hasDistinctFormat(f, found) || !extensionLike.MatchString(extension): // the dot is part of the name, as in "Acme S.A"
 		stem, extension = name, f.extension()
 	case stem == "": // .gitignore
 		return name
@@ -67,8 +67,9 @@ func withExtension(name string, f format, found family) string {
 	return cmp.Or(stem, "file") + extension
 }
 
-// isEveryday reports whether a file certainly has a format that isn't also used under extensions that formats doesn't list, as ZIP is.
-func isEveryday(f format, found family) bool {
+// hasDistinctFormat reports whether a file certainly has a format that isn't also used under unlisted extensions, as
+// ZIP is.
+func hasDistinctFormat(f format, found family) bool {
 	switch found {
 	case pdfFamily, jpegFamily, pngFamily, gifFamily, webpFamily:
 		_, isListed := formatOfType(f.mimetype)

@@ -13,23 +13,23 @@ type oggPackets struct {
 	serial  uint32
 	started bool
 
-	lacing  []byte // of the current page: lengths that were not read yet
-	granule int64  // the current page's position
-	packet  []byte // what has come of the current packet
-	skip    bool   // the current packet has lost its beginning
+	lacing  []byte // unread segment lengths of the current page
+	granule int64  // granule position of the current page
+	packet  []byte // the part of the current packet read so far
+	skip    bool   // the start of the current packet is missing
 }
 
-// maxPacket is how much is kept of a packet, which is more than one with sound can have: 48 frames of 1,275 bytes.
+// maxPacket is the size at which a packet is truncated. It exceeds the largest audio packet: 48 frames of 1,275 bytes.
 const maxPacket = 62 << 10
 
-var errNoOgg = errors.New("not a page of Ogg")
+var errNoOgg = errors.New("invalid Ogg page")
 
 func newOggPackets(in *io.SectionReader) *oggPackets {
 	return &oggPackets{r: bufio.NewReaderSize(io.NewSectionReader(in, 0, in.Size()), 64<<10)}
 }
 
-// next returns a packet, which is good until the next call. If it is the last one that ends on its page, granule is the stream's
-// position after it, else -1. A file that is cut short ends with io.EOF or io.ErrUnexpectedEOF.
+// next returns a packet, which is valid until the next call. If it is the last one that ends on its page, granule is
+// the stream's position after it, and otherwise -1. A truncated file ends with io.EOF or io.ErrUnexpectedEOF.
 func (o *oggPackets) next() (packet []byte, granule int64, err error) {
 	o.packet = o.packet[:0]
 	for {

@@ -10,10 +10,11 @@ import (
 	"github.com/pion/opus"
 )
 
-// opusStream is what a look at all packets of an Ogg Opus file tells. Lengths are in samples at 48 kHz, whatever was recorded.
+// opusStream holds the result of scanning all packets of an Ogg Opus file. Lengths are in samples at 48 kHz, whatever
+// the recording's rate.
 type opusStream struct {
-	packets int64 // sum of all packets
-	played  int64 // what of it is heard
+	packets int64 // total length of all packets
+	played  int64 // length after trimming both ends
 }
 
 func (s opusStream) duration() time.Duration {
@@ -22,7 +23,7 @@ func (s opusStream) duration() time.Duration {
 
 var errNoOpus = errors.New("not Opus")
 
-// openOpus returns the packets behind the two headers, and how many samples players leave out at the beginning.
+// openOpus returns the packets after the two headers, and the number of samples that players skip at the start.
 func openOpus(in *io.SectionReader) (*oggPackets, int64, error) {
 	packets := newOggPackets(in)
 	head, _, err := packets.next()
@@ -37,14 +38,14 @@ func openOpus(in *io.SectionReader) (*oggPackets, int64, error) {
 	return packets, preSkip, nil
 }
 
-// readOpus measures a file. The end of one that is cut short is where its last whole page ends.
+// readOpus measures a file. A truncated one ends with its last complete page.
 func readOpus(in *io.SectionReader) (opusStream, error) {
 	packets, preSkip, err := openOpus(in)
 	if err != nil {
 		return opusStream{}, err
 	}
 	var s opusStream
-	begin, end := int64(-1), int64(0)
+	start, end := int64(-1), int64(0)
 	for {
 		packet, granule, err := packets.next()
 		if err != nil {
@@ -54,18 +55,18 @@ func readOpus(in *io.SectionReader) (opusStream, error) {
 		if granule < 0 {
 			continue
 		}
-		if begin < 0 { // a recording of a broadcast does not begin at 0; a last page may end before its packets do
-			begin = max(0, granule-s.packets)
+		if start < 0 { // a recorded broadcast doesn't start at 0, and the last page may end before its packets do
+			start = max(0, granule-s.packets)
 		}
 		end = granule
 	}
-	if begin >= 0 {
-		s.played = max(0, min(end-begin, s.packets)-preSkip)
+	if start >= 0 {
+		s.played = max(0, min(end-start, s.packets)-preSkip)
 	}
 	return s, nil
 }
 
-// samples returns how long a packet is, by its first bytes (RFC 6716, section 3.1).
+// samples returns the length of a packet according to its first bytes (RFC 6716, section 3.1).
 func samples(packet []byte) int64 {
 	if len(packet) == 0 {
 		return 0
@@ -88,23 +89,24 @@ func samples(packet []byte) int64 {
 	case code != 0:
 		frames = 2
 	}
-	if frame*frames > longest {
+	if frame*frames > maxPacketSamples {
 		return 0
 	}
 	return frame * frames
 }
 
 const (
-	bars    = 64        // of a waveform
-	longest = 5760      // samples of a packet: 120 ms
-	heard   = 48000 / 2 // samples of each bar that are decoded: all of a recording up to 32 s, and a part of longer ones
+	bars             = 64        // bars in a waveform
+	maxPacketSamples = 5760      // 120 ms
+	maxSamplesPerBar = 48000 / 2 // samples decoded per bar: all of a recording up to 32 s, and a part of longer ones
 )
 
-// waveform returns the mean loudness of each 64th of the recording, the loudest being 100; nil if nothing can be decoded.
+// waveform returns the mean loudness of each 64th of the recording, scaled so that the loudest is 100. It returns nil
+// if nothing can be decoded.
 func (s opusStream) waveform(in *io.SectionReader) []byte {
 	var sum [bars]float64
 	var count [bars]int
-	if s.listen(in, &sum, &count) != nil {
+	if s.sumAmplitudes(in, &sum, &count) != nil {
 		return nil
 	}
 	loudest := 0.0
@@ -112,18 +114,18 @@ func (s opusStream) waveform(in *io.SectionReader) []byte {
 		sum[i] /= float64(max(1, count[i]))
 		loudest = max(loudest, sum[i])
 	}
-	shown := make([]byte, bars)
-	for i := range shown {
+	levels := make([]byte, bars)
+	for i := range levels {
 		if loudest > 0 {
-			shown[i] = byte(math.Round(100 * sum[i] / loudest))
+			levels[i] = byte(math.Round(100 * sum[i] / loudest))
 		}
 	}
-	return shown
+	return levels
 }
 
-// listen adds up the samples of each bar.
-func (s opusStream) listen(in *io.SectionReader, sum *[bars]float64, count *[bars]int) (err error) {
-	defer survive(&err)
+// sumAmplitudes decodes the recording and adds up the amplitudes of each bar.
+func (s opusStream) sumAmplitudes(in *io.SectionReader, sum *[bars]float64, count *[bars]int) (err error) {
+	defer recoverDecoder(&err)
 	const rate = 16000
 	decoder, err := opus.NewDecoderWithOutput(rate, 1)
 	if err != nil {
@@ -133,7 +135,7 @@ func (s opusStream) listen(in *io.SectionReader, sum *[bars]float64, count *[bar
 	if err != nil {
 		return err
 	}
-	pcm, at, decoded := make([]float32, longest*rate/48000), int64(0), 0
+	pcm, at, decoded := make([]float32, maxPacketSamples*rate/48000), int64(0), 0
 	for {
 		packet, _, err := packets.next()
 		if err != nil {
@@ -143,9 +145,9 @@ func (s opusStream) listen(in *io.SectionReader, sum *[bars]float64, count *[bar
 		if length == 0 {
 			continue
 		}
-		begin := at
+		start := at
 		at += length
-		if count[begin*bars/s.packets] >= heard*rate/48000 {
+		if count[start*bars/s.packets] >= maxSamplesPerBar*rate/48000 {
 			continue
 		}
 		n, err := decoder.DecodeToFloat32(packet, pcm)
@@ -154,7 +156,7 @@ func (s opusStream) listen(in *io.SectionReader, sum *[bars]float64, count *[bar
 		}
 		decoded += n
 		for i, v := range pcm[:n] { // a packet of a short recording spans several bars
-			bar := min((begin+int64(i)*48000/rate)*bars/s.packets, bars-1)
+			bar := min((start+int64(i)*48000/rate)*bars/s.packets, bars-1)
 			sum[bar] += math.Abs(float64(v))
 			count[bar]++
 		}

@@ -31,7 +31,7 @@ func TestDurationOfOpusIsExact(t *testing.T) {
 	shifted = made.AppendPage(shifted, 7, 1, 0, 0, made.OpusTags)
 	shifted = made.AppendPage(shifted, 7, 2, 0, 1e9+960, []byte{31 << 3})
 	shifted = made.AppendPage(shifted, 7, 3, 4, 1e9+2*960, []byte{31 << 3})
-	lies := made.AppendPage(made.OggOpus(50, 0), 7, 99, 4, 1<<60, []byte{31 << 3})
+	badGranule := made.AppendPage(made.OggOpus(50, 0), 7, 99, 4, 1<<60, []byte{31 << 3})
 	others := made.AppendPage(nil, 7, 0, 2, 0, made.OpusHead(0))
 	others = made.AppendPage(others, 8, 0, 2, 0, []byte("another stream"))
 	others = append(others, made.OggOpus(50, 0)[len(made.AppendPage(nil, 7, 0, 2, 0, made.OpusHead(0))):]...)
@@ -43,16 +43,16 @@ func TestDurationOfOpusIsExact(t *testing.T) {
 		"cut in its last page": {whole[:len(whole)-5], 490*960 - 312},
 		"ends inside a packet": {trimmed, 50*960 + 100},
 		"begins late":          {shifted, 2 * 960},
-		"lies":                 {lies, 51 * 960},
+		"lies":                 {badGranule, 51 * 960},
 		"beside another":       {others, 50 * 960},
 	} {
 		if info := inspect(t, c.file, Asked{Type: Voice}); info.Duration != time.Duration(c.want)*time.Second/48000 {
-			t.Errorf("%s: %v, want %d samples", name, info.Duration, c.want)
+			t.Errorf("%s: got %v, want %d samples", name, info.Duration, c.want)
 		}
 	}
 }
 
-// Some programs write a cover picture into a recording's tags, which then go over several pages.
+// Some programs embed a cover image in a recording's tags, which then span several pages.
 func TestOpusWithLongTags(t *testing.T) {
 	plain := made.OggOpus(50, 0)
 	head := made.AppendPage(nil, 7, 0, 2, 0, made.OpusHead(0))
@@ -61,7 +61,7 @@ func TestOpusWithLongTags(t *testing.T) {
 		page := append([]byte("OggS\x00\x00"), bytes.Repeat([]byte{255}, 8)...) // no packet ends here
 		page = append(binary.LittleEndian.AppendUint32(page, 7), 0, 0, 0, 0, 0, 0, 0, 0)
 		page = append(append(page, 255), bytes.Repeat([]byte{255}, 255)...)
-		page[5] = byte(min(i, 1)) // the others go on with the packet
+		page[5] = byte(min(i, 1)) // the later pages continue the packet
 		file = append(append(file, page...), make([]byte, 255*255)...)
 	}
 	file = append(file, made.AppendPage(nil, 7, 4, 1, 0, []byte("the end"))...)
@@ -85,16 +85,16 @@ func TestPacketLengths(t *testing.T) {
 	}
 }
 
-// A waveform has 64 bars; those of a long recording are of a part of it.
+// A waveform has 64 bars, even for a long recording that is only sampled.
 func TestWaveform(t *testing.T) {
 	for _, n := range []int{20, 500, 6000} {
-		shown := inspect(t, made.OggOpus(n, 312), Asked{Type: Voice}).Waveform
-		if len(shown) != 64 {
-			t.Fatalf("%d packets: %d bars", n, len(shown))
+		levels := inspect(t, made.OggOpus(n, 312), Asked{Type: Voice}).Waveform
+		if len(levels) != 64 {
+			t.Fatalf("%d packets: %d bars", n, len(levels))
 		}
-		loud, silent, most := 0, 0, byte(0)
-		for i, v := range shown {
-			most = max(most, v)
+		loud, silent, peak := 0, 0, byte(0)
+		for i, v := range levels {
+			peak = max(peak, v)
 			if i < 32 && v > 10 {
 				loud++
 			}
@@ -102,8 +102,8 @@ func TestWaveform(t *testing.T) {
 				silent++
 			}
 		}
-		if loud < 30 || silent < 29 || most != 100 {
-			t.Errorf("%d packets: %v", n, shown)
+		if loud < 30 || silent < 29 || peak != 100 {
+			t.Errorf("%d packets: %v", n, levels)
 		}
 	}
 }

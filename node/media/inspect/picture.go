@@ -19,37 +19,38 @@ import (
 	"golang.org/x/sync/semaphore"
 )
 
-// What is decoded for a thumbnail. Rare pictures reach the limit of memory before that of pixels: progressive JPEG with all colours at
-// 21 megapixels, PNG with 16 bits a channel at 26.
+// Limits on decoding for a thumbnail. A few kinds of images reach the memory limit before the pixel limit: a
+// progressive JPEG without chroma subsampling at 21 megapixels, and a PNG with 16 bits per channel at 26.
 const (
-	maxPixels = 40_000_000
-	maxSide   = 1 << 16       // longer strips would make the scaler's buffer large
-	maxMemory = 8 * maxPixels // bytes, for all pictures that are decoded at once
-	side      = 72            // pixels of a thumbnail's longer side
-	maxBytes  = 5<<10 - 1     // of a thumbnail: it is in the message, encrypted once for each device
+	maxPixels         = 40_000_000
+	maxSide           = 1 << 16       // longer strips would make the scaler's buffer large
+	maxMemory         = 8 * maxPixels // bytes for all images that are decoded concurrently
+	thumbnailSide     = 72            // pixels of a thumbnail's longer side
+	maxThumbnailBytes = 5<<10 - 1     // the thumbnail is part of the message, which is encrypted once per device
 
-	// maxTime ends what would go on for hours: a JPEG may have any number of scans, of some bytes each, over the whole picture.
-	maxTime = 20 * time.Second
+	// decodeTimeout stops decoding that could take hours: a JPEG may have any number of tiny scans that each cover the
+	// whole image.
+	decodeTimeout = 20 * time.Second
 )
 
-var decoding = semaphore.NewWeighted(maxMemory)
+var decodeMemory = semaphore.NewWeighted(maxMemory)
 
-// picture is what the header of a picture says.
+// picture holds information from the header of an image.
 type picture struct {
 	width, height int // as stored
-	turn          orientation
-	cost          int64 // bytes that decoding takes at most
+	orientation   orientation
+	cost          int64 // upper bound on the memory for decoding, in bytes
 	decode        func(io.Reader) (image.Image, error)
 }
 
-// readPicture reads the header of a picture, of one of the four kinds that have a decoder.
+// readPicture reads the header of a JPEG, PNG, GIF or WebP image.
 func readPicture(in *io.SectionReader, kind string) (picture, error) {
-	config, p := jpeg.DecodeConfig, picture{turn: upright, decode: decodeJPEG}
-	memory := 8.0 // bytes for a pixel: PNG's passes, or what is transparent in a WebP, are pictures of their own for a while
+	config, p := jpeg.DecodeConfig, picture{orientation: upright, decode: decodeJPEG}
+	memory := 8.0 // bytes per pixel; PNG's interlace passes and WebP's alpha channel need temporary images
 	switch kind {
 	case "image/jpeg":
 		h := readJPEG(in)
-		p.turn, memory = h.turn, h.memory
+		p.orientation, memory = h.orientation, h.memory
 	case "image/png":
 		config, p.decode = png.DecodeConfig, png.Decode
 	case "image/gif":
@@ -62,9 +63,10 @@ func readPicture(in *io.SectionReader, kind string) (picture, error) {
 		return picture{}, err
 	}
 	switch {
-	case c.ColorModel == color.RGBA64Model || c.ColorModel == color.NRGBA64Model: // PNG with 16 bits a channel
+	case c.ColorModel == color.RGBA64Model || c.ColorModel == color.NRGBA64Model: // PNG with 16 bits per channel
 		memory = 12
-	case kind == "image/jpeg" && (c.ColorModel == color.CMYKModel || c.ColorModel == color.RGBAModel): // it is copied
+	// the decoder makes a converted copy
+	case kind == "image/jpeg" && (c.ColorModel == color.CMYKModel || c.ColorModel == color.RGBAModel):
 		memory += 4
 	}
 	p.width, p.height, p.cost = c.Width, c.Height, int64(memory*float64(c.Width)*float64(c.Height))
@@ -76,55 +78,55 @@ func decodeJPEG(r io.Reader) (image.Image, error) {
 	return jpeg.Decode(io.MultiReader(r, bytes.NewReader([]byte{0xff, endOfImage})))
 }
 
-// shown returns the width and height of the picture after it was turned.
-func (p picture) shown() (width, height int) {
-	if p.turn.onItsSide() {
+// displaySize returns the width and height after the orientation is applied.
+func (p picture) displaySize() (width, height int) {
+	if p.orientation.swapsAxes() {
 		return p.height, p.width
 	}
 	return p.width, p.height
 }
 
-// tooLarge reports whether a picture is not to be decoded.
+// tooLarge reports whether the image exceeds the limits on decoding.
 func (p picture) tooLarge() bool {
 	return p.width <= 0 || p.height <= 0 || p.width > maxSide || p.height > maxSide || p.width*p.height > maxPixels || p.cost > maxMemory
 }
 
 // thumbnail returns a small JPEG of the picture, or nil if it is too large or does not decode.
 func (p picture) thumbnail(ctx context.Context, in *io.SectionReader) []byte {
-	if p.tooLarge() || decoding.Acquire(ctx, p.cost) != nil {
+	if p.tooLarge() || decodeMemory.Acquire(ctx, p.cost) != nil {
 		return nil
 	}
-	defer decoding.Release(p.cost)
-	ctx, cancel := context.WithTimeout(ctx, maxTime)
+	defer decodeMemory.Release(p.cost)
+	ctx, cancel := context.WithTimeout(ctx, decodeTimeout)
 	defer cancel()
 	small, err := p.scale(ctx, in)
 	if err != nil {
 		return nil
 	}
-	small = p.turn.apply(small)
+	small = p.orientation.apply(small)
 	for _, quality := range []int{50, 30, 10} {
 		var b bytes.Buffer
-		if err := jpeg.Encode(&b, small, &jpeg.Options{Quality: quality}); err == nil && b.Len() <= maxBytes {
+		if err := jpeg.Encode(&b, small, &jpeg.Options{Quality: quality}); err == nil && b.Len() <= maxThumbnailBytes {
 			return b.Bytes()
 		}
 	}
 	return nil
 }
 
-// scale decodes the picture and draws it small.
+// scale decodes the image and scales it to thumbnail size.
 func (p picture) scale(ctx context.Context, in *io.SectionReader) (small *image.RGBA, err error) {
-	return p.drawn(ctx, in, func(whole image.Rectangle) (part image.Rectangle, width, height int) {
-		longer := max(whole.Dx(), whole.Dy(), side) // small pictures stay as they are
-		return whole, max(1, whole.Dx()*side/longer), max(1, whole.Dy()*side/longer)
+	return p.render(ctx, in, func(whole image.Rectangle) (part image.Rectangle, width, height int) {
+		longer := max(whole.Dx(), whole.Dy(), thumbnailSide) // small images aren't enlarged
+		return whole, max(1, whole.Dx()*thumbnailSide/longer), max(1, whole.Dy()*thumbnailSide/longer)
 	})
 }
 
-// drawn decodes the picture, and draws a part of it in another size, on white where it is transparent.
-func (p picture) drawn(
+// render decodes the image and scales the part that choose selects onto a white background.
+func (p picture) render(
 	ctx context.Context, in *io.SectionReader, choose func(whole image.Rectangle) (part image.Rectangle, width, height int),
 ) (to *image.RGBA, err error) {
-	defer survive(&err)
-	whole, err := p.decode(patient{ctx, bufio.NewReaderSize(io.NewSectionReader(in, 0, in.Size()), 64<<10)})
+	defer recoverDecoder(&err)
+	whole, err := p.decode(contextReader{ctx, bufio.NewReaderSize(io.NewSectionReader(in, 0, in.Size()), 64<<10)})
 	if err != nil {
 		return nil, err
 	}
@@ -138,21 +140,22 @@ func (p picture) drawn(
 	return to, nil
 }
 
-// patient is a reader that ends when the context does, also amid what is buffered.
-type patient struct {
+// contextReader fails once its context ends, even if the underlying reader has buffered data.
+type contextReader struct {
 	ctx context.Context
 	io.Reader
 }
 
-func (p patient) Read(b []byte) (int, error) {
+func (p contextReader) Read(b []byte) (int, error) {
 	if err := p.ctx.Err(); err != nil {
 		return 0, err
 	}
 	return p.Reader.Read(b)
 }
 
-// survive makes an error of a decoder's panic: a stranger's file must not end the process, and all its accounts.
-func survive(err *error) {
+// recoverDecoder converts a decoder's panic to an error. An untrusted file must not end the process, and with it all
+// its accounts.
+func recoverDecoder(err *error) {
 	if r := recover(); r != nil {
 		*err = fmt.Errorf("the decoder failed: %v", r)
 	}

@@ -29,7 +29,7 @@ func thumb(t *testing.T, info Info) image.Image {
 	return m
 }
 
-func colour(c color.Color) string {
+func colorName(c color.Color) string {
 	switch r, g, b, _ := c.RGBA(); {
 	case r > 0xc000 && g > 0xc000 && b > 0xc000:
 		return "white"
@@ -55,20 +55,20 @@ func TestThumbnails(t *testing.T) {
 		if m.Bounds().Dx() != c.w || m.Bounds().Dy() != c.h {
 			t.Errorf("%s: %v", name, m.Bounds())
 		}
-		if l, r := colour(m.At(1, 0)), colour(m.At(c.w-2, 0)); l != "red" || r != "blue" {
+		if l, r := colorName(m.At(1, 0)), colorName(m.At(c.w-2, 0)); l != "red" || r != "blue" {
 			t.Errorf("%s: %s and %s", name, l, r)
 		}
 	}
-	if m := thumb(t, inspect(t, asPNG(t, image.NewNRGBA(image.Rect(0, 0, 80, 80))), Asked{})); colour(m.At(9, 9)) != "white" {
-		t.Errorf("what is transparent became %v", m.At(9, 9))
+	if m := thumb(t, inspect(t, asPNG(t, image.NewNRGBA(image.Rect(0, 0, 80, 80))), Asked{})); colorName(m.At(9, 9)) != "white" {
+		t.Errorf("a transparent pixel became %v, want white", m.At(9, 9))
 	}
 	noise := image.NewRGBA(image.Rect(0, 0, 72, 72))
 	random := rand.NewChaCha8([32]byte{})
 	_, _ = random.Read(noise.Pix)
-	thumb(t, inspect(t, asPNG(t, noise), Asked{})) // the worst there is keeps below the limit
+	thumb(t, inspect(t, asPNG(t, noise), Asked{})) // even noise stays below the size limit
 }
 
-// withOrientation puts EXIF's tag into a JPEG.
+// withOrientation adds an EXIF orientation tag to a JPEG.
 func withOrientation(file []byte, value uint16, order binary.AppendByteOrder) []byte {
 	tiff := []byte("MM")
 	if order.String() == "LittleEndian" {
@@ -86,8 +86,9 @@ func withOrientation(file []byte, value uint16, order binary.AppendByteOrder) []
 	return append(append(out, segment...), file[2:]...)
 }
 
-// A phone stores a photo as its sensor lies, and says how to turn it. The picture is red on the left before it is turned.
-func TestPicturesAreTurned(t *testing.T) {
+// A phone stores a photo in its sensor's orientation, with a tag for rotating it. The test image is red on the left
+// before rotation.
+func TestThumbnailAppliesOrientation(t *testing.T) {
 	file := asJPEG(t, halves(160, 80))
 	for value, red := range map[uint16]string{1: "left", 2: "right", 3: "right", 4: "left", 5: "top", 6: "top", 7: "bottom", 8: "bottom", 9: "left"} {
 		for _, order := range []binary.AppendByteOrder{binary.BigEndian, binary.LittleEndian} {
@@ -95,15 +96,15 @@ func TestPicturesAreTurned(t *testing.T) {
 			m := thumb(t, info)
 			w, h := m.Bounds().Dx(), m.Bounds().Dy()
 			at := map[string]image.Point{"left": {1, h / 2}, "right": {w - 2, h / 2}, "top": {w / 2, 1}, "bottom": {w / 2, h - 2}}
-			if colour(m.At(at[red].X, at[red].Y)) != "red" || (info.Width < info.Height) != (red == "top" || red == "bottom") || (w < h) != (info.Width < info.Height) {
+			if colorName(m.At(at[red].X, at[red].Y)) != "red" || (info.Width < info.Height) != (red == "top" || red == "bottom") || (w < h) != (info.Width < info.Height) {
 				t.Errorf("orientation %d, %v: %dx%d, and not red on the %s", value, order, info.Width, info.Height, red)
 			}
 		}
 	}
 }
 
-// What the corners show, which halves can't tell apart.
-func TestCornersAreTurned(t *testing.T) {
+// Check individual pixels, since two halves can't distinguish all orientations.
+func TestOrientationMapsEveryPixel(t *testing.T) {
 	from := image.NewRGBA(image.Rect(0, 0, 3, 2))
 	for i := range 6 {
 		from.SetRGBA(i%3, i/3, color.RGBA{R: uint8('a' + i), A: 255}) // abc, def
@@ -116,12 +117,12 @@ func TestCornersAreTurned(t *testing.T) {
 			}
 		}
 		if got != want {
-			t.Errorf("%d: %s, want %s", o, got, want)
+			t.Errorf("%d: got %s, want %s", o, got, want)
 		}
 	}
 }
 
-// bomb is a PNG of one colour, of some kilobytes, that unpacks to w times h.
+// bomb returns a single-color PNG of a few kilobytes that decompresses to w by h pixels.
 func bomb(w, h uint32) []byte {
 	var data bytes.Buffer
 	z := zlib.NewWriter(&data)
@@ -146,14 +147,14 @@ func bomb(w, h uint32) []byte {
 // Pictures that are too large, or don't decode, are sent without a thumbnail.
 func TestPicturesWithoutThumbnail(t *testing.T) {
 	file := asJPEG(t, halves(400, 300))
-	progressive := bytes.Replace(file, []byte{0xff, 0xc0}, []byte{0xff, 0xc2}, 1) // its scans make no sense then
+	progressive := bytes.Replace(file, []byte{0xff, 0xc0}, []byte{0xff, 0xc2}, 1) // this makes its scans invalid
 	for name, c := range map[string]struct {
 		file []byte
 		w    int
 	}{
 		"unpacks to 400 megapixels": {bomb(20_000, 20_000), 20_000},
 		"a long strip":              {bomb(100_000, 1), 100_000},
-		"of a kind it is not":       {progressive, 400},
+		"mislabeled as progressive": {progressive, 400},
 	} {
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
@@ -168,8 +169,7 @@ func TestPicturesWithoutThumbnail(t *testing.T) {
 	}
 }
 
-// Decoding ends when nobody waits any more, or after too long.
-func TestDecodingEnds(t *testing.T) {
+func TestDecodingStopsWhenContextEnds(t *testing.T) {
 	file := asJPEG(t, halves(400, 300))
 	in := io.NewSectionReader(bytes.NewReader(file), 0, int64(len(file)))
 	p, err := readPicture(in, "image/jpeg")
@@ -183,7 +183,7 @@ func TestDecodingEnds(t *testing.T) {
 	}
 }
 
-// Ordinary pictures have a thumbnail up to the limit of pixels; only rare ones reach that of memory before.
+// Ordinary images get a thumbnail up to the pixel limit. Only rare ones reach the memory limit first.
 func TestOrdinaryPicturesFitIntoMemory(t *testing.T) {
 	m := halves(64, 64)
 	for name, c := range map[string]struct {

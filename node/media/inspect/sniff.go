@@ -10,7 +10,8 @@ import (
 	"github.com/gabriel-vasile/mimetype"
 )
 
-// formatOfContent returns the format of a file according to its bytes. head is its beginning, and detected is what mimetype makes of head.
+// formatOfContent returns the format of a file according to its bytes. head is its beginning, and detected is package
+// mimetype's result for head.
 func formatOfContent(in *io.SectionReader, head []byte, detected *mimetype.MIME, c content) format {
 	found := format{mimetype: c.mimetype, extensions: c.extension}
 	if found.mimetype == zipType {
@@ -64,7 +65,7 @@ func officeType(in *io.SectionReader) string {
 	return zipType
 }
 
-// limitedReaderAt fails once it has been asked for more than a number of bytes.
+// limitedReaderAt fails once its reads exceed a total number of bytes.
 type limitedReaderAt struct {
 	from io.ReaderAt
 	left int

@@ -7,14 +7,15 @@ import (
 	"time"
 )
 
-// frame reads the first 7 bytes of a frame: its size in bytes, and how long it plays. The size is 0 if it is none.
-type frame func(head [7]byte) (size int, plays time.Duration)
+// frameParser returns the size in bytes and the duration of an audio frame, given its first 7 bytes. The size is 0 for
+// an invalid frame.
+type frameParser func(head [7]byte) (size int, duration time.Duration)
 
-// soundLength adds up the frames of MP3, AAC and AMR, which have no header that tells their duration. It returns 0 for others, and for
-// files of which a part can't be read, since no duration is better than a wrong one.
-func soundLength(in *io.SectionReader, kind string) time.Duration {
+// audioDuration adds up the frames of MP3, AAC and AMR, which have no header with their duration. It returns 0 for
+// other formats, and for files that are partly unreadable, since a missing duration is better than a wrong one.
+func audioDuration(in *io.SectionReader, kind string) time.Duration {
 	r := bufio.NewReaderSize(io.NewSectionReader(in, 0, in.Size()), 64<<10)
-	next, skip := frame(nil), 0
+	next, skip := frameParser(nil), 0
 	start, _ := r.Peek(10)
 	switch {
 	case kind == "audio/mpeg":
@@ -34,11 +35,11 @@ func soundLength(in *io.SectionReader, kind string) time.Duration {
 		var head [7]byte
 		begin, _ := r.Peek(len(head))
 		copy(head[:], begin)
-		size, plays := next(head)
+		size, duration := next(head)
 		if size == 0 {
 			break
 		}
-		length += plays
+		length += duration
 		n, _ := r.Discard(size)
 		left -= int64(size)
 		if n < size {
@@ -59,16 +60,16 @@ func id3Size(start []byte) int {
 	return 10 + int(start[6]&127)<<21 + int(start[7]&127)<<14 + int(start[8]&127)<<7 + int(start[9]&127)
 }
 
-// maxTags is the size in bytes of what may follow the last frame: names, texts.
+// maxTags is how many bytes of metadata may follow the last frame.
 const maxTags = 16 << 10
 
-// Bit rates of MP3 in kbit/s, of MPEG 1 and of its successors for low sampling rates.
+// MP3 bit rates in kbit/s, for MPEG-1 and for its low-sample-rate extensions.
 var (
 	mpeg1 = [16]int{0, 32, 40, 48, 56, 64, 80, 96, 112, 128, 160, 192, 224, 256, 320}
 	mpeg2 = [16]int{0, 8, 16, 24, 32, 40, 48, 56, 64, 80, 96, 112, 128, 144, 160}
 )
 
-func mp3Frame(head [7]byte) (size int, plays time.Duration) {
+func mp3Frame(head [7]byte) (size int, duration time.Duration) {
 	version, rate := head[1]>>3&3, [4]int{44100, 48000, 32000}[head[2]>>2&3]
 	if head[0] != 0xff || head[1]&0xe6 != 0xe2 || version == 1 || rate == 0 {
 		return 0, 0
@@ -83,22 +84,23 @@ func mp3Frame(head [7]byte) (size int, plays time.Duration) {
 	if kbits == 0 {
 		return 0, 0
 	}
-	return samples/8*kbits*1000/rate + int(head[2]>>1&1), playing(samples, rate)
+	return samples/8*kbits*1000/rate + int(head[2]>>1&1), samplesDuration(samples, rate)
 }
 
-// adtsFrame reads a frame of AAC as it is streamed.
-func adtsFrame(head [7]byte) (size int, plays time.Duration) {
+// adtsFrame parses an AAC frame in ADTS format.
+func adtsFrame(head [7]byte) (size int, duration time.Duration) {
 	rates := [16]int{96000, 88200, 64000, 48000, 44100, 32000, 24000, 22050, 16000, 12000, 11025, 8000, 7350}
 	rate := rates[head[2]>>2&15]
 	size = int(head[3]&3)<<11 | int(head[4])<<3 | int(head[5]>>5)
 	if head[0] != 0xff || head[1]&0xf6 != 0xf0 || rate == 0 || size < len(head) {
 		return 0, 0
 	}
-	return size, playing(1024*int(head[6]&3+1), rate)
+	return size, samplesDuration(1024*int(head[6]&3+1), rate)
 }
 
-// amrFrame reads frames whose sizes, without the first byte, are known by their type; types beyond are silence.
-func amrFrame(sizes []int) frame {
+// amrFrame returns a parser for AMR frames. sizes holds the frame size by type, without the first byte; other types are
+// silence.
+func amrFrame(sizes []int) frameParser {
 	return func(head [7]byte) (int, time.Duration) {
 		size := 1
 		if kind := int(head[0] >> 3 & 15); kind < len(sizes) {
@@ -108,6 +110,6 @@ func amrFrame(sizes []int) frame {
 	}
 }
 
-func playing(samples, rate int) time.Duration {
+func samplesDuration(samples, rate int) time.Duration {
 	return time.Duration(samples) * time.Second / time.Duration(rate)
 }

@@ -12,13 +12,13 @@ import (
 	"github.com/gabriel-vasile/mimetype"
 )
 
-// squareQuality is that of the JPEG that Square returns: some 100 KB of a photograph with 640 pixels a side.
+// squareQuality is the JPEG quality that Square uses. It yields about 100 KB for a 640 by 640 photograph.
 const squareQuality = 85
 
-// Square returns the middle of a JPEG or PNG, which has size bytes, as a JPEG with side pixels a side. The error is a Refusal, the
-// context's, or that of reading f.
+// Square crops a JPEG or PNG of size bytes to its central square, and returns that as a JPEG of side by side pixels.
+// The error is a RejectedError, the context's error, or a read error of f.
 func Square(ctx context.Context, f io.ReaderAt, size int64, side int) ([]byte, error) {
-	in := io.NewSectionReader(wanted{ctx, f}, 0, size)
+	in := io.NewSectionReader(contextReaderAt{ctx, f}, 0, size)
 	head := make([]byte, min(size, 3072))
 	if _, err := in.ReadAt(head, 0); err != nil && !errors.Is(err, io.EOF) {
 		return nil, fmt.Errorf("reading the picture: %w", err)
@@ -33,7 +33,7 @@ func Square(ctx context.Context, f io.ReaderAt, size int64, side int) ([]byte, e
 	}
 	var square *image.RGBA
 	if err == nil {
-		square, err = p.middle(ctx, in, side)
+		square, err = p.cropCenter(ctx, in, side)
 	}
 	if err := ctx.Err(); err != nil {
 		return nil, err
@@ -46,15 +46,15 @@ func Square(ctx context.Context, f io.ReaderAt, size int64, side int) ([]byte, e
 	return b.Bytes(), err
 }
 
-// middle decodes the picture, and returns the largest square in its middle in another size, as it is to be seen.
-func (p picture) middle(ctx context.Context, in *io.SectionReader, side int) (*image.RGBA, error) {
-	if err := decoding.Acquire(ctx, p.cost); err != nil {
+// cropCenter decodes the image and returns its largest central square, scaled and in display orientation.
+func (p picture) cropCenter(ctx context.Context, in *io.SectionReader, side int) (*image.RGBA, error) {
+	if err := decodeMemory.Acquire(ctx, p.cost); err != nil {
 		return nil, err
 	}
-	defer decoding.Release(p.cost)
-	ctx, cancel := context.WithTimeout(ctx, maxTime)
+	defer decodeMemory.Release(p.cost)
+	ctx, cancel := context.WithTimeout(ctx, decodeTimeout)
 	defer cancel()
-	square, err := p.drawn(ctx, in, func(whole image.Rectangle) (part image.Rectangle, width, height int) {
+	square, err := p.render(ctx, in, func(whole image.Rectangle) (part image.Rectangle, width, height int) {
 		length := min(whole.Dx(), whole.Dy())
 		from := whole.Min.Add(image.Pt((whole.Dx()-length)/2, (whole.Dy()-length)/2))
 		return image.Rectangle{Min: from, Max: from.Add(image.Pt(length, length))}, side, side
@@ -62,5 +62,5 @@ func (p picture) middle(ctx context.Context, in *io.SectionReader, side int) (*i
 	if err != nil {
 		return nil, err
 	}
-	return p.turn.apply(square), nil
+	return p.orientation.apply(square), nil
 }

@@ -11,18 +11,18 @@ import (
 	"testing"
 )
 
-// The picture of a group is the middle of a photo, as it was taken. halves are red on the left and blue on the right.
-func TestSquares(t *testing.T) {
+// A group picture is the center of a photo, in display orientation. halves is red on the left and blue on the right.
+func TestSquareCropsCenter(t *testing.T) {
 	const side = 64
 	for name, c := range map[string]struct {
 		file        []byte
-		first, last string // colours in the corners at the top left and at the bottom right
+		first, last string // colors of the top left and bottom right corners
 	}{
-		"wide":      {asPNG(t, halves(600, 200)), "red", "blue"},
-		"high":      {asJPEG(t, halves(200, 600)), "red", "blue"},
-		"small":     {asPNG(t, halves(10, 10)), "red", "blue"},
-		"on a side": {withOrientation(asJPEG(t, halves(300, 200)), 8, binary.BigEndian), "blue", "red"},
-		"on white":  {asPNG(t, image.NewNRGBA(image.Rect(0, 0, 80, 80))), "white", "white"},
+		"wide":        {asPNG(t, halves(600, 200)), "red", "blue"},
+		"high":        {asJPEG(t, halves(200, 600)), "red", "blue"},
+		"small":       {asPNG(t, halves(10, 10)), "red", "blue"},
+		"rotated":     {withOrientation(asJPEG(t, halves(300, 200)), 8, binary.BigEndian), "blue", "red"},
+		"transparent": {asPNG(t, image.NewNRGBA(image.Rect(0, 0, 80, 80))), "white", "white"},
 	} {
 		square, err := Square(t.Context(), bytes.NewReader(c.file), int64(len(c.file)), side)
 		if err != nil {
@@ -33,17 +33,17 @@ func TestSquares(t *testing.T) {
 		if err != nil || m.Bounds() != image.Rect(0, 0, side, side) {
 			t.Fatalf("%s: %v %v", name, m, err)
 		}
-		if first, last := colour(m.At(1, 1)), colour(m.At(side-2, side-2)); first != c.first || last != c.last {
+		if first, last := colorName(m.At(1, 1)), colorName(m.At(side-2, side-2)); first != c.first || last != c.last {
 			t.Errorf("%s: from %s to %s, want %s to %s", name, first, last, c.first, c.last)
 		}
 	}
 }
 
-// What is no picture, or unpacks to a huge one, is refused before it is decoded, and the caller learns why.
-func TestSquaresRefused(t *testing.T) {
+// Invalid and oversized images are rejected with an explanation.
+func TestSquareRejectsInvalidImages(t *testing.T) {
 	for name, c := range map[string]struct {
-		file []byte
-		says string
+		file    []byte
+		wantErr string
 	}{
 		"a text":              {[]byte("hola"), "text/plain"},
 		"nothing":             {nil, "must be a JPEG or PNG"},
@@ -52,7 +52,7 @@ func TestSquaresRefused(t *testing.T) {
 		"a picture cut short": {asPNG(t, halves(400, 300))[:200], "does not open"},
 	} {
 		_, err := Square(t.Context(), bytes.NewReader(c.file), int64(len(c.file)), 64)
-		if refusal, ok := errors.AsType[Refusal](err); !ok || !strings.Contains(refusal.Error(), c.says) {
+		if rejected, ok := errors.AsType[Refusal](err); !ok || !strings.Contains(rejected.Error(), c.wantErr) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

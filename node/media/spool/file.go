@@ -7,32 +7,32 @@ import (
 	"sync"
 )
 
-// block is the memory of a small file: most pictures, voice notes and stickers fit.
+// block is the buffer of a small file. Most pictures, voice notes and stickers fit into one.
 type block [256 << 10]byte
 
-// maxBlocks is how many files a spool has in memory at once. Others go to the disk from their first byte.
+// maxBlocks is how many files a spool keeps in memory at a time. Further files start on disk.
 const maxBlocks = 64
 
 var freeBlocks = sync.Pool{New: func() any { return new(block) }}
 
-// File is a file whose space grows with it. One goroutine writes.
+// File is a temporary file that reserves space as it grows. Only one goroutine may write to it.
 type File struct {
-	of    *Spool
-	by    string
-	taken int64
+	spool    *Spool
+	owner    string
+	reserved int64
 
-	mu     sync.RWMutex // guards what follows: an upload that was given up may still read when the file is closed
+	mu     sync.RWMutex // guards the fields below; an abandoned upload may still be reading when the file is closed
 	size   int64
-	memory *block   // nil: the file is on the disk
-	disk   *os.File // nil: it is in memory, or closed
+	memory *block   // nil if the file is on disk
+	disk   *os.File // nil if the file is in memory or closed
 }
 
-// step is how many bytes are reserved at once.
-const step = 1 << 20
+// reserveStep is how many bytes are reserved at a time.
+const reserveStep = 1 << 20
 
-// Open returns an empty file. by names who answers for its space: an account, or a key.
-func (s *Spool) Open(by string) (*File, error) {
-	f := &File{of: s, by: by}
+// Open returns an empty file. owner is the account or API key that its space is charged to.
+func (s *Spool) Open(owner string) (*File, error) {
+	f := &File{spool: s, owner: owner}
 	select {
 	case s.blocks <- struct{}{}:
 		f.memory = freeBlocks.Get().(*block)
@@ -42,9 +42,9 @@ func (s *Spool) Open(by string) (*File, error) {
 	}
 }
 
-// create makes the file one on the disk.
+// create creates the file on disk and unlinks it.
 func (f *File) create() error {
-	disk, err := os.CreateTemp(f.of.dir, "media-*")
+	disk, err := os.CreateTemp(f.spool.dir, "media-*")
 	if err != nil {
 		return fmt.Errorf("%w: %v", ErrFull, err)
 	}
@@ -56,32 +56,32 @@ func (f *File) create() error {
 	return nil
 }
 
-// forget gives the file's memory back.
-func (f *File) forget() {
+// releaseMemory returns the file's block to the pool.
+func (f *File) releaseMemory() {
 	if f.memory != nil {
 		freeBlocks.Put(f.memory)
 		f.memory = nil
-		<-f.of.blocks
+		<-f.spool.blocks
 	}
 }
 
-// Write appends b. Its error is ErrFull.
+// Write appends b. Any error wraps ErrFull.
 func (f *File) Write(b []byte) (int, error) { return f.WriteAt(b, f.size) }
 
-// WriteAt writes b at an offset. Its error is ErrFull.
+// WriteAt writes b at an offset. Any error wraps ErrFull.
 func (f *File) WriteAt(b []byte, offset int64) (int, error) {
 	end := offset + int64(len(b))
-	for end > f.taken {
-		if err := f.of.take(f.by, step); err != nil {
+	for end > f.reserved {
+		if err := f.spool.reserve(f.owner, reserveStep); err != nil {
 			return 0, err
 		}
-		f.taken += step
+		f.reserved += reserveStep
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.memory != nil && end <= int64(len(f.memory)) {
 		if offset > f.size {
-			clear(f.memory[f.size:offset]) // it had another file's bytes
+			clear(f.memory[f.size:offset]) // the block may hold another file's data
 		}
 		f.size = max(f.size, end)
 		return copy(f.memory[offset:], b), nil
@@ -106,11 +106,11 @@ func (f *File) moveToDisk() error {
 	if _, err := f.disk.Write(f.memory[:f.size]); err != nil {
 		return fmt.Errorf("%w: %v", ErrFull, err)
 	}
-	f.forget()
+	f.releaseMemory()
 	return nil
 }
 
-// ReadAt reads a part of the file.
+// ReadAt implements io.ReaderAt.
 func (f *File) ReadAt(b []byte, offset int64) (int, error) {
 	f.mu.RLock()
 	defer f.mu.RUnlock()
@@ -129,10 +129,10 @@ func (f *File) ReadAt(b []byte, offset int64) (int, error) {
 	return n, nil
 }
 
-// Size returns how many bytes the file has.
+// Size returns the size of the file in bytes.
 func (f *File) Size() int64 { return f.size }
 
-// Truncate makes the file shorter. It keeps its space.
+// Truncate shortens the file. Its space stays reserved.
 func (f *File) Truncate(size int64) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -143,13 +143,13 @@ func (f *File) Truncate(size int64) error {
 	return f.disk.Truncate(size)
 }
 
-// Close drops the file, and gives its space back.
+// Close deletes the file and releases its space.
 func (f *File) Close() error {
-	f.of.giveBack(f.by, f.taken)
-	f.taken = 0
+	f.spool.release(f.owner, f.reserved)
+	f.reserved = 0
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.forget()
+	f.releaseMemory()
 	if f.disk == nil {
 		return nil
 	}

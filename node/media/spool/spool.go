@@ -1,5 +1,6 @@
-// Package spool has temporary files: small ones in memory, since it takes longer to create a file than to encrypt one, and others on disk
-// without a name. A file is gone once it is closed, or with the process. All files of a node share one bound of bytes.
+// Package spool provides temporary files with a shared limit on their total size. Small files stay in memory, since
+// creating a file takes longer than encrypting one. Larger ones are unlinked files on disk. A file disappears when it
+// is closed or the process exits.
 package spool
 
 import (
@@ -7,50 +8,50 @@ import (
 	"sync"
 )
 
-// ErrFull means that the disk is full, or the space of the spool, or the part of it that one user may have. It can pass by itself.
+// ErrFull means that the disk, the spool, or one owner's share of the spool is full. The condition is temporary.
 var ErrFull = errors.New("no space for more files")
 
 // Spool is a directory for temporary files. It is safe for concurrent use.
 type Spool struct {
-	dir  string
-	most int64 // bytes
+	dir      string
+	maxBytes int64 // bytes
 
-	mu    sync.Mutex // guards what follows
-	taken int64
-	by    map[string]int64
+	mu       sync.Mutex // guards the fields below
+	reserved int64
+	byOwner  map[string]int64
 
-	blocks chan struct{} // a place for each block in use
+	blocks chan struct{} // semaphore for the blocks in use
 }
 
-// New returns a spool in a directory, "" for the system's, with a space of so many bytes.
+// New returns a spool that holds up to space bytes in dir, or in the system's temporary directory if dir is "".
 func New(dir string, space int64) *Spool {
-	return &Spool{dir: dir, most: space, by: make(map[string]int64), blocks: make(chan struct{}, maxBlocks)}
+	return &Spool{dir: dir, maxBytes: space, byOwner: make(map[string]int64), blocks: make(chan struct{}, maxBlocks)}
 }
 
-// take reserves n bytes. One user may have three quarters of the space; "" is nobody in particular.
-func (s *Spool) take(by string, n int64) error {
+// reserve reserves n bytes. One owner may use three quarters of the space. The owner "" has no such limit.
+func (s *Spool) reserve(owner string, n int64) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.taken+n > s.most || by != "" && s.by[by]+n > s.most/4*3 {
+	if s.reserved+n > s.maxBytes || owner != "" && s.byOwner[owner]+n > s.maxBytes/4*3 {
 		return ErrFull
 	}
-	s.taken += n
-	s.by[by] += n
+	s.reserved += n
+	s.byOwner[owner] += n
 	return nil
 }
 
-func (s *Spool) giveBack(by string, n int64) {
+func (s *Spool) release(owner string, n int64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.taken -= n
-	if s.by[by] -= n; s.by[by] == 0 {
-		delete(s.by, by)
+	s.reserved -= n
+	if s.byOwner[owner] -= n; s.byOwner[owner] == 0 {
+		delete(s.byOwner, owner)
 	}
 }
 
-// Taken returns how many bytes are reserved for files.
+// Reserved returns how many bytes are reserved for files.
 func (s *Spool) Taken() int64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.taken
+	return s.reserved
 }

@@ -9,10 +9,10 @@ import (
 	"testing"
 )
 
-// A file has no name, and its space comes back once, however often it is closed.
-func TestSpaceComesBack(t *testing.T) {
+// A file has no directory entry, and its space is released once, however often it is closed.
+func TestCloseReleasesSpace(t *testing.T) {
 	dir := t.TempDir()
-	s := New(dir, 8*step)
+	s := New(dir, 8*reserveStep)
 	f, err := s.Open("51")
 	if err != nil {
 		t.Fatal(err)
@@ -27,41 +27,41 @@ func TestSpaceComesBack(t *testing.T) {
 	if err := f.Truncate(0); err != nil || f.Size() != 0 {
 		t.Errorf("%d bytes are left: %v", f.Size(), err)
 	}
-	if entries, _ := os.ReadDir(dir); len(entries) > 0 || s.Taken() != step {
-		t.Errorf("%v in the directory, %d bytes taken", entries, s.Taken())
+	if entries, _ := os.ReadDir(dir); len(entries) > 0 || s.Taken() != reserveStep {
+		t.Errorf("directory has %v, %d bytes reserved", entries, s.Taken())
 	}
 	_, _ = f.Close(), f.Close()
 	if s.Taken() != 0 {
-		t.Errorf("%d bytes are taken after the end", s.Taken())
+		t.Errorf("%d bytes still reserved after Close", s.Taken())
 	}
 }
 
-// One user leaves a quarter to others, and all together have no more than there is.
+// One owner leaves a quarter of the space to the others, and the total never exceeds the limit.
 func TestSpaceIsBounded(t *testing.T) {
-	s := New(t.TempDir(), 8*step)
-	write := func(by string) (n int, err error) {
-		f, err := s.Open(by)
+	s := New(t.TempDir(), 8*reserveStep)
+	write := func(owner string) (n int, err error) {
+		f, err := s.Open(owner)
 		if err != nil {
 			t.Fatal(err)
 		}
 		t.Cleanup(func() { _ = f.Close() })
 		for ; err == nil; n++ {
-			_, err = f.Write(make([]byte, step))
+			_, err = f.Write(make([]byte, reserveStep))
 		}
 		return n - 1, err
 	}
 	for _, c := range []struct {
-		by   string
-		most int
+		owner string
+		want  int
 	}{{"51", 6}, {"52", 2}, {"53", 0}} {
-		if n, err := write(c.by); n != c.most || !errors.Is(err, ErrFull) {
-			t.Errorf("%s had %d pieces, want %d: %v", c.by, n, c.most, err)
+		if n, err := write(c.owner); n != c.want || !errors.Is(err, ErrFull) {
+			t.Errorf("%s wrote %d chunks, want %d: %v", c.owner, n, c.want, err)
 		}
 	}
 }
 
 func TestMissingDirectory(t *testing.T) {
-	f, err := New(t.TempDir()+"/none", 2*step).Open("")
+	f, err := New(t.TempDir()+"/none", 2*reserveStep).Open("")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -71,9 +71,9 @@ func TestMissingDirectory(t *testing.T) {
 	}
 }
 
-// A file is the same in memory and on the disk, and while it moves there.
-func TestFilesGrowOutOfMemory(t *testing.T) {
-	s := New(t.TempDir(), 1000*step)
+// A file reads the same in memory, on disk, and after moving to disk.
+func TestLargeFilesMoveToDisk(t *testing.T) {
+	s := New(t.TempDir(), 1000*reserveStep)
 	open := func() *File {
 		f, err := s.Open("")
 		if err != nil {
@@ -92,7 +92,7 @@ func TestFilesGrowOutOfMemory(t *testing.T) {
 			for _, from := range []int{0, size / 2, size - 1} {
 				got, err := io.ReadAll(io.NewSectionReader(f, int64(from), int64(size)))
 				if err != nil || !bytes.Equal(got, whole[from:size]) {
-					t.Errorf("%d bytes behind %d of %d: %v", len(got), from, size, err)
+					t.Errorf("read %d bytes at offset %d of %d: %v", len(got), from, size, err)
 				}
 			}
 		}
@@ -110,9 +110,9 @@ func TestFilesGrowOutOfMemory(t *testing.T) {
 	grow(f)
 }
 
-// A closed file can't be read: its memory is another's by then. What nobody wrote is zero.
+// A closed file can't be read, because its memory may belong to another file. Unwritten bytes are zero.
 func TestMemoryIsNotShared(t *testing.T) {
-	s := New(t.TempDir(), 10*step)
+	s := New(t.TempDir(), 10*reserveStep)
 	f, err := s.Open("")
 	if err != nil {
 		t.Fatal(err)
