@@ -46,8 +46,10 @@ func TestErrorsDoNotRevealInternalNames(t *testing.T) {
 	private := netguard.New(false)
 	c := New(Config{Transport: newTransport(private, 0), Metrics: prometheus.NewRegistry(), Log: slog.New(slog.DiscardHandler)})
 	service := &Desk{Gate: private}
+	server := httptest.NewServer(http.NotFoundHandler())
+	defer server.Close()
 	var reasons []string
-	for _, url := range []string{"http://localhost:1/", "http://no..name/"} {
+	for _, url := range []string{strings.Replace(server.URL, "127.0.0.1", "localhost", 1), "http://no..name/"} {
 		w := account.Webhook{URL: url, Events: []string{"*"}, Signature: "none", Format: "event", Media: "link"}
 		if err := service.validate(&w, new(account.Webhook)); (err == nil) != strings.Contains(url, "no..name") {
 			t.Errorf("%s: %v", url, err)

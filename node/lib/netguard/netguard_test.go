@@ -56,10 +56,13 @@ func TestLocalGuardAllowsLoopback(t *testing.T) {
 
 // A caller can't tell a name in the nodes' network from one that doesn't exist. The log has the difference.
 func TestRejectionsAreIndistinguishable(t *testing.T) {
+	server := httptest.NewServer(http.NotFoundHandler())
+	defer server.Close()
+	_, port, _ := net.SplitHostPort(server.Listener.Addr().String())
 	for host, cause := range map[string]string{"localhost": "prohibited IP address", "no..name": "no such host"} {
 		var log bytes.Buffer
 		g := New(false).Logged(slog.New(slog.NewTextHandler(&log, nil)))
-		_, err := g.Dialer(net.Dialer{})(t.Context(), "tcp", host+":1")
+		_, err := g.Dialer(net.Dialer{})(t.Context(), "tcp", net.JoinHostPort(host, port))
 		if !errors.Is(err, ErrPrivate) || Text(err) != ErrPrivate.Error() || !strings.Contains(log.String(), cause) {
 			t.Errorf("%s: %v, log: %s", host, err, &log)
 		}
