@@ -145,9 +145,7 @@ func TestTheAddressBookWaitsForTheStore(t *testing.T) {
 // awaitFetches waits for the fetches of app state that a session has begun, by queuing behind them. Use it before a stop that would meet
 // one: whatsmeow has a race if a query is cancelled while it is written, and its answer has already come.
 func awaitFetches(t *testing.T, s *Session) {
-	s.mu.Lock()
-	client := s.sender
-	s.mu.Unlock()
+	client := s.conn.Current().Client
 	for range appstate.AllPatchNames { // each may let one more pass
 		_ = client.FetchAppState(t.Context(), appstate.WAPatchCriticalUnblockLow, false, false) // only the wait counts
 	}

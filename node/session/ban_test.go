@@ -34,7 +34,7 @@ func TestFaultA7BanIsStored(t *testing.T) {
 		}
 		for range 5 { // requests pair nothing
 			s.Wake()
-			_ = s.RenewQR(context.Background())
+			_ = s.pairer.RenewQR(context.Background())
 			if now := s.Snapshot(); now.State != account.DisconnectedBanned || now.Pending {
 				t.Fatalf("a request leads to %+v", now)
 			}
@@ -42,7 +42,7 @@ func TestFaultA7BanIsStored(t *testing.T) {
 		if n := w.asked(); n != asked {
 			t.Errorf("WhatsApp was asked %d times after the ban", n-asked)
 		}
-		if err := s.Restart(context.Background()); err != nil {
+		if err := s.operator.Restart(context.Background()); err != nil {
 			t.Fatal(err)
 		}
 		qr := w.waitFor(s, account.QRRequired)
@@ -76,21 +76,21 @@ func TestFaultD9RestartEndsABan(t *testing.T) {
 	w.fault(fault.Fault{Kind: fault.Ban})
 	w.waitFor(s, account.DisconnectedBanned)
 	w.emu.ClearFaults()
-	if err := s.Restart(context.Background()); err != nil {
+	if err := s.operator.Restart(context.Background()); err != nil {
 		t.Fatal(err)
 	}
 	w.waitFor(s, account.Ready)
 	// Several restarts at once cause a single new login.
 	logins := w.emu.Devices()[0].Logins
 	for range 3 {
-		if err := s.Restart(context.Background()); err != nil {
+		if err := s.operator.Restart(context.Background()); err != nil {
 			t.Fatal(err)
 		}
 	}
 	if now := s.Snapshot(); now.Pending || now.State != account.Ready {
 		t.Errorf("a session that has just come to READY begins again: %+v", now)
 	}
-	s.stepAt(time.Now().Add(time.Minute), lifecycle.Restart{})
+	s.state.stepAt(time.Now().Add(time.Minute), lifecycle.Restart{})
 	w.eventually("another login", func() bool { return w.emu.Devices()[0].Logins > logins })
 	w.waitFor(s, account.Ready)
 }

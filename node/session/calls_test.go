@@ -10,7 +10,6 @@ import (
 
 	"session-manager/bench/emulator/phone"
 	"session-manager/node/account"
-	"session-manager/node/ownership"
 	"session-manager/node/payload"
 )
 
@@ -172,8 +171,8 @@ func TestACallOfWhichNothingIsHeard(t *testing.T) {
 	m := newMemory(t)
 	s := w.pair(m)
 	id := w.ring(m, friend, phone.Calling{})
-	s.expireCall(id)
-	s.expireCall(id)
+	s.calls.Expire(id)
+	s.calls.Expire(id)
 	if got := m.ends(); !slices.Equal(got, []string{"missed"}) {
 		t.Errorf("it has ended by %q", got)
 	}
@@ -209,17 +208,22 @@ func TestRejectedCallersGetAText(t *testing.T) {
 	if inbox := w.inbox(friend); len(inbox) != 1 || inbox[0].Text != "Escribinos, por favor" {
 		t.Errorf("who has called twice got %+v", inbox)
 	}
-	c, _ := s.calls.get(w.ring(m, friend, phone.Calling{}))
+	c := m.call(t, w.ring(m, friend, phone.Calling{}))
 	c.At = time.Now().Add(61 * time.Minute).UTC().Format(time.RFC3339)
-	s.reply(&c.Call, "Escribinos, por favor")
+	s.calls.Reply(&c, "Escribinos, por favor")
 	w.eventually("another text after an hour", func() bool { return len(w.inbox(friend)) == 2 })
 }
 
-// A process that was paused beyond its lease says nothing to WhatsApp.
-func TestNoCallIsRejectedAfterTheLease(t *testing.T) {
-	lease := ownership.NewLease(1, time.Now().Add(-time.Hour), time.Minute, time.Second)
-	s := &Session{hold: ownership.NewHold(t.Context(), 51, ownership.Token{Generation: 1, Revision: 1}, lease)}
-	if err := s.reject(t.Context(), nil, &payload.Call{ID: "A"}); !errors.Is(err, ownership.ErrLeaseLost) {
-		t.Errorf("%v", err)
+// call returns the call with an ID, as its call.received event describes it.
+func (m *memory) call(t *testing.T, id string) payload.Call {
+	t.Helper()
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for _, in := range m.incoming {
+		if c, err := payload.ParseCall(in.JSON); err == nil && in.Event == account.EventCall && in.MessageID == id {
+			return c
+		}
 	}
+	t.Fatalf("call %s is not stored", id)
+	return payload.Call{}
 }

@@ -15,7 +15,9 @@ import (
 	"session-manager/bench/testkit/samples"
 	"session-manager/node/account"
 	"session-manager/node/lib/autokey"
+	"session-manager/node/ownership"
 	"session-manager/node/payload"
+	"session-manager/node/session/internal/addr"
 )
 
 // sendAs sends a message under a key, with a hash of its content as the API computes it.
@@ -53,7 +55,7 @@ func (w *world) acts(m *memory, do func(string, phone.Writing) (string, error), 
 // storeChange stores an edit or a deletion of author's message without checking who sent it, as earlier releases do.
 func (w *world) storeChange(m *memory, event, chat, by, id, author string) {
 	w.t.Helper()
-	jid, err := ParseRecipient(chat)
+	jid, err := addr.ParseRecipient(chat)
 	w.must(err)
 	p := payload.Message{
 		ID: "CHANGE", Chat: jid.String(), From: by + "@s.whatsapp.net", Group: jid.Server == types.GroupServer,
@@ -163,9 +165,12 @@ func TestRetriesOfChanges(t *testing.T) {
 	expect("deletion", deletion, true)
 	expect("edit", edit, true)
 
-	s.bodies.mu.Lock()
-	s.bodies.keys[withoutKey].state = open // the caller never got the response
-	s.bodies.mu.Unlock()
+	stored, _, _ := m.StoredSend(t.Context(), withoutKey)
+	body, err := s.sender.Unconfirmed.Begin(t.Context(), withoutKey, stored.BodyHash)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.sender.Unconfirmed.End(body, true, ownership.ErrUnknownOutcome) // the caller never got the response
 	expect(autokey.NewKey(), edit, true)
 
 	m.interrupt("deletion")
@@ -216,7 +221,7 @@ func TestReadMarksThatCannotWorkAreRejected(t *testing.T) {
 		"a group":            {account.MarkRead{Chat: group, IDs: []string{inGroup}}, nil},
 		"unknown to the log": {account.MarkRead{Chat: friend, IDs: []string{"UNKNOWN", theirs}}, nil},
 	} {
-		if err := s.MarkRead(t.Context(), &c.mark); !errors.Is(err, c.want) {
+		if err := s.sender.MarkRead(t.Context(), &c.mark); !errors.Is(err, c.want) {
 			t.Errorf("%s: got %v, want %v", name, err, c.want)
 		}
 	}

@@ -4,14 +4,11 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
-	"reflect"
 	"sync"
 	"sync/atomic"
 	"testing"
 
-	"go.mau.fi/whatsmeow"
 	waBinary "go.mau.fi/whatsmeow/binary"
-	wastore "go.mau.fi/whatsmeow/store"
 
 	"session-manager/bench/emulator"
 	"session-manager/bench/emulator/fault"
@@ -107,33 +104,6 @@ func TestReasonBehindQueuedMessagesIsNotMissed(t *testing.T) {
 	}
 }
 
-func TestLastStanzaIsReadAsWhatsmeowReadsIt(t *testing.T) {
-	var stanzas []waBinary.Node
-	for _, code := range []string{"400", "401", "402", "403", "405", "406", "409", "413", "414", "429", "515"} {
-		stanzas = append(stanzas, waBinary.Node{Tag: "stream:error", Attrs: waBinary.Attrs{"code": code}},
-			waBinary.Node{Tag: "failure", Attrs: waBinary.Attrs{"reason": code, "code": "101", "expire": "60", "message": "text"}})
-	}
-	stanzas = append(stanzas, fault.Fault{Tag: "conflict"}.StreamError(), fault.Fault{Tag: "conflict", Code: 401}.StreamError())
-	for _, n := range stanzas {
-		client := whatsmeow.NewClient(&wastore.Device{Container: keptContainer{}}, nil)
-		client.DisableLoginAutoReconnect, client.RefreshCAT = true, func(context.Context) error { return errNoToken }
-		emitted := make(chan any, 1)
-		client.AddEventHandler(func(event any) { emitted <- event })
-		//lint:ignore SA1019 the test compares with whatsmeow's own handlers
-		internals := client.DangerousInternals()
-		if n.Tag == "failure" {
-			internals.HandleConnectFailure(t.Context(), &n)
-		} else {
-			internals.HandleStreamError(t.Context(), &n)
-		}
-		closing := make(closingReason, 1)
-		closing.note(&n)
-		if got, want := closing.take(), <-emitted; !reflect.DeepEqual(got, want) {
-			t.Errorf("%s: got %#v, want %#v", n, got, want)
-		}
-	}
-}
-
 // On a busy machine, whatsmeow may decode the last stanza long after it has reported the end of the socket.
 func TestLateReasonPreventsTheNextLogin(t *testing.T) {
 	w := newWorld(t)
@@ -146,7 +116,7 @@ func TestLateReasonPreventsTheNextLogin(t *testing.T) {
 		t.Fatal(err)
 	}
 	w.waitFor(s, account.DisconnectedRecoverable)
-	closing.note(&waBinary.Node{Tag: "stream:error", Content: []waBinary.Node{{Tag: "conflict", Attrs: waBinary.Attrs{"type": "replaced"}}}})
+	closing.Note(&waBinary.Node{Tag: "stream:error", Content: []waBinary.Node{{Tag: "conflict", Attrs: waBinary.Attrs{"type": "replaced"}}}})
 	away(false)
 	m.back.Raise()
 	w.eventually("the reason, or a login", func() bool { return s.Snapshot().LastError.Code == "STREAM_REPLACED" || w.asked() > logins })

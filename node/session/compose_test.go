@@ -109,7 +109,7 @@ func TestVotesByTheOtherAddress(t *testing.T) {
 	vote := *<-votes
 	for range 2 {
 		var p payload.Message
-		s.readSealed(context.Background(), s.client, &vote, &p)
+		s.receiver.ReadSealed(context.Background(), s.client, &vote, &p)
 		if len(p.Votes) != 1 || p.Reason != "" {
 			t.Errorf("from %v: %v, %q", vote.Info.Sender, p.Votes, p.Reason)
 		}

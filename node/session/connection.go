@@ -4,16 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 	"sync"
 	"time"
 
-	"go.mau.fi/whatsmeow"
-	"go.mau.fi/whatsmeow/proto/waWa6"
 	wastore "go.mau.fi/whatsmeow/store"
-	waLog "go.mau.fi/whatsmeow/util/log"
 
 	"session-manager/node/account"
+	"session-manager/node/session/internal/conn"
 	"session-manager/node/session/internal/lifecycle"
 )
 
@@ -28,28 +25,25 @@ func (s *Session) load(probe bool) lifecycle.Event {
 	}
 	s.returned = s.stores.Fence.Returned() // before any query, so as not to miss the store's return
 	if probe {
-		if err := s.stores.Fence.Answers(s.ctx); err != nil {
+		if err := s.stores.Fence.Answers(s.conn.Context()); err != nil {
 			return s.loadFailed(err)
 		}
 	}
 	var found lifecycle.Found
 	if s.client == nil {
-		device, err := s.stores.Device.Device(s.ctx)
+		device, err := s.stores.Device.Device(s.conn.Context())
 		s.recall(device, err)
 		if err != nil {
 			return s.loadFailed(err)
 		}
-		for _, key := range s.bodies.add(s.stores.Sends.Open()) {
-			s.stores.Sends.Told(key)
-		}
+		s.sender.LoadUnconfirmed()
 		s.client, found.Unproven = s.newClient(device), s.stores.Device.Unproven()
 		if device.ID != nil && found.Unproven && device.PushName == "" { // linked by the previous owner
-			s.expectName()
+			s.sender.ExpectName()
 		}
-		s.pieces.found(s.stores.History.HasPieces())
-		s.mu.Lock()
-		s.sender, s.name, s.groups = s.client, device.PushName, nil
-		s.mu.Unlock()
+		s.history.Load()
+		s.rosters.Reset()
+		s.conn.SetClient(s.client, device.PushName)
 	}
 	last := s.stores.Device.Last()
 	found.Interrupted, found.Unconfirmed = last.Pairing.Method != "", last.Unconfirmed
@@ -69,14 +63,14 @@ func (s *Session) loadFailed(err error) lifecycle.Event {
 	var halted *account.StoppedError
 	var how lifecycle.Ending
 	switch {
-	case s.ctx.Err() != nil:
-		how = lifecycle.Stopped{Cause: s.cause()}
+	case s.conn.Context().Err() != nil:
+		how = lifecycle.Stopped{Cause: s.conn.Cause()}
 	case errors.Is(err, account.ErrDeleted):
 		how = lifecycle.Stopped{Cause: err} // the rest of the account is deleted after that
 	case errors.As(err, &halted):
 		how = lifecycle.Halted(*halted)
 	case errors.As(err, &rest):
-		s.engine.metrics.rests.Inc()
+		s.engine.metrics.Rests.Inc()
 		how = lifecycle.Crashed{RestError: rest}
 	case errors.As(err, &stored):
 		how = lifecycle.Known{Restriction: stored.Restriction, Phone: stored.Phone}
@@ -88,42 +82,10 @@ func (s *Session) loadFailed(err error) lifecycle.Event {
 	return lifecycle.Ended{How: how}
 }
 
-// errNoToken is the answer when whatsmeow asks for a new token, which only other kinds of clients have.
-var errNoToken = errors.New("this client has no token")
-
-func (s *Session) newClient(device *wastore.Device) *whatsmeow.Client {
-	var log waLog.Logger = clientLog{s.log, &s.news, "client", s.engine.metrics}
-	if device.ID == nil {
-		log = newRefreshLog(log, device, s.post)
-	}
-	s.closing = make(closingReason, 1)
-	c := whatsmeow.NewClient(device, stanzaLog{log, s.inspector(s.closing)})
-	keepDevice(device, func(saved *wastore.Device) { s.rename(c, saved.PushName) })
-	c.SetWebsocketHTTPClient(s.http)
-	c.SetPreLoginHTTPClient(s.http) // used until the device is paired
-	c.SetMediaHTTPClient(&http.Client{Transport: limitBody{s.http.Transport}})
-	c.BackgroundEventCtx = s.ctx
-	c.GetClientPayload = func() *waWa6.ClientPayload { return s.clientPayload(device) }
-	c.ManualHistorySyncDownload = true // history comes in pieces of any size: see history.go
-	c.EnableAutoReconnect = false
-	c.DisableLoginAutoReconnect = true
-	c.SynchronousAck = true
-	c.EnableDecryptedEventBuffer = true
-	c.UseRetryMessageStore = true
-	c.SendReportingTokens = true
-	c.PreRetryCallback = keepSecretInRetry
-	c.SetMaxParallelRetryReceiptHandling(1)                          // concurrent ones would modify the same message
-	c.RefreshCAT = func(context.Context) error { return errNoToken } // without this, codes 413 and 414 crash the process
-	c.AddEventHandlerWithSuccessStatus(func(event any) bool { return s.handle(c, event) })
-	return c
-}
-
 // drop discards the client. The next load creates one from what the store has then.
 func (s *Session) drop() {
 	s.client = nil
-	s.mu.Lock()
-	s.sender = nil
-	s.mu.Unlock()
+	s.conn.DropClient()
 }
 
 // disconnect waits until whatsmeow has closed its socket. The context of the connection has ended before. whatsmeow
@@ -134,19 +96,11 @@ func (s *Session) disconnect() {
 		return
 	}
 	for limit := time.Now().Add(s.engine.cfg.Timing.Stop / 2); time.Now().Before(limit); time.Sleep(socketPoll) {
-		if !s.client.IsConnected() && !hasSocket(s.client) {
+		if !s.client.IsConnected() && !conn.HasSocket(s.client) {
 			return
 		}
 	}
 	s.client.Disconnect()
-}
-
-// hasSocket reports whether a client has a socket, open or closed. whatsmeow reveals that only in the error of a send;
-// this one never leaves, because its context has ended.
-func hasSocket(client *whatsmeow.Client) bool {
-	ended, end := context.WithCancel(context.Background())
-	end()
-	return !errors.Is(client.SetPassive(ended, false), whatsmeow.ErrNotConnected)
 }
 
 // connection opens a connection, follows it to its end, and closes it.
@@ -155,7 +109,7 @@ func (s *Session) connection(deadline time.Duration) lifecycle.Event {
 	if cause := s.prepare(isFresh); cause != nil {
 		return stopped(cause)
 	}
-	if how := s.endingOf(s.closing.take()); how != nil { // the last stanza of the previous connection was decoded late
+	if how := s.endingOf(s.closing.Take()); how != nil { // the last stanza of the previous connection was decoded late
 		return s.closed(how)
 	}
 	link, cut := s.newLink()
@@ -180,7 +134,7 @@ func (s *Session) prepare(isFresh bool) error {
 	}
 	for drained := false; !drained; {
 		select {
-		case <-s.events: // left over from the previous connection
+		case <-s.conn.Events: // left over from the previous connection
 		default:
 			drained = true
 		}
@@ -196,21 +150,18 @@ func (s *Session) prepare(isFresh bool) error {
 // account is stopped for the next owners, too.
 func (s *Session) closed(how lifecycle.Ending) lifecycle.Event {
 	if _, replaced := how.(lifecycle.Replaced); replaced {
-		if err := s.hold.Check(time.Now()); err != nil {
+		if err := s.conn.Hold.Check(time.Now()); err != nil {
 			return stopped(err)
 		}
 		if time.Now().Before(s.stores.Device.SharedUntil()) {
 			how = lifecycle.Contested{}
-			if err := s.stores.State.Desire(s.ctx, account.Stopped); err != nil {
-				s.log.Warn("an account is stopped, and its next owner may start it", "err", err)
+			if err := s.stores.State.Desire(s.conn.Context(), account.Stopped); err != nil {
+				s.conn.Log.Warn("an account is stopped, and its next owner may start it", "err", err)
 			}
 		}
 	}
-	s.mu.Lock()
-	steady := s.machine.Steady(time.Now())
-	s.mu.Unlock()
-	if steady {
-		s.news.Forget()
+	if s.state.steady() {
+		s.conn.LogLimiter.Forget()
 	}
 	return lifecycle.Ended{How: how}
 }
@@ -219,21 +170,16 @@ func (s *Session) closed(how lifecycle.Ending) lifecycle.Event {
 // whatsmeow answers WhatsApp: a message that can't be decrypted or stored now must stay unacknowledged, so that
 // WhatsApp delivers it again after the next login.
 func (s *Session) newLink() (link context.Context, cut context.CancelCauseFunc) {
-	link, end := context.WithCancelCause(s.ctx)
+	link, end := context.WithCancelCause(s.conn.Context())
 	client, once := s.client, new(sync.Once)
 	cut = func(cause error) {
 		once.Do(func() {
-			//lint:ignore SA1019 else whatsmeow emits Disconnected, maybe into the next connection, and sends wait for that one
-			client.DangerousInternals().ExpectDisconnect()
+			conn.ExpectDisconnect(client)
 			end(cause)
 		})
 	}
 	link = s.stores.Fence.OnFailure(link, cut)
-	s.catchingUp.Store(false)
-	proxy := s.stores.Settings.Settings().Proxy
-	s.mu.Lock()
-	s.link, s.proxy, s.watched = link, proxy, nil
-	s.mu.Unlock()
+	s.conn.BeginConnection(link)
 	return link, cut
 }
 
@@ -243,8 +189,8 @@ func (s *Session) open(link context.Context, cut context.CancelCauseFunc) lifecy
 	if errors.Is(err, errOrdered) {
 		return lifecycle.Ordered{}
 	}
-	if err != nil && s.ctx.Err() != nil {
-		return lifecycle.Stopped{Cause: s.cause()}
+	if err != nil && s.conn.Context().Err() != nil {
+		return lifecycle.Stopped{Cause: s.conn.Cause()}
 	}
 	if !s.hasOwnProxy() { // the account's own proxy says nothing about the node
 		s.engine.reached(err)
@@ -259,15 +205,7 @@ func (s *Session) open(link context.Context, cut context.CancelCauseFunc) lifecy
 }
 
 // hasOwnProxy reports whether the account has a proxy of its own.
-func (s *Session) hasOwnProxy() bool { return s.stores.Settings.Settings().Proxy != "" }
-
-// hasNewProxy reports whether the proxy setting has changed since the connection began.
-func (s *Session) hasNewProxy() bool {
-	set := s.stores.Settings.Settings().Proxy
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return set != s.proxy
-}
+func (s *Session) hasOwnProxy() bool { return s.conn.Settings().Proxy != "" }
 
 // unreachable adds context to an error of connecting. It returns nil for nil.
 func unreachable(err error) error {
@@ -285,16 +223,16 @@ var errOrdered = errors.New("another attempt was ordered")
 func (s *Session) connect(link context.Context, cut context.CancelCauseFunc) error {
 	result := make(chan error, 1)
 	client := s.client
-	s.engine.work.Go(func() { result <- client.ConnectContext(link) })
+	s.conn.Node.Work.Go(func() { result <- client.ConnectContext(link) })
 	end := func() {}
 	select {
 	case err := <-result:
 		return err
-	case <-s.proceed:
+	case <-s.state.proceed:
 		end = func() { cut(errOrdered) }
-	case <-s.ctx.Done():
+	case <-s.conn.Context().Done():
 	case <-s.quit:
-		end = func() { s.cancel(s.cause()) }
+		end = func() { s.conn.Cancel(s.conn.Cause()) }
 	}
 	hangs := func() bool {
 		select {
@@ -310,4 +248,48 @@ func (s *Session) connect(link context.Context, cut context.CancelCauseFunc) err
 		s.client = nil // unusable: whatsmeow holds a lock until the handshake times out
 	}
 	return context.Cause(link)
+}
+
+// withReason returns how a closed connection has ended. It replaces an ending that merely says that the connection was lost by the
+// reason that WhatsApp gave, if any.
+func (s *Session) withReason(how lifecycle.Ending) lifecycle.Ending {
+	event := s.closing.Take()
+	lost, isLost := how.(lifecycle.Lost)
+	if !isLost {
+		return how
+	}
+	if event == nil && lost.Code == lifecycle.CodeDisconnected {
+		event = s.closing.Await()
+	}
+	if reason := s.endingOf(event); reason != nil {
+		return reason
+	}
+	return how
+}
+
+// endingOf returns the ending that the event for a last stanza causes, or nil if event is nil.
+func (s *Session) endingOf(event any) lifecycle.Ending {
+	if event == nil {
+		return nil
+	}
+	deadline := time.NewTimer(conn.Never) // unused, because no connection is open
+	defer deadline.Stop()
+	return s.pass(s.translate(event), deadline)
+}
+
+// recall takes over the state in the last session.status of any owner, as read with the device.
+func (s *Session) recall(device *wastore.Device, err error) {
+	if errors.Is(err, account.ErrStoreUnavailable) {
+		return
+	}
+	state := s.stores.Device.LastStatus()
+	if state == "" && err == nil && device.ID != nil {
+		state = account.Ready // the log no longer has the event
+	}
+	if s.state.startPublishing(state) {
+		last := s.stores.Device.Last()
+		s.state.step(lifecycle.Recalled{
+			OfflineSince: last.LastOnline(), Unlinked: last.Unlinked, LastPhone: last.LastPhone, Fetches: last.Fetches,
+		})
+	}
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/session/internal/conn"
 )
 
 // unlabelledGoroutines returns the stacks of whatsmeow's goroutines that lack the label of their cliente.
@@ -23,7 +24,7 @@ func unlabelledGoroutines(t *testing.T, cliente string) (unlabelled []string, al
 			continue
 		}
 		all++
-		if !strings.Contains(stack, `"`+label+`":"`+cliente+`"`) {
+		if !strings.Contains(stack, `"`+conn.AccountLabel+`":"`+cliente+`"`) {
 			unlabelled = append(unlabelled, stack)
 		}
 	}
@@ -60,7 +61,7 @@ func TestFaultB1Labels(t *testing.T) {
 	}
 	look("after a send")
 	within, after := make(chan struct{}), make(chan struct{})
-	if err := s.onBehalf(func() error { go func() { <-within }(); return nil }); err != nil {
+	if err := s.conn.SafeCall(func() error { go func() { <-within }(); return nil }); err != nil {
 		t.Fatal(err)
 	}
 	go func() { <-after }()
@@ -72,8 +73,8 @@ func TestFaultB1Labels(t *testing.T) {
 	close(after)
 	for _, stack := range strings.Split(profile.String(), "\n\n") {
 		switch {
-		case strings.Contains(stack, "TestFaultB1Labels.func2.1") && !strings.Contains(stack, label),
-			strings.Contains(stack, "TestFaultB1Labels.func3") && strings.Contains(stack, label):
+		case strings.Contains(stack, "TestFaultB1Labels.func2.1") && !strings.Contains(stack, conn.AccountLabel),
+			strings.Contains(stack, "TestFaultB1Labels.func3") && strings.Contains(stack, conn.AccountLabel):
 			t.Error(stack)
 		}
 	}
@@ -83,7 +84,7 @@ func TestFaultB1Labels(t *testing.T) {
 func TestFaultB1PanicInSend(t *testing.T) {
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
-	if err := s.onBehalf(func() error { panic("on purpose") }); err == nil {
+	if err := s.conn.SafeCall(func() error { panic("on purpose") }); err == nil {
 		t.Error("no error")
 	}
 	if now := w.waitFor(s, account.Error); now.LastError.Code != "PANIC" {
@@ -112,7 +113,7 @@ func TestFaultB1Rest(t *testing.T) {
 			t.Errorf("%+v", now.LastError)
 		}
 		s.Wake()
-		if err := s.RenewQR(context.Background()); err != nil {
+		if err := s.pairer.RenewQR(context.Background()); err != nil {
 			t.Error(err)
 		}
 		if s.Snapshot().Pending {
@@ -122,7 +123,7 @@ func TestFaultB1Rest(t *testing.T) {
 	if stats := w.emu.Stats(); s.Snapshot().State != account.Error || stats.Logins != 0 {
 		t.Errorf("%s, %+v", s.Snapshot().State, stats)
 	}
-	if err := s.Restart(context.Background()); err != nil {
+	if err := s.operator.Restart(context.Background()); err != nil {
 		t.Fatal(err)
 	}
 	w.waitFor(s, account.QRRequired)

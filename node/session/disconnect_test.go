@@ -97,7 +97,7 @@ func TestLogoutIsSeen(t *testing.T) {
 		t.Fatal(err)
 	}
 	w.eventually("the logout", func() bool {
-		return s.peek().State == account.DisconnectedLogout
+		return s.state.peek().State == account.DisconnectedLogout
 	})
 	s.Wake()
 	if state := s.Snapshot().State; state != account.DisconnectedLogout {
@@ -138,7 +138,7 @@ func TestConflict(t *testing.T) {
 	if code := w.waitFor(first, account.DisconnectedRecoverable).LastError.Code; code != "STREAM_REPLACED" {
 		t.Errorf("code %s", code)
 	}
-	first.hold.End(ownership.ErrFenced)
+	first.conn.Hold.End(ownership.ErrFenced)
 	<-first.Done()
 	w.waitFor(second, account.Ready)
 }
@@ -156,7 +156,7 @@ func TestConflictWithTheFormerGateway(t *testing.T) {
 		t.Errorf("%+v; stored %v", now, m.desires)
 	}
 	s.Wake()
-	if err := s.RenewQR(t.Context()); err != nil {
+	if err := s.pairer.RenewQR(t.Context()); err != nil {
 		t.Error(err)
 	}
 	if now := s.Snapshot(); now.State != account.NotInitialized || now.Pending {
@@ -164,7 +164,7 @@ func TestConflictWithTheFormerGateway(t *testing.T) {
 	}
 	hold.End(ownership.ErrReleased)
 	<-other.Done()
-	if err := s.Start(t.Context()); err != nil {
+	if err := s.operator.Start(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	w.waitFor(s, account.Ready)
@@ -181,7 +181,7 @@ func TestCorruptCredentials(t *testing.T) {
 	m.mu.Lock()
 	m.loadErr = nil
 	m.mu.Unlock()
-	if err := s.Restart(context.Background()); err != nil {
+	if err := s.operator.Restart(context.Background()); err != nil {
 		t.Fatal(err)
 	}
 	w.waitFor(s, account.QRRequired)
@@ -195,7 +195,7 @@ func TestPanicStaysInside(t *testing.T) {
 	if now := w.waitFor(s, account.Error); now.LastError.Code != "PANIC" {
 		t.Errorf("%+v", now.LastError)
 	}
-	if err := s.Restart(context.Background()); err != nil {
+	if err := s.operator.Restart(context.Background()); err != nil {
 		t.Fatal(err)
 	}
 	w.waitFor(s, account.QRRequired)
@@ -236,14 +236,14 @@ func TestUnreachable(t *testing.T) {
 func TestNameComesLater(t *testing.T) {
 	w := newWorldOf(t, slog.New(slog.DiscardHandler), emulator.Options{})
 	s := w.pair(newMemory(t))
-	named := func() bool { return s.peek().Name == "phone" }
+	named := func() bool { return s.state.peek().Name == "phone" }
 	w.eventually("the name", named)
 	logins := w.emu.Stats().Logins
 	if err := w.emu.SetFault(fault.Fault{Kind: fault.Drop, Number: mine}); err != nil {
 		t.Fatal(err)
 	}
-	w.eventually("another login", func() bool { return w.emu.Stats().Logins > logins && s.peek().State == account.Ready })
+	w.eventually("another login", func() bool { return w.emu.Stats().Logins > logins && s.state.peek().State == account.Ready })
 	if !named() {
-		t.Errorf("after it: %+v", s.peek())
+		t.Errorf("after it: %+v", s.state.peek())
 	}
 }

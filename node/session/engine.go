@@ -1,14 +1,12 @@
 package session
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"log/slog"
 	"net/http"
 	"net/url"
-	"path/filepath"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -19,11 +17,16 @@ import (
 	wastore "go.mau.fi/whatsmeow/store"
 
 	"session-manager/node/lib/netguard"
-	"session-manager/node/media/cache"
 	"session-manager/node/media/spool"
-	"session-manager/node/media/transfer"
 	"session-manager/node/ownership"
+	"session-manager/node/session/internal/conn"
+	"session-manager/node/session/internal/contacts"
+	"session-manager/node/session/internal/groups"
+	"session-manager/node/session/internal/history"
 	"session-manager/node/session/internal/lookup"
+	"session-manager/node/session/internal/media"
+	"session-manager/node/session/internal/metrics"
+	"session-manager/node/session/internal/send"
 	"session-manager/node/session/webversion"
 )
 
@@ -56,30 +59,24 @@ const MaxReconnections = 3
 // Engine starts sessions. A process has only one, because whatsmeow keeps the version, the root of certificates and the
 // device's name in global variables.
 type Engine struct {
-	cfg      Config
-	log      *slog.Logger
-	emulator string // its address; "": the real WhatsApp
-	http     *http.Client
-	metrics  *metrics
-	numbers  *lookup.Book          // cache of look-ups, shared by all sessions
-	pictures *pictures             // likewise, of where pictures are
-	reach    atomic.Pointer[error] // result of the last attempt to reach WhatsApp
+	cfg     Config
+	log     *slog.Logger
+	metrics *metrics.Metrics
+	reach   atomic.Pointer[error] // result of the last attempt to reach WhatsApp
 
-	// Semaphores for pieces of history: the node downloads one at a time, which may take long, and reads one at a time.
-	downloads, readings chan struct{}
-	rosters             chan struct{} // has an entry for each answer with the members of many groups that is being read
-	uploaded            *uploadCache
-	files               *places          // of files on their way to WhatsApp
-	received            *places          // and of those on their way from WhatsApp
-	cache               *cache.Cache     // of the latter
-	fetcher             *transfer.Client // of files that callers name by URL
+	// What the parts of all sessions share.
+	node       *conn.Node
+	numbers    *lookup.Book
+	pictures   *contacts.PictureCache
+	media      *media.Shared
+	history    *history.Shared
+	groupLists chan struct{} // semaphore for reading responses with the members of many groups
 
-	keepAlives    *keepAlives
-	contactsPause time.Duration // as the constant; tests change it
+	contactsPause time.Duration // contacts.SyncDelay; tests change it
 
-	ctx     context.Context
-	cancel  context.CancelFunc
-	work    sync.WaitGroup
+	ctx    context.Context
+	cancel context.CancelFunc
+
 	version *webversion.Keeper
 	looked  bool // the version was looked up once; owned by version.Run, like missed
 	missed  bool // the last look-up failed
@@ -93,46 +90,40 @@ func NewEngine(cfg Config) (*Engine, error) {
 	if cfg.MaxReconnections == 0 {
 		cfg.MaxReconnections = MaxReconnections
 	}
-	if cfg.Largest = cmp.Or(cfg.Largest, 100e6); cfg.Spool == nil {
-		cfg.Spool = spool.New(cfg.Dir, 20*cfg.Largest)
-	}
-	kept := ""
-	if cfg.Dir != "" {
-		kept = filepath.Join(cfg.Dir, "media-cache")
-	}
-	received, err := cache.New(kept, cfg.Cache)
+	node := &conn.Node{Gate: cfg.Gate, PublicURL: cfg.PublicURL, KeepAlives: conn.NewKeepAliveSchedule()}
+	files, err := media.NewShared(node, media.Config{Dir: cfg.Dir, Spool: cfg.Spool, MaxSize: cfg.Largest, CacheSize: cfg.Cache, Gate: cfg.Files})
 	if err != nil {
 		return nil, err
 	}
 	if cfg.DeviceName == "" {
 		cfg.DeviceName = "Session Manager"
 	}
-	e := &Engine{cfg: cfg, log: cfg.Log, metrics: newMetrics(cfg.Registerer),
-		downloads: make(chan struct{}, 1), readings: make(chan struct{}, 1), rosters: make(chan struct{}, maxRosters),
-		uploaded: newUploadCache(), files: newPlaces(maxFiles, maxOwn), fetcher: newFetcher(cfg.Files),
-		received: newPlaces(maxFetched, maxOwnFetched), cache: received, numbers: lookup.NewBook(),
-		pictures: newPictures(), keepAlives: newKeepAlives(), contactsPause: contactsPause}
+	node.Metrics = metrics.New(cfg.Registerer, send.OutcomeLabels())
+	e := &Engine{
+		cfg: cfg, log: cfg.Log, metrics: node.Metrics, node: node, numbers: lookup.NewBook(), pictures: contacts.NewPictureCache(), media: files,
+		history: history.NewShared(cfg.Dir), groupLists: make(chan struct{}, groups.MaxConcurrentLists), contactsPause: contacts.SyncDelay,
+	}
 	if cfg.Endpoint != "" {
 		address, err := parseEmulator(cfg)
 		if err != nil {
 			return nil, err
 		}
-		e.emulator = address
+		node.Emulator = address
 		if key := [32]byte(cfg.RootKey); whatsmeow.WACertPubKey != key {
 			whatsmeow.WACertPubKey = key
 		}
 		e.log.Warn("NOT the real WhatsApp: all sessions go to an emulator", "endpoint", cfg.Endpoint)
 	}
-	transport, err := e.transport(cfg.Proxy, true)
+	transport, err := node.Transport(cfg.Proxy, true)
 	if err != nil {
 		return nil, err
 	}
-	e.http = &http.Client{Transport: transport}
+	e.node.HTTP = &http.Client{Transport: transport}
 	if wastore.DeviceProps.GetOs() != cfg.DeviceName {
 		wastore.DeviceProps.Os = &cfg.DeviceName
 	}
 	silenced.Do(func() {
-		var silent signallog.Loggable = silence{}
+		var silent signallog.Loggable = conn.SilentSignalLog{}
 		signallog.Setup(&silent)
 	})
 	e.ctx, e.cancel = context.WithCancel(context.Background())
@@ -141,8 +132,8 @@ func NewEngine(cfg Config) (*Engine, error) {
 		Store: cfg.Versions,
 	})
 	e.version.Load(e.ctx)
-	e.metrics.watch(cfg.Registerer, e.version)
-	e.work.Go(func() { e.version.Run(e.ctx) })
+	e.metrics.WatchOutdated(cfg.Registerer, e.version)
+	e.node.Work.Go(func() { e.version.Run(e.ctx) })
 	return e, nil
 }
 
@@ -161,14 +152,14 @@ func parseEmulator(cfg Config) (address string, err error) {
 // Close stops the engine. Call it after all sessions have ended.
 func (e *Engine) Close() {
 	e.cancel()
-	e.cache.Close()
+	e.media.Close()
 	ended := make(chan struct{})
-	go func() { e.work.Wait(); close(ended) }()
+	go func() { e.node.Work.Wait(); close(ended) }()
 	select {
 	case <-ended:
 	case <-time.After(e.cfg.Timing.Stop): // whatsmeow doesn't cancel a handshake, and nothing depends on it
 	}
-	e.http.CloseIdleConnections()
+	e.node.HTTP.CloseIdleConnections()
 }
 
 // Reachable returns the error of the last attempt to reach WhatsApp, nil if it succeeded.
@@ -184,37 +175,5 @@ func (e *Engine) reached(err error) {
 		return
 	}
 	e.reach.Store(&err)
-	e.metrics.reachable.Set(map[bool]float64{true: 1}[err == nil])
-}
-
-// dialTimeout bounds the time to connect to WhatsApp.
-const dialTimeout = 10 * time.Second
-
-// uncompressed is a transport that offers no compression. Deflate costs 1.35 MB per client, and encrypted frames don't
-// shrink.
-type uncompressed struct {
-	next    http.RoundTripper
-	uploads http.RoundTripper // for requests with a body
-}
-
-// uploadTimeout is how long a media host may take from a file's last byte to its answer.
-const uploadTimeout = time.Minute
-
-func (p uncompressed) RoundTrip(r *http.Request) (*http.Response, error) {
-	if r.Header.Get("Sec-WebSocket-Extensions") != "" {
-		r = r.Clone(r.Context())
-		r.Header.Del("Sec-WebSocket-Extensions")
-	}
-	if r.Method == http.MethodPost {
-		return p.uploads.RoundTrip(r)
-	}
-	return p.next.RoundTrip(r)
-}
-
-func (p uncompressed) CloseIdleConnections() {
-	for _, t := range []http.RoundTripper{p.next, p.uploads} {
-		if c, ok := t.(interface{ CloseIdleConnections() }); ok {
-			c.CloseIdleConnections()
-		}
-	}
+	e.metrics.Reachable.Set(map[bool]float64{true: 1}[err == nil])
 }

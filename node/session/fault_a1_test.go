@@ -18,7 +18,7 @@ func TestFaultA1ARefusedStepHasAReasonOfItsOwn(t *testing.T) {
 		fmt.Errorf("a statement: %w", account.ErrStoreUnavailable):   account.CodeStoreUnavailable,
 		fmt.Errorf("a statement: %w", account.ErrStoreFailed):        account.CodeStoreFailed,
 	} {
-		link, cut := context.WithCancelCause(s.ctx)
+		link, cut := context.WithCancelCause(s.conn.Context())
 		cut(cause)
 		if end, ok := s.cutOff(link).(lifecycle.Lost); !ok || end.Code != code {
 			t.Errorf("%v: %+v, want %s", cause, end, code)

@@ -5,13 +5,13 @@ import (
 	"errors"
 	"sync"
 	"testing"
-	"time"
 
 	"session-manager/bench/emulator/fault"
 	"session-manager/bench/emulator/referee"
 	"session-manager/node/account"
 	"session-manager/node/lib/autokey"
 	"session-manager/node/ownership"
+	"session-manager/node/session/internal/send"
 )
 
 // sendKeyless sends like a caller without an idempotency key.
@@ -46,7 +46,8 @@ func TestFaultA3TheSameBodyKeepsItsID(t *testing.T) {
 	if _, err := s.Send(w.until(referee.KindMessage), message(autokey.NewKey(), "lost")); !errors.Is(err, ownership.ErrUnknownOutcome) {
 		t.Fatalf("%v", err)
 	}
-	if !s.bodies.isOpen("another", message("", "lost").BodyHash) { // else the pace of messages would hold up the repeat
+	repeat := message(autokey.NewKey(), "lost")
+	if isRetry, _ := s.sender.IsRetry(t.Context(), &repeat); !isRetry { // else the pace of messages would hold up the repeat
 		t.Error("a repeat counts as another message")
 	}
 	w.emu.ClearFaults()
@@ -99,71 +100,8 @@ func TestFaultA3SeveralAtOnceAreSeveral(t *testing.T) {
 	if len(ids) != 8 {
 		t.Errorf("%d messages of 8", len(ids))
 	}
-	if len(s.bodies.keys) != 0 || len(s.bodies.bodies) != 0 {
-		t.Errorf("remembered: %d keys, %d bodies", len(s.bodies.keys), len(s.bodies.bodies))
-	}
-}
-
-// The rules of openBodies, without a phone.
-func TestFaultA3OpenBodies(t *testing.T) {
-	ctx := context.Background()
-	var o openBodies
-	hash, other := [32]byte{1}, [32]byte{2}
-	begin := func(key string, hash [32]byte) *openBody {
-		t.Helper()
-		b, err := o.begin(ctx, key, hash)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return b
-	}
-	a := begin("a", hash)
-	o.end(a, false, account.ErrNotReady) // nothing was sent
-	if b := begin("b", hash); b.keys[0] != "b" {
-		t.Error("what was not carried out is kept")
-	} else {
-		o.end(b, true, ownership.ErrUnknownOutcome)
-	}
-	c := begin("c", hash)
-	if c.keys[0] != "b" {
-		t.Errorf("sent as %s", c.keys[0])
-	}
-	if d := begin("d", hash); d.keys[0] != "d" { // because b is under way again
-		t.Errorf("sent as %s", d.keys[0])
-	}
-	o.end(c, false, account.ErrStoreUnavailable) // nothing was sent this time, but earlier
-	if e := begin("e", hash); e.keys[0] != "b" {
-		t.Errorf("sent as %s", e.keys[0])
-	} else {
-		o.end(e, false, nil)
-	}
-	if f := begin("f", other); f.keys[0] != "f" {
-		t.Error("another body")
-	}
-	if again := begin("e", hash); again.keys[0] != "b" { // a retry by the same node
-		t.Errorf("sent as %s", again.keys[0])
-	} else {
-		o.end(again, false, nil)
-	}
-	if key, ok := o.report("c"); key != "b" || !ok { // any of the callers will do
-		t.Errorf("told of %q, %v", key, ok)
-	}
-	if _, ok := o.report("nobody's"); ok {
-		t.Error("told of nothing")
-	}
-	g := begin("g", hash)
-	if g.keys[0] != "g" {
-		t.Error("it is known by now")
-	}
-	o.end(g, true, ownership.ErrUnknownOutcome)
-	g.begun = time.Now().Add(-autokey.Open - time.Second)
-	if h := begin("h", hash); h.keys[0] != "h" {
-		t.Error("it is too old")
-	}
-	o.swept = time.Time{}
-	begin("i", [32]byte{3})
-	if o.keys["g"] != nil {
-		t.Error("it is remembered for ever")
+	if !s.sender.Unconfirmed.IsEmpty() {
+		t.Error("sends are still tracked after all responses were delivered")
 	}
 }
 
@@ -174,7 +112,7 @@ func TestFaultA3WhatStandsMayHaveLeft(t *testing.T) {
 	m := newMemory(t)
 	s := w.pair(m)
 	first := message(autokey.NewKey(), "hola")
-	stands := account.Send{Key: first.Key, MessageID: messageID(s.hold.Cliente(), first.Key, first.BodyHash), BodyHash: first.BodyHash}
+	stands := account.Send{Key: first.Key, MessageID: send.MessageID(s.conn.Hold.Cliente(), first.Key, first.BodyHash), BodyHash: first.BodyHash}
 	look := func(err error) { m.mu.Lock(); defer m.mu.Unlock(); m.sends[first.Key], m.lookErr = stands, err }
 	look(account.ErrStoreUnavailable)
 	if _, err := s.Send(context.Background(), first); !errors.Is(err, ownership.ErrUnknownOutcome) {

@@ -12,7 +12,6 @@ import (
 	"session-manager/bench/emulator/fault"
 	"session-manager/bench/emulator/referee"
 	"session-manager/node/account"
-	"session-manager/node/lib/lograte"
 	"session-manager/node/lib/syncbuffer"
 	"session-manager/node/ownership"
 )
@@ -116,8 +115,8 @@ func TestFaultA13FirstRequestPairs(t *testing.T) {
 	if err := w.emu.Unlink(mine, w.emu.Devices()[0].Device); err != nil {
 		t.Fatal(err)
 	}
-	w.eventually("the logout", func() bool { return s.peek().State == account.DisconnectedLogout })
-	if err := s.RenewQR(context.Background()); err != nil {
+	w.eventually("the logout", func() bool { return s.state.peek().State == account.DisconnectedLogout })
+	if err := s.pairer.RenewQR(context.Background()); err != nil {
 		t.Fatal(err)
 	}
 	if now := s.Snapshot(); !now.Pending && now.State == account.DisconnectedLogout {
@@ -140,18 +139,5 @@ func TestFaultB8UnchangedReasonIsLoggedRarely(t *testing.T) {
 	})
 	if n := strings.Count(log.String(), "connect to WhatsApp"); n > 2 { // one per state
 		t.Errorf("%d lines for one reason:\n%s", n, log.String())
-	}
-}
-
-// whatsmeow's repeated lines about one error are logged once.
-func TestFaultB8WhatsmeowsLines(t *testing.T) {
-	var log syncbuffer.Buffer
-	client := clientLog{log: slog.New(slog.NewTextHandler(&log, nil)), news: new(lograte.Lines), module: "Client"}
-	for port := range 5 {
-		client.Sub("Socket").Errorf("dial tcp 127.0.0.1:%d: connection refused", 40000+port)
-	}
-	client.Errorf("another reason")
-	if text := log.String(); strings.Count(text, "\n") != 2 || !strings.Contains(text, "another reason") {
-		t.Errorf("want one line for each of two reasons:\n%s", text)
 	}
 }

@@ -2,133 +2,26 @@ package session
 
 import (
 	"context"
-	"errors"
-	"fmt"
-	"io"
-
-	"go.mau.fi/whatsmeow"
-	"go.mau.fi/whatsmeow/proto/waE2E"
 
 	"session-manager/node/account"
-	"session-manager/node/media/cpulimit"
-	"session-manager/node/media/inspect"
-	"session-manager/node/media/spool"
-	"session-manager/node/media/transfer"
+	"session-manager/node/ownership"
+	"session-manager/node/session/internal/media"
 )
 
-// kinds are the kinds of files to the media hosts.
-var kinds = map[inspect.Type]transfer.Kind{
-	inspect.Image: transfer.Image, inspect.Sticker: transfer.Image, inspect.Video: transfer.Video,
-	inspect.Audio: transfer.Audio, inspect.Voice: transfer.Audio, inspect.Document: transfer.Document,
+// Fetch returns the file of an account's message, which is given as protobuf. It needs no session. Its errors are ErrNoFile, a
+// *GoneError, ErrFileGone, ErrFileTooLarge, ErrFetchFailed and ErrMediaBusy.
+func (e *Engine) Fetch(ctx context.Context, c ownership.Cliente, set account.Settings, message []byte) (*account.Received, error) {
+	return e.media.Fetch(ctx, c, set, message)
 }
 
-// composeFile uploads a file, and builds the message that shows it. It ends when the session stops: the next owner does it then.
-func (s *Session) composeFile(
-	ctx context.Context, client *whatsmeow.Client, f *account.File, caption string, about *waE2E.ContextInfo,
-) (*waE2E.Message, error) {
-	if f.Of != nil {
-		return s.composeKnownFile(ctx, people(ctx, client), f, caption, about)
-	}
-	if f.MediaID != "" {
-		return s.composeStoredFile(ctx, client, f, caption, about)
-	}
-	u, err := s.transfer(ctx, func(ctx context.Context) (upload, error) {
-		if f.URL == "" {
-			return s.uploadOnce(ctx, client, f, askedOf(f))
-		}
-		local, err := s.engine.fetch(ctx, f.URL, s.hold.Cliente().String())
-		if err != nil {
-			return upload{}, err
-		}
-		defer local.Close()
-		fetched := *f
-		fetched.Content, fetched.Size, fetched.SHA256 = local, local.Size(), local.sum
-		asked := askedOf(f)
-		asked.SourceName, asked.SourceType = local.name, local.mimetype
-		return s.uploadOnce(ctx, client, &fetched, asked)
-	})
-	if err != nil {
-		return nil, err
-	}
-	return dress(fileMessage(&u.info, &u.file), caption, about), nil
-}
+// Drop removes the file of a message, which is given as protobuf, from the cache.
+func (e *Engine) Drop(message []byte) { e.media.Drop(message) }
 
-// transfer waits for its turn, and carries a transfer out. It ends when the session stops.
-func (s *Session) transfer(ctx context.Context, carryOut func(ctx context.Context) (upload, error)) (upload, error) {
-	ctx, end := s.untilStop(ctx)
-	defer end()
-	done, err := s.engine.files.take(ctx, s.hold.Cliente())
-	if err != nil {
-		return upload{}, s.orStopped(ctx, account.ErrMediaBusy)
-	}
-	defer done()
-	u, err := carryOut(ctx)
-	if err != nil {
-		return upload{}, s.orStopped(ctx, err)
-	}
-	return u, nil
-}
+// Describe returns the file of a message, which is given as protobuf, without its content, or ErrNoFile.
+func Describe(message []byte) (*account.Received, error) { return media.Describe(message) }
 
-// uploadOnce uploads a file, unless that was done lately.
-func (s *Session) uploadOnce(ctx context.Context, client *whatsmeow.Client, f *account.File, asked inspect.Asked) (upload, error) {
-	return s.engine.uploaded.do(ctx, s.uploadKey(f, asked), func() (upload, error) { return s.upload(ctx, client, f, asked) })
-}
+// Thumbnail returns the thumbnail of the file of a message, which is given as protobuf, or ErrNoFile.
+func Thumbnail(message []byte) (*account.Received, error) { return media.Thumbnail(message) }
 
-func (s *Session) uploadKey(f *account.File, asked inspect.Asked) uploadKey {
-	return uploadKey{s.hold.Cliente(), f.SHA256, asked}
-}
-
-// upload brings a file to WhatsApp's media hosts.
-func (s *Session) upload(ctx context.Context, client *whatsmeow.Client, f *account.File, asked inspect.Asked) (upload, error) {
-	info, err := inspectFile(ctx, f.Content, f.Size, asked)
-	if err != nil {
-		return upload{}, err
-	}
-	encrypted, err := s.engine.cfg.Spool.Open(s.hold.Cliente().String())
-	if err != nil {
-		return upload{}, fmt.Errorf("%w: %v", account.ErrMediaBusy, err)
-	}
-	defer encrypted.Close()
-	sealed, err := encrypt(ctx, kinds[info.Type], f, encrypted)
-	if errors.Is(err, spool.ErrFull) {
-		return upload{}, fmt.Errorf("%w: %v", account.ErrMediaBusy, err)
-	} else if err != nil {
-		return upload{}, fmt.Errorf("%w: %v", account.ErrUploadFailed, err)
-	}
-	to := transfer.Client{HTTP: s.http}
-	sent, err := to.Upload(ctx, s.connectMedia(client), sealed)
-	switch {
-	case errors.Is(err, transfer.ErrTooLarge):
-		return upload{}, account.ErrFileTooLarge
-	case dropped(err):
-		return upload{}, err
-	case err != nil:
-		return upload{}, fmt.Errorf("%w: %v", account.ErrUploadFailed, err)
-	}
-	return upload{info: info, file: sent}, nil
-}
-
-func encrypt(ctx context.Context, kind transfer.Kind, f *account.File, to transfer.Storage) (*transfer.Sealed, error) {
-	plain := cpulimit.Reader{R: io.NewSectionReader(f.Content, 0, f.Size)}
-	defer plain.Close()
-	return transfer.Encrypt(ctx, kind, &plain, to)
-}
-
-// connectMedia returns how to ask WhatsApp where the account may upload.
-func (s *Session) connectMedia(client *whatsmeow.Client) transfer.Connect {
-	return func(ctx context.Context, renew bool) (to transfer.Connection, err error) {
-		err = s.onBehalf(func() error {
-			//lint:ignore SA1019 whatsmeow's own uploads try one host, once
-			conn, err := client.DangerousInternals().RefreshMediaConn(ctx, renew)
-			if err != nil {
-				return err
-			}
-			to.Auth = conn.Auth
-			for _, host := range conn.Hosts {
-				to.Hosts = append(to.Hosts, host.Hostname)
-			}
-			return nil
-		})
-		return to, err
-	}
-}
+// RecordOf returns the file record of an event that was stored without one, or ErrNoFile.
+func RecordOf(e *account.Event) (account.FileRecord, error) { return media.RecordOf(e) }

@@ -18,6 +18,7 @@ import (
 	"session-manager/bench/testkit/samples"
 	"session-manager/node/account"
 	"session-manager/node/lib/netguard"
+	"session-manager/node/session/internal/media"
 )
 
 func picture(t *testing.T) []byte {
@@ -80,7 +81,7 @@ func TestFilesByURL(t *testing.T) {
 	if again := w.kind(s, "report", file); again != id || fetched != 1 {
 		t.Errorf("%s, then %s; fetched %d times", id, again, fetched)
 	}
-	w.engine.fetcher.Stall = time.Second
+	w.engine.media.Fetcher.Stall = time.Second
 	for name, c := range map[string]struct {
 		file account.File
 		want error
@@ -95,7 +96,7 @@ func TestFilesByURL(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
-	w.engine.fetcher = newFetcher(netguard.New(false))
+	w.engine.media.Fetcher = media.NewFetcher(netguard.New(false))
 	before := fetched
 	for _, url := range []string{file.File.URL, "http://no..name/report.pdf"} { // one answer: it doesn't tell which names exist here
 		_, err := s.Send(context.Background(), account.Message{To: friend, Key: url, File: &account.File{Type: "document", URL: url}})

@@ -1,16 +1,11 @@
 package session
 
 import (
-	"context"
 	"log/slog"
 	"testing"
 	"time"
 
-	waBinary "go.mau.fi/whatsmeow/binary"
-
 	"session-manager/bench/emulator"
-	"session-manager/node/lib/bubble"
-	"session-manager/node/session/internal/lifecycle"
 )
 
 func TestFirstMessageAfterLinkingHasTheName(t *testing.T) {
@@ -42,35 +37,4 @@ func TestFirstMessageAfterLinkingHasTheName(t *testing.T) {
 		w.rename(s, "phone")
 		expectName(w, <-sent)
 	})
-}
-
-func TestWaitForTheNameIsLimited(t *testing.T) {
-	preKeys := func(count string) waBinary.Node {
-		return waBinary.Node{Tag: "iq", Content: []waBinary.Node{{Tag: "count", Attrs: waBinary.Attrs{"value": count}}}}
-	}
-	fromPhone := waBinary.Node{Tag: "message", Attrs: waBinary.Attrs{"category": "peer"}}
-	for name, c := range map[string]struct {
-		seen          waBinary.Node
-		timeout, want time.Duration
-	}{
-		"silent phone":            {preKeys("0"), time.Minute, nameWait},
-		"prekeys uploaded before": {preKeys("812"), time.Minute, 0},
-		"phone without name":      {fromPhone, time.Minute, nameWait},
-		"short request":           {fromPhone, 6 * time.Second, 6*time.Second - 2*minAttempt - answerTime},
-	} {
-		bubble.Test(t, func(t *testing.T) {
-			begun := time.Now()
-			s := &Session{ctx: t.Context(), machine: lifecycle.New(begun, 1)}
-			for _, event := range []lifecycle.Event{lifecycle.Begin{}, lifecycle.Found{Phone: "+" + mine}, lifecycle.LoggedIn{}} {
-				s.machine.Step(begun, event)
-			}
-			s.expectName()
-			s.noteNameOnItsWay(&c.seen)
-			ctx, cancel := context.WithTimeout(t.Context(), c.timeout)
-			defer cancel()
-			if s.awaitName(ctx); time.Since(begun) != c.want {
-				t.Errorf("%s: waited for %v, want %v", name, time.Since(begun), c.want)
-			}
-		})
-	}
 }

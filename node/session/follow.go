@@ -8,29 +8,29 @@ import (
 	"strings"
 	"time"
 
-	"go.mau.fi/whatsmeow/types"
 	"go.mau.fi/whatsmeow/types/events"
 
 	"session-manager/node/account"
+	"session-manager/node/session/internal/conn"
 	"session-manager/node/session/internal/lifecycle"
 )
 
 // follow passes the events of a connection to the machine until the connection ends, and returns how it ended.
 func (s *Session) follow(link context.Context, deadline time.Duration) (how lifecycle.Ending) {
-	timer, keepAlive := time.NewTimer(deadline), s.startKeepAlives(link)
+	timer, keepAlive := time.NewTimer(deadline), s.conn.StartKeepAlives(link, s.client)
 	defer timer.Stop()
-	defer keepAlive.stop()
+	defer keepAlive.Stop()
 	for how == nil {
 		select {
 		case <-link.Done():
 			how = s.cutOff(link)
 		case <-s.quit:
-			how = lifecycle.Stopped{Cause: s.cause()}
-		case <-s.proceed:
+			how = lifecycle.Stopped{Cause: s.conn.Cause()}
+		case <-s.state.proceed:
 			how = lifecycle.Ordered{}
 		case <-timer.C:
 			how = s.pass(lifecycle.Overdue{}, timer)
-		case e := <-s.events:
+		case e := <-s.conn.Events:
 			how = s.pass(s.translate(e), timer)
 		}
 	}
@@ -46,7 +46,7 @@ func (s *Session) pass(event lifecycle.Event, deadline *time.Timer) lifecycle.En
 	if event == nil {
 		return nil
 	}
-	for _, effect := range s.step(event) {
+	for _, effect := range s.state.step(event) {
 		switch effect := effect.(type) {
 		case lifecycle.Close:
 			return effect.How
@@ -59,8 +59,8 @@ func (s *Session) pass(event lifecycle.Event, deadline *time.Timer) lifecycle.En
 
 // cutOff returns how a connection ended whose context was cancelled.
 func (s *Session) cutOff(link context.Context) lifecycle.Ending {
-	if s.ctx.Err() != nil {
-		return lifecycle.Stopped{Cause: s.cause()}
+	if s.conn.Context().Err() != nil {
+		return lifecycle.Stopped{Cause: s.conn.Cause()}
 	}
 	cause := context.Cause(link)
 	if !errors.Is(cause, account.ErrStoreUnavailable) { // the store works, but refused this step of a ratchet
@@ -77,15 +77,9 @@ func storeCode(err error) string {
 	return account.CodeStoreUnavailable
 }
 
-// silent is the event that WhatsApp did not acknowledge a send in time. It holds the start time of the send.
-type silent time.Time
-
-// severed is the event that a send found a broken socket. It holds the start time of the send.
-type severed time.Time
-
 // isCurrent reports whether a send that started at that time used the present connection.
 func (s *Session) isCurrent(begun time.Time) bool {
-	now := s.peek()
+	now := s.state.peek()
 	return now.State == account.Ready && begun.After(now.ConnectedAt)
 }
 
@@ -93,12 +87,12 @@ func (s *Session) isCurrent(begun time.Time) bool {
 func (s *Session) translate(event any) lifecycle.Event {
 	switch e := event.(type) {
 	case *events.QR:
-		s.handedOff.Store(false) // a new pairing
+		s.pairer.handedOff.Store(false) // a new pairing
 		return lifecycle.Codes{Codes: e.Codes}
 	case *events.PairSuccess:
-		s.desk.Reset()
-		s.lister.Reset()
-		s.expectName()
+		s.recipients.Reset()
+		s.groups.Reset()
+		s.sender.ExpectName()
 		return lifecycle.Scanned{}
 	case *events.PairError:
 		return refused(account.AuthFailure, lifecycle.CodePairing, e.Error)
@@ -114,7 +108,7 @@ func (s *Session) translate(event any) lifecycle.Event {
 		return lifecycle.PasskeyAsked{Request: string(request)}
 	case *events.PairPasskeyConfirmation:
 		if e.SkipHandoffUX {
-			s.confirmHandoff()
+			s.pairer.confirmHandoff(s.client)
 			return lifecycle.PasskeyTaken{}
 		}
 		return lifecycle.PasskeyTaken{Code: e.Code}
@@ -130,16 +124,16 @@ func (s *Session) translate(event any) lifecycle.Event {
 		return lifecycle.Named{Name: string(e)}
 	case *events.KeepAliveTimeout:
 		return lost(lifecycle.CodeDeaf, "WhatsApp did not answer a keep-alive")
-	case silent:
+	case conn.AckTimedOut:
 		if s.isCurrent(time.Time(e)) {
 			return lost(lifecycle.CodeDeaf, "WhatsApp did not acknowledge a message")
 		}
-	case severed:
+	case conn.SocketBroken:
 		if s.isCurrent(time.Time(e)) {
 			return lifecycle.Dropped{}
 		}
-	case panicked:
-		panic(e.value) // so that the session restarts with a new client
+	case conn.Panicked:
+		panic(e.Value) // so that the session restarts with a new client
 	case *events.Disconnected:
 		return lifecycle.Dropped{}
 	case *events.LoggedOut:
@@ -156,7 +150,7 @@ func (s *Session) translate(event any) lifecycle.Event {
 	case *events.StreamReplaced:
 		return lifecycle.Ended{How: lifecycle.Replaced{}}
 	case *events.TemporaryBan:
-		s.banned(e)
+		s.state.banned(e)
 		return lifecycle.Ended{How: lifecycle.Banned{For: e.Expire, Err: fmt.Errorf("402: %s", e)}}
 	case *events.ClientOutdated:
 		return lifecycle.Ended{How: lifecycle.Outdated{}}
@@ -174,23 +168,13 @@ func refused(state account.State, code string, err error) lifecycle.Event {
 
 // loggedIn records the addresses of the connected device, and returns the event.
 func (s *Session) loggedIn() lifecycle.Event {
-	s.engine.metrics.logins.Inc()
+	s.engine.metrics.Logins.Inc()
 	s.engine.version.Worked(s.usedVersion())
 	device := s.client.Store
-	s.mu.Lock()
-	s.own = []types.JID{device.GetJID(), device.GetLID()}
-	event := lifecycle.LoggedIn{LID: device.GetLID().User, Name: s.name}
-	s.mu.Unlock()
+	s.conn.SetOwn(device.GetJID(), device.GetLID())
+	event := lifecycle.LoggedIn{LID: device.GetLID().User, Name: s.conn.Current().Name}
 	if device.ID != nil {
 		event.Phone = "+" + device.ID.User
 	}
 	return event
-}
-
-// post queues an event for run. It gives up when the session ends.
-func (s *Session) post(event any) {
-	select {
-	case s.events <- event:
-	case <-s.ctx.Done():
-	}
 }

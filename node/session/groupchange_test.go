@@ -60,7 +60,7 @@ func TestASettingThatIsRefusedNamesThoseBefore(t *testing.T) {
 	if err := s.Do(t.Context(), &change); err != nil {
 		t.Fatal(err)
 	}
-	now, err := s.ReadGroup(t.Context(), group)
+	now, err := s.groups.ReadGroup(t.Context(), group)
 	if err != nil {
 		t.Fatal(err)
 	}

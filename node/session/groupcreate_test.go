@@ -17,6 +17,7 @@ import (
 	"session-manager/node/lib/autokey"
 	"session-manager/node/ownership"
 	"session-manager/node/session/internal/groupchat"
+	"session-manager/node/session/internal/send"
 )
 
 const (
@@ -64,7 +65,7 @@ func TestAGroupIsCreatedOnceUnderItsKey(t *testing.T) {
 	m.mu.Unlock()
 	for name, died := range map[string]account.Send{
 		"answered":               done,
-		"died before the answer": {Key: "k", MessageID: messageID(51, "k", done.BodyHash), BodyHash: done.BodyHash},
+		"died before the answer": {Key: "k", MessageID: send.MessageID(51, "k", done.BodyHash), BodyHash: done.BodyHash},
 		"died before the end":    {Key: "k", MessageID: first.Group.ID, BodyHash: done.BodyHash},
 	} {
 		m.mu.Lock()
@@ -210,7 +211,9 @@ func TestAnAccountThatNamesItselfSendsNoTokenOfItsOwn(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if err := s.addTokens(t.Context(), people); err != nil || people[0].Token != nil || people[1].Token != nil || people[2].Token == nil {
-		t.Errorf("%+v, %v", people, err)
+	for i, want := range []bool{false, false, true} {
+		if token, err := s.conn.PrivacyToken(t.Context(), people[i].JID); err != nil || (token != nil) != want {
+			t.Errorf("%s: got token %q, %v; want a token: %t", people[i].JID, token, err, want)
+		}
 	}
 }

@@ -9,12 +9,15 @@ import (
 	"testing"
 	"time"
 
+	"go.mau.fi/whatsmeow/types"
+
 	"session-manager/bench/emulator"
 	"session-manager/bench/emulator/fault"
 	"session-manager/bench/emulator/referee"
 	"session-manager/bench/emulator/server"
 	"session-manager/bench/emulator/stanza"
 	"session-manager/node/account"
+	"session-manager/node/session/internal/conn"
 )
 
 // listed returns how often WhatsApp was asked for many groups.
@@ -31,7 +34,7 @@ func (w *world) listed() (n int) {
 func (w *world) list(s *Session, c account.ListGroups) (all []account.Group) {
 	w.t.Helper()
 	for c.Limit = max(c.Limit, 50); ; c.After, c.Next = c.Next, "" {
-		if err := s.ListGroups(w.t.Context(), &c); err != nil {
+		if err := s.groups.ListGroups(w.t.Context(), &c); err != nil {
 			w.t.Fatal(err)
 		}
 		if all = append(all, c.Groups...); c.Next == "" {
@@ -95,10 +98,10 @@ func TestMoreGroupsThanWhatsAppNames(t *testing.T) {
 	}
 	w.waitFor(s, account.Ready)
 	list := account.ListGroups{Limit: 500}
-	if err := s.ListGroups(t.Context(), &list); err != nil || len(list.Groups) != 500 || list.Complete {
+	if err := s.groups.ListGroups(t.Context(), &list); err != nil || len(list.Groups) != 500 || list.Complete {
 		t.Errorf("%d groups, complete: %v, %v", len(list.Groups), list.Complete, err)
 	}
-	if g, err := s.ReadGroup(t.Context(), groups[0]); err != nil || len(g.Members) != 2 {
+	if g, err := s.groups.ReadGroup(t.Context(), groups[0]); err != nil || len(g.Members) != 2 {
 		t.Errorf("%+v %v", g, err)
 	}
 }
@@ -138,6 +141,7 @@ func TestAMessageAfterMissedChangesAsksForTheMembers(t *testing.T) {
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	group := w.ofTwo()
+	jid, _ := types.ParseJID(group)
 	for i, missed := range []string{
 		`{"tag":"ib","content":[{"tag":"dirty","attrs":{"type":"groups","timestamp":"1"}}]}`,
 		`{"tag":"notification","attrs":{"type":"w:gp2","id":"7","t":"1","from":"jid:` + group + `"},"content":[{"tag":"modify"}]}`,
@@ -146,7 +150,7 @@ func TestAMessageAfterMissedChangesAsksForTheMembers(t *testing.T) {
 			t.Fatal(err)
 		}
 		w.stanza(missed)
-		w.eventually("the group to be forgotten", func() bool { s.mu.Lock(); defer s.mu.Unlock(); return len(s.groups) == 0 })
+		w.eventually("the group to be forgotten", func() bool { return !s.rosters.IsWritable(jid) })
 		w.fault(fault.Fault{Kind: fault.IQ, XMLNS: "w:g2", Tag: "query", Code: 403, Count: 1})
 		if _, err := s.Send(t.Context(), to(group, fmt.Sprint("after ", i))); !errors.Is(err, account.ErrNotInGroup) {
 			t.Errorf("sent without a question: %v", err)
@@ -197,7 +201,7 @@ func TestUnansweredQuestionsAboutGroupsHoldUpNothing(t *testing.T) {
 	if _, err := s.Send(t.Context(), message("k1", "yes")); err != nil {
 		t.Error(err)
 	}
-	if len(ended) > 0 && time.Since(begun) < queryTimeout {
+	if len(ended) > 0 && time.Since(begun) < conn.QueryTimeout {
 		t.Error("the account could go on only after the questions")
 	}
 	for range commands {
@@ -205,7 +209,7 @@ func TestUnansweredQuestionsAboutGroupsHoldUpNothing(t *testing.T) {
 			t.Errorf("%v, want no answer", err)
 		}
 	}
-	if took := time.Since(begun); took > queryTimeout+patience {
+	if took := time.Since(begun); took > conn.QueryTimeout+patience {
 		t.Errorf("callers waited for %v", took)
 	}
 }
@@ -216,7 +220,7 @@ func TestThrottledLists(t *testing.T) {
 	s := w.pair(newMemory(t))
 	w.fault(fault.Fault{Kind: fault.IQ, XMLNS: "w:g2", Tag: "participating", Code: 429, Backoff: 3600, Count: 1})
 	for range 2 {
-		err := s.ListGroups(t.Context(), &account.ListGroups{Limit: 50})
+		err := s.groups.ListGroups(t.Context(), &account.ListGroups{Limit: 50})
 		if refused := (*account.Refusal)(nil); !errors.As(err, &refused) || refused.Backoff < 59*time.Minute {
 			t.Errorf("%v, want the hour that WhatsApp wants", err)
 		}
@@ -235,11 +239,11 @@ func TestLinksAndRequests(t *testing.T) {
 	group := w.ofTwo()
 	read := func(want error) (link string, requests []account.JoinRequest) {
 		t.Helper()
-		link, err := s.ReadLink(t.Context(), group)
+		link, err := s.groups.ReadLink(t.Context(), group)
 		if !errors.Is(err, want) {
 			t.Errorf("link: %v, want %v", err, want)
 		}
-		if requests, err = s.ListRequests(t.Context(), group); !errors.Is(err, want) {
+		if requests, err = s.groups.ListRequests(t.Context(), group); !errors.Is(err, want) {
 			t.Errorf("requests: %v, want %v", err, want)
 		}
 		return link, requests
@@ -251,21 +255,21 @@ func TestLinksAndRequests(t *testing.T) {
 	if len(requests) != 1 || requests[0].Phone != third || time.Since(requests[0].At).Abs() > time.Minute {
 		t.Errorf("%+v", requests)
 	}
-	preview, err := s.PreviewGroup(t.Context(), link)
+	preview, err := s.groups.PreviewGroup(t.Context(), link)
 	if err != nil || preview.ID != group || preview.Subject != "friends" || preview.Size != 2 || preview.Members != nil {
 		t.Errorf("%+v %v", preview, err)
 	}
-	_, err = s.PreviewGroup(t.Context(), "NOSUCHCODE")
+	_, err = s.groups.PreviewGroup(t.Context(), "NOSUCHCODE")
 	if !errors.Is(err, account.ErrInviteRevoked) || errors.Is(err, account.ErrGroupUnknown) {
 		t.Error(err)
 	}
 	w.change(group, server.GroupChange{Remove: []string{mine}})
 	read(account.ErrNotInGroup)
-	if _, err := s.ReadGroup(t.Context(), "1@g.us"); !errors.Is(err, account.ErrGroupUnknown) {
+	if _, err := s.groups.ReadGroup(t.Context(), "1@g.us"); !errors.Is(err, account.ErrGroupUnknown) {
 		t.Error(err)
 	}
 	for _, id := range []string{friend, "", "x@g.us"} {
-		if _, err := s.ReadGroup(t.Context(), id); !errors.Is(err, account.ErrInvalidRecipient) {
+		if _, err := s.groups.ReadGroup(t.Context(), id); !errors.Is(err, account.ErrInvalidRecipient) {
 			t.Errorf("%q: %v", id, err)
 		}
 	}
@@ -291,7 +295,7 @@ func TestOwnRoleInAGroupThatHidesNumbers(t *testing.T) {
 			t.Fatal(err)
 		}
 		w.change(group, server.GroupChange{Promote: []string{mine}})
-		g, err := s.ReadGroup(t.Context(), group)
+		g, err := s.groups.ReadGroup(t.Context(), group)
 		if err != nil || g.Role != account.IsAdmin || g.Size != 3 || len(g.Members) != 3 || g.Suspended != byPhone {
 			t.Fatalf("%+v %v", g, err)
 		}

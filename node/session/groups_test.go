@@ -12,6 +12,7 @@ import (
 	"session-manager/bench/emulator/referee"
 	"session-manager/bench/emulator/server"
 	"session-manager/node/account"
+	"session-manager/node/session/internal/conn"
 )
 
 // ofTwo creates a group of the account and the friend, who is its admin.
@@ -67,9 +68,7 @@ func TestGroupsThatTheAccountMayNotWriteTo(t *testing.T) {
 		w.change(group, c.away)
 		w.happened(m, before, c.event)
 		send(c.name+", as it has heard", c.want)
-		s.mu.Lock()
-		s.groups = map[types.JID]bool{jid: true} // as before the notice
-		s.mu.Unlock()
+		s.rosters.MarkWritable(jid) // as before the notice
 		send(c.name+", as the server says", c.want)
 		before = m.events()
 		w.change(group, c.back)
@@ -145,7 +144,7 @@ func TestAnUnansweredQuestionAboutAGroupHoldsUpNothing(t *testing.T) {
 	if _, err := s.Send(context.Background(), message("k1", "yes")); err != nil {
 		t.Error(err)
 	}
-	if len(ended) > 0 && time.Since(begun) < queryTimeout {
+	if len(ended) > 0 && time.Since(begun) < conn.QueryTimeout {
 		t.Error("the account could go on only once the message to the group had ended")
 	}
 	if err := <-ended; !errors.Is(err, account.ErrNoAnswer) {

@@ -11,6 +11,7 @@ import (
 
 	"session-manager/bench/emulator/phone"
 	"session-manager/node/account"
+	"session-manager/node/session/internal/media"
 )
 
 // The file of an earlier message is sent again without another upload, also one that the account received. Its caption can be changed.
@@ -70,7 +71,7 @@ func TestFilesOfEarlierMessages(t *testing.T) {
 			t.Fatal(err)
 		}
 		if with.ImageMessage != nil {
-			with.ImageMessage.MediaKeyTimestamp = proto.Int64(time.Now().Add(-freshFile - time.Minute).Unix())
+			with.ImageMessage.MediaKeyTimestamp = proto.Int64(time.Now().Add(-media.MaxReuseAge - time.Minute).Unix())
 		}
 		m.files[i].Message, _ = proto.Marshal(&with)
 	}
@@ -78,7 +79,7 @@ func TestFilesOfEarlierMessages(t *testing.T) {
 	refused("forwarded late", account.File{Type: "image", Of: &account.Reference{ID: theirs}}, account.ErrFileGone)
 	m.mu.Lock()
 	for i := range m.files {
-		m.files[i].At = time.Now().Add(-freshFile - time.Minute)
+		m.files[i].At = time.Now().Add(-media.MaxReuseAge - time.Minute)
 	}
 	m.mu.Unlock()
 	refused("old", account.File{Type: "image", Of: &account.Reference{ID: theirs}}, account.ErrFileGone)

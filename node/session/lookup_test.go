@@ -69,10 +69,10 @@ func TestLookupAfterAnotherPairing(t *testing.T) {
 	}
 	w.announceLock(true, time.Now().Add(time.Hour))
 	w.eventually("the lock is known", locked)
-	if _, err := s.Logout(t.Context()); err != nil {
+	if _, err := s.operator.Logout(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	if err := s.Restart(t.Context()); err != nil {
+	if err := s.operator.Restart(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	const other = "5491100000003"
@@ -108,7 +108,7 @@ func TestLookupFindsOtherForms(t *testing.T) {
 			t.Fatalf("to %s, known as %s: %v", c.written, c.known, err)
 		}
 		asked := w.lookups()
-		s.desk.Drop(c.written) // like the next owner, which has only the store
+		s.recipients.Forget(c.written) // like the next owner, which has only the store
 		if _, err := s.Send(context.Background(), to(c.written, "otra vez")); err != nil || w.lookups() != asked {
 			t.Errorf("%v, %d more look-ups", err, w.lookups()-asked)
 		}
@@ -164,7 +164,7 @@ func TestLookupThrottledAfterTheSend(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.desk.Drop("541155550001")
+	s.recipients.Forget("541155550001")
 	_ = m.PutForm(context.Background(), "541155550001", "")
 	w.fault(fault.Fault{Kind: fault.Lookup, Backoff: 60})
 	if again, err := s.Send(context.Background(), text); err != nil || again.MessageID != sent.MessageID {
@@ -186,11 +186,13 @@ func TestLookupTakesNoTurn(t *testing.T) {
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	before := w.lookups()
-	s.sending <- struct{}{} // another send is in progress
+	if err := s.sender.AcquireTurn(t.Context()); err != nil { // another send is in progress
+		t.Fatal(err)
+	}
 	sent := make(chan error, 1)
 	go func() { _, err := s.Send(context.Background(), message("a", "a")); sent <- err }()
 	w.eventually("the look-up", func() bool { return w.lookups() > before })
-	<-s.sending
+	s.sender.ReleaseTurn()
 	if err := <-sent; err != nil {
 		t.Fatal(err)
 	}
@@ -238,10 +240,10 @@ func TestPairingCodeForOtherForms(t *testing.T) {
 	}
 	s := w.start(newMemory(t))
 	w.waitFor(s, account.QRRequired)
-	if _, err := s.PairByCode(context.Background(), "541155550009"); !errors.Is(err, account.ErrInvalidPhone) {
+	if _, err := s.pairer.PairByCode(context.Background(), "541155550009"); !errors.Is(err, account.ErrInvalidPhone) {
 		t.Fatalf("nobody has the number: %v", err)
 	}
-	pairing, err := s.PairByCode(context.Background(), "+54 11 5555-0001")
+	pairing, err := s.pairer.PairByCode(context.Background(), "+54 11 5555-0001")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -263,7 +265,7 @@ func TestCheck(t *testing.T) {
 	}
 	lid := func(number string) string { return server.LIDOf(number) + "@lid" }
 	asked := []string{"Eva", "011 5555-0001", "+" + friend, "5491155550009", lid(friend), "1@lid", "1-2@g.us", friend}
-	found, err := s.Check(context.Background(), asked, "AR")
+	found, err := s.recipients.Check(context.Background(), asked, "AR")
 	if err != nil || len(found) != len(asked) {
 		t.Fatal(found, err)
 	}
@@ -285,18 +287,18 @@ func TestCheck(t *testing.T) {
 	if group := found[6]; !strings.Contains(group.Err.Error(), "GET /groups/{id}") {
 		t.Errorf("of a group: %v", group.Err)
 	}
-	if _, err := s.Check(context.Background(), asked, "XX"); !errors.Is(err, account.ErrInvalidCountry) {
+	if _, err := s.recipients.Check(context.Background(), asked, "XX"); !errors.Is(err, account.ErrInvalidCountry) {
 		t.Error(err)
 	}
 	many := make([]string, 1001) // the daily limit is 1,000
 	for i := range many {
 		many[i] = fmt.Sprint(5491166660000 + i)
 	}
-	if _, err := s.Check(context.Background(), many, ""); !errors.As(err, new(*account.SpentError)) {
+	if _, err := s.recipients.Check(context.Background(), many, ""); !errors.As(err, new(*account.SpentError)) {
 		t.Error(err)
 	}
 	w.fault(fault.Fault{Kind: fault.Lookup, Backoff: 60})
-	if _, err := s.Check(context.Background(), []string{"5491155550008"}, ""); !errors.As(err, new(*account.ThrottledError)) {
+	if _, err := s.recipients.Check(context.Background(), []string{"5491155550008"}, ""); !errors.As(err, new(*account.ThrottledError)) {
 		t.Error(err)
 	}
 }
@@ -310,7 +312,7 @@ func TestCheckOfLIDs(t *testing.T) {
 		asked = append(asked, server.LIDOf(addPhone(t, w, number))+"@lid")
 	}
 	w.fault(fault.Fault{Kind: fault.IQ, XMLNS: "usync", Code: 503, Every: 2}) // refuses the second query
-	found, err := s.Check(t.Context(), asked, "")
+	found, err := s.recipients.Check(t.Context(), asked, "")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -15,11 +15,11 @@ func TestOfflineSinceIsKnownToTheNextOwner(t *testing.T) {
 	w := newWorld(t)
 	m := newMemory(t)
 	first := w.pair(m)
-	if err := first.Halt(context.Background()); err != nil {
+	if err := first.operator.Halt(context.Background()); err != nil {
 		t.Fatal(err)
 	}
 	w.waitFor(first, account.NotInitialized)
-	if away := time.Since(first.peek().OfflineSince); away < 0 || away > time.Minute {
+	if away := time.Since(first.state.peek().OfflineSince); away < 0 || away > time.Minute {
 		t.Errorf("it has been away for %v", away)
 	}
 	first.Stop(ownership.ErrReleased)
@@ -32,12 +32,12 @@ func TestOfflineSinceIsKnownToTheNextOwner(t *testing.T) {
 		}
 		s := w.start(m)
 		w.waitFor(s, account.DisconnectedRecoverable)
-		if got := s.peek().OfflineSince; !got.Equal(long) {
+		if got := s.state.peek().OfflineSince; !got.Equal(long) {
 			t.Errorf("%+v: away since %v", last, got)
 		}
 		w.emu.ClearFaults()
 		w.waitFor(s, account.Ready)
-		if got := s.peek().OfflineSince; !got.IsZero() {
+		if got := s.state.peek().OfflineSince; !got.IsZero() {
 			t.Errorf("%+v: connected, and away since %v", last, got)
 		}
 		s.Stop(ownership.ErrReleased)

@@ -28,7 +28,7 @@ func TestHaltOutlivesItsOwner(t *testing.T) {
 	s := w.pair(m)
 	ctx := minute(t)
 	for range 2 { // Halt is idempotent
-		if err := s.Halt(ctx); err != nil {
+		if err := s.operator.Halt(ctx); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -39,18 +39,18 @@ func TestHaltOutlivesItsOwner(t *testing.T) {
 	w.waitFor(s, account.NotInitialized)
 	for range 5 {
 		s.Wake()
-		_ = s.RenewQR(ctx)
+		_ = s.pairer.RenewQR(ctx)
 	}
 	if now := s.Snapshot(); now.State != account.NotInitialized || now.Pending || !now.Stopped || w.asked() != asked {
 		t.Errorf("%+v, WhatsApp was asked %d times", now, w.asked()-asked)
 	}
-	if err := s.Start(ctx); err != nil {
+	if err := s.operator.Start(ctx); err != nil {
 		t.Fatal(err)
 	}
 	if now := w.waitFor(s, account.Ready); now.Stopped {
 		t.Errorf("%+v", now)
 	}
-	if err := s.Start(ctx); err != nil || s.Snapshot().State != account.Ready { // a running account stays as it is
+	if err := s.operator.Start(ctx); err != nil || s.Snapshot().State != account.Ready { // a running account stays as it is
 		t.Errorf("%+v, %v", s.Snapshot(), err)
 	}
 }
@@ -64,8 +64,8 @@ func TestOrdersNeedTheStore(t *testing.T) {
 	m.away = true
 	m.mu.Unlock()
 	ctx := minute(t)
-	_, deletion := s.Delete(ctx)
-	if err := errors.Join(s.Halt(ctx), deletion); !errors.Is(err, account.ErrStoreUnavailable) {
+	_, deletion := s.operator.Delete(ctx)
+	if err := errors.Join(s.operator.Halt(ctx), deletion); !errors.Is(err, account.ErrStoreUnavailable) {
 		t.Error(err)
 	}
 	if now := s.Snapshot(); now.State != account.Ready || now.Stopped || now.Ending {
@@ -79,32 +79,32 @@ func TestLogoutByOrder(t *testing.T) {
 	m := newMemory(t)
 	s := w.pair(m)
 	ctx := minute(t)
-	if confirmed, err := s.Logout(ctx); !confirmed || err != nil {
+	if confirmed, err := s.operator.Logout(ctx); !confirmed || err != nil {
 		t.Errorf("%v, %v", confirmed, err)
 	}
 	if now := w.waitFor(s, account.DisconnectedLogout); now.Unlinked != account.LoggedOut || now.LastError != account.LoggedOut {
 		t.Errorf("%+v", now)
 	}
-	if confirmed, err := s.Logout(ctx); !confirmed || err != nil {
+	if confirmed, err := s.operator.Logout(ctx); !confirmed || err != nil {
 		t.Errorf("again: %v, %v", confirmed, err)
 	}
 }
 
 // A stopped account connects once more for a logout or a deletion, so that WhatsApp unlinks the device.
 func TestAStoppedAccountLeaves(t *testing.T) {
-	for name, leave := range map[string]func(*Session, context.Context) (bool, error){
-		"logout": (*Session).Logout, "delete": (*Session).Delete,
+	for name, leave := range map[string]func(*operator, context.Context) (bool, error){
+		"logout": (*operator).Logout, "delete": (*operator).Delete,
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t)
 			m := newMemory(t)
 			s := w.pair(m)
 			ctx := minute(t)
-			if err := s.Halt(ctx); err != nil {
+			if err := s.operator.Halt(ctx); err != nil {
 				t.Fatal(err)
 			}
 			w.waitFor(s, account.NotInitialized)
-			if confirmed, err := leave(s, ctx); !confirmed || err != nil {
+			if confirmed, err := leave(s.operator, ctx); !confirmed || err != nil {
 				t.Errorf("%v, %v", confirmed, err)
 			}
 			if left := w.emu.Devices(); len(left) != 0 {
@@ -136,7 +136,7 @@ func TestLogoutIsConfirmedByWhatsAppAlone(t *testing.T) {
 		w.fault(fault.Fault{Kind: fault.Refuse})
 		w.fault(fault.Fault{Kind: fault.Drop, ForMS: 1})
 	}()
-	confirmed, err := s.Logout(ctx)
+	confirmed, err := s.operator.Logout(ctx)
 	if linked := len(w.emu.Devices()) > 0; err != nil || confirmed == linked {
 		t.Errorf("confirmed: %v, %v; linked: %v", confirmed, err, linked)
 	}
@@ -150,15 +150,15 @@ func TestStartLeavesABan(t *testing.T) {
 	w.fault(fault.Fault{Kind: fault.Fail, Code: 406})
 	w.fault(fault.Fault{Kind: fault.Drop, ForMS: 1})
 	w.waitFor(s, account.DisconnectedBanned)
-	if confirmed, err := s.Logout(ctx); !confirmed || err != nil {
+	if confirmed, err := s.operator.Logout(ctx); !confirmed || err != nil {
 		t.Errorf("a logout: %v, %v", confirmed, err)
 	}
 	asked := w.asked()
-	if err := s.Halt(ctx); err != nil {
+	if err := s.operator.Halt(ctx); err != nil {
 		t.Fatal(err)
 	}
 	w.waitFor(s, account.NotInitialized)
-	if err := s.Start(ctx); err != nil {
+	if err := s.operator.Start(ctx); err != nil {
 		t.Fatal(err)
 	}
 	if now := w.waitFor(s, account.DisconnectedBanned); now.Restriction.Code != 406 || w.asked() != asked {
@@ -186,26 +186,26 @@ func TestOrdersAfterALostAnswer(t *testing.T) {
 		}
 	}
 	lose()
-	if err := s.Halt(ctx); !errors.Is(err, account.ErrStoreUnavailable) {
+	if err := s.operator.Halt(ctx); !errors.Is(err, account.ErrStoreUnavailable) {
 		t.Error(err)
 	}
-	if err := s.Restart(ctx); err != nil {
+	if err := s.operator.Restart(ctx); err != nil {
 		t.Error(err)
 	}
 	wants(account.Running)
-	if err := s.Halt(ctx); err != nil {
+	if err := s.operator.Halt(ctx); err != nil {
 		t.Error(err)
 	}
 	lose()
-	if err := s.Start(ctx); !errors.Is(err, account.ErrStoreUnavailable) {
+	if err := s.operator.Start(ctx); !errors.Is(err, account.ErrStoreUnavailable) {
 		t.Error(err)
 	}
-	if err := s.Halt(ctx); err != nil {
+	if err := s.operator.Halt(ctx); err != nil {
 		t.Error(err)
 	}
 	wants(account.Stopped)
 	lose()
-	if _, err := s.Delete(ctx); err != nil { // Delete retries
+	if _, err := s.operator.Delete(ctx); err != nil { // Delete retries
 		t.Error(err)
 	}
 	wants(account.Deleted)
@@ -215,7 +215,7 @@ func TestOrdersAfterALostAnswer(t *testing.T) {
 func (w *world) cutOff(ctx context.Context, m *memory) *Session {
 	w.t.Helper()
 	s := w.pair(m)
-	if err := s.Halt(ctx); err != nil {
+	if err := s.operator.Halt(ctx); err != nil {
 		w.t.Fatal(err)
 	}
 	w.waitFor(s, account.NotInitialized)
@@ -228,7 +228,7 @@ func TestLogoutWithoutConnection(t *testing.T) {
 	w, m, ctx := newWorld(t), newMemory(t), minute(t)
 	s := w.cutOff(ctx, m)
 	for range 2 { // a repetition has the same result
-		if confirmed, err := s.Logout(ctx); confirmed || err != nil {
+		if confirmed, err := s.operator.Logout(ctx); confirmed || err != nil {
 			t.Errorf("without a connection: %v, %v", confirmed, err)
 		}
 	}
@@ -247,13 +247,13 @@ func TestLogoutNeedsTheStore(t *testing.T) {
 	m.mu.Lock()
 	m.away = true
 	m.mu.Unlock()
-	if _, err := s.Logout(ctx); !errors.Is(err, account.ErrStoreUnavailable) {
+	if _, err := s.operator.Logout(ctx); !errors.Is(err, account.ErrStoreUnavailable) {
 		t.Errorf("while the store is away: %v", err)
 	}
 	m.mu.Lock()
 	m.away = false
 	m.mu.Unlock()
-	if confirmed, err := s.Logout(ctx); confirmed || err != nil {
+	if confirmed, err := s.operator.Logout(ctx); confirmed || err != nil {
 		t.Errorf("afterwards: %v, %v", confirmed, err)
 	}
 }
@@ -266,7 +266,7 @@ func TestOrdersAtTheSameMoment(t *testing.T) {
 	ctx := minute(t)
 	for range 20 {
 		var orders sync.WaitGroup
-		for _, order := range []func(context.Context) error{s.Halt, s.Start} {
+		for _, order := range []func(context.Context) error{s.operator.Halt, s.operator.Start} {
 			orders.Go(func() {
 				if err := order(ctx); err != nil {
 					t.Error(err)
@@ -290,10 +290,10 @@ func TestLogoutEndsAPairing(t *testing.T) {
 	s := w.start(newMemory(t))
 	w.waitFor(s, account.QRRequired)
 	ctx := minute(t)
-	if _, err := s.PairByCode(ctx, mine); err != nil {
+	if _, err := s.pairer.PairByCode(ctx, mine); err != nil {
 		t.Fatal(err)
 	}
-	if confirmed, err := s.Logout(ctx); !confirmed || err != nil {
+	if confirmed, err := s.operator.Logout(ctx); !confirmed || err != nil {
 		t.Errorf("%v, %v", confirmed, err)
 	}
 	w.eventually("the code is gone", func() bool {
@@ -308,24 +308,24 @@ func TestOrdersBehindOthers(t *testing.T) {
 	m := newMemory(t)
 	s := w.pair(m)
 	ctx := minute(t)
-	s.ordering <- struct{}{} // another order is in progress
+	s.operator.busy <- struct{}{} // another order is in progress
 	var orders sync.WaitGroup
 	orders.Go(func() {
-		if confirmed, err := s.Logout(ctx); !confirmed || err != nil {
+		if confirmed, err := s.operator.Logout(ctx); !confirmed || err != nil {
 			t.Errorf("%v, %v", confirmed, err)
 		}
 	})
-	s.step(lifecycle.Restart{Anew: true})
-	<-s.ordering
+	s.state.step(lifecycle.Restart{Anew: true})
+	<-s.operator.busy
 	orders.Wait()
 	if left := w.emu.Devices(); len(left) != 0 {
 		t.Errorf("WhatsApp has it linked still: %+v", left)
 	}
-	if _, err := s.Delete(ctx); err != nil {
+	if _, err := s.operator.Delete(ctx); err != nil {
 		t.Fatal(err)
 	}
-	again := func(ctx context.Context) error { _, err := s.Delete(ctx); return err }
-	for _, order := range []func(context.Context) error{s.Halt, s.Start, s.Restart, again} {
+	again := func(ctx context.Context) error { _, err := s.operator.Delete(ctx); return err }
+	for _, order := range []func(context.Context) error{s.operator.Halt, s.operator.Start, s.operator.Restart, again} {
 		if err := order(ctx); !errors.Is(err, account.ErrDeleted) {
 			t.Error(err)
 		}

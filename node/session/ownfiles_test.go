@@ -5,11 +5,10 @@ import (
 	"errors"
 	"testing"
 
-	"go.mau.fi/whatsmeow/proto/waE2E"
-
 	"session-manager/bench/emulator/phone"
 	"session-manager/node/account"
 	"session-manager/node/cloudapi"
+	"session-manager/node/session/internal/addr"
 )
 
 // A caller that may not read can reuse what the account uploaded or sent, but not what it received.
@@ -69,20 +68,21 @@ func TestOnlyReadersQuoteReceivedFilesInGroups(t *testing.T) {
 	s := w.pair(m)
 	group := w.ofTwo()
 	photo := w.receives(m, friend, phone.Writing{To: group, Type: "image", Caption: "mine", File: &phone.Attachment{Data: picture(t)}})
-	client, err := s.present()
+	client, err := s.conn.CurrentClient()
 	if err != nil {
 		t.Fatal(err)
 	}
-	chat, err := ParseRecipient(group)
+	chat, err := addr.ParseRecipient(group)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, ownOnly := range []bool{false, true} {
-		var about waE2E.ContextInfo
-		of := account.Reference{ID: photo, OwnOnly: ownOnly}
-		if err := s.quote(t.Context(), people(t.Context(), client), chat, false, of, &about); err != nil {
+		reply := account.Message{Text: "nice", ReplyTo: &account.Reference{ID: photo, OwnOnly: ownOnly}}
+		built, err := s.sender.Build(t.Context(), client, chat, &reply)
+		if err != nil {
 			t.Fatal(err)
 		}
+		about := built.GetExtendedTextMessage().GetContextInfo()
 		image := about.GetQuotedMessage().GetImageMessage()
 		if hasAccess := len(image.GetMediaKey())+len(image.GetJPEGThumbnail()) > 0; hasAccess == ownOnly || image.GetCaption() != "mine" {
 			t.Errorf("with OwnOnly %v, the quotation is %v", ownOnly, about.QuotedMessage)

@@ -32,7 +32,7 @@ func TestFaultD9WhatTimeDoesNotCure(t *testing.T) {
 			t.Fatalf("a request leads to %s", now.State)
 		}
 	}
-	if err := s.Restart(context.Background()); err != nil {
+	if err := s.operator.Restart(context.Background()); err != nil {
 		t.Fatal(err)
 	}
 	w.waitFor(s, account.Ready)
@@ -56,14 +56,14 @@ func TestFaultD9AttemptsShown(t *testing.T) {
 	}
 	machine.Step(at, lifecycle.Found{Phone: "+" + mine})
 	machine.Step(at, lifecycle.LoggedIn{})
-	s.mu.Lock()
-	s.machine = machine // run uses it when the present connection ends
-	s.mu.Unlock()
-	s.post(&events.KeepAliveTimeout{ErrorCount: 1})
+	s.state.mu.Lock()
+	s.state.machine = machine // run uses it when the present connection ends
+	s.state.mu.Unlock()
+	s.conn.Post(&events.KeepAliveTimeout{ErrorCount: 1})
 	if now := w.waitFor(s, account.DisconnectedRecoverable); now.Attempts != MaxReconnections {
 		t.Errorf("%d of %d attempts", now.Attempts, MaxReconnections)
 	}
-	if err := s.Restart(context.Background()); err != nil { // ends the pause
+	if err := s.operator.Restart(context.Background()); err != nil { // ends the pause
 		t.Fatal(err)
 	}
 	w.waitFor(s, account.Ready)
@@ -100,7 +100,7 @@ func TestFaultB3OrdersArePaced(t *testing.T) {
 	w.fault(fault.Fault{Kind: fault.Fail, Code: 429})
 	w.fault(fault.Fault{Kind: fault.Drop, ForMS: 1})
 	order := func() account.Snapshot {
-		if err := s.Restart(context.Background()); err != nil {
+		if err := s.operator.Restart(context.Background()); err != nil {
 			t.Fatal(err)
 		}
 		return s.Snapshot()

@@ -5,17 +5,28 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"sync/atomic"
 
 	"go.mau.fi/whatsmeow"
 	"go.mau.fi/whatsmeow/types"
 	"go.mau.fi/whatsmeow/types/events"
 
 	"session-manager/node/account"
+	"session-manager/node/session/internal/addr"
+	"session-manager/node/session/internal/conn"
+	"session-manager/node/session/internal/lifecycle"
 	"session-manager/node/session/internal/lookup"
 )
 
 // An account is linked by a QR code that the phone scans, or by what is here: a code that its user types in, and a passkey, which
 // WhatsApp asks some accounts for after the scan.
+
+// pairer runs the commands that link an account.
+type pairer struct {
+	conn      *conn.Conn
+	state     *stateTracker
+	handedOff atomic.Bool // the session has confirmed the passkey of the last pairing by itself
+}
 
 const (
 	// leastPhone and mostPhone are how many digits a number has with its country code (ITU-T E.164, section 6.2.1). The
@@ -28,8 +39,8 @@ const (
 
 // phoneDigits returns the digits of a number as people write it.
 func phoneDigits(phone string) (string, error) {
-	number := asPasted(phone)
-	if !digits(number) || len(number) < leastPhone || len(number) > mostPhone || number[0] == '0' {
+	number := addr.NormalizeNumber(phone)
+	if !addr.IsDigits(number) || len(number) < leastPhone || len(number) > mostPhone || number[0] == '0' {
 		return "", account.ErrInvalidPhone
 	}
 	return number, nil
@@ -37,37 +48,37 @@ func phoneDigits(phone string) (string, error) {
 
 // PairByCode makes a code for the user of the phone with this number. It fails with ErrInvalidPhone, with ErrPasskeyAsked, with
 // ErrNotReady where WhatsApp does not wait for a device to be linked, and with what WhatsApp says.
-func (s *Session) PairByCode(ctx context.Context, phone string) (account.Pairing, error) {
+func (p *pairer) PairByCode(ctx context.Context, phone string) (account.Pairing, error) {
 	number, err := phoneDigits(phone)
 	if err != nil {
 		return account.Pairing{}, err
 	}
-	if s.peek().Pairing.Method == account.ByPasskey {
+	if p.state.peek().Pairing.Method == account.ByPasskey {
 		return account.Pairing{}, account.ErrPasskeyAsked
 	}
-	client, err := s.unpaired()
+	client, err := p.unpaired()
 	if err != nil {
 		return account.Pairing{}, err
 	}
-	code, err := s.askForCode(ctx, client, number)
+	code, err := p.askForCode(ctx, client, number)
 	var refusal *account.Refusal
-	if other := lookup.Other(number); errors.As(err, &refusal) && refusal.Code != codeRateOverLimit && other != "" {
+	if other := lookup.Other(number); errors.As(err, &refusal) && refusal.Code != conn.CodeRateOverLimit && other != "" {
 		// The account may be known by the other national form. Only devices that are linked can look that up.
-		again, otherErr := s.askForCode(ctx, client, other)
-		if second := (*account.Refusal)(nil); !errors.As(otherErr, &second) || second.Code == codeRateOverLimit {
+		again, otherErr := p.askForCode(ctx, client, other)
+		if second := (*account.Refusal)(nil); !errors.As(otherErr, &second) || second.Code == conn.CodeRateOverLimit {
 			code, err = again, otherErr
 		}
 	}
-	if errors.As(err, &refusal) && refusal.Code != codeRateOverLimit {
+	if errors.As(err, &refusal) && refusal.Code != conn.CodeRateOverLimit {
 		return account.Pairing{}, fmt.Errorf("%w: %w", account.ErrInvalidPhone, err)
 	}
 	if err != nil {
 		return account.Pairing{}, err
 	}
-	s.post(phoneCode(code))
+	p.conn.Post(phoneCode(code))
 	for { // run answers the phone from now on
-		changed := s.Changed()
-		now := s.peek()
+		changed := p.state.Changed()
+		now := p.state.peek()
 		switch {
 		case now.Pairing.Code == code:
 			return now.Pairing, nil
@@ -85,42 +96,38 @@ func (s *Session) PairByCode(ctx context.Context, phone string) (account.Pairing
 }
 
 // askForCode returns a code for the user of a phone, or what pairingError makes of the error.
-func (s *Session) askForCode(ctx context.Context, client *whatsmeow.Client, number string) (code string, err error) {
-	err = s.onBehalf(func() (err error) {
+func (p *pairer) askForCode(ctx context.Context, client *whatsmeow.Client, number string) (code string, err error) {
+	err = p.conn.SafeCall(func() (err error) {
 		code, err = client.PairPhone(ctx, number, true, whatsmeow.PairClientChrome, shownAs)
 		return err
 	})
-	return code, s.pairingError(err)
+	return code, p.pairingError(err)
 }
 
 // phoneCode is the event that a code was made.
 type phoneCode string
 
-// codeRateOverLimit is WhatsApp's code for too many questions.
-const codeRateOverLimit = 429
-
 // unpaired returns the client of a session that waits to be linked.
-func (s *Session) unpaired() (*whatsmeow.Client, error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
+func (p *pairer) unpaired() (*whatsmeow.Client, error) {
+	now := p.conn.Current()
 	switch {
-	case s.stopping != nil:
-		return nil, s.stopping
-	case s.machine.State() != account.QRRequired || s.sender == nil:
-		return nil, fmt.Errorf("%w: %s", account.ErrNotReady, s.machine.State())
+	case now.Stopping != nil:
+		return nil, now.Stopping
+	case now.State != account.QRRequired || now.Client == nil:
+		return nil, fmt.Errorf("%w: %s", account.ErrNotReady, now.State)
 	}
-	return s.sender, nil
+	return now.Client, nil
 }
 
 // pairingError returns an error of whatsmeow as callers know it.
-func (s *Session) pairingError(err error) error {
+func (p *pairer) pairingError(err error) error {
 	if err == nil {
 		return nil
 	}
-	if refusal := s.refusal(err); refusal != nil {
+	if refusal := p.conn.Refusal(err); refusal != nil {
 		return refusal
 	}
-	if dropped(err) || s.ctx.Err() != nil || errors.Is(err, whatsmeow.ErrIQDisconnected) {
+	if conn.IsDisconnect(err) || p.conn.Context().Err() != nil || errors.Is(err, whatsmeow.ErrIQDisconnected) {
 		return fmt.Errorf("%w: %w", account.ErrNotReady, err)
 	}
 	return fmt.Errorf("%w: %w", account.ErrNoAnswer, err)
@@ -128,8 +135,8 @@ func (s *Session) pairingError(err error) error {
 
 // AnswerPasskey hands on what the account's owner has signed. It fails with ErrInvalidPasskey, ErrNoPasskeyAsked and
 // ErrPairingInterrupted.
-func (s *Session) AnswerPasskey(ctx context.Context, credential []byte) error {
-	client, err := s.atStage(account.StageChallenge)
+func (p *pairer) AnswerPasskey(ctx context.Context, credential []byte) error {
+	client, err := p.atStage(account.StageChallenge)
 	if err != nil {
 		return err
 	}
@@ -144,9 +151,9 @@ func (s *Session) AnswerPasskey(ctx context.Context, credential []byte) error {
 	if answer.ID == "" || len(answer.RawID) == 0 || len(r.ClientDataJSON) == 0 || len(r.AuthenticatorData) == 0 || len(r.Signature) == 0 {
 		return fmt.Errorf("%w: want id, rawId and response with clientDataJSON, authenticatorData and signature", account.ErrInvalidPasskey)
 	}
-	err = s.pairingError(s.onBehalf(func() error { return client.SendPasskeyResponse(ctx, &answer) }))
+	err = p.pairingError(p.conn.SafeCall(func() error { return client.SendPasskeyResponse(ctx, &answer) }))
 	var refusal *account.Refusal
-	if errors.As(err, &refusal) && refusal.Code != codeRateOverLimit {
+	if errors.As(err, &refusal) && refusal.Code != conn.CodeRateOverLimit {
 		return fmt.Errorf("%w: %w", account.ErrInvalidPasskey, err)
 	}
 	return err
@@ -154,38 +161,49 @@ func (s *Session) AnswerPasskey(ctx context.Context, credential []byte) error {
 
 // ConfirmPasskey lets WhatsApp link the device. It fails with ErrNoPasskeyAsked and ErrPairingInterrupted. Where the session has
 // confirmed by itself, it does nothing.
-func (s *Session) ConfirmPasskey(ctx context.Context) error {
-	client, err := s.atStage(account.StageConfirm)
-	if errors.Is(err, account.ErrNoPasskeyAsked) && s.handedOff.Load() {
+func (p *pairer) ConfirmPasskey(ctx context.Context) error {
+	client, err := p.atStage(account.StageConfirm)
+	if errors.Is(err, account.ErrNoPasskeyAsked) && p.handedOff.Load() {
 		return nil
 	}
 	if err != nil {
 		return err
 	}
-	return s.pairingError(s.onBehalf(func() error { return client.SendPasskeyConfirmation(ctx) }))
+	return p.pairingError(p.conn.SafeCall(func() error { return client.SendPasskeyConfirmation(ctx) }))
 }
 
 // confirmHandoff confirms a passkey whose phone shows no code: the answer has proved that it comes from the screen that was scanned.
-func (s *Session) confirmHandoff() {
-	s.handedOff.Store(true)
-	client, link := s.client, s.link
-	s.engine.work.Go(func() {
-		if err := s.onBehalf(func() error { return client.SendPasskeyConfirmation(link) }); err != nil && link.Err() == nil {
-			s.post(&events.PairPasskeyError{Error: err, Continuation: true})
+func (p *pairer) confirmHandoff(client *whatsmeow.Client) {
+	p.handedOff.Store(true)
+	link := p.conn.Current().ConnCtx
+	p.conn.Node.Work.Go(func() {
+		if err := p.conn.SafeCall(func() error { return client.SendPasskeyConfirmation(link) }); err != nil && link.Err() == nil {
+			p.conn.Post(&events.PairPasskeyError{Error: err, Continuation: true})
 		}
 	})
 }
 
 // atStage returns the client while a pairing by a passkey is at a stage.
-func (s *Session) atStage(stage string) (*whatsmeow.Client, error) {
-	s.mu.Lock()
-	now, interrupted := s.machine.Snapshot(), s.machine.Interrupted()
-	s.mu.Unlock()
+func (p *pairer) atStage(stage string) (*whatsmeow.Client, error) {
+	now, interrupted := p.state.peekInterrupted()
 	switch {
 	case interrupted:
 		return nil, account.ErrPairingInterrupted
 	case now.Pairing.Stage != stage:
 		return nil, account.ErrNoPasskeyAsked
 	}
-	return s.unpaired()
+	return p.unpaired()
+}
+
+// RenewQR starts a pairing, unless one is on its way. It returns account.ErrAlreadyPaired if the account has
+// credentials.
+func (p *pairer) RenewQR(context.Context) error {
+	switch now := p.state.peek(); {
+	case now.Pending:
+		return nil
+	case now.State == account.Ready, now.State == account.Reconnecting, now.State == account.DisconnectedRecoverable:
+		return account.ErrAlreadyPaired
+	}
+	p.state.step(lifecycle.Request{WantsQR: true})
+	return nil
 }

@@ -38,7 +38,7 @@ func TestPasskeyLinks(t *testing.T) {
 			return err
 		},
 		"typed in": func(w *world, s *Session) error {
-			code, err := s.PairByCode(w.t.Context(), mine)
+			code, err := s.pairer.PairByCode(w.t.Context(), mine)
 			if err == nil {
 				_, err = w.emu.EnterCode(w.t.Context(), mine, code.Code)
 			}
@@ -55,7 +55,7 @@ func TestPasskeyLinks(t *testing.T) {
 			}
 			s := w.start(newMemory(t))
 			w.waitFor(s, account.QRRequired)
-			if err := s.ConfirmPasskey(t.Context()); !errors.Is(err, account.ErrNoPasskeyAsked) {
+			if err := s.pairer.ConfirmPasskey(t.Context()); !errors.Is(err, account.ErrNoPasskeyAsked) {
 				t.Error("a confirmation that nobody waits for:", err)
 			}
 			if err := begin(w, s); err != nil {
@@ -65,21 +65,21 @@ func TestPasskeyLinks(t *testing.T) {
 			if !s.Linking() {
 				t.Error("the account may be given up while its owner signs")
 			}
-			if err := s.AnswerPasskey(t.Context(), answer); err != nil {
+			if err := s.pairer.AnswerPasskey(t.Context(), answer); err != nil {
 				t.Fatal(err)
 			}
 			w.waitFor(s, account.Ready)
-			if err := s.ConfirmPasskey(t.Context()); err != nil {
+			if err := s.pairer.ConfirmPasskey(t.Context()); err != nil {
 				t.Error("a confirmation of what is done:", err)
 			}
-			if _, err := s.Logout(t.Context()); err != nil {
+			if _, err := s.operator.Logout(t.Context()); err != nil {
 				t.Fatal(err)
 			}
-			if err := s.Restart(t.Context()); err != nil {
+			if err := s.operator.Restart(t.Context()); err != nil {
 				t.Fatal(err)
 			}
 			w.waitFor(s, account.QRRequired)
-			if err := s.ConfirmPasskey(t.Context()); !errors.Is(err, account.ErrNoPasskeyAsked) {
+			if err := s.pairer.ConfirmPasskey(t.Context()); !errors.Is(err, account.ErrNoPasskeyAsked) {
 				t.Error("a confirmation that the next pairing doesn't wait for:", err)
 			}
 		})

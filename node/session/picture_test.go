@@ -19,6 +19,8 @@ import (
 	"session-manager/bench/emulator/referee"
 	"session-manager/bench/emulator/server"
 	"session-manager/node/account"
+	"session-manager/node/session/internal/conn"
+	"session-manager/node/session/internal/media"
 )
 
 func grey(t *testing.T, side int) []byte {
@@ -138,7 +140,7 @@ func TestPicturesAndPrivacyTokens(t *testing.T) {
 	w.show(friend, server.Profile{Picture: grey(t, 200), For: "trusted"})
 	w.show(mine, server.Profile{Picture: grey(t, 200)})
 	begun := time.Now()
-	if _, err := s.lookAt(t, friend); !errors.Is(err, account.ErrNoAnswer) || time.Since(begun) > queryTimeout+patience {
+	if _, err := s.lookAt(t, friend); !errors.Is(err, account.ErrNoAnswer) || time.Since(begun) > conn.QueryTimeout+patience {
 		t.Errorf("%v after %v", err, time.Since(begun))
 	}
 	if _, err := w.emu.SendMessage(friend, mine, "hola"); err != nil { // which gives the account a token
@@ -156,34 +158,6 @@ func TestPicturesAndPrivacyTokens(t *testing.T) {
 		if found, err := s.lookAt(t, whose); err != nil || found.URL == "" {
 			t.Errorf("%s: %v", whose, err)
 		}
-	}
-}
-
-// A link that ends soon is not given to the next caller.
-func TestPicturesAreKeptUntilTheirLinksEnd(t *testing.T) {
-	now := time.Now()
-	for name, c := range map[string]struct {
-		link account.PictureLink
-		err  error
-		kept time.Duration
-	}{
-		"ends in an hour": {account.PictureLink{Expires: now.Add(time.Hour)}, nil, time.Hour - linkLeft},
-		"ends in a week":  {account.PictureLink{Expires: now.Add(7 * 24 * time.Hour)}, nil, pictureLife},
-		"ends at once":    {account.PictureLink{Expires: now.Add(linkLeft / 2)}, nil, 0},
-		"says no end":     {account.PictureLink{}, nil, 0},
-		"none":            {account.PictureLink{}, account.ErrNoPicture, missingLife},
-		"hidden":          {account.PictureLink{}, account.ErrPictureHidden, missingLife},
-		"no answer":       {account.PictureLink{}, account.ErrNoAnswer, 0},
-	} {
-		p := newPictures()
-		p.put(pictureKey{}, c.link, c.err)
-		known, ok := p.get(pictureKey{})
-		if ok != (c.kept > 0) || ok && known.until.Sub(now).Round(time.Second) != c.kept {
-			t.Errorf("%s: %v until %v, want %v", name, ok, known.until, c.kept)
-		}
-	}
-	if got := endOf("https://pps.whatsapp.net/v/t61/1.jpg?ccb=11-4&oe=6A0B0C0D&x=1"); got.Unix() != 0x6A0B0C0D {
-		t.Errorf("the link ends at %v", got)
 	}
 }
 
@@ -212,7 +186,7 @@ func TestPicturesOfGroups(t *testing.T) {
 		if err != nil || found.ID != id {
 			t.Fatalf("%s: %+v %v, want %s", name, found, err, id)
 		}
-		if m, err := jpeg.Decode(bytes.NewReader(w.stored(found.URL))); err != nil || m.Bounds().Dx() != pictureSide {
+		if m, err := jpeg.Decode(bytes.NewReader(w.stored(found.URL))); err != nil || m.Bounds().Dx() != media.GroupPictureSize {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

@@ -141,7 +141,7 @@ func TestPanicInASubscription(t *testing.T) {
 		t.Fatal(err)
 	}
 	w.waitFor(s, account.Error)
-	if err := s.Restart(t.Context()); err != nil {
+	if err := s.operator.Restart(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	w.eventually("the subscription", func() bool {

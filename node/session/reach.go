@@ -17,10 +17,10 @@ func (e *Engine) TryReach(ctx context.Context, timeout time.Duration) error {
 	if err != nil {
 		return err
 	}
-	answer, err := e.http.Transport.RoundTrip(request) // doesn't follow redirects: any answer will do
+	answer, err := e.node.HTTP.Transport.RoundTrip(request) // doesn't follow redirects: any answer will do
 	e.reached(err)
 	if err != nil {
-		e.http.CloseIdleConnections() // the next attempt might wait for a dead one
+		e.node.HTTP.CloseIdleConnections() // the next attempt might wait for a dead one
 		return unreachable(err)
 	}
 	return answer.Body.Close()

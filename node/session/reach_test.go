@@ -2,6 +2,7 @@ package session
 
 import (
 	"errors"
+	"log/slog"
 	"net/http"
 	"testing"
 	"time"
@@ -9,6 +10,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"session-manager/node/account"
+	"session-manager/node/session/internal/conn"
+	"session-manager/node/session/internal/metrics"
 )
 
 type roundTrip func(*http.Request) (*http.Response, error)
@@ -17,7 +20,7 @@ func (f roundTrip) RoundTrip(r *http.Request) (*http.Response, error) { return f
 
 // A node without accounts can check whether it reaches WhatsApp. Any answer will do.
 func TestRule8ReachOfWhatsApp(t *testing.T) {
-	e := &Engine{metrics: newMetrics(prometheus.NewRegistry())}
+	e := &Engine{node: new(conn.Node), metrics: metrics.New(prometheus.NewRegistry(), nil)}
 	away := errors.New("no route to host")
 	for name, c := range map[string]struct {
 		answer roundTrip
@@ -28,13 +31,13 @@ func TestRule8ReachOfWhatsApp(t *testing.T) {
 		}, nil},
 		"it is away": {func(*http.Request) (*http.Response, error) { return nil, away }, away},
 	} {
-		e.http = &http.Client{Transport: c.answer}
+		e.node.HTTP = &http.Client{Transport: c.answer}
 		if err := e.TryReach(t.Context(), time.Minute); !errors.Is(err, c.want) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
 	e.reached(away)
-	e.http = &http.Client{Transport: roundTrip(func(*http.Request) (*http.Response, error) { return &http.Response{Body: http.NoBody}, nil })}
+	e.node.HTTP = &http.Client{Transport: roundTrip(func(*http.Request) (*http.Response, error) { return &http.Response{Body: http.NoBody}, nil })}
 	if err := e.TryReach(t.Context(), time.Minute); err != nil || e.Reachable() != nil {
 		t.Errorf("it answers again: %v, %v", err, e.Reachable())
 	}
@@ -43,7 +46,7 @@ func TestRule8ReachOfWhatsApp(t *testing.T) {
 // An account with its own proxy doesn't depend on the node's connection.
 func TestHasOwnWay(t *testing.T) {
 	stored := newMemory(t)
-	s := &Session{stores: storeOf(stored)}
+	s := &Session{conn: conn.New(new(conn.Node), newHold(51), stored, slog.Default())}
 	if s.HasOwnWay() {
 		t.Error("without a proxy")
 	}

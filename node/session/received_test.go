@@ -41,16 +41,16 @@ func TestFilesThatDoNotCome(t *testing.T) {
 	m := newMemory(t)
 	w.pair(m)
 	f := w.brought(m, mine, phone.Attachment{Data: bytes.Repeat([]byte("a"), 3<<20), Filename: "a"})
-	largest, space := w.engine.cfg.Largest, w.engine.cfg.Spool
-	w.engine.cfg.Spool = spool.New(t.TempDir(), 1<<20)
+	largest, space := w.engine.media.Config.MaxSize, w.engine.media.Config.Spool
+	w.engine.media.Config.Spool = spool.New(t.TempDir(), 1<<20)
 	if _, err := w.fetched(f); !errors.Is(err, account.ErrMediaBusy) {
 		t.Errorf("on a full disk: %v", err)
 	}
-	w.engine.cfg.Spool, w.engine.cfg.Largest = space, 1<<20
+	w.engine.media.Config.Spool, w.engine.media.Config.MaxSize = space, 1<<20
 	if _, err := w.fetched(f); !errors.Is(err, account.ErrFileTooLarge) {
 		t.Errorf("larger than the node takes: %v", err)
 	}
-	w.engine.cfg.Largest = largest
+	w.engine.media.Config.MaxSize = largest
 	if err := w.emu.SetFault(fault.Fault{Kind: fault.Media, Method: http.MethodGet, Status: http.StatusServiceUnavailable}); err != nil {
 		t.Fatal(err)
 	}

@@ -15,6 +15,7 @@ import (
 	"session-manager/bench/emulator"
 	"session-manager/bench/emulator/server"
 	"session-manager/node/account"
+	"session-manager/node/session/internal/conn"
 )
 
 // refreshingWorld returns a world in which WhatsApp refreshes codes, with the account's phone.
@@ -53,7 +54,7 @@ func TestRefreshAfterTypedCode(t *testing.T) {
 	w := refreshingWorld(t)
 	s := w.start(newMemory(t))
 	w.waitFor(s, account.QRRequired)
-	code, err := s.PairByCode(t.Context(), mine)
+	code, err := s.pairer.PairByCode(t.Context(), mine)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -63,7 +64,7 @@ func TestRefreshAfterTypedCode(t *testing.T) {
 	w.waitFor(s, account.Ready)
 }
 
-// refresh.go handles a notification that whatsmeow ignores. If this test fails, whatsmeow handles it: delete refresh.go
+// conn/refresh.go handles a notification that whatsmeow ignores. If this test fails, whatsmeow handles it: delete conn/refresh.go
 // with its tests, and let translate take whatsmeow's event.
 func TestWhatsmeowIgnoresRefreshes(t *testing.T) {
 	w := newWorld(t)
@@ -76,7 +77,7 @@ func TestWhatsmeowIgnoresRefreshes(t *testing.T) {
 	}
 	lines := make(chan string, 1)
 	client := whatsmeow.NewClient(device, refreshes{waLog.Noop, lines})
-	client.SetPreLoginHTTPClient(&http.Client{Transport: w.engine.http.Transport})
+	client.SetPreLoginHTTPClient(&http.Client{Transport: w.engine.node.HTTP.Transport})
 	codes := make(chan []string, 1)
 	client.AddEventHandler(func(event any) {
 		if e, ok := event.(*events.QR); ok {
@@ -106,7 +107,7 @@ type refreshes struct {
 }
 
 func (r refreshes) Debugf(msg string, args ...any) {
-	if msg == unhandled && len(args) == 1 && args[0] == refreshType {
+	if msg == conn.UnhandledFormat && len(args) == 1 && args[0] == conn.RefreshType {
 		r.lines <- msg
 	}
 }

@@ -17,8 +17,8 @@ import (
 	"session-manager/bench/emulator/server"
 	"session-manager/bench/emulator/stanza"
 	"session-manager/node/account"
-	"session-manager/node/lib/bubble"
 	"session-manager/node/ownership"
+	"session-manager/node/session/internal/conn"
 )
 
 func to(recipient, text string) account.Message {
@@ -55,7 +55,7 @@ func TestFaultA9SendsEndWithTheirRequests(t *testing.T) {
 		t.Fatal(err)
 	}
 	// An attempt starts if minAttempt is left, which is far longer than the delay.
-	const delay, limit = minAttempt / 4, 2 * minAttempt
+	const delay, limit = conn.MinAttempt / 4, 2 * conn.MinAttempt
 	if err := w.emu.SetFault(fault.Fault{Kind: fault.Delay, Number: mine, DelayMS: delay.Milliseconds()}); err != nil {
 		t.Fatal(err)
 	}
@@ -110,35 +110,20 @@ func unstalled(t *testing.T, test func(try int) error) {
 func TestFaultA9AttemptsEndWithTheirRequests(t *testing.T) {
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
-	short, cancel := context.WithTimeout(context.Background(), minAttempt)
+	short, cancel := context.WithTimeout(context.Background(), conn.MinAttempt)
 	defer cancel()
 	if _, err := s.Send(short, to(friend, "too late to begin")); !errors.Is(err, account.ErrBusy) {
 		t.Errorf("too little time: %v", err)
 	}
 	unstalled(t, func(try int) error {
 		w.fault(fault.Fault{Kind: fault.LoseAck, Count: 1})
-		ctx, cancel := context.WithTimeout(context.Background(), 2*minAttempt)
+		ctx, cancel := context.WithTimeout(context.Background(), 2*conn.MinAttempt)
 		defer cancel()
 		_, err := s.Send(ctx, to(friend, fmt.Sprint("not acknowledged ", try)))
 		if !errors.Is(err, ownership.ErrUnknownOutcome) || ctx.Err() != nil {
 			return fmt.Errorf("%w; the request's time: %w", err, ctx.Err())
 		}
 		return nil
-	})
-}
-
-// A send waits in the queue only while it could still be sent afterwards.
-func TestFaultA9QueueEndsInTime(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
-		s := &Session{ctx: context.Background(), sending: make(chan struct{}, 1)}
-		s.sending <- struct{}{} // a send that WhatsApp doesn't answer
-		const limit = 25 * time.Second
-		ctx, cancel := context.WithTimeout(context.Background(), limit)
-		defer cancel()
-		begun := time.Now()
-		if err := s.queue(ctx); !errors.Is(err, account.ErrBusy) || time.Since(begun) != limit-minAttempt-answerTime {
-			t.Errorf("%v after %v", err, time.Since(begun))
-		}
 	})
 }
 
@@ -193,7 +178,7 @@ func TestFaultA11CodesOfErrorAcks(t *testing.T) {
 		}
 	}
 	counts := prometheus.NewRegistry()
-	counts.MustRegister(w.engine.metrics.refusals)
+	counts.MustRegister(w.engine.metrics.Refusals)
 	families, err := counts.Gather()
 	if err != nil || len(families) != 1 || len(families[0].GetMetric()) != 6 {
 		t.Errorf("each of six codes is counted: %v, %v", families, err)

@@ -164,6 +164,6 @@ func TestPhoneAnswersNonsense(t *testing.T) {
 		}
 	})
 	w.eventually("the phone is asked", func() bool { return w.asks(f.MessageID) > 0 })
-	s.uploads.answer(&events.MediaRetry{MessageID: f.MessageID, Ciphertext: []byte("hola"), IV: []byte("short")})
+	s.media.HandleReupload(&events.MediaRetry{MessageID: f.MessageID, Ciphertext: []byte("hola"), IV: []byte("short")})
 	asked.Wait()
 }

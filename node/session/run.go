@@ -15,7 +15,7 @@ import (
 // stack shrinks to 4 KB.
 func (s *Session) run(event lifecycle.Event) error {
 	for {
-		effects := s.step(event)
+		effects := s.state.step(event)
 		event = nil
 		for _, effect := range effects {
 			switch effect := effect.(type) {
@@ -43,12 +43,12 @@ func (s *Session) run(event lifecycle.Event) error {
 
 // mustEnd returns why the session must end, or nil.
 func (s *Session) mustEnd() error {
-	if err := s.hold.Check(time.Now()); err != nil {
+	if err := s.conn.Hold.Check(time.Now()); err != nil {
 		return err
 	}
 	select {
 	case <-s.quit:
-		return s.cause()
+		return s.conn.Cause()
 	default:
 		return nil
 	}
@@ -84,9 +84,9 @@ func (s *Session) wait(w lifecycle.Wait) lifecycle.Event {
 	case <-changed:
 		in, err := s.engine.version.Retry(used)
 		event = lifecycle.Refreshed{In: in, Err: err}
-	case <-s.proceed:
+	case <-s.state.proceed:
 	case <-s.quit:
-	case <-s.ctx.Done():
+	case <-s.conn.Context().Done():
 	}
 	if cause := s.mustEnd(); cause != nil {
 		return stopped(cause)
@@ -96,15 +96,15 @@ func (s *Session) wait(w lifecycle.Wait) lifecycle.Event {
 
 // delete deletes the stored device, and stores the restriction that is the reason, if any.
 func (s *Session) delete(why account.Restriction) lifecycle.Event {
-	err := s.stores.Device.Forget(s.ctx, why)
+	err := s.stores.Device.Forget(s.conn.Context(), why)
 	switch {
 	case err == nil:
 		if why.Code != 0 {
-			s.engine.metrics.restrictions.WithLabelValues(strconv.Itoa(why.Code)).Inc()
+			s.engine.metrics.Restrictions.WithLabelValues(strconv.Itoa(why.Code)).Inc()
 		}
 		return lifecycle.Deleted{}
-	case s.ctx.Err() != nil:
-		return stopped(s.cause())
+	case s.conn.Context().Err() != nil:
+		return stopped(s.conn.Cause())
 	case errors.Is(err, account.ErrStoreUnavailable):
 		return lifecycle.DeleteFailed{Code: storeCode(err), Err: err}
 	}

@@ -4,158 +4,131 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
-	"net/http"
 	"runtime/debug"
 	"runtime/pprof"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"go.mau.fi/whatsmeow"
-	"go.mau.fi/whatsmeow/types"
-	"golang.org/x/sync/singleflight"
 
 	"session-manager/node/account"
-	"session-manager/node/lib/lograte"
 	"session-manager/node/ownership"
-	"session-manager/node/session/internal/groupchat"
+	"session-manager/node/session/internal/chatlimit"
+	"session-manager/node/session/internal/conn"
+	"session-manager/node/session/internal/contacts"
+	"session-manager/node/session/internal/groups"
+	"session-manager/node/session/internal/history"
 	"session-manager/node/session/internal/lifecycle"
-	"session-manager/node/session/internal/lookup"
+	"session-manager/node/session/internal/media"
+	"session-manager/node/session/internal/receive"
+	"session-manager/node/session/internal/resolve"
+	"session-manager/node/session/internal/send"
 	"session-manager/node/session/webversion"
 )
 
-// Session is one running account.
+// Session is one running account. It owns the run loop, which connects and reconnects, and passes commands (commands.go) and
+// whatsmeow's events (events.go) to its parts.
 type Session struct {
 	engine *Engine
-	hold   *ownership.Hold
 	stores Store
-	http   *http.Client // the account's way to WhatsApp
-	log    *slog.Logger
+	conn   *conn.Conn
 
-	labels   context.Context // of goroutines that run on the cliente's behalf
-	ctx      context.Context // of the connection and all writes; a child of the hold's
-	cancel   context.CancelCauseFunc
-	events   chan any        // from whatsmeow's goroutines to run
-	proceed  chan struct{}   // capacity 1: the machine ends what run waits for
-	sending  chan struct{}   // capacity 1: held by the send that is under way
-	ordering chan struct{}   // capacity 1: likewise, by an order
-	changing chan struct{}   // capacity 1: likewise, by a change of groups that has a key
-	quit     chan struct{}   // closed when Stop has let the sends finish
-	ended    context.Context // ends when all of the session has
-	finish   context.CancelFunc
-	err      error // why the session ended; written before finish
-	bodies   openBodies
-	desk     *lookup.Desk       // resolves numbers
-	asking   singleflight.Group // by group: WhatsApp is asked for it
-	lister   *groupchat.Lister  // reads all groups
+	state      *stateTracker
+	operator   *operator
+	pairer     *pairer
+	limits     *chatlimit.Tracker
+	recipients *resolve.Recipients
+	rosters    *resolve.Rosters
+	media      *media.Service
+	sender     *send.Sender
+	contacts   *contacts.Service
+	presence   *contacts.Presence
+	groups     *groups.Service
+	receiver   *receive.Receiver
+	calls      *receive.Calls
+	history    *history.Importer
 
-	client   *whatsmeow.Client // owned by run; sends read it as sender
-	closing  closingReason     // owned by run: why WhatsApp ends the client's connection
-	returned <-chan struct{}   // owned by run: FenceStore.Returned, as of the last look into the store
-	news     lograte.Lines     // what has been logged of the session
+	quit   chan struct{}   // closed when Stop has let the sends finish
+	ended  context.Context // ends when all of the session has
+	finish context.CancelFunc
+	err    error // why the session ended; written before finish
 
-	handedOff  atomic.Bool    // the session has confirmed the passkey of the last pairing by itself
-	catchingUp atomic.Bool    // WhatsApp delivers what has waited since the last connection
-	tellers    sync.WaitGroup // of told
-	pieces     pieces         // of the account's history
-	uploads    uploads        // that the account's phone was asked for
+	// Only the run loop uses these fields.
+	client   *whatsmeow.Client // other goroutines get it from conn
+	closing  conn.CloseReason  // why WhatsApp ends the client's connection
+	returned <-chan struct{}   // FenceStore.Returned, as of the last read from the store
 
-	pendingName atomic.Pointer[pendingName] // nil unless sends wait for the name of a newly linked device
-
-	limits     limitQueries       // for the limits on new chats
-	calls      calls              // that ring
-	forgetting singleflight.Group // of people, by JID
-
-	mu       sync.Mutex // guards what follows
-	machine  lifecycle.Machine
-	changed  chan struct{}
-	stopping error           // why no send is admitted any more
-	sends    int             // admitted and not ended
-	halting  context.Context // ends when the session stops; nil: nobody has asked for it yet
-	halt     context.CancelFunc
-	idle     chan struct{} // closed when stopping and sends is 0
-	sender   *whatsmeow.Client
-	link     context.Context    // of the present connection: what whatsmeow does with its store on its own
-	watched  map[string]bool    // people whose presence WhatsApp tells on it
-	proxy    string             // that the settings named when it began
-	version  webversion.Version // that the last login named
-	own      []types.JID        // of the connected device: phone number and LID
-	name     string             // of the account; the device's own is not for other goroutines than whatsmeow's
-	groups   map[types.JID]bool // that the client has asked for, and the account may write to
-
-	told        telling
-	lastSend    time.Time // when the last message went; zero: none did
-	lastBooked  time.Time // when the last one that came may go
-	unevenness  float64   // 0 to 1: of the pause after it
-	bannedUntil time.Time // zero: WhatsApp has not said
+	mu      sync.Mutex         // guards version
+	version webversion.Version // that the last login named
 }
 
 // Start runs a session under the ownership until Stop, the ownership's end, or ErrPairingExpired.
-func (e *Engine) Start(hold *ownership.Hold, stored Store) *Session {
-	s := &Session{
-		engine: e, hold: hold, stores: stored, log: e.log.With("cliente", hold.Cliente()),
-		events: make(chan any, 16), proceed: make(chan struct{}, 1), sending: make(chan struct{}, 1), quit: make(chan struct{}),
-		ordering: make(chan struct{}, 1), changing: make(chan struct{}, 1),
-		machine: lifecycle.New(time.Now(), e.cfg.MaxReconnections), changed: make(chan struct{}), idle: make(chan struct{}),
-	}
-	s.desk = lookup.NewDesk(e.numbers, line{s})
-	s.lister = groupchat.NewLister(groupLine{s}, e.rosters)
-	s.pieces.more = make(chan struct{}, 1)
-	s.http = &http.Client{Transport: &way{engine: e, account: stored.Settings}}
-	s.labels = labelled(hold.Cliente().String())
-	s.ended, s.finish = context.WithCancel(context.Background())
-	s.ctx, s.cancel = context.WithCancelCause(hold.Context())
-	s.link = s.ctx
-	e.metrics.moved("", s.machine.State())
+func (e *Engine) Start(hold *ownership.Hold, stores Store) *Session {
+	s := e.newSession(hold, stores)
+	e.metrics.StateChanged("", s.state.current())
 	go s.main()
+	return s
+}
+
+// newSession creates a session and connects its parts.
+func (e *Engine) newSession(hold *ownership.Hold, stores Store) *Session {
+	c := conn.New(e.node, hold, stores.Settings, e.log)
+	s := &Session{engine: e, stores: stores, conn: c, quit: make(chan struct{})}
+	s.ended, s.finish = context.WithCancel(context.Background())
+
+	s.state = newStateTracker(c, stores.State, stores.Events, e.version, lifecycle.New(time.Now(), e.cfg.MaxReconnections))
+	s.operator = &operator{
+		conn: c, state: s.state, store: stores.State, fence: stores.Fence, device: stores.Device, stop: s.Stop, busy: make(chan struct{}, 1),
+	}
+	s.pairer = &pairer{conn: c, state: s.state}
+
+	timers := resolve.NewTimers(c, stores.Timers)
+	s.limits = chatlimit.NewTracker(c, stores.ChatLimits, stores.Events)
+	s.recipients = resolve.NewRecipients(c, stores.Forms, e.numbers)
+	s.rosters = resolve.NewRosters(c, timers)
+	s.media = media.New(c, stores.Files, e.media)
+	s.sender = send.New(c, send.Config{
+		Store: stores.Sends, Ratchets: stores.Ratchets, Messages: stores.Messages, Fence: stores.Fence,
+		Recipients: s.recipients, Rosters: s.rosters, Timers: timers, Limits: s.limits, Media: s.media, MinPause: e.cfg.SendPace,
+	})
+	s.contacts = contacts.New(c, contacts.Config{
+		AddressBook: stores.AddressBook, Purge: stores.Purge, Recipients: s.recipients, Pictures: e.pictures,
+		SyncDelay: e.contactsPause, DropFile: e.media.Drop, ReloadSettings: s.ReadSettings,
+	})
+	s.presence = contacts.NewPresence(c, s.recipients)
+	s.groups = groups.New(c, groups.Config{
+		Store: stores.Groups, Recipients: s.recipients, Rosters: s.rosters, Timers: timers,
+		Media: s.media, Contacts: s.contacts, Sender: s.sender, Lists: e.groupLists,
+	})
+	s.receiver = receive.New(c, stores.Incoming, timers, s.media)
+	s.calls = receive.NewCalls(c, stores.Calls, s.sender)
+	s.history = history.NewImporter(c, stores.History, e.history, timers, s.receiver)
 	return s
 }
 
 // Stop begins to end the session. Sends under way may finish within the Stop budget, then the socket closes. Done is
 // closed when all has ended.
 func (s *Session) Stop(cause error) {
-	s.mu.Lock()
-	first := s.stopping == nil
-	if first {
-		s.stopping = cause
-		if s.sends == 0 {
-			close(s.idle)
-		}
-		if s.halt != nil {
-			s.halt()
-		}
-	}
-	s.mu.Unlock()
-	if !first {
+	if !s.conn.BeginStop(cause) {
 		return
 	}
-	s.step(lifecycle.Stop{})
+	s.state.step(lifecycle.Stop{})
 	go func() {
 		timer := time.NewTimer(s.engine.cfg.Timing.Stop / 2)
 		defer timer.Stop()
 		select {
-		case <-s.idle:
+		case <-s.conn.Drained():
 		case <-timer.C:
-		case <-s.ctx.Done():
+		case <-s.conn.Context().Done():
 		}
 		close(s.quit)
 		timer.Reset(s.engine.cfg.Timing.Stop / 4)
 		select {
 		case <-s.ended.Done():
 		case <-timer.C:
-			s.cancel(cause) // it hangs in a call: connecting, or loading
+			s.conn.Cancel(cause) // it hangs in a call: connecting, or loading
 		}
 	}()
-}
-
-// cause returns why the session ends.
-func (s *Session) cause() error {
-	if s.ctx.Err() != nil {
-		return context.Cause(s.ctx)
-	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.stopping
 }
 
 // Done returns a channel that is closed when the session has wholly ended: its socket is closed, and none of its
@@ -178,7 +151,7 @@ func (s *Session) Err() error {
 
 // main runs the session and sees to its end. A panic stays with this cliente: the machine decides what follows.
 func (s *Session) main() {
-	pprof.SetGoroutineLabels(s.labels)
+	pprof.SetGoroutineLabels(s.conn.Labels)
 	defer s.finish()
 	var event lifecycle.Event = lifecycle.Begin{}
 	for {
@@ -195,8 +168,8 @@ func (s *Session) main() {
 func (s *Session) guarded(event lifecycle.Event) (err error, panicked bool) {
 	defer func() {
 		if r := recover(); r != nil {
-			s.engine.metrics.panics.Inc()
-			s.news.Log(s.log, slog.LevelError, "panic in a session, it is kept within this cliente",
+			s.engine.metrics.Panics.Inc()
+			s.conn.LogLimiter.Log(s.conn.Log, slog.LevelError, "panic in a session, it is kept within this cliente",
 				fmt.Errorf("%v", r), "stack", string(debug.Stack()))
 			err, panicked = fmt.Errorf("panic: %v", r), true
 		}
@@ -207,33 +180,64 @@ func (s *Session) guarded(event lifecycle.Event) (err error, panicked bool) {
 // end closes everything, in the order of rule 6: no sends, no socket, no writes.
 func (s *Session) end(err error) {
 	begun := time.Now()
-	s.mu.Lock()
-	if s.stopping == nil {
-		s.stopping = err
-	}
-	s.mu.Unlock()
-	s.cancel(err)
-	s.hold.End(err) // no write begins any more
-	s.endTelling()
-	s.endPieces()
-	s.lister.Reset()
+	s.conn.Close(err)
+	s.conn.Hold.End(err) // no write begins any more
+	s.state.stopPublishing()
+	s.history.Close()
+	s.groups.Reset()
 	s.stores.Fence.Quiesce()
 	if took := time.Since(begun); took > s.engine.cfg.Timing.Stop {
-		s.engine.metrics.slowStops.Inc()
-		s.log.Warn("session took long to end", "took", took.String())
+		s.engine.metrics.SlowStops.Inc()
+		s.conn.Log.Warn("session took long to end", "took", took.String())
 	}
-	last := s.peek()
-	s.engine.metrics.moved(last.State, "")
-	s.countOutdated(last, account.Snapshot{})
+	last := s.state.peek()
+	s.engine.metrics.StateChanged(last.State, "")
+	s.state.countOutdated(last, account.Snapshot{})
 	s.err = err
 }
 
-// label is the pprof label that holds a goroutine's cliente, in profiles and in crash reports, where package crash
-// reads it.
-const label = "cliente"
+// Written returns when the store has the present snapshot, so that any node can answer with it, or when ctx has ended.
+func (s *Session) Written(ctx context.Context) { s.stores.State.Written(ctx) }
 
-// labelled returns a ctx with the labels of a cliente's goroutines. whatsmeow's goroutines inherit them from the one
-// that connects or sends. A panic there ends the process, and the crash report names the cliente.
-func labelled(cliente string) context.Context {
-	return pprof.WithLabels(context.Background(), pprof.Labels(label, cliente))
+// Wake reports a request for the account. It ends a rest if a caller has seen the present state.
+func (s *Session) Wake() {
+	if s.state.current() != account.Ready { // the fast path: most requests find a session that is READY
+		s.state.step(lifecycle.Request{})
+	}
 }
+
+// Paired reports whether the account has credentials, as far as is known. The state doesn't count as seen by a caller.
+func (s *Session) Paired() bool {
+	now := s.state.peek()
+	if now.Pending {
+		return false
+	}
+	switch now.State {
+	case account.Ready, account.Reconnecting, account.DisconnectedRecoverable, account.DisconnectedBanned:
+		return true
+	case account.NotInitialized, account.Error:
+		return now.Phone != "" || now.LastError.Code == lifecycle.CodeCrashed || now.LastError.Code == lifecycle.CodeCorrupt
+	}
+	return false
+}
+
+// Unpaired reports whether the account is known to have no credentials, and waits to be linked.
+func (s *Session) Unpaired() bool {
+	now := s.state.peek()
+	return now.State == account.QRRequired && !now.Pending
+}
+
+// Halted reports whether the account was stopped by an order, and no other order is being carried out.
+func (s *Session) Halted() bool {
+	now := s.state.peek()
+	return now.Stopped && !now.Pending && len(s.operator.busy) == 0
+}
+
+// Linking reports whether the user is linking the device by a typed code or a passkey, and has time left.
+func (s *Session) Linking() bool { return time.Now().Before(s.state.peek().Pairing.Expires) }
+
+// Snapshot returns the session's current state for a caller, who counts as having seen it.
+func (s *Session) Snapshot() account.Snapshot { return s.state.Snapshot() }
+
+// Changed returns a channel that is closed at the next change, or when the session ends. Call it before Snapshot.
+func (s *Session) Changed() <-chan struct{} { return s.state.Changed() }

@@ -3,11 +3,13 @@ package session
 import (
 	"context"
 	"errors"
+	"log/slog"
 	"testing"
 	"time"
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
+	"session-manager/node/session/internal/conn"
 	"session-manager/node/session/internal/lifecycle"
 )
 
@@ -126,7 +128,7 @@ func TestAStoreThatReturnsEndsTheWait(t *testing.T) {
 	returned := make(chan struct{})
 	hold := newHold(51)
 	defer hold.End(ownership.ErrReleased)
-	s := &Session{hold: hold, ctx: context.Background(), quit: make(chan struct{}), returned: returned}
+	s := &Session{conn: conn.New(new(conn.Node), hold, nil, slog.Default()), state: new(stateTracker), returned: returned}
 	close(returned)
 	forever := lifecycle.Span{Least: time.Hour, Most: time.Hour}
 	if event := s.wait(lifecycle.Wait{For: forever, Store: true}); event != (lifecycle.Returned{}) {

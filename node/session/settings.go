@@ -2,16 +2,12 @@ package session
 
 import (
 	"context"
-	"time"
 
-	"go.mau.fi/whatsmeow"
 	"go.mau.fi/whatsmeow/proto/waCompanionReg"
 	wastore "go.mau.fi/whatsmeow/store"
-	"go.mau.fi/whatsmeow/types"
 	"google.golang.org/protobuf/proto"
 
 	"session-manager/node/account"
-	"session-manager/node/session/internal/lifecycle"
 )
 
 // ReadSettings has the session read its settings again: somebody has changed them. The proxy counts from the next connection on, and the
@@ -21,16 +17,8 @@ func (s *Session) ReadSettings(ctx context.Context) error {
 	if _, err := s.stores.Settings.ReadSettings(ctx); err != nil {
 		return err
 	}
-	s.heedPresence()
-	select {
-	case s.ordering <- struct{}{}:
-		defer func() { <-s.ordering }()
-	default:
-		return nil // an order is being carried out, which sees to it
-	}
-	if now := s.peek(); now.LastError.Code == account.CodeProxy && !now.Stopped && s.hasNewProxy() {
-		s.step(lifecycle.Restart{Anew: true})
-	}
+	s.presence.ApplySettings()
+	s.operator.retryWithNewProxy()
 	return nil
 }
 
@@ -46,14 +34,4 @@ func props(set account.Settings) []byte {
 		return nil // a name that is not UTF-8, which no setting is
 	}
 	return text
-}
-
-// markRead tells the sender that a message was read, where the account's settings want that.
-func (s *Session) markRead(ctx context.Context, client *whatsmeow.Client, info *types.MessageInfo) {
-	if !s.stores.Settings.Settings().MarkRead || info.IsFromMe {
-		return
-	}
-	if err := client.MarkRead(ctx, []types.MessageID{info.ID}, time.Now(), info.Chat, info.Sender); err != nil {
-		s.log.Warn("a message was not marked as read", "err", err)
-	}
 }

@@ -96,11 +96,7 @@ func TestMessagesKeepThePace(t *testing.T) {
 	message := func(i int) account.Message {
 		return account.Message{To: friend, Text: strconv.Itoa(i), Key: strconv.Itoa(i), BodyHash: [32]byte{byte(i)}, Patience: time.Minute}
 	}
-	booked := func() time.Time {
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		return s.lastBooked
-	}
+	booked := s.sender.LastBooked
 	w.fault(fault.Fault{Kind: fault.Delay, DelayMS: 500}) // delays each acknowledgement
 	var sends sync.WaitGroup
 	for i := range messages {

@@ -144,7 +144,7 @@ func (w *stanzaWorld) groupSettingCases() []stanzaCase {
 		})
 	}
 	file := fileOf("image", picture(w.t))
-	square, err := w.s.squareOf(ctx, file)
+	square, err := w.s.media.GroupPicture(ctx, file)
 	if err != nil {
 		w.t.Fatal(err)
 	}
@@ -180,17 +180,17 @@ func (w *stanzaWorld) groupReadCases() []stanzaCase {
 	info := func() { _, _ = wa.GetGroupInfo(ctx, w.jid) }
 	return []stanzaCase{
 		// Groups from all queries are read by one parser, which needs the node: whatsmeow exposes no parser for the batch query.
-		{"read a group", "w:g2 get", func() error { _, err := w.s.ReadGroup(ctx, w.id); return err }, info, nil},
-		{"preview a link", "w:g2 get", func() error { _, err := w.s.PreviewGroup(ctx, code); return err },
+		{"read a group", "w:g2 get", func() error { _, err := w.s.groups.ReadGroup(ctx, w.id); return err }, info, nil},
+		{"preview a link", "w:g2 get", func() error { _, err := w.s.groups.PreviewGroup(ctx, code); return err },
 			func() { _, _ = wa.GetGroupInfoFromLink(ctx, code) }, nil},
 		// GetGroupRequestParticipants drops the phone numbers.
-		{"list join requests", "w:g2 get", func() error { _, err := w.s.ListRequests(ctx, w.id); return err },
+		{"list join requests", "w:g2 get", func() error { _, err := w.s.groups.ListRequests(ctx, w.id); return err },
 			func() { _, _ = wa.GetGroupRequestParticipants(ctx, w.jid) }, nil},
-		{"list groups", "w:g2 get", func() error { _, err := groupLine{w.s}.List(ctx); return err },
+		{"list groups", "w:g2 get", func() error { _, err := w.s.groups.List(ctx); return err },
 			func() { _, _ = wa.GetJoinedGroups(ctx) },
 			[]difference{{"WhatsApp truncates a large answer with members, and whatsmeow then caches groups as empty.",
 				[]string{"- iq/participating/participants"}}}},
-		{"read several groups", "w:g2 get", func() error { _, err := groupLine{w.s}.Describe(ctx, []string{w.id, other}); return err }, info,
+		{"read several groups", "w:g2 get", func() error { _, err := w.s.groups.Describe(ctx, []string{w.id, other}); return err }, info,
 			[]difference{{"whatsmeow has no batch query, and one query for each of hundreds of groups would hit WhatsApp's rate limit.", []string{
 				"+ iq to=g.us", "- iq to=" + w.id, "- iq/query request=interactive",
 				"+ iq/query/group", "+ iq/query/group jid=" + w.id, "+ iq/query/group", "+ iq/query/group jid=" + other}}}},
@@ -245,8 +245,8 @@ func (w *stanzaWorld) chatLimitCases() []stanzaCase {
 		//lint:ignore SA1019 see above
 		return func() { _, _ = w.wa.DangerousInternals().SendMexIQ(w.ctx, id, json.RawMessage(variables)) }
 	}
-	lock := func() error { _, err := chatlimit.QueryLock(w.ctx, w.s.queryMex); return err }
-	quota := func() error { _, err := chatlimit.QueryQuota(w.ctx, w.s.queryMex); return err }
+	lock := func() error { _, err := chatlimit.QueryLock(w.ctx, w.s.conn.QueryMex); return err }
+	quota := func() error { _, err := chatlimit.QueryQuota(w.ctx, w.s.conn.QueryMex); return err }
 	fallback := func() error { w.fault(fault.Fault{Kind: fault.Retired, Tag: server.QueryQuota}); return quota() }
 	return []stanzaCase{
 		{"read the lock on new chats", "w:mex get", lock, mex("23983697327930364", `{}`), nil},
@@ -281,6 +281,6 @@ func (w *stanzaWorld) accountCases() []stanzaCase {
 			[]difference{{"whatsmeow can only subscribe. Ending a subscription needs no permission from the person.", []string{
 				"+ presence type=unsubscribe", "- presence type=subscribe", "- presence/tctoken", "- presence/tctoken: " + fingerprint(w.token)}}}},
 		// Logout also closes the connection and deletes the device, which the session must do itself.
-		{"unlink", "md set", func() error { _ = w.s.unlink(ctx); return nil }, func() { _ = wa.Logout(ctx) }, nil},
+		{"unlink", "md set", func() error { _ = w.s.operator.unlink(ctx); return nil }, func() { _ = wa.Logout(ctx) }, nil},
 	}
 }

@@ -5,10 +5,16 @@ import (
 	"time"
 
 	wastore "go.mau.fi/whatsmeow/store"
-	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
-	"session-manager/node/cloudapi"
+	"session-manager/node/session/internal/chatlimit"
+	"session-manager/node/session/internal/contacts"
+	"session-manager/node/session/internal/groups"
+	"session-manager/node/session/internal/history"
+	"session-manager/node/session/internal/media"
+	"session-manager/node/session/internal/receive"
+	"session-manager/node/session/internal/resolve"
+	"session-manager/node/session/internal/send"
 )
 
 // Store is the stored state of a session's account. Each field has the methods that one part of the session needs, and all must be set.
@@ -19,19 +25,19 @@ type Store struct {
 	State       StateStore
 	Settings    SettingsStore
 	Events      EventStore
-	ChatLimits  ChatLimitStore
-	Forms       FormStore
-	Timers      TimerStore
-	Files       FileStore
-	Messages    MessageStore
-	Sends       SendStore
-	Ratchets    RatchetStore
-	Groups      GroupStore
-	AddressBook AddressBookStore
-	Purge       PurgeStore
-	Incoming    IncomingStore
-	Calls       CallStore
-	History     HistoryStore
+	ChatLimits  chatlimit.Store
+	Forms       resolve.FormStore
+	Timers      resolve.TimerStore
+	Files       media.Store
+	Messages    send.MessageStore
+	Sends       send.Store
+	Ratchets    send.RatchetStore
+	Groups      groups.Store
+	AddressBook contacts.AddressBookStore
+	Purge       contacts.PurgeStore
+	Incoming    receive.Store
+	Calls       receive.CallStore
+	History     history.Store
 }
 
 // FenceStore reports whether the store accepts this owner's writes.
@@ -97,161 +103,4 @@ type EventStore interface {
 	Put(ctx context.Context, event string, at time.Time, payload []byte) error
 	// Announce publishes an event to clients that are connected now. It doesn't store the event, and doesn't block.
 	Announce(event string, payload []byte)
-}
-
-// ChatLimitStore stores WhatsApp's limits on the account's new chats.
-type ChatLimitStore interface {
-	// ChatLimits reads the limits that WhatsApp has put on the new chats of the linked account.
-	ChatLimits(ctx context.Context) (account.ChatLimits, error)
-	// PutChatLimit stores the end of such a limit. The zero time lifts it.
-	PutChatLimit(ctx context.Context, kind account.ChatLimit, until time.Time) error
-}
-
-// FormStore stores the national form under which WhatsApp knows a phone number.
-type FormStore interface {
-	// KnownForm returns the other national form under which WhatsApp knows a number, "" if none is stored or it has
-	// expired.
-	KnownForm(ctx context.Context, asked string) (string, error)
-	// PutForm stores such a form for all accounts. An empty known deletes it.
-	PutForm(ctx context.Context, asked, known string) error
-}
-
-// TimerStore stores the disappearing-message timers of chats.
-type TimerStore interface {
-	// Timer returns the disappearing-message timer of a chat, which may have several addresses; the zero Timer if none
-	// is known. It reads memory only.
-	Timer(chat ...string) account.Timer
-	// PutTimer stores the timer of a chat, unless a later one is stored. Its errors are those of PutIncoming.
-	PutTimer(ctx context.Context, chat string, t account.Timer) error
-}
-
-// FileStore stores where the files of messages are.
-type FileStore interface {
-	// PutFile stores where the file of a message is, or where it is now. Its errors are those of PutIncoming.
-	PutFile(ctx context.Context, f account.FileRecord) error
-	// File returns the file that came with a message ID from one of these people, each a JID, or from anybody. The account's own message
-	// wins, otherwise the oldest. ok is false if there is none.
-	File(ctx context.Context, id string, people ...string) (f account.FileRecord, ok bool, err error)
-	// FileOf returns the message whose file a media ID means, or ErrNoFile.
-	FileOf(ctx context.Context, m cloudapi.MediaID) (account.FileOf, error)
-	// Messages returns the stored messages with an ID: the account's own first, then the oldest. Messages that were neither sent through
-	// the API nor by one of these people, each a JID, are found among the latest events only.
-	Messages(ctx context.Context, id string, people ...string) ([]account.Event, error)
-}
-
-// MessageStore reads the earlier messages that a new one refers to.
-type MessageStore interface {
-	// Messages returns the stored messages with an ID: the account's own first, then the oldest. Messages that were neither sent through
-	// the API nor by one of these people, each a JID, are found among the latest events only.
-	Messages(ctx context.Context, id string, people ...string) ([]account.Event, error)
-	// EventsWithID returns the events of any kind whose own message ID is id, and that were sent through the API or by one of these people.
-	EventsWithID(ctx context.Context, id string, people ...string) ([]account.Event, error)
-	// Changes returns the edits and deletions after a sequence number that may refer to a message ID, newest first. It searches a bounded
-	// part of the log.
-	Changes(ctx context.Context, id string, after int64) ([]account.Event, error)
-	// Acks returns the delivery state of messages that the account has sent. A message without any receipt is omitted.
-	Acks(ctx context.Context, ids ...string) (map[string]account.Ack, error)
-	// File returns the file that came with a message ID from one of these people, each a JID, or from anybody. The account's own message
-	// wins, otherwise the oldest. ok is false if there is none.
-	File(ctx context.Context, id string, people ...string) (f account.FileRecord, ok bool, err error)
-}
-
-// SendStore records the outcome of sends, and reads the earlier ones.
-type SendStore interface {
-	// StoredSend returns the send that is stored under a key, and whether there is one.
-	StoredSend(ctx context.Context, key string) (account.Send, bool, error)
-	// Finish queues the acknowledgement of a stored send.
-	Finish(key string, at time.Time)
-	// Told queues that the caller of a send without its own key has received the answer.
-	Told(key string)
-	// Open returns the sends without a caller's key whose callers had no answer when Device read the account.
-	Open() []account.Send
-	// Receipt queues a receipt for messages that the account has sent. It doesn't block.
-	Receipt(r account.Receipt)
-	// Choices returns the choices that a sent message offers, nil if there are none. It asks the store only if the ID says that there may be
-	// some.
-	Choices(ctx context.Context, messageID string) (*account.Choices, error)
-	// RecentMessages returns the messages of a chat, given by one or two addresses, that were stored within age, newest first.
-	RecentMessages(ctx context.Context, age time.Duration, chat ...string) ([]account.Event, error)
-}
-
-// RatchetStore stores a send together with the Signal ratchets that it advances.
-type RatchetStore interface {
-	// Sending returns the context for whatsmeow's SendMessage. Before the frame leaves, the store saves the ratchets
-	// that the message has advanced and, if reserve is set, s under its key. Call ended when whatsmeow has returned:
-	// addresses are the Signal addresses whose ratchets were stored. If the key was already taken, stands is true and
-	// the message has failed.
-	Sending(ctx context.Context, s account.Send, reserve bool) (_ context.Context, ended func() (addresses []string, stands bool))
-}
-
-// GroupStore stores the group requests that callers may retry under a key.
-type GroupStore interface {
-	// StoredSend returns the send that is stored under a key, and whether there is one.
-	StoredSend(ctx context.Context, key string) (account.Send, bool, error)
-	// PutRequest stores a request that isn't a message as a send, before WhatsApp is asked for it. A send that stands under its key stays.
-	PutRequest(ctx context.Context, s account.Send) error
-	// PutResult stores what such a request has made, in place of Send.MessageID. Finish says that all of it is done.
-	PutResult(ctx context.Context, key, result string) error
-	// Finish queues the acknowledgement of a stored send.
-	Finish(key string, at time.Time)
-}
-
-// AddressBookStore reads the contacts that the account's phone has shared.
-type AddressBookStore interface {
-	// HasAddressBook reports whether there are contacts with a name from the phone's address book.
-	HasAddressBook(ctx context.Context) (bool, error)
-}
-
-// PurgeStore deletes a person's data.
-type PurgeStore interface {
-	// ForgetPerson deletes what is stored of a person, who has one of these JIDs: the first one that WhatsApp knows. It calls file with
-	// each deleted message or part of one that may have a file, as protobuf.
-	ForgetPerson(ctx context.Context, names []string, file func(message []byte)) error
-}
-
-// IncomingStore stores incoming messages and receipts, and reads the messages that they refer to.
-type IncomingStore interface {
-	// PutIncoming stores an incoming event. Duplicates are ignored. It fails with ErrValueRefused or
-	// ErrStoreUnavailable.
-	PutIncoming(ctx context.Context, in account.Incoming) error
-	// Receipt queues a receipt for messages that the account has sent. It doesn't block.
-	Receipt(r account.Receipt)
-	// Messages returns the stored messages with an ID: the account's own first, then the oldest. Messages that were neither sent through
-	// the API nor by one of these people, each a JID, are found among the latest events only.
-	Messages(ctx context.Context, id string, people ...string) ([]account.Event, error)
-	// EventsWithID returns the events of any kind whose own message ID is id, and that were sent through the API or by one of these people.
-	EventsWithID(ctx context.Context, id string, people ...string) ([]account.Event, error)
-	// Question returns the question that is the account's last message in a chat, which may have several addresses; the zero Question if
-	// there is none. It reads memory only.
-	Question(chat ...string) account.Question
-	// EndQuestion stores that the account has written in a chat without asking anything. Its errors are those of PutIncoming.
-	EndQuestion(ctx context.Context, chat ...string) error
-	// Choices returns the choices that a sent message offers, nil if there are none. It asks the store only if the ID says that there may be
-	// some.
-	Choices(ctx context.Context, messageID string) (*account.Choices, error)
-}
-
-// CallStore stores incoming calls.
-type CallStore interface {
-	// PutIncoming stores an incoming event. Duplicates are ignored. It fails with ErrValueRefused or
-	// ErrStoreUnavailable.
-	PutIncoming(ctx context.Context, in account.Incoming) error
-	// RingingCall returns the payload of a stored call.received, or ErrNoCall if there is none, or the call has ended.
-	RingingCall(ctx context.Context, id string) ([]byte, error)
-	// StoredSend returns the send that is stored under a key, and whether there is one.
-	StoredSend(ctx context.Context, key string) (account.Send, bool, error)
-}
-
-// HistoryStore stores the announcements of history chunks, and the names that the chunks contain.
-type HistoryStore interface {
-	// PutPiece stores the announcement of a piece of history. Duplicates are ignored.
-	PutPiece(ctx context.Context, p account.Piece) error
-	// HasPieces reports whether Device found such announcements.
-	HasPieces() bool
-	// NextPiece returns the first announcement after a key, and its own key. Both are nil if there is none.
-	NextPiece(ctx context.Context, after []byte) (key, announcement []byte, err error)
-	// TookPiece deletes the announcement with that key.
-	TookPiece(ctx context.Context, key []byte) error
-	// PutNames stores the names that people have chosen for themselves.
-	PutNames(ctx context.Context, names map[types.JID]string) error
 }

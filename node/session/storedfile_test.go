@@ -13,6 +13,7 @@ import (
 	"session-manager/bench/testkit/samples"
 	"session-manager/node/account"
 	"session-manager/node/cloudapi"
+	"session-manager/node/session/internal/media"
 )
 
 // An upload can be read, and sent as any type that its content allows.
@@ -30,7 +31,7 @@ func TestUploadsAreSentByID(t *testing.T) {
 	if err != nil || !ok {
 		t.Fatalf("%v, %v", ok, err)
 	}
-	about, err := Describe(f.Message)
+	about, err := media.Describe(f.Message)
 	if err != nil || about.Mimetype != "image/png" || about.Size != int64(len(data)) || about.SHA256 != hex.EncodeToString(sum[:]) {
 		t.Errorf("%+v, %v", about, err)
 	}

@@ -60,8 +60,8 @@ func TestRestartedNodeLogsInWithTheStoredVersion(t *testing.T) {
 	w.fault(fault.Fault{Kind: fault.Outdated})
 	restart("ws" + strings.TrimPrefix(withoutPage.URL, "http") + "/ws/chat")
 	s = w.start(m)
-	w.eventually("a login or a refusal", func() bool { now := s.peek(); return now.State == account.Ready || now.LastError.Code != "" })
-	if now := s.peek(); now.State != account.Ready {
+	w.eventually("a login or a refusal", func() bool { now := s.state.peek(); return now.State == account.Ready || now.LastError.Code != "" })
+	if now := s.state.peek(); now.State != account.Ready {
 		t.Errorf("%s: %s", now.State, now.LastError.Message)
 	}
 }

@@ -166,9 +166,9 @@ var probes = []struct {
 		return a.do(&account.ListBlocked{})
 	}},
 	{"follow a presence", func(a tenant, p subject) any {
-		client, err := a.present()
+		client, err := a.conn.CurrentClient()
 		a.w.must(err)
-		return a.knownAs(a.w.t.Context(), client, types.NewJID(p.otherForm, types.DefaultUserServer))
+		return a.recipients.PresenceAddress(a.w.t.Context(), client, types.NewJID(p.otherForm, types.DefaultUserServer))
 	}},
 	{"add to a group", func(a tenant, p subject) any {
 		add := account.ChangeMembers{Key: p.number, ID: a.w.ofTwo(), Action: "add", People: []string{p.number}}
@@ -185,7 +185,7 @@ var probes = []struct {
 		return []any{a.do(&account.ForgetPerson{Who: p.number}), a.countMessages(p.lid)}
 	}},
 	{"save a contact on the phone", func(a tenant, p subject) any {
-		client, err := a.present()
+		client, err := a.conn.CurrentClient()
 		a.w.must(err)
 		return client.Store.Contacts.PutContactName(a.w.t.Context(), types.NewJID(p.number, types.DefaultUserServer), "Eva", "Eva")
 	}},
@@ -214,7 +214,7 @@ func TestAnAccountLearnsNothingFromAnotherAccount(t *testing.T) {
 		}
 		customers = append(customers, subjects[i][0].otherForm)
 	}
-	found, err := theirs.Check(t.Context(), customers, "")
+	found, err := theirs.recipients.Check(t.Context(), customers, "")
 	if err != nil || slices.ContainsFunc(found, func(c account.Contact) bool { return c.LID == "" }) {
 		t.Fatalf("the other account's lookup: %+v, %v", found, err)
 	}

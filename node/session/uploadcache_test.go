@@ -12,6 +12,7 @@ import (
 	"session-manager/bench/emulator/referee"
 	"session-manager/node/account"
 	"session-manager/node/ownership"
+	"session-manager/node/session/internal/media"
 )
 
 // A file that goes to many people is uploaded once, also if they are written to at the same time.
@@ -61,12 +62,12 @@ func TestUploadEndsWithItsSession(t *testing.T) {
 		_, err := s.Send(context.Background(), account.Message{To: friend, Key: "a", File: fileOf("document", []byte("%PDF-1.4 hola"))})
 		ended <- err
 	}()
-	w.eventually("an upload", func() bool { return len(s.engine.files.all) == 1 })
+	w.eventually("an upload", func() bool { return s.engine.media.Uploading() == 1 })
 	s.Stop(ownership.ErrReleased)
 	if err := <-ended; !errors.Is(err, ownership.ErrReleased) {
 		t.Errorf("%v, want that the next owner is asked", err)
 	}
-	if len(s.engine.files.all) > 0 || s.engine.cfg.Spool.Taken() > 0 {
+	if s.engine.media.Uploading() > 0 || s.engine.media.Config.Spool.Taken() > 0 {
 		t.Error("its place, or its space, is still taken")
 	}
 }
@@ -80,7 +81,7 @@ func TestTextsPassUploads(t *testing.T) {
 	}
 	ctx, leave := context.WithCancel(t.Context())
 	var files sync.WaitGroup
-	for i := range maxOwn + 1 {
+	for i := range media.MaxUploadsPerAccount + 1 {
 		files.Go(func() {
 			key := fmt.Sprint(i)
 			if _, err := s.Send(ctx, account.Message{To: friend, Key: key, File: fileOf("document", []byte("%PDF-1.4 "+key))}); err == nil {
@@ -88,7 +89,7 @@ func TestTextsPassUploads(t *testing.T) {
 			}
 		})
 	}
-	w.eventually("uploads", func() bool { return len(s.engine.files.all) == maxOwn })
+	w.eventually("uploads", func() bool { return s.engine.media.Uploading() == media.MaxUploadsPerAccount })
 	if _, err := s.Send(context.Background(), message("text", "hola")); err != nil {
 		t.Error(err)
 	}

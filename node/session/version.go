@@ -40,7 +40,7 @@ func (e *Engine) payload(device *wastore.Device, set account.Settings) *waWa6.Cl
 func (e *Engine) lookUpVersion(ctx context.Context) (webversion.Version, error) {
 	isFirst := !e.looked
 	e.looked = true
-	v, err := whatsmeow.GetLatestVersion(ctx, e.http)
+	v, err := whatsmeow.GetLatestVersion(ctx, e.node.HTTP)
 	var network *url.Error
 	isAway := errors.As(err, &network)
 	switch {
@@ -92,30 +92,19 @@ func (s *Session) await(c <-chan struct{}, limit time.Duration) error {
 	case <-c:
 	case <-timer.C:
 	case <-s.quit:
-	case <-s.ctx.Done():
+	case <-s.conn.Context().Done():
 	}
 	return s.mustEnd()
 }
 
 // clientPayload returns the login payload, and records the version in it.
 func (s *Session) clientPayload(device *wastore.Device) *waWa6.ClientPayload {
-	p := s.engine.payload(device, s.stores.Settings.Settings())
+	p := s.engine.payload(device, s.conn.Settings())
 	v := p.GetUserAgent().GetAppVersion()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.version = webversion.Version{v.GetPrimary(), v.GetSecondary(), v.GetTertiary()}
 	return p
-}
-
-// countOutdated updates the engine's count of accounts that wait for another version.
-func (s *Session) countOutdated(before, after account.Snapshot) {
-	was, is := before.LastError.Code == lifecycle.CodeOutdated, after.LastError.Code == lifecycle.CodeOutdated
-	switch {
-	case is && !was:
-		s.engine.version.Count(1)
-	case was && !is:
-		s.engine.version.Count(-1)
-	}
 }
 
 func (s *Session) usedVersion() webversion.Version {

@@ -14,6 +14,14 @@ import (
 	"session-manager/bench/emulator/phone"
 	"session-manager/node/account"
 	"session-manager/node/ownership"
+	"session-manager/node/session/internal/chatlimit"
+	"session-manager/node/session/internal/contacts"
+	"session-manager/node/session/internal/groups"
+	"session-manager/node/session/internal/history"
+	"session-manager/node/session/internal/media"
+	"session-manager/node/session/internal/receive"
+	"session-manager/node/session/internal/resolve"
+	"session-manager/node/session/internal/send"
 )
 
 // world is an emulator with an engine that connects to it. All tests share one emulator key, because whatsmeow has it
@@ -158,19 +166,19 @@ type fullStore interface {
 	StateStore
 	SettingsStore
 	EventStore
-	ChatLimitStore
-	FormStore
-	TimerStore
-	FileStore
-	MessageStore
-	SendStore
-	RatchetStore
-	GroupStore
-	AddressBookStore
-	PurgeStore
-	IncomingStore
-	CallStore
-	HistoryStore
+	chatlimit.Store
+	resolve.FormStore
+	resolve.TimerStore
+	media.Store
+	send.MessageStore
+	send.Store
+	send.RatchetStore
+	groups.Store
+	contacts.AddressBookStore
+	contacts.PurgeStore
+	receive.Store
+	receive.CallStore
+	history.Store
 }
 
 func storeOf(m fullStore) Store {

@@ -1,0 +1,213 @@
+package session
+
+import (
+	"context"
+	"fmt"
+	"reflect"
+
+	"session-manager/node/account"
+	"session-manager/node/session/internal/lifecycle"
+)
+
+// Do runs a command and sets its results. The method that the command's row in handlers calls documents its errors.
+func (s *Session) Do(ctx context.Context, command account.Command) error {
+	h, ok := handlers[reflect.TypeOf(command)]
+	if !ok {
+		return fmt.Errorf("a session knows no command %T", command)
+	}
+	err := h.call(ctx, s, command)
+	if h.flags&chatLimited != 0 { // after Leave, because it may query WhatsApp
+		err = s.limits.Explain(ctx, err)
+	}
+	return err
+}
+
+// Send sends a message, and returns when WhatsApp's server has acknowledged it. See send.Sender.Send for its errors.
+func (s *Session) Send(ctx context.Context, m account.Message) (account.Sent, error) {
+	return s.sender.Send(ctx, m)
+}
+
+// Answered reports that the caller of a request without an idempotency key has received the response.
+func (s *Session) Answered(key string) { s.sender.Answered(key) }
+
+// handlers has one row for each command of package account.
+var handlers = handlersByType(
+	// Messages and files.
+	on(plain, func(ctx context.Context, s *Session, c *account.SendMessage) (err error) {
+		c.Sent, err = s.sender.Send(ctx, c.Message)
+		return err
+	}),
+	on(plain, func(ctx context.Context, s *Session, c *account.FindSend) (err error) {
+		c.Found, err = s.sender.IsRetry(ctx, &account.Message{Key: c.Key, BodyHash: c.BodyHash})
+		return err
+	}),
+	on(plain, func(ctx context.Context, s *Session, c *account.MarkRead) error {
+		return s.sender.MarkRead(ctx, c)
+	}),
+	on(plain, func(ctx context.Context, s *Session, c *account.ShowTyping) error {
+		return s.sender.ShowTyping(ctx, c.Chat, c.State)
+	}),
+	on(plain, func(ctx context.Context, s *Session, c *account.Check) (err error) {
+		c.Contacts, err = s.recipients.Check(ctx, c.Numbers, c.Country)
+		return err
+	}),
+	on(plain, func(ctx context.Context, s *Session, c *account.Reupload) error {
+		return s.media.Reupload(ctx, c)
+	}),
+	on(plain, func(ctx context.Context, s *Session, c *account.Upload) error {
+		return s.media.Upload(ctx, c)
+	}),
+
+	// Pairing.
+	on(plain, func(ctx context.Context, s *Session, _ *account.RenewQR) error {
+		return s.pairer.RenewQR(ctx)
+	}),
+	on(plain, func(ctx context.Context, s *Session, c *account.PairByCode) (err error) {
+		c.Pairing, err = s.pairer.PairByCode(ctx, c.Phone)
+		return err
+	}),
+	on(plain, func(ctx context.Context, s *Session, c *account.AnswerPasskey) error {
+		return s.pairer.AnswerPasskey(ctx, c.Credential)
+	}),
+	on(plain, func(ctx context.Context, s *Session, _ *account.ConfirmPasskey) error {
+		return s.pairer.ConfirmPasskey(ctx)
+	}),
+	on(plain, func(_ context.Context, s *Session, _ *account.CodeFetched) error {
+		s.state.step(lifecycle.CodeFetched{})
+		return nil
+	}),
+
+	// Operator commands.
+	on(plain, func(ctx context.Context, s *Session, _ *account.Restart) error {
+		return s.operator.Restart(ctx)
+	}),
+	on(plain, func(ctx context.Context, s *Session, _ *account.Start) error {
+		return s.operator.Start(ctx)
+	}),
+	on(plain, func(ctx context.Context, s *Session, _ *account.Halt) error {
+		return s.operator.Halt(ctx)
+	}),
+	on(plain, func(ctx context.Context, s *Session, c *account.Logout) (err error) {
+		c.Confirmed, err = s.operator.Logout(ctx)
+		return err
+	}),
+	on(plain, func(ctx context.Context, s *Session, c *account.Delete) (err error) {
+		c.Confirmed, err = s.operator.Delete(ctx)
+		return err
+	}),
+	on(plain, func(ctx context.Context, s *Session, _ *account.ReadSettings) error {
+		return s.ReadSettings(ctx)
+	}),
+
+	// Groups.
+	on(chatLimited, func(ctx context.Context, s *Session, c *account.ListGroups) error {
+		return s.groups.ListGroups(ctx, c)
+	}),
+	on(chatLimited, func(ctx context.Context, s *Session, c *account.ReadGroup) (err error) {
+		c.Group, err = s.groups.ReadGroup(ctx, c.ID)
+		return err
+	}),
+	on(chatLimited, func(ctx context.Context, s *Session, c *account.ReadLink) (err error) {
+		c.Code, err = s.groups.ReadLink(ctx, c.ID)
+		return err
+	}),
+	on(chatLimited, func(ctx context.Context, s *Session, c *account.PreviewGroup) (err error) {
+		c.Group, err = s.groups.PreviewGroup(ctx, c.Code)
+		return err
+	}),
+	on(chatLimited, func(ctx context.Context, s *Session, c *account.ListRequests) (err error) {
+		c.Requests, err = s.groups.ListRequests(ctx, c.ID)
+		return err
+	}),
+	on(admitted|chatLimited, func(ctx context.Context, s *Session, c *account.CreateGroup) error {
+		return s.groups.CreateGroup(ctx, c)
+	}),
+	on(admitted|chatLimited, func(ctx context.Context, s *Session, c *account.ChangeGroup) error {
+		return s.groups.ChangeGroup(ctx, c)
+	}),
+	on(admitted|chatLimited, func(ctx context.Context, s *Session, c *account.ChangeMembers) error {
+		return s.groups.ChangeMembers(ctx, c)
+	}),
+	on(admitted|chatLimited, func(ctx context.Context, s *Session, c *account.DecideRequests) error {
+		return s.groups.DecideRequests(ctx, c)
+	}),
+	on(admitted|chatLimited, func(ctx context.Context, s *Session, c *account.RenewLink) error {
+		return s.groups.RenewLink(ctx, c)
+	}),
+	on(admitted|chatLimited, func(ctx context.Context, s *Session, c *account.JoinGroup) error {
+		return s.groups.JoinGroup(ctx, c)
+	}),
+	on(admitted|chatLimited, func(ctx context.Context, s *Session, c *account.LeaveGroup) error {
+		return s.groups.LeaveGroup(ctx, c.ID)
+	}),
+	on(chatLimited, func(ctx context.Context, s *Session, c *account.SetPicture) error {
+		return s.groups.SetPicture(ctx, c)
+	}),
+
+	// People and their calls.
+	on(chatLimited, func(ctx context.Context, s *Session, c *account.ReadPicture) error {
+		return s.contacts.ReadPicture(ctx, c)
+	}),
+	on(chatLimited, func(ctx context.Context, s *Session, c *account.ReadAbout) error {
+		return s.contacts.ReadAbout(ctx, c)
+	}),
+	on(chatLimited, func(ctx context.Context, s *Session, c *account.Block) error {
+		return s.contacts.Block(ctx, c)
+	}),
+	on(chatLimited, func(ctx context.Context, s *Session, c *account.ListBlocked) error {
+		return s.contacts.ListBlocked(ctx, c)
+	}),
+	on(chatLimited, func(ctx context.Context, s *Session, c *account.ForgetPerson) error {
+		return s.contacts.ForgetPerson(ctx, c.Who)
+	}),
+	on(chatLimited, func(ctx context.Context, s *Session, c *account.RejectCall) error {
+		return s.calls.Reject(ctx, c.ID)
+	}),
+)
+
+// handler runs the commands of one type.
+type handler struct {
+	command reflect.Type
+	flags   handlerFlags
+	run     func(context.Context, *Session, account.Command) error
+}
+
+// handlerFlags select what Do adds around a handler. Sends and uploads need none, because they do it themselves.
+type handlerFlags uint8
+
+const (
+	// admitted commands run only while the session is READY, and Stop waits for them.
+	admitted handlerFlags = 1 << iota
+	// chatLimited commands have a refusal explained by the account's limits on new chats, if one applies.
+	chatLimited
+
+	plain handlerFlags = 0
+)
+
+// on returns the handler for commands of type *C.
+func on[C any](flags handlerFlags, run func(context.Context, *Session, *C) error) handler {
+	return handler{reflect.TypeFor[*C](), flags, func(ctx context.Context, s *Session, command account.Command) error {
+		return run(ctx, s, command.(*C))
+	}}
+}
+
+func (h handler) call(ctx context.Context, s *Session, command account.Command) error {
+	if h.flags&admitted != 0 {
+		if err := s.conn.Admit(); err != nil {
+			return err
+		}
+		defer s.conn.Leave()
+	}
+	return h.run(ctx, s, command)
+}
+
+func handlersByType(rows ...handler) map[reflect.Type]handler {
+	byType := make(map[reflect.Type]handler, len(rows))
+	for _, h := range rows {
+		if _, exists := byType[h.command]; exists {
+			panic("two handlers for " + h.command.String())
+		}
+		byType[h.command] = h
+	}
+	return byType
+}

@@ -1,0 +1,98 @@
+package addr
+
+import (
+	"fmt"
+	"strings"
+
+	"go.mau.fi/whatsmeow/types"
+
+	"session-manager/node/account"
+	"session-manager/node/session/internal/lookup"
+)
+
+// The recipient of a message: as callers write it, as WhatsApp knows it, and whether the message reached it.
+
+// errNoRecipient means that a text is not a recipient.
+var errNoRecipient = fmt.Errorf("%w: recipient is neither a phone number with country code nor a JID", account.ErrInvalidRecipient)
+
+// ParseRecipient parses a phone number with country code, in any common format (NormalizeNumber), or the JID of a person
+// (@c.us, @s.whatsapp.net, @lid) or of a group (@g.us).
+func ParseRecipient(text string) (types.JID, error) {
+	user, server, isJID := strings.Cut(text, "@")
+	server = strings.ToLower(StripInvisible(server))
+	if !isJID {
+		server = types.DefaultUserServer
+	}
+	switch server {
+	case types.LegacyUserServer:
+		server = types.DefaultUserServer
+		fallthrough
+	case types.DefaultUserServer:
+		if user = NormalizeNumber(user); strings.HasPrefix(user, "0") {
+			return types.JID{}, fmt.Errorf("%w: %q begins with 0: a number begins with its country code", errNoRecipient, text)
+		}
+		// E.164 allows at most 15 digits. The shortest numbers have 5, country code included.
+		if !IsDigits(user) || len(user) < 5 || len(user) > 15 {
+			return types.JID{}, fmt.Errorf("%w: %q", errNoRecipient, text)
+		}
+	case types.HiddenUserServer:
+		if user = StripInvisible(user); !IsDigits(user) || len(user) > 20 {
+			return types.JID{}, fmt.Errorf("%w: %q", errNoRecipient, text)
+		}
+	case types.GroupServer:
+		user = StripInvisible(user)
+		if !IsDigits(strings.Replace(user, "-", "", 1)) || len(user) > 40 {
+			return types.JID{}, fmt.Errorf("%w: %q", errNoRecipient, text)
+		}
+	default:
+		return types.JID{}, fmt.Errorf("%w: %q", errNoRecipient, text)
+	}
+	return types.NewJID(user, server), nil
+}
+
+// ParseChat returns the JIDs by which a log may have the chat that ParseRecipient reads. A number comes with its other national form, as people
+// type either one and WhatsApp knows one of them.
+func ParseChat(text string) ([]string, error) {
+	jid, err := ParseRecipient(text)
+	if err != nil {
+		return nil, err
+	}
+	names := []string{jid.String()}
+	if other := lookup.Other(jid.User); other != "" && jid.Server == types.DefaultUserServer {
+		names = append(names, types.NewJID(other, types.DefaultUserServer).String())
+	}
+	return names, nil
+}
+
+func IsDigits(s string) bool {
+	return s != "" && strings.Trim(s, "0123456789") == ""
+}
+
+// Forms returns a phone number followed by its other national form, if it has one. It returns nil for any other JID.
+func Forms(number types.JID) []types.JID {
+	if number.Server != types.DefaultUserServer {
+		return nil
+	}
+	if other := lookup.Other(number.User); other != "" {
+		return []types.JID{number, types.NewJID(other, types.DefaultUserServer)}
+	}
+	return []types.JID{number}
+}
+
+// ParseGroup parses the JID of a group.
+func ParseGroup(id string) (types.JID, error) {
+	jid, err := ParseRecipient(id)
+	if err != nil || jid.Server != types.GroupServer {
+		return jid, fmt.Errorf("%w: %.50q is no group: want its JID, such as 120363000000000001@g.us", account.ErrInvalidRecipient, id)
+	}
+	return jid, nil
+}
+
+// ParsePerson returns the JID of a person whose presence can be followed. It reads what ParseRecipient does, but no groups.
+func ParsePerson(text string) (string, error) {
+	jid, err := ParseRecipient(text)
+	if err == nil && jid.Server == types.GroupServer {
+		err = fmt.Errorf("%w: a group has no presence", account.ErrInvalidRecipient)
+	}
+	return jid.String(), err
+}

@@ -1,0 +1,200 @@
+package chatlimit
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"go.mau.fi/whatsmeow/types/events"
+	"golang.org/x/sync/singleflight"
+
+	"session-manager/node/account"
+	"session-manager/node/payload"
+	"session-manager/node/session/internal/conn"
+)
+
+// WhatsApp refuses a new chat with 463 both if the account is limited and if the recipient accepts no strangers. Only the first case is
+// temporary, so callers must be able to tell them apart. The store has the known limits, and is read only after such a refusal.
+
+// Store stores WhatsApp's limits on the account's new chats.
+type Store interface {
+	// ChatLimits reads the limits that WhatsApp has put on the new chats of the linked account.
+	ChatLimits(ctx context.Context) (account.ChatLimits, error)
+	// PutChatLimit stores the end of such a limit. The zero time lifts it.
+	PutChatLimit(ctx context.Context, kind account.ChatLimit, until time.Time) error
+}
+
+// EventStore stores the events that report a change of a limit.
+type EventStore interface {
+	// Put stores an event that doesn't belong to a message. Its errors are those of PutIncoming.
+	Put(ctx context.Context, event string, at time.Time, payload []byte) error
+}
+
+// Tracker keeps an account's limits on new chats up to date, and explains the refusals that they cause. It is safe for concurrent use.
+type Tracker struct {
+	conn   *conn.Conn
+	store  Store
+	events EventStore
+
+	running singleflight.Group // queries for the limits, by the code of the refusal
+	last    atomic.Int64       // when the queries were last sent, in Unix seconds
+}
+
+// NewTracker returns the Tracker of an account.
+func NewTracker(c *conn.Conn, store Store, events EventStore) *Tracker {
+	return &Tracker{conn: c, store: store, events: events}
+}
+
+const (
+	// DefaultDuration is how long a limit is assumed to last if WhatsApp names no end.
+	DefaultDuration = time.Hour
+	// limitsTimeout bounds the queries for the limits, because a caller is waiting.
+	limitsTimeout = 3 * time.Second
+	// limitsFresh is how long a limit that applies explains further refusals without new queries.
+	limitsFresh = 10 * time.Minute
+)
+
+// HandleLock stores a notification that WhatsApp has locked new chats or lifted the lock. It returns false if WhatsApp must deliver
+// the notification again.
+func (t *Tracker) HandleLock(link context.Context, e *events.NotifyAccountReachoutTimelock) bool {
+	change := limitChange{kind: account.ChatLock, active: e.IsActive, reason: e.EnforcementType}
+	if end := e.TimeEnforcementEnds.Time; e.IsActive && end.Unix() > 0 {
+		change.until = end
+	}
+	return t.conn.Persist(func() error { return t.putLimit(link, change, cmp.Or(e.Mex.Timestamp, time.Now())) })
+}
+
+// limitChange is what WhatsApp has said about one limit.
+type limitChange struct {
+	kind   account.ChatLimit
+	active bool
+	until  time.Time // zero if the limit is not active, or WhatsApp names no end
+	reason string
+}
+
+// end returns the time to store for the limit.
+func (c limitChange) end() time.Time {
+	if c.active && c.until.IsZero() {
+		return time.Now().Add(DefaultDuration).Truncate(time.Second)
+	}
+	return c.until
+}
+
+// putLimit stores a limit and its session.restriction event.
+func (t *Tracker) putLimit(ctx context.Context, c limitChange, at time.Time) error {
+	if err := t.store.PutChatLimit(ctx, c.kind, c.end()); err != nil {
+		return err
+	}
+	t.conn.Log.Warn("WhatsApp has changed a limit on this account's new chats",
+		"kind", string(c.kind), "active", c.active, "until", c.until, "type", c.reason)
+	return t.events.Put(ctx, account.EventRestriction, at, payload.Restriction(string(c.kind), c.active, 0, c.reason, c.until))
+}
+
+// Explain returns err, but adds the end of the account's limits to a refusal of a new chat. If it can't tell whether a limit
+// applies, it returns a temporary error instead of a permanent refusal.
+func (t *Tracker) Explain(ctx context.Context, err error) error {
+	refusal, ok := errors.AsType[*account.Refusal](err)
+	if !ok || !refusal.Until.IsZero() || refusal.Code != account.RefusedReachout && refusal.Code != account.RefusedQuota {
+		return err
+	}
+	until, unknown := t.limitsEnd(ctx, refusal.Code)
+	if until.IsZero() && refusal.Code == account.RefusedQuota {
+		until = time.Now().Add(DefaultDuration)
+	}
+	if until.IsZero() && unknown != nil {
+		return fmt.Errorf("check the limits on new chats after code %d: %w", refusal.Code, unknown)
+	}
+	explained := *refusal
+	explained.Until = until
+	return &explained
+}
+
+// limitsEnd returns when the account may start chats again after a refusal with code, or the zero time if no limit applies. The error
+// means that there may be a limit all the same.
+func (t *Tracker) limitsEnd(ctx context.Context, code int) (time.Time, error) {
+	if deadline, ok := ctx.Deadline(); ok {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithDeadline(ctx, deadline.Add(-conn.ResponseTime))
+		defer cancel()
+	}
+	known, storeErr := t.store.ChatLimits(ctx)
+	end := known.End(time.Now())
+	if !end.IsZero() && time.Since(time.Unix(t.last.Load(), 0)) < limitsFresh {
+		return end, nil
+	}
+	select {
+	case result := <-t.running.DoChan(fmt.Sprint(code), func() (any, error) { return t.refreshLimits(known, code) }):
+		return result.Val.(account.ChatLimits).End(time.Now()), cmp.Or(result.Err, storeErr)
+	case <-ctx.Done():
+		return end, account.ErrNoAnswer
+	}
+}
+
+// refreshLimits asks WhatsApp for both limits after a refusal with code, stores what has changed, and returns the limits. It returns
+// an error as well if a query got no answer.
+func (t *Tracker) refreshLimits(known account.ChatLimits, code int) (account.ChatLimits, error) {
+	changes, err := t.queryLimits(code)
+	now := time.Now()
+	t.last.Store(now.Unix())
+	limits := account.ChatLimits{account.ChatLock: known[account.ChatLock], account.ChatQuota: known[account.ChatQuota]}
+	for _, c := range changes {
+		wasActive := known[c.kind].After(now)
+		if !c.until.After(now) {
+			c.until = time.Time{}
+		}
+		if c.active == wasActive && (c.until.IsZero() || c.until.Equal(known[c.kind])) {
+			continue
+		}
+		limits[c.kind] = c.end()
+		if err := t.putLimit(t.conn.Context(), c, now); err != nil {
+			t.conn.Log.Warn("a limit on new chats was not stored", "err", err)
+		}
+	}
+	return limits, err
+}
+
+// queryLimits sends both queries, and returns what their answers say. It doesn't report the end of a lock, because WhatsApp announces
+// that. If WhatsApp rejects a query, as after retiring its ID, a retry is of no use, so that is no error.
+func (t *Tracker) queryLimits(code int) (changes []limitChange, err error) {
+	ctx, cancel := context.WithTimeout(t.conn.Context(), limitsTimeout)
+	defer cancel()
+	var lock Lock
+	var lockErr error
+	var lockQuery sync.WaitGroup
+	lockQuery.Go(func() { lock, lockErr = QueryLock(ctx, t.conn.QueryMex) })
+	quota, quotaErr := QueryQuota(ctx, t.conn.QueryMex)
+	lockQuery.Wait()
+	if lock.Active {
+		changes = append(changes, limitChange{account.ChatLock, true, lock.Until, lock.Type})
+	}
+	switch {
+	case quota.Exhausted() || code == account.RefusedQuota && !lock.Active:
+		changes = append(changes, limitChange{account.ChatQuota, true, quota.CycleEnd, quota.Status})
+	case quotaErr == nil:
+		changes = append(changes, limitChange{kind: account.ChatQuota})
+	}
+	failed := errors.Join(lockErr, quotaErr)
+	switch {
+	case failed == nil:
+		return changes, nil
+	case t.conn.Context().Err() != nil:
+		return changes, t.conn.Cause()
+	}
+	t.conn.LogLimiter.Log(t.conn.Log, slog.LevelWarn, "WhatsApp did not report the account's limits on new chats", failed)
+	if ctx.Err() != nil || isTemporary(lockErr) || isTemporary(quotaErr) {
+		return changes, account.ErrNoAnswer
+	}
+	return changes, nil
+}
+
+// isTemporary reports whether a query that failed with err may succeed later.
+func isTemporary(err error) bool {
+	const notImplemented = 501
+	code := conn.QueryErrorCode(err)
+	return conn.IsDisconnect(err) || code == conn.CodeRateOverLimit || code >= 500 && code != notImplemented
+}

@@ -1,0 +1,130 @@
+package conn
+
+import (
+	"context"
+	"errors"
+	"net/http"
+
+	"go.mau.fi/whatsmeow"
+	waBinary "go.mau.fi/whatsmeow/binary"
+	"go.mau.fi/whatsmeow/proto/waWa6"
+	wastore "go.mau.fi/whatsmeow/store"
+	"go.mau.fi/whatsmeow/types"
+	waLog "go.mau.fi/whatsmeow/util/log"
+)
+
+// Hooks are the functions through which a client reports to its session. They run on whatsmeow's goroutines.
+type Hooks struct {
+	// Event handles one of whatsmeow's events. If it returns false, whatsmeow doesn't acknowledge the stanza.
+	Event func(client *whatsmeow.Client, event any) bool
+	// Stanza sees each incoming stanza before whatsmeow handles it. It must not block.
+	Stanza func(*waBinary.Node)
+	// GroupsOutdated is called when WhatsApp reports that the device has missed notifications about its groups. It must not block.
+	GroupsOutdated func()
+	// DeviceSaved is called with the account's name whenever whatsmeow saves the device.
+	DeviceSaved func(client *whatsmeow.Client, name string)
+	// LoginPayload returns what the client sends in its handshake.
+	LoginPayload func() *waWa6.ClientPayload
+}
+
+// NewClient returns a client for a device, and the CloseReason of its connections. The client never connects by itself, and doesn't
+// become the current one before SetClient.
+func (c *Conn) NewClient(device *wastore.Device, hooks Hooks) (*whatsmeow.Client, CloseReason) {
+	var log waLog.Logger = clientLog{c.Log, &c.LogLimiter, "client", c.Node.Metrics}
+	if device.ID == nil {
+		log = newRefreshLog(log, device, c.Post)
+	}
+	closing := make(CloseReason, 1)
+	client := whatsmeow.NewClient(device, stanzaLog{log, func(n *waBinary.Node) {
+		closing.Note(n)
+		hooks.Stanza(n)
+		if isDirtyGroups(n) {
+			hooks.GroupsOutdated()
+		}
+	}})
+	keepDevice(device, func(saved *wastore.Device) { hooks.DeviceSaved(client, saved.PushName) })
+	client.SetWebsocketHTTPClient(c.HTTP)
+	client.SetPreLoginHTTPClient(c.HTTP) // used until the device is paired
+	client.SetMediaHTTPClient(&http.Client{Transport: limitBody{c.HTTP.Transport}})
+	client.BackgroundEventCtx = c.ctx
+	client.GetClientPayload = hooks.LoginPayload
+	client.ManualHistorySyncDownload = true // history comes in chunks of any size: see package history
+	client.EnableAutoReconnect = false
+	client.DisableLoginAutoReconnect = true
+	client.SynchronousAck = true
+	client.EnableDecryptedEventBuffer = true
+	client.UseRetryMessageStore = true
+	client.SendReportingTokens = true
+	client.PreRetryCallback = keepSecretInRetry
+	client.SetMaxParallelRetryReceiptHandling(1)                          // concurrent ones would modify the same message
+	client.RefreshCAT = func(context.Context) error { return errNoToken } // without this, codes 413 and 414 crash the process
+	client.AddEventHandlerWithSuccessStatus(func(event any) bool { return hooks.Event(client, event) })
+	return client, closing
+}
+
+// SetClient makes client the current one. name is the account's name as its device has it.
+func (c *Conn) SetClient(client *whatsmeow.Client, name string) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.current.Client, c.current.Name = client, name
+}
+
+// DropClient discards the current client.
+func (c *Conn) DropClient() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.current.Client = nil
+}
+
+// CurrentClient returns the current client, or whatsmeow.ErrNotConnected if there is none.
+func (c *Conn) CurrentClient() (*whatsmeow.Client, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.current.Client == nil {
+		return nil, whatsmeow.ErrNotConnected
+	}
+	return c.current.Client, nil
+}
+
+// ContextOf returns the context of the latest connection. ok is false if another client has replaced this one.
+func (c *Conn) ContextOf(client *whatsmeow.Client) (connCtx context.Context, ok bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.current.ConnCtx, c.current.Client == nil || c.current.Client == client
+}
+
+// SetName records the account's name, unless another client has replaced this one. It returns the context of the latest connection, and
+// whether the name has changed.
+func (c *Conn) SetName(client *whatsmeow.Client, name string) (connCtx context.Context, changed bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	changed = c.current.Client == client && c.current.Name != name
+	if changed {
+		c.current.Name = name
+	}
+	return c.current.ConnCtx, changed
+}
+
+// SetOwn records the addresses of the device that has logged in.
+func (c *Conn) SetOwn(phone, lid types.JID) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.current.Own = []types.JID{phone, lid}
+}
+
+// errNoToken is the answer when whatsmeow asks for a new token, which only other kinds of clients have.
+var errNoToken = errors.New("this client has no token")
+
+// HasSocket reports whether a client has a socket, open or closed. whatsmeow reveals that only in the error of a send;
+// this one never leaves, because its context has ended.
+func HasSocket(client *whatsmeow.Client) bool {
+	ended, end := context.WithCancel(context.Background())
+	end()
+	return !errors.Is(client.SetPassive(ended, false), whatsmeow.ErrNotConnected)
+}
+
+// IsOwn reports whether an address is one of the account's.
+func (c *Conn) IsOwn(jid types.JID) bool {
+	client, err := c.CurrentClient()
+	return err == nil && jid.User != "" && (jid.User == client.Store.GetJID().User || jid.User == client.Store.GetLID().User)
+}

@@ -1,0 +1,179 @@
+package conn
+
+import (
+	"context"
+	"log/slog"
+	"net/http"
+	"runtime/pprof"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"go.mau.fi/whatsmeow"
+	"go.mau.fi/whatsmeow/types"
+
+	"session-manager/node/account"
+	"session-manager/node/lib/lograte"
+	"session-manager/node/lib/netguard"
+	"session-manager/node/ownership"
+	"session-manager/node/session/internal/metrics"
+)
+
+// Node holds what the connections of all accounts of a node share. Its fields don't change once a Conn uses it.
+type Node struct {
+	HTTP       *http.Client  // reaches WhatsApp for accounts without a proxy of their own
+	Gate       netguard.Gate // addresses that a tenant's proxy may have
+	Emulator   string        // address of an emulator; "" for the real WhatsApp
+	PublicURL  string        // of the API, for links in events
+	KeepAlives *KeepAliveSchedule
+	Metrics    *metrics.Metrics
+	Work       sync.WaitGroup // background goroutines, which the engine waits for when it closes
+}
+
+// SettingsStore returns the account's settings from memory.
+type SettingsStore interface {
+	Settings() account.Settings
+}
+
+// Conn is an account's connection to WhatsApp. It lasts as long as the session, across clients and sockets. It is safe for concurrent
+// use.
+type Conn struct {
+	Node       *Node
+	Hold       *ownership.Hold
+	HTTP       *http.Client // follows the account's proxy setting
+	Log        *slog.Logger
+	LogLimiter lograte.Lines   // suppresses repeated log lines
+	Labels     context.Context // pprof labels for the goroutines that work for the account
+	Events     chan any        // events for the session's run loop
+	CatchingUp atomic.Bool     // WhatsApp is delivering what it queued while the account was offline
+
+	settings SettingsStore
+	ctx      context.Context
+	cancel   context.CancelCauseFunc
+	drained  chan struct{} // closed once the session is stopping and admitted is 0
+
+	mu       sync.Mutex // guards the fields below; no other lock is acquired while it is held
+	current  Current
+	proxy    string          // the proxy setting when the connection began
+	admitted int             // operations between Admit and Leave
+	changed  chan struct{}   // closed by the next SetStatus; nil if nobody waits
+	halting  context.Context // ends when the session begins to stop; nil until UntilStop needs it
+	halt     context.CancelFunc
+}
+
+// Current is a consistent view of a Conn at one moment.
+type Current struct {
+	// These fields mirror the session's snapshot. See SetStatus.
+	State       account.State
+	ConnectedAt time.Time
+	Stopped     bool
+	Phone, LID  string
+
+	Stopping error             // why the session is ending; nil while it runs
+	Client   *whatsmeow.Client // nil if there is none
+	ConnCtx  context.Context   // ends with the latest connection
+	Own      []types.JID       // the device's phone number and LID; nil before the first login
+	Name     string            // the account's name, which only whatsmeow's goroutines may read from the device
+}
+
+// New returns a Conn without a client. Its context ends with the ownership at the latest.
+func New(node *Node, hold *ownership.Hold, settings SettingsStore, log *slog.Logger) *Conn {
+	c := &Conn{
+		Node: node, Hold: hold, HTTP: &http.Client{Transport: &proxyTransport{node: node, account: settings}},
+		Log: log.With("cliente", hold.Cliente()), Labels: accountLabels(hold.Cliente().String()), Events: make(chan any, 16),
+		settings: settings, drained: make(chan struct{}),
+	}
+	c.ctx, c.cancel = context.WithCancelCause(hold.Context())
+	c.current.ConnCtx = c.ctx
+	return c
+}
+
+// Context returns the session's context, under which all connections and writes run.
+func (c *Conn) Context() context.Context { return c.ctx }
+
+// Cancel ends the session's context.
+func (c *Conn) Cancel(cause error) { c.cancel(cause) }
+
+// Settings returns the account's settings.
+func (c *Conn) Settings() account.Settings { return c.settings.Settings() }
+
+// Current returns the state, the client and the connection as they are now.
+func (c *Conn) Current() Current {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.current
+}
+
+// SetStatus records a change of the session's snapshot. The caller must still hold the lock under which it made the change, so that no
+// goroutine sees the session leave READY and is admitted afterwards.
+func (c *Conn) SetStatus(now account.Snapshot) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.current.State, c.current.ConnectedAt, c.current.Stopped = now.State, now.ConnectedAt, now.Stopped
+	c.current.Phone, c.current.LID = now.Phone, now.LID
+	if c.changed != nil {
+		close(c.changed)
+		c.changed = nil
+	}
+}
+
+// BeginConnection records the context of a new connection, and the proxy that it will use.
+func (c *Conn) BeginConnection(connCtx context.Context) {
+	c.CatchingUp.Store(false)
+	proxy := c.Settings().Proxy
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.current.ConnCtx, c.proxy = connCtx, proxy
+}
+
+// ProxyChanged reports whether the proxy setting has changed since the connection began.
+func (c *Conn) ProxyChanged() bool {
+	proxy := c.Settings().Proxy
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return proxy != c.proxy
+}
+
+// SameConnection reports whether the client has been READY on one connection since the given time.
+func (c *Conn) SameConnection(client *whatsmeow.Client, since time.Time) bool {
+	now := c.Current()
+	return now.State == account.Ready && !now.ConnectedAt.After(since) && client.IsConnected()
+}
+
+// WaitReady waits until the session is READY again. It gives up when ctx or the session ends and, unless persist is set, as soon as the
+// session is known not to be READY.
+func (c *Conn) WaitReady(ctx context.Context, persist bool) bool {
+	for {
+		c.mu.Lock()
+		if c.changed == nil {
+			c.changed = make(chan struct{})
+		}
+		now, changed := c.current, c.changed
+		c.mu.Unlock()
+		ready := now.State == account.Ready
+		if now.Stopping != nil || now.Stopped || !ready && !persist {
+			return false
+		}
+		if ready && now.Client.IsConnected() {
+			return true
+		}
+		select {
+		case <-changed:
+		case <-time.After(100 * time.Millisecond): // the state may lag behind the socket
+		case <-ctx.Done():
+			return false
+		case <-c.ctx.Done():
+			return false
+		}
+	}
+}
+
+// AccountLabel is the pprof label that holds a goroutine's cliente, in profiles and in crash reports, where package crash
+// reads it.
+const AccountLabel = "cliente"
+
+// accountLabels returns a ctx with the labels of a cliente's goroutines. whatsmeow's goroutines inherit them from the one
+// that connects or sends. A panic there ends the process, and the crash report names the cliente.
+func accountLabels(cliente string) context.Context {
+	return pprof.WithLabels(context.Background(), pprof.Labels(AccountLabel, cliente))
+}

@@ -1,0 +1,96 @@
+package conn
+
+import (
+	"context"
+
+	"go.mau.fi/whatsmeow"
+	waBinary "go.mau.fi/whatsmeow/binary"
+	"go.mau.fi/whatsmeow/types"
+
+	"session-manager/node/media/transfer"
+)
+
+// IQ is a query to WhatsApp.
+type IQ = whatsmeow.DangerousInfoQuery
+
+// SendIQ sends a query as it is, and returns the response. Most callers want Conn.Query or Conn.Mutate instead.
+func SendIQ(ctx context.Context, client *whatsmeow.Client, query IQ) (*waBinary.Node, error) {
+	//lint:ignore SA1019 whatsmeow's own calls may repeat a change after the connection broke, and misread some responses
+	return client.DangerousInternals().SendIQ(ctx, query)
+}
+
+// NewRequestID returns an ID for use inside a query.
+func NewRequestID(client *whatsmeow.Client) string {
+	//lint:ignore SA1019 the ID must have the form of whatsmeow's own
+	return client.DangerousInternals().GenerateRequestID()
+}
+
+// ExpectDisconnect keeps whatsmeow from emitting Disconnected when the socket closes. That event could arrive during the next
+// connection, and sends would wait for the one after it.
+func ExpectDisconnect(client *whatsmeow.Client) {
+	//lint:ignore SA1019 there is no other way to suppress the event
+	client.DangerousInternals().ExpectDisconnect()
+}
+
+// SendUnifiedSession sends the stanza that whatsmeow's SendPresence sends with every "available".
+func SendUnifiedSession(client *whatsmeow.Client) {
+	//lint:ignore SA1019 see SendPresence
+	client.DangerousInternals().SendUnifiedSession()
+}
+
+// MediaHosts returns the media hosts that the account may use, and the token for uploads. If renew is set, it bypasses whatsmeow's cache.
+func MediaHosts(ctx context.Context, client *whatsmeow.Client, renew bool) (transfer.Connection, error) {
+	//lint:ignore SA1019 whatsmeow names the hosts in no other way, and its own uploads try one host, once
+	media, err := client.DangerousInternals().RefreshMediaConn(ctx, renew)
+	if err != nil {
+		return transfer.Connection{}, err
+	}
+	to := transfer.Connection{Auth: media.Auth}
+	for _, host := range media.Hosts {
+		to.Hosts = append(to.Hosts, host.Hostname)
+	}
+	return to, nil
+}
+
+// CachedGroup returns the members of a group and whether it addresses them by phone number, as far as whatsmeow has them cached. The
+// caller must not change members.
+func CachedGroup(client *whatsmeow.Client, chat types.JID) (members []types.JID, byNumber bool) {
+	if chat.Server != types.GroupServer {
+		return nil, false
+	}
+	ended, end := context.WithCancel(context.Background())
+	end()
+	//lint:ignore SA1019 with an ended ctx it returns only what is cached
+	group, err := client.DangerousInternals().GetCachedGroupData(ended, chat)
+	if err != nil {
+		return nil, false
+	}
+	return group.Members, group.AddressingMode != types.AddressingModeLID
+}
+
+// HasRoster reports whether whatsmeow has the members of a group. It forgets them when a message turns out to have
+// others.
+func HasRoster(client *whatsmeow.Client, group types.JID) bool {
+	ended, end := context.WithCancel(context.Background())
+	end()
+	//lint:ignore SA1019 with an ended ctx it returns only what is cached
+	_, err := client.DangerousInternals().GetCachedGroupData(ended, group)
+	return err == nil
+}
+
+// SendPresence sends a presence without SendPresence, which reads the name from the device while another goroutine may be writing it.
+func SendPresence(link context.Context, client *whatsmeow.Client, attrs waBinary.Attrs) error {
+	//lint:ignore SA1019 see above
+	return client.DangerousInternals().SendNode(link, waBinary.Node{Tag: "presence", Attrs: attrs})
+}
+
+// PrivacyToken returns the privacy token that somebody has given the account, or nil. Without it, WhatsApp may not answer a query about them. It
+// never answers a query about oneself that has one.
+func (c *Conn) PrivacyToken(ctx context.Context, jid types.JID) ([]byte, error) {
+	client, err := c.CurrentClient()
+	if err != nil || c.IsOwn(jid) || jid.Server == types.GroupServer {
+		return nil, err
+	}
+	//lint:ignore SA1019 there is no other way to the token
+	return client.DangerousInternals().EnsureTCToken(ctx, jid)
+}

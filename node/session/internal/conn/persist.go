@@ -1,0 +1,28 @@
+package conn
+
+import (
+	"errors"
+	"log/slog"
+	"time"
+
+	"session-manager/node/account"
+)
+
+// Persist calls put to store something from WhatsApp. It returns false if WhatsApp must deliver that again.
+func (c *Conn) Persist(put func() error) bool {
+	if err := c.Hold.Check(time.Now()); err != nil {
+		return false
+	}
+	err := put()
+	switch {
+	case errors.Is(err, account.ErrValueRefused): // it would fail every time; the store has logged an ERROR
+		c.Node.Metrics.Incoming.WithLabelValues("refused").Inc()
+		return true
+	case err != nil:
+		c.Node.Metrics.Incoming.WithLabelValues("not_stored").Inc()
+		c.LogLimiter.Log(c.Log, slog.LevelWarn, "what WhatsApp delivered was not stored, so it is not acknowledged and comes again", err)
+		return false
+	}
+	c.Node.Metrics.Incoming.WithLabelValues("stored").Inc()
+	return true
+}

@@ -1,0 +1,92 @@
+package conn
+
+import (
+	"crypto/rand"
+	"encoding/base64"
+	"sync/atomic"
+
+	waBinary "go.mau.fi/whatsmeow/binary"
+	wastore "go.mau.fi/whatsmeow/store"
+	waLog "go.mau.fi/whatsmeow/util/log"
+
+	"session-manager/node/session/internal/lifecycle"
+)
+
+// WhatsApp may retire the secret in the QR code of a device that is being linked, by a notification of type companion_reg_refresh.
+// The device must then make another secret and show the same reference with it, or the phone can't link it.
+//
+// The pinned whatsmeow only logs that notification. refreshLog recognizes the line and replaces the secret. Delete this file and its
+// use in Conn.NewClient once TestWhatsmeowIgnoresRefreshes fails.
+
+// RefreshType is the notification's type, and UnhandledFormat the line that whatsmeow logs for it.
+const (
+	RefreshType     = "companion_reg_refresh"
+	UnhandledFormat = "Unhandled notification with type %s"
+)
+
+// refreshLog is the logger of a client that waits to be linked.
+type refreshLog struct {
+	waLog.Logger
+	device *wastore.Device
+	post   func(event any)
+	agreed *atomic.Bool // the phone has answered, so the secret is final
+}
+
+func newRefreshLog(log waLog.Logger, device *wastore.Device, post func(event any)) waLog.Logger {
+	return refreshLog{log, device, post, new(atomic.Bool)}
+}
+
+// Debugf runs on the goroutine that handles a notification. whatsmeow uses the secret only there, or on a goroutine
+// that starts when the phone has answered.
+func (l refreshLog) Debugf(msg string, args ...any) {
+	if msg != UnhandledFormat || len(args) != 1 || args[0] != RefreshType || l.agreed.Load() {
+		return
+	}
+	secret := make([]byte, 32)
+	_, _ = rand.Read(secret) // never fails
+	before := l.device.AdvSecretKey
+	l.device.AdvSecretKey = secret
+	l.post(lifecycle.NewSecret{Old: base64.StdEncoding.EncodeToString(before), New: base64.StdEncoding.EncodeToString(secret)})
+}
+
+// Sub returns the logger of a part of whatsmeow.
+func (l refreshLog) Sub(module string) waLog.Logger {
+	if module == "Recv" {
+		return answerLog{l.Logger.Sub(module), l.agreed}
+	}
+	return l.Logger.Sub(module)
+}
+
+// answerLog sees each stanza before it is handled, and records that the phone has answered.
+type answerLog struct {
+	waLog.Logger
+	agreed *atomic.Bool
+}
+
+// Debugf runs on the goroutine that reads the socket.
+func (l answerLog) Debugf(_ string, args ...any) {
+	if l.agreed.Load() || len(args) != 1 {
+		return
+	}
+	if n, ok := args[0].(*waBinary.Node); ok && isAnswer(n) {
+		l.agreed.Store(true)
+	}
+}
+
+// isAnswer reports whether a stanza is the phone's reaction to a code that was scanned or typed in.
+func isAnswer(n *waBinary.Node) bool {
+	switch n.Tag {
+	case "iq":
+		_, ok := n.GetOptionalChildByTag("pair-success")
+		return ok
+	case "notification":
+		switch n.AttrGetter().OptionalString("type") {
+		case "passkey_prologue_request":
+			return true
+		case "link_code_companion_reg":
+			code, ok := n.GetOptionalChildByTag("link_code_companion_reg")
+			return ok && code.AttrGetter().OptionalString("stage") == "primary_hello"
+		}
+	}
+	return false
+}

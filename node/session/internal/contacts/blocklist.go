@@ -1,0 +1,76 @@
+package contacts
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	waBinary "go.mau.fi/whatsmeow/binary"
+	wastore "go.mau.fi/whatsmeow/store"
+	"go.mau.fi/whatsmeow/types"
+
+	"session-manager/node/account"
+	"session-manager/node/session/internal/addr"
+	"session-manager/node/session/internal/conn"
+)
+
+// Block blocks somebody, or ends that. Both may be repeated. Errors are those of personNamed, ErrLIDUnknown,
+// ErrUnknownOutcome and a *Refusal.
+//
+// Phones list whom they block by what the block has named, so a number that the account doesn't know stays out of it.
+func (s *Service) Block(ctx context.Context, c *account.Block) error {
+	p, err := s.personNamed(ctx, c.Who)
+	if err != nil {
+		return err
+	}
+	if s.conn.IsOwn(p.jid()) {
+		return fmt.Errorf("%w: an account cannot block itself", account.ErrInvalidRecipient)
+	}
+	item := waBinary.Attrs{"action": "unblock", "jid": p.lid}
+	if p.lid.IsEmpty() {
+		item["jid"] = p.pn
+	}
+	if !c.End {
+		item["action"] = "block"
+		if p.pn.IsEmpty() {
+			item["unknown_identifier"] = "true"
+		} else {
+			item["pn_jid"] = p.pn
+		}
+	}
+	_, err = s.conn.Mutate(ctx, conn.IQ{
+		Namespace: "blocklist", Type: "set", Content: []waBinary.Node{{Tag: "item", Attrs: item}},
+	})
+	var refusal *account.Refusal
+	if errors.As(err, &refusal) && refusal.Code == 404 {
+		return p.unknown()
+	}
+	return err
+}
+
+// ListBlocked reads whom the account has blocked. Errors are ErrNotReady, ErrNoAnswer and a *Refusal.
+func (s *Service) ListBlocked(ctx context.Context, c *account.ListBlocked) error {
+	answer, err := s.conn.Query(ctx, conn.IQ{Namespace: "blocklist", Type: "get"})
+	if err != nil {
+		return s.conn.QueryError(err)
+	}
+	client, err := s.conn.CurrentClient()
+	if err != nil {
+		return s.conn.QueryError(err)
+	}
+	list, _ := answer.GetOptionalChildByTag("list")
+	var pairs []wastore.LIDMapping
+	c.People = nil
+	for _, item := range list.GetChildrenByTag("item") {
+		attrs := item.AttrGetter()
+		jid, pn := attrs.OptionalJIDOrEmpty("jid"), attrs.OptionalJIDOrEmpty("pn_jid")
+		if jid.IsEmpty() {
+			continue
+		}
+		if jid.Server == types.HiddenUserServer && pn.Server == types.DefaultUserServer {
+			pairs = append(pairs, wastore.LIDMapping{LID: jid, PN: pn})
+		}
+		c.People = append(c.People, addr.People(ctx, client).Someone(jid, pn))
+	}
+	return client.Store.LIDs.PutManyLIDMappings(ctx, pairs)
+}

@@ -1,0 +1,60 @@
+package contacts
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"go.mau.fi/whatsmeow/types"
+
+	"session-manager/node/account"
+	"session-manager/node/ownership"
+	"session-manager/node/session/internal/addr"
+)
+
+// forgetWait is how long the caller waits for a deletion. One of 100,000 messages takes longer.
+const forgetWait = 15 * time.Second
+
+// ForgetPerson deletes what is stored of a person. Concurrent calls for one person share the deletion, which goes on after
+// ownership.ErrUnknownOutcome, until the session ends: who asks again learns whether it is done. Other errors are ErrInvalidRecipient and
+// those of the store and of the ownership.
+func (s *Service) ForgetPerson(ctx context.Context, who string) error {
+	names, err := addr.ParseChat(who)
+	if err != nil {
+		return err
+	}
+	own := s.conn.Current()
+	for _, name := range names {
+		switch user, server, _ := strings.Cut(name, "@"); {
+		case server == types.GroupServer:
+			return fmt.Errorf("%w: a group is no person", account.ErrInvalidRecipient)
+		case "+"+user == own.Phone, user == own.LID:
+			return fmt.Errorf("%w: this is the account's own number, and DELETE /session deletes what is stored of it", account.ErrInvalidRecipient)
+		}
+	}
+	ctx, cancel := context.WithTimeout(ctx, forgetWait)
+	defer cancel()
+	done := s.forgetting.DoChan(names[0], func() (any, error) { // a panic here would end the process
+		return nil, s.conn.SafeCall(func() error { return s.forget(names) })
+	})
+	select {
+	case result := <-done:
+		return result.Err
+	case <-ctx.Done():
+		return fmt.Errorf("%w: the deletion goes on", ownership.ErrUnknownOutcome)
+	}
+}
+
+func (s *Service) forget(names []string) error {
+	err := s.purge.ForgetPerson(s.conn.Context(), names, s.dropFile)
+	if err != nil {
+		return err
+	}
+	for _, name := range names { // a cached lookup would not store the person's LID again
+		user, _, _ := strings.Cut(name, "@")
+		s.recipients.Forget(user)
+	}
+	s.pictures.dropAll(s.ownNumber())
+	return s.reloadSettings(s.conn.Context()) // the person's presence is not followed any more
+}

@@ -1,0 +1,86 @@
+package groups
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	waBinary "go.mau.fi/whatsmeow/binary"
+	"go.mau.fi/whatsmeow/types"
+
+	"session-manager/node/account"
+	"session-manager/node/ownership"
+	"session-manager/node/session/internal/addr"
+	"session-manager/node/session/internal/groupchat"
+)
+
+// JoinGroup joins a group by the code of its link.
+func (s *Service) JoinGroup(ctx context.Context, c *account.JoinGroup) error {
+	answer, err := s.setGroups(ctx, types.GroupServerJID, groupchat.InviteQuery(c.Code))
+	var refusal *account.Refusal
+	if errors.As(err, &refusal) {
+		switch refusal.Code {
+		case 404, 406, 410:
+			return account.ErrInviteRevoked
+		case 409: // the account is in the group
+			group, err := s.PreviewGroup(ctx, c.Code)
+			c.ID = group.ID
+			return err
+		case 419:
+			return account.ErrGroupFull
+		}
+	}
+	if err != nil {
+		return err
+	}
+	group, waits, err := groupchat.ReadJoined(answer)
+	if err != nil {
+		return fmt.Errorf("%w: %w", ownership.ErrUnknownOutcome, err)
+	}
+	c.ID, c.Waiting = group.String(), waits
+	return nil
+}
+
+// LeaveGroup leaves a group. It is no error to have left it before.
+func (s *Service) LeaveGroup(ctx context.Context, id string) error {
+	group, err := addr.ParseGroup(id)
+	if err != nil {
+		return err
+	}
+	answer, err := s.setGroups(ctx, types.GroupServerJID, waBinary.Node{Tag: "leave", Content: []waBinary.Node{
+		{Tag: "group", Attrs: waBinary.Attrs{"id": group}},
+	}})
+	if err != nil {
+		return s.explain(ctx, group, err)
+	}
+	s.rosters.Invalidate(group)
+	row, ok := answer.GetOptionalChildByTag("leave", "group")
+	if !ok {
+		return nil
+	}
+	code := row.AttrGetter().OptionalInt("error")
+	if code == 0 {
+		return nil
+	}
+	switch _, err := s.groupRow(ctx, group); {
+	case errors.Is(err, account.ErrNotInGroup):
+		return nil
+	case err != nil:
+		return err
+	}
+	return s.conn.RefusedQuery("change", code, &row)
+}
+
+// RenewLink revokes the link of a group, and returns the code of the next.
+func (s *Service) RenewLink(ctx context.Context, c *account.RenewLink) error {
+	group, err := addr.ParseGroup(c.ID)
+	if err != nil {
+		return err
+	}
+	answer, err := s.setGroups(ctx, group, groupchat.InviteQuery(""))
+	if err != nil {
+		return s.explain(ctx, group, err)
+	}
+	c.Code, err = groupchat.ReadInvite(answer)
+	return err
+}

@@ -1,0 +1,42 @@
+package groups
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	waBinary "go.mau.fi/whatsmeow/binary"
+
+	"session-manager/node/account"
+	"session-manager/node/session/internal/addr"
+	"session-manager/node/session/internal/conn"
+)
+
+// SetPicture gives a group a picture, or removes it. Both may be repeated. Errors are ErrNotAdmin, ErrNotInGroup, ErrGroupUnknown,
+// ErrUnknownOutcome, a *Refusal, and for a file those of SendMessage.
+func (s *Service) SetPicture(ctx context.Context, c *account.SetPicture) error {
+	group, err := addr.ParseGroup(c.ID)
+	if err != nil {
+		return err
+	}
+	query := conn.IQ{Namespace: "w:profile:picture", Type: "set", Target: group}
+	if c.File != nil {
+		square, err := s.media.GroupPicture(ctx, c.File)
+		if err != nil {
+			return err
+		}
+		query.Content = []waBinary.Node{{Tag: "picture", Attrs: waBinary.Attrs{"type": "image"}, Content: square}}
+	}
+	answer, err := s.conn.Mutate(ctx, query)
+	var refusal *account.Refusal
+	if errors.As(err, &refusal) && refusal.Code == 406 {
+		return fmt.Errorf("%w: WhatsApp does not take this picture", account.ErrFileUnsupported)
+	}
+	if err != nil {
+		return s.explain(ctx, group, err)
+	}
+	s.contacts.InvalidatePicture(group)
+	picture, _ := answer.GetOptionalChildByTag("picture")
+	c.PictureID = picture.AttrGetter().OptionalString("id")
+	return nil
+}

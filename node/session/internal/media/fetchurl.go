@@ -1,0 +1,129 @@
+package media
+
+import (
+	"context"
+	"crypto/sha256"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"time"
+
+	"session-manager/node/account"
+	"session-manager/node/lib/netguard"
+	"session-manager/node/media/cpulimit"
+	"session-manager/node/media/inspect"
+	"session-manager/node/media/spool"
+	"session-manager/node/media/transfer"
+	"session-manager/node/session/internal/conn"
+)
+
+const (
+	maxRedirects = 5
+	fetchTimeout = 15 * time.Second // until the response's headers arrive
+	fetchStall   = 30 * time.Second // without a byte of its body
+)
+
+var (
+	errRedirectLoop   = errors.New("it redirects too often")
+	errRedirectTarget = errors.New("it redirects to a URL that is not HTTP")
+)
+
+// fetched is a file that was downloaded from a caller's URL.
+type fetched struct {
+	*spool.File
+	sum            [sha256.Size]byte
+	name, mimetype string // according to the server and the URL; either may be ""
+}
+
+// fetch downloads a file from a URL on behalf of an account.
+func (sh *Shared) fetch(ctx context.Context, from, by string) (f fetched, err error) {
+	u, err := account.ParseURL(from)
+	if err != nil {
+		return f, fmt.Errorf("%w: file: url %v", account.ErrInvalidMessage, err)
+	}
+	if err := sh.Config.Gate.Check(u); err != nil {
+		return f, fmt.Errorf("%w: file: url: %w", account.ErrInvalidMessage, err)
+	}
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, u.String(), nil)
+	if err != nil {
+		return f, err
+	}
+	request.Header.Set("User-Agent", account.UserAgent)
+	request.Header.Set("Accept", "*/*")
+	response, err := sh.Fetcher.Do(request)
+	if err != nil {
+		return f, &account.FetchError{Reason: netguard.Text(err), Permanent: isPermanentError(err)}
+	}
+	defer response.Body.Close()
+	if response.StatusCode != http.StatusOK {
+		return f, &account.FetchError{Reason: "its URL answers " + response.Status, Permanent: isPermanentStatus(response.StatusCode)}
+	}
+	f.mimetype = response.Header.Get("Content-Type")
+	if f.name = inspect.NameInDisposition(response.Header.Get("Content-Disposition")); f.name == "" {
+		f.name = inspect.NameInURLs(u, response.Request.URL)
+	}
+	if f.File, err = sh.Config.Spool.Open(by); err != nil {
+		return f, fmt.Errorf("%w: %v", account.ErrMediaBusy, err)
+	}
+	defer func() {
+		if err != nil {
+			_ = f.Close()
+		}
+	}()
+	sum := sha256.New()
+	size, err := io.Copy(cpulimit.Writer(io.MultiWriter(f, sum)), io.LimitReader(response.Body, sh.Config.MaxSize+1))
+	switch {
+	case size > sh.Config.MaxSize:
+		return f, account.ErrFileTooLarge
+	case errors.Is(err, spool.ErrFull):
+		return f, fmt.Errorf("%w: %v", account.ErrMediaBusy, err)
+	case err != nil:
+		return f, &account.FetchError{Reason: netguard.Text(err)}
+	case size == 0:
+		return f, &account.FetchError{Reason: "its URL returns an empty file", Permanent: true}
+	}
+	sum.Sum(f.sum[:0])
+	return f, nil
+}
+
+// isPermanentStatus reports whether a server will respond to the same request with the same status again.
+func isPermanentStatus(status int) bool {
+	switch status {
+	case http.StatusAccepted, http.StatusRequestTimeout, http.StatusLocked, http.StatusTooEarly, http.StatusTooManyRequests:
+		return false
+	}
+	return status < http.StatusInternalServerError
+}
+
+// isPermanentError reports whether a request failed because of its URL or the server's configuration, and not because of an outage.
+func isPermanentError(err error) bool {
+	if lookup, ok := errors.AsType[*net.DNSError](err); ok {
+		return lookup.IsNotFound
+	}
+	_, isBadCertificate := errors.AsType[*tls.CertificateVerificationError](err)
+	return isBadCertificate || errors.Is(err, netguard.ErrPrivate) || errors.Is(err, http.ErrSchemeMismatch) ||
+		errors.Is(err, errRedirectLoop) || errors.Is(err, errRedirectTarget)
+}
+
+// NewFetcher returns the client for callers' URLs. The gate keeps it from reaching addresses that callers can't reach themselves.
+func NewFetcher(g netguard.Gate) *transfer.Client {
+	return &transfer.Client{Stall: fetchStall, HTTP: &http.Client{
+		Transport: &http.Transport{
+			DialContext: g.Dialer(net.Dialer{Timeout: conn.DialTimeout}), TLSHandshakeTimeout: conn.DialTimeout, ResponseHeaderTimeout: fetchTimeout,
+			DisableKeepAlives: true, ForceAttemptHTTP2: true,
+		},
+		CheckRedirect: func(next *http.Request, via []*http.Request) error {
+			switch {
+			case len(via) > maxRedirects:
+				return errRedirectLoop
+			case next.URL.Scheme != "http" && next.URL.Scheme != "https":
+				return errRedirectTarget
+			}
+			next.URL.RawQuery = account.EscapeQuery(next.URL.RawQuery) // servers put file names there without escaping them
+			return nil
+		},
+	}}
+}

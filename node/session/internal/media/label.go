@@ -1,0 +1,112 @@
+package media
+
+import (
+	"cmp"
+	"context"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io"
+	"mime"
+	"path"
+
+	"go.mau.fi/whatsmeow/proto/waE2E"
+
+	"session-manager/node/account"
+	"session-manager/node/media/inspect"
+)
+
+// askedOf returns what a request says about its file.
+func askedOf(f *account.File) inspect.Asked {
+	asked := inspect.Asked{
+		Type: inspect.Type(f.Type), Mimetype: f.Mimetype, Filename: f.Filename, SourceName: inspect.NameInDisposition(f.Disposition),
+	}
+	// Unless the caller named the file in a field, Filename is what mime/multipart left of the part's name. On its way from another node,
+	// invalid UTF-8 in it is replaced, which the conversion to runes does too.
+	_, parameters, _ := mime.ParseMediaType(f.Disposition)
+	if string([]rune(f.Filename)) == string([]rune(path.Base(parameters["filename"]))) {
+		asked.Filename = ""
+	}
+	return asked
+}
+
+// askedOfStored returns what a request and an earlier message say about the file of that message.
+func askedOfStored(f *account.File, stored attachment) inspect.Asked {
+	return inspect.Asked{
+		Type: inspect.Type(f.Type), Mimetype: cmp.Or(f.Mimetype, stored.GetMimetype()), Filename: f.Filename,
+		SourceName: nameOf(stored), SourceType: stored.GetMimetype(),
+	}
+}
+
+// inspectFile is inspect.File with the errors of package account.
+func inspectFile(ctx context.Context, content io.ReaderAt, size int64, asked inspect.Asked) (inspect.Info, error) {
+	info, err := inspect.File(ctx, content, size, asked)
+	if refusal, ok := errors.AsType[inspect.Refusal](err); ok {
+		return info, fmt.Errorf("%w: %s", account.ErrFileUnsupported, refusal)
+	} else if err != nil {
+		return info, fmt.Errorf("%w: %v", account.ErrUploadFailed, err)
+	}
+	return info, nil
+}
+
+// relabel sets the name and the media type of a document that is sent again without an upload. It does nothing for other messages. It
+// downloads the document only if the known names and types are inconclusive.
+func (s *Service) relabel(ctx context.Context, m *waE2E.Message, f *account.File, record account.FileRecord) error {
+	d := m.DocumentMessage
+	if d == nil {
+		return nil
+	}
+	asked := askedOfStored(f, d)
+	name, mimetype, isCertain := inspect.Label(asked)
+	if !isCertain {
+		u, err := s.transfer(ctx, func(ctx context.Context) (u upload, err error) {
+			content, err := s.shared.Fetch(ctx, s.conn.Hold.Cliente(), s.conn.Settings(), record.Message)
+			if err != nil {
+				return u, err
+			}
+			defer content.Close()
+			u.info, err = inspectFile(ctx, content, content.Size, asked)
+			return u, err
+		})
+		switch {
+		case err == nil:
+			name, mimetype = u.info.Filename, u.info.Mimetype
+		case errors.Is(err, account.ErrFileTooLarge): // this node can't download it, but the recipient can
+		default:
+			return err
+		}
+	}
+	d.FileName, d.Title, d.Mimetype = &name, &name, &mimetype
+	return nil
+}
+
+// nameOf returns the name of a message's file without directories, or "" if it has none.
+func nameOf(from attachment) string {
+	document, _ := from.(*waE2E.DocumentMessage)
+	return inspect.CleanName(cmp.Or(document.GetFileName(), document.GetTitle()))
+}
+
+// downloadName returns the name under which a message's file is downloaded. Only documents have names of their own. Other files get one
+// such as voice-1a2b3c4d.ogg, because many programs, including transcription services, recognize a file by its extension.
+func downloadName(from attachment) string {
+	kind, usualType := inspect.Document, ""
+	switch v := from.(type) {
+	case *waE2E.ImageMessage:
+		kind, usualType = inspect.Image, "image/jpeg"
+	case *waE2E.VideoMessage:
+		kind, usualType = inspect.Video, "video/mp4"
+	case *waE2E.StickerMessage:
+		kind, usualType = inspect.Sticker, "image/webp"
+	case *waE2E.AudioMessage:
+		if kind = inspect.Audio; v.GetPTT() {
+			kind, usualType = inspect.Voice, "audio/ogg"
+		}
+	}
+	name := cmp.Or(nameOf(from), generatedName(string(kind), from.GetFileSHA256()))
+	return inspect.DownloadName(inspect.DownloadName(name, from.GetMimetype()), usualType) // the second call helps if the type is unknown
+}
+
+// generatedName returns a name without an extension that differs between files.
+func generatedName(kind string, sum []byte) string {
+	return kind + "-" + hex.EncodeToString(sum[:min(len(sum), 4)])
+}

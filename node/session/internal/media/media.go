@@ -1,0 +1,88 @@
+package media
+
+import (
+	"cmp"
+	"context"
+	"path/filepath"
+
+	"session-manager/node/account"
+	"session-manager/node/cloudapi"
+	"session-manager/node/lib/netguard"
+	"session-manager/node/media/cache"
+	"session-manager/node/media/spool"
+	"session-manager/node/media/transfer"
+	"session-manager/node/session/internal/conn"
+)
+
+// Config holds a node's settings for files.
+type Config struct {
+	Dir       string        // for downloads; "" for the system's temporary directory
+	Spool     *spool.Spool  // holds files in transit; nil for one in Dir
+	MaxSize   int64         // of a file, in bytes; 0 for 100 MB
+	CacheSize int64         // bytes of received files that are kept in Dir; 0 for none
+	Gate      netguard.Gate // addresses from which files are fetched for callers
+}
+
+// Shared holds what the transfers of all accounts of a node share. It is safe for concurrent use.
+type Shared struct {
+	Config  Config
+	Fetcher *transfer.Client // fetches the files that callers name by URL
+
+	node      *conn.Node
+	uploaded  *uploadCache
+	uploads   *limiter
+	downloads *limiter
+	cache     *cache.Cache // of downloaded files
+}
+
+// NewShared opens the cache of received files. The caller must call Close.
+func NewShared(node *conn.Node, cfg Config) (*Shared, error) {
+	if cfg.MaxSize = cmp.Or(cfg.MaxSize, 100e6); cfg.Spool == nil {
+		cfg.Spool = spool.New(cfg.Dir, 20*cfg.MaxSize)
+	}
+	cacheDir := ""
+	if cfg.Dir != "" {
+		cacheDir = filepath.Join(cfg.Dir, "media-cache")
+	}
+	received, err := cache.New(cacheDir, cfg.CacheSize)
+	if err != nil {
+		return nil, err
+	}
+	return &Shared{
+		Config: cfg, Fetcher: NewFetcher(cfg.Gate), node: node, uploaded: newUploadCache(), cache: received,
+		uploads: newLimiter(maxFiles, MaxUploadsPerAccount), downloads: newLimiter(maxFetched, maxOwnFetched),
+	}, nil
+}
+
+// Uploading returns how many uploads are in flight.
+func (sh *Shared) Uploading() int { return len(sh.uploads.all) }
+
+// Close closes the cache of received files.
+func (sh *Shared) Close() { sh.cache.Close() }
+
+// Store stores where the files of messages are.
+type Store interface {
+	// PutFile stores where the file of a message is, or where it is now. Its errors are those of PutIncoming.
+	PutFile(ctx context.Context, f account.FileRecord) error
+	// File returns the file that came with a message ID from one of these people, each a JID, or from anybody. The account's own message
+	// wins, otherwise the oldest. ok is false if there is none.
+	File(ctx context.Context, id string, people ...string) (f account.FileRecord, ok bool, err error)
+	// FileOf returns the message whose file a media ID means, or ErrNoFile.
+	FileOf(ctx context.Context, m cloudapi.MediaID) (account.FileOf, error)
+	// Messages returns the stored messages with an ID: the account's own first, then the oldest. Messages that were neither sent through
+	// the API nor by one of these people, each a JID, are found among the latest events only.
+	Messages(ctx context.Context, id string, people ...string) ([]account.Event, error)
+}
+
+// Service handles the files of one account. It is safe for concurrent use.
+type Service struct {
+	conn      *conn.Conn
+	store     Store
+	shared    *Shared
+	reuploads reuploads
+}
+
+// New returns the Service of an account.
+func New(c *conn.Conn, store Store, shared *Shared) *Service {
+	return &Service{conn: c, store: store, shared: shared}
+}

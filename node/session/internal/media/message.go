@@ -1,0 +1,193 @@
+package media
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"image"
+	"image/jpeg"
+	"time"
+
+	"go.mau.fi/whatsmeow/proto/waE2E"
+	"go.mau.fi/whatsmeow/types"
+	"google.golang.org/protobuf/proto"
+
+	"session-manager/node/account"
+	"session-manager/node/media/inspect"
+	"session-manager/node/media/transfer"
+	"session-manager/node/payload"
+	"session-manager/node/session/internal/addr"
+)
+
+// fileMessage returns the message that shows a file, without its caption and context.
+func fileMessage(info *inspect.Info, f *transfer.File) *waE2E.Message {
+	now, seconds := proto.Int64(time.Now().Unix()), proto.Uint32(uint32((info.Duration+time.Second-1)/time.Second))
+	width, height := proto.Uint32(uint32(info.Width)), proto.Uint32(uint32(info.Height))
+	length := proto.Uint64(uint64(f.Length))
+	switch info.Type {
+	case inspect.Image:
+		return &waE2E.Message{ImageMessage: &waE2E.ImageMessage{
+			URL: &f.URL, DirectPath: &f.DirectPath, MediaKey: f.Key, MediaKeyTimestamp: now, FileSHA256: f.SHA256, FileEncSHA256: f.EncSHA256,
+			FileLength: length, Mimetype: &info.Mimetype, Width: width, Height: height, JPEGThumbnail: info.Thumbnail,
+		}}
+	case inspect.Video:
+		thumbnail := info.Thumbnail
+		if thumbnail == nil {
+			thumbnail = blank(info.Width, info.Height)
+		}
+		return &waE2E.Message{VideoMessage: &waE2E.VideoMessage{
+			URL: &f.URL, DirectPath: &f.DirectPath, MediaKey: f.Key, MediaKeyTimestamp: now, FileSHA256: f.SHA256, FileEncSHA256: f.EncSHA256,
+			FileLength: length, Mimetype: &info.Mimetype, Width: width, Height: height, JPEGThumbnail: thumbnail, Seconds: seconds,
+		}}
+	case inspect.Sticker:
+		return &waE2E.Message{StickerMessage: &waE2E.StickerMessage{
+			URL: &f.URL, DirectPath: &f.DirectPath, MediaKey: f.Key, MediaKeyTimestamp: now, FileSHA256: f.SHA256, FileEncSHA256: f.EncSHA256,
+			FileLength: length, Mimetype: &info.Mimetype, Width: width, Height: height, IsAnimated: &info.Animated,
+		}}
+	case inspect.Audio, inspect.Voice:
+		return &waE2E.Message{AudioMessage: &waE2E.AudioMessage{
+			URL: &f.URL, DirectPath: &f.DirectPath, MediaKey: f.Key, MediaKeyTimestamp: now, FileSHA256: f.SHA256, FileEncSHA256: f.EncSHA256,
+			FileLength: length, Mimetype: &info.Mimetype, Seconds: seconds, PTT: proto.Bool(info.Type == inspect.Voice), Waveform: info.Waveform,
+		}}
+	}
+	return &waE2E.Message{DocumentMessage: &waE2E.DocumentMessage{
+		URL: &f.URL, DirectPath: &f.DirectPath, MediaKey: f.Key, MediaKeyTimestamp: now, FileSHA256: f.SHA256, FileEncSHA256: f.EncSHA256,
+		FileLength: length, Mimetype: &info.Mimetype, FileName: &info.Filename, Title: &info.Filename, JPEGThumbnail: info.Thumbnail,
+	}}
+}
+
+// Wrap gives the message of a file its caption and context, and returns it in the wrapping that it needs.
+func Wrap(m *waE2E.Message, caption string, about *waE2E.ContextInfo) *waE2E.Message {
+	text := stringOrNil(caption)
+	switch {
+	case m.ImageMessage != nil:
+		m.ImageMessage.Caption, m.ImageMessage.ContextInfo = text, about
+	case m.VideoMessage != nil:
+		m.VideoMessage.Caption, m.VideoMessage.ContextInfo = text, about
+	case m.StickerMessage != nil:
+		m.StickerMessage.ContextInfo = about
+	case m.AudioMessage != nil:
+		m.AudioMessage.ContextInfo = about
+	case m.DocumentMessage != nil:
+		m.DocumentMessage.Caption, m.DocumentMessage.ContextInfo = text, about
+		if caption != "" { // phones show a document's caption only in this wrapping
+			return &waE2E.Message{DocumentWithCaptionMessage: &waE2E.FutureProofMessage{Message: m}}
+		}
+	}
+	return m
+}
+
+// typeOf returns the type of a message with a file, "" if it has none.
+func typeOf(m *waE2E.Message) inspect.Type {
+	switch {
+	case m.ImageMessage != nil:
+		return inspect.Image
+	case m.VideoMessage != nil, m.PtvMessage != nil:
+		return inspect.Video
+	case m.StickerMessage != nil:
+		return inspect.Sticker
+	case m.AudioMessage.GetPTT():
+		return inspect.Voice
+	case m.AudioMessage != nil:
+		return inspect.Audio
+	case m.DocumentMessage != nil:
+		return inspect.Document
+	}
+	return ""
+}
+
+// StoredMessage returns the part of an earlier message that has its file.
+func (s *Service) StoredMessage(ctx context.Context, id string, people ...string) (*waE2E.Message, account.FileRecord, error) {
+	record, ok, err := s.store.File(ctx, id, people...)
+	if err != nil {
+		return nil, record, err
+	}
+	m := new(waE2E.Message)
+	if !ok || proto.Unmarshal(record.Message, m) != nil {
+		return nil, record, account.ErrNoFile
+	}
+	return m, record, nil
+}
+
+// MaxReuseAge is how long a file may be sent again without another upload. WhatsApp deletes files after three weeks at the earliest, and
+// recipients need some time.
+const MaxReuseAge = 14 * 24 * time.Hour
+
+// buildFromMessage builds a message with the file of an earlier one.
+func (s *Service) buildFromMessage(
+	ctx context.Context, who payload.People, f *account.File, caption string, about *waE2E.ContextInfo,
+) (*waE2E.Message, error) {
+	var by []string
+	if f.Of.Sender != "" {
+		sender, err := addr.ParseRecipient(f.Of.Sender)
+		if err != nil {
+			return nil, fmt.Errorf("file: sender: %w", err)
+		}
+		by = []string{sender.String()}
+	}
+	m, record, err := s.StoredMessage(ctx, f.Of.ID, by...)
+	if err != nil {
+		return nil, err
+	}
+	if f.OfChat != "" {
+		chat, err := addr.ParseRecipient(f.OfChat)
+		if err != nil {
+			return nil, fmt.Errorf("file: chat: %w", err)
+		}
+		if by == nil && !addr.SameChat(who, chat, record.Chat) && chat.Server != types.GroupServer { // another chat has the same ID
+			if m, record, err = s.StoredMessage(ctx, f.Of.ID, chat.String(), addr.Convert(who, chat, false).String()); err != nil {
+				return nil, err
+			}
+		}
+		if !addr.SameChat(who, chat, record.Chat) {
+			return nil, account.ErrNoFile
+		}
+	}
+	if err := checkFileAccess(f, record); err != nil {
+		return nil, err
+	}
+	switch {
+	case string(typeOf(m)) != f.Type:
+		return nil, fmt.Errorf("%w: the file of message %s can be sent as %s", account.ErrFileUnsupported, f.Of.ID, typeOf(m))
+	case time.Since(uploadedAt(m, record.At)) > MaxReuseAge:
+		return nil, account.ErrFileGone
+	case m.PtvMessage != nil: // a video note goes on as a video
+		m = &waE2E.Message{VideoMessage: m.PtvMessage}
+	}
+	if err := s.relabel(ctx, m, f, record); err != nil {
+		return nil, err
+	}
+	return Wrap(m, caption, about), nil
+}
+
+// uploadedAt returns when a message's file was uploaded. That can be long before the message was sent, as forwarding uploads nothing.
+func uploadedAt(m *waE2E.Message, sent time.Time) time.Time {
+	said := attached(m).GetMediaKeyTimestamp()
+	if at := time.Unix(said, 0); said > 0 && at.Before(sent) {
+		return at
+	}
+	return sent
+}
+
+// blank returns a dark picture in the shape of a video, which phones show before they have loaded it.
+func blank(width, height int) []byte {
+	const side = 72
+	w, h := side, side
+	if width > height && height > 0 {
+		h = max(1, side*height/width)
+	} else if width > 0 {
+		w = max(1, side*width/height)
+	}
+	var picture bytes.Buffer
+	if jpeg.Encode(&picture, image.NewGray(image.Rect(0, 0, w, h)), nil) != nil {
+		return nil
+	}
+	return picture.Bytes()
+}
+
+func stringOrNil(text string) *string {
+	if text == "" {
+		return nil
+	}
+	return &text
+}

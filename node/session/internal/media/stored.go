@@ -1,0 +1,119 @@
+package media
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"go.mau.fi/whatsmeow"
+	"go.mau.fi/whatsmeow/proto/waE2E"
+	"go.mau.fi/whatsmeow/types"
+	"google.golang.org/protobuf/proto"
+
+	"session-manager/node/account"
+	"session-manager/node/cloudapi"
+)
+
+// Callers of the Cloud API's shape upload a file first, and send it later by its media ID, maybe as another type. So do files that came in.
+
+// Upload brings a file to WhatsApp's media hosts, and stores its keys. Its errors are those of BuildMessage and of the store.
+func (s *Service) Upload(ctx context.Context, c *account.Upload) error {
+	if err := s.conn.Admit(); err != nil {
+		return err
+	}
+	defer s.conn.Leave()
+	now := s.conn.Current()
+	client, own := now.Client, now.Own
+	if client == nil || len(own) == 0 {
+		return account.ErrNotReady
+	}
+	u, err := s.transfer(ctx, func(ctx context.Context) (upload, error) { return s.uploadOnce(ctx, client, &c.File, askedOf(&c.File)) })
+	if err != nil {
+		return s.conn.CheckError(err)
+	}
+	f, ok := recordOf(&types.MessageInfo{
+		ID: c.ID, Timestamp: time.Now(), MessageSource: types.MessageSource{Sender: own[0].ToNonAD(), IsFromMe: true},
+	}, fileMessage(&u.info, &u.file))
+	if !ok {
+		return fmt.Errorf("%w: the media hosts have not said where it is", account.ErrUploadFailed)
+	}
+	return s.store.PutFile(ctx, f)
+}
+
+// buildFromMediaID builds a message with the file of a media ID. It is uploaded again to be sent as another type, or if WhatsApp may
+// delete it soon.
+func (s *Service) buildFromMediaID(
+	ctx context.Context, client *whatsmeow.Client, f *account.File, caption string, about *waE2E.ContextInfo,
+) (*waE2E.Message, error) {
+	id, ok := cloudapi.ParseMediaID(f.MediaID)
+	if !ok || id.Cliente != s.conn.Hold.Cliente() {
+		return nil, account.ErrNoFile
+	}
+	of, err := s.store.FileOf(ctx, id)
+	if err != nil {
+		return nil, err
+	}
+	record, err := s.recorded(ctx, of.MessageID, of.Sender)
+	if err != nil {
+		return nil, err
+	}
+	m := new(waE2E.Message)
+	if id.IsUpload && !record.Mine || proto.Unmarshal(record.Message, m) != nil || attached(m) == nil {
+		return nil, account.ErrNoFile
+	}
+	if err := checkFileAccess(f, record); err != nil {
+		return nil, err
+	}
+	if m.PtvMessage != nil { // a video note goes on as a video
+		m = &waE2E.Message{VideoMessage: m.PtvMessage}
+	}
+	if string(typeOf(m)) == f.Type && time.Since(uploadedAt(m, record.At)) <= MaxReuseAge {
+		if err := s.relabel(ctx, m, f, record); err != nil {
+			return nil, err
+		}
+		return Wrap(m, caption, about), nil
+	}
+	part := attached(m)
+	file, asked := account.File{}, askedOfStored(f, part)
+	copy(file.SHA256[:], part.GetFileSHA256())
+	u, err := s.transfer(ctx, func(ctx context.Context) (upload, error) {
+		return s.shared.uploaded.do(ctx, s.uploadKey(&file, asked), func() (upload, error) {
+			content, err := s.fetchStored(ctx, record, id.IsUpload)
+			if err != nil {
+				return upload{}, err
+			}
+			defer content.Close()
+			file.Content, file.Size = content, content.Size
+			return s.upload(ctx, client, &file, asked)
+		})
+	})
+	if err != nil {
+		return nil, err
+	}
+	return Wrap(fileMessage(&u.info, &u.file), caption, about), nil
+}
+
+// fetchStored gets a file from WhatsApp. One that it has deleted is asked from the phone, which doesn't have uploads.
+func (s *Service) fetchStored(ctx context.Context, f account.FileRecord, isUpload bool) (*account.Received, error) {
+	content, err := s.shared.Fetch(ctx, s.conn.Hold.Cliente(), s.conn.Settings(), f.Message)
+	gone, ok := errors.AsType[*account.GoneError](err)
+	if !ok || isUpload {
+		return content, err
+	}
+	if err := s.Reupload(ctx, &account.Reupload{MessageID: f.MessageID, Sender: f.Sender, Path: gone.Ask.Path}); err != nil {
+		return nil, err
+	}
+	if f, err = s.recorded(ctx, f.MessageID, f.Sender); err != nil {
+		return nil, err
+	}
+	return s.shared.Fetch(ctx, s.conn.Hold.Cliente(), s.conn.Settings(), f.Message)
+}
+
+// checkFileAccess returns ErrReceivedFile if the caller may use only the account's own files, and another person sent this one.
+func checkFileAccess(f *account.File, record account.FileRecord) error {
+	if f.OwnOnly && !record.Mine {
+		return account.ErrReceivedFile
+	}
+	return nil
+}

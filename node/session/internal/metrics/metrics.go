@@ -1,0 +1,83 @@
+// Package metrics defines the Prometheus metrics that the parts of a session update.
+package metrics
+
+import (
+	"github.com/prometheus/client_golang/prometheus"
+
+	"session-manager/node/account"
+	"session-manager/node/session/webversion"
+)
+
+// Metrics holds the Prometheus metrics of all sessions of a node.
+type Metrics struct {
+	States              *prometheus.GaugeVec
+	Logins              prometheus.Counter
+	Sends               *prometheus.CounterVec // by outcome
+	Refusals            *prometheus.CounterVec // by WhatsApp's code
+	Incoming            *prometheus.CounterVec // by outcome
+	Retries, Unanswered prometheus.Counter
+	SlowStops           prometheus.Counter
+	Panics              prometheus.Counter
+	Rests               prometheus.Counter
+	Restrictions        *prometheus.CounterVec // by WhatsApp's code
+	Reachable           prometheus.Gauge
+}
+
+// New registers the metrics. The counter of sends starts with a series for each of sendOutcomes.
+func New(r prometheus.Registerer, sendOutcomes []string) *Metrics {
+	m := &Metrics{
+		States: prometheus.NewGaugeVec(prometheus.GaugeOpts{
+			Name: "session_manager_sessions", Help: "Sessions at this node, by state."}, []string{"state"}),
+		Logins: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: "session_manager_logins_total", Help: "Successful logins to WhatsApp."}),
+		Sends: prometheus.NewCounterVec(prometheus.CounterOpts{
+			Name: "session_manager_sends_total", Help: "Messages that callers asked to send, by outcome."}, []string{"outcome"}),
+		Refusals: prometheus.NewCounterVec(prometheus.CounterOpts{
+			Name: "session_manager_send_refusals_total", Help: "Messages that WhatsApp refused, by its code."}, []string{"code"}),
+		Incoming: prometheus.NewCounterVec(prometheus.CounterOpts{
+			Name: "session_manager_incoming_total",
+			Help: "Messages, calls and other news that WhatsApp delivered, by outcome."}, []string{"outcome"}),
+		Retries: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: "session_manager_retries_total", Help: "Requests of recipients to send a message again that they could not decrypt."}),
+		Unanswered: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: "session_manager_retries_unanswered_total",
+			Help: "Of these, requests that could not be answered: the recipient does not see the message unless the request comes again."}),
+		SlowStops: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: "session_manager_slow_stops_total", Help: "Sessions that took longer to end than their budget."}),
+		Panics: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: "session_manager_session_panics_total", Help: "Panics that were kept within one session."}),
+		Rests: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: "session_manager_crash_rests_total",
+			Help: "Sessions that were left alone here, as a node's process had died of what WhatsApp sent to them."}),
+		Restrictions: prometheus.NewCounterVec(prometheus.CounterOpts{
+			Name: "session_manager_restrictions_total",
+			Help: "Accounts that WhatsApp has banned or locked for good, by its code."}, []string{"code"}),
+		Reachable: prometheus.NewGauge(prometheus.GaugeOpts{
+			Name: "session_manager_whatsapp_reachable", Help: "0 when the last attempt to reach WhatsApp failed."}),
+	}
+	m.Reachable.Set(1)
+	for _, label := range sendOutcomes { // a series that begins at 1 has no increase
+		m.Sends.WithLabelValues(label)
+	}
+	r.MustRegister(m.States, m.Logins, m.Sends, m.Refusals, m.Incoming, m.Retries, m.Unanswered,
+		m.SlowStops, m.Panics, m.Rests, m.Restrictions, m.Reachable)
+	return m
+}
+
+// WatchOutdated registers the gauge of accounts that wait for another version.
+func (m *Metrics) WatchOutdated(r prometheus.Registerer, v *webversion.Keeper) {
+	r.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "session_manager_sessions_outdated",
+		Help: "Sessions that wait because WhatsApp refuses this node's version of WhatsApp Web (405).",
+	}, func() float64 { return float64(v.Waiting()) }))
+}
+
+// StateChanged updates the gauge of sessions by state. "" means that the session doesn't exist.
+func (m *Metrics) StateChanged(from, to account.State) {
+	if from != "" {
+		m.States.WithLabelValues(string(from)).Dec()
+	}
+	if to != "" {
+		m.States.WithLabelValues(string(to)).Inc()
+	}
+}

@@ -1,0 +1,70 @@
+package receive
+
+import (
+	"context"
+	"encoding/json"
+
+	"go.mau.fi/whatsmeow"
+	"go.mau.fi/whatsmeow/types"
+	"go.mau.fi/whatsmeow/types/events"
+
+	"session-manager/node/account"
+	"session-manager/node/payload"
+	"session-manager/node/session/internal/addr"
+)
+
+// describe fills the payload of a live or imported message, and returns the event's name, or "" if the message has no event.
+// ok is false if the store failed.
+func (rc *Receiver) describe(
+	ctx context.Context, client *whatsmeow.Client, who payload.People, e *events.Message, c payload.Classified, p *payload.Message,
+) (event string, ok bool) {
+	if c.Message != e.Message { // whatsmeow decrypts only what is outermost
+		inner := *e
+		inner.Message = c.Message
+		e = &inner
+	}
+	event = p.DescribeClassified(c, rc.ReadSealed(ctx, client, e, p))
+	if event == account.EventVote && len(p.Votes) > 0 && p.RefersTo != nil {
+		return event, rc.nameVotes(ctx, who, p)
+	}
+	return event, true
+}
+
+// nameVotes adds the names of the chosen options to a vote, if the event log still has the poll. It returns false if the store failed.
+func (rc *Receiver) nameVotes(ctx context.Context, who payload.People, p *payload.Message) bool {
+	var authors []string
+	if p.RefersTo.Sender != nil {
+		if author, err := types.ParseJID(*p.RefersTo.Sender); err == nil {
+			authors = []string{addr.Convert(who, author, true).String(), addr.Convert(who, author, false).String()}
+		}
+	}
+	stored, err := rc.store.Messages(ctx, p.RefersTo.ID, authors...)
+	if err != nil {
+		return rc.conn.Persist(func() error { return err })
+	}
+	var options []string // of every poll with that ID: the hashes decide which ones were chosen
+	for _, event := range stored {
+		var poll payload.Message
+		if json.Unmarshal(event.Payload, &poll) == nil && poll.Poll != nil {
+			options = append(options, poll.Poll.Options...)
+		}
+	}
+	p.NameVotes(options)
+	return true
+}
+
+// viewOnce stores the event of a view-once message, of which WhatsApp sends linked devices only a notice. No copy can be expected, so
+// the notice counts as the message. If the phone does supply a copy, that replaces it.
+func (rc *Receiver) viewOnce(link context.Context, client *whatsmeow.Client, info *types.MessageInfo) bool {
+	p := payload.NewMessage(info, addr.People(link, client), rc.conn.CatchingUp.Load())
+	event := p.DescribeViewOnce()
+	in := incomingOf(info, event, &p, nil)
+	in.Provisional = true
+	if !rc.answer(link, info.Timestamp, event, &p) || !rc.conn.Persist(func() error { return rc.store.PutIncoming(link, in) }) {
+		return false
+	}
+	if event == account.EventMessage {
+		rc.markRead(link, client, info)
+	}
+	return true
+}

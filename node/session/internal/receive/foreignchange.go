@@ -1,0 +1,45 @@
+package receive
+
+import (
+	"context"
+	"encoding/json"
+
+	"go.mau.fi/whatsmeow/proto/waE2E"
+	"go.mau.fi/whatsmeow/types"
+
+	"session-manager/node/account"
+	"session-manager/node/payload"
+)
+
+// The target of an edit or a deletion is encrypted, so WhatsApp's server can't check who wrote it. Phones ignore a change of another
+// person's message. Webhook receivers usually find the target by its ID alone, and the Cloud API format gives them nothing else.
+
+// isForeignChange reports whether an incoming event edits or deletes a message that the event log has from someone other than its sender.
+// If several messages share the ID, the account's own counts, otherwise the oldest.
+func (rc *Receiver) isForeignChange(
+	ctx context.Context, who payload.People, info *types.MessageInfo, message *waE2E.Message, event string, change *payload.Message,
+) (bool, error) {
+	switch {
+	case event != account.EventEdited && event != account.EventRevoked, change.FromMe, change.RefersTo == nil:
+		return false, nil
+	case event == account.EventRevoked && change.Group && info.Edit == types.EditAttributeAdminRevoke:
+		return false, nil // the server sees this attribute, and reportedly rejects it from other members
+	}
+	stored, err := rc.store.Messages(ctx, change.RefersTo.ID, who.Own.String(), who.OwnLID.String())
+	var target payload.Message
+	if err != nil || len(stored) == 0 || json.Unmarshal(stored[0].Payload, &target) != nil || target.ID != change.RefersTo.ID {
+		return false, err
+	}
+	if target.Poll != nil && message.GetSecretEncryptedMessage().GetSecretEncType() == waE2E.SecretEncryptedMessage_POLL_ADD_OPTION {
+		return false, nil // the author of a poll may let others add options
+	}
+	return target.FromMe || areDifferentPeople(target.Person, change.Person), nil
+}
+
+// areDifferentPeople reports whether the known addresses show that a and b are two people. One who is known only by number may be the same
+// as one who is known only by LID.
+func areDifferentPeople(a, b payload.Person) bool {
+	byLID, byPhone := a.LID != nil && b.LID != nil, a.Phone != nil && b.Phone != nil
+	same := byLID && *a.LID == *b.LID || byPhone && *a.Phone == *b.Phone
+	return (byLID || byPhone) && !same
+}

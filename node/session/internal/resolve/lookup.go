@@ -1,0 +1,81 @@
+package resolve
+
+import (
+	"context"
+	"errors"
+	"strconv"
+	"time"
+
+	"go.mau.fi/whatsmeow"
+	wastore "go.mau.fi/whatsmeow/store"
+	"go.mau.fi/whatsmeow/types"
+
+	"session-manager/node/session/internal/conn"
+	"session-manager/node/session/internal/lookup"
+)
+
+// lookupSource implements lookup.Line.
+type lookupSource struct{ recipients *Recipients }
+
+// Ask queries WhatsApp for the accounts of numbers.
+func (l lookupSource) Ask(ctx context.Context, numbers []string) (answers map[string]lookup.Answer, err error) {
+	client, err := l.recipients.conn.CurrentClient()
+	if err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer context.AfterFunc(l.recipients.conn.Context(), cancel)()
+	err = l.recipients.conn.SafeCall(func() error {
+		// whatsmeow's own lookup does not see an error inside a result.
+		answer, err := conn.SendIQ(ctx, client, conn.IQ{
+			Namespace: "usync", Type: "get", To: types.ServerJID, NoRetry: true, Content: lookup.Query(conn.NewRequestID(client), numbers),
+		})
+		if err != nil {
+			return throttledQuery(err)
+		}
+		answers, err = lookup.Read(answer, numbers)
+		return err
+	})
+	return answers, err
+}
+
+// throttledQuery translates a 429 for the whole query into a *lookup.Refusal. Other errors stay as they are.
+func throttledQuery(err error) error {
+	var query *whatsmeow.IQError
+	if !errors.As(err, &query) || query.Code != conn.CodeRateOverLimit {
+		return err
+	}
+	r := &lookup.Refusal{Code: query.Code, Text: query.Text}
+	if query.ErrorNode != nil {
+		seconds, _ := strconv.Atoi(conn.BackoffAttr(query.ErrorNode))
+		r.Backoff = time.Duration(max(seconds, 0)) * time.Second
+	}
+	return r
+}
+
+// Keep stores the LIDs of the accounts, so that messages to them need no query, and the forms of their numbers.
+func (l lookupSource) Keep(ctx context.Context, found map[string]lookup.Person) error {
+	client, err := l.recipients.conn.CurrentClient()
+	if err != nil {
+		return err
+	}
+	var pairs []wastore.LIDMapping
+	for _, p := range found {
+		if p.LID != "" {
+			pairs = append(pairs, wastore.LIDMapping{
+				LID: types.NewJID(p.LID, types.HiddenUserServer), PN: types.NewJID(p.Phone, types.DefaultUserServer)})
+		}
+	}
+	if err := client.Store.LIDs.PutManyLIDMappings(ctx, pairs); err != nil {
+		return err
+	}
+	for asked, p := range found {
+		if asked != p.Phone {
+			if err := l.recipients.store.PutForm(ctx, asked, p.Phone); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,148 @@
+package resolve
+
+import (
+	"context"
+	"time"
+
+	"go.mau.fi/whatsmeow"
+	"go.mau.fi/whatsmeow/types"
+
+	"session-manager/node/account"
+	"session-manager/node/session/internal/conn"
+	"session-manager/node/session/internal/lookup"
+)
+
+// Look-ups of recipients. Package lookup sends the queries; a recipient whose LID is stored needs none.
+
+// FormStore stores the national form under which WhatsApp knows a phone number.
+type FormStore interface {
+	// KnownForm returns the other national form under which WhatsApp knows a number, "" if none is stored or it has
+	// expired.
+	KnownForm(ctx context.Context, asked string) (string, error)
+	// PutForm stores such a form for all accounts. An empty known deletes it.
+	PutForm(ctx context.Context, asked, known string) error
+}
+
+// Recipients resolves the phone numbers and LIDs that an account's callers name. It is safe for concurrent use.
+type Recipients struct {
+	conn    *conn.Conn
+	store   FormStore
+	lookups *lookup.Desk
+}
+
+// NewRecipients returns the Recipients of an account. All accounts of a node share the cache.
+func NewRecipients(c *conn.Conn, store FormStore, cache *lookup.Book) *Recipients {
+	r := &Recipients{conn: c, store: store}
+	r.lookups = lookup.NewDesk(cache, lookupSource{r})
+	return r
+}
+
+// Reset discards the cached lookups and WhatsApp's backoff. Call it when another account is linked.
+func (r *Recipients) Reset() { r.lookups.Reset() }
+
+// Forget removes a person from the cache. user is the digits of a phone number or of a LID.
+func (r *Recipients) Forget(user string) { r.lookups.Forget(user) }
+
+// Resolve resolves the recipient of a message. Its errors are ErrNotOnWhatsApp, ErrLIDUnknown, a *ThrottledError, ErrNoAnswer,
+// ErrNotReady, and those of the store and of the ownership.
+func (r *Recipients) Resolve(ctx context.Context, to types.JID) (types.JID, error) {
+	if to.Server == types.GroupServer {
+		return to, nil
+	}
+	limit, ok := conn.AttemptDeadline(ctx)
+	if !ok {
+		return to, account.ErrBusy
+	}
+	asking, cancel := context.WithDeadline(ctx, limit)
+	defer cancel()
+	for attempt := 1; ; attempt++ {
+		known, err := r.locate(asking, to)
+		if !conn.IsDisconnect(err) || r.conn.Context().Err() != nil {
+			return known, r.conn.LookupError(err)
+		}
+		if attempt > 1 {
+			select {
+			case <-asking.Done():
+			case <-time.After(conn.RetryPause):
+			}
+		}
+		if !r.conn.WaitReady(asking, false) {
+			return to, r.conn.InterruptedError(err, false)
+		}
+	}
+}
+
+// locate resolves a recipient from the store and the cache, or else queries WhatsApp.
+func (r *Recipients) locate(ctx context.Context, to types.JID) (types.JID, error) {
+	client, err := r.conn.CurrentClient()
+	if err != nil {
+		return to, err
+	}
+	if to.Server == types.HiddenUserServer {
+		met, err := r.meet(ctx, client, to)
+		if err == nil && len(met) == 0 {
+			err = account.ErrLIDUnknown
+		}
+		return to, err
+	}
+	lids := client.Store.LIDs
+	if lid, err := lids.GetLIDForPN(ctx, to); err != nil || !lid.IsEmpty() {
+		return to, err
+	}
+	phone, err := r.storedForm(ctx, to.User)
+	if err != nil {
+		return to, err
+	}
+	if phone != "" {
+		known := types.NewJID(phone, types.DefaultUserServer)
+		if lid, err := lids.GetLIDForPN(ctx, known); err != nil || !lid.IsEmpty() {
+			return known, err
+		}
+		r.lookups.Drop(to.User) // the store no longer has its LID
+	}
+	person, err := r.lookups.Find(ctx, to.User)
+	switch {
+	case err != nil:
+		return to, err
+	case !person.Exists():
+		return to, account.ErrNotOnWhatsApp
+	}
+	return types.NewJID(person.Phone, types.DefaultUserServer), nil
+}
+
+// meet returns which LIDs exist. For those without a phone number in the store it queries the devices, which whatsmeow caches for messages.
+func (r *Recipients) meet(ctx context.Context, client *whatsmeow.Client, lids ...types.JID) (map[types.JID]bool, error) {
+	met := make(map[types.JID]bool, len(lids))
+	var strangers []types.JID
+	for _, lid := range lids {
+		pn, err := client.Store.LIDs.GetPNForLID(ctx, lid)
+		switch {
+		case err != nil:
+			return nil, err
+		case pn.IsEmpty():
+			strangers = append(strangers, lid)
+		default:
+			met[lid] = true
+		}
+	}
+	if len(strangers) == 0 {
+		return met, nil
+	}
+	return met, r.conn.SafeCall(func() error {
+		devices, err := client.GetUserDevices(ctx, strangers)
+		for _, device := range devices {
+			met[device.ToNonAD()] = true
+		}
+		return err
+	})
+}
+
+// Invalidate drops the known form of a number after a message to it has reached no device.
+func (r *Recipients) Invalidate(asked, known types.JID) {
+	r.lookups.Drop(asked.User)
+	if asked != known {
+		if err := r.store.PutForm(r.conn.Context(), asked.User, ""); err != nil {
+			r.conn.Log.Warn("the form of a number is not forgotten", "err", err)
+		}
+	}
+}

@@ -1,0 +1,201 @@
+package resolve
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"go.mau.fi/whatsmeow"
+	waBinary "go.mau.fi/whatsmeow/binary"
+	"go.mau.fi/whatsmeow/types"
+	"go.mau.fi/whatsmeow/types/events"
+	"golang.org/x/sync/singleflight"
+
+	"session-manager/node/account"
+	"session-manager/node/session/internal/addr"
+	"session-manager/node/session/internal/conn"
+)
+
+// Rosters loads the members of groups into whatsmeow's cache, and remembers which groups the account may write to. It is safe for
+// concurrent use.
+type Rosters struct {
+	conn     *conn.Conn
+	timers   *Timers
+	querying singleflight.Group // by group
+
+	mu       sync.Mutex         // guards writable
+	writable map[types.JID]bool // groups that the current client has loaded, and that the account may write to
+}
+
+// NewRosters returns the Rosters of an account.
+func NewRosters(c *conn.Conn, timers *Timers) *Rosters {
+	return &Rosters{conn: c, timers: timers}
+}
+
+// Reset makes the next message to each group query WhatsApp again.
+func (r *Rosters) Reset() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.writable = nil
+}
+
+// Prepare asks WhatsApp for a group before a client's first message there. whatsmeow would ask by itself, but
+// under a lock that its group notifications need too, and everything that the account receives would wait behind those.
+func (r *Rosters) Prepare(ctx context.Context, client *whatsmeow.Client, chat types.JID) error {
+	if client == nil || chat.Server != types.GroupServer {
+		return nil
+	}
+	if r.IsWritable(chat) && conn.HasRoster(client, chat) {
+		return nil
+	}
+	return r.Refresh(ctx, client, chat)
+}
+
+// Refresh asks WhatsApp for a group. Concurrent calls share one question. It returns nil if the account may write
+// there, else ErrNotInGroup, ErrGroupUnknown, ErrAdminsOnly, or the reason why there is no answer.
+func (r *Rosters) Refresh(ctx context.Context, client *whatsmeow.Client, group types.JID) error {
+	answer := r.querying.DoChan(group.String(), func() (any, error) {
+		return nil, r.conn.SafeCall(func() error { return r.readGroup(client, group) })
+	})
+	select {
+	case a := <-answer:
+		return a.Err
+	case <-ctx.Done():
+		return fmt.Errorf("%w: %v", account.ErrNoAnswer, ctx.Err()) // only the question went out, not the message
+	}
+}
+
+func (r *Rosters) readGroup(client *whatsmeow.Client, group types.JID) error {
+	ctx, cancel := context.WithTimeout(r.conn.Context(), conn.QueryTimeout)
+	defer cancel()
+	info, err := client.GetGroupInfo(ctx, group)
+	if err != nil {
+		return GroupError(err)
+	}
+	t := account.Timer{SetAt: time.Now()}
+	if info.IsEphemeral {
+		t.Seconds = info.DisappearingTimer
+	}
+	r.timers.Save(ctx, t, group.String()) // ignore the result: if the store is away, the message fails too
+	own := r.conn.Current().Own
+	if info.IsAnnounce && slices.ContainsFunc(info.Participants, func(p types.GroupParticipant) bool {
+		return addr.IsOneOf(p, own) && !p.IsAdmin && !p.IsSuperAdmin
+	}) {
+		return account.ErrAdminsOnly
+	}
+	r.MarkWritable(group)
+	return nil
+}
+
+// IsWritable reports whether the account is known to be allowed to write to a group.
+func (r *Rosters) IsWritable(group types.JID) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.writable[group]
+}
+
+// MarkWritable records that the account may write to a group.
+func (r *Rosters) MarkWritable(group types.JID) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.writable == nil {
+		r.writable = make(map[types.JID]bool)
+	}
+	r.writable[group] = true
+}
+
+// GroupError translates the error of a question about a group. whatsmeow recognizes only two of the codes, each with a
+// single text.
+func GroupError(err error) error {
+	var query *whatsmeow.IQError
+	if errors.Is(err, context.DeadlineExceeded) {
+		return fmt.Errorf("%w: %v", account.ErrNoAnswer, err)
+	}
+	if !errors.As(err, &query) {
+		return err
+	}
+	switch query.Code {
+	case 401, 403, 405:
+		return fmt.Errorf("%w: %w", account.ErrNotInGroup, err)
+	case 404, 410:
+		return fmt.Errorf("%w: %w", account.ErrGroupUnknown, err)
+	}
+	return err
+}
+
+// Invalidate makes the next message to a group ask WhatsApp for it again.
+func (r *Rosters) Invalidate(group types.JID) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	delete(r.writable, group)
+}
+
+// HandleChange updates what sends to the group depend on: its timer, and whether the account may still write there. It
+// returns false if WhatsApp must deliver the notice again.
+func (r *Rosters) HandleChange(link context.Context, e *events.GroupInfo) bool {
+	modified := slices.ContainsFunc(e.UnknownChanges, func(n *waBinary.Node) bool { return n.Tag == "modify" }) // a member has another number
+	if e.Announce != nil || e.Delete != nil || r.isAmong(e.Leave) || r.isAmong(e.Demote) || modified {
+		r.Invalidate(e.JID)
+	}
+	if e.Ephemeral == nil {
+		return true
+	}
+	return r.timers.Save(link, account.Timer{Seconds: e.Ephemeral.DisappearingTimer, SetAt: e.Timestamp}, e.JID.String())
+}
+
+// isAmong reports whether the account is one of these people.
+func (r *Rosters) isAmong(people []types.JID) bool {
+	addresses := r.conn.Current().Own
+	return slices.ContainsFunc(people, func(who types.JID) bool {
+		return slices.ContainsFunc(addresses, func(own types.JID) bool { return own.User == who.User })
+	})
+}
+
+// CheckAdmin asks WhatsApp whether the account is an admin of a group.
+func (r *Rosters) CheckAdmin(ctx context.Context, client *whatsmeow.Client, group types.JID) error {
+	if isAdmin, err := r.HasAdmin(ctx, client, group, r.conn.Current().Own); isAdmin || err != nil {
+		return err
+	}
+	return account.ErrNotAdmin
+}
+
+// HasAdmin asks WhatsApp whether any of these people is an admin of a group.
+func (r *Rosters) HasAdmin(ctx context.Context, client *whatsmeow.Client, group types.JID, people []types.JID) (found bool, err error) {
+	ctx, cancel := context.WithTimeout(ctx, conn.QueryTimeout)
+	defer cancel()
+	err = r.conn.SafeCall(func() error {
+		info, err := client.GetGroupInfo(ctx, group)
+		if err != nil {
+			return GroupError(err)
+		}
+		found = slices.ContainsFunc(info.Participants, func(p types.GroupParticipant) bool {
+			return (p.IsAdmin || p.IsSuperAdmin) && addr.IsOneOf(p, people)
+		})
+		return nil
+	})
+	return found, err
+}
+
+// UsesPhoneNumbers reports whether a chat knows people by their phone numbers: so do groups of the older kind.
+func UsesPhoneNumbers(client *whatsmeow.Client, chat types.JID) bool {
+	_, byNumber := conn.CachedGroup(client, chat)
+	return byNumber
+}
+
+// IsOnlyMember reports whether the account is the only member of a group.
+func (r *Rosters) IsOnlyMember(ctx context.Context, client *whatsmeow.Client, to types.JID, own []types.JID) bool {
+	if to.Server != types.GroupServer {
+		return false
+	}
+	var group *types.GroupInfo
+	if err := r.conn.SafeCall(func() (err error) {
+		group, err = client.GetGroupInfo(ctx, to)
+		return err
+	}); err != nil {
+		return false
+	}
+	return !slices.ContainsFunc(group.Participants, func(member types.GroupParticipant) bool { return !addr.IsOneOf(member, own) })
+}

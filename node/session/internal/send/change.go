@@ -1,0 +1,60 @@
+package send
+
+import (
+	"context"
+	"fmt"
+
+	"go.mau.fi/whatsmeow"
+	"go.mau.fi/whatsmeow/proto/waE2E"
+	"go.mau.fi/whatsmeow/types"
+
+	"session-manager/node/account"
+	"session-manager/node/payload"
+	"session-manager/node/session/internal/addr"
+	"session-manager/node/session/internal/media"
+	"session-manager/node/session/internal/resolve"
+)
+
+// buildChange builds what changes an earlier message.
+func (b *builder) buildChange(
+	ctx context.Context, client *whatsmeow.Client, who payload.People, to types.JID, m *account.Message,
+) (*waE2E.Message, error) {
+	of, err := b.changeTarget(ctx, client, who, to, m)
+	if err != nil {
+		return nil, err
+	}
+	byNumber := resolve.UsesPhoneNumbers(client, to)
+	author := addr.Convert(who, of.author, byNumber)
+	chat, id := to, m.Change.Of.ID
+	if to.Server != types.GroupServer {
+		chat = addr.Convert(who, to, byNumber)
+	}
+	switch m.Change.Kind {
+	case account.React:
+		return client.BuildReaction(chat, author, id, m.Change.Emoji), nil
+	case account.Edit, account.EditCaption:
+		about, text, err := b.mentionInEdit(ctx, client, to, m, of.mentions)
+		switch {
+		case err != nil:
+			return nil, err
+		case m.Change.Kind == account.Edit && about == nil:
+			return client.BuildEdit(chat, id, &waE2E.Message{Conversation: &text}), nil
+		case m.Change.Kind == account.Edit:
+			return client.BuildEdit(chat, id, &waE2E.Message{ExtendedTextMessage: &waE2E.ExtendedTextMessage{Text: &text, ContextInfo: about}}), nil
+		}
+		whole, _, err := b.media.StoredMessage(ctx, id, who.Own.String()) // phones take a new caption only with the file
+		if err != nil {
+			return nil, err
+		}
+		if whole.ImageMessage == nil && whole.VideoMessage == nil && whole.DocumentMessage == nil {
+			return nil, fmt.Errorf("%w: the file of message %s can't have a caption", account.ErrInvalidMessage, id)
+		}
+		return client.BuildEdit(chat, id, media.Wrap(whole, text, about)), nil
+	}
+	if !of.mine {
+		if err := b.rosters.CheckAdmin(ctx, client, to); err != nil {
+			return nil, err
+		}
+	}
+	return client.BuildRevoke(chat, author, id), nil
+}

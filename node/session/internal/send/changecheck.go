@@ -1,0 +1,162 @@
+package send
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+
+	"github.com/rivo/uniseg"
+	"go.mau.fi/util/emojirunes"
+	"go.mau.fi/whatsmeow"
+	"go.mau.fi/whatsmeow/types"
+
+	"session-manager/node/account"
+	"session-manager/node/payload"
+	"session-manager/node/session/internal/addr"
+)
+
+// WhatsApp acknowledges every edit, deletion and reaction, and phones silently ignore those that make no sense. This file rejects them
+// beforehand, as far as the stored message allows. Session.send still replays a request that was delivered earlier.
+
+// changeTarget returns the message that m changes, or an error if the change can't have an effect.
+func (b *builder) changeTarget(
+	ctx context.Context, client *whatsmeow.Client, who payload.People, chat types.JID, m *account.Message,
+) (earlier, error) {
+	c, fallback := m.Change, who.Own
+	if c.Kind == account.React {
+		fallback = types.EmptyJID
+		if c.Emoji != "" && !isOneEmoji(c.Emoji) {
+			return earlier{}, fmt.Errorf(`%w: emoji must be exactly one emoji, or "" to remove the reaction`, account.ErrInvalidMessage)
+		}
+	}
+	of, err := b.findInLog(ctx, who, chat, c.Of)
+	if err == nil && of.stored == nil {
+		err = b.checkUnlogged(ctx, who, chat, &of)
+	}
+	if err == nil {
+		err = of.assumeAuthor(who, chat, fallback)
+	}
+	if err == nil {
+		err = checkChange(c.Kind, chat, &of)
+	}
+	if err == nil && of.stored != nil {
+		err = b.checkStillShown(ctx, client, who, chat, m, &of)
+	}
+	return of, err
+}
+
+// checkUnlogged checks a target that the event log doesn't have as a message of this chat. If the account sent it with a file, the file
+// record, which outlives the event, still gives its chat and age.
+func (b *builder) checkUnlogged(ctx context.Context, who payload.People, chat types.JID, of *earlier) error {
+	if err := of.contradiction(); err != nil {
+		return err
+	}
+	events, err := b.store.EventsWithID(ctx, of.id, possibleAuthors(who, chat, of.author)...)
+	if err != nil {
+		return err
+	}
+	if len(events) > 0 {
+		return fmt.Errorf("%w: %s is the ID of a %s event: use the ID of the original message", account.ErrInvalidMessage, of.id, events[0].Name)
+	}
+	if !of.author.IsEmpty() && !addr.SamePerson(who, of.author, who.Own) {
+		return nil
+	}
+	file, ok, err := b.store.File(ctx, of.id, who.Own.String())
+	if err != nil || !ok {
+		return err
+	}
+	of.author, of.at, of.otherChat = who.Own, file.At, !addr.SameChat(who, chat, file.Chat)
+	return of.contradiction()
+}
+
+// checkChange checks a change against the author, type and age of its target.
+func checkChange(kind account.ChangeKind, chat types.JID, of *earlier) error {
+	olderThan := func(window time.Duration) bool { return !of.at.IsZero() && time.Since(of.at) > window }
+	switch kind {
+	case account.Edit, account.EditCaption:
+		switch {
+		case !of.mine:
+			return fmt.Errorf("%w: only the account's own messages can be edited", account.ErrInvalidMessage)
+		case olderThan(account.EditWindow):
+			return account.ErrEditClosed
+		case of.stored != nil:
+			return checkEditable(kind, of.stored)
+		}
+	case account.Revoke:
+		switch {
+		case !of.mine && chat.Server != types.GroupServer:
+			return fmt.Errorf("%w: in a chat of two, only one's own messages can be deleted for both", account.ErrInvalidMessage)
+		case olderThan(account.DeleteWindow):
+			return account.ErrDeleteClosed
+		}
+	}
+	return nil
+}
+
+// checkEditable checks that a message has the text or the caption that an edit replaces.
+func checkEditable(kind account.ChangeKind, p *payload.Message) error {
+	hasCaption := p.Type == "image" || p.Type == "video" || p.Type == "document"
+	switch {
+	case kind == account.Edit && p.Type == "text", kind == account.EditCaption && hasCaption:
+		return nil
+	case kind == account.EditCaption && p.Media == nil:
+		return account.ErrNoFile
+	case hasCaption:
+		return fmt.Errorf("%w: message %s has a file: send caption instead of message", account.ErrInvalidMessage, p.ID)
+	}
+	return fmt.Errorf("%w: a message of type %s can't be edited", account.ErrInvalidMessage, p.Type)
+}
+
+// checkStillShown checks that phones have the stored target of m, and haven't deleted it.
+func (b *builder) checkStillShown(
+	ctx context.Context, client *whatsmeow.Client, who payload.People, chat types.JID, m *account.Message, of *earlier,
+) error {
+	state, err := b.stateOf(ctx, who, chat, of)
+	switch {
+	case err != nil:
+		return err
+	case state.refused:
+		return fmt.Errorf("%w: message %s was never delivered", account.ErrInvalidMessage, of.id)
+	case len(state.deletedBy) == 0:
+		of.mentions = cmp.Or(state.edit, of.stored).Mentions
+		return nil
+	}
+	if m.Change.Kind == account.Revoke { // the deletion may be this request's own earlier attempt, which must be able to finish
+		if again, err := b.isRetry(ctx, m); again || err != nil {
+			return err
+		}
+	}
+	if slices.ContainsFunc(state.deletedBy, func(by types.JID) bool { return addr.SamePerson(who, by, of.author) }) {
+		return account.ErrMessageDeleted
+	}
+	// Any member can send a deletion, but phones obey only admins. A forged one must not protect spam from a real one.
+	if byAdmin, err := b.rosters.HasAdmin(ctx, client, chat, state.deletedBy); err != nil || !byAdmin {
+		return err
+	}
+	return account.ErrMessageDeleted
+}
+
+// isOneEmoji reports whether a text is a single emoji, including flags, keycaps, skin tones and joined sequences.
+func isOneEmoji(text string) bool {
+	const maxBytes = 64 // the longest emoji has 35
+	if len(text) > maxBytes || uniseg.GraphemeClusterCount(text) != 1 {
+		return false
+	}
+	runes := []rune(text)
+	switch first := runes[0]; {
+	case strings.ContainsRune("0123456789#*", first):
+		return text[1:] == "\ufe0f\u20e3" || text[1:] == "\u20e3"
+	case unicode.Is(unicode.Regional_Indicator, first):
+		return len(runes) == 2 && unicode.Is(unicode.Regional_Indicator, runes[1])
+	case unicode.In(first, unicode.M, unicode.Cf): // a joiner or a selector alone
+		return false
+	}
+	return !slices.ContainsFunc(runes, func(r rune) bool {
+		isRecent := r >= 0x1fa70 && r <= 0x1faff                      // Unicode adds new emoji to this block
+		return !emojirunes.Is(r) && !isRecent && r != '©' && r != '®' // the library omits these two
+	})
+}

@@ -1,0 +1,118 @@
+package send
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"time"
+
+	"go.mau.fi/whatsmeow/types"
+
+	"session-manager/node/account"
+	"session-manager/node/payload"
+	"session-manager/node/session/internal/addr"
+)
+
+// earlier is a message that a reply, a change or a read mark refers to.
+type earlier struct {
+	id     string
+	author types.JID
+	mine   bool
+
+	stored   *payload.Message // nil if the event log doesn't have the message
+	sequence int64            // of the stored event
+	at       time.Time        // when the message was written; zero if that is unknown
+	mentions []string         // after the latest edit; set only by changeTarget
+
+	// If stored is nil, these fields say whether the log has the ID with other details than the caller gave.
+	otherChat   bool
+	otherAuthor types.JID
+}
+
+// find looks up a message of a chat. If several have the ID, the account's own wins, otherwise the oldest. If neither the caller nor the
+// event log names the author, it is fallback, or, if that is empty, the other person in a direct chat.
+func (b *builder) find(ctx context.Context, who payload.People, chat types.JID, r account.Reference, fallback types.JID) (earlier, error) {
+	m, err := b.findInLog(ctx, who, chat, r)
+	if err == nil {
+		err = m.assumeAuthor(who, chat, fallback)
+	}
+	return m, err
+}
+
+// findInLog is like find, but leaves the author empty if it is unknown.
+func (b *builder) findInLog(ctx context.Context, who payload.People, chat types.JID, r account.Reference) (m earlier, err error) {
+	m.id = r.ID
+	if r.Sender != "" {
+		if m.author, err = addr.ParseRecipient(r.Sender); err != nil || m.author.Server == types.GroupServer {
+			return m, fmt.Errorf("%w: %q is neither a phone number nor a JID of a person", account.ErrInvalidMessage, r.Sender)
+		}
+	}
+	events, err := b.store.Messages(ctx, r.ID, possibleAuthors(who, chat, m.author)...)
+	if err != nil {
+		return m, err
+	}
+	for _, event := range events {
+		var p payload.Message
+		if json.Unmarshal(event.Payload, &p) != nil || p.ID != r.ID {
+			continue
+		}
+		switch from, err := types.ParseJID(p.From); {
+		case err != nil:
+		case !belongsTo(who, chat, &p):
+			m.otherChat = true
+		case r.Sender != "" && !addr.SamePerson(who, from, m.author):
+			m.otherAuthor = from
+		default:
+			return earlier{id: r.ID, author: from, stored: &p, sequence: event.Sequence, at: event.At}, nil
+		}
+	}
+	return m, nil
+}
+
+// assumeAuthor completes the result of findInLog. See find for the meaning of fallback.
+func (m *earlier) assumeAuthor(who payload.People, chat, fallback types.JID) error {
+	switch {
+	case !m.author.IsEmpty():
+	case !fallback.IsEmpty():
+		m.author = fallback
+	case chat.Server == types.GroupServer:
+		return fmt.Errorf("%w: the event log doesn't have message %s, so name its sender", account.ErrInvalidMessage, m.id)
+	default:
+		m.author = chat
+	}
+	m.mine = addr.SamePerson(who, m.author, who.Own)
+	return nil
+}
+
+// contradiction returns an error if the event log shows that the caller named the wrong chat or sender. The error doesn't name the right
+// one, because the caller may not be allowed to read messages.
+func (m *earlier) contradiction() error {
+	switch {
+	case !m.otherAuthor.IsEmpty():
+		return fmt.Errorf("%w: message %s was written by someone other than sender", account.ErrInvalidMessage, m.id)
+	case m.otherChat:
+		return fmt.Errorf("%w: message %s belongs to another chat", account.ErrInvalidMessage, m.id)
+	}
+	return nil
+}
+
+// possibleAuthors returns the JIDs under which the event log may have a message of a chat. author may be empty.
+func possibleAuthors(who payload.People, chat, author types.JID) (jids []string) {
+	authors := []types.JID{who.Own, who.OwnLID}
+	for _, person := range []types.JID{chat, author} {
+		if !person.IsEmpty() && person.Server != types.GroupServer {
+			authors = append(authors, addr.Convert(who, person, true), addr.Convert(who, person, false))
+		}
+	}
+	for _, jid := range authors {
+		if !jid.IsEmpty() {
+			jids = append(jids, jid.ToNonAD().String())
+		}
+	}
+	return jids
+}
+
+// belongsTo reports whether a stored event belongs to a chat.
+func belongsTo(who payload.People, chat types.JID, p *payload.Message) bool {
+	return addr.SameChat(who, chat, p.Chat) || !p.Group && p.LID != nil && addr.SameChat(who, chat, *p.LID)
+}

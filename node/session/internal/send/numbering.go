@@ -1,0 +1,102 @@
+package send
+
+import (
+	"context"
+	"encoding/json"
+	"slices"
+	"strings"
+	"time"
+
+	"go.mau.fi/whatsmeow/proto/waE2E"
+	"go.mau.fi/whatsmeow/types"
+
+	"session-manager/node/account"
+	"session-manager/node/payload"
+	"session-manager/node/session/internal/addr"
+)
+
+// The Cloud API allows three buttons per message, so bots split a longer question into several messages. Buttons go out as numbered text,
+// and the parts must share one numbering, or an answer would be ambiguous. The offset is stored in each part's event, which is written
+// together with the send, so every node derives the same numbers.
+
+const (
+	// numberingWindow is how soon a button message must follow another one to continue its numbering.
+	numberingWindow = 10 * time.Second
+	// MaxSharedOptions limits the options in one numbering, and so the messages that are read to match an answer.
+	MaxSharedOptions = 100
+)
+
+// continueNumbering renumbers the options of a button message that continues a question. The caller holds the turn, so the previous part
+// is already stored.
+func (d *delivery) continueNumbering(ctx context.Context) error {
+	if d.send.Remarks.Choices == nil || d.send.Remarks.Choices.SharedSince.IsZero() {
+		return nil
+	}
+	choices, text := *d.send.Remarks.Choices, textOf(d.says)
+	if text == nil {
+		return nil
+	}
+	lines := choices.Lines()
+	at := strings.LastIndex("\n\n"+*text, "\n\n"+lines) // the options are a paragraph of their own
+	if at < 0 {
+		return nil
+	}
+	switch stored, err := d.sender.store.Choices(ctx, d.send.MessageID); {
+	case err != nil:
+		return err
+	case stored != nil: // a retry
+		choices.Offset, choices.Follows = stored.Offset, stored.Follows
+	default:
+		previous, err := d.openButtons(ctx, numberingWindow+time.Since(choices.SharedSince))
+		if err != nil || previous == nil {
+			return err
+		}
+		choices.Offset, choices.Follows = previous.Choices.Offset+len(previous.Choices.Options), previous.ID
+		if choices.Offset+len(choices.Options) > MaxSharedOptions {
+			return nil
+		}
+	}
+	*text = (*text)[:at] + choices.Lines() + (*text)[at+len(lines):]
+	d.send.Remarks.Choices = &choices
+	return nil
+}
+
+// openButtons returns the chat's latest question if it has buttons, was sent within age, and has no answer. In a direct chat any message
+// is an answer; in a group only a choice is.
+func (d *delivery) openButtons(ctx context.Context, age time.Duration) (*payload.Message, error) {
+	client, err := d.sender.conn.CurrentClient()
+	if err != nil {
+		return nil, account.ErrNotReady
+	}
+	chat := addr.OfChat(addr.People(ctx, client), d.to, types.EmptyJID)
+	events, err := d.sender.store.RecentMessages(ctx, age, chat...)
+	if err != nil {
+		return nil, err
+	}
+	for _, e := range events {
+		var p payload.Message
+		switch {
+		case json.Unmarshal(e.Payload, &p) != nil, !slices.Contains(chat, p.Chat):
+		case !p.FromMe && (!p.Group || p.Choice != nil), p.Choices != nil && p.Choices.Kind != account.ButtonChoices:
+			return nil, nil
+		case p.Choices != nil:
+			return &p, nil
+		}
+	}
+	return nil, nil
+}
+
+// textOf returns the text or caption of a message that offers choices, or nil if it has none.
+func textOf(m *waE2E.Message) *string {
+	switch b := payload.Classify(m).Body().(type) {
+	case *waE2E.ExtendedTextMessage:
+		return b.Text
+	case *waE2E.ImageMessage:
+		return b.Caption
+	case *waE2E.VideoMessage:
+		return b.Caption
+	case *waE2E.DocumentMessage:
+		return b.Caption
+	}
+	return nil
+}

@@ -1,0 +1,88 @@
+package send
+
+import (
+	"errors"
+	"time"
+
+	"go.mau.fi/whatsmeow/types"
+
+	"session-manager/node/account"
+	"session-manager/node/ownership"
+	"session-manager/node/session/internal/addr"
+)
+
+// outcomes are the labels under which sends are counted. An error may wrap its cause, so what stands for more than its
+// cause comes first.
+var outcomes = []struct {
+	err   error
+	label string
+}{
+	{nil, "sent"},
+	{ownership.ErrUnknownOutcome, "unknown"}, {ownership.ErrFenced, "fenced"}, {ownership.ErrLeaseLost, "lease_lost"},
+	{ownership.ErrReleased, "moved"}, {ownership.ErrHandedOver, "moved"}, {ownership.ErrDraining, "moved"}, {ownership.ErrNotOwner, "moved"},
+	{account.ErrNotReady, "not_ready"}, {account.ErrStopped, "not_ready"}, {account.ErrDeleted, "not_ready"},
+	{account.ErrInvalidRecipient, "invalid"}, {account.ErrInvalidMessage, "invalid"},
+	{account.ErrFileTooLarge, "file"}, {account.ErrFileUnsupported, "file"}, {account.ErrNoFile, "file"}, {account.ErrFileGone, "file"},
+	{account.ErrReceivedFile, "file"},
+	{account.ErrFetchFailed, "fetch_failed"}, {account.ErrUploadFailed, "upload_failed"}, {account.ErrMediaBusy, "busy"},
+	{account.ErrDeleteClosed, "invalid"}, {account.ErrMessageDeleted, "invalid"},
+	{account.ErrEditClosed, "edit_closed"}, {account.ErrNotAdmin, "not_admin"}, {account.ErrReachedNobody, "reached_nobody"},
+	{account.ErrNotOnWhatsApp, "not_on_whatsapp"}, {account.ErrLIDUnknown, "not_on_whatsapp"},
+	{account.ErrGroupUnknown, "group_unknown"}, {account.ErrNotInGroup, "not_in_group"}, {account.ErrAdminsOnly, "admins_only"},
+	{account.ErrNoAnswer, "no_answer"}, {account.ErrKeyReused, "key_reused"},
+	{account.ErrStoreFailed, "store_failed"}, {account.ErrStoreUnavailable, "store_unavailable"}, {account.ErrBusy, "busy"},
+}
+
+// Outcomes of sends that no row of outcomes has.
+const (
+	outcomeRefused   = "refused"
+	outcomeThrottled = "throttled"
+	outcomePaced     = "paced"
+	outcomeFailed    = "failed"
+)
+
+// outcome returns the label under which a send is counted.
+func outcome(err error) string {
+	var refusal *account.Refusal
+	var throttled *account.ThrottledError
+	var paced *account.PacedError
+	switch {
+	case errors.As(err, &refusal):
+		return outcomeRefused
+	case errors.As(err, &throttled):
+		return outcomeThrottled
+	case errors.As(err, &paced):
+		return outcomePaced
+	}
+	for _, o := range outcomes {
+		if errors.Is(err, o.err) {
+			return o.label
+		}
+	}
+	return outcomeFailed
+}
+
+// settled hands on what WhatsApp's server has said of a message whose frame has left. It says nothing where that is not known.
+func (s *Sender) settled(t transmission, id types.MessageID, err error) {
+	r := account.Receipt{MessageIDs: []string{id}, Ack: account.AckServer, At: t.sent.Timestamp, Group: t.to.Server == types.GroupServer}
+	var refusal *account.Refusal
+	switch {
+	case err == nil:
+	case errors.As(err, &refusal):
+		r.Ack, r.Code, r.Until, r.At = account.AckError, refusal.Code, refusal.Until, time.Now()
+	case errors.Is(err, account.ErrReachedNobody):
+		r.Ack, r.At = account.AckError, time.Now()
+	default:
+		return
+	}
+	s.store.Receipt(addr.InReceipt(r, t.who, t.to, types.EmptyJID))
+}
+
+// OutcomeLabels returns every label under which a send can be counted.
+func OutcomeLabels() []string {
+	labels := []string{outcomeRefused, outcomeThrottled, outcomePaced, outcomeFailed}
+	for _, o := range outcomes {
+		labels = append(labels, o.label)
+	}
+	return labels
+}

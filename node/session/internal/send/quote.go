@@ -1,0 +1,147 @@
+package send
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+
+	"go.mau.fi/whatsmeow/proto/waE2E"
+	"go.mau.fi/whatsmeow/types"
+	"google.golang.org/protobuf/proto"
+
+	"session-manager/node/account"
+	"session-manager/node/payload"
+	"session-manager/node/session/internal/addr"
+	"session-manager/node/session/internal/media"
+)
+
+// quote makes about a reply. A reply carries its own copy of the quoted message, which phones display, so the copy must match what the
+// chat shows now.
+func (b *builder) quote(
+	ctx context.Context, who payload.People, chat types.JID, byNumber bool, r account.Reference, about *waE2E.ContextInfo,
+) error {
+	of, err := b.find(ctx, who, chat, r, types.EmptyJID)
+	if err != nil {
+		return fmt.Errorf("reply_to: %w", err)
+	}
+	about.StanzaID, about.Participant = &r.ID, proto.String(addr.Convert(who, of.author, byNumber).String())
+	about.QuotedMessage = &waE2E.Message{Conversation: &r.Text}
+	if of.stored == nil {
+		return nil
+	}
+	state, err := b.stateOf(ctx, who, chat, &of)
+	if err != nil {
+		return err
+	}
+	shown := of.stored.Content
+	switch edit := state.edit; {
+	case len(state.deletedBy) > 0:
+		about.QuotedMessage.Conversation = new("")
+		return nil
+	case edit != nil:
+		shown.Text, shown.Caption, shown.Mentions, shown.Poll = edit.Text, edit.Caption, edit.Mentions, cmp.Or(edit.Poll, shown.Poll)
+	case r.Text != "" && shown.Media == nil && quotedWithoutText(&shown) == nil:
+		return nil // the caller may choose the wording of a text that hasn't changed
+	}
+	if m := quotedWithoutText(&shown); m != nil {
+		about.QuotedMessage = m
+		return nil
+	}
+	text, mentions := quotedText(who, byNumber, &shown)
+	switch {
+	case shown.Media != nil && r.OwnOnly && !of.mine && chat.Server == types.GroupServer:
+		// The caller could otherwise add a number of its own to the group and get the file's keys from the quotation.
+		about.QuotedMessage = filePlaceholder(of.stored.Type, shown.Media)
+		media.Wrap(about.QuotedMessage, text, mentions)
+	case shown.Media != nil:
+		about.QuotedMessage, err = b.quotedFile(ctx, &of, text, mentions)
+	case mentions != nil:
+		about.QuotedMessage = &waE2E.Message{ExtendedTextMessage: &waE2E.ExtendedTextMessage{Text: &text, ContextInfo: mentions}}
+	default:
+		about.QuotedMessage.Conversation = &text
+	}
+	return err
+}
+
+// quotedText returns the text or caption of a message, and its mentions if it has any. People are written as the chat addresses them.
+func quotedText(who payload.People, byNumber bool, c *payload.Content) (text string, mentions *waE2E.ContextInfo) {
+	text = *cmp.Or(c.Text, c.Caption, new(""))
+	var people []mentioned
+	for _, name := range c.Mentions {
+		if person, err := addr.ParseRecipient(name); err == nil {
+			people = append(people, mentioned{addr.Convert(who, person, byNumber), []string{person.User}})
+		}
+	}
+	if people == nil {
+		return text, nil
+	}
+	mentions = new(waE2E.ContextInfo)
+	return tag(text, people, false, mentions), mentions
+}
+
+// quotedWithoutText returns the quotation of a location, a poll or contact cards, and nil for any other content.
+func quotedWithoutText(c *payload.Content) *waE2E.Message {
+	switch {
+	case c.Location != nil && c.Text == nil: // an event or a template may have a place beside its text
+		return &waE2E.Message{LocationMessage: &waE2E.LocationMessage{
+			DegreesLatitude: &c.Location.Latitude, DegreesLongitude: &c.Location.Longitude,
+			Name: c.Location.Name, Address: c.Location.Address, Comment: c.Caption,
+		}}
+	case c.Poll != nil:
+		poll := &waE2E.PollCreationMessage{Name: &c.Poll.Name, SelectableOptionsCount: &c.Poll.Selectable}
+		for _, option := range c.Poll.Options {
+			poll.Options = append(poll.Options, &waE2E.PollCreationMessage_Option{OptionName: &option})
+		}
+		return &waE2E.Message{PollCreationMessage: poll}
+	case len(c.Contacts) == 0:
+		return nil
+	}
+	cards := make([]*waE2E.ContactMessage, len(c.Contacts))
+	for i, card := range c.Contacts {
+		cards[i] = &waE2E.ContactMessage{DisplayName: &card.Name, Vcard: &card.VCard}
+	}
+	if len(cards) == 1 {
+		return &waE2E.Message{ContactMessage: cards[0]}
+	}
+	return &waE2E.Message{ContactsArrayMessage: &waE2E.ContactsArrayMessage{
+		DisplayName: proto.String(fmt.Sprintf("%d contacts", len(cards))), Contacts: cards,
+	}}
+}
+
+// quotedFile returns the quotation of a stored message with a file, including its thumbnail. A view-once file, or one without a record, is
+// quoted by its type alone.
+func (b *builder) quotedFile(ctx context.Context, of *earlier, caption string, mentions *waE2E.ContextInfo) (*waE2E.Message, error) {
+	file := of.stored.Media
+	if file.ViewOnce {
+		return filePlaceholder(of.stored.Type, file), nil
+	}
+	senders := []string{of.stored.From}
+	if !of.mine && of.stored.LID != nil {
+		senders = append(senders, *of.stored.LID)
+	}
+	record, ok, err := b.store.File(ctx, of.id, senders...)
+	if err != nil {
+		return nil, err
+	}
+	m := new(waE2E.Message)
+	if !ok || proto.Unmarshal(record.Message, m) != nil {
+		m = filePlaceholder(of.stored.Type, file)
+	}
+	media.Wrap(m, caption, mentions) // a quotation needs no wrapper
+	return m, nil
+}
+
+// filePlaceholder returns a message that describes a file without giving access to it.
+func filePlaceholder(kind string, f *payload.Media) *waE2E.Message {
+	switch cmp.Or(f.Type, kind) {
+	case "image":
+		return &waE2E.Message{ImageMessage: &waE2E.ImageMessage{Mimetype: &f.Mimetype, ViewOnce: &f.ViewOnce}}
+	case "video":
+		return &waE2E.Message{VideoMessage: &waE2E.VideoMessage{Mimetype: &f.Mimetype, Seconds: &f.Seconds, ViewOnce: &f.ViewOnce}}
+	case "audio", "voice":
+		return &waE2E.Message{AudioMessage: &waE2E.AudioMessage{Mimetype: &f.Mimetype, Seconds: &f.Seconds, PTT: &f.Voice, ViewOnce: &f.ViewOnce}}
+	case "sticker":
+		return &waE2E.Message{StickerMessage: &waE2E.StickerMessage{Mimetype: &f.Mimetype}}
+	}
+	return &waE2E.Message{DocumentMessage: &waE2E.DocumentMessage{Mimetype: &f.Mimetype, FileName: f.Filename, Title: f.Filename}}
+}

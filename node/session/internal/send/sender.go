@@ -1,0 +1,190 @@
+package send
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"go.mau.fi/whatsmeow"
+	"go.mau.fi/whatsmeow/proto/waE2E"
+	"go.mau.fi/whatsmeow/types"
+
+	"session-manager/node/account"
+	"session-manager/node/lib/autokey"
+	"session-manager/node/session/internal/addr"
+	"session-manager/node/session/internal/chatlimit"
+	"session-manager/node/session/internal/conn"
+	"session-manager/node/session/internal/media"
+	"session-manager/node/session/internal/resolve"
+)
+
+// cheapFile is the size in bytes up to which it costs less to upload a file again than to check whether it was already sent.
+const cheapFile = 1 << 20
+
+// Config holds the dependencies of a Sender.
+type Config struct {
+	Store      Store
+	Ratchets   RatchetStore
+	Messages   MessageStore
+	Fence      FailureReporter
+	Recipients *resolve.Recipients
+	Rosters    *resolve.Rosters
+	Timers     *resolve.Timers
+	Limits     *chatlimit.Tracker
+	Media      *media.Service
+	MinPause   time.Duration // the node's minimum pause between two messages of an account; 0 for none
+}
+
+// Sender sends the messages of one account. It is safe for concurrent use.
+type Sender struct {
+	// Unconfirmed recognizes retries without an idempotency key. Group requests use it too.
+	Unconfirmed Unconfirmed
+
+	conn       *conn.Conn
+	store      Store
+	ratchets   RatchetStore
+	fence      FailureReporter
+	recipients *resolve.Recipients
+	rosters    *resolve.Rosters
+	timers     *resolve.Timers
+	limits     *chatlimit.Tracker
+	media      *media.Service
+	builder    builder
+	minPause   time.Duration
+
+	turn        chan struct{}               // capacity 1: held by the message that is being sent
+	pendingName atomic.Pointer[pendingName] // nil unless sends wait for the name of a newly linked device
+
+	mu         sync.Mutex // guards the pace, below
+	lastSend   time.Time  // when the last message was sent; zero if none was
+	lastBooked time.Time  // the latest slot that a message has reserved
+	jitter     float64    // 0 to 1: the random part of the pause after that slot
+}
+
+// New returns the Sender of an account.
+func New(c *conn.Conn, cfg Config) *Sender {
+	s := &Sender{
+		conn: c, store: cfg.Store, ratchets: cfg.Ratchets, fence: cfg.Fence, recipients: cfg.Recipients, rosters: cfg.Rosters,
+		timers: cfg.Timers, limits: cfg.Limits, media: cfg.Media, minPause: cfg.MinPause, turn: make(chan struct{}, 1),
+	}
+	s.builder = builder{
+		conn: c, store: cfg.Messages, recipients: cfg.Recipients, rosters: cfg.Rosters, media: cfg.Media, isRetry: s.IsRetry,
+	}
+	return s
+}
+
+// Send sends a message, and returns when WhatsApp's server has acknowledged it. If it was acknowledged under the same
+// key before, Send returns that.
+//
+// After most errors of package account nothing was sent, and a Refusal was not delivered. After ErrReachedNobody the
+// server may have taken the message, but for no device. After ownership.ErrUnknownOutcome it may have been sent, and
+// it is safe to ask again under the same key. After any other error of ownership that holds too, but the next owner
+// is to be asked.
+func (s *Sender) Send(ctx context.Context, m account.Message) (account.Sent, error) {
+	sent, err := s.send(ctx, m)
+	s.conn.Node.Metrics.Sends.WithLabelValues(outcome(err)).Inc()
+	return sent, err
+}
+
+func (s *Sender) send(ctx context.Context, m account.Message) (sent account.Sent, err error) {
+	to, err := addr.ParseRecipient(m.To)
+	if err != nil {
+		return account.Sent{}, err
+	}
+	if err := s.conn.Admit(); err != nil {
+		return account.Sent{}, err
+	}
+	defer s.conn.Leave()
+	d := delivery{sender: s}
+	defer func() { err = d.reportFailure(ctx, err) }() // after the turn, because it may query WhatsApp
+	if m.Named {
+		defer func() {
+			if err == nil {
+				s.addressee(ctx, to, &sent)
+			}
+		}()
+	}
+	asked := to
+	if to, err = s.recipients.Resolve(ctx, asked); err != nil {
+		return s.sentBefore(ctx, &m, err)
+	}
+	defer func() {
+		if errors.Is(err, account.ErrReachedNobody) {
+			s.recipients.Invalidate(asked, to)
+		}
+	}()
+	client := s.conn.Current().Client
+	// Before the turn, so that other messages need not wait for the answer.
+	if err := s.rosters.Prepare(ctx, client, to); err != nil && !conn.IsDisconnect(err) {
+		return s.sentBefore(ctx, &m, s.conn.SendError(err))
+	}
+	if m.File != nil {
+		if err := s.checkPace(&m); err != nil {
+			if again, lookErr := s.IsRetry(ctx, &m); lookErr != nil || !again {
+				return account.Sent{}, cmp.Or(lookErr, err)
+			}
+		}
+	}
+	if m.File != nil && (m.File.URL != "" || m.File.Size > cheapFile) { // a repeat need not fetch and upload it again
+		if sent, err := s.sentBefore(ctx, &m, nil); err != nil || sent.Replayed {
+			return sent, err
+		}
+	}
+	says, err := s.Build(ctx, client, to, &m)
+	switch err = s.conn.CheckError(err); {
+	case errors.Is(err, account.ErrNotReady):
+		return account.Sent{}, err
+	case err != nil:
+		return s.replayOrReject(ctx, &m, err)
+	}
+	if err := s.takeTurn(ctx, &m); err != nil {
+		return account.Sent{}, err
+	}
+	defer s.ReleaseTurn()
+	d.to, d.says = to, says
+	if autokey.Is(m.Key) {
+		body, busy := s.Unconfirmed.Begin(ctx, m.Key, m.BodyHash)
+		if busy != nil {
+			return account.Sent{}, busy
+		}
+		m.Key = body.keys[0]
+		defer func() { s.Unconfirmed.End(body, d.stored, err) }() // err is what this function returns
+	}
+	d.send = account.Send{Key: m.Key, MessageID: MessageID(s.conn.Hold.Cliente(), m.Key, m.BodyHash), BodyHash: m.BodyHash, Remarks: m.Remarks}
+	if !m.Remarks.IsEmpty() {
+		d.send.MessageID = account.MarkedID(d.send.MessageID)
+	}
+	if err := d.continueNumbering(ctx); err != nil {
+		return account.Sent{}, err
+	}
+	if m.File != nil {
+		if err := s.media.RecordSent(ctx, to, d.send.MessageID, says); err != nil {
+			return account.Sent{}, err
+		}
+	}
+	return d.run(ctx)
+}
+
+// Build returns the WhatsApp message for a request to a resolved recipient, without sending it. It uploads the request's file, if any.
+func (s *Sender) Build(ctx context.Context, client *whatsmeow.Client, to types.JID, m *account.Message) (*waE2E.Message, error) {
+	return s.builder.build(ctx, client, to, m)
+}
+
+// addressee sets the addresses of the chat of a message.
+func (s *Sender) addressee(ctx context.Context, chat types.JID, sent *account.Sent) {
+	client, err := s.conn.CurrentClient()
+	if err != nil {
+		return
+	}
+	name, other := addr.People(ctx, client).Chat(chat, types.EmptyJID)
+	sent.Chat = name
+	if other.Phone != nil {
+		sent.Phone = *other.Phone
+	}
+	if other.LID != nil {
+		sent.LID = *other.LID
+	}
+}
