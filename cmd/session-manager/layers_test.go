@@ -4,6 +4,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -30,8 +31,13 @@ var layers = [][]string{
 	{"node/importexport/baileys", "node/importexport/whatsmeowdb"},
 
 	// One account's session.
-	{"node/session/webversion", "node/session/internal/lifecycle", "node/session/internal/chatlimit"},
-	{"node/session/internal/lookup", "node/session/internal/groupchat", "node/session/internal/history"},
+	{"node/session/webversion", "node/session/internal/lifecycle", "node/session/internal/lookup", "node/session/internal/groupchat"},
+	{"node/session/internal/addr", "node/session/internal/metrics"},
+	{"node/session/internal/conn"},
+	{"node/session/internal/chatlimit", "node/session/internal/resolve", "node/session/internal/media"},
+	{"node/session/internal/send", "node/session/internal/contacts"},
+	{"node/session/internal/groups", "node/session/internal/receive"},
+	{"node/session/internal/history"},
 	{"node/session"},
 
 	// Event delivery.
@@ -105,6 +111,34 @@ func TestImportsOfWhatsmeowsClientStayInTheSession(t *testing.T) {
 	}
 }
 
+// whatsmeow's internals and the wording of its log may change with any release, so an upgrade must need to review only one package.
+func TestOnlyConnDependsOnWhatsmeowsInternals(t *testing.T) {
+	const allowed = "node/session/internal/conn"
+	// Code can read whatsmeow's log only through a logger, which must have a Debugf method.
+	internals, logger := regexp.MustCompile(`\.Dangerous\w+`), regexp.MustCompile(`(?m)^func \(.*\) Debugf\(`)
+	for pkg, p := range productPackages(t) {
+		if !slices.Contains(p.deps, "go.mau.fi/whatsmeow/util/log") {
+			continue
+		}
+		var source []byte
+		for _, name := range p.files {
+			text, err := os.ReadFile(filepath.Join(filepath.FromSlash(top), pkg, name))
+			if err != nil {
+				t.Fatal(err)
+			}
+			source = append(source, text...)
+		}
+		for _, use := range []*regexp.Regexp{internals, logger} {
+			switch found := use.Find(source); {
+			case pkg != allowed && found != nil:
+				t.Errorf("%s contains %q, which belongs in %s", pkg, found, allowed)
+			case pkg == allowed && found == nil:
+				t.Errorf("%s has no match for %s; the pattern is out of date", pkg, use)
+			}
+		}
+	}
+}
+
 func TestImportsOfThePureRulesAreStandardLibraryOnly(t *testing.T) {
 	packages := productPackages(t)
 	for _, pkg := range []string{"node/ownership", "node/account", "node/session/internal/lifecycle"} {
@@ -137,12 +171,12 @@ func treeOf(pkg string, trees ...string) string {
 	return ""
 }
 
-type goPackage struct{ imports, deps []string }
+type goPackage struct{ imports, deps, files []string }
 
 // productPackages returns the packages of the product, keyed by their path within the module.
 func productPackages(t *testing.T) map[string]goPackage {
 	t.Helper()
-	list := exec.Command("go", "list", "-f", `{{.ImportPath}};{{join .Imports " "}};{{join .Deps " "}}`,
+	list := exec.Command("go", "list", "-f", `{{.ImportPath}};{{join .Imports " "}};{{join .Deps " "}};{{join .GoFiles " "}}`,
 		"./ring/...", "./node/...", "./router/...", "./cmd/session-manager/...")
 	list.Dir, list.Stderr = filepath.FromSlash(top), os.Stderr
 	out, err := list.Output()
@@ -152,7 +186,9 @@ func productPackages(t *testing.T) map[string]goPackage {
 	packages := make(map[string]goPackage)
 	for line := range strings.Lines(string(out)) {
 		columns := strings.Split(line, ";")
-		packages[strings.TrimPrefix(columns[0], module)] = goPackage{strings.Fields(columns[1]), strings.Fields(columns[2])}
+		packages[strings.TrimPrefix(columns[0], module)] = goPackage{
+			strings.Fields(columns[1]), strings.Fields(columns[2]), strings.Fields(columns[3]),
+		}
 	}
 	return packages
 }
