@@ -72,7 +72,8 @@ func TestRefusedNewChatHasTheEndOfItsLimit(t *testing.T) {
 		"quota":                 {[]fault.Fault{quota}, 475, account.ChatQuota, day},
 		"quota reported as 463": {[]fault.Fault{{Kind: fault.Quota, Code: 463, ForMS: day.Milliseconds()}}, 463, account.ChatQuota, day},
 		"retired query":         {[]fault.Fault{quota, {Kind: fault.Retired, Tag: server.QueryQuota}}, 475, account.ChatQuota, day},
-		"rejected queries":      {[]fault.Fault{quota, {Kind: fault.IQ, XMLNS: "w:mex", Code: 400}}, 475, account.ChatQuota, chatlimit.DefaultDuration},
+		"rejected queries": {[]fault.Fault{quota, {Kind: fault.IQ, XMLNS: "w:mex", Code: 400}},
+			475, account.ChatQuota, chatlimit.DefaultDuration},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t)

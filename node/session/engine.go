@@ -91,7 +91,9 @@ func NewEngine(cfg Config) (*Engine, error) {
 		cfg.MaxReconnections = MaxReconnections
 	}
 	node := &conn.Node{Gate: cfg.Gate, PublicURL: cfg.PublicURL, KeepAlives: conn.NewKeepAliveSchedule()}
-	files, err := media.NewShared(node, media.Config{Dir: cfg.Dir, Spool: cfg.Spool, MaxSize: cfg.Largest, CacheSize: cfg.Cache, Gate: cfg.Files})
+	files, err := media.NewShared(node, media.Config{
+		Dir: cfg.Dir, Spool: cfg.Spool, MaxSize: cfg.Largest, CacheSize: cfg.Cache, Gate: cfg.Files,
+	})
 	if err != nil {
 		return nil, err
 	}

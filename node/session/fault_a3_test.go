@@ -112,7 +112,9 @@ func TestFaultA3WhatStandsMayHaveLeft(t *testing.T) {
 	m := newMemory(t)
 	s := w.pair(m)
 	first := message(autokey.NewKey(), "hola")
-	stands := account.Send{Key: first.Key, MessageID: send.MessageID(s.conn.Hold.Cliente(), first.Key, first.BodyHash), BodyHash: first.BodyHash}
+	stands := account.Send{
+		Key: first.Key, MessageID: send.MessageID(s.conn.Hold.Cliente(), first.Key, first.BodyHash), BodyHash: first.BodyHash,
+	}
 	look := func(err error) { m.mu.Lock(); defer m.mu.Unlock(); m.sends[first.Key], m.lookErr = stands, err }
 	look(account.ErrStoreUnavailable)
 	if _, err := s.Send(context.Background(), first); !errors.Is(err, ownership.ErrUnknownOutcome) {

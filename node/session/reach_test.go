@@ -37,7 +37,9 @@ func TestRule8ReachOfWhatsApp(t *testing.T) {
 		}
 	}
 	e.reached(away)
-	e.node.HTTP = &http.Client{Transport: roundTrip(func(*http.Request) (*http.Response, error) { return &http.Response{Body: http.NoBody}, nil })}
+	e.node.HTTP = &http.Client{Transport: roundTrip(func(*http.Request) (*http.Response, error) {
+		return &http.Response{Body: http.NoBody}, nil
+	})}
 	if err := e.TryReach(t.Context(), time.Minute); err != nil || e.Reachable() != nil {
 		t.Errorf("it answers again: %v, %v", err, e.Reachable())
 	}

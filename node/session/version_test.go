@@ -41,7 +41,9 @@ func TestARefusedVersionIsLookedUp(t *testing.T) {
 	w.emu.SetVersions(server.Versions{Current: server.ClientRevision + 1})
 	logins := w.emu.Stats().Logins
 	w.loseSockets()
-	w.eventually("a login with the newer version", func() bool { return w.emu.Stats().Logins > logins && s.state.peek().State == account.Ready })
+	w.eventually("a login with the newer version", func() bool {
+		return w.emu.Stats().Logins > logins && s.state.peek().State == account.Ready
+	})
 	if got := s.usedVersion()[2]; got != server.ClientRevision+1 || w.engine.Outdated() != nil {
 		t.Errorf("version %d, %v", got, w.engine.Outdated())
 	}

@@ -50,8 +50,8 @@ func ParseRecipient(text string) (types.JID, error) {
 	return types.NewJID(user, server), nil
 }
 
-// ParseChat returns the JIDs by which a log may have the chat that ParseRecipient reads. A number comes with its other national form, as people
-// type either one and WhatsApp knows one of them.
+// ParseChat returns the JIDs by which a log may have the chat that ParseRecipient reads. A number comes with its other national form, as
+// people type either one and WhatsApp knows one of them.
 func ParseChat(text string) ([]string, error) {
 	jid, err := ParseRecipient(text)
 	if err != nil {
@@ -64,6 +64,7 @@ func ParseChat(text string) ([]string, error) {
 	return names, nil
 }
 
+// IsDigits reports whether s consists of one or more ASCII digits.
 func IsDigits(s string) bool {
 	return s != "" && strings.Trim(s, "0123456789") == ""
 }

@@ -84,8 +84,8 @@ func SendPresence(link context.Context, client *whatsmeow.Client, attrs waBinary
 	return client.DangerousInternals().SendNode(link, waBinary.Node{Tag: "presence", Attrs: attrs})
 }
 
-// PrivacyToken returns the privacy token that somebody has given the account, or nil. Without it, WhatsApp may not answer a query about them. It
-// never answers a query about oneself that has one.
+// PrivacyToken returns the privacy token that somebody has given the account, or nil. Without it, WhatsApp may not answer a query about
+// them. It never answers a query about oneself that has one.
 func (c *Conn) PrivacyToken(ctx context.Context, jid types.JID) ([]byte, error) {
 	client, err := c.CurrentClient()
 	if err != nil || c.IsOwn(jid) || jid.Server == types.GroupServer {

@@ -139,6 +139,7 @@ func (c *Conn) QueryMex(ctx context.Context, queryID string, variables any) (dat
 	return data, err
 }
 
+// BackoffAttr returns the backoff attribute of a node, in seconds, or "" if it has none.
 func BackoffAttr(refused *waBinary.Node) string {
 	return refused.AttrGetter().OptionalString("backoff")
 }

@@ -57,6 +57,7 @@ func (s *Service) RepairAppState(link context.Context, client *whatsmeow.Client,
 func (s *Service) fetchAppState(link context.Context, client *whatsmeow.Client, name appstate.WAPatchName, whole bool) {
 	err := s.conn.SafeCall(func() error { return client.FetchAppState(link, name, whole, false) })
 	if err != nil && link.Err() == nil && !errors.Is(err, appstate.ErrKeyNotFound) { // whatsmeow asks the phone for the key
-		s.conn.Log.Warn("what the phone shares was not fetched, and may be outdated until its next change", "collection", string(name), "err", err)
+		s.conn.Log.Warn("what the phone shares was not fetched, and may be outdated until its next change",
+			"collection", string(name), "err", err)
 	}
 }

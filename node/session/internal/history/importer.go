@@ -193,7 +193,8 @@ func (im *Importer) takeAll(link context.Context, client *whatsmeow.Client) bool
 		}
 		kind := piece.GetSyncType().String()
 		if err != nil && !isFinal(err) {
-			im.conn.LogLimiter.Log(im.conn.Log, slog.LevelWarn, "a piece of the account's history was not downloaded, trying again", err, "piece", kind)
+			im.conn.LogLimiter.Log(im.conn.Log, slog.LevelWarn,
+				"a piece of the account's history was not downloaded, trying again", err, "piece", kind)
 			complete = false
 			continue
 		}

@@ -17,8 +17,8 @@ import (
 // maxPart is the longest field, in bytes, that is kept of a message with a file.
 const maxPart = payload.MaxThumbnail
 
-// RecordReceived stores where the file of a message is, if p is the payload of one with a file. It returns false if WhatsApp must deliver the
-// message again.
+// RecordReceived stores where the file of a message is, if p is the payload of one with a file. It returns false if WhatsApp must deliver
+// the message again.
 func (s *Service) RecordReceived(ctx context.Context, info *types.MessageInfo, p *payload.Message) bool {
 	if p.Media == nil || p.Media.URL == nil {
 		return true

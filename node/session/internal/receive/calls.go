@@ -111,8 +111,9 @@ func (c *recentCalls) waiting() (list []payload.Call) {
 	return list
 }
 
-// HandleOffer stores an incoming call, and rejects it if the settings say so. The caller's device chose its ID, as for a message, and WhatsApp
-// offers the call again to a device that was offline. Such a call may be over: the end of the offline queue tells (HandleCaughtUp).
+// HandleOffer stores an incoming call, and rejects it if the settings say so. The caller's device chose its ID, as for a message, and
+// WhatsApp offers the call again to a device that was offline. Such a call may be over: the end of the offline queue tells
+// (HandleCaughtUp).
 func (cs *Calls) HandleOffer(
 	link context.Context, client *whatsmeow.Client, call types.BasicCallMeta, video bool, who payload.People,
 ) bool {

@@ -58,7 +58,9 @@ func (b *builder) build(ctx context.Context, client *whatsmeow.Client, to types.
 	case m.Contacts != nil:
 		return b.buildCards(ctx, client, to, m.Contacts, about)
 	case m.Poll != nil:
-		poll := &waE2E.PollCreationMessage{Name: &m.Poll.Name, SelectableOptionsCount: proto.Uint32(uint32(m.Poll.Selectable)), ContextInfo: about}
+		poll := &waE2E.PollCreationMessage{
+			Name: &m.Poll.Name, SelectableOptionsCount: proto.Uint32(uint32(m.Poll.Selectable)), ContextInfo: about,
+		}
 		for _, option := range m.Poll.Options {
 			poll.Options = append(poll.Options, &waE2E.PollCreationMessage_Option{OptionName: &option})
 		}
@@ -78,7 +80,9 @@ func (b *builder) refer(
 ) (about *waE2E.ContextInfo, text string, err error) {
 	text = m.Text
 	if m.Expires != nil {
-		about = &waE2E.ContextInfo{Expiration: proto.Uint32(uint32(m.Expires.Seconds())), EphemeralSettingTimestamp: proto.Int64(time.Now().Unix())}
+		about = &waE2E.ContextInfo{
+			Expiration: proto.Uint32(uint32(m.Expires.Seconds())), EphemeralSettingTimestamp: proto.Int64(time.Now().Unix()),
+		}
 	}
 	if m.ReplyTo == nil && len(m.Mentions) == 0 {
 		return about, text, nil

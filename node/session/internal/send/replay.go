@@ -30,8 +30,8 @@ func (s *Sender) replayOrReject(ctx context.Context, m *account.Message, why err
 	return s.sentBefore(ctx, m, why)
 }
 
-// sentBefore handles a message that can't be sent because of why. An earlier request may have sent it under the same key. If why is nil, the
-// message can be sent, and is, unless Sent.Replayed is true.
+// sentBefore handles a message that can't be sent because of why. An earlier request may have sent it under the same key. If why is nil,
+// the message can be sent, and is, unless Sent.Replayed is true.
 func (s *Sender) sentBefore(ctx context.Context, m *account.Message, why error) (account.Sent, error) {
 	if conn.IsOwnershipError(why) || errors.Is(why, account.ErrStoreUnavailable) {
 		return account.Sent{}, why

@@ -157,7 +157,8 @@ func (d *delivery) run(ctx context.Context) (account.Sent, error) {
 			if sent, again, err := d.lookUp(); !again {
 				return sent, err
 			}
-		case attempt == 1 && conn.MessageErrorCode(t.err) == codeStaleGroup && d.sender.rosters.Refresh(ctx, t.client, d.to) == nil: // nobody has got it
+		case attempt == 1 && conn.MessageErrorCode(t.err) == codeStaleGroup && d.sender.rosters.Refresh(ctx, t.client, d.to) == nil:
+			// Nobody has received the message, so retry with the new members.
 		case !conn.IsDisconnect(t.err) || d.sender.conn.Context().Err() != nil:
 			return account.Sent{}, d.refusedByGroup(ctx, d.failed(t))
 		default: // the connection broke: the same ID may go out again, whatever became of this attempt

@@ -78,7 +78,9 @@ func (o *Unconfirmed) add(sends []account.Send) (reported []string) {
 		if early[s.Key] {
 			reported = append(reported, s.Key)
 		} else if o.keys[s.Key] == nil {
-			o.put(&UnconfirmedSend{hash: s.BodyHash, keys: []string{s.Key}, begun: s.Begun, state: open, stored: true, reported: make(chan struct{})})
+			o.put(&UnconfirmedSend{
+				hash: s.BodyHash, keys: []string{s.Key}, begun: s.Begun, state: open, stored: true, reported: make(chan struct{}),
+			})
 		}
 	}
 	return reported
