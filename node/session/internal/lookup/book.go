@@ -1,9 +1,10 @@
 package lookup
 
 import (
-	"maps"
 	"sync"
 	"time"
+
+	"github.com/hashicorp/golang-lru/v2/simplelru"
 )
 
 const (
@@ -11,7 +12,7 @@ const (
 	knownFor = 7 * 24 * time.Hour
 	// noneFor is the lifetime of a negative result. It is short, because people join.
 	noneFor = time.Hour
-	// bookSize bounds the numbers in a Book, which take about 150 bytes each.
+	// bookSize bounds the numbers in a Book, which take about 250 bytes each.
 	bookSize = 65_536
 )
 
@@ -26,12 +27,12 @@ type Person struct {
 // Exists reports whether there is an account.
 func (p Person) Exists() bool { return p.Phone != "" }
 
-// Book is a bounded cache of lookups. The Desks of a node share its memory but not its entries: an answer that needed no query would show
+// Book is an LRU cache of lookups. The Desks of a node share its memory but not its entries: an answer that needed no query would show
 // that another account has asked for the number. It is safe for concurrent use.
 type Book struct {
-	mu         sync.Mutex // guards what follows
-	young, old map[key]entry
-	sections   uint64 // how many have been handed out
+	mu       sync.Mutex // guards what follows
+	entries  *simplelru.LRU[key, entry]
+	sections uint64 // how many have been handed out
 }
 
 // key is a number in the section of a Book that belongs to one linked account.
@@ -47,7 +48,13 @@ type entry struct {
 }
 
 // NewBook returns an empty Book.
-func NewBook() *Book { return &Book{young: make(map[key]entry)} }
+func NewBook() *Book {
+	entries, err := simplelru.NewLRU[key, entry](bookSize, nil)
+	if err != nil { // the size is not positive
+		panic(err)
+	}
+	return &Book{entries: entries}
+}
 
 // newSection returns a section that has no entries.
 func (b *Book) newSection() uint64 {
@@ -61,40 +68,30 @@ func (b *Book) newSection() uint64 {
 func (b *Book) get(k key) (e entry, ok bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if e, ok = b.young[k]; !ok {
-		if e, ok = b.old[k]; ok {
-			b.putLocked(k, e) // keep what is used
-		}
-	}
+	e, ok = b.entries.Get(k)
 	return e, ok && time.Now().Before(e.until)
 }
 
 func (b *Book) put(k key, e entry) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.putLocked(k, e)
-}
-
-// putLocked adds an entry to the young generation. Once that has bookSize/2 entries, it replaces the old one.
-func (b *Book) putLocked(k key, e entry) {
-	if len(b.young) >= bookSize/2 {
-		b.old, b.young = b.young, make(map[key]entry)
-	}
-	b.young[k] = e
+	b.entries.Add(k, e)
 }
 
 func (b *Book) drop(k key) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	delete(b.young, k)
-	delete(b.old, k)
+	b.entries.Remove(k)
 }
 
 func (b *Book) dropFunc(matches func(key, entry) bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	maps.DeleteFunc(b.young, matches)
-	maps.DeleteFunc(b.old, matches)
+	for _, k := range b.entries.Keys() {
+		if e, _ := b.entries.Peek(k); matches(k, e) {
+			b.entries.Remove(k)
+		}
+	}
 }
 
 func (d *Desk) key(number string) key { return key{d.section.Load(), number} }

@@ -247,7 +247,7 @@ func TestBookIsBounded(t *testing.T) {
 			t.Fatalf("forgotten after %d", i)
 		}
 	}
-	if n := len(b.young) + len(b.old); n > bookSize {
+	if n := b.entries.Len(); n > bookSize {
 		t.Errorf("%d entries", n)
 	}
 	d.Drop("0")
