@@ -10,9 +10,10 @@ import (
 
 // Client exchanges files with media hosts.
 type Client struct {
-	HTTP  *http.Client  // its Timeout must be 0, since it would end long transfers
-	Stall time.Duration // how long nothing may move before a request is given up; 0: a minute
-	Limit int64         // bytes that a download may have; 0: any number
+	HTTP   *http.Client  // its Timeout must be 0, since it would end long transfers
+	Stall  time.Duration // how long nothing may move before a request is given up; 0: a minute
+	Limit  int64         // bytes that a download may have; 0: any number
+	Rounds int           // how often a download tries all hosts; 0: three times
 
 	pause time.Duration // before all hosts are tried again; 0: a second
 }

@@ -1,8 +1,8 @@
 package transfer
 
 import (
+	"cmp"
 	"context"
-	"crypto/aes"
 	"encoding/base64"
 	"errors"
 	"fmt"
@@ -40,7 +40,7 @@ func (c *Client) Download(ctx context.Context, hosts []string, f File, to Target
 func (c *Client) fetchFromAny(ctx context.Context, hosts []string, o *opening) error {
 	var last error
 	damaged := make(map[string]bool) // hosts whose copy is
-	for round := range rounds {
+	for round := range cmp.Or(c.Rounds, rounds) {
 		if err := c.wait(ctx, round, hosts); err != nil {
 			return err
 		}
@@ -119,6 +119,9 @@ func (c *Client) get(ctx context.Context, host string, o *opening) error {
 	default:
 		return &Unavailable{Host: host, Status: status}
 	}
+	if c.Limit > 0 && res.ContentLength > c.Limit+Overhead-o.taken {
+		return fmt.Errorf("media host %s has more than %d bytes: %w", host, c.Limit, ErrTooLarge)
+	}
 	return c.take(host, res.Body, o)
 }
 
@@ -130,7 +133,7 @@ func (c *Client) take(host string, body io.Reader, o *opening) error {
 		if _, err := to.Write(buffer[:n]); err != nil {
 			return fmt.Errorf("writing a file from WhatsApp: %w", err)
 		}
-		if c.Limit > 0 && o.taken > c.Limit+aes.BlockSize+macSize {
+		if c.Limit > 0 && o.taken > c.Limit+Overhead {
 			return fmt.Errorf("more than %d bytes came: %w", c.Limit, ErrTooLarge)
 		}
 		if errors.Is(err, io.EOF) {

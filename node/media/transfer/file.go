@@ -16,6 +16,7 @@ const (
 	Audio       Kind = "audio" // and voice notes
 	Document    Kind = "document"
 	LinkPreview Kind = "thumbnail-link"
+	History     Kind = "md-msg-hist" // a chunk of an account's history
 )
 
 // purposes are what keys are derived for.
@@ -25,6 +26,7 @@ var purposes = map[Kind]string{
 	Audio:       "WhatsApp Audio Keys",
 	Document:    "WhatsApp Document Keys",
 	LinkPreview: "WhatsApp Link Thumbnail Keys",
+	History:     "WhatsApp History Keys",
 }
 
 // File is what a message says of a file. All of it but Kind and URL is needed to download it.

@@ -13,6 +13,9 @@ import (
 // macSize is how many bytes of the MAC stand behind the ciphertext.
 const macSize = 10
 
+// Overhead is the most bytes that encryption adds to a file: the padding and the MAC.
+const Overhead = aes.BlockSize + macSize
+
 // opening decrypts a file while it comes. Nobody may read it before finish has found it good.
 type opening struct {
 	file File

@@ -1,8 +1,6 @@
-// Package history reads the history that a phone sends to a new device: contacts, chats and messages. It comes in pieces of
-// any size, so the package never holds a whole piece, or a whole chat, in memory.
+// Package history imports the history that a phone sends to a newly linked device: contacts, chats and messages.
 //
-//	file.go     downloads, checks and decrypts a piece
-//	fields.go   reads protobuf fields from a stream
-//	piece.go    passes the content of a piece to a Taker
-//	message.go  reads messages and their secrets
+// The history comes in chunks of any size, so the package never holds a whole chunk, or a whole chat, in memory. Start with Importer, which
+// stores the announcement of each chunk and imports it in the background. download.go fetches a chunk to the disk. fields.go, piece.go and
+// message.go parse it as a stream, and store.go stores what they find in batches.
 package history

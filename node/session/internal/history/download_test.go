@@ -39,7 +39,7 @@ func sealed(t *testing.T, plain []byte) ([]byte, *waE2E.HistorySyncNotification)
 	mac := hmac.New(sha256.New, keys[48:80])
 	mac.Write(keys[:16])
 	mac.Write(text)
-	text = append(text, mac.Sum(nil)[:macSize]...)
+	text = append(text, mac.Sum(nil)[:10]...)
 	hash, whole := sha256.Sum256(plain), sha256.Sum256(text)
 	return text, &waE2E.HistorySyncNotification{MediaKey: key, FileSHA256: hash[:], FileEncSHA256: whole[:],
 		DirectPath: proto.String("/v/file?a=b")}
@@ -114,19 +114,14 @@ func TestDownload(t *testing.T) {
 	}
 }
 
-// The check of a complete download stops when the session ends.
-func TestCheckEndsWithItsContext(t *testing.T) {
+func TestDownloadEndsWithItsContext(t *testing.T) {
 	text, piece := sealed(t, []byte("piece"))
 	server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(text) }))
 	defer server.Close()
-	f, err := fetch(t.Context(), server.Client(), server.Listener.Addr().String(), piece, t.TempDir())
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer f.Close()
 	ended, end := context.WithCancel(t.Context())
 	end()
-	if err := f.check(ended, piece); !errors.Is(err, context.Canceled) {
+	_, err := Download(ended, server.Client(), []string{server.Listener.Addr().String()}, piece, t.TempDir())
+	if !errors.Is(err, context.Canceled) {
 		t.Error(err)
 	}
 }
