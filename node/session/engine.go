@@ -66,7 +66,7 @@ type Engine struct {
 
 	// What the parts of all sessions share.
 	node       *conn.Node
-	numbers    *lookup.Book
+	numbers    *lookup.Cache
 	pictures   *contacts.PictureCache
 	media      *media.Shared
 	history    *history.Shared
@@ -102,7 +102,7 @@ func NewEngine(cfg Config) (*Engine, error) {
 	}
 	node.Metrics = metrics.New(cfg.Registerer, send.OutcomeLabels())
 	e := &Engine{
-		cfg: cfg, log: cfg.Log, metrics: node.Metrics, node: node, numbers: lookup.NewBook(), pictures: contacts.NewPictureCache(), media: files,
+		cfg: cfg, log: cfg.Log, metrics: node.Metrics, node: node, numbers: lookup.NewCache(), pictures: contacts.NewPictureCache(), media: files,
 		history: history.NewShared(cfg.Dir), groupLists: make(chan struct{}, groups.MaxConcurrentLists), contactsPause: contacts.SyncDelay,
 	}
 	if cfg.Endpoint != "" {

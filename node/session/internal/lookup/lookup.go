@@ -1,6 +1,6 @@
 // Package lookup resolves phone numbers to WhatsApp accounts.
 //
-// A Book caches results, separately for each account. A Desk queries WhatsApp on behalf of one account: it batches concurrent
+// A Cache caches results, separately for each account. A Resolver queries WhatsApp on behalf of one account: it batches concurrent
 // look-ups, paces background ones, and stops while WhatsApp throttles the account. forms.go lists the countries whose numbers
 // have two national forms, and query.go builds and parses the stanzas.
 package lookup
@@ -53,9 +53,9 @@ type Line interface {
 	Keep(ctx context.Context, found map[string]Person) error
 }
 
-// Desk looks up numbers for one account, one query at a time. It is safe for concurrent use.
-type Desk struct {
-	book    *Book
+// Resolver looks up numbers for one account, one query at a time. It is safe for concurrent use.
+type Resolver struct {
+	book    *Cache
 	section atomic.Uint64 // of book
 	line    Line
 	turn    chan struct{} // capacity 1: held during a query
@@ -68,15 +68,15 @@ type Desk struct {
 	spent   int       // background look-ups since then
 }
 
-// NewDesk returns a Desk that queries over line and caches in book.
-func NewDesk(book *Book, line Line) *Desk {
-	d := &Desk{book: book, line: line, turn: make(chan struct{}, 1)}
+// NewResolver returns a Resolver that queries over line and caches in book.
+func NewResolver(book *Cache, line Line) *Resolver {
+	d := &Resolver{book: book, line: line, turn: make(chan struct{}, 1)}
 	d.section.Store(book.newSection())
 	return d
 }
 
 // Reset empties the cache, and ends WhatsApp's backoff and the present 24 hours. Call it when another account is linked.
-func (d *Desk) Reset() {
+func (d *Resolver) Reset() {
 	d.section.Store(d.book.newSection())
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -85,7 +85,7 @@ func (d *Desk) Reset() {
 
 // Find resolves a number for a message. It returns the zero Person if the number has no account. Pace and daily limit don't apply.
 // Errors are a *ThrottledError, ErrNoAnswer, an error of the line, or that of ctx.
-func (d *Desk) Find(ctx context.Context, number string) (Person, error) {
+func (d *Resolver) Find(ctx context.Context, number string) (Person, error) {
 	answers, err := d.find(ctx, []string{number}, true)
 	if err != nil {
 		return Person{}, err
@@ -94,11 +94,11 @@ func (d *Desk) Find(ctx context.Context, number string) (Person, error) {
 }
 
 // Check resolves numbers in the background. Beside Find's errors it returns a *SpentError.
-func (d *Desk) Check(ctx context.Context, numbers []string) ([]Answer, error) {
+func (d *Resolver) Check(ctx context.Context, numbers []string) ([]Answer, error) {
 	return d.find(ctx, numbers, false)
 }
 
-func (d *Desk) find(ctx context.Context, numbers []string, urgent bool) ([]Answer, error) {
+func (d *Resolver) find(ctx context.Context, numbers []string, urgent bool) ([]Answer, error) {
 	answers := make([]Answer, len(numbers))
 	var missing []int
 	for i, n := range numbers {

@@ -56,20 +56,20 @@ func (w *wire) Keep(_ context.Context, found map[string]Person) error {
 	return nil
 }
 
-func desk(t *testing.T, test func(t *testing.T, w *wire, d *Desk)) {
+func desk(t *testing.T, test func(t *testing.T, w *wire, d *Resolver)) {
 	bubble.Test(t, func(t *testing.T) {
 		w := &wire{people: map[string]Person{}, takes: 100 * time.Millisecond}
 		for i := range 200 {
 			n := fmt.Sprint(4900000 + i)
 			w.people[n] = Person{Phone: n, LID: "9" + n}
 		}
-		test(t, w, NewDesk(NewBook(), w))
+		test(t, w, NewResolver(NewCache(), w))
 	})
 }
 
 // Callers that wait during a query share the next one, with at most 50 numbers. Cached numbers are not queried.
 func TestLookupsShareQueries(t *testing.T) {
-	desk(t, func(t *testing.T, w *wire, d *Desk) {
+	desk(t, func(t *testing.T, w *wire, d *Resolver) {
 		var all sync.WaitGroup
 		for i := range 120 {
 			all.Go(func() {
@@ -91,7 +91,7 @@ func TestLookupsShareQueries(t *testing.T) {
 
 // Background queries are a second apart. An urgent one is sent at once.
 func TestLookupsArePaced(t *testing.T) {
-	desk(t, func(t *testing.T, w *wire, d *Desk) {
+	desk(t, func(t *testing.T, w *wire, d *Resolver) {
 		var numbers []string
 		for i := range 120 {
 			numbers = append(numbers, fmt.Sprint(4900000+i))
@@ -114,7 +114,7 @@ func TestLookupsArePaced(t *testing.T) {
 
 // WhatsApp's backoff fails all waiting look-ups, and no query is sent until it is over.
 func TestLookupsHeedWhatsApp(t *testing.T) {
-	desk(t, func(t *testing.T, w *wire, d *Desk) {
+	desk(t, func(t *testing.T, w *wire, d *Resolver) {
 		var throttled *ThrottledError
 		for _, c := range []struct{ named, left time.Duration }{{7 * time.Second, 7 * time.Second}, {0, pause}, {1000 * time.Hour, maxPause}} {
 			w.refuse = &Refusal{Code: 429, Backoff: c.named}
@@ -146,7 +146,7 @@ func TestLookupsHeedWhatsApp(t *testing.T) {
 // If one caller gives up, the others still get their answers. No answer from WhatsApp doesn't mean that a number has no
 // account.
 func TestLookupsOutliveWhoAsked(t *testing.T) {
-	desk(t, func(t *testing.T, w *wire, d *Desk) {
+	desk(t, func(t *testing.T, w *wire, d *Resolver) {
 		w.takes = 5 * time.Second
 		short, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
@@ -183,7 +183,7 @@ func TestLookupsOutliveWhoAsked(t *testing.T) {
 // The daily limit applies only to background look-ups. An absent account is cached for an hour, and a present one for a
 // week.
 func TestLookupsOfADay(t *testing.T) {
-	desk(t, func(t *testing.T, w *wire, d *Desk) {
+	desk(t, func(t *testing.T, w *wire, d *Resolver) {
 		for i := 0; i < daily; i += batch {
 			var some []string
 			for n := range batch {
@@ -216,10 +216,10 @@ func TestLookupsOfADay(t *testing.T) {
 // An account pays for its lookups with a query and a share of its daily limit, even if another account has asked for the number, or if it
 // has forgotten the person or was linked again.
 func TestAccountsShareNoLookups(t *testing.T) {
-	desk(t, func(t *testing.T, w *wire, first *Desk) {
-		second := NewDesk(first.book, w)
+	desk(t, func(t *testing.T, w *wire, first *Resolver) {
+		second := NewResolver(first.book, w)
 		for i, step := range []struct {
-			d      *Desk
+			d      *Resolver
 			before func()
 		}{
 			{first, func() {}}, {second, func() {}}, {second, func() { second.Forget("94900001") }}, {first, first.Reset},
@@ -237,17 +237,17 @@ func TestAccountsShareNoLookups(t *testing.T) {
 	})
 }
 
-// The size of a Book is bounded, and it keeps the numbers in use.
-func TestBookIsBounded(t *testing.T) {
-	b := NewBook()
-	d := NewDesk(b, nil)
-	for i := range 3 * bookSize {
+// The size of a Cache is bounded, and it keeps the numbers in use.
+func TestCacheIsBounded(t *testing.T) {
+	b := NewCache()
+	d := NewResolver(b, nil)
+	for i := range 3 * cacheSize {
 		d.cache(fmt.Sprint(i), Person{Phone: "1"})
 		if _, ok := d.cached("0"); !ok {
 			t.Fatalf("forgotten after %d", i)
 		}
 	}
-	if n := b.entries.Len(); n > bookSize {
+	if n := b.entries.Len(); n > cacheSize {
 		t.Errorf("%d entries", n)
 	}
 	d.Drop("0")

@@ -12,13 +12,13 @@ type question struct {
 	number string
 	form   string // to query next: the number as given, then its other national form
 	urgent bool   // a message waits for it
-	gone   bool   // the caller has given up; guarded by Desk.mu
+	gone   bool   // the caller has given up; guarded by Resolver.mu
 	done   chan struct{}
 	answer Answer // once done is closed
 }
 
 // put queues questions for the next query. It fails during WhatsApp's backoff, and when the daily limit is used up.
-func (d *Desk) put(questions []*question, urgent bool) error {
+func (d *Resolver) put(questions []*question, urgent bool) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	now := time.Now()
@@ -39,7 +39,7 @@ func (d *Desk) put(questions []*question, urgent bool) error {
 }
 
 // withdraw removes questions from the queue.
-func (d *Desk) withdraw(questions []*question) {
+func (d *Resolver) withdraw(questions []*question) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	for _, q := range questions {
@@ -49,7 +49,7 @@ func (d *Desk) withdraw(questions []*question) {
 }
 
 // await waits for the answer. If no query is under way, the caller runs the next one, for the whole queue.
-func (d *Desk) await(ctx context.Context, q *question) error {
+func (d *Resolver) await(ctx context.Context, q *question) error {
 	for {
 		turn, over := d.turn, (<-chan time.Time)(nil)
 		if left := d.rest(); left > 0 && !q.urgent {
@@ -68,7 +68,7 @@ func (d *Desk) await(ctx context.Context, q *question) error {
 }
 
 // serveFor runs a query unless q has been answered, and releases the turn.
-func (d *Desk) serveFor(ctx context.Context, q *question) {
+func (d *Resolver) serveFor(ctx context.Context, q *question) {
 	defer func() { <-d.turn }()
 	if !q.isDone() && (q.urgent || d.rest() <= 0) {
 		d.serve(ctx)
@@ -76,14 +76,14 @@ func (d *Desk) serveFor(ctx context.Context, q *question) {
 }
 
 // rest returns the time until the next background query.
-func (d *Desk) rest() time.Duration {
+func (d *Resolver) rest() time.Duration {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return time.Until(d.last.Add(pace))
 }
 
 // take dequeues the questions of the next query, urgent ones first. It answers those that are in the cache by now.
-func (d *Desk) take() (questions []*question) {
+func (d *Resolver) take() (questions []*question) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.waiting = slices.DeleteFunc(d.waiting, func(q *question) bool {
@@ -131,7 +131,7 @@ func (q *question) end(a Answer) {
 }
 
 // serve runs one query. The caller holds the turn. If the caller's context ends, the questions return to the queue.
-func (d *Desk) serve(caller context.Context) {
+func (d *Resolver) serve(caller context.Context) {
 	questions := d.take()
 	if len(questions) == 0 {
 		return
@@ -184,7 +184,7 @@ func (d *Desk) serve(caller context.Context) {
 }
 
 // keep stores the accounts that were found.
-func (d *Desk) keep(ctx context.Context, questions []*question, answers map[string]Answer) error {
+func (d *Resolver) keep(ctx context.Context, questions []*question, answers map[string]Answer) error {
 	found := make(map[string]Person)
 	for _, q := range questions {
 		if a := answers[q.form]; a.Exists() {
@@ -198,7 +198,7 @@ func (d *Desk) keep(ctx context.Context, questions []*question, answers map[stri
 }
 
 // throttleLocked starts a backoff if err is WhatsApp's throttling, and returns it as a *ThrottledError. Other errors stay as they are.
-func (d *Desk) throttleLocked(err error) error {
+func (d *Resolver) throttleLocked(err error) error {
 	var refused *Refusal
 	if !errors.As(err, &refused) || refused.Code != rateOverLimit && refused.Backoff == 0 {
 		return err

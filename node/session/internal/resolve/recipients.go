@@ -27,13 +27,13 @@ type FormStore interface {
 type Recipients struct {
 	conn    *conn.Conn
 	store   FormStore
-	lookups *lookup.Desk
+	lookups *lookup.Resolver
 }
 
 // NewRecipients returns the Recipients of an account. All accounts of a node share the cache.
-func NewRecipients(c *conn.Conn, store FormStore, cache *lookup.Book) *Recipients {
+func NewRecipients(c *conn.Conn, store FormStore, cache *lookup.Cache) *Recipients {
 	r := &Recipients{conn: c, store: store}
-	r.lookups = lookup.NewDesk(cache, lookupSource{r})
+	r.lookups = lookup.NewResolver(cache, lookupSource{r})
 	return r
 }
 
