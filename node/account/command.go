@@ -1,6 +1,7 @@
 package account
 
 // Command is something that a session does for a caller: a pointer to one of the types below. Session.Do sets its results.
+// Commands, and no other types of this package, are declared in type blocks. That is how a test finds those without a handler.
 type Command any
 
 type (

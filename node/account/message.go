@@ -4,7 +4,7 @@ import "time"
 
 // Message is what a caller asks to be sent: a text, or the one of File, Location, Contacts, Poll, Change and Invitation that is set.
 type Message struct {
-	To       string    `json:"To"`   // a phone number or a JID, see session.ParseRecipient
+	To       string    `json:"To"`   // a phone number or a JID, see ParseRecipient in node/session/internal/addr
 	Text     string    `json:"Text"` // of a file its caption
 	File     *File     `json:"File"`
 	Location *Location `json:"Location"`
