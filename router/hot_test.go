@@ -164,7 +164,8 @@ func forwarding(tb testing.TB) *running {
 func owning(tb testing.TB) *running {
 	w := newWorld()
 	w.session = newFakeSession(account.Snapshot{State: account.Ready})
-	w.at[51] = account.OwnerLocation{Owner: "n1", Mine: true, Epoch: ownership.Token{Generation: 1, Revision: 7}, Placement: "n1", PlacementMine: true}
+	w.at[51] = account.OwnerLocation{Owner: "n1", Mine: true, Epoch: ownership.Token{Generation: 1, Revision: 7}, Placement: "n1",
+		PlacementMine: true}
 	return start(tb, w, nil)
 }
 
