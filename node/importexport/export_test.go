@@ -58,11 +58,13 @@ func runExport(t *testing.T, s *store.Store, g *gateway, l *crashPoint) error {
 // The process dies at each call of an export in turn. While the other gateway has the account, it can't be started
 // here, and repeating the command finishes the job.
 func TestExportSurvivesCrashAtEachStep(t *testing.T) {
+	t.Parallel()
 	for _, after := range []bool{false, true} {
 		t.Run(fmt.Sprintf("after=%v", after), func(t *testing.T) {
+			t.Parallel()
 			for n, died := 0, true; died; n++ {
 				s, g := openStore(t), &gateway{}
-				if err := runImport(t, &gateway{rows: accountRows(ana, 3)}, s, &crashPoint{left: -1}, "r"); err != nil {
+				if err := runImport(t, &gateway{rows: crashTestRows(3)}, s, &crashPoint{left: -1}, "r"); err != nil {
 					t.Fatal(err)
 				}
 				stop(t, s, 51, 10)
@@ -87,6 +89,7 @@ func TestExportSurvivesCrashAtEachStep(t *testing.T) {
 // An account stays here if the destination doesn't accept it. An old copy at the destination isn't mistaken for the
 // result of an earlier export.
 func TestFailedExportIsUndone(t *testing.T) {
+	t.Parallel()
 	s := openStore(t)
 	if err := runImport(t, &gateway{rows: accountRows(ana, 3)}, s, &crashPoint{left: -1}, "r"); err != nil {
 		t.Fatal(err)
@@ -122,6 +125,7 @@ func (f fullDisk) Put(context.Context, types.JID, func(func(importexport.Rows) e
 // A second command takes over an export that is still running, and fails. The account must end up at exactly one
 // gateway.
 func TestConcurrentExports(t *testing.T) {
+	t.Parallel()
 	s, g := openStore(t), &gateway{}
 	if err := runImport(t, &gateway{rows: accountRows(ana, 3)}, s, &crashPoint{left: -1}, "r"); err != nil {
 		t.Fatal(err)

@@ -14,6 +14,7 @@ import (
 	"go.mau.fi/whatsmeow/types"
 	"go.uber.org/goleak"
 
+	"session-manager/bench/testkit/testbin"
 	"session-manager/node/account"
 	"session-manager/node/importexport"
 	"session-manager/node/ownership"
@@ -191,4 +192,16 @@ func (l *crashPoint) call(do func() error) error {
 		return errCrashed
 	}
 	return err
+}
+
+// crashTestRows returns Ana's rows for tests that repeat a move once per step. Writing the contacts takes most of their time, so only
+// TEST_ALL=1 includes all of them.
+func crashTestRows(steps int) []importexport.Rows {
+	rows := accountRows(ana, steps)
+	for i := range rows {
+		if rows[i].Table == "contacts" && !testbin.All() {
+			rows[i].Values = rows[i].Values[:3]
+		}
+	}
+	return rows
 }

@@ -67,11 +67,13 @@ func runImport(t *testing.T, g *gateway, s *store.Store, l *crashPoint, run stri
 // The process dies at each call of an import in turn. The account never runs at both gateways, the other gateway may
 // continue as long as it has the account, and repeating the command finishes the job with the latest ratchets.
 func TestImportSurvivesCrashAtEachStep(t *testing.T) {
+	t.Parallel()
 	for _, keeps := range []bool{false, true} {
 		for _, after := range []bool{false, true} {
 			t.Run(fmt.Sprintf("keeps=%v,after=%v", keeps, after), func(t *testing.T) {
+				t.Parallel()
 				for n, died := 0, true; died; n++ {
-					s, g, steps := openStore(t), &gateway{rows: accountRows(ana, 1), keeps: keeps}, 1
+					s, g, steps := openStore(t), &gateway{rows: crashTestRows(1), keeps: keeps}, 1
 					err := runImport(t, g, s, &crashPoint{left: n, after: after}, "first")
 					if died = err != nil; died && !errors.Is(err, errCrashed) {
 						t.Fatal(err)
@@ -80,7 +82,7 @@ func TestImportSurvivesCrashAtEachStep(t *testing.T) {
 						t.Fatalf("crash at call %d: runs at the source = %v, runs here = %v", n, g.runs(), runsHere(t, s))
 					}
 					if g.runs() { // the other gateway was restarted and exchanged messages
-						steps, g.rows = 2, accountRows(ana, 2)
+						steps, g.rows = 2, crashTestRows(2)
 					}
 					if err := runImport(t, g, s, &crashPoint{left: -1}, "second"); err != nil && !died && keeps {
 						continue // the files are still there, and the account is here
@@ -106,6 +108,7 @@ func TestImportSurvivesCrashAtEachStep(t *testing.T) {
 
 // An import that would do harm is rejected with an explanation.
 func TestUnsafeImportsAreRejected(t *testing.T) {
+	t.Parallel()
 	s := openStore(t)
 	i := &importexport.Import{Source: &gateway{}, Store: s, Place: "the file", Run: "r"}
 	other := types.JID{User: "5491100000052", Device: 3, Server: types.DefaultUserServer}
@@ -143,6 +146,7 @@ func TestUnsafeImportsAreRejected(t *testing.T) {
 // A second command executes after the first has imported the account but before a node owns it. The second finds
 // nothing at the source, and must keep what the first has stored.
 func TestConcurrentImports(t *testing.T) {
+	t.Parallel()
 	for _, keeps := range []bool{false, true} {
 		s, g := openStore(t), &gateway{rows: accountRows(ana, 1), keeps: keeps}
 		late := &importexport.Import{Source: g, Store: s, Place: "the file", Run: "late", RetireFirst: keeps}
@@ -168,6 +172,7 @@ func TestConcurrentImports(t *testing.T) {
 
 // If Ctrl-C arrives just after the account is retired at the source, the account still runs here.
 func TestImportIgnoresInterruptAfterRetire(t *testing.T) {
+	t.Parallel()
 	s, g := openStore(t), &gateway{rows: accountRows(ana, 1)}
 	ctx, interrupt := context.WithCancel(t.Context())
 	i := &importexport.Import{Source: interruptingSource{g, interrupt}, Store: s, Place: "the file", Run: "r"}

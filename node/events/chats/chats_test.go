@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/bubble"
 )
 
 // A chat is listed once, at its last message, whichever address the contact had at that time. A message or reaction
@@ -113,6 +114,10 @@ func TestMessages(t *testing.T) {
 // A request reads a bounded part of a long log, and cursors page through the rest. Each chat appears once, with its
 // last message.
 func TestPagingThroughLongLog(t *testing.T) {
+	bubble.Test(t, testPagingThroughLongLog) // on the real clock, scanTimeout could shorten the pages
+}
+
+func testPagingThroughLongLog(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 1))
 	l := &fakeLog{maxScan: 333} // as if events were large
 	last := make(map[string]string)

@@ -212,14 +212,14 @@ func TestPausedEventsWait(t *testing.T) {
 	})
 }
 
-// Ten thousand accounts without undelivered events use no backlog, no endpoint and no store calls.
+// Thousands of accounts without undelivered events use no backlog, no endpoint and no store calls.
 func TestIdleAccountsUseNoResources(t *testing.T) {
 	withCluster(t, func(t *testing.T, c *cluster) {
 		n := c.start(Timing{})
 		defer n.stop()
 		n.addWebhook(0, hubURL, func(w *account.Webhook) { w.Events = []string{"message"} })
 		var accounts []*ownedAccount
-		for id := range 10_000 {
+		for id := range volume(2*maxWrites, 10_000) {
 			accounts = append(accounts, n.own(ownership.Cliente(id+1)))
 		}
 		time.Sleep(time.Second)
@@ -228,7 +228,7 @@ func TestIdleAccountsUseNoResources(t *testing.T) {
 			o.store("message.ack", 0)
 		}
 		time.Sleep(time.Minute)
-		if len(c.received()) != 10_000 {
+		if len(c.received()) != len(accounts) {
 			t.Errorf("got %d calls, want one per account", len(c.received()))
 		}
 		n.Courier.mu.Lock()
@@ -242,8 +242,8 @@ func TestIdleAccountsUseNoResources(t *testing.T) {
 		}
 		c.fakeStore.mu.Lock()
 		defer c.fakeStore.mu.Unlock()
-		if c.writes > 10 {
-			t.Errorf("got %d cursor writes, want at most 10", c.writes)
+		if c.writes > len(accounts)/1000 {
+			t.Errorf("got %d cursor writes, want at most one per 1,000 accounts", c.writes)
 		}
 	})
 }

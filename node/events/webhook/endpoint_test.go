@@ -144,7 +144,7 @@ func TestFlakyEndpointDelaysEventsBriefly(t *testing.T) {
 			return 200, nil
 		})
 		var events []account.Event
-		for i := range 10_000 {
+		for i := range volume(2_000, 10_000) {
 			events = append(events, accounts[i%len(accounts)].store("message", 0))
 			time.Sleep(20 * time.Millisecond)
 		}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"session-manager/bench/testkit/testbin"
 	"session-manager/node/account"
 	"session-manager/node/lib/bubble"
 	"session-manager/node/ownership"
@@ -135,6 +136,9 @@ func newCluster(t *testing.T) *cluster {
 
 func (c *cluster) start(timing Timing) *node {
 	registry := NewRegistry(c.fakeStore, c.fakeStore, c.publish, slog.New(slog.DiscardHandler))
+	// The fake notifier reports every change, so only the periodic refresh needs the poll. Polling every second would be most of the
+	// work in tests that simulate hours.
+	registry.poll = refreshInterval + pollInterval
 	n := &node{cluster: c, Courier: New(Config{
 		Ledger: c.fakeStore, Registry: registry, Transport: c.receiver, Timing: timing, Metrics: prometheus.NewRegistry(),
 		Log: slog.New(slog.DiscardHandler),
@@ -219,4 +223,12 @@ func (n *node) addWebhook(c ownership.Cliente, url string, change func(*account.
 // withCluster runs a test with a new cluster and a fake clock.
 func withCluster(t *testing.T, f func(t *testing.T, c *cluster)) {
 	bubble.Test(t, func(t *testing.T) { f(t, newCluster(t)) })
+}
+
+// volume returns the size of a test's workload: full with TEST_ALL=1, and otherwise quick.
+func volume[T any](quick, full T) T {
+	if testbin.All() {
+		return full
+	}
+	return quick
 }

@@ -180,16 +180,18 @@ func TestExpiredEventsWaitForTheStore(t *testing.T) {
 				o.store("message", 0)
 			}
 		}
-		time.Sleep(2 * time.Hour)
+		// Every second of this state costs a failed write of maxUnsaved dead letters.
+		time.Sleep(time.Hour + volume(time.Minute, time.Hour))
 		synctest.Wait()
 		c.fakeStore.mu.Lock()
 		before := c.reads
 		c.fakeStore.mu.Unlock()
-		time.Sleep(10 * time.Minute)
+		minutes := volume(2, 10)
+		time.Sleep(time.Duration(minutes) * time.Minute)
 		synctest.Wait()
 		c.fakeStore.mu.Lock()
-		if reads := c.reads - before; reads > 100 {
-			t.Errorf("%d reads of logs in 10 minutes", reads)
+		if reads := c.reads - before; reads > 10*minutes {
+			t.Errorf("got %d log reads in %d minutes, want at most 10 a minute", reads, minutes)
 		}
 		c.diskFull = false
 		c.fakeStore.mu.Unlock()
@@ -250,12 +252,13 @@ func TestDeadLettersAreSavedInBatches(t *testing.T) {
 		o := n.own(51)
 		n.addWebhook(0, hubURL, nil)
 		c.setHandler(func(*call, context.Context) (int, []string) { return 503, nil })
-		for range 50_000 {
+		events := volume(5*maxUnsaved, 50_000)
+		for range events {
 			o.store("message", 0)
 		}
 		time.Sleep(2 * time.Hour)
 		synctest.Wait()
-		if len(c.letters) != 50_000 || c.maxBatch > 2*maxUnsaved {
+		if len(c.letters) != events || c.maxBatch > 2*maxUnsaved {
 			t.Errorf("%d dead letters, up to %d in one statement", len(c.letters), c.maxBatch)
 		}
 	})

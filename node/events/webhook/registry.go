@@ -38,6 +38,7 @@ const topic = "webhooks"
 
 // Registry keeps every node's copy of the webhooks current. All changes to webhooks go through it.
 type Registry struct {
+	poll     time.Duration // pollInterval, except in tests
 	store    Records
 	notifier Board
 	publish  func(ctx context.Context, topic, version string) error // sets a topic's version for all nodes
@@ -48,7 +49,7 @@ type Registry struct {
 
 // NewRegistry returns a Registry. publish sets a topic's version, which every node then sees through its Notifier.
 func NewRegistry(store Records, notifier Board, publish func(ctx context.Context, topic, version string) error, log *slog.Logger) *Registry {
-	return &Registry{store: store, notifier: notifier, publish: publish, log: log, changed: make(chan struct{}, 1)}
+	return &Registry{poll: pollInterval, store: store, notifier: notifier, publish: publish, log: log, changed: make(chan struct{}, 1)}
 }
 
 // Put stores a new webhook.
@@ -105,7 +106,7 @@ func (r *Registry) watch(ctx context.Context, update func([]account.Webhook)) {
 					"notifying other nodes of a webhook change failed; retrying", err)
 			}
 		}
-		timer := time.NewTimer(tick.Second().Within(pollInterval))
+		timer := time.NewTimer(tick.Second().Within(r.poll))
 		select {
 		case <-changed:
 		case <-timer.C:

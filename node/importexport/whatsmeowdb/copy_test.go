@@ -62,6 +62,7 @@ func filesOf(t *testing.T, file string) map[string][]byte {
 
 // Opening an old copy, or one without its write-ahead log, produces a warning.
 func TestStaleCopyProducesWarnings(t *testing.T) {
+	parallel(t)
 	file := filepath.Join(t.TempDir(), "wa.db")
 	c, db := open(t, "sqlite:"+file)
 	fill(t, c, ana)

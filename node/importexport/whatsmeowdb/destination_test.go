@@ -10,6 +10,7 @@ import (
 
 // An account is stored atomically, and never overwrites an existing one.
 func TestPutIsAtomic(t *testing.T) {
+	parallel(t)
 	home := "sqlite:" + filepath.Join(t.TempDir(), "home")
 	c, db := open(t, home)
 	fill(t, c, ana)

@@ -12,6 +12,7 @@ import (
 )
 
 func TestErrorsNameCauseAndNextStep(t *testing.T) {
+	parallel(t)
 	dir := t.TempDir()
 	random := make([]byte, 8192)
 	_, _ = rand.Read(random)

@@ -16,6 +16,7 @@ import (
 	"go.mau.fi/whatsmeow/store/sqlstore"
 	"go.mau.fi/whatsmeow/types"
 
+	"session-manager/bench/testkit/testbin"
 	"session-manager/node/importexport"
 )
 
@@ -50,8 +51,26 @@ func open(t *testing.T, url string) (*sqlstore.Container, *sql.DB) {
 	return c, db
 }
 
+// manyPreKeys is enough pre-keys for two batches of rows.
+const manyPreKeys = importexport.MostRows + 100
+
+// defaultPreKeys returns how many pre-keys fill stores. Generating and copying them dominates the time of a test, so there are many only
+// with TEST_ALL=1.
+func defaultPreKeys() int {
+	if testbin.All() {
+		return manyPreKeys
+	}
+	return 6
+}
+
 // fill stores an account with rows in each table.
 func fill(t *testing.T, c *sqlstore.Container, jid types.JID) *store.Device {
+	t.Helper()
+	return fillWithPreKeys(t, c, jid, defaultPreKeys())
+}
+
+// fillWithPreKeys is fill with a given number of pre-keys, of which two thirds are marked as uploaded.
+func fillWithPreKeys(t *testing.T, c *sqlstore.Container, jid types.JID, preKeys int) *store.Device {
 	t.Helper()
 	must := func(err error) {
 		t.Helper()
@@ -66,9 +85,9 @@ func fill(t *testing.T, c *sqlstore.Container, jid types.JID) *store.Device {
 	must(d.Save(ctx))
 	const friend = "5491100000002:0"
 	contact := types.NewJID("5491100000002", types.DefaultUserServer)
-	_, err := d.PreKeys.GetOrGenPreKeys(ctx, importexport.MostRows+100)
+	_, err := d.PreKeys.GetOrGenPreKeys(ctx, uint32(preKeys))
 	must(err)
-	must(d.PreKeys.MarkPreKeysAsUploaded(ctx, 400))
+	must(d.PreKeys.MarkPreKeysAsUploaded(ctx, uint32(preKeys*2/3)))
 	must(d.Sessions.PutSession(ctx, friend, []byte{1, 0, 255}))
 	must(d.Identities.PutIdentity(ctx, friend, [32]byte{7}))
 	must(d.SenderKeys.PutSenderKey(ctx, "1@g.us", friend, []byte{2}))

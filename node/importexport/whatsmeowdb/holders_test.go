@@ -37,6 +37,7 @@ func TestRunningGatewayIsRejectedOnSQLite(t *testing.T) {
 
 // On Postgres, other connections show that the gateway is running.
 func TestRunningGatewayIsRejectedOnPostgres(t *testing.T) {
+	parallel(t)
 	url := servers.URL(t)
 	c, db := open(t, url)
 	fill(t, c, ana)

@@ -10,6 +10,7 @@ import (
 // With DB_KEYS_URI, GOWA keeps an account's ratchets in the main database at first, and in a second one after a
 // restart. Rows in the second database are newer, and the other rows are still valid.
 func TestRatchetsInASecondDatabase(t *testing.T) {
+	parallel(t)
 	dir := t.TempDir()
 	main, keys := "sqlite:"+filepath.Join(dir, "whatsapp.db"), "sqlite:"+filepath.Join(dir, "keys.db")
 	c, db := open(t, main)
@@ -36,7 +37,7 @@ func TestRatchetsInASecondDatabase(t *testing.T) {
 	if s := rows["sessions"]; len(s) != 2 || string(s[0][2].([]byte)) != "newer" || string(s[1][2].([]byte)) != "another" {
 		t.Errorf("sessions: %q", s)
 	}
-	if len(rows["device"]) != 1 || len(rows["pre_keys"]) != 600 || len(rows["sender_keys"]) != 1 {
+	if len(rows["device"]) != 1 || len(rows["pre_keys"]) != defaultPreKeys() || len(rows["sender_keys"]) != 1 {
 		t.Errorf("%d devices, %d prekeys, %d sender keys", len(rows["device"]), len(rows["pre_keys"]), len(rows["sender_keys"]))
 	}
 	// The gateway ran again and has newer keys only in the second database. Retire must leave the account in both.

@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"sync"
 	"testing"
 
 	"go.uber.org/goleak"
@@ -19,6 +20,17 @@ import (
 const holdEnv = "WHATSMEOWDB_HOLD"
 
 var servers = postgres.Tests{}
+
+var startPostgres sync.Once
+
+// parallel marks a test as parallel. It starts Postgres first, while tests still run one at a time: between fork and exec, a child
+// process has the SQLite files of all running tests open, and would look like a running gateway. For the same reason, tests that start
+// processes must not be parallel.
+func parallel(t *testing.T) {
+	t.Helper()
+	startPostgres.Do(func() { servers.URL(t) })
+	t.Parallel()
+}
 
 func TestMain(m *testing.M) {
 	if url := os.Getenv(holdEnv); url != "" {

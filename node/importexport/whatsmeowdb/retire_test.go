@@ -14,6 +14,7 @@ var beto = types.NewADJID("5491100000052", 0, 2)
 
 // Retire removes all rows of one account and leaves the others intact.
 func TestRetire(t *testing.T) {
+	parallel(t)
 	for name, url := range map[string]string{"sqlite": "sqlite:" + filepath.Join(t.TempDir(), "wa.db"), "postgres": servers.URL(t)} {
 		t.Run(name, func(t *testing.T) {
 			c, db := open(t, url)
@@ -57,6 +58,7 @@ func TestRetire(t *testing.T) {
 
 // If the gateway has run since the account was read, its keys are newer and must be kept.
 func TestRetireKeepsNewerKeys(t *testing.T) {
+	parallel(t)
 	for name, url := range map[string]string{"sqlite": "sqlite:" + filepath.Join(t.TempDir(), "wa.db"), "postgres": servers.URL(t)} {
 		t.Run(name, func(t *testing.T) {
 			c, db := open(t, url)

@@ -12,6 +12,7 @@ import (
 
 // A row has the same values in SQLite and Postgres, and survives a copy from one to the other.
 func TestRowsAreTheSameOnBothDatabases(t *testing.T) {
+	parallel(t)
 	dir := t.TempDir()
 	for _, tc := range []struct{ name, from, to string }{
 		{"from SQLite", "sqlite:" + filepath.Join(dir, "a"), servers.URL(t)},
@@ -19,7 +20,7 @@ func TestRowsAreTheSameOnBothDatabases(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			c, db := open(t, tc.from)
-			fill(t, c, ana)
+			fillWithPreKeys(t, c, ana, manyPreKeys)
 			_ = db.Close()
 			from := openSource(t, tc.from, Options{})
 			before := rowsOf(t, from, ana)

@@ -29,6 +29,7 @@ var schemas = map[string][]string{
 
 // A gateway may be older or newer than this release. Imports and exports work and leave its schema unchanged.
 func TestOlderAndNewerSchemas(t *testing.T) {
+	parallel(t)
 	for name, changes := range schemas {
 		for kind, url := range map[string]string{"sqlite": "sqlite:" + filepath.Join(t.TempDir(), "wa.db"), "postgres": servers.URL(t)} {
 			t.Run(name+" "+kind, func(t *testing.T) {
@@ -91,6 +92,7 @@ func columnsAt(t *testing.T, url string) (columns map[string][]string) {
 
 // Before schema version 5, JIDs contained ".0". Retire must use the JID as it is stored.
 func TestRetireWithLegacyJID(t *testing.T) {
+	parallel(t)
 	url := "sqlite:" + filepath.Join(t.TempDir(), "wa.db")
 	c, db := open(t, url)
 	fill(t, c, ana)

@@ -7,6 +7,7 @@ import (
 )
 
 func TestAccountsReportUnknownData(t *testing.T) {
+	parallel(t)
 	for kind, url := range map[string]string{"sqlite": "sqlite:" + filepath.Join(t.TempDir(), "wa.db"), "postgres": servers.URL(t)} {
 		t.Run(kind, func(t *testing.T) {
 			c, db := open(t, url)

@@ -19,6 +19,7 @@ import (
 	"go.uber.org/goleak"
 
 	"session-manager/bench/testkit/ca"
+	"session-manager/node/lib/testwait"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -55,7 +56,7 @@ func connect(t *testing.T, server, client *tls.Config) (gotSerial *big.Int, serv
 		conn, err := l.Accept()
 		if err == nil {
 			defer conn.Close()
-			_ = conn.SetDeadline(time.Now().Add(5 * time.Second))
+			_ = conn.SetDeadline(time.Now().Add(testwait.Timeout))
 			_, err = io.WriteString(tls.Server(conn, server), "x")
 		}
 		served <- err
@@ -65,7 +66,7 @@ func connect(t *testing.T, server, client *tls.Config) (gotSerial *big.Int, serv
 		t.Fatal(err)
 	}
 	defer raw.Close()
-	_ = raw.SetDeadline(time.Now().Add(5 * time.Second))
+	_ = raw.SetDeadline(time.Now().Add(testwait.Timeout))
 	conn := tls.Client(raw, client)
 	_, clientErr = io.ReadFull(conn, make([]byte, 1))
 	if state := conn.ConnectionState(); len(state.PeerCertificates) > 0 {
@@ -291,9 +292,5 @@ func TestWatchReloadsRenewedCertificate(t *testing.T) {
 	go func() { c.Follow(ctx, time.Millisecond, slog.New(slog.DiscardHandler)); close(done) }()
 	defer func() { cancel(); <-done }()
 	a.Issue(c.files.Cert, c.files.Key, 3*time.Hour)
-	for end := time.Now().Add(5 * time.Second); time.Until(c.Expires()) < 2*time.Hour; time.Sleep(time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatal("the renewal was not noticed")
-		}
-	}
+	testwait.Eventually(t, "the renewed certificate", func() bool { return time.Until(c.Expires()) >= 2*time.Hour })
 }

@@ -13,6 +13,8 @@ import (
 	"testing"
 
 	"go.uber.org/goleak"
+
+	"session-manager/node/lib/testwait"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -120,11 +122,11 @@ func TestConcurrentCallersShareOneFetch(t *testing.T) {
 				readers[i] = f
 			})
 		}
-		for waiting := 0; waiting < 11; { // ten callers and the fetch itself
+		testwait.Eventually(t, "all callers to join the fetch", func() bool {
 			c.mu.Lock()
-			waiting = c.fetches[fetchKey{}].readers
-			c.mu.Unlock()
-		}
+			defer c.mu.Unlock()
+			return c.fetches[fetchKey{}].readers > len(readers) // the fetch itself counts too
+		})
 		close(proceed)
 		joined.Wait()
 		waitCached(c)
