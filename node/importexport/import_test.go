@@ -52,7 +52,8 @@ func (d crashingImportStore) StartImported(ctx context.Context, m importexport.M
 // runImport runs one import command.
 func runImport(t *testing.T, g *gateway, s *store.Store, l *crashPoint, run string) error {
 	t.Helper()
-	i := &importexport.Import{Source: crashingSource{g, l}, Store: crashingImportStore{s, l}, Place: "the file", Run: run, RetireFirst: g.keeps}
+	i := &importexport.Import{Source: crashingSource{g, l}, Store: crashingImportStore{s, l},
+		Place: "the file", Run: run, RetireFirst: g.keeps}
 	accounts, err := g.Accounts(t.Context())
 	if err != nil {
 		t.Fatal(err)

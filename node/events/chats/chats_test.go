@@ -30,7 +30,8 @@ func TestChats(t *testing.T) {
 	l.put("message", from("B4", "222", "2@lid", nil))
 	l.put("message", from("D1", "", "4@lid", nil)) // the number has become known since
 	l.put("message.sent", map[string]any{"id": "L1", "chat": "7@broadcast", "from_me": true})
-	want := []string{"444" + phoneSuffix + " by 4@lid D1 1", "222" + phoneSuffix + " by 2@lid B4 1", group + " Family G1 1", "111" + phoneSuffix + " Ana Roja A2 0"}
+	want := []string{"444" + phoneSuffix + " by 4@lid D1 1", "222" + phoneSuffix + " by 2@lid B4 1",
+		group + " Family G1 1", "111" + phoneSuffix + " Ana Roja A2 0"}
 	for limit := 1; limit < 6; limit++ {
 		var all []string
 		for next, pages := "", 0; pages == 0 || next != ""; pages++ {
@@ -49,8 +50,9 @@ func TestChats(t *testing.T) {
 		t.Fatalf("next %q, %v", next, err)
 	}
 	text, _ := json.Marshal(list[3])
-	if want := `{"chat":"111@s.whatsapp.net","phone":"111","lid":"1@lid","name":"Ana Roja","is_group":false,"last_message":{"chat":`; !strings.HasPrefix(
-		string(text), want) || !strings.Contains(string(text), `"edited":null,"revoked":null,"reactions":[],"ack":3,"ack_name":"READ"},"unread":0}`) {
+	const prefix = `{"chat":"111@s.whatsapp.net","phone":"111","lid":"1@lid","name":"Ana Roja","is_group":false,"last_message":{"chat":`
+	if !strings.HasPrefix(string(text), prefix) ||
+		!strings.Contains(string(text), `"edited":null,"revoked":null,"reactions":[],"ack":3,"ack_name":"READ"},"unread":0}`) {
 		t.Errorf("%s", text)
 	}
 }
@@ -78,7 +80,8 @@ func TestMessages(t *testing.T) {
 	want := []string{
 		none + `"ack":1,"ack_name":"SERVER"}`,
 		`"edited":null,"revoked":{"from":"me@s.whatsapp.net","timestamp":"at E5"},"reactions":[],"ack":0,"ack_name":"PENDING"}`,
-		`"edited":null,"revoked":null,"reactions":[{"from":"me@s.whatsapp.net","from_me":true,"emoji":"!","timestamp":"at R2"}],"ack":2,"ack_name":"DEVICE"}`,
+		`"edited":null,"revoked":null,"reactions":[{"from":"me@s.whatsapp.net","from_me":true,"emoji":"!","timestamp":"at R2"}],` +
+			`"ack":2,"ack_name":"DEVICE"}`,
 		`"edited":{"text":"second","caption":null,"timestamp":"at E2"},"revoked":null,"reactions":[],"ack":null,"ack_name":null}`,
 	}
 	for _, names := range [][]string{{"111" + phoneSuffix, "9111" + phoneSuffix}, {"9111" + phoneSuffix, "111" + phoneSuffix}, {"1@lid"}} {
@@ -159,7 +162,8 @@ func testPagingThroughLongLog(t *testing.T) {
 		t.Errorf("chats not listed after %d pages: %v", pages, last)
 	}
 	l.read = 0
-	if _, next, err := (Reader{l}).Messages(t.Context(), 51, []string{"none@lid"}, "", 50); err != nil || next == "" || l.read > maxMessageScan {
+	if _, next, err := (Reader{l}).Messages(t.Context(), 51, []string{"none@lid"}, "", 50); err != nil || next == "" ||
+		l.read > maxMessageScan {
 		t.Errorf("read %d, next %q, %v", l.read, next, err)
 	}
 }

@@ -38,7 +38,9 @@ func (l *fakeLog) Numbers(context.Context, ownership.Cliente) (first, last int64
 	return min(1, int64(len(l.rows))), int64(len(l.rows)), nil
 }
 
-func (l *fakeLog) Back(_ context.Context, _ ownership.Cliente, first, before int64, words []string) (list []account.Event, end int64, err error) {
+func (l *fakeLog) Back(
+	_ context.Context, _ ownership.Cliente, first, before int64, words []string,
+) (list []account.Event, end int64, err error) {
 	if l.maxScan > 0 {
 		first = max(first, before-l.maxScan)
 	}

@@ -43,7 +43,8 @@ func validateCloud(w, old *account.Webhook) error {
 	case !isCloud:
 		return nil
 	case unsupported >= 0:
-		return invalid(`events: %s has no form in format cloud, only "*", %s have`, w.Events[unsupported], strings.Join(account.CloudEvents, ", "))
+		return invalid(`events: %s has no form in format cloud, only "*", %s have`,
+			w.Events[unsupported], strings.Join(account.CloudEvents, ", "))
 	case w.Signature == "standard":
 		return invalid("signature must be github or none for format cloud")
 	case w.Secret != old.Secret && (secret < minSecret || secret > maxSecret || strings.TrimSpace(w.Secret) != w.Secret):

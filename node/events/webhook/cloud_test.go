@@ -48,7 +48,8 @@ func TestCloudFormatValidation(t *testing.T) {
 		w, old := cloudWebhook("http://127.0.0.1/"), account.Webhook{}
 		change(&w, &old)
 		err := service.validate(&w, &old)
-		if wantErr == "" && err != nil || wantErr != "" && (!errors.Is(err, account.ErrInvalidWebhook) || !strings.Contains(err.Error(), wantErr)) {
+		if wantErr == "" && err != nil ||
+			wantErr != "" && (!errors.Is(err, account.ErrInvalidWebhook) || !strings.Contains(err.Error(), wantErr)) {
 			t.Errorf("%q: %v", wantErr, err)
 		}
 	}

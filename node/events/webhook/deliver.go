@@ -126,7 +126,8 @@ func (w *worker) probe(h *hook, e *account.Event, res callResult, rest []account
 		return false
 	}
 	firstRes := res
-	if probeRes.outcome() == delivered && len(bad) > 0 { // an endpoint that has just recovered accepts e too, and then gets all events in order
+	// An endpoint that has just recovered accepts e too, and then gets all events in order.
+	if probeRes.outcome() == delivered && len(bad) > 0 {
 		if firstRes = w.post(w.ctx, h, cliente, e, b.tries); w.settle(h, e, firstRes) {
 			return firstRes.outcome() == delivered
 		}
@@ -229,7 +230,8 @@ func (w *worker) recordUnavailable(h *hook, e *account.Event, res callResult) {
 	}
 	if wentDown {
 		w.log.Warn("the endpoint of a webhook is down; keeping its events and probing periodically", "webhook", h.ID,
-			"cliente", w.backlog.owner.hold.Cliente(), "cause", res.reason(), "every", w.timing.Probe.String(), "dead_after", w.timing.MaxAge.String())
+			"cliente", w.backlog.owner.hold.Cliente(), "cause", res.reason(),
+			"every", w.timing.Probe.String(), "dead_after", w.timing.MaxAge.String())
 	}
 }
 

@@ -168,7 +168,8 @@ func (e *endpoint) recordFailure(now time.Time, q *Post, event string, wait time
 	}
 	e.failures++
 	e.multipleEvents = e.multipleEvents || event != e.firstEvent
-	if e.multipleEvents && e.failures > quickTries && !e.pauseEnd.After(now) { // calls that were in flight when a pause began don't start another
+	// Calls that were in flight when a pause began don't start another.
+	if e.multipleEvents && e.failures > quickTries && !e.pauseEnd.After(now) {
 		e.pauses++
 		wait = max(wait, t.backoff(t.Retry, e.pauses))
 	}

@@ -20,7 +20,9 @@ func newMetrics(r prometheus.Registerer, d *Courier) *metrics {
 			Name: "session_manager_webhook_delivered_total", Help: "Events that webhooks took."}),
 		dead: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "session_manager_webhook_dead_total", Help: "Events that became dead letters."}),
-		deferredFailures: failures.WithLabelValues("event"), orderedFailures: failures.WithLabelValues("endpoint"), transientDrops: failures.WithLabelValues("passing"),
+		deferredFailures: failures.WithLabelValues("event"),
+		orderedFailures:  failures.WithLabelValues("endpoint"),
+		transientDrops:   failures.WithLabelValues("passing"),
 	}
 	r.MustRegister(failures, m.delivered, m.dead,
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{

@@ -53,7 +53,8 @@ func (w *worker) recordFailedAttempt(h *hook, res callResult) {
 	if orderedLane.failures++; orderedLane.failures == 1 {
 		orderedLane.since = now
 	}
-	since, persistent := later(orderedLane.since, h.since), orderedLane.failures > 1 && (!orderedLane.limitsPerAccount || orderedLane.isPersistent(now, 0))
+	since := later(orderedLane.since, h.since)
+	persistent := orderedLane.failures > 1 && (!orderedLane.limitsPerAccount || orderedLane.isPersistent(now, 0))
 	firstReport := w.failing[h.ID].since.IsZero()
 	w.mu.Unlock()
 	if !persistent {

@@ -48,7 +48,9 @@ type Registry struct {
 }
 
 // NewRegistry returns a Registry. publish sets a topic's version, which every node then sees through its Notifier.
-func NewRegistry(store Records, notifier Board, publish func(ctx context.Context, topic, version string) error, log *slog.Logger) *Registry {
+func NewRegistry(
+	store Records, notifier Board, publish func(ctx context.Context, topic, version string) error, log *slog.Logger,
+) *Registry {
 	return &Registry{poll: pollInterval, store: store, notifier: notifier, publish: publish, log: log, changed: make(chan struct{}, 1)}
 }
 

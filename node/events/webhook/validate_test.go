@@ -30,7 +30,8 @@ func TestInvalidWebhooks(t *testing.T) {
 	} {
 		w := good
 		change(&w)
-		if err := service.validate(&w, new(account.Webhook)); !errors.Is(err, account.ErrInvalidWebhook) || !strings.Contains(err.Error(), wantErr) {
+		if err := service.validate(&w, new(account.Webhook)); !errors.Is(err, account.ErrInvalidWebhook) ||
+			!strings.Contains(err.Error(), wantErr) {
 			t.Errorf("%q: %v", wantErr, err)
 		}
 	}

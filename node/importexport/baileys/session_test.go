@@ -73,7 +73,8 @@ func TestSession(t *testing.T) {
 	if !bytes.Equal(current.SenderBaseKey, public(20)) || len(previous) != 2 || !bytes.Equal(previous[0].SenderBaseKey, public(30)) {
 		t.Errorf("want the open state, then the others by most recent use; got %+v", s)
 	}
-	if current.SenderChain.ChainKey.Index != 2 || current.PreviousCounter != 0 || current.RemoteRegistrationID != 88 || current.LocalRegistrationID != 77 {
+	if current.SenderChain.ChainKey.Index != 2 || current.PreviousCounter != 0 ||
+		current.RemoteRegistrationID != 88 || current.LocalRegistrationID != 77 {
 		t.Errorf("next message = %d, previous counter = %d", current.SenderChain.ChainKey.Index, current.PreviousCounter)
 	}
 	if p := current.PendingPreKey; p == nil || !p.PreKeyID.IsEmpty || p.SignedPreKeyID != 5 {

@@ -42,10 +42,11 @@ func TestFragmentedMP4Duration(t *testing.T) {
 		"in another track": {video(first, fragment(box("tfhd", 0, 2), box("tfdt", 1<<24, 0, 96000), box("trun", 0, 0))), 2 * time.Second},
 		"by each sample": {video(first, fragment(box("tfhd", 0, 1), box("tfdt", 0, 5000), box("trun", 0x301, 2, 0, 200, 9, 300, 9))),
 			5500 * time.Millisecond},
-		"fewer samples than claimed": {video(fragment(box("tfhd", 0, 1), box("tfdt", 0, 0), box("trun", 0x100, 1<<31, 700))), 700 * time.Millisecond},
-		"too many samples":           {video(fragment(box("tfhd", 0, 1), box("tfdt", 0, 0), box("trun", 0, 1<<31))), 0},
-		"unknown track":              {video(fragment(box("tfhd", 0, 3), box("tfdt", 0, 9), box("trun", 0, 9))), 0},
-		"none":                       {video(), 0},
+		"fewer samples than claimed": {video(fragment(box("tfhd", 0, 1), box("tfdt", 0, 0), box("trun", 0x100, 1<<31, 700))),
+			700 * time.Millisecond},
+		"too many samples": {video(fragment(box("tfhd", 0, 1), box("tfdt", 0, 0), box("trun", 0, 1<<31))), 0},
+		"unknown track":    {video(fragment(box("tfhd", 0, 3), box("tfdt", 0, 9), box("trun", 0, 9))), 0},
+		"none":             {video(), 0},
 	} {
 		if got := inspect(t, c.file, Asked{Type: Video}).Duration; got != c.want {
 			t.Errorf("%s: got %v, want %v", name, got, c.want)

@@ -57,7 +57,8 @@ func mp4File(t testing.TB, width, height uint32, ms uint32, upright bool, handle
 	if upright {
 		matrix = [9]int32{0, 0x10000, 0, -0x10000, 0, 0, 0, 0, 0x40000000}
 	}
-	box(&mp4.Ftyp{MajorBrand: [4]byte{'m', 'p', '4', '2'}, CompatibleBrands: []mp4.CompatibleBrandElem{{CompatibleBrand: [4]byte{'i', 's', 'o', 'm'}}}}, nil)
+	box(&mp4.Ftyp{MajorBrand: [4]byte{'m', 'p', '4', '2'},
+		CompatibleBrands: []mp4.CompatibleBrandElem{{CompatibleBrand: [4]byte{'i', 's', 'o', 'm'}}}}, nil)
 	box(&mp4.Mdat{Data: make([]byte, 5000)}, nil)
 	box(&mp4.Moov{}, func() {
 		box(&mp4.Mvhd{Timescale: 1000, DurationV0: ms, Matrix: matrix}, nil)

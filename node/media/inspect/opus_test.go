@@ -76,7 +76,8 @@ func TestPacketLengths(t *testing.T) {
 		packet []byte
 		ms     float64
 	}{
-		{[]byte{9 << 3}, 20}, {[]byte{9<<3 | 3, 3}, 60}, {[]byte{11 << 3}, 60}, {[]byte{15 << 3}, 20}, {[]byte{14<<3 | 1}, 20}, {[]byte{16 << 3}, 2.5},
+		{[]byte{9 << 3}, 20}, {[]byte{9<<3 | 3, 3}, 60}, {[]byte{11 << 3}, 60}, {[]byte{15 << 3}, 20},
+		{[]byte{14<<3 | 1}, 20}, {[]byte{16 << 3}, 2.5},
 		{[]byte{31<<3 | 2}, 40}, {[]byte{31<<3 | 3, 6}, 120}, {[]byte{31<<3 | 3, 7}, 0}, {[]byte{3}, 0}, {nil, 0},
 	} {
 		if got := samples(c.packet); float64(got) != c.ms*48 {

@@ -90,13 +90,15 @@ func withOrientation(file []byte, value uint16, order binary.AppendByteOrder) []
 // before rotation.
 func TestThumbnailAppliesOrientation(t *testing.T) {
 	file := asJPEG(t, halves(160, 80))
-	for value, red := range map[uint16]string{1: "left", 2: "right", 3: "right", 4: "left", 5: "top", 6: "top", 7: "bottom", 8: "bottom", 9: "left"} {
+	for value, red := range map[uint16]string{1: "left", 2: "right", 3: "right", 4: "left",
+		5: "top", 6: "top", 7: "bottom", 8: "bottom", 9: "left"} {
 		for _, order := range []binary.AppendByteOrder{binary.BigEndian, binary.LittleEndian} {
 			info := inspect(t, withOrientation(file, value, order), Asked{})
 			m := thumb(t, info)
 			w, h := m.Bounds().Dx(), m.Bounds().Dy()
 			at := map[string]image.Point{"left": {1, h / 2}, "right": {w - 2, h / 2}, "top": {w / 2, 1}, "bottom": {w / 2, h - 2}}
-			if colorName(m.At(at[red].X, at[red].Y)) != "red" || (info.Width < info.Height) != (red == "top" || red == "bottom") || (w < h) != (info.Width < info.Height) {
+			if colorName(m.At(at[red].X, at[red].Y)) != "red" ||
+				(info.Width < info.Height) != (red == "top" || red == "bottom") || (w < h) != (info.Width < info.Height) {
 				t.Errorf("orientation %d, %v: %dx%d, and not red on the %s", value, order, info.Width, info.Height, red)
 			}
 		}
@@ -109,7 +111,8 @@ func TestOrientationMapsEveryPixel(t *testing.T) {
 	for i := range 6 {
 		from.SetRGBA(i%3, i/3, color.RGBA{R: uint8('a' + i), A: 255}) // abc, def
 	}
-	for o, want := range map[orientation]string{1: "abcdef", 2: "cbafed", 3: "fedcba", 4: "defabc", 5: "adbecf", 6: "daebfc", 7: "fcebda", 8: "cfbead"} {
+	for o, want := range map[orientation]string{1: "abcdef", 2: "cbafed", 3: "fedcba", 4: "defabc",
+		5: "adbecf", 6: "daebfc", 7: "fcebda", 8: "cfbead"} {
 		to, got := o.apply(from), ""
 		for y := range to.Rect.Dy() {
 			for x := range to.Rect.Dx() {
