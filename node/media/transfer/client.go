@@ -8,20 +8,20 @@ import (
 	"time"
 )
 
-// Client exchanges files with media hosts.
+// Client uploads files to media hosts and downloads them.
 type Client struct {
 	HTTP   *http.Client  // its Timeout must be 0, since it would end long transfers
-	Stall  time.Duration // how long nothing may move before a request is given up; 0: a minute
-	Limit  int64         // bytes that a download may have; 0: any number
-	Rounds int           // how often a download tries all hosts; 0: three times
+	Stall  time.Duration // how long a request may make no progress before it is canceled; 0: one minute
+	Limit  int64         // maximum size of a download in bytes; 0: unlimited
+	Rounds int           // how many times a download tries each host; 0: maxRounds
 
-	pause time.Duration // before all hosts are tried again; 0: a second
+	pause time.Duration // base delay before all hosts are retried; 0: one second
 }
 
-// rounds is how often all hosts are tried.
-const rounds = 3
+// maxRounds is how many times each host is tried.
+const maxRounds = 3
 
-// wait pauses before hosts are asked again, longer each time. Without hosts there is nothing to wait for.
+// wait sleeps before another round over the hosts, longer each time. It fails if there are no hosts.
 func (c *Client) wait(ctx context.Context, round int, hosts []string) error {
 	if len(hosts) == 0 {
 		return &Unavailable{}
@@ -43,10 +43,10 @@ func (c *Client) wait(ctx context.Context, round int, hosts []string) error {
 
 var errStalled = errors.New("nothing has moved for too long")
 
-// Do sends a request without a body to any host, and ends it when nothing moves any more. The answer's body must be closed.
+// Do sends a request without a body to any host, and cancels it if it stalls. The caller must close the response body.
 func (c *Client) Do(r *http.Request) (*http.Response, error) { return c.do(r, nil) }
 
-// do sends a request, with a body if there is one, and ends it when nothing moves any more. The answer's body must be closed.
+// do sends a request with an optional body, and cancels it if it stalls. The caller must close the response body.
 func (c *Client) do(r *http.Request, body func() io.Reader) (*http.Response, error) {
 	limit := c.Stall
 	if limit == 0 {
@@ -54,52 +54,52 @@ func (c *Client) do(r *http.Request, body func() io.Reader) (*http.Response, err
 	}
 	ctx, cancel := context.WithCancelCause(r.Context())
 	timer := time.AfterFunc(limit, func() { cancel(errStalled) })
-	moved := func() { timer.Reset(limit) }
+	onProgress := func() { timer.Reset(limit) }
 	end := func() { timer.Stop(); cancel(nil) }
 
 	r = r.WithContext(ctx)
 	if body != nil {
 		r.GetBody = func() (io.ReadCloser, error) {
-			return watched{body(), ctx, moved, func() error { return nil }}, nil
+			return progressReader{body(), ctx, onProgress, func() error { return nil }}, nil
 		}
 		r.Body, _ = r.GetBody()
 	}
 	res, err := c.HTTP.Do(r)
 	if err != nil {
-		err = because(ctx, err)
+		err = causeOr(ctx, err)
 		end()
 		return nil, err
 	}
 	from := res.Body
-	res.Body = watched{from, ctx, moved, func() error { defer end(); return from.Close() }}
+	res.Body = progressReader{from, ctx, onProgress, func() error { defer end(); return from.Close() }}
 	return res, nil
 }
 
-// because returns the cause of an error that comes from the context's end.
-func because(ctx context.Context, err error) error {
+// causeOr returns the context's cause if it has ended, and err otherwise.
+func causeOr(ctx context.Context, err error) error {
 	if cause := context.Cause(ctx); cause != nil {
 		return cause
 	}
 	return err
 }
 
-// watched is a body that says when something of it was read.
-type watched struct {
+// progressReader is a body that reports each successful read.
+type progressReader struct {
 	io.Reader
-	ctx   context.Context
-	moved func()
-	close func() error
+	ctx        context.Context
+	onProgress func()
+	close      func() error
 }
 
-func (w watched) Read(b []byte) (int, error) {
+func (w progressReader) Read(b []byte) (int, error) {
 	n, err := w.Reader.Read(b)
 	if n > 0 {
-		w.moved()
+		w.onProgress()
 	}
 	if err != nil && !errors.Is(err, io.EOF) {
-		err = because(w.ctx, err)
+		err = causeOr(w.ctx, err)
 	}
 	return n, err
 }
 
-func (w watched) Close() error { return w.close() }
+func (w progressReader) Close() error { return w.close() }

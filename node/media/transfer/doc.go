@@ -1,9 +1,10 @@
-// Package transfer brings files to WhatsApp's media hosts and back. What lies there is encrypted, by a key that only the message has.
+// Package transfer uploads files to WhatsApp's media hosts and downloads them. The hosts store files encrypted, with a
+// key that only the message contains.
 //
-//	sealed, err := transfer.Encrypt(ctx, transfer.Image, file, file) // in place
-//	sent, err := client.Upload(ctx, connect, sealed)                 // what the message says of the file
+//	encrypted, err := transfer.Encrypt(ctx, transfer.Image, file, file) // in place
+//	sent, err := client.Upload(ctx, connect, encrypted)                 // the file's attributes for the message
 //	err = client.Download(ctx, hosts, sent, another)
 //
-// Hosts fail one by one, connections break, and the right to upload ends early: all of this is gone through before an error is
-// returned, and a file is not sent twice for it. Memory is the same for any length.
+// Before it returns an error, a Client tries other hosts, resumes after broken connections and renews an expired upload
+// authorization, without sending a file twice. Memory use doesn't depend on the size of a file.
 package transfer

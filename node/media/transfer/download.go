@@ -15,19 +15,21 @@ import (
 	"session-manager/node/media/cpulimit"
 )
 
-// Hosts have all files, and are known to everybody. Those that an account is told may be nearer.
+// Hosts are the default media hosts, which serve every file. The hosts that WhatsApp assigns to an account may be
+// closer.
 var Hosts = []string{"mmg.whatsapp.net", "mmg-fallback.whatsapp.net"}
 
-// Target is what a file is written to, such as an *os.File.
+// Target is the destination of a download, such as an *os.File.
 type Target interface {
 	io.WriterAt
 	Truncate(size int64) error
 }
 
-// Download writes a file to to, from its beginning. Hosts are asked in turn, without an authorisation: the path is signed. After an
-// error to is empty, and the error is ErrGone, ErrTooLarge, ErrDamaged, *Unavailable, the context's or the disk's.
+// Download writes a file to to, starting at offset 0. It tries the hosts in order and needs no authorization, because
+// the path is signed. After an error, to is empty, and the error is ErrGone, ErrTooLarge, ErrDamaged, *Unavailable, or
+// an error of the context or the disk.
 func (c *Client) Download(ctx context.Context, hosts []string, f File, to Target) error {
-	o, err := newOpening(f, to)
+	o, err := newDecrypter(f, to)
 	if err != nil {
 		return err
 	}
@@ -37,10 +39,10 @@ func (c *Client) Download(ctx context.Context, hosts []string, f File, to Target
 	return nil
 }
 
-func (c *Client) fetchFromAny(ctx context.Context, hosts []string, o *opening) error {
+func (c *Client) fetchFromAny(ctx context.Context, hosts []string, o *decrypter) error {
 	var last error
-	damaged := make(map[string]bool) // hosts whose copy is
-	for round := range cmp.Or(c.Rounds, rounds) {
+	damaged := make(map[string]bool) // hosts with a damaged copy
+	for round := range cmp.Or(c.Rounds, maxRounds) {
 		if err := c.wait(ctx, round, hosts); err != nil {
 			return err
 		}
@@ -62,56 +64,56 @@ func (c *Client) fetchFromAny(ctx context.Context, hosts []string, o *opening) e
 	return last
 }
 
-// fetch gets what is missing from one host, and goes on after a broken connection for as long as each try brings it forward. Only
-// after an *Unavailable another host can help.
-func (c *Client) fetch(ctx context.Context, host string, o *opening) error {
-	for anew := false; ; {
-		begin := o.taken
+// fetch downloads the rest of a file from one host, and resumes after a broken connection as long as each attempt makes
+// progress. Another host can help only if the error is an *Unavailable.
+func (c *Client) fetch(ctx context.Context, host string, o *decrypter) error {
+	for restarted := false; ; {
+		offset := o.received
 		err := c.get(ctx, host, o)
 		if other := (*Unavailable)(nil); err != nil && !errors.As(err, &other) {
 			return err
 		}
-		if o.whole() {
+		if o.isComplete() {
 			return o.finish()
 		}
-		if err != nil && o.taken <= begin {
+		if err != nil && o.received <= offset {
 			return err
 		}
-		if err == nil { // all has come, and it is something else
+		if err == nil { // the download is complete, but its hash is wrong
 			if err := o.reset(); err != nil {
 				return err
 			}
-			if begin == 0 || anew {
+			if offset == 0 || restarted {
 				return &Unavailable{Host: host, Status: http.StatusOK, Err: ErrDamaged}
 			}
-			anew = true // it was put together from several answers: this host's own copy may be good
+			restarted = true // it was assembled from several responses, so this host's own copy may be intact
 		}
 	}
 }
 
-// get asks a host for all that has not come yet.
-func (c *Client) get(ctx context.Context, host string, o *opening) error {
-	r, err := request(ctx, host, o.file)
+// get requests the remaining bytes from a host.
+func (c *Client) get(ctx context.Context, host string, o *decrypter) error {
+	r, err := newDownloadRequest(ctx, host, o.file)
 	if err != nil {
 		return err
 	}
-	if o.taken > 0 {
-		r.Header.Set("Range", fmt.Sprintf("bytes=%d-", o.taken))
+	if o.received > 0 {
+		r.Header.Set("Range", fmt.Sprintf("bytes=%d-", o.received))
 	}
 	res, err := c.do(r, nil)
 	if err != nil {
-		return unanswered(host, err)
+		return requestError(host, err)
 	}
 	defer res.Body.Close()
 	switch status := res.StatusCode; {
 	case status == http.StatusForbidden, status == http.StatusNotFound, status == http.StatusGone:
 		return fmt.Errorf("media host %s answered %d: %w", host, status, ErrGone)
-	case status == http.StatusPartialContent && strings.HasPrefix(res.Header.Get("Content-Range"), fmt.Sprintf("bytes %d-", o.taken)):
+	case status == http.StatusPartialContent && strings.HasPrefix(res.Header.Get("Content-Range"), fmt.Sprintf("bytes %d-", o.received)):
 	case status == http.StatusOK:
 		if err := o.reset(); err != nil {
 			return err
 		}
-	case status == http.StatusPartialContent, status == http.StatusRequestedRangeNotSatisfiable: // its copy is another one
+	case status == http.StatusPartialContent, status == http.StatusRequestedRangeNotSatisfiable: // this host has a different copy
 		if err := o.reset(); err != nil {
 			return err
 		}
@@ -119,34 +121,34 @@ func (c *Client) get(ctx context.Context, host string, o *opening) error {
 	default:
 		return &Unavailable{Host: host, Status: status}
 	}
-	if c.Limit > 0 && res.ContentLength > c.Limit+Overhead-o.taken {
+	if c.Limit > 0 && res.ContentLength > c.Limit+Overhead-o.received {
 		return fmt.Errorf("media host %s has more than %d bytes: %w", host, c.Limit, ErrTooLarge)
 	}
-	return c.take(host, res.Body, o)
+	return c.readBody(host, res.Body, o)
 }
 
-// take reads an answer to its end.
-func (c *Client) take(host string, body io.Reader, o *opening) error {
+// readBody reads a response body to its end.
+func (c *Client) readBody(host string, body io.Reader, o *decrypter) error {
 	buffer, to := make([]byte, 64<<10), cpulimit.Writer(o)
 	for {
 		n, err := body.Read(buffer)
 		if _, err := to.Write(buffer[:n]); err != nil {
 			return fmt.Errorf("writing a file from WhatsApp: %w", err)
 		}
-		if c.Limit > 0 && o.taken > c.Limit+Overhead {
+		if c.Limit > 0 && o.received > c.Limit+Overhead {
 			return fmt.Errorf("more than %d bytes came: %w", c.Limit, ErrTooLarge)
 		}
 		if errors.Is(err, io.EOF) {
 			return nil
 		}
 		if err != nil {
-			return unanswered(host, err)
+			return requestError(host, err)
 		}
 	}
 }
 
-// request asks one of WhatsApp's hosts for a file, whatever the sender has written into its path.
-func request(ctx context.Context, host string, f File) (*http.Request, error) {
+// newDownloadRequest returns a request for a file that always goes to host, whatever the sender has put into the path.
+func newDownloadRequest(ctx context.Context, host string, f File) (*http.Request, error) {
 	query := url.Values{"hash": {base64.URLEncoding.EncodeToString(f.EncSHA256)}, "mms-type": {string(f.Kind)}, "__wa-mms": {""}}
 	separator := "?"
 	if strings.Contains(f.DirectPath, "?") {

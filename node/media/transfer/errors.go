@@ -8,19 +8,19 @@ import (
 )
 
 var (
-	// ErrTooLarge means that WhatsApp does not take a file of this length, or that it is longer than Client.Limit.
+	// ErrTooLarge means that WhatsApp doesn't accept a file of this size, or that it exceeds Client.Limit.
 	ErrTooLarge = errors.New("the file is too large")
-	// ErrGone means that the hosts do not have the file any more. A phone that still has it can upload it again.
+	// ErrGone means that the hosts no longer have the file. A phone that still has it can upload it again.
 	ErrGone = errors.New("the file is not at WhatsApp any more")
-	// ErrDamaged means that what came is not what the message says.
+	// ErrDamaged means that the downloaded data doesn't match the message.
 	ErrDamaged = errors.New("the file is damaged")
 )
 
-// Unavailable is the last failure after all hosts were tried. Another try, later, can succeed.
+// Unavailable is the last failure after all hosts were tried. A later retry may succeed.
 type Unavailable struct {
-	Host   string // "": WhatsApp named none
-	Status int    // 0: no answer
-	Err    error  // why there is no answer, or why it is of no use; else nil
+	Host   string // "" if WhatsApp named no host
+	Status int    // 0 if there was no response
+	Err    error  // why there was no response, or why it was unusable; otherwise nil
 }
 
 func (u *Unavailable) Error() string {
@@ -37,16 +37,16 @@ func (u *Unavailable) Error() string {
 
 func (u *Unavailable) Unwrap() error { return u.Err }
 
-// unanswered returns why a request has failed, without its URL, which has secrets in it.
-func unanswered(host string, err error) error {
+// requestError wraps the error of a failed request. It omits the URL, which contains secrets.
+func requestError(host string, err error) error {
 	if inner := (*url.Error)(nil); errors.As(err, &inner) {
 		err = inner.Err
 	}
 	return &Unavailable{Host: host, Err: err}
 }
 
-// unauthorised reports whether a host has refused the authorisation, and not the file.
-func unauthorised(err error) bool {
+// isUnauthorized reports whether a host has rejected the authorization rather than the file.
+func isUnauthorized(err error) bool {
 	u := (*Unavailable)(nil)
 	return errors.As(err, &u) && (u.Status == http.StatusUnauthorized || u.Status == http.StatusForbidden)
 }

@@ -6,10 +6,11 @@ import (
 	"go.mau.fi/whatsmeow/util/hkdfutil"
 )
 
-// Kind is a kind of file to the media hosts. It is part of the key: a file that is opened as another kind does not decrypt.
+// Kind is the media type of a file at the hosts. It is an input to key derivation, so a file can't be decrypted as
+// another kind.
 type Kind string
 
-// The kinds, as the paths of uploads name them.
+// The kinds, as they appear in upload paths.
 const (
 	Image       Kind = "image" // and stickers
 	Video       Kind = "video" // and GIFs and video notes, which are MP4 as well
@@ -19,8 +20,8 @@ const (
 	History     Kind = "md-msg-hist" // a chunk of an account's history
 )
 
-// purposes are what keys are derived for.
-var purposes = map[Kind]string{
+// hkdfInfo holds the HKDF info string of each kind.
+var hkdfInfo = map[Kind]string{
 	Image:       "WhatsApp Image Keys",
 	Video:       "WhatsApp Video Keys",
 	Audio:       "WhatsApp Audio Keys",
@@ -29,25 +30,25 @@ var purposes = map[Kind]string{
 	History:     "WhatsApp History Keys",
 }
 
-// File is what a message says of a file. All of it but Kind and URL is needed to download it.
+// File holds the attributes of a file that a message carries. A download needs its kind, path, key and hashes.
 type File struct {
 	Kind       Kind
-	DirectPath string // on any of the hosts, with its signature
-	URL        string // for the message alone, since old clients want it; strangers write theirs, so it is never fetched
+	DirectPath string // signed path, valid on any host
+	URL        string // only for outgoing messages, since old clients need it; never fetched, because senders control it
 	Key        []byte
-	SHA256     []byte // of the file
-	EncSHA256  []byte // of what lies at the hosts
-	Length     int64  // bytes of the file; when somebody else says so, it may be wrong
+	SHA256     []byte // hash of the plaintext
+	EncSHA256  []byte // hash of the encrypted file
+	Length     int64  // size of the plaintext in bytes; untrusted in a received message
 }
 
-// keys are derived from a file's key.
+// keys holds the keys that are derived from a file's media key.
 type keys struct{ iv, cipher, mac []byte }
 
-func derive(key []byte, kind Kind) (keys, error) {
-	purpose := purposes[kind]
-	if purpose == "" {
+func deriveKeys(key []byte, kind Kind) (keys, error) {
+	info := hkdfInfo[kind]
+	if info == "" {
 		return keys{}, fmt.Errorf("%q is no kind of file", kind)
 	}
-	b := hkdfutil.SHA256(key, nil, []byte(purpose), 112)
+	b := hkdfutil.SHA256(key, nil, []byte(info), 112)
 	return keys{iv: b[:16], cipher: b[16:48], mac: b[48:80]}, nil
 }

@@ -19,19 +19,19 @@ import (
 	"time"
 )
 
-// host is a media host. It keeps parts of uploads, as WhatsApp's do.
+// host is a fake media host. Like WhatsApp's, it keeps partial uploads.
 type host struct {
 	name   string
-	auth   string // that it takes
+	auth   string // the authorization that it accepts
 	client *http.Client
 
-	// before sees each request; it answers by itself when it returns true.
+	// before intercepts each request. It returns true if it has handled the request.
 	before func(w http.ResponseWriter, r *http.Request) bool
 	// cut is the number of bytes after which the connection of an upload or download breaks, once; 0: never.
 	cut int
 
 	mu       sync.Mutex
-	files    map[string][]byte // by token; not always whole
+	files    map[string][]byte // by token; may be partial
 	received int               // bytes of all uploads
 	requests []string          // method, and resume, offset or range
 }
@@ -51,7 +51,8 @@ func start(t testing.TB, h *host) *host {
 func (h *host) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	query := r.URL.Query()
 	h.mu.Lock()
-	h.requests = append(h.requests, strings.TrimSpace(strings.Join([]string{r.Method, query.Get("resume"), query.Get("file_offset"), r.Header.Get("Range")}, " ")))
+	fields := []string{r.Method, query.Get("resume"), query.Get("file_offset"), r.Header.Get("Range")}
+	h.requests = append(h.requests, strings.TrimSpace(strings.Join(fields, " ")))
 	h.mu.Unlock()
 	if h.before != nil && h.before(w, r) {
 		return
@@ -65,7 +66,7 @@ func (h *host) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		w.WriteHeader(http.StatusUnauthorized)
 		return
 	}
-	whole := func() bool {
+	isComplete := func() bool {
 		sum := sha256.Sum256(h.files[token])
 		return base64.RawURLEncoding.EncodeToString(sum[:]) == token
 	}
@@ -73,7 +74,7 @@ func (h *host) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if query.Has("resume") {
-		if whole() {
+		if isComplete() {
 			_, _ = io.WriteString(w, `{"resume":"complete",`+path)
 		} else {
 			_, _ = fmt.Fprintf(w, `{"resume":"%d"}`, len(h.files[token]))
@@ -92,7 +93,7 @@ func (h *host) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		h.cut = 0
 		panic(http.ErrAbortHandler)
 	}
-	if !whole() {
+	if !isComplete() {
 		http.Error(w, `{"debug_info":{"type":"BAD_CHECKSUM"}}`, http.StatusBadRequest)
 		return
 	}
@@ -116,11 +117,11 @@ func (h *host) download(w http.ResponseWriter, r *http.Request) {
 	http.ServeContent(w, r, "", time.Time{}, bytes.NewReader(file))
 }
 
-// dead is what a host does that hangs up.
-func dead(http.ResponseWriter, *http.Request) bool { panic(http.ErrAbortHandler) }
+// hangUp is a before hook that drops the connection.
+func hangUp(http.ResponseWriter, *http.Request) bool { panic(http.ErrAbortHandler) }
 
-// has puts a file to the host as if it had been uploaded.
-func (h *host) has(s *Sealed, damaged bool) File {
+// addFile stores a file on the host as if it had been uploaded.
+func (h *host) addFile(s *Sealed, damaged bool) File {
 	content := make([]byte, s.size)
 	_, _ = s.content.ReadAt(content, 0)
 	if damaged {
@@ -135,26 +136,26 @@ func (h *host) has(s *Sealed, damaged bool) File {
 	return f
 }
 
-func (h *host) asked() string {
+func (h *host) requestLog() string {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	return strings.Join(h.requests, ", ")
 }
 
-// client trusts the hosts of a test, which all show the same certificate, and does not pause for long.
+// client returns a Client with short retry delays. It trusts all test hosts, which share one certificate.
 func client(hosts ...*host) *Client {
 	return &Client{HTTP: hosts[0].client, pause: time.Millisecond}
 }
 
-// account hands out hosts, and a new authorisation each time that it is asked to renew.
+// account provides hosts, and a new authorization on each renewal.
 type account struct {
-	hosts []string
-	auths []string
-	asked int
+	hosts    []string
+	auths    []string
+	connects int
 }
 
 func (a *account) connect(_ context.Context, renew bool) (Connection, error) {
-	a.asked++
+	a.connects++
 	if renew && len(a.auths) > 1 {
 		a.auths = a.auths[1:]
 	}
@@ -168,8 +169,8 @@ func names(hosts ...*host) (all []string) {
 	return all
 }
 
-// temporary is a file of the test that holds content, and is read from its beginning.
-func temporary(t testing.TB, content []byte) *os.File {
+// tempFile returns a temporary file with the given content, positioned at its start.
+func tempFile(t testing.TB, content []byte) *os.File {
 	t.Helper()
 	f, err := os.CreateTemp(t.TempDir(), "")
 	if err != nil {
@@ -188,9 +189,9 @@ func noise(size int) []byte {
 	return b
 }
 
-func sealed(t testing.TB, content []byte) *Sealed {
+func encrypt(t testing.TB, content []byte) *Sealed {
 	t.Helper()
-	f := temporary(t, content)
+	f := tempFile(t, content)
 	s, err := Encrypt(t.Context(), Document, f, f)
 	if err != nil {
 		t.Fatal(err)

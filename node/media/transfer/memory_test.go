@@ -7,11 +7,11 @@ import (
 	"testing"
 )
 
-// All that is allocated on the way of a file, there and back, is less than its length. (The race detector empties pools of buffers, so
-// that there is some.)
+// An upload and a download together allocate less than the size of the file. The bound is loose because the race
+// detector empties buffer pools.
 func TestMemoryIsFlat(t *testing.T) {
 	const size = 32 << 20
-	f := temporary(t, nil)
+	f := tempFile(t, nil)
 	if err := f.Truncate(size); err != nil {
 		t.Fatal(err)
 	}
@@ -38,7 +38,7 @@ func TestMemoryIsFlat(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := client(h).Download(t.Context(), names(h), sent, temporary(t, nil)); err != nil {
+	if err := client(h).Download(t.Context(), names(h), sent, tempFile(t, nil)); err != nil {
 		t.Fatal(err)
 	}
 	runtime.ReadMemStats(&after)

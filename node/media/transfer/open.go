@@ -10,14 +10,14 @@ import (
 	"hash"
 )
 
-// macSize is how many bytes of the MAC stand behind the ciphertext.
+// macSize is the length of the truncated MAC that follows the ciphertext.
 const macSize = 10
 
-// Overhead is the most bytes that encryption adds to a file: the padding and the MAC.
+// Overhead is the maximum number of bytes that encryption adds to a file: the padding and the MAC.
 const Overhead = aes.BlockSize + macSize
 
-// opening decrypts a file while it comes. Nobody may read it before finish has found it good.
-type opening struct {
+// decrypter decrypts a file as it arrives. The output must not be used until finish has verified it.
+type decrypter struct {
 	file File
 	keys keys
 	to   Target
@@ -25,22 +25,22 @@ type opening struct {
 	cbc         cipher.BlockMode
 	mac         hash.Hash
 	sum, encSum hash.Hash
-	taken       int64  // bytes that came
-	written     int64  // bytes in clear
-	held        []byte // ciphertext that may be the end: the last block, with its padding, and the MAC
+	received    int64  // bytes of ciphertext received
+	written     int64  // bytes of plaintext written
+	pending     []byte // buffered ciphertext that may be the end: the last block, with its padding, and the MAC
 }
 
-func newOpening(f File, to Target) (*opening, error) {
-	k, err := derive(f.Key, f.Kind)
+func newDecrypter(f File, to Target) (*decrypter, error) {
+	k, err := deriveKeys(f.Key, f.Kind)
 	if err != nil {
 		return nil, err
 	}
-	o := &opening{file: f, keys: k, to: to}
+	o := &decrypter{file: f, keys: k, to: to}
 	return o, o.reset()
 }
 
-// reset forgets all that came.
-func (o *opening) reset() error {
+// reset discards everything received so far.
+func (o *decrypter) reset() error {
 	block, err := aes.NewCipher(o.keys.cipher)
 	if err != nil {
 		return err
@@ -48,47 +48,48 @@ func (o *opening) reset() error {
 	o.cbc, o.mac = cipher.NewCBCDecrypter(block, o.keys.iv), hmac.New(sha256.New, o.keys.mac)
 	_, _ = o.mac.Write(o.keys.iv)
 	o.sum, o.encSum = sha256.New(), sha256.New()
-	o.taken, o.written, o.held = 0, 0, o.held[:0]
+	o.received, o.written, o.pending = 0, 0, o.pending[:0]
 	return o.to.Truncate(0)
 }
 
-// Write takes ciphertext. Its errors are the disk's.
-func (o *opening) Write(b []byte) (int, error) {
+// Write decrypts more ciphertext. Its errors come from the target.
+func (o *decrypter) Write(b []byte) (int, error) {
 	_, _ = o.encSum.Write(b)
-	o.taken += int64(len(b))
-	o.held = append(o.held, b...)
-	if sure := (len(o.held) - aes.BlockSize - macSize) / aes.BlockSize * aes.BlockSize; sure > 0 {
-		if err := o.write(o.decrypt(o.held[:sure])); err != nil {
+	o.received += int64(len(b))
+	o.pending = append(o.pending, b...)
+	if ready := (len(o.pending) - aes.BlockSize - macSize) / aes.BlockSize * aes.BlockSize; ready > 0 {
+		if err := o.write(o.decrypt(o.pending[:ready])); err != nil {
 			return 0, err
 		}
-		o.held = o.held[:copy(o.held, o.held[sure:])]
+		o.pending = o.pending[:copy(o.pending, o.pending[ready:])]
 	}
 	return len(b), nil
 }
 
-func (o *opening) decrypt(b []byte) []byte {
+func (o *decrypter) decrypt(b []byte) []byte {
 	_, _ = o.mac.Write(b)
 	o.cbc.CryptBlocks(b, b)
 	return b
 }
 
-func (o *opening) write(b []byte) error {
+func (o *decrypter) write(b []byte) error {
 	_, _ = o.sum.Write(b)
 	n, err := o.to.WriteAt(b, o.written)
 	o.written += int64(n)
 	return err
 }
 
-// whole reports whether what came is what the sender uploaded.
-func (o *opening) whole() bool { return bytes.Equal(o.encSum.Sum(nil), o.file.EncSHA256) }
+// isComplete reports whether the received data matches the hash of the sender's upload.
+func (o *decrypter) isComplete() bool { return bytes.Equal(o.encSum.Sum(nil), o.file.EncSHA256) }
 
-// finish writes the last block, and checks the file. Its errors are the sender's fault, or the disk's: no other host has a better copy.
-func (o *opening) finish() error {
-	if len(o.held) != aes.BlockSize+macSize {
-		return fmt.Errorf("%w: it has %d bytes, which is no length of an encrypted one", ErrDamaged, o.taken)
+// finish writes the last block and verifies the file. Its errors are caused by the sender or the disk, so no other host
+// has a better copy.
+func (o *decrypter) finish() error {
+	if len(o.pending) != aes.BlockSize+macSize {
+		return fmt.Errorf("%w: it has %d bytes, which is no length of an encrypted one", ErrDamaged, o.received)
 	}
-	mac := o.held[aes.BlockSize:]
-	last := o.decrypt(o.held[:aes.BlockSize])
+	mac := o.pending[aes.BlockSize:]
+	last := o.decrypt(o.pending[:aes.BlockSize])
 	if !hmac.Equal(o.mac.Sum(nil)[:macSize], mac) {
 		return fmt.Errorf("%w: its MAC is wrong, so it was encrypted by another key or as another kind", ErrDamaged)
 	}

@@ -11,14 +11,14 @@ import (
 	"session-manager/node/lib/bubble"
 )
 
-// slow is a connection that moves 10 KB a second.
-type slow struct {
-	stops bool // after the first bytes
-	slept time.Duration
+// slowTransport transfers 10 KB a second.
+type slowTransport struct {
+	stalls bool // stall after the first bytes
+	slept  time.Duration
 }
 
-func (s *slow) sleep(r *http.Request, d time.Duration) error {
-	if s.stops && s.slept > 0 {
+func (s *slowTransport) sleep(r *http.Request, d time.Duration) error {
+	if s.stalls && s.slept > 0 {
 		<-r.Context().Done()
 		return r.Context().Err()
 	}
@@ -27,7 +27,7 @@ func (s *slow) sleep(r *http.Request, d time.Duration) error {
 	return r.Context().Err()
 }
 
-func (s *slow) RoundTrip(r *http.Request) (*http.Response, error) {
+func (s *slowTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	for r.Body != nil {
 		n, err := io.CopyN(io.Discard, r.Body, 10<<10)
 		if err := s.sleep(r, time.Duration(n)*time.Second/(10<<10)); err != nil {
@@ -41,16 +41,16 @@ func (s *slow) RoundTrip(r *http.Request) (*http.Response, error) {
 	return &http.Response{StatusCode: http.StatusOK, Body: body, Request: r}, nil
 }
 
-// A transfer may last, as long as it moves.
+// A transfer may take any time as long as it makes progress.
 func TestOnlyStallsEndTransfers(t *testing.T) {
-	s := sealed(t, noise(1<<20))
-	for _, stops := range []bool{false, true} {
+	s := encrypt(t, noise(1<<20))
+	for _, stalls := range []bool{false, true} {
 		bubble.Test(t, func(t *testing.T) {
-			line := &slow{stops: stops}
-			c := &Client{HTTP: &http.Client{Transport: line}, Stall: 5 * time.Second}
+			transport := &slowTransport{stalls: stalls}
+			c := &Client{HTTP: &http.Client{Transport: transport}, Stall: 5 * time.Second}
 			_, err := c.Upload(t.Context(), (&account{hosts: []string{"host"}, auths: []string{"a"}}).connect, s)
-			if stops && !errors.Is(err, errStalled) || !stops && (err != nil || line.slept < 100*time.Second) {
-				t.Errorf("stops %v: %v after %v", stops, err, line.slept)
+			if stalls && !errors.Is(err, errStalled) || !stalls && (err != nil || transport.slept < 100*time.Second) {
+				t.Errorf("stops %v: %v after %v", stalls, err, transport.slept)
 			}
 		})
 	}
