@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"session-manager/bench/testkit/testbin"
 	"session-manager/node/account"
 	"session-manager/node/lib/bubble"
 )
@@ -190,7 +191,11 @@ func TestCursor(t *testing.T) {
 		l.put("message", from(fmt.Sprint("M", i), "", fmt.Sprint(i%7, "@lid"), nil))
 	}
 	rng := rand.New(rand.NewPCG(1, 1))
-	for range 10_000 { // forged cursors must be harmless
+	forged := 1_000
+	if testbin.All() {
+		forged = 10_000
+	}
+	for range forged { // forged cursors must be harmless
 		text := ""
 		for range rng.IntN(20) {
 			text += alphabet[rng.IntN(len(alphabet)):][:1]
