@@ -22,6 +22,17 @@ type statusPublisher struct {
 	closed  bool          // no more events are published
 }
 
+// startPublishing records the state in the last session.status of any owner. Only the first call counts, and returns true.
+func (t *stateTracker) startPublishing(last account.State) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.publisher.loaded {
+		return false
+	}
+	t.publisher.last, t.publisher.loaded = last, true
+	return true
+}
+
 // publishLocked starts publishStates if a session.status is due, or may be due later. Thousands of sessions stay READY,
 // so none has a goroutine for this all the time.
 func (t *stateTracker) publishLocked(at time.Time, now account.Snapshot) {
@@ -113,15 +124,4 @@ func (t *stateTracker) restriction(now account.Snapshot) []byte {
 		return payload.Restriction("locked", true, now.Restriction.Code, now.Restriction.Reason, time.Time{})
 	}
 	return payload.Restriction("banned", true, now.Restriction.Code, now.Restriction.Reason, time.Time{})
-}
-
-// startPublishing records the state in the last session.status of any owner. Only the first call counts, and returns true.
-func (t *stateTracker) startPublishing(last account.State) bool {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if t.publisher.loaded {
-		return false
-	}
-	t.publisher.last, t.publisher.loaded = last, true
-	return true
 }

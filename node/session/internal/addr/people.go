@@ -11,33 +11,27 @@ import (
 	"session-manager/node/payload"
 )
 
-// Convert returns the phone number or the LID of a person, or the only address that is known.
-func Convert(who payload.People, person types.JID, byNumber bool) types.JID {
-	if (person.Server != types.HiddenUserServer) == byNumber {
-		return person
-	}
-	other := who.Other(person).ToNonAD()
-	switch person.User {
-	case who.Own.User:
-		other = who.OwnLID
-	case who.OwnLID.User:
-		other = who.Own
-	}
-	if other.IsEmpty() {
-		return person
-	}
-	return other
-}
+// MaxLookups limits the store look-ups for one event. Its author may have mentioned thousands of people.
+const MaxLookups = 50
 
-// SamePerson compares two people, each by phone number or LID.
-func SamePerson(who payload.People, a, b types.JID) bool {
-	return Convert(who, a, false).User == Convert(who, b, false).User
-}
-
-// SameChat reports whether a chat is the one that an event names.
-func SameChat(who payload.People, chat types.JID, named string) bool {
-	other, err := types.ParseJID(named)
-	return err == nil && (chat == other || chat.Server != types.GroupServer && SamePerson(who, chat, other))
+// People resolves the phone numbers and LIDs that the account knows. Use it for one event.
+func People(ctx context.Context, client *whatsmeow.Client) payload.People {
+	known := make(map[types.JID]types.JID)
+	return payload.People{
+		Own: client.Store.GetJID().ToNonAD(), OwnLID: client.Store.GetLID().ToNonAD(),
+		Other: func(jid types.JID) types.JID {
+			other, ok := known[jid]
+			if !ok && len(known) < MaxLookups {
+				if jid.Server == types.HiddenUserServer { // ignore errors: if the store is away, the connection ends
+					other, _ = client.Store.LIDs.GetPNForLID(ctx, jid)
+				} else {
+					other, _ = client.Store.LIDs.GetLIDForPN(ctx, jid)
+				}
+				known[jid] = other
+			}
+			return other
+		},
+	}
 }
 
 // manyNumbers is implemented by a store that resolves many LIDs in one query. The members of groups are thousands.
@@ -74,6 +68,35 @@ func ManyPeople(ctx context.Context, client *whatsmeow.Client, lids, pns []types
 	return who, nil
 }
 
+// Convert returns the phone number or the LID of a person, or the only address that is known.
+func Convert(who payload.People, person types.JID, byNumber bool) types.JID {
+	if (person.Server != types.HiddenUserServer) == byNumber {
+		return person
+	}
+	other := who.Other(person).ToNonAD()
+	switch person.User {
+	case who.Own.User:
+		other = who.OwnLID
+	case who.OwnLID.User:
+		other = who.Own
+	}
+	if other.IsEmpty() {
+		return person
+	}
+	return other
+}
+
+// SamePerson compares two people, each by phone number or LID.
+func SamePerson(who payload.People, a, b types.JID) bool {
+	return Convert(who, a, false).User == Convert(who, b, false).User
+}
+
+// SameChat reports whether a chat is the one that an event names.
+func SameChat(who payload.People, chat types.JID, named string) bool {
+	other, err := types.ParseJID(named)
+	return err == nil && (chat == other || chat.Server != types.GroupServer && SamePerson(who, chat, other))
+}
+
 // IsOneOf reports whether a member of a group has one of these addresses.
 func IsOneOf(p types.GroupParticipant, people []types.JID) bool {
 	return slices.ContainsFunc(people, func(jid types.JID) bool {
@@ -85,29 +108,6 @@ func IsOneOf(p types.GroupParticipant, people []types.JID) bool {
 // events. They aren't addressed to the account, and a bot would answer strangers.
 func IsPublic(chat types.JID) bool {
 	return chat == types.StatusBroadcastJID || chat.Server == types.NewsletterServer
-}
-
-// MaxLookups limits the store look-ups for one event. Its author may have mentioned thousands of people.
-const MaxLookups = 50
-
-// People resolves the phone numbers and LIDs that the account knows. Use it for one event.
-func People(ctx context.Context, client *whatsmeow.Client) payload.People {
-	known := make(map[types.JID]types.JID)
-	return payload.People{
-		Own: client.Store.GetJID().ToNonAD(), OwnLID: client.Store.GetLID().ToNonAD(),
-		Other: func(jid types.JID) types.JID {
-			other, ok := known[jid]
-			if !ok && len(known) < MaxLookups {
-				if jid.Server == types.HiddenUserServer { // ignore errors: if the store is away, the connection ends
-					other, _ = client.Store.LIDs.GetPNForLID(ctx, jid)
-				} else {
-					other, _ = client.Store.LIDs.GetLIDForPN(ctx, jid)
-				}
-				known[jid] = other
-			}
-			return other
-		},
-	}
 }
 
 // OfChat returns the JIDs under which a chat's timer may be stored. A person has two.

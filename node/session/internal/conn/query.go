@@ -21,6 +21,9 @@ import (
 // QueryTimeout bounds WhatsApp's answer to a query. It usually takes a second or two.
 const QueryTimeout = 10 * time.Second
 
+// CodeRateOverLimit is WhatsApp's code for too many questions.
+const CodeRateOverLimit = 429
+
 // Query sends a query. Without To, it goes to WhatsApp's server. Its errors are whatsmeow's and those of the ownership: see QueryError.
 func (c *Conn) Query(ctx context.Context, query IQ) (answer *waBinary.Node, err error) {
 	if query.NoRetry = true; query.To.IsEmpty() {
@@ -62,6 +65,23 @@ func (c *Conn) Mutate(ctx context.Context, query IQ) (*waBinary.Node, error) {
 	defer cancel()
 	answer, err := c.Query(ctx, query)
 	return answer, c.mutationError(err)
+}
+
+// QueryMex sends a GraphQL query. It is the session's chatlimit.Querier.
+func (c *Conn) QueryMex(ctx context.Context, queryID string, variables any) (data json.RawMessage, err error) {
+	if err := c.Hold.Check(time.Now()); err != nil {
+		return nil, err
+	}
+	client, err := c.CurrentClient()
+	if err != nil {
+		return nil, err
+	}
+	err = c.SafeCall(func() error {
+		//lint:ignore SA1019 whatsmeow has no function for these queries
+		data, err = client.DangerousInternals().SendMexIQ(ctx, queryID, variables)
+		return err
+	})
+	return data, err
 }
 
 // QueryError translates the error of a query that changes nothing. A broken connection becomes ErrNotReady: the caller may repeat it.
@@ -122,27 +142,7 @@ func backoffIn(refused *waBinary.Node) time.Duration {
 	return time.Duration(seconds) * time.Second
 }
 
-// QueryMex sends a GraphQL query. It is the session's chatlimit.Querier.
-func (c *Conn) QueryMex(ctx context.Context, queryID string, variables any) (data json.RawMessage, err error) {
-	if err := c.Hold.Check(time.Now()); err != nil {
-		return nil, err
-	}
-	client, err := c.CurrentClient()
-	if err != nil {
-		return nil, err
-	}
-	err = c.SafeCall(func() error {
-		//lint:ignore SA1019 whatsmeow has no function for these queries
-		data, err = client.DangerousInternals().SendMexIQ(ctx, queryID, variables)
-		return err
-	})
-	return data, err
-}
-
 // BackoffAttr returns the backoff attribute of a node, in seconds, or "" if it has none.
 func BackoffAttr(refused *waBinary.Node) string {
 	return refused.AttrGetter().OptionalString("backoff")
 }
-
-// CodeRateOverLimit is WhatsApp's code for too many questions.
-const CodeRateOverLimit = 429

@@ -10,11 +10,46 @@ import (
 	"session-manager/node/account"
 )
 
+// DialTimeout bounds the time to connect to WhatsApp.
+const DialTimeout = 10 * time.Second
+
 // MaxUploads is how many files a node uploads concurrently, and so how many idle connections to a media host a transport keeps.
 const MaxUploads = 32
 
-// DialTimeout bounds the time to connect to WhatsApp.
-const DialTimeout = 10 * time.Second
+// uploadTimeout is how long a media host may take from a file's last byte to its answer.
+const uploadTimeout = time.Minute
+
+// Transport returns a transport to WhatsApp or the emulator, through a proxy unless that is "". isTrusted allows the
+// proxy any address.
+func (n *Node) Transport(through string, isTrusted bool) (http.RoundTripper, error) {
+	t := http.DefaultTransport.(*http.Transport).Clone()
+	t.ResponseHeaderTimeout = DialTimeout // a proxy may keep a connection whose other end is gone
+	dialer := net.Dialer{Timeout: DialTimeout, KeepAlive: 30 * time.Second}
+	open := dial(dialer.DialContext)
+	if !isTrusted {
+		open = n.Gate.Dialer(dialer)
+	}
+	if through != "" {
+		p, err := account.ParseProxy(through)
+		if err != nil {
+			return nil, err
+		}
+		if open, err = open.through(p); err != nil {
+			return nil, err
+		}
+		t.Proxy = nil // ignore the environment's proxy
+	}
+	t.DialContext = open
+	if n.Emulator != "" {
+		t.Proxy = nil
+		t.DialTLSContext = func(ctx context.Context, network, _ string) (net.Conn, error) {
+			return open(ctx, network, n.Emulator) // the emulator has no TLS
+		}
+	}
+	uploads := t.Clone()
+	uploads.ResponseHeaderTimeout, uploads.MaxIdleConnsPerHost = uploadTimeout, MaxUploads
+	return uncompressed{t, uploads}, nil
+}
 
 // uncompressed is a transport that offers no compression. Deflate costs 1.35 MB per client, and encrypted frames don't
 // shrink.
@@ -22,9 +57,6 @@ type uncompressed struct {
 	next    http.RoundTripper
 	uploads http.RoundTripper // for requests with a body
 }
-
-// uploadTimeout is how long a media host may take from a file's last byte to its answer.
-const uploadTimeout = time.Minute
 
 func (p uncompressed) RoundTrip(r *http.Request) (*http.Response, error) {
 	if r.Header.Get("Sec-WebSocket-Extensions") != "" {
@@ -58,38 +90,6 @@ func (b limitBody) RoundTrip(r *http.Request) (*http.Response, error) {
 		answer.Body = http.MaxBytesReader(nil, answer.Body, maxBlob+1024) // the file is encrypted and has a MAC
 	}
 	return answer, err
-}
-
-// Transport returns a transport to WhatsApp or the emulator, through a proxy unless that is "". isTrusted allows the
-// proxy any address.
-func (n *Node) Transport(through string, isTrusted bool) (http.RoundTripper, error) {
-	t := http.DefaultTransport.(*http.Transport).Clone()
-	t.ResponseHeaderTimeout = DialTimeout // a proxy may keep a connection whose other end is gone
-	dialer := net.Dialer{Timeout: DialTimeout, KeepAlive: 30 * time.Second}
-	open := dial(dialer.DialContext)
-	if !isTrusted {
-		open = n.Gate.Dialer(dialer)
-	}
-	if through != "" {
-		p, err := account.ParseProxy(through)
-		if err != nil {
-			return nil, err
-		}
-		if open, err = open.through(p); err != nil {
-			return nil, err
-		}
-		t.Proxy = nil // ignore the environment's proxy
-	}
-	t.DialContext = open
-	if n.Emulator != "" {
-		t.Proxy = nil
-		t.DialTLSContext = func(ctx context.Context, network, _ string) (net.Conn, error) {
-			return open(ctx, network, n.Emulator) // the emulator has no TLS
-		}
-	}
-	uploads := t.Clone()
-	uploads.ResponseHeaderTimeout, uploads.MaxIdleConnsPerHost = uploadTimeout, MaxUploads
-	return uncompressed{t, uploads}, nil
 }
 
 // proxyTransport is an account's HTTP transport to WhatsApp. It follows the proxy setting as it changes.

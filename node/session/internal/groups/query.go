@@ -13,9 +13,36 @@ import (
 	"session-manager/node/session/internal/resolve"
 )
 
+// askGroups sends a query about groups that changes nothing. to is a group, or types.GroupServerJID. Its errors are ErrNotReady,
+// ErrNotInGroup, ErrGroupUnknown, ErrNoAnswer, a *Refusal, and those of the ownership.
+func (s *Service) askGroups(ctx context.Context, to types.JID, query waBinary.Node) (answer *waBinary.Node, err error) {
+	answer, err = s.conn.Query(ctx, conn.IQ{Namespace: "w:g2", Type: "get", To: to, Content: []waBinary.Node{query}})
+	return answer, s.groupsError(err)
+}
+
 // setGroups sends a query that changes groups. to is a group, or types.GroupServerJID. Errors are those of change.
 func (s *Service) setGroups(ctx context.Context, to types.JID, query waBinary.Node) (answer *waBinary.Node, err error) {
 	return s.conn.Mutate(ctx, conn.IQ{Namespace: "w:g2", Type: "set", To: to, Content: []waBinary.Node{query}})
+}
+
+// groupsError translates the error of a query about groups that changes nothing.
+func (s *Service) groupsError(err error) error {
+	if known := resolve.GroupError(err); known != err {
+		return known
+	}
+	return s.conn.QueryError(err)
+}
+
+// forbidden finds out what ErrNotInGroup means. WhatsApp answers 401 or 403 to members, too, if only admins may do something, which is
+// ErrNotAdmin.
+func (s *Service) forbidden(ctx context.Context, group types.JID, err error) error {
+	if !errors.Is(err, account.ErrNotInGroup) {
+		return err
+	}
+	if g, failed := s.ReadGroup(ctx, group.String()); failed == nil && g.Role != "" {
+		return fmt.Errorf("%w: %v", account.ErrNotAdmin, err)
+	}
+	return err
 }
 
 // explain replaces the refusal of a change in a group by its reason, if there is one that callers can do something about.
@@ -39,33 +66,6 @@ func (s *Service) explain(ctx context.Context, group types.JID, err error) error
 		return account.ErrGroupChanged
 	case 419:
 		return account.ErrGroupFull
-	}
-	return err
-}
-
-// askGroups sends a query about groups that changes nothing. to is a group, or types.GroupServerJID. Its errors are ErrNotReady,
-// ErrNotInGroup, ErrGroupUnknown, ErrNoAnswer, a *Refusal, and those of the ownership.
-func (s *Service) askGroups(ctx context.Context, to types.JID, query waBinary.Node) (answer *waBinary.Node, err error) {
-	answer, err = s.conn.Query(ctx, conn.IQ{Namespace: "w:g2", Type: "get", To: to, Content: []waBinary.Node{query}})
-	return answer, s.groupsError(err)
-}
-
-// groupsError translates the error of a query about groups that changes nothing.
-func (s *Service) groupsError(err error) error {
-	if known := resolve.GroupError(err); known != err {
-		return known
-	}
-	return s.conn.QueryError(err)
-}
-
-// forbidden finds out what ErrNotInGroup means. WhatsApp answers 401 or 403 to members, too, if only admins may do something, which is
-// ErrNotAdmin.
-func (s *Service) forbidden(ctx context.Context, group types.JID, err error) error {
-	if !errors.Is(err, account.ErrNotInGroup) {
-		return err
-	}
-	if g, failed := s.ReadGroup(ctx, group.String()); failed == nil && g.Role != "" {
-		return fmt.Errorf("%w: %v", account.ErrNotAdmin, err)
 	}
 	return err
 }

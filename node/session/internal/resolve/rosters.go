@@ -35,13 +35,6 @@ func NewRosters(c *conn.Conn, timers *Timers) *Rosters {
 	return &Rosters{conn: c, timers: timers}
 }
 
-// Reset makes the next message to each group query WhatsApp again.
-func (r *Rosters) Reset() {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.writable = nil
-}
-
 // Prepare asks WhatsApp for a group before a client's first message there. whatsmeow would ask by itself, but
 // under a lock that its group notifications need too, and everything that the account receives would wait behind those.
 func (r *Rosters) Prepare(ctx context.Context, client *whatsmeow.Client, chat types.JID) error {
@@ -107,6 +100,20 @@ func (r *Rosters) MarkWritable(group types.JID) {
 	r.writable[group] = true
 }
 
+// Invalidate makes the next message to a group ask WhatsApp for it again.
+func (r *Rosters) Invalidate(group types.JID) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	delete(r.writable, group)
+}
+
+// Reset makes the next message to each group query WhatsApp again.
+func (r *Rosters) Reset() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.writable = nil
+}
+
 // GroupError translates the error of a question about a group. whatsmeow recognizes only two of the codes, each with a
 // single text.
 func GroupError(err error) error {
@@ -124,13 +131,6 @@ func GroupError(err error) error {
 		return fmt.Errorf("%w: %w", account.ErrGroupUnknown, err)
 	}
 	return err
-}
-
-// Invalidate makes the next message to a group ask WhatsApp for it again.
-func (r *Rosters) Invalidate(group types.JID) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	delete(r.writable, group)
 }
 
 // HandleChange updates what sends to the group depend on: its timer, and whether the account may still write there. It

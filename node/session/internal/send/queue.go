@@ -9,32 +9,6 @@ import (
 	"session-manager/node/session/internal/conn"
 )
 
-// AcquireTurn waits for other sends of this session to finish. It returns ErrBusy when too little time would be left for an
-// attempt.
-func (s *Sender) AcquireTurn(ctx context.Context) error {
-	select {
-	case s.turn <- struct{}{}:
-		return nil
-	default:
-	}
-	if deadline, ok := ctx.Deadline(); ok {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithDeadline(ctx, deadline.Add(-conn.MinAttempt-conn.ResponseTime))
-		defer cancel()
-	}
-	select {
-	case s.turn <- struct{}{}:
-		return nil
-	case <-ctx.Done():
-		return account.ErrBusy
-	case <-s.conn.Context().Done():
-		return s.conn.Cause()
-	}
-}
-
-// ReleaseTurn lets the next send proceed.
-func (s *Sender) ReleaseTurn() { <-s.turn }
-
 // takeTurn waits until the message may be sent. whatsmeow sends one message at a time, under a lock that ignores
 // contexts. The caller ends its turn with ReleaseTurn.
 func (s *Sender) takeTurn(ctx context.Context, m *account.Message) error {
@@ -64,6 +38,32 @@ func (s *Sender) takeTurn(ctx context.Context, m *account.Message) error {
 		}
 	}
 }
+
+// AcquireTurn waits for other sends of this session to finish. It returns ErrBusy when too little time would be left for an
+// attempt.
+func (s *Sender) AcquireTurn(ctx context.Context) error {
+	select {
+	case s.turn <- struct{}{}:
+		return nil
+	default:
+	}
+	if deadline, ok := ctx.Deadline(); ok {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithDeadline(ctx, deadline.Add(-conn.MinAttempt-conn.ResponseTime))
+		defer cancel()
+	}
+	select {
+	case s.turn <- struct{}{}:
+		return nil
+	case <-ctx.Done():
+		return account.ErrBusy
+	case <-s.conn.Context().Done():
+		return s.conn.Cause()
+	}
+}
+
+// ReleaseTurn lets the next send proceed.
+func (s *Sender) ReleaseTurn() { <-s.turn }
 
 // pace returns how long the message must still wait for the account's pace. The first call reserves a slot in booked,
 // so that messages go out in the order in which they came. It returns a *PacedError if the slot is later than the

@@ -22,108 +22,6 @@ import (
 	"session-manager/node/session/internal/resolve"
 )
 
-// lookUp reads the send that is already stored under the key. again is true if its outcome is unknown, so that it must
-// go out again.
-func (d *delivery) lookUp() (sent account.Sent, again bool, err error) {
-	standing, ok, err := d.sender.store.StoredSend(d.sender.conn.Context(), d.send.Key)
-	switch {
-	case errors.Is(err, account.ErrStoreUnavailable): // an earlier attempt may have been sent
-		return account.Sent{}, false, fmt.Errorf("%w: look up the key: %v", ownership.ErrUnknownOutcome, err)
-	case err != nil:
-		return account.Sent{}, false, fmt.Errorf("look up the key: %w", err)
-	case !ok: // it has expired and was deleted
-		d.stored = false
-		return account.Sent{}, true, nil
-	case standing.BodyHash != d.send.BodyHash:
-		return account.Sent{}, false, account.ErrKeyReused
-	case standing.Done:
-		return account.Sent{MessageID: standing.MessageID, Timestamp: standing.Timestamp, Replayed: true}, false, nil
-	}
-	standing.Remarks = d.send.Remarks // without its choices, the retry would close the question that it asks
-	d.send, d.tried = standing, true  // send again under its ID
-	return account.Sent{}, true, nil
-}
-
-// failed returns the error of the last attempt.
-func (d *delivery) failed(t transmission) error {
-	switch {
-	case d.sender.conn.Context().Err() != nil:
-	case d.tried && errors.Is(t.err, account.ErrStoreUnavailable): // an earlier attempt may have been sent
-		return fmt.Errorf("%w: %v", ownership.ErrUnknownOutcome, t.err)
-	case !d.tried && !t.stored && errors.Is(t.err, context.DeadlineExceeded): // no ratchet was stored, so no frame left
-		return fmt.Errorf("%w: %v", account.ErrNoAnswer, t.err)
-	}
-	err := d.sender.conn.SendError(t.err)
-	if t.stored { // else an earlier attempt may still have been sent
-		t.err = err
-		d.failure = &t
-	}
-	return err
-}
-
-// reportFailure adds the end of a limit on new chats to the error of a send, and reports a failed attempt in a message.ack event.
-func (d *delivery) reportFailure(ctx context.Context, err error) error {
-	err = d.sender.limits.Explain(ctx, err)
-	if t := d.failure; t != nil {
-		if refusal, ok := errors.AsType[*account.Refusal](err); ok {
-			t.err = refusal
-		}
-		d.sender.settled(*t, d.send.MessageID, t.err)
-	}
-	return err
-}
-
-// onceMore returns a message for one attempt, which may change it.
-func onceMore(m *waE2E.Message) *waE2E.Message {
-	if m.Conversation != nil {
-		return &waE2E.Message{Conversation: m.Conversation}
-	}
-	return proto.CloneOf(m)
-}
-
-// codeStaleGroup refuses a message that addresses members in a way that the group no longer uses. The client must ask
-// for the group again.
-const codeStaleGroup = 421
-
-// refusedByGroup replaces the error of a refused message with the group's reason, if the group still gives one.
-// whatsmeow's list of members may be stale: the account may have been removed, or only admins may write now.
-func (d *delivery) refusedByGroup(ctx context.Context, err error) error {
-	var refusal *account.Refusal
-	if d.to.Server != types.GroupServer || !errors.As(err, &refusal) || !slices.Contains([]int{401, 403, 404, 405, 410}, refusal.Code) {
-		return err
-	}
-	d.sender.rosters.Invalidate(d.to)
-	client := d.sender.conn.Current().Client
-	if client == nil {
-		return err
-	}
-	why := d.sender.rosters.Refresh(ctx, client, d.to)
-	for _, reason := range []error{account.ErrNotInGroup, account.ErrGroupUnknown, account.ErrAdminsOnly} {
-		if errors.Is(why, reason) {
-			return fmt.Errorf("%w: %w", reason, errors.New(err.Error())) // hides the Refusal, whose code would take precedence
-		}
-	}
-	return err
-}
-
-// reachedSomeone reports whether a ratchet was stored for another person's device. In a message to oneself the
-// account's own devices count.
-func reachedSomeone(to types.JID, own []types.JID, addresses []string) bool {
-	mine := make(map[string]bool)
-	for _, jid := range own {
-		mine[jid.SignalAddressUser()] = true
-		if jid.User == to.User {
-			return len(addresses) > 0
-		}
-	}
-	for _, address := range addresses {
-		if user, _, ok := strings.Cut(address, ":"); ok && !mine[user] {
-			return true
-		}
-	}
-	return false
-}
-
 // delivery is a message that is being sent, by one attempt after the other.
 type delivery struct {
 	sender *Sender
@@ -247,8 +145,110 @@ func (s *Sender) transmit(to types.JID, says *waE2E.Message, send account.Send, 
 	return t
 }
 
+// onceMore returns a message for one attempt, which may change it.
+func onceMore(m *waE2E.Message) *waE2E.Message {
+	if m.Conversation != nil {
+		return &waE2E.Message{Conversation: m.Conversation}
+	}
+	return proto.CloneOf(m)
+}
+
 // isBroken says whether an error is one of WhatsApp's socket.
 func isBroken(err error) bool {
 	_, ok := errors.AsType[*net.OpError](err)
 	return (ok || errors.Is(err, net.ErrClosed)) && !errors.Is(err, account.ErrStoreUnavailable)
+}
+
+// reachedSomeone reports whether a ratchet was stored for another person's device. In a message to oneself the
+// account's own devices count.
+func reachedSomeone(to types.JID, own []types.JID, addresses []string) bool {
+	mine := make(map[string]bool)
+	for _, jid := range own {
+		mine[jid.SignalAddressUser()] = true
+		if jid.User == to.User {
+			return len(addresses) > 0
+		}
+	}
+	for _, address := range addresses {
+		if user, _, ok := strings.Cut(address, ":"); ok && !mine[user] {
+			return true
+		}
+	}
+	return false
+}
+
+// lookUp reads the send that is already stored under the key. again is true if its outcome is unknown, so that it must
+// go out again.
+func (d *delivery) lookUp() (sent account.Sent, again bool, err error) {
+	standing, ok, err := d.sender.store.StoredSend(d.sender.conn.Context(), d.send.Key)
+	switch {
+	case errors.Is(err, account.ErrStoreUnavailable): // an earlier attempt may have been sent
+		return account.Sent{}, false, fmt.Errorf("%w: look up the key: %v", ownership.ErrUnknownOutcome, err)
+	case err != nil:
+		return account.Sent{}, false, fmt.Errorf("look up the key: %w", err)
+	case !ok: // it has expired and was deleted
+		d.stored = false
+		return account.Sent{}, true, nil
+	case standing.BodyHash != d.send.BodyHash:
+		return account.Sent{}, false, account.ErrKeyReused
+	case standing.Done:
+		return account.Sent{MessageID: standing.MessageID, Timestamp: standing.Timestamp, Replayed: true}, false, nil
+	}
+	standing.Remarks = d.send.Remarks // without its choices, the retry would close the question that it asks
+	d.send, d.tried = standing, true  // send again under its ID
+	return account.Sent{}, true, nil
+}
+
+// failed returns the error of the last attempt.
+func (d *delivery) failed(t transmission) error {
+	switch {
+	case d.sender.conn.Context().Err() != nil:
+	case d.tried && errors.Is(t.err, account.ErrStoreUnavailable): // an earlier attempt may have been sent
+		return fmt.Errorf("%w: %v", ownership.ErrUnknownOutcome, t.err)
+	case !d.tried && !t.stored && errors.Is(t.err, context.DeadlineExceeded): // no ratchet was stored, so no frame left
+		return fmt.Errorf("%w: %v", account.ErrNoAnswer, t.err)
+	}
+	err := d.sender.conn.SendError(t.err)
+	if t.stored { // else an earlier attempt may still have been sent
+		t.err = err
+		d.failure = &t
+	}
+	return err
+}
+
+// reportFailure adds the end of a limit on new chats to the error of a send, and reports a failed attempt in a message.ack event.
+func (d *delivery) reportFailure(ctx context.Context, err error) error {
+	err = d.sender.limits.Explain(ctx, err)
+	if t := d.failure; t != nil {
+		if refusal, ok := errors.AsType[*account.Refusal](err); ok {
+			t.err = refusal
+		}
+		d.sender.settled(*t, d.send.MessageID, t.err)
+	}
+	return err
+}
+
+// codeStaleGroup refuses a message that addresses members in a way that the group no longer uses. The client must ask
+// for the group again.
+const codeStaleGroup = 421
+
+// refusedByGroup replaces the error of a refused message with the group's reason, if the group still gives one.
+// whatsmeow's list of members may be stale: the account may have been removed, or only admins may write now.
+func (d *delivery) refusedByGroup(ctx context.Context, err error) error {
+	var refusal *account.Refusal
+	if d.to.Server != types.GroupServer || !errors.As(err, &refusal) || !slices.Contains([]int{401, 403, 404, 405, 410}, refusal.Code) {
+		return err
+	}
+	d.sender.rosters.Invalidate(d.to)
+	client := d.sender.conn.Current().Client
+	if client == nil {
+		return err
+	}
+	why := d.sender.rosters.Refresh(ctx, client, d.to)
+	for _, reason := range []error{account.ErrNotInGroup, account.ErrGroupUnknown, account.ErrAdminsOnly} {
+		if errors.Is(why, reason) {
+			return fmt.Errorf("%w: %w", reason, errors.New(err.Error())) // hides the Refusal, whose code would take precedence
+		}
+	}
+	return err
 }
