@@ -21,14 +21,14 @@ func (c *backupCmd) Run(ctx context.Context, s streams) error {
 		return err
 	}
 	defer st.Close()
-	if st.Kind() == "postgres" {
-		command, err := st.DumpCommand(ctx, c.File)
+	if st.DB.Kind() == "postgres" {
+		command, err := st.Backups.DumpCommand(ctx, c.File)
 		if err != nil {
 			return err
 		}
 		return usageError{fmt.Errorf("nothing was backed up: the store is in Postgres, which has its own tool. Run %s", command)}
 	}
-	if err := st.Backup(ctx, c.File); err != nil {
+	if err := st.Backups.Backup(ctx, c.File); err != nil {
 		return fmt.Errorf("nothing was backed up: %w", err)
 	}
 	_, err = fmt.Fprintf(s.out, "%s is a backup of the credential store. It has the accounts' keys: keep it as safe as them\n", c.File)
@@ -51,7 +51,7 @@ func (c *acceptBackupCmd) Run(ctx context.Context, s streams) error {
 		return err
 	}
 	defer st.Close()
-	id, err := st.AcceptBackup(ctx)
+	id, err := st.Backups.AcceptBackup(ctx)
 	if err != nil {
 		return err
 	}
@@ -65,7 +65,7 @@ func (f *storeFlags) openUsed(ctx context.Context) (*store.Store, error) {
 	if err != nil {
 		return nil, err
 	}
-	birth, err := st.Birth(ctx)
+	birth, err := st.Identity.Birth(ctx)
 	if err == nil && birth.Identity.UUID == "" {
 		err = usageError{errors.New("no node has ever used this store. Give the nodes' --store, or their --data; " +
 			"where a backup is to be restored, do that first")}

@@ -33,7 +33,7 @@ func TestBackupAndRestore(t *testing.T) {
 	used := openStore(t, data)
 	expect(2, "no node has ever used", "backup", file, "--data", data)
 	expect(2, "do that first", "accept-backup", "--yes", "--data", data)
-	if err := used.PutBirth(t.Context(), ownership.Identity{UUID: "u", Generation: 1}); err != nil {
+	if err := used.Identity.PutBirth(t.Context(), ownership.Identity{UUID: "u", Generation: 1}); err != nil {
 		t.Fatal(err)
 	}
 	expect(0, "is a backup", "backup", file, "--data", data)
@@ -52,7 +52,7 @@ func TestBackupAndRestore(t *testing.T) {
 	}
 	st := openStore(t, restored)
 	for _, want := range []ownership.Backup{ownership.BackupMade, ownership.BackupAccepted} {
-		if b, err := st.Birth(t.Context()); err != nil || b.Copy.Backup != want {
+		if b, err := st.Identity.Birth(t.Context()); err != nil || b.Copy.Backup != want {
 			t.Errorf("%+v, %v; want %s", b, err, want)
 		}
 		expect(2, "--yes", "accept-backup", "--data", restored)

@@ -39,7 +39,7 @@ func (c *exportCmd) Run(ctx context.Context, s streams) error {
 		return err
 	}
 	defer to.Close()
-	e := &importexport.Export{Destination: to, Store: st, Place: place, Run: random.String(16)}
+	e := &importexport.Export{Destination: to, Store: st.Exporter, Place: place, Run: random.String(16)}
 	return each(ctx, s, clientes, func(cliente ownership.Cliente) error {
 		m, err := e.Carry(ctx, cliente)
 		if err != nil {

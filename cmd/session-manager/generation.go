@@ -65,7 +65,7 @@ func (c *newGenerationCmd) Run(ctx context.Context, s streams) error {
 		return err
 	}
 	defer st.Close()
-	id, err := st.NewGeneration(ctx)
+	id, err := st.Identity.NewGeneration(ctx)
 	if err != nil {
 		return err
 	}

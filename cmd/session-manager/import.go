@@ -54,7 +54,7 @@ func (c *importCmd) Run(ctx context.Context, s streams) error {
 		note("with --keep-source the other gateway keeps the keys. If it is ever started again, it ruins these accounts")
 	}
 	i := &importexport.Import{
-		Source: g.source, Store: st, Place: g.place, Run: random.String(16), RetireFirst: g.quiet, KeepSource: c.KeepSource,
+		Source: g.source, Store: st.Importer, Place: g.place, Run: random.String(16), RetireFirst: g.quiet, KeepSource: c.KeepSource,
 	}
 	return each(ctx, s, wishes, func(w wish) error { return c.one(ctx, s, i, accounts, w) })
 }

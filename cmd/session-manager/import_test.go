@@ -54,7 +54,7 @@ func gatewayFile(t *testing.T, numbers ...string) string {
 // usedStore makes the store of a node in a directory.
 func usedStore(t *testing.T, data string) {
 	t.Helper()
-	if err := openStore(t, data).PutBirth(t.Context(), ownership.Identity{UUID: "u", Generation: 1}); err != nil {
+	if err := openStore(t, data).Identity.PutBirth(t.Context(), ownership.Identity{UUID: "u", Generation: 1}); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -148,7 +148,7 @@ func TestImportCreatesTheStoreOfANewInstallation(t *testing.T) {
 	if code != 0 || !strings.Contains(text, "is cliente 51 now") || !strings.Contains(text, "no node has used this store yet") {
 		t.Errorf("exit code %d, %s", code, text)
 	}
-	if known, err := openStore(t, data).Known(t.Context(), 51); !known {
+	if known, err := openStore(t, data).Accounts.Known(t.Context(), 51); !known {
 		t.Errorf("the new store lacks the account: %v", err)
 	}
 }

@@ -29,7 +29,7 @@ func (c *importCmd) openTarget(ctx context.Context, note func(string)) (st *stor
 		_ = st.Close()
 		_ = os.RemoveAll(temporary)
 	}
-	birth, err := st.Birth(ctx)
+	birth, err := st.Identity.Birth(ctx)
 	if err != nil {
 		closeStore()
 		return nil, nil, err

@@ -26,7 +26,14 @@ var layers = [][]string{
 	{"node/cloudapi"},
 
 	// The store.
-	{"node/store/database", "node/store/redact"},
+	{"node/store/database", "node/store/redact", "node/store/internal/signalrecord"},
+	{"node/store/fence"},
+	{"node/store/contacts", "node/store/settings"},
+	{"node/store/eventlog"},
+	{"node/store/device"},
+	{"node/store/purge"},
+	{"node/store/webhooks", "node/store/dump"},
+	{"node/store/admin"},
 	{"node/store"},
 	{"node/importexport/baileys", "node/importexport/whatsmeowdb"},
 

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"session-manager/node/ownership"
-	"session-manager/node/store"
+	"session-manager/node/store/fence"
 )
 
 // This file simulates the identity records of etcd and the store (rule 1).
@@ -27,7 +27,7 @@ func (simClient) StoreCounter(context.Context) (int64, error) { return 0, nil }
 
 func (simClient) PutStoreCounter(context.Context, int64, int64) error { return nil }
 
-func (d simDB) Birth(ctx context.Context) (birth store.Birth, err error) {
+func (d simDB) Birth(ctx context.Context) (birth fence.Birth, err error) {
 	return birth, d.call(ctx, "Birth", func() error { birth = d.birth; return nil })
 }
 

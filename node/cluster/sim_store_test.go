@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"session-manager/node/ownership"
-	"session-manager/node/store"
+	"session-manager/node/store/fence"
 )
 
 // simStore models the store on the fake clock: rows that change one transaction at a time, and a clock of its own. The
@@ -18,7 +18,7 @@ type simStore struct {
 	inFlight sync.WaitGroup // delayed requests
 
 	mu         sync.Mutex // guards the fields below
-	birth      store.Birth
+	birth      fence.Birth
 	fences     map[ownership.Cliente]*simFence
 	latest     map[ownership.Cliente]ownership.Token // highest token that each fence has ever had
 	stale      []string                              // raises to a token below latest
@@ -27,8 +27,8 @@ type simStore struct {
 }
 
 type simFence struct {
-	store.Fence
-	former  store.Fence
+	fence.Fence
+	former  fence.Fence
 	settled bool
 	stopped ownership.Token
 }
@@ -86,12 +86,12 @@ func upTo(t, limit ownership.Token) bool { return !limit.Less(t) }
 
 func (d simDB) Raise(
 	ctx context.Context, c ownership.Cliente, t ownership.Token, ended []string,
-) (former store.Fence, settled bool, err error) {
+) (former fence.Fence, settled bool, err error) {
 	process := d.n.process
 	of := map[bool]int{true: 3, false: 30}[c == simUnpaired]
 	if !d.n.sim.scripted && d.n.sim.chance.of(of, d.n.name, "lost", t.String()) == 0 {
 		d.late(t.String(), func() { _, _, _ = d.raiseLocked(c, t, process, ended) }) // the response is lost
-		return store.Fence{}, false, errLost
+		return fence.Fence{}, false, errLost
 	}
 	err = d.call(ctx, "Raise"+c.String(), func() (err error) {
 		former, settled, err = d.raiseLocked(c, t, process, ended)
@@ -102,7 +102,7 @@ func (d simDB) Raise(
 
 func (d simDB) raiseLocked(
 	c ownership.Cliente, t ownership.Token, process ownership.Process, ended []string,
-) (former store.Fence, settled bool, err error) {
+) (former fence.Fence, settled bool, err error) {
 	f := d.fences[c]
 	if f == nil {
 		f = &simFence{settled: true}
@@ -124,7 +124,7 @@ func (d simDB) raiseLocked(
 		d.latest[c] = t
 	}
 	settled = slices.Contains(ended, former.Process.Incarnation)
-	f.former, f.Fence, f.settled = former, store.Fence{Token: t, Process: process}, settled
+	f.former, f.Fence, f.settled = former, fence.Fence{Token: t, Process: process}, settled
 	return former, settled, nil
 }
 
@@ -191,7 +191,7 @@ func (d simDB) Forsake(ctx context.Context, c ownership.Cliente, t ownership.Tok
 	})
 }
 
-func (d simDB) Poll(ctx context.Context) (store.PollResult, error) {
+func (d simDB) Poll(ctx context.Context) (fence.PollResult, error) {
 	heartbeat := func() error {
 		if d.heartbeats[d.n.process.Incarnation] == nil {
 			d.heartbeats[d.n.process.Incarnation] = &simHeartbeat{}
@@ -199,7 +199,7 @@ func (d simDB) Poll(ctx context.Context) (store.PollResult, error) {
 		d.heartbeats[d.n.process.Incarnation].at = time.Now()
 		return nil
 	}
-	st := store.PollResult{Generation: 1, Clientes: make(map[ownership.Cliente]bool)}
+	st := fence.PollResult{Generation: 1, Clientes: make(map[ownership.Cliente]bool)}
 	readFences := func() error {
 		for c, f := range d.fences {
 			if f.Process == d.n.process {
@@ -214,7 +214,7 @@ func (d simDB) Poll(ctx context.Context) (store.PollResult, error) {
 	}
 	for _, step := range steps {
 		if err := d.call(ctx, "Poll", step); err != nil {
-			return store.PollResult{}, err
+			return fence.PollResult{}, err
 		}
 	}
 	return st, nil

@@ -50,7 +50,7 @@ func (d crashingExportStore) UndoExport(ctx context.Context, m importexport.Move
 
 func runExport(t *testing.T, s *store.Store, g *gateway, l *crashPoint) error {
 	t.Helper()
-	e := &importexport.Export{Destination: crashingDestination{g, l}, Store: crashingExportStore{s, l}, Place: "the file", Run: "r"}
+	e := &importexport.Export{Destination: crashingDestination{g, l}, Store: crashingExportStore{s.Exporter, l}, Place: "the file", Run: "r"}
 	_, err := e.Carry(t.Context(), 51)
 	return err
 }
@@ -72,13 +72,13 @@ func TestExportSurvivesCrashAtEachStep(t *testing.T) {
 				if died = err != nil; died && !errors.Is(err, errCrashed) {
 					t.Fatal(err)
 				}
-				if paired, err := s.Paired(t.Context(), 51); err != nil || paired && g.runs() || !died && paired {
+				if paired, err := s.Accounts.Paired(t.Context(), 51); err != nil || paired && g.runs() || !died && paired {
 					t.Fatalf("crash at call %d: at the destination = %v, paired here = %v, %v", n, g.runs(), paired, err)
 				}
 				if err := runExport(t, s, g, &crashPoint{left: -1}); err != nil && died {
 					t.Fatalf("retry after a crash at call %d: %v", n, err)
 				}
-				if paired, err := s.Paired(t.Context(), 51); err != nil || paired || ratchet(g.rows) != 3 {
+				if paired, err := s.Accounts.Paired(t.Context(), 51); err != nil || paired || ratchet(g.rows) != 3 {
 					t.Errorf("crash at call %d: paired here = %v, %v; the destination has ratchet step %d", n, paired, err, ratchet(g.rows))
 				}
 			}
@@ -100,7 +100,7 @@ func TestFailedExportIsUndone(t *testing.T) {
 	}
 	stop(t, s, 51, 10)
 	full := errors.New("disk full")
-	e := &importexport.Export{Destination: fullDisk{&gateway{}, full}, Store: s, Place: "the file", Run: "r"}
+	e := &importexport.Export{Destination: fullDisk{&gateway{}, full}, Store: s.Exporter, Place: "the file", Run: "r"}
 	if _, err := e.Carry(t.Context(), 51); !errors.Is(err, full) {
 		t.Error(err)
 	}
@@ -108,7 +108,7 @@ func TestFailedExportIsUndone(t *testing.T) {
 	if err := runExport(t, s, old, &crashPoint{left: -1}); err == nil || ratchet(old.rows) != 1 {
 		t.Errorf("an old copy was mistaken for the exported account: %v", err)
 	}
-	if paired, err := s.Paired(t.Context(), 51); err != nil || !paired {
+	if paired, err := s.Accounts.Paired(t.Context(), 51); err != nil || !paired {
 		t.Errorf("the account is gone: %v", err)
 	}
 }
@@ -132,14 +132,14 @@ func TestConcurrentExports(t *testing.T) {
 	}
 	stop(t, s, 51, 10)
 	interrupted := func() {
-		e := &importexport.Export{Destination: fullDisk{g, context.Canceled}, Store: s, Place: "the file", Run: "second"}
+		e := &importexport.Export{Destination: fullDisk{g, context.Canceled}, Store: s.Exporter, Place: "the file", Run: "second"}
 		if _, err := e.Carry(t.Context(), 51); !errors.Is(err, context.Canceled) {
 			t.Error(err)
 		}
 	}
-	e := &importexport.Export{Destination: g, Store: hookedExportStore{s, interrupted}, Place: "the file", Run: "first"}
+	e := &importexport.Export{Destination: g, Store: hookedExportStore{s.Exporter, interrupted}, Place: "the file", Run: "first"}
 	_, err := e.Carry(t.Context(), 51)
-	paired, pairedErr := s.Paired(t.Context(), 51)
+	paired, pairedErr := s.Accounts.Paired(t.Context(), 51)
 	if pairedErr != nil || paired == g.runs() || (err == nil) != g.runs() {
 		t.Errorf("paired here = %v, at the destination = %v; errors: %v, %v", paired, g.runs(), err, pairedErr)
 	}

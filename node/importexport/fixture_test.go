@@ -145,7 +145,7 @@ func (g *gateway) Put(_ context.Context, _ types.JID, read func(put func(importe
 // runsHere reports whether a node would start the account.
 func runsHere(t *testing.T, s *store.Store) bool {
 	t.Helper()
-	wanted, err := s.Wanted(t.Context())
+	wanted, err := s.Accounts.Wanted(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -156,18 +156,18 @@ func runsHere(t *testing.T, s *store.Store) bool {
 func stop(t *testing.T, s *store.Store, c ownership.Cliente, revision int64) {
 	t.Helper()
 	token := ownership.Token{Generation: 1, Revision: revision}
-	if _, _, err := s.Raise(t.Context(), c, token, []string{""}); err != nil {
+	if _, _, err := s.Fences.Raise(t.Context(), c, token, []string{""}); err != nil {
 		t.Fatal(err)
 	}
 	hold := ownership.NewHold(context.Background(), c, token, ownership.NewLease(1, time.Now(), time.Hour, time.Second))
 	defer hold.End(ownership.ErrReleased)
 	a := s.Account(hold, nil)
-	if err := a.Desire(t.Context(), account.Stopped); err != nil {
+	if err := a.Container.Desire(t.Context(), account.Stopped); err != nil {
 		t.Fatal(err)
 	}
-	a.Tell(account.Snapshot{State: account.NotInitialized, Stopped: true})
-	a.Written(t.Context())
-	a.Quiesce()
+	a.Reporter.Tell(account.Snapshot{State: account.NotInitialized, Stopped: true})
+	a.Reporter.Written(t.Context())
+	a.Guard.Quiesce()
 }
 
 // crashPoint simulates a crash at one of the calls of a move, either before the call takes effect or right after.

@@ -52,7 +52,7 @@ func (d crashingImportStore) StartImported(ctx context.Context, m importexport.M
 // runImport runs one import command.
 func runImport(t *testing.T, g *gateway, s *store.Store, l *crashPoint, run string) error {
 	t.Helper()
-	i := &importexport.Import{Source: crashingSource{g, l}, Store: crashingImportStore{s, l},
+	i := &importexport.Import{Source: crashingSource{g, l}, Store: crashingImportStore{s.Importer, l},
 		Place: "the file", Run: run, RetireFirst: g.keeps}
 	accounts, err := g.Accounts(t.Context())
 	if err != nil {
@@ -91,7 +91,7 @@ func TestImportSurvivesCrashAtEachStep(t *testing.T) {
 						t.Fatalf("retry after a crash at call %d: %v", n, err)
 					}
 					var rows []importexport.Rows
-					if err := s.ReadRows(t.Context(), importexport.Move{Cliente: 51, JID: ana}, func(r importexport.Rows) error {
+					if err := s.Exporter.ReadRows(t.Context(), importexport.Move{Cliente: 51, JID: ana}, func(r importexport.Rows) error {
 						rows = append(rows, r)
 						return nil
 					}); err != nil {
@@ -111,7 +111,7 @@ func TestImportSurvivesCrashAtEachStep(t *testing.T) {
 func TestUnsafeImportsAreRejected(t *testing.T) {
 	t.Parallel()
 	s := openStore(t)
-	i := &importexport.Import{Source: &gateway{}, Store: s, Place: "the file", Run: "r"}
+	i := &importexport.Import{Source: &gateway{}, Store: s.Importer, Place: "the file", Run: "r"}
 	other := types.JID{User: "5491100000052", Device: 3, Server: types.DefaultUserServer}
 	second := types.JID{User: ana.User, Device: 2, Server: types.DefaultUserServer}
 	if err := runImport(t, &gateway{rows: accountRows(ana, 1)}, s, &crashPoint{left: -1}, "r"); err != nil {
@@ -150,7 +150,7 @@ func TestConcurrentImports(t *testing.T) {
 	t.Parallel()
 	for _, keeps := range []bool{false, true} {
 		s, g := openStore(t), &gateway{rows: accountRows(ana, 1), keeps: keeps}
-		late := &importexport.Import{Source: g, Store: s, Place: "the file", Run: "late", RetireFirst: keeps}
+		late := &importexport.Import{Source: g, Store: s.Importer, Place: "the file", Run: "late", RetireFirst: keeps}
 		accounts, err := g.Accounts(t.Context())
 		if err != nil {
 			t.Fatal(err)
@@ -176,7 +176,7 @@ func TestImportIgnoresInterruptAfterRetire(t *testing.T) {
 	t.Parallel()
 	s, g := openStore(t), &gateway{rows: accountRows(ana, 1)}
 	ctx, interrupt := context.WithCancel(t.Context())
-	i := &importexport.Import{Source: interruptingSource{g, interrupt}, Store: s, Place: "the file", Run: "r"}
+	i := &importexport.Import{Source: interruptingSource{g, interrupt}, Store: s.Importer, Place: "the file", Run: "r"}
 	a, err := i.Find(ctx, []importexport.Account{{JID: ana, PreKeys: 1}}, ana.User, 51)
 	if err == nil {
 		err = i.Carry(ctx, a)

@@ -22,6 +22,13 @@ import (
 	"session-manager/node/ownership"
 	"session-manager/node/session/internal/lookup"
 	"session-manager/node/store"
+	"session-manager/node/store/admin"
+	"session-manager/node/store/contacts"
+	"session-manager/node/store/device"
+	"session-manager/node/store/eventlog"
+	"session-manager/node/store/fence"
+	"session-manager/node/store/purge"
+	"session-manager/node/store/settings"
 )
 
 // tenant is an account that shares its engine and its database with other accounts.
@@ -44,15 +51,15 @@ func (w *world) twoTenants() (ours, theirs tenant) {
 	w.t.Cleanup(func() { _ = db.Close() })
 	link := func(c ownership.Cliente, number string) tenant {
 		hold := newHold(c)
-		_, _, err := db.Raise(w.t.Context(), c, hold.Token(), nil)
+		_, _, err := db.Fences.Raise(w.t.Context(), c, hold.Token(), nil)
 		w.must(err)
 		stored := db.Account(hold, nil)
-		s := w.engine.Start(hold, storeOf(stored))
+		s := w.engine.Start(hold, storeOf(joinParts(stored)))
 		w.t.Cleanup(func() {
 			s.Stop(ownership.ErrReleased)
 			<-s.Done()
 			hold.End(ownership.ErrReleased)
-			stored.Quiesce()
+			stored.Guard.Quiesce()
 		})
 		_, err = w.emu.Scan(w.t.Context(), addPhone(w.t, w, number), w.waitFor(s, account.QRRequired).QR)
 		w.must(err)
@@ -91,7 +98,7 @@ func (a tenant) receive(from string, m phone.Writing) (id string, event map[stri
 	id, err := a.w.emu.Write(from, m)
 	a.w.must(err)
 	a.w.eventually("the event", func() bool {
-		list, _ := a.stored.Events(a.w.t.Context(), 0, 1000)
+		list, _ := a.stored.Log.Events(a.w.t.Context(), 0, 1000)
 		return slices.ContainsFunc(list, func(e account.Event) bool {
 			event = nil
 			return e.Name == account.EventMessage && json.Unmarshal(e.Payload, &event) == nil && event["id"] == id
@@ -177,8 +184,8 @@ var probes = []struct {
 	}},
 	{"read a chat", func(a tenant, p subject) any { return a.countMessages(p.number + "@s.whatsapp.net") }},
 	{"download a file", func(a tenant, p subject) any {
-		_, bySender, err := a.db.File(a.w.t.Context(), a.cliente, p.messageID, p.number+"@s.whatsapp.net", "")
-		_, byChat, chatErr := a.db.File(a.w.t.Context(), a.cliente, p.messageID, "", p.number+"@s.whatsapp.net")
+		_, bySender, err := a.db.Events.File(a.w.t.Context(), a.cliente, p.messageID, p.number+"@s.whatsapp.net", "")
+		_, byChat, chatErr := a.db.Events.File(a.w.t.Context(), a.cliente, p.messageID, "", p.number+"@s.whatsapp.net")
 		return []any{bySender, byChat, err, chatErr}
 	}},
 	{"delete a person's data", func(a tenant, p subject) any {
@@ -192,7 +199,7 @@ var probes = []struct {
 }
 
 func (a tenant) countMessages(chat string) int {
-	list, _, err := chats.Reader{Log: a.db}.Messages(a.w.t.Context(), a.cliente, []string{chat}, "", 10)
+	list, _, err := chats.Reader{Log: chatLog{a.db.Events, a.db.Contacts}}.Messages(a.w.t.Context(), a.cliente, []string{chat}, "", 10)
 	a.w.must(err)
 	return len(list)
 }
@@ -225,7 +232,7 @@ func TestAnAccountLearnsNothingFromAnotherAccount(t *testing.T) {
 		for j, p := range subjects[i] {
 			seen[j] = p.mask(fmt.Sprintf("%+v", probe.try(ours, p)))
 			_, event := ours.receive(p.number, phone.Writing{Text: "hola"})
-			pair, _, err := ours.db.Pair(t.Context(), ours.cliente, []string{p.number + "@s.whatsapp.net", p.lid})
+			pair, _, err := ours.db.Contacts.Pair(t.Context(), ours.cliente, []string{p.number + "@s.whatsapp.net", p.lid})
 			if err != nil || event["phone"] != nil || pair.LID != "" {
 				t.Errorf("%s: the next event has phone %v, and the account has the pair %v, %v", probe.name, event["phone"], pair, err)
 			}
@@ -234,7 +241,7 @@ func TestAnAccountLearnsNothingFromAnotherAccount(t *testing.T) {
 			t.Errorf("%s:\n another account's customer: %s\n a stranger: %s", probe.name, seen[0], seen[1])
 		}
 	}
-	pairs, _, err := ours.db.Pairs(t.Context(), ours.cliente, "", 100)
+	pairs, _, err := ours.db.Contacts.Pairs(t.Context(), ours.cliente, "", 100)
 	pairs = slices.DeleteFunc(pairs, func(p account.Someone) bool { return p.Phone == mine || p.Phone == friend })
 	if len(pairs) > 0 || err != nil {
 		t.Errorf("the account lists %v, %v", pairs, err)
@@ -259,5 +266,35 @@ func TestSendingToAnotherAccountsCustomers(t *testing.T) {
 			t.Errorf("a message to %s shows %+v", chat, got)
 		}
 		ours.receive(number, phone.Writing{Text: "thanks"})
+	}
+}
+
+// chatLog joins the parts of a store that implement chats.Log.
+type chatLog struct {
+	*eventlog.Store
+	*contacts.Directory
+}
+
+// joinParts joins the parts of a stored account.
+func joinParts(a *store.Account) fullStore {
+	return struct {
+		*fence.Guard
+		*contacts.NumberForms
+		*settings.Cache
+		*eventlog.Log
+		*eventlog.MessageReader
+		*eventlog.Files
+		*eventlog.Sends
+		*eventlog.Questions
+		*device.Container
+		*device.Inbox
+		*device.History
+		*device.Timers
+		*purge.Account
+		*admin.Reporter
+		*admin.Restrictions
+	}{
+		a.Guard, a.NumberForms, a.Settings, a.Log, a.Messages, a.Files, a.Sends, a.Questions, a.Container, a.Inbox, a.History, a.Timers,
+		a.Purge, a.Reporter, a.Restrictions,
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	wastore "go.mau.fi/whatsmeow/store"
+	"go.mau.fi/whatsmeow/store/sqlstore"
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
@@ -40,7 +41,7 @@ func TestPairedAgainUnderTheSameJID(t *testing.T) {
 			t.Fatal(err)
 		}
 		rows("0")
-		again, err := a.Device(ctx)
+		again, err := a.Container.Device(ctx)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -52,7 +53,7 @@ func TestPairedAgainUnderTheSameJID(t *testing.T) {
 
 		// WhatsApp gives the JID to a third device, and we haven't learned that the second one is gone.
 		b, _ := own(t, s, 6, 10)
-		third, err := b.Device(ctx)
+		third, err := b.Container.Device(ctx)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -60,11 +61,11 @@ func TestPairedAgainUnderTheSameJID(t *testing.T) {
 		if err := third.Save(ctx); err != nil {
 			t.Fatal(err)
 		}
-		stored, err := b.Device(ctx)
+		stored, err := b.Container.Device(ctx)
 		if err != nil || *stored.NoiseKey.Priv != *third.NoiseKey.Priv {
 			t.Errorf("the former device's keys stay (%v)", err)
 		}
-		if former, err := a.Device(ctx); err != nil || former.ID != nil {
+		if former, err := a.Container.Device(ctx); err != nil || former.ID != nil {
 			t.Errorf("two clientes have one device: %v, %v", former.ID, err)
 		}
 	})
@@ -75,7 +76,7 @@ func TestSlowIsNotCorrupt(t *testing.T) {
 	s, impatient := open(t, url, "n1"), open(t, url+"&options=-c%20statement_timeout%3D2000", "n2")
 	paired(t, s, 5, 10, "5491100000001")
 	a, _ := own(t, impatient, 5, 11)
-	tx, err := s.db.RawDB.Begin()
+	tx, err := s.DB.RawDB.Begin()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -88,7 +89,7 @@ func TestSlowIsNotCorrupt(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if _, err := a.Device(deadline(t)); !errors.Is(err, account.ErrStoreUnavailable) || errors.Is(err, account.ErrCorrupt) {
+	if _, err := a.Container.Device(deadline(t)); !errors.Is(err, account.ErrStoreUnavailable) || errors.Is(err, account.ErrCorrupt) {
 		t.Errorf("a time-out: %v", err)
 	}
 }
@@ -99,15 +100,15 @@ func TestUnreadableRow(t *testing.T) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		paired(t, s, 5, 10, "5491100000001")
 		paired(t, s, 6, 11, "5491100000002")
-		if _, err := s.db.Exec(ctx, "UPDATE whatsmeow_device SET lid = 'a.b.c:x@lid' WHERE jid LIKE '5491100000001%'"); err != nil {
+		if _, err := s.DB.Exec(ctx, "UPDATE whatsmeow_device SET lid = 'a.b.c:x@lid' WHERE jid LIKE '5491100000001%'"); err != nil {
 			t.Fatal(err)
 		}
 		a, _ := own(t, s, 5, 12)
-		if _, err := a.Device(ctx); !errors.Is(err, account.ErrCorrupt) {
+		if _, err := a.Container.Device(ctx); !errors.Is(err, account.ErrCorrupt) {
 			t.Errorf("a row that cannot be read: %v", err)
 		}
 		b, _ := own(t, s, 6, 13)
-		if _, err := b.Device(ctx); err != nil {
+		if _, err := b.Container.Device(ctx); err != nil {
 			t.Errorf("its neighbour: %v", err)
 		}
 	})
@@ -117,15 +118,15 @@ func TestWhatIsNotThereFencesNobody(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, device, hold := paired(t, s, 5, 10, "5491100000001")
-		a.Finish("never reserved", time.Now())
-		a.Quiesce()
-		if _, ok, err := a.StoredSend(ctx, "never reserved"); ok || err != nil {
+		a.Sends.Finish("never reserved", time.Now())
+		a.Guard.Quiesce()
+		if _, ok, err := a.Sends.StoredSend(ctx, "never reserved"); ok || err != nil {
 			t.Errorf("standing: %v, %v", ok, err)
 		}
 		if err := errors.Join(
 			device.PreKeys.RemovePreKey(ctx, 999),
 			device.EventBuffer.ClearBufferedEventPlaintext(ctx, [32]byte{9}),
-			a.PutIncoming(ctx, account.Incoming{MessageID: "no payload"}),
+			a.Inbox.PutIncoming(ctx, account.Incoming{MessageID: "no payload"}),
 			hold.Check(time.Now()),
 		); err != nil {
 			t.Error(err)
@@ -168,16 +169,16 @@ func TestDeviceIsAsWhatsmeowReadsIt(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		_, device, _ := paired(t, s, 5, 10, "5491100000001")
-		if _, err := s.db.Exec(ctx, `UPDATE whatsmeow_device SET lid = '7@lid', platform = 'android', business_name = 'b', push_name = 'p',
+		if _, err := s.DB.Exec(ctx, `UPDATE whatsmeow_device SET lid = '7@lid', platform = 'android', business_name = 'b', push_name = 'p',
 			facebook_uuid = '0b1c7e2e-6b0c-4a4c-9d0a-3f0d6f1f1f11', lid_migration_ts = 17, companion_meta_nonce = 'n'`); err != nil {
 			t.Fatal(err)
 		}
 		a, _ := own(t, s, 5, 11)
-		got, err := a.Device(ctx)
+		got, err := a.Container.Device(ctx)
 		if err != nil {
 			t.Fatal(err)
 		}
-		want, err := a.container.GetDevice(ctx, *device.ID)
+		want, err := sqlstore.NewWithWrappedDB(s.DB.Database, nil).GetDevice(ctx, *device.ID)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -199,10 +200,10 @@ func TestUploadedPreKeyCount(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		_, device, _ := paired(t, s, 5, 10, "5491100000001")
-		if a, _ := own(t, s, 5, 10); a.Unproven() {
+		if a, _ := own(t, s, 5, 10); a.Container.Unproven() {
 			t.Error("nothing was read yet")
-		} else if _, err := a.Device(ctx); err != nil || !a.Unproven() {
-			t.Errorf("linked, and never logged in: %v, %v", a.Unproven(), err)
+		} else if _, err := a.Container.Device(ctx); err != nil || !a.Container.Unproven() {
+			t.Errorf("linked, and never logged in: %v, %v", a.Container.Unproven(), err)
 		}
 		if _, err := device.PreKeys.GetOrGenPreKeys(ctx, 12); err != nil {
 			t.Fatal(err)
@@ -211,9 +212,9 @@ func TestUploadedPreKeyCount(t *testing.T) {
 			t.Fatal(err)
 		}
 		a, _ := own(t, s, 5, 11)
-		device, err := a.Device(ctx)
-		if err != nil || a.Unproven() {
-			t.Fatalf("unproven: %v, %v", a.Unproven(), err)
+		device, err := a.Container.Device(ctx)
+		if err != nil || a.Container.Unproven() {
+			t.Fatalf("unproven: %v, %v", a.Container.Unproven(), err)
 		}
 		for _, want := range []int{7, 7} {
 			if n, err := device.PreKeys.UploadedPreKeyCount(ctx); err != nil || n != want {

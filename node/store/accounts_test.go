@@ -11,6 +11,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
+	"session-manager/node/store/fence"
 )
 
 // TestDesiredOutlivesItsOwner checks that whoever loads the account next respects the state that an operator wants.
@@ -31,19 +32,19 @@ func TestDesiredOutlivesItsOwner(t *testing.T) {
 			{account.Running, 1, func(err error) bool { return err == nil }},
 			{account.Deleted, 0, func(err error) bool { return errors.Is(err, account.ErrDeleted) }},
 		} {
-			if err := a.Desire(ctx, row.want); err != nil {
+			if err := a.Container.Desire(ctx, row.want); err != nil {
 				t.Fatal(err)
 			}
 			next, _ := own(t, s, 5, 2)
-			if _, err := next.Device(ctx); !row.ok(err) {
+			if _, err := next.Container.Device(ctx); !row.ok(err) {
 				t.Errorf("%s: %v", row.want, err)
 			}
-			if all, err := s.Wanted(ctx); err != nil || len(all) != row.wanted {
+			if all, err := s.Accounts.Wanted(ctx); err != nil || len(all) != row.wanted {
 				t.Errorf("%s: wanted %v, %v", row.want, all, err)
 			}
 			a = next
 		}
-		if doomed, err := s.Doomed(ctx); err != nil || len(doomed) != 1 {
+		if doomed, err := s.Accounts.Doomed(ctx); err != nil || len(doomed) != 1 {
 			t.Errorf("to be deleted: %v, %v", doomed, err)
 		}
 	})
@@ -55,27 +56,27 @@ func TestNothingIsStoredForTheDeleted(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, hold := own(t, s, 5, 1)
-		if err := s.PutWebhook(ctx, account.Webhook{ID: "wh_all", Enabled: true}, account.From{}); err != nil {
+		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_all", Enabled: true}, account.From{}); err != nil {
 			t.Fatal(err)
 		}
-		if err := a.Put(ctx, account.EventStatus, time.Now(), []byte("{}")); err != nil {
+		if err := a.Log.Put(ctx, account.EventStatus, time.Now(), []byte("{}")); err != nil {
 			t.Fatal(err)
 		}
 		waiting := func() int {
-			all, err := s.Backlog(ctx, 0)
+			all, err := s.Accounts.Backlog(ctx, 0)
 			if err != nil {
 				t.Fatal(err)
 			}
 			return len(all)
 		}
-		device, err := a.Device(ctx)
+		device, err := a.Container.Device(ctx)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := a.Desire(ctx, account.Running); err != nil || waiting() != 1 {
+		if err := a.Container.Desire(ctx, account.Running); err != nil || waiting() != 1 {
 			t.Fatalf("%d clientes have events to be delivered, %v", waiting(), err)
 		}
-		if err := a.Desire(ctx, account.Deleted); err != nil || waiting() != 0 {
+		if err := a.Container.Desire(ctx, account.Deleted); err != nil || waiting() != 0 {
 			t.Errorf("%d have when it is being deleted, %v", waiting(), err)
 		}
 		device.ID, device.Account = &types.JID{User: "549110000", Device: 1, Server: types.DefaultUserServer}, &waAdv.ADVSignedDeviceIdentity{}
@@ -83,13 +84,13 @@ func TestNothingIsStoredForTheDeleted(t *testing.T) {
 			t.Errorf("a new device: %v", err)
 		}
 		try := func() (webhook, settings error) {
-			_, settings = s.ChangeSettings(ctx, 5, func(set *account.Settings) error { set.MarkRead = true; return nil })
-			return s.PutWebhook(ctx, account.Webhook{ID: "wh_1", Cliente: 5, Enabled: true}, account.From{}), settings
+			_, settings = s.Settings.ChangeSettings(ctx, 5, func(set *account.Settings) error { set.MarkRead = true; return nil })
+			return s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_1", Cliente: 5, Enabled: true}, account.From{}), settings
 		}
 		if webhook, settings := try(); !errors.Is(webhook, account.ErrDeleted) || !errors.Is(settings, account.ErrDeleted) {
 			t.Errorf("a webhook: %v; settings: %v", webhook, settings)
 		}
-		if err := s.Erase(ctx, 5, hold.Token()); err != nil {
+		if err := s.Eraser.Erase(ctx, 5, hold.Token()); err != nil {
 			t.Fatal(err)
 		}
 		if webhook, settings := try(); webhook != nil || settings != nil {
@@ -106,31 +107,31 @@ func TestErase(t *testing.T) {
 		ctx := deadline(t)
 		a, device, hold := paired(t, s, 5, 1, "549110000")
 		seed(t, a, device)
-		if err := a.PutIncoming(ctx, account.Incoming{MessageID: "M", Sender: "900@lid", Timestamp: time.Now()}); err != nil {
+		if err := a.Inbox.PutIncoming(ctx, account.Incoming{MessageID: "M", Sender: "900@lid", Timestamp: time.Now()}); err != nil {
 			t.Fatal(err)
 		}
-		if err := a.Put(ctx, account.EventStatus, time.Now(), []byte("{}")); err != nil {
+		if err := a.Log.Put(ctx, account.EventStatus, time.Now(), []byte("{}")); err != nil {
 			t.Fatal(err)
 		}
-		if err := s.PutWebhook(ctx, account.Webhook{ID: "wh_1", Cliente: 5, Enabled: true}, account.From{}); err != nil {
+		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_1", Cliente: 5, Enabled: true}, account.From{}); err != nil {
 			t.Fatal(err)
 		}
-		a.Tell(account.Snapshot{State: account.Ready})
-		before := dump(t, s)
-		err := s.Erase(ctx, 5, ownership.Token{Generation: 1, Revision: 99})
-		if !errors.Is(err, ownership.ErrFenced) || !strings.Contains(dump(t, s), "wh_1") {
-			t.Errorf("under another token: %v\n%s", err, dump(t, s))
+		a.Reporter.Tell(account.Snapshot{State: account.Ready})
+		before := dumpTables(t, s)
+		err := s.Eraser.Erase(ctx, 5, ownership.Token{Generation: 1, Revision: 99})
+		if !errors.Is(err, ownership.ErrFenced) || !strings.Contains(dumpTables(t, s), "wh_1") {
+			t.Errorf("under another token: %v\n%s", err, dumpTables(t, s))
 		}
 		for _, met := range []string{"whatsmeow_contacts (our_jid, their_jid)", "whatsmeow_sessions (our_jid, their_id)"} { // batches
-			if _, err := s.db.Exec(ctx, "INSERT INTO "+met+` WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 5000)
+			if _, err := s.DB.Exec(ctx, "INSERT INTO "+met+` WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 5000)
 				SELECT jid, 'person ' || i FROM clientes, n`); err != nil {
 				t.Fatal(err)
 			}
 		}
-		last := a.events.last
+		last := lastSequence(t, s, 5)
 		hold.End(account.ErrDeleted)
-		a.Quiesce()
-		if err := s.Erase(ctx, 5, hold.Token()); err != nil {
+		a.Guard.Quiesce()
+		if err := s.Eraser.Erase(ctx, 5, hold.Token()); err != nil {
 			t.Fatal(err)
 		}
 		clean(t, s)
@@ -141,12 +142,12 @@ func TestErase(t *testing.T) {
 				t.Errorf("%s rows of %s are left of\n%s", rows[0], table, before)
 			}
 		}
-		if _, ok, err := s.Fence(ctx, 5); !ok || err != nil {
+		if _, ok, err := fence.Current(ctx, s.DB, 5); !ok || err != nil {
 			t.Errorf("the fence is gone: %v", err)
 		}
 		next, _ := own(t, s, 5, 2)
-		if err := next.Put(ctx, account.EventStatus, time.Now(), []byte("{}")); err != nil || next.events.last <= last {
-			t.Errorf("the log begins anew with number %d, after %d: %v", next.events.last, last, err)
+		if err := next.Log.Put(ctx, account.EventStatus, time.Now(), []byte("{}")); err != nil || lastSequence(t, s, 5) <= last {
+			t.Errorf("the log begins anew with number %d, after %d: %v", lastSequence(t, s, 5), last, err)
 		}
 	})
 }
@@ -157,10 +158,10 @@ func TestDesiredOfUnreadableAccounts(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, _, _ := paired(t, s, 5, 1, "549110000")
-		if _, err := s.db.Exec(ctx, "UPDATE whatsmeow_device SET lid = 'a.b.c:x@lid'"); err != nil {
+		if _, err := s.DB.Exec(ctx, "UPDATE whatsmeow_device SET lid = 'a.b.c:x@lid'"); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := a.Device(ctx); !errors.Is(err, account.ErrCorrupt) {
+		if _, err := a.Container.Device(ctx); !errors.Is(err, account.ErrCorrupt) {
 			t.Fatal(err)
 		}
 		for want, is := range map[account.Desired]func(error) bool{
@@ -170,10 +171,10 @@ func TestDesiredOfUnreadableAccounts(t *testing.T) {
 				return errors.As(err, &halted) && halted.Phone != ""
 			},
 		} {
-			if err := a.Desire(ctx, want); err != nil {
+			if err := a.Container.Desire(ctx, want); err != nil {
 				t.Fatal(err)
 			}
-			if _, err := a.Device(ctx); !is(err) {
+			if _, err := a.Container.Device(ctx); !is(err) {
 				t.Errorf("%s: %v", want, err)
 			}
 		}
@@ -186,21 +187,21 @@ func TestUnconfirmedLogoutOutlivesItsOwner(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, _ := own(t, s, 5, 1)
-		if err := a.Desire(ctx, account.Stopped); err != nil {
+		if err := a.Container.Desire(ctx, account.Stopped); err != nil {
 			t.Fatal(err)
 		}
-		a.Tell(account.Snapshot{State: account.NotInitialized, Unconfirmed: true})
-		a.Written(ctx)
+		a.Reporter.Tell(account.Snapshot{State: account.NotInitialized, Unconfirmed: true})
+		a.Reporter.Written(ctx)
 		next, _ := own(t, s, 5, 2)
 		var stopped *account.StoppedError
-		if _, err := next.Device(ctx); !errors.As(err, &stopped) || !stopped.Unconfirmed {
+		if _, err := next.Container.Device(ctx); !errors.As(err, &stopped) || !stopped.Unconfirmed {
 			t.Errorf("%+v, %v", stopped, err)
 		}
-		if err := next.Desire(ctx, account.Running); err != nil {
+		if err := next.Container.Desire(ctx, account.Running); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := next.Device(ctx); err != nil || !next.Last().Unconfirmed {
-			t.Errorf("%+v, %v", next.Last(), err)
+		if _, err := next.Container.Device(ctx); err != nil || !next.Container.Last().Unconfirmed {
+			t.Errorf("%+v, %v", next.Container.Last(), err)
 		}
 	})
 }
@@ -210,18 +211,18 @@ func TestPairingEndsADeletion(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, _ := own(t, s, 5, 1)
-		device, err := a.Device(ctx)
+		device, err := a.Container.Device(ctx)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := s.db.Exec(ctx, "UPDATE clientes SET desired = 'deleted'"); err != nil {
+		if _, err := s.DB.Exec(ctx, "UPDATE clientes SET desired = 'deleted'"); err != nil {
 			t.Fatal(err)
 		}
 		pairAs(t, device, "549110000")
-		if wanted, err := s.Wanted(ctx); err != nil || len(wanted) != 1 {
+		if wanted, err := s.Accounts.Wanted(ctx); err != nil || len(wanted) != 1 {
 			t.Errorf("%v, %v", wanted, err)
 		}
-		if known, err := s.Known(ctx, 5); !known || err != nil {
+		if known, err := s.Accounts.Known(ctx, 5); !known || err != nil {
 			t.Errorf("%v, %v", known, err)
 		}
 	})
@@ -234,11 +235,11 @@ func TestAccountsAreListed(t *testing.T) {
 		ctx := deadline(t)
 		a, _, _ := paired(t, s, 5, 1, "549110000")
 		b, hold := own(t, s, 6, 1)
-		a.Tell(account.Snapshot{State: account.Reconnecting})
-		a.Tell(account.Snapshot{State: account.Ready, Name: "Ana"})
-		b.Tell(account.Snapshot{State: account.QRRequired, QR: "a secret"})
+		a.Reporter.Tell(account.Snapshot{State: account.Reconnecting})
+		a.Reporter.Tell(account.Snapshot{State: account.Ready, Name: "Ana"})
+		b.Reporter.Tell(account.Snapshot{State: account.QRRequired, QR: "a secret"})
 		for {
-			all, err := s.Accounts(ctx, 0, 10)
+			all, err := s.Accounts.Accounts(ctx, 0, 10)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -247,24 +248,24 @@ func TestAccountsAreListed(t *testing.T) {
 			}
 			time.Sleep(10 * time.Millisecond) // wait until they are collected
 		}
-		all, err := s.Accounts(ctx, 5, 10)
-		if err != nil || len(all) != 1 || all[0].Cliente != 6 || all[0].Incarnation != s.process.Incarnation {
+		all, err := s.Accounts.Accounts(ctx, 5, 10)
+		if err != nil || len(all) != 1 || all[0].Cliente != 6 || all[0].Incarnation != s.DB.Process.Incarnation {
 			t.Errorf("%+v, %v", all, err)
 		}
-		one, ok, err := s.Entry(ctx, 5)
+		one, ok, err := s.Accounts.Entry(ctx, 5)
 		if err != nil || !ok || one.Phone != "+549110000" || one.Desired != account.Running || one.Last.State != account.Ready {
 			t.Errorf("%+v, %v, %v", one, ok, err)
 		}
-		if _, ok, err := s.Entry(ctx, 7); ok || err != nil {
+		if _, ok, err := s.Accounts.Entry(ctx, 7); ok || err != nil {
 			t.Errorf("one that there is not: %v, %v", ok, err)
 		}
 		hold.End(ownership.ErrReleased)
-		b.Quiesce()
-		b.Tell(account.Snapshot{State: account.Error}) // a session that has ended no longer reports anything
-		if err := s.PutWebhook(ctx, account.Webhook{ID: "wh_1"}, account.From{}); err != nil {
+		b.Guard.Quiesce()
+		b.Reporter.Tell(account.Snapshot{State: account.Error}) // a session that has ended no longer reports anything
+		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_1"}, account.From{}); err != nil {
 			t.Fatal(err)
 		}
-		if q, err := s.Queues(ctx, 5); err != nil || q != (account.Queues{DisabledWebhooks: 1}) {
+		if q, err := s.Accounts.Queues(ctx, 5); err != nil || q != (account.Queues{DisabledWebhooks: 1}) {
 			t.Errorf("%+v, %v", q, err)
 		}
 	})

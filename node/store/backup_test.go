@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"session-manager/node/ownership"
+	"session-manager/node/store/dump"
 )
 
 // TestCounterAdvancesWhenDue checks that the counter advances at most once in a while, also after the clock was set back.
@@ -18,12 +19,12 @@ func TestCounterAdvancesWhenDue(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := born(t, url), deadline(t)
 		for step, want := range []int64{1, 0, 2, 0, 3, 0} {
-			if n, err := s.Count(ctx); err != nil || n != want {
+			if n, err := s.Identity.Count(ctx); err != nil || n != want {
 				t.Errorf("step %d: %d, %v; want %d", step, n, err, want)
 			}
 			if want == 0 {
 				shift := map[int]string{1: "- 10001000", 3: "+ 3600000000"}[step] // SQLite's clock has milliseconds
-				if _, err := s.db.Exec(ctx, "UPDATE birth SET counted_at = counted_at "+shift); err != nil {
+				if _, err := s.DB.Exec(ctx, "UPDATE birth SET counted_at = counted_at "+shift); err != nil {
 					t.Fatal(err)
 				}
 			}
@@ -41,7 +42,7 @@ func TestAcceptedBackupHasNoOldKeys(t *testing.T) {
 		load(t, url, "700ff08")
 		s, ctx := open(t, url, "n2"), deadline(t)
 		running, _ := own(t, s, 5, 21)
-		device, err := running.Device(ctx)
+		device, err := running.Container.Device(ctx)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -52,7 +53,7 @@ func TestAcceptedBackupHasNoOldKeys(t *testing.T) {
 		if err := device.PreKeys.MarkPreKeysAsUploaded(ctx, keys[3].KeyID); err != nil {
 			t.Fatal(err)
 		}
-		id, err := s.AcceptBackup(ctx)
+		id, err := s.Backups.AcceptBackup(ctx)
 		if err != nil || id.Generation != 2 {
 			t.Fatalf("%+v, %v", id, err)
 		}
@@ -63,7 +64,7 @@ func TestAcceptedBackupHasNoOldKeys(t *testing.T) {
 			t.Errorf("%+v", b)
 		}
 		for range 2 { // two nodes start
-			if err := s.BindBackup(ctx, 7, 99); err != nil {
+			if err := s.Identity.BindBackup(ctx, 7, 99); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -72,7 +73,7 @@ func TestAcceptedBackupHasNoOldKeys(t *testing.T) {
 		}
 
 		a, _ := ownUnder(t, s, 5, ownership.Token{Generation: 8, Revision: 1})
-		if device, err = a.Device(ctx); err != nil || device.ID.User != "5491100000001" {
+		if device, err = a.Container.Device(ctx); err != nil || device.ID.User != "5491100000001" {
 			t.Fatalf("device %+v, %v", device, err)
 		}
 		ratchet, err1 := device.Sessions.GetSession(ctx, "them:2")
@@ -83,7 +84,7 @@ func TestAcceptedBackupHasNoOldKeys(t *testing.T) {
 		if err := errors.Join(err1, err2, err3, err4, err5); err != nil {
 			t.Fatal(err)
 		}
-		if ratchet != nil || sender != nil || kept == nil || dropped != nil || next.KeyID <= keys[4].KeyID+skippedPreKeys {
+		if ratchet != nil || sender != nil || kept == nil || dropped != nil || next.KeyID <= keys[4].KeyID+dump.SkippedPreKeys {
 			t.Errorf("ratchet %q, sender key %q, prekeys %v, %v, next %d", ratchet, sender, kept, dropped, next.KeyID)
 		}
 		if n := column(t, s, "SELECT count(*) FROM whatsmeow_sessions"); !slices.Equal(n, []string{"0"}) {
@@ -99,16 +100,16 @@ func TestBackupIsMarked(t *testing.T) {
 		s, ctx := open(t, url, "n2"), deadline(t)
 		file := filepath.Join(t.TempDir(), "it's a backup")
 		restored := "sqlite:" + file
-		if s.Kind() == "postgres" {
+		if s.DB.Kind() == "postgres" {
 			restored = databases.URL(t)
 			dumpAndRestore(ctx, t, s, file, restored)
-		} else if err := s.Backup(ctx, file); err != nil {
+		} else if err := s.Backups.Backup(ctx, file); err != nil {
 			t.Fatal(err)
 		}
-		if info, err := os.Stat(file); err != nil || s.Kind() == "sqlite" && info.Mode().Perm() != 0o600 {
+		if info, err := os.Stat(file); err != nil || s.DB.Kind() == "sqlite" && info.Mode().Perm() != 0o600 {
 			t.Errorf("%v, %v", info, err)
 		}
-		if err := s.Backup(ctx, file); err == nil || !strings.Contains(err.Error(), "name a new file") {
+		if err := s.Backups.Backup(ctx, file); err == nil || !strings.Contains(err.Error(), "name a new file") {
 			t.Errorf("a second backup to the same file: %v", err)
 		}
 		b := open(t, restored, "n3")
@@ -124,7 +125,7 @@ func TestBackupIsMarked(t *testing.T) {
 // dumpAndRestore runs the command that DumpCommand names, and restores the file.
 func dumpAndRestore(ctx context.Context, t *testing.T, s *Store, file, into string) {
 	t.Helper()
-	command, err := s.DumpCommand(ctx, file)
+	command, err := s.Backups.DumpCommand(ctx, file)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -67,11 +67,11 @@ func expiringTables(t *testing.T, s *Store, a *Account) map[string]expiry {
 		return func(ctx context.Context) error { _, err := forget(ctx, time.Hour); return err }
 	}
 	sweep := func(context.Context) error { sweepAll(t, s, 100); return nil }
-	putAct := func(ctx context.Context) error { return s.PutAct(ctx, account.Act{At: time.Now()}) }
-	putForm := func(ctx context.Context) error { return a.PutForm(ctx, "541100000003", "5491100000003") }
-	putEvent := func(ctx context.Context) error { return a.Put(ctx, "call.received", time.Now(), []byte("{}")) }
+	putAct := func(ctx context.Context) error { return s.Audit.PutAct(ctx, account.Act{At: time.Now()}) }
+	putForm := func(ctx context.Context) error { return a.NumberForms.PutForm(ctx, "541100000003", "5491100000003") }
+	putEvent := func(ctx context.Context) error { return a.Log.Put(ctx, "call.received", time.Now(), []byte("{}")) }
 	forgetHashes := func(ctx context.Context) error {
-		device, err := a.Device(ctx)
+		device, err := a.Container.Device(ctx)
 		if err != nil {
 			return err
 		}
@@ -80,21 +80,21 @@ func expiringTables(t *testing.T, s *Store, a *Account) map[string]expiry {
 	return map[string]expiry{
 		"acts":              {"id = '0'", putAct},
 		"api_keys":          {"expires_at = 1", sweep}, // operators revoke the keys that don't expire
-		"crashes":           {"rests_until = 1", atOnce(s.ForgetCrashes)},
-		"dead_letters":      {"number = 1", inBatches(s.ForgetDeadLetters)},
-		"events":            {"created_at = 1", inBatches(s.ForgetEvents)},
-		"files":             {"created_at = 1", inBatches(s.ForgetFiles)},
-		"forgotten_devices": {"", inBatches(s.ForgetDevices)},
-		"notes":             {"noted_at = 1, touched_at = 1", atOnce(s.ForgetNotes)},
+		"crashes":           {"rests_until = 1", atOnce(s.Pruner.ForgetCrashes)},
+		"dead_letters":      {"number = 1", inBatches(s.Pruner.ForgetDeadLetters)},
+		"events":            {"created_at = 1", inBatches(s.Pruner.ForgetEvents)},
+		"files":             {"created_at = 1", inBatches(s.Pruner.ForgetFiles)},
+		"forgotten_devices": {"", inBatches(s.Eraser.ForgetDevices)},
+		"notes":             {"noted_at = 1, touched_at = 1", atOnce(s.Pruner.ForgetNotes)},
 		"number_forms":      {"checked_at = 1", putForm},
 		"outbox":            {"", putEvent}, // only old releases inserted rows, and the owner moves them to events
 		"probes":            {"", sweep},
-		"questions":         {"asked_at = 1", inBatches(s.ForgetQuestions)},
-		"sends":             {"created_at = 1, sent_at = 1", inBatches(s.ForgetSends)},
+		"questions":         {"asked_at = 1", inBatches(s.Pruner.ForgetQuestions)},
+		"sends":             {"created_at = 1, sent_at = 1", inBatches(s.Pruner.ForgetSends)},
 
 		"whatsmeow_event_buffer":    {"insert_timestamp = 1", forgetHashes},
 		"whatsmeow_message_secrets": {"expires_at = 1", sweep},
-		"whatsmeow_retry_buffer":    {"timestamp = 1", inBatches(s.ForgetTexts)},
+		"whatsmeow_retry_buffer":    {"timestamp = 1", inBatches(s.Pruner.ForgetTexts)},
 	}
 }
 
@@ -143,7 +143,7 @@ func TestEveryTableIsBounded(t *testing.T) {
 func checkDeclared(t *testing.T, s *Store, expiring map[string]expiry) {
 	t.Helper()
 	query := "SELECT table_name FROM information_schema.tables WHERE table_schema = current_schema()"
-	if s.Kind() == "sqlite" {
+	if s.DB.Kind() == "sqlite" {
 		query = "SELECT name FROM sqlite_master WHERE type = 'table' AND name NOT LIKE 'sqlite_%'"
 	}
 	tables := column(t, s, query)
@@ -154,7 +154,8 @@ func checkDeclared(t *testing.T, s *Store, expiring map[string]expiry) {
 	for _, table := range tables {
 		if !slices.Contains(declared, table) {
 			t.Errorf("Nothing says why the table %s cannot grow forever. Declare it in node/store/bounds_test.go. If it gains rows with "+
-				"messages, requests or time, first delete the old ones in batches from node/cluster/reconcile/retention.go, as ForgetFiles does.", table)
+				"messages, requests or time, first delete the old ones in batches from node/cluster/reconcile/retention.go, as ForgetFiles does.",
+				table)
 		}
 	}
 	for _, table := range declared {
@@ -169,7 +170,7 @@ func primaryKey(t *testing.T, s *Store, table string) string {
 	t.Helper()
 	query := "SELECT attname FROM pg_index JOIN pg_attribute ON attrelid = indrelid AND attnum = ANY (indkey) " +
 		"WHERE indisprimary AND indrelid = '" + table + "'::regclass ORDER BY array_position(indkey::int2[], attnum)"
-	if s.Kind() == "sqlite" {
+	if s.DB.Kind() == "sqlite" {
 		query = "SELECT name FROM pragma_table_info('" + table + "') WHERE pk > 0 ORDER BY pk"
 	}
 	return strings.Join(column(t, s, query), " ")

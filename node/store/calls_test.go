@@ -15,7 +15,7 @@ func TestTheNextOwnerKnowsWhichCallRings(t *testing.T) {
 		a, _, _ := paired(t, s, 5, 10, "5491100000001")
 		put := func(a *Account, id, event string) {
 			t.Helper()
-			if err := a.PutIncoming(ctx, account.Incoming{
+			if err := a.Inbox.PutIncoming(ctx, account.Incoming{
 				MessageID: id, Sender: eva.lid.String(), SenderAlt: eva.pn.String(), Timestamp: time.Now(), Event: event,
 				JSON: []byte(`{"id":"` + id + `"}`),
 			}); err != nil {
@@ -26,11 +26,11 @@ func TestTheNextOwnerKnowsWhichCallRings(t *testing.T) {
 		put(a, "CAB", account.EventCall)
 		put(a, "CAB ended", account.EventCallEnded)
 		next, _ := own(t, s, 5, 20)
-		if got, err := next.RingingCall(ctx, "AB"); err != nil || string(got) != `{"id":"AB"}` {
+		if got, err := next.Messages.RingingCall(ctx, "AB"); err != nil || string(got) != `{"id":"AB"}` {
 			t.Errorf("%s, %v", got, err)
 		}
 		for _, id := range []string{"CAB", "B", "%", ""} {
-			if got, err := next.RingingCall(ctx, id); !errors.Is(err, account.ErrNoCall) {
+			if got, err := next.Messages.RingingCall(ctx, id); !errors.Is(err, account.ErrNoCall) {
 				t.Errorf("%q: %s, %v", id, got, err)
 			}
 		}

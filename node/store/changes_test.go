@@ -6,14 +6,15 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/store/database"
 )
 
 // insertEvent stores an event of account 5 under a given sequence number, as if it were age old.
 func insertEvent(t *testing.T, s *Store, sequence int64, name, payload string, age time.Duration) {
 	t.Helper()
-	if _, err := s.db.Exec(deadline(t), `INSERT INTO events
+	if _, err := s.DB.Exec(deadline(t), `INSERT INTO events
 		(cliente, sequence, id, event, happened_at, payload, node, generation, revision, created_at)
-		VALUES (5, $1, 'evt', $2, 1, $3, 'n1', 1, 1, $4)`, sequence, name, payload, micros(time.Now().Add(-age))); err != nil {
+		VALUES (5, $1, 'evt', $2, 1, $3, 'n1', 1, 1, $4)`, sequence, name, payload, database.Micros(time.Now().Add(-age))); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -44,9 +45,9 @@ func TestChangesOfAMessage(t *testing.T) {
 			insertEvent(t, s, sequence, name, change, 0)
 		}
 		insertEvent(t, s, 50_000, account.EventRevoked, `{"refers_to":{"id":"MM"}}`, 0)
-		expectSequences(t, 45_000, 10_002, 3)(a.Changes(ctx, "M", 2))
-		expectSequences(t, 45_000)(a.Changes(ctx, "M", 44_000))
-		expectSequences(t)(a.Changes(ctx, "M", 46_000))
+		expectSequences(t, 45_000, 10_002, 3)(a.Messages.Changes(ctx, "M", 2))
+		expectSequences(t, 45_000)(a.Messages.Changes(ctx, "M", 44_000))
+		expectSequences(t)(a.Messages.Changes(ctx, "M", 46_000))
 	})
 }
 
@@ -60,8 +61,8 @@ func TestRecentMessagesOfAChat(t *testing.T) {
 		insertEvent(t, s, 3, account.EventAck, in(ana), 0)
 		insertEvent(t, s, 4, account.EventMessage, in(bea), 0)
 		insertEvent(t, s, 5, account.EventMessage, in(anaLID), 0)
-		expectSequences(t, 5, 2)(a.RecentMessages(ctx, time.Hour, ana, anaLID))
-		expectSequences(t, 4)(a.RecentMessages(ctx, time.Hour, bea))
+		expectSequences(t, 5, 2)(a.Messages.RecentMessages(ctx, time.Hour, ana, anaLID))
+		expectSequences(t, 4)(a.Messages.RecentMessages(ctx, time.Hour, bea))
 	})
 }
 
@@ -73,14 +74,14 @@ func TestOwnChangesAndTheirAcks(t *testing.T) {
 		if _, err := reserve(ctx, a, stores, account.Send{Key: "k", MessageID: "E", Event: "{}", EventName: account.EventEdited}); err != nil {
 			t.Fatal(err)
 		}
-		if err := a.PutIncoming(ctx, incoming("R", ana, "", account.EventReaction)); err != nil {
+		if err := a.Inbox.PutIncoming(ctx, incoming("R", ana, "", account.EventReaction)); err != nil {
 			t.Fatal(err)
 		}
-		expectSequences(t, 1)(a.EventsWithID(ctx, "E"))
-		expectSequences(t, 2)(a.EventsWithID(ctx, "R", ana))
-		expectSequences(t)(a.EventsWithID(ctx, "R", bea))
-		a.Receipt(account.Receipt{MessageIDs: []string{"E"}, Chat: ana, Ack: account.AckServer, At: time.Now()})
-		if acks, err := a.Acks(ctx, "E", "UNSENT"); err != nil || len(acks) != 1 || acks["E"] != account.AckServer {
+		expectSequences(t, 1)(a.Messages.EventsWithID(ctx, "E"))
+		expectSequences(t, 2)(a.Messages.EventsWithID(ctx, "R", ana))
+		expectSequences(t)(a.Messages.EventsWithID(ctx, "R", bea))
+		a.Log.Receipt(account.Receipt{MessageIDs: []string{"E"}, Chat: ana, Ack: account.AckServer, At: time.Now()})
+		if acks, err := a.Messages.Acks(ctx, "E", "UNSENT"); err != nil || len(acks) != 1 || acks["E"] != account.AckServer {
 			t.Errorf("got %v, %v", acks, err)
 		}
 	})

@@ -9,14 +9,14 @@ import (
 	"time"
 
 	"session-manager/node/account"
-	"session-manager/node/events/chats"
+	"session-manager/node/store/eventlog"
 )
 
 // TestBack checks that a log is read backwards, within the numbers that are asked for, and only where a payload has one of the words.
 func TestBack(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
-		if first, last, err := s.Numbers(ctx, 5); first != 0 || last != 0 || err != nil {
+		if first, last, err := s.Events.Numbers(ctx, 5); first != 0 || last != 0 || err != nil {
 			t.Errorf("an empty log has %d to %d, %v", first, last, err)
 		}
 		a, _ := own(t, s, 5, 10)
@@ -24,17 +24,17 @@ func TestBack(t *testing.T) {
 		for i, chat := range []string{"111", "222", "333", "111"} {
 			in := incoming(fmt.Sprint("M", i), ana, "", "message")
 			in.JSON = []byte(`{"chat":"` + chat + `"}`)
-			if err := a.PutIncoming(ctx, in); err != nil {
+			if err := a.Inbox.PutIncoming(ctx, in); err != nil {
 				t.Fatal(err)
 			}
-			if err := other.PutIncoming(ctx, in); err != nil {
+			if err := other.Inbox.PutIncoming(ctx, in); err != nil {
 				t.Fatal(err)
 			}
 		}
-		if err := a.Put(ctx, account.EventStatus, time.Now(), []byte(`{"chat":"111"}`)); err != nil {
+		if err := a.Log.Put(ctx, account.EventStatus, time.Now(), []byte(`{"chat":"111"}`)); err != nil {
 			t.Fatal(err)
 		}
-		if first, last, err := s.Numbers(ctx, 5); first != 1 || last != 5 || err != nil {
+		if first, last, err := s.Events.Numbers(ctx, 5); first != 1 || last != 5 || err != nil {
 			t.Errorf("the log has %d to %d, %v", first, last, err)
 		}
 		numbers := func(events []account.Event, err error) (list []int64) {
@@ -61,22 +61,22 @@ func TestBack(t *testing.T) {
 			{1, 100, []string{"111", "000", "222"}, []int64{4, 2, 1}},
 			{1, 1, nil, nil},
 		} {
-			list, end, err := s.Back(ctx, 5, c.first, c.before, c.words)
+			list, end, err := s.Events.Back(ctx, 5, c.first, c.before, c.words)
 			if got := numbers(list, err); !slices.Equal(got, c.want) || end != c.first {
 				t.Errorf("%+v: %d, down to %d", c, got, end)
 			}
 		}
-		if got := numbers(s.Pick(ctx, 5, []int64{1, 3, 77})); !slices.Equal(got, []int64{3, 1}) {
+		if got := numbers(s.Events.Pick(ctx, 5, []int64{1, 3, 77})); !slices.Equal(got, []int64{3, 1}) {
 			t.Errorf("picked %d", got)
 		}
 		for i := range 5 { // numbers 6 to 10
 			in := incoming(fmt.Sprint("LARGE", i), ana, "", "message")
-			in.JSON = []byte(`{"text":"` + strings.Repeat("ñ", backBytes/5) + `"}`)
-			if err := a.PutIncoming(ctx, in); err != nil {
+			in.JSON = []byte(`{"text":"` + strings.Repeat("ñ", eventlog.MaxScanBytes/5) + `"}`)
+			if err := a.Inbox.PutIncoming(ctx, in); err != nil {
 				t.Fatal(err)
 			}
 		}
-		if list, end, err := s.Back(ctx, 5, 1, 100, nil); !slices.Equal(numbers(list, err), []int64{10, 9, 8}) || end != 8 {
+		if list, end, err := s.Events.Back(ctx, 5, 1, 100, nil); !slices.Equal(numbers(list, err), []int64{10, 9, 8}) || end != 8 {
 			t.Errorf("of large events it read %d, down to %d", numbers(list, err), end)
 		}
 	})
@@ -91,14 +91,14 @@ func TestAcksOfMany(t *testing.T) {
 			receipt("M", "", account.AckServer), receipt("M", "7@lid", account.AckRead), receipt("N", "", account.AckError),
 			receipt("O", "", account.AckError), receipt("O", "", account.AckServer),
 		} {
-			a.Receipt(r)
+			a.Log.Receipt(r)
 			e.until(t, "a receipt", func() bool { return len(e.names()) == i+1 })
 		}
 		want := map[string]account.Ack{"M": account.AckRead, "N": account.AckError, "O": account.AckServer}
-		if got, err := s.Acks(ctx, 5, []string{"M", "N", "O", "P"}); err != nil || !reflect.DeepEqual(got, want) {
+		if got, err := s.Events.Acks(ctx, 5, []string{"M", "N", "O", "P"}); err != nil || !reflect.DeepEqual(got, want) {
 			t.Errorf("%v, %v", got, err)
 		}
-		if got, err := s.Acks(ctx, 5, nil); err != nil || len(got) != 0 {
+		if got, err := s.Events.Acks(ctx, 5, nil); err != nil || len(got) != 0 {
 			t.Errorf("of none: %v, %v", got, err)
 		}
 	})
@@ -131,10 +131,10 @@ func TestPeopleAsTheAccountKnowsThem(t *testing.T) {
 				[]account.Person{{Phone: pn.User}, {Phone: "12345"}}},
 			{nil, nil, []account.Person{}, []account.Person{}},
 		} {
-			if got, err := s.People(ctx, 51, c.phones, c.lids); err != nil || !slices.Equal(got, c.told) {
+			if got, err := s.Contacts.People(ctx, 51, c.phones, c.lids); err != nil || !slices.Equal(got, c.told) {
 				t.Errorf("who was told has %+v, %v", got, err)
 			}
-			if got, err := s.People(ctx, 52, c.phones, c.lids); err != nil || !slices.Equal(got, c.untold) {
+			if got, err := s.Contacts.People(ctx, 52, c.phones, c.lids); err != nil || !slices.Equal(got, c.untold) {
 				t.Errorf("who was not has %+v, %v", got, err)
 			}
 		}
@@ -152,7 +152,7 @@ func TestChatsOfALog(t *testing.T) {
 			t.Helper()
 			in := incoming(id, lid.String(), "", "message")
 			in.Event, in.JSON = event, []byte(`{"id":"`+id+`","lid":"`+lid.String()+`",`+fields+`}`)
-			if err := a.PutIncoming(ctx, in); err != nil {
+			if err := a.Inbox.PutIncoming(ctx, in); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -165,7 +165,7 @@ func TestChatsOfALog(t *testing.T) {
 		put("message", "M2", known)
 		put("message.edited", "E1", known+`,"refers_to":{"id":"M1"},"text":"new"`)
 
-		read := chats.Reader{Log: s}
+		read := chatReader(s)
 		list, next, err := read.Chats(ctx, 51, "", 1)
 		if err != nil || len(list) != 1 || list[0].Chat != pn.String() || list[0].Unread != 2 || next == "" {
 			t.Fatalf("%+v, %q, %v", list, next, err)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"session-manager/node/ownership"
+	"session-manager/node/store/database"
 )
 
 func TestOldSendsAreForgotten(t *testing.T) {
@@ -23,16 +24,16 @@ func TestOldSendsAreForgotten(t *testing.T) {
 		} {
 			done, at := row.acknowledged > 0, int64(0)
 			if done {
-				at = micros(now.Add(-row.acknowledged))
+				at = database.Micros(now.Add(-row.acknowledged))
 			}
-			if _, err := s.db.Exec(ctx,
+			if _, err := s.DB.Exec(ctx,
 				"INSERT INTO sends (cliente, key, message_id, body_hash, done, sent_at, created_at) VALUES ($1, $2, 'M', $3, $4, $5, $6)",
-				5, key, make([]byte, 32), done, at, micros(now.Add(-row.created))); err != nil {
+				5, key, make([]byte, 32), done, at, database.Micros(now.Add(-row.created))); err != nil {
 				t.Fatal(err)
 			}
 		}
 		for i, want := range []int64{2, 1, 0} {
-			if n, err := s.ForgetSends(ctx, 24*time.Hour, 2); n != want || err != nil {
+			if n, err := s.Pruner.ForgetSends(ctx, 24*time.Hour, 2); n != want || err != nil {
 				t.Errorf("time %d: %d forgotten, %v; want %d", i, n, err, want)
 			}
 		}
@@ -49,21 +50,21 @@ func TestOldNotesAreForgotten(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		ctx := deadline(t)
 		rides, ended, stopped := open(t, url, "rides"), open(t, url, "ended"), open(t, url, "stopped")
-		_, ridesErr := rides.Poll(ctx)
-		_, endedErr := ended.Poll(ctx)
-		for _, err := range []error{ridesErr, endedErr, ended.EndNote(ctx),
-			stopped.AllStopped(ctx, ownership.Token{Generation: 1, Revision: 9})} {
+		_, ridesErr := rides.Heartbeats.Poll(ctx)
+		_, endedErr := ended.Heartbeats.Poll(ctx)
+		for _, err := range []error{ridesErr, endedErr, ended.Heartbeats.EndNote(ctx),
+			stopped.Heartbeats.AllStopped(ctx, ownership.Token{Generation: 1, Revision: 9})} {
 			if err != nil {
 				t.Fatal(err)
 			}
 		}
 		for name, at := range map[string]string{"'silent'": "1", "'older version'": "(extract(epoch FROM clock_timestamp()) * 1000000)::bigint"} {
 			insert := "INSERT INTO notes (incarnation, node, noted_at, stopped_generation, stopped_revision) VALUES (%s, 'n', %s, 0, 0)"
-			if _, err := rides.db.Exec(ctx, fmt.Sprintf(insert, name, at)); err != nil {
+			if _, err := rides.DB.Exec(ctx, fmt.Sprintf(insert, name, at)); err != nil {
 				t.Fatal(err)
 			}
 		}
-		if n, err := rides.ForgetNotes(ctx, time.Hour); n != 1 || err != nil {
+		if n, err := rides.Pruner.ForgetNotes(ctx, time.Hour); n != 1 || err != nil {
 			t.Errorf("%d forgotten, %v", n, err)
 		}
 		if left := column(t, rides, "SELECT incarnation FROM notes ORDER BY incarnation"); !slices.Equal(left,

@@ -10,6 +10,7 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/ownership"
+	"session-manager/node/store/purge"
 )
 
 // TestFaultB6Rows checks that the data of a cliente that was never paired is deleted, with and without a fence, and
@@ -20,43 +21,43 @@ func TestFaultB6Rows(t *testing.T) {
 		token := func(revision int64) ownership.Token { return ownership.Token{Generation: 1, Revision: revision} }
 		own(t, s, 5, 10)
 		a, device, _ := paired(t, s, 6, 11, "5491100000001")
-		if err := (*deviceContainer)(a).DeleteDevice(ctx, device); err != nil { // unlinked on the phone
+		if err := a.Container.DeleteDevice(ctx, device); err != nil { // unlinked on the phone
 			t.Fatal(err)
 		}
 		paired(t, s, 7, 12, "5491100000002")
 		for c := 5; c <= 7; c++ {
-			if _, err := s.db.Exec(ctx, "INSERT INTO states (cliente, incarnation, snapshot) VALUES ($1, '', '{}')", c); err != nil {
+			if _, err := s.DB.Exec(ctx, "INSERT INTO states (cliente, incarnation, snapshot) VALUES ($1, '', '{}')", c); err != nil {
 				t.Fatal(err)
 			}
 		}
 		for c, known := range map[ownership.Cliente]bool{5: false, 6: true, 7: true} {
-			if err := s.Forsake(ctx, c, token(9)); err != nil {
+			if err := s.Eraser.Forsake(ctx, c, token(9)); err != nil {
 				t.Fatal(err)
 			}
-			if known, err := s.Known(ctx, c); err != nil || !known {
+			if known, err := s.Accounts.Known(ctx, c); err != nil || !known {
 				t.Errorf("cliente %s was deleted under a stale token: %v", c, err)
 			}
-			if err := s.Forsake(ctx, c, token(int64(c)+5)); err != nil {
+			if err := s.Eraser.Forsake(ctx, c, token(int64(c)+5)); err != nil {
 				t.Fatal(err)
 			}
-			if is, err := s.Known(ctx, c); err != nil || is != known {
+			if is, err := s.Accounts.Known(ctx, c); err != nil || is != known {
 				t.Errorf("cliente %s: known is %v, %v", c, is, err)
 			}
 		}
-		if said, err := s.has(ctx, "SELECT 1 FROM states WHERE cliente = $1", 5); err != nil || said {
+		if said, err := s.DB.Exists(ctx, "SELECT 1 FROM states WHERE cliente = $1", 5); err != nil || said {
 			t.Errorf("what the session of a forgotten cliente has said is kept: %v, %v", said, err)
 		}
 		// An owner that has been paused since before cannot raise the fence to an old token.
-		if _, _, err := open(t, url, "n2").Raise(ctx, 5, token(8), nil); !errors.Is(err, ownership.ErrFenced) {
+		if _, _, err := open(t, url, "n2").Fences.Raise(ctx, 5, token(8), nil); !errors.Is(err, ownership.ErrFenced) {
 			t.Errorf("a stale raise: %v", err)
 		}
 		// This one is paired although its row was deleted during its raise.
 		b, _ := own(t, s, 5, 20)
-		device, err := b.Device(ctx)
+		device, err := b.Container.Device(ctx)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := s.Forsake(ctx, 5, token(20)); err != nil {
+		if err := s.Eraser.Forsake(ctx, 5, token(20)); err != nil {
 			t.Fatal(err)
 		}
 		device.ID, device.Account = &types.JID{User: "5491100000003", Device: 1, Server: types.DefaultUserServer}, &waAdv.ADVSignedDeviceIdentity{
@@ -65,12 +66,13 @@ func TestFaultB6Rows(t *testing.T) {
 		if err := device.Save(ctx); err != nil {
 			t.Fatal(err)
 		}
-		if wanted, err := s.Wanted(ctx, 5); err != nil || len(wanted) != 1 {
+		if wanted, err := s.Accounts.Wanted(ctx, 5); err != nil || len(wanted) != 1 {
 			t.Errorf("paired without a row: %v, %v", wanted, err)
 		}
 		own(t, s, 8, 30)
 		for age, want := range map[time.Duration]int{time.Hour: 0, -time.Hour: 1} {
-			if all, err := s.NeverPaired(ctx, age, 0, 10); err != nil || len(all) != want || want > 0 && all[0] != (Unpaired{8, token(30)}) {
+			if all, err := s.Eraser.NeverPaired(ctx, age, 0, 10); err != nil || len(all) != want ||
+				want > 0 && all[0] != (purge.Unpaired{Cliente: 8, Token: token(30)}) {
 				t.Errorf("never paired: %v, %v", all, err)
 			}
 		}
@@ -86,7 +88,7 @@ func TestFaultB6Pages(t *testing.T) {
 		}
 		var found []ownership.Cliente
 		for last := ownership.Cliente(0); ; last = found[len(found)-1] {
-			page, err := s.NeverPaired(ctx, -time.Hour, last, 2)
+			page, err := s.Eraser.NeverPaired(ctx, -time.Hour, last, 2)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -19,7 +19,7 @@ func asRole(t *testing.T, url string, settings ...string) (*Store, string) {
 		statements = append(statements, "ALTER ROLE "+role+" SET "+s)
 	}
 	for _, s := range statements {
-		if _, err := admin.db.Exec(deadline(t), s); err != nil {
+		if _, err := admin.DB.Exec(deadline(t), s); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -60,7 +60,7 @@ func TestFaultF23CommitsAreOnDisk(t *testing.T) {
 		_, url := asRole(t, databases.URL(t), "synchronous_commit = "+before)
 		s := open(t, url, "n1")
 		polled := ""
-		if err := s.pollDB.QueryRowContext(deadline(t), "SELECT current_setting('synchronous_commit')").Scan(&polled); err != nil {
+		if err := s.DB.Polls.QueryRowContext(deadline(t), "SELECT current_setting('synchronous_commit')").Scan(&polled); err != nil {
 			t.Fatal(err)
 		}
 		if got := column(t, s, "SELECT current_setting('synchronous_commit')")[0]; got != want || polled != want {
@@ -81,15 +81,15 @@ func othersAreSeen(t *testing.T, url string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got, err := s.Others(deadline(t)); err != nil || len(got) != 1 ||
-		got[0] != map[string]string{"postgres": "n2", "sqlite": "another process"}[s.Kind()] {
+	if got, err := s.DB.Others(deadline(t)); err != nil || len(got) != 1 ||
+		got[0] != map[string]string{"postgres": "n2", "sqlite": "another process"}[s.DB.Kind()] {
 		t.Errorf("got %q, %v", got, err)
 	}
 	if err := other.Close(); err != nil {
 		t.Fatal(err)
 	}
 	for { // the server notices the end of a connection a moment later
-		if got, err := s.Others(deadline(t)); err != nil || len(got) == 0 {
+		if got, err := s.DB.Others(deadline(t)); err != nil || len(got) == 0 {
 			if err != nil {
 				t.Error(err)
 			}

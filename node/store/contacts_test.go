@@ -22,11 +22,11 @@ import (
 
 func anybody(*account.KnownContact) bool { return true }
 
-// contacts returns all contacts of a cliente, read in pages.
-func contacts(t *testing.T, s *Store, c ownership.Cliente, limit int, want func(*account.KnownContact) bool) (all []string) {
+// listContacts returns all contacts of a cliente, read in pages.
+func listContacts(t *testing.T, s *Store, c ownership.Cliente, limit int, want func(*account.KnownContact) bool) (all []string) {
 	t.Helper()
 	for after, pages := "", 0; ; pages++ {
-		list, next, err := s.Contacts(deadline(t), c, after, limit, want)
+		list, next, err := s.Contacts.Contacts(deadline(t), c, after, limit, want)
 		if err != nil || len(list) > limit || pages > 100 {
 			t.Fatalf("page %d of %d has %d: %v", pages, limit, len(list), err)
 		}
@@ -73,16 +73,16 @@ func TestAPersonIsOneContact(t *testing.T) {
 		}
 		slices.Sort(want)
 		for _, limit := range []int{1, 2, 3, 4, 50} {
-			got := contacts(t, s, 51, limit, anybody)
+			got := listContacts(t, s, 51, limit, anybody)
 			if slices.Sort(got); !slices.Equal(got, want) {
 				t.Errorf("in pages of %d:\n%q, want\n%q", limit, got, want)
 			}
 		}
 		byPush := func(p *account.KnownContact) bool { return p.PushName == "Caro" }
-		if got := contacts(t, s, 51, 1, byPush); !slices.Equal(got, []string{address(3) + "||Caro|"}) {
+		if got := listContacts(t, s, 51, 1, byPush); !slices.Equal(got, []string{address(3) + "||Caro|"}) {
 			t.Errorf("those who are wanted: %q", got)
 		}
-		if got := contacts(t, s, 53, 10, anybody); len(got) != 0 {
+		if got := listContacts(t, s, 53, 10, anybody); len(got) != 0 {
 			t.Errorf("an account that was never paired knows %q", got)
 		}
 	})
@@ -94,7 +94,7 @@ func TestADeletedContactLosesItsName(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, device, _ := paired(t, s, 51, 10, phoneNumber(9001).User)
-		if has, err := a.HasAddressBook(ctx); err != nil || has {
+		if has, err := a.History.HasAddressBook(ctx); err != nil || has {
 			t.Errorf("an address book before there is one, %v", err)
 		}
 		id, key := []byte{0, 0, 0, 0, 0, 1}, make([]byte, 32)
@@ -128,7 +128,7 @@ func TestADeletedContactLosesItsName(t *testing.T) {
 				if n == 1 && name == string(change.Type) {
 					want = ""
 				}
-				if has, err := a.HasAddressBook(ctx); err != nil || !has {
+				if has, err := a.History.HasAddressBook(ctx); err != nil || !has {
 					t.Errorf("no address book, %v", err)
 				}
 				if got, err := device.Contacts.GetContact(ctx, phoneNumber(n)); err != nil || got.FullName != want || got.PushName != "anita" {
@@ -146,11 +146,11 @@ func TestSQLiteReadsPagesOfContactsByTheirKey(t *testing.T) {
 		query, want string
 		args        []any
 	}{
-		"a page":           {contactsSQL, "(our_jid=? AND their_jid>?)", []any{"7", "", 50}},
-		"second addresses": {contactsAtSQL, "(our_jid=? AND their_jid=?)", []any{"7", []string{"1", "2"}}},
-		"pairs":            {knownPairsSQL, "(lid=?)", []any{int64(51), "7", []string{"1"}, []string{"2"}}},
+		"a page":           {sqlOf("contacts.contactsSQL"), "(our_jid=? AND their_jid>?)", []any{"7", "", 50}},
+		"second addresses": {sqlOf("contacts.contactsAtSQL"), "(our_jid=? AND their_jid=?)", []any{"7", []string{"1", "2"}}},
+		"pairs":            {sqlOf("contacts.knownPairsSQL"), "(lid=?)", []any{int64(51), "7", []string{"1"}, []string{"2"}}},
 	} {
-		rows, err := s.db.Query(ctx, "EXPLAIN QUERY PLAN "+c.query, c.args...)
+		rows, err := s.DB.Query(ctx, "EXPLAIN QUERY PLAN "+c.query, c.args...)
 		plan, err := dbutil.ConvertRowFn[string](func(row dbutil.Scannable) (step string, err error) {
 			err = row.Scan(new(any), new(any), new(any), &step)
 			return step, err

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"session-manager/node/ownership"
+	"session-manager/node/store/dump"
 )
 
 // dataDir plays what a single node and its operator do to a directory with a SQLite store.
@@ -19,7 +20,7 @@ type dataDir struct {
 func newDataDir(t *testing.T) *dataDir {
 	d := &dataDir{t: t, path: t.TempDir()}
 	d.open()
-	d.must(d.store.PutBirth(deadline(t), ownership.Identity{UUID: "u", Generation: 1}))
+	d.must(d.store.Identity.PutBirth(deadline(t), ownership.Identity{UUID: "u", Generation: 1}))
 	return d.crash()
 }
 
@@ -41,10 +42,10 @@ func (d *dataDir) must(err error) {
 	}
 }
 
-func (d *dataDir) start(want FileCheck) *dataDir {
+func (d *dataDir) start(want dump.FileCheck) *dataDir {
 	d.t.Helper()
 	d.open()
-	if got, err := d.store.CheckFile(deadline(d.t)); err != nil || got != want {
+	if got, err := d.store.Backups.CheckFile(deadline(d.t)); err != nil || got != want {
 		d.t.Fatalf("CheckFile returned %d, %v; want %d", got, err, want)
 	}
 	return d
@@ -57,7 +58,7 @@ func (d *dataDir) crash() *dataDir {
 }
 
 func (d *dataDir) stop() *dataDir {
-	d.must(d.store.MarkCleanShutdown(deadline(d.t)))
+	d.must(d.store.Backups.MarkCleanShutdown(deadline(d.t)))
 	return d.crash()
 }
 
@@ -78,37 +79,37 @@ func (d *dataDir) copy() *dataDir { return d.copyTo(d.t.TempDir(), "*") }
 func TestCheckFileDetectsCopiesOfARunningNode(t *testing.T) {
 	for name, scenario := range map[string]func(d *dataDir){
 		"restarts and crashes keep the sessions": func(d *dataDir) {
-			d.stop().start(SameFile).crash().start(SameFile)
+			d.stop().start(dump.SameFile).crash().start(dump.SameFile)
 		},
 		"a renamed directory is no copy": func(d *dataDir) {
 			renamed := filepath.Join(d.t.TempDir(), "renamed")
 			d.must(os.Rename(d.crash().path, renamed))
 			d.path = renamed
-			d.start(SameFile)
+			d.start(dump.SameFile)
 		},
 		"a copy in another directory": func(d *dataDir) {
-			d.copy().start(CopiedWhileRunning)
+			d.copy().start(dump.CopiedWhileRunning)
 		},
 		"a copy without the write-ahead log": func(d *dataDir) {
-			d.stop().start(SameFile).copyTo(d.t.TempDir(), "store.db").start(CopiedWhileRunning)
+			d.stop().start(dump.SameFile).copyTo(d.t.TempDir(), "store.db").start(dump.CopiedWhileRunning)
 		},
 		"a copy that overwrites the original": func(d *dataDir) {
 			backup := d.copy()
-			backup.copyTo(d.stop().path, "*").start(CopiedWhileRunning).stop().start(CopiedWhileRunning)
+			backup.copyTo(d.stop().path, "*").start(dump.CopiedWhileRunning).stop().start(dump.CopiedWhileRunning)
 		},
 		"a copy stays one until it is accepted": func(d *dataDir) {
-			c := d.copy().start(CopiedWhileRunning).stop().start(CopiedWhileRunning)
-			_, err := c.store.AcceptBackup(deadline(d.t))
+			c := d.copy().start(dump.CopiedWhileRunning).stop().start(dump.CopiedWhileRunning)
+			_, err := c.store.Backups.AcceptBackup(deadline(d.t))
 			c.must(err)
-			c.crash().start(SameFile).copy().start(CopiedWhileRunning)
+			c.crash().start(dump.SameFile).copy().start(dump.CopiedWhileRunning)
 		},
 		"a volume that changes identities at every start": func(d *dataDir) {
-			d.stop().copy().start(Unverifiable).crash().copy().start(Unverifiable)
+			d.stop().copy().start(dump.Unverifiable).crash().copy().start(dump.Unverifiable)
 		},
 		"a moved directory is checked again after a clean restart": func(d *dataDir) {
-			d.stop().copy().start(Unverifiable).stop().start(SameFile).copy().start(CopiedWhileRunning)
+			d.stop().copy().start(dump.Unverifiable).stop().start(dump.SameFile).copy().start(dump.CopiedWhileRunning)
 		},
 	} {
-		t.Run(name, func(t *testing.T) { scenario(newDataDir(t).start(SameFile)) })
+		t.Run(name, func(t *testing.T) { scenario(newDataDir(t).start(dump.SameFile)) })
 	}
 }

@@ -14,7 +14,7 @@ func TestDeadLetters(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, _, _ := listening(t, s, 5, 10)
-		if err := s.PutWebhook(ctx, account.Webhook{ID: "wh_1", Enabled: true}, account.From{}); err != nil {
+		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_1", Enabled: true}, account.From{}); err != nil {
 			t.Fatal(err)
 		}
 		put := func(sequences ...int64) {
@@ -23,7 +23,7 @@ func TestDeadLetters(t *testing.T) {
 			for _, n := range sequences {
 				list = append(list, account.DeadLetter{Webhook: "wh_1", Cliente: 5, Sequence: n, EventID: fmt.Sprint("evt_", n), Reason: "no"})
 			}
-			if err := s.PutDeadLetters(ctx, letters{a.hold: list}); err != nil {
+			if err := s.Deliveries.PutDeadLetters(ctx, letters{a.Guard.Hold: list}); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -39,39 +39,39 @@ func TestDeadLetters(t *testing.T) {
 		}
 		put(3, 1)
 		put(2)
-		latest, err := s.DeadLetters(ctx, "wh_1", 0, 0, 2)
+		latest, err := s.Deliveries.DeadLetters(ctx, "wh_1", 0, 0, 2)
 		if got := sequences(latest, err); !slices.Equal(got, []int64{2, 1}) {
 			t.Fatalf("latest first: %v", got)
 		}
-		if got := sequences(s.DeadLetters(ctx, "wh_1", 5, latest[1].Number, 2)); !slices.Equal(got, []int64{3}) {
+		if got := sequences(s.Deliveries.DeadLetters(ctx, "wh_1", 5, latest[1].Number, 2)); !slices.Equal(got, []int64{3}) {
 			t.Errorf("the next ones: %v", got)
 		}
-		if got := sequences(s.DeadLetters(ctx, "wh_1", 6, 0, 2)); len(got) != 0 {
+		if got := sequences(s.Deliveries.DeadLetters(ctx, "wh_1", 6, 0, 2)); len(got) != 0 {
 			t.Errorf("another cliente's: %v", got)
 		}
-		upTo, err := s.LastDeadLetter(ctx, "wh_1")
+		upTo, err := s.Deliveries.LastDeadLetter(ctx, "wh_1")
 		if upTo != latest[0].Number || err != nil {
 			t.Errorf("the last one is %d, %v", upTo, err)
 		}
-		if n, _, err := s.Redrive(ctx, "wh_1", 0, 0, latest[1].Number-1); n != 1 || err != nil {
+		if n, _, err := s.Deliveries.Redrive(ctx, "wh_1", 0, 0, latest[1].Number-1); n != 1 || err != nil {
 			t.Errorf("%d marked before the second, %v", n, err)
 		}
-		n, last, err := s.Redrive(ctx, "wh_1", 0, 0, upTo)
+		n, last, err := s.Deliveries.Redrive(ctx, "wh_1", 0, 0, upTo)
 		if n != 3 || last != upTo || err != nil {
 			t.Errorf("%d marked, up to %d, %v", n, last, err)
 		}
-		if n, _, err := s.Redrive(ctx, "wh_1", 0, last, upTo); n != 0 || err != nil {
+		if n, _, err := s.Deliveries.Redrive(ctx, "wh_1", 0, last, upTo); n != 0 || err != nil {
 			t.Errorf("%d marked after the last, %v", n, err)
 		}
 		put(2) // has no effect
-		marked, err := s.NextMarked(ctx, 5, "wh_1", 0, 9)
+		marked, err := s.Deliveries.NextMarked(ctx, 5, "wh_1", 0, 9)
 		if got := sequences(marked, err); !slices.Equal(got, []int64{1, 3}) {
 			t.Errorf("marked: %v", got)
 		}
-		if err := s.DropDeadLetters(ctx, letters{a.hold: marked}); err != nil {
+		if err := s.Deliveries.DropDeadLetters(ctx, letters{a.Guard.Hold: marked}); err != nil {
 			t.Error(err)
 		}
-		if got := sequences(s.DeadLetters(ctx, "wh_1", 0, 0, 9)); !slices.Equal(got, []int64{2}) {
+		if got := sequences(s.Deliveries.DeadLetters(ctx, "wh_1", 0, 0, 9)); !slices.Equal(got, []int64{2}) {
 			t.Errorf("left: %v", got)
 		}
 		put(4)
@@ -80,7 +80,7 @@ func TestDeadLetters(t *testing.T) {
 			if i == 0 {
 				age = time.Hour
 			}
-			if n, err := s.ForgetDeadLetters(ctx, age, 1); n != want || err != nil {
+			if n, err := s.Pruner.ForgetDeadLetters(ctx, age, 1); n != want || err != nil {
 				t.Errorf("time %d: %d forgotten, %v; want %d", i, n, err, want)
 			}
 		}
@@ -91,17 +91,17 @@ func TestDeadLetters(t *testing.T) {
 func TestManyDeadLetters(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
-		if err := s.PutWebhook(ctx, account.Webhook{ID: "wh_1", Events: []string{"*"}, Enabled: true}, account.From{}); err != nil {
+		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_1", Events: []string{"*"}, Enabled: true}, account.From{}); err != nil {
 			t.Fatal(err)
 		}
 		fill(t, s, 5000)
 		var batches []int
-		upTo, err := s.LastDeadLetter(ctx, "wh_1")
+		upTo, err := s.Deliveries.LastDeadLetter(ctx, "wh_1")
 		if err != nil {
 			t.Fatal(err)
 		}
 		for n, last := 1, int64(0); n > 0; batches = append(batches, n) {
-			if n, last, err = s.Redrive(ctx, "wh_1", 0, last, upTo); err != nil {
+			if n, last, err = s.Deliveries.Redrive(ctx, "wh_1", 0, last, upTo); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -111,12 +111,12 @@ func TestManyDeadLetters(t *testing.T) {
 		if left := column(t, s, "SELECT count(*) FROM dead_letters WHERE NOT marked"); left[0] != "0" {
 			t.Errorf("%s dead letters are not marked", left[0])
 		}
-		if marked, err := s.Marked(ctx, []ownership.Cliente{1, 2, 99}); err != nil || len(marked) != 2 || marked[1][0] != "wh_1" {
+		if marked, err := s.Deliveries.Marked(ctx, []ownership.Cliente{1, 2, 99}); err != nil || len(marked) != 2 || marked[1][0] != "wh_1" {
 			t.Errorf("marked: %v, %v", marked, err)
 		}
 		var found []int64
 		for after := int64(0); after < 250; after += 50 {
-			some, err := s.NextMarked(ctx, 20, "wh_1", after, 50)
+			some, err := s.Deliveries.NextMarked(ctx, 20, "wh_1", after, 50)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -137,7 +137,7 @@ func TestDeadLettersOfDeletedWebhooks(t *testing.T) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		put := func(id string) {
 			t.Helper()
-			if err := s.PutWebhook(ctx, account.Webhook{ID: id, Enabled: true}, account.From{}); err != nil {
+			if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: id, Enabled: true}, account.From{}); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -151,23 +151,23 @@ func TestDeadLettersOfDeletedWebhooks(t *testing.T) {
 		fill(t, s, 5000)
 		put("wh_0")
 		put("wh_2")
-		if _, err := s.db.Exec(ctx, `INSERT INTO dead_letters (webhook, cliente, sequence, number, event_id, tries, status, reason, marked)
+		if _, err := s.DB.Exec(ctx, `INSERT INTO dead_letters (webhook, cliente, sequence, number, event_id, tries, status, reason, marked)
 			SELECT 'wh_0', cliente, sequence, number, event_id, 1, 0, '', false FROM dead_letters WHERE cliente = 7 AND sequence <= 3`); err != nil {
 			t.Fatal(err)
 		}
-		if err := s.DeleteWebhook(ctx, "wh_1"); err != nil {
+		if err := s.Webhooks.DeleteWebhook(ctx, "wh_1"); err != nil {
 			t.Fatal(err)
 		}
 		left("5003")
-		if n, err := s.ForgetDeadLetters(ctx, 0, 500); n != 500 || err != nil {
+		if n, err := s.Pruner.ForgetDeadLetters(ctx, 0, 500); n != 500 || err != nil {
 			t.Errorf("%d forgotten, %v", n, err)
 		}
 		put("wh_1")
 		left("3")
-		if err := s.DeleteWebhook(ctx, "wh_0"); err != nil {
+		if err := s.Webhooks.DeleteWebhook(ctx, "wh_0"); err != nil {
 			t.Fatal(err)
 		}
-		if n, err := s.ForgetDeadLetters(ctx, time.Hour, 500); n != 3 || err != nil {
+		if n, err := s.Pruner.ForgetDeadLetters(ctx, time.Hour, 500); n != 3 || err != nil {
 			t.Errorf("%d forgotten, %v", n, err)
 		}
 		left("0")

@@ -3,13 +3,9 @@ package store
 import (
 	"context"
 	"fmt"
-	"strings"
 	"sync"
 	"testing"
 	"time"
-
-	"go.mau.fi/util/dbutil"
-	wastore "go.mau.fi/whatsmeow/store"
 
 	"session-manager/node/ownership"
 )
@@ -18,12 +14,12 @@ import (
 func hang(t *testing.T, s *Store) {
 	t.Helper()
 	forEver := "(WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT count(*) FROM n)"
-	if s.Kind() == "postgres" {
+	if s.DB.Kind() == "postgres" {
 		forEver = "(SELECT 1 FROM pg_sleep(3600))"
 	}
 	for _, statement := range []string{"DROP TABLE questions", `CREATE VIEW questions AS SELECT cliente, 'c' AS chat, 'm' AS message,
 		CASE WHEN cliente = 3 THEN ` + forEver + ` ELSE 1 END AS asked_at FROM clientes`} {
-		if _, err := s.db.Exec(deadline(t), statement); err != nil {
+		if _, err := s.DB.Exec(deadline(t), statement); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -44,21 +40,21 @@ func TestASlowDeviceHarmsNoOther(t *testing.T) {
 		s := open(t, url, "n1")
 		accounts := pairedUpTo(t, s, 20)
 		hang(t, s)
-		s.devices.limit = 50 * time.Millisecond
+		s.Devices.BatchTimeout = 50 * time.Millisecond
 		ctx, cancel := context.WithCancel(deadline(t))
 		defer cancel()
 		var slow, others sync.WaitGroup
 		for c, a := range accounts {
 			if c == 3 {
 				slow.Go(func() {
-					if _, err := a.Device(ctx); err == nil {
+					if _, err := a.Container.Device(ctx); err == nil {
 						t.Error("the slow one has a device")
 					}
 				})
 				continue
 			}
 			others.Go(func() {
-				if _, err := a.Device(deadline(t)); err != nil {
+				if _, err := a.Container.Device(deadline(t)); err != nil {
 					t.Errorf("cliente %s: %v", c, err)
 				}
 			})
@@ -74,46 +70,19 @@ func TestDevicesAreReadWhileOthersAre(t *testing.T) {
 	s := open(t, databases.URL(t), "n1")
 	accounts := pairedUpTo(t, s, 4)
 	hang(t, s)
-	s.devices.limit = time.Hour
+	s.Devices.BatchTimeout = time.Hour
 	ctx, cancel := context.WithCancel(deadline(t))
 	defer cancel()
 	var slow sync.WaitGroup
-	slow.Go(func() { _, _ = accounts[3].Device(ctx) })
+	slow.Go(func() { _, _ = accounts[3].Container.Device(ctx) })
 	const reading = " FROM pg_stat_activity WHERE datname = current_database() AND wait_event = 'PgSleep'"
 	for column(t, s, "SELECT count(*)"+reading)[0] == "0" {
 		time.Sleep(time.Millisecond)
 	}
-	if _, err := accounts[4].Device(deadline(t)); err != nil {
+	if _, err := accounts[4].Container.Device(deadline(t)); err != nil {
 		t.Error(err)
 	}
 	cancel()
 	slow.Wait()
 	column(t, s, "SELECT pg_terminate_backend(pid)"+reading)
-}
-
-// TestAPanicOverADeviceIsItsOwn checks that a panic while a device is read occurs in the goroutine of its account only.
-func TestAPanicOverADeviceIsItsOwn(t *testing.T) {
-	s := open(t, "sqlite:"+t.TempDir()+"/store.db", "n1")
-	accounts := pairedUpTo(t, s, 10)
-	s.devices.scan = func(row dbutil.Scannable) (ownership.Cliente, *wastore.Device, deviceExtras, error) {
-		c, device, extras, err := scanDevice(row)
-		if c == 3 {
-			panic("poison")
-		}
-		return c, device, extras, err
-	}
-	var wg sync.WaitGroup
-	for c, a := range accounts {
-		wg.Go(func() {
-			defer func() {
-				if r := recover(); (r != nil) != (c == 3) || r != nil && !strings.Contains(fmt.Sprint(r), "poison") {
-					t.Errorf("cliente %s recovered %v", c, r)
-				}
-			}()
-			if _, err := a.Device(deadline(t)); err != nil {
-				t.Errorf("cliente %s: %v", c, err)
-			}
-		})
-	}
-	wg.Wait()
 }

@@ -4,19 +4,15 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"io"
 	"log/slog"
 	"reflect"
 	"strings"
 	"testing"
-	"time"
 
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
-	"session-manager/node/lib/bubble"
 	"session-manager/node/ownership"
-	"session-manager/node/store/database"
 )
 
 // TestRule12FenceFailureEndsTheHoldFirst checks that a write that finds the fence raised ends whatsmeow's context
@@ -37,11 +33,11 @@ func TestRule12FenceFailureEndsTheHoldFirst(t *testing.T) {
 // TestRule12FailureIsToldFirst checks that for every store method, whatsmeow's context is notified of an unreachable
 // database before the error returns. whatsmeow would carry on after some of these errors.
 func TestRule12FailureIsToldFirst(t *testing.T) {
-	s := open(t, "sqlite:"+t.TempDir()+"/store.db", "n1")
+	s := pruneAlways(open(t, "sqlite:"+t.TempDir()+"/store.db", "n1"))
 	var lines bytes.Buffer
-	s.log = slog.New(slog.NewTextHandler(&lines, nil))
+	s.DB.Logger = slog.New(slog.NewTextHandler(&lines, nil))
 	a, device, hold := paired(t, s, 5, 10, "5491100000001")
-	if err := s.database.Close(); err != nil {
+	if err := s.DB.Pool.Close(); err != nil {
 		t.Fatal(err)
 	}
 	calls := writes(a, device)
@@ -50,7 +46,7 @@ func TestRule12FailureIsToldFirst(t *testing.T) {
 		return errors.Join(putSecret(ctx), clear(ctx))
 	}
 	delete(calls, "ClearBufferedEventPlaintext") // runs in the background and is retried
-	for _, asked := range []reflect.Value{reflect.ValueOf(device.Sessions), reflect.ValueOf(device.LIDs)} {
+	for _, asked := range []reflect.Value{reflect.ValueOf(stores(device)), reflect.ValueOf(device.LIDs)} {
 		for i := range asked.NumMethod() {
 			if name := asked.Type().Method(i).Name; reads[name] {
 				calls[name] = func(ctx context.Context) error { return read(ctx, name, asked.Method(i)) }
@@ -62,7 +58,7 @@ func TestRule12FailureIsToldFirst(t *testing.T) {
 	}
 	for name, call := range calls {
 		told := 0
-		ctx := a.OnFailure(context.Background(), func(err error) {
+		ctx := a.Guard.OnFailure(context.Background(), func(err error) {
 			if !errors.Is(err, account.ErrStoreUnavailable) {
 				t.Errorf("%s: told %v", name, err)
 			}
@@ -72,7 +68,7 @@ func TestRule12FailureIsToldFirst(t *testing.T) {
 			t.Errorf("%s: %v, told %d times", name, err, told)
 		}
 	}
-	if err := a.Answers(context.Background()); !errors.Is(err, account.ErrStoreUnavailable) {
+	if err := a.Guard.Answers(context.Background()); !errors.Is(err, account.ErrStoreUnavailable) {
 		t.Errorf("answers: %v", err)
 	}
 	if hold.Context().Err() != nil {
@@ -114,40 +110,9 @@ func TestAFailedDecryptionIsNotTheStores(t *testing.T) {
 	s := open(t, "sqlite:"+t.TempDir()+"/store.db", "n1")
 	a, device, _ := paired(t, s, 5, 10, "5491100000001")
 	mangled := errors.New("bad mac")
-	ctx := a.OnFailure(deadline(t), func(err error) { t.Errorf("told %v", err) })
+	ctx := a.Guard.OnFailure(deadline(t), func(err error) { t.Errorf("told %v", err) })
 	err := device.EventBuffer.DoDecryptionTxn(ctx, func(context.Context) error { return mangled })
 	if !errors.Is(err, mangled) || errors.Is(err, account.ErrStoreUnavailable) {
 		t.Errorf("%v", err)
 	}
-}
-
-// TestFaultB5Breaker checks that writes fail fast after the database has been down for a while, except for one at a
-// time that keeps the full limit, in case the database is back but slow.
-func TestFaultB5Breaker(t *testing.T) {
-	bubble.Test(t, func(t *testing.T) {
-		var p breaker
-		want := func(what string, limit time.Duration, trials bool) bool {
-			t.Helper()
-			got, trial := p.begin(database.AnswerTime)
-			if got != limit || trial != trials {
-				t.Errorf("%s: %v, trial %v; want %v, %v", what, got, trial, limit, trials)
-			}
-			return trial
-		}
-		p.end(nil, want("at first", database.AnswerTime, false))
-		p.end(context.DeadlineExceeded, want("the first that fails", database.AnswerTime, false))
-		time.Sleep(database.AnswerTime / 2)
-		p.end(io.ErrUnexpectedEOF, want("it may be back", database.AnswerTime, false))
-		time.Sleep(database.AnswerTime / 2)
-		trial := want("away for long", database.AnswerTime, true)
-		p.end(context.DeadlineExceeded, want("beside the trial", openTime, false))
-		p.end(context.DeadlineExceeded, trial)
-		trial = want("the next trial", database.AnswerTime, true)
-		p.end(nil, trial)
-		p.end(nil, want("back", database.AnswerTime, false))
-		// A cancelled call says nothing about the database.
-		p.end(context.Canceled, want("a caller who goes", database.AnswerTime, false))
-		time.Sleep(time.Hour)
-		p.end(nil, want("an hour later", database.AnswerTime, false))
-	})
 }

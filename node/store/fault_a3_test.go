@@ -27,13 +27,13 @@ func TestFaultA3TheNextOwnerKnowsWhatIsOpen(t *testing.T) {
 			put(key)
 		}
 		at := time.Now()
-		a.Finish(answered, at)
-		a.Finish(told, at)
-		a.Told(told)
-		a.Told(failed) // refused, and the caller knows
-		a.Quiesce()
+		a.Sends.Finish(answered, at)
+		a.Sends.Finish(told, at)
+		a.Sends.Told(told)
+		a.Sends.Told(failed) // refused, and the caller knows
+		a.Guard.Quiesce()
 		for key, change := range map[string]string{old: "created_at = 1", before: "told = NULL", beforeDone: "told = NULL, done = true"} {
-			if _, err := s.db.Exec(ctx, "UPDATE sends SET "+change+" WHERE key = $1", key); err != nil {
+			if _, err := s.DB.Exec(ctx, "UPDATE sends SET "+change+" WHERE key = $1", key); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -41,11 +41,11 @@ func TestFaultA3TheNextOwnerKnowsWhatIsOpen(t *testing.T) {
 			t.Errorf("%s are done", sends[0])
 		}
 		b, _ := own(t, open(t, url, "n2"), 5, 11)
-		if _, err := b.Device(ctx); err != nil {
+		if _, err := b.Container.Device(ctx); err != nil {
 			t.Fatal(err)
 		}
 		var keys []string
-		for _, send := range b.Open() {
+		for _, send := range b.Sends.Open() {
 			keys = append(keys, send.Key)
 			if send.MessageID != "ID of "+send.Key || send.BodyHash != [32]byte{7} || time.Since(send.Begun) > time.Minute {
 				t.Errorf("%+v", send)
@@ -70,11 +70,11 @@ func TestBooksWhileWriting(t *testing.T) {
 			if _, err := reserve(ctx, a, stores(device), account.Send{Key: key, MessageID: key}); err != nil {
 				t.Fatal(err)
 			}
-			a.Finish(key, time.Now())
+			a.Sends.Finish(key, time.Now())
 			time.Sleep(time.Duration(i) * time.Millisecond / 2) // the write starts after 10 ms
-			a.Told(key)
+			a.Sends.Told(key)
 		}
-		a.Quiesce()
+		a.Guard.Quiesce()
 		if n := column(t, s, "SELECT count(*) FROM sends WHERE done AND told"); n[0] != "30" {
 			t.Errorf("%s of 30", n[0])
 		}

@@ -1,9 +1,12 @@
 package store
 
 import (
+	"context"
 	"crypto/rand"
 	"encoding/base64"
+	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 	"testing"
@@ -60,7 +63,7 @@ func TestFaultA4TheSendersID(t *testing.T) {
 			{incoming("nul\x00\xfe", ana, "", "message"), 7},                    // differs in the last byte
 			{incoming("X", "status@broadcast", "", "message"), 8},               //
 		} {
-			if err := a.PutIncoming(ctx, step.in); err != nil {
+			if err := a.Inbox.PutIncoming(ctx, step.in); err != nil {
 				t.Fatalf("step %d: %v", i, err)
 			}
 			if got := stored(t, s); len(got) != step.rows {
@@ -72,7 +75,7 @@ func TestFaultA4TheSendersID(t *testing.T) {
 		}
 		for _, again := range []account.Incoming{incoming("Z", anaLID, "", "message"), incoming("Z", ana, "", "message"),
 			incoming("Y", ana, "", "message")} {
-			if err := a.PutIncoming(ctx, again); err != nil {
+			if err := a.Inbox.PutIncoming(ctx, again); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -103,7 +106,7 @@ func TestFaultA4UndecryptableGivesWay(t *testing.T) {
 			{incoming("X", ana, anaLID, "message"), "message"},
 			{incoming("X", anaLID, ana, account.Undecryptable), "message"},
 		} {
-			if err := a.PutIncoming(ctx, step.in); err != nil {
+			if err := a.Inbox.PutIncoming(ctx, step.in); err != nil {
 				t.Fatalf("step %d: %v", i, err)
 			}
 			events := column(t, s, "SELECT event FROM events ORDER BY sequence")
@@ -122,24 +125,25 @@ func TestEventsAreNumberedOn(t *testing.T) {
 		a, _, _ := paired(t, s, 5, 10, "5491100000001")
 		put := func(a *Account, id string) {
 			t.Helper()
-			if err := a.PutIncoming(ctx, incoming(id, ana, "", "message")); err != nil {
+			if err := a.Inbox.PutIncoming(ctx, incoming(id, ana, "", "message")); err != nil {
 				t.Fatal(err)
 			}
 		}
 		put(a, "1")
-		a.events.turn <- struct{}{}
-		a.events.known = false
-		a.give()
+		lost := func(context.Context, account.Event) (bool, error) { return false, io.ErrUnexpectedEOF }
+		if _, err := a.Log.Append(ctx, account.Event{}, lost); !errors.Is(err, account.ErrStoreUnavailable) {
+			t.Fatalf("got %v, want ErrStoreUnavailable", err)
+		}
 		put(a, "2")
 		// A statement with an unknown outcome was executed after all.
-		if _, err := s.db.Exec(ctx,
+		if _, err := s.DB.Exec(ctx,
 			"INSERT INTO events SELECT cliente, 3, 'late', event, 'late', happened_at, payload, message, node, generation, revision, "+
 				"created_at FROM events WHERE sequence = 1"); err != nil {
 			t.Fatal(err)
 		}
 		put(a, "4")
 		b, _ := own(t, open(t, url, "n2"), 5, 11)
-		if _, err := b.Device(ctx); err != nil {
+		if _, err := b.Container.Device(ctx); err != nil {
 			t.Fatal(err)
 		}
 		put(b, "5")
@@ -163,7 +167,7 @@ func TestFaultA4TheOutboxMoves(t *testing.T) {
 		}
 		old := func(id, sender string) { // like commit 5496dd9
 			t.Helper()
-			if _, err := s.db.Exec(ctx, `INSERT INTO outbox (cliente, message_id, chat, sender, sent_at, kind, payload, created_at)
+			if _, err := s.DB.Exec(ctx, `INSERT INTO outbox (cliente, message_id, chat, sender, sent_at, kind, payload, created_at)
 				VALUES (5, $1, 'c@g.us', $2, 1764000000123456, 'text', $3, $4) ON CONFLICT (cliente, message_id) DO NOTHING`,
 				id, sender, []byte(id), time.Now().UnixMicro()); err != nil {
 				t.Fatal(err)
@@ -174,13 +178,13 @@ func TestFaultA4TheOutboxMoves(t *testing.T) {
 			old(fmt.Sprintf("M%d", i), sender)
 		}
 		a, _ := own(t, s, 5, 11)
-		if _, err := a.Device(ctx); err != nil {
+		if _, err := a.Container.Device(ctx); err != nil {
 			t.Fatal(err)
 		}
 		for _, again := range []account.Incoming{incoming("M0", anaLID, "", "message"), incoming("M1", bea, "", "message"),
 			incoming("M2", ana, "", "message"), incoming("M3", ana, anaLID, "message"), incoming("M4", "status@broadcast", "", "message"),
 			incoming("M5", ana, "", "message"), incoming("new", ana, "", "message")} {
-			if err := a.PutIncoming(ctx, again); err != nil {
+			if err := a.Inbox.PutIncoming(ctx, again); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -188,10 +192,10 @@ func TestFaultA4TheOutboxMoves(t *testing.T) {
 		old("M0", ana)
 		old("only old", ana)
 		b, _ := own(t, s, 5, 12)
-		if _, err := b.Device(ctx); err != nil {
+		if _, err := b.Container.Device(ctx); err != nil {
 			t.Fatal(err)
 		}
-		if err := b.PutIncoming(ctx, incoming("last", ana, "", "message")); err != nil {
+		if err := b.Inbox.PutIncoming(ctx, incoming("last", ana, "", "message")); err != nil {
 			t.Fatal(err)
 		}
 		got := column(t, s, "SELECT identity FROM events ORDER BY sequence")
@@ -220,15 +224,15 @@ func TestFaultA4TheOutboxMovesLongIDs(t *testing.T) {
 		random := make([]byte, 2008) // random, so that no database can compress it
 		_, _ = rand.Read(random)
 		id := base64.StdEncoding.EncodeToString(random)[:2670]
-		if _, err := s.db.Exec(ctx, `INSERT INTO outbox (cliente, message_id, chat, sender, sent_at, kind, payload, created_at)
+		if _, err := s.DB.Exec(ctx, `INSERT INTO outbox (cliente, message_id, chat, sender, sent_at, kind, payload, created_at)
 			VALUES (5, $1, $2, $2, 1764000000123456, 'text', $3, 1764000000123456)`, id, ana, []byte("x")); err != nil {
 			t.Fatal(err)
 		}
 		a, _ := own(t, s, 5, 11)
-		if err := a.PutIncoming(ctx, incoming("next", ana, "", "message")); err != nil {
+		if err := a.Inbox.PutIncoming(ctx, incoming("next", ana, "", "message")); err != nil {
 			t.Fatal(err)
 		}
-		if err := a.PutIncoming(ctx, incoming(id, ana, "", "message")); err != nil {
+		if err := a.Inbox.PutIncoming(ctx, incoming(id, ana, "", "message")); err != nil {
 			t.Fatal(err)
 		}
 		if got := stored(t, s); len(got) != 2 {

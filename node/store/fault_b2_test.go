@@ -74,7 +74,7 @@ func TestFaultB2StrangersValues(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s := open(t, url, "n1")
 		a, device, hold := paired(t, s, 5, 10, "5491100000001")
-		ctx := a.OnFailure(deadline(t), func(err error) { t.Errorf("the store counts as away: %v", err) })
+		ctx := a.Guard.OnFailure(deadline(t), func(err error) { t.Errorf("the store counts as away: %v", err) })
 		for kind, text := range hostileTexts() {
 			for asked, methods := range map[any]reflect.Type{device.Sessions: reflect.TypeFor[wastore.AllSessionSpecificStores](),
 				device.LIDs: reflect.TypeFor[wastore.LIDStore]()} {
@@ -88,7 +88,7 @@ func TestFaultB2StrangersValues(t *testing.T) {
 				t.Errorf("%s: save the device: %v", kind, err)
 			}
 		}
-		if err := errors.Join(a.Answers(ctx), hold.Check(time.Now())); err != nil {
+		if err := errors.Join(a.Guard.Answers(ctx), hold.Check(time.Now())); err != nil {
 			t.Error(err)
 		}
 	})
@@ -128,20 +128,20 @@ func TestFaultB2RefusedIsSetAside(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		var lines bytes.Buffer
-		s.log = slog.New(slog.NewTextHandler(&lines, nil))
+		s.DB.Logger = slog.New(slog.NewTextHandler(&lines, nil))
 		counted := 0
-		s.onRefused = func() { counted++ }
+		s.DB.OnRejected = func() { counted++ }
 		a, device, _ := paired(t, s, 5, 10, "5491100000001")
 		check := "ALTER TABLE whatsmeow_contacts ADD COLUMN c INTEGER DEFAULT 1; CREATE TRIGGER r BEFORE INSERT ON whatsmeow_contacts " +
 			"WHEN NEW.push_name IN ('bad', 'worse') BEGIN INSERT INTO clientes (cliente, jid, created_at) VALUES (NULL, NULL, NULL); END"
-		if s.Kind() == "postgres" {
+		if s.DB.Kind() == "postgres" {
 			// One breaks a constraint (SQLSTATE class 23), the other divides by zero (class 22).
 			check = "ALTER TABLE whatsmeow_contacts ADD CHECK (push_name <> 'bad'), ADD CHECK (1 / (length(push_name) - 5) < 2)"
 		}
-		if _, err := s.db.RawDB.ExecContext(ctx, check); err != nil {
+		if _, err := s.DB.RawDB.ExecContext(ctx, check); err != nil {
 			t.Fatal(err)
 		}
-		ctx = a.OnFailure(ctx, func(err error) { t.Errorf("told %v", err) })
+		ctx = a.Guard.OnFailure(ctx, func(err error) { t.Errorf("told %v", err) })
 		jid := types.NewJID("5491100000009", types.DefaultUserServer)
 		for _, name := range []string{"bad", "worse"} {
 			if _, _, err := device.Contacts.PutPushName(ctx, jid, name); err != nil {
@@ -166,11 +166,11 @@ func TestFaultB2UnforeseenIsNotUnavailable(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, _, _ := paired(t, s, 5, 10, "5491100000001")
-		if _, err := s.db.RawDB.ExecContext(ctx, "ALTER TABLE clientes RENAME TO elsewhere"); err != nil {
+		if _, err := s.DB.RawDB.ExecContext(ctx, "ALTER TABLE clientes RENAME TO elsewhere"); err != nil {
 			t.Fatal(err)
 		}
 		told := 0
-		err := a.Answers(a.OnFailure(ctx, func(error) { told++ }))
+		err := a.Guard.Answers(a.Guard.OnFailure(ctx, func(error) { told++ }))
 		if !errors.Is(err, account.ErrStoreFailed) || strings.Contains(err.Error(), "unavailable") || told == 0 {
 			t.Errorf("%v, told %d times", err, told)
 		}
@@ -184,7 +184,7 @@ func TestFaultF7IsolationIsOurs(t *testing.T) {
 		t.Run(level, func(t *testing.T) {
 			url := databases.URL(t)
 			s, ctx := open(t, url, "n1"), deadline(t)
-			if _, err := s.db.RawDB.ExecContext(ctx, `DO $$ BEGIN EXECUTE format('ALTER DATABASE %I SET default_transaction_isolation = '`+
+			if _, err := s.DB.RawDB.ExecContext(ctx, `DO $$ BEGIN EXECUTE format('ALTER DATABASE %I SET default_transaction_isolation = '`+
 				`'`+level+`''', current_database()); END $$`); err != nil {
 				t.Fatal(err)
 			}
@@ -192,7 +192,7 @@ func TestFaultF7IsolationIsOurs(t *testing.T) {
 			if got := column(t, s, "SHOW transaction_isolation"); got[0] != "read committed" {
 				t.Errorf("a statement of its own: %s", got)
 			}
-			tx, err := s.db.RawDB.BeginTx(ctx, nil)
+			tx, err := s.DB.RawDB.BeginTx(ctx, nil)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -210,13 +210,13 @@ func TestFaultF7IsolationIsOurs(t *testing.T) {
 func TestFaultF7ConflictIsRepeated(t *testing.T) {
 	s := open(t, databases.URL(t), "n1")
 	a, device, _ := paired(t, s, 5, 10, "5491100000001")
-	ctx := a.OnFailure(deadline(t), func(err error) { t.Errorf("told %v", err) })
+	ctx := a.Guard.OnFailure(deadline(t), func(err error) { t.Errorf("told %v", err) })
 	lose := func(ctx context.Context) error {
-		_, err := s.db.Exec(ctx, "DO $$ BEGIN RAISE 'on purpose' USING ERRCODE = '40P01'; END $$")
+		_, err := s.DB.Exec(ctx, "DO $$ BEGIN RAISE 'on purpose' USING ERRCODE = '40P01'; END $$")
 		return err
 	}
 	tries := 0
-	err := a.txn(ctx, func(ctx context.Context) error {
+	err := a.Guard.Transact(ctx, func(ctx context.Context) error {
 		if tries++; tries < 3 {
 			return lose(ctx)
 		}
@@ -233,7 +233,7 @@ func TestFaultF7ConflictIsRepeated(t *testing.T) {
 			return err
 		}
 		if tries == 2 || tries == 3 { // the first try runs without a transaction, until the name needs one
-			_ = a.fail(ctx, lose(ctx)) // whatsmeow ignores some errors
+			_ = a.Guard.Fail(ctx, lose(ctx)) // whatsmeow ignores some errors
 		}
 		if tries < 4 {
 			_, _, err := device.Contacts.PutPushName(ctx, jid, "Eva")
@@ -259,14 +259,14 @@ func TestFaultF7StatementIsRepeated(t *testing.T) {
 			IF nextval('tries') % 3 <> 0 THEN RAISE 'on purpose' USING ERRCODE = '40001'; END IF; RETURN NEW; END $$`,
 		"CREATE TRIGGER lose BEFORE UPDATE ON clientes FOR EACH ROW EXECUTE FUNCTION lose()",
 	} {
-		if _, err := s.db.RawDB.ExecContext(ctx, query); err != nil {
+		if _, err := s.DB.RawDB.ExecContext(ctx, query); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if err := a.Answers(a.OnFailure(ctx, func(err error) { t.Errorf("told %v", err) })); err != nil {
+	if err := a.Guard.Answers(a.Guard.OnFailure(ctx, func(err error) { t.Errorf("told %v", err) })); err != nil {
 		t.Error(err)
 	}
-	if hold := a.hold; hold.Check(time.Now()) != nil || errors.Is(hold.Context().Err(), ownership.ErrFenced) {
+	if hold := a.Guard.Hold; hold.Check(time.Now()) != nil || errors.Is(hold.Context().Err(), ownership.ErrFenced) {
 		t.Error("the ownership has ended")
 	}
 }

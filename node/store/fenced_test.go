@@ -22,14 +22,14 @@ import (
 func paired(t *testing.T, s *Store, c ownership.Cliente, revision int64, phone string) (*Account, *wastore.Device, *ownership.Hold) {
 	t.Helper()
 	a, hold := own(t, s, c, revision)
-	device, err := a.Device(deadline(t))
+	device, err := a.Container.Device(deadline(t))
 	if err != nil {
 		t.Fatal(err)
 	}
 	if device.ID == nil {
 		pairAs(t, device, phone)
 	}
-	a.Quiesce() // the log is read in the background after a device is loaded
+	a.Guard.Quiesce() // the log is read in the background after a device is loaded
 	return a, device, hold
 }
 
@@ -45,11 +45,40 @@ func pairAs(t *testing.T, device *wastore.Device, phone string) {
 	}
 }
 
-// stores returns the stores of a paired device, which are all the same object.
-func stores(device *wastore.Device) *fencedStore { return device.Sessions.(*fencedStore) }
+// allStores joins the stores of a device.
+type allStores struct {
+	wastore.IdentityStore
+	wastore.SessionStore
+	wastore.PreKeyStore
+	wastore.SenderKeyStore
+	wastore.AppStateSyncKeyStore
+	wastore.AppStateStore
+	wastore.ContactStore
+	wastore.ChatSettingsStore
+	wastore.MsgSecretStore
+	wastore.PrivacyTokenStore
+	wastore.NCTSaltStore
+	wastore.EventBuffer
+}
+
+var _ wastore.AllSessionSpecificStores = (*allStores)(nil)
+
+// stores returns the stores of a paired device.
+func stores(d *wastore.Device) *allStores {
+	return &allStores{
+		d.Identities, d.Sessions, d.PreKeys, d.SenderKeys, d.AppStateKeys, d.AppState, d.Contacts, d.ChatSettings, d.MsgSecrets,
+		d.PrivacyTokens, d.NCTSalt, d.EventBuffer,
+	}
+}
+
+// pruneAlways makes every call of DeleteExpiredPrivacyTokens write, for the devices that s loads afterwards.
+func pruneAlways(s *Store) *Store {
+	s.Devices.PruneInterval = time.Nanosecond
+	return s
+}
 
 // writes returns all methods that change an account's stored state, with arguments that do so. TestEveryWriteIsListed
-// compares them with whatsmeow's interfaces.
+// compares them with whatsmeow's interfaces. The account's store must have been passed to pruneAlways.
 func writes(a *Account, device *wastore.Device) map[string]func(ctx context.Context) error {
 	s := stores(device)
 	them := types.JID{User: "5491100000009", Server: types.DefaultUserServer}
@@ -103,7 +132,6 @@ func writes(a *Account, device *wastore.Device) map[string]func(ctx context.Cont
 			return s.PutPrivacyTokens(ctx, wastore.PrivacyToken{User: them, Token: []byte("late"), Timestamp: time.Unix(99, 0)})
 		},
 		"DeleteExpiredPrivacyTokens": func(ctx context.Context) error {
-			s.pruneAt = time.Time{} // make it due
 			_, err := s.DeleteExpiredPrivacyTokens(ctx, time.Now())
 			return err
 		},
@@ -134,43 +162,44 @@ func writes(a *Account, device *wastore.Device) map[string]func(ctx context.Cont
 			_, err := reserve(ctx, a, s, account.Send{Key: "late", MessageID: "M"})
 			return err
 		},
-		"StoredSend": func(ctx context.Context) error { _, _, err := a.StoredSend(ctx, "before"); return err }, // nor read it
+		"StoredSend": func(ctx context.Context) error { _, _, err := a.Sends.StoredSend(ctx, "before"); return err }, // nor read it
 		"PutRequest": func(ctx context.Context) error {
-			return a.PutRequest(ctx, account.Send{Key: "late request", MessageID: "R"})
+			return a.Sends.PutRequest(ctx, account.Send{Key: "late request", MessageID: "R"})
 		},
-		"PutResult": func(ctx context.Context) error { return a.PutResult(ctx, "before", "120363@g.us") },
+		"PutResult": func(ctx context.Context) error { return a.Sends.PutResult(ctx, "before", "120363@g.us") },
 		"PutIncoming": func(ctx context.Context) error {
-			return a.PutIncoming(ctx, account.Incoming{MessageID: "LATE", Payload: []byte("p")})
+			return a.Inbox.PutIncoming(ctx, account.Incoming{MessageID: "LATE", Payload: []byte("p")})
 		},
-		"PutForm": func(ctx context.Context) error { return a.PutForm(ctx, "54", "549") },
+		"PutForm": func(ctx context.Context) error { return a.NumberForms.PutForm(ctx, "54", "549") },
 		"PutChatLimit": func(ctx context.Context) error {
-			return a.PutChatLimit(ctx, account.ChatLock, time.Now())
+			return a.Restrictions.PutChatLimit(ctx, account.ChatLock, time.Now())
 		},
 		"PutTimer": func(ctx context.Context) error {
-			return a.PutTimer(ctx, them.String(), account.Timer{Seconds: 86400, SetAt: time.Now()})
+			return a.Timers.PutTimer(ctx, them.String(), account.Timer{Seconds: 86400, SetAt: time.Now()})
 		},
 		"EndQuestion": func(ctx context.Context) error {
-			a.questions = map[string]account.Question{them.String(): {MessageID: "Q"}} // else there is nothing to end
-			return a.EndQuestion(ctx, them.String())
+			asked := a.Questions.Restore([]byte(`[["` + them.String() + `", "Q", 1]]`)) // else there is nothing to end
+			return errors.Join(asked, a.Questions.EndQuestion(ctx, them.String()))
 		},
 		"A question": func(ctx context.Context) error {
 			remarks := account.Remarks{Choices: &account.Choices{}}
-			return a.putQuestion(ctx, &account.Send{EventName: account.EventSent, Chat: [2]string{"late"}, Remarks: remarks})
+			return a.Questions.RecordSend(ctx, &account.Send{EventName: account.EventSent, Chat: [2]string{"late"}, Remarks: remarks})
 		},
 		"PutFile": func(ctx context.Context) error {
-			return a.PutFile(ctx, account.FileRecord{MessageID: "LATE", Message: []byte("p")})
+			return a.Files.PutFile(ctx, account.FileRecord{MessageID: "LATE", Message: []byte("p")})
 		},
 		"PutPiece": func(ctx context.Context) error {
-			return a.PutPiece(ctx, account.Piece{ID: "LATE", Turn: 1, Announcement: []byte("p")})
+			return a.History.PutPiece(ctx, account.Piece{ID: "LATE", Turn: 1, Announcement: []byte("p")})
 		},
 		"TookPiece": func(ctx context.Context) error {
-			return a.TookPiece(ctx, pieceKey(account.Piece{ID: "HISTORY", Turn: 2}))
+			key, _, err := a.History.NextPiece(ctx, nil)
+			return errors.Join(err, a.History.TookPiece(ctx, key))
 		},
 		"ForgetPerson": func(ctx context.Context) error {
-			return a.ForgetPerson(ctx, []string{them.String()}, func([]byte) {})
+			return a.Purge.ForgetPerson(ctx, []string{them.String()}, func([]byte) {})
 		},
-		"PutNames": func(ctx context.Context) error { return a.PutNames(ctx, map[types.JID]string{them: "late"}) },
-		"Put":      func(ctx context.Context) error { return a.Put(ctx, "late", time.Now(), []byte("{}")) },
+		"PutNames": func(ctx context.Context) error { return a.History.PutNames(ctx, map[types.JID]string{them: "late"}) },
+		"Put":      func(ctx context.Context) error { return a.Log.Put(ctx, "late", time.Now(), []byte("{}")) },
 		"Sending an event": func(ctx context.Context) error {
 			_, err := reserve(ctx, a, s, account.Send{Key: "late event", MessageID: "E", Event: "{}"})
 			return err
@@ -180,8 +209,8 @@ func writes(a *Account, device *wastore.Device) map[string]func(ctx context.Cont
 
 // reserve does what whatsmeow does for a message before its frame leaves, and returns the send that is then stored
 // under the key.
-func reserve(ctx context.Context, a *Account, s *fencedStore, send account.Send) (account.Send, error) {
-	sending, ended := a.Sending(ctx, send, true)
+func reserve(ctx context.Context, a *Account, s *allStores, send account.Send) (account.Send, error) {
+	sending, ended := a.Container.Sending(ctx, send, true)
 	_, loadErr := s.GetManySessions(sending, []string{"them:1"})
 	err := errors.Join(loadErr,
 		s.AddOutgoingEvent(sending, types.JID{User: "them", Server: types.HiddenUserServer}, send.MessageID, "f", []byte("p")),
@@ -189,7 +218,7 @@ func reserve(ctx context.Context, a *Account, s *fencedStore, send account.Send)
 	addresses, stands := ended()
 	switch {
 	case stands:
-		standing, ok, err := a.StoredSend(ctx, send.Key)
+		standing, ok, err := a.Sends.StoredSend(ctx, send.Key)
 		if err == nil && !ok {
 			err = errors.New("nothing stands")
 		}
@@ -220,8 +249,8 @@ func seed(t *testing.T, a *Account, device *wastore.Device) {
 		s.PutNCTSalt(ctx, []byte("salt")),
 		s.PutBufferedEvent(ctx, [32]byte{1}, []byte("plain"), time.Now()),
 		s.PutPrivacyTokens(ctx, wastore.PrivacyToken{User: them, Token: []byte("t"), Timestamp: time.Unix(1, 0)}),
-		a.PutIncoming(ctx, account.Incoming{MessageID: "IN", Payload: []byte("p")}),
-		a.PutPiece(ctx, account.Piece{ID: "HISTORY", Turn: 2, Announcement: []byte("p")}),
+		a.Inbox.PutIncoming(ctx, account.Incoming{MessageID: "IN", Payload: []byte("p")}),
+		a.History.PutPiece(ctx, account.Piece{ID: "HISTORY", Turn: 2, Announcement: []byte("p")}),
 	); err != nil {
 		t.Fatal(err)
 	}
@@ -231,20 +260,27 @@ func seed(t *testing.T, a *Account, device *wastore.Device) {
 // and its ownership has ended by the time the error returns.
 func TestRule11WritesOfAStaleOwnerChangeNothing(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
-		old, successor := open(t, url, "n1"), open(t, url, "n2")
+		old, successor := pruneAlways(open(t, url, "n1")), open(t, url, "n2")
 		a, device, _ := paired(t, old, 5, 10, "5491100000001")
 		seed(t, a, device)
-		if _, _, err := successor.Raise(deadline(t), 5, ownership.Token{Generation: 1, Revision: 20}, nil); err != nil {
+		if _, _, err := successor.Fences.Raise(deadline(t), 5, ownership.Token{Generation: 1, Revision: 20}, nil); err != nil {
 			t.Fatal(err)
 		}
-		before := dump(t, successor)
+		before := dumpTables(t, successor)
 		for name := range writes(a, device) {
 			stale, hold := ownWithoutRaise(old, 5, 10)
-			stale.install(device, false)
-			stale.Finish("before", time.Now())
-			stale.Receipt(account.Receipt{MessageIDs: []string{"LATE"}, Ack: account.AckRead, At: time.Now()})
-			stale.Quiesce()
-			err := writes(stale, device)[name](context.Background())
+			device, err := stale.Container.Device(deadline(t))
+			if err != nil {
+				t.Fatal(err)
+			}
+			stale.Sends.Finish("before", time.Now())
+			stale.Log.Receipt(account.Receipt{MessageIDs: []string{"LATE"}, Ack: account.AckRead, At: time.Now()})
+			stale.Guard.Quiesce()
+			err = writes(stale, device)[name](context.Background())
+			if name == "ClearBufferedEventPlaintext" && err == nil { // it is written later, so the test compares the rows
+				old.Devices.Flush(deadline(t))
+				continue
+			}
 			if !errors.Is(err, ownership.ErrFenced) {
 				t.Errorf("%s: %v", name, err)
 			}
@@ -252,7 +288,7 @@ func TestRule11WritesOfAStaleOwnerChangeNothing(t *testing.T) {
 				t.Errorf("%s: the ownership goes on", name)
 			}
 		}
-		if after := dump(t, successor); after != before {
+		if after := dumpTables(t, successor); after != before {
 			t.Errorf("rows changed:\n%s\nwere:\n%s", after, before)
 		}
 	})
@@ -268,7 +304,7 @@ func ownWithoutRaise(s *Store, c ownership.Cliente, revision int64) (*Account, *
 // The current owner may do all of it.
 func TestTheOwnerWrites(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
-		s := open(t, url, "n1")
+		s := pruneAlways(open(t, url, "n1"))
 		a, device, _ := paired(t, s, 5, 10, "5491100000001")
 		seed(t, a, device)
 		all := writes(a, device)

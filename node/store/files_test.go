@@ -24,7 +24,7 @@ func TestFilesByID(t *testing.T) {
 		noon := time.UnixMicro(1_800_000_000_000_000)
 		put := func(f account.FileRecord) {
 			t.Helper()
-			if err := a.PutFile(ctx, f); err != nil {
+			if err := a.Files.PutFile(ctx, f); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -36,7 +36,7 @@ func TestFilesByID(t *testing.T) {
 			Message: []byte("own")})
 		check := func(id, sender, chat, want string) {
 			t.Helper()
-			f, ok, err := s.File(ctx, 5, id, sender, chat)
+			f, ok, err := s.Events.File(ctx, 5, id, sender, chat)
 			if err != nil || ok != (want != "") || string(f.Message) != want {
 				t.Errorf("%s of %q in %q: %+v, %v, %v; want %q", id, sender, chat, f, ok, err, want)
 			}
@@ -50,10 +50,11 @@ func TestFilesByID(t *testing.T) {
 		check("3EB0", "5491100000004@s.whatsapp.net", "", "")
 		check("3EB1", "", "", "")
 		check("OWN", "", group, "own")
-		if _, ok, err := s.File(ctx, 6, "3EB0", "", ""); ok || err != nil {
+		if _, ok, err := s.Events.File(ctx, 6, "3EB0", "", ""); ok || err != nil {
 			t.Errorf("another account has it: %v, %v", ok, err)
 		}
-		if f, ok, err := a.File(ctx, "3EB0", ana); err != nil || !ok || f.Sender != anaLID || f.Chat != anaLID || f.Mine || !f.At.Equal(noon) ||
+		if f, ok, err := a.Files.File(ctx, "3EB0", ana); err != nil || !ok || f.Sender != anaLID || f.Chat != anaLID || f.Mine ||
+			!f.At.Equal(noon) ||
 			f.MessageID != "3EB0" {
 			t.Errorf("%+v, %v, %v", f, ok, err)
 		}
@@ -61,7 +62,7 @@ func TestFilesByID(t *testing.T) {
 		fromAna.Message = []byte("uploaded again")
 		put(fromAna)
 		check("3EB0", ana, "", "uploaded again")
-		if err := s.Erase(ctx, ownership.Cliente(5), hold.Token()); err != nil {
+		if err := s.Eraser.Erase(ctx, ownership.Cliente(5), hold.Token()); err != nil {
 			t.Fatal(err)
 		}
 		check("3EB0", "", "", "")
@@ -74,20 +75,20 @@ func TestFilesOutliveEvents(t *testing.T) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, _, _ := paired(t, s, 5, 10, "5491100000001")
 		for _, id := range []string{"OLD", "NEW"} {
-			if err := a.PutFile(ctx, account.FileRecord{MessageID: id, Chat: ana, Sender: ana, Message: []byte("m")}); err != nil {
+			if err := a.Files.PutFile(ctx, account.FileRecord{MessageID: id, Chat: ana, Sender: ana, Message: []byte("m")}); err != nil {
 				t.Fatal(err)
 			}
 		}
-		if _, err := s.db.Exec(ctx, "UPDATE files SET created_at = created_at - $1 WHERE id = 'OLD'",
+		if _, err := s.DB.Exec(ctx, "UPDATE files SET created_at = created_at - $1 WHERE id = 'OLD'",
 			(8*24*time.Hour + time.Second).Microseconds()); err != nil { // the clock may stand still for a millisecond
 			t.Fatal(err)
 		}
 		for _, c := range []struct{ days, gone int64 }{{35, 0}, {8, 1}, {8, 0}} {
-			if n, err := s.ForgetFiles(ctx, time.Duration(c.days)*24*time.Hour, 10); err != nil || n != c.gone {
+			if n, err := s.Pruner.ForgetFiles(ctx, time.Duration(c.days)*24*time.Hour, 10); err != nil || n != c.gone {
 				t.Errorf("%d files older than %d days, want %d: %v", n, c.days, c.gone, err)
 			}
 		}
-		if _, ok, err := s.File(ctx, 5, "NEW", "", ""); !ok || err != nil {
+		if _, ok, err := s.Events.File(ctx, 5, "NEW", "", ""); !ok || err != nil {
 			t.Errorf("the other has gone: %v", err)
 		}
 	})

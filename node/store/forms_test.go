@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"session-manager/node/ownership"
+	"session-manager/node/store/contacts"
+	"session-manager/node/store/database"
 )
 
 // TestFormsOfNumbers checks that an account keeps what it has found out about a number to itself, until the form expires, turns out to be
@@ -17,41 +19,42 @@ func TestFormsOfNumbers(t *testing.T) {
 		ctx := deadline(t)
 		is := func(want string) {
 			t.Helper()
-			if known, err := b.KnownForm(ctx, "541155550001"); err != nil || known != "" {
+			if known, err := b.NumberForms.KnownForm(ctx, "541155550001"); err != nil || known != "" {
 				t.Fatalf("another account has %q, %v", known, err)
 			}
-			if known, err := a.KnownForm(ctx, "541155550001"); err != nil || known != want {
+			if known, err := a.NumberForms.KnownForm(ctx, "541155550001"); err != nil || known != want {
 				t.Fatalf("%q %v, want %q", known, err, want)
 			}
 		}
 		is("")
 		for _, known := range []string{"5491155550001", "", "5491155550001"} {
-			if err := a.PutForm(ctx, "541155550001", known); err != nil {
+			if err := a.NumberForms.PutForm(ctx, "541155550001", known); err != nil {
 				t.Fatal(err)
 			}
 			is(known)
 		}
-		if _, err := s.db.Exec(ctx, "UPDATE number_forms SET checked_at = $1", micros(time.Now().Add(-keepForms-time.Minute))); err != nil {
+		if _, err := s.DB.Exec(ctx, "UPDATE number_forms SET checked_at = $1",
+			database.Micros(time.Now().Add(-contacts.FormTTL-time.Minute))); err != nil {
 			t.Fatal(err)
 		}
 		is("")
-		if err := a.PutForm(ctx, "1", "2"); err != nil {
+		if err := a.NumberForms.PutForm(ctx, "1", "2"); err != nil {
 			t.Fatal(err)
 		}
 		rows := 0
-		if err := s.db.QueryRow(ctx, "SELECT count(*) FROM number_forms").Scan(&rows); err != nil || rows != 1 {
+		if err := s.DB.QueryRow(ctx, "SELECT count(*) FROM number_forms").Scan(&rows); err != nil || rows != 1 {
 			t.Fatalf("%d rows, %v: the old one goes", rows, err)
 		}
-		if err := b.PutForm(ctx, "1", "2"); err != nil {
+		if err := b.NumberForms.PutForm(ctx, "1", "2"); err != nil {
 			t.Fatal(err)
 		}
-		if err := a.ForgetPerson(ctx, []string{"2@s.whatsapp.net"}, nil); err != nil {
+		if err := a.Purge.ForgetPerson(ctx, []string{"2@s.whatsapp.net"}, nil); err != nil {
 			t.Fatal(err)
 		}
-		if left := column(t, s, "SELECT asked FROM number_forms"); len(left) != 1 || left[0] != b.formKey("1") {
+		if left := column(t, s, "SELECT asked FROM number_forms"); len(left) != 1 || left[0] != "6/1" {
 			t.Errorf("%q are left, want only the other account's", left)
 		}
-		if err := s.Erase(ctx, 6, ownership.Token{Generation: 1, Revision: 11}); err != nil {
+		if err := s.Eraser.Erase(ctx, 6, ownership.Token{Generation: 1, Revision: 11}); err != nil {
 			t.Fatal(err)
 		}
 		if left := column(t, s, "SELECT asked FROM number_forms"); len(left) != 0 {

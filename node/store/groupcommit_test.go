@@ -4,13 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"sync"
 	"testing"
 	"time"
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
+	"session-manager/node/store/database"
 )
 
 // TestSendsOfManyAccountsAtOnce checks that a job in a shared transaction fails alone if it is fenced, its key is
@@ -21,7 +21,7 @@ func TestSendsOfManyAccountsAtOnce(t *testing.T) {
 		const fenced, stands, refused, all = 3, 5, 7, 40
 		type party struct {
 			account *Account
-			stores  *fencedStore
+			stores  *allStores
 		}
 		parties := make(map[ownership.Cliente]party)
 		for c := ownership.Cliente(1); c <= all; c++ {
@@ -35,12 +35,12 @@ func TestSendsOfManyAccountsAtOnce(t *testing.T) {
 		own(t, open(t, url, "n2"), fenced, 20)
 		refuse := "CREATE TRIGGER refuse BEFORE INSERT ON whatsmeow_retry_buffer WHEN NEW.message_id = 'M7' BEGIN SELECT " +
 			"RAISE(ABORT, 'on purpose'); END"
-		if s.Kind() == "postgres" {
+		if s.DB.Kind() == "postgres" {
 			refuse = `CREATE FUNCTION refuse() RETURNS trigger LANGUAGE plpgsql AS $$
 				BEGIN IF NEW.message_id = 'M7' THEN RAISE 'on purpose'; END IF; RETURN NEW; END $$;
 				CREATE TRIGGER refuse BEFORE INSERT ON whatsmeow_retry_buffer FOR EACH ROW EXECUTE FUNCTION refuse()`
 		}
-		if _, err := s.db.RawDB.ExecContext(ctx, refuse); err != nil {
+		if _, err := s.DB.RawDB.ExecContext(ctx, refuse); err != nil {
 			t.Fatal(err)
 		}
 		var wg sync.WaitGroup
@@ -76,51 +76,6 @@ func TestSendsOfManyAccountsAtOnce(t *testing.T) {
 	})
 }
 
-// TestAJobIsWholeOrNothing checks that a job that fails half-way is rolled back, and that the others are committed by one more
-// transaction.
-func TestAJobIsWholeOrNothing(t *testing.T) {
-	for name, fail := range map[string]func(ctx context.Context, a *Account) error{
-		"fenced":   func(_ context.Context, a *Account) error { return a.fenced() },
-		"released": func(_ context.Context, a *Account) error { a.hold.End(ownership.ErrReleased); return nil },
-		"refused": func(ctx context.Context, a *Account) error {
-			_, err := a.store.db.Exec(ctx, "INSERT INTO timers (cliente, chat) VALUES (5, NULL)")
-			return err
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			s := open(t, "sqlite:"+t.TempDir()+"/store.db", "n1")
-			runs := 0
-			var jobs []*job
-			for c := ownership.Cliente(4); c <= 6; c++ {
-				a, _ := own(t, s, c, 10)
-				jobs = append(jobs, &job{ended: func() {}, result: make(chan error, 1), run: func(ctx context.Context) error {
-					runs++
-					if _, err := a.run(ctx, putTimerSQL, "first", 1, 1); err != nil {
-						return err
-					}
-					if c == 5 {
-						if err := fail(ctx, a); err != nil {
-							return err
-						}
-					}
-					_, err := a.run(ctx, putTimerSQL, "second", 1, 1)
-					return err
-				}})
-			}
-			s.group.commit(jobs)
-			for i, j := range jobs {
-				if err := <-j.result; (err != nil) != (i == 1) {
-					t.Errorf("job %d: %v", i, err)
-				}
-			}
-			stored := column(t, s, "SELECT cliente FROM timers ORDER BY cliente")
-			if !slices.Equal(stored, []string{"4", "4", "6", "6"}) || runs != 2+3 {
-				t.Errorf("stored for %s, in %d runs", stored, runs)
-			}
-		})
-	}
-}
-
 // TestNobodyWaitsForAGroupForEver checks that a write returns when its caller gives up, even if its group hangs, and that a write that
 // hasn't started doesn't prevent its ownership from ending.
 func TestNobodyWaitsForAGroupForEver(t *testing.T) {
@@ -129,7 +84,7 @@ func TestNobodyWaitsForAGroupForEver(t *testing.T) {
 	ctx, cancel := context.WithCancel(deadline(t))
 	begun, release, ended := make(chan struct{}), make(chan struct{}), make(chan error)
 	go func() {
-		ended <- s.group.carryOut(ctx, &job{ended: func() {}, run: func(context.Context) error { close(begun); <-release; return nil }})
+		ended <- s.DB.RunJob(ctx, &database.Job{OnDone: func() {}, Run: func(context.Context) error { close(begun); <-release; return nil }})
 	}()
 	<-begun
 	cancel()
@@ -138,20 +93,20 @@ func TestNobodyWaitsForAGroupForEver(t *testing.T) {
 	}
 	close(release)
 
-	tx, err := s.db.RawDB.Begin() // as a long transaction
+	tx, err := s.DB.RawDB.Begin() // as a long transaction
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer tx.Rollback()
-	waited := s.db.RawDB.Stats().WaitCount
+	waited := s.DB.RawDB.Stats().WaitCount
 	ctx, cancel = context.WithCancel(deadline(t))
-	go func() { ended <- a.inGroup(ctx, func(context.Context) error { return nil }) }()
-	for s.db.RawDB.Stats().WaitCount == waited {
+	go func() { ended <- a.Guard.RunInGroup(ctx, func(context.Context) error { return nil }) }()
+	for s.DB.RawDB.Stats().WaitCount == waited {
 		time.Sleep(time.Millisecond)
 	}
 	cancel()
 	if err := <-ended; !errors.Is(err, context.Canceled) {
 		t.Error(err)
 	}
-	a.Quiesce()
+	a.Guard.Quiesce()
 }

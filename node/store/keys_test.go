@@ -13,21 +13,21 @@ func TestKeysMark(t *testing.T) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		now := time.Now()
 		for name, made := range map[string]time.Time{"ahead": now.Add(time.Hour), "old": now.Add(-time.Hour)} {
-			if err := s.PutKey(ctx, account.Key{Name: name, Grants: name, Created: made}); err != nil {
+			if err := s.Keys.PutKey(ctx, account.Key{Name: name, Grants: name, Created: made}); err != nil {
 				t.Fatal(err)
 			}
 		}
-		before, err := s.KeysMark(ctx)
+		before, err := s.Keys.KeysMark(ctx)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := s.PutKey(ctx, account.Key{Name: "new", Grants: "new", Created: now}); err != nil {
+		if err := s.Keys.PutKey(ctx, account.Key{Name: "new", Grants: "new", Created: now}); err != nil {
 			t.Fatal(err)
 		}
-		if known, err := s.DeleteKey(ctx, "old"); !known || err != nil {
+		if known, err := s.Keys.DeleteKey(ctx, "old"); !known || err != nil {
 			t.Fatal(known, err)
 		}
-		if after, err := s.KeysMark(ctx); err != nil || after == before {
+		if after, err := s.Keys.KeysMark(ctx); err != nil || after == before {
 			t.Errorf("one key more and one less: %v, %v", after, err)
 		}
 	})

@@ -10,6 +10,7 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/ownership"
+	"session-manager/node/store/contacts"
 )
 
 // shown returns the phone number that an account may see for a LID, or "".
@@ -71,7 +72,7 @@ func TestANumberIsShownToAccountsThatKnowIt(t *testing.T) {
 		}
 		check("at once", func(name string, _ int) *wastore.Device { return devices[name] })
 		check("without the cache", func(name string, _ int) *wastore.Device {
-			devices[name].LIDs.(*fencedLIDs).clearCaches()
+			devices[name].LIDs.(*contacts.LIDStore).ClearCaches()
 			return devices[name]
 		})
 		next := open(t, url, "n2")
@@ -89,7 +90,7 @@ func TestNumbersFromBeforeStayVisible(t *testing.T) {
 		load(t, url, "700ff08")
 		s, ctx := open(t, url, "n2"), deadline(t)
 		const put = "INSERT INTO whatsmeow_lid_map (lid, pn) VALUES ($1, $2)"
-		if _, err := s.db.Exec(ctx, put, lidNumber(3).User, phoneNumber(3).User); err != nil {
+		if _, err := s.DB.Exec(ctx, put, lidNumber(3).User, phoneNumber(3).User); err != nil {
 			t.Fatal(err)
 		}
 		_, one, _ := paired(t, s, 51, 30, phoneNumber(9001).User)
@@ -105,7 +106,7 @@ func TestNumbersFromBeforeStayVisible(t *testing.T) {
 			if err := errors.Join(one.LIDs.PutLIDMapping(ctx, lid, number), stranger.Contacts.PutContactName(ctx, number, "A", "A")); err != nil {
 				t.Fatal(err)
 			}
-			one.LIDs.(*fencedLIDs).clearCaches()
+			one.LIDs.(*contacts.LIDStore).ClearCaches()
 			if told, met := shown(t, one, lid), shown(t, two, lid); told != pn || met != pn {
 				t.Errorf("%s is shown as %q to the account that was told, and as %q to the one that has met the person", lid, told, met)
 			}
@@ -116,7 +117,7 @@ func TestNumbersFromBeforeStayVisible(t *testing.T) {
 		if err := one.LIDs.PutLIDMapping(ctx, ana, phoneNumber(4)); err != nil {
 			t.Fatal(err)
 		}
-		two.LIDs.(*fencedLIDs).clearCaches()
+		two.LIDs.(*contacts.LIDStore).ClearCaches()
 		if one, two := shown(t, one, ana), shown(t, two, ana); one != phoneNumber(4).User || two != "" {
 			t.Errorf("a new number is shown as %q to the account that was told, and as %q to another", one, two)
 		}
@@ -133,14 +134,14 @@ func TestMovedMessagesHideNumbers(t *testing.T) {
 		if err := other.LIDs.PutLIDMapping(ctx, lidNumber(1), phoneNumber(1)); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := s.db.Exec(ctx, "UPDATE outbox SET sender = $1 WHERE message_id = 'IN1'", lidNumber(1).String()); err != nil {
+		if _, err := s.DB.Exec(ctx, "UPDATE outbox SET sender = $1 WHERE message_id = 'IN1'", lidNumber(1).String()); err != nil {
 			t.Fatal(err)
 		}
 		a, _ := own(t, s, 5, 30)
-		if _, err := a.Device(ctx); err != nil {
+		if _, err := a.Container.Device(ctx); err != nil {
 			t.Fatal(err)
 		}
-		a.Quiesce() // messages are moved in the background
+		a.Guard.Quiesce() // messages are moved in the background
 		for id, want := range map[string]string{"IN1": "", "IN2": "5491100000002", "IN3": "5491100000007"} {
 			var event struct{ Phone string }
 			text := column(t, s, "SELECT payload FROM events WHERE identity LIKE '%/"+id+"'")
@@ -192,7 +193,7 @@ func TestEraseDeletesKnownNumbers(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if err := s.Erase(ctx, 51, ownership.Token{Generation: 1, Revision: 10}); err != nil {
+		if err := s.Eraser.Erase(ctx, 51, ownership.Token{Generation: 1, Revision: 10}); err != nil {
 			t.Fatal(err)
 		}
 		if got := column(t, s, "SELECT cliente FROM known_numbers ORDER BY cliente"); !slices.Equal(got, []string{"0", "52"}) {
@@ -210,7 +211,7 @@ func TestAnErasedAccountsNumbersAreNotShownToTheNext(t *testing.T) {
 		if err := device.LIDs.PutLIDMapping(ctx, lidNumber(1), phoneNumber(1)); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := s.db.Exec(ctx, "DELETE FROM clientes WHERE cliente = 51"); err != nil { // it doesn't know the table
+		if _, err := s.DB.Exec(ctx, "DELETE FROM clientes WHERE cliente = 51"); err != nil { // it doesn't know the table
 			t.Fatal(err)
 		}
 		_, next, _ := paired(t, s, 51, 20, phoneNumber(9002).User)
@@ -229,7 +230,7 @@ func TestRule11KnownNumbersOfAStaleOwner(t *testing.T) {
 		if err := first.LIDs.PutLIDMapping(ctx, lidNumber(1), phoneNumber(1)); err != nil {
 			t.Fatal(err)
 		}
-		if _, _, err := open(t, url, "n2").Raise(ctx, 52, ownership.Token{Generation: 1, Revision: 20}, nil); err != nil {
+		if _, _, err := open(t, url, "n2").Fences.Raise(ctx, 52, ownership.Token{Generation: 1, Revision: 20}, nil); err != nil {
 			t.Fatal(err)
 		}
 		if err := stale.LIDs.PutLIDMapping(ctx, lidNumber(1), phoneNumber(1)); !errors.Is(err, ownership.ErrFenced) {
@@ -250,11 +251,11 @@ func TestAMessageIsFoundByItsSendersNumber(t *testing.T) {
 		_, other, _ := paired(t, s, 52, 10, phoneNumber(9002).User)
 		sender := phoneNumber(1).String()
 		err := other.LIDs.PutLIDMapping(ctx, lidNumber(1), phoneNumber(1))
-		if err = errors.Join(err, a.PutIncoming(ctx, incoming("M1", sender, "", "message"))); err != nil {
+		if err = errors.Join(err, a.Inbox.PutIncoming(ctx, incoming("M1", sender, "", "message"))); err != nil {
 			t.Fatal(err)
 		}
 		for name, want := range map[string]bool{sender: true, lidNumber(1).String(): false} {
-			if _, found, err := s.Message(ctx, 51, "M1", name); err != nil || found != want {
+			if _, found, err := s.Events.Message(ctx, 51, "M1", name); err != nil || found != want {
 				t.Errorf("by %s: found is %v, %v", name, found, err)
 			}
 		}

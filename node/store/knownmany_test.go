@@ -7,6 +7,7 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/ownership"
+	"session-manager/node/store/contacts"
 )
 
 // The numbers of many people are shown as those of each: to the account that knows them, cached or not, and at the next owner.
@@ -15,7 +16,7 @@ func TestManyNumbersAreShownAsEach(t *testing.T) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		_, told, _ := paired(t, s, 51, 10, phoneNumber(9001).User)
 		_, other, _ := paired(t, s, 52, 10, phoneNumber(9002).User)
-		const people = 2*lidBatch + 1
+		const people = 2*contacts.MaxLookupBatch + 1
 		all, known := make([]types.JID, people), make(map[types.JID]types.JID)
 		for i := range all {
 			all[i] = lidNumber(i + 1)
@@ -31,7 +32,7 @@ func TestManyNumbersAreShownAsEach(t *testing.T) {
 		}
 		check := func(when string, lids any, want map[types.JID]types.JID) {
 			t.Helper()
-			got, err := lids.(*fencedLIDs).GetManyPNsForLIDs(ctx, all)
+			got, err := lids.(*contacts.LIDStore).GetManyPNsForLIDs(ctx, all)
 			if err != nil || !maps.Equal(got, want) {
 				t.Errorf("%s: %d numbers, want %d, %v", when, len(got), len(want), err)
 			}
@@ -39,8 +40,8 @@ func TestManyNumbersAreShownAsEach(t *testing.T) {
 		one := map[types.JID]types.JID{lidNumber(1): phoneNumber(1)}
 		check("told", told.LIDs, known)
 		check("not told", other.LIDs, one)
-		told.LIDs.(*fencedLIDs).clearCaches()
-		other.LIDs.(*fencedLIDs).clearCaches()
+		told.LIDs.(*contacts.LIDStore).ClearCaches()
+		other.LIDs.(*contacts.LIDStore).ClearCaches()
 		check("told, without the cache", told.LIDs, known)
 		check("not told, without the cache", other.LIDs, one)
 		next := open(t, url, "n2")

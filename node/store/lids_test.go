@@ -12,6 +12,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
+	"session-manager/node/store/contacts"
 )
 
 func phoneNumber(i int) types.JID {
@@ -35,7 +36,7 @@ func TestLIDs(t *testing.T) {
 		if err := errors.Join(device.LIDs.PutManyLIDMappings(ctx, all), other.LIDs.PutManyLIDMappings(ctx, all)); err != nil {
 			t.Fatal(err)
 		}
-		other.LIDs.(*fencedLIDs).clearCaches()
+		other.LIDs.(*contacts.LIDStore).ClearCaches()
 		for _, lids := range []wastore.LIDStore{device.LIDs, other.LIDs} {
 			pn := phoneNumber(3)
 			pn.Device = 7
@@ -112,7 +113,7 @@ func TestMigrationToLIDIsTriedAgain(t *testing.T) {
 			t.Fatal(err)
 		}
 		rename := func(from, to string) {
-			if _, err := s.db.Exec(ctx, "ALTER TABLE "+from+" RENAME TO "+to); err != nil {
+			if _, err := s.DB.Exec(ctx, "ALTER TABLE "+from+" RENAME TO "+to); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -198,7 +199,7 @@ func TestPairsSwapLIDs(t *testing.T) {
 			if err := told.LIDs.PutManyLIDMappings(ctx, pairs); err != nil {
 				t.Fatal(err)
 			}
-			other.LIDs.(*fencedLIDs).clearCaches()
+			other.LIDs.(*contacts.LIDStore).ClearCaches()
 			_, later, _ := paired(t, next, 51, int64(20+20*shift), "")
 			for _, p := range pairs {
 				for who, device := range map[string]*wastore.Device{"told": told, "other": other, "later": later} {
@@ -218,7 +219,7 @@ func TestPairsSwapLIDs(t *testing.T) {
 func TestFaultB2AccountsStoreTheSamePairsAtOnce(t *testing.T) {
 	url := databases.URL(t)
 	s, ctx := open(t, url, "n1"), deadline(t)
-	if _, err := s.db.Exec(ctx, `DO $$ BEGIN
+	if _, err := s.DB.Exec(ctx, `DO $$ BEGIN
 		EXECUTE format('ALTER DATABASE %I SET deadlock_timeout = ''1min''', current_database());
 	END $$`); err != nil {
 		t.Fatal(err)

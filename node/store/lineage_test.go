@@ -10,22 +10,24 @@ import (
 	"time"
 
 	"session-manager/node/ownership"
+	"session-manager/node/store/fence"
 )
 
 // born opens a store that belongs to a running cluster of generation 1.
 func born(t *testing.T, url string) *Store {
 	t.Helper()
 	s, ctx := open(t, url, "n1"), deadline(t)
-	if err := errors.Join(s.PutBirth(ctx, ownership.Identity{UUID: "u", Generation: 1}), s.PutLineage(ctx, ownership.Lineage{}),
-		s.MarkBorn(ctx), s.SawRevision(ctx, 9)); err != nil {
+	if err := errors.Join(s.Identity.PutBirth(ctx, ownership.Identity{UUID: "u", Generation: 1}),
+		s.Identity.PutLineage(ctx, ownership.Lineage{}),
+		s.Identity.MarkBorn(ctx), s.Identity.SawRevision(ctx, 9)); err != nil {
 		t.Fatal(err)
 	}
 	return s
 }
 
-func birth(t *testing.T, s *Store) Birth {
+func birth(t *testing.T, s *Store) fence.Birth {
 	t.Helper()
-	b, err := s.Birth(deadline(t))
+	b, err := s.Identity.Birth(deadline(t))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -36,13 +38,13 @@ func TestLineageIsWrittenDown(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s := born(t, url)
 		b := birth(t, s)
-		if b.Was != b.Is || !b.Born || b.Identity.Generation != 1 || (b.Is != ownership.Lineage{}) != (s.Kind() == "postgres") {
+		if b.Was != b.Is || !b.Born || b.Identity.Generation != 1 || (b.Is != ownership.Lineage{}) != (s.DB.Kind() == "postgres") {
 			t.Errorf("%+v", b)
 		}
-		if st, err := s.Poll(deadline(t)); err != nil || st.Moved || st.Generation != 1 {
+		if st, err := s.Heartbeats.Poll(deadline(t)); err != nil || st.Moved || st.Generation != 1 {
 			t.Errorf("%+v, %v", st, err)
 		}
-		if _, err := s.NewGeneration(deadline(t)); err != nil {
+		if _, err := s.Identity.NewGeneration(deadline(t)); err != nil {
 			t.Fatal(err)
 		}
 		if now := birth(t, s); now.Was != b.Is || now.Is != b.Is || now.Identity.Generation != 2 {
@@ -63,17 +65,17 @@ func TestFailover(t *testing.T) {
 		t.Fatal(err)
 	}
 	for begun := time.Now(); time.Since(begun) < time.Second; { // its connections to the old server break first
-		if st, err := s.Poll(ctx); err == nil {
+		if st, err := s.Heartbeats.Poll(ctx); err == nil {
 			t.Fatalf("a standby vouches: %+v", st)
 		}
-		if b, err := s.Birth(ctx); err == nil {
+		if b, err := s.Identity.Birth(ctx); err == nil {
 			t.Fatalf("a standby counts as the store: %+v", b)
 		}
 	}
 	if err := server.Promote(ctx); err != nil {
 		t.Fatal(err)
 	}
-	if st, err := s.Poll(ctx); err != nil || !st.Moved {
+	if st, err := s.Heartbeats.Poll(ctx); err != nil || !st.Moved {
 		t.Errorf("%+v, %v", st, err)
 	}
 	b := birth(t, s)
@@ -81,15 +83,15 @@ func TestFailover(t *testing.T) {
 		t.Errorf("%+v", b)
 	}
 	for _, node := range []*Store{s, open(t, url, "n2")} {
-		if err := node.PutLineage(ctx, was); err != nil {
+		if err := node.Identity.PutLineage(ctx, was); err != nil {
 			t.Fatal(err)
 		}
 	}
-	want := Birth{Identity: ownership.Identity{UUID: "u", Generation: 2}, Revision: 9, Was: b.Is, Is: b.Is}
+	want := fence.Birth{Identity: ownership.Identity{UUID: "u", Generation: 2}, Revision: 9, Was: b.Is, Is: b.Is}
 	if now := birth(t, s); now != want {
 		t.Errorf("%+v, want %+v", now, want)
 	}
-	if st, err := s.Poll(ctx); err != nil || st.Moved || st.Generation != 2 {
+	if st, err := s.Heartbeats.Poll(ctx); err != nil || st.Moved || st.Generation != 2 {
 		t.Errorf("%+v, %v", st, err)
 	}
 }
@@ -98,20 +100,20 @@ func TestFailover(t *testing.T) {
 // so.
 func TestRule13StoreIsAnother(t *testing.T) {
 	s, ctx := born(t, databases.URL(t)), deadline(t)
-	if _, err := s.db.Exec(ctx, "UPDATE birth SET system_id = '42'"); err != nil {
+	if _, err := s.DB.Exec(ctx, "UPDATE birth SET system_id = '42'"); err != nil {
 		t.Fatal(err)
 	}
 	before := birth(t, s)
 	if before.Was.System != "42" || before.Is.System == "42" {
 		t.Errorf("%+v", before)
 	}
-	if err := s.PutLineage(ctx, before.Was); err != nil || birth(t, s) != before {
+	if err := s.Identity.PutLineage(ctx, before.Was); err != nil || birth(t, s) != before {
 		t.Errorf("%+v, %v", birth(t, s), err)
 	}
-	if st, err := s.Poll(ctx); err != nil || !st.Moved {
+	if st, err := s.Heartbeats.Poll(ctx); err != nil || !st.Moved {
 		t.Errorf("%+v, %v", st, err)
 	}
-	if _, err := s.NewGeneration(ctx); err != nil {
+	if _, err := s.Identity.NewGeneration(ctx); err != nil {
 		t.Fatal(err)
 	}
 	if now := birth(t, s); now.Was != now.Is || now.Identity.Generation != 2 {
@@ -128,7 +130,7 @@ func TestLineageKeptBack(t *testing.T) {
 		"CREATE ROLE " + guest + " LOGIN", "GRANT ALL ON SCHEMA public TO " + guest, "GRANT ALL ON ALL TABLES IN SCHEMA public TO " + guest,
 		"REVOKE EXECUTE ON FUNCTION pg_control_system FROM PUBLIC", "REVOKE EXECUTE ON FUNCTION pg_walfile_name FROM PUBLIC",
 	} {
-		if _, err := admin.db.Exec(ctx, statement); err != nil {
+		if _, err := admin.DB.Exec(ctx, statement); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -140,10 +142,11 @@ func TestLineageKeptBack(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer s.Close()
-	if err := errors.Join(s.PutBirth(ctx, ownership.Identity{UUID: "u", Generation: 1}), s.PutLineage(ctx, ownership.Lineage{})); err != nil {
+	if err := errors.Join(s.Identity.PutBirth(ctx, ownership.Identity{UUID: "u", Generation: 1}),
+		s.Identity.PutLineage(ctx, ownership.Lineage{})); err != nil {
 		t.Fatal(err)
 	}
-	if b := birth(t, s); b != (Birth{Identity: ownership.Identity{UUID: "u", Generation: 1}}) {
+	if b := birth(t, s); b != (fence.Birth{Identity: ownership.Identity{UUID: "u", Generation: 1}}) {
 		t.Errorf("%+v", b)
 	}
 	if n := strings.Count(log.String(), "does not tell which one it is"); n != 2 {

@@ -20,7 +20,7 @@ func TestNoEventIsOvertaken(t *testing.T) {
 	const writers, losses = 3, 60
 	s, ctx := open(t, databases.URL(t), "n1"), deadline(t)
 	a, _, e := listening(t, s, 5, 10)
-	if _, err := s.db.Exec(ctx, `CREATE FUNCTION dawdle() RETURNS trigger LANGUAGE plpgsql AS
+	if _, err := s.DB.Exec(ctx, `CREATE FUNCTION dawdle() RETURNS trigger LANGUAGE plpgsql AS
 			'BEGIN PERFORM pg_sleep(random() * 0.01); RETURN NEW; END';
 		CREATE TRIGGER dawdle BEFORE INSERT ON events FOR EACH ROW EXECUTE FUNCTION dawdle()`); err != nil {
 		t.Fatal(err)
@@ -35,7 +35,7 @@ func TestNoEventIsOvertaken(t *testing.T) {
 			}
 			answered := make(chan answer, 1)
 			late.Go(func() {
-				rows, err := a.addEvent(ctx, event, identity)
+				rows, err := a.Log.Insert(ctx, event, identity)
 				answered <- answer{rows, err}
 			})
 			select {
@@ -52,7 +52,7 @@ func TestNoEventIsOvertaken(t *testing.T) {
 			for ; lost.Load() < losses && ctx.Err() == nil; events.Add(1) {
 				identity := fmt.Sprint(w, "/", events.Load())
 				for ctx.Err() == nil {
-					if _, err := a.add(ctx, account.Event{Name: "e", Payload: []byte("{}")}, insert(identity)); err == nil {
+					if _, err := a.Log.Append(ctx, account.Event{Name: "e", Payload: []byte("{}")}, insert(identity)); err == nil {
 						break
 					}
 				}
@@ -77,7 +77,7 @@ func TestNoEventIsOvertaken(t *testing.T) {
 		case <-e.changed:
 		}
 		told := e.last()
-		some, err := a.Events(ctx, after, 10_000)
+		some, err := a.Log.Events(ctx, after, 10_000)
 		if err != nil {
 			t.Fatal(err)
 		}

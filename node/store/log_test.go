@@ -12,6 +12,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
+	"session-manager/node/store/admin"
 )
 
 // recorder is a Listener that records its calls.
@@ -79,13 +80,13 @@ func (e *recorder) until(t *testing.T, what string, told func() bool) {
 }
 
 // listening returns an account with a paired device and a recorder.
-func listening(t *testing.T, s *Store, c ownership.Cliente, revision int64) (*Account, *fencedStore, *recorder) {
+func listening(t *testing.T, s *Store, c ownership.Cliente, revision int64) (*Account, *allStores, *recorder) {
 	t.Helper()
 	paired(t, s, c, revision, fmt.Sprintf("54911%08d", c))
 	_, hold := own(t, s, c, revision+1)
 	e := newRecorder()
 	a := s.Account(hold, e)
-	device, err := a.Device(deadline(t))
+	device, err := a.Container.Device(deadline(t))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -101,25 +102,25 @@ func TestEventsAreToldAsTheyAreStored(t *testing.T) {
 		at := time.Date(2026, 1, 2, 3, 4, 5, 678_000_000, time.UTC)
 		send := account.Send{Key: "k", MessageID: "3EB0", Event: `{"id":"3EB0"}`}
 		for _, err := range []error{
-			a.PutIncoming(ctx, incoming("X", ana, "", "message")),
-			a.Put(ctx, account.EventStatus, at, []byte(`{"state":"READY"}`)),
-			a.Put(ctx, account.EventStatus, at, []byte(`{"state":"READY"}`)), // repeated
-			a.PutIncoming(ctx, incoming("X", ana, "", "message")),            // repeated
+			a.Inbox.PutIncoming(ctx, incoming("X", ana, "", "message")),
+			a.Log.Put(ctx, account.EventStatus, at, []byte(`{"state":"READY"}`)),
+			a.Log.Put(ctx, account.EventStatus, at, []byte(`{"state":"READY"}`)), // repeated
+			a.Inbox.PutIncoming(ctx, incoming("X", ana, "", "message")),          // repeated
 			second(reserve(ctx, a, stores, send)),
 			second(reserve(ctx, a, stores, send)), // the key is taken
 			second(reserve(ctx, a, stores, account.Send{Key: "no event", MessageID: "3EB1"})),
-			a.Put(ctx, account.EventCall, at, []byte(`{}`)),
+			a.Log.Put(ctx, account.EventCall, at, []byte(`{}`)),
 		} {
 			if err != nil {
 				t.Fatal(err)
 			}
 		}
-		a.Announce(account.EventQR, []byte(`{"qr":"1@"}`))
+		a.Log.Announce(account.EventQR, []byte(`{"qr":"1@"}`))
 		want := []string{"1 message", "2 session.status", "3 message.sent", "4 call.received", "0 session.qr"}
 		if got := e.names(); !slices.Equal(got, want) {
 			t.Errorf("told %q, want %q", got, want)
 		}
-		stored, err := a.Events(ctx, 0, 100)
+		stored, err := a.Log.Events(ctx, 0, 100)
 		if err != nil || len(stored) != 4 {
 			t.Fatalf("%d events, %v", len(stored), err)
 		}
@@ -133,17 +134,17 @@ func TestEventsAreToldAsTheyAreStored(t *testing.T) {
 				t.Errorf("told %+v,\nstored %+v", told, got)
 			}
 		}
-		if some, err := a.Events(ctx, 2, 1); err != nil || len(some) != 1 || some[0].Sequence != 3 || some[0].Epoch != "1.11" ||
+		if some, err := a.Log.Events(ctx, 2, 1); err != nil || len(some) != 1 || some[0].Sequence != 3 || some[0].Epoch != "1.11" ||
 			some[0].Node != "n1" {
 			t.Errorf("%+v, %v", some, err)
 		}
-		ack, since, ok, err := s.Sent(ctx, 5, "3EB0")
+		ack, since, ok, err := s.Events.Sent(ctx, 5, "3EB0")
 		if err != nil || !ok || ack != account.AckPending || since.IsZero() {
 			t.Errorf("sent: %v since %v, %v, %v", ack, since, ok, err)
 		}
 		b, _ := own(t, s, 5, 12)
-		if _, err := b.Device(ctx); err != nil || b.LastStatus() != account.Ready {
-			t.Errorf("the last status that was told is %q, %v", b.LastStatus(), err)
+		if _, err := b.Container.Device(ctx); err != nil || b.Container.LastStatus() != account.Ready {
+			t.Errorf("the last status that was told is %q, %v", b.Container.LastStatus(), err)
 		}
 	})
 }
@@ -157,13 +158,13 @@ func TestALostAnswerIsLookedAt(t *testing.T) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, _, e := listening(t, s, 5, 10)
 		put := func(id string) error {
-			return a.PutIncoming(ctx, incoming(id, ana, "", "message"))
+			return a.Inbox.PutIncoming(ctx, incoming(id, ana, "", "message"))
 		}
 		if err := put("1"); err != nil {
 			t.Fatal(err)
 		}
-		_, err := a.add(ctx, account.Event{Name: "lost", Payload: []byte("{}")}, func(ctx context.Context, e account.Event) (bool, error) {
-			if err := a.runWrite(ctx, func(ctx context.Context) error { return second(a.addEvent(ctx, e, "lost")) }); err != nil {
+		_, err := a.Log.Append(ctx, account.Event{Name: "lost", Payload: []byte("{}")}, func(ctx context.Context, e account.Event) (bool, error) {
+			if err := a.runWrite(ctx, func(ctx context.Context) error { return second(a.Log.Insert(ctx, e, "lost")) }); err != nil {
 				t.Error(err)
 			}
 			return false, context.DeadlineExceeded
@@ -172,15 +173,15 @@ func TestALostAnswerIsLookedAt(t *testing.T) {
 			t.Fatal("a lost answer is no error")
 		}
 		e.until(t, "what was stored", func() bool { return e.last() == 2 })
-		if s.Kind() == "postgres" { // on SQLite, no statement can be late
+		if s.DB.Kind() == "postgres" { // on SQLite, no statement can be late
 			late := make(chan error, 1)
-			_, err = a.add(ctx, account.Event{Name: "late", Payload: []byte("{}")}, func(_ context.Context, e account.Event) (bool, error) {
+			_, err = a.Log.Append(ctx, account.Event{Name: "late", Payload: []byte("{}")}, func(_ context.Context, e account.Event) (bool, error) {
 				begun := make(chan struct{})
 				go func() {
-					late <- a.txn(context.WithoutCancel(ctx), func(ctx context.Context) error {
+					late <- a.Guard.Transact(context.WithoutCancel(ctx), func(ctx context.Context) error {
 						close(begun)
 						time.Sleep(300 * time.Millisecond)
-						return second(a.addEvent(ctx, e, "late"))
+						return second(a.Log.Insert(ctx, e, "late"))
 					})
 				}()
 				<-begun
@@ -199,7 +200,7 @@ func TestALostAnswerIsLookedAt(t *testing.T) {
 		if err := put("3"); err != nil {
 			t.Fatal(err)
 		}
-		all, err := a.Events(ctx, 0, 100)
+		all, err := a.Log.Events(ctx, 0, 100)
 		if err != nil || all[len(all)-1].Sequence != int64(len(all)) || e.last() != int64(len(all)) {
 			t.Errorf("%d events, told up to %d, %v", len(all), e.last(), err)
 		}
@@ -208,10 +209,10 @@ func TestALostAnswerIsLookedAt(t *testing.T) {
 
 // runWrite runs fn the way an account runs its statements.
 func (a *Account) runWrite(ctx context.Context, fn func(ctx context.Context) error) error {
-	if a.store.compound() {
+	if a.Guard.DB.HasWritableCTEs() {
 		return fn(ctx)
 	}
-	return a.inGroup(ctx, fn)
+	return a.Guard.RunInGroup(ctx, fn)
 }
 
 // TestTheOutboxIsNotToldAgain checks that events moved from the outbox count as delivered.
@@ -219,16 +220,16 @@ func TestTheOutboxIsNotToldAgain(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		paired(t, s, 5, 10, "5491100000005")
-		if _, err := s.db.Exec(ctx, `INSERT INTO outbox (cliente, message_id, chat, sender, sent_at, kind, payload, created_at)
+		if _, err := s.DB.Exec(ctx, `INSERT INTO outbox (cliente, message_id, chat, sender, sent_at, kind, payload, created_at)
 			VALUES (5, 'OLD', 'c@g.us', 'x@s.whatsapp.net', 1764000000123456, 'text', $1, 1)`, []byte("old")); err != nil {
 			t.Fatal(err)
 		}
 		a, _, e := listening(t, s, 5, 10)
 		e.until(t, "what was moved", func() bool { return e.last() == 1 })
-		if err := a.PutIncoming(ctx, incoming("NEW", ana, "", "message")); err != nil {
+		if err := a.Inbox.PutIncoming(ctx, incoming("NEW", ana, "", "message")); err != nil {
 			t.Fatal(err)
 		}
-		if all, err := a.Events(ctx, 0, 100); err != nil || len(all) != 1 || all[0].Sequence != 2 {
+		if all, err := a.Log.Events(ctx, 0, 100); err != nil || len(all) != 1 || all[0].Sequence != 2 {
 			t.Errorf("%+v, %v", all, err)
 		}
 	})
@@ -240,29 +241,29 @@ func TestTheListenerLearnsWhereTheLogEnds(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		for c, change := range map[ownership.Cliente]func(a *Account) error{
-			5: func(a *Account) error { return a.Forget(ctx, account.Restriction{Code: 403, Since: time.Now()}) },
-			6: func(a *Account) error { return a.Forget(ctx, account.Restriction{}) },
+			5: func(a *Account) error { return a.Purge.Forget(ctx, account.Restriction{Code: 403, Since: time.Now()}) },
+			6: func(a *Account) error { return a.Purge.Forget(ctx, account.Restriction{}) },
 			7: func(*Account) error {
-				_, err := s.db.Exec(ctx, "UPDATE whatsmeow_device SET lid = 'a.b.c:x@lid' WHERE jid LIKE '5491100000007%'")
+				_, err := s.DB.Exec(ctx, "UPDATE whatsmeow_device SET lid = 'a.b.c:x@lid' WHERE jid LIKE '5491100000007%'")
 				return err
 			},
 			8: func(*Account) error {
-				_, err := s.Court().Convict(ctx, Crash{Cliente: 8, Process: ownership.Process{Node: "n1", Incarnation: "dead"}})
+				_, err := s.Quarantine.Convict(ctx, admin.Crash{Cliente: 8, Process: ownership.Process{Node: "n1", Incarnation: "dead"}})
 				return err
 			},
 		} {
 			a, _, _ := listening(t, s, c, 10)
-			if err := errors.Join(a.Put(ctx, account.EventStatus, time.Now(), []byte(`{"state":"ERROR"}`)), change(a)); err != nil {
+			if err := errors.Join(a.Log.Put(ctx, account.EventStatus, time.Now(), []byte(`{"state":"ERROR"}`)), change(a)); err != nil {
 				t.Fatal(err)
 			}
 			_, hold := own(t, s, c, 20)
 			e := newRecorder()
 			next := s.Account(hold, e)
-			if _, err := next.Device(ctx); err == nil && c != 6 {
+			if _, err := next.Container.Device(ctx); err == nil && c != 6 {
 				t.Errorf("cliente %s has a device", c)
 			}
 			e.until(t, "cliente "+c.String(), func() bool { return e.last() == 1 })
-			if got := next.LastStatus(); got != account.Error && c != 7 {
+			if got := next.Container.LastStatus(); got != account.Error && c != 7 {
 				t.Errorf("cliente %s: the last status is %q", c, got)
 			}
 		}
@@ -276,43 +277,43 @@ func TestNumbersOutliveTheirEvents(t *testing.T) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, _, _ := listening(t, s, 5, 10)
 		for i := range 5 {
-			if err := a.PutIncoming(ctx, incoming(fmt.Sprint(i), ana, "", "message")); err != nil {
+			if err := a.Inbox.PutIncoming(ctx, incoming(fmt.Sprint(i), ana, "", "message")); err != nil {
 				t.Fatal(err)
 			}
 		}
 		expired := func(want int64) {
 			t.Helper()
-			if last, err := s.Expired(ctx, 5); err != nil || last != want {
+			if last, err := s.Events.Expired(ctx, 5); err != nil || last != want {
 				t.Errorf("gone up to %d, %v; want %d", last, err, want)
 			}
 		}
-		if n, err := s.ForgetEvents(ctx, time.Hour, 100); err != nil || n != 0 {
+		if n, err := s.Pruner.ForgetEvents(ctx, time.Hour, 100); err != nil || n != 0 {
 			t.Errorf("%d of an hour ago, %v", n, err)
 		}
 		expired(0)
-		if n, err := s.TrimEvents(ctx, 4, 100); err != nil || n != 1 {
+		if n, err := s.Pruner.TrimEvents(ctx, 4, 100); err != nil || n != 1 {
 			t.Errorf("%d too many, %v", n, err)
 		}
-		if n, err := s.TrimEvents(ctx, 4, 100); err != nil || n != 0 {
+		if n, err := s.Pruner.TrimEvents(ctx, 4, 100); err != nil || n != 0 {
 			t.Errorf("%d too many of as many as there may be, %v", n, err)
 		}
 		expired(1)
-		if n, err := s.ForgetEvents(ctx, -time.Hour, 3); err != nil || n != 3 {
+		if n, err := s.Pruner.ForgetEvents(ctx, -time.Hour, 3); err != nil || n != 3 {
 			t.Errorf("%d at once, %v", n, err)
 		}
-		if n, err := s.ForgetEvents(ctx, -time.Hour, 100); err != nil || n != 1 {
+		if n, err := s.Pruner.ForgetEvents(ctx, -time.Hour, 100); err != nil || n != 1 {
 			t.Errorf("%d left, %v", n, err)
 		}
 		expired(5)
 		b, _, e := listening(t, s, 5, 20)
-		if err := b.PutIncoming(ctx, incoming("next", ana, "", "message")); err != nil {
+		if err := b.Inbox.PutIncoming(ctx, incoming("next", ana, "", "message")); err != nil {
 			t.Fatal(err)
 		}
 		if got := e.names(); !slices.Equal(got, []string{"6 message"}) {
 			t.Errorf("%q", got)
 		}
 		c, _ := own(t, s, 5, 30) // it reads the log in the background
-		if err := c.PutIncoming(ctx, incoming("last", ana, "", "message")); err != nil {
+		if err := c.Inbox.PutIncoming(ctx, incoming("last", ana, "", "message")); err != nil {
 			t.Fatal(err)
 		}
 		if got := column(t, s, "SELECT sequence FROM events ORDER BY sequence"); !slices.Equal(got, []string{"6", "7"}) {
@@ -330,19 +331,19 @@ func TestTail(t *testing.T) {
 		for _, c := range []int64{7, 5} {
 			accounts[c], _, _ = listening(t, s, ownership.Cliente(c), 10)
 		}
-		begun, err := s.Now(ctx)
+		begun, err := s.DB.Now(ctx)
 		if err != nil || time.Since(begun).Abs() > time.Minute {
 			t.Fatalf("it is %v, %v", begun, err)
 		}
 		for i := range 7 {
 			c := int64(5 + 2*(i%2))
-			if err := accounts[c].Put(ctx, "e", time.Now(), []byte(fmt.Sprint(i))); err != nil {
+			if err := accounts[c].Log.Put(ctx, "e", time.Now(), []byte(fmt.Sprint(i))); err != nil {
 				t.Fatal(err)
 			}
 			want[c] = append(want[c], fmt.Sprint(i))
 		}
 		for after := (account.Position{Time: begun}); ; {
-			some, err := s.Tail(ctx, after, 3)
+			some, err := s.Events.Tail(ctx, after, 3)
 			if err != nil {
 				t.Fatal(err)
 			}

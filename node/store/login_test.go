@@ -22,7 +22,7 @@ func TestFaultF5(t *testing.T) {
 	do := func(statements ...string) {
 		t.Helper()
 		for _, s := range statements {
-			if _, err := admin.db.Exec(ctx, s); err != nil {
+			if _, err := admin.DB.Exec(ctx, s); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -81,20 +81,22 @@ func TestFaultF5(t *testing.T) {
 		}
 		cut := "SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE usename = 'f5'"
 		do("ALTER ROLE f5 PASSWORD 'second'", cut)
-		refused := s.Room(ctx)
+		refused := s.Probe.Room(ctx)
 		for try := 0; try < 3 && !errors.Is(refused, database.ErrLogin); try++ { // the first attempt may find its connection closed
-			refused = s.putProbe(ctx)
+			s.Probe.Invalidate()
+			refused = s.Probe.Room(ctx)
 		}
 		if !errors.Is(refused, database.ErrLogin) || !errors.Is(refused, account.ErrStoreUnavailable) ||
 			!strings.Contains(refused.Error(), "--store-password-file") {
 			t.Errorf("%s: refused: %v", how, refused)
 		}
 		put("second")
-		if err := s.putProbe(ctx); err != nil {
+		s.Probe.Invalidate()
+		if err := s.Probe.Room(ctx); err != nil {
 			t.Errorf("%s: after the file was changed: %v", how, err)
 		}
-		if _, err := s.Poll(ctx); err != nil {
-			if _, err = s.Poll(ctx); err != nil {
+		if _, err := s.Heartbeats.Poll(ctx); err != nil {
+			if _, err = s.Heartbeats.Poll(ctx); err != nil {
 				t.Errorf("%s: the reserved connections: %v", how, err)
 			}
 		}

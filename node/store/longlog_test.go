@@ -15,7 +15,7 @@ import (
 func fill(t *testing.T, s *Store, n int) {
 	t.Helper()
 	numbers := "generate_series(1, 20) AS c (n), generate_series(1, %d) AS s (n)"
-	if s.Kind() == "sqlite" {
+	if s.DB.Kind() == "sqlite" {
 		numbers = "(WITH RECURSIVE r (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM r WHERE n < 20) SELECT n FROM r) AS c, " +
 			"(WITH RECURSIVE r (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM r WHERE n < %d) SELECT n FROM r) AS s"
 	}
@@ -27,7 +27,7 @@ func fill(t *testing.T, s *Store, n int) {
 		`INSERT INTO dead_letters (webhook, cliente, sequence, number, event_id, tries, status, reason, marked)
 			SELECT 'wh_1', c.n, s.n, s.n * 1000 + c.n, 'evt', 1, 0, '', false FROM ` + fmt.Sprintf(numbers, n/20),
 	} {
-		if _, err := s.db.RawDB.ExecContext(deadline(t), statement); err != nil {
+		if _, err := s.DB.RawDB.ExecContext(deadline(t), statement); err != nil {
 			t.Fatalf("%s: %v", statement, err)
 		}
 	}
@@ -42,12 +42,12 @@ func TestLongLogsAreEstimated(t *testing.T) {
 			{ID: "wh_7", Cliente: 7, Events: []string{"*"}},
 		}
 		for _, w := range all {
-			if err := s.PutWebhook(ctx, w, account.From{}); err != nil { // before the fences, so each log is read from its beginning
+			if err := s.Webhooks.PutWebhook(ctx, w, account.From{}); err != nil { // before the fences, so each log is read from its beginning
 				t.Fatal(err)
 			}
 		}
 		fill(t, s, 2000)
-		if err := s.CountWebhooks(ctx, all); err != nil {
+		if err := s.Webhooks.CountWebhooks(ctx, all); err != nil {
 			t.Fatal(err)
 		}
 		if all[0].Waiting != 40_000 || all[0].Dead != 2000 || all[1].Waiting != 400 || all[2].Waiting != 2000 {
@@ -61,11 +61,11 @@ func TestPlaceOfATime(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		fill(t, s, 40) // event n of cliente c was stored at n*1000 + c
-		if _, err := s.db.Exec(ctx, "DELETE FROM events WHERE sequence > 2 * cliente OR sequence % 7 IN (0, 1, 2)"); err != nil {
+		if _, err := s.DB.Exec(ctx, "DELETE FROM events WHERE sequence > 2 * cliente OR sequence % 7 IN (0, 1, 2)"); err != nil {
 			t.Fatal(err)
 		}
 		for since := int64(1); since < 42; since++ {
-			rows, err := s.db.Query(ctx, sinceSQL, 0, since*1000)
+			rows, err := s.DB.Query(ctx, sqlOf("webhooks.sinceSQL"), 0, since*1000)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -75,7 +75,7 @@ func TestPlaceOfATime(t *testing.T) {
 					t.Fatal(err)
 				}
 				var wrong int
-				if err := s.database.QueryRow(`SELECT count(*) FROM events WHERE cliente = $1 AND (sequence > $2) <> (created_at >= $3)`,
+				if err := s.DB.Pool.QueryRow(`SELECT count(*) FROM events WHERE cliente = $1 AND (sequence > $2) <> (created_at >= $3)`,
 					cliente, place, since*1000).Scan(&wrong); err != nil || wrong > 0 {
 					t.Errorf("cliente %d, since %d: after %d, which is wrong for %d events, %v", cliente, since, place, wrong, err)
 				}
@@ -90,7 +90,7 @@ func TestPlaceOfATime(t *testing.T) {
 // TestNewWebhooksHoldUpNoWrites checks that the transaction of a new webhook doesn't scan all events since the requested time.
 func TestNewWebhooksHoldUpNoWrites(t *testing.T) {
 	s := open(t, "sqlite:"+filepath.Join(t.TempDir(), "store.db"), "n1")
-	for _, statement := range []string{placeCursorsSQL, sinceSQL} {
+	for _, statement := range []string{sqlOf("webhooks.placeCursorsSQL"), sqlOf("webhooks.sinceSQL")} {
 		for _, step := range planOnSQLite(t, s, statement) {
 			if strings.Contains(step, "events_created") {
 				t.Errorf("%s\n%s", step, statement)
@@ -104,10 +104,10 @@ func TestWebhookFromATimeInALongLog(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		fill(t, s, 2000)
-		if err := s.PutWebhook(ctx, account.Webhook{ID: "wh_2"}, account.From{Time: time.UnixMicro(1_500_000)}); err != nil {
+		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_2"}, account.From{Time: time.UnixMicro(1_500_000)}); err != nil {
 			t.Fatal(err)
 		}
-		found, err := s.Cursors(ctx, []ownership.Cliente{1, 20})
+		found, err := s.Deliveries.Cursors(ctx, []ownership.Cliente{1, 20})
 		if err != nil || found[1][0].Sequence != 1499 || found[20][0].Sequence != 1499 {
 			t.Errorf("it begins after %+v, %v", found, err)
 		}

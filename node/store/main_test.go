@@ -12,10 +12,15 @@ import (
 	"testing"
 	"time"
 
+	wastore "go.mau.fi/whatsmeow/store"
+	"go.mau.fi/whatsmeow/store/sqlstore"
 	"go.uber.org/goleak"
 
 	"session-manager/bench/testkit/postgres"
+	"session-manager/node/events/chats"
 	"session-manager/node/ownership"
+	"session-manager/node/store/contacts"
+	"session-manager/node/store/eventlog"
 )
 
 var databases postgres.Tests
@@ -38,11 +43,11 @@ var quiet = slog.New(slog.DiscardHandler)
 
 // onBoth runs a test on a Postgres database and on a SQLite file. Both have the present schema, and no rows.
 func onBoth(t *testing.T, test func(t *testing.T, url string)) {
-	t.Run("postgres", func(t *testing.T) { test(t, databases.Prepared(t, func(url string) { migrate(t, url) })) })
+	t.Run("postgres", func(t *testing.T) { test(t, databases.Prepared(t, func(url string) { migrateURL(t, url) })) })
 	t.Run("sqlite", func(t *testing.T) {
 		if emptySQLite == nil {
 			made := filepath.Join(t.TempDir(), "store.db")
-			migrate(t, "sqlite:"+made)
+			migrateURL(t, "sqlite:"+made)
 			var err error
 			if emptySQLite, err = os.ReadFile(made); err != nil {
 				t.Fatal(err)
@@ -65,7 +70,7 @@ func onEmpty(t *testing.T, test func(t *testing.T, url string)) {
 // emptySQLite is a file that the first test has made: migrations take longer than most tests.
 var emptySQLite []byte
 
-func migrate(t *testing.T, url string) {
+func migrateURL(t *testing.T, url string) {
 	t.Helper()
 	s, err := Open(deadline(t), Config{URL: url, Log: quiet})
 	if err == nil {
@@ -100,7 +105,7 @@ func own(t *testing.T, s *Store, c ownership.Cliente, revision int64) (*Account,
 
 func ownUnder(t *testing.T, s *Store, c ownership.Cliente, token ownership.Token) (*Account, *ownership.Hold) {
 	t.Helper()
-	if _, _, err := s.Raise(deadline(t), c, token, nil); err != nil {
+	if _, _, err := s.Fences.Raise(deadline(t), c, token, nil); err != nil {
 		t.Fatal(err)
 	}
 	lease := ownership.NewLease(1, time.Now(), time.Hour, time.Second)
@@ -109,11 +114,11 @@ func ownUnder(t *testing.T, s *Store, c ownership.Cliente, token ownership.Token
 	return s.Account(hold, nil), hold
 }
 
-// dump returns the content of all tables except the fences, as text.
-func dump(t *testing.T, s *Store) string {
+// dumpTables returns the content of all tables except the fences, as text.
+func dumpTables(t *testing.T, s *Store) string {
 	t.Helper()
 	query := "SELECT table_name FROM information_schema.tables WHERE table_schema = 'public' ORDER BY 1"
-	if s.Kind() == "sqlite" {
+	if s.DB.Kind() == "sqlite" {
 		query = "SELECT name FROM sqlite_master WHERE type = 'table' ORDER BY 1"
 	}
 	var text strings.Builder
@@ -121,7 +126,7 @@ func dump(t *testing.T, s *Store) string {
 		if table == "fences" {
 			continue
 		}
-		rows, err := s.db.RawDB.Query("SELECT * FROM " + table)
+		rows, err := s.DB.RawDB.Query("SELECT * FROM " + table)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -155,7 +160,7 @@ func dump(t *testing.T, s *Store) string {
 
 func column(t *testing.T, s *Store, query string) (list []string) {
 	t.Helper()
-	rows, err := s.db.RawDB.Query(query)
+	rows, err := s.DB.RawDB.Query(query)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -174,10 +179,33 @@ func column(t *testing.T, s *Store, query string) (list []string) {
 func clean(t *testing.T, s *Store) {
 	t.Helper()
 	for {
-		if n, err := s.ForgetDevices(deadline(t), 0, 500); err != nil {
+		if n, err := s.Eraser.ForgetDevices(deadline(t), 0, 500); err != nil {
 			t.Fatal(err)
 		} else if n == 0 {
 			return
 		}
 	}
+}
+
+// lastSequence returns the highest sequence in an account's log.
+func lastSequence(t *testing.T, s *Store, c ownership.Cliente) int64 {
+	t.Helper()
+	_, last, err := s.Events.Numbers(deadline(t), c)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return last
+}
+
+// chatReader returns a reader of the chats in s.
+func chatReader(s *Store) chats.Reader {
+	return chats.Reader{Log: struct {
+		*eventlog.Store
+		*contacts.Directory
+	}{s.Events, s.Contacts}}
+}
+
+// whatsmeowStore returns whatsmeow's own store of a device, which has no caches and doesn't check the fence.
+func whatsmeowStore(s *Store, device *wastore.Device) *sqlstore.SQLStore {
+	return sqlstore.NewSQLStore(sqlstore.NewWithWrappedDB(s.DB.Database, nil), *device.ID)
 }

@@ -20,8 +20,8 @@ func TestFilesByMediaID(t *testing.T) {
 		text.JSON = []byte(`{"id":"3EB0TEXT","from":"` + ana + `","chat":"` + ana + `","media":null}`)
 		upload := cloudapi.NewUpload(5)
 		for _, err := range []error{
-			a.PutIncoming(ctx, in), a.PutIncoming(ctx, text),
-			a.PutFile(ctx, account.FileRecord{
+			a.Inbox.PutIncoming(ctx, in), a.Inbox.PutIncoming(ctx, text),
+			a.Files.PutFile(ctx, account.FileRecord{
 				MessageID: upload.String(), Sender: "5491100000001@s.whatsapp.net", Mine: true, At: time.Now(), Message: []byte("m"),
 			}),
 		} {
@@ -30,19 +30,19 @@ func TestFilesByMediaID(t *testing.T) {
 			}
 		}
 		for number, want := range map[int64]account.FileOf{1: {MessageID: "3EB0IN", Sender: ana, Chat: ana}, 2: {}, 9: {}} {
-			got, err := a.FileOf(ctx, cloudapi.MediaID{Cliente: 5, Number: number})
+			got, err := a.Files.FileOf(ctx, cloudapi.MediaID{Cliente: 5, Number: number})
 			if got != want || errors.Is(err, account.ErrNoFile) != (want == account.FileOf{}) {
 				t.Errorf("of event %d: %+v, %v", number, got, err)
 			}
 		}
-		of, err := s.FileOf(ctx, upload)
-		if f, ok, fileErr := s.File(ctx, 5, of.MessageID, "", ""); err != nil || fileErr != nil || !ok || string(f.Message) != "m" {
+		of, err := s.Events.FileOf(ctx, upload)
+		if f, ok, fileErr := s.Events.File(ctx, 5, of.MessageID, "", ""); err != nil || fileErr != nil || !ok || string(f.Message) != "m" {
 			t.Errorf("%+v, %v, %v, %v", f, ok, err, fileErr)
 		}
-		if err := s.DropUpload(ctx, upload); err != nil {
+		if err := s.Events.DropUpload(ctx, upload); err != nil {
 			t.Fatal(err)
 		}
-		if _, ok, err := a.File(ctx, of.MessageID); ok || err != nil {
+		if _, ok, err := a.Files.File(ctx, of.MessageID); ok || err != nil {
 			t.Errorf("a deleted upload is there: %v", err)
 		}
 	})

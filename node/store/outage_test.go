@@ -14,6 +14,7 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/ownership"
 	"session-manager/node/store/database"
+	"session-manager/node/store/fence"
 )
 
 // serverOfItsOwn starts a Postgres server that a test may break, with a database named "own".
@@ -37,7 +38,7 @@ func TestOutage(t *testing.T) {
 	server, url := serverOfItsOwn(t)
 	s := open(t, url, "n1")
 	a, device, hold := paired(t, s, 5, 10, "5491100000001")
-	s.writeTimeout = 300 * time.Millisecond
+	s.DB.Timeout = 300 * time.Millisecond
 	write := func() error {
 		_, err := reserve(ctx, a, stores(device), account.Send{Key: "k", MessageID: "M"})
 		return errors.Join(err, device.Save(ctx), device.Sessions.PutSession(ctx, "them:1", []byte("x")))
@@ -55,8 +56,8 @@ func TestOutage(t *testing.T) {
 	wantBack := func(what string) {
 		t.Helper()
 		set := func(answer time.Duration) {
-			a.Quiesce() // the log may be read again after lost answers
-			s.writeTimeout = answer
+			a.Guard.Quiesce() // the log may be read again after lost answers
+			s.DB.Timeout = answer
 		}
 		set(database.AnswerTime)
 		defer set(300 * time.Millisecond)
@@ -83,13 +84,13 @@ func TestOutage(t *testing.T) {
 	}
 	raised := make(chan error, 1)
 	go func() {
-		_, _, err := s.Raise(ctx, 6, ownership.Token{Generation: 1, Revision: 11}, nil)
+		_, _, err := s.Fences.Raise(ctx, 6, ownership.Token{Generation: 1, Revision: 11}, nil)
 		raised <- err
 	}()
 	select {
 	case err := <-raised:
 		t.Fatalf("a raise on a server that hangs: %v", err)
-	case <-time.After(raiseWait + raiseWait/2):
+	case <-time.After(fence.RaiseTimeout + fence.RaiseTimeout/2):
 	}
 	if err := server.Resume(); err != nil {
 		t.Fatal(err)
@@ -103,7 +104,7 @@ func TestOutage(t *testing.T) {
 		t.Fatal(err)
 	}
 	wantBack("after the crash")
-	if _, err := s.db.Exec(ctx, "ALTER DATABASE own SET default_transaction_read_only = on"); err != nil {
+	if _, err := s.DB.Exec(ctx, "ALTER DATABASE own SET default_transaction_read_only = on"); err != nil {
 		t.Fatal(err)
 	}
 	if err := server.Restart(ctx); err != nil {
@@ -145,7 +146,7 @@ func TestRaiseEndsWhoHoldsTheFence(t *testing.T) {
 							return
 						default:
 						}
-						_ = a.txn(context.Background(), func(context.Context) error {
+						_ = a.Guard.Transact(context.Background(), func(context.Context) error {
 							select {
 							case begun <- struct{}{}:
 							default:
@@ -163,7 +164,7 @@ func TestRaiseEndsWhoHoldsTheFence(t *testing.T) {
 				<-begun
 			}
 			at := time.Now()
-			if _, _, err := next.Raise(deadline(t), 5, ownership.Token{Generation: 1, Revision: 20}, nil); err != nil {
+			if _, _, err := next.Fences.Raise(deadline(t), 5, ownership.Token{Generation: 1, Revision: 20}, nil); err != nil {
 				t.Error(err)
 			}
 			if took := time.Since(at); took > 10*time.Second { // it was 30 s when turns starved it; the exact figure is measured in bench
@@ -226,7 +227,7 @@ func TestTooManyConnections(t *testing.T) {
 	role := "few" + strings.TrimPrefix(address.Path, "/")
 	for _, statement := range []string{"CREATE ROLE " + role + " LOGIN CONNECTION LIMIT 1",
 		"GRANT ALL ON ALL TABLES IN SCHEMA public TO " + role} {
-		if _, err := admin.db.Exec(ctx, statement); err != nil {
+		if _, err := admin.DB.Exec(ctx, statement); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -257,7 +258,7 @@ func TestConnectionsAreGivenInTurn(t *testing.T) {
 	for i := range done {
 		waiting.Go(func() {
 			for enough.Err() == nil {
-				if _, err := s.db.Exec(ctx, "SELECT pg_sleep(0.001)"); err != nil {
+				if _, err := s.DB.Exec(ctx, "SELECT pg_sleep(0.001)"); err != nil {
 					t.Error(err)
 					stop()
 				}

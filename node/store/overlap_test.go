@@ -23,8 +23,9 @@ func decryptStep(ctx context.Context, device *wastore.Device, hash [32]byte, mid
 // message, even if the decryption was still running by then.
 func TestNextConnectionWaitsForARunningDecryption(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
+		s := open(t, url, "n1")
 		ctx, hash := deadline(t), [32]byte{1}
-		_, device, _ := paired(t, open(t, url, "n1"), 5, 10, "5491100000001")
+		_, device, _ := paired(t, s, 5, 10, "5491100000001")
 		old, disconnect := context.WithCancel(ctx)
 		found := make(chan *wastore.BufferedEvent, 1)
 		err := decryptStep(old, device, hash, func() {
@@ -54,7 +55,7 @@ func TestNextConnectionWaitsForARunningDecryption(t *testing.T) {
 				t.Fatalf("a decryption that began after the disconnect returned %v", err)
 			}
 		}
-		if ratchet, err := stores(device).SQLStore.GetSession(ctx, "them:1"); err != nil || string(ratchet) != "+" {
+		if ratchet, err := whatsmeowStore(s, device).GetSession(ctx, "them:1"); err != nil || string(ratchet) != "+" {
 			t.Errorf("the stored ratchet is %q (%v), want one step", ratchet, err)
 		}
 	})
@@ -73,7 +74,7 @@ func TestMessageOfAnEndedConnectionIsNotMarkedAsHandled(t *testing.T) {
 		if err := device.EventBuffer.ClearBufferedEventPlaintext(old, hash); !errors.Is(err, context.Canceled) {
 			t.Errorf("got %v, want the end of the connection", err)
 		}
-		s.handled.write()
+		s.Devices.Flush(ctx)
 		if event, err := device.EventBuffer.GetBufferedEvent(ctx, hash); err != nil || event == nil || string(event.Plaintext) != "text" {
 			t.Errorf("the redelivery finds %+v (%v), want the plaintext", event, err)
 		}

@@ -14,7 +14,7 @@ import (
 func listed(t *testing.T, s *Store, c ownership.Cliente, limit int) (phones []string) {
 	t.Helper()
 	for from, pages := "", 0; pages == 0 || from != ""; pages++ {
-		list, next, err := s.Pairs(deadline(t), c, from, limit)
+		list, next, err := s.Contacts.Pairs(deadline(t), c, from, limit)
 		if err != nil || len(list) > limit || pages > 100 {
 			t.Fatalf("%d after %q, %v", len(list), from, err)
 		}
@@ -49,7 +49,7 @@ func TestPairsOfAnAccount(t *testing.T) {
 		}
 		_, _, err := device.Contacts.PutPushName(ctx, phoneNumber(21), "anita")
 		if err == nil { // make it a pair from before migration 13
-			_, err = s.db.Exec(ctx, "DELETE FROM known_numbers WHERE lid = $1", lidNumber(21).User)
+			_, err = s.DB.Exec(ctx, "DELETE FROM known_numbers WHERE lid = $1", lidNumber(21).User)
 		}
 		if err != nil {
 			t.Fatal(err)
@@ -77,12 +77,12 @@ func TestPairsOfAnAccount(t *testing.T) {
 			for _, name := range c.names {
 				names = append(names, name.String())
 			}
-			p, ok, err := s.Pair(ctx, 51, names)
+			p, ok, err := s.Contacts.Pair(ctx, 51, names)
 			if err != nil || ok != (c.want >= 0) || ok && (p.Phone != phoneNumber(c.want).User || p.LID != lidNumber(c.want).String()) {
 				t.Errorf("%q: %+v, %v, %v", names, p, ok, err)
 			}
 		}
-		if p, ok, err := s.Pair(ctx, 99, []string{lidNumber(3).String()}); ok || err != nil {
+		if p, ok, err := s.Contacts.Pair(ctx, 99, []string{lidNumber(3).String()}); ok || err != nil {
 			t.Errorf("an account that there is not: %+v, %v", p, err)
 		}
 	})

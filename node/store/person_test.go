@@ -16,9 +16,13 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
+	"session-manager/node/store/purge"
 )
 
 // The person who is forgotten, and somebody else.
+// someone is a person by both addresses.
+type someone struct{ lid, pn types.JID }
+
 var (
 	eva    = someone{types.NewJID("900000000000007", types.HiddenUserServer), types.NewJID("5491155550001", types.DefaultUserServer)}
 	leo    = someone{types.NewJID("900000000000008", types.HiddenUserServer), types.NewJID("5491155550008", types.DefaultUserServer)}
@@ -37,7 +41,7 @@ func wrote(t *testing.T, a *Account, id string, who someone, chat types.JID, m *
 	}
 	text, err1 := json.Marshal(payload)
 	message, err2 := proto.Marshal(m)
-	err3 := a.PutIncoming(deadline(t), account.Incoming{
+	err3 := a.Inbox.PutIncoming(deadline(t), account.Incoming{
 		MessageID: id, Sender: who.lid.String(), SenderAlt: who.pn.String(), Timestamp: time.Now(), Event: account.EventMessage,
 		JSON: text, Payload: message,
 	})
@@ -60,23 +64,23 @@ func acquaint(t *testing.T, s *Store, a *Account, device *wastore.Device, hold *
 			device.MsgSecrets.PutMessageSecret(ctx, circle, who.lid, "G1", []byte("key")),
 			device.Sessions.PutSession(ctx, who.lid.SignalAddress().String(), []byte("ratchet")),
 			device.PrivacyTokens.PutPrivacyTokens(ctx, wastore.PrivacyToken{User: who.lid, Token: []byte("token"), Timestamp: time.Now()}),
-			a.PutTimer(ctx, who.pn.String(), account.Timer{Seconds: 86400, SetAt: time.Now()}),
-			a.PutFile(ctx, account.FileRecord{
+			a.Timers.PutTimer(ctx, who.pn.String(), account.Timer{Seconds: 86400, SetAt: time.Now()}),
+			a.Files.PutFile(ctx, account.FileRecord{
 				MessageID: "F1", Sender: who.lid.String(), Chat: circle.String(), Message: []byte("file of " + who.pn.User)}),
 			stores(device).AddOutgoingEvent(ctx, who.lid, "OUT", "f", []byte(secret)),
 		); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if _, err := s.ChangeSettings(ctx, c, func(set *account.Settings) error {
+	if _, err := s.Settings.ChangeSettings(ctx, c, func(set *account.Settings) error {
 		return errors.Join(set.Watch(leo.pn.String(), true), set.Watch(eva.pn.String(), true))
 	}); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := a.ReadSettings(ctx); err != nil {
+	if _, err := a.Settings.ReadSettings(ctx); err != nil {
 		t.Fatal(err)
 	}
-	for i := range 2*personBatch + 1 {
+	for i := range 2*purge.PersonBatchSize + 1 {
 		wrote(t, a, fmt.Sprint("EVA", i), eva, eva.pn, &waE2E.Message{Conversation: proto.String(secret)}, nil)
 	}
 	quoted := &waE2E.ContextInfo{
@@ -91,12 +95,12 @@ func acquaint(t *testing.T, s *Store, a *Account, device *wastore.Device, hold *
 	})
 	roster := fmt.Sprintf(`{"chat":%q,"by":{"phone":%q,"lid":%q},"participants":[
 		{"phone":%[2]q,"lid":%[3]q,"role":"admin"},{"phone":%[4]q,"lid":%[5]q}]}`, circle, eva.pn.User, eva.lid, leo.pn.User, leo.lid)
-	if err := a.Put(ctx, account.EventGroupJoined, time.Now(), []byte(roster)); err != nil {
+	if err := a.Log.Put(ctx, account.EventGroupJoined, time.Now(), []byte(roster)); err != nil {
 		t.Fatal(err)
 	}
 	wrote(t, a, "LAST", eva, circle, &waE2E.Message{Conversation: proto.String(secret)}, nil)
-	if err := s.PutDeadLetters(ctx, map[*ownership.Hold][]account.DeadLetter{hold: {
-		{Webhook: "wh_1", Cliente: int64(c), Sequence: a.events.last, EventID: "evt_of_eva", Reason: "dead"},
+	if err := s.Deliveries.PutDeadLetters(ctx, map[*ownership.Hold][]account.DeadLetter{hold: {
+		{Webhook: "wh_1", Cliente: int64(c), Sequence: lastSequence(t, s, c), EventID: "evt_of_eva", Reason: "dead"},
 	}}); err != nil {
 		t.Fatal(err)
 	}
@@ -105,7 +109,7 @@ func acquaint(t *testing.T, s *Store, a *Account, device *wastore.Device, hold *
 // rowsOf returns the rows of an account in all tables, but for those that the deletion of a person leaves alone.
 func rowsOf(t *testing.T, s *Store, c ownership.Cliente, device *wastore.Device) (rows []string) {
 	t.Helper()
-	for _, row := range strings.Split(dump(t, s), "\n") {
+	for _, row := range strings.Split(dumpTables(t, s), "\n") {
 		table, _, _ := strings.Cut(row, " ")
 		isKept := slices.Contains([]string{
 			"whatsmeow_sessions", "whatsmeow_identity_keys", "whatsmeow_sender_keys", "whatsmeow_privacy_tokens",
@@ -122,7 +126,7 @@ func rowsOf(t *testing.T, s *Store, c ownership.Cliente, device *wastore.Device)
 func TestForgottenPersonIsInNoTable(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
-		if err := s.PutWebhook(ctx, account.Webhook{ID: "wh_1", Enabled: true}, account.From{}); err != nil {
+		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_1", Enabled: true}, account.From{}); err != nil {
 			t.Fatal(err)
 		}
 		a, device, hold := paired(t, s, 51, 10, "5491100000051")
@@ -130,11 +134,11 @@ func TestForgottenPersonIsInNoTable(t *testing.T) {
 		acquaint(t, s, b, other, otherHold)
 		before := rowsOf(t, s, 52, other)
 		acquaint(t, s, a, device, hold)
-		last := a.events.last
+		last := lastSequence(t, s, 51)
 		files := 0
 		names := []string{"541155550001@s.whatsapp.net", eva.pn.String()} // as people type the number, and as WhatsApp has it
 		for range 2 {                                                     // the second time does no harm
-			if err := a.ForgetPerson(ctx, names, func([]byte) { files++ }); err != nil {
+			if err := a.Purge.ForgetPerson(ctx, names, func([]byte) { files++ }); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -156,16 +160,16 @@ func TestForgottenPersonIsInNoTable(t *testing.T) {
 				t.Errorf("%q is lost", kept)
 			}
 		}
-		if files < 2*personBatch+2 {
+		if files < 2*purge.PersonBatchSize+2 {
 			t.Errorf("%d files were dropped", files)
 		}
-		events, err := a.Events(ctx, 0, 100)
+		events, err := a.Log.Events(ctx, 0, 100)
 		if err != nil || len(events) != 2 {
 			t.Errorf("%d events are left, %v", len(events), err)
 		}
 		next, _ := own(t, s, 51, 11)
-		if err := next.Put(ctx, account.EventStatus, time.Now(), []byte("{}")); err != nil || next.events.last <= last {
-			t.Errorf("the log goes on with number %d after %d: %v", next.events.last, last, err)
+		if err := next.Log.Put(ctx, account.EventStatus, time.Now(), []byte("{}")); err != nil || lastSequence(t, s, 51) <= last {
+			t.Errorf("the log goes on with number %d after %d: %v", lastSequence(t, s, 51), last, err)
 		}
 	})
 }
@@ -174,19 +178,19 @@ func TestForgottenPersonIsInNoTable(t *testing.T) {
 func TestForgettingAStranger(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
-		if err := s.PutWebhook(ctx, account.Webhook{ID: "wh_1", Enabled: true}, account.From{}); err != nil {
+		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_1", Enabled: true}, account.From{}); err != nil {
 			t.Fatal(err)
 		}
 		a, _, _ := paired(t, s, 51, 10, "5491100000051")
 		b, other, hold := paired(t, s, 52, 10, "5491100000052")
 		acquaint(t, s, b, other, hold)
-		before := dump(t, s)
+		before := dumpTables(t, s)
 		for _, name := range []string{eva.pn.String(), eva.lid.String(), "5491199999999@s.whatsapp.net"} {
-			if err := a.ForgetPerson(ctx, []string{name}, func([]byte) { t.Error("a file is dropped") }); err != nil {
+			if err := a.Purge.ForgetPerson(ctx, []string{name}, func([]byte) { t.Error("a file is dropped") }); err != nil {
 				t.Errorf("%s: %v", name, err)
 			}
 		}
-		if after := dump(t, s); after != before {
+		if after := dumpTables(t, s); after != before {
 			t.Errorf("rows have changed")
 		}
 	})

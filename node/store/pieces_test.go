@@ -19,28 +19,28 @@ func TestPiecesWaitForTheNextOwner(t *testing.T) {
 			return account.Piece{ID: id, Turn: turn, Announcement: []byte(id)}
 		}
 		if err := errors.Join(
-			a.PutPiece(ctx, piece("names", 3)), a.PutPiece(ctx, piece("first", 1)), a.PutPiece(ctx, piece("first", 1)),
-			b.PutPiece(ctx, piece("other", 1)), device.EventBuffer.PutBufferedEvent(ctx, [32]byte{1}, []byte("message"), time.Now()),
-		); err != nil || a.HasPieces() {
+			a.History.PutPiece(ctx, piece("names", 3)), a.History.PutPiece(ctx, piece("first", 1)), a.History.PutPiece(ctx, piece("first", 1)),
+			b.History.PutPiece(ctx, piece("other", 1)), device.EventBuffer.PutBufferedEvent(ctx, [32]byte{1}, []byte("message"), time.Now()),
+		); err != nil || a.History.HasPieces() {
 			t.Fatal(err)
 		}
 		a, _, _ = paired(t, open(t, url, "n2"), 5, 11, "")
-		if !a.HasPieces() {
+		if !a.History.HasPieces() {
 			t.Error("the next owner finds none")
 		}
 		for _, want := range []string{"first", "names"} {
-			key, text, err := a.NextPiece(ctx, nil)
+			key, text, err := a.History.NextPiece(ctx, nil)
 			if err != nil || string(text) != want {
 				t.Fatalf("%q, %v; want %s", text, err, want)
 			}
-			if err := a.TookPiece(ctx, key); err != nil {
+			if err := a.History.TookPiece(ctx, key); err != nil {
 				t.Fatal(err)
 			}
-			if err := a.PutPiece(ctx, piece("first", 1)); err != nil { // repeated
+			if err := a.History.PutPiece(ctx, piece("first", 1)); err != nil { // repeated
 				t.Fatal(err)
 			}
 		}
-		if key, _, err := a.NextPiece(ctx, nil); key != nil || err != nil {
+		if key, _, err := a.History.NextPiece(ctx, nil); key != nil || err != nil {
 			t.Errorf("%q is left, %v", key, err)
 		}
 	})

@@ -1,7 +1,6 @@
 package store
 
 import (
-	"os"
 	"path/filepath"
 	"regexp"
 	"strconv"
@@ -36,21 +35,13 @@ func TestSQLiteReadsNoWholeTable(t *testing.T) {
 	for name, p := range planned {
 		statements[name] = p.statement
 	}
-	for _, pattern := range []string{"statements/*.sql", "statements/fenced/*.sql"} {
-		files, err := filepath.Glob(pattern)
-		if err != nil || len(files) == 0 {
-			t.Fatal(err, "no statements")
-		}
-		for _, file := range files {
-			text, err := os.ReadFile(file)
-			if err != nil {
-				t.Fatal(err)
-			}
-			statements[filepath.Base(file)] = string(text)
+	for _, s := range allStatements() {
+		if s.file != "" {
+			statements[filepath.Base(s.file)] = s.text
 		}
 	}
 	for name, text := range statements {
-		if notOnSQLite[name] || strings.Contains(text, "pg_") || strings.Contains(text, "FOR UPDATE") || text == sendSQL {
+		if notOnSQLite[name] || strings.Contains(text, "pg_") || strings.Contains(text, "FOR UPDATE") || text == sqlOf("device.sendSQL") {
 			continue
 		}
 		names := map[string]bool{}
@@ -83,7 +74,7 @@ func planOnSQLite(t *testing.T, s *Store, text string) (steps []string) {
 		}
 		highest = max(highest, n)
 	}
-	rows, err := s.database.Query("EXPLAIN QUERY PLAN\n"+text, make([]any, highest)...)
+	rows, err := s.DB.Pool.Query("EXPLAIN QUERY PLAN\n"+text, make([]any, highest)...)
 	if err != nil {
 		t.Errorf("%s: %v", text, err)
 		return nil

@@ -112,7 +112,7 @@ func behindPooler(t *testing.T, more string) {
 		}
 	}
 	own(t, s, 51, 7)
-	if _, _, err := s.Raise(deadline(t), 51, ownership.Token{Generation: 1, Revision: 6}, nil); err == nil {
+	if _, _, err := s.Fences.Raise(deadline(t), 51, ownership.Token{Generation: 1, Revision: 6}, nil); err == nil {
 		t.Error("a smaller token is taken")
 	}
 }

@@ -15,12 +15,13 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/importexport"
 	"session-manager/node/ownership"
+	"session-manager/node/store/fence"
 )
 
 // readAll returns all rows of an account, each as text, without those of the shared map.
 func readAll(t *testing.T, s *Store, m importexport.Move) (all []importexport.Rows, lines []string) {
 	t.Helper()
-	err := s.ReadRows(deadline(t), m, func(rows importexport.Rows) error {
+	err := s.Exporter.ReadRows(deadline(t), m, func(rows importexport.Rows) error {
 		all = append(all, rows)
 		for _, row := range rows.Values {
 			lines = append(lines, fmt.Sprintf("%s %v", rows.Table, row))
@@ -38,17 +39,17 @@ func readAll(t *testing.T, s *Store, m importexport.Move) (all []importexport.Ro
 func bring(t *testing.T, s *Store, m importexport.Move, all []importexport.Rows) {
 	t.Helper()
 	ctx := deadline(t)
-	err := s.BeginImport(ctx, m)
+	err := s.Importer.BeginImport(ctx, m)
 	for _, rows := range all {
 		if err == nil {
-			err = s.PutRows(ctx, m, rows)
+			err = s.Importer.PutRows(ctx, m, rows)
 		}
 	}
 	if err == nil {
-		err = s.EndImport(ctx, m)
+		err = s.Importer.EndImport(ctx, m)
 	}
 	if err == nil {
-		err = s.StartImported(ctx, m, time.Hour)
+		err = s.Importer.StartImported(ctx, m, time.Hour)
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -59,7 +60,7 @@ func bring(t *testing.T, s *Store, m importexport.Move, all []importexport.Rows)
 // them. The next owner finds its device.
 func TestImportedRowsAreTheExportedOnes(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
-		from, ctx := open(t, "sqlite:"+filepath.Join(t.TempDir(), "from.db"), "n1"), deadline(t)
+		from, ctx := pruneAlways(open(t, "sqlite:"+filepath.Join(t.TempDir(), "from.db"), "n1")), deadline(t)
 		a, device, _ := paired(t, from, 5, 1, "5491100000001")
 		seed(t, a, device)
 		for name, write := range writes(a, device) {
@@ -92,11 +93,11 @@ func TestImportedRowsAreTheExportedOnes(t *testing.T) {
 			t.Errorf("%d rows, want %d:\n%s\nwant\n%s", len(got), len(want), strings.Join(got, "\n"), strings.Join(want, "\n"))
 		}
 		owner, _ := own(t, to, 51, 10)
-		found, err := owner.Device(ctx)
+		found, err := owner.Container.Device(ctx)
 		if err != nil || *found.ID != *device.ID || *found.IdentityKey.Priv != *device.IdentityKey.Priv {
 			t.Errorf("%v, %v", found, err)
 		}
-		if until := owner.SharedUntil(); until.Before(time.Now()) {
+		if until := owner.Container.SharedUntil(); until.Before(time.Now()) {
 			t.Errorf("the other gateway is forgotten: %v", until)
 		}
 	})
@@ -149,7 +150,7 @@ func TestImportKeepsPairsOfOthers(t *testing.T) {
 		}}
 		bring(t, s, importexport.Move{Cliente: 51, JID: me, Run: "r"}, []importexport.Rows{device, pairs})
 		a, _ := own(t, s, 51, 10)
-		imported, err := a.Device(ctx)
+		imported, err := a.Container.Device(ctx)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -177,23 +178,23 @@ func TestImportIntoAClienteInUse(t *testing.T) {
 
 		a, hold := own(t, s, 51, 10)
 		for _, former := range []string{"timers (cliente, chat, seconds, set_at)", "questions (cliente, chat, message, asked_at)"} {
-			if _, err := s.db.Exec(ctx, "INSERT INTO "+former+" VALUES (51, 'of another phone', 1, 1)"); err != nil {
+			if _, err := s.DB.Exec(ctx, "INSERT INTO "+former+" VALUES (51, 'of another phone', 1, 1)"); err != nil {
 				t.Fatal(err)
 			}
 		}
-		a.Tell(account.Snapshot{State: account.QRRequired})
-		a.Written(ctx)
+		a.Reporter.Tell(account.Snapshot{State: account.QRRequired})
+		a.Reporter.Written(ctx)
 		want := "cliente 51 is waiting for its QR code at node n1: stop it first (POST /session/stop)"
-		if _, err := s.CheckImport(ctx, m); err == nil || err.Error() != want {
+		if _, err := s.Importer.CheckImport(ctx, m); err == nil || err.Error() != want {
 			t.Errorf("%v, want %s", err, want)
 		}
-		if err := a.Desire(ctx, account.Deleted); err != nil {
+		if err := a.Container.Desire(ctx, account.Deleted); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := s.CheckImport(ctx, m); err == nil || !strings.Contains(err.Error(), "being deleted") {
+		if _, err := s.Importer.CheckImport(ctx, m); err == nil || !strings.Contains(err.Error(), "being deleted") {
 			t.Error(err)
 		}
-		if err := a.Desire(ctx, account.Stopped); err != nil {
+		if err := a.Container.Desire(ctx, account.Stopped); err != nil {
 			t.Fatal(err)
 		}
 		bring(t, s, m, all[:1])
@@ -202,10 +203,10 @@ func TestImportIntoAClienteInUse(t *testing.T) {
 				t.Errorf("%s: the chats of the former phone are left: %v", table, left)
 			}
 		}
-		if err := a.Desire(ctx, account.Running); err == nil || hold.Context().Err() == nil {
+		if err := a.Container.Desire(ctx, account.Running); err == nil || hold.Context().Err() == nil {
 			t.Errorf("the former session goes on: %v", err)
 		}
-		if got, err := s.Wanted(ctx, 51); err != nil || !slices.Equal(got, []ownership.Cliente{51}) {
+		if got, err := s.Accounts.Wanted(ctx, 51); err != nil || !slices.Equal(got, []ownership.Cliente{51}) {
 			t.Errorf("%v, %v", got, err)
 		}
 	})
@@ -220,18 +221,18 @@ func TestEraseForgetsAnUnfinishedImport(t *testing.T) {
 		me := types.JID{User: "5491100000002", Device: 1, Server: types.DefaultUserServer}
 		all[0].Values[0][0] = me.String()
 		m := importexport.Move{Cliente: 51, JID: me, Run: "r"}
-		err := s.BeginImport(ctx, m)
+		err := s.Importer.BeginImport(ctx, m)
 		if err == nil {
-			err = s.PutRows(ctx, m, all[0])
+			err = s.Importer.PutRows(ctx, m, all[0])
 		}
 		if err != nil {
 			t.Fatal(err)
 		}
 		a, hold := own(t, s, 51, 10)
-		if err := a.Desire(ctx, account.Deleted); err != nil {
+		if err := a.Container.Desire(ctx, account.Deleted); err != nil {
 			t.Fatal(err)
 		}
-		if err := s.Erase(ctx, 51, hold.Token()); err != nil {
+		if err := s.Eraser.Erase(ctx, 51, hold.Token()); err != nil {
 			t.Fatal(err)
 		}
 		clean(t, s)
@@ -239,7 +240,7 @@ func TestEraseForgetsAnUnfinishedImport(t *testing.T) {
 		if !slices.Equal(left, []string{device.ID.String()}) {
 			t.Errorf("%v are left", left)
 		}
-		if err := s.EndImport(ctx, m); err == nil {
+		if err := s.Importer.EndImport(ctx, m); err == nil {
 			t.Error("the import goes on")
 		}
 	})
@@ -250,21 +251,21 @@ func TestUndoneExport(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, device, _ := paired(t, s, 5, 1, "5491100000001")
-		if err := a.Desire(ctx, account.Stopped); err != nil {
+		if err := a.Container.Desire(ctx, account.Stopped); err != nil {
 			t.Fatal(err)
 		}
 		m := importexport.Move{Cliente: 5, JID: *device.ID, Place: "there", Run: "r"}
-		if err := s.BeginExport(ctx, m); err != nil {
+		if err := s.Exporter.BeginExport(ctx, m); err != nil {
 			t.Fatal(err)
 		}
 		_, hold := own(t, s, 5, 10)
-		if err := s.UndoExport(ctx, m); err != nil {
+		if err := s.Exporter.UndoExport(ctx, m); err != nil {
 			t.Fatal(err)
 		}
-		if fence, _, err := s.Fence(ctx, 5); err != nil || !hold.Token().Less(fence.Token) {
+		if fence, _, err := fence.Current(ctx, s.DB, 5); err != nil || !hold.Token().Less(fence.Token) {
 			t.Errorf("the session goes on: %v, %v", fence, err)
 		}
-		if is, err := s.Paired(ctx, 5); err != nil || !is {
+		if is, err := s.Accounts.Paired(ctx, 5); err != nil || !is {
 			t.Errorf("the account is gone: %v", err)
 		}
 	})
@@ -281,10 +282,10 @@ func TestMovedFindsTheLatestDevice(t *testing.T) {
 			all[0].Values[0][0] = me.String()
 			m := importexport.Move{Cliente: 51, JID: me, Run: "r"}
 			bring(t, s, m, all[:1])
-			if found, _, err := s.Moved(deadline(t), me.User); err != nil || found.JID != me {
+			if found, _, err := s.Importer.Moved(deadline(t), me.User); err != nil || found.JID != me {
 				t.Errorf("%v, %v, want %v", found.JID, err, me)
 			}
-			if _, err := s.db.Exec(deadline(t), "UPDATE clientes SET jid = NULL, desired = 'stopped' WHERE cliente = 51"); err != nil {
+			if _, err := s.DB.Exec(deadline(t), "UPDATE clientes SET jid = NULL, desired = 'stopped' WHERE cliente = 51"); err != nil {
 				t.Fatal(err)
 			}
 		}

@@ -16,19 +16,19 @@ func TestAStoreThatReturnsIsTold(t *testing.T) {
 		s := open(t, url, "n1")
 		first, _ := own(t, s, 5, 10)
 		second, _ := own(t, s, 6, 11)
-		if err := first.Answers(ctx); err != nil {
+		if err := first.Guard.Answers(ctx); err != nil {
 			t.Fatal(err)
 		}
-		returned := second.Returned()
+		returned := second.Guard.Returned()
 		do := func(statement string) {
 			t.Helper()
-			if _, err := s.db.Exec(ctx, statement); err != nil {
+			if _, err := s.DB.Exec(ctx, statement); err != nil {
 				t.Fatal(err)
 			}
 		}
 		do("ALTER TABLE probes RENAME TO elsewhere") // has the effect of a full disk
-		s.probe.at = time.Time{}
-		if err := second.Answers(ctx); !errors.Is(err, account.ErrStoreUnavailable) {
+		s.Probe.Invalidate()
+		if err := second.Guard.Answers(ctx); !errors.Is(err, account.ErrStoreUnavailable) {
 			t.Fatalf("without room: %v", err)
 		}
 		do("ALTER TABLE elsewhere RENAME TO probes")
@@ -37,7 +37,7 @@ func TestAStoreThatReturnsIsTold(t *testing.T) {
 			t.Fatal("told before anybody has found room")
 		default:
 		}
-		for err := first.Answers(ctx); err != nil; err = first.Answers(ctx) { // a failure is reused for a moment
+		for err := first.Guard.Answers(ctx); err != nil; err = first.Guard.Answers(ctx) { // a failure is reused for a moment
 			if ctx.Err() != nil {
 				t.Fatalf("with room again: %v", err)
 			}

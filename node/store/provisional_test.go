@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"session-manager/node/account"
-	"session-manager/node/events/chats"
 )
 
 func TestViewOnceNoticeIsInTheChatUntilACopyReplacesIt(t *testing.T) {
@@ -19,10 +18,10 @@ func TestViewOnceNoticeIsInTheChatUntilACopyReplacesIt(t *testing.T) {
 		} {
 			in := incoming("X", anaLID, ana, account.EventMessage)
 			in.JSON, in.Provisional = fmt.Appendf(nil, `{"id":"X","chat":%q,"type":%q}`, group, step.put), step.put == "unknown"
-			if err := a.PutIncoming(ctx, in); err != nil {
+			if err := a.Inbox.PutIncoming(ctx, in); err != nil {
 				t.Fatalf("step %d: %v", i, err)
 			}
-			list, _, err := chats.Reader{Log: s}.Messages(ctx, 5, []string{group}, "", 10)
+			list, _, err := chatReader(s).Messages(ctx, 5, []string{group}, "", 10)
 			if err != nil || len(list) != 1 || !strings.Contains(string(list[0]), step.shown) {
 				t.Errorf("step %d: the chat has %s, want one message of the type %s: %v", i, list, step.shown, err)
 			}

@@ -1,12 +1,16 @@
 package store
 
 import (
+	"encoding/json"
+	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/store/eventlog"
 )
 
 const asksWhen = `{"id":"%s","callback_data":"order-7","choices":{"kind":"list","options":[{"id":"a","title":"Hoy","description":""}]}}`
@@ -32,23 +36,24 @@ func TestQuestionsOutliveTheirOwner(t *testing.T) {
 		}
 		next, device, _ := paired(t, s, 5, 20, "5491100000001")
 		for when, a := range map[string]*Account{"at once": a, "at the next owner": next} {
-			if got := a.Question("900000000002@lid", ana); got.MessageID != asked.MessageID || time.Since(got.AskedAt) > time.Hour {
+			if got := a.Questions.Question("900000000002@lid", ana); got.MessageID != asked.MessageID || time.Since(got.AskedAt) > time.Hour {
 				t.Errorf("%s: %+v", when, got)
 			}
-			if got := a.Question("5491100000003@s.whatsapp.net"); got != (account.Question{}) {
+			if got := a.Questions.Question("5491100000003@s.whatsapp.net"); got != (account.Question{}) {
 				t.Errorf("%s, another chat has %+v", when, got)
 			}
 		}
-		if got, err := next.Choices(ctx, asked.MessageID); err != nil || got == nil || got.Kind != "list" || got.Options[0].Title != "Hoy" {
+		if got, err := next.Messages.Choices(ctx, asked.MessageID); err != nil || got == nil ||
+			got.Kind != "list" || got.Options[0].Title != "Hoy" {
 			t.Errorf("%+v, %v", got, err)
 		}
-		if got, err := next.Choices(ctx, "3EB0"+strings.Repeat("0", 18)); err != nil || got != nil {
+		if got, err := next.Messages.Choices(ctx, "3EB0"+strings.Repeat("0", 18)); err != nil || got != nil {
 			t.Errorf("a message without choices has %+v, %v", got, err)
 		}
 		left := func(when string, want string) {
 			t.Helper()
-			if n := column(t, s, "SELECT count(*) FROM questions")[0]; n != want || (next.Question(ana).MessageID != "") != (want == "1") {
-				t.Errorf("%s, %s questions are stored, want %s, and %+v is cached", when, n, want, next.Question(ana))
+			if n := column(t, s, "SELECT count(*) FROM questions")[0]; n != want || (next.Questions.Question(ana).MessageID != "") != (want == "1") {
+				t.Errorf("%s, %s questions are stored, want %s, and %+v is cached", when, n, want, next.Questions.Question(ana))
 			}
 		}
 		reaction := account.Send{Key: "r", MessageID: "R", EventName: account.EventReaction, Event: "{}", Chat: asked.Chat}
@@ -62,14 +67,14 @@ func TestQuestionsOutliveTheirOwner(t *testing.T) {
 		}
 		left("after another message", "0")
 		for i, end := range []func() error{
-			func() error { return next.EndQuestion(ctx, ana) },
-			func() error { return next.ForgetPerson(ctx, []string{ana}, func([]byte) {}) },
+			func() error { return next.Questions.EndQuestion(ctx, ana) },
+			func() error { return next.Purge.ForgetPerson(ctx, []string{ana}, func([]byte) {}) },
 			func() error {
-				if n, err := s.ForgetQuestions(ctx, time.Hour, 10); n != 0 || err != nil {
+				if n, err := s.Pruner.ForgetQuestions(ctx, time.Hour, 10); n != 0 || err != nil {
 					t.Errorf("%d questions of this hour are forgotten: %v", n, err)
 				}
-				_, err := s.ForgetQuestions(ctx, -time.Hour, 10)
-				next.forgetChats() // as if it were read again
+				_, err := s.Pruner.ForgetQuestions(ctx, -time.Hour, 10)
+				next.Questions.Clear() // as if it were read again
 				return err
 			},
 		} {
@@ -89,16 +94,24 @@ func TestQuestionsOutliveTheirOwner(t *testing.T) {
 func TestQuestionsInMemoryAreBounded(t *testing.T) {
 	s, ctx := open(t, "sqlite:"+t.TempDir()+"/store.db", "n1"), deadline(t)
 	a, _, _ := paired(t, s, 5, 10, "5491100000001")
-	a.questions = make(map[string]account.Question)
-	for i := range maxQuestions {
-		a.questions[fmt.Sprint(i)] = account.Question{MessageID: "Q", AskedAt: time.Now().Add(time.Duration(i-maxQuestions) * time.Second)}
+	var rows [][3]any
+	chats := []string{ana}
+	for i := range eventlog.MaxQuestions {
+		askedAt := time.Now().Add(time.Duration(i-eventlog.MaxQuestions) * time.Second)
+		rows, chats = append(rows, [3]any{fmt.Sprint(i), "Q", askedAt.UnixMicro()}), append(chats, fmt.Sprint(i))
 	}
-	asked := asking("1")
-	if err := a.putQuestion(ctx, &asked); err != nil {
+	stored, err := json.Marshal(rows)
+	if err := errors.Join(err, a.Questions.Restore(stored)); err != nil {
 		t.Fatal(err)
 	}
-	if len(a.questions) != maxQuestions || a.Question(ana).MessageID != asked.MessageID || a.Question("0") != (account.Question{}) {
-		t.Errorf("%d questions, the new one %+v, the oldest %+v", len(a.questions), a.Question(ana), a.Question("0"))
+	asked := asking("1")
+	if err := a.Questions.RecordSend(ctx, &asked); err != nil {
+		t.Fatal(err)
+	}
+	cached := len(slices.DeleteFunc(chats, func(chat string) bool { return a.Questions.Question(chat) == account.Question{} }))
+	newest, oldest := a.Questions.Question(ana), a.Questions.Question("0")
+	if cached != eventlog.MaxQuestions || newest.MessageID != asked.MessageID || oldest != (account.Question{}) {
+		t.Errorf("%d questions, the new one %+v, the oldest %+v", cached, newest, oldest)
 	}
 }
 
@@ -112,10 +125,10 @@ func TestCallbackData(t *testing.T) {
 		if _, err := reserve(ctx, a, stores, asked); err != nil {
 			t.Fatal(err)
 		}
-		a.Receipt(account.Receipt{MessageIDs: []string{asked.MessageID}, Ack: account.AckServer, At: time.Now()})
+		a.Log.Receipt(account.Receipt{MessageIDs: []string{asked.MessageID}, Ack: account.AckServer, At: time.Now()})
 		e.until(t, "the first ack", func() bool { return len(e.names()) == 2 })
 		b, _, f := listening(t, open(t, url, "n2"), 5, 20)
-		b.Receipt(account.Receipt{MessageIDs: []string{asked.MessageID, "PLAIN"}, Ack: account.AckRead, At: time.Now()})
+		b.Log.Receipt(account.Receipt{MessageIDs: []string{asked.MessageID, "PLAIN"}, Ack: account.AckRead, At: time.Now()})
 		f.until(t, "the other acks", func() bool { return len(f.names()) == 2 })
 		for _, payload := range column(t, s, "SELECT payload FROM events WHERE event = 'message.ack'") {
 			if has := strings.Contains(payload, `"callback_data":"order-7"`); has == strings.Contains(payload, "PLAIN") {

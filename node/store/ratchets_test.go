@@ -12,6 +12,8 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"session-manager/node/account"
+	devicestore "session-manager/node/store/device"
+	"session-manager/node/store/internal/signalrecord"
 )
 
 // TestSendsAndDecryptionsTakeTurns checks that a send has its ratchets to itself from loading until they are stored: a
@@ -20,7 +22,7 @@ func TestSendsAndDecryptionsTakeTurns(t *testing.T) {
 	s := open(t, "sqlite:"+t.TempDir()+"/store.db", "n1")
 	a, device, _ := paired(t, s, 5, 10, "5491100000001")
 	for _, stores1 := range []bool{true, false} { // false: whatsmeow gives up before it stores them
-		ctx, ended := a.Sending(deadline(t), account.Send{Key: "k", MessageID: "M"}, stores1)
+		ctx, ended := a.Container.Sending(deadline(t), account.Send{Key: "k", MessageID: "M"}, stores1)
 		if _, err := device.Sessions.GetManySessions(ctx, []string{"them:1"}); err != nil {
 			t.Fatal(err)
 		}
@@ -78,7 +80,7 @@ func TestFaultA1ARetryHasItsTurn(t *testing.T) {
 		for n := range 8 {
 			work.Go(func() error { return book(a.cipher().Encrypt(ctx, []byte("again"))) })
 			work.Go(func() error {
-				sending, ended := one.Sending(ctx, account.Send{Key: fmt.Sprint(n), MessageID: fmt.Sprint(n)}, true)
+				sending, ended := one.Container.Sending(ctx, account.Send{Key: fmt.Sprint(n), MessageID: fmt.Sprint(n)}, true)
 				defer ended()
 				_, cached, err := device.WithCachedSessions(sending, []string{a.peer.String()})
 				if err != nil {
@@ -106,13 +108,13 @@ func TestFaultA1ARetryHasItsTurn(t *testing.T) {
 // acknowledged. Otherwise the late store succeeds.
 func TestFaultA1ALoanEndsByItself(t *testing.T) {
 	s := open(t, "sqlite:"+t.TempDir()+"/store.db", "n1")
+	s.Devices.LoanTimeout = 10 * time.Millisecond
 	one, device, _ := paired(t, s, 5, 10, "5491100000001")
 	_, other, _ := paired(t, s, 6, 11, "5491100000002")
 	a, b := &crosser{device, t, protocol.NewSignalAddress("two", 0)}, &crosser{other, t, protocol.NewSignalAddress("one", 0)}
 	a.begin(b.bundle())
-	stores(device).ratchets.loanTime = 10 * time.Millisecond
 	told := 0
-	ctx := one.OnFailure(deadline(t), func(error) { told++ })
+	ctx := one.Guard.OnFailure(deadline(t), func(error) { told++ })
 	load := func() []byte {
 		t.Helper()
 		ratchet, err := device.Sessions.GetSession(ctx, a.peer.String())
@@ -128,7 +130,7 @@ func TestFaultA1ALoanEndsByItself(t *testing.T) {
 	if err := put(stepped(t, second)); err != nil {
 		t.Errorf("nobody came between, whoever it is: %v", err)
 	}
-	if err := put(stepped(t, first)); !errors.Is(err, errRatchetMoved) || !errors.Is(err, context.Canceled) || told != 1 {
+	if err := put(stepped(t, first)); !errors.Is(err, devicestore.ErrRatchetMoved) || !errors.Is(err, context.Canceled) || told != 1 {
 		t.Errorf("overtaken by another retry: %v, told %d times", err, told)
 	}
 	late := load()
@@ -138,18 +140,17 @@ func TestFaultA1ALoanEndsByItself(t *testing.T) {
 	}); err != nil {
 		t.Fatal(err)
 	}
-	if err := put(stepped(t, late)); !errors.Is(err, errRatchetMoved) || told != 2 {
+	if err := put(stepped(t, late)); !errors.Is(err, devicestore.ErrRatchetMoved) || told != 2 {
 		t.Errorf("overtaken by a message: %v, told %d times", err, told)
 	}
 	late = load()
-	if err := stores(device).ratchets.take(ctx); err != nil {
+	if _, err := device.Sessions.GetManySessions(ctx, nil); err != nil { // waits until the loan ends, and steps nothing
 		t.Fatal(err)
 	}
-	stores(device).ratchets.give()
 	if err := put(stepped(t, late)); err != nil {
 		t.Errorf("its loan has ended, but nobody came between: %v", err)
 	}
-	if at := readRecord(load()).SessionState.SenderChain.ChainKey.Index; at != 3 {
+	if at := signalrecord.Parse(load()).SessionState.SenderChain.ChainKey.Index; at != 3 {
 		t.Errorf("the ratchet is at %d, want 3", at)
 	}
 }
@@ -160,7 +161,7 @@ func TestAMessageForNobodyDoesNotLeave(t *testing.T) {
 	s, ctx := open(t, "sqlite:"+t.TempDir()+"/store.db", "n1"), deadline(t)
 	a, device, _ := paired(t, s, 5, 10, "5491100000001")
 	for _, encrypted := range []bool{false, true} {
-		sending, ended := a.Sending(ctx, account.Send{Key: fmt.Sprint(encrypted), MessageID: "M"}, true)
+		sending, ended := a.Container.Sending(ctx, account.Send{Key: fmt.Sprint(encrypted), MessageID: "M"}, true)
 		ask := func() {
 			_, _ = device.PrivacyTokens.GetPrivacyToken(sending, types.JID{User: "them", Server: types.HiddenUserServer})
 		}

@@ -17,7 +17,11 @@ import (
 	"go.mau.fi/libsignal/state/record"
 	"go.mau.fi/libsignal/util/optional"
 	wastore "go.mau.fi/whatsmeow/store"
+
+	"session-manager/node/store/internal/signalrecord"
 )
+
+var serializer = wastore.SignalProtobufSerializer
 
 // crosser is a device that exchanges messages with another.
 type crosser struct {
@@ -107,7 +111,7 @@ func TestFaultA1BothSidesBeginAtOnce(t *testing.T) {
 		}
 		for _, c := range []*crosser{a, b} {
 			ratchet, err := c.Sessions.GetSession(t.Context(), c.peer.String())
-			if err != nil || len(readRecord(ratchet).PreviousStates) != 1 {
+			if err != nil || len(signalrecord.Parse(ratchet).PreviousStates) != 1 {
 				t.Errorf("there is not the one former session that the other side began: %v", err)
 			}
 		}
@@ -159,7 +163,7 @@ func TestAStepFollowsWhatStands(t *testing.T) {
 		"what whatsmeow could not read":  {[]byte("x"), begun, true},
 		"what nobody could read anymore": {begun, []byte("x"), true},
 	} {
-		if got := isNextStep(c.before, c.after); got != c.follows {
+		if got := signalrecord.IsNextStep(c.before, c.after); got != c.follows {
 			t.Errorf("%s: %v", name, got)
 		}
 	}

@@ -14,22 +14,23 @@ func TestARequestStandsUnderItsKey(t *testing.T) {
 		a, _, _ := paired(t, s, 5, 10, "5491100000001")
 		first := account.Send{Key: "k", MessageID: "3EB0", BodyHash: [32]byte{1}}
 		for _, request := range []account.Send{first, {Key: "k", MessageID: "other", BodyHash: [32]byte{2}}} {
-			if err := a.PutRequest(ctx, request); err != nil {
+			if err := a.Sends.PutRequest(ctx, request); err != nil {
 				t.Fatal(err)
 			}
 		}
 		next, _ := own(t, s, 5, 20)
-		if got, ok, err := next.StoredSend(ctx, "k"); !ok || err != nil || got != first {
+		if got, ok, err := next.Sends.StoredSend(ctx, "k"); !ok || err != nil || got != first {
 			t.Errorf("%+v, %v", got, err)
 		}
-		if err := next.PutResult(ctx, "k", "120363@g.us"); err != nil {
+		if err := next.Sends.PutResult(ctx, "k", "120363@g.us"); err != nil {
 			t.Fatal(err)
 		}
-		if got, _, err := next.StoredSend(ctx, "k"); err != nil || got.MessageID != "120363@g.us" || got.BodyHash != first.BodyHash || got.Done {
+		if got, _, err := next.Sends.StoredSend(ctx, "k"); err != nil || got.MessageID != "120363@g.us" ||
+			got.BodyHash != first.BodyHash || got.Done {
 			t.Errorf("%+v, %v", got, err)
 		}
-		next.Finish("k", time.Now())
-		if got, _, err := next.StoredSend(ctx, "k"); err != nil || !got.Done || got.MessageID != "120363@g.us" {
+		next.Sends.Finish("k", time.Now())
+		if got, _, err := next.Sends.StoredSend(ctx, "k"); err != nil || !got.Done || got.MessageID != "120363@g.us" {
 			t.Errorf("in the end: %+v, %v", got, err)
 		}
 	})

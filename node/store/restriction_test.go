@@ -16,7 +16,7 @@ func TestFaultA7RestrictionIsStored(t *testing.T) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, _, _ := paired(t, s, 5, 10, "5491100000001")
 		why := account.Restriction{Code: 406, Reason: "406: banned", Since: time.UnixMicro(1_700_000_000_000_000).UTC()}
-		if err := a.Forget(ctx, why); err != nil {
+		if err := a.Purge.Forget(ctx, why); err != nil {
 			t.Fatal(err)
 		}
 		clean(t, s)
@@ -25,19 +25,19 @@ func TestFaultA7RestrictionIsStored(t *testing.T) {
 		}
 		next, _ := own(t, open(t, url, "n2"), 5, 11)
 		var stored *account.RestrictedError
-		if _, err := next.Device(ctx); !errors.As(err, &stored) || stored.Restriction != why || stored.Phone != "+5491100000001" {
+		if _, err := next.Container.Device(ctx); !errors.As(err, &stored) || stored.Restriction != why || stored.Phone != "+5491100000001" {
 			t.Errorf("the next owner finds %v", err)
 		}
 		// It is still wanted, so that it reports its restriction after a failover. The old release sees a device
 		// without a row, and doesn't pair the cliente again.
-		if all, err := s.Wanted(ctx); err != nil || len(all) != 1 {
+		if all, err := s.Accounts.Wanted(ctx); err != nil || len(all) != 1 {
 			t.Errorf("wanted: %v, %v", all, err)
 		}
 		for range 2 {
-			if err := next.Lift(ctx); err != nil {
+			if err := next.Restrictions.Lift(ctx); err != nil {
 				t.Fatal(err)
 			}
-			if device, err := next.Device(ctx); err != nil || device.ID != nil {
+			if device, err := next.Container.Device(ctx); err != nil || device.ID != nil {
 				t.Errorf("after it was lifted: %v", err)
 			}
 		}
@@ -50,16 +50,16 @@ func TestFaultA7RestrictionWithoutARow(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, hold := own(t, s, 5, 10)
-		if err := s.Forsake(ctx, 5, hold.Token()); err != nil {
+		if err := s.Eraser.Forsake(ctx, 5, hold.Token()); err != nil {
 			t.Fatal(err)
 		}
 		why := account.Restriction{Code: 403, Reason: "403: refused", Since: time.UnixMicro(1_700_000_000_000_000).UTC()}
-		if err := a.Forget(ctx, why); err != nil {
+		if err := a.Purge.Forget(ctx, why); err != nil {
 			t.Fatal(err)
 		}
 		next, _ := own(t, open(t, url, "n2"), 5, 11)
 		var stored *account.RestrictedError
-		if _, err := next.Device(ctx); !errors.As(err, &stored) || stored.Restriction != why {
+		if _, err := next.Container.Device(ctx); !errors.As(err, &stored) || stored.Restriction != why {
 			t.Errorf("the next owner finds %v", err)
 		}
 	})
@@ -72,22 +72,22 @@ func TestFaultA7RestrictionEnds(t *testing.T) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, device, _ := paired(t, s, 5, 10, "5491100000001")
 		jid, signed := *device.ID, device.Account
-		if err := errors.Join(a.Lift(ctx), a.Forget(ctx, account.Restriction{Code: 403, Reason: "403"}),
-			a.Forget(ctx, account.Restriction{})); err != nil {
+		if err := errors.Join(a.Restrictions.Lift(ctx), a.Purge.Forget(ctx, account.Restriction{Code: 403, Reason: "403"}),
+			a.Purge.Forget(ctx, account.Restriction{})); err != nil {
 			t.Fatal(err)
 		}
-		fresh, err := a.Device(ctx)
+		fresh, err := a.Container.Device(ctx)
 		if err != nil || fresh.ID != nil {
 			t.Fatalf("after a logout: %v", err)
 		}
-		if err := a.Forget(ctx, account.Restriction{Code: 403, Reason: "403"}); err != nil { // during registration
+		if err := a.Purge.Forget(ctx, account.Restriction{Code: 403, Reason: "403"}); err != nil { // during registration
 			t.Fatal(err)
 		}
 		fresh.ID, fresh.Account = &jid, signed
-		if err := errors.Join(fresh.Save(ctx), a.Forget(ctx, account.Restriction{})); err != nil {
+		if err := errors.Join(fresh.Save(ctx), a.Purge.Forget(ctx, account.Restriction{})); err != nil {
 			t.Fatal(err)
 		}
-		if device, err := a.Device(ctx); err != nil || device.ID != nil {
+		if device, err := a.Container.Device(ctx); err != nil || device.ID != nil {
 			t.Errorf("after another pairing and logout: %v", err)
 		}
 	})
@@ -101,16 +101,16 @@ func TestFaultA7ADeviceOfTheReleaseBeforeIsLive(t *testing.T) {
 		for _, mark := range []string{
 			"UPDATE clientes SET restriction = 403, restriction_reason = '403'", "INSERT INTO forgotten_devices SELECT jid FROM clientes",
 		} {
-			if _, err := s.db.Exec(ctx, mark); err != nil {
+			if _, err := s.DB.Exec(ctx, mark); err != nil {
 				t.Fatal(err)
 			}
 		}
 		clean(t, s)
 		for _, what := range []string{"as it is", "after a lift"} {
-			if now, err := a.Device(ctx); err != nil || now.ID == nil || *now.ID != *device.ID {
+			if now, err := a.Container.Device(ctx); err != nil || now.ID == nil || *now.ID != *device.ID {
 				t.Errorf("%s: %v", what, err)
 			}
-			if err := a.Lift(ctx); err != nil {
+			if err := a.Restrictions.Lift(ctx); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -122,23 +122,23 @@ func TestFaultA7RestrictionIsFenced(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		old, successor := open(t, url, "n1"), open(t, url, "n2")
 		paired(t, old, 5, 10, "5491100000001")
-		if _, _, err := successor.Raise(deadline(t), 5, ownership.Token{Generation: 1, Revision: 20}, nil); err != nil {
+		if _, _, err := successor.Fences.Raise(deadline(t), 5, ownership.Token{Generation: 1, Revision: 20}, nil); err != nil {
 			t.Fatal(err)
 		}
-		before := dump(t, successor)
+		before := dumpTables(t, successor)
 		for name, write := range map[string]func(a *Account) error{
 			"ban": func(a *Account) error {
-				return a.Forget(context.Background(), account.Restriction{Code: 406, Reason: "406"})
+				return a.Purge.Forget(context.Background(), account.Restriction{Code: 406, Reason: "406"})
 			},
-			"logout": func(a *Account) error { return a.Forget(context.Background(), account.Restriction{}) },
-			"lift":   func(a *Account) error { return a.Lift(context.Background()) },
+			"logout": func(a *Account) error { return a.Purge.Forget(context.Background(), account.Restriction{}) },
+			"lift":   func(a *Account) error { return a.Restrictions.Lift(context.Background()) },
 		} {
 			stale, _ := ownWithoutRaise(old, 5, 10)
 			if err := write(stale); !errors.Is(err, ownership.ErrFenced) {
 				t.Errorf("%s: %v", name, err)
 			}
 		}
-		if after := dump(t, successor); after != before {
+		if after := dumpTables(t, successor); after != before {
 			t.Errorf("rows changed:\n%s\nwere:\n%s", after, before)
 		}
 	})
@@ -149,28 +149,28 @@ func TestFaultA7RestrictionIsFenced(t *testing.T) {
 func TestFaultB3FullIsNotBack(t *testing.T) {
 	s, ctx := open(t, "sqlite:"+t.TempDir()+"/store.db", "n1"), deadline(t)
 	a, _, _ := paired(t, s, 5, 10, "5491100000001")
-	if err := a.Answers(ctx); err != nil {
+	if err := a.Guard.Answers(ctx); err != nil {
 		t.Fatal(err)
 	}
 	// max_page_count gives SQLite a real "disk full" error, once the free pages are used up.
-	if _, err := s.db.RawDB.Exec("VACUUM"); err != nil {
+	if _, err := s.DB.RawDB.Exec("VACUUM"); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := s.db.RawDB.Exec("PRAGMA max_page_count = 1"); err != nil {
+	if _, err := s.DB.RawDB.Exec("PRAGMA max_page_count = 1"); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := s.db.RawDB.Exec("UPDATE clientes SET created_at = created_at"); err != nil {
+	if _, err := s.DB.RawDB.Exec("UPDATE clientes SET created_at = created_at"); err != nil {
 		t.Fatalf("an update in place: %v", err)
 	}
-	s.probe.at = time.Time{} // expire the last result
-	if err := a.Answers(ctx); !errors.Is(err, account.ErrStoreUnavailable) {
+	s.Probe.Invalidate()
+	if err := a.Guard.Answers(ctx); !errors.Is(err, account.ErrStoreUnavailable) {
 		t.Errorf("a full database counts as back: %v", err)
 	}
-	if _, err := s.db.RawDB.Exec("PRAGMA max_page_count = 1000000"); err != nil {
+	if _, err := s.DB.RawDB.Exec("PRAGMA max_page_count = 1000000"); err != nil {
 		t.Fatal(err)
 	}
-	s.probe.at = time.Time{}
-	if err := a.Answers(ctx); err != nil {
+	s.Probe.Invalidate()
+	if err := a.Guard.Answers(ctx); err != nil {
 		t.Errorf("with room again: %v", err)
 	}
 	if n := column(t, s, "SELECT count(*) FROM probes"); n[0] != "0" {

@@ -15,7 +15,7 @@ func TestReusedIDDoesNotReplaceAFile(t *testing.T) {
 		a, stores, _ := listening(t, s, 5, 10)
 		const own = "5491100000005@s.whatsapp.net"
 		put := func(id, sender string, at int64, content string) error {
-			return a.PutFile(ctx, account.FileRecord{
+			return a.Files.PutFile(ctx, account.FileRecord{
 				MessageID: id, Chat: ana, Sender: sender, Mine: sender == own, At: time.Unix(at, 0), Message: []byte(content), KeepFirst: true,
 			})
 		}
@@ -32,11 +32,11 @@ func TestReusedIDDoesNotReplaceAFile(t *testing.T) {
 			{"THEIRS", "", "", "first"}, {"THEIRS", ana, "", "first"}, {"THEIRS", bea, "", "second"},
 			{"TEXT", "", "", ""}, {"TEXT", "", ana, ""}, {"TEXT", ana, "", "attached"},
 		} {
-			if f, _, err := s.File(ctx, 5, c.id, c.sender, c.chat); err != nil || string(f.Message) != c.want {
+			if f, _, err := s.Events.File(ctx, 5, c.id, c.sender, c.chat); err != nil || string(f.Message) != c.want {
 				t.Errorf("%+v: got %q, %v", c, f.Message, err)
 			}
 		}
-		if f, _, err := a.File(ctx, "OWN"); err != nil || string(f.Message) != "ours" {
+		if f, _, err := a.Files.File(ctx, "OWN"); err != nil || string(f.Message) != "ours" {
 			t.Errorf("the owner gets %q, %v", f.Message, err)
 		}
 	})
@@ -54,7 +54,7 @@ func TestReusedIDDoesNotReplaceAMessage(t *testing.T) {
 			incoming("OWN", ana, "", account.EventMessage), incoming("OWN", own, "", account.EventSent),
 			incoming("OWN", bea, "", account.EventMessage),
 		} {
-			if err := a.PutIncoming(ctx, in); err != nil {
+			if err := a.Inbox.PutIncoming(ctx, in); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -62,11 +62,12 @@ func TestReusedIDDoesNotReplaceAMessage(t *testing.T) {
 			id, sender string
 			sequence   int64
 		}{{"THEIRS", "", 3}, {"THEIRS", bea, 4}, {"OWN", "", 6}, {"OWN", ana, 5}, {"theirs", ana, 0}, {"Own", "", 0}} {
-			if e, _, err := s.Message(ctx, 5, c.id, c.sender); err != nil || e.Sequence != c.sequence {
+			if e, _, err := s.Events.Message(ctx, 5, c.id, c.sender); err != nil || e.Sequence != c.sequence {
 				t.Errorf("%+v: got event %d, %v", c, e.Sequence, err)
 			}
 		}
-		if list, err := a.Messages(ctx, "OWN", ana, bea, own); err != nil || len(list) != 3 || list[0].Sequence != 6 || list[1].Sequence != 5 {
+		if list, err := a.Messages.Messages(ctx, "OWN", ana, bea, own); err != nil || len(list) != 3 ||
+			list[0].Sequence != 6 || list[1].Sequence != 5 {
 			t.Errorf("the owner gets %+v, %v", list, err)
 		}
 	})

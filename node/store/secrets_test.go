@@ -18,10 +18,11 @@ func TestSecretsAreStoredBeforeTheAcknowledgement(t *testing.T) {
 		s := open(t, url, "n1")
 		a, device, _ := paired(t, s, 5, 10, "5491100000001")
 		own, who := stores(device), types.NewJID("5491100000002", types.DefaultUserServer)
-		ctx := a.OnFailure(deadline(t), func(err error) { t.Error(err) })
+		ctx := a.Guard.OnFailure(deadline(t), func(err error) { t.Error(err) })
 		for id, store := range map[string]func(context.Context) error{
 			"an event": func(ctx context.Context) error {
-				return a.PutIncoming(ctx, account.Incoming{MessageID: "an event", Chat: who.String(), Sender: who.String(), Timestamp: time.Now()})
+				return a.Inbox.PutIncoming(ctx,
+					account.Incoming{MessageID: "an event", Chat: who.String(), Sender: who.String(), Timestamp: time.Now()})
 			},
 			"no event": func(ctx context.Context) error { return own.ClearBufferedEventPlaintext(ctx, [32]byte{1}) },
 			"a reader": func(ctx context.Context) error {

@@ -13,7 +13,7 @@ import (
 func TestSettings(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
-		if _, err := s.ChangeSettings(ctx, 5, func(set *account.Settings) error {
+		if _, err := s.Settings.ChangeSettings(ctx, 5, func(set *account.Settings) error {
 			set.Proxy, set.Online, set.Watched = "socks5://h:1", true, "1@lid 2@lid"
 			return nil
 		}); err != nil {
@@ -22,47 +22,48 @@ func TestSettings(t *testing.T) {
 		var changes sync.WaitGroup
 		for range 8 {
 			changes.Go(func() {
-				if _, err := s.ChangeSettings(ctx, 5, func(set *account.Settings) error { set.SendPace++; return nil }); err != nil {
+				if _, err := s.Settings.ChangeSettings(ctx, 5, func(set *account.Settings) error { set.SendPace++; return nil }); err != nil {
 					t.Error(err)
 				}
 			})
 		}
 		changes.Wait()
 		wrong := errors.New("wrong")
-		if _, err := s.ChangeSettings(ctx, 5, func(set *account.Settings) error { set.SendPace = 0; return wrong }); !errors.Is(err, wrong) {
+		if _, err := s.Settings.ChangeSettings(ctx, 5,
+			func(set *account.Settings) error { set.SendPace = 0; return wrong }); !errors.Is(err, wrong) {
 			t.Errorf("a change that is refused: %v", err)
 		}
 		a, hold := own(t, s, 5, 10)
-		if _, err := a.Device(ctx); err != nil {
+		if _, err := a.Container.Device(ctx); err != nil {
 			t.Fatal(err)
 		}
 		want := account.Settings{Proxy: "socks5://h:1", SendPace: 8, Online: true, Watched: "1@lid 2@lid"}
-		if a.Settings() != want {
-			t.Errorf("the owner of a new cliente heeds %+v", a.Settings())
+		if a.Settings.Settings() != want {
+			t.Errorf("the owner of a new cliente heeds %+v", a.Settings.Settings())
 		}
-		if err := s.Forsake(ctx, 5, hold.Token()); err != nil {
+		if err := s.Eraser.Forsake(ctx, 5, hold.Token()); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := a.Device(ctx); err != nil || a.Settings() != want {
-			t.Errorf("without a row, the owner heeds %+v, %v", a.Settings(), err)
+		if _, err := a.Container.Device(ctx); err != nil || a.Settings.Settings() != want {
+			t.Errorf("without a row, the owner heeds %+v, %v", a.Settings.Settings(), err)
 		}
 		b, _, _ := paired(t, s, 6, 11, "5491100000001")
-		if _, err := s.ChangeSettings(ctx, 6, func(set *account.Settings) error {
+		if _, err := s.Settings.ChangeSettings(ctx, 6, func(set *account.Settings) error {
 			set.MarkRead, set.Online = true, true
 			return nil
 		}); err != nil {
 			t.Fatal(err)
 		}
-		if set, err := b.ReadSettings(ctx); err != nil || !set.MarkRead || !b.Settings().MarkRead {
+		if set, err := b.Settings.ReadSettings(ctx); err != nil || !set.MarkRead || !b.Settings.Settings().MarkRead {
 			t.Errorf("after a change, the owner heeds %+v, %v", set, err)
 		}
-		if _, err := b.Device(ctx); err != nil || !b.Settings().MarkRead || !b.Settings().Online {
-			t.Errorf("with the device, the owner heeds %+v, %v", b.Settings(), err)
+		if _, err := b.Container.Device(ctx); err != nil || !b.Settings.Settings().MarkRead || !b.Settings.Settings().Online {
+			t.Errorf("with the device, the owner heeds %+v, %v", b.Settings.Settings(), err)
 		}
-		if err := s.Erase(ctx, 6, b.hold.Token()); err != nil {
+		if err := s.Eraser.Erase(ctx, 6, b.Guard.Hold.Token()); err != nil {
 			t.Fatal(err)
 		}
-		if set, err := s.Settings(ctx, 6); err != nil || set != (account.Settings{}) {
+		if set, err := s.Settings.Settings(ctx, 6); err != nil || set != (account.Settings{}) {
 			t.Errorf("after a deletion there are %+v, %v", set, err)
 		}
 	})

@@ -10,6 +10,8 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
+	"session-manager/node/store/database"
+	devicestore "session-manager/node/store/device"
 )
 
 // TestReadsWaitForNoWriter checks that reads run during a transaction, and see what was committed before they began.
@@ -20,7 +22,7 @@ func TestReadsWaitForNoWriter(t *testing.T) {
 		if _, err := reserve(ctx, a, stores(device), account.Send{Key: "k", MessageID: "M"}); err != nil {
 			t.Fatal(err)
 		}
-		tx, err := s.db.RawDB.Begin()
+		tx, err := s.DB.RawDB.Begin()
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -28,10 +30,10 @@ func TestReadsWaitForNoWriter(t *testing.T) {
 		if _, err := tx.Exec("UPDATE sends SET message_id = 'OTHER'"); err != nil {
 			t.Fatal(err)
 		}
-		if send, ok, err := a.StoredSend(ctx, "k"); err != nil || !ok || send.MessageID != "M" {
+		if send, ok, err := a.Sends.StoredSend(ctx, "k"); err != nil || !ok || send.MessageID != "M" {
 			t.Errorf("during a transaction: %+v, %v, %v", send, ok, err)
 		}
-		if _, err := a.Device(ctx); err != nil {
+		if _, err := a.Container.Device(ctx); err != nil {
 			t.Error(err)
 		}
 	})
@@ -57,8 +59,7 @@ func TestADecryptionHoldsUpNobody(t *testing.T) {
 		if event, err := own.GetBufferedEvent(ctx, hash); err != nil || event == nil || string(event.Plaintext) != "text" {
 			t.Errorf("the text: %+v, %v", event, err)
 		}
-		own.ratchets.forget()
-		if ratchet, err := own.SQLStore.GetSession(ctx, "them:1"); err != nil || string(ratchet) != "x" {
+		if ratchet, err := whatsmeowStore(s, device).GetSession(ctx, "them:1"); err != nil || string(ratchet) != "x" {
 			t.Errorf("the ratchet: %q, %v", ratchet, err)
 		}
 	})
@@ -68,7 +69,7 @@ func TestADecryptionHoldsUpNobody(t *testing.T) {
 func TestDevicesOfManyAtOnce(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
-		const unreadable, unpaired, all = 3, 5, maxDevices + 10
+		const unreadable, unpaired, all = 3, 5, devicestore.MaxLoadBatch + 10
 		accounts := make(map[ownership.Cliente]*Account)
 		for c := ownership.Cliente(1); c <= all; c++ {
 			if c == unpaired {
@@ -77,14 +78,14 @@ func TestDevicesOfManyAtOnce(t *testing.T) {
 			}
 			accounts[c], _, _ = paired(t, s, c, 10, fmt.Sprintf("5491100000%03d", c))
 		}
-		if _, err := s.db.Exec(ctx, "UPDATE whatsmeow_device SET lid = 'a.b.c:x@lid' WHERE jid LIKE '5491100000003%'"); err != nil {
+		if _, err := s.DB.Exec(ctx, "UPDATE whatsmeow_device SET lid = 'a.b.c:x@lid' WHERE jid LIKE '5491100000003%'"); err != nil {
 			t.Fatal(err)
 		}
 		var wg sync.WaitGroup
 		for c, a := range accounts {
 			for range 2 {
 				wg.Go(func() {
-					device, err := a.Device(ctx)
+					device, err := a.Container.Device(ctx)
 					switch {
 					case c == unreadable:
 						if !errors.Is(err, account.ErrCorrupt) {
@@ -108,15 +109,28 @@ func TestDevicesOfManyAtOnce(t *testing.T) {
 
 // TestCleaningSharesNoCommit checks that statements that may touch many rows get a transaction of their own.
 func TestCleaningSharesNoCommit(t *testing.T) {
-	for _, query := range []string{trimEventsSQL, forgetEventsSQL, forgetSendsSQL, forgetTextsSQL, forgetDeadLettersSQL, forgetFilesSQL,
-		"DELETE FROM acts WHERE id < $1"} {
-		if isSmall(query) {
+	for _, query := range []string{
+		sqlOf("purge.trimEventsSQL"),
+		sqlOf("purge.forgetEventsSQL"),
+		sqlOf("purge.forgetSendsSQL"),
+		sqlOf("purge.forgetTextsSQL"),
+		sqlOf("purge.forgetDeadLettersSQL"),
+		sqlOf("purge.forgetFilesSQL"),
+		"DELETE FROM acts WHERE id < $1",
+	} {
+		if database.IsSmallWrite(query) {
 			t.Errorf("it shares a commit: %s", query)
 		}
 	}
-	for _, query := range []string{addEventSQL, putMessageSecretSQL, acknowledgeSQL, removePreKeySQL, putCursorsSQL,
-		"INSERT INTO acts (id, act) VALUES ($1, $2)"} {
-		if !isSmall(query) {
+	for _, query := range []string{
+		sqlOf("eventlog.addEventSQL"),
+		sqlOf("device.putMessageSecretSQL"),
+		sqlOf("eventlog.acknowledgeSQL"),
+		sqlOf("device.removePreKeySQL"),
+		sqlOf("webhooks.putCursorsSQL"),
+		"INSERT INTO acts (id, act) VALUES ($1, $2)",
+	} {
+		if !database.IsSmallWrite(query) {
 			t.Errorf("it has a commit of its own: %s", query)
 		}
 	}

@@ -12,6 +12,8 @@ import (
 	"syscall"
 	"testing"
 
+	wastore "go.mau.fi/whatsmeow/store"
+
 	"session-manager/node/account"
 	"session-manager/node/ownership"
 )
@@ -31,8 +33,14 @@ func runStaleOwner(url string) int {
 		return 1
 	}
 	defer s.Close()
-	newOwnership := func() *Account { a, _ := ownWithoutRaise(s, 5, 10); return a }
-	device, err := newOwnership().Device(ctx)
+	pruneAlways(s)
+	// Each write gets its own ownership, because the first fenced write ends it.
+	newOwnership := func() (*Account, *wastore.Device, error) {
+		a, _ := ownWithoutRaise(s, 5, 10)
+		device, err := a.Container.Device(ctx)
+		return a, device, err
+	}
+	first, device, err := newOwnership()
 	if err != nil {
 		fmt.Println(err)
 		return 1
@@ -41,14 +49,15 @@ func runStaleOwner(url string) int {
 	if _, err := bufio.NewReader(os.Stdin).ReadString('\n'); err != nil {
 		return 1
 	}
-	first := newOwnership()
-	first.install(device, false)
 	for name := range writes(first, device) {
-		each := newOwnership() // each write gets its own ownership, because the first fenced write ends it
-		each.install(device, false)
-		err := writes(each, device)[name](ctx)
+		each, device, err := newOwnership()
+		if err != nil {
+			fmt.Println(err)
+			return 1
+		}
+		err = writes(each, device)[name](ctx)
 		if name == "ClearBufferedEventPlaintext" { // it is written later, so the test compares the rows
-			each.Quiesce()
+			each.Guard.Quiesce()
 			continue
 		}
 		if !errors.Is(err, ownership.ErrFenced) {
@@ -97,7 +106,7 @@ func TestAPausedProcessChangesNothing(t *testing.T) {
 		if _, err := reserve(deadline(t), b, stores(device), account.Send{Key: "after", MessageID: "A"}); err != nil {
 			t.Fatal(err)
 		}
-		before := dump(t, successor)
+		before := dumpTables(t, successor)
 
 		if err := cmd.Process.Signal(syscall.SIGCONT); err != nil {
 			t.Fatal(err)
@@ -112,7 +121,7 @@ func TestAPausedProcessChangesNothing(t *testing.T) {
 		if said := strings.TrimSpace(string(rest)); said != "done" {
 			t.Errorf("the stale owner: %s", said)
 		}
-		if after := dump(t, successor); after != before {
+		if after := dumpTables(t, successor); after != before {
 			t.Errorf("rows changed:\n%s\nwere:\n%s", after, before)
 		}
 	})

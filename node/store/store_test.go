@@ -11,6 +11,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
+	"session-manager/node/store/fence"
 )
 
 func TestThreeNodesOpenAtOnce(t *testing.T) {
@@ -33,21 +34,22 @@ func TestThreeNodesOpenAtOnce(t *testing.T) {
 func TestBirth(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
-		if b, err := s.Birth(ctx); err != nil || b != (Birth{}) {
+		if b, err := s.Identity.Birth(ctx); err != nil || b != (fence.Birth{}) {
 			t.Fatalf("%+v, %v", b, err)
 		}
 		id := ownership.Identity{UUID: "u", Generation: 1}
 		other := ownership.Identity{UUID: "v", Generation: 1}
-		if err := errors.Join(s.PutBirth(ctx, id), s.PutBirth(ctx, other), s.SawRevision(ctx, 9), s.SawRevision(ctx, 7)); err != nil {
+		if err := errors.Join(s.Identity.PutBirth(ctx, id), s.Identity.PutBirth(ctx, other),
+			s.Identity.SawRevision(ctx, 9), s.Identity.SawRevision(ctx, 7)); err != nil {
 			t.Fatal(err)
 		}
-		if b, _ := s.Birth(ctx); b != (Birth{Identity: id, Revision: 9, Is: b.Is}) {
+		if b, _ := s.Identity.Birth(ctx); b != (fence.Birth{Identity: id, Revision: 9, Is: b.Is}) {
 			t.Errorf("%+v", b)
 		}
-		if err := s.MarkBorn(ctx); err != nil {
+		if err := s.Identity.MarkBorn(ctx); err != nil {
 			t.Fatal(err)
 		}
-		if b, _ := s.Birth(ctx); !b.Born {
+		if b, _ := s.Identity.Birth(ctx); !b.Born {
 			t.Error("not born")
 		}
 	})
@@ -71,24 +73,24 @@ func TestRule3bFenceOnlyGrows(t *testing.T) {
 			{a, token(2, 1), nil}, // revisions start over in a new generation
 			{b, token(1, 99), ownership.ErrFenced},
 		} {
-			if _, _, err := step.store.Raise(ctx, 5, step.token, nil); !errors.Is(err, step.err) {
-				t.Errorf("%s raises to %s: %v, want %v", step.store.process.Node, step.token, err, step.err)
+			if _, _, err := step.store.Fences.Raise(ctx, 5, step.token, nil); !errors.Is(err, step.err) {
+				t.Errorf("%s raises to %s: %v, want %v", step.store.DB.Process.Node, step.token, err, step.err)
 			}
 		}
-		if ok, err := a.Settle(ctx, 5, token(2, 1), false, time.Hour); !ok || err != nil {
+		if ok, err := a.Fences.Settle(ctx, 5, token(2, 1), false, time.Hour); !ok || err != nil {
 			t.Errorf("settle: %v, %v", ok, err)
 		}
-		if _, _, err := b.Raise(ctx, 5, token(2, 2), nil); err != nil { // and never ran
+		if _, _, err := b.Fences.Raise(ctx, 5, token(2, 2), nil); err != nil { // and never ran
 			t.Error(err)
 		}
-		former, _, err := a.Raise(ctx, 5, token(2, 3), nil)
-		if want := (Fence{Token: token(2, 1), Process: a.process}); err != nil || former != want {
+		former, _, err := a.Fences.Raise(ctx, 5, token(2, 3), nil)
+		if want := (fence.Fence{Token: token(2, 1), Process: a.DB.Process}); err != nil || former != want {
 			t.Errorf("the former fence is %+v (%v), want %+v", former, err, want)
 		}
-		if known, err := a.Known(ctx, 5); err != nil || !known {
+		if known, err := a.Accounts.Known(ctx, 5); err != nil || !known {
 			t.Errorf("known: %v, %v", known, err)
 		}
-		if known, _ := a.Known(ctx, 6); known {
+		if known, _ := a.Accounts.Known(ctx, 6); known {
 			t.Error("6 never existed")
 		}
 	})
@@ -102,18 +104,18 @@ func TestRaiseSettles(t *testing.T) {
 			store    *Store
 			revision int64
 			ended    []string
-			former   Fence
+			former   fence.Fence
 			settled  bool
 		}{
-			{a, 10, []string{"x"}, Fence{}, false}, // "there was no owner" must be in the list, too
-			{a, 11, []string{"x", ""}, Fence{}, true},
-			{a, 11, nil, Fence{}, true}, // repeated
-			{b, 12, []string{"", b.process.Incarnation}, Fence{ownership.Token{Generation: 1, Revision: 11}, a.process}, false},
-			{b, 13, []string{"", b.process.Incarnation}, Fence{ownership.Token{Generation: 1, Revision: 11}, a.process}, false}, // b's 12 never ran
-			{b, 14, []string{a.process.Incarnation}, Fence{ownership.Token{Generation: 1, Revision: 11}, a.process}, true},
-			{a, 15, nil, Fence{ownership.Token{Generation: 1, Revision: 14}, b.process}, false},
+			{a, 10, []string{"x"}, fence.Fence{}, false}, // "there was no owner" must be in the list, too
+			{a, 11, []string{"x", ""}, fence.Fence{}, true},
+			{a, 11, nil, fence.Fence{}, true}, // repeated
+			{b, 12, []string{"", b.DB.Process.Incarnation}, fence.Fence{Token: token(11), Process: a.DB.Process}, false},
+			{b, 13, []string{"", b.DB.Process.Incarnation}, fence.Fence{Token: token(11), Process: a.DB.Process}, false}, // b's 12 never ran
+			{b, 14, []string{a.DB.Process.Incarnation}, fence.Fence{Token: token(11), Process: a.DB.Process}, true},
+			{a, 15, nil, fence.Fence{Token: token(14), Process: b.DB.Process}, false},
 		} {
-			former, settled, err := step.store.Raise(ctx, 5, ownership.Token{Generation: 1, Revision: step.revision}, step.ended)
+			former, settled, err := step.store.Fences.Raise(ctx, 5, ownership.Token{Generation: 1, Revision: step.revision}, step.ended)
 			if err != nil || former != step.former || settled != step.settled {
 				t.Errorf("raise to %d: former %+v, settled %v, %v", step.revision, former, settled, err)
 			}
@@ -144,11 +146,11 @@ func TestRaiseAgainstWriters(t *testing.T) {
 					}
 				})
 			}
-			if _, _, err := next.Raise(deadline(t), c, ownership.Token{Generation: 1, Revision: 20}, nil); err != nil {
+			if _, _, err := next.Fences.Raise(deadline(t), c, ownership.Token{Generation: 1, Revision: 20}, nil); err != nil {
 				t.Fatal(err)
 			}
 			b, _ := ownWithoutRaise(next, c, 20)
-			device, err := b.Device(deadline(t))
+			device, err := b.Container.Device(deadline(t))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -171,7 +173,7 @@ func TestPairedDeviceComesBack(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		_, device, _ := paired(t, s, 5, 10, "5491100000001")
-		if w, err := s.Wanted(ctx); err != nil || !slices.Equal(w, []ownership.Cliente{5}) {
+		if w, err := s.Accounts.Wanted(ctx); err != nil || !slices.Equal(w, []ownership.Cliente{5}) {
 			t.Errorf("wanted: %v, %v", w, err)
 		}
 		_, again, _ := paired(t, open(t, url, "n2"), 5, 11, "")
@@ -181,11 +183,11 @@ func TestPairedDeviceComesBack(t *testing.T) {
 		if err := again.Delete(ctx); err != nil {
 			t.Fatal(err)
 		}
-		if w, _ := s.Wanted(ctx); len(w) != 0 {
+		if w, _ := s.Accounts.Wanted(ctx); len(w) != 0 {
 			t.Errorf("wanted after logout: %v", w)
 		}
 		a, _ := own(t, s, 5, 12)
-		if fresh, err := a.Device(ctx); err != nil || fresh.ID != nil {
+		if fresh, err := a.Container.Device(ctx); err != nil || fresh.ID != nil {
 			t.Errorf("after logout: %v, %v", fresh.ID, err)
 		}
 	})
@@ -196,15 +198,15 @@ func TestCorruptDevice(t *testing.T) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		paired(t, s, 5, 10, "5491100000001")
 		paired(t, s, 6, 11, "5491100000002")
-		if _, err := s.db.Exec(ctx, "UPDATE clientes SET jid = 'not a jid@@' WHERE cliente = 5"); err != nil {
+		if _, err := s.DB.Exec(ctx, "UPDATE clientes SET jid = 'not a jid@@' WHERE cliente = 5"); err != nil {
 			t.Fatal(err)
 		}
 		a, _ := own(t, s, 5, 12)
-		if _, err := a.Device(ctx); !errors.Is(err, account.ErrCorrupt) {
+		if _, err := a.Container.Device(ctx); !errors.Is(err, account.ErrCorrupt) {
 			t.Errorf("a broken name: %v", err)
 		}
 		b, _ := own(t, s, 6, 13)
-		if _, err := b.Device(ctx); err != nil {
+		if _, err := b.Container.Device(ctx); err != nil {
 			t.Errorf("its neighbour: %v", err)
 		}
 	})
@@ -232,11 +234,11 @@ func TestSends(t *testing.T) {
 		at := time.Now().UTC().Truncate(time.Microsecond)
 		done := first
 		done.Done, done.Timestamp = true, at
-		a.Finish("k", at)
-		if got, ok, err := a.StoredSend(ctx, "k"); err != nil || !ok || got != done {
+		a.Sends.Finish("k", at)
+		if got, ok, err := a.Sends.StoredSend(ctx, "k"); err != nil || !ok || got != done {
 			t.Errorf("at once: %+v, %v", got, err)
 		}
-		a.Quiesce() // until it is written
+		a.Guard.Quiesce() // until it is written
 		other, device, _ := paired(t, open(t, url, "n2"), 5, 11, "5491100000001")
 		if got, err := reserve(ctx, other, stores(device), first); err != nil || got != done {
 			t.Errorf("at the next owner: %+v, %v; want %+v", got, err, done)
@@ -250,7 +252,7 @@ func TestIncomingIsStoredOnce(t *testing.T) {
 		a, _ := own(t, s, 5, 10)
 		in := account.Incoming{MessageID: "M", Chat: "c", Sender: "s", Timestamp: time.Now(), Kind: "text", Payload: []byte{0, 1, 255}}
 		for range 2 {
-			if err := a.PutIncoming(ctx, in); err != nil {
+			if err := a.Inbox.PutIncoming(ctx, in); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -300,7 +302,7 @@ func TestUnavailable(t *testing.T) {
 	}
 	s := open(t, "sqlite:"+t.TempDir()+"/store.db", "n1")
 	a, device, hold := paired(t, s, 5, 10, "5491100000001")
-	if _, err := s.db.Exec(ctx, "PRAGMA query_only = ON"); err != nil {
+	if _, err := s.DB.Exec(ctx, "PRAGMA query_only = ON"); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := reserve(ctx, a, stores(device), account.Send{Key: "k"}); !errors.Is(err, account.ErrStoreUnavailable) {

@@ -13,6 +13,8 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/payload"
+	"session-manager/node/store/admin"
+	"session-manager/node/store/purge"
 )
 
 const oneDay = 24 * time.Hour
@@ -21,8 +23,8 @@ const oneDay = 24 * time.Hour
 func sweepAll(t *testing.T, s *Store, limit int) {
 	t.Helper()
 	ctx := deadline(t)
-	for at := new(Sweep); !at.Done; {
-		if swept, err := s.Sweep(ctx, at, limit); err != nil || max(swept.Secrets, swept.PreKeys) > int64(limit) {
+	for at := new(purge.Sweep); !at.Done; {
+		if swept, err := s.Pruner.Sweep(ctx, at, limit); err != nil || max(swept.Secrets, swept.PreKeys) > int64(limit) {
 			t.Fatalf("a step deleted %+v: %v", swept, err)
 		}
 	}
@@ -30,7 +32,7 @@ func sweepAll(t *testing.T, s *Store, limit int) {
 
 func mustExec(t *testing.T, s *Store, statement string, args ...any) {
 	t.Helper()
-	if _, err := s.db.Exec(deadline(t), statement, args...); err != nil {
+	if _, err := s.DB.Exec(deadline(t), statement, args...); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -48,7 +50,7 @@ func TestMessageSecretsExpire(t *testing.T) {
 		s := open(t, url, "n1")
 		a, device, _ := paired(t, s, 5, 10, "5491100000001")
 		_, other, _ := paired(t, s, 6, 10, "5491100000003")
-		ctx := a.OnFailure(deadline(t), func(err error) { t.Error(err) })
+		ctx := a.Guard.OnFailure(deadline(t), func(err error) { t.Error(err) })
 		chat := types.NewJID("5491100000002", types.DefaultUserServer)
 		sender := types.JID{User: chat.User, Server: chat.Server, Device: 3}
 		must := func(err error) {
@@ -67,12 +69,12 @@ func TestMessageSecretsExpire(t *testing.T) {
 			info := types.MessageInfo{ID: id, MessageSource: types.MessageSource{Chat: chat, Sender: sender}}
 			described := payload.NewMessage(&info, payload.People{Other: func(types.JID) types.JID { return types.EmptyJID }}, false)
 			described.Describe(m, nil)
-			must(a.PutIncoming(ctx, account.Incoming{
+			must(a.Inbox.PutIncoming(ctx, account.Incoming{
 				MessageID: id, Chat: chat.String(), Sender: sender.String(), Timestamp: time.Now(), Kind: described.Type,
 			}))
 		}
 		must(other.MsgSecrets.PutMessageSecret(deadline(t), chat, sender, "text of another account", []byte("key")))
-		sending, ended := a.Sending(ctx, account.Send{}, false)
+		sending, ended := a.Container.Sending(ctx, account.Send{}, false)
 		must(device.MsgSecrets.PutMessageSecret(sending, chat, *device.ID, "sent poll", []byte("key")))
 		ended()
 		// Nodes of an earlier release and imports insert rows like this.
@@ -115,12 +117,14 @@ func TestASweepDeletesLeftovers(t *testing.T) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		_, device, _ := paired(t, s, 5, 10, "5491100000001")
 		mustExec(t, s, fmt.Sprintf(`INSERT INTO whatsmeow_pre_keys (jid, key_id, key, uploaded)
-			WITH RECURSIVE ids (id) AS (SELECT 1 UNION ALL SELECT id + 1 FROM ids WHERE id < %d) SELECT $1, id, $2, true FROM ids`, maxPreKeys+5),
+			WITH RECURSIVE ids (id) AS (SELECT 1 UNION ALL SELECT id + 1 FROM ids WHERE id < %d) SELECT $1, id, $2, true FROM ids`,
+			purge.MaxPreKeys+5),
 			device.ID.String(), make([]byte, 32))
 		mustExec(t, s, "INSERT INTO probes (incarnation, payload) VALUES ('dead', $1)", []byte("x"))
 		now := time.Now()
-		for name, expires := range map[string]time.Time{"expired": now.Add(-keepActs - oneDay), "lasting": {}, "valid": now.Add(oneDay)} {
-			if err := s.PutKey(ctx, account.Key{Name: name, Created: now, Expires: expires}); err != nil {
+		for name, expires := range map[string]time.Time{"expired": now.Add(-admin.AuditRetention - oneDay),
+			"lasting": {}, "valid": now.Add(oneDay)} {
+			if err := s.Keys.PutKey(ctx, account.Key{Name: name, Created: now, Expires: expires}); err != nil {
 				t.Fatal(err)
 			}
 		}

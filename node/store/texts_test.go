@@ -2,6 +2,7 @@ package store
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"slices"
 	"strconv"
@@ -13,6 +14,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"session-manager/node/account"
+	devicestore "session-manager/node/store/device"
 )
 
 // TestOldTextsAreForgotten checks that an old text is deleted, and that the hash and message ID of its send stay.
@@ -22,18 +24,18 @@ func TestOldTextsAreForgotten(t *testing.T) {
 		a, device, _ := paired(t, s, 5, 10, "5491100000001")
 		b, other, _ := paired(t, s, 6, 10, "5491100000002")
 		for i := range 4 {
-			for of, stores := range map[*Account]*fencedStore{a: stores(device), b: stores(other)} {
+			for of, stores := range map[*Account]*allStores{a: stores(device), b: stores(other)} {
 				if _, err := reserve(ctx, of, stores, account.Send{Key: fmt.Sprint("k", i), MessageID: fmt.Sprint("M", i)}); err != nil {
 					t.Fatal(err)
 				}
 			}
 		}
 		old := time.Now().Add(-24*time.Hour - time.Minute).UnixMilli()
-		if _, err := s.db.Exec(ctx, "UPDATE whatsmeow_retry_buffer SET timestamp = $1 WHERE message_id <> 'M3'", old); err != nil {
+		if _, err := s.DB.Exec(ctx, "UPDATE whatsmeow_retry_buffer SET timestamp = $1 WHERE message_id <> 'M3'", old); err != nil {
 			t.Fatal(err)
 		}
 		for i, want := range []int64{4, 2, 0} {
-			if n, err := s.ForgetTexts(ctx, 24*time.Hour, 4); n != want || err != nil {
+			if n, err := s.Pruner.ForgetTexts(ctx, 24*time.Hour, 4); n != want || err != nil {
 				t.Errorf("time %d: %d forgotten, %v; want %d", i, n, err, want)
 			}
 		}
@@ -60,29 +62,29 @@ func TestTextsAreBounded(t *testing.T) {
 		const long = 60
 		text := make([]byte, 1<<20)
 		for i := range long { // the oldest
-			if _, err := s.db.Exec(ctx, `INSERT INTO whatsmeow_retry_buffer (our_jid, chat_jid, message_id, format, plaintext, timestamp)
-				VALUES ($1, 'c', $2, 'wa', $3, $4)`, stores(device).JID, fmt.Sprint("long", i), text, i); err != nil {
+			if _, err := s.DB.Exec(ctx, `INSERT INTO whatsmeow_retry_buffer (our_jid, chat_jid, message_id, format, plaintext, timestamp)
+				VALUES ($1, 'c', $2, 'wa', $3, $4)`, device.ID.String(), fmt.Sprint("long", i), text, i); err != nil {
 				t.Fatal(err)
 			}
 		}
-		if err := stores(device).trimTexts(ctx); err != nil {
+		if err := device.EventBuffer.(interface{ TrimTexts(context.Context) error }).TrimTexts(ctx); err != nil {
 			t.Fatal(err)
 		}
 		if n := column(t, s, "SELECT count(*) FROM whatsmeow_retry_buffer")[0]; n != fmt.Sprint(long+1) {
 			t.Errorf("%s left of %d that fit", n, long+1)
 		}
-		const short = 3 * textsPage / 2 // 4 KB each
-		if _, err := s.db.Exec(ctx, `WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < $2)
+		const short = 3 * devicestore.TextPageSize / 2 // 4 KB each
+		if _, err := s.DB.Exec(ctx, `WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < $2)
 			INSERT INTO whatsmeow_retry_buffer (our_jid, chat_jid, message_id, format, plaintext, timestamp)
-			SELECT $1, 'c', 'short' || i, 'wa', $3, 1000 + i FROM n`, stores(device).JID, short, text[:4<<10]); err != nil {
+			SELECT $1, 'c', 'short' || i, 'wa', $3, 1000 + i FROM n`, device.ID.String(), short, text[:4<<10]); err != nil {
 			t.Fatal(err)
 		}
-		for i := range trimEvery>>20 + 1 { // the last one triggers a trim
+		for i := range devicestore.TrimThreshold>>20 + 1 { // the last one triggers a trim
 			if err := device.EventBuffer.AddOutgoingEvent(ctx, chat, fmt.Sprint("new", i), "f", text); err != nil {
 				t.Fatal(err)
 			}
 		}
-		a.Quiesce()
+		a.Guard.Quiesce()
 		size := 0
 		for _, n := range column(t, s, "SELECT LENGTH(plaintext) + 200 FROM whatsmeow_retry_buffer WHERE message_id <> 'other'") {
 			one, err := strconv.Atoi(n)
@@ -91,7 +93,7 @@ func TestTextsAreBounded(t *testing.T) {
 			}
 			size += one
 		}
-		if size > maxTexts+1<<20 || size < maxTexts-2<<20 {
+		if size > devicestore.MaxTextBytes+1<<20 || size < devicestore.MaxTextBytes-2<<20 {
 			t.Errorf("%d bytes are left", size)
 		}
 		left := column(t, s, "SELECT message_id FROM whatsmeow_retry_buffer")

@@ -1,11 +1,13 @@
 package store
 
 import (
+	"slices"
 	"testing"
 	"time"
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
+	devicestore "session-manager/node/store/device"
 )
 
 // TestTimersOutliveTheirOwner checks that the next owner gets the timers of an account's chats. The latest one counts,
@@ -19,7 +21,7 @@ func TestTimersOutliveTheirOwner(t *testing.T) {
 		noon := time.UnixMicro(1_800_000_000_000_000)
 		put := func(chat string, seconds uint32, at time.Time) {
 			t.Helper()
-			if err := a.PutTimer(deadline(t), chat, account.Timer{Seconds: seconds, SetAt: at}); err != nil {
+			if err := a.Timers.PutTimer(deadline(t), chat, account.Timer{Seconds: seconds, SetAt: at}); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -30,13 +32,13 @@ func TestTimersOutliveTheirOwner(t *testing.T) {
 		put(other, 0, noon.Add(time.Second))
 		check := func(a *Account, when string) {
 			t.Helper()
-			if got := a.Timer(phone, lid); got.Seconds != 604800 || !got.SetAt.Equal(noon.Add(time.Minute)) {
+			if got := a.Timers.Timer(phone, lid); got.Seconds != 604800 || !got.SetAt.Equal(noon.Add(time.Minute)) {
 				t.Errorf("%s: %+v", when, got)
 			}
-			if got := a.Timer(other); got.Seconds != 0 || got.SetAt.IsZero() {
+			if got := a.Timers.Timer(other); got.Seconds != 0 || got.SetAt.IsZero() {
 				t.Errorf("%s, turned off: %+v", when, got)
 			}
-			if got := a.Timer("unknown@lid"); got != (account.Timer{}) {
+			if got := a.Timers.Timer("unknown@lid"); got != (account.Timer{}) {
 				t.Errorf("%s, unknown: %+v", when, got)
 			}
 		}
@@ -45,21 +47,21 @@ func TestTimersOutliveTheirOwner(t *testing.T) {
 		next, _, hold := paired(t, s, 5, 20, "5491100000001")
 		check(next, "at the next owner")
 
-		if err := next.Forget(deadline(t), account.Restriction{}); err != nil {
+		if err := next.Purge.Forget(deadline(t), account.Restriction{}); err != nil {
 			t.Fatal(err)
 		}
-		device, err := next.Device(deadline(t))
+		device, err := next.Container.Device(deadline(t))
 		if err != nil {
 			t.Fatal(err)
 		}
 		pairAs(t, device, "5491100000009")
-		if got := next.Timer(phone, lid); got != (account.Timer{}) {
+		if got := next.Timers.Timer(phone, lid); got != (account.Timer{}) {
 			t.Errorf("another phone has %+v", got)
 		}
-		if err := next.PutTimer(deadline(t), phone, account.Timer{Seconds: 86400, SetAt: noon}); err != nil {
+		if err := next.Timers.PutTimer(deadline(t), phone, account.Timer{Seconds: 86400, SetAt: noon}); err != nil {
 			t.Fatal(err)
 		}
-		if err := s.Erase(deadline(t), ownership.Cliente(5), hold.Token()); err != nil {
+		if err := s.Eraser.Erase(deadline(t), ownership.Cliente(5), hold.Token()); err != nil {
 			t.Fatal(err)
 		}
 		if n := column(t, s, "SELECT count(*) FROM timers"); n[0] != "0" {
@@ -71,15 +73,20 @@ func TestTimersOutliveTheirOwner(t *testing.T) {
 // TestTimersInMemoryAreBounded checks that an account caches the timers that were set last.
 func TestTimersInMemoryAreBounded(t *testing.T) {
 	s := open(t, "sqlite:"+t.TempDir()+"/store.db", "n1")
-	a, _, _ := paired(t, s, 5, 10, "5491100000001")
-	a.timers = make(map[string]account.Timer)
-	for i := range maxTimers {
-		a.timers[time.Duration(i).String()] = account.Timer{Seconds: 1, SetAt: time.Unix(int64(i+10), 0)}
-	}
-	if err := a.PutTimer(deadline(t), "new", account.Timer{Seconds: 1, SetAt: time.Unix(maxTimers+10, 0)}); err != nil {
+	paired(t, s, 5, 10, "5491100000001")
+	if _, err := s.DB.Exec(deadline(t), `INSERT INTO timers (cliente, chat, seconds, set_at)
+		WITH RECURSIVE n (i) AS (SELECT 0 UNION ALL SELECT i + 1 FROM n WHERE i + 1 < $1)
+		SELECT 5, 'chat ' || i, 1, (i + 10) * 1000000 FROM n`, devicestore.MaxTimers); err != nil {
 		t.Fatal(err)
 	}
-	if len(a.timers) != maxTimers || a.Timer("new").Seconds != 1 || a.Timer("0s").Seconds != 0 {
-		t.Errorf("%d timers, the new one %+v, the oldest %+v", len(a.timers), a.Timer("new"), a.Timer("0s"))
+	a, _, _ := paired(t, s, 5, 11, "5491100000001")
+	if err := a.Timers.PutTimer(deadline(t), "new", account.Timer{Seconds: 1, SetAt: time.Unix(devicestore.MaxTimers+10, 0)}); err != nil {
+		t.Fatal(err)
+	}
+	chats := column(t, s, "SELECT chat FROM timers")
+	cached := len(slices.DeleteFunc(chats, func(chat string) bool { return a.Timers.Timer(chat).Seconds == 0 }))
+	newest, oldest := a.Timers.Timer("new"), a.Timers.Timer("chat 0")
+	if cached != devicestore.MaxTimers || newest.Seconds != 1 || oldest.Seconds != 0 {
+		t.Errorf("%d timers, the new one %+v, the oldest %+v", cached, newest, oldest)
 	}
 }

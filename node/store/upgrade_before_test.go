@@ -23,7 +23,7 @@ func TestDataOfTheReleaseBeforeOpens(t *testing.T) {
 	onEmpty(t, func(t *testing.T, url string) {
 		load(t, url, "700ff08")
 		s, ctx := open(t, url, "n2"), deadline(t)
-		if b, err := s.Birth(ctx); err != nil || !b.Born || b.Identity.Generation != 1 || b.Revision != 9 {
+		if b, err := s.Identity.Birth(ctx); err != nil || !b.Born || b.Identity.Generation != 1 || b.Revision != 9 {
 			t.Errorf("birth %+v, %v", b, err)
 		}
 		checkEntries(ctx, t, s)
@@ -31,7 +31,7 @@ func TestDataOfTheReleaseBeforeOpens(t *testing.T) {
 		a, _ := own(t, s, 5, 21)
 		checkDevice(ctx, t, a)
 		checkLog(ctx, t, s, a)
-		if n, err := s.ForgetDevices(ctx, 0, 500); err != nil || n == 0 {
+		if n, err := s.Eraser.ForgetDevices(ctx, 0, 500); err != nil || n == 0 {
 			t.Errorf("the keys of a device that was logged out: %d rows deleted, %v", n, err)
 		}
 	})
@@ -41,7 +41,7 @@ func TestDataOfTheReleaseBeforeOpens(t *testing.T) {
 // out.
 func checkEntries(ctx context.Context, t *testing.T, s *Store) {
 	t.Helper()
-	entries, err := s.Accounts(ctx, 0, 10)
+	entries, err := s.Accounts.Accounts(ctx, 0, 10)
 	if err != nil || len(entries) != 5 {
 		t.Fatalf("accounts %+v, %v", entries, err)
 	}
@@ -62,7 +62,7 @@ func checkEntries(ctx context.Context, t *testing.T, s *Store) {
 			t.Errorf("account %+v, want %+v", got, want)
 		}
 	}
-	if wanted, err := s.Wanted(ctx); err != nil || !slices.Equal(slices.Sorted(slices.Values(wanted)), []ownership.Cliente{5, 7}) {
+	if wanted, err := s.Accounts.Wanted(ctx); err != nil || !slices.Equal(slices.Sorted(slices.Values(wanted)), []ownership.Cliente{5, 7}) {
 		t.Errorf("wanted %v, %v", wanted, err)
 	}
 	if n := column(t, s, "SELECT cause FROM crashes WHERE cliente = 5 AND rest > 0"); !slices.Equal(n, []string{"panic: x"}) {
@@ -74,24 +74,25 @@ func checkEntries(ctx context.Context, t *testing.T, s *Store) {
 // an audit entry.
 func checkAdministration(ctx context.Context, t *testing.T, s *Store) {
 	t.Helper()
-	if w, err := s.Webhook(ctx, "wh_1"); err != nil ||
+	if w, err := s.Webhooks.Webhook(ctx, "wh_1"); err != nil ||
 		w.Cliente != 5 || w.Secret != "whsec_" || w.Headers["a"] != "b" || !w.CreatedAt.Equal(stamp) {
 		t.Errorf("webhook %+v, %v", w, err)
 	}
-	if c, err := s.Cursors(ctx, []ownership.Cliente{5}); err != nil || !slices.Equal(c[5], []account.Cursor{{Webhook: "wh_1", Sequence: 5}}) {
+	if c, err := s.Deliveries.Cursors(ctx, []ownership.Cliente{5}); err != nil ||
+		!slices.Equal(c[5], []account.Cursor{{Webhook: "wh_1", Sequence: 5}}) {
 		t.Errorf("cursors %v, %v", c, err)
 	}
-	if l, err := s.DeadLetters(ctx, "wh_1", 0, 0, 10); err != nil ||
+	if l, err := s.Deliveries.DeadLetters(ctx, "wh_1", 0, 0, 10); err != nil ||
 		len(l) != 1 || l[0].EventID != "evt_1" || l[0].Tries != 9 || l[0].Status != 500 {
 		t.Errorf("dead letters %+v, %v", l, err)
 	}
-	if set, err := s.Settings(ctx, 5); err != nil || set != (account.Settings{MarkRead: true, SendPace: 1500}) {
+	if set, err := s.Settings.Settings(ctx, 5); err != nil || set != (account.Settings{MarkRead: true, SendPace: 1500}) {
 		t.Errorf("settings %+v, %v", set, err)
 	}
-	if keys, err := s.Keys(ctx); err != nil || len(keys) != 1 || keys[0].Name != "shop" || keys[0].Grants != "shop 5 send hash" {
+	if keys, err := s.Keys.Keys(ctx); err != nil || len(keys) != 1 || keys[0].Name != "shop" || keys[0].Grants != "shop 5 send hash" {
 		t.Errorf("keys %+v, %v", keys, err)
 	}
-	if acts, err := s.Acts(ctx, "", 10); err != nil || len(acts) != 1 || acts[0].Path != "/session/stop" || acts[0].Cliente != 8 {
+	if acts, err := s.Audit.Acts(ctx, "", 10); err != nil || len(acts) != 1 || acts[0].Path != "/session/stop" || acts[0].Cliente != 8 {
 		t.Errorf("audit entries %+v, %v", acts, err)
 	}
 }
@@ -99,7 +100,7 @@ func checkAdministration(ctx context.Context, t *testing.T, s *Store) {
 // checkDevice checks the device of cliente 5 and its data.
 func checkDevice(ctx context.Context, t *testing.T, a *Account) {
 	t.Helper()
-	d, err := a.Device(ctx)
+	d, err := a.Container.Device(ctx)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -140,12 +141,12 @@ func checkLog(ctx context.Context, t *testing.T, s *Store, a *Account) {
 		"done":    {Key: "done", MessageID: "3EB0DONE", BodyHash: [32]byte{1}, Done: true, Timestamp: stamp},
 		"pending": {Key: "pending", MessageID: "3EB0PENDING", BodyHash: [32]byte{2}},
 	} {
-		if got, ok, err := a.StoredSend(ctx, key); err != nil || !ok || got != want {
+		if got, ok, err := a.Sends.StoredSend(ctx, key); err != nil || !ok || got != want {
 			t.Errorf("send %+v, %v, %v; want %+v", got, ok, err, want)
 		}
 	}
 	again := incoming("IN1", "900000000002@lid", "", account.EventMessage)
-	if err := a.PutIncoming(ctx, again); err != nil {
+	if err := a.Inbox.PutIncoming(ctx, again); err != nil {
 		t.Fatal(err)
 	}
 	events := []string{"message.sent", "message.sent", "message.sent", "message", "session.status", "message.ack"}
@@ -153,7 +154,7 @@ func checkLog(ctx context.Context, t *testing.T, s *Store, a *Account) {
 		t.Errorf("events %q, want %q", got, events)
 	}
 	erased, _ := own(t, s, 11, 21) // its sequence numbers continue
-	if err := erased.Put(ctx, "call.received", stamp, []byte("{}")); err != nil {
+	if err := erased.Log.Put(ctx, "call.received", stamp, []byte("{}")); err != nil {
 		t.Fatal(err)
 	}
 	if got := column(t, s, "SELECT sequence FROM events WHERE cliente = 11"); !slices.Equal(got, []string{"2"}) {

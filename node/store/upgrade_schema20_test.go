@@ -11,6 +11,7 @@ import (
 	"github.com/pressly/goose/v3"
 
 	"session-manager/node/account"
+	"session-manager/node/store/dump"
 )
 
 // schema20Rows fills every table and column that migrations 13 to 20 added. The data of 700ff08 has rows in the older tables.
@@ -111,26 +112,26 @@ func TestDataOfSchema20IsKept(t *testing.T) {
 
 		// The methods that read newer columns must also work on these rows.
 		checkEntries(ctx, t, s)
-		if w, err := s.Webhook(ctx, "wh_1"); err != nil || w.Secret != "whsec_" || w.MaxAttempts != 0 || w.UserIDInFrom {
+		if w, err := s.Webhooks.Webhook(ctx, "wh_1"); err != nil || w.Secret != "whsec_" || w.MaxAttempts != 0 || w.UserIDInFrom {
 			t.Errorf("webhook %+v, %v", w, err)
 		}
-		if l, err := s.DeadLetters(ctx, "wh_1", 0, 0, 10); err != nil || len(l) != 1 || l[0].Tries != 9 {
+		if l, err := s.Deliveries.DeadLetters(ctx, "wh_1", 0, 0, 10); err != nil || len(l) != 1 || l[0].Tries != 9 {
 			t.Errorf("dead letters %+v, %v", l, err)
 		}
 		want := account.Settings{MarkRead: true, SendPace: 1500, Online: true, Watched: "5491100000002@s.whatsapp.net"}
-		if got, err := s.Settings(ctx, 5); err != nil || got != want {
+		if got, err := s.Settings.Settings(ctx, 5); err != nil || got != want {
 			t.Errorf("settings %+v, %v", got, err)
 		}
-		if version, err := s.WebVersion(ctx); err != nil || version != "" {
+		if version, err := s.WebVersions.WebVersion(ctx); err != nil || version != "" {
 			t.Errorf("web version %q, %v", version, err)
 		}
-		if check, err := s.CheckFile(ctx); err != nil || check != SameFile {
+		if check, err := s.Backups.CheckFile(ctx); err != nil || check != dump.SameFile {
 			t.Errorf("the upgraded store counts as a copy: %v, %v", check, err)
 		}
 		sweepAll(t, s, 2)
 		a, _ := own(t, s, 5, 21)
 		checkDevice(ctx, t, a)
-		if limits, err := a.ChatLimits(ctx); err != nil || !limits.End(stamp).IsZero() {
+		if limits, err := a.Restrictions.ChatLimits(ctx); err != nil || !limits.End(stamp).IsZero() {
 			t.Errorf("limits on new chats %v, %v", limits, err)
 		}
 	})

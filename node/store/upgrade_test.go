@@ -42,19 +42,19 @@ func TestDataOf5496dd9Opens(t *testing.T) {
 	onEmpty(t, func(t *testing.T, url string) {
 		load(t, url, "5496dd9")
 		s, ctx := open(t, url, "n2"), deadline(t)
-		if b, err := s.Birth(ctx); err != nil || !b.Born || b.Identity.Generation != 1 || b.Revision != 9 {
+		if b, err := s.Identity.Birth(ctx); err != nil || !b.Born || b.Identity.Generation != 1 || b.Revision != 9 {
 			t.Errorf("birth %+v, %v", b, err)
 		}
-		if wanted, err := s.Wanted(ctx); err != nil || !slices.Equal(wanted, []ownership.Cliente{5}) {
+		if wanted, err := s.Accounts.Wanted(ctx); err != nil || !slices.Equal(wanted, []ownership.Cliente{5}) {
 			t.Errorf("wanted %v, %v", wanted, err)
 		}
-		if known, err := s.Known(ctx, 6); err != nil || !known {
+		if known, err := s.Accounts.Known(ctx, 6); err != nil || !known {
 			t.Errorf("a cliente that was never paired: %v, %v", known, err)
 		}
 		if n := column(t, s, "SELECT count(*) FROM notes WHERE incarnation = 'of-n1' AND noted_at > 0"); n[0] != "1" {
 			t.Errorf("%s notes", n[0])
 		}
-		former, _, err := s.Raise(ctx, 5, ownership.Token{Generation: 1, Revision: 20}, []string{"", "of-n1"})
+		former, _, err := s.Fences.Raise(ctx, 5, ownership.Token{Generation: 1, Revision: 20}, []string{"", "of-n1"})
 		if err != nil || former.Token.Revision != 0 && former.Token.Revision != 10 {
 			t.Errorf("former fence %+v, %v", former, err)
 		}
@@ -63,7 +63,7 @@ func TestDataOf5496dd9Opens(t *testing.T) {
 		checkSends(ctx, t, a)
 		again := incoming("IN1", "900000000002@lid", "", "message") // from another device, under the other address
 		again.Timestamp = time.Unix(1764000000, 0)
-		if err := a.PutIncoming(ctx, again); err != nil {
+		if err := a.Inbox.PutIncoming(ctx, again); err != nil {
 			t.Fatal(err)
 		}
 		if got := column(t, s, "SELECT identity FROM events ORDER BY sequence"); !slices.Equal(got,
@@ -71,7 +71,7 @@ func TestDataOf5496dd9Opens(t *testing.T) {
 			t.Errorf("messages %q", got)
 		}
 		var message []byte
-		if err := s.db.QueryRow(ctx,
+		if err := s.DB.QueryRow(ctx,
 			"SELECT message FROM events WHERE identity LIKE '%/IN1' AND happened_at = 1764000000000000").Scan(&message); err != nil ||
 			!bytes.Equal(message, []byte("\x0a\x04hola")) {
 			t.Errorf("message %q, %v", message, err)
@@ -81,7 +81,7 @@ func TestDataOf5496dd9Opens(t *testing.T) {
 
 func checkCredentials(ctx context.Context, t *testing.T, a *Account) {
 	t.Helper()
-	device, err := a.Device(ctx)
+	device, err := a.Container.Device(ctx)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -126,7 +126,7 @@ func checkSends(ctx context.Context, t *testing.T, a *Account) {
 		"done":    {Key: "done", MessageID: "3EB0DONE", BodyHash: [32]byte{1}, Done: true, Timestamp: time.Unix(1764000000, 0).UTC()},
 		"pending": {Key: "pending", MessageID: "3EB0PENDING", BodyHash: [32]byte{2}},
 	} {
-		if got, ok, err := a.StoredSend(ctx, key); err != nil || !ok || got != want {
+		if got, ok, err := a.Sends.StoredSend(ctx, key); err != nil || !ok || got != want {
 			t.Errorf("send %+v, %v, %v; want %+v", got, ok, err, want)
 		}
 	}

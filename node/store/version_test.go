@@ -15,7 +15,7 @@ func TestRoleWithoutTables(t *testing.T) {
 	at := databases.URL(t)
 	admin := open(t, at, "admin")
 	for _, s := range []string{"CREATE SCHEMA closed", "CREATE ROLE stranger LOGIN", "GRANT USAGE ON SCHEMA closed TO stranger"} {
-		if _, err := admin.db.Exec(deadline(t), s); err != nil {
+		if _, err := admin.DB.Exec(deadline(t), s); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -59,7 +59,7 @@ func TestOldPostgresIsNotOpened(t *testing.T) {
 	for _, s := range []string{"CREATE SCHEMA former",
 		`CREATE FUNCTION former.current_setting(text) RETURNS text LANGUAGE sql AS $$
 			SELECT CASE $1 WHEN 'server_version_num' THEN '110022' ELSE pg_catalog.current_setting($1) END $$`} {
-		if _, err := admin.db.Exec(deadline(t), s); err != nil {
+		if _, err := admin.DB.Exec(deadline(t), s); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -10,19 +10,19 @@ import (
 func TestWebhookOptionsSurviveARewriteByAnOlderNode(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
-		if err := s.PutWebhook(ctx, account.Webhook{ID: "wh_1", MaxAttempts: 4, UserIDInFrom: true}, account.From{}); err != nil {
+		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_1", MaxAttempts: 4, UserIDInFrom: true}, account.From{}); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := s.db.Exec(ctx, `UPDATE webhooks SET config = '{"id":"wh_1","paused":true}'`); err != nil {
+		if _, err := s.DB.Exec(ctx, `UPDATE webhooks SET config = '{"id":"wh_1","paused":true}'`); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := s.ChangeWebhook(ctx, "wh_1", func(w *account.Webhook) error { w.MaxAttempts++; return nil }); err != nil {
+		if _, err := s.Webhooks.ChangeWebhook(ctx, "wh_1", func(w *account.Webhook) error { w.MaxAttempts++; return nil }); err != nil {
 			t.Fatal(err)
 		}
-		if w, err := s.Webhook(ctx, "wh_1"); err != nil || w.MaxAttempts != 5 || !w.UserIDInFrom || !w.Paused {
+		if w, err := s.Webhooks.Webhook(ctx, "wh_1"); err != nil || w.MaxAttempts != 5 || !w.UserIDInFrom || !w.Paused {
 			t.Errorf("got %+v, %v", w, err)
 		}
-		if q, err := s.Queues(ctx, 5); err != nil || q.DisabledWebhooks != 1 {
+		if q, err := s.Accounts.Queues(ctx, 5); err != nil || q.DisabledWebhooks != 1 {
 			t.Errorf("queues %+v, %v", q, err)
 		}
 	})
@@ -32,16 +32,16 @@ func TestDeferredEventKeepsItsAttempts(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, _, _ := listening(t, s, 5, 10)
-		if err := s.PutWebhook(ctx, account.Webhook{ID: "wh_1"}, account.From{}); err != nil {
+		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_1"}, account.From{}); err != nil {
 			t.Fatal(err)
 		}
 		letter := account.DeadLetter{Webhook: "wh_1", Cliente: 5, Sequence: 1, Marked: true}
 		for letter.Attempts = 1; letter.Attempts <= 2; letter.Attempts++ { // an insert, then an update
 			letter.FirstAttempt = time.UnixMicro(int64(1767530096000000 + letter.Attempts))
-			if err := s.PutDeadLetters(ctx, letters{a.hold: {letter}}); err != nil {
+			if err := s.Deliveries.PutDeadLetters(ctx, letters{a.Guard.Hold: {letter}}); err != nil {
 				t.Fatal(err)
 			}
-			got, err := s.NextMarked(ctx, 5, "wh_1", 0, 10)
+			got, err := s.Deliveries.NextMarked(ctx, 5, "wh_1", 0, 10)
 			if err != nil || len(got) != 1 || got[0].Attempts != letter.Attempts || !got[0].FirstAttempt.Equal(letter.FirstAttempt) {
 				t.Errorf("got %+v, %v, want %+v", got, err, letter)
 			}

@@ -23,7 +23,7 @@ type (
 func putEvents(t *testing.T, a *Account, n int) {
 	t.Helper()
 	for i := range n {
-		if err := a.Put(deadline(t), "e", time.Now(), []byte(fmt.Sprint(i))); err != nil {
+		if err := a.Log.Put(deadline(t), "e", time.Now(), []byte(fmt.Sprint(i))); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -39,7 +39,7 @@ func TestWhereAWebhookBegins(t *testing.T) {
 		putEvents(t, a, 2)
 		putEvents(t, b, 1)
 		time.Sleep(2 * time.Millisecond) // let the database's clock advance
-		third, err := s.Now(ctx)
+		third, err := s.DB.Now(ctx)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -56,10 +56,10 @@ func TestWhereAWebhookBegins(t *testing.T) {
 			"wh_later": {5, account.From{Sequence: 4}, map[ownership.Cliente]int64{5: 3}},
 			"wh_never": {0, account.From{Sequence: 9}, map[ownership.Cliente]int64{5: 5, 6: 1}},
 		} {
-			if err := s.PutWebhook(ctx, account.Webhook{ID: id, Cliente: w.cliente, Enabled: true}, w.from); err != nil {
+			if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: id, Cliente: w.cliente, Enabled: true}, w.from); err != nil {
 				t.Fatal(err)
 			}
-			found, err := s.Cursors(ctx, []ownership.Cliente{5, 6, 7})
+			found, err := s.Deliveries.Cursors(ctx, []ownership.Cliente{5, 6, 7})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -83,16 +83,16 @@ func TestWebhooksAreChangedAlone(t *testing.T) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		w := account.Webhook{ID: "wh_1", URL: "https://hub.example", Events: []string{"*"}, Headers: map[string]string{"a": "b"},
 			Secret: "whsec_", Enabled: true, CreatedAt: time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)}
-		if err := s.PutWebhook(ctx, w, account.From{}); err != nil {
+		if err := s.Webhooks.PutWebhook(ctx, w, account.From{}); err != nil {
 			t.Fatal(err)
 		}
-		if got, err := s.Webhook(ctx, w.ID); err != nil || !reflect.DeepEqual(got, w) {
+		if got, err := s.Webhooks.Webhook(ctx, w.ID); err != nil || !reflect.DeepEqual(got, w) {
 			t.Errorf("%+v, %v", got, err)
 		}
 		errs := make(chan error, 8)
 		for i := range cap(errs) {
 			go func() {
-				_, err := s.ChangeWebhook(ctx, w.ID, func(w *account.Webhook) error {
+				_, err := s.Webhooks.ChangeWebhook(ctx, w.ID, func(w *account.Webhook) error {
 					w.Events = append(w.Events, fmt.Sprint(i))
 					return nil
 				})
@@ -105,19 +105,20 @@ func TestWebhooksAreChangedAlone(t *testing.T) {
 			}
 		}
 		refusal := errors.New("no")
-		if _, err := s.ChangeWebhook(ctx, w.ID, func(w *account.Webhook) error { w.URL = ""; return refusal }); !errors.Is(err, refusal) {
+		if _, err := s.Webhooks.ChangeWebhook(ctx, w.ID,
+			func(w *account.Webhook) error { w.URL = ""; return refusal }); !errors.Is(err, refusal) {
 			t.Errorf("a change that is refused: %v", err)
 		}
-		all, err := s.Webhooks(ctx)
+		all, err := s.Webhooks.Webhooks(ctx)
 		if err != nil || len(all) != 1 || len(all[0].Events) != 1+cap(errs) || all[0].URL != w.URL {
 			t.Errorf("%+v, %v", all, err)
 		}
-		if err := s.DeleteWebhook(ctx, w.ID); err != nil {
+		if err := s.Webhooks.DeleteWebhook(ctx, w.ID); err != nil {
 			t.Error(err)
 		}
-		_, lookErr := s.Webhook(ctx, w.ID)
-		_, changeErr := s.ChangeWebhook(ctx, w.ID, func(*account.Webhook) error { return nil })
-		for _, err := range []error{s.DeleteWebhook(ctx, w.ID), lookErr, changeErr} {
+		_, lookErr := s.Webhooks.Webhook(ctx, w.ID)
+		_, changeErr := s.Webhooks.ChangeWebhook(ctx, w.ID, func(*account.Webhook) error { return nil })
+		for _, err := range []error{s.Webhooks.DeleteWebhook(ctx, w.ID), lookErr, changeErr} {
 			if !errors.Is(err, account.ErrNoWebhook) {
 				t.Errorf("one that is gone: %v", err)
 			}
@@ -132,7 +133,7 @@ func TestRule11Deliveries(t *testing.T) {
 		a, _, _ := listening(t, s, 5, 10)
 		b, _, _ := listening(t, s, 6, 10)
 		for _, id := range []string{"wh_1", "wh_2"} {
-			if err := s.PutWebhook(ctx, account.Webhook{ID: id, Enabled: true}, account.From{}); err != nil {
+			if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: id, Enabled: true}, account.From{}); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -145,31 +146,33 @@ func TestRule11Deliveries(t *testing.T) {
 		}
 		deliver := func(of cursors) {
 			t.Helper()
-			if err := s.Delivered(ctx, of); err != nil {
+			if err := s.Deliveries.Delivered(ctx, of); err != nil {
 				t.Error(err)
 			}
 		}
-		deliver(cursors{a.hold: {{Webhook: "wh_1", Sequence: 7}, {Webhook: "wh_2", Sequence: 3}}, b.hold: {{Webhook: "wh_1", Sequence: 9}}})
+		deliver(cursors{a.Guard.Hold: {{Webhook: "wh_1", Sequence: 7}, {Webhook: "wh_2", Sequence: 3}},
+			b.Guard.Hold: {{Webhook: "wh_1", Sequence: 9}}})
 		at(7, 3, 9, 0)
-		deliver(cursors{a.hold: {{Webhook: "wh_1", Sequence: 6}, {Webhook: "wh_gone", Sequence: 3}}}) // must not move back
+		deliver(cursors{a.Guard.Hold: {{Webhook: "wh_1", Sequence: 6}, {Webhook: "wh_gone", Sequence: 3}}}) // must not move back
 		at(7, 3, 9, 0)
-		a.hold.End(ownership.ErrReleased) // the last write comes after the end
-		deliver(cursors{a.hold: {{Webhook: "wh_2", Sequence: 4}}})
+		a.Guard.Hold.End(ownership.ErrReleased) // the last write comes after the end
+		deliver(cursors{a.Guard.Hold: {{Webhook: "wh_2", Sequence: 4}}})
 		at(7, 4, 9, 0)
 
 		dead := account.DeadLetter{Webhook: "wh_1", Cliente: 5, Sequence: 2, EventID: "evt_1", Tries: 5, Status: 400, Reason: "no"}
 		other := account.DeadLetter{Webhook: "wh_1", Cliente: 6, Sequence: 1, EventID: "evt_2"}
-		if err := s.PutDeadLetters(ctx, letters{a.hold: {dead}, b.hold: {other}}); err != nil {
+		if err := s.Deliveries.PutDeadLetters(ctx, letters{a.Guard.Hold: {dead}, b.Guard.Hold: {other}}); err != nil {
 			t.Fatal(err)
 		}
 		own(t, open(t, url, "n2"), 5, 20)
-		before := dump(t, s)
-		deliver(cursors{a.hold: {{Webhook: "wh_2", Sequence: 8}}})
+		before := dumpTables(t, s)
+		deliver(cursors{a.Guard.Hold: {{Webhook: "wh_2", Sequence: 8}}})
 		dead.Reason = "stale"
-		if err := errors.Join(s.PutDeadLetters(ctx, letters{a.hold: {dead}}), s.DropDeadLetters(ctx, letters{a.hold: {dead}})); err != nil {
+		if err := errors.Join(s.Deliveries.PutDeadLetters(ctx, letters{a.Guard.Hold: {dead}}),
+			s.Deliveries.DropDeadLetters(ctx, letters{a.Guard.Hold: {dead}})); err != nil {
 			t.Error(err)
 		}
-		if after := dump(t, s); after != before {
+		if after := dumpTables(t, s); after != before {
 			t.Errorf("rows changed:\n%s\nwere:\n%s", after, before)
 		}
 	})
@@ -193,18 +196,18 @@ func TestWebhookSaysHowItGoes(t *testing.T) {
 			{ID: "wh_5", Cliente: 5, Events: []string{"message", "message.ack"}, Enabled: true},
 			{ID: "wh_none", Cliente: 5, Events: []string{"session.status"}}}
 		for _, w := range all {
-			if err := s.PutWebhook(ctx, w, account.From{}); err != nil {
+			if err := s.Webhooks.PutWebhook(ctx, w, account.From{}); err != nil {
 				t.Fatal(err)
 			}
 		}
 		for _, account := range []*Account{a, a, b} {
-			if err := account.Put(ctx, "message", time.Now(), []byte("{}")); err != nil {
+			if err := account.Log.Put(ctx, "message", time.Now(), []byte("{}")); err != nil {
 				t.Fatal(err)
 			}
 		}
 		want := func(want ...int) {
 			t.Helper()
-			if err := s.CountWebhooks(ctx, all); err != nil {
+			if err := s.Webhooks.CountWebhooks(ctx, all); err != nil {
 				t.Fatal(err)
 			}
 			var got []int
@@ -218,13 +221,14 @@ func TestWebhookSaysHowItGoes(t *testing.T) {
 		want(3, 0, 2, 0, 0, 0)
 		retried := account.DeadLetter{Webhook: "wh_5", Cliente: 5, Sequence: 1, EventID: "evt_1", Marked: true}
 		dead := account.DeadLetter{Webhook: "wh_all", Cliente: 6, Sequence: 1, EventID: "evt_2"}
-		err := errors.Join(s.PutDeadLetters(ctx, letters{a.hold: {retried}, b.hold: {dead}}),
-			s.Delivered(ctx, cursors{a.hold: {{Webhook: "wh_5", Sequence: 2}}, b.hold: {{Webhook: "wh_all", Sequence: 1}}}))
+		err := errors.Join(s.Deliveries.PutDeadLetters(ctx, letters{a.Guard.Hold: {retried}, b.Guard.Hold: {dead}}),
+			s.Deliveries.Delivered(ctx, cursors{a.Guard.Hold: {{Webhook: "wh_5", Sequence: 2}}, b.Guard.Hold: {{Webhook: "wh_all", Sequence: 1}}}))
 		if err != nil {
 			t.Fatal(err)
 		}
 		want(2, 1, 1, 0, 0, 0)
-		if got, err := s.Marked(ctx, []ownership.Cliente{5, 6}); err != nil || len(got) != 1 || !slices.Equal(got[5], []string{"wh_5"}) {
+		if got, err := s.Deliveries.Marked(ctx, []ownership.Cliente{5, 6}); err != nil || len(got) != 1 ||
+			!slices.Equal(got[5], []string{"wh_5"}) {
 			t.Errorf("to be retried: %+v, %v", got, err)
 		}
 
@@ -234,10 +238,10 @@ func TestWebhookSaysHowItGoes(t *testing.T) {
 			answer string
 			want   time.Time
 		}{{since, "it answered 404", since}, {since.Add(time.Hour), "no answer in time", since}, {time.Time{}, "", time.Time{}}} {
-			if err := s.ReportWebhook(ctx, "wh_5", step.at, step.answer); err != nil {
+			if err := s.Webhooks.ReportWebhook(ctx, "wh_5", step.at, step.answer); err != nil {
 				t.Fatal(err)
 			}
-			if w, err := s.Webhook(ctx, "wh_5"); err != nil || !w.FailingSince.Equal(step.want) || w.LastAnswer != step.answer {
+			if w, err := s.Webhooks.Webhook(ctx, "wh_5"); err != nil || !w.FailingSince.Equal(step.want) || w.LastAnswer != step.answer {
 				t.Errorf("%q: since %v, %q, %v", step.answer, w.FailingSince, w.LastAnswer, err)
 			}
 		}
@@ -249,58 +253,58 @@ func TestBacklog(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, _, _ := listening(t, s, 5, 10)
-		if err := s.PutWebhook(ctx, account.Webhook{ID: "wh_1", Enabled: true}, account.From{}); err != nil {
+		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_1", Enabled: true}, account.From{}); err != nil {
 			t.Fatal(err)
 		}
 		putEvents(t, a, 2)
 		want := func(what string, want ...ownership.Cliente) {
 			t.Helper()
-			if got, err := s.Backlog(ctx, 0); err != nil || !slices.Equal(got, want) {
+			if got, err := s.Accounts.Backlog(ctx, 0); err != nil || !slices.Equal(got, want) {
 				t.Errorf("%s: %v, %v", what, got, err)
 			}
 		}
 		want("it is paired")
-		if err := a.Desire(ctx, account.Stopped); err != nil {
+		if err := a.Container.Desire(ctx, account.Stopped); err != nil {
 			t.Fatal(err)
 		}
 		want("it is stopped", 5)
-		if err := a.Desire(ctx, account.Running); err != nil {
+		if err := a.Container.Desire(ctx, account.Running); err != nil {
 			t.Fatal(err)
 		}
-		if err := a.Forget(ctx, account.Restriction{}); err != nil {
+		if err := a.Purge.Forget(ctx, account.Restriction{}); err != nil {
 			t.Fatal(err)
 		}
 		want("it was logged out", 5)
 		pause := func(paused bool) {
 			t.Helper()
-			if _, err := s.ChangeWebhook(ctx, "wh_1", func(w *account.Webhook) error { w.Paused = paused; return nil }); err != nil {
+			if _, err := s.Webhooks.ChangeWebhook(ctx, "wh_1", func(w *account.Webhook) error { w.Paused = paused; return nil }); err != nil {
 				t.Fatal(err)
 			}
 		}
 		pause(true)
 		want("nothing is to be delivered now")
 		pause(false)
-		if err := s.Delivered(ctx, cursors{a.hold: {{Webhook: "wh_1", Sequence: 1}}}); err != nil {
+		if err := s.Deliveries.Delivered(ctx, cursors{a.Guard.Hold: {{Webhook: "wh_1", Sequence: 1}}}); err != nil {
 			t.Fatal(err)
 		}
 		want("one event is left", 5)
-		if err := s.Delivered(ctx, cursors{a.hold: {{Webhook: "wh_1", Sequence: 2}}}); err != nil {
+		if err := s.Deliveries.Delivered(ctx, cursors{a.Guard.Hold: {{Webhook: "wh_1", Sequence: 2}}}); err != nil {
 			t.Fatal(err)
 		}
 		want("all are delivered")
 		dead := account.DeadLetter{Webhook: "wh_1", Cliente: 5, Sequence: 1, EventID: "evt_1"}
-		if err := s.PutDeadLetters(ctx, letters{a.hold: {dead}}); err != nil {
+		if err := s.Deliveries.PutDeadLetters(ctx, letters{a.Guard.Hold: {dead}}); err != nil {
 			t.Fatal(err)
 		}
 		want("one was given up")
-		if _, _, err := s.Redrive(ctx, "wh_1", 0, 0, math.MaxInt64); err != nil {
+		if _, _, err := s.Deliveries.Redrive(ctx, "wh_1", 0, 0, math.MaxInt64); err != nil {
 			t.Fatal(err)
 		}
 		want("it is to be delivered once more", 5)
-		if got, err := s.Backlog(ctx, 6); err != nil || len(got) != 0 {
+		if got, err := s.Accounts.Backlog(ctx, 6); err != nil || len(got) != 0 {
 			t.Errorf("another cliente: %v, %v", got, err)
 		}
-		if err := s.DropDeadLetters(ctx, letters{a.hold: {dead}}); err != nil {
+		if err := s.Deliveries.DropDeadLetters(ctx, letters{a.Guard.Hold: {dead}}); err != nil {
 			t.Fatal(err)
 		}
 		want("it was delivered")
@@ -315,12 +319,12 @@ func TestTheReleaseBeforeLeavesCloudWebhooks(t *testing.T) {
 		for _, w := range []account.Webhook{
 			{ID: "wh_cloud", Format: account.FormatCloud, Enabled: true}, {ID: "wh_event", Format: account.FormatEvent, Enabled: true},
 		} {
-			if err := s.PutWebhook(ctx, w, account.From{}); err != nil {
+			if err := s.Webhooks.PutWebhook(ctx, w, account.From{}); err != nil {
 				t.Fatal(err)
 			}
 			for _, enabled := range []bool{true, false, true} {
-				changed, err := s.ChangeWebhook(ctx, w.ID, func(w *account.Webhook) error { w.Enabled = enabled; return nil })
-				read, err2 := s.Webhook(ctx, w.ID)
+				changed, err := s.Webhooks.ChangeWebhook(ctx, w.ID, func(w *account.Webhook) error { w.Enabled = enabled; return nil })
+				read, err2 := s.Webhooks.Webhook(ctx, w.ID)
 				if err := errors.Join(err, err2); err != nil || changed.Enabled != enabled || read.Enabled != enabled {
 					t.Errorf("%s, %t: changed to %t, and read as %t, %v", w.ID, enabled, changed.Enabled, read.Enabled, err)
 				}

@@ -10,14 +10,15 @@ import (
 func TestWebVersionIsSharedByAllNodes(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
-		if got, err := s.WebVersion(ctx); got != "" || err != nil {
+		if got, err := s.WebVersions.WebVersion(ctx); got != "" || err != nil {
 			t.Errorf("a new store has %q (%v)", got, err)
 		}
 		const version = "2.3000.1050000000"
-		if err := errors.Join(s.PutBirth(ctx, ownership.Identity{UUID: "u", Generation: 1}), s.PutWebVersion(ctx, version)); err != nil {
+		if err := errors.Join(s.Identity.PutBirth(ctx, ownership.Identity{UUID: "u", Generation: 1}),
+			s.WebVersions.PutWebVersion(ctx, version)); err != nil {
 			t.Fatal(err)
 		}
-		if got, err := open(t, url, "n2").WebVersion(ctx); got != version || err != nil {
+		if got, err := open(t, url, "n2").WebVersions.WebVersion(ctx); got != version || err != nil {
 			t.Errorf("another node reads %q (%v), want %s", got, err, version)
 		}
 	})

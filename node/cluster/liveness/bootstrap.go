@@ -10,7 +10,7 @@ import (
 	"github.com/oklog/ulid/v2"
 
 	"session-manager/node/ownership"
-	"session-manager/node/store"
+	"session-manager/node/store/fence"
 )
 
 // IdentityRegistry is the part of etcd that holds the cluster's identity.
@@ -24,7 +24,7 @@ type Registry interface {
 
 // IdentityStore is the part of the store that holds the cluster's identity.
 type Birthplace interface {
-	Birth(ctx context.Context) (store.Birth, error)
+	Birth(ctx context.Context) (fence.Birth, error)
 	PutBirth(ctx context.Context, id ownership.Identity) error
 	MarkBorn(ctx context.Context) error
 	SawRevision(ctx context.Context, revision int64) error
@@ -66,28 +66,28 @@ func (b *Binding) Bind(ctx context.Context) (ownership.Identity, error) {
 
 // bind runs the steps of rule 1 until etcd and the store share an identity, and returns the store's record of it.
 // Several nodes may run it concurrently.
-func bind(ctx context.Context, etcd Registry, st Birthplace) (store.Birth, error) {
+func bind(ctx context.Context, etcd Registry, st Birthplace) (fence.Birth, error) {
 	for {
 		// Read the counter before the store. Then the store can't be behind it because other nodes advanced both in between.
 		counter, err := etcd.StoreCounter(ctx)
 		if err != nil {
-			return store.Birth{}, fmt.Errorf("read the store's counter in etcd: %w", err)
+			return fence.Birth{}, fmt.Errorf("read the store's counter in etcd: %w", err)
 		}
 		// Read etcd after the store. Then a revision that the store has seen can't be newer than etcd's, unless etcd was restored.
 		record, err := st.Birth(ctx)
 		if err != nil {
-			return store.Birth{}, fmt.Errorf("read the store's birth: %w", err)
+			return fence.Birth{}, fmt.Errorf("read the store's birth: %w", err)
 		}
 		id, revision, err := etcd.Cluster(ctx)
 		if err != nil {
-			return store.Birth{}, fmt.Errorf("read etcd's cluster record: %w", err)
+			return fence.Birth{}, fmt.Errorf("read etcd's cluster record: %w", err)
 		}
 		next, err := ownership.Found{
 			Store: record.Identity, Was: record.Was, Is: record.Is, Born: record.Born, StoreRevision: record.Revision,
 			Etcd: id, EtcdRevision: revision, Copy: record.Copy, EtcdCounter: counter,
 		}.Next()
 		if err != nil {
-			return store.Birth{}, err
+			return fence.Birth{}, err
 		}
 		switch next {
 		case ownership.BirthWriteStore:
@@ -109,7 +109,7 @@ func bind(ctx context.Context, etcd Registry, st Birthplace) (store.Birth, error
 			return record, errors.Join(err, advanceCounter(ctx, etcd, st, record.Copy.Counter, counter))
 		}
 		if err != nil {
-			return store.Birth{}, fmt.Errorf("bind etcd and the store to each other: %w", err)
+			return fence.Birth{}, fmt.Errorf("bind etcd and the store to each other: %w", err)
 		}
 	}
 }

@@ -10,12 +10,12 @@ import (
 
 	"session-manager/node/cluster/internal/fake"
 	"session-manager/node/ownership"
-	"session-manager/node/store"
+	"session-manager/node/store/fence"
 )
 
 // identityFakes is an etcd and a store that hold only the cluster's identity.
 type identityFakes struct {
-	birth    store.Birth
+	birth    fence.Birth
 	identity ownership.Identity
 	revision int64
 	counter  int64 // etcd's copy of the counter
@@ -37,7 +37,7 @@ func (f *identityFakes) call() error {
 	return nil
 }
 
-func (f *identityFakes) Birth(context.Context) (store.Birth, error) { return f.birth, f.call() }
+func (f *identityFakes) Birth(context.Context) (fence.Birth, error) { return f.birth, f.call() }
 func (f *identityFakes) PutBirth(_ context.Context, id ownership.Identity) error {
 	if f.birth.Identity == (ownership.Identity{}) {
 		f.birth.Identity = id
@@ -108,7 +108,7 @@ func (f *identityFakes) BindBackup(_ context.Context, generation, counter int64)
 // After an operator has started a new generation, the nodes bind etcd to it, whatever etcd contains.
 func TestBindInANewGeneration(t *testing.T) {
 	for name, left := range map[string]ownership.Identity{"wiped": {}, "restored": {UUID: "u", Generation: 1}} {
-		f := &identityFakes{revision: 3, identity: left, birth: store.Birth{Identity: ownership.Identity{UUID: "u", Generation: 2}}}
+		f := &identityFakes{revision: 3, identity: left, birth: fence.Birth{Identity: ownership.Identity{UUID: "u", Generation: 2}}}
 		id, err := runBind(f, f)
 		if err != nil || id.Generation != 2 || f.identity != id || !f.birth.Born || f.birth.Revision != f.revision {
 			t.Errorf("%s: got %+v, %v; state %+v", name, id, err, f)
@@ -161,7 +161,7 @@ func TestBindRejectsMismatches(t *testing.T) {
 		"etcd wiped":    {identityFakes{birth: bound.birth, revision: 1}, ownership.ErrWiped},
 		"etcd restored": {identityFakes{birth: bound.birth, identity: id, revision: 3}, ownership.ErrRestored},
 		"another store": {identityFakes{identity: id, revision: 9}, ownership.ErrOtherStore},
-		"another database": {identityFakes{birth: store.Birth{
+		"another database": {identityFakes{birth: fence.Birth{
 			Identity: id, Born: true, Was: ownership.Lineage{System: "d"}, Is: ownership.Lineage{System: "e"}},
 			identity: id, revision: 9}, ownership.ErrOtherDatabase},
 		"a primary that was replaced": {identityFakes{
@@ -214,7 +214,7 @@ func TestRule1BootstrapRejectsOldCopy(t *testing.T) {
 // slowReader is a node that is suspended after it has read the store, while others continue.
 type slowReader struct{ *identityFakes }
 
-func (r slowReader) Birth(ctx context.Context) (store.Birth, error) {
+func (r slowReader) Birth(ctx context.Context) (fence.Birth, error) {
 	birth, err := r.identityFakes.Birth(ctx)
 	for range ownership.MaxMissing + 3 {
 		_, _ = runBind(r.identityFakes, r.identityFakes)
@@ -236,7 +236,7 @@ func TestConcurrentCounterAdvanceIsNotAnOldCopy(t *testing.T) {
 // Rule 13: whichever node notices the failover first, all nodes end up in a new generation of the same etcd, and each logs the
 // reason once.
 func TestRule13StoreFailover(t *testing.T) {
-	f := &identityFakes{revision: 1, birth: store.Birth{Is: ownership.Lineage{System: "d", Timeline: 1}}}
+	f := &identityFakes{revision: 1, birth: fence.Birth{Is: ownership.Lineage{System: "d", Timeline: 1}}}
 	var nodes []*Binding
 	for range 3 {
 		nodes = append(nodes, &Binding{Etcd: f, Store: f, Log: slog.New(slog.DiscardHandler), Metrics: NewMetrics(prometheus.NewRegistry())})

@@ -8,12 +8,12 @@ import (
 	"time"
 
 	"session-manager/node/ownership"
-	"session-manager/node/store"
+	"session-manager/node/store/fence"
 )
 
 // Voucher is the store, which vouches for running sessions when etcd doesn't (rule 5).
 type Voucher interface {
-	Poll(ctx context.Context) (store.PollResult, error)
+	Poll(ctx context.Context) (fence.PollResult, error)
 	EndNote(ctx context.Context) error
 	AllStopped(ctx context.Context, token ownership.Token) error
 }

@@ -9,7 +9,8 @@ import (
 	"session-manager/node/cluster/claims"
 	"session-manager/node/cluster/placement"
 	"session-manager/node/ownership"
-	"session-manager/node/store"
+	"session-manager/node/store/eventlog"
+	"session-manager/node/store/purge"
 )
 
 // Limits of the cleanup. It isn't part of the ownership protocol, and nothing depends on its timing.
@@ -60,16 +61,16 @@ type Retention struct {
 		ForgetDeadLetters(ctx context.Context, age time.Duration, limit int) (int64, error)
 		ForgetFiles(ctx context.Context, age time.Duration, limit int) (int64, error)
 		ForgetQuestions(ctx context.Context, age time.Duration, limit int) (int64, error)
-		NeverPaired(ctx context.Context, age time.Duration, after ownership.Cliente, limit int) ([]store.Unpaired, error)
+		NeverPaired(ctx context.Context, age time.Duration, after ownership.Cliente, limit int) ([]purge.Unpaired, error)
 		Forsake(ctx context.Context, c ownership.Cliente, t ownership.Token) error
 		ForgetCrashes(ctx context.Context, age time.Duration) (int64, error)
 		ForgetNotes(ctx context.Context, age time.Duration) (int64, error)
-		Sweep(ctx context.Context, at *store.Sweep, limit int) (store.Swept, error)
+		Sweep(ctx context.Context, at *purge.Sweep, limit int) (purge.Swept, error)
 	}
 	Log     *slog.Logger
 	Metrics *Metrics
 
-	sweepAt  store.Sweep // the current pass
+	sweepAt  purge.Sweep // the current pass
 	sweepDue time.Time   // when that pass starts
 }
 
@@ -129,7 +130,7 @@ func (r *Retention) clean(ctx context.Context) error {
 	if _, err := r.batches(ctx, "files", keepFiles, r.Store.ForgetFiles); err != nil {
 		return err
 	}
-	if _, err := r.batches(ctx, "questions", store.KeepQuestions, r.Store.ForgetQuestions); err != nil {
+	if _, err := r.batches(ctx, "questions", eventlog.KeepQuestions, r.Store.ForgetQuestions); err != nil {
 		return err
 	}
 	if _, err := r.batches(ctx, "texts", KeepTexts, r.Store.ForgetTexts); err != nil || r.Keep == 0 {
@@ -186,7 +187,7 @@ func (r *Retention) deleteUnpaired(ctx context.Context) error {
 }
 
 // deleteUnpairedPage returns the next accounts after last that were never paired, and deletes those without an owner.
-func (r *Retention) deleteUnpairedPage(ctx context.Context, last ownership.Cliente) ([]store.Unpaired, error) {
+func (r *Retention) deleteUnpairedPage(ctx context.Context, last ownership.Cliente) ([]purge.Unpaired, error) {
 	page, err := r.Store.NeverPaired(ctx, unpairedMaxAge, last, cleanBatch)
 	if err != nil {
 		return nil, err

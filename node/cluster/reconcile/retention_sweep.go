@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"session-manager/node/store"
+	"session-manager/node/store/purge"
 )
 
 // The store's sweep reads every message secret, so it runs once a day, and in parts between the other deletions.
@@ -30,7 +30,7 @@ func (r *Retention) sweep(ctx context.Context) error {
 			return err
 		}
 		if r.sweepAt.Done {
-			r.sweepAt, r.sweepDue = store.Sweep{}, time.Now().Add(sweepInterval)
+			r.sweepAt, r.sweepDue = purge.Sweep{}, time.Now().Add(sweepInterval)
 			return nil
 		}
 		select {

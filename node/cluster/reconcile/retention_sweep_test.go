@@ -7,19 +7,19 @@ import (
 
 	"session-manager/node/cluster/internal/fake"
 	"session-manager/node/cluster/liveness/livenesstest"
-	"session-manager/node/store"
+	"session-manager/node/store/purge"
 )
 
-func (f *fakeStore) Sweep(_ context.Context, at *store.Sweep, limit int) (store.Swept, error) {
+func (f *fakeStore) Sweep(_ context.Context, at *purge.Sweep, limit int) (purge.Swept, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if at.Done {
-		return store.Swept{}, nil
+		return purge.Swept{}, nil
 	}
 	n := min(f.secrets, int64(limit))
 	f.secrets -= n
 	at.Done = f.secrets == 0
-	return store.Swept{Secrets: n}, nil
+	return purge.Swept{Secrets: n}, nil
 }
 
 // A long pass is spread over several rounds, and the next pass follows a day later.

@@ -16,7 +16,7 @@ import (
 	"session-manager/node/lib/notify"
 	"session-manager/node/lib/syncbuffer"
 	"session-manager/node/ownership"
-	"session-manager/node/store"
+	"session-manager/node/store/purge"
 )
 
 // fakeStore is a store with expired rows.
@@ -111,11 +111,11 @@ func (f *fakeStore) ForgetQuestions(context.Context, time.Duration, int) (int64,
 	return 0, nil
 }
 
-func (f *fakeStore) NeverPaired(_ context.Context, _ time.Duration, after ownership.Cliente, _ int) ([]store.Unpaired, error) {
+func (f *fakeStore) NeverPaired(_ context.Context, _ time.Duration, after ownership.Cliente, _ int) ([]purge.Unpaired, error) {
 	if after >= 8 {
 		return nil, nil
 	}
-	return []store.Unpaired{
+	return []purge.Unpaired{
 		{Cliente: 7, Token: ownership.Token{Generation: 1, Revision: 7}},
 		{Cliente: 8, Token: ownership.Token{Generation: 1, Revision: 8}}}, nil
 }

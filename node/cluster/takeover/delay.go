@@ -6,12 +6,12 @@ import (
 	"time"
 
 	"session-manager/node/ownership"
-	"session-manager/node/store"
+	"session-manager/node/store/fence"
 )
 
 // Fences is the part of the store that manages fences.
 type Fences interface {
-	Raise(ctx context.Context, c ownership.Cliente, t ownership.Token, ended []string) (former store.Fence, settled bool, err error)
+	Raise(ctx context.Context, c ownership.Cliente, t ownership.Token, ended []string) (former fence.Fence, settled bool, err error)
 	Settle(ctx context.Context, c ownership.Cliente, t ownership.Token, certain bool, fresh time.Duration) (bool, error)
 	HasStopped(ctx context.Context, c ownership.Cliente) (bool, error)
 	Swap(ctx context.Context, c ownership.Cliente, old, t ownership.Token) error

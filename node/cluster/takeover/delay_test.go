@@ -13,6 +13,8 @@ import (
 	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 	"session-manager/node/store"
+	"session-manager/node/store/fence"
+	"session-manager/node/store/purge"
 )
 
 // fakeEnds simulates the failure detector.
@@ -55,14 +57,14 @@ func newTakeoverTest(t *testing.T, revoked bool) *takeoverTest {
 		150*time.Millisecond, 50*time.Millisecond, 900*time.Millisecond, 100*time.Millisecond
 	s := &takeoverTest{n1: open("n1"), ends: &fakeEnds{changed: &notify.Change{}}, former: ownership.Token{Generation: 1, Revision: 10}}
 	s.HoldBack = HoldBack{
-		Fences: open("n2"), Ends: s.ends, Timing: timing, Process: ownership.Process{Node: "n2", Incarnation: "of-n2"},
+		Fences: fencesOf(open("n2")), Ends: s.ends, Timing: timing, Process: ownership.Process{Node: "n2", Incarnation: "of-n2"},
 		Accused: func(context.Context, string) (bool, error) { return revoked, nil },
 		Past:    func() []string { return nil },
 	}
-	if _, _, err := s.n1.Raise(context.Background(), 5, s.former, nil); err != nil {
+	if _, _, err := s.n1.Fences.Raise(context.Background(), 5, s.former, nil); err != nil {
 		t.Fatal(err)
 	}
-	if ok, err := s.n1.Settle(context.Background(), 5, s.former, true, 0); !ok || err != nil {
+	if ok, err := s.n1.Fences.Settle(context.Background(), 5, s.former, true, 0); !ok || err != nil {
 		t.Fatal(ok, err)
 	}
 	return s
@@ -93,7 +95,7 @@ func TestRule3cDelayUntilHeartbeatIsStale(t *testing.T) {
 	s := newTakeoverTest(t, false)
 	s.Timing.HoldBack = time.Hour // too long to wait out
 	start := time.Now()
-	if _, err := s.n1.Poll(context.Background()); err != nil {
+	if _, err := s.n1.Heartbeats.Poll(context.Background()); err != nil {
 		t.Fatal(err)
 	}
 	minimum := s.Timing.Vouch + s.Timing.Stop - time.Millisecond // SQLite's clock has a resolution of one millisecond
@@ -108,13 +110,13 @@ func TestRule3cDelayIsBounded(t *testing.T) {
 	s.Timing.Vouch = time.Hour // otherwise the delay may end early on a slow database
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan struct{})
-	if _, err := s.n1.Poll(ctx); err != nil {
+	if _, err := s.n1.Heartbeats.Poll(ctx); err != nil {
 		t.Fatal(err)
 	}
 	go func() {
 		defer close(done)
 		for ctx.Err() == nil {
-			_, _ = s.n1.Poll(ctx) // as it does for its other accounts
+			_, _ = s.n1.Heartbeats.Poll(ctx) // as it does for its other accounts
 		}
 	}()
 	elapsed := s.timeRaise(t, time.Now())
@@ -128,14 +130,14 @@ func TestRule3cDelayIsBounded(t *testing.T) {
 func TestRule3cDelayEndsWhenSessionStops(t *testing.T) {
 	t.Parallel()
 	for name, stop := range map[string]func(s *takeoverTest) error{
-		"this session": func(s *takeoverTest) error { return s.n1.Stopped(context.Background(), 5, s.former) },
-		"all sessions": func(s *takeoverTest) error { return s.n1.AllStopped(context.Background(), s.former) },
+		"this session": func(s *takeoverTest) error { return s.n1.Fences.Stopped(context.Background(), 5, s.former) },
+		"all sessions": func(s *takeoverTest) error { return s.n1.Heartbeats.AllStopped(context.Background(), s.former) },
 		"seen to exit": func(s *takeoverTest) error { s.ends.ended.Store(true); s.ends.changed.Raise(); return nil },
 	} {
 		for _, revoked := range []bool{false, true} {
 			s := newTakeoverTest(t, revoked)
 			s.Timing.Vouch, s.Timing.HoldBack, s.Timing.TTL = time.Hour, time.Hour, time.Hour // too long to wait out
-			if _, err := s.n1.Poll(context.Background()); err != nil {
+			if _, err := s.n1.Heartbeats.Poll(context.Background()); err != nil {
 				t.Fatal(err)
 			}
 			stopped, start := make(chan error, 1), time.Now()
@@ -167,13 +169,21 @@ func TestDelayFailsIfFenceIsRaisedAgain(t *testing.T) {
 	t.Parallel()
 	s := newTakeoverTest(t, false)
 	s.Timing.HoldBack, s.Timing.Vouch = time.Hour, time.Hour
-	if _, err := s.n1.Poll(context.Background()); err != nil {
+	if _, err := s.n1.Heartbeats.Poll(context.Background()); err != nil {
 		t.Fatal(err)
 	}
 	time.AfterFunc(50*time.Millisecond, func() { // a third node takes over meanwhile
-		_, _, _ = s.n1.Raise(context.Background(), 5, ownership.Token{Generation: 1, Revision: 30}, nil)
+		_, _, _ = s.n1.Fences.Raise(context.Background(), 5, ownership.Token{Generation: 1, Revision: 30}, nil)
 	})
 	if err := s.Raise(context.Background(), 5, ownership.Token{Generation: 1, Revision: 20}); !errors.Is(err, ownership.ErrFenced) {
 		t.Errorf("got %v", err)
 	}
+}
+
+// fencesOf joins the parts of a store that implement Fences.
+func fencesOf(s *store.Store) Fences {
+	return struct {
+		*fence.Fences
+		*purge.Eraser
+	}{s.Fences, s.Eraser}
 }

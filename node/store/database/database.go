@@ -1,9 +1,3 @@
-// Package database makes Postgres and SQLite look alike. Statements are written for Postgres, and SQLite's connections
-// translate them (spelling.go). The package knows nothing about what is stored.
-//
-//   - Open, DB: connections, including those reserved for polls, and the migration lock;
-//   - FaultOf, Explain: the class of an error, and what to do about it;
-//   - connection.go: cleaning of text, and retries after conflicts.
 package database
 
 import (

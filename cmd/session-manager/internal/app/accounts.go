@@ -28,7 +28,9 @@ func (b *backend) Stores() router.Stores {
 	if a == nil {
 		return router.Stores{}
 	}
-	return router.Stores{Settings: a.store, Contacts: a.store, LIDs: a.store, Keys: a.store, Audit: a.store}
+	return router.Stores{
+		Settings: a.store.Settings, Contacts: a.store.Contacts, LIDs: a.store.Contacts, Keys: a.store.Keys, Audit: a.store.Audit,
+	}
 }
 
 const (
@@ -57,7 +59,7 @@ func (a accounts) List(
 ) (found []api.Account, next ownership.Cliente, err error) {
 	atOnce := limit + 1 // it shows whether there are more
 	for read := 0; read < mostRead; {
-		some, err := a.store.Accounts(ctx, after, atOnce)
+		some, err := a.store.Accounts.Accounts(ctx, after, atOnce)
 		if err != nil {
 			return nil, 0, err
 		}
@@ -80,11 +82,11 @@ func (a accounts) List(
 
 // Get returns one account.
 func (a accounts) Get(ctx context.Context, c ownership.Cliente) (api.Account, account.Queues, bool, error) {
-	entry, ok, err := a.store.Entry(ctx, c)
+	entry, ok, err := a.store.Accounts.Entry(ctx, c)
 	if err != nil || !ok {
 		return api.Account{}, account.Queues{}, false, err
 	}
-	waits, err := a.store.Queues(ctx, c)
+	waits, err := a.store.Accounts.Queues(ctx, c)
 	return a.tell(&entry), waits, true, err
 }
 

@@ -73,7 +73,7 @@ func (b *backend) Owner(c ownership.Cliente) any {
 // Known says whether the cliente ever existed.
 func (b *backend) Known(ctx context.Context, c ownership.Cliente) (bool, error) {
 	if a := b.assembly.Load(); a != nil {
-		return a.store.Known(ctx, c)
+		return a.store.Accounts.Known(ctx, c)
 	}
 	return false, errStarting
 }

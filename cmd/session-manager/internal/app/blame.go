@@ -7,15 +7,16 @@ import (
 
 	"session-manager/cmd/session-manager/internal/crash"
 	"session-manager/node/ownership"
-	"session-manager/node/store"
+	"session-manager/node/store/admin"
+	"session-manager/node/store/database"
 )
 
 // court is the store as package crash convicts there.
-type court struct{ *store.Court }
+type court struct{ *admin.QuarantineStore }
 
 // Convict writes down which cliente is to blame for a crash.
 func (c court) Convict(ctx context.Context, v crash.Conviction) (time.Duration, error) {
-	return c.Court.Convict(ctx, store.Crash(v))
+	return c.QuarantineStore.Convict(ctx, admin.Crash(v))
 }
 
 // reportCrash has a crash of this process reported to a file, where somebody is to judge it.
@@ -37,7 +38,7 @@ func (o Options) keepJudge(ctx context.Context, work *sync.WaitGroup, p ownershi
 
 // OpenCourt connects to the store that a case names, for the judge.
 func OpenCourt(c crash.Case) (crash.Court, error) {
-	s, err := store.OpenCourt(store.Config{URL: c.Store, PasswordFile: c.StorePasswordFile, Process: c.Process})
+	s, err := admin.OpenQuarantineStore(database.Config{URL: c.Store, PasswordFile: c.StorePasswordFile, Process: c.Process})
 	if err != nil {
 		return nil, err
 	}

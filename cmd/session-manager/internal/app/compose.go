@@ -14,6 +14,7 @@ import (
 	"session-manager/node/lib/tick"
 	"session-manager/node/ownership"
 	"session-manager/node/session"
+	"session-manager/node/store/purge"
 	"session-manager/ring/gossip"
 	"session-manager/router/peer"
 )
@@ -41,7 +42,8 @@ func (a *assembly) join(ctx context.Context) (err error) {
 		SendPace:  o.SendPace,
 		PublicURL: o.PublicURL, Files: o.gate(o.Media.AllowPrivate), Dir: o.Media.Dir, Spool: a.spool, Largest: o.Media.Largest,
 		Cache:  o.Media.Cache,
-		Timing: o.Timing, Log: o.Log, Registerer: a.registry, WebVersion: o.WebVersion, LoginRate: o.StartRate, Versions: a.store,
+		Timing: o.Timing, Log: o.Log, Registerer: a.registry, WebVersion: o.WebVersion, LoginRate: o.StartRate,
+		Versions: a.store.WebVersions,
 	})
 	return err
 }
@@ -68,21 +70,22 @@ func (a *assembly) own(public, peerAddress string) {
 		},
 	}
 	a.grace = &takeover.Grace{
-		Node: o.Name, Timing: o.Timing, Gossip: a.gossip, Records: a.view, Ends: a.detector, Store: a.store, Log: o.Log,
+		Node: o.Name, Timing: o.Timing, Gossip: a.gossip, Records: a.view, Ends: a.detector, Store: a.store.Heartbeats, Log: o.Log,
 	}
 	a.keeper = claims.New(a.life, claims.Config{
 		Timing: o.Timing, Process: a.process, StartRate: o.StartRate,
 		Authority: a.etcd,
 		Fences: takeover.HoldBack{
-			Fences: fences{a.store, a.desk}, Accused: a.etcd.Accused, Ends: a.detector, Past: a.data.Past, Process: a.process, Timing: o.Timing,
+			Fences:  fences{a.store.Fences, a.store.Eraser, a.desk},
+			Accused: a.etcd.Accused, Ends: a.detector, Past: a.data.Past, Process: a.process, Timing: o.Timing,
 		},
 		Start: a.start,
 		Most:  a.files.sessions, Full: a.files.errFull(),
-		MostUnpaired: o.MaxUnpaired, IsPaired: a.store.Paired,
+		MostUnpaired: o.MaxUnpaired, IsPaired: a.store.Accounts.Paired,
 		Changed: a.changed, Registry: a.registry, Log: o.Log,
 	})
 	a.leaser = liveness.New(liveness.Config{
-		Timing: o.Timing, Beat: tick.Second(), Etcd: a.etcd, Store: a.store, Keeper: a.keeper,
+		Timing: o.Timing, Beat: tick.Second(), Etcd: a.etcd, Store: a.store.Heartbeats, Keeper: a.keeper,
 		Record: etcd.Member{
 			Name: o.Name, Incarnation: a.process.Incarnation, Address: peerAddress, Gossip: a.gossip.Addr(), Public: public, Wire: peer.Wire,
 			PeerTLS: o.PeerTLSStep,
@@ -105,10 +108,10 @@ func (a *assembly) place() {
 	}
 	a.reconciler = &reconcile.Reconciler{
 		Timing: o.Timing, Beat: tick.Second(), Node: o.Name, Keeper: a.keeper, Placement: a.placement, Records: a.view,
-		Events: a.view.Events(), Store: a.store, Grace: a.grace, Ends: a.detector, Changed: a.changed, Synced: a.view.Synced,
+		Events: a.view.Events(), Store: a.store.Accounts, Grace: a.grace, Ends: a.detector, Changed: a.changed, Synced: a.view.Synced,
 		Doubt: a.leaser.Doubt, Recheck: a.leaser.Recheck, Publish: a.leaser.Publish, Log: o.Log,
-		Backlog: func(ctx context.Context) ([]ownership.Cliente, error) { return a.store.Backlog(ctx, 0) }, Errand: a.errands.add,
-		Doomed: a.store.Doomed, Metrics: moves,
+		Backlog: func(ctx context.Context) ([]ownership.Cliente, error) { return a.store.Accounts.Backlog(ctx, 0) }, Errand: a.errands.add,
+		Doomed: a.store.Accounts.Doomed, Metrics: moves,
 	}
 	a.rebalancer = &reconcile.Rebalancer{
 		Timing: o.Timing, Beat: tick.Second(), Node: o.Name, Rate: o.RebalanceRate, DrainRate: a.drainRate, Keeper: a.keeper,
@@ -116,13 +119,19 @@ func (a *assembly) place() {
 	}
 	a.retention = &reconcile.Retention{
 		Node: o.Name, Keep: o.Retention, Events: o.EventsRetention,
-		Keeper: a.keeper, Placement: a.placement, Store: a.store, Log: o.Log, Metrics: moves,
+		Keeper: a.keeper, Placement: a.placement, Store: retentionStore{a.store.Pruner, a.store.Eraser}, Log: o.Log, Metrics: moves,
 		Owned: func(c ownership.Cliente) bool { _, ok := a.view.Owner(c); return ok },
 	}
 	a.offline = newOffline(a.registry, a.accounts, func() bool {
 		node, ok := a.placement.Home(0)
 		return ok && node == o.Name && a.keeper.Takes()
 	})
-	a.health = &health{store: a.store, log: o.Log, outdated: a.engine.Outdated, tried: a.leaser.TriedStore}
+	a.health = &health{store: a.store.Probe, log: o.Log, outdated: a.engine.Outdated, tried: a.leaser.TriedStore}
 	a.health.watch(a.registry)
+}
+
+// retentionStore joins the parts of the store that delete old data.
+type retentionStore struct {
+	*purge.Pruner
+	*purge.Eraser
 }

@@ -49,7 +49,7 @@ func (a *assembly) openStore(ctx context.Context) (err error) {
 
 // judge convicts whatever crashed this node's last process, before anything is taken here: it must rest.
 func (a *assembly) judge(ctx context.Context) error {
-	return crash.JudgeAll(ctx, a.o.Data, a.process, court{a.store.Court()}, a.o.Log)
+	return crash.JudgeAll(ctx, a.o.Data, a.process, court{a.store.Quarantine}, a.o.Log)
 }
 
 // openEtcd creates a client of etcd, or of a local.Authority if no etcd is configured. All errors are about the configuration or the data
@@ -96,9 +96,9 @@ func (a *assembly) agree(ctx context.Context) (err error) {
 // bind makes sure that this etcd and this store belong to each other (rule 1).
 func (a *assembly) bind(ctx context.Context) error {
 	if a.binding == nil {
-		a.binding = &liveness.Binding{Etcd: a.etcd, Store: a.store, Log: a.o.Log, Metrics: a.leaseMetrics}
-		a.ownEtcd = ownEtcd{others: a.store.Others, wait: a.o.Timing.Failover(), newGeneration: func(ctx context.Context) error {
-			_, err := a.store.NewGeneration(ctx)
+		a.binding = &liveness.Binding{Etcd: a.etcd, Store: a.store.Identity, Log: a.o.Log, Metrics: a.leaseMetrics}
+		a.ownEtcd = ownEtcd{others: a.store.DB.Others, wait: a.o.Timing.Failover(), newGeneration: func(ctx context.Context) error {
+			_, err := a.store.Identity.NewGeneration(ctx)
 			return err
 		}}
 	}

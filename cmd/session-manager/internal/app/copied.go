@@ -4,23 +4,23 @@ import (
 	"context"
 	"fmt"
 
-	"session-manager/node/store"
 	"session-manager/node/store/database"
+	"session-manager/node/store/dump"
 )
 
 // resetIfCopied resets all Signal sessions if this single node starts on a copy of a running node's store. The original may have advanced
 // its ratchets after the copy was made, and contacts can't read a message that is encrypted with a key that was used before.
 func (a *assembly) resetIfCopied(ctx context.Context) error {
-	check, err := a.store.CheckFile(ctx)
+	check, err := a.store.Backups.CheckFile(ctx)
 	if err != nil {
 		return fmt.Errorf("check whether the store is a copy: %w", err)
 	}
 	switch check {
-	case store.Unverifiable:
+	case dump.Unverifiable:
 		a.o.Log.Warn("the store's file changed its identity across a clean restart; "+
 			"the node can't detect a copy of it until a clean restart finds the same file", "data", a.o.Data)
-	case store.CopiedWhileRunning:
-		if _, err := a.store.AcceptBackup(ctx); err != nil {
+	case dump.CopiedWhileRunning:
+		if _, err := a.store.Backups.AcceptBackup(ctx); err != nil {
 			return fmt.Errorf("reset the Signal sessions of a copied store: %w", err)
 		}
 		a.o.Log.Warn("the store is a copy that was made while the node was running; "+
@@ -34,5 +34,5 @@ func (a *assembly) resetIfCopied(ctx context.Context) error {
 func (a *assembly) markCleanShutdown() error {
 	ctx, cancel := context.WithTimeout(context.Background(), database.AnswerTime)
 	defer cancel()
-	return a.store.MarkCleanShutdown(ctx)
+	return a.store.Backups.MarkCleanShutdown(ctx)
 }

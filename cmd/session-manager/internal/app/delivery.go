@@ -8,7 +8,9 @@ import (
 	"session-manager/node/events/webhook"
 	"session-manager/node/lib/netguard"
 	"session-manager/node/ownership"
-	"session-manager/node/store"
+	"session-manager/node/store/eventlog"
+	"session-manager/node/store/fence"
+	"session-manager/node/store/purge"
 	"session-manager/router/admin"
 )
 
@@ -16,13 +18,13 @@ import (
 func (a *assembly) start(hold *ownership.Hold) claims.Session {
 	feed, post := a.feeds.Open(hold), a.courier.Own(hold)
 	log := a.store.Account(hold, events.Listeners{feed, post})
-	feed.Attach(log)
-	post.Attach(log)
+	feed.Attach(log.Log)
+	post.Attach(log.Log)
 	if !a.errands.take(hold.Cliente()) {
 		return posted{a.engine.Start(hold, sessionStore(log)), post}
 	}
-	return posted{startErrand(hold, log, func(ctx context.Context) (bool, error) {
-		left, err := a.store.Backlog(ctx, hold.Cliente())
+	return posted{startErrand(hold, errandStore{log.Log, log.Guard}, func(ctx context.Context) (bool, error) {
+		left, err := a.store.Accounts.Backlog(ctx, hold.Cliente())
 		return len(left) > 0, err
 	}), post}
 }
@@ -61,23 +63,25 @@ func (a *assembly) deliver() {
 	if o.Webhooks.AllowLoopback && !o.Webhooks.AllowPrivate {
 		open = netguard.NewLocal().Logged(o.Log)
 	}
-	registry := webhook.NewRegistry(a.store, a.view, a.etcd.Tell, o.Log)
+	registry := webhook.NewRegistry(a.store.Webhooks, a.view, a.etcd.Tell, o.Log)
 	a.courier = webhook.New(webhook.Config{
-		Ledger: a.store, Registry: registry, Gate: open, Files: a.files.webhooks, Timing: o.Webhooks.Timing, Metrics: a.registry, Log: o.Log,
+		Ledger: a.store.Deliveries, Registry: registry, Gate: open, Files: a.files.webhooks, Timing: o.Webhooks.Timing,
+		Metrics: a.registry, Log: o.Log,
 	})
-	a.desk = &webhook.Desk{Registry: registry, Letters: a.store, Courier: a.courier, Gate: open}
+	a.desk = &webhook.Desk{Registry: registry, Letters: a.store.Deliveries, Courier: a.courier, Gate: open}
 }
 
 // fences are the store's. With a cliente its webhooks are deleted, which other nodes have to learn.
 type fences struct {
-	*store.Store
+	*fence.Fences
+	*purge.Eraser
 	desk *webhook.Desk
 }
 
 // Erase deletes all that is stored of a deleted cliente.
 func (f fences) Erase(ctx context.Context, c ownership.Cliente, t ownership.Token) error {
 	defer f.desk.Registry.Gone() // some may be, after an error too
-	return f.Store.Erase(ctx, c, t)
+	return f.Eraser.Erase(ctx, c, t)
 }
 
 // Webhooks returns nil while this node is starting.
@@ -87,4 +91,10 @@ func (b *backend) Webhooks() (admin.Webhooks, admin.Deliveries) {
 		return nil, nil
 	}
 	return a.desk, a.desk
+}
+
+// errandStore joins the parts of an account that an errand uses.
+type errandStore struct {
+	*eventlog.Log
+	*fence.Guard
 }

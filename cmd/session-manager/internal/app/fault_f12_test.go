@@ -176,7 +176,7 @@ func TestFaultF12FirstSend(t *testing.T) {
 		}
 		revision++
 		token := ownership.Token{Generation: 1, Revision: revision}
-		if _, _, err := s.Raise(ctx, 51, token, nil); err != nil {
+		if _, _, err := s.Fences.Raise(ctx, 51, token, nil); err != nil {
 			t.Fatal(err)
 		}
 		hold := ownership.NewHold(context.Background(), 51, token, ownership.NewLease(1, time.Now(), time.Hour, time.Second))

@@ -17,7 +17,7 @@ func (b *backend) File(ctx context.Context, c ownership.Cliente, of account.File
 	if err != nil {
 		return nil, err
 	}
-	set, err := a.store.Settings(ctx, c)
+	set, err := a.store.Settings.Settings(ctx, c)
 	if err != nil {
 		return nil, err
 	}
@@ -52,7 +52,7 @@ func (b *backend) FileOf(ctx context.Context, id cloudapi.MediaID) (account.File
 	if a == nil {
 		return account.FileOf{}, errStarting
 	}
-	return a.store.FileOf(ctx, id)
+	return a.store.Events.FileOf(ctx, id)
 }
 
 // Drop deletes what this node has cached of a file and, where it is an upload, its keys.
@@ -67,7 +67,7 @@ func (b *backend) Drop(ctx context.Context, id cloudapi.MediaID) error {
 	}
 	a.engine.Drop(f.Message)
 	if id.IsUpload {
-		return a.store.DropUpload(ctx, id)
+		return a.store.Events.DropUpload(ctx, id)
 	}
 	return nil
 }
@@ -78,14 +78,14 @@ func (b *backend) record(ctx context.Context, c ownership.Cliente, of account.Fi
 	if a == nil {
 		return nil, account.FileRecord{}, errStarting
 	}
-	f, ok, err := a.store.File(ctx, c, of.MessageID, of.Sender, of.Chat)
+	f, ok, err := a.store.Events.File(ctx, c, of.MessageID, of.Sender, of.Chat)
 	switch {
 	case err == nil && of.Upload && !f.Mine:
 		return nil, account.FileRecord{}, account.ErrNoFile
 	case ok || err != nil:
 		return a, f, err
 	}
-	e, ok, err := a.store.Message(ctx, c, of.MessageID, of.Sender)
+	e, ok, err := a.store.Events.Message(ctx, c, of.MessageID, of.Sender)
 	if err != nil {
 		return nil, f, err
 	}

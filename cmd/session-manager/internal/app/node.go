@@ -156,7 +156,7 @@ func Run(ctx context.Context, o Options) (err error) {
 		edge.assembly.Store(p)
 		r.Open(p.directory)
 		if callers != nil {
-			servers.Go(func() { callers.Share(running, p.store, o.Log) })
+			servers.Go(func() { callers.Share(running, p.store.Keys, o.Log) })
 		}
 		p.run()
 		p.announce(running, ports.public.Addr().String(), ports.peer.Addr().String())

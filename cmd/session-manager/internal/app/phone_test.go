@@ -85,7 +85,7 @@ func (w *phones) start() (s *session.Session, stop func()) {
 	w.t.Helper()
 	w.revision++
 	token := ownership.Token{Generation: 1, Revision: w.revision}
-	if _, _, err := w.store.Raise(w.ctx, 51, token, nil); err != nil {
+	if _, _, err := w.store.Fences.Raise(w.ctx, 51, token, nil); err != nil {
 		w.t.Fatal(err)
 	}
 	hold := ownership.NewHold(context.Background(), 51, token, ownership.NewLease(1, time.Now(), time.Hour, time.Second))

@@ -26,7 +26,7 @@ func TestARetryAfterDaysIsAnswered(t *testing.T) {
 		}
 		stop()
 		const away = 3 * 24 * time.Hour
-		if _, err := w.store.ForgetTexts(w.ctx, reconcile.KeepTexts-away, 500); err != nil { // as the store is cleaned then
+		if _, err := w.store.Pruner.ForgetTexts(w.ctx, reconcile.KeepTexts-away, 500); err != nil { // as the store is cleaned then
 			t.Fatal(err)
 		}
 		if err := w.emu.ForgetSessions(friend); err != nil {

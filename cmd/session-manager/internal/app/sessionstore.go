@@ -3,28 +3,46 @@ package app
 import (
 	"session-manager/node/session"
 	"session-manager/node/store"
+	"session-manager/node/store/admin"
+	"session-manager/node/store/device"
+	"session-manager/node/store/eventlog"
+	"session-manager/node/store/purge"
 )
 
-// sessionStore connects each part of a session to the part of the store that serves it.
+// sessionStore connects each part of a session to the parts of the store that serve it.
 func sessionStore(a *store.Account) session.Store {
+	messages := &struct {
+		*eventlog.MessageReader
+		*eventlog.Files
+		*eventlog.Sends
+		*eventlog.Questions
+		*eventlog.Log
+		*device.Inbox
+	}{a.Messages, a.Files, a.Sends, a.Questions, a.Log, a.Inbox}
+	lifecycle := &struct {
+		*device.Container
+		*purge.Account
+		*admin.Reporter
+		*admin.Restrictions
+	}{a.Container, a.Purge, a.Reporter, a.Restrictions}
 	return session.Store{
-		Fence:       a,
-		Device:      a,
-		State:       a,
-		Settings:    a,
-		Events:      a,
-		ChatLimits:  a,
-		Forms:       a,
-		Timers:      a,
-		Files:       a,
-		Messages:    a,
-		Sends:       a,
-		Ratchets:    a,
-		Groups:      a,
-		AddressBook: a,
-		Purge:       a,
-		Incoming:    a,
-		Calls:       a,
-		History:     a,
+		Fence:       a.Guard,
+		Device:      lifecycle,
+		State:       lifecycle,
+		Settings:    a.Settings,
+		Events:      a.Log,
+		ChatLimits:  a.Restrictions,
+		Forms:       a.NumberForms,
+		Timers:      a.Timers,
+		Files:       messages,
+		Messages:    messages,
+		Sends:       messages,
+		Ratchets:    a.Container,
+		Groups:      a.Sends,
+		AddressBook: a.History,
+		Purge:       a.Purge,
+		Incoming:    messages,
+		Calls:       messages,
+		History:     a.History,
 	}
 }

@@ -6,13 +6,17 @@ import (
 
 	"session-manager/node/events"
 	"session-manager/node/ownership"
-	"session-manager/node/store"
+	"session-manager/node/store/contacts"
+	"session-manager/node/store/database"
+	"session-manager/node/store/eventlog"
 	"session-manager/router"
 )
 
 // streams are what the router streams: the feeds of this node's clientes, and what the store has of all.
 type streams struct {
-	*store.Store
+	*eventlog.Store
+	*contacts.Directory
+	db    *database.Client
 	feeds *events.Feeds
 	keep  time.Duration // for which events are kept; 0: for ever
 }
@@ -23,7 +27,7 @@ func (b *backend) Events() router.Events {
 	if a == nil {
 		return nil
 	}
-	return streams{a.store, &a.feeds, a.o.EventsRetention}
+	return streams{a.store.Events, a.store.Contacts, a.store.DB, &a.feeds, a.o.EventsRetention}
 }
 
 // Feed returns the feed of a cliente that this node owns.
@@ -31,7 +35,7 @@ func (s streams) Feed(c ownership.Cliente) (*events.Feed, bool) { return s.feeds
 
 // Kept returns since when no event was deleted for its age, and the present time, after which all further events are stored.
 func (s streams) Kept(ctx context.Context) (since, now time.Time, err error) {
-	now, err = s.Now(ctx)
+	now, err = s.db.Now(ctx)
 	if s.keep > 0 {
 		since = now.Add(-s.keep)
 	}

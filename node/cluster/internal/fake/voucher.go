@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"session-manager/node/ownership"
-	"session-manager/node/store"
+	"session-manager/node/store/fence"
 )
 
 // Voucher is an in-memory liveness.Voucher. It vouches unless Cut is set.
@@ -27,7 +27,7 @@ func NewVoucher() *Voucher {
 	return &Voucher{Cut: true, Generation: 1, Standing: map[ownership.Cliente]bool{5: true, 6: true}}
 }
 
-func (f *Voucher) Poll(ctx context.Context) (store.PollResult, error) {
+func (f *Voucher) Poll(ctx context.Context) (fence.PollResult, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.Polls++
@@ -35,10 +35,10 @@ func (f *Voucher) Poll(ctx context.Context) (store.PollResult, error) {
 		f.mu.Unlock()
 		<-ctx.Done()
 		f.mu.Lock()
-		return store.PollResult{}, ctx.Err()
+		return fence.PollResult{}, ctx.Err()
 	}
 	f.Noted = true
-	return store.PollResult{Generation: f.Generation, Clientes: maps.Clone(f.Standing), Moved: f.Moved}, nil
+	return fence.PollResult{Generation: f.Generation, Clientes: maps.Clone(f.Standing), Moved: f.Moved}, nil
 }
 
 func (f *Voucher) EndNote(context.Context) error {

@@ -1,0 +1,58 @@
+package admin
+
+import (
+	"context"
+	"encoding/json"
+	"strings"
+
+	"github.com/oklog/ulid/v2"
+	"go.mau.fi/util/dbutil"
+
+	"session-manager/node/account"
+	"session-manager/node/store/database"
+	"session-manager/node/store/purge"
+)
+
+// AuditLog records what callers have done with their API keys.
+type AuditLog struct{ db *database.Client }
+
+// NewAuditLog returns the audit log in db.
+func NewAuditLog(db *database.Client) *AuditLog { return &AuditLog{db: db} }
+
+// AuditRetention is how long audit entries are kept.
+const AuditRetention = purge.ExpiredKeyRetention
+
+// PutAct stores an audit entry, and deletes expired ones.
+func (l *AuditLog) PutAct(ctx context.Context, act account.Act) error {
+	act.ID = ulid.MustNew(ulid.Timestamp(act.At), ulid.DefaultEntropy()).String()
+	text, err := json.Marshal(act)
+	if err != nil {
+		return err
+	}
+	if _, err := l.db.Exec(ctx, "INSERT INTO acts (id, act) VALUES ($1, $2)", act.ID, string(text)); err != nil {
+		return l.db.WrapError(err)
+	}
+	var old ulid.ULID
+	if err := old.SetTime(ulid.Timestamp(act.At.Add(-AuditRetention))); err != nil {
+		return err
+	}
+	_, err = l.db.Exec(ctx, "DELETE FROM acts WHERE id < $1", old.String())
+	return l.db.WrapError(err)
+}
+
+// Acts returns up to limit audit entries, latest first. If before is not "", it returns only entries older than the one
+// with that ID.
+func (l *AuditLog) Acts(ctx context.Context, before string, limit int) ([]account.Act, error) {
+	if before == "" {
+		before = strings.Repeat("Z", ulid.EncodedSize)
+	}
+	rows, err := l.db.Query(ctx, "SELECT act FROM acts WHERE id < $1 ORDER BY id DESC LIMIT $2", before, limit)
+	all, err := dbutil.ConvertRowFn[account.Act](func(row dbutil.Scannable) (a account.Act, err error) {
+		var text string
+		if err := row.Scan(&text); err != nil {
+			return a, err
+		}
+		return a, json.Unmarshal([]byte(text), &a)
+	}).NewRowIter(rows, err).AsList()
+	return all, l.db.WrapError(err)
+}

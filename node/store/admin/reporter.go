@@ -1,0 +1,98 @@
+package admin
+
+import (
+	"context"
+	_ "embed"
+	"encoding/json"
+	"sync"
+	"time"
+
+	"session-manager/node/account"
+	"session-manager/node/ownership"
+	"session-manager/node/store/database"
+	"session-manager/node/store/fence"
+)
+
+//go:embed statements/put_states.sql
+var putStatesSQL string
+
+// Reporter stores the state of one account's session, so that any node can describe the account.
+type Reporter struct {
+	guard     *fence.Guard
+	snapshots *snapshotBatcher
+}
+
+// NewReporter returns the reporter of guard's account.
+func NewReporter(guard *fence.Guard, accounts *Accounts) *Reporter {
+	return &Reporter{guard: guard, snapshots: accounts.snapshots}
+}
+
+// snapshotBatcher stores the state that sessions report. It writes only the latest state of each, and those of many accounts
+// in one statement.
+type snapshotBatcher struct {
+	*database.Batcher
+	db *database.Client
+
+	mu      sync.Mutex // guards waiting
+	waiting map[*fence.Guard]account.Snapshot
+}
+
+// statesEvery is how long states are collected before a write. A starting session passes through several of them within
+// that time.
+const statesEvery = 250 * time.Millisecond
+
+func startSnapshotBatcher(db *database.Client) *snapshotBatcher {
+	l := &snapshotBatcher{db: db, waiting: make(map[*fence.Guard]account.Snapshot)}
+	l.Batcher = database.StartBatcher(statesEvery, l.write)
+	return l
+}
+
+// Tell schedules a write of the state that the account's session reports. It doesn't block. Pairing secrets (QR code,
+// pairing code) are not stored.
+func (r *Reporter) Tell(now account.Snapshot) {
+	now.QR, now.Pairing.Code, now.Pairing.Request = "", "", ""
+	l := r.snapshots
+	l.mu.Lock()
+	l.waiting[r.guard] = now
+	l.mu.Unlock()
+	l.Schedule()
+}
+
+// Written waits until all states passed to Tell are stored, or ctx ends.
+func (r *Reporter) Written(ctx context.Context) { r.snapshots.Flush(ctx) }
+
+// write stores the waiting states. Those that the database doesn't accept now are retried, unless a newer one has
+// arrived.
+func (b *snapshotBatcher) write() {
+	b.mu.Lock()
+	waiting := b.waiting
+	b.waiting = make(map[*fence.Guard]account.Snapshot)
+	b.mu.Unlock()
+	left := fence.WriteBatches(b.db, waiting, func(
+		ctx context.Context, owners []fence.Owner, accounts map[*ownership.Hold]*fence.Guard,
+	) error {
+		var clientes, generations, revisions []int64
+		var snapshots []string
+		for _, o := range owners {
+			text, err := json.Marshal(waiting[accounts[o.Hold]])
+			if err != nil {
+				return err
+			}
+			clientes, generations = append(clientes, int64(o.Cliente())), append(generations, o.Pinned.Generation)
+			revisions, snapshots = append(revisions, o.Pinned.Revision), append(snapshots, string(text))
+		}
+		_, err := b.db.Exec(database.Typed(ctx), putStatesSQL, clientes, generations, revisions, snapshots, b.db.Process.Incarnation)
+		return err
+	})
+	if len(left) == 0 {
+		return
+	}
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	for _, g := range left {
+		if _, newer := b.waiting[g]; !newer {
+			b.waiting[g] = waiting[g]
+		}
+	}
+	time.AfterFunc(fence.RetryDelay, b.Schedule)
+}

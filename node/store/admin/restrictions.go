@@ -1,0 +1,60 @@
+package admin
+
+import (
+	"context"
+	"database/sql"
+	_ "embed"
+	"errors"
+	"time"
+
+	"session-manager/node/account"
+	"session-manager/node/store/database"
+	"session-manager/node/store/fence"
+)
+
+var (
+	//go:embed statements/fenced/lift_restriction.sql
+	liftRestrictionSQL string
+	//go:embed statements/fenced/end_rest.sql
+	endRestSQL string
+	//go:embed statements/fenced/put_chat_limit.sql
+	putChatLimitSQL string
+)
+
+// Restrictions manages what keeps one account from working: WhatsApp's limits on new chats, a ban, and a quarantine.
+type Restrictions struct{ guard *fence.Guard }
+
+// NewRestrictions returns the restrictions of guard's account.
+func NewRestrictions(guard *fence.Guard) *Restrictions { return &Restrictions{guard: guard} }
+
+// Lift deletes the cliente's restriction and what is left of the restricted device. Without a restriction it does
+// nothing.
+func (r *Restrictions) Lift(ctx context.Context) error {
+	_, err := r.guard.ExecChecked(ctx, liftRestrictionSQL)
+	return err
+}
+
+// EndRest ends the cliente's rest early. The next crash still doubles the duration.
+func (r *Restrictions) EndRest(ctx context.Context) error {
+	_, err := r.guard.ExecChecked(ctx, endRestSQL)
+	return err
+}
+
+// ChatLimits returns the stored limits on the account's new chats. Those of a device that was linked before don't count.
+func (r *Restrictions) ChatLimits(ctx context.Context) (account.ChatLimits, error) {
+	return fence.Read(ctx, r.guard, func(ctx context.Context) (account.ChatLimits, error) {
+		var locked, capped int64
+		err := r.guard.DB.QueryRow(ctx, `SELECT chats_locked_until, chats_capped_until FROM clientes
+			WHERE cliente = $1 AND chats_limited_jid = jid`, int64(r.guard.Hold.Cliente())).Scan(&locked, &capped)
+		if errors.Is(err, sql.ErrNoRows) {
+			err = nil
+		}
+		return account.ChatLimits{account.ChatLock: database.FromMicros(locked), account.ChatQuota: database.FromMicros(capped)}, err
+	})
+}
+
+// PutChatLimit stores the end of a limit on the account's new chats. The zero time lifts the limit.
+func (r *Restrictions) PutChatLimit(ctx context.Context, kind account.ChatLimit, until time.Time) error {
+	_, err := r.guard.ExecChecked(ctx, putChatLimitSQL, kind == account.ChatQuota, database.Micros(until))
+	return err
+}

@@ -1,0 +1,220 @@
+package contacts
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"errors"
+	"strings"
+
+	"go.mau.fi/util/dbutil"
+	"go.mau.fi/whatsmeow/types"
+
+	"session-manager/node/account"
+	"session-manager/node/ownership"
+	"session-manager/node/store/database"
+)
+
+// This file lists the people whom an account knows. whatsmeow has a row for each address, so a person may have two: the address book's
+// names stand at the phone number, and those that people have chosen at both. Any node reads them, whoever owns the account.
+
+// Directory reads the people whom an account knows. Any node may use it, whoever owns the account.
+type Directory struct{ db *database.Client }
+
+// NewDirectory returns the directory in db.
+func NewDirectory(db *database.Client) *Directory { return &Directory{db: db} }
+
+const (
+	// contactColumns reads the rows of device $1 that have a name.
+	contactColumns = `SELECT their_jid, COALESCE(NULLIF(full_name, ''), first_name, ''), COALESCE(push_name, ''), COALESCE(business_name, '')
+		FROM whatsmeow_contacts WHERE our_jid = $1::text AND COALESCE(NULLIF(full_name, ''), NULLIF(first_name, ''), NULLIF(push_name, ''),
+			NULLIF(business_name, '')) IS NOT NULL AND `
+	// contactsSQL reads up to $3 of them after address $2, in the order of the primary key.
+	contactsSQL = contactColumns + "their_jid > $2::text ORDER BY their_jid LIMIT $3"
+	// contactsAtSQL reads those at addresses $2.
+	contactsAtSQL = contactColumns + "their_jid = ANY ($2::text[])"
+	// ownSQL reads the two addresses of cliente $1.
+	ownSQL = `SELECT COALESCE(c.jid, ''), COALESCE(d.lid, '') FROM clientes c LEFT JOIN whatsmeow_device d ON d.jid = c.jid
+		WHERE c.cliente = $1`
+)
+
+const (
+	// contactBatch is how many rows are read at once if few of them are wanted.
+	contactBatch = 1000
+	// mostContacts is how many rows are read for a page at most. A page may end early, and its caller goes on with the next one.
+	mostContacts = 10_000
+)
+
+// contactRow is what is stored at one address of a person.
+type contactRow struct{ address, name, push, business string }
+
+// Contacts returns up to limit people for whom want returns true, after an address, and the address after which to go on; "": there are no
+// more. It leaves out the account itself.
+func (d *Directory) Contacts(
+	ctx context.Context, c ownership.Cliente, after string, limit int, want func(*account.KnownContact) bool,
+) (list []account.KnownContact, next string, err error) {
+	var device, lid string
+	err = d.db.QueryRow(ctx, ownSQL, int64(c)).Scan(&device, &lid)
+	if errors.Is(err, sql.ErrNoRows) {
+		return nil, "", nil
+	}
+	if err != nil {
+		return nil, "", d.db.WrapError(err)
+	}
+	own := []string{userOf(device), userOf(lid)}
+	batch := limit + 1 // it shows whether there are more
+	for read := 0; read < mostContacts; read += batch {
+		batch = max(batch, min(read, contactBatch))
+		rows, err := d.contactRows(ctx, contactsSQL, device, after, batch)
+		if err != nil {
+			return nil, "", err
+		}
+		people, err := d.joined(ctx, c, device, rows)
+		if err != nil {
+			return nil, "", err
+		}
+		for i, row := range rows {
+			if p, ok := people[row.address]; ok && userOf(row.address) != own[0] && userOf(row.address) != own[1] && want(&p) {
+				if len(list) == limit {
+					return list, after, nil
+				}
+				list = append(list, p)
+			}
+			after = rows[i].address
+		}
+		if len(rows) < batch {
+			return list, "", nil
+		}
+	}
+	return list, after, nil
+}
+
+// joined returns the people behind rows, by address. A person with two rows is at the phone number alone.
+func (d *Directory) joined(
+	ctx context.Context, c ownership.Cliente, device string, rows []contactRow,
+) (map[string]account.KnownContact, error) {
+	phones, lids := []string{}, []string{}
+	for _, row := range rows {
+		switch user, server, _ := strings.Cut(row.address, "@"); server {
+		case types.DefaultUserServer:
+			phones = append(phones, user)
+		case types.HiddenUserServer:
+			lids = append(lids, user)
+		}
+	}
+	pairs, err := d.twoTexts(ctx, knownPairsSQL, int64(c), device, phones, lids)
+	if err != nil {
+		return nil, err
+	}
+	other, addresses := make(map[string]string, 2*len(pairs)), make([]string, 0, 2*len(pairs))
+	for _, pair := range pairs {
+		lid, pn := pair[0]+"@"+types.HiddenUserServer, pair[1]+"@"+types.DefaultUserServer
+		other[lid], other[pn], addresses = pn, lid, append(addresses, lid, pn)
+	}
+	others, err := d.contactRows(ctx, contactsAtSQL, device, addresses)
+	if err != nil {
+		return nil, err
+	}
+	at := make(map[string]contactRow, len(others))
+	for _, row := range others {
+		at[row.address] = row
+	}
+	people := make(map[string]account.KnownContact, len(rows))
+	for _, row := range rows {
+		second, hasTwo := at[other[row.address]]
+		p := account.KnownContact{
+			Name: cmp.Or(row.name, second.name), PushName: cmp.Or(row.push, second.push), BusinessName: cmp.Or(row.business, second.business),
+		}
+		switch _, server, _ := strings.Cut(row.address, "@"); {
+		case server == types.DefaultUserServer:
+			p.Phone, p.LID = userOf(row.address), other[row.address]
+		case server == types.HiddenUserServer && !hasTwo:
+			p.Phone, p.LID = userOf(other[row.address]), row.address
+		default:
+			continue
+		}
+		people[row.address] = p
+	}
+	return people, nil
+}
+
+func (d *Directory) contactRows(ctx context.Context, query string, args ...any) ([]contactRow, error) {
+	rows, err := d.db.Query(database.Typed(ctx), query, args...)
+	list, err := dbutil.ConvertRowFn[contactRow](func(row dbutil.Scannable) (r contactRow, err error) {
+		err = row.Scan(&r.address, &r.name, &r.push, &r.business)
+		return r, err
+	}).NewRowIter(rows, err).AsList()
+	return list, d.db.WrapError(err)
+}
+
+// userOf returns the digits of an address.
+func userOf(address string) string {
+	user, _, _ := strings.Cut(address, "@")
+	user, _, _ = strings.Cut(user, ":") // of a device
+	return user
+}
+
+// namesSQL reads what device $1 calls the people with addresses $2: as its address book has them, else as they call themselves.
+const namesSQL = `SELECT their_jid, COALESCE(NULLIF(full_name, ''), NULLIF(first_name, ''), NULLIF(business_name, ''), push_name, '')
+	FROM whatsmeow_contacts WHERE our_jid = $1::text AND their_jid = ANY ($2::text[])`
+
+// People returns what a cliente knows of each of the people with these phone numbers (digits) and LIDs (JIDs), in this order.
+func (d *Directory) People(ctx context.Context, c ownership.Cliente, phones, lids []string) ([]account.Person, error) {
+	device, err := d.DeviceJID(ctx, c)
+	if err != nil {
+		return nil, d.db.WrapError(err)
+	}
+	users := make([]string, len(lids))
+	for i, lid := range lids {
+		users[i], _, _ = strings.Cut(lid, "@")
+	}
+	pairs, err := d.twoTexts(ctx, knownPairsSQL, int64(c), device, append([]string{}, phones...), users)
+	if err != nil {
+		return nil, err
+	}
+	other := make(map[string]string, 2*len(pairs)) // JID by JID
+	for _, pair := range pairs {
+		lid, pn := pair[0]+"@"+types.HiddenUserServer, pair[1]+"@"+types.DefaultUserServer
+		other[lid], other[pn] = pn, lid
+	}
+	people := make([]account.Person, 0, len(phones)+len(lids))
+	for _, phone := range phones {
+		people = append(people, account.Person{Phone: phone, LID: other[phone+"@"+types.DefaultUserServer]})
+	}
+	for _, lid := range lids {
+		phone, _, _ := strings.Cut(other[lid], "@")
+		people = append(people, account.Person{Phone: phone, LID: lid})
+	}
+	jids := make([]string, 0, 2*len(people))
+	for _, p := range people {
+		jids = append(jids, p.Phone+"@"+types.DefaultUserServer, p.LID)
+	}
+	list, err := d.twoTexts(ctx, namesSQL, device, jids)
+	names := make(map[string]string, len(list))
+	for _, name := range list {
+		names[name[0]] = name[1]
+	}
+	for i := range people {
+		people[i].Name = cmp.Or(names[people[i].Phone+"@"+types.DefaultUserServer], names[people[i].LID])
+	}
+	return people, err
+}
+
+// twoTexts returns rows of two texts.
+func (d *Directory) twoTexts(ctx context.Context, query string, args ...any) ([][2]string, error) {
+	rows, err := d.db.Query(database.Typed(ctx), query, args...)
+	list, err := dbutil.ConvertRowFn[[2]string](func(row dbutil.Scannable) (two [2]string, err error) {
+		err = row.Scan(&two[0], &two[1])
+		return two, err
+	}).NewRowIter(rows, err).AsList()
+	return list, d.db.WrapError(err)
+}
+
+// DeviceJID returns the JID of a cliente's device, or "" if it has none.
+func (d *Directory) DeviceJID(ctx context.Context, c ownership.Cliente) (device string, err error) {
+	err = d.db.QueryRow(ctx, "SELECT COALESCE(jid, '') FROM clientes WHERE cliente = $1", int64(c)).Scan(&device)
+	if errors.Is(err, sql.ErrNoRows) {
+		err = nil
+	}
+	return device, err
+}

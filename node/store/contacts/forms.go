@@ -1,0 +1,55 @@
+package contacts
+
+import (
+	"context"
+	"database/sql"
+	_ "embed"
+	"errors"
+	"time"
+
+	"session-manager/node/store/database"
+	"session-manager/node/store/fence"
+)
+
+//go:embed statements/fenced/put_form.sql
+var putFormSQL string
+
+// NumberForms stores the national forms under which one account has found phone numbers on WhatsApp.
+type NumberForms struct{ guard *fence.Guard }
+
+// NewNumberForms returns the number forms of guard's account.
+func NewNumberForms(guard *fence.Guard) *NumberForms { return &NumberForms{guard: guard} }
+
+// FormTTL is how long the known form of a number is valid. Numbers change hands.
+const FormTTL = 7 * 24 * time.Hour
+
+// formKey returns the key under which number_forms has what this account found out about a number. The key names the account because a
+// shared row would show that another account has written to the number. Keys without an account, from earlier releases, are ignored.
+func (f *NumberForms) formKey(asked string) string {
+	return f.guard.Hold.Cliente().String() + "/" + asked
+}
+
+// OwnFormCondition is a condition on a row of number_forms: it belongs to cliente $1.
+const OwnFormCondition = "asked LIKE $1::bigint || '/%'"
+
+// KnownForm returns the national form under which the account has found a number on WhatsApp, or "" if no other form is stored.
+func (f *NumberForms) KnownForm(ctx context.Context, asked string) (string, error) {
+	return fence.Read(ctx, f.guard, func(ctx context.Context) (known string, err error) {
+		err = f.guard.DB.QueryRow(ctx, "SELECT known FROM number_forms WHERE asked = $1 AND checked_at > $2",
+			f.formKey(asked), database.Micros(time.Now().Add(-FormTTL))).Scan(&known)
+		if errors.Is(err, sql.ErrNoRows) {
+			return "", nil
+		}
+		return known, err
+	})
+}
+
+// PutForm stores the form under which WhatsApp knows a number, and deletes expired ones.
+func (f *NumberForms) PutForm(ctx context.Context, asked, known string) error {
+	now := time.Now()
+	if _, err := f.guard.ExecChecked(ctx, putFormSQL, f.formKey(asked), known, database.Micros(now)); err != nil {
+		return err
+	}
+	_, err := f.guard.DB.Exec(ctx, "DELETE FROM number_forms WHERE checked_at < $1", database.Micros(now.Add(-FormTTL)))
+	return f.guard.Fail(ctx, err)
+}

@@ -1,0 +1,139 @@
+package contacts
+
+import (
+	"context"
+	"strings"
+
+	"go.mau.fi/whatsmeow/types"
+
+	"session-manager/node/account"
+	"session-manager/node/ownership"
+)
+
+// Callers are shown the pairs of phone number and LID that WhatsApp has disclosed to their account. Pairs from before migration 13 have no
+// record of that (known.go), so the account's contacts lead to them.
+
+const (
+	// toldPairsSQL reads up to $3 pairs that cliente $1 was told, with LIDs above $2.
+	toldPairsSQL = `SELECT k.lid, k.pn FROM known_numbers k WHERE k.cliente = $1 AND k.lid > $2
+		AND (SELECT m.pn FROM whatsmeow_lid_map m WHERE m.lid = k.lid) = k.pn ORDER BY k.lid LIMIT $3`
+	// metPairsSQL reads up to $4 further pairs that cliente $1 with device $2 knows by its contacts, with JIDs above $3.
+	metPairsSQL = `SELECT m.lid, m.pn FROM (
+			SELECT c.their_jid, replace(c.their_jid, '@s.whatsapp.net', '') AS pn,
+				(SELECT l.lid FROM whatsmeow_lid_map l WHERE l.pn = replace(c.their_jid, '@s.whatsapp.net', '')) AS lid
+			FROM whatsmeow_contacts c WHERE c.our_jid = $2::text AND c.their_jid > $3::text AND c.their_jid LIKE '%@s.whatsapp.net'
+		) AS m WHERE m.lid IS NOT NULL AND ` + isKnown + `
+			AND NOT EXISTS (SELECT 1 FROM known_numbers k WHERE k.cliente = $1::bigint AND k.lid = m.lid AND k.pn = m.pn)
+		ORDER BY m.their_jid LIMIT $4`
+	// pairSQL reads the pairs of LID $3 and phone numbers $4 that cliente $1 with device $2 knows.
+	pairSQL = "SELECT m.lid, m.pn FROM whatsmeow_lid_map m WHERE (m.lid = $3::text OR m.pn = ANY ($4::text[])) AND " + isKnown
+)
+
+// Cursors of Pairs are the last LID, and once those that the account was told are listed, the last phone number.
+const (
+	afterLID   = "l"
+	afterPhone = "p"
+)
+
+// Pairs returns up to limit people whose phone number and LID a cliente knows to belong together. from is "" or the next that was returned
+// before; next is "" after the last page.
+func (d *Directory) Pairs(
+	ctx context.Context, c ownership.Cliente, from string, limit int,
+) (list []account.Someone, next string, err error) {
+	after, isLate := strings.CutPrefix(from, afterPhone)
+	if !isLate {
+		list, err = d.people(ctx, toldPairsSQL, int64(c), strings.TrimPrefix(from, afterLID), limit)
+		if err != nil || len(list) == limit {
+			return list, afterLID + lastOf(list).LID, err
+		}
+		after = ""
+	}
+	device, err := d.DeviceJID(ctx, c)
+	if err != nil {
+		return nil, "", d.db.WrapError(err)
+	}
+	if after != "" {
+		after += "@" + types.DefaultUserServer
+	}
+	met, err := d.people(ctx, metPairsSQL, int64(c), device, after, limit-len(list))
+	if list = append(list, met...); len(list) == limit {
+		next = afterPhone + lastOf(list).Phone
+	}
+	return list, next, err
+}
+
+func lastOf(list []account.Someone) (last account.Someone) {
+	if len(list) > 0 {
+		last = list[len(list)-1]
+	}
+	last.LID = strings.TrimSuffix(last.LID, "@"+types.HiddenUserServer)
+	return last
+}
+
+// Pair returns the first person with one of these JIDs whose phone number and LID a cliente knows to belong together. ok is false if there
+// is none.
+func (d *Directory) Pair(ctx context.Context, c ownership.Cliente, names []string) (p account.Someone, ok bool, err error) {
+	device, err := d.DeviceJID(ctx, c)
+	if err != nil {
+		return p, false, d.db.WrapError(err)
+	}
+	lid, phones := "", []string{}
+	for _, name := range names {
+		if user, server, _ := strings.Cut(name, "@"); server == types.HiddenUserServer {
+			lid = user
+		} else {
+			phones = append(phones, user)
+		}
+	}
+	found, err := d.people(ctx, pairSQL, int64(c), device, lid, phones)
+	if err != nil {
+		return p, false, err
+	}
+	for _, name := range names {
+		for _, one := range found {
+			if one.LID == name || one.Phone+"@"+types.DefaultUserServer == name {
+				return one, true, nil
+			}
+		}
+	}
+	return p, false, nil
+}
+
+// people returns the people in rows of a LID and a phone number.
+func (d *Directory) people(ctx context.Context, query string, args ...any) ([]account.Someone, error) {
+	rows, err := d.twoTexts(ctx, query, args...)
+	list := make([]account.Someone, len(rows))
+	for i, row := range rows {
+		list[i] = account.Someone{LID: row[0] + "@" + types.HiddenUserServer, Phone: row[1]}
+	}
+	return list, err
+}
+
+// ScanPairs calls visit with all pairs that an account knows, at most limit at a time. device is the JID of the account's
+// device, which need not be assigned to the account any more. A page may be empty.
+func (d *Directory) ScanPairs(
+	ctx context.Context, c ownership.Cliente, device string, limit int, visit func([]account.Someone) error,
+) error {
+	for after := ""; ; {
+		told, err := d.people(ctx, toldPairsSQL, int64(c), after, limit)
+		if err == nil {
+			err = visit(told)
+		}
+		if err != nil {
+			return err
+		}
+		if after = lastOf(told).LID; len(told) < limit {
+			break
+		}
+	}
+	for after := ""; ; {
+		met, err := d.people(ctx, metPairsSQL, int64(c), device, after, limit)
+		if err == nil {
+			err = visit(met)
+		}
+		if err != nil || len(met) < limit {
+			return err
+		}
+		after = lastOf(met).Phone + "@" + types.DefaultUserServer
+	}
+}

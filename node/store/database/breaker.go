@@ -1,0 +1,48 @@
+package database
+
+import (
+	"context"
+	"errors"
+	"sync/atomic"
+	"time"
+)
+
+// openTime is the time limit of a write while the breaker is open, so that callers fail fast.
+const openTime = time.Second
+
+// Breaker is a circuit breaker for writes. It opens when no write has succeeded for the time that one write may take.
+// While it is open, writes get only openTime, except for one trial at a time, which keeps the full limit. The trial
+// detects a database that is back but slow.
+type Breaker struct {
+	failing atomic.Int64 // since when writes have been failing, in nanoseconds since 1970; 0 if they succeed
+	trial   atomic.Bool  // a trial is in progress
+}
+
+// Begin returns the time limit of a write and whether it is the trial. The caller must call end afterwards.
+func (b *Breaker) Begin(writeTimeout time.Duration) (limit time.Duration, trial bool) {
+	failing := b.failing.Load()
+	switch {
+	case failing == 0 || time.Since(time.Unix(0, failing)) < writeTimeout:
+		return writeTimeout, false
+	case b.trial.CompareAndSwap(false, true):
+		return writeTimeout, true
+	}
+	return min(writeTimeout, openTime), false
+}
+
+// End records the outcome of a write. Only an unreachable database opens the breaker; other errors say nothing about
+// it.
+func (b *Breaker) End(err error, trial bool) {
+	if trial {
+		b.trial.Store(false)
+	}
+	switch {
+	case err == nil:
+		if b.failing.Load() != 0 {
+			b.failing.Store(0)
+		}
+	case errors.Is(err, context.Canceled): // the caller gave up
+	case FaultOf(err) == Away:
+		b.failing.CompareAndSwap(0, time.Now().UnixNano())
+	}
+}

@@ -1,0 +1,102 @@
+package database
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"log/slog"
+	"time"
+
+	"go.mau.fi/util/dbutil"
+	"golang.org/x/time/rate"
+
+	"session-manager/node/ownership"
+)
+
+// Client is the database as the store's packages use it. It runs statements and transactions, translates and logs their
+// errors, and on SQLite lets small writes share a commit. It is safe for concurrent use, but its exported fields must not
+// change once statements run.
+type Client struct {
+	*dbutil.Database // runs statements, within the transaction of their context if there is one
+
+	Pool       *DB
+	Polls      *sql.DB           // connections reserved for heartbeats
+	Process    ownership.Process // this process, as fences and events name it
+	Logger     *slog.Logger
+	Timeout    time.Duration // time limit of one write, or of one read by an owner
+	OnRejected func()        // if set, called for each value of an account that the database rejects
+	Breaker    Breaker
+
+	failureLog   rate.Sometimes // limits log lines about failed statements
+	rejectionLog rate.Sometimes // limits log lines about rejected values
+	group        *groupCommit   // nil on Postgres
+}
+
+// failureEvery is the minimum time between two log lines about failed statements.
+const failureEvery = 10 * time.Second
+
+// NewClient returns a client that uses pool. If it succeeds, closing the client closes pool.
+func NewClient(pool *DB, process ownership.Process, log *slog.Logger) (*Client, error) {
+	dialect := "pgx" // dbutil's name for Postgres
+	if pool.Kind == "sqlite" {
+		dialect = "sqlite3"
+	}
+	wrapped, err := dbutil.NewWithDB(pool.DB, dialect)
+	if err != nil {
+		return nil, err
+	}
+	polls, err := pool.Polls()
+	if err != nil {
+		return nil, err
+	}
+	return &Client{
+		Database: wrapped, Pool: pool, Polls: polls, Process: process, Logger: log, Timeout: AnswerTime,
+		failureLog: rate.Sometimes{Interval: failureEvery}, rejectionLog: rate.Sometimes{First: 1, Interval: failureEvery},
+	}, nil
+}
+
+// Close stops the group commit and closes all connections.
+func (db *Client) Close() error {
+	if db.group != nil {
+		db.group.close()
+	}
+	return errors.Join(db.Polls.Close(), db.Pool.Close())
+}
+
+// Kind returns "postgres" or "sqlite".
+func (db *Client) Kind() string { return db.Pool.Kind }
+
+// HasWritableCTEs reports whether one statement can write to several tables and read what it has written. If not, writes
+// share transactions instead: see RunJob.
+func (db *Client) HasWritableCTEs() bool { return db.group == nil }
+
+// RunJob runs j in a transaction that it may share with other jobs, and returns its error untranslated. It requires
+// EnableGroupCommit. If ctx ends first, the outcome is unknown.
+func (db *Client) RunJob(ctx context.Context, j *Job) error { return db.group.submit(ctx, j) }
+
+// Others returns the names of the other nodes that use the database.
+func (db *Client) Others(ctx context.Context) ([]string, error) {
+	others, err := db.Pool.Others(ctx)
+	return others, db.WrapError(err)
+}
+
+// Ping returns nil if the database responds.
+func (db *Client) Ping(ctx context.Context) error { return db.WrapError(db.RawDB.PingContext(ctx)) }
+
+// Now returns the time by the database's clock, which Position uses too. Everything stored after the call has a later
+// time.
+func (db *Client) Now(ctx context.Context) (time.Time, error) {
+	var now int64
+	err := db.QueryRow(ctx, "SELECT (extract(epoch FROM clock_timestamp()) * 1000000)::bigint").Scan(&now)
+	return FromMicros(now - 1), db.WrapError(err) // SQLite's clock may stand still for a millisecond
+}
+
+// Exists reports whether query, whose only parameter is an account, returns a row.
+func (db *Client) Exists(ctx context.Context, query string, c ownership.Cliente) (bool, error) {
+	var one int
+	err := db.QueryRow(ctx, query, int64(c)).Scan(&one)
+	if errors.Is(err, sql.ErrNoRows) {
+		return false, nil
+	}
+	return err == nil, db.WrapError(err)
+}

@@ -1,0 +1,173 @@
+package device
+
+import (
+	"context"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	wastore "go.mau.fi/whatsmeow/store"
+	"go.mau.fi/whatsmeow/store/sqlstore"
+	"go.mau.fi/whatsmeow/types"
+
+	"session-manager/node/account"
+	"session-manager/node/ownership"
+	"session-manager/node/store/database"
+	"session-manager/node/store/eventlog"
+	"session-manager/node/store/fence"
+	"session-manager/node/store/settings"
+)
+
+// Parts are the other parts of an account that a Container uses. It fills their caches from the statement that loads the
+// device, and stores a send and its event together with the ratchets.
+type Parts struct {
+	Log       *eventlog.Log
+	Sends     *eventlog.Sends
+	Questions *eventlog.Questions
+	Timers    *Timers
+	Settings  *settings.Cache
+}
+
+// Container loads and saves the one device of an account. It implements whatsmeow's DeviceContainer.
+type Container struct {
+	guard   *fence.Guard
+	store   *Store
+	parts   Parts
+	inner   *sqlstore.Container // whatsmeow's own, which doesn't check the fence
+	inbox   Inbox
+	history History
+
+	leaving  atomic.Bool // see Leave
+	deleting atomic.Bool // the account is being deleted, so no device may be linked
+
+	mu        sync.Mutex        // guards what follows
+	installed *stores           // stores of the current device, with their caches
+	status    account.State     // read with the device, as are the following
+	last      *account.Snapshot // nil if there is none, as for a paired account
+	unproven  bool
+	shared    time.Time // see SharedUntil
+}
+
+// NewContainer returns the container of guard's account.
+func NewContainer(guard *fence.Guard, store *Store, parts Parts) *Container {
+	// Each account gets its own sqlstore.Container, which holds the lock of its LID cache while it reads.
+	c := &Container{guard: guard, store: store, parts: parts, inner: sqlstore.NewWithWrappedDB(guard.DB.Database, nil)}
+	c.inbox.guard, c.inbox.container = guard, c
+	c.history.container = c
+	return c
+}
+
+// Inbox returns the part that stores what the device receives.
+func (c *Container) Inbox() *Inbox { return &c.inbox }
+
+// History returns the part that stores the device's history sync.
+func (c *Container) History() *History { return &c.history }
+
+// PutDevice saves the device. When it is first saved, after pairing, PutDevice also assigns it to the cliente.
+func (c *Container) PutDevice(ctx context.Context, device *wastore.Device) error {
+	if device.ID == nil {
+		return sqlstore.ErrDeviceIDMustBeSet
+	}
+	first := !device.Initialized
+	if first && c.deleting.Load() { // the phone scanned the code a moment too late
+		return account.ErrDeleted
+	}
+	err := c.guard.Transact(ctx, func(ctx context.Context) error {
+		if first {
+			if err := c.displace(ctx, *device.ID); err != nil {
+				return err
+			}
+			if err := DeleteChatState(ctx, c.guard.DB, c.guard.Hold.Cliente()); err != nil {
+				return err
+			}
+		}
+		if err := c.inner.PutDevice(ctx, device); err != nil {
+			return err
+		}
+		// The row may have been deleted since the raise: see Forsake. Pairing an account whose deletion hasn't finished
+		// cancels that deletion.
+		_, err := c.guard.DB.Exec(ctx, `INSERT INTO clientes (cliente, jid, created_at, paired) VALUES ($1, $2, $3, true)
+			ON CONFLICT (cliente) DO UPDATE SET jid = excluded.jid, paired = true, restriction = 0,
+				desired = CASE WHEN $4 AND clientes.desired = 'deleted' THEN 'running' ELSE clientes.desired END`,
+			int64(c.guard.Hold.Cliente()), device.ID.String(), database.Micros(time.Now()), first)
+		return err
+	})
+	if first {
+		// whatsmeow's PutDevice has installed its own stores, even if it failed. Replace them only now: later saves
+		// don't install any, and other goroutines read the fields.
+		c.install(device, true)
+		c.clearChatState()
+	}
+	return err
+}
+
+// DeleteChatState deletes what belongs to the chats of a cliente's former device. The next one may belong to another phone.
+func DeleteChatState(ctx context.Context, db *database.Client, c ownership.Cliente) error {
+	for _, table := range []string{"timers", "questions"} {
+		if _, err := db.Exec(ctx, "DELETE FROM "+table+" WHERE cliente = $1", int64(c)); err != nil {
+			return err
+		}
+	}
+	// The previous release doesn't delete these rows when it erases an account.
+	for _, table := range []string{"known_numbers", "files"} {
+		if _, err := db.Exec(ctx, "DELETE FROM "+table+` WHERE cliente = $1
+			AND NOT EXISTS (SELECT 1 FROM clientes WHERE cliente = $1 AND paired)`, int64(c)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// displace deletes the data of a former device whose JID WhatsApp has given to a new one. Otherwise the save would keep
+// the former device's keys.
+func (c *Container) displace(ctx context.Context, jid types.JID) error {
+	if err := Delete(ctx, c.guard.DB, jid.String()); err != nil {
+		return err
+	}
+	_, err := c.guard.DB.Exec(ctx, "UPDATE clientes SET jid = NULL WHERE jid = $1", jid.String())
+	return err
+}
+
+// Delete deletes the data of a device.
+func Delete(ctx context.Context, db *database.Client, jid string) error {
+	if _, err := db.Exec(ctx, "DELETE FROM whatsmeow_device WHERE jid = $1", jid); err != nil {
+		return err
+	}
+	// No foreign key deletes the privacy tokens with their device.
+	if _, err := db.Exec(ctx, "DELETE FROM whatsmeow_privacy_tokens WHERE our_jid = $1", jid); err != nil {
+		return err
+	}
+	_, err := db.Exec(ctx, "DELETE FROM forgotten_devices WHERE jid = $1", jid)
+	return err
+}
+
+// DeleteDevice deletes a device with its keys. whatsmeow calls it after a logout, a ban or a failed pairing. Package
+// session prevents that and calls Forget instead, which stores the reason, too.
+func (c *Container) DeleteDevice(ctx context.Context, device *wastore.Device) error {
+	if device.ID == nil {
+		return sqlstore.ErrDeviceIDMustBeSet
+	}
+	return c.guard.Transact(ctx, func(ctx context.Context) error {
+		if err := Delete(ctx, c.guard.DB, device.ID.String()); err != nil {
+			return err
+		}
+		_, err := c.guard.DB.Exec(ctx, "UPDATE clientes SET jid = NULL WHERE cliente = $1 AND jid = $2",
+			int64(c.guard.Hold.Cliente()), device.ID.String())
+		return err
+	})
+}
+
+// clearChatState clears the caches after the timers and questions of a former device were deleted.
+func (c *Container) clearChatState() {
+	c.parts.Timers.clear()
+	c.parts.Questions.Clear()
+}
+
+// EvictPerson removes a person from the account's caches, after their rows were deleted. addresses are the person's JIDs.
+func (c *Container) EvictPerson(addresses ...string) {
+	c.parts.Timers.evict(addresses...)
+	c.parts.Questions.Evict(addresses...)
+	if s, err := c.currentStores(); err == nil {
+		s.clearCaches()
+	}
+}

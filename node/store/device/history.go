@@ -1,0 +1,126 @@
+package device
+
+import (
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"database/sql"
+	_ "embed"
+	"errors"
+	"maps"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"go.mau.fi/whatsmeow/types"
+
+	"session-manager/node/account"
+	"session-manager/node/store/contacts"
+	"session-manager/node/store/database"
+	"session-manager/node/store/fence"
+)
+
+// A phone sends its contacts and chats to a new device in pieces. A message announces each piece, which is then
+// downloaded. Until then, the announcement is kept in whatsmeow_event_buffer, whatsmeow's table of unhandled messages,
+// so that the next owner can continue. Where other rows have the hash of a ciphertext as their key, an announcement has
+// piecePrefix, followed by a byte that defines the download order.
+
+//go:embed statements/fenced/put_piece.sql
+var putPieceSQL string
+
+// History stores the progress of a device's history sync, and the names that it brings.
+type History struct {
+	container *Container
+	pending   atomic.Bool // see HasPieces
+}
+
+// PutNames stores push names by JID. It skips names that the database refuses.
+func (h *History) PutNames(ctx context.Context, names map[types.JID]string) error {
+	s, err := h.container.currentStores()
+	if err != nil {
+		return err
+	}
+	for some := range slices.Chunk(slices.SortedFunc(maps.Keys(names), compareJIDs), contacts.WriteBatchSize) {
+		if err := database.PutSkippingRejected(some, func(some []types.JID) error { return s.contacts.putNames(ctx, some, names) }); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// HasAddressBook reports whether there are contacts with a name from the phone's address book.
+func (h *History) HasAddressBook(ctx context.Context) (bool, error) {
+	s, err := h.container.currentStores()
+	if err != nil {
+		return false, err
+	}
+	return fence.Read(ctx, s.guard, func(ctx context.Context) (has bool, err error) {
+		err = s.guard.DB.QueryRow(ctx, `SELECT EXISTS (SELECT 1 FROM whatsmeow_contacts
+			WHERE our_jid = $1 AND COALESCE(NULLIF(full_name, ''), NULLIF(first_name, '')) IS NOT NULL)`, s.inner.JID).Scan(&has)
+		return has, err
+	})
+}
+
+const piecePrefix = "history of chats"
+
+// pieceKey returns the key of an announcement.
+func pieceKey(p account.Piece) []byte {
+	sum := sha256.Sum256([]byte(p.ID))
+	key := append([]byte(piecePrefix), p.Turn)
+	return append(key, sum[:sha256.Size-len(key)]...)
+}
+
+// pieceKeys returns the bounds, exclusive, of the keys of all announcements.
+func pieceKeys() (first, last []byte) {
+	rest := sha256.Size - len(piecePrefix)
+	return append([]byte(piecePrefix), make([]byte, rest)...), append([]byte(piecePrefix), bytes.Repeat([]byte{0xff}, rest)...)
+}
+
+// PutPiece stores the announcement of a piece for at most keepBuffered. Storing it again has no effect.
+func (h *History) PutPiece(ctx context.Context, p account.Piece) error {
+	s, err := h.container.currentStores()
+	if err != nil {
+		return err
+	}
+	_, err = s.guard.ExecChecked(ctx, putPieceSQL, s.inner.JID, pieceKey(p), p.Announcement, time.Now().Unix(), time.Now().UnixMilli())
+	return err
+}
+
+// NextPiece returns the announcement that follows the key after, and its own key. If after is nil, it returns the
+// first. If there is none, it returns nil.
+func (h *History) NextPiece(ctx context.Context, after []byte) (key, announcement []byte, err error) {
+	s, err := h.container.currentStores()
+	if err != nil {
+		return nil, nil, err
+	}
+	first, last := pieceKeys()
+	if after != nil {
+		first = after
+	}
+	announcement, err = fence.Read(ctx, s.guard, func(ctx context.Context) (announcement []byte, err error) {
+		err = s.guard.DB.QueryRow(ctx, `SELECT ciphertext_hash, plaintext FROM whatsmeow_event_buffer
+			WHERE our_jid = $1 AND ciphertext_hash > $2 AND ciphertext_hash < $3 AND plaintext IS NOT NULL
+			ORDER BY ciphertext_hash LIMIT 1`, s.inner.JID, first, last).Scan(&key, &announcement)
+		if errors.Is(err, sql.ErrNoRows) {
+			return nil, nil
+		}
+		return announcement, err
+	})
+	return key, announcement, err
+}
+
+// TookPiece deletes the announcement with that key, but keeps a record that it was there.
+func (h *History) TookPiece(ctx context.Context, key []byte) error {
+	s, err := h.container.currentStores()
+	if err != nil {
+		return err
+	}
+	return s.guard.Transact(ctx, func(ctx context.Context) error {
+		_, err := s.guard.DB.Exec(ctx, "UPDATE whatsmeow_event_buffer SET plaintext = NULL WHERE our_jid = $1 AND ciphertext_hash = $2",
+			s.inner.JID, key)
+		return err
+	})
+}
+
+// HasPieces reports whether pieces remained to be downloaded at the last call of Device.
+func (h *History) HasPieces() bool { return h.pending.Load() }

@@ -1,0 +1,116 @@
+package device
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	_ "embed"
+	"errors"
+	"fmt"
+
+	wastore "go.mau.fi/whatsmeow/store"
+
+	"session-manager/node/account"
+	"session-manager/node/store/contacts"
+	"session-manager/node/store/database"
+)
+
+//go:embed statements/no_device.sql
+var noDeviceSQL string
+
+// Device returns the cliente's WhatsApp device with fenced stores, or a new device to pair if there is none. It returns
+// ErrCorrupt if the device cannot be read, a *RestError if the cliente rests after a crash, a *RestrictedError if
+// WhatsApp has restricted the account, a *StoppedError if an operator has stopped it, and ErrDeleted if it is being
+// deleted.
+func (c *Container) Device(ctx context.Context) (*wastore.Device, error) {
+	if err := c.guard.Check(); err != nil {
+		return nil, err
+	}
+	if err := c.parts.Settings.BeginRead(ctx); err != nil { // the settings are read with the device
+		return nil, err
+	}
+	defer c.parts.Settings.EndRead()
+	device, extras, err := c.store.reader.read(ctx, c.guard.Hold.Cliente())
+	switch {
+	case errors.Is(err, sql.ErrNoRows):
+		return c.withoutRow(ctx)
+	case err != nil:
+		if err = c.guard.Fail(ctx, err); errors.Is(err, account.ErrCorrupt) {
+			c.parts.Log.Listen() // its events are still readable
+			err = cmp.Or(c.checkStoredDesired(ctx), err)
+		}
+		return nil, err
+	}
+	c.parts.Log.Restore(extras.lastEvent, extras.outbox)
+	c.setStatus(extras.status)
+	if err := c.parts.Settings.Restore(extras.settings); err != nil {
+		return nil, fmt.Errorf("settings of cliente %s: %w", c.guard.Hold.Cliente(), err)
+	}
+	if err := c.parts.Timers.restore(extras.timers); err != nil {
+		return nil, fmt.Errorf("timers of cliente %s: %w", c.guard.Hold.Cliente(), err)
+	}
+	if err := c.parts.Questions.Restore(extras.questions); err != nil {
+		return nil, fmt.Errorf("questions of cliente %s: %w", c.guard.Hold.Cliente(), err)
+	}
+	known := account.StoppedError{Phone: contacts.PhoneOf(device.ID.String()), LID: device.GetLID().User, Name: device.PushName}
+	if err := cmp.Or(c.checkDesired(extras.desired, known), extras.rest.err()); err != nil {
+		return nil, err
+	}
+	c.install(device, false).preKeys.uploaded.Store(int64(extras.prekeys) + 1)
+	c.setProof(extras.prekeys > 0)
+	c.history.pending.Store(extras.pieces)
+	c.mu.Lock()
+	c.shared = database.FromMicros(extras.shared)
+	c.mu.Unlock()
+	if err := c.parts.Sends.Restore(extras.open); err != nil {
+		return nil, fmt.Errorf("open sends of cliente %s: %w", c.guard.Hold.Cliente(), err)
+	}
+	return device, nil
+}
+
+// withoutRow returns a new device for a cliente that has no device row. It fails if there should be a row, or if the
+// account must not be started. The caller has begun a read of the settings.
+func (c *Container) withoutRow(ctx context.Context) (*wastore.Device, error) {
+	var jid sql.NullString
+	var why account.Restriction
+	var since int64
+	var r rest
+	var status sql.NullString
+	var want account.Desired
+	var last, settings sql.NullString
+	err := c.guard.DB.QueryRow(ctx, noDeviceSQL, int64(c.guard.Hold.Cliente())).
+		Scan(&jid, &why.Code, &why.Reason, &since, &r.left, &r.cause, &status, &want, &last, &settings)
+	if err != nil && !errors.Is(err, sql.ErrNoRows) {
+		return nil, c.guard.Fail(ctx, err)
+	}
+	c.parts.Log.Listen()
+	c.setStatus(status)
+	c.setLast(last)
+	if errors.Is(err, sql.ErrNoRows) { // settings may exist without a row in clientes
+		if _, err := c.parts.Settings.ReadLocked(ctx); err != nil {
+			return nil, err
+		}
+	} else if err := c.parts.Settings.Restore(settings); err != nil {
+		return nil, fmt.Errorf("settings of cliente %s: %w", c.guard.Hold.Cliente(), err)
+	}
+	if err := c.checkDesired(want, account.StoppedError{Phone: contacts.PhoneOf(jid.String), Unconfirmed: c.Last().Unconfirmed}); err != nil {
+		return nil, err
+	}
+	switch {
+	case why.Code != 0:
+		why.Since = database.FromMicros(since)
+		return nil, &account.RestrictedError{Restriction: why, Phone: contacts.PhoneOf(jid.String)}
+	case jid.Valid:
+		return nil, fmt.Errorf("cliente %s: device %q has no row: %w", c.guard.Hold.Cliente(), jid.String, account.ErrCorrupt)
+	case r.err() != nil:
+		return nil, r.err()
+	}
+	return c.newDevice(), nil
+}
+
+// newDevice returns a device to pair. It gets its stores when it is first saved.
+func (c *Container) newDevice() *wastore.Device {
+	device := c.inner.NewDevice()
+	device.Container = c
+	return device
+}

@@ -1,0 +1,175 @@
+package device
+
+import (
+	"context"
+	_ "embed"
+	"fmt"
+	"sync"
+	"sync/atomic"
+
+	"filippo.io/edwards25519"
+	"filippo.io/edwards25519/field"
+	"go.mau.fi/util/dbutil"
+	"go.mau.fi/util/random"
+	"go.mau.fi/whatsmeow/util/keys"
+
+	"session-manager/node/account"
+	"session-manager/node/store/database"
+	"session-manager/node/store/fence"
+)
+
+var (
+	//go:embed statements/fenced/add_prekeys.sql
+	addPreKeysSQL string
+	//go:embed statements/fenced/remove_prekey.sql
+	removePreKeySQL string
+)
+
+// preKeyStore implements whatsmeow's PreKeyStore.
+type preKeyStore struct {
+	*scope
+	mu sync.Mutex // serializes the allocation of prekey IDs
+	// uploaded is the number of uploaded prekeys plus one, as counted when the device was loaded. The first login uses
+	// it up; then it is 0.
+	uploaded atomic.Int64
+}
+
+// GetOrGenPreKeys returns count prekeys that were not uploaded yet. It stores those that it has to generate in one
+// statement: for the first login that is 812 keys.
+func (s *preKeyStore) GetOrGenPreKeys(ctx context.Context, count uint32) ([]*keys.PreKey, error) {
+	return s.withPreKeys(ctx, func() ([]*keys.PreKey, error) { return s.fillPreKeys(ctx, count) })
+}
+
+// withPreKeys runs fn, which may make prekeys, and once more if their IDs are taken. That happens if a login breaks while it stores some,
+// and they are committed after the next one has read the last ID. After an error whatsmeow would upload none until another login.
+func (s *preKeyStore) withPreKeys(ctx context.Context, fn func() ([]*keys.PreKey, error)) ([]*keys.PreKey, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	list, err := fn()
+	if err != nil && database.FaultOf(err) == database.Value {
+		list, err = fn()
+	}
+	return list, s.guard.Fail(ctx, err)
+}
+
+// fillPreKeys is GetOrGenPreKeys within withPreKeys. It returns errors untranslated.
+func (s *preKeyStore) fillPreKeys(ctx context.Context, count uint32) ([]*keys.PreKey, error) {
+	rows, err := s.guard.DB.Query(ctx, `SELECT key_id, key FROM whatsmeow_pre_keys
+		WHERE jid = $1 AND uploaded = false ORDER BY key_id LIMIT $2`, s.inner.JID, count)
+	scan := dbutil.ConvertRowFn[*keys.PreKey](func(row dbutil.Scannable) (*keys.PreKey, error) {
+		var id uint32
+		var private []byte
+		if err := row.Scan(&id, &private); err != nil {
+			return nil, err
+		}
+		if len(private) != 32 {
+			return nil, fmt.Errorf("prekey %d has %d bytes: %w", id, len(private), account.ErrCorrupt)
+		}
+		return &keys.PreKey{KeyPair: pairsOf([][32]byte{[32]byte(private)})[0], KeyID: id}, nil
+	})
+	list, err := scan.NewRowIter(rows, err).AsList()
+	if err != nil {
+		return nil, err
+	}
+	made, err := s.makePreKeys(ctx, int(count)-len(list), false)
+	return append(list, made...), err
+}
+
+// GenOnePreKey generates one prekey and marks it as uploaded, because it goes out in a retry receipt.
+func (s *preKeyStore) GenOnePreKey(ctx context.Context) (*keys.PreKey, error) {
+	made, err := s.withPreKeys(ctx, func() ([]*keys.PreKey, error) { return s.makePreKeys(ctx, 1, true) })
+	if err != nil {
+		return nil, err
+	}
+	return made[0], nil
+}
+
+// makePreKeys generates n prekeys and stores them in one statement. It runs within withPreKeys, and returns errors untranslated.
+func (s *preKeyStore) makePreKeys(ctx context.Context, n int, uploaded bool) ([]*keys.PreKey, error) {
+	if n <= 0 {
+		return nil, nil
+	}
+	var last uint32
+	err := s.guard.DB.QueryRow(ctx, "SELECT COALESCE(MAX(key_id), 0) FROM whatsmeow_pre_keys WHERE jid = $1", s.inner.JID).Scan(&last)
+	if err != nil {
+		return nil, err
+	}
+	made := make([]*keys.PreKey, n)
+	private := make([]byte, 0, 32*n) // one value, which the statement splits: 1,624 parameters would be slow
+	for i, pair := range newPairs(n) {
+		made[i] = &keys.PreKey{KeyPair: pair, KeyID: last + uint32(i) + 1}
+		private = append(private, made[i].Priv[:]...)
+	}
+	stored, err := s.guard.ExecRaw(ctx, addPreKeysSQL, s.inner.JID, int64(last)+1, private, uploaded, n)
+	if err != nil {
+		return nil, err
+	}
+	if stored != int64(n) {
+		return nil, s.guard.MarkFenced()
+	}
+	return made, nil
+}
+
+// newPairs generates n key pairs like keys.NewKeyPair, at a third of the cost.
+func newPairs(n int) []keys.KeyPair {
+	private := make([][32]byte, n)
+	for i := range private {
+		private[i] = [32]byte(random.Bytes(32))
+	}
+	return pairsOf(private)
+}
+
+// pairsOf returns the X25519 key pairs of private keys, which it clamps (RFC 7748, section 5). A public key is a
+// multiple of the base point. pairsOf computes it on the birationally equivalent Edwards curve (section 4.1), where the
+// library has a table of the base point's multiples and needs no ladder. The result is u = (Z + Y) / (Z - Y).
+// Montgomery's trick replaces all the inversions by one: the inverse of a divisor is the inverse of the product of all,
+// times the product of the others.
+func pairsOf(private [][32]byte) []keys.KeyPair {
+	pairs := make([]keys.KeyPair, len(private))
+	over, under, before := make([]field.Element, len(private)), make([]field.Element, len(private)), make([]field.Element, len(private))
+	product := new(field.Element).One()
+	for i := range private {
+		key := private[i]
+		key[0] &= 248
+		key[31] = key[31]&127 | 64
+		scalar, err := edwards25519.NewScalar().SetBytesWithClamping(key[:])
+		if err != nil {
+			panic(err) // only for a wrong length
+		}
+		_, y, z, _ := new(edwards25519.Point).ScalarBaseMult(scalar).ExtendedCoordinates()
+		over[i].Add(z, y)
+		under[i].Subtract(z, y) // 0 only for the neutral element, which no clamped scalar yields
+		before[i].Set(product)
+		product.Multiply(product, &under[i])
+		pairs[i].Priv = &key
+	}
+	inverse := new(field.Element).Invert(product)
+	for i := len(private) - 1; i >= 0; i-- {
+		u := before[i].Multiply(&before[i], inverse)
+		inverse.Multiply(inverse, &under[i])
+		public := [32]byte(u.Multiply(u, &over[i]).Bytes())
+		pairs[i].Pub = &public
+	}
+	return pairs
+}
+
+func (s *preKeyStore) MarkPreKeysAsUploaded(ctx context.Context, upToID uint32) error {
+	return s.guard.Transact(ctx, func(ctx context.Context) error { return s.inner.MarkPreKeysAsUploaded(ctx, upToID) })
+}
+
+func (s *preKeyStore) GetPreKey(ctx context.Context, id uint32) (*keys.PreKey, error) {
+	return fence.Read(ctx, s.guard, func(ctx context.Context) (*keys.PreKey, error) { return s.inner.GetPreKey(ctx, id) })
+}
+
+func (s *preKeyStore) UploadedPreKeyCount(ctx context.Context) (int, error) {
+	if counted := s.uploaded.Swap(0); counted > 0 {
+		return int(counted) - 1, nil
+	}
+	return fence.Read(ctx, s.guard, s.inner.UploadedPreKeyCount)
+}
+
+// RemovePreKey deletes a used prekey.
+func (s *preKeyStore) RemovePreKey(ctx context.Context, id uint32) error {
+	_, err := s.guard.ExecChecked(ctx, removePreKeySQL, s.inner.JID, int64(id))
+	return err
+}

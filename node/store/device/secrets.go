@@ -1,0 +1,128 @@
+package device
+
+import (
+	"context"
+	_ "embed"
+	"slices"
+	"sync"
+
+	wastore "go.mau.fi/whatsmeow/store"
+	"go.mau.fi/whatsmeow/types"
+
+	"session-manager/node/store/contacts"
+	"session-manager/node/store/database"
+	"session-manager/node/store/fence"
+)
+
+// Each message has a secret, which decrypts later votes, reactions and edits. On SQLite, the secret of a received message is stored with
+// its event, so both wait for one commit. If there is no event, it is stored before whatsmeow acknowledges the message. A crash before that
+// loses nothing: WhatsApp redelivers the message, and the buffer of decrypted messages has the secret.
+
+//go:embed statements/fenced/put_message_secret.sql
+var putMessageSecretSQL string
+
+// secretStore implements whatsmeow's MsgSecretStore.
+type secretStore struct{ *scope }
+
+func (s *secretStore) GetMessageSecret(
+	ctx context.Context, chat, sender types.JID, id types.MessageID,
+) (secret []byte, realSender types.JID, err error) {
+	if err := s.container.inbox.storeSecrets(ctx); err != nil {
+		return nil, types.EmptyJID, err
+	}
+	secret, err = fence.Read(ctx, s.guard, func(ctx context.Context) (secret []byte, err error) {
+		secret, realSender, err = s.inner.GetMessageSecret(ctx, chat, sender, id)
+		return secret, err
+	})
+	return secret, realSender, err
+}
+
+// PutMessageSecrets stores the secrets of messages. It never replaces existing ones.
+func (s *secretStore) PutMessageSecrets(ctx context.Context, inserts []wastore.MessageSecretInsert) error {
+	for some := range slices.Chunk(inserts, contacts.WriteBatchSize) {
+		err := database.PutSkippingRejected(some, func(some []wastore.MessageSecretInsert) error {
+			chats, senders, ids, secrets := make([]string, len(some)), make([]string, len(some)), make([]string, len(some)),
+				make([][]byte, len(some))
+			for i, m := range some {
+				chats[i], senders[i], ids[i], secrets[i] = m.Chat.ToNonAD().String(), m.Sender.ToNonAD().String(), m.ID, m.Secret
+			}
+			return s.guard.Transact(ctx, func(ctx context.Context) error {
+				_, err := s.guard.DB.Exec(database.Typed(ctx), `INSERT INTO whatsmeow_message_secrets (our_jid, chat_jid, sender_jid, message_id, key)
+					SELECT $1::text, chat, sender, id, secret FROM unnest($2::text[], $3::text[], $4::text[], $5::bytea[]) AS v (chat, sender, id, secret)
+					WHERE true ON CONFLICT (our_jid, chat_jid, sender_jid, message_id) DO NOTHING`, s.inner.JID, chats, senders, ids, secrets)
+				return err
+			})
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// secrets holds the secrets of received messages that aren't stored yet.
+type secrets struct {
+	mu      sync.Mutex
+	waiting []messageSecret
+}
+
+type messageSecret struct {
+	message types.MessageID
+	args    []any // of put_message_secret.sql
+}
+
+func (s *secrets) add(more ...messageSecret) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.waiting = append(s.waiting, more...)
+}
+
+// take removes the secrets of a message and returns them; those of all messages if id is "".
+func (s *secrets) take(id types.MessageID) (taken []messageSecret) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.waiting = slices.DeleteFunc(s.waiting, func(m messageSecret) bool {
+		if id != "" && m.message != id {
+			return false
+		}
+		taken = append(taken, m)
+		return true
+	})
+	return taken
+}
+
+// PutMessageSecret stores the secret of a message. It never replaces an existing one.
+func (s *secretStore) PutMessageSecret(ctx context.Context, chat, sender types.JID, id types.MessageID, secret []byte) error {
+	keep := keepSecrets
+	if sendingOf(ctx) != nil { // a poll: package session derives the secrets of other sent messages
+		keep = PollSecretTTL
+	}
+	m := messageSecret{id, []any{s.inner.JID, chat.ToNonAD().String(), sender.ToNonAD().String(), id, secret, keep.Microseconds()}}
+	// whatsmeow acknowledges messages of channels and bots without telling the store before.
+	if s.guard.DB.HasWritableCTEs() || sendingOf(ctx) != nil || !fence.HasFailureHandler(ctx) ||
+		chat.Server == types.NewsletterServer || sender.IsBot() {
+		return s.container.inbox.putSecrets(ctx, []messageSecret{m})
+	}
+	s.container.inbox.secrets.add(m)
+	return s.guard.Check()
+}
+
+// putSecrets stores secrets. It skips those that the database refuses.
+func (ib *Inbox) putSecrets(ctx context.Context, list []messageSecret) error {
+	for _, m := range list {
+		if _, err := ib.guard.ExecChecked(ctx, putMessageSecretSQL, m.args...); database.IgnoreRejected(err) != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// storeSecrets stores the secrets that weren't stored with an event.
+func (ib *Inbox) storeSecrets(ctx context.Context) error {
+	list := ib.secrets.take("")
+	err := ib.putSecrets(ctx, list)
+	if err != nil {
+		ib.secrets.add(list...)
+	}
+	return err
+}

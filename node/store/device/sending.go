@@ -1,0 +1,235 @@
+package device
+
+import (
+	"cmp"
+	"context"
+	_ "embed"
+	"errors"
+	"maps"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"session-manager/node/account"
+	"session-manager/node/store/database"
+	"session-manager/node/store/eventlog"
+)
+
+// This file covers a message from loading its ratchets until everything is stored. Only then does its frame leave.
+
+//go:embed statements/fenced/send.sql
+var sendSQL string
+
+// sending is one message that whatsmeow is sending. It travels in the context, from which the account's stores read it.
+// The message holds the turn from loading its ratchets until they are stored. One statement stores them, reserves the
+// send under its key, and keeps the message for retry receipts, all before the frame leaves.
+type sending struct {
+	send    account.Send
+	reserve bool // store the send too: as far as we know, its key is unused
+	cancel  context.CancelCauseFunc
+
+	mu        sync.Mutex // guards what follows; never held during a statement
+	turn      *ratchets  // the ratchets whose turn it holds, or nil
+	event     *outgoing
+	addresses []string
+	duplicate bool
+}
+
+type sendingKey struct{}
+
+func sendingOf(ctx context.Context) *sending {
+	s, _ := ctx.Value(sendingKey{}).(*sending)
+	return s
+}
+
+// Sending returns a context for whatsmeow to send one message, which send describes. If reserve is true, the send is
+// stored under its key, together with the message's ratchets.
+//
+// The caller must call ended when whatsmeow has returned. ended returns the Signal addresses ("user:device") for which
+// ratchets were stored. If there are none, either no frame left or only one that nobody can read. duplicate is true if a
+// send was already stored under the key; then this message has failed. A message to a person also fails if it could not
+// be encrypted for any device.
+func (*Container) Sending(
+	ctx context.Context, send account.Send, reserve bool,
+) (_ context.Context, ended func() (addresses []string, duplicate bool)) {
+	s := &sending{send: send, reserve: reserve}
+	ctx, s.cancel = context.WithCancelCause(ctx)
+	return context.WithValue(ctx, sendingKey{}, s), func() ([]string, bool) {
+		s.cancel(nil)
+		s.give()
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		return s.addresses, s.duplicate
+	}
+}
+
+// errNoRecipient means that no device could be encrypted for.
+var errNoRecipient = errors.New("the message could be encrypted for no device")
+
+// check cancels a message that loaded its ratchets but stored none: it could not be encrypted for any device. whatsmeow
+// would carry on and send a frame that nobody can read.
+func (s *sending) check() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.turn != nil {
+		s.cancel(errNoRecipient)
+	}
+}
+
+// take waits for the turn, unless the message holds it already.
+func (s *sending) take(ctx context.Context, r *ratchets) error {
+	s.mu.Lock()
+	has := s.turn != nil
+	s.mu.Unlock()
+	if has {
+		return nil
+	}
+	if err := r.take(ctx); err != nil {
+		return err
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.turn = r
+	return nil
+}
+
+func (s *sending) give() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.turn != nil {
+		s.turn.give()
+		s.turn = nil
+	}
+}
+
+func (s *sending) hasTurn() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.turn != nil
+}
+
+// PutManySessions stores the ratchets of a message and, for a send, the send itself.
+func (s *sessionStore) PutManySessions(ctx context.Context, sessions map[string][]byte) error {
+	if len(sessions) == 0 {
+		return nil
+	}
+	sending := sendingOf(ctx)
+	if sending == nil {
+		return s.step(ctx, func(ctx context.Context) error { return s.putSessions(ctx, sessions) })
+	}
+	defer sending.give()
+	return s.step(ctx, func(ctx context.Context) error {
+		err := s.putSending(ctx, sending, sessions)
+		sending.mu.Lock()
+		defer sending.mu.Unlock()
+		if err != nil {
+			s.ratchets.forget() // they may or may not be stored
+			sending.duplicate = errors.Is(err, eventlog.ErrKeyTaken)
+			return err
+		}
+		sending.reserve = false
+		if sending.event != nil {
+			s.stores.buffer.countText(sending.event.plaintext)
+		}
+		sending.addresses = append(sending.addresses, slices.Sorted(maps.Keys(sessions))...)
+		return nil
+	})
+}
+
+// putSending stores the ratchets of a send. If the send must be reserved, it stores that and its event, too.
+func (s *sessionStore) putSending(ctx context.Context, sending *sending, sessions map[string][]byte) (err error) {
+	put := s.putInGroup
+	if s.guard.DB.HasWritableCTEs() {
+		put = s.putAtOnce
+	}
+	if sending.reserve && sending.send.Event != "" {
+		e := account.Event{Name: cmp.Or(sending.send.EventName, account.EventSent), At: time.Now(), Payload: []byte(sending.send.Event)}
+		_, err = s.container.parts.Log.Append(ctx, e, func(ctx context.Context, e account.Event) (bool, error) {
+			return put(ctx, sending, sessions, &e)
+		})
+	} else if _, err = put(ctx, sending, sessions, nil); !errors.Is(err, eventlog.ErrKeyTaken) {
+		err = s.guard.Fail(ctx, err)
+	}
+	if err != nil {
+		return err
+	}
+	s.cacheRatchets(sessions)
+	return s.container.parts.Questions.RecordSend(ctx, &sending.send)
+}
+
+// putAtOnce stores everything in one statement, for a database that can write to several tables in one. event may be
+// nil; putAtOnce reports whether it was stored. It returns errors untranslated.
+func (s *sessionStore) putAtOnce(ctx context.Context, sending *sending, sessions map[string][]byte, event *account.Event) (bool, error) {
+	addresses, list := sortedRatchets(sessions)
+	var chat, id, format any // NULL if there is no text to keep
+	var text []byte
+	if e := sending.event; e != nil {
+		chat, id, format, text = e.chat, e.id, e.format, e.plaintext
+	}
+	now := time.Now()
+	if event != nil {
+		now = event.At
+	}
+	args := []any{s.inner.JID, addresses, list, sending.reserve, sending.send.Key, sending.send.MessageID, sending.send.BodyHash[:],
+		database.Micros(now), chat, id, format, text, now.UnixMilli()}
+	if event != nil {
+		args = append(args, event.Sequence, event.ID, string(event.Payload), event.Node, event.Name)
+	} else {
+		args = append(args, nil, nil, nil, nil, nil)
+	}
+	n, err := s.guard.ExecRaw(ctx, sendSQL, args...)
+	switch {
+	case err != nil:
+		return false, err
+	case n >= int64(len(sessions)):
+		return n > int64(len(sessions)), nil
+	case !sending.reserve:
+		return false, s.guard.MarkFenced()
+	}
+	return false, cmp.Or(s.guard.CheckFence(ctx), eventlog.ErrKeyTaken)
+}
+
+// putInGroup is putAtOnce for the other databases. It uses a transaction.
+func (s *sessionStore) putInGroup(ctx context.Context, sending *sending, sessions map[string][]byte, event *account.Event) (bool, error) {
+	var added atomic.Int64 // atomic, because the job may still run after ctx has ended
+	err := s.guard.RunInGroup(ctx, func(ctx context.Context) error {
+		if sending.reserve {
+			n, err := s.container.parts.Sends.Reserve(ctx, &sending.send)
+			if err != nil {
+				return err
+			}
+			if n == 0 {
+				return cmp.Or(s.guard.CheckFence(ctx), eventlog.ErrKeyTaken)
+			}
+		}
+		if event != nil {
+			n, err := s.container.parts.Log.Insert(ctx, *event, eventlog.SentIdentity(sending.send.MessageID))
+			if err != nil {
+				return err
+			}
+			added.Store(n)
+		}
+		if e := sending.event; e != nil {
+			if _, err := s.guard.ExecRaw(ctx, keepTextSQL, s.inner.JID, e.chat, e.id, e.format, e.plaintext, time.Now().UnixMilli()); err != nil {
+				return err
+			}
+		}
+		addresses, list := sortedRatchets(sessions)
+		n, err := s.guard.ExecRaw(ctx, putRatchetsSQL, s.inner.JID, addresses, list)
+		if err == nil && n != int64(len(sessions)) {
+			err = s.guard.MarkFenced()
+		}
+		return err
+	})
+	return added.Load() > 0, err
+}
+
+// sortedRatchets returns ratchets and their addresses, sorted by address so that statements lock rows in the same order.
+func sortedRatchets(sessions map[string][]byte) (addresses []string, ratchets [][]byte) {
+	addresses = slices.Sorted(maps.Keys(sessions))
+	for _, address := range addresses {
+		ratchets = append(ratchets, sessions[address])
+	}
+	return addresses, ratchets
+}

@@ -1,0 +1,113 @@
+package device
+
+import (
+	"context"
+	_ "embed"
+	"encoding/json"
+	"sync"
+
+	"session-manager/node/account"
+	"session-manager/node/store/database"
+	"session-manager/node/store/fence"
+)
+
+// Each send needs the disappearing-message timer of its chat, so an account's timers are read with its device and
+// cached.
+
+//go:embed statements/fenced/put_timer.sql
+var putTimerSQL string
+
+// Timers stores and caches the disappearing-message timers of one account's chats.
+type Timers struct {
+	guard *fence.Guard
+
+	mu     sync.Mutex               // guards timers
+	timers map[string]account.Timer // by chat
+}
+
+// NewTimers returns the timers of guard's account. The cache is empty until the device is loaded.
+func NewTimers(guard *fence.Guard) *Timers { return &Timers{guard: guard} }
+
+// evict removes the timers of these chats from the cache, after their rows were deleted.
+func (ts *Timers) evict(chats ...string) {
+	ts.mu.Lock()
+	defer ts.mu.Unlock()
+	for _, chat := range chats {
+		delete(ts.timers, chat)
+	}
+}
+
+// clear empties the cache, after all rows of the account were deleted.
+func (ts *Timers) clear() {
+	ts.mu.Lock()
+	defer ts.mu.Unlock()
+	ts.timers = nil
+}
+
+// MaxTimers is the maximum number of timers cached per account, some 100 bytes each. The most recently set ones are
+// kept.
+const MaxTimers = 2000
+
+// Timer returns the timer of a chat, given all its addresses. If several have one, the latest counts. It returns the
+// zero Timer if none is known.
+func (ts *Timers) Timer(chat ...string) (latest account.Timer) {
+	ts.mu.Lock()
+	defer ts.mu.Unlock()
+	for _, address := range chat {
+		if t := ts.timers[address]; t.SetAt.After(latest.SetAt) {
+			latest = t
+		}
+	}
+	return latest
+}
+
+// PutTimer stores the timer of a chat, unless a later one is stored. It fails with ErrValueRefused or
+// ErrStoreUnavailable.
+func (ts *Timers) PutTimer(ctx context.Context, chat string, t account.Timer) error {
+	if _, err := ts.guard.ExecChecked(ctx, putTimerSQL, chat, int64(t.Seconds), database.Micros(t.SetAt)); err != nil {
+		return err
+	}
+	ts.mu.Lock()
+	defer ts.mu.Unlock()
+	if t.SetAt.Before(ts.timers[chat].SetAt) {
+		return nil
+	}
+	if ts.timers == nil {
+		ts.timers = make(map[string]account.Timer)
+	}
+	ts.timers[chat] = t
+	if len(ts.timers) > MaxTimers {
+		oldest, since := chat, t.SetAt
+		for address, other := range ts.timers {
+			if other.SetAt.Before(since) {
+				oldest, since = address, other.SetAt
+			}
+		}
+		delete(ts.timers, oldest)
+	}
+	return nil
+}
+
+// restore keeps the timers that were read with the device, as JSON.
+func (ts *Timers) restore(found []byte) error {
+	var rows [][3]any
+	if len(found) > 0 {
+		if err := json.Unmarshal(found, &rows); err != nil {
+			return err
+		}
+	}
+	var timers map[string]account.Timer
+	if len(rows) > 0 {
+		timers = make(map[string]account.Timer, len(rows))
+	}
+	for _, row := range rows {
+		chat, _ := row[0].(string)
+		seconds, _ := row[1].(float64)
+		at, _ := row[2].(float64) // exact up to the year 2255
+		timers[chat] = account.Timer{Seconds: uint32(seconds), SetAt: database.FromMicros(int64(at))}
+	}
+	ts.mu.Lock()
+	defer ts.mu.Unlock()
+	ts.timers = timers
+	return nil
+}

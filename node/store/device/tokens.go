@@ -1,0 +1,100 @@
+package device
+
+import (
+	"context"
+	_ "embed"
+	"sync"
+	"time"
+
+	wastore "go.mau.fi/whatsmeow/store"
+	"go.mau.fi/whatsmeow/types"
+
+	"session-manager/node/store/database"
+	"session-manager/node/store/fence"
+)
+
+//go:embed statements/fenced/prune_privacy_tokens.sql
+var prunePrivacyTokensSQL string
+
+// tokenStore implements whatsmeow's PrivacyTokenStore and NCTSaltStore.
+type tokenStore struct {
+	*scope
+	byUser database.Cache[types.JID, *wastore.PrivacyToken]
+	salt   database.Cache[struct{}, *[]byte]
+
+	mu      sync.Mutex // guards pruneAt
+	pruneAt time.Time  // when expired privacy tokens are next deleted
+}
+
+// GetPrivacyToken returns the privacy token of a user. whatsmeow calls it for each message to a person, at the latest
+// between encrypting the message and sending it.
+func (s *tokenStore) GetPrivacyToken(ctx context.Context, user types.JID) (*wastore.PrivacyToken, error) {
+	if sending := sendingOf(ctx); sending != nil {
+		sending.check()
+	}
+	if token, ok := s.byUser.Get(user.ToNonAD()); ok {
+		return token, s.guard.Check()
+	}
+	generation := s.byUser.Generation()
+	token, err := fence.Read(ctx, s.guard, func(ctx context.Context) (*wastore.PrivacyToken, error) {
+		return s.inner.GetPrivacyToken(ctx, user)
+	})
+	if err == nil {
+		s.byUser.PutIfCurrent(generation, user.ToNonAD(), token)
+	}
+	return token, err
+}
+
+// GetNCTSalt returns the account's salt. whatsmeow calls it for each send without a privacy token.
+func (s *tokenStore) GetNCTSalt(ctx context.Context) ([]byte, error) {
+	if salt, ok := s.salt.Get(struct{}{}); ok {
+		return *salt, s.guard.Check()
+	}
+	generation := s.salt.Generation()
+	salt, err := fence.Read(ctx, s.guard, s.inner.GetNCTSalt)
+	if err == nil {
+		s.salt.PutIfCurrent(generation, struct{}{}, &salt)
+	}
+	return salt, err
+}
+
+func (s *tokenStore) PutPrivacyTokens(ctx context.Context, tokens ...wastore.PrivacyToken) error {
+	defer s.byUser.Clear()
+	return database.PutSkippingRejected(tokens, func(some []wastore.PrivacyToken) error {
+		return s.guard.Transact(ctx, func(ctx context.Context) error { return s.inner.PutPrivacyTokens(ctx, some...) })
+	})
+}
+
+func (s *tokenStore) PutNCTSalt(ctx context.Context, salt []byte) error {
+	defer s.salt.Clear()
+	return s.guard.Transact(ctx, func(ctx context.Context) error { return s.inner.PutNCTSalt(ctx, salt) })
+}
+
+func (s *tokenStore) DeleteNCTSalt(ctx context.Context) error {
+	defer s.salt.Clear()
+	return s.guard.Transact(ctx, s.inner.DeleteNCTSalt)
+}
+
+// DeleteExpiredPrivacyTokens deletes expired tokens every sweepEvery, and otherwise does nothing. whatsmeow calls it
+// with each login, and there may be thousands of logins at once.
+func (s *tokenStore) DeleteExpiredPrivacyTokens(ctx context.Context, cutoff time.Time) (n int64, err error) {
+	if !s.due(&s.pruneAt) {
+		return 0, s.guard.Check()
+	}
+	defer s.byUser.Clear()
+	return s.guard.ExecChecked(ctx, prunePrivacyTokensSQL, s.inner.JID, cutoff.Unix())
+}
+
+// due reports whether the time at has come, and if so, sets the next one.
+func (s *tokenStore) due(at *time.Time) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	now := time.Now()
+	if now.Before(*at) {
+		return false
+	}
+	*at = now.Add(s.container.store.PruneInterval)
+	return true
+}
+
+const sweepEvery = 12 * time.Hour

@@ -1,0 +1,24 @@
+// Package store opens the database that all nodes share, in Postgres or SQLite. The database holds each account's
+// credentials, ratchets and events. It also enforces what etcd decides: a write of an account's state commits only if
+// the account's fence still holds the writer's token (see package ownership).
+//
+// This package only migrates the schema and connects the parts. Store has the parts that any node may use, and Account
+// those that belong to one ownership of one account. Each part is a type in one of these packages, which import only
+// those listed before them:
+//
+//   - database: connections, error classes, and the differences between Postgres and SQLite
+//   - fence: fences, heartbeats, and the Guard through which an owner writes
+//   - contacts: the people an account knows, and their phone numbers and LIDs
+//   - settings: the settings of accounts
+//   - eventlog: events, receipts, sends and files
+//   - device: the WhatsApp device, and whatsmeow's stores
+//   - purge: deletion of accounts, people and expired rows
+//   - webhooks: webhooks, their cursors and dead letters
+//   - dump: backups, imports and exports
+//   - admin: the list of accounts, API keys, the audit log and quarantines
+//
+// Statements are written for Postgres. Those that enforce a guarantee or are longer than a few lines have a file in
+// their package's statements directory, which documents their parameters. An owner's single-statement writes are in
+// statements/fenced. The tests of this package check the statements of all packages, and testdata/sqlite.golden shows
+// their translation for SQLite.
+package store

@@ -1,0 +1,146 @@
+package dump
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/url"
+	"os"
+	"strings"
+
+	"go.mau.fi/util/dbutil"
+	"go.mau.fi/util/random"
+
+	"session-manager/node/ownership"
+	"session-manager/node/store/database"
+	"session-manager/node/store/fence"
+)
+
+// An old copy of the store must not be used like the store itself: its ratchets were stepped since, so its accounts
+// would encrypt with keys that were used already. Nodes recognize an old copy by its counter, which is behind etcd's,
+// or by the mark that Backup leaves in it (protocol rule 1).
+
+// Backups makes backups of the store, recognizes copies of it, and takes a restored one into use.
+type Backups struct {
+	db       *database.Client
+	identity *fence.IdentityStore
+}
+
+// NewBackups returns a Backups for db.
+func NewBackups(db *database.Client, identity *fence.IdentityStore) *Backups {
+	return &Backups{db: db, identity: identity}
+}
+
+// AcceptBackup prepares a store that was restored from a backup for use, and starts a new generation of the cluster.
+// Accounts lose their Signal sessions and sender keys, and continue with new ones. They stay linked.
+func (b *Backups) AcceptBackup(ctx context.Context) (id ownership.Identity, err error) {
+	err = b.db.DoTxn(ctx, nil, func(ctx context.Context) error {
+		if id, err = b.identity.NewGeneration(ctx); err != nil {
+			return err
+		}
+		for _, statement := range []string{
+			"UPDATE birth SET backup = 'accepted' WHERE id = 1",
+			"UPDATE fences SET generation = (SELECT generation FROM birth), revision = 0", // ends sessions that still run
+			"DELETE FROM whatsmeow_sessions",
+			"DELETE FROM whatsmeow_sender_keys",
+		} {
+			if _, err := b.db.Exec(ctx, statement); err != nil {
+				return b.db.WrapError(err)
+			}
+		}
+		return b.db.WrapError(b.skipPreKeys(ctx))
+	})
+	if err != nil {
+		return id, err
+	}
+	return id, b.recordFile(ctx) // otherwise a single node would take the restored file for a copy and reset it again
+}
+
+const (
+	// SkippedPreKeys is the number of prekey IDs to skip. An account uses up some 50 a day, and more if it gets many
+	// messages that it can't decrypt.
+	SkippedPreKeys = 1 << 16
+	// lastPreKey is the highest ID: it has 24 bits.
+	lastPreKey = 1<<24 - 1
+)
+
+// skipPreKeys makes the next prekeys of all devices have IDs that weren't used since the backup was made. Those that
+// WhatsApp had by then are kept, because it may still hand them out.
+func (b *Backups) skipPreKeys(ctx context.Context) error {
+	type device struct {
+		jid  string
+		last int64
+	}
+	rows, err := b.db.Query(ctx, `SELECT d.jid, COALESCE(MAX(k.key_id), 0) FROM whatsmeow_device d
+		LEFT JOIN whatsmeow_pre_keys k ON k.jid = d.jid GROUP BY d.jid`)
+	devices, err := dbutil.ConvertRowFn[device](func(row dbutil.Scannable) (d device, err error) {
+		return d, row.Scan(&d.jid, &d.last)
+	}).NewRowIter(rows, err).AsList()
+	if err != nil {
+		return err
+	}
+	if _, err := b.db.Exec(ctx, "DELETE FROM whatsmeow_pre_keys WHERE uploaded = false"); err != nil {
+		return err
+	}
+	for _, d := range devices {
+		next := min(d.last+SkippedPreKeys, (d.last+lastPreKey)/2)
+		if _, err := b.db.Exec(ctx, "INSERT INTO whatsmeow_pre_keys (jid, key_id, key, uploaded) VALUES ($1, $2, $3, false)",
+			d.jid, next, random.Bytes(32)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// marking returns the statement that marks a copy of the store as a backup. Its tables are in schema.
+func marking(schema string) string { return "UPDATE " + schema + ".birth SET backup = 'made';" }
+
+// Backup writes a consistent copy of a store in SQLite to a new file, and marks it as a backup. Nodes may keep running.
+func (b *Backups) Backup(ctx context.Context, file string) (err error) {
+	if _, err := os.Lstat(file); err == nil {
+		return fmt.Errorf("%s exists: name a new file", file)
+	}
+	part := file + ".part"
+	defer func() {
+		if err != nil {
+			_ = os.Remove(part)
+		}
+	}()
+	f, err := os.OpenFile(part, os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600) // SQLite keeps the permissions of an empty file
+	if err != nil {
+		return err
+	}
+	if err := f.Close(); err != nil {
+		return err
+	}
+	if _, err := b.db.Exec(ctx, "VACUUM INTO $1", part); err != nil {
+		return b.db.WrapError(err)
+	}
+	backup, err := database.Open(ctx, database.Config{URL: "sqlite:" + part})
+	if err != nil {
+		return err
+	}
+	_, err = backup.ExecContext(ctx, marking("main"))
+	if err = errors.Join(err, backup.Close()); err != nil {
+		return err
+	}
+	return os.Rename(part, file)
+}
+
+// DumpCommand returns the shell command that does what Backup does, for a store in Postgres. It has no password.
+func (b *Backups) DumpCommand(ctx context.Context, file string) (string, error) {
+	var schema string
+	if err := b.db.QueryRow(ctx, "SELECT quote_ident(current_schema())").Scan(&schema); err != nil {
+		return "", b.db.WrapError(err)
+	}
+	u, err := url.Parse(b.db.Pool.Address)
+	if err != nil {
+		return "", err
+	}
+	u.User = url.User(u.User.Username())
+	file = quoted(file)
+	return fmt.Sprintf("pg_dump --no-owner --file=%s %s && echo %s >> %s", file, quoted(u.String()), quoted(marking(schema)), file), nil
+}
+
+// quoted returns a word as a shell reads it.
+func quoted(word string) string { return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'" }

@@ -1,0 +1,145 @@
+package dump
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+
+	"session-manager/node/account"
+	"session-manager/node/importexport"
+	"session-manager/node/store/contacts"
+	"session-manager/node/store/database"
+	"session-manager/node/store/purge"
+)
+
+// Exporter hands accounts over to another gateway. It implements importexport.ExportStore.
+type Exporter struct {
+	transfer
+	contacts *contacts.Directory
+}
+
+// NewExporter returns an Exporter for db.
+func NewExporter(db *database.Client, directory *contacts.Directory) *Exporter {
+	return &Exporter{transfer{db}, directory}
+}
+
+// FindExport returns the account of a cliente, for an export. stage is importexport.Exporting or importexport.Exported if an earlier
+// command has come so far, and importexport.Here otherwise.
+func (ex *Exporter) FindExport(ctx context.Context, m importexport.Move) (found importexport.Move, stage importexport.Stage, err error) {
+	found = m
+	earlier, stage, err := ex.findMove(ctx, "cliente = $1 AND stage IN ('exporting', 'exported')", int64(m.Cliente))
+	if err != nil {
+		return m, "", err
+	}
+	if stage == importexport.Exporting {
+		found.JID = earlier.JID
+		if earlier.Place != m.Place {
+			return m, "", importexport.Refuse("cliente %s is being exported to %s: repeat that command first", m.Cliente, earlier.Place)
+		}
+		return found, stage, nil
+	}
+	var jid sql.NullString
+	err = ex.db.QueryRow(ctx, "SELECT jid FROM clientes WHERE cliente = $1", int64(m.Cliente)).Scan(&jid)
+	switch {
+	case err != nil && !errors.Is(err, sql.ErrNoRows):
+		return m, "", ex.db.WrapError(err)
+	case !jid.Valid && stage == importexport.Exported && earlier.Place == m.Place:
+		found.JID = earlier.JID
+		return found, stage, nil
+	case !jid.Valid:
+		return m, "", importexport.Refuse("cliente %s is not paired", m.Cliente)
+	}
+	if err := found.JID.Scan(jid.String); err != nil {
+		return m, "", err
+	}
+	err = ex.moving(ctx, found, func(_ context.Context, now standing) error {
+		if err := now.checkExport(found); err != nil {
+			return err
+		}
+		return errLook
+	})
+	if !errors.Is(err, errLook) {
+		return m, "", err
+	}
+	return found, importexport.Here, nil
+}
+
+// BeginExport takes the account from its cliente, so that nothing can start it. Its rows stay.
+func (ex *Exporter) BeginExport(ctx context.Context, m importexport.Move) error {
+	return ex.moving(ctx, m, func(ctx context.Context, now standing) error {
+		if err := now.checkExport(m); err != nil {
+			return err
+		}
+		if _, err := ex.fenceOff(ctx, m.Cliente, now); err != nil {
+			return err
+		}
+		if err := ex.putMove(ctx, m, importexport.Exporting); err != nil {
+			return err
+		}
+		_, err := ex.db.Exec(ctx, "UPDATE clientes SET jid = NULL WHERE cliente = $1", int64(m.Cliente))
+		return err
+	})
+}
+
+// CheckExport returns an error if another command has taken over the export.
+func (ex *Exporter) CheckExport(ctx context.Context, m importexport.Move) error {
+	return ex.moving(ctx, m, func(ctx context.Context, _ standing) error {
+		return ex.advance(ctx, m, "UPDATE portings SET run = run WHERE jid = $1 AND run = $2 AND stage = 'exporting'")
+	})
+}
+
+// checkExport returns why an export is refused, or nil. A stopped account keeps its owner, so only the reported state shows that its
+// session has ended.
+func (now standing) checkExport(m importexport.Move) error {
+	switch {
+	case now.stage == importexport.Exporting && now.target == m.Cliente:
+		return nil
+	case now.device != m.JID.String():
+		return importexport.Refuse("cliente %s is not paired as %s any more", m.Cliente, m.JID)
+	case now.desired != account.Stopped:
+		return importexport.Refuse("cliente %s is running: stop it first (POST /session/stop)", m.Cliente)
+	case now.reporter == now.process && now.reporter != "" && (!now.session.Stopped || now.session.State != account.NotInitialized):
+		return importexport.Refuse("the session of cliente %s at node %s has not ended yet: try again in a moment. If that node is gone, "+
+			"repeat POST /session/stop", m.Cliente, now.node)
+	}
+	return nil
+}
+
+// EndExport forgets the account, as a logout does. WhatsApp isn't told, so the device stays linked.
+func (ex *Exporter) EndExport(ctx context.Context, m importexport.Move) error {
+	device := sql.NullString{String: m.JID.String(), Valid: true}
+	err := ex.moving(ctx, m, func(ctx context.Context, now standing) error {
+		if now.stage != importexport.Exporting {
+			return nil // a repetition
+		}
+		if _, err := ex.db.Exec(ctx, "UPDATE portings SET stage = 'exported' WHERE jid = $1", m.JID.String()); err != nil {
+			return err
+		}
+		if _, err := ex.db.Exec(ctx, "DELETE FROM states WHERE cliente = $1", int64(m.Cliente)); err != nil {
+			return err
+		}
+		return purge.MarkDeviceDeleted(ctx, ex.db, device)
+	})
+	if err == nil {
+		purge.DeleteDeviceBriefly(ctx, ex.db, device)
+	}
+	return err
+}
+
+// UndoExport gives the account back to its cliente, still stopped, unless another command has taken over the export.
+func (ex *Exporter) UndoExport(ctx context.Context, m importexport.Move) error {
+	return ex.moving(ctx, m, func(ctx context.Context, now standing) error {
+		if now.stage != importexport.Exporting || now.device != "" {
+			return nil
+		}
+		// End a session that was started meanwhile. It shows a QR code, and a scan would link another device to the cliente.
+		if _, err := ex.fenceOff(ctx, m.Cliente, now); err != nil {
+			return err
+		}
+		if err := ex.advance(ctx, m, "DELETE FROM portings WHERE jid = $1 AND run = $2"); err != nil {
+			return err
+		}
+		_, err := ex.db.Exec(ctx, "UPDATE clientes SET jid = $2 WHERE cliente = $1", int64(m.Cliente), m.JID.String())
+		return err
+	})
+}

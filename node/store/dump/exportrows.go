@@ -1,0 +1,108 @@
+package dump
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"go.mau.fi/whatsmeow/types"
+
+	"session-manager/node/account"
+	"session-manager/node/importexport"
+)
+
+// ReadRows calls put with all rows of an account, in pieces, each table after those that it refers to. It reads outside of a transaction,
+// because Postgres ends one that waits for the other gateway's database. Nobody writes the rows meanwhile.
+func (ex *Exporter) ReadRows(ctx context.Context, m importexport.Move, put func(importexport.Rows) error) error {
+	for _, t := range importexport.Tables {
+		var err error
+		if t.Name == importexport.LIDMap {
+			err = ex.readPairs(ctx, m, t, put)
+		} else {
+			err = ex.readTable(ctx, m, t, put)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (ex *Exporter) readTable(ctx context.Context, m importexport.Move, t importexport.Table, put func(importexport.Rows) error) error {
+	columns := strings.Join(t.Columns, ", ")
+	key := t.Key[1:] // the first one is the owner
+	page := fmt.Sprintf("SELECT %s FROM whatsmeow_%s WHERE %s = $1", columns, t.Name, t.Owner)
+	order := fmt.Sprintf(" ORDER BY %s LIMIT %d", strings.Join(t.Key, ", "), importexport.MostRows)
+	var last []any
+	for {
+		query := page
+		if last != nil {
+			query += fmt.Sprintf(" AND (%s) > (%s)", strings.Join(key, ", "), parameters(2, len(key)))
+		}
+		rows, err := ex.readPage(ctx, t, query+order, append([]any{m.JID.String()}, last...))
+		if err != nil {
+			return ex.db.WrapError(err)
+		}
+		if len(rows.Values) == 0 {
+			return nil
+		}
+		if err := put(rows); err != nil {
+			return err
+		}
+		if len(rows.Values) < importexport.MostRows || len(key) == 0 {
+			return nil
+		}
+		last = rows.Values[len(rows.Values)-1][1:len(t.Key)]
+	}
+}
+
+// parameters returns n placeholders from $first on.
+func parameters(first, n int) string {
+	list := make([]string, n)
+	for i := range list {
+		list[i] = fmt.Sprintf("$%d", first+i)
+	}
+	return strings.Join(list, ", ")
+}
+
+func (ex *Exporter) readPage(ctx context.Context, t importexport.Table, query string, args []any) (importexport.Rows, error) {
+	page := importexport.Rows{Table: t.Name, Columns: t.Columns}
+	found, err := ex.db.Query(ctx, query, args...)
+	if err != nil {
+		return page, err
+	}
+	defer found.Close()
+	for found.Next() {
+		row := make([]any, len(t.Columns))
+		into := make([]any, len(row))
+		for i := range row {
+			into[i] = &row[i]
+		}
+		if err := found.Scan(into...); err != nil {
+			return page, err
+		}
+		for i, column := range t.Columns {
+			if n, isNumber := row[i].(int64); isNumber && slices.Contains(t.Flags, column) { // SQLite has no booleans
+				row[i] = n != 0
+			}
+		}
+		page.Values = append(page.Values, row)
+	}
+	return page, found.Err()
+}
+
+// readPairs reads the pairs of LIDs and phone numbers that the account has met. The shared table would disclose everybody's contacts.
+func (ex *Exporter) readPairs(ctx context.Context, m importexport.Move, t importexport.Table, put func(importexport.Rows) error) error {
+	give := func(people []account.Someone) error {
+		rows := importexport.Rows{Table: t.Name, Columns: t.Columns}
+		for _, one := range people {
+			rows.Values = append(rows.Values, []any{strings.TrimSuffix(one.LID, "@"+types.HiddenUserServer), one.Phone})
+		}
+		if len(people) == 0 {
+			return nil
+		}
+		return put(rows)
+	}
+	return ex.contacts.ScanPairs(ctx, m.Cliente, m.JID.String(), importexport.MostRows, give)
+}

@@ -1,0 +1,119 @@
+package eventlog
+
+import (
+	"context"
+	_ "embed"
+	"encoding/json"
+	"slices"
+
+	"go.mau.fi/util/dbutil"
+
+	"session-manager/node/account"
+	"session-manager/node/ownership"
+	"session-manager/node/store/contacts"
+	"session-manager/node/store/database"
+	"session-manager/node/store/fence"
+)
+
+// The keys of files are needed for as long as WhatsApp keeps the files. Events are deleted earlier, so keys have a table of their own.
+
+//go:embed statements/fenced/put_file.sql
+var putFileSQL string
+
+// Files stores and finds the locations and keys of one account's files, for its owner.
+type Files struct {
+	guard *fence.Guard
+	store *Store
+}
+
+// NewFiles returns the files of guard's account.
+func NewFiles(guard *fence.Guard, store *Store) *Files { return &Files{guard: guard, store: store} }
+
+// PutFile stores where the file of a message is, or where it is now. It fails with ErrValueRefused or ErrStoreUnavailable.
+func (fs *Files) PutFile(ctx context.Context, f account.FileRecord) error {
+	_, err := fs.guard.ExecChecked(ctx, putFileSQL, database.SafeKey(f.MessageID), contacts.PlainJID(f.Sender),
+		contacts.PlainJID(f.Chat), f.Mine, database.Micros(f.At), f.Message, f.KeepFirst)
+	return err
+}
+
+// File returns the file that came with a message ID; ok is false if there is none. Senders choose message IDs, so several messages may
+// share one: the account's own message wins, otherwise the oldest. people are the JIDs of the possible senders, or none for anybody.
+func (fs *Files) File(ctx context.Context, id string, people ...string) (f account.FileRecord, ok bool, err error) {
+	list, err := fence.Read(ctx, fs.guard, func(ctx context.Context) ([]account.FileRecord, error) {
+		return fs.store.files(ctx, fs.guard.Hold.Cliente(), id, people, "")
+	})
+	if err != nil || len(list) == 0 {
+		return f, false, err
+	}
+	return list[0], true, nil
+}
+
+// File is Account.File for nodes that don't own the account. sender and chat are JIDs, or "" for any.
+func (s *Store) File(ctx context.Context, c ownership.Cliente, id, sender, chat string) (f account.FileRecord, ok bool, err error) {
+	var people []string
+	if sender != "" {
+		people = []string{sender}
+	}
+	list, err := s.files(ctx, c, id, people, chat)
+	if err != nil || len(list) == 0 {
+		return f, false, s.db.WrapError(err)
+	}
+	return list[0], true, nil
+}
+
+const filesSQL = `SELECT sender, chat, mine, sent_at, message FROM files WHERE cliente = $1 AND id = $2
+	ORDER BY mine DESC, sent_at, created_at`
+
+// files returns the files of messages with an ID: the account's own first, then the oldest.
+func (s *Store) files(ctx context.Context, c ownership.Cliente, id string, people []string, chat string) ([]account.FileRecord, error) {
+	rows, err := s.db.Query(ctx, filesSQL, int64(c), database.SafeKey(id))
+	list, err := dbutil.ConvertRowFn[account.FileRecord](func(row dbutil.Scannable) (account.FileRecord, error) {
+		f, at := account.FileRecord{MessageID: id}, int64(0)
+		err := row.Scan(&f.Sender, &f.Chat, &f.Mine, &at, &f.Message)
+		f.At = database.FromMicros(at)
+		return f, err
+	}).NewRowIter(rows, err).AsList()
+	if err != nil || len(list) == 0 {
+		return nil, err
+	}
+	if (len(people) == 0 || people[0] == "") && !list[0].Mine {
+		own, err := s.ownMessageWithoutFile(ctx, c, id)
+		if err != nil {
+			return nil, err
+		}
+		list = append(own, list...)
+	}
+	for _, of := range []struct {
+		field func(f account.FileRecord) string
+		want  []string
+	}{
+		{func(f account.FileRecord) string { return f.Sender }, people},
+		{func(f account.FileRecord) string { return f.Chat }, []string{chat}},
+	} {
+		if len(of.want) == 0 || of.want[0] == "" {
+			continue
+		}
+		all, err := s.contacts.BothAddresses(ctx, c, of.want)
+		if err != nil {
+			return nil, err
+		}
+		list = slices.DeleteFunc(list, func(f account.FileRecord) bool { return !slices.Contains(all, of.field(f)) })
+	}
+	if len(list) > 0 && list[0].Mine && list[0].Message == nil {
+		return nil, nil
+	}
+	return list, nil
+}
+
+// ownMessageWithoutFile returns a record without content if the account has sent a message with this ID. That message takes precedence
+// over received files, even though it has no file.
+func (s *Store) ownMessageWithoutFile(ctx context.Context, c ownership.Cliente, id string) ([]account.FileRecord, error) {
+	sent, err := s.readMessages(ctx, messagesSQL, int64(c), []string{SentIdentity(id)})
+	var p struct {
+		Chat string `json:"chat"`
+	}
+	if err != nil || len(sent) == 0 || json.Unmarshal(sent[0].Payload, &p) != nil {
+		return nil, err
+	}
+	return []account.FileRecord{{MessageID: id, Chat: contacts.PlainJID(p.Chat), Mine: true}}, nil
+}

@@ -1,0 +1,62 @@
+package eventlog
+
+import (
+	"encoding/hex"
+	"encoding/json"
+	"time"
+
+	"session-manager/node/account"
+	"session-manager/node/lib/autokey"
+	"session-manager/node/store/database"
+)
+
+// A send without an idempotency key is open until its caller has received the response, because until then the caller
+// may not know the outcome. Release 5496dd9 didn't record responses: a send that it stored is open until WhatsApp has
+// acknowledged it.
+
+// maxOpen is the maximum number of open sends that a session starts with. It gets the newest.
+const maxOpen = 1000
+
+// OpenSendParams returns the parameters of device.sql that select open sends. Keys made by nodes sort by time.
+func OpenSendParams(now time.Time) []any {
+	from, to := autokey.Since(now.Add(-autokey.Open))
+	return []any{from, to, database.Micros(now.Add(-autokey.Open)), maxOpen}
+}
+
+// Restore keeps the open sends that were read with the device, as JSON.
+func (s *Sends) Restore(found []byte) error {
+	var rows [][4]any
+	if len(found) > 0 {
+		if err := json.Unmarshal(found, &rows); err != nil {
+			return err
+		}
+	}
+	list := make([]account.Send, 0, len(rows))
+	for _, row := range rows {
+		key, _ := row[0].(string)
+		id, _ := row[1].(string)
+		text, _ := row[2].(string)
+		at, _ := row[3].(float64) // exact up to the year 2255
+		hash, err := hex.DecodeString(text)
+		if err != nil {
+			return err
+		}
+		if !autokey.Is(key) { // depending on its collation, the database may sort callers' keys in between
+			continue
+		}
+		send := account.Send{Key: key, MessageID: id, Begun: database.FromMicros(int64(at))}
+		copy(send.BodyHash[:], hash)
+		list = append(list, send)
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.open = list
+	return nil
+}
+
+// Open returns the open sends, as of the last call of Device.
+func (s *Sends) Open() []account.Send {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.open
+}

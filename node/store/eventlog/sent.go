@@ -1,0 +1,95 @@
+package eventlog
+
+import (
+	"context"
+	"database/sql"
+	_ "embed"
+	"errors"
+	"strconv"
+	"time"
+
+	"go.mau.fi/util/dbutil"
+
+	"session-manager/node/account"
+	"session-manager/node/ownership"
+	"session-manager/node/store/database"
+	"session-manager/node/store/fence"
+)
+
+// This file reads what is known about a stored send: what its key stands for, and how far its message has got.
+
+//go:embed statements/sent.sql
+var sentSQL string
+
+const storedSendSQL = `SELECT f.generation, f.revision, s.message_id, s.body_hash, s.done, s.sent_at
+	FROM fences f LEFT JOIN sends s ON s.cliente = f.cliente AND s.key = $2 WHERE f.cliente = $1`
+
+// StoredSend returns the send stored under key, or false if there is none.
+func (s *Sends) StoredSend(ctx context.Context, key string) (account.Send, bool, error) {
+	token, release := s.guard.PinToken(ctx)
+	defer release()
+	var stored ownership.Token
+	var id sql.NullString // NULL: there is no such send
+	var hash []byte
+	var done sql.NullBool
+	var at sql.NullInt64
+	_, err := fence.Read(ctx, s.guard, func(ctx context.Context) (struct{}, error) {
+		err := s.guard.DB.QueryRow(ctx, storedSendSQL, int64(s.guard.Hold.Cliente()), key).
+			Scan(&stored.Generation, &stored.Revision, &id, &hash, &done, &at)
+		if errors.Is(err, sql.ErrNoRows) { // there is no fence
+			err = nil
+		}
+		return struct{}{}, err
+	})
+	switch {
+	case err != nil:
+		return account.Send{}, false, err
+	case stored != token:
+		return account.Send{}, false, s.guard.MarkFenced()
+	case !id.Valid:
+		return account.Send{}, false, nil
+	}
+	send := account.Send{Key: key, MessageID: id.String, Done: done.Bool, Timestamp: database.FromMicros(at.Int64)}
+	copy(send.BodyHash[:], hash)
+	if at, ok := s.acks.pending(s.guard, key); ok {
+		send.Done, send.Timestamp = true, at
+	}
+	return send, true, nil
+}
+
+// Sent returns the level that a sent message has reached, and since when. It is AckPending until WhatsApp has accepted
+// the message. ok is false if the cliente's log doesn't have the message, or no longer has it.
+func (s *Store) Sent(ctx context.Context, c ownership.Cliente, messageID string) (ack account.Ack, at time.Time, ok bool, err error) {
+	type step struct {
+		ack account.Ack
+		at  time.Time
+	}
+	rows, err := s.db.Query(ctx, sentSQL, int64(c), database.SafeKey(messageID))
+	steps, err := dbutil.ConvertRowFn[step](func(row dbutil.Scannable) (step, error) {
+		var text string
+		var at int64
+		if err := row.Scan(&text, &at); err != nil {
+			return step{}, err
+		}
+		n, err := strconv.ParseInt(text, 10, 8)
+		return step{account.Ack(n), database.FromMicros(at)}, err
+	}).NewRowIter(rows, err).AsList()
+	for _, s := range steps {
+		if !ok || further(s.ack) > further(ack) {
+			ack, at, ok = s.ack, s.at, true
+		}
+	}
+	return ack, at, ok, s.db.WrapError(err)
+}
+
+// further returns the rank of an ack: the later one has the higher rank. A refused message was pending before, and may
+// be accepted when it is repeated.
+func further(a account.Ack) int {
+	switch a {
+	case account.AckPending:
+		return 0
+	case account.AckError:
+		return 1
+	}
+	return 1 + int(a)
+}

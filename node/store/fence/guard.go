@@ -1,0 +1,221 @@
+package fence
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"sync"
+	"time"
+
+	"go.mau.fi/whatsmeow/store/sqlstore"
+
+	"session-manager/node/account"
+	"session-manager/node/ownership"
+	"session-manager/node/store/database"
+)
+
+// Guard runs the statements of one ownership. A write through it commits only if the account's fence holds the token of
+// Hold.
+type Guard struct {
+	// DB is for reads, and for the statements within Transact. Any other write on it bypasses the fence.
+	DB    *database.Client
+	Hold  *ownership.Hold
+	probe *Probe
+
+	mu         sync.Mutex    // guards what follows
+	inProgress int           // number of writes in progress
+	idle       chan struct{} // closed when inProgress drops to 0; nil if nobody waits
+}
+
+// NewGuard returns the guard for an ownership whose fence has been raised.
+func NewGuard(db *database.Client, probe *Probe, hold *ownership.Hold) *Guard {
+	return &Guard{DB: db, Hold: hold, probe: probe}
+}
+
+// BeginWrite counts a write as in progress, so that Quiesce waits for it. The caller must call EndWrite.
+func (g *Guard) BeginWrite() {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.inProgress++
+}
+
+// EndWrite ends a write that BeginWrite has counted.
+func (g *Guard) EndWrite() {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.inProgress--; g.inProgress == 0 && g.idle != nil {
+		close(g.idle)
+		g.idle = nil
+	}
+}
+
+// Quiesce waits until no write of this ownership is in progress (protocol rule 6). Call it after the ownership has
+// ended, so that no new write starts.
+func (g *Guard) Quiesce() {
+	g.mu.Lock()
+	if g.inProgress == 0 {
+		g.mu.Unlock()
+		return
+	}
+	if g.idle == nil {
+		g.idle = make(chan struct{})
+	}
+	idle := g.idle
+	g.mu.Unlock()
+	<-idle
+}
+
+// MarkFenced ends the ownership and returns ErrFenced. The order matters: whatsmeow carries on after a store error unless
+// its context has already ended (protocol rule 12).
+func (g *Guard) MarkFenced() error {
+	g.Hold.End(ownership.ErrFenced)
+	return fmt.Errorf("cliente %s: %w", g.Hold.Cliente(), ownership.ErrFenced)
+}
+
+// Check returns an error if the ownership has ended, or its deadline has passed. Every write calls it first.
+func (g *Guard) Check() error {
+	if err := g.Hold.Check(time.Now()); err != nil {
+		return fmt.Errorf("cliente %s: %w", g.Hold.Cliente(), err)
+	}
+	return nil
+}
+
+// Fail turns a database error into the one that callers get. If the ownership has ended, the result wraps the cause. If
+// the database could not execute the call, fail first calls the function given to OnFailure.
+func (g *Guard) Fail(ctx context.Context, err error) error {
+	switch {
+	case err == nil || errors.Is(err, errMore):
+		return err
+	case g.Hold.Context().Err() != nil && !errors.Is(err, ownership.ErrFenced):
+		return fmt.Errorf("%w: %w", context.Cause(g.Hold.Context()), err)
+	case isCorrupt(err):
+		return fmt.Errorf("cliente %s: %w: %w", g.Hold.Cliente(), account.ErrCorrupt, err)
+	}
+	if try := g.attemptOf(ctx); try != nil {
+		if err = try.note(err); try.lost {
+			return err // the transaction will be retried
+		}
+	}
+	if errors.Is(err, account.ErrValueRefused) {
+		return err // already logged
+	}
+	err = g.DB.WrapError(err)
+	switch {
+	case errors.Is(err, account.ErrValueRefused):
+		g.DB.LogRejected(g.Hold.Cliente(), err)
+	case errors.Is(err, account.ErrStoreUnavailable):
+		g.DB.LogFailure(g.Hold.Cliente(), err)
+		ReportFailure(ctx, err)
+	}
+	return err
+}
+
+// inTxn marks a context whose transaction holds this guard's fence. The value is an *attempt.
+type inTxn struct{ guard *Guard }
+
+// attemptOf returns the transaction attempt that ctx belongs to, or nil if it is in no transaction of this guard.
+func (g *Guard) attemptOf(ctx context.Context) *attempt {
+	try, _ := ctx.Value(inTxn{g}).(*attempt)
+	return try
+}
+
+// InTransaction reports whether ctx belongs to a transaction of this guard.
+func (g *Guard) InTransaction(ctx context.Context) bool { return g.attemptOf(ctx) != nil }
+
+// PinToken returns the token for a write, and keeps it from changing until release is called: a running session may move
+// to a new lease. Within a transaction the token is already held.
+func (g *Guard) PinToken(ctx context.Context) (t ownership.Token, release func()) {
+	if g.attemptOf(ctx) != nil {
+		return g.Hold.Token(), func() {}
+	}
+	return g.Hold.Steady()
+}
+
+// Read runs a read with the store's time limit and translates its error.
+func Read[T any](ctx context.Context, g *Guard, read func(ctx context.Context) (T, error)) (T, error) {
+	ctx, cancel := context.WithTimeout(ctx, g.DB.Timeout)
+	defer cancel()
+	v, err := read(ctx)
+	return v, g.Fail(ctx, err)
+}
+
+// CheckFence returns nil if the fence holds our token. Tokens only grow, so the fence held it before, too.
+func (g *Guard) CheckFence(ctx context.Context) error {
+	token, release := g.PinToken(ctx)
+	defer release()
+	f, _, err := Current(ctx, g.DB, g.Hold.Cliente())
+	if err != nil {
+		return g.Fail(ctx, err)
+	}
+	if f.Token != token {
+		return g.MarkFenced()
+	}
+	return nil
+}
+
+// Exec runs one of the statements in statements/fenced, which write nothing unless the fence holds our token. args
+// start at $4. It returns the number of rows written. Whether 0 means that we are fenced depends on the statement.
+func (g *Guard) Exec(ctx context.Context, statement string, args ...any) (int64, error) {
+	n, err := g.ExecRaw(ctx, statement, args...)
+	return n, g.Fail(ctx, err)
+}
+
+// ExecRaw is exec without the translation of errors.
+func (g *Guard) ExecRaw(ctx context.Context, statement string, args ...any) (int64, error) {
+	if err := cmp.Or(g.Check(), g.rejectMore(ctx)); err != nil {
+		return 0, err
+	}
+	g.BeginWrite()
+	defer g.EndWrite()
+	token, release := g.PinToken(ctx)
+	defer release()
+	limit, trial := g.DB.Breaker.Begin(g.DB.Timeout)
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	result, err := g.DB.Exec(database.Typed(ctx), statement,
+		append([]any{int64(g.Hold.Cliente()), token.Generation, token.Revision}, args...)...)
+	g.DB.Breaker.End(err, trial)
+	if err != nil {
+		return 0, err
+	}
+	return result.RowsAffected()
+}
+
+// ExecChecked is exec for statements that may have nothing to write: if no row was written, it checks the fence.
+func (g *Guard) ExecChecked(ctx context.Context, statement string, args ...any) (int64, error) {
+	n, err := g.Exec(ctx, statement, args...)
+	if err == nil && n == 0 {
+		err = g.CheckFence(ctx)
+	}
+	return n, err
+}
+
+// whatsmeow carries on after a store error. If the database was down, it asks for an undecrypted message again and
+// still acknowledges it, so the message is lost; and it leaves out devices that it couldn't encrypt for. Only the end
+// of its context stops it. So the store must end that context before it returns the error, which callers arrange with
+// OnFailure.
+
+type onFailure struct{}
+
+// OnFailure returns a context that reports database failures: if the database cannot execute a call of an account
+// (account.ErrStoreUnavailable), failed is called before that call returns.
+func (*Guard) OnFailure(ctx context.Context, failed func(error)) context.Context {
+	return context.WithValue(ctx, onFailure{}, failed)
+}
+
+// HasFailureHandler reports whether ctx comes from OnFailure.
+func HasFailureHandler(ctx context.Context) bool { return ctx.Value(onFailure{}) != nil }
+
+// ReportFailure calls the function that OnFailure has put into ctx, if there is one.
+func ReportFailure(ctx context.Context, err error) {
+	if failed, ok := ctx.Value(onFailure{}).(func(error)); ok {
+		failed(err)
+	}
+}
+
+// isCorrupt reports whether an error is due to the content of a row, not to the query.
+func isCorrupt(err error) bool {
+	return errors.Is(err, sqlstore.ErrInvalidLength) || strings.Contains(err.Error(), "sql: Scan error") // database/sql has no sentinel
+}

@@ -1,0 +1,103 @@
+package fence
+
+import (
+	"context"
+	"time"
+
+	"go.mau.fi/util/dbutil"
+
+	"session-manager/node/ownership"
+	"session-manager/node/store/database"
+)
+
+// A process that cannot reach etcd may continue on the store's word instead (protocol rule 5): it is riding. It
+// announces that in a note, which each poll renews. A successor first raises the fence and then looks for the note.
+// Whichever comes first, one of them notices: either the successor finds a fresh note and holds back, or the poll finds
+// the fence raised and the session ends. For that, the note must be committed before its poll reads the fences, and the
+// raise before the successor reads the note.
+//
+// Only the database's clock decides whether a note is fresh. A stale note counts as none, so nobody has to delete
+// another process's note.
+
+// Heartbeats writes this process's heartbeat, a row in the table notes, and reads those of other processes.
+type Heartbeats struct {
+	db       *database.Client
+	identity *IdentityStore
+}
+
+// NewHeartbeats returns the heartbeats in db.
+func NewHeartbeats(db *database.Client, identity *IdentityStore) *Heartbeats {
+	return &Heartbeats{db: db, identity: identity}
+}
+
+// PollResult is the result of a poll.
+type PollResult struct {
+	Generation int64                      // the cluster's generation, from the birth row
+	Clientes   map[ownership.Cliente]bool // clientes whose fence still belongs to this process
+	Moved      bool                       // this isn't the database recorded in the birth row (rule 13)
+}
+
+// Poll renews this process's note and then reads which fences the process still holds. It uses reserved connections, so
+// other writers cannot delay it. Calls may overlap.
+func (h *Heartbeats) Poll(ctx context.Context) (PollResult, error) {
+	_, err := h.db.Polls.ExecContext(ctx, `INSERT INTO notes (incarnation, node, noted_at, touched_at, stopped_generation, stopped_revision)
+		SELECT $1, $2, now, now, 0, 0 FROM (SELECT (extract(epoch FROM clock_timestamp()) * 1000000)::bigint AS now) AS clock WHERE true
+		ON CONFLICT (incarnation) DO UPDATE SET noted_at = excluded.noted_at, touched_at = excluded.touched_at`,
+		h.db.Process.Incarnation, h.db.Process.Node)
+	if err != nil {
+		return PollResult{}, h.db.WrapError(err)
+	}
+	rows, err := h.db.Polls.QueryContext(ctx, h.identity.lineage.poll, h.db.Process.Incarnation)
+	if err != nil {
+		return PollResult{}, h.db.WrapError(err)
+	}
+	defer rows.Close()
+	st := PollResult{Clientes: make(map[ownership.Cliente]bool)}
+	for rows.Next() {
+		var c ownership.Cliente
+		var generation int64
+		var same bool
+		if err := rows.Scan(&c, &generation, &same); err != nil {
+			return PollResult{}, h.db.WrapError(err)
+		}
+		if c == 0 {
+			st.Generation, st.Moved = generation, !same
+		} else {
+			st.Clientes[c] = true
+		}
+	}
+	return st, h.db.WrapError(rows.Err())
+}
+
+// EndNote records that this process no longer rides.
+func (h *Heartbeats) EndNote(ctx context.Context) error {
+	_, err := h.db.Polls.ExecContext(ctx,
+		`UPDATE notes SET noted_at = 0, touched_at = (extract(epoch FROM clock_timestamp()) * 1000000)::bigint
+		WHERE incarnation = $1`, h.db.Process.Incarnation)
+	return h.db.WrapError(err)
+}
+
+// AllStopped records that this process runs no session under token or a smaller one.
+func (h *Heartbeats) AllStopped(ctx context.Context, token ownership.Token) error {
+	_, err := h.db.Polls.ExecContext(ctx, `INSERT INTO notes (incarnation, node, noted_at, touched_at, stopped_generation, stopped_revision)
+		VALUES ($1, $2, 0, (extract(epoch FROM clock_timestamp()) * 1000000)::bigint, $3, $4)
+		ON CONFLICT (incarnation) DO UPDATE SET noted_at = 0, touched_at = excluded.touched_at,
+			stopped_generation = excluded.stopped_generation, stopped_revision = excluded.stopped_revision`,
+		h.db.Process.Incarnation, h.db.Process.Node, token.Generation, token.Revision)
+	return h.db.WrapError(err)
+}
+
+// Riders returns the incarnations that have renewed their notes within the duration fresh.
+func (h *Heartbeats) Riders(ctx context.Context, fresh time.Duration) (map[string]bool, error) {
+	rows, err := h.db.Query(ctx, `SELECT incarnation FROM notes
+		WHERE noted_at > (extract(epoch FROM clock_timestamp()) * 1000000)::bigint - $1::bigint`, fresh.Microseconds())
+	list, err := dbutil.ConvertRowFn[string](dbutil.ScanSingleColumn[string]).NewRowIter(rows, err).AsList()
+	if err != nil {
+		return nil, h.db.WrapError(err)
+	}
+	riders := make(map[string]bool, len(list))
+	for _, incarnation := range list {
+		riders[incarnation] = true
+	}
+	return riders, nil
+}

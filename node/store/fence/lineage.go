@@ -1,0 +1,92 @@
+package fence
+
+import (
+	"context"
+	_ "embed"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"session-manager/node/ownership"
+	"session-manager/node/store/database"
+)
+
+var (
+	//go:embed statements/birth.sql
+	birthSQL string
+	//go:embed statements/new_generation.sql
+	newGenerationSQL string
+	//go:embed statements/put_lineage.sql
+	putLineageSQL string
+	//go:embed statements/poll.sql
+	pollSQL string
+)
+
+// lineage has the SQL statements that identify the current database, by its system identifier and its timeline. If the
+// database doesn't reveal one of the two, the statements use the column of the birth row instead, so the value never
+// appears to change.
+type lineage struct{ birth, newGeneration, put, poll string }
+
+const (
+	systemNow = "(SELECT system_identifier::text FROM pg_control_system())"
+	// timelineNow comes from the WAL position. pg_control_checkpoint would show a promotion only after the next
+	// checkpoint.
+	timelineNow = "('x' || substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8))::bit(32)::bigint"
+)
+
+// newLineage returns the statements for a database that reveals its system identifier, its timeline, both or neither.
+func newLineage(system, timeline bool) lineage {
+	var hidden []string
+	if !system {
+		hidden = append(hidden, systemNow, "system_id")
+	}
+	if !timeline {
+		hidden = append(hidden, timelineNow, "timeline")
+	}
+	as := strings.NewReplacer(hidden...).Replace
+	return lineage{birth: as(birthSQL), newGeneration: as(newGenerationSQL), put: as(putLineageSQL), poll: as(pollSQL)}
+}
+
+func (sqliteDialect) lineage(context.Context, *database.Client) (lineage, error) {
+	return newLineage(false, false), nil
+}
+
+// lineage asks the server once which of the two it reveals. Managed servers may hide both.
+func (postgresDialect) lineage(ctx context.Context, db *database.Client) (lineage, error) {
+	reveals := func(what, query string) (bool, error) {
+		var value any
+		err := db.QueryRow(ctx, query).Scan(&value)
+		if err != nil && isHidden(err) {
+			db.Logger.Warn("the database does not tell which one it is: a failover to a replica, or another database, goes unnoticed",
+				"what", what, "err", err)
+			return false, nil
+		}
+		return err == nil, err
+	}
+	system, err := reveals("system identifier", "SELECT "+systemNow)
+	if err != nil {
+		return lineage{}, err
+	}
+	timeline, err := reveals("timeline", "SELECT "+timelineNow)
+	return newLineage(system, timeline), err
+}
+
+// isHidden reports whether the server refused because this role lacks the privilege, or because it doesn't support the
+// function.
+func isHidden(err error) bool {
+	var e *pgconn.PgError
+	return errors.As(err, &e) && slices.Contains([]string{
+		"42501", // insufficient_privilege
+		"42883", // undefined_function
+		"0A000", // feature_not_supported
+	}, e.Code)
+}
+
+// PutLineage records which database this is, if the birth row still holds was. If the timeline has changed, it also
+// starts a new generation of the cluster (protocol rule 13).
+func (s *IdentityStore) PutLineage(ctx context.Context, was ownership.Lineage) error {
+	_, err := s.db.Exec(ctx, s.lineage.put, was.System, was.Timeline)
+	return s.db.WrapError(err)
+}

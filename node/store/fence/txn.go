@@ -1,0 +1,160 @@
+package fence
+
+import (
+	"context"
+	"database/sql"
+	_ "embed"
+	"errors"
+
+	"github.com/jackc/pgx/v5"
+	"go.mau.fi/util/dbutil"
+
+	"session-manager/node/ownership"
+	"session-manager/node/store/database"
+)
+
+var (
+	//go:embed statements/hold_fence.sql
+	holdFenceSQL string
+	//go:embed statements/await_writes.sql
+	awaitWritesSQL string
+)
+
+// RunInGroup runs fn in a transaction shared with other accounts. It returns errors untranslated.
+func (g *Guard) RunInGroup(ctx context.Context, fn func(ctx context.Context) error) error {
+	return g.join(ctx, &database.Job{Run: fn})
+}
+
+// join runs a job under this ownership.
+func (g *Guard) join(ctx context.Context, j *database.Job) error {
+	if err := g.Check(); err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, g.DB.Timeout)
+	defer cancel()
+	g.BeginWrite()
+	_, release := g.Hold.Steady()
+	run := j.Run
+	j.Run = func(ctx context.Context) error { return run(context.WithValue(ctx, inTxn{g}, new(attempt))) }
+	j.OnDone = func() { release(); g.EndWrite() }
+	return g.DB.RunJob(ctx, j)
+}
+
+// Transact runs fn in a transaction that commits only if the fence holds our token. Inside another txn of this ownership it
+// just runs fn, because the outer one already holds the fence.
+func (g *Guard) Transact(ctx context.Context, fn func(ctx context.Context) error) error {
+	return g.Fail(ctx, g.TransactRaw(ctx, fn))
+}
+
+// TransactRaw is txn without the translation of errors. It calls fn again if the transaction lost a conflict with others.
+func (g *Guard) TransactRaw(ctx context.Context, fn func(ctx context.Context) error) error {
+	if err := g.Check(); err != nil {
+		return err
+	}
+	if g.attemptOf(ctx) != nil {
+		return fn(ctx)
+	}
+	if err := g.rejectMore(ctx); err != nil {
+		return err
+	}
+	g.BeginWrite()
+	defer g.EndWrite()
+	token, release := g.PinToken(ctx)
+	defer release()
+	ctx, cancel := context.WithTimeout(ctx, g.DB.Timeout)
+	defer cancel()
+	for n := 1; ; n++ {
+		try := new(attempt)
+		err := g.attempt(ctx, token, try, fn)
+		if errors.Is(err, pgx.ErrTxCommitRollback) && try.first != nil {
+			err = try.first // fn carried on after this error, so the commit failed
+		}
+		if !try.lost && !database.LostRace(err) || !database.PauseBefore(ctx, n) {
+			return err
+		}
+	}
+}
+
+// attempt runs fn once in a transaction.
+func (g *Guard) attempt(ctx context.Context, token ownership.Token, try *attempt, fn func(ctx context.Context) error) error {
+	return g.DB.DoTxn(ctx, nil, func(ctx context.Context) error {
+		var one int
+		err := g.DB.QueryRow(ctx, holdFenceSQL, int64(g.Hold.Cliente()), token.Generation, token.Revision).Scan(&one)
+		if errors.Is(err, sql.ErrNoRows) {
+			return g.MarkFenced()
+		}
+		if err != nil {
+			return err
+		}
+		return fn(context.WithValue(ctx, inTxn{g}, try))
+	})
+}
+
+// ReadOnly runs fn in a read-only transaction, which doesn't check the fence.
+func (g *Guard) ReadOnly(ctx context.Context, fn func(ctx context.Context) error) error {
+	ctx, cancel := context.WithTimeout(ctx, g.DB.Timeout)
+	defer cancel()
+	return g.Fail(ctx, g.DB.DoTxn(ctx, &dbutil.TxnOptions{ReadOnly: true}, fn))
+}
+
+// attempt is one attempt at a transaction.
+type attempt struct {
+	first error // first error of a statement; Postgres then refuses all others
+	lost  bool  // it lost a conflict and must be repeated
+}
+
+// note records an error of a statement and returns its root cause.
+func (a *attempt) note(err error) error {
+	if a.first == nil {
+		a.first = err
+	} else if database.IsCode(err, "25P02") { // in_failed_sql_transaction
+		err = a.first
+	}
+	a.lost = a.lost || database.LostRace(err)
+	return err
+}
+
+// AwaitWrites waits until no abandoned statement of this ownership is still running.
+func (g *Guard) AwaitWrites(ctx context.Context) error {
+	token, release := g.PinToken(ctx)
+	defer release()
+	ctx, cancel := context.WithTimeout(ctx, g.DB.Timeout)
+	defer cancel()
+	var one int
+	err := g.DB.QueryRow(ctx, awaitWritesSQL, int64(g.Hold.Cliente()), token.Generation, token.Revision).Scan(&one)
+	if errors.Is(err, sql.ErrNoRows) {
+		return g.MarkFenced()
+	}
+	return g.Fail(ctx, err)
+}
+
+// RunUninterrupted runs fn with a context that has the values of ctx, but ends only with the ownership. Each statement still has the
+// store's time limit. If ctx has already ended, fn doesn't run. The caller holds the turn of the ratchets.
+func (g *Guard) RunUninterrupted(ctx context.Context, fn func(ctx context.Context) error) error {
+	if ctx.Err() != nil {
+		return g.Fail(ctx, ctx.Err())
+	}
+	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	defer cancel()
+	defer context.AfterFunc(g.Hold.Context(), cancel)()
+	return fn(ctx)
+}
+
+// Transact runs do in a transaction if the cliente's fence holds token. Otherwise it returns ownership.ErrFenced.
+func Transact(
+	ctx context.Context, db *database.Client, c ownership.Cliente, token ownership.Token, do func(ctx context.Context) error,
+) error {
+	ctx, cancel := context.WithTimeout(ctx, db.Timeout) // the limit of all account transactions
+	defer cancel()
+	return db.WrapError(db.DoTxn(ctx, nil, func(ctx context.Context) error {
+		var one int
+		err := db.QueryRow(ctx, holdFenceSQL, int64(c), token.Generation, token.Revision).Scan(&one)
+		if errors.Is(err, sql.ErrNoRows) {
+			return ownership.ErrFenced
+		}
+		if err != nil {
+			return err
+		}
+		return do(ctx)
+	}))
+}

@@ -1,0 +1,153 @@
+package purge
+
+import (
+	"context"
+	"database/sql"
+	_ "embed"
+	"errors"
+	"time"
+
+	"go.mau.fi/util/dbutil"
+
+	"session-manager/node/ownership"
+	"session-manager/node/store/contacts"
+	"session-manager/node/store/database"
+	"session-manager/node/store/eventlog"
+	"session-manager/node/store/fence"
+	"session-manager/node/store/settings"
+)
+
+// One small transaction makes a logout or a deletion take effect. The data may be large, with a row per message and per
+// contact, so it is deleted in batches. A single long write would block all others on SQLite, and exceed its time
+// limit.
+
+var (
+	//go:embed statements/erase_events.sql
+	eraseEventsSQL string
+	//go:embed statements/forsake.sql
+	forsakeSQL string
+	//go:embed statements/never_paired.sql
+	neverPairedSQL string
+)
+
+// Eraser deletes whole accounts, and the data of devices that were logged out.
+type Eraser struct {
+	db       *database.Client
+	contacts *contacts.Directory
+	settings *settings.Store
+	events   *eventlog.Store
+}
+
+// NewEraser returns an Eraser for db.
+func NewEraser(db *database.Client, directory *contacts.Directory, set *settings.Store, events *eventlog.Store) *Eraser {
+	return &Eraser{db: db, contacts: directory, settings: set, events: events}
+}
+
+// eraseCliente deletes the events, sends, dead letters, known numbers, files, questions and forms of numbers of cliente $1.
+var eraseCliente = []string{
+	eraseEventsSQL,
+	database.BatchDelete("sends", "cliente = $1", "cliente, key"),
+	database.BatchDelete("dead_letters", "cliente = $1 AND webhook IN (SELECT id FROM webhooks WHERE cliente IN (0, $1))",
+		"webhook, cliente, sequence"),
+	database.BatchDelete("known_numbers", "cliente = $1", "cliente, lid"),
+	database.BatchDelete("files", "cliente = $1", "cliente, id, sender"),
+	database.BatchDelete("questions", "cliente = $1", "cliente, chat"),
+	database.BatchDelete("number_forms", contacts.OwnFormCondition, "asked"),
+}
+
+// eraseBulky deletes the largest data of device $1, which is about to be deleted. If the device stays after all, it
+// works without.
+var eraseBulky = []string{
+	database.BatchDelete("whatsmeow_message_secrets", "our_jid = $1", "our_jid, chat_jid, sender_jid, message_id"),
+	database.BatchDelete("whatsmeow_event_buffer", "our_jid = $1 AND plaintext IS NULL", "our_jid, ciphertext_hash"), // of handled messages
+	database.BatchDelete("whatsmeow_retry_buffer", "our_jid = $1", "our_jid, chat_jid, message_id"),
+	database.BatchDelete("whatsmeow_contacts", "our_jid = $1", "our_jid, their_jid"),
+}
+
+// Erase deletes everything stored for a cliente except its fence and the last sequence of its log, which continue if
+// the cliente is used again. If the fence doesn't hold token, it deletes nothing and returns ownership.ErrFenced; the
+// next owner will do it. A long log is deleted in batches, so a call that runs out of time leaves less for the next
+// one.
+func (e *Eraser) Erase(ctx context.Context, c ownership.Cliente, token ownership.Token) error {
+	if err := e.erasePieces(ctx, c, token, eraseCliente, int64(c)); err != nil {
+		return err
+	}
+	var device sql.NullString
+	err := fence.Transact(ctx, e.db, c, token, func(ctx context.Context) error {
+		err := e.db.QueryRow(ctx, "SELECT jid FROM clientes WHERE cliente = $1", int64(c)).Scan(&device)
+		if err != nil && !errors.Is(err, sql.ErrNoRows) {
+			return err
+		}
+		if err := MarkDeviceDeleted(ctx, e.db, device); err != nil {
+			return err
+		}
+		if err := eventlog.Delete(ctx, e.db, c); err != nil {
+			return err
+		}
+		// The rows of an account that was on its way here, or from here, belong to no cliente.
+		if _, err := e.db.Exec(ctx, `INSERT INTO forgotten_devices (jid) SELECT jid FROM portings
+			WHERE cliente = $1 AND stage IN ('copying', 'stored', 'exporting') ON CONFLICT DO NOTHING`, int64(c)); err != nil {
+			return err
+		}
+		for _, table := range []string{"portings", "outbox", "deliveries", "webhooks", "crashes", "states", "settings", "timers", "clientes"} {
+			if _, err := e.db.Exec(ctx, "DELETE FROM "+table+" WHERE cliente = $1", int64(c)); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	if err == nil {
+		DeleteDeviceBriefly(ctx, e.db, device)
+	}
+	return err
+}
+
+// erasePieces repeats each statement until it deletes no more. of is the statements' $1.
+func (e *Eraser) erasePieces(ctx context.Context, c ownership.Cliente, token ownership.Token, statements []string, of any) error {
+	for _, statement := range statements {
+		for gone := int64(database.DeleteBatchSize); gone == database.DeleteBatchSize; {
+			err := fence.Transact(ctx, e.db, c, token, func(ctx context.Context) (err error) {
+				gone, err = database.RowsAffected(e.db.Exec(ctx, statement, of, database.DeleteBatchSize))
+				return err
+			})
+			if err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// Forsake deletes the data of a cliente that was never paired, if its fence still holds token, that of its current or
+// last owner. The fence stays. Without one, a raise to any token would succeed, even by an owner that has been paused
+// since before.
+//
+// A concurrent raise may find the row in clientes just before it is deleted. That is harmless: owners don't rely on the
+// row, and pairing writes it.
+func (e *Eraser) Forsake(ctx context.Context, c ownership.Cliente, token ownership.Token) error {
+	return e.db.WrapError(e.db.DoTxn(ctx, nil, func(ctx context.Context) error {
+		n, err := database.RowsAffected(e.db.Exec(ctx, forsakeSQL, int64(c), token.Generation, token.Revision))
+		if err == nil && n > 0 {
+			if _, err = e.db.Exec(ctx, "DELETE FROM states WHERE cliente = $1", int64(c)); err == nil {
+				err = eventlog.Delete(ctx, e.db, c)
+			}
+		}
+		return err
+	}))
+}
+
+// Unpaired is a cliente that was never paired, with the token of its fence.
+type Unpaired struct {
+	Cliente ownership.Cliente
+	Token   ownership.Token
+}
+
+// NeverPaired returns up to limit clientes greater than after, in order, that are older than age and were never paired.
+func (e *Eraser) NeverPaired(ctx context.Context, age time.Duration, after ownership.Cliente, limit int) ([]Unpaired, error) {
+	rows, err := e.db.Query(ctx, neverPairedSQL, int64(after), database.Micros(time.Now().Add(-age)), limit)
+	scan := dbutil.ConvertRowFn[Unpaired](func(row dbutil.Scannable) (u Unpaired, err error) {
+		return u, row.Scan(&u.Cliente, &u.Token.Generation, &u.Token.Revision)
+	})
+	all, err := scan.NewRowIter(rows, err).AsList()
+	return all, e.db.WrapError(err)
+}

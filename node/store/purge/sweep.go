@@ -1,0 +1,133 @@
+package purge
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"math/rand/v2"
+	"time"
+
+	"go.mau.fi/util/dbutil"
+
+	"session-manager/node/store/database"
+	"session-manager/node/store/device"
+)
+
+// A sweep deletes old rows that no index finds by age. It reads the rows of each device page by page, in the order of the primary key.
+// Like the other deletions by age, it doesn't check the fence.
+
+// MaxPreKeys is how many of a device's prekeys are kept. A prekey stays behind when somebody fetches it and never writes, or ignores the
+// retry receipt that contains it. WhatsApp holds at most 812 for a device.
+const MaxPreKeys = 10_000
+
+// ExpiredKeyRetention is how long an API key is kept after it has expired: as long as the audit entries that name it.
+const ExpiredKeyRetention = 90 * 24 * time.Hour
+
+// Sweep is the position of one pass over all devices. The zero value is a pass that has not started.
+type Sweep struct {
+	// Done reports whether the pass is complete.
+	Done bool
+
+	started bool
+	devices []string  // those that are left, starting with the current one
+	after   [3]string // the chat, sender and ID of the current device's last secret that was read
+}
+
+// Swept counts the rows that one step of a sweep has deleted.
+type Swept struct{ Secrets, PreKeys int64 }
+
+// Sweep advances a pass by one step, which deletes at most about limit rows of each table. After an error, the step can be repeated.
+func (p *Pruner) Sweep(ctx context.Context, at *Sweep, limit int) (swept Swept, err error) {
+	switch {
+	case !at.started:
+		err = p.startSweep(ctx, at)
+	case len(at.devices) > 0:
+		var more bool
+		if swept.Secrets, more, err = p.sweepSecrets(ctx, at, limit); err != nil || more {
+			break
+		}
+		if swept.PreKeys, err = p.trimPreKeys(ctx, at.devices[0], limit); err == nil && swept.PreKeys < int64(limit) {
+			at.devices, at.after = at.devices[1:], [3]string{}
+		}
+	}
+	at.Done = at.started && len(at.devices) == 0
+	return swept, p.db.WrapError(err)
+}
+
+// startSweep cleans the small tables and lists the devices. Their order is random, so that passes that are cut short by restarts
+// still reach every device.
+func (p *Pruner) startSweep(ctx context.Context, at *Sweep) error {
+	// A probe is only written, never read. Its row stays if the process dies before deleting it.
+	if _, err := p.db.Exec(ctx, "DELETE FROM probes"); err != nil {
+		return err
+	}
+	longAgo := database.Micros(time.Now().Add(-ExpiredKeyRetention))
+	if _, err := p.db.Exec(ctx, "DELETE FROM api_keys WHERE expires_at > 0 AND expires_at < $1", longAgo); err != nil {
+		return err
+	}
+	rows, err := p.db.Query(ctx, "SELECT jid FROM whatsmeow_device")
+	devices, err := dbutil.NewRowIterWithError(rows, dbutil.ScanSingleColumn[string], err).AsList()
+	if err != nil {
+		return err
+	}
+	rand.Shuffle(len(devices), func(i, j int) { devices[i], devices[j] = devices[j], devices[i] })
+	at.started, at.devices = true, devices
+	return nil
+}
+
+const (
+	secretsAfter   = "our_jid = $1 AND (chat_jid, sender_jid, message_id) > ($2, $3, $4)"
+	secretsOfPage  = secretsAfter + " AND (chat_jid, sender_jid, message_id) <= ($5, $6, $7)"
+	secretsPageSQL = "SELECT chat_jid, sender_jid, message_id, expires_at FROM whatsmeow_message_secrets WHERE " + secretsAfter +
+		" ORDER BY our_jid, chat_jid, sender_jid, message_id LIMIT $5"
+	forgetSecretsSQL = "DELETE FROM whatsmeow_message_secrets WHERE " + secretsOfPage + " AND expires_at < $8"
+	dateSecretsSQL   = "UPDATE whatsmeow_message_secrets SET expires_at = $8 WHERE " + secretsOfPage + " AND expires_at IS NULL"
+)
+
+// sweepSecrets reads the next page of the current device's secrets, deletes the expired ones, and sets the expiry of those that have
+// none. It writes only if there is something to change. more reports whether the page was full.
+func (p *Pruner) sweepSecrets(ctx context.Context, at *Sweep, limit int) (deleted int64, more bool, err error) {
+	now, err := p.db.Now(ctx)
+	if err != nil {
+		return 0, false, err
+	}
+	rows, err := p.db.Query(ctx, secretsPageSQL, at.devices[0], at.after[0], at.after[1], at.after[2], limit)
+	last := at.after
+	expiries, err := dbutil.NewRowIterWithError(rows, func(row dbutil.Scannable) (expiry sql.NullInt64, err error) {
+		err = row.Scan(&last[0], &last[1], &last[2], &expiry)
+		return expiry, err
+	}, err).AsList()
+	var expired, undated bool
+	for _, expiry := range expiries {
+		expired, undated = expired || expiry.Valid && expiry.Int64 < database.Micros(now), undated || !expiry.Valid
+	}
+	change := func(statement string, t time.Time) (int64, error) {
+		return database.RowsAffected(p.db.Exec(ctx, statement, at.devices[0], at.after[0], at.after[1], at.after[2],
+			last[0], last[1], last[2], database.Micros(t)))
+	}
+	if err == nil && expired {
+		deleted, err = change(forgetSecretsSQL, now)
+	}
+	if err == nil && undated {
+		_, err = change(dateSecretsSQL, now.Add(device.PollSecretTTL))
+	}
+	if err == nil {
+		at.after = last
+	}
+	return deleted, len(expiries) == limit, err
+}
+
+var trimPreKeysSQL = database.BatchDelete("whatsmeow_pre_keys", "jid = $1 AND key_id <= $3", "jid, key_id")
+
+// trimPreKeys deletes at most limit of a device's oldest prekeys, if it has more than MaxPreKeys.
+func (p *Pruner) trimPreKeys(ctx context.Context, device string, limit int) (int64, error) {
+	var newest int64
+	err := p.db.QueryRow(ctx, "SELECT key_id FROM whatsmeow_pre_keys WHERE jid = $1 ORDER BY key_id DESC LIMIT 1 OFFSET $2",
+		device, MaxPreKeys).Scan(&newest)
+	if errors.Is(err, sql.ErrNoRows) {
+		return 0, nil
+	} else if err != nil {
+		return 0, err
+	}
+	return database.RowsAffected(p.db.Exec(ctx, trimPreKeysSQL, device, limit, newest))
+}

@@ -1,0 +1,90 @@
+package settings
+
+import (
+	"context"
+	"database/sql"
+	"encoding/json"
+	"sync"
+
+	"session-manager/node/account"
+	"session-manager/node/store/fence"
+)
+
+// Cache holds the settings of one account for its owner.
+type Cache struct {
+	guard   *fence.Guard
+	reading chan struct{} // capacity 1; held while settings are read
+
+	mu  sync.Mutex // guards set
+	set account.Settings
+}
+
+// NewCache returns an empty cache for guard's account.
+func NewCache(guard *fence.Guard) *Cache {
+	return &Cache{guard: guard, reading: make(chan struct{}, 1)}
+}
+
+// BeginRead waits until no other read of the settings is in progress, so that an older result can't replace a newer one.
+// Unless it fails, the caller must call EndRead.
+func (c *Cache) BeginRead(ctx context.Context) error {
+	select {
+	case c.reading <- struct{}{}:
+		return nil
+	case <-ctx.Done():
+		return c.guard.Fail(ctx, ctx.Err())
+	}
+}
+
+// EndRead lets the next read begin.
+func (c *Cache) EndRead() { <-c.reading }
+
+// Settings returns the account's settings as last read, by Device or ReadSettings.
+func (c *Cache) Settings() account.Settings {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.set
+}
+
+// ReadSettings reads the account's settings again.
+func (c *Cache) ReadSettings(ctx context.Context) (account.Settings, error) {
+	if err := c.BeginRead(ctx); err != nil {
+		return account.Settings{}, err
+	}
+	defer c.EndRead()
+	return c.ReadLocked(ctx)
+}
+
+// ReadLocked is ReadSettings for a caller that has called BeginRead.
+func (c *Cache) ReadLocked(ctx context.Context) (account.Settings, error) {
+	set, err := fence.Read(ctx, c.guard, func(ctx context.Context) (account.Settings, error) {
+		return read(ctx, c.guard.DB, c.guard.Hold.Cliente())
+	})
+	if err != nil {
+		return set, err
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.set = set
+	return set, nil
+}
+
+// Restore keeps the settings that were read with the device, as the JSON array [settings, online, watched].
+func (c *Cache) Restore(found sql.NullString) error {
+	var set account.Settings
+	if found.Valid {
+		var row [3]any
+		if err := json.Unmarshal([]byte(found.String), &row); err != nil {
+			return err
+		}
+		text, _ := row[0].(string)
+		if err := json.Unmarshal([]byte(text), &set); err != nil {
+			return err
+		}
+		set.Online = row[1] == 1.0
+		set.Watched, _ = row[2].(string)
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.set = set
+	return nil
+}

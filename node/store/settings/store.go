@@ -1,0 +1,85 @@
+package settings
+
+import (
+	"context"
+	"database/sql"
+	"encoding/json"
+	"errors"
+
+	"session-manager/node/account"
+	"session-manager/node/ownership"
+	"session-manager/node/store/database"
+	"session-manager/node/store/fence"
+)
+
+// Store reads and changes the settings of any account.
+type Store struct{ db *database.Client }
+
+// NewStore returns the settings in db.
+func NewStore(db *database.Client) *Store { return &Store{db: db} }
+
+// Settings returns the settings of a cliente. Without any, it returns the zero Settings.
+func (s *Store) Settings(ctx context.Context, c ownership.Cliente) (account.Settings, error) {
+	set, err := read(ctx, s.db, c)
+	return set, s.db.WrapError(err)
+}
+
+func read(ctx context.Context, db *database.Client, c ownership.Cliente) (set account.Settings, err error) {
+	var text string
+	var online bool
+	var watched string
+	err = db.QueryRow(ctx, "SELECT settings, online, watched FROM settings WHERE cliente = $1", int64(c)).Scan(&text, &online, &watched)
+	if errors.Is(err, sql.ErrNoRows) {
+		return set, nil
+	}
+	if err == nil {
+		err = json.Unmarshal([]byte(text), &set)
+	}
+	set.Online, set.Watched = online, watched
+	return set, err
+}
+
+// ChangeSettings applies change to a cliente's settings while they are locked, and returns the result. If change fails,
+// nothing is stored and its error is returned. change may be called more than once.
+func (s *Store) ChangeSettings(
+	ctx context.Context, c ownership.Cliente, change func(*account.Settings) error,
+) (set account.Settings, err error) {
+	var refused error
+	err = s.db.DoTxn(ctx, nil, func(ctx context.Context) error {
+		refused = nil
+		if err := fence.CheckNotDeleted(ctx, s.db, c); err != nil {
+			return err
+		}
+		if _, err := s.db.Exec(ctx, `INSERT INTO settings (cliente, settings) VALUES ($1, '{}')
+			ON CONFLICT (cliente) DO UPDATE SET settings = settings.settings`, int64(c)); err != nil { // this locks the row
+			return err
+		}
+		if set, err = read(ctx, s.db, c); err != nil {
+			return err
+		}
+		if refused = change(&set); refused != nil {
+			return refused
+		}
+		text, err := json.Marshal(set)
+		if err != nil {
+			return err
+		}
+		_, err = s.db.Exec(ctx, "UPDATE settings SET settings = $2, online = $3, watched = $4 WHERE cliente = $1",
+			int64(c), string(text), set.Online, set.Watched)
+		return err
+	})
+	if refused != nil {
+		return account.Settings{}, refused
+	}
+	return set, s.db.WrapError(err)
+}
+
+// DeleteSettings deletes a cliente's settings, and reports whether there were any.
+func (s *Store) DeleteSettings(ctx context.Context, c ownership.Cliente) (bool, error) {
+	result, err := s.db.Exec(ctx, "DELETE FROM settings WHERE cliente = $1", int64(c))
+	if err != nil {
+		return false, s.db.WrapError(err)
+	}
+	n, err := result.RowsAffected()
+	return n > 0, s.db.WrapError(err)
+}

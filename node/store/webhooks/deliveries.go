@@ -1,0 +1,81 @@
+package webhooks
+
+import (
+	"context"
+	_ "embed"
+
+	"go.mau.fi/util/dbutil"
+
+	"session-manager/node/account"
+	"session-manager/node/ownership"
+	"session-manager/node/store/database"
+	"session-manager/node/store/fence"
+)
+
+// Owners record their deliveries for many clientes at once. An entry is written only if the fence of its cliente holds
+// the owner's token. The ownership itself may have ended, because the last writes come after the end of a session.
+
+//go:embed statements/put_cursors.sql
+var putCursorsSQL string
+
+// Deliveries stores the cursors and dead letters of webhooks.
+type Deliveries struct{ db *database.Client }
+
+// NewDeliveries returns the deliveries in db.
+func NewDeliveries(db *database.Client) *Deliveries { return &Deliveries{db: db} }
+
+// Cursors returns how far each webhook has got in the logs of the given clientes.
+func (d *Deliveries) Cursors(ctx context.Context, clientes []ownership.Cliente) (map[ownership.Cliente][]account.Cursor, error) {
+	type entry struct {
+		cliente ownership.Cliente
+		cursor  account.Cursor
+	}
+	rows, err := d.db.Query(ctx, "SELECT cliente, webhook, sequence FROM deliveries WHERE cliente = ANY ($1::bigint[])",
+		database.ClienteList(clientes))
+	list, err := dbutil.ConvertRowFn[entry](func(row dbutil.Scannable) (e entry, err error) {
+		return e, row.Scan(&e.cliente, &e.cursor.Webhook, &e.cursor.Sequence)
+	}).NewRowIter(rows, err).AsList()
+	found := make(map[ownership.Cliente][]account.Cursor, len(clientes))
+	for _, e := range list {
+		found[e.cliente] = append(found[e.cliente], e.cursor)
+	}
+	return found, d.db.WrapError(err)
+}
+
+// Delivered advances cursors. It never moves one back.
+func (d *Deliveries) Delivered(ctx context.Context, cursors map[*ownership.Hold][]account.Cursor) error {
+	owners, release := fence.PinTokens(cursors)
+	defer release()
+	var e entries
+	for _, o := range owners {
+		for _, c := range cursors[o.Hold] {
+			e.add(o, c.Webhook, c.Sequence)
+		}
+	}
+	return d.putEntries(ctx, putCursorsSQL, e)
+}
+
+// entries is a list of log positions, one slice per column, for statements that write for many clientes.
+type entries struct {
+	clientes, generations, revisions []int64
+	webhooks                         []string
+	sequences                        []int64
+}
+
+func (e *entries) add(o fence.Owner, webhook string, sequence int64) {
+	e.clientes, e.generations = append(e.clientes, int64(o.Cliente())), append(e.generations, o.Pinned.Generation)
+	e.revisions, e.webhooks = append(e.revisions, o.Pinned.Revision), append(e.webhooks, webhook)
+	e.sequences = append(e.sequences, sequence)
+}
+
+// putEntries executes a statement whose first parameters are entries.
+func (d *Deliveries) putEntries(ctx context.Context, statement string, e entries, more ...any) error {
+	if len(e.clientes) == 0 {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, d.db.Timeout)
+	defer cancel()
+	lists := []any{e.clientes, e.generations, e.revisions, e.webhooks, e.sequences}
+	_, err := d.db.Exec(database.Typed(ctx), statement, append(lists, more...)...)
+	return d.db.WrapError(err)
+}

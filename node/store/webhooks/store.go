@@ -1,0 +1,240 @@
+package webhooks
+
+import (
+	"context"
+	"database/sql"
+	_ "embed"
+	"encoding/json"
+	"errors"
+	"slices"
+	"time"
+
+	"go.mau.fi/util/dbutil"
+
+	"session-manager/node/account"
+	"session-manager/node/ownership"
+	"session-manager/node/store/database"
+	"session-manager/node/store/fence"
+	"session-manager/node/store/purge"
+)
+
+// Webhooks are independent of ownership: any node may change them.
+
+var (
+	//go:embed statements/place_cursors.sql
+	placeCursorsSQL string
+	//go:embed statements/since.sql
+	sinceSQL string
+	//go:embed statements/measure_webhook.sql
+	measureWebhookSQL string
+	//go:embed statements/count_webhook.sql
+	countWebhookSQL string
+)
+
+// Store reads and changes the configuration of webhooks.
+type Store struct{ db *database.Client }
+
+// NewStore returns the webhooks in db.
+func NewStore(db *database.Client) *Store { return &Store{db: db} }
+
+const webhookColumns = "SELECT config, failing_since, last_answer, max_attempts, user_id_in_from FROM webhooks "
+
+// Webhooks returns all webhooks, including paused and disabled ones.
+func (s *Store) Webhooks(ctx context.Context) ([]account.Webhook, error) {
+	rows, err := s.db.Query(ctx, webhookColumns+"ORDER BY id")
+	all, err := dbutil.ConvertRowFn[account.Webhook](scanWebhook).NewRowIter(rows, err).AsList()
+	return all, s.db.WrapError(err)
+}
+
+// Webhook returns one webhook, or account.ErrNoWebhook.
+func (s *Store) Webhook(ctx context.Context, id string) (account.Webhook, error) {
+	w, err := scanWebhook(s.db.QueryRow(ctx, webhookColumns+"WHERE id = $1", id))
+	if errors.Is(err, sql.ErrNoRows) {
+		return w, account.ErrNoWebhook
+	}
+	return w, s.db.WrapError(err)
+}
+
+func scanWebhook(row dbutil.Scannable) (w account.Webhook, err error) {
+	var config string
+	var since int64
+	if err := row.Scan(&config, &since, &w.LastAnswer, &w.MaxAttempts, &w.UserIDInFrom); err != nil {
+		return w, err
+	}
+	stored := storedWebhook{Webhook: w}
+	err = json.Unmarshal([]byte(config), &stored)
+	stored.FailingSince, stored.Enabled = database.FromMicros(since), stored.Enabled || stored.IsCloudEnabled
+	return stored.Webhook, err
+}
+
+// storedWebhook is a webhook's configuration as its row has it. Nodes of the release before don't know the format cloud, and would post
+// other bodies. They find such a webhook disabled, so its events wait for a new node.
+type storedWebhook struct {
+	account.Webhook
+	IsCloudEnabled bool `json:"cloud_enabled,omitempty"`
+}
+
+func encodeWebhook(w account.Webhook) (string, error) {
+	stored := storedWebhook{Webhook: w}
+	if w.Format == account.FormatCloud {
+		stored.Enabled, stored.IsCloudEnabled = false, w.Enabled
+	}
+	config, err := json.Marshal(stored)
+	return string(config), err
+}
+
+// PutWebhook stores a new webhook and its cursors. Delivery starts at from. It fails with account.ErrDeleted while the
+// data of its cliente is being deleted.
+func (s *Store) PutWebhook(ctx context.Context, w account.Webhook, from account.From) error {
+	config, err := encodeWebhook(w)
+	if err != nil {
+		return err
+	}
+	for n := int64(database.DeleteBatchSize); n >= database.DeleteBatchSize; { // a deleted webhook with this ID may have left dead letters
+		if n, err = purge.DeleteDeadLetters(ctx, s.db, w.ID, database.DeleteBatchSize); err != nil {
+			return s.db.WrapError(err)
+		}
+	}
+	place := func(ctx context.Context) error {
+		_, err := s.db.Exec(ctx, placeCursorsSQL, w.ID, w.Cliente, from.Sequence)
+		return err
+	}
+	if from.Sequence == 0 && !from.Time.IsZero() {
+		if place, err = s.placeSince(ctx, w, from.Time); err != nil {
+			return s.db.WrapError(err)
+		}
+	}
+	return s.db.WrapError(s.db.DoTxn(ctx, nil, func(ctx context.Context) error {
+		if err := fence.CheckNotDeleted(ctx, s.db, ownership.Cliente(w.Cliente)); err != nil {
+			return err
+		}
+		_, err := s.db.Exec(ctx, `INSERT INTO webhooks (id, cliente, active, config, max_attempts, user_id_in_from)
+			VALUES ($1, $2, $3, $4, $5, $6)`, w.ID, w.Cliente, w.Enabled && !w.Paused, config, w.MaxAttempts, w.UserIDInFrom)
+		if err != nil {
+			return err
+		}
+		return place(ctx)
+	}))
+}
+
+// placeSince finds the position of a time in each log. That happens before the transaction that stores the cursors, as there may be very
+// many logs. New events come after these positions. A log that begins meanwhile gets no cursor, so it is read from its beginning.
+func (s *Store) placeSince(ctx context.Context, w account.Webhook, since time.Time) (place func(ctx context.Context) error, err error) {
+	type row struct{ cliente, sequence int64 }
+	rows, err := s.db.Query(ctx, sinceSQL, w.Cliente, database.Micros(since))
+	list, err := dbutil.ConvertRowFn[row](func(from dbutil.Scannable) (r row, err error) {
+		return r, from.Scan(&r.cliente, &r.sequence)
+	}).NewRowIter(rows, err).AsList()
+	clientes, sequences := make([]int64, len(list)), make([]int64, len(list))
+	for i, r := range list {
+		clientes[i], sequences[i] = r.cliente, r.sequence
+	}
+	return func(ctx context.Context) error {
+		if len(list) == 0 {
+			return nil
+		}
+		_, err := s.db.Exec(database.Typed(ctx), `INSERT INTO deliveries (cliente, webhook, sequence) SELECT l.cliente, $1::text, l.sequence
+			FROM unnest($2::bigint[], $3::bigint[]) AS l (cliente, sequence)`, w.ID, clientes, sequences)
+		return err
+	}, err
+}
+
+// ChangeWebhook applies change to a webhook while it is locked, and returns the result. If change fails, nothing is
+// stored and its error is returned. change may be called more than once. If there is no such webhook, the error is
+// account.ErrNoWebhook.
+func (s *Store) ChangeWebhook(ctx context.Context, id string, change func(*account.Webhook) error) (w account.Webhook, err error) {
+	var refused error
+	err = s.db.DoTxn(ctx, nil, func(ctx context.Context) error {
+		refused = nil
+		// The update locks the row.
+		if n, err := database.RowsAffected(s.db.Exec(ctx, "UPDATE webhooks SET active = active WHERE id = $1", id)); err != nil || n == 0 {
+			refused = account.ErrNoWebhook
+			return err
+		}
+		if w, err = scanWebhook(s.db.QueryRow(ctx, webhookColumns+"WHERE id = $1", id)); err != nil {
+			return err
+		}
+		if refused = change(&w); refused != nil {
+			return nil
+		}
+		config, err := encodeWebhook(w)
+		if err != nil {
+			return err
+		}
+		_, err = s.db.Exec(ctx, `UPDATE webhooks SET active = $2, config = $3, failing_since = $4, last_answer = $5, max_attempts = $6,
+			user_id_in_from = $7 WHERE id = $1`,
+			id, w.Enabled && !w.Paused, config, database.Micros(w.FailingSince), w.LastAnswer, w.MaxAttempts, w.UserIDInFrom)
+		return err
+	})
+	if err != nil {
+		return account.Webhook{}, s.db.WrapError(err)
+	}
+	return w, refused
+}
+
+// ReportWebhook stores since when a webhook fails, and its last answer. Zero values mean that it accepts events. One that was failing
+// keeps its time.
+func (s *Store) ReportWebhook(ctx context.Context, id string, since time.Time, answer string) error {
+	_, err := s.db.Exec(ctx, `UPDATE webhooks SET last_answer = $3,
+		failing_since = CASE WHEN $2::bigint = 0 OR failing_since = 0 THEN $2::bigint ELSE failing_since END WHERE id = $1`,
+		id, database.Micros(since), answer)
+	return s.db.WrapError(err)
+}
+
+// CountWebhooks sets Waiting and Dead of webhooks. Waiting is exact while the webhook's cursors are up to MaxCount events behind. Beyond
+// that, it is an estimate from how far they are behind and how many of the next events the webhook wants.
+func (s *Store) CountWebhooks(ctx context.Context, webhooks []account.Webhook) error {
+	for i := range webhooks {
+		w := &webhooks[i]
+		var logs, behind, seen, wanted int
+		err := s.db.QueryRow(ctx, measureWebhookSQL, w.ID, w.Cliente, MaxCount).Scan(&logs, &behind, &w.Waiting, &w.Dead)
+		if err == nil && behind > 0 {
+			each := MaxCount
+			if behind > MaxCount {
+				each = max(MaxCount/logs, 1)
+			}
+			names := slices.DeleteFunc(slices.Clone(account.EventNames), func(name string) bool { return !w.Reads(name) })
+			err = s.db.QueryRow(ctx, countWebhookSQL, w.ID, w.Cliente, names, each).Scan(&seen, &wanted)
+		}
+		if err != nil {
+			return s.db.WrapError(err)
+		}
+		if behind > MaxCount && seen > 0 {
+			wanted = int(float64(wanted) / float64(seen) * float64(behind))
+		}
+		w.Waiting += wanted
+	}
+	return nil
+}
+
+// DeleteWebhook deletes a webhook with its cursors, or returns account.ErrNoWebhook if there is none. ForgetDeadLetters deletes its dead
+// letters, as there may be very many.
+func (s *Store) DeleteWebhook(ctx context.Context, id string) error {
+	var n int64
+	err := s.db.DoTxn(ctx, nil, func(ctx context.Context) (err error) {
+		if n, err = database.RowsAffected(s.db.Exec(ctx, "DELETE FROM webhooks WHERE id = $1", id)); err != nil {
+			return err
+		}
+		_, err = s.db.Exec(ctx, "DELETE FROM deliveries WHERE webhook = $1", id)
+		return err
+	})
+	if err == nil && n == 0 {
+		return account.ErrNoWebhook
+	}
+	return s.db.WrapError(err)
+}
+
+// MaxCount caps the counts that Queues reports: beyond it, the exact number doesn't matter.
+const MaxCount = 10_000
+
+// CountDisabled returns how many of the webhooks that apply to an account are disabled.
+func (s *Store) CountDisabled(ctx context.Context, c ownership.Cliente) (n int, err error) {
+	rows, err := s.db.Query(ctx, webhookColumns+"WHERE cliente IN (0, $1)", int64(c))
+	all, err := dbutil.ConvertRowFn[account.Webhook](scanWebhook).NewRowIter(rows, err).AsList()
+	for _, w := range all {
+		if !w.Enabled {
+			n++
+		}
+	}
+	return n, s.db.WrapError(err)
+}
