@@ -119,7 +119,7 @@ check:
 	$(GO) tool staticcheck -checks "$(CHECKS)" ./...
 	$(GO) mod verify
 	$(GO) mod tidy -diff
-	$(GO) test -vet=off ./cmd/session-manager -run 'TestImports|TestPackagesSay|TestRulesStand|TestLinksLead'
+	$(GO) test -vet=off ./cmd/session-manager -run 'TestImports|TestPackagesHaveDocComments|TestCitedRulesExist|TestDocumentLinksResolve'
 	$(GO) test -vet=off ./bench/emulator -run 'TestImportsMatchDoc'
 	$(GO) run ./deploy/tools/licenses --check
 

@@ -12,7 +12,9 @@ import (
 	"session-manager/node/account"
 )
 
-func (c *serveCmd) addresses(o *app.Options) error {
+// checkAddresses validates the flags that configure addresses, and rejects those that would expose the node
+// unintentionally.
+func (c *serveCmd) checkAddresses(o *app.Options) error {
 	for _, host := range c.AllowedHost {
 		if host == "" || strings.ContainsAny(host, "*/:@ ") {
 			return fmt.Errorf("--allowed-host: %q is not a name", host)
@@ -41,7 +43,7 @@ func (c *serveCmd) addresses(o *app.Options) error {
 		if address == "" {
 			continue
 		}
-		if err := hostPort(address); err != nil {
+		if err := checkHostPort(address); err != nil {
 			if flag == "listen" && os.Getenv("PORT") != "" && c.Listen != address {
 				flag = "listen, by PORT in the environment"
 			}
@@ -51,24 +53,25 @@ func (c *serveCmd) addresses(o *app.Options) error {
 	if strings.TrimSpace(c.NodeName) == "" || strings.ContainsAny(c.NodeName, "/ \t\n") {
 		return fmt.Errorf("--node-name: %q is empty, or has a slash or a space in it", c.NodeName)
 	}
-	if !loopback(o.Listen) && c.APIKeysFile == "" && !c.Insecure {
+	if !isLoopback(o.Listen) && c.APIKeysFile == "" && !c.Insecure {
 		return fmt.Errorf("--listen: %s can be reached from other machines: give --api-keys-file, "+
 			"or --insecure where a firewall stands between", o.Listen)
 	}
-	// One address is a choice of callers; all of them are whatever network comes along.
-	if everywhere(o.TrustedListen) && !c.Insecure {
+	// A specific address limits who can call. The wildcard address would trust every network that the machine ever
+	// joins.
+	if isWildcard(o.TrustedListen) && !c.Insecure {
 		return fmt.Errorf("--trusted-listen: %s is every address of this machine: "+
 			"name the one whose callers are trusted, or give --insecure", o.TrustedListen)
 	}
-	if o.ProfileListen != "" && !loopback(o.ProfileListen) {
+	if o.ProfileListen != "" && !isLoopback(o.ProfileListen) {
 		return fmt.Errorf("--pprof-listen: %s can be reached from other machines, and nobody is asked for a key there: "+
 			"name a loopback address", o.ProfileListen)
 	}
 	return nil
 }
 
-// hostPort refuses what is not HOST:PORT with a port that there is.
-func hostPort(address string) error {
+// checkHostPort returns an error unless address is HOST:PORT with a valid port.
+func checkHostPort(address string) error {
 	_, port, err := net.SplitHostPort(address)
 	if err != nil || port == "" {
 		return fmt.Errorf("%q is not HOST:PORT", address)
@@ -79,8 +82,8 @@ func hostPort(address string) error {
 	return nil
 }
 
-// loopback says whether only this machine reaches the address.
-func loopback(address string) bool {
+// isLoopback reports whether address is reachable only from this machine.
+func isLoopback(address string) bool {
 	host, _, _ := net.SplitHostPort(address)
 	if host == "localhost" {
 		return true
@@ -89,9 +92,9 @@ func loopback(address string) bool {
 	return err == nil && ip.IsLoopback()
 }
 
-// everywhere says whether the address stands for all those of this machine.
-func everywhere(address string) bool {
+// isWildcard reports whether address binds all interfaces.
+func isWildcard(address string) bool {
 	host, _, err := net.SplitHostPort(address)
-	ip, notIP := netip.ParseAddr(host)
-	return err == nil && (host == "" || notIP == nil && ip.Unmap().IsUnspecified())
+	ip, parseErr := netip.ParseAddr(host)
+	return err == nil && (host == "" || parseErr == nil && ip.Unmap().IsUnspecified())
 }

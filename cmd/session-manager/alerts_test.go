@@ -11,19 +11,20 @@ import (
 	"session-manager/bench/testkit/ca"
 )
 
-// A node has every series that deploy/alerts.yml asks for from its start on: an alert on one that there is not never fires.
-func TestAlertsAskForMetricsThatThereAre(t *testing.T) {
+// A node must export every series that deploy/alerts.yml uses from startup on, because an alert on a missing series
+// never fires.
+func TestAlertsUseExistingMetrics(t *testing.T) {
 	rules, err := os.ReadFile(filepath.Join(top, "deploy/alerts.yml"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	cert, key, trusted := filepath.Join(t.TempDir(), "cert"), filepath.Join(t.TempDir(), "key"), free(t)
+	cert, key, trusted := filepath.Join(t.TempDir(), "cert"), filepath.Join(t.TempDir(), "key"), freeAddress(t)
 	ca.New(t).Issue(cert, key, time.Hour)
-	serving(t, "--tls-cert-file", cert, "--tls-key-file", key, "--trusted-listen", trusted)
-	metrics := get(t, "http://"+trusted+"/metrics")
+	startNode(t, "--tls-cert-file", cert, "--tls-key-file", key, "--trusted-listen", trusted)
+	metrics := getBody(t, "http://"+trusted+"/metrics")
 	wanted := regexp.MustCompile(`(session_manager_\w+)(?:{(\w+)=~?"(.+?)"})?`).FindAllStringSubmatch(string(rules), -1)
 	if len(wanted) == 0 || !strings.Contains(metrics, "\nsession_manager_ready 1\n") {
-		t.Errorf("the rules ask for %d metrics, or the node is not ready", len(wanted))
+		t.Errorf("the rules use %d metrics; want at least one, and a ready node", len(wanted))
 	}
 	for _, m := range wanted {
 		name, label, values := m[1], m[2], m[3]

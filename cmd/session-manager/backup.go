@@ -13,10 +13,10 @@ type backupCmd struct {
 	storeFlags
 }
 
-// Run backs up a store in SQLite. Postgres has its own tool for that: Run fails and names the command, so that a job
-// which runs each night can't fail unnoticed.
+// Run backs up a SQLite store. For Postgres it fails and prints the pg_dump command to use, so that a nightly job can't
+// appear to succeed without producing a backup.
 func (c *backupCmd) Run(ctx context.Context, s streams) error {
-	st, err := c.openUsed(ctx)
+	st, err := c.openInitialized(ctx)
 	if err != nil {
 		return err
 	}
@@ -46,7 +46,7 @@ func (c *acceptBackupCmd) Run(ctx context.Context, s streams) error {
 		return usageError{errors.New("accept-backup: give --yes. Accounts lose their encryption sessions and begin new ones with " +
 			"each contact. Do this after the store was restored from a backup, and when the nodes' --store is right")}
 	}
-	st, err := c.openUsed(ctx)
+	st, err := c.openInitialized(ctx)
 	if err != nil {
 		return err
 	}
@@ -59,14 +59,14 @@ func (c *acceptBackupCmd) Run(ctx context.Context, s streams) error {
 	return err
 }
 
-// openUsed opens a store that nodes have used.
-func (f *storeFlags) openUsed(ctx context.Context) (*store.Store, error) {
+// openInitialized opens a store that a node has already initialized.
+func (f *storeFlags) openInitialized(ctx context.Context) (*store.Store, error) {
 	st, err := f.open(ctx)
 	if err != nil {
 		return nil, err
 	}
-	birth, err := st.Identity.Birth(ctx)
-	if err == nil && birth.Identity.UUID == "" {
+	bootstrap, err := st.Identity.Birth(ctx)
+	if err == nil && bootstrap.Identity.UUID == "" {
 		err = usageError{errors.New("no node has ever used this store. Give the nodes' --store, or their --data; " +
 			"where a backup is to be restored, do that first")}
 	}

@@ -12,7 +12,6 @@ import (
 	"session-manager/node/store"
 )
 
-// TestBackupAndRestore checks the commands on a single machine: a backup of a store that was used, and its acceptance.
 func TestBackupAndRestore(t *testing.T) {
 	dir := t.TempDir()
 	data, file := filepath.Join(dir, "data"), filepath.Join(dir, "backup")
@@ -20,14 +19,14 @@ func TestBackupAndRestore(t *testing.T) {
 		t.Helper()
 		var out, errOut bytes.Buffer
 		got := run(args, &out, &errOut)
-		if said := out.String() + errOut.String(); got != code || strings.Count(said, "\n") != 1 || !strings.Contains(said, text) {
-			t.Errorf("%v: exit code %d, %q; want %d and one line with %q", args, got, said, code, text)
+		if output := out.String() + errOut.String(); got != code || strings.Count(output, "\n") != 1 || !strings.Contains(output, text) {
+			t.Errorf("%v: exit code %d, %q; want %d and one line with %q", args, got, output, code, text)
 		}
 	}
 	expect(2, "--data", "backup", file, "--data", data)
 	expect(2, "--data", "accept-backup", "--yes", "--data", data)
 	if _, err := os.Stat(data); err == nil {
-		t.Error("a store was made where there was none")
+		t.Error("a failed command created the data directory")
 	}
 
 	used := openStore(t, data)
@@ -53,7 +52,7 @@ func TestBackupAndRestore(t *testing.T) {
 	st := openStore(t, restored)
 	for _, want := range []ownership.Backup{ownership.BackupMade, ownership.BackupAccepted} {
 		if b, err := st.Identity.Birth(t.Context()); err != nil || b.Copy.Backup != want {
-			t.Errorf("%+v, %v; want %s", b, err, want)
+			t.Errorf("got %+v, %v; want backup state %s", b, err, want)
 		}
 		expect(2, "--yes", "accept-backup", "--data", restored)
 		expect(0, "start the accounts", "accept-backup", "--yes", "--data", restored)

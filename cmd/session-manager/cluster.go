@@ -9,8 +9,8 @@ import (
 	"syscall"
 )
 
-// clusterProgram runs local clusters. It is not part of this program, which is to be a node
-// and nothing else where nodes run for good.
+// clusterProgram is the program that runs local clusters. It is separate so that the production binary contains no test
+// tooling.
 const clusterProgram = "bench"
 
 type clusterCmd struct {
@@ -20,16 +20,16 @@ type clusterCmd struct {
 	Store    string `default:"sqlite" enum:"sqlite,postgres" help:"Credential store: ${enum}. postgres is a throw-away server."`
 }
 
-// Run becomes the program beside this one that runs local clusters. It returns an error alone.
+// Run replaces this process with clusterProgram from the same directory. It returns only on failure.
 func (c *clusterCmd) Run() error {
 	if c.Nodes < 1 {
 		return usageError{fmt.Errorf("--nodes: %d, want 1 or more", c.Nodes)}
 	}
-	own, err := os.Executable()
+	self, err := os.Executable()
 	if err != nil {
 		return err
 	}
-	dir := filepath.Dir(own)
+	dir := filepath.Dir(self)
 	program := filepath.Join(dir, clusterProgram)
 	args := []string{program, "cluster", "--bin-dir", dir, "--nodes", strconv.Itoa(c.Nodes), "--store", c.Store}
 	if c.Emulator {

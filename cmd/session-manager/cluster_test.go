@@ -19,13 +19,13 @@ import (
 	"session-manager/bench/testkit/testbin"
 )
 
-// A local cluster needs its programs beside this one, and a node at least.
-func TestClusterRefuses(t *testing.T) {
+// A local cluster needs the other programs next to this one, and at least one node.
+func TestClusterCommandRejectsBadSetup(t *testing.T) {
 	for want, row := range map[string]struct {
 		args []string
 		code int
 	}{
-		"make build": {[]string{"cluster", "--emulator"}, 1}, // beside the test there is nothing
+		"make build": {[]string{"cluster", "--emulator"}, 1}, // the test binary has no programs next to it
 		"--nodes":    {[]string{"cluster", "--emulator", "--nodes", "0"}, 2},
 		"--store":    {[]string{"cluster", "--emulator", "--store", "mysql"}, 2},
 	} {
@@ -37,13 +37,14 @@ func TestClusterRefuses(t *testing.T) {
 	}
 }
 
-// The real programs: a cluster comes up, says where and what to try, serves, and is gone after SIGINT.
-func TestCluster(t *testing.T) {
+// TestClusterCommand runs the real programs. The cluster starts, prints its addresses and example commands, serves
+// requests, and cleans up after SIGINT.
+func TestClusterCommand(t *testing.T) {
 	dir := t.TempDir()
 	if err := testbin.Build(dir, "bench"); err != nil {
 		t.Fatal(err)
 	}
-	// Beyond its patience the program is killed, and takes its cluster with it.
+	// On timeout the program is killed, which also ends its cluster.
 	ctx, cancel := context.WithTimeout(context.Background(), 5*patience)
 	defer cancel()
 	command := exec.CommandContext(ctx, filepath.Join(dir, "session-manager"), "cluster", "--nodes", "2", "--emulator")
@@ -57,37 +58,37 @@ func TestCluster(t *testing.T) {
 		t.Fatal(err)
 	}
 	lines := bufio.NewScanner(stdout)
-	await := func(expression string) []string {
+	waitForLine := func(expression string) []string {
 		t.Helper()
 		for lines.Scan() {
 			if match := regexp.MustCompile(expression).FindStringSubmatch(lines.Text()); match != nil {
 				return match
 			}
 		}
-		t.Fatalf("no line %q; %s", expression, errOut.String())
+		t.Fatalf("no line matches %q; stderr: %s", expression, errOut.String())
 		return nil
 	}
-	url := await(`node1 +(http://\S+)`)[1]
-	await(`node2 +http://\S+`)
-	emulator := await(`emulator +(http://\S+)`)[1]
-	logs := await(`logs +(\S+)`)[1]
+	url := waitForLine(`node1 +(http://\S+)`)[1]
+	waitForLine(`node2 +http://\S+`)
+	emulator := waitForLine(`emulator +(http://\S+)`)[1]
+	logs := waitForLine(`logs +(\S+)`)[1]
 	for _, address := range []string{url + "/readyz", emulator + "/stats"} {
-		answer, err := http.Get(address)
+		resp, err := http.Get(address)
 		if err != nil {
 			t.Fatal(err)
 		}
-		answer.Body.Close()
-		if answer.StatusCode != http.StatusOK {
-			t.Errorf("%s: %s", address, answer.Status)
+		resp.Body.Close()
+		if resp.StatusCode != http.StatusOK {
+			t.Errorf("%s: %s", address, resp.Status)
 		}
 	}
-	// Each command that it prints works as it stands, in the order in which it prints them.
-	await("^try:")
+	// Every example command must work verbatim, in the printed order.
+	waitForLine("^try:")
 	delivered := make(chan struct{})
 	signalDelivery := sync.OnceFunc(func() { close(delivered) })
 	webhook := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { signalDelivery() }))
 	defer webhook.Close()
-	answers := ""
+	responses := ""
 	for lines.Scan() {
 		if !strings.HasPrefix(lines.Text(), "    ") {
 			continue // a heading
@@ -97,21 +98,21 @@ func TestCluster(t *testing.T) {
 			select { // the message is in the chat once the webhook has received it
 			case <-delivered:
 			case <-ctx.Done():
-				t.Fatalf("the webhook was not called; %s", answers)
+				t.Fatalf("the webhook was not called; %s", responses)
 			}
 		}
-		answer, err := exec.CommandContext(ctx, "sh", "-c", line).Output()
-		if err != nil || bytes.Contains(answer, []byte(`"error"`)) {
-			t.Errorf("%s: %v, %s", line, err, answer)
+		resp, err := exec.CommandContext(ctx, "sh", "-c", line).Output()
+		if err != nil || bytes.Contains(resp, []byte(`"error"`)) {
+			t.Errorf("%s: %v, %s", line, err, resp)
 		}
-		answers += string(answer)
+		responses += string(resp)
 		if strings.HasSuffix(lines.Text(), "/calls") {
 			break
 		}
 	}
 	for _, want := range []string{`"message_id":`, `"secret":"whsec_`, `"from_me":false`, `"device":"`, "2 nodes", "POST /phones/{n}/messages"} {
-		if !strings.Contains(answers, want) {
-			t.Errorf("no %s among the answers:\n%s", want, answers)
+		if !strings.Contains(responses, want) {
+			t.Errorf("the responses lack %s:\n%s", want, responses)
 		}
 	}
 	var table, problems bytes.Buffer
@@ -126,9 +127,9 @@ func TestCluster(t *testing.T) {
 		t.Errorf("after SIGINT: %v, %s", err, errOut.String())
 	}
 	if _, err := os.Stat(logs); !os.IsNotExist(err) {
-		t.Errorf("%s is left: %v", logs, err)
+		t.Errorf("%s was not removed: %v", logs, err)
 	}
 	if _, err := http.Get(url + "/livez"); err == nil {
-		t.Error("node1 still serves")
+		t.Error("node1 is still serving")
 	}
 }

@@ -11,11 +11,11 @@ import (
 	"gopkg.in/yaml.v3"
 )
 
-// configFile is a YAML file of flags: under their command's name ("serve: {start-rate: 7}"), or by
-// themselves ("start-rate: 7"). A key that no flag has is an error, which names it.
+// configFile is a YAML file of flag values. A key is either nested under its command ("serve: {start-rate: 7}") or at
+// the top level ("start-rate: 7"). Unknown keys are an error.
 type configFile struct {
-	values map[string]any // by the dashed path of their keys
-	groups map[string]any // likewise, what is not a value
+	values map[string]any // scalars and lists, by key path joined with dashes
+	groups map[string]any // nested mappings, keyed the same way
 }
 
 func loadConfig(r io.Reader) (kong.Resolver, error) {
@@ -24,22 +24,22 @@ func loadConfig(r io.Reader) (kong.Resolver, error) {
 		return nil, fmt.Errorf("--config: %w", err)
 	}
 	file := configFile{values: map[string]any{}, groups: map[string]any{}}
-	file.read(tree, "")
+	file.flatten(tree, "")
 	return file, nil
 }
 
-func (f configFile) read(tree map[string]any, path string) {
+func (f configFile) flatten(tree map[string]any, path string) {
 	for key, value := range tree {
 		if group, isGroup := value.(map[string]any); isGroup {
 			f.groups[path+key] = group
-			f.read(group, path+key+"-")
+			f.flatten(group, path+key+"-")
 		} else {
 			f.values[path+key] = value
 		}
 	}
 }
 
-// Resolve returns the value of a flag, nil where the file has none.
+// Resolve returns the value of a flag, or nil if the file doesn't set it.
 func (f configFile) Resolve(_ *kong.Context, parent *kong.Path, flag *kong.Flag) (any, error) {
 	path := flag.Name
 	for n := parent.Node(); n != nil && n.Type != kong.ApplicationNode; n = n.Parent {
@@ -53,18 +53,18 @@ func (f configFile) Resolve(_ *kong.Context, parent *kong.Path, flag *kong.Flag)
 	return nil, nil
 }
 
-// Validate refuses keys that are no flag's.
+// Validate rejects keys that match no flag.
 func (f configFile) Validate(app *kong.Application) error {
 	flags := make(map[string]bool)
-	collect(app.Node, "", flags)
+	collectFlagNames(app.Node, "", flags)
 	var unknown []string
 	for name, value := range f.values {
-		if !flags[name] && (value != nil || !startsAny(flags, name+"-")) { // "serve:" may have nothing in it
+		if !flags[name] && (value != nil || !anyHasPrefix(flags, name+"-")) { // an empty "serve:" is allowed
 			unknown = append(unknown, name)
 		}
 	}
 	for name := range f.groups {
-		if flags[name] || !startsAny(flags, name+"-") {
+		if flags[name] || !anyHasPrefix(flags, name+"-") {
 			unknown = append(unknown, name)
 		}
 	}
@@ -76,19 +76,19 @@ func (f configFile) Validate(app *kong.Application) error {
 		strings.Join(unknown, ", "))
 }
 
-// collect adds the names of all flags, with and without those of their commands.
-func collect(n *kong.Node, path string, flags map[string]bool) {
+// collectFlagNames adds the name of every flag under n to flags, both with and without its command path.
+func collectFlagNames(n *kong.Node, path string, flags map[string]bool) {
 	for _, flag := range n.Flags {
 		if flag.Name != "help" && flag.Name != "config" && flag.Name != "version" {
 			flags[flag.Name], flags[path+flag.Name] = true, true
 		}
 	}
 	for _, child := range n.Children {
-		collect(child, path+child.Name+"-", flags)
+		collectFlagNames(child, path+child.Name+"-", flags)
 	}
 }
 
-func startsAny(flags map[string]bool, prefix string) bool {
+func anyHasPrefix(flags map[string]bool, prefix string) bool {
 	for flag := range flags {
 		if strings.HasPrefix(flag, prefix) {
 			return true

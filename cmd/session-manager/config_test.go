@@ -9,8 +9,8 @@ import (
 	"testing"
 )
 
-// Each mistake in a file, a flag or the environment is exit 2 and one line that names it.
-func TestFaultD3MistakesAreNamed(t *testing.T) {
+// A mistake in a file, a flag or the environment results in exit code 2 and one line that identifies it.
+func TestConfigErrorsNameTheirCause(t *testing.T) {
 	dir := t.TempDir()
 	write := func(name, text string) string {
 		path := filepath.Join(dir, name)
@@ -26,7 +26,7 @@ func TestFaultD3MistakesAreNamed(t *testing.T) {
 		return serve("--config", write(fmt.Sprintf("%x.yaml", text), text))
 	}
 	file := write("file", strings.Repeat("no database ", 100))
-	for says, args := range map[string][]string{
+	for want, args := range map[string][]string{
 		"serve-strat-rate":                  config("serve:\n  strat-rate: 7\n"),
 		"unknown key liste":                 config("liste: 127.0.0.1:0\n"),
 		"serve-a, serve-b":                  config("serve: {a: 1, b: [2]}\n"),
@@ -72,36 +72,35 @@ func TestFaultD3MistakesAreNamed(t *testing.T) {
 		var out, errOut bytes.Buffer
 		code := run(args, &out, &errOut)
 		last := errOut.String()
-		last = last[strings.LastIndex(strings.TrimSuffix(last, "\n"), "\n")+1:] // a node's log comes before
-		if code != 2 || !strings.HasPrefix(last, "session-manager: ") || !strings.Contains(last, says) {
-			t.Errorf("%v: exit %d, %q; want 2 and one line with %s", args, code, errOut.String(), says)
+		last = last[strings.LastIndex(strings.TrimSuffix(last, "\n"), "\n")+1:] // skip the node's log
+		if code != 2 || !strings.HasPrefix(last, "session-manager: ") || !strings.Contains(last, want) {
+			t.Errorf("%v: exit %d, %q; want 2 and one line with %s", args, code, errOut.String(), want)
 		}
 	}
 }
 
-// A flag stands in the file under its command, or by itself.
-func TestFaultD3ConfigKeys(t *testing.T) {
+func TestConfigKeysMayBeNestedOrTopLevel(t *testing.T) {
 	for _, text := range []string{"serve:\n  start-rate: 7\n", "start-rate: 7\nserve:\n", "serve-start-rate: 7\n",
 		"url: http://127.0.0.1:1\nserve: {start-rate: 7}\n"} {
 		file := filepath.Join(t.TempDir(), "config.yaml")
 		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if o := options(t, "--config", file); o.StartRate != 7 {
-			t.Errorf("%q: rate %d", text, o.StartRate)
+		if o := parseOptions(t, "--config", file); o.StartRate != 7 {
+			t.Errorf("%q: got start rate %d, want 7", text, o.StartRate)
 		}
 	}
 }
 
-func TestFaultD3Version(t *testing.T) {
+func TestVersionFlag(t *testing.T) {
 	var out, errOut bytes.Buffer
 	if code := run([]string{"--version"}, &out, &errOut); code != 0 || !strings.HasPrefix(out.String(), "session-manager ") {
 		t.Errorf("exit %d, %q, %q", code, out.String(), errOut.String())
 	}
 }
 
-// An operator's key is one that says so; a key of all clientes is none.
-func TestFaultC8KeysSayWhatTheyAreFor(t *testing.T) {
+// Access to all accounts doesn't make a key an operator key; the operator scope must be requested explicitly.
+func TestOperatorScopeIsExplicit(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "keys")
 	command := func(args ...string) string {
 		var out, errOut bytes.Buffer
@@ -113,16 +112,16 @@ func TestFaultC8KeysSayWhatTheyAreFor(t *testing.T) {
 	hub := command("make", "--name", "hub", "--clientes", "*")
 	admin := command("make", "--name", "admin", "--clientes", "*,operator")
 	if list := command("list"); !strings.Contains(list, ",operator") || strings.Count(list, "operator") != 1 {
-		t.Errorf("the list is\n%s", list)
+		t.Errorf("want exactly one operator key, got\n%s", list)
 	}
-	at := serving(t, "--api-keys-file", file)
+	addrs := startNode(t, "--api-keys-file", file)
 	for key, want := range map[string]int{hub: 1, admin: 0} {
 		path := filepath.Join(t.TempDir(), "key")
 		if err := os.WriteFile(path, []byte(key+"\n"), 0o600); err != nil {
 			t.Fatal(err)
 		}
 		var out, errOut bytes.Buffer
-		if code := run([]string{"status", "--url", "http://" + at.Public, "--key-file", path}, &out, &errOut); code != want {
+		if code := run([]string{"status", "--url", "http://" + addrs.Public, "--key-file", path}, &out, &errOut); code != want {
 			t.Errorf("exit %d, want %d: %s", code, want, errOut.String())
 		}
 	}

@@ -10,9 +10,9 @@ import (
 	"github.com/alecthomas/kong"
 )
 
-// A misspelt variable of a flag ends the start with a line that names both.
-func TestFaultF28MisspeltVariables(t *testing.T) {
-	for name, meant := range map[string]string{
+// The error names both the misspelled variable and the intended one.
+func TestMisspelledVariableFailsStartup(t *testing.T) {
+	for name, intended := range map[string]string{
 		"SESSION_MANAGER_STROE": "SESSION_MANAGER_STORE", "SESSION_MANAGER_API_KEY_FILE": "SESSION_MANAGER_API_KEYS_FILE",
 		"SESSION_MANAGER_LISTEN_": "SESSION_MANAGER_LISTEN", "SESSION_MANAGER_DATE": "SESSION_MANAGER_DATA",
 	} {
@@ -21,15 +21,15 @@ func TestFaultF28MisspeltVariables(t *testing.T) {
 			var out, errOut bytes.Buffer
 			code := run([]string{"serve", "--start-rate=-1"}, &out, &errOut)
 			if code != 2 || strings.Count(errOut.String(), "\n") != 1 || !strings.Contains(errOut.String(), name+":") ||
-				!strings.Contains(errOut.String(), meant) {
-				t.Errorf("exit %d, %q; want 2 and one line with %s and %s", code, errOut.String(), name, meant)
+				!strings.Contains(errOut.String(), intended) {
+				t.Errorf("exit %d, %q; want 2 and one line with %s and %s", code, errOut.String(), name, intended)
 			}
 		})
 	}
 }
 
-// What callers and Kubernetes set is no mistake. The log has one line for all other variables.
-func TestFaultF28OtherVariables(t *testing.T) {
+// Variables that clients and Kubernetes set are ignored silently. All other unknown variables are logged in one line.
+func TestUnrelatedVariablesAreTolerated(t *testing.T) {
 	parser, err := kong.New(new(cli), kong.Vars{"hostname": "host", "version": "test"}, longHelp, kong.DefaultEnvars(envPrefix))
 	if err != nil {
 		t.Fatal(err)
@@ -50,12 +50,12 @@ func TestFaultF28OtherVariables(t *testing.T) {
 		"SESSION_MANAGER_PEERS_SERVICE_HOST=10.0.0.1", "SESSION_MANAGER_STORE=sqlite:x", "SESSION_MANAGER_CONFIG=x", "HOME=/",
 	}, others...))
 	if err != nil || !slices.Equal(unknown, others) {
-		t.Errorf("unknown %q, %v", unknown, err)
+		t.Errorf("got unknown variables %q, %v", unknown, err)
 	}
 	var log bytes.Buffer
 	unknown.log(slog.New(slog.NewTextHandler(&log, nil)))
 	unknownVariables(nil).log(slog.New(slog.NewTextHandler(&log, nil)))
 	if strings.Count(log.String(), "\n") != 1 || !strings.Contains(log.String(), "SESSION_MANAGER_IMAGE") {
-		t.Errorf("the log says %q", log.String())
+		t.Errorf("got log %q, want one line with the unknown variables", log.String())
 	}
 }

@@ -17,7 +17,7 @@ type exportCmd struct {
 	storeFlags
 }
 
-// Help is shown below the flags.
+// Help returns the detailed help text.
 func (c *exportCmd) Help() string { return exportHelp }
 
 // Run moves accounts to another gateway.
@@ -29,23 +29,23 @@ func (c *exportCmd) Run(ctx context.Context, s streams) error {
 			return usageError{err}
 		}
 	}
-	st, err := c.openUsed(ctx)
+	st, err := c.openInitialized(ctx)
 	if err != nil {
 		return err
 	}
 	defer st.Close()
-	to, place, err := openDestination(ctx, c.To, c.ToPasswordFile)
+	to, displayName, err := openDestination(ctx, c.To, c.ToPasswordFile)
 	if err != nil {
 		return err
 	}
 	defer to.Close()
-	e := &importexport.Export{Destination: to, Store: st.Exporter, Place: place, Run: random.String(16)}
-	return each(ctx, s, clientes, func(cliente ownership.Cliente) error {
+	e := &importexport.Export{Destination: to, Store: st.Exporter, Place: displayName, Run: random.String(16)}
+	return moveEach(ctx, s, clientes, func(cliente ownership.Cliente) error {
 		m, err := e.Carry(ctx, cliente)
 		if err != nil {
 			return err
 		}
-		_, err = fmt.Fprintf(s.out, "cliente %s is no longer here: %s has %s. The other gateway can start\n", cliente, place, m.JID)
+		_, err = fmt.Fprintf(s.out, "cliente %s is no longer here: %s has %s. The other gateway can start\n", cliente, displayName, m.JID)
 		return err
 	})
 }

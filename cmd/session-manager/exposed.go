@@ -13,35 +13,35 @@ import (
 	"session-manager/cmd/session-manager/internal/app"
 )
 
-// exposed returns why others than this user can read or change what a path names; "": they cannot. A file of
-// another user's is left to that one, as are secrets that a container is given.
-func exposed(path string) string {
+// exposureOf describes how other users can read or modify path, or returns "" if they can't. It ignores files that
+// another user owns, such as secrets mounted into a container.
+func exposureOf(path string) string {
 	info, err := os.Stat(path)
 	if err != nil {
 		return ""
 	}
-	about, ok := info.Sys().(*syscall.Stat_t)
-	if !ok || int(about.Uid) != os.Geteuid() {
+	stat, ok := info.Sys().(*syscall.Stat_t)
+	if !ok || int(stat.Uid) != os.Geteuid() {
 		return ""
 	}
-	const readByAll, writtenByOthers = 0o004, 0o022
+	const worldReadable, writableByOthers = 0o004, 0o022
 	mode := info.Mode().Perm()
 	switch {
-	case mode&writtenByOthers != 0:
+	case mode&writableByOthers != 0:
 		return fmt.Sprintf("%s can be changed by other users of this machine (mode %04o)", path, mode)
-	case mode&readByAll == 0:
+	case mode&worldReadable == 0:
 		return ""
 	case info.IsDir():
 		return fmt.Sprintf("%s can be read by other users of this machine (mode %04o)", path, mode)
 	}
-	// Nobody reads a file in a directory that he does not get into.
+	// A world-readable file is safe inside a directory that others can't enter.
 	if dir, err := os.Stat(filepath.Dir(path)); err == nil && dir.Mode().Perm()&0o001 == 0 {
 		return ""
 	}
 	return fmt.Sprintf("%s can be read by other users of this machine (mode %04o)", path, mode)
 }
 
-// secretPaths are the files and directories of a node that are nobody else's business.
+// secretPaths returns the node's files and directories that must stay private.
 func (c *serveCmd) secretPaths(o app.Options) []string {
 	paths := []string{
 		c.ClusterSecretFile, c.ClusterSecretAlso, c.EtcdPasswordFile, c.StorePasswordFile, c.EtcdKey, c.TLS.Key, c.TLS.PeerKey, c.APIKeysFile,
@@ -58,16 +58,16 @@ func (c *serveCmd) secretPaths(o app.Options) []string {
 	return slices.Compact(paths)
 }
 
-// warnExposed says which secrets of a node lie open.
+// warnExposed logs a warning for each secret that other users of the machine can access.
 func (c *serveCmd) warnExposed(o app.Options, args []string, log *slog.Logger) {
 	for _, path := range c.secretPaths(o) {
-		if why := exposed(path); why != "" {
-			log.Warn("a secret lies open: chmod it, 0600 for a file and 0700 for a directory", "why", why)
+		if why := exposureOf(path); why != "" {
+			log.Warn("secret is accessible to other users; chmod files to 0600 and directories to 0700", "why", why)
 		}
 	}
 	if u, err := url.Parse(c.Store); err == nil && u.User != nil {
 		if _, has := u.User.Password(); has && slices.ContainsFunc(args, func(a string) bool { return strings.Contains(a, c.Store) }) {
-			log.Warn("--store holds a password, which everybody on this machine reads who lists its processes: " +
+			log.Warn("--store contains a password that is visible in the process list: " +
 				"use ?passfile=FILE in it, SESSION_MANAGER_STORE, or --config")
 		}
 	}

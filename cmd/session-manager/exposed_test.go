@@ -17,8 +17,7 @@ import (
 	"session-manager/ring/gossip"
 )
 
-// Secrets that others can read are told, each by its name, and only those.
-func TestFaultC11SecretsThatLieOpen(t *testing.T) {
+func TestExposedSecretsAreLogged(t *testing.T) {
 	dir := t.TempDir()
 	if err := os.Chmod(dir, 0o755); err != nil {
 		t.Fatal(err)
@@ -42,17 +41,17 @@ func TestFaultC11SecretsThatLieOpen(t *testing.T) {
 	var log bytes.Buffer
 	c.warnExposed(app.Options{Data: data, Store: c.Store}, []string{"serve", "--store", c.Store}, slog.New(slog.NewTextHandler(&log, nil)))
 	text := log.String()
-	for _, want := range []string{"/secret ", "/etcd-key ", "/pgpass ", "/data ", "--store holds a password"} {
+	for _, want := range []string{"/secret ", "/etcd-key ", "/pgpass ", "/data ", "--store contains a password"} {
 		if !strings.Contains(text, want) {
-			t.Errorf("no word of %s:\n%s", want, text)
+			t.Errorf("the log doesn't mention %s:\n%s", want, text)
 		}
 	}
 	if strings.Count(text, "\n") != 5 || strings.Contains(text, "hunter2") {
-		t.Errorf("it says\n%s", text)
+		t.Errorf("want five warnings without the password, got\n%s", text)
 	}
 }
 
-func TestFaultC11KeyOnCommandLine(t *testing.T) {
+func TestKeyOnCommandLineCausesWarning(t *testing.T) {
 	for _, key := range []string{"--key=smk_x", "--key smk_x"} {
 		var out, errOut bytes.Buffer
 		run(append([]string{"status", "--url", "http://127.0.0.1:1"}, strings.Fields(key)...), &out, &errOut)
@@ -63,13 +62,13 @@ func TestFaultC11KeyOnCommandLine(t *testing.T) {
 	t.Setenv("SESSION_MANAGER_API_KEY", "smk_x")
 	var out, errOut bytes.Buffer
 	if run([]string{"status", "--url", "http://127.0.0.1:1"}, &out, &errOut); strings.Contains(errOut.String(), "warning") {
-		t.Errorf("the environment: %q", errOut.String())
+		t.Errorf("got a warning for a key in the environment: %q", errOut.String())
 	}
 }
 
-// A node takes another cluster secret at SIGHUP, which does not end it: who has the new one alone finds it.
-func TestFaultF10HangupReadsAgain(t *testing.T) {
-	etcd := sharedEtcd(t)
+// After a reload, a peer that knows only the new secret can join the node.
+func TestSIGHUPReloadsClusterSecret(t *testing.T) {
+	etcd := startEtcd(t)
 	secret := filepath.Join(t.TempDir(), "secret")
 	second := filepath.Join(t.TempDir(), "second")
 	write := func(path string, letter string) {
@@ -79,42 +78,42 @@ func TestFaultF10HangupReadsAgain(t *testing.T) {
 	}
 	write(secret, "a")
 	hangup, read := make(chan struct{}), make(chan int, 10)
-	var alone atomic.Bool // there is no second secret any more
-	at := servingAs(t, func(o *app.Options) {
+	var secondRemoved atomic.Bool
+	addrs := startNodeWith(t, func(o *app.Options) {
 		o.Etcd.Endpoints = []string{etcd}
 		o.Hangup = hangup
 		o.ReadSecrets = func() ([][]byte, error) {
 			c := serveCmd{ClusterSecretFile: secret, ClusterSecretAlso: second}
-			if alone.Load() {
+			if secondRemoved.Load() {
 				c.ClusterSecretAlso = ""
 			}
-			secrets, err := c.clusterSecrets()
+			secrets, err := c.readClusterSecrets()
 			read <- len(secrets)
 			return secrets, err
 		}
 	}, "--cluster-secret-file", secret)
 	write(secret, "b")
 	write(second, "a")
-	for range 2 { // the second is taken when the first has been carried out
+	for range 2 { // the second send completes only after the first reload has finished
 		select {
 		case hangup <- struct{}{}:
 		case <-time.After(patience):
-			t.Fatal("nobody listens")
+			t.Fatal("the node did not accept the reload signal")
 		}
 	}
 	for range 2 {
 		<-read
 	}
-	write(secret, "x") // of another cluster: it stays with what it has
-	alone.Store(true)
+	write(secret, "x") // the node must reject another cluster's secret and keep its own
+	secondRemoved.Store(true)
 	hangup <- struct{}{}
 	select {
 	case hangup <- struct{}{}:
 	case <-time.After(patience):
-		t.Fatal("a wrong secret ends it")
+		t.Fatal("the node stopped handling reloads after a wrong secret")
 	}
 	other, err := gossip.Start(gossip.Config{Name: "n2", Bind: "127.0.0.1:0", Secrets: [][]byte{bytes.Repeat([]byte("b"), 32)},
-		Seeds: func() []string { return []string{at.Gossip} }, Log: slog.New(slog.DiscardHandler)})
+		Seeds: func() []string { return []string{addrs.Gossip} }, Log: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -126,9 +125,9 @@ func TestFaultF10HangupReadsAgain(t *testing.T) {
 	}
 }
 
-func TestFaultF10HangupDoesNotEnd(t *testing.T) {
-	address := free(t)
-	command := program(t, "node", "serve", "--listen", address, "--data", t.TempDir(), "--node-name", "n1",
+func TestSIGHUPDoesNotStopNode(t *testing.T) {
+	address := freeAddress(t)
+	command := programCommand(t, "node", "serve", "--listen", address, "--data", t.TempDir(), "--node-name", "n1",
 		"--whatsapp-endpoint", "ws://127.0.0.1:1/ws/chat", "--whatsapp-root-key", strings.Repeat("a", 64))
 	out, err := command.StdoutPipe()
 	if err != nil {
@@ -145,7 +144,7 @@ func TestFaultF10HangupDoesNotEnd(t *testing.T) {
 		if err := command.Process.Signal(s); err != nil {
 			t.Fatal(err)
 		}
-		for limit := time.Now().Add(patience); get(t, "http://"+address+"/readyz") == ""; time.Sleep(10 * time.Millisecond) {
+		for limit := time.Now().Add(patience); getBody(t, "http://"+address+"/readyz") == ""; time.Sleep(10 * time.Millisecond) {
 			if time.Now().After(limit) {
 				t.Fatal("not ready after SIGHUP")
 			}
@@ -157,28 +156,27 @@ func TestFaultF10HangupDoesNotEnd(t *testing.T) {
 	}
 }
 
-// A node that drains is not ended by it either.
-func TestFaultF10HangupWhileDraining(t *testing.T) {
+func TestSIGHUPIsIgnoredWhileDraining(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
-	hangups(ctx)
+	reloadSignals(ctx)
 	cancel()
-	time.Sleep(50 * time.Millisecond) // whoever passes signals on has noticed; where not, the test shows nothing
+	time.Sleep(50 * time.Millisecond) // give the forwarding goroutine time to exit; if it hasn't, the test passes trivially
 	if err := syscall.Kill(os.Getpid(), syscall.SIGHUP); err != nil {
 		t.Fatal(err)
 	}
-	time.Sleep(50 * time.Millisecond) // the signal would have ended this process
+	time.Sleep(50 * time.Millisecond) // an uncaught signal would have killed this process by now
 }
 
-// A first start on a full disk is one line with directory and size, and exit 2.
-func TestFaultF11FullDisk(t *testing.T) {
+// The first start on a full disk exits with code 2 and one line that gives the directory and a size.
+func TestFirstStartOnFullDiskFails(t *testing.T) {
 	dir := t.TempDir()
 	if err := syscall.Mount("tmpfs", dir, "tmpfs", 0, "size=1m"); err != nil {
-		t.Skip("only root mounts a small disk:", err)
+		t.Skip("mounting a small tmpfs requires root:", err)
 	}
 	t.Cleanup(func() { _ = syscall.Unmount(dir, 0) })
 	for name, fill := range map[string]int{"small": 0, "full": 2 << 20} {
 		t.Run(name, func(t *testing.T) {
-			_ = os.WriteFile(filepath.Join(dir, "fill"), make([]byte, fill), 0o600) // as much as goes in
+			_ = os.WriteFile(filepath.Join(dir, "fill"), make([]byte, fill), 0o600) // writes as much as fits
 			var out, errOut bytes.Buffer
 			code := run([]string{"serve", "--listen", "127.0.0.1:0", "--data", filepath.Join(dir, "data"), "--whatsapp-endpoint",
 				"ws://127.0.0.1:1/ws/chat",

@@ -8,102 +8,104 @@ import (
 	"time"
 )
 
-// Between two collections a process keeps as much garbage again as is alive, by Go's default (GOGC=100).
-// At thousands of sessions, which hardly make any, that is the most of what a node has to spare.
+// With Go's default of GOGC=100, the heap grows to twice the live size between collections. Thousands of idle sessions
+// allocate very little, so that headroom is most of the memory that a node can save.
 const (
-	// garbage is what may always gather, in bytes: a small node collects seldom.
-	garbage = 64 << 20
-	// leastGarbage is the percentage of what is alive that may gather in a large one. Against 100 it
-	// saves 9 KB of 130 a session; collections are as many times more when a large node is busy.
-	leastGarbage = 25
-	// growingGarbage is that percentage while what is alive grows: what stays of sessions that start lies
-	// scattered between what goes, and its pages never come back, however low GOGC is set afterwards:
-	// 5,000 idle ones take 118 KB each with 25 here, and 113 with 12. Starting them all at once takes a
-	// twentieth to a fifth longer for it, and --start-rate's default is below either; 7 % more
-	// processor time goes where 3,000 begin to send at the same moment.
-	growingGarbage = 12
-	// grown is the part of what was alive by which more must be, to say that it grows.
-	grown       = 1. / 20
-	mostGarbage = 400
+	// minHeadroom is the amount of garbage, in bytes, that may always accumulate, so that a small node collects rarely.
+	minHeadroom = 64 << 20
+	// minGCPercent is GOGC for a large heap. Compared with 100, it saves 9 KB of 130 KB per session. In return, a busy
+	// large node collects four times as often.
+	minGCPercent = 25
+	// growingGCPercent is GOGC for a large heap that is growing. The long-lived objects of starting sessions are
+	// scattered among temporary ones, and lowering GOGC later doesn't free those pages: 5,000 idle sessions take 118 KB
+	// each with a value of 25, and 113 KB with 12. The cost is that starting them all at once takes 5 to 20% longer
+	// (the default --start-rate is slower than either), and that 3,000 sessions that begin to send at the same time use
+	// 7% more CPU.
+	growingGCPercent = 12
+	// minGrowth is the fraction by which the live heap must increase to count as growing.
+	minGrowth    = 1. / 20
+	maxGCPercent = 400
 )
 
-// gcPercent is the GOGC of a process with so many bytes alive, and so many at the collection before.
-func gcPercent(alive, before uint64) int {
-	least := uint64(leastGarbage)
-	if float64(alive) > float64(before)*(1+grown) {
-		least = growingGarbage
+// gcPercent returns GOGC for the given live heap sizes after the latest collection and the one before it.
+func gcPercent(live, previous uint64) int {
+	floor := uint64(minGCPercent)
+	if float64(live) > float64(previous)*(1+minGrowth) {
+		floor = growingGCPercent
 	}
-	return int(min(max(garbage*100/max(alive, 1), least), mostGarbage))
+	return int(min(max(minHeadroom*100/max(live, 1), floor), maxGCPercent))
 }
 
-// boundGarbage sets GOGC again after each collection, until ctx ends.
-func boundGarbage(ctx context.Context) {
-	b := &bounds{ctx: ctx, alive: []metrics.Sample{{Name: "/gc/heap/live:bytes"}}}
-	b.watch()
+// tuneGC adjusts GOGC after each collection until ctx is done.
+func tuneGC(ctx context.Context) {
+	t := &gcTuner{ctx: ctx, live: []metrics.Sample{{Name: "/gc/heap/live:bytes"}}}
+	t.arm()
 }
 
 const (
-	quietFor = 10 * time.Second
-	// quiet is what a node at rest allocates in that time at most, in bytes, and what is worth a collection.
-	quiet = 16 << 20
+	idleInterval = 10 * time.Second
+	// idleAllocBytes is the most that an idle node allocates per idleInterval. It is also the least garbage that
+	// justifies a forced collection.
+	idleAllocBytes = 16 << 20
 )
 
-// tidy gives memory back to the system when a busy time is over, until ctx ends: a start leaves as much garbage as 1,000 sessions take, and
-// a process that allocates little would keep it.
-func tidy(ctx context.Context) {
+// releaseIdleMemory returns memory to the operating system after each busy period, until ctx is done. Startup leaves as
+// much garbage as 1,000 sessions use, and a process that allocates little would never collect it.
+func releaseIdleMemory(ctx context.Context) {
 	allocated := []metrics.Sample{{Name: "/gc/heap/allocs:bytes"}}
-	tick := time.NewTicker(quietFor)
+	tick := time.NewTicker(idleInterval)
 	defer tick.Stop()
-	wasBusy := true // the start counts as busy
-	for before, since := uint64(0), uint64(0); ; {
+	wasBusy := true // startup counts as busy
+	for previous, sinceRelease := uint64(0), uint64(0); ; {
 		select {
 		case <-ctx.Done():
 			return
 		case <-tick.C:
 		}
 		metrics.Read(allocated)
-		recent := allocated[0].Value.Uint64() - before
-		before += recent
-		since += recent
-		if recent >= quiet {
+		recent := allocated[0].Value.Uint64() - previous
+		previous += recent
+		sinceRelease += recent
+		if recent >= idleAllocBytes {
 			wasBusy = true
 			continue
 		}
-		if since < quiet {
+		if sinceRelease < idleAllocBytes {
 			continue
 		}
 		if wasBusy {
 			runtime.GC() // objects in pools or with finalizers are freed by the second collection
 		}
 		debug.FreeOSMemory() // includes a collection
-		since, wasBusy = 0, false
+		sinceRelease, wasBusy = 0, false
 	}
 }
 
-type bounds struct {
-	ctx     context.Context
-	alive   []metrics.Sample
-	before  uint64 // bytes alive at the collection before
-	percent int
+// gcTuner holds the state of tuneGC.
+type gcTuner struct {
+	ctx      context.Context
+	live     []metrics.Sample
+	previous uint64 // live bytes after the previous collection
+	percent  int
 }
 
-// watch leaves something behind that the next collection finds.
-func (b *bounds) watch() {
-	type left struct{ _ *int }
-	runtime.AddCleanup(&left{}, (*bounds).collected, b)
+// arm allocates an unreachable object whose cleanup calls onCollection after the next collection.
+func (t *gcTuner) arm() {
+	type sentinel struct{ _ *int }
+	runtime.AddCleanup(&sentinel{}, (*gcTuner).onCollection, t)
 }
 
-func (b *bounds) collected() {
-	if b.ctx.Err() != nil {
+func (t *gcTuner) onCollection() {
+	if t.ctx.Err() != nil {
 		return
 	}
-	defer b.watch()
-	metrics.Read(b.alive)
-	alive := b.alive[0].Value.Uint64()
-	next := gcPercent(alive, b.before)
-	b.before = alive
-	if change := next - b.percent; change > b.percent/8 || -change > b.percent/8 { // each change stops the world
+	defer t.arm()
+	metrics.Read(t.live)
+	live := t.live[0].Value.Uint64()
+	next := gcPercent(live, t.previous)
+	t.previous = live
+	if change := next - t.percent; change > t.percent/8 || -change > t.percent/8 { // each change stops the world, so skip small ones
 		debug.SetGCPercent(next)
-		b.percent = next
+		t.percent = next
 	}
 }

@@ -15,11 +15,11 @@ import (
 	"session-manager/node/lib/textfile"
 )
 
-// gateway is another gateway's database, for reading.
+// gateway is another gateway's database, opened for reading.
 type gateway struct {
-	source importexport.Source
-	place  string // for messages, without a password
-	quiet  bool   // nothing shows whether the gateway runs
+	source       importexport.Source
+	displayName  string // for messages, without a password
+	undetectable bool   // no way to detect whether the gateway is running
 }
 
 // openSource opens another gateway's database.
@@ -28,41 +28,42 @@ func openSource(ctx context.Context, from, passwordFile, keys string, warn func(
 		if keys != "" || passwordFile != "" {
 			return g, usageError{errors.New("--keys-from and --from-password-file are for databases, and baileys:DIRECTORY is none")}
 		}
-		if g.place, err = filepath.Abs(dir); err != nil {
+		if g.displayName, err = filepath.Abs(dir); err != nil {
 			return g, err
 		}
-		g.quiet = true
-		g.source, err = baileys.Open(ctx, g.place)
+		g.undetectable = true
+		g.source, err = baileys.Open(ctx, g.displayName)
 		return g, err
 	}
-	main, place, err := locate("--from", from, passwordFile)
+	mainURL, displayName, err := resolveDatabase("--from", from, passwordFile)
 	if err != nil {
 		return g, err
 	}
 	if keys != "" {
-		if keys, _, err = locate("--keys-from", keys, passwordFile); err != nil {
+		if keys, _, err = resolveDatabase("--keys-from", keys, passwordFile); err != nil {
 			return g, err
 		}
 	}
-	g.place = place
-	g.source, err = whatsmeowdb.Open(ctx, main, whatsmeowdb.Options{Keys: keys, Warn: warn})
+	g.displayName = displayName
+	g.source, err = whatsmeowdb.Open(ctx, mainURL, whatsmeowdb.Options{Keys: keys, Warn: warn})
 	return g, err
 }
 
-// locate returns the whole URL of a database that a flag names, and how messages name it.
-func locate(flag, where, passwordFile string) (whole, place string, err error) {
-	if file, ok := sqlitePath(where); ok {
+// resolveDatabase returns the full URL of the database that a flag refers to, and a name without the password for use
+// in messages.
+func resolveDatabase(flag, location, passwordFile string) (fullURL, displayName string, err error) {
+	if file, ok := sqlitePath(location); ok {
 		if file == "" || file == ":memory:" {
 			return "", "", usageError{fmt.Errorf("%s: name a file: sqlite:FILE. A database in memory ends with the other gateway", flag)}
 		}
-		place, err = filepath.Abs(file)
-		return "sqlite:" + place, place, err
+		displayName, err = filepath.Abs(file)
+		return "sqlite:" + displayName, displayName, err
 	}
-	u, err := url.Parse(where)
+	u, err := url.Parse(location)
 	if err != nil || u.Scheme != "postgres" && u.Scheme != "postgresql" { // err may contain the password
 		return "", "", usageError{fmt.Errorf("%s: want sqlite:FILE or postgres://USER@HOST/DATABASE", flag)}
 	}
-	shown := url.URL{Scheme: "postgres", User: url.User(u.User.Username()), Host: u.Host, Path: u.Path}
+	redacted := url.URL{Scheme: "postgres", User: url.User(u.User.Username()), Host: u.Host, Path: u.Path}
 	if passwordFile != "" {
 		password, err := textfile.Read(passwordFile)
 		if err != nil {
@@ -70,13 +71,13 @@ func locate(flag, where, passwordFile string) (whole, place string, err error) {
 		}
 		u.User = url.UserPassword(u.User.Username(), strings.TrimSpace(string(password)))
 	}
-	return u.String(), shown.String(), nil
+	return u.String(), redacted.String(), nil
 }
 
 // sqlitePath returns the path in sqlite:FILE, or in a URI as gateways configure it, such as file:storages/whatsapp.db?_foreign_keys=on.
 // It ignores the parameters, which are for the other gateway's driver.
-func sqlitePath(where string) (path string, ok bool) {
-	path, isOurs := strings.CutPrefix(where, "sqlite:")
+func sqlitePath(location string) (path string, ok bool) {
+	path, isOurs := strings.CutPrefix(location, "sqlite:")
 	path, isURI := strings.CutPrefix(path, "file:")
 	if !isOurs && !isURI {
 		return "", false
@@ -88,17 +89,18 @@ func sqlitePath(where string) (path string, ok bool) {
 	return path, true
 }
 
-// openDestination opens another gateway's database, for writing. The file must exist: a mistyped name would begin a new one.
+// openDestination opens another gateway's database for writing. A SQLite file must already exist, so that a mistyped
+// name doesn't create a new database.
 func openDestination(ctx context.Context, to, passwordFile string) (importexport.Destination, string, error) {
-	whole, place, err := locate("--to", to, passwordFile)
+	fullURL, displayName, err := resolveDatabase("--to", to, passwordFile)
 	if err != nil {
 		return nil, "", err
 	}
-	if strings.HasPrefix(whole, "sqlite:") {
-		if _, err := os.Stat(place); err != nil {
+	if strings.HasPrefix(fullURL, "sqlite:") {
+		if _, err := os.Stat(displayName); err != nil {
 			return nil, "", usageError{fmt.Errorf("--to: %w. Start the other gateway once, so that it makes its database, and stop it", err)}
 		}
 	}
-	d, err := whatsmeowdb.OpenDestination(ctx, whole)
-	return d, place, err
+	d, err := whatsmeowdb.OpenDestination(ctx, fullURL)
+	return d, displayName, err
 }

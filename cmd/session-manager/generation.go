@@ -14,7 +14,7 @@ import (
 	"session-manager/node/store"
 )
 
-// storeFlags say where the credential store is, for commands that need no running node.
+// storeFlags locate the credential store for commands that don't need a running node.
 type storeFlags struct {
 	Store             string `about:"store"`
 	StorePasswordFile string `type:"path" help:"File with the password of the role in --store." placeholder:"FILE"`
@@ -32,7 +32,7 @@ func (f *storeFlags) sqliteFile() (path string, ok bool) {
 	return strings.TrimPrefix(path, "//"), ok
 }
 
-// open opens a store that exists.
+// open opens an existing store.
 func (f *storeFlags) open(ctx context.Context) (*store.Store, error) {
 	if file, ok := f.sqliteFile(); ok {
 		if _, err := os.Stat(file); err != nil {
@@ -42,6 +42,7 @@ func (f *storeFlags) open(ctx context.Context) (*store.Store, error) {
 	return f.connect(ctx)
 }
 
+// connect opens the store, creating it if necessary.
 func (f *storeFlags) connect(ctx context.Context) (*store.Store, error) {
 	return store.Open(ctx, store.Config{URL: f.url(), PasswordFile: f.StorePasswordFile,
 		Process: ownership.Process{Node: "operator", Incarnation: "operator"}, Log: slog.New(slog.DiscardHandler)})
@@ -52,9 +53,9 @@ type newGenerationCmd struct {
 	Yes bool `help:"All sessions stop for a moment and start again: say that this is meant."`
 }
 
-// Run begins another generation of the cluster. Fencing tokens of an etcd that was wiped or
-// restored would start again below those that were given out; those of a new generation are above. The
-// store's present database becomes the cluster's.
+// Run starts a new generation of the cluster. After etcd is wiped or restored, its fencing tokens restart below those
+// already issued; the tokens of a new generation are higher than all earlier ones. The store's current database becomes
+// the cluster's database.
 func (c *newGenerationCmd) Run(ctx context.Context, s streams) error {
 	if !c.Yes {
 		return usageError{errors.New("new-generation: give --yes. All sessions stop for a moment and start again. " +

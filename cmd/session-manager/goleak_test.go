@@ -12,8 +12,9 @@ import (
 	"session-manager/cmd/session-manager/internal/app"
 )
 
-// asProgram in the environment makes the test's binary the program itself: a process costs no build.
-const asProgram = "TEST_IS_SESSION_MANAGER"
+// runAsProgramEnv is the environment variable that makes the test binary act as the program, so that tests can start a
+// process without building one.
+const runAsProgramEnv = "TEST_IS_SESSION_MANAGER"
 
 func TestMain(m *testing.M) {
 	// If serve accepted a flag that a test expects it to reject, the node would otherwise connect to the real WhatsApp.
@@ -23,21 +24,21 @@ func TestMain(m *testing.M) {
 		}
 		return app.Run(ctx, o)
 	}
-	// A node that runs in a test starts its judge, which is this program too: it would else run all tests once more.
+	// A node in a test starts this binary as its crash watcher, which must not run the tests again.
 	if len(os.Args) > 1 && os.Args[1] == "judge" {
 		main()
 	}
-	switch os.Getenv(asProgram) {
+	switch os.Getenv(runAsProgramEnv) {
 	case "":
 	case "panic":
-		outlivePipes()
+		ignoreSIGPIPE()
 		unblock(os.Stderr)
 		panic("a crash that nobody reads about: " + strings.Repeat("x", 1<<20))
 	default:
 		main()
 	}
 	goleak.VerifyTestMain(m,
-		// fasthttp's clock and cleaners sleep for seconds before they notice that their work is over.
+		// fasthttp's clock and cleaners sleep for seconds before they notice that they should exit.
 		goleak.IgnoreAnyFunction("github.com/valyala/fasthttp.updateServerDate.func1"),
 		goleak.IgnoreAnyFunction("github.com/valyala/fasthttp.(*HostClient).connsCleaner"),
 		goleak.IgnoreAnyFunction("github.com/valyala/fasthttp.(*Client).mCleaner"),

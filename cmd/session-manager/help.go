@@ -6,7 +6,7 @@ import (
 	"github.com/alecthomas/kong"
 )
 
-// helpGroups are the groups of serve's flags. They are shown in the order of the flags.
+// helpGroups are the flag groups of serve. The help shows them in the order in which the flags are declared.
 var helpGroups = []kong.Group{
 	{Key: "cluster", Title: "A cluster: each of its nodes is given these"},
 	{Key: "store", Title: "Files, store and etcd"},
@@ -17,8 +17,8 @@ var helpGroups = []kong.Group{
 	{Key: "logs", Title: "Logs and profiles"},
 }
 
-// longHelp gives each command and flag with the tag about:"NAME" the text of that name. As kong's variables the texts would cost each start
-// 50 ms, since kong expands all variables anew for each flag.
+// longHelp sets the help of each command and flag that is tagged about:"NAME" to helpTexts[NAME]. Kong variables would
+// add 50 ms to every start, because kong expands all variables again for each flag.
 var longHelp = kong.PostBuild(func(k *kong.Kong) error {
 	fill := func(tag *kong.Tag, help *string) error {
 		if tag == nil || !tag.Has("about") {
@@ -40,7 +40,7 @@ var longHelp = kong.PostBuild(func(k *kong.Kong) error {
 	})
 })
 
-// helpTexts are the explanations of flags that are too long to stand beside them.
+// helpTexts holds the help texts that are too long for a struct tag.
 var helpTexts = map[string]string{
 	"store": "The cluster's credential store, as the nodes have it: postgres://USER@HOST/DATABASE or sqlite:FILE. " +
 		"Default: SQLite in --data.",

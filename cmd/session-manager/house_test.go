@@ -14,8 +14,8 @@ import (
 
 const top = "../.."
 
-// files returns the paths below the top of the repository that end in suffix, generated and fetched ones excepted.
-func files(t *testing.T, suffix string) []string {
+// repoFiles returns the paths of the repository's files that end in suffix, except generated and downloaded ones.
+func repoFiles(t *testing.T, suffix string) []string {
 	t.Helper()
 	var found []string
 	err := filepath.WalkDir(top, func(path string, entry fs.DirEntry, err error) error {
@@ -40,10 +40,9 @@ func files(t *testing.T, suffix string) []string {
 	return found
 }
 
-// TestPackagesSayWhatTheyAre finds packages without a package comment.
-func TestPackagesSayWhatTheyAre(t *testing.T) {
+func TestPackagesHaveDocComments(t *testing.T) {
 	docs := make(map[string]string)
-	for _, path := range files(t, ".go") {
+	for _, path := range repoFiles(t, ".go") {
 		if strings.HasSuffix(path, "_test.go") {
 			continue
 		}
@@ -55,19 +54,19 @@ func TestPackagesSayWhatTheyAre(t *testing.T) {
 	}
 	for dir, doc := range docs {
 		if len(doc) < 40 {
-			t.Errorf("%s: the package comment is %q: say what the package is for", strings.TrimPrefix(dir, top+"/"), doc)
+			t.Errorf("%s: the package comment %q is too short to explain the package", strings.TrimPrefix(dir, top+"/"), doc)
 		}
 	}
 }
 
-// TestRulesStandInTheDesign finds comments that cite a rule of the ownership protocol that node/DESIGN.md does not have.
-func TestRulesStandInTheDesign(t *testing.T) {
+// Every rule of the ownership protocol that a comment cites must exist in node/DESIGN.md.
+func TestCitedRulesExist(t *testing.T) {
 	design, err := os.ReadFile(top + "/node/DESIGN.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	cited := regexp.MustCompile(`\b[Rr]ules? (\d+[a-d]?)`)
-	for _, path := range files(t, ".go") {
+	for _, path := range repoFiles(t, ".go") {
 		fset := token.NewFileSet()
 		file, err := parser.ParseFile(fset, path, nil, parser.ParseComments)
 		if err != nil {
@@ -83,21 +82,21 @@ func TestRulesStandInTheDesign(t *testing.T) {
 	}
 }
 
-// TestRulesHaveTests finds rules of the ownership protocol without a test of their name, and sections of node/DESIGN.md that
-// name no such test, or one that is not in a file named beside it.
+// Each rule's section in node/DESIGN.md must name at least one test of that rule, along with the file that contains the
+// test.
 func TestRulesHaveTests(t *testing.T) {
 	design, err := os.ReadFile(top + "/node/DESIGN.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	where := make(map[string]string) // the tests are, by name
-	for _, path := range files(t, "_test.go") {
+	testFiles := make(map[string]string) // test name to file
+	for _, path := range repoFiles(t, "_test.go") {
 		text, err := os.ReadFile(path)
 		if err != nil {
 			t.Fatal(err)
 		}
 		for _, m := range regexp.MustCompile(`(?m)^func (TestRule\d\w*)\(`).FindAllSubmatch(text, -1) {
-			where[string(m[1])] = strings.TrimPrefix(path, top+"/")
+			testFiles[string(m[1])] = strings.TrimPrefix(path, top+"/")
 		}
 	}
 	rules := 0
@@ -112,13 +111,13 @@ func TestRulesHaveTests(t *testing.T) {
 			t.Errorf("rule %s names no test TestRule%s…", rule[1], rule[1])
 		}
 		for _, m := range named {
-			if file := where[m[1]]; file == "" || !strings.Contains(section, "`"+file+"`") {
+			if file := testFiles[m[1]]; file == "" || !strings.Contains(section, "`"+file+"`") {
 				t.Errorf("rule %s names %s, which is in %q", rule[1], m[1], file)
 			}
 		}
 	}
 	if rules < 14 {
-		t.Errorf("%d rules were found", rules)
+		t.Errorf("found only %d rules", rules)
 	}
 }
 
@@ -130,45 +129,45 @@ func allComments(file *ast.File) []*ast.Comment {
 	return all
 }
 
-// TestLinksLeadSomewhere finds links between documents, and paths of code that documents name, without a target.
-func TestLinksLeadSomewhere(t *testing.T) {
+// Links between documents, and source paths that documents mention, must exist.
+func TestDocumentLinksResolve(t *testing.T) {
 	link := regexp.MustCompile(`\]\(([^)#: ]*)(?:#([^) ]*))?\)`)
 	named := regexp.MustCompile("`((?:node|router|ring|cmd|bench|deploy)/[A-Za-z0-9_./-]+)`")
-	for _, path := range files(t, ".md") {
+	for _, path := range repoFiles(t, ".md") {
 		text, err := os.ReadFile(path)
 		if err != nil {
 			t.Fatal(err)
 		}
 		for _, m := range link.FindAllStringSubmatch(string(text), -1) {
 			if filepath.Join(filepath.Dir(path), m[1]) == filepath.Join(top, "../../releases") {
-				continue // a page beside the repository, wherever that is hosted
+				continue // a page of the hosting site, outside the repository
 			}
 			target := filepath.Join(filepath.Dir(path), m[1])
 			if m[1] == "" {
 				target = path
 			}
-			there, err := os.ReadFile(target)
+			content, err := os.ReadFile(target)
 			if info, _ := os.Stat(target); info != nil && info.IsDir() && m[2] == "" {
 				continue
 			}
 			if err != nil {
 				t.Errorf("%s links to %s: %v", path, m[1], err)
-			} else if m[2] != "" && !hasHeading(string(there), m[2]) {
-				t.Errorf("%s links to %s#%s, a heading that is not there", path, m[1], m[2])
+			} else if m[2] != "" && !hasHeading(string(content), m[2]) {
+				t.Errorf("%s links to the missing heading %s#%s", path, m[1], m[2])
 			}
 		}
 		for _, m := range named.FindAllStringSubmatch(string(text), -1) {
 			if strings.HasPrefix(m[1], "bench/out") || strings.HasPrefix(m[1], "deploy/secrets") {
-				continue // made when needed
+				continue // generated on demand
 			}
 			if _, err := os.Stat(filepath.Join(top, m[1])); err != nil {
-				t.Errorf("%s names %s, which is not there", path, m[1])
+				t.Errorf("%s mentions %s, which does not exist", path, m[1])
 			}
 		}
 	}
 }
 
-// hasHeading says whether a Markdown text has a heading with the anchor, as the usual renderers make them.
+// hasHeading reports whether a Markdown text has a heading for which common renderers generate the given anchor.
 func hasHeading(text, anchor string) bool {
 	dropped := regexp.MustCompile(`[^\p{L}\p{N} _-]`)
 	for _, line := range strings.Split(text, "\n") {

@@ -23,12 +23,13 @@ type importCmd struct {
 	KeepSource bool `about:"keep_source"`
 }
 
-// Help is shown below the flags.
+// Help returns the detailed help text.
 func (c *importCmd) Help() string { return importHelp }
 
-// Run lists the accounts of another gateway, says what would be done with some of them, or does it.
+// Run lists the accounts of another gateway. With --as it describes how it would import them, and with --yes it imports
+// them.
 func (c *importCmd) Run(ctx context.Context, s streams) error {
-	wishes, err := parseWishes(c.As)
+	mappings, err := parseMappings(c.As)
 	if err != nil {
 		return usageError{fmt.Errorf("--as: %w", err)}
 	}
@@ -42,8 +43,8 @@ func (c *importCmd) Run(ctx context.Context, s streams) error {
 	if err != nil {
 		return err
 	}
-	if len(wishes) == 0 {
-		return list(s, g.place, accounts)
+	if len(mappings) == 0 {
+		return printAccounts(s, g.displayName, accounts)
 	}
 	st, closeStore, err := c.openTarget(ctx, note)
 	if err != nil {
@@ -54,14 +55,16 @@ func (c *importCmd) Run(ctx context.Context, s streams) error {
 		note("with --keep-source the other gateway keeps the keys. If it is ever started again, it ruins these accounts")
 	}
 	i := &importexport.Import{
-		Source: g.source, Store: st.Importer, Place: g.place, Run: random.String(16), RetireFirst: g.quiet, KeepSource: c.KeepSource,
+		Source: g.source, Store: st.Importer, Place: g.displayName, Run: random.String(16), RetireFirst: g.undetectable, KeepSource: c.KeepSource,
 	}
-	return each(ctx, s, wishes, func(w wish) error { return c.one(ctx, s, i, accounts, w) })
+	return moveEach(ctx, s, mappings, func(m accountMapping) error { return c.importOne(ctx, s, i, accounts, m) })
 }
 
-// one moves one account, or says what would be done.
-func (c *importCmd) one(ctx context.Context, s streams, i *importexport.Import, accounts []importexport.Account, w wish) error {
-	a, err := i.Find(ctx, accounts, w.account, w.cliente)
+// importOne imports one account or, in a dry run, describes the import.
+func (c *importCmd) importOne(
+	ctx context.Context, s streams, i *importexport.Import, accounts []importexport.Account, m accountMapping,
+) error {
+	a, err := i.Find(ctx, accounts, m.account, m.cliente)
 	if err != nil {
 		return err
 	}
@@ -70,7 +73,7 @@ func (c *importCmd) one(ctx context.Context, s streams, i *importexport.Import, 
 	}
 	switch {
 	case a.Done():
-		_, err = fmt.Fprintf(s.out, "%s is cliente %s already\n", a.JID, w.cliente)
+		_, err = fmt.Fprintf(s.out, "%s is cliente %s already\n", a.JID, m.cliente)
 		return err
 	case !c.Yes:
 		from := "be deleted from " + i.Place
@@ -78,47 +81,47 @@ func (c *importCmd) one(ctx context.Context, s streams, i *importexport.Import, 
 			from = "stay in " + i.Place
 		}
 		_, err = fmt.Fprintf(s.out, "%s would become cliente %s, with %d rows, and %s. Give --yes to carry it out\n",
-			a.JID, w.cliente, a.Account.Rows, from)
+			a.JID, m.cliente, a.Account.Rows, from)
 		return err
 	}
 	if err := i.Carry(ctx, a); err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(s.out, "%s is cliente %s now. The nodes start it within seconds\n", a.JID, w.cliente)
+	_, err = fmt.Fprintf(s.out, "%s is cliente %s now. The nodes start it within seconds\n", a.JID, m.cliente)
 	return err
 }
 
-// each runs do for each wish. One that fails doesn't stop the others; an interruption does.
-func each[T any](ctx context.Context, s streams, wishes []T, do func(T) error) error {
-	if len(wishes) == 1 {
-		return do(wishes[0])
+// moveEach calls move for each item. It continues after a failure, but stops when ctx is done.
+func moveEach[T any](ctx context.Context, s streams, items []T, move func(T) error) error {
+	if len(items) == 1 {
+		return move(items[0])
 	}
-	moved, next := 0, ""
-	for _, w := range wishes {
+	moved, hint := 0, ""
+	for _, item := range items {
 		if ctx.Err() != nil {
-			next = ": repeat this command"
+			hint = ": repeat this command"
 			break
 		}
-		if err := do(w); err != nil {
+		if err := move(item); err != nil {
 			fmt.Fprintln(s.err, "session-manager:", oneLine(err))
 			continue
 		}
 		moved++
 	}
-	switch failed := len(wishes) - moved; failed {
+	switch failed := len(items) - moved; failed {
 	case 0:
 		return nil
 	case 1:
-		return fmt.Errorf("1 of %d accounts was not moved%s", len(wishes), next)
+		return fmt.Errorf("1 of %d accounts was not moved%s", len(items), hint)
 	default:
-		return fmt.Errorf("%d of %d accounts were not moved%s", failed, len(wishes), next)
+		return fmt.Errorf("%d of %d accounts were not moved%s", failed, len(items), hint)
 	}
 }
 
-// list shows the accounts of another gateway.
-func list(s streams, place string, accounts []importexport.Account) error {
+// printAccounts prints the accounts of another gateway as a table.
+func printAccounts(s streams, displayName string, accounts []importexport.Account) error {
 	if len(accounts) == 0 {
-		return errors.New(place + " has no accounts")
+		return errors.New(displayName + " has no accounts")
 	}
 	table := tabwriter.NewWriter(s.out, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(table, "ACCOUNT\tNAME\tROWS\tLAST CHANGE\tNOTES")
@@ -140,7 +143,7 @@ func list(s streams, place string, accounts []importexport.Account) error {
 		default:
 			example = cmp.Or(example, importexport.Device(accounts, a.JID))
 		}
-		fmt.Fprintf(table, "%s\t%s\t%d\t%s\t%s\n", cmp.Or(a.JID.String(), "-"), cmp.Or(oneWord(a.Name), "-"), a.Rows, changed, joined(notes))
+		fmt.Fprintf(table, "%s\t%s\t%d\t%s\t%s\n", cmp.Or(a.JID.String(), "-"), cmp.Or(tableCell(a.Name), "-"), a.Rows, changed, joinNotes(notes))
 	}
 	if err := table.Flush(); err != nil || example == "" {
 		return err

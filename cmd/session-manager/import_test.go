@@ -20,8 +20,9 @@ import (
 	"session-manager/node/ownership"
 )
 
-// gatewayFile makes the database of another gateway. Numbers with a minus before them were never fully paired.
-func gatewayFile(t *testing.T, numbers ...string) string {
+// createGatewayDB creates another gateway's database and returns its path. A number prefixed with "-" was never fully
+// paired.
+func createGatewayDB(t *testing.T, numbers ...string) string {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "whatsapp.db")
 	container, err := sqlstore.New(t.Context(), "sqlite", "file:"+file+"?_pragma=foreign_keys(1)", nil)
@@ -36,9 +37,9 @@ func gatewayFile(t *testing.T, numbers ...string) string {
 			Details: []byte{1}, AccountSignature: make([]byte, 64), AccountSignatureKey: make([]byte, 32), DeviceSignature: make([]byte, 64),
 		}
 		if err = device.Save(t.Context()); err == nil && !unfinished {
-			var some []*keys.PreKey
-			if some, err = device.PreKeys.GetOrGenPreKeys(t.Context(), 5); err == nil {
-				err = device.PreKeys.MarkPreKeysAsUploaded(t.Context(), some[4].KeyID)
+			var preKeys []*keys.PreKey
+			if preKeys, err = device.PreKeys.GetOrGenPreKeys(t.Context(), 5); err == nil {
+				err = device.PreKeys.MarkPreKeysAsUploaded(t.Context(), preKeys[4].KeyID)
 			}
 		}
 		if err != nil {
@@ -51,34 +52,34 @@ func gatewayFile(t *testing.T, numbers ...string) string {
 	return file
 }
 
-// usedStore makes the store of a node in a directory.
-func usedStore(t *testing.T, data string) {
+// initStore creates a store in data as a node's first start would.
+func initStore(t *testing.T, data string) {
 	t.Helper()
 	if err := openStore(t, data).Identity.PutBirth(t.Context(), ownership.Identity{UUID: "u", Generation: 1}); err != nil {
 		t.Fatal(err)
 	}
 }
 
-// said runs a command and returns its exit code and what it says.
-func said(args ...string) (int, string) {
+// runCombined runs a command and returns its exit code and its combined output.
+func runCombined(args ...string) (int, string) {
 	var out, errOut bytes.Buffer
 	code := run(args, &out, &errOut)
 	return code, out.String() + errOut.String()
 }
 
-// TestImportAndExport goes through what an operator types, one command after the other, with mistakes in between.
+// TestImportAndExport runs a sequence of commands as an operator would, including mistakes.
 func TestImportAndExport(t *testing.T) {
 	const ana, beto, carla, dora = "5491100000051", "5491100000052", "5491100000053", "5491100000054"
-	data, file := t.TempDir(), gatewayFile(t, ana, beto, "-"+carla, dora)
-	usedStore(t, data)
-	from, many := "sqlite:"+file, filepath.Join(t.TempDir(), "accounts.txt")
-	if err := os.WriteFile(many, fmt.Appendf(nil, "# moved today\n\n%s=51\n +%s = 52\n%s=53\n", ana, beto, carla), 0o600); err != nil {
+	data, file := t.TempDir(), createGatewayDB(t, ana, beto, "-"+carla, dora)
+	initStore(t, data)
+	from, listFile := "sqlite:"+file, filepath.Join(t.TempDir(), "accounts.txt")
+	if err := os.WriteFile(listFile, fmt.Appendf(nil, "# moved today\n\n%s=51\n +%s = 52\n%s=53\n", ana, beto, carla), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	for _, step := range []struct {
 		args string
 		code int
-		says []string
+		want []string
 	}{
 		{"import", 2, []string{"--from"}},
 		{"import --from mysql://root@db/wa", 2, []string{"want sqlite:FILE or postgres://USER@HOST/DATABASE"}},
@@ -105,21 +106,21 @@ func TestImportAndExport(t *testing.T) {
 		{"export 99 --to FILE --data DATA", 1, []string{"cliente 99 is not paired"}},
 		{"export 51 --to sqlite:/nowhere/wa.db --data DATA", 2, []string{"Start the other gateway once"}},
 	} {
-		args := strings.NewReplacer("FILE", from, "DATA", data, "MANY", "@"+many, "ANA", ana, "BETO", beto, "DORA", dora).Replace(step.args)
-		code, text := said(strings.Fields(args)...)
-		if code != step.code || slices.ContainsFunc(step.says, func(s string) bool { return !strings.Contains(text, s) }) {
-			t.Errorf("%s\nexit code %d, want %d, with %q in\n%s", step.args, code, step.code, step.says, text)
+		args := strings.NewReplacer("FILE", from, "DATA", data, "MANY", "@"+listFile, "ANA", ana, "BETO", beto, "DORA", dora).Replace(step.args)
+		code, text := runCombined(strings.Fields(args)...)
+		if code != step.code || slices.ContainsFunc(step.want, func(s string) bool { return !strings.Contains(text, s) }) {
+			t.Errorf("%s\nexit code %d, want %d, with %q in\n%s", step.args, code, step.code, step.want, text)
 		}
 	}
-	if _, text := said("import", "--from", from); strings.Contains(text, ana) || strings.Contains(text, beto) {
-		t.Errorf("accounts are still there that were moved:\n%s", text)
+	if _, text := runCombined("import", "--from", from); strings.Contains(text, ana) || strings.Contains(text, beto) {
+		t.Errorf("moved accounts are still in the source:\n%s", text)
 	}
 }
 
 func TestImportAcceptsTheURIsThatGatewaysUse(t *testing.T) {
 	const ana = "5491100000051"
 	dir := filepath.Join(t.TempDir(), "my gateway")
-	if err := os.Rename(filepath.Dir(gatewayFile(t, ana)), dir); err != nil {
+	if err := os.Rename(filepath.Dir(createGatewayDB(t, ana)), dir); err != nil {
 		t.Fatal(err)
 	}
 	t.Chdir(dir)
@@ -128,7 +129,7 @@ func TestImportAcceptsTheURIsThatGatewaysUse(t *testing.T) {
 		"file:whatsapp.db?_foreign_keys=on", "file:" + dir + "/whatsapp.db", "file://" + escaped + "/whatsapp.db?_pragma=foreign_keys(1)",
 		"sqlite:whatsapp.db?_foreign_keys=on", "sqlite:file:whatsapp.db?_foreign_keys=on&cache=shared",
 	} {
-		if code, text := said("import", "--from", from); code != 0 || !strings.Contains(text, ana) {
+		if code, text := runCombined("import", "--from", from); code != 0 || !strings.Contains(text, ana) {
 			t.Errorf("--from %s: exit code %d, %s", from, code, text)
 		}
 	}
@@ -137,14 +138,14 @@ func TestImportAcceptsTheURIsThatGatewaysUse(t *testing.T) {
 func TestImportCreatesTheStoreOfANewInstallation(t *testing.T) {
 	const ana = "5491100000051"
 	data := filepath.Join(t.TempDir(), "data")
-	command := []string{"import", "--from", "sqlite:" + gatewayFile(t, ana), "--as", ana + "=51", "--data", data}
-	if code, text := said(command...); code != 0 || !strings.Contains(text, "would become cliente 51") {
+	command := []string{"import", "--from", "sqlite:" + createGatewayDB(t, ana), "--as", ana + "=51", "--data", data}
+	if code, text := runCombined(command...); code != 0 || !strings.Contains(text, "would become cliente 51") {
 		t.Errorf("dry run: exit code %d, %s", code, text)
 	}
 	if _, err := os.Stat(data); !os.IsNotExist(err) {
 		t.Errorf("the dry run created %s: %v", data, err)
 	}
-	code, text := said(append(command, "--yes")...)
+	code, text := runCombined(append(command, "--yes")...)
 	if code != 0 || !strings.Contains(text, "is cliente 51 now") || !strings.Contains(text, "no node has used this store yet") {
 		t.Errorf("exit code %d, %s", code, text)
 	}
@@ -155,7 +156,7 @@ func TestImportCreatesTheStoreOfANewInstallation(t *testing.T) {
 
 func TestImportStopsAtAnUnknownTableWithRowsOfTheAccount(t *testing.T) {
 	const ana, beto = "5491100000051", "5491100000052"
-	data, file := t.TempDir(), gatewayFile(t, ana, beto)
+	data, file := t.TempDir(), createGatewayDB(t, ana, beto)
 	db, err := sql.Open("sqlite", file)
 	if err != nil {
 		t.Fatal(err)
@@ -165,47 +166,48 @@ func TestImportStopsAtAnUnknownTableWithRowsOfTheAccount(t *testing.T) {
 	if err = errors.Join(err, db.Close()); err != nil {
 		t.Fatal(err)
 	}
-	code, text := said("import", "--from", "sqlite:"+file, "--as", ana+"=51", "--as", beto+"=52", "--data", data, "--yes")
+	code, text := runCombined("import", "--from", "sqlite:"+file, "--as", ana+"=51", "--as", beto+"=52", "--data", data, "--yes")
 	if code != 1 || !strings.Contains(text, ana+":1@s.whatsapp.net has rows in whatsmeow_labels") ||
 		!strings.Contains(text, "is cliente 52 now") {
 		t.Errorf("exit code %d, %s", code, text)
 	}
-	if _, text := said("import", "--from", "sqlite:"+file); !strings.Contains(text, ana) || !strings.Contains(text, "whatsmeow_labels") {
+	_, text = runCombined("import", "--from", "sqlite:"+file)
+	if !strings.Contains(text, ana) || !strings.Contains(text, "whatsmeow_labels") {
 		t.Errorf("the other gateway lost the account or its rows:\n%s", text)
 	}
 }
 
-// TestAnInterruptionEndsTheList checks that the accounts behind the one that was interrupted are left alone, without a message each.
-func TestAnInterruptionEndsTheList(t *testing.T) {
+// The accounts after the interrupted one are skipped without an error message for each.
+func TestInterruptSkipsRemainingAccounts(t *testing.T) {
 	ctx, interrupt := context.WithCancel(t.Context())
 	var errOut bytes.Buffer
-	begun := 0
-	err := each(ctx, streams{nil, &errOut}, []int{1, 2, 3, 4}, func(n int) error {
-		if begun++; n == 2 {
+	started := 0
+	err := moveEach(ctx, streams{nil, &errOut}, []int{1, 2, 3, 4}, func(n int) error {
+		if started++; n == 2 {
 			interrupt()
 		}
 		return ctx.Err()
 	})
-	if begun != 2 || strings.Count(errOut.String(), "\n") != 1 || fmt.Sprint(err) != "3 of 4 accounts were not moved: repeat this command" {
-		t.Errorf("%d were begun: %q, %v", begun, errOut.String(), err)
+	if started != 2 || strings.Count(errOut.String(), "\n") != 1 || fmt.Sprint(err) != "3 of 4 accounts were not moved: repeat this command" {
+		t.Errorf("started %d moves, want 2; stderr %q, error %v", started, errOut.String(), err)
 	}
 }
 
-// TestPasswordsStayOutOfMessages checks that a password reaches the database from a file, and no message.
+// The password is part of the connection URL, but never of a message.
 func TestPasswordsStayOutOfMessages(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "password")
 	if err := os.WriteFile(file, []byte("p@ss word\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	for where, password := range map[string]string{
+	for location, password := range map[string]string{
 		"postgres://evo@db/auth?sslmode=disable": file, "postgres://evo:p%40ss%20word@db/auth?sslmode=disable": "",
 	} {
-		whole, place, err := locate("--from", where, password)
-		if err != nil || whole != "postgres://evo:p%40ss%20word@db/auth?sslmode=disable" || place != "postgres://evo@db/auth" {
-			t.Errorf("%q, %q, %v", whole, place, err)
+		fullURL, displayName, err := resolveDatabase("--from", location, password)
+		if err != nil || fullURL != "postgres://evo:p%40ss%20word@db/auth?sslmode=disable" || displayName != "postgres://evo@db/auth" {
+			t.Errorf("%q, %q, %v", fullURL, displayName, err)
 		}
 	}
-	if _, _, err := locate("--from", "postgres://evo:secret%zz@db/auth", ""); err == nil || strings.Contains(err.Error(), "secret") {
+	if _, _, err := resolveDatabase("--from", "postgres://evo:secret%zz@db/auth", ""); err == nil || strings.Contains(err.Error(), "secret") {
 		t.Error(err)
 	}
 }

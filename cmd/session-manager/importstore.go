@@ -29,12 +29,12 @@ func (c *importCmd) openTarget(ctx context.Context, note func(string)) (st *stor
 		_ = st.Close()
 		_ = os.RemoveAll(temporary)
 	}
-	birth, err := st.Identity.Birth(ctx)
+	bootstrap, err := st.Identity.Birth(ctx)
 	if err != nil {
 		closeStore()
 		return nil, nil, err
 	}
-	if birth.Identity.UUID == "" {
+	if bootstrap.Identity.UUID == "" {
 		note("no node has used this store yet. Imported accounts start when a node runs with the same --store or --data")
 	}
 	return st, closeStore, nil

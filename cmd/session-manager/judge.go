@@ -7,16 +7,17 @@ import (
 	"session-manager/cmd/session-manager/internal/crash"
 )
 
-// judgeCmd waits for the end of the node that started it, and convicts who crashed it. No person calls it.
-type judgeCmd struct {
+// crashWatcherCmd is the hidden command "judge", which a node starts for itself. It waits for the node to exit, and
+// quarantines the account that crashed it, if any.
+type crashWatcherCmd struct {
 	LogFormat string `default:"text" enum:"text,json"`
 }
 
-// Run reads its case from standard input.
-func (c *judgeCmd) Run(s streams) error {
+// Run reads the watcher's configuration from standard input.
+func (c *crashWatcherCmd) Run(s streams) error {
 	log := (&serveCmd{LogFormat: c.LogFormat}).logger(s.err)
 	if err := crash.Wait(os.Stdin, app.OpenCourt, log); err != nil {
-		log.Error("a crash was not judged", "err", err)
+		log.Error("handling the crash report failed", "err", err)
 	}
 	return nil
 }

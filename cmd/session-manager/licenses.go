@@ -10,7 +10,7 @@ var notices string
 
 type licensesCmd struct{}
 
-// Run prints the notices of all that this program is made of.
+// Run prints the license notices of all components of this program.
 func (licensesCmd) Run(s streams) error {
 	_, err := io.WriteString(s.out, notices)
 	return err

@@ -10,107 +10,107 @@ import (
 )
 
 const (
-	// mostQueued bounds the bytes of lines that wait for their reader: some thousand lines.
-	mostQueued = 1 << 20
-	// lastFlush is how long an ending node waits for the reader of its last lines.
-	lastFlush = time.Second
+	// maxQueuedBytes limits the output that is waiting to be written. It is enough for a few thousand lines.
+	maxQueuedBytes = 1 << 20
+	// flushTimeout is how long an exiting node waits for its remaining output to be written.
+	flushTimeout = time.Second
 )
 
-// lines passes lines on to a writer that may stand still or fail, and never makes their author wait:
-// what the writer does not take in time is dropped and counted.
+// asyncWriter forwards lines to a writer that may stall or fail, without ever blocking its callers. Lines that the
+// writer doesn't accept in time are dropped and counted.
 //
-// A goroutine of its own writes. Close ends it.
-type lines struct {
-	to      io.Writer
-	missed  func(n uint64) // called after lines were dropped and the writer takes some again
-	dropped atomic.Uint64
-	told    uint64 // of dropped, those that missed was called for; the goroutine's own
-	wake    chan struct{}
-	ended   chan struct{}
+// A background goroutine does the writing. Close stops it.
+type asyncWriter struct {
+	dst       io.Writer
+	onDropped func(n uint64) // called when writing resumes after lines were dropped
+	dropped   atomic.Uint64
+	reported  uint64 // dropped lines already passed to onDropped; used only by run
+	wake      chan struct{}
+	done      chan struct{}
 
-	mu     sync.Mutex // guards what follows
+	mu     sync.Mutex // guards the fields below
 	queued []byte
 	closed bool
 }
 
-func newLines(to io.Writer, missed func(n uint64)) *lines {
-	l := &lines{to: to, missed: missed, wake: make(chan struct{}, 1), ended: make(chan struct{})}
-	go l.run()
-	return l
+func newAsyncWriter(dst io.Writer, onDropped func(n uint64)) *asyncWriter {
+	w := &asyncWriter{dst: dst, onDropped: onDropped, wake: make(chan struct{}, 1), done: make(chan struct{})}
+	go w.run()
+	return w
 }
 
-// Write queues one line. It never fails, and never blocks.
-func (l *lines) Write(line []byte) (int, error) {
-	l.mu.Lock()
-	full := l.closed || len(l.queued)+len(line) > mostQueued
+// Write queues one line. It never fails or blocks.
+func (w *asyncWriter) Write(line []byte) (int, error) {
+	w.mu.Lock()
+	full := w.closed || len(w.queued)+len(line) > maxQueuedBytes
 	if !full {
-		l.queued = append(l.queued, line...)
+		w.queued = append(w.queued, line...)
 	}
-	l.mu.Unlock()
+	w.mu.Unlock()
 	if full {
-		l.dropped.Add(1)
+		w.dropped.Add(1)
 	} else {
-		l.rouse()
+		w.notify()
 	}
 	return len(line), nil
 }
 
-// Dropped returns how many lines nobody will read.
-func (l *lines) Dropped() uint64 { return l.dropped.Load() }
+// Dropped returns the number of dropped lines.
+func (w *asyncWriter) Dropped() uint64 { return w.dropped.Load() }
 
-// Close lets the queued lines be written, within lastFlush. Lines that come later are dropped.
-func (l *lines) Close() {
-	l.mu.Lock()
-	l.closed = true
-	l.mu.Unlock()
-	l.rouse()
+// Close waits up to flushTimeout for the queued lines to be written. Later lines are dropped.
+func (w *asyncWriter) Close() {
+	w.mu.Lock()
+	w.closed = true
+	w.mu.Unlock()
+	w.notify()
 	select {
-	case <-l.ended:
+	case <-w.done:
 		return
-	case <-time.After(lastFlush):
+	case <-time.After(flushTimeout):
 	}
-	if f, ok := l.to.(*os.File); ok && f.SetWriteDeadline(time.Now()) == nil {
-		<-l.ended
+	if f, ok := w.dst.(*os.File); ok && f.SetWriteDeadline(time.Now()) == nil {
+		<-w.done
 	}
 }
 
-func (l *lines) rouse() {
+func (w *asyncWriter) notify() {
 	select {
-	case l.wake <- struct{}{}:
+	case w.wake <- struct{}{}:
 	default:
 	}
 }
 
-func (l *lines) run() {
-	defer close(l.ended)
+func (w *asyncWriter) run() {
+	defer close(w.done)
 	var batch []byte
-	for range l.wake {
+	for range w.wake {
 		for {
-			l.mu.Lock()
-			batch, l.queued = l.queued, batch[:0]
-			closed := l.closed
-			l.mu.Unlock()
+			w.mu.Lock()
+			batch, w.queued = w.queued, batch[:0]
+			closed := w.closed
+			w.mu.Unlock()
 			if len(batch) == 0 && closed {
 				return
 			}
 			if len(batch) == 0 {
 				break
 			}
-			l.pass(batch)
+			w.writeBatch(batch)
 		}
 	}
 }
 
-// pass writes a batch. What a failed write leaves is dropped: a reader that has ended stays so.
-func (l *lines) pass(batch []byte) {
-	n, err := l.to.Write(batch)
+// writeBatch writes a batch of lines. After a failed write it drops the rest, because a closed pipe doesn't recover.
+func (w *asyncWriter) writeBatch(batch []byte) {
+	n, err := w.dst.Write(batch)
 	if err != nil {
-		l.dropped.Add(uint64(bytes.Count(batch[n:], []byte("\n"))))
+		w.dropped.Add(uint64(bytes.Count(batch[n:], []byte("\n"))))
 		return
 	}
-	if dropped := l.dropped.Load(); dropped > l.told {
-		since := dropped - l.told
-		l.told = dropped
-		l.missed(since)
+	if dropped := w.dropped.Load(); dropped > w.reported {
+		since := dropped - w.reported
+		w.reported = dropped
+		w.onDropped(since)
 	}
 }

@@ -11,42 +11,45 @@ import (
 	"google.golang.org/grpc/grpclog"
 )
 
-// output is what a running node prints: its log, and the line that says that it is ready. Neither makes
-// the node wait, and neither ends it.
+// output carries what a running node prints: its log and its "ready" line. A stalled or closed stream neither blocks
+// nor kills the node.
 type output struct {
 	log      *slog.Logger
-	err, out *lines
+	err, out *asyncWriter
 }
 
-// newOutput takes the streams over. Close gives them back.
+// newOutput takes over the streams until Close is called.
 func (c *serveCmd) newOutput(s streams) *output {
-	outlivePipes()
+	ignoreSIGPIPE()
 	o := &output{}
-	o.err = newLines(taken(s.err), func(n uint64) { o.log.Warn("log lines were dropped: nobody read them in time", "lines", n) })
-	o.out = newLines(taken(s.out), func(uint64) {})
+	o.err = newAsyncWriter(unblockIfFile(s.err), func(n uint64) {
+		o.log.Warn("dropped log lines because the reader was too slow", "lines", n)
+	})
+	o.out = newAsyncWriter(unblockIfFile(s.out), func(uint64) {})
 	o.log = c.logger(o.err)
-	// These print to standard error by themselves.
+	// Redirect the libraries that would write to standard error directly.
 	log.SetFlags(0)
-	log.SetOutput(plain{o.log})
-	grpclog.SetLoggerV2(grpclog.NewLoggerV2(io.Discard, io.Discard, plain{o.log}))
+	log.SetOutput(libraryLog{o.log})
+	grpclog.SetLoggerV2(grpclog.NewLoggerV2(io.Discard, io.Discard, libraryLog{o.log}))
 	return o
 }
 
-func taken(w io.Writer) io.Writer {
+// unblockIfFile applies unblock to w if it is a file.
+func unblockIfFile(w io.Writer) io.Writer {
 	if f, ok := w.(*os.File); ok {
 		return unblock(f)
 	}
 	return w
 }
 
-// Close lets the last lines out.
+// Close flushes the remaining output.
 func (o *output) Close() {
 	log.SetOutput(io.Discard)
 	o.out.Close()
 	o.err.Close()
 }
 
-// metric counts what was dropped.
+// metric returns the counter of dropped lines.
 func (o *output) metric() prometheus.Collector {
 	return prometheus.NewCounterFunc(prometheus.CounterOpts{
 		Name: "session_manager_log_lines_dropped_total",
@@ -54,18 +57,18 @@ func (o *output) metric() prometheus.Collector {
 	}, func() float64 { return float64(o.err.Dropped() + o.out.Dropped()) })
 }
 
-func (c *serveCmd) logger(to io.Writer) *slog.Logger {
+func (c *serveCmd) logger(w io.Writer) *slog.Logger {
 	options := &slog.HandlerOptions{Level: c.LogLevel}
 	if c.LogFormat == "json" {
-		return slog.New(slog.NewJSONHandler(to, options))
+		return slog.New(slog.NewJSONHandler(w, options))
 	}
-	return slog.New(slog.NewTextHandler(to, options))
+	return slog.New(slog.NewTextHandler(w, options))
 }
 
-// plain makes a record of a line that a library prints.
-type plain struct{ log *slog.Logger }
+// libraryLog turns each line that a library prints into a log record.
+type libraryLog struct{ log *slog.Logger }
 
-func (p plain) Write(line []byte) (int, error) {
-	p.log.Warn("a library says", "text", strings.Join(strings.Fields(string(line)), " "))
+func (p libraryLog) Write(line []byte) (int, error) {
+	p.log.Warn("library output", "text", strings.Join(strings.Fields(string(line)), " "))
 	return len(line), nil
 }

@@ -15,27 +15,27 @@ import (
 	"time"
 )
 
-// tap is a writer that stands still until it is opened.
-type tap struct {
+// gatedWriter blocks all writes until open is closed.
+type gatedWriter struct {
 	open chan struct{}
 	mu   sync.Mutex // guards got
 	got  bytes.Buffer
 }
 
-func (w *tap) Write(b []byte) (int, error) {
+func (w *gatedWriter) Write(b []byte) (int, error) {
 	<-w.open
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.got.Write(b)
 }
 
-// Lines that nobody takes are dropped and counted, what was queued comes later in order, and the gap is told.
-func TestFaultF1LinesAreDroppedAndCounted(t *testing.T) {
-	to := &tap{open: make(chan struct{})}
-	var missed uint64
-	l := newLines(to, func(n uint64) { missed += n })
+// When the reader resumes, it gets the queued lines and the number of dropped lines is reported.
+func TestAsyncWriterDropsAndCountsExcessLines(t *testing.T) {
+	to := &gatedWriter{open: make(chan struct{})}
+	var reported uint64
+	l := newAsyncWriter(to, func(n uint64) { reported += n })
 	line := []byte(strings.Repeat("x", 1023) + "\n")
-	const written = 3 * mostQueued / 1024
+	const written = 3 * maxQueuedBytes / 1024
 	for range written {
 		if n, err := l.Write(line); n != len(line) || err != nil {
 			t.Fatal(n, err)
@@ -47,20 +47,20 @@ func TestFaultF1LinesAreDroppedAndCounted(t *testing.T) {
 	}
 	close(to.open)
 	l.Close()
-	if got := uint64(to.got.Len() / len(line)); got+dropped != written || missed != dropped {
-		t.Errorf("%d lines came, %d were dropped, %d told; %d were written", got, dropped, missed, written)
+	if got := uint64(to.got.Len() / len(line)); got+dropped != written || reported != dropped {
+		t.Errorf("%d lines arrived, %d were dropped and %d reported as dropped; %d were written", got, dropped, reported, written)
 	}
 	if _, _ = l.Write(line); l.Dropped() != dropped+1 {
-		t.Error("a line after the end is not counted")
+		t.Error("a line written after Close was not counted as dropped")
 	}
 }
 
-type failing struct{}
+type failingWriter struct{}
 
-func (failing) Write([]byte) (int, error) { return 0, errors.New("broken pipe") }
+func (failingWriter) Write([]byte) (int, error) { return 0, errors.New("broken pipe") }
 
-func TestFaultF2FailedWritesAreCounted(t *testing.T) {
-	l := newLines(failing{}, func(uint64) { t.Error("told where nothing can be told") })
+func TestAsyncWriterCountsFailedWrites(t *testing.T) {
+	l := newAsyncWriter(failingWriter{}, func(uint64) { t.Error("onDropped was called although no write succeeded") })
 	_, _ = io.WriteString(l, "one\n")
 	_, _ = io.WriteString(l, "two\n")
 	l.Close()
@@ -69,17 +69,17 @@ func TestFaultF2FailedWritesAreCounted(t *testing.T) {
 	}
 }
 
-// program is this test's binary as the program.
-func program(t *testing.T, mode string, args ...string) *exec.Cmd {
+// programCommand returns a command that runs the test binary as the program.
+func programCommand(t *testing.T, mode string, args ...string) *exec.Cmd {
 	t.Helper()
 	command := exec.Command(os.Args[0], args...)
-	command.Env = append(os.Environ(), asProgram+"="+mode)
+	command.Env = append(os.Environ(), runAsProgramEnv+"="+mode)
 	command.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	return command
 }
 
-// stuffed is a pipe that is full and that nobody reads.
-func stuffed(t *testing.T) (write *os.File) {
+// fullPipe returns the write end of a full pipe that is never read.
+func fullPipe(t *testing.T) (write *os.File) {
 	t.Helper()
 	read, write, err := os.Pipe()
 	if err != nil {
@@ -89,7 +89,7 @@ func stuffed(t *testing.T) (write *os.File) {
 	if err := write.SetWriteDeadline(time.Now().Add(100 * time.Millisecond)); err != nil {
 		t.Fatal(err)
 	}
-	for err == nil { // until nothing more goes in
+	for err == nil { // until the pipe is full
 		_, err = write.Write(make([]byte, 4096))
 	}
 	for err = nil; err == nil; {
@@ -101,8 +101,8 @@ func stuffed(t *testing.T) (write *os.File) {
 	return write
 }
 
-// abandoned is a pipe whose reader has ended.
-func abandoned(t *testing.T) (write *os.File) {
+// brokenPipe returns the write end of a pipe whose read end is closed.
+func brokenPipe(t *testing.T) (write *os.File) {
 	t.Helper()
 	read, write, err := os.Pipe()
 	if err != nil {
@@ -113,26 +113,26 @@ func abandoned(t *testing.T) (write *os.File) {
 	return write
 }
 
-// A node whose output nobody reads, or whose reader has ended, serves, and ends as it should.
-func TestFaultF1F2OutputThatNobodyReads(t *testing.T) {
-	for name, pipe := range map[string]func(*testing.T) *os.File{"full": stuffed, "reader ended": abandoned} {
+// A node whose output pipe is full or broken still serves requests and shuts down cleanly.
+func TestNodeSurvivesUnreadOutput(t *testing.T) {
+	for name, pipe := range map[string]func(*testing.T) *os.File{"full": fullPipe, "broken": brokenPipe} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			address := free(t)
-			command := program(t, "node", "serve", "--listen", address, "--data", t.TempDir(), "--node-name", "n1", "--log-level", "debug",
+			address := freeAddress(t)
+			command := programCommand(t, "node", "serve", "--listen", address, "--data", t.TempDir(), "--node-name", "n1", "--log-level", "debug",
 				"--whatsapp-endpoint", "ws://127.0.0.1:1/ws/chat", "--whatsapp-root-key", strings.Repeat("a", 64))
 			command.Stdout, command.Stderr = pipe(t), pipe(t)
 			if err := command.Start(); err != nil {
 				t.Fatal(err)
 			}
-			ended := make(chan error, 1)
-			go func() { ended <- command.Wait() }()
-			stop := func() { _ = command.Process.Kill(); <-ended }
+			exited := make(chan error, 1)
+			go func() { exited <- command.Wait() }()
+			stop := func() { _ = command.Process.Kill(); <-exited }
 			limit := time.Now().Add(2 * patience)
-			for get(t, "http://"+address+"/readyz") == "" {
+			for getBody(t, "http://"+address+"/readyz") == "" {
 				select {
-				case err := <-ended:
-					t.Fatal("it ended:", err)
+				case err := <-exited:
+					t.Fatal("the node exited:", err)
 				case <-time.After(20 * time.Millisecond):
 				}
 				if time.Now().After(limit) {
@@ -141,15 +141,15 @@ func TestFaultF1F2OutputThatNobodyReads(t *testing.T) {
 				}
 			}
 			for { // the line is counted a moment after the attempt to write it
-				text := get(t, "http://"+address+"/metrics")
+				text := getBody(t, "http://"+address+"/metrics")
 				_, rest, _ := strings.Cut(text, "\nsession_manager_log_lines_dropped_total ")
-				figure, _, _ := strings.Cut(rest, "\n")
-				n, err := strconv.ParseFloat(figure, 64)
-				if err == nil && (name != "reader ended" || n > 0) {
+				value, _, _ := strings.Cut(rest, "\n")
+				n, err := strconv.ParseFloat(value, 64)
+				if err == nil && (name != "broken" || n > 0) {
 					break
 				}
 				if time.Now().After(limit) {
-					t.Errorf("%q lines dropped, %v", figure, err)
+					t.Errorf("%q lines dropped, %v", value, err)
 					break
 				}
 				time.Sleep(20 * time.Millisecond)
@@ -158,51 +158,50 @@ func TestFaultF1F2OutputThatNobodyReads(t *testing.T) {
 				t.Fatal(err)
 			}
 			select {
-			case err := <-ended:
+			case err := <-exited:
 				if err != nil {
 					t.Error("after SIGTERM:", err)
 				}
 			case <-time.After(patience):
 				stop()
-				t.Error("it does not end after SIGTERM")
+				t.Error("the node did not exit after SIGTERM")
 			}
 		})
 	}
 }
 
-// get is the body of a good answer.
-func get(t *testing.T, url string) string {
+// getBody returns the response body if the status is 200, and "" otherwise.
+func getBody(t *testing.T, url string) string {
 	t.Helper()
 	client := &http.Client{Timeout: 20 * time.Second, Transport: &http.Transport{DisableKeepAlives: true}}
-	answer, err := client.Get(url)
+	resp, err := client.Get(url)
 	if err != nil {
 		return ""
 	}
-	defer answer.Body.Close()
-	body, err := io.ReadAll(answer.Body)
-	if err != nil || answer.StatusCode != http.StatusOK {
+	defer resp.Body.Close()
+	body, err := io.ReadAll(resp.Body)
+	if err != nil || resp.StatusCode != http.StatusOK {
 		return ""
 	}
 	return string(body)
 }
 
-// A crash ends the process, though nobody reads what the runtime prints.
-func TestFaultF1CrashIntoFullPipe(t *testing.T) {
-	command := program(t, "panic")
-	command.Stderr = stuffed(t)
+func TestCrashExitsDespiteFullPipe(t *testing.T) {
+	command := programCommand(t, "panic")
+	command.Stderr = fullPipe(t)
 	if err := command.Start(); err != nil {
 		t.Fatal(err)
 	}
-	ended := make(chan error, 1)
-	go func() { ended <- command.Wait() }()
+	exited := make(chan error, 1)
+	go func() { exited <- command.Wait() }()
 	select {
-	case err := <-ended:
+	case err := <-exited:
 		if command.ProcessState.ExitCode() != 2 {
 			t.Error(err)
 		}
 	case <-time.After(patience):
 		_ = command.Process.Kill()
-		<-ended
-		t.Error("it hangs in its own crash")
+		<-exited
+		t.Error("the process hangs while printing its crash")
 	}
 }

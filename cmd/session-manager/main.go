@@ -1,4 +1,11 @@
-// Command session-manager is a node of the cluster, and the operator's tool for it.
+// Command session-manager runs a node of the cluster, and provides the operator's commands.
+//
+// This package parses and validates flags, and handles process-wide concerns: signals, standard output, systemd and
+// garbage collection. Start reading at the cli type, which lists the commands. The serve command (serve.go) converts
+// its flags to [app.Options] and calls [app.Run], which builds the node.
+//
+// Kong derives the names of commands, flags and environment variables from struct fields, so renaming such a field
+// changes the command line.
 package main
 
 import (
@@ -19,24 +26,24 @@ import (
 var version = "dev"
 
 func main() {
-	nameBlame()
+	enableTracebackLabels()
 	os.Exit(run(os.Args[1:], os.Stdout, os.Stderr))
 }
 
-// nameBlame has crash reports show goroutines' labels (package crash). The runtime heeds the variable from
-// here on; what else it holds stays.
-func nameBlame() {
+// enableTracebackLabels makes crash reports include goroutine labels, which package crash needs. The runtime picks up
+// changes to GODEBUG immediately. Existing settings are kept.
+func enableTracebackLabels() {
 	settings := os.Getenv("GODEBUG")
 	if settings != "" {
 		settings += ","
 	}
-	_ = os.Setenv("GODEBUG", settings+crash.Traceback) // the name has no = in it: no error
+	_ = os.Setenv("GODEBUG", settings+crash.Traceback) // can't fail, because the name is valid
 }
 
-// usageError is a bad configuration: one line, exit 2.
+// usageError is an error in the command line or configuration. It is printed as one line, and the exit code is 2.
 type usageError struct{ error }
 
-// cli is the command line. Every flag is also read from SESSION_MANAGER_<FLAG> and from --config.
+// cli defines the command line. Every flag is also read from SESSION_MANAGER_<FLAG> and from --config.
 type cli struct {
 	Version kong.VersionFlag `help:"Print the version, and exit."`
 	Config  kong.ConfigFlag  `about:"config" placeholder:"FILE"`
@@ -56,12 +63,13 @@ type cli struct {
 	Keys          keysCmd          `cmd:"" help:"Make, list and revoke API keys, and print a key's app secret."`
 	ShowVersion   versionCmd       `name:"version" cmd:"" help:"Print the version."`
 	Licenses      licensesCmd      `cmd:"" help:"Print what this program is made of, and the notices of each part."`
-	Judge         judgeCmd         `cmd:"" hidden:"" help:"Judge the crash of the process that started this one, when it has ended."`
+	Judge         crashWatcherCmd  `cmd:"" hidden:"" help:"Judge the crash of the process that started this one, when it has ended."`
 }
 
-// streams is where a command writes.
+// streams holds a command's standard output and standard error.
 type streams struct{ out, err io.Writer }
 
+// run executes the command line args and returns the exit code.
 func run(args []string, out, errOut io.Writer) int {
 	var c cli
 	exited := -1
@@ -94,14 +102,14 @@ func run(args []string, out, errOut io.Writer) int {
 		return 2
 	}
 	command.Bind(unknown)
-	ctx, stop := interruptible()
+	ctx, stop := signalContext()
 	defer stop()
 	command.BindTo(ctx, (*context.Context)(nil))
-	return ended(streams{out, errOut}, command.Run(streams{out, errOut}))
+	return reportExit(streams{out, errOut}, command.Run(streams{out, errOut}))
 }
 
-// ended says how a command ended, and returns its exit code.
-func ended(s streams, err error) int {
+// reportExit prints a command's error, if any, and returns the exit code.
+func reportExit(s streams, err error) int {
 	var usage usageError
 	var config app.ConfigError
 	switch {

@@ -13,7 +13,7 @@ import (
 	"session-manager/cmd/session-manager/internal/app"
 )
 
-// Bad configuration is exit 2 and one line that names the flag.
+// An invalid flag results in exit code 2 and one line that names the flag.
 func TestBadConfiguration(t *testing.T) {
 	short := filepath.Join(t.TempDir(), "short")
 	if err := os.WriteFile(short, []byte("too short"), 0o600); err != nil {
@@ -66,8 +66,8 @@ func TestBadConfiguration(t *testing.T) {
 	}
 }
 
-// options parses a command line as serve would.
-func options(t *testing.T, args ...string) app.Options {
+// parseOptions parses and validates args as the serve command does.
+func parseOptions(t *testing.T, args ...string) app.Options {
 	t.Helper()
 	var c cli
 	parser, err := kong.New(&c, kong.Vars{"hostname": "host", "version": "test"}, longHelp, kong.Configuration(loadConfig),
@@ -86,32 +86,33 @@ func options(t *testing.T, args ...string) app.Options {
 }
 
 func TestDefaults(t *testing.T) {
-	o := options(t)
+	o := parseOptions(t)
 	if o.Listen != "127.0.0.1:3001" || o.Name != "host" || o.PeerListen != "127.0.0.1:0" || o.Etcd.Prefix != "/session-manager/" ||
 		o.WhatsAppEndpoint != "" || o.Data == "" || o.StoreConnections != 16 || o.StartRate != 100 || o.ProfileListen != "" ||
 		o.Retention.Hours() != 7*24 || o.EventsRetention.Hours() != 7*24 ||
-		o.IdleTimeout.Seconds() <= 600 { // for so long load balancers keep connections
+		o.IdleTimeout.Seconds() <= 600 { // some load balancers keep idle connections for 600 s
 		t.Errorf("%+v", o)
 	}
 }
 
-// Whether tenants' proxies may be in a private network is said apart from webhooks. Where it isn't, the flag of webhooks counts for both.
+// Private proxy addresses have their own flag, which defaults to --webhook-allow-private.
 func TestPrivateProxies(t *testing.T) {
 	for args, want := range map[string]bool{
 		"": false, "--webhook-allow-private": true, "--proxy-allow-private": true,
 		"--webhook-allow-private --no-proxy-allow-private": false,
 	} {
-		if o := options(t, strings.Fields(args)...); o.PrivateProxies != want || o.Webhooks.AllowPrivate != strings.Contains(args, "webhook") {
+		o := parseOptions(t, strings.Fields(args)...)
+		if o.PrivateProxies != want || o.Webhooks.AllowPrivate != strings.Contains(args, "webhook") {
 			t.Errorf("%q: proxies %v, webhooks %v", args, o.PrivateProxies, o.Webhooks.AllowPrivate)
 		}
 	}
 	t.Setenv("SESSION_MANAGER_PROXY_ALLOW_PRIVATE", "false")
-	if o := options(t, "--webhook-allow-private"); o.PrivateProxies {
-		t.Error("the environment is ignored")
+	if o := parseOptions(t, "--webhook-allow-private"); o.PrivateProxies {
+		t.Error("SESSION_MANAGER_PROXY_ALLOW_PRIVATE was ignored")
 	}
 }
 
-// Webhooks may lead to this machine where only this machine's programs are callers. Explicit flags decide otherwise.
+// Webhooks may use loopback addresses if all callers are on this machine, unless a flag says otherwise.
 func TestLocalWebhooks(t *testing.T) {
 	keys := filepath.Join(t.TempDir(), "keys")
 	var out, errOut bytes.Buffer
@@ -125,21 +126,22 @@ func TestLocalWebhooks(t *testing.T) {
 		"--peer-listen 0.0.0.0:7001 --insecure": false, "--gossip-listen 0.0.0.0:7946 --insecure": false,
 		"--allowed-host app.example": false, "--public-url https://app.example": false, "--cors-origin https://app.example": false,
 	} {
-		if o := options(t, strings.Fields(args)...); o.Webhooks.AllowLoopback != want || o.PrivateProxies != (args == "--webhook-allow-private") {
+		o := parseOptions(t, strings.Fields(args)...)
+		if o.Webhooks.AllowLoopback != want || o.PrivateProxies != (args == "--webhook-allow-private") {
 			t.Errorf("%q: loopback %v, want %v; private proxies %v", args, o.Webhooks.AllowLoopback, want, o.PrivateProxies)
 		}
 	}
 }
 
 // The flags of a cluster come first in serve's help, and each flag is in a group.
-func TestHelpInGroups(t *testing.T) {
+func TestServeHelpIsGrouped(t *testing.T) {
 	var out, errOut bytes.Buffer
 	if code := run([]string{"serve", "--help"}, &out, &errOut); code != 0 {
 		t.Fatal(errOut.String())
 	}
 	general, rest, _ := strings.Cut(out.String(), "\n"+helpGroups[0].Title+"\n")
 	if flags := strings.Count(general, "\n      --"); flags != 2 {
-		t.Errorf("%d flags beside --help are in no group:\n%s", flags, general)
+		t.Errorf("got %d ungrouped flags besides --help, want 2:\n%s", flags, general)
 	}
 	cluster, rest, _ := strings.Cut(rest, "\n"+helpGroups[1].Title+"\n")
 	for _, flag := range []string{"node-name", "listen", "etcd", "store", "peer-listen", "gossip-listen", "cluster-secret-file", "api-keys-file"} {
@@ -149,27 +151,27 @@ func TestHelpInGroups(t *testing.T) {
 	}
 	for _, group := range helpGroups[2:] {
 		if !strings.Contains(rest, "\n"+group.Title+"\n") {
-			t.Errorf("there is no group %q", group.Title)
+			t.Errorf("group %q is missing", group.Title)
 		}
 	}
 }
 
-func TestSources(t *testing.T) {
+func TestOptionsComeFromFlagsEnvironmentAndFile(t *testing.T) {
 	t.Setenv("SESSION_MANAGER_NODE_NAME", "from-environment")
 	t.Setenv("PORT", "4711")
 	file := filepath.Join(t.TempDir(), "config.yaml")
 	if err := os.WriteFile(file, []byte("serve:\n  start-rate: 7\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	o := options(t, "--config", file, "--lease-ttl", "6s")
+	o := parseOptions(t, "--config", file, "--lease-ttl", "6s")
 	if o.Name != "from-environment" || o.Listen != "127.0.0.1:4711" || o.StartRate != 7 || o.Timing.TTL.String() != "6s" {
 		t.Errorf("name %s, listen %s, rate %d, TTL %v", o.Name, o.Listen, o.StartRate, o.Timing.TTL)
 	}
-	if o := options(t, "--pprof-listen", "localhost:6060"); o.ProfileListen != "localhost:6060" {
+	if o := parseOptions(t, "--pprof-listen", "localhost:6060"); o.ProfileListen != "localhost:6060" {
 		t.Errorf("--pprof-listen: %q", o.ProfileListen)
 	}
-	if o := options(t, "--listen", "127.0.0.1:9"); o.Listen != "127.0.0.1:9" {
-		t.Errorf("--listen against PORT: %s", o.Listen)
+	if o := parseOptions(t, "--listen", "127.0.0.1:9"); o.Listen != "127.0.0.1:9" {
+		t.Errorf("--listen should override PORT, got %s", o.Listen)
 	}
 }
 
@@ -185,14 +187,14 @@ func TestKeysCommand(t *testing.T) {
 		t.Errorf("list: %d %q", code, out.String())
 	}
 	if code := run([]string{"keys", "revoke", "--file", file, "--name", "nobody"}, &out, &errOut); code != 1 {
-		t.Errorf("revoke nobody: %d", code)
+		t.Errorf("revoking an unknown key: exit %d, want 1", code)
 	}
 	if code := run([]string{"keys", "make", "--file", file, "--name", "x", "--clientes", "abc"}, &out, &errOut); code != 2 {
-		t.Errorf("bad clientes: %d", code)
+		t.Errorf("invalid --clientes: exit %d, want 2", code)
 	}
 }
 
-// The app secret of a key is the same wherever it is computed, and the key needn't stand on a command line.
+// The app secret depends only on the key, which can be given in a file or in the environment.
 func TestAppSecret(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "key")
 	if err := os.WriteFile(file, []byte("smk_0123456789\n"), 0o600); err != nil {
@@ -204,16 +206,16 @@ func TestAppSecret(t *testing.T) {
 		t.Errorf("without a key: %d %q", code, errOut.String())
 	}
 	if code := run([]string{"keys", "app-secret", "--key-file", file}, &out, &errOut); code != 0 || out.String() != want {
-		t.Errorf("by a file: %d %q %q", code, out.String(), errOut.String())
+		t.Errorf("key in a file: %d %q %q", code, out.String(), errOut.String())
 	}
 	out.Reset()
 	t.Setenv("SESSION_MANAGER_API_KEY", "smk_0123456789")
 	if code := run([]string{"keys", "app-secret"}, &out, &errOut); code != 0 || out.String() != want {
-		t.Errorf("by the environment: %d %q", code, out.String())
+		t.Errorf("key in the environment: %d %q", code, out.String())
 	}
 }
 
-func TestStatusOfNobody(t *testing.T) {
+func TestStatusFailsWithoutNode(t *testing.T) {
 	var out, errOut bytes.Buffer
 	if code := run([]string{"status", "--url", "http://127.0.0.1:1"}, &out, &errOut); code != 1 || strings.Count(errOut.String(), "\n") != 1 {
 		t.Errorf("%d %q", code, errOut.String())

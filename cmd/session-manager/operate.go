@@ -30,7 +30,7 @@ func (c *statusCmd) Run(ctx context.Context, s streams) error {
 		} `json:"nodes"`
 		Troubles []string `json:"troubles"`
 		Self     struct {
-			WhatsApp string `json:"whatsapp"` // why it cannot be reached; "": it can
+			WhatsApp string `json:"whatsapp"` // why WhatsApp is unreachable; empty if it is reachable
 		} `json:"self"`
 	}
 	if err := c.get(ctx, "/cluster", &cluster); err != nil {
@@ -58,7 +58,7 @@ func (c *statusCmd) Run(ctx context.Context, s streams) error {
 
 type healthCmd struct{ remote }
 
-// Run exits 0 when the node is ready.
+// Run succeeds if the node is ready.
 func (c *healthCmd) Run(ctx context.Context) error { return c.get(ctx, "/readyz", nil) }
 
 type versionCmd struct{}
@@ -92,7 +92,7 @@ type keysFile struct {
 	File string `required:"" type:"path" help:"The file that --api-keys-file names."`
 }
 
-// Run does what the subcommand says.
+// Run executes the selected subcommand.
 func (c *keysCmd) Run(ctx *kong.Context, s streams) error {
 	switch ctx.Command() {
 	case "keys make":
@@ -131,7 +131,7 @@ func (c *keysCmd) Run(ctx *kong.Context, s streams) error {
 	return table.Flush()
 }
 
-// grant returns what a new key is for.
+// grant returns the permissions of the key to create.
 func (c *keysCmd) grant() (g keys.Grant, err error) {
 	text, operator := strings.CutSuffix(c.Make.Clientes, ",operator")
 	g.Name = c.Make.Name

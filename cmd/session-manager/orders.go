@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// lookEvery is between two looks whether an order has been carried out.
-const lookEvery = 200 * time.Millisecond
+// pollInterval is how often move and drain check whether they have taken effect.
+const pollInterval = 200 * time.Millisecond
 
 type moveCmd struct {
 	Cliente uint64        `arg:"" help:"Number of the cliente."`
@@ -19,34 +19,34 @@ type moveCmd struct {
 	remote
 }
 
-// Run gives the order and waits until it is carried out.
+// Run requests the move and waits for it to complete.
 func (c *moveCmd) Run(ctx context.Context, s streams) error {
 	if (c.To == "") == !c.Undo || c.Cliente == 0 {
 		return usageError{fmt.Errorf("move: want a cliente from 1, and either --to NODE or --undo")}
 	}
 	owner := fmt.Sprintf("/owners/%d", c.Cliente)
 	if c.Undo {
-		return c.call(ctx, http.MethodDelete, owner+"/target", nil, nil)
+		return c.do(ctx, http.MethodDelete, owner+"/target", nil, nil)
 	}
 	body, err := json.Marshal(map[string]string{"node": c.To})
 	if err != nil {
 		return err
 	}
-	if err := c.call(ctx, http.MethodPut, owner+"/target", body, nil); err != nil {
+	if err := c.do(ctx, http.MethodPut, owner+"/target", body, nil); err != nil {
 		return err
 	}
-	return await(ctx, c.Wait, func() (bool, string, error) {
-		var now struct {
+	return pollUntil(ctx, c.Wait, func() (bool, string, error) {
+		var current struct {
 			Owner *string `json:"owner"`
 		}
-		if err := c.get(ctx, owner, &now); err != nil {
+		if err := c.get(ctx, owner, &current); err != nil {
 			return false, err.Error(), nil
 		}
-		if now.Owner == nil {
+		if current.Owner == nil {
 			return false, fmt.Sprintf("cliente %d has no owner: it moves when it is next asked for", c.Cliente), nil
 		}
-		if *now.Owner != c.To {
-			return false, fmt.Sprintf("cliente %d is still at %s", c.Cliente, *now.Owner), nil
+		if *current.Owner != c.To {
+			return false, fmt.Sprintf("cliente %d is still at %s", c.Cliente, *current.Owner), nil
 		}
 		_, err := fmt.Fprintf(s.out, "cliente %d is at %s\n", c.Cliente, c.To)
 		return true, "", err
@@ -60,15 +60,15 @@ type drainCmd struct {
 	remote
 }
 
-// Run gives the order and waits until it is carried out.
+// Run requests the drain and waits until the node owns no accounts.
 func (c *drainCmd) Run(ctx context.Context, s streams) error {
 	if c.Undo {
-		return c.call(ctx, http.MethodDelete, "/drains/"+c.Node, nil, nil)
+		return c.do(ctx, http.MethodDelete, "/drains/"+c.Node, nil, nil)
 	}
-	if err := c.call(ctx, http.MethodPut, "/drains/"+c.Node, nil, nil); err != nil {
+	if err := c.do(ctx, http.MethodPut, "/drains/"+c.Node, nil, nil); err != nil {
 		return err
 	}
-	return await(ctx, c.Wait, func() (bool, string, error) {
+	return pollUntil(ctx, c.Wait, func() (bool, string, error) {
 		var cluster struct {
 			Nodes []struct {
 				Name  string `json:"name"`
@@ -88,22 +88,23 @@ func (c *drainCmd) Run(ctx context.Context, s streams) error {
 	})
 }
 
-// await looks until done, for the time of limit; 0: it does not look at all.
-func await(ctx context.Context, limit time.Duration, look func() (done bool, seen string, err error)) error {
-	if limit == 0 {
+// pollUntil calls check until it reports done or fails, for at most timeout. With a timeout of 0 it returns
+// immediately.
+func pollUntil(ctx context.Context, timeout time.Duration, check func() (done bool, status string, err error)) error {
+	if timeout == 0 {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, limit)
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	for {
-		done, seen, err := look()
+		done, status, err := check()
 		if done || err != nil {
 			return err
 		}
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("the order stands, but after %v %s", limit, seen)
-		case <-time.After(lookEvery):
+			return fmt.Errorf("the order stands, but after %v %s", timeout, status)
+		case <-time.After(pollInterval):
 		}
 	}
 }

@@ -12,8 +12,8 @@ import (
 	"rsc.io/qr"
 )
 
-// pairEvery is between two looks at a pairing. A code lives for 20 s at least.
-const pairEvery = time.Second
+// pairPollInterval is how often pair polls the account's status. A QR code is valid for at least 20 s.
+const pairPollInterval = time.Second
 
 type pairCmd struct {
 	Cliente uint64        `arg:"" help:"Number of the cliente."`
@@ -21,8 +21,8 @@ type pairCmd struct {
 	remote
 }
 
-// pairing is what GET /status says, as far as it matters here.
-type pairing struct {
+// pairStatus holds the fields of GET /status that pair needs.
+type pairStatus struct {
 	State  string  `json:"state"`
 	Action string  `json:"recommended_action"`
 	QR     *string `json:"qr_code_base64"`
@@ -30,7 +30,7 @@ type pairing struct {
 
 var errNotPaired = errors.New("not paired")
 
-// Run shows the code of a cliente in the terminal, and each that follows it, until the cliente is READY.
+// Run shows the account's current QR code in the terminal until the account is READY.
 func (c *pairCmd) Run(ctx context.Context, s streams) error {
 	if c.Cliente == 0 {
 		return usageError{errors.New("pair: want a cliente from 1")}
@@ -38,79 +38,79 @@ func (c *pairCmd) Run(ctx context.Context, s streams) error {
 	c.cliente = c.Cliente
 	ctx, cancel := context.WithTimeoutCause(ctx, c.Wait, fmt.Errorf("%w after %v: run this again for more codes", errNotPaired, c.Wait))
 	defer cancel()
-	last, picture, shown := pairing{}, "", ""
+	last, picture, shown := pairStatus{}, "", ""
 	for {
-		var now pairing
-		err := c.get(ctx, "/status", &now)
+		var status pairStatus
+		err := c.get(ctx, "/status", &status)
 		switch {
 		case ctx.Err() != nil:
 			return context.Cause(ctx)
 		case err != nil && last.State == "":
-			return err // the first look says whether there is such a node, and whether the key is right
+			return err // the first request fails if the URL or the key is wrong
 		case err != nil:
-			now = last // an owner may be on its way elsewhere
+			status = last // the account may be moving to another node
 		}
-		if now.State != last.State {
-			c.tell(s.out, now)
+		if status.State != last.State {
+			c.printState(s.out, status)
 		}
-		if now.State == "QR_REQUIRED" && now.QR == nil && now.Action != last.Action { // a passkey is asked for
-			fmt.Fprintf(s.out, "cliente %d: %s\n", c.Cliente, now.Action)
+		if status.State == "QR_REQUIRED" && status.QR == nil && status.Action != last.Action { // WhatsApp asks for a passkey
+			fmt.Fprintf(s.out, "cliente %d: %s\n", c.Cliente, status.Action)
 		}
-		switch now.State {
+		switch status.State {
 		case "READY":
 			return nil
 		case "ERROR", "DISCONNECTED_BANNED":
-			return fmt.Errorf("cliente %d: %w: %s", c.Cliente, errNotPaired, c.reason(ctx, now))
+			return fmt.Errorf("cliente %d: %w: %s", c.Cliente, errNotPaired, c.failureReason(ctx, status))
 		}
 		// The status has the code only as a picture. If fetching its text fails, the next poll tries again.
 		var text []byte
-		if now.QR != nil && *now.QR != picture && c.get(ctx, "/qr-code?format=raw", &text) == nil {
-			picture = *now.QR
+		if status.QR != nil && *status.QR != picture && c.get(ctx, "/qr-code?format=raw", &text) == nil {
+			picture = *status.QR
 			if string(text) != shown {
 				code, err := qr.Encode(string(text), qr.M)
 				if err != nil {
 					return err
 				}
 				shown = string(text)
-				c.show(s.out, drawCode(code))
+				c.printCode(s.out, drawCode(code))
 			}
 		}
-		last = now
+		last = status
 		select {
 		case <-ctx.Done():
 			return context.Cause(ctx)
-		case <-time.After(pairEvery):
+		case <-time.After(pairPollInterval):
 		}
 	}
 }
 
-// tell says that the cliente has come to another state.
-func (c *pairCmd) tell(out io.Writer, now pairing) {
-	switch now.State {
+// printState announces a change of state.
+func (c *pairCmd) printState(out io.Writer, status pairStatus) {
+	switch status.State {
 	case "READY":
 		fmt.Fprintf(out, "cliente %d is READY\nall accounts: %s/\n", c.Cliente, strings.TrimSuffix(c.URL, "/"))
 	case "QR_REQUIRED":
 	default:
-		fmt.Fprintf(out, "cliente %d is %s\n", c.Cliente, now.State)
+		fmt.Fprintf(out, "cliente %d is %s\n", c.Cliente, status.State)
 	}
 }
 
-// reason returns why a cliente cannot be paired, as the hub's route has it.
-func (c *pairCmd) reason(ctx context.Context, now pairing) string {
+// failureReason returns why the account can't be paired, using the hub's session route for details.
+func (c *pairCmd) failureReason(ctx context.Context, status pairStatus) string {
 	var hub struct {
 		Message *string `json:"last_error_message"`
 	}
 	err := c.get(ctx, fmt.Sprintf("/api/session-manager/sessions/sender_%d", c.Cliente), &hub)
 	if err != nil || hub.Message == nil {
-		return now.State + ": " + now.Action
+		return status.State + ": " + status.Action
 	}
-	return now.State + ": " + *hub.Message
+	return status.State + ": " + *hub.Message
 }
 
-// show draws a code in the place of the one before.
-func (c *pairCmd) show(out io.Writer, drawn string) {
+// printCode prints a rendered QR code. On a terminal it replaces the previous one.
+func (c *pairCmd) printCode(out io.Writer, drawn string) {
 	const clear, whiteOnBlack, plain = "\x1b[2J\x1b[H", "\x1b[97;40m", "\x1b[0m"
-	if terminal(out) {
+	if isTerminal(out) {
 		drawn = clear + whiteOnBlack + strings.ReplaceAll(drawn, "\n", plain+"\n"+whiteOnBlack) + plain
 	}
 	fmt.Fprintf(out, "%s\nWhatsApp on the phone: Settings, Linked devices, Link a device. "+
@@ -140,7 +140,7 @@ func drawCode(code *qr.Code) string {
 	return strings.TrimSuffix(b.String(), "\n")
 }
 
-func terminal(out io.Writer) bool {
+func isTerminal(out io.Writer) bool {
 	f, ok := out.(*os.File)
 	if !ok {
 		return false

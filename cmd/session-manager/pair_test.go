@@ -15,13 +15,13 @@ import (
 	"github.com/makiuchi-d/gozxing/qrcode"
 )
 
-// scanned reads a drawn code as a camera would.
-func scanned(t *testing.T, drawn string) string {
+// scanCode decodes a rendered QR code as a camera would.
+func scanCode(t *testing.T, drawn string) string {
 	t.Helper()
 	lines := strings.Split(drawn, "\n")
 	const size = 4
-	wide := len([]rune(lines[0]))
-	picture := image.NewGray(image.Rect(0, 0, wide*size, 2*len(lines)*size))
+	width := len([]rune(lines[0]))
+	picture := image.NewGray(image.Rect(0, 0, width*size, 2*len(lines)*size))
 	for y, line := range lines {
 		for x, r := range []rune(line) {
 			for half, lit := range []bool{r == '█' || r == '▀', r == '█' || r == '▄'} {
@@ -44,20 +44,20 @@ func scanned(t *testing.T, drawn string) string {
 	return result.GetText()
 }
 
-// pair draws each code once, in a form that a camera reads, and ends when the cliente is READY.
-func TestFaultD1PairInTerminal(t *testing.T) {
+// The command draws each code once, in a scannable form, and exits when the account is READY.
+func TestPairShowsEachCodeUntilReady(t *testing.T) {
 	first, second := strings.Repeat("2@first,", 25), strings.Repeat("2@second,", 25)
-	var asked atomic.Int32
+	var polls atomic.Int32
 	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Header.Get("X-Cliente-Id") != "51" || r.Header.Get("X-API-Key") != "smk_x" {
 			t.Errorf("%s: %v", r.URL, r.Header)
 		}
 		if r.URL.RequestURI() == "/qr-code?format=raw" {
-			fmt.Fprint(w, map[int32]string{2: first, 4: second}[asked.Load()])
+			fmt.Fprint(w, map[int32]string{2: first, 4: second}[polls.Load()])
 			return
 		}
 		state, code := "READY", "null"
-		switch n := asked.Add(1); n {
+		switch n := polls.Add(1); n {
 		case 1:
 			state = "INITIALIZING"
 		case 2:
@@ -81,7 +81,7 @@ func TestFaultD1PairInTerminal(t *testing.T) {
 		if line = strings.TrimSuffix(line, "\n"); strings.ContainsAny(line, "█▀▄") {
 			block = append(block, line)
 		} else if len(block) > 0 {
-			codes, block = append(codes, scanned(t, strings.Join(block, "\n"))), nil
+			codes, block = append(codes, scanCode(t, strings.Join(block, "\n"))), nil
 		}
 	}
 	if len(codes) != 2 || codes[0] != first || codes[1] != second ||
@@ -90,7 +90,7 @@ func TestFaultD1PairInTerminal(t *testing.T) {
 	}
 }
 
-func TestFaultD1PairThatCannotBe(t *testing.T) {
+func TestPairReportsWhyItFailed(t *testing.T) {
 	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/status" {
 			fmt.Fprint(w, `{"state":"DISCONNECTED_BANNED","recommended_action":"Number banned","qr_code_base64":null}`)
@@ -99,13 +99,13 @@ func TestFaultD1PairThatCannotBe(t *testing.T) {
 		fmt.Fprint(w, `{"last_error_message":"the account is locked"}`)
 	}))
 	defer node.Close()
-	for says, args := range map[string][]string{
+	for want, args := range map[string][]string{
 		"the account is locked": {"pair", "51", "--url", node.URL},
 		"connection refused":    {"pair", "51", "--url", "http://127.0.0.1:1"},
 		"want a cliente":        {"pair", "0"},
 	} {
 		var out, errOut bytes.Buffer
-		if code := run(args, &out, &errOut); code == 0 || strings.Count(errOut.String(), "\n") != 1 || !strings.Contains(errOut.String(), says) {
+		if code := run(args, &out, &errOut); code == 0 || strings.Count(errOut.String(), "\n") != 1 || !strings.Contains(errOut.String(), want) {
 			t.Errorf("%v: exit %d, %q", args, code, errOut.String())
 		}
 	}

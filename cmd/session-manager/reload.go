@@ -7,10 +7,10 @@ import (
 	"syscall"
 )
 
-// hangups passes SIGHUP on until ctx ends: "read your files again". Without it that signal would end the node,
-// and without a drain; so it stays caught while the node drains, and is let pass then.
-func hangups(ctx context.Context) <-chan struct{} {
-	signals, again := make(chan os.Signal, 1), make(chan struct{}, 1)
+// reloadSignals forwards SIGHUP, the request to reload files, until ctx is done. By default the signal would kill the
+// node without a drain, so it stays caught afterwards and is ignored while the node drains.
+func reloadSignals(ctx context.Context) <-chan struct{} {
+	signals, reload := make(chan os.Signal, 1), make(chan struct{}, 1)
 	signal.Notify(signals, syscall.SIGHUP)
 	go func() {
 		for {
@@ -20,10 +20,10 @@ func hangups(ctx context.Context) <-chan struct{} {
 			case <-signals:
 			}
 			select {
-			case again <- struct{}{}:
-			default: // one is asked for already
+			case reload <- struct{}{}:
+			default: // a reload is already pending
 			}
 		}
 	}()
-	return again
+	return reload
 }

@@ -22,31 +22,32 @@ import (
 	"session-manager/node/lib/textfile"
 )
 
-// callTimeout bounds a call of the operator's commands.
-const callTimeout = 5 * time.Second
+// requestTimeout limits each request that an operator command makes.
+const requestTimeout = 5 * time.Second
 
-// remote is the node that an operator's command talks to.
+// remote holds the flags that select and authenticate to the node that an operator command talks to.
 type remote struct {
 	URL string `default:"http://127.0.0.1:3001" name:"url" help:"A node's public or trusted address; https where it has a certificate."`
 	Key string `env:"SESSION_MANAGER_API_KEY" about:"key"`
 
-	cliente uint64 // that calls are for; 0: for none
+	cliente uint64 // sent as X-Cliente-Id, unless 0
 
 	KeyFile string `type:"path" help:"File with the API key." placeholder:"FILE"`
 	CA      string `type:"path" name:"ca-file" about:"ca" placeholder:"FILE"`
 }
 
-// get reads what the node says at the path; into may be nil.
-func (r remote) get(ctx context.Context, path string, into any) error {
-	return r.call(ctx, http.MethodGet, path, nil, into)
+// get sends a GET request for path and decodes the response into result, which may be nil.
+func (r remote) get(ctx context.Context, path string, result any) error {
+	return r.do(ctx, http.MethodGet, path, nil, result)
 }
 
-// call makes one call; its error is what the node answered.
-func (r remote) call(ctx context.Context, method, path string, body []byte, into any) error {
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+// do sends one request and decodes the response into result, which may be nil. A status other than 200 is returned as
+// an error.
+func (r remote) do(ctx context.Context, method, path string, body []byte, result any) error {
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	if u, err := url.Parse(r.URL); err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "" || u.Port() != "" &&
-		hostPort(u.Host) != nil {
+		checkHostPort(u.Host) != nil {
 		return usageError{fmt.Errorf("--url: %q is not http://HOST:PORT or https://HOST:PORT", r.URL)}
 	}
 	address := strings.TrimSuffix(r.URL, "/") + path
@@ -66,11 +67,11 @@ func (r remote) call(ctx context.Context, method, path string, body []byte, into
 	if key != "" {
 		request.Header.Set("X-API-Key", key)
 	}
-	secure, err := r.tls()
+	tlsConfig, err := r.tlsConfig()
 	if err != nil {
 		return usageError{fmt.Errorf("--ca-file: %w", err)}
 	}
-	transport := &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: secure, DisableKeepAlives: true}
+	transport := &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: tlsConfig, DisableKeepAlives: true}
 	response, err := (&http.Client{Transport: transport}).Do(request)
 	if errors.Is(err, syscall.ECONNREFUSED) {
 		return fmt.Errorf("no node listens at %s: start one, or name another with --url: %w", r.URL, err)
@@ -93,17 +94,17 @@ func (r remote) call(ctx context.Context, method, path string, body []byte, into
 		}
 		return fmt.Errorf("%s answers %s: %s", address, response.Status, failure.Message)
 	}
-	switch into := into.(type) {
+	switch result := result.(type) {
 	case nil:
 		return nil
 	case *[]byte: // the body is not JSON
-		*into, err = io.ReadAll(response.Body)
+		*result, err = io.ReadAll(response.Body)
 		return err
 	}
-	return json.NewDecoder(response.Body).Decode(into)
+	return json.NewDecoder(response.Body).Decode(result)
 }
 
-// AfterApply warns about a key that others can read.
+// AfterApply is a kong hook. It warns if the API key is on the command line, where other users can see it.
 func (r remote) AfterApply(app *kong.Kong, ctx *kong.Context) error {
 	for _, argument := range ctx.Args {
 		if argument == "--key" || strings.HasPrefix(argument, "--key=") {
@@ -115,7 +116,7 @@ func (r remote) AfterApply(app *kong.Kong, ctx *kong.Context) error {
 	return nil
 }
 
-// key returns the API key; "": none. Its error names the flag.
+// key returns the API key, or "" if there is none. Its errors name the flag.
 func (r remote) key() (string, error) {
 	if r.KeyFile == "" {
 		return r.Key, nil
@@ -131,7 +132,7 @@ func (r remote) key() (string, error) {
 	return key, nil
 }
 
-func (r remote) tls() (*tls.Config, error) {
+func (r remote) tlsConfig() (*tls.Config, error) {
 	c := &tls.Config{MinVersion: tls.VersionTLS12}
 	if r.CA == "" {
 		return c, nil

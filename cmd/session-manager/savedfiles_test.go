@@ -13,14 +13,14 @@ import (
 	"session-manager/bench/testkit/ca"
 )
 
-// Keys, certificates and secrets are read however an editor has saved them.
-func TestFaultF26FilesAsPeopleSaveThem(t *testing.T) {
-	for how, save := range map[string]func(text string) (string, error){
+// Keys, certificates and secrets are accepted in the encodings that editors commonly save.
+func TestSecretFilesAcceptEditorEncodings(t *testing.T) {
+	for encoding, encode := range map[string]func(text string) (string, error){
 		"with a byte-order mark": func(text string) (string, error) { return "\uFEFF" + text, nil },
 		"as UTF-16":              unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String,
 		"with Windows line ends": func(text string) (string, error) { return strings.ReplaceAll(text, "\n", "\r\n"), nil },
 	} {
-		t.Run(how, func(t *testing.T) {
+		t.Run(encoding, func(t *testing.T) {
 			a, dir := ca.New(t), t.TempDir()
 			path := func(name string) string { return filepath.Join(dir, name) }
 			a.Issue(path("cert"), path("key"), time.Hour)
@@ -43,7 +43,7 @@ func TestFaultF26FilesAsPeopleSaveThem(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				changed, err := save(string(text))
+				changed, err := encode(string(text))
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -51,10 +51,10 @@ func TestFaultF26FilesAsPeopleSaveThem(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			at := serving(t, "--tls-cert-file", path("cert"), "--tls-key-file", path("key"), "--api-keys-file", path("keys"),
+			addrs := startNode(t, "--tls-cert-file", path("cert"), "--tls-key-file", path("key"), "--api-keys-file", path("keys"),
 				"--cluster-secret-file", path("secret"),
 				"--peer-tls-cert-file", path("cert"), "--peer-tls-key-file", path("key"), "--peer-tls-ca-file", a.File)
-			command("status", "--url", "https://"+at.Public, "--ca-file", a.File, "--key-file", path("api-key"))
+			command("status", "--url", "https://"+addrs.Public, "--ca-file", a.File, "--key-file", path("api-key"))
 			command("keys", "make", "--file", path("keys"), "--name", "hub", "--clientes", "51")
 		})
 	}

@@ -17,7 +17,7 @@ import (
 	"session-manager/node/ownership"
 )
 
-// peerStatus is what a peer port answers to somebody who shows nothing.
+// peerStatus returns the status with which a peer port responds to an unauthenticated request.
 func peerStatus(t *testing.T, address string) int {
 	t.Helper()
 	request, err := http.NewRequest(http.MethodGet, "http://"+address+"/status", nil)
@@ -25,22 +25,22 @@ func peerStatus(t *testing.T, address string) int {
 		t.Fatal(err)
 	}
 	request.Header.Set("X-Cliente-Id", "51")
-	answer, err := (&http.Client{Transport: &http.Transport{DisableKeepAlives: true}, Timeout: 20 * time.Second}).Do(request)
+	resp, err := (&http.Client{Transport: &http.Transport{DisableKeepAlives: true}, Timeout: 20 * time.Second}).Do(request)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer answer.Body.Close()
-	return answer.StatusCode
+	defer resp.Body.Close()
+	return resp.StatusCode
 }
 
-// A node without a secret file makes one if it has no --etcd, and the same at its next start.
-func TestFaultC4OwnSecret(t *testing.T) {
+// Without --etcd and a secret file, a node generates a secret and reuses it after a restart.
+func TestSingleNodeGeneratesAndKeepsSecret(t *testing.T) {
 	data := t.TempDir()
 	var first string
 	for range 2 {
 		t.Run("start", func(t *testing.T) {
-			if got := peerStatus(t, serving(t, "--data", data).Peer); got != http.StatusForbidden {
-				t.Errorf("the peer port answers %d, want 403", got)
+			if got := peerStatus(t, startNode(t, "--data", data).Peer); got != http.StatusForbidden {
+				t.Errorf("the peer port returned %d, want 403", got)
 			}
 		})
 		path := filepath.Join(data, "secret")
@@ -49,19 +49,19 @@ func TestFaultC4OwnSecret(t *testing.T) {
 			t.Fatalf("%d bytes, %v, %v", len(secret), err, info)
 		}
 		if first != "" && first != string(secret) {
-			t.Error("another secret at the second start")
+			t.Error("the secret changed after a restart")
 		}
 		first = string(secret)
 	}
 }
 
-// With an etcd that nodes share they agree on a secret there, and a node that is given another one exits.
-func TestFaultC4C6SecretsOfACluster(t *testing.T) {
-	endpoint := sharedEtcd(t)
+// Nodes that share an etcd agree on a secret through it. A node that is configured with a different secret exits.
+func TestNodesAgreeOnSecretThroughEtcd(t *testing.T) {
+	endpoint := startEtcd(t)
 	shared := func(o *app.Options) { o.Etcd.Endpoints = []string{endpoint} }
-	at := servingAs(t, shared)
-	if got := peerStatus(t, at.Peer); got != http.StatusForbidden {
-		t.Errorf("the peer port answers %d, want 403", got)
+	addrs := startNodeWith(t, shared)
+	if got := peerStatus(t, addrs.Peer); got != http.StatusForbidden {
+		t.Errorf("the peer port returned %d, want 403", got)
 	}
 	c, err := etcd.Open(etcd.Config{Endpoints: []string{endpoint}, Timing: ownership.DefaultTiming(), Log: slog.New(slog.DiscardHandler)})
 	if err != nil {
@@ -75,21 +75,21 @@ func TestFaultC4C6SecretsOfACluster(t *testing.T) {
 	if err := os.WriteFile(file, make([]byte, 32), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	o := options(t, "--listen", "127.0.0.1:0", "--data", t.TempDir(), "--node-name", "stranger", "--cluster-secret-file", file)
+	o := parseOptions(t, "--listen", "127.0.0.1:0", "--data", t.TempDir(), "--node-name", "stranger", "--cluster-secret-file", file)
 	shared(&o)
 	ctx, cancel := context.WithTimeout(context.Background(), 60*time.Second)
 	defer cancel()
 	var config app.ConfigError
 	if err := app.Run(ctx, o); !errors.As(err, &config) || !errors.Is(err, etcd.ErrOtherSecret) {
-		t.Errorf("a node with another secret: %v", err)
+		t.Errorf("a node with a different secret returned %v, want ErrOtherSecret as a ConfigError", err)
 	}
-	if code := ended(streams{io.Discard, io.Discard}, config); code != 2 {
+	if code := reportExit(streams{io.Discard, io.Discard}, config); code != 2 {
 		t.Errorf("exit %d, want 2", code)
 	}
 }
 
-// sharedEtcd is an etcd that no node has for its own.
-func sharedEtcd(t *testing.T) (endpoint string) {
+// startEtcd starts an external etcd server for the duration of the test.
+func startEtcd(t *testing.T) (endpoint string) {
 	t.Helper()
 	e, err := etcdtest.Start(context.Background(), t.TempDir())
 	if err != nil {

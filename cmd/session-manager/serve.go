@@ -26,7 +26,7 @@ import (
 	"session-manager/router/peer"
 )
 
-// serveCmd holds the flags of serve, in the order and the groups of its help (helpGroups).
+// serveCmd holds the flags of serve, in the order in which the help shows them (see helpGroups).
 type serveCmd struct {
 	NodeName          string   `group:"cluster" default:"${hostname}" about:"node_name"`
 	Listen            string   `group:"cluster" default:"127.0.0.1:3001" about:"listen"`
@@ -91,33 +91,33 @@ type serveCmd struct {
 }
 
 const (
-	leastTTL = 5 * time.Second // what the other durations of ownership.DefaultTiming leave room for
-	mostTTL  = 60 * time.Second
+	minLeaseTTL = 5 * time.Second // the shortest TTL that fits the other durations of ownership.DefaultTiming
+	maxLeaseTTL = 60 * time.Second
 )
 
-// Run runs a node until the signal.
+// Run runs a node until ctx is canceled by a signal.
 func (c *serveCmd) Run(ctx context.Context, s streams, unknown unknownVariables) error {
 	o, err := c.options(s)
 	if err != nil {
 		return usageError{err}
 	}
-	to := c.newOutput(s)
-	defer to.Close()
-	o.Log, o.Collectors = to.log, append(o.Collectors, to.metric())
-	o.Ready = func(a app.Addresses) { fmt.Fprintln(to.out, a) }
-	o.Listening = func() { tellSystemd(ctx, o.Log) }
-	o.Hangup = hangups(ctx)
+	out := c.newOutput(s)
+	defer out.Close()
+	o.Log, o.Collectors = out.log, append(o.Collectors, out.metric())
+	o.Ready = func(a app.Addresses) { fmt.Fprintln(out.out, a) }
+	o.Listening = func() { notifySystemd(ctx, o.Log) }
+	o.Hangup = reloadSignals(ctx)
 	if c.ClusterSecretFile != "" {
-		o.ReadSecrets = c.clusterSecrets
+		o.ReadSecrets = c.readClusterSecrets
 	}
 	c.warnExposed(o, os.Args, o.Log)
 	unknown.log(o.Log)
-	o.Exit = func(code int) { to.Close(); os.Exit(code) }
+	o.Exit = func(code int) { out.Close(); os.Exit(code) }
 	if os.Getenv("GOGC") == "" {
-		boundGarbage(ctx)
-		go tidy(ctx)
+		tuneGC(ctx)
+		go releaseIdleMemory(ctx)
 	}
-	if self, err := os.Executable(); err == nil { // else the next start judges
+	if self, err := os.Executable(); err == nil { // without a watcher, the next start handles the crash report
 		o.Judge = []string{self, "judge", "--log-format", c.LogFormat}
 	}
 	return runNode(ctx, o)
@@ -126,7 +126,7 @@ func (c *serveCmd) Run(ctx context.Context, s streams, unknown unknownVariables)
 // runNode is a variable so that tests can keep nodes away from the real WhatsApp.
 var runNode = app.Run
 
-// options checks the flags and maps them to those of a node. Its errors name the flag.
+// options validates the flags and converts them to the node's options. Its errors name the flag.
 func (c *serveCmd) options(s streams) (app.Options, error) {
 	o := app.Options{
 		Name: c.NodeName, Listen: c.Listen, TrustedListen: c.TrustedListen, ProfileListen: c.PprofListen, PeerListen: c.PeerListen,
@@ -149,11 +149,13 @@ func (c *serveCmd) options(s streams) (app.Options, error) {
 		}
 	}
 	if port := os.Getenv("PORT"); port != "" && c.Listen == "127.0.0.1:3001" {
-		o.Listen = net.JoinHostPort("127.0.0.1", port) // as the ancestor did
+		o.Listen = net.JoinHostPort("127.0.0.1", port) // for compatibility with the service that this one replaces
 	}
 	o.Timing.TTL = c.LeaseTTL
-	for _, check := range []func(*app.Options) error{c.addresses, c.secrets, c.TLS.open, c.etcd, c.store, c.whatsapp, c.limits,
-		c.Media.check, c.timing, c.local} {
+	for _, check := range []func(*app.Options) error{
+		c.checkAddresses, c.loadSecrets, c.TLS.load, c.configureEtcd, c.checkStore, c.configureWhatsApp, c.checkLimits,
+		c.Media.check, c.checkTiming, c.configureLoopbackWebhooks,
+	} {
 		if err := check(&o); err != nil {
 			return app.Options{}, err
 		}
@@ -161,7 +163,7 @@ func (c *serveCmd) options(s streams) (app.Options, error) {
 	return o, nil
 }
 
-func (c *serveCmd) secrets(o *app.Options) error {
+func (c *serveCmd) loadSecrets(o *app.Options) error {
 	if c.APIKeysFile != "" {
 		_, err := keys.Open(c.APIKeysFile)
 		if errors.Is(err, fs.ErrNotExist) {
@@ -173,7 +175,7 @@ func (c *serveCmd) secrets(o *app.Options) error {
 		}
 	}
 	if c.ClusterSecretFile == "" {
-		if !c.Insecure && (!loopback(o.PeerListen) || !loopback(o.GossipListen)) {
+		if !c.Insecure && (!isLoopback(o.PeerListen) || !isLoopback(o.GossipListen)) {
 			return errors.New("--cluster-secret-file: needed where --peer-listen or --gossip-listen can be reached from other machines")
 		}
 		if c.ClusterSecretAlso != "" {
@@ -182,14 +184,14 @@ func (c *serveCmd) secrets(o *app.Options) error {
 		return nil
 	}
 	var err error
-	o.Secrets, err = c.clusterSecrets()
+	o.Secrets, err = c.readClusterSecrets()
 	return err
 }
 
-// clusterSecrets reads the cluster's secret, and the second one where there is one.
-func (c *serveCmd) clusterSecrets() ([][]byte, error) {
+// readClusterSecrets reads the cluster secret and, if configured, the second one.
+func (c *serveCmd) readClusterSecrets() ([][]byte, error) {
 	var secrets [][]byte
-	for _, f := range []flag{{"--cluster-secret-file", c.ClusterSecretFile}, {"--cluster-secret-second-file", c.ClusterSecretAlso}} {
+	for _, f := range []flagValue{{"--cluster-secret-file", c.ClusterSecretFile}, {"--cluster-secret-second-file", c.ClusterSecretAlso}} {
 		if f.value == "" {
 			continue
 		}
@@ -205,13 +207,13 @@ func (c *serveCmd) clusterSecrets() ([][]byte, error) {
 	return secrets, nil
 }
 
-func (c *serveCmd) etcd(o *app.Options) error {
+func (c *serveCmd) configureEtcd(o *app.Options) error {
 	for _, endpoint := range c.Etcd {
 		address := strings.TrimPrefix(strings.TrimPrefix(endpoint, "https://"), "http://")
 		if strings.Contains(address, "/") {
 			return fmt.Errorf("--etcd: %q is not http://HOST:PORT", endpoint)
 		}
-		if err := hostPort(address); err != nil {
+		if err := checkHostPort(address); err != nil {
 			return fmt.Errorf("--etcd: want http://HOST:PORT: %w", err)
 		}
 	}
@@ -221,7 +223,7 @@ func (c *serveCmd) etcd(o *app.Options) error {
 	if (c.EtcdUser == "") != (c.EtcdPasswordFile == "") {
 		return errors.New("--etcd-user, --etcd-password-file: one is needed with the other")
 	}
-	if err := together([]flag{{"--etcd-cert-file", c.EtcdCert}, {"--etcd-key-file", c.EtcdKey}}); err != nil {
+	if err := requireAllOrNone([]flagValue{{"--etcd-cert-file", c.EtcdCert}, {"--etcd-key-file", c.EtcdKey}}); err != nil {
 		return err
 	}
 	if len(c.Etcd) == 0 && (c.EtcdUser != "" || c.EtcdCA != "" || c.EtcdCert != "") {
@@ -265,7 +267,7 @@ func (c *serveCmd) etcd(o *app.Options) error {
 	return nil
 }
 
-func (c *serveCmd) store(*app.Options) error {
+func (c *serveCmd) checkStore(*app.Options) error {
 	if c.StoreConnections < 2 || c.StoreConnections > 1000 {
 		return fmt.Errorf("--store-connections: %d is not from 2 to 1000", c.StoreConnections)
 	}
@@ -285,13 +287,13 @@ func (c *serveCmd) store(*app.Options) error {
 	return errors.New("--store: want postgres://USER@HOST/DATABASE or sqlite:FILE")
 }
 
-func (c *serveCmd) limits(*app.Options) error {
+func (c *serveCmd) checkLimits(*app.Options) error {
 	switch {
 	case c.MaxSessions < 0:
 		return fmt.Errorf("--max-sessions: %d is negative", c.MaxSessions)
 	case c.IdleTimeout < time.Second:
 		return fmt.Errorf("--idle-timeout: %v is less than 1s", c.IdleTimeout)
-	case !(c.RateLimit >= 0): // it may be no number at all
+	case !(c.RateLimit >= 0): // also true for NaN
 		return fmt.Errorf("--rate-limit: %v is not 0 or more", c.RateLimit)
 	case c.SendPace < 0 || c.SendPace > account.MostPace:
 		return fmt.Errorf("--send-pace: %v is not from 0s to %v", c.SendPace, account.MostPace)
@@ -299,11 +301,11 @@ func (c *serveCmd) limits(*app.Options) error {
 	return nil
 }
 
-func (c *serveCmd) whatsapp(o *app.Options) error {
+func (c *serveCmd) configureWhatsApp(o *app.Options) error {
 	if _, err := account.ParseProxy(c.Proxy); c.Proxy != "" && err != nil {
 		return errors.New("--proxy: it is not socks5://HOST:PORT or http://HOST:PORT")
 	}
-	o.PrivateProxies = c.Webhook.private() // one flag was for both
+	o.PrivateProxies = c.Webhook.allowsPrivate() // the default of --proxy-allow-private
 	if c.ProxyPrivate != nil {
 		o.PrivateProxies = *c.ProxyPrivate
 	}
@@ -324,7 +326,7 @@ func (c *serveCmd) whatsapp(o *app.Options) error {
 		return fmt.Errorf("--whatsapp-endpoint: %q is not ws://HOST:PORT/ws/chat", c.WhatsappEndpoint)
 	}
 	if u.Port() != "" {
-		if err := hostPort(u.Host); err != nil {
+		if err := checkHostPort(u.Host); err != nil {
 			return fmt.Errorf("--whatsapp-endpoint: %w", err)
 		}
 	}
@@ -336,9 +338,9 @@ func (c *serveCmd) whatsapp(o *app.Options) error {
 	return nil
 }
 
-func (c *serveCmd) timing(o *app.Options) error {
-	if c.LeaseTTL < leastTTL || c.LeaseTTL > mostTTL || c.LeaseTTL%time.Second != 0 {
-		return fmt.Errorf("--lease-ttl: TTL is %v, want whole seconds from %v to %v", c.LeaseTTL, leastTTL, mostTTL)
+func (c *serveCmd) checkTiming(o *app.Options) error {
+	if c.LeaseTTL < minLeaseTTL || c.LeaseTTL > maxLeaseTTL || c.LeaseTTL%time.Second != 0 {
+		return fmt.Errorf("--lease-ttl: TTL is %v, want whole seconds from %v to %v", c.LeaseTTL, minLeaseTTL, maxLeaseTTL)
 	}
 	if err := o.Timing.Validate(); err != nil {
 		return fmt.Errorf("--lease-ttl: %w", err)

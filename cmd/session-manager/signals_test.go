@@ -6,8 +6,7 @@ import (
 	"testing"
 )
 
-// A service manager that repeats SIGTERM doesn't cut a drain off; a second Ctrl-C at a terminal does.
-func TestFaultF25DrainOutlivesSignals(t *testing.T) {
+func TestOnlySecondCtrlCAbortsDrain(t *testing.T) {
 	const term, interrupt = syscall.SIGTERM, syscall.SIGINT
 	for _, c := range []struct {
 		terminal bool
@@ -28,7 +27,7 @@ func TestFaultF25DrainOutlivesSignals(t *testing.T) {
 		}
 		close(signals)
 		cancelled, exits := 0, 0
-		obey(signals, c.terminal, func() { cancelled++ }, func() { exits++ })
+		handleSignals(signals, c.terminal, func() { cancelled++ }, func() { exits++ })
 		if cancelled == 0 || exits != c.exits {
 			t.Errorf("terminal %v, %v: cancelled %d times, %d exits, want %d", c.terminal, c.signals, cancelled, exits, c.exits)
 		}

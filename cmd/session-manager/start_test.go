@@ -17,8 +17,9 @@ import (
 	"session-manager/cmd/session-manager/internal/app"
 )
 
-// occupied holds something that a node needs at its start, and returns the flag that names it.
-func occupied(t *testing.T, name string) (flag []string, release func()) {
+// occupy takes the port or directory that the named flag configures. It returns the arguments that make a node need it,
+// and a function that releases it.
+func occupy(t *testing.T, name string) (flag []string, release func()) {
 	t.Helper()
 	if name == "--data" {
 		dir := t.TempDir()
@@ -31,7 +32,7 @@ func occupied(t *testing.T, name string) (flag []string, release func()) {
 		}
 		return []string{name, dir}, func() { _ = lock.Close() }
 	}
-	address := free(t) // stays reserved for this test after its release
+	address := freeAddress(t) // stays reserved for this test after its release
 	l, err := net.Listen("tcp", address)
 	if err != nil {
 		t.Fatal(err)
@@ -39,48 +40,48 @@ func occupied(t *testing.T, name string) (flag []string, release func()) {
 	return []string{name, address}, func() { _ = l.Close() }
 }
 
-// onLine calls a function for each line of a log.
+// onLine is a writer that calls a function for each log line.
 type onLine func(line string)
 
 func (f onLine) Write(line []byte) (int, error) { f(string(line)); return len(line), nil }
 
-// A start waits for what another process still uses, and goes on when it is free. If that takes too long, the exit code is one
-// after which systemd starts the node again, and the message names the flag.
-func TestFaultF24StartWaits(t *testing.T) {
+// A starting node waits for a port or directory that another process still holds. If that takes too long, it exits with
+// a code after which systemd restarts it, and the message names the flag.
+func TestStartupWaitsForBusyResources(t *testing.T) {
 	for _, name := range []string{"--listen", "--peer-listen", "--trusted-listen", "--gossip-listen", "--data"} {
 		t.Run(name, func(t *testing.T) {
-			flag, release := occupied(t, name)
+			flag, release := occupy(t, name)
 			defer release()
-			free := sync.OnceFunc(release)
-			servingAs(t, func(o *app.Options) {
+			releaseOnce := sync.OnceFunc(release)
+			startNodeWith(t, func(o *app.Options) {
 				o.Log = slog.New(slog.NewTextHandler(onLine(func(line string) {
 					if strings.Contains(line, "cannot start yet") && strings.Contains(line, name) {
-						free()
+						releaseOnce()
 					}
 				}), nil))
 			}, flag...)
 		})
-		t.Run(name+" for too long", func(t *testing.T) {
-			flag, release := occupied(t, name)
+		t.Run(name+" times out", func(t *testing.T) {
+			flag, release := occupy(t, name)
 			defer release()
 			args := append([]string{"--listen", "127.0.0.1:0", "--data", t.TempDir(), "--node-name", "n1",
 				"--whatsapp-endpoint", "ws://127.0.0.1:1/ws/chat", "--whatsapp-root-key", strings.Repeat("a", 64)}, flag...)
-			o := options(t, args...)
+			o := parseOptions(t, args...)
 			o.Patience = time.Nanosecond
 			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 			defer cancel()
-			var says bytes.Buffer
-			if code := ended(streams{io.Discard, &says}, app.Run(ctx, o)); code != 1 || !strings.Contains(says.String(), name) {
-				t.Errorf("exit %d, %q; want 1 and %s", code, says.String(), name)
+			var errOut bytes.Buffer
+			if code := reportExit(streams{io.Discard, &errOut}, app.Run(ctx, o)); code != 1 || !strings.Contains(errOut.String(), name) {
+				t.Errorf("exit %d, %q; want 1 and %s", code, errOut.String(), name)
 			}
 		})
 	}
 }
 
-// A node without --etcd, and with a store elsewhere, comes back by itself without its data directory.
-func TestFaultF22DataDirectoryIsMadeAnew(t *testing.T) {
+// A node without --etcd whose store is elsewhere recovers from the loss of its data directory without operator action.
+func TestLostDataDirectoryIsRecreated(t *testing.T) {
 	store := "sqlite:" + filepath.Join(t.TempDir(), "store.db")
 	for range 2 {
-		t.Run("start", func(t *testing.T) { serving(t, "--store", store) }) // each with a new directory
+		t.Run("start", func(t *testing.T) { startNode(t, "--store", store) }) // each start gets a new data directory
 	}
 }

@@ -8,32 +8,32 @@ import (
 	"github.com/coreos/go-systemd/v22/daemon"
 )
 
-// tellSystemd tells systemd that the node answers and, as often as it asks for that, that the process is alive; when ctx ends, that it
-// stops. Where systemd has not started the process, it does nothing.
-func tellSystemd(ctx context.Context, log *slog.Logger) {
-	told, err := daemon.SdNotify(false, daemon.SdNotifyReady)
+// notifySystemd tells systemd that the node is serving, feeds its watchdog, and reports the shutdown when ctx is done.
+// It does nothing unless systemd started the process.
+func notifySystemd(ctx context.Context, log *slog.Logger) {
+	sent, err := daemon.SdNotify(false, daemon.SdNotifyReady)
 	if err != nil {
-		log.Warn("systemd was not told that the node answers", "err", err)
+		log.Warn("notifying systemd of readiness failed", "err", err)
 	}
-	if !told {
+	if !sent {
 		return
 	}
-	every, err := daemon.SdWatchdogEnabled(false)
+	interval, err := daemon.SdWatchdogEnabled(false)
 	if err != nil {
-		log.Warn("systemd's watchdog is not fed", "err", err)
+		log.Warn("reading the systemd watchdog settings failed; sending no keep-alives", "err", err)
 	}
 	go func() {
-		defer func() { _, _ = daemon.SdNotify(false, daemon.SdNotifyStopping) }() // it sees the end anyway
-		if every == 0 {
+		defer func() { _, _ = daemon.SdNotify(false, daemon.SdNotifyStopping) }() // systemd notices the exit anyway
+		if interval == 0 {
 			<-ctx.Done()
 			return
 		}
-		tick := time.NewTicker(every / 3)
+		tick := time.NewTicker(interval / 3)
 		defer tick.Stop()
 		for {
 			select {
 			case <-tick.C:
-				_, _ = daemon.SdNotify(false, daemon.SdNotifyWatchdog) // the next one may come through
+				_, _ = daemon.SdNotify(false, daemon.SdNotifyWatchdog) // the next tick tries again
 			case <-ctx.Done():
 				return
 			}

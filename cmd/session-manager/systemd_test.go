@@ -11,8 +11,7 @@ import (
 	"time"
 )
 
-// systemd hears when the node answers, that it is alive, and that it stops.
-func TestSystemdIsTold(t *testing.T) {
+func TestSystemdIsNotifiedOfReadinessLivenessAndStop(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "notify")
 	socket, err := net.ListenUnixgram("unixgram", &net.UnixAddr{Name: path, Net: "unixgram"})
 	if err != nil {
@@ -24,8 +23,8 @@ func TestSystemdIsTold(t *testing.T) {
 	t.Setenv("WATCHDOG_PID", strconv.Itoa(os.Getpid()))
 	ctx, stop := context.WithCancel(context.Background())
 	defer stop()
-	tellSystemd(ctx, slog.New(slog.DiscardHandler))
-	hears := func(want string) {
+	notifySystemd(ctx, slog.New(slog.DiscardHandler))
+	expect := func(want string) {
 		t.Helper()
 		if err := socket.SetReadDeadline(time.Now().Add(20 * time.Second)); err != nil {
 			t.Fatal(err)
@@ -33,16 +32,16 @@ func TestSystemdIsTold(t *testing.T) {
 		for text := make([]byte, 99); ; {
 			n, err := socket.Read(text)
 			if err != nil {
-				t.Fatalf("systemd did not hear %s: %v", want, err)
+				t.Fatalf("systemd did not receive %s: %v", want, err)
 			}
 			if string(text[:n]) == want {
 				return
 			}
 		}
 	}
-	hears("READY=1")
-	hears("WATCHDOG=1")
-	hears("WATCHDOG=1")
+	expect("READY=1")
+	expect("WATCHDOG=1")
+	expect("WATCHDOG=1")
 	stop()
-	hears("STOPPING=1")
+	expect("STOPPING=1")
 }

@@ -10,7 +10,7 @@ import (
 	"session-manager/node/lib/certificate"
 )
 
-// tlsFlags are the files of serve's certificates.
+// tlsFlags are the TLS flags of serve.
 type tlsFlags struct {
 	Cert string `group:"callers" type:"path" name:"tls-cert-file" about:"cert" placeholder:"FILE"`
 	Key  string `group:"callers" type:"path" name:"tls-key-file" help:"Key of --tls-cert-file (PEM)." placeholder:"FILE"`
@@ -21,12 +21,12 @@ type tlsFlags struct {
 	Peer     string `group:"nodes" name:"peer-tls" enum:",accept,offer,require" default:"" placeholder:"STEP" about:"peer_tls"`
 }
 
-// open reads the certificates. Its errors name the flags.
-func (c *tlsFlags) open(o *app.Options) error {
-	public := []flag{{"--tls-cert-file", c.Cert}, {"--tls-key-file", c.Key}}
-	peer := []flag{{"--peer-tls-cert-file", c.PeerCert}, {"--peer-tls-key-file", c.PeerKey}, {"--peer-tls-ca-file", c.PeerCA}}
-	for _, group := range [][]flag{public, peer} {
-		if err := together(group); err != nil {
+// load reads the certificates into o. Its errors name the flags.
+func (c *tlsFlags) load(o *app.Options) error {
+	public := []flagValue{{"--tls-cert-file", c.Cert}, {"--tls-key-file", c.Key}}
+	peer := []flagValue{{"--peer-tls-cert-file", c.PeerCert}, {"--peer-tls-key-file", c.PeerKey}, {"--peer-tls-ca-file", c.PeerCA}}
+	for _, group := range [][]flagValue{public, peer} {
+		if err := requireAllOrNone(group); err != nil {
 			return err
 		}
 	}
@@ -48,10 +48,10 @@ func (c *tlsFlags) open(o *app.Options) error {
 	return nil
 }
 
-type flag struct{ name, value string }
+type flagValue struct{ name, value string }
 
-// together says which flag is missing of those that are given all or none.
-func together(flags []flag) error {
+// requireAllOrNone returns an error that names a missing flag if only some of the flags are set.
+func requireAllOrNone(flags []flagValue) error {
 	given := ""
 	for _, f := range flags {
 		if f.value != "" {

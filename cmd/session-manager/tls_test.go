@@ -16,8 +16,8 @@ import (
 	"session-manager/cmd/session-manager/internal/app"
 )
 
-// A wrong certificate is exit 2 and one line that names flag and file.
-func TestWrongCertificates(t *testing.T) {
+// An invalid certificate results in exit code 2 and one line that names the flag and the file.
+func TestInvalidCertificatesAreRejected(t *testing.T) {
 	a, b := ca.New(t), ca.New(t)
 	dir := t.TempDir()
 	path := func(name string) string { return filepath.Join(dir, name) }
@@ -35,10 +35,10 @@ func TestWrongCertificates(t *testing.T) {
 	}
 	for name, row := range map[string]struct {
 		args []string
-		says []string
+		want []string
 	}{
-		"a certificate alone":       {public("cert", "key")[:2], []string{"--tls-key-file: needed with --tls-cert-file"}},
-		"a key alone":               {public("cert", "key")[2:], []string{"--tls-cert-file: needed with --tls-key-file"}},
+		"certificate without key":   {public("cert", "key")[:2], []string{"--tls-key-file: needed with --tls-cert-file"}},
+		"key without certificate":   {public("cert", "key")[2:], []string{"--tls-cert-file: needed with --tls-key-file"}},
 		"no such file":              {public("none", "key"), []string{"--tls-cert-file", path("none")}},
 		"no such key":               {public("cert", "none"), []string{"--tls-key-file", path("none")}},
 		"garbage":                   {public("garbage", "key"), []string{"--tls-cert-file", path("garbage")}},
@@ -55,9 +55,9 @@ func TestWrongCertificates(t *testing.T) {
 			if code != 2 || strings.Count(errOut.String(), "\n") != 1 {
 				t.Errorf("exit %d, %q; want 2 and one line", code, errOut.String())
 			}
-			for _, want := range row.says {
-				if !strings.Contains(errOut.String(), want) {
-					t.Errorf("%q lacks %q", errOut.String(), want)
+			for _, part := range row.want {
+				if !strings.Contains(errOut.String(), part) {
+					t.Errorf("%q lacks %q", errOut.String(), part)
 				}
 			}
 		})
@@ -67,16 +67,16 @@ func TestWrongCertificates(t *testing.T) {
 // patience limits waits that usually take a moment. It is long because machines may stall.
 const patience = time.Minute
 
-// serving runs a node until the test ends, as Run would, and returns its addresses.
-func serving(t *testing.T, args ...string) app.Addresses {
+// startNode runs a node with the given flags until the test ends, and returns its addresses once it is ready.
+func startNode(t *testing.T, args ...string) app.Addresses {
 	t.Helper()
-	return servingAs(t, func(*app.Options) {}, args...)
+	return startNodeWith(t, func(*app.Options) {}, args...)
 }
 
-// servingAs is serving with options that no flag sets.
-func servingAs(t *testing.T, change func(*app.Options), args ...string) app.Addresses {
+// startNodeWith is like startNode, but lets change set options that have no flag.
+func startNodeWith(t *testing.T, change func(*app.Options), args ...string) app.Addresses {
 	t.Helper()
-	o := options(t, append([]string{"--listen", "127.0.0.1:0", "--data", t.TempDir(), "--node-name", "n1", "--drain-timeout", "5s",
+	o := parseOptions(t, append([]string{"--listen", "127.0.0.1:0", "--data", t.TempDir(), "--node-name", "n1", "--drain-timeout", "5s",
 		"--whatsapp-endpoint", "ws://127.0.0.1:1/ws/chat", "--whatsapp-root-key", strings.Repeat("a", 64)}, args...)...)
 	change(&o)
 	ready, done := make(chan app.Addresses, 1), make(chan error, 1)
@@ -96,14 +96,14 @@ func servingAs(t *testing.T, change func(*app.Options), args ...string) app.Addr
 		done <- err
 		t.Fatal(err)
 	case <-time.After(patience):
-		t.Fatal("not ready")
+		t.Fatal("the node did not become ready")
 	}
 	return app.Addresses{}
 }
 
-// The operator's commands work against a node with certificates, and its trusted port; a
-// renewal takes no restart, a bad one changes nothing.
-func TestCommandsByTLS(t *testing.T) {
+// Operator commands work over TLS and on the trusted port. A renewed certificate is picked up without a restart, and an
+// invalid one is ignored.
+func TestCommandsOverTLS(t *testing.T) {
 	a := ca.New(t)
 	dir := t.TempDir()
 	cert, key, file := filepath.Join(dir, "cert"), filepath.Join(dir, "key"), filepath.Join(dir, "keys")
@@ -114,47 +114,47 @@ func TestCommandsByTLS(t *testing.T) {
 		return code, strings.TrimSpace(o.String()), e.String()
 	}
 	_, apiKey, _ := command("keys", "make", "--file", file, "--name", "admin", "--clientes", "*,operator")
-	trusted := free(t)
-	at := serving(t, "--tls-cert-file", cert, "--tls-key-file", key, "--api-keys-file", file, "--trusted-listen", trusted)
-	url := "https://" + at.Public
+	trusted := freeAddress(t)
+	addrs := startNode(t, "--tls-cert-file", cert, "--tls-key-file", key, "--api-keys-file", file, "--trusted-listen", trusted)
+	url := "https://" + addrs.Public
 	for name, row := range map[string]struct {
 		args []string
 		code int
-		says string
+		want string
 	}{
-		"health":                   {[]string{"health", "--url", url, "--ca-file", a.File}, 0, ""},
-		"health, trusted port":     {[]string{"health", "--url", "http://" + trusted}, 0, ""},
-		"status":                   {[]string{"status", "--url", url, "--ca-file", a.File, "--key", apiKey}, 0, "n1"},
-		"status, no key":           {[]string{"status", "--url", url, "--ca-file", a.File}, 1, "API key"},
-		"status, trusted port":     {[]string{"status", "--url", "http://" + trusted}, 0, "n1"},
-		"drain, undone":            {[]string{"drain", "n1", "--undo", "--url", url + "/", "--ca-file", a.File, "--key", apiKey}, 0, ""},
-		"this machine's authority": {[]string{"health", "--url", url}, 1, "unknown authority"},
-		"plain HTTP":               {[]string{"health", "--url", "http://" + at.Public}, 1, ""},
-		"no such authority":        {[]string{"health", "--url", url, "--ca-file", file + "2"}, 2, "--ca-file"},
-		"authority of garbage":     {[]string{"health", "--url", url, "--ca-file", file}, 2, "--ca-file"},
-		"keys list":                {[]string{"keys", "list", "--file", file}, 0, "admin"},
+		"health":               {[]string{"health", "--url", url, "--ca-file", a.File}, 0, ""},
+		"health, trusted port": {[]string{"health", "--url", "http://" + trusted}, 0, ""},
+		"status":               {[]string{"status", "--url", url, "--ca-file", a.File, "--key", apiKey}, 0, "n1"},
+		"status, no key":       {[]string{"status", "--url", url, "--ca-file", a.File}, 1, "API key"},
+		"status, trusted port": {[]string{"status", "--url", "http://" + trusted}, 0, "n1"},
+		"drain, undone":        {[]string{"drain", "n1", "--undo", "--url", url + "/", "--ca-file", a.File, "--key", apiKey}, 0, ""},
+		"system roots":         {[]string{"health", "--url", url}, 1, "unknown authority"},
+		"plain HTTP":           {[]string{"health", "--url", "http://" + addrs.Public}, 1, ""},
+		"missing CA file":      {[]string{"health", "--url", url, "--ca-file", file + "2"}, 2, "--ca-file"},
+		"invalid CA file":      {[]string{"health", "--url", url, "--ca-file", file}, 2, "--ca-file"},
+		"keys list":            {[]string{"keys", "list", "--file", file}, 0, "admin"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			code, out, errOut := command(row.args...)
-			if code != row.code || !strings.Contains(out+errOut, row.says) || strings.Count(errOut, "\n") > 1 {
-				t.Errorf("exit %d, %q, %q; want %d, %q", code, out, errOut, row.code, row.says)
+			if code != row.code || !strings.Contains(out+errOut, row.want) || strings.Count(errOut, "\n") > 1 {
+				t.Errorf("exit %d, %q, %q; want %d, %q", code, out, errOut, row.code, row.want)
 			}
 		})
 	}
-	shown := func() *big.Int {
-		conn, err := tls.Dial("tcp", at.Public, &tls.Config{RootCAs: a.Pool(), MinVersion: tls.VersionTLS12})
+	servedSerial := func() *big.Int {
+		conn, err := tls.Dial("tcp", addrs.Public, &tls.Config{RootCAs: a.Pool(), MinVersion: tls.VersionTLS12})
 		if err != nil {
 			t.Fatal(err)
 		}
 		defer conn.Close()
 		return conn.ConnectionState().PeerCertificates[0].SerialNumber
 	}
-	if got := shown(); got.Cmp(first) != 0 {
-		t.Errorf("shows %v, want %v", got, first)
+	if got := servedSerial(); got.Cmp(first) != 0 {
+		t.Errorf("got certificate %v, want %v", got, first)
 	}
 	second := a.Issue(cert, key, time.Hour)
 	begun := time.Now()
-	for shown().Cmp(second) != 0 {
+	for servedSerial().Cmp(second) != 0 {
 		if time.Since(begun) > patience {
 			t.Fatal("the renewal was not noticed")
 		}
@@ -164,15 +164,16 @@ func TestCommandsByTLS(t *testing.T) {
 	if err := os.WriteFile(cert, []byte("garbage"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	for end := time.Now().Add(3 * time.Second); time.Now().Before(end); time.Sleep(100 * time.Millisecond) { // longer than between two looks
-		if got := shown(); got.Cmp(second) != 0 {
-			t.Fatalf("a bad renewal: shows %v, want %v", got, second)
+	// longer than the reload interval
+	for end := time.Now().Add(3 * time.Second); time.Now().Before(end); time.Sleep(100 * time.Millisecond) {
+		if got := servedSerial(); got.Cmp(second) != 0 {
+			t.Fatalf("after an invalid renewal: got certificate %v, want %v", got, second)
 		}
 	}
 }
 
-// free is an address on loopback that nobody listens on.
-func free(t *testing.T) string {
+// freeAddress reserves an unused loopback address for the test.
+func freeAddress(t *testing.T) string {
 	t.Helper()
 	port, err := ports.Keep("127.0.0.1")
 	if err != nil {

@@ -7,47 +7,47 @@ import (
 	"syscall"
 )
 
-// outlivePipes lets the process go on when the reader of its standard output or error has ended: a
-// write fails then, and the signal that would end the process is let pass. Children do not inherit this.
-func outlivePipes() { signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE) }
+// ignoreSIGPIPE keeps the process alive when the reader of its standard output or error exits; writes fail instead.
+// Unlike signal.Ignore, this isn't inherited by child processes.
+func ignoreSIGPIPE() { signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE) }
 
-// unblock returns a file for what f writes to, and makes f's descriptor one on which no write waits.
-// Writes to the returned file wait, but in Go's poller, where a deadline ends them.
+// unblock makes f's descriptor non-blocking, and returns a new file for the same destination. Writes to the returned
+// file wait in Go's poller, where a deadline can interrupt them.
 //
-// The descriptor matters because not all writers are ours: libraries print to it, and so does the runtime when
-// the process crashes. With a full pipe and nobody who reads, a crashed process would hang there for ever.
-// A regular file stays as it is, and so does whatever may not be opened again.
+// The descriptor itself must be non-blocking because libraries write to it directly, and so does the runtime during a
+// crash. If the pipe were full, a crashed process would hang forever. Regular files, and devices that can't be
+// reopened, are returned unchanged.
 func unblock(f *os.File) *os.File {
 	fd := int(f.Fd())
-	var about syscall.Stat_t
-	if err := syscall.Fstat(fd, &about); err != nil {
+	var stat syscall.Stat_t
+	if err := syscall.Fstat(fd, &stat); err != nil {
 		return f
 	}
-	kind := about.Mode & syscall.S_IFMT
+	kind := stat.Mode & syscall.S_IFMT
 	if kind != syscall.S_IFIFO && kind != syscall.S_IFSOCK && kind != syscall.S_IFCHR {
 		return f
 	}
-	// Opened again, it is a description of our own: whoever shares the old one, such as a shell its
-	// terminal, goes on with writes that wait.
+	// Reopening creates a separate open file description, so that processes that share the original, such as a shell on
+	// the same terminal, keep their blocking writes.
 	flags := syscall.O_WRONLY | syscall.O_APPEND | syscall.O_NONBLOCK | syscall.O_NOCTTY | syscall.O_CLOEXEC
-	own, err := syscall.Open("/proc/self/fd/"+strconv.Itoa(fd), flags, 0)
+	newFD, err := syscall.Open("/proc/self/fd/"+strconv.Itoa(fd), flags, 0)
 	switch {
 	case err == nil:
-		if err := syscall.Dup3(own, fd, 0); err != nil {
-			_ = syscall.Close(own)
+		if err := syscall.Dup3(newFD, fd, 0); err != nil {
+			_ = syscall.Close(newFD)
 			return f
 		}
 	case kind == syscall.S_IFCHR:
 		return f
-	default: // a socket, another user's pipe, or one whose reader has ended
-		if own, err = syscall.Dup(fd); err != nil {
+	default: // a socket, another user's pipe, or a pipe without a reader
+		if newFD, err = syscall.Dup(fd); err != nil {
 			return f
 		}
-		syscall.CloseOnExec(own)
+		syscall.CloseOnExec(newFD)
 		if err := syscall.SetNonblock(fd, true); err != nil {
-			_ = syscall.Close(own)
+			_ = syscall.Close(newFD)
 			return f
 		}
 	}
-	return os.NewFile(uintptr(own), f.Name())
+	return os.NewFile(uintptr(newFD), f.Name())
 }

@@ -7,7 +7,7 @@ import (
 	"session-manager/node/events/webhook"
 )
 
-// webhookFlags say how events are posted to webhooks.
+// webhookFlags configure webhook delivery.
 type webhookFlags struct {
 	MaxAge       time.Duration `default:"24h" about:"webhook_max_age"`
 	AllowPrivate *bool         `negatable:"" about:"webhook_allow_private"`
@@ -19,23 +19,26 @@ type webhookFlags struct {
 
 func (f webhookFlags) options() app.Webhooks {
 	return app.Webhooks{
-		AllowPrivate: f.private(), Timing: webhook.Timing{Call: f.Timeout, Retry: f.Retry, Probe: f.Probe, Defer: f.Defer, MaxAge: f.MaxAge},
+		AllowPrivate: f.allowsPrivate(),
+		Timing:       webhook.Timing{Call: f.Timeout, Retry: f.Retry, Probe: f.Probe, Defer: f.Defer, MaxAge: f.MaxAge},
 	}
 }
 
-func (f webhookFlags) private() bool { return f.AllowPrivate != nil && *f.AllowPrivate }
+func (f webhookFlags) allowsPrivate() bool { return f.AllowPrivate != nil && *f.AllowPrivate }
 
-// local lets webhooks lead to this machine's loopback addresses where every caller can connect to them anyway, unless the flag decides.
-func (c *serveCmd) local(o *app.Options) error {
-	o.Webhooks.AllowLoopback = c.Webhook.AllowPrivate == nil && c.onlyLocal(o)
+// configureLoopbackWebhooks allows webhooks to loopback addresses if every caller can reach those anyway, unless the
+// flag is set explicitly.
+func (c *serveCmd) configureLoopbackWebhooks(o *app.Options) error {
+	o.Webhooks.AllowLoopback = c.Webhook.AllowPrivate == nil && c.allCallersAreLocal(o)
 	return nil
 }
 
-// onlyLocal reports whether all callers are programs on this machine. Other nodes of a cluster may have callers from elsewhere, whose
-// webhooks this one would deliver; a public name means that a proxy in front passes requests on; and other sites' pages run anything.
-func (c *serveCmd) onlyLocal(o *app.Options) bool {
+// allCallersAreLocal reports whether all callers are programs on this machine. That is not so in a cluster, where this
+// node delivers the webhooks of other nodes' callers; with a public name, which implies a proxy in front; or with CORS
+// origins, whose pages can run any code.
+func (c *serveCmd) allCallersAreLocal(o *app.Options) bool {
 	for _, address := range []string{o.Listen, o.TrustedListen, o.PeerListen, o.GossipListen} {
-		if address != "" && !loopback(address) {
+		if address != "" && !isLoopback(address) {
 			return false
 		}
 	}

@@ -10,20 +10,20 @@ import (
 	"session-manager/node/ownership"
 )
 
-// wish is an account that is to become a cliente.
-type wish struct {
-	account string // its phone number, or its whole JID
+// accountMapping assigns a Cliente to an account of another gateway.
+type accountMapping struct {
+	account string // phone number or full JID
 	cliente ownership.Cliente
 }
 
-// parseWishes reads values of --as: ACCOUNT=CLIENTE, or @FILE with one of these on each line. Lines that are empty or begin with # are left
-// out.
-func parseWishes(values []string) ([]wish, error) {
-	var wishes []wish
+// parseMappings parses the values of --as. Each is ACCOUNT=CLIENTE, or @FILE with one such mapping per line. Empty
+// lines and lines that start with # are skipped.
+func parseMappings(values []string) ([]accountMapping, error) {
+	var mappings []accountMapping
 	accounts, clientes := make(map[string]bool), make(map[ownership.Cliente]bool)
 	add := func(text string) error {
 		account, number, ok := strings.Cut(text, "=")
-		account = asWritten.Replace(account)
+		account = phoneFormatting.Replace(account)
 		c, err := ownership.ParseCliente(strings.TrimSpace(number))
 		switch {
 		case !ok || !isAccount(account):
@@ -36,7 +36,7 @@ func parseWishes(values []string) ([]wish, error) {
 			return fmt.Errorf("cliente %s is named twice", c)
 		}
 		accounts[account], clientes[c] = true, true
-		wishes = append(wishes, wish{account, c})
+		mappings = append(mappings, accountMapping{account, c})
 		return nil
 	}
 	for _, value := range values {
@@ -51,7 +51,7 @@ func parseWishes(values []string) ([]wish, error) {
 		if err != nil {
 			return nil, err
 		}
-		before := len(wishes)
+		before := len(mappings)
 		for n, line := range strings.Split(string(text), "\n") {
 			if line = strings.TrimSpace(line); line == "" || line[0] == '#' {
 				continue
@@ -60,17 +60,17 @@ func parseWishes(values []string) ([]wish, error) {
 				return nil, fmt.Errorf("%s, line %d: %w", file, n+1, err)
 			}
 		}
-		if len(wishes) == before {
+		if len(mappings) == before {
 			return nil, fmt.Errorf("%s names no account", file)
 		}
 	}
-	return wishes, nil
+	return mappings, nil
 }
 
-// asWritten removes what people write into phone numbers.
-var asWritten = strings.NewReplacer(" ", "", "+", "", "-", "", "(", "", ")", "")
+// phoneFormatting strips the punctuation that people write in phone numbers.
+var phoneFormatting = strings.NewReplacer(" ", "", "+", "", "-", "", "(", "", ")", "")
 
-// isAccount reports whether a text is a phone number or the JID of a device.
+// isAccount reports whether text is a phone number or a device JID.
 func isAccount(text string) bool {
 	number, device, isJID := strings.Cut(text, ":")
 	if isJID {
@@ -80,8 +80,8 @@ func isAccount(text string) bool {
 	return number != "" && strings.Trim(number, "0123456789") == ""
 }
 
-// joined returns notes as one.
-func joined(notes []string) string { return oneWord(strings.Join(notes, "; ")) }
+// joinNotes joins notes into one table cell.
+func joinNotes(notes []string) string { return tableCell(strings.Join(notes, "; ")) }
 
-// oneWord returns a text without what would break a line of a table.
-func oneWord(text string) string { return strings.Join(strings.Fields(text), " ") }
+// tableCell collapses the white space in text that would break a table row.
+func tableCell(text string) string { return strings.Join(strings.Fields(text), " ") }

@@ -13,18 +13,18 @@ import (
 	"session-manager/router/api"
 )
 
-// accounts tells of all accounts from the store, where their owners write down what their sessions say of themselves, and from etcd,
-// which says who the owners are.
-type accounts struct {
-	store *store.Store
-	view  *etcd.View
-	token func(revision int64) ownership.Token
-	old   bool // the store is an old copy, so that no account starts
+// accountLister implements api.Sessions. It combines the store, where owners save their sessions' snapshots, with etcd,
+// which records the current owners.
+type accountLister struct {
+	store      *store.Store
+	view       *etcd.View
+	token      func(revision int64) ownership.Token
+	storeIsOld bool // the store is an outdated copy, so no account can start
 }
 
 // Stores returns the parts of the store that routes use, or the zero value while this node is starting.
 func (b *backend) Stores() router.Stores {
-	a := b.assembly.Load()
+	a := b.app.Load()
 	if a == nil {
 		return router.Stores{}
 	}
@@ -34,101 +34,103 @@ func (b *backend) Stores() router.Stores {
 }
 
 const (
-	// readAtOnce is how many rows are read in a statement.
-	readAtOnce = 500
-	// mostRead is how many are looked at for one answer: where few are wanted, it goes on with the next one.
-	mostRead = 10_000
+	// listBatchSize is the number of rows that one query reads.
+	listBatchSize = 500
+	// maxScannedRows limits the rows examined for one response. If few rows match the filter, the next page continues
+	// the scan.
+	maxScannedRows = 10_000
 )
 
 // Sessions returns nil while this node is starting.
 func (b *backend) Sessions() api.Sessions {
-	a := b.assembly.Load()
+	a := b.app.Load()
 	if a == nil {
 		return nil
 	}
 	return a.accounts()
 }
 
-func (a *assembly) accounts() api.Sessions {
-	return accounts{a.store, a.view, a.keeper.Token, errors.Is(a.reason.Get(), ownership.ErrOldStore)}
+func (a *app) accounts() api.Sessions {
+	return accountLister{a.store, a.view, a.keeper.Token, errors.Is(a.reason.Get(), ownership.ErrOldStore)}
 }
 
-// List returns accounts in the order of their clientes.
-func (a accounts) List(
+// List returns up to limit accounts that match want, in ascending order, and the cursor of the next page or 0.
+func (a accountLister) List(
 	ctx context.Context, after ownership.Cliente, limit int, want func(*api.Account) bool,
 ) (found []api.Account, next ownership.Cliente, err error) {
-	atOnce := limit + 1 // it shows whether there are more
-	for read := 0; read < mostRead; {
-		some, err := a.store.Accounts.Accounts(ctx, after, atOnce)
+	batchSize := limit + 1 // the extra row shows whether there is another page
+	for read := 0; read < maxScannedRows; {
+		entries, err := a.store.Accounts.Accounts(ctx, after, batchSize)
 		if err != nil {
 			return nil, 0, err
 		}
-		for i := range some {
+		for i := range entries {
 			if len(found) == limit {
 				return found, after, nil
 			}
-			after = ownership.Cliente(some[i].Cliente)
-			if one := a.tell(&some[i]); want(&one) {
-				found = append(found, one)
+			after = ownership.Cliente(entries[i].Cliente)
+			if info := a.describe(&entries[i]); want(&info) {
+				found = append(found, info)
 			}
 		}
-		if read += len(some); len(some) < atOnce {
+		if read += len(entries); len(entries) < batchSize {
 			return found, 0, nil
 		}
-		atOnce = readAtOnce // few of them are wanted
+		batchSize = listBatchSize // the filter rejected some rows, so read larger batches
 	}
 	return found, after, nil
 }
 
-// Get returns one account.
-func (a accounts) Get(ctx context.Context, c ownership.Cliente) (api.Account, account.Queues, bool, error) {
+// Get returns one account and the sizes of its queues.
+func (a accountLister) Get(ctx context.Context, c ownership.Cliente) (api.Account, account.Queues, bool, error) {
 	entry, ok, err := a.store.Accounts.Entry(ctx, c)
 	if err != nil || !ok {
 		return api.Account{}, account.Queues{}, false, err
 	}
-	waits, err := a.store.Accounts.Queues(ctx, c)
-	return a.tell(&entry), waits, true, err
+	queues, err := a.store.Accounts.Queues(ctx, c)
+	return a.describe(&entry), queues, true, err
 }
 
-// tell says how an account is. What its session has said counts while the same process owns it.
-func (a accounts) tell(e *account.Entry) api.Account {
+// describe returns the current state of an account. The stored snapshot is valid only while the process that saved it
+// owns the account.
+func (a accountLister) describe(e *account.Entry) api.Account {
 	c := ownership.Cliente(e.Cliente)
-	one := api.Account{Cliente: c, Snapshot: e.Last}
+	info := api.Account{Cliente: c, Snapshot: e.Last}
 	owner, owned := a.view.Owner(c)
 	if owned {
-		one.Owner, one.Epoch = owner.Process.Node, a.token(owner.Revision).String()
+		info.Owner, info.Epoch = owner.Process.Node, a.token(owner.Revision).String()
 	}
 	if !owned || owner.Process.Incarnation != e.Incarnation {
-		one.Snapshot = withoutSession(&e.Last)
+		info.Snapshot = withoutSession(&e.Last)
 		switch {
 		case e.Phone != "":
-			one.LastError, one.OfflineSince = account.ErrorInfo{}, e.Last.LastOnline()
-			one.State = account.Reconnecting // as far as anybody vouches for
-			if a.old && !owned {
-				one.LastError = account.ErrorInfo{Code: codes.StoreIsOld.Name, Message: ownership.ErrOldStore.Error()}
+			info.LastError, info.OfflineSince = account.ErrorInfo{}, e.Last.LastOnline()
+			info.State = account.Reconnecting // no live owner has confirmed a connection
+			if a.storeIsOld && !owned {
+				info.LastError = account.ErrorInfo{Code: codes.StoreIsOld.Name, Message: ownership.ErrOldStore.Error()}
 			}
-		case owned: // it has just begun, and has not said so yet
-			one.State = account.Initializing
+		case owned: // the session just started and hasn't saved a snapshot yet
+			info.State = account.Initializing
 		}
 	}
-	one.Phone, one.Stopped = e.Phone, e.Desired == account.Stopped
+	info.Phone, info.Stopped = e.Phone, e.Desired == account.Stopped
 	switch {
-	case one.Stopped:
-		one.State = account.NotInitialized
+	case info.Stopped:
+		info.State = account.NotInitialized
 	case e.Restriction.Code != 0:
-		one.State, one.Restriction = account.DisconnectedBanned, e.Restriction
+		info.State, info.Restriction = account.DisconnectedBanned, e.Restriction
 	}
-	return one
+	return info
 }
 
 // withoutSession returns what remains true of a snapshot after its session has ended.
 func withoutSession(last *account.Snapshot) account.Snapshot {
-	now := account.Snapshot{
+	snapshot := account.Snapshot{
 		State: account.NotInitialized, Name: last.Name, LID: last.LID, Unlinked: last.Unlinked, LastPhone: last.LastPhone, Fetches: last.Fetches,
 	}
 	// Any request for an unlinked account starts a pairing. The end of that pairing must not hide why the account was unlinked.
 	if last.Unlinked.Code == "" && (last.State == account.QRRequired || last.Pairing.Method != "") {
-		now.LastError = account.Interrupted
+		snapshot.LastError = account.Interrupted
 	}
-	return now
+	return snapshot
 }

@@ -10,37 +10,38 @@ import (
 	"session-manager/bench/emulator/fault"
 )
 
-// A restricted account can write to the old chats of its phone as soon as it is paired, and at its next owner. It can't begin new ones.
-func TestARestrictedAccountReachesOldAcquaintances(t *testing.T) {
-	withPhones(t, emulator.Options{}, func(t *testing.T, w *phones) {
-		if _, err := w.emu.SendMessage(friend, mine, "long ago"); err != nil {
+// A restricted account can write to its phone's existing chats, both right after pairing and under its next owner. It
+// can't start new chats.
+func TestRestrictedAccountCanWriteToExistingChats(t *testing.T) {
+	withFixture(t, emulator.Options{}, func(t *testing.T, f *fixture) {
+		if _, err := f.emu.SendMessage(friendPhone, ownPhone, "long ago"); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := w.emu.Inbox(mine); err != nil { // its phone has it now
+		if _, err := f.emu.Inbox(ownPhone); err != nil { // delivers the message to the phone
 			t.Fatal(err)
 		}
-		if err := w.emu.SetFault(fault.Fault{Kind: fault.Reachout, Number: mine}); err != nil {
+		if err := f.emu.SetFault(fault.Fault{Kind: fault.Reachout, Number: ownPhone}); err != nil {
 			t.Fatal(err)
 		}
-		s, stop := w.pair()
-		for n := 1; ; n++ { // until the history was taken
-			err := w.send(s, friend, fmt.Sprint("hello ", n))
+		s, stop := f.pair()
+		for n := 1; ; n++ { // retry until the history sync has been processed
+			err := f.send(s, friendPhone, fmt.Sprint("hello ", n))
 			if err == nil {
 				break
 			}
-			if !strings.Contains(err.Error(), "463") || w.ctx.Err() != nil {
+			if !strings.Contains(err.Error(), "463") || f.ctx.Err() != nil {
 				t.Fatal(n, err)
 			}
 			time.Sleep(50 * time.Millisecond)
 		}
-		if err := w.send(s, third, "hello"); err == nil || !strings.Contains(err.Error(), "463") {
-			t.Errorf("to a stranger: %v", err)
+		if err := f.send(s, strangerPhone, "hello"); err == nil || !strings.Contains(err.Error(), "463") {
+			t.Errorf("sending to an unknown contact: got %v, want error 463", err)
 		}
 		stop()
-		s, stop = w.start()
+		s, stop = f.start()
 		defer stop()
-		w.await(s, "READY")
-		if err := w.send(s, friend, "again"); err != nil {
+		f.waitForState(s, "READY")
+		if err := f.send(s, friendPhone, "again"); err != nil {
 			t.Error(err)
 		}
 	})

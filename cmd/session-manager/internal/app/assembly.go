@@ -25,22 +25,22 @@ import (
 	"session-manager/router/peer"
 )
 
-// assembly is what a node consists of, behind its edge. Fields that assemble did not reach are nil.
-type assembly struct {
-	o        Options
-	process  ownership.Process
-	data     *dataDir
-	spool    *spool.Spool
-	files    descriptors
-	registry *prometheus.Registry
-	reason   *liveness.Reason
-	changed  *notify.Change // routes may have changed
-	forsake  func(peer string)
-	proof    *peer.Proof
-	secrets  peer.Secrets
+// app holds the components of a node behind the router. If assemble fails, the fields that it didn't reach are nil.
+type app struct {
+	opts       Options
+	process    ownership.Process
+	data       *dataDir
+	spool      *spool.Spool
+	fds        fdBudget
+	registry   *prometheus.Registry
+	reason     *liveness.Reason
+	changed    *notify.Change // signaled when routes may have changed
+	disconnect func(peer string)
+	peerAuth   *peer.Proof
+	secrets    peer.Secrets
 
 	store      *store.Store
-	lone       *local.Authority // nil: the node uses an etcd server
+	localEtcd  *local.Authority // nil if the node uses an etcd server
 	etcd       *etcd.Client
 	view       *etcd.View
 	gossip     *gossip.Gossip
@@ -51,33 +51,33 @@ type assembly struct {
 	reconciler *reconcile.Reconciler
 	rebalancer *reconcile.Rebalancer
 	retention  *reconcile.Retention
-	offline    *offline
+	offline    *offlineCounter
 	detector   *takeover.Detector
 	health     *health
 	grace      *takeover.Grace
 	directory  *placement.Directory
 
-	feeds   events.Feeds
-	courier *webhook.Courier
-	desk    *webhook.Desk
-	errands errands
+	feeds        events.Feeds
+	dispatcher   *webhook.Courier
+	webhooks     *webhook.Desk
+	deliveryOnly deliveryOnlySet
 
-	endpoints    []string          // etcd's
-	binding      *liveness.Binding // of etcd and the store
-	ownEtcd      ownEtcd           // set with binding
-	leaseMetrics *liveness.Metrics
-	refused      prometheus.Counter // values that the store does not take
+	endpoints      []string          // etcd endpoints
+	binding        *liveness.Binding // binds etcd and the store to each other
+	recovery       localRecovery     // set together with binding
+	leaseMetrics   *liveness.Metrics
+	rejectedValues prometheus.Counter // values that the store rejected
 
-	life    context.Context // parent of all sessions and of the watch; ends last
-	endLife context.CancelFunc
-	loops   sync.WaitGroup
-	endLoop context.CancelFunc // nil until run
+	rootCtx     context.Context // parent of all sessions and of the etcd watch; canceled last
+	cancelRoot  context.CancelFunc
+	loops       sync.WaitGroup
+	cancelLoops context.CancelFunc // nil until startLoops
 }
 
-// assemble builds the parts in the order in which they need one another. It returns an error
-// when ctx ends, or for what no waiting cures.
-func (a *assembly) assemble(ctx context.Context, public, peerAddress string) error {
-	a.life, a.endLife = context.WithCancel(context.Background())
+// assemble builds the components in dependency order. It fails only if ctx is done or on an error that retrying can't
+// fix.
+func (a *app) assemble(ctx context.Context, public, peerAddress string) error {
+	a.rootCtx, a.cancelRoot = context.WithCancel(context.Background())
 	a.changed = &notify.Change{}
 	if err := a.connect(ctx); err != nil {
 		return err
@@ -85,48 +85,48 @@ func (a *assembly) assemble(ctx context.Context, public, peerAddress string) err
 	if err := a.join(ctx); err != nil {
 		return err
 	}
-	a.deliver()
-	a.own(public, peerAddress)
-	a.place()
+	a.buildWebhooks()
+	a.buildOwnership(public, peerAddress)
+	a.buildPlacement()
 	return nil
 }
 
-// run starts the loops; stop ends them.
-func (a *assembly) run() {
+// startLoops starts the background loops.
+func (a *app) startLoops() {
 	var ctx context.Context
-	ctx, a.endLoop = context.WithCancel(a.life)
+	ctx, a.cancelLoops = context.WithCancel(a.rootCtx)
 	for _, loop := range []func(context.Context){
 		a.placement.Run, a.keeper.Run, a.leaser.Run, a.reconciler.Run, a.rebalancer.Run, a.retention.Run,
-		a.detector.Run, a.health.Run, a.hangups, a.courier.Run, a.offline.Run, a.tryWhatsApp,
+		a.detector.Run, a.health.Run, a.handleReloads, a.dispatcher.Run, a.offline.Run, a.monitorWhatsApp,
 	} {
 		a.loops.Go(func() { loop(ctx) })
 	}
 }
 
-// stop ends the loops and what a drain left, and gives the lease back when nothing runs on it
-// any more.
-func (a *assembly) stop() {
-	a.endLoop()
+// stopLoops ends the loops and any sessions that the drain left behind. It releases the lease once nothing depends on
+// it.
+func (a *app) stopLoops() {
+	a.cancelLoops()
 	a.loops.Wait()
 	a.leaser.End()
 }
 
-// close closes the parts, in reverse order.
-func (a *assembly) close() {
-	a.endLife()
+// close closes the components in reverse order of their creation.
+func (a *app) close() {
+	a.cancelRoot()
 	if a.engine != nil {
 		a.engine.Close()
 	}
 	var errs []error
 	if a.gossip != nil {
-		errs = append(errs, a.gossip.Leave(a.o.Timing.Stop), a.gossip.Close())
+		errs = append(errs, a.gossip.Leave(a.opts.Timing.Stop), a.gossip.Close())
 	}
 	if a.etcd != nil {
 		errs = append(errs, a.etcd.Close())
 	}
-	if a.lone != nil {
-		a.lone.Close()
-		if a.endLoop != nil { // a node that never got to run may have been waiting for another one that uses the store
+	if a.localEtcd != nil {
+		a.localEtcd.Close()
+		if a.cancelLoops != nil { // a node that never ran may have been waiting for another node that uses the store
 			errs = append(errs, a.markCleanShutdown())
 		}
 	}
@@ -134,6 +134,6 @@ func (a *assembly) close() {
 		errs = append(errs, a.store.Close())
 	}
 	if err := errors.Join(errs...); err != nil {
-		a.o.Log.Warn("not everything closed cleanly", "err", err)
+		a.opts.Log.Warn("closing the node's components failed", "err", err)
 	}
 }

@@ -12,20 +12,21 @@ import (
 
 var errStarting = errors.New("this node is starting: it waits for etcd or the credential store")
 
-// backend answers operators, from the first moment on, though the parts behind it come up later: until then the
-// reason says why. What callers send does not pass it: the router has the directory for that.
+// backend gives the router access to the node for probes, operator routes and store-backed routes. It exists before the
+// components do; until they are up, reason explains the delay. Requests for sessions bypass it and use the placement
+// directory.
 type backend struct {
-	node     string
-	reason   *liveness.Reason
-	assembly atomic.Pointer[assembly]
+	node   string
+	reason *liveness.Reason
+	app    atomic.Pointer[app]
 }
 
-// Ready returns why this node does not serve, or nil.
+// Ready returns nil if the node is ready to serve, and otherwise the reason.
 func (b *backend) Ready() error {
 	if err := b.reason.Get(); err != nil {
 		return err
 	}
-	a := b.assembly.Load()
+	a := b.app.Load()
 	if a == nil {
 		return errStarting
 	}
@@ -38,9 +39,9 @@ func (b *backend) Ready() error {
 	return a.health.Ready()
 }
 
-// Reachable returns why WhatsApp cannot be reached, or nil.
+// Reachable returns nil if WhatsApp is reachable, and otherwise the reason.
 func (b *backend) Reachable() error {
-	if a := b.assembly.Load(); a != nil {
+	if a := b.app.Load(); a != nil {
 		return a.engine.Reachable()
 	}
 	return errStarting
@@ -48,8 +49,8 @@ func (b *backend) Reachable() error {
 
 // Cluster returns the body of /cluster.
 func (b *backend) Cluster() any {
-	info := clusterInfo{Nodes: []nodeInfo{}, Ring: ringInfo{Members: []string{}}, Troubles: b.starting()}
-	if a := b.assembly.Load(); a != nil {
+	info := clusterInfo{Nodes: []nodeInfo{}, Ring: ringInfo{Members: []string{}}, Troubles: b.startupTroubles()}
+	if a := b.app.Load(); a != nil {
 		info = a.clusterInfo()
 	}
 	info.Self = selfInfo{Name: b.node, Ready: true}
@@ -62,40 +63,40 @@ func (b *backend) Cluster() any {
 	return info
 }
 
-// Owner returns the body of /owners/<c>.
+// Owner returns the body of /owners/{cliente}.
 func (b *backend) Owner(c ownership.Cliente) any {
-	if a := b.assembly.Load(); a != nil {
+	if a := b.app.Load(); a != nil {
 		return a.ownerInfo(c)
 	}
 	return ownerInfo{Cliente: c}
 }
 
-// Known says whether the cliente ever existed.
+// Known reports whether the account has ever existed.
 func (b *backend) Known(ctx context.Context, c ownership.Cliente) (bool, error) {
-	if a := b.assembly.Load(); a != nil {
+	if a := b.app.Load(); a != nil {
 		return a.store.Accounts.Known(ctx, c)
 	}
 	return false, errStarting
 }
 
-// SetTarget is an operator's order.
+// SetTarget pins an account to a node, or unpins it if node is empty.
 func (b *backend) SetTarget(ctx context.Context, c ownership.Cliente, node string) error {
-	if a := b.assembly.Load(); a != nil {
+	if a := b.app.Load(); a != nil {
 		return a.SetTarget(ctx, c, node)
 	}
 	return errStarting
 }
 
-// SetDrain is an operator's order.
+// SetDrain starts or ends the drain of a node.
 func (b *backend) SetDrain(ctx context.Context, node string, drain bool) error {
-	if a := b.assembly.Load(); a != nil {
+	if a := b.app.Load(); a != nil {
 		return a.SetDrain(ctx, node, drain)
 	}
 	return errStarting
 }
 
-// starting returns why there are no parts yet.
-func (b *backend) starting() []string {
+// startupTroubles returns the reason why the components aren't up yet, in the form that /cluster uses.
+func (b *backend) startupTroubles() []string {
 	if err := b.reason.Get(); err != nil {
 		return []string{"this node: " + err.Error()}
 	}

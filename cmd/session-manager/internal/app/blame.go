@@ -11,36 +11,37 @@ import (
 	"session-manager/node/store/database"
 )
 
-// court is the store as package crash convicts there.
-type court struct{ *admin.QuarantineStore }
+// quarantineStore adapts the store to crash.QuarantineStore.
+type quarantineStore struct{ *admin.QuarantineStore }
 
-// Convict writes down which cliente is to blame for a crash.
-func (c court) Convict(ctx context.Context, v crash.Conviction) (time.Duration, error) {
-	return c.QuarantineStore.Convict(ctx, admin.Crash(v))
+// Quarantine records that an account caused a crash.
+func (c quarantineStore) Convict(ctx context.Context, incident crash.Conviction) (time.Duration, error) {
+	return c.QuarantineStore.Convict(ctx, admin.Crash(incident))
 }
 
-// reportCrash has a crash of this process reported to a file, where somebody is to judge it.
-func (o Options) reportCrash(p ownership.Process) (file string, err error) {
+// enableCrashReport directs this process's crash report to a file and returns its path. It does nothing without a crash
+// watcher.
+func (o Options) enableCrashReport(p ownership.Process) (file string, err error) {
 	if o.Judge == nil {
 		return "", nil
 	}
 	return crash.Output(o.Data, p)
 }
 
-// keepJudge keeps a judge of this process beside it until ctx ends.
-func (o Options) keepJudge(ctx context.Context, work *sync.WaitGroup, p ownership.Process, report string) {
+// startCrashWatcher keeps a crash watcher running until ctx is done.
+func (o Options) startCrashWatcher(ctx context.Context, wg *sync.WaitGroup, p ownership.Process, report string) {
 	if o.Judge == nil {
 		return
 	}
 	c := crash.Case{Report: report, Process: p, Store: o.Store, StorePasswordFile: o.StorePasswordFile}
-	work.Go(func() { crash.Watch(ctx, o.Judge, c, o.Log) })
+	wg.Go(func() { crash.Watch(ctx, o.Judge, c, o.Log) })
 }
 
-// OpenCourt connects to the store that a case names, for the judge.
+// OpenQuarantineStore connects the crash watcher to the store that c names.
 func OpenCourt(c crash.Case) (crash.Court, error) {
 	s, err := admin.OpenQuarantineStore(database.Config{URL: c.Store, PasswordFile: c.StorePasswordFile, Process: c.Process})
 	if err != nil {
 		return nil, err
 	}
-	return court{s}, nil
+	return quarantineStore{s}, nil
 }

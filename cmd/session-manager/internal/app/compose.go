@@ -19,14 +19,14 @@ import (
 	"session-manager/router/peer"
 )
 
-// join makes this node known to the others, and able to log in to WhatsApp.
-func (a *assembly) join(ctx context.Context) (err error) {
-	o := a.o
-	a.proof.Know(otherNodes(a.view))
-	err = o.insist(ctx, func() (err error) {
+// join starts gossip, which announces this node to the others, and creates the session engine.
+func (a *app) join(ctx context.Context) (err error) {
+	o := a.opts
+	a.peerAuth.Know(otherNodes(a.view))
+	err = o.retryStartup(ctx, func() (err error) {
 		a.gossip, err = gossip.Start(gossip.Config{
 			Name: o.Name, Bind: o.GossipListen, Advertise: o.GossipAdvertise, Secrets: a.gossipSecrets(), Seeds: a.seeds,
-			Alone: a.lone != nil, Log: o.Log,
+			Alone: a.localEtcd != nil, Log: o.Log,
 		})
 		if err != nil {
 			err = configError(fmt.Errorf("--gossip-listen, --gossip-advertise: %w", err))
@@ -38,9 +38,9 @@ func (a *assembly) join(ctx context.Context) (err error) {
 		return err
 	}
 	a.engine, err = session.NewEngine(session.Config{
-		DeviceName: o.DeviceName, Endpoint: o.WhatsAppEndpoint, RootKey: o.WhatsAppRootKey, Proxy: o.Proxy, Gate: o.gate(o.PrivateProxies),
-		SendPace:  o.SendPace,
-		PublicURL: o.PublicURL, Files: o.gate(o.Media.AllowPrivate), Dir: o.Media.Dir, Spool: a.spool, Largest: o.Media.Largest,
+		DeviceName: o.DeviceName, Endpoint: o.WhatsAppEndpoint, RootKey: o.WhatsAppRootKey, Proxy: o.Proxy,
+		Gate: o.addressGuard(o.PrivateProxies), SendPace: o.SendPace,
+		PublicURL: o.PublicURL, Files: o.addressGuard(o.Media.AllowPrivate), Dir: o.Media.Dir, Spool: a.spool, Largest: o.Media.Largest,
 		Cache:  o.Media.Cache,
 		Timing: o.Timing, Log: o.Log, Registerer: a.registry, WebVersion: o.WebVersion, LoginRate: o.StartRate,
 		Versions: a.store.WebVersions,
@@ -48,39 +48,40 @@ func (a *assembly) join(ctx context.Context) (err error) {
 	return err
 }
 
-// seeds returns the other nodes' gossip addresses, as etcd knows them.
-func (a *assembly) seeds() []string {
+// seeds returns the other nodes' gossip addresses from etcd.
+func (a *app) seeds() []string {
 	var addresses []string
 	for _, m := range a.view.Members() {
-		if m.Name != a.o.Name && m.Gossip != "" {
+		if m.Name != a.opts.Name && m.Gossip != "" {
 			addresses = append(addresses, m.Gossip)
 		}
 	}
 	return addresses
 }
 
-// own builds what owns clientes: the keeper under this node's lease, with what it must know of other nodes.
-func (a *assembly) own(public, peerAddress string) {
-	o := a.o
-	peerTLS := o.peerClient()
+// buildOwnership builds the components that acquire and keep accounts: the keeper, the leaser, and those that decide
+// when another node's accounts may be taken over.
+func (a *app) buildOwnership(public, peerAddress string) {
+	o := a.opts
+	peerTLS := o.peerClientTLS()
 	a.detector = &takeover.Detector{
 		Node: o.Name, Timing: o.Timing, Records: a.view, Accuse: a.etcd.Accuse, Log: o.Log,
 		Dial: func(ctx context.Context, m etcd.Member) (net.Conn, error) {
-			return peer.Watcher{Proof: a.proof, TLS: peerTLS}.Open(ctx, peer.Other{Name: m.Name, Address: m.Address}, m.Incarnation)
+			return peer.Watcher{Proof: a.peerAuth, TLS: peerTLS}.Open(ctx, peer.Other{Name: m.Name, Address: m.Address}, m.Incarnation)
 		},
 	}
 	a.grace = &takeover.Grace{
 		Node: o.Name, Timing: o.Timing, Gossip: a.gossip, Records: a.view, Ends: a.detector, Store: a.store.Heartbeats, Log: o.Log,
 	}
-	a.keeper = claims.New(a.life, claims.Config{
+	a.keeper = claims.New(a.rootCtx, claims.Config{
 		Timing: o.Timing, Process: a.process, StartRate: o.StartRate,
 		Authority: a.etcd,
 		Fences: takeover.HoldBack{
-			Fences:  fences{a.store.Fences, a.store.Eraser, a.desk},
+			Fences:  fences{a.store.Fences, a.store.Eraser, a.webhooks},
 			Accused: a.etcd.Accused, Ends: a.detector, Past: a.data.Past, Process: a.process, Timing: o.Timing,
 		},
-		Start: a.start,
-		Most:  a.files.sessions, Full: a.files.errFull(),
+		Start: a.startSession,
+		Most:  a.fds.sessions, Full: a.fds.errFull(),
 		MostUnpaired: o.MaxUnpaired, IsPaired: a.store.Accounts.Paired,
 		Changed: a.changed, Registry: a.registry, Log: o.Log,
 	})
@@ -96,11 +97,12 @@ func (a *assembly) own(public, peerAddress string) {
 	})
 }
 
-// place builds what says where clientes are and should be, and the loops that bring them there.
-func (a *assembly) place() {
-	o, moves := a.o, reconcile.NewMetrics(a.registry)
+// buildPlacement builds the components that decide where accounts belong and the loops that move them there, along with
+// the other periodic jobs.
+func (a *app) buildPlacement() {
+	o, moves := a.opts, reconcile.NewMetrics(a.registry)
 	a.placement = placement.New(placement.Config{
-		Gossip: a.gossip, Records: a.view, Orders: a.view, Changed: a.changed, Forsake: a.forsake,
+		Gossip: a.gossip, Records: a.view, Orders: a.view, Changed: a.changed, Forsake: a.disconnect,
 	})
 	a.directory = &placement.Directory{
 		Node: o.Name, Keeper: a.keeper, Placement: a.placement, Records: a.view, Grace: a.grace,
@@ -110,7 +112,7 @@ func (a *assembly) place() {
 		Timing: o.Timing, Beat: tick.Second(), Node: o.Name, Keeper: a.keeper, Placement: a.placement, Records: a.view,
 		Events: a.view.Events(), Store: a.store.Accounts, Grace: a.grace, Ends: a.detector, Changed: a.changed, Synced: a.view.Synced,
 		Doubt: a.leaser.Doubt, Recheck: a.leaser.Recheck, Publish: a.leaser.Publish, Log: o.Log,
-		Backlog: func(ctx context.Context) ([]ownership.Cliente, error) { return a.store.Accounts.Backlog(ctx, 0) }, Errand: a.errands.add,
+		Backlog: func(ctx context.Context) ([]ownership.Cliente, error) { return a.store.Accounts.Backlog(ctx, 0) }, Errand: a.deliveryOnly.add,
 		Doomed: a.store.Accounts.Doomed, Metrics: moves,
 	}
 	a.rebalancer = &reconcile.Rebalancer{
@@ -122,12 +124,12 @@ func (a *assembly) place() {
 		Keeper: a.keeper, Placement: a.placement, Store: retentionStore{a.store.Pruner, a.store.Eraser}, Log: o.Log, Metrics: moves,
 		Owned: func(c ownership.Cliente) bool { _, ok := a.view.Owner(c); return ok },
 	}
-	a.offline = newOffline(a.registry, a.accounts, func() bool {
+	a.offline = newOfflineCounter(a.registry, a.accounts, func() bool {
 		node, ok := a.placement.Home(0)
 		return ok && node == o.Name && a.keeper.Takes()
 	})
-	a.health = &health{store: a.store.Probe, log: o.Log, outdated: a.engine.Outdated, tried: a.leaser.TriedStore}
-	a.health.watch(a.registry)
+	a.health = &health{store: a.store.Probe, log: o.Log, outdated: a.engine.Outdated, onCheck: a.leaser.TriedStore}
+	a.health.registerMetrics(a.registry)
 }
 
 // retentionStore joins the parts of the store that delete old data.

@@ -14,7 +14,7 @@ import (
 	"session-manager/node/ownership"
 )
 
-// oldEtcd answers a first question, and says its version.
+// oldEtcd is a fake server that responds to a ping and reports an unsupported version.
 type oldEtcd struct {
 	pb.UnimplementedKVServer
 	pb.UnimplementedMaintenanceServer
@@ -28,8 +28,7 @@ func (oldEtcd) Status(context.Context, *pb.StatusRequest) (*pb.StatusResponse, e
 	return &pb.StatusResponse{Version: "3.5.12"}, nil
 }
 
-// A node doesn't start with an etcd that is too old, and says what to do.
-func TestOldEtcdIsRefusedAtTheStart(t *testing.T) {
+func TestOldEtcdIsRejectedAtStartup(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -37,18 +36,18 @@ func TestOldEtcdIsRefusedAtTheStart(t *testing.T) {
 	s := grpc.NewServer()
 	pb.RegisterKVServer(s, oldEtcd{})
 	pb.RegisterMaintenanceServer(s, oldEtcd{})
-	ended := make(chan error, 1)
-	go func() { ended <- s.Serve(l) }()
-	defer func() { s.Stop(); <-ended }()
-	a := &assembly{o: Options{Timing: ownership.DefaultTiming(), Log: slog.New(slog.DiscardHandler),
+	served := make(chan error, 1)
+	go func() { served <- s.Serve(l) }()
+	defer func() { s.Stop(); <-served }()
+	a := &app{opts: Options{Timing: ownership.DefaultTiming(), Log: slog.New(slog.DiscardHandler),
 		Etcd: Etcd{Endpoints: []string{"http://" + l.Addr().String()}}}}
 	if err := a.openEtcd(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	defer a.etcd.Close()
-	err = a.reachEtcd(t.Context())
+	err = a.checkEtcd(t.Context())
 	var config ConfigError
 	if !errors.As(err, &config) || !strings.Contains(err.Error(), "3.5.12") || !strings.Contains(err.Error(), "upgrade etcd") {
-		t.Errorf("got %v", err)
+		t.Errorf("got %v, want a ConfigError that names the version and asks for an upgrade", err)
 	}
 }

@@ -10,15 +10,15 @@ import (
 	"syscall"
 )
 
-// lives is how many past incarnations a data directory remembers: more than one, since a
-// process may die between writing its own down and being seen under it.
-const lives = 8
+// maxPastIncarnations is how many incarnations a data directory remembers. One is not enough, because a process may die
+// after recording its incarnation and before other nodes have seen it.
+const maxPastIncarnations = 8
 
 // errDataInUse means that another process uses the data directory.
 var errDataInUse = errors.New("in use by another process: stop it, or give this node another --data")
 
-// dataDir is this node's directory, locked: at most one process of this machine uses it.
-// Who holds it knows that the processes named in Past have ended (rule 14).
+// dataDir is the node's data directory, locked against other processes. Holding the lock proves that the processes
+// listed by PastIncarnations have exited (rule 14).
 type dataDir struct {
 	path string
 	lock *os.File
@@ -52,20 +52,20 @@ func openDataDir(path string) (*dataDir, error) {
 
 func (d *dataDir) file(name string) string { return filepath.Join(d.path, name) }
 
-// Past returns the incarnations that ran on this directory last, and have ended.
+// PastIncarnations returns the most recent incarnations that used this directory. All of them have exited.
 func (d *dataDir) Past() []string { return d.past }
 
-// WasMine says whether a process of that incarnation ran on this directory, and has ended.
+// WasMine reports whether incarnation is one of the past incarnations.
 func (d *dataDir) WasMine(incarnation string) bool { return slices.Contains(d.past, incarnation) }
 
-// Remember writes the incarnation down, before anybody else can learn of it.
+// Remember records an incarnation. It must be called before any other node can learn of the incarnation.
 func (d *dataDir) Remember(incarnation string) error {
 	names := append([]string{incarnation}, d.past...)
-	names = names[:min(len(names), lives)]
+	names = names[:min(len(names), maxPastIncarnations)]
 	return d.write("incarnations", []byte(strings.Join(names, "\n")+"\n"))
 }
 
-// write replaces a file as a whole.
+// write replaces a file atomically.
 func (d *dataDir) write(name string, content []byte) error {
 	temporary := d.file(name + ".new")
 	if err := os.WriteFile(temporary, content, 0o600); err != nil {

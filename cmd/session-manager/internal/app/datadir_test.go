@@ -5,14 +5,14 @@ import (
 	"testing"
 )
 
-func TestRule14RestartAfterTheLastLife(t *testing.T) {
+func TestRule14DataDirectoryIsLockedUntilClosed(t *testing.T) {
 	path := t.TempDir()
 	first, err := openDataDir(path)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if _, err := openDataDir(path); err == nil {
-		t.Fatal("two processes on one data directory")
+		t.Fatal("opened a data directory that is locked")
 	}
 	if err := first.Close(); err != nil {
 		t.Fatal(err)
@@ -24,19 +24,19 @@ func TestRule14RestartAfterTheLastLife(t *testing.T) {
 	defer second.Close()
 }
 
-func TestRule14RestartRemembersPastLives(t *testing.T) {
+func TestRule14RestartRemembersPastIncarnations(t *testing.T) {
 	path := t.TempDir()
-	for life := range lives + 2 {
+	for n := range maxPastIncarnations + 2 {
 		d, err := openDataDir(path)
 		if err != nil {
 			t.Fatal(err)
 		}
-		name := fmt.Sprintf("life-%d", life)
+		name := fmt.Sprintf("life-%d", n)
 		if d.WasMine(name) {
-			t.Errorf("%s is past before it began", name)
+			t.Errorf("%s is listed as past before it started", name)
 		}
-		if life > 0 && !d.WasMine(fmt.Sprintf("life-%d", life-1)) {
-			t.Errorf("the life before %s is forgotten", name)
+		if n > 0 && !d.WasMine(fmt.Sprintf("life-%d", n-1)) {
+			t.Errorf("the incarnation before %s was forgotten", name)
 		}
 		if err := d.Remember(name); err != nil {
 			t.Fatal(err)

@@ -14,87 +14,91 @@ import (
 	"session-manager/router/admin"
 )
 
-// start begins what this node owns a cliente for: a session, or an errand. Its events go out meanwhile.
-func (a *assembly) start(hold *ownership.Hold) claims.Session {
-	feed, post := a.feeds.Open(hold), a.courier.Own(hold)
-	log := a.store.Account(hold, events.Listeners{feed, post})
+// startSession starts event delivery for a newly acquired account, along with either a WhatsApp session or a
+// deliveryOnlySession.
+func (a *app) startSession(hold *ownership.Hold) claims.Session {
+	feed, queue := a.feeds.Open(hold), a.dispatcher.Own(hold)
+	log := a.store.Account(hold, events.Listeners{feed, queue})
 	feed.Attach(log.Log)
-	post.Attach(log.Log)
-	if !a.errands.take(hold.Cliente()) {
-		return posted{a.engine.Start(hold, sessionStore(log)), post}
+	queue.Attach(log.Log)
+	if !a.deliveryOnly.take(hold.Cliente()) {
+		return sessionWithDelivery{a.engine.Start(hold, sessionStore(log)), queue}
 	}
-	return posted{startErrand(hold, errandStore{log.Log, log.Guard}, func(ctx context.Context) (bool, error) {
-		left, err := a.store.Accounts.Backlog(ctx, hold.Cliente())
-		return len(left) > 0, err
-	}), post}
+	return sessionWithDelivery{startDeliveryOnly(hold, guardedLog{log.Log, log.Guard}, func(ctx context.Context) (bool, error) {
+		backlog, err := a.store.Accounts.Backlog(ctx, hold.Cliente())
+		return len(backlog) > 0, err
+	}), queue}
 }
 
-// posted is a session whose events are delivered. It has ended once it is written down what was delivered, so that the
-// cliente's next owner repeats nothing. That takes no time where nothing is under way, and is over 0.6 s after Stop at the latest,
-// however an endpoint or the store hangs.
-type posted struct {
+// sessionWithDelivery ties a session to its webhook queue. It is done only when the delivery progress has been saved,
+// so that the account's next owner repeats nothing. That is immediate if no delivery is in flight, and takes at most
+// 0.6 s after Stop even if an endpoint or the store hangs.
+type sessionWithDelivery struct {
 	claims.Session
-	post *webhook.Post
+	queue *webhook.Post
 }
 
-// Stop ends deliveries while the session closes its connection: the cliente has no owner for the longer of the two.
-func (p posted) Stop(cause error) {
-	p.post.Finish()
-	p.Session.Stop(cause)
+// Stop ends the deliveries and the session concurrently, so that the account is without an owner only for the longer of
+// the two.
+func (s sessionWithDelivery) Stop(cause error) {
+	s.queue.Finish()
+	s.Session.Stop(cause)
 }
 
-// AfterDone calls f on another goroutine when the session and the deliveries have ended. A session may end by itself.
-func (p posted) AfterDone(f func()) {
-	p.Session.AfterDone(func() {
-		p.post.Finish()
-		p.post.AfterDone(f)
+// AfterDone calls f on another goroutine once both the session and the deliveries have ended. The session may end
+// without a call to Stop.
+func (s sessionWithDelivery) AfterDone(f func()) {
+	s.Session.AfterDone(func() {
+		s.queue.Finish()
+		s.queue.AfterDone(f)
 	})
 }
 
-// gate returns a gate for addresses that callers name.
-func (o *Options) gate(allowPrivate bool) netguard.Gate {
+// addressGuard returns a guard for addresses that callers supply.
+func (o *Options) addressGuard(allowPrivate bool) netguard.Gate {
 	return netguard.New(allowPrivate).Logged(o.Log)
 }
 
-// deliver builds what posts events to webhooks.
-func (a *assembly) deliver() {
-	o := a.o
-	open := o.gate(o.Webhooks.AllowPrivate)
+// buildWebhooks builds the components that deliver events to webhooks.
+func (a *app) buildWebhooks() {
+	o := a.opts
+	guard := o.addressGuard(o.Webhooks.AllowPrivate)
 	if o.Webhooks.AllowLoopback && !o.Webhooks.AllowPrivate {
-		open = netguard.NewLocal().Logged(o.Log)
+		guard = netguard.NewLocal().Logged(o.Log)
 	}
 	registry := webhook.NewRegistry(a.store.Webhooks, a.view, a.etcd.Tell, o.Log)
-	a.courier = webhook.New(webhook.Config{
-		Ledger: a.store.Deliveries, Registry: registry, Gate: open, Files: a.files.webhooks, Timing: o.Webhooks.Timing,
+	a.dispatcher = webhook.New(webhook.Config{
+		Ledger: a.store.Deliveries, Registry: registry, Gate: guard, Files: a.fds.webhooks, Timing: o.Webhooks.Timing,
 		Metrics: a.registry, Log: o.Log,
 	})
-	a.desk = &webhook.Desk{Registry: registry, Letters: a.store.Deliveries, Courier: a.courier, Gate: open}
+	a.webhooks = &webhook.Desk{Registry: registry, Letters: a.store.Deliveries, Courier: a.dispatcher, Gate: guard}
 }
 
-// fences are the store's. With a cliente its webhooks are deleted, which other nodes have to learn.
+// fences wraps the store's fences. Erasing an account also deletes its webhooks, and other nodes must be notified of
+// that.
 type fences struct {
 	*fence.Fences
 	*purge.Eraser
-	desk *webhook.Desk
+	webhooks *webhook.Desk
 }
 
-// Erase deletes all that is stored of a deleted cliente.
+// Erase removes all stored data of a deleted account.
 func (f fences) Erase(ctx context.Context, c ownership.Cliente, t ownership.Token) error {
-	defer f.desk.Registry.Gone() // some may be, after an error too
+	defer f.webhooks.Registry.Gone() // some webhooks may be deleted even if Erase fails
 	return f.Eraser.Erase(ctx, c, t)
 }
 
 // Webhooks returns nil while this node is starting.
 func (b *backend) Webhooks() (admin.Webhooks, admin.Deliveries) {
-	a := b.assembly.Load()
+	a := b.app.Load()
 	if a == nil {
 		return nil, nil
 	}
-	return a.desk, a.desk
+	return a.webhooks, a.webhooks
 }
 
-// errandStore joins the parts of an account that an errand uses.
-type errandStore struct {
+// guardedLog implements deliveryOnlyStore with an account's event log and fence guard.
+type guardedLog struct {
 	*eventlog.Log
 	*fence.Guard
 }

@@ -10,55 +10,55 @@ import (
 	"session-manager/router/listener"
 )
 
-// descriptors are how a node divides what it may open (ulimit -n): callers never take what etcd, the
-// store, other nodes and the sessions' own sockets need.
-type descriptors struct {
-	limit    int // files that the process may open
+// fdBudget divides the limit on open files (ulimit -n), so that callers can't use up the descriptors that etcd, the
+// store, peers and sessions need.
+type fdBudget struct {
+	limit    int // the process's limit
 	public   int // connections of callers
 	trusted  int
 	profiles int
-	peers    int // connections of other nodes, and as many to them
+	peers    int // incoming peer connections, and as many outgoing ones
 	sessions int // one socket each
-	// isBounded says that an operator wants no more sessions, though there are files for them.
-	isBounded bool
-	store     int // connections to Postgres
-	webhooks  int // connections to endpoints
+	// cappedByFlag means that --max-sessions, rather than the file limit, determines sessions.
+	cappedByFlag bool
+	store        int // connections to Postgres
+	webhooks     int // connections to webhook endpoints
 }
 
 const (
-	mostFiles  = 1 << 20 // of what a node makes use
-	fewFiles   = 4096    // below which a node warns
-	ownFiles   = 24      // logs, listeners, gossip, locks, name servers being asked
-	etcdFiles  = 4
-	etcdsFiles = 12   // of node/cluster/etcd/local
-	fileStore  = 8    // SQLite's
-	pollFiles  = 4    // connections to Postgres for when etcd is away
-	hookFiles  = 1024 // of which webhooks make use
+	maxFiles        = 1 << 20 // higher limits are treated as this one
+	lowFileLimit    = 4096    // lower limits cause a warning
+	baseFiles       = 24      // logs, listeners, gossip, locks and DNS queries
+	etcdFiles       = 4
+	localEtcdFiles  = 12 // for node/cluster/etcd/local
+	sqliteFiles     = 8
+	heartbeatFiles  = 4 // Postgres connections reserved for etcd outages
+	maxWebhookFiles = 1024
 )
 
-// openFiles returns how many files this process may open.
-func openFiles() int {
+// openFileLimit returns the number of files that this process may open.
+func openFileLimit() int {
 	var r syscall.Rlimit
-	if err := syscall.Getrlimit(syscall.RLIMIT_NOFILE, &r); err != nil || r.Cur > mostFiles {
-		return mostFiles
+	if err := syscall.Getrlimit(syscall.RLIMIT_NOFILE, &r); err != nil || r.Cur > maxFiles {
+		return maxFiles
 	}
 	return int(r.Cur)
 }
 
-// divide divides a limit.
-func divide(limit int, o Options) descriptors {
-	d := descriptors{limit: limit, profiles: 8}
-	own := ownFiles
+// newFDBudget divides limit according to the options.
+func newFDBudget(limit int, o Options) fdBudget {
+	d := fdBudget{limit: limit, profiles: 8}
+	reserved := baseFiles
 	if strings.HasPrefix(o.Store, "sqlite:") {
-		own += fileStore
+		reserved += sqliteFiles
 	} else {
 		d.store = min(max(o.StoreConnections, 2), max(limit/16, 2))
-		own += d.store + pollFiles
+		reserved += d.store + heartbeatFiles
 	}
-	if own += etcdFiles; len(o.Etcd.Endpoints) == 0 {
-		own += etcdsFiles
+	if reserved += etcdFiles; len(o.Etcd.Endpoints) == 0 {
+		reserved += localEtcdFiles
 	}
-	rest := max(limit-own, 16)
+	rest := max(limit-reserved, 16)
 	d.public = max(rest/6, 4)
 	if limit >= 1024 {
 		d.public = rest / 4
@@ -67,7 +67,7 @@ func divide(limit int, o Options) descriptors {
 		d.public = min(o.MaxConnections, max(rest/2, 4))
 	}
 	d.peers = max(rest/32, 3)
-	d.webhooks = min(max(rest/32, 1), hookFiles)
+	d.webhooks = min(max(rest/32, 1), maxWebhookFiles)
 	left := rest - d.public - 2*d.peers - d.webhooks
 	if o.TrustedListen != "" {
 		d.trusted = max(d.public/2, 2)
@@ -77,34 +77,34 @@ func divide(limit int, o Options) descriptors {
 		left -= d.profiles
 	}
 	d.sessions = max(left, 1)
-	if d.isBounded = o.MaxSessions > 0 && o.MaxSessions < d.sessions; d.isBounded {
+	if d.cappedByFlag = o.MaxSessions > 0 && o.MaxSessions < d.sessions; d.cappedByFlag {
 		d.sessions = o.MaxSessions
 	}
 	return d
 }
 
-// warn tells an operator of a limit that will be met.
-func (d descriptors) warn(log *slog.Logger) {
-	if d.limit < fewFiles {
-		log.Warn("few files may be opened: raise the limit (ulimit -n, LimitNOFILE) for more sessions and callers",
+// warnIfLow logs a warning if the node is likely to run into the limit.
+func (d fdBudget) warnIfLow(log *slog.Logger) {
+	if d.limit < lowFileLimit {
+		log.Warn("the open file limit is low; raise it (ulimit -n, LimitNOFILE) to allow more sessions and callers",
 			"limit", d.limit, "sessions", d.sessions, "callers", d.public, "store_connections", d.store)
 	}
 }
 
-// errFull returns why another session is not taken: an operator wants so, or it would need a descriptor that something else needs.
-func (d descriptors) errFull() error {
-	if d.isBounded {
+// errFull returns the error with which a full node rejects another session. It names the limit that applies.
+func (d fdBudget) errFull() error {
+	if d.cappedByFlag {
 		return fmt.Errorf("%w: it has as many sessions as --max-sessions allows, %d; raise that or add nodes", claims.ErrFull, d.sessions)
 	}
 	return fmt.Errorf("%w: it has as many sessions as its limit of open files allows, %d; raise that (ulimit -n, LimitNOFILE) or add nodes",
 		claims.ErrFull, d.sessions)
 }
 
-// bounds are those of a port.
-func (o Options) bounds(most int, secret bool) listener.Bounds {
+// connLimits returns the connection limits of a caller-facing port.
+func (o Options) connLimits(total int, isTLS bool) listener.Bounds {
 	perSource := o.MaxConnectionsPerSource
 	if perSource == 0 {
-		perSource = max(most*7/8, 1) // a load balancer is one source, and all the callers there are
+		perSource = max(total*7/8, 1) // generous, because all callers behind a load balancer share one source
 	}
-	return listener.Bounds{Most: most, PerSource: perSource, Secret: secret}
+	return listener.Bounds{Most: total, PerSource: perSource, Secret: isTLS}
 }

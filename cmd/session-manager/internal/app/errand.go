@@ -9,126 +9,129 @@ import (
 	"session-manager/node/ownership"
 )
 
-// errand stands in for the session of a cliente that is not paired any more, while webhooks have not had all of its events: an
-// owner delivers them. It is in no touch with WhatsApp. It makes room for a session as soon as somebody asks for the cliente.
-type errand struct {
+// deliveryOnlySession stands in for the session of an account that is no longer paired but still has undelivered
+// webhook events, because only an owner can deliver them. It never connects to WhatsApp, and ends as soon as a request
+// needs a real session.
+type deliveryOnlySession struct {
 	hold    *ownership.Hold
-	account quiescent
+	account deliveryOnlyStore
 	quit    chan error // capacity 1
-	ended   context.Context
-	err     error // valid once ended is
+	done    context.Context
+	err     error // valid once done is canceled
 }
 
-// quiescent is what an errand needs of the cliente's stored state.
-type quiescent interface {
-	// Listen has the log read, so that its listener knows where it ends.
+// deliveryOnlyStore is the part of an account's store that a deliveryOnlySession uses.
+type deliveryOnlyStore interface {
+	// Listen reads the event log, so that its listener learns where the log ends.
 	Listen()
 	Quiesce()
 }
 
-// errandLook is between two looks whether something is left to be delivered.
-const errandLook = 10 * time.Second
+// backlogCheckInterval is how often a deliveryOnlySession checks for undelivered events.
+const backlogCheckInterval = 10 * time.Second
 
-// startErrand returns an errand that ends when left says that nothing is left.
-func startErrand(hold *ownership.Hold, a quiescent, left func(context.Context) (bool, error)) *errand {
-	ended, end := context.WithCancel(context.Background())
-	e := &errand{hold: hold, account: a, quit: make(chan error, 1), ended: ended}
+// startDeliveryOnly starts a session that ends once hasBacklog returns false.
+func startDeliveryOnly(hold *ownership.Hold, a deliveryOnlyStore, hasBacklog func(context.Context) (bool, error)) *deliveryOnlySession {
+	done, cancel := context.WithCancel(context.Background())
+	s := &deliveryOnlySession{hold: hold, account: a, quit: make(chan error, 1), done: done}
 	a.Listen()
-	go func() { // it ends by Stop, or with the hold; AfterDone tells of its end
-		defer end()
-		e.err = e.run(left)
-		hold.End(e.err)
+	go func() { // ends on Stop or with the hold; AfterDone reports the end
+		defer cancel()
+		s.err = s.run(hasBacklog)
+		hold.End(s.err)
 		a.Quiesce()
 	}()
-	return e
+	return s
 }
 
-func (e *errand) run(left func(context.Context) (bool, error)) error {
-	look := time.NewTicker(errandLook)
-	defer look.Stop()
+func (s *deliveryOnlySession) run(hasBacklog func(context.Context) (bool, error)) error {
+	ticker := time.NewTicker(backlogCheckInterval)
+	defer ticker.Stop()
 	for {
-		if more, err := left(e.hold.Context()); err == nil && !more {
+		if more, err := hasBacklog(s.hold.Context()); err == nil && !more {
 			return ownership.ErrReleased
 		}
 		select {
-		case <-look.C:
-		case cause := <-e.quit:
+		case <-ticker.C:
+		case cause := <-s.quit:
 			return cause
-		case <-e.hold.Context().Done():
-			return context.Cause(e.hold.Context())
+		case <-s.hold.Context().Done():
+			return context.Cause(s.hold.Context())
 		}
 	}
 }
 
-// Stop ends the errand.
-func (e *errand) Stop(cause error) {
+// Stop ends the session.
+func (s *deliveryOnlySession) Stop(cause error) {
 	select {
-	case e.quit <- cause:
+	case s.quit <- cause:
 	default:
 	}
 }
 
-// Wake ends the errand: somebody asks for the cliente.
-func (e *errand) Wake() { e.Stop(ownership.ErrReleased) }
+// Wake ends the session, because a request needs a real one.
+func (s *deliveryOnlySession) Wake() { s.Stop(ownership.ErrReleased) }
 
-// Snapshot says that the cliente's next owner is to be asked.
-func (e *errand) Snapshot() account.Snapshot {
+// Snapshot reports the session as ending, so that callers retry with the account's next owner.
+func (s *deliveryOnlySession) Snapshot() account.Snapshot {
 	return account.Snapshot{State: account.NotInitialized, Ending: true}
 }
 
-func (e *errand) Changed() <-chan struct{} { return e.ended.Done() }
+func (s *deliveryOnlySession) Changed() <-chan struct{} { return s.done.Done() }
 
-// Do carries out nothing: the cliente's next owner is to be asked.
-func (e *errand) Do(context.Context, account.Command) error { return ownership.ErrReleased }
+// Do rejects every command, so that the caller retries with the account's next owner.
+func (s *deliveryOnlySession) Do(context.Context, account.Command) error {
+	return ownership.ErrReleased
+}
 
-func (e *errand) Written(context.Context) {}
-func (e *errand) Answered(string)         {}
+func (s *deliveryOnlySession) Written(context.Context) {}
+func (s *deliveryOnlySession) Answered(string)         {}
 
-// Paired says that the errand is none of those clientes that end when nobody asks for them, and that a node has few of.
-func (e *errand) Paired() bool { return true }
+// Paired returns true, so the idle timeout and the cap on unpaired accounts don't apply.
+func (s *deliveryOnlySession) Paired() bool { return true }
 
-// Unpaired returns false: an errand links nothing.
-func (e *errand) Unpaired() bool { return false }
-func (e *errand) Halted() bool   { return false }
+// Unpaired returns false, because the session never starts a pairing.
+func (s *deliveryOnlySession) Unpaired() bool { return false }
+func (s *deliveryOnlySession) Halted() bool   { return false }
 
-// HasOwnWay returns false: an errand doesn't connect to WhatsApp.
-func (e *errand) HasOwnWay() bool { return false }
+// HasOwnWay returns false, because the session doesn't connect to WhatsApp.
+func (s *deliveryOnlySession) HasOwnWay() bool { return false }
 
-// Linking is always false: there is no connection.
-func (e *errand) Linking() bool { return false }
+// Linking returns false, because there is no connection.
+func (s *deliveryOnlySession) Linking() bool { return false }
 
-// AfterDone calls f on a new goroutine once the errand has ended.
-func (e *errand) AfterDone(f func()) { context.AfterFunc(e.ended, f) }
+// AfterDone calls f on a new goroutine once the session has ended.
+func (s *deliveryOnlySession) AfterDone(f func()) { context.AfterFunc(s.done, f) }
 
-// Err returns why the errand ended.
-func (e *errand) Err() error {
-	if e.ended.Err() == nil {
+// Err returns why the session ended, or nil while it runs.
+func (s *deliveryOnlySession) Err() error {
+	if s.done.Err() == nil {
 		return nil
 	}
-	return e.err
+	return s.err
 }
 
-// errands are the clientes that this node takes for the sake of what is left to be delivered.
-type errands struct {
-	mu  sync.Mutex // guards due
-	due map[ownership.Cliente]struct{}
+// deliveryOnlySet holds the accounts that this node acquires only to deliver their remaining events.
+type deliveryOnlySet struct {
+	mu      sync.Mutex // guards pending
+	pending map[ownership.Cliente]struct{}
 }
 
-// add has the next session of a cliente be an errand.
-func (e *errands) add(c ownership.Cliente) {
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	if e.due == nil {
-		e.due = make(map[ownership.Cliente]struct{})
+// add makes the account's next session a deliveryOnlySession.
+func (s *deliveryOnlySet) add(c ownership.Cliente) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.pending == nil {
+		s.pending = make(map[ownership.Cliente]struct{})
 	}
-	e.due[c] = struct{}{}
+	s.pending[c] = struct{}{}
 }
 
-// take says whether the session of a cliente that begins now is an errand.
-func (e *errands) take(c ownership.Cliente) bool {
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	_, ok := e.due[c]
-	delete(e.due, c)
+// take removes the account from the set and reports whether it was present.
+func (s *deliveryOnlySet) take(c ownership.Cliente) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	_, ok := s.pending[c]
+	delete(s.pending, c)
 	return ok
 }

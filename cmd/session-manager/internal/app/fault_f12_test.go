@@ -23,31 +23,32 @@ import (
 	"session-manager/node/store"
 )
 
-// trips is a proxy to a database that counts round trips: how often something was asked after an answer.
-type trips struct {
+// roundTripProxy is a database proxy that counts round trips. A round trip starts with the first request after a
+// response.
+type roundTripProxy struct {
 	listener net.Listener
-	to       string
-	work     sync.WaitGroup
+	target   string
+	wg       sync.WaitGroup
 
-	mu    sync.Mutex // guards what follows
-	conns []net.Conn
-	asked []string // what each trip asked for, as far as it can be read
+	mu       sync.Mutex // guards the fields below
+	conns    []net.Conn
+	requests []string // the printable part of each round trip's first request
 }
 
-func newTrips(t *testing.T, to string) *trips {
+func newRoundTripProxy(t *testing.T, target string) *roundTripProxy {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
-	p := &trips{listener: l, to: to}
-	p.work.Go(func() {
+	p := &roundTripProxy{listener: l, target: target}
+	p.wg.Go(func() {
 		for {
 			c, err := l.Accept()
 			if err != nil {
 				return
 			}
-			p.work.Go(func() { p.serve(c) })
+			p.wg.Go(func() { p.serve(c) })
 		}
 	})
 	t.Cleanup(func() {
@@ -57,14 +58,14 @@ func newTrips(t *testing.T, to string) *trips {
 			_ = c.Close()
 		}
 		p.mu.Unlock()
-		p.work.Wait()
+		p.wg.Wait()
 	})
 	return p
 }
 
-func (p *trips) serve(c net.Conn) {
+func (p *roundTripProxy) serve(c net.Conn) {
 	defer c.Close()
-	server, err := net.Dial("tcp", p.to)
+	server, err := net.Dial("tcp", p.target)
 	if err != nil {
 		return
 	}
@@ -72,18 +73,18 @@ func (p *trips) serve(c net.Conn) {
 	p.mu.Lock()
 	p.conns = append(p.conns, c, server)
 	p.mu.Unlock()
-	var answered sync.Mutex
-	fresh := true // nothing was asked since the last answer
-	p.work.Go(func() {
+	var idleMu sync.Mutex
+	idle := true // no request since the last response
+	p.wg.Go(func() {
 		defer c.Close()
 		for buffer := make([]byte, 64<<10); ; {
 			n, err := server.Read(buffer)
 			if err != nil {
 				return
 			}
-			answered.Lock()
-			fresh = true
-			answered.Unlock()
+			idleMu.Lock()
+			idle = true
+			idleMu.Unlock()
 			if _, err := c.Write(buffer[:n]); err != nil {
 				return
 			}
@@ -94,13 +95,13 @@ func (p *trips) serve(c net.Conn) {
 		if err != nil {
 			return
 		}
-		answered.Lock()
-		first := fresh
-		fresh = false
-		answered.Unlock()
+		idleMu.Lock()
+		first := idle
+		idle = false
+		idleMu.Unlock()
 		if first {
 			p.mu.Lock()
-			p.asked = append(p.asked, text(buffer[:n]))
+			p.requests = append(p.requests, printable(buffer[:n]))
 			p.mu.Unlock()
 		}
 		if _, err := io.Copy(server, bytes.NewReader(buffer[:n])); err != nil {
@@ -109,8 +110,8 @@ func (p *trips) serve(c net.Conn) {
 	}
 }
 
-// text is what can be read of a request.
-func text(request []byte) string {
+// printable returns the readable start of a request.
+func printable(request []byte) string {
 	return strings.Join(strings.Fields(strings.Map(func(r rune) rune {
 		if r < ' ' || r > '~' {
 			return ' '
@@ -119,20 +120,20 @@ func text(request []byte) string {
 	}, string(request[:min(len(request), 300)]))), " ")
 }
 
-func (p *trips) since(n int) []string {
+func (p *roundTripProxy) since(n int) []string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return append([]string(nil), p.asked[n:]...)
+	return append([]string(nil), p.requests[n:]...)
 }
 
-// Round trips in all, of which some may be under way at once.
+// These limits count all round trips, including concurrent ones.
 const (
-	mostToReady     = 4
-	mostOfFirstSend = 5 // the LID, the ratchets with all else, the send; its acknowledgement is booked meanwhile
+	maxTripsToReady     = 4
+	maxTripsOfFirstSend = 5 // the LID, the ratchets and related state, and the send; the acknowledgment is recorded concurrently
 )
 
-// Where the database is far away a session is READY, and its first message out, after a few round trips.
-func TestFaultF12FirstSend(t *testing.T) {
+// Few round trips keep a session's start and first message fast when the database is far away.
+func TestStartAndFirstSendNeedFewRoundTrips(t *testing.T) {
 	ctx, cancel := context.WithTimeout(context.Background(), 60*time.Second)
 	defer cancel()
 	server, err := postgres.Start(ctx, postgres.Options{})
@@ -144,9 +145,9 @@ func TestFaultF12FirstSend(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p := newTrips(t, address.Host)
+	p := newRoundTripProxy(t, address.Host)
 	address.Host = p.listener.Addr().String()
-	quiet := slog.New(slog.DiscardHandler)
+	discard := slog.New(slog.DiscardHandler)
 	emu, err := emulator.New(emulator.Options{RootKeySeed: []byte("trips"), FewPrekeys: true})
 	if err == nil {
 		err = emu.Start("127.0.0.1:0")
@@ -157,7 +158,7 @@ func TestFaultF12FirstSend(t *testing.T) {
 	t.Cleanup(func() { _ = emu.Close() })
 	key := emu.RootKey()
 	engine, err := session.NewEngine(session.Config{
-		Endpoint: emu.About().Endpoint, RootKey: key[:], Timing: ownership.DefaultTiming(), Log: quiet,
+		Endpoint: emu.About().Endpoint, RootKey: key[:], Timing: ownership.DefaultTiming(), Log: discard,
 		Registerer: prometheus.NewRegistry()})
 	if err != nil {
 		t.Fatal(err)
@@ -170,7 +171,7 @@ func TestFaultF12FirstSend(t *testing.T) {
 	}
 	revision := int64(0)
 	start := func() (*session.Session, func()) {
-		s, err := store.Open(ctx, store.Config{URL: address.String(), Process: ownership.Process{Node: "n", Incarnation: "i"}, Log: quiet})
+		s, err := store.Open(ctx, store.Config{URL: address.String(), Process: ownership.Process{Node: "n", Incarnation: "i"}, Log: discard})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -180,24 +181,24 @@ func TestFaultF12FirstSend(t *testing.T) {
 			t.Fatal(err)
 		}
 		hold := ownership.NewHold(context.Background(), 51, token, ownership.NewLease(1, time.Now(), time.Hour, time.Second))
-		one := engine.Start(hold, sessionStore(s.Account(hold, nil)))
-		return one, func() {
-			one.Stop(ownership.ErrReleased)
-			<-one.Done()
+		sess := engine.Start(hold, sessionStore(s.Account(hold, nil)))
+		return sess, func() {
+			sess.Stop(ownership.ErrReleased)
+			<-sess.Done()
 			hold.End(ownership.ErrReleased)
 			_ = s.Close()
 		}
 	}
-	await := func(s *session.Session, state account.State) account.Snapshot {
+	waitForState := func(s *session.Session, state account.State) account.Snapshot {
 		for {
 			changed := s.Changed()
-			if now := s.Snapshot(); now.State == state {
-				return now
+			if snapshot := s.Snapshot(); snapshot.State == state {
+				return snapshot
 			}
 			select {
 			case <-changed:
 			case <-ctx.Done():
-				t.Fatalf("waited for %s in vain: %+v", state, s.Snapshot())
+				t.Fatalf("timed out waiting for %s: %+v", state, s.Snapshot())
 			}
 		}
 	}
@@ -208,23 +209,23 @@ func TestFaultF12FirstSend(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	first, end := start()
-	if _, err := emu.Scan(ctx, "5491100000001", await(first, account.QRRequired).QR); err != nil {
+	first, stop := start()
+	if _, err := emu.Scan(ctx, "5491100000001", waitForState(first, account.QRRequired).QR); err != nil {
 		t.Fatal(err)
 	}
-	await(first, account.Ready)
+	waitForState(first, account.Ready)
 	send(first, "one")
-	end()
+	stop()
 
-	again, end := start()
-	defer end()
+	second, stop := start()
+	defer stop()
 	ready := len(p.since(0))
-	await(again, account.Ready)
-	begun := len(p.since(0))
-	send(again, "two")
-	asked := p.since(begun)
-	if begun-ready > mostToReady || len(asked) > mostOfFirstSend {
-		t.Errorf("%d round trips to READY and %d of the first send, want %d and %d at most:\n%s",
-			begun-ready, len(asked), mostToReady, mostOfFirstSend, strings.Join(p.since(ready), "\n"))
+	waitForState(second, account.Ready)
+	beforeSend := len(p.since(0))
+	send(second, "two")
+	requests := p.since(beforeSend)
+	if beforeSend-ready > maxTripsToReady || len(requests) > maxTripsOfFirstSend {
+		t.Errorf("got %d round trips to READY and %d for the first send, want at most %d and %d:\n%s",
+			beforeSend-ready, len(requests), maxTripsToReady, maxTripsOfFirstSend, strings.Join(p.since(ready), "\n"))
 	}
 }

@@ -10,58 +10,58 @@ import (
 	"session-manager/node/session"
 )
 
-// File returns the file of a message. Any node fetches it from WhatsApp, through the account's proxy. Its errors are those of session.Fetch
-// and of the store.
+// File returns a message's media file. Any node can download it from WhatsApp, through the account's proxy. Errors come
+// from session.Fetch or the store.
 func (b *backend) File(ctx context.Context, c ownership.Cliente, of account.FileOf) (*account.Received, error) {
-	a, f, err := b.record(ctx, c, of)
+	a, f, err := b.fileRecord(ctx, c, of)
 	if err != nil {
 		return nil, err
 	}
-	set, err := a.store.Settings.Settings(ctx, c)
+	settings, err := a.store.Settings.Settings(ctx, c)
 	if err != nil {
 		return nil, err
 	}
-	file, err := a.engine.Fetch(ctx, c, set, f.Message)
+	file, err := a.engine.Fetch(ctx, c, settings, f.Message)
 	if gone, ok := errors.AsType[*account.GoneError](err); ok {
 		return nil, &account.GoneError{Ask: account.Reupload{MessageID: f.MessageID, Sender: f.Sender, Path: gone.Ask.Path}}
 	}
 	return file, err
 }
 
-// Thumbnail returns the small picture that came with the file of a message, or account.ErrNoFile.
+// Thumbnail returns the preview image of a message's media file, or account.ErrNoFile.
 func (b *backend) Thumbnail(ctx context.Context, c ownership.Cliente, of account.FileOf) (*account.Received, error) {
-	_, f, err := b.record(ctx, c, of)
+	_, f, err := b.fileRecord(ctx, c, of)
 	if err != nil {
 		return nil, err
 	}
 	return session.Thumbnail(f.Message)
 }
 
-// Describe returns what a message says of its file.
+// Describe returns the metadata of a message's media file.
 func (b *backend) Describe(ctx context.Context, c ownership.Cliente, of account.FileOf) (*account.Received, error) {
-	_, f, err := b.record(ctx, c, of)
+	_, f, err := b.fileRecord(ctx, c, of)
 	if err != nil {
 		return nil, err
 	}
 	return session.Describe(f.Message)
 }
 
-// FileOf returns the message whose file a media ID means, or account.ErrNoFile.
+// FileOf returns the message that a media ID refers to, or account.ErrNoFile.
 func (b *backend) FileOf(ctx context.Context, id cloudapi.MediaID) (account.FileOf, error) {
-	a := b.assembly.Load()
+	a := b.app.Load()
 	if a == nil {
 		return account.FileOf{}, errStarting
 	}
 	return a.store.Events.FileOf(ctx, id)
 }
 
-// Drop deletes what this node has cached of a file and, where it is an upload, its keys.
+// Drop removes a file from this node's cache. For an upload, it also deletes the keys.
 func (b *backend) Drop(ctx context.Context, id cloudapi.MediaID) error {
 	of, err := b.FileOf(ctx, id)
 	if err != nil {
 		return err
 	}
-	a, f, err := b.record(ctx, id.Cliente, of)
+	a, f, err := b.fileRecord(ctx, id.Cliente, of)
 	if err != nil {
 		return err
 	}
@@ -72,9 +72,10 @@ func (b *backend) Drop(ctx context.Context, id cloudapi.MediaID) error {
 	return nil
 }
 
-// record returns where the file of a message is. Messages from before files had records are in the event log.
-func (b *backend) record(ctx context.Context, c ownership.Cliente, of account.FileOf) (*assembly, account.FileRecord, error) {
-	a := b.assembly.Load()
+// fileRecord returns the record that locates a message's media file. Messages that predate file records are looked up
+// in the event log.
+func (b *backend) fileRecord(ctx context.Context, c ownership.Cliente, of account.FileOf) (*app, account.FileRecord, error) {
+	a := b.app.Load()
 	if a == nil {
 		return nil, account.FileRecord{}, errStarting
 	}

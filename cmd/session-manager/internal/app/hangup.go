@@ -6,29 +6,30 @@ import (
 	"session-manager/router/peer"
 )
 
-// hangups reads the cluster's secrets again and has WhatsApp Web's version looked up, each time that it is asked to, until ctx ends. API
-// keys and certificates need nobody to ask: they are looked at every two seconds anyway.
-func (a *assembly) hangups(ctx context.Context) {
+// handleReloads rereads the cluster secrets and triggers a check of the WhatsApp Web version on each reload request,
+// until ctx is done. API keys and certificates need no request, because their files are polled every two seconds.
+func (a *app) handleReloads(ctx context.Context) {
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case <-a.o.Hangup:
+		case <-a.opts.Hangup:
 		}
-		a.o.Log.Info("asked to read files again: cluster secrets now, API keys and certificates within seconds, passwords at the next login")
+		a.opts.Log.Info("reloading: cluster secrets now, API keys and certificates within seconds, passwords at the next login")
 		a.engine.CheckVersion()
-		if a.o.ReadSecrets == nil || a.secrets.Agreed || a.lone != nil {
+		if a.opts.ReadSecrets == nil || a.secrets.Agreed || a.localEtcd != nil {
 			continue
 		}
-		if err := a.changeSecrets(ctx); err != nil {
-			a.o.Log.Error("the cluster secret was not read again, the former one stays", "err", err)
+		if err := a.reloadSecrets(ctx); err != nil {
+			a.opts.Log.Error("reloading the cluster secret failed; keeping the previous one", "err", err)
 		}
 	}
 }
 
-// changeSecrets takes what stands in the files now, where the cluster knows it or this node knew it already.
-func (a *assembly) changeSecrets(ctx context.Context) error {
-	keys, err := a.o.ReadSecrets()
+// reloadSecrets switches to the secrets that the files contain now, provided that the cluster or this node already
+// knows one of them.
+func (a *app) reloadSecrets(ctx context.Context) error {
+	keys, err := a.opts.ReadSecrets()
 	if err != nil {
 		return err
 	}
@@ -39,12 +40,12 @@ func (a *assembly) changeSecrets(ctx context.Context) error {
 	if err := a.gossip.Use(next.Keys); err != nil {
 		return err
 	}
-	a.proof.Use(next)
+	a.peerAuth.Use(next)
 	a.secrets = next
 	fingerprints := make([]string, len(keys))
 	for i, key := range keys {
 		fingerprints[i] = peer.Fingerprint(key)
 	}
-	a.o.Log.Info("cluster secrets were read again", "fingerprints", fingerprints)
+	a.opts.Log.Info("reloaded cluster secrets", "fingerprints", fingerprints)
 	return nil
 }

@@ -6,29 +6,30 @@ import (
 )
 
 const (
-	// lastRequests is how long requests under way have at least, after a drain that took all its time.
-	lastRequests = 5 * time.Second
-	// hardEnd is how long after DrainTimeout an ending node is given up: longer than lastRequests and the closing of all parts.
-	hardEnd = 10 * time.Second
+	// minRequestGrace is the time that in-flight requests get even if the drain used up its timeout.
+	minRequestGrace = 5 * time.Second
+	// forceExitDelay is how long after DrainTimeout the process is forced to exit. It exceeds minRequestGrace plus the
+	// time to close all components.
+	forceExitDelay = 10 * time.Second
 )
 
-// endHard ends the process when it is still there hardEnd after a drain should have been over, whatever
-// it waits for: who stops a node has a limit too, and kills it without a word. The returned function
-// calls this off.
-func (o Options) endHard(running context.Context) (stop func()) {
-	over := make(chan struct{})
+// forceExit makes the process exit if it is still alive DrainTimeout plus forceExitDelay after running is canceled.
+// Otherwise the supervisor would kill it at its own timeout, with no explanation in the log. The returned function
+// cancels the forced exit.
+func (o Options) forceExit(running context.Context) (stop func()) {
+	canceled := make(chan struct{})
 	unwatch := context.AfterFunc(running, func() {
-		limit := time.NewTimer(o.DrainTimeout + hardEnd)
-		defer limit.Stop()
+		timer := time.NewTimer(o.DrainTimeout + forceExitDelay)
+		defer timer.Stop()
 		select {
-		case <-over:
-		case <-limit.C:
-			o.Log.Error("this node does not end: it is given up, and its sessions with it", "after", o.DrainTimeout+hardEnd)
+		case <-canceled:
+		case <-timer.C:
+			o.Log.Error("shutdown timed out; forcing exit", "after", o.DrainTimeout+forceExitDelay)
 			o.Exit(ExitStuck)
 		}
 	})
 	return func() {
 		unwatch()
-		close(over)
+		close(canceled)
 	}
 }

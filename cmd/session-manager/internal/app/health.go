@@ -16,41 +16,41 @@ import (
 )
 
 const (
-	// unhealthyAfter is how many looks in a row must fail: one may fall into a failover.
+	// unhealthyAfter is the number of consecutive checks that must fail. A single failure may be due to a failover.
 	unhealthyAfter = 2
 )
 
-// What /readyz says without a key; the cause in full is on /cluster and in the log.
+// /readyz shows these messages without authentication. /cluster and the log have the full cause.
 var (
 	errNoWrites = errors.New("the credential store takes no writes, so that no message can be sent: " +
 		"/cluster and the log say why; this goes on by itself")
 	errStoreLogin = errors.New("the credential store refuses this node's login: check the password " +
 		"(--store, --store-password-file, which is read again at each try), and that the role may log in")
-	errEtcdTakesNo = errors.New("etcd refuses this node's writes: what runs goes on, " +
+	errEtcdRejectsClaims = errors.New("etcd refuses this node's writes: what runs goes on, " +
 		"and nothing is taken over; /cluster and the log say what to do")
-	errStoreTakesNo = errors.New("no cliente could be taken a moment ago, as the credential store did not do its part; " +
+	errStoreRejectsClaims = errors.New("no cliente could be taken a moment ago, as the credential store did not do its part; " +
 		"/cluster and the log say why")
 )
 
-// health knows whether the store takes writes, which is what every send needs, whoever sends.
+// health tracks whether the store accepts writes, which every send requires.
 type health struct {
 	store interface {
 		Room(ctx context.Context) error
 	}
 	log      *slog.Logger
-	tried    func(begun time.Time, err error) // called with the outcome of each check; may be nil
-	state    liveness.Reason                  // why it does not
-	outdated func() error                     // returns what to do if WhatsApp refuses this node's version, or nil; set later
+	onCheck  func(start time.Time, err error) // called with the outcome of each check; may be nil
+	state    liveness.Reason                  // why the store isn't writable
+	outdated func() error                     // returns advice if WhatsApp rejects this node's version; may be nil
 }
 
-func (h *health) version() error {
+func (h *health) versionError() error {
 	if h.outdated == nil {
 		return nil
 	}
 	return h.outdated()
 }
 
-// Run looks until ctx ends.
+// Run checks the store periodically until ctx is done.
 func (h *health) Run(ctx context.Context) {
 	timer := time.NewTimer(tick.Second().Within(liveness.CheckInterval))
 	defer timer.Stop()
@@ -61,10 +61,10 @@ func (h *health) Run(ctx context.Context) {
 			return
 		case <-timer.C:
 		}
-		begun := time.Now()
-		err := h.look(ctx)
-		if ctx.Err() == nil && h.tried != nil {
-			h.tried(begun, err)
+		start := time.Now()
+		err := h.check(ctx)
+		if ctx.Err() == nil && h.onCheck != nil {
+			h.onCheck(start, err)
 		}
 		switch {
 		case ctx.Err() != nil:
@@ -72,7 +72,7 @@ func (h *health) Run(ctx context.Context) {
 		case err == nil:
 			failures = 0
 			if h.state.Set(nil) {
-				h.log.Info("the credential store takes writes again")
+				h.log.Info("the credential store accepts writes again")
 			}
 			timer.Reset(tick.Second().Within(liveness.CheckInterval))
 			continue
@@ -80,14 +80,14 @@ func (h *health) Run(ctx context.Context) {
 		if failures++; failures >= unhealthyAfter {
 			first := h.state.Get() == nil
 			if h.state.Set(err); first {
-				h.log.Error("the credential store takes no writes, so that no message can be sent; this goes on by itself when it does", "err", err)
+				h.log.Error("the credential store rejects writes; sending is unavailable until it recovers", "err", err)
 			}
 		}
 		timer.Reset(liveness.CheckRetryInterval)
 	}
 }
 
-func (h *health) look(ctx context.Context) error {
+func (h *health) check(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, liveness.CheckTimeout)
 	defer cancel()
 	err := h.store.Room(ctx)
@@ -98,7 +98,7 @@ func (h *health) look(ctx context.Context) error {
 	return err
 }
 
-// Ready returns why the store takes no writes, or nil.
+// Ready returns nil if the store accepts writes, and otherwise the reason.
 func (h *health) Ready() error {
 	switch err := h.state.Get(); {
 	case err == nil:
@@ -109,8 +109,8 @@ func (h *health) Ready() error {
 	return errNoWrites
 }
 
-// watch adds the gauge.
-func (h *health) watch(r prometheus.Registerer) {
+// registerMetrics registers the gauge for the store's state.
+func (h *health) registerMetrics(r prometheus.Registerer) {
 	r.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "session_manager_store_writable", Help: "1 while the credential store takes writes, as this node sees it.",
 	}, func() float64 {
@@ -121,11 +121,11 @@ func (h *health) watch(r prometheus.Registerer) {
 	}))
 }
 
-// troubles returns what keeps this node from doing all that it should, in full.
-func (a *assembly) troubles() []string {
+// troubles returns the full description of each problem that impairs this node.
+func (a *app) troubles() []string {
 	all := []string{}
 	if lacks, why := a.leaser.Lacks(); lacks != nil {
-		all = append(all, fmt.Sprintf("%s: %s (%s)", a.o.Name, lacks, why))
+		all = append(all, fmt.Sprintf("%s: %s (%s)", a.opts.Name, lacks, why))
 	}
 	for _, t := range []struct {
 		what string
@@ -133,7 +133,7 @@ func (a *assembly) troubles() []string {
 	}{
 		{"credential store", a.health.state.Get()}, {"taking clientes", a.keeper.Setback()},
 		{"etcd", a.leaser.Doubted()}, {"taking clientes", a.leaser.Barred()},
-		{"this node", a.reason.Get()}, {"WhatsApp", a.health.version()},
+		{"this node", a.reason.Get()}, {"WhatsApp", a.health.versionError()},
 	} {
 		if t.err != nil {
 			all = append(all, t.what+": "+t.err.Error())
@@ -142,17 +142,17 @@ func (a *assembly) troubles() []string {
 	return all
 }
 
-// Note returns what a probe is told of a node that is ready, or "".
+// Note returns a warning for the probe response of a node that is ready but impaired, or "".
 func (b *backend) Note() string {
-	a := b.assembly.Load()
+	a := b.app.Load()
 	if a == nil {
 		return ""
 	}
 	if err := a.keeper.Setback(); err != nil {
 		if claims.Culprit(err) == "etcd" {
-			return errEtcdTakesNo.Error()
+			return errEtcdRejectsClaims.Error()
 		}
-		return errStoreTakesNo.Error()
+		return errStoreRejectsClaims.Error()
 	}
 	if err := a.leaser.Doubted(); err != nil && a.keeper.Riding() {
 		return "etcd does not vouch for this node: its sessions ride on the credential store's word, " +
@@ -164,7 +164,7 @@ func (b *backend) Note() string {
 	if lacks, _ := a.leaser.Lacks(); lacks != nil {
 		return lacks.Error()
 	}
-	if err := a.health.version(); err != nil {
+	if err := a.health.versionError(); err != nil {
 		return err.Error()
 	}
 	return ""

@@ -10,37 +10,39 @@ import (
 	"session-manager/node/ownership"
 )
 
-// ownEtcd begins a new generation of the cluster if a node without --etcd has lost its keys: its directory was lost, as when
-// a container is recreated, or is an old copy. With an etcd, rule 1 leaves that to an operator, because other nodes may still
-// use the one that was there. Here no other node can, so it is enough that none uses the store.
-type ownEtcd struct {
+// localRecovery starts a new generation of the cluster when a node without --etcd finds that its data directory was
+// lost, as when a container is recreated, or is an old copy. With an etcd server, rule 1 leaves that decision to an
+// operator, because other nodes may still use the previous etcd. No other node can use a local etcd, so it is enough
+// that none uses the store.
+type localRecovery struct {
 	others        func(ctx context.Context) ([]string, error) // names of other nodes that use the store
 	newGeneration func(ctx context.Context) error
-	wait          time.Duration // for which there must have been none
-	alone         time.Time     // since when there has been none; zero if unknown
+	wait          time.Duration // how long the store must have had no other users
+	aloneSince    time.Time     // since when it has had none; zero if unknown
 }
 
-// replace handles an error of rule 1. It returns nil once there is a new generation, and until then why not.
-func (e *ownEtcd) replace(ctx context.Context, refused error) error {
-	if !errors.Is(refused, ownership.ErrWiped) && !errors.Is(refused, ownership.ErrRestored) {
-		return refused
+// tryNewGeneration handles a violation of rule 1. It returns nil once it has started a new generation, and until then
+// the reason why it can't.
+func (r *localRecovery) tryNewGeneration(ctx context.Context, bindErr error) error {
+	if !errors.Is(bindErr, ownership.ErrWiped) && !errors.Is(bindErr, ownership.ErrRestored) {
+		return bindErr
 	}
-	others, err := e.others(ctx)
+	others, err := r.others(ctx)
 	if err != nil || len(others) > 0 {
-		e.alone = time.Time{}
-	} else if e.alone.IsZero() {
-		e.alone = time.Now()
+		r.aloneSince = time.Time{}
+	} else if r.aloneSince.IsZero() {
+		r.aloneSince = time.Now()
 	}
 	switch {
 	case err != nil:
 		return fmt.Errorf("see who uses the credential store: %w", err)
 	case len(others) > 0:
 		return fmt.Errorf("%s uses this credential store, and this node has no --etcd, so that they can't agree on owners: "+
-			"give all nodes of a store the same --etcd, or stop the other one (%w)", strings.Join(others, ", "), refused)
-	case time.Since(e.alone) <= e.wait:
+			"give all nodes of a store the same --etcd, or stop the other one (%w)", strings.Join(others, ", "), bindErr)
+	case time.Since(r.aloneSince) <= r.wait:
 		return fmt.Errorf("the data directory was lost or is an old copy: this node goes on when no other has used the credential store for %v",
-			e.wait)
+			r.wait)
 	}
-	e.alone = time.Time{}
-	return e.newGeneration(ctx)
+	r.aloneSince = time.Time{}
+	return r.newGeneration(ctx)
 }

@@ -10,24 +10,24 @@ import (
 	"session-manager/node/ownership"
 )
 
-// A node without --etcd that has lost its keys begins a new generation by itself, but only when no other node has used the store for the
-// whole wait: an interruption, or a store that doesn't answer, starts it anew.
-func TestFaultF22LostDataDirectory(t *testing.T) {
+// The node starts a new generation only after no other node has used the store for the whole wait. Another node or a
+// store error restarts the wait.
+func TestLostDataDirectoryStartsNewGenerationWhenAlone(t *testing.T) {
 	const wait = 8 * time.Second
-	away := errors.New("away")
+	errUnavailable := errors.New("away")
 	for name, c := range map[string]struct {
-		refused error
+		bindErr error
 		others  func(second int) ([]string, error)
-		at      int // second of the new generation; -1: never
+		at      int // second at which the new generation starts; -1 for never
 	}{
-		"nobody else":                {ownership.ErrWiped, func(int) ([]string, error) { return nil, nil }, 9},
+		"no other node":              {ownership.ErrWiped, func(int) ([]string, error) { return nil, nil }, 9},
 		"an old copy":                {ownership.ErrRestored, func(int) ([]string, error) { return nil, nil }, 9},
 		"another node":               {ownership.ErrWiped, func(int) ([]string, error) { return []string{"n2"}, nil }, -1},
 		"another store's etcd":       {ownership.ErrOtherStore, func(int) ([]string, error) { return nil, nil }, -1},
 		"another node, which leaves": {ownership.ErrWiped, func(s int) ([]string, error) { return []string{"n2"}[min(s/5, 1):], nil }, 14},
-		"the store was away": {ownership.ErrWiped, func(s int) ([]string, error) {
+		"store briefly unavailable": {ownership.ErrWiped, func(s int) ([]string, error) {
 			if s == 7 {
-				return nil, away
+				return nil, errUnavailable
 			}
 			return nil, nil
 		}, 17},
@@ -35,16 +35,16 @@ func TestFaultF22LostDataDirectory(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
 				at, second := -1, 0
-				e := ownEtcd{wait: wait, others: func(context.Context) ([]string, error) { return c.others(second) },
+				e := localRecovery{wait: wait, others: func(context.Context) ([]string, error) { return c.others(second) },
 					newGeneration: func(context.Context) error { at = second; return nil }}
 				for ; at < 0 && second < 60; second++ {
-					if err := e.replace(t.Context(), c.refused); (err == nil) != (at >= 0) {
+					if err := e.tryNewGeneration(t.Context(), c.bindErr); (err == nil) != (at >= 0) {
 						t.Fatalf("after %d s: %v", second, err)
 					}
 					time.Sleep(time.Second)
 				}
 				if at != c.at {
-					t.Errorf("a new generation after %d s, want %d", at, c.at)
+					t.Errorf("got a new generation after %d s, want %d", at, c.at)
 				}
 			})
 		})

@@ -7,6 +7,6 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	// whatsmeow's reader blocks for good when its client is disconnected while a frame has been read and not yet taken.
+	// whatsmeow's reader blocks forever if its client disconnects between reading a frame and handing it over.
 	goleak.VerifyTestMain(m, goleak.IgnoreAnyFunction("go.mau.fi/whatsmeow/socket.(*FrameSocket).frameComplete"))
 }

@@ -6,8 +6,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// watch adds gauges of what every node has from its start on: whether it is ready, and how full its disks are.
-func (b *backend) watch(r prometheus.Registerer, data, media string) {
+// registerMetrics registers the gauges that are available from startup on: readiness and free disk space.
+func (b *backend) registerMetrics(r prometheus.Registerer, data, media string) {
 	r.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "session_manager_ready", Help: "1 while /readyz answers 200.",
 	}, func() float64 {

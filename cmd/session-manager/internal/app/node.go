@@ -25,23 +25,23 @@ import (
 	"session-manager/router/peer"
 )
 
-// Run is one node's life: it serves until ctx ends, then drains, and returns nil. An error
-// means that the node could not start as configured, or that a listener failed.
+// Run runs a node until ctx is done, then drains it and returns nil. It returns an error if the node can't start as
+// configured or a listener fails.
 //
-// etcd or the store out of reach at start is no error: the node listens, says on /readyz and
-// in the log what it waits for, and goes on when it is there.
+// It is not an error if etcd or the store is unreachable at startup. The node listens, reports on /readyz and in the
+// log what it is waiting for, and continues once that is available.
 func Run(ctx context.Context, o Options) (err error) {
 	defer func() {
 		if ctx.Err() != nil && errors.Is(err, context.Canceled) {
-			err = nil // stopped before it had started
+			err = nil // stopped during startup
 		}
 	}()
-	// 1. What is this node's alone: its directory, its name, its addresses.
+	//  1. Claim the local resources: the data directory, an incarnation and the ports.
 	if err := o.complete(); err != nil {
 		return err
 	}
 	var data *dataDir
-	err = o.insist(ctx, func() (err error) {
+	err = o.retryStartup(ctx, func() (err error) {
 		if data, err = openDataDir(o.Data); err != nil {
 			err = dataError(o.Data, err)
 		}
@@ -55,27 +55,27 @@ func Run(ctx context.Context, o Options) (err error) {
 	if err := data.Remember(process.Incarnation); err != nil {
 		return dataError(o.Data, err)
 	}
-	moment := spool.New(o.Media.Dir, o.Media.Space)
+	mediaSpool := spool.New(o.Media.Dir, o.Media.Space)
 	if len(o.Etcd.Endpoints) == 0 {
-		if err := o.insist(ctx, data.room); err != nil {
+		if err := o.retryStartup(ctx, data.checkFreeSpace); err != nil {
 			return err
 		}
 	}
-	report, err := o.reportCrash(process)
+	report, err := o.enableCrashReport(process)
 	if err != nil {
 		return err
 	}
 	registry := prometheus.NewRegistry()
-	files := divide(openFiles(), o)
-	files.warn(o.Log)
-	ports, err := listen(ctx, o, files, listener.NewMetrics(registry))
+	fds := newFDBudget(openFileLimit(), o)
+	fds.warnIfLow(o.Log)
+	ports, err := listen(ctx, o, fds, listener.NewMetrics(registry))
 	if err != nil {
 		return err
 	}
 	defer ports.close()
 	var peerAddress, publicAddress string
-	err = o.insist(ctx, func() (err error) {
-		if peerAddress, err = advertised(o.PeerAdvertise, ports.peer); err == nil {
+	err = o.retryStartup(ctx, func() (err error) {
+		if peerAddress, err = advertisedAddress(o.PeerAdvertise, ports.peer); err == nil {
 			publicAddress, err = advertisedPublic(ports.public, peerAddress)
 		}
 		return err
@@ -84,35 +84,35 @@ func Run(ctx context.Context, o Options) (err error) {
 		return err
 	}
 
-	secrets, err := o.secrets(data)
+	secrets, err := o.initialSecrets(data)
 	if err != nil {
 		return dataError(o.Data, err)
 	}
-	proof := &peer.Proof{Node: o.Name, Address: peerAddress}
-	proof.Use(secrets)
+	peerAuth := &peer.Proof{Node: o.Name, Address: peerAddress}
+	peerAuth.Use(secrets)
 
-	// 2. The edge answers from now on, if only that the node is not ready.
+	//  2. Start the router, which reports that the node is not ready yet.
 	registry.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	registry.MustRegister(o.Collectors...)
-	why := &liveness.Reason{}
-	why.Set(errStarting)
-	edge := &backend{node: o.Name, reason: why}
-	edge.watch(registry, data.path, o.Media.Dir)
-	var callers *keys.File
+	reason := &liveness.Reason{}
+	reason.Set(errStarting)
+	b := &backend{node: o.Name, reason: reason}
+	b.registerMetrics(registry, data.path, o.Media.Dir)
+	var apiKeys *keys.File
 	if o.APIKeysFile != "" {
-		if callers, err = keys.Open(o.APIKeysFile); err != nil {
+		if apiKeys, err = keys.Open(o.APIKeysFile); err != nil {
 			return err
 		}
-		callers.Await()
+		apiKeys.Await()
 	}
 	r, err := router.New(router.Config{
-		Node: o.Name, Incarnation: process.Incarnation, Version: o.Version, Operator: edge, Orders: edge,
-		Sessions: edge.Sessions, Stores: edge.Stores, Webhooks: edge.Webhooks, Events: edge.Events, Files: edge,
-		Peers: proof, PeerTLS: o.peerClient(), Keys: callers, Origins: o.origins(), Gate: o.gate(o.PrivateProxies),
+		Node: o.Name, Incarnation: process.Incarnation, Version: o.Version, Operator: b, Orders: b,
+		Sessions: b.Sessions, Stores: b.Stores, Webhooks: b.Webhooks, Events: b.Events, Files: b,
+		Peers: peerAuth, PeerTLS: o.peerClientTLS(), Keys: apiKeys, Origins: o.origins(), Gate: o.addressGuard(o.PrivateProxies),
 		Log: o.Log, AccessLog: o.AccessLog, Registry: registry,
 		Limits: router.Limits{
-			Peer: files.peers, Start: o.Timing.Failover(), Rate: o.RateLimit, Largest: o.Media.Largest, Idle: o.IdleTimeout},
-		Spool:            moment,
+			Peer: fds.peers, Start: o.Timing.Failover(), Rate: o.RateLimit, Largest: o.Media.Largest, Idle: o.IdleTimeout},
+		Spool:            mediaSpool,
 		PublicURL:        o.PublicURL,
 		DefaultCliente:   o.DefaultCliente,
 		MaxReconnections: session.MaxReconnections, Person: session.ParsePerson, Chat: session.ParseChat,
@@ -122,61 +122,61 @@ func Run(ctx context.Context, o Options) (err error) {
 	}
 	running, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
-	defer o.endHard(running)()
+	defer o.forceExit(running)()
 	var servers sync.WaitGroup
 	ports.serve(r, &servers, fail)
 	ports.serveProfiles(running, &servers, o.origins(), o.Log)
 	o.followCertificates(running, &servers, registry)
-	if callers != nil {
-		servers.Go(func() { callers.Follow(running, keysInterval, o.Log) })
+	if apiKeys != nil {
+		servers.Go(func() { apiKeys.Follow(running, keysPollInterval, o.Log) })
 	}
-	o.Log.Info("listening", "page", o.page(publicAddress), "node", o.Name, "listen", ports.public.Addr().String(), "tls", o.TLS != nil,
+	o.Log.Info("listening", "page", o.consoleURL(publicAddress), "node", o.Name, "listen", ports.public.Addr().String(), "tls", o.TLS != nil,
 		"peer", ports.peer.Addr().String(), "peer_tls", o.PeerTLSStep, "version", o.Version)
 	if len(o.Etcd.Endpoints) == 0 && len(data.Past()) == 0 {
-		o.Log.Info("first start with this data directory: keep it over restarts, in a container on a volume", "data", o.Data)
+		o.Log.Info("first start with this data directory; keep it across restarts (in a container, on a volume)", "data", o.Data)
 	}
 	if o.Listening != nil {
 		o.Listening()
 	}
 	if ports.trusted != nil {
-		o.Log.Info("listening for callers who need no API key", "node", o.Name, "listen", ports.trusted.Addr().String())
+		o.Log.Info("listening on the trusted port, without API keys", "node", o.Name, "listen", ports.trusted.Addr().String())
 	}
 
-	judging, endJudge := context.WithCancel(context.Background()) // until nothing runs that could crash
-	defer endJudge()
-	o.keepJudge(judging, &servers, process, report)
+	watcherCtx, stopWatcher := context.WithCancel(context.Background()) // canceled only when no session is left that could crash
+	defer stopWatcher()
+	o.startCrashWatcher(watcherCtx, &servers, process, report)
 
-	// 3. The parts, each as soon as what it needs is there.
-	p := &assembly{
-		o: o, process: process, data: data, spool: moment, files: files, registry: registry, reason: why,
-		forsake: r.Forsake, proof: proof, secrets: secrets}
-	err = p.assemble(running, publicAddress, peerAddress)
-	begun := time.Now()
+	//  3. Build the components, waiting for their dependencies as needed.
+	a := &app{
+		opts: o, process: process, data: data, spool: mediaSpool, fds: fds, registry: registry, reason: reason,
+		disconnect: r.Forsake, peerAuth: peerAuth, secrets: secrets}
+	err = a.assemble(running, publicAddress, peerAddress)
+	start := time.Now()
 	if err == nil {
-		edge.assembly.Store(p)
-		r.Open(p.directory)
-		if callers != nil {
-			servers.Go(func() { callers.Share(running, p.store.Keys, o.Log) })
+		b.app.Store(a)
+		r.Open(a.directory)
+		if apiKeys != nil {
+			servers.Go(func() { apiKeys.Share(running, a.store.Keys, o.Log) })
 		}
-		p.run()
-		p.announce(running, ports.public.Addr().String(), ports.peer.Addr().String())
+		a.startLoops()
+		a.announceReady(running, ports.public.Addr().String(), ports.peer.Addr().String())
 		<-running.Done()
-		begun = time.Now()
-		// 4. The end, planned or not. The peer port closes when nothing of ours runs any more:
-		// to other nodes its end is evidence of just that.
+		start = time.Now()
+		//  4. Shut down. The peer port closes only after all sessions have ended, because other nodes take its closing
+		//     as evidence of that.
 		r.Leave()
-		p.drain()
-		p.stop()
+		a.drain()
+		a.stopLoops()
 	}
-	shutdown, cancel := context.WithTimeout(context.Background(), max(o.DrainTimeout-time.Since(begun), lastRequests))
+	shutdown, cancel := context.WithTimeout(context.Background(), max(o.DrainTimeout-time.Since(start), minRequestGrace))
 	defer cancel()
 	if err := r.Shutdown(shutdown); err != nil {
-		o.Log.Warn("requests were still under way at the end", "err", err)
+		o.Log.Warn("requests were still in flight at shutdown", "err", err)
 	}
-	ports.close() // a Serve that comes after its Shutdown would serve on
-	endJudge()
+	ports.close() // a Serve call that starts after Shutdown would otherwise keep serving
+	stopWatcher()
 	servers.Wait()
-	p.close()
+	a.close()
 	if cause := context.Cause(running); cause != nil && !errors.Is(cause, context.Canceled) {
 		return cause
 	}
@@ -187,25 +187,25 @@ func Run(ctx context.Context, o Options) (err error) {
 	return nil
 }
 
-// page returns the URL of the page that this node has for people.
-func (o Options) page(public string) string {
+// consoleURL returns the URL of this node's web console.
+func (o Options) consoleURL(public string) string {
 	if o.TLS != nil {
 		return "https://" + public + "/"
 	}
 	return "http://" + public + "/"
 }
 
-// keysInterval is how often the API keys are looked at: a revoked key works for so long.
-const keysInterval = 2 * time.Second
+// keysPollInterval is how often the API keys are reloaded, and so how long a revoked key keeps working.
+const keysPollInterval = 2 * time.Second
 
-// announce calls Ready once this node owns a lease and is on its own ring.
-func (a *assembly) announce(ctx context.Context, public, peer string) {
+// announceReady waits until this node holds a lease and sees itself on the ring, and then calls Options.Ready.
+func (a *app) announceReady(ctx context.Context, public, peer string) {
 	for {
 		changed := a.changed.Wait()
-		if a.keeper.Lease() != nil && slices.Contains(a.placement.Takers(), a.o.Name) {
-			at := Addresses{Node: a.o.Name, Public: public, Peer: peer, Gossip: a.gossip.Addr()}
-			a.o.Log.Info("ready", "node", at.Node, "listen", at.Public, "peer", at.Peer, "gossip", at.Gossip)
-			a.o.Ready(at)
+		if a.keeper.Lease() != nil && slices.Contains(a.placement.Takers(), a.opts.Name) {
+			addrs := Addresses{Node: a.opts.Name, Public: public, Peer: peer, Gossip: a.gossip.Addr()}
+			a.opts.Log.Info("ready", "node", addrs.Node, "listen", addrs.Public, "peer", addrs.Peer, "gossip", addrs.Gossip)
+			a.opts.Ready(addrs)
 			return
 		}
 		select {
@@ -216,56 +216,56 @@ func (a *assembly) announce(ctx context.Context, public, peer string) {
 	}
 }
 
-// drain gives everything up in good order: no more taking, sessions one after the other,
-// the edge meanwhile forwarding, the lease last (rule 6).
-func (a *assembly) drain() {
-	a.o.Log.Info("draining", "node", a.o.Name)
-	ctx, cancel := context.WithTimeout(context.Background(), a.o.DrainTimeout)
+// drain stops acquiring accounts and hands the sessions over one by one, while the router keeps forwarding. The lease
+// is released afterwards, by stopLoops (rule 6).
+func (a *app) drain() {
+	a.opts.Log.Info("draining", "node", a.opts.Name)
+	ctx, cancel := context.WithTimeout(context.Background(), a.opts.DrainTimeout)
 	defer cancel()
-	others, rate := a.othersTake(), a.endRate()
-	begun := time.Now()
+	others, rate := a.othersOnRing(), a.shutdownRate()
+	start := time.Now()
 	a.leaser.Drain(ctx)
 	if left := a.keeper.Drain(ctx, rate); left > 0 {
-		a.o.Log.Error("drain timeout: sessions are cut off", "sessions", left)
+		a.opts.Log.Error("drain timed out; aborting the remaining sessions", "sessions", left)
 	}
 	if !others {
-		return // nobody who could serve instead: nothing to wait for
+		return // no other node could take the traffic, so don't wait for load balancers
 	}
-	// /readyz says 503 since begun. Until a load balancer has looked, requests still come.
+	// /readyz has returned 503 since start, but requests keep arriving until load balancers notice.
 	select {
-	case <-time.After(a.o.DrainGrace - time.Since(begun)):
+	case <-time.After(a.opts.DrainGrace - time.Since(start)):
 	case <-ctx.Done():
 	}
 }
 
-// othersTake reports whether other nodes take accounts.
-func (a *assembly) othersTake() bool {
-	return slices.ContainsFunc(a.placement.Takers(), func(name string) bool { return name != a.o.Name })
+// othersOnRing reports whether other nodes accept accounts.
+func (a *app) othersOnRing() bool {
+	return slices.ContainsFunc(a.placement.Takers(), func(name string) bool { return name != a.opts.Name })
 }
 
-// aloneRate is how many sessions end per second if no other node takes them.
-const aloneRate = 1000
+// soloStopRate is how many sessions stop per second if no other node can take them over.
+const soloStopRate = 1000
 
-// endRate returns how many sessions end per second when this node shuts down.
-func (a *assembly) endRate() int {
-	if rate := a.drainRate(); rate == 0 || a.othersTake() {
+// shutdownRate returns how many sessions stop per second when this node shuts down.
+func (a *app) shutdownRate() int {
+	if rate := a.drainRate(); rate == 0 || a.othersOnRing() {
 		return rate
 	}
-	return aloneRate
+	return soloStopRate
 }
 
-// drainRate returns how many sessions are handed over a second: as many as the others start, but all of them
-// within two thirds of the drain timeout.
-func (a *assembly) drainRate() int {
-	if a.o.StartRate == 0 {
+// drainRate returns how many sessions are handed over per second. It matches the rate at which other nodes start
+// sessions, but is high enough to finish within two thirds of the drain timeout.
+func (a *app) drainRate() int {
+	if a.opts.StartRate == 0 {
 		return 0
 	}
-	return max(a.o.StartRate, int(float64(a.keeper.Count())/(a.o.DrainTimeout.Seconds()*2/3))+1)
+	return max(a.opts.StartRate, int(float64(a.keeper.Count())/(a.opts.DrainTimeout.Seconds()*2/3))+1)
 }
 
-// advertised is the address under which others reach a listener: as configured, else what it
-// is bound to; where that is all addresses, this machine's private one, which gossip takes too.
-func advertised(configured string, l net.Listener) (string, error) {
+// advertisedAddress returns the address at which others reach a listener: the configured one if set, and otherwise the
+// bound one. For a wildcard address it uses this machine's private IP, as gossip does.
+func advertisedAddress(configured string, l net.Listener) (string, error) {
 	if configured != "" {
 		return configured, nil
 	}
@@ -280,10 +280,11 @@ func advertised(configured string, l net.Listener) (string, error) {
 	return net.JoinHostPort(ip, strconv.Itoa(bound.Port)), nil
 }
 
-// advertisedPublic returns the address under which callers reach the public listener. If that listens on all addresses and the machine has
-// no private one, as in a Kubernetes pod with a global IPv6 address, it uses the host of the peer address.
+// advertisedPublic returns the address at which callers reach the public listener. If that is bound to a wildcard
+// address and the machine has no private IP, as in a Kubernetes pod with a global IPv6 address, it uses the host of the
+// peer address.
 func advertisedPublic(l net.Listener, peerAddress string) (string, error) {
-	address, err := advertised("", l)
+	address, err := advertisedAddress("", l)
 	if !errors.Is(err, errNoAddress) {
 		return address, err
 	}

@@ -13,49 +13,53 @@ import (
 )
 
 const (
-	// offlineEvery is between two counts of accounts that are offline, which matter by days.
-	offlineEvery = 10 * time.Minute
-	// offlineFirst is before the first one: the ring is known by then, and accounts have found their owners.
-	offlineFirst = time.Minute
-	// offlineTimeout bounds one: ten thousand accounts take a second.
-	offlineTimeout = time.Minute
+	// offlineCountInterval is how often offline accounts are counted. The thresholds are days, so this can be long.
+	offlineCountInterval = 10 * time.Minute
+	// offlineCountDelay postpones the first count until the ring is known and accounts have owners.
+	offlineCountDelay = time.Minute
+	// offlineCountTimeout limits one count. Counting 10,000 accounts takes a second.
+	offlineCountTimeout = time.Minute
 )
 
-// offlineDays are the ages by which they are counted: the phone's limit is 14 days, the device's 30.
+// offlineDays are the thresholds of the gauge. WhatsApp's limits are 14 days offline for the phone and 30 for a linked
+// device.
 var offlineDays = []int{1, 7, 12, 20, 27}
 
-// Values of the label why: what has ended an account's pairing.
+// These are the values of the label "why", the reason an account must be paired again.
 const (
 	whyUnlinked = "unlinked" // by its phone or by WhatsApp
 	whyBanned   = "banned"   // or locked
 )
 
-// offline counts paired accounts that are not connected to WhatsApp, stopped ones above all, so that they can be started before WhatsApp
-// unlinks them, and accounts that must be paired again though no order has logged them out. Nobody may own those, so the store is asked: by
-// one node, where the ring places cliente 0, as for Retention. The others report 0, so that a sum is right.
-type offline struct {
-	accounts func() api.Sessions
-	isMine   func() bool
-	count    *prometheus.GaugeVec // by days
-	ended    *prometheus.GaugeVec // by why
+// offlineCounter exports two gauges. One counts paired accounts that are not connected, mostly stopped ones, so that
+// operators can start them before WhatsApp unlinks them. The other counts accounts that must be paired again although
+// no caller logged them out.
+//
+// Such accounts may have no owner, so the counts come from the store. As with retention, only the node where the ring
+// places account 0 does the work. The others report 0, so that the sum over all nodes is correct.
+type offlineCounter struct {
+	accounts      func() api.Sessions
+	isResponsible func() bool
+	count         *prometheus.GaugeVec // by days offline
+	toPair        *prometheus.GaugeVec // by reason
 }
 
-func newOffline(r prometheus.Registerer, accounts func() api.Sessions, isMine func() bool) *offline {
-	o := &offline{accounts: accounts, isMine: isMine, count: prometheus.NewGaugeVec(prometheus.GaugeOpts{
+func newOfflineCounter(r prometheus.Registerer, accounts func() api.Sessions, isResponsible func() bool) *offlineCounter {
+	o := &offlineCounter{accounts: accounts, isResponsible: isResponsible, count: prometheus.NewGaugeVec(prometheus.GaugeOpts{
 		Name: "session_manager_offline_accounts",
 		Help: "Paired accounts that have not been connected to WhatsApp for so many days. It unlinks them after 30. One node reports them.",
-	}, []string{"days"}), ended: prometheus.NewGaugeVec(prometheus.GaugeOpts{
+	}, []string{"days"}), toPair: prometheus.NewGaugeVec(prometheus.GaugeOpts{
 		Name: "session_manager_accounts_to_pair",
 		Help: "Accounts that must be paired again, as they were unlinked, or banned or locked. One node reports them.",
 	}, []string{"why"})}
 	o.set(make([]int, len(offlineDays)), 0, 0)
-	r.MustRegister(o.count, o.ended)
+	r.MustRegister(o.count, o.toPair)
 	return o
 }
 
-// Run counts until ctx ends.
-func (o *offline) Run(ctx context.Context) {
-	timer := time.NewTimer(offlineFirst)
+// Run updates the gauges periodically until ctx is done.
+func (o *offlineCounter) Run(ctx context.Context) {
+	timer := time.NewTimer(offlineCountDelay)
 	defer timer.Stop()
 	for {
 		select {
@@ -63,16 +67,16 @@ func (o *offline) Run(ctx context.Context) {
 			return
 		case <-timer.C:
 		}
-		o.look(ctx)
-		timer.Reset(offlineEvery)
+		o.update(ctx)
+		timer.Reset(offlineCountInterval)
 	}
 }
 
-// look counts them once. The last count stays where the store does not answer.
-func (o *offline) look(ctx context.Context) {
+// update counts the accounts once. If the store fails, the gauges keep their values.
+func (o *offlineCounter) update(ctx context.Context) {
 	counts, unlinked, banned := make([]int, len(offlineDays)), 0, 0
-	if o.isMine() {
-		ctx, cancel := context.WithTimeout(ctx, offlineTimeout)
+	if o.isResponsible() {
+		ctx, cancel := context.WithTimeout(ctx, offlineCountTimeout)
 		defer cancel()
 		now := time.Now()
 		add := func(a *api.Account) bool {
@@ -91,7 +95,7 @@ func (o *offline) look(ctx context.Context) {
 		}
 		for after, more := ownership.Cliente(0), true; more; more = after != 0 {
 			var err error
-			if _, after, err = o.accounts().List(ctx, after, readAtOnce, add); err != nil {
+			if _, after, err = o.accounts().List(ctx, after, listBatchSize, add); err != nil {
 				return
 			}
 		}
@@ -99,10 +103,10 @@ func (o *offline) look(ctx context.Context) {
 	o.set(counts, unlinked, banned)
 }
 
-func (o *offline) set(counts []int, unlinked, banned int) {
+func (o *offlineCounter) set(counts []int, unlinked, banned int) {
 	for i, days := range offlineDays {
 		o.count.WithLabelValues(strconv.Itoa(days)).Set(float64(counts[i]))
 	}
-	o.ended.WithLabelValues(whyUnlinked).Set(float64(unlinked))
-	o.ended.WithLabelValues(whyBanned).Set(float64(banned))
+	o.toPair.WithLabelValues(whyUnlinked).Set(float64(unlinked))
+	o.toPair.WithLabelValues(whyBanned).Set(float64(banned))
 }

@@ -13,18 +13,18 @@ import (
 	"session-manager/router/api"
 )
 
-// listed lists accounts, one in each answer.
-type listed []api.Account
+// fakeLister lists one account per page.
+type fakeLister []api.Account
 
-func (all listed) List(
+func (all fakeLister) List(
 	_ context.Context, after ownership.Cliente, _ int, want func(*api.Account) bool,
 ) (found []api.Account, next ownership.Cliente, err error) {
 	want(&all[after])
 	return nil, (after + 1) % ownership.Cliente(len(all)), nil
 }
 
-func (listed) Get(context.Context, ownership.Cliente) (api.Account, account.Queues, bool, error) {
-	panic("not asked")
+func (fakeLister) Get(context.Context, ownership.Cliente) (api.Account, account.Queues, bool, error) {
+	panic("unexpected call to Get")
 }
 
 // gauges returns the values of a metric by its only label.
@@ -45,34 +45,33 @@ func gauges(t *testing.T, r *prometheus.Registry, name string) map[string]int {
 	return values
 }
 
-// Accounts that WhatsApp is about to unlink can be alerted on, and a sum over the nodes is right.
 func TestOfflineAccountsAreCounted(t *testing.T) {
-	isMine, registry, all := true, prometheus.NewRegistry(), listed(nil)
+	isResponsible, registry, all := true, prometheus.NewRegistry(), fakeLister(nil)
 	for _, days := range []int{0, 3, 13, 29, 0, 29} {
-		one := api.Account{}
+		info := api.Account{}
 		if days > 0 {
-			one.OfflineSince = time.Now().Add(-time.Duration(days)*24*time.Hour - time.Minute)
+			info.OfflineSince = time.Now().Add(-time.Duration(days)*24*time.Hour - time.Minute)
 		}
-		all = append(all, one)
+		all = append(all, info)
 	}
-	o := newOffline(registry, func() api.Sessions { return all }, func() bool { return isMine })
-	o.look(t.Context())
+	o := newOfflineCounter(registry, func() api.Sessions { return all }, func() bool { return isResponsible })
+	o.update(t.Context())
 	const name = "session_manager_offline_accounts"
 	if got, want := gauges(t, registry, name), map[string]int{"1": 4, "7": 3, "12": 3, "20": 2, "27": 2}; !maps.Equal(got, want) {
-		t.Errorf("%v, want %v", got, want)
+		t.Errorf("got %v, want %v", got, want)
 	}
-	isMine = false // another node counts them now
-	o.look(t.Context())
+	isResponsible = false // another node counts them now
+	o.update(t.Context())
 	if got, want := gauges(t, registry, name), map[string]int{"1": 0, "7": 0, "12": 0, "20": 0, "27": 0}; !maps.Equal(got, want) {
-		t.Errorf("a second node: %v", got)
+		t.Errorf("on a node that isn't responsible: got %v, want zeros", got)
 	}
 }
 
-// An account whose phone has unlinked it, or that WhatsApp has banned, is counted until it is paired again. One that an order has logged
-// out or stopped is as somebody wants it.
+// Unlinked and banned accounts are counted until they are paired again. Accounts that a caller logged out or stopped
+// are not counted.
 func TestAccountsToPairAreCounted(t *testing.T) {
 	registry, removed := prometheus.NewRegistry(), account.ErrorInfo{Code: "LOGGED_OUT", Message: "the phone removed this device"}
-	all := listed{
+	all := fakeLister{
 		{Snapshot: account.Snapshot{State: account.DisconnectedLogout, Unlinked: removed}},
 		{Snapshot: account.Snapshot{State: account.QRRequired, Unlinked: removed}},
 		{Snapshot: account.Snapshot{Stopped: true, Unlinked: removed}},
@@ -80,9 +79,9 @@ func TestAccountsToPairAreCounted(t *testing.T) {
 		{Snapshot: account.Snapshot{State: account.DisconnectedBanned, Restriction: account.Restriction{Code: 406}}},
 		{Snapshot: account.Snapshot{State: account.Ready}},
 	}
-	newOffline(registry, func() api.Sessions { return all }, func() bool { return true }).look(t.Context())
+	newOfflineCounter(registry, func() api.Sessions { return all }, func() bool { return true }).update(t.Context())
 	got := gauges(t, registry, "session_manager_accounts_to_pair")
 	if want := map[string]int{whyUnlinked: 2, whyBanned: 1}; !maps.Equal(got, want) {
-		t.Errorf("%v, want %v", got, want)
+		t.Errorf("got %v, want %v", got, want)
 	}
 }

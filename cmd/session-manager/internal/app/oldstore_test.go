@@ -13,30 +13,30 @@ import (
 	"session-manager/node/ownership"
 )
 
-// TestAnOldStoreIsShown checks that a node whose store was replaced by an old copy stops its accounts, and that /readyz, /cluster
-// and the list of accounts say which command helps.
-func TestAnOldStoreIsShown(t *testing.T) {
+// A node whose store was replaced by an old copy stops its accounts. /readyz, /cluster and the account list name the
+// command that fixes this.
+func TestOldStoreIsReported(t *testing.T) {
 	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
 		s := l.Own(t, 5)
-		p := &assembly{keeper: l.Keeper, leaser: l.Leaser, health: &health{}, reason: l.Reason, view: &etcd.View{}}
-		f := &backend{reason: l.Reason}
-		f.assembly.Store(p)
+		a := &app{keeper: l.Keeper, leaser: l.Leaser, health: &health{}, reason: l.Reason, view: &etcd.View{}}
+		b := &backend{reason: l.Reason}
+		b.app.Store(a)
 		entry := &account.Entry{Cliente: 5, Phone: "+5491100000001", Desired: account.Running}
-		if one := p.accounts().(accounts).tell(entry); one.LastError.Code != "" {
-			t.Errorf("before: %+v", one.LastError)
+		if info := a.accounts().(accountLister).describe(entry); info.LastError.Code != "" {
+			t.Errorf("before: %+v", info.LastError)
 		}
 		l.Binding.Store(&livenesstest.Binding{Err: fmt.Errorf("%w (a backup)", ownership.ErrOldStore)})
 		l.Recheck(t.Context())
 		time.Sleep(2 * l.Timing.Renew)
-		one := p.accounts().(accounts).tell(entry)
-		if s.Runs() || one.LastError.Code != codes.StoreIsOld.Name {
-			t.Errorf("runs: %v, %+v", s.Runs(), one.LastError)
+		info := a.accounts().(accountLister).describe(entry)
+		if s.Runs() || info.LastError.Code != codes.StoreIsOld.Name {
+			t.Errorf("got running = %v and error %+v, want a stopped session and the old-store error", s.Runs(), info.LastError)
 		}
-		for where, text := range map[string]string{
-			"/readyz": fmt.Sprint(f.Ready()), "/cluster": strings.Join(p.troubles(), " "), "/sessions": one.LastError.Message,
+		for route, text := range map[string]string{
+			"/readyz": fmt.Sprint(b.Ready()), "/cluster": strings.Join(a.troubles(), " "), "/sessions": info.LastError.Message,
 		} {
 			if !strings.Contains(text, "old copy") || !strings.Contains(text, "accept-backup") {
-				t.Errorf("%s says %q", where, text)
+				t.Errorf("%s shows %q, want a mention of the old copy and accept-backup", route, text)
 			}
 		}
 	})

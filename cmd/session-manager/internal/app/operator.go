@@ -14,27 +14,27 @@ import (
 type clusterInfo struct {
 	Nodes []nodeInfo `json:"nodes"`
 	Ring  ringInfo   `json:"ring"`
-	// Troubles are what keeps the node that answers from doing all that it should.
+	// Troubles lists the problems that the responding node knows of.
 	Troubles []string `json:"troubles"`
 	Self     selfInfo `json:"self"`
 }
 
-// selfInfo is the node that answers, with what /readyz and /health tell nobody who has no key.
+// selfInfo describes the responding node, including details that /readyz and /health hide from unauthenticated callers.
 type selfInfo struct {
 	Name     string  `json:"name"`
 	Ready    bool    `json:"ready"`
-	Reason   *string `json:"reason"`   // why it is not ready; null: it is
-	WhatsApp *string `json:"whatsapp"` // why WhatsApp cannot be reached; null: it can
+	Reason   *string `json:"reason"`   // why the node is not ready; null if it is
+	WhatsApp *string `json:"whatsapp"` // why WhatsApp is unreachable; null if it is reachable
 }
 
 type nodeInfo struct {
 	Name        string `json:"name"`
-	State       string `json:"state"` // ready, full, resting, cutoff, draining, drained
+	State       string `json:"state"` // ready, full, resting, cutoff, draining or drained
 	Address     string `json:"address"`
 	PeerAddress string `json:"peer_address"`
 	Incarnation string `json:"incarnation"`
-	Alive       bool   `json:"alive"`    // as gossip sees it from here
-	Sessions    int    `json:"sessions"` // running; an owned cliente is one
+	Alive       bool   `json:"alive"`    // according to this node's gossip
+	Sessions    int    `json:"sessions"` // running sessions; for other nodes, the same as Owned
 	Owned       int    `json:"owned"`    // ownership keys in etcd
 	VouchedBy   string `json:"vouched_by"`
 }
@@ -44,28 +44,27 @@ type ringInfo struct {
 	Revision int64    `json:"etcd_revision"`
 }
 
-// ownerInfo is the body of /owners/<cliente>.
+// ownerInfo is the body of /owners/{cliente}.
 type ownerInfo struct {
 	Cliente   ownership.Cliente `json:"cliente_id"`
-	Owner     *string           `json:"owner"` // null: nobody
+	Owner     *string           `json:"owner"` // null if the account has no owner
 	Epoch     *string           `json:"epoch"`
 	Placement *string           `json:"placement"`
 	VouchedBy *string           `json:"vouched_by"`
 }
 
-// Who says that an ownership stands (protocol rule 5).
+// These are the authorities that can vouch for an ownership (rule 5).
 const (
 	vouchedByEtcd  = "etcd"
 	vouchedByStore = "store"
 )
 
-// clusterInfo counts from the view of etcd and gossip; the sessions of this node itself from
-// its keeper.
-func (a *assembly) clusterInfo() clusterInfo {
-	type life struct{ node, incarnation string }
-	owned := make(map[life]int)
+// clusterInfo describes the cluster from the etcd view and gossip. This node's own session count comes from its keeper.
+func (a *app) clusterInfo() clusterInfo {
+	type process struct{ node, incarnation string }
+	owned := make(map[process]int)
 	for _, o := range a.view.Owners() {
-		owned[life{o.Process.Node, o.Process.Incarnation}]++
+		owned[process{o.Process.Node, o.Process.Incarnation}]++
 	}
 	alive := make(map[string]bool)
 	for _, m := range a.gossip.Alive() {
@@ -74,23 +73,23 @@ func (a *assembly) clusterInfo() clusterInfo {
 	info := clusterInfo{
 		Nodes: []nodeInfo{}, Ring: ringInfo{Members: a.placement.Takers(), Revision: a.view.Revision()}, Troubles: a.troubles()}
 	for _, m := range a.view.Members() {
-		if text := liveness.Describe(m); text != "" && m.Name != a.o.Name {
+		if text := liveness.Describe(m); text != "" && m.Name != a.opts.Name {
 			info.Troubles = append(info.Troubles, text)
 		}
 	}
 	for _, m := range liveness.Misfits(a.view.Members()) {
-		if m.Name != a.o.Name {
+		if m.Name != a.opts.Name {
 			info.Troubles = append(info.Troubles, fmt.Sprintf("%s: its TLS between nodes (%s) or its authority differs from most others', "+
 				"so that it gets no clientes: see --peer-tls and --peer-tls-ca-file", m.Name, m.PeerTLS))
 		}
 	}
 	for _, m := range a.view.Members() {
-		info.Nodes = append(info.Nodes, a.nodeInfo(m, owned[life{m.Name, m.Incarnation}], alive[m.Name]))
+		info.Nodes = append(info.Nodes, a.nodeInfo(m, owned[process{m.Name, m.Incarnation}], alive[m.Name]))
 	}
 	return info
 }
 
-func (a *assembly) nodeInfo(m etcd.Member, owned int, alive bool) nodeInfo {
+func (a *app) nodeInfo(m etcd.Member, owned int, alive bool) nodeInfo {
 	sessions, vouchedBy := owned, vouchedByEtcd
 	if m.Incarnation == a.process.Incarnation {
 		sessions, vouchedBy = a.keeper.Serving(), a.vouchedBy()
@@ -101,24 +100,24 @@ func (a *assembly) nodeInfo(m etcd.Member, owned int, alive bool) nodeInfo {
 	}
 }
 
-// vouchedBy returns who vouches for this node's own sessions.
-func (a *assembly) vouchedBy() string {
+// vouchedBy returns the authority that vouches for this node's sessions.
+func (a *app) vouchedBy() string {
 	if a.keeper.Riding() {
 		return vouchedByStore
 	}
 	return vouchedByEtcd
 }
 
-func (a *assembly) ownerInfo(c ownership.Cliente) ownerInfo {
-	at := a.directory.Locate(c)
+func (a *app) ownerInfo(c ownership.Cliente) ownerInfo {
+	location := a.directory.Locate(c)
 	placed, _ := a.placement.Of(c)
-	info := ownerInfo{Cliente: c, Owner: nonEmpty(at.Owner), Placement: nonEmpty(placed)}
-	if at.Epoch != (ownership.Token{}) {
-		info.Epoch = nonEmpty(at.Epoch.String())
+	info := ownerInfo{Cliente: c, Owner: nonEmpty(location.Owner), Placement: nonEmpty(placed)}
+	if location.Epoch != (ownership.Token{}) {
+		info.Epoch = nonEmpty(location.Epoch.String())
 	}
 	switch _, bound := a.grace.Binds(c); {
-	case at.Owner == "":
-	case at.Mine:
+	case location.Owner == "":
+	case location.Mine:
 		info.VouchedBy = nonEmpty(a.vouchedBy())
 	case bound:
 		info.VouchedBy = nonEmpty(vouchedByStore)
@@ -128,16 +127,16 @@ func (a *assembly) ownerInfo(c ownership.Cliente) ownerInfo {
 	return info
 }
 
-// SetTarget writes down where an operator wants a cliente; "": wherever the ring places it.
-func (a *assembly) SetTarget(ctx context.Context, c ownership.Cliente, node string) error {
+// SetTarget records the node to which an operator has pinned an account. An empty node leaves the account to the ring.
+func (a *app) SetTarget(ctx context.Context, c ownership.Cliente, node string) error {
 	if _, ok := a.view.Member(node); node != "" && !ok {
 		return fmt.Errorf("%w: %q", admin.ErrUnknownNode, node)
 	}
 	return a.etcd.PutTarget(ctx, c, node)
 }
 
-// SetDrain writes down that an operator wants a node to have no clientes, or not any more.
-func (a *assembly) SetDrain(ctx context.Context, node string, drain bool) error {
+// SetDrain records whether an operator wants a node to own no accounts.
+func (a *app) SetDrain(ctx context.Context, node string, drain bool) error {
 	if _, ok := a.view.Member(node); !ok && (drain || !a.view.Drained(node)) {
 		return fmt.Errorf("%w: %q", admin.ErrUnknownNode, node)
 	}

@@ -21,136 +21,138 @@ import (
 	"session-manager/router/peer"
 )
 
-// Options say what a node is. Run refuses what is missing; the flags of cmd/session-manager
-// describe each field to an operator.
+// Options configure a node. Run validates them and fills in defaults. The flags of the serve command document each
+// field for operators.
 type Options struct {
 	Name            string // stable across restarts, unique in the cluster
 	Listen          string // public HTTP, host:port
-	TrustedListen   string // the same for callers who need no API key, and never with TLS; "": none
-	ProfileListen   string // Go's profiles, a loopback host:port; "": none
+	TrustedListen   string // like Listen, but without API keys or TLS; optional
+	ProfileListen   string // loopback host:port for pprof; optional
 	PeerListen      string // node-to-node HTTP, host:port
-	PeerAdvertise   string // what other nodes dial; "": the address that PeerListen got
+	PeerAdvertise   string // address that other nodes dial; defaults to the bound address
 	GossipListen    string // memberlist, UDP and TCP, host:port
-	GossipAdvertise string // what other nodes dial; "": the address that GossipListen got
+	GossipAdvertise string // address that other nodes dial; defaults to the bound address
 
-	Data  string // directory of this node's files
-	Store string // postgres://... or sqlite:FILE; "": sqlite in Data
+	Data  string // data directory
+	Store string // postgres://... or sqlite:FILE; defaults to SQLite in Data
 	Etcd  Etcd
 
-	StorePasswordFile string // of Postgres; read for each connection. "": the password is in Store
+	StorePasswordFile string // Postgres password, read for each connection; optional
 
-	StoreConnections int // to Postgres, for statements; 0: 16
+	StoreConnections int // size of the Postgres pool; defaults to 16
 
-	MaxConnections          int // of callers at Listen; 0: a quarter of the files that may be opened
-	MaxConnectionsPerSource int // of one address at Listen, and at TrustedListen; 0: seven eighths of all
+	MaxConnections          int // limit at Listen; defaults to a quarter of the open file limit
+	MaxConnectionsPerSource int // per address, at Listen and TrustedListen; defaults to 7/8 of the total
 
-	IdleTimeout time.Duration // of a caller's connection without a request; 0: 90 s
+	IdleTimeout time.Duration // for callers' idle connections; defaults to 90 s
 
-	// Secrets are the cluster's, which encrypts gossip and authenticates peers, and one that is taken too; 32 bytes
-	// each. None: a node without Etcd.Endpoints creates one in Data, and other nodes agree on one in etcd, which
-	// authenticates peers alone.
+	// Secrets holds the cluster secret, which encrypts gossip and authenticates peers, and optionally a second one that
+	// is also accepted. Each has 32 bytes. If it is empty, a node without Etcd.Endpoints generates a secret in Data.
+	// Other nodes agree on one through etcd, which is used only to authenticate peers.
 	Secrets [][]byte
 
-	// DefaultCliente is meant by requests of callers that name no cliente; 0: they are refused.
+	// DefaultCliente is the account for requests that name none. If it is 0, such requests are rejected.
 	DefaultCliente ownership.Cliente
 
-	PublicURL    string   // at which callers reach this product, for links in events; "": they are paths
-	AllowedHosts []string // names by which ports without keys may be called, beside addresses and names without a dot
-	CORSOrigins  []string // origins whose pages may call
+	PublicURL    string   // base of links in events; if empty, links are paths
+	AllowedHosts []string // host names allowed on ports without keys, besides IP addresses and dotless names
+	CORSOrigins  []string // origins that browsers may call from
 
-	APIKeysFile string // keys that callers of Listen must show; "": none
+	APIKeysFile string // keys required at Listen; optional
 
-	TLS     *certificate.Certificate // of Listen; nil: plain HTTP
-	PeerTLS *certificate.Certificate // of PeerListen and of connections to other nodes, mutual; nil: plain
+	TLS     *certificate.Certificate // for Listen; nil means plain HTTP
+	PeerTLS *certificate.Certificate // mutual TLS between nodes; nil means unencrypted
 
-	PeerTLSStep etcd.PeerTLS // "": require with PeerTLS, none without
+	PeerTLSStep etcd.PeerTLS // defaults to require if PeerTLS is set
 
-	WhatsAppEndpoint string             // ws://host:port/ws/chat of an emulator; "": the real WhatsApp
-	WhatsAppRootKey  []byte             // 32 bytes, the emulator's
-	WebVersion       webversion.Version // of WhatsApp Web, to log in with; zero: the newest one known
+	WhatsAppEndpoint string             // ws://host:port/ws/chat of an emulator; empty for the real WhatsApp
+	WhatsAppRootKey  []byte             // the emulator's root key, 32 bytes
+	WebVersion       webversion.Version // WhatsApp Web version; defaults to the newest known
 	DeviceName       string             // what the phone shows under "linked devices"
-	PrivateProxies   bool               // proxies that tenants set may have addresses that are not public
-	Proxy            string             // URL of the way to WhatsApp (account.ParseProxy), for accounts that have none of their own; "": none
+	PrivateProxies   bool               // allow tenants to set proxies with non-public addresses
+	Proxy            string             // default proxy URL for WhatsApp (see account.ParseProxy); optional
 
 	Timing       ownership.Timing
-	DrainTimeout time.Duration // after which a draining node stops what it still holds
-	DrainGrace   time.Duration // for which a draining node serves at least: load balancers notice meanwhile
-	StartRate    int           // sessions started a second; 0: unlimited
-	// RebalanceRate is how many clientes a second this node hands over to where the ring
-	// places them; 0: none, they stay where they are.
+	DrainTimeout time.Duration // time after which a draining node aborts its remaining sessions
+	DrainGrace   time.Duration // minimum time that a draining node keeps serving, for load balancers
+	StartRate    int           // sessions started per second; 0 means unlimited
+	// RebalanceRate is how many accounts per second this node hands over to the nodes where the ring places them. 0
+	// disables rebalancing.
 	RebalanceRate int
-	// MaxUnpaired is how many clientes that are not paired this node keeps at a time; 0: any number.
+	// MaxUnpaired limits the unpaired accounts on this node. 0 means unlimited.
 	MaxUnpaired int
-	// MaxSessions is how many clientes this node keeps at a time; 0: as many as its limit of open files allows.
+	// MaxSessions limits the accounts on this node. If it is 0, only the open file limit applies.
 	MaxSessions int
-	// SendPace is the least time between two messages of an account; 0: none. An account may have a longer one.
+	// SendPace is the minimum time between two messages of an account. An account's settings may increase it.
 	SendPace time.Duration
-	// RateLimit is how many requests a second this node takes with one API key, and for one cliente; 0: any number.
+	// RateLimit is how many requests per second this node accepts per API key and per account. 0 means unlimited.
 	RateLimit float64
-	// Retention is how long an idempotency key is remembered after its last use; 0: for ever.
+	// Retention is how long an idempotency key is kept after its last use. 0 means forever.
 	Retention time.Duration
-	// EventsRetention is how long events are kept, whether they were delivered or not; 0: for ever.
+	// EventsRetention is how long events are kept, delivered or not. 0 means forever.
 	EventsRetention time.Duration
 	Webhooks        Webhooks
-	Version         string // of the program
-	// Judge is the command that judges a crash of this process as soon as it has ended, before another
-	// node has taken its clientes over (package crash); nil: crashes are not reported. It is for a process
-	// that runs one node.
+	Version         string // program version
+	// CrashWatcher is the command that handles this process's crash report right after it exits, before another node
+	// takes over its accounts (see package crash). If it is nil, crashes are not reported. Set it only in a process
+	// that runs a single node.
 	Judge []string
 
-	// Patience is how long a start retries what may pass by itself, such as a port in use; 0: a minute.
+	// StartupTimeout is how long startup retries a temporary error, such as a port in use. It defaults to one minute.
 	Patience time.Duration
 
-	Listening func()          // called once, when the node answers, if only that it is not ready; nil: nobody is told
-	Ready     func(Addresses) // called once, when the node serves and owns a lease
+	Listening func()          // called once when the ports serve requests, ready or not; optional
+	Ready     func(Addresses) // called once when the node holds a lease and is ready
 	Media     Media
 
 	AccessLog bool // log one line for each request
 
-	Exit func(code int) // ends the process when sessions do not end; nil: os.Exit
-	Log  *slog.Logger   // nil: discard; it must not make its callers wait
+	Exit func(code int) // ends the process if sessions don't stop; defaults to os.Exit
+	Log  *slog.Logger   // must not block; nil discards the log
 
-	Hangup      <-chan struct{}          // "read your files again"; nil: nobody says so
-	ReadSecrets func() ([][]byte, error) // Secrets as they are now; nil: they stay
+	Hangup      <-chan struct{}          // requests to reload files; optional
+	ReadSecrets func() ([][]byte, error) // returns the current Secrets on reload; optional
 
-	Collectors []prometheus.Collector // shown on /metrics beside the node's own
+	Collectors []prometheus.Collector // additional metrics for /metrics
 }
 
-// Media says how a node handles files on their way to WhatsApp and from it.
+// Media configures the handling of media files.
 type Media struct {
-	Dir          string // for files of the moment; "": Data
-	Largest      int64  // bytes of one file; 0: 100 MB
-	Space        int64  // bytes of all files on their way; 0: 2 GB
-	Cache        int64  // bytes of files that were fetched before; 0: none are kept
-	AllowPrivate bool   // files are fetched for callers also from addresses that are not public
+	Dir          string // for temporary files; defaults to Options.Data
+	Largest      int64  // bytes per file; defaults to 100 MB
+	Space        int64  // total bytes of files in transit; defaults to 2 GB
+	Cache        int64  // bytes of cached downloads; 0 disables the cache
+	AllowPrivate bool   // allow callers to send files from non-public URLs
 }
 
-// Webhooks say how events are posted.
+// Webhooks configures webhook delivery.
 type Webhooks struct {
-	AllowPrivate  bool // also to addresses that are not public
-	AllowLoopback bool // also to this machine's own: for a node whose callers are all on it
+	AllowPrivate  bool // allow non-public addresses
+	AllowLoopback bool // allow loopback addresses, for a node whose callers are all local
 	Timing        webhook.Timing
 }
 
-// Etcd says where etcd is. Without Endpoints the node runs alone, with a lone.Authority in its process.
+// Etcd configures the connection to etcd. Without Endpoints, the node runs alone on an in-process local.Authority.
 type Etcd struct {
 	Endpoints    []string
-	Prefix       string // of every key, with a slash at its end
+	Prefix       string // prefix of all keys; must end with a slash
 	TLS          *tls.Config
 	Username     string
-	PasswordFile string // of Username; read again at each login
+	PasswordFile string // reread at each login
 }
 
-// ExitStuck is the exit code of a process whose sessions did not end with their lease.
+// ExitStuck is the exit code of a process whose sessions outlived their lease, or whose shutdown timed out.
 const ExitStuck = 3
 
-// Addresses are those that a node really listens on.
+// Addresses holds a node's name and the addresses that it is bound to.
 type Addresses struct{ Node, Public, Peer, Gossip string }
 
+// String returns the line that a node prints when it is ready.
 func (a Addresses) String() string {
 	return fmt.Sprintf("ready listen=%s peer=%s gossip=%s node=%s", a.Public, a.Peer, a.Gossip, a.Node)
 }
 
+// complete validates the options and fills in defaults.
 func (o *Options) complete() error {
 	switch {
 	case o.Name == "":

@@ -13,50 +13,51 @@ import (
 )
 
 const (
-	startPatience = time.Minute
-	startRetry    = 500 * time.Millisecond
+	defaultStartupTimeout = time.Minute
+	startupRetryInterval  = 500 * time.Millisecond
 )
 
 // errNoAddress means that this machine has no private address to advertise.
 var errNoAddress = errors.New("this machine has no private address")
 
-// passes reports whether an error of a start may pass by itself: the former process still ends, or the network isn't up yet.
-func passes(err error) bool {
+// isTemporary reports whether a startup error may resolve itself, because the previous process is still exiting or the
+// network isn't up yet.
+func isTemporary(err error) bool {
 	for _, known := range []error{syscall.EADDRINUSE, syscall.EADDRNOTAVAIL,
 		errDataInUse, errNoAddress, gossip.ErrListen, local.ErrDirInUse} {
 		if errors.Is(err, known) {
 			return true
 		}
 	}
-	var lookup *net.DNSError
-	return errors.As(err, &lookup)
+	var dnsErr *net.DNSError
+	return errors.As(err, &dnsErr)
 }
 
-// configError returns a ConfigError, unless the error may pass by itself.
+// configError wraps err in a ConfigError unless it is temporary.
 func configError(err error) error {
-	if passes(err) {
+	if isTemporary(err) {
 		return err
 	}
 	return ConfigError{err}
 }
 
-// insist calls try until it succeeds, for o.Patience at most, and only while its error may pass by itself.
-func (o *Options) insist(ctx context.Context, try func() error) error {
-	end := time.Now().Add(cmp.Or(o.Patience, startPatience))
-	said := ""
+// retryStartup calls try until it succeeds, fails with an error that isn't temporary, or o.StartupTimeout has passed.
+func (o *Options) retryStartup(ctx context.Context, try func() error) error {
+	deadline := time.Now().Add(cmp.Or(o.Patience, defaultStartupTimeout))
+	lastLogged := ""
 	for {
 		err := try()
-		if err == nil || !passes(err) || time.Now().After(end) {
+		if err == nil || !isTemporary(err) || time.Now().After(deadline) {
 			return err
 		}
-		if err.Error() != said {
-			said = err.Error()
+		if err.Error() != lastLogged {
+			lastLogged = err.Error()
 			o.Log.Error("this node cannot start yet, retrying", "err", err)
 		}
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-time.After(startRetry):
+		case <-time.After(startupRetryInterval):
 		}
 	}
 }

@@ -11,12 +11,11 @@ import (
 	"session-manager/node/cluster/etcd/local"
 )
 
-// Only what no waiting cures is the configuration's fault.
-func TestFaultF24WhatPassesByItself(t *testing.T) {
+func TestTemporaryStartupErrorsAreNotConfigErrors(t *testing.T) {
 	listen := func(err error) error {
 		return &net.OpError{Op: "listen", Net: "tcp", Err: os.NewSyscallError("bind", err)}
 	}
-	for err, passes := range map[error]bool{
+	for err, temporary := range map[error]bool{
 		listen(syscall.EADDRINUSE):                                    true,
 		listen(syscall.EADDRNOTAVAIL):                                 true,
 		listen(syscall.EACCES):                                        false,
@@ -26,8 +25,8 @@ func TestFaultF24WhatPassesByItself(t *testing.T) {
 		fmt.Errorf("the node's etcd: %w", local.ErrDirInUse):          true,
 	} {
 		var config ConfigError
-		if got := dataError(t.TempDir(), err); errors.As(got, &config) == passes {
-			t.Errorf("%v: a fault of the configuration is %v, want %v", err, !passes, passes)
+		if got := dataError(t.TempDir(), err); errors.As(got, &config) == temporary {
+			t.Errorf("%v: is a ConfigError = %v, want %v", err, !temporary, temporary)
 		}
 	}
 }

@@ -19,13 +19,13 @@ import (
 )
 
 const (
-	mine   = "5491100000001"
-	friend = "5491100000002"
-	third  = "5491100000003"
+	ownPhone      = "5491100000001"
+	friendPhone   = "5491100000002"
+	strangerPhone = "5491100000003"
 )
 
-// phones is an emulator with three phones, and a store whose accounts can be linked to them.
-type phones struct {
+// fixture is an emulator with three phones, and a store whose accounts can be linked to them.
+type fixture struct {
 	t        *testing.T
 	ctx      context.Context
 	emu      *emulator.Emulator
@@ -34,24 +34,24 @@ type phones struct {
 	revision int64
 }
 
-// withPhones runs a test on an empty Postgres database and on an empty SQLite file.
-func withPhones(t *testing.T, o emulator.Options, test func(t *testing.T, w *phones)) {
+// withFixture runs a test on an empty Postgres database and on an empty SQLite file.
+func withFixture(t *testing.T, o emulator.Options, test func(t *testing.T, f *fixture)) {
 	t.Run("postgres", func(t *testing.T) {
 		server, err := postgres.Start(t.Context(), postgres.Options{})
 		if err != nil {
 			t.Fatal(err)
 		}
 		t.Cleanup(server.Close)
-		test(t, newPhones(t, o, server.URL()))
+		test(t, newFixture(t, o, server.URL()))
 	})
-	t.Run("sqlite", func(t *testing.T) { test(t, newPhones(t, o, "sqlite:"+filepath.Join(t.TempDir(), "store.db"))) })
+	t.Run("sqlite", func(t *testing.T) { test(t, newFixture(t, o, "sqlite:"+filepath.Join(t.TempDir(), "store.db"))) })
 }
 
-func newPhones(t *testing.T, o emulator.Options, url string) *phones {
+func newFixture(t *testing.T, o emulator.Options, url string) *fixture {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Minute)
 	t.Cleanup(cancel)
-	o.RootKeySeed = []byte("trips") // whatsmeow keeps one root key a process
+	o.RootKeySeed = []byte("trips") // whatsmeow has one root key per process, so all tests use this seed
 	emu, err := emulator.New(o)
 	if err == nil {
 		err = emu.Start("127.0.0.1:0")
@@ -60,36 +60,36 @@ func newPhones(t *testing.T, o emulator.Options, url string) *phones {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = emu.Close() })
-	for _, number := range []string{mine, friend, third} {
+	for _, number := range []string{ownPhone, friendPhone, strangerPhone} {
 		if _, err := emu.AddPhone(number, "phone"); err != nil {
 			t.Fatal(err)
 		}
 	}
-	quiet, key := slog.New(slog.DiscardHandler), emu.RootKey()
+	discard, key := slog.New(slog.DiscardHandler), emu.RootKey()
 	engine, err := session.NewEngine(session.Config{Endpoint: emu.About().Endpoint, RootKey: key[:],
-		Timing: ownership.DefaultTiming(), Log: quiet, Registerer: prometheus.NewRegistry()})
+		Timing: ownership.DefaultTiming(), Log: discard, Registerer: prometheus.NewRegistry()})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(engine.Close)
-	s, err := store.Open(ctx, store.Config{URL: url, Process: ownership.Process{Node: "n", Incarnation: "i"}, Log: quiet})
+	s, err := store.Open(ctx, store.Config{URL: url, Process: ownership.Process{Node: "n", Incarnation: "i"}, Log: discard})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = s.Close() })
-	return &phones{t: t, ctx: ctx, emu: emu, engine: engine, store: s}
+	return &fixture{t: t, ctx: ctx, emu: emu, engine: engine, store: s}
 }
 
-// start runs cliente 51 under the next ownership, until stop is called.
-func (w *phones) start() (s *session.Session, stop func()) {
-	w.t.Helper()
-	w.revision++
-	token := ownership.Token{Generation: 1, Revision: w.revision}
-	if _, _, err := w.store.Fences.Raise(w.ctx, 51, token, nil); err != nil {
-		w.t.Fatal(err)
+// start runs account 51 under a new fencing token until stop is called.
+func (f *fixture) start() (s *session.Session, stop func()) {
+	f.t.Helper()
+	f.revision++
+	token := ownership.Token{Generation: 1, Revision: f.revision}
+	if _, _, err := f.store.Fences.Raise(f.ctx, 51, token, nil); err != nil {
+		f.t.Fatal(err)
 	}
 	hold := ownership.NewHold(context.Background(), 51, token, ownership.NewLease(1, time.Now(), time.Hour, time.Second))
-	s = w.engine.Start(hold, sessionStore(w.store.Account(hold, nil)))
+	s = f.engine.Start(hold, sessionStore(f.store.Account(hold, nil)))
 	return s, func() {
 		s.Stop(ownership.ErrReleased)
 		<-s.Done()
@@ -97,53 +97,53 @@ func (w *phones) start() (s *session.Session, stop func()) {
 	}
 }
 
-// pair links cliente 51 to the phone mine.
-func (w *phones) pair() (s *session.Session, stop func()) {
-	w.t.Helper()
-	s, stop = w.start()
-	if _, err := w.emu.Scan(w.ctx, mine, w.await(s, account.QRRequired).QR); err != nil {
-		w.t.Fatal(err)
+// pair links account 51 to ownPhone.
+func (f *fixture) pair() (s *session.Session, stop func()) {
+	f.t.Helper()
+	s, stop = f.start()
+	if _, err := f.emu.Scan(f.ctx, ownPhone, f.waitForState(s, account.QRRequired).QR); err != nil {
+		f.t.Fatal(err)
 	}
-	w.await(s, account.Ready)
+	f.waitForState(s, account.Ready)
 	return s, stop
 }
 
-func (w *phones) await(s *session.Session, state account.State) account.Snapshot {
-	w.t.Helper()
+func (f *fixture) waitForState(s *session.Session, state account.State) account.Snapshot {
+	f.t.Helper()
 	for {
 		changed := s.Changed()
-		now := s.Snapshot()
-		if now.State == state {
-			return now
+		snapshot := s.Snapshot()
+		if snapshot.State == state {
+			return snapshot
 		}
 		select {
 		case <-changed:
-		case <-w.ctx.Done():
-			w.t.Fatalf("waited for %s in vain: %+v", state, now)
+		case <-f.ctx.Done():
+			f.t.Fatalf("timed out waiting for %s: %+v", state, snapshot)
 		}
 	}
 }
 
-func (w *phones) send(s *session.Session, to, text string) error {
-	_, err := s.Send(w.ctx, account.Message{To: to, Text: text, Key: "key-" + text, BodyHash: sha256.Sum256([]byte(text))})
+func (f *fixture) send(s *session.Session, to, text string) error {
+	_, err := s.Send(f.ctx, account.Message{To: to, Text: text, Key: "key-" + text, BodyHash: sha256.Sum256([]byte(text))})
 	return err
 }
 
-// shown waits until the phone of friend shows a text.
-func (w *phones) shown(text string) {
-	w.t.Helper()
+// waitForMessage waits until friendPhone has received text.
+func (f *fixture) waitForMessage(text string) {
+	f.t.Helper()
 	for ; ; time.Sleep(5 * time.Millisecond) {
-		inbox, err := w.emu.Inbox(friend)
+		inbox, err := f.emu.Inbox(friendPhone)
 		if err != nil {
-			w.t.Fatal(err)
+			f.t.Fatal(err)
 		}
 		for _, m := range inbox {
 			if m.Text == text {
 				return
 			}
 		}
-		if w.ctx.Err() != nil {
-			w.t.Fatalf("%q is not shown: %+v", text, inbox)
+		if f.ctx.Err() != nil {
+			f.t.Fatalf("%q is not shown: %+v", text, inbox)
 		}
 	}
 }

@@ -17,16 +17,16 @@ import (
 	"session-manager/router/listener"
 )
 
-// ports are what a node listens on for HTTP.
+// ports holds a node's HTTP listeners.
 type ports struct {
 	public, peer net.Listener
-	trusted      net.Listener // nil: none
-	profile      net.Listener // nil: none
+	trusted      net.Listener // may be nil
+	profile      net.Listener // may be nil
 }
 
-// listen opens the ports, with TLS on those that have a certificate. The trusted one has none:
-// it is for loopback, and for networks that need none.
-func listen(ctx context.Context, o Options, d descriptors, m *listener.Metrics) (p ports, err error) {
+// listen opens the ports, with TLS on those that have a certificate. The trusted port never uses TLS, because it is
+// meant for loopback and trusted networks.
+func listen(ctx context.Context, o Options, d fdBudget, m *listener.Metrics) (p ports, err error) {
 	defer func() {
 		if err != nil {
 			p.close()
@@ -35,11 +35,11 @@ func listen(ctx context.Context, o Options, d descriptors, m *listener.Metrics) 
 	for _, port := range []struct {
 		name, flag, address string
 		on                  *net.Listener
-		secure              *certificate.Certificate
+		cert                *certificate.Certificate
 		bounds              listener.Bounds
 	}{
-		{"public", "listen", o.Listen, &p.public, o.TLS, o.bounds(d.public, o.TLS != nil)},
-		{"trusted", "trusted-listen", o.TrustedListen, &p.trusted, nil, o.bounds(d.trusted, false)},
+		{"public", "listen", o.Listen, &p.public, o.TLS, o.connLimits(d.public, o.TLS != nil)},
+		{"trusted", "trusted-listen", o.TrustedListen, &p.trusted, nil, o.connLimits(d.trusted, false)},
 		{"peer", "peer-listen", o.PeerListen, &p.peer, o.PeerTLS, listener.Bounds{Most: d.peers, Secret: o.PeerTLS != nil}},
 		{"profile", "pprof-listen", o.ProfileListen, &p.profile, nil, listener.Bounds{Most: d.profiles}},
 	} {
@@ -47,7 +47,7 @@ func listen(ctx context.Context, o Options, d descriptors, m *listener.Metrics) 
 			continue
 		}
 		var l net.Listener
-		err := o.insist(ctx, func() (err error) {
+		err := o.retryStartup(ctx, func() (err error) {
 			if l, err = net.Listen("tcp", port.address); err != nil {
 				err = configError(fmt.Errorf("--%s: %w", port.flag, err))
 			}
@@ -58,11 +58,11 @@ func listen(ctx context.Context, o Options, d descriptors, m *listener.Metrics) 
 		}
 		l = listener.Bound(l, port.name, port.bounds, m, o.Log)
 		switch {
-		case port.secure == nil:
+		case port.cert == nil:
 		case port.on == &p.peer && o.PeerTLSStep != etcd.PeerTLSRequire:
-			l = certificate.Optional(l, port.secure.Server())
+			l = certificate.Optional(l, port.cert.Server())
 		default:
-			l = tls.NewListener(l, port.secure.Server())
+			l = tls.NewListener(l, port.cert.Server())
 		}
 		*port.on = l
 	}
@@ -77,7 +77,7 @@ func (p ports) close() {
 	}
 }
 
-// serve serves all ports until the router shuts down. A port that ends before is told to fail.
+// serve serves the ports until the router shuts down. It calls fail if a port stops earlier.
 func (p ports) serve(r *router.Router, servers *sync.WaitGroup, fail func(error)) {
 	for _, port := range []struct {
 		on    net.Listener
@@ -94,10 +94,10 @@ func (p ports) serve(r *router.Router, servers *sync.WaitGroup, fail func(error)
 	}
 }
 
-// certificatesInterval is how often the certificates are looked at.
-const certificatesInterval = 2 * time.Second
+// certificatePollInterval is how often the certificate files are checked for changes.
+const certificatePollInterval = 2 * time.Second
 
-// followCertificates notices renewals until ctx ends, and tells /metrics when a certificate ends.
+// followCertificates reloads renewed certificates until ctx is done, and exports their expiry times as metrics.
 func (o Options) followCertificates(ctx context.Context, servers *sync.WaitGroup, registry prometheus.Registerer) {
 	for port, c := range map[string]*certificate.Certificate{"public": o.TLS, "peer": o.PeerTLS} {
 		if c == nil {
@@ -107,19 +107,19 @@ func (o Options) followCertificates(ctx context.Context, servers *sync.WaitGroup
 			Name: "session_manager_certificate_expires_seconds", Help: "When the port's certificate ends, in seconds since 1970.",
 			ConstLabels: prometheus.Labels{"port": port},
 		}, func() float64 { return float64(c.Expires().Unix()) }))
-		servers.Go(func() { c.Follow(ctx, certificatesInterval, o.Log) })
+		servers.Go(func() { c.Follow(ctx, certificatePollInterval, o.Log) })
 	}
 }
 
-// peerClient is the TLS of connections to other nodes; nil: plain.
-func (o Options) peerClient() *tls.Config {
+// peerClientTLS returns the TLS configuration for connections to other nodes, or nil if they are unencrypted.
+func (o Options) peerClientTLS() *tls.Config {
 	if o.PeerTLS == nil || o.PeerTLSStep == etcd.PeerTLSAccept {
 		return nil
 	}
 	return o.PeerTLS.Client()
 }
 
-// peerCAs returns the authorities of other nodes' certificates.
+// peerCAs identifies the certificate authorities that this node trusts for peers.
 func (o Options) peerCAs() string {
 	if o.PeerTLS == nil {
 		return ""
@@ -127,7 +127,8 @@ func (o Options) peerCAs() string {
 	return o.PeerTLS.Authorities()
 }
 
-// origins are those that an operator has named, with the names that this node's own addresses have.
+// origins returns the allowed hosts and origins: the configured ones, plus the host names in this node's listen
+// addresses.
 func (o Options) origins() router.Origins {
 	hosts := slices.Clone(o.AllowedHosts)
 	for _, address := range []string{o.Listen, o.TrustedListen, o.ProfileListen} {

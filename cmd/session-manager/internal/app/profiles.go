@@ -12,24 +12,25 @@ import (
 	"session-manager/router"
 )
 
-// profiles are Go's own of this process. They have a port and a mux to themselves: package pprof
-// puts itself on the default mux too, which nothing here serves.
-func profiles() http.Handler {
+// pprofHandler serves the process's profiles on a dedicated mux. Package pprof also registers itself on the default
+// mux, which is never served.
+func pprofHandler() http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("/debug/pprof/", pprof.Index)
 	mux.HandleFunc("/debug/pprof/cmdline", pprof.Cmdline)
 	mux.HandleFunc("/debug/pprof/profile", pprof.Profile)
 	mux.HandleFunc("/debug/pprof/symbol", pprof.Symbol)
 	mux.HandleFunc("/debug/pprof/trace", pprof.Trace)
-	return bodiless(mux)
+	return rejectBodies(mux)
 }
 
-// bodiless refuses what has a body, which no profile needs: some of them would read it as a form,
-// of 10 MB, for anybody.
-func bodiless(next http.Handler) http.Handler {
+// rejectBodies allows only GET and HEAD requests without a body. No profile needs one, and some pprof handlers would
+// parse up to 10 MB of form data from any caller.
+func rejectBodies(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Method != http.MethodGet && r.Method != http.MethodHead || r.ContentLength != 0 {
-			_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(headTime)) // what still comes is dropped, for so long
+			// limits how long the server discards the rest of the body
+			_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(pprofHeaderTimeout))
 			w.Header().Set("Connection", "close")
 			http.Error(w, "only GET, without a body", http.StatusMethodNotAllowed)
 			return
@@ -38,8 +39,8 @@ func bodiless(next http.Handler) http.Handler {
 	})
 }
 
-// forOwnPages refuses pages of elsewhere: no key is asked for.
-func forOwnPages(origins router.Origins, next http.Handler) http.Handler {
+// checkOrigin rejects requests from foreign web pages, because this port requires no API key.
+func checkOrigin(origins router.Origins, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if code := origins.Refuses(r.Host, r.Header.Get("Origin")); code != nil {
 			http.Error(w, code.Name+": "+code.Text, code.Status)
@@ -50,26 +51,29 @@ func forOwnPages(origins router.Origins, next http.Handler) http.Handler {
 }
 
 const (
-	headTime = 10 * time.Second // that the head of a request for a profile may take to arrive
-	idleTime = 90 * time.Second // that a connection may stay without a request
-	headSize = 16 << 10         // bytes of a head
+	pprofHeaderTimeout  = 10 * time.Second
+	pprofIdleTimeout    = 90 * time.Second
+	pprofMaxHeaderBytes = 16 << 10
 )
 
-// serveProfiles serves the operator's profiles, where there is a port for them, until ctx ends.
-// A node serves on without them.
+// serveProfiles serves pprof until ctx is done, if the port is configured. A failure doesn't stop the node.
 func (p ports) serveProfiles(ctx context.Context, servers *sync.WaitGroup, origins router.Origins, log *slog.Logger) {
 	if p.profile == nil {
 		return
 	}
-	log.Info("listening for requests of profiles", "listen", p.profile.Addr().String())
-	// No limit on writing: a profile takes as long as it was asked for.
+	log.Info("listening for pprof requests", "listen", p.profile.Addr().String())
+	// There is no write timeout, because the caller chooses a profile's duration.
 	server := &http.Server{
-		Handler: forOwnPages(origins, profiles()), ReadHeaderTimeout: headTime, IdleTimeout: idleTime, MaxHeaderBytes: headSize}
+		Handler:           checkOrigin(origins, pprofHandler()),
+		ReadHeaderTimeout: pprofHeaderTimeout,
+		IdleTimeout:       pprofIdleTimeout,
+		MaxHeaderBytes:    pprofMaxHeaderBytes,
+	}
 	servers.Go(func() {
 		stop := context.AfterFunc(ctx, func() { _ = server.Close() })
 		defer stop()
 		if err := server.Serve(p.profile); !errors.Is(err, http.ErrServerClosed) {
-			log.Warn("profiles are not served any more", "err", err)
+			log.Warn("the pprof server stopped", "err", err)
 		}
 	})
 }

@@ -15,10 +15,9 @@ import (
 	"session-manager/router"
 )
 
-// Profiles have a port of their own, which is there if it was asked for and ends with the node.
-func TestProfiles(t *testing.T) {
+func TestPprofIsServedOnItsOwnPortUntilShutdown(t *testing.T) {
 	p, err := listen(t.Context(), Options{
-		Listen: "127.0.0.1:0", PeerListen: "127.0.0.1:0", ProfileListen: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler)}, descriptors{}, nil)
+		Listen: "127.0.0.1:0", PeerListen: "127.0.0.1:0", ProfileListen: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler)}, fdBudget{}, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -29,7 +28,7 @@ func TestProfiles(t *testing.T) {
 	p.serveProfiles(ctx, &servers, router.Origins{}, slog.New(slog.NewTextHandler(&log, nil)))
 	base := "http://" + p.profile.Addr().String()
 	if !strings.Contains(log.String(), "listen="+p.profile.Addr().String()) {
-		t.Errorf("the log does not say where: %s", log.String())
+		t.Errorf("the log lacks the address: %s", log.String())
 	}
 	client := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
 	for path, want := range map[string]int{
@@ -49,13 +48,13 @@ func TestProfiles(t *testing.T) {
 	cancel()
 	servers.Wait()
 	if _, err := client.Get(base + "/debug/pprof/"); err == nil {
-		t.Error("profiles are served after the end")
+		t.Error("profiles are still served after shutdown")
 	}
 }
 
-func TestNoProfiles(t *testing.T) {
+func TestPprofIsOffByDefault(t *testing.T) {
 	p, err := listen(t.Context(), Options{Listen: "127.0.0.1:0", PeerListen: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler)},
-		descriptors{}, nil)
+		fdBudget{}, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -64,14 +63,13 @@ func TestNoProfiles(t *testing.T) {
 	p.serveProfiles(t.Context(), &servers, router.Origins{}, slog.New(slog.DiscardHandler))
 	servers.Wait()
 	if p.profile != nil {
-		t.Error("there is a port for profiles that nobody asked for")
+		t.Error("the pprof port is open although it wasn't configured")
 	}
 }
 
-// Nobody makes the profiles' port read a body: a form of 10 MB would be read for anybody.
-func TestFaultC1ProfilesReadNoBody(t *testing.T) {
-	read := false
-	next := http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { read = true })
+func TestPprofRejectsRequestBodies(t *testing.T) {
+	called := false
+	next := http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { called = true })
 	for _, row := range []struct {
 		method, body string
 		want         int
@@ -79,25 +77,25 @@ func TestFaultC1ProfilesReadNoBody(t *testing.T) {
 		{http.MethodGet, "", 200}, {http.MethodHead, "", 200},
 		{http.MethodGet, "x", 405}, {http.MethodPost, "seconds=1", 405}, {http.MethodPut, "", 405},
 	} {
-		read = false
+		called = false
 		w := httptest.NewRecorder()
 		var body io.Reader
 		if row.body != "" {
 			body = strings.NewReader(row.body)
 		}
-		bodiless(next).ServeHTTP(w, httptest.NewRequest(row.method, "/debug/pprof/profile", body))
-		if w.Code != row.want || read != (row.want == 200) {
-			t.Errorf("%s with %q: %d, and it was served: %v", row.method, row.body, w.Code, read)
+		rejectBodies(next).ServeHTTP(w, httptest.NewRequest(row.method, "/debug/pprof/profile", body))
+		if w.Code != row.want || called != (row.want == 200) {
+			t.Errorf("%s with body %q: got status %d, handler called = %v", row.method, row.body, w.Code, called)
 		}
 	}
 }
 
-// Pages of elsewhere do not reach the port of profiles by a name of their own.
-func TestFaultC3ProfilesAreForNobodysPages(t *testing.T) {
-	own := Options{
+// This guards against DNS rebinding and cross-origin requests.
+func TestPprofRejectsForeignHostsAndOrigins(t *testing.T) {
+	origins := Options{
 		ProfileListen: "own.example:6060", AllowedHosts: []string{"ops.example"}, CORSOrigins: []string{"https://hub.example"}}.origins()
 	p, err := listen(t.Context(), Options{
-		Listen: "127.0.0.1:0", PeerListen: "127.0.0.1:0", ProfileListen: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler)}, descriptors{}, nil)
+		Listen: "127.0.0.1:0", PeerListen: "127.0.0.1:0", ProfileListen: "127.0.0.1:0", Log: slog.New(slog.DiscardHandler)}, fdBudget{}, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -106,7 +104,7 @@ func TestFaultC3ProfilesAreForNobodysPages(t *testing.T) {
 	var servers sync.WaitGroup
 	defer servers.Wait()
 	defer cancel()
-	p.serveProfiles(ctx, &servers, own, slog.New(slog.DiscardHandler))
+	p.serveProfiles(ctx, &servers, origins, slog.New(slog.DiscardHandler))
 	client := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}, Timeout: 20 * time.Second}
 	for _, row := range []struct {
 		host, origin string

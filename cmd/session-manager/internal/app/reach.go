@@ -10,13 +10,13 @@ import (
 	"session-manager/node/lib/tick"
 )
 
-// reachEvery is the interval between two checks whether this node reaches WhatsApp.
-const reachEvery = 5 * time.Second
+// reachabilityInterval is how often the node reports whether it can reach WhatsApp.
+const reachabilityInterval = 5 * time.Second
 
-// tryWhatsApp reports to the leaser whether this node reaches WhatsApp, until ctx ends. Usually the sessions that connect show that. The
-// node itself tries at its start, after a session has failed to connect, and while this node or another lacks WhatsApp: that one needs to
-// know whether it is alone.
-func (a *assembly) tryWhatsApp(ctx context.Context) {
+// monitorWhatsApp tells the leaser whether this node can reach WhatsApp, until ctx is done. Usually the sessions'
+// connections show that. The node probes actively at startup, after a session has failed to connect, and while any node
+// can't reach WhatsApp, because that node needs to know whether it is the only one.
+func (a *app) monitorWhatsApp(ctx context.Context) {
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 	for isFirst := true; ; isFirst = false {
@@ -25,7 +25,7 @@ func (a *assembly) tryWhatsApp(ctx context.Context) {
 			return
 		case <-timer.C:
 		}
-		begun := time.Now()
+		start := time.Now()
 		err := a.engine.Reachable()
 		if isFirst || err != nil || a.leaser.Lacking().OfWhatsApp() || a.othersLackWhatsApp() {
 			err = a.engine.TryReach(ctx, liveness.CheckTimeout)
@@ -33,11 +33,11 @@ func (a *assembly) tryWhatsApp(ctx context.Context) {
 		if ctx.Err() != nil {
 			return
 		}
-		a.leaser.TriedWhatsApp(begun, err)
-		timer.Reset(tick.Second().Within(reachEvery))
+		a.leaser.TriedWhatsApp(start, err)
+		timer.Reset(tick.Second().Within(reachabilityInterval))
 	}
 }
 
-func (a *assembly) othersLackWhatsApp() bool {
-	return slices.ContainsFunc(a.view.Members(), func(m etcd.Member) bool { return m.Name != a.o.Name && m.Lacks.OfWhatsApp() })
+func (a *app) othersLackWhatsApp() bool {
+	return slices.ContainsFunc(a.view.Members(), func(m etcd.Member) bool { return m.Name != a.opts.Name && m.Lacks.OfWhatsApp() })
 }

@@ -9,32 +9,33 @@ import (
 	"session-manager/node/cluster/reconcile"
 )
 
-// A phone that was off over a long weekend, and cannot decrypt what waited for it, is sent that again, though the store was
-// cleaned meanwhile and the account has another owner.
-func TestARetryAfterDaysIsAnswered(t *testing.T) {
-	withPhones(t, emulator.Options{FewPrekeys: true}, func(t *testing.T, w *phones) {
-		s, stop := w.pair()
-		if err := w.send(s, friend, "hello"); err != nil {
+// A phone that was off for three days can't decrypt a queued message and asks for it again. It gets the message
+// although the store was pruned in the meantime and the account has a new owner.
+func TestRetryReceiptIsServedAfterDays(t *testing.T) {
+	withFixture(t, emulator.Options{FewPrekeys: true}, func(t *testing.T, f *fixture) {
+		s, stop := f.pair()
+		if err := f.send(s, friendPhone, "hello"); err != nil {
 			t.Fatal(err)
 		}
-		w.shown("hello")
-		if err := w.emu.SetFault(fault.Fault{Kind: fault.Away, Number: friend}); err != nil {
+		f.waitForMessage("hello")
+		if err := f.emu.SetFault(fault.Fault{Kind: fault.Away, Number: friendPhone}); err != nil {
 			t.Fatal(err)
 		}
-		if err := w.send(s, friend, "on Friday"); err != nil {
+		if err := f.send(s, friendPhone, "on Friday"); err != nil {
 			t.Fatal(err)
 		}
 		stop()
 		const away = 3 * 24 * time.Hour
-		if _, err := w.store.Pruner.ForgetTexts(w.ctx, reconcile.KeepTexts-away, 500); err != nil { // as the store is cleaned then
+		// prune as retention would three days later
+		if _, err := f.store.Pruner.ForgetTexts(f.ctx, reconcile.KeepTexts-away, 500); err != nil {
 			t.Fatal(err)
 		}
-		if err := w.emu.ForgetSessions(friend); err != nil {
+		if err := f.emu.ForgetSessions(friendPhone); err != nil {
 			t.Fatal(err)
 		}
-		_, stop = w.start()
+		_, stop = f.start()
 		defer stop()
-		w.emu.ClearFaults()
-		w.shown("on Friday")
+		f.emu.ClearFaults()
+		f.waitForMessage("on Friday")
 	})
 }

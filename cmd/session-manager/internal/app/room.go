@@ -7,23 +7,24 @@ import (
 	"syscall"
 )
 
-// firstRoom is what a first start needs free: a store in SQLite with its log takes 8 MB before the first message.
-const firstRoom = 16 << 20
+// minFirstStartBytes is the free space that a first start requires. A SQLite store and its log take 8 MB before the
+// first message.
+const minFirstStartBytes = 16 << 20
 
-// room refuses a data directory on a disk that has too little free for a first start.
-func (d *dataDir) room() error {
+// checkFreeSpace returns an error if this is the first start and the disk has too little free space.
+func (d *dataDir) checkFreeSpace() error {
 	if _, err := os.Stat(d.file("etcd/member")); err == nil {
 		return nil
 	}
 	free, err := freeBytes(d.path)
-	if err != nil || free >= firstRoom {
-		return nil // a file system that does not say is tried
+	if err != nil || free >= minFirstStartBytes {
+		return nil // if the file system doesn't report its free space, try anyway
 	}
 	return ConfigError{fmt.Errorf("--data: the disk of %s has %d MB free, and a first start needs %d MB: make room, or name another directory",
-		d.path, free>>20, uint64(firstRoom>>20))}
+		d.path, free>>20, uint64(minFirstStartBytes>>20))}
 }
 
-// dataError gives an error of the data directory its flag, and a full disk its figures.
+// dataError attributes an error to --data, and adds the free space if the disk is full.
 func dataError(path string, err error) error {
 	if errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) {
 		free, _ := freeBytes(path)

@@ -12,15 +12,15 @@ import (
 	"session-manager/router/peer"
 )
 
-// ConfigError is what only another configuration cures. Its text names the flag.
+// ConfigError is an error that only a configuration change can fix. Its message names the flag.
 type ConfigError struct{ Err error }
 
 func (e ConfigError) Error() string { return e.Err.Error() }
 func (e ConfigError) Unwrap() error { return e.Err }
 
-// secrets returns what this node proves itself by from its start on; none: they are agreed on in etcd, once
-// there is a connection. A node without --etcd creates one for itself.
-func (o Options) secrets(data *dataDir) (peer.Secrets, error) {
+// initialSecrets returns the secrets with which this node authenticates from startup on. A node without --etcd
+// generates one if none is configured. The result is empty if the nodes will agree on one through etcd.
+func (o Options) initialSecrets(data *dataDir) (peer.Secrets, error) {
 	if len(o.Secrets) > 0 || len(o.Etcd.Endpoints) > 0 {
 		return peer.Secrets{Keys: o.Secrets}, nil
 	}
@@ -28,13 +28,14 @@ func (o Options) secrets(data *dataDir) (peer.Secrets, error) {
 	return peer.Secrets{Keys: [][]byte{secret}}, err
 }
 
-// agreeOnSecrets has the nodes of a cluster agree on a secret where none was given, and makes sure that this node's
-// is theirs. Nodes of one machine need no file: what keeps others out of etcd keeps them from the secret.
-func (a *assembly) agreeOnSecrets(ctx context.Context, secrets peer.Secrets) (peer.Secrets, error) {
-	if a.lone != nil {
+// agreeOnSecrets obtains a shared secret through etcd if none is configured, and verifies that this node's secrets
+// match the cluster's. Nodes on one machine therefore need no secret file: the access control of etcd protects the
+// secret.
+func (a *app) agreeOnSecrets(ctx context.Context, secrets peer.Secrets) (peer.Secrets, error) {
+	if a.localEtcd != nil {
 		return secrets, nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, a.o.Timing.TTL)
+	ctx, cancel := context.WithTimeout(ctx, a.opts.Timing.TTL)
 	defer cancel()
 	if len(secrets.Keys) == 0 {
 		text, err := a.etcd.AgreeSecret(ctx, hex.EncodeToString(newSecret()))
@@ -47,11 +48,11 @@ func (a *assembly) agreeOnSecrets(ctx context.Context, secrets peer.Secrets) (pe
 		}
 		secrets = peer.Secrets{Keys: [][]byte{key}, Agreed: true}
 	}
-	prints := make([]string, len(secrets.Keys))
+	fingerprints := make([]string, len(secrets.Keys))
 	for i, key := range secrets.Keys {
-		prints[i] = peer.Fingerprint(key)
+		fingerprints[i] = peer.Fingerprint(key)
 	}
-	err := a.etcd.CompareFingerprints(ctx, prints)
+	err := a.etcd.CompareFingerprints(ctx, fingerprints)
 	if errors.Is(err, etcd.ErrOtherSecret) {
 		return secrets, ConfigError{fmt.Errorf("--cluster-secret-file: %w: give this node the file that the others have; "+
 			"while a secret is changed, "+
@@ -61,8 +62,8 @@ func (a *assembly) agreeOnSecrets(ctx context.Context, secrets peer.Secrets) (pe
 	return secrets, err
 }
 
-// other is a node as the proof of peers knows it.
-func other(m etcd.Member) peer.Other {
+// peerOf converts a member record to the form that peer authentication uses.
+func peerOf(m etcd.Member) peer.Other {
 	return peer.Other{Name: m.Name, Address: m.Address}
 }
 
@@ -71,7 +72,7 @@ func otherNodes(view *etcd.View) func() []peer.Other {
 		members := view.Reachable()
 		list := make([]peer.Other, len(members))
 		for i, m := range members {
-			list[i] = other(m)
+			list[i] = peerOf(m)
 		}
 		return list
 	}
@@ -83,7 +84,7 @@ func newSecret() []byte {
 	return secret
 }
 
-// Secret returns the secret of this directory, which is made at its first use.
+// Secret returns the secret that is stored in this directory, and generates it on first use.
 func (d *dataDir) Secret() ([]byte, error) {
 	path := d.file("secret")
 	secret, err := os.ReadFile(path)
@@ -103,9 +104,9 @@ func (d *dataDir) Secret() ([]byte, error) {
 	return secret, nil
 }
 
-// gossipSecrets are those that gossip is encrypted by. Nodes that have agreed on one do not encrypt: nodes
-// of 5496dd9 have none, and gossip is a hint, by which nobody becomes an owner.
-func (a *assembly) gossipSecrets() [][]byte {
+// gossipSecrets returns the keys that encrypt gossip. Nodes that agreed on a secret through etcd don't encrypt gossip,
+// and must stay compatible with running nodes. That is safe because gossip is only a hint and never grants ownership.
+func (a *app) gossipSecrets() [][]byte {
 	if a.secrets.Agreed {
 		return nil
 	}

@@ -12,32 +12,34 @@ import (
 	"session-manager/router"
 )
 
-// streams are what the router streams: the feeds of this node's clientes, and what the store has of all.
-type streams struct {
+// eventSource implements router.Events with the live feeds of this node's accounts and the stored events of all
+// accounts.
+type eventSource struct {
 	*eventlog.Store
 	*contacts.Directory
-	db    *database.Client
-	feeds *events.Feeds
-	keep  time.Duration // for which events are kept; 0: for ever
+	db        *database.Client
+	feeds     *events.Feeds
+	retention time.Duration // how long events are kept; 0 means forever
 }
 
 // Events returns nil while this node is starting.
 func (b *backend) Events() router.Events {
-	a := b.assembly.Load()
+	a := b.app.Load()
 	if a == nil {
 		return nil
 	}
-	return streams{a.store.Events, a.store.Contacts, a.store.DB, &a.feeds, a.o.EventsRetention}
+	return eventSource{a.store.Events, a.store.Contacts, a.store.DB, &a.feeds, a.opts.EventsRetention}
 }
 
-// Feed returns the feed of a cliente that this node owns.
-func (s streams) Feed(c ownership.Cliente) (*events.Feed, bool) { return s.feeds.Of(c) }
+// Feed returns the feed of an account that this node owns.
+func (s eventSource) Feed(c ownership.Cliente) (*events.Feed, bool) { return s.feeds.Of(c) }
 
-// Kept returns since when no event was deleted for its age, and the present time, after which all further events are stored.
-func (s streams) Kept(ctx context.Context) (since, now time.Time, err error) {
+// Kept returns the time since which no event has been pruned for its age, and the store's current time. All future
+// events are stored after that time.
+func (s eventSource) Kept(ctx context.Context) (since, now time.Time, err error) {
 	now, err = s.db.Now(ctx)
-	if s.keep > 0 {
-		since = now.Add(-s.keep)
+	if s.retention > 0 {
+		since = now.Add(-s.retention)
 	}
 	return since, now, err
 }

@@ -20,28 +20,27 @@ import (
 	"session-manager/node/ownership"
 )
 
-// dying is the variable of the environment that makes this program a process which dies, and judging one
-// that makes it its judge.
-const dying, judging = "CRASH_TEST_DYING", "CRASH_TEST_JUDGING"
+// These environment variables make the test binary act as a dying process or as its watcher.
+const dieEnv, watcherEnv = "CRASH_TEST_DYING", "CRASH_TEST_JUDGING"
 
 func TestMain(m *testing.M) {
 	switch {
-	case os.Getenv(judging) != "":
-		court := &written{os.Getenv(judging)}
-		if err := crash.Wait(os.Stdin, func(crash.Case) (crash.Court, error) { return court, nil }, slog.Default()); err != nil {
+	case os.Getenv(watcherEnv) != "":
+		store := &fileStore{os.Getenv(watcherEnv)}
+		if err := crash.Wait(os.Stdin, func(crash.Case) (crash.Court, error) { return store, nil }, slog.Default()); err != nil {
 			fmt.Fprintln(os.Stderr, err)
 			os.Exit(1)
 		}
 		os.Exit(0)
-	case os.Getenv(dying) != "":
-		die(os.Getenv(dying))
+	case os.Getenv(dieEnv) != "":
+		die(os.Getenv(dieEnv))
 	}
 	goleak.VerifyTestMain(m)
 }
 
 var process = ownership.Process{Node: "node1", Incarnation: "01DEAD"}
 
-// die is a process that reports its crash, has a judge, and dies in some way.
+// die sets up crash reporting and a watcher, and then ends the process in the given way.
 func die(how string) {
 	_ = os.Setenv("GODEBUG", crash.Traceback)
 	dir := os.Getenv("CRASH_TEST_DIR")
@@ -49,13 +48,13 @@ func die(how string) {
 	if err != nil {
 		panic(err)
 	}
-	_ = os.Unsetenv(dying)
-	_ = os.Setenv(judging, filepath.Join(dir, "verdicts"))
+	_ = os.Unsetenv(dieEnv)
+	_ = os.Setenv(watcherEnv, filepath.Join(dir, "verdicts"))
 	self, _ := os.Executable()
 	go crash.Watch(context.Background(), []string{self}, crash.Case{Report: report, Process: process}, slog.Default())
-	time.Sleep(100 * time.Millisecond) // where the judge is later, it finds its input at an end, which is the same
+	time.Sleep(100 * time.Millisecond) // a watcher that starts late sees EOF immediately, with the same result
 	pprof.Do(context.Background(), pprof.Labels(crash.Label, "51"), func(context.Context) {
-		go func() { go act(how) }() // as whatsmeow's goroutines start further ones
+		go func() { go trigger(how) }() // labels are inherited, as by whatsmeow's goroutines
 	})
 	if how == "unlabelled" {
 		panic("ours")
@@ -63,7 +62,7 @@ func die(how string) {
 	time.Sleep(time.Minute)
 }
 
-func act(how string) {
+func trigger(how string) {
 	switch how {
 	case "panic":
 		panic("poison")
@@ -91,47 +90,46 @@ func act(how string) {
 	}
 }
 
-// written is a court whose verdicts are files: one a process.
-type written struct{ dir string }
+// fileStore is a QuarantineStore that writes one file per crashed process.
+type fileStore struct{ dir string }
 
-func (w *written) Convict(_ context.Context, v crash.Conviction) (time.Duration, error) {
+func (w *fileStore) Convict(_ context.Context, v crash.Conviction) (time.Duration, error) {
 	if err := os.MkdirAll(w.dir, 0o700); err != nil {
 		return 0, err
 	}
 	return time.Minute, os.WriteFile(filepath.Join(w.dir, v.Process.Incarnation), []byte(v.Cliente.String()), 0o600)
 }
 
-// TestFaultB1Judge: the judge outlives a process that crashed on a cliente's behalf and convicts that
-// cliente, and nobody where the process ended in any other way.
-func TestFaultB1Judge(t *testing.T) {
+// The watcher outlives the process. It quarantines an account only if a goroutine of that account caused the crash.
+func TestWatcherQuarantinesOnlyTheCrashingAccount(t *testing.T) {
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
-	for how, convicts := range map[string]bool{
+	for how, wantQuarantine := range map[string]bool{
 		"panic": true, "stack": true, "map": true, "unlabelled": false, "memory": false, "kill": false, "exit": false,
 	} {
 		t.Run(how, func(t *testing.T) {
 			t.Parallel()
 			dir := t.TempDir()
 			cmd := exec.Command(self)
-			cmd.Env = append(os.Environ(), dying+"="+how, "CRASH_TEST_DIR="+dir)
-			out, err := cmd.CombinedOutput() // until the judge has ended too: it has the same standard error
+			cmd.Env = append(os.Environ(), dieEnv+"="+how, "CRASH_TEST_DIR="+dir)
+			out, err := cmd.CombinedOutput() // also waits for the watcher, which shares standard error
 			if err == nil {
-				t.Fatal("it did not die")
+				t.Fatal("the process exited successfully")
 			}
-			verdict, err := os.ReadFile(filepath.Join(dir, "verdicts", process.Incarnation))
-			if (err == nil) != convicts || convicts && string(verdict) != "51" {
-				t.Fatalf("convicts %q (%v), want 51: %v\n%s", verdict, err, convicts, out)
+			quarantined, err := os.ReadFile(filepath.Join(dir, "verdicts", process.Incarnation))
+			if (err == nil) != wantQuarantine || wantQuarantine && string(quarantined) != "51" {
+				t.Fatalf("quarantined %q (%v); want account 51 quarantined: %v\n%s", quarantined, err, wantQuarantine, out)
 			}
-			// The next life finds what is left, and says the same where the judge could not.
-			court := &memory{}
+			// The restarted node must not handle the report a second time.
+			store := &memoryStore{}
 			next := ownership.Process{Node: "node1", Incarnation: "02NEXT"}
-			if err := crash.JudgeAll(t.Context(), dir, next, court, slog.New(slog.DiscardHandler)); err != nil {
+			if err := crash.JudgeAll(t.Context(), dir, next, store, slog.New(slog.DiscardHandler)); err != nil {
 				t.Fatal(err)
 			}
-			if len(court.convicted()) != 0 {
-				t.Errorf("judged twice: %v", court.convicted())
+			if len(store.incidents()) != 0 {
+				t.Errorf("the report was handled twice: %v", store.incidents())
 			}
 			kept, _ := filepath.Glob(filepath.Join(dir, "crashes", "*"))
 			if crashed := how != "kill" && how != "exit"; len(kept) != map[bool]int{true: 1}[crashed] {
@@ -141,9 +139,8 @@ func TestFaultB1Judge(t *testing.T) {
 	}
 }
 
-// TestFaultB1NextStart: a report that nobody has judged, since the judge died too, is judged by the next
-// life of the node, and stays to be read.
-func TestFaultB1NextStart(t *testing.T) {
+// If the watcher died too, the restarted node handles the report and keeps it for the operator.
+func TestNextStartHandlesLeftoverReport(t *testing.T) {
 	dir := t.TempDir()
 	file := filepath.Join(dir, "crashes", process.Incarnation)
 	if err := os.MkdirAll(filepath.Dir(file), 0o700); err != nil {
@@ -157,38 +154,38 @@ func TestFaultB1NextStart(t *testing.T) {
 	if err := os.Chtimes(file, hourAgo, hourAgo); err != nil {
 		t.Fatal(err)
 	}
-	court := &memory{fail: errors.New("store is away")}
+	store := &memoryStore{fail: errors.New("store is unavailable")}
 	next := ownership.Process{Node: "node1", Incarnation: "02NEXT"}
-	judge := func() error {
-		return crash.JudgeAll(t.Context(), dir, next, court, slog.New(slog.DiscardHandler))
+	handle := func() error {
+		return crash.JudgeAll(t.Context(), dir, next, store, slog.New(slog.DiscardHandler))
 	}
-	if err := judge(); err == nil {
-		t.Fatal("no error though the store is away")
+	if err := handle(); err == nil {
+		t.Fatal("got no error although the store is unavailable")
 	}
-	court.fail = nil
+	store.fail = nil
 	for range 2 {
-		if err := judge(); err != nil {
+		if err := handle(); err != nil {
 			t.Fatal(err)
 		}
 	}
-	all := court.convicted()
+	all := store.incidents()
 	if len(all) != 1 || all[0].Cliente != 51 || all[0].Process != process || all[0].Ago < time.Hour || all[0].Ago > 2*time.Hour {
-		t.Errorf("convicted: %+v", all)
+		t.Errorf("got incidents %+v, want one for account 51 from an hour ago", all)
 	}
 	if kept, err := os.ReadFile(file + ".judged"); err != nil || string(kept) != report {
 		t.Errorf("report: %q, %v", kept, err)
 	}
 }
 
-// memory is a court in memory.
-type memory struct {
+// memoryStore is an in-memory QuarantineStore.
+type memoryStore struct {
 	fail error
 
 	mu  sync.Mutex // guards all
 	all []crash.Conviction
 }
 
-func (m *memory) Convict(_ context.Context, v crash.Conviction) (time.Duration, error) {
+func (m *memoryStore) Convict(_ context.Context, v crash.Conviction) (time.Duration, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.fail == nil {
@@ -197,7 +194,7 @@ func (m *memory) Convict(_ context.Context, v crash.Conviction) (time.Duration, 
 	return time.Minute, m.fail
 }
 
-func (m *memory) convicted() []crash.Conviction {
+func (m *memoryStore) incidents() []crash.Conviction {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.all

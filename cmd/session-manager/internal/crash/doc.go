@@ -1,17 +1,17 @@
-// Package crash finds the cliente to blame where this process died of a crash.
+// Package crash identifies the account that crashed the process, so that it can be quarantined.
 //
-// whatsmeow handles what WhatsApp sends on goroutines of its own. A panic there ends the process, and
-// WhatsApp delivers the same stanza to the next owner, which dies as well. Sessions label their goroutines
-// with their cliente, and goroutines pass their labels on to those that they start, so the runtime's own
-// report of the crash names the cliente. Nothing else convicts: not a kill, not the end of memory, not a
-// crash of a goroutine without a label, and no count of deaths, which would convict whoever moved along.
+// whatsmeow handles incoming stanzas on its own goroutines. A panic there kills the process, and WhatsApp redelivers
+// the stanza to the account's next owner, which crashes too. Sessions label their goroutines with the account, and new
+// goroutines inherit labels, so the runtime's crash report names the account (see [Blame]). No other evidence counts:
+// not a kill, running out of memory, or a crash in an unlabeled goroutine. Counting crashes per account would blame
+// innocent accounts that moved from node to node along with the culprit.
 //
-// The dying process writes its report to a file in its data directory. Two read it:
+// The dying process writes its report to a file in the data directory (see [SetOutput]). The report has two readers:
 //
-//   - the judge, a small child of the same binary, which waits for the process's end at a pipe. It convicts
-//     within a moment, before the next owner logs in;
-//   - the next life of the node, since the judge may have died with its parent. If the node is the first process of
-//     a container, that is certain, so there is no judge.
+//   - The watcher is a small child process that waits on a pipe for the node to exit (see [Watch]). It quarantines the
+//     account right away, before the next owner logs in.
+//   - The restarted node reads it too (see [HandleReports]), because the watcher may have died with its parent. That is
+//     certain if the node is PID 1 of a container, so no watcher is started there.
 //
-// A conviction goes to the store under the dead process's name, so that the two count once.
+// The store records an incident under the ID of the crashed process, so it counts once even if both report it.
 package crash

@@ -17,36 +17,36 @@ import (
 )
 
 const (
-	// reports is the directory of the reports, within the data directory. A report is named after the
-	// process that wrote it, and judged is added once it has been judged.
-	reports = "crashes"
-	judged  = ".judged"
-	// reserved are bytes of the disk that a report finds even where the disk is full.
-	reserved = 64 << 10
-	// longest is how much of a report is read: what matters comes first.
-	longest = 1 << 20
-	// kept are how many judged reports stay for people to read.
-	kept = 16
+	// reportsDir is the subdirectory of the data directory that holds crash reports. A report is named after the
+	// process that wrote it, and gets handledSuffix once it has been handled.
+	reportsDir    = "crashes"
+	handledSuffix = ".judged"
+	// reservedBytes is preallocated so that a report can be written even if the disk is full.
+	reservedBytes = 64 << 10
+	// maxReadBytes limits how much of a report is read. The relevant part comes first.
+	maxReadBytes = 1 << 20
+	// maxKeptReports is the number of handled reports that are kept for operators.
+	maxKeptReports = 16
 )
 
-// Conviction is a crash of a process, and the cliente to blame.
+// Incident describes a crash and the account that caused it.
 type Conviction struct {
 	Cliente ownership.Cliente
-	Process ownership.Process // that died
-	Ago     time.Duration     // how long ago
+	Process ownership.Process // the process that crashed
+	Ago     time.Duration     // time since the crash
 	Cause   string            // the first line of the report
 }
 
-// Court is where convictions are kept, for all nodes to see.
+// QuarantineStore records incidents where all nodes can see them.
 type Court interface {
-	// Convict returns for how long the cliente is to rest, from now; 0 where it has rested already. A
-	// process convicts once, however often it is said.
-	Convict(ctx context.Context, c Conviction) (rest time.Duration, err error)
+	// Quarantine records an incident and returns the account's remaining quarantine time, or 0 if it is already over.
+	// Repeated calls for the same process count once.
+	Convict(ctx context.Context, c Conviction) (remaining time.Duration, err error)
 }
 
-// Output has the crash of this process reported to a file in the data directory, and returns its name.
+// SetOutput directs this process's crash report to a file in the data directory, and returns the file's path.
 func Output(dir string, p ownership.Process) (file string, err error) {
-	file = filepath.Join(dir, reports, p.Incarnation)
+	file = filepath.Join(dir, reportsDir, p.Incarnation)
 	if err := os.MkdirAll(filepath.Dir(file), 0o700); err != nil {
 		return "", fmt.Errorf("crash reports: %w", err)
 	}
@@ -54,72 +54,72 @@ func Output(dir string, p ownership.Process) (file string, err error) {
 	if err != nil {
 		return "", fmt.Errorf("crash reports: %w", err)
 	}
-	defer f.Close()                                                        // the runtime has a descriptor of its own
-	_ = unix.Fallocate(int(f.Fd()), unix.FALLOC_FL_KEEP_SIZE, 0, reserved) // where the file system can do it
+	defer f.Close()                                                             // the runtime duplicates the descriptor
+	_ = unix.Fallocate(int(f.Fd()), unix.FALLOC_FL_KEEP_SIZE, 0, reservedBytes) // not all file systems support this
 	if err := debug.SetCrashOutput(f, debug.CrashOptions{}); err != nil {
 		return "", fmt.Errorf("crash reports: %w", err)
 	}
 	return file, nil
 }
 
-// Judge judges the report in file, which the process p has left. An empty one blames nobody: the process
-// was killed, or ended by itself.
-func Judge(ctx context.Context, file string, p ownership.Process, court Court, log *slog.Logger) error {
-	report, died, err := read(file)
+// HandleReport quarantines the account, if any, that is blamed by the report that process p left in file. An empty
+// report means that the process was killed or exited by itself.
+func Judge(ctx context.Context, file string, p ownership.Process, store Court, log *slog.Logger) error {
+	report, crashedAt, err := readReport(file)
 	if err != nil || report == "" {
 		return err
 	}
 	c, cause, ok := Blame(report)
 	if !ok {
-		log.Error("a process of this node crashed, and its report blames no cliente", "incarnation", p.Incarnation, "report", file+judged)
-		return settle(file)
+		log.Error("node process crashed; the report blames no account", "incarnation", p.Incarnation, "report", file+handledSuffix)
+		return markHandled(file)
 	}
-	rest, err := court.Convict(ctx, Conviction{Cliente: c, Process: p, Ago: time.Since(died), Cause: cause})
+	remaining, err := store.Convict(ctx, Conviction{Cliente: c, Process: p, Ago: time.Since(crashedAt), Cause: cause})
 	if err != nil {
-		return fmt.Errorf("convict cliente %s of the crash of %s: %w", c, p.Incarnation, err)
+		return fmt.Errorf("quarantining account %s for the crash of %s: %w", c, p.Incarnation, err)
 	}
-	log.Error("a process of this node crashed on what WhatsApp sent to a cliente, which rests now; all others go on",
-		"cliente", c, "incarnation", p.Incarnation, "rest", rest.Round(time.Second).String(), "cause", cause, "report", file+judged)
-	return settle(file)
+	log.Error("node process crashed on data from WhatsApp; quarantined the account, others are unaffected",
+		"cliente", c, "incarnation", p.Incarnation, "rest", remaining.Round(time.Second).String(), "cause", cause, "report", file+handledSuffix)
+	return markHandled(file)
 }
 
-// JudgeAll judges what past processes of the node have left in its data directory, and clears away what
-// nobody needs. The directory is this process's alone.
-func JudgeAll(ctx context.Context, dir string, p ownership.Process, court Court, log *slog.Logger) error {
-	entries, err := os.ReadDir(filepath.Join(dir, reports))
+// HandleReports handles the reports that earlier processes left in the data directory, and deletes empty and old ones.
+// The current process p must have exclusive use of the directory.
+func JudgeAll(ctx context.Context, dir string, p ownership.Process, store Court, log *slog.Logger) error {
+	entries, err := os.ReadDir(filepath.Join(dir, reportsDir))
 	if os.IsNotExist(err) {
 		return nil
 	}
 	if err != nil {
 		return fmt.Errorf("crash reports: %w", err)
 	}
-	var old []string // by their names, the oldest first: a process's name begins with its time
+	var old []string // names start with a timestamp, so sorting puts the oldest first
 	for _, entry := range entries {
-		file := filepath.Join(dir, reports, entry.Name())
+		file := filepath.Join(dir, reportsDir, entry.Name())
 		switch {
 		case entry.Name() == p.Incarnation:
-		case strings.HasSuffix(entry.Name(), judged):
+		case strings.HasSuffix(entry.Name(), handledSuffix):
 			old = append(old, file)
 		default:
-			if err := Judge(ctx, file, ownership.Process{Node: p.Node, Incarnation: entry.Name()}, court, log); err != nil {
+			if err := Judge(ctx, file, ownership.Process{Node: p.Node, Incarnation: entry.Name()}, store, log); err != nil {
 				return err
 			}
 			if info, err := os.Stat(file); err == nil && info.Size() == 0 {
 				_ = os.Remove(file)
 			} else if err != nil {
-				old = append(old, file+judged)
+				old = append(old, file+handledSuffix)
 			}
 		}
 	}
 	slices.Sort(old)
-	for _, file := range old[:max(0, len(old)-kept)] {
+	for _, file := range old[:max(0, len(old)-maxKeptReports)] {
 		_ = os.Remove(file)
 	}
 	return nil
 }
 
-// read returns a report and when it was written. One that has been judged, or cleared away, reads as empty.
-func read(file string) (report string, died time.Time, err error) {
+// readReport returns a report and the time it was written. A report that was already handled or deleted reads as empty.
+func readReport(file string) (report string, crashedAt time.Time, err error) {
 	f, err := os.Open(file)
 	if os.IsNotExist(err) {
 		return "", time.Time{}, nil
@@ -132,7 +132,7 @@ func read(file string) (report string, died time.Time, err error) {
 	if err != nil {
 		return "", time.Time{}, err
 	}
-	text := make([]byte, min(info.Size(), longest))
+	text := make([]byte, min(info.Size(), maxReadBytes))
 	n, err := f.ReadAt(text, 0)
 	if n < len(text) {
 		return "", time.Time{}, err
@@ -140,9 +140,9 @@ func read(file string) (report string, died time.Time, err error) {
 	return string(text), info.ModTime(), nil
 }
 
-// settle books that a report has been judged. The judge and the node's next life may do so at once.
-func settle(file string) error {
-	if err := os.Rename(file, file+judged); err != nil && !os.IsNotExist(err) {
+// markHandled renames a handled report. The watcher and the restarted node may race here.
+func markHandled(file string) error {
+	if err := os.Rename(file, file+handledSuffix); err != nil && !os.IsNotExist(err) {
 		return err
 	}
 	return nil

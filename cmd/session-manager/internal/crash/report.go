@@ -7,27 +7,27 @@ import (
 	"session-manager/node/ownership"
 )
 
-// Label is the pprof label that names the cliente on whose behalf a goroutine runs.
+// Label is the pprof label that identifies the account that a goroutine works for.
 const Label = "cliente"
 
-// Traceback is the GODEBUG setting under which a crash report shows labels. The program sets it in its
-// own environment before anything else, as //go:debug does not know it.
+// Traceback is the GODEBUG setting that adds labels to crash reports. The program sets it in its own environment at
+// startup, because //go:debug doesn't support it.
 const Traceback = "tracebacklabels=1"
 
-// running is the first line of the goroutine that crashed. The runtime indents all lines of a panic's
-// value but the first, so that no value can pass for one.
-var running = regexp.MustCompile(`^goroutine \d+ (?:gp=\S+ m=\S+ (?:mp=\S+ )?)?\[running[^\]{]*labels:\{(.*)\}[^\]]*\]:$`)
+// runningHeader matches the header line of the goroutine that crashed. A panic value can't imitate it, because the
+// runtime indents all lines of the value after the first.
+var runningHeader = regexp.MustCompile(`^goroutine \d+ (?:gp=\S+ m=\S+ (?:mp=\S+ )?)?\[running[^\]{]*labels:\{(.*)\}[^\]]*\]:$`)
 
-// named is the cliente among a goroutine's labels.
-var named = regexp.MustCompile(`"` + Label + `": "(\d+)"`)
+// accountLabel matches the account among a goroutine's labels.
+var accountLabel = regexp.MustCompile(`"` + Label + `": "(\d+)"`)
 
-// Blame returns the cliente on whose behalf the goroutine that crashed was running, and the first line of
-// the report. ok is false where the report blames nobody.
+// Blame returns the account of the goroutine that crashed, and a one-line cause. ok is false if the report blames no
+// account.
 //
-// The runtime's report begins with "panic: " for a panic, and with the goroutine itself for what no
-// recover stops: a map or a lock used by two at once. For all else, the end of memory included, it begins
-// with the runtime's stack; only a goroutine's own stack overflow is its fault there. The runtime does not
-// write its "fatal error: " line to this file.
+// A report starts with "panic: " for a panic, and with the goroutine's header for unrecoverable errors such as
+// concurrent misuse of a map or lock. All other reports, including out of memory, start with the runtime's stack; of
+// those, only a stack overflow is the goroutine's fault. The runtime doesn't write its "fatal error: " line to this
+// file.
 func Blame(report string) (c ownership.Cliente, cause string, ok bool) {
 	lines := strings.Split(strings.TrimLeft(report, "\n"), "\n")
 	if cause = causeOf(lines); cause == "" {
@@ -37,11 +37,11 @@ func Blame(report string) (c ownership.Cliente, cause string, ok bool) {
 		if !strings.HasPrefix(line, "goroutine ") {
 			continue
 		}
-		labels := running.FindStringSubmatch(line)
+		labels := runningHeader.FindStringSubmatch(line)
 		if labels == nil {
 			return 0, "", false
 		}
-		name := named.FindStringSubmatch(labels[1])
+		name := accountLabel.FindStringSubmatch(labels[1])
 		if name == nil {
 			return 0, "", false
 		}
@@ -51,9 +51,9 @@ func Blame(report string) (c ownership.Cliente, cause string, ok bool) {
 	return 0, "", false
 }
 
-// causeOf says in words what the goroutine did wrong, "" where it did nothing.
+// causeOf describes what the goroutine did wrong, or returns "" if the crash was not its fault.
 func causeOf(lines []string) string {
-	next := func(i int) string {
+	lineAt := func(i int) string {
 		if i < len(lines) {
 			return lines[i]
 		}
@@ -64,11 +64,11 @@ func causeOf(lines []string) string {
 		return lines[0]
 	case strings.HasPrefix(lines[0], "goroutine "):
 		for _, fatal := range []string{"internal/runtime/maps.fatal(", "internal/sync.fatal(", "sync.fatal("} {
-			if strings.HasPrefix(next(1), fatal) {
+			if strings.HasPrefix(lineAt(1), fatal) {
 				return "fatal error: a map or a lock was used by two goroutines at once"
 			}
 		}
-	case lines[0] == "runtime stack:" && strings.HasPrefix(next(1), "runtime.throw(") && strings.HasPrefix(next(3), "runtime.newstack("):
+	case lines[0] == "runtime stack:" && strings.HasPrefix(lineAt(1), "runtime.throw(") && strings.HasPrefix(lineAt(3), "runtime.newstack("):
 		return "fatal error: stack overflow"
 	}
 	return ""

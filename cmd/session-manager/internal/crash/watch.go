@@ -16,69 +16,69 @@ import (
 	"session-manager/node/ownership"
 )
 
-// Case is what a judge is told, before it waits.
+// WatcherConfig is what the node sends to its watcher at startup.
 type Case struct {
-	Report  string            `json:"report"` // file
+	Report  string            `json:"report"` // path of the report file
 	Process ownership.Process `json:"process"`
 	Store   string            `json:"store"`
-	// StorePasswordFile holds the password of the store, where it is not in Store.
+	// StorePasswordFile is the file with the store's password, if Store doesn't contain it.
 	StorePasswordFile string `json:"store_password_file,omitempty"`
 }
 
 const (
-	// judgeAgain is between the starts of two judges, where one has ended though the process goes on.
-	judgeAgain = 10 * time.Second
-	// judgeTries is how long a judge tries to reach the store.
-	judgeTries = 30 * time.Second
-	judgePause = 200 * time.Millisecond
-	// judgeEnd is how long the process waits for its judge to end, when it ends in good order.
-	judgeEnd = time.Second
+	// restartDelay is the pause before a watcher that exited early is restarted.
+	restartDelay = 10 * time.Second
+	// storeTimeout is how long the watcher keeps trying to reach the store.
+	storeTimeout    = 30 * time.Second
+	storeRetryDelay = 200 * time.Millisecond
+	// exitTimeout is how long the node waits for its watcher to exit during a clean shutdown.
+	exitTimeout = time.Second
 )
 
-// Watch keeps a judge until ctx ends: command, which is given the case on its standard input and learns of
-// this process's end by the input's. The first process of a container has none: the kernel ends all others with it, so only the
-// next start can judge.
+// Watch keeps a watcher process running until ctx is done. The watcher runs command, receives c on standard input, and
+// detects this process's exit by EOF. Watch does nothing in PID 1 of a container: the kernel kills all other processes
+// along with it, so only the next start can handle the report.
 func Watch(ctx context.Context, command []string, c Case, log *slog.Logger) {
 	if os.Getpid() == 1 {
 		return
 	}
 	for ctx.Err() == nil {
-		err := watch(ctx, command, c)
+		err := superviseWatcher(ctx, command, c)
 		if ctx.Err() != nil {
 			return
 		}
-		log.Warn("the process that judges this one's crash has ended: the next start would judge it, and another one is started "+
+		log.Warn("crash watcher exited; restarting it"+
 			"meanwhile", "err", err)
 		select {
 		case <-ctx.Done():
-		case <-time.After(judgeAgain):
+		case <-time.After(restartDelay):
 		}
 	}
 }
 
-// wait is the shell's part: it waits for the end of the process, with a tenth of the judge's memory, and calls the judge if there is a
-// report.
-const wait = `trap '' HUP INT PIPE TERM
+// waitScript waits for the node to exit, using a tenth of the memory that the Go watcher would. It starts the Go
+// watcher only if there is a report.
+const waitScript = `trap '' HUP INT PIPE TERM
 IFS= read -r case
 while read -r _; do :; done
 [ -s "$1" ] || exit 0
 shift
 printf '%s\n' "$case" | "$@"`
 
-// byShell returns command behind a shell that waits, or as it is where there is none.
-func byShell(command []string, report string) []string {
+// wrapInShell returns command wrapped in waitScript, or unchanged if there is no shell.
+func wrapInShell(command []string, report string) []string {
 	shell, err := exec.LookPath("sh")
 	if err != nil {
 		return command
 	}
-	return append([]string{shell, "-c", wait, "judge", report}, command...)
+	return append([]string{shell, "-c", waitScript, "judge", report}, command...)
 }
 
-func watch(ctx context.Context, command []string, c Case) error {
-	command = byShell(command, c.Report)
+func superviseWatcher(ctx context.Context, command []string, c Case) error {
+	command = wrapInShell(command, c.Report)
 	cmd := exec.Command(command[0], command[1:]...)
 	cmd.Stderr = os.Stderr
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // who kills the process's group does not mean its judge
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // survive a kill of the node's process group
 	in, err := cmd.StdinPipe()
 	if err != nil {
 		return err
@@ -86,55 +86,55 @@ func watch(ctx context.Context, command []string, c Case) error {
 	if err := cmd.Start(); err != nil {
 		return err
 	}
-	ended := make(chan error, 1)
-	go func() { ended <- cmd.Wait() }()
+	exited := make(chan error, 1)
+	go func() { exited <- cmd.Wait() }()
 	err = json.NewEncoder(in).Encode(c)
 	select {
 	case <-ctx.Done():
 		_ = in.Close()
 		select {
-		case <-ended:
-		case <-time.After(judgeEnd):
+		case <-exited:
+		case <-time.After(exitTimeout):
 			_ = cmd.Process.Kill()
-			<-ended
+			<-exited
 		}
 		return ctx.Err()
-	case waited := <-ended:
+	case waitErr := <-exited:
 		if err == nil {
-			err = waited
+			err = waitErr
 		}
-		return fmt.Errorf("judge: %w", err)
+		return fmt.Errorf("crash watcher: %w", err)
 	}
 }
 
-// Wait is the judge's life: it reads its case, waits for the end of in, which is the end of the process
-// that wrote it, and judges. open connects to the court.
+// RunWatcher is the main function of the watcher process. It reads its configuration from in, waits for EOF, which
+// means that the node has exited, and handles the report. open connects to the store.
 func Wait(in io.Reader, open func(Case) (Court, error), log *slog.Logger) error {
-	signal.Ignore(syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGPIPE) // it ends with its parent, and after it
+	signal.Ignore(syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGPIPE) // the watcher must outlive its parent
 	var c Case
 	decoder := json.NewDecoder(in)
 	if err := decoder.Decode(&c); err != nil {
-		return fmt.Errorf("read the case: %w", err)
+		return fmt.Errorf("reading the watcher configuration: %w", err)
 	}
-	debug.FreeOSMemory() // it is here to wait
+	debug.FreeOSMemory() // stay small while waiting
 	_, _ = io.Copy(io.Discard, in)
-	// Nobody is left to end a judge whose standard error takes no line.
-	defer time.AfterFunc(judgeTries+judgeEnd, func() { os.Exit(1) }).Stop()
-	ctx, cancel := context.WithTimeout(context.Background(), judgeTries)
+	// The parent is gone, so nothing else would end a watcher that blocks on standard error.
+	defer time.AfterFunc(storeTimeout+exitTimeout, func() { os.Exit(1) }).Stop()
+	ctx, cancel := context.WithTimeout(context.Background(), storeTimeout)
 	defer cancel()
-	if report, _, err := read(c.Report); err != nil || report == "" {
+	if report, _, err := readReport(c.Report); err != nil || report == "" {
 		return err
 	}
 	for {
 		err := func() error {
-			court, err := open(c)
+			store, err := open(c)
 			if err != nil {
 				return err
 			}
-			if closer, ok := court.(io.Closer); ok {
+			if closer, ok := store.(io.Closer); ok {
 				defer closer.Close()
 			}
-			return Judge(ctx, c.Report, c.Process, court, log)
+			return Judge(ctx, c.Report, c.Process, store, log)
 		}()
 		if err == nil {
 			return nil
@@ -142,7 +142,7 @@ func Wait(in io.Reader, open func(Case) (Court, error), log *slog.Logger) error 
 		select {
 		case <-ctx.Done():
 			return fmt.Errorf("%w; the node's next start tries again", err)
-		case <-time.After(judgePause):
+		case <-time.After(storeRetryDelay):
 		}
 	}
 }
