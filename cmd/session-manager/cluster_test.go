@@ -17,6 +17,7 @@ import (
 	"testing"
 
 	"session-manager/bench/testkit/testbin"
+	"session-manager/node/lib/testwait"
 )
 
 // A local cluster needs the other programs next to this one, and at least one node.
@@ -40,12 +41,13 @@ func TestClusterCommandRejectsBadSetup(t *testing.T) {
 // TestClusterCommand runs the real programs. The cluster starts, prints its addresses and example commands, serves
 // requests, and cleans up after SIGINT.
 func TestClusterCommand(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	if err := testbin.Build(dir, "bench"); err != nil {
 		t.Fatal(err)
 	}
 	// On timeout the program is killed, which also ends its cluster.
-	ctx, cancel := context.WithTimeout(context.Background(), 5*patience)
+	ctx, cancel := context.WithTimeout(context.Background(), 5*testwait.Timeout)
 	defer cancel()
 	command := exec.CommandContext(ctx, filepath.Join(dir, "session-manager"), "cluster", "--nodes", "2", "--emulator")
 	var errOut bytes.Buffer

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"session-manager/cmd/session-manager/internal/app"
+	"session-manager/node/lib/testwait"
 	"session-manager/ring/gossip"
 )
 
@@ -97,7 +98,7 @@ func TestSIGHUPReloadsClusterSecret(t *testing.T) {
 	for range 2 { // the second send completes only after the first reload has finished
 		select {
 		case hangup <- struct{}{}:
-		case <-time.After(patience):
+		case <-time.After(testwait.Timeout):
 			t.Fatal("the node did not accept the reload signal")
 		}
 	}
@@ -109,7 +110,7 @@ func TestSIGHUPReloadsClusterSecret(t *testing.T) {
 	hangup <- struct{}{}
 	select {
 	case hangup <- struct{}{}:
-	case <-time.After(patience):
+	case <-time.After(testwait.Timeout):
 		t.Fatal("the node stopped handling reloads after a wrong secret")
 	}
 	other, err := gossip.Start(gossip.Config{Name: "n2", Bind: "127.0.0.1:0", Secrets: [][]byte{bytes.Repeat([]byte("b"), 32)},
@@ -118,41 +119,17 @@ func TestSIGHUPReloadsClusterSecret(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer other.Close()
-	for limit := time.Now().Add(patience); len(other.Alive()) != 2; time.Sleep(10 * time.Millisecond) {
-		if time.Now().After(limit) {
-			t.Fatal("who has the new secret alone does not find the node")
-		}
-	}
+	testwait.Eventually(t, "a peer with only the new secret to find the node", func() bool { return len(other.Alive()) == 2 })
 }
 
 func TestSIGHUPDoesNotStopNode(t *testing.T) {
-	address := freeAddress(t)
-	command := programCommand(t, "node", "serve", "--listen", address, "--data", t.TempDir(), "--node-name", "n1",
-		"--whatsapp-endpoint", "ws://127.0.0.1:1/ws/chat", "--whatsapp-root-key", strings.Repeat("a", 64))
-	out, err := command.StdoutPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := command.Start(); err != nil {
-		t.Fatal(err)
-	}
-	line := make([]byte, 6)
-	if _, err := out.Read(line); err != nil || string(line) != "ready " {
-		t.Fatalf("%q, %v", line, err)
-	}
-	for _, s := range []syscall.Signal{syscall.SIGHUP, syscall.SIGHUP} {
-		if err := command.Process.Signal(s); err != nil {
+	t.Parallel()
+	process, addrs := startNodeProcess(t)
+	for range 2 {
+		if err := process.Signal(syscall.SIGHUP); err != nil {
 			t.Fatal(err)
 		}
-		for limit := time.Now().Add(patience); getBody(t, "http://"+address+"/readyz") == ""; time.Sleep(10 * time.Millisecond) {
-			if time.Now().After(limit) {
-				t.Fatal("not ready after SIGHUP")
-			}
-		}
-	}
-	_ = command.Process.Signal(syscall.SIGTERM)
-	if err := command.Wait(); err != nil {
-		t.Error(err)
+		testwait.Eventually(t, "readiness after SIGHUP", func() bool { return getBody(t, "http://"+addrs.Public+"/readyz") != "" })
 	}
 }
 

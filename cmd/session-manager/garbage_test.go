@@ -2,11 +2,13 @@ package main
 
 import (
 	"context"
+	"fmt"
 	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
 	"testing"
-	"time"
+
+	"session-manager/node/lib/testwait"
 )
 
 func TestGCPercent(t *testing.T) {
@@ -34,15 +36,11 @@ func TestGCPercentFollowsLiveHeap(t *testing.T) {
 	wantPercent := func(what string, want int) {
 		t.Helper()
 		gogc := []metrics.Sample{{Name: "/gc/gogc:percent"}}
-		for deadline := time.Now().Add(time.Minute); ; time.Sleep(time.Millisecond) {
+		testwait.Eventually(t, fmt.Sprintf("GOGC=%d with a %s", want, what), func() bool {
 			runtime.GC()
-			if metrics.Read(gogc); int(gogc[0].Value.Uint64()) == want {
-				return
-			}
-			if time.Now().After(deadline) {
-				t.Fatalf("%s: GOGC is %d, want %d", what, gogc[0].Value.Uint64(), want)
-			}
-		}
+			metrics.Read(gogc)
+			return int(gogc[0].Value.Uint64()) == want
+		})
 	}
 	live := make([]byte, 512<<20)
 	wantPercent("large live heap", minGCPercent)

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"go/ast"
 	"go/parser"
 	"go/token"
@@ -65,16 +66,32 @@ func TestCitedRulesExist(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	// Parsing and regular expressions are slow under the race detector, so skip text that can't match.
+	mentionsRule := func(text string) bool { return strings.Contains(text, "ule ") || strings.Contains(text, "ules ") }
 	cited := regexp.MustCompile(`\b[Rr]ules? (\d+[a-d]?)`)
+	defined := make(map[string]bool)
+	for _, m := range regexp.MustCompile(`(?m)^#+ Rule (\d+[a-d]?)\.`).FindAllSubmatch(design, -1) {
+		defined[string(m[1])] = true
+	}
 	for _, path := range repoFiles(t, ".go") {
+		source, err := os.ReadFile(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if !mentionsRule(string(source)) {
+			continue
+		}
 		fset := token.NewFileSet()
-		file, err := parser.ParseFile(fset, path, nil, parser.ParseComments)
+		file, err := parser.ParseFile(fset, path, source, parser.ParseComments)
 		if err != nil {
 			t.Fatal(err)
 		}
 		for _, comment := range allComments(file) {
+			if !mentionsRule(comment.Text) {
+				continue
+			}
 			for _, rule := range cited.FindAllStringSubmatch(comment.Text, -1) {
-				if !regexp.MustCompile(`(?m)^#+ Rule ` + rule[1] + `\.`).Match(design) {
+				if !defined[rule[1]] {
 					t.Errorf("%s cites %s, which node/DESIGN.md does not have", fset.Position(comment.Pos()), rule[0])
 				}
 			}
@@ -94,6 +111,9 @@ func TestRulesHaveTests(t *testing.T) {
 		text, err := os.ReadFile(path)
 		if err != nil {
 			t.Fatal(err)
+		}
+		if !bytes.Contains(text, []byte("func TestRule")) {
+			continue
 		}
 		for _, m := range regexp.MustCompile(`(?m)^func (TestRule\d\w*)\(`).FindAllSubmatch(text, -1) {
 			testFiles[string(m[1])] = strings.TrimPrefix(path, top+"/")

@@ -13,6 +13,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"session-manager/node/lib/testwait"
 )
 
 // gatedWriter blocks all writes until open is closed.
@@ -115,45 +117,39 @@ func brokenPipe(t *testing.T) (write *os.File) {
 
 // A node whose output pipe is full or broken still serves requests and shuts down cleanly.
 func TestNodeSurvivesUnreadOutput(t *testing.T) {
+	t.Parallel()
 	for name, pipe := range map[string]func(*testing.T) *os.File{"full": fullPipe, "broken": brokenPipe} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			address := freeAddress(t)
-			command := programCommand(t, "node", "serve", "--listen", address, "--data", t.TempDir(), "--node-name", "n1", "--log-level", "debug",
-				"--whatsapp-endpoint", "ws://127.0.0.1:1/ws/chat", "--whatsapp-root-key", strings.Repeat("a", 64))
+			command := programCommand(t, "node", append([]string{"serve"}, nodeArgs(t, "--listen", address, "--log-level", "debug")...)...)
 			command.Stdout, command.Stderr = pipe(t), pipe(t)
 			if err := command.Start(); err != nil {
 				t.Fatal(err)
 			}
 			exited := make(chan error, 1)
-			go func() { exited <- command.Wait() }()
-			stop := func() { _ = command.Process.Kill(); <-exited }
-			limit := time.Now().Add(2 * patience)
-			for getBody(t, "http://"+address+"/readyz") == "" {
-				select {
-				case err := <-exited:
-					t.Fatal("the node exited:", err)
-				case <-time.After(20 * time.Millisecond):
+			go func() {
+				exited <- command.Wait()
+				close(exited)
+			}()
+			defer func() {
+				_ = command.Process.Kill()
+				<-exited
+			}()
+			testwait.Eventually(t, "the node to become ready", func() bool {
+				if len(exited) > 0 {
+					t.Fatal("the node exited:", <-exited)
 				}
-				if time.Now().After(limit) {
-					stop()
-					t.Fatal("not ready")
-				}
-			}
-			for { // the line is counted a moment after the attempt to write it
+				return getBody(t, "http://"+address+"/readyz") != ""
+			})
+			// A line is counted shortly after the attempt to write it.
+			testwait.Eventually(t, "the count of dropped lines", func() bool {
 				text := getBody(t, "http://"+address+"/metrics")
 				_, rest, _ := strings.Cut(text, "\nsession_manager_log_lines_dropped_total ")
 				value, _, _ := strings.Cut(rest, "\n")
 				n, err := strconv.ParseFloat(value, 64)
-				if err == nil && (name != "broken" || n > 0) {
-					break
-				}
-				if time.Now().After(limit) {
-					t.Errorf("%q lines dropped, %v", value, err)
-					break
-				}
-				time.Sleep(20 * time.Millisecond)
-			}
+				return err == nil && (name != "broken" || n > 0)
+			})
 			if err := command.Process.Signal(syscall.SIGTERM); err != nil {
 				t.Fatal(err)
 			}
@@ -162,8 +158,7 @@ func TestNodeSurvivesUnreadOutput(t *testing.T) {
 				if err != nil {
 					t.Error("after SIGTERM:", err)
 				}
-			case <-time.After(patience):
-				stop()
+			case <-time.After(testwait.Timeout):
 				t.Error("the node did not exit after SIGTERM")
 			}
 		})
@@ -173,7 +168,7 @@ func TestNodeSurvivesUnreadOutput(t *testing.T) {
 // getBody returns the response body if the status is 200, and "" otherwise.
 func getBody(t *testing.T, url string) string {
 	t.Helper()
-	client := &http.Client{Timeout: 20 * time.Second, Transport: &http.Transport{DisableKeepAlives: true}}
+	client := &http.Client{Timeout: testwait.Timeout, Transport: &http.Transport{DisableKeepAlives: true}}
 	resp, err := client.Get(url)
 	if err != nil {
 		return ""
@@ -187,6 +182,7 @@ func getBody(t *testing.T, url string) string {
 }
 
 func TestCrashExitsDespiteFullPipe(t *testing.T) {
+	t.Parallel()
 	command := programCommand(t, "panic")
 	command.Stderr = fullPipe(t)
 	if err := command.Start(); err != nil {
@@ -199,7 +195,7 @@ func TestCrashExitsDespiteFullPipe(t *testing.T) {
 		if command.ProcessState.ExitCode() != 2 {
 			t.Error(err)
 		}
-	case <-time.After(patience):
+	case <-time.After(testwait.Timeout):
 		_ = command.Process.Kill()
 		<-exited
 		t.Error("the process hangs while printing its crash")

@@ -13,7 +13,8 @@ import (
 )
 
 // pairPollInterval is how often pair polls the account's status. A QR code is valid for at least 20 s.
-const pairPollInterval = time.Second
+// It is a variable so that tests can shorten it.
+var pairPollInterval = time.Second
 
 type pairCmd struct {
 	Cliente uint64        `arg:"" help:"Number of the cliente."`

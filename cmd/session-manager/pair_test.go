@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/makiuchi-d/gozxing"
 	"github.com/makiuchi-d/gozxing/qrcode"
@@ -46,6 +47,8 @@ func scanCode(t *testing.T, drawn string) string {
 
 // The command draws each code once, in a scannable form, and exits when the account is READY.
 func TestPairShowsEachCodeUntilReady(t *testing.T) {
+	defer func(interval time.Duration) { pairPollInterval = interval }(pairPollInterval)
+	pairPollInterval = time.Millisecond
 	first, second := strings.Repeat("2@first,", 25), strings.Repeat("2@second,", 25)
 	var polls atomic.Int32
 	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -9,11 +9,11 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
-	"time"
 
 	"session-manager/cmd/session-manager/internal/app"
 	"session-manager/node/cluster/etcd"
 	"session-manager/node/cluster/etcd/etcdtest"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 )
 
@@ -25,7 +25,7 @@ func peerStatus(t *testing.T, address string) int {
 		t.Fatal(err)
 	}
 	request.Header.Set("X-Cliente-Id", "51")
-	resp, err := (&http.Client{Transport: &http.Transport{DisableKeepAlives: true}, Timeout: 20 * time.Second}).Do(request)
+	resp, err := (&http.Client{Transport: &http.Transport{DisableKeepAlives: true}, Timeout: testwait.Timeout}).Do(request)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -75,9 +75,9 @@ func TestNodesAgreeOnSecretThroughEtcd(t *testing.T) {
 	if err := os.WriteFile(file, make([]byte, 32), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	o := parseOptions(t, "--listen", "127.0.0.1:0", "--data", t.TempDir(), "--node-name", "stranger", "--cluster-secret-file", file)
+	o := parseOptions(t, nodeArgs(t, "--node-name", "n2", "--cluster-secret-file", file)...)
 	shared(&o)
-	ctx, cancel := context.WithTimeout(context.Background(), 60*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), testwait.Timeout)
 	defer cancel()
 	var config app.ConfigError
 	if err := app.Run(ctx, o); !errors.As(err, &config) || !errors.Is(err, etcd.ErrOtherSecret) {

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"session-manager/cmd/session-manager/internal/app"
+	"session-manager/node/lib/testwait"
 )
 
 // occupy takes the port or directory that the named flag configures. It returns the arguments that make a node need it,
@@ -64,11 +65,9 @@ func TestStartupWaitsForBusyResources(t *testing.T) {
 		t.Run(name+" times out", func(t *testing.T) {
 			flag, release := occupy(t, name)
 			defer release()
-			args := append([]string{"--listen", "127.0.0.1:0", "--data", t.TempDir(), "--node-name", "n1",
-				"--whatsapp-endpoint", "ws://127.0.0.1:1/ws/chat", "--whatsapp-root-key", strings.Repeat("a", 64)}, flag...)
-			o := parseOptions(t, args...)
+			o := parseOptions(t, nodeArgs(t, flag...)...)
 			o.Patience = time.Nanosecond
-			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+			ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 			defer cancel()
 			var errOut bytes.Buffer
 			if code := reportExit(streams{io.Discard, &errOut}, app.Run(ctx, o)); code != 1 || !strings.Contains(errOut.String(), name) {
@@ -80,8 +79,9 @@ func TestStartupWaitsForBusyResources(t *testing.T) {
 
 // A node without --etcd whose store is elsewhere recovers from the loss of its data directory without operator action.
 func TestLostDataDirectoryIsRecreated(t *testing.T) {
+	t.Parallel()
 	store := "sqlite:" + filepath.Join(t.TempDir(), "store.db")
 	for range 2 {
-		t.Run("start", func(t *testing.T) { startNode(t, "--store", store) }) // each start gets a new data directory
+		t.Run("start", func(t *testing.T) { startNodeProcess(t, "--store", store) }) // each start gets a new data directory
 	}
 }

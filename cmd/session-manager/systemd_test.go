@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"testing"
 	"time"
+
+	"session-manager/node/lib/testwait"
 )
 
 func TestSystemdIsNotifiedOfReadinessLivenessAndStop(t *testing.T) {
@@ -26,7 +28,7 @@ func TestSystemdIsNotifiedOfReadinessLivenessAndStop(t *testing.T) {
 	notifySystemd(ctx, slog.New(slog.DiscardHandler))
 	expect := func(want string) {
 		t.Helper()
-		if err := socket.SetReadDeadline(time.Now().Add(20 * time.Second)); err != nil {
+		if err := socket.SetReadDeadline(time.Now().Add(testwait.Timeout)); err != nil {
 			t.Fatal(err)
 		}
 		for text := make([]byte, 99); ; {

@@ -4,16 +4,20 @@ import (
 	"bytes"
 	"context"
 	"crypto/tls"
+	"fmt"
 	"math/big"
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
 	"session-manager/bench/testkit/ca"
 	"session-manager/bench/testkit/ports"
 	"session-manager/cmd/session-manager/internal/app"
+	"session-manager/node/lib/syncbuffer"
+	"session-manager/node/lib/testwait"
 )
 
 // An invalid certificate results in exit code 2 and one line that names the flag and the file.
@@ -64,9 +68,6 @@ func TestInvalidCertificatesAreRejected(t *testing.T) {
 	}
 }
 
-// patience limits waits that usually take a moment. It is long because machines may stall.
-const patience = time.Minute
-
 // startNode runs a node with the given flags until the test ends, and returns its addresses once it is ready.
 func startNode(t *testing.T, args ...string) app.Addresses {
 	t.Helper()
@@ -76,8 +77,7 @@ func startNode(t *testing.T, args ...string) app.Addresses {
 // startNodeWith is like startNode, but lets change set options that have no flag.
 func startNodeWith(t *testing.T, change func(*app.Options), args ...string) app.Addresses {
 	t.Helper()
-	o := parseOptions(t, append([]string{"--listen", "127.0.0.1:0", "--data", t.TempDir(), "--node-name", "n1", "--drain-timeout", "5s",
-		"--whatsapp-endpoint", "ws://127.0.0.1:1/ws/chat", "--whatsapp-root-key", strings.Repeat("a", 64)}, args...)...)
+	o := parseOptions(t, nodeArgs(t, args...)...)
 	change(&o)
 	ready, done := make(chan app.Addresses, 1), make(chan error, 1)
 	o.Ready = func(a app.Addresses) { ready <- a }
@@ -95,7 +95,7 @@ func startNodeWith(t *testing.T, change func(*app.Options), args ...string) app.
 	case err := <-done:
 		done <- err
 		t.Fatal(err)
-	case <-time.After(patience):
+	case <-time.After(testwait.Timeout):
 		t.Fatal("the node did not become ready")
 	}
 	return app.Addresses{}
@@ -104,6 +104,7 @@ func startNodeWith(t *testing.T, change func(*app.Options), args ...string) app.
 // Operator commands work over TLS and on the trusted port. A renewed certificate is picked up without a restart, and an
 // invalid one is ignored.
 func TestCommandsOverTLS(t *testing.T) {
+	t.Parallel()
 	a := ca.New(t)
 	dir := t.TempDir()
 	cert, key, file := filepath.Join(dir, "cert"), filepath.Join(dir, "key"), filepath.Join(dir, "keys")
@@ -115,7 +116,7 @@ func TestCommandsOverTLS(t *testing.T) {
 	}
 	_, apiKey, _ := command("keys", "make", "--file", file, "--name", "admin", "--clientes", "*,operator")
 	trusted := freeAddress(t)
-	addrs := startNode(t, "--tls-cert-file", cert, "--tls-key-file", key, "--api-keys-file", file, "--trusted-listen", trusted)
+	_, addrs := startNodeProcess(t, "--tls-cert-file", cert, "--tls-key-file", key, "--api-keys-file", file, "--trusted-listen", trusted)
 	url := "https://" + addrs.Public
 	for name, row := range map[string]struct {
 		args []string
@@ -153,23 +154,50 @@ func TestCommandsOverTLS(t *testing.T) {
 		t.Errorf("got certificate %v, want %v", got, first)
 	}
 	second := a.Issue(cert, key, time.Hour)
-	begun := time.Now()
-	for servedSerial().Cmp(second) != 0 {
-		if time.Since(begun) > patience {
-			t.Fatal("the renewal was not noticed")
-		}
-		time.Sleep(10 * time.Millisecond)
-	}
-	t.Logf("renewed after %v", time.Since(begun).Round(time.Millisecond))
+	testwait.Eventually(t, "the renewed certificate", func() bool { return servedSerial().Cmp(second) == 0 })
 	if err := os.WriteFile(cert, []byte("garbage"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	// longer than the reload interval
+	// Keep checking for longer than the reload interval.
 	for end := time.Now().Add(3 * time.Second); time.Now().Before(end); time.Sleep(100 * time.Millisecond) {
 		if got := servedSerial(); got.Cmp(second) != 0 {
 			t.Fatalf("after an invalid renewal: got certificate %v, want %v", got, second)
 		}
 	}
+}
+
+// nodeArgs returns the flags of a test node, followed by args. The node's WhatsApp endpoint is a closed local port.
+func nodeArgs(t *testing.T, args ...string) []string {
+	return append([]string{
+		"--listen", "127.0.0.1:0", "--data", t.TempDir(), "--node-name", "n1", "--drain-timeout", "5s",
+		"--whatsapp-endpoint", "ws://127.0.0.1:1/ws/chat", "--whatsapp-root-key", strings.Repeat("a", 64),
+	}, args...)
+}
+
+// startNodeProcess is like startNode, but runs the node in a child process. Parallel tests must use it, because a node sets
+// whatsmeow's global variables. When the test ends, the node must exit successfully on SIGTERM.
+func startNodeProcess(t *testing.T, args ...string) (*os.Process, app.Addresses) {
+	t.Helper()
+	var stdout, stderr syncbuffer.Buffer
+	command := programCommand(t, "node", append([]string{"serve"}, nodeArgs(t, args...)...)...)
+	command.Stdout, command.Stderr = &stdout, &stderr
+	if err := command.Start(); err != nil {
+		t.Fatal(err)
+	}
+	exited := make(chan error, 1)
+	go func() { exited <- command.Wait() }()
+	t.Cleanup(func() {
+		_ = command.Process.Signal(syscall.SIGTERM)
+		if err := <-exited; err != nil || t.Failed() {
+			t.Errorf("the node exited with error %v and this log:\n%s", err, stderr.String())
+		}
+	})
+	testwait.Eventually(t, "the node to become ready", func() bool { return len(exited) > 0 || strings.Contains(stdout.String(), "\n") })
+	var a app.Addresses
+	if _, err := fmt.Sscanf(stdout.String(), "ready listen=%s peer=%s gossip=%s node=%s", &a.Public, &a.Peer, &a.Gossip, &a.Node); err != nil {
+		t.Fatalf("got output %q, want the ready line: %v", stdout.String(), err)
+	}
+	return command.Process, a
 }
 
 // freeAddress reserves an unused loopback address for the test.

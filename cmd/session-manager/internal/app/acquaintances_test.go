@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-	"time"
 
 	"session-manager/bench/emulator"
 	"session-manager/bench/emulator/fault"
+	"session-manager/node/lib/testwait"
 )
 
 // A restricted account can write to its phone's existing chats, both right after pairing and under its next owner. It
@@ -24,16 +24,15 @@ func TestRestrictedAccountCanWriteToExistingChats(t *testing.T) {
 			t.Fatal(err)
 		}
 		s, stop := f.pair()
-		for n := 1; ; n++ { // retry until the history sync has been processed
-			err := f.send(s, friendPhone, fmt.Sprint("hello ", n))
-			if err == nil {
-				break
+		attempt := 0
+		testwait.Eventually(t, "the history sync to allow a send", func() bool {
+			attempt++
+			err := f.send(s, friendPhone, fmt.Sprint("hello ", attempt))
+			if err != nil && !strings.Contains(err.Error(), "463") {
+				t.Fatal(attempt, err)
 			}
-			if !strings.Contains(err.Error(), "463") || f.ctx.Err() != nil {
-				t.Fatal(n, err)
-			}
-			time.Sleep(50 * time.Millisecond)
-		}
+			return err == nil
+		})
 		if err := f.send(s, strangerPhone, "hello"); err == nil || !strings.Contains(err.Error(), "463") {
 			t.Errorf("sending to an unknown contact: got %v, want error 463", err)
 		}

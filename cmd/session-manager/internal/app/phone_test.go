@@ -3,6 +3,7 @@ package app
 import (
 	"context"
 	"crypto/sha256"
+	"fmt"
 	"log/slog"
 	"path/filepath"
 	"testing"
@@ -13,6 +14,7 @@ import (
 	"session-manager/bench/emulator"
 	"session-manager/bench/testkit/postgres"
 	"session-manager/node/account"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 	"session-manager/node/session"
 	"session-manager/node/store"
@@ -132,18 +134,16 @@ func (f *fixture) send(s *session.Session, to, text string) error {
 // waitForMessage waits until friendPhone has received text.
 func (f *fixture) waitForMessage(text string) {
 	f.t.Helper()
-	for ; ; time.Sleep(5 * time.Millisecond) {
+	testwait.Eventually(f.t, fmt.Sprintf("the message %q", text), func() bool {
 		inbox, err := f.emu.Inbox(friendPhone)
 		if err != nil {
 			f.t.Fatal(err)
 		}
 		for _, m := range inbox {
 			if m.Text == text {
-				return
+				return true
 			}
 		}
-		if f.ctx.Err() != nil {
-			f.t.Fatalf("%q is not shown: %+v", text, inbox)
-		}
-	}
+		return false
+	})
 }

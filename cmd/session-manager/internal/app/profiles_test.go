@@ -10,8 +10,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
+	"session-manager/node/lib/testwait"
 	"session-manager/router"
 )
 
@@ -105,7 +105,7 @@ func TestPprofRejectsForeignHostsAndOrigins(t *testing.T) {
 	defer servers.Wait()
 	defer cancel()
 	p.serveProfiles(ctx, &servers, origins, slog.New(slog.DiscardHandler))
-	client := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}, Timeout: 20 * time.Second}
+	client := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}, Timeout: testwait.Timeout}
 	for _, row := range []struct {
 		host, origin string
 		want         int

@@ -8,8 +8,10 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"runtime/debug"
 	"runtime/pprof"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -17,6 +19,7 @@ import (
 	"go.uber.org/goleak"
 
 	"session-manager/cmd/session-manager/internal/crash"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 )
 
@@ -52,7 +55,7 @@ func die(how string) {
 	_ = os.Setenv(watcherEnv, filepath.Join(dir, "verdicts"))
 	self, _ := os.Executable()
 	go crash.Watch(context.Background(), []string{self}, crash.Case{Report: report, Process: process}, slog.Default())
-	time.Sleep(100 * time.Millisecond) // a watcher that starts late sees EOF immediately, with the same result
+	waitForWatcher()
 	pprof.Do(context.Background(), pprof.Labels(crash.Label, "51"), func(context.Context) {
 		go func() { go trigger(how) }() // labels are inherited, as by whatsmeow's goroutines
 	})
@@ -60,6 +63,20 @@ func die(how string) {
 		panic("ours")
 	}
 	time.Sleep(time.Minute)
+}
+
+// waitForWatcher returns once Watch has started the watcher and sent its configuration. Watch doesn't signal that, but its
+// goroutine then blocks in a select.
+func waitForWatcher() {
+	stacks := make([]byte, 1<<20)
+	for deadline := time.Now().Add(testwait.Timeout); time.Now().Before(deadline); time.Sleep(time.Millisecond) {
+		for stack := range strings.SplitSeq(string(stacks[:runtime.Stack(stacks, true)]), "\n\n") {
+			if strings.Contains(stack, " [select") && strings.Contains(stack, "crash.superviseWatcher(") {
+				return
+			}
+		}
+	}
+	panic("the watcher did not start")
 }
 
 func trigger(how string) {
