@@ -16,8 +16,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"session-manager/bench/emulator"
-	"session-manager/bench/testkit/postgres"
 	"session-manager/node/account"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 	"session-manager/node/session"
 	"session-manager/node/store"
@@ -134,14 +134,9 @@ const (
 
 // Few round trips keep a session's start and first message fast when the database is far away.
 func TestStartAndFirstSendNeedFewRoundTrips(t *testing.T) {
-	ctx, cancel := context.WithTimeout(context.Background(), 60*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), 2*testwait.Timeout)
 	defer cancel()
-	server, err := postgres.Start(ctx, postgres.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(server.Close)
-	address, err := url.Parse(server.URL())
+	address, err := url.Parse(databases.URL(t))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -4,9 +4,19 @@ import (
 	"testing"
 
 	"go.uber.org/goleak"
+
+	"session-manager/bench/testkit/postgres"
 )
+
+// databases provides each test with its own database on one shared Postgres server.
+var databases postgres.Tests
+
+// suite runs the tests and stops the Postgres server before goleak looks for leftover goroutines.
+type suite struct{ m *testing.M }
+
+func (s suite) Run() int { return databases.Run(s.m) }
 
 func TestMain(m *testing.M) {
 	// whatsmeow's reader blocks forever if its client disconnects between reading a frame and handing it over.
-	goleak.VerifyTestMain(m, goleak.IgnoreAnyFunction("go.mau.fi/whatsmeow/socket.(*FrameSocket).frameComplete"))
+	goleak.VerifyTestMain(suite{m}, goleak.IgnoreAnyFunction("go.mau.fi/whatsmeow/socket.(*FrameSocket).frameComplete"))
 }

@@ -12,7 +12,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"session-manager/bench/emulator"
-	"session-manager/bench/testkit/postgres"
 	"session-manager/node/account"
 	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
@@ -38,14 +37,7 @@ type fixture struct {
 
 // withFixture runs a test on an empty Postgres database and on an empty SQLite file.
 func withFixture(t *testing.T, o emulator.Options, test func(t *testing.T, f *fixture)) {
-	t.Run("postgres", func(t *testing.T) {
-		server, err := postgres.Start(t.Context(), postgres.Options{})
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Cleanup(server.Close)
-		test(t, newFixture(t, o, server.URL()))
-	})
+	t.Run("postgres", func(t *testing.T) { test(t, newFixture(t, o, databases.URL(t))) })
 	t.Run("sqlite", func(t *testing.T) { test(t, newFixture(t, o, "sqlite:"+filepath.Join(t.TempDir(), "store.db"))) })
 }
 
