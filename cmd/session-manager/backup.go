@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-
-	"session-manager/node/store"
 )
 
 type backupCmd struct {
@@ -57,21 +55,4 @@ func (c *acceptBackupCmd) Run(ctx context.Context, s streams) error {
 	}
 	_, err = fmt.Fprintf(s.out, "cluster %s uses this store from now on; its nodes start the accounts by themselves\n", id.UUID)
 	return err
-}
-
-// openInitialized opens a store that a node has already initialized.
-func (f *storeFlags) openInitialized(ctx context.Context) (*store.Store, error) {
-	st, err := f.open(ctx)
-	if err != nil {
-		return nil, err
-	}
-	bootstrap, err := st.Identity.Birth(ctx)
-	if err == nil && bootstrap.Identity.UUID == "" {
-		err = usageError{errors.New("no node has ever used this store. Give the nodes' --store, or their --data; " +
-			"where a backup is to be restored, do that first")}
-	}
-	if err != nil {
-		return nil, errors.Join(err, st.Close())
-	}
-	return st, nil
 }

@@ -4,9 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"io"
-	"net/http"
 	"os"
-	"os/exec"
 	"strconv"
 	"strings"
 	"sync"
@@ -69,15 +67,6 @@ func TestAsyncWriterCountsFailedWrites(t *testing.T) {
 	if l.Dropped() != 2 {
 		t.Errorf("%d dropped, want 2", l.Dropped())
 	}
-}
-
-// programCommand returns a command that runs the test binary as the program.
-func programCommand(t *testing.T, mode string, args ...string) *exec.Cmd {
-	t.Helper()
-	command := exec.Command(os.Args[0], args...)
-	command.Env = append(os.Environ(), runAsProgramEnv+"="+mode)
-	command.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
-	return command
 }
 
 // fullPipe returns the write end of a full pipe that is never read.
@@ -163,22 +152,6 @@ func TestNodeSurvivesUnreadOutput(t *testing.T) {
 			}
 		})
 	}
-}
-
-// getBody returns the response body if the status is 200, and "" otherwise.
-func getBody(t *testing.T, url string) string {
-	t.Helper()
-	client := &http.Client{Timeout: testwait.Timeout, Transport: &http.Transport{DisableKeepAlives: true}}
-	resp, err := client.Get(url)
-	if err != nil {
-		return ""
-	}
-	defer resp.Body.Close()
-	body, err := io.ReadAll(resp.Body)
-	if err != nil || resp.StatusCode != http.StatusOK {
-		return ""
-	}
-	return string(body)
 }
 
 func TestCrashExitsDespiteFullPipe(t *testing.T) {

@@ -12,7 +12,6 @@ import (
 
 	"session-manager/cmd/session-manager/internal/app"
 	"session-manager/node/cluster/etcd"
-	"session-manager/node/cluster/etcd/etcdtest"
 	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 )
@@ -86,15 +85,4 @@ func TestNodesAgreeOnSecretThroughEtcd(t *testing.T) {
 	if code := reportExit(streams{io.Discard, io.Discard}, config); code != 2 {
 		t.Errorf("exit %d, want 2", code)
 	}
-}
-
-// startEtcd starts an external etcd server for the duration of the test.
-func startEtcd(t *testing.T) (endpoint string) {
-	t.Helper()
-	e, err := etcdtest.Start(context.Background(), t.TempDir())
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(e.Close)
-	return e.Endpoint()
 }

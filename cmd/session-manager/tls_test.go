@@ -2,21 +2,15 @@ package main
 
 import (
 	"bytes"
-	"context"
 	"crypto/tls"
-	"fmt"
 	"math/big"
 	"os"
 	"path/filepath"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
 	"session-manager/bench/testkit/ca"
-	"session-manager/bench/testkit/ports"
-	"session-manager/cmd/session-manager/internal/app"
-	"session-manager/node/lib/syncbuffer"
 	"session-manager/node/lib/testwait"
 )
 
@@ -66,39 +60,6 @@ func TestInvalidCertificatesAreRejected(t *testing.T) {
 			}
 		})
 	}
-}
-
-// startNode runs a node with the given flags until the test ends, and returns its addresses once it is ready.
-func startNode(t *testing.T, args ...string) app.Addresses {
-	t.Helper()
-	return startNodeWith(t, func(*app.Options) {}, args...)
-}
-
-// startNodeWith is like startNode, but lets change set options that have no flag.
-func startNodeWith(t *testing.T, change func(*app.Options), args ...string) app.Addresses {
-	t.Helper()
-	o := parseOptions(t, nodeArgs(t, args...)...)
-	change(&o)
-	ready, done := make(chan app.Addresses, 1), make(chan error, 1)
-	o.Ready = func(a app.Addresses) { ready <- a }
-	ctx, cancel := context.WithCancel(context.Background())
-	go func() { done <- app.Run(ctx, o) }()
-	t.Cleanup(func() {
-		cancel()
-		if err := <-done; err != nil {
-			t.Error(err)
-		}
-	})
-	select {
-	case a := <-ready:
-		return a
-	case err := <-done:
-		done <- err
-		t.Fatal(err)
-	case <-time.After(testwait.Timeout):
-		t.Fatal("the node did not become ready")
-	}
-	return app.Addresses{}
 }
 
 // Operator commands work over TLS and on the trusted port. A renewed certificate is picked up without a restart, and an
@@ -164,49 +125,4 @@ func TestCommandsOverTLS(t *testing.T) {
 			t.Fatalf("after an invalid renewal: got certificate %v, want %v", got, second)
 		}
 	}
-}
-
-// nodeArgs returns the flags of a test node, followed by args. The node's WhatsApp endpoint is a closed local port.
-func nodeArgs(t *testing.T, args ...string) []string {
-	return append([]string{
-		"--listen", "127.0.0.1:0", "--data", t.TempDir(), "--node-name", "n1", "--drain-timeout", "5s",
-		"--whatsapp-endpoint", "ws://127.0.0.1:1/ws/chat", "--whatsapp-root-key", strings.Repeat("a", 64),
-	}, args...)
-}
-
-// startNodeProcess is like startNode, but runs the node in a child process. Parallel tests must use it, because a node sets
-// whatsmeow's global variables. When the test ends, the node must exit successfully on SIGTERM.
-func startNodeProcess(t *testing.T, args ...string) (*os.Process, app.Addresses) {
-	t.Helper()
-	var stdout, stderr syncbuffer.Buffer
-	command := programCommand(t, "node", append([]string{"serve"}, nodeArgs(t, args...)...)...)
-	command.Stdout, command.Stderr = &stdout, &stderr
-	if err := command.Start(); err != nil {
-		t.Fatal(err)
-	}
-	exited := make(chan error, 1)
-	go func() { exited <- command.Wait() }()
-	t.Cleanup(func() {
-		_ = command.Process.Signal(syscall.SIGTERM)
-		if err := <-exited; err != nil || t.Failed() {
-			t.Errorf("the node exited with error %v and this log:\n%s", err, stderr.String())
-		}
-	})
-	testwait.Eventually(t, "the node to become ready", func() bool { return len(exited) > 0 || strings.Contains(stdout.String(), "\n") })
-	var a app.Addresses
-	if _, err := fmt.Sscanf(stdout.String(), "ready listen=%s peer=%s gossip=%s node=%s", &a.Public, &a.Peer, &a.Gossip, &a.Node); err != nil {
-		t.Fatalf("got output %q, want the ready line: %v", stdout.String(), err)
-	}
-	return command.Process, a
-}
-
-// freeAddress reserves an unused loopback address for the test.
-func freeAddress(t *testing.T) string {
-	t.Helper()
-	port, err := ports.Keep("127.0.0.1")
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(port.Close)
-	return port.Address()
 }

@@ -3,12 +3,15 @@ package app
 import (
 	"context"
 	"crypto/tls"
+	"errors"
 	"fmt"
 	"net"
 	"slices"
+	"strconv"
 	"sync"
 	"time"
 
+	"github.com/hashicorp/go-sockaddr"
 	"github.com/prometheus/client_golang/prometheus"
 
 	"session-manager/node/cluster/etcd"
@@ -137,4 +140,37 @@ func (o Options) origins() router.Origins {
 		}
 	}
 	return router.Origins{Hosts: hosts, Pages: o.CORSOrigins}
+}
+
+// advertisedAddress returns the address at which others reach a listener: the configured one if set, and otherwise the
+// bound one. For a wildcard address it uses this machine's private IP, as gossip does.
+func advertisedAddress(configured string, l net.Listener) (string, error) {
+	if configured != "" {
+		return configured, nil
+	}
+	bound, ok := l.Addr().(*net.TCPAddr)
+	if !ok || !bound.IP.IsUnspecified() {
+		return l.Addr().String(), nil
+	}
+	ip, err := sockaddr.GetPrivateIP()
+	if err != nil || ip == "" {
+		return "", fmt.Errorf("%w to advertise for %s: give --peer-advertise (%v)", errNoAddress, l.Addr(), err)
+	}
+	return net.JoinHostPort(ip, strconv.Itoa(bound.Port)), nil
+}
+
+// advertisedPublic returns the address at which callers reach the public listener. If that is bound to a wildcard
+// address and the machine has no private IP, as in a Kubernetes pod with a global IPv6 address, it uses the host of the
+// peer address.
+func advertisedPublic(l net.Listener, peerAddress string) (string, error) {
+	address, err := advertisedAddress("", l)
+	if !errors.Is(err, errNoAddress) {
+		return address, err
+	}
+	host, _, err := net.SplitHostPort(peerAddress)
+	if err != nil {
+		return "", err
+	}
+	_, port, err := net.SplitHostPort(l.Addr().String())
+	return net.JoinHostPort(host, port), err
 }

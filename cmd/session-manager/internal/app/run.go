@@ -3,14 +3,10 @@ package app
 import (
 	"context"
 	"errors"
-	"fmt"
-	"net"
 	"slices"
-	"strconv"
 	"sync"
 	"time"
 
-	"github.com/hashicorp/go-sockaddr"
 	"github.com/oklog/ulid/v2"
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
@@ -214,84 +210,4 @@ func (a *app) announceReady(ctx context.Context, public, peer string) {
 		case <-changed:
 		}
 	}
-}
-
-// drain stops acquiring accounts and hands the sessions over one by one, while the router keeps forwarding. The lease
-// is released afterwards, by stopLoops (rule 6).
-func (a *app) drain() {
-	a.opts.Log.Info("draining", "node", a.opts.Name)
-	ctx, cancel := context.WithTimeout(context.Background(), a.opts.DrainTimeout)
-	defer cancel()
-	others, rate := a.othersOnRing(), a.shutdownRate()
-	start := time.Now()
-	a.leaser.Drain(ctx)
-	if left := a.keeper.Drain(ctx, rate); left > 0 {
-		a.opts.Log.Error("drain timed out; aborting the remaining sessions", "sessions", left)
-	}
-	if !others {
-		return // no other node could take the traffic, so don't wait for load balancers
-	}
-	// /readyz has returned 503 since start, but requests keep arriving until load balancers notice.
-	select {
-	case <-time.After(a.opts.DrainGrace - time.Since(start)):
-	case <-ctx.Done():
-	}
-}
-
-// othersOnRing reports whether other nodes accept accounts.
-func (a *app) othersOnRing() bool {
-	return slices.ContainsFunc(a.placement.Takers(), func(name string) bool { return name != a.opts.Name })
-}
-
-// soloStopRate is how many sessions stop per second if no other node can take them over.
-const soloStopRate = 1000
-
-// shutdownRate returns how many sessions stop per second when this node shuts down.
-func (a *app) shutdownRate() int {
-	if rate := a.drainRate(); rate == 0 || a.othersOnRing() {
-		return rate
-	}
-	return soloStopRate
-}
-
-// drainRate returns how many sessions are handed over per second. It matches the rate at which other nodes start
-// sessions, but is high enough to finish within two thirds of the drain timeout.
-func (a *app) drainRate() int {
-	if a.opts.StartRate == 0 {
-		return 0
-	}
-	return max(a.opts.StartRate, int(float64(a.keeper.Count())/(a.opts.DrainTimeout.Seconds()*2/3))+1)
-}
-
-// advertisedAddress returns the address at which others reach a listener: the configured one if set, and otherwise the
-// bound one. For a wildcard address it uses this machine's private IP, as gossip does.
-func advertisedAddress(configured string, l net.Listener) (string, error) {
-	if configured != "" {
-		return configured, nil
-	}
-	bound, ok := l.Addr().(*net.TCPAddr)
-	if !ok || !bound.IP.IsUnspecified() {
-		return l.Addr().String(), nil
-	}
-	ip, err := sockaddr.GetPrivateIP()
-	if err != nil || ip == "" {
-		return "", fmt.Errorf("%w to advertise for %s: give --peer-advertise (%v)", errNoAddress, l.Addr(), err)
-	}
-	return net.JoinHostPort(ip, strconv.Itoa(bound.Port)), nil
-}
-
-// advertisedPublic returns the address at which callers reach the public listener. If that is bound to a wildcard
-// address and the machine has no private IP, as in a Kubernetes pod with a global IPv6 address, it uses the host of the
-// peer address.
-func advertisedPublic(l net.Listener, peerAddress string) (string, error) {
-	address, err := advertisedAddress("", l)
-	if !errors.Is(err, errNoAddress) {
-		return address, err
-	}
-	host, _, err := net.SplitHostPort(peerAddress)
-	if err != nil {
-		return "", err
-	}
-	_, port, err := net.SplitHostPort(l.Addr().String())
-	return net.JoinHostPort(host, port), err
 }

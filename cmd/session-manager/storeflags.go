@@ -1,0 +1,66 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"session-manager/node/ownership"
+	"session-manager/node/store"
+)
+
+// storeFlags locate the credential store for commands that don't need a running node.
+type storeFlags struct {
+	Store             string `about:"store"`
+	StorePasswordFile string `type:"path" help:"File with the password of the role in --store." placeholder:"FILE"`
+	Data              string `default:"./data" help:"Directory of the node, where the store is in it."`
+}
+
+// url returns the store's URL, which defaults to a SQLite file in the data directory.
+func (f *storeFlags) url() string {
+	return cmp.Or(f.Store, "sqlite:"+filepath.Join(f.Data, "store.db"))
+}
+
+// sqliteFile returns the store's path, if the store is a SQLite file.
+func (f *storeFlags) sqliteFile() (path string, ok bool) {
+	path, ok = strings.CutPrefix(f.url(), "sqlite:")
+	return strings.TrimPrefix(path, "//"), ok
+}
+
+// open opens an existing store.
+func (f *storeFlags) open(ctx context.Context) (*store.Store, error) {
+	if file, ok := f.sqliteFile(); ok {
+		if _, err := os.Stat(file); err != nil {
+			return nil, usageError{fmt.Errorf("there is no credential store: %w. Give the nodes' --store, or their --data", err)}
+		}
+	}
+	return f.connect(ctx)
+}
+
+// connect opens the store, creating it if necessary.
+func (f *storeFlags) connect(ctx context.Context) (*store.Store, error) {
+	return store.Open(ctx, store.Config{URL: f.url(), PasswordFile: f.StorePasswordFile,
+		Process: ownership.Process{Node: "operator", Incarnation: "operator"}, Log: slog.New(slog.DiscardHandler)})
+}
+
+// openInitialized opens a store that a node has already initialized.
+func (f *storeFlags) openInitialized(ctx context.Context) (*store.Store, error) {
+	st, err := f.open(ctx)
+	if err != nil {
+		return nil, err
+	}
+	bootstrap, err := st.Identity.Birth(ctx)
+	if err == nil && bootstrap.Identity.UUID == "" {
+		err = usageError{errors.New("no node has ever used this store. Give the nodes' --store, or their --data; " +
+			"where a backup is to be restored, do that first")}
+	}
+	if err != nil {
+		return nil, errors.Join(err, st.Close())
+	}
+	return st, nil
+}
