@@ -3,7 +3,7 @@
 //
 // # Where ownership is decided
 //
-// An account must never run on two nodes at once. Three parties share that job:
+// An account must never run on two nodes at the same time. Three parties share that job:
 //
 //   - The ring proposes. Every node computes the same preferred node for an account (packages ring and placement). That is only a
 //     hint: it chooses who tries first.

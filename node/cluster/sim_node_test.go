@@ -186,7 +186,8 @@ func (n *simNode) boot(incarnation int) {
 		var loops sync.WaitGroup
 		for i, loop := range []func(context.Context){
 			func(ctx context.Context) { view.follow(ctx, n) }, place.Run, n.keeper.Run, n.leaser.Run, reconciler.Run, rebalancer.Run,
-			func(ctx context.Context) { runChecks(ctx, db.write, l.TriedStore) }, func(ctx context.Context) { runChecks(ctx, n.checkWhatsApp, l.TriedWhatsApp) },
+			func(ctx context.Context) { runChecks(ctx, db.write, l.TriedStore) },
+			func(ctx context.Context) { runChecks(ctx, n.checkWhatsApp, l.TriedWhatsApp) },
 		} {
 			loops.Go(func() {
 				time.Sleep(time.Duration(1 + n.sim.chance.of(1_000_000, n.name, "loop", strconv.Itoa(i)))) // never simultaneous; see jitter

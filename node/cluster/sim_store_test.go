@@ -138,7 +138,8 @@ func (d simDB) Settle(ctx context.Context, c ownership.Cliente, t ownership.Toke
 			return ownership.ErrFenced
 		}
 		heartbeat := d.heartbeats[f.former.Process.Incarnation]
-		ok = certain || upTo(f.former.Token, f.stopped) || heartbeat == nil || time.Since(heartbeat.at) >= fresh || upTo(f.former.Token, heartbeat.stopped)
+		ok = certain || upTo(f.former.Token, f.stopped) ||
+			heartbeat == nil || time.Since(heartbeat.at) >= fresh || upTo(f.former.Token, heartbeat.stopped)
 		f.settled = f.settled || ok
 		return nil
 	})

@@ -99,7 +99,8 @@ func TestRule8CutOffDoesNotFlap(t *testing.T) {
 			t.Errorf("LacksSince = %v, want 50 s ago", time.Unix(m.LacksSince, 0))
 		}
 		description, why := l.Lacks()
-		if description == nil || !strings.Contains(description.Error(), "no connection to the credential store since") || !errors.Is(why, errUnreachable) {
+		if description == nil || !strings.Contains(description.Error(), "no connection to the credential store since") ||
+			!errors.Is(why, errUnreachable) {
 			t.Errorf("description: %v (%v)", description, why)
 		}
 		runChecks(l, 50*time.Second, nil, nil)

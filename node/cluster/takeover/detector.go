@@ -30,7 +30,7 @@ type nodes interface {
 // if it is alive, must have stopped (see Delay.Raise).
 type Detector struct {
 	Node string
-	// Dial opens a keep-alive connection to the member. It fails if a different process answers at the address.
+	// Dial opens a keep-alive connection to the member. It fails if a different process responds at the address.
 	Dial    func(ctx context.Context, m etcd.Member) (net.Conn, error)
 	Timing  ownership.Timing
 	Records nodes

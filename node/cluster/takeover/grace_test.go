@@ -49,8 +49,11 @@ func TestRule7Grace(t *testing.T) {
 		"its node runs another process": {func(f *fakeCluster) {
 			f.members["n2"] = etcd.Member{Name: "n2", Incarnation: "i3"}
 		}, false},
-		"after Grace":                  {func(f *fakeCluster) { f.former.Gone = f.former.Gone.Add(-timing.Grace) }, false},
-		"after Grace, fresh heartbeat": {func(f *fakeCluster) { f.former.Gone = f.former.Gone.Add(-timing.Grace); f.heartbeats["i2"] = true }, true},
+		"after Grace": {func(f *fakeCluster) { f.former.Gone = f.former.Gone.Add(-timing.Grace) }, false},
+		"after Grace, fresh heartbeat": {func(f *fakeCluster) {
+			f.former.Gone = f.former.Gone.Add(-timing.Grace)
+			f.heartbeats["i2"] = true
+		}, true},
 		"after Grace, store unavailable": {func(f *fakeCluster) {
 			f.former.Gone, f.heartbeats["i2"], f.err = f.former.Gone.Add(-timing.Grace), true, errUnavailable
 		}, false},
