@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"session-manager/bench/testkit/testbin"
 	"session-manager/node/lib/bubble"
 	"session-manager/node/lib/notify"
 	"session-manager/node/ownership"
@@ -224,10 +225,18 @@ func (s *simulation) heal() {
 	}
 }
 
-func TestSimulation(t *testing.T) { simulateAll(t, 60, false) }
+// seedCount returns how many seeds to run: all in make test-all, and the first fifth of them otherwise.
+func seedCount(all uint64) uint64 {
+	if testbin.All() {
+		return all
+	}
+	return all / 5
+}
+
+func TestSimulation(t *testing.T) { simulateAll(t, seedCount(60), false) }
 
 // The protocol also holds over a local.Authority.
-func TestSimulationOverLocalAuthority(t *testing.T) { simulateAll(t, 20, true) }
+func TestSimulationOverLocalAuthority(t *testing.T) { simulateAll(t, seedCount(20), true) }
 
 func simulateAll(t *testing.T, seeds uint64, useLocal bool) {
 	logins, handedOver := 0, 0
@@ -250,19 +259,28 @@ func simulateAll(t *testing.T, seeds uint64, useLocal bool) {
 // Each mutant breaks one rule of the protocol, and the simulation must find it. Those about leases also run over a
 // local.Authority.
 func TestSimulationFindsMutants(t *testing.T) {
-	for mutant, alsoLocal := range map[string]bool{"no takeover delay": false, "no heartbeat": false, "revocations ignored": true,
-		"lease trusted too long": true, "fence deleted with the rows": false, "key deleted before session ends": false} {
+	for mutant, c := range map[string]struct {
+		firstSeed uint64 // a seed known to expose the mutant, which only shortens the search
+		alsoLocal bool
+	}{
+		"no takeover delay":               {5, false},
+		"no heartbeat":                    {5, false},
+		"revocations ignored":             {17, true},
+		"lease trusted too long":          {0, true},
+		"fence deleted with the rows":     {11, false},
+		"key deleted before session ends": {0, false},
+	} {
 		t.Run(mutant, func(t *testing.T) {
-			findMutant(t, mutant, false)
-			if alsoLocal {
-				findMutant(t, mutant, true)
+			findMutant(t, mutant, c.firstSeed, false)
+			if c.alsoLocal {
+				findMutant(t, mutant, c.firstSeed, true)
 			}
 		})
 	}
 }
 
-func findMutant(t *testing.T, mutant string, useLocal bool) {
-	for seed := range uint64(1000) {
+func findMutant(t *testing.T, mutant string, firstSeed uint64, useLocal bool) {
+	for seed := firstSeed; seed < firstSeed+1000; seed++ {
 		if s := simulate(t, seed, mutant, useLocal); len(s.overlaps)+len(s.store.stale) > 0 {
 			t.Logf("seed %d: %d overlaps and %d stale raises in %d logins", seed, len(s.overlaps), len(s.store.stale), s.logins)
 			return
@@ -273,7 +291,7 @@ func findMutant(t *testing.T, mutant string, useLocal bool) {
 
 // A seed replays its run byte for byte, so that a failure can be debugged.
 func TestSimulationReplays(t *testing.T) {
-	for seed := range uint64(10) {
+	for seed := range seedCount(10) {
 		first, second := simulate(t, seed, "", false).trace.String(), simulate(t, seed, "", false).trace.String()
 		if first != second {
 			t.Fatalf("seed %d: two runs differ from here on:\n%s", seed, firstDifference(first, second))

@@ -174,6 +174,7 @@ func TestLeaseLastsFullTTL(t *testing.T) {
 func TestFileStaysSmall(t *testing.T) {
 	dir := t.TempDir()
 	a := openAuthority(t, dir)
+	a.file.db.NoSync = true // syncing takes most of the time and has no effect on the size
 	for range 3000 {
 		put(t, a, "a")
 	}

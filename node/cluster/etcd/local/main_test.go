@@ -81,6 +81,9 @@ type created struct {
 }
 
 // runUntilKilled runs such a process, kills it after n acknowledged keys, and returns them.
+//
+// It must not run in parallel with other tests. Between fork and exec the child shares their file locks, so a directory that they
+// have just closed would still be in use.
 func runUntilKilled(t *testing.T, dir string, n int, env ...string) []created {
 	t.Helper()
 	cmd := exec.Command(os.Args[0])

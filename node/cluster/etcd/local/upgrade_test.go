@@ -21,6 +21,7 @@ func TestAcknowledgedChangesSurviveUpgradeAndDowngrade(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
 			acked := runUntilKilled(t, dir, 300, childEtcd+"="+env)
+			t.Parallel() // not earlier; see runUntilKilled
 			for range 2 {
 				a := openAuthority(t, dir)
 				wantAll(t, "authority", a, acked)
@@ -50,6 +51,7 @@ func TestAcknowledgedChangesSurviveUpgradeAndDowngrade(t *testing.T) {
 
 // If a start is interrupted while it converts the data of an embedded etcd, the next one completes the conversion.
 func TestInterruptedConversionIsCompleted(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	acked := []created{{key: "a"}}
 	withEtcd(t, dir, func(c client) { acked[0].revision = put(t, c, "a") })
@@ -86,6 +88,7 @@ func TestInterruptedConversionIsCompleted(t *testing.T) {
 // An embedded etcd can still use the directory after a conversion that failed halfway, because the disk was full or the
 // process died after reading the data.
 func TestEmbeddedEtcdWorksAfterFailedConversion(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	acked := []created{{key: "a"}}
 	withEtcd(t, dir, func(c client) { acked[0].revision = put(t, c, "a") })
@@ -105,6 +108,7 @@ func TestEmbeddedEtcdWorksAfterFailedConversion(t *testing.T) {
 
 // If an embedded etcd dies during its first start, it leaves a log that can't elect a leader.
 func TestFailedFirstStartIsDiscarded(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	if err := os.MkdirAll(filepath.Join(dir, "member", "wal"), 0o700); err != nil {
 		t.Fatal(err)
@@ -146,6 +150,7 @@ func TestLogWithoutEntries(t *testing.T) {
 
 // Only one process at a time can use the directory, whichever release it runs.
 func TestDirectoryInUse(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	wantInUse := func(by string) {
 		t.Helper()

@@ -13,12 +13,18 @@ import (
 	"testing"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"session-manager/bench/testkit/testbin"
 )
 
 // The data of a killed etcd is loaded with exactly the keys, leases and revision that this etcd has after a restart.
 func TestConversionMatchesEtcdRestart(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "[node]")
-	for range 8 {
+	rounds := 3
+	if testbin.All() {
+		rounds = 8
+	}
+	for range rounds {
 		runUntilKilled(t, dir, 1+rand.IntN(1000), childHistory+"=yes")
 		if rand.IntN(3) == 0 {
 			tear(t, dir)
