@@ -77,7 +77,7 @@ var planned = map[string]struct{ statement, args string }{
 	"place_cursor": {sqlOf("webhooks.placeCursorsSQL"), "'wh_2', 0, 0"},
 	"since":        {sqlOf("webhooks.sinceSQL"), "0, 400000"},
 	"gone webhook": {sqlOf("purge.goneWebhookSQL"), ""},
-	"erase gone":   {sqlOf("webhooks.eraseLettersSQL"), "'wh_1', 100"},
+	"erase gone":   {sqlOf("purge.eraseLettersSQL"), "'wh_1', 100"},
 	"marked":       {sqlOf("webhooks.markedSQL"), "'{7,8}'"},
 	"next marked":  {sqlOf("webhooks.nextMarkedSQL"), "'wh_1', 7, 5, 100"},
 }
