@@ -72,6 +72,6 @@ func (r *MessageReader) Acks(ctx context.Context, ids ...string) (map[string]acc
 	if err != nil || !slices.ContainsFunc(ids, func(id string) bool { return acks[id] < account.AckServer }) {
 		return acks, err
 	}
-	r.store.acks.Flush(ctx)
+	r.store.receipts.Flush(ctx)
 	return fence.Read(ctx, r.guard, read)
 }
