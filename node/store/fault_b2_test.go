@@ -76,7 +76,7 @@ func TestFaultB2StrangersValues(t *testing.T) {
 		a, device, hold := paired(t, s, 5, 10, "5491100000001")
 		ctx := a.Guard.OnFailure(deadline(t), func(err error) { t.Errorf("the store counts as away: %v", err) })
 		for kind, text := range hostileTexts() {
-			for asked, methods := range map[any]reflect.Type{device.Sessions: reflect.TypeFor[wastore.AllSessionSpecificStores](),
+			for asked, methods := range map[any]reflect.Type{stores(device): reflect.TypeFor[wastore.AllSessionSpecificStores](),
 				device.LIDs: reflect.TypeFor[wastore.LIDStore]()} {
 				for i := range methods.NumMethod() {
 					name := methods.Method(i).Name
