@@ -56,8 +56,8 @@ func (c *Conn) BeginStop(cause error) bool {
 	if c.admitted == 0 {
 		close(c.drained)
 	}
-	if c.halt != nil {
-		c.halt()
+	if c.cancelStopCtx != nil {
+		c.cancelStopCtx()
 	}
 	return true
 }
@@ -83,25 +83,25 @@ func (c *Conn) Cause() error {
 	return c.Current().Stopping
 }
 
-// UntilStop returns a context that ends as soon as the session stops. Messages on their way may end first; what comes before them is done
-// by the next owner.
+// UntilStop returns a context that is canceled as soon as the session begins to stop. A stop waits for messages in
+// flight, but not for the work that prepares them, which the next owner can repeat.
 func (c *Conn) UntilStop(ctx context.Context) (context.Context, func()) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.halt == nil {
-		c.halting, c.halt = context.WithCancel(c.ctx)
+	if c.cancelStopCtx == nil {
+		c.stopCtx, c.cancelStopCtx = context.WithCancel(c.ctx)
 		if c.current.Stopping != nil {
-			c.halt()
+			c.cancelStopCtx()
 		}
 	}
 	ctx, cancel := context.WithCancel(ctx)
-	stop := context.AfterFunc(c.halting, cancel)
+	stop := context.AfterFunc(c.stopCtx, cancel)
 	return ctx, func() { stop(); cancel() }
 }
 
-// OrStopped returns why work under UntilStop has failed.
+// OrStopped returns the reason for the stop if it has canceled ctx, a context from UntilStop. Otherwise it returns err.
 func (c *Conn) OrStopped(ctx context.Context, err error) error {
-	if ctx.Err() != nil && c.halting.Err() != nil {
+	if ctx.Err() != nil && c.stopCtx.Err() != nil {
 		return c.Cause()
 	}
 	return err

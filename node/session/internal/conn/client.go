@@ -42,7 +42,7 @@ func (c *Conn) NewClient(device *wastore.Device, hooks Hooks) (*whatsmeow.Client
 			hooks.GroupsOutdated()
 		}
 	}})
-	keepDevice(device, func(saved *wastore.Device) { hooks.DeviceSaved(client, saved.PushName) })
+	wrapDevice(device, func(saved *wastore.Device) { hooks.DeviceSaved(client, saved.PushName) })
 	client.SetWebsocketHTTPClient(c.HTTP)
 	client.SetPreLoginHTTPClient(c.HTTP) // used until the device is paired
 	client.SetMediaHTTPClient(&http.Client{Transport: limitBody{c.HTTP.Transport}})
@@ -112,15 +112,15 @@ func (c *Conn) SetOwn(phone, lid types.JID) {
 	c.current.Own = []types.JID{phone, lid}
 }
 
-// errNoToken is the answer when whatsmeow asks for a new token, which only other kinds of clients have.
+// errNoToken is returned when whatsmeow asks for a new token, which only other kinds of clients have.
 var errNoToken = errors.New("this client has no token")
 
-// HasSocket reports whether a client has a socket, open or closed. whatsmeow reveals that only in the error of a send;
-// this one never leaves, because its context has ended.
+// HasSocket reports whether a client has a socket, open or closed. whatsmeow reveals that only in the error of a send,
+// so HasSocket attempts one with a canceled context, which transmits nothing.
 func HasSocket(client *whatsmeow.Client) bool {
-	ended, end := context.WithCancel(context.Background())
-	end()
-	return !errors.Is(client.SetPassive(ended, false), whatsmeow.ErrNotConnected)
+	canceled, cancel := context.WithCancel(context.Background())
+	cancel()
+	return !errors.Is(client.SetPassive(canceled, false), whatsmeow.ErrNotConnected)
 }
 
 // IsOwn reports whether an address is one of the account's.

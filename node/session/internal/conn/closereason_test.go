@@ -12,7 +12,7 @@ import (
 	"session-manager/bench/emulator/fault"
 )
 
-func TestLastStanzaIsReadAsWhatsmeowReadsIt(t *testing.T) {
+func TestCloseReasonMatchesWhatsmeowEvents(t *testing.T) {
 	var stanzas []waBinary.Node
 	for _, code := range []string{"400", "401", "402", "403", "405", "406", "409", "413", "414", "429", "515"} {
 		stanzas = append(stanzas, waBinary.Node{Tag: "stream:error", Attrs: waBinary.Attrs{"code": code}},
@@ -20,7 +20,7 @@ func TestLastStanzaIsReadAsWhatsmeowReadsIt(t *testing.T) {
 	}
 	stanzas = append(stanzas, fault.Fault{Tag: "conflict"}.StreamError(), fault.Fault{Tag: "conflict", Code: 401}.StreamError())
 	for _, n := range stanzas {
-		client := whatsmeow.NewClient(&wastore.Device{Container: keptContainer{}}, nil)
+		client := whatsmeow.NewClient(&wastore.Device{Container: retainingContainer{}}, nil)
 		client.DisableLoginAutoReconnect, client.RefreshCAT = true, func(context.Context) error { return errNoToken }
 		emitted := make(chan any, 1)
 		client.AddEventHandler(func(event any) { emitted <- event })

@@ -21,10 +21,10 @@ import (
 
 // Node holds what the connections of all accounts of a node share. Its fields don't change once a Conn uses it.
 type Node struct {
-	HTTP       *http.Client  // reaches WhatsApp for accounts without a proxy of their own
-	Gate       netguard.Gate // addresses that a tenant's proxy may have
+	HTTP       *http.Client  // HTTP client for accounts without a proxy of their own
+	Gate       netguard.Gate // restricts the addresses of tenants' proxies
 	Emulator   string        // address of an emulator; "" for the real WhatsApp
-	PublicURL  string        // of the API, for links in events
+	PublicURL  string        // base URL of the API, for links in events
 	KeepAlives *KeepAliveSchedule
 	Metrics    *metrics.Metrics
 	Work       sync.WaitGroup // background goroutines, which the engine waits for when it closes
@@ -52,13 +52,13 @@ type Conn struct {
 	cancel   context.CancelCauseFunc
 	drained  chan struct{} // closed once the session is stopping and admitted is 0
 
-	mu       sync.Mutex // guards the fields below; no other lock is acquired while it is held
-	current  Current
-	proxy    string          // the proxy setting when the connection began
-	admitted int             // operations between Admit and Leave
-	changed  chan struct{}   // closed by the next SetStatus; nil if nobody waits
-	halting  context.Context // ends when the session begins to stop; nil until UntilStop needs it
-	halt     context.CancelFunc
+	mu            sync.Mutex // guards the fields below; no other lock is acquired while it is held
+	current       Current
+	proxy         string          // the proxy setting when the connection began
+	admitted      int             // operations between Admit and Leave
+	changed       chan struct{}   // closed by the next SetStatus; nil if there are no waiters
+	stopCtx       context.Context // canceled when the session begins to stop; nil until UntilStop needs it
+	cancelStopCtx context.CancelFunc
 }
 
 // Current is a consistent view of a Conn at one moment.
@@ -71,12 +71,12 @@ type Current struct {
 
 	Stopping error             // why the session is ending; nil while it runs
 	Client   *whatsmeow.Client // nil if there is none
-	ConnCtx  context.Context   // ends with the latest connection
+	ConnCtx  context.Context   // canceled when the latest connection ends
 	Own      []types.JID       // the device's phone number and LID; nil before the first login
 	Name     string            // the account's name, which only whatsmeow's goroutines may read from the device
 }
 
-// New returns a Conn without a client. Its context ends with the ownership at the latest.
+// New returns a Conn without a client. Its context is canceled when the ownership ends, if not before.
 func New(node *Node, hold *ownership.Hold, settings SettingsStore, log *slog.Logger) *Conn {
 	c := &Conn{
 		Node: node, Hold: hold, HTTP: &http.Client{Transport: &proxyTransport{node: node, account: settings}},
@@ -106,11 +106,11 @@ func (c *Conn) Current() Current {
 
 // SetStatus records a change of the session's snapshot. The caller must still hold the lock under which it made the change, so that no
 // goroutine sees the session leave READY and is admitted afterwards.
-func (c *Conn) SetStatus(now account.Snapshot) {
+func (c *Conn) SetStatus(snapshot account.Snapshot) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.current.State, c.current.ConnectedAt, c.current.Stopped = now.State, now.ConnectedAt, now.Stopped
-	c.current.Phone, c.current.LID = now.Phone, now.LID
+	c.current.State, c.current.ConnectedAt, c.current.Stopped = snapshot.State, snapshot.ConnectedAt, snapshot.Stopped
+	c.current.Phone, c.current.LID = snapshot.Phone, snapshot.LID
 	if c.changed != nil {
 		close(c.changed)
 		c.changed = nil
@@ -136,8 +136,8 @@ func (c *Conn) ProxyChanged() bool {
 
 // SameConnection reports whether the client has been READY on one connection since the given time.
 func (c *Conn) SameConnection(client *whatsmeow.Client, since time.Time) bool {
-	now := c.Current()
-	return now.State == account.Ready && !now.ConnectedAt.After(since) && client.IsConnected()
+	current := c.Current()
+	return current.State == account.Ready && !current.ConnectedAt.After(since) && client.IsConnected()
 }
 
 // WaitReady waits until the session is READY again. It gives up when ctx or the session ends and, unless persist is set, as soon as the
@@ -148,13 +148,13 @@ func (c *Conn) WaitReady(ctx context.Context, persist bool) bool {
 		if c.changed == nil {
 			c.changed = make(chan struct{})
 		}
-		now, changed := c.current, c.changed
+		current, changed := c.current, c.changed
 		c.mu.Unlock()
-		ready := now.State == account.Ready
-		if now.Stopping != nil || now.Stopped || !ready && !persist {
+		ready := current.State == account.Ready
+		if current.Stopping != nil || current.Stopped || !ready && !persist {
 			return false
 		}
-		if ready && now.Client.IsConnected() {
+		if ready && current.Client.IsConnected() {
 			return true
 		}
 		select {
@@ -168,12 +168,12 @@ func (c *Conn) WaitReady(ctx context.Context, persist bool) bool {
 	}
 }
 
-// AccountLabel is the pprof label that holds a goroutine's cliente, in profiles and in crash reports, where package crash
+// AccountLabel is the pprof label that identifies a goroutine's account in profiles and crash reports. Package crash
 // reads it.
 const AccountLabel = "cliente"
 
-// accountLabels returns a ctx with the labels of a cliente's goroutines. whatsmeow's goroutines inherit them from the one
-// that connects or sends. A panic there ends the process, and the crash report names the cliente.
+// accountLabels returns a context with the pprof labels of an account. whatsmeow's goroutines inherit them from the
+// goroutine that connects or sends, so if one of them panics, the crash report names the account.
 func accountLabels(cliente string) context.Context {
 	return pprof.WithLabels(context.Background(), pprof.Labels(AccountLabel, cliente))
 }

@@ -15,8 +15,8 @@ import (
 	"session-manager/node/session/internal/lookup"
 )
 
-// Refusal translates whatsmeow's error into a Refusal, ErrGroupUnknown, ErrNotInGroup or ErrNoAnswer. It returns nil if
-// WhatsApp's server did not refuse.
+// Refusal translates an error from whatsmeow into an *account.Refusal, ErrGroupUnknown, ErrNotInGroup or ErrNoAnswer.
+// It returns nil unless WhatsApp's server rejected the request or failed to respond.
 func (c *Conn) Refusal(err error) error {
 	var query *whatsmeow.IQError
 	switch {
@@ -36,7 +36,8 @@ func (c *Conn) Refusal(err error) error {
 	return nil
 }
 
-// MessageErrorCode returns the code with which WhatsApp's server refused a message, 0 if it didn't.
+// MessageErrorCode returns the code with which WhatsApp's server rejected a message, or 0 if err is not such a
+// rejection.
 func MessageErrorCode(err error) int {
 	if !errors.Is(err, whatsmeow.ErrServerReturnedError) {
 		return 0
@@ -80,19 +81,20 @@ func (c *Conn) ownershipLost(err error) bool {
 	return c.ctx.Err() != nil && (errors.Is(err, context.Canceled) || strings.Contains(err.Error(), context.Canceled.Error()))
 }
 
-// IsOwnershipError reports whether err is one of an ownership that has ended.
+// IsOwnershipError reports whether err means that this node no longer owns the account.
 func IsOwnershipError(err error) bool {
-	for _, end := range []error{
+	for _, target := range []error{
 		ownership.ErrFenced, ownership.ErrLeaseLost, ownership.ErrNotOwner, ownership.ErrReleased, ownership.ErrHandedOver, ownership.ErrDraining,
 	} {
-		if errors.Is(err, end) {
+		if errors.Is(err, target) {
 			return true
 		}
 	}
 	return false
 }
 
-// CheckError translates an error of a check. A broken connection becomes ErrNotReady: the caller may repeat the check.
+// CheckError translates the error of an operation that is safe to repeat. A broken connection becomes ErrNotReady, so
+// that the caller retries.
 func (c *Conn) CheckError(err error) error {
 	if IsDisconnect(err) && c.ctx.Err() == nil {
 		return errors.Join(account.ErrNotReady, err)
@@ -100,11 +102,11 @@ func (c *Conn) CheckError(err error) error {
 	return c.LookupError(err)
 }
 
-// LookupError translates an error of a look-up for callers of Send and Check.
+// LookupError translates the error of a number lookup for callers of Send and Check.
 func (c *Conn) LookupError(err error) error {
 	var throttled *lookup.ThrottledError
-	var spent *lookup.SpentError
-	var refused *lookup.Refusal
+	var exhausted *lookup.SpentError
+	var rejected *lookup.Refusal
 	switch {
 	case err == nil:
 		return nil
@@ -114,11 +116,11 @@ func (c *Conn) LookupError(err error) error {
 		return err
 	case errors.As(err, &throttled):
 		return &account.ThrottledError{Left: throttled.Left}
-	case errors.As(err, &spent):
-		return &account.SpentError{Left: spent.Left}
-	case errors.As(err, &refused) && refused.Code >= 400 && refused.Code < 500:
-		return c.newRefusal(refused.Code)
-	case errors.As(err, &refused), errors.Is(err, lookup.ErrNoAnswer), errors.Is(err, context.DeadlineExceeded):
+	case errors.As(err, &exhausted):
+		return &account.SpentError{Left: exhausted.Left}
+	case errors.As(err, &rejected) && rejected.Code >= 400 && rejected.Code < 500:
+		return c.newRefusal(rejected.Code)
+	case errors.As(err, &rejected), errors.Is(err, lookup.ErrNoAnswer), errors.Is(err, context.DeadlineExceeded):
 		return fmt.Errorf("%w: %w", account.ErrNoAnswer, err)
 	}
 	if refusal := c.Refusal(err); refusal != nil {
@@ -127,8 +129,8 @@ func (c *Conn) LookupError(err error) error {
 	return err
 }
 
-// InterruptedError returns the error of an operation whose connection broke with err and didn't come back in time. sent reports whether
-// a frame may have left.
+// InterruptedError returns the error for an operation whose connection broke with err and wasn't restored in time. sent
+// reports whether a frame may have been transmitted.
 func (c *Conn) InterruptedError(err error, sent bool) error {
 	reason := account.ErrNotReady
 	if sent {

@@ -45,11 +45,11 @@ func MediaHosts(ctx context.Context, client *whatsmeow.Client, renew bool) (tran
 	if err != nil {
 		return transfer.Connection{}, err
 	}
-	to := transfer.Connection{Auth: media.Auth}
+	result := transfer.Connection{Auth: media.Auth}
 	for _, host := range media.Hosts {
-		to.Hosts = append(to.Hosts, host.Hostname)
+		result.Hosts = append(result.Hosts, host.Hostname)
 	}
-	return to, nil
+	return result, nil
 }
 
 // CachedGroup returns the members of a group and whether it addresses them by phone number, as far as whatsmeow has them cached. The
@@ -58,34 +58,35 @@ func CachedGroup(client *whatsmeow.Client, chat types.JID) (members []types.JID,
 	if chat.Server != types.GroupServer {
 		return nil, false
 	}
-	ended, end := context.WithCancel(context.Background())
-	end()
+	canceled, cancel := context.WithCancel(context.Background())
+	cancel()
 	//lint:ignore SA1019 with an ended ctx it returns only what is cached
-	group, err := client.DangerousInternals().GetCachedGroupData(ended, chat)
+	group, err := client.DangerousInternals().GetCachedGroupData(canceled, chat)
 	if err != nil {
 		return nil, false
 	}
 	return group.Members, group.AddressingMode != types.AddressingModeLID
 }
 
-// HasRoster reports whether whatsmeow has the members of a group. It forgets them when a message turns out to have
-// others.
+// HasRoster reports whether whatsmeow has cached the members of a group. whatsmeow drops them when a send shows that
+// they are outdated.
 func HasRoster(client *whatsmeow.Client, group types.JID) bool {
-	ended, end := context.WithCancel(context.Background())
-	end()
+	canceled, cancel := context.WithCancel(context.Background())
+	cancel()
 	//lint:ignore SA1019 with an ended ctx it returns only what is cached
-	_, err := client.DangerousInternals().GetCachedGroupData(ended, group)
+	_, err := client.DangerousInternals().GetCachedGroupData(canceled, group)
 	return err == nil
 }
 
-// SendPresence sends a presence without SendPresence, which reads the name from the device while another goroutine may be writing it.
-func SendPresence(link context.Context, client *whatsmeow.Client, attrs waBinary.Attrs) error {
+// SendPresence sends a presence stanza. It replaces whatsmeow's SendPresence, which reads the name from the device
+// while another goroutine may be writing it.
+func SendPresence(connCtx context.Context, client *whatsmeow.Client, attrs waBinary.Attrs) error {
 	//lint:ignore SA1019 see above
-	return client.DangerousInternals().SendNode(link, waBinary.Node{Tag: "presence", Attrs: attrs})
+	return client.DangerousInternals().SendNode(connCtx, waBinary.Node{Tag: "presence", Attrs: attrs})
 }
 
-// PrivacyToken returns the privacy token that somebody has given the account, or nil. Without it, WhatsApp may not answer a query about
-// them. It never answers a query about oneself that has one.
+// PrivacyToken returns the privacy token that a person has given the account, or nil. Without the token, WhatsApp may
+// ignore a query about that person. It always ignores a query about the account itself that includes one.
 func (c *Conn) PrivacyToken(ctx context.Context, jid types.JID) ([]byte, error) {
 	client, err := c.CurrentClient()
 	if err != nil || c.IsOwn(jid) || jid.Server == types.GroupServer {

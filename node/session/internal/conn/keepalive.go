@@ -14,29 +14,32 @@ import (
 	"session-manager/node/lib/tick"
 )
 
-// Keep-alives are all that idle accounts do. whatsmeow would send each at a moment of its own, and waking the process for it costs several
-// times as much as sending it. So the engine chooses the moments, and those that are due within the same second go together.
+// An idle account does nothing but send keep-alives. whatsmeow would schedule each one independently, and waking the
+// process costs several times as much as sending it. So the node schedules them itself, and sends those that are due
+// within the same second as a batch.
 
 const (
-	// The pause between two keep-alives is random, as whatsmeow's. An answer may take 10 s, so a half-open socket is noticed within 40 s.
+	// The interval between keep-alives is random, as in whatsmeow. A response may take 10 s, so a half-open socket is
+	// detected within 40 s.
 	minKeepAlive = 20 * time.Second
 	maxKeepAlive = 28 * time.Second
-	// keepAliveLot is about how many go together at most. Requests that come meanwhile wait for them.
-	keepAliveLot = 20
-	// reasonWait is how long a keep-alive that finds the socket closed leaves it to whatsmeow to end the connection.
-	reasonWait = 5 * time.Second
-	// Never is the pause of whatsmeow's own keep-alives, which can't be turned off.
+	// keepAliveBatch is the approximate maximum size of a batch. Requests that arrive during a batch have to wait for
+	// it.
+	keepAliveBatch = 20
+	// closeReasonWait is how long a keep-alive that finds the socket closed waits for whatsmeow to report the reason.
+	closeReasonWait = 5 * time.Second
+	// Never is the interval that disables whatsmeow's own keep-alives, which have no off switch.
 	Never = 100 * 365 * 24 * time.Hour
 )
 
-// KeepAliveSchedule is the schedule of all connections of a node.
+// KeepAliveSchedule schedules the keep-alives of all connections of a node.
 type KeepAliveSchedule struct {
-	Min, Max    time.Duration // as the constants; tests change them
-	phase       time.Duration // random, so that WhatsApp doesn't get those of all nodes at once
-	Connections atomic.Int64  // that are open
+	Min, Max    time.Duration // bounds of the interval; tests shorten them
+	phase       time.Duration // random, so that nodes don't send their batches at the same time
+	Connections atomic.Int64  // number of open connections
 }
 
-// NewKeepAliveSchedule returns a schedule that takes the place of whatsmeow's.
+// NewKeepAliveSchedule returns a schedule and disables whatsmeow's own keep-alives for the whole process.
 func NewKeepAliveSchedule() *KeepAliveSchedule {
 	if whatsmeow.KeepAliveIntervalMin != Never {
 		whatsmeow.KeepAliveIntervalMin, whatsmeow.KeepAliveIntervalMax = Never, Never+time.Second
@@ -44,32 +47,33 @@ func NewKeepAliveSchedule() *KeepAliveSchedule {
 	return &KeepAliveSchedule{Min: minKeepAlive, Max: maxKeepAlive, phase: rand.N(time.Second)}
 }
 
-// pause returns how long a connection waits for its next keep-alive. The more connections there are, the faster is the beat.
-func (k *KeepAliveSchedule) pause() time.Duration {
+// nextDelay returns the time until a connection's next keep-alive. With more connections, batches are closer together.
+func (k *KeepAliveSchedule) nextDelay() time.Duration {
 	b := tick.Beat{Every: min(time.Second, k.Max-k.Min), Phase: k.phase}
-	for b.Every*time.Duration(k.Connections.Load()) > keepAliveLot*k.Min {
+	for b.Every*time.Duration(k.Connections.Load()) > keepAliveBatch*k.Min {
 		b.Every /= 2
 	}
 	return b.Within(k.Max - rand.N(k.Max-k.Min-b.Every+1))
 }
 
-// KeepAlive sends the keep-alives of one connection. No goroutine waits in between.
+// KeepAlive sends the keep-alives of one connection. It uses no goroutine between them.
 type KeepAlive struct {
-	conn   *Conn
-	client *whatsmeow.Client
-	link   context.Context
+	conn    *Conn
+	client  *whatsmeow.Client
+	connCtx context.Context
 
-	mu  sync.Mutex  // guards due
-	due *time.Timer // nil after stop
+	mu    sync.Mutex  // guards timer
+	timer *time.Timer // nil after Stop
 }
 
-// StartKeepAlives sends keep-alives on the present connection until stop. One that isn't answered ends the connection.
-func (c *Conn) StartKeepAlives(link context.Context, client *whatsmeow.Client) *KeepAlive {
-	k := &KeepAlive{conn: c, client: client, link: link}
+// StartKeepAlives sends keep-alives on the current connection until Stop is called. An unacknowledged keep-alive ends
+// the connection.
+func (c *Conn) StartKeepAlives(connCtx context.Context, client *whatsmeow.Client) *KeepAlive {
+	k := &KeepAlive{conn: c, client: client, connCtx: connCtx}
 	c.Node.KeepAlives.Connections.Add(1)
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	k.due = time.AfterFunc(c.Node.KeepAlives.pause(), k.send)
+	k.timer = time.AfterFunc(c.Node.KeepAlives.nextDelay(), k.send)
 	return k
 }
 
@@ -78,29 +82,29 @@ func (k *KeepAlive) Stop() {
 	k.conn.Node.KeepAlives.Connections.Add(-1)
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	k.due.Stop()
-	k.due = nil
+	k.timer.Stop()
+	k.timer = nil
 }
 
 func (k *KeepAlive) send() {
 	pprof.SetGoroutineLabels(k.conn.Labels)
 	//lint:ignore SA1019 there is no other way to send one
-	isAnswered, _ := k.client.DangerousInternals().SendKeepAlive(k.link)
-	if !isAnswered && !k.client.IsConnected() { // whatsmeow is about to report why, which may be a logout or a conflict
+	acked, _ := k.client.DangerousInternals().SendKeepAlive(k.connCtx)
+	if !acked && !k.client.IsConnected() { // whatsmeow is about to report why, which may be a logout or a conflict
 		select {
-		case <-k.link.Done():
-		case <-time.After(reasonWait):
+		case <-k.connCtx.Done():
+		case <-time.After(closeReasonWait):
 		}
 	}
-	if !isAnswered && k.link.Err() == nil {
+	if !acked && k.connCtx.Err() == nil {
 		select {
 		case k.conn.Events <- &events.KeepAliveTimeout{}:
-		case <-k.link.Done():
+		case <-k.connCtx.Done():
 		}
 	}
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if isAnswered && k.due != nil {
-		k.due.Reset(k.conn.Node.KeepAlives.pause())
+	if acked && k.timer != nil {
+		k.timer.Reset(k.conn.Node.KeepAlives.nextDelay())
 	}
 }

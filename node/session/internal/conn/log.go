@@ -12,24 +12,24 @@ import (
 	"session-manager/node/session/internal/metrics"
 )
 
-// clientLog passes on whatsmeow's errors. Its other lines may hold whole stanzas, and logState covers what happens to a
-// session.
+// clientLog forwards whatsmeow's errors to the account's logger. It drops the other levels, which may contain whole
+// stanzas; the session logs its own state changes.
 type clientLog struct {
 	log     *slog.Logger
-	news    *lograte.Lines
+	limiter *lograte.Lines
 	module  string
 	metrics *metrics.Metrics
 }
 
 func (l clientLog) Errorf(msg string, args ...any) {
-	if unansweredRetry(msg) {
+	if isFailedResend(msg) {
 		l.metrics.Unanswered.Inc()
 	}
-	if strings.HasPrefix(msg, "Client outdated (405)") { // names another version than the refused one
+	if strings.HasPrefix(msg, "Client outdated (405)") { // this line names a different version than the rejected one
 		return
 	}
 	text := fmt.Sprintf(msg, args...)
-	if worth, _ := l.news.Worth(l.module+" "+text, time.Now()); worth {
+	if allowed, _ := l.limiter.Worth(l.module+" "+text, time.Now()); allowed {
 		l.log.Warn("whatsmeow", "module", l.module, "text", text)
 	}
 }
@@ -41,12 +41,12 @@ func (clientLog) Infof(string, ...any) {}
 func (clientLog) Debugf(string, ...any) {}
 
 func (l clientLog) Sub(module string) waLog.Logger {
-	return clientLog{l.log, l.news, l.module + "/" + module, l.metrics}
+	return clientLog{l.log, l.limiter, l.module + "/" + module, l.metrics}
 }
 
-// unansweredRetry reports whether a log line says that whatsmeow failed to send a message again at its recipient's
-// request. whatsmeow reports that only in its log.
-func unansweredRetry(msg string) bool {
+// isFailedResend reports whether a log line says that whatsmeow failed to resend a message at its recipient's request.
+// whatsmeow reports that only in its log.
+func isFailedResend(msg string) bool {
 	return strings.HasPrefix(msg, "Failed to handle retry receipt") || strings.HasPrefix(msg, "Retry receipt handler panicked")
 }
 

@@ -9,15 +9,14 @@ import (
 	"session-manager/node/lib/syncbuffer"
 )
 
-// whatsmeow's repeated lines about one error are logged once.
-func TestFaultB8WhatsmeowsLines(t *testing.T) {
+func TestRepeatedWhatsmeowErrorsAreLoggedOnce(t *testing.T) {
 	var log syncbuffer.Buffer
-	client := clientLog{log: slog.New(slog.NewTextHandler(&log, nil)), news: new(lograte.Lines), module: "Client"}
+	client := clientLog{log: slog.New(slog.NewTextHandler(&log, nil)), limiter: new(lograte.Lines), module: "Client"}
 	for port := range 5 {
 		client.Sub("Socket").Errorf("dial tcp 127.0.0.1:%d: connection refused", 40000+port)
 	}
 	client.Errorf("another reason")
 	if text := log.String(); strings.Count(text, "\n") != 2 || !strings.Contains(text, "another reason") {
-		t.Errorf("want one line for each of two reasons:\n%s", text)
+		t.Errorf("want one line for each of the two errors, got:\n%s", text)
 	}
 }

@@ -8,7 +8,8 @@ import (
 	"session-manager/node/account"
 )
 
-// Persist calls put to store something from WhatsApp. It returns false if WhatsApp must deliver that again.
+// Persist calls put to store incoming data. It returns false if the stanza must not be acknowledged, so that WhatsApp
+// delivers it again.
 func (c *Conn) Persist(put func() error) bool {
 	if err := c.Hold.Check(time.Now()); err != nil {
 		return false
@@ -20,7 +21,7 @@ func (c *Conn) Persist(put func() error) bool {
 		return true
 	case err != nil:
 		c.Node.Metrics.Incoming.WithLabelValues("not_stored").Inc()
-		c.LogLimiter.Log(c.Log, slog.LevelWarn, "what WhatsApp delivered was not stored, so it is not acknowledged and comes again", err)
+		c.LogLimiter.Log(c.Log, slog.LevelWarn, "storing incoming data failed; WhatsApp will redeliver it", err)
 		return false
 	}
 	c.Node.Metrics.Incoming.WithLabelValues("stored").Inc()

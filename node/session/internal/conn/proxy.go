@@ -17,22 +17,22 @@ import (
 	"session-manager/node/account"
 )
 
-// dial opens a connection, like net.Dialer.DialContext.
-type dial func(ctx context.Context, network, address string) (net.Conn, error)
+// dialFunc opens a connection, like net.Dialer.DialContext.
+type dialFunc func(ctx context.Context, network, address string) (net.Conn, error)
 
 // Dial implements proxy.Dialer. Package proxy calls DialContext instead wherever it has a context.
-func (d dial) Dial(network, address string) (net.Conn, error) {
+func (d dialFunc) Dial(network, address string) (net.Conn, error) {
 	return d(context.Background(), network, address)
 }
 
 // DialContext implements proxy.ContextDialer.
-func (d dial) DialContext(ctx context.Context, network, address string) (net.Conn, error) {
+func (d dialFunc) DialContext(ctx context.Context, network, address string) (net.Conn, error) {
 	return d(ctx, network, address)
 }
 
-// through returns a dial that connects through a proxy. The proxy resolves host names.
-func (d dial) through(p *url.URL) (dial, error) {
-	tunnel := dial(func(ctx context.Context, _, address string) (net.Conn, error) { return d.connect(ctx, p, address) })
+// viaProxy returns a dialFunc that connects through a proxy. The proxy resolves host names.
+func (d dialFunc) viaProxy(p *url.URL) (dialFunc, error) {
+	tunnel := dialFunc(func(ctx context.Context, _, address string) (net.Conn, error) { return d.connect(ctx, p, address) })
 	if p.Scheme == "socks5" {
 		var auth *proxy.Auth
 		if p.User != nil {
@@ -50,34 +50,35 @@ func (d dial) through(p *url.URL) (dial, error) {
 		defer cancel()
 		conn, err := tunnel(ctx, network, address)
 		if err != nil {
-			return nil, fmt.Errorf("proxy %s://%s: %w", p.Scheme, p.Host, err) // without the user name, which may be a secret too
+			return nil, fmt.Errorf("proxy %s://%s: %w", p.Scheme, p.Host, err) // omits the user name, which may be secret too
 		}
 		return conn, nil
 	}, nil
 }
 
 // connect opens a tunnel through an HTTP proxy (RFC 9110, section 9.3.6).
-func (d dial) connect(ctx context.Context, p *url.URL, address string) (net.Conn, error) {
+func (d dialFunc) connect(ctx context.Context, p *url.URL, address string) (net.Conn, error) {
 	conn, err := d(ctx, "tcp", p.Host)
 	if err != nil {
 		return nil, err
 	}
 	stop := context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })
-	ask := &http.Request{Method: http.MethodConnect, URL: &url.URL{Opaque: address}, Host: address, Header: make(http.Header)}
-	ask.Header.Set("User-Agent", account.UserAgent)
+	req := &http.Request{Method: http.MethodConnect, URL: &url.URL{Opaque: address}, Host: address, Header: make(http.Header)}
+	req.Header.Set("User-Agent", account.UserAgent)
 	if p.User != nil {
 		password, _ := p.User.Password()
-		ask.Header.Set("Proxy-Authorization", "Basic "+base64.StdEncoding.EncodeToString([]byte(p.User.Username()+":"+password)))
+		req.Header.Set("Proxy-Authorization", "Basic "+base64.StdEncoding.EncodeToString([]byte(p.User.Username()+":"+password)))
 	}
-	var answer *http.Response
-	if err = ask.Write(conn); err == nil {
-		answer, err = http.ReadResponse(bufio.NewReader(io.LimitReader(conn, maxConnectAnswer)), ask) // the proxy speaks second
+	var resp *http.Response
+	if err = req.Write(conn); err == nil {
+		// the client speaks first in the tunnel, so buffering loses no data
+		resp, err = http.ReadResponse(bufio.NewReader(io.LimitReader(conn, maxConnectResponse)), req)
 	}
 	switch {
 	case !stop():
 		err = cmp.Or(context.Cause(ctx), err)
-	case err == nil && answer.StatusCode != http.StatusOK:
-		err = fmt.Errorf("it answers %s", answer.Status)
+	case err == nil && resp.StatusCode != http.StatusOK:
+		err = fmt.Errorf("it answers %s", resp.Status)
 	}
 	if err != nil {
 		_ = conn.Close()
@@ -86,5 +87,5 @@ func (d dial) connect(ctx context.Context, p *url.URL, address string) (net.Conn
 	return conn, nil
 }
 
-// maxConnectAnswer limits a proxy's answer to CONNECT, in bytes.
-const maxConnectAnswer = 16 << 10
+// maxConnectResponse limits a proxy's response to CONNECT, in bytes.
+const maxConnectResponse = 16 << 10

@@ -12,16 +12,16 @@ import (
 	"time"
 )
 
-// A proxy that is silent, or that sends data without end before the tunnel, fails the attempt. It holds no memory and
-// no goroutine.
-func TestProxiesThatDoNotComeToAnEnd(t *testing.T) {
-	for name, row := range map[string]struct {
-		speak func(net.Conn) error
-		limit time.Duration
-		want  string // in the error; "": a timeout
+// A proxy that is silent, sends an endless header or rejects the tunnel must fail the dial without tying up memory or a
+// goroutine.
+func TestDialFailsWithMisbehavingProxy(t *testing.T) {
+	for name, tt := range map[string]struct {
+		serve   func(net.Conn) error
+		timeout time.Duration
+		want    string // substring of the error; "" for a timeout
 	}{
 		"silent": {func(c net.Conn) error { _, err := io.Copy(io.Discard, c); return err }, 100 * time.Millisecond, ""},
-		"without end": {func(c net.Conn) error {
+		"endless header": {func(c net.Conn) error {
 			_, err := io.Copy(c, io.MultiReader(strings.NewReader("HTTP/1.1 200 OK\r\nX-Long: "), endless{}))
 			return err
 		}, time.Minute, "unexpected EOF"},
@@ -41,12 +41,12 @@ func TestProxiesThatDoNotComeToAnEnd(t *testing.T) {
 			proxies.Go(func() {
 				if c, err := l.Accept(); err == nil {
 					defer c.Close()
-					_ = row.speak(c) // until the other side closes
+					_ = tt.serve(c) // until the other side closes
 				}
 			})
-			ctx, cancel := context.WithTimeout(t.Context(), row.limit)
+			ctx, cancel := context.WithTimeout(t.Context(), tt.timeout)
 			defer cancel()
-			open, err := dial(new(net.Dialer).DialContext).through(&url.URL{Scheme: "http", Host: l.Addr().String()})
+			open, err := dialFunc(new(net.Dialer).DialContext).viaProxy(&url.URL{Scheme: "http", Host: l.Addr().String()})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -54,15 +54,15 @@ func TestProxiesThatDoNotComeToAnEnd(t *testing.T) {
 			switch {
 			case err == nil:
 				_ = c.Close()
-				t.Error("there is a tunnel")
-			case row.want == "" && !errors.Is(err, context.DeadlineExceeded), !strings.Contains(err.Error(), row.want):
-				t.Errorf("%v, want %q", err, row.want)
+				t.Error("dial succeeded, want an error")
+			case tt.want == "" && !errors.Is(err, context.DeadlineExceeded), !strings.Contains(err.Error(), tt.want):
+				t.Errorf("got %v, want %q", err, tt.want)
 			}
 		})
 	}
 }
 
-// endless is a reader of a header value without an end.
+// endless is a reader that never reaches EOF.
 type endless struct{}
 
 func (endless) Read(b []byte) (int, error) {

@@ -16,28 +16,28 @@ import (
 	"session-manager/node/ownership"
 )
 
-// Queries about groups and people. Each change is sent once.
-
-// QueryTimeout bounds WhatsApp's answer to a query. It usually takes a second or two.
+// QueryTimeout limits the wait for WhatsApp's response to a query, which usually takes a second or two.
 const QueryTimeout = 10 * time.Second
 
-// CodeRateOverLimit is WhatsApp's code for too many questions.
+// CodeRateOverLimit is WhatsApp's error code for too many requests.
 const CodeRateOverLimit = 429
 
-// Query sends a query. Without To, it goes to WhatsApp's server. Its errors are whatsmeow's and those of the ownership: see QueryError.
-func (c *Conn) Query(ctx context.Context, query IQ) (answer *waBinary.Node, err error) {
+// Query sends a query once, without retrying. If query.To is empty, it goes to WhatsApp's server. Query returns
+// whatsmeow's errors and ownership errors untranslated; see QueryError.
+func (c *Conn) Query(ctx context.Context, query IQ) (resp *waBinary.Node, err error) {
 	if query.NoRetry = true; query.To.IsEmpty() {
 		query.To = types.ServerJID
 	}
 	err = c.RunQuery(ctx, func(ctx context.Context, client *whatsmeow.Client) error {
 		//lint:ignore SA1019 whatsmeow's own calls may repeat a change after the connection broke, and misread some answers
-		answer, err = client.DangerousInternals().SendIQ(ctx, query)
+		resp, err = client.DangerousInternals().SendIQ(ctx, query)
 		return err
 	})
-	return answer, err
+	return resp, err
 }
 
-// RunQuery calls a function of whatsmeow that sends a query, within QueryTimeout and the session's lifetime. Its errors are those of ask.
+// RunQuery calls a whatsmeow function that sends a query, and cancels it after QueryTimeout or when the session ends.
+// Its errors are those of Query.
 func (c *Conn) RunQuery(ctx context.Context, query func(context.Context, *whatsmeow.Client) error) error {
 	if err := c.Hold.Check(time.Now()); err != nil {
 		return err
@@ -52,10 +52,11 @@ func (c *Conn) RunQuery(ctx context.Context, query func(context.Context, *whatsm
 	return c.SafeCall(func() error { return query(ctx, client) })
 }
 
-// Mutate sends a query that changes something.
+// Mutate sends a query that changes something at WhatsApp. It never retries.
 //
-// After a *Refusal, ErrNotReady or ErrNoAnswer nothing was changed. After ownership.ErrUnknownOutcome it may have been, and after the
-// errors of an ownership that has ended, too: then the next owner is to be asked.
+// After an *account.Refusal, ErrNotReady or ErrNoAnswer, nothing was changed. After ownership.ErrUnknownOutcome or
+// another ownership error, the change may have been applied; in the latter case the caller should retry at the next
+// owner.
 func (c *Conn) Mutate(ctx context.Context, query IQ) (*waBinary.Node, error) {
 	limit, ok := AttemptDeadline(ctx)
 	if !ok {
@@ -63,11 +64,11 @@ func (c *Conn) Mutate(ctx context.Context, query IQ) (*waBinary.Node, error) {
 	}
 	ctx, cancel := context.WithDeadline(ctx, limit)
 	defer cancel()
-	answer, err := c.Query(ctx, query)
-	return answer, c.mutationError(err)
+	resp, err := c.Query(ctx, query)
+	return resp, c.mutationError(err)
 }
 
-// QueryMex sends a GraphQL query. It is the session's chatlimit.Querier.
+// QueryMex sends a GraphQL query. It implements chatlimit.Querier.
 func (c *Conn) QueryMex(ctx context.Context, queryID string, variables any) (data json.RawMessage, err error) {
 	if err := c.Hold.Check(time.Now()); err != nil {
 		return nil, err
@@ -86,22 +87,22 @@ func (c *Conn) QueryMex(ctx context.Context, queryID string, variables any) (dat
 
 // QueryError translates the error of a query that changes nothing. A broken connection becomes ErrNotReady: the caller may repeat it.
 func (c *Conn) QueryError(err error) error {
-	var refused *whatsmeow.IQError
-	if errors.As(err, &refused) && refused.Code >= 400 && refused.Code < 500 {
-		return c.RefusedQuery("query", refused.Code, refused.ErrorNode)
+	var rejected *whatsmeow.IQError
+	if errors.As(err, &rejected) && rejected.Code >= 400 && rejected.Code < 500 {
+		return c.RefusedQuery("query", rejected.Code, rejected.ErrorNode)
 	}
 	return c.CheckError(err)
 }
 
 // mutationError translates the error of a query that changes something.
 func (c *Conn) mutationError(err error) error {
-	var refused *whatsmeow.IQError
+	var rejected *whatsmeow.IQError
 	switch {
 	case err == nil || IsOwnershipError(err):
 		return err
-	case errors.As(err, &refused) && refused.Code >= 400 && refused.Code < 500:
-		return c.RefusedQuery("change", refused.Code, refused.ErrorNode)
-	case errors.Is(err, whatsmeow.ErrNotConnected), errors.Is(err, whatsmeow.ErrNotLoggedIn): // no frame has left
+	case errors.As(err, &rejected) && rejected.Code >= 400 && rejected.Code < 500:
+		return c.RefusedQuery("change", rejected.Code, rejected.ErrorNode)
+	case errors.Is(err, whatsmeow.ErrNotConnected), errors.Is(err, whatsmeow.ErrNotLoggedIn): // no frame was transmitted
 		return fmt.Errorf("%w: %w", account.ErrNotReady, err)
 	case c.ctx.Err() != nil:
 		return fmt.Errorf("%w: %w", context.Cause(c.ctx), err)
@@ -109,40 +110,42 @@ func (c *Conn) mutationError(err error) error {
 	return fmt.Errorf("%w: %v", ownership.ErrUnknownOutcome, err)
 }
 
-// RefusedQuery returns the refusal of a query. node has the code.
+// RefusedQuery returns the error for a query that WhatsApp rejected with code. For a rate limit, it reads the backoff
+// from node.
 func (c *Conn) RefusedQuery(what string, code int, node *waBinary.Node) *account.Refusal {
 	refusal := c.newRefusal(code)
 	if refusal.What = what; code == CodeRateOverLimit {
-		refusal.Backoff = backoffIn(node)
+		refusal.Backoff = parseBackoff(node)
 	}
 	return refusal
 }
 
-// QueryErrorCode returns the code with which WhatsApp has refused a query, or 0.
+// QueryErrorCode returns the code with which WhatsApp rejected a query, or 0 if err is not such a rejection.
 func QueryErrorCode(err error) int {
-	var refused *whatsmeow.IQError
-	if errors.As(err, &refused) {
-		return refused.Code
+	var rejected *whatsmeow.IQError
+	if errors.As(err, &rejected) {
+		return rejected.Code
 	}
 	return 0
 }
 
-// limitPause is how long WhatsApp is left alone if it limits the rate of queries and names no time.
-const limitPause = time.Minute
+// defaultBackoff applies when WhatsApp rate-limits a query without specifying a backoff.
+const defaultBackoff = time.Minute
 
-// backoffIn returns for how long WhatsApp refuses a query. The time stands in the error, or in a node of its own within.
-func backoffIn(refused *waBinary.Node) time.Duration {
-	seconds, _ := strconv.Atoi(BackoffAttr(refused))
-	if limit, ok := refused.GetOptionalChildByTag("rate_limit"); ok && seconds == 0 {
+// parseBackoff returns the backoff of a rate limit error, which is an attribute of the error node or of its rate_limit
+// child.
+func parseBackoff(node *waBinary.Node) time.Duration {
+	seconds, _ := strconv.Atoi(BackoffAttr(node))
+	if limit, ok := node.GetOptionalChildByTag("rate_limit"); ok && seconds == 0 {
 		seconds, _ = strconv.Atoi(BackoffAttr(&limit))
 	}
 	if seconds <= 0 {
-		return limitPause
+		return defaultBackoff
 	}
 	return time.Duration(seconds) * time.Second
 }
 
 // BackoffAttr returns the backoff attribute of a node, in seconds, or "" if it has none.
-func BackoffAttr(refused *waBinary.Node) string {
-	return refused.AttrGetter().OptionalString("backoff")
+func BackoffAttr(node *waBinary.Node) string {
+	return node.AttrGetter().OptionalString("backoff")
 }

@@ -27,19 +27,19 @@ const (
 // refreshLog is the logger of a client that waits to be linked.
 type refreshLog struct {
 	waLog.Logger
-	device *wastore.Device
-	post   func(event any)
-	agreed *atomic.Bool // the phone has answered, so the secret is final
+	device    *wastore.Device
+	post      func(event any)
+	responded *atomic.Bool // the phone has responded, so the secret is final
 }
 
 func newRefreshLog(log waLog.Logger, device *wastore.Device, post func(event any)) waLog.Logger {
 	return refreshLog{log, device, post, new(atomic.Bool)}
 }
 
-// Debugf runs on the goroutine that handles a notification. whatsmeow uses the secret only there, or on a goroutine
-// that starts when the phone has answered.
+// Debugf replaces the secret when whatsmeow logs a refresh. It runs on the goroutine that handles notifications.
+// whatsmeow uses the secret only there, or on a goroutine that starts after the phone has responded.
 func (l refreshLog) Debugf(msg string, args ...any) {
-	if msg != UnhandledFormat || len(args) != 1 || args[0] != RefreshType || l.agreed.Load() {
+	if msg != UnhandledFormat || len(args) != 1 || args[0] != RefreshType || l.responded.Load() {
 		return
 	}
 	secret := make([]byte, 32)
@@ -49,32 +49,32 @@ func (l refreshLog) Debugf(msg string, args ...any) {
 	l.post(lifecycle.NewSecret{Old: base64.StdEncoding.EncodeToString(before), New: base64.StdEncoding.EncodeToString(secret)})
 }
 
-// Sub returns the logger of a part of whatsmeow.
+// Sub implements waLog.Logger.
 func (l refreshLog) Sub(module string) waLog.Logger {
 	if module == "Recv" {
-		return answerLog{l.Logger.Sub(module), l.agreed}
+		return phoneResponseLog{l.Logger.Sub(module), l.responded}
 	}
 	return l.Logger.Sub(module)
 }
 
-// answerLog sees each stanza before it is handled, and records that the phone has answered.
-type answerLog struct {
+// phoneResponseLog sees each stanza before it is handled, and records when the phone has responded.
+type phoneResponseLog struct {
 	waLog.Logger
-	agreed *atomic.Bool
+	responded *atomic.Bool
 }
 
 // Debugf runs on the goroutine that reads the socket.
-func (l answerLog) Debugf(_ string, args ...any) {
-	if l.agreed.Load() || len(args) != 1 {
+func (l phoneResponseLog) Debugf(_ string, args ...any) {
+	if l.responded.Load() || len(args) != 1 {
 		return
 	}
-	if n, ok := args[0].(*waBinary.Node); ok && isAnswer(n) {
-		l.agreed.Store(true)
+	if n, ok := args[0].(*waBinary.Node); ok && isPhoneResponse(n) {
+		l.responded.Store(true)
 	}
 }
 
-// isAnswer reports whether a stanza is the phone's reaction to a code that was scanned or typed in.
-func isAnswer(n *waBinary.Node) bool {
+// isPhoneResponse reports whether a stanza is the phone's response to a code that was scanned or typed in.
+func isPhoneResponse(n *waBinary.Node) bool {
 	switch n.Tag {
 	case "iq":
 		_, ok := n.GetOptionalChildByTag("pair-success")

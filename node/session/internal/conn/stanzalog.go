@@ -12,7 +12,7 @@ type stanzaLog struct {
 	received func(*waBinary.Node) // runs on the goroutine that reads the socket, so it must not block
 }
 
-// Sub returns the logger of a part of whatsmeow.
+// Sub implements waLog.Logger.
 func (l stanzaLog) Sub(module string) waLog.Logger {
 	sub := l.Logger.Sub(module)
 	if module == "Recv" {

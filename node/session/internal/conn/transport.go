@@ -16,34 +16,34 @@ const DialTimeout = 10 * time.Second
 // MaxUploads is how many files a node uploads concurrently, and so how many idle connections to a media host a transport keeps.
 const MaxUploads = 32
 
-// uploadTimeout is how long a media host may take from a file's last byte to its answer.
+// uploadTimeout is how long a media host may take to respond after a file's last byte.
 const uploadTimeout = time.Minute
 
-// Transport returns a transport to WhatsApp or the emulator, through a proxy unless that is "". isTrusted allows the
-// proxy any address.
-func (n *Node) Transport(through string, isTrusted bool) (http.RoundTripper, error) {
+// Transport returns a transport to WhatsApp or the emulator. It connects through proxyURL unless that is empty. If
+// isTrusted is set, the proxy may have any address.
+func (n *Node) Transport(proxyURL string, isTrusted bool) (http.RoundTripper, error) {
 	t := http.DefaultTransport.(*http.Transport).Clone()
-	t.ResponseHeaderTimeout = DialTimeout // a proxy may keep a connection whose other end is gone
+	t.ResponseHeaderTimeout = DialTimeout // a proxy may keep a connection open after the far end has gone
 	dialer := net.Dialer{Timeout: DialTimeout, KeepAlive: 30 * time.Second}
-	open := dial(dialer.DialContext)
+	dial := dialFunc(dialer.DialContext)
 	if !isTrusted {
-		open = n.Gate.Dialer(dialer)
+		dial = n.Gate.Dialer(dialer)
 	}
-	if through != "" {
-		p, err := account.ParseProxy(through)
+	if proxyURL != "" {
+		p, err := account.ParseProxy(proxyURL)
 		if err != nil {
 			return nil, err
 		}
-		if open, err = open.through(p); err != nil {
+		if dial, err = dial.viaProxy(p); err != nil {
 			return nil, err
 		}
 		t.Proxy = nil // ignore the environment's proxy
 	}
-	t.DialContext = open
+	t.DialContext = dial
 	if n.Emulator != "" {
 		t.Proxy = nil
 		t.DialTLSContext = func(ctx context.Context, network, _ string) (net.Conn, error) {
-			return open(ctx, network, n.Emulator) // the emulator has no TLS
+			return dial(ctx, network, n.Emulator) // the emulator has no TLS
 		}
 	}
 	uploads := t.Clone()
@@ -77,19 +77,19 @@ func (p uncompressed) CloseIdleConnections() {
 	}
 }
 
-// limitBody limits the answers of media hosts, because whatsmeow reads the files that it downloads itself into memory.
+// limitBody limits the size of responses from media hosts, because whatsmeow reads its own downloads into memory.
 type limitBody struct{ http.RoundTripper }
 
 // maxBlob is the size of the largest app state file that whatsmeow may download, in bytes.
 const maxBlob = 4 << 20
 
-// RoundTrip sends a request and limits the size of the answer.
+// RoundTrip sends a request and limits the size of the response body.
 func (b limitBody) RoundTrip(r *http.Request) (*http.Response, error) {
-	answer, err := b.RoundTripper.RoundTrip(r)
+	resp, err := b.RoundTripper.RoundTrip(r)
 	if err == nil {
-		answer.Body = http.MaxBytesReader(nil, answer.Body, maxBlob+1024) // the file is encrypted and has a MAC
+		resp.Body = http.MaxBytesReader(nil, resp.Body, maxBlob+1024) // the file is encrypted and has a MAC
 	}
-	return answer, err
+	return resp, err
 }
 
 // proxyTransport is an account's HTTP transport to WhatsApp. It follows the proxy setting as it changes.
@@ -97,34 +97,34 @@ type proxyTransport struct {
 	node    *Node
 	account SettingsStore
 
-	mu        sync.Mutex // guards what follows
+	mu        sync.Mutex // guards the fields below
 	proxy     string
 	isTrusted bool
-	own       http.RoundTripper // through proxy; nil: not needed yet
+	transport http.RoundTripper // connects through proxy; created on first use
 }
 
-// RoundTrip sends a request through the account's present proxy.
-func (w *proxyTransport) RoundTrip(r *http.Request) (*http.Response, error) {
-	t, err := w.present()
+// RoundTrip sends a request through the account's current proxy.
+func (p *proxyTransport) RoundTrip(r *http.Request) (*http.Response, error) {
+	t, err := p.current()
 	if err != nil {
 		return nil, err
 	}
 	return t.RoundTrip(r)
 }
 
-func (w *proxyTransport) present() (http.RoundTripper, error) {
-	set := w.account.Settings()
-	if set.Proxy == "" {
-		return w.node.HTTP.Transport, nil
+func (p *proxyTransport) current() (http.RoundTripper, error) {
+	settings := p.account.Settings()
+	if settings.Proxy == "" {
+		return p.node.HTTP.Transport, nil
 	}
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if w.own == nil || w.proxy != set.Proxy || w.isTrusted != set.ProxyTrusted {
-		own, err := w.node.Transport(set.Proxy, set.ProxyTrusted)
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.transport == nil || p.proxy != settings.Proxy || p.isTrusted != settings.ProxyTrusted {
+		transport, err := p.node.Transport(settings.Proxy, settings.ProxyTrusted)
 		if err != nil {
 			return nil, err
 		}
-		w.own, w.proxy, w.isTrusted = own, set.Proxy, set.ProxyTrusted
+		p.transport, p.proxy, p.isTrusted = transport, settings.Proxy, settings.ProxyTrusted
 	}
-	return w.own, nil
+	return p.transport, nil
 }

@@ -56,7 +56,7 @@ func New(r prometheus.Registerer, sendOutcomes []string) *Metrics {
 			Name: "session_manager_whatsapp_reachable", Help: "0 when the last attempt to reach WhatsApp failed."}),
 	}
 	m.Reachable.Set(1)
-	for _, label := range sendOutcomes { // a series that begins at 1 has no increase
+	for _, label := range sendOutcomes { // increase() would miss the first send of a series that starts at 1
 		m.Sends.WithLabelValues(label)
 	}
 	r.MustRegister(m.States, m.Logins, m.Sends, m.Refusals, m.Incoming, m.Retries, m.Unanswered,
@@ -64,7 +64,7 @@ func New(r prometheus.Registerer, sendOutcomes []string) *Metrics {
 	return m
 }
 
-// WatchOutdated registers the gauge of accounts that wait for another version.
+// WatchOutdated registers the gauge of accounts that are waiting for a newer version of WhatsApp Web.
 func (m *Metrics) WatchOutdated(r prometheus.Registerer, v *webversion.Keeper) {
 	r.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "session_manager_sessions_outdated",

@@ -27,10 +27,10 @@ type builder struct {
 	isRetry    func(context.Context, *account.Message) (bool, error) // Sender.IsRetry
 }
 
-// build builds a message before its turn, so that no other message waits for what has to be looked up.
+// build builds a message. It runs before the send lock is taken, so that its lookups don't delay other messages.
 func (b *builder) build(ctx context.Context, client *whatsmeow.Client, to types.JID, m *account.Message) (*waE2E.Message, error) {
 	if m.IsPlain() {
-		return &waE2E.Message{Conversation: &m.Text}, nil // as nearly always
+		return &waE2E.Message{Conversation: &m.Text}, nil // the common case
 	}
 	if client == nil {
 		return nil, whatsmeow.ErrNotConnected
@@ -38,28 +38,28 @@ func (b *builder) build(ctx context.Context, client *whatsmeow.Client, to types.
 	if err := b.correctReferences(ctx, client, to, m); err != nil {
 		return nil, err
 	}
-	who := addr.People(ctx, client)
+	people := addr.People(ctx, client)
 	if m.Change != nil {
-		return b.buildChange(ctx, client, who, to, m)
+		return b.buildChange(ctx, client, people, to, m)
 	}
 	b.showTypingFor(ctx, client, to, m.Typing)
-	about, text, err := b.refer(ctx, client, who, to, m)
+	info, text, err := b.buildContext(ctx, client, people, to, m)
 	if err != nil {
 		return nil, err
 	}
 	switch {
 	case m.File != nil:
-		return b.media.BuildMessage(ctx, client, m.File, text, about)
+		return b.media.BuildMessage(ctx, client, m.File, text, info)
 	case m.Location != nil:
 		return &waE2E.Message{LocationMessage: &waE2E.LocationMessage{
 			DegreesLatitude: &m.Location.Latitude, DegreesLongitude: &m.Location.Longitude,
-			Name: stringOrNil(m.Location.Name), Address: stringOrNil(m.Location.Address), ContextInfo: about,
+			Name: stringOrNil(m.Location.Name), Address: stringOrNil(m.Location.Address), ContextInfo: info,
 		}}, nil
 	case m.Contacts != nil:
-		return b.buildCards(ctx, client, to, m.Contacts, about)
+		return b.buildCards(ctx, client, to, m.Contacts, info)
 	case m.Poll != nil:
 		poll := &waE2E.PollCreationMessage{
-			Name: &m.Poll.Name, SelectableOptionsCount: proto.Uint32(uint32(m.Poll.Selectable)), ContextInfo: about,
+			Name: &m.Poll.Name, SelectableOptionsCount: proto.Uint32(uint32(m.Poll.Selectable)), ContextInfo: info,
 		}
 		for _, option := range m.Poll.Options {
 			poll.Options = append(poll.Options, &waE2E.PollCreationMessage_Option{OptionName: &option})
@@ -68,35 +68,36 @@ func (b *builder) build(ctx context.Context, client *whatsmeow.Client, to types.
 	case m.Invitation != nil:
 		return &waE2E.Message{GroupInviteMessage: &waE2E.GroupInviteMessage{
 			GroupJID: &m.Invitation.Group, GroupName: &m.Invitation.Subject,
-			InviteCode: &m.Invitation.Code, InviteExpiration: proto.Int64(m.Invitation.Expires.Unix()), ContextInfo: about,
+			InviteCode: &m.Invitation.Code, InviteExpiration: proto.Int64(m.Invitation.Expires.Unix()), ContextInfo: info,
 		}}, nil
 	}
-	return &waE2E.Message{ExtendedTextMessage: &waE2E.ExtendedTextMessage{Text: &text, ContextInfo: about}}, nil
+	return &waE2E.Message{ExtendedTextMessage: &waE2E.ExtendedTextMessage{Text: &text, ContextInfo: info}}, nil
 }
 
-// refer returns the context of a message, nil if it needs none, and its text, in which people are mentioned as the chat knows them.
-func (b *builder) refer(
-	ctx context.Context, client *whatsmeow.Client, who payload.People, to types.JID, m *account.Message,
-) (about *waE2E.ContextInfo, text string, err error) {
+// buildContext returns the ContextInfo of a message, or nil if it needs none, and its text with mentions written as the
+// chat addresses them.
+func (b *builder) buildContext(
+	ctx context.Context, client *whatsmeow.Client, people payload.People, to types.JID, m *account.Message,
+) (info *waE2E.ContextInfo, text string, err error) {
 	text = m.Text
 	if m.Expires != nil {
-		about = &waE2E.ContextInfo{
+		info = &waE2E.ContextInfo{
 			Expiration: proto.Uint32(uint32(m.Expires.Seconds())), EphemeralSettingTimestamp: proto.Int64(time.Now().Unix()),
 		}
 	}
 	if m.ReplyTo == nil && len(m.Mentions) == 0 {
-		return about, text, nil
+		return info, text, nil
 	}
-	if about == nil {
-		about = new(waE2E.ContextInfo)
+	if info == nil {
+		info = new(waE2E.ContextInfo)
 	}
 	if m.ReplyTo != nil {
-		if err := b.quote(ctx, who, to, resolve.UsesPhoneNumbers(client, to), *m.ReplyTo, about); err != nil {
+		if err := b.quote(ctx, people, to, resolve.UsesPhoneNumbers(client, to), *m.ReplyTo, info); err != nil {
 			return nil, "", err
 		}
 	}
-	text, err = b.mention(ctx, client, to, m, about)
-	return about, text, err
+	text, err = b.mention(ctx, client, to, m, info)
+	return info, text, err
 }
 
 func stringOrNil(text string) *string {

@@ -19,15 +19,15 @@ import (
 
 // buildCards builds a message of contact cards. The corrections happen here, after the request was hashed.
 func (b *builder) buildCards(
-	ctx context.Context, client *whatsmeow.Client, to types.JID, given []account.Card, about *waE2E.ContextInfo,
+	ctx context.Context, client *whatsmeow.Client, to types.JID, entries []account.Card, info *waE2E.ContextInfo,
 ) (*waE2E.Message, error) {
 	var cards []contactcard.Card
-	for _, c := range given {
-		read, err := readCards(c)
+	for _, c := range entries {
+		parsed, err := readCards(c)
 		if err != nil {
 			return nil, fmt.Errorf("%w: contacts: %w", account.ErrInvalidMessage, err)
 		}
-		cards = append(cards, read...)
+		cards = append(cards, parsed...)
 	}
 	if len(cards) > account.MaxCards {
 		return nil, fmt.Errorf("%w: contacts: there are %d cards, and the limit is %d", account.ErrInvalidMessage, len(cards), account.MaxCards)
@@ -40,11 +40,11 @@ func (b *builder) buildCards(
 		list[i] = &waE2E.ContactMessage{DisplayName: &cards[i].Name, Vcard: proto.String(cards[i].String())}
 	}
 	if len(list) == 1 {
-		list[0].ContextInfo = about
+		list[0].ContextInfo = info
 		return &waE2E.Message{ContactMessage: list[0]}, nil
 	}
 	return &waE2E.Message{ContactsArrayMessage: &waE2E.ContactsArrayMessage{
-		DisplayName: proto.String(fmt.Sprintf("%d contacts", len(list))), Contacts: list, ContextInfo: about,
+		DisplayName: proto.String(fmt.Sprintf("%d contacts", len(list))), Contacts: list, ContextInfo: info,
 	}}, nil
 }
 
@@ -86,7 +86,7 @@ func (b *builder) setWAIDs(ctx context.Context, client *whatsmeow.Client, to typ
 	var numbers []types.JID
 	for _, c := range cards {
 		for _, p := range c.Phones {
-			number, _ := accountOf(p)
+			number, _ := cardNumber(p)
 			numbers = append(numbers, number)
 		}
 	}
@@ -96,7 +96,7 @@ func (b *builder) setWAIDs(ctx context.Context, client *whatsmeow.Client, to typ
 	}
 	for i := range cards {
 		for j, p := range cards[i].Phones {
-			number, isFull := accountOf(p)
+			number, isFull := cardNumber(p)
 			if form, ok := known[number]; ok {
 				cards[i].SetWAID(j, form.User)
 			} else if isFull {
@@ -109,11 +109,11 @@ func (b *builder) setWAIDs(ctx context.Context, client *whatsmeow.Client, to typ
 	return nil
 }
 
-// longNumber is the number of digits from which a number is too long to be a national one.
+// longNumber is the minimum length of a number that is too long to be a national one.
 const longNumber = 12
 
-// accountOf returns the number that a phone of a card stands for, and whether that is known to include a country code.
-func accountOf(p contactcard.Phone) (number types.JID, isFull bool) {
+// cardNumber returns the JID for a phone number on a card, and whether the number is known to include a country code.
+func cardNumber(p contactcard.Phone) (number types.JID, isFull bool) {
 	if p.WAID != "" && p.WAID != p.Digits() { // the card's author has named the account
 		return types.NewJID(p.WAID, types.DefaultUserServer), true
 	}

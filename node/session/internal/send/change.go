@@ -15,43 +15,43 @@ import (
 	"session-manager/node/session/internal/resolve"
 )
 
-// buildChange builds what changes an earlier message.
+// buildChange builds a reaction to, an edit of or a deletion of an earlier message.
 func (b *builder) buildChange(
-	ctx context.Context, client *whatsmeow.Client, who payload.People, to types.JID, m *account.Message,
+	ctx context.Context, client *whatsmeow.Client, people payload.People, to types.JID, m *account.Message,
 ) (*waE2E.Message, error) {
-	of, err := b.changeTarget(ctx, client, who, to, m)
+	target, err := b.changeTarget(ctx, client, people, to, m)
 	if err != nil {
 		return nil, err
 	}
 	byNumber := resolve.UsesPhoneNumbers(client, to)
-	author := addr.Convert(who, of.author, byNumber)
+	author := addr.Convert(people, target.author, byNumber)
 	chat, id := to, m.Change.Of.ID
 	if to.Server != types.GroupServer {
-		chat = addr.Convert(who, to, byNumber)
+		chat = addr.Convert(people, to, byNumber)
 	}
 	switch m.Change.Kind {
 	case account.React:
 		return client.BuildReaction(chat, author, id, m.Change.Emoji), nil
 	case account.Edit, account.EditCaption:
-		about, text, err := b.mentionInEdit(ctx, client, to, m, of.mentions)
+		info, text, err := b.mentionInEdit(ctx, client, to, m, target.mentions)
 		switch {
 		case err != nil:
 			return nil, err
-		case m.Change.Kind == account.Edit && about == nil:
+		case m.Change.Kind == account.Edit && info == nil:
 			return client.BuildEdit(chat, id, &waE2E.Message{Conversation: &text}), nil
 		case m.Change.Kind == account.Edit:
-			return client.BuildEdit(chat, id, &waE2E.Message{ExtendedTextMessage: &waE2E.ExtendedTextMessage{Text: &text, ContextInfo: about}}), nil
+			return client.BuildEdit(chat, id, &waE2E.Message{ExtendedTextMessage: &waE2E.ExtendedTextMessage{Text: &text, ContextInfo: info}}), nil
 		}
-		whole, _, err := b.media.StoredMessage(ctx, id, who.Own.String()) // phones take a new caption only with the file
+		original, _, err := b.media.StoredMessage(ctx, id, people.Own.String()) // phones accept a new caption only together with the file
 		if err != nil {
 			return nil, err
 		}
-		if whole.ImageMessage == nil && whole.VideoMessage == nil && whole.DocumentMessage == nil {
+		if original.ImageMessage == nil && original.VideoMessage == nil && original.DocumentMessage == nil {
 			return nil, fmt.Errorf("%w: the file of message %s can't have a caption", account.ErrInvalidMessage, id)
 		}
-		return client.BuildEdit(chat, id, media.Wrap(whole, text, about)), nil
+		return client.BuildEdit(chat, id, media.Wrap(original, text, info)), nil
 	}
-	if !of.mine {
+	if !target.mine {
 		if err := b.rosters.CheckAdmin(ctx, client, to); err != nil {
 			return nil, err
 		}

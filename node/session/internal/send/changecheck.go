@@ -19,76 +19,77 @@ import (
 	"session-manager/node/session/internal/addr"
 )
 
-// WhatsApp acknowledges every edit, deletion and reaction, and phones silently ignore those that make no sense. This file rejects them
-// beforehand, as far as the stored message allows. Session.send still replays a request that was delivered earlier.
+// WhatsApp acknowledges every edit, deletion and reaction, and phones silently ignore those that make no sense. This
+// file rejects them beforehand, as far as the stored message allows. Sender.send still replays a request that was
+// delivered earlier.
 
 // changeTarget returns the message that m changes, or an error if the change can't have an effect.
 func (b *builder) changeTarget(
-	ctx context.Context, client *whatsmeow.Client, who payload.People, chat types.JID, m *account.Message,
-) (earlier, error) {
-	c, fallback := m.Change, who.Own
+	ctx context.Context, client *whatsmeow.Client, people payload.People, chat types.JID, m *account.Message,
+) (targetMessage, error) {
+	c, fallback := m.Change, people.Own
 	if c.Kind == account.React {
 		fallback = types.EmptyJID
 		if c.Emoji != "" && !isOneEmoji(c.Emoji) {
-			return earlier{}, fmt.Errorf(`%w: emoji must be exactly one emoji, or "" to remove the reaction`, account.ErrInvalidMessage)
+			return targetMessage{}, fmt.Errorf(`%w: emoji must be exactly one emoji, or "" to remove the reaction`, account.ErrInvalidMessage)
 		}
 	}
-	of, err := b.findInLog(ctx, who, chat, c.Of)
-	if err == nil && of.stored == nil {
-		err = b.checkUnlogged(ctx, who, chat, &of)
+	target, err := b.findInLog(ctx, people, chat, c.Of)
+	if err == nil && target.stored == nil {
+		err = b.checkUnlogged(ctx, people, chat, &target)
 	}
 	if err == nil {
-		err = of.assumeAuthor(who, chat, fallback)
+		err = target.assumeAuthor(people, chat, fallback)
 	}
 	if err == nil {
-		err = checkChange(c.Kind, chat, &of)
+		err = checkChange(c.Kind, chat, &target)
 	}
-	if err == nil && of.stored != nil {
-		err = b.checkStillShown(ctx, client, who, chat, m, &of)
+	if err == nil && target.stored != nil {
+		err = b.checkStillShown(ctx, client, people, chat, m, &target)
 	}
-	return of, err
+	return target, err
 }
 
 // checkUnlogged checks a target that the event log doesn't have as a message of this chat. If the account sent it with a file, the file
 // record, which outlives the event, still gives its chat and age.
-func (b *builder) checkUnlogged(ctx context.Context, who payload.People, chat types.JID, of *earlier) error {
-	if err := of.contradiction(); err != nil {
+func (b *builder) checkUnlogged(ctx context.Context, people payload.People, chat types.JID, target *targetMessage) error {
+	if err := target.mismatchError(); err != nil {
 		return err
 	}
-	events, err := b.store.EventsWithID(ctx, of.id, possibleAuthors(who, chat, of.author)...)
+	events, err := b.store.EventsWithID(ctx, target.id, possibleAuthors(people, chat, target.author)...)
 	if err != nil {
 		return err
 	}
 	if len(events) > 0 {
-		return fmt.Errorf("%w: %s is the ID of a %s event: use the ID of the original message", account.ErrInvalidMessage, of.id, events[0].Name)
+		return fmt.Errorf("%w: %s is the ID of a %s event: use the ID of the original message", account.ErrInvalidMessage, target.id, events[0].Name)
 	}
-	if !of.author.IsEmpty() && !addr.SamePerson(who, of.author, who.Own) {
+	if !target.author.IsEmpty() && !addr.SamePerson(people, target.author, people.Own) {
 		return nil
 	}
-	file, ok, err := b.store.File(ctx, of.id, who.Own.String())
+	file, ok, err := b.store.File(ctx, target.id, people.Own.String())
 	if err != nil || !ok {
 		return err
 	}
-	of.author, of.at, of.otherChat = who.Own, file.At, !addr.SameChat(who, chat, file.Chat)
-	return of.contradiction()
+	target.author, target.at, target.otherChat = people.Own, file.At, !addr.SameChat(people, chat, file.Chat)
+	return target.mismatchError()
 }
 
 // checkChange checks a change against the author, type and age of its target.
-func checkChange(kind account.ChangeKind, chat types.JID, of *earlier) error {
-	olderThan := func(window time.Duration) bool { return !of.at.IsZero() && time.Since(of.at) > window }
+func checkChange(kind account.ChangeKind, chat types.JID, target *targetMessage) error {
+	olderThan := func(window time.Duration) bool { return !target.at.IsZero() && time.Since(target.at) > window }
 	switch kind {
 	case account.Edit, account.EditCaption:
 		switch {
-		case !of.mine:
+		case !target.mine:
 			return fmt.Errorf("%w: only the account's own messages can be edited", account.ErrInvalidMessage)
 		case olderThan(account.EditWindow):
 			return account.ErrEditClosed
-		case of.stored != nil:
-			return checkEditable(kind, of.stored)
+		case target.stored != nil:
+			return checkEditable(kind, target.stored)
 		}
 	case account.Revoke:
 		switch {
-		case !of.mine && chat.Server != types.GroupServer:
+		case !target.mine && chat.Server != types.GroupServer:
 			return fmt.Errorf("%w: in a chat of two, only one's own messages can be deleted for both", account.ErrInvalidMessage)
 		case olderThan(account.DeleteWindow):
 			return account.ErrDeleteClosed
@@ -113,24 +114,24 @@ func checkEditable(kind account.ChangeKind, p *payload.Message) error {
 
 // checkStillShown checks that phones have the stored target of m, and haven't deleted it.
 func (b *builder) checkStillShown(
-	ctx context.Context, client *whatsmeow.Client, who payload.People, chat types.JID, m *account.Message, of *earlier,
+	ctx context.Context, client *whatsmeow.Client, people payload.People, chat types.JID, m *account.Message, target *targetMessage,
 ) error {
-	state, err := b.stateOf(ctx, who, chat, of)
+	state, err := b.stateOf(ctx, people, chat, target)
 	switch {
 	case err != nil:
 		return err
-	case state.refused:
-		return fmt.Errorf("%w: message %s was never delivered", account.ErrInvalidMessage, of.id)
+	case state.rejected:
+		return fmt.Errorf("%w: message %s was never delivered", account.ErrInvalidMessage, target.id)
 	case len(state.deletedBy) == 0:
-		of.mentions = cmp.Or(state.edit, of.stored).Mentions
+		target.mentions = cmp.Or(state.edit, target.stored).Mentions
 		return nil
 	}
 	if m.Change.Kind == account.Revoke { // the deletion may be this request's own earlier attempt, which must be able to finish
-		if again, err := b.isRetry(ctx, m); again || err != nil {
+		if retry, err := b.isRetry(ctx, m); retry || err != nil {
 			return err
 		}
 	}
-	if slices.ContainsFunc(state.deletedBy, func(by types.JID) bool { return addr.SamePerson(who, by, of.author) }) {
+	if slices.ContainsFunc(state.deletedBy, func(by types.JID) bool { return addr.SamePerson(people, by, target.author) }) {
 		return account.ErrMessageDeleted
 	}
 	// Any member can send a deletion, but phones obey only admins. A forged one must not protect spam from a real one.

@@ -3,9 +3,20 @@
 // Start with Sender.Send. A message passes through these steps:
 //   - sender.go admits it and resolves its recipient;
 //   - builder.go builds its content, including quotations, mentions, edits and files;
-//   - queue.go makes it wait for its turn and for the account's pace;
-//   - retry.go stores and transmits it, and retries under the same ID if the connection breaks.
+//   - queue.go makes it wait for the send lock and for the account's pace;
+//   - retry.go runs attempts until the outcome is known;
+//   - attempt.go makes one attempt: it stores the send and hands the message to whatsmeow.
 //
-// A caller's retry must not produce a second message. replay.go recognizes a retry by its idempotency key, and unconfirmed.go by its body
-// if the caller gave no key.
+// # Retries
+//
+// A send is retried in one place, the loop of delivery.run in retry.go. It sends the message again if the connection
+// broke, or once if a group's member list was stale. Every attempt has the same message ID (messageid.go), so phones
+// show the message once.
+//
+// The caller may also repeat a request, possibly at another node, and that must not produce a second message. If the
+// request has an idempotency key, the send that is stored under the key decides whether its result is replayed or it is
+// sent again (replay.go). Without a key, unconfirmed.go recognizes the repetition by its body.
+//
+// A recipient that can't decrypt a message asks for it again with a retry receipt. whatsmeow handles those, not this
+// package.
 package send

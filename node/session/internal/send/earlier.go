@@ -13,14 +13,14 @@ import (
 	"session-manager/node/session/internal/addr"
 )
 
-// earlier is a message that a reply, a change or a read mark refers to.
-type earlier struct {
+// targetMessage is an earlier message that a reply, a change or a read mark refers to.
+type targetMessage struct {
 	id     string
 	author types.JID
 	mine   bool
 
 	stored   *payload.Message // nil if the event log doesn't have the message
-	sequence int64            // of the stored event
+	sequence int64            // sequence number of the stored event
 	at       time.Time        // when the message was written; zero if that is unknown
 	mentions []string         // after the latest edit; set only by changeTarget
 
@@ -31,23 +31,23 @@ type earlier struct {
 
 // find looks up a message of a chat. If several have the ID, the account's own wins, otherwise the oldest. If neither the caller nor the
 // event log names the author, it is fallback, or, if that is empty, the other person in a direct chat.
-func (b *builder) find(ctx context.Context, who payload.People, chat types.JID, r account.Reference, fallback types.JID) (earlier, error) {
-	m, err := b.findInLog(ctx, who, chat, r)
+func (b *builder) find(ctx context.Context, people payload.People, chat types.JID, r account.Reference, fallback types.JID) (targetMessage, error) {
+	m, err := b.findInLog(ctx, people, chat, r)
 	if err == nil {
-		err = m.assumeAuthor(who, chat, fallback)
+		err = m.assumeAuthor(people, chat, fallback)
 	}
 	return m, err
 }
 
 // findInLog is like find, but leaves the author empty if it is unknown.
-func (b *builder) findInLog(ctx context.Context, who payload.People, chat types.JID, r account.Reference) (m earlier, err error) {
+func (b *builder) findInLog(ctx context.Context, people payload.People, chat types.JID, r account.Reference) (m targetMessage, err error) {
 	m.id = r.ID
 	if r.Sender != "" {
 		if m.author, err = addr.ParseRecipient(r.Sender); err != nil || m.author.Server == types.GroupServer {
 			return m, fmt.Errorf("%w: %q is neither a phone number nor a JID of a person", account.ErrInvalidMessage, r.Sender)
 		}
 	}
-	events, err := b.store.Messages(ctx, r.ID, possibleAuthors(who, chat, m.author)...)
+	events, err := b.store.Messages(ctx, r.ID, possibleAuthors(people, chat, m.author)...)
 	if err != nil {
 		return m, err
 	}
@@ -58,19 +58,19 @@ func (b *builder) findInLog(ctx context.Context, who payload.People, chat types.
 		}
 		switch from, err := types.ParseJID(p.From); {
 		case err != nil:
-		case !belongsTo(who, chat, &p):
+		case !belongsTo(people, chat, &p):
 			m.otherChat = true
-		case r.Sender != "" && !addr.SamePerson(who, from, m.author):
+		case r.Sender != "" && !addr.SamePerson(people, from, m.author):
 			m.otherAuthor = from
 		default:
-			return earlier{id: r.ID, author: from, stored: &p, sequence: event.Sequence, at: event.At}, nil
+			return targetMessage{id: r.ID, author: from, stored: &p, sequence: event.Sequence, at: event.At}, nil
 		}
 	}
 	return m, nil
 }
 
 // assumeAuthor completes the result of findInLog. See find for the meaning of fallback.
-func (m *earlier) assumeAuthor(who payload.People, chat, fallback types.JID) error {
+func (m *targetMessage) assumeAuthor(people payload.People, chat, fallback types.JID) error {
 	switch {
 	case !m.author.IsEmpty():
 	case !fallback.IsEmpty():
@@ -80,13 +80,13 @@ func (m *earlier) assumeAuthor(who payload.People, chat, fallback types.JID) err
 	default:
 		m.author = chat
 	}
-	m.mine = addr.SamePerson(who, m.author, who.Own)
+	m.mine = addr.SamePerson(people, m.author, people.Own)
 	return nil
 }
 
-// contradiction returns an error if the event log shows that the caller named the wrong chat or sender. The error doesn't name the right
-// one, because the caller may not be allowed to read messages.
-func (m *earlier) contradiction() error {
+// mismatchError returns an error if the event log shows that the caller named the wrong chat or sender. The error
+// doesn't name the right one, because the caller may not be allowed to read messages.
+func (m *targetMessage) mismatchError() error {
 	switch {
 	case !m.otherAuthor.IsEmpty():
 		return fmt.Errorf("%w: message %s was written by someone other than sender", account.ErrInvalidMessage, m.id)
@@ -97,11 +97,11 @@ func (m *earlier) contradiction() error {
 }
 
 // possibleAuthors returns the JIDs under which the event log may have a message of a chat. author may be empty.
-func possibleAuthors(who payload.People, chat, author types.JID) (jids []string) {
-	authors := []types.JID{who.Own, who.OwnLID}
+func possibleAuthors(people payload.People, chat, author types.JID) (jids []string) {
+	authors := []types.JID{people.Own, people.OwnLID}
 	for _, person := range []types.JID{chat, author} {
 		if !person.IsEmpty() && person.Server != types.GroupServer {
-			authors = append(authors, addr.Convert(who, person, true), addr.Convert(who, person, false))
+			authors = append(authors, addr.Convert(people, person, true), addr.Convert(people, person, false))
 		}
 	}
 	for _, jid := range authors {
@@ -113,6 +113,6 @@ func possibleAuthors(who payload.People, chat, author types.JID) (jids []string)
 }
 
 // belongsTo reports whether a stored event belongs to a chat.
-func belongsTo(who payload.People, chat types.JID, p *payload.Message) bool {
-	return addr.SameChat(who, chat, p.Chat) || !p.Group && p.LID != nil && addr.SameChat(who, chat, *p.LID)
+func belongsTo(people payload.People, chat types.JID, p *payload.Message) bool {
+	return addr.SameChat(people, chat, p.Chat) || !p.Group && p.LID != nil && addr.SameChat(people, chat, *p.LID)
 }

@@ -24,7 +24,7 @@ const nameWait = 15 * time.Second
 type pendingName struct {
 	announced chan struct{} // closed by finish
 	finish    func()
-	onItsWay  atomic.Bool
+	expected  atomic.Bool
 }
 
 // ExpectName makes sends wait for the name of a newly linked device.
@@ -37,7 +37,7 @@ func (s *Sender) ExpectName() {
 // InspectStanza records whether an incoming stanza shows that an expected name is on its way.
 func (s *Sender) InspectStanza(n *waBinary.Node) {
 	if p := s.pendingName.Load(); p != nil && (reportsNoPreKeys(n) || n.Tag == "message" && n.Attrs["category"] == "peer") {
-		p.onItsWay.Store(true)
+		p.expected.Store(true)
 	}
 }
 
@@ -61,7 +61,7 @@ func (s *Sender) awaitName(ctx context.Context) {
 	if p == nil {
 		return
 	}
-	if !p.onItsWay.Load() {
+	if !p.expected.Load() {
 		s.pendingName.CompareAndSwap(p, nil)
 		return
 	}

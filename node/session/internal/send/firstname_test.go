@@ -12,7 +12,7 @@ import (
 	"session-manager/node/session/internal/conn"
 )
 
-func TestWaitForTheNameIsLimited(t *testing.T) {
+func TestAwaitNameIsBounded(t *testing.T) {
 	preKeys := func(count string) waBinary.Node {
 		return waBinary.Node{Tag: "iq", Content: []waBinary.Node{{Tag: "count", Attrs: waBinary.Attrs{"value": count}}}}
 	}
@@ -27,15 +27,15 @@ func TestWaitForTheNameIsLimited(t *testing.T) {
 		"short request":           {fromPhone, 6 * time.Second, 6*time.Second - 2*conn.MinAttempt - conn.ResponseTime},
 	} {
 		bubble.Test(t, func(t *testing.T) {
-			begun := time.Now()
+			start := time.Now()
 			s := newTestSender(t)
-			s.conn.SetStatus(account.Snapshot{State: account.Ready, ConnectedAt: begun})
+			s.conn.SetStatus(account.Snapshot{State: account.Ready, ConnectedAt: start})
 			s.ExpectName()
 			s.InspectStanza(&c.seen)
 			ctx, cancel := context.WithTimeout(t.Context(), c.timeout)
 			defer cancel()
-			if s.awaitName(ctx); time.Since(begun) != c.want {
-				t.Errorf("%s: waited for %v, want %v", name, time.Since(begun), c.want)
+			if s.awaitName(ctx); time.Since(start) != c.want {
+				t.Errorf("%s: waited for %v, want %v", name, time.Since(start), c.want)
 			}
 		})
 	}

@@ -24,16 +24,16 @@ func (s *Sender) MarkRead(ctx context.Context, m *account.MarkRead) error {
 		if err := s.recipients.CorrectForms(ctx, client, chat, &mark.Sender); err != nil {
 			return err
 		}
-		who, byNumber := addr.People(ctx, client), resolve.UsesPhoneNumbers(client, chat)
-		by, err := s.builder.readByAuthor(ctx, who, chat, &mark)
+		people, byNumber := addr.People(ctx, client), resolve.UsesPhoneNumbers(client, chat)
+		byAuthor, err := s.builder.readByAuthor(ctx, people, chat, &mark)
 		if err != nil {
 			return err
 		}
 		if chat.Server != types.GroupServer {
-			chat = addr.Convert(who, chat, byNumber)
+			chat = addr.Convert(people, chat, byNumber)
 		}
-		for author, ids := range by {
-			if err := client.MarkRead(ctx, ids, time.Now(), chat, addr.Convert(who, author, byNumber)); err != nil {
+		for author, ids := range byAuthor {
+			if err := client.MarkRead(ctx, ids, time.Now(), chat, addr.Convert(people, author, byNumber)); err != nil {
 				return err
 			}
 		}
@@ -44,35 +44,35 @@ func (s *Sender) MarkRead(ctx context.Context, m *account.MarkRead) error {
 // readByAuthor groups the messages of a read mark by author, because a receipt names only one. It skips the account's own messages, so
 // that a caller can pass a whole page of a chat, and fails if there is nothing else.
 func (b *builder) readByAuthor(
-	ctx context.Context, who payload.People, chat types.JID, m *account.MarkRead,
+	ctx context.Context, people payload.People, chat types.JID, m *account.MarkRead,
 ) (map[types.JID][]types.MessageID, error) {
 	sender, isDirect := m.Sender, chat.Server != types.GroupServer
 	if sender == "" && isDirect {
 		sender = chat.String()
 	}
-	toSelf := isDirect && addr.SamePerson(who, chat, who.Own)
-	by := make(map[types.JID][]types.MessageID)
+	toSelf := isDirect && addr.SamePerson(people, chat, people.Own)
+	byAuthor := make(map[types.JID][]types.MessageID)
 	for i, id := range m.IDs {
-		of, err := b.find(ctx, who, chat, account.Reference{ID: id, Sender: sender}, types.EmptyJID)
+		target, err := b.find(ctx, people, chat, account.Reference{ID: id, Sender: sender}, types.EmptyJID)
 		if err != nil {
 			return nil, err
 		}
-		if !toSelf && (of.mine || !of.otherAuthor.IsEmpty() && addr.SamePerson(who, of.otherAuthor, who.Own)) {
+		if !toSelf && (target.mine || !target.otherAuthor.IsEmpty() && addr.SamePerson(people, target.otherAuthor, people.Own)) {
 			continue
 		}
-		if err := of.contradiction(); err != nil {
+		if err := target.mismatchError(); err != nil {
 			return nil, err
 		}
-		if of.stored == nil { // looking for an unknown ID scans recent events, so don't do it for the rest
-			by[of.author] = append(by[of.author], m.IDs[i:]...)
+		if target.stored == nil { // looking for an unknown ID scans recent events, so don't do it for the rest
+			byAuthor[target.author] = append(byAuthor[target.author], m.IDs[i:]...)
 			break
 		}
-		by[of.author] = append(by[of.author], id)
+		byAuthor[target.author] = append(byAuthor[target.author], id)
 	}
-	if len(by) == 0 {
+	if len(byAuthor) == 0 {
 		return nil, fmt.Errorf("%w: the account's own messages can't be marked as read", account.ErrInvalidMessage)
 	}
-	return by, nil
+	return byAuthor, nil
 }
 
 // ShowTyping shows the people of a chat that the account is typing, is recording, or has paused. Its errors are those of Send.
@@ -91,7 +91,8 @@ func showTyping(ctx context.Context, client *whatsmeow.Client, chat types.JID, s
 	return client.SendChatPresence(ctx, chat, presence, media)
 }
 
-// showTypingFor shows that the account is typing for a time. Without a connection the message itself finds that out.
+// showTypingFor shows the typing indicator and waits for d. It ignores errors, because the send that follows reports a
+// missing connection.
 func (b *builder) showTypingFor(ctx context.Context, client *whatsmeow.Client, chat types.JID, d time.Duration) {
 	if d == 0 || b.conn.SafeCall(func() error { return showTyping(ctx, client, chat, account.IsTyping) }) != nil {
 		return
@@ -103,7 +104,7 @@ func (b *builder) showTypingFor(ctx context.Context, client *whatsmeow.Client, c
 	}
 }
 
-// SameChat calls whatsmeow for a chat that a caller names.
+// inChat resolves the chat that a caller has named, and calls do with it through SafeCall.
 func (s *Sender) inChat(ctx context.Context, name string, do func(*whatsmeow.Client, types.JID) error) error {
 	chat, err := addr.ParseRecipient(name)
 	if err != nil {

@@ -22,29 +22,30 @@ var mentionTag = regexp.MustCompile(`@\+?\d+`)
 
 // mentioned is a person whom a message mentions.
 type mentioned struct {
-	address types.JID // as the chat addresses the person; a phone notifies its owner of no other address
+	address types.JID // as the chat addresses the person; no other address triggers a notification
 	aliases []string  // the digits by which a text may name the person, starting with those that the caller wrote
 }
 
-// mention adds the mentions of m to about, and returns the text of m with each person written as the chat addresses them.
+// mention adds the mentions of m to info, and returns the text of m with each person written as the chat addresses
+// them.
 func (b *builder) mention(
-	ctx context.Context, client *whatsmeow.Client, chat types.JID, m *account.Message, about *waE2E.ContextInfo,
+	ctx context.Context, client *whatsmeow.Client, chat types.JID, m *account.Message, info *waE2E.ContextInfo,
 ) (string, error) {
 	people, err := b.resolveMentions(ctx, client, chat, m.Mentions)
 	if err != nil {
 		return "", err
 	}
-	return tag(m.Text, people, slices.Contains(m.Mentions, account.MentionAll), about), nil
+	return applyMentions(m.Text, people, slices.Contains(m.Mentions, account.MentionAll), info), nil
 }
 
 // mentionInEdit returns the context and the text of an edit, which replaces the mentions of its message. If the request lists no mentions,
 // the edit keeps those of the former ones that the new text still names. The context is nil if there are none.
 func (b *builder) mentionInEdit(
-	ctx context.Context, client *whatsmeow.Client, chat types.JID, m *account.Message, former []string,
+	ctx context.Context, client *whatsmeow.Client, chat types.JID, m *account.Message, previous []string,
 ) (*waE2E.ContextInfo, string, error) {
 	names := m.Mentions
 	if names == nil {
-		names = slices.DeleteFunc(slices.Clone(former), func(name string) bool { // the account's phone can also mention bots
+		names = slices.DeleteFunc(slices.Clone(previous), func(name string) bool { // the account's phone can also mention bots
 			_, err := addr.ParsePerson(name)
 			return err != nil && name != account.MentionAll
 		})
@@ -66,8 +67,8 @@ func (b *builder) mentionInEdit(
 	if len(people) == 0 && !everyone {
 		return nil, m.Text, nil
 	}
-	about := new(waE2E.ContextInfo)
-	return about, tag(m.Text, people, everyone, about), nil
+	info := new(waE2E.ContextInfo)
+	return info, applyMentions(m.Text, people, everyone, info), nil
 }
 
 // resolveMentions resolves phone numbers and JIDs through the account's own data, without a lookup. It skips account.MentionAll.
@@ -114,16 +115,17 @@ func (b *builder) resolveMentions(ctx context.Context, client *whatsmeow.Client,
 	return people, nil
 }
 
-// tag lists people in about, each once, and returns the text with every alias replaced by the person's address.
-func tag(text string, people []mentioned, everyone bool, about *waE2E.ContextInfo) string {
+// applyMentions lists people in info, each once, and returns the text with every alias replaced by the person's
+// address.
+func applyMentions(text string, people []mentioned, everyone bool, info *waE2E.ContextInfo) string {
 	if everyone {
-		about.NonJIDMentions = proto.Uint32(1)
+		info.NonJIDMentions = proto.Uint32(1)
 	}
 	addresses := make(map[string]string) // by alias
 	listed := make(map[types.JID]bool, len(people))
 	for _, p := range people {
 		if !listed[p.address] {
-			listed[p.address], about.MentionedJID = true, append(about.MentionedJID, p.address.String())
+			listed[p.address], info.MentionedJID = true, append(info.MentionedJID, p.address.String())
 		}
 		for i, alias := range p.aliases {
 			if i == 0 || addresses[alias] == "" { // the other form of one person's number may be another person's

@@ -11,9 +11,9 @@ import (
 	"session-manager/node/ownership"
 )
 
-// MessageID derives WhatsApp's message ID from the key and the body. A repeated send has the same ID on every node, so
-// phones that have the message drop the repetition silently. A key that was forgotten and is reused for another body
-// gives another ID. The format is that of whatsmeow's own IDs.
+// MessageID derives WhatsApp's message ID from the account, the idempotency key and the body's hash. A retry has the
+// same ID on every node, so phones that already have the message drop it silently. An expired key that is reused for
+// another body yields a different ID. The format is that of whatsmeow's own IDs.
 func MessageID(c ownership.Cliente, key string, body [32]byte) types.MessageID {
 	h := sha256.New()
 	fmt.Fprintf(h, "%s:%s:%x", c, key, body)

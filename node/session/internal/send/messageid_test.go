@@ -11,15 +11,14 @@ import (
 func TestMessageIDsNeverChange(t *testing.T) {
 	id := MessageID(51, "order-7", sha256.Sum256([]byte("13:5491100000002hola")))
 	if want := "3EB0ED3E543467B265F96A"; id != want {
-		t.Errorf("the ID is %s, want %s", id, want)
+		t.Errorf("got ID %s, want %s", id, want)
 	}
 	if got, want := account.MarkedID(id), "3EB0ED3E543467B26504E0"; got != want {
-		t.Errorf("the ID of a message with remarks is %s, want %s", got, want)
+		t.Errorf("got ID %s for an annotated message, want %s", got, want)
 	}
 }
 
-// A message ID depends only on the cliente, the key and the body, whichever node derives it.
-func TestMessageIDs(t *testing.T) {
+func TestMessageIDDependsOnAccountKeyAndBody(t *testing.T) {
 	body, other := [32]byte{1}, [32]byte{2}
 	id := MessageID(51, "k", body)
 	if id != MessageID(51, "k", body) || len(id) != 22 || id[:4] != "3EB0" {
@@ -27,7 +26,7 @@ func TestMessageIDs(t *testing.T) {
 	}
 	for _, different := range []string{MessageID(52, "k", body), MessageID(51, "l", body), MessageID(51, "k", other)} {
 		if different == id {
-			t.Errorf("%q twice", id)
+			t.Errorf("different inputs produced the same ID %q", id)
 		}
 	}
 }

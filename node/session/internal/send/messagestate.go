@@ -15,12 +15,12 @@ import (
 type messageState struct {
 	edit      *payload.Message // the latest edit, or nil
 	deletedBy []types.JID      // the people who have deleted the message for everyone
-	refused   bool             // WhatsApp rejected the account's message, so nobody has it
+	rejected  bool             // WhatsApp rejected the account's message, so nobody has it
 }
 
 // stateOf reads the edits and deletions of a stored message. A change sent through the API counts only once WhatsApp has acknowledged it:
 // its event is stored before it is sent, and a caller must be able to repeat a change that failed.
-func (b *builder) stateOf(ctx context.Context, who payload.People, chat types.JID, m *earlier) (state messageState, err error) {
+func (b *builder) stateOf(ctx context.Context, people payload.People, chat types.JID, m *targetMessage) (state messageState, err error) {
 	events, err := b.store.Changes(ctx, m.id, m.sequence)
 	if err != nil {
 		return state, err
@@ -41,21 +41,21 @@ func (b *builder) stateOf(ctx context.Context, who payload.People, chat types.JI
 			return state, err
 		}
 	}
-	state.refused = acks[m.id] == account.AckError
+	state.rejected = acks[m.id] == account.AckError
 	for i := range changes {
 		c := &changes[i]
 		by, err := types.ParseJID(c.From)
-		if err != nil || c.RefersTo == nil || c.RefersTo.ID != m.id || !belongsTo(who, chat, c) ||
+		if err != nil || c.RefersTo == nil || c.RefersTo.ID != m.id || !belongsTo(people, chat, c) ||
 			c.Source == payload.SourceAPI && acks[c.ID] < account.AckServer {
 			continue
 		}
-		switch byAuthor := addr.SamePerson(who, by, m.author); events[i].Name {
+		switch byAuthor := addr.SamePerson(people, by, m.author); events[i].Name {
 		case account.EventEdited:
 			if byAuthor && state.edit == nil && c.Reason == "" { // an edit with a reason could not be decrypted
 				state.edit = c
 			}
 		case account.EventRevoked:
-			if byAuthor || c.Group && c.RefersTo.Sender != nil && addr.SameChat(who, m.author, *c.RefersTo.Sender) {
+			if byAuthor || c.Group && c.RefersTo.Sender != nil && addr.SameChat(people, m.author, *c.RefersTo.Sender) {
 				state.deletedBy = append(state.deletedBy, by)
 			}
 		}

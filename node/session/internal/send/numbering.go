@@ -26,13 +26,13 @@ const (
 	MaxSharedOptions = 100
 )
 
-// continueNumbering renumbers the options of a button message that continues a question. The caller holds the turn, so the previous part
-// is already stored.
+// continueNumbering renumbers the options of a button message that continues a question. The caller holds the send
+// lock, so the previous part is already stored.
 func (d *delivery) continueNumbering(ctx context.Context) error {
 	if d.send.Remarks.Choices == nil || d.send.Remarks.Choices.SharedSince.IsZero() {
 		return nil
 	}
-	choices, text := *d.send.Remarks.Choices, textOf(d.says)
+	choices, text := *d.send.Remarks.Choices, textOf(d.content)
 	if text == nil {
 		return nil
 	}

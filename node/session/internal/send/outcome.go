@@ -11,8 +11,8 @@ import (
 	"session-manager/node/session/internal/addr"
 )
 
-// outcomes are the labels under which sends are counted. An error may wrap its cause, so what stands for more than its
-// cause comes first.
+// outcomes maps errors to the labels under which sends are counted. The first match wins, so an error comes before the
+// causes that it may wrap.
 var outcomes = []struct {
 	err   error
 	label string
@@ -33,7 +33,7 @@ var outcomes = []struct {
 	{account.ErrStoreFailed, "store_failed"}, {account.ErrStoreUnavailable, "store_unavailable"}, {account.ErrBusy, "busy"},
 }
 
-// Outcomes of sends that no row of outcomes has.
+// Labels for errors that the outcomes table doesn't list.
 const (
 	outcomeRefused   = "refused"
 	outcomeThrottled = "throttled"
@@ -62,8 +62,9 @@ func outcome(err error) string {
 	return outcomeFailed
 }
 
-// settled hands on what WhatsApp's server has said of a message whose frame has left. It says nothing where that is not known.
-func (s *Sender) settled(t transmission, id types.MessageID, err error) {
+// recordAck queues a receipt with the server's verdict on a transmitted message. It does nothing if the outcome is
+// unknown.
+func (s *Sender) recordAck(t attemptResult, id types.MessageID, err error) {
 	r := account.Receipt{MessageIDs: []string{id}, Ack: account.AckServer, At: t.sent.Timestamp, Group: t.to.Server == types.GroupServer}
 	var refusal *account.Refusal
 	switch {
@@ -75,7 +76,7 @@ func (s *Sender) settled(t transmission, id types.MessageID, err error) {
 	default:
 		return
 	}
-	s.store.Receipt(addr.InReceipt(r, t.who, t.to, types.EmptyJID))
+	s.store.Receipt(addr.InReceipt(r, t.people, t.to, types.EmptyJID))
 }
 
 // OutcomeLabels returns every label under which a send can be counted.

@@ -13,9 +13,9 @@ import (
 	"session-manager/node/session/internal/metrics"
 )
 
-// An alert counts on "failed": what the account's pace or a move to another node ends is another outcome.
-func TestOutcomes(t *testing.T) {
-	for _, row := range []struct {
+// An alert watches the "failed" label, so pacing and moves to another node must be counted under other labels.
+func TestOutcomeLabelsErrors(t *testing.T) {
+	for _, tt := range []struct {
 		err  error
 		want string
 	}{
@@ -25,14 +25,14 @@ func TestOutcomes(t *testing.T) {
 		{fmt.Errorf("%w: %w", ownership.ErrDraining, errors.New("cut off")), "moved"},
 		{fmt.Errorf("%w: %w", ownership.ErrUnknownOutcome, ownership.ErrReleased), "unknown"},
 	} {
-		if got := outcome(row.err); got != row.want {
-			t.Errorf("%v is %s, want %s", row.err, got, row.want)
+		if got := outcome(tt.err); got != tt.want {
+			t.Errorf("outcome(%v) = %s, want %s", tt.err, got, tt.want)
 		}
 	}
 }
 
-// No alert fires on a node that has done nothing yet, and the first failure is an increase.
-func TestMetricsBeginWell(t *testing.T) {
+// No alert may fire on a node that has done nothing yet, and the first failure must show as an increase.
+func TestMetricsHaveInitialValues(t *testing.T) {
 	registry := prometheus.NewRegistry()
 	metrics.New(registry, OutcomeLabels())
 	families, err := registry.Gather()
@@ -44,11 +44,11 @@ func TestMetricsBeginWell(t *testing.T) {
 		switch first := f.GetMetric()[0]; f.GetName() {
 		case "session_manager_whatsapp_reachable":
 			if seen++; first.GetGauge().GetValue() != 1 {
-				t.Error("WhatsApp is unreachable before anybody has tried")
+				t.Error("WhatsApp is reported unreachable before the first attempt")
 			}
 		case "session_manager_sends_total":
 			if seen++; len(f.GetMetric()) < len(outcomes)/2 {
-				t.Errorf("only %d outcomes of sends have a series", len(f.GetMetric()))
+				t.Errorf("only %d send outcomes have a series", len(f.GetMetric()))
 			}
 		}
 	}

@@ -9,24 +9,25 @@ import (
 	"session-manager/node/session/internal/conn"
 )
 
-// takeTurn waits until the message may be sent. whatsmeow sends one message at a time, under a lock that ignores
-// contexts. The caller ends its turn with ReleaseTurn.
-func (s *Sender) takeTurn(ctx context.Context, m *account.Message) error {
+// waitInQueue waits until the account's pace allows the message, and returns with the send lock held. The caller must
+// call Unlock. The package has its own lock because whatsmeow sends one message at a time, under a lock that ignores
+// contexts.
+func (s *Sender) waitInQueue(ctx context.Context, m *account.Message) error {
 	s.awaitName(ctx)
-	var booked time.Time
+	var slot time.Time
 	for {
 		if err := s.AcquireTurn(ctx); err != nil {
 			return err
 		}
-		left, err := s.pace(ctx, m, &booked)
-		if err == nil && left <= 0 {
+		wait, err := s.pace(ctx, m, &slot)
+		if err == nil && wait <= 0 {
 			return nil
 		}
 		s.ReleaseTurn()
 		if err != nil {
 			return err
 		}
-		timer := time.NewTimer(left)
+		timer := time.NewTimer(wait)
 		select {
 		case <-timer.C:
 		case <-ctx.Done():
@@ -39,11 +40,11 @@ func (s *Sender) takeTurn(ctx context.Context, m *account.Message) error {
 	}
 }
 
-// AcquireTurn waits for other sends of this session to finish. It returns ErrBusy when too little time would be left for an
-// attempt.
+// Lock acquires the send lock, waiting for the account's other sends to finish. It returns ErrBusy when too little time
+// would be left for an attempt.
 func (s *Sender) AcquireTurn(ctx context.Context) error {
 	select {
-	case s.turn <- struct{}{}:
+	case s.lock <- struct{}{}:
 		return nil
 	default:
 	}
@@ -53,7 +54,7 @@ func (s *Sender) AcquireTurn(ctx context.Context) error {
 		defer cancel()
 	}
 	select {
-	case s.turn <- struct{}{}:
+	case s.lock <- struct{}{}:
 		return nil
 	case <-ctx.Done():
 		return account.ErrBusy
@@ -62,69 +63,69 @@ func (s *Sender) AcquireTurn(ctx context.Context) error {
 	}
 }
 
-// ReleaseTurn lets the next send proceed.
-func (s *Sender) ReleaseTurn() { <-s.turn }
+// Unlock releases the send lock.
+func (s *Sender) ReleaseTurn() { <-s.lock }
 
-// pace returns how long the message must still wait for the account's pace. The first call reserves a slot in booked,
-// so that messages go out in the order in which they came. It returns a *PacedError if the slot is later than the
-// caller's patience or deadline. A repeated message doesn't wait, because it may have been sent. The caller holds the
-// turn.
-func (s *Sender) pace(ctx context.Context, m *account.Message, booked *time.Time) (time.Duration, error) {
-	least, now := s.leastPause(), time.Now()
-	next := s.nextSlot(least)
-	if left := next.Sub(now); booked.IsZero() && left > 0 && least > 0 {
-		if again, err := s.IsRetry(ctx, m); again || err != nil {
+// pace returns how long the message must still wait for the account's pace. The first call reserves a slot and stores
+// it in slot, so that messages are sent in order of arrival. pace returns a *PacedError if the slot is later than the
+// caller's maximum wait or deadline. A retry doesn't wait, because it may have been sent already. The caller holds the
+// send lock.
+func (s *Sender) pace(ctx context.Context, m *account.Message, slot *time.Time) (time.Duration, error) {
+	interval, now := s.minInterval(), time.Now()
+	next := s.nextSlot(interval)
+	if wait := next.Sub(now); slot.IsZero() && wait > 0 && interval > 0 {
+		if retry, err := s.IsRetry(ctx, m); retry || err != nil {
 			return 0, err
 		}
-		if deadline, ok := ctx.Deadline(); left > m.Patience || ok && next.Add(conn.MinAttempt+conn.ResponseTime).After(deadline) {
-			return 0, &account.PacedError{Left: left}
+		if deadline, ok := ctx.Deadline(); wait > m.Patience || ok && next.Add(conn.MinAttempt+conn.ResponseTime).After(deadline) {
+			return 0, &account.PacedError{Left: wait}
 		}
-		*booked = next
+		*slot = next
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if booked.IsZero() {
-		*booked = now
+	if slot.IsZero() {
+		*slot = now
 	}
-	if booked.After(s.lastBooked) {
-		s.lastBooked, s.jitter = *booked, rand.Float64()
+	if slot.After(s.lastSlot) {
+		s.lastSlot, s.jitter = *slot, rand.Float64()
 	}
-	if left := max(booked.Sub(now), s.lastSend.Add(least).Sub(now)); left > 0 && least > 0 { // another message may have taken long meanwhile
-		return left, nil
+	if wait := max(slot.Sub(now), s.lastSend.Add(interval).Sub(now)); wait > 0 && interval > 0 { // a slow send may have overrun its slot
+		return wait, nil
 	}
 	s.lastSend = now
 	return 0, nil
 }
 
-// LastBooked returns the latest slot that a message has reserved, or the zero time if none has.
+// LastSlot returns the latest slot that a message has reserved, or the zero time if none has.
 func (s *Sender) LastBooked() time.Time {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.lastBooked
+	return s.lastSlot
 }
 
-// nextSlot returns when the next message may go that comes now.
-func (s *Sender) nextSlot(least time.Duration) time.Time {
+// nextSlot returns the earliest slot for a new message.
+func (s *Sender) nextSlot(interval time.Duration) time.Time {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	next := s.lastBooked.Add(least + time.Duration(s.jitter*float64(least)/2))
-	if late := s.lastSend.Add(least); late.After(next) { // the last message took long
+	next := s.lastSlot.Add(interval + time.Duration(s.jitter*float64(interval)/2))
+	if late := s.lastSend.Add(interval); late.After(next) { // the last message was sent after its slot
 		return late
 	}
 	return next
 }
 
-// checkPace refuses a message that pace would refuse, before work that would be in vain.
+// checkPace rejects a message that pace would reject, to avoid preparing it for nothing.
 func (s *Sender) checkPace(m *account.Message) error {
-	least := s.leastPause()
-	if left := time.Until(s.nextSlot(least)); least > 0 && left > m.Patience {
-		return &account.PacedError{Left: left}
+	interval := s.minInterval()
+	if wait := time.Until(s.nextSlot(interval)); interval > 0 && wait > m.Patience {
+		return &account.PacedError{Left: wait}
 	}
 	return nil
 }
 
-// leastPause returns the minimum pause between two new messages: the longer one of the account's and the node's
-// setting. The actual pause is up to half as long again, at random.
-func (s *Sender) leastPause() time.Duration {
+// minInterval returns the minimum time between two new messages: the larger of the account's and the node's setting. Up
+// to 50% random jitter is added to it.
+func (s *Sender) minInterval() time.Duration {
 	return max(s.minPause, time.Duration(s.conn.Settings().SendPace)*time.Millisecond)
 }

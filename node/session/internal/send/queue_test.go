@@ -13,17 +13,16 @@ import (
 	"session-manager/node/session/internal/conn"
 )
 
-// A send waits in the queue only while it could still be sent afterwards.
-func TestFaultA9QueueEndsInTime(t *testing.T) {
+func TestQueueWaitLeavesTimeForAnAttempt(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		s := newTestSender(t)
-		s.turn <- struct{}{} // a send that WhatsApp doesn't answer
+		s.lock <- struct{}{} // a send that WhatsApp never acknowledges
 		const limit = 25 * time.Second
 		ctx, cancel := context.WithTimeout(context.Background(), limit)
 		defer cancel()
-		begun := time.Now()
-		if err := s.AcquireTurn(ctx); !errors.Is(err, account.ErrBusy) || time.Since(begun) != limit-conn.MinAttempt-conn.ResponseTime {
-			t.Errorf("%v after %v", err, time.Since(begun))
+		start := time.Now()
+		if err := s.AcquireTurn(ctx); !errors.Is(err, account.ErrBusy) || time.Since(start) != limit-conn.MinAttempt-conn.ResponseTime {
+			t.Errorf("got %v after %v, want ErrBusy when no time is left for an attempt", err, time.Since(start))
 		}
 	})
 }

@@ -15,28 +15,28 @@ import (
 	"session-manager/node/session/internal/media"
 )
 
-// quote makes about a reply. A reply carries its own copy of the quoted message, which phones display, so the copy must match what the
-// chat shows now.
+// quote adds the quoted message to info, which makes the new message a reply. A reply carries its own copy of the
+// quoted message, which phones display, so the copy must match what the chat shows now.
 func (b *builder) quote(
-	ctx context.Context, who payload.People, chat types.JID, byNumber bool, r account.Reference, about *waE2E.ContextInfo,
+	ctx context.Context, people payload.People, chat types.JID, byNumber bool, r account.Reference, info *waE2E.ContextInfo,
 ) error {
-	of, err := b.find(ctx, who, chat, r, types.EmptyJID)
+	target, err := b.find(ctx, people, chat, r, types.EmptyJID)
 	if err != nil {
 		return fmt.Errorf("reply_to: %w", err)
 	}
-	about.StanzaID, about.Participant = &r.ID, proto.String(addr.Convert(who, of.author, byNumber).String())
-	about.QuotedMessage = &waE2E.Message{Conversation: &r.Text}
-	if of.stored == nil {
+	info.StanzaID, info.Participant = &r.ID, proto.String(addr.Convert(people, target.author, byNumber).String())
+	info.QuotedMessage = &waE2E.Message{Conversation: &r.Text}
+	if target.stored == nil {
 		return nil
 	}
-	state, err := b.stateOf(ctx, who, chat, &of)
+	state, err := b.stateOf(ctx, people, chat, &target)
 	if err != nil {
 		return err
 	}
-	shown := of.stored.Content
+	shown := target.stored.Content
 	switch edit := state.edit; {
 	case len(state.deletedBy) > 0:
-		about.QuotedMessage.Conversation = new("")
+		info.QuotedMessage.Conversation = new("")
 		return nil
 	case edit != nil:
 		shown.Text, shown.Caption, shown.Mentions, shown.Poll = edit.Text, edit.Caption, edit.Mentions, cmp.Or(edit.Poll, shown.Poll)
@@ -44,21 +44,21 @@ func (b *builder) quote(
 		return nil // the caller may choose the wording of a text that hasn't changed
 	}
 	if m := quotedWithoutText(&shown); m != nil {
-		about.QuotedMessage = m
+		info.QuotedMessage = m
 		return nil
 	}
-	text, mentions := quotedText(who, byNumber, &shown)
+	text, mentions := quotedText(people, byNumber, &shown)
 	switch {
-	case shown.Media != nil && r.OwnOnly && !of.mine && chat.Server == types.GroupServer:
+	case shown.Media != nil && r.OwnOnly && !target.mine && chat.Server == types.GroupServer:
 		// The caller could otherwise add a number of its own to the group and get the file's keys from the quotation.
-		about.QuotedMessage = filePlaceholder(of.stored.Type, shown.Media)
-		media.Wrap(about.QuotedMessage, text, mentions)
+		info.QuotedMessage = filePlaceholder(target.stored.Type, shown.Media)
+		media.Wrap(info.QuotedMessage, text, mentions)
 	case shown.Media != nil:
-		about.QuotedMessage, err = b.quotedFile(ctx, &of, text, mentions)
+		info.QuotedMessage, err = b.quotedFile(ctx, &target, text, mentions)
 	case mentions != nil:
-		about.QuotedMessage = &waE2E.Message{ExtendedTextMessage: &waE2E.ExtendedTextMessage{Text: &text, ContextInfo: mentions}}
+		info.QuotedMessage = &waE2E.Message{ExtendedTextMessage: &waE2E.ExtendedTextMessage{Text: &text, ContextInfo: mentions}}
 	default:
-		about.QuotedMessage.Conversation = &text
+		info.QuotedMessage.Conversation = &text
 	}
 	return err
 }
@@ -76,7 +76,7 @@ func quotedText(who payload.People, byNumber bool, c *payload.Content) (text str
 		return text, nil
 	}
 	mentions = new(waE2E.ContextInfo)
-	return tag(text, people, false, mentions), mentions
+	return applyMentions(text, people, false, mentions), mentions
 }
 
 // quotedWithoutText returns the quotation of a location, a poll or contact cards, and nil for any other content.
@@ -110,22 +110,22 @@ func quotedWithoutText(c *payload.Content) *waE2E.Message {
 
 // quotedFile returns the quotation of a stored message with a file, including its thumbnail. A view-once file, or one without a record, is
 // quoted by its type alone.
-func (b *builder) quotedFile(ctx context.Context, of *earlier, caption string, mentions *waE2E.ContextInfo) (*waE2E.Message, error) {
-	file := of.stored.Media
+func (b *builder) quotedFile(ctx context.Context, target *targetMessage, caption string, mentions *waE2E.ContextInfo) (*waE2E.Message, error) {
+	file := target.stored.Media
 	if file.ViewOnce {
-		return filePlaceholder(of.stored.Type, file), nil
+		return filePlaceholder(target.stored.Type, file), nil
 	}
-	senders := []string{of.stored.From}
-	if !of.mine && of.stored.LID != nil {
-		senders = append(senders, *of.stored.LID)
+	senders := []string{target.stored.From}
+	if !target.mine && target.stored.LID != nil {
+		senders = append(senders, *target.stored.LID)
 	}
-	record, ok, err := b.store.File(ctx, of.id, senders...)
+	record, ok, err := b.store.File(ctx, target.id, senders...)
 	if err != nil {
 		return nil, err
 	}
 	m := new(waE2E.Message)
 	if !ok || proto.Unmarshal(record.Message, m) != nil {
-		m = filePlaceholder(of.stored.Type, file)
+		m = filePlaceholder(target.stored.Type, file)
 	}
 	media.Wrap(m, caption, mentions) // a quotation needs no wrapper
 	return m, nil

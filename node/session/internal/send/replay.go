@@ -14,32 +14,32 @@ import (
 // IsRetry reports whether a message may have been sent already.
 func (s *Sender) IsRetry(ctx context.Context, m *account.Message) (bool, error) {
 	if autokey.Is(m.Key) {
-		return s.Unconfirmed.isOpen(m.Key, m.BodyHash), nil
+		return s.Unconfirmed.isRetry(m.Key, m.BodyHash), nil
 	}
 	_, ok, err := s.store.StoredSend(ctx, m.Key)
 	return ok, err
 }
 
-// Answered reports that a caller without a key has received the answer. A previous owner may have sent that answer, so the
-// report may come at any time, even before this session has read the store.
+// ResponseDelivered records that a caller without an idempotency key has received its response. A previous owner may
+// have sent that response, so the call may come at any time, even before this session has read the store.
 func (s *Sender) Answered(key string) {
-	if stored, ok := s.Unconfirmed.report(key); ok {
+	if stored, ok := s.Unconfirmed.confirm(key); ok {
 		s.store.Told(stored)
 	}
 }
 
 // LoadUnconfirmed takes over the sends whose callers got no response from a previous owner. Call it after the device has been loaded.
 func (s *Sender) LoadUnconfirmed() {
-	for _, key := range s.Unconfirmed.add(s.store.Open()) {
+	for _, key := range s.Unconfirmed.load(s.store.Open()) {
 		s.store.Told(key)
 	}
 }
 
-// replayOrReject returns the earlier result if m repeats a request that was delivered, and otherwise the error why. Unlike sentBefore, it
-// also recognizes the retry of a request without an idempotency key.
-func (s *Sender) replayOrReject(ctx context.Context, m *account.Message, why error) (sent account.Sent, err error) {
-	if !autokey.Is(m.Key) || !s.Unconfirmed.isOpen(m.Key, m.BodyHash) {
-		return s.sentBefore(ctx, m, why)
+// replayOrReject returns the earlier result if m repeats a request that was delivered, and otherwise cause. Unlike
+// replayStored, it also recognizes the retry of a request without an idempotency key.
+func (s *Sender) replayOrReject(ctx context.Context, m *account.Message, cause error) (sent account.Sent, err error) {
+	if !autokey.Is(m.Key) || !s.Unconfirmed.isRetry(m.Key, m.BodyHash) {
+		return s.replayStored(ctx, m, cause)
 	}
 	if err := s.AcquireTurn(ctx); err != nil {
 		return account.Sent{}, err
@@ -51,25 +51,26 @@ func (s *Sender) replayOrReject(ctx context.Context, m *account.Message, why err
 	}
 	defer func() { s.Unconfirmed.End(body, false, err) }()
 	m.Key = body.keys[0]
-	return s.sentBefore(ctx, m, why)
+	return s.replayStored(ctx, m, cause)
 }
 
-// sentBefore handles a message that can't be sent because of why. An earlier request may have sent it under the same key. If why is nil,
-// the message can be sent, and is, unless Sent.Replayed is true.
-func (s *Sender) sentBefore(ctx context.Context, m *account.Message, why error) (account.Sent, error) {
-	if conn.IsOwnershipError(why) || errors.Is(why, account.ErrStoreUnavailable) {
-		return account.Sent{}, why
+// replayStored returns the result of an earlier request with the same key, for a message that can't be sent because of
+// cause. If there was no such request, it returns cause. With a nil cause it only checks: the caller should send the
+// message unless there is an error or Sent.Replayed is true.
+func (s *Sender) replayStored(ctx context.Context, m *account.Message, cause error) (account.Sent, error) {
+	if conn.IsOwnershipError(cause) || errors.Is(cause, account.ErrStoreUnavailable) {
+		return account.Sent{}, cause
 	}
-	standing, ok, err := s.store.StoredSend(ctx, m.Key)
+	existing, ok, err := s.store.StoredSend(ctx, m.Key)
 	switch {
 	case err != nil || !ok:
-		return account.Sent{}, why
-	case standing.BodyHash != m.BodyHash:
+		return account.Sent{}, cause
+	case existing.BodyHash != m.BodyHash:
 		return account.Sent{}, account.ErrKeyReused
-	case !standing.Done && why == nil:
+	case !existing.Done && cause == nil:
 		return account.Sent{}, nil
-	case !standing.Done:
-		return account.Sent{}, fmt.Errorf("%w: %v", ownership.ErrUnknownOutcome, why)
+	case !existing.Done:
+		return account.Sent{}, fmt.Errorf("%w: %v", ownership.ErrUnknownOutcome, cause)
 	}
-	return account.Sent{MessageID: standing.MessageID, Timestamp: standing.Timestamp, Replayed: true}, nil
+	return account.Sent{MessageID: existing.MessageID, Timestamp: existing.Timestamp, Replayed: true}, nil
 }

@@ -21,8 +21,9 @@ import (
 	"session-manager/node/session/internal/resolve"
 )
 
-// cheapFile is the size in bytes up to which it costs less to upload a file again than to check whether it was already sent.
-const cheapFile = 1 << 20
+// maxCheapUpload is the size in bytes up to which it costs less to upload a file again than to check whether it was
+// already sent.
+const maxCheapUpload = 1 << 20
 
 // Config holds the dependencies of a Sender.
 type Config struct {
@@ -55,20 +56,20 @@ type Sender struct {
 	builder    builder
 	minPause   time.Duration
 
-	turn        chan struct{}               // capacity 1: held by the message that is being sent
+	lock        chan struct{}               // the send lock; capacity 1, held by the message that is being sent
 	pendingName atomic.Pointer[pendingName] // nil unless sends wait for the name of a newly linked device
 
-	mu         sync.Mutex // guards the pace, below
-	lastSend   time.Time  // when the last message was sent; zero if none was
-	lastBooked time.Time  // the latest slot that a message has reserved
-	jitter     float64    // 0 to 1: the random part of the pause after that slot
+	mu       sync.Mutex // guards the pace, below
+	lastSend time.Time  // when the last message was sent; zero if none was
+	lastSlot time.Time  // the latest slot that a message has reserved
+	jitter   float64    // 0 to 1: the random part of the pause after that slot
 }
 
 // New returns the Sender of an account.
 func New(c *conn.Conn, cfg Config) *Sender {
 	s := &Sender{
 		conn: c, store: cfg.Store, ratchets: cfg.Ratchets, fence: cfg.Fence, recipients: cfg.Recipients, rosters: cfg.Rosters,
-		timers: cfg.Timers, limits: cfg.Limits, media: cfg.Media, minPause: cfg.MinPause, turn: make(chan struct{}, 1),
+		timers: cfg.Timers, limits: cfg.Limits, media: cfg.Media, minPause: cfg.MinPause, lock: make(chan struct{}, 1),
 	}
 	s.builder = builder{
 		conn: c, store: cfg.Messages, recipients: cfg.Recipients, rosters: cfg.Rosters, media: cfg.Media, isRetry: s.IsRetry,
@@ -76,13 +77,13 @@ func New(c *conn.Conn, cfg Config) *Sender {
 	return s
 }
 
-// Send sends a message, and returns when WhatsApp's server has acknowledged it. If it was acknowledged under the same
-// key before, Send returns that.
+// Send sends a message and returns when WhatsApp's server has acknowledged it. If a message was already acknowledged
+// under the same key, Send returns that result.
 //
-// After most errors of package account nothing was sent, and a Refusal was not delivered. After ErrReachedNobody the
-// server may have taken the message, but for no device. After ownership.ErrUnknownOutcome it may have been sent, and
-// it is safe to ask again under the same key. After any other error of ownership that holds too, but the next owner
-// is to be asked.
+// After most errors of package account, nothing was sent; after an *account.Refusal, nothing was delivered. After
+// ErrReachedNobody, the server may have accepted the message, but no device receives it. After
+// ownership.ErrUnknownOutcome, the message may have been sent, and it is safe to retry with the same key. The same is
+// true of the other ownership errors, but the retry must go to the next owner.
 func (s *Sender) Send(ctx context.Context, m account.Message) (account.Sent, error) {
 	sent, err := s.send(ctx, m)
 	s.conn.Node.Metrics.Sends.WithLabelValues(outcome(err)).Inc()
@@ -99,59 +100,59 @@ func (s *Sender) send(ctx context.Context, m account.Message) (sent account.Sent
 	}
 	defer s.conn.Leave()
 	d := delivery{sender: s}
-	defer func() { err = d.reportFailure(ctx, err) }() // after the turn, because it may query WhatsApp
+	defer func() { err = d.reportFailure(ctx, err) }() // runs after the send lock is released, because it may query WhatsApp
 	if m.Named {
 		defer func() {
 			if err == nil {
-				s.addressee(ctx, to, &sent)
+				s.setChatAddresses(ctx, to, &sent)
 			}
 		}()
 	}
-	asked := to
-	if to, err = s.recipients.Resolve(ctx, asked); err != nil {
-		return s.sentBefore(ctx, &m, err)
+	requested := to
+	if to, err = s.recipients.Resolve(ctx, requested); err != nil {
+		return s.replayStored(ctx, &m, err)
 	}
 	defer func() {
 		if errors.Is(err, account.ErrReachedNobody) {
-			s.recipients.Invalidate(asked, to)
+			s.recipients.Invalidate(requested, to)
 		}
 	}()
 	client := s.conn.Current().Client
-	// Before the turn, so that other messages need not wait for the answer.
+	// Fetch a group's members before taking the send lock, so that other messages don't wait for the query.
 	if err := s.rosters.Prepare(ctx, client, to); err != nil && !conn.IsDisconnect(err) {
-		return s.sentBefore(ctx, &m, s.conn.SendError(err))
+		return s.replayStored(ctx, &m, s.conn.SendError(err))
 	}
 	if m.File != nil {
 		if err := s.checkPace(&m); err != nil {
-			if again, lookErr := s.IsRetry(ctx, &m); lookErr != nil || !again {
-				return account.Sent{}, cmp.Or(lookErr, err)
+			if retry, retryErr := s.IsRetry(ctx, &m); retryErr != nil || !retry {
+				return account.Sent{}, cmp.Or(retryErr, err)
 			}
 		}
 	}
-	if m.File != nil && (m.File.URL != "" || m.File.Size > cheapFile) { // a repeat need not fetch and upload it again
-		if sent, err := s.sentBefore(ctx, &m, nil); err != nil || sent.Replayed {
+	if m.File != nil && (m.File.URL != "" || m.File.Size > maxCheapUpload) { // a retry need not fetch and upload the file again
+		if sent, err := s.replayStored(ctx, &m, nil); err != nil || sent.Replayed {
 			return sent, err
 		}
 	}
-	says, err := s.Build(ctx, client, to, &m)
+	content, err := s.Build(ctx, client, to, &m)
 	switch err = s.conn.CheckError(err); {
 	case errors.Is(err, account.ErrNotReady):
 		return account.Sent{}, err
 	case err != nil:
 		return s.replayOrReject(ctx, &m, err)
 	}
-	if err := s.takeTurn(ctx, &m); err != nil {
+	if err := s.waitInQueue(ctx, &m); err != nil {
 		return account.Sent{}, err
 	}
 	defer s.ReleaseTurn()
-	d.to, d.says = to, says
+	d.to, d.content = to, content
 	if autokey.Is(m.Key) {
 		body, busy := s.Unconfirmed.Begin(ctx, m.Key, m.BodyHash)
 		if busy != nil {
 			return account.Sent{}, busy
 		}
 		m.Key = body.keys[0]
-		defer func() { s.Unconfirmed.End(body, d.stored, err) }() // err is what this function returns
+		defer func() { s.Unconfirmed.End(body, d.stored, err) }() // err is the named result
 	}
 	d.send = account.Send{Key: m.Key, MessageID: MessageID(s.conn.Hold.Cliente(), m.Key, m.BodyHash), BodyHash: m.BodyHash, Remarks: m.Remarks}
 	if !m.Remarks.IsEmpty() {
@@ -161,7 +162,7 @@ func (s *Sender) send(ctx context.Context, m account.Message) (sent account.Sent
 		return account.Sent{}, err
 	}
 	if m.File != nil {
-		if err := s.media.RecordSent(ctx, to, d.send.MessageID, says); err != nil {
+		if err := s.media.RecordSent(ctx, to, d.send.MessageID, content); err != nil {
 			return account.Sent{}, err
 		}
 	}
@@ -173,8 +174,8 @@ func (s *Sender) Build(ctx context.Context, client *whatsmeow.Client, to types.J
 	return s.builder.build(ctx, client, to, m)
 }
 
-// addressee sets the addresses of the chat of a message.
-func (s *Sender) addressee(ctx context.Context, chat types.JID, sent *account.Sent) {
+// setChatAddresses fills in the chat, phone number and LID of a result.
+func (s *Sender) setChatAddresses(ctx context.Context, chat types.JID, sent *account.Sent) {
 	client, err := s.conn.CurrentClient()
 	if err != nil {
 		return

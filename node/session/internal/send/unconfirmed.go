@@ -13,107 +13,109 @@ import (
 	"session-manager/node/session/internal/conn"
 )
 
-// Unconfirmed tracks messages without an idempotency key whose callers may not know the outcome. A caller knows it once the
-// answer has been written to its connection, which the node that took the request reports (Told). Until then, the same body
-// counts as a retry: it goes out under the same ID, and phones show it once.
+// Unconfirmed tracks sends without an idempotency key whose callers may not know the outcome. A caller knows it once
+// the response has been written to its connection, which the node that accepted the request confirms through
+// Sender.ResponseDelivered. Until then, a request with the same body counts as a retry: it is sent under the same ID,
+// and phones show it once.
 //
-//	underway -> ended (the outcome is known here) -> reported: forgotten; the same body is a new message
-//	                                              -> not reported within reportTimeout: open
-//	underway -> open (the outcome is unknown, or the session ends)
-//	open     -> underway (the same body came again)
+// An entry starts as inFlight, and changes state as follows:
+//   - inFlight becomes completed if the outcome is known here, and otherwise retryable;
+//   - completed is removed by the confirmation, after which the same body is a new message;
+//   - completed becomes retryable if no confirmation arrives within confirmTimeout;
+//   - retryable becomes inFlight when the same body arrives again.
 //
-// While an answer is on its way, the same body waits to learn whether it is a retry. The next owner reads from the store
-// which callers have no answer. Bodies older than autokey.Open are forgotten.
+// While an entry is completed, a request with the same body waits to learn whether it is a retry. The next owner loads
+// the unconfirmed sends from the store as retryable. Entries older than autokey.Open expire.
 type Unconfirmed struct {
-	mu     sync.Mutex // guards what follows
-	bodies map[[32]byte][]*UnconfirmedSend
-	keys   map[string]*UnconfirmedSend // by the keys of all requests for a body
-	swept  time.Time
-	loaded bool
-	early  map[string]bool // keys that were reported before the store was read
+	mu        sync.Mutex // guards the fields below
+	bodies    map[[32]byte][]*UnconfirmedSend
+	keys      map[string]*UnconfirmedSend // indexed by the key of every request for a body
+	lastSweep time.Time
+	loaded    bool
+	early     map[string]bool // keys that were confirmed before the store was read
 }
 
 // UnconfirmedSend is the entry of one message body.
 type UnconfirmedSend struct {
-	hash     [32]byte
-	keys     []string // the store has the send under the first one
-	begun    time.Time
-	state    openState
-	ended    time.Time
-	stored   bool          // the send is in the store
-	reported chan struct{} // closed once the caller has the answer
+	hash        [32]byte
+	keys        []string // the send is stored under the first one
+	started     time.Time
+	state       entryState
+	completedAt time.Time
+	stored      bool          // the send is in the store
+	confirmed   chan struct{} // closed when the entry is removed, usually by a confirmation
 }
 
 // Key returns the key under which the send is stored. Call it only between Begin and End.
-func (b *UnconfirmedSend) Key() string { return b.keys[0] }
+func (e *UnconfirmedSend) Key() string { return e.keys[0] }
 
-type openState uint8
+type entryState uint8
 
 const (
-	underway openState = iota
-	ended
-	open
+	inFlight entryState = iota
+	completed
+	retryable
 )
 
 const (
-	// reportTimeout is how long the report of a written answer may take. It usually takes a millisecond.
-	reportTimeout = time.Second
-	// sweepInterval is the time between two searches for expired bodies.
+	// confirmTimeout is how long to wait for the confirmation of a response. It usually takes a millisecond.
+	confirmTimeout = time.Second
+	// sweepInterval is the minimum time between two scans for expired entries.
 	sweepInterval = time.Minute
-	// maxEarly limits the keys that are reported before the store is read, which takes milliseconds.
+	// maxEarly limits the keys that can be confirmed before the store is read, which takes milliseconds.
 	maxEarly = 1000
 )
 
-// add takes over sends from the store whose callers have no answer. It returns the keys of those that were reported
-// since, for the store.
-func (o *Unconfirmed) add(sends []account.Send) (reported []string) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	if o.loaded {
+// load adds the unconfirmed sends from the store. It returns the keys of those that have been confirmed in the
+// meantime, which the caller must record in the store.
+func (u *Unconfirmed) load(sends []account.Send) (confirmed []string) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	if u.loaded {
 		return nil // this session's records are newer
 	}
-	early := o.early
-	o.loaded, o.early = true, nil
+	early := u.early
+	u.loaded, u.early = true, nil
 	for _, s := range sends {
 		if early[s.Key] {
-			reported = append(reported, s.Key)
-		} else if o.keys[s.Key] == nil {
-			o.put(&UnconfirmedSend{
-				hash: s.BodyHash, keys: []string{s.Key}, begun: s.Begun, state: open, stored: true, reported: make(chan struct{}),
+			confirmed = append(confirmed, s.Key)
+		} else if u.keys[s.Key] == nil {
+			u.put(&UnconfirmedSend{
+				hash: s.BodyHash, keys: []string{s.Key}, started: s.Begun, state: retryable, stored: true, confirmed: make(chan struct{}),
 			})
 		}
 	}
-	return reported
+	return confirmed
 }
 
-func (o *Unconfirmed) put(b *UnconfirmedSend) {
-	if o.bodies == nil {
-		o.bodies, o.keys = make(map[[32]byte][]*UnconfirmedSend), make(map[string]*UnconfirmedSend)
+func (u *Unconfirmed) put(e *UnconfirmedSend) {
+	if u.bodies == nil {
+		u.bodies, u.keys = make(map[[32]byte][]*UnconfirmedSend), make(map[string]*UnconfirmedSend)
 	}
-	o.bodies[b.hash] = append(o.bodies[b.hash], b)
-	for _, key := range b.keys {
-		o.keys[key] = b
+	u.bodies[e.hash] = append(u.bodies[e.hash], e)
+	for _, key := range e.keys {
+		u.keys[key] = e
 	}
 }
 
-// Begin returns the entry for a request without a caller's key: a new one, or that of an earlier request with the same
-// body whose caller may not know the outcome. The send goes out under the entry's first key. The caller holds
-// the send queue's turn, or the lock of keyed group requests, so that no request with this body comes until it has called end.
-func (o *Unconfirmed) Begin(ctx context.Context, key string, hash [32]byte) (*UnconfirmedSend, error) {
+// Begin returns the entry for a request without an idempotency key: a new one, or that of an earlier request with the
+// same body whose caller may not know the outcome. The send must use the entry's Key. The caller holds the send lock,
+// or the lock for keyed group requests, until it has called End, so that requests with the same body don't overlap.
+func (u *Unconfirmed) Begin(ctx context.Context, key string, hash [32]byte) (*UnconfirmedSend, error) {
 	for {
-		b, wait := o.claim(key, hash)
-		if b != nil {
-			return b, nil
+		e, wait := u.claim(key, hash)
+		if e != nil {
+			return e, nil
 		}
-		timer := time.NewTimer(time.Until(wait.ended.Add(reportTimeout)))
+		timer := time.NewTimer(time.Until(wait.completedAt.Add(confirmTimeout)))
 		select {
-		case <-wait.reported:
+		case <-wait.confirmed:
 		case <-timer.C:
-			o.mu.Lock()
-			if wait.state == ended {
-				wait.state = open
+			u.mu.Lock()
+			if wait.state == completed {
+				wait.state = retryable
 			}
-			o.mu.Unlock()
+			u.mu.Unlock()
 		case <-ctx.Done():
 			timer.Stop()
 			return nil, account.ErrBusy
@@ -122,52 +124,52 @@ func (o *Unconfirmed) Begin(ctx context.Context, key string, hash [32]byte) (*Un
 	}
 }
 
-// claim returns the entry for a request, or else the entry that it must wait for, because that caller is about to be
-// answered.
-func (o *Unconfirmed) claim(key string, hash [32]byte) (b, wait *UnconfirmedSend) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	o.sweep(time.Now())
-	if b := o.keys[key]; b != nil && b.hash == hash { // a retry by the node that took the request
-		b.state = underway
-		return b, nil
+// claim returns the entry for a request, or else a completed entry whose confirmation the request must wait for.
+func (u *Unconfirmed) claim(key string, hash [32]byte) (e, wait *UnconfirmedSend) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	u.sweep(time.Now())
+	if e := u.keys[key]; e != nil && e.hash == hash { // a retry by the node that accepted the request
+		e.state = inFlight
+		return e, nil
 	}
-	for _, b := range o.bodies[hash] {
+	for _, e := range u.bodies[hash] {
 		switch {
-		case time.Since(b.begun) > autokey.Open:
-		case b.state == open:
-			b.state = underway
-			b.keys = append(b.keys, key)
-			o.keys[key] = b
-			return b, nil
-		case b.state == ended && wait == nil:
-			wait = b
+		case time.Since(e.started) > autokey.Open:
+		case e.state == retryable:
+			e.state = inFlight
+			e.keys = append(e.keys, key)
+			u.keys[key] = e
+			return e, nil
+		case e.state == completed && wait == nil:
+			wait = e
 		}
 	}
 	if wait != nil {
 		return nil, wait
 	}
-	b = &UnconfirmedSend{hash: hash, keys: []string{key}, begun: time.Now(), reported: make(chan struct{})}
-	o.put(b)
-	return b, nil
+	e = &UnconfirmedSend{hash: hash, keys: []string{key}, started: time.Now(), confirmed: make(chan struct{})}
+	u.put(e)
+	return e, nil
 }
 
-// End records how a send ended here. stored means that it is in the store, so a frame may have left.
-func (o *Unconfirmed) End(b *UnconfirmedSend, stored bool, err error) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	b.stored = b.stored || stored
+// End records the result of a send. stored reports whether the send is in the store, so that a frame may have been
+// transmitted.
+func (u *Unconfirmed) End(e *UnconfirmedSend, stored bool, err error) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	e.stored = e.stored || stored
 	switch {
-	case !b.stored:
-		o.drop(b) // nothing was sent, so the same body is a new message
+	case !e.stored:
+		u.drop(e) // nothing was sent, so the same body is a new message
 	case knownOutcome(err):
-		b.state, b.ended = ended, time.Now()
+		e.state, e.completedAt = completed, time.Now()
 	default:
-		b.state = open
+		e.state = retryable
 	}
 }
 
-// knownOutcome reports whether an answer with this error settles what became of the message.
+// knownOutcome reports whether a response with this error tells the caller for certain whether the message was sent.
 func knownOutcome(err error) bool {
 	for _, unknown := range []error{
 		ownership.ErrUnknownOutcome, account.ErrNotReady, account.ErrStoreUnavailable, account.ErrBusy, account.ErrNoAnswer, context.Canceled,
@@ -179,69 +181,69 @@ func knownOutcome(err error) bool {
 	return !conn.IsOwnershipError(err)
 }
 
-// report removes a send whose caller has the answer. It returns the key under which the send is stored, and whether the
-// store must record this.
-func (o *Unconfirmed) report(key string) (string, bool) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	if !o.loaded && len(o.early) < maxEarly {
-		if o.early == nil {
-			o.early = make(map[string]bool)
+// confirm removes a send whose caller has received the response. It returns the key under which the send is stored, and
+// whether the store must record the confirmation.
+func (u *Unconfirmed) confirm(key string) (string, bool) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	if !u.loaded && len(u.early) < maxEarly {
+		if u.early == nil {
+			u.early = make(map[string]bool)
 		}
-		o.early[key] = true
+		u.early[key] = true
 	}
-	b := o.keys[key]
-	if b == nil || b.state == underway {
+	e := u.keys[key]
+	if e == nil || e.state == inFlight {
 		return "", false
 	}
-	o.drop(b)
-	return b.keys[0], b.stored
+	u.drop(e)
+	return e.keys[0], e.stored
 }
 
-// isOpen reports whether a request may be a retry whose caller doesn't know the outcome.
-func (o *Unconfirmed) isOpen(key string, hash [32]byte) bool {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	if b := o.keys[key]; b != nil && b.hash == hash {
+// isRetry reports whether a request may be the retry of one whose caller doesn't know the outcome.
+func (u *Unconfirmed) isRetry(key string, hash [32]byte) bool {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	if e := u.keys[key]; e != nil && e.hash == hash {
 		return true
 	}
-	return slices.ContainsFunc(o.bodies[hash], func(b *UnconfirmedSend) bool { return b.state == open && time.Since(b.begun) <= autokey.Open })
+	return slices.ContainsFunc(u.bodies[hash], func(e *UnconfirmedSend) bool { return e.state == retryable && time.Since(e.started) <= autokey.Open })
 }
 
-func (o *Unconfirmed) drop(b *UnconfirmedSend) {
-	for _, key := range b.keys {
-		delete(o.keys, key)
+func (u *Unconfirmed) drop(e *UnconfirmedSend) {
+	for _, key := range e.keys {
+		delete(u.keys, key)
 	}
-	left := o.bodies[b.hash][:0]
-	for _, other := range o.bodies[b.hash] {
-		if other != b {
-			left = append(left, other)
+	kept := u.bodies[e.hash][:0]
+	for _, other := range u.bodies[e.hash] {
+		if other != e {
+			kept = append(kept, other)
 		}
 	}
-	if o.bodies[b.hash] = left; len(left) == 0 {
-		delete(o.bodies, b.hash)
+	if u.bodies[e.hash] = kept; len(kept) == 0 {
+		delete(u.bodies, e.hash)
 	}
-	close(b.reported)
+	close(e.confirmed)
 }
 
-// sweep removes expired bodies.
-func (o *Unconfirmed) sweep(now time.Time) {
-	if now.Sub(o.swept) < sweepInterval {
+// sweep removes expired entries. The caller holds u.mu.
+func (u *Unconfirmed) sweep(now time.Time) {
+	if now.Sub(u.lastSweep) < sweepInterval {
 		return
 	}
-	o.swept = now
-	for _, list := range o.bodies {
-		for _, b := range append([]*UnconfirmedSend(nil), list...) {
-			if b.state != underway && now.Sub(b.begun) > autokey.Open {
-				o.drop(b)
+	u.lastSweep = now
+	for _, list := range u.bodies {
+		for _, e := range append([]*UnconfirmedSend(nil), list...) {
+			if e.state != inFlight && now.Sub(e.started) > autokey.Open {
+				u.drop(e)
 			}
 		}
 	}
 }
 
 // IsEmpty reports whether no send is being tracked.
-func (o *Unconfirmed) IsEmpty() bool {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	return len(o.keys) == 0 && len(o.bodies) == 0
+func (u *Unconfirmed) IsEmpty() bool {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	return len(u.keys) == 0 && len(u.bodies) == 0
 }
