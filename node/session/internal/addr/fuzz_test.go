@@ -11,7 +11,8 @@ import (
 	"session-manager/node/account"
 )
 
-// ParseRecipient returns an error, or a person or group whose JID parses to the same. `go test` runs only the seeds.
+// ParseRecipient returns an error, or the JID of a person or a group that survives a round trip. `go test` runs only
+// the seeds.
 func FuzzRecipient(f *testing.F) {
 	for _, text := range []string{
 		"5491100000002", "+54 9 11 0000-0002", "(54) 911\u00a00000 0002\u200e", "5491100000002@c.us", "5491100000002@S.WhatsApp.net",
@@ -29,10 +30,10 @@ func FuzzRecipient(f *testing.F) {
 		}
 		servers := []string{types.DefaultUserServer, types.GroupServer, types.HiddenUserServer}
 		if !slices.Contains(servers, jid.Server) || strings.Trim(jid.User, "0123456789-") != "" {
-			t.Errorf("%q is taken for %v", text, jid)
+			t.Errorf("%q parsed as the invalid JID %v", text, jid)
 		}
 		if again, err := ParseRecipient(jid.String()); err != nil || again != jid {
-			t.Errorf("%q is %v, which is %v: %v", text, jid, again, err)
+			t.Errorf("%q parsed as %v, which parses as %v, %v", text, jid, again, err)
 		}
 	})
 }

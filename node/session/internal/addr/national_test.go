@@ -9,7 +9,7 @@ import (
 
 // Numbers of the caller's own country are recognized with and without country code, and aren't mistaken for foreign
 // ones.
-func TestNationalNumbers(t *testing.T) {
+func TestParseNational(t *testing.T) {
 	for _, c := range []struct{ country, written, want string }{
 		{"AR", "011 15 5555-0001", "5491155550001"},
 		{"AR", "11 5555 0001", "541155550001"},
@@ -30,7 +30,7 @@ func TestNationalNumbers(t *testing.T) {
 		{"", "5491155550001", "5491155550001"},
 	} {
 		if got, err := ParseNational(c.written, c.country); err != nil || got.User != c.want {
-			t.Errorf("%s in %q: %s %v, want %s", c.written, c.country, got.User, err, c.want)
+			t.Errorf("ParseNational(%s, %q) = %s, %v, want %s", c.written, c.country, got.User, err, c.want)
 		}
 	}
 	for _, text := range []string{"", "Eva", "12", "0"} {

@@ -5,12 +5,10 @@ import (
 	"unicode"
 )
 
-// Phone numbers in the formats that people and programs use.
-
-// NormalizeNumber reduces a number with country code to its digits. It drops separators (blanks, dashes, dots, brackets,
-// slashes), the marks of text direction that are copied along from address books (U+202A to U+202C and the like), a
-// leading + or 00, and the trunk prefix in "+49 (0) 151". It accepts the digits of any script. Other characters stay,
-// so that the caller can refuse the number.
+// NormalizeNumber reduces a number with country code to its digits. It drops separators (spaces, dashes, dots,
+// parentheses, slashes), the text direction marks that get copied from address books (such as U+202A to U+202C), a
+// leading + or 00, and the trunk prefix in "+49 (0) 151". It accepts the digits of any script. It keeps other
+// characters, so that the caller can reject the number.
 func NormalizeNumber(number string) string {
 	number = strings.Map(func(r rune) rune {
 		if unicode.Is(unicode.Pd, r) || strings.ContainsRune("./\u2212", r) { // dashes, and the minus sign
@@ -49,7 +47,7 @@ func LatinDigit(r rune) rune {
 	return r
 }
 
-// StripInvisible removes blanks and invisible characters.
+// StripInvisible removes spaces and invisible characters.
 func StripInvisible(text string) string {
 	return strings.Map(func(r rune) rune {
 		if unicode.IsSpace(r) || unicode.Is(unicode.Zs, r) || unicode.Is(unicode.Cf, r) {

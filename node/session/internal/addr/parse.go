@@ -10,10 +10,8 @@ import (
 	"session-manager/node/session/internal/lookup"
 )
 
-// The recipient of a message: as callers write it, as WhatsApp knows it, and whether the message reached it.
-
-// errNoRecipient means that a text is not a recipient.
-var errNoRecipient = fmt.Errorf("%w: recipient is neither a phone number with country code nor a JID", account.ErrInvalidRecipient)
+// errNotRecipient means that a text is not a recipient.
+var errNotRecipient = fmt.Errorf("%w: recipient is neither a phone number with country code nor a JID", account.ErrInvalidRecipient)
 
 // ParseRecipient parses a phone number with country code, in any common format (NormalizeNumber), or the JID of a person
 // (@c.us, @s.whatsapp.net, @lid) or of a group (@g.us).
@@ -29,29 +27,29 @@ func ParseRecipient(text string) (types.JID, error) {
 		fallthrough
 	case types.DefaultUserServer:
 		if user = NormalizeNumber(user); strings.HasPrefix(user, "0") {
-			return types.JID{}, fmt.Errorf("%w: %q begins with 0: a number begins with its country code", errNoRecipient, text)
+			return types.JID{}, fmt.Errorf("%w: %q begins with 0: a number begins with its country code", errNotRecipient, text)
 		}
 		// E.164 allows at most 15 digits. The shortest numbers have 5, country code included.
 		if !IsDigits(user) || len(user) < 5 || len(user) > 15 {
-			return types.JID{}, fmt.Errorf("%w: %q", errNoRecipient, text)
+			return types.JID{}, fmt.Errorf("%w: %q", errNotRecipient, text)
 		}
 	case types.HiddenUserServer:
 		if user = StripInvisible(user); !IsDigits(user) || len(user) > 20 {
-			return types.JID{}, fmt.Errorf("%w: %q", errNoRecipient, text)
+			return types.JID{}, fmt.Errorf("%w: %q", errNotRecipient, text)
 		}
 	case types.GroupServer:
 		user = StripInvisible(user)
 		if !IsDigits(strings.Replace(user, "-", "", 1)) || len(user) > 40 {
-			return types.JID{}, fmt.Errorf("%w: %q", errNoRecipient, text)
+			return types.JID{}, fmt.Errorf("%w: %q", errNotRecipient, text)
 		}
 	default:
-		return types.JID{}, fmt.Errorf("%w: %q", errNoRecipient, text)
+		return types.JID{}, fmt.Errorf("%w: %q", errNotRecipient, text)
 	}
 	return types.NewJID(user, server), nil
 }
 
-// ParseChat returns the JIDs by which a log may have the chat that ParseRecipient reads. A number comes with its other national form, as
-// people type either one and WhatsApp knows one of them.
+// ParseChat is like ParseRecipient, but returns all JIDs under which the event log may have the chat. For a phone
+// number that includes its other national form, because people type either one and WhatsApp knows only one.
 func ParseChat(text string) ([]string, error) {
 	jid, err := ParseRecipient(text)
 	if err != nil {
@@ -89,7 +87,7 @@ func ParseGroup(id string) (types.JID, error) {
 	return jid, nil
 }
 
-// ParsePerson returns the JID of a person whose presence can be followed. It reads what ParseRecipient does, but no groups.
+// ParsePerson returns the JID of a person for a presence subscription. It is like ParseRecipient, but rejects groups.
 func ParsePerson(text string) (string, error) {
 	jid, err := ParseRecipient(text)
 	if err == nil && jid.Server == types.GroupServer {

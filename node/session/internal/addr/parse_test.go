@@ -43,7 +43,7 @@ func TestParseRecipient(t *testing.T) {
 }
 
 // Numbers are accepted in the formats of address books, web pages and other programs.
-func TestFaultD2NumbersAsPasted(t *testing.T) {
+func TestParseRecipientAcceptsPastedNumbers(t *testing.T) {
 	const want = "5491100000001@s.whatsapp.net"
 	for _, text := range []string{
 		"+54 (9) 11.0000.0001", "\u202a+54 9 11 0000-0001\u202c", "\u202b5491100000001\u202c", "\u00a05491100000001\u00a0",

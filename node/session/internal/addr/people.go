@@ -11,10 +11,11 @@ import (
 	"session-manager/node/payload"
 )
 
-// MaxLookups limits the store look-ups for one event. Its author may have mentioned thousands of people.
+// MaxLookups limits the store lookups for one event, whose author may have mentioned thousands of people.
 const MaxLookups = 50
 
-// People resolves the phone numbers and LIDs that the account knows. Use it for one event.
+// People returns a mapping between the phone numbers and LIDs that the account knows. It makes at most MaxLookups
+// lookups, so use a new one for each event.
 func People(ctx context.Context, client *whatsmeow.Client) payload.People {
 	known := make(map[types.JID]types.JID)
 	return payload.People{
@@ -22,7 +23,7 @@ func People(ctx context.Context, client *whatsmeow.Client) payload.People {
 		Other: func(jid types.JID) types.JID {
 			other, ok := known[jid]
 			if !ok && len(known) < MaxLookups {
-				if jid.Server == types.HiddenUserServer { // ignore errors: if the store is away, the connection ends
+				if jid.Server == types.HiddenUserServer { // ignore errors: if the store is unavailable, the connection ends
 					other, _ = client.Store.LIDs.GetPNForLID(ctx, jid)
 				} else {
 					other, _ = client.Store.LIDs.GetLIDForPN(ctx, jid)
@@ -34,13 +35,13 @@ func People(ctx context.Context, client *whatsmeow.Client) payload.People {
 	}
 }
 
-// manyNumbers is implemented by a store that resolves many LIDs in one query. The members of groups are thousands.
-type manyNumbers interface {
+// batchLIDStore is implemented by a store that resolves many LIDs in one query. A group may have thousands of members.
+type batchLIDStore interface {
 	// GetManyPNsForLIDs returns the phone numbers of those LIDs whose number the account knows.
 	GetManyPNsForLIDs(ctx context.Context, lids []types.JID) (map[types.JID]types.JID, error)
 }
 
-// ManyPeople is like people, but resolves exactly these LIDs and phone numbers, however many they are.
+// ManyPeople is like People, but resolves exactly the given LIDs and phone numbers, without a limit.
 func ManyPeople(ctx context.Context, client *whatsmeow.Client, lids, pns []types.JID) (payload.People, error) {
 	who := People(ctx, client)
 	known, err := client.Store.LIDs.GetManyLIDsForPNs(ctx, pns)
@@ -48,8 +49,8 @@ func ManyPeople(ctx context.Context, client *whatsmeow.Client, lids, pns []types
 		return who, err
 	}
 	numbers := make(map[types.JID]types.JID)
-	if many, ok := client.Store.LIDs.(manyNumbers); ok {
-		if numbers, err = many.GetManyPNsForLIDs(ctx, lids); err != nil {
+	if batch, ok := client.Store.LIDs.(batchLIDStore); ok {
+		if numbers, err = batch.GetManyPNsForLIDs(ctx, lids); err != nil {
 			return who, err
 		}
 	} else {
@@ -68,7 +69,8 @@ func ManyPeople(ctx context.Context, client *whatsmeow.Client, lids, pns []types
 	return who, nil
 }
 
-// Convert returns the phone number or the LID of a person, or the only address that is known.
+// Convert returns a person's phone number if byNumber is set, and otherwise the LID. If that address is unknown, it
+// returns person.
 func Convert(who payload.People, person types.JID, byNumber bool) types.JID {
 	if (person.Server != types.HiddenUserServer) == byNumber {
 		return person
@@ -86,7 +88,7 @@ func Convert(who payload.People, person types.JID, byNumber bool) types.JID {
 	return other
 }
 
-// SamePerson compares two people, each by phone number or LID.
+// SamePerson reports whether a and b, each a phone number or a LID, are the same person.
 func SamePerson(who payload.People, a, b types.JID) bool {
 	return Convert(who, a, false).User == Convert(who, b, false).User
 }
@@ -104,13 +106,13 @@ func IsOneOf(p types.GroupParticipant, people []types.JID) bool {
 	})
 }
 
-// IsPublic reports whether a chat is public to its author's followers: a status or a channel. Posts there are no
-// events. They aren't addressed to the account, and a bot would answer strangers.
+// IsPublic reports whether a chat is a status or a channel. Their posts don't become events: they aren't addressed to
+// the account, and a bot would reply to strangers.
 func IsPublic(chat types.JID) bool {
 	return chat == types.StatusBroadcastJID || chat.Server == types.NewsletterServer
 }
 
-// OfChat returns the JIDs under which a chat's timer may be stored. A person has two.
+// OfChat returns the JIDs under which a chat's data may be stored. A direct chat may have two.
 func OfChat(who payload.People, chat, alt types.JID) []string {
 	name, other := who.Chat(chat, alt)
 	if other.LID != nil && *other.LID != name {

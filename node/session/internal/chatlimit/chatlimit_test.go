@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-func answering(data string, err error) Querier {
+func stubQuerier(data string, err error) Querier {
 	return func(context.Context, string, any) (json.RawMessage, error) { return json.RawMessage(data), err }
 }
 
@@ -25,7 +25,7 @@ func TestQuotaIsReadInAllItsForms(t *testing.T) {
 		{`{"total_quota":null,"cycle_end_timestamp":"0"}`, Quota{Total: -1}, false},
 		{`{}`, Quota{Total: -1}, false},
 	} {
-		got, err := QueryQuota(t.Context(), answering(`{"xwa2_message_capping_info":`+c.info+`}`, nil))
+		got, err := QueryQuota(t.Context(), stubQuerier(`{"xwa2_message_capping_info":`+c.info+`}`, nil))
 		if err != nil || got != c.want || got.Exhausted() != c.exhausted {
 			t.Errorf("%s: got %+v (%v), want %+v", c.info, got, err, c.want)
 		}
@@ -34,13 +34,13 @@ func TestQuotaIsReadInAllItsForms(t *testing.T) {
 
 func TestResponseCountsOnlyIfItHasTheField(t *testing.T) {
 	partial := errors.New("graphql error")
-	lock, err := QueryLock(t.Context(), answering(`{"xwa2_fetch_account_reachout_timelock":{"is_active":true}}`, partial))
+	lock, err := QueryLock(t.Context(), stubQuerier(`{"xwa2_fetch_account_reachout_timelock":{"is_active":true}}`, partial))
 	if err != nil || lock != (Lock{Active: true}) {
 		t.Errorf("data with an error: %+v, %v", lock, err)
 	}
 	for _, data := range []string{``, `null`, `{}`, `{"xwa2_fetch_account_reachout_timelock":null}`,
 		`{"xwa2_fetch_account_reachout_timelock":{"time_enforcement_ends":"soon"}}`} {
-		if lock, err := QueryLock(t.Context(), answering(data, nil)); err == nil {
+		if lock, err := QueryLock(t.Context(), stubQuerier(data, nil)); err == nil {
 			t.Errorf("%q was read as %+v", data, lock)
 		}
 	}

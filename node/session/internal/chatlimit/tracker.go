@@ -18,8 +18,9 @@ import (
 	"session-manager/node/session/internal/conn"
 )
 
-// WhatsApp refuses a new chat with 463 both if the account is limited and if the recipient accepts no strangers. Only the first case is
-// temporary, so callers must be able to tell them apart. The store has the known limits, and is read only after such a refusal.
+// WhatsApp rejects a new chat with 463 both if the account is limited and if the recipient accepts no strangers. Only
+// the first case is temporary, so callers must be able to tell them apart. The store has the known limits, and is read
+// only after such a rejection.
 
 // Store stores WhatsApp's limits on the account's new chats.
 type Store interface {
@@ -35,14 +36,15 @@ type EventStore interface {
 	Put(ctx context.Context, event string, at time.Time, payload []byte) error
 }
 
-// Tracker keeps an account's limits on new chats up to date, and explains the refusals that they cause. It is safe for concurrent use.
+// Tracker keeps an account's limits on new chats up to date, and explains the rejections that they cause. It is safe
+// for concurrent use.
 type Tracker struct {
 	conn   *conn.Conn
 	store  Store
 	events EventStore
 
-	running singleflight.Group // queries for the limits, by the code of the refusal
-	last    atomic.Int64       // when the queries were last sent, in Unix seconds
+	queries   singleflight.Group // queries for the limits, keyed by the rejection's code
+	lastQuery atomic.Int64       // when the queries were last sent, in Unix seconds
 }
 
 // NewTracker returns the Tracker of an account.
@@ -55,21 +57,21 @@ const (
 	DefaultDuration = time.Hour
 	// limitsTimeout bounds the queries for the limits, because a caller is waiting.
 	limitsTimeout = 3 * time.Second
-	// limitsFresh is how long a limit that applies explains further refusals without new queries.
-	limitsFresh = 10 * time.Minute
+	// limitsTTL is how long an active limit explains further rejections without new queries.
+	limitsTTL = 10 * time.Minute
 )
 
 // HandleLock stores a notification that WhatsApp has locked new chats or lifted the lock. It returns false if WhatsApp must deliver
 // the notification again.
-func (t *Tracker) HandleLock(link context.Context, e *events.NotifyAccountReachoutTimelock) bool {
+func (t *Tracker) HandleLock(connCtx context.Context, e *events.NotifyAccountReachoutTimelock) bool {
 	change := limitChange{kind: account.ChatLock, active: e.IsActive, reason: e.EnforcementType}
 	if end := e.TimeEnforcementEnds.Time; e.IsActive && end.Unix() > 0 {
 		change.until = end
 	}
-	return t.conn.Persist(func() error { return t.putLimit(link, change, cmp.Or(e.Mex.Timestamp, time.Now())) })
+	return t.conn.Persist(func() error { return t.putLimit(connCtx, change, cmp.Or(e.Mex.Timestamp, time.Now())) })
 }
 
-// limitChange is what WhatsApp has said about one limit.
+// limitChange is the state of one limit as reported by WhatsApp.
 type limitChange struct {
 	kind   account.ChatLimit
 	active bool
@@ -90,32 +92,32 @@ func (t *Tracker) putLimit(ctx context.Context, c limitChange, at time.Time) err
 	if err := t.store.PutChatLimit(ctx, c.kind, c.end()); err != nil {
 		return err
 	}
-	t.conn.Log.Warn("WhatsApp has changed a limit on this account's new chats",
+	t.conn.Log.Warn("limit on new chats changed",
 		"kind", string(c.kind), "active", c.active, "until", c.until, "type", c.reason)
 	return t.events.Put(ctx, account.EventRestriction, at, payload.Restriction(string(c.kind), c.active, 0, c.reason, c.until))
 }
 
-// Explain returns err, but adds the end of the account's limits to a refusal of a new chat. If it can't tell whether a limit
-// applies, it returns a temporary error instead of a permanent refusal.
+// Explain returns err, but adds the end of the account's limits to the rejection of a new chat. If it can't tell
+// whether a limit applies, it returns a temporary error instead of a permanent rejection.
 func (t *Tracker) Explain(ctx context.Context, err error) error {
 	refusal, ok := errors.AsType[*account.Refusal](err)
 	if !ok || !refusal.Until.IsZero() || refusal.Code != account.RefusedReachout && refusal.Code != account.RefusedQuota {
 		return err
 	}
-	until, unknown := t.limitsEnd(ctx, refusal.Code)
+	until, queryErr := t.limitsEnd(ctx, refusal.Code)
 	if until.IsZero() && refusal.Code == account.RefusedQuota {
 		until = time.Now().Add(DefaultDuration)
 	}
-	if until.IsZero() && unknown != nil {
-		return fmt.Errorf("check the limits on new chats after code %d: %w", refusal.Code, unknown)
+	if until.IsZero() && queryErr != nil {
+		return fmt.Errorf("check the limits on new chats after code %d: %w", refusal.Code, queryErr)
 	}
 	explained := *refusal
 	explained.Until = until
 	return &explained
 }
 
-// limitsEnd returns when the account may start chats again after a refusal with code, or the zero time if no limit applies. The error
-// means that there may be a limit all the same.
+// limitsEnd returns when the account may start chats again after a rejection with code, or the zero time if no limit
+// applies. An error means that an unknown limit may still apply.
 func (t *Tracker) limitsEnd(ctx context.Context, code int) (time.Time, error) {
 	if deadline, ok := ctx.Deadline(); ok {
 		var cancel context.CancelFunc
@@ -124,23 +126,23 @@ func (t *Tracker) limitsEnd(ctx context.Context, code int) (time.Time, error) {
 	}
 	known, storeErr := t.store.ChatLimits(ctx)
 	end := known.End(time.Now())
-	if !end.IsZero() && time.Since(time.Unix(t.last.Load(), 0)) < limitsFresh {
+	if !end.IsZero() && time.Since(time.Unix(t.lastQuery.Load(), 0)) < limitsTTL {
 		return end, nil
 	}
 	select {
-	case result := <-t.running.DoChan(fmt.Sprint(code), func() (any, error) { return t.refreshLimits(known, code) }):
+	case result := <-t.queries.DoChan(fmt.Sprint(code), func() (any, error) { return t.refreshLimits(known, code) }):
 		return result.Val.(account.ChatLimits).End(time.Now()), cmp.Or(result.Err, storeErr)
 	case <-ctx.Done():
 		return end, account.ErrNoAnswer
 	}
 }
 
-// refreshLimits asks WhatsApp for both limits after a refusal with code, stores what has changed, and returns the limits. It returns
-// an error as well if a query got no answer.
+// refreshLimits queries both limits after a rejection with code, stores what has changed, and returns the limits. It
+// also returns an error if a query got no response.
 func (t *Tracker) refreshLimits(known account.ChatLimits, code int) (account.ChatLimits, error) {
 	changes, err := t.queryLimits(code)
 	now := time.Now()
-	t.last.Store(now.Unix())
+	t.lastQuery.Store(now.Unix())
 	limits := account.ChatLimits{account.ChatLock: known[account.ChatLock], account.ChatQuota: known[account.ChatQuota]}
 	for _, c := range changes {
 		wasActive := known[c.kind].After(now)
@@ -152,14 +154,15 @@ func (t *Tracker) refreshLimits(known account.ChatLimits, code int) (account.Cha
 		}
 		limits[c.kind] = c.end()
 		if err := t.putLimit(t.conn.Context(), c, now); err != nil {
-			t.conn.Log.Warn("a limit on new chats was not stored", "err", err)
+			t.conn.Log.Warn("storing a limit on new chats failed", "err", err)
 		}
 	}
 	return limits, err
 }
 
-// queryLimits sends both queries, and returns what their answers say. It doesn't report the end of a lock, because WhatsApp announces
-// that. If WhatsApp rejects a query, as after retiring its ID, a retry is of no use, so that is no error.
+// queryLimits sends both queries and returns their results. It doesn't report the end of a lock, because WhatsApp
+// announces that. It returns no error if WhatsApp rejects a query, for example after retiring its ID, because a retry
+// wouldn't help.
 func (t *Tracker) queryLimits(code int) (changes []limitChange, err error) {
 	ctx, cancel := context.WithTimeout(t.conn.Context(), limitsTimeout)
 	defer cancel()
@@ -178,14 +181,14 @@ func (t *Tracker) queryLimits(code int) (changes []limitChange, err error) {
 	case quotaErr == nil:
 		changes = append(changes, limitChange{kind: account.ChatQuota})
 	}
-	failed := errors.Join(lockErr, quotaErr)
+	joined := errors.Join(lockErr, quotaErr)
 	switch {
-	case failed == nil:
+	case joined == nil:
 		return changes, nil
 	case t.conn.Context().Err() != nil:
 		return changes, t.conn.Cause()
 	}
-	t.conn.LogLimiter.Log(t.conn.Log, slog.LevelWarn, "WhatsApp did not report the account's limits on new chats", failed)
+	t.conn.LogLimiter.Log(t.conn.Log, slog.LevelWarn, "querying the limits on new chats failed", joined)
 	if ctx.Err() != nil || isTemporary(lockErr) || isTemporary(quotaErr) {
 		return changes, account.ErrNoAnswer
 	}

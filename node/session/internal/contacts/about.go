@@ -11,10 +11,10 @@ import (
 	"session-manager/node/session/internal/conn"
 )
 
-// ReadAbout reads what somebody says about themselves. Errors are those of personNamed, ErrLIDUnknown,
-// ErrNoAnswer and a *Refusal.
+// ReadAbout reads a person's about text. It returns the errors of resolvePerson, ErrLIDUnknown, ErrNoAnswer or an
+// *account.Refusal.
 func (s *Service) ReadAbout(ctx context.Context, c *account.ReadAbout) error {
-	p, err := s.personNamed(ctx, c.Of)
+	p, err := s.resolvePerson(ctx, c.Of)
 	if err != nil {
 		return err
 	}
@@ -23,7 +23,7 @@ func (s *Service) ReadAbout(ctx context.Context, c *account.ReadAbout) error {
 		return s.conn.QueryError(err)
 	}
 	id := conn.NewRequestID(client)
-	answer, err := s.conn.Query(ctx, conn.IQ{Namespace: "usync", Type: "get", Content: []waBinary.Node{{
+	resp, err := s.conn.Query(ctx, conn.IQ{Namespace: "usync", Type: "get", Content: []waBinary.Node{{
 		Tag:   "usync",
 		Attrs: waBinary.Attrs{"sid": id, "index": "0", "last": "true", "mode": "query", "context": "interactive"},
 		Content: []waBinary.Node{
@@ -34,24 +34,24 @@ func (s *Service) ReadAbout(ctx context.Context, c *account.ReadAbout) error {
 	if err != nil {
 		return s.conn.QueryError(err)
 	}
-	if refused, ok := answer.GetOptionalChildByTag("usync", "result", "status", "error"); ok { // WhatsApp has asked nobody
-		return s.conn.QueryError(&whatsmeow.IQError{Code: refused.AttrGetter().OptionalInt("code"), ErrorNode: &refused})
+	if errNode, ok := resp.GetOptionalChildByTag("usync", "result", "status", "error"); ok { // WhatsApp rejected the whole query
+		return s.conn.QueryError(&whatsmeow.IQError{Code: errNode.AttrGetter().OptionalInt("code"), ErrorNode: &errNode})
 	}
-	status, ok := answer.GetOptionalChildByTag("usync", "list", "user", "status")
+	status, ok := resp.GetOptionalChildByTag("usync", "list", "user", "status")
 	if !ok {
-		return p.unknown()
+		return p.notFoundError()
 	}
-	says := status.AttrGetter()
-	code := says.OptionalInt("code")
-	if refused, ok := status.GetOptionalChildByTag("error"); ok {
-		code = refused.AttrGetter().OptionalInt("code")
+	attrs := status.AttrGetter()
+	code := attrs.OptionalInt("code")
+	if errNode, ok := status.GetOptionalChildByTag("error"); ok {
+		code = errNode.AttrGetter().OptionalInt("code")
 	}
 	if c.Hidden = code == 401; c.Hidden {
 		return nil
 	}
 	text, _ := status.Content.([]byte)
-	if c.Text = string(text); says.OptionalInt("t") > 0 {
-		c.Since = time.Unix(int64(says.OptionalInt("t")), 0)
+	if c.Text = string(text); attrs.OptionalInt("t") > 0 {
+		c.Since = time.Unix(int64(attrs.OptionalInt("t")), 0)
 	}
 	return nil
 }

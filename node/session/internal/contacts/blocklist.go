@@ -14,12 +14,13 @@ import (
 	"session-manager/node/session/internal/conn"
 )
 
-// Block blocks somebody, or ends that. Both may be repeated. Errors are those of personNamed, ErrLIDUnknown,
-// ErrUnknownOutcome and a *Refusal.
+// Block blocks or unblocks a person. Both are idempotent. It returns the errors of resolvePerson, ErrLIDUnknown,
+// ErrUnknownOutcome or an *account.Refusal.
 //
-// Phones list whom they block by what the block has named, so a number that the account doesn't know stays out of it.
+// Phones list a blocked person by the addresses in the request, so it omits a phone number that the account doesn't
+// know.
 func (s *Service) Block(ctx context.Context, c *account.Block) error {
-	p, err := s.personNamed(ctx, c.Who)
+	p, err := s.resolvePerson(ctx, c.Who)
 	if err != nil {
 		return err
 	}
@@ -43,14 +44,15 @@ func (s *Service) Block(ctx context.Context, c *account.Block) error {
 	})
 	var refusal *account.Refusal
 	if errors.As(err, &refusal) && refusal.Code == 404 {
-		return p.unknown()
+		return p.notFoundError()
 	}
 	return err
 }
 
-// ListBlocked reads whom the account has blocked. Errors are ErrNotReady, ErrNoAnswer and a *Refusal.
+// ListBlocked lists the people whom the account has blocked. It fails with ErrNotReady, ErrNoAnswer or an
+// *account.Refusal.
 func (s *Service) ListBlocked(ctx context.Context, c *account.ListBlocked) error {
-	answer, err := s.conn.Query(ctx, conn.IQ{Namespace: "blocklist", Type: "get"})
+	resp, err := s.conn.Query(ctx, conn.IQ{Namespace: "blocklist", Type: "get"})
 	if err != nil {
 		return s.conn.QueryError(err)
 	}
@@ -58,7 +60,7 @@ func (s *Service) ListBlocked(ctx context.Context, c *account.ListBlocked) error
 	if err != nil {
 		return s.conn.QueryError(err)
 	}
-	list, _ := answer.GetOptionalChildByTag("list")
+	list, _ := resp.GetOptionalChildByTag("list")
 	var pairs []wastore.LIDMapping
 	c.People = nil
 	for _, item := range list.GetChildrenByTag("item") {

@@ -18,8 +18,8 @@ type AddressBookStore interface {
 
 // PurgeStore deletes a person's data.
 type PurgeStore interface {
-	// ForgetPerson deletes what is stored of a person, who has one of these JIDs: the first one that WhatsApp knows. It calls file with
-	// each deleted message or part of one that may have a file, as protobuf.
+	// ForgetPerson deletes the stored data of a person, identified by the first of these JIDs that WhatsApp knows. It
+	// calls file with the protobuf of each deleted message, or part of one, that may have a file.
 	ForgetPerson(ctx context.Context, names []string, file func(message []byte)) error
 }
 
@@ -29,7 +29,7 @@ type Config struct {
 	Purge       PurgeStore
 	Recipients  *resolve.Recipients
 	Pictures    *PictureCache // shared by all accounts of a node
-	SyncDelay   time.Duration // see the constant
+	SyncDelay   time.Duration // overrides the constant SyncDelay in tests
 
 	// DropFile removes the file of a deleted message, given as protobuf, from the node's cache.
 	DropFile func(message []byte)
@@ -48,7 +48,7 @@ type Service struct {
 	dropFile       func(message []byte)
 	reloadSettings func(context.Context) error
 
-	forgetting singleflight.Group // deletions of people, by JID
+	deletions singleflight.Group // deletions in flight, keyed by JID
 }
 
 // New returns the Service of an account.

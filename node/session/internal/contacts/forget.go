@@ -13,12 +13,12 @@ import (
 	"session-manager/node/session/internal/addr"
 )
 
-// forgetWait is how long the caller waits for a deletion. One of 100,000 messages takes longer.
-const forgetWait = 15 * time.Second
+// forgetTimeout is how long the caller waits for a deletion. Deleting 100,000 messages takes longer.
+const forgetTimeout = 15 * time.Second
 
-// ForgetPerson deletes what is stored of a person. Concurrent calls for one person share the deletion, which goes on after
-// ownership.ErrUnknownOutcome, until the session ends: who asks again learns whether it is done. Other errors are ErrInvalidRecipient and
-// those of the store and of the ownership.
+// ForgetPerson deletes the stored data of a person. Concurrent calls for one person share the deletion. After
+// ownership.ErrUnknownOutcome the deletion continues until the session ends, and a repeated call reports whether it has
+// finished. The other errors are ErrInvalidRecipient and store and ownership errors.
 func (s *Service) ForgetPerson(ctx context.Context, who string) error {
 	names, err := addr.ParseChat(who)
 	if err != nil {
@@ -33,9 +33,9 @@ func (s *Service) ForgetPerson(ctx context.Context, who string) error {
 			return fmt.Errorf("%w: this is the account's own number, and DELETE /session deletes what is stored of it", account.ErrInvalidRecipient)
 		}
 	}
-	ctx, cancel := context.WithTimeout(ctx, forgetWait)
+	ctx, cancel := context.WithTimeout(ctx, forgetTimeout)
 	defer cancel()
-	done := s.forgetting.DoChan(names[0], func() (any, error) { // a panic here would end the process
+	done := s.deletions.DoChan(names[0], func() (any, error) { // a panic here would end the process
 		return nil, s.conn.SafeCall(func() error { return s.forget(names) })
 	})
 	select {
@@ -56,5 +56,5 @@ func (s *Service) forget(names []string) error {
 		s.recipients.Forget(user)
 	}
 	s.pictures.dropAll(s.ownNumber())
-	return s.reloadSettings(s.conn.Context()) // the person's presence is not followed any more
+	return s.reloadSettings(s.conn.Context()) // ends the subscription to the person's presence
 }

@@ -11,12 +11,10 @@ import (
 	"session-manager/node/session/internal/addr"
 )
 
-// Queries about people's profiles, and about whom the account has blocked.
-
-// person is somebody whom a caller has named. Either address is empty if the account doesn't know it.
+// person holds the addresses of a person whom a caller has named. An address is empty if the account doesn't know it.
 type person struct{ pn, lid types.JID }
 
-// jid returns the address by which WhatsApp is asked about the person.
+// jid returns the address to use in queries about the person.
 func (p person) jid() types.JID {
 	if p.pn.IsEmpty() {
 		return p.lid
@@ -24,19 +22,19 @@ func (p person) jid() types.JID {
 	return p.pn
 }
 
-// unknown is the error if WhatsApp doesn't know the person.
-func (p person) unknown() error {
+// notFoundError returns the error for a person whom WhatsApp doesn't know.
+func (p person) notFoundError() error {
 	if p.pn.IsEmpty() {
 		return account.ErrLIDUnknown
 	}
 	return account.ErrNotOnWhatsApp
 }
 
-// personNamed returns the person behind a number or a JID. Numbers that the store doesn't have are looked up as for Check, within its
-// limits. Whether there is a LID shows in the answer to the query that follows. Errors are those of Check, ErrInvalidRecipient and
-// ErrNotOnWhatsApp.
-func (s *Service) personNamed(ctx context.Context, named string) (person, error) {
-	to, err := addr.ParseRecipient(named)
+// resolvePerson resolves a phone number or a JID. Numbers that the store doesn't have are looked up with
+// Recipients.Check, within its limits. A LID isn't verified; the caller's query shows whether it exists. resolvePerson
+// returns the errors of Check, ErrInvalidRecipient or ErrNotOnWhatsApp.
+func (s *Service) resolvePerson(ctx context.Context, name string) (person, error) {
+	to, err := addr.ParseRecipient(name)
 	if err != nil {
 		return person{}, err
 	}
@@ -46,7 +44,7 @@ func (s *Service) personNamed(ctx context.Context, named string) (person, error)
 	}
 	switch to.Server {
 	case types.GroupServer:
-		return person{}, fmt.Errorf("%w: %q is a group, and not a person", account.ErrInvalidRecipient, named)
+		return person{}, fmt.Errorf("%w: %q is a group, and not a person", account.ErrInvalidRecipient, name)
 	case types.HiddenUserServer:
 		return person{addr.People(ctx, client).Other(to), to}, nil
 	}
@@ -54,7 +52,7 @@ func (s *Service) personNamed(ctx context.Context, named string) (person, error)
 	if err != nil || !lid.IsEmpty() {
 		return person{to, lid}, err
 	}
-	found, err := s.recipients.Check(ctx, []string{named}, "")
+	found, err := s.recipients.Check(ctx, []string{name}, "")
 	switch {
 	case err != nil:
 		return person{}, err
@@ -70,10 +68,10 @@ func (s *Service) personNamed(ctx context.Context, named string) (person, error)
 	return p, err
 }
 
-// tokenNode returns the part of a query that has this token.
+// tokenNode returns the query content that carries a person's privacy token, or nil if there is none.
 func (s *Service) tokenNode(ctx context.Context, jid types.JID) []waBinary.Node {
 	token, err := s.conn.PrivacyToken(ctx, jid)
-	if err != nil || token == nil { // if the store is away, the connection ends
+	if err != nil || token == nil { // if the store is unavailable, the connection ends
 		return nil
 	}
 	return []waBinary.Node{{Tag: "tctoken", Content: token}}

@@ -19,71 +19,71 @@ import (
 	"session-manager/node/session/internal/conn"
 )
 
-// Where the pictures of people and groups are. Callers ask for them again and again, so answers are kept in memory.
+// Callers request the same pictures repeatedly, so the node caches their URLs.
 
 const (
-	maxPictures = 16_384         // that a node remembers, of some 600 bytes each
-	pictureLife = 24 * time.Hour // at most, since people change their pictures
-	missingLife = time.Hour      // of the answer that there is none to be seen
-	// linkLeft is how long a link that a caller gets can be used at least.
-	linkLeft = time.Minute
+	maxPictures = 16_384         // cache entries per node, about 600 bytes each
+	pictureTTL  = 24 * time.Hour // upper bound, because people change their pictures
+	missingTTL  = time.Hour      // for a missing or hidden picture
+	// minLinkValidity is how long a cached link must remain valid to be returned.
+	minLinkValidity = time.Minute
 )
 
-// ReadPicture finds the picture of a person or a group. Errors are those of personNamed, ErrNoPicture, ErrPictureHidden, ErrNotInGroup,
-// ErrNoAnswer and a *Refusal.
+// ReadPicture finds the picture of a person or a group. It returns the errors of resolvePerson, ErrNoPicture,
+// ErrPictureHidden, ErrNotInGroup, ErrNoAnswer or an *account.Refusal.
 func (s *Service) ReadPicture(ctx context.Context, c *account.ReadPicture) error {
-	whose, err := addr.ParseRecipient(c.Of)
+	subject, err := addr.ParseRecipient(c.Of)
 	if err != nil {
 		return err
 	}
-	if whose.Server != types.GroupServer {
-		p, err := s.personNamed(ctx, c.Of)
+	if subject.Server != types.GroupServer {
+		p, err := s.resolvePerson(ctx, c.Of)
 		if err != nil {
 			return err
 		}
-		whose = p.jid()
+		subject = p.jid()
 	}
-	key := pictureKey{s.ownNumber(), whose, c.Full}
-	if known, ok := s.pictures.get(key); ok {
-		c.Picture = known.PictureLink
-		return known.err
+	key := pictureKey{s.ownNumber(), subject, c.Full}
+	if entry, ok := s.pictures.get(key); ok {
+		c.Picture = entry.PictureLink
+		return entry.err
 	}
-	c.Picture, err = s.askPicture(ctx, whose, c.Full)
+	c.Picture, err = s.queryPicture(ctx, subject, c.Full)
 	s.pictures.put(key, c.Picture, err)
 	return err
 }
 
-func (s *Service) askPicture(ctx context.Context, whose types.JID, full bool) (account.PictureLink, error) {
-	asked := waBinary.Attrs{"query": "url", "type": "preview"}
+func (s *Service) queryPicture(ctx context.Context, subject types.JID, full bool) (account.PictureLink, error) {
+	params := waBinary.Attrs{"query": "url", "type": "preview"}
 	if full {
-		asked["type"] = "image"
+		params["type"] = "image"
 	}
-	answer, err := s.conn.Query(ctx, conn.IQ{
-		Namespace: "w:profile:picture", Type: "get", Target: whose,
-		Content: []waBinary.Node{{Tag: "picture", Attrs: asked, Content: s.tokenNode(ctx, whose)}},
+	resp, err := s.conn.Query(ctx, conn.IQ{
+		Namespace: "w:profile:picture", Type: "get", Target: subject,
+		Content: []waBinary.Node{{Tag: "picture", Attrs: params, Content: s.tokenNode(ctx, subject)}},
 	})
 	switch code := conn.QueryErrorCode(err); {
 	case code == 404:
 		return account.PictureLink{}, account.ErrNoPicture
-	case (code == 401 || code == 403) && whose.Server == types.GroupServer:
+	case (code == 401 || code == 403) && subject.Server == types.GroupServer:
 		return account.PictureLink{}, account.ErrNotInGroup
 	case code == 401 || code == 403:
 		return account.PictureLink{}, account.ErrPictureHidden
 	case err != nil:
 		return account.PictureLink{}, s.conn.QueryError(err)
 	}
-	picture, _ := answer.GetOptionalChildByTag("picture")
-	says := picture.AttrGetter()
-	link := account.PictureLink{URL: says.OptionalString("url"), ID: says.OptionalString("id")}
-	if link.URL == "" { // an answer without data means the same as 404
+	picture, _ := resp.GetOptionalChildByTag("picture")
+	attrs := picture.AttrGetter()
+	link := account.PictureLink{URL: attrs.OptionalString("url"), ID: attrs.OptionalString("id")}
+	if link.URL == "" { // a response without a URL means the same as 404
 		return link, account.ErrNoPicture
 	}
-	link.Expires = endOf(link.URL)
+	link.Expires = linkExpiry(link.URL)
 	return link, nil
 }
 
-// endOf returns when a URL of WhatsApp's ends, which it says itself; zero: it doesn't.
-func endOf(link string) time.Time {
+// linkExpiry returns the expiry that is encoded in one of WhatsApp's URLs, or the zero time if there is none.
+func linkExpiry(link string) time.Time {
 	u, err := url.Parse(link)
 	if err != nil {
 		return time.Time{}
@@ -104,10 +104,10 @@ func (s *Service) ownNumber() string {
 	return own[0].User
 }
 
-// HandlePictureChange forgets a picture.
+// HandlePictureChange removes a changed picture from the cache.
 func (s *Service) HandlePictureChange(ctx context.Context, client *whatsmeow.Client, e *events.Picture) {
 	names := []types.JID{e.JID.ToNonAD()}
-	if other, err := client.Store.GetAltJID(ctx, names[0]); err == nil && !other.IsEmpty() { // it may have been asked for by either
+	if other, err := client.Store.GetAltJID(ctx, names[0]); err == nil && !other.IsEmpty() { // it may be cached under either address
 		names = append(names, other)
 	}
 	for _, name := range names {
@@ -116,77 +116,79 @@ func (s *Service) HandlePictureChange(ctx context.Context, client *whatsmeow.Cli
 }
 
 // InvalidatePicture removes the picture of a person or a group from the cache.
-func (s *Service) InvalidatePicture(whose types.JID) {
-	s.pictures.drop(pictureKey{s.ownNumber(), whose, false}, pictureKey{s.ownNumber(), whose, true})
+func (s *Service) InvalidatePicture(subject types.JID) {
+	s.pictures.drop(pictureKey{s.ownNumber(), subject, false}, pictureKey{s.ownNumber(), subject, true})
 }
 
-// pictureKey is a picture as one account may see it.
+// pictureKey identifies a picture as one account sees it.
 type pictureKey struct {
-	by   string // its phone's number
-	of   types.JID
-	full bool
+	viewer  string // the account's phone number
+	subject types.JID
+	full    bool
 }
 
-type knownPicture struct {
+type pictureEntry struct {
 	account.PictureLink
-	err   error
-	until time.Time
+	err     error
+	expires time.Time
 }
 
-// PictureCache caches answers for all accounts of a node.
+// PictureCache caches picture links for all accounts of a node. It is safe for concurrent use.
 type PictureCache struct {
-	mu    sync.Mutex // guards known
-	known *simplelru.LRU[pictureKey, knownPicture]
+	mu      sync.Mutex // guards entries
+	entries *simplelru.LRU[pictureKey, pictureEntry]
 }
 
 // NewPictureCache returns an empty cache.
 func NewPictureCache() *PictureCache {
-	known, err := simplelru.NewLRU[pictureKey, knownPicture](maxPictures, nil)
-	if err != nil { // the size is not positive
+	entries, err := simplelru.NewLRU[pictureKey, pictureEntry](maxPictures, nil)
+	if err != nil { // only for a size that isn't positive
 		panic(err)
 	}
-	return &PictureCache{known: known}
+	return &PictureCache{entries: entries}
 }
 
-func (p *PictureCache) get(key pictureKey) (knownPicture, bool) {
+func (p *PictureCache) get(key pictureKey) (pictureEntry, bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	known, ok := p.known.Get(key)
-	return known, ok && time.Now().Before(known.until)
+	entry, ok := p.entries.Get(key)
+	return entry, ok && time.Now().Before(entry.expires)
 }
 
-// put keeps an answer. Errors that say nothing of the picture are none.
+// put caches the result of a query. It ignores other errors than a missing or hidden picture, and links without an
+// expiry.
 func (p *PictureCache) put(key pictureKey, link account.PictureLink, err error) {
 	now := time.Now()
-	known := knownPicture{link, err, now.Add(pictureLife)}
+	entry := pictureEntry{link, err, now.Add(pictureTTL)}
 	switch {
 	case errors.Is(err, account.ErrNoPicture), errors.Is(err, account.ErrPictureHidden):
-		known.until = now.Add(missingLife)
+		entry.expires = now.Add(missingTTL)
 	case err != nil, link.Expires.IsZero():
 		return
-	case link.Expires.Add(-linkLeft).Before(known.until):
-		known.until = link.Expires.Add(-linkLeft)
+	case link.Expires.Add(-minLinkValidity).Before(entry.expires):
+		entry.expires = link.Expires.Add(-minLinkValidity)
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.known.Add(key, known)
+	p.entries.Add(key, entry)
 }
 
 func (p *PictureCache) drop(keys ...pictureKey) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, key := range keys {
-		p.known.Remove(key)
+		p.entries.Remove(key)
 	}
 }
 
-// dropAll forgets the pictures that an account has asked for. It is rare, and needs no address of the person that it is about.
-func (p *PictureCache) dropAll(by string) {
+// dropAll removes all pictures that an account has requested. It is rarely needed, and saves the caller from finding
+// every address of a person.
+func (p *PictureCache) dropAll(viewer string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for _, key := range p.known.Keys() {
-		if key.by == by {
-			p.known.Remove(key)
+	for _, key := range p.entries.Keys() {
+		if key.viewer == viewer {
+			p.entries.Remove(key)
 		}
 	}
 }

@@ -21,9 +21,9 @@ type Presence struct {
 	conn       *conn.Conn
 	recipients *resolve.Recipients
 
-	mu        sync.Mutex      // guards the fields below; acquired before conn's lock
-	watchedOn context.Context // the connection on which the subscriptions were made
-	watched   map[string]bool // the people subscribed to
+	mu           sync.Mutex      // guards the fields below; acquired before conn's lock
+	subscribedOn context.Context // the connection on which the subscriptions were made
+	subscribed   map[string]bool // the JIDs with a subscription
 }
 
 // NewPresence returns the Presence of an account.
@@ -31,111 +31,114 @@ func NewPresence(c *conn.Conn, recipients *resolve.Recipients) *Presence {
 	return &Presence{conn: c, recipients: recipients}
 }
 
-// shown is what WhatsApp shows others of the account.
-type shown struct {
+// presenceState is what WhatsApp shows others about the account.
+type presenceState struct {
 	name   string
 	online bool
 }
 
-// Announce sends WhatsApp the account's name with a presence. Recipients see "-" for an account that has sent none. The presence is
-// "unavailable" unless the settings want it online: that silences its phone's notifications.
+// Announce sends the account's name and presence. Recipients see "-" for an account that has never sent them. The
+// presence is "unavailable" unless the settings ask for online, because being online silences the phone's
+// notifications.
 //
-// It runs after each login, and when the name or the settings have changed, maybe on several goroutines. WhatsApp keeps what it got
-// last, so introduce goes on until it has sent what holds now. A new device has no name before its phone has shared the settings.
-func (p *Presence) Announce(link context.Context, client *whatsmeow.Client) {
-	for sent := (shown{}); ; {
-		now := shown{online: p.conn.Settings().Online, name: p.conn.Current().Name}
-		if now.name == "" || now == sent {
+// Announce runs after each login and when the name or the settings change, possibly concurrently. WhatsApp keeps the
+// last value that it receives, so Announce repeats until it has sent the current state. A new device has no name until
+// its phone has shared the settings.
+func (p *Presence) Announce(connCtx context.Context, client *whatsmeow.Client) {
+	for sent := (presenceState{}); ; {
+		current := presenceState{online: p.conn.Settings().Online, name: p.conn.Current().Name}
+		if current.name == "" || current == sent {
 			return
 		}
 		state := types.PresenceUnavailable
-		if now.online {
+		if current.online {
 			state = types.PresenceAvailable
 		}
-		client.SetForceActiveDeliveryReceipts(now.online) // as SendPresence does
-		if err := conn.SendPresence(link, client, waBinary.Attrs{"type": string(state), "name": now.name}); err != nil {
-			return // the connection has ended, and the next one begins with this
+		client.SetForceActiveDeliveryReceipts(current.online) // as SendPresence does
+		if err := conn.SendPresence(connCtx, client, waBinary.Attrs{"type": string(state), "name": current.name}); err != nil {
+			return // the connection has ended; the next login announces again
 		}
-		if now.online {
+		if current.online {
 			conn.SendUnifiedSession(client)
 		}
-		sent = now
+		sent = current
 	}
 }
 
-// watchPause is between two subscriptions, so that 500 of them do not look like an attack.
-const watchPause = 20 * time.Millisecond
+// subscribeInterval spaces out subscriptions, so that 500 of them don't look like abuse.
+const subscribeInterval = 20 * time.Millisecond
 
-// Subscribe subscribes to the presence of the people whom the settings name, while the account is online, and ends other subscriptions.
-// WhatsApp forgets them with the connection. It does not wait.
-func (p *Presence) Subscribe(link context.Context, client *whatsmeow.Client) {
-	person, begins := p.nextWatched(link)
+// Subscribe subscribes to the presence of the people listed in the settings while the account is online, and cancels
+// all other subscriptions. Subscriptions end with the connection. Subscribe doesn't block.
+func (p *Presence) Subscribe(connCtx context.Context, client *whatsmeow.Client) {
+	person, subscribe := p.nextChange(connCtx)
 	if person == "" {
 		return
 	}
 	p.conn.Node.Work.Go(func() {
-		for ; person != ""; person, begins = p.nextWatched(link) {
+		for ; person != ""; person, subscribe = p.nextChange(connCtx) {
 			jid, err := types.ParseJID(person)
 			if err == nil {
-				jid = p.recipients.PresenceAddress(link, client, jid)
+				jid = p.recipients.PresenceAddress(connCtx, client, jid)
 			}
 			switch {
-			case err != nil: // a later release may know more addresses
-			case begins:
-				err = p.conn.SafeCall(func() error { return client.SubscribePresence(link, jid) })
+			case err != nil: // a later release may have stored another kind of address
+			case subscribe:
+				err = p.conn.SafeCall(func() error { return client.SubscribePresence(connCtx, jid) })
 			default:
-				err = conn.SendPresence(link, client, waBinary.Attrs{"type": "unsubscribe", "to": jid})
+				err = conn.SendPresence(connCtx, client, waBinary.Attrs{"type": "unsubscribe", "to": jid})
 			}
 			if err != nil {
-				p.conn.Log.Warn("the presence of a person is not followed", "err", err)
+				p.conn.Log.Warn("updating a presence subscription failed", "err", err)
 			}
 			select {
-			case <-link.Done():
+			case <-connCtx.Done():
 				return
-			case <-time.After(watchPause):
+			case <-time.After(subscribeInterval):
 			}
 		}
 	})
 }
 
-// nextWatched returns a person whose subscription is to begin or to end on this connection, and notes that it does; "": there is none.
-func (p *Presence) nextWatched(link context.Context) (person string, begins bool) {
+// nextChange returns the next person to subscribe to or unsubscribe from on this connection, and records the change as
+// made. person is empty if nothing is left to do.
+func (p *Presence) nextChange(connCtx context.Context) (person string, subscribe bool) {
 	var wanted []string
-	if set := p.conn.Settings(); set.Online {
-		wanted = strings.Fields(set.Watched)
+	if settings := p.conn.Settings(); settings.Online {
+		wanted = strings.Fields(settings.Watched)
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if now := p.conn.Current(); now.ConnCtx != link || now.Name == "" { // without a name it is not online either
+	if current := p.conn.Current(); current.ConnCtx != connCtx || current.Name == "" { // an account without a name isn't online
 		return "", false
 	}
-	if p.watchedOn != link {
-		p.watchedOn, p.watched = link, nil
+	if p.subscribedOn != connCtx {
+		p.subscribedOn, p.subscribed = connCtx, nil
 	}
 	for _, person := range wanted {
-		if !p.watched[person] {
-			if p.watched == nil {
-				p.watched = make(map[string]bool)
+		if !p.subscribed[person] {
+			if p.subscribed == nil {
+				p.subscribed = make(map[string]bool)
 			}
-			p.watched[person] = true
+			p.subscribed[person] = true
 			return person, true
 		}
 	}
-	for person := range maps.Keys(p.watched) {
+	for person := range maps.Keys(p.subscribed) {
 		if !slices.Contains(wanted, person) {
-			delete(p.watched, person)
+			delete(p.subscribed, person)
 			return person, false
 		}
 	}
 	return "", false
 }
 
-// ApplySettings applies settings that were changed to the present connection.
+// ApplySettings applies changed settings to the current connection.
 func (p *Presence) ApplySettings() {
-	now := p.conn.Current()
-	client, link := now.Client, now.ConnCtx
-	if client != nil && client.IsLoggedIn() { // else the login does it
-		p.Announce(link, client)
-		p.Subscribe(link, client)
+	current := p.conn.Current()
+	client, connCtx := current.Client, current.ConnCtx
+	if client != nil && client.IsLoggedIn() { // otherwise the next login applies them
+		p.Announce(connCtx, client)
+		p.Subscribe(connCtx, client)
 	}
 }

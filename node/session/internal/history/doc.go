@@ -1,6 +1,7 @@
 // Package history imports the history that a phone sends to a newly linked device: contacts, chats and messages.
 //
-// The history comes in chunks of any size, so the package never holds a whole chunk, or a whole chat, in memory. Start with Importer, which
-// stores the announcement of each chunk and imports it in the background. download.go fetches a chunk to the disk. fields.go, piece.go and
-// message.go parse it as a stream, and store.go stores what they find in batches.
+// The history comes in chunks of any size, so the package never holds a whole chunk, or a whole chat, in memory. Start
+// with Importer, which stores the announcement of each chunk and imports it in the background. download.go fetches a
+// chunk to the disk. fields.go, chunk.go and message.go parse it as a stream, and store.go stores the content in
+// batches.
 package history

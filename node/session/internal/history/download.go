@@ -19,20 +19,20 @@ import (
 )
 
 const (
-	// maxFile limits the size of a chunk, in bytes. The download needs as much room on the disk.
+	// maxFile limits the size of a chunk, in bytes. The download needs that much disk space.
 	maxFile = 1 << 30
-	// reserved is the room that a download leaves on the disk, in bytes. The store and etcd may share the disk, and
+	// diskReserve is the disk space that a download leaves free, in bytes. The store and etcd may share the disk, and
 	// stop when it is full.
-	reserved = 256 << 20
+	diskReserve = 256 << 20
 	// idleTimeout is how long a media host may send nothing.
 	idleTimeout = 30 * time.Second
 )
 
 // ErrGone means that a chunk is no longer available, or isn't what the phone announced.
-var ErrGone = errors.New("the piece is not to be had")
+var ErrGone = errors.New("history chunk is unavailable")
 
-// Download returns a chunk, decrypted but still compressed, once it is complete and matches the announcement. Until the result is closed,
-// the chunk takes room on the disk of dir, in a file without a name, so that a process that dies leaves nothing behind.
+// Download returns a chunk, decrypted but still compressed, once it is complete and matches the announcement. Until the
+// result is closed, the chunk occupies an unlinked file in dir, so a crash leaves nothing behind.
 func Download(
 	ctx context.Context, client *http.Client, hosts []string, chunk *waE2E.HistorySyncNotification, dir string,
 ) (io.ReadCloser, error) {
@@ -56,22 +56,22 @@ func Download(
 // downloadTo writes a chunk to f. It tries each host once, even after another one has lost the chunk. It doesn't wait for a host to
 // recover, because the downloads of other accounts would wait too; the Importer retries later.
 func downloadTo(ctx context.Context, client *http.Client, hosts []string, chunk *waE2E.HistorySyncNotification, f *os.File) error {
-	dir, room := filepath.Dir(f.Name()), int64(maxFile)
-	if free, err := freeBytes(dir); err == nil { // try anyway if the file system doesn't know
-		room = min(room, free-reserved)
+	dir, space := filepath.Dir(f.Name()), int64(maxFile)
+	if free, err := freeBytes(dir); err == nil { // try anyway if the free space is unknown
+		space = min(space, free-diskReserve)
 	}
-	noRoom := fmt.Errorf("the disk of %s has no room for it: %d MB are to stay free", dir, reserved>>20)
-	if room <= transfer.Overhead {
-		return noRoom
+	errNoSpace := fmt.Errorf("not enough disk space in %s: %d MB must stay free", dir, diskReserve>>20)
+	if space <= transfer.Overhead {
+		return errNoSpace
 	}
-	from := transfer.Client{HTTP: client, Stall: idleTimeout, Limit: room - transfer.Overhead, Rounds: 1}
+	downloader := transfer.Client{HTTP: client, Stall: idleTimeout, Limit: space - transfer.Overhead, Rounds: 1}
 	file := transfer.File{
 		Kind: transfer.History, DirectPath: chunk.GetDirectPath(), Key: chunk.GetMediaKey(),
 		SHA256: chunk.GetFileSHA256(), EncSHA256: chunk.GetFileEncSHA256(),
 	}
-	err := errors.New("WhatsApp names no media hosts")
+	err := errors.New("WhatsApp returned no media hosts")
 	for _, host := range hosts {
-		if err = from.Download(ctx, []string{host}, file, f); err == nil {
+		if err = downloader.Download(ctx, []string{host}, file, f); err == nil {
 			return nil
 		}
 		if ctx.Err() != nil {
@@ -81,8 +81,8 @@ func downloadTo(ctx context.Context, client *http.Client, hosts []string, chunk 
 	switch _, isTemporary := errors.AsType[*transfer.Unavailable](err); {
 	case isTemporary:
 		return err
-	case errors.Is(err, transfer.ErrTooLarge) && room < maxFile:
-		return noRoom
+	case errors.Is(err, transfer.ErrTooLarge) && space < maxFile:
+		return errNoSpace
 	case errors.Is(err, transfer.ErrTooLarge), errors.Is(err, transfer.ErrGone), errors.Is(err, transfer.ErrDamaged):
 		return fmt.Errorf("%w: %w", ErrGone, err)
 	}

@@ -21,8 +21,8 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// sealed returns a piece as a phone encrypts it, and its announcement.
-func sealed(t *testing.T, plain []byte) ([]byte, *waE2E.HistorySyncNotification) {
+// encryptChunk returns a chunk as a phone encrypts it, and its announcement.
+func encryptChunk(t *testing.T, plain []byte) ([]byte, *waE2E.HistorySyncNotification) {
 	t.Helper()
 	key := bytes.Repeat([]byte{7}, 32)
 	keys, err := hkdf.Key(sha256.New, key, nil, "WhatsApp History Keys", 112)
@@ -40,23 +40,23 @@ func sealed(t *testing.T, plain []byte) ([]byte, *waE2E.HistorySyncNotification)
 	mac.Write(keys[:16])
 	mac.Write(text)
 	text = append(text, mac.Sum(nil)[:10]...)
-	hash, whole := sha256.Sum256(plain), sha256.Sum256(text)
-	return text, &waE2E.HistorySyncNotification{MediaKey: key, FileSHA256: hash[:], FileEncSHA256: whole[:],
+	hash, encHash := sha256.Sum256(plain), sha256.Sum256(text)
+	return text, &waE2E.HistorySyncNotification{MediaKey: key, FileSHA256: hash[:], FileEncSHA256: encHash[:],
 		DirectPath: proto.String("/v/file?a=b")}
 }
 
-// Download returns the piece from the first host that has all of it, checks it against the announcement, and leaves
+// Download returns the chunk from the first host that has all of it, checks it against the announcement, and leaves
 // nothing on the disk.
 func TestDownload(t *testing.T) {
 	plain := bytes.Repeat([]byte("piece"), 50_000)
-	text, piece := sealed(t, plain)
-	other, _ := sealed(t, []byte("other"))
+	text, chunk := encryptChunk(t, plain)
+	other, _ := encryptChunk(t, []byte("other"))
 	wrongMAC := bytes.Clone(text)
 	wrongMAC[len(wrongMAC)-1]++
-	forged := proto.Clone(piece).(*waE2E.HistorySyncNotification)
+	forged := proto.Clone(chunk).(*waE2E.HistorySyncNotification)
 	sum := sha256.Sum256(wrongMAC)
 	forged.FileEncSHA256 = sum[:]
-	misnamed := proto.Clone(piece).(*waE2E.HistorySyncNotification)
+	misnamed := proto.Clone(chunk).(*waE2E.HistorySyncNotification)
 	misnamed.FileSHA256 = make([]byte, 32)
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch r.Host {
@@ -81,26 +81,26 @@ func TestDownload(t *testing.T) {
 	}}
 	defer transport.CloseIdleConnections()
 	for name, c := range map[string]struct {
-		piece  *waE2E.HistorySyncNotification
-		hosts  []string
-		isGone bool
-		isGood bool
+		chunk    *waE2E.HistorySyncNotification
+		hosts    []string
+		wantGone bool
+		wantOK   bool
 	}{
-		"the first host":         {piece, []string{"good"}, false, true},
-		"the next host":          {piece, []string{"busy", "other", "cut", "gone", "good"}, false, true},
-		"no host now":            {piece, []string{"busy", "cut"}, false, false},
-		"gone":                   {piece, []string{"gone"}, true, false},
-		"a wrong MAC":            {forged, []string{"forged"}, true, false},
-		"another hash":           {misnamed, []string{"good"}, true, false},
-		"an announcement of air": {&waE2E.HistorySyncNotification{}, []string{"good"}, true, false},
+		"the first host":        {chunk, []string{"good"}, false, true},
+		"the next host":         {chunk, []string{"busy", "other", "cut", "gone", "good"}, false, true},
+		"all hosts unavailable": {chunk, []string{"busy", "cut"}, false, false},
+		"gone":                  {chunk, []string{"gone"}, true, false},
+		"a wrong MAC":           {forged, []string{"forged"}, true, false},
+		"a wrong hash":          {misnamed, []string{"good"}, true, false},
+		"an empty announcement": {&waE2E.HistorySyncNotification{}, []string{"good"}, true, false},
 	} {
 		dir := t.TempDir()
-		file, err := Download(t.Context(), &http.Client{Transport: transport}, c.hosts, c.piece, dir)
-		if (err == nil) != c.isGood || errors.Is(err, ErrGone) != c.isGone {
+		file, err := Download(t.Context(), &http.Client{Transport: transport}, c.hosts, c.chunk, dir)
+		if (err == nil) != c.wantOK || errors.Is(err, ErrGone) != c.wantGone {
 			t.Errorf("%s: %v", name, err)
 		}
 		if left, err := os.ReadDir(dir); len(left) > 0 || err != nil {
-			t.Errorf("%s: %v on the disk, %v", name, left, err)
+			t.Errorf("%s: files left on the disk: %v, %v", name, left, err)
 		}
 		if err != nil {
 			continue
@@ -114,23 +114,22 @@ func TestDownload(t *testing.T) {
 	}
 }
 
-func TestDownloadEndsWithItsContext(t *testing.T) {
-	text, piece := sealed(t, []byte("piece"))
+func TestDownloadStopsWhenCanceled(t *testing.T) {
+	text, chunk := encryptChunk(t, []byte("piece"))
 	server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(text) }))
 	defer server.Close()
-	ended, end := context.WithCancel(t.Context())
-	end()
-	_, err := Download(ended, server.Client(), []string{server.Listener.Addr().String()}, piece, t.TempDir())
+	canceled, cancel := context.WithCancel(t.Context())
+	cancel()
+	_, err := Download(canceled, server.Client(), []string{server.Listener.Addr().String()}, chunk, t.TempDir())
 	if !errors.Is(err, context.Canceled) {
 		t.Error(err)
 	}
 }
 
-// A download leaves room on the disk for the store, whether or not the host states its length. The error allows a
-// retry.
-func TestDownloadLeavesRoom(t *testing.T) {
-	text, piece := sealed(t, bytes.Repeat([]byte("piece"), 50_000))
-	for name, length := range map[string]string{"of a known length": fmt.Sprint(len(text)), "of any length": ""} {
+// A download leaves disk space for the store, whether or not the host sends a Content-Length. The error allows a retry.
+func TestDownloadKeepsDiskReserve(t *testing.T) {
+	text, chunk := encryptChunk(t, bytes.Repeat([]byte("piece"), 50_000))
+	for name, length := range map[string]string{"known length": fmt.Sprint(len(text)), "unknown length": ""} {
 		server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 			if length != "" {
 				w.Header().Set("Content-Length", length)
@@ -140,9 +139,9 @@ func TestDownloadLeavesRoom(t *testing.T) {
 		defer server.Close()
 		disk := freeBytes
 		defer func() { freeBytes = disk }()
-		for free, want := range map[int64]bool{reserved + int64(len(text)): true, reserved + int64(len(text)) - 1: false, 1000: false} {
+		for free, want := range map[int64]bool{diskReserve + int64(len(text)): true, diskReserve + int64(len(text)) - 1: false, 1000: false} {
 			freeBytes = func(string) (int64, error) { return free, nil }
-			f, err := Download(t.Context(), server.Client(), []string{server.Listener.Addr().String()}, piece, t.TempDir())
+			f, err := Download(t.Context(), server.Client(), []string{server.Listener.Addr().String()}, chunk, t.TempDir())
 			if (err == nil) != want || errors.Is(err, ErrGone) {
 				t.Errorf("%s, %d bytes free: %v", name, free, err)
 			}

@@ -15,23 +15,23 @@ var errMalformed = errors.New("malformed protobuf message")
 
 // stream is the input that nested messages share.
 type stream struct {
-	in *bufio.Reader
-	at int64 // bytes read so far
+	in     *bufio.Reader
+	offset int64 // bytes read so far
 }
 
 // ReadByte implements io.ByteReader.
 func (s *stream) ReadByte() (byte, error) {
 	b, err := s.in.ReadByte()
 	if err == nil {
-		s.at++
+		s.offset++
 	}
 	return b, err
 }
 
-func (s *stream) skipTo(at int64) error {
-	for s.at < at {
-		n, err := s.in.Discard(int(min(at-s.at, 1<<30)))
-		s.at += int64(n)
+func (s *stream) skipTo(offset int64) error {
+	for s.offset < offset {
+		n, err := s.in.Discard(int(min(offset-s.offset, 1<<30)))
+		s.offset += int64(n)
 		if err != nil {
 			return err
 		}
@@ -49,8 +49,8 @@ type fields struct {
 // field is the header of a field.
 type field struct {
 	number protowire.Number
-	value  uint64 // of a varint
-	size   int64  // of bytes, a string or a message; -1: another type
+	value  uint64 // value of a varint
+	size   int64  // length of bytes, a string or a message; -1 for other types
 }
 
 func readFields(in io.Reader) *fields {
@@ -60,9 +60,9 @@ func readFields(in io.Reader) *fields {
 // read returns the header of the next field, or io.EOF.
 func (f *fields) read() (field, error) {
 	if err := f.skipTo(f.next); err != nil {
-		return field{}, broken(err)
+		return field{}, noEOF(err)
 	}
-	if f.at == f.end {
+	if f.offset == f.end {
 		return field{}, io.EOF
 	}
 	tag, err := binary.ReadUvarint(f.stream)
@@ -70,18 +70,18 @@ func (f *fields) read() (field, error) {
 		if errors.Is(err, io.EOF) && f.end == math.MaxInt64 {
 			return field{}, io.EOF
 		}
-		return field{}, broken(err)
+		return field{}, noEOF(err)
 	}
 	number, kind := protowire.DecodeTag(tag)
 	if number < protowire.MinValidNumber {
 		return field{}, errMalformed
 	}
 	head := field{number: number, size: -1}
-	f.next = f.at
+	f.next = f.offset
 	switch kind {
 	case protowire.VarintType:
 		head.value, err = binary.ReadUvarint(f.stream)
-		f.next = f.at
+		f.next = f.offset
 	case protowire.Fixed32Type:
 		f.next += 4
 	case protowire.Fixed64Type:
@@ -89,17 +89,17 @@ func (f *fields) read() (field, error) {
 	case protowire.BytesType:
 		var size uint64
 		size, err = binary.ReadUvarint(f.stream)
-		if err == nil && (size > math.MaxInt32 || int64(size) > f.end-f.at) {
+		if err == nil && (size > math.MaxInt32 || int64(size) > f.end-f.offset) {
 			err = errMalformed
 		}
-		head.size, f.next = int64(size), f.at+int64(size)
+		head.size, f.next = int64(size), f.offset+int64(size)
 	default:
 		err = errMalformed
 	}
 	if err == nil && f.next > f.end {
 		err = errMalformed
 	}
-	return head, broken(err)
+	return head, noEOF(err)
 }
 
 // each calls do for each field of the message, until there is an error.
@@ -118,31 +118,31 @@ func (f *fields) each(do func(field) error) error {
 	}
 }
 
-// bytes returns the content of the field that was read last. It returns nil if that has another type, or more than most
-// bytes.
-func (f *fields) bytes(head field, most int64) ([]byte, error) {
-	if head.size < 0 || head.size > most {
+// bytes returns the content of the field that was read last. It returns nil if the field has another type or is larger
+// than maxSize.
+func (f *fields) bytes(head field, maxSize int64) ([]byte, error) {
+	if head.size < 0 || head.size > maxSize {
 		return nil, nil
 	}
 	content := make([]byte, head.size)
 	n, err := io.ReadFull(f.in, content)
-	f.at += int64(n)
-	return content, broken(err)
+	f.offset += int64(n)
+	return content, noEOF(err)
 }
 
 // text returns the content as a string, like bytes.
-func (f *fields) text(head field, most int64) (string, error) {
-	content, err := f.bytes(head, most)
+func (f *fields) text(head field, maxSize int64) (string, error) {
+	content, err := f.bytes(head, maxSize)
 	return string(content), err
 }
 
-// within returns the fields of the nested message that was read last.
-func (f *fields) within(head field) *fields {
-	return &fields{stream: f.stream, end: f.at + max(head.size, 0), next: f.at}
+// nested returns the fields of the nested message that was read last.
+func (f *fields) nested(head field) *fields {
+	return &fields{stream: f.stream, end: f.offset + max(head.size, 0), next: f.offset}
 }
 
-// broken turns io.EOF, in the middle of a message, into io.ErrUnexpectedEOF.
-func broken(err error) error {
+// noEOF turns io.EOF, in the middle of a message, into io.ErrUnexpectedEOF.
+func noEOF(err error) error {
 	if errors.Is(err, io.EOF) {
 		return io.ErrUnexpectedEOF
 	}

@@ -22,14 +22,15 @@ import (
 	"session-manager/node/session/internal/resolve"
 )
 
-// A phone announces each piece of the account's history in a message. WhatsApp considers the message delivered before a
-// handler has seen it, so the announcement is stored first. This owner or a later one imports the piece in the background.
+// A phone announces each chunk of the account's history in a message. WhatsApp considers the message delivered before a
+// handler has seen it, so the announcement is stored first. This owner or a later one imports the chunk in the
+// background.
 
 // Store stores the announcements of history chunks, and the names that the chunks contain.
 type Store interface {
-	// PutPiece stores the announcement of a piece of history. Duplicates are ignored.
+	// PutPiece stores the announcement of a chunk. Duplicates are ignored.
 	PutPiece(ctx context.Context, p account.Piece) error
-	// HasPieces reports whether Device found such announcements.
+	// HasPieces reports whether there were stored announcements when the device was loaded.
 	HasPieces() bool
 	// NextPiece returns the first announcement after a key, and its own key. Both are nil if there is none.
 	NextPiece(ctx context.Context, after []byte) (key, announcement []byte, err error)
@@ -42,13 +43,13 @@ type Store interface {
 // Shared holds what the imports of all accounts of a node share.
 type Shared struct {
 	dir string
-	// Semaphores: the node downloads one chunk at a time, which may take long, and reads one at a time.
-	downloads, readings chan struct{}
+	// Semaphores: the node downloads one chunk at a time, which may be slow, and parses one at a time.
+	downloads, parses chan struct{}
 }
 
 // NewShared returns a Shared that keeps downloads in dir, or in the system's temporary directory if dir is "".
 func NewShared(dir string) *Shared {
-	return &Shared{dir: dir, downloads: make(chan struct{}, 1), readings: make(chan struct{}, 1)}
+	return &Shared{dir: dir, downloads: make(chan struct{}, 1), parses: make(chan struct{}, 1)}
 }
 
 // Importer imports the history of one account in the background. It has a goroutine only while there are chunks to import. It is safe
@@ -60,18 +61,18 @@ type Importer struct {
 	timers   *resolve.Timers
 	receiver *receive.Receiver
 
-	work sync.WaitGroup // the goroutine that imports
-	more chan struct{}  // capacity 1: there is a new chunk
+	work sync.WaitGroup // the import goroutine
+	wake chan struct{}  // capacity 1: signals a new chunk
 
-	mu     sync.Mutex // guards the fields below; acquired before conn's lock
-	wanted bool       // the store may have chunks
-	taking bool       // a goroutine is importing
-	ended  bool       // no more imports start
+	mu      sync.Mutex // guards the fields below; acquired before conn's lock
+	pending bool       // the store may have chunks
+	running bool       // a goroutine is importing
+	closed  bool       // no more imports start
 }
 
 // NewImporter returns the Importer of an account.
 func NewImporter(c *conn.Conn, store Store, shared *Shared, timers *resolve.Timers, receiver *receive.Receiver) *Importer {
-	return &Importer{conn: c, store: store, shared: shared, timers: timers, receiver: receiver, more: make(chan struct{}, 1)}
+	return &Importer{conn: c, store: store, shared: shared, timers: timers, receiver: receiver, wake: make(chan struct{}, 1)}
 }
 
 // Load checks whether a previous owner has left chunks to import. Call it after the device has been loaded.
@@ -79,39 +80,39 @@ func (im *Importer) Load() {
 	found := im.store.HasPieces()
 	im.mu.Lock()
 	defer im.mu.Unlock()
-	im.wanted = im.wanted || found
+	im.pending = im.pending || found
 }
 
 // Resume continues the import after a login, if chunks are left.
 func (im *Importer) Resume() { im.start(false) }
 
 const (
-	// pieceTimeout bounds the import of one piece. Downloads of other accounts wait for it.
-	pieceTimeout = 30 * time.Minute
-	// minPiecePause and maxPiecePause bound the pause after a failed download, which doubles each time.
-	minPiecePause, maxPiecePause = 10 * time.Second, 10 * time.Minute
+	// chunkTimeout bounds the import of one chunk. Downloads of other accounts wait for it.
+	chunkTimeout = 30 * time.Minute
+	// minBackoff and maxBackoff bound the delay after a failed download, which doubles each time.
+	minBackoff, maxBackoff = 10 * time.Second, 10 * time.Minute
 )
 
-// pieceOrder lists the kinds of pieces that are imported, and their order. The latest chats come first.
-var pieceOrder = map[waE2E.HistorySyncType]byte{
+// chunkOrder lists the kinds of chunks that are imported, and their order. The latest chats come first.
+var chunkOrder = map[waE2E.HistorySyncType]byte{
 	waE2E.HistorySyncType_INITIAL_BOOTSTRAP: 1, waE2E.HistorySyncType_NON_BLOCKING_DATA: 2,
 	waE2E.HistorySyncType_PUSH_NAME: 3, waE2E.HistorySyncType_RECENT: 4,
 }
 
-// HandleNotification stores the announcement of a piece, and starts the import. It returns false if WhatsApp must deliver the
-// announcement again.
-func (im *Importer) HandleNotification(link context.Context, info *types.MessageInfo, piece *waE2E.HistorySyncNotification) bool {
-	turn, isTaken := pieceOrder[piece.GetSyncType()]
-	if !isTaken {
+// HandleNotification stores the announcement of a chunk and starts the import. It returns false if WhatsApp must
+// deliver the announcement again.
+func (im *Importer) HandleNotification(connCtx context.Context, info *types.MessageInfo, chunk *waE2E.HistorySyncNotification) bool {
+	order, ok := chunkOrder[chunk.GetSyncType()]
+	if !ok {
 		return true
 	}
-	text, err := proto.Marshal(piece)
+	announcement, err := proto.Marshal(chunk)
 	if err != nil {
-		im.conn.Log.Error("a piece of history cannot be written down", "err", err) // impossible, as it was just unmarshalled
+		im.conn.Log.Error("marshaling a history announcement failed", "err", err) // can't happen: the message was just unmarshaled
 		return true
 	}
 	if !im.conn.Persist(func() error {
-		return im.store.PutPiece(link, account.Piece{ID: info.ID, Turn: turn, Announcement: text})
+		return im.store.PutPiece(connCtx, account.Piece{ID: info.ID, Turn: order, Announcement: announcement})
 	}) {
 		return false
 	}
@@ -119,64 +120,64 @@ func (im *Importer) HandleNotification(link context.Context, info *types.Message
 	return true
 }
 
-// start starts to import the stored pieces, unless an import is running. found means that there is a new one.
+// start starts importing the stored chunks, unless an import is running. found reports whether there is a new chunk.
 func (im *Importer) start(found bool) {
 	im.mu.Lock()
 	defer im.mu.Unlock()
-	if im.wanted = im.wanted || found; found {
+	if im.pending = im.pending || found; found {
 		select {
-		case im.more <- struct{}{}:
+		case im.wake <- struct{}{}:
 		default:
 		}
 	}
-	if im.wanted && !im.taking && !im.ended {
-		im.taking = true
-		im.work.Go(im.keepTaking)
+	if im.pending && !im.running && !im.closed {
+		im.running = true
+		im.work.Go(im.run)
 	}
 }
 
-// keepTaking imports pieces until the store has none or the connection ends. The next connection continues.
-func (im *Importer) keepTaking() {
-	for pause := minPiecePause; ; {
+// run imports chunks until none is left or the connection ends. Resume continues on the next connection.
+func (im *Importer) run() {
+	for backoff := minBackoff; ; {
 		im.mu.Lock()
-		now := im.conn.Current()
-		link, client := now.ConnCtx, now.Client
-		if !im.wanted || client == nil || link.Err() != nil {
-			im.taking = false
+		current := im.conn.Current()
+		connCtx, client := current.ConnCtx, current.Client
+		if !im.pending || client == nil || connCtx.Err() != nil {
+			im.running = false
 			im.mu.Unlock()
 			return
 		}
-		im.wanted = false
+		im.pending = false
 		im.mu.Unlock()
-		if im.takeAll(link, client) {
-			pause = minPiecePause
+		if im.importAll(connCtx, client) {
+			backoff = minBackoff
 			continue
 		}
 		im.mu.Lock()
-		im.wanted = true
+		im.pending = true
 		im.mu.Unlock()
 		select {
-		case <-link.Done():
-		case <-im.more:
-		case <-time.After(pause):
+		case <-connCtx.Done():
+		case <-im.wake:
+		case <-time.After(backoff):
 		}
-		pause = min(2*pause, maxPiecePause)
+		backoff = min(2*backoff, maxBackoff)
 	}
 }
 
-// Close waits for the import to stop. The session's context has ended.
+// Close waits for the import to stop. The caller must have canceled the session's context.
 func (im *Importer) Close() {
 	im.mu.Lock()
-	im.ended = true
+	im.closed = true
 	im.mu.Unlock()
 	im.work.Wait()
 }
 
-// takeAll imports the stored pieces one by one. It returns false if some must be retried.
-func (im *Importer) takeAll(link context.Context, client *whatsmeow.Client) bool {
+// importAll imports the stored chunks one by one. It returns false if some must be retried.
+func (im *Importer) importAll(connCtx context.Context, client *whatsmeow.Client) bool {
 	complete := true
 	for last := []byte(nil); ; {
-		key, text, err := im.store.NextPiece(link, last)
+		key, announcement, err := im.store.NextPiece(connCtx, last)
 		if err != nil {
 			return false // the store has logged it
 		}
@@ -184,67 +185,67 @@ func (im *Importer) takeAll(link context.Context, client *whatsmeow.Client) bool
 			return complete
 		}
 		last = key
-		var piece waE2E.HistorySyncNotification
-		if err = proto.Unmarshal(text, &piece); err == nil {
-			err = im.takePiece(link, client, &piece)
+		var chunk waE2E.HistorySyncNotification
+		if err = proto.Unmarshal(announcement, &chunk); err == nil {
+			err = im.importChunk(connCtx, client, &chunk)
 		}
-		if link.Err() != nil {
+		if connCtx.Err() != nil {
 			return false
 		}
-		kind := piece.GetSyncType().String()
-		if err != nil && !isFinal(err) {
+		kind := chunk.GetSyncType().String()
+		if err != nil && !isPermanent(err) {
 			im.conn.LogLimiter.Log(im.conn.Log, slog.LevelWarn,
-				"a piece of the account's history was not downloaded, trying again", err, "piece", kind)
+				"downloading a history chunk failed; retrying", err, "piece", kind)
 			complete = false
 			continue
 		}
 		if err != nil {
-			im.conn.Log.Warn("a piece of the account's history was not taken, or not all of it", "piece", kind, "err", err)
+			im.conn.Log.Warn("importing a history chunk failed; skipping the rest of it", "piece", kind, "err", err)
 		}
-		if err := im.store.TookPiece(link, key); err != nil {
+		if err := im.store.TookPiece(connCtx, key); err != nil {
 			return false
 		}
 	}
 }
 
-// errPiece means that a piece was downloaded but can't be read to its end. A retry wouldn't help.
-var errPiece = errors.New("it cannot be read")
+// errUnreadable means that a chunk was downloaded but can't be read to its end. A retry wouldn't help.
+var errUnreadable = errors.New("history chunk is unreadable")
 
-func isFinal(err error) bool { return errors.Is(err, errPiece) || errors.Is(err, ErrGone) }
+func isPermanent(err error) bool { return errors.Is(err, errUnreadable) || errors.Is(err, ErrGone) }
 
-// takePiece downloads a piece and stores its content.
-func (im *Importer) takePiece(link context.Context, client *whatsmeow.Client, piece *waE2E.HistorySyncNotification) (err error) {
+// importChunk downloads a chunk and stores its content.
+func (im *Importer) importChunk(connCtx context.Context, client *whatsmeow.Client, chunk *waE2E.HistorySyncNotification) (err error) {
 	defer func() {
 		if r := recover(); r != nil {
 			im.conn.Node.Metrics.Panics.Inc()
-			err = fmt.Errorf("%w: panic: %v\n%s", errPiece, r, debug.Stack())
+			err = fmt.Errorf("%w: panic: %v\n%s", errUnreadable, r, debug.Stack())
 		}
 	}()
-	within := piece.GetInitialHistBootstrapInlinePayload()
-	if within == nil {
-		release, err := acquire(link, im.shared.downloads)
+	inline := chunk.GetInitialHistBootstrapInlinePayload()
+	if inline == nil {
+		release, err := acquire(connCtx, im.shared.downloads)
 		if err != nil {
 			return err
 		}
 		defer release()
 	}
-	ctx, cancel := context.WithTimeout(link, pieceTimeout)
+	ctx, cancel := context.WithTimeout(connCtx, chunkTimeout)
 	defer cancel()
-	var in io.Reader = bytes.NewReader(within)
-	if within == nil {
-		file, err := im.download(ctx, client, piece)
+	var in io.Reader = bytes.NewReader(inline)
+	if inline == nil {
+		file, err := im.download(ctx, client, chunk)
 		if err != nil {
 			return err
 		}
 		defer file.Close()
 		in = file
 	}
-	release, err := acquire(ctx, im.shared.readings)
+	release, err := acquire(ctx, im.shared.parses)
 	if err != nil {
 		return err
 	}
 	defer release()
-	return im.readPiece(ctx, client, piece, in)
+	return im.readChunk(ctx, client, chunk, in)
 }
 
 // acquire takes the semaphore. The caller must call release.
@@ -257,10 +258,10 @@ func acquire(ctx context.Context, sem chan struct{}) (release func(), err error)
 	}
 }
 
-func (im *Importer) download(ctx context.Context, client *whatsmeow.Client, piece *waE2E.HistorySyncNotification) (io.ReadCloser, error) {
-	to, err := conn.MediaHosts(ctx, client, false)
+func (im *Importer) download(ctx context.Context, client *whatsmeow.Client, chunk *waE2E.HistorySyncNotification) (io.ReadCloser, error) {
+	media, err := conn.MediaHosts(ctx, client, false)
 	if err != nil {
 		return nil, err
 	}
-	return Download(ctx, im.conn.HTTP, to.Hosts, piece, im.shared.dir)
+	return Download(ctx, im.conn.HTTP, media.Hosts, chunk, im.shared.dir)
 }

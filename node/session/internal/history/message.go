@@ -7,21 +7,21 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// message reads an entry of a chat, with the message in it. secrets counts those taken from the chat.
-func (t Taker) message(f *fields, id string, secrets *int) error {
+// message reads a HistorySyncMsg, one entry of a chat. secrets counts the chat's secrets that were passed on so far.
+func (v Taker) message(f *fields, id string, secrets *int) error {
 	chat, err := types.ParseJID(id)
 	if err != nil || chat.User == "" { // the message could never be looked up
 		return nil
 	}
 	return f.each(func(head field) error {
-		if head.number != 1 || head.size < 0 { // of HistorySyncMsg
+		if head.number != 1 || head.size < 0 { // field 1 of HistorySyncMsg is the message
 			return nil
 		}
-		if t.Message == nil || head.size > maxMessage {
+		if v.Message == nil || head.size > maxMessage {
 			if *secrets >= maxSecrets {
 				return nil
 			}
-			return t.secret(f.within(head), chat, secrets)
+			return v.secret(f.nested(head), chat, secrets)
 		}
 		content, err := f.bytes(head, maxMessage)
 		if err != nil {
@@ -33,31 +33,31 @@ func (t Taker) message(f *fields, id string, secrets *int) error {
 		}
 		key := m.GetKey()
 		if secret := m.GetMessageSecret(); secret != nil && *secrets < maxSecrets {
-			err = t.keep(chat, said{key.GetFromMe(), key.GetID(), key.GetParticipant(), m.GetParticipant(), secret}, secrets)
+			err = v.emitSecret(chat, messageSecret{key.GetFromMe(), key.GetID(), key.GetParticipant(), m.GetParticipant(), secret}, secrets)
 			if err != nil {
 				return err
 			}
 		}
-		return t.Message(chat, &m)
+		return v.Message(chat, &m)
 	})
 }
 
-// said is the secret of a message, with the fields that identify the sender.
-type said struct {
-	fromMe          bool
-	id, author, who string
-	secret          []byte
+// messageSecret is the secret of a message, with the fields that identify the sender.
+type messageSecret struct {
+	fromMe                  bool
+	id, author, participant string
+	secret                  []byte
 }
 
 // secret reads only the secret of a message, not its content.
-func (t Taker) secret(f *fields, chat types.JID, secrets *int) error {
-	var m said
+func (v Taker) secret(f *fields, chat types.JID, secrets *int) error {
+	var m messageSecret
 	if err := f.each(func(head field) (err error) {
-		switch head.number { // of WebMessageInfo
+		switch head.number { // field numbers of WebMessageInfo
 		case 1:
-			err = m.key(f.within(head))
+			err = m.key(f.nested(head))
 		case 5:
-			m.who, err = f.text(head, maxJID)
+			m.participant, err = f.text(head, maxJID)
 		case 49:
 			m.secret, err = f.bytes(head, maxToken)
 		}
@@ -68,11 +68,11 @@ func (t Taker) secret(f *fields, chat types.JID, secrets *int) error {
 	if m.secret == nil {
 		return nil
 	}
-	return t.keep(chat, m, secrets)
+	return v.emitSecret(chat, m, secrets)
 }
 
 // key reads a MessageKey.
-func (m *said) key(f *fields) error {
+func (m *messageSecret) key(f *fields) error {
 	return f.each(func(head field) (err error) {
 		switch head.number {
 		case 2:
@@ -86,15 +86,15 @@ func (m *said) key(f *fields) error {
 	})
 }
 
-// keep passes on a secret, with the sender that whatsmeow will look it up by.
-func (t Taker) keep(chat types.JID, m said, secrets *int) error {
+// emitSecret passes on a secret, with the sender that whatsmeow will look it up by.
+func (v Taker) emitSecret(chat types.JID, m messageSecret, secrets *int) error {
 	sender := chat
 	if m.fromMe {
-		sender = t.Own
-	} else if _, isPerson := person(chat.String()); !isPerson {
+		sender = v.Own
+	} else if _, isPerson := parsePerson(chat.String()); !isPerson {
 		var err error
 		if m.author == "" {
-			m.author = m.who
+			m.author = m.participant
 		}
 		if sender, err = types.ParseJID(m.author); err != nil || sender.User == "" {
 			return nil
@@ -104,5 +104,5 @@ func (t Taker) keep(chat types.JID, m said, secrets *int) error {
 		return nil
 	}
 	*secrets++
-	return t.Secret(wastore.MessageSecretInsert{Chat: chat, Sender: sender.ToNonAD(), ID: m.id, Secret: m.secret})
+	return v.Secret(wastore.MessageSecretInsert{Chat: chat, Sender: sender.ToNonAD(), ID: m.id, Secret: m.secret})
 }

@@ -20,8 +20,8 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// packed compresses a piece like a phone.
-func packed(t testing.TB, plain []byte) *bytes.Buffer {
+// compress compresses a chunk as a phone does.
+func compress(t testing.TB, plain []byte) *bytes.Buffer {
 	t.Helper()
 	var out bytes.Buffer
 	to := zlib.NewWriter(&out)
@@ -34,27 +34,27 @@ func packed(t testing.TB, plain []byte) *bytes.Buffer {
 	return &out
 }
 
-// collector returns a Taker that writes what it receives to all.
+// collector returns a Visitor that appends what it receives to all.
 func collector(all *[]string) Taker {
-	took := func(format string, args ...any) error { *all = append(*all, fmt.Sprintf(format, args...)); return nil }
+	record := func(format string, args ...any) error { *all = append(*all, fmt.Sprintf(format, args...)); return nil }
 	return Taker{
 		Own:  types.NewJID("1", types.DefaultUserServer),
-		Pair: func(p wastore.LIDMapping) error { return took("pair %s %s", p.PN, p.LID) },
-		Name: func(who types.JID, name string) error { return took("name %s %s", who, name) },
+		Pair: func(p wastore.LIDMapping) error { return record("pair %s %s", p.PN, p.LID) },
+		Name: func(who types.JID, name string) error { return record("name %s %s", who, name) },
 		Token: func(token wastore.PrivacyToken) error {
-			return took("token %s %s %d %v", token.User, token.Token, token.Timestamp.Unix(), token.SenderTimestamp.IsZero())
+			return record("token %s %s %d %v", token.User, token.Token, token.Timestamp.Unix(), token.SenderTimestamp.IsZero())
 		},
 		Secret: func(s wastore.MessageSecretInsert) error {
-			return took("secret %s %s %s %s", s.Chat, s.Sender, s.ID, s.Secret)
+			return record("secret %s %s %s %s", s.Chat, s.Sender, s.ID, s.Secret)
 		},
-		Salt: func(salt []byte) error { return took("salt %s", salt) },
+		Salt: func(salt []byte) error { return record("salt %s", salt) },
 		Timer: func(who types.JID, seconds uint32, since int64) error {
-			return took("timer %s %d %d", who, seconds, since)
+			return record("timer %s %d %d", who, seconds, since)
 		},
 	}
 }
 
-func written(id, text string, fromMe bool, participant string) *waHistorySync.HistorySyncMsg {
+func historyMessage(id, text string, fromMe bool, participant string) *waHistorySync.HistorySyncMsg {
 	key := &waCommon.MessageKey{FromMe: &fromMe, ID: &id}
 	if participant != "" {
 		key.Participant = &participant
@@ -64,17 +64,17 @@ func written(id, text string, fromMe bool, participant string) *waHistorySync.Hi
 	}}
 }
 
-// Read finds in a piece what whatsmeow stores, and the messages if they are wanted and of a normal size.
+// Read yields the data that whatsmeow stores and, on request, the messages that aren't too large.
 func TestRead(t *testing.T) {
 	large := string(make([]byte, maxMessage+1))
-	piece, err := proto.Marshal(&waHistorySync.HistorySync{
+	chunk, err := proto.Marshal(&waHistorySync.HistorySync{
 		SyncType: waHistorySync.HistorySync_RECENT.Enum(),
 		Conversations: []*waHistorySync.Conversation{
 			{ID: proto.String("5@lid"), PnJID: proto.String("55@s.whatsapp.net"), TcToken: []byte("T"), TcTokenTimestamp: proto.Uint64(7),
 				EphemeralExpiration: proto.Uint32(86_400), EphemeralSettingTimestamp: proto.Int64(3),
-				Messages: []*waHistorySync.HistorySyncMsg{written("A", "a", false, ""), written("B", large, true, "")}},
+				Messages: []*waHistorySync.HistorySyncMsg{historyMessage("A", "a", false, ""), historyMessage("B", large, true, "")}},
 			{ID: proto.String("6@g.us"), Messages: []*waHistorySync.HistorySyncMsg{
-				written("C", "c", false, "5:3@lid"), written("D", "d", false, "")}},
+				historyMessage("C", "c", false, "5:3@lid"), historyMessage("D", "d", false, "")}},
 			{ID: proto.String("")},
 		},
 		Pushnames: []*waHistorySync.Pushname{{ID: proto.String("5@lid"), Pushname: proto.String("Eva")},
@@ -93,30 +93,29 @@ func TestRead(t *testing.T) {
 	}
 	for _, events := range []bool{false, true} {
 		var got, texts []string
-		take := collector(&got)
+		visitor := collector(&got)
 		if events {
-			take.Message = func(_ types.JID, m *waWeb.WebMessageInfo) error {
+			visitor.Message = func(_ types.JID, m *waWeb.WebMessageInfo) error {
 				texts = append(texts, m.GetMessage().GetConversation())
 				return nil
 			}
 		}
-		if err := take.Read(t.Context(), packed(t, piece)); err != nil || !slices.Equal(got, want) {
+		if err := visitor.Read(t.Context(), compress(t, chunk)); err != nil || !slices.Equal(got, want) {
 			t.Errorf("%q, %v", got, err)
 		}
 		if events && !slices.Equal(texts, []string{"a", "c", "d"}) {
-			t.Errorf("texts %d", len(texts))
+			t.Errorf("got %d texts, want a, c and d", len(texts))
 		}
 	}
 }
 
-// Read stops at a piece that is too large after decompression, and reports one that is incomplete.
-func TestReadEnds(t *testing.T) {
+func TestReadRejectsOversizedAndTruncatedChunks(t *testing.T) {
 	var got []string
 	unknown := append([]byte{0xf2, 0x3f, 0x80, 0x80, 0x80, 0x02}, make([]byte, 4<<20)...) // field 1022 with 4 MB
-	if err := collector(&got).readUpTo(packed(t, bytes.Repeat(unknown, 3)), 8<<20); !errors.Is(err, errLarge) {
+	if err := collector(&got).readUpTo(compress(t, bytes.Repeat(unknown, 3)), 8<<20); !errors.Is(err, errTooLarge) {
 		t.Error(err)
 	}
-	if err := collector(&got).readUpTo(packed(t, unknown[:1000]), 8<<20); err == nil || errors.Is(err, errLarge) {
+	if err := collector(&got).readUpTo(compress(t, unknown[:1000]), 8<<20); err == nil || errors.Is(err, errTooLarge) {
 		t.Error(err)
 	}
 	if len(got) != 0 {
@@ -124,23 +123,22 @@ func TestReadEnds(t *testing.T) {
 	}
 }
 
-// Read stops when the session ends.
-func TestReadEndsWithItsContext(t *testing.T) {
-	piece := &waHistorySync.HistorySync{SyncType: waHistorySync.HistorySync_PUSH_NAME.Enum()}
+func TestReadStopsWhenCanceled(t *testing.T) {
+	chunk := &waHistorySync.HistorySync{SyncType: waHistorySync.HistorySync_PUSH_NAME.Enum()}
 	noise := rand.NewChaCha8([32]byte{1})
 	for i := range 10_000 {
-		piece.Pushnames = append(piece.Pushnames, &waHistorySync.Pushname{
+		chunk.Pushnames = append(chunk.Pushnames, &waHistorySync.Pushname{
 			ID: proto.String(fmt.Sprint(i, "@lid")), Pushname: proto.String(fmt.Sprintf("%x", noise.Uint64()))})
 	}
-	plain, err := proto.Marshal(piece)
+	plain, err := proto.Marshal(chunk)
 	if err != nil {
 		t.Fatal(err)
 	}
 	ctx, cancel := context.WithCancel(t.Context())
-	taken := 0
-	take := Taker{Name: func(types.JID, string) error { cancel(); taken++; return nil }}
-	if err := take.Read(ctx, packed(t, plain)); !errors.Is(err, context.Canceled) || taken == len(piece.Pushnames) {
-		t.Errorf("%v after %d names", err, taken)
+	visited := 0
+	visitor := Taker{Name: func(types.JID, string) error { cancel(); visited++; return nil }}
+	if err := visitor.Read(ctx, compress(t, plain)); !errors.Is(err, context.Canceled) || visited == len(chunk.Pushnames) {
+		t.Errorf("got %v after %d names, want an early context.Canceled", err, visited)
 	}
 }
 
@@ -149,7 +147,7 @@ func FuzzRead(f *testing.F) {
 	name, err := proto.Marshal(&waHistorySync.HistorySync{SyncType: waHistorySync.HistorySync_PUSH_NAME.Enum(),
 		Pushnames: []*waHistorySync.Pushname{{ID: proto.String("5@lid"), Pushname: proto.String("Eva")}},
 		Conversations: []*waHistorySync.Conversation{{ID: proto.String("5@lid"),
-			Messages: []*waHistorySync.HistorySyncMsg{written("A", "a", false, "")}}}})
+			Messages: []*waHistorySync.HistorySyncMsg{historyMessage("A", "a", false, "")}}}})
 	if err != nil {
 		f.Fatal(err)
 	}
@@ -157,9 +155,9 @@ func FuzzRead(f *testing.F) {
 	f.Add([]byte{0x12, 0xff, 0xff, 0xff, 0xff, 0x07, 0x0a})
 	f.Fuzz(func(t *testing.T, plain []byte) {
 		var got []string
-		begun := time.Now()
-		_ = collector(&got).Read(t.Context(), packed(t, plain))
-		if took := time.Since(begun); took > 10*time.Second {
+		start := time.Now()
+		_ = collector(&got).Read(t.Context(), compress(t, plain))
+		if took := time.Since(start); took > 10*time.Second {
 			t.Error(took)
 		}
 	})

@@ -23,73 +23,72 @@ import (
 )
 
 const (
-	// learnBatch is how many people, tokens and secrets are stored at once.
-	learnBatch = 500
-	// maxOldMessages is how many messages of one piece become events, the latest ones, and maxOldBytes limits their
-	// total size.
+	// batchSize is how many people, tokens and secrets are stored at once.
+	batchSize = 500
+	// maxOldMessages and maxOldBytes limit the messages of one chunk that become events. The latest ones are kept.
 	maxOldMessages, maxOldBytes = 2000, 16 << 20
 )
 
-// readPiece stores what whatsmeow and later sends need from a piece: people's LIDs and names, their privacy tokens, the
+// readChunk stores what whatsmeow and later sends need from a chunk: people's LIDs and names, their privacy tokens, the
 // salt from which whatsmeow derives missing tokens, the timers of chats, and message secrets. Messages become events
-// only if the account's settings say so.
-func (im *Importer) readPiece(ctx context.Context, client *whatsmeow.Client, piece *waE2E.HistorySyncNotification, in io.Reader) error {
-	l := &learned{ctx: ctx, device: client.Store, account: im.store}
+// only if the account's settings ask for it.
+func (im *Importer) readChunk(ctx context.Context, client *whatsmeow.Client, chunk *waE2E.HistorySyncNotification, in io.Reader) error {
+	l := &batch{ctx: ctx, device: client.Store, account: im.store}
 	l.reset()
-	take := Taker{
+	visitor := Taker{
 		Own:   client.Store.GetJID().ToNonAD(),
-		Pair:  func(pair wastore.LIDMapping) error { l.pairs = append(l.pairs, pair); return l.storeIfFull() },
-		Name:  func(who types.JID, name string) error { l.names[who] = name; return l.storeIfFull() },
-		Token: func(token wastore.PrivacyToken) error { l.tokens[token.User] = token; return l.storeIfFull() },
+		Pair:  func(pair wastore.LIDMapping) error { l.pairs = append(l.pairs, pair); return l.flushIfFull() },
+		Name:  func(who types.JID, name string) error { l.names[who] = name; return l.flushIfFull() },
+		Token: func(token wastore.PrivacyToken) error { l.tokens[token.User] = token; return l.flushIfFull() },
 		Secret: func(secret wastore.MessageSecretInsert) error {
 			l.secrets = append(l.secrets, secret)
-			return l.storeIfFull()
+			return l.flushIfFull()
 		},
 		Salt: func(salt []byte) error { return client.Store.NCTSalt.PutNCTSalt(ctx, salt) },
 		Timer: func(who types.JID, seconds uint32, since int64) error {
 			return im.timers.SaveFromHistory(ctx, who, seconds, since)
 		},
 	}
-	var old latest
-	kind := piece.GetSyncType()
+	var old messageHeap
+	kind := chunk.GetSyncType()
 	if im.conn.Settings().History == account.HistoryRecent &&
 		(kind == waE2E.HistorySyncType_INITIAL_BOOTSTRAP || kind == waE2E.HistorySyncType_RECENT) {
-		take.Message = func(chat types.JID, m *waWeb.WebMessageInfo) error {
-			if read, err := client.ParseWebMessage(chat, m); err == nil && read.Message != nil && !addr.IsPublic(chat) {
-				old.add(read)
+		visitor.Message = func(chat types.JID, m *waWeb.WebMessageInfo) error {
+			if event, err := client.ParseWebMessage(chat, m); err == nil && event.Message != nil && !addr.IsPublic(chat) {
+				old.add(event)
 			}
 			return nil
 		}
 	}
-	readErr := take.Read(ctx, in)
-	if err := l.store(); err != nil {
+	readErr := visitor.Read(ctx, in)
+	if err := l.flush(); err != nil {
 		return err
 	}
 	if err := im.storeOld(ctx, client, old); err != nil {
 		return err
 	}
 	if readErr != nil && !errors.Is(readErr, account.ErrStoreUnavailable) {
-		readErr = fmt.Errorf("%w: %w", errPiece, readErr)
+		readErr = fmt.Errorf("%w: %w", errUnreadable, readErr)
 	}
 	return readErr
 }
 
 // storeOld stores the events of old messages in the order in which they were written. Duplicates are ignored, in case
-// the piece comes again.
-func (im *Importer) storeOld(ctx context.Context, client *whatsmeow.Client, old latest) error {
-	slices.SortStableFunc(old.all, func(a, b aged) int {
-		return cmp.Or(a.read.Info.Timestamp.Compare(b.read.Info.Timestamp), cmp.Compare(a.order, b.order))
+// the chunk is imported again.
+func (im *Importer) storeOld(ctx context.Context, client *whatsmeow.Client, old messageHeap) error {
+	slices.SortStableFunc(old.all, func(a, b oldMessage) int {
+		return cmp.Or(a.event.Info.Timestamp.Compare(b.event.Info.Timestamp), cmp.Compare(a.order, b.order))
 	})
-	for _, one := range old.all {
-		if !im.receiver.StoreHistorical(ctx, client, one.read) {
+	for _, m := range old.all {
+		if !im.receiver.StoreHistorical(ctx, client, m.event) {
 			return account.ErrStoreUnavailable
 		}
 	}
 	return nil
 }
 
-// learned is what was read from a piece and isn't stored yet.
-type learned struct {
+// batch holds what was read from a chunk and isn't stored yet.
+type batch struct {
 	ctx     context.Context
 	device  *wastore.Device
 	account Store
@@ -99,20 +98,20 @@ type learned struct {
 	secrets []wastore.MessageSecretInsert
 }
 
-func (l *learned) reset() {
+func (l *batch) reset() {
 	l.pairs, l.secrets = l.pairs[:0], l.secrets[:0]
 	l.names, l.tokens = make(map[types.JID]string), make(map[types.JID]wastore.PrivacyToken)
 }
 
-// storeIfFull stores the batch once it has learnBatch entries.
-func (l *learned) storeIfFull() error {
-	if len(l.pairs)+len(l.names)+len(l.tokens)+len(l.secrets) < learnBatch {
+// flushIfFull stores the batch once it has batchSize entries.
+func (l *batch) flushIfFull() error {
+	if len(l.pairs)+len(l.names)+len(l.tokens)+len(l.secrets) < batchSize {
 		return nil
 	}
-	return l.store()
+	return l.flush()
 }
 
-func (l *learned) store() error {
+func (l *batch) flush() error {
 	defer l.reset()
 	if len(l.pairs) > 0 { // first, because tokens are looked up by both addresses
 		if err := l.device.LIDs.PutManyLIDMappings(l.ctx, l.pairs); err != nil {
@@ -135,39 +134,39 @@ func (l *learned) store() error {
 	return nil
 }
 
-// aged is an old message.
-type aged struct {
-	read        *events.Message
+// oldMessage is an entry of a messageHeap.
+type oldMessage struct {
+	event       *events.Message
 	order, size int
 }
 
-// latest is a heap that keeps the latest messages, with the oldest of them on top.
-type latest struct {
-	all          []aged
+// messageHeap keeps the latest messages, with the oldest of them on top.
+type messageHeap struct {
+	all          []oldMessage
 	added, bytes int
 }
 
-func (l *latest) add(m *events.Message) {
+func (l *messageHeap) add(m *events.Message) {
 	l.added++
-	one := aged{m, l.added, proto.Size(m.Message)}
+	one := oldMessage{m, l.added, proto.Size(m.Message)}
 	l.bytes += one.size
 	heap.Push(l, one)
 	for len(l.all) > maxOldMessages || l.bytes > maxOldBytes {
-		l.bytes -= heap.Pop(l).(aged).size
+		l.bytes -= heap.Pop(l).(oldMessage).size
 	}
 }
 
-func (l *latest) Len() int { return len(l.all) }
+func (l *messageHeap) Len() int { return len(l.all) }
 
-func (l *latest) Less(i, j int) bool {
-	return l.all[i].read.Info.Timestamp.Before(l.all[j].read.Info.Timestamp)
+func (l *messageHeap) Less(i, j int) bool {
+	return l.all[i].event.Info.Timestamp.Before(l.all[j].event.Info.Timestamp)
 }
 
-func (l *latest) Swap(i, j int) { l.all[i], l.all[j] = l.all[j], l.all[i] }
+func (l *messageHeap) Swap(i, j int) { l.all[i], l.all[j] = l.all[j], l.all[i] }
 
-func (l *latest) Push(m any) { l.all = append(l.all, m.(aged)) }
+func (l *messageHeap) Push(m any) { l.all = append(l.all, m.(oldMessage)) }
 
-func (l *latest) Pop() any {
+func (l *messageHeap) Pop() any {
 	last := l.all[len(l.all)-1]
 	l.all = l.all[:len(l.all)-1]
 	return last

@@ -8,31 +8,31 @@ import (
 )
 
 const (
-	// knownFor is the lifetime of an account that was found. A message that reaches no device ends it early.
-	knownFor = 7 * 24 * time.Hour
-	// noneFor is the lifetime of a negative result. It is short, because people join.
-	noneFor = time.Hour
+	// foundTTL is how long a found account is cached. A message that reaches no device evicts it early.
+	foundTTL = 7 * 24 * time.Hour
+	// notFoundTTL is how long a negative result is cached. It is short, because people join WhatsApp.
+	notFoundTTL = time.Hour
 	// cacheSize bounds the numbers in a Cache, which take about 250 bytes each.
 	cacheSize = 65_536
 )
 
 // Person is the account behind a number. The zero Person means that there is none.
 type Person struct {
-	Phone    string // digits as WhatsApp knows them, maybe in another national form than asked for
-	LID      string // digits; "": WhatsApp has not said
-	Business string // verified name; "": none
-	Username string // "": none
+	Phone    string // digits as WhatsApp knows them, possibly in another national form than requested
+	LID      string // digits; empty if WhatsApp didn't return one
+	Business string // verified business name, if any
+	Username string
 }
 
 // Exists reports whether there is an account.
 func (p Person) Exists() bool { return p.Phone != "" }
 
-// Cache is an LRU cache of lookups. The Resolvers of a node share its memory but not its entries: an answer that needed no query would show
-// that another account has asked for the number. It is safe for concurrent use.
+// Cache is an LRU cache of lookups. The Resolvers of a node share its memory but not its entries, because a result that
+// needed no query would reveal that another account has looked up the number. It is safe for concurrent use.
 type Cache struct {
-	mu       sync.Mutex // guards what follows
+	mu       sync.Mutex // guards the fields below
 	entries  *simplelru.LRU[key, entry]
-	sections uint64 // how many have been handed out
+	sections uint64 // number of sections allocated so far
 }
 
 // key is a number in the section of a Cache that belongs to one linked account.
@@ -43,77 +43,77 @@ type key struct {
 
 type entry struct {
 	Person
-	until time.Time
-	bare  bool // read from the store, which has the form alone
+	expires  time.Time
+	formOnly bool // read from the store, which has only the phone number's form
 }
 
 // NewCache returns an empty Cache.
 func NewCache() *Cache {
 	entries, err := simplelru.NewLRU[key, entry](cacheSize, nil)
-	if err != nil { // the size is not positive
+	if err != nil { // only for a size that isn't positive
 		panic(err)
 	}
 	return &Cache{entries: entries}
 }
 
 // newSection returns a section that has no entries.
-func (b *Cache) newSection() uint64 {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	b.sections++
-	return b.sections
+func (c *Cache) newSection() uint64 {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.sections++
+	return c.sections
 }
 
-// get returns the entry of a number. ok is false if there is none, or an expired one.
-func (b *Cache) get(k key) (e entry, ok bool) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	e, ok = b.entries.Get(k)
-	return e, ok && time.Now().Before(e.until)
+// get returns the entry of a number. ok is false if there is none or it has expired.
+func (c *Cache) get(k key) (e entry, ok bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	e, ok = c.entries.Get(k)
+	return e, ok && time.Now().Before(e.expires)
 }
 
-func (b *Cache) put(k key, e entry) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	b.entries.Add(k, e)
+func (c *Cache) put(k key, e entry) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.entries.Add(k, e)
 }
 
-func (b *Cache) drop(k key) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	b.entries.Remove(k)
+func (c *Cache) drop(k key) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.entries.Remove(k)
 }
 
-func (b *Cache) dropFunc(matches func(key, entry) bool) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	for _, k := range b.entries.Keys() {
-		if e, _ := b.entries.Peek(k); matches(k, e) {
-			b.entries.Remove(k)
+func (c *Cache) dropFunc(matches func(key, entry) bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, k := range c.entries.Keys() {
+		if e, _ := c.entries.Peek(k); matches(k, e) {
+			c.entries.Remove(k)
 		}
 	}
 }
 
-func (d *Resolver) key(number string) key { return key{d.section.Load(), number} }
+func (r *Resolver) key(number string) key { return key{r.section.Load(), number} }
 
 // cached returns the result of an earlier lookup by this Resolver.
-func (d *Resolver) cached(number string) (p Person, ok bool) {
-	e, ok := d.book.get(d.key(number))
-	return e.Person, ok && !e.bare
+func (r *Resolver) cached(number string) (p Person, ok bool) {
+	e, ok := r.cache.get(r.key(number))
+	return e.Person, ok && !e.formOnly
 }
 
-// cache stores the result of a lookup.
-func (d *Resolver) cache(number string, p Person) {
-	lifetime := knownFor
+// cacheResult caches the result of a lookup.
+func (r *Resolver) cacheResult(number string, p Person) {
+	ttl := foundTTL
 	if !p.Exists() {
-		lifetime = noneFor
+		ttl = notFoundTTL
 	}
-	d.book.put(d.key(number), entry{Person: p, until: time.Now().Add(lifetime)})
+	r.cache.put(r.key(number), entry{Person: p, expires: time.Now().Add(ttl)})
 }
 
 // Form returns the cached form under which WhatsApp knows a number, or "" if the number has no account. ok is false if nothing is cached.
-func (d *Resolver) Form(number string) (phone string, ok bool) {
-	e, ok := d.book.get(d.key(number))
+func (r *Resolver) Form(number string) (phone string, ok bool) {
+	e, ok := r.cache.get(r.key(number))
 	if !ok {
 		return "", false
 	}
@@ -121,17 +121,17 @@ func (d *Resolver) Form(number string) (phone string, ok bool) {
 }
 
 // PutForm caches the form of a number, as read from the store.
-func (d *Resolver) PutForm(number, phone string) {
-	d.book.put(d.key(number), entry{Person: Person{Phone: phone}, until: time.Now().Add(noneFor), bare: true})
+func (r *Resolver) PutForm(number, phone string) {
+	r.cache.put(r.key(number), entry{Person: Person{Phone: phone}, expires: time.Now().Add(notFoundTTL), formOnly: true})
 }
 
 // Drop removes a number from the cache.
-func (d *Resolver) Drop(number string) { d.book.drop(d.key(number)) }
+func (r *Resolver) Drop(number string) { r.cache.drop(r.key(number)) }
 
 // Forget removes a person from the cache, under every form of the number. user is the digits of a phone number or of a LID.
-func (d *Resolver) Forget(user string) {
-	section := d.section.Load()
-	d.book.dropFunc(func(k key, e entry) bool {
+func (r *Resolver) Forget(user string) {
+	section := r.section.Load()
+	r.cache.dropFunc(func(k key, e entry) bool {
 		return k.section == section && (k.number == user || e.Phone == user || e.LID == user)
 	})
 }

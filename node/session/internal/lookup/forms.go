@@ -2,8 +2,8 @@ package lookup
 
 import "strings"
 
-// form is a change in how a country writes its mobile numbers. Accounts keep the form in which they were registered,
-// and people go on to type either one.
+// form describes a change in how a country writes its mobile numbers. Accounts keep the form in which they were
+// registered, and people still type either one.
 type form struct {
 	country string // country code
 	other   func(national string) string
@@ -18,7 +18,8 @@ var forms = []form{
 	{"229", func(n string) string { return toggle(n, "01", 8) }}, // Benin: all numbers start with 01 since 2024
 }
 
-// Other returns the other national form of a number, "" if there is none. Both are digits with country code.
+// Other returns the other national form of a number, or "" if there is none. Both consist of digits, including the
+// country code.
 func Other(number string) string {
 	for _, f := range forms {
 		if national, ok := strings.CutPrefix(number, f.country); ok {

@@ -2,8 +2,7 @@ package lookup
 
 import "testing"
 
-// Each form leads to the other one. Numbers with a single form have no other.
-func TestOtherForms(t *testing.T) {
+func TestOtherConvertsBetweenNationalForms(t *testing.T) {
 	for written, other := range map[string]string{
 		"541155550001": "5491155550001", // Argentina
 		"525512345678": "5215512345678", // Mexico
@@ -13,10 +12,10 @@ func TestOtherForms(t *testing.T) {
 		"22997123456":  "2290197123456", // Benin
 	} {
 		if got := Other(written); got != other {
-			t.Errorf("%s: %q, want %s", written, got, other)
+			t.Errorf("Other(%s) = %q, want %s", written, got, other)
 		}
 		if got := Other(other); got != written {
-			t.Errorf("%s: %q, want %s", other, got, written)
+			t.Errorf("Other(%s) = %q, want %s", other, got, written)
 		}
 	}
 	for _, number := range []string{"491512345678", "5411555500", "551133334444", "5511933334444", "22520123456", "2252020123456", "54", ""} {

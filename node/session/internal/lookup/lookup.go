@@ -1,8 +1,9 @@
 // Package lookup resolves phone numbers to WhatsApp accounts.
 //
-// A Cache caches results, separately for each account. A Resolver queries WhatsApp on behalf of one account: it batches concurrent
-// look-ups, paces background ones, and stops while WhatsApp throttles the account. forms.go lists the countries whose numbers
-// have two national forms, and query.go builds and parses the stanzas.
+// Start with Resolver, which queries WhatsApp on behalf of one account. It batches concurrent lookups, paces background
+// ones, and stops while WhatsApp throttles the account (queue.go). A Cache holds the results, separately for each
+// account. forms.go lists the countries whose numbers have two national forms, and query.go builds and parses the
+// stanzas.
 package lookup
 
 import (
@@ -14,117 +15,119 @@ import (
 )
 
 const (
-	// batch is how many numbers a query asks for at most, as the official client does when it imports an address book.
-	batch = 50
-	// timeout is how long WhatsApp may take for a query.
-	timeout = 10 * time.Second
-	// pace is the minimum interval before a background query.
-	pace = time.Second
-	// daily limits the uncached numbers of background look-ups in 24 hours. WhatsApp bans accounts that check lists of strangers,
-	// and publishes no figure.
-	daily = 1000
-	// pause is the backoff if WhatsApp throttles look-ups without naming one, and maxPause the longest that is
-	// honoured.
-	pause, maxPause = time.Minute, 24 * time.Hour
+	// maxBatch is the maximum number of phone numbers in a query. The official client uses it when it imports an
+	// address book.
+	maxBatch = 50
+	// queryTimeout is how long WhatsApp may take to respond to a query.
+	queryTimeout = 10 * time.Second
+	// minInterval is the minimum time between a query and the next background query.
+	minInterval = time.Second
+	// dailyLimit limits the uncached numbers of background lookups in 24 hours. WhatsApp bans accounts that check lists
+	// of strangers, and doesn't publish its threshold.
+	dailyLimit = 1000
+	// defaultBackoff applies if WhatsApp throttles lookups without specifying a backoff. maxBackoff caps one that it
+	// specifies.
+	defaultBackoff, maxBackoff = time.Minute, 24 * time.Hour
 )
 
-// ErrNoAnswer means that WhatsApp did not answer in time.
+// ErrNoAnswer means that WhatsApp did not respond in time.
 var ErrNoAnswer = errors.New("WhatsApp did not answer a look-up in time")
 
-// ThrottledError means that WhatsApp throttles the account's look-ups.
+// ThrottledError means that WhatsApp is throttling the account's lookups.
 type ThrottledError struct{ Left time.Duration }
 
 func (e *ThrottledError) Error() string {
 	return "WhatsApp answers no look-ups of this account for " + e.Left.Round(time.Second).String()
 }
 
-// SpentError means that the daily limit of background look-ups is used up.
+// DailyLimitError means that the daily limit of background lookups has been reached.
 type SpentError struct{ Left time.Duration }
 
 func (e *SpentError) Error() string {
 	return "this account looks up no more numbers for " + e.Left.Round(time.Second).String()
 }
 
-// Line is an account's connection to WhatsApp and to its store.
+// Source connects a Resolver to WhatsApp and to the account's store.
 type Line interface {
-	// Ask queries WhatsApp for the numbers. It returns a *Refusal if WhatsApp rejects the whole query.
+	// Query asks WhatsApp for the numbers. It returns a *RejectedError if WhatsApp rejects the whole query.
 	Ask(ctx context.Context, numbers []string) (map[string]Answer, error)
-	// Keep stores the accounts that were found, by the number that was asked for.
+	// Save stores the accounts that were found, keyed by the requested number.
 	Keep(ctx context.Context, found map[string]Person) error
 }
 
 // Resolver looks up numbers for one account, one query at a time. It is safe for concurrent use.
 type Resolver struct {
-	book    *Cache
-	section atomic.Uint64 // of book
-	line    Line
-	turn    chan struct{} // capacity 1: held during a query
+	cache   *Cache
+	section atomic.Uint64 // this Resolver's section of the cache
+	source  Line
+	lock    chan struct{} // capacity 1: held during a query
 
-	mu      sync.Mutex // guards what follows
-	waiting []*question
-	until   time.Time // end of WhatsApp's backoff
-	last    time.Time // when the last query ended
-	since   time.Time // start of the present 24 hours
-	spent   int       // background look-ups since then
+	mu          sync.Mutex // guards the fields below
+	pending     []*request
+	backoffEnd  time.Time // end of WhatsApp's backoff
+	lastQuery   time.Time // when the last query ended
+	windowStart time.Time // start of the current 24-hour window
+	used        int       // background lookups in that window
 }
 
-// NewResolver returns a Resolver that queries over line and caches in book.
-func NewResolver(book *Cache, line Line) *Resolver {
-	d := &Resolver{book: book, line: line, turn: make(chan struct{}, 1)}
-	d.section.Store(book.newSection())
-	return d
+// NewResolver returns a Resolver that queries source and keeps the results in cache.
+func NewResolver(cache *Cache, source Line) *Resolver {
+	r := &Resolver{cache: cache, source: source, lock: make(chan struct{}, 1)}
+	r.section.Store(cache.newSection())
+	return r
 }
 
-// Reset empties the cache, and ends WhatsApp's backoff and the present 24 hours. Call it when another account is linked.
-func (d *Resolver) Reset() {
-	d.section.Store(d.book.newSection())
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.until, d.since = time.Time{}, time.Time{}
+// Reset empties the cache, clears WhatsApp's backoff and restarts the daily limit. Call it when another account is
+// linked.
+func (r *Resolver) Reset() {
+	r.section.Store(r.cache.newSection())
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.backoffEnd, r.windowStart = time.Time{}, time.Time{}
 }
 
-// Find resolves a number for a message. It returns the zero Person if the number has no account. Pace and daily limit don't apply.
-// Errors are a *ThrottledError, ErrNoAnswer, an error of the line, or that of ctx.
-func (d *Resolver) Find(ctx context.Context, number string) (Person, error) {
-	answers, err := d.find(ctx, []string{number}, true)
+// Find resolves a number for a message, without pacing or the daily limit. It returns the zero Person if the number has
+// no account. It fails with a *ThrottledError, ErrNoAnswer, or an error of the Source or of ctx.
+func (r *Resolver) Find(ctx context.Context, number string) (Person, error) {
+	results, err := r.find(ctx, []string{number}, true)
 	if err != nil {
 		return Person{}, err
 	}
-	return answers[0].Person, answers[0].Err
+	return results[0].Person, results[0].Err
 }
 
-// Check resolves numbers in the background. Beside Find's errors it returns a *SpentError.
-func (d *Resolver) Check(ctx context.Context, numbers []string) ([]Answer, error) {
-	return d.find(ctx, numbers, false)
+// Check resolves numbers as background lookups. In addition to Find's errors, it may return a *DailyLimitError.
+func (r *Resolver) Check(ctx context.Context, numbers []string) ([]Answer, error) {
+	return r.find(ctx, numbers, false)
 }
 
-func (d *Resolver) find(ctx context.Context, numbers []string, urgent bool) ([]Answer, error) {
-	answers := make([]Answer, len(numbers))
+func (r *Resolver) find(ctx context.Context, numbers []string, urgent bool) ([]Answer, error) {
+	results := make([]Answer, len(numbers))
 	var missing []int
 	for i, n := range numbers {
-		p, ok := d.cached(n)
-		if answers[i].Person = p; !ok {
+		p, ok := r.cached(n)
+		if results[i].Person = p; !ok {
 			missing = append(missing, i)
 		}
 	}
 	if len(missing) == 0 {
-		return answers, nil
+		return results, nil
 	}
-	questions := make([]*question, 0, len(missing))
+	requests := make([]*request, 0, len(missing))
 	for _, i := range missing {
-		questions = append(questions, &question{number: numbers[i], form: numbers[i], urgent: urgent, done: make(chan struct{})})
+		requests = append(requests, &request{number: numbers[i], form: numbers[i], urgent: urgent, done: make(chan struct{})})
 	}
-	if err := d.put(questions, urgent); err != nil {
+	if err := r.enqueue(requests, urgent); err != nil {
 		return nil, err
 	}
-	defer d.withdraw(questions)
-	for n, q := range questions {
-		if err := d.await(ctx, q); err != nil {
+	defer r.withdraw(requests)
+	for n, q := range requests {
+		if err := r.await(ctx, q); err != nil {
 			return nil, err
 		}
-		if answers[missing[n]] = q.answer; errors.Is(q.answer.Err, errAll) {
-			return nil, q.answer.Err
+		if results[missing[n]] = q.result; errors.Is(q.result.Err, errQueryFailed) {
+			return nil, q.result.Err
 		}
 	}
-	return answers, nil
+	return results, nil
 }

@@ -12,25 +12,25 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// Answer is WhatsApp's result for one number.
+// Result is WhatsApp's result for one number.
 type Answer struct {
 	Person
-	Err error // a *Refusal: WhatsApp didn't look this number up
+	Err error // a *RejectedError if WhatsApp didn't look this number up
 }
 
-// Refusal is an error inside the result of a look-up.
+// RejectedError is an error inside the response to a lookup.
 type Refusal struct {
 	Code    int
 	Text    string
-	Backoff time.Duration // how long WhatsApp answers no look-ups; 0: unknown
+	Backoff time.Duration // how long WhatsApp rejects further lookups; 0 if unknown
 }
 
 func (r *Refusal) Error() string {
 	return fmt.Sprintf("look-up refused with code %d %s", r.Code, r.Text)
 }
 
-// Query returns the stanza that looks up numbers, which are digits with country code. It finds other national forms
-// too, which a query by JID doesn't. id must be new to the client.
+// Query returns the stanza that looks up numbers, which are digits including the country code. Unlike a query by JID,
+// it also finds other national forms. id must be unique for the client.
 func Query(id string, numbers []string) []waBinary.Node {
 	users := make([]waBinary.Node, 0, len(numbers))
 	for _, n := range numbers {
@@ -53,15 +53,15 @@ func Query(id string, numbers []string) []waBinary.Node {
 	}}
 }
 
-// Read returns the result of each number from the answer to Query. A number without a row has no account. Read fails with a
-// *Refusal if WhatsApp has looked up none, which it reports in a result that is otherwise empty.
-func Read(answer *waBinary.Node, numbers []string) (map[string]Answer, error) {
-	usync, ok := answer.GetOptionalChildByTag("usync")
+// Read parses the response to Query and returns the result for each number. A number without a row has no account. Read
+// returns a *RejectedError if WhatsApp rejected the whole lookup, which it reports in an otherwise empty result.
+func Read(resp *waBinary.Node, numbers []string) (map[string]Answer, error) {
+	usync, ok := resp.GetOptionalChildByTag("usync")
 	if !ok {
 		return nil, fmt.Errorf("look-up answered without usync")
 	}
-	if refused, ok := usync.GetOptionalChildByTag("result", "contact", "error"); ok {
-		return nil, refusal(&refused)
+	if errNode, ok := usync.GetOptionalChildByTag("result", "contact", "error"); ok {
+		return nil, parseRejection(&errNode)
 	}
 	list, ok := usync.GetOptionalChildByTag("list")
 	if !ok {
@@ -75,17 +75,17 @@ func Read(answer *waBinary.Node, numbers []string) (map[string]Answer, error) {
 			continue
 		}
 		// A stanza holds either text or children, so a row with an error doesn't repeat its number.
-		if refused, ok := contact.GetOptionalChildByTag("error"); ok {
-			unlisted.Err = refusal(&refused)
+		if errNode, ok := contact.GetOptionalChildByTag("error"); ok {
+			unlisted.Err = parseRejection(&errNode)
 			continue
 		}
 		// Rows come in any order, and may give another address than the query did.
-		asked, _, _ := strings.Cut(text(&contact), "@")
+		requested, _, _ := strings.Cut(text(&contact), "@")
 		var a Answer
-		if asked = strings.TrimPrefix(asked, "+"); contact.AttrGetter().OptionalString("type") == "in" {
-			a.Person = person(&user, asked)
+		if requested = strings.TrimPrefix(requested, "+"); contact.AttrGetter().OptionalString("type") == "in" {
+			a.Person = parsePerson(&user, requested)
 		}
-		rows[asked] = a
+		rows[requested] = a
 	}
 	found := make(map[string]Answer, len(numbers))
 	for _, n := range numbers {
@@ -98,9 +98,9 @@ func Read(answer *waBinary.Node, numbers []string) (map[string]Answer, error) {
 	return found, nil
 }
 
-// person parses the row of a number that has an account.
-func person(user *waBinary.Node, asked string) Person {
-	p := Person{Phone: asked}
+// parsePerson parses the row of a number that has an account.
+func parsePerson(user *waBinary.Node, requested string) Person {
+	p := Person{Phone: requested}
 	attrs := user.AttrGetter()
 	for _, jid := range []types.JID{attrs.OptionalJIDOrEmpty("jid"), attrs.OptionalJIDOrEmpty("pn_jid")} {
 		switch {
@@ -124,7 +124,7 @@ func person(user *waBinary.Node, asked string) Person {
 	return p
 }
 
-func refusal(n *waBinary.Node) *Refusal {
+func parseRejection(n *waBinary.Node) *Refusal {
 	attrs := n.AttrGetter()
 	code, _ := strconv.Atoi(attrs.OptionalString("code"))
 	backoff, _ := strconv.Atoi(attrs.OptionalString("backoff"))

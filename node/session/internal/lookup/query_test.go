@@ -14,19 +14,19 @@ type (
 	attrs = waBinary.Attrs
 )
 
-func answer(result, list []node) *node {
+func response(result, list []node) *node {
 	return &node{Tag: "iq", Content: []node{{Tag: "usync", Content: []node{{Tag: "result", Content: result}, {Tag: "list", Content: list}}}}}
 }
 
-func row(asked, kind string, a attrs, content ...node) node {
-	contact := node{Tag: "contact", Attrs: attrs{"type": kind}, Content: []byte(asked)}
+func row(requested, kind string, a attrs, content ...node) node {
+	contact := node{Tag: "contact", Attrs: attrs{"type": kind}, Content: []byte(requested)}
 	return node{Tag: "user", Attrs: a, Content: append([]node{contact}, content...)}
 }
 
 // Rows come in any order, some without an address, and some are missing. The queried number in a row identifies it.
-func TestLookupReadsRowsByWhatWasAsked(t *testing.T) {
+func TestReadMatchesRowsByRequestedNumber(t *testing.T) {
 	lid, pn := types.NewJID("9001", types.HiddenUserServer), types.NewJID("5491155550001", types.DefaultUserServer)
-	found, err := Read(answer(nil, []node{
+	found, err := Read(response(nil, []node{
 		row("+3", "out", nil),
 		row("+541155550001@c.us", "in", attrs{"jid": lid, "pn_jid": pn}, node{Tag: "username", Content: []byte("eva")}),
 		row("+4", "in", attrs{"jid": types.NewJID("4", types.DefaultUserServer)}),
@@ -41,21 +41,21 @@ func TestLookupReadsRowsByWhatWasAsked(t *testing.T) {
 		"541155550001": {Phone: "5491155550001", LID: "9001", Username: "eva"}, "2": {}, "3": {}, "4": {Phone: "4"}, "5": {Phone: "5"},
 	} {
 		if got := found[number]; got.Person != want || got.Err != nil {
-			t.Errorf("%s: %+v, want %+v", number, got, want)
+			t.Errorf("%s: got %+v, want %+v", number, got, want)
 		}
 	}
 }
 
-// An error inside a result doesn't mean that a number has no account, and an answer of another kind is an error.
-func TestLookupReadsErrors(t *testing.T) {
-	refused := node{Tag: "error", Attrs: attrs{"code": "429", "text": "rate-overlimit", "backoff": "7"}}
-	_, err := Read(answer([]node{{Tag: "contact", Content: []node{refused}}}, nil), []string{"1"})
+// An error inside a result doesn't mean that a number has no account, and a malformed response is an error.
+func TestReadReportsErrors(t *testing.T) {
+	errNode := node{Tag: "error", Attrs: attrs{"code": "429", "text": "rate-overlimit", "backoff": "7"}}
+	_, err := Read(response([]node{{Tag: "contact", Content: []node{errNode}}}, nil), []string{"1"})
 	var r *Refusal
 	if !errors.As(err, &r) || r.Code != 429 || r.Backoff != 7*time.Second {
 		t.Error(err)
 	}
-	one := node{Tag: "user", Content: []node{{Tag: "contact", Content: []node{refused}}}}
-	found, err := Read(answer(nil, []node{row("+1", "in", nil), one, row("+3", "out", nil)}), []string{"1", "2", "3"})
+	one := node{Tag: "user", Content: []node{{Tag: "contact", Content: []node{errNode}}}}
+	found, err := Read(response(nil, []node{row("+1", "in", nil), one, row("+3", "out", nil)}), []string{"1", "2", "3"})
 	if err != nil || !found["1"].Exists() || !errors.As(found["2"].Err, &r) || found["3"].Err != nil || found["3"].Exists() {
 		t.Error(found, err)
 	}

@@ -7,93 +7,96 @@ import (
 	"time"
 )
 
-// question is a number waiting to be looked up.
-type question struct {
-	number string
-	form   string // to query next: the number as given, then its other national form
-	urgent bool   // a message waits for it
-	gone   bool   // the caller has given up; guarded by Resolver.mu
-	done   chan struct{}
-	answer Answer // once done is closed
+// request is a number waiting to be looked up.
+type request struct {
+	number   string
+	form     string // the form to query next: the number as given, then its other national form
+	urgent   bool   // a message is waiting for the result
+	canceled bool   // the caller has given up; guarded by Resolver.mu
+	done     chan struct{}
+	result   Answer // valid once done is closed
 }
 
-// put queues questions for the next query. It fails during WhatsApp's backoff, and when the daily limit is used up.
-func (d *Resolver) put(questions []*question, urgent bool) error {
-	d.mu.Lock()
-	defer d.mu.Unlock()
+// enqueue queues requests for the next query. It fails during WhatsApp's backoff, and when the daily limit has been
+// reached.
+func (r *Resolver) enqueue(requests []*request, urgent bool) error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
 	now := time.Now()
-	if left := d.until.Sub(now); left > 0 {
+	if left := r.backoffEnd.Sub(now); left > 0 {
 		return &ThrottledError{left}
 	}
 	if !urgent {
-		if now.Sub(d.since) >= 24*time.Hour {
-			d.since, d.spent = now, 0
+		if now.Sub(r.windowStart) >= 24*time.Hour {
+			r.windowStart, r.used = now, 0
 		}
-		if d.spent+len(questions) > daily {
-			return &SpentError{d.since.Add(24 * time.Hour).Sub(now)}
+		if r.used+len(requests) > dailyLimit {
+			return &SpentError{r.windowStart.Add(24 * time.Hour).Sub(now)}
 		}
-		d.spent += len(questions)
+		r.used += len(requests)
 	}
-	d.waiting = append(d.waiting, questions...)
+	r.pending = append(r.pending, requests...)
 	return nil
 }
 
-// withdraw removes questions from the queue.
-func (d *Resolver) withdraw(questions []*question) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	for _, q := range questions {
-		q.gone = true // a query under way may put it back
+// withdraw removes requests from the queue.
+func (r *Resolver) withdraw(requests []*request) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, q := range requests {
+		q.canceled = true // a query in flight may requeue it
 	}
-	d.waiting = slices.DeleteFunc(d.waiting, func(q *question) bool { return q.gone })
+	r.pending = slices.DeleteFunc(r.pending, func(q *request) bool { return q.canceled })
 }
 
-// await waits for the answer. If no query is under way, the caller runs the next one, for the whole queue.
-func (d *Resolver) await(ctx context.Context, q *question) error {
+// await waits for the result of q. If no query is in flight, the caller runs the next one for the whole queue.
+func (r *Resolver) await(ctx context.Context, q *request) error {
 	for {
-		turn, over := d.turn, (<-chan time.Time)(nil)
-		if left := d.rest(); left > 0 && !q.urgent {
-			turn, over = nil, time.After(left)
+		lock, paced := r.lock, (<-chan time.Time)(nil)
+		if left := r.untilNextQuery(); left > 0 && !q.urgent {
+			lock, paced = nil, time.After(left)
 		}
 		select {
 		case <-q.done:
 			return nil
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-over:
-		case turn <- struct{}{}:
-			d.serveFor(ctx, q)
+		case <-paced:
+		case lock <- struct{}{}:
+			r.runQueryFor(ctx, q)
 		}
 	}
 }
 
-// serveFor runs a query unless q has been answered, and releases the turn.
-func (d *Resolver) serveFor(ctx context.Context, q *question) {
-	defer func() { <-d.turn }()
-	if !q.isDone() && (q.urgent || d.rest() <= 0) {
-		d.serve(ctx)
+// runQueryFor runs a query unless q is done or must wait for the pace. It releases r.lock, which the caller has
+// acquired.
+func (r *Resolver) runQueryFor(ctx context.Context, q *request) {
+	defer func() { <-r.lock }()
+	if !q.isDone() && (q.urgent || r.untilNextQuery() <= 0) {
+		r.runQuery(ctx)
 	}
 }
 
-// rest returns the time until the next background query.
-func (d *Resolver) rest() time.Duration {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	return time.Until(d.last.Add(pace))
+// untilNextQuery returns the time until the next background query may start.
+func (r *Resolver) untilNextQuery() time.Duration {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return time.Until(r.lastQuery.Add(minInterval))
 }
 
-// take dequeues the questions of the next query, urgent ones first. It answers those that are in the cache by now.
-func (d *Resolver) take() (questions []*question) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.waiting = slices.DeleteFunc(d.waiting, func(q *question) bool {
-		p, ok := d.cached(q.number)
-		if ok && !q.gone {
-			q.end(Answer{Person: p})
+// nextBatch dequeues the requests for the next query, urgent ones first. It completes those that have been cached in
+// the meantime.
+func (r *Resolver) nextBatch() (requests []*request) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.pending = slices.DeleteFunc(r.pending, func(q *request) bool {
+		p, ok := r.cached(q.number)
+		if ok && !q.canceled {
+			q.complete(Answer{Person: p})
 		}
-		return ok || q.gone
+		return ok || q.canceled
 	})
-	slices.SortStableFunc(d.waiting, func(a, b *question) int {
+	slices.SortStableFunc(r.pending, func(a, b *request) int {
 		switch {
 		case a.urgent == b.urgent:
 			return 0
@@ -102,21 +105,21 @@ func (d *Resolver) take() (questions []*question) {
 		}
 		return 1
 	})
-	forms := make(map[string]bool, batch)
-	var left []*question
-	for _, q := range d.waiting {
-		if forms[q.form] || len(forms) < batch {
+	forms := make(map[string]bool, maxBatch)
+	var left []*request
+	for _, q := range r.pending {
+		if forms[q.form] || len(forms) < maxBatch {
 			forms[q.form] = true
-			questions = append(questions, q)
+			requests = append(requests, q)
 		} else {
 			left = append(left, q)
 		}
 	}
-	d.waiting = left
-	return questions
+	r.pending = left
+	return requests
 }
 
-func (q *question) isDone() bool {
+func (q *request) isDone() bool {
 	select {
 	case <-q.done:
 		return true
@@ -125,90 +128,90 @@ func (q *question) isDone() bool {
 	}
 }
 
-func (q *question) end(a Answer) {
-	q.answer = a
+func (q *request) complete(a Answer) {
+	q.result = a
 	close(q.done)
 }
 
-// serve runs one query. The caller holds the turn. If the caller's context ends, the questions return to the queue.
-func (d *Resolver) serve(caller context.Context) {
-	questions := d.take()
-	if len(questions) == 0 {
+// runQuery runs one query. The caller holds r.lock. If the caller's context ends, the requests return to the queue.
+func (r *Resolver) runQuery(caller context.Context) {
+	requests := r.nextBatch()
+	if len(requests) == 0 {
 		return
 	}
 	var forms []string
-	for _, q := range questions {
+	for _, q := range requests {
 		if !slices.Contains(forms, q.form) {
 			forms = append(forms, q.form)
 		}
 	}
-	ctx, cancel := context.WithTimeout(caller, timeout)
+	ctx, cancel := context.WithTimeout(caller, queryTimeout)
 	defer cancel()
-	answers, err := d.line.Ask(ctx, forms)
+	results, err := r.source.Ask(ctx, forms)
 	if err == nil {
-		err = d.keep(ctx, questions, answers)
+		err = r.save(ctx, requests, results)
 	}
 	if err != nil && caller.Err() == nil && ctx.Err() != nil {
 		err = ErrNoAnswer
 	}
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.last = time.Now()
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.lastQuery = time.Now()
 	if err != nil && caller.Err() != nil {
-		d.waiting = append(questions, d.waiting...)
+		r.pending = append(requests, r.pending...)
 		return
 	}
-	if err = d.throttleLocked(err); errors.As(err, new(*ThrottledError)) {
-		questions, d.waiting = append(questions, d.waiting...), nil // all fail until the backoff is over
+	if err = r.throttleLocked(err); errors.As(err, new(*ThrottledError)) {
+		requests, r.pending = append(requests, r.pending...), nil // all fail until the backoff is over
 	}
-	for _, q := range questions {
-		a := answers[q.form]
+	for _, q := range requests {
+		a := results[q.form]
 		if err != nil {
-			a = Answer{Err: &failed{err}}
+			a = Answer{Err: &queryError{err}}
 		}
-		a.Err = d.throttleLocked(a.Err)
+		a.Err = r.throttleLocked(a.Err)
 		other := Other(q.number)
 		if a.Err == nil && !a.Exists() && q.form == q.number && other != "" {
 			q.form = other
-			d.waiting = append(d.waiting, q)
+			r.pending = append(r.pending, q)
 			continue
 		}
 		if a.Err == nil {
-			d.cache(q.number, a.Person)
+			r.cacheResult(q.number, a.Person)
 		}
 		if a.Exists() {
-			d.cache(a.Phone, a.Person)
+			r.cacheResult(a.Phone, a.Person)
 		}
-		q.end(a)
+		q.complete(a)
 	}
 }
 
-// keep stores the accounts that were found.
-func (d *Resolver) keep(ctx context.Context, questions []*question, answers map[string]Answer) error {
+// save stores the accounts that were found.
+func (r *Resolver) save(ctx context.Context, requests []*request, results map[string]Answer) error {
 	found := make(map[string]Person)
-	for _, q := range questions {
-		if a := answers[q.form]; a.Exists() {
+	for _, q := range requests {
+		if a := results[q.form]; a.Exists() {
 			found[q.number] = a.Person
 		}
 	}
 	if len(found) == 0 {
 		return nil
 	}
-	return d.line.Keep(ctx, found)
+	return r.source.Keep(ctx, found)
 }
 
 // throttleLocked starts a backoff if err is WhatsApp's throttling, and returns it as a *ThrottledError. Other errors stay as they are.
-func (d *Resolver) throttleLocked(err error) error {
-	var refused *Refusal
-	if !errors.As(err, &refused) || refused.Code != rateOverLimit && refused.Backoff == 0 {
+func (r *Resolver) throttleLocked(err error) error {
+	var rejected *Refusal
+	if !errors.As(err, &rejected) || rejected.Code != rateOverLimit && rejected.Backoff == 0 {
 		return err
 	}
-	left := min(refused.Backoff, maxPause)
+	left := min(rejected.Backoff, maxBackoff)
 	if left == 0 {
-		left = pause
+		left = defaultBackoff
 	}
-	if until := time.Now().Add(left); until.After(d.until) {
-		d.until = until
+	if until := time.Now().Add(left); until.After(r.backoffEnd) {
+		r.backoffEnd = until
 	}
 	return &ThrottledError{left}
 }
@@ -216,10 +219,10 @@ func (d *Resolver) throttleLocked(err error) error {
 // rateOverLimit is WhatsApp's code for too many queries.
 const rateOverLimit = 429
 
-// errAll marks an error of a whole query.
-var errAll = errors.New("nobody was looked up")
+// errQueryFailed marks an error that applies to a whole query.
+var errQueryFailed = errors.New("nobody was looked up")
 
-// failed is the error of a whole query. It matches errAll.
-type failed struct{ error }
+// queryError is the error of a whole query. It matches errQueryFailed.
+type queryError struct{ error }
 
-func (f *failed) Unwrap() []error { return []error{errAll, f.error} }
+func (f *queryError) Unwrap() []error { return []error{errQueryFailed, f.error} }

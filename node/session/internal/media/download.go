@@ -29,23 +29,24 @@ type attachment interface {
 	GetMediaKeyTimestamp() int64
 }
 
-// kindsOfKeys translates whatsmeow's names of kinds, by which files are encrypted.
-var kindsOfKeys = map[whatsmeow.MediaType]transfer.Kind{
+// transferKinds maps whatsmeow's media types, which select the encryption keys, to those of package transfer.
+var transferKinds = map[whatsmeow.MediaType]transfer.Kind{
 	whatsmeow.MediaImage: transfer.Image, whatsmeow.MediaVideo: transfer.Video, whatsmeow.MediaAudio: transfer.Audio,
 	whatsmeow.MediaDocument: transfer.Document,
 }
 
-// Fetch returns the file of an account's message, which is given as protobuf. It needs no session: the path that the message has is signed.
-// Its errors are ErrNoFile, a *GoneError, ErrFileGone, ErrFileTooLarge, ErrFetchFailed and ErrMediaBusy.
-func (sh *Shared) Fetch(ctx context.Context, c ownership.Cliente, set account.Settings, message []byte) (*account.Received, error) {
-	from := attachedTo(message)
-	if from == nil || from.GetDirectPath() == "" {
+// Fetch returns the file of an account's message, which is given as protobuf. It needs no session, because the path in
+// the message is signed. It fails with ErrNoFile, a *GoneError, ErrFileGone, ErrFileTooLarge, ErrFetchFailed or
+// ErrMediaBusy.
+func (sh *Shared) Fetch(ctx context.Context, c ownership.Cliente, settings account.Settings, message []byte) (*account.Received, error) {
+	att := parseAttachment(message)
+	if att == nil || att.GetDirectPath() == "" {
 		return nil, account.ErrNoFile
 	}
-	key := keyOf(from)
-	way := set.Proxy + " " + from.GetDirectPath()
-	f, err := sh.cache.Get(ctx, key, way, func(ctx context.Context) (cache.Source, error) {
-		return sh.download(ctx, c, set, from)
+	key := cacheKey(att)
+	source := settings.Proxy + " " + att.GetDirectPath()
+	f, err := sh.cache.Get(ctx, key, source, func(ctx context.Context) (cache.Source, error) {
+		return sh.download(ctx, c, settings, att)
 	})
 	switch {
 	case err != nil && ctx.Err() != nil:
@@ -61,69 +62,69 @@ func (sh *Shared) Fetch(ctx context.Context, c ownership.Cliente, set account.Se
 	return file, nil
 }
 
-// Describe returns the file of a message, which is given as protobuf, without its content, or ErrNoFile.
+// Describe returns the metadata of the file of a message, which is given as protobuf, or ErrNoFile.
 func Describe(message []byte) (*account.Received, error) {
-	from := attachedTo(message)
-	if from == nil {
+	att := parseAttachment(message)
+	if att == nil {
 		return nil, account.ErrNoFile
 	}
 	return &account.Received{
-		Size: int64(from.GetFileLength()), SHA256: hex.EncodeToString(from.GetFileSHA256()), Mimetype: from.GetMimetype(),
-		Filename: downloadName(from),
+		Size: int64(att.GetFileLength()), SHA256: hex.EncodeToString(att.GetFileSHA256()), Mimetype: att.GetMimetype(),
+		Filename: downloadName(att),
 	}, nil
 }
 
 // Drop deletes the file of a message from the cache.
 func (sh *Shared) Drop(message []byte) {
-	if from := attachedTo(message); from != nil {
-		sh.cache.Drop(keyOf(from))
+	if att := parseAttachment(message); att != nil {
+		sh.cache.Drop(cacheKey(att))
 	}
 }
 
-// keyOf returns the name of a message's file in the cache.
-func keyOf(from attachment) cache.Key {
-	return cache.KeyOf(from.GetMediaKey(), from.GetFileSHA256(), from.GetFileEncSHA256())
+// cacheKey returns the cache key of a message's file.
+func cacheKey(att attachment) cache.Key {
+	return cache.KeyOf(att.GetMediaKey(), att.GetFileSHA256(), att.GetFileEncSHA256())
 }
 
 // download gets a file from WhatsApp's media hosts.
-func (sh *Shared) download(ctx context.Context, c ownership.Cliente, set account.Settings, from attachment) (cache.Source, error) {
-	done, err := sh.downloads.take(ctx, c)
+func (sh *Shared) download(ctx context.Context, c ownership.Cliente, settings account.Settings, att attachment) (cache.Source, error) {
+	release, err := sh.downloads.acquire(ctx, c)
 	if err != nil {
 		return nil, account.ErrMediaBusy
 	}
-	defer done()
-	way := sh.node.HTTP.Transport
-	if set.Proxy != "" {
-		own, err := sh.node.Transport(set.Proxy, set.ProxyTrusted)
+	defer release()
+	transport := sh.node.HTTP.Transport
+	if settings.Proxy != "" {
+		proxied, err := sh.node.Transport(settings.Proxy, settings.ProxyTrusted)
 		if err != nil {
 			return nil, fmt.Errorf("%w: %v", account.ErrFetchFailed, err)
 		}
-		way = own
+		transport = proxied
 	}
-	through := &http.Client{Transport: way}
-	if set.Proxy != "" {
-		defer through.CloseIdleConnections()
+	httpClient := &http.Client{Transport: transport}
+	if settings.Proxy != "" {
+		defer httpClient.CloseIdleConnections()
 	}
 	local, err := sh.Config.Spool.Open(c.String())
 	if err != nil {
 		return nil, fmt.Errorf("%w: %v", account.ErrMediaBusy, err)
 	}
-	with := transfer.Client{HTTP: through, Limit: sh.Config.MaxSize}
-	err = with.Download(ctx, transfer.Hosts, transfer.File{
-		Kind: kindsOfKeys[whatsmeow.GetMediaType(from)], DirectPath: from.GetDirectPath(), Key: from.GetMediaKey(),
-		SHA256: from.GetFileSHA256(), EncSHA256: from.GetFileEncSHA256(), Length: int64(from.GetFileLength()),
+	downloader := transfer.Client{HTTP: httpClient, Limit: sh.Config.MaxSize}
+	err = downloader.Download(ctx, transfer.Hosts, transfer.File{
+		Kind: transferKinds[whatsmeow.GetMediaType(att)], DirectPath: att.GetDirectPath(), Key: att.GetMediaKey(),
+		SHA256: att.GetFileSHA256(), EncSHA256: att.GetFileEncSHA256(), Length: int64(att.GetFileLength()),
 	}, local)
 	if err == nil {
 		return local, nil
 	}
 	_ = local.Close()
-	unavailable, ofHosts := errors.AsType[*transfer.Unavailable](err)
+	unavailable, isHostError := errors.AsType[*transfer.Unavailable](err)
 	switch {
 	case errors.Is(err, spool.ErrFull):
 		return nil, fmt.Errorf("%w: %v", account.ErrMediaBusy, err)
-	case errors.Is(err, transfer.ErrGone), ofHosts && errors.Is(unavailable, transfer.ErrDamaged): // the phone may have a good copy
-		return nil, &account.GoneError{Ask: account.Reupload{Path: from.GetDirectPath()}}
-	case errors.Is(err, transfer.ErrDamaged): // by its sender
+	case errors.Is(err, transfer.ErrGone), isHostError && errors.Is(unavailable, transfer.ErrDamaged): // the phone may have a good copy
+		return nil, &account.GoneError{Ask: account.Reupload{Path: att.GetDirectPath()}}
+	case errors.Is(err, transfer.ErrDamaged): // the sender uploaded a damaged file
 		return nil, account.ErrFileGone
 	case errors.Is(err, transfer.ErrTooLarge):
 		return nil, account.ErrFileTooLarge
@@ -131,17 +132,18 @@ func (sh *Shared) download(ctx context.Context, c ownership.Cliente, set account
 	return nil, fmt.Errorf("%w: %v", account.ErrFetchFailed, err)
 }
 
-// attachedTo returns the part with the file of a message, which is given as protobuf. It returns nil if there is none.
-func attachedTo(message []byte) attachment {
+// parseAttachment returns the attachment of a message that is given as protobuf, or nil if it has none.
+func parseAttachment(message []byte) attachment {
 	var m waE2E.Message
 	if message == nil || proto.Unmarshal(message, &m) != nil {
 		return nil
 	}
-	return attached(payload.FileOf(&m))
+	return attachmentOf(payload.FileOf(&m))
 }
 
-// attached returns the file of a message as payload.FileOf returns it and file records store it, or nil.
-func attached(m *waE2E.Message) attachment {
+// attachmentOf returns the attachment of a message in the form that payload.FileOf returns and file records store, or
+// nil.
+func attachmentOf(m *waE2E.Message) attachment {
 	switch {
 	case m == nil:
 	case m.ImageMessage != nil:
@@ -160,13 +162,13 @@ func attached(m *waE2E.Message) attachment {
 	return nil
 }
 
-// Thumbnail returns the small picture of a message's file, or ErrNoFile.
+// Thumbnail returns the thumbnail of a message's file, or ErrNoFile.
 func Thumbnail(message []byte) (*account.Received, error) {
-	from, _ := attachedTo(message).(interface{ GetJPEGThumbnail() []byte })
-	if from == nil || len(from.GetJPEGThumbnail()) == 0 {
+	att, _ := parseAttachment(message).(interface{ GetJPEGThumbnail() []byte })
+	if att == nil || len(att.GetJPEGThumbnail()) == 0 {
 		return nil, account.ErrNoFile
 	}
-	picture := from.GetJPEGThumbnail()
+	picture := att.GetJPEGThumbnail()
 	sum := sha256.Sum256(picture)
 	return &account.Received{
 		ReaderAt: bytes.NewReader(picture), Size: int64(len(picture)), SHA256: hex.EncodeToString(sum[:]), Mimetype: "image/jpeg",

@@ -23,7 +23,7 @@ import (
 const (
 	maxRedirects = 5
 	fetchTimeout = 15 * time.Second // until the response's headers arrive
-	fetchStall   = 30 * time.Second // without a byte of its body
+	fetchStall   = 30 * time.Second // maximum time without a byte of the body
 )
 
 var (
@@ -31,16 +31,16 @@ var (
 	errRedirectTarget = errors.New("it redirects to a URL that is not HTTP")
 )
 
-// fetched is a file that was downloaded from a caller's URL.
-type fetched struct {
+// fetchedFile is a file that was downloaded from a caller's URL.
+type fetchedFile struct {
 	*spool.File
 	sum            [sha256.Size]byte
 	name, mimetype string // according to the server and the URL; either may be ""
 }
 
 // fetch downloads a file from a URL on behalf of an account.
-func (sh *Shared) fetch(ctx context.Context, from, by string) (f fetched, err error) {
-	u, err := account.ParseURL(from)
+func (sh *Shared) fetch(ctx context.Context, rawURL, owner string) (f fetchedFile, err error) {
+	u, err := account.ParseURL(rawURL)
 	if err != nil {
 		return f, fmt.Errorf("%w: file: url %v", account.ErrInvalidMessage, err)
 	}
@@ -65,7 +65,7 @@ func (sh *Shared) fetch(ctx context.Context, from, by string) (f fetched, err er
 	if f.name = inspect.NameInDisposition(response.Header.Get("Content-Disposition")); f.name == "" {
 		f.name = inspect.NameInURLs(u, response.Request.URL)
 	}
-	if f.File, err = sh.Config.Spool.Open(by); err != nil {
+	if f.File, err = sh.Config.Spool.Open(owner); err != nil {
 		return f, fmt.Errorf("%w: %v", account.ErrMediaBusy, err)
 	}
 	defer func() {

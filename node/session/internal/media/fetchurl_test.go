@@ -29,7 +29,7 @@ func newTestShared(t *testing.T) *Shared {
 
 func TestFetchIdentifiesItself(t *testing.T) {
 	sh := newTestShared(t)
-	from := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch {
 		case r.UserAgent() != "session-manager" || r.Header.Get("Accept") != "*/*":
 			w.WriteHeader(http.StatusForbidden)
@@ -39,8 +39,8 @@ func TestFetchIdentifiesItself(t *testing.T) {
 			_, _ = w.Write(sampleFile)
 		}
 	}))
-	defer from.Close()
-	f, err := sh.fetch(t.Context(), from.URL+"/moved", "51")
+	defer server.Close()
+	f, err := sh.fetch(t.Context(), server.URL+"/moved", "51")
 	if err != nil {
 		t.Fatal(err)
 	}

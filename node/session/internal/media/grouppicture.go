@@ -9,18 +9,19 @@ import (
 	"session-manager/node/media/inspect"
 )
 
-// GroupPictureSize is how many pixels the pictures of groups have a side, as WhatsApp's own clients send them.
+// GroupPictureSize is the width and height of a group picture in pixels, as WhatsApp's own clients send it.
 const GroupPictureSize = 640
 
-// GroupPicture returns a file as WhatsApp takes the picture of a group. It ends when the session stops: the next owner does it then.
+// GroupPicture converts a file to the format of a group picture. It is canceled when the session stops, so that the
+// next owner can retry.
 func (s *Service) GroupPicture(ctx context.Context, f *account.File) ([]byte, error) {
-	ctx, end := s.conn.UntilStop(ctx)
-	defer end()
-	done, err := s.shared.uploads.take(ctx, s.conn.Hold.Cliente())
+	ctx, cancel := s.conn.UntilStop(ctx)
+	defer cancel()
+	release, err := s.shared.uploads.acquire(ctx, s.conn.Hold.Cliente())
 	if err != nil {
 		return nil, s.conn.OrStopped(ctx, account.ErrMediaBusy)
 	}
-	defer done()
+	defer release()
 	content, size := f.Content, f.Size
 	if f.URL != "" {
 		local, err := s.shared.fetch(ctx, f.URL, s.conn.Hold.Cliente().String())

@@ -16,22 +16,22 @@ import (
 	"session-manager/node/media/inspect"
 )
 
-// askedOf returns what a request says about its file.
-func askedOf(f *account.File) inspect.Asked {
-	asked := inspect.Asked{
+// inspectOptions returns the type and the names that a request specifies for its file.
+func inspectOptions(f *account.File) inspect.Asked {
+	opts := inspect.Asked{
 		Type: inspect.Type(f.Type), Mimetype: f.Mimetype, Filename: f.Filename, SourceName: inspect.NameInDisposition(f.Disposition),
 	}
 	// Unless the caller named the file in a field, Filename is what mime/multipart left of the part's name. On its way from another node,
 	// invalid UTF-8 in it is replaced, which the conversion to runes does too.
 	_, parameters, _ := mime.ParseMediaType(f.Disposition)
 	if string([]rune(f.Filename)) == string([]rune(path.Base(parameters["filename"]))) {
-		asked.Filename = ""
+		opts.Filename = ""
 	}
-	return asked
+	return opts
 }
 
-// askedOfStored returns what a request and an earlier message say about the file of that message.
-func askedOfStored(f *account.File, stored attachment) inspect.Asked {
+// storedInspectOptions is like inspectOptions for the file of an earlier message, which supplies the defaults.
+func storedInspectOptions(f *account.File, stored attachment) inspect.Asked {
 	return inspect.Asked{
 		Type: inspect.Type(f.Type), Mimetype: cmp.Or(f.Mimetype, stored.GetMimetype()), Filename: f.Filename,
 		SourceName: nameOf(stored), SourceType: stored.GetMimetype(),
@@ -39,8 +39,8 @@ func askedOfStored(f *account.File, stored attachment) inspect.Asked {
 }
 
 // inspectFile is inspect.File with the errors of package account.
-func inspectFile(ctx context.Context, content io.ReaderAt, size int64, asked inspect.Asked) (inspect.Info, error) {
-	info, err := inspect.File(ctx, content, size, asked)
+func inspectFile(ctx context.Context, content io.ReaderAt, size int64, opts inspect.Asked) (inspect.Info, error) {
+	info, err := inspect.File(ctx, content, size, opts)
 	if refusal, ok := errors.AsType[inspect.Refusal](err); ok {
 		return info, fmt.Errorf("%w: %s", account.ErrFileUnsupported, refusal)
 	} else if err != nil {
@@ -56,16 +56,16 @@ func (s *Service) relabel(ctx context.Context, m *waE2E.Message, f *account.File
 	if d == nil {
 		return nil
 	}
-	asked := askedOfStored(f, d)
-	name, mimetype, isCertain := inspect.Label(asked)
+	opts := storedInspectOptions(f, d)
+	name, mimetype, isCertain := inspect.Label(opts)
 	if !isCertain {
-		u, err := s.transfer(ctx, func(ctx context.Context) (u upload, err error) {
+		u, err := s.withUploadSlot(ctx, func(ctx context.Context) (u upload, err error) {
 			content, err := s.shared.Fetch(ctx, s.conn.Hold.Cliente(), s.conn.Settings(), record.Message)
 			if err != nil {
 				return u, err
 			}
 			defer content.Close()
-			u.info, err = inspectFile(ctx, content, content.Size, asked)
+			u.info, err = inspectFile(ctx, content, content.Size, opts)
 			return u, err
 		})
 		switch {
@@ -81,16 +81,16 @@ func (s *Service) relabel(ctx context.Context, m *waE2E.Message, f *account.File
 }
 
 // nameOf returns the name of a message's file without directories, or "" if it has none.
-func nameOf(from attachment) string {
-	document, _ := from.(*waE2E.DocumentMessage)
+func nameOf(att attachment) string {
+	document, _ := att.(*waE2E.DocumentMessage)
 	return inspect.CleanName(cmp.Or(document.GetFileName(), document.GetTitle()))
 }
 
 // downloadName returns the name under which a message's file is downloaded. Only documents have names of their own. Other files get one
 // such as voice-1a2b3c4d.ogg, because many programs, including transcription services, recognize a file by its extension.
-func downloadName(from attachment) string {
+func downloadName(att attachment) string {
 	kind, usualType := inspect.Document, ""
-	switch v := from.(type) {
+	switch v := att.(type) {
 	case *waE2E.ImageMessage:
 		kind, usualType = inspect.Image, "image/jpeg"
 	case *waE2E.VideoMessage:
@@ -102,8 +102,8 @@ func downloadName(from attachment) string {
 			kind, usualType = inspect.Voice, "audio/ogg"
 		}
 	}
-	name := cmp.Or(nameOf(from), generatedName(string(kind), from.GetFileSHA256()))
-	return inspect.DownloadName(inspect.DownloadName(name, from.GetMimetype()), usualType) // the second call helps if the type is unknown
+	name := cmp.Or(nameOf(att), generatedName(string(kind), att.GetFileSHA256()))
+	return inspect.DownloadName(inspect.DownloadName(name, att.GetMimetype()), usualType) // the second call helps if the type is unknown
 }
 
 // generatedName returns a name without an extension that differs between files.

@@ -9,65 +9,65 @@ import (
 )
 
 const (
-	maxFiles             = conn.MaxUploads // on their way to WhatsApp at a node
-	MaxUploadsPerAccount = 8               // of these of one account
-	maxFetched           = 16              // on their way from WhatsApp to a node
-	maxOwnFetched        = 6               // of these of one account
+	maxUploads             = conn.MaxUploads // concurrent uploads per node
+	MaxUploadsPerAccount   = 8               // concurrent uploads per account
+	maxDownloads           = 16              // concurrent downloads per node
+	maxDownloadsPerAccount = 6               // concurrent downloads per account
 )
 
-// limiter bound how many files a node has on their way, and how many of these are one account's. Others wait.
+// limiter limits the concurrent transfers of a node, and those of each account.
 type limiter struct {
-	all  chan struct{} // has an entry for each file on its way
-	most int           // of one account
+	all        chan struct{} // holds one element per transfer in flight
+	perAccount int
 
-	mu sync.Mutex // guards what follows
-	by map[ownership.Cliente]*accountSlots
+	mu       sync.Mutex // guards accounts
+	accounts map[ownership.Cliente]*accountSlots
 }
 
 type accountSlots struct {
 	taken chan struct{}
-	users int // who have a place, or wait for one
+	users int // transfers that hold a slot or are waiting for one
 }
 
-func newLimiter(all, ofOne int) *limiter {
-	return &limiter{all: make(chan struct{}, all), most: ofOne, by: make(map[ownership.Cliente]*accountSlots)}
+func newLimiter(all, perAccount int) *limiter {
+	return &limiter{all: make(chan struct{}, all), perAccount: perAccount, accounts: make(map[ownership.Cliente]*accountSlots)}
 }
 
-// take waits for a place until ctx ends. done gives it back.
-func (p *limiter) take(ctx context.Context, c ownership.Cliente) (done func(), err error) {
-	own := p.join(c)
+// acquire waits for a slot until ctx ends. The caller must call release.
+func (l *limiter) acquire(ctx context.Context, c ownership.Cliente) (release func(), err error) {
+	slots := l.join(c)
 	select {
-	case own.taken <- struct{}{}:
+	case slots.taken <- struct{}{}:
 	case <-ctx.Done():
-		p.leave(c, own)
+		l.leave(c, slots)
 		return nil, ctx.Err()
 	}
 	select {
-	case p.all <- struct{}{}:
+	case l.all <- struct{}{}:
 	case <-ctx.Done():
-		<-own.taken
-		p.leave(c, own)
+		<-slots.taken
+		l.leave(c, slots)
 		return nil, ctx.Err()
 	}
-	return func() { <-p.all; <-own.taken; p.leave(c, own) }, nil
+	return func() { <-l.all; <-slots.taken; l.leave(c, slots) }, nil
 }
 
-func (p *limiter) join(c ownership.Cliente) *accountSlots {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	own := p.by[c]
-	if own == nil {
-		own = &accountSlots{taken: make(chan struct{}, p.most)}
-		p.by[c] = own
+func (l *limiter) join(c ownership.Cliente) *accountSlots {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	slots := l.accounts[c]
+	if slots == nil {
+		slots = &accountSlots{taken: make(chan struct{}, l.perAccount)}
+		l.accounts[c] = slots
 	}
-	own.users++
-	return own
+	slots.users++
+	return slots
 }
 
-func (p *limiter) leave(c ownership.Cliente, own *accountSlots) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if own.users--; own.users == 0 {
-		delete(p.by, c)
+func (l *limiter) leave(c ownership.Cliente, slots *accountSlots) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if slots.users--; slots.users == 0 {
+		delete(l.accounts, c)
 	}
 }

@@ -6,31 +6,31 @@ import (
 	"testing"
 )
 
-// An account whose files are all stuck, as behind a dead proxy of its own, leaves places to others.
-func TestStuckFilesOfOneAccount(t *testing.T) {
-	p := newLimiter(4, 2)
-	ended, end := context.WithCancel(t.Context())
-	end()
+// An account whose transfers are all stuck, for example behind a dead proxy, leaves slots for the others.
+func TestStuckAccountDoesNotBlockOthers(t *testing.T) {
+	l := newLimiter(4, 2)
+	canceled, cancel := context.WithCancel(t.Context())
+	cancel()
 	var stuck []func()
 	for range 2 {
-		done, err := p.take(t.Context(), 51)
+		release, err := l.acquire(t.Context(), 51)
 		if err != nil {
 			t.Fatal(err)
 		}
-		stuck = append(stuck, done)
+		stuck = append(stuck, release)
 	}
-	if _, err := p.take(ended, 51); !errors.Is(err, context.Canceled) {
-		t.Errorf("a third place: %v", err)
+	if _, err := l.acquire(canceled, 51); !errors.Is(err, context.Canceled) {
+		t.Errorf("third slot: got %v, want context.Canceled", err)
 	}
-	done, err := p.take(t.Context(), 52)
+	release, err := l.acquire(t.Context(), 52)
 	if err != nil {
 		t.Fatal(err)
 	}
-	done()
-	for _, done := range stuck {
-		done()
+	release()
+	for _, release := range stuck {
+		release()
 	}
-	if len(p.all) > 0 || len(p.by) > 0 {
-		t.Errorf("%d places are taken, by %v", len(p.all), p.by)
+	if len(l.all) > 0 || len(l.accounts) > 0 {
+		t.Errorf("%d slots are still held, by %v", len(l.all), l.accounts)
 	}
 }

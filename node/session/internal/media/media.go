@@ -16,11 +16,11 @@ import (
 
 // Config holds a node's settings for files.
 type Config struct {
-	Dir       string        // for downloads; "" for the system's temporary directory
+	Dir       string        // directory for downloads; "" for the system's temporary directory
 	Spool     *spool.Spool  // holds files in transit; nil for one in Dir
-	MaxSize   int64         // of a file, in bytes; 0 for 100 MB
+	MaxSize   int64         // maximum size of a file in bytes; 0 for 100 MB
 	CacheSize int64         // bytes of received files that are kept in Dir; 0 for none
-	Gate      netguard.Gate // addresses from which files are fetched for callers
+	Gate      netguard.Gate // restricts the addresses of callers' URLs
 }
 
 // Shared holds what the transfers of all accounts of a node share. It is safe for concurrent use.
@@ -32,7 +32,7 @@ type Shared struct {
 	uploaded  *uploadCache
 	uploads   *limiter
 	downloads *limiter
-	cache     *cache.Cache // of downloaded files
+	cache     *cache.Cache // downloaded files
 }
 
 // NewShared opens the cache of received files. The caller must call Close.
@@ -50,7 +50,7 @@ func NewShared(node *conn.Node, cfg Config) (*Shared, error) {
 	}
 	return &Shared{
 		Config: cfg, Fetcher: NewFetcher(cfg.Gate), node: node, uploaded: newUploadCache(), cache: received,
-		uploads: newLimiter(maxFiles, MaxUploadsPerAccount), downloads: newLimiter(maxFetched, maxOwnFetched),
+		uploads: newLimiter(maxUploads, MaxUploadsPerAccount), downloads: newLimiter(maxDownloads, maxDownloadsPerAccount),
 	}, nil
 }
 
@@ -60,14 +60,14 @@ func (sh *Shared) Uploading() int { return len(sh.uploads.all) }
 // Close closes the cache of received files.
 func (sh *Shared) Close() { sh.cache.Close() }
 
-// Store stores where the files of messages are.
+// Store records the locations and keys of the files of messages.
 type Store interface {
-	// PutFile stores where the file of a message is, or where it is now. Its errors are those of PutIncoming.
+	// PutFile stores or updates the record of a message's file. Its errors are those of PutIncoming.
 	PutFile(ctx context.Context, f account.FileRecord) error
-	// File returns the file that came with a message ID from one of these people, each a JID, or from anybody. The account's own message
-	// wins, otherwise the oldest. ok is false if there is none.
+	// File returns the file of the message with an ID from one of these people, each a JID, or from any sender. The
+	// account's own message wins, otherwise the oldest. ok is false if there is none.
 	File(ctx context.Context, id string, people ...string) (f account.FileRecord, ok bool, err error)
-	// FileOf returns the message whose file a media ID means, or ErrNoFile.
+	// FileOf returns the message that a media ID refers to, or ErrNoFile.
 	FileOf(ctx context.Context, m cloudapi.MediaID) (account.FileOf, error)
 	// Messages returns the stored messages with an ID: the account's own first, then the oldest. Messages that were neither sent through
 	// the API nor by one of these people, each a JID, are found among the latest events only.

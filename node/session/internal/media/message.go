@@ -33,7 +33,7 @@ func fileMessage(info *inspect.Info, f *transfer.File) *waE2E.Message {
 	case inspect.Video:
 		thumbnail := info.Thumbnail
 		if thumbnail == nil {
-			thumbnail = blank(info.Width, info.Height)
+			thumbnail = blankThumbnail(info.Width, info.Height)
 		}
 		return &waE2E.Message{VideoMessage: &waE2E.VideoMessage{
 			URL: &f.URL, DirectPath: &f.DirectPath, MediaKey: f.Key, MediaKeyTimestamp: now, FileSHA256: f.SHA256, FileEncSHA256: f.EncSHA256,
@@ -56,28 +56,28 @@ func fileMessage(info *inspect.Info, f *transfer.File) *waE2E.Message {
 	}}
 }
 
-// Wrap gives the message of a file its caption and context, and returns it in the wrapping that it needs.
-func Wrap(m *waE2E.Message, caption string, about *waE2E.ContextInfo) *waE2E.Message {
+// Wrap sets the caption and context of a file message, and returns it inside a wrapper if it needs one.
+func Wrap(m *waE2E.Message, caption string, info *waE2E.ContextInfo) *waE2E.Message {
 	text := stringOrNil(caption)
 	switch {
 	case m.ImageMessage != nil:
-		m.ImageMessage.Caption, m.ImageMessage.ContextInfo = text, about
+		m.ImageMessage.Caption, m.ImageMessage.ContextInfo = text, info
 	case m.VideoMessage != nil:
-		m.VideoMessage.Caption, m.VideoMessage.ContextInfo = text, about
+		m.VideoMessage.Caption, m.VideoMessage.ContextInfo = text, info
 	case m.StickerMessage != nil:
-		m.StickerMessage.ContextInfo = about
+		m.StickerMessage.ContextInfo = info
 	case m.AudioMessage != nil:
-		m.AudioMessage.ContextInfo = about
+		m.AudioMessage.ContextInfo = info
 	case m.DocumentMessage != nil:
-		m.DocumentMessage.Caption, m.DocumentMessage.ContextInfo = text, about
-		if caption != "" { // phones show a document's caption only in this wrapping
+		m.DocumentMessage.Caption, m.DocumentMessage.ContextInfo = text, info
+		if caption != "" { // phones show a document's caption only in this wrapper
 			return &waE2E.Message{DocumentWithCaptionMessage: &waE2E.FutureProofMessage{Message: m}}
 		}
 	}
 	return m
 }
 
-// typeOf returns the type of a message with a file, "" if it has none.
+// typeOf returns the type of a message's file, or "" if it has none.
 func typeOf(m *waE2E.Message) inspect.Type {
 	switch {
 	case m.ImageMessage != nil:
@@ -115,17 +115,17 @@ const MaxReuseAge = 14 * 24 * time.Hour
 
 // buildFromMessage builds a message with the file of an earlier one.
 func (s *Service) buildFromMessage(
-	ctx context.Context, who payload.People, f *account.File, caption string, about *waE2E.ContextInfo,
+	ctx context.Context, people payload.People, f *account.File, caption string, info *waE2E.ContextInfo,
 ) (*waE2E.Message, error) {
-	var by []string
+	var senders []string
 	if f.Of.Sender != "" {
 		sender, err := addr.ParseRecipient(f.Of.Sender)
 		if err != nil {
 			return nil, fmt.Errorf("file: sender: %w", err)
 		}
-		by = []string{sender.String()}
+		senders = []string{sender.String()}
 	}
-	m, record, err := s.StoredMessage(ctx, f.Of.ID, by...)
+	m, record, err := s.StoredMessage(ctx, f.Of.ID, senders...)
 	if err != nil {
 		return nil, err
 	}
@@ -134,12 +134,12 @@ func (s *Service) buildFromMessage(
 		if err != nil {
 			return nil, fmt.Errorf("file: chat: %w", err)
 		}
-		if by == nil && !addr.SameChat(who, chat, record.Chat) && chat.Server != types.GroupServer { // another chat has the same ID
-			if m, record, err = s.StoredMessage(ctx, f.Of.ID, chat.String(), addr.Convert(who, chat, false).String()); err != nil {
+		if senders == nil && !addr.SameChat(people, chat, record.Chat) && chat.Server != types.GroupServer { // another chat has the same ID
+			if m, record, err = s.StoredMessage(ctx, f.Of.ID, chat.String(), addr.Convert(people, chat, false).String()); err != nil {
 				return nil, err
 			}
 		}
-		if !addr.SameChat(who, chat, record.Chat) {
+		if !addr.SameChat(people, chat, record.Chat) {
 			return nil, account.ErrNoFile
 		}
 	}
@@ -151,26 +151,26 @@ func (s *Service) buildFromMessage(
 		return nil, fmt.Errorf("%w: the file of message %s can be sent as %s", account.ErrFileUnsupported, f.Of.ID, typeOf(m))
 	case time.Since(uploadedAt(m, record.At)) > MaxReuseAge:
 		return nil, account.ErrFileGone
-	case m.PtvMessage != nil: // a video note goes on as a video
+	case m.PtvMessage != nil: // a video note is forwarded as a video
 		m = &waE2E.Message{VideoMessage: m.PtvMessage}
 	}
 	if err := s.relabel(ctx, m, f, record); err != nil {
 		return nil, err
 	}
-	return Wrap(m, caption, about), nil
+	return Wrap(m, caption, info), nil
 }
 
 // uploadedAt returns when a message's file was uploaded. That can be long before the message was sent, as forwarding uploads nothing.
 func uploadedAt(m *waE2E.Message, sent time.Time) time.Time {
-	said := attached(m).GetMediaKeyTimestamp()
-	if at := time.Unix(said, 0); said > 0 && at.Before(sent) {
+	stamp := attachmentOf(m).GetMediaKeyTimestamp()
+	if at := time.Unix(stamp, 0); stamp > 0 && at.Before(sent) {
 		return at
 	}
 	return sent
 }
 
-// blank returns a dark picture in the shape of a video, which phones show before they have loaded it.
-func blank(width, height int) []byte {
+// blankThumbnail returns a black image with a video's aspect ratio, which phones show until they have loaded the video.
+func blankThumbnail(width, height int) []byte {
 	const side = 72
 	w, h := side, side
 	if width > height && height > 0 {

@@ -14,27 +14,27 @@ import (
 	"session-manager/node/payload"
 )
 
-// maxPart is the longest field, in bytes, that is kept of a message with a file.
-const maxPart = payload.MaxThumbnail
+// maxFieldSize is the size in bytes of the largest field that a file record keeps.
+const maxFieldSize = payload.MaxThumbnail
 
-// RecordReceived stores where the file of a message is, if p is the payload of one with a file. It returns false if WhatsApp must deliver
-// the message again.
+// RecordReceived stores the file record of a received message, if its payload p has a file. It returns false if
+// WhatsApp must deliver the message again.
 func (s *Service) RecordReceived(ctx context.Context, info *types.MessageInfo, p *payload.Message) bool {
 	if p.Media == nil || p.Media.URL == nil {
 		return true
 	}
-	f, ok := recordOf(info, p.File())
+	f, ok := newRecord(info, p.File())
 	f.KeepFirst = true
 	return !ok || s.conn.Persist(func() error { return s.store.PutFile(ctx, f) })
 }
 
-// RecordSent stores where the file of a message is that is about to go.
+// RecordSent stores the file record of a message that is about to be sent.
 func (s *Service) RecordSent(ctx context.Context, to types.JID, id types.MessageID, m *waE2E.Message) error {
 	own := s.conn.Current().Own
 	if len(own) == 0 {
 		return account.ErrNotReady
 	}
-	f, ok := recordOf(&types.MessageInfo{
+	f, ok := newRecord(&types.MessageInfo{
 		ID: id, Timestamp: time.Now(), MessageSource: types.MessageSource{Chat: to, Sender: own[0].ToNonAD(), IsFromMe: true},
 	}, m)
 	if !ok {
@@ -43,15 +43,16 @@ func (s *Service) RecordSent(ctx context.Context, to types.JID, id types.Message
 	return s.store.PutFile(ctx, f)
 }
 
-// recordOf returns where the file of a message is. ok is false if it has none.
-func recordOf(info *types.MessageInfo, m *waE2E.Message) (f account.FileRecord, ok bool) {
+// newRecord returns the file record of a message. ok is false if it has no file.
+func newRecord(info *types.MessageInfo, m *waE2E.Message) (f account.FileRecord, ok bool) {
 	part := filePart(m)
 	return account.FileRecord{
 		MessageID: info.ID, Chat: info.Chat.String(), Sender: info.Sender.String(), Mine: info.IsFromMe, At: info.Timestamp, Message: part,
 	}, part != nil
 }
 
-// RecordOf returns where the file of an event is, or ErrNoFile. It is for messages that were stored by the release before.
+// RecordOf returns the file record of an event, or ErrNoFile. It serves messages that an earlier release stored without
+// a record.
 func RecordOf(e *account.Event) (f account.FileRecord, err error) {
 	var p struct {
 		ID   string `json:"id"`
@@ -73,37 +74,37 @@ func RecordOf(e *account.Event) (f account.FileRecord, err error) {
 // filePart returns the part of a message that has its file, as protobuf, or nil.
 func filePart(m *waE2E.Message) []byte {
 	m = payload.FileOf(m)
-	from := attached(m)
-	if from == nil || from.GetDirectPath() == "" {
+	att := attachmentOf(m)
+	if att == nil || att.GetDirectPath() == "" {
 		return nil
 	}
-	var short waE2E.Message
+	var out waE2E.Message
 	m.ProtoReflect().Range(func(field protoreflect.FieldDescriptor, value protoreflect.Value) bool {
-		if field.Message() == nil || field.IsList() || value.Message().Interface() != any(from) {
+		if field.Message() == nil || field.IsList() || value.Message().Interface() != any(att) {
 			return true
 		}
-		short.ProtoReflect().Set(field, protoreflect.ValueOfMessage(shortened(value.Message())))
+		out.ProtoReflect().Set(field, protoreflect.ValueOfMessage(stripped(value.Message())))
 		return false
 	})
-	part, err := proto.Marshal(&short)
-	if err != nil { // impossible, as it was just unmarshalled
+	part, err := proto.Marshal(&out)
+	if err != nil { // can't happen: the message was just unmarshaled
 		return nil
 	}
 	return part
 }
 
-// shortened returns a copy of a message without its long fields, and without the messages in it, such as the one that it quotes.
-func shortened(m protoreflect.Message) protoreflect.Message {
-	short := m.New()
+// stripped returns a copy of a message without its large fields and its nested messages, such as a quoted one.
+func stripped(m protoreflect.Message) protoreflect.Message {
+	out := m.New()
 	m.Range(func(field protoreflect.FieldDescriptor, value protoreflect.Value) bool {
 		switch {
 		case field.IsList(), field.IsMap(), field.Message() != nil,
-			field.Kind() == protoreflect.BytesKind && len(value.Bytes()) > maxPart,
-			field.Kind() == protoreflect.StringKind && len(value.String()) > maxPart:
+			field.Kind() == protoreflect.BytesKind && len(value.Bytes()) > maxFieldSize,
+			field.Kind() == protoreflect.StringKind && len(value.String()) > maxFieldSize:
 		default:
-			short.Set(field, value)
+			out.Set(field, value)
 		}
 		return true
 	})
-	return short
+	return out
 }

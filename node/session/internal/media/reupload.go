@@ -21,47 +21,47 @@ import (
 	"session-manager/node/session/internal/addr"
 )
 
-// WhatsApp deletes files after some weeks. The account's phone keeps them, and uploads one again if it is asked to.
+// WhatsApp deletes files after a few weeks. The account's phone keeps them, and uploads one again on request.
 
 // phoneTimeout is how long the phone has to upload a file.
 const phoneTimeout = 30 * time.Second
 
-// reuploads are the files that the phone was asked for.
+// reuploads tracks the pending requests to the phone.
 type reuploads struct {
-	asking singleflight.Group // by message
+	requests singleflight.Group // keyed by sender and message ID
 
-	mu      sync.Mutex // guards what follows
-	waiting map[types.MessageID][]*awaitedUpload
+	mu      sync.Mutex // guards pending
+	pending map[types.MessageID][]*pendingReupload
 }
 
-// awaitedUpload is a request to the phone that has no answer yet.
-type awaitedUpload struct {
-	mine   bool
-	author []string // the user parts of the author's phone number and LID
-	answer chan *events.MediaRetry
+// pendingReupload is a request that the phone hasn't responded to yet.
+type pendingReupload struct {
+	mine     bool
+	author   []string // the user parts of the author's phone number and LID
+	response chan *events.MediaRetry
 }
 
-// matches reports whether an answer concerns this author's message.
-func (a *awaitedUpload) matches(e *events.MediaRetry) bool {
+// matches reports whether a response concerns this author's message.
+func (a *pendingReupload) matches(e *events.MediaRetry) bool {
 	return a.mine == e.FromMe && (a.mine || slices.Contains(a.author, cmp.Or(e.SenderID.User, e.ChatID.User)))
 }
 
-// Reupload has the phone upload a file again, and stores where it is then. Concurrent calls share one request. Its errors are ErrPhoneAway,
-// ErrFileGone, ErrNoFile and those of the store.
+// Reupload asks the phone to upload a file again, and stores the new path. Concurrent calls share one request. It fails
+// with ErrPhoneAway, ErrFileGone, ErrNoFile or a store error.
 func (s *Service) Reupload(ctx context.Context, c *account.Reupload) error {
-	answer := s.reuploads.asking.DoChan(c.Sender+" "+c.MessageID, func() (any, error) { return nil, s.askPhone(c) })
+	done := s.reuploads.requests.DoChan(c.Sender+" "+c.MessageID, func() (any, error) { return nil, s.reupload(c) })
 	select {
-	case a := <-answer:
+	case a := <-done:
 		return a.Err
 	case <-ctx.Done():
 		return account.ErrPhoneAway
 	}
 }
 
-func (s *Service) askPhone(c *account.Reupload) error {
+func (s *Service) reupload(c *account.Reupload) error {
 	ctx, cancel := context.WithTimeout(s.conn.Context(), phoneTimeout)
 	defer cancel()
-	f, err := s.recorded(ctx, c.MessageID, c.Sender)
+	f, err := s.findRecord(ctx, c.MessageID, c.Sender)
 	if err != nil {
 		return err
 	}
@@ -69,26 +69,26 @@ func (s *Service) askPhone(c *account.Reupload) error {
 	if err := proto.Unmarshal(f.Message, &m); err != nil {
 		return account.ErrNoFile
 	}
-	from := attached(&m)
+	att := attachmentOf(&m)
 	switch {
-	case from == nil:
+	case att == nil:
 		return account.ErrNoFile
-	case from.GetDirectPath() != c.Path: // the phone has uploaded it since the caller looked
+	case att.GetDirectPath() != c.Path: // the phone has uploaded it since the caller looked
 		return nil
 	}
-	path, err := s.pathFromPhone(ctx, f, from.GetMediaKey())
+	path, err := s.pathFromPhone(ctx, f, att.GetMediaKey())
 	if err != nil {
 		return err
 	}
-	setPath(from, path)
+	setPath(att, path)
 	if f.Message, err = proto.Marshal(&m); err != nil {
 		return err
 	}
 	return s.store.PutFile(ctx, f)
 }
 
-// recorded returns where the file of a message is.
-func (s *Service) recorded(ctx context.Context, id, sender string) (account.FileRecord, error) {
+// findRecord returns the file record of a message, falling back to its event.
+func (s *Service) findRecord(ctx context.Context, id, sender string) (account.FileRecord, error) {
 	f, ok, err := s.store.File(ctx, id, sender)
 	if ok || err != nil {
 		return f, err
@@ -105,7 +105,7 @@ func (s *Service) recorded(ctx context.Context, id, sender string) (account.File
 	return f, account.ErrNoFile
 }
 
-// pathFromPhone asks the phone to upload a file, and returns the path that it has then.
+// pathFromPhone asks the phone to upload a file, and returns its new path.
 func (s *Service) pathFromPhone(ctx context.Context, f account.FileRecord, key []byte) (string, error) {
 	chat, err := types.ParseJID(f.Chat)
 	if err != nil {
@@ -119,72 +119,74 @@ func (s *Service) pathFromPhone(ctx context.Context, f account.FileRecord, key [
 	if err != nil {
 		return "", fmt.Errorf("%w: %v", account.ErrPhoneAway, err)
 	}
-	who := addr.People(ctx, client)
-	answer, forget := s.reuploads.await(f.MessageID, f.Mine, addr.Convert(who, sender, true).User, addr.Convert(who, sender, false).User)
-	defer forget()
-	about := &types.MessageInfo{ID: f.MessageID, MessageSource: types.MessageSource{
-		Chat: chat, Sender: sender, IsFromMe: f.Mine, IsGroup: chat.Server == types.GroupServer, // else the phone isn't told the sender
+	people := addr.People(ctx, client)
+	response, unregister := s.reuploads.register(f.MessageID, f.Mine, addr.Convert(people, sender, true).User, addr.Convert(people, sender, false).User)
+	defer unregister()
+	info := &types.MessageInfo{ID: f.MessageID, MessageSource: types.MessageSource{
+		// without IsGroup, the receipt omits the sender
+		Chat: chat, Sender: sender, IsFromMe: f.Mine, IsGroup: chat.Server == types.GroupServer,
 	}}
-	if err := s.conn.SafeCall(func() error { return client.SendMediaRetryReceipt(ctx, about, key) }); err != nil {
+	if err := s.conn.SafeCall(func() error { return client.SendMediaRetryReceipt(ctx, info, key) }); err != nil {
 		return "", fmt.Errorf("%w: %v", account.ErrPhoneAway, err)
 	}
 	select {
 	case <-ctx.Done():
 		return "", account.ErrPhoneAway
-	case e := <-answer:
-		var said *waMmsRetry.MediaRetryNotification
-		err := s.conn.SafeCall(func() (err error) { // it panics at some answers
-			said, err = whatsmeow.DecryptMediaRetryNotification(e, key)
+	case e := <-response:
+		var notification *waMmsRetry.MediaRetryNotification
+		err := s.conn.SafeCall(func() (err error) { // whatsmeow panics on some responses
+			notification, err = whatsmeow.DecryptMediaRetryNotification(e, key)
 			return err
 		})
-		if said.GetDirectPath() != "" { // it may say that there was an error as well
-			return said.GetDirectPath(), nil
+		if notification.GetDirectPath() != "" { // a path may come together with an error
+			return notification.GetDirectPath(), nil
 		}
-		return "", fmt.Errorf("%w: the phone answers %v, %v", account.ErrFileGone, said.GetResult(), err)
+		return "", fmt.Errorf("%w: the phone answers %v, %v", account.ErrFileGone, notification.GetResult(), err)
 	}
 }
 
-// await returns a channel for the phone's answer about a message. Call it before the phone is asked, and forget once there is no more to
-// wait for.
-func (u *reuploads) await(id types.MessageID, mine bool, author ...string) (answer <-chan *events.MediaRetry, forget func()) {
+// register returns a channel for the phone's response about a message. Call it before sending the request, and call
+// unregister afterwards.
+func (u *reuploads) register(id types.MessageID, mine bool, author ...string) (response <-chan *events.MediaRetry, unregister func()) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	if u.waiting == nil {
-		u.waiting = make(map[types.MessageID][]*awaitedUpload)
+	if u.pending == nil {
+		u.pending = make(map[types.MessageID][]*pendingReupload)
 	}
-	a := &awaitedUpload{mine, author, make(chan *events.MediaRetry, 1)}
-	u.waiting[id] = append(u.waiting[id], a)
-	return a.answer, func() {
+	a := &pendingReupload{mine, author, make(chan *events.MediaRetry, 1)}
+	u.pending[id] = append(u.pending[id], a)
+	return a.response, func() {
 		u.mu.Lock()
 		defer u.mu.Unlock()
-		u.waiting[id] = slices.DeleteFunc(u.waiting[id], func(other *awaitedUpload) bool { return other == a })
-		if len(u.waiting[id]) == 0 {
-			delete(u.waiting, id)
+		u.pending[id] = slices.DeleteFunc(u.pending[id], func(other *pendingReupload) bool { return other == a })
+		if len(u.pending[id]) == 0 {
+			delete(u.pending, id)
 		}
 	}
 }
 
-// answer delivers the phone's answer to the request that waits for it. If several messages share the ID, the author decides.
-func (u *reuploads) answer(e *events.MediaRetry) {
+// deliver passes the phone's response to the request that waits for it. If several messages share the ID, the author
+// decides.
+func (u *reuploads) deliver(e *events.MediaRetry) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	waiting := u.waiting[e.MessageID]
-	for _, a := range waiting {
-		if len(waiting) > 1 && !a.matches(e) {
+	pending := u.pending[e.MessageID]
+	for _, a := range pending {
+		if len(pending) > 1 && !a.matches(e) {
 			continue
 		}
 		select {
-		case a.answer <- e:
-		default: // the phone has answered before
+		case a.response <- e:
+		default: // the phone has already responded
 		}
 	}
 }
 
-// setPath changes where a file is.
-func setPath(from attachment, path string) {
-	m := from.(proto.Message).ProtoReflect()
+// setPath sets the direct path of an attachment.
+func setPath(att attachment, path string) {
+	m := att.(proto.Message).ProtoReflect()
 	m.Set(m.Descriptor().Fields().ByName("directPath"), protoreflect.ValueOfString(path))
 }
 
 // HandleReupload passes the phone's response to the Reupload that waits for it.
-func (s *Service) HandleReupload(e *events.MediaRetry) { s.reuploads.answer(e) }
+func (s *Service) HandleReupload(e *events.MediaRetry) { s.reuploads.deliver(e) }

@@ -15,24 +15,28 @@ import (
 	"session-manager/node/cloudapi"
 )
 
-// Callers of the Cloud API's shape upload a file first, and send it later by its media ID, maybe as another type. So do files that came in.
+// Callers of the Cloud API routes upload a file first and send it later by its media ID, possibly as another type.
+// Received files have media IDs too.
 
-// Upload brings a file to WhatsApp's media hosts, and stores its keys. Its errors are those of BuildMessage and of the store.
+// Upload uploads a file to WhatsApp's media hosts and stores its keys. It returns the errors of BuildMessage and of the
+// store.
 func (s *Service) Upload(ctx context.Context, c *account.Upload) error {
 	if err := s.conn.Admit(); err != nil {
 		return err
 	}
 	defer s.conn.Leave()
-	now := s.conn.Current()
-	client, own := now.Client, now.Own
+	current := s.conn.Current()
+	client, own := current.Client, current.Own
 	if client == nil || len(own) == 0 {
 		return account.ErrNotReady
 	}
-	u, err := s.transfer(ctx, func(ctx context.Context) (upload, error) { return s.uploadOnce(ctx, client, &c.File, askedOf(&c.File)) })
+	u, err := s.withUploadSlot(ctx, func(ctx context.Context) (upload, error) {
+		return s.uploadOnce(ctx, client, &c.File, inspectOptions(&c.File))
+	})
 	if err != nil {
 		return s.conn.CheckError(err)
 	}
-	f, ok := recordOf(&types.MessageInfo{
+	f, ok := newRecord(&types.MessageInfo{
 		ID: c.ID, Timestamp: time.Now(), MessageSource: types.MessageSource{Sender: own[0].ToNonAD(), IsFromMe: true},
 	}, fileMessage(&u.info, &u.file))
 	if !ok {
@@ -41,60 +45,61 @@ func (s *Service) Upload(ctx context.Context, c *account.Upload) error {
 	return s.store.PutFile(ctx, f)
 }
 
-// buildFromMediaID builds a message with the file of a media ID. It is uploaded again to be sent as another type, or if WhatsApp may
-// delete it soon.
+// buildFromMediaID builds a message with the file of a media ID. It uploads the file again if the type differs, or if
+// WhatsApp may delete it soon.
 func (s *Service) buildFromMediaID(
-	ctx context.Context, client *whatsmeow.Client, f *account.File, caption string, about *waE2E.ContextInfo,
+	ctx context.Context, client *whatsmeow.Client, f *account.File, caption string, info *waE2E.ContextInfo,
 ) (*waE2E.Message, error) {
 	id, ok := cloudapi.ParseMediaID(f.MediaID)
 	if !ok || id.Cliente != s.conn.Hold.Cliente() {
 		return nil, account.ErrNoFile
 	}
-	of, err := s.store.FileOf(ctx, id)
+	source, err := s.store.FileOf(ctx, id)
 	if err != nil {
 		return nil, err
 	}
-	record, err := s.recorded(ctx, of.MessageID, of.Sender)
+	record, err := s.findRecord(ctx, source.MessageID, source.Sender)
 	if err != nil {
 		return nil, err
 	}
 	m := new(waE2E.Message)
-	if id.IsUpload && !record.Mine || proto.Unmarshal(record.Message, m) != nil || attached(m) == nil {
+	if id.IsUpload && !record.Mine || proto.Unmarshal(record.Message, m) != nil || attachmentOf(m) == nil {
 		return nil, account.ErrNoFile
 	}
 	if err := checkFileAccess(f, record); err != nil {
 		return nil, err
 	}
-	if m.PtvMessage != nil { // a video note goes on as a video
+	if m.PtvMessage != nil { // a video note is forwarded as a video
 		m = &waE2E.Message{VideoMessage: m.PtvMessage}
 	}
 	if string(typeOf(m)) == f.Type && time.Since(uploadedAt(m, record.At)) <= MaxReuseAge {
 		if err := s.relabel(ctx, m, f, record); err != nil {
 			return nil, err
 		}
-		return Wrap(m, caption, about), nil
+		return Wrap(m, caption, info), nil
 	}
-	part := attached(m)
-	file, asked := account.File{}, askedOfStored(f, part)
+	part := attachmentOf(m)
+	file, opts := account.File{}, storedInspectOptions(f, part)
 	copy(file.SHA256[:], part.GetFileSHA256())
-	u, err := s.transfer(ctx, func(ctx context.Context) (upload, error) {
-		return s.shared.uploaded.do(ctx, s.uploadKey(&file, asked), func() (upload, error) {
+	u, err := s.withUploadSlot(ctx, func(ctx context.Context) (upload, error) {
+		return s.shared.uploaded.do(ctx, s.uploadKey(&file, opts), func() (upload, error) {
 			content, err := s.fetchStored(ctx, record, id.IsUpload)
 			if err != nil {
 				return upload{}, err
 			}
 			defer content.Close()
 			file.Content, file.Size = content, content.Size
-			return s.upload(ctx, client, &file, asked)
+			return s.upload(ctx, client, &file, opts)
 		})
 	})
 	if err != nil {
 		return nil, err
 	}
-	return Wrap(fileMessage(&u.info, &u.file), caption, about), nil
+	return Wrap(fileMessage(&u.info, &u.file), caption, info), nil
 }
 
-// fetchStored gets a file from WhatsApp. One that it has deleted is asked from the phone, which doesn't have uploads.
+// fetchStored downloads a recorded file. If WhatsApp has deleted it, fetchStored requests it from the phone, unless it
+// came from Upload, in which case the phone never had it.
 func (s *Service) fetchStored(ctx context.Context, f account.FileRecord, isUpload bool) (*account.Received, error) {
 	content, err := s.shared.Fetch(ctx, s.conn.Hold.Cliente(), s.conn.Settings(), f.Message)
 	gone, ok := errors.AsType[*account.GoneError](err)
@@ -104,7 +109,7 @@ func (s *Service) fetchStored(ctx context.Context, f account.FileRecord, isUploa
 	if err := s.Reupload(ctx, &account.Reupload{MessageID: f.MessageID, Sender: f.Sender, Path: gone.Ask.Path}); err != nil {
 		return nil, err
 	}
-	if f, err = s.recorded(ctx, f.MessageID, f.Sender); err != nil {
+	if f, err = s.findRecord(ctx, f.MessageID, f.Sender); err != nil {
 		return nil, err
 	}
 	return s.shared.Fetch(ctx, s.conn.Hold.Cliente(), s.conn.Settings(), f.Message)

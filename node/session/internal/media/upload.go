@@ -18,25 +18,26 @@ import (
 	"session-manager/node/session/internal/conn"
 )
 
-// kinds are the kinds of files to the media hosts.
-var kinds = map[inspect.Type]transfer.Kind{
+// uploadKinds maps file types to the kinds that the media hosts distinguish.
+var uploadKinds = map[inspect.Type]transfer.Kind{
 	inspect.Image: transfer.Image, inspect.Sticker: transfer.Image, inspect.Video: transfer.Video,
 	inspect.Audio: transfer.Audio, inspect.Voice: transfer.Audio, inspect.Document: transfer.Document,
 }
 
-// BuildMessage uploads a file, and builds the message that shows it. It ends when the session stops: the next owner does it then.
+// BuildMessage uploads a file if necessary, and builds the message for it. It is canceled when the session stops, so
+// that the next owner can retry.
 func (s *Service) BuildMessage(
-	ctx context.Context, client *whatsmeow.Client, f *account.File, caption string, about *waE2E.ContextInfo,
+	ctx context.Context, client *whatsmeow.Client, f *account.File, caption string, info *waE2E.ContextInfo,
 ) (*waE2E.Message, error) {
 	if f.Of != nil {
-		return s.buildFromMessage(ctx, addr.People(ctx, client), f, caption, about)
+		return s.buildFromMessage(ctx, addr.People(ctx, client), f, caption, info)
 	}
 	if f.MediaID != "" {
-		return s.buildFromMediaID(ctx, client, f, caption, about)
+		return s.buildFromMediaID(ctx, client, f, caption, info)
 	}
-	u, err := s.transfer(ctx, func(ctx context.Context) (upload, error) {
+	u, err := s.withUploadSlot(ctx, func(ctx context.Context) (upload, error) {
 		if f.URL == "" {
-			return s.uploadOnce(ctx, client, f, askedOf(f))
+			return s.uploadOnce(ctx, client, f, inspectOptions(f))
 		}
 		local, err := s.shared.fetch(ctx, f.URL, s.conn.Hold.Cliente().String())
 		if err != nil {
@@ -45,44 +46,44 @@ func (s *Service) BuildMessage(
 		defer local.Close()
 		fetched := *f
 		fetched.Content, fetched.Size, fetched.SHA256 = local, local.Size(), local.sum
-		asked := askedOf(f)
-		asked.SourceName, asked.SourceType = local.name, local.mimetype
-		return s.uploadOnce(ctx, client, &fetched, asked)
+		opts := inspectOptions(f)
+		opts.SourceName, opts.SourceType = local.name, local.mimetype
+		return s.uploadOnce(ctx, client, &fetched, opts)
 	})
 	if err != nil {
 		return nil, err
 	}
-	return Wrap(fileMessage(&u.info, &u.file), caption, about), nil
+	return Wrap(fileMessage(&u.info, &u.file), caption, info), nil
 }
 
-// transfer waits for its turn, and carries a transfer out. It ends when the session stops.
-func (s *Service) transfer(ctx context.Context, carryOut func(ctx context.Context) (upload, error)) (upload, error) {
-	ctx, end := s.conn.UntilStop(ctx)
-	defer end()
-	done, err := s.shared.uploads.take(ctx, s.conn.Hold.Cliente())
+// withUploadSlot waits for an upload slot and calls run. Both are canceled when the session stops.
+func (s *Service) withUploadSlot(ctx context.Context, run func(ctx context.Context) (upload, error)) (upload, error) {
+	ctx, cancel := s.conn.UntilStop(ctx)
+	defer cancel()
+	release, err := s.shared.uploads.acquire(ctx, s.conn.Hold.Cliente())
 	if err != nil {
 		return upload{}, s.conn.OrStopped(ctx, account.ErrMediaBusy)
 	}
-	defer done()
-	u, err := carryOut(ctx)
+	defer release()
+	u, err := run(ctx)
 	if err != nil {
 		return upload{}, s.conn.OrStopped(ctx, err)
 	}
 	return u, nil
 }
 
-// uploadOnce uploads a file, unless that was done lately.
-func (s *Service) uploadOnce(ctx context.Context, client *whatsmeow.Client, f *account.File, asked inspect.Asked) (upload, error) {
-	return s.shared.uploaded.do(ctx, s.uploadKey(f, asked), func() (upload, error) { return s.upload(ctx, client, f, asked) })
+// uploadOnce uploads a file, unless the cache has a recent upload of it.
+func (s *Service) uploadOnce(ctx context.Context, client *whatsmeow.Client, f *account.File, opts inspect.Asked) (upload, error) {
+	return s.shared.uploaded.do(ctx, s.uploadKey(f, opts), func() (upload, error) { return s.upload(ctx, client, f, opts) })
 }
 
-func (s *Service) uploadKey(f *account.File, asked inspect.Asked) uploadKey {
-	return uploadKey{s.conn.Hold.Cliente(), f.SHA256, asked}
+func (s *Service) uploadKey(f *account.File, opts inspect.Asked) uploadKey {
+	return uploadKey{s.conn.Hold.Cliente(), f.SHA256, opts}
 }
 
-// upload brings a file to WhatsApp's media hosts.
-func (s *Service) upload(ctx context.Context, client *whatsmeow.Client, f *account.File, asked inspect.Asked) (upload, error) {
-	info, err := inspectFile(ctx, f.Content, f.Size, asked)
+// upload inspects and encrypts a file, and uploads it to WhatsApp's media hosts.
+func (s *Service) upload(ctx context.Context, client *whatsmeow.Client, f *account.File, opts inspect.Asked) (upload, error) {
+	info, err := inspectFile(ctx, f.Content, f.Size, opts)
 	if err != nil {
 		return upload{}, err
 	}
@@ -91,14 +92,14 @@ func (s *Service) upload(ctx context.Context, client *whatsmeow.Client, f *accou
 		return upload{}, fmt.Errorf("%w: %v", account.ErrMediaBusy, err)
 	}
 	defer encrypted.Close()
-	sealed, err := encrypt(ctx, kinds[info.Type], f, encrypted)
+	file, err := encrypt(ctx, uploadKinds[info.Type], f, encrypted)
 	if errors.Is(err, spool.ErrFull) {
 		return upload{}, fmt.Errorf("%w: %v", account.ErrMediaBusy, err)
 	} else if err != nil {
 		return upload{}, fmt.Errorf("%w: %v", account.ErrUploadFailed, err)
 	}
-	to := transfer.Client{HTTP: s.conn.HTTP}
-	sent, err := to.Upload(ctx, s.connectMedia(client), sealed)
+	uploader := transfer.Client{HTTP: s.conn.HTTP}
+	sent, err := uploader.Upload(ctx, s.connectMedia(client), file)
 	switch {
 	case errors.Is(err, transfer.ErrTooLarge):
 		return upload{}, account.ErrFileTooLarge
@@ -118,11 +119,11 @@ func encrypt(ctx context.Context, kind transfer.Kind, f *account.File, to transf
 
 // connectMedia returns the function that asks WhatsApp where the account may upload.
 func (s *Service) connectMedia(client *whatsmeow.Client) transfer.Connect {
-	return func(ctx context.Context, renew bool) (to transfer.Connection, err error) {
+	return func(ctx context.Context, renew bool) (hosts transfer.Connection, err error) {
 		err = s.conn.SafeCall(func() (err error) {
-			to, err = conn.MediaHosts(ctx, client, renew)
+			hosts, err = conn.MediaHosts(ctx, client, renew)
 			return err
 		})
-		return to, err
+		return hosts, err
 	}
 }

@@ -15,84 +15,84 @@ import (
 )
 
 const (
-	maxUploads = 1000           // that a node remembers
-	uploadLife = 12 * time.Hour // WhatsApp keeps them for weeks
+	maxCachedUploads = 1000           // per node
+	uploadTTL        = 12 * time.Hour // WhatsApp keeps uploads for weeks
 )
 
-// uploadCache remembers what the media hosts have, so that a file for many people is uploaded once.
+// uploadCache remembers recent uploads, so that a file that is sent to many people is uploaded once.
 type uploadCache struct {
-	mu    sync.Mutex // guards what follows
-	known *simplelru.LRU[uploadKey, *upload]
+	mu      sync.Mutex // guards entries
+	entries *simplelru.LRU[uploadKey, *upload]
 }
 
 func newUploadCache() *uploadCache {
-	known, err := simplelru.NewLRU[uploadKey, *upload](maxUploads, nil)
-	if err != nil { // the size is not positive
+	entries, err := simplelru.NewLRU[uploadKey, *upload](maxCachedUploads, nil)
+	if err != nil { // only for a size that isn't positive
 		panic(err)
 	}
-	return &uploadCache{known: known}
+	return &uploadCache{entries: entries}
 }
 
-// uploadKey is a file of an account, and what a message says of it.
+// uploadKey identifies an account's file together with the options that it was inspected with.
 type uploadKey struct {
 	cliente ownership.Cliente
 	sum     [32]byte
-	asked   inspect.Asked
+	opts    inspect.Asked
 }
 
 type upload struct {
 	info inspect.Info
 	file transfer.File
 
-	ended chan struct{} // closed once the fields above are set, or it has failed
-	ok    bool
-	at    time.Time
+	finished chan struct{} // closed when the upload has succeeded or failed
+	ok       bool
+	at       time.Time
 }
 
-// do returns an upload that is known, or waits for one that is under way, or else carries it out.
-func (u *uploadCache) do(ctx context.Context, key uploadKey, carryOut func() (upload, error)) (upload, error) {
+// do returns a cached upload, waits for one in flight, or else calls run.
+func (u *uploadCache) do(ctx context.Context, key uploadKey, run func() (upload, error)) (upload, error) {
 	for {
-		one, isNew := u.claim(key)
+		entry, isNew := u.claim(key)
 		if isNew {
-			return u.carryOut(key, one, carryOut)
+			return u.runAndFinish(key, entry, run)
 		}
 		select {
-		case <-one.ended:
+		case <-entry.finished:
 		case <-ctx.Done():
 			return upload{}, account.ErrMediaBusy
 		}
-		if one.ok {
-			return *one, nil
+		if entry.ok {
+			return *entry, nil
 		}
 	}
 }
 
-func (u *uploadCache) carryOut(key uploadKey, one *upload, carryOut func() (upload, error)) (done upload, err error) {
-	err = errPanicked // unless it returns
-	defer func() { u.end(key, one, done, err) }()
-	done, err = carryOut()
-	return done, err
+func (u *uploadCache) runAndFinish(key uploadKey, entry *upload, run func() (upload, error)) (result upload, err error) {
+	err = errPanicked // overwritten unless run panics
+	defer func() { u.finish(key, entry, result, err) }()
+	result, err = run()
+	return result, err
 }
 
 var errPanicked = errors.New("panic")
 
-func (u *uploadCache) claim(key uploadKey) (one *upload, isNew bool) {
+func (u *uploadCache) claim(key uploadKey) (entry *upload, isNew bool) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	if one, ok := u.known.Get(key); ok && time.Since(one.at) < uploadLife {
-		return one, false
+	if entry, ok := u.entries.Get(key); ok && time.Since(entry.at) < uploadTTL {
+		return entry, false
 	}
-	one = &upload{ended: make(chan struct{}), at: time.Now()}
-	u.known.Add(key, one)
-	return one, true
+	entry = &upload{finished: make(chan struct{}), at: time.Now()}
+	u.entries.Add(key, entry)
+	return entry, true
 }
 
-func (u *uploadCache) end(key uploadKey, one *upload, done upload, err error) {
+func (u *uploadCache) finish(key uploadKey, entry *upload, result upload, err error) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	one.info, one.file, one.ok = done.info, done.file, err == nil
-	if now, _ := u.known.Peek(key); err != nil && now == one {
-		u.known.Remove(key)
+	entry.info, entry.file, entry.ok = result.info, result.file, err == nil
+	if current, _ := u.entries.Peek(key); err != nil && current == entry {
+		u.entries.Remove(key)
 	}
-	close(one.ended)
+	close(entry.finished)
 }

@@ -15,8 +15,8 @@ import (
 // necessary. Every other number in a request resolves through the account's own data alone, because WhatsApp bans accounts that look up
 // many strangers.
 
-// KnownForms returns the form under which the account knows each of these phone numbers. It leaves out the numbers that the account knows
-// in no form, and ignores JIDs that are no phone numbers. chat is the resolved recipient of the request.
+// KnownForms returns the form under which the account knows each of these phone numbers. It omits unknown numbers and
+// JIDs that aren't phone numbers. chat is the resolved recipient of the request.
 func (r *Recipients) KnownForms(
 	ctx context.Context, client *whatsmeow.Client, chat types.JID, people []types.JID,
 ) (map[types.JID]types.JID, error) {
@@ -40,7 +40,7 @@ func (r *Recipients) KnownForms(
 		forms := addr.Forms(person)
 		if i := slices.IndexFunc(forms, isKnown); i >= 0 { // if both forms have an account, the one that was written wins
 			known[person] = forms[i]
-		} else if len(forms) > 0 && reads < addr.MaxLookups { // WhatsApp may have answered with a form that lookup.Other doesn't have
+		} else if len(forms) > 0 && reads < addr.MaxLookups { // an earlier lookup may have returned a form that lookup.Other doesn't know
 			reads++
 			phone, err := r.storedForm(ctx, person.User)
 			if err != nil {
@@ -84,7 +84,8 @@ func (r *Recipients) CorrectForms(ctx context.Context, client *whatsmeow.Client,
 	return err
 }
 
-// PresenceAddress returns the address of a person by which WhatsApp has presence: the national form of the number counts.
+// PresenceAddress returns the address under which to subscribe to a person's presence. WhatsApp requires the national
+// form in which the number is registered.
 func (r *Recipients) PresenceAddress(ctx context.Context, client *whatsmeow.Client, person types.JID) types.JID {
 	if person.Server != types.DefaultUserServer {
 		return person

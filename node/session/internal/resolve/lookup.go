@@ -14,11 +14,11 @@ import (
 	"session-manager/node/session/internal/lookup"
 )
 
-// lookupSource implements lookup.Line.
+// lookupSource implements lookup.Source.
 type lookupSource struct{ recipients *Recipients }
 
-// Ask queries WhatsApp for the accounts of numbers.
-func (l lookupSource) Ask(ctx context.Context, numbers []string) (answers map[string]lookup.Answer, err error) {
+// Query asks WhatsApp for the accounts of numbers.
+func (l lookupSource) Ask(ctx context.Context, numbers []string) (results map[string]lookup.Answer, err error) {
 	client, err := l.recipients.conn.CurrentClient()
 	if err != nil {
 		return nil, err
@@ -27,21 +27,21 @@ func (l lookupSource) Ask(ctx context.Context, numbers []string) (answers map[st
 	defer cancel()
 	defer context.AfterFunc(l.recipients.conn.Context(), cancel)()
 	err = l.recipients.conn.SafeCall(func() error {
-		// whatsmeow's own lookup does not see an error inside a result.
-		answer, err := conn.SendIQ(ctx, client, conn.IQ{
+		// whatsmeow's own lookup misses errors inside a result.
+		resp, err := conn.SendIQ(ctx, client, conn.IQ{
 			Namespace: "usync", Type: "get", To: types.ServerJID, NoRetry: true, Content: lookup.Query(conn.NewRequestID(client), numbers),
 		})
 		if err != nil {
-			return throttledQuery(err)
+			return translateRateLimit(err)
 		}
-		answers, err = lookup.Read(answer, numbers)
+		results, err = lookup.Read(resp, numbers)
 		return err
 	})
-	return answers, err
+	return results, err
 }
 
-// throttledQuery translates a 429 for the whole query into a *lookup.Refusal. Other errors stay as they are.
-func throttledQuery(err error) error {
+// translateRateLimit turns a 429 for the whole query into a *lookup.RejectedError, and returns other errors unchanged.
+func translateRateLimit(err error) error {
 	var query *whatsmeow.IQError
 	if !errors.As(err, &query) || query.Code != conn.CodeRateOverLimit {
 		return err
@@ -54,7 +54,7 @@ func throttledQuery(err error) error {
 	return r
 }
 
-// Keep stores the LIDs of the accounts, so that messages to them need no query, and the forms of their numbers.
+// Save stores the LIDs of the accounts, so that messages to them need no query, and the forms of their numbers.
 func (l lookupSource) Keep(ctx context.Context, found map[string]lookup.Person) error {
 	client, err := l.recipients.conn.CurrentClient()
 	if err != nil {
@@ -70,9 +70,9 @@ func (l lookupSource) Keep(ctx context.Context, found map[string]lookup.Person) 
 	if err := client.Store.LIDs.PutManyLIDMappings(ctx, pairs); err != nil {
 		return err
 	}
-	for asked, p := range found {
-		if asked != p.Phone {
-			if err := l.recipients.store.PutForm(ctx, asked, p.Phone); err != nil {
+	for requested, p := range found {
+		if requested != p.Phone {
+			if err := l.recipients.store.PutForm(ctx, requested, p.Phone); err != nil {
 				return err
 			}
 		}

@@ -12,15 +12,13 @@ import (
 	"session-manager/node/session/internal/lookup"
 )
 
-// Look-ups of recipients. Package lookup sends the queries; a recipient whose LID is stored needs none.
-
 // FormStore stores the national form under which WhatsApp knows a phone number.
 type FormStore interface {
-	// KnownForm returns the other national form under which WhatsApp knows a number, "" if none is stored or it has
+	// KnownForm returns the other national form under which WhatsApp knows a number, or "" if none is stored or it has
 	// expired.
-	KnownForm(ctx context.Context, asked string) (string, error)
+	KnownForm(ctx context.Context, requested string) (string, error)
 	// PutForm stores such a form for all accounts. An empty known deletes it.
-	PutForm(ctx context.Context, asked, known string) error
+	PutForm(ctx context.Context, requested, known string) error
 }
 
 // Recipients resolves the phone numbers and LIDs that an account's callers name. It is safe for concurrent use.
@@ -43,44 +41,44 @@ func (r *Recipients) Reset() { r.lookups.Reset() }
 // Forget removes a person from the cache. user is the digits of a phone number or of a LID.
 func (r *Recipients) Forget(user string) { r.lookups.Forget(user) }
 
-// Resolve resolves the recipient of a message. Its errors are ErrNotOnWhatsApp, ErrLIDUnknown, a *ThrottledError, ErrNoAnswer,
-// ErrNotReady, and those of the store and of the ownership.
+// Resolve resolves the recipient of a message, and retries if the connection breaks. It returns ErrNotOnWhatsApp,
+// ErrLIDUnknown, a *ThrottledError, ErrNoAnswer, ErrNotReady, or a store or ownership error.
 func (r *Recipients) Resolve(ctx context.Context, to types.JID) (types.JID, error) {
 	if to.Server == types.GroupServer {
 		return to, nil
 	}
-	limit, ok := conn.AttemptDeadline(ctx)
+	deadline, ok := conn.AttemptDeadline(ctx)
 	if !ok {
 		return to, account.ErrBusy
 	}
-	asking, cancel := context.WithDeadline(ctx, limit)
+	attemptCtx, cancel := context.WithDeadline(ctx, deadline)
 	defer cancel()
 	for attempt := 1; ; attempt++ {
-		known, err := r.locate(asking, to)
+		known, err := r.resolveOnce(attemptCtx, to)
 		if !conn.IsDisconnect(err) || r.conn.Context().Err() != nil {
 			return known, r.conn.LookupError(err)
 		}
 		if attempt > 1 {
 			select {
-			case <-asking.Done():
+			case <-attemptCtx.Done():
 			case <-time.After(conn.RetryPause):
 			}
 		}
-		if !r.conn.WaitReady(asking, false) {
+		if !r.conn.WaitReady(attemptCtx, false) {
 			return to, r.conn.InterruptedError(err, false)
 		}
 	}
 }
 
-// locate resolves a recipient from the store and the cache, or else queries WhatsApp.
-func (r *Recipients) locate(ctx context.Context, to types.JID) (types.JID, error) {
+// resolveOnce resolves a recipient from the store and the cache, or else queries WhatsApp.
+func (r *Recipients) resolveOnce(ctx context.Context, to types.JID) (types.JID, error) {
 	client, err := r.conn.CurrentClient()
 	if err != nil {
 		return to, err
 	}
 	if to.Server == types.HiddenUserServer {
-		met, err := r.meet(ctx, client, to)
-		if err == nil && len(met) == 0 {
+		exists, err := r.existingLIDs(ctx, client, to)
+		if err == nil && len(exists) == 0 {
 			err = account.ErrLIDUnknown
 		}
 		return to, err
@@ -110,39 +108,40 @@ func (r *Recipients) locate(ctx context.Context, to types.JID) (types.JID, error
 	return types.NewJID(person.Phone, types.DefaultUserServer), nil
 }
 
-// meet returns which LIDs exist. For those without a phone number in the store it queries the devices, which whatsmeow caches for messages.
-func (r *Recipients) meet(ctx context.Context, client *whatsmeow.Client, lids ...types.JID) (map[types.JID]bool, error) {
-	met := make(map[types.JID]bool, len(lids))
-	var strangers []types.JID
+// existingLIDs returns which LIDs exist. For those without a stored phone number it queries the devices, which
+// whatsmeow caches for sends.
+func (r *Recipients) existingLIDs(ctx context.Context, client *whatsmeow.Client, lids ...types.JID) (map[types.JID]bool, error) {
+	exists := make(map[types.JID]bool, len(lids))
+	var unknown []types.JID
 	for _, lid := range lids {
 		pn, err := client.Store.LIDs.GetPNForLID(ctx, lid)
 		switch {
 		case err != nil:
 			return nil, err
 		case pn.IsEmpty():
-			strangers = append(strangers, lid)
+			unknown = append(unknown, lid)
 		default:
-			met[lid] = true
+			exists[lid] = true
 		}
 	}
-	if len(strangers) == 0 {
-		return met, nil
+	if len(unknown) == 0 {
+		return exists, nil
 	}
-	return met, r.conn.SafeCall(func() error {
-		devices, err := client.GetUserDevices(ctx, strangers)
+	return exists, r.conn.SafeCall(func() error {
+		devices, err := client.GetUserDevices(ctx, unknown)
 		for _, device := range devices {
-			met[device.ToNonAD()] = true
+			exists[device.ToNonAD()] = true
 		}
 		return err
 	})
 }
 
 // Invalidate drops the known form of a number after a message to it has reached no device.
-func (r *Recipients) Invalidate(asked, known types.JID) {
-	r.lookups.Drop(asked.User)
-	if asked != known {
-		if err := r.store.PutForm(r.conn.Context(), asked.User, ""); err != nil {
-			r.conn.Log.Warn("the form of a number is not forgotten", "err", err)
+func (r *Recipients) Invalidate(requested, known types.JID) {
+	r.lookups.Drop(requested.User)
+	if requested != known {
+		if err := r.store.PutForm(r.conn.Context(), requested.User, ""); err != nil {
+			r.conn.Log.Warn("deleting the stored form of a number failed", "err", err)
 		}
 	}
 }

@@ -22,9 +22,9 @@ import (
 // Rosters loads the members of groups into whatsmeow's cache, and remembers which groups the account may write to. It is safe for
 // concurrent use.
 type Rosters struct {
-	conn     *conn.Conn
-	timers   *Timers
-	querying singleflight.Group // by group
+	conn    *conn.Conn
+	timers  *Timers
+	queries singleflight.Group // keyed by group
 
 	mu       sync.Mutex         // guards writable
 	writable map[types.JID]bool // groups that the current client has loaded, and that the account may write to
@@ -35,8 +35,8 @@ func NewRosters(c *conn.Conn, timers *Timers) *Rosters {
 	return &Rosters{conn: c, timers: timers}
 }
 
-// Prepare asks WhatsApp for a group before a client's first message there. whatsmeow would ask by itself, but
-// under a lock that its group notifications need too, and everything that the account receives would wait behind those.
+// Prepare fetches a group before a client's first message to it. whatsmeow would fetch it automatically, but under a
+// lock that group notifications also need, which would block everything that the account receives.
 func (r *Rosters) Prepare(ctx context.Context, client *whatsmeow.Client, chat types.JID) error {
 	if client == nil || chat.Server != types.GroupServer {
 		return nil
@@ -47,21 +47,21 @@ func (r *Rosters) Prepare(ctx context.Context, client *whatsmeow.Client, chat ty
 	return r.Refresh(ctx, client, chat)
 }
 
-// Refresh asks WhatsApp for a group. Concurrent calls share one question. It returns nil if the account may write
-// there, else ErrNotInGroup, ErrGroupUnknown, ErrAdminsOnly, or the reason why there is no answer.
+// Refresh fetches a group from WhatsApp. Concurrent calls share one query. It returns nil if the account may write to
+// the group, and otherwise ErrNotInGroup, ErrGroupUnknown, ErrAdminsOnly or the query's error.
 func (r *Rosters) Refresh(ctx context.Context, client *whatsmeow.Client, group types.JID) error {
-	answer := r.querying.DoChan(group.String(), func() (any, error) {
-		return nil, r.conn.SafeCall(func() error { return r.readGroup(client, group) })
+	done := r.queries.DoChan(group.String(), func() (any, error) {
+		return nil, r.conn.SafeCall(func() error { return r.fetchGroup(client, group) })
 	})
 	select {
-	case a := <-answer:
-		return a.Err
+	case result := <-done:
+		return result.Err
 	case <-ctx.Done():
-		return fmt.Errorf("%w: %v", account.ErrNoAnswer, ctx.Err()) // only the question went out, not the message
+		return fmt.Errorf("%w: %v", account.ErrNoAnswer, ctx.Err()) // only the query was sent, not the message
 	}
 }
 
-func (r *Rosters) readGroup(client *whatsmeow.Client, group types.JID) error {
+func (r *Rosters) fetchGroup(client *whatsmeow.Client, group types.JID) error {
 	ctx, cancel := context.WithTimeout(r.conn.Context(), conn.QueryTimeout)
 	defer cancel()
 	info, err := client.GetGroupInfo(ctx, group)
@@ -72,7 +72,7 @@ func (r *Rosters) readGroup(client *whatsmeow.Client, group types.JID) error {
 	if info.IsEphemeral {
 		t.Seconds = info.DisappearingTimer
 	}
-	r.timers.Save(ctx, t, group.String()) // ignore the result: if the store is away, the message fails too
+	r.timers.Save(ctx, t, group.String()) // ignore the result: if the store is unavailable, the send fails too
 	own := r.conn.Current().Own
 	if info.IsAnnounce && slices.ContainsFunc(info.Participants, func(p types.GroupParticipant) bool {
 		return addr.IsOneOf(p, own) && !p.IsAdmin && !p.IsSuperAdmin
@@ -100,7 +100,7 @@ func (r *Rosters) MarkWritable(group types.JID) {
 	r.writable[group] = true
 }
 
-// Invalidate makes the next message to a group ask WhatsApp for it again.
+// Invalidate makes the next message to a group fetch the group again.
 func (r *Rosters) Invalidate(group types.JID) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -114,8 +114,8 @@ func (r *Rosters) Reset() {
 	r.writable = nil
 }
 
-// GroupError translates the error of a question about a group. whatsmeow recognizes only two of the codes, each with a
-// single text.
+// GroupError translates the error of a group query. whatsmeow itself recognizes only two of the codes, each with one
+// exact text.
 func GroupError(err error) error {
 	var query *whatsmeow.IQError
 	if errors.Is(err, context.DeadlineExceeded) {
@@ -133,28 +133,29 @@ func GroupError(err error) error {
 	return err
 }
 
-// HandleChange updates what sends to the group depend on: its timer, and whether the account may still write there. It
-// returns false if WhatsApp must deliver the notice again.
-func (r *Rosters) HandleChange(link context.Context, e *events.GroupInfo) bool {
-	modified := slices.ContainsFunc(e.UnknownChanges, func(n *waBinary.Node) bool { return n.Tag == "modify" }) // a member has another number
-	if e.Announce != nil || e.Delete != nil || r.isAmong(e.Leave) || r.isAmong(e.Demote) || modified {
+// HandleChange updates what sends to a group depend on: its timer, and whether the account may still write to it. It
+// returns false if WhatsApp must deliver the notification again.
+func (r *Rosters) HandleChange(connCtx context.Context, e *events.GroupInfo) bool {
+	// a member has changed their number
+	modified := slices.ContainsFunc(e.UnknownChanges, func(n *waBinary.Node) bool { return n.Tag == "modify" })
+	if e.Announce != nil || e.Delete != nil || r.includesSelf(e.Leave) || r.includesSelf(e.Demote) || modified {
 		r.Invalidate(e.JID)
 	}
 	if e.Ephemeral == nil {
 		return true
 	}
-	return r.timers.Save(link, account.Timer{Seconds: e.Ephemeral.DisappearingTimer, SetAt: e.Timestamp}, e.JID.String())
+	return r.timers.Save(connCtx, account.Timer{Seconds: e.Ephemeral.DisappearingTimer, SetAt: e.Timestamp}, e.JID.String())
 }
 
-// isAmong reports whether the account is one of these people.
-func (r *Rosters) isAmong(people []types.JID) bool {
+// includesSelf reports whether the account is one of these people.
+func (r *Rosters) includesSelf(people []types.JID) bool {
 	addresses := r.conn.Current().Own
-	return slices.ContainsFunc(people, func(who types.JID) bool {
-		return slices.ContainsFunc(addresses, func(own types.JID) bool { return own.User == who.User })
+	return slices.ContainsFunc(people, func(jid types.JID) bool {
+		return slices.ContainsFunc(addresses, func(own types.JID) bool { return own.User == jid.User })
 	})
 }
 
-// CheckAdmin asks WhatsApp whether the account is an admin of a group.
+// CheckAdmin queries a group, and returns ErrNotAdmin unless the account is one of its admins.
 func (r *Rosters) CheckAdmin(ctx context.Context, client *whatsmeow.Client, group types.JID) error {
 	if isAdmin, err := r.HasAdmin(ctx, client, group, r.conn.Current().Own); isAdmin || err != nil {
 		return err
@@ -179,7 +180,7 @@ func (r *Rosters) HasAdmin(ctx context.Context, client *whatsmeow.Client, group 
 	return found, err
 }
 
-// UsesPhoneNumbers reports whether a chat knows people by their phone numbers: so do groups of the older kind.
+// UsesPhoneNumbers reports whether a chat addresses people by phone number instead of LID, as older groups do.
 func UsesPhoneNumbers(client *whatsmeow.Client, chat types.JID) bool {
 	_, byNumber := conn.CachedGroup(client, chat)
 	return byNumber

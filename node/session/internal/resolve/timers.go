@@ -14,14 +14,14 @@ import (
 	"session-manager/node/session/internal/conn"
 )
 
-// A message disappears after the time that it states itself, which should be the chat's timer. If it states none, phones warn its
-// recipients that the sender's app is old. A group's timer is part of its settings. That of a chat between two people comes with the
-// message that sets it, and with all later ones.
+// Each message carries its own expiration, which should match the chat's timer. If it is missing, phones warn
+// recipients that the sender's app is outdated. A group's timer is part of its settings. A direct chat's timer arrives
+// with the message that sets it, and with every later message.
 
 // TimerStore stores the disappearing-message timers of chats.
 type TimerStore interface {
-	// Timer returns the disappearing-message timer of a chat, which may have several addresses; the zero Timer if none
-	// is known. It reads memory only.
+	// Timer returns the disappearing-message timer of a chat, which may have several addresses, or the zero Timer if
+	// none is known. It reads only from memory.
 	Timer(chat ...string) account.Timer
 	// PutTimer stores the timer of a chat, unless a later one is stored. Its errors are those of PutIncoming.
 	PutTimer(ctx context.Context, chat string, t account.Timer) error
@@ -47,7 +47,7 @@ func SetExpiration(m *waE2E.Message, t account.Timer) {
 	if t.Seconds == 0 {
 		return
 	}
-	if m.Conversation != nil { // nor has a plain text, so convert it
+	if m.Conversation != nil { // a plain text has no such field either, so convert it
 		m.ExtendedTextMessage, m.Conversation = &waE2E.ExtendedTextMessage{Text: m.Conversation}, nil
 	}
 	body, ok := payload.Classify(m).Body().(interface {
@@ -59,9 +59,9 @@ func SetExpiration(m *waE2E.Message, t account.Timer) {
 	}
 	inner := body.ProtoReflect()
 	field := inner.Descriptor().Fields().ByName("contextInfo")
-	about := inner.Mutable(field).Message().Interface().(*waE2E.ContextInfo)
-	if about.Expiration == nil {
-		about.Expiration, about.EphemeralSettingTimestamp = proto.Uint32(t.Seconds), proto.Int64(t.SetAt.Unix())
+	ctxInfo := inner.Mutable(field).Message().Interface().(*waE2E.ContextInfo)
+	if ctxInfo.Expiration == nil {
+		ctxInfo.Expiration, ctxInfo.EphemeralSettingTimestamp = proto.Uint32(t.Seconds), proto.Int64(t.SetAt.Unix())
 	}
 }
 
@@ -71,8 +71,8 @@ func timerOf(m *waE2E.Message, sent time.Time) (t account.Timer, ok bool) {
 	c := payload.Classify(m)
 	if setting := c.Message.GetProtocolMessage(); setting.GetType() == waE2E.ProtocolMessage_EPHEMERAL_SETTING {
 		seconds, since = setting.GetEphemeralExpiration(), setting.GetEphemeralSettingTimestamp()
-	} else if about := c.Context(); about != nil {
-		seconds, since = about.GetExpiration(), about.GetEphemeralSettingTimestamp()
+	} else if ctxInfo := c.Context(); ctxInfo != nil {
+		seconds, since = ctxInfo.GetExpiration(), ctxInfo.GetEphemeralSettingTimestamp()
 		if seconds == 0 && since == 0 {
 			return t, false
 		}
@@ -80,16 +80,15 @@ func timerOf(m *waE2E.Message, sent time.Time) (t account.Timer, ok bool) {
 		return t, false
 	}
 	t = account.Timer{Seconds: seconds, SetAt: sent}
-	if at := time.Unix(since, 0); since > 0 && at.Before(sent) { // a time after the message itself can't be right
+	if at := time.Unix(since, 0); since > 0 && at.Before(sent) { // ignore a time that is later than the message
 		t.SetAt = at
 	}
 	return t, true
 }
 
-// SaveFromMessage stores the timer that a message states, in a chat between two people. It returns false if WhatsApp must
-// deliver the message again. In a group any member could forge the timer, so that one comes from WhatsApp (readGroup,
-// HandleChange).
-func (ts *Timers) SaveFromMessage(link context.Context, who payload.People, info *types.MessageInfo, m *waE2E.Message) bool {
+// SaveFromMessage stores the timer of a direct chat as stated by a message. It returns false if WhatsApp must deliver
+// the message again. In a group any member could forge the timer, so Rosters gets it from WhatsApp instead.
+func (ts *Timers) SaveFromMessage(connCtx context.Context, people payload.People, info *types.MessageInfo, m *waE2E.Message) bool {
 	t, ok := timerOf(m, info.Timestamp)
 	if !ok || info.IsGroup || info.Chat.Server == types.BroadcastServer {
 		return true
@@ -98,14 +97,14 @@ func (ts *Timers) SaveFromMessage(link context.Context, who payload.People, info
 	if info.IsFromMe {
 		alt = info.RecipientAlt
 	}
-	return ts.Save(link, t, addr.OfChat(who, info.Chat, alt)...)
+	return ts.Save(connCtx, t, addr.OfChat(people, info.Chat, alt)...)
 }
 
-// SaveFromHistory stores the timer of a chat between two people from the history. Without a time it is older than any other
-// timer.
-func (ts *Timers) SaveFromHistory(ctx context.Context, who types.JID, seconds uint32, since int64) error {
+// SaveFromHistory stores the timer of a direct chat from a history chunk. A timer without a time counts as older than
+// any other.
+func (ts *Timers) SaveFromHistory(ctx context.Context, chat types.JID, seconds uint32, since int64) error {
 	t := account.Timer{Seconds: seconds, SetAt: time.Unix(min(max(since, 1), time.Now().Unix()), 0)}
-	if !ts.Save(ctx, t, who.String()) {
+	if !ts.Save(ctx, t, chat.String()) {
 		return account.ErrStoreUnavailable
 	}
 	return nil

@@ -12,7 +12,7 @@ import (
 
 // Each kind of message has its own field for the timer. Messages that change another one have none, and an existing
 // timer stays.
-func TestTimersOfKindsOfMessages(t *testing.T) {
+func TestSetExpirationHandlesEachMessageType(t *testing.T) {
 	set := time.Unix(1_800_000_000, 0)
 	day := account.Timer{Seconds: 86_400, SetAt: set}
 	own := &waE2E.ContextInfo{Expiration: proto.Uint32(5)}
@@ -30,33 +30,33 @@ func TestTimersOfKindsOfMessages(t *testing.T) {
 	} {
 		SetExpiration(c.message, day)
 		if got, _ := timerOf(c.message, set.Add(time.Hour)); got.Seconds != c.want {
-			t.Errorf("%s: %d s, want %d", name, got.Seconds, c.want)
+			t.Errorf("%s: got %d s, want %d", name, got.Seconds, c.want)
 		}
 	}
 	plain := &waE2E.Message{Conversation: proto.String("hola")}
 	if SetExpiration(plain, account.Timer{}); plain.GetConversation() != "hola" {
-		t.Error("a text to a chat without a timer has changed")
+		t.Error("a text to a chat without a timer was modified")
 	}
 	late := &waE2E.Message{ExtendedTextMessage: &waE2E.ExtendedTextMessage{ContextInfo: &waE2E.ContextInfo{
 		Expiration: proto.Uint32(5), EphemeralSettingTimestamp: proto.Int64(set.Add(time.Hour).Unix()),
 	}}}
 	if got, _ := timerOf(late, set); !got.SetAt.Equal(set) {
-		t.Errorf("a message of %v has set a timer at %v", set, got.SetAt)
+		t.Errorf("a message sent at %v set a timer at the later time %v", set, got.SetAt)
 	}
 }
 
 // The timer comes from the same content as the event, so a status doesn't set it and the message inside a template does.
 func TestTimerIsReadFromTheShownContent(t *testing.T) {
-	about := &waE2E.ContextInfo{Expiration: proto.Uint32(5)}
-	text := &waE2E.FutureProofMessage{Message: &waE2E.Message{ExtendedTextMessage: &waE2E.ExtendedTextMessage{ContextInfo: about}}}
+	info := &waE2E.ContextInfo{Expiration: proto.Uint32(5)}
+	text := &waE2E.FutureProofMessage{Message: &waE2E.Message{ExtendedTextMessage: &waE2E.ExtendedTextMessage{ContextInfo: info}}}
 	template := &waE2E.TemplateMessage{Format: &waE2E.TemplateMessage_InteractiveMessageTemplate{
-		InteractiveMessageTemplate: &waE2E.InteractiveMessage{ContextInfo: about},
+		InteractiveMessageTemplate: &waE2E.InteractiveMessage{ContextInfo: info},
 	}}
 	for m, want := range map[*waE2E.Message]uint32{
 		{SpoilerMessage: text}: 5, {TemplateMessage: template}: 5, {StatusMentionMessage: text}: 0,
 	} {
 		if got, _ := timerOf(m, time.Now()); got.Seconds != want {
-			t.Errorf("%v: %d s, want %d", m, got.Seconds, want)
+			t.Errorf("%v: got %d s, want %d", m, got.Seconds, want)
 		}
 	}
 }
