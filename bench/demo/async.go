@@ -2,7 +2,7 @@ package demo
 
 import "strings"
 
-// async begins call and returns a function that waits for its result.
+// async runs call in a goroutine and returns a function that waits for its result.
 func async[T any](call func() (T, error)) func() (T, error) {
 	type result struct {
 		value T
@@ -19,7 +19,7 @@ func async[T any](call func() (T, error)) func() (T, error) {
 	}
 }
 
-// numberOf returns the phone number in a device's JID: 5491100000051:1@s.whatsapp.net.
+// numberOf returns the phone number in a device JID such as 5491100000051:1@s.whatsapp.net.
 func numberOf(device string) string {
 	end := strings.IndexAny(device, ":@")
 	if end < 0 {

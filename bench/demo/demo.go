@@ -16,26 +16,27 @@ import (
 
 const (
 	nodes          = 3
-	firstOwn       = ownership.Cliente(51) // the contract's example
-	friend         = "5491122220000"       // a phone that no cliente has: everybody's correspondent
-	runTimeout     = 3 * time.Minute       // of all steps together
+	firstAccount   = ownership.Cliente(51) // the account in the API contract's examples
+	friend         = "5491122220000"       // the phone that all accounts chat with
+	runTimeout     = 3 * time.Minute       // for all steps together
 	stepTimeout    = 60 * time.Second
 	arrivalTimeout = stepTimeout / 2 // for a sent text to appear on the phone
-	// in which a cliente must be READY elsewhere, with what it was sent meanwhile; it is told how long it took
+	// moveTimeout limits a failover: the accounts must be READY on other nodes and have received the messages sent to
+	// them meanwhile.
 	moveTimeout = 14 * time.Second
 )
 
-// ErrFailed says that a step did not hold. The report says which and why.
-var ErrFailed = errors.New("a step of the demo did not hold")
+// ErrFailed is returned when a step fails. The report names the step and the reason.
+var ErrFailed = errors.New("a demo step failed")
 
-// Options of a demo.
+// Options configures a demo.
 type Options struct {
-	BinDir   string // of the programs
+	BinDir   string // directory of the programs
 	Store    string // sqlite or postgres
-	Clientes int    // paired at the beginning, 1 to 500
-	Keep     bool   // leave everything up until ctx ends
+	Clientes int    // number of accounts to pair, 1 to 500
+	Keep     bool   // keep the cluster running until the context is done
 	Out      io.Writer
-	Log      *slog.Logger // nil: silence
+	Log      *slog.Logger // nil disables logging
 }
 
 func (o Options) validate() error {
@@ -48,17 +49,17 @@ func (o Options) validate() error {
 	return nil
 }
 
-// demo is one run.
+// demo holds the state of one run.
 type demo struct {
 	o       Options
 	report  report
 	cluster *cluster.Cluster
-	webhook *receiver.Receiver // is told of every cliente's messages
+	webhook *receiver.Receiver // receives the messages of all accounts
 	sent    []workload.Message // every text that was sent to friend
-	paired  []account          // in the order of their pairing
+	paired  []account          // in pairing order
 }
 
-// account is a cliente with its phone.
+// account is an account ID and its phone number.
 type account struct {
 	cliente ownership.Cliente
 	number  string
@@ -68,77 +69,77 @@ func accountOf(c ownership.Cliente) account {
 	return account{cliente: c, number: cluster.NumberOf(c)}
 }
 
-// step is one claim and its check.
+// step demonstrates one feature and verifies the outcome.
 type step struct {
 	title string
 	run   func(ctx context.Context, f *figures) error
 }
 
-// Run runs all steps and returns nil if every one held, ErrFailed if one did not. Whatever
-// happened, nothing is left running or on disk when it returns.
+// Run runs all steps and returns ErrFailed if one fails. It always stops its processes and removes their files before
+// returning.
 func Run(ctx context.Context, o Options) error {
 	if err := o.validate(); err != nil {
 		return err
 	}
 	d := &demo{o: o, report: report{out: o.Out}}
-	begun := time.Now()
+	start := time.Now()
 	limited, cancel := context.WithTimeoutCause(ctx, runTimeout, fmt.Errorf("the demo took longer than %v", runTimeout))
 	defer cancel()
-	err := d.steps(limited)
+	err := d.runSteps(limited)
 	if err != nil && d.cluster != nil && ctx.Err() == nil {
 		d.report.line("the nodes' last words:\n%s", d.cluster.Tails())
 	}
 	if o.Keep && d.cluster != nil && ctx.Err() == nil {
-		d.keep(ctx)
+		d.keepRunning(ctx)
 	}
-	// With a context of its own: Ctrl-C must not keep the end from being checked.
-	ending, cancelEnding := context.WithTimeout(context.WithoutCancel(ctx), stepTimeout)
-	defer cancelEnding()
-	err = errors.Join(err, d.do(ending, step{"nothing is left running", d.leave}))
+	// Use a separate context, so that cleanup is verified even after Ctrl-C.
+	cleanupCtx, cancelCleanup := context.WithTimeout(context.WithoutCancel(ctx), stepTimeout)
+	defer cancelCleanup()
+	err = errors.Join(err, d.runStep(cleanupCtx, step{"nothing is left running", d.cleanUp}))
 	if err != nil {
-		d.report.line("✘ the demo failed after %s", ms(time.Since(begun)))
+		d.report.line("✘ the demo failed after %s", ms(time.Since(start)))
 		return fmt.Errorf("%w: %w", ErrFailed, err)
 	}
-	d.report.line("✔ every step held, in %s", ms(time.Since(begun)))
+	d.report.line("✔ every step held, in %s", ms(time.Since(start)))
 	return nil
 }
 
-func (d *demo) steps(ctx context.Context) error {
-	own := count(d.o.Clientes, "cliente")
+func (d *demo) runSteps(ctx context.Context) error {
+	accounts := count(d.o.Clientes, "cliente")
 	for _, s := range []step{
 		{fmt.Sprintf("%d nodes, etcd, %s and the WhatsApp emulator run", nodes, d.o.Store), d.start},
-		{own + " paired", d.pair},
+		{accounts + " paired", d.pair},
 		{"messages sent through nodes that are not the owner", d.send},
 		{"a spreadsheet sent as curl sends it, with its name and type", d.sendSpreadsheet},
 		{"messages received: stored, acknowledged, and the webhook called", d.receive},
 		{"a business template received, with its text and PDF", d.receiveTemplate},
 		{"owner killed with SIGKILL: READY elsewhere, nothing lost or doubled", d.failover},
-		{"a fourth node joins and takes new clientes", d.grow},
-		{"the referee: no fork, no overlap, nothing undecryptable or doubled", d.judge},
+		{"a fourth node joins and takes new clientes", d.addNode},
+		{"the referee: no fork, no overlap, nothing undecryptable or doubled", d.checkReferee},
 	} {
-		if err := d.do(ctx, s); err != nil {
+		if err := d.runStep(ctx, s); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// do runs one step within stepTimeout and reports it.
-func (d *demo) do(ctx context.Context, s step) error {
+// runStep runs one step, limited to stepTimeout, and prints its outcome.
+func (d *demo) runStep(ctx context.Context, s step) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, stepTimeout, fmt.Errorf("the step took longer than %v", stepTimeout))
 	defer cancel()
-	begun := time.Now()
+	start := time.Now()
 	var f figures
 	err := s.run(ctx, &f)
-	d.report.step(s.title, time.Since(begun), f, err)
+	d.report.step(s.title, time.Since(start), f, err)
 	if err != nil {
 		return fmt.Errorf("%s: %w", s.title, err)
 	}
 	return nil
 }
 
-// keep shows where everything is and waits for Ctrl-C.
-func (d *demo) keep(ctx context.Context) {
+// keepRunning prints the cluster's addresses and waits for Ctrl-C.
+func (d *demo) keepRunning(ctx context.Context) {
 	d.report.line("\nup until Ctrl-C:")
 	d.cluster.Show(d.o.Out)
 	a := d.exampleAccount()
@@ -150,7 +151,7 @@ func (d *demo) exampleAccount() account {
 	if len(d.paired) > 0 {
 		return d.paired[0]
 	}
-	return accountOf(firstOwn)
+	return accountOf(firstAccount)
 }
 
 func (d *demo) runningURL() string {

@@ -1,8 +1,7 @@
-// Package demo is the product's main job in one run, without a phone or an account: three
-// nodes, etcd, a credential store and the WhatsApp emulator as processes of this machine, and
-// what a cluster is for, shown step by step with its figures.
+// Package demo shows the product's main features in one run, without a real phone or WhatsApp account. It starts three
+// nodes, etcd, a store and the WhatsApp emulator as local processes, then runs a series of steps and prints their
+// figures. [Run] is the entry point.
 //
-// Every step checks what it claims, by what the emulated phones received and what the
-// emulator's referee saw, not by what the nodes say of themselves. The first step that does
-// not hold ends the run.
+// Each step is verified against what the emulated phones received and what the emulator's referee saw, rather than
+// against the nodes' own reports. The first failed step ends the run.
 package demo

@@ -10,9 +10,8 @@ import (
 	"session-manager/bench/testkit/cluster"
 )
 
-// failover kills the owner of a cliente while messages are under way in both directions, and
-// checks that all of its clientes come back without a QR code, that every message arrives
-// once, and that the other nodes' clientes notice nothing.
+// failover kills an account's owner while messages are in flight in both directions. It checks that all of the node's
+// accounts recover without a QR code, that every message arrives once, and that accounts on other nodes are unaffected.
 func (d *demo) failover(ctx context.Context, f *figures) error {
 	a := d.paired[0]
 	client := d.cluster.Client()
@@ -22,9 +21,9 @@ func (d *demo) failover(ctx context.Context, f *figures) error {
 	}
 	victim := d.cluster.Node(owner.Owner)
 	if victim == nil {
-		return fmt.Errorf("cliente %s is owned by %q, which is no node of ours", a.cliente, owner.Owner)
+		return fmt.Errorf("account %s is owned by unknown node %q", a.cliente, owner.Owner)
 	}
-	its, others, err := d.byOwner(ctx, victim.Name())
+	owned, others, err := d.byOwner(ctx, victim.Name())
 	if err != nil {
 		return err
 	}
@@ -38,7 +37,7 @@ func (d *demo) failover(ctx context.Context, f *figures) error {
 	if err != nil {
 		return err
 	}
-	// The survivors are what a load balancer would use, once it knows.
+	// Use only the surviving nodes, as a load balancer would after its health check fails.
 	survivors := d.cluster.Client(victim)
 	inFlight := async(func() (cluster.Sent, error) {
 		sent, _, err := survivors.SendUntil(ctx, a.cliente, sends.during)
@@ -47,7 +46,7 @@ func (d *demo) failover(ctx context.Context, f *figures) error {
 	killed := time.Now()
 	pid := victim.PID()
 	victim.Kill()
-	f.add("cliente %s: %s (pid %d) killed, with %s", a.cliente, victim.Name(), pid, count(len(its), "cliente"))
+	f.add("cliente %s: %s (pid %d) killed, with %s", a.cliente, victim.Name(), pid, count(len(owned), "cliente"))
 	incoming, err := d.cluster.Emulator.SendMessage(ctx, friend, a.number, "¿estás?")
 	if err != nil {
 		return err
@@ -57,16 +56,16 @@ func (d *demo) failover(ctx context.Context, f *figures) error {
 		return sent, err
 	})
 
-	moving, cancel := context.WithDeadlineCause(ctx, killed.Add(moveTimeout), fmt.Errorf("waited %v since the kill", moveTimeout))
+	moveCtx, cancel := context.WithDeadlineCause(ctx, killed.Add(moveTimeout), fmt.Errorf("waited %v since the kill", moveTimeout))
 	defer cancel()
-	if err := d.back(moving, f, survivors, its, victim.Name(), killed); err != nil {
+	if err := d.waitFailover(moveCtx, f, survivors, owned, victim.Name(), killed); err != nil {
 		return err
 	}
-	receipt, err := d.cluster.WaitAcknowledged(moving, a.number, incoming, 0)
+	receipt, err := d.cluster.WaitAcknowledged(moveCtx, a.number, incoming, 0)
 	if err != nil {
 		return err
 	}
-	called, err := d.called(moving, incoming)
+	called, err := d.waitWebhook(moveCtx, incoming)
 	if err != nil {
 		return err
 	}
@@ -77,14 +76,14 @@ func (d *demo) failover(ctx context.Context, f *figures) error {
 	if err != nil {
 		return err
 	}
-	again, err := repeated()
+	retried, err := repeated()
 	if err != nil {
 		return err
 	}
-	if again.MessageID != first.MessageID {
-		return fmt.Errorf("one Idempotency-Key, two messages: %s before the kill, %s during it", first.MessageID, again.MessageID)
+	if retried.MessageID != first.MessageID {
+		return fmt.Errorf("one Idempotency-Key, two messages: %s before the kill, %s during it", first.MessageID, retried.MessageID)
 	}
-	if err := d.afterwards(ctx, survivors, a, sends, first, during); err != nil {
+	if err := d.checkAfterFailover(ctx, survivors, a, sends, first, during); err != nil {
 		return err
 	}
 	f.add("sent with an Idempotency-Key before, during and after: each arrived once")
@@ -95,18 +94,18 @@ func (d *demo) failover(ctx context.Context, f *figures) error {
 	}
 	for device, n := range after {
 		if n != before[device] {
-			return fmt.Errorf("device %s of another node logged in again: %d logins, %d before the kill", device, n, before[device])
+			return fmt.Errorf("device %s on another node reconnected: %d logins, %d before the kill", device, n, before[device])
 		}
 	}
 	f.add("%s of other nodes kept their sockets", count(len(others), "cliente"))
 	return nil
 }
 
-// back waits for all clientes of a dead node at once.
-func (d *demo) back(ctx context.Context, f *figures, survivors *cluster.Client, its []account, dead string, killed time.Time) error {
-	took, owners, errs := make([]time.Duration, len(its)), make([]string, len(its)), make([]error, len(its))
+// waitFailover waits concurrently until all accounts of a dead node are READY on other nodes.
+func (d *demo) waitFailover(ctx context.Context, f *figures, survivors *cluster.Client, owned []account, dead string, killed time.Time) error {
+	took, owners, errs := make([]time.Duration, len(owned)), make([]string, len(owned)), make([]error, len(owned))
 	var wg sync.WaitGroup
-	for i, a := range its {
+	for i, a := range owned {
 		wg.Go(func() {
 			var s cluster.Status
 			s, errs[i] = survivors.WaitBack(ctx, a.cliente, dead)
@@ -121,11 +120,11 @@ func (d *demo) back(ctx context.Context, f *figures, survivors *cluster.Client, 
 	for _, o := range owners {
 		counts[o]++
 	}
-	f.add("READY without a QR after: %s (now at %s)", spread(took), tally(counts))
+	f.add("READY without a QR after: %s (now at %s)", summarize(took), tally(counts))
 	return nil
 }
 
-// sends are the messages of the failover: what one text is sent under, however often, is one key.
+// sends holds the messages of the failover step. Each has its own idempotency key, which retries reuse.
 type sends struct{ before, during, after cluster.Message }
 
 func (d *demo) newSends(a account) sends {
@@ -135,8 +134,8 @@ func (d *demo) newSends(a account) sends {
 	return sends{before: message("before"), during: message("during"), after: message("after")}
 }
 
-// afterwards repeats what was sent, sends again, and looks at the phone.
-func (d *demo) afterwards(ctx context.Context, client *cluster.Client, a account, s sends, first, during cluster.Sent) error {
+// checkAfterFailover retries the earlier sends, sends a new message, and checks that the phone shows each once.
+func (d *demo) checkAfterFailover(ctx context.Context, client *cluster.Client, a account, s sends, first, during cluster.Sent) error {
 	for _, repeat := range []struct {
 		message cluster.Message
 		id      string
@@ -157,23 +156,23 @@ func (d *demo) afterwards(ctx context.Context, client *cluster.Client, a account
 		d.expectOnce(ctx, a.cliente, s.after.Text, after))
 }
 
-// byOwner parts the paired accounts into those of a node and the others.
-func (d *demo) byOwner(ctx context.Context, node string) (its, others []account, err error) {
+// byOwner splits the paired accounts into those that the node owns and the others.
+func (d *demo) byOwner(ctx context.Context, node string) (owned, others []account, err error) {
 	for _, a := range d.paired {
 		o, err := d.cluster.Client().Owner(ctx, a.cliente)
 		if err != nil {
 			return nil, nil, err
 		}
 		if o.Owner == node {
-			its = append(its, a)
+			owned = append(owned, a)
 		} else {
 			others = append(others, a)
 		}
 	}
-	return its, others, nil
+	return owned, others, nil
 }
 
-// logins counts the logins of the accounts' devices.
+// logins returns the login count of each of the accounts' devices.
 func (d *demo) logins(ctx context.Context, accounts []account) (map[string]int, error) {
 	devices, err := d.cluster.Emulator.Devices(ctx)
 	if err != nil {

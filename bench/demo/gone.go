@@ -8,8 +8,8 @@ import (
 	"syscall"
 )
 
-// alive returns an error where a process has not ended.
-func alive(pids []int) error {
+// checkExited returns an error if any of the processes is still running.
+func checkExited(pids []int) error {
 	var errs []error
 	for _, pid := range pids {
 		if err := syscall.Kill(pid, 0); !errors.Is(err, syscall.ESRCH) {
@@ -19,10 +19,10 @@ func alive(pids []int) error {
 	return errors.Join(errs...)
 }
 
-// stillThere returns an error where a directory was not removed.
-func stillThere(dir string) error {
+// checkRemoved returns an error if dir still exists.
+func checkRemoved(dir string) error {
 	if _, err := os.Stat(dir); !errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("%s is still there", dir)
+		return fmt.Errorf("%s still exists", dir)
 	}
 	return nil
 }

@@ -9,10 +9,10 @@ import (
 	"session-manager/bench/testkit/quantile"
 )
 
-// report prints one line a step, and its figures under it.
+// report prints a line for each step, followed by the step's figures.
 type report struct{ out io.Writer }
 
-// figures are the lines under a step.
+// figures holds the detail lines printed under a step.
 type figures []string
 
 func (f *figures) add(format string, args ...any) { *f = append(*f, fmt.Sprintf(format, args...)) }
@@ -35,18 +35,18 @@ func (r *report) line(format string, args ...any) { fmt.Fprintf(r.out, format+"\
 
 func ms(d time.Duration) string { return fmt.Sprintf("%d ms", d.Milliseconds()) }
 
-// spread returns the median and the longest of some durations.
-func spread(all []time.Duration) string {
+// summarize formats the median and the maximum of the durations.
+func summarize(all []time.Duration) string {
 	if len(all) == 0 {
 		return "none"
 	}
 	return fmt.Sprintf("median %.0f ms, longest %.0f ms", quantile.Ms(all, 0.5), quantile.Ms(all, 1))
 }
 
-// count returns "1 node", "3 nodes".
-func count(n int, what string) string {
+// count formats a number with a noun, such as "1 node" or "3 nodes".
+func count(n int, noun string) string {
 	if n == 1 {
-		return "1 " + what
+		return "1 " + noun
 	}
-	return fmt.Sprintf("%d %ss", n, what)
+	return fmt.Sprintf("%d %ss", n, noun)
 }

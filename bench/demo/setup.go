@@ -16,8 +16,8 @@ import (
 	"session-manager/node/ownership"
 )
 
-// atOnce is how many clientes pair at the same time: a first login stores 812 one-time keys.
-const atOnce = 4
+// pairConcurrency limits concurrent pairings, because each first login stores 812 one-time keys.
+const pairConcurrency = 4
 
 func (d *demo) start(ctx context.Context, f *figures) error {
 	c, err := cluster.Start(ctx, cluster.Options{
@@ -48,18 +48,18 @@ func (d *demo) start(ctx context.Context, f *figures) error {
 
 func (d *demo) pair(ctx context.Context, f *figures) error {
 	for i := range d.o.Clientes {
-		d.paired = append(d.paired, accountOf(firstOwn+ownership.Cliente(i)))
+		d.paired = append(d.paired, accountOf(firstAccount+ownership.Cliente(i)))
 	}
 	took := make([]time.Duration, len(d.paired))
 	var mu sync.Mutex // guards owners
 	owners := make(map[string]int)
 	g, ctx := errgroup.WithContext(ctx)
-	g.SetLimit(atOnce)
+	g.SetLimit(pairConcurrency)
 	for i, a := range d.paired {
 		g.Go(func() error {
-			begun := time.Now()
+			start := time.Now()
 			s, err := d.link(ctx, a, i == 0)
-			took[i] = time.Since(begun)
+			took[i] = time.Since(start)
 			mu.Lock()
 			defer mu.Unlock()
 			owners[s.Owner]++
@@ -69,16 +69,16 @@ func (d *demo) pair(ctx context.Context, f *figures) error {
 	if err := g.Wait(); err != nil {
 		return err
 	}
-	f.add("request to READY, scan included: %s", spread(took))
+	f.add("request to READY, scan included: %s", summarize(took))
 	f.add("cliente %s by a code that was typed in on its phone, the others by QR codes, which WhatsApp had them replace once",
 		d.paired[0].cliente)
 	f.add("owners: %s", tally(owners))
 	return nil
 }
 
-// link links an account to its phone, by a code that is typed in there or by one that it scans.
-func (d *demo) link(ctx context.Context, a account, isTyped bool) (cluster.Status, error) {
-	if !isTyped {
+// link pairs an account with its phone, by pairing code if byCode is set and by QR code otherwise.
+func (d *demo) link(ctx context.Context, a account, byCode bool) (cluster.Status, error) {
+	if !byCode {
 		return d.cluster.Pair(ctx, a.cliente, a.number)
 	}
 	if _, err := d.cluster.Emulator.AddPhone(ctx, a.number, "Cliente "+a.cliente.String()); err != nil {
@@ -87,7 +87,7 @@ func (d *demo) link(ctx context.Context, a account, isTyped bool) (cluster.Statu
 	return d.cluster.PairByCode(ctx, a.cliente, a.number)
 }
 
-// tally returns "node1 2, node2 3".
+// tally formats counts by name, such as "node1 2, node2 3".
 func tally(counts map[string]int) string {
 	var words []string
 	for name, n := range counts {
@@ -97,13 +97,13 @@ func tally(counts map[string]int) string {
 	return strings.Join(words, ", ")
 }
 
-// leave closes everything and looks whether it is gone.
-func (d *demo) leave(_ context.Context, f *figures) error {
+// cleanUp stops the cluster and checks that its processes and files are gone.
+func (d *demo) cleanUp(_ context.Context, f *figures) error {
 	if d.webhook != nil {
 		defer d.webhook.Close()
 	}
 	if d.cluster == nil {
-		return nil // Start has cleaned up after itself
+		return nil // a failed cluster.Start leaves nothing behind
 	}
 	pids := d.cluster.PIDs()
 	if err := d.cluster.Close(); err != nil {
@@ -113,5 +113,5 @@ func (d *demo) leave(_ context.Context, f *figures) error {
 	if left := d.cluster.PIDs(); len(left) > 0 {
 		return fmt.Errorf("processes %v still run", left)
 	}
-	return errors.Join(stillThere(d.cluster.Dir()), alive(pids))
+	return errors.Join(checkRemoved(d.cluster.Dir()), checkExited(pids))
 }

@@ -28,7 +28,7 @@ func (d *demo) receiveTemplate(ctx context.Context, f *figures) error {
 	if err != nil {
 		return err
 	}
-	if _, err := d.called(ctx, id); err != nil {
+	if _, err := d.waitWebhook(ctx, id); err != nil {
 		return err
 	}
 	event, _ := d.webhook.Message(id)
@@ -53,7 +53,7 @@ func (d *demo) download(ctx context.Context, a account, path string) ([]byte, er
 		return nil, err
 	}
 	request.Header.Set("X-Cliente-Id", a.cliente.String())
-	request.Close = true // a later step kills a node
+	request.Close = true // don't keep the connection: a later step kills a node
 	response, err := http.DefaultClient.Do(request)
 	if err != nil {
 		return nil, err

@@ -13,8 +13,7 @@ import (
 	"session-manager/node/ownership"
 )
 
-// send sends a message of every cliente through a node that does not own it, and looks at the
-// phone that it was for.
+// send sends a message from every account through a node that doesn't own it, and checks the recipient's phone.
 func (d *demo) send(ctx context.Context, f *figures) error {
 	var took []time.Duration
 	for _, a := range d.paired {
@@ -24,20 +23,20 @@ func (d *demo) send(ctx context.Context, f *figures) error {
 		}
 		other := d.notOwner(owner.Owner)
 		text := fmt.Sprintf("hola de %s", a.cliente)
-		begun := time.Now()
+		start := time.Now()
 		sent, err := other.Client().Send(ctx, a.cliente, cluster.Message{To: friend, Text: text})
 		if err != nil {
 			return fmt.Errorf("through %s, owner %s: %w", other.Name(), owner.Owner, err)
 		}
-		took = append(took, time.Since(begun))
+		took = append(took, time.Since(start))
 		if sent.Owner != owner.Owner {
-			return fmt.Errorf("cliente %s: %s answered, the owner is %s", a.cliente, sent.Owner, owner.Owner)
+			return fmt.Errorf("account %s: response came from %s, want the owner %s", a.cliente, sent.Owner, owner.Owner)
 		}
 		if err := d.expectOnce(ctx, a.cliente, text, sent); err != nil {
 			return err
 		}
 	}
-	f.add("request to acknowledgement: %s", spread(took))
+	f.add("request to acknowledgement: %s", summarize(took))
 	f.add("the phone shows %s", count(len(d.paired), "message"))
 	return nil
 }
@@ -68,12 +67,12 @@ func (d *demo) notOwner(owner string) *cluster.Node {
 	return d.cluster.Nodes()[0]
 }
 
-// receive has a phone write to every cliente. A node acknowledges a message once it is in the
-// events; the receipt is what the emulator sees of that. Then the webhook is called.
+// receive has a phone send a message to every account. A node acknowledges a message after storing its event, which the
+// emulator sees as a receipt. The node then calls the webhook.
 func (d *demo) receive(ctx context.Context, f *figures) error {
-	var took, told []time.Duration
+	var took, webhookDelays []time.Duration
 	for _, a := range d.paired {
-		begun := time.Now()
+		start := time.Now()
 		id, err := d.cluster.Emulator.SendMessage(ctx, friend, a.number, fmt.Sprintf("hola, %s", a.cliente))
 		if err != nil {
 			return err
@@ -82,20 +81,20 @@ func (d *demo) receive(ctx context.Context, f *figures) error {
 		if err != nil {
 			return err
 		}
-		took = append(took, receipt.At.Sub(begun))
-		called, err := d.called(ctx, id)
+		took = append(took, receipt.At.Sub(start))
+		called, err := d.waitWebhook(ctx, id)
 		if err != nil {
 			return err
 		}
-		told = append(told, called.Sub(begun))
+		webhookDelays = append(webhookDelays, called.Sub(start))
 	}
-	f.add("sending to the receipt: %s", spread(took))
-	f.add("sending to the webhook's call: %s", spread(told))
+	f.add("sending to the receipt: %s", summarize(took))
+	f.add("sending to the webhook's call: %s", summarize(webhookDelays))
 	return nil
 }
 
-// called waits until the webhook has been called for a message, and returns when that was.
-func (d *demo) called(ctx context.Context, message string) (time.Time, error) {
+// waitWebhook waits until the webhook has received a message, and returns the arrival time.
+func (d *demo) waitWebhook(ctx context.Context, message string) (time.Time, error) {
 	if missing := d.webhook.Await(ctx, []string{message}); len(missing) > 0 {
 		return time.Time{}, fmt.Errorf("the webhook was not called for message %s: %w", message, context.Cause(ctx))
 	}
@@ -103,8 +102,8 @@ func (d *demo) called(ctx context.Context, message string) (time.Time, error) {
 	return arrival.At, nil
 }
 
-// judge asks the referee about the whole run.
-func (d *demo) judge(ctx context.Context, f *figures) error {
+// checkReferee checks the referee's counts, the phone and the webhook for violations during the whole run.
+func (d *demo) checkReferee(ctx context.Context, f *figures) error {
 	stats, err := d.cluster.Clean(ctx)
 	if err != nil {
 		return err
@@ -132,9 +131,9 @@ func (d *demo) judge(ctx context.Context, f *figures) error {
 	return nil
 }
 
-// grow adds a node and pairs a cliente that the ring now places there.
-func (d *demo) grow(ctx context.Context, f *figures) error {
-	begun := time.Now()
+// addNode adds a node and pairs an account that the ring places on it.
+func (d *demo) addNode(ctx context.Context, f *figures) error {
+	start := time.Now()
 	added, err := d.cluster.AddNode(ctx)
 	if err != nil {
 		return err
@@ -146,10 +145,10 @@ func (d *demo) grow(ctx context.Context, f *figures) error {
 			}
 		}
 	}
-	f.add("%s %s pid %d, on every node's ring after %s", added.Name(), added.URL(), added.PID(), ms(time.Since(begun)))
+	f.add("%s %s pid %d, on every node's ring after %s", added.Name(), added.URL(), added.PID(), ms(time.Since(start)))
 	client := d.cluster.Client()
-	const candidates = 200 // of which a quarter should fall to the new node
-	for c := firstOwn + 1000; c < firstOwn+1000+candidates; c++ {
+	const candidates = 200 // about a quarter should be placed on the new node
+	for c := firstAccount + 1000; c < firstAccount+1000+candidates; c++ {
 		o, err := client.Owner(ctx, c)
 		if err != nil {
 			return err
@@ -159,22 +158,22 @@ func (d *demo) grow(ctx context.Context, f *figures) error {
 		}
 		return d.pairAt(ctx, f, c, added)
 	}
-	return fmt.Errorf("of %d new clientes none is placed at %s", candidates, added.Name())
+	return fmt.Errorf("none of %d new accounts is placed on %s", candidates, added.Name())
 }
 
-// pairAt pairs a new cliente and checks that it lives where it was placed.
+// pairAt pairs a new account and checks that n owns it.
 func (d *demo) pairAt(ctx context.Context, f *figures, c ownership.Cliente, n *cluster.Node) error {
-	begun := time.Now()
+	start := time.Now()
 	a := accountOf(c)
 	s, err := d.cluster.Pair(ctx, a.cliente, a.number)
 	if err != nil {
 		return err
 	}
 	if s.Owner != n.Name() {
-		return fmt.Errorf("cliente %s is placed at %s and owned by %s", c, n.Name(), s.Owner)
+		return fmt.Errorf("account %s is placed on %s but owned by %s", c, n.Name(), s.Owner)
 	}
 	d.paired = append(d.paired, a)
-	f.add("cliente %s paired there in %s", c, ms(time.Since(begun)))
+	f.add("cliente %s paired there in %s", c, ms(time.Since(start)))
 	text := fmt.Sprintf("hola de %s", c)
 	sent, err := d.notOwner(n.Name()).Client().Send(ctx, c, cluster.Message{To: friend, Text: text})
 	if err != nil {

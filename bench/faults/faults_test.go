@@ -20,8 +20,8 @@ import (
 	"session-manager/bench/testkit/workload"
 )
 
-// small runs a scenario at a reduced size, under make test-all only.
-func small(t *testing.T, name string, o harness.Options) *output {
+// runSlow runs a scenario under make test-all only.
+func runSlow(t *testing.T, name string, o harness.Options) *output {
 	t.Helper()
 	testbin.Slow(t)
 	return runScenario(t, name, o)
@@ -46,24 +46,25 @@ func runScenario(t *testing.T, name string, o harness.Options) *output {
 	}
 	var results []*output
 	if err := json.Unmarshal(raw, &results); err != nil || len(results) != 1 || results[0].Scenario != name {
-		t.Fatalf("results in the file: %s, %v", raw, err)
+		t.Fatalf("result file has %s (%v), want one result for the scenario", raw, err)
 	}
 	return results[0]
 }
 
-// lively is like small, for scenarios that need some activity during a fault. If a stalled machine allowed too little, it runs them again.
-func lively(t *testing.T, name string, o harness.Options, least map[string]float64) *output {
+// runUntilActive is like runSlow, for scenarios whose figures must reach minimums to prove anything. It makes up to
+// three attempts, because a stalled machine may allow too little activity.
+func runUntilActive(t *testing.T, name string, o harness.Options, minimums map[string]float64) *output {
 	t.Helper()
-	for try := 1; ; try++ {
-		r, isEnough := small(t, name, o), true
-		for what, n := range least {
-			isEnough = isEnough && r.figure(t, what) >= n
+	for attempt := 1; ; attempt++ {
+		r, enough := runSlow(t, name, o), true
+		for what, n := range minimums {
+			enough = enough && r.figure(t, what) >= n
 		}
-		if isEnough {
+		if enough {
 			return r
 		}
-		if try == 3 {
-			t.Fatalf("it was too quiet: %s", r)
+		if attempt == 3 {
+			t.Fatalf("too little activity: %s", r)
 		}
 	}
 }
@@ -90,7 +91,6 @@ func (r *output) figure(t *testing.T, name string) float64 {
 	return 0
 }
 
-// The promises are kept, and the bad thing has really been done: clientes did change nodes.
 func TestKill(t *testing.T) {
 	r := runScenario(t, "kill", harness.Options{Clientes: 9, Rate: 50, WarmUp: time.Second})
 	if moved, sends := r.figure(t, "READY elsewhere count"), r.figure(t, "sends"); moved < 3 || sends < 50 {
@@ -98,23 +98,23 @@ func TestKill(t *testing.T) {
 	}
 }
 
-// An import was killed, and the account went on where it was.
+// A killed import leaves the account usable.
 func TestImport(t *testing.T) {
-	r := small(t, "import", harness.Options{Clientes: 3, Rate: 10, Rounds: 1, Many: 5000})
+	r := runSlow(t, "import", harness.Options{Clientes: 3, Rate: 10, Rounds: 1, Many: 5000})
 	if r.figure(t, "imports killed") != 1 || r.figure(t, "sends") == 0 {
-		t.Errorf("it was too quiet: %s", r)
+		t.Errorf("too little activity: %s", r)
 	}
 }
 
-// Files were on their way when their owner was killed.
+// Files that are in flight when their owner is killed arrive once.
 func TestFilesKill(t *testing.T) {
-	lively(t, "files-kill", harness.Options{Clientes: 9, Many: 40, Size: 50_000, Form: upload.JSON},
+	runUntilActive(t, "files-kill", harness.Options{Clientes: 9, Many: 40, Size: 50_000, Form: upload.JSON},
 		map[string]float64{"under way at the kill": 5, "files": 40, "failed requests": 1})
 }
 
-// A file arrives whatever the media hosts do, and the bytes that they got are counted.
+// A file arrives despite failing media hosts, and the uploaded bytes are counted.
 func TestFilesHosts(t *testing.T) {
-	r := small(t, "files-hosts", harness.Options{Size: 100_000, Form: upload.JSON})
+	r := runSlow(t, "files-hosts", harness.Options{Size: 100_000, Form: upload.JSON})
 	for what, broken := range map[string]float64{"all is well": 0, "a host is dead": 1, "the authorisation has ended": 1,
 		"the connection is cut at half": 1, "all of this happens": 3} {
 		if got := r.figure(t, "requests that media hosts failed where "+what); got < broken || broken == 0 && got > 0 ||
@@ -125,42 +125,41 @@ func TestFilesHosts(t *testing.T) {
 }
 
 func TestKinds(t *testing.T) {
-	if r := small(t, "kinds", harness.Options{}); r.figure(t, "types") != 9 {
+	if r := runSlow(t, "kinds", harness.Options{}); r.figure(t, "types") != 9 {
 		t.Errorf("%s", r)
 	}
 }
 
-// Everything arrives at a webhook, though each of the bad things has really been done.
+// Every event reaches the webhook despite kills, outages and failed deliveries.
 func TestEvents(t *testing.T) {
-	r := small(t, "events", harness.Options{Clientes: 4, Rate: 20, Rounds: 1, For: 8 * time.Second, Many: 10})
+	r := runSlow(t, "events", harness.Options{Clientes: 4, Rate: 20, Rounds: 1, For: 8 * time.Second, Many: 10})
 	if r.figure(t, "messages with an event") < 200 || r.figure(t, "calls that failed as ordered") < 10 || r.figure(t, "kills") != 1 ||
 		r.figure(t, "from an absent account's return to the webhook count") < 10 {
-		t.Errorf("it was too quiet: %s", r)
+		t.Errorf("too little activity: %s", r)
 	}
 }
 
-// An endpoint that refuses some events, or all for a while, gets the others in order.
-func TestEndpointsThatRefuse(t *testing.T) {
-	lively(t, "refused-events", harness.Options{Rate: 25, For: 8 * time.Second}, map[string]float64{"messages refused": 1})
-	lively(t, "endpoint-away", harness.Options{Clientes: 4, Rate: 20, For: 5 * time.Second},
+// An endpoint that rejects some events, or all of them for a while, receives the rest in order.
+func TestRejectingEndpoints(t *testing.T) {
+	runUntilActive(t, "refused-events", harness.Options{Rate: 25, For: 8 * time.Second}, map[string]float64{"messages refused": 1})
+	runUntilActive(t, "endpoint-away", harness.Options{Clientes: 4, Rate: 20, For: 5 * time.Second},
 		map[string]float64{"messages while it was away": 50, "calls that it refused": 10})
 }
 
-// A cut is a cut: a node that is left neither etcd nor the store loses its clientes. It runs in a
-// process of its own, which has the networks.
+// A node that reaches neither etcd nor the store loses its accounts.
 func TestCutFromEtcdAndStore(t *testing.T) {
 	if harness.Inside() {
-		r := small(t, "cut-etcd-store", harness.Options{Clientes: 9, Rate: 30, For: 10 * time.Second})
+		r := runSlow(t, "cut-etcd-store", harness.Options{Clientes: 9, Rate: 30, For: 10 * time.Second})
 		if n := r.figure(t, "its clientes"); n < 3 || r.figure(t, "of these logged in elsewhere") != n {
 			t.Errorf("the node was not cut off: %s", r)
 		}
 		return
 	}
-	runInside(t, 3*time.Minute)
+	runInNamespace(t, 3*time.Minute)
 }
 
-// runInside runs this test again, in its own network namespace.
-func runInside(t *testing.T, limit time.Duration) {
+// runInNamespace runs the current test again in a process with its own network namespace.
+func runInNamespace(t *testing.T, timeout time.Duration) {
 	t.Helper()
 	testbin.Slow(t)
 	for _, tool := range []string{"ip", "nft", "nsenter"} {
@@ -169,31 +168,30 @@ func runInside(t *testing.T, limit time.Duration) {
 		}
 	}
 	built.Dir(t)
-	code, err := harness.Again(t.Context(), "-test.run=^"+t.Name()+"$", "-test.v", "-test.timeout="+limit.String())
+	code, err := harness.Again(t.Context(), "-test.run=^"+t.Name()+"$", "-test.v", "-test.timeout="+timeout.String())
 	if code != 0 || err != nil {
 		t.Errorf("exit code %d, %v", code, err)
 	}
 }
 
-// If a single node can't reach the store or WhatsApp, the others take all its clientes. If all nodes can't, nothing moves.
-func TestCutOffNodesLoseTheirClientes(t *testing.T) {
+// If a single node can't reach the store or WhatsApp, the others take all its accounts. If no node can, nothing moves.
+func TestCutOffNodesLoseTheirAccounts(t *testing.T) {
 	if !harness.Inside() {
-		runInside(t, 15*time.Minute)
+		runInNamespace(t, 15*time.Minute)
 		return
 	}
 	for _, name := range []string{"cut-store", "cut-whatsapp"} {
-		if r := small(t, name, harness.Options{Clientes: 9, Rate: 5}); r.figure(t, "its clientes") < 3 || r.figure(t,
+		if r := runSlow(t, name, harness.Options{Clientes: 9, Rate: 5}); r.figure(t, "its clientes") < 3 || r.figure(t,
 			"clientes that stayed") != 0 {
 			t.Errorf("%s: the node was not cut off: %s", name, r)
 		}
 	}
-	if r := small(t, "cut-whatsapp-all", harness.Options{Clientes: 9, Rate: 5}); r.figure(t, "nodes with clientes") < 2 {
-		t.Errorf("nothing could move: %s", r)
+	if r := runSlow(t, "cut-whatsapp-all", harness.Options{Clientes: 9, Rate: 5}); r.figure(t, "nodes with clientes") < 2 {
+		t.Errorf("%s: want accounts on at least 2 nodes", r)
 	}
 }
 
-// What is told is what was: the checks find what they are for when it is put before them.
-func TestChecksFindWhatTheyLookFor(t *testing.T) {
+func TestChecksDetectPlantedViolations(t *testing.T) {
 	testbin.Slow(t)
 	o := harness.Options{BinDir: built.Dir(t), Out: &bytes.Buffer{}}.WithDefaults(harness.Options{Clientes: 2, Rate: 20})
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
@@ -238,35 +236,36 @@ func TestChecksFindWhatTheyLookFor(t *testing.T) {
 		return r.Figures[0].Median()
 	}
 	if n := stale(); n != 0 {
-		t.Errorf("%v stale rows before there was any", n)
+		t.Errorf("got %v stale rows before planting one, want 0", n)
 	}
-	// The harness's own connection has no fence: what it writes is stale.
+	// The harness's connection holds no fence, so its writes count as stale.
 	if _, err := fx.Audit.DB.ExecContext(ctx, "UPDATE sends SET done = done WHERE cliente = $1 AND key = $2", int64(c),
 		sent[0].Text); err != nil {
 		t.Fatal(err)
 	}
 	if n := stale(); n != 1 {
-		t.Errorf("%v stale rows, want the one that was written", n)
+		t.Errorf("got %v stale rows, want 1", n)
 	}
 }
 
-// After a restore of yesterday's dump, no account starts before the order, and then contacts can read everything.
+// After a day-old dump is restored, no account starts before accept-backup, and afterwards contacts can decrypt every
+// message.
 func TestOldStore(t *testing.T) {
-	r := lively(t, "old-store", harness.Options{Clientes: 3, Rate: 10, For: 2 * time.Second}, map[string]float64{"sends": 50})
+	r := runUntilActive(t, "old-store", harness.Options{Clientes: 3, Rate: 10, For: 2 * time.Second}, map[string]float64{"sends": 50})
 	if r.figure(t, "logins before the order") != 0 {
-		t.Errorf("accounts started before the order: %s", r)
+		t.Errorf("accounts started before accept-backup: %s", r)
 	}
 }
 
-// Phones lose their sessions while both sides write: everything is asked for and sent again.
-func TestFaultA1PhonesForget(t *testing.T) {
-	lively(t, "phones-forget", harness.Options{Clientes: 4, Rate: 40, For: 2 * time.Second},
+// When phones lose their Signal sessions during a conversation, retry receipts recover every message.
+func TestPhonesLoseSessions(t *testing.T) {
+	runUntilActive(t, "phones-forget", harness.Options{Clientes: 4, Rate: 40, For: 2 * time.Second},
 		map[string]float64{"times that each phone lost its sessions": 2, "undecryptable": 1})
 }
 
-// While look-ups are throttled, 404 comes for numbers without an account and for no others.
+// While lookups are throttled, only numbers that aren't on WhatsApp get a 404.
 func TestLookups(t *testing.T) {
-	lively(t, "lookups", harness.Options{Clientes: 3, Many: 200},
+	runUntilActive(t, "lookups", harness.Options{Clientes: 3, Many: 200},
 		map[string]float64{"look-ups throttled": 5, "requests that were put off": 5, "texts to nobody, refused": 1})
 }
 
@@ -280,21 +279,21 @@ func TestScenarioNamesAreUnique(t *testing.T) {
 	}
 }
 
-func TestScenariosAreAsked(t *testing.T) {
+func TestScenarioDefinitionsAndSelection(t *testing.T) {
 	for name, s := range scenarios {
 		if s.Run == nil || s.About == "" {
-			t.Errorf("scenario %s is not complete", name)
+			t.Errorf("scenario %s lacks Run or About", name)
 		}
 		if NeedsNamespaces(harness.Options{Scenario: name}) != (s.NeedsNetwork || s.StoreMB > 0) {
-			t.Errorf("scenario %s: cuts %v", name, s.NeedsNetwork)
+			t.Errorf("scenario %s: NeedsNamespaces disagrees with StoreMB and NeedsNetwork = %v", name, s.NeedsNetwork)
 		}
 	}
 	if err := Run(t.Context(), harness.Options{Scenario: "kill,floods"}); err == nil || !strings.Contains(err.Error(), `"floods"`) {
-		t.Errorf("an unknown scenario: %v", err)
+		t.Errorf("got %v, want an error that names the unknown scenario", err)
 	}
 }
 
-// A group is created once, and owners did die while some were being created.
+// Each group is created once, even if the owner is killed during the request.
 func TestGroupCreate(t *testing.T) {
-	lively(t, "group-create", harness.Options{Rounds: 4}, map[string]float64{"groups": 4, "under way at a kill": 1})
+	runUntilActive(t, "group-create", harness.Options{Rounds: 4}, map[string]float64{"groups": 4, "under way at a kill": 1})
 }

@@ -16,17 +16,18 @@ import (
 	"session-manager/bench/faults/harness"
 )
 
-// ErrBroken says that a promise was broken, or a scenario could not be carried out. The report says which.
-var ErrBroken = errors.New("a promise was broken, or a scenario not carried out")
+// ErrFailed is returned when an invariant was violated or a scenario could not be completed. The report has the
+// details.
+var ErrBroken = errors.New("an invariant was violated or a scenario could not be completed")
 
-// Names returns those of all scenarios, sorted.
+// Names returns the sorted names of all scenarios.
 func Names() []string { return harness.SortedKeys(scenarios) }
 
-// About returns a scenario in words.
+// About returns the description of a scenario.
 func About(name string) string { return scenarios[name].About }
 
-// Run runs scenarios one after the other, tells each in one line, and returns ErrBroken where a
-// promise was broken. A bar that was missed is told, and is no error.
+// Run runs the selected scenarios in sequence and prints one line for each. It returns ErrFailed if an invariant was
+// violated or a scenario could not be completed. A missed threshold is reported but is not an error.
 func Run(ctx context.Context, o harness.Options) error {
 	names := strings.Split(o.Scenario, ",")
 	if o.Scenario == "all" {
@@ -42,14 +43,14 @@ func Run(ctx context.Context, o harness.Options) error {
 			return err
 		}
 	}
-	idle, err := busy(o.Busy)
+	stopBusyLoops, err := startBusyLoops(o.Busy)
 	if err != nil {
 		return err
 	}
-	defer idle()
+	defer stopBusyLoops()
 	var results []*harness.Result
 	for _, name := range names {
-		if results, err = several(ctx, name, o, results); err != nil {
+		if results, err = runRepeatedly(ctx, name, o, results); err != nil {
 			return err
 		}
 	}
@@ -59,15 +60,15 @@ func Run(ctx context.Context, o harness.Options) error {
 	return nil
 }
 
-// several runs a scenario as often as asked for, and appends to the results.
-func several(ctx context.Context, name string, o harness.Options, results []*harness.Result) ([]*harness.Result, error) {
+// runRepeatedly runs a scenario o.Runs times and appends the outcomes to results.
+func runRepeatedly(ctx context.Context, name string, o harness.Options, results []*harness.Result) ([]*harness.Result, error) {
 	runs := max(o.Runs, 1)
 	for n := range runs {
-		one := o
+		runOpts := o
 		if o.Dir != "" && runs > 1 {
-			one.Dir = filepath.Join(o.Dir, fmt.Sprint("run", n+1))
+			runOpts.Dir = filepath.Join(o.Dir, fmt.Sprint("run", n+1))
 		}
-		r := Measure(ctx, name, one)
+		r := Measure(ctx, name, runOpts)
 		results = append(results, r)
 		fmt.Fprintln(o.Out, r)
 		if r.Verdict() != "PASS" || o.Verbose {
@@ -75,7 +76,7 @@ func several(ctx context.Context, name string, o harness.Options, results []*har
 				fmt.Fprintln(o.Out, "    "+n)
 			}
 		}
-		if err := write(o.File, results); err != nil {
+		if err := writeResults(o.File, results); err != nil {
 			return results, err
 		}
 		if ctx.Err() != nil {
@@ -93,7 +94,7 @@ func Measure(ctx context.Context, name string, o harness.Options) *harness.Resul
 	s := scenarios[name]
 	o = o.WithDefaults(s.Defaults)
 	if o.Dir != "" {
-		o.Dir = filepath.Join(o.Dir, name) // nodes refuse an etcd that the last scenario's store belonged to
+		o.Dir = filepath.Join(o.Dir, name) // nodes reject an etcd that belongs to another scenario's store
 	}
 	r := &harness.Result{Scenario: name, Begun: time.Now()}
 	err := func() error {
@@ -118,7 +119,7 @@ func Measure(ctx context.Context, name string, o harness.Options) *harness.Resul
 	return r
 }
 
-func write(file string, results []*harness.Result) error {
+func writeResults(file string, results []*harness.Result) error {
 	if file == "" {
 		return nil
 	}
@@ -129,25 +130,25 @@ func write(file string, results []*harness.Result) error {
 	return os.WriteFile(file, append(raw, '\n'), 0o644)
 }
 
-// busy starts so many processes that each want a core, and returns what ends them.
-func busy(n int) (end func(), err error) {
+// startBusyLoops starts n processes that each saturate a core, and returns a function that stops them.
+func startBusyLoops(n int) (stop func(), err error) {
 	var all []*exec.Cmd
-	end = func() {
+	stop = func() {
 		for _, c := range all {
 			_ = c.Process.Kill()
-			_ = c.Wait() // killed
+			_ = c.Wait() // always fails after Kill
 		}
 	}
 	for range n {
 		c := exec.Command("sh", "-c", "while :; do :; done")
 		c.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 		if err := c.Start(); err != nil {
-			end()
-			return nil, fmt.Errorf("a busy loop: %w", err)
+			stop()
+			return nil, fmt.Errorf("starting busy loop: %w", err)
 		}
 		all = append(all, c)
 	}
-	return end, nil
+	return stop, nil
 }
 
 // NeedsNamespaces reports whether a run needs its own network and mount namespaces.

@@ -10,16 +10,16 @@ import (
 	_ "github.com/jackc/pgx/v5/stdlib" // database/sql driver "pgx"
 )
 
-// Audit has Postgres itself look at every row of an account's state that is written: whether the
-// process that writes it, by the name of its connection, still has the cliente's fence. Every
-// write keeps the fence as it is until its transaction ends, so the trigger sees what the write
-// saw, unless the write did not look. A fence that nobody has raised yet, as when an account comes from another gateway, keeps nobody
-// out. Who makes a webhook places its cursors in the logs of all clientes: those rows are new, and
-// nobody else's.
+// Audit uses Postgres triggers to record every write to an account's rows by a process that doesn't hold the account's
+// fence. The connection's application name identifies the process. A fenced write locks the fence until its transaction
+// ends, so the trigger sees the same fence as the write did, unless the write skipped the check.
+//
+// There are two exceptions. A fence that has never been raised, as after an import, excludes no one. And the node that
+// creates a webhook inserts the first cursors for all accounts.
 type Audit struct{ DB *sql.DB }
 
-// What is not an account's: a node's own, and what only grows for all accounts together. A fence
-// is raised by whom it does not belong to yet.
+// notAudited lists the tables that belong to a node, or that are append-only and shared by all accounts. Fences are
+// exempt because a node raises a fence before it holds it.
 var notAudited = map[string]bool{
 	"birth": true, "notes": true, "probes": true, "crashes": true, "goose_db_version": true, "fences": true, "clientes": true,
 	"audit": true, "audit_count": true, "whatsmeow_lid_map": true, "whatsmeow_version": true,
@@ -29,8 +29,9 @@ const auditSetup = `
 CREATE TABLE audit (at TIMESTAMPTZ NOT NULL DEFAULT clock_timestamp(), who TEXT, what TEXT, cliente BIGINT, owner TEXT);
 CREATE SEQUENCE audit_seen`
 
-// auditTable has the name of a table, and then the expression for whose a line of it is. Each table has a function of its own, so that
-// its rows need not be turned into anything to be looked at: the audit shares the machine with what is measured.
+// auditTable is a format string whose arguments are a table name, an expression for the account of a row, and an
+// exception. Each table gets its own function to avoid converting rows, because the audit shares the machine with the
+// nodes being measured.
 const auditTable = `
 CREATE FUNCTION audited_%[1]s() RETURNS trigger LANGUAGE plpgsql AS $$
 DECLARE
@@ -48,8 +49,8 @@ BEGIN
 END $$;
 CREATE TRIGGER audited AFTER INSERT OR UPDATE OR DELETE ON %[1]s FOR EACH ROW EXECUTE FUNCTION audited_%[1]s()`
 
-// placed is the exception for a webhook's first cursors.
-const placed = ` AND NOT (TG_OP = 'INSERT' AND
+// firstCursorException exempts the cursors that are inserted together with their webhook.
+const firstCursorException = ` AND NOT (TG_OP = 'INSERT' AND
 		EXISTS (SELECT 1 FROM webhooks WHERE id = line.webhook AND xmin = pg_current_xact_id()::xid))`
 
 func newAudit(ctx context.Context, url string) (*Audit, error) {
@@ -77,15 +78,15 @@ func (a *Audit) setUp(ctx context.Context) error {
 	statements := []string{auditSetup}
 	for _, c := range columns {
 		table, column, _ := strings.Cut(c, " ")
-		whose, except := "line.cliente", ""
+		accountExpr, except := "line.cliente", ""
 		if column != "cliente" {
-			whose = fmt.Sprintf("(SELECT cliente FROM clientes WHERE jid = line.%s)", column)
+			accountExpr = fmt.Sprintf("(SELECT cliente FROM clientes WHERE jid = line.%s)", column)
 		}
 		if table == "deliveries" {
-			except = placed
+			except = firstCursorException
 		}
 		if !notAudited[table] {
-			statements = append(statements, fmt.Sprintf(auditTable, table, whose, except))
+			statements = append(statements, fmt.Sprintf(auditTable, table, accountExpr, except))
 		}
 	}
 	for _, s := range statements {
@@ -96,7 +97,7 @@ func (a *Audit) setUp(ctx context.Context) error {
 	return nil
 }
 
-// Record tells how many rows were written that should not have been.
+// Record adds the number of stale rows to the result.
 func (a *Audit) Record(ctx context.Context, r *Result) error {
 	stale, err := a.Column(
 		ctx, "SELECT at || ' ' || who || ': ' || what || ' of cliente ' || cliente || ', whose fence was of ' || owner FROM audit ORDER BY at")
@@ -108,7 +109,7 @@ func (a *Audit) Record(ctx context.Context, r *Result) error {
 		return err
 	}
 	if seen[0] == "1" {
-		return errors.New("the audit saw no row written: it is blind")
+		return errors.New("the audit triggers never fired")
 	}
 	r.RequireZero("stale rows", len(stale))
 	r.NoteAll("stale row: %s", stale)

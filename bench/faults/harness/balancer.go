@@ -11,41 +11,41 @@ import (
 	"session-manager/bench/testkit/cluster"
 )
 
-// As deploy/haproxy.cfg has it: a node is looked at every 500 ms, leaves after two bad looks
-// and comes back after one good.
+// These match deploy/haproxy.cfg: a node is checked every 500 ms, removed after two failed checks, and restored after
+// one success.
 const (
 	PollInterval = 500 * time.Millisecond
 	fall         = 2
 )
 
-// Balancer stands for the load balancer: requests go around the nodes whose /readyz is good, and
-// one that could not be connected goes to the next.
+// Balancer simulates a load balancer. Requests rotate over the nodes whose /readyz succeeds, and move on to the next
+// node if the connection fails.
 type Balancer struct {
 	client  atomic.Pointer[cluster.Client]
-	bases   atomic.Pointer[[]string] // URLs of the nodes that client has
-	next    atomic.Uint32            // of bases
+	bases   atomic.Pointer[[]string] // base URLs of the nodes that client uses
+	next    atomic.Uint32            // index into bases
 	cluster *cluster.Cluster
-	looks   sync.WaitGroup
+	checks  sync.WaitGroup
 	stop    context.CancelFunc
 
-	mu    sync.Mutex // guards what follows
+	mu    sync.Mutex // guards the fields below
 	state map[*cluster.Node]*health
 }
 
 type health struct {
-	looked bool // a look is under way
-	bad    int  // looks in a row
+	checking bool // a check is in flight
+	failures int  // consecutive failed checks
 }
 
-func balance(c *cluster.Cluster) *Balancer {
+func newBalancer(c *cluster.Cluster) *Balancer {
 	ctx, stop := context.WithCancel(context.Background())
 	b := &Balancer{cluster: c, stop: stop, state: make(map[*cluster.Node]*health)}
 	b.store(urls(c.Nodes()))
-	b.looks.Go(func() {
+	b.checks.Go(func() {
 		tick := time.NewTicker(PollInterval)
 		defer tick.Stop()
 		for {
-			b.look(ctx)
+			b.checkAll(ctx)
 			select {
 			case <-ctx.Done():
 				return
@@ -70,55 +70,55 @@ func (b *Balancer) store(bases []string) {
 
 func (b *Balancer) close() {
 	b.stop()
-	b.looks.Wait()
+	b.checks.Wait()
 }
 
-// Client goes around the nodes that are good now.
+// Client returns a client that rotates over the currently healthy nodes.
 func (b *Balancer) Client() *cluster.Client { return b.client.Load() }
 
-// URLs returns the URLs of the nodes that are good now, another one first each time.
+// URLs returns the URLs of the currently healthy nodes, rotated by one on each call.
 func (b *Balancer) URLs() []string {
 	all := *b.bases.Load()
 	first := int(b.next.Add(1)) % len(all)
 	return slices.Concat(all[first:], all[:first])
 }
 
-// look asks all nodes at once; the next round does not wait for one that does not answer.
-func (b *Balancer) look(ctx context.Context) {
+// checkAll starts a health check of every node that has none in flight. It doesn't wait for the responses.
+func (b *Balancer) checkAll(ctx context.Context) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	for _, n := range b.cluster.Nodes() {
 		h := b.state[n]
 		if h == nil {
-			h = &health{bad: fall} // not in before the first good look
+			h = &health{failures: fall} // excluded until the first successful check
 			b.state[n] = h
 		}
-		if h.looked || n.URL() == "http://" {
+		if h.checking || n.URL() == "http://" {
 			continue
 		}
-		h.looked = true
-		b.looks.Go(func() {
+		h.checking = true
+		b.checks.Go(func() {
 			ok := IsReady(ctx, n.URL())
 			b.mu.Lock()
 			defer b.mu.Unlock()
-			h.looked = false
-			before := h.bad >= fall
-			if h.bad++; ok {
-				h.bad = 0
+			h.checking = false
+			wasDown := h.failures >= fall
+			if h.failures++; ok {
+				h.failures = 0
 			}
-			if before != (h.bad >= fall) {
+			if wasDown != (h.failures >= fall) {
 				b.rebuildLocked()
 			}
 		})
 	}
 }
 
-// rebuildLocked puts the good nodes in. While there is none it leaves those before: a balancer
-// without servers would answer 503, and so do they.
+// rebuildLocked routes requests to the healthy nodes. If there are none, it keeps the previous set: those nodes respond
+// with 503, as a balancer without servers would.
 func (b *Balancer) rebuildLocked() {
 	var bases []string
 	for _, n := range b.cluster.Nodes() {
-		if h := b.state[n]; h != nil && h.bad < fall {
+		if h := b.state[n]; h != nil && h.failures < fall {
 			bases = append(bases, n.URL())
 		}
 	}
@@ -127,8 +127,8 @@ func (b *Balancer) rebuildLocked() {
 	}
 }
 
-// looker has no connections that stand: a cut one would make every further look wait.
-var looker = &http.Client{Timeout: PollInterval, Transport: &http.Transport{DisableKeepAlives: true}}
+// healthClient doesn't reuse connections, because one that was cut would stall every later check.
+var healthClient = &http.Client{Timeout: PollInterval, Transport: &http.Transport{DisableKeepAlives: true}}
 
 // IsReady reports whether the node at a base URL responds to /readyz with 200.
 func IsReady(ctx context.Context, url string) bool {
@@ -136,7 +136,7 @@ func IsReady(ctx context.Context, url string) bool {
 	if err != nil {
 		return false
 	}
-	resp, err := looker.Do(req)
+	resp, err := healthClient.Do(req)
 	if err != nil {
 		return false
 	}

@@ -10,12 +10,11 @@ import (
 	"session-manager/bench/testkit/workload"
 )
 
-// ArrivalTimeout is how long after the end of the load incoming messages may still be on their way.
+// ArrivalTimeout is how long messages may take to arrive after the load has stopped.
 const ArrivalTimeout = 15 * time.Second
 
-// mostLogins is the bar of every scenario: more logins of one device in 10 s, and WhatsApp takes it for
-// an attack.
-const mostLogins = 6
+// maxLogins is the threshold for one device's logins within 10 s. WhatsApp treats more as an attack.
+const maxLogins = 6
 
 // Check records the checks that end every scenario: lost and duplicated messages, the referee's counts and the audit. The load, which
 // is nil for a scenario without one, must have stopped. maxOverlaps limits overlapping sockets; it is negative for no limit, which is
@@ -24,11 +23,11 @@ func (fx *Fixture) Check(ctx context.Context, r *Result, l *workload.Load, maxOv
 	if l == nil {
 		l = workload.New(workload.Config{})
 	}
-	var troubles []string
-	for _, err := range slices.Concat(fx.troubles, l.Errors(), fx.Timeline.Errors()) {
-		troubles = append(troubles, err.Error())
+	var harnessErrs []string
+	for _, err := range slices.Concat(fx.errs, l.Errors(), fx.Timeline.Errors()) {
+		harnessErrs = append(harnessErrs, err.Error())
 	}
-	r.NoteAll("harness: %s", troubles)
+	r.NoteAll("harness: %s", harnessErrs)
 	if err := fx.checkMessages(ctx, r, l); err != nil {
 		return err
 	}
@@ -84,23 +83,23 @@ func (fx *Fixture) checkReferee(ctx context.Context, r *Result, maxOverlaps int)
 	} else {
 		r.AtMost("overlaps", n, "", float64(maxOverlaps))
 	}
-	r.AtMost("most logins of one device in 10 s", float64(stats.MostLogins10s), "", mostLogins)
+	r.AtMost("most logins of one device in 10 s", float64(stats.MostLogins10s), "", maxLogins)
 	r.Record("conflicts", float64(stats.Conflicts-fx.Baseline.Conflicts), "")
 	r.Record("same ID again", float64(stats.Duplicates-fx.Baseline.Duplicates), "")
-	var judged []string
+	var violations []string
 	for _, e := range fx.Timeline.Violations() {
-		judged = append(judged, fmt.Sprintf("#%d %s %s %s login %d %s", e.N, e.At.Format("15:04:05.000"), e.Kind, e.Device, e.Login, e.Detail))
+		violations = append(violations, fmt.Sprintf("#%d %s %s %s login %d %s", e.N, e.At.Format("15:04:05.000"), e.Kind, e.Device, e.Login, e.Detail))
 	}
-	r.NoteAll("referee: %s", judged)
+	r.NoteAll("referee: %s", violations)
 	return nil
 }
 
-// mostStories is how many messages are told of: they are mostly alike.
-const mostStories = 3
+// maxExplained limits how many messages Explain covers, since their histories are mostly alike.
+const maxExplained = 3
 
-// Explain tells what became of messages, by their IDs: what the emulator saw, and what the nodes said.
+// Explain adds notes with the emulator's events and the nodes' log lines for the given message IDs.
 func (fx *Fixture) Explain(r *Result, ids []string) {
-	for _, id := range ids[:min(len(ids), mostStories)] {
+	for _, id := range ids[:min(len(ids), maxExplained)] {
 		var seen []string
 		for _, e := range fx.Timeline.History(id) {
 			seen = append(seen, fmt.Sprintf("%s %s %s login %d peer %s code %d %s", e.At.Format("15:04:05.000"), e.Kind, e.Device, e.Login, e.Peer,
@@ -115,14 +114,15 @@ func (fx *Fixture) Explain(r *Result, ids []string) {
 	}
 }
 
-// Finish ends the load and checks everything.
-func (fx *Fixture) Finish(ctx context.Context, r *Result, l *workload.Load, failures int, worst time.Duration, overlaps int) error {
+// Finish lets the load run for another WarmUp, stops it, waits until all accounts are READY, and calls Check.
+// maxFailures and maxLatency are thresholds for sends, unless they are negative.
+func (fx *Fixture) Finish(ctx context.Context, r *Result, l *workload.Load, maxFailures int, maxLatency time.Duration, maxOverlaps int) error {
 	if err := testkit.Sleep(ctx, fx.Opts.WarmUp); err != nil {
 		return err
 	}
 	l.Stop()
-	recordSends(r, l, failures, worst)
+	recordSends(r, l, maxFailures, maxLatency)
 	fx.AwaitReady(ctx, r)
 	r.AtMost("sessions not READY again", float64(fx.notReady), "", 0)
-	return fx.Check(ctx, r, l, overlaps)
+	return fx.Check(ctx, r, l, maxOverlaps)
 }

@@ -18,36 +18,36 @@ import (
 )
 
 const (
-	NodeCount    = 3
-	FirstAccount = ownership.Cliente(51)
-	friends      = 8 // phones that are nobody's account: everybody's correspondents
-	pairAtOnce   = 8
-	pairLimit    = 20 * time.Minute // of all clientes
-	StartTimeout = 90 * time.Second
+	NodeCount       = 3
+	FirstAccount    = ownership.Cliente(51)
+	friends         = 8 // number of phones that the accounts chat with
+	pairConcurrency = 8
+	pairTimeout     = 20 * time.Minute // for all accounts together
+	StartTimeout    = 90 * time.Second
 )
 
-// Fixture is a cluster with paired clientes, and what watches it.
+// Fixture is a cluster with paired accounts, and the instruments that observe it.
 type Fixture struct {
 	*cluster.Cluster
 	Opts         Options
-	Network      *Network // nil: all on loopback
-	Disk         string   // mount point of the store\'s file system; "": it has none
+	Network      *Network // nil if everything runs on loopback
+	Disk         string   // mount point of the store's own file system, if it has one
 	Accounts     []ownership.Cliente
 	Balancer     *Balancer
 	Timeline     Timeline
 	Audit        *Audit
-	PhonesForget bool          // phones lose sessions: that they cannot decrypt is as it should be
-	Baseline     referee.Stats // when the clientes were paired
+	PhonesForget bool          // phones lose their sessions, so undecryptable messages are expected
+	Baseline     referee.Stats // the referee's counts after pairing
 
-	mu       sync.Mutex // guards what follows
-	troubles []error    // of the harness itself
-	notReady int        // sessions that were not READY again in time
+	mu       sync.Mutex // guards the fields below
+	errs     []error    // errors of the harness itself
+	notReady int        // sessions that didn't return to READY in time
 }
 
-// Start starts a cluster, pairs the clientes and watches. The caller closes it.
+// Start starts a cluster and its instruments, and pairs the accounts. The caller must close the fixture.
 func Start(ctx context.Context, o Options, s Scenario, nodeArgs ...string) (*Fixture, error) {
 	fx := &Fixture{Opts: o}
-	co := cluster.Options{Nodes: NodeCount, BinDir: o.BinDir, Dir: o.Dir, Store: cluster.Postgres, Etcd: s.EtcdMembers, Emulator: true,
+	clusterOpts := cluster.Options{Nodes: NodeCount, BinDir: o.BinDir, Dir: o.Dir, Store: cluster.Postgres, Etcd: s.EtcdMembers, Emulator: true,
 		FewPrekeys: true,
 		NodeArgs:   nodeArgs}
 	if s.StoreMB > 0 {
@@ -55,10 +55,10 @@ func Start(ctx context.Context, o Options, s Scenario, nodeArgs ...string) (*Fix
 		if fx.Disk, err = mount(s.StoreMB); err != nil {
 			return nil, err
 		}
-		co.StoreDir = fx.Disk
+		clusterOpts.StoreDir = fx.Disk
 	}
 	if s.Configure != nil {
-		if err := s.Configure(o, &co); err != nil {
+		if err := s.Configure(o, &clusterOpts); err != nil {
 			return nil, err
 		}
 	}
@@ -67,41 +67,41 @@ func Start(ctx context.Context, o Options, s Scenario, nodeArgs ...string) (*Fix
 		if err != nil {
 			return nil, err
 		}
-		fx.Network, co.Place = network, network.place
+		fx.Network, clusterOpts.Place = network, network.place
 		args, err := network.nodeArgs()
 		if err != nil {
 			return nil, err
 		}
-		co.NodeArgs = slices.Concat(co.NodeArgs, args)
+		clusterOpts.NodeArgs = slices.Concat(clusterOpts.NodeArgs, args)
 	}
-	c, err := cluster.Start(ctx, co)
+	c, err := cluster.Start(ctx, clusterOpts)
 	if err != nil {
 		return nil, errors.Join(err, fx.Close())
 	}
 	fx.Cluster = c
-	if err := fx.settle(ctx); err != nil {
+	if err := fx.setUp(ctx); err != nil {
 		err = fmt.Errorf("%w\n%s", err, c.Tails())
 		return nil, errors.Join(err, fx.Close())
 	}
 	return fx, nil
 }
 
-func (fx *Fixture) settle(ctx context.Context) (err error) {
-	starting, cancel := context.WithTimeoutCause(ctx, StartTimeout, fmt.Errorf("waited %v", StartTimeout))
+func (fx *Fixture) setUp(ctx context.Context) (err error) {
+	startCtx, cancel := context.WithTimeoutCause(ctx, StartTimeout, fmt.Errorf("waited %v", StartTimeout))
 	defer cancel()
 	for _, n := range fx.Nodes() {
-		if err := fx.AwaitMember(starting, n); err != nil {
+		if err := fx.AwaitMember(startCtx, n); err != nil {
 			return err
 		}
 	}
-	fx.Balancer = balance(fx.Cluster)
+	fx.Balancer = newBalancer(fx.Cluster)
 	fx.Timeline = Timeline{workload.Watch(fx.Emulator)}
 	for n := range friends {
 		if _, err := fx.Emulator.AddPhone(ctx, Friend(n), fmt.Sprintf("Friend %d", n)); err != nil {
 			return err
 		}
 	}
-	if fx.Store.Server != nil { // there is a Postgres
+	if fx.Store.Server != nil { // the store is Postgres
 		if fx.Audit, err = newAudit(ctx, fx.Store.URL()); err != nil {
 			return err
 		}
@@ -126,11 +126,11 @@ func (fx *Fixture) AwaitMember(ctx context.Context, n *cluster.Node) error {
 }
 
 func (fx *Fixture) pair(ctx context.Context) error {
-	ctx, cancel := context.WithTimeoutCause(ctx, pairLimit, fmt.Errorf("waited %v", pairLimit))
+	ctx, cancel := context.WithTimeoutCause(ctx, pairTimeout, fmt.Errorf("waited %v", pairTimeout))
 	defer cancel()
-	begun := time.Now()
+	start := time.Now()
 	g, ctx := errgroup.WithContext(ctx)
-	g.SetLimit(pairAtOnce)
+	g.SetLimit(pairConcurrency)
 	for n := range fx.Opts.Clientes {
 		c := FirstAccount + ownership.Cliente(n)
 		fx.Accounts = append(fx.Accounts, c)
@@ -140,14 +140,14 @@ func (fx *Fixture) pair(ctx context.Context) error {
 		})
 	}
 	err := g.Wait()
-	fx.Opts.Logf("%d clientes paired in %v", len(fx.Accounts), time.Since(begun).Round(time.Millisecond))
+	fx.Opts.Logf("%d accounts paired in %v", len(fx.Accounts), time.Since(start).Round(time.Millisecond))
 	return err
 }
 
 // Friend returns the number of the n-th phone that the accounts write to.
 func Friend(n int) string { return fmt.Sprintf("5491122220%03d", n) }
 
-// FriendOf returns who a cliente writes to.
+// FriendOf returns the number of the phone that an account writes to.
 func FriendOf(c ownership.Cliente) string { return Friend(int(c) % friends) }
 
 // WriterTo returns the phone that writes to an account. It differs from the account's friend, because messages that cross can go
@@ -163,14 +163,14 @@ func FriendNumbers() []string {
 	return numbers
 }
 
-// ReportTrouble books that the harness could not do what it should have.
+// ReportError records an error of the harness itself, which Check adds to the notes.
 func (fx *Fixture) ReportTrouble(err error) {
 	fx.mu.Lock()
 	defer fx.mu.Unlock()
-	fx.troubles = append(fx.troubles, err)
+	fx.errs = append(fx.errs, err)
 }
 
-// AccountsByOwner returns the clientes of each node, by its name.
+// AccountsByOwner returns the accounts of each node, keyed by node name.
 func (fx *Fixture) AccountsByOwner(ctx context.Context) (map[string][]ownership.Cliente, error) {
 	owned := make(map[string][]ownership.Cliente)
 	for _, c := range fx.Accounts {
@@ -183,11 +183,11 @@ func (fx *Fixture) AccountsByOwner(ctx context.Context) (map[string][]ownership.
 	return owned, nil
 }
 
-// allReady waits until every cliente is READY, and returns those that were not in time.
-func (fx *Fixture) allReady(ctx context.Context, limit time.Duration) (not []string) {
-	ctx, cancel := context.WithTimeoutCause(ctx, limit, fmt.Errorf("waited %v", limit))
+// waitAllReady waits until every account is READY, and returns an error message for each that timed out.
+func (fx *Fixture) waitAllReady(ctx context.Context, timeout time.Duration) (notReady []string) {
+	ctx, cancel := context.WithTimeoutCause(ctx, timeout, fmt.Errorf("waited %v", timeout))
 	defer cancel()
-	var mu sync.Mutex // guards not
+	var mu sync.Mutex // guards notReady
 	var g errgroup.Group
 	g.SetLimit(16)
 	for _, c := range fx.Accounts {
@@ -195,19 +195,19 @@ func (fx *Fixture) allReady(ctx context.Context, limit time.Duration) (not []str
 			if _, err := fx.Balancer.Client().WaitReady(ctx, c); err != nil {
 				mu.Lock()
 				defer mu.Unlock()
-				not = append(not, err.Error())
+				notReady = append(notReady, err.Error())
 			}
 			return nil
 		})
 	}
-	_ = g.Wait() // returns none
-	return not
+	_ = g.Wait() // the goroutines never fail
+	return notReady
 }
 
 // Close stops the cluster and removes everything that was set up for it.
 func (fx *Fixture) Close() error {
 	var errs []error
-	caller.CloseIdleConnections()
+	httpClient.CloseIdleConnections()
 	if fx.Balancer != nil {
 		fx.Balancer.close()
 	}
@@ -229,19 +229,19 @@ func (fx *Fixture) Close() error {
 	return errors.Join(errs...)
 }
 
-// DropSockets has WhatsApp close all sockets, once.
+// DropSockets makes the emulator close all sockets once.
 func (fx *Fixture) DropSockets(ctx context.Context) error {
 	return fx.Emulator.SetFault(ctx, fault.Fault{Kind: fault.Drop, Number: "*"})
 }
 
-// Without returns what is in all and not in some.
-func Without(all, some []ownership.Cliente) (rest []ownership.Cliente) {
-	in := make(map[ownership.Cliente]bool)
-	for _, c := range some {
-		in[c] = true
+// Without returns the accounts in all that are not in exclude.
+func Without(all, exclude []ownership.Cliente) (rest []ownership.Cliente) {
+	excluded := make(map[ownership.Cliente]bool)
+	for _, c := range exclude {
+		excluded[c] = true
 	}
 	for _, c := range all {
-		if !in[c] {
+		if !excluded[c] {
 			rest = append(rest, c)
 		}
 	}

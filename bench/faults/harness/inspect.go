@@ -7,7 +7,7 @@ import (
 	"session-manager/bench/testkit/process"
 )
 
-// LogLines returns the lines of a node's log that hold a text.
+// LogLines returns the lines of a node's log that contain text.
 func LogLines(n *cluster.Node, text string) (lines []string) {
 	for line := range strings.Lines(n.Log()) {
 		if strings.Contains(line, text) {
@@ -17,18 +17,18 @@ func LogLines(n *cluster.Node, text string) (lines []string) {
 	return lines
 }
 
-// CrashReason returns the line of a log that says of what a process died.
+// CrashReason returns the last panic or fatal error in a node's log.
 func CrashReason(n *cluster.Node) string {
-	said := "it does not say of what"
+	reason := "no reason in the log"
 	for line := range strings.Lines(n.Log()) {
 		if strings.HasPrefix(line, "panic: ") || strings.HasPrefix(line, "fatal error: ") {
-			said = strings.TrimSpace(line)
+			reason = strings.TrimSpace(line)
 		}
 	}
-	return said
+	return reason
 }
 
-// ResidentMB returns how much memory a process has, in MB.
+// ResidentMB returns the resident memory of a process in MB.
 func ResidentMB(pid int) (float64, error) {
 	bytes, err := process.Resident(pid)
 	return float64(bytes) / 1e6, err

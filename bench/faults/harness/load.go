@@ -97,11 +97,11 @@ func recordSends(r *Result, l *workload.Load, maxFailures int, maxLatency time.D
 	}
 }
 
-// ErrorKind returns an error without what is different in each.
+// ErrorKind describes an error without details such as addresses, so that equal errors can be counted.
 func ErrorKind(err error) string {
-	var refused *cluster.Refusal
-	if errors.As(err, &refused) {
-		return refused.Error()
+	var apiErr *cluster.Refusal
+	if errors.As(err, &apiErr) {
+		return apiErr.Error()
 	}
 	var op *net.OpError
 	var t interface{ Timeout() bool }
@@ -117,34 +117,35 @@ func ErrorKind(err error) string {
 	return err.Error()
 }
 
-// SendFromAll has every cliente send once, and tells when each was acknowledged from now on.
-func (fx *Fixture) SendFromAll(ctx context.Context) (after []time.Duration, err error) {
-	begun := time.Now()
+// SendFromAll sends one message from every account, with retries, and returns how long after the call each was
+// acknowledged.
+func (fx *Fixture) SendFromAll(ctx context.Context) (delays []time.Duration, err error) {
+	start := time.Now()
 	ctx, cancel := context.WithTimeoutCause(ctx, RecoveryTimeout, fmt.Errorf("waited %v", RecoveryTimeout))
 	defer cancel()
-	var mu sync.Mutex // guards after
+	var mu sync.Mutex // guards delays
 	var g errgroup.Group
 	g.SetLimit(16)
 	for _, c := range fx.Accounts {
 		g.Go(func() error {
-			text := fmt.Sprintf("%s-after-%d", c, begun.UnixNano())
+			text := fmt.Sprintf("%s-after-%d", c, start.UnixNano())
 			_, _, err := fx.Balancer.Client().SendUntil(ctx, c, cluster.Message{To: FriendOf(c), Text: text, Key: text})
 			mu.Lock()
 			defer mu.Unlock()
-			after = append(after, time.Since(begun))
+			delays = append(delays, time.Since(start))
 			return err
 		})
 	}
-	return after, g.Wait()
+	return delays, g.Wait()
 }
 
-// RecordLastFailure tells how long after a moment a caller was refused last.
-func RecordLastFailure(r *Result, l *workload.Load, since time.Time, bar time.Duration) {
+// RecordLastFailure records how long after since the last send attempt failed.
+func RecordLastFailure(r *Result, l *workload.Load, since time.Time, threshold time.Duration) {
 	last := time.Duration(0)
 	for _, m := range l.Outgoing() {
 		for _, f := range m.Failures {
 			last = max(last, f.At.Sub(since))
 		}
 	}
-	r.AtMost("last refusal after its return", Millis(last), "ms", Millis(bar))
+	r.AtMost("last refusal after its return", Millis(last), "ms", Millis(threshold))
 }

@@ -7,10 +7,10 @@ import (
 	"syscall"
 )
 
-// mount makes a file system of a size, in memory. It is gone with this process's mount namespace.
+// mount creates a tmpfs of the given size, which disappears with this process's mount namespace.
 func mount(megabytes int) (dir string, err error) {
 	if !Inside() {
-		return "", errors.New("not in a mount namespace of its own")
+		return "", errors.New("not in a private mount namespace")
 	}
 	if dir, err = os.MkdirTemp("", "disk-"); err != nil {
 		return "", err

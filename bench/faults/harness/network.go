@@ -16,32 +16,30 @@ import (
 	"session-manager/bench/testkit/cluster"
 )
 
-// The scenarios that cut need a network in which nothing else is: the harness runs again in a
-// network and a mount namespace of its own, which the kernel removes with the last process in
-// them, however that ended. In there each node has a namespace too, and a cable to a switch at
-// which etcd, Postgres and the emulator listen. What is cut is dropped within the node's
-// namespace, silently, per direction. It takes root, and Debian's iproute2, nftables, util-linux.
+// Network partitions need an isolated network. The harness re-executes itself in new network and mount namespaces,
+// which the kernel removes when their last process exits, even after a crash. Each node gets a further namespace,
+// connected by a veth pair to a bridge on which etcd, Postgres and the emulator listen. Packets are dropped silently
+// and per direction inside the node's namespace. This needs root and Debian's iproute2, nftables and util-linux.
 
 const (
-	insideMark = "BENCH_FAULTS_NETWORK" // in the environment of the process that runs there
-	switchName = "hub"
-	switchHost = "10.77.0.1"
-	netnsDir   = "/run/netns" // where ip keeps the names of namespaces
+	namespaceEnv = "BENCH_FAULTS_NETWORK" // set in the re-executed process
+	bridgeName   = "hub"
+	bridgeHost   = "10.77.0.1"
+	netnsDir     = "/run/netns" // where ip keeps named namespaces
 )
 
-// Inside says whether this process is the one that runs in its own network.
-func Inside() bool { return os.Getenv(insideMark) != "" }
+// InNamespace reports whether this process was started by Reexec.
+func Inside() bool { return os.Getenv(namespaceEnv) != "" }
 
-// Again runs this program once more, with these arguments, in its own network, and returns
-// its exit code.
+// Reexec runs this program with the given arguments in new network and mount namespaces, and returns its exit code.
 func Again(ctx context.Context, args ...string) (code int, err error) {
 	if os.Geteuid() != 0 {
-		return 0, errors.New("scenarios that cut need root: they make network namespaces")
+		return 0, errors.New("this scenario needs root to create network namespaces")
 	}
 	cmd := exec.CommandContext(ctx, "/proc/self/exe", args...)
-	cmd.Env = append(os.Environ(), insideMark+"=own")
+	cmd.Env = append(os.Environ(), namespaceEnv+"=own")
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, os.Stdout, os.Stderr
-	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) } // it cleans up
+	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) } // let it clean up
 	cmd.SysProcAttr = &syscall.SysProcAttr{Unshareflags: syscall.CLONE_NEWNET | syscall.CLONE_NEWNS, Pdeathsig: syscall.SIGKILL}
 	var exit *exec.ExitError
 	if err = cmd.Run(); errors.As(err, &exit) && exit.ExitCode() >= 0 {
@@ -50,7 +48,7 @@ func Again(ctx context.Context, args ...string) (code int, err error) {
 	return 0, err
 }
 
-// PrepareNamespace makes the namespace that Again made one to work in.
+// PrepareNamespace sets up the namespaces that Reexec created: a private directory for ip, and the loopback interface.
 func PrepareNamespace(ctx context.Context) error {
 	if err := os.MkdirAll(netnsDir, 0o755); err != nil {
 		return err
@@ -61,9 +59,9 @@ func PrepareNamespace(ctx context.Context) error {
 	return command(ctx, "", "ip", "link", "set", "lo", "up")
 }
 
-// Network is a switch and what hangs on it.
+// Network is a bridge and the node namespaces attached to it.
 type Network struct {
-	dir string // of the cluster's secret
+	dir string // holds the cluster secret
 
 	mu    sync.Mutex // guards hosts
 	hosts map[string]string
@@ -71,14 +69,14 @@ type Network struct {
 
 func newNetwork(ctx context.Context) (n *Network, err error) {
 	if !Inside() {
-		return nil, errors.New("not in a network of its own")
+		return nil, errors.New("not in a private network namespace")
 	}
 	n = &Network{hosts: make(map[string]string)}
 	if n.dir, err = os.MkdirTemp("", "faults-"); err != nil {
 		return nil, err
 	}
-	for _, line := range []string{"link add " + switchName + " type bridge", "addr add " + switchHost + "/24 dev " + switchName,
-		"link set " + switchName + " up"} {
+	for _, line := range []string{"link add " + bridgeName + " type bridge", "addr add " + bridgeHost + "/24 dev " + bridgeName,
+		"link set " + bridgeName + " up"} {
 		if err := command(ctx, "", "ip", strings.Fields(line)...); err != nil {
 			return n, err
 		}
@@ -86,8 +84,8 @@ func newNetwork(ctx context.Context) (n *Network, err error) {
 	return n, nil
 }
 
-// NodeArgs returns what nodes that others reach must be given. Callers need no keys here: there is
-// nobody else.
+// nodeArgs returns the flags that nodes need to listen on a non-loopback address. API keys are unnecessary on this
+// isolated network.
 func (n *Network) nodeArgs() ([]string, error) {
 	secret := make([]byte, 32)
 	_, _ = rand.Read(secret) // never fails
@@ -95,10 +93,10 @@ func (n *Network) nodeArgs() ([]string, error) {
 	return []string{"--insecure", "--cluster-secret-file", file}, os.WriteFile(file, secret, 0o600)
 }
 
-// place gives each node a namespace of its name; all else is at the switch.
+// place gives each node a namespace named after it. All other processes listen on the bridge.
 func (n *Network) place(name string) (cluster.Place, error) {
 	if !strings.HasPrefix(name, "node") {
-		return cluster.Place{Host: switchHost}, nil
+		return cluster.Place{Host: bridgeHost}, nil
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -112,7 +110,7 @@ func (n *Network) place(name string) (cluster.Place, error) {
 	for _, line := range []string{
 		"netns add " + name,
 		"link add to-" + name + " type veth peer name eth0 netns " + name,
-		"link set to-" + name + " master " + switchName + " up",
+		"link set to-" + name + " master " + bridgeName + " up",
 		"-n " + name + " addr add " + host + "/24 dev eth0",
 		"-n " + name + " link set eth0 up",
 		"-n " + name + " link set lo up",
@@ -124,8 +122,7 @@ func (n *Network) place(name string) (cluster.Place, error) {
 	return place, nil
 }
 
-// Drop has a node's kernel drop what goes out or comes in by the rules, which are nft's, from
-// now on. It replaces what was cut before.
+// Drop installs nft rules for a node's outgoing and incoming packets, replacing any earlier ones.
 func (n *Network) Drop(ctx context.Context, node string, out, in []string) error {
 	text := fmt.Sprintf(`table inet cut
 delete table inet cut
@@ -137,7 +134,7 @@ table inet cut {
 	return command(ctx, text, "ip", "netns", "exec", node, "nft", "-f", "-")
 }
 
-// statements returns a list of nft's statements; an empty one counts, and drops nothing.
+// statements joins nft rules. For an empty list it returns a counter, which drops nothing.
 func statements(rules []string) string {
 	if len(rules) == 0 {
 		return "counter"
@@ -145,10 +142,10 @@ func statements(rules []string) string {
 	return strings.Join(rules, "; ")
 }
 
-// Heal ends all cuts of a node.
+// Heal removes all of a node's drop rules.
 func (n *Network) Heal(ctx context.Context, node string) error { return n.Drop(ctx, node, nil, nil) }
 
-// Others returns the addresses of the other nodes, as nft takes a set.
+// Others returns the addresses of the other nodes as an nft set.
 func (n *Network) Others(node string) string {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -161,15 +158,15 @@ func (n *Network) Others(node string) string {
 	return "{ " + strings.Join(all, ", ") + " }"
 }
 
-// close removes what later scenarios would stumble over.
+// close removes the interfaces and namespaces, whose names later scenarios reuse.
 func (n *Network) close() error {
 	errs := []error{os.RemoveAll(n.dir)}
 	for _, name := range SortedKeys(n.hosts) {
-		// The cable first: the kernel removes what is in a namespace some time later.
+		// Delete the veth pair first, because the kernel tears down a namespace's interfaces asynchronously.
 		errs = append(errs, command(context.Background(), "", "ip", "link", "del", "to-"+name),
 			command(context.Background(), "", "ip", "netns", "del", name))
 	}
-	return errors.Join(append(errs, command(context.Background(), "", "ip", "link", "del", switchName))...)
+	return errors.Join(append(errs, command(context.Background(), "", "ip", "link", "del", bridgeName))...)
 }
 
 func command(ctx context.Context, input, name string, args ...string) error {

@@ -16,90 +16,91 @@ import (
 // RecoveryTimeout bounds the wait for a node to be back on every ring, or for a session to be READY.
 const RecoveryTimeout = 2 * time.Minute
 
-// Busiest returns the node with most clientes, and these.
+// Busiest returns the node that owns the most accounts, and those accounts.
 func (fx *Fixture) Busiest(ctx context.Context) (*cluster.Node, []ownership.Cliente, error) {
 	owned, err := fx.AccountsByOwner(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
-	most := ""
+	busiest := ""
 	for _, name := range SortedKeys(owned) {
-		if len(owned[name]) > len(owned[most]) {
-			most = name
+		if len(owned[name]) > len(owned[busiest]) {
+			busiest = name
 		}
 	}
-	n := fx.Node(most)
+	n := fx.Node(busiest)
 	if n == nil {
-		return nil, nil, fmt.Errorf("most clientes are owned by %q, which is no node of ours", most)
+		return nil, nil, fmt.Errorf("the most accounts are owned by unknown node %q", busiest)
 	}
-	return n, owned[most], nil
+	return n, owned[busiest], nil
 }
 
-// Owners returns the nodes that own clientes, one at least.
+// Owners returns the nodes that own accounts, or an error if there is none.
 func (fx *Fixture) Owners(owned map[string][]ownership.Cliente) ([]*cluster.Node, error) {
 	owners := slices.DeleteFunc(fx.Nodes(), func(n *cluster.Node) bool { return len(owned[n.Name()]) == 0 })
 	if len(owners) == 0 {
-		return nil, errors.New("no node owns anything")
+		return nil, errors.New("no node owns an account")
 	}
 	return owners, nil
 }
 
-// AwaitRejoin waits until a node is on every ring again, and every session READY.
+// AwaitRejoin waits until a node is back on every ring and every session is READY.
 func (fx *Fixture) AwaitRejoin(ctx context.Context, n *cluster.Node, r *Result) error {
-	waiting, cancel := context.WithTimeoutCause(ctx, RecoveryTimeout, fmt.Errorf("waited %v", RecoveryTimeout))
+	waitCtx, cancel := context.WithTimeoutCause(ctx, RecoveryTimeout, fmt.Errorf("waited %v", RecoveryTimeout))
 	defer cancel()
-	if err := fx.AwaitMember(waiting, n); err != nil {
+	if err := fx.AwaitMember(waitCtx, n); err != nil {
 		return err
 	}
 	fx.AwaitReady(ctx, r)
 	return nil
 }
 
-// AwaitReady tells of sessions that are not READY in time.
+// AwaitReady waits until every session is READY, and adds a note for each that times out.
 func (fx *Fixture) AwaitReady(ctx context.Context, r *Result) {
-	not := fx.allReady(ctx, RecoveryTimeout)
-	r.NoteAll("not READY again: %s", not)
+	notReady := fx.waitAllReady(ctx, RecoveryTimeout)
+	r.NoteAll("not READY again: %s", notReady)
 	fx.mu.Lock()
 	defer fx.mu.Unlock()
-	fx.notReady += len(not)
+	fx.notReady += len(notReady)
 }
 
-// RestartAll stops each node by SIGTERM and starts it again, one after the other, and returns how many ended with another code than 0.
-// It calls before before each stop.
-func (fx *Fixture) RestartAll(ctx context.Context, r *Result, before func()) (bad int, err error) {
+// RestartAll restarts the nodes one at a time with SIGTERM, calling beforeStop before each. It returns the number of
+// nonzero exit codes.
+func (fx *Fixture) RestartAll(ctx context.Context, r *Result, beforeStop func()) (badExits int, err error) {
 	for _, n := range fx.Nodes() {
-		before()
+		beforeStop()
 		stopping := time.Now()
-		ending, cancel := context.WithTimeout(ctx, RecoveryTimeout)
-		code, err := n.Terminate(ending)
+		stopCtx, cancel := context.WithTimeout(ctx, RecoveryTimeout)
+		code, err := n.Terminate(stopCtx)
 		cancel()
 		if err != nil {
-			return bad, err
+			return badExits, err
 		}
-		fx.Opts.Logf("%s ended with code %d after %v", n.Name(), code, time.Since(stopping).Round(time.Millisecond))
+		fx.Opts.Logf("%s exited with code %d after %v", n.Name(), code, time.Since(stopping).Round(time.Millisecond))
 		if code != 0 {
-			bad++
+			badExits++
 			r.Notes = append(r.Notes, fmt.Sprintf("%s ended with code %d\n%s", n.Name(), code, n.Tail()))
 		}
 		if err := n.Start(ctx); err != nil {
-			return bad, err
+			return badExits, err
 		}
 		if err := fx.AwaitRejoin(ctx, n, r); err != nil {
-			return bad, err
+			return badExits, err
 		}
-		// The next node stops once the load balancer uses this one again.
+		// Let the load balancer pick this node up again before stopping the next.
 		if err := testkit.Sleep(ctx, fall*PollInterval); err != nil {
-			return bad, err
+			return badExits, err
 		}
 	}
-	return bad, nil
+	return badExits, nil
 }
 
-// killEvery is the minimum time between two kills. Each kill costs a device two logins, one at the node that takes over and one when it
-// moves back. That makes four in 10 s, so anything above mostLogins is the product's fault.
-const killEvery = 6 * time.Second
+// killInterval is the minimum time between two kills. Each kill costs a device two logins, one at the node that takes
+// over and one when it moves back. That makes four in 10 s, so anything above maxLogins is the product's fault.
+const killInterval = 6 * time.Second
 
-// KillRepeatedly kills one owner after the other, each once the one before is back, and not before killEvery.
+// KillRepeatedly kills and restarts a random owner in each round. A round starts after the previous node has rejoined,
+// and at least killInterval after the previous kill.
 func (fx *Fixture) KillRepeatedly(ctx context.Context, r *Result) error {
 	rng := rand.New(rand.NewPCG(fx.Opts.Seed, 0))
 	r.Record("seed", float64(fx.Opts.Seed), "")
@@ -114,7 +115,7 @@ func (fx *Fixture) KillRepeatedly(ctx context.Context, r *Result) error {
 			return err
 		}
 		n := owners[rng.IntN(len(owners))]
-		next := time.Now().Add(killEvery)
+		next := time.Now().Add(killInterval)
 		n.Kill()
 		fx.Opts.Logf("kill %d: %s", round+1, n.Name())
 		if err := n.Start(ctx); err != nil {

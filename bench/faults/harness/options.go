@@ -10,46 +10,46 @@ import (
 	"session-manager/bench/testkit/upload"
 )
 
-// Options of a run. A zero is the scenario's own size.
+// Options configures a run. A zero field selects the scenario's default.
 type Options struct {
-	Scenario string // its name, several with commas, or "all"
-	BinDir   string // of the programs
-	Dir      string // of data and logs, each scenario's below its name; "": a temporary one
+	Scenario string // comma-separated names, or "all"
+	BinDir   string // directory of the programs
+	Dir      string // data and logs, in a subdirectory per scenario; temporary if empty
 	Out      io.Writer
-	File     string // the results go here as JSON; "": nowhere
-	Verbose  bool   // tell what goes on, too
+	File     string // if set, the results are written here as JSON
+	Verbose  bool   // also print progress
 
-	Clientes int           // paired at the beginning, of all nodes together
-	Rate     int           // sends a second; negative: none
+	Clientes int           // number of accounts to pair, across all nodes
+	Rate     int           // sends per second; negative for none
 	For      time.Duration // how long the fault lasts
 	WarmUp   time.Duration // load before the fault, and again after recovery
-	Rounds   int           // how often it is done
-	PauseMin time.Duration // of the scenario pause
+	Rounds   int           // how many times the fault is injected
+	PauseMin time.Duration // range of durations in the pause scenario
 	PauseMax time.Duration
-	Start    int           // --start-rate of the nodes, in the scenario herd
-	Many     int           // requests, connections or clientes that a flood has
-	Size     int64         // bytes of a file
-	Form     upload.Form   // how a request has it; "": Multipart
-	Every    time.Duration // between two times that phones lose their sessions
-	Seed     uint64        // of what is random; 0: by the clock
+	Start    int           // the nodes' --start-rate in the herd scenario
+	Many     int           // size of a flood, in requests, connections or accounts
+	Size     int64         // file size in bytes
+	Form     upload.Form   // how requests encode files; Multipart if empty
+	Every    time.Duration // interval at which phones lose their sessions
+	Seed     uint64        // random seed; 0 derives one from the clock
 
-	Runs int // of each scenario, each in its own cluster; 0: 1
-	Busy int // processes beside that each want a core
+	Runs int // runs per scenario, each in its own cluster; 0 means 1
+	Busy int // number of busy loops that compete for the CPU
 }
 
-// Scenario is a row of what the product has promised.
+// Scenario describes a fault and the cluster to inject it into.
 type Scenario struct {
 	About        string
-	Defaults     Options // of its full size
-	NeedsNetwork bool    // needs its own networks: root
-	StoreMB      int     // size of a file system of the store's own: root; 0: it has none
-	EtcdMembers  int     // how many members it has; 0: one
+	Defaults     Options // the scenario's full size
+	NeedsNetwork bool    // needs network namespaces, and therefore root
+	StoreMB      int     // if positive, the store gets a file system of this size; needs root
+	EtcdMembers  int     // 0 means 1
 	NodeArgs     func(o Options) []string
-	Configure    func(o Options, c *cluster.Options) error // changes what it is made of
+	Configure    func(o Options, c *cluster.Options) error // adjusts the cluster's options
 	Run          func(ctx context.Context, fx *Fixture, r *Result) error
 }
 
-// WithDefaults has the scenario's sizes where none was asked for.
+// WithDefaults returns o with its zero fields filled from d, or else from the general defaults.
 func (o Options) WithDefaults(d Options) Options {
 	fill(&o.Clientes, d.Clientes, 300)
 	fill(&o.Rate, d.Rate, 50)
@@ -76,7 +76,7 @@ func fill[T comparable](v *T, choices ...T) {
 	}
 }
 
-// Logf tells what goes on.
+// Logf prints a progress line if Verbose is set.
 func (o Options) Logf(format string, args ...any) {
 	if o.Verbose {
 		fmt.Fprintf(o.Out, "    %s "+format+"\n", append([]any{time.Now().Format("15:04:05.000")}, args...)...)

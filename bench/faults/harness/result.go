@@ -18,11 +18,11 @@ import (
 func describe(f report.Figure) string {
 	value := "unknown"
 	if len(f.Values) > 0 {
-		value = number(f.Median(), f.Unit)
+		value = formatNumber(f.Median(), f.Unit)
 	}
 	text := f.Name + " " + value
 	if f.Threshold != nil && !f.Threshold.Invariant {
-		text += fmt.Sprintf(" (bar %s)", number(f.Threshold.Value, f.Unit))
+		text += fmt.Sprintf(" (bar %s)", formatNumber(f.Threshold.Value, f.Unit))
 	}
 	if !f.Met() {
 		text = "✘ " + text
@@ -30,7 +30,7 @@ func describe(f report.Figure) string {
 	return text
 }
 
-func number(v float64, unit string) string {
+func formatNumber(v float64, unit string) string {
 	text := strconv.FormatFloat(math.Round(v*10)/10, 'f', -1, 64)
 	if unit != "" {
 		text += " " + unit
@@ -78,12 +78,13 @@ func (r *Result) MarshalJSON() ([]byte, error) {
 	}{r.Scenario, r.Begun, r.Took, figures, r.Notes, r.Err})
 }
 
-// Broken says whether a promise was, or the scenario not carried out.
+// Failed reports whether an invariant was violated or the scenario could not be completed.
 func (r *Result) Broken() bool {
 	return r.Err != "" || slices.ContainsFunc(r.Figures, func(f report.Figure) bool { return !f.Met() && f.Threshold.Invariant })
 }
 
-// Verdict returns PASS, or what keeps it from one.
+// Verdict returns "PASS", "FALL SHORT" if a figure missed its threshold, or "ERROR" if the scenario could not be
+// completed.
 func (r *Result) Verdict() string {
 	switch {
 	case r.Err != "":
@@ -112,42 +113,43 @@ func (r *Result) Record(name string, v float64, unit string) {
 }
 
 // AtMost adds a figure with an upper limit. Exceeding the limit is reported, but doesn't fail the run.
-func (r *Result) AtMost(name string, v float64, unit string, bar float64) {
-	r.Figures = append(r.Figures, report.NewFigure(name, unit, &report.Threshold{Value: bar}, v))
+func (r *Result) AtMost(name string, v float64, unit string, threshold float64) {
+	r.Figures = append(r.Figures, report.NewFigure(name, unit, &report.Threshold{Value: threshold}, v))
 }
 
-// RequireZero adds a promise: a count that must be 0.
+// RequireZero adds an invariant: a count that fails the run unless it is 0.
 func (r *Result) RequireZero(name string, n int) {
 	r.Figures = append(r.Figures, report.NewFigure(name, "", &report.Threshold{Invariant: true}, float64(n)))
 }
 
 // NoteAll adds a note for each of the first ten items, and one that counts the rest.
 func (r *Result) NoteAll(format string, all []string) {
-	const most = 10 // enough to see what it is
-	for _, s := range all[:min(len(all), most)] {
+	const maxNotes = 10 // enough to diagnose the problem
+	for _, s := range all[:min(len(all), maxNotes)] {
 		r.Notes = append(r.Notes, fmt.Sprintf(format, s))
 	}
-	if len(all) > most {
-		r.Notes = append(r.Notes, fmt.Sprintf("... and %d more", len(all)-most))
+	if len(all) > maxNotes {
+		r.Notes = append(r.Notes, fmt.Sprintf("... and %d more", len(all)-maxNotes))
 	}
 }
 
-// RecordDurations tells median, p99 and longest of some durations; bars of 0 are none.
+// RecordDurations adds the count, median, p99 and maximum of the durations. The last three arguments are thresholds; 0
+// means none.
 func (r *Result) RecordDurations(name string, all []time.Duration, median, p99, longest time.Duration) {
 	r.Record(name+" count", float64(len(all)), "")
 	if len(all) == 0 && median+p99+longest == 0 {
 		return
 	}
 	for _, q := range []struct {
-		name string
-		at   float64
-		bar  time.Duration
+		name      string
+		at        float64
+		threshold time.Duration
 	}{{"median", 0.5, median}, {"p99", 0.99, p99}, {"max", 1, longest}} {
 		v := quantile.Ms(all, q.at)
-		if q.bar == 0 {
+		if q.threshold == 0 {
 			r.Record(name+" "+q.name, v, "ms")
 		} else {
-			r.AtMost(name+" "+q.name, v, "ms", Millis(q.bar))
+			r.AtMost(name+" "+q.name, v, "ms", Millis(q.threshold))
 		}
 	}
 }

@@ -21,25 +21,25 @@ func TestVerdicts(t *testing.T) {
 		name    string
 		fill    func(*Result)
 		verdict string
-		broken  bool
+		failed  bool
 	}{
 		{"nothing measured", func(*Result) {}, "PASS", false},
-		{"a figure without a bar", func(r *Result) { r.Record("x", 1e9, "ms") }, "PASS", false},
-		{"at the bar", func(r *Result) { r.AtMost("x", 10, "ms", 10) }, "PASS", false},
-		{"above the bar", func(r *Result) { r.AtMost("x", 10.1, "ms", 10) }, "FALL SHORT", false},
-		{"a bar, and nothing to hold against it", func(r *Result) { r.AtMost("x", math.NaN(), "ms", 10) }, "FALL SHORT", false},
-		{"a spread of nothing with a bar", func(r *Result) { r.RecordDurations("x", nil, 0, time.Second, 0) }, "FALL SHORT", false},
-		{"a promise that held", func(r *Result) { r.RequireZero("lost", 0) }, "PASS", false},
-		{"a promise that did not", func(r *Result) { r.RequireZero("lost", 1) }, "FALL SHORT", true},
-		{"could not be carried out", func(r *Result) { r.Err = "no" }, "ERROR", true},
+		{"no threshold", func(r *Result) { r.Record("x", 1e9, "ms") }, "PASS", false},
+		{"at the threshold", func(r *Result) { r.AtMost("x", 10, "ms", 10) }, "PASS", false},
+		{"above the threshold", func(r *Result) { r.AtMost("x", 10.1, "ms", 10) }, "FALL SHORT", false},
+		{"threshold without a value", func(r *Result) { r.AtMost("x", math.NaN(), "ms", 10) }, "FALL SHORT", false},
+		{"threshold without durations", func(r *Result) { r.RecordDurations("x", nil, 0, time.Second, 0) }, "FALL SHORT", false},
+		{"invariant holds", func(r *Result) { r.RequireZero("lost", 0) }, "PASS", false},
+		{"invariant violated", func(r *Result) { r.RequireZero("lost", 1) }, "FALL SHORT", true},
+		{"scenario error", func(r *Result) { r.Err = "no" }, "ERROR", true},
 	} {
 		r := &Result{Scenario: "s"}
 		c.fill(r)
-		if r.Verdict() != c.verdict || r.Broken() != c.broken {
-			t.Errorf("%s: %s, broken %v; want %s, %v", c.name, r.Verdict(), r.Broken(), c.verdict, c.broken)
+		if r.Verdict() != c.verdict || r.Broken() != c.failed {
+			t.Errorf("%s: got %s, failed %v; want %s, %v", c.name, r.Verdict(), r.Broken(), c.verdict, c.failed)
 		}
 		if !strings.HasPrefix(r.String(), c.verdict+" s: ") {
-			t.Errorf("%s: line %q", c.name, r)
+			t.Errorf("%s: summary %q doesn't start with the verdict", c.name, r)
 		}
 		if _, err := json.Marshal(r); err != nil {
 			t.Errorf("%s: %v", c.name, err)
@@ -60,33 +60,33 @@ func TestResultKeepsItsJSONFormat(t *testing.T) {
 }
 
 func TestErrorsAreCountedByKind(t *testing.T) {
-	refused := &cluster.Refusal{Call: "POST /send", Status: 503, Code: "STORE_UNAVAILABLE"}
+	apiErr := &cluster.Refusal{Call: "POST /send", Status: 503, Code: "STORE_UNAVAILABLE"}
 	reset := &net.OpError{Op: "read", Err: syscall.ECONNRESET, Addr: &net.TCPAddr{Port: 1}}
 	for _, c := range []struct {
 		err  error
 		want string
 	}{
-		{refused, "POST /send: 503 STORE_UNAVAILABLE"},
-		{fmt.Errorf("try 3: %w", refused), "POST /send: 503 STORE_UNAVAILABLE"},
+		{apiErr, "POST /send: 503 STORE_UNAVAILABLE"},
+		{fmt.Errorf("try 3: %w", apiErr), "POST /send: 503 STORE_UNAVAILABLE"},
 		{&url.Error{Op: "Post", URL: "http://127.0.0.1:1/send", Err: reset}, "read: connection reset by peer"},
 		{&url.Error{Op: "Post", URL: "http://127.0.0.1:1/send", Err: context.DeadlineExceeded}, "no answer in time"},
 		{&url.Error{Op: "Post", URL: "http://127.0.0.1:1/send", Err: io.EOF}, "EOF"},
 	} {
 		if got := ErrorKind(c.err); got != c.want {
-			t.Errorf("%v: %q, want %q", c.err, got, c.want)
+			t.Errorf("ErrorKind(%v) = %q, want %q", c.err, got, c.want)
 		}
 	}
 }
 
 func TestTotals(t *testing.T) {
-	good, bad := &Result{Scenario: "a"}, &Result{Scenario: "a"}
-	for n, r := range []*Result{good, bad} {
+	good, badExits := &Result{Scenario: "a"}, &Result{Scenario: "a"}
+	for n, r := range []*Result{good, badExits} {
 		r.Record("sends", 10, "")
 		r.Record("wait", 7, "ms")
 		r.RequireZero("lost", n)
-		r.AtMost("most logins of one device in 10 s", 1, "", mostLogins)
+		r.AtMost("most logins of one device in 10 s", 1, "", maxLogins)
 	}
-	if got, want := Totals("a", []*Result{good, bad, {Scenario: "b"}}), "TOTAL a: 2 runs, 1 broken, sends 20, lost 1"; got != want {
-		t.Errorf("%s; want %s", got, want)
+	if got, want := Totals("a", []*Result{good, badExits, {Scenario: "b"}}), "TOTAL a: 2 runs, 1 broken, sends 20, lost 1"; got != want {
+		t.Errorf("got %s, want %s", got, want)
 	}
 }

@@ -5,10 +5,10 @@ import (
 	"time"
 )
 
-// Span is a time from one moment to another.
+// Span is a time interval.
 type Span struct{ From, To time.Time }
 
-// Without returns how much of a span lies in none of others, which may overlap.
+// Without returns how much of the span is not covered by others, which may overlap.
 func (s Span) Without(others []Span) time.Duration {
 	others = slices.SortedFunc(slices.Values(others), func(a, b Span) int { return a.From.Compare(b.From) })
 	left, at := time.Duration(0), s.From

@@ -9,7 +9,7 @@ import (
 	"session-manager/node/ownership"
 )
 
-// Timeline tells when each account was connected, by the emulator's clock.
+// Timeline reports when each account was connected, by the emulator's clock.
 type Timeline struct{ *workload.Watcher }
 
 // FirstLogin returns the account's first login after the given time, if there has been one.
@@ -80,7 +80,7 @@ func (t Timeline) Offline(c ownership.Cliente) []Span {
 
 func offlineSpans(events []workload.SocketEvent) (spans []Span) {
 	open := 0
-	var since time.Time // of the absence, while open is 0
+	var since time.Time // when the last socket closed; valid while open is 0
 	for _, m := range events {
 		switch {
 		case m.Login:

@@ -5,9 +5,9 @@ import (
 	"strings"
 )
 
-// Totals returns a scenario's counts over all of its runs, as one line.
+// Totals sums a scenario's counts over all of its runs and formats them as one line.
 func Totals(name string, results []*Result) string {
-	runs, broken := 0, 0
+	runs, failed := 0, 0
 	sums := make(map[string]float64)
 	var names []string // in the order of the first run
 	for _, r := range results {
@@ -16,7 +16,7 @@ func Totals(name string, results []*Result) string {
 		}
 		runs++
 		if r.Broken() {
-			broken++
+			failed++
 		}
 		for _, f := range r.Figures {
 			if f.Unit != "" || strings.HasPrefix(f.Name, "most ") {
@@ -28,9 +28,9 @@ func Totals(name string, results []*Result) string {
 			sums[f.Name] += f.Median()
 		}
 	}
-	text := fmt.Sprintf("TOTAL %s: %d runs, %d broken", name, runs, broken)
+	text := fmt.Sprintf("TOTAL %s: %d runs, %d broken", name, runs, failed)
 	for _, n := range names {
-		text += fmt.Sprintf(", %s %s", n, number(sums[n], ""))
+		text += fmt.Sprintf(", %s %s", n, formatNumber(sums[n], ""))
 	}
 	return text
 }

@@ -16,21 +16,21 @@ import (
 	"session-manager/node/ownership"
 )
 
-// ordersAtOnce is how many callers give orders.
-const ordersAtOnce = 16
+// commandConcurrency is the number of clients that send commands.
+const commandConcurrency = 16
 
-// orders has every account stopped; a third is started again, and another third deleted. Meanwhile one node after the
-// other is killed. Whoever is told that an order may not have been carried out repeats it. In the end each account must be
-// as was ordered, and nothing may be left of a deleted one but its fence and the last number of its log.
-func orders(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
-	killing, stop := context.WithCancel(ctx)
+// commands stops every account, then restarts a third of them and deletes another third, while nodes are killed in
+// turn. Commands with an unknown outcome are retried. In the end each account must be in the requested state, and only
+// the fence and the last sequence number may remain of a deleted one.
+func commands(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
+	killCtx, stop := context.WithCancel(ctx)
 	defer stop()
 	var kills errgroup.Group
 	killed := 0
 	kills.Go(func() error {
-		for killing.Err() == nil && killed < fx.Opts.Rounds {
+		for killCtx.Err() == nil && killed < fx.Opts.Rounds {
 			for _, n := range fx.Nodes() {
-				if testkit.Sleep(killing, time.Second/2) != nil || killed == fx.Opts.Rounds {
+				if testkit.Sleep(killCtx, time.Second/2) != nil || killed == fx.Opts.Rounds {
 					break
 				}
 				n.Kill()
@@ -42,67 +42,67 @@ func orders(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 		}
 		return nil
 	})
-	begun := time.Now()
-	var repeated atomic.Int64
-	order := func(method, path string, c ownership.Cliente) error {
+	start := time.Now()
+	var retries atomic.Int64
+	command := func(method, path string, c ownership.Cliente) error {
 		return testkit.Await(ctx, method+" "+path, func(ctx context.Context) (bool, string, error) {
 			err := fx.Balancer.Client().Order(ctx, method, path, c)
-			var refused *cluster.Refusal
+			var apiErr *cluster.Refusal
 			switch {
 			case err == nil:
 				return true, "", nil
-			case errors.As(err, &refused) && refused.Status < 500 && !(method == http.MethodDelete && refused.Status == http.StatusNotFound):
+			case errors.As(err, &apiErr) && apiErr.Status < 500 && !(method == http.MethodDelete && apiErr.Status == http.StatusNotFound):
 				return false, "", err
-			case refused != nil && refused.Status == http.StatusNotFound: // an order that was repeated
+			case apiErr != nil && apiErr.Status == http.StatusNotFound: // an earlier attempt deleted the account
 				return true, "", nil
 			}
-			repeated.Add(1)
+			retries.Add(1)
 			return false, err.Error(), nil
 		})
 	}
 	var work errgroup.Group
-	work.SetLimit(ordersAtOnce)
+	work.SetLimit(commandConcurrency)
 	for i, c := range fx.Accounts {
 		work.Go(func() error {
-			if err := order(http.MethodPost, "/session/stop", c); err != nil {
+			if err := command(http.MethodPost, "/session/stop", c); err != nil {
 				return err
 			}
 			switch i % 3 {
 			case 1:
-				return order(http.MethodPost, "/session/start", c)
+				return command(http.MethodPost, "/session/start", c)
 			case 2:
-				return order(http.MethodDelete, "/session", c)
+				return command(http.MethodDelete, "/session", c)
 			}
 			return nil
 		})
 	}
 	err := work.Wait()
-	r.Record("orders took", time.Since(begun).Seconds(), "s")
+	r.Record("orders took", time.Since(start).Seconds(), "s")
 	stop()
 	if err := errors.Join(err, kills.Wait()); err != nil {
 		return err
 	}
 	r.Record("kills meanwhile", float64(killed), "")
-	r.Record("orders repeated", float64(repeated.Load()), "")
+	r.Record("orders repeated", float64(retries.Load()), "")
 	for _, n := range fx.Nodes() {
 		if err := fx.AwaitMember(ctx, n); err != nil {
 			return err
 		}
 	}
-	return asOrdered(ctx, fx, r)
+	return checkStates(ctx, fx, r)
 }
 
-// asOrdered compares accounts with their orders, as a caller sees them, as WhatsApp does and as the store does.
-func asOrdered(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
-	limited, cancel := context.WithTimeoutCause(ctx, harness.RecoveryTimeout, fmt.Errorf("waited %v", harness.RecoveryTimeout))
+// checkStates verifies each account's requested state in the API, at the emulator and in the store.
+func checkStates(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
+	waitCtx, cancel := context.WithTimeoutCause(ctx, harness.RecoveryTimeout, fmt.Errorf("waited %v", harness.RecoveryTimeout))
 	defer cancel()
 	var wrong []string
 	for i, c := range fx.Accounts {
 		last := ""
-		err := testkit.Await(limited, "as ordered", func(ctx context.Context) (bool, string, error) {
+		err := testkit.Await(waitCtx, "the requested state", func(ctx context.Context) (bool, string, error) {
 			a, err := fx.Balancer.Client().Account(ctx, c)
-			var refused *cluster.Refusal
-			isGone := errors.As(err, &refused) && refused.Status == http.StatusNotFound
+			var apiErr *cluster.Refusal
+			isGone := errors.As(err, &apiErr) && apiErr.Status == http.StatusNotFound
 			last = fmt.Sprintf("cliente %s: %+v, %v", c, a, err)
 			switch i % 3 {
 			case 0:
@@ -130,11 +130,13 @@ func asOrdered(ctx context.Context, fx *harness.Fixture, r *harness.Result) erro
 	}
 	r.RequireZero("sockets of accounts that are not to run", max(0, connected-(len(fx.Accounts)+1)/3))
 	var left []string
-	err = testkit.Await(limited, "nothing is left", func(ctx context.Context) (_ bool, _ string, err error) { // owners may have died over it
-		left, err = leftOf(ctx, fx, func(i int) bool { return i%3 == 2 })
-		return len(left) == 0, "", err
-	})
-	if err != nil && limited.Err() == nil {
+	// an owner may have been killed mid-deletion
+	err = testkit.Await(waitCtx, "removal of deleted accounts",
+		func(ctx context.Context) (_ bool, _ string, err error) {
+			left, err = remainingRows(ctx, fx, func(i int) bool { return i%3 == 2 })
+			return len(left) == 0, "", err
+		})
+	if err != nil && waitCtx.Err() == nil {
 		return err
 	}
 	r.RequireZero("rows of deleted accounts", len(left))
@@ -142,10 +144,10 @@ func asOrdered(ctx context.Context, fx *harness.Fixture, r *harness.Result) erro
 	return nil
 }
 
-// leftOf returns what there is of some clientes, their fences and last numbers apart.
-func leftOf(ctx context.Context, fx *harness.Fixture, chosen func(i int) bool) (left []string, err error) {
+// remainingRows describes the rows of the selected accounts, apart from fences and last sequence numbers.
+func remainingRows(ctx context.Context, fx *harness.Fixture, selected func(i int) bool) (left []string, err error) {
 	for i, c := range fx.Accounts {
-		if !chosen(i) {
+		if !selected(i) {
 			continue
 		}
 		for _, table := range []string{"clientes", "events", "sends", "states", "settings", "webhooks", "deliveries", "dead_letters", "crashes",

@@ -17,69 +17,70 @@ import (
 )
 
 const (
-	// firstPairings is how many accounts of a round are linked; the owner of the last one is killed meanwhile.
+	// firstPairings is the number of accounts paired per round. The owner of the last one is killed during its pairing.
 	firstPairings = 5
-	// newCodeTime is how long a session may take to hear of what the phone has done, or WhatsApp with its code.
-	newCodeTime = time.Second
+	// newCodeTimeout is how long a session may take to notice that its code was used or has expired.
+	newCodeTimeout = time.Second
 )
 
-// firstPairing has people link accounts by the code that is shown, scanned or typed in, while WhatsApp retires it at some moment.
+// firstPairing pairs new accounts by QR code and by pairing code, while WhatsApp expires the first code at a random
+// time.
 func firstPairing(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 	rng := rand.New(rand.NewPCG(fx.Opts.Seed, 0))
 	r.Record("seed", float64(fx.Opts.Seed), "")
-	var all tally
+	var all pairingStats
 	next := ownership.Cliente(7000)
 	for round := range fx.Opts.Rounds {
-		newcomer := func() *newcomer {
+		newAccount := func() *newAccount {
 			next++
-			return &newcomer{
-				fx: fx, tally: &all, cliente: next, isTyped: int(next)%2 == 0,
-				refresh: time.Duration(rng.Int64N(int64(300 * time.Millisecond))), use: time.Duration(rng.Int64N(int64(300 * time.Millisecond))),
+			return &newAccount{
+				fx: fx, pairingStats: &all, cliente: next, byCode: int(next)%2 == 0,
+				expireAfter: time.Duration(rng.Int64N(int64(300 * time.Millisecond))), useAfter: time.Duration(rng.Int64N(int64(300 * time.Millisecond))),
 			}
 		}
-		limited, cancel := context.WithTimeoutCause(ctx, harness.RecoveryTimeout, fmt.Errorf("waited %v", harness.RecoveryTimeout))
+		waitCtx, cancel := context.WithTimeoutCause(ctx, harness.RecoveryTimeout, fmt.Errorf("waited %v", harness.RecoveryTimeout))
 		var work errgroup.Group
 		for range firstPairings - 1 {
-			work.Go(newcomer().link(limited))
+			work.Go(newAccount().link(waitCtx))
 		}
 		err := work.Wait()
 		if err == nil {
-			err = newcomer().linkWhileKilled(limited, time.Duration(rng.Int64N(int64(600*time.Millisecond))), r)
+			err = newAccount().linkWhileKilled(waitCtx, time.Duration(rng.Int64N(int64(600*time.Millisecond))), r)
 		}
 		cancel()
 		if err != nil {
 			return fmt.Errorf("round %d: %w", round+1, err)
 		}
 	}
-	r.Record("codes that were dead when they were used", float64(all.dead), "")
-	r.Record("begun again after the owner's death", float64(all.again), "")
-	r.RequireZero("live codes that did not link", len(all.refused))
-	r.NoteAll("%s", all.refused)
+	r.Record("codes that were dead when they were used", float64(all.expired), "")
+	r.Record("begun again after the owner's death", float64(all.restarted), "")
+	r.RequireZero("live codes that did not link", len(all.rejected))
+	r.NoteAll("%s", all.rejected)
 	r.RecordDurations("from the first code to READY", all.took, 0, 0, 0)
 	return nil
 }
 
-// tally is what became of the codes.
-type tally struct {
-	mu          sync.Mutex // guards what follows
-	dead, again int
-	refused     []string
-	took        []time.Duration
+// pairingStats collects the outcomes of pairing attempts.
+type pairingStats struct {
+	mu                 sync.Mutex // guards the fields below
+	expired, restarted int
+	rejected           []string
+	took               []time.Duration
 }
 
-// newcomer is an account that its owner links.
-type newcomer struct {
+// newAccount is an account that a user is pairing.
+type newAccount struct {
 	fx *harness.Fixture
-	*tally
-	cliente ownership.Cliente
-	isTyped bool
-	refresh time.Duration // from the first code until WhatsApp retires it
-	use     time.Duration // until its owner has scanned it, or typed it in
-	killed  bool          // its node dies meanwhile
+	*pairingStats
+	cliente     ownership.Cliente
+	byCode      bool
+	expireAfter time.Duration // delay from the first code until WhatsApp expires it
+	useAfter    time.Duration // delay until the user scans or enters the code
+	killed      bool          // its node is killed during the pairing
 }
 
-// linkWhileKilled links the account, whose node dies after a time, and is started again.
-func (n *newcomer) linkWhileKilled(ctx context.Context, after time.Duration, r *harness.Result) error {
+// linkWhileKilled pairs the account, kills its node after the given delay, and restarts the node.
+func (n *newAccount) linkWhileKilled(ctx context.Context, after time.Duration, r *harness.Result) error {
 	client := n.fx.Balancer.Client()
 	if _, err := client.Status(ctx, n.cliente); err != nil {
 		return err
@@ -100,59 +101,60 @@ func (n *newcomer) linkWhileKilled(ctx context.Context, after time.Duration, r *
 	return n.fx.AwaitRejoin(ctx, owner, r)
 }
 
-func (n *newcomer) link(ctx context.Context) func() error {
+func (n *newAccount) link(ctx context.Context) func() error {
 	return func() error {
 		number := cluster.NumberOf(n.cliente)
 		if _, err := n.fx.Emulator.AddPhone(ctx, number, "newcomer"); err != nil {
 			return err
 		}
-		var begun time.Time
+		var start time.Time
 		for {
 			code, err := n.code(ctx, "")
-			if begun.IsZero() && err == nil {
-				begun = time.Now()
-				picture := code
-				if n.isTyped {
-					picture = ""
+			if start.IsZero() && err == nil {
+				start = time.Now()
+				qrCode := code
+				if n.byCode {
+					qrCode = ""
 				}
-				retire := time.AfterFunc(n.refresh, func() { _ = n.fx.Emulator.Refresh(ctx, number, picture) }) // it may be linked by then
-				defer retire.Stop()
-				err = testkit.Sleep(ctx, n.use)
+				// fails if the account is already paired
+				expiry := time.AfterFunc(n.expireAfter, func() { _ = n.fx.Emulator.Refresh(ctx, number, qrCode) })
+				defer expiry.Stop()
+				err = testkit.Sleep(ctx, n.useAfter)
 			}
 			if err == nil {
 				err = n.enter(ctx, number, code)
 			}
 			if err == nil || errors.Is(err, errLinked) {
-				err = linked(ctx, n.fx.Balancer.Client(), n.cliente)
+				err = waitLinked(ctx, n.fx.Balancer.Client(), n.cliente)
 			}
 			if err == nil {
 				n.mu.Lock()
 				defer n.mu.Unlock()
-				n.took = append(n.took, time.Since(begun))
+				n.took = append(n.took, time.Since(start))
 				return nil
 			}
 			if ctx.Err() != nil {
-				return fmt.Errorf("cliente %s: %w: %w", n.cliente, context.Cause(ctx), err)
+				return fmt.Errorf("account %s: %w: %w", n.cliente, context.Cause(ctx), err)
 			}
-			n.judge(ctx, code, err)
+			n.recordFailure(ctx, code, err)
 		}
 	}
 }
 
-// code waits for a code that is not the one before. errLinked: none is needed any more.
-func (n *newcomer) code(ctx context.Context, before string) (code string, err error) {
+// code waits for a code that differs from previous. It returns errLinked if the account is already paired.
+func (n *newAccount) code(ctx context.Context, previous string) (code string, err error) {
 	client := n.fx.Balancer.Client()
 	err = testkit.Await(ctx, "a code", func(ctx context.Context) (bool, string, error) {
 		var err error
-		if n.isTyped {
+		if n.byCode {
 			code, err = client.PairingCode(ctx, n.cliente, cluster.NumberOf(n.cliente))
 		} else {
 			code, err = client.QRCode(ctx, n.cliente)
 		}
 		if err == nil {
-			return code != before, "the same one", nil
+			return code != previous, "the code is unchanged", nil
 		}
-		if err = plain(err); errors.Is(err, errLinked) {
+		if err = classify(err); errors.Is(err, errLinked) {
 			return false, "", err
 		}
 		return false, err.Error(), nil
@@ -160,8 +162,8 @@ func (n *newcomer) code(ctx context.Context, before string) (code string, err er
 	return code, err
 }
 
-func (n *newcomer) enter(ctx context.Context, number, code string) (err error) {
-	if n.isTyped {
+func (n *newAccount) enter(ctx context.Context, number, code string) (err error) {
+	if n.byCode {
 		_, err = n.fx.Emulator.EnterCode(ctx, number, code)
 	} else {
 		_, err = n.fx.Emulator.Scan(ctx, number, code)
@@ -169,23 +171,24 @@ func (n *newcomer) enter(ctx context.Context, number, code string) (err error) {
 	return err
 }
 
-// judge counts why a code did not link: its node has died, or it was retired, so that there is another one at once.
-func (n *newcomer) judge(ctx context.Context, code string, why error) {
-	isDead := false
-	if !n.killed && !n.isTyped {
-		soon, cancel := context.WithTimeout(ctx, newCodeTime)
+// recordFailure classifies a failed attempt: the node was killed, the code had expired (a new one is available
+// promptly), or a valid code was rejected.
+func (n *newAccount) recordFailure(ctx context.Context, code string, cause error) {
+	isExpired := false
+	if !n.killed && !n.byCode {
+		codeCtx, cancel := context.WithTimeout(ctx, newCodeTimeout)
 		defer cancel()
-		_, err := n.code(soon, code)
-		isDead = err == nil
+		_, err := n.code(codeCtx, code)
+		isExpired = err == nil
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	switch {
 	case n.killed:
-		n.again++
-	case isDead:
-		n.dead++
+		n.restarted++
+	case isExpired:
+		n.expired++
 	default:
-		n.refused = append(n.refused, fmt.Sprintf("cliente %s, typed in %v: %v", n.cliente, n.isTyped, why))
+		n.rejected = append(n.rejected, fmt.Sprintf("cliente %s, typed in %v: %v", n.cliente, n.byCode, cause))
 	}
 }

@@ -16,15 +16,15 @@ import (
 	"session-manager/node/ownership"
 )
 
-// gateway is another gateway with one account, which is to become a cliente.
+// gateway is a third-party gateway with one account to import.
 type gateway struct {
 	fx      *harness.Fixture
 	cliente ownership.Cliente
 	dir     string
-	texts   int // that the account has sent
+	texts   int // number of chat rounds so far
 }
 
-// newGateway pairs an account at another gateway and has it chat. Then the gateway stops.
+// newGateway starts a gateway, pairs an account there, exchanges messages, and stops the gateway.
 func newGateway(ctx context.Context, fx *harness.Fixture, c ownership.Cliente) (*gateway, error) {
 	dir, err := os.MkdirTemp(fx.Dir(), "gateway-")
 	if err != nil {
@@ -42,7 +42,7 @@ func newGateway(ctx context.Context, fx *harness.Fixture, c ownership.Cliente) (
 func (g *gateway) file() string   { return filepath.Join(g.dir, "whatsapp.db") }
 func (g *gateway) number() string { return cluster.NumberOf(g.cliente) }
 
-// run starts the gateway, and stops it once do has ended.
+// run starts the gateway, calls do, and stops the gateway.
 func (g *gateway) run(ctx context.Context, do func(p *baseline.Process) error) error {
 	p, err := baseline.Start(ctx, g.fx.Opts.BinDir, g.dir, "sqlite:"+g.file(), g.fx.EmulatorURL())
 	if err != nil {
@@ -51,43 +51,44 @@ func (g *gateway) run(ctx context.Context, do func(p *baseline.Process) error) e
 	return errors.Join(do(p), p.Stop(ctx))
 }
 
-// chat has the account send texts, and take a letter.
+// chat has the account send texts and receive one.
 func (g *gateway) chat(ctx context.Context, p *baseline.Process) error {
 	g.texts++
 	_, err := p.Send(ctx, baseline.Texts{From: []string{g.number()}, To: []string{harness.FriendOf(g.cliente)}, Each: 2,
 		Text: fmt.Sprintf("%s at the other gateway %d", g.cliente, g.texts)})
-	return errors.Join(err, g.letter(ctx))
+	return errors.Join(err, g.receive(ctx))
 }
 
-// letter has the friend write to the account, which must be able to read it.
-func (g *gateway) letter(ctx context.Context) error {
+// receive has the friend write to the account, and waits for the acknowledgement.
+func (g *gateway) receive(ctx context.Context) error {
 	id, err := g.fx.Emulator.SendMessage(ctx, harness.FriendOf(g.cliente), g.number(), "a letter")
 	if err != nil {
 		return err
 	}
-	waiting, cancel := context.WithTimeoutCause(ctx, harness.ArrivalTimeout, fmt.Errorf("waited %v", harness.ArrivalTimeout))
+	waitCtx, cancel := context.WithTimeoutCause(ctx, harness.ArrivalTimeout, fmt.Errorf("waited %v", harness.ArrivalTimeout))
 	defer cancel()
-	_, err = g.fx.WaitAcknowledged(waiting, g.number(), id, 0)
+	_, err = g.fx.WaitAcknowledged(waitCtx, g.number(), id, 0)
 	return err
 }
 
-// restart starts the gateway once more, as a supervisor does. It reports whether the account is still there; then it chats.
-func (g *gateway) restart(ctx context.Context) (there bool, err error) {
+// restart starts the gateway again, as a supervisor would, and reports whether it still has the account. If so, the
+// account chats.
+func (g *gateway) restart(ctx context.Context) (present bool, err error) {
 	err = g.run(ctx, func(p *baseline.Process) error {
 		if err := p.Connect(ctx); err != nil {
 			return err
 		}
 		about, err := p.Report(ctx)
-		if there = about.Accounts > 0; err != nil || !there {
+		if present = about.Accounts > 0; err != nil || !present {
 			return err
 		}
 		return g.chat(ctx, p)
 	})
-	return there, err
+	return present, err
 }
 
-// grow gives the account so many further rows.
-func (g *gateway) grow(ctx context.Context, rows int) error {
+// addRows adds the given number of rows to the account.
+func (g *gateway) addRows(ctx context.Context, rows int) error {
 	db, _, err := baseline.OpenDB("sqlite:" + g.file())
 	if err != nil {
 		return err
@@ -98,35 +99,35 @@ func (g *gateway) grow(ctx context.Context, rows int) error {
 	return errors.Join(err, db.Close())
 }
 
-// move runs an import of the account. after is when it is killed, unless it has ended before; 0: never.
-func (g *gateway) move(ctx context.Context, after time.Duration) (killed bool, err error) {
+// runImport imports the account. If killAfter is positive, it kills an import that is still running after that time.
+func (g *gateway) runImport(ctx context.Context, killAfter time.Duration) (killed bool, err error) {
 	command := exec.CommandContext(ctx, filepath.Join(g.fx.Opts.BinDir, "session-manager"), "import", "--store", g.fx.Store.URL(),
 		"--from", "sqlite:"+g.file(), "--as", fmt.Sprintf("%s=%s", g.number(), g.cliente), "--yes")
-	var said bytes.Buffer
-	command.Stdout, command.Stderr = &said, &said
+	var output bytes.Buffer
+	command.Stdout, command.Stderr = &output, &output
 	if err := command.Start(); err != nil {
 		return false, err
 	}
-	if after > 0 {
-		defer time.AfterFunc(after, func() { _ = command.Process.Kill() }).Stop()
+	if killAfter > 0 {
+		defer time.AfterFunc(killAfter, func() { _ = command.Process.Kill() }).Stop()
 	}
 	err = command.Wait()
-	if after > 0 && !command.ProcessState.Exited() && ctx.Err() == nil {
+	if killAfter > 0 && !command.ProcessState.Exited() && ctx.Err() == nil {
 		return true, nil
 	}
 	if err != nil {
-		err = fmt.Errorf("import of %s: %w: %s", g.number(), err, said.String())
+		err = fmt.Errorf("import of %s: %w: %s", g.number(), err, output.String())
 	}
 	return false, err
 }
 
-// goesOn has the account chat at its new home.
-func (g *gateway) goesOn(ctx context.Context) error {
+// checkImported checks that the account can receive and send in the cluster.
+func (g *gateway) checkImported(ctx context.Context) error {
 	client := g.fx.Balancer.Client()
 	if _, err := client.WaitReady(ctx, g.cliente); err != nil {
 		return err
 	}
-	if err := g.letter(ctx); err != nil {
+	if err := g.receive(ctx); err != nil {
 		return err
 	}
 	text := fmt.Sprintf("%s-moved", g.cliente)

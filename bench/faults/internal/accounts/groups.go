@@ -18,11 +18,11 @@ import (
 	"session-manager/node/ownership"
 )
 
-// groupDelay is how much later answers come from WhatsApp, so that owners die while they wait for one.
+// groupDelay delays WhatsApp's responses, so that owners are killed while waiting for one.
 const groupDelay = 100 * time.Millisecond
 
-// groupCreate has accounts create groups while their owner is killed, again and again. Whoever gets no answer repeats the request under its
-// key, until the group is named. In the end WhatsApp has one group for each key, and that is the one that was named.
+// groupCreate has accounts create groups while their owner is killed repeatedly. Failed requests are retried with the
+// same idempotency key until they return a group. In the end WhatsApp must have exactly the groups that were returned.
 func groupCreate(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 	rng := rand.New(rand.NewPCG(fx.Opts.Seed, 0))
 	r.Record("seed", float64(fx.Opts.Seed), "")
@@ -30,31 +30,31 @@ func groupCreate(ctx context.Context, fx *harness.Fixture, r *harness.Result) er
 	if err := fx.Emulator.SetFault(ctx, delay); err != nil {
 		return err
 	}
-	named := make(map[string]ownership.Cliente) // groups that callers were told of
-	var waiting, cutOff, repeated atomic.Int64
+	returned := make(map[string]ownership.Cliente) // groups returned to clients
+	var inFlight, interrupted, retries atomic.Int64
 	for round := range fx.Opts.Rounds {
-		victim, its, err := fx.Busiest(ctx)
+		victim, owned, err := fx.Busiest(ctx)
 		if err != nil {
 			return err
 		}
 		killed := make(chan struct{})
 		kill := time.AfterFunc(time.Duration(rng.Int64N(int64(3*groupDelay))), func() {
-			cutOff.Add(waiting.Load())
+			interrupted.Add(inFlight.Load())
 			victim.Kill()
 			close(killed)
 		})
-		ids := make([]string, len(its))
+		ids := make([]string, len(owned))
 		var work errgroup.Group
-		for i, c := range its {
-			waiting.Add(1)
+		for i, c := range owned {
+			inFlight.Add(1)
 			work.Go(func() (err error) {
-				defer waiting.Add(-1)
-				ids[i], err = createGroup(ctx, fx, c, fmt.Sprintf("group-%d", round), &repeated)
+				defer inFlight.Add(-1)
+				ids[i], err = createGroup(ctx, fx, c, fmt.Sprintf("group-%d", round), &retries)
 				return err
 			})
 		}
 		err = work.Wait()
-		if kill.Stop() { // all were faster
+		if kill.Stop() { // all requests finished before the kill
 			victim.Kill()
 		} else {
 			<-killed
@@ -66,37 +66,37 @@ func groupCreate(ctx context.Context, fx *harness.Fixture, r *harness.Result) er
 			return err
 		}
 		for i, id := range ids {
-			named[id] = its[i]
+			returned[id] = owned[i]
 		}
-		fx.Opts.Logf("round %d: %d groups while %s was killed", round+1, len(its), victim.Name())
-		if err := testkit.Sleep(ctx, fx.Opts.WarmUp); err != nil { // accounts may not log in too often
+		fx.Opts.Logf("round %d: %d groups while %s was killed", round+1, len(owned), victim.Name())
+		if err := testkit.Sleep(ctx, fx.Opts.WarmUp); err != nil { // stay below the login threshold
 			return err
 		}
 	}
 	if err := fx.Emulator.ClearFaults(ctx); err != nil {
 		return err
 	}
-	r.Record("groups", float64(len(named)), "")
-	r.Record("under way at a kill", float64(cutOff.Load()), "")
-	r.Record("requests repeated", float64(repeated.Load()), "")
-	if err := judgeGroups(ctx, fx, r, named); err != nil {
+	r.Record("groups", float64(len(returned)), "")
+	r.Record("under way at a kill", float64(interrupted.Load()), "")
+	r.Record("requests repeated", float64(retries.Load()), "")
+	if err := checkGroups(ctx, fx, r, returned); err != nil {
 		return err
 	}
 	return fx.Check(ctx, r, nil, 0)
 }
 
-// createGroup repeats a request for a group under its key until it is answered with one.
-func createGroup(ctx context.Context, fx *harness.Fixture, c ownership.Cliente, key string, repeated *atomic.Int64) (id string, err error) {
+// createGroup retries a request with the same idempotency key until it returns a group.
+func createGroup(ctx context.Context, fx *harness.Fixture, c ownership.Cliente, key string, retries *atomic.Int64) (id string, err error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, harness.RecoveryTimeout, fmt.Errorf("waited %v", harness.RecoveryTimeout))
 	defer cancel()
 	err = testkit.Await(ctx, "a group", func(ctx context.Context) (bool, string, error) {
 		group, err := fx.Balancer.Client().CreateGroup(ctx, c, key, key, harness.FriendOf(c))
-		var refused *cluster.Refusal
-		if errors.As(err, &refused) && refused.Status < 500 && refused.Status != 409 {
+		var apiErr *cluster.Refusal
+		if errors.As(err, &apiErr) && apiErr.Status < 500 && apiErr.Status != 409 {
 			return false, "", err
 		}
 		if err != nil {
-			repeated.Add(1)
+			retries.Add(1)
 			return false, err.Error(), nil
 		}
 		id = group.ID
@@ -105,25 +105,25 @@ func createGroup(ctx context.Context, fx *harness.Fixture, c ownership.Cliente, 
 	return id, err
 }
 
-// judgeGroups compares the groups that callers were told of with those that WhatsApp has.
-func judgeGroups(ctx context.Context, fx *harness.Fixture, r *harness.Result, named map[string]ownership.Cliente) error {
+// checkGroups compares the groups returned to clients with those that WhatsApp has.
+func checkGroups(ctx context.Context, fx *harness.Fixture, r *harness.Result, returned map[string]ownership.Cliente) error {
 	events, err := fx.Emulator.Events(ctx, 0)
 	if err != nil {
 		return err
 	}
 	created := make(map[string]bool)
-	var strays []string
+	var orphans []string
 	for _, e := range events {
 		if e.Kind != referee.KindGroup || created[e.Peer] {
 			continue
 		}
 		created[e.Peer] = true
-		if _, ok := named[e.Peer]; !ok {
-			strays = append(strays, e.Peer+" of "+e.Number)
+		if _, ok := returned[e.Peer]; !ok {
+			orphans = append(orphans, e.Peer+" of "+e.Number)
 		}
 	}
-	r.RequireZero("groups that nobody was told of", len(strays))
-	r.NoteAll("nobody was told of %s", strays)
-	r.RequireZero("groups that WhatsApp doesn't have", len(named)-len(created)+len(strays))
+	r.RequireZero("groups that nobody was told of", len(orphans))
+	r.NoteAll("nobody was told of %s", orphans)
+	r.RequireZero("groups that WhatsApp doesn't have", len(returned)-len(created)+len(orphans))
 	return nil
 }

@@ -12,8 +12,8 @@ import (
 	"session-manager/node/ownership"
 )
 
-// importKilled kills imports at random moments. Then the other gateway runs again, and the same command is repeated: the account
-// must be whole here or there, and never at both.
+// importKilled kills imports at random times. After each, it restarts the other gateway and repeats the import. The
+// account must be complete in exactly one of the two places.
 func importKilled(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 	rng := rand.New(rand.NewPCG(fx.Opts.Seed, 0))
 	r.Record("seed", float64(fx.Opts.Seed), "")
@@ -26,25 +26,25 @@ func importKilled(ctx context.Context, fx *harness.Fixture, r *harness.Result) e
 		if err != nil {
 			return nil, err
 		}
-		return g, g.grow(ctx, fx.Opts.Many)
+		return g, g.addRows(ctx, fx.Opts.Many)
 	}
 	g, err := prepare()
 	if err != nil {
 		return err
 	}
-	begun := time.Now()
-	if _, err := g.move(ctx, 0); err != nil {
+	start := time.Now()
+	if _, err := g.runImport(ctx, 0); err != nil {
 		return err
 	}
-	whole := time.Since(begun)
-	r.Record("an import that isn't killed", harness.Millis(whole), "ms")
-	killed, there, both, missing := 0, 0, 0, 0
+	fullDuration := time.Since(start)
+	r.Record("an import that isn't killed", harness.Millis(fullDuration), "ms")
+	killed, stayedCount, both, missing := 0, 0, 0, 0
 	for killed < fx.Opts.Rounds {
 		if g, err = prepare(); err != nil {
 			return err
 		}
-		after := time.Duration(1 + rng.Int64N(int64(whole)))
-		dead, err := g.move(ctx, after)
+		after := time.Duration(1 + rng.Int64N(int64(fullDuration)))
+		wasKilled, err := g.runImport(ctx, after)
 		if err != nil {
 			return err
 		}
@@ -52,17 +52,17 @@ func importKilled(ctx context.Context, fx *harness.Fixture, r *harness.Result) e
 		if err != nil {
 			return err
 		}
-		fx.Opts.Logf("killed: %v, after %v; the other gateway still has the account: %v", dead, after.Round(time.Millisecond), stayed)
-		if dead {
+		fx.Opts.Logf("killed: %v, after %v; the other gateway still has the account: %v", wasKilled, after.Round(time.Millisecond), stayed)
+		if wasKilled {
 			killed++
 		}
 		if stayed {
-			there++
+			stayedCount++
 		}
-		if _, err := g.move(ctx, 0); err != nil {
+		if _, err := g.runImport(ctx, 0); err != nil {
 			return err
 		}
-		if err := g.goesOn(ctx); err != nil {
+		if err := g.checkImported(ctx); err != nil {
 			return err
 		}
 		stored, err := fx.Audit.Column(ctx,
@@ -81,7 +81,7 @@ func importKilled(ctx context.Context, fx *harness.Fixture, r *harness.Result) e
 		}
 	}
 	r.Record("imports killed", float64(killed), "")
-	r.Record("accounts that stayed at first", float64(there), "")
+	r.Record("accounts that stayed at first", float64(stayedCount), "")
 	r.RequireZero("accounts at both gateways", both)
 	r.RequireZero("accounts without all rows", missing)
 	stats, err := fx.Emulator.Stats(ctx)
@@ -93,18 +93,18 @@ func importKilled(ctx context.Context, fx *harness.Fixture, r *harness.Result) e
 	return fx.Finish(ctx, r, l, 0, 2*time.Second, 0)
 }
 
-var importedLarge = harness.Options{Clientes: 30, Rate: 20, Many: 300_000, For: 20 * time.Second}
+var largeImportDefaults = harness.Options{Clientes: 30, Rate: 20, Many: 300_000, For: 20 * time.Second}
 
-// barImport is how many times as long as else the slowest sends of other accounts may take while an account is imported.
-const barImport = 2
+// maxImportSlowdown is the factor by which an import may raise the p99 send latency of other accounts.
+const maxImportSlowdown = 2
 
-// importLarge compares what the callers of other accounts wait while an account with many rows comes, and before and after.
+// importLarge compares the send latency of other accounts during a large import with that before and after.
 func importLarge(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 	g, err := newGateway(ctx, fx, harness.FirstAccount+ownership.Cliente(len(fx.Accounts)))
 	if err != nil {
 		return err
 	}
-	if err := g.grow(ctx, fx.Opts.Many); err != nil {
+	if err := g.addRows(ctx, fx.Opts.Many); err != nil {
 		return err
 	}
 	l := fx.StartUsualLoad(ctx)
@@ -112,30 +112,30 @@ func importLarge(ctx context.Context, fx *harness.Fixture, r *harness.Result) er
 	if err := testkit.Sleep(ctx, fx.Opts.For); err != nil {
 		return err
 	}
-	begun := time.Now()
-	if _, err := g.move(ctx, 0); err != nil {
+	start := time.Now()
+	if _, err := g.runImport(ctx, 0); err != nil {
 		return err
 	}
 	ended := time.Now()
-	if err := g.goesOn(ctx); err != nil {
+	if err := g.checkImported(ctx); err != nil {
 		return err
 	}
 	if err := testkit.Sleep(ctx, fx.Opts.For); err != nil {
 		return err
 	}
 	l.Stop()
-	var meanwhile, otherwise []time.Duration
+	var during, outside []time.Duration
 	for _, s := range l.Outgoing() {
-		if s.Started.After(begun) && s.Started.Before(ended) {
-			meanwhile = append(meanwhile, s.Latency())
+		if s.Started.After(start) && s.Started.Before(ended) {
+			during = append(during, s.Latency())
 		} else {
-			otherwise = append(otherwise, s.Latency())
+			outside = append(outside, s.Latency())
 		}
 	}
 	r.Record("rows", float64(fx.Opts.Many), "")
-	r.Record("the import", ended.Sub(begun).Seconds(), "s")
-	r.RecordDurations("send wait meanwhile", meanwhile, 0, 0, 0)
-	r.RecordDurations("send wait before and after", otherwise, 0, 0, 0)
-	r.AtMost("p99 meanwhile, against before and after", quantile.Ms(meanwhile, 0.99)/quantile.Ms(otherwise, 0.99), "x", barImport)
+	r.Record("the import", ended.Sub(start).Seconds(), "s")
+	r.RecordDurations("send wait meanwhile", during, 0, 0, 0)
+	r.RecordDurations("send wait before and after", outside, 0, 0, 0)
+	r.AtMost("p99 meanwhile, against before and after", quantile.Ms(during, 0.99)/quantile.Ms(outside, 0.99), "x", maxImportSlowdown)
 	return fx.Finish(ctx, r, l, 0, -1, 0)
 }

@@ -19,30 +19,30 @@ import (
 	"session-manager/node/ownership"
 )
 
-// errAgain says that a caller was told plainly that the pairing has to be begun again.
-var errAgain = errors.New("to be begun again")
+// errRestart means that the client was clearly told to restart the pairing.
+var errRestart = errors.New("pairing must be restarted")
 
-// errLinked says that there is nothing to pair any more: the try before has come through.
-var errLinked = errors.New("linked already")
+// errLinked means that an earlier attempt has already paired the account.
+var errLinked = errors.New("already paired")
 
-// pairings are the ways in which an account is linked. Each goes through once, and returns nil where the account is
-// linked, as far as its caller can tell, and errAgain where he was told otherwise.
+// pairings lists the pairing methods. Each function makes one attempt. It returns nil if the client sees the account as
+// paired, and errRestart if the client was told otherwise.
 var pairings = map[string]func(context.Context, *cluster.Client, *control.Client, ownership.Cliente, string) error{
 	"QR code":    pairByQR,
 	"phone code": pairByCode,
 	"passkey":    pairByPasskey,
 }
 
-// pairing has accounts paired in all ways, and kills their owner at some moment meanwhile.
+// pairing pairs accounts by every method, and kills their owner at a random time during the pairings.
 func pairing(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 	rng := rand.New(rand.NewPCG(fx.Opts.Seed, 0))
 	r.Record("seed", float64(fx.Opts.Seed), "")
-	var mu sync.Mutex // guards what follows
-	unclear, again := 0, 0
-	var told []time.Duration // from the kill to the moment from which every caller knows
+	var mu sync.Mutex // guards the variables below
+	unclear, restarted := 0, 0
+	var outcomeDelays []time.Duration // from the kill until a client gets a definite outcome
 	next := ownership.Cliente(5000)
 	for round := range fx.Opts.Rounds {
-		clientes, owner, err := newcomers(ctx, fx, &next)
+		accounts, owner, err := newAccountsOnOneNode(ctx, fx, &next)
 		if err != nil {
 			return err
 		}
@@ -54,28 +54,28 @@ func pairing(ctx context.Context, fx *harness.Fixture, r *harness.Result) error 
 			killed = time.Now()
 			owner.Kill()
 		})
-		limited, cancel := context.WithTimeoutCause(ctx, harness.RecoveryTimeout, fmt.Errorf("waited %v", harness.RecoveryTimeout))
+		waitCtx, cancel := context.WithTimeoutCause(ctx, harness.RecoveryTimeout, fmt.Errorf("waited %v", harness.RecoveryTimeout))
 		var work errgroup.Group
-		for way, c := range clientes {
+		for method, c := range accounts {
 			work.Go(func() error {
 				for {
-					err := pairings[way](limited, fx.Balancer.Client(), fx.Emulator, c, cluster.NumberOf(c))
+					err := pairings[method](waitCtx, fx.Balancer.Client(), fx.Emulator, c, cluster.NumberOf(c))
 					if errors.Is(err, errLinked) {
-						err = linked(limited, fx.Balancer.Client(), c)
+						err = waitLinked(waitCtx, fx.Balancer.Client(), c)
 					}
 					mu.Lock()
-					if !killed.IsZero() && (err == nil || errors.Is(err, errAgain)) {
-						told = append(told, time.Since(killed))
+					if !killed.IsZero() && (err == nil || errors.Is(err, errRestart)) {
+						outcomeDelays = append(outcomeDelays, time.Since(killed))
 					}
 					switch {
-					case errors.Is(err, errAgain):
-						again++
-					case err != nil && limited.Err() == nil:
+					case errors.Is(err, errRestart):
+						restarted++
+					case err != nil && waitCtx.Err() == nil:
 						unclear++
-						r.Notes = append(r.Notes, fmt.Sprintf("round %d, by %s: %v", round+1, way, err))
+						r.Notes = append(r.Notes, fmt.Sprintf("round %d, by %s: %v", round+1, method, err))
 					}
 					mu.Unlock()
-					if err == nil || limited.Err() != nil {
+					if err == nil || waitCtx.Err() != nil {
 						return err
 					}
 				}
@@ -95,15 +95,16 @@ func pairing(ctx context.Context, fx *harness.Fixture, r *harness.Result) error 
 			}
 		}
 	}
-	r.Record("begun again", float64(again), "")
+	r.Record("begun again", float64(restarted), "")
 	r.RequireZero("pairings of which a caller was told nothing clear", unclear)
-	r.RecordDurations("from the kill to a clear word", told, 0, 0, 3*time.Second)
-	r.RequireZero("accounts that were not READY in the end", 0) // else the round has failed
+	r.RecordDurations("from the kill to a clear word", outcomeDelays, 0, 0, 3*time.Second)
+	r.RequireZero("accounts that were not READY in the end", 0) // otherwise a round has returned an error
 	return nil
 }
 
-// newcomers returns a new cliente for each way of pairing, which one node has, with their phones.
-func newcomers(ctx context.Context, fx *harness.Fixture, next *ownership.Cliente) (map[string]ownership.Cliente, *cluster.Node, error) {
+// newAccountsOnOneNode returns a new account for each pairing method, and the node that owns them all. It also creates
+// their phones.
+func newAccountsOnOneNode(ctx context.Context, fx *harness.Fixture, next *ownership.Cliente) (map[string]ownership.Cliente, *cluster.Node, error) {
 	byOwner := make(map[string][]ownership.Cliente)
 	for {
 		c := *next
@@ -115,17 +116,17 @@ func newcomers(ctx context.Context, fx *harness.Fixture, next *ownership.Cliente
 		if err != nil {
 			return nil, nil, err
 		}
-		its := append(byOwner[o.Owner], c)
-		byOwner[o.Owner] = its
-		if len(its) < len(pairings) {
+		owned := append(byOwner[o.Owner], c)
+		byOwner[o.Owner] = owned
+		if len(owned) < len(pairings) {
 			continue
 		}
 		chosen := make(map[string]ownership.Cliente)
-		for i, way := range harness.SortedKeys(pairings) {
-			chosen[way] = its[i]
-			add := func() error { _, err := fx.Emulator.AddPhone(ctx, cluster.NumberOf(its[i]), way); return err }
-			if way == "passkey" {
-				add = func() error { return fx.Emulator.AddPasskeyPhone(ctx, cluster.NumberOf(its[i]), way) }
+		for i, method := range harness.SortedKeys(pairings) {
+			chosen[method] = owned[i]
+			add := func() error { _, err := fx.Emulator.AddPhone(ctx, cluster.NumberOf(owned[i]), method); return err }
+			if method == "passkey" {
+				add = func() error { return fx.Emulator.AddPasskeyPhone(ctx, cluster.NumberOf(owned[i]), method) }
 			}
 			if err := add(); err != nil {
 				return nil, nil, err
@@ -135,31 +136,33 @@ func newcomers(ctx context.Context, fx *harness.Fixture, next *ownership.Cliente
 	}
 }
 
-// plain returns errAgain for an answer that tells its caller to begin again, or to repeat, and err for all else.
-func plain(err error) error {
-	var refused *cluster.Refusal
-	var phone *control.ControlError
-	var broken *url.Error // the node that was asked is the one that died: a caller repeats that
+// classify maps an error to errLinked if the account is already paired, and to errRestart if the client should start
+// over or retry. It returns other errors unchanged.
+func classify(err error) error {
+	var apiErr *cluster.Refusal
+	var phoneErr *control.ControlError
+	var urlErr *url.Error // the request went to the killed node, so a client would retry
 	switch {
-	case errors.As(err, &refused) && refused.Status == http.StatusConflict && (refused.State == "READY" || refused.State == "RECONNECTING" ||
-		refused.Code == "SESSION_ALREADY_CONNECTED"):
+	case errors.As(err, &apiErr) && apiErr.Status == http.StatusConflict && (apiErr.State == "READY" || apiErr.State == "RECONNECTING" ||
+		apiErr.Code == "SESSION_ALREADY_CONNECTED"):
 		return errLinked
-	case errors.As(err, &refused), errors.As(err, &phone), errors.As(err, &broken):
-		return fmt.Errorf("%w: %w", errAgain, err)
+	case errors.As(err, &apiErr), errors.As(err, &phoneErr), errors.As(err, &urlErr):
+		return fmt.Errorf("%w: %w", errRestart, err)
 	}
 	return err
 }
 
-// linked waits until a cliente whose phone has linked it is READY. errAgain: it still needs a code after newCodeTime.
-func linked(ctx context.Context, client *cluster.Client, c ownership.Cliente) error {
-	begun := time.Now()
+// waitLinked waits until an account that its phone has linked is READY. It returns errRestart if the account still
+// needs a code after newCodeTimeout.
+func waitLinked(ctx context.Context, client *cluster.Client, c ownership.Cliente) error {
+	start := time.Now()
 	return testkit.Await(ctx, "READY", func(ctx context.Context) (bool, string, error) {
 		s, err := client.Status(ctx, c)
 		switch {
 		case err != nil:
 			return false, err.Error(), nil
-		case s.NeedsQR && time.Since(begun) > newCodeTime:
-			return false, "", fmt.Errorf("%w: %s", errAgain, s.State)
+		case s.NeedsQR && time.Since(start) > newCodeTimeout:
+			return false, "", fmt.Errorf("%w: %s", errRestart, s.State)
 		}
 		return s.State == "READY", s.State, nil
 	})
@@ -171,9 +174,9 @@ func pairByQR(ctx context.Context, client *cluster.Client, phones *control.Clien
 		_, err = phones.Scan(ctx, number, code)
 	}
 	if err != nil {
-		return plain(err)
+		return classify(err)
 	}
-	return linked(ctx, client, c)
+	return waitLinked(ctx, client, c)
 }
 
 func pairByCode(ctx context.Context, client *cluster.Client, phones *control.Client, c ownership.Cliente, number string) error {
@@ -182,9 +185,9 @@ func pairByCode(ctx context.Context, client *cluster.Client, phones *control.Cli
 		_, err = phones.EnterCode(ctx, number, code)
 	}
 	if err != nil {
-		return plain(err)
+		return classify(err)
 	}
-	return linked(ctx, client, c)
+	return waitLinked(ctx, client, c)
 }
 
 func pairByPasskey(ctx context.Context, client *cluster.Client, phones *control.Client, c ownership.Cliente, number string) error {
@@ -192,19 +195,19 @@ func pairByPasskey(ctx context.Context, client *cluster.Client, phones *control.
 	if err == nil {
 		_, err = phones.Scan(ctx, number, code)
 	}
-	var now cluster.Passkey
-	for err == nil && now.Stage != "challenge" {
-		if now, err = client.Passkey(ctx, c); err == nil && now.Stage == "none" {
+	var passkey cluster.Passkey
+	for err == nil && passkey.Stage != "challenge" {
+		if passkey, err = client.Passkey(ctx, c); err == nil && passkey.Stage == "none" {
 			err = testkit.Sleep(ctx, 20*time.Millisecond)
-			if other, looked := client.QRCode(ctx, c); looked == nil && other != code {
-				return fmt.Errorf("%w: there is another code to be scanned", errAgain)
+			if other, qrErr := client.QRCode(ctx, c); qrErr == nil && other != code {
+				return fmt.Errorf("%w: the QR code has changed", errRestart)
 			}
 		}
 	}
 	if err != nil {
-		return plain(err)
+		return classify(err)
 	}
-	signed, err := phones.SignPasskey(ctx, number, now.Request)
+	signed, err := phones.SignPasskey(ctx, number, passkey.Request)
 	if err == nil {
 		_, err = client.AnswerPasskey(ctx, c, signed)
 	}
@@ -212,7 +215,7 @@ func pairByPasskey(ctx context.Context, client *cluster.Client, phones *control.
 		err = client.Order(ctx, "POST", "/passkey/confirm", c)
 	}
 	if err != nil {
-		return plain(err)
+		return classify(err)
 	}
-	return linked(ctx, client, c)
+	return waitLinked(ctx, client, c)
 }

@@ -11,7 +11,7 @@ import (
 	"session-manager/node/ownership"
 )
 
-// crossing has the load alone, with both sides of each conversation writing at once.
+// crossing injects no fault, but has both sides of each conversation write concurrently.
 func crossing(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 	l := harness.StartLoad(ctx, crossingConfig(fx))
 	defer l.Stop()
@@ -21,8 +21,8 @@ func crossing(ctx context.Context, fx *harness.Fixture, r *harness.Result) error
 	return fx.Finish(ctx, r, l, 0, -1, 0)
 }
 
-// phonesForget runs crossing with phones that lose their sessions again and again, also those by which they
-// are told the keys of groups: what is under way in these must be asked for and sent again.
+// phonesForget is like crossing, but phones repeatedly lose their Signal sessions, including those that carry group
+// keys. Messages in flight must be recovered through retry receipts.
 func phonesForget(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 	fx.PhonesForget = true
 	config := crossingConfig(fx)
@@ -32,8 +32,8 @@ func phonesForget(ctx context.Context, fx *harness.Fixture, r *harness.Result) e
 	l := harness.StartLoad(ctx, config)
 	defer l.Stop()
 	times := 0
-	for end := time.Now().Add(fx.Opts.For); time.Now().Before(end); times += inARow {
-		for range inARow {
+	for end := time.Now().Add(fx.Opts.For); time.Now().Before(end); times += consecutiveLosses {
+		for range consecutiveLosses {
 			if err := testkit.Sleep(ctx, fx.Opts.Every); err != nil {
 				return err
 			}
@@ -49,9 +49,9 @@ func phonesForget(ctx context.Context, fx *harness.Fixture, r *harness.Result) e
 	return fx.Finish(ctx, r, l, 0, -1, 0)
 }
 
-// inARow is how often phones lose their sessions before everything that was under way has been shown. A
-// phone asks for a message four times; where it has lost its sessions again with each answer, it gives up.
-const inARow = 2
+// consecutiveLosses is how many times phones lose their sessions before the scenario lets pending messages arrive. A
+// phone requests a message four times, and gives up if it loses its session before each resend arrives.
+const consecutiveLosses = 2
 
 // crossingConfig describes a load in which each account's friend writes back as often as the account sends.
 func crossingConfig(fx *harness.Fixture) workload.Config {

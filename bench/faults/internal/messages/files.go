@@ -16,47 +16,47 @@ import (
 )
 
 const (
-	fileLasts = 3 * time.Second // that the media hosts take for each file: a fault finds many on their way
-	fileLimit = 5 * time.Minute // a caller's patience over all its tries
+	uploadTime  = 3 * time.Second // time per upload, so that a fault hits many in flight
+	fileTimeout = 5 * time.Minute // for all attempts of one send
 )
 
-// files is a load of documents at a steady pace, whatever becomes of those before. Clientes take turns.
-type files struct {
-	fixture  *harness.Fixture
-	clientes []ownership.Cliente
-	maker    *upload.Maker
-	caller   *upload.Caller
-	stop     context.CancelFunc
-	done     sync.WaitGroup
+// fileLoad sends documents at a fixed rate, without waiting for earlier sends. The accounts take turns.
+type fileLoad struct {
+	fixture   *harness.Fixture
+	accounts  []ownership.Cliente
+	generator *upload.Maker
+	client    *upload.Caller
+	stop      context.CancelFunc
+	done      sync.WaitGroup
 
-	mu    sync.Mutex // guards what follows, and what it leads to
+	mu    sync.Mutex // guards sends and its elements
 	sends []*sentFile
 }
 
-// sentFile is a document that a caller wants sent.
+// sentFile tracks the sending of one document.
 type sentFile struct {
 	upload.Document
-	begun  time.Time
-	wait   time.Duration    // until its caller had the last answer; 0: it waits
-	failed []upload.Failure // tries before that
-	err    error            // the last answer, where it was no 200
+	started time.Time
+	wait    time.Duration    // time until the final response; 0 while in flight
+	failed  []upload.Failure // earlier attempts
+	err     error            // set if the final response wasn't a 200
 }
 
-// startFiles begins to send. The media hosts are slow from now on.
-func startFiles(ctx context.Context, fx *harness.Fixture, clientes []ownership.Cliente) (*files, error) {
+// startFiles slows down the media hosts and starts the load.
+func startFiles(ctx context.Context, fx *harness.Fixture, accounts []ownership.Cliente) (*fileLoad, error) {
 	err := fx.Emulator.SetFault(ctx, fault.Fault{Kind: fault.Media, Method: http.MethodPost, Effect: fault.Slow,
-		Rate: max(1, int64(float64(fx.Opts.Size)/fileLasts.Seconds()))})
+		Rate: max(1, int64(float64(fx.Opts.Size)/uploadTime.Seconds()))})
 	if err != nil {
 		return nil, err
 	}
 	pace, stop := context.WithCancel(ctx)
-	f := &files{fixture: fx, clientes: clientes, maker: upload.NewMaker(fx.Opts.Size), caller: upload.NewCaller(0), stop: stop}
-	f.done.Go(func() { f.begin(ctx, pace) })
+	f := &fileLoad{fixture: fx, accounts: accounts, generator: upload.NewMaker(fx.Opts.Size), client: upload.NewCaller(0), stop: stop}
+	f.done.Go(func() { f.generate(ctx, pace) })
 	return f, nil
 }
 
-// begin begins sends until pace ends, but as many as the scenario wants at least.
-func (f *files) begin(ctx, pace context.Context) {
+// generate starts sends until pace is done and at least Opts.Many have started.
+func (f *fileLoad) generate(ctx, pace context.Context) {
 	tick := time.NewTicker(time.Second / time.Duration(f.fixture.Opts.Rate))
 	defer tick.Stop()
 	for n := 0; n < f.fixture.Opts.Many || pace.Err() == nil; n++ {
@@ -65,35 +65,35 @@ func (f *files) begin(ctx, pace context.Context) {
 			return
 		case <-tick.C:
 		}
-		s := &sentFile{Document: f.maker.Document(fmt.Sprintf("file-%d.bin", n)), begun: time.Now()}
+		s := &sentFile{Document: f.generator.Document(fmt.Sprintf("file-%d.bin", n)), started: time.Now()}
 		f.mu.Lock()
 		f.sends = append(f.sends, s)
 		f.mu.Unlock()
-		f.done.Go(func() { f.carry(ctx, s, f.clientes[n%len(f.clientes)]) })
+		f.done.Go(func() { f.send(ctx, s, f.accounts[n%len(f.accounts)]) })
 	}
 }
 
-// carry sends a document as its caller does.
-func (f *files) carry(ctx context.Context, s *sentFile, c ownership.Cliente) {
-	ctx, cancel := context.WithTimeout(ctx, fileLimit)
+// send sends a document with retries, as a client would.
+func (f *fileLoad) send(ctx context.Context, s *sentFile, c ownership.Cliente) {
+	ctx, cancel := context.WithTimeout(ctx, fileTimeout)
 	defer cancel()
 	var failed []upload.Failure
 	body, err := s.Body(f.fixture.Opts.Form, harness.FriendOf(c))
 	if err == nil {
-		_, failed, err = f.caller.Insist(ctx, upload.Request{Cliente: c, Key: s.Name, Body: body}, f.fixture.Balancer.URLs)
+		_, failed, err = f.client.Insist(ctx, upload.Request{Cliente: c, Key: s.Name, Body: body}, f.fixture.Balancer.URLs)
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	s.wait, s.failed, s.err = time.Since(s.begun), failed, err
+	s.wait, s.failed, s.err = time.Since(s.started), failed, err
 }
 
-// await waits until so many sends have begun.
-func (f *files) await(ctx context.Context, n int) error {
+// await waits until n sends have started.
+func (f *fileLoad) await(ctx context.Context, n int) error {
 	for {
 		f.mu.Lock()
-		begun := len(f.sends)
+		started := len(f.sends)
 		f.mu.Unlock()
-		if begun >= n {
+		if started >= n {
 			return nil
 		}
 		if err := testkit.Sleep(ctx, harness.RetryDelay); err != nil {
@@ -102,8 +102,8 @@ func (f *files) await(ctx context.Context, n int) error {
 	}
 }
 
-// underWay returns how many sends have no answer yet.
-func (f *files) underWay() (n int) {
+// inFlight returns the number of sends without a final response.
+func (f *fileLoad) inFlight() (n int) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for _, s := range f.sends {
@@ -114,43 +114,44 @@ func (f *files) underWay() (n int) {
 	return n
 }
 
-// end returns once all sends have an answer.
-func (f *files) end() {
+// close stops the load and waits for the sends in flight.
+func (f *fileLoad) close() {
 	f.stop()
 	f.done.Wait()
-	f.caller.Close()
+	f.client.Close()
 }
 
-// finish ends the load and tells what callers saw and phones have. failures is the bar of failed requests where it isn't negative.
-func (f *files) finish(ctx context.Context, r *harness.Result, failures int) error {
-	f.end()
+// finish stops the load and records what clients saw and what phones received. maxFailures is the threshold for failed
+// requests, unless it is negative.
+func (f *fileLoad) finish(ctx context.Context, r *harness.Result, maxFailures int) error {
+	f.close()
 	fx := f.fixture
 	var waits []time.Duration
 	var want []upload.Document
-	var refused []string
+	var rejected []string
 	failed, kinds := 0, make(map[string]int)
 	for _, s := range f.sends {
 		want, failed = append(want, s.Document), failed+len(s.failed)
-		for _, try := range s.failed {
-			kinds[harness.ErrorKind(try.Err)]++
+		for _, attempt := range s.failed {
+			kinds[harness.ErrorKind(attempt.Err)]++
 		}
 		if s.err == nil {
 			waits = append(waits, s.wait)
 			continue
 		}
-		refused = append(refused, fmt.Sprintf("%s after %v: %v", s.Name, s.wait.Round(time.Millisecond), s.err))
+		rejected = append(rejected, fmt.Sprintf("%s after %v: %v", s.Name, s.wait.Round(time.Millisecond), s.err))
 	}
 	r.Record("files", float64(len(f.sends)), "")
-	if failures < 0 {
-		r.Record("failed requests", float64(failed+len(refused)), "")
+	if maxFailures < 0 {
+		r.Record("failed requests", float64(failed+len(rejected)), "")
 	} else {
-		r.AtMost("failed requests", float64(failed+len(refused)), "", float64(failures))
+		r.AtMost("failed requests", float64(failed+len(rejected)), "", float64(maxFailures))
 	}
 	for _, kind := range harness.SortedKeys(kinds) {
 		r.Notes = append(r.Notes, fmt.Sprintf("%d × %s", kinds[kind], kind))
 	}
-	r.AtMost("callers that ended with an error", float64(len(refused)), "", 0)
-	r.NoteAll("refused: %s", refused)
+	r.AtMost("callers that ended with an error", float64(len(rejected)), "", 0)
+	r.NoteAll("refused: %s", rejected)
 	r.RecordDurations("send wait", waits, 0, 0, 0)
 	if err := errors.Join(fx.Emulator.ClearFaults(ctx), checkFiles(ctx, fx, r, want)); err != nil {
 		return err
@@ -159,7 +160,7 @@ func (f *files) finish(ctx context.Context, r *harness.Result, failures int) err
 	return fx.Check(ctx, r, nil, 0)
 }
 
-// checkFiles tells which documents the phones do not have, each once and as it was sent.
+// checkFiles records the documents that are missing, duplicated or damaged on the phones.
 func checkFiles(ctx context.Context, fx *harness.Fixture, r *harness.Result, want []upload.Document) error {
 	for end := time.Now().Add(harness.ArrivalTimeout); ; {
 		a, err := upload.Look(ctx, fx.Emulator, harness.FriendNumbers(), want)

@@ -13,27 +13,27 @@ import (
 	"session-manager/bench/testkit/upload"
 )
 
-// mostSent is what a file may cost: 80 MB for one of 50.
-const mostSent = 1.6
+// maxUploadRatio is the threshold for uploaded bytes relative to the file size: 80 MB for a 50 MB file.
+const maxUploadRatio = 1.6
 
-// filesHosts sends a large document each time that the media hosts misbehave, and counts the bytes that they got.
+// filesHosts sends a large document under each media host fault, and counts the uploaded bytes.
 func filesHosts(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 	dead := fault.Fault{Host: media.Primary, Status: http.StatusServiceUnavailable}
-	ended := fault.Fault{Effect: fault.Expire}
-	cut := fault.Fault{Effect: fault.Cut, Count: 1, Above: fx.Opts.Size / 2} // questions how much is there have no body
-	caller, maker := upload.NewCaller(0), upload.NewMaker(fx.Opts.Size)
-	defer caller.Close()
+	expired := fault.Fault{Effect: fault.Expire}
+	cut := fault.Fault{Effect: fault.Cut, Count: 1, Above: fx.Opts.Size / 2} // spares the resume queries, which have no body
+	client, generator := upload.NewCaller(0), upload.NewMaker(fx.Opts.Size)
+	defer client.Close()
 	var sent []upload.Document
-	for n, on := range []struct {
-		what   string
+	for n, phase := range []struct {
+		name   string
 		faults []fault.Fault
 	}{
-		{"all is well", nil}, {"a host is dead", []fault.Fault{dead}}, {"the authorisation has ended", []fault.Fault{ended}},
-		{"the connection is cut at half", []fault.Fault{cut}}, {"all of this happens", []fault.Fault{dead, ended, cut}},
+		{"all is well", nil}, {"a host is dead", []fault.Fault{dead}}, {"the authorisation has ended", []fault.Fault{expired}},
+		{"the connection is cut at half", []fault.Fault{cut}}, {"all of this happens", []fault.Fault{dead, expired, cut}},
 	} {
-		d := maker.Document(fmt.Sprintf("hosts-%d.bin", n))
+		d := generator.Document(fmt.Sprintf("hosts-%d.bin", n))
 		sent = append(sent, d)
-		for _, f := range on.faults {
+		for _, f := range phase.faults {
 			f.Kind, f.Method = fault.Media, http.MethodPost
 			if err := fx.Emulator.SetFault(ctx, f); err != nil {
 				return err
@@ -48,21 +48,21 @@ func filesHosts(ctx context.Context, fx *harness.Fixture, r *harness.Result) err
 		if err != nil {
 			return err
 		}
-		begun := time.Now()
-		_, failed, err := caller.Insist(ctx, upload.Request{Cliente: c, Key: d.Name, Body: body}, fx.Balancer.URLs)
+		start := time.Now()
+		_, failed, err := client.Insist(ctx, upload.Request{Cliente: c, Key: d.Name, Body: body}, fx.Balancer.URLs)
 		if err != nil {
-			r.Notes = append(r.Notes, fmt.Sprintf("%s: %v", on.what, err))
+			r.Notes = append(r.Notes, fmt.Sprintf("%s: %v", phase.name, err))
 		}
-		for _, try := range failed {
-			r.Notes = append(r.Notes, fmt.Sprintf("%s: %v", on.what, try.Err))
+		for _, attempt := range failed {
+			r.Notes = append(r.Notes, fmt.Sprintf("%s: %v", phase.name, attempt.Err))
 		}
-		fx.Opts.Logf("%s: sent after %v", on.what, time.Since(begun).Round(time.Millisecond))
-		size, broken, err := uploaded(ctx, fx, before.LastEvent)
+		fx.Opts.Logf("%s: sent after %v", phase.name, time.Since(start).Round(time.Millisecond))
+		size, failures, err := uploaded(ctx, fx, before.LastEvent)
 		if err != nil {
 			return err
 		}
-		r.Record("requests that media hosts failed where "+on.what, float64(broken), "")
-		r.AtMost("sent in all where "+on.what, float64(size)/1e6, "MB", mostSent*float64(fx.Opts.Size)/1e6)
+		r.Record("requests that media hosts failed where "+phase.name, float64(failures), "")
+		r.AtMost("sent in all where "+phase.name, float64(size)/1e6, "MB", maxUploadRatio*float64(fx.Opts.Size)/1e6)
 		if err := fx.Emulator.ClearFaults(ctx); err != nil {
 			return err
 		}
@@ -73,16 +73,17 @@ func filesHosts(ctx context.Context, fx *harness.Fixture, r *harness.Result) err
 	return fx.Check(ctx, r, nil, 0)
 }
 
-// uploaded returns how many bytes of files the media hosts got after an event, and how many requests were cut or refused.
-func uploaded(ctx context.Context, fx *harness.Fixture, since int64) (size int64, broken int, err error) {
+// uploaded returns the bytes that the media hosts received after the given event, and the number of requests that were
+// cut or rejected.
+func uploaded(ctx context.Context, fx *harness.Fixture, since int64) (size int64, failures int, err error) {
 	events, err := fx.Emulator.Events(ctx, since)
 	for _, e := range events {
 		if e.Kind != referee.KindMedia || e.Detail != http.MethodPost+" mms/document" {
 			continue
 		}
 		if size += e.Size; e.Code != http.StatusOK {
-			broken++
+			failures++
 		}
 	}
-	return size, broken, err
+	return size, failures, err
 }

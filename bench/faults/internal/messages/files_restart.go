@@ -6,23 +6,23 @@ import (
 	"session-manager/bench/faults/harness"
 )
 
-// filesKill kills the owner of all accounts that send files, in the middle.
+// filesKill sends files from the accounts of one node, and kills that node halfway through.
 func filesKill(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
-	victim, its, err := fx.Busiest(ctx)
+	victim, owned, err := fx.Busiest(ctx)
 	if err != nil {
 		return err
 	}
-	f, err := startFiles(ctx, fx, its)
+	f, err := startFiles(ctx, fx, owned)
 	if err != nil {
 		return err
 	}
-	defer f.end()
+	defer f.close()
 	if err := f.await(ctx, fx.Opts.Many/2); err != nil {
 		return err
 	}
-	r.Record("under way at the kill", float64(f.underWay()), "")
+	r.Record("under way at the kill", float64(f.inFlight()), "")
 	victim.Kill()
-	fx.Opts.Logf("%s with %d clientes is dead", victim.Name(), len(its))
+	fx.Opts.Logf("killed %s with %d accounts", victim.Name(), len(owned))
 	return f.finish(ctx, r, -1)
 }
 
@@ -32,16 +32,16 @@ func filesRolling(ctx context.Context, fx *harness.Fixture, r *harness.Result) e
 	if err != nil {
 		return err
 	}
-	defer f.end()
+	defer f.close()
 	if err := f.await(ctx, fx.Opts.Many/4); err != nil {
 		return err
 	}
-	least := f.underWay()
-	bad, err := fx.RestartAll(ctx, r, func() { least = min(least, f.underWay()) })
+	minInFlight := f.inFlight()
+	badExits, err := fx.RestartAll(ctx, r, func() { minInFlight = min(minInFlight, f.inFlight()) })
 	if err != nil {
 		return err
 	}
-	r.Record("under way at each stop, at least", float64(least), "")
-	r.AtMost("exit codes other than 0", float64(bad), "", 0)
+	r.Record("under way at each stop, at least", float64(minInFlight), "")
+	r.AtMost("exit codes other than 0", float64(badExits), "", 0)
 	return f.finish(ctx, r, 0)
 }

@@ -16,10 +16,10 @@ import (
 	"session-manager/bench/testkit/upload"
 )
 
-// object is one of JSON.
+// object is a JSON object.
 type object = map[string]any
 
-// oneOfEach returns a message of each type that callers can send, by its type, without its recipient.
+// oneOfEach returns a request body without a recipient for each message type that clients can send.
 func oneOfEach() (map[string]object, error) {
 	var picture bytes.Buffer
 	if err := jpeg.Encode(&picture, image.NewGray(image.Rect(0, 0, 640, 480)), nil); err != nil {
@@ -40,14 +40,14 @@ func oneOfEach() (map[string]object, error) {
 	}, nil
 }
 
-// kinds sends a message of each type to a phone, which says what is wrong with it.
+// kinds sends a message of each type to a phone, which validates it.
 func kinds(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 	all, err := oneOfEach()
 	if err != nil {
 		return err
 	}
-	caller, c := upload.NewCaller(0), fx.Accounts[0]
-	defer caller.Close()
+	client, c := upload.NewCaller(0), fx.Accounts[0]
+	defer client.Close()
 	ids := make(map[string]string) // by type
 	for _, kind := range harness.SortedKeys(all) {
 		all[kind]["to"], all[kind]["type"] = harness.FriendOf(c), kind
@@ -55,12 +55,12 @@ func kinds(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 		if err != nil {
 			return err
 		}
-		ids[kind], err = caller.Send(ctx, upload.Request{Cliente: c, Key: kind, Body: upload.Text(text)}, fx.Balancer.URLs()...)
+		ids[kind], err = client.Send(ctx, upload.Request{Cliente: c, Key: kind, Body: upload.Text(text)}, fx.Balancer.URLs()...)
 		if err != nil {
 			r.Notes = append(r.Notes, fmt.Sprintf("%s: %v", kind, err))
 		}
 	}
-	missing, problems, err := judgeKinds(ctx, fx, harness.FriendOf(c), ids)
+	missing, problems, err := checkKinds(ctx, fx, harness.FriendOf(c), ids)
 	if err != nil {
 		return err
 	}
@@ -72,8 +72,9 @@ func kinds(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 	return fx.Check(ctx, r, nil, 0)
 }
 
-// judgeKinds returns the types that are not in a phone's inbox in time, and what the phone says of the others. ids has their messages.
-func judgeKinds(ctx context.Context, fx *harness.Fixture, number string, ids map[string]string) (missing, problems []string, err error) {
+// checkKinds returns the types that don't reach a phone's inbox in time, and the problems that the phone found in the
+// others. ids maps each type to its message ID.
+func checkKinds(ctx context.Context, fx *harness.Fixture, number string, ids map[string]string) (missing, problems []string, err error) {
 	for end := time.Now().Add(harness.ArrivalTimeout); ; {
 		inbox, err := fx.Emulator.Inbox(ctx, number)
 		if err != nil {

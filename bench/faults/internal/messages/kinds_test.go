@@ -7,7 +7,7 @@ import (
 	"session-manager/bench/emulator/phone"
 )
 
-// What a phone says of a message or of its file is a problem. A type that it shows as another has not arrived.
+// Problems in a message and in its file are both reported. A message that is shown as another type counts as missing.
 func TestCompareKinds(t *testing.T) {
 	message := func(id, kind, problem, inFile string) phone.Message {
 		return phone.Message{ID: id, Content: phone.Content{Type: kind, Problem: problem, File: &phone.File{Problem: inFile}}}

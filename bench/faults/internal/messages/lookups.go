@@ -17,25 +17,26 @@ import (
 )
 
 const (
-	textsOfOne  = 3  // texts that each number gets, and one more for some
-	textsAtOnce = 64 // texts under way
-	addAtOnce   = 16 // phones
-	// lookupBackoff is what WhatsApp names in seconds; the real one names more.
+	textsPerNumber  = 3  // texts per number; some numbers get one more
+	sendConcurrency = 64 // texts in flight
+	addConcurrency  = 16 // phones added concurrently
+	// lookupBackoff is the backoff in seconds that the emulator asks for. The real WhatsApp asks for more.
 	lookupBackoff = 1
 )
 
-// addressee is a number that callers write to.
-type addressee struct {
-	written string // by callers
-	known   string // to WhatsApp; "": nobody has it
+// recipient is a phone number that clients send to.
+type recipient struct {
+	written string // as clients write it
+	known   string // as WhatsApp knows it; empty if it isn't registered
 }
 
-// addressees returns many of them. One in ten is written in another national form than WhatsApp knows, and one in twenty is nobody's.
-func addressees(many int) []addressee {
-	all := make([]addressee, many)
+// recipients returns count numbers. One in ten is written in a different national form than WhatsApp knows, and one in
+// twenty isn't registered.
+func recipients(count int) []recipient {
+	all := make([]recipient, count)
 	for i := range all {
 		number := fmt.Sprintf("54911%08d", 30_000_000+i)
-		all[i] = addressee{number, number}
+		all[i] = recipient{number, number}
 		switch {
 		case i%10 == 3:
 			all[i].written = "54" + number[3:]
@@ -46,9 +47,9 @@ func addressees(many int) []addressee {
 	return all
 }
 
-// lookups writes to numbers that nobody has written to, while WhatsApp throttles every third look-up.
+// lookups sends to new numbers while WhatsApp throttles every third lookup.
 func lookups(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
-	people := addressees(max(fx.Opts.Many*textsOfOne/10, 20))
+	people := recipients(max(fx.Opts.Many*textsPerNumber/10, 20))
 	if err := addPhones(ctx, fx, people); err != nil {
 		return err
 	}
@@ -58,9 +59,9 @@ func lookups(ctx context.Context, fx *harness.Fixture, r *harness.Result) error 
 	config := fx.LoadConfig(0)
 	config.Retry = honorRetryAfter
 	l := workload.New(config)
-	begun := time.Now()
+	start := time.Now()
 	var all errgroup.Group
-	all.SetLimit(textsAtOnce)
+	all.SetLimit(sendConcurrency)
 	for i := range fx.Opts.Many {
 		to := people[i%len(people)]
 		all.Go(func() error {
@@ -71,23 +72,24 @@ func lookups(ctx context.Context, fx *harness.Fixture, r *harness.Result) error 
 	if err := all.Wait(); err != nil {
 		return err
 	}
-	took := time.Since(begun)
+	took := time.Since(start)
 	if err := fx.Emulator.ClearFaults(ctx); err != nil {
 		return err
 	}
 	r.Record("texts", float64(fx.Opts.Many), "")
 	r.Record("numbers", float64(len(people)), "")
 	r.Record("texts a second", float64(fx.Opts.Many)/took.Seconds(), "")
-	if err := judgeLookups(ctx, fx, r, people, l.Outgoing()); err != nil {
+	if err := checkLookups(ctx, fx, r, people, l.Outgoing()); err != nil {
 		return err
 	}
 	return fx.Check(ctx, r, nil, 0)
 }
 
-// addPhones puts the people on WhatsApp. It knows the other form of every second number that is written in it.
-func addPhones(ctx context.Context, fx *harness.Fixture, people []addressee) error {
+// addPhones registers the recipients. Of the numbers that are written in a different form, WhatsApp recognizes that
+// form for every second one.
+func addPhones(ctx context.Context, fx *harness.Fixture, people []recipient) error {
 	g, ctx := errgroup.WithContext(ctx)
-	g.SetLimit(addAtOnce)
+	g.SetLimit(addConcurrency)
 	for i, p := range people {
 		if p.known == "" {
 			continue
@@ -116,8 +118,8 @@ func honorRetryAfter(err error) (delay time.Duration, retry bool) {
 	return harness.RetryDelay, rejection.Status >= 500 || rejection.Status == http.StatusConflict
 }
 
-// judgeLookups compares the responses that clients got with what the phones show.
-func judgeLookups(ctx context.Context, fx *harness.Fixture, r *harness.Result, people []addressee, texts []workload.Message) error {
+// checkLookups compares the responses that clients got with what the phones show.
+func checkLookups(ctx context.Context, fx *harness.Fixture, r *harness.Result, people []recipient, texts []workload.Message) error {
 	var numbers []string
 	for _, p := range people {
 		if p.known != "" {
@@ -128,9 +130,9 @@ func judgeLookups(ctx context.Context, fx *harness.Fixture, r *harness.Result, p
 	if err != nil {
 		return err
 	}
-	lost, doubled := workload.Describe(found.Lost), workload.Describe(found.Duplicated)
-	var absent, given []string
-	toNobody, throttled := 0, 0
+	lost, duplicated := workload.Describe(found.Lost), workload.Describe(found.Duplicated)
+	var wrong404s, abandoned []string
+	unregistered, throttled := 0, 0
 	for _, m := range texts {
 		var rejection *cluster.Refusal
 		for _, f := range m.Failures {
@@ -142,34 +144,34 @@ func judgeLookups(ctx context.Context, fx *harness.Fixture, r *harness.Result, p
 		description := fmt.Sprintf("to %s, known as %q: %v", m.To, m.Phone, m.Err)
 		switch {
 		case notOnWhatsApp && m.Phone == "":
-			toNobody++
+			unregistered++
 		case notOnWhatsApp:
-			absent = append(absent, description)
+			wrong404s = append(wrong404s, description)
 		case m.Err != nil:
-			given = append(given, description)
+			abandoned = append(abandoned, description)
 		}
 	}
-	r.Record("texts to nobody, refused", float64(toNobody), "")
+	r.Record("texts to nobody, refused", float64(unregistered), "")
 	r.Record("requests that were put off", float64(throttled), "")
-	r.RequireZero("404 for somebody who is there", len(absent))
-	r.NoteAll("404: %s", absent)
+	r.RequireZero("404 for somebody who is there", len(wrong404s))
+	r.NoteAll("404: %s", wrong404s)
 	r.RequireZero("lost texts", len(lost))
 	r.NoteAll("lost: %s", lost)
-	r.RequireZero("doubled texts", len(doubled))
-	r.NoteAll("doubled: %s", doubled)
-	r.AtMost("texts never acknowledged", float64(len(given)), "", 0)
-	r.NoteAll("given up: %s", given)
+	r.RequireZero("doubled texts", len(duplicated))
+	r.NoteAll("doubled: %s", duplicated)
+	r.AtMost("texts never acknowledged", float64(len(abandoned)), "", 0)
+	r.NoteAll("given up: %s", abandoned)
 	events, err := fx.Emulator.Events(ctx, 0)
-	asked, refused := 0, 0
+	queries, throttledQueries := 0, 0
 	for _, e := range events {
 		if e.Kind == referee.KindLookup {
-			asked++
+			queries++
 			if e.Code != 0 {
-				refused++
+				throttledQueries++
 			}
 		}
 	}
-	r.Record("look-ups", float64(asked), "")
-	r.Record("look-ups throttled", float64(refused), "")
+	r.Record("look-ups", float64(queries), "")
+	r.Record("look-ups throttled", float64(throttledQueries), "")
 	return err
 }

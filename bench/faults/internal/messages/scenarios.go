@@ -21,7 +21,7 @@ var Scenarios = map[string]harness.Scenario{
 		Defaults: harness.Options{Clientes: 3, Size: 50_000_000}, Run: filesHosts},
 	"kinds": {About: "nothing happens, and a phone looks at a message of each type", Defaults: harness.Options{Clientes: 3}, Run: kinds},
 	"refused-value": {About: "a stranger writes whose name and texts hold what the store refuses", Defaults: harness.Options{Clientes: 60},
-		Run: refusedValue},
+		Run: rejectedValue},
 	"lookups": {About: "callers write to new numbers, and WhatsApp throttles every third look-up",
 		Defaults: harness.Options{Clientes: 30, Many: 10_000}, Run: lookups},
 	"stream-errors": {About: "WhatsApp breaks each stream soon after its login", Defaults: harness.Options{Clientes: 60, For: time.Minute},
@@ -34,8 +34,8 @@ var Scenarios = map[string]harness.Scenario{
 		NodeArgs: func(o harness.Options) []string {
 			return []string{cluster.AllowPrivate, "--webhook-defer", (o.For / 2).String()}
 		},
-		Run: refusedEvents},
+		Run: rejectedEvents},
 	"endpoint-away": {About: "the endpoint of a webhook answers 503 for a while, and then 404",
 		Defaults: harness.Options{Clientes: 30, Rate: 10, For: 5 * time.Minute},
-		NodeArgs: func(harness.Options) []string { return []string{cluster.AllowPrivate} }, Run: endpointAway},
+		NodeArgs: func(harness.Options) []string { return []string{cluster.AllowPrivate} }, Run: endpointDown},
 }

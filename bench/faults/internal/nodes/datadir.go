@@ -11,22 +11,22 @@ import (
 	"session-manager/bench/testkit/cluster"
 )
 
-// alone makes a cluster of one node, without --etcd.
-func alone(_ harness.Options, c *cluster.Options) error {
+// singleNode configures a cluster of one node without --etcd.
+func singleNode(_ harness.Options, c *cluster.Options) error {
 	c.Nodes, c.Embedded = 1, true
 	return nil
 }
 
-// madeAnew ends the only node and removes its data directory, again and again: a container without a volume. Each time the node must come
-// back by itself, with all accounts. It is stopped and killed in turn.
-func madeAnew(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
+// dataDirLost repeatedly ends the only node and removes its data directory, as happens to a container without a volume.
+// It alternates between SIGKILL and SIGTERM. Each time, the node must recover all accounts without intervention.
+func dataDirLost(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 	l := fx.StartUsualLoad(ctx)
 	defer l.Stop()
 	if err := testkit.Sleep(ctx, fx.Opts.WarmUp); err != nil {
 		return err
 	}
 	node := fx.Nodes()[0]
-	var returned []time.Duration
+	var recoveries []time.Duration
 	for round := range fx.Opts.Rounds {
 		if round%2 == 0 {
 			node.Kill()
@@ -36,18 +36,18 @@ func madeAnew(ctx context.Context, fx *harness.Fixture, r *harness.Result) error
 		if err := os.RemoveAll(filepath.Join(fx.Dir(), node.Name())); err != nil {
 			return err
 		}
-		begun := time.Now()
+		start := time.Now()
 		if err := node.Start(ctx); err != nil {
 			return err
 		}
 		fx.AwaitReady(ctx, r)
-		returned = append(returned, time.Since(begun))
-		fx.Opts.Logf("round %d: back after %v", round+1, time.Since(begun).Round(time.Millisecond))
-		if err := testkit.Sleep(ctx, 2*fx.Opts.WarmUp); err != nil { // callers get through what they could not send
+		recoveries = append(recoveries, time.Since(start))
+		fx.Opts.Logf("round %d: back after %v", round+1, time.Since(start).Round(time.Millisecond))
+		if err := testkit.Sleep(ctx, 2*fx.Opts.WarmUp); err != nil { // let clients finish their retries
 			return err
 		}
 	}
-	r.Record("times made anew", float64(len(returned)), "")
-	r.RecordDurations("from the start to all READY", returned, 0, 0, harness.RecoveryTimeout)
+	r.Record("times made anew", float64(len(recoveries)), "")
+	r.RecordDurations("from the start to all READY", recoveries, 0, 0, harness.RecoveryTimeout)
 	return fx.Finish(ctx, r, l, -1, -1, 0)
 }

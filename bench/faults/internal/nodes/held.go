@@ -11,19 +11,18 @@ import (
 	"session-manager/bench/testkit/quantile"
 )
 
-// heldLock is the advisory lock on which the owner's transaction waits; an arbitrary number.
+// heldLock is an arbitrary key for the advisory lock that blocks the owner's transaction.
 const heldLock = 0x0fa7
 
-// held pauses an owner while a transaction of its keeps the fence of a cliente locked, and
-// measures by how much its takeover is later than those of the owner's other clientes. The
-// transaction is the owner's own, of a send: a trigger makes it wait in the database, after it
-// has locked the fence, for a lock that the harness has.
-func held(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
-	victim, its, err := fx.Busiest(ctx)
+// transactionHeld pauses an owner while one of its transactions has an account's fence locked, and measures how much
+// later that account is taken over than the owner's others. The transaction is a real send: after it has locked the
+// fence, a trigger blocks it on a lock that the harness holds.
+func transactionHeld(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
+	victim, owned, err := fx.Busiest(ctx)
 	if err != nil {
 		return err
 	}
-	c := its[0]
+	c := owned[0]
 	lock, err := fx.Audit.DB.Conn(ctx)
 	if err != nil {
 		return err
@@ -49,30 +48,30 @@ func held(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 	}
 	l := fx.StartUsualLoad(ctx)
 	defer l.Stop()
-	waits := func(ctx context.Context) (bool, string, error) {
+	isBlocked := func(ctx context.Context) (bool, string, error) {
 		var n int
 		err := lock.QueryRowContext(ctx, `SELECT count(*) FROM pg_locks l JOIN pg_stat_activity a USING (pid)
 			WHERE l.locktype = 'advisory' AND NOT l.granted AND split_part(a.application_name, ' ', 2) = $1`, process).Scan(&n)
-		return n > 0, "none waits", err
+		return n > 0, "no transaction is blocked", err
 	}
-	waiting, cancel := context.WithTimeoutCause(ctx, harness.RecoveryTimeout, fmt.Errorf("waited %v", harness.RecoveryTimeout))
+	waitCtx, cancel := context.WithTimeoutCause(ctx, harness.RecoveryTimeout, fmt.Errorf("waited %v", harness.RecoveryTimeout))
 	defer cancel()
-	if err := testkit.Await(waiting, "a transaction of the owner that holds the fence", waits); err != nil {
+	if err := testkit.Await(waitCtx, "a transaction of the owner that holds the fence", isBlocked); err != nil {
 		return err
 	}
 	paused := time.Now()
 	if err := victim.Pause(); err != nil {
 		return err
 	}
-	if ok, _, err := waits(ctx); err != nil || !ok {
+	if ok, _, err := isBlocked(ctx); err != nil || !ok {
 		return errors.Join(err, errors.New("the transaction ended before its process was paused"), victim.Resume())
 	}
 	var takenOver []time.Duration
 	var late time.Duration
-	for _, other := range its {
-		at, err := fx.Timeline.AwaitLogin(waiting, other, paused)
+	for _, other := range owned {
+		at, err := fx.Timeline.AwaitLogin(waitCtx, other, paused)
 		if err != nil {
-			return errors.Join(fmt.Errorf("cliente %s was not taken over: %w", other, err), victim.Resume())
+			return errors.Join(fmt.Errorf("account %s was not taken over: %w", other, err), victim.Resume())
 		}
 		if other == c {
 			late = at.Sub(paused)

@@ -18,14 +18,14 @@ func pause(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 	if err := testkit.Sleep(ctx, fx.Opts.WarmUp); err != nil {
 		return err
 	}
-	var taken []time.Duration // from the pause to the login elsewhere
+	var takeovers []time.Duration // from the pause to the login elsewhere
 	for round := range fx.Opts.Rounds {
 		owned, err := fx.AccountsByOwner(ctx)
 		if err != nil {
 			return err
 		}
-		// An owner: a node that has lost its lease three times takes nothing for minutes, and to
-		// pause it then would prove nothing.
+		// Pick a node that owns accounts. One that has lost its lease three times takes none for minutes, and pausing
+		// it would prove nothing.
 		owners, err := fx.Owners(owned)
 		if err != nil {
 			return err
@@ -35,23 +35,24 @@ func pause(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 			return err
 		}
 		d := fx.Opts.PauseMin + time.Duration(rng.Int64N(int64(fx.Opts.PauseMax-fx.Opts.PauseMin)+1))
-		fx.Opts.Logf("round %d: %s, with %d clientes, is paused for %v", round+1, victim.Name(), len(owned[victim.Name()]),
+		fx.Opts.Logf("round %d: pausing %s with %d accounts for %v", round+1, victim.Name(), len(owned[victim.Name()]),
 			d.Round(time.Millisecond))
 		paused := time.Now()
 		if err := victim.Pause(); err != nil {
 			return err
 		}
-		slept := testkit.Sleep(ctx, d)
+		sleepErr := testkit.Sleep(ctx, d)
 		resumed := time.Now()
 		if err := victim.Resume(); err != nil {
 			return err
 		}
-		if slept != nil {
-			return slept
+		if sleepErr != nil {
+			return sleepErr
 		}
-		// Not its return to the ring: who has lost its lease three times takes nothing for minutes.
-		waiting, cancel := context.WithTimeoutCause(ctx, harness.RecoveryTimeout, fmt.Errorf("waited %v", harness.RecoveryTimeout))
-		err = testkit.Await(waiting, victim.Name()+" ready again", func(ctx context.Context) (bool, string, error) {
+		// Wait for /readyz rather than for the ring, which a node that has lost its lease three times doesn't rejoin
+		// for minutes.
+		waitCtx, cancel := context.WithTimeoutCause(ctx, harness.RecoveryTimeout, fmt.Errorf("waited %v", harness.RecoveryTimeout))
+		err = testkit.Await(waitCtx, victim.Name()+" ready again", func(ctx context.Context) (bool, string, error) {
 			return harness.IsReady(ctx, victim.URL()), "not ready", nil
 		})
 		cancel()
@@ -59,10 +60,10 @@ func pause(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 			return err
 		}
 		fx.AwaitReady(ctx, r)
-		taken = append(taken, fx.Timeline.Moved(owned[victim.Name()], paused, resumed)...)
-		fx.Opts.Logf("all READY %v after it went on", time.Since(resumed).Round(time.Millisecond))
+		takeovers = append(takeovers, fx.Timeline.Moved(owned[victim.Name()], paused, resumed)...)
+		fx.Opts.Logf("all READY %v after resuming", time.Since(resumed).Round(time.Millisecond))
 	}
 	r.Record("pauses", float64(fx.Opts.Rounds), "")
-	r.RecordDurations("takeover after a pause", taken, 0, 0, 0)
+	r.RecordDurations("takeover after a pause", takeovers, 0, 0, 0)
 	return fx.Finish(ctx, r, l, -1, -1, -1)
 }

@@ -13,16 +13,16 @@ import (
 	"session-manager/bench/testkit/ca"
 )
 
-// certified owns the authority of a scenario. Its certificates are in the cluster's directory.
-type certified string
+// certDir stands in for a testing.TB in ca.New, and keeps the certificates in the cluster's directory.
+type certDir string
 
-func (certified) Helper()           {}
-func (certified) Fatal(why ...any)  { panic(fmt.Sprint(why...)) } // no key, or a full disk
-func (c certified) TempDir() string { return string(c) }
+func (certDir) Helper()           {}
+func (certDir) Fatal(args ...any) { panic(fmt.Sprint(args...)) } // key generation failed, or the disk is full
+func (c certDir) TempDir() string { return string(c) }
 
-// peerTLS turns TLS between nodes on as the guide says: each step on one node after the other.
+// peerTLS enables TLS between nodes as the operator's guide describes, with a rolling restart for each step.
 func peerTLS(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
-	authority := ca.New(certified(fx.Dir()))
+	authority := ca.New(certDir(fx.Dir()))
 	cert, key := filepath.Join(fx.Dir(), "peer-cert.pem"), filepath.Join(fx.Dir(), "peer-key.pem")
 	authority.Issue(cert, key, 24*time.Hour)
 	l := fx.StartUsualLoad(ctx)
@@ -30,7 +30,7 @@ func peerTLS(ctx context.Context, fx *harness.Fixture, r *harness.Result) error 
 	if err := testkit.Sleep(ctx, fx.Opts.WarmUp); err != nil {
 		return err
 	}
-	begun, bad := time.Now(), 0
+	start, badExits := time.Now(), 0
 	for _, step := range []string{"accept", "offer", "require"} {
 		fx.Opts.Logf("--peer-tls %s", step)
 		for _, n := range fx.Nodes() {
@@ -40,14 +40,14 @@ func peerTLS(ctx context.Context, fx *harness.Fixture, r *harness.Result) error 
 		if err != nil {
 			return err
 		}
-		bad += n
+		badExits += n
 	}
 	for _, n := range fx.Nodes() {
-		if answer, err := http.Get(n.PeerURL()); err == nil {
-			return errors.Join(fmt.Errorf("%s still answers without TLS: %s", n.Name(), answer.Status), answer.Body.Close())
+		if resp, err := http.Get(n.PeerURL()); err == nil {
+			return errors.Join(fmt.Errorf("%s still responds without TLS: %s", n.Name(), resp.Status), resp.Body.Close())
 		}
 	}
-	r.AtMost("exit codes other than 0", float64(bad), "", 0)
-	r.RecordDurations("gap", fx.Timeline.Gaps(fx.Accounts, begun, time.Now()), 0, 0, 0)
+	r.AtMost("exit codes other than 0", float64(badExits), "", 0)
+	r.RecordDurations("gap", fx.Timeline.Gaps(fx.Accounts, start, time.Now()), 0, 0, 0)
 	return fx.Finish(ctx, r, l, 0, 2*time.Second, 0)
 }

@@ -19,64 +19,64 @@ import (
 )
 
 const (
-	supervisorPause = time.Second // before a supervisor starts a node again
-	supervisorPoll  = 20 * time.Millisecond
-	quietAfter      = 10 * time.Second // without a death, and it is over
+	restartDelay   = time.Second // delay before a dead node is restarted
+	supervisorPoll = 20 * time.Millisecond
+	quietAfter     = 10 * time.Second // the crashes are over after this long without one
 )
 
-// deadly is a stanza on which a goroutine of whatsmeow's own panics. WhatsApp delivers it at each login
-// until it is answered.
-var deadly = stanza.Raw{
+// poisonStanza makes one of whatsmeow's own goroutines panic. WhatsApp redelivers it at each login until it is
+// acknowledged.
+var poisonStanza = stanza.Raw{
 	Tag: "iq", Attrs: map[string]any{"type": "set", "from": "jid:s.whatsapp.net"}, Content: json.RawMessage(`[{"tag":"pair-success"}]`),
 }
 
-// poison has WhatsApp send one cliente what ends the process of its owner, and then kills nodes, of
-// which nobody is to blame.
+// poison sends one account a stanza that crashes its owner, and checks that the account is quarantined. It then kills
+// nodes, and checks that those kills quarantine no other account.
 func poison(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 	culprit := fx.Accounts[len(fx.Accounts)-1]
-	fx.Accounts = fx.Accounts[:len(fx.Accounts)-1] // it is none of those who are to notice nothing
+	fx.Accounts = fx.Accounts[:len(fx.Accounts)-1] // exclude it from the load and the checks
 	l := fx.StartUsualLoad(ctx)
 	defer l.Stop()
 	if err := testkit.Sleep(ctx, fx.Opts.WarmUp); err != nil {
 		return err
 	}
 	s := supervise(ctx, fx)
-	begun := time.Now()
-	if _, err := fx.Emulator.SendStanza(ctx, server.RawStanza{Number: cluster.NumberOf(culprit), Queue: true, Node: deadly}); err != nil {
-		s.end()
+	start := time.Now()
+	if _, err := fx.Emulator.SendStanza(ctx, server.RawStanza{Number: cluster.NumberOf(culprit), Queue: true, Node: poisonStanza}); err != nil {
+		s.close()
 		return err
 	}
 	s.awaitQuiet(ctx)
-	deaths := s.end()
+	deaths := s.close()
 	fx.AwaitReady(ctx, r)
 	r.Record("clientes of others", float64(len(fx.Accounts)), "")
 	r.AtMost("processes that died", float64(deaths), "", 2)
-	r.RecordDurations("gap of others", fx.Timeline.Gaps(fx.Accounts, begun, time.Now()), 1500*time.Millisecond, 3*time.Second, 0)
-	resting, err := inState(ctx, fx, "ERROR", culprit)
+	r.RecordDurations("gap of others", fx.Timeline.Gaps(fx.Accounts, start, time.Now()), 1500*time.Millisecond, 3*time.Second, 0)
+	quarantined, err := inState(ctx, fx, "ERROR", culprit)
 	if err != nil {
 		return err
 	}
-	r.AtMost("culprits that do not rest", float64(1-len(resting)), "", 0)
+	r.AtMost("culprits that do not rest", float64(1-len(quarantined)), "", 0)
 	if err := fx.KillRepeatedly(ctx, r); err != nil {
 		return err
 	}
-	convicted, err := inState(ctx, fx, "ERROR", fx.Accounts...)
+	wronglyQuarantined, err := inState(ctx, fx, "ERROR", fx.Accounts...)
 	if err != nil {
 		return err
 	}
-	r.RequireZero("clientes that a kill convicted", len(convicted))
-	r.NoteAll("at rest, and innocent: %s", convicted)
+	r.RequireZero("clientes that a kill convicted", len(wronglyQuarantined))
+	r.NoteAll("at rest, and innocent: %s", wronglyQuarantined)
 	return fx.Finish(ctx, r, l, -1, -1, 0)
 }
 
-// inState returns those of some clientes that are in a state, and why.
-func inState(ctx context.Context, fx *harness.Fixture, state string, of ...ownership.Cliente) (in []string, err error) {
-	var mu sync.Mutex // guards in
+// inState describes those of the accounts that are in the given state, with their owners.
+func inState(ctx context.Context, fx *harness.Fixture, state string, accounts ...ownership.Cliente) (matches []string, err error) {
+	var mu sync.Mutex // guards matches
 	var g errgroup.Group
 	g.SetLimit(16)
-	for _, c := range of {
+	for _, c := range accounts {
 		g.Go(func() error {
-			return testkit.Await(ctx, "the state of cliente "+c.String(), func(ctx context.Context) (bool, string, error) {
+			return testkit.Await(ctx, "the state of account "+c.String(), func(ctx context.Context) (bool, string, error) {
 				s, err := fx.Balancer.Client().Status(ctx, c)
 				if err != nil {
 					return false, err.Error(), nil
@@ -84,23 +84,23 @@ func inState(ctx context.Context, fx *harness.Fixture, state string, of ...owner
 				if s.State == state {
 					mu.Lock()
 					defer mu.Unlock()
-					in = append(in, fmt.Sprintf("cliente %s at %s", c, s.Owner))
+					matches = append(matches, fmt.Sprintf("cliente %s at %s", c, s.Owner))
 				}
 				return true, "", nil
 			})
 		})
 	}
 	err = g.Wait()
-	slices.Sort(in)
-	return in, err
+	slices.Sort(matches)
+	return matches, err
 }
 
-// supervisor starts nodes again that have died, as whoever runs them does.
+// supervisor restarts nodes that have died, as a service manager would.
 type supervisor struct {
 	stop context.CancelFunc
 	done sync.WaitGroup
 
-	mu     sync.Mutex // guards what follows
+	mu     sync.Mutex // guards the fields below
 	deaths int
 	last   time.Time
 }
@@ -118,8 +118,8 @@ func supervise(ctx context.Context, fx *harness.Fixture) *supervisor {
 				s.deaths++
 				s.last = time.Now()
 				s.mu.Unlock()
-				fx.Opts.Logf("%s has died: %s", n.Name(), harness.CrashReason(n))
-				if testkit.Sleep(ctx, supervisorPause) != nil {
+				fx.Opts.Logf("%s died: %s", n.Name(), harness.CrashReason(n))
+				if testkit.Sleep(ctx, restartDelay) != nil {
 					return
 				}
 				if err := n.Start(ctx); err != nil {
@@ -131,7 +131,7 @@ func supervise(ctx context.Context, fx *harness.Fixture) *supervisor {
 	return s
 }
 
-// awaitQuiet returns when nothing has died for quietAfter.
+// awaitQuiet waits until no node has died for quietAfter.
 func (s *supervisor) awaitQuiet(ctx context.Context) {
 	for testkit.Sleep(ctx, supervisorPoll) == nil {
 		s.mu.Lock()
@@ -143,7 +143,7 @@ func (s *supervisor) awaitQuiet(ctx context.Context) {
 	}
 }
 
-func (s *supervisor) end() (deaths int) {
+func (s *supervisor) close() (deaths int) {
 	s.stop()
 	s.done.Wait()
 	return s.deaths

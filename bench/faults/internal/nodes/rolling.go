@@ -14,15 +14,15 @@ func rolling(ctx context.Context, fx *harness.Fixture, r *harness.Result) error 
 	if err := testkit.Sleep(ctx, fx.Opts.WarmUp); err != nil {
 		return err
 	}
-	begun, bad := time.Now(), 0
+	start, badExits := time.Now(), 0
 	for range fx.Opts.Rounds {
 		n, err := fx.RestartAll(ctx, r, func() {})
 		if err != nil {
 			return err
 		}
-		bad += n
+		badExits += n
 	}
-	r.AtMost("exit codes other than 0", float64(bad), "", 0)
-	r.RecordDurations("gap", fx.Timeline.Gaps(fx.Accounts, begun, time.Now()), 0, 0, 0)
+	r.AtMost("exit codes other than 0", float64(badExits), "", 0)
+	r.RecordDurations("gap", fx.Timeline.Gaps(fx.Accounts, start, time.Now()), 0, 0, 0)
 	return fx.Finish(ctx, r, l, 0, 2*time.Second, 0)
 }

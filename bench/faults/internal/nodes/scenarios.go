@@ -18,7 +18,7 @@ var Scenarios = map[string]harness.Scenario{
 		Run: pause},
 	"transaction-held": {About: "an owner is paused while a transaction of its holds a fence",
 		Defaults: harness.Options{Clientes: 30, Rate: 10},
-		Run:      held},
+		Run:      transactionHeld},
 	"herd": {About: "all nodes start at once with every session to restore", Defaults: harness.Options{Clientes: 1000, Start: 20},
 		NodeArgs: func(o harness.Options) []string { return []string{"--start-rate", fmt.Sprint(o.Start)} }, Run: herd},
 	"owner-silent": {About: "an owner is paused, killed or stopped while all of its clientes are asked for",
@@ -26,5 +26,5 @@ var Scenarios = map[string]harness.Scenario{
 	"poison": {About: "WhatsApp sends one cliente what crashes a node; then nodes are killed, again and again",
 		Defaults: harness.Options{Clientes: 600, Rounds: 50}, Run: poison},
 	"made-anew": {About: "the only node, with Postgres and without --etcd, loses its data directory again and again",
-		Defaults: harness.Options{Clientes: 30, Rate: 3, Rounds: 10}, Configure: alone, Run: madeAnew},
+		Defaults: harness.Options{Clientes: 30, Rate: 3, Rounds: 10}, Configure: singleNode, Run: dataDirLost},
 }

@@ -19,169 +19,166 @@ import (
 )
 
 const (
-	readEvery = 50 * time.Millisecond // of one cliente
+	readInterval = 50 * time.Millisecond // per account
 )
 
-// reads are what callers ask of a cliente: what is said then decides whether a message goes out.
-var reads = []string{"/status", "/api/session-manager/sessions/sender_%d", "/qr-code", "/qr", "/api/whatsapp/%d/status"}
+// readRoutes are the routes whose responses clients use to decide whether to send a message.
+var readRoutes = []string{"/status", "/api/session-manager/sessions/sender_%d", "/qr-code", "/qr", "/api/whatsapp/%d/status"}
 
-// ownerSilent takes an owner away, by SIGSTOP, SIGKILL and SIGTERM in turn, while all of its clientes
-// are asked for at the other nodes, and at itself once it is back. They are paired, and no answer may say
-// otherwise.
+// ownerSilent takes down an owner with SIGSTOP, SIGKILL and SIGTERM in turn, while clients poll its accounts on the
+// other nodes, and on the owner once it is back. No response may report the accounts as unpaired.
 func ownerSilent(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 	l := fx.StartUsualLoad(ctx)
 	defer l.Stop()
 	if err := testkit.Sleep(ctx, fx.Opts.WarmUp); err != nil {
 		return err
 	}
-	b := &readings{kinds: make(map[string]int), resumed: make(map[string]time.Time)}
+	stats := &readStats{kinds: make(map[string]int), resumed: make(map[string]time.Time)}
 	for round := range fx.Opts.Rounds {
-		victim, its, err := fx.Busiest(ctx)
+		victim, owned, err := fx.Busiest(ctx)
 		if err != nil {
 			return err
 		}
-		reading, stop := context.WithCancel(ctx)
+		readCtx, stop := context.WithCancel(ctx)
 		var readers errgroup.Group
-		for n, c := range its {
-			readers.Go(func() error { b.read(reading, fx, c, n); return nil })
+		for n, c := range owned {
+			readers.Go(func() error { stats.read(readCtx, fx, c, n); return nil })
 		}
-		err = takeAway(ctx, fx, r, b, victim, its, round)
+		err = takeDown(ctx, fx, r, stats, victim, owned, round)
 		stop()
-		_ = readers.Wait() // returns none
+		_ = readers.Wait() // the goroutines never fail
 		if err != nil {
 			return err
 		}
 	}
 	r.Record("rounds", float64(fx.Opts.Rounds), "")
-	b.sum(r)
+	stats.record(r)
 	return fx.Finish(ctx, r, l, -1, -1, -1)
 }
 
-// takeAway takes a node away until its clientes have logged in elsewhere, and brings it back.
-func takeAway(ctx context.Context, fx *harness.Fixture, r *harness.Result, b *readings, victim *cluster.Node, its []ownership.Cliente,
+// takeDown takes a node down until its accounts have logged in elsewhere, and then brings it back.
+func takeDown(ctx context.Context, fx *harness.Fixture, r *harness.Result, stats *readStats, victim *cluster.Node, owned []ownership.Cliente,
 	round int) error {
-	if err := testkit.Sleep(ctx, time.Second); err != nil { // of reads before
+	if err := testkit.Sleep(ctx, time.Second); err != nil { // let some reads happen first
 		return err
 	}
-	begun := time.Now()
-	back := victim.Process.Start
+	start := time.Now()
+	restore := victim.Process.Start
 	switch round % 3 {
 	case 0:
-		back = func(context.Context) error { return b.resume(victim) }
-		if err := b.pause(victim); err != nil {
+		restore = func(context.Context) error { return stats.resume(victim) }
+		if err := stats.pause(victim); err != nil {
 			return err
 		}
 	case 1:
 		victim.Kill()
 	default:
-		ending, cancel := context.WithTimeout(ctx, harness.RecoveryTimeout)
+		stopCtx, cancel := context.WithTimeout(ctx, harness.RecoveryTimeout)
 		defer cancel()
-		if _, err := victim.Terminate(ending); err != nil {
+		if _, err := victim.Terminate(stopCtx); err != nil {
 			return err
 		}
 	}
-	waiting, cancel := context.WithTimeoutCause(ctx, harness.RecoveryTimeout, fmt.Errorf("waited %v", harness.RecoveryTimeout))
+	waitCtx, cancel := context.WithTimeoutCause(ctx, harness.RecoveryTimeout, fmt.Errorf("waited %v", harness.RecoveryTimeout))
 	defer cancel()
-	for _, c := range its {
-		if _, err := fx.Timeline.AwaitLogin(waiting, c, begun); err != nil {
-			_ = back(ctx)
-			return fmt.Errorf("cliente %s was not taken over: %w", c, err)
+	for _, c := range owned {
+		if _, err := fx.Timeline.AwaitLogin(waitCtx, c, start); err != nil {
+			_ = restore(ctx)
+			return fmt.Errorf("account %s was not taken over: %w", c, err)
 		}
 	}
-	fx.Opts.Logf("round %d: %s, with %d clientes, was away; all are back after %v", round+1, victim.Name(), len(its),
-		time.Since(begun).Round(time.Millisecond))
-	if err := back(ctx); err != nil {
+	fx.Opts.Logf("round %d: %s with %d accounts was down; all recovered after %v", round+1, victim.Name(), len(owned),
+		time.Since(start).Round(time.Millisecond))
+	if err := restore(ctx); err != nil {
 		return err
 	}
 	return fx.AwaitRejoin(ctx, victim, r)
 }
 
-// readings are what was answered to reads.
-type readings struct {
-	mu    sync.Mutex // guards what follows
+// readStats collects the responses to reads.
+type readStats struct {
+	mu    sync.Mutex // guards the fields below
 	waits []time.Duration
 	wrong []string
-	kinds map[string]int // of answers other than 200 and 409
-	// resumed says of each node that was paused when it went on; the zero time stands for one that is paused still.
+	kinds map[string]int // counts of responses other than 200 and 409
+	// resumed holds the time at which each paused node was resumed, or the zero time while it is still paused.
 	resumed map[string]time.Time
 }
 
-func (b *readings) pause(n *cluster.Node) error {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	b.resumed[n.Name()] = time.Time{}
+func (stats *readStats) pause(n *cluster.Node) error {
+	stats.mu.Lock()
+	defer stats.mu.Unlock()
+	stats.resumed[n.Name()] = time.Time{}
 	return n.Pause()
 }
 
-func (b *readings) resume(n *cluster.Node) error {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	b.resumed[n.Name()] = time.Now()
+func (stats *readStats) resume(n *cluster.Node) error {
+	stats.mu.Lock()
+	defer stats.mu.Unlock()
+	stats.resumed[n.Name()] = time.Now()
 	return n.Resume()
 }
 
-// stoodStill reports whether a node was paused while a request that began then waited for its answer. The node
-// gives that answer once it goes on, but the caller has given up by then, or its balancer has asked another node:
-// what the answer says must be right, how late it is says nothing.
-func (b *readings) stoodStill(node string, begun time.Time) bool {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	resumed, paused := b.resumed[node]
-	return paused && (resumed.IsZero() || begun.Before(resumed))
+// wasPaused reports whether a node was paused during a request that began at start. Such a response must be correct,
+// but its latency is meaningless: by then the client has given up, or its balancer has tried another node.
+func (stats *readStats) wasPaused(node string, start time.Time) bool {
+	stats.mu.Lock()
+	defer stats.mu.Unlock()
+	resumed, paused := stats.resumed[node]
+	return paused && (resumed.IsZero() || start.Before(resumed))
 }
 
-// read asks for a cliente again and again, each time another route at another node.
-func (b *readings) read(ctx context.Context, fx *harness.Fixture, c ownership.Cliente, n int) {
-	for ; testkit.Sleep(ctx, readEvery) == nil; n++ {
+// read polls an account until ctx is done, rotating over routes and nodes.
+func (stats *readStats) read(ctx context.Context, fx *harness.Fixture, c ownership.Cliente, n int) {
+	for ; testkit.Sleep(ctx, readInterval) == nil; n++ {
 		nodes := slices.DeleteFunc(fx.Nodes(), func(n *cluster.Node) bool { return !n.Running() })
-		route := reads[n%len(reads)]
+		route := readRoutes[n%len(readRoutes)]
 		path := strings.ReplaceAll(route, "%d", c.String())
-		begun := time.Now()
-		asked := nodes[n%len(nodes)]
-		status, body, err := harness.Get(ctx, asked.URL()+path, c)
+		start := time.Now()
+		target := nodes[n%len(nodes)]
+		status, body, err := harness.Get(ctx, target.URL()+path, c)
 		if ctx.Err() != nil {
 			return
 		}
-		took := time.Since(begun)
-		b.book(reading{route: route, path: path, status: status, body: body, err: err, took: took, late: b.stoodStill(asked.Name(), begun)})
+		took := time.Since(start)
+		stats.add(readResult{route: route, path: path, status: status, body: body, err: err, took: took, paused: stats.wasPaused(target.Name(), start)})
 	}
 }
 
-// reading is one answer, or why there was none.
-type reading struct {
+// readResult is the response to one read, or its error.
+type readResult struct {
 	route, path string
 	status      int
 	body        []byte
 	err         error
 	took        time.Duration
-	late        bool // the node that was asked stood still meanwhile
+	paused      bool // the node was paused during the request
 }
 
-func (b *readings) book(a reading) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
+func (stats *readStats) add(a readResult) {
+	stats.mu.Lock()
+	defer stats.mu.Unlock()
 	switch {
-	case a.err != nil: // of a node that is paused, or has died: whoever asks goes to another
-		b.kinds["no answer"]++
+	case a.err != nil: // the node is paused or dead, and a client would try another
+		stats.kinds["no answer"]++
 		return
 	case a.status == http.StatusServiceUnavailable:
-		b.kinds["503"]++
+		stats.kinds["503"]++
 	case unpaired(a.status, a.body):
-		b.wrong = append(b.wrong, fmt.Sprintf("%s GET %s: %d %.300s", time.Now().Format("15:04:05.000"), a.path, a.status, a.body))
+		stats.wrong = append(stats.wrong, fmt.Sprintf("%s GET %s: %d %.300s", time.Now().Format("15:04:05.000"), a.path, a.status, a.body))
 	case a.status != http.StatusOK && a.status != http.StatusConflict:
-		b.kinds[fmt.Sprintf("%d of %s", a.status, a.route)]++
+		stats.kinds[fmt.Sprintf("%d of %s", a.status, a.route)]++
 	}
-	if a.late {
-		b.kinds["answer of a node that had stood still"]++
+	if a.paused {
+		stats.kinds["answer of a node that had stood still"]++
 		return
 	}
-	b.waits = append(b.waits, a.took)
+	stats.waits = append(stats.waits, a.took)
 }
 
-// unpaired says whether an answer tells a caller that the cliente has never been paired, or is about to
-// be paired again.
+// unpaired reports whether a response tells the client that the account has never been paired or must be paired again.
 func unpaired(status int, body []byte) bool {
-	var said struct {
+	var resp struct {
 		State, Status string
 		CurrentState  string  `json:"current_state"`
 		Phone         *string `json:"phone_number"`
@@ -191,24 +188,24 @@ func unpaired(status int, body []byte) bool {
 	if status == http.StatusNotFound {
 		return true
 	}
-	if err := json.Unmarshal(body, &said); err != nil {
+	if err := json.Unmarshal(body, &resp); err != nil {
 		return false
 	}
-	for _, state := range []string{said.State, said.Status, said.CurrentState} {
+	for _, state := range []string{resp.State, resp.Status, resp.CurrentState} {
 		switch state {
 		case "INITIALIZING", "QR_REQUIRED", "NOT_INITIALIZED", "init", "qr_required":
 			return true
 		}
 	}
-	return said.NeedsQR || status == http.StatusOK && said.Instance != "" && said.Phone == nil
+	return resp.NeedsQR || status == http.StatusOK && resp.Instance != "" && resp.Phone == nil
 }
 
-func (b *readings) sum(r *harness.Result) {
-	r.Record("answers", float64(len(b.waits)), "")
-	r.RequireZero("answers that take a paired cliente for an unpaired one", len(b.wrong))
-	r.NoteAll("wrong: %s", b.wrong)
-	r.RecordDurations("answer", b.waits, 0, 0, harness.ReadTimeout)
-	for _, kind := range harness.SortedKeys(b.kinds) {
-		r.Notes = append(r.Notes, fmt.Sprintf("%d × %s", b.kinds[kind], kind))
+func (stats *readStats) record(r *harness.Result) {
+	r.Record("answers", float64(len(stats.waits)), "")
+	r.RequireZero("answers that take a paired cliente for an unpaired one", len(stats.wrong))
+	r.NoteAll("wrong: %s", stats.wrong)
+	r.RecordDurations("answer", stats.waits, 0, 0, harness.ReadTimeout)
+	for _, kind := range harness.SortedKeys(stats.kinds) {
+		r.Notes = append(r.Notes, fmt.Sprintf("%d × %s", stats.kinds[kind], kind))
 	}
 }

@@ -12,7 +12,7 @@ import (
 	"session-manager/bench/testkit"
 )
 
-// fillDisk writes a file until nothing more fits, and returns its name.
+// fillDisk writes a file until the disk is full, and returns its name.
 func fillDisk(dir string) (string, error) {
 	f, err := os.Create(filepath.Join(dir, "ballast"))
 	if err != nil {
@@ -30,15 +30,15 @@ func fillDisk(dir string) (string, error) {
 	return f.Name(), nil
 }
 
-// diskFull leaves the store no space for a while. A node that could not carry out any send must say so
-// where a load balancer looks, and nobody logs in again and again meanwhile.
+// diskFull fills the store's disk for a while. A node that can't send must report that in /readyz, and accounts must
+// not reconnect in a loop.
 func diskFull(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 	l := fx.StartUsualLoad(ctx)
 	defer l.Stop()
 	if err := testkit.Sleep(ctx, fx.Opts.WarmUp); err != nil {
 		return err
 	}
-	begun := time.Now()
+	start := time.Now()
 	ballast, err := fillDisk(fx.Disk)
 	if err != nil {
 		return err
@@ -46,32 +46,32 @@ func diskFull(ctx context.Context, fx *harness.Fixture, r *harness.Result) error
 	if err := testkit.Sleep(ctx, fx.Opts.For); err != nil {
 		return err
 	}
-	said := 0
+	notReady := 0
 	for _, n := range fx.Nodes() {
 		status, body, err := harness.Get(ctx, n.URL()+"/readyz", harness.FirstAccount)
 		fx.Opts.Logf("%s: /readyz %d %s %v", n.Name(), status, body, err)
 		if status == 503 {
-			said++
+			notReady++
 		}
 	}
 	if err := os.Remove(ballast); err != nil {
 		return err
 	}
 	returned := time.Now()
-	r.Record("no space for", returned.Sub(begun).Seconds(), "s")
-	r.AtMost("nodes that called themselves ready", float64(len(fx.Nodes())-said), "", 0)
-	r.Record("logins meanwhile", float64(len(fx.Timeline.Logins(begun, returned))), "")
-	if fx.Store.Server != nil && !fx.Store.Server.Running() { // it ends where it cannot write its journal
+	r.Record("no space for", returned.Sub(start).Seconds(), "s")
+	r.AtMost("nodes that called themselves ready", float64(len(fx.Nodes())-notReady), "", 0)
+	r.Record("logins meanwhile", float64(len(fx.Timeline.Logins(start, returned))), "")
+	if fx.Store.Server != nil && !fx.Store.Server.Running() { // Postgres exits if it can't write its WAL
 		if err := fx.Store.Server.Run(ctx); err != nil {
 			return err
 		}
-		fx.Opts.Logf("Postgres had ended, and runs again")
+		fx.Opts.Logf("restarted Postgres, which had exited")
 	}
-	back, err := fx.SendFromAll(ctx)
+	delays, err := fx.SendFromAll(ctx)
 	if err != nil {
 		return err
 	}
-	r.RecordDurations("sent again after its return", back, 0, 0, 5*time.Second)
+	r.RecordDurations("sent again after its return", delays, 0, 0, 5*time.Second)
 	harness.RecordLastFailure(r, l, returned, 5*time.Second)
 	return fx.Finish(ctx, r, l, -1, -1, 0)
 }

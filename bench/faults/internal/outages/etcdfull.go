@@ -23,13 +23,14 @@ const (
 	etcdQuota    = 16 << 20 // bytes; etcd's own default is 2 GB
 	ballastKeys  = "/ballast/"
 	ballastValue = 1 << 20
-	// knownAfter is when survivors must know that a node is dead, and that its clientes cannot be taken over.
-	knownAfter = 15 * time.Second
-	atOnce     = time.Second
+	// detectionTime is how long survivors get to notice that a node is dead and that its accounts can't be taken over.
+	detectionTime      = 15 * time.Second
+	maxFailFastLatency = time.Second
 )
 
-// etcdFull uses up etcd's space, so that it refuses to write, and then kills a node: its clientes cannot
-// be taken over. The others go on, requests for these are answered at once, and every node says why.
+// etcdFull exhausts etcd's quota, so that it rejects writes, and then kills a node, whose accounts can't be taken over.
+// Other accounts must keep running, requests for the orphaned ones must fail fast, and the nodes must report the
+// reason.
 func etcdFull(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 	l := fx.StartUsualLoad(ctx)
 	defer l.Stop()
@@ -45,50 +46,50 @@ func etcdFull(ctx context.Context, fx *harness.Fixture, r *harness.Result) error
 		return err
 	}
 	defer client.Close()
-	if err := useUp(ctx, client); err != nil {
+	if err := fillEtcd(ctx, client); err != nil {
 		return err
 	}
-	victim, its, err := fx.Busiest(ctx)
+	victim, owned, err := fx.Busiest(ctx)
 	if err != nil {
 		return err
 	}
 	killed := time.Now()
 	victim.Kill()
-	fx.Opts.Logf("etcd's space is used up, and %s with %d clientes is dead", victim.Name(), len(its))
-	if err := testkit.Sleep(ctx, knownAfter); err != nil {
+	fx.Opts.Logf("etcd is full; killed %s with %d accounts", victim.Name(), len(owned))
+	if err := testkit.Sleep(ctx, detectionTime); err != nil {
 		return err
 	}
-	waits, kinds, err := askAll(ctx, fx, its, victim)
+	waits, kinds, err := requestAll(ctx, fx, owned, victim)
 	if err != nil {
 		return err
 	}
-	r.RecordDurations("answer for a cliente without an owner", waits, 0, 0, atOnce)
+	r.RecordDurations("answer for a cliente without an owner", waits, 0, 0, maxFailFastLatency)
 	for _, kind := range harness.SortedKeys(kinds) {
 		r.Notes = append(r.Notes, fmt.Sprintf("without an owner: %d × %s", kinds[kind], kind))
 	}
-	if err := whoSaysWhy(ctx, fx, r, victim); err != nil {
+	if err := checkReasonReported(ctx, fx, r, victim); err != nil {
 		return err
 	}
 	if err := testkit.Sleep(ctx, fx.Opts.For); err != nil {
 		return err
 	}
-	others := harness.Without(fx.Accounts, its)
+	others := harness.Without(fx.Accounts, owned)
 	r.AtMost("gaps of other nodes' clientes", float64(len(fx.Timeline.Gaps(others, killed, time.Now()))), "", 0)
-	if err := freeAgain(ctx, client, endpoints); err != nil {
+	if err := freeEtcd(ctx, client, endpoints); err != nil {
 		return err
 	}
 	freed := time.Now()
-	waiting, cancel := context.WithTimeoutCause(ctx, harness.RecoveryTimeout, fmt.Errorf("waited %v", harness.RecoveryTimeout))
+	waitCtx, cancel := context.WithTimeoutCause(ctx, harness.RecoveryTimeout, fmt.Errorf("waited %v", harness.RecoveryTimeout))
 	defer cancel()
-	var back []time.Duration
-	for _, c := range its {
-		at, err := fx.Timeline.AwaitLogin(waiting, c, killed)
+	var delays []time.Duration
+	for _, c := range owned {
+		at, err := fx.Timeline.AwaitLogin(waitCtx, c, killed)
 		if err != nil {
-			return fmt.Errorf("cliente %s has not logged in though etcd has space again: %w", c, err)
+			return fmt.Errorf("account %s has not logged in although etcd has space again: %w", c, err)
 		}
-		back = append(back, max(0, at.Sub(freed)))
+		delays = append(delays, max(0, at.Sub(freed)))
 	}
-	r.RecordDurations("login elsewhere once there is space", back, 0, 0, 30*time.Second)
+	r.RecordDurations("login elsewhere once there is space", delays, 0, 0, 30*time.Second)
 	if err := victim.Start(ctx); err != nil {
 		return err
 	}
@@ -98,8 +99,8 @@ func etcdFull(ctx context.Context, fx *harness.Fixture, r *harness.Result) error
 	return fx.Finish(ctx, r, l, -1, -1, 0)
 }
 
-// useUp writes until etcd refuses to.
-func useUp(ctx context.Context, client *clientv3.Client) error {
+// fillEtcd writes until etcd reports that it has no space.
+func fillEtcd(ctx context.Context, client *clientv3.Client) error {
 	value := strings.Repeat("x", ballastValue)
 	for n := 0; ; n++ {
 		_, err := client.Put(ctx, fmt.Sprint(ballastKeys, n), value)
@@ -110,7 +111,7 @@ func useUp(ctx context.Context, client *clientv3.Client) error {
 			return err
 		}
 	}
-	for n := 0; ; n++ { // what is left for small keys
+	for n := 0; ; n++ { // fill the remainder with small keys
 		_, err := client.Put(ctx, fmt.Sprint(ballastKeys, "small/", n), "x")
 		if errors.Is(err, rpctypes.ErrNoSpace) {
 			return nil
@@ -121,13 +122,13 @@ func useUp(ctx context.Context, client *clientv3.Client) error {
 	}
 }
 
-// freeAgain does what an operator does then.
-func freeAgain(ctx context.Context, client *clientv3.Client, endpoints []string) error {
-	gone, err := client.Delete(ctx, ballastKeys, clientv3.WithPrefix())
+// freeEtcd recovers as an operator would: it deletes keys, compacts, defragments and disarms the alarm.
+func freeEtcd(ctx context.Context, client *clientv3.Client, endpoints []string) error {
+	deleted, err := client.Delete(ctx, ballastKeys, clientv3.WithPrefix())
 	if err != nil {
 		return err
 	}
-	if _, err := client.Compact(ctx, gone.Header.Revision); err != nil {
+	if _, err := client.Compact(ctx, deleted.Header.Revision); err != nil {
 		return err
 	}
 	for _, e := range endpoints {
@@ -135,33 +136,33 @@ func freeAgain(ctx context.Context, client *clientv3.Client, endpoints []string)
 			return err
 		}
 	}
-	_, err = client.AlarmDisarm(ctx, &clientv3.AlarmMember{}) // all
+	_, err = client.AlarmDisarm(ctx, &clientv3.AlarmMember{}) // all alarms
 	return err
 }
 
-// askAll asks the survivors for each of some clientes, all at once: its state, and for a send.
-func askAll(ctx context.Context, fx *harness.Fixture, of []ownership.Cliente, dead *cluster.Node) (waits []time.Duration,
+// requestAll sends the survivors one request per account concurrently, alternating between status requests and sends.
+func requestAll(ctx context.Context, fx *harness.Fixture, accounts []ownership.Cliente, dead *cluster.Node) (waits []time.Duration,
 	kinds map[string]int,
 	err error) {
 	kinds = make(map[string]int)
 	survivors := fx.Cluster.Client(dead)
-	var mu sync.Mutex // guards both
+	var mu sync.Mutex // guards waits and kinds
 	var g errgroup.Group
 	g.SetLimit(32)
-	for n, c := range of {
-		ask := func() error { _, err := survivors.Status(ctx, c); return err }
+	for n, c := range accounts {
+		request := func() error { _, err := survivors.Status(ctx, c); return err }
 		if n%2 == 1 {
-			ask = func() error {
+			request = func() error {
 				_, err := survivors.Send(ctx, c, cluster.Message{To: harness.FriendOf(c), Text: "in vain"})
 				return err
 			}
 		}
 		g.Go(func() error {
-			begun := time.Now()
-			err := ask()
+			start := time.Now()
+			err := request()
 			mu.Lock()
 			defer mu.Unlock()
-			waits = append(waits, time.Since(begun))
+			waits = append(waits, time.Since(start))
 			if err == nil {
 				kinds["answered"]++
 			} else {
@@ -173,10 +174,10 @@ func askAll(ctx context.Context, fx *harness.Fixture, of []ownership.Cliente, de
 	return waits, kinds, g.Wait()
 }
 
-// whoSaysWhy looks for the reason at the survivors: in /readyz, and in their logs. A node learns of it when
-// etcd refuses it something: the first that tries to take a cliente over, at the latest.
-func whoSaysWhy(ctx context.Context, fx *harness.Fixture, r *harness.Result, dead *cluster.Node) error {
-	told, logged := 0, 0
+// checkReasonReported looks for the reason in the survivors' /readyz and logs. A node learns it when etcd rejects one
+// of its writes, at the latest when it attempts a takeover.
+func checkReasonReported(ctx context.Context, fx *harness.Fixture, r *harness.Result, dead *cluster.Node) error {
+	reported, logged := 0, 0
 	for _, n := range fx.Nodes() {
 		if n == dead {
 			continue
@@ -187,14 +188,14 @@ func whoSaysWhy(ctx context.Context, fx *harness.Fixture, r *harness.Result, dea
 		}
 		r.Notes = append(r.Notes, fmt.Sprintf("%s: /readyz %d %s", n.Name(), status, body))
 		if strings.Contains(string(body), "etcd") {
-			told++
+			reported++
 		}
 		if log := n.Log(); strings.Contains(log, "space") || strings.Contains(log, "quota") {
 			logged++
 		}
 	}
-	r.Record("nodes whose /readyz says why", float64(told), "")
+	r.Record("nodes whose /readyz says why", float64(reported), "")
 	r.Record("nodes whose log says why", float64(logged), "")
-	r.AtMost("it is said nowhere", float64(2-min(told, 1)-min(logged, 1)), "", 0)
+	r.AtMost("it is said nowhere", float64(2-min(reported, 1)-min(logged, 1)), "", 0)
 	return nil
 }

@@ -11,13 +11,14 @@ import (
 	"session-manager/node/ownership"
 )
 
-// If a single node can't reach the store or WhatsApp, it hands its clientes over (node/DESIGN.md, rule 8). If all can't, nothing moves.
+// If a single node can't reach the store or WhatsApp, it hands its accounts over (node/DESIGN.md, rule 8). If no node
+// can, nothing moves.
 
-// How long after the cut the last cliente may be back. A node tries the store all the time, but WhatsApp only after a session has noticed
-// the silence (up to 38 s) and failed to connect (10 s).
+// These are the thresholds from the cut until the last account has recovered. A node probes the store continuously, but
+// WhatsApp only after a session has noticed the silence (up to 38 s) and failed to connect (10 s).
 const (
-	withoutStore    = time.Minute
-	withoutWhatsApp = 2 * time.Minute
+	storeHandoverTime    = time.Minute
+	whatsAppHandoverTime = 2 * time.Minute
 )
 
 // dropRules returns the nftables rules that cut a node off, for outgoing and incoming packets.
@@ -32,33 +33,33 @@ func fromWhatsApp(fx *harness.Fixture) dropRules {
 }
 
 func cutStore(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
-	return cutting(ctx, fx, r, 0, fromStore(fx), givenAway(fx, r, withoutStore))
+	return runPartition(ctx, fx, r, 0, fromStore(fx), checkHandover(fx, r, storeHandoverTime))
 }
 
-// cutWhatsApp leaves sockets whose end the other side can't see. They overlap there, as in isolate.
+// cutWhatsApp sets no limit on overlaps, because the emulator can't see that the node has closed its sockets.
 func cutWhatsApp(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
-	return cutting(ctx, fx, r, -1, fromWhatsApp(fx), givenAway(fx, r, withoutWhatsApp))
+	return runPartition(ctx, fx, r, -1, fromWhatsApp(fx), checkHandover(fx, r, whatsAppHandoverTime))
 }
 
-func givenAway(fx *harness.Fixture, r *harness.Result, within time.Duration) func(*aCut) {
-	return func(c *aCut) {
-		moved := fx.Timeline.Moved(c.its, c.at, c.until)
-		r.RequireZero("clientes that stayed", len(c.its)-len(moved))
+func checkHandover(fx *harness.Fixture, r *harness.Result, within time.Duration) func(*partition) {
+	return func(c *partition) {
+		moved := fx.Timeline.Moved(c.owned, c.at, c.until)
+		r.RequireZero("clientes that stayed", len(c.owned)-len(moved))
 		r.RecordDurations("login elsewhere after the cut", moved, 0, 0, within)
 	}
 }
 
-func allCutFromStore(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
-	return allCut(ctx, fx, r, fromStore(fx), 0, 0)
+func cutAllFromStore(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
+	return cutAll(ctx, fx, r, fromStore(fx), 0, 0)
 }
 
-func allCutFromWhatsApp(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
-	return allCut(ctx, fx, r, fromWhatsApp(fx), -1, fx.Opts.For)
+func cutAllFromWhatsApp(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
+	return cutAll(ctx, fx, r, fromWhatsApp(fx), -1, fx.Opts.For)
 }
 
-// allCut cuts off all nodes by the rules, one soon after the other, and heals them. Clients keep retrying for extraTimeout longer than
-// usual.
-func allCut(ctx context.Context, fx *harness.Fixture, r *harness.Result, rules dropRules, overlaps int,
+// cutAll cuts off all nodes in quick succession, and later heals them. Clients keep retrying for extraTimeout longer
+// than usual.
+func cutAll(ctx context.Context, fx *harness.Fixture, r *harness.Result, rules dropRules, maxOverlaps int,
 	extraTimeout time.Duration) error {
 	config := fx.LoadConfig(fx.Opts.Rate)
 	config.Timeout += extraTimeout
@@ -91,10 +92,10 @@ func allCut(ctx context.Context, fx *harness.Fixture, r *harness.Result, rules d
 		}
 	}
 	moved := 0
-	for node, clientes := range before {
-		moved += len(slices.DeleteFunc(slices.Clone(clientes), func(c ownership.Cliente) bool { return slices.Contains(after[node], c) }))
+	for node, accounts := range before {
+		moved += len(slices.DeleteFunc(slices.Clone(accounts), func(c ownership.Cliente) bool { return slices.Contains(after[node], c) }))
 	}
 	r.Record("nodes with clientes", float64(len(before)), "")
 	r.RequireZero("clientes that moved", moved)
-	return fx.Finish(ctx, r, l, -1, -1, overlaps)
+	return fx.Finish(ctx, r, l, -1, -1, maxOverlaps)
 }

@@ -13,43 +13,43 @@ import (
 	"session-manager/bench/testkit/cluster"
 )
 
-// leaderPause is between two changes of etcd's leader: an election, and a few renewals after it.
+// leaderPause is the wait after each kill and restart. It covers an election and a few lease renewals.
 const leaderPause = 5 * time.Second
 
-// leaderKilled kills the leader of a cluster of etcd members, again and again: renewals that were
-// under way have an unknown outcome, and the rest wait for an election.
+// leaderKilled repeatedly kills the leader of an etcd cluster. Renewals in flight have an unknown outcome, and later
+// ones wait for the election.
 func leaderKilled(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 	l := fx.StartUsualLoad(ctx)
 	defer l.Stop()
 	if err := testkit.Sleep(ctx, fx.Opts.WarmUp); err != nil {
 		return err
 	}
-	begun := time.Now()
+	start := time.Now()
 	for range fx.Opts.Rounds {
 		leader, err := etcdLeader(ctx, fx)
 		if err != nil {
 			return err
 		}
-		fx.Opts.Logf("%s, etcd's leader, is killed", leader.Name())
+		fx.Opts.Logf("killing etcd leader %s", leader.Name())
 		leader.Kill()
-		killed := testkit.Sleep(ctx, leaderPause)
+		sleepErr := testkit.Sleep(ctx, leaderPause)
 		if err := leader.Start(ctx); err != nil {
 			return err
 		}
-		if killed != nil {
-			return killed
+		if sleepErr != nil {
+			return sleepErr
 		}
 		if err := testkit.Sleep(ctx, leaderPause); err != nil {
 			return err
 		}
 	}
 	r.Record("leaders killed", float64(fx.Opts.Rounds), "")
-	r.AtMost("extra logins", float64(len(fx.Timeline.Logins(begun, time.Now()))), "", 0)
-	r.AtMost("sessions lost", float64(len(fx.Timeline.Gaps(fx.Accounts, begun, time.Now()))), "", 0)
+	r.AtMost("extra logins", float64(len(fx.Timeline.Logins(start, time.Now()))), "", 0)
+	r.AtMost("sessions lost", float64(len(fx.Timeline.Gaps(fx.Accounts, start, time.Now()))), "", 0)
 	return fx.Finish(ctx, r, l, 0, -1, 0)
 }
 
-// etcdLeader returns the member that leads etcd now.
+// etcdLeader returns etcd's current leader.
 func etcdLeader(ctx context.Context, fx *harness.Fixture) (*cluster.Etcd, error) {
 	ctx, cancel := context.WithTimeout(ctx, harness.RecoveryTimeout)
 	defer cancel()

@@ -12,7 +12,7 @@ import (
 	"session-manager/bench/faults/harness"
 )
 
-// leaseWatch sees, at etcd itself, when a node's key goes with its lease.
+// leaseWatch watches etcd for the deletion of a node's key, which marks the end of its lease.
 type leaseWatch struct {
 	client *clientv3.Client
 	done   sync.WaitGroup
@@ -44,7 +44,7 @@ func watchLease(endpoint, node string) (*leaseWatch, error) {
 	return w, nil
 }
 
-// ended returns when it went first; zero: it has not.
+// ended returns the time of the first deletion, or the zero time if there was none.
 func (w *leaseWatch) ended() time.Time {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -52,11 +52,11 @@ func (w *leaseWatch) ended() time.Time {
 }
 
 func (w *leaseWatch) close() {
-	_ = w.client.Close() // we only watched
+	_ = w.client.Close() // a watcher has nothing to flush
 	w.done.Wait()
 }
 
-// msSince returns the ms from one moment to another; NaN where one has not come.
+// msSince returns at minus from in milliseconds, or NaN if either is zero.
 func msSince(at, from time.Time) float64 {
 	if at.IsZero() || from.IsZero() {
 		return math.NaN()

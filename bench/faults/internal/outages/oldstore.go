@@ -20,14 +20,13 @@ import (
 )
 
 const (
-	order = "accept-backup"
-	// refusedFor is how long nodes with an old store are watched: longer than their leases.
-	refusedFor = 10 * time.Second
+	acceptCommand = "accept-backup"
+	// observeFor is how long nodes with an old store are observed. It exceeds their leases.
+	observeFor = 10 * time.Second
 )
 
-// oldStore restores a dump of Postgres that the cluster has gone on from, under the etcd that has gone on too. Accounts would send
-// with keys that were used already, so none may start before the operator's order. After it, the first message of each contact must
-// arrive.
+// oldStore restores an outdated Postgres dump while etcd keeps its current state. Accounts would reuse keys, so none
+// may start before the operator runs accept-backup. Afterwards, each contact's first message must arrive.
 func oldStore(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 	config := fx.LoadConfig(fx.Opts.Rate)
 	groups, err := fx.AddGroups(ctx, &config)
@@ -43,7 +42,7 @@ func oldStore(ctx context.Context, fx *harness.Fixture, r *harness.Result) error
 	if err := execute(ctx, "pg_dump", "--format=custom", "--file="+file, fx.Store.URL()); err != nil {
 		return err
 	}
-	if err := errors.Join(testkit.Sleep(ctx, fx.Opts.For), letADayPass(ctx, fx)); err != nil {
+	if err := errors.Join(testkit.Sleep(ctx, fx.Opts.For), advanceOneDay(ctx, fx)); err != nil {
 		return err
 	}
 	l.Stop()
@@ -56,53 +55,53 @@ func oldStore(ctx context.Context, fx *harness.Fixture, r *harness.Result) error
 		return err
 	}
 	started := time.Now()
-	starting, cancel := context.WithTimeoutCause(ctx, harness.StartTimeout, fmt.Errorf("waited %v", harness.StartTimeout))
+	startCtx, cancel := context.WithTimeoutCause(ctx, harness.StartTimeout, fmt.Errorf("waited %v", harness.StartTimeout))
 	defer cancel()
-	var starts errgroup.Group // each ends when its node has a lease
+	var starts errgroup.Group // each Start returns when its node has a lease
 	for _, n := range fx.Nodes() {
-		starts.Go(func() error { return n.Start(starting) })
+		starts.Go(func() error { return n.Start(startCtx) })
 	}
 	for _, n := range fx.Nodes() {
-		if err := testkit.Await(starting, n.Name()+"'s reason", func(ctx context.Context) (bool, string, error) {
+		if err := testkit.Await(startCtx, n.Name()+"'s reason", func(ctx context.Context) (bool, string, error) {
 			_, body, err := harness.Get(ctx, n.URL()+"/readyz", harness.FirstAccount)
-			return err == nil && strings.Contains(string(body), order), string(body), nil
+			return err == nil && strings.Contains(string(body), acceptCommand), string(body), nil
 		}); err != nil {
 			return err
 		}
 	}
-	if err := testkit.Sleep(ctx, refusedFor); err != nil {
+	if err := testkit.Sleep(ctx, observeFor); err != nil {
 		return err
 	}
 	r.RequireZero("logins before the order", len(fx.Timeline.Logins(started, time.Now())))
-	if err := sayWhy(ctx, fx, r); err != nil {
+	if err := checkCommandIsNamed(ctx, fx, r); err != nil {
 		return err
 	}
 
-	ordered := time.Now()
-	if err := execute(ctx, filepath.Join(fx.Opts.BinDir, "session-manager"), order, "--store", fx.Store.URL(), "--yes"); err != nil {
+	accepted := time.Now()
+	if err := execute(ctx, filepath.Join(fx.Opts.BinDir, "session-manager"), acceptCommand, "--store", fx.Store.URL(), "--yes"); err != nil {
 		return err
 	}
-	if _, err := fx.Audit.DB.ExecContext(ctx, "TRUNCATE audit"); err != nil { // the order writes rows of all accounts
+	if _, err := fx.Audit.DB.ExecContext(ctx, "TRUNCATE audit"); err != nil { // the command writes rows of all accounts
 		return err
 	}
 	if err := starts.Wait(); err != nil {
 		return err
 	}
 	fx.AwaitReady(ctx, r)
-	r.Record("all READY after the order", time.Since(ordered).Seconds(), "s")
-	if err := everybodyWrites(ctx, fx, l, groups); err != nil {
+	r.Record("all READY after the order", time.Since(accepted).Seconds(), "s")
+	if err := exchangeMessages(ctx, fx, l, groups); err != nil {
 		return err
 	}
 	return fx.Finish(ctx, r, l, -1, -1, 0)
 }
 
-// aDay is how often the store's counter advances in a day, at most.
-const aDay = 24 * 3600 / 10
+// counterPerDay is the most that the store's counter advances in a day.
+const counterPerDay = 24 * 3600 / 10
 
-// letADayPass advances the store's counter by a day, and waits until nodes have gone on from there.
-func letADayPass(ctx context.Context, fx *harness.Fixture) error {
+// advanceOneDay adds a day to the store's counter, and waits until a node has advanced it further.
+func advanceOneDay(ctx context.Context, fx *harness.Fixture) error {
 	var from int64
-	if err := fx.Audit.DB.QueryRowContext(ctx, "UPDATE birth SET counter = counter + $1 RETURNING counter", aDay).Scan(&from); err != nil {
+	if err := fx.Audit.DB.QueryRowContext(ctx, "UPDATE birth SET counter = counter + $1 RETURNING counter", counterPerDay).Scan(&from); err != nil {
 		return err
 	}
 	return testkit.Await(ctx, "the next advance", func(ctx context.Context) (bool, string, error) {
@@ -112,7 +111,7 @@ func letADayPass(ctx context.Context, fx *harness.Fixture) error {
 	})
 }
 
-// restoreDump replaces the store's database by a dump.
+// restoreDump replaces the store's database with a dump.
 func restoreDump(ctx context.Context, fx *harness.Fixture, file string) error {
 	admin, err := pgx.Connect(ctx, fx.Store.Server.URL())
 	if err != nil {
@@ -135,9 +134,9 @@ func execute(ctx context.Context, name string, args ...string) error {
 	return nil
 }
 
-// sayWhy counts the places that don't name the order: each node's /readyz and log, and the list of accounts.
-func sayWhy(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
-	silent := 0
+// checkCommandIsNamed counts the places that fail to mention accept-backup: each node's /readyz, log and account list.
+func checkCommandIsNamed(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
+	missing := 0
 	for _, n := range fx.Nodes() {
 		status, ready, err := harness.Get(ctx, n.URL()+"/readyz", harness.FirstAccount)
 		if err != nil {
@@ -152,23 +151,23 @@ func sayWhy(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 			return err
 		}
 		r.Notes = append(r.Notes, fmt.Sprintf("%s: /readyz %d %s", n.Name(), status, ready))
-		if status != 503 || !strings.Contains(string(ready), order) {
-			silent++
+		if status != 503 || !strings.Contains(string(ready), acceptCommand) {
+			missing++
 		}
-		if strings.Count(string(list), order) != len(fx.Accounts) {
-			silent++
+		if strings.Count(string(list), acceptCommand) != len(fx.Accounts) {
+			missing++
 			r.Notes = append(r.Notes, fmt.Sprintf("%s: /sessions %.1000s", n.Name(), list))
 		}
-		if !strings.Contains(string(log), order) {
-			silent++
+		if !strings.Contains(string(log), acceptCommand) {
+			missing++
 		}
 	}
-	r.RequireZero("places that do not name the order", silent)
+	r.RequireZero("places that do not name the order", missing)
 	return nil
 }
 
-// everybodyWrites has two phones write to each cliente, which then writes to one of them and to their group.
-func everybodyWrites(ctx context.Context, fx *harness.Fixture, l *workload.Load, groups map[ownership.Cliente]string) error {
+// exchangeMessages has two phones write to each account, which then writes to one of them and to its group.
+func exchangeMessages(ctx context.Context, fx *harness.Fixture, l *workload.Load, groups map[ownership.Cliente]string) error {
 	for _, c := range fx.Accounts {
 		for _, from := range []string{harness.FriendOf(c), harness.WriterTo(c)} {
 			if _, err := l.Receive(ctx, workload.Message{Account: c, Phone: from, Text: "after the order"}); err != nil {

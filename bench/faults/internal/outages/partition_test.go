@@ -6,12 +6,12 @@ func TestLogLines(t *testing.T) {
 	log := "time=2026-11-24T03:57:46.873Z level=ERROR msg=\"it stops\"\n" +
 		"time=2026-11-24T03:57:46.885Z level=INFO msg=\"nothing runs on the lease any more\" lease=7\n"
 	if got := loggedAt(log, "nothing runs"); got.Format("15:04:05.000") != "03:57:46.885" {
-		t.Errorf("logged at %v", got)
+		t.Errorf("loggedAt = %v, want 03:57:46.885", got)
 	}
 	if !loggedAt(log, "something else").IsZero() {
-		t.Error("a line was found that is not there")
+		t.Error("loggedAt found text that isn't in the log")
 	}
 	if got := warnings(log); len(got) != 2 {
-		t.Errorf("warnings %q", got)
+		t.Errorf("got warnings %q, want 2", got)
 	}
 }

@@ -11,46 +11,46 @@ import (
 	"session-manager/node/ownership"
 )
 
-// probeEvery is the pause between two questions of a caller that the fault does not concern.
-const probeEvery = 50 * time.Millisecond
+// probeInterval is the time between two requests of a probe.
+const probeInterval = 50 * time.Millisecond
 
-// startProbe asks for the state of clientes, one after the other, as their callers do.
+// probe polls the status of accounts in turn, acting as a client that isn't part of the flood.
 type probe struct {
 	stop context.CancelFunc
 	done sync.WaitGroup
 
-	mu  sync.Mutex // guards now
-	now *phase
+	mu      sync.Mutex // guards current
+	current *phase
 }
 
-// phase holds the answers to what was asked between two calls of since.
+// phase holds the outcomes of the requests started between two calls of collect.
 type phase struct {
-	asked sync.WaitGroup
+	pending sync.WaitGroup
 
-	mu     sync.Mutex // guards what follows until all are answered
+	mu     sync.Mutex // guards the fields below until all requests have completed
 	waits  []time.Duration
 	failed int
 }
 
-// startProbe asks the nodes that client gives.
-func startProbe(fx *harness.Fixture, of []ownership.Cliente, client func() *cluster.Client) *probe {
+// startProbe starts polling the accounts through the nodes that client returns.
+func startProbe(fx *harness.Fixture, accounts []ownership.Cliente, client func() *cluster.Client) *probe {
 	ctx, stop := context.WithCancel(context.Background())
-	p := &probe{stop: stop, now: &phase{}}
+	p := &probe{stop: stop, current: &phase{}}
 	p.done.Go(func() {
-		for n := 0; testkit.Sleep(ctx, probeEvery) == nil; n++ {
+		for n := 0; testkit.Sleep(ctx, probeInterval) == nil; n++ {
 			p.mu.Lock()
-			in := p.now
-			in.asked.Add(1)
+			ph := p.current
+			ph.pending.Add(1)
 			p.mu.Unlock()
 			p.done.Go(func() {
-				defer in.asked.Done()
-				begun := time.Now()
-				_, err := client().Status(context.WithoutCancel(ctx), of[n%len(of)])
-				in.mu.Lock()
-				defer in.mu.Unlock()
-				in.waits = append(in.waits, time.Since(begun))
+				defer ph.pending.Done()
+				start := time.Now()
+				_, err := client().Status(context.WithoutCancel(ctx), accounts[n%len(accounts)])
+				ph.mu.Lock()
+				defer ph.mu.Unlock()
+				ph.waits = append(ph.waits, time.Since(start))
 				if err != nil {
-					in.failed++
+					ph.failed++
 				}
 			})
 		}
@@ -58,18 +58,18 @@ func startProbe(fx *harness.Fixture, of []ownership.Cliente, client func() *clus
 	return p
 }
 
-// since returns how long the answers took to what was asked since the last call, and how many were none. It
-// waits for those that are missing.
-func (p *probe) since() (waits []time.Duration, failed int) {
+// collect waits for the requests started since the previous call, and returns their latencies and the number that
+// failed.
+func (p *probe) collect() (waits []time.Duration, failed int) {
 	p.mu.Lock()
-	past := p.now
-	p.now = &phase{}
+	past := p.current
+	p.current = &phase{}
 	p.mu.Unlock()
-	past.asked.Wait()
+	past.pending.Wait()
 	return past.waits, past.failed
 }
 
-func (p *probe) end() {
+func (p *probe) close() {
 	p.stop()
 	p.done.Wait()
 }

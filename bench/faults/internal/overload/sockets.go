@@ -20,27 +20,27 @@ import (
 )
 
 const (
-	fewFiles    = 256 // that the first node may open
-	beyond      = 64  // connections more than that
-	dialLimit   = 2 * time.Second
-	sampleEvery = 100 * time.Millisecond
-	memoryMore  = 80      // MB
-	declared    = 1 << 20 // bytes, of which one comes
+	fileLimit       = 256 // file descriptor limit of the first node
+	excessConns     = 64  // connections beyond that limit
+	dialTimeout     = 2 * time.Second
+	sampleInterval  = 100 * time.Millisecond
+	maxMemoryGrowth = 80      // threshold for memory growth, in MB
+	declaredSize    = 1 << 20 // Content-Length of requests that send only one byte
 )
 
-// fewDescriptors lets the first node open few files.
+// fewDescriptors lowers the first node's file descriptor limit.
 func fewDescriptors(_ harness.Options, c *cluster.Options) error {
 	c.Place = func(name string) (cluster.Place, error) {
 		if name != "node1" {
 			return cluster.Place{}, nil
 		}
-		return cluster.Files(fewFiles), nil
+		return cluster.Files(fileLimit), nil
 	}
 	return nil
 }
 
-// descriptors opens more connections to a node than it may open files, at each of its ports in turn. Its
-// clientes notice nothing, and it answers again when they are gone.
+// descriptors opens more connections than a node has file descriptors, on each of its ports in turn. Its accounts must
+// be unaffected, and it must respond again once the connections are closed.
 func descriptors(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 	l := fx.StartUsualLoad(ctx)
 	defer l.Stop()
@@ -48,24 +48,24 @@ func descriptors(ctx context.Context, fx *harness.Fixture, r *harness.Result) er
 		return err
 	}
 	n := fx.Node("node1")
-	begun := time.Now()
+	start := time.Now()
 	targets := []string{n.URL(), n.PeerURL(), "http://" + n.GossipAddr()}
-	var late []time.Duration
+	var recoveries []time.Duration
 	for _, url := range targets {
-		held, err := hold(ctx, strings.TrimPrefix(url, "http://"), fewFiles+beyond, "")
+		held, err := hold(ctx, strings.TrimPrefix(url, "http://"), fileLimit+excessConns, "")
 		if err != nil {
 			return err
 		}
-		slept := testkit.Sleep(ctx, fx.Opts.For/time.Duration(len(targets)))
+		sleepErr := testkit.Sleep(ctx, fx.Opts.For/time.Duration(len(targets)))
 		held.close()
-		if slept != nil {
-			return slept
+		if sleepErr != nil {
+			return sleepErr
 		}
 		freed := time.Now()
-		waiting, cancel := context.WithTimeoutCause(ctx, harness.RecoveryTimeout, fmt.Errorf("waited %v", harness.RecoveryTimeout))
-		err = testkit.Await(waiting, n.Name()+" to answer", func(ctx context.Context) (bool, string, error) {
+		waitCtx, cancel := context.WithTimeoutCause(ctx, harness.RecoveryTimeout, fmt.Errorf("waited %v", harness.RecoveryTimeout))
+		err = testkit.Await(waitCtx, n.Name()+" to respond", func(ctx context.Context) (bool, string, error) {
 			if !n.Running() {
-				return false, "", fmt.Errorf("%s has ended: %s", n.Name(), harness.CrashReason(n))
+				return false, "", fmt.Errorf("%s exited: %s", n.Name(), harness.CrashReason(n))
 			}
 			return harness.IsReady(ctx, n.URL()), "not ready", nil
 		})
@@ -73,16 +73,16 @@ func descriptors(ctx context.Context, fx *harness.Fixture, r *harness.Result) er
 		if err != nil {
 			return err
 		}
-		late = append(late, time.Since(freed))
+		recoveries = append(recoveries, time.Since(freed))
 	}
-	r.RecordDurations("answers again", late, 0, 0, 5*time.Second)
-	r.AtMost("extra logins", float64(len(fx.Timeline.Logins(begun, time.Now()))), "", 0)
-	r.AtMost("sessions lost", float64(len(fx.Timeline.Gaps(fx.Accounts, begun, time.Now()))), "", 0)
+	r.RecordDurations("answers again", recoveries, 0, 0, 5*time.Second)
+	r.AtMost("extra logins", float64(len(fx.Timeline.Logins(start, time.Now()))), "", 0)
+	r.AtMost("sessions lost", float64(len(fx.Timeline.Gaps(fx.Accounts, start, time.Now()))), "", 0)
 	return fx.Finish(ctx, r, l, -1, -1, 0)
 }
 
-// memory opens very many connections that declare a megabyte each and send one byte, at each port of a node
-// that asks callers for keys, and shows none. The node stands beside the cluster, by itself.
+// memory opens many unauthenticated connections that each declare a 1 MB body and send one byte. It does so on each
+// port of a separate single node that requires API keys.
 func memory(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 	trusted, err := ports.Keep(ports.Loopback)
 	if err != nil {
@@ -96,23 +96,23 @@ func memory(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 	if err != nil {
 		return fmt.Errorf("keys make: %w: %s", err, out)
 	}
-	alone, err := cluster.Start(ctx, cluster.Options{Nodes: 1, Embedded: true, BinDir: fx.Opts.BinDir, Dir: filepath.Join(fx.Dir(), "alone"),
+	single, err := cluster.Start(ctx, cluster.Options{Nodes: 1, Embedded: true, BinDir: fx.Opts.BinDir, Dir: filepath.Join(fx.Dir(), "alone"),
 		NodeArgs: []string{"--api-keys-file", file, "--trusted-listen", trusted.Address()}})
 	if err != nil {
 		return err
 	}
-	n := alone.Nodes()[0]
+	n := single.Nodes()[0]
 	for _, port := range []struct{ name, addr string }{
 		{"public", strings.TrimPrefix(n.URL(), "http://")}, {"trusted", trusted.Address()}, {"peer", strings.TrimPrefix(n.PeerURL(), "http://")},
 	} {
-		more, taken, err := memoryOf(ctx, n, port.addr, fx.Opts.Many, fx.Opts.For)
+		growth, accepted, err := memoryGrowth(ctx, n, port.addr, fx.Opts.Many, fx.Opts.For)
 		if err != nil {
-			return errors.Join(fmt.Errorf("%s port: %w", port.name, err), alone.Close())
+			return errors.Join(fmt.Errorf("%s port: %w", port.name, err), single.Close())
 		}
-		r.Record(port.name+" port, connections", float64(taken), "")
-		r.AtMost(port.name+" port, memory more", more, "MB", memoryMore)
+		r.Record(port.name+" port, connections", float64(accepted), "")
+		r.AtMost(port.name+" port, memory more", growth, "MB", maxMemoryGrowth)
 	}
-	if err := alone.Close(); err != nil {
+	if err := single.Close(); err != nil {
 		return err
 	}
 	l := fx.StartUsualLoad(ctx)
@@ -120,68 +120,69 @@ func memory(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 	return fx.Finish(ctx, r, l, 0, -1, 0)
 }
 
-// memoryOf returns by how much a node grows, in MB, while so many callers begin a large request.
-func memoryOf(ctx context.Context, n *cluster.Node, addr string, many int, d time.Duration) (more float64, taken int, err error) {
+// memoryGrowth returns a node's peak memory growth in MB while count clients start a large request, and the number of
+// accepted connections.
+func memoryGrowth(ctx context.Context, n *cluster.Node, addr string, count int, d time.Duration) (growth float64, accepted int, err error) {
 	before, err := harness.ResidentMB(n.PID())
 	if err != nil {
 		return 0, 0, err
 	}
 	request := fmt.Sprintf(
-		"POST /send HTTP/1.1\r\nHost: %s\r\nX-Cliente-Id: 51\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n{", addr, declared)
-	held, err := hold(ctx, addr, many, request)
+		"POST /send HTTP/1.1\r\nHost: %s\r\nX-Cliente-Id: 51\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n{", addr, declaredSize)
+	held, err := hold(ctx, addr, count, request)
 	if err != nil {
 		return 0, 0, err
 	}
 	defer held.close()
-	most := before
+	peak := before
 	for end := time.Now().Add(d); time.Now().Before(end); {
 		now, err := harness.ResidentMB(n.PID())
 		if err != nil {
 			return 0, 0, fmt.Errorf("%w: %s", err, harness.CrashReason(n))
 		}
-		most = max(most, now)
-		if err := testkit.Sleep(ctx, sampleEvery); err != nil {
+		peak = max(peak, now)
+		if err := testkit.Sleep(ctx, sampleInterval); err != nil {
 			return 0, 0, err
 		}
 	}
-	return most - before, len(held.conns), nil
+	return peak - before, len(held.conns), nil
 }
 
-// connections that are held open.
+// connections is a set of connections that are held open.
 type connections struct {
 	mu    sync.Mutex // guards conns
 	conns []net.Conn
 }
 
-// hold opens so many connections, and says the same on each. Some may not be taken.
-func hold(ctx context.Context, addr string, many int, say string) (*connections, error) {
+// hold opens up to count connections and writes payload to each. It fails only if none is accepted or ctx is done.
+func hold(ctx context.Context, addr string, count int, payload string) (*connections, error) {
 	h := &connections{}
 	var g errgroup.Group
 	g.SetLimit(32)
-	for range many {
+	for range count {
 		g.Go(func() error {
-			dialing, cancel := context.WithTimeout(ctx, dialLimit)
+			dialCtx, cancel := context.WithTimeout(ctx, dialTimeout)
 			defer cancel()
-			c, err := new(net.Dialer).DialContext(dialing, "tcp", addr)
+			c, err := new(net.Dialer).DialContext(dialCtx, "tcp", addr)
 			if err != nil {
-				return nil // refused: as good as anything that keeps the node alive
+				return nil // a node may refuse connections to protect itself
 			}
-			_, _ = c.Write([]byte(say)) // it may hang up
+			_, _ = c.Write([]byte(payload)) // the node may hang up
 			h.mu.Lock()
 			defer h.mu.Unlock()
 			h.conns = append(h.conns, c)
 			return nil
 		})
 	}
-	_ = g.Wait() // returns none
+	_ = g.Wait() // the goroutines never fail
 	if len(h.conns) == 0 {
-		return nil, fmt.Errorf("nobody listens at %s", addr)
+		return nil, fmt.Errorf("no connection to %s was accepted", addr)
 	}
 	return h, ctx.Err()
 }
 
 func (h *connections) close() {
 	for _, c := range h.conns {
-		_ = c.Close() // it was only held
+		_ = c.Close() // nothing to flush
 	}
 }
