@@ -83,9 +83,9 @@ func Run(ctx context.Context, o Options) error {
 	}
 	d := &demo{o: o, report: report{out: o.Out}}
 	start := time.Now()
-	limited, cancel := context.WithTimeoutCause(ctx, runTimeout, fmt.Errorf("the demo took longer than %v", runTimeout))
+	runCtx, cancel := context.WithTimeoutCause(ctx, runTimeout, fmt.Errorf("the demo took longer than %v", runTimeout))
 	defer cancel()
-	err := d.runSteps(limited)
+	err := d.runSteps(runCtx)
 	if err != nil && d.cluster != nil && ctx.Err() == nil {
 		d.report.line("the nodes' last words:\n%s", d.cluster.Tails())
 	}

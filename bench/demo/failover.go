@@ -102,7 +102,8 @@ func (d *demo) failover(ctx context.Context, f *figures) error {
 }
 
 // waitFailover waits concurrently until all accounts of a dead node are READY on other nodes.
-func (d *demo) waitFailover(ctx context.Context, f *figures, survivors *cluster.Client, owned []account, dead string, killed time.Time) error {
+func (d *demo) waitFailover(ctx context.Context, f *figures, survivors *cluster.Client, owned []account, dead string,
+	killed time.Time) error {
 	took, owners, errs := make([]time.Duration, len(owned)), make([]string, len(owned)), make([]error, len(owned))
 	var wg sync.WaitGroup
 	for i, a := range owned {

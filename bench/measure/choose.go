@@ -6,28 +6,28 @@ import (
 	"strings"
 )
 
-// NeedsFormer is a Scenario that can't run without another release.
+// NeedsFormer is a Scenario that can't run without another release to compare with.
 type NeedsFormer interface {
 	Scenario
 	NeedsFormer()
 }
 
-// Choose returns the scenarios with these names, in the order of all. "all" stands for those that can run. former is the program of another
-// release, or "".
+// Choose returns the named scenarios, in the order of all. The name "all" selects every scenario that can run. former
+// is the path of another release's program, or empty.
 func Choose(all []Scenario, names []string, former string) ([]Scenario, error) {
-	every := slices.Contains(names, "all")
+	wantAll := slices.Contains(names, "all")
 	var chosen []Scenario
 	var known []string
 	for _, s := range all {
 		known = append(known, s.Name())
-		isAsked := slices.Contains(names, s.Name())
+		requested := slices.Contains(names, s.Name())
 		if _, needs := s.(NeedsFormer); needs && former == "" {
-			if isAsked {
+			if requested {
 				return nil, fmt.Errorf("--scenarios: %s compares with another release: want its program by --former FILE", s.Name())
 			}
 			continue
 		}
-		if every || isAsked {
+		if wantAll || requested {
 			chosen = append(chosen, s)
 		}
 	}

@@ -27,8 +27,9 @@ func TestChoose(t *testing.T) {
 		for _, s := range chosen {
 			got = append(got, s.Name())
 		}
-		if told := strings.Join(got, " ") + fmt.Sprint(err); !strings.Contains(told, test.want) || (err == nil) != (told == test.want+"<nil>") {
-			t.Errorf("%s with %q: %s, want %s", test.names, test.former, told, test.want)
+		outcome := strings.Join(got, " ") + fmt.Sprint(err)
+		if !strings.Contains(outcome, test.want) || (err == nil) != (outcome == test.want+"<nil>") {
+			t.Errorf("Choose(%s, %q) = %s, want %s", test.names, test.former, outcome, test.want)
 		}
 	}
 }

@@ -1,5 +1,7 @@
-// Package measure is what all scenarios of the harness share: where the programs are, how big
-// things may be, and what tells how far it got.
+// Package measure runs the benchmarks of "bench measure" and writes their report.
+//
+// A benchmark implements [Scenario], and [Run] calls it with an [Env]. The scenarios are in the subpackages status,
+// sessions, growth and placement. Package report holds the results and renders them.
 package measure
 
 import (
@@ -9,24 +11,24 @@ import (
 	"session-manager/bench/measure/report"
 )
 
-// Env is what a scenario runs in.
+// Env is the environment of a running scenario.
 type Env struct {
-	BinDir string // of session-manager, etcd, whatsapp-emulator and bench itself
-	Dir    string // for this scenario's data and logs; it exists, and goes afterwards
-	Quick  bool   // minutes for all scenarios together: sizes and rounds are cut down
-	Rounds int    // how often the things compared are measured, interleaved
-	Seed   uint64 // of what is random
-	Former string // program session-manager of another release, to compare with; "": none
+	BinDir string // directory of session-manager, etcd, whatsapp-emulator and bench
+	Dir    string // temporary directory for the scenario's data and logs
+	Quick  bool   // reduce sizes and rounds, so that all scenarios finish in minutes
+	Rounds int    // number of interleaved measurements of each contender
+	Seed   uint64 // random seed
+	Former string // another release's session-manager to compare with; may be empty
 	Log    *slog.Logger
-	// Step tells how far a scenario got: done of total steps, and what comes now.
+	// Step reports progress: the steps done, their total, and a description of the next one.
 	Step func(done, total int, what string)
 }
 
-// Scenario is one measurement. Params hold its flags.
+// Scenario is one benchmark.
 type Scenario interface {
 	Name() string
 	About() string
-	Params() map[string]string // as they are, for the report
-	// Run measures. A bar that is missed is no error.
+	Params() map[string]string // the values of its flags, for the report
+	// Run runs the benchmark and adds its results to into. A missed threshold is not an error.
 	Run(ctx context.Context, env Env, into *report.Scenario) error
 }

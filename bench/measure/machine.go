@@ -12,16 +12,16 @@ import (
 	"session-manager/bench/measure/report"
 )
 
-// thisMachine says where this runs. What cannot be read is left out.
+// thisMachine describes the local machine, omitting what it can't read.
 func thisMachine() report.Machine {
 	m := report.Machine{CPU: runtime.GOARCH, Cores: runtime.NumCPU(), OS: runtime.GOOS}
-	if name := value("/proc/cpuinfo", "model name", ":"); name != "" {
+	if name := readKey("/proc/cpuinfo", "model name", ":"); name != "" {
 		m.CPU = name
 	}
-	if name := value("/etc/os-release", "PRETTY_NAME", "="); name != "" {
+	if name := readKey("/etc/os-release", "PRETTY_NAME", "="); name != "" {
 		m.OS = strings.Trim(name, `"`)
 	}
-	kb, _ := strconv.ParseInt(strings.TrimSuffix(value("/proc/meminfo", "MemTotal", ":"), " kB"), 10, 64)
+	kb, _ := strconv.ParseInt(strings.TrimSuffix(readKey("/proc/meminfo", "MemTotal", ":"), " kB"), 10, 64)
 	m.Memory = kb << 10
 	kernel, _ := os.ReadFile("/proc/sys/kernel/osrelease")
 	m.Kernel = strings.TrimSpace(string(kernel))
@@ -29,36 +29,36 @@ func thisMachine() report.Machine {
 	return m
 }
 
-// kernelCosts returns the ns of a system call that does nothing, and of the first touch of a page of memory; 0 is
-// what could not be measured. Virtual machines can differ by more in these than in how fast they compute, and
-// with them what is mostly system calls, as an answer over HTTP is.
+// kernelCosts returns the nanoseconds taken by a trivial system call and by the first touch of a memory page, or 0 if
+// it can't measure one. Virtual machines can differ more in these than in CPU speed, which affects work dominated by
+// system calls, such as serving HTTP.
 func kernelCosts() (call, touch float64) {
 	const calls, memory = 100_000, 64 << 20
-	begun := time.Now()
+	start := time.Now()
 	for range calls {
 		unix.Getppid()
 	}
-	call = float64(time.Since(begun).Nanoseconds()) / calls
+	call = float64(time.Since(start).Nanoseconds()) / calls
 	pages, err := unix.Mmap(-1, 0, memory, unix.PROT_READ|unix.PROT_WRITE, unix.MAP_ANON|unix.MAP_PRIVATE)
 	if err != nil {
 		return call, 0
 	}
 	defer unix.Munmap(pages)
-	begun = time.Now()
+	start = time.Now()
 	for at := 0; at < memory; at += os.Getpagesize() {
 		pages[at] = 1
 	}
-	return call, float64(time.Since(begun).Nanoseconds()) / float64(memory/os.Getpagesize())
+	return call, float64(time.Since(start).Nanoseconds()) / float64(memory/os.Getpagesize())
 }
 
-// value returns what a file says of a name, in its first line that does; "" where none does.
-func value(path, name, between string) string {
+// readKey returns the value of the first line of a file that has the given key, or "" if there is none.
+func readKey(path, name, sep string) string {
 	raw, err := os.ReadFile(path)
 	if err != nil {
 		return ""
 	}
 	for line := range strings.Lines(string(raw)) {
-		if key, value, ok := strings.Cut(line, between); ok && strings.TrimSpace(key) == name {
+		if key, value, ok := strings.Cut(line, sep); ok && strings.TrimSpace(key) == name {
 			return strings.TrimSpace(value)
 		}
 	}

@@ -10,32 +10,32 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// NewProgress shows a run to whoever watches: a bar on a terminal, else a line for each step. of
-// is how many scenarios there are.
-func NewProgress(out *os.File, of int) Progress {
-	p := progress{out: out, of: of}
+// NewProgress returns a Progress for a run of count scenarios. It draws a progress bar if out is a terminal, and prints
+// a line per step otherwise.
+func NewProgress(out *os.File, count int) Progress {
+	p := progress{out: out, count: count}
 	if _, err := unix.IoctlGetWinsize(int(out.Fd()), unix.TIOCGWINSZ); err != nil {
-		return &lines{p}
+		return &lineProgress{p}
 	}
-	return &bars{progress: p}
+	return &barProgress{progress: p}
 }
 
-// progress is what both ways to show it know.
+// progress is the state shared by both displays.
 type progress struct {
 	out     io.Writer
-	of      int
-	number  int // of the present scenario, from 1
+	count   int
+	number  int // 1-based index of the current scenario
 	current string
-	begun   time.Time
+	start   time.Time
 }
 
 func (p *progress) Begin(scenario string) {
 	p.number++
-	p.current, p.begun = fmt.Sprintf("%d/%d %s", p.number, p.of, scenario), time.Now()
+	p.current, p.start = fmt.Sprintf("%d/%d %s", p.number, p.count, scenario), time.Now()
 }
 
 func (p *progress) End(err error) {
-	took := time.Since(p.begun).Round(100 * time.Millisecond)
+	took := time.Since(p.start).Round(100 * time.Millisecond)
 	if err != nil {
 		fmt.Fprintf(p.out, "✘ %s, after %v: %v\n", p.current, took, err)
 		return
@@ -43,21 +43,21 @@ func (p *progress) End(err error) {
 	fmt.Fprintf(p.out, "✔ %s, %v\n", p.current, took)
 }
 
-// lines are for logs.
-type lines struct{ progress }
+// lineProgress prints a line per step, which suits log files.
+type lineProgress struct{ progress }
 
-func (l *lines) Step(done, total int, what string) {
+func (l *lineProgress) Step(done, total int, what string) {
 	fmt.Fprintf(l.out, "  %s, step %d of %d: %s\n", l.current, min(done+1, total), total, what)
 }
 
-// bars are for people: one for each scenario, which goes when that has ended.
-type bars struct {
+// barProgress draws a bar for each scenario, and clears it when the scenario ends.
+type barProgress struct {
 	progress
 	bar   *progressbar.ProgressBar
 	total int
 }
 
-func (b *bars) Step(done, total int, what string) {
+func (b *barProgress) Step(done, total int, what string) {
 	if b.bar == nil {
 		b.bar = progressbar.NewOptions(total, progressbar.OptionSetWriter(b.out), progressbar.OptionSetWidth(30),
 			progressbar.OptionShowCount(), progressbar.OptionSetElapsedTime(true), progressbar.OptionSetPredictTime(true),
@@ -69,10 +69,10 @@ func (b *bars) Step(done, total int, what string) {
 		b.total = total
 	}
 	b.bar.Describe(b.current + ": " + what)
-	_ = b.bar.Set(done) // it could not be drawn: nothing to be done about it
+	_ = b.bar.Set(done) // a failure to draw is harmless
 }
 
-func (b *bars) End(err error) {
+func (b *barProgress) End(err error) {
 	if b.bar != nil {
 		_ = b.bar.Clear()
 		b.bar = nil

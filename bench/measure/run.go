@@ -14,33 +14,32 @@ import (
 	"session-manager/bench/measure/report"
 )
 
-// ErrIncomplete says that a scenario could not be carried out. The report says which, and why.
-var ErrIncomplete = errors.New("not every scenario could be carried out")
+// ErrIncomplete is returned when a scenario could not be completed. The report has the details.
+var ErrIncomplete = errors.New("not every scenario could be completed")
 
-// Options of a run.
+// Options configures a run.
 type Options struct {
 	Scenarios []Scenario
-	BinDir    string // of the programs
-	Out       string // directory that the report goes to
+	BinDir    string // directory of the programs
+	Out       string // directory for the report
 	Quick     bool
-	Rounds    int    // 0: 5, or 2 of a quick run
-	Seed      uint64 // 0: by the clock
+	Rounds    int    // 0 means 5, or 2 if Quick is set
+	Seed      uint64 // 0 derives a seed from the clock
 	Former    string // see Env
 	Versions  map[string]string
 	Progress  Progress
 	Log       *slog.Logger
 }
 
-// Progress is told how far a run got.
+// Progress displays the progress of a run.
 type Progress interface {
-	Begin(scenario string) // the next one
+	Begin(scenario string) // starts the next scenario
 	Step(done, total int, what string)
-	End(err error) // of that scenario; nil: carried out
+	End(err error) // ends it; err is nil on success
 }
 
-// Run runs the scenarios one after the other and writes the report after each, so that a run which
-// is cut short leaves what it had. It goes on after a scenario that could not be carried out, and
-// ends with ErrIncomplete. A bar that was missed is no error.
+// Run runs the scenarios in sequence. It writes the report after each, so that an interrupted run keeps its results. If
+// a scenario fails, Run continues with the next and finally returns ErrIncomplete. A missed threshold is not an error.
 func Run(ctx context.Context, o Options) (*report.Report, error) {
 	bin, err := filepath.Abs(o.BinDir)
 	if err != nil {
@@ -60,10 +59,10 @@ func Run(ctx context.Context, o Options) (*report.Report, error) {
 		o.Progress.Begin(s.Name())
 		into := &report.Scenario{Name: s.Name(), About: s.About(), Params: s.Params()}
 		r.Scenarios = append(r.Scenarios, into)
-		begun := time.Now()
-		err := one(ctx, s, Env{BinDir: bin, Quick: o.Quick, Rounds: rounds, Seed: r.Seed, Former: o.Former, Log: o.Log,
+		start := time.Now()
+		err := runScenario(ctx, s, Env{BinDir: bin, Quick: o.Quick, Rounds: rounds, Seed: r.Seed, Former: o.Former, Log: o.Log,
 			Step: o.Progress.Step}, into, filepath.Join(logs, s.Name()))
-		into.Took, r.Took = time.Since(begun).Seconds(), time.Since(r.Begun).Seconds()
+		into.Took, r.Took = time.Since(start).Seconds(), time.Since(r.Begun).Seconds()
 		if err != nil {
 			into.Err, failed = err.Error(), fmt.Errorf("%w: the logs are in %s", ErrIncomplete, logs)
 		}
@@ -78,14 +77,14 @@ func Run(ctx context.Context, o Options) (*report.Report, error) {
 	return r, failed
 }
 
-// one runs a scenario in its own directory. One that panics has failed, alone. The logs of one that
-// failed go to a directory that stays.
-func one(ctx context.Context, s Scenario, env Env, into *report.Scenario, logs string) (err error) {
+// runScenario runs a scenario in a temporary directory, and turns a panic into an error. On failure it copies the
+// scenario's logs to the directory logs.
+func runScenario(ctx context.Context, s Scenario, env Env, into *report.Scenario, logs string) (err error) {
 	env.Dir, err = os.MkdirTemp("", "bench-"+s.Name()+"-")
 	if err != nil {
 		return err
 	}
-	var mu sync.Mutex // guards the progress: a scenario may tell of it from several goroutines
+	var mu sync.Mutex // serializes Step, which a scenario may call from several goroutines
 	step := env.Step
 	env.Step = func(done, total int, what string) {
 		mu.Lock()
@@ -104,13 +103,13 @@ func one(ctx context.Context, s Scenario, env Env, into *report.Scenario, logs s
 	return s.Run(ctx, env, into)
 }
 
-// keepLogs copies the logs below from to the same places below to.
+// keepLogs copies all log files under from to the same relative paths under to.
 func keepLogs(from, to string) error {
 	return filepath.WalkDir(from, func(path string, entry fs.DirEntry, err error) error {
 		if err != nil || !entry.Type().IsRegular() || filepath.Ext(path) != ".log" {
 			return err
 		}
-		place, err := filepath.Rel(from, path)
+		rel, err := filepath.Rel(from, path)
 		if err != nil {
 			return err
 		}
@@ -118,10 +117,10 @@ func keepLogs(from, to string) error {
 		if err != nil {
 			return err
 		}
-		kept := filepath.Join(to, place)
-		if err := os.MkdirAll(filepath.Dir(kept), 0o755); err != nil {
+		dst := filepath.Join(to, rel)
+		if err := os.MkdirAll(filepath.Dir(dst), 0o755); err != nil {
 			return err
 		}
-		return os.WriteFile(kept, text, 0o644)
+		return os.WriteFile(dst, text, 0o644)
 	})
 }

@@ -18,7 +18,7 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// fake is a scenario that does what it is told.
+// fake is a scenario that calls run.
 type fake struct {
 	name string
 	run  func(ctx context.Context, env Env, into *report.Scenario) error
@@ -34,10 +34,10 @@ func (f fake) Run(ctx context.Context, env Env, into *report.Scenario) error {
 func options(t *testing.T, out io.Writer, scenarios ...Scenario) Options {
 	t.Helper()
 	return Options{Scenarios: scenarios, BinDir: "bin", Out: filepath.Join(t.TempDir(), "out"), Quick: true, Seed: 7,
-		Progress: &lines{progress{out: out, of: len(scenarios)}}, Log: slog.New(slog.DiscardHandler)}
+		Progress: &lineProgress{progress{out: out, count: len(scenarios)}}, Log: slog.New(slog.DiscardHandler)}
 }
 
-// A scenario that fails or panics keeps no other from being measured, and all are in the report.
+// A scenario that fails or panics doesn't stop the others, and all appear in the report.
 func TestRun(t *testing.T) {
 	var dirs []string
 	var out bytes.Buffer
@@ -63,7 +63,7 @@ func TestRun(t *testing.T) {
 		fake{"four", measured})
 	_, err := Run(context.Background(), o)
 	if !errors.Is(err, ErrIncomplete) {
-		t.Fatalf("%v, want %v", err, ErrIncomplete)
+		t.Fatalf("got %v, want %v", err, ErrIncomplete)
 	}
 	r, err := report.Read(filepath.Join(o.Out, report.JSONFile))
 	if err != nil {
@@ -78,15 +78,15 @@ func TestRun(t *testing.T) {
 	}
 	for _, dir := range dirs {
 		if _, err := os.Stat(dir); !errors.Is(err, os.ErrNotExist) {
-			t.Errorf("%s is left", dir)
+			t.Errorf("%s was not removed", dir)
 		}
 	}
 	if kept, err := os.ReadFile(filepath.Join(o.Out, "failed", "two", "cluster", "node1.log")); err != nil || string(kept) != "why" {
-		t.Errorf("the log of what failed: %q, %v", kept, err)
+		t.Errorf("log of the failed scenario = %q, %v; want \"why\"", kept, err)
 	}
 	for _, want := range []string{"  1/4 one, step 1 of 2: first\n", "step 2 of 2: second", "✔ 4/4 four", "✘ 2/4 two", "no server"} {
 		if !strings.Contains(out.String(), want) {
-			t.Errorf("%q is not told in\n%s", want, out.String())
+			t.Errorf("progress output lacks %q:\n%s", want, out.String())
 		}
 	}
 	if m := r.Machine; m.CPU == "" || m.Cores < 1 || m.Memory < 1<<20 || m.Kernel == "" || m.OS == "" || m.Call <= 0 || m.Touch <= 0 {
@@ -94,8 +94,7 @@ func TestRun(t *testing.T) {
 	}
 }
 
-// A run that is cut short leaves what it had.
-func TestRunIsCutShort(t *testing.T) {
+func TestCanceledRunKeepsItsResults(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	o := options(t, io.Discard, fake{"one", func(ctx context.Context, _ Env, into *report.Scenario) error {
 		into.Tell("speed", "x", 2)
@@ -106,7 +105,7 @@ func TestRunIsCutShort(t *testing.T) {
 		return nil
 	}})
 	if _, err := Run(ctx, o); !errors.Is(err, context.Canceled) {
-		t.Errorf("%v, want context.Canceled", err)
+		t.Errorf("got %v, want context.Canceled", err)
 	}
 	text, err := os.ReadFile(filepath.Join(o.Out, report.MarkdownFile))
 	if err != nil || !strings.Contains(string(text), "| speed |") || !strings.Contains(string(text), "canceled") {
@@ -114,9 +113,9 @@ func TestRunIsCutShort(t *testing.T) {
 	}
 }
 
-func TestBars(t *testing.T) {
+func TestProgressBar(t *testing.T) {
 	var out bytes.Buffer
-	b := &bars{progress: progress{out: &out, of: 1}}
+	b := &barProgress{progress: progress{out: &out, count: 1}}
 	b.Begin("status")
 	b.Step(0, 3, "starting")
 	b.Step(2, 4, "nginx")
@@ -139,6 +138,6 @@ func TestVersions(t *testing.T) {
 		t.Errorf("%v", v)
 	}
 	if v := Versions(context.Background(), t.TempDir(), ""); v["session-manager"] != "" {
-		t.Errorf("%v of nothing", v)
+		t.Errorf("got %v for an empty directory, want no session-manager version", v)
 	}
 }

@@ -13,21 +13,21 @@ import (
 	"time"
 )
 
-// versionTimeout bounds how long a program may take to tell its version.
+// versionTimeout limits how long a program may take to print its version.
 const versionTimeout = 5 * time.Second
 
-// Versions returns those of the product, of Go, and of everything that is compared with. What is not
-// installed is left out. former is the program of another release; "": none.
+// Versions returns the versions of the product, of Go, and of the installed software that it is compared with. former
+// is the path of another release's program, or empty.
 func Versions(ctx context.Context, binDir, former string) map[string]string {
 	all := map[string]string{"go": strings.TrimPrefix(runtime.Version(), "go")}
 	number := regexp.MustCompile(`\d+(\.\d+)+\S*`)
 	word := regexp.MustCompile(`\S+$`)
-	postgres, _ := filepath.Glob("/usr/lib/postgresql/*/bin/postgres") // the pattern is fine
+	postgres, _ := filepath.Glob("/usr/lib/postgresql/*/bin/postgres") // the pattern is valid
 	for _, p := range []struct {
-		name   string
-		finds  *regexp.Regexp
-		places []string
-		flag   string
+		name    string
+		pattern *regexp.Regexp
+		paths   []string
+		flag    string
 	}{
 		{"session-manager", word, []string{filepath.Join(binDir, "session-manager")}, "version"},
 		{"the other release", word, []string{former}, "version"},
@@ -36,8 +36,8 @@ func Versions(ctx context.Context, binDir, former string) map[string]string {
 		{"node", number, []string{"node"}, "--version"},
 		{"postgres", number, append(postgres, "postgres"), "--version"},
 	} {
-		for _, place := range p.places {
-			if v := ask(ctx, p.finds, place, p.flag); v != "" {
+		for _, path := range p.paths {
+			if v := versionOf(ctx, p.pattern, path, p.flag); v != "" {
 				all[p.name] = v
 				break
 			}
@@ -60,16 +60,16 @@ func Versions(ctx context.Context, binDir, former string) map[string]string {
 	return all
 }
 
-// ask runs a program for its version; "" where there is none.
-func ask(ctx context.Context, finds *regexp.Regexp, program, flag string) string {
+// versionOf runs a program and extracts its version. It returns "" on failure.
+func versionOf(ctx context.Context, pattern *regexp.Regexp, program, flag string) string {
 	ctx, cancel := context.WithTimeout(ctx, versionTimeout)
 	defer cancel()
-	out, err := exec.CommandContext(ctx, program, flag).CombinedOutput() // nginx tells on standard error
+	out, err := exec.CommandContext(ctx, program, flag).CombinedOutput() // nginx prints to standard error
 	if err != nil {
 		return ""
 	}
 	for len(out) > 0 && out[len(out)-1] == '\n' {
 		out = out[:len(out)-1]
 	}
-	return string(finds.Find(out))
+	return string(pattern.Find(out))
 }

@@ -1,7 +1,6 @@
-// Package smoke uses a cluster that runs somewhere as its callers do, while somebody else
-// disturbs it: it pairs accounts at the emulator, holds the answers against the HTTP contract,
-// sends and is written to all the time, and counts. It knows nothing of the cluster but the
-// address of its load balancer.
+// Package smoke tests a running cluster from the outside while something else injects faults. It pairs accounts at the
+// emulator, checks responses against the HTTP contract, sends and receives messages continuously, and counts losses and
+// duplicates. All it knows of the cluster is the address of its load balancer.
 package smoke
 
 import (
@@ -18,40 +17,38 @@ import (
 	"session-manager/node/ownership"
 )
 
-// The accounts write to friend, and writer writes to them. They are two, since letters that
-// cross on one ratchet need no disturbance to go wrong: that is a case of its own (bench faults).
+// The accounts send to friend and receive from writer. These differ because messages that cross on one ratchet can go
+// wrong without any fault, which bench faults covers separately.
 const (
 	friend = "5491199999999"
 	writer = "5491199999998"
 )
 
-// Options say which cluster, and for how long.
+// Options configures a run.
 type Options struct {
-	URL      string // of the load balancer
-	Emulator string // of its control API
-	APIKey   string // "": the cluster asks for none
-	Clientes int    // to pair, one at least
-	// Disturb runs while the cluster is used, which ends when it returns; its error is one of
-	// the run.
+	URL      string // the load balancer's URL
+	Emulator string // URL of the emulator's control API
+	APIKey   string // empty if the cluster requires none
+	Clientes int    // number of accounts to pair, at least 1
+	// Disturb injects faults. The load runs until it returns, and its error fails the run.
 	Disturb func(ctx context.Context) error
-	// Longest is what a message may take from the first try to its acknowledgement, tries
-	// included: what takes longer has not come back.
+	// Longest is the maximum time from a send's first attempt to its acknowledgement.
 	Longest time.Duration
-	// Incoming, where not nil, gets the ID of each message that the cluster has acknowledged to
-	// WhatsApp, one a line: all of them must be among its events.
+	// Incoming, if not nil, receives a line with the ID of each incoming message that the cluster acknowledged to
+	// WhatsApp. The cluster must have an event for each.
 	Incoming io.Writer
 	Out      io.Writer
 }
 
-// smoke is a run.
+// smoke holds the state of one run.
 type smoke struct {
 	Options
 	client *cluster.Client
 	phones *control.Client
 }
 
-// Run returns an error where an answer was not the contract's, a message was lost or doubled, a
-// send failed for good or took too long, or the referee saw what must not be.
+// Run runs the test. It returns an error if a response violated the contract, a message was lost or duplicated, a send
+// failed or took too long, or the referee saw a violation.
 func Run(ctx context.Context, o Options) error {
 	s := &smoke{Options: o, client: cluster.NewClient(o.URL), phones: control.Dial(o.Emulator)}
 	s.client.APIKey = o.APIKey
@@ -64,34 +61,34 @@ func Run(ctx context.Context, o Options) error {
 	if err := s.pair(ctx); err != nil {
 		return err
 	}
-	if err := s.contract(ctx); err != nil {
+	if err := s.checkContract(ctx); err != nil {
 		return fmt.Errorf("contract: %w", err)
 	}
 	watcher := workload.Watch(s.phones)
 	defer watcher.Close()
 	load := s.newLoad()
 	load.Start(ctx)
-	disturbed := o.Disturb(ctx)
+	disturbErr := o.Disturb(ctx)
 	load.Stop()
 	s.printSummary(load)
-	return errors.Join(disturbed, s.check(ctx, load, watcher))
+	return errors.Join(disturbErr, s.check(ctx, load, watcher))
 }
 
-// pair links each cliente to a phone by the picture of its QR code.
+// pair pairs each account with a phone by scanning its QR code image.
 func (s *smoke) pair(ctx context.Context) error {
-	begun := time.Now()
+	start := time.Now()
 	for n := range s.Clientes {
 		c := ownership.Cliente(n + 1)
-		pairing, cancel := context.WithTimeout(ctx, time.Minute)
-		status, err := cluster.Pair(pairing, s.client, s.phones, c, cluster.NumberOf(c))
+		pairCtx, cancel := context.WithTimeout(ctx, time.Minute)
+		status, err := cluster.Pair(pairCtx, s.client, s.phones, c, cluster.NumberOf(c))
 		cancel()
 		if err != nil {
-			return fmt.Errorf("pair cliente %s: %w", c, err)
+			return fmt.Errorf("pair account %s: %w", c, err)
 		}
 		if !status.CanSend || status.NeedsQR || status.Cliente != c {
-			return fmt.Errorf("pair cliente %s: READY, but the status is %+v", c, status)
+			return fmt.Errorf("pair account %s: READY, but the status is %+v", c, status)
 		}
 	}
-	fmt.Fprintf(s.Out, "%d clientes paired by QR code in %v\n", s.Clientes, time.Since(begun).Round(time.Millisecond))
+	fmt.Fprintf(s.Out, "%d clientes paired by QR code in %v\n", s.Clientes, time.Since(start).Round(time.Millisecond))
 	return nil
 }

@@ -19,7 +19,7 @@ const (
 	// receiptTimeout is how long incoming messages may stay unacknowledged after the load has stopped. WhatsApp delivers them again
 	// when their account reconnects.
 	receiptTimeout = 30 * time.Second
-	maxErrors      = 5 // of each kind that are reported
+	maxErrors      = 5 // errors reported per kind
 )
 
 // newLoad returns a load in which every account sends to friend and receives from writer.
@@ -79,7 +79,8 @@ func (s *smoke) checkOutgoing(ctx context.Context, load *workload.Load, watcher 
 	}
 	var errs []error
 	if first, second := f.Copies["smoke contract"], f.Copies["something else"]; first != 1 || second != 0 {
-		errs = append(errs, fmt.Errorf("sent under one key: shown %d times, and the other body %d", first, second))
+		errs = append(errs, fmt.Errorf("the phone shows the idempotent send %d times and the conflicting body %d times, want 1 and 0",
+			first, second))
 	}
 	for _, m := range f.Lost {
 		errs = append(errs, fmt.Errorf("events of lost message %s: %+v", m.ID, watcher.History(m.ID)))

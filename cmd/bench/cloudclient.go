@@ -10,11 +10,11 @@ import (
 
 type cloudClientCommand struct {
 	BinDir string        `default:"bin" type:"path" help:"Directory of session-manager, etcd and whatsapp-emulator."`
-	Dir    string        `default:"bench/interop/cloudclient/js" type:"path" help:"Directory of the checks, where npm has installed the client."`
+	Dir    string        `default:"bench/interop/cloudclient/js" type:"path" help:"${cloud_client_dir}"`
 	Limit  time.Duration `default:"3m" help:"For the whole run."`
 }
 
-// Run has a client that was written for Meta's Cloud API use the product.
+// Run tests the product with a client written for Meta's Cloud API.
 func (c *cloudClientCommand) Run(ctx context.Context) error {
 	return cloudclient.Run(ctx, cloudclient.Options{BinDir: c.BinDir, Dir: c.Dir, Limit: c.Limit, Out: os.Stdout})
 }

@@ -23,12 +23,12 @@ type clusterCommand struct {
 // friend is the number that README.md writes to.
 const friend = "5491100000001"
 
-// Run runs a cluster until ctx ends, and leaves nothing behind.
+// Run runs a cluster until ctx is done, and then removes its data.
 func (c *clusterCommand) Run(ctx context.Context, log *slog.Logger) error {
 	if c.Nodes < 1 {
 		return fmt.Errorf("--nodes: %d, want 1 or more", c.Nodes)
 	}
-	args := []string{cluster.AllowPrivate} // whoever tries it out has an endpoint on this machine
+	args := []string{cluster.AllowPrivate} // allow webhooks to endpoints on this machine
 	if c.Keys != "" {
 		args = append(args, "--api-keys-file", c.Keys)
 	}
@@ -48,37 +48,37 @@ func (c *clusterCommand) Run(ctx context.Context, log *slog.Logger) error {
 	}
 	fmt.Println("up until Ctrl-C, then gone with all that is stored:")
 	running.Show(os.Stdout)
-	c.guide(os.Stdout, running.Nodes()[0].URL(), running.EmulatorURL())
+	c.printExamples(os.Stdout, running.Nodes()[0].URL(), running.EmulatorURL())
 	running.Tell(ctx, os.Stdout)
 	return running.Close()
 }
 
-// guide writes commands to try, in an order in which each works.
-func (c *clusterCommand) guide(w io.Writer, url, emulator string) {
-	own, second := cluster.NumberOf(51), cluster.NumberOf(52)
-	as := func(cliente int) string {
-		header := fmt.Sprintf("-H 'X-Cliente-Id: %d'", cliente)
+// printExamples prints commands to try, in an order in which they work.
+func (c *clusterCommand) printExamples(w io.Writer, url, emulator string) {
+	first, second := cluster.NumberOf(51), cluster.NumberOf(52)
+	headersFor := func(account int) string {
+		header := fmt.Sprintf("-H 'X-Cliente-Id: %d'", account)
 		if c.Keys != "" {
-			header += ` -H "X-API-Key: $KEY"` // which is in no file
+			header += ` -H "X-API-Key: $KEY"` // the file holds only hashes
 		}
 		return header
 	}
-	fmt.Fprintf(w, "try:\n    curl %s %s/status\n", as(51), url)
+	fmt.Fprintf(w, "try:\n    curl %s %s/status\n", headersFor(51), url)
 	fmt.Fprintf(w, "    %s status --url %s\n", filepath.Join(c.BinDir, "session-manager"), url)
 	if !c.Emulator {
 		return
 	}
 	fmt.Fprintf(w, "pair the account, by an emulated phone that scans the code, and write to another phone:\n")
-	fmt.Fprintf(w, "    curl -s %s %s/qr-code | curl %s/phones/%s/scan -d @-\n", as(51), url, emulator, own)
-	fmt.Fprintf(w, "    curl %s %s/send -d '{\"to\":%q,\"message\":\"hola\"}'\n", as(51), url, friend)
+	fmt.Fprintf(w, "    curl -s %s %s/qr-code | curl %s/phones/%s/scan -d @-\n", headersFor(51), url, emulator, first)
+	fmt.Fprintf(w, "    curl %s %s/send -d '{\"to\":%q,\"message\":\"hola\"}'\n", headersFor(51), url, friend)
 	fmt.Fprintf(w, "    curl %s/phones/%s/inbox\n", emulator, friend)
 	fmt.Fprintf(w, "have that phone write to the account, and the message posted to a program of yours, or shown by the node:\n")
-	fmt.Fprintf(w, "    curl %s %s/webhooks -d '{\"url\":\"http://127.0.0.1:8080/\",\"events\":[\"message\"]}'\n", as(51), url)
-	fmt.Fprintf(w, "    curl %s/phones/%s/messages -d '{\"to\":%q,\"text\":\"hola\"}'\n", emulator, friend, own)
-	fmt.Fprintf(w, "    curl %s %s/chats/%s/messages\n", as(51), url, friend)
+	fmt.Fprintf(w, "    curl %s %s/webhooks -d '{\"url\":\"http://127.0.0.1:8080/\",\"events\":[\"message\"]}'\n", headersFor(51), url)
+	fmt.Fprintf(w, "    curl %s/phones/%s/messages -d '{\"to\":%q,\"text\":\"hola\"}'\n", emulator, friend, first)
+	fmt.Fprintf(w, "    curl %s %s/chats/%s/messages\n", headersFor(51), url, friend)
 	fmt.Fprintf(w, "another account needs a phone of its own; this one is paired by a code that its user types in:\n")
 	fmt.Fprintf(w, "    curl %s/phones -d '{\"number\":%q}'\n", emulator, second)
 	fmt.Fprintf(w, "    curl -s %s %s/pairing-code -d '{\"phone\":%q}' | curl %s/phones/%s/code -d @-\n",
-		as(52), url, second, emulator, second)
+		headersFor(52), url, second, emulator, second)
 	fmt.Fprintf(w, "what else phones do:\n    curl %s/calls\n", emulator)
 }

@@ -35,7 +35,7 @@ type faultsCommand struct {
 	Seed     uint64        `help:"Of what is random. 0: by the clock; the result tells it."`
 }
 
-// Run runs the scenarios: in its own network where one cuts.
+// Run runs the scenarios, re-executing itself in new namespaces if one of them needs that.
 func (c *faultsCommand) Run(ctx context.Context) error {
 	if c.List {
 		for _, name := range faults.Names() {
@@ -55,7 +55,7 @@ func (c *faultsCommand) Run(ctx context.Context) error {
 	if faults.NeedsNamespaces(o) && !harness.Inside() {
 		code, err := harness.Again(ctx, os.Args[1:]...)
 		if err == nil && code != 0 {
-			err = fmt.Errorf("in its own network: exit code %d", code)
+			err = fmt.Errorf("run in a network namespace: exit code %d", code)
 		}
 		return err
 	}

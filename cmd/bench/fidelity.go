@@ -14,7 +14,7 @@ type fidelityCommand struct {
 	Limit  time.Duration `default:"10m" help:"For the whole run."`
 }
 
-// Run holds the emulator against Baileys.
+// Run tests the emulator with Baileys.
 func (c *fidelityCommand) Run(ctx context.Context) error {
 	return baileys.Run(ctx, baileys.Options{BinDir: c.BinDir, Dir: c.Dir, Limit: c.Limit, Out: os.Stdout})
 }

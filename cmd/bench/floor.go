@@ -13,7 +13,7 @@ type floorCommand struct {
 	Listen   string `default:"127.0.0.1:0" help:"Where orders are taken, HOST:PORT."`
 }
 
-// Run runs bare whatsmeow clients, which take orders by HTTP: what the product is held against.
+// Run runs the bare whatsmeow clients that the product is compared with, and serves their HTTP commands.
 func (c *floorCommand) Run(ctx context.Context) error {
 	return baseline.Run(ctx, c.Store, c.Emulator, c.Listen, os.Stdout)
 }

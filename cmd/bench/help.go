@@ -2,15 +2,16 @@ package main
 
 import "github.com/alecthomas/kong"
 
-// helpTexts are the explanations of flags that are too long to stand beside them.
+// helpTexts holds the help texts that are too long for a struct tag.
 var helpTexts = kong.Vars{
 	"dir": "Data and logs go here, below the scenario's name, and stay. Default: a temporary directory, removed at " +
 		"the end.",
-	"runs":         "How often to run each scenario, each time in a new cluster. The totals come last.",
-	"fidelity":     "Hold the emulator against Baileys, a client that is not whatsmeow. Needs Node.js and npm: make fidelity.",
-	"openapi":      "Have the API judged by schemathesis, on a cluster of three nodes: make check-api.",
-	"signatures":   "Have webhooks verified by endpoints that use the Standard Webhooks libraries for Python and JavaScript: make signatures.",
-	"cloud_client": "Have a bot that was written for Meta's Cloud API use the product. Needs Node.js and npm: make cloud-client.",
+	"runs":             "How often to run each scenario, each time in a new cluster. The totals come last.",
+	"fidelity":         "Hold the emulator against Baileys, a client that is not whatsmeow. Needs Node.js and npm: make fidelity.",
+	"openapi":          "Have the API judged by schemathesis, on a cluster of three nodes: make check-api.",
+	"signatures":       "Have webhooks verified by endpoints that use the Standard Webhooks libraries for Python and JavaScript: make signatures.",
+	"cloud_client":     "Have a bot that was written for Meta's Cloud API use the product. Needs Node.js and npm: make cloud-client.",
+	"cloud_client_dir": "Directory of the checks, where npm has installed the client.",
 	"former": "Program session-manager of another release, to compare with, in the scenarios rest and former. Without it " +
 		"former is left out.",
 	"beside": "Reports of other full runs, whose medians are to stand beside, with those beside theirs.",

@@ -1,4 +1,4 @@
-// Command bench shows and measures a cluster of real processes on this machine.
+// Command bench runs demos, benchmarks and fault scenarios on a cluster of real processes on this machine.
 package main
 
 import (
@@ -65,7 +65,7 @@ func run() int {
 		return 2
 	}
 	if err := command.Run(); err != nil {
-		if !errors.Is(err, demo.ErrFailed) { // the report has told
+		if !errors.Is(err, demo.ErrFailed) { // the demo has already printed its error
 			fmt.Fprintln(os.Stderr, "bench:", err)
 		}
 		return 1

@@ -53,13 +53,13 @@ type measureCommand struct {
 	FilesFaults growth.FilesFaults `embed:"" prefix:"files-faults-" group:"files-faults"`
 }
 
-// scenarios returns all, in the order in which they are run.
+// scenarios returns all scenarios in the order in which they run.
 func (c *measureCommand) scenarios() []measure.Scenario {
 	return []measure.Scenario{&c.Status, &c.Send, &c.Cloud, &c.Files, &c.FilesMemory, &c.FilesTexts, &c.FilesFaults, &c.Groups, &c.Receive,
 		&c.Webhook, &c.Events, &c.Start, &c.Idle, &c.Rest, &c.Against, &c.Failover, &c.Handoff, &c.Scale, &c.Placement, &c.Soak}
 }
 
-// Run measures and writes the report. A bar that was missed is no error.
+// Run runs the benchmarks and writes the report. A missed threshold is not an error.
 func (c *measureCommand) Run(ctx context.Context, log *slog.Logger) error {
 	if c.List {
 		for _, s := range c.scenarios() {
@@ -94,7 +94,7 @@ type renderCommand struct {
 	Into   string   `required:"" xor:"out" type:"existingfile" placeholder:"README" help:"${into}"`
 }
 
-// Run renders a report again.
+// Run renders a report from its JSON.
 func (c *renderCommand) Run() error {
 	r, err := report.Read(c.File)
 	if err != nil {

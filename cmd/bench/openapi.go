@@ -20,7 +20,8 @@ type openAPICommand struct {
 	Limit    time.Duration `default:"10m" help:"For the whole run."`
 }
 
-// Run checks the API with schemathesis. It makes up URLs that nodes then call, so the check runs in a network with only loopback.
+// Run checks the API with schemathesis. That generates URLs which the nodes then call, so the check runs in a network
+// with only loopback.
 func (c *openAPICommand) Run(ctx context.Context) error {
 	if !offline.Inside() {
 		child := offline.Command(ctx, os.Args[1:]...)

@@ -2,7 +2,7 @@ package main
 
 import "session-manager/bench/measure/rivals"
 
-// rivalCommand runs what the product is compared with and is no program of its own.
+// rivalCommand runs the rivals that are built into this program.
 type rivalCommand struct {
 	rivals.Command
 }

@@ -15,7 +15,7 @@ type signaturesCommand struct {
 	Limit  time.Duration `default:"5m" help:"For the whole run."`
 }
 
-// Run has webhooks verified by endpoints in Python and JavaScript.
+// Run verifies webhook signatures with endpoints in Python and JavaScript.
 func (c *signaturesCommand) Run(ctx context.Context) error {
 	return signatures.Run(ctx, signatures.Options{BinDir: c.BinDir, Dir: c.Dir, Python: c.Python, Limit: c.Limit, Out: os.Stdout})
 }

@@ -23,7 +23,7 @@ type smokeCommand struct {
 	Command  []string      `arg:"" optional:"" passthrough:"" help:"${command}"`
 }
 
-// Validate checks what the parser cannot.
+// Validate checks the ranges of the flags.
 func (c *smokeCommand) Validate() error {
 	if c.Clientes < 1 || c.Clientes > 500 {
 		return fmt.Errorf("--clientes: %d is not between 1 and 500", c.Clientes)
@@ -31,7 +31,7 @@ func (c *smokeCommand) Validate() error {
 	return nil
 }
 
-// Run uses a cluster that runs already.
+// Run tests a cluster that is already running.
 func (c *smokeCommand) Run(ctx context.Context) (err error) {
 	o := smoke.Options{
 		URL: c.URL, Emulator: c.Emulator, APIKey: c.APIKey, Clientes: c.Clientes, Longest: c.Longest,
@@ -48,7 +48,7 @@ func (c *smokeCommand) Run(ctx context.Context) (err error) {
 	return smoke.Run(ctx, o)
 }
 
-// disturb runs the command, or lets the time pass.
+// disturb runs the command, or waits for c.For if there is none.
 func (c *smokeCommand) disturb(ctx context.Context) error {
 	if len(c.Command) == 0 {
 		select {
@@ -59,7 +59,7 @@ func (c *smokeCommand) disturb(ctx context.Context) error {
 	}
 	command := exec.CommandContext(ctx, c.Command[0], c.Command[1:]...)
 	command.Stdout, command.Stderr = os.Stdout, os.Stderr
-	// It ends what it disturbs in its own time: what is paused must not stay so.
+	// Let the command clean up, for example by resuming the processes that it has paused.
 	command.Cancel = func() error { return command.Process.Signal(syscall.SIGTERM) }
 	command.WaitDelay = 30 * time.Second
 	if err := command.Run(); err != nil {

@@ -14,8 +14,8 @@ import (
 // These match deploy/haproxy.cfg: a node is checked every 500 ms, removed after two failed checks, and restored after
 // one success.
 const (
-	PollInterval = 500 * time.Millisecond
-	fall         = 2
+	PollInterval    = 500 * time.Millisecond
+	maxFailedChecks = 2
 )
 
 // Balancer simulates a load balancer. Requests rotate over the nodes whose /readyz succeeds, and move on to the next
@@ -90,7 +90,7 @@ func (b *Balancer) checkAll(ctx context.Context) {
 	for _, n := range b.cluster.Nodes() {
 		h := b.state[n]
 		if h == nil {
-			h = &health{failures: fall} // excluded until the first successful check
+			h = &health{failures: maxFailedChecks} // excluded until the first successful check
 			b.state[n] = h
 		}
 		if h.checking || n.URL() == "http://" {
@@ -102,11 +102,11 @@ func (b *Balancer) checkAll(ctx context.Context) {
 			b.mu.Lock()
 			defer b.mu.Unlock()
 			h.checking = false
-			wasDown := h.failures >= fall
+			wasDown := h.failures >= maxFailedChecks
 			if h.failures++; ok {
 				h.failures = 0
 			}
-			if wasDown != (h.failures >= fall) {
+			if wasDown != (h.failures >= maxFailedChecks) {
 				b.rebuildLocked()
 			}
 		})
@@ -118,7 +118,7 @@ func (b *Balancer) checkAll(ctx context.Context) {
 func (b *Balancer) rebuildLocked() {
 	var bases []string
 	for _, n := range b.cluster.Nodes() {
-		if h := b.state[n]; h != nil && h.failures < fall {
+		if h := b.state[n]; h != nil && h.failures < maxFailedChecks {
 			bases = append(bases, n.URL())
 		}
 	}

@@ -88,7 +88,8 @@ func (fx *Fixture) checkReferee(ctx context.Context, r *Result, maxOverlaps int)
 	r.Record("same ID again", float64(stats.Duplicates-fx.Baseline.Duplicates), "")
 	var violations []string
 	for _, e := range fx.Timeline.Violations() {
-		violations = append(violations, fmt.Sprintf("#%d %s %s %s login %d %s", e.N, e.At.Format("15:04:05.000"), e.Kind, e.Device, e.Login, e.Detail))
+		violations = append(violations,
+			fmt.Sprintf("#%d %s %s %s login %d %s", e.N, e.At.Format("15:04:05.000"), e.Kind, e.Device, e.Login, e.Detail))
 	}
 	r.NoteAll("referee: %s", violations)
 	return nil
@@ -116,7 +117,8 @@ func (fx *Fixture) Explain(r *Result, ids []string) {
 
 // Finish lets the load run for another WarmUp, stops it, waits until all accounts are READY, and calls Check.
 // maxFailures and maxLatency are thresholds for sends, unless they are negative.
-func (fx *Fixture) Finish(ctx context.Context, r *Result, l *workload.Load, maxFailures int, maxLatency time.Duration, maxOverlaps int) error {
+func (fx *Fixture) Finish(ctx context.Context, r *Result, l *workload.Load, maxFailures int, maxLatency time.Duration,
+	maxOverlaps int) error {
 	if err := testkit.Sleep(ctx, fx.Opts.WarmUp); err != nil {
 		return err
 	}

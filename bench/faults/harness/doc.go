@@ -3,7 +3,7 @@
 // [Start] returns a [Fixture]: real nodes with paired accounts, and the instruments around them.
 //
 //   - The [Balancer] routes requests to the nodes whose /readyz succeeds, as HAProxy would.
-//   - The [Timeline] tells when each account was connected, by the emulator's clock.
+//   - The [Timeline] reports when each account was connected, by the emulator's clock.
 //   - The [Audit] makes Postgres record every row that a process writes without holding the account's fence.
 //   - The [Network] drops packets between nodes and services, for the scenarios that ask for it.
 //

@@ -47,9 +47,8 @@ type Fixture struct {
 // Start starts a cluster and its instruments, and pairs the accounts. The caller must close the fixture.
 func Start(ctx context.Context, o Options, s Scenario, nodeArgs ...string) (*Fixture, error) {
 	fx := &Fixture{Opts: o}
-	clusterOpts := cluster.Options{Nodes: NodeCount, BinDir: o.BinDir, Dir: o.Dir, Store: cluster.Postgres, Etcd: s.EtcdMembers, Emulator: true,
-		FewPrekeys: true,
-		NodeArgs:   nodeArgs}
+	clusterOpts := cluster.Options{Nodes: NodeCount, BinDir: o.BinDir, Dir: o.Dir, Store: cluster.Postgres,
+		Etcd: s.EtcdMembers, Emulator: true, FewPrekeys: true, NodeArgs: nodeArgs}
 	if s.StoreMB > 0 {
 		var err error
 		if fx.Disk, err = mount(s.StoreMB); err != nil {
@@ -87,7 +86,7 @@ func Start(ctx context.Context, o Options, s Scenario, nodeArgs ...string) (*Fix
 }
 
 func (fx *Fixture) setUp(ctx context.Context) (err error) {
-	startCtx, cancel := context.WithTimeoutCause(ctx, StartTimeout, fmt.Errorf("waited %v", StartTimeout))
+	startCtx, cancel := context.WithTimeoutCause(ctx, StartTimeout, fmt.Errorf("timed out after %v", StartTimeout))
 	defer cancel()
 	for _, n := range fx.Nodes() {
 		if err := fx.AwaitMember(startCtx, n); err != nil {
@@ -126,7 +125,7 @@ func (fx *Fixture) AwaitMember(ctx context.Context, n *cluster.Node) error {
 }
 
 func (fx *Fixture) pair(ctx context.Context) error {
-	ctx, cancel := context.WithTimeoutCause(ctx, pairTimeout, fmt.Errorf("waited %v", pairTimeout))
+	ctx, cancel := context.WithTimeoutCause(ctx, pairTimeout, fmt.Errorf("timed out after %v", pairTimeout))
 	defer cancel()
 	start := time.Now()
 	g, ctx := errgroup.WithContext(ctx)
@@ -185,7 +184,7 @@ func (fx *Fixture) AccountsByOwner(ctx context.Context) (map[string][]ownership.
 
 // waitAllReady waits until every account is READY, and returns an error message for each that timed out.
 func (fx *Fixture) waitAllReady(ctx context.Context, timeout time.Duration) (notReady []string) {
-	ctx, cancel := context.WithTimeoutCause(ctx, timeout, fmt.Errorf("waited %v", timeout))
+	ctx, cancel := context.WithTimeoutCause(ctx, timeout, fmt.Errorf("timed out after %v", timeout))
 	defer cancel()
 	var mu sync.Mutex // guards notReady
 	var g errgroup.Group

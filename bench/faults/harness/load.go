@@ -121,7 +121,7 @@ func ErrorKind(err error) string {
 // acknowledged.
 func (fx *Fixture) SendFromAll(ctx context.Context) (delays []time.Duration, err error) {
 	start := time.Now()
-	ctx, cancel := context.WithTimeoutCause(ctx, RecoveryTimeout, fmt.Errorf("waited %v", RecoveryTimeout))
+	ctx, cancel := context.WithTimeoutCause(ctx, RecoveryTimeout, fmt.Errorf("timed out after %v", RecoveryTimeout))
 	defer cancel()
 	var mu sync.Mutex // guards delays
 	var g errgroup.Group

@@ -46,7 +46,7 @@ func (fx *Fixture) Owners(owned map[string][]ownership.Cliente) ([]*cluster.Node
 
 // AwaitRejoin waits until a node is back on every ring and every session is READY.
 func (fx *Fixture) AwaitRejoin(ctx context.Context, n *cluster.Node, r *Result) error {
-	waitCtx, cancel := context.WithTimeoutCause(ctx, RecoveryTimeout, fmt.Errorf("waited %v", RecoveryTimeout))
+	waitCtx, cancel := context.WithTimeoutCause(ctx, RecoveryTimeout, fmt.Errorf("timed out after %v", RecoveryTimeout))
 	defer cancel()
 	if err := fx.AwaitMember(waitCtx, n); err != nil {
 		return err
@@ -88,7 +88,7 @@ func (fx *Fixture) RestartAll(ctx context.Context, r *Result, beforeStop func())
 			return badExits, err
 		}
 		// Let the load balancer pick this node up again before stopping the next.
-		if err := testkit.Sleep(ctx, fall*PollInterval); err != nil {
+		if err := testkit.Sleep(ctx, maxFailedChecks*PollInterval); err != nil {
 			return badExits, err
 		}
 	}

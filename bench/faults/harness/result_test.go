@@ -60,14 +60,14 @@ func TestResultKeepsItsJSONFormat(t *testing.T) {
 }
 
 func TestErrorsAreCountedByKind(t *testing.T) {
-	apiErr := &cluster.Refusal{Call: "POST /send", Status: 503, Code: "STORE_UNAVAILABLE"}
+	rejection := &cluster.Refusal{Call: "POST /send", Status: 503, Code: "STORE_UNAVAILABLE"}
 	reset := &net.OpError{Op: "read", Err: syscall.ECONNRESET, Addr: &net.TCPAddr{Port: 1}}
 	for _, c := range []struct {
 		err  error
 		want string
 	}{
-		{apiErr, "POST /send: 503 STORE_UNAVAILABLE"},
-		{fmt.Errorf("try 3: %w", apiErr), "POST /send: 503 STORE_UNAVAILABLE"},
+		{rejection, "POST /send: 503 STORE_UNAVAILABLE"},
+		{fmt.Errorf("try 3: %w", rejection), "POST /send: 503 STORE_UNAVAILABLE"},
 		{&url.Error{Op: "Post", URL: "http://127.0.0.1:1/send", Err: reset}, "read: connection reset by peer"},
 		{&url.Error{Op: "Post", URL: "http://127.0.0.1:1/send", Err: context.DeadlineExceeded}, "no answer in time"},
 		{&url.Error{Op: "Post", URL: "http://127.0.0.1:1/send", Err: io.EOF}, "EOF"},

@@ -1,12 +1,12 @@
-// Package baileys holds the emulator against a client that is not whatsmeow: Baileys, unmodified, beside the
-// product and the emulator's own phones. Emulator and product are built on whatsmeow, so what they agree upon may
-// be wrong in both; Baileys was written by others against the real WhatsApp, and is stricter in places.
+// Package baileys tests the emulator with a client other than whatsmeow. It runs an unmodified Baileys alongside the
+// product and the emulator's phones. The emulator and the product are both built on whatsmeow, so they could share a
+// mistake. Baileys was written independently against the real WhatsApp, and is stricter in places.
 //
-// The checks are listed in js/checks.mjs, in the order in which they run, each on what those before it have left;
-// js/exchange.mjs has those of files, and of all else that is no text. Node.js runs them in its own process; this
-// package starts what they act on, and ends it. Baileys and its dependencies are pinned by js/package-lock.json,
-// installed by npm, and a judge alone: nothing of them is linked into a program of ours or shipped with one. That
-// matters for one of them, libsignal, which is GPL-3.0.
+// [Run] first has Baileys pair an account, as other gateways do, and imports it into the product (import.go). No
+// message may need to be resent. It then runs the checks in js/checks.mjs in order, each building on the state left by
+// the previous ones. The checks for files and other non-text messages are in js/exchange.mjs. They run in a Node.js
+// process; this package starts and stops the cluster that they use.
 //
-// Before, Baileys pairs an account as other gateways do, and the product takes it over (moving.go): nobody may have to repeat a message.
+// Baileys and its dependencies are pinned by js/package-lock.json, installed by npm, and used only for testing. They
+// are never linked into or shipped with our programs, which matters because libsignal is licensed under GPL-3.0.
 package baileys

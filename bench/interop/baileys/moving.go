@@ -17,59 +17,59 @@ import (
 )
 
 const (
-	moved     = ownership.Cliente(52) // what the account becomes that Baileys has paired
-	savedName = "Fede"                // of the first contact, in the account's address book
+	importedAccount = ownership.Cliente(52) // the ID of the account imported from Baileys
+	savedName       = "Fede"                // the first contact's name in the account's address book
 )
 
-// contacts are the phones that the moved account chats with.
+// contacts are the phones that the imported account chats with.
 var contacts = []string{"5491100000012", "5491100000013"}
 
-// move has Baileys pair an account and chat, imports it while messages wait for it, and has the product go on. It fails if a message has to
-// be sent again, or a ratchet is used twice.
-func move(ctx context.Context, o Options, program *nodejs.Program, c *cluster.Cluster) error {
-	number := cluster.NumberOf(moved)
-	everybody := append([]string{number}, contacts...)
-	for _, one := range everybody {
-		if _, err := c.Emulator.AddPhone(ctx, one, "phone "+one); err != nil {
+// importAccount has Baileys pair an account and chat, imports the account while messages are queued for it, and
+// continues the chats in the product. It fails if a message has to be resent or a ratchet key is reused.
+func importAccount(ctx context.Context, o Options, program *nodejs.Program, c *cluster.Cluster) error {
+	number := cluster.NumberOf(importedAccount)
+	members := append([]string{number}, contacts...)
+	for _, member := range members {
+		if _, err := c.Emulator.AddPhone(ctx, member, "phone "+member); err != nil {
 			return err
 		}
 	}
 	if err := c.Emulator.SaveContacts(ctx, number, phone.Saved{Number: contacts[0], Name: savedName}); err != nil {
 		return err
 	}
-	group, err := c.Emulator.AddGroup(ctx, "todos", everybody)
+	group, err := c.Emulator.AddGroup(ctx, "todos", members)
 	if err != nil {
 		return err
 	}
 	dir := filepath.Join(c.Dir(), "baileys")
-	world, err := world(ctx, c, number, map[string]any{"directory": dir, "group": group, "contacts": contacts})
+	config, err := scriptConfig(ctx, c, number, map[string]any{"directory": dir, "group": group, "contacts": contacts})
 	if err != nil {
 		return err
 	}
-	if err := program.Run(ctx, "moving.mjs", o.Out, environment(world, "")...); err != nil {
+	if err := program.Run(ctx, "moving.mjs", o.Out, environment(config, "")...); err != nil {
 		return err
 	}
-	waiting, err := write(ctx, c, number, group, "mientras tanto")
+	queued, err := sendFromContacts(ctx, c, number, group, "mientras tanto")
 	if err != nil {
 		return err
 	}
 	out, err := exec.CommandContext(ctx, filepath.Join(o.BinDir, "session-manager"), "import", "--from", "baileys:"+dir,
-		"--as", number+"="+moved.String(), "--store", c.Store.URL(), "--yes").CombinedOutput()
+		"--as", number+"="+importedAccount.String(), "--store", c.Store.URL(), "--yes").CombinedOutput()
 	if err != nil || strings.Contains(string(out), "damaged") {
 		return fmt.Errorf("%w: import: %w: %s", nodejs.ErrFailed, err, out)
 	}
 	for _, text := range []string{"soy otro", "el mismo"} {
-		if err := hear(ctx, c, number, waiting); err != nil {
+		if err := awaitAcks(ctx, c, number, queued); err != nil {
 			return err
 		}
-		if err := answer(ctx, c, group, text); err != nil {
+		if err := reply(ctx, c, group, text); err != nil {
 			return err
 		}
-		if waiting, err = write(ctx, c, number, group, "a "+text); err != nil {
+		if queued, err = sendFromContacts(ctx, c, number, group, "a "+text); err != nil {
 			return err
 		}
 	}
-	if err := hear(ctx, c, number, waiting); err != nil {
+	if err := awaitAcks(ctx, c, number, queued); err != nil {
 		return err
 	}
 	stats, err := c.Clean(ctx)
@@ -79,8 +79,8 @@ func move(ctx context.Context, o Options, program *nodejs.Program, c *cluster.Cl
 	return err
 }
 
-// write has each contact write to the account and to the group, and returns the messages' IDs.
-func write(ctx context.Context, c *cluster.Cluster, number, group, text string) (ids []string, err error) {
+// sendFromContacts has each contact write to the account and to the group, and returns the message IDs.
+func sendFromContacts(ctx context.Context, c *cluster.Cluster, number, group, text string) (ids []string, err error) {
 	for _, from := range contacts {
 		for _, to := range []string{number, group} {
 			id, err := c.Emulator.SendMessage(ctx, from, to, text)
@@ -93,8 +93,8 @@ func write(ctx context.Context, c *cluster.Cluster, number, group, text string) 
 	return ids, nil
 }
 
-// hear waits until the account has acknowledged messages.
-func hear(ctx context.Context, c *cluster.Cluster, number string, ids []string) error {
+// awaitAcks waits until the account has acknowledged the messages.
+func awaitAcks(ctx context.Context, c *cluster.Cluster, number string, ids []string) error {
 	for _, id := range ids {
 		if _, err := c.WaitAcknowledged(ctx, number, id, 0); err != nil {
 			return err
@@ -103,11 +103,11 @@ func hear(ctx context.Context, c *cluster.Cluster, number string, ids []string) 
 	return nil
 }
 
-// answer has the account write to each contact and to the group, and waits until they show it.
-func answer(ctx context.Context, c *cluster.Cluster, group, text string) error {
+// reply has the account write to each contact and to the group, and waits until the phones show the messages.
+func reply(ctx context.Context, c *cluster.Cluster, group, text string) error {
 	for i, to := range append([]string{group}, contacts...) {
 		m := cluster.Message{To: to, Text: text + " " + to, Key: fmt.Sprintf("%s-%d", strings.Fields(text)[0], i)}
-		if _, _, err := c.Client().SendUntil(ctx, moved, m); err != nil {
+		if _, _, err := c.Client().SendUntil(ctx, importedAccount, m); err != nil {
 			return err
 		}
 	}
@@ -121,14 +121,15 @@ func answer(ctx context.Context, c *cluster.Cluster, group, text string) error {
 	return nil
 }
 
-// learn waits until the moved account has its address book, which Baileys doesn't store. The product fetches it some time after the login.
-func learn(ctx context.Context, c *cluster.Cluster) error {
-	return testkit.Await(ctx, "the address book of the moved account", func(ctx context.Context) (bool, string, error) {
+// awaitAddressBook waits until the imported account has its address book, which Baileys doesn't store. The product
+// fetches it some time after login.
+func awaitAddressBook(ctx context.Context, c *cluster.Cluster) error {
+	return testkit.Await(ctx, "the address book of the imported account", func(ctx context.Context) (bool, string, error) {
 		req, err := http.NewRequestWithContext(ctx, http.MethodGet, c.Nodes()[0].URL()+"/contacts?q="+savedName, nil)
 		if err != nil {
 			return false, "", err
 		}
-		req.Header.Set("X-Cliente-Id", moved.String())
+		req.Header.Set("X-Cliente-Id", importedAccount.String())
 		resp, err := http.DefaultClient.Do(req)
 		if err != nil {
 			return false, err.Error(), nil

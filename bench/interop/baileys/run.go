@@ -16,25 +16,25 @@ import (
 )
 
 const (
-	cliente = ownership.Cliente(51) // the contract's example
-	nodes   = 2                     // so that requests are forwarded, too
-	judge   = "@whiskeysockets/baileys"
+	accountID  = ownership.Cliente(51) // the account in the API contract's examples
+	nodes      = 2                     // so that some requests are forwarded
+	npmPackage = "@whiskeysockets/baileys"
 )
 
-// Options of a run.
+// Options configures a run.
 type Options struct {
-	BinDir string // of the programs
-	Dir    string // of the checks: bench/interop/baileys/js, with Baileys installed
+	BinDir string // directory of the programs
+	Dir    string // bench/interop/baileys/js, with Baileys installed
 	Out    io.Writer
-	Limit  time.Duration // for the whole run
+	Limit  time.Duration // timeout for the whole run
 }
 
-// Run starts a cluster with an emulator, moves an account there that Baileys has paired, pairs another one, and has the checks act on
-// them. It returns nodejs.ErrFailed if one does not hold. Nothing is left running or on disk.
+// Run starts a cluster with an emulator, imports an account that Baileys has paired, pairs another one, and runs the
+// checks. It returns nodejs.ErrFailed if a check fails. It always stops its processes and removes their files.
 func Run(ctx context.Context, o Options) (err error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, o.Limit, fmt.Errorf("the run took longer than %v", o.Limit))
 	defer cancel()
-	program, err := nodejs.Find(ctx, o.Dir, judge)
+	program, err := nodejs.Find(ctx, o.Dir, npmPackage)
 	if err != nil {
 		return err
 	}
@@ -44,27 +44,27 @@ func Run(ctx context.Context, o Options) (err error) {
 	}
 	defer func() {
 		if err != nil && ctx.Err() == nil {
-			fmt.Fprintf(o.Out, "the nodes' last words:\n%s\n", c.Tails())
+			fmt.Fprintf(o.Out, "end of the nodes' logs:\n%s\n", c.Tails())
 		}
 		err = errors.Join(err, c.Close())
 	}()
-	if err := move(ctx, o, program, c); err != nil {
-		return fmt.Errorf("move an account of Baileys: %w", err)
+	if err := importAccount(ctx, o, program, c); err != nil {
+		return fmt.Errorf("import an account from Baileys: %w", err)
 	}
 	fmt.Fprintln(o.Out, "ok      an account that Baileys has paired moves to the product, and nobody has to repeat a message")
 	if err := check(ctx, o, program, c); err != nil {
 		return err
 	}
-	return learn(ctx, c)
+	return awaitAddressBook(ctx, c)
 }
 
-// check pairs a cliente and has the checks act on it.
+// check pairs an account and runs the checks against it.
 func check(ctx context.Context, o Options, program *nodejs.Program, c *cluster.Cluster) error {
-	number := cluster.NumberOf(cliente)
-	if _, err := c.Pair(ctx, cliente, number); err != nil {
+	number := cluster.NumberOf(accountID)
+	if _, err := c.Pair(ctx, accountID, number); err != nil {
 		return fmt.Errorf("pair the product: %w", err)
 	}
-	world, err := world(ctx, c, number, nil)
+	config, err := scriptConfig(ctx, c, number, nil)
 	if err != nil {
 		return err
 	}
@@ -72,15 +72,16 @@ func check(ctx context.Context, o Options, program *nodejs.Program, c *cluster.C
 	if err != nil {
 		return err
 	}
-	trusted := filepath.Join(c.Dir(), "media-ca.pem") // Node.js takes a file alone
-	if err := os.WriteFile(trusted, ca, 0o600); err != nil {
+	caFile := filepath.Join(c.Dir(), "media-ca.pem") // Node.js reads extra CAs only from a file
+	if err := os.WriteFile(caFile, ca, 0o600); err != nil {
 		return err
 	}
-	return program.Run(ctx, "main.mjs", o.Out, environment(world, trusted)...)
+	return program.Run(ctx, "main.mjs", o.Out, environment(config, caFile)...)
 }
 
-// world tells the checks where all is, as JSON. moving is for moving.mjs.
-func world(ctx context.Context, c *cluster.Cluster, number string, moving map[string]any) (string, error) {
+// scriptConfig returns the JSON that gives the scripts their addresses and sample files. moving holds the extra
+// settings for moving.mjs.
+func scriptConfig(ctx context.Context, c *cluster.Cluster, number string, moving map[string]any) (string, error) {
 	about, err := c.Emulator.About(ctx)
 	if err != nil {
 		return "", err
@@ -89,18 +90,18 @@ func world(ctx context.Context, c *cluster.Cluster, number string, moving map[st
 	for _, n := range c.Nodes() {
 		urls = append(urls, n.URL())
 	}
-	samples, err := files()
+	samples, err := sampleFiles()
 	if err != nil {
 		return "", err
 	}
 	raw, err := json.Marshal(map[string]any{
 		"emulator": c.EmulatorURL(), "socket": about.Endpoint, "root_key": about.RootKey,
-		"nodes": urls, "cliente": cliente, "number": number, "files": samples, "moving": moving,
+		"nodes": urls, "cliente": accountID, "number": number, "files": samples, "moving": moving,
 	})
 	return string(raw), err
 }
 
-// environment tells a script of the world. trusted is the file of the CA of the media hosts.
-func environment(world, trusted string) []string {
-	return []string{"NODE_ENV=production", "FIDELITY=" + world, "NODE_EXTRA_CA_CERTS=" + trusted}
+// environment returns the environment variables of a script. caFile holds the CA certificate of the media hosts.
+func environment(config, caFile string) []string {
+	return []string{"NODE_ENV=production", "FIDELITY=" + config, "NODE_EXTRA_CA_CERTS=" + caFile}
 }

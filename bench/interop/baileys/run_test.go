@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// Baileys copies the function that looks at signatures when it is loaded: what makes it strict comes before.
+// Baileys copies its signature check when it is loaded, so strict.mjs must patch the check first.
 func TestStrictnessIsLoadedFirst(t *testing.T) {
 	raw, err := os.ReadFile("js/companion.mjs")
 	if err != nil {
@@ -14,6 +14,6 @@ func TestStrictnessIsLoadedFirst(t *testing.T) {
 	}
 	strict, baileys := strings.Index(string(raw), "'./strict.mjs'"), strings.Index(string(raw), "'@whiskeysockets/baileys'")
 	if strict < 0 || baileys < strict {
-		t.Fatalf("strict.mjs at %d, Baileys at %d", strict, baileys)
+		t.Fatalf("strict.mjs is imported at offset %d and Baileys at %d; want strict.mjs first", strict, baileys)
 	}
 }

@@ -1,7 +1,7 @@
-// Package cloudclient has the Cloud API's shape judged by a client that was written for Meta's service: the WhatsApp adapter of the Chat
-// SDK (@chat-adapter/whatsapp), unmodified, in a bot as its users would write it.
+// Package cloudclient tests the product's Cloud API routes with a client written for Meta's service. The client is the
+// unmodified WhatsApp adapter of the Chat SDK (@chat-adapter/whatsapp), used in a typical bot.
 //
-// The checks are listed in js/checks.mjs. Node.js runs them in its own process; this package starts what they act on, and ends it. The
-// client and its dependencies are pinned by js/package-lock.json, installed by npm, and judges alone: nothing of them is linked into a
-// program of ours or shipped with one.
+// The checks are in js/checks.mjs and run in a Node.js process; [Run] starts and stops the cluster that they use. The
+// client and its dependencies are pinned by js/package-lock.json, installed by npm, and used only for testing. They are
+// never linked into or shipped with our programs.
 package cloudclient

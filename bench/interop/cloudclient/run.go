@@ -21,24 +21,24 @@ import (
 )
 
 const (
-	cliente = ownership.Cliente(51) // the contract's example
-	judge   = "@chat-adapter/whatsapp"
+	accountID  = ownership.Cliente(51) // the account in the API contract's examples
+	npmPackage = "@chat-adapter/whatsapp"
 )
 
-// Options of a run.
+// Options configures a run.
 type Options struct {
-	BinDir string // of the programs
-	Dir    string // of the checks: bench/interop/cloudclient/js, with the client installed
+	BinDir string // directory of the programs
+	Dir    string // bench/interop/cloudclient/js, with the client installed
 	Out    io.Writer
-	Limit  time.Duration // for the whole run
+	Limit  time.Duration // timeout for the whole run
 }
 
-// Run starts a cluster with an emulator that asks callers for keys, pairs a cliente, and has the client use it. It returns nodejs.ErrFailed
-// where a check does not hold. Nothing is left running or on disk.
+// Run starts an emulator and a cluster that requires API keys, pairs an account, and runs the checks. It returns
+// nodejs.ErrFailed if a check fails. It always stops its processes and removes their files.
 func Run(ctx context.Context, o Options) (err error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, o.Limit, fmt.Errorf("the run took longer than %v", o.Limit))
 	defer cancel()
-	program, err := nodejs.Find(ctx, o.Dir, judge)
+	program, err := nodejs.Find(ctx, o.Dir, npmPackage)
 	if err != nil {
 		return err
 	}
@@ -48,10 +48,10 @@ func Run(ctx context.Context, o Options) (err error) {
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	keys := filepath.Join(dir, "keys")
-	operator, err := exec.CommandContext(ctx, filepath.Join(o.BinDir, "session-manager"),
+	operatorKey, err := exec.CommandContext(ctx, filepath.Join(o.BinDir, "session-manager"),
 		"keys", "make", "--file", keys, "--name", "ops", "--clientes", "*,operator").Output()
 	if err != nil {
-		return fmt.Errorf("make an API key: %w", err)
+		return fmt.Errorf("create an API key: %w", err)
 	}
 	c, err := cluster.Start(ctx, cluster.Options{Nodes: 2, BinDir: o.BinDir, Dir: dir, Emulator: true, FewPrekeys: true,
 		NodeArgs: []string{cluster.AllowPrivate, "--api-keys-file", keys}})
@@ -60,23 +60,23 @@ func Run(ctx context.Context, o Options) (err error) {
 	}
 	defer func() {
 		if err != nil && ctx.Err() == nil {
-			fmt.Fprintf(o.Out, "the nodes' last words:\n%s\n", c.Tails())
+			fmt.Fprintf(o.Out, "end of the nodes' logs:\n%s\n", c.Tails())
 		}
 		err = errors.Join(err, c.Close())
 	}()
-	world, err := begin(ctx, c, strings.TrimSpace(string(operator)))
+	config, err := setUp(ctx, c, strings.TrimSpace(string(operatorKey)))
 	if err != nil {
 		return err
 	}
-	return program.Run(ctx, "main.mjs", o.Out, "WORLD="+world)
+	return program.Run(ctx, "main.mjs", o.Out, "WORLD="+config)
 }
 
-// begin pairs the cliente, and tells the checks where all is, as JSON.
-func begin(ctx context.Context, c *cluster.Cluster, operator string) (string, error) {
+// setUp pairs the account, and returns the JSON that configures the checks.
+func setUp(ctx context.Context, c *cluster.Cluster, operatorKey string) (string, error) {
 	client := c.Client()
-	client.APIKey = operator
-	number := cluster.NumberOf(cliente)
-	paired, err := cluster.Pair(ctx, client, c.Emulator, cliente, number)
+	client.APIKey = operatorKey
+	number := cluster.NumberOf(accountID)
+	paired, err := cluster.Pair(ctx, client, c.Emulator, accountID, number)
 	if err != nil {
 		return "", err
 	}
@@ -84,11 +84,11 @@ func begin(ctx context.Context, c *cluster.Cluster, operator string) (string, er
 	if err := jpeg.Encode(&picture, image.NewGray(image.Rect(0, 0, 64, 48)), nil); err != nil {
 		return "", err
 	}
-	asked := c.Nodes()[0]
-	if asked.Name() == paired.Owner { // the other one has to pass on what it is asked
-		asked = c.Nodes()[1]
+	entry := c.Nodes()[0]
+	if entry.Name() == paired.Owner { // use the other node, so that requests are forwarded
+		entry = c.Nodes()[1]
 	}
-	raw, err := json.Marshal(map[string]any{"api": asked.URL(), "operator": operator, "emulator": c.EmulatorURL(), "cliente": cliente,
+	raw, err := json.Marshal(map[string]any{"api": entry.URL(), "operator": operatorKey, "emulator": c.EmulatorURL(), "cliente": accountID,
 		"number": number, "picture": picture.Bytes()})
 	return string(raw), err
 }

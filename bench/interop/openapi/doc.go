@@ -1,8 +1,9 @@
-// Package openapi has the API judged by schemathesis, which nobody here wrote: it makes requests of what router/openapi.yaml says, good and
-// bad ones, and holds the answers of a cluster against it.
+// Package openapi tests the API with schemathesis, a third-party tool that generates valid and invalid requests from
+// router/openapi.yaml and validates a cluster's responses against it.
 //
-// Before that, a client that oapi-codegen has made of the document (client) pairs an account and sends.
+// Before that, a client generated from the same document by oapi-codegen (in the directory client) pairs an account and
+// sends a text.
 //
-// schemathesis is pinned by its hashes (requirements.txt), and a judge alone: nothing of it is linked into a
-// program of ours or shipped with one.
+// schemathesis is pinned by hash in requirements.txt and used only for testing. It is never linked into or shipped with
+// our programs.
 package openapi

@@ -23,34 +23,35 @@ import (
 	"session-manager/node/ownership"
 )
 
-// ErrMissing says that schemathesis has to be installed first.
+// ErrMissing is returned when schemathesis is not installed.
 var ErrMissing = errors.New("schemathesis is missing: run make check-api")
 
-// Options of a run.
+// Options configures a run.
 type Options struct {
-	BinDir   string // of the programs
+	BinDir   string // directory of the programs
 	Document string // router/openapi.yaml
 	Dir      string // bench/interop/openapi
 	Python   string // virtual environment that has schemathesis
-	Seed     int    // of what is made up
-	Requests int    // that are made up for each operation, at most; edge cases come on top
+	Seed     int    // seed for the generated requests
+	Requests int    // maximum generated requests per operation, not counting edge cases
 	Out      io.Writer
-	Limit    time.Duration // for the whole run
+	Limit    time.Duration // timeout for the whole run
 }
 
-// clientes are paired; requests name others too.
-var clientes = []ownership.Cliente{51, 52, 53}
+// pairedAccounts are paired before the run. Generated requests also name other accounts.
+var pairedAccounts = []ownership.Cliente{51, 52, 53}
 
-// Run starts a cluster of three nodes that ask for an API key, and has schemathesis judge one of them. It returns an error where that finds
-// anything, and where a node has panicked. Nothing is left running or on disk. Run fails unless offline.Command started this process.
+// Run starts three nodes that require an API key, and runs schemathesis against one of them. It returns an error if
+// schemathesis finds a problem or a node panics. It always stops its processes and removes their files. Run fails
+// unless offline.Command started this process.
 func Run(ctx context.Context, o Options) (err error) {
 	if err := offline.Enter(); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeoutCause(ctx, o.Limit, fmt.Errorf("the run took longer than %v", o.Limit))
 	defer cancel()
-	judge := filepath.Join(o.Python, "bin", "schemathesis")
-	if _, err := os.Stat(judge); err != nil {
+	schemathesis := filepath.Join(o.Python, "bin", "schemathesis")
+	if _, err := os.Stat(schemathesis); err != nil {
 		return ErrMissing
 	}
 	dir, err := os.MkdirTemp("", "openapi-")
@@ -62,7 +63,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	key, err := exec.CommandContext(ctx, filepath.Join(o.BinDir, "session-manager"), "keys", "make", "--file", file, "--name", "judge",
 		"--clientes", "*,operator").Output()
 	if err != nil {
-		return fmt.Errorf("make an API key: %w", err)
+		return fmt.Errorf("create an API key: %w", err)
 	}
 	c, err := cluster.Start(ctx, cluster.Options{Nodes: 3, BinDir: o.BinDir, Dir: dir, Emulator: true, FewPrekeys: true,
 		NodeArgs: []string{cluster.AllowPrivate, cluster.FilesPrivate, "--api-keys-file", file}})
@@ -72,13 +73,13 @@ func Run(ctx context.Context, o Options) (err error) {
 	defer func() { err = errors.Join(err, c.Close()) }()
 	client := c.Client()
 	client.APIKey = strings.TrimSpace(string(key))
-	if _, err := c.Emulator.AddPhone(ctx, "5491100000001", "Ana"); err != nil { // whom the document's examples name
+	if _, err := c.Emulator.AddPhone(ctx, "5491100000001", "Ana"); err != nil { // the recipient in the document's examples
 		return err
 	}
 	var pairing errgroup.Group
-	for _, cliente := range clientes {
+	for _, account := range pairedAccounts {
 		pairing.Go(func() error {
-			_, err := cluster.Pair(ctx, client, c.Emulator, cliente, cluster.NumberOf(cliente))
+			_, err := cluster.Pair(ctx, client, c.Emulator, account, cluster.NumberOf(account))
 			return err
 		})
 	}
@@ -89,22 +90,22 @@ func Run(ctx context.Context, o Options) (err error) {
 	if _, err := c.Emulator.AddPhone(ctx, cluster.NumberOf(fresh), "Eva"); err != nil {
 		return err
 	}
-	made := exec.CommandContext(ctx, filepath.Join(o.BinDir, "api-client"), c.Nodes()[1].URL(), client.APIKey, fresh.String(),
+	generated := exec.CommandContext(ctx, filepath.Join(o.BinDir, "api-client"), c.Nodes()[1].URL(), client.APIKey, fresh.String(),
 		cluster.NumberOf(fresh), c.EmulatorURL())
-	made.Stdout, made.Stderr = o.Out, o.Out
-	if err := made.Run(); err != nil {
-		return fmt.Errorf("a client made of the document: %w", err)
+	generated.Stdout, generated.Stderr = o.Out, o.Out
+	if err := generated.Run(); err != nil {
+		return fmt.Errorf("generated client: %w", err)
 	}
-	document, end, err := withLocalURLs(o.Document, dir)
+	document, stop, err := withLocalURLs(o.Document, dir)
 	if err != nil {
 		return err
 	}
-	defer end()
-	run := exec.CommandContext(ctx, judge, "--config-file", filepath.Join(o.Dir, "schemathesis.toml"), "run", document,
+	defer stop()
+	run := exec.CommandContext(ctx, schemathesis, "--config-file", filepath.Join(o.Dir, "schemathesis.toml"), "run", document,
 		"--url", c.Nodes()[0].URL(), "--header", "Authorization: Bearer "+client.APIKey,
 		"--phases", "examples,coverage,fuzzing", "--max-examples", strconv.Itoa(o.Requests), "--seed", strconv.Itoa(o.Seed),
 		"--request-timeout", "30",
-		"--exclude-path", "/events") // a stream without end
+		"--exclude-path", "/events") // the stream never ends
 	run.Dir = dir
 	run.Stdout, run.Stderr = o.Out, o.Out
 	if err := run.Run(); err != nil {
@@ -116,15 +117,15 @@ func Run(ctx context.Context, o Options) (err error) {
 	return nil
 }
 
-// These are how the document describes URLs that nodes call, and proxies.
+// These match the document's patterns for URLs that nodes call, and for proxies.
 var (
-	webAddress = regexp.MustCompile(`pattern: "\^https\?://[^"]*"`)
-	proxy      = regexp.MustCompile(`pattern: "\^\(\(socks5\|http\)://[^"]*"`)
+	urlPattern   = regexp.MustCompile(`pattern: "\^https\?://[^"]*"`)
+	proxyPattern = regexp.MustCompile(`pattern: "\^\(\(socks5\|http\)://[^"]*"`)
 )
 
-// withLocalURLs writes a copy of the document into dir in which URLs and proxies lead to a server of this process, so that requests with
-// them can succeed. Calling end stops that server.
-func withLocalURLs(document, dir string) (copied string, end func(), err error) {
+// withLocalURLs writes a copy of the document to dir in which URLs and proxies point to a server in this process, so
+// that requests containing them can succeed. Calling stop shuts that server down.
+func withLocalURLs(document, dir string) (copied string, stop func(), err error) {
 	text, err := os.ReadFile(document)
 	if err != nil {
 		return "", nil, err
@@ -134,11 +135,11 @@ func withLocalURLs(document, dir string) (copied string, end func(), err error) 
 			http.Error(w, "no proxy", http.StatusBadGateway)
 			return
 		}
-		_, _ = io.WriteString(w, cmp.Or(r.URL.Query().Get("hub.challenge"), "a file")) // an endpoint confirms its webhook by that
+		_, _ = io.WriteString(w, cmp.Or(r.URL.Query().Get("hub.challenge"), "a file")) // echoing the challenge verifies a webhook
 	}))
-	here := strings.ReplaceAll(server.URL, ".", "[.]")
-	text = webAddress.ReplaceAllLiteral(text, []byte(`pattern: "^`+here+`/[a-z]{0,9}$"`))
-	text = proxy.ReplaceAllLiteral(text, []byte(`pattern: "^(`+here+`)?$"`))
+	serverPattern := strings.ReplaceAll(server.URL, ".", "[.]")
+	text = urlPattern.ReplaceAllLiteral(text, []byte(`pattern: "^`+serverPattern+`/[a-z]{0,9}$"`))
+	text = proxyPattern.ReplaceAllLiteral(text, []byte(`pattern: "^(`+serverPattern+`)?$"`))
 	examples := strings.NewReplacer("https://hub.example", server.URL, "socks5://user:password@proxy.example:1080", server.URL)
 	copied = filepath.Join(dir, "openapi.yaml")
 	return copied, server.Close, os.WriteFile(copied, []byte(examples.Replace(string(text))), 0o600)

@@ -1,6 +1,7 @@
-// Package signatures has the product's webhooks verified by those who will receive them: small endpoints written with the
-// public Standard Webhooks libraries for Python and JavaScript, as their users would write them.
+// Package signatures checks that receivers can verify the product's webhook signatures. It runs small, typical
+// endpoints built on the public Standard Webhooks libraries for Python and JavaScript. All other receivers in this
+// repository use the Go library.
 //
-// The libraries are pinned by their hashes (js/package-lock.json, python/requirements.txt) and judges alone: nothing of them is
-// linked into a program of ours or shipped with one. Everything else that receives events in this tree uses the library for Go.
+// The libraries are pinned by hash (js/package-lock.json, python/requirements.txt) and used only for testing. They are
+// never linked into or shipped with our programs.
 package signatures

@@ -14,25 +14,25 @@ import (
 	"session-manager/bench/testkit/process"
 )
 
-// judge is an endpoint in another language.
-type judge struct {
+// endpoint is a webhook receiver written in another language.
+type endpoint struct {
 	*process.Process
-	secret string // file that it reads at each call
+	secretFile string // file that the endpoint reads for each request
 }
 
-// verdict is what a judge says of a call.
+// verdict is an endpoint's result for one request.
 type verdict struct {
 	ID      string  `json:"id"`
 	Text    string  `json:"text"`
-	Refused *string `json:"refused"` // why; nil: it is signed as it must be
+	Refused *string `json:"refused"` // reason for rejection; nil if the signature is valid
 }
 
-// language says how an endpoint is run.
+// language describes how to run an endpoint.
 type language struct {
 	name    string
-	program string // "": found in PATH by its name
+	program string // if empty, name is looked up in PATH
 	args    []string
-	library string // what make signatures has installed
+	library string // a path that make signatures creates
 }
 
 func (o Options) languages() []language {
@@ -44,8 +44,8 @@ func (o Options) languages() []language {
 	}
 }
 
-// newJudge returns an endpoint that has not been started, or ErrMissing.
-func newJudge(l language, dir string) (*judge, error) {
+// newEndpoint returns an endpoint that has not been started, or ErrMissing.
+func newEndpoint(l language, dir string) (*endpoint, error) {
 	if _, err := os.Stat(l.library); err != nil {
 		return nil, fmt.Errorf("%w: the library for %s: run make signatures", ErrMissing, l.name)
 	}
@@ -56,30 +56,30 @@ func newJudge(l language, dir string) (*judge, error) {
 			return nil, fmt.Errorf("%w: %s: run make signatures", ErrMissing, l.name)
 		}
 	}
-	secret := filepath.Join(dir, l.name+".secret")
-	return &judge{secret: secret, Process: process.New(process.Spec{
-		Name: l.name, Path: program, Args: append(l.args, secret), Log: filepath.Join(dir, l.name+".log"),
+	secretFile := filepath.Join(dir, l.name+".secret")
+	return &endpoint{secretFile: secretFile, Process: process.New(process.Spec{
+		Name: l.name, Path: program, Args: append(l.args, secretFile), Log: filepath.Join(dir, l.name+".log"),
 		Ready: func(_ context.Context, out string) (bool, error) { _, ok := process.ReadyLine(out); return ok, nil },
 	})}, nil
 }
 
-// url returns where it listens.
-func (j *judge) url() string {
-	words, _ := process.ReadyLine(j.Log())
+// url returns the endpoint's webhook URL.
+func (e *endpoint) url() string {
+	words, _ := process.ReadyLine(e.Log())
 	return "http://" + words["listen"] + "/events"
 }
 
-// trust has it verify the next call by another secret.
-func (j *judge) trust(secret string) error {
-	if secret == "" {
+// setSecret sets the secret with which the endpoint verifies later requests.
+func (e *endpoint) setSecret(secretFile string) error {
+	if secretFile == "" {
 		return errors.New("the webhook has no secret")
 	}
-	return os.WriteFile(j.secret, []byte(secret), 0o600)
+	return os.WriteFile(e.secretFile, []byte(secretFile), 0o600)
 }
 
-// verdicts returns what it has said so far.
-func (j *judge) verdicts() (all []verdict) {
-	for line := range strings.Lines(j.Log()) {
+// verdicts returns the verdicts that the endpoint has printed so far.
+func (e *endpoint) verdicts() (all []verdict) {
+	for line := range strings.Lines(e.Log()) {
 		var v verdict
 		if strings.HasSuffix(line, "\n") && json.Unmarshal([]byte(line), &v) == nil {
 			all = append(all, v)
@@ -88,14 +88,14 @@ func (j *judge) verdicts() (all []verdict) {
 	return all
 }
 
-// await waits until it has said what is looked for.
-func (j *judge) await(ctx context.Context, what string, is func(verdict) bool) error {
-	return testkit.Await(ctx, j.Name()+": "+what, func(context.Context) (bool, string, error) {
-		for _, v := range j.verdicts() {
-			if is(v) {
+// await waits until the endpoint has printed a matching verdict.
+func (e *endpoint) await(ctx context.Context, what string, match func(verdict) bool) error {
+	return testkit.Await(ctx, e.Name()+": "+what, func(context.Context) (bool, string, error) {
+		for _, v := range e.verdicts() {
+			if match(v) {
 				return true, "", nil
 			}
 		}
-		return false, j.Tail(), nil
+		return false, e.Tail(), nil
 	})
 }

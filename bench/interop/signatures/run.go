@@ -15,31 +15,32 @@ import (
 )
 
 const (
-	cliente = ownership.Cliente(51)
-	writer  = "5491122220001"
-	// arrival is how long an event may take on a busy machine.
-	arrival = 30 * time.Second
+	accountID = ownership.Cliente(51)
+	writer    = "5491122220001"
+	// arrivalTimeout is how long an event may take on a busy machine.
+	arrivalTimeout = 30 * time.Second
 )
 
-// ErrMissing says that something has to be installed first.
+// ErrMissing is returned when a runtime or library is not installed.
 var ErrMissing = errors.New("missing")
 
-// Options of a run.
+// Options configures a run.
 type Options struct {
-	BinDir string // of the programs
+	BinDir string // directory of the programs
 	Dir    string // bench/interop/signatures
-	Python string // virtual environment that has the library for Python
+	Python string // virtual environment with the Python library
 	Out    io.Writer
-	Limit  time.Duration // for the whole run
+	Limit  time.Duration // timeout for the whole run
 }
 
-// texts are what is signed: bytes that a library or a proxy might write in another way.
+// texts are the signed messages. They contain bytes that a library or proxy might re-encode.
 var texts = []string{
 	"hola", "ñandú, 你好, 👩‍👩‍👧", "<a href=\"x\">&amp;</a> \u2028 \\ / \u007f\t", strings.Repeat("largo ", 10_000),
 }
 
-// Run starts a cluster with an emulator, has a phone write, and has each endpoint verify the events. It returns an error where one
-// refuses a signature of the product, or takes one of somebody else. Nothing is left running or on disk.
+// Run starts a cluster with an emulator, has a phone send messages, and has each endpoint verify their events. It
+// returns an error if an endpoint rejects a valid signature or accepts a forged one. It always stops its processes and
+// removes their files.
 func Run(ctx context.Context, o Options) (err error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, o.Limit, fmt.Errorf("the run took longer than %v", o.Limit))
 	defer cancel()
@@ -48,13 +49,13 @@ func Run(ctx context.Context, o Options) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	var judges []*judge
+	var endpoints []*endpoint
 	for _, l := range o.languages() {
-		j, err := newJudge(l, dir)
+		e, err := newEndpoint(l, dir)
 		if err != nil {
 			return err
 		}
-		judges = append(judges, j)
+		endpoints = append(endpoints, e)
 	}
 	c, err := cluster.Start(ctx, cluster.Options{Nodes: 2, BinDir: o.BinDir, Emulator: true, FewPrekeys: true,
 		NodeArgs: []string{cluster.AllowPrivate}})
@@ -62,81 +63,82 @@ func Run(ctx context.Context, o Options) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, c.Close()) }()
-	if _, err := c.Pair(ctx, cliente, cluster.NumberOf(cliente)); err != nil {
+	if _, err := c.Pair(ctx, accountID, cluster.NumberOf(accountID)); err != nil {
 		return err
 	}
 	if _, err := c.Emulator.AddPhone(ctx, writer, "Beto"); err != nil {
 		return err
 	}
-	for _, j := range judges {
-		if err := j.Start(ctx); err != nil {
+	for _, e := range endpoints {
+		if err := e.Start(ctx); err != nil {
 			return err
 		}
-		defer j.Kill()
-		if err := j.judge(ctx, c); err != nil {
-			return fmt.Errorf("%w\n%s\n%s", err, j.Tail(), c.Tails())
+		defer e.Kill()
+		if err := e.check(ctx, c); err != nil {
+			return fmt.Errorf("%w\n%s\n%s", err, e.Tail(), c.Tails())
 		}
-		fmt.Fprintf(o.Out, "ok      %s verifies %d events, and a rotated secret\n", j.Name(), len(texts)+2)
+		fmt.Fprintf(o.Out, "ok      %s verifies %d events, and a rotated secret\n", e.Name(), len(texts)+2)
 	}
 	return nil
 }
 
-// judge has one endpoint verify all texts, then a text under the former secret, then one under the new one.
-func (j *judge) judge(ctx context.Context, c *cluster.Cluster) error {
+// check has the endpoint verify all texts. It then rotates the secret, and checks one text with the old secret and one
+// with the new.
+func (e *endpoint) check(ctx context.Context, c *cluster.Cluster) error {
 	client := c.Client()
-	made, err := client.AddWebhook(ctx, cliente, cluster.Webhook{URL: j.url(), Events: []string{"message"}})
+	webhook, err := client.AddWebhook(ctx, accountID, cluster.Webhook{URL: e.url(), Events: []string{"message"}})
 	if err != nil {
 		return err
 	}
-	if err := j.trust(made.Secret); err != nil {
+	if err := e.setSecret(webhook.Secret); err != nil {
 		return err
 	}
 	for _, text := range texts {
-		if err := j.takes(ctx, c, text); err != nil {
+		if err := e.expectVerified(ctx, c, text); err != nil {
 			return err
 		}
 	}
-	for _, v := range j.verdicts() {
+	for _, v := range e.verdicts() {
 		if v.Refused != nil {
-			return fmt.Errorf("%s refuses %s: %s", j.Name(), v.ID, *v.Refused)
+			return fmt.Errorf("%s rejected %s: %s", e.Name(), v.ID, *v.Refused)
 		}
 	}
-	if err := j.refusesStrangers(ctx); err != nil {
+	if err := e.expectForgeryRejected(ctx); err != nil {
 		return err
 	}
-	rotated, err := client.RotateSecret(ctx, cliente, made.ID)
+	rotated, err := client.RotateSecret(ctx, accountID, webhook.ID)
 	if err != nil {
 		return err
 	}
-	if rotated.Secret == made.Secret {
-		return errors.New("the secret is what it was before its rotation")
+	if rotated.Secret == webhook.Secret {
+		return errors.New("rotation did not change the secret")
 	}
-	if err := j.takes(ctx, c, "by the former secret"); err != nil {
+	if err := e.expectVerified(ctx, c, "by the former secret"); err != nil {
 		return err
 	}
-	if err := j.trust(rotated.Secret); err != nil {
+	if err := e.setSecret(rotated.Secret); err != nil {
 		return err
 	}
-	// The owner may not have heard of the new secret yet: then the event is refused, and comes again.
-	if err := j.takes(ctx, c, "by the new secret"); err != nil {
+	// If the owner doesn't have the new secret yet, the endpoint rejects the event and the delivery is retried.
+	if err := e.expectVerified(ctx, c, "by the new secret"); err != nil {
 		return err
 	}
-	return client.DeleteWebhook(ctx, cliente, made.ID)
+	return client.DeleteWebhook(ctx, accountID, webhook.ID)
 }
 
-// takes has a phone write a text, and waits until the endpoint has verified its event.
-func (j *judge) takes(ctx context.Context, c *cluster.Cluster, text string) error {
-	if _, err := c.Emulator.SendMessage(ctx, writer, cluster.NumberOf(cliente), text); err != nil {
+// expectVerified has a phone send a text, and waits until the endpoint has verified its event.
+func (e *endpoint) expectVerified(ctx context.Context, c *cluster.Cluster, text string) error {
+	if _, err := c.Emulator.SendMessage(ctx, writer, cluster.NumberOf(accountID), text); err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeoutCause(ctx, arrival, fmt.Errorf("waited %v", arrival))
+	ctx, cancel := context.WithTimeoutCause(ctx, arrivalTimeout, fmt.Errorf("timed out after %v", arrivalTimeout))
 	defer cancel()
-	return j.await(ctx, "an event", func(v verdict) bool { return v.Text == text })
+	return e.await(ctx, "an event", func(v verdict) bool { return v.Text == text })
 }
 
-// refusesStrangers posts what nobody has signed: an endpoint that takes it would take anything.
-func (j *judge) refusesStrangers(ctx context.Context) error {
-	req, err := http.NewRequestWithContext(ctx, http.MethodPost, j.url(), strings.NewReader(`{"payload":{"text":"forged"}}`))
+// expectForgeryRejected posts a forged event, to prove that the endpoint checks signatures at all.
+func (e *endpoint) expectForgeryRejected(ctx context.Context) error {
+	req, err := http.NewRequestWithContext(ctx, http.MethodPost, e.url(), strings.NewReader(`{"payload":{"text":"forged"}}`))
 	if err != nil {
 		return err
 	}
@@ -150,7 +152,7 @@ func (j *judge) refusesStrangers(ctx context.Context) error {
 	}
 	resp.Body.Close()
 	if resp.StatusCode/100 == 2 {
-		return fmt.Errorf("%s takes what nobody has signed", j.Name())
+		return fmt.Errorf("%s accepted a forged signature", e.Name())
 	}
 	return nil
 }

@@ -24,146 +24,146 @@ import (
 	"session-manager/bench/emulator/server"
 )
 
-// Floor is many whatsmeow clients in one process.
+// Pool is a set of whatsmeow clients in one process.
 type Floor struct {
 	container *sqlstore.Container
 	phones    *control.Client
-	http      *http.Client // of all clients
-	received  atomic.Int64 // messages
+	http      *http.Client // shared by all clients
+	received  atomic.Int64 // number of messages received
 
 	mu       sync.Mutex          // guards accounts
 	accounts map[string]*account // by number
 }
 
-// account is one client.
+// account is one whatsmeow client.
 type account struct {
-	client *whatsmeow.Client
-	codes  chan string   // the first code of each QR event, one at a time
-	in     chan struct{} // closed at the first Connected
-	once   sync.Once     // closes in
+	client   *whatsmeow.Client
+	codes    chan string   // the first code of a QR event
+	loggedIn chan struct{} // closed at the first Connected event
+	once     sync.Once     // closes loggedIn
 }
 
-// Open opens the store and points whatsmeow, whose root key is a variable of the process, to the
-// emulator whose control API is at that URL.
+// Open opens the store and points whatsmeow at the emulator whose control API is at emulatorURL. This sets whatsmeow's
+// root key, which is a global variable.
 func Open(ctx context.Context, store, emulatorURL string) (*Floor, error) {
-	var silent logger.Loggable = silence{}
+	var silent logger.Loggable = discardLogger{}
 	logger.Setup(&silent)
-	f := &Floor{phones: control.Dial(emulatorURL), accounts: make(map[string]*account)}
-	about, err := f.phones.About(ctx)
+	p := &Floor{phones: control.Dial(emulatorURL), accounts: make(map[string]*account)}
+	about, err := p.phones.About(ctx)
 	if err != nil {
 		return nil, err
 	}
 	endpoint, err1 := url.Parse(about.Endpoint)
 	key, err2 := hex.DecodeString(about.RootKey)
 	if err := errors.Join(err1, err2); err != nil || len(key) != 32 {
-		return nil, fmt.Errorf("the emulator says it is %+v: %w", about, err)
+		return nil, fmt.Errorf("invalid emulator description %+v: %w", about, err)
 	}
 	whatsmeow.WACertPubKey = [32]byte(key)
-	f.http = &http.Client{Transport: &http.Transport{DialTLSContext: func(ctx context.Context, network, _ string) (net.Conn, error) {
-		return new(net.Dialer).DialContext(ctx, network, endpoint.Host) // it speaks without TLS, and takes no offer of compression
+	p.http = &http.Client{Transport: &http.Transport{DialTLSContext: func(ctx context.Context, network, _ string) (net.Conn, error) {
+		return new(net.Dialer).DialContext(ctx, network, endpoint.Host) // the emulator uses neither TLS nor compression
 	}}}
 	db, dialect, err := OpenDB(store)
 	if err != nil {
 		return nil, err
 	}
-	f.container = sqlstore.NewWithDB(db, dialect, nil)
-	if err := f.container.Upgrade(ctx); err != nil {
+	p.container = sqlstore.NewWithDB(db, dialect, nil)
+	if err := p.container.Upgrade(ctx); err != nil {
 		return nil, errors.Join(err, db.Close())
 	}
-	return f, nil
+	return p, nil
 }
 
 // Close disconnects all clients and closes the store.
-func (f *Floor) Close() error {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	for _, a := range f.accounts {
+func (p *Floor) Close() error {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, a := range p.accounts {
 		a.client.Disconnect()
 	}
-	f.http.CloseIdleConnections()
-	f.phones.Close()
-	return f.container.Close()
+	p.http.CloseIdleConnections()
+	p.phones.Close()
+	return p.container.Close()
 }
 
-func (f *Floor) newAccount(device *store.Device) *account {
-	a := &account{client: whatsmeow.NewClient(device, nil), codes: make(chan string, 1), in: make(chan struct{})}
-	a.client.SetWebsocketHTTPClient(f.http)
-	a.client.SetPreLoginHTTPClient(f.http)
-	a.client.SetMediaHTTPClient(f.http)
+func (p *Floor) newAccount(device *store.Device) *account {
+	a := &account{client: whatsmeow.NewClient(device, nil), codes: make(chan string, 1), loggedIn: make(chan struct{})}
+	a.client.SetWebsocketHTTPClient(p.http)
+	a.client.SetPreLoginHTTPClient(p.http)
+	a.client.SetMediaHTTPClient(p.http)
 	a.client.AddEventHandler(func(event any) {
 		switch e := event.(type) {
 		case *events.QR:
 			select {
 			case a.codes <- e.Codes[0]:
-			default: // nobody has taken the one before
+			default: // the previous code is still unread
 			}
 		case *events.Connected:
-			a.once.Do(func() { close(a.in) })
+			a.once.Do(func() { close(a.loggedIn) })
 		case *events.Message:
-			f.received.Add(1)
+			p.received.Add(1)
 		}
 	})
 	return a
 }
 
-func (f *Floor) add(number string, a *account) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	f.accounts[number] = a
+func (p *Floor) add(number string, a *account) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.accounts[number] = a
 }
 
-func (f *Floor) account(number string) (*account, error) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if a, ok := f.accounts[number]; ok {
+func (p *Floor) account(number string) (*account, error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if a, ok := p.accounts[number]; ok {
 		return a, nil
 	}
 	return nil, fmt.Errorf("no account %s", number)
 }
 
-// connected waits for the login to be complete.
-func (a *account) connected(ctx context.Context) error {
+// waitConnected waits for the login to complete.
+func (a *account) waitConnected(ctx context.Context) error {
 	select {
-	case <-a.in:
+	case <-a.loggedIn:
 		return nil
 	case <-ctx.Done():
 		return fmt.Errorf("%s is not connected: %w", a.client.Store.GetJID(), context.Cause(ctx))
 	}
 }
 
-// Connect logs in the stored devices of the numbers, all where none are given, so many at once, and
-// returns when they are in. Those that are connected already stay so.
-func (f *Floor) Connect(ctx context.Context, numbers []string, atOnce int) error {
-	devices, err := f.stored(ctx, numbers)
+// Connect logs in the stored devices of the given numbers, or all devices if there are no numbers, and waits for them.
+// It skips those that are already connected.
+func (p *Floor) Connect(ctx context.Context, numbers []string, concurrency int) error {
+	devices, err := p.storedDevices(ctx, numbers)
 	if err != nil {
 		return err
 	}
 	g, ctx := errgroup.WithContext(ctx)
-	g.SetLimit(max(1, atOnce))
+	g.SetLimit(max(1, concurrency))
 	for _, device := range devices {
-		if _, err := f.account(device.ID.User); err == nil {
+		if _, err := p.account(device.ID.User); err == nil {
 			continue
 		}
 		g.Go(func() error {
-			a := f.newAccount(device)
-			f.add(device.ID.User, a)
+			a := p.newAccount(device)
+			p.add(device.ID.User, a)
 			if err := a.client.Connect(); err != nil {
 				return fmt.Errorf("connect %s: %w", device.ID, err)
 			}
-			return a.connected(ctx)
+			return a.waitConnected(ctx)
 		})
 	}
 	return g.Wait()
 }
 
-func (f *Floor) stored(ctx context.Context, numbers []string) (devices []*store.Device, err error) {
+func (p *Floor) storedDevices(ctx context.Context, numbers []string) (devices []*store.Device, err error) {
 	if len(numbers) == 0 {
-		return f.container.GetAllDevices(ctx)
+		return p.container.GetAllDevices(ctx)
 	}
 	for _, number := range numbers {
-		d, err := f.container.GetDevice(ctx, types.JID{User: number, Device: 1, Server: types.DefaultUserServer})
+		d, err := p.container.GetDevice(ctx, types.JID{User: number, Device: 1, Server: types.DefaultUserServer})
 		if err == nil && d == nil {
-			err = errors.New("it is not stored")
+			err = errors.New("not in the store")
 		}
 		if err != nil {
 			return nil, fmt.Errorf("device of %s: %w", number, err)
@@ -173,14 +173,13 @@ func (f *Floor) stored(ctx context.Context, numbers []string) (devices []*store.
 	return devices, nil
 }
 
-// Pair links a new device to the phone of each number by its QR code, so many at once, and
-// returns when all are connected.
-func (f *Floor) Pair(ctx context.Context, numbers []string, atOnce int) error {
+// Pair links a new device to each number's phone by QR code, and waits until all are connected.
+func (p *Floor) Pair(ctx context.Context, numbers []string, concurrency int) error {
 	g, ctx := errgroup.WithContext(ctx)
-	g.SetLimit(max(1, atOnce))
+	g.SetLimit(max(1, concurrency))
 	for _, number := range numbers {
 		g.Go(func() error {
-			if err := f.pair(ctx, number); err != nil {
+			if err := p.pair(ctx, number); err != nil {
 				return fmt.Errorf("pair %s: %w", number, err)
 			}
 			return nil
@@ -189,40 +188,40 @@ func (f *Floor) Pair(ctx context.Context, numbers []string, atOnce int) error {
 	return g.Wait()
 }
 
-func (f *Floor) pair(ctx context.Context, number string) error {
-	if _, err := f.phones.AddPhone(ctx, number, "Account "+number); err != nil && !errors.Is(err, server.ErrConflict) {
+func (p *Floor) pair(ctx context.Context, number string) error {
+	if _, err := p.phones.AddPhone(ctx, number, "Account "+number); err != nil && !errors.Is(err, server.ErrConflict) {
 		return err
 	}
-	a := f.newAccount(f.container.NewDevice())
-	f.add(number, a)
+	a := p.newAccount(p.container.NewDevice())
+	p.add(number, a)
 	if err := a.client.Connect(); err != nil {
 		return err
 	}
 	select {
 	case code := <-a.codes:
-		if _, err := f.phones.Scan(ctx, number, code); err != nil {
+		if _, err := p.phones.Scan(ctx, number, code); err != nil {
 			return err
 		}
 	case <-ctx.Done():
 		return fmt.Errorf("no QR code: %w", context.Cause(ctx))
 	}
-	return a.connected(ctx) // whatsmeow logs in by itself
+	return a.waitConnected(ctx) // whatsmeow logs in automatically after pairing
 }
 
-// Report is how the process stands.
+// Report describes the state of the process.
 type Report struct {
 	Accounts   int   `json:"accounts"`
 	Connected  int   `json:"connected"`
-	Received   int64 `json:"received"` // messages, since the start
+	Received   int64 `json:"received"` // messages received since the start
 	Goroutines int   `json:"goroutines"`
 }
 
-// Report tells how the process stands.
-func (f *Floor) Report() Report {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	r := Report{Accounts: len(f.accounts), Received: f.received.Load(), Goroutines: runtime.NumGoroutine()}
-	for _, a := range f.accounts {
+// Report returns the current state of the process.
+func (p *Floor) Report() Report {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	r := Report{Accounts: len(p.accounts), Received: p.received.Load(), Goroutines: runtime.NumGoroutine()}
+	for _, a := range p.accounts {
 		if a.client.IsConnected() {
 			r.Connected++
 		}
@@ -230,11 +229,11 @@ func (f *Floor) Report() Report {
 	return r
 }
 
-// silence drops libsignal's log lines, which would go to standard output.
-type silence struct{}
+// discardLogger drops libsignal's log lines, which would otherwise go to standard output.
+type discardLogger struct{}
 
-func (silence) Debug(string, string)   {}
-func (silence) Info(string, string)    {}
-func (silence) Warning(string, string) {}
-func (silence) Error(string, string)   {}
-func (silence) Configure(string)       {}
+func (discardLogger) Debug(string, string)   {}
+func (discardLogger) Info(string, string)    {}
+func (discardLogger) Warning(string, string) {}
+func (discardLogger) Error(string, string)   {}
+func (discardLogger) Configure(string)       {}

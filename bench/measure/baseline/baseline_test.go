@@ -23,8 +23,7 @@ import (
 func TestMain(m *testing.M) {
 	code := m.Run()
 	http.DefaultClient.CloseIdleConnections()
-	// whatsmeow's reader blocks for good when its client is disconnected while a frame has been
-	// read and not yet taken.
+	// whatsmeow's reader blocks forever if its client disconnects while a frame has been read but not yet consumed.
 	ignore := goleak.IgnoreAnyFunction("go.mau.fi/whatsmeow/socket.(*FrameSocket).frameComplete")
 	if err := goleak.Find(ignore); code == 0 && err != nil {
 		println(err.Error())
@@ -46,8 +45,8 @@ func startEmulator(t *testing.T) *emulator.Emulator {
 	return e
 }
 
-// run runs the command as a process would, and returns its address and what ends it.
-func run(t *testing.T, store, emulatorURL string) (url string, end func()) {
+// run calls Run in a goroutine, and returns the server's URL and a function that stops it.
+func run(t *testing.T, store, emulatorURL string) (url string, stop func()) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(context.Background())
 	r, w := io.Pipe()
@@ -62,22 +61,22 @@ func run(t *testing.T, store, emulatorURL string) (url string, end func()) {
 		cancel()
 		t.Fatalf("%q, %v, %v", line, err, <-done)
 	}
-	ended := false
-	end = func() {
-		if ended {
+	stopped := false
+	stop = func() {
+		if stopped {
 			return
 		}
-		ended = true
+		stopped = true
 		cancel()
 		if err := <-done; err != nil {
 			t.Error(err)
 		}
 	}
-	t.Cleanup(end)
-	return "http://" + addr, end
+	t.Cleanup(stop)
+	return "http://" + addr, stop
 }
 
-func give(t *testing.T, method, url string, in, out any) {
+func call(t *testing.T, method, url string, in, out any) {
 	t.Helper()
 	raw, err := json.Marshal(in)
 	if err != nil {
@@ -103,8 +102,8 @@ func give(t *testing.T, method, url string, in, out any) {
 	}
 }
 
-// Accounts are paired, and after a restart logged in from what is stored; they send and receive.
-func TestOrders(t *testing.T) {
+// Paired accounts log in from the store after a restart, and can send and receive.
+func TestCommands(t *testing.T) {
 	testbin.Slow(t)
 	var databases postgres.Tests
 	t.Cleanup(databases.Close)
@@ -117,18 +116,18 @@ func TestOrders(t *testing.T) {
 				t.Fatal(err)
 			}
 			var none struct{}
-			url, end := run(t, store, "http://"+e.Addr())
-			give(t, "POST", url+"/pair", Logins{Numbers: accounts, AtOnce: 2}, &none)
-			end()
-			url, end = run(t, store, "http://"+e.Addr())
-			give(t, "POST", url+"/connect", Logins{Numbers: accounts[:1], AtOnce: 2}, &none)
-			give(t, "POST", url+"/connect", Logins{AtOnce: 2}, &none)
+			url, stop := run(t, store, "http://"+e.Addr())
+			call(t, "POST", url+"/pair", Logins{Numbers: accounts, AtOnce: 2}, &none)
+			stop()
+			url, stop = run(t, store, "http://"+e.Addr())
+			call(t, "POST", url+"/connect", Logins{Numbers: accounts[:1], AtOnce: 2}, &none)
+			call(t, "POST", url+"/connect", Logins{AtOnce: 2}, &none)
 			var sent Sent
-			give(t, "POST", url+"/send", Texts{From: accounts, To: []string{friend}, Each: 3, Text: "hola"}, &sent)
+			call(t, "POST", url+"/send", Texts{From: accounts, To: []string{friend}, Each: 3, Text: "hola"}, &sent)
 			if len(sent.Waits) != 6 || sent.Seconds <= 0 || sent.Waits[5] <= 0 {
 				t.Errorf("%+v", sent)
 			}
-			give(t, "POST", url+"/files", Files{From: accounts, To: []string{friend}, Each: 2, Size: 1000, Name: "a"}, &sent)
+			call(t, "POST", url+"/files", Files{From: accounts, To: []string{friend}, Each: 2, Size: 1000, Name: "a"}, &sent)
 			inbox, err := e.Inbox(friend)
 			if err != nil || len(sent.Waits) != 4 || sent.Waits[3] <= 0 || len(inbox) != 10 || inbox[9].File == nil || inbox[9].File.Problem != "" {
 				t.Errorf("%+v, %+v, %v", sent, inbox, err)
@@ -136,16 +135,16 @@ func TestOrders(t *testing.T) {
 			if _, err := e.SendMessage(friend, accounts[0], "chau"); err != nil {
 				t.Fatal(err)
 			}
-			give(t, "POST", url+"/collect", struct{}{}, &none)
+			call(t, "POST", url+"/collect", struct{}{}, &none)
 			deadline := time.Now().Add(time.Minute)
 			var r Report
 			for ; r.Received != 1 && time.Now().Before(deadline); time.Sleep(5 * time.Millisecond) {
-				give(t, "GET", url+"/report", struct{}{}, &r)
+				call(t, "GET", url+"/report", struct{}{}, &r)
 			}
 			if r.Accounts != 2 || r.Connected != 2 || r.Received != 1 || r.Goroutines == 0 {
 				t.Errorf("%+v", r)
 			}
-			end()
+			stop()
 			if s := e.Stats(); s.Messages != 11 || s.Logins != 4 || s.Undecryptable+s.Duplicates+s.Empty != 0 {
 				t.Errorf("stats: %+v", s)
 			}
@@ -153,7 +152,7 @@ func TestOrders(t *testing.T) {
 	}
 }
 
-func TestWrongOrders(t *testing.T) {
+func TestInvalidCommands(t *testing.T) {
 	e := startEmulator(t)
 	url, _ := run(t, "sqlite:"+filepath.Join(t.TempDir(), "wa.db"), "http://"+e.Addr())
 	for path, body := range map[string]string{"/send": `{"from":["1"],"to":["2"],"each":1}`, "/pair": `[`} {
@@ -167,6 +166,6 @@ func TestWrongOrders(t *testing.T) {
 		}
 	}
 	if _, _, err := OpenDB("mysql://x"); err == nil {
-		t.Error("a store that is none is opened")
+		t.Error("OpenDB accepted an unsupported store")
 	}
 }

@@ -1,9 +1,8 @@
-// Package baseline is the rival of the measurements: what somebody would write who takes whatsmeow
-// as it is. N clients in one process over one store of whatsmeow's own: no fence, no idempotency
-// keys, no outbox, no HTTP between the caller and the account. Where whatsmeow leaves a choice
-// that matters for speed (connections to the store, logins at once, logging, compression), the
-// choice here is the fastest that was found.
+// Package baseline is the plain whatsmeow program that the benchmarks compare the product with. It runs many clients in
+// one process on whatsmeow's own store, with no fence, idempotency keys or outbox, and no HTTP between the sender and
+// the account. Where whatsmeow offers a choice that affects speed (store connections, concurrent logins, logging,
+// compression), it uses the fastest option found.
 //
-// It runs as its own process, `bench floor`, and takes orders on a loopback port, so that
-// what it costs can be told from what ordering and watching it costs.
+// It runs as a separate process, "bench floor", and accepts commands on a loopback port, so that its cost can be
+// measured apart from the harness's. [Pool] is the server side, and [Process] starts and controls it.
 package baseline

@@ -14,37 +14,38 @@ import (
 	"session-manager/bench/testkit/upload"
 )
 
-// Files is an order to send documents: each account sends so many, one after the other, and all accounts at once.
+// Files is a command to send documents. The accounts run concurrently, and each sends its documents in sequence.
 type Files struct {
-	From []string `json:"from"` // numbers of accounts
-	To   []string `json:"to"`   // numbers that they write to, each to one, in turn
+	From []string `json:"from"` // the accounts' numbers
+	To   []string `json:"to"`   // recipients, assigned to the accounts round-robin
 	Each int      `json:"each"`
-	Size int64    `json:"size"` // bytes of each
-	Name string   `json:"name"` // of each, with FileName's numbers behind it
+	Size int64    `json:"size"` // bytes per document
+	Name string   `json:"name"` // prefix for FileName
 }
 
 // FileName returns the name of the n-th document of the i-th account.
 func (f *Files) FileName(i, n int) string { return fmt.Sprintf("%s-%d-%d.bin", f.Name, i, n) }
 
-// SendFiles carries out an order. Each account has one buffer for its documents, of which only the last bytes change.
-func (f *Floor) SendFiles(ctx context.Context, o Files) (Sent, error) {
+// SendFiles runs a Files command. Each account reuses one buffer, in which only the last bytes change between
+// documents.
+func (p *Floor) SendFiles(ctx context.Context, o Files) (Sent, error) {
 	waits := make([]float64, len(o.From)*o.Each)
-	maker := upload.NewMaker(o.Size)
+	generator := upload.NewMaker(o.Size)
 	buffers := make([][]byte, len(o.From))
 	for i := range buffers {
-		buffers[i] = maker.Document("").Over(nil)
+		buffers[i] = generator.Document("").Over(nil)
 	}
 	g, ctx := errgroup.WithContext(ctx)
-	begun := time.Now()
+	start := time.Now()
 	for i, from := range o.From {
-		a, err := f.account(from)
+		a, err := p.account(from)
 		if err != nil {
 			return Sent{}, err
 		}
 		to := types.NewJID(o.To[i%len(o.To)], types.DefaultUserServer)
 		g.Go(func() error {
 			for n := range o.Each {
-				d := maker.Document(o.FileName(i, n))
+				d := generator.Document(o.FileName(i, n))
 				before := time.Now()
 				if err := a.sendFile(ctx, to, d.Name, d.Over(buffers[i])); err != nil {
 					return fmt.Errorf("send %s from %s to %s: %w", d.Name, from, to.User, err)
@@ -55,10 +56,10 @@ func (f *Floor) SendFiles(ctx context.Context, o Files) (Sent, error) {
 		})
 	}
 	err := g.Wait()
-	return Sent{Seconds: time.Since(begun).Seconds(), Waits: waits}, err
+	return Sent{Seconds: time.Since(start).Seconds(), Waits: waits}, err
 }
 
-// sendFile uploads a document and sends the message that shows it.
+// sendFile uploads a document and sends a message that refers to it.
 func (a *account) sendFile(ctx context.Context, to types.JID, name string, plain []byte) error {
 	u, err := a.client.Upload(ctx, plain, whatsmeow.MediaDocument)
 	if err != nil {

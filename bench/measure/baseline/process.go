@@ -16,24 +16,25 @@ import (
 	"session-manager/bench/testkit/process"
 )
 
-// Program is the name of the program whose subcommand floor is.
+// Program is the program that has the floor subcommand.
 const Program = "bench"
 
 const (
-	startLimit = 30 * time.Second
-	// orderLimit bounds each order: 10,000 logins take a minute and a half on a busy machine.
-	orderLimit = 5 * time.Minute
-	// LoginsAtOnce is how many logins are under way; more are no faster.
+	startTimeout = 30 * time.Second
+	// commandTimeout limits each command. 10,000 logins take 90 s on a busy machine.
+	commandTimeout = 5 * time.Minute
+	// LoginConcurrency is the number of concurrent logins. More are no faster.
 	LoginsAtOnce = 32
 )
 
-// Process is a Floor in a process of its own.
+// Process controls a Pool that runs in a child process.
 type Process struct {
 	*process.Process
 	base string
 }
 
-// Start starts the process and waits until it takes orders. It has logged nobody in. Its program is in binDir, and its log goes to dir.
+// Start starts the program from binDir with its log in dir, and waits until it accepts commands. No account is logged
+// in yet.
 func Start(ctx context.Context, binDir, dir, store, emulatorURL string) (*Process, error) {
 	file, err := os.CreateTemp(dir, "floor-*.log")
 	if err != nil {
@@ -52,7 +53,7 @@ func Start(ctx context.Context, binDir, dir, store, emulatorURL string) (*Proces
 			return ok, nil
 		},
 	})
-	ctx, cancel := context.WithTimeout(ctx, startLimit)
+	ctx, cancel := context.WithTimeout(ctx, startTimeout)
 	defer cancel()
 	if err := p.Start(ctx); err != nil {
 		p.Kill()
@@ -61,9 +62,9 @@ func Start(ctx context.Context, binDir, dir, store, emulatorURL string) (*Proces
 	return p, nil
 }
 
-// Stop has the process end in its own way: its clients close their sockets.
+// Stop shuts the process down gracefully, so that its clients close their sockets.
 func (p *Process) Stop(ctx context.Context) error {
-	ctx, cancel := limited(ctx)
+	ctx, cancel := withTimeout(ctx)
 	defer cancel()
 	_, err := p.Terminate(ctx)
 	if err != nil {
@@ -73,44 +74,44 @@ func (p *Process) Stop(ctx context.Context) error {
 }
 
 // Pair links a new device to the phone of each number.
-func (p *Process) Pair(ctx context.Context, numbers []string, atOnce int) error {
-	return p.order(ctx, http.MethodPost, "/pair", Logins{Numbers: numbers, AtOnce: atOnce}, nil)
+func (p *Process) Pair(ctx context.Context, numbers []string, concurrency int) error {
+	return p.call(ctx, http.MethodPost, "/pair", Logins{Numbers: numbers, AtOnce: concurrency}, nil)
 }
 
-// Connect logs in what is stored: all of it, or the numbers.
+// Connect logs in the stored accounts with the given numbers, or all if there are none.
 func (p *Process) Connect(ctx context.Context, numbers ...string) error {
-	return p.order(ctx, http.MethodPost, "/connect", Logins{Numbers: numbers, AtOnce: LoginsAtOnce}, nil)
+	return p.call(ctx, http.MethodPost, "/connect", Logins{Numbers: numbers, AtOnce: LoginsAtOnce}, nil)
 }
 
 // Send sends texts.
 func (p *Process) Send(ctx context.Context, t Texts) (out Sent, err error) {
-	err = p.order(ctx, http.MethodPost, "/send", t, &out)
+	err = p.call(ctx, http.MethodPost, "/send", t, &out)
 	return out, err
 }
 
 // SendFiles sends documents.
 func (p *Process) SendFiles(ctx context.Context, f Files) (out Sent, err error) {
-	err = p.order(ctx, http.MethodPost, "/files", f, &out)
+	err = p.call(ctx, http.MethodPost, "/files", f, &out)
 	return out, err
 }
 
-// Collect collects garbage.
+// Collect runs the garbage collector in the process.
 func (p *Process) Collect(ctx context.Context) error {
-	return p.order(ctx, http.MethodPost, "/collect", struct{}{}, nil)
+	return p.call(ctx, http.MethodPost, "/collect", struct{}{}, nil)
 }
 
-// Report tells how the process stands.
+// Report returns the current state of the process.
 func (p *Process) Report(ctx context.Context) (out Report, err error) {
-	err = p.order(ctx, http.MethodGet, "/report", struct{}{}, &out)
+	err = p.call(ctx, http.MethodGet, "/report", struct{}{}, &out)
 	return out, err
 }
 
-func limited(ctx context.Context) (context.Context, context.CancelFunc) {
-	return context.WithTimeoutCause(ctx, orderLimit, fmt.Errorf("waited %v", orderLimit))
+func withTimeout(ctx context.Context) (context.Context, context.CancelFunc) {
+	return context.WithTimeoutCause(ctx, commandTimeout, fmt.Errorf("timed out after %v", commandTimeout))
 }
 
-func (p *Process) order(ctx context.Context, method, path string, in, out any) error {
-	ctx, cancel := limited(ctx)
+func (p *Process) call(ctx context.Context, method, path string, in, out any) error {
+	ctx, cancel := withTimeout(ctx)
 	defer cancel()
 	raw, err := json.Marshal(in)
 	if err != nil {
@@ -123,7 +124,7 @@ func (p *Process) order(ctx context.Context, method, path string, in, out any) e
 	transport := &http.Transport{DisableKeepAlives: true}
 	resp, err := transport.RoundTrip(req)
 	if err != nil {
-		return fmt.Errorf("order to bare whatsmeow: %w", err)
+		return fmt.Errorf("command to bare whatsmeow: %w", err)
 	}
 	defer resp.Body.Close()
 	body, err := io.ReadAll(resp.Body)

@@ -12,28 +12,28 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// Texts is an order to send: each account sends so many, one after the other as whatsmeow does,
-// and all accounts at once.
+// Texts is a command to send texts. The accounts run concurrently, and each sends its texts in sequence, as whatsmeow
+// requires.
 type Texts struct {
-	From []string `json:"from"` // numbers of accounts
-	To   []string `json:"to"`   // numbers that they write to, each to one, in turn
+	From []string `json:"from"` // the accounts' numbers
+	To   []string `json:"to"`   // recipients, assigned to the accounts round-robin
 	Each int      `json:"each"`
-	Text string   `json:"text"` // of each, with a number that makes it different
+	Text string   `json:"text"` // a counter is appended to make each text unique
 }
 
-// Sent is what came of it.
+// Sent is the result of a Texts or Files command.
 type Sent struct {
 	Seconds float64   `json:"seconds"`
-	Waits   []float64 `json:"waits"` // of each text until it was acknowledged, in ms
+	Waits   []float64 `json:"waits"` // latency of each message until its acknowledgement, in ms
 }
 
-// Send carries out an order. A text that is not acknowledged is an error.
-func (f *Floor) Send(ctx context.Context, t Texts) (Sent, error) {
+// Send runs a Texts command. It fails if a text is not acknowledged.
+func (p *Floor) Send(ctx context.Context, t Texts) (Sent, error) {
 	waits := make([]float64, len(t.From)*t.Each)
 	g, ctx := errgroup.WithContext(ctx)
-	begun := time.Now()
+	start := time.Now()
 	for i, from := range t.From {
-		a, err := f.account(from)
+		a, err := p.account(from)
 		if err != nil {
 			return Sent{}, err
 		}
@@ -51,5 +51,5 @@ func (f *Floor) Send(ctx context.Context, t Texts) (Sent, error) {
 		})
 	}
 	err := g.Wait()
-	return Sent{Seconds: time.Since(begun).Seconds(), Waits: waits}, err
+	return Sent{Seconds: time.Since(start).Seconds(), Waits: waits}, err
 }

@@ -12,37 +12,37 @@ import (
 	"runtime"
 )
 
-// Logins is an order to pair or to connect.
+// Logins is a command to pair or connect accounts.
 type Logins struct {
-	Numbers []string `json:"numbers,omitempty"` // of phones to pair with, or of what is stored; none: all of that
+	Numbers []string `json:"numbers,omitempty"` // when connecting, empty means all stored accounts
 	AtOnce  int      `json:"at_once"`
 }
 
-// Serve takes orders on a listener until ctx ends:
+// Serve accepts commands on l until ctx is done:
 //
 //	POST /pair     Logins → {}
 //	POST /connect  Logins → {}
-//	POST /send     Texts → Sent
-//	POST /files    Files → Sent
-//	POST /collect  → {}, after two garbage collections
-//	GET  /report   → Report
+//	POST /send     Texts  → Sent
+//	POST /files    Files  → Sent
+//	POST /collect         → {}, after two garbage collections
+//	GET  /report          → Report
 //	GET  /debug/pprof/…
-func (f *Floor) Serve(ctx context.Context, l net.Listener) error {
+func (p *Floor) Serve(ctx context.Context, l net.Listener) error {
 	mux := http.NewServeMux()
-	mux.HandleFunc("POST /pair", order(func(ctx context.Context, in Logins) (any, error) {
-		return struct{}{}, f.Pair(ctx, in.Numbers, in.AtOnce)
+	mux.HandleFunc("POST /pair", handle(func(ctx context.Context, in Logins) (any, error) {
+		return struct{}{}, p.Pair(ctx, in.Numbers, in.AtOnce)
 	}))
-	mux.HandleFunc("POST /connect", order(func(ctx context.Context, in Logins) (any, error) {
-		return struct{}{}, f.Connect(ctx, in.Numbers, in.AtOnce)
+	mux.HandleFunc("POST /connect", handle(func(ctx context.Context, in Logins) (any, error) {
+		return struct{}{}, p.Connect(ctx, in.Numbers, in.AtOnce)
 	}))
-	mux.HandleFunc("POST /send", order(func(ctx context.Context, in Texts) (any, error) { return f.Send(ctx, in) }))
-	mux.HandleFunc("POST /files", order(func(ctx context.Context, in Files) (any, error) { return f.SendFiles(ctx, in) }))
-	mux.HandleFunc("POST /collect", order(func(context.Context, struct{}) (any, error) {
+	mux.HandleFunc("POST /send", handle(func(ctx context.Context, in Texts) (any, error) { return p.Send(ctx, in) }))
+	mux.HandleFunc("POST /files", handle(func(ctx context.Context, in Files) (any, error) { return p.SendFiles(ctx, in) }))
+	mux.HandleFunc("POST /collect", handle(func(context.Context, struct{}) (any, error) {
 		runtime.GC() // finalizers run between the two
 		runtime.GC()
 		return struct{}{}, nil
 	}))
-	mux.HandleFunc("GET /report", order(func(context.Context, struct{}) (any, error) { return f.Report(), nil }))
+	mux.HandleFunc("GET /report", handle(func(context.Context, struct{}) (any, error) { return p.Report(), nil }))
 	mux.HandleFunc("/debug/pprof/", pprof.Index)
 	mux.HandleFunc("/debug/pprof/profile", pprof.Profile)
 	server := &http.Server{Handler: mux}
@@ -54,38 +54,38 @@ func (f *Floor) Serve(ctx context.Context, l net.Listener) error {
 	return nil
 }
 
-// order answers with JSON, and an error with 500 and its text.
-func order[T any](carryOut func(context.Context, T) (any, error)) http.HandlerFunc {
+// handle adapts a function to an HTTP handler with JSON bodies. An error becomes a 500 with the error's text.
+func handle[T any](run func(context.Context, T) (any, error)) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		var in T
 		err := json.NewDecoder(r.Body).Decode(&in)
-		if errors.Is(err, io.EOF) { // an order without particulars
+		if errors.Is(err, io.EOF) { // a command without a body
 			err = nil
 		}
 		var out any
 		if err == nil {
-			out, err = carryOut(r.Context(), in)
+			out, err = run(r.Context(), in)
 		}
 		if err != nil {
 			http.Error(w, err.Error(), http.StatusInternalServerError)
 			return
 		}
 		w.Header().Set("Content-Type", "application/json")
-		_ = json.NewEncoder(w).Encode(out) // who gave the order may have gone
+		_ = json.NewEncoder(w).Encode(out) // the client may have disconnected
 	}
 }
 
-// Run serves `bench floor`: it opens, prints "ready listen=ADDR" to out, and takes orders until ctx
-// ends.
+// Run implements "bench floor". It opens the store, prints "ready listen=ADDR" to out, and serves commands until ctx is
+// done.
 func Run(ctx context.Context, store, emulatorURL, listen string, out io.Writer) error {
-	f, err := Open(ctx, store, emulatorURL)
+	p, err := Open(ctx, store, emulatorURL)
 	if err != nil {
 		return err
 	}
 	l, err := net.Listen("tcp", listen)
 	if err != nil {
-		return errors.Join(err, f.Close())
+		return errors.Join(err, p.Close())
 	}
 	fmt.Fprintf(out, "ready listen=%s\n", l.Addr())
-	return errors.Join(f.Serve(ctx, l), f.Close())
+	return errors.Join(p.Serve(ctx, l), p.Close())
 }

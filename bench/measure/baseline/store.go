@@ -10,11 +10,11 @@ import (
 	_ "modernc.org/sqlite"             // database/sql driver "sqlite", in pure Go
 )
 
-// postgresConns are as many as the product has.
+// postgresConns matches the product's pool size.
 const postgresConns = 16
 
-// OpenDB opens a store, postgres://… or sqlite:FILE, and returns it with the name of its dialect.
-// It is as durable as the product's: what is committed outlives a power cut.
+// OpenDB opens a store, postgres://… or sqlite:FILE, and returns it with the name of its dialect. Commits survive a
+// power failure, as the product's do.
 func OpenDB(store string) (*sql.DB, string, error) {
 	if file, ok := strings.CutPrefix(store, "sqlite:"); ok {
 		settings := url.Values{"_pragma": {"busy_timeout(5000)", "journal_mode(WAL)", "synchronous(FULL)", "foreign_keys(ON)"}}
@@ -22,7 +22,7 @@ func OpenDB(store string) (*sql.DB, string, error) {
 		if err != nil {
 			return nil, "", err
 		}
-		db.SetMaxOpenConns(1) // thrice as fast with 100 clients as a pool, whose writers wait for one another in SQLite
+		db.SetMaxOpenConns(1) // with 100 clients, three times as fast as a pool, whose writers contend inside SQLite
 		return db, "sqlite", nil
 	}
 	if !strings.HasPrefix(store, "postgres://") {

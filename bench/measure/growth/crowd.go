@@ -23,14 +23,14 @@ import (
 )
 
 const (
-	crowdNodes = 3
-	crowdLimit = 10 * time.Minute // for the sessions of one more crowd to be READY
-	crowdLook  = 200 * time.Millisecond
-	crowdRest  = 2 * time.Second // after it: what the logins left to do
+	crowdNodes        = 3
+	crowdTimeout      = 10 * time.Minute // for all sessions of one size to connect
+	crowdPollInterval = 200 * time.Millisecond
+	crowdSettleTime   = 2 * time.Second // lets the work that follows logins finish
 )
 
-// crowds grows the clientes of one cluster, and tells at each size what they take.
-func (s *Scale) crowds(ctx context.Context, env measure.Env, into *report.Scenario) (err error) {
+// measureCrowds adds accounts to one cluster in steps, and records the resource usage at each size.
+func (s *Scale) measureCrowds(ctx context.Context, env measure.Env, into *report.Scenario) (err error) {
 	c, err := cluster.Start(ctx, cluster.Options{
 		Nodes: crowdNodes, BinDir: env.BinDir, Dir: filepath.Join(env.Dir, "crowds"),
 		Store: cluster.Postgres, Emulator: true, FewPrekeys: true, Log: env.Log,
@@ -40,16 +40,16 @@ func (s *Scale) crowds(ctx context.Context, env measure.Env, into *report.Scenar
 	}
 	defer func() { err = errors.Join(err, c.Close()) }()
 	memory, status := report.Series{Name: "memory of a node"}, report.Series{Name: "status, median"}
-	have := 0
+	seeded := 0
 	for i, n := range s.Crowds {
 		env.Step(len(s.Nodes)+i, len(s.Nodes)+len(s.Crowds), fmt.Sprintf("%d clientes", n))
-		if err := testbed.Seed(ctx, c.Emulator, c.Store.URL(), ownership.Cliente(have+1), n-have); err != nil {
+		if err := testbed.Seed(ctx, c.Emulator, c.Store.URL(), ownership.Cliente(seeded+1), n-seeded); err != nil {
 			return err
 		}
-		have = n
-		crowd, err := s.crowd(ctx, c, n)
+		seeded = n
+		crowd, err := s.measureCrowd(ctx, c, n)
 		if err != nil {
-			return fmt.Errorf("%d clientes: %w", n, err)
+			return fmt.Errorf("%d accounts: %w", n, err)
 		}
 		prefix := fmt.Sprintf("%d clientes of %d nodes: ", n, crowdNodes)
 		into.Tell(prefix+"nodes that own some", "", float64(crowd.owners))
@@ -69,14 +69,14 @@ func (s *Scale) crowds(ctx context.Context, env measure.Env, into *report.Scenar
 	return err
 }
 
-// crowd is what so many clientes take.
+// crowd is the resource usage at one number of accounts.
 type crowd struct {
 	owners, keys            int
-	fullest, memory, status float64 // of the mean; MB; µs
+	fullest, memory, status float64 // multiple of the mean; MB; µs
 }
 
-func (s *Scale) crowd(ctx context.Context, c *cluster.Cluster, n int) (w crowd, err error) {
-	info, err := connected(ctx, c, n)
+func (s *Scale) measureCrowd(ctx context.Context, c *cluster.Cluster, n int) (w crowd, err error) {
+	info, err := awaitConnected(ctx, c, n)
 	if err != nil {
 		return w, err
 	}
@@ -95,13 +95,14 @@ func (s *Scale) crowd(ctx context.Context, c *cluster.Cluster, n int) (w crowd, 
 		w.memory += float64(resident) / 1e6 / crowdNodes
 		addresses = append(addresses, strings.TrimPrefix(node.URL(), "http://"))
 	}
-	if w.keys, err = keys(ctx, c.Etcd[0].Endpoint()); err != nil {
+	if w.keys, err = countKeys(ctx, c.Etcd[0].Endpoint()); err != nil {
 		return w, err
 	}
-	// One at a time at each node: the time of a status, not of a queue for it.
+	// Use a single connection, so that the latency includes no queueing.
 	for i := range addresses {
 		r, err := load.Run(ctx, load.Options{Addresses: addresses[i : i+1], Connections: 1, For: s.For / crowdNodes, Next: func(_, k int) []byte {
-			return load.Request(http.MethodGet, "/status", nil, "X-Cliente-Id", fmt.Sprint(1+k*7919%n)) // a prime: all over
+			// a prime stride spreads over all accounts
+			return load.Request(http.MethodGet, "/status", nil, "X-Cliente-Id", fmt.Sprint(1+k*7919%n))
 		}})
 		if err = errors.Join(err, r.Clean()); err != nil {
 			return w, err
@@ -111,11 +112,11 @@ func (s *Scale) crowd(ctx context.Context, c *cluster.Cluster, n int) (w crowd, 
 	return w, nil
 }
 
-// connected waits until all sessions are connected, and what their logins left to do is done.
-func connected(ctx context.Context, c *cluster.Cluster, n int) (info cluster.Info, err error) {
-	ctx, cancel := context.WithTimeoutCause(ctx, crowdLimit, fmt.Errorf("not within %v", crowdLimit))
+// awaitConnected waits until all sessions are connected and have settled.
+func awaitConnected(ctx context.Context, c *cluster.Cluster, n int) (info cluster.Info, err error) {
+	ctx, cancel := context.WithTimeoutCause(ctx, crowdTimeout, fmt.Errorf("timed out after %v", crowdTimeout))
 	defer cancel()
-	err = testkit.AwaitEvery(ctx, crowdLook, "all sessions connected", func(ctx context.Context) (bool, string, error) {
+	err = testkit.AwaitEvery(ctx, crowdPollInterval, "all sessions connected", func(ctx context.Context) (bool, string, error) {
 		stats, err := c.Emulator.Stats(ctx)
 		if err != nil {
 			return false, err.Error(), nil
@@ -132,12 +133,12 @@ func connected(ctx context.Context, c *cluster.Cluster, n int) (info cluster.Inf
 	if err != nil {
 		return info, err
 	}
-	return info, testkit.Sleep(ctx, crowdRest)
+	return info, testkit.Sleep(ctx, crowdSettleTime)
 }
 
-// keys counts all that etcd has, by its HTTP gateway.
-func keys(ctx context.Context, endpoint string) (int, error) {
-	all := base64.StdEncoding.EncodeToString([]byte{0}) // from the first key to the last
+// countKeys counts all keys in etcd through its HTTP gateway.
+func countKeys(ctx context.Context, endpoint string) (int, error) {
+	all := base64.StdEncoding.EncodeToString([]byte{0}) // selects the whole key range
 	body := fmt.Sprintf(`{"key":%q,"range_end":%q,"count_only":true}`, all, all)
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+endpoint+"/v3/kv/range", bytes.NewReader([]byte(body)))
 	if err != nil {

@@ -1,4 +1,4 @@
-// Package growth measures a cluster as its nodes come and go, and as it grows: what an account's
-// users notice of a node's death and of a planned move, and what a request costs with more nodes.
-// Deaths and moves are those of package faults, at sizes of their own.
+// Package growth benchmarks a cluster as it changes and grows: what clients notice of a failover ([Failover]) or a
+// planned move ([Handoff]), what happens to files in flight ([FilesFaults]), and what a request costs with more nodes
+// and accounts ([Scale]). All but Scale run scenarios of package faults at their own sizes.
 package growth

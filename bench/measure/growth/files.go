@@ -15,7 +15,7 @@ import (
 	"session-manager/bench/testkit/upload"
 )
 
-// FilesFaults measures what becomes of files while nodes and media hosts go away, and what phones say of each type of message.
+// FilesFaults measures file delivery while nodes and media hosts fail, and has a phone validate each message type.
 type FilesFaults struct {
 	Files int    `default:"200" help:"How many are sent, over a kill and over a restart of all nodes."`
 	Size  int64  `default:"1000000" help:"Bytes of each."`
@@ -23,24 +23,24 @@ type FilesFaults struct {
 	Form  string `default:"multipart" enum:"multipart,json" help:"How a request has its file: ${enum}."`
 }
 
-// Name returns files-faults.
+// Name implements [measure.Scenario].
 func (f *FilesFaults) Name() string { return "files-faults" }
 
-// About says what it measures.
+// About implements [measure.Scenario].
 func (f *FilesFaults) About() string {
 	return "Files that are sent while their owner is killed, nodes are restarted, and media hosts misbehave: each is to arrive once. " +
 		"A message of each type is to please a phone."
 }
 
-// Params returns the scenario's sizes.
+// Params implements [measure.Scenario].
 func (f *FilesFaults) Params() map[string]string {
 	return map[string]string{"files": fmt.Sprint(f.Files), "size": fmt.Sprint(f.Size), "large": fmt.Sprint(f.Large), "form": f.Form}
 }
 
-// ofFiles are the beginnings of the figures that the report takes over even where their bars are met.
-var ofFiles = []string{"files", "sent in all", "under way", "failed requests", "callers", "send wait", "types", "problems"}
+// fileFigures lists the name prefixes of the figures that are reported even if they meet their thresholds.
+var fileFigures = []string{"files", "sent in all", "under way", "failed requests", "callers", "send wait", "types", "problems"}
 
-// Run measures.
+// Run implements [measure.Scenario].
 func (f *FilesFaults) Run(ctx context.Context, env measure.Env, into *report.Scenario) error {
 	files := f.Files
 	if env.Quick {
@@ -57,15 +57,15 @@ func (f *FilesFaults) Run(ctx context.Context, env measure.Env, into *report.Sce
 		if r.Err != "" {
 			return errors.New(r.Err)
 		}
-		short := false
+		missed := false
 		for _, figure := range r.Figures {
-			short = short || !figure.Met()
-			if !figure.Met() || slices.ContainsFunc(ofFiles, func(t string) bool { return strings.HasPrefix(figure.Name, t) }) {
+			missed = missed || !figure.Met()
+			if !figure.Met() || slices.ContainsFunc(fileFigures, func(t string) bool { return strings.HasPrefix(figure.Name, t) }) {
 				figure.Name = s.name + ": " + figure.Name
 				into.Figures = append(into.Figures, figure)
 			}
 		}
-		if short {
+		if missed {
 			for _, note := range r.Notes {
 				into.Note("%s: %s", s.name, note)
 			}

@@ -6,7 +6,7 @@ import (
 	"session-manager/bench/measure/report"
 )
 
-// A figure of several rounds is one figure of several values; what nobody asked for is left out.
+// Values from several rounds are merged into one figure, and irrelevant figures are dropped.
 func TestFiguresOfSeveralRounds(t *testing.T) {
 	threshold := &report.Threshold{Value: 2}
 	var figures []report.Figure

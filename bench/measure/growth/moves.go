@@ -14,77 +14,76 @@ import (
 	"session-manager/bench/measure/report"
 )
 
-// Failover measures the death of a node: SIGKILL, by the emulator's clock.
+// Failover measures the recovery from a node's SIGKILL, by the emulator's clock.
 type Failover struct {
 	Clientes int `default:"300" help:"Clientes of three nodes; the one with most dies."`
 	Rate     int `default:"50" help:"Texts a second meanwhile."`
 }
 
-// Name returns failover.
+// Name implements [measure.Scenario].
 func (f *Failover) Name() string { return "failover" }
 
-// About says what it measures.
+// About implements [measure.Scenario].
 func (f *Failover) About() string {
 	return "A node is killed: how long until its sessions are READY elsewhere, and what senders notice."
 }
 
-// Params returns the scenario's sizes.
+// Params implements [measure.Scenario].
 func (f *Failover) Params() map[string]string {
 	return map[string]string{"clientes": fmt.Sprint(f.Clientes), "rate": fmt.Sprint(f.Rate)}
 }
 
-// Run measures.
+// Run implements [measure.Scenario].
 func (f *Failover) Run(ctx context.Context, env measure.Env, into *report.Scenario) error {
-	return run(ctx, env, into, f.Clientes, f.Rate, "kill")
+	return runFaults(ctx, env, into, f.Clientes, f.Rate, "kill")
 }
 
-// Handoff measures planned moves: all nodes are restarted by SIGTERM, a fourth joins, and an
-// operator moves clientes.
+// Handoff measures planned moves: a rolling restart, a fourth node joining, and an operator moving accounts.
 type Handoff struct {
 	Clientes int `default:"300" help:"Clientes of three nodes."`
 	Rate     int `default:"50" help:"Texts a second meanwhile."`
 }
 
-// Name returns handoff.
+// Name implements [measure.Scenario].
 func (h *Handoff) Name() string { return "handoff" }
 
-// About says what it measures.
+// About implements [measure.Scenario].
 func (h *Handoff) About() string {
 	return "Nodes are restarted one after the other, one joins, and an operator moves sessions by hand: the gap of each session that " +
 		"moves, and what senders notice."
 }
 
-// Params returns the scenario's sizes.
+// Params implements [measure.Scenario].
 func (h *Handoff) Params() map[string]string {
 	return map[string]string{"clientes": fmt.Sprint(h.Clientes), "rate": fmt.Sprint(h.Rate)}
 }
 
-// Run measures.
+// Run implements [measure.Scenario].
 func (h *Handoff) Run(ctx context.Context, env measure.Env, into *report.Scenario) error {
-	return run(ctx, env, into, h.Clientes, h.Rate, "move", "rolling", "join")
+	return runFaults(ctx, env, into, h.Clientes, h.Rate, "move", "rolling", "join")
 }
 
 const (
-	quickClientes = 12
-	mostRounds    = 2 // each is a whole cluster, paired again
+	quickAccounts = 12
+	maxRounds     = 2 // each round starts and pairs a new cluster
 )
 
-// told are the beginnings of the figures that the report takes over.
-var told = []string{"READY elsewhere", "login elsewhere", "gap", "share", "failed requests", "send wait p99", "send wait max", "lost",
-	"doubled", "forks", "overlaps"}
+// reportedFigures lists the name prefixes of the figures that are copied to the report.
+var reportedFigures = []string{"READY elsewhere", "login elsewhere", "gap", "share", "failed requests", "send wait p99",
+	"send wait max", "lost", "doubled", "forks", "overlaps"}
 
-// run runs fault scenarios and tells of them, a value a round.
-func run(ctx context.Context, env measure.Env, into *report.Scenario, clientes, rate int, names ...string) error {
-	rounds := min(env.Rounds, mostRounds)
+// runFaults runs fault scenarios and records their figures, with one value per round.
+func runFaults(ctx context.Context, env measure.Env, into *report.Scenario, accounts, rate int, names ...string) error {
+	rounds := min(env.Rounds, maxRounds)
 	if env.Quick {
-		clientes, rounds, names = min(clientes, quickClientes), 1, names[:1]
+		accounts, rounds, names = min(accounts, quickAccounts), 1, names[:1]
 	}
 	for i, name := range names {
 		var figures []report.Figure
 		for round := range rounds {
 			env.Step(i*rounds+round, len(names)*rounds, name)
 			r := faults.Measure(ctx, name, harness.Options{
-				BinDir: env.BinDir, Dir: filepath.Join(env.Dir, fmt.Sprintf("%s%d", name, round)), Clientes: clientes, Rate: rate, Seed: env.Seed})
+				BinDir: env.BinDir, Dir: filepath.Join(env.Dir, fmt.Sprintf("%s%d", name, round)), Clientes: accounts, Rate: rate, Seed: env.Seed})
 			if r.Err != "" {
 				return errors.New(r.Err)
 			}
@@ -94,12 +93,12 @@ func run(ctx context.Context, env measure.Env, into *report.Scenario, clientes, 
 		}
 		into.Figures = append(into.Figures, figures...)
 	}
-	into.Plots = append(into.Plots, gaps(into, names))
+	into.Plots = append(into.Plots, gapPlot(into, names))
 	return nil
 }
 
-// gaps draws how long sessions were away in each scenario.
-func gaps(s *report.Scenario, names []string) report.Plot {
+// gapPlot plots how long sessions were offline in each scenario.
+func gapPlot(s *report.Scenario, names []string) report.Plot {
 	p := report.Plot{File: s.Name + "-gaps.svg", Title: "Without a session, by the emulator's clock", Y: "ms", Bars: true, Labels: names}
 	for _, q := range []string{"median", "p99"} {
 		series := report.Series{Name: q}
@@ -119,7 +118,7 @@ func gaps(s *report.Scenario, names []string) report.Plot {
 
 // add adds a fault scenario's figure as the value of one more round, unless the figure is unknown or of no interest.
 func add(figures []report.Figure, scenario string, f report.Figure) []report.Figure {
-	if len(f.Values) == 0 || !slices.ContainsFunc(told, func(t string) bool { return strings.HasPrefix(f.Name, t) }) {
+	if len(f.Values) == 0 || !slices.ContainsFunc(reportedFigures, func(t string) bool { return strings.HasPrefix(f.Name, t) }) {
 		return figures
 	}
 	f.Name = scenario + ": " + f.Name

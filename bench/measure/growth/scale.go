@@ -18,8 +18,8 @@ import (
 	"session-manager/node/ownership"
 )
 
-// Scale measures what a request costs in clusters of more and more nodes, on one machine: by the CPU
-// of all nodes together, as their number of cores does not grow with them.
+// Scale measures the cost of a request as the number of nodes grows. All nodes share one machine, so it measures their
+// total CPU time rather than throughput.
 type Scale struct {
 	Nodes       []int         `default:"1,2,4,8" help:"Sizes of the cluster."`
 	Clientes    int           `default:"64" help:"Clientes of all nodes together."`
@@ -29,16 +29,16 @@ type Scale struct {
 	Crowds      []int         `default:"100,300,1000,3000,10000" help:"Numbers of clientes of three nodes, one after the other."`
 }
 
-// Name returns scale.
+// Name implements [measure.Scenario].
 func (s *Scale) Name() string { return "scale" }
 
-// About says what it measures.
+// About implements [measure.Scenario].
 func (s *Scale) About() string {
 	return "CPU of all nodes together per status and per text, asked at any node, in clusters of more and more nodes; and what three " +
 		"nodes hold of more and more clientes."
 }
 
-// Params returns the scenario's sizes.
+// Params implements [measure.Scenario].
 func (s *Scale) Params() map[string]string {
 	return map[string]string{"nodes": strings.Trim(fmt.Sprint(s.Nodes), "[]"), "clientes": fmt.Sprint(s.Clientes),
 		"connections": fmt.Sprint(s.Connections), "for": s.For.String(), "texts": fmt.Sprint(s.Texts),
@@ -46,12 +46,12 @@ func (s *Scale) Params() map[string]string {
 }
 
 const (
-	pairAtOnce = 8
-	friend     = "5491122220000" // a phone that is nobody's account
-	startLimit = 3 * time.Minute
+	pairConcurrency = 8
+	friend          = "5491122220000" // the phone that all accounts write to
+	startTimeout    = 3 * time.Minute
 )
 
-// Run measures.
+// Run implements [measure.Scenario].
 func (s *Scale) Run(ctx context.Context, env measure.Env, into *report.Scenario) error {
 	o := *s
 	if env.Quick {
@@ -62,7 +62,7 @@ func (s *Scale) Run(ctx context.Context, env measure.Env, into *report.Scenario)
 	text := report.Series{Name: "POST /send"}
 	for i, nodes := range o.Nodes {
 		env.Step(i, len(o.Nodes)+len(o.Crowds), fmt.Sprintf("%d nodes", nodes))
-		perStatus, perText, err := o.size(ctx, env, nodes)
+		perStatus, perText, err := o.measureSize(ctx, env, nodes)
 		if err != nil {
 			return fmt.Errorf("%d nodes: %w", nodes, err)
 		}
@@ -77,11 +77,11 @@ func (s *Scale) Run(ctx context.Context, env measure.Env, into *report.Scenario)
 		report.Plot{File: "scale-send.svg", Title: "CPU of a text, all nodes together", X: "nodes", Y: "µs", LogX: true,
 			Series: []report.Series{text}})
 	into.Notes = append(into.Notes, "With more nodes more requests take a hop: (n-1)/n of them, and a hop is a node's work too.")
-	return o.crowds(ctx, env, into)
+	return o.measureCrowds(ctx, env, into)
 }
 
-// size measures one size of the cluster: µs of CPU, a value a round.
-func (s *Scale) size(ctx context.Context, env measure.Env, nodes int) (perStatus, perText []float64, err error) {
+// measureSize measures a cluster of the given size. It returns µs of CPU, with one value per round.
+func (s *Scale) measureSize(ctx context.Context, env measure.Env, nodes int) (perStatus, perText []float64, err error) {
 	c, err := cluster.Start(ctx, cluster.Options{
 		Nodes: nodes, BinDir: env.BinDir, Dir: filepath.Join(env.Dir, fmt.Sprint("nodes", nodes)),
 		Store: cluster.Postgres, Emulator: true, FewPrekeys: true, Log: env.Log})
@@ -89,7 +89,7 @@ func (s *Scale) size(ctx context.Context, env measure.Env, nodes int) (perStatus
 		return nil, nil, err
 	}
 	defer func() { err = errors.Join(err, c.Close()) }()
-	clientes, err := s.fill(ctx, c)
+	accounts, err := s.pairAccounts(ctx, c)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -98,12 +98,12 @@ func (s *Scale) size(ctx context.Context, env measure.Env, nodes int) (perStatus
 	for _, n := range c.Nodes() {
 		addresses, pids = append(addresses, strings.TrimPrefix(n.URL(), "http://")), append(pids, n.PID())
 	}
-	requests := make([][]byte, len(clientes))
-	for i, cliente := range clientes {
-		requests[i] = load.Request("GET", "/status", nil, "X-Cliente-Id", cliente.String())
+	requests := make([][]byte, len(accounts))
+	for i, account := range accounts {
+		requests[i] = load.Request("GET", "/status", nil, "X-Cliente-Id", account.String())
 	}
 	for round := range env.Rounds {
-		spent, n, err := cost(pids, func() (int, error) {
+		spent, n, err := cpuCost(pids, func() (int, error) {
 			r, err := load.Run(ctx, load.Options{Addresses: addresses, Connections: s.Connections, For: s.For,
 				Next: func(connection, n int) []byte { return requests[(connection*7+n)%len(requests)] }})
 			if err != nil {
@@ -115,7 +115,7 @@ func (s *Scale) size(ctx context.Context, env measure.Env, nodes int) (perStatus
 			return nil, nil, err
 		}
 		perStatus = append(perStatus, spent/float64(n))
-		spent, n, err = cost(pids, func() (int, error) { return s.Texts, s.send(ctx, c, clientes, round) })
+		spent, n, err = cpuCost(pids, func() (int, error) { return s.Texts, s.send(ctx, c, accounts, round) })
 		if err != nil {
 			return nil, nil, err
 		}
@@ -125,9 +125,9 @@ func (s *Scale) size(ctx context.Context, env measure.Env, nodes int) (perStatus
 	return perStatus, perText, err
 }
 
-// fill pairs the clientes, once all nodes have one another on their rings.
-func (s *Scale) fill(ctx context.Context, c *cluster.Cluster) ([]ownership.Cliente, error) {
-	ctx, cancel := context.WithTimeoutCause(ctx, startLimit, fmt.Errorf("not within %v", startLimit))
+// pairAccounts waits until the ring is complete, and pairs the accounts.
+func (s *Scale) pairAccounts(ctx context.Context, c *cluster.Cluster) ([]ownership.Cliente, error) {
+	ctx, cancel := context.WithTimeoutCause(ctx, startTimeout, fmt.Errorf("timed out after %v", startTimeout))
 	defer cancel()
 	for _, n := range c.Nodes() {
 		for _, other := range c.Nodes() {
@@ -139,31 +139,31 @@ func (s *Scale) fill(ctx context.Context, c *cluster.Cluster) ([]ownership.Clien
 	if _, err := c.Emulator.AddPhone(ctx, friend, "Friend"); err != nil {
 		return nil, err
 	}
-	clientes := make([]ownership.Cliente, s.Clientes)
+	accounts := make([]ownership.Cliente, s.Clientes)
 	g, pairing := errgroup.WithContext(ctx)
-	g.SetLimit(pairAtOnce)
-	for i := range clientes {
-		clientes[i] = ownership.Cliente(100 + i)
+	g.SetLimit(pairConcurrency)
+	for i := range accounts {
+		accounts[i] = ownership.Cliente(100 + i)
 		g.Go(func() error {
-			_, err := c.Pair(pairing, clientes[i], cluster.NumberOf(clientes[i]))
+			_, err := c.Pair(pairing, accounts[i], cluster.NumberOf(accounts[i]))
 			return err
 		})
 	}
 	if err := g.Wait(); err != nil {
 		return nil, err
 	}
-	return clientes, s.send(ctx, c, clientes, -1) // the first text of each knows nobody's keys yet
+	return accounts, s.send(ctx, c, accounts, -1) // warm up: an account's first text has to fetch keys
 }
 
-// send sends texts of all clientes, each through whichever node comes next.
-func (s *Scale) send(ctx context.Context, c *cluster.Cluster, clientes []ownership.Cliente, round int) error {
+// send sends texts from all accounts, rotating over the nodes.
+func (s *Scale) send(ctx context.Context, c *cluster.Cluster, accounts []ownership.Cliente, round int) error {
 	g, ctx := errgroup.WithContext(ctx)
 	nodes := c.Nodes()
-	for i, cliente := range clientes {
+	for i, account := range accounts {
 		g.Go(func() error {
-			for n := i; n < s.Texts; n += len(clientes) {
-				text := fmt.Sprintf("%s-%d-%d", cliente, round, n)
-				if _, err := nodes[n%len(nodes)].Client().Send(ctx, cliente, cluster.Message{To: friend, Text: text, Key: text}); err != nil {
+			for n := i; n < s.Texts; n += len(accounts) {
+				text := fmt.Sprintf("%s-%d-%d", account, round, n)
+				if _, err := nodes[n%len(nodes)].Client().Send(ctx, account, cluster.Message{To: friend, Text: text, Key: text}); err != nil {
 					return err
 				}
 			}
@@ -173,8 +173,8 @@ func (s *Scale) send(ctx context.Context, c *cluster.Cluster, clientes []ownersh
 	return g.Wait()
 }
 
-// cost returns the CPU that processes spend on work, in µs, and how much of it was done.
-func cost(pids []int, work func() (int, error)) (micros float64, done int, err error) {
+// cpuCost runs work, and returns the processes' CPU time in µs and the number of operations that work reports.
+func cpuCost(pids []int, work func() (int, error)) (micros float64, done int, err error) {
 	before, err := process.CPU(pids...)
 	if err != nil {
 		return 0, 0, err

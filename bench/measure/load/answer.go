@@ -8,67 +8,67 @@ import (
 	"strconv"
 )
 
-// What an answer may be here.
+// Buffer sizes for reading responses.
 const (
-	firstBuffer = 4 << 10
-	maxAnswer   = 4 << 20
+	initialBufferSize = 4 << 10
+	maxResponseSize   = 4 << 20
 )
 
-var errUnread = errors.New("answer cannot be read here")
+var errUnsupported = errors.New("unsupported response")
 
-// answer is what is kept of one.
-type answer struct {
-	status int
-	body   []byte // valid until the next is read
-	last   bool   // the server closes the connection
+// response holds the parts of an HTTP response that the load needs.
+type response struct {
+	status  int
+	body    []byte // valid until the next response is read
+	closing bool   // the server closes the connection
 }
 
-// answers reads them off a connection, one for each request.
-type answers struct {
+// responseReader reads successive responses from a connection.
+type responseReader struct {
 	buffer []byte
-	filled int // bytes in it
-	used   int // of which the last answer took so many
+	filled int // bytes in buffer
+	used   int // bytes that belong to the previous response
 }
 
-func (a *answers) reset() { a.filled, a.used = 0, 0 }
+func (rr *responseReader) reset() { rr.filled, rr.used = 0, 0 }
 
-// next reads one whole answer.
-func (a *answers) next(r io.Reader) (answer, error) {
-	a.filled = copy(a.buffer, a.buffer[a.used:a.filled])
-	a.used = 0
+// next reads one complete response.
+func (rr *responseReader) next(r io.Reader) (response, error) {
+	rr.filled = copy(rr.buffer, rr.buffer[rr.used:rr.filled])
+	rr.used = 0
 	end := 0
 	for {
-		if end = bytes.Index(a.buffer[:a.filled], []byte("\r\n\r\n")); end >= 0 {
+		if end = bytes.Index(rr.buffer[:rr.filled], []byte("\r\n\r\n")); end >= 0 {
 			break
 		}
-		if err := a.more(r); err != nil {
-			return answer{}, err
+		if err := rr.fill(r); err != nil {
+			return response{}, err
 		}
 	}
-	got, length, err := parseHead(a.buffer[:end+2])
+	resp, length, err := parseHead(rr.buffer[:end+2])
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
 	total := end + 4 + length
-	for a.filled < total {
-		if err := a.more(r); err != nil {
-			return answer{}, err
+	for rr.filled < total {
+		if err := rr.fill(r); err != nil {
+			return response{}, err
 		}
 	}
-	a.used, got.body = total, a.buffer[end+4:total]
-	return got, nil
+	rr.used, resp.body = total, rr.buffer[end+4:total]
+	return resp, nil
 }
 
-// more reads what there is.
-func (a *answers) more(r io.Reader) error {
-	if a.filled == len(a.buffer) {
-		if len(a.buffer) >= maxAnswer {
-			return fmt.Errorf("%w: longer than %d bytes", errUnread, maxAnswer)
+// fill reads more data into the buffer, growing it if necessary.
+func (rr *responseReader) fill(r io.Reader) error {
+	if rr.filled == len(rr.buffer) {
+		if len(rr.buffer) >= maxResponseSize {
+			return fmt.Errorf("%w: longer than %d bytes", errUnsupported, maxResponseSize)
 		}
-		a.buffer = append(a.buffer, make([]byte, max(firstBuffer, len(a.buffer)))...)
+		rr.buffer = append(rr.buffer, make([]byte, max(initialBufferSize, len(rr.buffer)))...)
 	}
-	n, err := r.Read(a.buffer[a.filled:])
-	a.filled += n
+	n, err := r.Read(rr.buffer[rr.filled:])
+	rr.filled += n
 	if n > 0 {
 		return nil
 	}
@@ -78,39 +78,39 @@ func (a *answers) more(r io.Reader) error {
 	return err
 }
 
-// parseHead reads status and length out of the lines before a body.
-func parseHead(head []byte) (got answer, length int, err error) {
+// parseHead parses the status line and headers, and returns the length of the body.
+func parseHead(head []byte) (resp response, length int, err error) {
 	line, rest, _ := bytes.Cut(head, []byte("\r\n"))
 	if len(line) < len("HTTP/1.1 200") || !bytes.HasPrefix(line, []byte("HTTP/1.")) {
-		return got, 0, fmt.Errorf("%w: it begins with %q", errUnread, line[:min(len(line), 40)])
+		return resp, 0, fmt.Errorf("%w: it starts with %q", errUnsupported, line[:min(len(line), 40)])
 	}
-	if got.status, err = strconv.Atoi(string(line[9:12])); err != nil {
-		return got, 0, fmt.Errorf("%w: it begins with %q", errUnread, line[:min(len(line), 40)])
+	if resp.status, err = strconv.Atoi(string(line[9:12])); err != nil {
+		return resp, 0, fmt.Errorf("%w: it starts with %q", errUnsupported, line[:min(len(line), 40)])
 	}
 	length = -1
 	for len(rest) > 0 {
 		line, rest, _ = bytes.Cut(rest, []byte("\r\n"))
 		if len(line) == 0 || line[0]|0x20 != 'c' && line[0]|0x20 != 't' {
-			continue // of no interest
+			continue // not one of the headers below
 		}
 		name, value, _ := bytes.Cut(line, []byte(":"))
 		value = bytes.TrimSpace(value)
 		switch {
 		case bytes.EqualFold(name, []byte("Content-Length")):
 			if length, err = strconv.Atoi(string(value)); err != nil || length < 0 {
-				return got, 0, fmt.Errorf("%w: Content-Length %q", errUnread, value)
+				return resp, 0, fmt.Errorf("%w: Content-Length %q", errUnsupported, value)
 			}
 		case bytes.EqualFold(name, []byte("Connection")):
-			got.last = bytes.EqualFold(value, []byte("close"))
+			resp.closing = bytes.EqualFold(value, []byte("close"))
 		case bytes.EqualFold(name, []byte("Transfer-Encoding")):
-			return got, 0, fmt.Errorf("%w: Transfer-Encoding %s", errUnread, value)
+			return resp, 0, fmt.Errorf("%w: Transfer-Encoding %s", errUnsupported, value)
 		}
 	}
 	if length < 0 {
-		if got.status != 204 && got.status != 304 {
-			return got, 0, fmt.Errorf("%w: no Content-Length", errUnread)
+		if resp.status != 204 && resp.status != 304 {
+			return resp, 0, fmt.Errorf("%w: no Content-Length", errUnsupported)
 		}
 		length = 0
 	}
-	return got, length, nil
+	return resp, length, nil
 }

@@ -8,25 +8,25 @@ import (
 	"session-manager/bench/testkit"
 )
 
-// Times of a connection. A caller of the product waits 30 s for an answer.
+// Timing of a connection. The product's clients wait 30 s for a response.
 const (
-	dialTimeout   = 5 * time.Second
-	answerTimeout = 35 * time.Second
-	refresh       = time.Second // how late a deadline may be: setting it costs, too
-	firstPause    = 5 * time.Millisecond
-	maxPause      = 500 * time.Millisecond // between connections that break
+	dialTimeout     = 5 * time.Second
+	responseTimeout = 35 * time.Second
+	deadlineSlack   = time.Second // how stale the deadline may get, since setting it costs time too
+	initialBackoff  = 5 * time.Millisecond
+	maxBackoff      = 500 * time.Millisecond // between reconnections
 )
 
-// caller is one connection, and what it saw.
-type caller struct {
+// worker sends requests on one connection and collects their results.
+type worker struct {
 	o       *Options
 	number  int
 	address string
 
-	conn    net.Conn // nil: none at the moment
-	forget  func() bool
-	set     time.Time // when the connection's deadline was
-	answers answers
+	conn         net.Conn // nil while disconnected
+	stopWatching func() bool
+	deadlineSet  time.Time // when the connection's deadline was last set
+	reader       responseReader
 
 	statuses map[int]int
 	latency  []time.Duration
@@ -34,84 +34,84 @@ type caller struct {
 	err      error
 }
 
-func (c *caller) run(ctx context.Context, limit *budget) {
-	defer c.close()
-	pause := firstPause
+func (w *worker) run(ctx context.Context, limit *budget) {
+	defer w.close()
+	backoff := initialBackoff
 	now := time.Now()
 	for n := 0; ctx.Err() == nil && limit.take(now); n++ {
-		began := now
-		status, err := c.ask(ctx, n, began)
+		start := now
+		status, err := w.roundTrip(ctx, n, start)
 		now = time.Now()
 		if err == nil {
-			pause = firstPause
-			c.statuses[status]++
-			if good(status) {
-				c.latency = append(c.latency, now.Sub(began))
+			backoff = initialBackoff
+			w.statuses[status]++
+			if isSuccess(status) {
+				w.latency = append(w.latency, now.Sub(start))
 			}
 			continue
 		}
-		c.close()
+		w.close()
 		if ctx.Err() != nil {
-			return // it was cut off by us
+			return // the run was canceled, so this is not a failure
 		}
-		c.broken++
-		if c.err == nil {
-			c.err = err
+		w.broken++
+		if w.err == nil {
+			w.err = err
 		}
-		_ = testkit.Sleep(ctx, pause) // the loop looks at ctx
-		pause = min(2*pause, maxPause)
+		_ = testkit.Sleep(ctx, backoff) // the loop checks ctx
+		backoff = min(2*backoff, maxBackoff)
 		now = time.Now()
 	}
 }
 
-// ask makes one request and reads its answer.
-func (c *caller) ask(ctx context.Context, n int, now time.Time) (status int, err error) {
-	if c.conn == nil {
-		if err := c.open(ctx); err != nil {
+// roundTrip sends one request and reads its response.
+func (w *worker) roundTrip(ctx context.Context, n int, now time.Time) (status int, err error) {
+	if w.conn == nil {
+		if err := w.open(ctx); err != nil {
 			return 0, err
 		}
 	}
-	if now.Sub(c.set) > refresh {
-		c.set = now
-		if err := c.conn.SetDeadline(now.Add(answerTimeout)); err != nil {
+	if now.Sub(w.deadlineSet) > deadlineSlack {
+		w.deadlineSet = now
+		if err := w.conn.SetDeadline(now.Add(responseTimeout)); err != nil {
 			return 0, err
 		}
-		if ctx.Err() != nil { // its end may have set a deadline before this one
+		if ctx.Err() != nil { // we may have overwritten the deadline set by the cancellation
 			return 0, context.Cause(ctx)
 		}
 	}
-	if _, err := c.conn.Write(c.o.Next(c.number, n)); err != nil {
+	if _, err := w.conn.Write(w.o.Next(w.number, n)); err != nil {
 		return 0, err
 	}
-	a, err := c.answers.next(c.conn)
+	resp, err := w.reader.next(w.conn)
 	if err != nil {
 		return 0, err
 	}
-	if c.o.See != nil {
-		c.o.See(c.number, n, a.status, a.body)
+	if w.o.See != nil {
+		w.o.See(w.number, n, resp.status, resp.body)
 	}
-	if a.last {
-		c.close()
+	if resp.closing {
+		w.close()
 	}
-	return a.status, nil
+	return resp.status, nil
 }
 
-func (c *caller) open(ctx context.Context) error {
+func (w *worker) open(ctx context.Context) error {
 	d := net.Dialer{Timeout: dialTimeout}
-	conn, err := d.DialContext(ctx, "tcp", c.address)
+	conn, err := d.DialContext(ctx, "tcp", w.address)
 	if err != nil {
 		return err
 	}
-	c.conn, c.set = conn, time.Time{}
-	c.answers.reset()
-	c.forget = context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })
+	w.conn, w.deadlineSet = conn, time.Time{}
+	w.reader.reset()
+	w.stopWatching = context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })
 	return nil
 }
 
-func (c *caller) close() {
-	if c.conn != nil {
-		c.forget()
-		_ = c.conn.Close()
-		c.conn = nil
+func (w *worker) close() {
+	if w.conn != nil {
+		w.stopWatching()
+		_ = w.conn.Close()
+		w.conn = nil
 	}
 }

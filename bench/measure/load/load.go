@@ -1,7 +1,7 @@
-// Package load puts load on a server: each of many kept connections sends its next request when
-// the answer to the last has come (closed loop). It costs little itself, as it has to share a
-// small machine with what is measured: requests are bytes, answers are not parsed beyond what
-// tells where they end, and each latency is kept as it is.
+// Package load is a closed-loop HTTP load generator: each of many persistent connections sends its next request when
+// the previous response has arrived. It has to share a small machine with the server under test, so it does little
+// work. Requests are prebuilt bytes, responses are parsed only far enough to find their end, and latencies are stored
+// unprocessed.
 package load
 
 import (
@@ -13,44 +13,42 @@ import (
 	"time"
 )
 
-// Options say what load is made. It ends after For, or after Requests, whichever comes first;
-// one of them must be given.
+// Options describes a load. It ends after For or after Requests, whichever comes first; at least one must be set.
 type Options struct {
 	Addresses   []string // host:port; connections are spread over them
 	Connections int
 	For         time.Duration
-	Requests    int // of all connections together
-	// Next is the n-th request (from 0) of a connection, whole, as it goes over the wire (see
-	// Request). It is called by several connections at once; the bytes are only read.
+	Requests    int // total over all connections
+	// Next returns the wire form (see Request) of a connection's n-th request, counting from 0. It is called
+	// concurrently, and its result is not modified.
 	Next func(connection, n int) []byte
-	// See is shown every answer, where it is not nil, by several connections at once. The body
-	// is only valid until it returns.
+	// OnResponse, if not nil, is called concurrently for every response. The body is valid only until it returns.
 	See func(connection, n, status int, body []byte)
 }
 
-// Run makes the load and returns when all connections have ended. The last requests are
-// answered, not cut off; when ctx ends they are, and that is an error.
+// Run generates the load and waits for the last responses. If ctx is done first, it aborts the requests in flight and
+// returns an error.
 func Run(ctx context.Context, o Options) (*Result, error) {
 	switch {
 	case len(o.Addresses) == 0 || o.Connections < 1 || o.Next == nil:
-		return nil, errors.New("load: want an address, a connection and requests")
+		return nil, errors.New("load: Addresses, Connections and Next are required")
 	case o.For <= 0 && o.Requests <= 0:
-		return nil, errors.New("load: want an end, by time or by requests")
+		return nil, errors.New("load: For or Requests is required")
 	}
-	begun := time.Now()
+	start := time.Now()
 	limit := &budget{requests: int64(o.Requests)}
 	if o.For > 0 {
-		limit.end = begun.Add(o.For)
+		limit.end = start.Add(o.For)
 	}
-	callers := make([]*caller, o.Connections)
-	var all sync.WaitGroup
-	for i := range callers {
-		callers[i] = &caller{o: &o, number: i, address: o.Addresses[i%len(o.Addresses)], statuses: make(map[int]int)}
-		all.Go(func() { callers[i].run(ctx, limit) })
+	workers := make([]*worker, o.Connections)
+	var wg sync.WaitGroup
+	for i := range workers {
+		workers[i] = &worker{o: &o, number: i, address: o.Addresses[i%len(o.Addresses)], statuses: make(map[int]int)}
+		wg.Go(func() { workers[i].run(ctx, limit) })
 	}
-	all.Wait()
-	r := &Result{Took: time.Since(begun), Statuses: make(map[int]int)}
-	for _, c := range callers {
+	wg.Wait()
+	r := &Result{Took: time.Since(start), Statuses: make(map[int]int)}
+	for _, c := range workers {
 		for status, n := range c.statuses {
 			r.Statuses[status] += n
 		}
@@ -64,14 +62,14 @@ func Run(ctx context.Context, o Options) (*Result, error) {
 	return r, context.Cause(ctx)
 }
 
-// budget is what all connections may do together.
+// budget limits the requests of all connections together.
 type budget struct {
-	end      time.Time // zero: no end
-	requests int64     // 0: no end
+	end      time.Time // zero means no time limit
+	requests int64     // 0 means no limit
 	taken    atomic.Int64
 }
 
-// take says whether one more request may be made.
+// take reports whether another request may be sent, and counts it.
 func (b *budget) take(now time.Time) bool {
 	if !b.end.IsZero() && !now.Before(b.end) {
 		return false

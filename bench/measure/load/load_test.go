@@ -27,9 +27,9 @@ func serve(t *testing.T, handler http.HandlerFunc) string {
 	return s.Listener.Addr().String()
 }
 
-// All requests arrive once, each by its own connection, over both addresses.
+// Every request arrives once, and the connections are spread over both addresses.
 func TestRequestsArrive(t *testing.T) {
-	var mu sync.Mutex // guards what follows
+	var mu sync.Mutex // guards the maps below
 	got, conns := make(map[string]int), make(map[string]bool)
 	handler := func(w http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body)
@@ -39,13 +39,13 @@ func TestRequestsArrive(t *testing.T) {
 		conns[r.RemoteAddr] = true
 		_, _ = io.WriteString(w, "seen "+string(body))
 	}
-	var answers sync.Map
+	var responses sync.Map
 	r, err := Run(context.Background(), Options{
 		Addresses: []string{serve(t, handler), serve(t, handler)}, Connections: 4, Requests: 100,
 		Next: func(connection, n int) []byte {
 			return Request("POST", "/p", []byte(strconv.Itoa(connection)+"/"+strconv.Itoa(n)), "X-A", "b")
 		},
-		See: func(connection, n, status int, body []byte) { answers.Store(string(body), status) },
+		See: func(connection, n, status int, body []byte) { responses.Store(string(body), status) },
 	})
 	if err != nil || r.Clean() != nil || r.Good() != 100 || r.Statuses[200] != 100 {
 		t.Fatalf("%+v, %v, %v", r, err, r.Clean())
@@ -53,28 +53,28 @@ func TestRequestsArrive(t *testing.T) {
 	for request, n := range got {
 		sent, _ := strings.CutPrefix(request, "POST/p")
 		sent, ok := strings.CutSuffix(sent, "b")
-		if status, seen := answers.Load("seen " + sent); n != 1 || !ok || !seen || status != 200 {
-			t.Errorf("%q came %d times, was seen %v", request, n, seen)
+		if status, seen := responses.Load("seen " + sent); n != 1 || !ok || !seen || status != 200 {
+			t.Errorf("request %q arrived %d times, response seen: %v; want once, true", request, n, seen)
 		}
 	}
 	if len(got) != 100 || len(conns) != 4 {
-		t.Errorf("%d different requests by %d connections, want 100 by 4", len(got), len(conns))
+		t.Errorf("got %d distinct requests on %d connections, want 100 on 4", len(got), len(conns))
 	}
 	if r.Quantile(0) > r.Quantile(0.5) || r.Quantile(0.5) > r.Quantile(1) || r.Quantile(1) > r.Took || r.Quantile(0) <= 0 || r.Rate() <= 0 {
 		t.Errorf("latencies %v … %v … %v of %v", r.Quantile(0), r.Quantile(0.5), r.Quantile(1), r.Took)
 	}
 }
 
-// Answers other than 2xx, and connections that the server closes, are counted and survived.
-func TestWhatGoesWrong(t *testing.T) {
+// Non-2xx responses and closed connections are counted, and the load continues.
+func TestFailuresAreCounted(t *testing.T) {
 	address := serve(t, func(w http.ResponseWriter, r *http.Request) {
 		switch r.URL.Path {
 		case "/0":
 			w.WriteHeader(http.StatusServiceUnavailable)
 		case "/1":
-			w.Header().Set("Connection", "close") // orderly: no request is lost
+			w.Header().Set("Connection", "close") // a graceful close loses no request
 		case "/2":
-			panic(http.ErrAbortHandler) // no answer
+			panic(http.ErrAbortHandler) // no response
 		}
 	})
 	next := func(_, n int) []byte { return Request("GET", "/"+strconv.Itoa(n), nil) }
@@ -86,15 +86,15 @@ func TestWhatGoesWrong(t *testing.T) {
 		t.Errorf("%+v", r)
 	}
 	if err := r.Clean(); !errors.Is(err, r.Err) {
-		t.Errorf("clean: %v", err)
+		t.Errorf("Check() = %v, want it to wrap the first error", err)
 	}
 	if err := (&Result{}).Clean(); err == nil {
-		t.Error("a load without a request was clean")
+		t.Error("Check() succeeded for a load without requests")
 	}
 }
 
-// The end comes in time, and the end of ctx is no answer that was missed.
-func TestEnds(t *testing.T) {
+// A load ends after For, and requests aborted by ctx don't count as failures.
+func TestEndConditions(t *testing.T) {
 	address := serve(t, func(http.ResponseWriter, *http.Request) {})
 	next := func(int, int) []byte { return Request("GET", "/", nil) }
 	r, err := Run(context.Background(), Options{Addresses: []string{address}, Connections: 3, For: 500 * time.Millisecond, Next: next})
@@ -112,12 +112,12 @@ func TestEnds(t *testing.T) {
 	}
 	for _, o := range []Options{{}, {Addresses: []string{address}, Connections: 1, Next: next}, {Connections: 1, Next: next, For: 1}} {
 		if _, err := Run(context.Background(), o); err == nil {
-			t.Errorf("%+v was run", o)
+			t.Errorf("Run accepted invalid options %+v", o)
 		}
 	}
 }
 
-func TestRefused(t *testing.T) {
+func TestConnectionRefused(t *testing.T) {
 	port, err := ports.Keep(ports.Loopback)
 	if err != nil {
 		t.Fatal(err)

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// Request returns a request as it goes over the wire. Headers are names and values in turn.
+// Request returns the wire form of an HTTP request. headers alternates names and values.
 func Request(method, path string, body []byte, headers ...string) []byte {
 	if len(headers)%2 != 0 {
 		panic(fmt.Sprintf("load: a header has no value: %q", headers))
@@ -24,8 +24,8 @@ func Request(method, path string, body []byte, headers ...string) []byte {
 	return append([]byte(text.String()), body...)
 }
 
-// Status returns the request for an account's state, with the headers that the hub's client (axios on Node.js) sends.
-func Status(cliente string) []byte {
-	return Request(http.MethodGet, "/status", nil, "X-Cliente-Id", cliente, "Accept", "application/json, text/plain, */*",
+// Status returns a GET /status request for an account, with the headers that the hub's client (axios on Node.js) sends.
+func Status(account string) []byte {
+	return Request(http.MethodGet, "/status", nil, "X-Cliente-Id", account, "Accept", "application/json, text/plain, */*",
 		"User-Agent", "axios/1.7.9", "Accept-Encoding", "gzip, compress, deflate, br", "Connection", "keep-alive")
 }

@@ -7,35 +7,35 @@ import (
 	"session-manager/bench/testkit/quantile"
 )
 
-// Result is what came of a load.
+// Result is the outcome of a load.
 type Result struct {
 	Took     time.Duration
-	Statuses map[int]int     // answers, by status
-	Broken   int             // requests without an answer: no connection, lost, or too slow
-	Err      error           // the first of those; nil: none
-	Latency  []time.Duration // of each 2xx answer, sorted
+	Statuses map[int]int     // response counts by status
+	Broken   int             // requests without a response, because of a connection error or a timeout
+	Err      error           // the first such error, if any
+	Latency  []time.Duration // sorted latencies of the 2xx responses
 }
 
-// Good counts the 2xx answers.
+// Succeeded returns the number of 2xx responses.
 func (r *Result) Good() int { return len(r.Latency) }
 
-// Bad counts the requests that had another answer, or none.
+// Failed returns the number of requests that got another status, or no response.
 func (r *Result) Bad() int {
 	n := r.Broken
 	for status, count := range r.Statuses {
-		if !good(status) {
+		if !isSuccess(status) {
 			n += count
 		}
 	}
 	return n
 }
 
-// Clean returns an error where not every request had a 2xx answer, or none was made.
+// Check returns an error unless there was at least one request and all got a 2xx response.
 func (r *Result) Clean() error {
 	if r.Good() > 0 && r.Bad() == 0 {
 		return nil
 	}
-	err := fmt.Errorf("%d of %d requests were answered well; statuses %v, %d without an answer", r.Good(), r.Good()+r.Bad(), r.Statuses,
+	err := fmt.Errorf("%d of %d requests succeeded; statuses %v, %d without a response", r.Good(), r.Good()+r.Bad(), r.Statuses,
 		r.Broken)
 	if r.Err != nil {
 		err = fmt.Errorf("%w: %w", err, r.Err)
@@ -43,10 +43,10 @@ func (r *Result) Clean() error {
 	return err
 }
 
-// Rate returns how many 2xx answers there were a second.
+// Rate returns the 2xx responses per second.
 func (r *Result) Rate() float64 { return float64(r.Good()) / r.Took.Seconds() }
 
-// Quantile returns the shortest latency that a share q of the 2xx answers does not exceed; 0 of none.
+// Quantile returns the q-quantile of the 2xx latencies, or 0 if there are none.
 func (r *Result) Quantile(q float64) time.Duration {
 	if len(r.Latency) == 0 {
 		return 0
@@ -54,4 +54,4 @@ func (r *Result) Quantile(q float64) time.Duration {
 	return time.Duration(quantile.Ms(r.Latency, q) * float64(time.Millisecond))
 }
 
-func good(status int) bool { return status >= 200 && status < 300 }
+func isSuccess(status int) bool { return status >= 200 && status < 300 }

@@ -9,38 +9,38 @@ import (
 )
 
 const (
-	builds  = 5         // of a ring, of which the median counts: others use the machine, too
-	lookups = 2_000_000 // timed together
+	builds  = 5         // ring builds per size; their median filters out noise
+	lookups = 2_000_000 // timed as one batch
 )
 
-// costs are what rings cost to build, by their sizes, and what the last and largest costs to ask.
+// costs holds the build time of each ring size, and the lookup cost of the largest.
 type costs struct {
 	build       []float64 // ms
 	lookup      float64   // ns
-	allocations float64   // of a look-up
+	allocations float64   // per lookup
 }
 
-func costsOf(names []string, sizes []int) (c costs) {
+func measureCosts(names []string, sizes []int) (c costs) {
 	var r *ring.Ring
 	for _, n := range sizes {
 		var took []time.Duration
 		for range builds {
-			begun := time.Now()
+			start := time.Now()
 			r = ring.New(names[:n])
-			took = append(took, time.Since(begun))
+			took = append(took, time.Since(start))
 		}
 		c.build = append(c.build, quantile.Ms(took, 0.5))
 	}
-	var cliente uint64
-	ask := func() {
-		cliente++
-		_, _ = r.Owner(cliente) // there is a node
+	var account uint64
+	lookup := func() {
+		account++
+		_, _ = r.Owner(account) // the ring is not empty
 	}
-	begun := time.Now()
+	start := time.Now()
 	for range lookups {
-		ask()
+		lookup()
 	}
-	c.lookup = float64(time.Since(begun).Nanoseconds()) / lookups
-	c.allocations = testing.AllocsPerRun(1000, ask)
+	c.lookup = float64(time.Since(start).Nanoseconds()) / lookups
+	c.allocations = testing.AllocsPerRun(1000, lookup)
 	return c
 }

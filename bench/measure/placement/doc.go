@@ -1,4 +1,4 @@
-// Package placement measures the ring by itself: how much of a cluster a join or a leave moves,
-// how evenly clientes are spread over 1 to 1,000 nodes, and what the ring costs to build and to
-// ask. It is simulated: clientes are numbers, and no process is started.
+// Package placement benchmarks the ring in isolation: how many accounts move when a node joins or leaves, how evenly
+// they are spread over 1 to 1,000 nodes, and what building the ring and looking up an owner cost. It is a simulation
+// that starts no processes.
 package placement

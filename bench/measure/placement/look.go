@@ -7,66 +7,66 @@ import (
 	"session-manager/ring"
 )
 
-// look is what one cluster size showed.
-type look struct {
-	join, leave float64 // of the ideal share that moved with one node more, and with one less
-	fullest     float64 // of the mean that the fullest node has
-	few         float64 // the same with a tenth of the clientes
-	emptiest    float64 // of the mean
+// sample holds the measurements for one cluster size.
+type sample struct {
+	join, leave    float64 // accounts moved by one join or leave, relative to the ideal share
+	fullest        float64 // accounts of the fullest node, relative to the mean
+	fullestOfTenth float64 // like fullest, with a tenth of the accounts
+	emptiest       float64 // accounts of the emptiest node, relative to the mean
 }
 
-// clientes are those that are placed, with the numbers of their nodes before and after a change.
-type clientes struct {
+// assignment holds each account's node index before and after a membership change.
+type assignment struct {
 	before, after []uint16
-	number        map[string]uint16
+	nodeIndex     map[string]uint16
 }
 
-func newClientes(n int, names []string) *clientes {
-	c := &clientes{before: make([]uint16, n), after: make([]uint16, n), number: make(map[string]uint16)}
+func newAssignment(n int, names []string) *assignment {
+	a := &assignment{before: make([]uint16, n), after: make([]uint16, n), nodeIndex: make(map[string]uint16)}
 	for i, name := range names {
-		c.number[name] = uint16(i)
+		a.nodeIndex[name] = uint16(i)
 	}
-	return c
+	return a
 }
 
-// look places all clientes on the first n nodes of names, on one more and on one less.
-func (c *clientes) look(n int, names []string, rng *rand.Rand) look {
-	c.place(names[:n], c.before)
-	l := look{leave: 1} // the last one's: all it had, to nobody
-	l.fullest, l.emptiest = balance(c.before, n)
-	l.few, _ = balance(c.before[:len(c.before)/10], n)
-	c.place(names[:n+1], c.after)
-	l.join = c.moved() * float64(n+1)
+// measure places all accounts on the first n nodes of names, and then on one more and one fewer.
+func (a *assignment) measure(n int, names []string, rng *rand.Rand) sample {
+	a.place(names[:n], a.before)
+	s := sample{leave: 1} // when the only node leaves, it loses exactly its share
+	s.fullest, s.emptiest = balance(a.before, n)
+	s.fullestOfTenth, _ = balance(a.before[:len(a.before)/10], n)
+	a.place(names[:n+1], a.after)
+	s.join = a.moved() * float64(n+1)
 	if n > 1 {
 		leaver := rng.IntN(n)
-		c.place(slices.Delete(slices.Clone(names[:n]), leaver, leaver+1), c.after)
-		l.leave = c.moved() * float64(n)
+		a.place(slices.Delete(slices.Clone(names[:n]), leaver, leaver+1), a.after)
+		s.leave = a.moved() * float64(n)
 	}
-	return l
+	return s
 }
 
-// place says who has each cliente.
-func (c *clientes) place(names []string, into []uint16) {
+// place stores each account's node index in into.
+func (a *assignment) place(names []string, into []uint16) {
 	r := ring.New(names)
-	for cliente := range into {
-		owner, _ := r.Owner(uint64(cliente) + 1) // there is a node
-		into[cliente] = c.number[owner]
+	for account := range into {
+		owner, _ := r.Owner(uint64(account) + 1) // the ring is not empty
+		into[account] = a.nodeIndex[owner]
 	}
 }
 
-// moved returns the part of all clientes whose node is another one after the change.
-func (c *clientes) moved() float64 {
+// moved returns the fraction of accounts whose node has changed.
+func (a *assignment) moved() float64 {
 	moved := 0
-	for i, owner := range c.before {
-		if c.after[i] != owner {
+	for i, owner := range a.before {
+		if a.after[i] != owner {
 			moved++
 		}
 	}
-	return float64(moved) / float64(len(c.before))
+	return float64(moved) / float64(len(a.before))
 }
 
-// balance returns what the fullest and the emptiest of n nodes have of the mean.
-func balance(owners []uint16, n int) (most, least float64) {
+// balance returns the loads of the fullest and the emptiest of n nodes, relative to the mean.
+func balance(owners []uint16, n int) (highest, lowest float64) {
 	counts := make([]int, n)
 	for _, owner := range owners {
 		counts[owner]++

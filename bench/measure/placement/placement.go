@@ -11,83 +11,82 @@ import (
 	"session-manager/bench/measure/report"
 )
 
-// Placement is the scenario of the ring.
+// Placement is the ring benchmark.
 type Placement struct {
 	Nodes    int `default:"1000" help:"The largest cluster."`
 	Clientes int `default:"10000000" help:"Clientes in it. A tenth of them are placed, too, to see what fewer do to the balance."`
 }
 
-// What a short run makes do with.
+// Limits of a quick run.
 const (
-	quickClientes = 1_000_000
+	quickAccounts = 1_000_000
 	quickRounds   = 2
 )
 
-// stepEvery is how many sizes make a step that is told.
+// stepEvery is the number of sizes between two progress reports.
 const stepEvery = 6
 
-// Name returns the scenario's name.
+// Name implements [measure.Scenario].
 func (*Placement) Name() string { return "placement" }
 
-// About returns the scenario in words.
+// About implements [measure.Scenario].
 func (*Placement) About() string {
 	return "the ring alone, simulated: what a join and a leave move, how even it is, what it costs"
 }
 
-// Params returns the flags.
+// Params implements [measure.Scenario].
 func (p *Placement) Params() map[string]string {
 	return map[string]string{"nodes": strconv.Itoa(p.Nodes), "clientes": strconv.Itoa(p.Clientes)}
 }
 
-// Run measures clusters of other names in each round: what holds for one list of names need not
-// hold for another.
+// Run uses different node names in each round, because the results depend on them.
 func (p *Placement) Run(ctx context.Context, env measure.Env, into *report.Scenario) error {
-	clientes, rounds := p.Clientes, max(env.Rounds, 1)
+	accounts, rounds := p.Clientes, max(env.Rounds, 1)
 	if env.Quick {
-		clientes, rounds = min(clientes, quickClientes), min(rounds, quickRounds)
+		accounts, rounds = min(accounts, quickAccounts), min(rounds, quickRounds)
 	}
 	sizes := sizes(p.Nodes)
 	rng := rand.New(rand.NewPCG(env.Seed, 0))
-	all := result{sizes: sizes, clientes: clientes}
+	all := result{sizes: sizes, accounts: accounts}
 	for round := range rounds {
 		names := hosts(rng, p.Nodes+1)
-		placed := newClientes(clientes, names)
-		var looks []look
+		placed := newAssignment(accounts, names)
+		var samples []sample
 		for i, n := range sizes {
 			if err := ctx.Err(); err != nil {
 				return context.Cause(ctx)
 			}
 			if i%stepEvery == 0 {
-				env.Step(round*len(sizes)+i, rounds*len(sizes), fmt.Sprintf("%s on %d nodes and more", millions(clientes), n))
+				env.Step(round*len(sizes)+i, rounds*len(sizes), fmt.Sprintf("%s on %d nodes and more", millions(accounts), n))
 			}
-			looks = append(looks, placed.look(n, names, rng))
+			samples = append(samples, placed.measure(n, names, rng))
 		}
-		all.looks = append(all.looks, looks)
-		all.costs = append(all.costs, costsOf(names, sizes))
+		all.samples = append(all.samples, samples)
+		all.costs = append(all.costs, measureCosts(names, sizes))
 	}
-	all.tell(into)
+	all.record(into)
 	return nil
 }
 
-// sizes returns cluster sizes that look evenly spaced on a logarithmic axis, up to most.
-func sizes(most int) []int {
+// sizes returns cluster sizes up to limit that are roughly evenly spaced on a logarithmic axis.
+func sizes(limit int) []int {
 	var all []int
-	for decade := 1; decade <= most; decade *= 10 {
+	for decade := 1; decade <= limit; decade *= 10 {
 		for _, tenths := range []int{10, 20, 30, 50, 70} {
-			// Two neighbours each: what is cut into whole parts may jump from one size to the next.
+			// Sample adjacent sizes, because rounding can make the results jump from one to the next.
 			for _, n := range []int{decade*tenths/10 - 1, decade * tenths / 10} {
-				if n >= 1 && n <= most {
+				if n >= 1 && n <= limit {
 					all = append(all, n)
 				}
 			}
 		}
 	}
-	all = append(all, most)
+	all = append(all, limit)
 	slices.Sort(all)
 	return slices.Compact(all)
 }
 
-// hosts returns names as machines have them: some words, a number, and something random.
+// hosts returns realistic host names, made of a prefix, a number and a random suffix.
 func hosts(rng *rand.Rand, n int) []string {
 	kind := []string{"node-%d", "ip-10-%d", "wa-%d.internal", "session-manager-%d"}[rng.IntN(4)]
 	names := make([]string, n)

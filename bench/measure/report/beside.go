@@ -7,21 +7,20 @@ import (
 	"time"
 )
 
-// Beside puts the medians of other runs, with the same sizes, beside the figures that they have too, after
-// those that stand there; with them come those that stand beside theirs. Rounds of one run tell nothing of
-// how machines and days differ.
+// AddRuns adds the medians of other runs, and of the runs that those already include, to the report's figures. The runs
+// must have the same sizes. They show the variation between machines and days, which the rounds of a single run can't.
 func (r *Report) Beside(others ...*Report) error {
 	for _, o := range others {
-		switch at := o.Begun.Format(runAt); {
+		switch at := o.Begun.Format(runTimeLayout); {
 		case o.Quick != r.Quick:
-			return fmt.Errorf("the run of %s cannot stand beside: one of the two was quick, at other sizes", at)
+			return fmt.Errorf("cannot add the run of %s: only one of the two runs is quick", at)
 		case o.Begun.Equal(r.Begun):
-			return fmt.Errorf("the run of %s cannot stand beside: it is the report's own", at)
+			return fmt.Errorf("cannot add the run of %s: it is the report's own run", at)
 		}
-		for i, theirs := range o.Others {
-			r.beside(theirs, o, func(f Figure) *float64 { return f.Others[i] })
+		for i, otherRun := range o.Others {
+			r.addRun(otherRun, o, func(f Figure) *float64 { return f.Others[i] })
 		}
-		r.beside(Other{Begun: o.Begun, CPU: o.Machine.CPU, Product: o.Versions["session-manager"]}, o, func(f Figure) *float64 {
+		r.addRun(Other{Begun: o.Begun, CPU: o.Machine.CPU, Product: o.Versions["session-manager"]}, o, func(f Figure) *float64 {
 			if len(f.Values) == 0 {
 				return nil
 			}
@@ -31,32 +30,33 @@ func (r *Report) Beside(others ...*Report) error {
 	return nil
 }
 
-// beside puts one run's medians, as in tells them, beside r's figures, unless that run is there already.
-func (r *Report) beside(run Other, in *Report, median func(Figure) *float64) {
-	if r.has(run.Begun) {
+// addRun adds one run's medians to r's figures, unless r already has that run. median extracts them from the figures of
+// source.
+func (r *Report) addRun(run Other, source *Report, median func(Figure) *float64) {
+	if r.hasRun(run.Begun) {
 		return
 	}
 	r.Others = append(r.Others, run)
 	for _, s := range r.Scenarios {
 		for i, f := range s.Figures {
 			var m *float64
-			if theirs, ok := in.figure(s.Name, f.Name); ok {
-				m = median(theirs)
+			if otherRun, ok := source.figure(s.Name, f.Name); ok {
+				m = median(otherRun)
 			}
 			s.Figures[i].Others = append(s.Figures[i].Others, m)
 		}
 	}
 }
 
-// has says whether the run that began then is the report's own, or stands beside it.
-func (r *Report) has(begun time.Time) bool {
-	return begun.Equal(r.Begun) || slices.ContainsFunc(r.Others, func(o Other) bool { return o.Begun.Equal(begun) })
+// hasRun reports whether the report includes the run that started at the given time.
+func (r *Report) hasRun(started time.Time) bool {
+	return started.Equal(r.Begun) || slices.ContainsFunc(r.Others, func(o Other) bool { return o.Begun.Equal(started) })
 }
 
-const runAt = "2 January, 15:04"
+const runTimeLayout = "2 January, 15:04"
 
-// others returns the medians of other runs.
-func (f Figure) others() string {
+// formatOthers formats the medians of the other runs.
+func (f Figure) formatOthers() string {
 	words := make([]string, len(f.Others))
 	for i, median := range f.Others {
 		words[i] = "–"
@@ -67,7 +67,7 @@ func (f Figure) others() string {
 	return strings.Join(words, ", ")
 }
 
-// named returns when and where it ran.
-func (o Other) named() string {
-	return fmt.Sprintf("%s on %s (%s)", o.Begun.Format(runAt), o.CPU, o.Product)
+// describe returns the run's time, CPU and product version.
+func (o Other) describe() string {
+	return fmt.Sprintf("%s on %s (%s)", o.Begun.Format(runTimeLayout), o.CPU, o.Product)
 }

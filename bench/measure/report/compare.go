@@ -5,28 +5,28 @@ import (
 	"math"
 )
 
-// Compare returns a table of the figures that have a bar in both reports, and whether the second run gives
-// again what the first one says: its median is within what the first states. A run that stands beside
-// the first already is refused: it had its part in what is stated.
+// Compare returns a table of a's figures that have a threshold and were measured in both reports. It shows whether b
+// reproduces each one, meaning that b's median lies within a's expected range. It rejects a run that a already
+// includes, since that run has shaped the range.
 func Compare(a, b *Report) (string, error) {
-	if a.has(b.Begun) {
-		return "", fmt.Errorf("what the first report states is in part of the run of %s itself: compare one that does not stand beside it",
-			b.Begun.Format(runAt))
+	if a.hasRun(b.Begun) {
+		return "", fmt.Errorf("the first report already includes the run of %s; compare an independent run",
+			b.Begun.Format(runTimeLayout))
 	}
 	t := table{right: []bool{false, false, true, true, true, true, false}}
-	t.add("scenario", "what", "bar", a.Begun.Format(runAt), "95 of 100 runs", b.Begun.Format(runAt), "")
+	t.add("scenario", "what", "bar", a.Begun.Format(runTimeLayout), "95 of 100 runs", b.Begun.Format(runTimeLayout), "")
 	var all, ratios tally
-	once := 0
+	singles := 0
 	for _, s := range a.Scenarios {
 		for _, f := range s.Figures {
-			again, ok := b.figure(s.Name, f.Name)
-			if f.Threshold == nil || !ok || len(f.Values) == 0 || len(again.Values) == 0 {
+			other, ok := b.figure(s.Name, f.Name)
+			if f.Threshold == nil || !ok || len(f.Values) == 0 || len(other.Values) == 0 {
 				continue
 			}
-			same, verdict := f.saysAgain(again)
-			t.add(s.Name, f.Name, f.bar(), f.measured(), f.stated(), again.measured(), verdict)
+			same, verdict := f.reproducedBy(other)
+			t.add(s.Name, f.Name, f.formatThreshold(), f.measured(), f.formatExpected(), other.measured(), verdict)
 			if _, _, ok := f.Stated(); !ok && len(f.Values) == 1 {
-				once++
+				singles++
 				continue
 			}
 			all.count(same)
@@ -37,18 +37,18 @@ func Compare(a, b *Report) (string, error) {
 	}
 	text := fmt.Sprintf("%s\n%s figures are the same, among them %s ratios: medians of the second run within what the first states.\n",
 		t.String(), all, ratios)
-	if len(a.Others)+1 >= enoughRuns {
-		text += fmt.Sprintf("Each ratio has its chance of 1 in 20 to lie outside: up to %d of %d do in 95 of 100 runs.\n", byChance(ratios.all),
-			ratios.all)
+	if len(a.Others)+1 >= minRuns {
+		text += fmt.Sprintf("Each ratio has its chance of 1 in 20 to lie outside: up to %d of %d do in 95 of 100 runs.\n",
+			outliersByChance(ratios.all), ratios.all)
 	}
-	if once > 0 {
-		text += fmt.Sprintf("%d others are measured once a run: no spread is stated.\n", once)
+	if singles > 0 {
+		text += fmt.Sprintf("%d others are measured once a run: no spread is stated.\n", singles)
 	}
 	return text + fmt.Sprintf("The first ran on %s%s; the second on %s%s.\n", a.Machine.CPU, a.Machine.costs(), b.Machine.CPU,
 		b.Machine.costs()), nil
 }
 
-// tally is how many are the same, of how many.
+// tally counts the reproduced figures among all compared.
 type tally struct{ same, all int }
 
 func (t *tally) count(same bool) {
@@ -71,14 +71,14 @@ func (r *Report) figure(scenario, name string) (Figure, bool) {
 	return Figure{}, false
 }
 
-// saysAgain says whether another measurement has its median within what f states, and if not, how far
-// the medians are apart.
-func (f Figure) saysAgain(again Figure) (same bool, verdict string) {
-	if least, most, _ := f.Stated(); least <= again.Median() && again.Median() <= most {
+// reproducedBy reports whether another measurement's median lies within f's expected range. If not, verdict is the
+// relative difference of the medians.
+func (f Figure) reproducedBy(other Figure) (same bool, verdict string) {
+	if lo, hi, _ := f.Stated(); lo <= other.Median() && other.Median() <= hi {
 		return true, "same"
 	}
 	if f.Median() == 0 {
 		return false, "differs"
 	}
-	return false, fmt.Sprintf("%+.1f %%", 100*(again.Median()-f.Median())/math.Abs(f.Median()))
+	return false, fmt.Sprintf("%+.1f %%", 100*(other.Median()-f.Median())/math.Abs(f.Median()))
 }

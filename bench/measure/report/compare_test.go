@@ -7,7 +7,7 @@ import (
 )
 
 func TestCompare(t *testing.T) {
-	of := func(hour int, values map[string][]float64) *Report {
+	newReport := func(hour int, values map[string][]float64) *Report {
 		r := &Report{Begun: time.Date(2026, 11, 25, hour, 0, 0, 0, time.UTC), Scenarios: []*Scenario{{Name: "s"}}}
 		for _, name := range []string{"within", "apart", "once", "zero", "time", "only one", "told"} {
 			unit := map[bool]string{true: "ms", false: "x"}[name == "time"]
@@ -19,11 +19,11 @@ func TestCompare(t *testing.T) {
 		}
 		return r
 	}
-	again := of(7, map[string][]float64{"within": {2, 3, 9}, "apart": {2, 4}, "once": {3}, "zero": {1}, "time": {3}, "told": {1}})
-	again.Machine = Machine{CPU: "A CPU", Call: 1018, Touch: 11470}
+	second := newReport(7, map[string][]float64{"within": {2, 3, 9}, "apart": {2, 4}, "once": {3}, "zero": {1}, "time": {3}, "told": {1}})
+	second.Machine = Machine{CPU: "A CPU", Call: 1018, Touch: 11470}
 	got, err := Compare(
-		of(1, map[string][]float64{"within": {1, 2, 3}, "apart": {1, 2}, "once": {2}, "zero": {0, 0}, "time": {1, 4}, "only one": {1},
-			"told": {1}}), again)
+		newReport(1, map[string][]float64{"within": {1, 2, 3}, "apart": {1, 2}, "once": {2}, "zero": {0, 0}, "time": {1, 4}, "only one": {1},
+			"told": {1}}), second)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -36,12 +36,12 @@ func TestCompare(t *testing.T) {
 		"the second on A CPU, where a system call takes 1.02 µs and the first touch of a page 11.5 µs.",
 	} {
 		if !strings.Contains(strings.Join(strings.Fields(got), " "), strings.Join(strings.Fields(want), " ")) {
-			t.Errorf("%q is missing in\n%s", want, got)
+			t.Errorf("output lacks %q:\n%s", want, got)
 		}
 	}
-	for _, not := range []string{"only one", "told"} {
-		if strings.Contains(got, not) {
-			t.Errorf("%q has no second measurement, or no bar:\n%s", not, got)
+	for _, unwanted := range []string{"only one", "told"} {
+		if strings.Contains(got, unwanted) {
+			t.Errorf("output includes %q, which has no second measurement or no threshold:\n%s", unwanted, got)
 		}
 	}
 }

@@ -6,18 +6,18 @@ import (
 	"strings"
 )
 
-// Digest returns the report for a README: where it was measured, every bar, and the plots. The JSON has all figures, their
-// rounds, and the runs beside this one.
+// Digest returns a short report for a README: the machine, every figure with a threshold, and the plots. The JSON has
+// all figures, their rounds, and the other runs.
 func (r *Report) Digest() string {
 	var text strings.Builder
-	fmt.Fprintf(&text, "%s%s\n\n%s", measuredOn, r.Begun.Format("2 January 2006, 15:04"), r.where())
+	fmt.Fprintf(&text, "%s%s\n\n%s", measuredOn, r.Begun.Format("2 January 2006, 15:04"), r.preamble())
 	text.WriteString("Measured is the median of the rounds.")
-	if n := len(r.Others); n >= enoughRuns-1 {
+	if n := len(r.Others); n >= minRuns-1 {
 		fmt.Fprintf(&text, " Expected is where 95 of 100 further runs have theirs, by this run and %d others, on several\n"+
 			"machines (a prediction interval by Student's t).", n)
 	}
 	fmt.Fprintf(&text, " A ratio (×) is taken within a round. [%s](%s) has every figure.\n\n## Bars\n\n", JSONFile, JSONFile)
-	text.WriteString(r.bars())
+	text.WriteString(r.thresholdTable())
 	for _, s := range r.Scenarios {
 		if len(s.Plots) > 0 {
 			fmt.Fprintf(&text, "\n## %s\n\n", s.Name)
@@ -29,12 +29,13 @@ func (r *Report) Digest() string {
 	return text.String()
 }
 
-// bars returns a table of the bars without that of counts that must be 0 and are: these share a sentence.
-func (r *Report) bars() string {
+// thresholdTable returns a table of the figures with thresholds. Counts that must be 0 and are 0 are summarized in one
+// sentence instead.
+func (r *Report) thresholdTable() string {
 	t := table{right: []bool{false, false, true, true, true, false}, narrow: true}
 	t.add("scenario", "what", "measured", "expected", "bar", "")
 	all, met := 0, 0
-	var none, failed []string // names of counts that are 0, and of scenarios
+	var zeros, failed []string // names of zero counts, and of failed scenarios
 	for _, s := range r.Scenarios {
 		if s.Err != "" {
 			failed = append(failed, s.Name)
@@ -52,20 +53,20 @@ func (r *Report) bars() string {
 				if !ok {
 					name = f.Name
 				}
-				none = append(none, name)
+				zeros = append(zeros, name)
 				continue
 			}
 			measured := f.measured()
 			if len(f.Values) > 0 {
-				measured = with(f.Median(), f.Unit)
+				measured = withUnit(f.Median(), f.Unit)
 			}
-			t.add(s.Name, f.Name, measured, f.stated(), f.bar(), f.verdict())
+			t.add(s.Name, f.Name, measured, f.formatExpected(), f.formatThreshold(), f.verdict())
 		}
 	}
 	text := fmt.Sprintf("%s\n%d of %d bars are met.", t.String(), met, all)
-	if len(none) > 0 {
-		kinds := slices.Compact(slices.Sorted(slices.Values(none)))
-		text += fmt.Sprintf(" %d of them are counts that must be 0, and are: %s.", len(none), strings.Join(kinds, "; "))
+	if len(zeros) > 0 {
+		kinds := slices.Compact(slices.Sorted(slices.Values(zeros)))
+		text += fmt.Sprintf(" %d of them are counts that must be 0, and are: %s.", len(zeros), strings.Join(kinds, "; "))
 	}
 	if len(failed) > 0 {
 		text += " Could not be carried out: " + strings.Join(failed, ", ") + "."

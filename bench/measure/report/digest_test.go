@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// A README gets every bar, in few words; counts that are 0 as they must be share a sentence, others do not.
+// The digest lists every threshold, and summarizes only those zero counts that are met.
 func TestDigest(t *testing.T) {
 	r := example()
 	r.Scenarios[0].AtMost(0, "kill: lost sent", "", 0, 0)
@@ -21,10 +21,10 @@ func TestDigest(t *testing.T) {
 		"![Requests per CPU-second](status.svg)",
 	} {
 		if !strings.Contains(got, want) {
-			t.Errorf("%q is missing in\n%s", want, got)
+			t.Errorf("digest lacks %q:\n%s", want, got)
 		}
 	}
 	if strings.Contains(got, "1/CPU-s") {
-		t.Errorf("figures without a bar are for the JSON:\n%s", got)
+		t.Errorf("digest includes a figure without a threshold:\n%s", got)
 	}
 }

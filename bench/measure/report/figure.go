@@ -30,7 +30,7 @@ func NewFigure(name, unit string, threshold *Threshold, values ...float64) Figur
 	return Figure{Name: name, Unit: unit, Values: values, Threshold: threshold}
 }
 
-// Median of the rounds; 0 of none.
+// Median returns the median of the rounds, or 0 if there are none.
 func (f Figure) Median() float64 {
 	if len(f.Values) == 0 {
 		return 0
@@ -43,15 +43,15 @@ func (f Figure) Median() float64 {
 	return (sorted[middle-1] + sorted[middle]) / 2
 }
 
-// Spread returns the least and the most of the rounds.
-func (f Figure) Spread() (least, most float64) {
+// Spread returns the minimum and maximum of the rounds.
+func (f Figure) Spread() (lo, hi float64) {
 	if len(f.Values) == 0 {
 		return 0, 0
 	}
 	return slices.Min(f.Values), slices.Max(f.Values)
 }
 
-// Met says whether the median keeps the bar; a figure that was not measured keeps none.
+// Met reports whether the median meets the threshold, if there is one. A figure without values meets no threshold.
 func (f Figure) Met() bool {
 	if f.Threshold == nil {
 		return true

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// number writes a figure so that it can be read: three digits, thousands apart.
+// number formats v with three significant digits, or as an integer with thousands separators if it is larger.
 func number(v float64) string {
 	size := math.Abs(v)
 	switch {
@@ -38,8 +38,8 @@ func thousands(digits string) string {
 	return sign + digits
 }
 
-// with returns a number with its unit.
-func with(v float64, unit string) string {
+// withUnit formats a number with its unit.
+func withUnit(v float64, unit string) string {
 	switch unit {
 	case "":
 		return number(v)
@@ -51,30 +51,30 @@ func with(v float64, unit string) string {
 	return number(v) + " " + unit
 }
 
-// measured returns the median with its spread.
+// measured formats the median and the spread.
 func (f Figure) measured() string {
 	if len(f.Values) == 0 {
 		return "not measured"
 	}
-	text := with(f.Median(), f.Unit)
-	if least, most := f.Spread(); len(f.Values) > 1 {
-		text += fmt.Sprintf(" (%s – %s)", number(least), number(most))
+	text := withUnit(f.Median(), f.Unit)
+	if lo, hi := f.Spread(); len(f.Values) > 1 {
+		text += fmt.Sprintf(" (%s – %s)", number(lo), number(hi))
 	}
 	return text
 }
 
-// bar returns what it is held against; "" where there is none.
-func (f Figure) bar() string {
+// formatThreshold formats the threshold, or returns "" if there is none.
+func (f Figure) formatThreshold() string {
 	switch {
 	case f.Threshold == nil:
 		return ""
 	case f.Threshold.AtLeast:
-		return "≥ " + with(f.Threshold.Value, f.Unit)
+		return "≥ " + withUnit(f.Threshold.Value, f.Unit)
 	}
-	return "≤ " + with(f.Threshold.Value, f.Unit)
+	return "≤ " + withUnit(f.Threshold.Value, f.Unit)
 }
 
-// verdict says whether the bar is met, or by how much it is not.
+// verdict describes whether the threshold is met, or by how much it is missed.
 func (f Figure) verdict() string {
 	switch {
 	case f.Threshold == nil:
@@ -90,7 +90,7 @@ func (f Figure) verdict() string {
 		word = "short"
 	}
 	if f.Threshold.Value == 0 {
-		return fmt.Sprintf("✘ %s %s", with(gap, f.Unit), word)
+		return fmt.Sprintf("✘ %s %s", withUnit(gap, f.Unit), word)
 	}
 	percent := 100 * gap / math.Abs(f.Threshold.Value)
 	if percent < 0.05 {
@@ -99,8 +99,8 @@ func (f Figure) verdict() string {
 	return fmt.Sprintf("✘ %s %% %s", strconv.FormatFloat(percent, 'f', map[bool]int{true: 1, false: 0}[percent < 9.95], 64), word)
 }
 
-// lasting returns a time in words that people use.
-func lasting(seconds float64) string {
+// formatDuration formats a number of seconds for display.
+func formatDuration(seconds float64) string {
 	d := time.Duration(seconds * float64(time.Second)).Round(time.Second)
 	switch {
 	case d < time.Second:

@@ -18,33 +18,32 @@ import (
 	"gonum.org/v1/plot/vg/vgsvg"
 )
 
-// Size of a plot, and what bars may fill of its width.
+// Dimensions of a plot and its bars.
 const (
-	plotWidth  = 18 * vg.Centimeter
-	plotHeight = 9 * vg.Centimeter
-	barsWidth  = 15 * vg.Centimeter
-	widestBar  = 1.8 * vg.Centimeter
+	plotWidth   = 18 * vg.Centimeter
+	plotHeight  = 9 * vg.Centimeter
+	barsWidth   = 15 * vg.Centimeter
+	maxBarWidth = 1.8 * vg.Centimeter
 )
 
-// Draw draws the plot as SVG.
+// Draw writes the plot as SVG.
 func (p Plot) Draw(w io.Writer) (err error) {
 	defer func() {
-		// The library panics where it does not like a number, and a picture is not worth what
-		// was measured.
+		// The library panics on some inputs, and a failed plot must not lose the measurements.
 		if r := recover(); r != nil {
-			err = fmt.Errorf("drawing panics: %v", r)
+			err = fmt.Errorf("panic while drawing: %v", r)
 		}
 	}()
 	if err := p.check(); err != nil {
 		return err
 	}
-	plt := blank()
+	plt := newPlot()
 	plt.Title.Text, plt.X.Label.Text, plt.Y.Label.Text = p.Title, p.X, p.Y
-	draws := p.lines
+	drawSeries := p.drawLines
 	if p.Bars {
-		draws = p.bars
+		drawSeries = p.drawBars
 	}
-	if err := draws(plt); err != nil {
+	if err := drawSeries(plt); err != nil {
 		return err
 	}
 	if p.Line != nil {
@@ -54,7 +53,7 @@ func (p Plot) Draw(w io.Writer) (err error) {
 		plt.Legend.Add("bar: "+number(*p.Line), line)
 		plt.Y.Max = math.Max(plt.Y.Max, *p.Line)
 	}
-	// Room for the numbers over the bars, and for the legend above them.
+	// Leave room for the bar labels and the legend.
 	plt.Y.Max += (plt.Y.Max - plt.Y.Min) * 0.18
 	canvas := vgsvg.New(plotWidth, plotHeight)
 	plt.Draw(draw.Crop(draw.New(canvas), vg.Points(4), -vg.Points(8), vg.Points(4), -vg.Points(6)))
@@ -62,13 +61,13 @@ func (p Plot) Draw(w io.Writer) (err error) {
 	if _, err := canvas.WriteTo(&svg); err != nil {
 		return err
 	}
-	// Arial is as wide as Liberation, letter by letter, and there where that is not.
+	// Fall back to Arial, which has the same metrics as Liberation Sans.
 	_, err = w.Write(bytes.ReplaceAll(svg.Bytes(), []byte("font-family:Liberation Sans;"),
 		[]byte("font-family:Liberation Sans,Arial,Helvetica,sans-serif;")))
 	return err
 }
 
-// check finds what cannot be drawn, or written as JSON.
+// check returns an error if the plot can't be drawn or encoded as JSON.
 func (p Plot) check() error {
 	switch {
 	case p.File == "" || p.File != filepath.Base(p.File) || filepath.Ext(p.File) != ".svg":
@@ -79,24 +78,24 @@ func (p Plot) check() error {
 		return errors.New("bars without labels")
 	}
 	for _, s := range p.Series {
-		across, what := len(s.X), "x"
+		wantLen, what := len(s.X), "x"
 		if p.Bars {
-			across, what = len(p.Labels), "labels"
+			wantLen, what = len(p.Labels), "labels"
 		}
-		if len(s.Y) != across {
-			return fmt.Errorf("series %q has %d y for %d %s", s.Name, len(s.Y), across, what)
+		if len(s.Y) != wantLen {
+			return fmt.Errorf("series %q has %d y for %d %s", s.Name, len(s.Y), wantLen, what)
 		}
 		for _, v := range slices.Concat(s.X, s.Y) {
 			if math.IsNaN(v) || math.IsInf(v, 0) {
-				return fmt.Errorf("series %q has what is no number", s.Name)
+				return fmt.Errorf("series %q has a NaN or infinite value", s.Name)
 			}
 		}
 	}
 	return nil
 }
 
-// blank returns an empty plot in the style of all.
-func blank() *plot.Plot {
+// newPlot returns an empty plot in the common style.
+func newPlot() *plot.Plot {
 	plt := plot.New()
 	sans := font.Font{Typeface: "Liberation", Variant: "Sans"}
 	plt.Title.TextStyle.Font = font.From(sans, 12)
@@ -107,8 +106,8 @@ func blank() *plot.Plot {
 		axis.Label.TextStyle.Font, axis.Tick.Label.Font = font.From(sans, 10), font.From(sans, 9)
 	}
 	plt.Y.Min = 0
-	plt.Y.Tick.Marker = plot.TickerFunc(func(least, most float64) []plot.Tick {
-		ticks := plot.DefaultTicks{}.Ticks(least, most)
+	plt.Y.Tick.Marker = plot.TickerFunc(func(lo, hi float64) []plot.Tick {
+		ticks := plot.DefaultTicks{}.Ticks(lo, hi)
 		for i := range ticks {
 			if ticks[i].Label != "" {
 				ticks[i].Label = number(ticks[i].Value)
@@ -119,26 +118,26 @@ func blank() *plot.Plot {
 	return plt
 }
 
-// hue returns the colour of the n-th series: Okabe and Ito's, which the colour-blind tell apart too.
-func hue(n int) color.Color {
-	hues := []color.RGBA{{0, 114, 178, 255}, {230, 159, 0, 255}, {0, 158, 115, 255}, {204, 121, 167, 255}, {86, 180, 233, 255},
+// seriesColor returns the color of the n-th series, from Okabe and Ito's colorblind-safe palette.
+func seriesColor(n int) color.Color {
+	palette := []color.RGBA{{0, 114, 178, 255}, {230, 159, 0, 255}, {0, 158, 115, 255}, {204, 121, 167, 255}, {86, 180, 233, 255},
 		{213, 94, 0, 255}, {130, 130, 130, 255}}
-	return hues[n%len(hues)]
+	return palette[n%len(palette)]
 }
 
-// bars draws a group of bars at each label, one of each series.
-func (p Plot) bars(plt *plot.Plot) error {
+// drawBars draws a group of bars at each label, with one bar per series.
+func (p Plot) drawBars(plt *plot.Plot) error {
 	grid := plotter.NewGrid()
 	grid.Vertical.Color = nil
 	plt.Add(grid)
-	width := min(widestBar, barsWidth*0.8/vg.Length(len(p.Labels)*len(p.Series)))
+	width := min(maxBarWidth, barsWidth*0.8/vg.Length(len(p.Labels)*len(p.Series)))
 	for n, s := range p.Series {
 		offset := width * (vg.Length(n) - vg.Length(len(p.Series)-1)/2)
 		bars, err := plotter.NewBarChart(plotter.Values(s.Y), width*0.94)
 		if err != nil {
 			return fmt.Errorf("series %q: %w", s.Name, err)
 		}
-		bars.Color, bars.Offset, bars.LineStyle.Width = hue(n), offset, 0
+		bars.Color, bars.Offset, bars.LineStyle.Width = seriesColor(n), offset, 0
 		tops := plotter.XYLabels{}
 		for i, y := range s.Y {
 			tops.XYs = append(tops.XYs, plotter.XY{X: float64(i), Y: y})
@@ -163,9 +162,8 @@ func (p Plot) bars(plt *plot.Plot) error {
 	return nil
 }
 
-// lines draws a line with its points for each series. Points that the axes cannot show are
-// left out.
-func (p Plot) lines(plt *plot.Plot) error {
+// drawLines draws a line with points for each series, omitting points that the axes can't show.
+func (p Plot) drawLines(plt *plot.Plot) error {
 	plt.Add(plotter.NewGrid())
 	if p.LogX {
 		plt.X.Scale, plt.X.Tick.Marker = plot.LogScale{}, plot.LogTicks{Prec: -1}
@@ -184,9 +182,9 @@ func (p Plot) lines(plt *plot.Plot) error {
 		if err != nil {
 			return fmt.Errorf("series %q: %w", s.Name, err)
 		}
-		line.Color, line.Width = hue(n), vg.Points(1.5)
-		dots.Color, dots.Shape, dots.Radius = hue(n), draw.CircleGlyph{}, vg.Points(2)
-		if len(points) > 100 { // a line by themselves
+		line.Color, line.Width = seriesColor(n), vg.Points(1.5)
+		dots.Color, dots.Shape, dots.Radius = seriesColor(n), draw.CircleGlyph{}, vg.Points(2)
+		if len(points) > 100 { // too dense for markers
 			plt.Add(line)
 		} else {
 			plt.Add(line, dots)

@@ -10,9 +10,8 @@ import (
 
 const plotsDir = "plots"
 
-// Publish makes the report a part of a README, which says itself what comes before: all from the
-// heading of the report that stands there is replaced, or is added. JSON and plots go beside it, and
-// what the README does not tell stands there.
+// Publish writes the digest to the end of a README, replacing an earlier report and keeping the text before it. It puts
+// the JSON and the plots in the README's directory.
 func (r *Report) Publish(readme string) error {
 	text, err := os.ReadFile(readme)
 	if err != nil {
@@ -33,6 +32,6 @@ func (r *Report) Publish(readme string) error {
 	return errors.Join(
 		os.Rename(filepath.Join(plots, JSONFile), filepath.Join(dir, JSONFile)),
 		os.Remove(filepath.Join(plots, MarkdownFile)),
-		replace(readme, fmt.Appendf(nil, "%s\n%s", strings.TrimRight(intro, "\n"), body)),
+		writeAtomically(readme, fmt.Appendf(nil, "%s\n%s", strings.TrimRight(intro, "\n"), body)),
 	)
 }

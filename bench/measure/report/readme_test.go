@@ -14,7 +14,7 @@ func TestPublish(t *testing.T) {
 		t.Fatal(err)
 	}
 	r := example()
-	for range 2 { // the second replaces the first
+	for range 2 { // the second call replaces the first report
 		if err := r.Publish(readme); err != nil {
 			t.Fatal(err)
 		}
@@ -24,11 +24,11 @@ func TestPublish(t *testing.T) {
 		t.Fatal(err)
 	}
 	if !strings.HasPrefix(string(text), "# How\n\nIt says how.\n\n## Measured on 24 November 2026, 10:30\n\n") {
-		t.Errorf("it begins\n%.200s", text)
+		t.Errorf("README starts with\n%.200s\nwant the introduction and then the report", text)
 	}
 	for _, once := range []string{"\n## Measured on ", "\n### Bars\n", "\n### status\n", "](plots/status.svg)"} {
 		if n := strings.Count(string(text), once); n != 1 {
-			t.Errorf("%d times %q", n, once)
+			t.Errorf("got %d occurrences of %q, want 1", n, once)
 		}
 	}
 	var files []string
@@ -41,8 +41,8 @@ func TestPublish(t *testing.T) {
 	if got := strings.Join(files, " "); got != "README.md plots report.json plots/placement.svg plots/status.svg" {
 		t.Errorf("files: %s", got)
 	}
-	again, err := Read(filepath.Join(dir, JSONFile))
-	if err != nil || again.Seed != r.Seed {
-		t.Errorf("%+v, %v", again, err)
+	reread, err := Read(filepath.Join(dir, JSONFile))
+	if err != nil || reread.Seed != r.Seed {
+		t.Errorf("%+v, %v", reread, err)
 	}
 }

@@ -1,5 +1,6 @@
-// Package report is what a measurement says: figures with their spread and their bars, and the
-// plots that show them, written as JSON for machines, Markdown and SVG for people.
+// Package report holds benchmark results and renders them as JSON, Markdown and SVG. A [Report] has a [Scenario] for
+// each benchmark, which has plots and figures. A [Figure] has a value per round and an optional [Threshold], which the
+// rendered output calls a bar.
 package report
 
 import (
@@ -7,37 +8,37 @@ import (
 	"time"
 )
 
-// Report is one run of the harness.
+// Report is the result of one benchmark run.
 type Report struct {
 	Begun     time.Time         `json:"begun"`
 	Took      float64           `json:"took_s"`
-	Quick     bool              `json:"quick"` // sizes were cut down: figures are for orientation
+	Quick     bool              `json:"quick"` // sizes were reduced, so the figures are only indicative
 	Seed      uint64            `json:"seed"`
 	Machine   Machine           `json:"machine"`
-	Versions  map[string]string `json:"versions"` // of the product, Go and everything compared with
+	Versions  map[string]string `json:"versions"` // of the product, Go and the software compared with
 	Scenarios []*Scenario       `json:"scenarios"`
-	Others    []Other           `json:"others,omitempty"` // runs whose medians stand beside this one's
+	Others    []Other           `json:"others,omitempty"` // runs whose medians are shown for comparison
 }
 
-// Other is another run, at another time or on another machine. Its medians are with the figures.
+// Other identifies a run at another time or on another machine. Its medians are in Figure.Others.
 type Other struct {
 	Begun   time.Time `json:"begun"`
 	CPU     string    `json:"cpu"`
-	Product string    `json:"product"` // its version
+	Product string    `json:"product"` // the product's version
 }
 
-// Machine is where it ran.
+// Machine describes the machine of a run.
 type Machine struct {
 	CPU    string  `json:"cpu"`
 	Cores  int     `json:"cores"`
 	Memory int64   `json:"memory_bytes"`
 	OS     string  `json:"os"`
 	Kernel string  `json:"kernel"`
-	Call   float64 `json:"system_call_ns,omitempty"` // of one that does nothing; 0: not measured
-	Touch  float64 `json:"page_touch_ns,omitempty"`  // of a page, for the first time; 0: not measured
+	Call   float64 `json:"system_call_ns,omitempty"` // cost of a trivial system call; 0 if not measured
+	Touch  float64 `json:"page_touch_ns,omitempty"`  // cost of the first touch of a page; 0 if not measured
 }
 
-// Scenario is what one scenario measured.
+// Scenario holds the results of one benchmark.
 type Scenario struct {
 	Name    string            `json:"name"`
 	About   string            `json:"about"`
@@ -45,43 +46,43 @@ type Scenario struct {
 	Took    float64           `json:"took_s"`
 	Figures []Figure          `json:"figures"`
 	Plots   []Plot            `json:"plots,omitempty"`
-	Notes   []string          `json:"notes,omitempty"` // what a reader must know to read the figures
-	Err     string            `json:"error,omitempty"` // it could not be carried out
+	Notes   []string          `json:"notes,omitempty"` // context needed to interpret the figures
+	Err     string            `json:"error,omitempty"` // why the scenario could not be completed
 }
 
-// Tell adds a figure without a bar.
+// Record adds a figure without a threshold.
 func (s *Scenario) Tell(name, unit string, values ...float64) { s.add(nil, name, unit, values) }
 
-// AtLeast adds a figure that must not be less than bar.
-func (s *Scenario) AtLeast(bar float64, name, unit string, values ...float64) {
-	s.add(&Threshold{AtLeast: true, Value: bar}, name, unit, values)
+// AtLeast adds a figure with a lower limit.
+func (s *Scenario) AtLeast(limit float64, name, unit string, values ...float64) {
+	s.add(&Threshold{AtLeast: true, Value: limit}, name, unit, values)
 }
 
-// AtMost adds a figure that must not be more than bar.
-func (s *Scenario) AtMost(bar float64, name, unit string, values ...float64) {
-	s.add(&Threshold{Value: bar}, name, unit, values)
+// AtMost adds a figure with an upper limit.
+func (s *Scenario) AtMost(limit float64, name, unit string, values ...float64) {
+	s.add(&Threshold{Value: limit}, name, unit, values)
 }
 
 func (s *Scenario) add(threshold *Threshold, name, unit string, values []float64) {
 	s.Figures = append(s.Figures, NewFigure(name, unit, threshold, values...))
 }
 
-// Note adds what a reader must know to read the figures.
+// Note adds context that a reader needs to interpret the figures.
 func (s *Scenario) Note(format string, args ...any) {
 	s.Notes = append(s.Notes, fmt.Sprintf(format, args...))
 }
 
-// Plot is a picture of figures.
+// Plot is a bar or line chart.
 type Plot struct {
-	File   string   `json:"file"` // its name, without directory: "status.svg"
+	File   string   `json:"file"` // base name, such as "status.svg"
 	Title  string   `json:"title"`
-	X      string   `json:"x"` // label with unit
+	X      string   `json:"x"` // axis label with unit
 	Y      string   `json:"y"`
-	Bars   bool     `json:"bars"`           // one bar a series and label; else lines
+	Bars   bool     `json:"bars"`           // a bar chart instead of a line chart
 	LogX   bool     `json:"log_x"`          // lines only
-	Labels []string `json:"labels"`         // of the bars' groups
-	Series []Series `json:"series"`         // one colour each
-	Line   *float64 `json:"line,omitempty"` // a bar to be kept, drawn across
+	Labels []string `json:"labels"`         // one per group of bars
+	Series []Series `json:"series"`         // each gets its own color
+	Line   *float64 `json:"line,omitempty"` // a threshold, drawn as a horizontal line
 }
 
 // Series is one line, or one bar in each group.

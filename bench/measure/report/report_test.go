@@ -11,7 +11,7 @@ func TestNumber(t *testing.T) {
 		12345: "12,345", -1234567.8: "-1,234,568", 0.0123456: "0.0123", 2.5e-8: "2.50e-08", 0.1: "0.1", -0.5: "-0.5",
 	} {
 		if got := number(v); got != want {
-			t.Errorf("%v: %q, want %q", v, got, want)
+			t.Errorf("number(%v) = %q, want %q", v, got, want)
 		}
 	}
 }
@@ -19,8 +19,8 @@ func TestNumber(t *testing.T) {
 func TestFigure(t *testing.T) {
 	atLeast, atMost, none := &Threshold{AtLeast: true, Value: 15}, &Threshold{Value: 1.15}, &Threshold{}
 	for _, test := range []struct {
-		f                      Figure
-		measured, bar, verdict string
+		f                            Figure
+		measured, threshold, verdict string
 	}{
 		{Figure{Unit: "x", Values: []float64{16, 18.2, 14}, Threshold: atLeast}, "16 × (14 – 18.2)", "≥ 15 ×", "✔ met"},
 		{Figure{Unit: "x", Values: []float64{12, 13}, Threshold: atLeast}, "12.5 × (12 – 13)", "≥ 15 ×", "✘ 17 % short"},
@@ -31,21 +31,21 @@ func TestFigure(t *testing.T) {
 		{Figure{Unit: "KB", Threshold: atMost}, "not measured", "≤ 1.15 KB", "✘ not measured"},
 		{Figure{Unit: "1/CPU-s", Values: []float64{51234.4, 50000, 60000}}, "51,234 1/CPU-s (50,000 – 60,000)", "", ""},
 	} {
-		if m, b, v := test.f.measured(), test.f.bar(), test.f.verdict(); m != test.measured || b != test.bar || v != test.verdict {
-			t.Errorf("%+v: %q, %q, %q; want %q, %q, %q", test.f, m, b, v, test.measured, test.bar, test.verdict)
+		m, b, v := test.f.measured(), test.f.formatThreshold(), test.f.verdict()
+		if m != test.measured || b != test.threshold || v != test.verdict {
+			t.Errorf("%+v: %q, %q, %q; want %q, %q, %q", test.f, m, b, v, test.measured, test.threshold, test.verdict)
 		}
 	}
 }
 
-// What is no number was not measured.
-func TestNoNumbers(t *testing.T) {
+func TestNaNAndInfAreDropped(t *testing.T) {
 	var s Scenario
 	given := []float64{math.NaN(), 2, math.Inf(1)}
 	s.AtLeast(1, "a", "x", given...)
 	s.AtMost(1, "b", "x", math.Inf(-1))
 	s.Tell("c", "x", 1, 2)
 	if f := s.Figures[0]; f.Median() != 2 || !f.Met() || len(f.Values) != 1 || len(given) != 3 || given[1] != 2 {
-		t.Errorf("%+v of %v", f, given)
+		t.Errorf("got %+v from %v, want the single value 2 and an unchanged input", f, given)
 	}
 	if f := s.Figures[1]; f.Met() || len(f.Values) != 0 {
 		t.Errorf("%+v", f)
@@ -55,10 +55,10 @@ func TestNoNumbers(t *testing.T) {
 	}
 }
 
-func TestLasting(t *testing.T) {
+func TestFormatDuration(t *testing.T) {
 	for seconds, want := range map[float64]string{0.0123: "12.3 ms", 1.4: "1 s", 59.7: "1 min 0 s", 3599: "59 min 59 s", 7260: "2 h 1 min"} {
-		if got := lasting(seconds); got != want {
-			t.Errorf("%v s: %q, want %q", seconds, got, want)
+		if got := formatDuration(seconds); got != want {
+			t.Errorf("formatDuration(%v) = %q, want %q", seconds, got, want)
 		}
 	}
 }

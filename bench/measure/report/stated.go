@@ -10,16 +10,16 @@ import (
 )
 
 const (
-	// expected is how many of further runs are to have their median within what a report states.
-	expected = 0.95
-	// enoughRuns are needed to say so: how two runs differ tells next to nothing.
-	enoughRuns = 3
+	// confidence is the fraction of future runs whose median should lie within the expected range.
+	confidence = 0.95
+	// minRuns is the number of runs needed for an expected range. Two runs reveal almost nothing about the variance.
+	minRuns = 3
 )
 
-// Stated returns within what another run's median is to be: where 95 of 100 are expected by the medians of
-// this run and of those beside it. ok is false where these are fewer than three; then least and most
-// are those of the rounds, which say nothing of how machines and days differ.
-func (f Figure) Stated() (least, most float64, ok bool) {
+// ExpectedRange returns the 95% prediction interval for another run's median, based on the medians of this run and the
+// others. With fewer than three medians, ok is false and the range is the spread of the rounds, which doesn't reflect
+// differences between machines or days.
+func (f Figure) Stated() (lo, hi float64, ok bool) {
 	if len(f.Values) == 0 {
 		return 0, 0, false
 	}
@@ -29,57 +29,57 @@ func (f Figure) Stated() (least, most float64, ok bool) {
 			medians = append(medians, *median)
 		}
 	}
-	if len(medians) < enoughRuns {
-		least, most = f.Spread()
-		return least, most, false
+	if len(medians) < minRuns {
+		lo, hi = f.Spread()
+		return lo, hi, false
 	}
-	least, most = nextWithin(medians)
-	return least, most, true
+	lo, hi = predictionInterval(medians)
+	return lo, hi, true
 }
 
-// byChance returns how many of so many figures may lie outside what is stated in 95 of 100 runs, if all of it is
-// right and they do not depend on one another: each has its 1 in 20.
-func byChance(figures int) int {
-	outside := distuv.Binomial{N: float64(figures), P: 1 - expected}
+// outliersByChance returns how many of the figures may fall outside their expected ranges by chance, at 95% confidence.
+// It assumes that they are independent and that each has a chance of 1 in 20.
+func outliersByChance(figures int) int {
+	outside := distuv.Binomial{N: float64(figures), P: 1 - confidence}
 	k := 0
-	for outside.CDF(float64(k)) < expected {
+	for outside.CDF(float64(k)) < confidence {
 		k++
 	}
 	return k
 }
 
-// nextWithin returns the prediction interval of one more of such values:
+// predictionInterval returns the interval for the next of a series of normally distributed values:
 //
 //	mean ± t(n-1) · s · √(1 + 1/n)
 //
-// with Student's t, where they are normally distributed; of their logarithms where all are positive, as
-// what makes one run slower than another is a factor (Geisser, Predictive Inference, 1993).
-func nextWithin(values []float64) (least, most float64) {
-	scaled, back := slices.Clone(values), func(v float64) float64 { return v }
+// where t is Student's t. If all values are positive it uses their logarithms, because runs differ by a factor
+// (Geisser, Predictive Inference, 1993).
+func predictionInterval(values []float64) (lo, hi float64) {
+	scaled, unscale := slices.Clone(values), func(v float64) float64 { return v }
 	if slices.Min(values) > 0 {
 		for i, v := range values {
 			scaled[i] = math.Log(v)
 		}
-		back = math.Exp
+		unscale = math.Exp
 	}
 	mean, s := stat.MeanStdDev(scaled, nil)
 	if s == 0 {
 		return values[0], values[0]
 	}
 	n := float64(len(values))
-	t := distuv.StudentsT{Sigma: 1, Nu: n - 1}.Quantile((1 + expected) / 2)
-	off := t * s * math.Sqrt(1+1/n)
-	return back(mean - off), back(mean + off)
+	t := distuv.StudentsT{Sigma: 1, Nu: n - 1}.Quantile((1 + confidence) / 2)
+	margin := t * s * math.Sqrt(1+1/n)
+	return unscale(mean - margin), unscale(mean + margin)
 }
 
-// stated is Stated for people; "" where it is only the rounds' spread.
-func (f Figure) stated() string {
-	least, most, ok := f.Stated()
+// formatExpected formats the expected range, or returns "" if there are too few runs.
+func (f Figure) formatExpected() string {
+	lo, hi, ok := f.Stated()
 	switch {
 	case !ok:
 		return ""
-	case least == most:
-		return number(least)
+	case lo == hi:
+		return number(lo)
 	}
-	return fmt.Sprintf("%s – %s", number(least), number(most))
+	return fmt.Sprintf("%s – %s", number(lo), number(hi))
 }

@@ -6,14 +6,14 @@ import (
 	"unicode/utf8"
 )
 
-// table is a Markdown table whose columns are in line, so that it can be read as it is.
+// table is a Markdown table, padded so that its source is readable too.
 type table struct {
-	rows   [][]string // the first is the head
-	right  []bool     // columns that end in line
-	narrow bool       // columns are not in line: for a table that is mostly read as rendered
+	rows   [][]string // the first row is the header
+	right  []bool     // right-aligned columns
+	narrow bool       // omit the padding, for tables that are mostly read rendered
 }
 
-const shortestRule = 3 // below the head of a column
+const minRuleWidth = 3 // dashes below a column's header
 
 func (t *table) add(cells ...string) {
 	row := make([]string, len(cells))
@@ -23,7 +23,7 @@ func (t *table) add(cells ...string) {
 	t.rows = append(t.rows, row)
 }
 
-// String leaves out a column that has nothing but its head.
+// String renders the table, omitting columns that have only a header.
 func (t *table) String() string {
 	t.dropEmpty()
 	widths := make([]int, len(t.rows[0]))
@@ -31,7 +31,7 @@ func (t *table) String() string {
 		if t.narrow {
 			continue
 		}
-		widths[i] = shortestRule
+		widths[i] = minRuleWidth
 		for _, row := range t.rows {
 			widths[i] = max(widths[i], utf8.RuneCountInString(row[i]))
 		}
@@ -51,7 +51,7 @@ func (t *table) String() string {
 			continue
 		}
 		for i := range row {
-			rule := strings.Repeat("-", max(shortestRule, widths[i]))
+			rule := strings.Repeat("-", max(minRuleWidth, widths[i]))
 			if t.right[i] {
 				rule = rule[1:] + ":"
 			}

@@ -10,17 +10,17 @@ import (
 	"slices"
 )
 
-// Names of what Write writes, beside the plots.
+// Names of the files that Write creates, besides the plots.
 const (
 	JSONFile     = "report.json"
 	MarkdownFile = "report.md"
 )
 
-// measuredOn begins a report.
+// measuredOn starts a report's heading.
 const measuredOn = "# Measured on "
 
-// Write writes the report into a directory, which it makes: for machines, for people, and the
-// plots. What is there already is replaced. A plot that cannot be drawn becomes a note.
+// Write writes the report's JSON, Markdown and plots to dir, creating it if necessary and replacing existing files. A
+// plot that can't be drawn is replaced by a note.
 func (r *Report) Write(dir string) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err
@@ -33,7 +33,7 @@ func (r *Report) Write(dir string) error {
 				s.Note("Plot %s could not be drawn: %v", p.File, err)
 				return true
 			}
-			errs = append(errs, replace(filepath.Join(dir, p.File), svg.Bytes()))
+			errs = append(errs, writeAtomically(filepath.Join(dir, p.File), svg.Bytes()))
 			return false
 		})
 	}
@@ -41,20 +41,20 @@ func (r *Report) Write(dir string) error {
 	if err != nil {
 		return fmt.Errorf("report: %w", err)
 	}
-	errs = append(errs, replace(filepath.Join(dir, JSONFile), append(raw, '\n')),
-		replace(filepath.Join(dir, MarkdownFile), []byte(r.Markdown())))
+	errs = append(errs, writeAtomically(filepath.Join(dir, JSONFile), append(raw, '\n')),
+		writeAtomically(filepath.Join(dir, MarkdownFile), []byte(r.Markdown())))
 	return errors.Join(errs...)
 }
 
-// replace writes in one step: whoever cuts the run short leaves the old report or the new one.
-func replace(path string, text []byte) error {
+// writeAtomically replaces a file by renaming, so that an interrupted run leaves either the old or the new content.
+func writeAtomically(path string, text []byte) error {
 	if err := os.WriteFile(path+".new", text, 0o644); err != nil {
 		return err
 	}
 	return os.Rename(path+".new", path)
 }
 
-// Read reads what Write wrote as JSON.
+// Read reads a report from the JSON file that Write created.
 func Read(path string) (*Report, error) {
 	raw, err := os.ReadFile(path)
 	if err != nil {

@@ -14,7 +14,7 @@ import (
 	"time"
 )
 
-// example has one of everything.
+// example returns a report that uses every feature.
 func example() *Report {
 	fifteen := 15.0
 	return &Report{
@@ -44,7 +44,7 @@ func example() *Report {
 	}
 }
 
-// The golden file is what a person reads. UPDATE=1 writes it again.
+// Set UPDATE=1 to regenerate the golden file.
 func TestMarkdown(t *testing.T) {
 	got := []byte(example().Markdown())
 	golden := filepath.Join("testdata", "report.md")
@@ -58,25 +58,25 @@ func TestMarkdown(t *testing.T) {
 		t.Fatal(err)
 	}
 	if !bytes.Equal(got, want) {
-		t.Errorf("it reads\n%s\nwant\n%s", got, want)
+		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}
 }
 
-// What was read again writes the same files: a committed report can be rendered again.
+// A report that is read back produces the same files, so a committed report can be rendered again.
 func TestWriteRead(t *testing.T) {
 	first, second := t.TempDir(), filepath.Join(t.TempDir(), "made")
 	r := example()
 	if err := r.Write(first); err != nil {
 		t.Fatal(err)
 	}
-	again, err := Read(filepath.Join(first, JSONFile))
+	reread, err := Read(filepath.Join(first, JSONFile))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !reflect.DeepEqual(again, r) {
-		t.Errorf("read %+v, want %+v", again, r)
+	if !reflect.DeepEqual(reread, r) {
+		t.Errorf("read %+v, want %+v", reread, r)
 	}
-	if err := again.Write(second); err != nil {
+	if err := reread.Write(second); err != nil {
 		t.Fatal(err)
 	}
 	for _, name := range []string{JSONFile, MarkdownFile, "status.svg", "placement.svg"} {
@@ -87,7 +87,7 @@ func TestWriteRead(t *testing.T) {
 		}
 	}
 	if left, _ := filepath.Glob(filepath.Join(second, "*.new")); left != nil {
-		t.Errorf("left: %v", left)
+		t.Errorf("temporary files remain: %v", left)
 	}
 	if _, err := Read(filepath.Join(first, MarkdownFile)); err == nil {
 		t.Error("Markdown was read as JSON")
@@ -117,19 +117,18 @@ func TestPlotsAreSVG(t *testing.T) {
 			text := strings.Join(words, "")
 			for _, want := range append([]string{p.Title, p.Y}, p.Labels...) {
 				if !strings.Contains(text, want) {
-					t.Errorf("%s: %q is not in it", p.File, want)
+					t.Errorf("%s lacks %q", p.File, want)
 				}
 			}
 		}
 	}
 }
 
-// A plot that cannot be drawn takes nothing else with it.
-func TestPlotsThatCannotBe(t *testing.T) {
+func TestInvalidPlotBecomesNote(t *testing.T) {
 	y := []Series{{Name: "a", Y: []float64{1}}}
 	for _, test := range []struct {
-		why string
-		p   Plot
+		wantErr string
+		p       Plot
 	}{
 		{"no series", Plot{File: "a.svg"}},
 		{"want a name", Plot{File: "../a.svg", Series: y}},
@@ -137,18 +136,18 @@ func TestPlotsThatCannotBe(t *testing.T) {
 		{"without labels", Plot{File: "a.svg", Bars: true, Series: y}},
 		{"1 y for 2 labels", Plot{File: "a.svg", Bars: true, Labels: []string{"b", "c"}, Series: y}},
 		{"1 y for 0 x", Plot{File: "a.svg", Series: y}},
-		{"no number", Plot{File: "a.svg", Series: []Series{{X: []float64{1}, Y: []float64{math.NaN()}}}}},
+		{"NaN or infinite", Plot{File: "a.svg", Series: []Series{{X: []float64{1}, Y: []float64{math.NaN()}}}}},
 		{"no point", Plot{File: "a.svg", LogX: true, Series: []Series{{X: []float64{0}, Y: []float64{1}}}}},
 	} {
 		r := &Report{Scenarios: []*Scenario{{Name: "s", Plots: []Plot{test.p}}}}
 		dir := t.TempDir()
 		for range 2 {
 			if err := r.Write(dir); err != nil {
-				t.Fatalf("%s: %v", test.why, err)
+				t.Fatalf("%s: %v", test.wantErr, err)
 			}
 		}
-		if s := r.Scenarios[0]; len(s.Plots) != 0 || len(s.Notes) != 1 || !strings.Contains(s.Notes[0], test.why) {
-			t.Errorf("%s: plots %v, notes %q", test.why, s.Plots, s.Notes)
+		if s := r.Scenarios[0]; len(s.Plots) != 0 || len(s.Notes) != 1 || !strings.Contains(s.Notes[0], test.wantErr) {
+			t.Errorf("%s: plots %v, notes %q", test.wantErr, s.Plots, s.Notes)
 		}
 	}
 }

@@ -9,26 +9,25 @@ import (
 	"github.com/valyala/fasthttp"
 )
 
-// Command is the command line of the rivals that are no programs of their own. Each serves until
-// its process ends.
+// Command is the command line of the rivals that are built into the bench program. Each serves until its process ends.
 type Command struct {
-	Answer answerCommand `cmd:"" help:"Answer every request alike (fasthttp)."`
-	Proxy  proxyCommand  `cmd:"" help:"Forward by X-Cliente-Id (fasthttp)."`
+	Answer respondCommand `cmd:"" help:"Answer every request alike (fasthttp)."`
+	Proxy  proxyCommand   `cmd:"" help:"Forward by X-Cliente-Id (fasthttp)."`
 }
 
-type answerCommand struct {
+type respondCommand struct {
 	Listen string   `required:"" help:"Address to serve at."`
 	Body   string   `required:"" type:"existingfile" help:"The answer's body."`
 	Header []string `sep:"none" placeholder:"NAME=VALUE" help:"Header of the answer; may be repeated."`
 }
 
-// Run serves.
-func (c *answerCommand) Run() error {
+// Run serves the fixed response.
+func (c *respondCommand) Run() error {
 	body, err := os.ReadFile(c.Body)
 	if err != nil {
 		return err
 	}
-	headers, err := pairs(c.Header)
+	headers, err := parsePairs(c.Header)
 	if err != nil {
 		return err
 	}
@@ -45,13 +44,13 @@ type proxyCommand struct {
 	Route  []string `sep:"none" placeholder:"CLIENTE=ADDRESS" help:"Where a cliente's requests go; may be repeated."`
 }
 
-// Run serves.
+// Run serves the proxy.
 func (c *proxyCommand) Run() error {
-	routes, err := pairs(c.Route)
+	routes, err := parsePairs(c.Route)
 	if err != nil {
 		return err
 	}
-	nodes := make(map[string]*fasthttp.HostClient) // by cliente
+	nodes := make(map[string]*fasthttp.HostClient) // by account ID
 	shared := make(map[string]*fasthttp.HostClient)
 	for _, r := range routes {
 		if shared[r[1]] == nil {
@@ -76,7 +75,7 @@ func (c *proxyCommand) Run() error {
 
 var errNoPair = errors.New("want NAME=VALUE")
 
-func pairs(words []string) ([][2]string, error) {
+func parsePairs(words []string) ([][2]string, error) {
 	var out [][2]string
 	for _, w := range words {
 		name, value, ok := strings.Cut(w, "=")

@@ -1,8 +1,7 @@
-// Package rivals runs what a user would pick instead of the product, or of a part of it, each as
-// processes of its own on loopback, configured as a good operator would: nginx and HAProxy
-// that forward by the cliente's header, the Express server that the product replaces, and two of
-// fasthttp for orientation, a server that does nothing but answer and a proxy of a few lines.
+// Package rivals runs the alternatives that the product, or a part of it, is compared with. Each is a separate process
+// on loopback, tuned as a competent operator would. nginx and HAProxy route by the account header, and Express is the
+// server that the product replaces. Two fasthttp programs serve as reference points: a server with a fixed response,
+// and a minimal proxy.
 //
-// nginx, HAProxy and Express are Debian's (deploy/install.sh); those of fasthttp are commands of
-// the bench program itself.
+// nginx, HAProxy and Express come from Debian (deploy/install.sh). The fasthttp programs are subcommands of bench.
 package rivals

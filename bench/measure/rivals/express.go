@@ -12,12 +12,11 @@ import (
 //go:embed server.js
 var expressServer []byte
 
-// debianModules is where Debian's packages of Node.js modules are; other builds of Node.js do
-// not look there by themselves.
+// debianModules is where Debian installs Node.js modules. Other builds of Node.js don't search there by default.
 const debianModules = "/usr/share/nodejs"
 
-// Express runs the ancestor's GET /status for clientes that are READY.
-func Express(ctx context.Context, dir string, clientes []string) (*Rival, error) {
+// Express runs the predecessor's GET /status handler, which reports the given accounts as READY.
+func Express(ctx context.Context, dir string, accounts []string) (*Rival, error) {
 	node, err := find("node", "node-express")
 	if err != nil {
 		return nil, err
@@ -31,6 +30,6 @@ func Express(ctx context.Context, dir string, clientes []string) (*Rival, error)
 	}
 	env := []string{"NODE_ENV=production", "NODE_PATH=" + debianModules}
 	return start(ctx, "express", dir, env, func(address string) ([]string, error) {
-		return []string{node, file, address, strings.Join(clientes, ",")}, nil
+		return []string{node, file, address, strings.Join(accounts, ",")}, nil
 	})
 }

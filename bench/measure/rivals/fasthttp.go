@@ -6,37 +6,37 @@ import (
 	"path/filepath"
 )
 
-// Answer is what Bare answers to whatever is asked.
+// Response is the fixed response of Bare.
 type Answer struct {
-	Headers [][2]string // name and value; not those that every server sets
+	Headers [][2]string // names and values, apart from those that every server sets
 	Body    []byte
 }
 
-// Bare runs a fasthttp server that always gives the same answer: the floor of what a request
-// can cost. program is bench.
-func Bare(ctx context.Context, program, dir string, a Answer) (*Rival, error) {
+// Bare runs a fasthttp server with a fixed response, as a lower bound for the cost of a request. program is the path of
+// bench.
+func Bare(ctx context.Context, program, dir string, resp Answer) (*Rival, error) {
 	body := filepath.Join(dir, "bare.body")
-	if err := os.WriteFile(body, a.Body, 0o644); err != nil {
+	if err := os.WriteFile(body, resp.Body, 0o644); err != nil {
 		return nil, err
 	}
 	return start(ctx, "bare", dir, nil, func(address string) ([]string, error) {
-		line := []string{program, "rival", "answer", "--listen", address, "--body", body}
-		for _, h := range a.Headers {
-			line = append(line, "--header", h[0]+"="+h[1])
+		argv := []string{program, "rival", "answer", "--listen", address, "--body", body}
+		for _, h := range resp.Headers {
+			argv = append(argv, "--header", h[0]+"="+h[1])
 		}
-		return line, nil
+		return argv, nil
 	})
 }
 
-// Naive runs a proxy of a few lines on fasthttp: what one would write first.
+// Naive runs a minimal fasthttp proxy, as one would write it on a first attempt.
 func Naive(ctx context.Context, program, dir string, routes []Route) (*Rival, error) {
 	return start(ctx, "naive", dir, nil, func(address string) ([]string, error) {
-		line := []string{program, "rival", "proxy", "--listen", address}
+		argv := []string{program, "rival", "proxy", "--listen", address}
 		for _, r := range routes {
 			for _, c := range r.Clientes {
-				line = append(line, "--route", c+"="+r.Address)
+				argv = append(argv, "--route", c+"="+r.Address)
 			}
 		}
-		return line, nil
+		return argv, nil
 	})
 }

@@ -9,14 +9,14 @@ import (
 	"text/template"
 )
 
-// Route says that requests of some clientes go to a node.
+// Route sends the requests of some accounts to a node.
 type Route struct {
-	Node     string // its name
+	Node     string // the node's name
 	Address  string // host:port
 	Clientes []string
 }
 
-// The configurations say in their comments what was chosen, and why.
+// The configuration files explain their settings in comments.
 var (
 	//go:embed nginx.conf
 	nginxConf string
@@ -30,7 +30,7 @@ func Nginx(ctx context.Context, dir string, routes []Route) (*Rival, error) {
 	if err != nil {
 		return nil, err
 	}
-	return configured(ctx, "nginx", dir, nginxConf, routes, func(file string) []string {
+	return startConfigured(ctx, "nginx", dir, nginxConf, routes, func(file string) []string {
 		return []string{program, "-p", dir, "-c", file, "-e", "stderr"}
 	})
 }
@@ -41,13 +41,13 @@ func HAProxy(ctx context.Context, dir string, routes []Route) (*Rival, error) {
 	if err != nil {
 		return nil, err
 	}
-	return configured(ctx, "haproxy", dir, haproxyConf, routes, func(file string) []string {
+	return startConfigured(ctx, "haproxy", dir, haproxyConf, routes, func(file string) []string {
 		return []string{program, "-db", "-f", file}
 	})
 }
 
-// configured writes the configuration and starts what reads it.
-func configured(ctx context.Context, name, dir, text string, routes []Route, line func(file string) []string) (*Rival, error) {
+// startConfigured writes a configuration file from the template text, and starts the command that argv returns for it.
+func startConfigured(ctx context.Context, name, dir, text string, routes []Route, argv func(file string) []string) (*Rival, error) {
 	t, err := template.New(name).Parse(text)
 	if err != nil {
 		return nil, err
@@ -62,6 +62,6 @@ func configured(ctx context.Context, name, dir, text string, routes []Route, lin
 			return nil, err
 		}
 		file := filepath.Join(dir, name+".conf")
-		return line(file), os.WriteFile(file, conf.Bytes(), 0o644)
+		return argv(file), os.WriteFile(file, conf.Bytes(), 0o644)
 	})
 }

@@ -14,13 +14,13 @@ import (
 	"session-manager/bench/testkit/process"
 )
 
-// ErrMissing says that a program is not installed.
+// ErrMissing is returned when a program is not installed.
 var ErrMissing = errors.New("not installed")
 
-// Rival is a server that runs.
+// Rival is a running server.
 type Rival struct {
 	*process.Process
-	Address string // host:port where it serves
+	Address string // host:port
 
 	port *ports.Port
 }
@@ -30,24 +30,24 @@ const (
 	stopTimeout  = 2 * time.Second
 )
 
-// start runs a program that serves at an address, and returns once that can be connected. line
-// returns its path and arguments, by the address. What it prints goes to a file of its name in dir.
-func start(ctx context.Context, name, dir string, env []string, line func(address string) ([]string, error)) (*Rival, error) {
+// start runs a server on a free port and waits until it accepts connections. argv returns the command line for that
+// address. The output goes to a log file in dir.
+func start(ctx context.Context, name, dir string, env []string, argv func(address string) ([]string, error)) (*Rival, error) {
 	port, err := ports.Keep(ports.Loopback)
 	if err != nil {
 		return nil, err
 	}
-	words, err := line(port.Address())
+	args, err := argv(port.Address())
 	if err != nil {
 		port.Close()
 		return nil, fmt.Errorf("start %s: %w", name, err)
 	}
 	r := &Rival{Address: port.Address(), port: port}
 	r.Process = process.New(process.Spec{
-		Name: name, Path: words[0], Args: words[1:], Env: env, Dir: dir, Log: filepath.Join(dir, name+".log"),
-		Ready: r.serves, Orphaned: syscall.SIGTERM, // at SIGKILL a master would leave its workers behind
+		Name: name, Path: args[0], Args: args[1:], Env: env, Dir: dir, Log: filepath.Join(dir, name+".log"),
+		Ready: r.isListening, Orphaned: syscall.SIGTERM, // SIGKILL would orphan a master's workers
 	})
-	ctx, cancel := context.WithTimeoutCause(ctx, startTimeout, fmt.Errorf("it does not serve after %v", startTimeout))
+	ctx, cancel := context.WithTimeoutCause(ctx, startTimeout, fmt.Errorf("not listening after %v", startTimeout))
 	defer cancel()
 	if err := r.Start(ctx); err != nil {
 		r.Close()
@@ -56,7 +56,7 @@ func start(ctx context.Context, name, dir string, env []string, line func(addres
 	return r, nil
 }
 
-func (r *Rival) serves(ctx context.Context, _ string) (bool, error) {
+func (r *Rival) isListening(ctx context.Context, _ string) (bool, error) {
 	conn, err := new(net.Dialer).DialContext(ctx, "tcp", r.Address)
 	if err != nil {
 		return false, nil // not listening yet
@@ -64,20 +64,20 @@ func (r *Rival) serves(ctx context.Context, _ string) (bool, error) {
 	return true, conn.Close()
 }
 
-// Close ends it with all that it started.
+// Close stops the server and its child processes.
 func (r *Rival) Close() {
 	defer r.port.Close()
 	if r.PID() == 0 {
-		return // it never ran
+		return // never started
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), stopTimeout)
 	defer cancel()
-	_, _ = r.Terminate(ctx) // ended before, or too slow: what follows is the same
+	_, _ = r.Terminate(ctx) // Kill below handles any failure
 	r.Kill()
-	_ = syscall.Kill(-r.PID(), syscall.SIGKILL) // workers whose master has ended
+	_ = syscall.Kill(-r.PID(), syscall.SIGKILL) // workers that outlived their master
 }
 
-// find returns the path of a program; Debian's servers are in a directory that only root's PATH has.
+// find returns the path of a program. It also looks in /usr/sbin, which Debian puts only in root's PATH.
 func find(program, install string) (string, error) {
 	for _, name := range []string{program, "/usr/sbin/" + program} {
 		if path, err := exec.LookPath(name); err == nil {

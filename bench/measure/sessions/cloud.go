@@ -15,88 +15,88 @@ import (
 	"session-manager/node/ownership"
 )
 
-const barCloud = 1.1 // × the CPU of a text by POST /send
+const maxCloudCPU = 1.1 // relative to the CPU of a text sent with POST /send
 
-// Cloud measures what a text costs that is sent in the shape of Meta's Cloud API, against one by POST /send.
+// Cloud compares the cost of a text sent through the Cloud API routes with one sent with POST /send.
 type Cloud struct {
 	Clientes int `default:"50" help:"How many send at once."`
 	Each     int `default:"80" help:"Texts that each of them sends in a round, by either way."`
 }
 
-// Name returns cloud.
+// Name implements [measure.Scenario].
 func (c *Cloud) Name() string { return "cloud" }
 
-// About says what it measures.
+// About implements [measure.Scenario].
 func (c *Cloud) About() string {
 	return "Texts in the shape of the Cloud API, against texts by POST /send; neither has an idempotency key."
 }
 
-// Params returns the scenario's sizes.
+// Params implements [measure.Scenario].
 func (c *Cloud) Params() map[string]string {
 	return map[string]string{"clientes": fmt.Sprint(c.Clientes), "each": fmt.Sprint(c.Each)}
 }
 
-// Run measures.
+// Run implements [measure.Scenario].
 func (c *Cloud) Run(ctx context.Context, env measure.Env, into *report.Scenario) (err error) {
 	o := *c
 	if env.Quick {
 		o.Clientes, o.Each = min(o.Clientes, 20), min(o.Each, 40)
 	}
 	env.Step(0, env.Rounds+1, "accounts")
-	a, err := testbed.Start(ctx, env, testbed.Config{Store: cluster.SQLite, Nodes: 1})
+	tb, err := testbed.Start(ctx, env, testbed.Config{Store: cluster.SQLite, Nodes: 1})
 	if err != nil {
 		return err
 	}
-	defer func() { err = a.CloseAfter(err) }()
-	w, err := a.NewAccounts(ctx, o.Clientes)
+	defer func() { err = tb.CloseAfter(err) }()
+	a, err := tb.NewAccounts(ctx, o.Clientes)
 	if err != nil {
 		return err
 	}
-	var shaped, own testbed.Samples
+	var cloud, native testbed.Samples
 	for round := range env.Rounds {
 		env.Step(1+round, env.Rounds+1, "texts by both ways")
 		err := testbed.Alternate(round,
-			func() error { return o.texts(ctx, w, &shaped, cloudText) },
-			func() error { return o.texts(ctx, w, &own, ownText) })
+			func() error { return o.sendTexts(ctx, a, &cloud, cloudText) },
+			func() error { return o.sendTexts(ctx, a, &native, nativeText) })
 		if err != nil {
 			return err
 		}
 	}
-	into.AtMost(barCloud, "CPU per text, against /send", "x", testbed.Ratios(shaped.CPU, own.CPU)...)
-	for i, who := range []string{"Cloud API", "/send"} {
-		s := []testbed.Samples{shaped, own}[i]
-		into.Tell(who+", CPU per text", "ms", s.CPU...)
-		into.Tell(who+", texts a second", "1/s", s.Rate...)
-		into.Tell(who+", median", "ms", s.Median...)
+	into.AtMost(maxCloudCPU, "CPU per text, against /send", "x", testbed.Ratios(cloud.CPU, native.CPU)...)
+	for i, side := range []string{"Cloud API", "/send"} {
+		s := []testbed.Samples{cloud, native}[i]
+		into.Tell(side+", CPU per text", "ms", s.CPU...)
+		into.Tell(side+", texts a second", "1/s", s.Rate...)
+		into.Tell(side+", median", "ms", s.Median...)
 	}
-	return a.CheckReferee(ctx)
+	return tb.CheckReferee(ctx)
 }
 
-// request returns the path and the body by which a cliente sends a text.
+// request returns the path and body with which an account sends a text.
 type request func(from ownership.Cliente, to, text string) (path string, body any)
 
-func ownText(_ ownership.Cliente, to, text string) (string, any) {
+func nativeText(_ ownership.Cliente, to, text string) (string, any) {
 	return "/send", map[string]string{"to": to, "message": text}
 }
 
-// cloudText has the fields that clients of the Cloud API send.
+// cloudText builds a request with the fields that Cloud API clients send.
 func cloudText(from ownership.Cliente, to, text string) (string, any) {
 	return fmt.Sprintf("/v25.0/%d/messages", from), map[string]any{"messaging_product": "whatsapp", "recipient_type": "individual", "to": to,
 		"type": "text", "text": map[string]any{"preview_url": false, "body": text}}
 }
 
-// texts has all clientes send at once.
-func (c *Cloud) texts(ctx context.Context, w *testbed.Accounts, into *testbed.Samples, as request) error {
-	w.Batch++
-	return w.SendConcurrently(ctx, c.Clientes, c.Each, into, func(ctx context.Context, i, n int) (time.Duration, error) {
+// sendTexts has all accounts send concurrently.
+func (c *Cloud) sendTexts(ctx context.Context, a *testbed.Accounts, into *testbed.Samples, build request) error {
+	a.Batch++
+	return a.SendConcurrently(ctx, c.Clientes, c.Each, into, func(ctx context.Context, i, n int) (time.Duration, error) {
 		from := ownership.Cliente(i + 1)
-		path, content := as(from, w.Friends[i%len(w.Friends)], fmt.Sprintf("text %d-%d-%d", w.Batch, i, n))
+		path, content := build(from, a.Friends[i%len(a.Friends)], fmt.Sprintf("text %d-%d-%d", a.Batch, i, n))
 		body, err := json.Marshal(content)
 		if err != nil {
 			return 0, err
 		}
-		begun := time.Now()
-		_, err = w.Caller().Do(fasthttp.MethodPost, path, from, "", body)
-		return time.Since(begun), err
+		start := time.Now()
+		_, err = a.Caller().Do(fasthttp.MethodPost, path, from, "", body)
+		return time.Since(start), err
 	})
 }

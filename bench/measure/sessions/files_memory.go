@@ -16,11 +16,12 @@ import (
 )
 
 const (
-	barFilesMemory   = 96 // MB more than idle, at either node
-	mostMemoryRounds = 2  // a gigabyte goes through each for each form
+	maxFilesMemory  = 96 // MB above idle, on either node
+	maxMemoryRounds = 2  // each round transfers a gigabyte per form
 )
 
-// FilesMemory measures what large files take of the memory of two nodes: the accounts' owner, and the one that callers ask.
+// FilesMemory measures the memory that large files take on two nodes: the accounts' owner, and the node that forwards
+// the requests.
 type FilesMemory struct {
 	Clientes  int      `default:"20" help:"How many accounts the documents are sent by."`
 	Documents int      `default:"100" help:"How many are sent at once."`
@@ -28,114 +29,115 @@ type FilesMemory struct {
 	Forms     []string `default:"multipart,json" help:"How requests have them, one after the other."`
 }
 
-// Name returns files-memory.
+// Name implements [measure.Scenario].
 func (f *FilesMemory) Name() string { return "files-memory" }
 
-// About says what it measures.
+// About implements [measure.Scenario].
 func (f *FilesMemory) About() string {
 	return "Large documents sent at once through a node that isn't the owner: how far the memory of both rises above that of idle ones."
 }
 
-// Params returns the scenario's sizes.
+// Params implements [measure.Scenario].
 func (f *FilesMemory) Params() map[string]string {
 	return map[string]string{"clientes": fmt.Sprint(f.Clientes), "documents": fmt.Sprint(f.Documents), "size": fmt.Sprint(f.Size),
 		"forms": strings.Join(f.Forms, ",")}
 }
 
-// Run measures.
+// Run implements [measure.Scenario].
 func (f *FilesMemory) Run(ctx context.Context, env measure.Env, into *report.Scenario) (err error) {
-	o, rounds := *f, min(env.Rounds, mostMemoryRounds)
+	o, rounds := *f, min(env.Rounds, maxMemoryRounds)
 	if env.Quick {
-		rounds, env.Quick = 1, false // memory takes its time to settle
+		rounds, env.Quick = 1, false // memory needs the full time to settle
 	}
 	steps := 1 + rounds*len(o.Forms)
 	env.Step(0, steps, "accounts")
-	a, err := testbed.Start(ctx, env, testbed.Config{Store: cluster.Postgres, Nodes: 1})
+	tb, err := testbed.Start(ctx, env, testbed.Config{Store: cluster.Postgres, Nodes: 1})
 	if err != nil {
 		return err
 	}
-	defer func() { err = a.CloseAfter(err) }()
-	w, err := a.NewAccounts(ctx, o.Clientes)
+	defer func() { err = tb.CloseAfter(err) }()
+	a, err := tb.NewAccounts(ctx, o.Clientes)
 	if err != nil {
 		return err
 	}
-	if _, err := a.AddNode(ctx); err != nil { // it owns nothing
+	if _, err := tb.AddNode(ctx); err != nil { // the new node owns no accounts
 		return err
 	}
-	if err := a.AwaitRing(ctx); err != nil {
+	if err := tb.AwaitRing(ctx); err != nil {
 		return err
 	}
-	forms := make([]*crowded, len(o.Forms))
+	forms := make([]*burst, len(o.Forms))
 	for i, form := range o.Forms {
-		forms[i] = &crowded{senders: newSenders(w, o.Size, upload.Form(form))}
-		defer forms[i].caller.Close()
-		if err := forms[i].atOnce(ctx, "first", 2); err != nil {
+		forms[i] = &burst{senders: newSenders(a, o.Size, upload.Form(form))}
+		defer forms[i].client.Close()
+		if err := forms[i].sendAll(ctx, "first", 2); err != nil {
 			return fmt.Errorf("%s: %w", form, err)
 		}
 	}
-	idle, err := w.SettleNodes(ctx)
+	idle, err := a.SettleNodes(ctx)
 	if err != nil {
 		return err
 	}
 	for round := range rounds {
-		for i, c := range forms {
-			env.Step(1+round*len(forms)+i, steps, fmt.Sprintf("%d documents as %s", o.Documents, c.form))
-			if err := c.round(ctx, o.Documents, idle); err != nil {
-				return fmt.Errorf("%s: %w", c.form, err)
+		for i, b := range forms {
+			env.Step(1+round*len(forms)+i, steps, fmt.Sprintf("%d documents as %s", o.Documents, b.form))
+			if err := b.round(ctx, o.Documents, idle); err != nil {
+				return fmt.Errorf("%s: %w", b.form, err)
 			}
 		}
 	}
 	into.Tell("memory of the idle owner", "MB", idle[0])
 	into.Tell("memory of the other idle node", "MB", idle[1])
-	for _, c := range forms {
-		prefix := string(c.form) + ": "
-		into.AtMost(barFilesMemory, prefix+"memory more than idle, at the owner", "MB", c.more[0]...)
-		into.AtMost(barFilesMemory, prefix+"memory more than idle, at the node that was asked", "MB", c.more[1]...)
-		into.Tell(prefix+"until all were sent", "s", c.took...)
-		if err := c.arrived(ctx, into, prefix); err != nil {
+	for _, b := range forms {
+		prefix := string(b.form) + ": "
+		into.AtMost(maxFilesMemory, prefix+"memory more than idle, at the owner", "MB", b.growth[0]...)
+		into.AtMost(maxFilesMemory, prefix+"memory more than idle, at the node that was asked", "MB", b.growth[1]...)
+		into.Tell(prefix+"until all were sent", "s", b.took...)
+		if err := b.checkArrivals(ctx, into, prefix); err != nil {
 			return err
 		}
 	}
 	into.Note("Idle is before the first round, after a few documents of the same size, two collections of garbage, and once the memory " +
 		"shrinks no more. The most in a round is the kernel's VmHWM.")
-	return a.CheckReferee(ctx)
+	return tb.CheckReferee(ctx)
 }
 
-// crowded are senders of large documents in one form, and what came of them, a value a round.
-type crowded struct {
+// burst sends large documents in one form, and keeps one result per round.
+type burst struct {
 	*senders
-	more [2][]float64 // MB above idle, at the owner and at the node that is asked
-	took []float64    // seconds until all were sent
+	growth [2][]float64 // MB above idle, on the owner and on the forwarding node
+	took   []float64    // seconds until all were sent
 }
 
-// round sends documents at once by the second node. idle is the memory of both before the first round, in MB.
-func (c *crowded) round(ctx context.Context, documents int, idle [2]float64) error {
-	if _, err := c.SettleNodes(ctx); err != nil {
+// round sends documents concurrently through the second node. idle is the memory of both nodes before the first round,
+// in MB.
+func (b *burst) round(ctx context.Context, documents int, idle [2]float64) error {
+	if _, err := b.SettleNodes(ctx); err != nil {
 		return err
 	}
-	begun := time.Now()
-	if err := c.atOnce(ctx, "large", documents); err != nil {
+	start := time.Now()
+	if err := b.sendAll(ctx, "large", documents); err != nil {
 		return err
 	}
-	c.took = append(c.took, time.Since(begun).Seconds())
-	for i, n := range c.Nodes() {
-		most, err := testbed.PeakMemory(n.PID())
+	b.took = append(b.took, time.Since(start).Seconds())
+	for i, n := range b.Nodes() {
+		peak, err := testbed.PeakMemory(n.PID())
 		if err != nil {
 			return err
 		}
-		c.more[i] = append(c.more[i], most-idle[i])
+		b.growth[i] = append(b.growth[i], peak-idle[i])
 	}
 	return nil
 }
 
-// SendConcurrently sends n documents, which the clientes share.
-func (c *crowded) atOnce(ctx context.Context, what string, n int) error {
-	c.Batch++
+// sendAll sends n documents concurrently, spread over the accounts.
+func (b *burst) sendAll(ctx context.Context, prefix string, n int) error {
+	b.Batch++
 	g, ctx := errgroup.WithContext(ctx)
 	for i := range n {
-		name := fmt.Sprintf("%s%d-%d.bin", what, c.Batch, i)
-		c.sent = append(c.sent, c.maker.Document(name))
-		g.Go(func() error { return c.send(ctx, i%c.Count, name, c.Nodes()[1].URL()) })
+		name := fmt.Sprintf("%s%d-%d.bin", prefix, b.Batch, i)
+		b.sent = append(b.sent, b.generator.Document(name))
+		g.Go(func() error { return b.send(ctx, i%b.Count, name, b.Nodes()[1].URL()) })
 	}
 	return g.Wait()
 }

@@ -16,7 +16,7 @@ import (
 	"session-manager/bench/testkit/upload"
 )
 
-const barFilesTexts = 1.5 // × the p99 of texts without uploads
+const maxFilesTextsSlowdown = 1.5 // relative to the p99 of texts without uploads
 
 // FilesTexts measures how long an account's texts take while it uploads documents to slow media hosts.
 type FilesTexts struct {
@@ -27,88 +27,88 @@ type FilesTexts struct {
 	Form    string `default:"multipart" enum:"multipart,json" help:"How a request has a document: ${enum}."`
 }
 
-// Name returns files-texts.
+// Name implements [measure.Scenario].
 func (f *FilesTexts) Name() string { return "files-texts" }
 
-// About says what it measures.
+// About implements [measure.Scenario].
 func (f *FilesTexts) About() string {
 	return "Texts of an account while it uploads documents to slow media hosts, against its texts without uploads."
 }
 
-// Params returns the scenario's sizes.
+// Params implements [measure.Scenario].
 func (f *FilesTexts) Params() map[string]string {
 	return map[string]string{"uploads": fmt.Sprint(f.Uploads), "size": fmt.Sprint(f.Size), "speed": fmt.Sprint(f.Speed),
 		"rate": fmt.Sprint(f.Rate), "form": f.Form}
 }
 
-// Run measures.
+// Run implements [measure.Scenario].
 func (f *FilesTexts) Run(ctx context.Context, env measure.Env, into *report.Scenario) (err error) {
 	o := *f
 	if env.Quick {
 		o.Size = min(o.Size, 4*o.Speed)
 	}
 	env.Step(0, env.Rounds+1, "an account")
-	a, err := testbed.Start(ctx, env, testbed.Config{Store: cluster.Postgres, Nodes: 1})
+	tb, err := testbed.Start(ctx, env, testbed.Config{Store: cluster.Postgres, Nodes: 1})
 	if err != nil {
 		return err
 	}
-	defer func() { err = a.CloseAfter(err) }()
-	w, err := a.NewAccounts(ctx, 1)
+	defer func() { err = tb.CloseAfter(err) }()
+	a, err := tb.NewAccounts(ctx, 1)
 	if err != nil {
 		return err
 	}
-	s := newSenders(w, o.Size, upload.Form(o.Form))
-	defer s.caller.Close()
+	s := newSenders(a, o.Size, upload.Form(o.Form))
+	defer s.client.Close()
 	slow := fault.Fault{Kind: fault.Media, Method: http.MethodPost, Effect: fault.Slow, Rate: o.Speed}
-	if err := a.Emulator.SetFault(ctx, slow); err != nil {
+	if err := tb.Emulator.SetFault(ctx, slow); err != nil {
 		return err
 	}
-	var beside, alone testbed.Latencies
+	var loaded, unloaded testbed.Latencies
 	for round := range env.Rounds {
 		env.Step(1+round, env.Rounds+1, "texts with and without uploads")
 		err := testbed.Alternate(round,
-			func() error { return o.beside(ctx, s, &beside) },
-			func() error { return o.texts(ctx, w, &alone) })
+			func() error { return o.textsWithUploads(ctx, s, &loaded) },
+			func() error { return o.texts(ctx, a, &unloaded) })
 		if err != nil {
 			return err
 		}
 	}
-	into.AtMost(barFilesTexts, "texts beside uploads, against without: p99", "x", testbed.Ratios(beside.P99, alone.P99)...)
-	into.Tell("texts beside uploads, against without: p99 after the first second", "x", testbed.Ratios(beside.LaterP99, alone.LaterP99)...)
-	into.Tell("texts beside uploads, against without: median", "x", testbed.Ratios(beside.Median, alone.Median)...)
-	for i, who := range []string{"texts beside uploads", "texts without uploads"} {
-		p := []testbed.Latencies{beside, alone}[i]
-		into.Tell(who+", median", "ms", p.Median...)
-		into.Tell(who+", p99", "ms", p.P99...)
-		into.Tell(who+", p99 after the first second", "ms", p.LaterP99...)
+	into.AtMost(maxFilesTextsSlowdown, "texts beside uploads, against without: p99", "x", testbed.Ratios(loaded.P99, unloaded.P99)...)
+	into.Tell("texts beside uploads, against without: p99 after the first second", "x", testbed.Ratios(loaded.LaterP99, unloaded.LaterP99)...)
+	into.Tell("texts beside uploads, against without: median", "x", testbed.Ratios(loaded.Median, unloaded.Median)...)
+	for i, side := range []string{"texts beside uploads", "texts without uploads"} {
+		p := []testbed.Latencies{loaded, unloaded}[i]
+		into.Tell(side+", median", "ms", p.Median...)
+		into.Tell(side+", p99", "ms", p.P99...)
+		into.Tell(side+", p99 after the first second", "ms", p.LaterP99...)
 	}
 	into.Note("A text's time is counted from when it was due. The texts take as long as the media hosts need for one document, %v. In the "+
-		"first second the documents come to the node as fast as loopback brings them, and are encrypted: that takes both cores.", o.lasts())
-	if err := s.arrived(ctx, into, ""); err != nil {
+		"first second the documents come to the node as fast as loopback brings them, and are encrypted: that takes both cores.", o.uploadTime())
+	if err := s.checkArrivals(ctx, into, ""); err != nil {
 		return err
 	}
-	return a.CheckReferee(ctx)
+	return tb.CheckReferee(ctx)
 }
 
-// lasts returns how long an upload takes at least.
-func (f *FilesTexts) lasts() time.Duration {
+// uploadTime returns the minimum duration of an upload.
+func (f *FilesTexts) uploadTime() time.Duration {
 	return time.Duration(float64(f.Size) / float64(f.Speed) * float64(time.Second))
 }
 
-// beside sends texts while all uploads are under way.
-func (f *FilesTexts) beside(ctx context.Context, s *senders, into *testbed.Latencies) error {
+// textsWithUploads sends texts while all uploads are in flight.
+func (f *FilesTexts) textsWithUploads(ctx context.Context, s *senders, into *testbed.Latencies) error {
 	s.Batch++
 	g, ctx := errgroup.WithContext(ctx)
 	for i := range f.Uploads {
 		name := fmt.Sprintf("slow%d-%d.bin", s.Batch, i)
-		s.sent = append(s.sent, s.maker.Document(name))
+		s.sent = append(s.sent, s.generator.Document(name))
 		g.Go(func() error { return s.send(ctx, 0, name, s.FirstNode().URL()) })
 	}
 	g.Go(func() error { return f.texts(ctx, s.Accounts, into) })
 	return g.Wait()
 }
 
-// texts has the account send texts, one after the other.
-func (f *FilesTexts) texts(ctx context.Context, w *testbed.Accounts, into *testbed.Latencies) error {
-	return w.SendPaced(ctx, f.Rate, f.lasts(), func(int) int { return 0 }, into)
+// texts has the account send texts in sequence, at a fixed rate.
+func (f *FilesTexts) texts(ctx context.Context, a *testbed.Accounts, into *testbed.Latencies) error {
+	return a.SendPaced(ctx, f.Rate, f.uploadTime(), func(int) int { return 0 }, into)
 }

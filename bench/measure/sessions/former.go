@@ -30,16 +30,16 @@ type Former struct {
 	Idle     int           `default:"1000" help:"Idle accounts of the node whose memory is measured. 0: skip that."`
 }
 
-// Name returns former.
+// Name implements [measure.Scenario].
 func (f *Former) Name() string { return "former" }
 
-// About says what it measures.
+// About implements [measure.Scenario].
 func (f *Former) About() string {
 	return "CPU per sent text and per received message, memory per idle account, statuses and a failover, against another build. " +
 		"Needs --former."
 }
 
-// Params returns the scenario's sizes.
+// Params implements [measure.Scenario].
 func (f *Former) Params() map[string]string {
 	return map[string]string{"clientes": fmt.Sprint(f.Clientes), "each": fmt.Sprint(f.Each), "rates": strings.Trim(fmt.Sprint(f.Rates), "[]"),
 		"for": f.For.String(), "load": f.Load.String(), "cluster": fmt.Sprint(f.Cluster), "idle": fmt.Sprint(f.Idle)}
@@ -48,147 +48,150 @@ func (f *Former) Params() map[string]string {
 // NeedsFormer marks the scenario as one that needs another release.
 func (f *Former) NeedsFormer() {}
 
-// Run measures.
+// Run implements [measure.Scenario].
 func (f *Former) Run(ctx context.Context, env measure.Env, into *report.Scenario) error {
 	o := *f
 	if env.Quick {
 		env.Rounds, o.Clientes, o.Each, o.Cluster = 1, min(o.Clientes, 20), min(o.Each, 10), min(o.Cluster, 30)
 		o.For, o.Load, o.Idle = min(o.For, 2*time.Second), min(o.Load, 500*time.Millisecond), min(o.Idle, 100)
 	}
-	over := func(store string) trial {
-		return trial{store, func(program string, tell func(versus, float64)) error { return o.over(ctx, env, store, program, tell) }}
+	storeTrial := func(store string) trial {
+		return trial{store, func(program string, record func(comparison, float64)) error {
+			return o.measureStore(ctx, env, store, program, record)
+		}}
 	}
-	trials := []trial{over(cluster.SQLite), over(cluster.Postgres)}
+	trials := []trial{storeTrial(cluster.SQLite), storeTrial(cluster.Postgres)}
 	if o.Idle > 0 {
-		trials = append(trials, trial{"idle accounts", func(program string, tell func(versus, float64)) error {
-			return o.idleMemory(ctx, env, program, tell)
+		trials = append(trials, trial{"idle accounts", func(program string, record func(comparison, float64)) error {
+			return o.idleMemory(ctx, env, program, record)
 		}})
 	}
-	trials = append(trials, trial{"a failover", func(program string, tell func(versus, float64)) error {
-		return o.failover(ctx, env, program, tell)
+	trials = append(trials, trial{"a failover", func(program string, record func(comparison, float64)) error {
+		return o.failover(ctx, env, program, record)
 	}})
 	into.Note("A ratio's bar is the spread: the worst ratio between two rounds of the same build. A ratio within it may be noise.")
-	return releases(env, into, trials...)
+	return compareReleases(env, into, trials...)
 }
 
-// over measures a single node: texts over any store, and the rest over SQLite.
-func (f *Former) over(ctx context.Context, env measure.Env, store, program string, tell func(versus, float64)) (err error) {
-	a, err := testbed.Start(ctx, env, testbed.Config{Store: store, Nodes: 1, Program: program, Standalone: true,
+// measureStore measures a single node: texts with any store, and statuses and incoming messages with SQLite only.
+func (f *Former) measureStore(ctx context.Context, env measure.Env, store, program string, record func(comparison, float64)) (err error) {
+	tb, err := testbed.Start(ctx, env, testbed.Config{Store: store, Nodes: 1, Program: program, Standalone: true,
 		NodeArgs: []string{cluster.AllowPrivate}})
 	if err != nil {
 		return err
 	}
-	defer func() { err = a.CloseAfter(err) }()
-	w, err := a.NewReceivers(ctx, f.Clientes)
+	defer func() { err = tb.CloseAfter(err) }()
+	a, err := tb.NewReceivers(ctx, f.Clientes)
 	if err != nil {
 		return err
 	}
 	var first, texts testbed.Samples
-	if err := errors.Join(w.SendTexts(ctx, f.Clientes, 1, &first), w.SendTexts(ctx, f.Clientes, f.Each, &texts)); err != nil {
+	if err := errors.Join(a.SendTexts(ctx, f.Clientes, 1, &first), a.SendTexts(ctx, f.Clientes, f.Each, &texts)); err != nil {
 		return err
 	}
 	prefix := fmt.Sprintf("%s, texts of %d clientes at once: ", store, f.Clientes)
-	tell(versus{name: prefix + "a second", unit: "1/s", isMore: true, withinSpread: true}, texts.Rate[0])
-	tell(versus{name: prefix + "CPU of each, the store's included", unit: "ms", withinSpread: true}, testbed.TotalCPU(texts)[0])
+	record(comparison{name: prefix + "a second", unit: "1/s", higherIsBetter: true, withinSpread: true}, texts.Rate[0])
+	record(comparison{name: prefix + "CPU of each, the store's included", unit: "ms", withinSpread: true}, testbed.TotalCPU(texts)[0])
 	if store == cluster.SQLite {
-		if err := errors.Join(f.statuses(ctx, w, tell), f.received(ctx, w, tell)); err != nil {
+		if err := errors.Join(f.statuses(ctx, a, record), f.received(ctx, a, record)); err != nil {
 			return err
 		}
 	}
-	return a.CheckReferee(ctx)
+	return tb.CheckReferee(ctx)
 }
 
 // idleMemory measures the memory per idle account: the growth of a restarted node over an empty one, both after garbage collection.
-func (f *Former) idleMemory(ctx context.Context, env measure.Env, program string, tell func(versus, float64)) (err error) {
-	a, err := testbed.Start(ctx, env, testbed.Config{Store: cluster.SQLite, Nodes: 1, Program: program, Standalone: true})
+func (f *Former) idleMemory(ctx context.Context, env measure.Env, program string, record func(comparison, float64)) (err error) {
+	tb, err := testbed.Start(ctx, env, testbed.Config{Store: cluster.SQLite, Nodes: 1, Program: program, Standalone: true})
 	if err != nil {
 		return err
 	}
-	defer func() { err = a.CloseAfter(err) }()
-	empty, err := a.SettledMemory(ctx, a.FirstNode().PID(), testbed.CollectNode(a.FirstNode()))
+	defer func() { err = tb.CloseAfter(err) }()
+	empty, err := tb.SettledMemory(ctx, tb.FirstNode().PID(), testbed.CollectNode(tb.FirstNode()))
 	if err != nil {
 		return err
 	}
-	if err := a.SeedAccounts(ctx, 1, f.Idle); err != nil {
+	if err := tb.SeedAccounts(ctx, 1, f.Idle); err != nil {
 		return err
 	}
-	loaded, err := a.IdleNode(ctx, f.Idle, 0)
+	loaded, err := tb.IdleNode(ctx, f.Idle, 0)
 	if err != nil {
 		return err
 	}
-	tell(versus{name: fmt.Sprintf("%d idle accounts: memory of each", f.Idle), unit: "KB", withinSpread: true},
+	record(comparison{name: fmt.Sprintf("%d idle accounts: memory of each", f.Idle), unit: "KB", withinSpread: true},
 		loaded.Less(empty).PerSession())
-	return a.CheckReferee(ctx)
+	return tb.CheckReferee(ctx)
 }
 
-// statuses measures a status at its owner.
-func (f *Former) statuses(ctx context.Context, w *testbed.Accounts, tell func(versus, float64)) error {
-	requests := make([][]byte, w.Count)
+// statuses measures the CPU of a status request at the owner.
+func (f *Former) statuses(ctx context.Context, a *testbed.Accounts, record func(comparison, float64)) error {
+	requests := make([][]byte, a.Count)
 	for i := range requests {
 		requests[i] = load.Status(ownership.Cliente(i + 1).String())
 	}
-	o := load.Options{Addresses: []string{w.Caller().Host}, Connections: 16, For: f.Load / 8,
+	o := load.Options{Addresses: []string{a.Caller().Host}, Connections: 16, For: f.Load / 8,
 		Next: func(connection, n int) []byte { return requests[(connection+n)%len(requests)] }}
-	answered := 0
-	ask := func() error {
+	succeeded := 0
+	runLoad := func() error {
 		r, err := load.Run(ctx, o)
 		if err != nil {
 			return err
 		}
-		answered = r.Good()
+		succeeded = r.Good()
 		return r.Clean()
 	}
-	if err := ask(); err != nil { // connections open
+	if err := runLoad(); err != nil { // warm up
 		return err
 	}
 	o.For = f.Load
-	used, _, err := testbed.CPUDuring([]int{w.FirstNode().PID()}, nil, ask)
-	tell(versus{name: "a status: CPU", unit: "us"}, 1000*used/float64(answered))
+	used, _, err := testbed.CPUDuring([]int{a.FirstNode().PID()}, nil, runLoad)
+	record(comparison{name: "a status: CPU", unit: "us"}, 1000*used/float64(succeeded))
 	return err
 }
 
-// received measures messages from phones to a webhook: all at once, and at a steady pace.
-func (f *Former) received(ctx context.Context, w *testbed.Accounts, tell func(versus, float64)) error {
+// received measures messages from phones to a webhook, in a burst and at steady rates.
+func (f *Former) received(ctx context.Context, a *testbed.Accounts, record func(comparison, float64)) error {
 	var burst testbed.Samples
-	rate, err := w.ReceiveAtWebhook(ctx, w.Count, f.Each, &burst)
+	rate, err := a.ReceiveAtWebhook(ctx, a.Count, f.Each, &burst)
 	if err != nil {
 		return err
 	}
-	prefix := fmt.Sprintf("%d messages at once, until a webhook has them: ", w.Count*f.Each)
-	tell(versus{name: prefix + "a second", unit: "1/s", isMore: true}, rate)
-	tell(versus{name: prefix + "CPU of each", unit: "ms", withinSpread: true}, burst.CPU[0])
-	return w.WithWebhook(ctx, receiver.Conduct{}, func(hook *receiver.Receiver) error {
-		first, err := w.SharedEndpoint(hook).MeasureLatency(ctx, w.Count, time.Second) // apart, since a new webhook takes a moment to have effect
+	prefix := fmt.Sprintf("%d messages at once, until a webhook has them: ", a.Count*f.Each)
+	record(comparison{name: prefix + "a second", unit: "1/s", higherIsBetter: true}, rate)
+	record(comparison{name: prefix + "CPU of each", unit: "ms", withinSpread: true}, burst.CPU[0])
+	return a.WithWebhook(ctx, receiver.Conduct{}, func(hook *receiver.Receiver) error {
+		// measured separately, since a new webhook takes a moment to take effect
+		first, err := a.SharedEndpoint(hook).MeasureLatency(ctx, a.Count, time.Second)
 		if err != nil {
 			return err
 		}
-		tell(versus{name: "the first second of a new webhook, from phone to webhook: the longest", unit: "ms"}, slices.Max(first))
+		record(comparison{name: "the first second of a new webhook, from phone to webhook: the longest", unit: "ms"}, slices.Max(first))
 		for _, perSecond := range f.Rates {
-			waits, err := w.SharedEndpoint(hook).MeasureLatency(ctx, perSecond, f.For)
+			waits, err := a.SharedEndpoint(hook).MeasureLatency(ctx, perSecond, f.For)
 			if err != nil {
 				return err
 			}
 			prefix := fmt.Sprintf("%d messages a second, from phone to webhook: ", perSecond)
-			tell(versus{name: prefix + "median", unit: "ms"}, quantile.Of(waits, 0.5))
-			tell(versus{name: prefix + "p99", unit: "ms"}, quantile.Of(waits, 0.99))
+			record(comparison{name: prefix + "median", unit: "ms"}, quantile.Of(waits, 0.5))
+			record(comparison{name: prefix + "p99", unit: "ms"}, quantile.Of(waits, 0.99))
 		}
 		return nil
 	})
 }
 
 // failover measures how long the accounts of a killed node are offline.
-func (f *Former) failover(ctx context.Context, env measure.Env, program string, tell func(versus, float64)) (err error) {
-	a, err := threeNodes(ctx, env, program, f.Cluster)
+func (f *Former) failover(ctx context.Context, env measure.Env, program string, record func(comparison, float64)) (err error) {
+	tb, err := threeNodes(ctx, env, program, f.Cluster)
 	if err != nil {
 		return err
 	}
-	defer func() { err = a.CloseAfter(err) }()
+	defer func() { err = tb.CloseAfter(err) }()
 	killed := time.Now()
-	a.FirstNode().Kill()
-	if err := a.AwaitReadyAt(ctx, f.Cluster, a.Callers[1:]...); err != nil {
+	tb.FirstNode().Kill()
+	if err := tb.AwaitReadyAt(ctx, f.Cluster, tb.Callers[1:]...); err != nil {
 		return err
 	}
-	tell(versus{name: fmt.Sprintf("one of three nodes with %d clientes is killed: until all are READY", f.Cluster), unit: "ms",
+	record(comparison{name: fmt.Sprintf("one of three nodes with %d clientes is killed: until all are READY", f.Cluster), unit: "ms",
 		withinSpread: true}, testbed.Millis(time.Since(killed)))
-	return a.CheckReferee(ctx)
+	return tb.CheckReferee(ctx)
 }

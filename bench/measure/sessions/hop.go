@@ -9,33 +9,33 @@ import (
 	"session-manager/bench/testkit/quantile"
 )
 
-// measureHops adds a node that owns nothing, and sends texts one by one: each at the owner and through
-// the other node, in changing order, so that both meet the same machine.
-func measureHops(ctx context.Context, w *testbed.Accounts, pairs int, into *report.Scenario) error {
-	second, err := w.AddNode(ctx)
+// measureHops adds a node that owns no accounts, and sends pairs of texts: one at the owner and one through the new
+// node. Their order alternates, so that both see the same machine conditions.
+func measureHops(ctx context.Context, a *testbed.Accounts, pairs int, into *report.Scenario) error {
+	second, err := a.AddNode(ctx)
 	if err != nil {
 		return err
 	}
-	if err := w.AwaitRing(ctx); err != nil {
+	if err := a.AwaitRing(ctx); err != nil {
 		return err
 	}
-	w.Reconnect()
-	defer second.Kill()      // what is measured after this is of one node again
-	for i := range w.Count { // it opens its connection to the owner
-		if _, err := w.SendText(ctx, w.Callers[1], i, -1); err != nil {
+	a.Reconnect()
+	defer second.Kill()      // later measurements expect a single node
+	for i := range a.Count { // warm up the connection to the owner
+		if _, err := a.SendText(ctx, a.Callers[1], i, -1); err != nil {
 			return err
 		}
 	}
 	var adds99, adds50, direct, hopped []float64
-	for round := range w.Env.Rounds {
-		w.Batch++
+	for round := range a.Env.Rounds {
+		a.Batch++
 		var waits [2][]float64
-		_, _, err := w.MeasureCPU(ctx, w.FirstNode().PID(), func() error {
+		_, _, err := a.MeasureCPU(ctx, a.FirstNode().PID(), func() error {
 			for n := range 2 * pairs {
-				at := (n/2 + round + n) % 2 // the owner first, then the other first
-				wait, err := w.SendText(ctx, w.Callers[at], n/2%w.Count, n)
+				at := (n/2 + round + n) % 2 // alternate which node goes first
+				wait, err := a.SendText(ctx, a.Callers[at], n/2%a.Count, n)
 				if err != nil {
-					return fmt.Errorf("at %s: %w", w.Nodes()[at].Name(), err)
+					return fmt.Errorf("at %s: %w", a.Nodes()[at].Name(), err)
 				}
 				waits[at] = append(waits[at], testbed.Millis(wait))
 			}
@@ -48,7 +48,7 @@ func measureHops(ctx context.Context, w *testbed.Accounts, pairs int, into *repo
 		adds99 = append(adds99, hopped[round]-direct[round])
 		adds50 = append(adds50, quantile.Of(waits[1], 0.5)-quantile.Of(waits[0], 0.5))
 	}
-	into.AtMost(barHop, "a hop adds to /send, p99", "ms", adds99...)
+	into.AtMost(maxHopLatency, "a hop adds to /send, p99", "ms", adds99...)
 	into.Tell("a hop adds to /send, median", "ms", adds50...)
 	into.Tell("/send at the owner, one by one, p99", "ms", direct...)
 	into.Tell("/send through another node, one by one, p99", "ms", hopped...)

@@ -10,17 +10,17 @@ import (
 	"session-manager/bench/measure/testbed"
 )
 
-// The bars.
+// Thresholds, and the numbers of sessions from which they apply.
 const (
-	barSession     = 1.15 // × bare whatsmeow's memory per session
-	barSessionKB   = 130
-	barResidentGB  = 1.6 // of one node with 10,000 sessions
-	barCores       = 0.3
-	sessionsOfKB   = 5_000
-	sessionsOfNode = 10_000
+	maxSessionMemory   = 1.15 // relative to bare whatsmeow's memory per session
+	maxSessionKB       = 130
+	maxResidentGB      = 1.6 // for one node with 10,000 sessions
+	maxIdleCores       = 0.3
+	minSessionsForKB   = 5_000
+	minSessionsForNode = 10_000
 )
 
-// Idle measures what a connected session costs that has nothing to do.
+// Idle measures the cost of a connected session without traffic.
 type Idle struct {
 	Store    string        `default:"postgres" enum:"sqlite,postgres" help:"Kind of store."`
 	Sessions int           `default:"5000" help:"Sessions of both sides."`
@@ -28,51 +28,51 @@ type Idle struct {
 	Watch    time.Duration `default:"30s" help:"How long the CPU is watched: a session's keep-alive comes every 20 to 30 s."`
 }
 
-// Name returns idle.
+// Name implements [measure.Scenario].
 func (i *Idle) Name() string { return "idle" }
 
-// About says what it measures.
+// About implements [measure.Scenario].
 func (i *Idle) About() string {
 	return "Memory, goroutines and CPU of idle connected sessions, against bare whatsmeow in one process; and of a node with very many."
 }
 
-// Params returns the scenario's sizes.
+// Params implements [measure.Scenario].
 func (i *Idle) Params() map[string]string {
 	return map[string]string{"store": i.Store, "sessions": fmt.Sprint(i.Sessions), "most": fmt.Sprint(i.Most), "watch": i.Watch.String()}
 }
 
-// idleRounds are enough: the figures are sums over thousands.
+// idleRounds can be small, because each figure aggregates thousands of sessions.
 const idleRounds = 3
 
-// Run measures.
+// Run implements [measure.Scenario].
 func (i *Idle) Run(ctx context.Context, env measure.Env, into *report.Scenario) (err error) {
 	o, rounds := *i, min(env.Rounds, idleRounds)
 	if env.Quick {
 		rounds, o.Sessions, o.Watch = 1, min(o.Sessions, 300), min(o.Watch, time.Second)
 		if o.Most > 2*o.Sessions {
-			o.Most = 0 // very many are not started in a hurry
+			o.Most = 0 // too many for a quick run
 		}
 	}
 	step := func(n int, what string) { env.Step(n, 2*rounds+3, what) }
 	step(0, "processes without sessions")
-	a, err := testbed.Start(ctx, env, testbed.Config{Store: o.Store, Nodes: 1})
+	tb, err := testbed.Start(ctx, env, testbed.Config{Store: o.Store, Nodes: 1})
 	if err != nil {
 		return err
 	}
-	defer func() { err = a.CloseAfter(err) }()
-	emptyNode, err := a.SettledMemory(ctx, a.FirstNode().PID(), testbed.CollectNode(a.FirstNode()))
+	defer func() { err = tb.CloseAfter(err) }()
+	emptyNode, err := tb.SettledMemory(ctx, tb.FirstNode().PID(), testbed.CollectNode(tb.FirstNode()))
 	if err != nil {
 		return err
 	}
-	emptyRival, err := a.SettledMemory(ctx, a.Rival.PID(), a.Rival.Collect)
+	emptyRival, err := tb.SettledMemory(ctx, tb.Rival.PID(), tb.Rival.Collect)
 	if err != nil {
 		return err
 	}
 	step(1, "accounts")
-	if err := a.SeedRival(ctx, 1, o.Sessions); err != nil {
+	if err := tb.SeedRival(ctx, 1, o.Sessions); err != nil {
 		return err
 	}
-	if err := a.SeedAccounts(ctx, 1, o.Sessions); err != nil {
+	if err := tb.SeedAccounts(ctx, 1, o.Sessions); err != nil {
 		return err
 	}
 	var product, bare []testbed.Usage
@@ -81,45 +81,45 @@ func (i *Idle) Run(ctx context.Context, env measure.Env, into *report.Scenario) 
 		err := testbed.Alternate(round,
 			func() error {
 				step(at+round%2, fmt.Sprintf("session-manager, round %d", round+1))
-				now, err := a.IdleNode(ctx, o.Sessions, o.Watch)
-				product = append(product, now.Less(emptyNode))
+				usage, err := tb.IdleNode(ctx, o.Sessions, o.Watch)
+				product = append(product, usage.Less(emptyNode))
 				return err
 			},
 			func() error {
 				step(at+1-round%2, fmt.Sprintf("bare whatsmeow, round %d", round+1))
-				now, err := a.IdleRival(ctx, o.Watch)
-				bare = append(bare, now.Less(emptyRival))
+				usage, err := tb.IdleRival(ctx, o.Watch)
+				bare = append(bare, usage.Less(emptyRival))
 				return err
 			})
 		if err != nil {
 			return err
 		}
 	}
-	o.tell(into, product, bare, emptyNode, emptyRival)
+	o.record(into, product, bare, emptyNode, emptyRival)
 	memory := testbed.NewChart("idle-memory.svg", "Memory of an idle session", "KB")
-	memory.Add(fmt.Sprintf("%d sessions, %s", o.Sessions, o.Store), each(product, testbed.Usage.PerSession),
-		each(bare, testbed.Usage.PerSession))
+	memory.Add(fmt.Sprintf("%d sessions, %s", o.Sessions, o.Store), perRound(product, testbed.Usage.PerSession),
+		perRound(bare, testbed.Usage.PerSession))
 	memory.AddTo(into)
 	into.Notes = append(into.Notes,
 		"Memory is what is resident after two garbage collections, once it shrinks no more; what the same process holds without a session "+
 			"is taken off and told by itself. Nothing else is forced out of either.")
 	if o.Most > o.Sessions {
 		step(2+2*rounds, "very many sessions")
-		a.Rival.Kill()
-		if err := a.SeedAccounts(ctx, testbed.AccountIDs(o.Sessions + 1)[o.Sessions], o.Most-o.Sessions); err != nil {
+		tb.Rival.Kill()
+		if err := tb.SeedAccounts(ctx, testbed.AccountIDs(o.Sessions + 1)[o.Sessions], o.Most-o.Sessions); err != nil {
 			return err
 		}
-		many, err := a.IdleNode(ctx, o.Most, o.Watch)
+		many, err := tb.IdleNode(ctx, o.Most, o.Watch)
 		if err != nil {
 			return err
 		}
-		o.tellMany(into, many)
+		o.recordFullNode(into, many)
 	}
-	return a.CheckReferee(ctx)
+	return tb.CheckReferee(ctx)
 }
 
-// each returns one figure of every round.
-func each(rounds []testbed.Usage, figure func(testbed.Usage) float64) []float64 {
+// perRound extracts one figure from every round.
+func perRound(rounds []testbed.Usage, figure func(testbed.Usage) float64) []float64 {
 	var values []float64
 	for _, r := range rounds {
 		values = append(values, figure(r))

@@ -27,17 +27,17 @@ type mix struct {
 	err      error // first failure of a status request or a drop
 }
 
-func newMix(w *testbed.Accounts, o Soak) *mix {
-	balancer := w.Client()
-	return &mix{Accounts: w, o: o, load: workload.New(workload.Config{
-		Accounts: testbed.AccountIDs(w.Count), Client: func() *cluster.Client { return balancer }, Phones: w.Emulator,
+func newMix(a *testbed.Accounts, o Soak) *mix {
+	balancer := a.Client()
+	return &mix{Accounts: a, o: o, load: workload.New(workload.Config{
+		Accounts: testbed.AccountIDs(a.Count), Client: func() *cluster.Client { return balancer }, Phones: a.Emulator,
 		OutgoingEvery: workload.Every(o.Sends), IncomingEvery: workload.Every(o.Letters),
 		Outgoing: func(c ownership.Cliente, n int) workload.Message {
-			return workload.Message{Phone: w.Friends[int(c-1)%len(w.Friends)], Text: fmt.Sprintf("mix-%s-%d", c, n)}
+			return workload.Message{Phone: a.Friends[int(c-1)%len(a.Friends)], Text: fmt.Sprintf("mix-%s-%d", c, n)}
 		},
 		// An account receives from another phone than it sends to. Messages that cross are a fault scenario of their own.
 		Incoming: func(c ownership.Cliente, _ int) workload.Message {
-			return workload.Message{Phone: w.Friends[int(c)%len(w.Friends)], Text: "letter"}
+			return workload.Message{Phone: a.Friends[int(c)%len(a.Friends)], Text: "letter"}
 		},
 	})}
 }

@@ -13,30 +13,30 @@ import (
 	"session-manager/node/ownership"
 )
 
-// pairings measures what a first pairing costs, from the request for a code to READY with all
-// prekeys uploaded, one after the other.
+// pairings measures sequential first pairings, from the request for a code until the session is READY and has uploaded
+// all prekeys.
 func (s *Start) pairings(ctx context.Context, env measure.Env, store string, step func(int, string), into *report.Scenario,
 	charts startCharts) (err error) {
 	step(1+env.Rounds, "a store for pairings")
-	a, err := testbed.Start(ctx, env, testbed.Config{Store: store, Nodes: 1, AllPrekeys: true})
+	tb, err := testbed.Start(ctx, env, testbed.Config{Store: store, Nodes: 1, AllPrekeys: true})
 	if err != nil {
 		return err
 	}
-	defer func() { err = a.CloseAfter(err) }()
-	var cpu, stored, took [2][]float64
-	pair := func(side, pid int, first int, one func(n int) error) error {
-		begun := time.Now()
-		own, ofStore, err := testbed.CPUDuring([]int{pid}, a.PostgresPIDs(), func() error {
+	defer func() { err = tb.CloseAfter(err) }()
+	var cpu, storeCPUs, took [2][]float64
+	pair := func(side, pid int, first int, pairOne func(n int) error) error {
+		start := time.Now()
+		own, storeCPU, err := testbed.CPUDuring([]int{pid}, tb.PostgresPIDs(), func() error {
 			for n := range s.Pairings {
-				if err := one(first + n); err != nil {
+				if err := pairOne(first + n); err != nil {
 					return err
 				}
 			}
 			return nil
 		})
 		per := float64(s.Pairings)
-		cpu[side], stored[side] = append(cpu[side], own/per), append(stored[side], ofStore/per)
-		took[side] = append(took[side], testbed.Millis(time.Since(begun))/per)
+		cpu[side], storeCPUs[side] = append(cpu[side], own/per), append(storeCPUs[side], storeCPU/per)
+		took[side] = append(took[side], testbed.Millis(time.Since(start))/per)
 		return err
 	}
 	for round := range env.Rounds {
@@ -44,46 +44,46 @@ func (s *Start) pairings(ctx context.Context, env measure.Env, store string, ste
 		first := 1 + round*s.Pairings
 		err := testbed.Alternate(round,
 			func() error {
-				return pair(0, a.FirstNode().PID(), first, func(n int) error { return pairByQR(ctx, a, ownership.Cliente(n)) })
+				return pair(0, tb.FirstNode().PID(), first, func(n int) error { return pairByQR(ctx, tb, ownership.Cliente(n)) })
 			},
 			func() error {
-				return pair(1, a.Rival.PID(), first, func(n int) error { return a.Rival.Pair(ctx, []string{testbed.RivalNumber(n)}, 1) })
+				return pair(1, tb.Rival.PID(), first, func(n int) error { return tb.Rival.Pair(ctx, []string{testbed.RivalNumber(n)}, 1) })
 			})
 		if err != nil {
 			return err
 		}
 	}
-	product, bare := testbed.TotalCPU(testbed.Samples{CPU: cpu[0], StoreCPU: stored[0]}), testbed.TotalCPU(testbed.Samples{CPU: cpu[1],
-		StoreCPU: stored[1]})
+	product, bare := testbed.TotalCPU(testbed.Samples{CPU: cpu[0], StoreCPU: storeCPUs[0]}), testbed.TotalCPU(testbed.Samples{CPU: cpu[1],
+		StoreCPU: storeCPUs[1]})
 	charts.pairing.Add(store, product, bare)
 	prefix := store + ", a first pairing: "
-	into.AtMost(barPairing, prefix+"CPU with the store's, against bare whatsmeow", "x", testbed.Ratios(product, bare)...)
-	for i, who := range []string{testbed.ProductName, testbed.RivalName} {
-		into.Tell(prefix+who+", CPU", "ms", cpu[i]...)
+	into.AtMost(maxPairingCPU, prefix+"CPU with the store's, against bare whatsmeow", "x", testbed.Ratios(product, bare)...)
+	for i, side := range []string{testbed.ProductName, testbed.RivalName} {
+		into.Tell(prefix+side+", CPU", "ms", cpu[i]...)
 		if store == cluster.Postgres {
-			into.Tell(prefix+who+", Postgres's CPU", "ms", stored[i]...)
+			into.Tell(prefix+side+", Postgres's CPU", "ms", storeCPUs[i]...)
 		}
-		into.Tell(prefix+who+", time", "ms", took[i]...)
+		into.Tell(prefix+side+", time", "ms", took[i]...)
 	}
-	return a.CheckReferee(ctx)
+	return tb.CheckReferee(ctx)
 }
 
-// pairByQR pairs as a user does, by the picture of the code.
-func pairByQR(ctx context.Context, a *testbed.Testbed, c ownership.Cliente) error {
+// pairByQR pairs an account by scanning its QR code image, as a user would.
+func pairByQR(ctx context.Context, tb *testbed.Testbed, c ownership.Cliente) error {
 	ctx, cancel := testbed.WithTimeout(ctx)
 	defer cancel()
 	number := testbed.ProductNumber(c)
-	if _, err := a.Emulator.AddPhone(ctx, number, "Cliente "+c.String()); err != nil {
+	if _, err := tb.Emulator.AddPhone(ctx, number, "Cliente "+c.String()); err != nil {
 		return err
 	}
-	picture := a.Caller().QRCode(c)
-	for ; picture == ""; picture = a.Caller().QRCode(c) {
+	image := tb.Caller().QRCode(c)
+	for ; image == ""; image = tb.Caller().QRCode(c) {
 		if err := testkit.Sleep(ctx, testbed.PollInterval); err != nil {
 			return fmt.Errorf("no QR code: %w", context.Cause(ctx))
 		}
 	}
-	if _, err := a.Emulator.Scan(ctx, number, picture); err != nil {
+	if _, err := tb.Emulator.Scan(ctx, number, image); err != nil {
 		return err
 	}
-	return a.AwaitAccount(ctx, c, testbed.PollInterval)
+	return tb.AwaitAccount(ctx, c, testbed.PollInterval)
 }

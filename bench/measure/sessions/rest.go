@@ -23,24 +23,24 @@ type Rest struct {
 	Watch    time.Duration `default:"20s" help:"How long the CPU is watched."`
 }
 
-// fewAccounts is a number of accounts whose start leaves so little garbage that there is nothing to wait for.
+// fewAccounts is the size up to which startup leaves so little garbage that a shorter wait suffices.
 const fewAccounts = 20
 
-// Name returns rest.
+// Name implements [measure.Scenario].
 func (r *Rest) Name() string { return "rest" }
 
-// About says what it measures.
+// About implements [measure.Scenario].
 func (r *Rest) About() string {
 	return "What nodes take whose accounts have nothing to do, and what these cost to start; against another release with --former."
 }
 
-// Params returns the scenario's sizes.
+// Params implements [measure.Scenario].
 func (r *Rest) Params() map[string]string {
 	return map[string]string{"sessions": strings.Trim(fmt.Sprint(r.Sessions), "[]"), "cluster": fmt.Sprint(r.Cluster),
 		"settle": r.Settle.String(), "watch": r.Watch.String()}
 }
 
-// Run measures.
+// Run implements [measure.Scenario].
 func (r *Rest) Run(ctx context.Context, env measure.Env, into *report.Scenario) error {
 	o := *r
 	env.Rounds = min(env.Rounds, idleRounds)
@@ -50,70 +50,70 @@ func (r *Rest) Run(ctx context.Context, env measure.Env, into *report.Scenario) 
 	}
 	var trials []trial
 	for _, n := range o.Sessions {
-		trials = append(trials, trial{fmt.Sprintf("%d accounts", n), func(program string, tell func(versus, float64)) error {
-			return o.alone(ctx, env, program, n, tell)
+		trials = append(trials, trial{fmt.Sprintf("%d accounts", n), func(program string, record func(comparison, float64)) error {
+			return o.singleNode(ctx, env, program, n, record)
 		}})
 	}
-	trials = append(trials, trial{"three nodes", func(program string, tell func(versus, float64)) error {
-		return o.together(ctx, env, program, tell)
+	trials = append(trials, trial{"three nodes", func(program string, record func(comparison, float64)) error {
+		return o.smallCluster(ctx, env, program, record)
 	}})
 	into.Note("Memory is that of the node and of its judge: what is anonymous of both, and mapped pages of files once.")
-	return releases(env, into, trials...)
+	return compareReleases(env, into, trials...)
 }
 
-// alone measures a single node after a restart with n accounts.
-func (r *Rest) alone(ctx context.Context, env measure.Env, program string, n int, tell func(versus, float64)) (err error) {
-	a, err := testbed.Start(ctx, env, testbed.Config{Store: cluster.SQLite, Nodes: 1, Program: program, Standalone: true})
+// singleNode measures one node after a restart with n accounts.
+func (r *Rest) singleNode(ctx context.Context, env measure.Env, program string, n int, record func(comparison, float64)) (err error) {
+	tb, err := testbed.Start(ctx, env, testbed.Config{Store: cluster.SQLite, Nodes: 1, Program: program, Standalone: true})
 	if err != nil {
 		return err
 	}
-	defer func() { err = a.CloseAfter(err) }()
-	if err := a.SeedAccounts(ctx, 1, n); err != nil {
+	defer func() { err = tb.CloseAfter(err) }()
+	if err := tb.SeedAccounts(ctx, 1, n); err != nil {
 		return err
 	}
-	var took, cpu, none []float64
-	if err := a.Restart(ctx, n, &took, &cpu, &none); err != nil {
+	var took, cpu, discarded []float64
+	if err := tb.Restart(ctx, n, &took, &cpu, &discarded); err != nil {
 		return err
 	}
 	prefix := fmt.Sprintf("%d accounts: ", n)
 	if n > 0 {
-		tell(versus{name: prefix + "from a restart until all are READY", unit: "ms"}, took[0])
-		tell(versus{name: prefix + "CPU of each until then", unit: "ms"}, cpu[0])
+		record(comparison{name: prefix + "from a restart until all are READY", unit: "ms"}, took[0])
+		record(comparison{name: prefix + "CPU of each until then", unit: "ms"}, cpu[0])
 	}
-	spent, err := r.atRest(ctx, a, n, a.FirstNode().PID())
+	spent, err := r.idleCPU(ctx, tb, n, tb.FirstNode().PID())
 	if err != nil {
 		return err
 	}
-	tell(versus{name: fmt.Sprintf("%sCPU in %v", prefix, r.Watch), unit: "ms"}, spent)
-	anonymous, files, err := process.Own(a.FirstNode().PID())
-	tell(versus{name: prefix + "memory", unit: "MB"}, float64(anonymous+files)/(1<<20))
-	tell(versus{name: prefix + "memory without mapped files", unit: "MB"}, float64(anonymous)/(1<<20))
+	record(comparison{name: fmt.Sprintf("%sCPU in %v", prefix, r.Watch), unit: "ms"}, spent)
+	anonymous, files, err := process.Own(tb.FirstNode().PID())
+	record(comparison{name: prefix + "memory", unit: "MB"}, float64(anonymous+files)/(1<<20))
+	record(comparison{name: prefix + "memory without mapped files", unit: "MB"}, float64(anonymous)/(1<<20))
 	return err
 }
 
-// together measures three nodes, with etcd and Postgres.
-func (r *Rest) together(ctx context.Context, env measure.Env, program string, tell func(versus, float64)) (err error) {
-	a, err := threeNodes(ctx, env, program, r.Cluster)
+// smallCluster measures three nodes, with etcd and Postgres.
+func (r *Rest) smallCluster(ctx context.Context, env measure.Env, program string, record func(comparison, float64)) (err error) {
+	tb, err := threeNodes(ctx, env, program, r.Cluster)
 	if err != nil {
 		return err
 	}
-	defer func() { err = a.CloseAfter(err) }()
-	pids := a.PostgresPIDs()
-	for _, n := range a.Nodes() {
+	defer func() { err = tb.CloseAfter(err) }()
+	pids := tb.PostgresPIDs()
+	for _, n := range tb.Nodes() {
 		pids = append(pids, n.PID())
 	}
-	for _, e := range a.Etcd {
+	for _, e := range tb.Etcd {
 		pids = append(pids, e.PID())
 	}
-	spent, err := r.atRest(ctx, a, r.Cluster, pids...)
-	tell(versus{name: fmt.Sprintf("three nodes with %d accounts: CPU in %v, etcd's and Postgres's included", r.Cluster, r.Watch), unit: "ms"},
-		spent)
+	spent, err := r.idleCPU(ctx, tb, r.Cluster, pids...)
+	record(comparison{name: fmt.Sprintf("three nodes with %d accounts: CPU in %v, etcd's and Postgres's included", r.Cluster, r.Watch),
+		unit: "ms"}, spent)
 	return err
 }
 
-// atRest waits until the accounts have settled, and returns the CPU that the processes use after that, in ms.
-func (r *Rest) atRest(ctx context.Context, a *testbed.Testbed, accounts int, pids ...int) (float64, error) {
-	for _, c := range a.Callers {
+// idleCPU waits until the accounts have settled, and returns the CPU that the processes use after that, in ms.
+func (r *Rest) idleCPU(ctx context.Context, tb *testbed.Testbed, accounts int, pids ...int) (float64, error) {
+	for _, c := range tb.Callers {
 		c.Close()
 	}
 	settle := r.Settle

@@ -11,16 +11,16 @@ import (
 	"session-manager/bench/testkit/cluster"
 )
 
-// The bars.
+// Thresholds.
 const (
-	barSendPostgres = 1.8 // × bare whatsmeow's texts a second, 100 clientes
-	barSendSQLite   = 1.5
-	barStatements   = 3 // of the store, per text
-	barHop          = 1 // ms that a hop adds to the p99 of /send
+	minSendRatePostgres = 1.8 // relative to bare whatsmeow's texts per second, with 100 accounts
+	minSendRateSQLite   = 1.5
+	maxStatements       = 3 // store statements per text
+	maxHopLatency       = 1 // ms that a hop adds to the p99 of /send
 )
 
-// Send measures texts a second: of one cliente and of many at once, over both stores, against
-// bare whatsmeow; what the store is asked per text; and what a hop adds.
+// Send compares the text throughput of one account, and of many concurrent ones, with bare whatsmeow's on both stores.
+// It also measures the store statements per text, and the latency that forwarding adds.
 type Send struct {
 	Stores   []string `default:"sqlite,postgres" help:"Kinds of store."`
 	Clientes int      `default:"100" help:"How many send at once; one alone is measured besides."`
@@ -30,22 +30,22 @@ type Send struct {
 	Hops     int      `default:"600" help:"Pairs of texts in a round, at the owner and through another node; with Postgres only. 0: none."`
 }
 
-// Name returns send.
+// Name implements [measure.Scenario].
 func (s *Send) Name() string { return "send" }
 
-// About says what it measures.
+// About implements [measure.Scenario].
 func (s *Send) About() string {
 	return "Texts a second through POST /send, with idempotency keys and fence, against bare whatsmeow without either; statements per " +
 		"text; what a hop adds."
 }
 
-// Params returns the scenario's sizes.
+// Params implements [measure.Scenario].
 func (s *Send) Params() map[string]string {
 	return map[string]string{"stores": strings.Join(s.Stores, ","), "clientes": fmt.Sprint(s.Clientes), "each": fmt.Sprint(s.Each),
 		"alone": fmt.Sprint(s.Alone), "at-hand": fmt.Sprint(s.AtHand), "hops": fmt.Sprint(s.Hops)}
 }
 
-// Run measures.
+// Run implements [measure.Scenario].
 func (s *Send) Run(ctx context.Context, env measure.Env, into *report.Scenario) error {
 	o := *s
 	if env.Quick {
@@ -57,7 +57,7 @@ func (s *Send) Run(ctx context.Context, env measure.Env, into *report.Scenario) 
 	}
 	for i, store := range o.Stores {
 		env.Step(i*(env.Rounds+2), len(o.Stores)*(env.Rounds+2), "accounts over "+store)
-		if err := o.over(ctx, env, store, i, into, charts); err != nil {
+		if err := o.measureStore(ctx, env, store, i, into, charts); err != nil {
 			return fmt.Errorf("%s: %w", store, err)
 		}
 	}
@@ -74,90 +74,91 @@ func (s *Send) Run(ctx context.Context, env measure.Env, into *report.Scenario) 
 
 type sendCharts struct{ rate, cpu *testbed.Chart }
 
-// over measures with one kind of store.
-func (s *Send) over(ctx context.Context, env measure.Env, store string, nth int, into *report.Scenario, charts sendCharts) (err error) {
-	a, err := testbed.Start(ctx, env, testbed.Config{Store: store, Nodes: 1})
+// measureStore runs the scenario with one kind of store.
+func (s *Send) measureStore(ctx context.Context, env measure.Env, store string, nth int, into *report.Scenario,
+	charts sendCharts) (err error) {
+	tb, err := testbed.Start(ctx, env, testbed.Config{Store: store, Nodes: 1})
 	if err != nil {
 		return err
 	}
-	defer func() { err = a.CloseAfter(err) }()
-	w, err := a.NewAccounts(ctx, s.Clientes)
+	defer func() { err = tb.CloseAfter(err) }()
+	a, err := tb.NewAccounts(ctx, s.Clientes)
 	if err != nil {
 		return err
 	}
-	w.PhonesOnline = s.AtHand
+	a.PhonesOnline = s.AtHand
 	total := len(s.Stores) * (env.Rounds + 2)
-	var alone, many [2]testbed.Samples // product, rival
+	var single, many [2]testbed.Samples // product, rival
 	for round := range env.Rounds {
 		env.Step(nth*(env.Rounds+2)+1+round, total, fmt.Sprintf("texts over %s, round %d", store, round+1))
 		for _, size := range []struct {
-			clientes, each int
+			accounts, each int
 			into           *[2]testbed.Samples
-		}{{1, s.Alone, &alone}, {s.Clientes, s.Each, &many}} {
+		}{{1, s.Alone, &single}, {s.Clientes, s.Each, &many}} {
 			err := testbed.Alternate(round,
-				func() error { return w.SendTexts(ctx, size.clientes, size.each, &size.into[0]) },
-				func() error { return w.SendRivalTexts(ctx, size.clientes, size.each, &size.into[1]) })
+				func() error { return a.SendTexts(ctx, size.accounts, size.each, &size.into[0]) },
+				func() error { return a.SendRivalTexts(ctx, size.accounts, size.each, &size.into[1]) })
 			if err != nil {
 				return err
 			}
 		}
 	}
-	charts.tell(into, store, 1, alone)
-	charts.tell(into, store, s.Clientes, many)
+	charts.record(into, store, 1, single)
+	charts.record(into, store, s.Clientes, many)
 	env.Step(nth*(env.Rounds+2)+1+env.Rounds, total, "statements and hops over "+store)
 	if store == cluster.Postgres {
-		if err := countStatements(ctx, w, into); err != nil {
+		if err := countStatements(ctx, a, into); err != nil {
 			return err
 		}
 		if s.Hops > 0 {
-			if err := measureHops(ctx, w, s.Hops, into); err != nil {
+			if err := measureHops(ctx, a, s.Hops, into); err != nil {
 				return err
 			}
 		}
 	}
-	return a.CheckReferee(ctx)
+	return tb.CheckReferee(ctx)
 }
 
-// tell tells what so many clientes at once came to.
-func (c sendCharts) tell(into *report.Scenario, store string, clientes int, both [2]testbed.Samples) {
-	label := fmt.Sprintf("%s, %d at once", store, clientes)
+// record adds the figures for the given number of concurrent accounts.
+func (c sendCharts) record(into *report.Scenario, store string, accounts int, both [2]testbed.Samples) {
+	label := fmt.Sprintf("%s, %d at once", store, accounts)
 	c.rate.Add(label, both[0].Rate, both[1].Rate)
 	c.cpu.Add(label, testbed.TotalCPU(both[0]), testbed.TotalCPU(both[1]))
 	prefix := label + ": "
 	ratio := testbed.Ratios(both[0].Rate, both[1].Rate)
 	name := prefix + "texts a second, against bare whatsmeow"
 	switch {
-	case clientes < 100:
+	case accounts < 100:
 		into.Tell(name, "x", ratio...)
 	case store == cluster.Postgres:
-		into.AtLeast(barSendPostgres, name, "x", ratio...)
+		into.AtLeast(minSendRatePostgres, name, "x", ratio...)
 	default:
-		into.AtLeast(barSendSQLite, name, "x", ratio...)
+		into.AtLeast(minSendRateSQLite, name, "x", ratio...)
 	}
 	into.Tell(prefix+"CPU per text with the store's, against bare whatsmeow", "x",
 		testbed.Ratios(testbed.TotalCPU(both[0]), testbed.TotalCPU(both[1]))...)
-	for i, who := range []string{testbed.ProductName, testbed.RivalName} {
+	for i, side := range []string{testbed.ProductName, testbed.RivalName} {
 		s := both[i]
-		into.Tell(prefix+who+", texts a second", "1/s", s.Rate...)
-		into.Tell(prefix+who+", median", "ms", s.Median...)
-		into.Tell(prefix+who+", p99", "ms", s.P99...)
-		into.Tell(prefix+who+", CPU per text", "ms", s.CPU...)
+		into.Tell(prefix+side+", texts a second", "1/s", s.Rate...)
+		into.Tell(prefix+side+", median", "ms", s.Median...)
+		into.Tell(prefix+side+", p99", "ms", s.P99...)
+		into.Tell(prefix+side+", CPU per text", "ms", s.CPU...)
 		if store == cluster.Postgres {
-			into.Tell(prefix+who+", Postgres's CPU per text", "ms", s.StoreCPU...)
+			into.Tell(prefix+side+", Postgres's CPU per text", "ms", s.StoreCPU...)
 		}
 	}
 }
 
-// countStatements counts what Postgres is asked per text.
-func countStatements(ctx context.Context, w *testbed.Accounts, into *report.Scenario) error {
-	var none testbed.Samples
-	counts, err := w.CountStatements(ctx, "text", float64(w.Count*testbed.CountedTexts), into,
-		func() error { return w.SendTexts(ctx, w.Count, testbed.CountedTexts, &none) },
-		func() error { return w.SendRivalTexts(ctx, w.Count, testbed.CountedTexts, &none) })
+// countStatements records the Postgres statements per text.
+func countStatements(ctx context.Context, a *testbed.Accounts, into *report.Scenario) error {
+	var discarded testbed.Samples
+	counts, err := a.CountStatements(ctx, "text", float64(a.Count*testbed.CountedTexts), into,
+		func() error { return a.SendTexts(ctx, a.Count, testbed.CountedTexts, &discarded) },
+		func() error { return a.SendRivalTexts(ctx, a.Count, testbed.CountedTexts, &discarded) })
 	if err != nil {
 		return err
 	}
-	into.AtMost(barStatements, "store statements per text, without BEGIN and COMMIT", "", counts[0].Queries)
+	into.AtMost(maxStatements, "store statements per text, without BEGIN and COMMIT", "", counts[0].Queries)
 	into.Tell("BEGIN, COMMIT and their like per text", "", counts[0].Control)
 	into.Tell("bare whatsmeow, store statements per text, without BEGIN and COMMIT", "", counts[1].Queries)
 	into.Tell("bare whatsmeow, BEGIN, COMMIT and their like per text", "", counts[1].Control)

@@ -14,8 +14,7 @@ import (
 	"session-manager/bench/testkit/workload"
 )
 
-// Soak runs a mix of everything for a while and compares the nodes at its end with those at its
-// start.
+// Soak runs mixed traffic for a while, and compares the nodes' resource usage before and after.
 type Soak struct {
 	Store    string        `default:"postgres" enum:"sqlite,postgres" help:"Kind of store."`
 	Nodes    int           `default:"2" help:"How many nodes."`
@@ -27,15 +26,15 @@ type Soak struct {
 	Drops    int           `default:"1" help:"Sockets that WhatsApp drops, a second."`
 }
 
-// Name returns soak.
+// Name implements [measure.Scenario].
 func (s *Soak) Name() string { return "soak" }
 
-// About says what it measures.
+// About implements [measure.Scenario].
 func (s *Soak) About() string {
 	return "A mix of texts, messages, statuses and dropped sockets for a while: what is lost or doubled, and whether the nodes grow."
 }
 
-// Params returns the scenario's sizes.
+// Params implements [measure.Scenario].
 func (s *Soak) Params() map[string]string {
 	return map[string]string{"store": s.Store, "nodes": fmt.Sprint(s.Nodes), "clientes": fmt.Sprint(s.Clientes), "for": s.For.String(),
 		"sends": fmt.Sprint(s.Sends), "letters": fmt.Sprint(s.Letters), "statuses": fmt.Sprint(s.Statuses), "drops": fmt.Sprint(s.Drops)}
@@ -43,82 +42,83 @@ func (s *Soak) Params() map[string]string {
 
 const (
 	soakSteps = 5
-	// soakWarm is how long the mix runs before the first look, at most: caches and pools are full then.
-	soakWarm = 15 * time.Second
-	// soakGrowth is how much the nodes may have grown at most: what is more is a leak.
-	soakGrowth = 1.15
+	// soakWarmUp is the longest warm-up before the first measurement. It suffices to fill caches and pools.
+	soakWarmUp = 15 * time.Second
+	// maxSoakGrowth is the factor above which growth counts as a leak.
+	maxSoakGrowth = 1.15
 )
 
-// Run measures, once.
+// Run runs a single round, regardless of env.Rounds.
 func (s *Soak) Run(ctx context.Context, env measure.Env, into *report.Scenario) (err error) {
 	o := *s
 	if env.Quick {
 		o.Clientes, o.For = min(o.Clientes, 30), min(o.For, 10*time.Second)
 	}
 	env.Step(0, soakSteps, "accounts")
-	a, err := testbed.Start(ctx, env, testbed.Config{Store: o.Store, Nodes: o.Nodes})
+	tb, err := testbed.Start(ctx, env, testbed.Config{Store: o.Store, Nodes: o.Nodes})
 	if err != nil {
 		return err
 	}
-	defer func() { err = a.CloseAfter(err) }()
-	if err := a.AwaitRing(ctx); err != nil {
+	defer func() { err = tb.CloseAfter(err) }()
+	if err := tb.AwaitRing(ctx); err != nil {
 		return err
 	}
-	w, err := a.NewAccounts(ctx, o.Clientes)
+	a, err := tb.NewAccounts(ctx, o.Clientes)
 	if err != nil {
 		return err
 	}
-	a.Rival.Kill()
-	m := newMix(w, o)
+	tb.Rival.Kill()
+	m := newMix(a, o)
 	env.Step(1, soakSteps, "warming up")
-	if err := m.run(ctx, min(soakWarm, o.For/4)); err != nil {
+	if err := m.run(ctx, min(soakWarmUp, o.For/4)); err != nil {
 		return err
 	}
-	before, err := totalUsage(ctx, a)
+	before, err := totalUsage(ctx, tb)
 	if err != nil {
 		return err
 	}
 	env.Step(2, soakSteps, fmt.Sprintf("a mix for %v", o.For))
-	memory, err := plotMemory(a, func() error { return m.run(ctx, o.For) })
+	memory, err := plotMemory(tb, func() error { return m.run(ctx, o.For) })
 	if err != nil {
 		return err
 	}
 	into.Plots = append(into.Plots, memory)
 	env.Step(3, soakSteps, "memory at the end")
-	after, err := totalUsage(ctx, a)
+	after, err := totalUsage(ctx, tb)
 	if err != nil {
 		return err
 	}
 	env.Step(4, soakSteps, "what arrived")
-	if err := m.tell(ctx, into); err != nil {
+	if err := m.record(ctx, into); err != nil {
 		return err
 	}
-	into.AtMost(soakGrowth, "memory of the nodes at the end, against the start", "x", float64(after.Resident)/float64(before.Resident))
+	into.AtMost(maxSoakGrowth, "memory of the nodes at the end, against the start", "x", float64(after.Resident)/float64(before.Resident))
 	into.Tell("memory of the nodes at the start", "MB", float64(before.Resident)/(1<<20))
 	into.Tell("memory of the nodes at the end", "MB", float64(after.Resident)/(1<<20))
-	into.AtMost(soakGrowth, "goroutines of the nodes at the end, against the start", "x", float64(after.Goroutines)/float64(before.Goroutines))
+	into.AtMost(maxSoakGrowth, "goroutines of the nodes at the end, against the start", "x",
+		float64(after.Goroutines)/float64(before.Goroutines))
 	into.Tell("goroutines of the nodes at the start", "", float64(before.Goroutines))
 	into.Tell("goroutines of the nodes at the end", "", float64(after.Goroutines))
 	return nil
 }
 
-// followEvery is between two looks at the memory of nodes at work.
-const followEvery = time.Second
+// memorySampleInterval is the time between two memory samples under load.
+const memorySampleInterval = time.Second
 
-// plotMemory runs work and draws what memory each node has meanwhile.
-func plotMemory(a *testbed.Testbed, work func() error) (report.Plot, error) {
+// plotMemory runs work and plots each node's memory over time.
+func plotMemory(tb *testbed.Testbed, work func() error) (report.Plot, error) {
 	p := report.Plot{File: "soak-memory.svg", Title: "Memory of the nodes under the mix", X: "s", Y: "MB"}
-	for _, n := range a.Nodes() {
+	for _, n := range tb.Nodes() {
 		p.Series = append(p.Series, report.Series{Name: n.Name()})
 	}
-	begun, done := time.Now(), make(chan error, 1)
+	start, done := time.Now(), make(chan error, 1)
 	go func() { done <- work() }()
-	tick := time.NewTicker(followEvery)
+	tick := time.NewTicker(memorySampleInterval)
 	defer tick.Stop()
 	for {
-		for i, n := range a.Nodes() {
-			if resident, err := process.Resident(n.PID()); err == nil { // else its work fails, and says why
-				p.Series[i].X = append(p.Series[i].X, time.Since(begun).Seconds())
+		for i, n := range tb.Nodes() {
+			if resident, err := process.Resident(n.PID()); err == nil { // if the node has died, work reports it
+				p.Series[i].X = append(p.Series[i].X, time.Since(start).Seconds())
 				p.Series[i].Y = append(p.Series[i].Y, float64(resident)/(1<<20))
 			}
 		}
@@ -130,11 +130,11 @@ func plotMemory(a *testbed.Testbed, work func() error) (report.Plot, error) {
 	}
 }
 
-// totalUsage looks at all nodes once they have nothing to do.
-func totalUsage(ctx context.Context, a *testbed.Testbed) (sum testbed.Usage, err error) {
-	for i, n := range a.Nodes() {
-		resident, err1 := a.SettledMemory(ctx, n.PID(), testbed.CollectNode(n))
-		goroutines, err2 := a.Callers[i].Metric("go_goroutines")
+// totalUsage sums the memory and goroutines of all nodes, once they have settled.
+func totalUsage(ctx context.Context, tb *testbed.Testbed) (sum testbed.Usage, err error) {
+	for i, n := range tb.Nodes() {
+		resident, err1 := tb.SettledMemory(ctx, n.PID(), testbed.CollectNode(n))
+		goroutines, err2 := tb.Callers[i].Metric("go_goroutines")
 		if err := errors.Join(err1, err2); err != nil {
 			return testbed.Usage{}, err
 		}
@@ -144,8 +144,8 @@ func totalUsage(ctx context.Context, a *testbed.Testbed) (sum testbed.Usage, err
 	return sum, nil
 }
 
-// tell compares what was acknowledged with what the phones show and the accounts have taken.
-func (m *mix) tell(ctx context.Context, into *report.Scenario) error {
+// record checks for lost and duplicated messages, and adds the figures.
+func (m *mix) record(ctx context.Context, into *report.Scenario) error {
 	if err := m.AwaitQuiet(ctx); err != nil {
 		return err
 	}

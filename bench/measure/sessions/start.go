@@ -15,14 +15,14 @@ import (
 	"session-manager/node/ownership"
 )
 
-// The bars.
+// Thresholds, relative to bare whatsmeow.
 const (
-	barRestart = 1.5  // × bare whatsmeow's time
-	barPairing = 0.25 // × bare whatsmeow's CPU
+	maxRestartTime = 1.5  // time
+	maxPairingCPU  = 0.25 // CPU
 )
 
-// Start measures how sessions begin: one that a request asks for, all of a node that was
-// restarted, and those of clientes that are paired for the first time.
+// Start measures session startup in three cases: on demand by a request, after a node restart, and at the first
+// pairing.
 type Start struct {
 	Stores   []string `default:"sqlite,postgres" help:"Kinds of store."`
 	Sessions int      `default:"1000" help:"Paired sessions of the node that is restarted."`
@@ -30,21 +30,21 @@ type Start struct {
 	Pairings int      `default:"10" help:"First pairings in a round, one after the other, with all 812 prekeys. 0: none."`
 }
 
-// Name returns start.
+// Name implements [measure.Scenario].
 func (s *Start) Name() string { return "start" }
 
-// About says what it measures.
+// About implements [measure.Scenario].
 func (s *Start) About() string {
 	return "Sessions of a restarted node until all are READY, one that a request starts, and a first pairing, against bare whatsmeow."
 }
 
-// Params returns the scenario's sizes.
+// Params implements [measure.Scenario].
 func (s *Start) Params() map[string]string {
 	return map[string]string{"stores": strings.Join(s.Stores, ","), "sessions": fmt.Sprint(s.Sessions), "lazy": fmt.Sprint(s.Lazy),
 		"pairings": fmt.Sprint(s.Pairings)}
 }
 
-// Run measures.
+// Run implements [measure.Scenario].
 func (s *Start) Run(ctx context.Context, env measure.Env, into *report.Scenario) error {
 	o := *s
 	if env.Quick {
@@ -81,34 +81,34 @@ type startCharts struct{ restart, pairing *testbed.Chart }
 func (s *Start) restarts(ctx context.Context, env measure.Env, store string, step func(int, string), into *report.Scenario,
 	charts startCharts) (err error) {
 	step(0, fmt.Sprintf("%d accounts", s.Sessions))
-	a, err := testbed.Start(ctx, env, testbed.Config{Store: store, Nodes: 1})
+	tb, err := testbed.Start(ctx, env, testbed.Config{Store: store, Nodes: 1})
 	if err != nil {
 		return err
 	}
-	defer func() { err = a.CloseAfter(err) }()
-	if err := a.SeedAccounts(ctx, 1, s.Sessions); err != nil {
+	defer func() { err = tb.CloseAfter(err) }()
+	if err := tb.SeedAccounts(ctx, 1, s.Sessions); err != nil {
 		return err
 	}
-	if err := a.SeedRival(ctx, 1, s.Sessions); err != nil {
+	if err := tb.SeedRival(ctx, 1, s.Sessions); err != nil {
 		return err
 	}
-	if err := a.AwaitReady(ctx, s.Sessions); err != nil {
+	if err := tb.AwaitReady(ctx, s.Sessions); err != nil {
 		return err
 	}
-	var took, cpu, stored, lazy [2][]float64
+	var took, cpu, storeCPU, lazy [2][]float64
 	for round := range env.Rounds {
 		step(1+round, fmt.Sprintf("restarts and lazy starts, round %d", round+1))
-		extra := round * s.Lazy // started lazily in the rounds before: they start with the others now
+		extra := round * s.Lazy // accounts from earlier rounds' lazy starts restart too
 		err := testbed.Alternate(round,
-			func() error { return a.Restart(ctx, s.Sessions+extra, &took[0], &cpu[0], &stored[0]) },
-			func() error { return a.RestartRival(ctx, &took[1], &cpu[1], &stored[1]) })
+			func() error { return tb.Restart(ctx, s.Sessions+extra, &took[0], &cpu[0], &storeCPU[0]) },
+			func() error { return tb.RestartRival(ctx, &took[1], &cpu[1], &storeCPU[1]) })
 		if err != nil {
 			return err
 		}
 		for n := range s.Lazy {
 			c := ownership.Cliente(s.Sessions + extra + n + 1)
-			err := testbed.Alternate(n, func() error { return lazyStart(ctx, a, c, &lazy[0]) },
-				func() error { return lazyStartRival(ctx, a, int(c), &lazy[1]) })
+			err := testbed.Alternate(n, func() error { return lazyStart(ctx, tb, c, &lazy[0]) },
+				func() error { return lazyStartRival(ctx, tb, int(c), &lazy[1]) })
 			if err != nil {
 				return err
 			}
@@ -116,58 +116,57 @@ func (s *Start) restarts(ctx context.Context, env measure.Env, store string, ste
 	}
 	charts.restart.Add(store, took[0], took[1])
 	prefix := fmt.Sprintf("%s, %d sessions after a restart: ", store, s.Sessions)
-	into.AtMost(barRestart, prefix+"time until all are READY, against bare whatsmeow", "x", testbed.Ratios(took[0], took[1])...)
-	for i, who := range []string{testbed.ProductName, testbed.RivalName} {
-		into.Tell(prefix+who, "ms", took[i]...)
-		into.Tell(prefix+who+", CPU of each", "ms", cpu[i]...)
+	into.AtMost(maxRestartTime, prefix+"time until all are READY, against bare whatsmeow", "x", testbed.Ratios(took[0], took[1])...)
+	for i, side := range []string{testbed.ProductName, testbed.RivalName} {
+		into.Tell(prefix+side, "ms", took[i]...)
+		into.Tell(prefix+side+", CPU of each", "ms", cpu[i]...)
 		if store == cluster.Postgres {
-			into.Tell(prefix+who+", Postgres's CPU of each", "ms", stored[i]...)
+			into.Tell(prefix+side+", Postgres's CPU of each", "ms", storeCPU[i]...)
 		}
 		if s.Lazy == 0 {
 			continue
 		}
-		into.Tell(fmt.Sprintf("%s, one session by a request: %s, median", store, who), "ms", quantile.Of(lazy[i], 0.5))
-		into.Tell(fmt.Sprintf("%s, one session by a request: %s, p99", store, who), "ms", quantile.Of(lazy[i], 0.99))
+		into.Tell(fmt.Sprintf("%s, one session by a request: %s, median", store, side), "ms", quantile.Of(lazy[i], 0.5))
+		into.Tell(fmt.Sprintf("%s, one session by a request: %s, p99", store, side), "ms", quantile.Of(lazy[i], 0.99))
 	}
 	if store == cluster.Postgres {
 		all := s.Sessions + env.Rounds*s.Lazy
-		var none []float64
-		counts, err := a.CountStatements(ctx, "session of a restart, its end included", float64(all), into,
-			func() error { return a.Restart(ctx, all, &none, &none, &none) },
-			func() error { return a.RestartRival(ctx, &none, &none, &none) })
+		var discarded []float64
+		counts, err := tb.CountStatements(ctx, "session of a restart, its end included", float64(all), into,
+			func() error { return tb.Restart(ctx, all, &discarded, &discarded, &discarded) },
+			func() error { return tb.RestartRival(ctx, &discarded, &discarded, &discarded) })
 		if err != nil {
 			return err
 		}
 		testbed.RecordStatements(into, store+", a restart: ", "session", counts)
 	}
-	return a.CheckReferee(ctx)
+	return tb.CheckReferee(ctx)
 }
 
-// lazyPoll is between two looks whether a session is READY.
+// lazyPoll is the interval for polling whether a session is READY.
 const lazyPoll = 2 * time.Millisecond
 
-// lazyStart asks for a cliente that is paired and was never started, and appends the time until it is
-// READY.
-func lazyStart(ctx context.Context, a *testbed.Testbed, c ownership.Cliente, took *[]float64) error {
-	if err := a.SeedAccounts(ctx, c, 1); err != nil {
+// lazyStart requests an account that is paired but has never been started, and appends the time until it is READY.
+func lazyStart(ctx context.Context, tb *testbed.Testbed, c ownership.Cliente, took *[]float64) error {
+	if err := tb.SeedAccounts(ctx, c, 1); err != nil {
 		return err
 	}
-	begun := time.Now()
-	if err := a.AwaitAccount(ctx, c, lazyPoll); err != nil {
+	start := time.Now()
+	if err := tb.AwaitAccount(ctx, c, lazyPoll); err != nil {
 		return err
 	}
-	*took = append(*took, testbed.Millis(time.Since(begun)))
+	*took = append(*took, testbed.Millis(time.Since(start)))
 	return nil
 }
 
-func lazyStartRival(ctx context.Context, a *testbed.Testbed, n int, took *[]float64) error {
-	if err := a.SeedRival(ctx, n, 1); err != nil {
+func lazyStartRival(ctx context.Context, tb *testbed.Testbed, n int, took *[]float64) error {
+	if err := tb.SeedRival(ctx, n, 1); err != nil {
 		return err
 	}
-	begun := time.Now()
-	if err := a.Rival.Connect(ctx, testbed.RivalNumber(n)); err != nil {
+	start := time.Now()
+	if err := tb.Rival.Connect(ctx, testbed.RivalNumber(n)); err != nil {
 		return err
 	}
-	*took = append(*took, testbed.Millis(time.Since(begun)))
+	*took = append(*took, testbed.Millis(time.Since(start)))
 	return nil
 }

@@ -14,18 +14,18 @@ import (
 )
 
 const (
-	barDelivered    = 15   // ms from phone to webhook, median
-	barDeliveredP99 = 100  // ms
-	barBeside       = 1.25 // × their p99 without the endpoint that hangs; two rounds of the same differ by that
-	barBacklogMB    = 64   // of memory more, while a backlog is drained
-	barDrained      = 2000 // events a second
+	maxDeliveryMedian = 15   // ms from phone to webhook, median
+	maxDeliveryP99    = 100  // ms
+	maxHangSlowdown   = 1.25 // relative to the p99 without a hanging endpoint; identical rounds differ by this much
+	maxBacklogMB      = 64   // additional memory while a backlog drains
+	minDrainRate      = 2000 // events per second
 
-	// hangs is how long the one endpoint keeps each call: as long as the product waits for an answer.
-	hangs = 10 * time.Second
+	// hangTime is how long the hanging endpoint holds each request. It equals the product's response timeout.
+	hangTime = 10 * time.Second
 )
 
-// Webhook measures how soon webhooks get what phones write, whether an endpoint that hangs keeps others waiting, and how a backlog
-// is drained.
+// Webhook measures the latency from phone to webhook, the effect of a hanging endpoint on the others, and the draining
+// of a backlog.
 type Webhook struct {
 	Store    string        `default:"postgres" enum:"sqlite,postgres" help:"Kind of store."`
 	Clientes int           `default:"100" help:"How many clientes. All but one of them have an endpoint of their own."`
@@ -34,21 +34,21 @@ type Webhook struct {
 	Backlog  int           `default:"100000" help:"Events that wait, of all clientes together. 0: none."`
 }
 
-// Name returns webhook.
+// Name implements [measure.Scenario].
 func (o *Webhook) Name() string { return "webhook" }
 
-// About says what it measures.
+// About implements [measure.Scenario].
 func (o *Webhook) About() string {
 	return "From a phone's message to the webhook's call: at a steady pace, beside an endpoint that hangs, and out of a backlog."
 }
 
-// Params returns the scenario's sizes.
+// Params implements [measure.Scenario].
 func (o *Webhook) Params() map[string]string {
 	return map[string]string{"store": o.Store, "clientes": fmt.Sprint(o.Clientes), "rate": fmt.Sprint(o.Rate), "for": o.For.String(),
 		"backlog": fmt.Sprint(o.Backlog)}
 }
 
-// Run measures.
+// Run implements [measure.Scenario].
 func (o *Webhook) Run(ctx context.Context, env measure.Env, into *report.Scenario) (err error) {
 	s := *o
 	if env.Quick {
@@ -56,33 +56,33 @@ func (o *Webhook) Run(ctx context.Context, env measure.Env, into *report.Scenari
 	}
 	steps := env.Rounds + 2
 	env.Step(0, steps, "accounts")
-	a, err := testbed.Start(ctx, env, testbed.Config{Store: s.Store, Nodes: 1, NodeArgs: []string{cluster.AllowPrivate}})
+	tb, err := testbed.Start(ctx, env, testbed.Config{Store: s.Store, Nodes: 1, NodeArgs: []string{cluster.AllowPrivate}})
 	if err != nil {
 		return err
 	}
-	defer func() { err = a.CloseAfter(err) }()
-	a.Rival.Kill()
-	w, err := a.NewReceivers(ctx, s.Clientes)
+	defer func() { err = tb.CloseAfter(err) }()
+	tb.Rival.Kill()
+	a, err := tb.NewReceivers(ctx, s.Clientes)
 	if err != nil {
 		return err
 	}
-	e, err := w.NewEndpoints(ctx, s.Clientes-1)
+	e, err := a.NewEndpoints(ctx, s.Clientes-1)
 	defer e.CloseReceivers()
 	if err != nil {
 		return err
 	}
-	var median, p99, beside []float64
+	var median, p99, p99WithHang []float64
 	for round := range env.Rounds {
 		env.Step(1+round, steps, fmt.Sprintf("endpoints, round %d", round+1))
-		alone := func() error {
+		withoutHang := func() error {
 			waits, err := e.MeasureLatency(ctx, s.Rate, s.For)
 			median, p99 = append(median, quantile.Of(waits, 0.5)), append(p99, quantile.Of(waits, 0.99))
 			return err
 		}
-		err := testbed.Alternate(round, alone, func() error {
-			return w.WithWebhook(ctx, receiver.Conduct{Hang: hangs}, func(*receiver.Receiver) error {
+		err := testbed.Alternate(round, withoutHang, func() error {
+			return a.WithWebhook(ctx, receiver.Conduct{Hang: hangTime}, func(*receiver.Receiver) error {
 				waits, err := e.MeasureLatency(ctx, s.Rate, s.For)
-				beside = append(beside, quantile.Of(waits, 0.99))
+				p99WithHang = append(p99WithHang, quantile.Of(waits, 0.99))
 				return err
 			})
 		})
@@ -90,10 +90,10 @@ func (o *Webhook) Run(ctx context.Context, env measure.Env, into *report.Scenari
 			return err
 		}
 	}
-	into.AtMost(barDelivered, "from phone to webhook, median", "ms", median...)
-	into.AtMost(barDeliveredP99, "from phone to webhook, p99", "ms", p99...)
-	into.Tell("beside an endpoint that hangs, p99", "ms", beside...)
-	into.AtMost(barBeside, "beside an endpoint that hangs, against without: p99", "x", testbed.Ratios(beside, p99)...)
+	into.AtMost(maxDeliveryMedian, "from phone to webhook, median", "ms", median...)
+	into.AtMost(maxDeliveryP99, "from phone to webhook, p99", "ms", p99...)
+	into.Tell("beside an endpoint that hangs, p99", "ms", p99WithHang...)
+	into.AtMost(maxHangSlowdown, "beside an endpoint that hangs, against without: p99", "x", testbed.Ratios(p99WithHang, p99)...)
 	into.Notes = append(into.Notes, "The endpoint that hangs is a webhook of every cliente, so that each of the others is "+
 		"beside it twice: at its node, and in its cliente.")
 	if err := e.Record(into); err != nil {
@@ -104,9 +104,9 @@ func (o *Webhook) Run(ctx context.Context, env measure.Env, into *report.Scenari
 	}
 	if s.Backlog > 0 {
 		env.Step(1+env.Rounds, steps, fmt.Sprintf("a backlog of %d", s.Backlog))
-		if err := drainBacklog(ctx, w, s.Backlog, into); err != nil {
+		if err := drainBacklog(ctx, a, s.Backlog, into); err != nil {
 			return err
 		}
 	}
-	return a.CheckReferee(ctx)
+	return tb.CheckReferee(ctx)
 }

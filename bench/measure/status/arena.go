@@ -20,119 +20,120 @@ import (
 	"session-manager/node/ownership"
 )
 
-// firstCliente is the lowest number that is looked at: all have three digits, so that all answers
-// are of one length.
-const firstCliente = 100
+// firstAccount is the lowest account ID used. All IDs have three digits, so that all responses have the same length.
+const firstAccount = 100
 
-// compiling is how long Express is loaded before it is measured: Node.js compiles what is hot, and
-// is three times as fast then.
-const compiling = 2 * time.Second
+// expressWarmUp is how long Express runs under load before it is measured. Node.js is three times as fast once it has
+// compiled the hot code.
+const expressWarmUp = 2 * time.Second
 
-// arena is all that is compared, running.
-type arena struct {
+// fixture holds the running cluster and rivals.
+type fixture struct {
 	cluster    *cluster.Cluster
-	owner, hop *cluster.Node // hop owns nothing that is asked for
-	clientes   []ownership.Cliente
-	requests   [][]byte // one for each cliente
+	owner, hop *cluster.Node // hop owns none of the requested accounts
+	accounts   []ownership.Cliente
+	requests   [][]byte // one per account
 	rivals     []*rivals.Rival
 	contenders []*contender
 }
 
-// begin starts a cluster of three nodes, pairs clientes that one of them owns, and starts the
-// rivals. The caller closes it.
-func (s *Status) begin(ctx context.Context, env measure.Env) (_ *arena, err error) {
-	a := &arena{}
+// startFixture starts three nodes, pairs accounts that one of them owns, and starts the rivals. The caller closes the
+// fixture.
+func (s *Status) startFixture(ctx context.Context, env measure.Env) (_ *fixture, err error) {
+	fx := &fixture{}
 	defer func() {
 		if err != nil {
-			err = a.close(err)
+			err = fx.close(err)
 		}
 	}()
-	a.cluster, err = cluster.Start(ctx, cluster.Options{
+	fx.cluster, err = cluster.Start(ctx, cluster.Options{
 		Nodes: 3, BinDir: env.BinDir, Dir: env.Dir, Store: s.Store, Emulator: true, FewPrekeys: true, Log: env.Log,
 	})
 	if err != nil {
-		return a, err
+		return fx, err
 	}
-	nodes := a.cluster.Nodes()
-	a.owner, a.hop = nodes[0], nodes[1]
-	for _, seen := range nodes {
-		for _, by := range nodes {
-			if err := by.Client().WaitMember(ctx, seen.Name(), true); err != nil {
-				return a, err
+	nodes := fx.cluster.Nodes()
+	fx.owner, fx.hop = nodes[0], nodes[1]
+	for _, member := range nodes {
+		for _, observer := range nodes {
+			if err := observer.Client().WaitMember(ctx, member.Name(), true); err != nil {
+				return fx, err
 			}
 		}
 	}
-	if err := a.pair(ctx, s.Clientes); err != nil {
-		return a, err
+	if err := fx.pair(ctx, s.Clientes); err != nil {
+		return fx, err
 	}
-	return a, a.invite(ctx, s, env)
+	return fx, fx.startRivals(ctx, s, env)
 }
 
-// pair pairs clientes that placement gives to the owner.
-func (a *arena) pair(ctx context.Context, count int) error {
-	for c := ownership.Cliente(firstCliente); len(a.clientes) < count; c++ {
-		if c >= 10*firstCliente {
-			return fmt.Errorf("%s is to own %d clientes, and the ring gives it %d", a.owner.Name(), count, len(a.clientes))
+// pair pairs count accounts that the ring places on the owner.
+func (fx *fixture) pair(ctx context.Context, count int) error {
+	for c := ownership.Cliente(firstAccount); len(fx.accounts) < count; c++ {
+		if c >= 10*firstAccount {
+			return fmt.Errorf("want %s to own %d accounts, but the ring gives it only %d", fx.owner.Name(), count, len(fx.accounts))
 		}
-		at, err := a.owner.Client().Owner(ctx, c)
+		at, err := fx.owner.Client().Owner(ctx, c)
 		if err != nil {
 			return err
 		}
-		if at.Placement != a.owner.Name() {
+		if at.Placement != fx.owner.Name() {
 			continue
 		}
-		if _, err := a.cluster.Pair(ctx, c, cluster.NumberOf(c)); err != nil {
+		if _, err := fx.cluster.Pair(ctx, c, cluster.NumberOf(c)); err != nil {
 			return err
 		}
-		a.clientes = append(a.clientes, c)
-		a.requests = append(a.requests, load.Status(c.String()))
+		fx.accounts = append(fx.accounts, c)
+		fx.requests = append(fx.requests, load.Status(c.String()))
 	}
-	return a.still(ctx)
+	return fx.checkOwner(ctx)
 }
 
-// still returns an error when a cliente is not at the owner any more: hops would be counted as none.
-func (a *arena) still(ctx context.Context) error {
-	for _, c := range a.clientes {
-		at, err := a.hop.Client().Owner(ctx, c)
+// checkOwner returns an error if an account has left the owner, which would invalidate the count of hops.
+func (fx *fixture) checkOwner(ctx context.Context) error {
+	for _, c := range fx.accounts {
+		at, err := fx.hop.Client().Owner(ctx, c)
 		if err != nil {
 			return err
 		}
-		if at.Owner != a.owner.Name() {
-			return fmt.Errorf("cliente %s is at %q, want %s", c, at.Owner, a.owner.Name())
+		if at.Owner != fx.owner.Name() {
+			return fmt.Errorf("account %s is on %q, want %s", c, at.Owner, fx.owner.Name())
 		}
 	}
 	return nil
 }
 
-// next returns what a connection asks for: the clientes in turn.
-func (a *arena) next(connection, n int) []byte { return a.requests[(connection+n)%len(a.requests)] }
+// next returns a connection's n-th request, rotating over the accounts.
+func (fx *fixture) next(connection, n int) []byte {
+	return fx.requests[(connection+n)%len(fx.requests)]
+}
 
-// invite starts the rivals that were asked for, and sees that all contenders answer alike.
-func (a *arena) invite(ctx context.Context, s *Status, env measure.Env) error {
-	a.contenders = []*contender{
-		{name: owner, address: bare(a.owner.URL()), pid: a.owner.PID(), runtime: a.owner.URL()},
-		{name: hop, address: bare(a.hop.URL()), pid: a.hop.PID(), runtime: a.hop.URL()},
+// startRivals starts the selected rivals, and checks that all contenders return the same body.
+func (fx *fixture) startRivals(ctx context.Context, s *Status, env measure.Env) error {
+	fx.contenders = []*contender{
+		{name: owner, address: hostPort(fx.owner.URL()), pid: fx.owner.PID(), metricsURL: fx.owner.URL()},
+		{name: hop, address: hostPort(fx.hop.URL()), pid: fx.hop.PID(), metricsURL: fx.hop.URL()},
 	}
-	header, body, err := fetch(ctx, bare(a.owner.URL()), a.clientes[0])
+	header, body, err := fetch(ctx, hostPort(fx.owner.URL()), fx.accounts[0])
 	if err != nil {
 		return err
 	}
 	var numbers []string
-	for _, c := range a.clientes {
+	for _, c := range fx.accounts {
 		numbers = append(numbers, c.String())
 	}
-	routes := []rivals.Route{{Node: a.owner.Name(), Address: bare(a.owner.URL()), Clientes: numbers}}
-	answer := rivals.Answer{Body: body}
+	routes := []rivals.Route{{Node: fx.owner.Name(), Address: hostPort(fx.owner.URL()), Clientes: numbers}}
+	resp := rivals.Answer{Body: body}
 	for _, name := range []string{"Content-Type", "X-Session-Owner", "X-Session-Epoch"} {
-		answer.Headers = append(answer.Headers, [2]string{name, header.Get(name)})
+		resp.Headers = append(resp.Headers, [2]string{name, header.Get(name)})
 	}
 	program := filepath.Join(env.BinDir, "bench")
 	for _, r := range []struct {
 		name  string
-		flag  string // that asks for it; "": always
+		flag  string // its value in Status.Rivals; empty if it always runs
 		start func() (*rivals.Rival, error)
 	}{
-		{bareServer, "", func() (*rivals.Rival, error) { return rivals.Bare(ctx, program, env.Dir, answer) }},
+		{bareServer, "", func() (*rivals.Rival, error) { return rivals.Bare(ctx, program, env.Dir, resp) }},
 		{naive, "", func() (*rivals.Rival, error) { return rivals.Naive(ctx, program, env.Dir, routes) }},
 		{express, "express", func() (*rivals.Rival, error) { return rivals.Express(ctx, env.Dir, numbers) }},
 		{nginx, "nginx", func() (*rivals.Rival, error) { return rivals.Nginx(ctx, env.Dir, routes) }},
@@ -145,26 +146,26 @@ func (a *arena) invite(ctx context.Context, s *Status, env measure.Env) error {
 		if err != nil {
 			return err
 		}
-		a.rivals = append(a.rivals, rival)
+		fx.rivals = append(fx.rivals, rival)
 		c := &contender{name: r.name, address: rival.Address, pid: rival.PID()}
 		if r.name == express {
-			c.warmUp = compiling
+			c.warmUp = expressWarmUp
 		}
-		a.contenders = append(a.contenders, c)
+		fx.contenders = append(fx.contenders, c)
 	}
-	for _, c := range a.contenders {
-		_, got, err := fetch(ctx, c.address, a.clientes[0])
+	for _, c := range fx.contenders {
+		_, got, err := fetch(ctx, c.address, fx.accounts[0])
 		if err != nil {
 			return fmt.Errorf("%s: %w", c.name, err)
 		}
 		if !bytes.Equal(got, body) {
-			return fmt.Errorf("%s answers %s, and the owner %s", c.name, got, body)
+			return fmt.Errorf("%s returned %s, but the owner returned %s", c.name, got, body)
 		}
 	}
 	return nil
 }
 
-// fetch asks once for a cliente's status.
+// fetch requests an account's status once.
 func fetch(ctx context.Context, address string, c ownership.Cliente) (http.Header, []byte, error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+address+"/status", nil)
 	if err != nil {
@@ -184,19 +185,19 @@ func fetch(ctx context.Context, address string, c ownership.Cliente) (http.Heade
 	return resp.Header, body, err
 }
 
-// bare returns a base URL's host:port.
-func bare(url string) string { return strings.TrimPrefix(url, "http://") }
+// hostPort returns the host:port of a base URL.
+func hostPort(url string) string { return strings.TrimPrefix(url, "http://") }
 
-// close ends all, and adds the nodes' logs to an error.
-func (a *arena) close(err error) error {
-	for _, r := range a.rivals {
+// close stops all processes. If err is not nil, it appends the nodes' logs to it.
+func (fx *fixture) close(err error) error {
+	for _, r := range fx.rivals {
 		r.Close()
 	}
-	if a.cluster != nil {
+	if fx.cluster != nil {
 		if err != nil {
-			err = fmt.Errorf("%w\n%s", err, a.cluster.Tails())
+			err = fmt.Errorf("%w\n%s", err, fx.cluster.Tails())
 		}
-		err = errors.Join(err, a.cluster.Close())
+		err = errors.Join(err, fx.cluster.Close())
 	}
 	return err
 }

@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// Names of the contenders, as the report has them.
+// Names of the contenders in the report.
 const (
 	owner      = "owner"
 	bareServer = "bare fasthttp"
@@ -22,30 +22,30 @@ const (
 	naive      = "naive fasthttp proxy"
 )
 
-// contender is a server that callers are connected to.
+// contender is a server under test.
 type contender struct {
-	name    string
-	address string
-	pid     int
-	runtime string // base URL of /metrics, where it is a node
-	warmUp  time.Duration
-	samples []sample
+	name       string
+	address    string
+	pid        int
+	metricsURL string // base URL for /metrics; empty unless the contender is a node
+	warmUp     time.Duration
+	samples    []sample
 }
 
-// sample is what one round showed.
+// sample holds the measurements of one round.
 type sample struct {
 	perCPU    float64 // requests per second of the process's CPU time
 	perSecond float64
-	mallocs   float64 // allocations per request; 0: unknown
+	mallocs   float64 // allocations per request; 0 if unknown
 	p50, p99  float64 // ms
 }
 
-// mallocs returns how often the node has allocated up to now; 0 where it is none.
+// mallocs returns a node's total number of allocations, or 0 if the contender is not a node.
 func (c *contender) mallocs(ctx context.Context) (float64, error) {
-	if c.runtime == "" {
+	if c.metricsURL == "" {
 		return 0, nil
 	}
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, c.runtime+"/metrics", nil)
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, c.metricsURL+"/metrics", nil)
 	if err != nil {
 		return 0, err
 	}
@@ -61,13 +61,13 @@ func (c *contender) mallocs(ctx context.Context) (float64, error) {
 			return strconv.ParseFloat(value, 64)
 		}
 	}
-	return 0, fmt.Errorf("%s/metrics: %w", c.runtime, errors.Join(errNoMallocs, lines.Err()))
+	return 0, fmt.Errorf("%s/metrics: %w", c.metricsURL, errors.Join(errNoMallocs, lines.Err()))
 }
 
-var errNoMallocs = errors.New("it does not tell go_memstats_mallocs_total")
+var errNoMallocs = errors.New("go_memstats_mallocs_total is missing")
 
-// each returns one value of every sample, in order of the rounds.
-func (c *contender) each(value func(sample) float64) []float64 {
+// perRound extracts one value from each round's sample.
+func (c *contender) perRound(value func(sample) float64) []float64 {
 	var all []float64
 	for _, s := range c.samples {
 		all = append(all, value(s))
@@ -75,8 +75,8 @@ func (c *contender) each(value func(sample) float64) []float64 {
 	return all
 }
 
-// against returns the ratio to a rival, round by round.
-func (c *contender) against(rival *contender, value func(sample) float64) []float64 {
+// ratioTo returns the ratio to a rival for each round.
+func (c *contender) ratioTo(rival *contender, value func(sample) float64) []float64 {
 	var all []float64
 	for i := range min(len(c.samples), len(rival.samples)) {
 		all = append(all, value(c.samples[i])/value(rival.samples[i]))

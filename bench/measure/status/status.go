@@ -1,11 +1,10 @@
-// Package status measures what a request costs that asks for a session's state: at the node that
-// owns it, beside the Express server that the product replaces and a server that does nothing but
-// answer; and over one hop, at a node that has to forward it, beside nginx and HAProxy that
-// forward to the same node by the same header.
+// Package status benchmarks GET /status. It compares the session's owner with the Express server that the product
+// replaces, and with a server that returns a fixed response. It compares a forwarding node with nginx and HAProxy,
+// which route to the same owner by the same header.
 //
-// Everything runs on this machine at once and is loaded in turn, several rounds in an order of
-// their own each, all started again for each. What counts is the CPU time of the one process that
-// the callers are connected to; the load, and the owner behind a hop, cost the same for all.
+// All contenders run on the same machine and are loaded in turn. Each round restarts them and shuffles their order. The
+// benchmark counts the CPU time of the process that clients connect to; the load generator, and the owner behind a hop,
+// cost the same for all.
 package status
 
 import (
@@ -24,7 +23,7 @@ import (
 	"session-manager/bench/testkit/process"
 )
 
-// Status is the scenario, with its parameters.
+// Status is the scenario. Its fields are flags.
 type Status struct {
 	Connections int           `default:"32" help:"Kept connections, each of which asks again when it has its answer."`
 	For         time.Duration `help:"How long each is loaded in a round. 0: 3s, or 600ms with --quick."`
@@ -33,15 +32,15 @@ type Status struct {
 	Rivals      []string      `default:"express,nginx,haproxy" enum:"express,nginx,haproxy,none" help:"Rivals, of Debian's: ${enum}."`
 }
 
-// Name returns what the harness calls it.
+// Name implements [measure.Scenario].
 func (s *Status) Name() string { return "status" }
 
-// About returns the scenario in words.
+// About implements [measure.Scenario].
 func (s *Status) About() string {
 	return "CPU and latency of `GET /status` of a session that is READY: at its owner, and over one hop."
 }
 
-// Params returns the flags as they are.
+// Params implements [measure.Scenario].
 func (s *Status) Params() map[string]string {
 	return map[string]string{
 		"connections": strconv.Itoa(s.Connections), "for": s.For.String(), "clientes": strconv.Itoa(s.Clientes),
@@ -49,7 +48,7 @@ func (s *Status) Params() map[string]string {
 	}
 }
 
-// Validate checks what the parser cannot.
+// Validate checks the ranges of the flags.
 func (s *Status) Validate() error {
 	if s.Connections < 1 || s.Clientes < 1 || s.Clientes > 899 || s.For < 0 {
 		return fmt.Errorf("status: %d connections, %d clientes, for %v: want at least 1, 1 to 899, not negative", s.Connections, s.Clientes,
@@ -69,17 +68,17 @@ func (s *Status) duration(quick bool) time.Duration {
 	return 3 * time.Second
 }
 
-// Run measures.
+// Run implements [measure.Scenario].
 func (s *Status) Run(ctx context.Context, env measure.Env, into *report.Scenario) (err error) {
 	if err := s.Validate(); err != nil {
 		return err
 	}
 	duration := s.duration(env.Quick)
 	into.Params["for"] = duration.String()
-	var a *arena
+	var fx *fixture
 	defer func() {
-		if a != nil {
-			err = a.close(err)
+		if fx != nil {
+			err = fx.close(err)
 		}
 	}()
 	done, total := 0, 1
@@ -88,46 +87,46 @@ func (s *Status) Run(ctx context.Context, env measure.Env, into *report.Scenario
 		done++
 	}
 	for round := range env.Rounds {
-		// Processes that were started again cost some percent more or less each time, which is part of
-		// the spread. In a hurry one start does.
-		if a == nil || !env.Quick {
+		// A process's cost varies by a few percent between starts, which belongs in the spread. A quick run starts only
+		// once.
+		if fx == nil || !env.Quick {
 			step("starting a cluster and its rivals")
-			next, err := s.beginAfter(ctx, env, round, a)
-			if a = next; err != nil {
+			next, err := s.restartFixture(ctx, env, round, fx)
+			if fx = next; err != nil {
 				return err
 			}
-			each := len(a.contenders)
-			if total = env.Rounds * (1 + 2*each); env.Quick {
-				total = 1 + (1+env.Rounds)*each
+			contenders := len(fx.contenders)
+			if total = env.Rounds * (1 + 2*contenders); env.Quick {
+				total = 1 + (1+env.Rounds)*contenders
 			}
-			for _, c := range a.contenders {
+			for _, c := range fx.contenders {
 				step(c.name + " warms up")
-				if err := s.load(ctx, a, c, max(c.warmUp, duration/4)); err != nil {
+				if err := s.load(ctx, fx, c, max(c.warmUp, duration/4)); err != nil {
 					return fmt.Errorf("%s: %w", c.name, err)
 				}
 			}
 		}
-		for _, i := range rand.New(rand.NewPCG(env.Seed, uint64(round))).Perm(len(a.contenders)) {
-			c := a.contenders[i]
+		for _, i := range rand.New(rand.NewPCG(env.Seed, uint64(round))).Perm(len(fx.contenders)) {
+			c := fx.contenders[i]
 			step(fmt.Sprintf("round %d of %d: %s", round+1, env.Rounds, c.name))
-			if err := s.measure(ctx, a, c, duration); err != nil {
+			if err := s.measure(ctx, fx, c, duration); err != nil {
 				return fmt.Errorf("%s: %w", c.name, err)
 			}
 		}
-		if err := a.still(ctx); err != nil {
+		if err := fx.checkOwner(ctx); err != nil {
 			return err
 		}
 	}
 	env.Step(total, total, "done")
-	s.tell(a, into)
+	s.record(fx, into)
 	return nil
 }
 
-// beginAfter begins an arena for the rounds from this one on, in place of the last one, whose samples
-// it has. Where it returns an error there is none.
-func (s *Status) beginAfter(ctx context.Context, env measure.Env, round int, last *arena) (*arena, error) {
-	if last != nil {
-		if err := last.close(nil); err != nil {
+// restartFixture closes the previous fixture, if any, and starts a new one that inherits its samples. On error, no
+// fixture is running.
+func (s *Status) restartFixture(ctx context.Context, env measure.Env, round int, previous *fixture) (*fixture, error) {
+	if previous != nil {
+		if err := previous.close(nil); err != nil {
 			return nil, err
 		}
 	}
@@ -135,31 +134,30 @@ func (s *Status) beginAfter(ctx context.Context, env measure.Env, round int, las
 	if err := os.Mkdir(env.Dir, 0o755); err != nil {
 		return nil, err
 	}
-	a, err := s.begin(ctx, env)
+	fx, err := s.startFixture(ctx, env)
 	if err != nil {
 		return nil, err
 	}
-	if last != nil {
-		for i, c := range last.contenders {
-			a.contenders[i].samples = c.samples
+	if previous != nil {
+		for i, c := range previous.contenders {
+			fx.contenders[i].samples = c.samples
 		}
 	}
-	return a, nil
+	return fx, nil
 }
 
-func (s *Status) load(ctx context.Context, a *arena, c *contender, duration time.Duration) error {
-	_, err := clean(load.Run(ctx, s.options(a, c, duration)))
+func (s *Status) load(ctx context.Context, fx *fixture, c *contender, duration time.Duration) error {
+	_, err := requireSuccess(load.Run(ctx, s.options(fx, c, duration)))
 	return err
 }
 
-func (s *Status) options(a *arena, c *contender, duration time.Duration) load.Options {
-	return load.Options{Addresses: []string{c.address}, Connections: s.Connections, For: duration, Next: a.next}
+func (s *Status) options(fx *fixture, c *contender, duration time.Duration) load.Options {
+	return load.Options{Addresses: []string{c.address}, Connections: s.Connections, For: duration, Next: fx.next}
 }
 
-// measure loads a contender: for a moment, so that connections are open everywhere, and then for
-// the sample.
-func (s *Status) measure(ctx context.Context, a *arena, c *contender, duration time.Duration) error {
-	if err := s.load(ctx, a, c, duration/8); err != nil {
+// measure loads a contender briefly, to open all connections, and then takes a sample.
+func (s *Status) measure(ctx context.Context, fx *fixture, c *contender, duration time.Duration) error {
+	if err := s.load(ctx, fx, c, duration/8); err != nil {
 		return err
 	}
 	mallocs, err := c.mallocs(ctx)
@@ -170,7 +168,7 @@ func (s *Status) measure(ctx context.Context, a *arena, c *contender, duration t
 	if err != nil {
 		return err
 	}
-	r, err := clean(load.Run(ctx, s.options(a, c, duration)))
+	r, err := requireSuccess(load.Run(ctx, s.options(fx, c, duration)))
 	if err != nil {
 		return err
 	}
@@ -190,8 +188,8 @@ func (s *Status) measure(ctx context.Context, a *arena, c *contender, duration t
 	return nil
 }
 
-// clean makes an answer that was no 2xx an error: nothing is measured by refusals.
-func clean(r *load.Result, err error) (*load.Result, error) {
+// requireSuccess turns any non-2xx response into an error, because rejections would distort the measurement.
+func requireSuccess(r *load.Result, err error) (*load.Result, error) {
 	if err != nil {
 		return nil, err
 	}

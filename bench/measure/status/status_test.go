@@ -19,7 +19,7 @@ import (
 
 func TestMain(m *testing.M) { rivalstest.Main(m) }
 
-// programs are the real ones, and bench, which this is.
+// programs returns a directory with the real programs, in which this test binary stands in for bench.
 func programs(t *testing.T) string {
 	t.Helper()
 	bin := t.TempDir()
@@ -36,13 +36,12 @@ func programs(t *testing.T) string {
 	return bin
 }
 
-// The scenario in small, with the rivals that need no installation: every figure that has a bar
-// is measured, and every plot can be drawn.
+// A small run with the built-in rivals measures every figure and draws every plot.
 func TestStatus(t *testing.T) {
 	testbin.Slow(t)
 	bin := programs(t)
 	t.Run("quick", func(t *testing.T) { testStatus(t, bin, true) })
-	t.Run("started anew for each round", func(t *testing.T) { testStatus(t, bin, false) })
+	t.Run("restarted each round", func(t *testing.T) { testStatus(t, bin, false) })
 }
 
 func testStatus(t *testing.T, bin string, quick bool) {
@@ -74,14 +73,14 @@ func testStatus(t *testing.T, bin string, quick bool) {
 		t.Error(err)
 	}
 	if len(into.Plots) != 3 {
-		t.Errorf("plots left: %d, want 3; notes %q", len(into.Plots), into.Notes)
+		t.Errorf("got %d plots, want 3; notes %q", len(into.Plots), into.Notes)
 	}
 }
 
 func TestParameters(t *testing.T) {
 	for _, test := range []struct {
 		s    Status
-		want time.Duration // in a quick run; 0: refused
+		want time.Duration // in a quick run; 0 if the options are invalid
 	}{
 		{Status{Connections: 1, Clientes: 1}, 600 * time.Millisecond},
 		{Status{Connections: 1, Clientes: 1, For: time.Second}, time.Second},
@@ -98,15 +97,15 @@ func TestParameters(t *testing.T) {
 		}
 	}
 	if d := (&Status{}).duration(false); d != 3*time.Second {
-		t.Errorf("full: %v", d)
+		t.Errorf("got %v for a full run, want 3s", d)
 	}
 }
 
-// Ratios are taken round by round; a round that one of the two lacks is left out.
-func TestAgainst(t *testing.T) {
+// Ratios are computed per round, skipping rounds that either contender lacks.
+func TestRatioTo(t *testing.T) {
 	a := &contender{samples: []sample{{perCPU: 10}, {perCPU: 30}, {perCPU: 1}}}
 	b := &contender{samples: []sample{{perCPU: 5}, {perCPU: 10}}}
-	if got := fmt.Sprint(a.against(b, perCPU), a.each(cost)[0]); got != "[2 3] 100000" {
+	if got := fmt.Sprint(a.ratioTo(b, perCPU), a.perRound(cost)[0]); got != "[2 3] 100000" {
 		t.Errorf("%s", got)
 	}
 }

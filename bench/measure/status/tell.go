@@ -2,47 +2,47 @@ package status
 
 import "session-manager/bench/measure/report"
 
-// Bars of the issue that asked for them.
+// Thresholds.
 const (
-	proxyBar   = 1.0 // times the proxies' requests per CPU-second, and p99
-	mallocsBar = 5.0 // of a forwarded request
+	proxyThreshold = 1.0 // relative to the proxies' requests per CPU-second, and to their p99
+	maxMallocs     = 5.0 // per forwarded request
 )
 
-// tell writes down figures, plots and what is to be known about them.
-func (s *Status) tell(a *arena, into *report.Scenario) {
-	by := make(map[string]*contender)
-	for _, c := range a.contenders {
-		by[c.name] = c
+// record adds the figures, plots and notes to the report.
+func (s *Status) record(fx *fixture, into *report.Scenario) {
+	byName := make(map[string]*contender)
+	for _, c := range fx.contenders {
+		byName[c.name] = c
 	}
-	if rival := by[express]; rival != nil {
-		into.Tell("owner / Express: requests per CPU-second", "x", by[owner].against(rival, perCPU)...)
-		into.Tell("bare fasthttp / Express: requests per CPU-second", "x", by[bareServer].against(rival, perCPU)...)
+	if rival := byName[express]; rival != nil {
+		into.Tell("owner / Express: requests per CPU-second", "x", byName[owner].ratioTo(rival, perCPU)...)
+		into.Tell("bare fasthttp / Express: requests per CPU-second", "x", byName[bareServer].ratioTo(rival, perCPU)...)
 	}
-	into.Tell("owner / bare fasthttp: requests per CPU-second", "x", by[owner].against(by[bareServer], perCPU)...)
+	into.Tell("owner / bare fasthttp: requests per CPU-second", "x", byName[owner].ratioTo(byName[bareServer], perCPU)...)
 	for _, name := range []string{nginx, haproxy} {
-		if rival := by[name]; rival != nil {
-			into.AtLeast(proxyBar, "one hop / "+name+": requests per CPU-second", "x", by[hop].against(rival, perCPU)...)
-			into.AtMost(proxyBar, "one hop / "+name+": p99 latency", "x", by[hop].against(rival, p99)...)
+		if rival := byName[name]; rival != nil {
+			into.AtLeast(proxyThreshold, "one hop / "+name+": requests per CPU-second", "x", byName[hop].ratioTo(rival, perCPU)...)
+			into.AtMost(proxyThreshold, "one hop / "+name+": p99 latency", "x", byName[hop].ratioTo(rival, p99)...)
 		}
 	}
-	into.AtMost(mallocsBar, "allocations of a forwarded request", "", by[hop].each(mallocs)...)
-	into.Tell("allocations of a request at the owner", "", by[owner].each(mallocs)...)
-	into.Tell("one hop / naive fasthttp proxy: requests per CPU-second", "x", by[hop].against(by[naive], perCPU)...)
-	into.Tell("one hop / naive fasthttp proxy: p99 latency", "x", by[hop].against(by[naive], p99)...)
+	into.AtMost(maxMallocs, "allocations of a forwarded request", "", byName[hop].perRound(mallocs)...)
+	into.Tell("allocations of a request at the owner", "", byName[owner].perRound(mallocs)...)
+	into.Tell("one hop / naive fasthttp proxy: requests per CPU-second", "x", byName[hop].ratioTo(byName[naive], perCPU)...)
+	into.Tell("one hop / naive fasthttp proxy: p99 latency", "x", byName[hop].ratioTo(byName[naive], p99)...)
 	direct, forwarding := []string{owner, bareServer, express}, []string{hop, nginx, haproxy, naive}
 	for _, name := range append(direct, forwarding...) {
-		if c := by[name]; c != nil {
-			into.Tell(name+": CPU of a request", "us", c.each(cost)...)
-			into.Tell(name+": requests", "1/s", c.each(perSecond)...)
-			into.Tell(name+": latency, median", "ms", c.each(p50)...)
-			into.Tell(name+": latency, p99", "ms", c.each(p99)...)
+		if c := byName[name]; c != nil {
+			into.Tell(name+": CPU of a request", "us", c.perRound(cost)...)
+			into.Tell(name+": requests", "1/s", c.perRound(perSecond)...)
+			into.Tell(name+": latency, median", "ms", c.perRound(p50)...)
+			into.Tell(name+": latency, p99", "ms", c.perRound(p99)...)
 		}
 	}
 	into.Plots = append(into.Plots,
-		plot("status-owner.svg", "GET /status: CPU of one request, µs", "µs of the server's CPU", by, direct, series{"", cost}),
-		plot("status-hop.svg", "GET /status over one hop: CPU of forwarding one request, µs", "µs of the forwarder's CPU", by, forwarding,
+		plot("status-owner.svg", "GET /status: CPU of one request, µs", "µs of the server's CPU", byName, direct, series{"", cost}),
+		plot("status-hop.svg", "GET /status over one hop: CPU of forwarding one request, µs", "µs of the forwarder's CPU", byName, forwarding,
 			series{"", cost}),
-		plot("status-latency.svg", "GET /status over one hop: latency under full load, ms", "ms", by, forwarding, series{"median", p50},
+		plot("status-latency.svg", "GET /status over one hop: latency under full load, ms", "ms", byName, forwarding, series{"median", p50},
 			series{"p99", p99}))
 	into.Notes = append(into.Notes,
 		"Requests per CPU-second are those that were answered, over user and system time of the process that the callers are connected "+
@@ -60,24 +60,24 @@ func (s *Status) tell(a *arena, into *report.Scenario) {
 			"of no owners, retries, deadlines or metrics.")
 }
 
-// series is one value to draw.
+// series is a metric to plot.
 type series struct {
 	name  string
 	value func(sample) float64
 }
 
-// plot draws medians of those contenders that took part.
-func plot(file, title, y string, by map[string]*contender, names []string, all ...series) report.Plot {
+// plot draws the medians of the named contenders that ran.
+func plot(file, title, y string, byName map[string]*contender, names []string, all ...series) report.Plot {
 	p := report.Plot{File: file, Title: title, Y: y, Bars: true, Series: make([]report.Series, len(all))}
 	for _, name := range names {
-		c := by[name]
+		c := byName[name]
 		if c == nil {
 			continue
 		}
 		p.Labels = append(p.Labels, name)
 		for i, s := range all {
 			p.Series[i].Name = s.name
-			p.Series[i].Y = append(p.Series[i].Y, report.Figure{Values: c.each(s.value)}.Median())
+			p.Series[i].Y = append(p.Series[i].Y, report.Figure{Values: c.perRound(s.value)}.Median())
 		}
 	}
 	return p

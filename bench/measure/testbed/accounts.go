@@ -15,67 +15,67 @@ import (
 	"session-manager/node/ownership"
 )
 
-// Accounts are accounts of both sides that know whom they write to.
+// Accounts is a set of connected accounts on both sides, and the phones that they chat with.
 type Accounts struct {
 	*Testbed
 	Count        int
 	Friends      []string
-	Batch        int  // of texts, so that no two have one key
-	PhonesOnline bool // phones decrypt while texts are timed
-	// also is an additional condition to wait for after the acknowledgements. It gets the time at which the messages were released. May be
-	// nil.
-	also func(since time.Time) error
+	Batch        int  // counter that keeps idempotency keys unique
+	PhonesOnline bool // let phones decrypt while texts are timed
+	// afterAcks, if not nil, is an additional condition to wait for after the acknowledgements. It gets the time at
+	// which the messages were released.
+	afterAcks func(since time.Time) error
 }
 
-const friends = 16 // phones that are written to: one alone would be the bottleneck
+const friends = 16 // number of recipient phones; a single one would be the bottleneck
 
-// NewAccounts seeds and connects n accounts on each side, and has each write once: what a first text
-// costs more is no part of what is measured.
-func (a *Testbed) NewAccounts(ctx context.Context, Count int) (*Accounts, error) {
-	numbers, err := a.addFriends(ctx, friends)
+// NewAccounts seeds and connects count accounts on each side. It warms each up with two texts, so that the extra cost
+// of a first text isn't measured.
+func (tb *Testbed) NewAccounts(ctx context.Context, count int) (*Accounts, error) {
+	numbers, err := tb.addFriends(ctx, friends)
 	if err != nil {
 		return nil, err
 	}
-	if err := a.SeedAccounts(ctx, 1, Count); err != nil {
+	if err := tb.SeedAccounts(ctx, 1, count); err != nil {
 		return nil, err
 	}
-	if err := a.SeedRival(ctx, 1, Count); err != nil {
+	if err := tb.SeedRival(ctx, 1, count); err != nil {
 		return nil, err
 	}
-	if err := a.Rival.Connect(ctx); err != nil {
+	if err := tb.Rival.Connect(ctx); err != nil {
 		return nil, err
 	}
-	if err := a.AwaitReady(ctx, Count); err != nil {
+	if err := tb.AwaitReady(ctx, count); err != nil {
 		return nil, err
 	}
-	w := &Accounts{Testbed: a, Count: Count, Friends: numbers}
-	var none Samples
-	if err := w.SendTexts(ctx, Count, 2, &none); err != nil {
+	a := &Accounts{Testbed: tb, Count: count, Friends: numbers}
+	var discarded Samples
+	if err := a.SendTexts(ctx, count, 2, &discarded); err != nil {
 		return nil, err
 	}
-	return w, w.SendRivalTexts(ctx, Count, 2, &none)
+	return a, a.SendRivalTexts(ctx, count, 2, &discarded)
 }
 
-// SendTexts has clientes send, each its texts one after the other, and appends what came of it.
-func (w *Accounts) SendTexts(ctx context.Context, clientes, each int, into *Samples) error {
-	w.Batch++
-	return w.SendConcurrently(ctx, clientes, each, into, func(ctx context.Context, i, n int) (time.Duration, error) {
-		return w.SendText(ctx, w.Caller(), i, n)
+// SendTexts has accounts send texts concurrently, and adds a round to into.
+func (a *Accounts) SendTexts(ctx context.Context, accounts, each int, into *Samples) error {
+	a.Batch++
+	return a.SendConcurrently(ctx, accounts, each, into, func(ctx context.Context, i, n int) (time.Duration, error) {
+		return a.SendText(ctx, a.Caller(), i, n)
 	})
 }
 
-// SendConcurrently has clientes send at the same time, each its messages one after the other, and adds what that took. send returns how
-// long the n-th message of the i-th cliente took.
-func (w *Accounts) SendConcurrently(
-	ctx context.Context, clientes, each int, into *Samples, send func(ctx context.Context, i, n int) (time.Duration, error),
+// SendConcurrently has accounts send concurrently, each its messages in sequence, and adds a round to into. send sends
+// the n-th message of the i-th account and returns its latency.
+func (a *Accounts) SendConcurrently(
+	ctx context.Context, accounts, each int, into *Samples, send func(ctx context.Context, i, n int) (time.Duration, error),
 ) error {
-	waits := make([]float64, clientes*each)
-	var took, callers time.Duration
-	cpu, store, err := w.MeasureCPU(ctx, w.FirstNode().PID(), func() error {
-		begun, before := time.Now(), ownCPU()
-		defer func() { took, callers = time.Since(begun), ownCPU()-before }()
+	waits := make([]float64, accounts*each)
+	var took, clientCPU time.Duration
+	cpu, store, err := a.MeasureCPU(ctx, a.FirstNode().PID(), func() error {
+		start, before := time.Now(), ownCPU()
+		defer func() { took, clientCPU = time.Since(start), ownCPU()-before }()
 		g, ctx := errgroup.WithContext(ctx)
-		for i := range clientes {
+		for i := range accounts {
 			g.Go(func() error {
 				for n := range each {
 					wait, err := send(ctx, i, n)
@@ -93,42 +93,42 @@ func (w *Accounts) SendConcurrently(
 		return err
 	}
 	into.Add(waits, took.Seconds(), cpu, store)
-	into.CallerCPU = append(into.CallerCPU, Millis(callers)/float64(len(waits)))
+	into.CallerCPU = append(into.CallerCPU, Millis(clientCPU)/float64(len(waits)))
 	return nil
 }
 
-// MeasureCPU runs work with the phones away, and returns the CPU that a process and Postgres have used
-// meanwhile. It returns when the phones have caught up.
-func (w *Accounts) MeasureCPU(ctx context.Context, pid int, work func() error) (ownMS, storeMS float64, err error) {
-	if w.PhonesOnline {
-		return CPUDuring([]int{pid}, w.PostgresPIDs(), work)
+// MeasureCPU runs work and returns the CPU that a process and Postgres used meanwhile. Unless PhonesOnline is set, it
+// takes the phones offline during work, and waits for them to catch up afterwards.
+func (a *Accounts) MeasureCPU(ctx context.Context, pid int, work func() error) (ownMS, storeMS float64, err error) {
+	if a.PhonesOnline {
+		return CPUDuring([]int{pid}, a.PostgresPIDs(), work)
 	}
-	if err := w.Emulator.SetFault(ctx, fault.Fault{Kind: fault.Away, Number: "*"}); err != nil {
+	if err := a.Emulator.SetFault(ctx, fault.Fault{Kind: fault.Away, Number: "*"}); err != nil {
 		return 0, 0, err
 	}
-	ownMS, storeMS, err = CPUDuring([]int{pid}, w.PostgresPIDs(), work)
-	return ownMS, storeMS, errors.Join(err, w.Emulator.ClearFaults(ctx), w.AwaitQuiet(ctx))
+	ownMS, storeMS, err = CPUDuring([]int{pid}, a.PostgresPIDs(), work)
+	return ownMS, storeMS, errors.Join(err, a.Emulator.ClearFaults(ctx), a.AwaitQuiet(ctx))
 }
 
-// SendText has the i-th cliente send the n-th text of this batch at a node.
-func (w *Accounts) SendText(ctx context.Context, at *Caller, i, n int) (time.Duration, error) {
+// SendText has the i-th account send the n-th text of the current batch through a node.
+func (a *Accounts) SendText(ctx context.Context, client *Caller, i, n int) (time.Duration, error) {
 	if err := ctx.Err(); err != nil {
 		return 0, err
 	}
-	key := fmt.Sprintf("%d-%d-%d", w.Batch, i, n)
-	return at.Send(ownership.Cliente(i+1), w.Friends[i%len(w.Friends)], "text "+key, key)
+	key := fmt.Sprintf("%d-%d-%d", a.Batch, i, n)
+	return client.Send(ownership.Cliente(i+1), a.Friends[i%len(a.Friends)], "text "+key, key)
 }
 
-// SendRivalTexts has accounts of the rival do the same.
-func (w *Accounts) SendRivalTexts(ctx context.Context, accounts, each int, into *Samples) error {
-	w.Batch++
-	t := baseline.Texts{To: w.Friends, Each: each, Text: fmt.Sprintf("text %d", w.Batch)}
+// SendRivalTexts is like SendTexts, for the rival's accounts.
+func (a *Accounts) SendRivalTexts(ctx context.Context, accounts, each int, into *Samples) error {
+	a.Batch++
+	t := baseline.Texts{To: a.Friends, Each: each, Text: fmt.Sprintf("text %d", a.Batch)}
 	for i := range accounts {
 		t.From = append(t.From, RivalNumber(i+1))
 	}
 	var sent baseline.Sent
-	cpu, store, err := w.MeasureCPU(ctx, w.Testbed.Rival.PID(), func() (err error) {
-		sent, err = w.Testbed.Rival.Send(ctx, t)
+	cpu, store, err := a.MeasureCPU(ctx, a.Testbed.Rival.PID(), func() (err error) {
+		sent, err = a.Testbed.Rival.Send(ctx, t)
 		return err
 	})
 	if err != nil {
@@ -138,23 +138,24 @@ func (w *Accounts) SendRivalTexts(ctx context.Context, accounts, each int, into 
 	return nil
 }
 
-// Latencies is how long texts took at a steady pace, a value a round, in ms.
+// Latencies holds the latencies of paced texts in ms, with one value per round.
 type Latencies struct {
 	Median, P99 []float64
 	LaterP99    []float64 // p99 without the first second
 }
 
-// SendPaced sends so many texts a second for some time. who returns the cliente that writes the n-th.
-func (w *Accounts) SendPaced(ctx context.Context, rate int, lasts time.Duration, who func(n int) int, into *Latencies) error {
-	w.Batch++
-	every, begun := time.Second/time.Duration(rate), time.Now()
-	waits := make([]float64, max(rate+1, int(lasts/every)))
+// SendPaced sends rate texts per second for the given duration. sender returns the index of the account that sends the
+// n-th.
+func (a *Accounts) SendPaced(ctx context.Context, rate int, duration time.Duration, sender func(n int) int, into *Latencies) error {
+	a.Batch++
+	interval, start := time.Second/time.Duration(rate), time.Now()
+	waits := make([]float64, max(rate+1, int(duration/interval)))
 	for n := range waits {
-		due := begun.Add(time.Duration(n) * every)
+		due := start.Add(time.Duration(n) * interval)
 		if err := testkit.Sleep(ctx, time.Until(due)); err != nil {
 			return err
 		}
-		if _, err := w.SendText(ctx, w.Caller(), who(n), n); err != nil {
+		if _, err := a.SendText(ctx, a.Caller(), sender(n), n); err != nil {
 			return err
 		}
 		waits[n] = Millis(time.Since(due))

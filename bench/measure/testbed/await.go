@@ -9,11 +9,11 @@ import (
 )
 
 // AwaitRing waits until all nodes have all others on their ring.
-func (a *Testbed) AwaitRing(ctx context.Context) error {
+func (tb *Testbed) AwaitRing(ctx context.Context) error {
 	ctx, cancel := WithTimeout(ctx)
 	defer cancel()
-	for _, n := range a.Nodes() {
-		for _, other := range a.Nodes() {
+	for _, n := range tb.Nodes() {
+		for _, other := range tb.Nodes() {
 			if err := n.Client().WaitMember(ctx, other.Name(), true); err != nil {
 				return err
 			}
@@ -22,16 +22,16 @@ func (a *Testbed) AwaitRing(ctx context.Context) error {
 	return nil
 }
 
-// AwaitReady waits until so many sessions are READY, on all nodes together.
-func (a *Testbed) AwaitReady(ctx context.Context, n int) error {
-	return a.AwaitReadyAt(ctx, n, a.Callers...)
+// AwaitReady waits until n sessions are READY across all nodes.
+func (tb *Testbed) AwaitReady(ctx context.Context, n int) error {
+	return tb.AwaitReadyAt(ctx, n, tb.Callers...)
 }
 
-// AwaitReadyAt waits until this many sessions are READY on the given nodes together.
-func (a *Testbed) AwaitReadyAt(ctx context.Context, n int, callers ...*Caller) error {
-	return a.until(ctx, fmt.Sprintf("%d sessions READY", n), func() (bool, string, error) {
+// AwaitReadyAt waits until n sessions are READY across the given nodes.
+func (tb *Testbed) AwaitReadyAt(ctx context.Context, n int, clients ...*Caller) error {
+	return tb.poll(ctx, fmt.Sprintf("%d sessions READY", n), func() (bool, string, error) {
 		sum := 0.0
-		for _, c := range callers {
+		for _, c := range clients {
 			v, err := c.Metric(`session_manager_sessions{state="READY"}`)
 			if err != nil {
 				return false, "", err
@@ -42,42 +42,42 @@ func (a *Testbed) AwaitReadyAt(ctx context.Context, n int, callers ...*Caller) e
 	})
 }
 
-// PollInterval is between two looks at the product's metrics, which cost it a millisecond.
+// PollInterval is the time between two reads of the product's metrics, each of which costs it a millisecond.
 const PollInterval = 20 * time.Millisecond
 
-// waitLimit bounds each wait: 10,000 logins take a minute and a half on a busy machine.
-const waitLimit = 5 * time.Minute
+// waitTimeout limits each wait. 10,000 logins take 90 s on a busy machine.
+const waitTimeout = 5 * time.Minute
 
 // WithTimeout returns a context for one wait of a benchmark.
 func WithTimeout(ctx context.Context) (context.Context, context.CancelFunc) {
-	return context.WithTimeoutCause(ctx, waitLimit, fmt.Errorf("waited %v", waitLimit))
+	return context.WithTimeoutCause(ctx, waitTimeout, fmt.Errorf("timed out after %v", waitTimeout))
 }
 
-// until polls until look says so. What it cannot see is an error at the end only.
-func (a *Testbed) until(ctx context.Context, what string, look func() (done bool, seen string, err error)) error {
+// poll calls check until it reports done. Errors from check are retried, and reported only on timeout.
+func (tb *Testbed) poll(ctx context.Context, what string, check func() (done bool, seen string, err error)) error {
 	ctx, cancel := WithTimeout(ctx)
 	defer cancel()
 	err := testkit.AwaitEvery(ctx, PollInterval, what, func(context.Context) (bool, string, error) {
-		done, seen, err := look()
+		done, seen, err := check()
 		if err != nil {
 			return false, err.Error(), nil
 		}
 		return done, seen, nil
 	})
 	if err != nil {
-		return fmt.Errorf("%w\n%s", err, a.Tails())
+		return fmt.Errorf("%w\n%s", err, tb.Tails())
 	}
 	return nil
 }
 
-// quietFor is how long the emulator books nothing before everything under way has arrived.
+// quietFor is how long the emulator must log no event before all traffic counts as delivered.
 const quietFor = 100 * time.Millisecond
 
-// AwaitQuiet waits until the emulator books nothing more.
-func (a *Testbed) AwaitQuiet(ctx context.Context) error {
+// AwaitQuiet waits until the emulator stops logging events.
+func (tb *Testbed) AwaitQuiet(ctx context.Context) error {
 	last, since := int64(-1), time.Now()
-	return a.until(ctx, "the emulator to be quiet", func() (bool, string, error) {
-		s, err := a.Emulator.Stats(ctx)
+	return tb.poll(ctx, "the emulator to be quiet", func() (bool, string, error) {
+		s, err := tb.Emulator.Stats(ctx)
 		if s.LastEvent != last {
 			last, since = s.LastEvent, time.Now()
 		}

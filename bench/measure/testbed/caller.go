@@ -17,18 +17,17 @@ import (
 	"session-manager/node/ownership"
 )
 
-// Caller calls one node over connections that it keeps, as a backend behind a load balancer
-// does. It costs a tenth of what net/http's client would take from the machine that is measured,
-// and leaves no goroutines behind, as fasthttp's would.
+// Client calls one node over persistent connections, as a backend behind a load balancer does. It uses a tenth of the
+// CPU of net/http's client, and unlike fasthttp's client it leaves no goroutines behind.
 type Caller struct {
 	base, Host string
 
 	mu   sync.Mutex // guards idle
-	idle []*line
+	idle []*pooledConn
 }
 
-// line is a connection.
-type line struct {
+// pooledConn is a buffered connection.
+type pooledConn struct {
 	net.Conn
 	r    *bufio.Reader
 	w    *bufio.Writer
@@ -37,60 +36,60 @@ type line struct {
 
 const (
 	CallTimeout = 60 * time.Second
-	// keepIdle is below what any server keeps an idle connection for.
+	// keepIdle is shorter than any server's idle timeout.
 	keepIdle = 5 * time.Second
 )
 
-func newCaller(base string) *Caller {
+func newClient(base string) *Caller {
 	return &Caller{base: base, Host: strings.TrimPrefix(base, "http://")}
 }
 
-// Close closes the idle connections. The caller remains usable.
+// Close closes the idle connections. The client remains usable.
 func (c *Caller) Close() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for _, l := range c.idle {
-		_ = l.Close()
+	for _, pc := range c.idle {
+		_ = pc.Close()
 	}
 	c.idle = nil
 }
 
-// line takes the connection that was used last, or makes one.
-func (c *Caller) line() (*line, error) {
+// getConn returns the most recently used connection, or dials a new one.
+func (c *Caller) getConn() (*pooledConn, error) {
 	c.mu.Lock()
 	for n := len(c.idle); n > 0; n = len(c.idle) {
-		l := c.idle[n-1]
+		pc := c.idle[n-1]
 		c.idle = c.idle[:n-1]
-		if time.Since(l.used) < keepIdle {
+		if time.Since(pc.used) < keepIdle {
 			c.mu.Unlock()
-			return l, nil
+			return pc, nil
 		}
-		_ = l.Close()
+		_ = pc.Close()
 	}
 	c.mu.Unlock()
 	conn, err := net.DialTimeout("tcp", c.Host, CallTimeout)
 	if err != nil {
 		return nil, err
 	}
-	return &line{Conn: conn, r: bufio.NewReader(conn), w: bufio.NewWriter(conn)}, nil
+	return &pooledConn{Conn: conn, r: bufio.NewReader(conn), w: bufio.NewWriter(conn)}, nil
 }
 
-func (c *Caller) giveBack(l *line) {
-	l.used = time.Now()
+func (c *Caller) putConn(pc *pooledConn) {
+	pc.used = time.Now()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.idle = append(c.idle, l)
+	c.idle = append(c.idle, pc)
 }
 
-// Do makes a request and returns the body of a 200. key "": none is shown.
-func (c *Caller) Do(method, path string, cliente ownership.Cliente, key string, body []byte) ([]byte, error) {
+// Do sends a request and returns the body of a 200 response. key is an optional idempotency key.
+func (c *Caller) Do(method, path string, account ownership.Cliente, key string, body []byte) ([]byte, error) {
 	req, resp := fasthttp.AcquireRequest(), fasthttp.AcquireResponse()
 	defer fasthttp.ReleaseRequest(req)
 	defer fasthttp.ReleaseResponse(resp)
 	req.Header.SetMethod(method)
 	req.SetRequestURI(c.base + path)
-	if cliente != 0 {
-		req.Header.Set("X-Cliente-Id", strconv.FormatInt(int64(cliente), 10))
+	if account != 0 {
+		req.Header.Set("X-Cliente-Id", strconv.FormatInt(int64(account), 10))
 	}
 	if key != "" {
 		req.Header.Set("Idempotency-Key", key)
@@ -109,36 +108,36 @@ func (c *Caller) Do(method, path string, cliente ownership.Cliente, key string, 
 }
 
 func (c *Caller) exchange(req *fasthttp.Request, resp *fasthttp.Response) error {
-	l, err := c.line()
+	pc, err := c.getConn()
 	if err != nil {
 		return err
 	}
-	err = errors.Join(l.SetDeadline(time.Now().Add(CallTimeout)), req.Write(l.w), l.w.Flush())
+	err = errors.Join(pc.SetDeadline(time.Now().Add(CallTimeout)), req.Write(pc.w), pc.w.Flush())
 	if err == nil {
-		err = resp.Read(l.r)
+		err = resp.Read(pc.r)
 	}
 	if err != nil || resp.ConnectionClose() {
-		_ = l.Close()
+		_ = pc.Close()
 		return err
 	}
-	c.giveBack(l)
+	c.putConn(pc)
 	return nil
 }
 
-// Send sends a text under a key and returns how long it took.
-func (c *Caller) Send(cliente ownership.Cliente, to, text, key string) (time.Duration, error) {
+// Send sends a text with an idempotency key and returns the latency.
+func (c *Caller) Send(account ownership.Cliente, to, text, key string) (time.Duration, error) {
 	body, err := json.Marshal(map[string]string{"to": to, "message": text})
 	if err != nil {
 		return 0, err
 	}
-	begun := time.Now()
-	_, err = c.Do(fasthttp.MethodPost, "/send", cliente, key, body)
-	return time.Since(begun), err
+	start := time.Now()
+	_, err = c.Do(fasthttp.MethodPost, "/send", account, key, body)
+	return time.Since(start), err
 }
 
-// State returns the session's, which a look starts.
-func (c *Caller) State(cliente ownership.Cliente) (string, error) {
-	raw, err := c.Do(fasthttp.MethodGet, "/status", cliente, "", nil)
+// State returns a session's state. The request starts the session if necessary.
+func (c *Caller) State(account ownership.Cliente) (string, error) {
+	raw, err := c.Do(fasthttp.MethodGet, "/status", account, "", nil)
 	if err != nil {
 		return "", err
 	}
@@ -148,9 +147,9 @@ func (c *Caller) State(cliente ownership.Cliente) (string, error) {
 	return out.State, json.Unmarshal(raw, &out)
 }
 
-// QRCode returns the picture of the session's QR code, "" where there is none yet.
-func (c *Caller) QRCode(cliente ownership.Cliente) string {
-	raw, err := c.Do(fasthttp.MethodGet, "/qr-code", cliente, "", nil)
+// QRCode returns the image of a session's QR code, or "" if there is none yet.
+func (c *Caller) QRCode(account ownership.Cliente) string {
+	raw, err := c.Do(fasthttp.MethodGet, "/qr-code", account, "", nil)
 	if err != nil {
 		return ""
 	}
@@ -163,7 +162,7 @@ func (c *Caller) QRCode(cliente ownership.Cliente) string {
 
 var errNoMetric = errors.New("no such metric")
 
-// Metric reads one of the node's; a gauge of a state that no session was in yet is 0.
+// Metric returns the value of one of the node's metrics. A missing series with labels counts as 0.
 func (c *Caller) Metric(name string) (float64, error) {
 	raw, err := c.Do(fasthttp.MethodGet, "/metrics", 0, "", nil)
 	if err != nil {

@@ -2,13 +2,13 @@ package testbed
 
 import "session-manager/bench/measure/report"
 
-// The two sides, as the reader of a report knows them.
+// Names of the two sides in reports.
 const (
 	ProductName = "session-manager"
 	RivalName   = "bare whatsmeow"
 )
 
-// Chart is a picture of both sides: two bars for each thing that was compared.
+// Chart is a bar chart with a pair of bars, product and rival, for each comparison.
 type Chart struct{ report.Plot }
 
 // NewChart returns an empty chart that will be written to the given file.
@@ -16,7 +16,7 @@ func NewChart(file, title, unit string) *Chart {
 	return &Chart{report.Plot{File: file, Title: title, Y: unit, Bars: true, Series: []report.Series{{Name: ProductName}, {Name: RivalName}}}}
 }
 
-// Add adds two bars: the medians of the rounds.
+// Add adds a pair of bars with the medians of the rounds.
 func (c *Chart) Add(label string, product, rival []float64) {
 	c.Labels = append(c.Labels, label)
 	for i, values := range [][]float64{product, rival} {
@@ -24,7 +24,7 @@ func (c *Chart) Add(label string, product, rival []float64) {
 	}
 }
 
-// AddTo adds the picture to a scenario, where there is something on it.
+// AddTo adds the chart to a scenario, unless it is empty.
 func (c *Chart) AddTo(into *report.Scenario) {
 	if len(c.Labels) > 0 {
 		into.Plots = append(into.Plots, c.Plot)

@@ -11,7 +11,8 @@
 //   - Latency is the client's. For the product, it runs from the HTTP request on loopback to the response; for the rival, from the
 //     call of SendMessage to its return.
 //   - CPU and memory are the kernel's figures for each process, with Postgres counted separately.
-//   - Messages are counted by the emulator. A run is invalid if its referee saw a duplicate, an undecryptable message or a send to nobody.
+//   - Messages are counted by the emulator. A run is invalid if its referee saw a duplicate, an undecryptable message or a send
+//     without a recipient.
 //   - Statements are counted in Postgres's own log.
 //
 // Accounts are seeded instead of paired: the emulator links devices without a QR code, and [Seed] writes their credentials to the store

@@ -12,42 +12,42 @@ import (
 	"session-manager/bench/testkit"
 )
 
-// Receive queues messages to n accounts while the server is deaf, lets them go, and appends how
-// fast all were acknowledged, by the emulator's clock.
-func (w *Accounts) Receive(ctx context.Context, n, each int, number func(i int) string, pid int, into *Samples) error {
-	if err := w.Emulator.SetFault(ctx, fault.Fault{Kind: fault.Deaf, Number: "*"}); err != nil {
+// Receive queues messages for n accounts while the emulator holds them back, and then releases them. It adds a round to
+// into with the rate of acknowledgements, by the emulator's clock.
+func (a *Accounts) Receive(ctx context.Context, n, each int, number func(i int) string, pid int, into *Samples) error {
+	if err := a.Emulator.SetFault(ctx, fault.Fault{Kind: fault.Deaf, Number: "*"}); err != nil {
 		return err
 	}
-	before, err := w.write(ctx, n, each, number)
+	before, err := a.write(ctx, n, each, number)
 	if err != nil {
 		return err
 	}
 	var since, last time.Time
-	cpu, store, err := CPUDuring([]int{pid}, w.PostgresPIDs(), func() error {
-		if err := w.Emulator.ClearFaults(ctx); err != nil {
+	cpu, store, err := CPUDuring([]int{pid}, a.PostgresPIDs(), func() error {
+		if err := a.Emulator.ClearFaults(ctx); err != nil {
 			return err
 		}
-		if since, last, err = w.acknowledged(ctx, before, n*each); err != nil || w.also == nil {
+		if since, last, err = a.awaitAcks(ctx, before, n*each); err != nil || a.afterAcks == nil {
 			return err
 		}
-		return w.also(since)
+		return a.afterAcks(since)
 	})
 	if err != nil {
 		return err
 	}
 	into.Add(make([]float64, n*each), last.Sub(since).Seconds(), cpu, store)
-	return w.AwaitQuiet(ctx)
+	return a.AwaitQuiet(ctx)
 }
 
-// write has friends write to accounts, and returns the number of the last event.
-func (w *Accounts) write(ctx context.Context, n, each int, number func(i int) string) (last int64, err error) {
+// write has the friends write to the accounts, and returns the number of the emulator's last event.
+func (a *Accounts) write(ctx context.Context, n, each int, number func(i int) string) (last int64, err error) {
 	g, gctx := errgroup.WithContext(ctx)
 	g.SetLimit(8)
 	for i := range n {
 		g.Go(func() error {
 			for m := range each {
-				from := w.Friends[(i+1)%len(w.Friends)] // not whom it writes to: letters do not cross
-				if _, err := w.Emulator.SendMessage(gctx, from, number(i), fmt.Sprintf("letter %d", m)); err != nil {
+				from := a.Friends[(i+1)%len(a.Friends)] // not the account's recipient, so that messages don't cross
+				if _, err := a.Emulator.SendMessage(gctx, from, number(i), fmt.Sprintf("letter %d", m)); err != nil {
 					return err
 				}
 			}
@@ -57,22 +57,22 @@ func (w *Accounts) write(ctx context.Context, n, each int, number func(i int) st
 	if err := g.Wait(); err != nil {
 		return 0, err
 	}
-	s, err := w.Emulator.Stats(ctx)
+	s, err := a.Emulator.Stats(ctx)
 	return s.LastEvent, err
 }
 
-// acknowledgedPoll is between two looks whether all is acknowledged; the time itself is read from
+// ackPollInterval is the time between two polls for acknowledgements. It doesn't affect the timing, which comes from
 // the events.
-const acknowledgedPoll = 50 * time.Millisecond
+const ackPollInterval = 50 * time.Millisecond
 
-// acknowledged waits for this many receipts of devices. It returns when the fault ended that held the messages back (after event since),
-// and when the last receipt came.
-func (w *Accounts) acknowledged(ctx context.Context, since int64, want int) (first, last time.Time, err error) {
+// awaitAcks waits for want receipts after the event numbered since. It returns when the messages were released, and
+// when the last receipt arrived.
+func (a *Accounts) awaitAcks(ctx context.Context, since int64, want int) (first, last time.Time, err error) {
 	ctx, cancel := WithTimeout(ctx)
 	defer cancel()
 	got := 0
 	for {
-		events, err := w.Emulator.Events(ctx, since)
+		events, err := a.Emulator.Events(ctx, since)
 		if err != nil {
 			return first, last, err
 		}
@@ -91,7 +91,7 @@ func (w *Accounts) acknowledged(ctx context.Context, since int64, want int) (fir
 		if got >= want {
 			return first, last, nil
 		}
-		if err := testkit.Sleep(ctx, acknowledgedPoll); err != nil {
+		if err := testkit.Sleep(ctx, ackPollInterval); err != nil {
 			return first, last, fmt.Errorf("%d of %d messages were acknowledged: %w", got, want, context.Cause(ctx))
 		}
 	}

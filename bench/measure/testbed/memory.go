@@ -17,41 +17,41 @@ import (
 	"session-manager/bench/testkit/process"
 )
 
-// A process at rest gives memory back for some seconds after a collection, as Go's scavenger is
-// told to go easy on the CPU.
+// An idle process keeps returning memory for several seconds after a collection, because Go's scavenger limits its CPU
+// use.
 const (
-	restEvery  = time.Second
-	restHasty  = 200 * time.Millisecond // where figures are for orientation
-	restTimes  = 4                      // looks in a row that see no change
-	restShare  = 0.01                   // of the memory: what counts as none
-	restAtMost = 60 * time.Second
+	settleInterval      = time.Second
+	quickSettleInterval = 200 * time.Millisecond // for quick runs
+	settleSamples       = 4                      // consecutive samples without a change
+	settleTolerance     = 0.01                   // relative change that counts as none
+	settleTimeout       = 60 * time.Second
 )
 
-// SettledMemory has a process collect its garbage and returns its memory, in bytes, once that does not
-// shrink any more. Both sides are treated alike: nothing is forced out of them but the garbage.
-func (a *Testbed) SettledMemory(ctx context.Context, pid int, collect func(context.Context) error) (int64, error) {
+// SettledMemory runs a garbage collection in a process, and returns its resident bytes once they have stopped changing.
+// Both sides get the same treatment: neither is forced to release memory.
+func (tb *Testbed) SettledMemory(ctx context.Context, pid int, collect func(context.Context) error) (int64, error) {
 	if err := collect(ctx); err != nil {
 		return 0, err
 	}
-	every := restEvery
-	if a.Env.Quick {
-		every = restHasty
+	interval := settleInterval
+	if tb.Env.Quick {
+		interval = quickSettleInterval
 	}
 	last, same := int64(0), 0
-	for end := time.Now().Add(restAtMost); ; {
+	for end := time.Now().Add(settleTimeout); ; {
 		now, err := process.Resident(pid)
 		if err != nil {
 			return 0, err
 		}
-		if change := float64(now-last) / float64(now); change > -restShare && change < restShare {
+		if change := float64(now-last) / float64(now); change > -settleTolerance && change < settleTolerance {
 			same++
 		} else {
 			same = 0
 		}
-		if last = now; same >= restTimes || time.Now().After(end) {
+		if last = now; same >= settleSamples || time.Now().After(end) {
 			return now, nil
 		}
-		if err := testkit.Sleep(ctx, every); err != nil {
+		if err := testkit.Sleep(ctx, interval); err != nil {
 			return 0, err
 		}
 	}
@@ -60,19 +60,20 @@ func (a *Testbed) SettledMemory(ctx context.Context, pid int, collect func(conte
 // profiling matches the log line in which a node names its pprof address. The pattern is loose because other builds word it differently.
 var profiling = regexp.MustCompile(`msg="[^"]*(?:profil|pprof)[^"]*" listen=(\S+)`)
 
-// profiles returns the base URL of a node's profiles.
-func profiles(n *cluster.Node) (string, error) {
+// pprofURL returns the base URL of a node's pprof endpoints.
+func pprofURL(n *cluster.Node) (string, error) {
 	all := profiling.FindAllStringSubmatch(n.Log(), -1)
 	if all == nil {
-		return "", errors.New("the node's log does not say where its profiles are")
+		return "", errors.New("no pprof address in the node's log")
 	}
-	return "http://" + all[len(all)-1][1] + "/debug/pprof/", nil // the last start's
+	return "http://" + all[len(all)-1][1] + "/debug/pprof/", nil // from the latest start
 }
 
-// CollectNode has a node collect its garbage, twice as the rival: finalizers run between.
+// CollectNode returns a function that runs two garbage collections in a node, like the rival's Collect. Finalizers run
+// between the two.
 func CollectNode(n *cluster.Node) func(context.Context) error {
 	return func(ctx context.Context) error {
-		base, err := profiles(n)
+		base, err := pprofURL(n)
 		if err != nil {
 			return err
 		}
@@ -98,29 +99,29 @@ func CollectNode(n *cluster.Node) func(context.Context) error {
 	}
 }
 
-// SettleNodes waits until the memory of both nodes has settled, and returns it in MB. Their peaks count from then on.
-func (w *Accounts) SettleNodes(ctx context.Context) (idle [2]float64, err error) {
-	for i, n := range w.Nodes() {
-		if _, err := w.SettledMemory(ctx, n.PID(), CollectNode(n)); err != nil {
+// SettleNodes waits until the memory of up to two nodes has settled, returns it in MB, and resets their peaks.
+func (a *Accounts) SettleNodes(ctx context.Context) (idle [2]float64, err error) {
+	for i, n := range a.Nodes() {
+		if _, err := a.SettledMemory(ctx, n.PID(), CollectNode(n)); err != nil {
 			return idle, err
 		}
-		if idle[i], err = newPeak(n.PID()); err != nil {
+		if idle[i], err = resetPeak(n.PID()); err != nil {
 			return idle, err
 		}
 	}
 	return idle, nil
 }
 
-// newPeak has the kernel forget the most memory that a process has held, and returns what it holds, in MB.
-func newPeak(pid int) (float64, error) {
-	const forget = "5" // proc(5), clear_refs
-	if err := os.WriteFile(fmt.Sprintf("/proc/%d/clear_refs", pid), []byte(forget), 0); err != nil {
+// resetPeak resets the kernel's record of a process's peak memory, and returns its current memory in MB.
+func resetPeak(pid int) (float64, error) {
+	const resetPeakRSS = "5" // see clear_refs in proc(5)
+	if err := os.WriteFile(fmt.Sprintf("/proc/%d/clear_refs", pid), []byte(resetPeakRSS), 0); err != nil {
 		return 0, err
 	}
 	return PeakMemory(pid)
 }
 
-// PeakMemory returns the most memory that a process has held since newPeak, in MB.
+// PeakMemory returns a process's peak memory in MB, since its start or the last SettleNodes.
 func PeakMemory(pid int) (float64, error) {
 	p, err := procfs.NewProc(pid)
 	if err != nil {

@@ -11,79 +11,80 @@ import (
 	"session-manager/node/ownership"
 )
 
-// Restart drains the node, starts it again, and appends the time until so many sessions are READY.
-func (a *Testbed) Restart(ctx context.Context, n int, took, cpu, store *[]float64) error {
-	if err := a.Drain(ctx); err != nil {
+// Restart drains and restarts the first node. It appends the time until n sessions are READY, and the node's and the
+// store's CPU per session.
+func (tb *Testbed) Restart(ctx context.Context, n int, took, cpu, store *[]float64) error {
+	if err := tb.Drain(ctx); err != nil {
 		return err
 	}
-	before, err := a.storeCPU()
+	before, err := tb.storeCPU()
 	if err != nil {
 		return err
 	}
-	begun := time.Now()
-	if err := a.StartAgain(ctx); err != nil {
+	start := time.Now()
+	if err := tb.StartAgain(ctx); err != nil {
 		return err
 	}
-	if err := a.AwaitReady(ctx, n); err != nil {
+	if err := tb.AwaitReady(ctx, n); err != nil {
 		return err
 	}
-	*took = append(*took, Millis(time.Since(begun)))
-	return a.since(a.FirstNode().PID(), before, n, cpu, store)
+	*took = append(*took, Millis(time.Since(start)))
+	return tb.appendCPU(tb.FirstNode().PID(), before, n, cpu, store)
 }
 
-// RestartRival does the same with the rival: all that is stored logs in.
-func (a *Testbed) RestartRival(ctx context.Context, took, cpu, store *[]float64) (err error) {
-	if err := a.Rival.Stop(ctx); err != nil {
+// RestartRival is like Restart, for the rival and all of its stored accounts.
+func (tb *Testbed) RestartRival(ctx context.Context, took, cpu, store *[]float64) (err error) {
+	if err := tb.Rival.Stop(ctx); err != nil {
 		return err
 	}
-	before, err := a.storeCPU()
+	before, err := tb.storeCPU()
 	if err != nil {
 		return err
 	}
-	begun := time.Now()
-	if a.Rival, err = baseline.Start(ctx, a.Env.BinDir, a.Env.Dir, a.rivalStore, a.EmulatorURL()); err != nil {
+	start := time.Now()
+	if tb.Rival, err = baseline.Start(ctx, tb.Env.BinDir, tb.Env.Dir, tb.rivalStore, tb.EmulatorURL()); err != nil {
 		return err
 	}
-	if err := a.Rival.Connect(ctx); err != nil {
+	if err := tb.Rival.Connect(ctx); err != nil {
 		return err
 	}
-	*took = append(*took, Millis(time.Since(begun)))
-	r, err := a.Rival.Report(ctx)
+	*took = append(*took, Millis(time.Since(start)))
+	r, err := tb.Rival.Report(ctx)
 	if err != nil {
 		return err
 	}
-	return a.since(a.Rival.PID(), before, r.Connected, cpu, store)
+	return tb.appendCPU(tb.Rival.PID(), before, r.Connected, cpu, store)
 }
 
-func (a *Testbed) storeCPU() (time.Duration, error) {
-	if a.server == nil {
+func (tb *Testbed) storeCPU() (time.Duration, error) {
+	if tb.server == nil {
 		return 0, nil
 	}
-	return process.CPU(a.server.PID())
+	return process.CPU(tb.server.PID())
 }
 
-// since appends what a process has used since its start, and the store since before, for each of n.
-func (a *Testbed) since(pid int, before time.Duration, n int, cpu, store *[]float64) error {
+// appendCPU appends the CPU per session of a process since its start, and of the store since the reading before.
+func (tb *Testbed) appendCPU(pid int, before time.Duration, n int, cpu, store *[]float64) error {
 	own, err := process.CPU(pid)
 	if err != nil {
 		return err
 	}
-	after, err := a.storeCPU()
+	after, err := tb.storeCPU()
 	*cpu, *store = append(*cpu, Millis(own)/float64(n)), append(*store, Millis(after-before)/float64(n))
 	return err
 }
 
-// AwaitAccount asks, every so often, until a cliente's session is READY.
-func (a *Testbed) AwaitAccount(ctx context.Context, c ownership.Cliente, every time.Duration) error {
+// AwaitAccount polls an account's state until it is READY.
+func (tb *Testbed) AwaitAccount(ctx context.Context, c ownership.Cliente, interval time.Duration) error {
 	ctx, cancel := WithTimeout(ctx)
 	defer cancel()
 	for {
-		state, err := a.Caller().State(c)
+		state, err := tb.Caller().State(c)
 		if err != nil || state == "READY" {
 			return err
 		}
-		if err := testkit.Sleep(ctx, every); err != nil {
-			return fmt.Errorf("cliente %s is %s: %w", c, state, context.Cause(ctx))
+		if err := testkit.Sleep(ctx, interval); err != nil {
+			return fmt.Errorf("account %s is %s: %w", c, state, context.Cause(ctx))
 		}
 	}
 }

@@ -11,33 +11,33 @@ import (
 // Millis converts a duration to milliseconds.
 func Millis(d time.Duration) float64 { return float64(d) / float64(time.Millisecond) }
 
-// Samples is what one of the two has done, a value a round.
+// Samples holds the measurements of one side, with one value per round.
 type Samples struct {
-	Rate, Median, P99 []float64 // texts a second, ms, ms
-	CPU, StoreCPU     []float64 // ms of CPU of the process, and of Postgres, per piece of work
-	CallerCPU         []float64 // ms of CPU of this process, likewise; the rival has none
+	Rate, Median, P99 []float64 // operations per second; ms; ms
+	CPU, StoreCPU     []float64 // ms of CPU per operation, of the process and of Postgres
+	CallerCPU         []float64 // ms of CPU per operation, of this process; empty for the rival
 }
 
 // Ratios divides round by round. It skips rounds in which the divisor is 0.
-func Ratios(above, below []float64) (out []float64) {
-	for i := range above {
-		if below[i] > 0 {
-			out = append(out, above[i]/below[i])
+func Ratios(dividends, divisors []float64) (out []float64) {
+	for i := range dividends {
+		if divisors[i] > 0 {
+			out = append(out, dividends[i]/divisors[i])
 		}
 	}
 	return out
 }
 
-// CPUDuring runs work and returns the CPU that two groups of processes have used meanwhile.
+// CPUDuring runs work and returns the ms of CPU that two groups of processes used meanwhile.
 func CPUDuring(own, store []int, work func() error) (ownMS, storeMS float64, err error) {
-	read := func() (a, b time.Duration, err error) {
-		if a, err = process.CPU(own...); err != nil {
+	read := func() (ownTime, storeTime time.Duration, err error) {
+		if ownTime, err = process.CPU(own...); err != nil {
 			return 0, 0, err
 		}
 		if len(store) > 0 {
-			b, err = process.CPU(store...)
+			storeTime, err = process.CPU(store...)
 		}
-		return a, b, err
+		return ownTime, storeTime, err
 	}
 	own0, store0, err := read()
 	if err != nil {
@@ -50,7 +50,7 @@ func CPUDuring(own, store []int, work func() error) (ownMS, storeMS float64, err
 	return Millis(own1 - own0), Millis(store1 - store0), err
 }
 
-// TotalCPU returns the CPU of a side, with its store's.
+// TotalCPU returns a side's CPU per operation, including its store's.
 func TotalCPU(s Samples) []float64 {
 	out := make([]float64, len(s.CPU))
 	for i := range out {
@@ -62,7 +62,7 @@ func TotalCPU(s Samples) []float64 {
 // ownCPU returns the user and system time that this process has used.
 func ownCPU() time.Duration {
 	var u syscall.Rusage
-	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &u) // which cannot fail
+	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &u) // can't fail with these arguments
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 

@@ -25,13 +25,13 @@ import (
 )
 
 const (
-	seedBatch = 250 // devices linked and stored at once
-	// oneTimeKeys are enough that neither a login nor a first letter has a client make more.
+	seedBatch = 250 // devices per transaction
+	// oneTimeKeys is enough that neither a login nor a first message makes a client generate more.
 	oneTimeKeys = 12
 )
 
-// Seed gives clientes first to first+n-1 to a cluster, paired, by its store. Its nodes find them
-// with their next sweep.
+// Seed writes the paired accounts first to first+n-1 directly to a cluster's store. The nodes find them in their next
+// sweep.
 func Seed(ctx context.Context, phones *control.Client, store string, first ownership.Cliente, n int) error {
 	return seed(ctx, phones, store, n, func(i int) string { return ProductNumber(first + ownership.Cliente(i)) },
 		func(ctx context.Context, db *dbutil.Database, i int, jid types.JID) error {
@@ -41,21 +41,21 @@ func Seed(ctx context.Context, phones *control.Client, store string, first owner
 		})
 }
 
-// SeedAccounts gives the product clientes first to first+n-1.
-func (a *Testbed) SeedAccounts(ctx context.Context, first ownership.Cliente, n int) error {
-	return Seed(ctx, a.Emulator, a.store, first, n)
+// SeedAccounts seeds the product's accounts first to first+n-1.
+func (tb *Testbed) SeedAccounts(ctx context.Context, first ownership.Cliente, n int) error {
+	return Seed(ctx, tb.Emulator, tb.store, first, n)
 }
 
-// SeedRival gives the rival accounts first to first+n-1 in its store.
-func (a *Testbed) SeedRival(ctx context.Context, first, n int) error {
-	return seed(ctx, a.Emulator, a.rivalStore, n, func(i int) string { return RivalNumber(first + i) },
+// SeedRival seeds the rival's accounts first to first+n-1.
+func (tb *Testbed) SeedRival(ctx context.Context, first, n int) error {
+	return seed(ctx, tb.Emulator, tb.rivalStore, n, func(i int) string { return RivalNumber(first + i) },
 		func(context.Context, *dbutil.Database, int, types.JID) error { return nil })
 }
 
-// seed links n devices at the emulator and writes to a store what pairing them would have left
-// there. also adds to the transaction of the i-th.
+// seed links n devices at the emulator, and writes the rows that pairing them would have written. extra runs for each
+// device, in the same transaction.
 func seed(ctx context.Context, phones *control.Client, store string, n int, number func(i int) string,
-	also func(ctx context.Context, db *dbutil.Database, i int, jid types.JID) error) error {
+	extra func(ctx context.Context, db *dbutil.Database, i int, jid types.JID) error) error {
 	raw, dialect, err := baseline.OpenDB(store)
 	if err != nil {
 		return err
@@ -67,9 +67,9 @@ func seed(ctx context.Context, phones *control.Client, store string, n int, numb
 	}
 	container := sqlstore.NewWithWrappedDB(db, nil)
 	for done := 0; done < n; done += seedBatch {
-		seeds := make([]*seedling, min(seedBatch, n-done))
+		seeds := make([]*seedDevice, min(seedBatch, n-done))
 		for i := range seeds {
-			seeds[i] = newSeedling(container)
+			seeds[i] = newSeedDevice(container)
 		}
 		if err := link(ctx, phones, seeds, func(i int) string { return number(done + i) }); err != nil {
 			return err
@@ -79,48 +79,48 @@ func seed(ctx context.Context, phones *control.Client, store string, n int, numb
 				if err := s.store(ctx, db, container); err != nil {
 					return err
 				}
-				if err := also(ctx, db, done+i, *s.device.ID); err != nil {
+				if err := extra(ctx, db, done+i, *s.device.ID); err != nil {
 					return err
 				}
 			}
 			return nil
 		})
 		if err != nil {
-			return fmt.Errorf("store what is seeded: %w", err)
+			return fmt.Errorf("store seeded devices: %w", err)
 		}
 	}
 	return nil
 }
 
-// seedling is a device with its one-time keys, before it is stored.
-type seedling struct {
+// seedDevice is a device and its one-time keys, before they are stored.
+type seedDevice struct {
 	device  *wastore.Device
 	oneTime []*keys.PreKey
 }
 
-func newSeedling(container *sqlstore.Container) *seedling {
-	s := &seedling{device: container.NewDevice()}
+func newSeedDevice(container *sqlstore.Container) *seedDevice {
+	s := &seedDevice{device: container.NewDevice()}
 	for i := range oneTimeKeys {
 		s.oneTime = append(s.oneTime, keys.NewPreKey(uint32(i+1)))
 	}
 	return s
 }
 
-// link has the emulator link them, and signs what whatsmeow signs at a pairing.
-func link(ctx context.Context, phones *control.Client, seeds []*seedling, number func(i int) string) error {
-	order := make([]server.Linking, len(seeds))
+// link links the devices at the emulator, and signs their identities as whatsmeow does during pairing.
+func link(ctx context.Context, phones *control.Client, seeds []*seedDevice, number func(i int) string) error {
+	requests := make([]server.Linking, len(seeds))
 	for i, s := range seeds {
 		d := s.device
-		order[i] = server.Linking{
+		requests[i] = server.Linking{
 			Number: number(i), Name: "Account " + number(i), Registration: d.RegistrationID,
 			Noise: d.NoiseKey.Pub[:], Identity: d.IdentityKey.Pub[:],
 			SignedKey: d.SignedPreKey.Pub[:], Signature: d.SignedPreKey.Signature[:],
 		}
 		for _, key := range s.oneTime {
-			order[i].OneTimeKeys = append(order[i].OneTimeKeys, key.Pub[:])
+			requests[i].OneTimeKeys = append(requests[i].OneTimeKeys, key.Pub[:])
 		}
 	}
-	linked, err := phones.Link(ctx, order)
+	linked, err := phones.Link(ctx, requests)
 	if err != nil {
 		return err
 	}
@@ -140,8 +140,8 @@ func link(ctx context.Context, phones *control.Client, seeds []*seedling, number
 	return nil
 }
 
-// store writes the rows of a pairing and of the first upload of keys.
-func (s *seedling) store(ctx context.Context, db *dbutil.Database, container *sqlstore.Container) error {
+// store writes the rows of a pairing and of the first key upload.
+func (s *seedDevice) store(ctx context.Context, db *dbutil.Database, container *sqlstore.Container) error {
 	d := s.device
 	if err := container.PutDevice(ctx, d); err != nil {
 		return err

@@ -2,7 +2,7 @@ package testbed
 
 import "testing"
 
-// Statements are told apart by their database and by what they do; those of several lines count once.
+// Statements are grouped by database and digest, and a multi-line statement counts once.
 func TestReadStatements(t *testing.T) {
 	l := readStatements(`@sessions@ LOG:  execute stmtcache_1: INSERT INTO sends (cliente, key)
 	SELECT $1, $2 FROM f ON CONFLICT DO NOTHING
@@ -14,10 +14,10 @@ func TestReadStatements(t *testing.T) {
 @@ LOG:  checkpoint starting
 @sessions@ LOG:  statement: commit
 `)
-	asked, frames := l.count("sessions")
-	if asked != 2 || frames != 2 || l[statement{"sessions", "write sends"}] != 2 || l[statement{"floor", "read whatsmeow_sessions"}] != 1 ||
+	queries, control := l.count("sessions")
+	if queries != 2 || control != 2 || l[statement{"sessions", "write sends"}] != 2 || l[statement{"floor", "read whatsmeow_sessions"}] != 1 ||
 		len(l) != 4 {
-		t.Errorf("%v asked, %v frames, %v", asked, frames, l)
+		t.Errorf("got %v queries and %v control statements, want 2 and 2: %v", queries, control, l)
 	}
 	if text := l.list("sessions", 2); text != "1.00 × write sends, 0.50 × BEGIN, 0.50 × COMMIT" {
 		t.Error(text)

@@ -19,147 +19,147 @@ import (
 type Config struct {
 	Store      string // cluster.SQLite or cluster.Postgres
 	Nodes      int
-	AllPrekeys bool     // a first pairing stores 812 of them
-	NodeArgs   []string // more flags for every node
-	EtcdArgs   []string // and for etcd
-	Program    string   // what the nodes run; "": this release
+	AllPrekeys bool     // upload all 812 prekeys at a first pairing
+	NodeArgs   []string // extra flags for every node
+	EtcdArgs   []string // extra flags for etcd
+	Program    string   // the nodes' program; empty for this release
 	Standalone bool     // runs without the rival; a single node runs without --etcd
 }
 
-// Testbed is where the product and its rival are compared: a cluster, and a store of the same kind
-// for bare whatsmeow.
+// Testbed is a cluster of the product and a bare whatsmeow process, each with a store of the same kind.
 type Testbed struct {
 	*cluster.Cluster
 	Env        measure.Env
-	server     *postgres.Server // of both stores; nil: SQLite
-	store      string           // the product's
+	server     *postgres.Server // hosts both stores; nil with SQLite
+	store      string           // the product's store
 	rivalStore string
 	Rival      *baseline.Process
-	Callers    []*Caller // of the product's nodes, in their order
+	Callers    []*Caller // one per node, in the order of Nodes
 }
 
-// Start starts the cluster, and the rival where its store is empty. The caller closes it.
-func Start(ctx context.Context, env measure.Env, s Config) (_ *Testbed, err error) {
+// Start starts the cluster and the rival, both with empty stores. The caller closes the testbed.
+func Start(ctx context.Context, env measure.Env, cfg Config) (_ *Testbed, err error) {
 	dir, err := os.MkdirTemp(env.Dir, "arena-")
 	if err != nil {
 		return nil, err
 	}
-	a := &Testbed{Env: env}
+	tb := &Testbed{Env: env}
 	defer func() {
 		if err != nil {
-			err = errors.Join(err, a.Close())
+			err = errors.Join(err, tb.Close())
 		}
 	}()
-	switch s.Store {
+	switch cfg.Store {
 	case cluster.SQLite:
-		a.store, a.rivalStore = "sqlite:"+filepath.Join(dir, "sessions.db"), "sqlite:"+filepath.Join(dir, "floor.db")
+		tb.store, tb.rivalStore = "sqlite:"+filepath.Join(dir, "sessions.db"), "sqlite:"+filepath.Join(dir, "floor.db")
 	case cluster.Postgres:
-		if a.server, err = postgres.Start(ctx, postgres.Options{Durable: true}); err != nil {
+		if tb.server, err = postgres.Start(ctx, postgres.Options{Durable: true}); err != nil {
 			return nil, err
 		}
-		store, err1 := a.server.NewDatabase(ctx, productDatabase)
-		rivalStore, err2 := a.server.NewDatabase(ctx, rivalDatabase)
+		store, err1 := tb.server.NewDatabase(ctx, productDatabase)
+		rivalStore, err2 := tb.server.NewDatabase(ctx, rivalDatabase)
 		if err := errors.Join(err1, err2); err != nil {
 			return nil, err
 		}
-		a.store, a.rivalStore = store, rivalStore
+		tb.store, tb.rivalStore = store, rivalStore
 	default:
-		return nil, fmt.Errorf("store %q: want %s or %s", s.Store, cluster.SQLite, cluster.Postgres)
+		return nil, fmt.Errorf("store %q: want %s or %s", cfg.Store, cluster.SQLite, cluster.Postgres)
 	}
-	a.Cluster, err = cluster.Start(ctx, cluster.Options{
-		Nodes: s.Nodes, BinDir: env.BinDir, Program: s.Program, Embedded: s.Standalone && s.Nodes == 1, Dir: dir, Store: a.store, Emulator: true,
-		FewPrekeys: !s.AllPrekeys, EtcdArgs: s.EtcdArgs,
-		// Nothing is to start slowly, or to move by itself.
-		NodeArgs: append([]string{"--start-rate", "0", "--rebalance-rate", "0", "--pprof-listen", "127.0.0.1:0"}, s.NodeArgs...), Log: env.Log,
+	tb.Cluster, err = cluster.Start(ctx, cluster.Options{
+		Nodes: cfg.Nodes, BinDir: env.BinDir, Program: cfg.Program, Embedded: cfg.Standalone && cfg.Nodes == 1,
+		Dir: dir, Store: tb.store, Emulator: true,
+		FewPrekeys: !cfg.AllPrekeys, EtcdArgs: cfg.EtcdArgs,
+		// Disable start throttling and rebalancing.
+		NodeArgs: append([]string{"--start-rate", "0", "--rebalance-rate", "0", "--pprof-listen", "127.0.0.1:0"}, cfg.NodeArgs...), Log: env.Log,
 	})
 	if err != nil {
 		return nil, err
 	}
-	if a.Reconnect(); s.Standalone {
-		return a, nil
+	if tb.Reconnect(); cfg.Standalone {
+		return tb, nil
 	}
-	a.Rival, err = baseline.Start(ctx, env.BinDir, env.Dir, a.rivalStore, a.EmulatorURL())
-	return a, err
+	tb.Rival, err = baseline.Start(ctx, env.BinDir, env.Dir, tb.rivalStore, tb.EmulatorURL())
+	return tb, err
 }
 
-// Names of the databases on the one server.
+// Names of the two databases on the Postgres server.
 const (
 	productDatabase = "sessions"
 	rivalDatabase   = "floor"
 )
 
-// Reconnect makes callers of all nodes again: connections to one that was started again are gone.
-func (a *Testbed) Reconnect() {
-	for _, c := range a.Callers {
+// Reconnect replaces the clients of all nodes, whose connections don't survive a restart.
+func (tb *Testbed) Reconnect() {
+	for _, c := range tb.Callers {
 		c.Close()
 	}
-	a.Callers = nil
-	for _, n := range a.Nodes() {
-		a.Callers = append(a.Callers, newCaller(n.URL()))
+	tb.Callers = nil
+	for _, n := range tb.Nodes() {
+		tb.Callers = append(tb.Callers, newClient(n.URL()))
 	}
 }
 
 // FirstNode returns the first node, which owns everything unless a scenario says otherwise.
-func (a *Testbed) FirstNode() *cluster.Node { return a.Nodes()[0] }
+func (tb *Testbed) FirstNode() *cluster.Node { return tb.Nodes()[0] }
 
-// Caller calls the first node.
-func (a *Testbed) Caller() *Caller { return a.Callers[0] }
+// FirstClient returns the client of the first node.
+func (tb *Testbed) Caller() *Caller { return tb.Callers[0] }
 
-// PostgresPIDs returns the processes of the store's server, none with SQLite.
-func (a *Testbed) PostgresPIDs() []int {
-	if a.server == nil {
+// PostgresPIDs returns the PID of the Postgres server, or nil with SQLite.
+func (tb *Testbed) PostgresPIDs() []int {
+	if tb.server == nil {
 		return nil
 	}
-	return []int{a.server.PID()}
+	return []int{tb.server.PID()}
 }
 
 // Close stops the cluster, the rival and Postgres.
-func (a *Testbed) Close() error {
+func (tb *Testbed) Close() error {
 	var errs []error
-	for _, c := range a.Callers {
+	for _, c := range tb.Callers {
 		c.Close()
 	}
-	if a.Rival != nil {
-		a.Rival.Kill()
+	if tb.Rival != nil {
+		tb.Rival.Kill()
 	}
-	if a.Cluster != nil {
-		errs = append(errs, a.Cluster.Close())
+	if tb.Cluster != nil {
+		errs = append(errs, tb.Cluster.Close())
 	}
-	if a.server != nil {
-		a.server.Close()
+	if tb.server != nil {
+		tb.server.Close()
 	}
 	return errors.Join(errs...)
 }
 
-// Drain ends the first node in good order.
-func (a *Testbed) Drain(ctx context.Context) error {
+// Drain shuts the first node down gracefully.
+func (tb *Testbed) Drain(ctx context.Context) error {
 	ctx, cancel := WithTimeout(ctx)
 	defer cancel()
-	code, err := a.FirstNode().Terminate(ctx)
+	code, err := tb.FirstNode().Terminate(ctx)
 	if err == nil && code != 0 {
-		err = fmt.Errorf("%s ended with exit code %d\n%s", a.FirstNode().Name(), code, a.FirstNode().Tail())
+		err = fmt.Errorf("%s exited with code %d\n%s", tb.FirstNode().Name(), code, tb.FirstNode().Tail())
 	}
 	return err
 }
 
-// StartAgain starts the first node after drain.
-func (a *Testbed) StartAgain(ctx context.Context) error {
+// StartAgain starts the first node after Drain.
+func (tb *Testbed) StartAgain(ctx context.Context) error {
 	ctx, cancel := WithTimeout(ctx)
 	defer cancel()
-	err := a.FirstNode().Start(ctx)
-	a.Reconnect()
+	err := tb.FirstNode().Start(ctx)
+	tb.Reconnect()
 	return err
 }
 
-// CheckReferee returns an error where the referee saw what makes a measurement worthless.
-func (a *Testbed) CheckReferee(ctx context.Context) error {
-	s, err := a.Emulator.Stats(ctx)
+// CheckReferee returns an error if the referee saw anything that invalidates a measurement.
+func (tb *Testbed) CheckReferee(ctx context.Context) error {
+	s, err := tb.Emulator.Stats(ctx)
 	if err != nil {
 		return err
 	}
 	if s.Duplicates+s.Undecryptable+s.RatchetForks+s.Overlaps+s.Empty != 0 {
-		return fmt.Errorf("the referee counts %d messages again under their ID, %d that could not be decrypted, %d forks, %d overlaps, %d "+
-			"sends to nobody",
+		return fmt.Errorf("the referee counted %d duplicates, %d undecryptable messages, %d forks, %d overlaps and %d "+
+			"sends without a recipient",
 			s.Duplicates, s.Undecryptable, s.RatchetForks, s.Overlaps, s.Empty)
 	}
 	return nil
@@ -174,18 +174,18 @@ func RivalNumber(n int) string { return fmt.Sprintf("54922%08d", n) }
 // friendNumber returns the number of the n-th phone that belongs to neither side.
 func friendNumber(n int) string { return fmt.Sprintf("54933%08d", n) }
 
-// addFriends puts phones on WhatsApp that are nobody's accounts, and returns their numbers.
-func (a *Testbed) addFriends(ctx context.Context, n int) (numbers []string, err error) {
+// addFriends adds n phones that belong to neither side, and returns their numbers.
+func (tb *Testbed) addFriends(ctx context.Context, n int) (numbers []string, err error) {
 	for i := range n {
 		numbers = append(numbers, friendNumber(i))
-		if _, err := a.Emulator.AddPhone(ctx, friendNumber(i), fmt.Sprintf("Friend %d", i)); err != nil {
+		if _, err := tb.Emulator.AddPhone(ctx, friendNumber(i), fmt.Sprintf("Friend %d", i)); err != nil {
 			return nil, err
 		}
 	}
 	return numbers, nil
 }
 
-// AccountIDs returns 1 to n.
+// AccountIDs returns the IDs 1 to n.
 func AccountIDs(n int) []ownership.Cliente {
 	all := make([]ownership.Cliente, n)
 	for i := range all {
@@ -194,7 +194,7 @@ func AccountIDs(n int) []ownership.Cliente {
 	return all
 }
 
-// Alternate calls two in one order in even rounds and in the other in odd ones.
+// Alternate calls product and then rival in even rounds, and the reverse in odd ones.
 func Alternate(round int, product, rival func() error) error {
 	both := []func() error{product, rival}
 	if round%2 == 1 {
@@ -209,9 +209,9 @@ func Alternate(round int, product, rival func() error) error {
 }
 
 // CloseAfter closes the testbed. It returns err, or the error from closing if err is nil.
-func (a *Testbed) CloseAfter(err error) error {
-	if closing := a.Close(); err == nil {
-		return closing
+func (tb *Testbed) CloseAfter(err error) error {
+	if closeErr := tb.Close(); err == nil {
+		return closeErr
 	}
 	return err
 }

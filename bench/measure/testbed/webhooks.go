@@ -14,50 +14,51 @@ import (
 	"session-manager/node/ownership"
 )
 
-// EventTimeout is what the last events get to arrive.
+// EventTimeout is how long the last events may take to arrive.
 const EventTimeout = 60 * time.Second
 
-// NewReceivers seeds and connects n accounts of the product alone, and has each be written to once: a first letter costs a prekey.
-func (a *Testbed) NewReceivers(ctx context.Context, n int) (*Accounts, error) {
-	numbers, err := a.addFriends(ctx, friends)
+// NewReceivers seeds and connects n accounts of the product only. It warms each up with an incoming message, because
+// the first consumes a prekey.
+func (tb *Testbed) NewReceivers(ctx context.Context, n int) (*Accounts, error) {
+	numbers, err := tb.addFriends(ctx, friends)
 	if err != nil {
 		return nil, err
 	}
-	if err := a.SeedAccounts(ctx, 1, n); err != nil {
+	if err := tb.SeedAccounts(ctx, 1, n); err != nil {
 		return nil, err
 	}
-	if err := a.AwaitReady(ctx, n); err != nil {
+	if err := tb.AwaitReady(ctx, n); err != nil {
 		return nil, err
 	}
-	w := &Accounts{Testbed: a, Count: n, Friends: numbers}
-	var none Samples
-	return w, w.Receive(ctx, n, 1, ProductOf, a.FirstNode().PID(), &none)
+	a := &Accounts{Testbed: tb, Count: n, Friends: numbers}
+	var discarded Samples
+	return a, a.Receive(ctx, n, 1, ProductOf, tb.FirstNode().PID(), &discarded)
 }
 
-// ProductOf returns the number of the i-th cliente, from 0 on.
+// ProductOf returns the phone number of the product's i-th account, counting from 0.
 func ProductOf(i int) string { return ProductNumber(ownership.Cliente(i + 1)) }
 
-// WithWebhook runs work while a webhook of every cliente has its endpoint here, which behaves as told.
-func (a *Testbed) WithWebhook(ctx context.Context, c receiver.Conduct, work func(*receiver.Receiver) error) (err error) {
-	hook, err := receiver.Start(a.Env.Seed)
+// WithWebhook runs work while a webhook for all accounts delivers to a local receiver with the given behavior.
+func (tb *Testbed) WithWebhook(ctx context.Context, c receiver.Conduct, work func(*receiver.Receiver) error) (err error) {
+	hook, err := receiver.Start(tb.Env.Seed)
 	if err != nil {
 		return err
 	}
 	defer hook.Close()
 	hook.Behave(c)
-	made, err := a.Client().Deliver(ctx, 0, cluster.Webhook{}, hook)
+	webhook, err := tb.Client().Deliver(ctx, 0, cluster.Webhook{}, hook)
 	if err != nil {
 		return err
 	}
 	err = work(hook)
-	return errors.Join(err, a.Client().DeleteWebhook(ctx, 0, made.ID))
+	return errors.Join(err, tb.Client().DeleteWebhook(ctx, 0, webhook.ID))
 }
 
 // ReceiveAtWebhook makes phones write to n accounts, and returns how many messages per second a webhook for all of them gets.
-func (w *Accounts) ReceiveAtWebhook(ctx context.Context, n, each int, into *Samples) (perSecond float64, err error) {
-	err = w.WithWebhook(ctx, receiver.Conduct{}, func(hook *receiver.Receiver) error {
-		w.also = func(since time.Time) error {
-			err := w.until(ctx, "all events", func() (bool, string, error) {
+func (a *Accounts) ReceiveAtWebhook(ctx context.Context, n, each int, into *Samples) (perSecond float64, err error) {
+	err = a.WithWebhook(ctx, receiver.Conduct{}, func(hook *receiver.Receiver) error {
+		a.afterAcks = func(since time.Time) error {
+			err := a.poll(ctx, "all events", func() (bool, string, error) {
 				got := hook.Count()
 				return got >= n*each, fmt.Sprint(got), nil
 			})
@@ -66,38 +67,39 @@ func (w *Accounts) ReceiveAtWebhook(ctx context.Context, n, each int, into *Samp
 			}
 			return err
 		}
-		defer func() { w.also = nil }()
-		return w.Receive(ctx, n, each, ProductOf, w.FirstNode().PID(), into)
+		defer func() { a.afterAcks = nil }()
+		return a.Receive(ctx, n, each, ProductOf, a.FirstNode().PID(), into)
 	})
 	return perSecond, err
 }
 
-// Endpoints are webhooks of the first clientes, one each.
+// Endpoints gives each of the first accounts a webhook receiver.
 type Endpoints struct {
 	*Accounts
 	Hooks []*receiver.Receiver
-	ids   []string // of the webhooks
+	ids   []string // webhook IDs
 }
 
-// SharedEndpoint returns a single endpoint for all clientes, with its webhook.
-func (w *Accounts) SharedEndpoint(hook *receiver.Receiver) *Endpoints {
-	return &Endpoints{Accounts: w, Hooks: slices.Repeat([]*receiver.Receiver{hook}, w.Count)}
+// SharedEndpoint returns Endpoints in which all accounts use the same receiver.
+func (a *Accounts) SharedEndpoint(hook *receiver.Receiver) *Endpoints {
+	return &Endpoints{Accounts: a, Hooks: slices.Repeat([]*receiver.Receiver{hook}, a.Count)}
 }
 
-// NewEndpoints makes n of them. The caller closes what is returned, in any case.
-func (w *Accounts) NewEndpoints(ctx context.Context, n int) (*Endpoints, error) {
-	e := &Endpoints{Accounts: w}
+// NewEndpoints creates a receiver and a webhook for each of the first n accounts. The caller must call CloseReceivers,
+// even after an error.
+func (a *Accounts) NewEndpoints(ctx context.Context, n int) (*Endpoints, error) {
+	e := &Endpoints{Accounts: a}
 	for i := range n {
-		hook, err := receiver.Start(w.Env.Seed)
+		hook, err := receiver.Start(a.Env.Seed)
 		if err != nil {
 			return e, err
 		}
 		e.Hooks = append(e.Hooks, hook)
-		made, err := w.Client().Deliver(ctx, ownership.Cliente(i+1), cluster.Webhook{}, hook)
+		webhook, err := a.Client().Deliver(ctx, ownership.Cliente(i+1), cluster.Webhook{}, hook)
 		if err != nil {
 			return e, err
 		}
-		e.ids = append(e.ids, made.ID)
+		e.ids = append(e.ids, webhook.ID)
 	}
 	return e, nil
 }
@@ -109,7 +111,7 @@ func (e *Endpoints) CloseReceivers() {
 	}
 }
 
-// Remove ends the webhooks.
+// Remove deletes the webhooks.
 func (e *Endpoints) Remove(ctx context.Context) error {
 	for i, id := range e.ids {
 		if err := e.Client().DeleteWebhook(ctx, ownership.Cliente(i+1), id); err != nil {
@@ -119,18 +121,18 @@ func (e *Endpoints) Remove(ctx context.Context) error {
 	return nil
 }
 
-// MeasureLatency has friends write to the clientes in turn, at a steady pace, and returns how long each message took to its endpoint,
-// in ms.
+// MeasureLatency has the friends write to the accounts in turn at a steady rate, and returns each message's latency to
+// its endpoint in ms.
 func (e *Endpoints) MeasureLatency(ctx context.Context, perSecond int, d time.Duration) (waits []float64, err error) {
-	ids := make([][]string, len(e.Hooks)) // of messages, by cliente
+	ids := make([][]string, len(e.Hooks)) // message IDs by account
 	var mu sync.Mutex                     // guards ids and err
-	var under sync.WaitGroup
+	var wg sync.WaitGroup
 	tick := time.NewTicker(time.Second / time.Duration(perSecond))
 	defer tick.Stop()
 	for n := range int(d.Seconds() * float64(perSecond)) {
 		<-tick.C
 		i := n % len(e.Hooks)
-		under.Go(func() {
+		wg.Go(func() {
 			id, err1 := e.Emulator.SendMessage(ctx, e.Friends[(i+1)%len(e.Friends)], ProductOf(i), receiver.Stamp("letter"))
 			mu.Lock()
 			defer mu.Unlock()
@@ -140,7 +142,7 @@ func (e *Endpoints) MeasureLatency(ctx context.Context, perSecond int, d time.Du
 			ids[i] = append(ids[i], id)
 		})
 	}
-	under.Wait()
+	wg.Wait()
 	if err != nil {
 		return nil, err
 	}
@@ -148,29 +150,29 @@ func (e *Endpoints) MeasureLatency(ctx context.Context, perSecond int, d time.Du
 	defer cancel()
 	for i, hook := range e.Hooks {
 		if missing := hook.Await(ctx, ids[i]); len(missing) > 0 {
-			return nil, fmt.Errorf("cliente %d: %d messages have no event, such as %s\n%s", i+1, len(missing), missing[0], e.Tails())
+			return nil, fmt.Errorf("account %d: %d messages have no event, such as %s\n%s", i+1, len(missing), missing[0], e.Tails())
 		}
 		for _, id := range ids[i] {
-			a, _ := hook.Message(id)
-			waits = append(waits, Millis(a.At.Sub(a.Sent)))
+			arrival, _ := hook.Message(id)
+			waits = append(waits, Millis(arrival.At.Sub(arrival.Sent)))
 		}
 	}
 	return waits, nil
 }
 
-// Record tells what was wrong with the events, and returns an error where there were none.
+// Record adds the counts of events and of faulty deliveries. It returns an error if no event arrived.
 func (e *Endpoints) Record(into *report.Scenario) error {
-	taken, wrong := 0, 0
+	received, faulty := 0, 0
 	for _, hook := range e.Hooks {
 		f := hook.Findings()
-		taken += hook.Count()
-		wrong += len(f.Disordered) + len(f.Doubled) + len(f.Forged)
+		received += hook.Count()
+		faulty += len(f.Disordered) + len(f.Doubled) + len(f.Forged)
 		into.Notes = append(into.Notes, append(append(f.Disordered, f.Doubled...), f.Forged...)...)
 	}
-	into.AtMost(0, "events out of order, twice under two IDs, or not signed", "", float64(wrong))
-	into.Tell("events", "", float64(taken))
-	if taken == 0 {
-		return errors.New("no endpoint has got anything")
+	into.AtMost(0, "events out of order, twice under two IDs, or not signed", "", float64(faulty))
+	into.Tell("events", "", float64(received))
+	if received == 0 {
+		return errors.New("no endpoint received an event")
 	}
 	return nil
 }

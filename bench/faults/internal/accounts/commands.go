@@ -94,7 +94,7 @@ func commands(ctx context.Context, fx *harness.Fixture, r *harness.Result) error
 
 // checkStates verifies each account's requested state in the API, at the emulator and in the store.
 func checkStates(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
-	waitCtx, cancel := context.WithTimeoutCause(ctx, harness.RecoveryTimeout, fmt.Errorf("waited %v", harness.RecoveryTimeout))
+	waitCtx, cancel := context.WithTimeoutCause(ctx, harness.RecoveryTimeout, fmt.Errorf("timed out after %v", harness.RecoveryTimeout))
 	defer cancel()
 	var wrong []string
 	for i, c := range fx.Accounts {

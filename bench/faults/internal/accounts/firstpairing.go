@@ -35,10 +35,11 @@ func firstPairing(ctx context.Context, fx *harness.Fixture, r *harness.Result) e
 			next++
 			return &newAccount{
 				fx: fx, pairingStats: &all, cliente: next, byCode: int(next)%2 == 0,
-				expireAfter: time.Duration(rng.Int64N(int64(300 * time.Millisecond))), useAfter: time.Duration(rng.Int64N(int64(300 * time.Millisecond))),
+				expireAfter: time.Duration(rng.Int64N(int64(300 * time.Millisecond))),
+				useAfter:    time.Duration(rng.Int64N(int64(300 * time.Millisecond))),
 			}
 		}
-		waitCtx, cancel := context.WithTimeoutCause(ctx, harness.RecoveryTimeout, fmt.Errorf("waited %v", harness.RecoveryTimeout))
+		waitCtx, cancel := context.WithTimeoutCause(ctx, harness.RecoveryTimeout, fmt.Errorf("timed out after %v", harness.RecoveryTimeout))
 		var work errgroup.Group
 		for range firstPairings - 1 {
 			work.Go(newAccount().link(waitCtx))

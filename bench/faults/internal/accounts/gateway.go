@@ -65,7 +65,7 @@ func (g *gateway) receive(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	waitCtx, cancel := context.WithTimeoutCause(ctx, harness.ArrivalTimeout, fmt.Errorf("waited %v", harness.ArrivalTimeout))
+	waitCtx, cancel := context.WithTimeoutCause(ctx, harness.ArrivalTimeout, fmt.Errorf("timed out after %v", harness.ArrivalTimeout))
 	defer cancel()
 	_, err = g.fx.WaitAcknowledged(waitCtx, g.number(), id, 0)
 	return err

@@ -87,7 +87,7 @@ func groupCreate(ctx context.Context, fx *harness.Fixture, r *harness.Result) er
 
 // createGroup retries a request with the same idempotency key until it returns a group.
 func createGroup(ctx context.Context, fx *harness.Fixture, c ownership.Cliente, key string, retries *atomic.Int64) (id string, err error) {
-	ctx, cancel := context.WithTimeoutCause(ctx, harness.RecoveryTimeout, fmt.Errorf("waited %v", harness.RecoveryTimeout))
+	ctx, cancel := context.WithTimeoutCause(ctx, harness.RecoveryTimeout, fmt.Errorf("timed out after %v", harness.RecoveryTimeout))
 	defer cancel()
 	err = testkit.Await(ctx, "a group", func(ctx context.Context) (bool, string, error) {
 		group, err := fx.Balancer.Client().CreateGroup(ctx, c, key, key, harness.FriendOf(c))

@@ -54,7 +54,7 @@ func pairing(ctx context.Context, fx *harness.Fixture, r *harness.Result) error 
 			killed = time.Now()
 			owner.Kill()
 		})
-		waitCtx, cancel := context.WithTimeoutCause(ctx, harness.RecoveryTimeout, fmt.Errorf("waited %v", harness.RecoveryTimeout))
+		waitCtx, cancel := context.WithTimeoutCause(ctx, harness.RecoveryTimeout, fmt.Errorf("timed out after %v", harness.RecoveryTimeout))
 		var work errgroup.Group
 		for method, c := range accounts {
 			work.Go(func() error {
@@ -104,7 +104,8 @@ func pairing(ctx context.Context, fx *harness.Fixture, r *harness.Result) error 
 
 // newAccountsOnOneNode returns a new account for each pairing method, and the node that owns them all. It also creates
 // their phones.
-func newAccountsOnOneNode(ctx context.Context, fx *harness.Fixture, next *ownership.Cliente) (map[string]ownership.Cliente, *cluster.Node, error) {
+func newAccountsOnOneNode(ctx context.Context, fx *harness.Fixture,
+	next *ownership.Cliente) (map[string]ownership.Cliente, *cluster.Node, error) {
 	byOwner := make(map[string][]ownership.Cliente)
 	for {
 		c := *next

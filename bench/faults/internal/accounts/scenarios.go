@@ -22,5 +22,6 @@ var Scenarios = map[string]harness.Scenario{
 		Defaults: harness.Options{Clientes: 12, Rate: 10, Rounds: 10, Many: 20_000}, Run: importKilled},
 	"import-large": {About: "an account with 300,000 rows is imported into an SQLite store", Defaults: largeImportDefaults,
 		Configure: func(_ harness.Options, c *cluster.Options) error { c.Nodes, c.Store = 1, cluster.SQLite; return nil }, Run: importLarge},
-	"import-large-postgres": {About: "an account with 300,000 rows is imported into Postgres", Defaults: largeImportDefaults, Run: importLarge},
+	"import-large-postgres": {About: "an account with 300,000 rows is imported into Postgres",
+		Defaults: largeImportDefaults, Run: importLarge},
 }

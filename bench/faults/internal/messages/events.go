@@ -107,7 +107,7 @@ func withoutPostgres(ctx context.Context, fx *harness.Fixture) (outage harness.S
 	fx.Store.Server.Kill()
 	fx.Opts.Logf("killed Postgres")
 	sleepErr := testkit.Sleep(ctx, storeOutage)
-	startCtx, cancel := context.WithTimeoutCause(ctx, harness.RecoveryTimeout, fmt.Errorf("waited %v", harness.RecoveryTimeout))
+	startCtx, cancel := context.WithTimeoutCause(ctx, harness.RecoveryTimeout, fmt.Errorf("timed out after %v", harness.RecoveryTimeout))
 	defer cancel()
 	err = cmp.Or(sleepErr, fx.Store.Server.Run(startCtx))
 	outage.To = time.Now()

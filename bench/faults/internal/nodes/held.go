@@ -54,7 +54,7 @@ func transactionHeld(ctx context.Context, fx *harness.Fixture, r *harness.Result
 			WHERE l.locktype = 'advisory' AND NOT l.granted AND split_part(a.application_name, ' ', 2) = $1`, process).Scan(&n)
 		return n > 0, "no transaction is blocked", err
 	}
-	waitCtx, cancel := context.WithTimeoutCause(ctx, harness.RecoveryTimeout, fmt.Errorf("waited %v", harness.RecoveryTimeout))
+	waitCtx, cancel := context.WithTimeoutCause(ctx, harness.RecoveryTimeout, fmt.Errorf("timed out after %v", harness.RecoveryTimeout))
 	defer cancel()
 	if err := testkit.Await(waitCtx, "a transaction of the owner that holds the fence", isBlocked); err != nil {
 		return err

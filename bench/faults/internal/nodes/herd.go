@@ -37,7 +37,7 @@ func herd(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 	serving := time.Now()
 	r.Record("nodes ready after", harness.Millis(serving.Sub(start)), "ms")
 
-	waitCtx, cancel := context.WithTimeoutCause(ctx, 5*time.Minute, errors.New("waited 5m"))
+	waitCtx, cancel := context.WithTimeoutCause(ctx, 5*time.Minute, errors.New("timed out after 5m"))
 	defer cancel()
 	client := fx.Cluster.Client()
 	var mu sync.Mutex // guards waits

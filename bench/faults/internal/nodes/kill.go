@@ -28,7 +28,7 @@ func kill(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 	fx.Opts.Logf("killed %s with %d accounts in %v", victim.Name(), len(owned), time.Since(killed).Round(time.Millisecond))
 
 	// Poll for READY only after the emulator has seen the login, so that the requests don't speed up the takeover.
-	waitCtx, cancel := context.WithTimeoutCause(ctx, harness.RecoveryTimeout, fmt.Errorf("waited %v", harness.RecoveryTimeout))
+	waitCtx, cancel := context.WithTimeoutCause(ctx, harness.RecoveryTimeout, fmt.Errorf("timed out after %v", harness.RecoveryTimeout))
 	defer cancel()
 	var mu sync.Mutex // guards logins and gaps
 	var logins, gaps []time.Duration

@@ -47,7 +47,7 @@ func move(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 
 // moveAccount runs "session-manager move" and waits until the account has logged in again.
 func moveAccount(ctx context.Context, fx *harness.Fixture, c ownership.Cliente, to string) error {
-	ctx, cancel := context.WithTimeoutCause(ctx, harness.RecoveryTimeout, fmt.Errorf("waited %v", harness.RecoveryTimeout))
+	ctx, cancel := context.WithTimeoutCause(ctx, harness.RecoveryTimeout, fmt.Errorf("timed out after %v", harness.RecoveryTimeout))
 	defer cancel()
 	start := time.Now()
 	cmd := exec.CommandContext(ctx, filepath.Join(fx.Opts.BinDir, "session-manager"), "move", c.String(), "--to", to, "--url",

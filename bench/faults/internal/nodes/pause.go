@@ -51,7 +51,7 @@ func pause(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 		}
 		// Wait for /readyz rather than for the ring, which a node that has lost its lease three times doesn't rejoin
 		// for minutes.
-		waitCtx, cancel := context.WithTimeoutCause(ctx, harness.RecoveryTimeout, fmt.Errorf("waited %v", harness.RecoveryTimeout))
+		waitCtx, cancel := context.WithTimeoutCause(ctx, harness.RecoveryTimeout, fmt.Errorf("timed out after %v", harness.RecoveryTimeout))
 		err = testkit.Await(waitCtx, victim.Name()+" ready again", func(ctx context.Context) (bool, string, error) {
 			return harness.IsReady(ctx, victim.URL()), "not ready", nil
 		})

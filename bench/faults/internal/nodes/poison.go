@@ -42,7 +42,8 @@ func poison(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 	}
 	s := supervise(ctx, fx)
 	start := time.Now()
-	if _, err := fx.Emulator.SendStanza(ctx, server.RawStanza{Number: cluster.NumberOf(culprit), Queue: true, Node: poisonStanza}); err != nil {
+	raw := server.RawStanza{Number: cluster.NumberOf(culprit), Queue: true, Node: poisonStanza}
+	if _, err := fx.Emulator.SendStanza(ctx, raw); err != nil {
 		s.close()
 		return err
 	}

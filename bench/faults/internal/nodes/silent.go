@@ -57,8 +57,8 @@ func ownerSilent(ctx context.Context, fx *harness.Fixture, r *harness.Result) er
 }
 
 // takeDown takes a node down until its accounts have logged in elsewhere, and then brings it back.
-func takeDown(ctx context.Context, fx *harness.Fixture, r *harness.Result, stats *readStats, victim *cluster.Node, owned []ownership.Cliente,
-	round int) error {
+func takeDown(ctx context.Context, fx *harness.Fixture, r *harness.Result, stats *readStats, victim *cluster.Node,
+	owned []ownership.Cliente, round int) error {
 	if err := testkit.Sleep(ctx, time.Second); err != nil { // let some reads happen first
 		return err
 	}
@@ -79,7 +79,7 @@ func takeDown(ctx context.Context, fx *harness.Fixture, r *harness.Result, stats
 			return err
 		}
 	}
-	waitCtx, cancel := context.WithTimeoutCause(ctx, harness.RecoveryTimeout, fmt.Errorf("waited %v", harness.RecoveryTimeout))
+	waitCtx, cancel := context.WithTimeoutCause(ctx, harness.RecoveryTimeout, fmt.Errorf("timed out after %v", harness.RecoveryTimeout))
 	defer cancel()
 	for _, c := range owned {
 		if _, err := fx.Timeline.AwaitLogin(waitCtx, c, start); err != nil {
@@ -141,7 +141,8 @@ func (stats *readStats) read(ctx context.Context, fx *harness.Fixture, c ownersh
 			return
 		}
 		took := time.Since(start)
-		stats.add(readResult{route: route, path: path, status: status, body: body, err: err, took: took, paused: stats.wasPaused(target.Name(), start)})
+		stats.add(readResult{route: route, path: path, status: status, body: body, err: err, took: took,
+			paused: stats.wasPaused(target.Name(), start)})
 	}
 }
 

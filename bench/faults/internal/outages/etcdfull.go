@@ -79,7 +79,7 @@ func etcdFull(ctx context.Context, fx *harness.Fixture, r *harness.Result) error
 		return err
 	}
 	freed := time.Now()
-	waitCtx, cancel := context.WithTimeoutCause(ctx, harness.RecoveryTimeout, fmt.Errorf("waited %v", harness.RecoveryTimeout))
+	waitCtx, cancel := context.WithTimeoutCause(ctx, harness.RecoveryTimeout, fmt.Errorf("timed out after %v", harness.RecoveryTimeout))
 	defer cancel()
 	var delays []time.Duration
 	for _, c := range owned {

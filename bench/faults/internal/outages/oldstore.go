@@ -55,7 +55,7 @@ func oldStore(ctx context.Context, fx *harness.Fixture, r *harness.Result) error
 		return err
 	}
 	started := time.Now()
-	startCtx, cancel := context.WithTimeoutCause(ctx, harness.StartTimeout, fmt.Errorf("waited %v", harness.StartTimeout))
+	startCtx, cancel := context.WithTimeoutCause(ctx, harness.StartTimeout, fmt.Errorf("timed out after %v", harness.StartTimeout))
 	defer cancel()
 	var starts errgroup.Group // each Start returns when its node has a lease
 	for _, n := range fx.Nodes() {
@@ -101,7 +101,8 @@ const counterPerDay = 24 * 3600 / 10
 // advanceOneDay adds a day to the store's counter, and waits until a node has advanced it further.
 func advanceOneDay(ctx context.Context, fx *harness.Fixture) error {
 	var from int64
-	if err := fx.Audit.DB.QueryRowContext(ctx, "UPDATE birth SET counter = counter + $1 RETURNING counter", counterPerDay).Scan(&from); err != nil {
+	const advance = "UPDATE birth SET counter = counter + $1 RETURNING counter"
+	if err := fx.Audit.DB.QueryRowContext(ctx, advance, counterPerDay).Scan(&from); err != nil {
 		return err
 	}
 	return testkit.Await(ctx, "the next advance", func(ctx context.Context) (bool, string, error) {

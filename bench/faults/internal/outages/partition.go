@@ -130,7 +130,8 @@ func isolate(ctx context.Context, fx *harness.Fixture, r *harness.Result) error 
 }
 
 func cutEtcd(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
-	return runPartition(ctx, fx, r, 0, func(*cluster.Node) (out, in []string) { return tcp(etcdAddress(fx)) }, checkGaps(fx, r, 2500*time.Millisecond))
+	return runPartition(ctx, fx, r, 0, func(*cluster.Node) (out, in []string) { return tcp(etcdAddress(fx)) },
+		checkGaps(fx, r, 2500*time.Millisecond))
 }
 
 func cutEtcdOut(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {

@@ -77,7 +77,7 @@ func postgresOutage(ctx context.Context, fx *harness.Fixture, r *harness.Result,
 	start := time.Now()
 	stop()
 	sleepErr := testkit.Sleep(ctx, fx.Opts.For)
-	startCtx, cancel := context.WithTimeoutCause(ctx, harness.RecoveryTimeout, fmt.Errorf("waited %v", harness.RecoveryTimeout))
+	startCtx, cancel := context.WithTimeoutCause(ctx, harness.RecoveryTimeout, fmt.Errorf("timed out after %v", harness.RecoveryTimeout))
 	err := fx.Store.Server.Run(startCtx)
 	cancel()
 	if sleepErr != nil || err != nil {

@@ -82,7 +82,7 @@ func stallLogin(ctx context.Context, fx *harness.Fixture, c ownership.Cliente) e
 			return err
 		}
 	}
-	ctx, cancel := context.WithTimeoutCause(ctx, harness.RecoveryTimeout, fmt.Errorf("waited %v", harness.RecoveryTimeout))
+	ctx, cancel := context.WithTimeoutCause(ctx, harness.RecoveryTimeout, fmt.Errorf("timed out after %v", harness.RecoveryTimeout))
 	defer cancel()
 	return testkit.Await(ctx, "a login of account "+c.String(), func(ctx context.Context) (bool, string, error) {
 		s, err := fx.Balancer.Client().Status(ctx, c)

@@ -62,7 +62,7 @@ func descriptors(ctx context.Context, fx *harness.Fixture, r *harness.Result) er
 			return sleepErr
 		}
 		freed := time.Now()
-		waitCtx, cancel := context.WithTimeoutCause(ctx, harness.RecoveryTimeout, fmt.Errorf("waited %v", harness.RecoveryTimeout))
+		waitCtx, cancel := context.WithTimeoutCause(ctx, harness.RecoveryTimeout, fmt.Errorf("timed out after %v", harness.RecoveryTimeout))
 		err = testkit.Await(waitCtx, n.Name()+" to respond", func(ctx context.Context) (bool, string, error) {
 			if !n.Running() {
 				return false, "", fmt.Errorf("%s exited: %s", n.Name(), harness.CrashReason(n))
@@ -128,7 +128,8 @@ func memoryGrowth(ctx context.Context, n *cluster.Node, addr string, count int, 
 		return 0, 0, err
 	}
 	request := fmt.Sprintf(
-		"POST /send HTTP/1.1\r\nHost: %s\r\nX-Cliente-Id: 51\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n{", addr, declaredSize)
+		"POST /send HTTP/1.1\r\nHost: %s\r\nX-Cliente-Id: 51\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n{",
+		addr, declaredSize)
 	held, err := hold(ctx, addr, count, request)
 	if err != nil {
 		return 0, 0, err

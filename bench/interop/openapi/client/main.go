@@ -1,7 +1,8 @@
-// Command client pairs an account by a code and sends a text. oapi-codegen has made all that it calls of the OpenAPI document, so that it
-// shows what the document alone is good for. The command is a module of its own: session-manager needs nothing of what is linked in here.
+// Command client pairs an account by pairing code and sends a text. It uses only the API client that oapi-codegen generated from the
+// OpenAPI document, which shows that the document alone is sufficient. It is a separate module, to keep its dependencies out of
+// session-manager.
 //
-//	client NODE KEY CLIENTE PHONE EMULATOR
+//	client NODE KEY ACCOUNT PHONE EMULATOR
 package main
 
 import (
@@ -25,7 +26,7 @@ func main() {
 }
 
 func run(ctx context.Context, args []string) error {
-	node, key, cliente, phone, emulator := args[0], args[1], args[2], args[3], args[4]
+	node, key, account, phone, emulator := args[0], args[1], args[2], args[3], args[4]
 	api, err := generated.NewClientWithResponses(node, generated.WithRequestEditorFn(func(_ context.Context, r *http.Request) error {
 		r.Header.Set("Authorization", "Bearer "+key)
 		return nil
@@ -33,7 +34,7 @@ func run(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
-	code, err := api.MakePairingCodeWithResponse(ctx, &generated.MakePairingCodeParams{XClienteId: cliente},
+	code, err := api.MakePairingCodeWithResponse(ctx, &generated.MakePairingCodeParams{XClienteId: account},
 		generated.MakePairingCodeJSONRequestBody{Phone: phone})
 	if err != nil {
 		return err
@@ -41,13 +42,13 @@ func run(ctx context.Context, args []string) error {
 	if code.JSON200 == nil {
 		return fmt.Errorf("pair: %s", code.Body)
 	}
-	typed, err := http.Post(emulator+"/phones/"+phone+"/code", "application/json", strings.NewReader(`{"code":"`+code.JSON200.Code+`"}`))
+	entered, err := http.Post(emulator+"/phones/"+phone+"/code", "application/json", strings.NewReader(`{"code":"`+code.JSON200.Code+`"}`))
 	if err != nil {
 		return err
 	}
-	typed.Body.Close()
+	entered.Body.Close()
 	for {
-		status, err := api.GetStatusWithResponse(ctx, &generated.GetStatusParams{XClienteId: cliente})
+		status, err := api.GetStatusWithResponse(ctx, &generated.GetStatusParams{XClienteId: account})
 		if err != nil {
 			return err
 		}
@@ -60,7 +61,7 @@ func run(ctx context.Context, args []string) error {
 	if err := text.FromText(generated.Text{To: "5491100000001", Message: "made by a generator"}); err != nil {
 		return err
 	}
-	sent, err := api.SendWithResponse(ctx, &generated.SendParams{XClienteId: cliente}, generated.SendJSONRequestBody(text))
+	sent, err := api.SendWithResponse(ctx, &generated.SendParams{XClienteId: account}, generated.SendJSONRequestBody(text))
 	if err != nil {
 		return err
 	}

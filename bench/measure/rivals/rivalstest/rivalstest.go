@@ -1,4 +1,4 @@
-// Package rivalstest is for the tests of what runs rivals.
+// Package rivalstest supports tests that run rivals.
 package rivalstest
 
 import (
@@ -12,17 +12,17 @@ import (
 	"session-manager/bench/measure/rivals"
 )
 
-// Main serves as a TestMain: it runs the tests, or plays the bench program, which some rivals are
-// commands of.
+// Main implements TestMain. If the test binary is invoked as "rival ...", it stands in for that subcommand of bench
+// instead of running the tests.
 func Main(m *testing.M) {
 	if len(os.Args) > 2 && os.Args[1] == "rival" {
-		fmt.Fprintln(os.Stderr, play(os.Args[2:]))
+		fmt.Fprintln(os.Stderr, runRival(os.Args[2:]))
 		os.Exit(1)
 	}
 	goleak.VerifyTestMain(m)
 }
 
-func play(args []string) error {
+func runRival(args []string) error {
 	var command rivals.Command
 	parser, err := kong.New(&command)
 	if err != nil {
