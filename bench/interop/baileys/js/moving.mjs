@@ -1,5 +1,5 @@
 // Pairs an account as a gateway does that keeps its state in files, and has it chat with two contacts and a group. What it leaves on disk
-// is moved to the product (../moving.go).
+// is moved to the product (../import.go).
 import './strict.mjs'
 import { useMultiFileAuthState } from '@whiskeysockets/baileys'
 import { paired, WA_CERT_DETAILS } from './companion.mjs'
