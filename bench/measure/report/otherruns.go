@@ -40,8 +40,8 @@ func (r *Report) addRun(run Other, source *Report, median func(Figure) *float64)
 	for _, s := range r.Scenarios {
 		for i, f := range s.Figures {
 			var m *float64
-			if otherRun, ok := source.figure(s.Name, f.Name); ok {
-				m = median(otherRun)
+			if match, ok := source.figure(s.Name, f.Name); ok {
+				m = median(match)
 			}
 			s.Figures[i].Others = append(s.Figures[i].Others, m)
 		}
