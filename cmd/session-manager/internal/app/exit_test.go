@@ -8,6 +8,7 @@ import (
 
 	"session-manager/node/cluster/liveness"
 	"session-manager/node/ownership"
+	"session-manager/node/store"
 	"session-manager/ring/gossip"
 )
 
@@ -15,7 +16,7 @@ import (
 func TestRule6StuckSessionsExitWith3(t *testing.T) {
 	codes := make(chan int, 1)
 	o := Options{Name: "n1", Timing: ownership.DefaultTiming(), Log: slog.New(slog.DiscardHandler), Exit: func(code int) { codes <- code }}
-	a := &app{opts: o, registry: prometheus.NewRegistry(), reason: &liveness.Reason{}, rootCtx: t.Context()}
+	a := &app{opts: o, registry: prometheus.NewRegistry(), reason: &liveness.Reason{}, rootCtx: t.Context(), store: &store.Store{}}
 	var err error
 	a.gossip, err = gossip.Start(gossip.Config{Name: o.Name, Bind: "127.0.0.1:0", Seeds: func() []string { return nil }, Log: o.Log})
 	if err != nil {
