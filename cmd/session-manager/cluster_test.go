@@ -112,7 +112,9 @@ func TestClusterCommand(t *testing.T) {
 			break
 		}
 	}
-	for _, want := range []string{`"message_id":`, `"secret":"whsec_`, `"from_me":false`, `"device":"`, "2 nodes", "POST /phones/{n}/messages"} {
+	for _, want := range []string{
+		`"message_id":`, `"secret":"whsec_`, `"from_me":false`, `"device":"`, "2 nodes", "POST /phones/{n}/messages",
+	} {
 		if !strings.Contains(responses, want) {
 			t.Errorf("the responses lack %s:\n%s", want, responses)
 		}

@@ -144,7 +144,9 @@ func TestServeHelpIsGrouped(t *testing.T) {
 		t.Errorf("got %d ungrouped flags besides --help, want 2:\n%s", flags, general)
 	}
 	cluster, rest, _ := strings.Cut(rest, "\n"+helpGroups[1].Title+"\n")
-	for _, flag := range []string{"node-name", "listen", "etcd", "store", "peer-listen", "gossip-listen", "cluster-secret-file", "api-keys-file"} {
+	for _, flag := range []string{
+		"node-name", "listen", "etcd", "store", "peer-listen", "gossip-listen", "cluster-secret-file", "api-keys-file",
+	} {
 		if !strings.Contains("\n"+cluster, "\n  --"+flag+"=") {
 			t.Errorf("--%s is not in the first group", flag)
 		}
