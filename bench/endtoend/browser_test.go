@@ -24,7 +24,8 @@ type browser struct {
 func (f *fixture) browse(n *cluster.Node, path string) browser {
 	f.t.Helper()
 	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.NoSandbox, // tests may run as root
-		chromedp.WindowSize(1180, 900), chromedp.Flag("accept-lang", "en"))
+		chromedp.DisableGPU, // emulating a GPU costs more CPU than drawing without one
+		chromedp.Flag("disable-software-rasterizer", true), chromedp.WindowSize(1180, 900), chromedp.Flag("accept-lang", "en"))
 	ctx, cancel := chromedp.NewExecAllocator(testCtx(f.t), options...)
 	f.t.Cleanup(cancel)
 	ctx, cancel = chromedp.NewContext(ctx)
