@@ -4,6 +4,7 @@ import (
 	"errors"
 	"os"
 	"os/exec"
+	"runtime/debug"
 	"testing"
 	"time"
 )
@@ -62,6 +63,7 @@ func TestUsageOfExitedProcessFails(t *testing.T) {
 }
 
 func TestResidentGrowsWithWrittenMemory(t *testing.T) {
+	debug.FreeOSMemory() // otherwise the block could reuse resident pages, or the runtime could release some during the test
 	before, err := Resident(os.Getpid())
 	if err != nil {
 		t.Fatal(err)
