@@ -13,65 +13,66 @@ import (
 	"session-manager/router/keys"
 )
 
-// Action is something that callers can ask for.
+// Action describes an API operation: its route, its requirements and its handlers.
 type Action struct {
-	Name    string      // as metrics show it; some actions share one
-	Route   string      // "GET /contacts/{number}"; "": only nodes ask for it
-	Scope   keys.Scopes // that the caller's key needs; 0: no key is asked for
+	Name    string      // metric label; some actions share one
+	Route   string      // such as "GET /contacts/{number}"; empty if only nodes use the action
+	Scope   keys.Scopes // required of the API key; 0 if no key is required
 	Account Naming
 	Is      Traits
-	Query   string // the parameters that it takes, separated by blanks
-	Number  uint8  // between nodes, of an action that has Owner. It never changes, and isn't used again
+	Query   string // accepted query parameters, separated by spaces
+	Number  uint8  // wire number of an action with an Owner; never changed or reused
 
-	// Owner answers at the node that has the account's session. An answer may say that nothing was done (NotStarted).
+	// Owner handles the request on the node that runs the account's session. It may return NotStarted.
 	Owner func(ctx context.Context, q *Call, s account.Session) Answer
-	// Any answers at the node that was asked. nil: that node asks the owner, and does nothing else.
+	// Local handles the request on the node that received it. If Local is nil, that node only forwards the request to
+	// the owner.
 	Any func(ctx context.Context, q *Call) Answer
 }
 
-// Traits are what follows from what an action does.
+// Flags describe how the router treats an action.
 type Traits uint32
 
-// The traits.
+// Action flags.
 const (
-	Contract Traits = 1 << iota // it is of the first release, whose callers know it to the byte
-	Brief                       // a running session answers at once, and the request changes nothing
+	Contract Traits = 1 << iota // part of the first release, whose responses must not change by a byte
+	Brief                       // read-only, and a running session responds immediately
 	Body                        // the request has a body
-	Slow                        // callers wait 25 s for the answer; else 4.5 s
-	Keyed                       // it may be repeated under its Idempotency-Key
-	Once                        // it must not be repeated where nobody knows whether it was done
-	Order                       // it tells an account what to do
-	Known                       // it begins no session for an account that doesn't exist
-	Audited                     // the audit says who has asked for it
-	Deletes                     // an account that isn't there any more has been deleted by an attempt before
-	Long                        // its answer is a stream
-	Picture                     // callers choose by Accept what they get
-	Large                       // it asks the store for much: few are served at a time, and fewer of one key
-	Page                        // a browser without a key gets it too: it asks for the key
+	Slow                        // the timeout is 25 s instead of 4.5 s
+	Keyed                       // can be retried under its Idempotency-Key
+	Once                        // must not be retried after an unknown outcome
+	Order                       // a command to an account
+	Known                       // starts no session for an account that doesn't exist
+	Audited                     // recorded in the audit log
+	Deletes                     // a missing account means that an earlier attempt deleted it
+	Long                        // the response is a stream
+	Picture                     // the Accept header selects the response format
+	Large                       // expensive for the store, so concurrency is limited overall and per key
+	Page                        // served to browsers without a key; the page prompts for one
 	Attached                    // the request may carry a file
-	AnyKey                      // any key may ask, whichever accounts and scopes it has, unless it is for metrics alone
-	Cloud                       // it has the shape of Meta's Cloud API, where parameters that nobody knows change nothing
-	Signs                       // it needs Call.AppSecret
-	Links                       // it needs Call.Site
+	AnyKey                      // open to every key except a metrics-only one, whatever its accounts and scopes
+	Cloud                       // follows Meta's Cloud API, which ignores unknown parameters
+	Signs                       // needs Request.AppSecret
+	Links                       // needs Request.BaseURL
 )
 
-// Naming says how a request names its account.
+// AccountSource says where a request identifies its account.
 type Naming uint8
 
-// The ways to name an account.
+// Account sources.
 const (
 	ByHeader      Naming = iota // X-Cliente-Id
-	ByHeaderOrAll               // likewise; without it the request is for all accounts
+	ByHeaderOrAll               // X-Cliente-Id, or all accounts if the header is absent
 	ByHubName                   // the path, as sender_51
 	ByPath                      // the path, as 51
-	ByCloudID                   // the path, as 51 or as the ID of one of its files (package cloudapi)
+	ByCloudID                   // the path, as 51 or as a media ID of the account (see package cloudapi)
 	NoAccount
 )
 
 const hubPrefix = "sender_"
 
-// Cliente returns the account that a request names; 0 stands for all, or none. header is X-Cliente-Id, which may be there and empty,
-// and part what stands for the wildcard of the path.
+// Cliente returns the account that a request identifies, or 0 for all accounts or none. header is the value of
+// X-Cliente-Id, which may be present but empty, and part is the value of the path's wildcard.
 func (a *Action) Cliente(header string, hasHeader bool, part string) (ownership.Cliente, *codes.Code) {
 	invalid := codes.InvalidHeader
 	switch a.Account {
@@ -104,13 +105,13 @@ func (a *Action) Cliente(header string, hasHeader bool, part string) (ownership.
 	return c, nil
 }
 
-// namesCliente reports whether the wildcard of the path is the account.
-func (a *Action) namesCliente() bool { return a.Account == ByHubName || a.Account == ByPath }
+// accountInPath reports whether the path's wildcard identifies the account.
+func (a *Action) accountInPath() bool { return a.Account == ByHubName || a.Account == ByPath }
 
-// Takes reports whether an action has a parameter of the query.
+// HasParam reports whether the action accepts the query parameter.
 func (a *Action) Takes(name string) bool { return slices.Contains(strings.Fields(a.Query), name) }
 
-// UnknownParameter refuses a call with a parameter that its action doesn't take.
+// UnknownParameter rejects a request for a query parameter that its action doesn't accept.
 func (q *Call) UnknownParameter(name string) Answer {
 	known := "this route takes none"
 	if q.Action.Query != "" {
@@ -119,18 +120,18 @@ func (q *Call) UnknownParameter(name string) Answer {
 	return q.Refuse(codes.InvalidRequest, "There is no parameter "+name+": "+known)
 }
 
-// Table finds actions.
+// Table looks up actions by route or by wire number.
 type Table struct {
-	whole    map[spot]*Action
-	literal  map[string]bool // the paths in whole: no wildcard stands for one, whatever the method
-	starred  []pattern
-	numbered [256]*Action
+	exact    map[routeKey]*Action
+	literal  map[string]bool // paths in exact; a wildcard never matches them, whatever the method
+	patterns []pattern
+	byNumber [256]*Action
 	routes   map[string]*Action
 }
 
-type spot struct{ method, path string }
+type routeKey struct{ method, path string }
 
-// pattern is a route with a wildcard, which stands for one part of the path, or as {name...} for the rest of it.
+// pattern is a route with a wildcard. {name} matches one path segment, and {name...} matches the rest of the path.
 type pattern struct {
 	method, before, name, after string
 	isRest                      bool
@@ -139,7 +140,7 @@ type pattern struct {
 
 // NewTable returns a table of these actions. It panics if two of them have the same route or wire number.
 func NewTable(list []Action) *Table {
-	t := &Table{whole: make(map[spot]*Action), literal: make(map[string]bool), routes: make(map[string]*Action, len(list))}
+	t := &Table{exact: make(map[routeKey]*Action), literal: make(map[string]bool), routes: make(map[string]*Action, len(list))}
 	for i := range list {
 		a := &list[i]
 		if a.Route != "" && t.routes[a.Route] != nil {
@@ -147,40 +148,40 @@ func NewTable(list []Action) *Table {
 		}
 		t.routes[a.Route] = a
 		if a.Owner != nil {
-			if other := t.numbered[a.Number]; other != nil {
+			if other := t.byNumber[a.Number]; other != nil {
 				panic(fmt.Sprintf("call: actions %s and %s both have the wire number %d", other.Name, a.Name, a.Number))
 			}
-			t.numbered[a.Number] = a
+			t.byNumber[a.Number] = a
 		}
 		method, path, _ := strings.Cut(a.Route, " ")
 		before, rest, ok := strings.Cut(path, "{")
 		if name, after, _ := strings.Cut(rest, "}"); ok {
 			name, isRest := strings.CutSuffix(name, "...")
-			t.starred = append(t.starred, pattern{method, before, name, after, isRest, a})
+			t.patterns = append(t.patterns, pattern{method, before, name, after, isRest, a})
 		} else if path != "" {
-			t.whole[spot{method, path}], t.literal[path] = a, true
+			t.exact[routeKey{method, path}], t.literal[path] = a, true
 		}
 	}
 	return t
 }
 
-// Numbered returns the action with a number between nodes, or nil.
-func (t *Table) Numbered(n uint8) *Action { return t.numbered[n] }
+// ByNumber returns the action with the given wire number, or nil.
+func (t *Table) Numbered(n uint8) *Action { return t.byNumber[n] }
 
-// Route returns the action with a route, as "POST /send", or nil.
+// Route returns the action for a route such as "POST /send", or nil.
 func (t *Table) Route(route string) *Action { return t.routes[route] }
 
-// Find returns the action of a request, and the argument that its path holds. nil: there is none.
+// Find returns the action that matches a request and the argument in its path. The action is nil if none matches.
 func (t *Table) Find(method, path []byte) (*Action, Arg) {
-	if a := t.whole[spot{string(method), string(path)}]; a != nil {
+	if a := t.exact[routeKey{string(method), string(path)}]; a != nil {
 		return a, Arg{}
 	}
 	text := string(path)
 	if t.literal[text] {
 		return nil, Arg{}
 	}
-	for i := range t.starred {
-		if p := &t.starred[i]; p.method == string(method) {
+	for i := range t.patterns {
+		if p := &t.patterns[i]; p.method == string(method) {
 			if part, ok := p.match(text); ok {
 				return p.Action, Arg{p.name, part}
 			}
@@ -190,28 +191,29 @@ func (t *Table) Find(method, path []byte) (*Action, Arg) {
 }
 
 func (p *pattern) match(path string) (part string, ok bool) {
-	rest, begins := strings.CutPrefix(path, p.before)
-	part, ends := strings.CutSuffix(rest, p.after)
-	return part, begins && ends && (p.isRest || !strings.Contains(part, "/"))
+	rest, hasPrefix := strings.CutPrefix(path, p.before)
+	part, hasSuffix := strings.CutSuffix(rest, p.after)
+	return part, hasPrefix && hasSuffix && (p.isRest || !strings.Contains(part, "/"))
 }
 
-// Methods returns the methods that a path has. There are none where the path was part of the first release, whose callers get 404.
+// Methods returns the methods allowed for a path. It returns none for paths of the first release, whose callers expect
+// 404, not 405.
 func (t *Table) Methods(path string) (methods []string) {
 	add := func(method string, a *Action) {
 		methods = append(methods, method)
 		if a.Is&Contract != 0 {
 			methods = nil
-			path = "" // and no other row counts
+			path = "" // prevents further matches
 		}
 	}
-	for at, a := range t.whole {
+	for at, a := range t.exact {
 		if at.path == path {
 			add(at.method, a)
 		}
 	}
-	for i := range t.starred {
-		if _, ok := t.starred[i].match(path); ok && !t.literal[path] {
-			add(t.starred[i].method, t.starred[i].Action)
+	for i := range t.patterns {
+		if _, ok := t.patterns[i].match(path); ok && !t.literal[path] {
+			add(t.patterns[i].method, t.patterns[i].Action)
 		}
 	}
 	slices.Sort(methods)

@@ -14,74 +14,75 @@ import (
 	"session-manager/router/keys"
 )
 
-// Answer is the answer to a Call.
+// Response is the result of a Request.
 type Answer struct {
 	Status int
-	Type   string // of Body; "": JSON
+	Type   string // content type of Body; empty means JSON
 	Body   []byte
-	File   *account.Received // in place of Body; whoever writes the answer closes it
-	Stream Stream            // what follows the head of a 200 in place of Body; nil: nothing does
+	File   *account.Received // replaces Body; the writer of the response closes it
+	Stream Stream            // if not nil, replaces the Body of a 200 response
 
-	// NotStarted says why nothing was done, so that the next owner may be asked. "": this is the answer.
+	// NotStarted, if not empty, is the reason why the node did nothing. The request can then be retried on the next
+	// owner.
 	NotStarted string
 
-	RetryAfter int         // seconds; 0: nothing is said
-	Location   string      // of what was made
-	Allow      string      // methods of the route, of a 405
+	RetryAfter int         // seconds; 0 omits the header
+	Location   string      // URL of the created resource
+	Allow      string      // allowed methods, for a 405
 	Policy     string      // Content-Security-Policy of a page
-	Encoding   string      // of Body, as gzip
-	Reason     string      // why the account isn't READY, or what went wrong with it last
-	Ignored    string      // fields of the request that had no effect; see Ignore
-	Replayed   bool        // the message was sent before, under the same key
-	Lacks      keys.Scopes // of the caller's key, for which the request was refused
-	Started    bool        // POST /connect has started a stopped account
-	Owner      string      // node
-	Epoch      string      // of its ownership
-	Report     string      // who wants to know when the caller has the answer: Here, or the address of the owner's node
+	Encoding   string      // content encoding of Body, such as gzip
+	Reason     string      // why the account isn't READY, or its last error
+	Ignored    string      // request fields that had no effect; see Ignore
+	Replayed   bool        // the message was already sent under the same idempotency key
+	Lacks      keys.Scopes // scopes whose absence caused the rejection
+	Started    bool        // POST /connect started a stopped account
+	Owner      string      // name of the owning node
+	Epoch      string      // ownership epoch
+	Report     string      // node to notify once the response is delivered: Here, or the owner's address
 }
 
-// Here is the Report of an answer that is still at the owner's node.
+// Here is the value of Response.Report while the response is still on the owner's node.
 const Here = "here"
 
-// Stream writes to a receiver until there is nothing more to say, ctx ends, or a write fails.
+// Stream writes a response body until it is complete, ctx is done, or a write fails.
 type Stream func(ctx context.Context, to io.Writer) error
 
-// NotStarted returns the answer of a node that has done nothing.
-func NotStarted(why string) Answer { return Answer{NotStarted: why} }
+// NotStarted returns the response of a node that did nothing with the request.
+func NotStarted(reason string) Answer { return Answer{NotStarted: reason} }
 
-// JSON returns an answer with a body.
+// JSON returns a response with body encoded as JSON.
 func JSON(status int, body any) Answer {
 	text, err := json.Marshal(body)
 	if err != nil {
-		panic(err) // the bodies are ours; none fails to marshal
+		panic(err) // all response types can be marshaled
 	}
 	return Answer{Status: status, Body: text}
 }
 
-// NoContent is the answer to a request that was carried out, and has nothing to show.
+// NoContent is a successful response without a body.
 var NoContent = Answer{Status: http.StatusNoContent}
 
-// Failure is the body of a refusal.
+// ErrorBody is the error response body of the first release.
 type Failure struct {
 	Error   bool   `json:"error"`
 	Code    string `json:"code"`
 	Message string `json:"message"`
 }
 
-// FullFailure is the body of a refusal with all that there is to say.
+// FullErrorBody is the error response body with the fields that were added later.
 type FullFailure struct {
 	Failure
 	Retryable bool   `json:"retryable"`
 	RequestID string `json:"request_id"`
 }
 
-// retryAfter is how long callers are told to wait after a 503, in seconds.
+// retryAfter is the default Retry-After of a retryable error, in seconds.
 const retryAfter = 1
 
-// Refuse returns a refusal. Without a message it has the text of the code.
+// Reject returns an error response. The message defaults to the code's text.
 func (q *Call) Refuse(code *codes.Code, message ...string) Answer {
 	body := q.Failure(code, message...)
-	if short := q.Action == nil || q.Action.Is&Contract != 0; short && contracted[code] {
+	if short := q.Action == nil || q.Action.Is&Contract != 0; short && contractCodes[code] {
 		return JSON(code.Status, body.Failure)
 	}
 	a := JSON(code.Status, body)
@@ -91,29 +92,29 @@ func (q *Call) Refuse(code *codes.Code, message ...string) Answer {
 	return a
 }
 
-// RefuseScope refuses a request whose caller's key lacks a scope.
-func (q *Call) RefuseScope(lacks keys.Scopes, message string) Answer {
+// RejectScope rejects a request because its API key lacks a scope.
+func (q *Call) RefuseScope(missing keys.Scopes, message string) Answer {
 	a := q.Refuse(codes.Forbidden, message)
-	a.Lacks = lacks
+	a.Lacks = missing
 	return a
 }
 
-// RefuseReceivedFile rejects a request that uses a received file with a key that may not read.
+// RejectReceivedFile rejects a request that uses a received file with a key that lacks the read scope.
 func (q *Call) RefuseReceivedFile() Answer {
 	return q.RefuseScope(keys.Read, "API key lacks the scope read, which is required for files that the account received")
 }
 
-// RefuseFor returns a refusal that passes after a time.
+// RejectFor returns an error response that tells the caller to retry after the given time.
 func (q *Call) RefuseFor(left time.Duration, code *codes.Code, message ...string) Answer {
 	a := q.Refuse(code, message...)
 	a.RetryAfter = Seconds(left)
 	return a
 }
 
-// Seconds returns a time as Retry-After has it.
+// Seconds converts a duration to a Retry-After value: whole seconds, rounded up, at least 1.
 func Seconds(left time.Duration) int { return max(1, int(math.Ceil(left.Seconds()))) }
 
-// Failure returns the body of a refusal. That of a 5xx says nothing of how the node is built.
+// ErrorBody returns the body of an error response. For a 5xx code, it removes internal details from the message.
 func (q *Call) Failure(code *codes.Code, message ...string) FullFailure {
 	text := code.Text
 	if len(message) > 0 {
@@ -125,14 +126,14 @@ func (q *Call) Failure(code *codes.Code, message ...string) FullFailure {
 	return FullFailure{Failure{Error: true, Code: code.Name, Message: text}, code.Retryable(), q.RequestID}
 }
 
-// contracted are the codes that callers of the first release know to the byte, on the routes that it had.
-var contracted = map[*codes.Code]bool{
+// contractCodes are the codes whose responses must stay byte-identical on the routes of the first release.
+var contractCodes = map[*codes.Code]bool{
 	codes.MissingHeader: true, codes.InvalidHeader: true, codes.InvalidRequest: true, codes.SessionNotReady: true, codes.SendFailed: true,
 	codes.NotFound: true, codes.SessionNotFound: true, codes.AlreadyConnected: true, codes.QRFailed: true,
 }
 
-// Headers calls set with the answer's headers, but for those of its connection and length. Another node, isPeer, also learns whether it may
-// ask the next owner, and whom to report to.
+// Headers calls set for each response header, except the connection and length headers. If isPeer is true, it includes
+// the headers that only nodes use.
 func (a *Answer) Headers(isPeer bool, set func(name, value string)) {
 	kind := a.Type
 	if kind == "" {
@@ -161,14 +162,14 @@ func (a *Answer) Headers(isPeer bool, set func(name, value string)) {
 		set(headerReport, a.Report)
 	}
 	if isPeer && a.Lacks != 0 {
-		set(headerLacks, a.Lacks.String())
+		set(headerMissingScopes, a.Lacks.String())
 	}
 	if isPeer && a.NotStarted != "" {
 		set(headerNotStarted, "1")
 	}
 }
 
-// SetHeader sets what a header from another node says.
+// SetHeader sets the field that corresponds to a header received from another node.
 func (a *Answer) SetHeader(name, value string) {
 	switch name {
 	case headerType:
@@ -191,7 +192,7 @@ func (a *Answer) SetHeader(name, value string) {
 		a.Replayed = true
 	case headerStarted:
 		a.Started = true
-	case headerLacks:
+	case headerMissingScopes:
 		a.Lacks, _ = keys.ParseScopes(value) // only the log uses it
 	case headerReport:
 		a.Report = value
@@ -215,7 +216,7 @@ const (
 	headerIgnored    = "X-Ignored-Fields"
 	headerStarted    = "X-Session-Started"
 
-	headerReport     = "X-Session-Tell"        // between nodes
-	headerLacks      = "X-Session-Lacks"       // likewise
-	headerNotStarted = "X-Session-Not-Started" // likewise
+	headerReport        = "X-Session-Tell"        // only between nodes
+	headerMissingScopes = "X-Session-Lacks"       // only between nodes
+	headerNotStarted    = "X-Session-Not-Started" // only between nodes
 )

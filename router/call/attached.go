@@ -14,23 +14,24 @@ import (
 	"session-manager/node/media/cpulimit"
 )
 
-// attachedPath begins the path of a request by which a node passes on a call with a file. Releases that can't take one know no such route.
+// attachedPath is the path prefix of a forwarded request that carries a file. Releases without file support respond
+// with 404.
 const attachedPath = "/attached"
 
-// parts are the first line of such a request's body. What a caller said follows, and then the file.
-type parts struct {
-	Said int          `json:"said"` // bytes
+// attachmentHeader is the first line of such a request's body. The caller's own body follows, and then the file.
+type attachmentHeader struct {
+	Said int          `json:"said"` // length of the caller's body in bytes
 	File account.File `json:"file"`
 
 	Disposition []byte `json:"disposition,omitempty"` // File.Disposition, which may not be UTF-8
 }
 
-// maxParts is how many bytes that line has at most.
-const maxParts = 64 << 10
+// maxAttachmentHeader limits the length of the first line, in bytes.
+const maxAttachmentHeader = 64 << 10
 
-// Attach makes r, which Request has returned, the request of a call that has a file.
+// Attach adds the body and the file of q to r, which must come from HTTPRequest.
 func (q *Call) Attach(r *http.Request) error {
-	head, err := json.Marshal(parts{len(q.Body), *q.File, []byte(q.File.Disposition)})
+	head, err := json.Marshal(attachmentHeader{len(q.Body), *q.File, []byte(q.File.Disposition)})
 	if err != nil {
 		return err
 	}
@@ -41,7 +42,7 @@ func (q *Call) Attach(r *http.Request) error {
 	return nil
 }
 
-// IsAttached reports whether another node's request is that of a call with a file, and makes its path the call's.
+// IsAttached reports whether a forwarded request carries a file. If so, it removes the prefix from the request's path.
 func IsAttached(r *http.Request) bool {
 	path, ok := strings.CutPrefix(r.URL.Path, attachedPath)
 	if ok {
@@ -50,28 +51,28 @@ func IsAttached(r *http.Request) bool {
 	return ok
 }
 
-var errCutOff = errors.New("the request is cut off")
+var errTruncated = errors.New("the request is cut off")
 
-// ReadAttached reads the body of such a request: limit bytes at most, and a file that is written to.
+// ReadAttached reads a body written by Attach. It accepts up to limit bytes for q.Body, and copies the file to to.
 func (q *Call) ReadAttached(from io.Reader, limit int, to interface {
 	io.Writer
 	io.ReaderAt
 }) error {
-	in := bufio.NewReaderSize(from, maxParts)
+	in := bufio.NewReaderSize(from, maxAttachmentHeader)
 	line, err := in.ReadSlice('\n')
 	if err != nil {
-		return fmt.Errorf("%w: %v", errCutOff, err)
+		return fmt.Errorf("%w: %v", errTruncated, err)
 	}
-	var head parts
+	var head attachmentHeader
 	if err := json.Unmarshal(line, &head); err != nil || head.Said < 0 || head.Said > limit {
-		return fmt.Errorf("%w: its first line is %.100q", errCutOff, line)
+		return fmt.Errorf("%w: its first line is %.100q", errTruncated, line)
 	}
 	q.Body = make([]byte, head.Said)
 	if _, err := io.ReadFull(in, q.Body); err != nil {
-		return fmt.Errorf("%w: %v", errCutOff, err)
+		return fmt.Errorf("%w: %v", errTruncated, err)
 	}
 	if _, err := io.CopyN(cpulimit.Writer(to), in, head.File.Size); errors.Is(err, io.EOF) {
-		return errCutOff
+		return errTruncated
 	} else if err != nil {
 		return err
 	}

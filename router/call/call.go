@@ -1,10 +1,9 @@
-// Package call has a caller's request and its answer as values, so that they can be made, passed to another node, tried again and
+// Package call represents API requests and responses as plain values, so that they can be built, forwarded, retried and
 // compared without HTTP.
 //
-//	call.go      Call: what a caller asks for
-//	answer.go    Answer, and how a refusal reads
-//	action.go    Action: what can be asked for; package router has the table
-//	http.go      both as HTTP, which nodes speak where a frame is too small
+// Start with [Request] and [Response]. An [Action] describes one operation, and a [Table] finds the action for a route
+// or wire number; package router holds the list of actions. Nodes fall back to the HTTP encoding in http.go for
+// requests that don't fit in a frame.
 package call
 
 import (
@@ -15,29 +14,29 @@ import (
 	"session-manager/router/keys"
 )
 
-// Call is a request that the caller's key allows.
+// Request is an authorized API request.
 type Call struct {
 	Action    *Action
-	Cliente   ownership.Cliente // 0: none, or all accounts
+	Cliente   ownership.Cliente // 0 means no account, or all accounts
 	Key       string            // Idempotency-Key
 	RequestID string
-	Deadline  time.Time // by which the caller has to have its answer
+	Deadline  time.Time // when the caller needs the response
 	Args      []Arg
 	Body      []byte          // valid until the action returns
-	File      *account.File   // that came with Body, valid as long; nil: none did
-	Grant     *keys.Grant     // of the caller's key; nil: everything is allowed. Other nodes don't get it
-	AppSecret string          // of the key that the request has shown, for actions with Signs. Likewise
-	Site      string          // by which the caller reaches this product, as https://host:port, for actions with Links. Likewise
-	Epoch     ownership.Token // of the session that answers; set at its node
+	File      *account.File   // optional attachment; valid as long as Body
+	Grant     *keys.Grant     // permissions of the API key; nil allows everything; not forwarded
+	AppSecret string          // app secret of the API key, for actions with NeedsAppSecret; not forwarded
+	Site      string          // this service as the caller sees it, https://host:port, for actions with NeedsBaseURL; not forwarded
+	Epoch     ownership.Token // epoch of the session that handles the request; set by the owner
 }
 
-// Arg is a parameter of a path or a query, or a header that an action reads.
+// Arg is a path parameter, a query parameter, or a header that an action reads.
 type Arg struct{ Name, Value string }
 
-// Names of arguments that come by headers.
+// Names of arguments that come from headers.
 const (
 	LastEvent = "Last-Event-ID"
-	Wait      = "wait" // seconds that the caller has patience for; Prefer: wait=
+	Wait      = "wait" // seconds that the caller is willing to wait, from "Prefer: wait="
 	Accept    = "Accept"
 )
 
@@ -57,7 +56,7 @@ func (q *Call) DescribeBodyError(err error) string {
 	return err.Error()
 }
 
-// Arg returns an argument, and "" if there is none. Of several with one name it returns the first.
+// Arg returns the value of the first argument with the given name, or "" if there is none.
 func (q *Call) Arg(name string) string {
 	for i := range q.Args {
 		if q.Args[i].Name == name {
@@ -67,14 +66,14 @@ func (q *Call) Arg(name string) string {
 	return ""
 }
 
-// Part adds the argument that the path holds, unless that is the account.
+// AddPathArg adds the argument from the path, unless it identifies the account.
 func (q *Call) Part(part Arg) {
-	if part.Name != "" && !q.Action.namesCliente() {
+	if part.Name != "" && !q.Action.accountInPath() {
 		q.Args = append(q.Args, part)
 	}
 }
 
-// Set replaces an argument.
+// Set sets an argument, replacing any existing values.
 func (q *Call) Set(name, value string) {
 	args := make([]Arg, 0, len(q.Args)+1)
 	for _, a := range q.Args {
@@ -85,23 +84,25 @@ func (q *Call) Set(name, value string) {
 	q.Args = append(args, Arg{name, value})
 }
 
-// May reports whether the caller's key has a scope.
+// HasScope reports whether the caller's key has the scope.
 func (q *Call) May(s keys.Scopes) bool { return q.Grant == nil || q.Grant.May(s) }
 
-// lacks names the argument by which a node tells the owner that the caller's key lacks the scope read.
-const lacks = "lacks"
+// missingScopeArg is the argument that tells the owner that the caller's key lacks the read scope.
+const missingScopeArg = "lacks"
 
-// MayRead reports whether the caller's key has the scope read. Unlike May, it also holds at the owner after PassScope.
-func (q *Call) MayRead() bool { return q.May(keys.Read) && q.Arg(lacks) == "" }
+// CanRead reports whether the caller's key has the read scope. Unlike HasScope, it also works on the owner, after
+// ForwardScope.
+func (q *Call) MayRead() bool { return q.May(keys.Read) && q.Arg(missingScopeArg) == "" }
 
-// PassScope prepares a call for another node, which does not get the Grant. Only actions that can name a file need it.
+// ForwardScope records a missing read scope in the arguments, because the Grant is not forwarded. Only actions that can
+// refer to a file need this.
 func (q *Call) PassScope() {
 	if q.Action.Is&Attached != 0 && !q.May(keys.Read) {
-		q.Set(lacks, keys.Read.String())
+		q.Set(missingScopeArg, keys.Read.String())
 	}
 }
 
-// KeyName returns the name of the caller's key, "" if it needs none.
+// KeyName returns the name of the caller's key, or "" if no key was required.
 func (q *Call) KeyName() string {
 	if q.Grant == nil {
 		return ""

@@ -10,25 +10,25 @@ import (
 	"session-manager/node/ownership"
 )
 
-// Nodes send one another a call as the request that a caller would make, where a frame is too small for it.
+// A request that doesn't fit in a frame is forwarded as HTTP, in nearly the form that a caller would use.
 
 const (
 	headerCliente   = "X-Cliente-Id"
 	headerKey       = "Idempotency-Key"
 	headerRequestID = "X-Request-Id"
 	headerPrefer    = "Prefer"
-	headerLeft      = "X-Session-Left" // milliseconds until the caller gives up
+	headerLeft      = "X-Session-Left" // milliseconds until the deadline
 
-	numberedPath = "/actions/" // begins the path of an action that has no route
+	numberedPath = "/actions/" // path prefix for actions without a route
 )
 
-// Request returns the call as a request to another node, without its body. left is the time until the caller gives up.
+// HTTPRequest encodes q, without its body, for another node. left is the time until the deadline.
 func (q *Call) Request(left time.Duration) *http.Request {
 	method, path, _ := strings.Cut(strings.Replace(q.Action.Route, "...}", "}", 1), " ")
 	if q.Action.Route == "" {
 		method, path = http.MethodPost, numberedPath+strconv.Itoa(int(q.Action.Number))
 	}
-	if q.Action.namesCliente() {
+	if q.Action.accountInPath() {
 		name := q.Cliente.String()
 		if q.Action.Account == ByHubName {
 			name = hubPrefix + name
@@ -67,12 +67,12 @@ func (q *Call) Request(left time.Duration) *http.Request {
 	return r
 }
 
-// FromRequest returns the call that another node's request is, without its body, and false if this release has no such action. limit is
-// how long an action may take.
+// FromRequest decodes a forwarded request, without its body. It reports false if this release has no such action or the
+// account is invalid. limit returns an action's timeout.
 func (t *Table) FromRequest(r *http.Request, limit func(*Action) time.Duration) (*Call, bool) {
 	a, part := t.Find([]byte(r.Method), []byte(r.URL.Path))
 	if number, ok := strings.CutPrefix(r.URL.Path, numberedPath); ok {
-		n, _ := strconv.ParseUint(number, 10, 8) // 0 has a route, which is its path
+		n, _ := strconv.ParseUint(number, 10, 8) // an invalid number yields action 0, which has a route and is rejected below
 		if a = t.Numbered(uint8(n)); a != nil && a.Route != "" {
 			a = nil
 		}
@@ -108,10 +108,10 @@ func (t *Table) FromRequest(r *http.Request, limit func(*Action) time.Duration) 
 	return q, true
 }
 
-// maxWait is how many seconds a caller may want to wait at most: a request's time ends before.
+// maxWait caps "Prefer: wait", in seconds. Every request times out sooner.
 const maxWait = 60
 
-// ParsePrefer returns the seconds of "Prefer: wait=SECONDS" (RFC 7240, section 4.3), of several the first; 0: there is none.
+// ParsePrefer returns the first value of "Prefer: wait=SECONDS" (RFC 7240, section 4.3), or 0 if there is none.
 func ParsePrefer(header string) int {
 	for p := range strings.FieldsFuncSeq(header, func(r rune) bool { return r == ',' || r == ';' }) {
 		name, value, _ := strings.Cut(p, "=")
@@ -122,7 +122,7 @@ func ParsePrefer(header string) int {
 	return 0
 }
 
-// WriteTo answers another node's request. It doesn't write a Stream, whose head this is.
+// WriteTo sends the response to another node. For a Stream, it writes only the headers.
 func (a *Answer) WriteTo(w http.ResponseWriter) error {
 	a.Headers(true, func(name, value string) { w.Header()[name] = []string{value} })
 	w.WriteHeader(a.Status)
@@ -130,7 +130,7 @@ func (a *Answer) WriteTo(w http.ResponseWriter) error {
 	return err
 }
 
-// FromResponse returns the answer whose head another node has sent.
+// FromResponse decodes the status and headers of another node's response.
 func FromResponse(r *http.Response) Answer {
 	a := Answer{Status: r.StatusCode}
 	for name, values := range r.Header {

@@ -11,28 +11,28 @@ import (
 )
 
 const (
-	// alivePath is where another node opens a keep-alive connection, which lasts for as long as this process
-	// lives: its end is evidence that the process has ended.
+	// alivePath opens a keep-alive connection. The connection lasts as long as this process, so its closing is evidence
+	// that the process has exited.
 	alivePath = "/standing"
 
-	// HeaderIncarnation tells on the answer whose process it is.
+	// HeaderIncarnation is the response header that identifies the process.
 	HeaderIncarnation = "X-Session-Incarnation"
 )
 
 // Watcher opens keep-alive connections to other nodes.
 type Watcher struct {
-	Proof *Proof      // nil: nodes do not introduce themselves
-	TLS   *tls.Config // nil: plain
+	Proof *Proof      // nil skips the handshake
+	TLS   *tls.Config // nil means unencrypted
 }
 
-// Open returns a keep-alive connection to that very process of another node, or an error once ctx ends. Nothing
-// can be read from the connection but its end.
+// Open returns a keep-alive connection to the given incarnation of another node. No data arrives on it; a read returns
+// only when the connection closes. Open gives up when ctx is done.
 func (w Watcher) Open(ctx context.Context, to Other, incarnation string) (net.Conn, error) {
 	conn, err := (&net.Dialer{}).DialContext(ctx, "tcp", to.Address)
 	if err != nil {
 		return nil, err
 	}
-	if conn, err = secured(ctx, conn, w.TLS); err != nil {
+	if conn, err = startTLS(ctx, conn, w.TLS); err != nil {
 		return nil, err
 	}
 	if w.Proof != nil {
@@ -40,26 +40,26 @@ func (w Watcher) Open(ctx context.Context, to Other, incarnation string) (net.Co
 			return nil, err
 		}
 	}
-	if err := w.ask(ctx, conn, to, incarnation); err != nil {
+	if err := w.request(ctx, conn, to, incarnation); err != nil {
 		_ = conn.Close()
 		return nil, err
 	}
 	return conn, nil
 }
 
-func (w Watcher) ask(ctx context.Context, conn net.Conn, to Other, incarnation string) error {
+func (w Watcher) request(ctx context.Context, conn net.Conn, to Other, incarnation string) error {
 	deadline, _ := ctx.Deadline()
-	_ = conn.SetDeadline(deadline) // where it fails, so does what follows
+	_ = conn.SetDeadline(deadline) // if this fails, so does the next write
 	request := "GET " + alivePath + " HTTP/1.1\r\nHost: " + to.Address + "\r\n"
 	if _, err := conn.Write([]byte(request + "\r\n")); err != nil {
 		return err
 	}
-	answer, err := http.ReadResponse(bufio.NewReader(conn), nil)
+	response, err := http.ReadResponse(bufio.NewReader(conn), nil)
 	if err != nil {
 		return err
 	}
-	if answer.StatusCode != http.StatusOK || answer.Header.Get(HeaderIncarnation) != incarnation {
-		return fmt.Errorf("%s answers %s, as another process", to.Address, answer.Status)
+	if response.StatusCode != http.StatusOK || response.Header.Get(HeaderIncarnation) != incarnation {
+		return fmt.Errorf("%s answers %s, as another process", to.Address, response.Status)
 	}
 	return conn.SetDeadline(time.Time{})
 }

@@ -18,39 +18,39 @@ import (
 	"session-manager/router/call"
 )
 
-// ErrUnsent marks an error after which the other node has certainly not begun with the call.
+// ErrUnsent marks errors after which the other node has certainly not started on the request.
 var ErrUnsent = errors.New("the request was not sent")
 
-// ErrOverdue marks an error after which the other node may still be carrying the call out.
+// ErrOverdue marks a timeout. The other node may still be running the request.
 var ErrOverdue = errors.New("no answer in time")
 
-// ClientConfig is what a Client is made of.
+// ClientConfig configures a Client.
 type ClientConfig struct {
-	Proof       *Proof        // by which nodes introduce themselves; nil: they do not
-	TLS         *tls.Config   // nil: plain
-	Connections int           // to one node at a time, for calls that don't go in a frame
-	Head, Body  int           // bytes of an answer
-	Reserve     time.Duration // for an answer's way: the other node is told that so much less time is left
-	Stalled     time.Duration // after which an exchange ends whose other side takes and gives nothing; 0: 30 s
+	Proof       *Proof        // nil skips the handshake
+	TLS         *tls.Config   // nil means unencrypted
+	Connections int           // limit per node, for requests that don't go in a frame
+	Head, Body  int           // size limits of a response, in bytes
+	Reserve     time.Duration // time for the response to travel back; subtracted from the forwarded deadline
+	Stalled     time.Duration // how long an exchange may make no progress; 0 means 30 s
 	Log         *slog.Logger
 }
 
-// Client asks other nodes. It tries everything once: its user decides what may be tried again.
+// Client sends requests to other nodes. It never retries; its caller decides what is safe to retry.
 type Client struct {
 	cfg       ClientConfig
 	dialer    *dialer
 	pool      *pool
-	calls     *http.Transport // exchanges for calls that don't go in a frame
+	calls     *http.Transport // exchanges for requests that don't go in a frame
 	exchanges *http.Transport
 	follows   *http.Transport
 	reports   reports
 }
 
-// NewClient returns a client without connections. Close ends it.
+// NewClient returns a client that connects on demand. The caller must call Close.
 func NewClient(c ClientConfig) *Client {
-	c.Stalled = cmp.Or(c.Stalled, mostStalled)
-	d := &dialer{tls: c.TLS, proof: c.Proof}
-	calls := newTransport(d, c.Head, followBuffer, unheard)
+	c.Stalled = cmp.Or(c.Stalled, defaultStallTimeout)
+	d := &dialer{tls: c.TLS, auth: c.Proof}
+	calls := newTransport(d, c.Head, followBuffer, ackTimeout)
 	calls.MaxConnsPerHost = c.Connections
 	return &Client{
 		cfg: c, dialer: d, pool: newPool(d, c.Head+c.Body),
@@ -59,41 +59,41 @@ func NewClient(c ClientConfig) *Client {
 	}
 }
 
-// Ask has the node at the address answer a call by its deadline. An error that is neither ErrUnsent nor ErrOverdue means that the
-// connection was lost: the call may have been carried out.
+// Do sends a request to the node at address and waits for the response until the request's deadline. An error other
+// than ErrUnsent or ErrOverdue means that the connection was lost and the request may have run.
 func (c *Client) Ask(address string, q *call.Call) (call.Answer, error) {
-	if !fits(q) {
-		return c.askByExchange(address, q)
+	if !fitsFrame(q) {
+		return c.doExchange(address, q)
 	}
 	to, err := c.pool.stream(address)
 	if err != nil {
-		return call.Answer{}, &failure{meaning(err), ErrUnsent}
+		return call.Answer{}, &classifiedError{classify(err), ErrUnsent}
 	}
 	p := c.pool.calls.Get().(*pending)
 	defer c.pool.putBack(p)
-	switch err := to.ask(p, q, time.Until(q.Deadline)-c.cfg.Reserve); err {
+	switch err := to.roundTrip(p, q, time.Until(q.Deadline)-c.cfg.Reserve); err {
 	case nil:
-		return parseAnswer(p.answer)
-	case errNoStream: // it is full, or has just ended
-		return c.askByExchange(address, q)
+		return parseResponse(p.response)
+	case errNoStream: // the stream is full or has just closed
+		return c.doExchange(address, q)
 	case errUnsent:
-		return call.Answer{}, &failure{err, ErrUnsent}
+		return call.Answer{}, &classifiedError{err, ErrUnsent}
 	case errOverdue:
-		return call.Answer{}, &failure{err, ErrOverdue}
+		return call.Answer{}, &classifiedError{err, ErrOverdue}
 	default:
 		return call.Answer{}, err
 	}
 }
 
 var (
-	errLongAnswer   = errors.New("the answer is too long")
-	errNoConnection = errors.New("timed out waiting for a connection")
+	errResponseTooLong = errors.New("the answer is too long")
+	errNoConnection    = errors.New("timed out waiting for a connection")
 )
 
-// askByExchange sends a call as an exchange, because it is too long for a frame or the stream is full.
-func (c *Client) askByExchange(address string, q *call.Call) (a call.Answer, err error) {
+// doExchange sends a request as an exchange, because it is too long for a frame or the stream is full.
+func (c *Client) doExchange(address string, q *call.Call) (a call.Answer, err error) {
 	if q.Action.Route == "" {
-		return a, &failure{errNoStream, ErrUnsent}
+		return a, &classifiedError{errNoStream, ErrUnsent}
 	}
 	connected := false
 	ctx, cancel := context.WithDeadline(context.Background(), q.Deadline)
@@ -108,7 +108,7 @@ func (c *Client) askByExchange(address string, q *call.Call) (a call.Answer, err
 	case errors.Is(err, ErrUnsupported):
 		return call.Answer{Status: http.StatusNotFound}, nil
 	case err != nil && !connected && !errors.Is(err, ErrUnsent): // the deadline passed while all connections were in use
-		return a, &failure{errNoConnection, ErrUnsent}
+		return a, &classifiedError{errNoConnection, ErrUnsent}
 	case err != nil:
 		return a, err
 	}
@@ -116,117 +116,115 @@ func (c *Client) askByExchange(address string, q *call.Call) (a call.Answer, err
 	a = call.FromResponse(response)
 	switch a.Body, err = io.ReadAll(io.LimitReader(response.Body, int64(c.cfg.Body)+1)); {
 	case err != nil && ctx.Err() != nil:
-		err = &failure{err, ErrOverdue}
+		err = &classifiedError{err, ErrOverdue}
 	case len(a.Body) > c.cfg.Body:
-		err = errLongAnswer
+		err = errResponseTooLong
 	}
 	return a, err
 }
 
-// failure is an error and what it means for the call.
-type failure struct {
+// classifiedError wraps an error and also matches a sentinel that says what happened to the request.
+type classifiedError struct {
 	error
-	means error // ErrUnsent, ErrOverdue, ErrInsecure
+	class error // ErrUnsent, ErrOverdue, ErrInsecure or ErrUnsupported
 }
 
-func (f *failure) Is(target error) bool { return target == f.means }
-func (f *failure) Unwrap() error        { return f.error }
+func (f *classifiedError) Is(target error) bool { return target == f.class }
+func (f *classifiedError) Unwrap() error        { return f.error }
 
-// meaning adds to an error of a connection what it means for the call.
-func meaning(err error) error {
+// classify marks a connection error as ErrUnsent if it shows that no request was sent.
+func classify(err error) error {
 	var op *net.OpError
 	switch {
 	case err == nil:
 		return nil
-	case insecure(err):
-		return &failure{&failure{err, ErrInsecure}, ErrUnsent}
+	case isTLSFailure(err):
+		return &classifiedError{&classifiedError{err, ErrInsecure}, ErrUnsent}
 	case errors.As(err, &op) && op.Op == "dial",
 		errors.Is(err, ErrRefused), errors.Is(err, ErrStranger), errors.Is(err, ErrUnknown), errors.Is(err, ErrSilent):
-		return &failure{err, ErrUnsent}
+		return &classifiedError{err, ErrUnsent}
 	}
 	return err
 }
 
-// Streams reports whether calls to the address share a stream now.
+// HasStream reports whether a stream to the address is open.
 func (c *Client) Streams(address string) bool {
 	c.pool.mu.Lock()
 	defer c.pool.mu.Unlock()
-	l := c.pool.links[address]
+	l := c.pool.entries[address]
 	return l != nil && l.stream != nil
 }
 
-// Unreachable returns why waiting for the node at the address is in vain, or nil: for longer than limit no
-// connection to it could be opened.
+// Unreachable returns an error if dialing the address has been failing for at least limit, and nil otherwise.
 func (c *Client) Unreachable(address string, limit time.Duration) error {
 	return c.dialer.conns.unreachable(address, limit)
 }
 
-// Forsake ends the connections to a node that is gone. Calls that wait for it count as lost with their connection.
+// Disconnect closes all connections to a node that has left. Requests in flight fail as if the connection was lost.
 func (c *Client) Forsake(address string) {
-	if n := c.dialer.conns.forsake(address); n > 0 {
-		c.cfg.Log.Warn("connections to a node that is gone were ended", "peer", address, "connections", n)
+	if n := c.dialer.conns.disconnect(address); n > 0 {
+		c.cfg.Log.Warn("closed connections to a departed node", "peer", address, "connections", n)
 	}
 }
 
-// Close ends the client's connections, and returns when nothing of it runs any more. Exchanges are ended by those who
-// make them.
+// Close closes the client's streams and waits for its goroutines. Exchanges must be closed by their callers.
 func (c *Client) Close() {
 	c.reports.close()
 	c.pool.close()
 }
 
-// pool holds the streams from this node to others, one for each address.
+// pool holds one outgoing stream per address.
 type pool struct {
 	dialer *dialer
-	limit  int // bytes of an answer
+	limit  int // maximum response size in bytes
 	calls  sync.Pool
-	work   sync.WaitGroup // streams that are being opened, and those that are open
+	work   sync.WaitGroup // streams that are opening or open
 
-	mu     sync.Mutex // guards what follows, and the stream of each link
-	links  map[string]*link
-	closed bool
+	mu      sync.Mutex // guards the fields below and each entry's stream
+	entries map[string]*poolEntry
+	closed  bool
 }
 
-// link is a stream, or the attempt to open one, for which all calls to the address wait.
-type link struct {
+// poolEntry is a stream, or a dial in progress that all requests to the address wait for.
+type poolEntry struct {
 	opened chan struct{}
 	stream *stream // valid once opened is closed
-	err    error   // likewise
+	err    error   // valid once opened is closed
 }
 
 func newPool(d *dialer, limit int) *pool {
-	return &pool{dialer: d, limit: limit, calls: sync.Pool{New: newPending}, links: make(map[string]*link)}
+	return &pool{dialer: d, limit: limit, calls: sync.Pool{New: newPending}, entries: make(map[string]*poolEntry)}
 }
 
 var errClosed = errors.New("this node is shutting down")
 
-// stream returns the stream to an address, which it opens where there is none.
+// stream returns the stream to an address, opening it if necessary.
 func (p *pool) stream(address string) (*stream, error) {
 	p.mu.Lock()
-	l := p.links[address]
+	l := p.entries[address]
 	if l == nil {
 		if p.closed {
 			p.mu.Unlock()
 			return nil, errClosed
 		}
-		l = &link{opened: make(chan struct{})}
-		p.links[address] = l
+		l = &poolEntry{opened: make(chan struct{})}
+		p.entries[address] = l
 		p.work.Go(func() { p.run(address, l) })
 	}
 	p.mu.Unlock()
-	<-l.opened // a dial has its own limits
+	<-l.opened // the dial has its own timeouts
 	return l.stream, l.err
 }
 
-// run opens a stream, and carries calls until it ends.
-func (p *pool) run(address string, l *link) {
+// run opens a stream and runs it until it closes.
+func (p *pool) run(address string, l *poolEntry) {
 	s, err := p.connect(address)
 	p.mu.Lock()
 	if err == nil && p.closed {
 		_ = s.conn.Close()
 	}
 	if l.stream, l.err = s, err; err != nil {
-		delete(p.links, address)
+		delete(p.entries, address)
 	}
 	p.mu.Unlock()
 	close(l.opened)
@@ -236,7 +234,7 @@ func (p *pool) run(address string, l *link) {
 	s.run()
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	delete(p.links, address)
+	delete(p.entries, address)
 }
 
 func (p *pool) connect(address string) (*stream, error) {
@@ -252,19 +250,19 @@ func (p *pool) connect(address string) (*stream, error) {
 	return newStream(conn, in, p.limit), nil
 }
 
-// putBack keeps a pending call for another one, without the space of a large answer.
+// putBack recycles a pending request, dropping its buffer if that is large.
 func (p *pool) putBack(c *pending) {
-	if cap(c.answer) > mostSpare {
-		c.answer = nil
+	if cap(c.response) > maxBufferSize {
+		c.response = nil
 	}
 	p.calls.Put(c)
 }
 
-// close ends all streams, and returns when they have ended.
+// close closes all streams and waits for them to finish.
 func (p *pool) close() {
 	p.mu.Lock()
 	p.closed = true
-	for _, l := range p.links {
+	for _, l := range p.entries {
 		if l.stream != nil {
 			_ = l.stream.conn.Close()
 		}

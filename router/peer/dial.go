@@ -16,66 +16,64 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// DialTimeout bounds the opening of a connection to another node, once for TCP and once for TLS and the
-// introduction together: nodes share a network, where a second is a thousand round trips.
+// DialTimeout limits connecting to another node. It applies once to TCP, and once to TLS and the handshake together.
+// Nodes share a network, on which a second is a thousand round trips.
 const DialTimeout = time.Second
 
-// unheard is for how long another node's machine may acknowledge nothing before a connection to it ends, after
-// which what is in flight may be tried again. A process that is merely stopped keeps its connections: its
-// machine acknowledges.
-const unheard = 5 * time.Second
+// ackTimeout is how long sent data may go unacknowledged before the connection is closed, so that requests in flight
+// can be retried. A process that is only paused keeps its connections, because its kernel still acknowledges.
+const ackTimeout = 5 * time.Second
 
-// ErrInsecure marks an error of a connection to another node on which TLS was not established.
+// ErrInsecure marks a failure to establish TLS with another node.
 var ErrInsecure = errors.New("no TLS handshake")
 
-// dialer opens connections to other nodes. TLS and the nodes' introduction to one another are part of the dial,
-// so that whatever goes wrong there goes wrong before a byte of a request is written.
+// dialer connects to other nodes. TLS and the handshake are part of the dial, so they fail before any byte of a request
+// is written.
 type dialer struct {
-	tls   *tls.Config // nil: plain
-	proof *Proof      // nil: nodes do not introduce themselves
-	conns conns
+	tls   *tls.Config // nil means unencrypted
+	auth  *Proof      // nil skips the handshake
+	conns connTracker
 }
 
-func (d *dialer) dial(address string) (net.Conn, error) { return d.open(address, unheard) }
+func (d *dialer) dial(address string) (net.Conn, error) { return d.open(address, ackTimeout) }
 
-// open is dial with another limit for a machine that acknowledges nothing, or whose process takes nothing.
-func (d *dialer) open(address string, unheard time.Duration) (net.Conn, error) {
-	network := net.Dialer{Timeout: DialTimeout, Control: func(_, _ string, c syscall.RawConn) error { return endUnheard(c, unheard) }}
+// open is like dial with a custom timeout for data that the other side doesn't acknowledge or read.
+func (d *dialer) open(address string, ackTimeout time.Duration) (net.Conn, error) {
+	network := net.Dialer{Timeout: DialTimeout, Control: func(_, _ string, c syscall.RawConn) error { return setUserTimeout(c, ackTimeout) }}
 	conn, err := network.Dial("tcp", address)
-	d.conns.tried(address, err)
+	d.conns.recordDial(address, err)
 	if err != nil {
 		return nil, err
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), DialTimeout)
 	defer cancel()
-	if conn, err = secured(ctx, conn, d.tls); err != nil {
+	if conn, err = startTLS(ctx, conn, d.tls); err != nil {
 		return nil, err
 	}
-	if d.proof != nil {
-		to, err := d.proof.Find(address)
+	if d.auth != nil {
+		to, err := d.auth.Find(address)
 		if err != nil {
 			_ = conn.Close()
 			return nil, err
 		}
-		if err := d.proof.Introduce(ctx, conn, to); err != nil {
+		if err := d.auth.Introduce(ctx, conn, to); err != nil {
 			return nil, err
 		}
 	}
-	return d.conns.keep(conn, address), nil
+	return d.conns.track(conn, address), nil
 }
 
-// endUnheard has the kernel end a connection whose other end has vanished without a word.
-func endUnheard(c syscall.RawConn, unheard time.Duration) error {
+// setUserTimeout makes the kernel close a connection whose other end has silently disappeared.
+func setUserTimeout(c syscall.RawConn, ackTimeout time.Duration) error {
 	var failed error
 	err := c.Control(func(fd uintptr) {
-		failed = unix.SetsockoptInt(int(fd), unix.IPPROTO_TCP, unix.TCP_USER_TIMEOUT, int(unheard.Milliseconds()))
+		failed = unix.SetsockoptInt(int(fd), unix.IPPROTO_TCP, unix.TCP_USER_TIMEOUT, int(ackTimeout.Milliseconds()))
 	})
 	return errors.Join(err, failed)
 }
 
-// secured puts TLS on a connection to another node's peer port, unless c is nil. Where it returns an error,
-// which is ErrInsecure, it has closed conn.
-func secured(ctx context.Context, conn net.Conn, c *tls.Config) (net.Conn, error) {
+// startTLS runs the client's TLS handshake on conn, unless c is nil. On failure it closes conn and returns ErrInsecure.
+func startTLS(ctx context.Context, conn net.Conn, c *tls.Config) (net.Conn, error) {
 	if c == nil {
 		return conn, nil
 	}
@@ -87,32 +85,33 @@ func secured(ctx context.Context, conn net.Conn, c *tls.Config) (net.Conn, error
 	return secure, nil
 }
 
-// insecure reports whether err shows that TLS was not established, so that the other node read no request. In
-// TLS 1.3 a server refuses the client's certificate after the client's handshake, by an alert in place of an
-// answer. A node sends no other alert.
-func insecure(err error) bool {
+// isTLSFailure reports whether err shows that TLS was not established, so that the other node read no request. In TLS
+// 1.3, the server rejects a client certificate after the client has finished its handshake, with an alert instead of a
+// response. Nodes send no other alerts.
+func isTLSFailure(err error) bool {
 	var op *net.OpError
 	return errors.Is(err, ErrInsecure) || errors.As(err, &op) && op.Op == "remote error"
 }
 
-// upgrade asks for a path that turns a new connection into something else than HTTP. What the other node says afterwards comes by in.
+// upgrade requests a path that switches a new connection from HTTP to another protocol. Further data must be read from
+// in.
 func upgrade(conn net.Conn, in *bufio.Reader, address, path string) error {
-	_ = conn.SetDeadline(time.Now().Add(DialTimeout)) // where it fails, so does what follows
+	_ = conn.SetDeadline(time.Now().Add(DialTimeout)) // if this fails, so does the next write
 	if _, err := io.WriteString(conn, "GET "+path+" HTTP/1.1\r\nHost: "+address+"\r\n\r\n"); err != nil {
 		return err
 	}
-	answer, err := http.ReadResponse(in, nil)
+	response, err := http.ReadResponse(in, nil)
 	if err != nil {
 		return err
 	}
-	if answer.StatusCode != http.StatusOK {
-		_, err := io.Copy(io.Discard, answer.Body)
-		return errors.Join(&upgradeError{path, answer.StatusCode}, err)
+	if response.StatusCode != http.StatusOK {
+		_, err := io.Copy(io.Discard, response.Body)
+		return errors.Join(&upgradeError{path, response.StatusCode}, err)
 	}
 	return conn.SetDeadline(time.Time{})
 }
 
-// upgradeError is the refusal of a path by another node, which then serves the connection as before.
+// upgradeError means that the other node rejected an upgrade. The connection remains HTTP.
 type upgradeError struct {
 	path   string
 	status int
@@ -120,38 +119,37 @@ type upgradeError struct {
 
 func (e *upgradeError) Error() string { return fmt.Sprintf("%s is answered by %d", e.path, e.status) }
 
-// conns are the connections to other nodes' peer ports, by address, so that those to a node that is gone can be
-// ended. A host that was cut off, or a process that is stopped, closes nothing, and requests that were sent to
-// it would wait until their time is up.
-type conns struct {
-	mu   sync.Mutex // guards what follows
-	open map[string]map[*conn]bool
-	down map[string]time.Time // addresses that cannot be connected to, and since when
+// connTracker records outgoing connections by address, so that those to a departed node can be closed. A partitioned
+// host or a paused process closes nothing, and requests to it would otherwise wait for their deadlines.
+type connTracker struct {
+	mu   sync.Mutex // guards the fields below
+	open map[string]map[*trackedConn]bool
+	down map[string]time.Time // when dialing each unreachable address began to fail
 }
 
-type conn struct {
+type trackedConn struct {
 	net.Conn
-	of      *conns
+	tracker *connTracker
 	address string
 }
 
-// keep books a connection until its Close.
-func (p *conns) keep(c net.Conn, address string) net.Conn {
-	kept := &conn{Conn: c, of: p, address: address}
+// track records a connection until it is closed.
+func (p *connTracker) track(c net.Conn, address string) net.Conn {
+	tracked := &trackedConn{Conn: c, tracker: p, address: address}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.open == nil {
-		p.open = make(map[string]map[*conn]bool)
+		p.open = make(map[string]map[*trackedConn]bool)
 	}
 	if p.open[address] == nil {
-		p.open[address] = make(map[*conn]bool)
+		p.open[address] = make(map[*trackedConn]bool)
 	}
-	p.open[address][kept] = true
-	return kept
+	p.open[address][tracked] = true
+	return tracked
 }
 
-// tried books how an attempt to connect to the address ended.
-func (p *conns) tried(address string, err error) {
+// recordDial records the result of a dial.
+func (p *connTracker) recordDial(address string, err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	_, down := p.down[address]
@@ -166,7 +164,7 @@ func (p *conns) tried(address string, err error) {
 	}
 }
 
-func (p *conns) unreachable(address string, limit time.Duration) error {
+func (p *connTracker) unreachable(address string, limit time.Duration) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	since, down := p.down[address]
@@ -177,8 +175,8 @@ func (p *conns) unreachable(address string, limit time.Duration) error {
 		"check the network between the two nodes", address, time.Since(since).Round(time.Second))
 }
 
-// forsake ends the connections to the address, and returns how many there were.
-func (p *conns) forsake(address string) int {
+// disconnect closes the connections to the address and returns their number.
+func (p *connTracker) disconnect(address string) int {
 	p.mu.Lock()
 	open := p.open[address]
 	delete(p.open, address)
@@ -190,13 +188,13 @@ func (p *conns) forsake(address string) int {
 	return len(open)
 }
 
-// Close ends the connection.
-func (c *conn) Close() error {
-	c.of.mu.Lock()
-	delete(c.of.open[c.address], c)
-	if len(c.of.open[c.address]) == 0 {
-		delete(c.of.open, c.address)
+// Close closes the connection and stops tracking it.
+func (c *trackedConn) Close() error {
+	c.tracker.mu.Lock()
+	delete(c.tracker.open[c.address], c)
+	if len(c.tracker.open[c.address]) == 0 {
+		delete(c.tracker.open, c.address)
 	}
-	c.of.mu.Unlock()
+	c.tracker.mu.Unlock()
 	return c.Conn.Close()
 }

@@ -13,7 +13,7 @@ import (
 	"session-manager/router/call"
 )
 
-// nodeTLS is the configuration of a node that asks for certificates of its own authority, and has one itself.
+// nodeTLS returns a mutual TLS configuration with its own certificate authority.
 func nodeTLS(t *testing.T) *tls.Config {
 	t.Helper()
 	authority := ca.New(t)
@@ -29,50 +29,51 @@ func nodeTLS(t *testing.T) *tls.Config {
 	}
 }
 
-// A server's refusal of our certificate is known for what it is, though it comes after our handshake: by its alert.
-func TestRefusalIsNoLostRequest(t *testing.T) {
-	address, _, stop := openPort(t, ServerConfig{}, nodeTLS(t))
+// The server rejects a client certificate with an alert that arrives after the client's handshake. That is not a lost
+// request.
+func TestRejectedCertificateCountsAsUnsent(t *testing.T) {
+	address, _, stop := startStoppableServer(t, ServerConfig{}, nodeTLS(t))
 	defer stop()
 	conn, err := net.Dial("tcp", address)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer conn.Close()
-	secure, err := secured(t.Context(), conn, &tls.Config{MinVersion: tls.VersionTLS13, InsecureSkipVerify: true})
+	secure, err := startTLS(t.Context(), conn, &tls.Config{MinVersion: tls.VersionTLS13, InsecureSkipVerify: true})
 	if err == nil {
 		_, err = secure.Read(make([]byte, 1))
 	}
-	if err == nil || !insecure(err) {
-		t.Errorf("%v (%T) counts as a lost request", err, err)
+	if err == nil || !isTLSFailure(err) {
+		t.Errorf("%v (%T) is not recognized as a TLS failure", err, err)
 	}
-	if err := meaning(err); !errors.Is(err, ErrInsecure) || !errors.Is(err, ErrUnsent) {
-		t.Errorf("%v means something else", err)
+	if err := classify(err); !errors.Is(err, ErrInsecure) || !errors.Is(err, ErrUnsent) {
+		t.Errorf("got %v, want ErrInsecure and ErrUnsent", err)
 	}
-	if insecure(io.EOF) || insecure(&net.OpError{Op: "read", Err: io.EOF}) {
-		t.Error("a lost connection counts as a refusal")
+	if isTLSFailure(io.EOF) || isTLSFailure(&net.OpError{Op: "read", Err: io.EOF}) {
+		t.Error("a lost connection counts as a TLS failure")
 	}
 }
 
-// An address that cannot be connected to is known as that until it can be, and a connection is booked until it ends.
-func TestConnectionsAreBooked(t *testing.T) {
-	address := port(t, ServerConfig{Serve: func(*call.Call) call.Answer { return answering("") }})
-	c := client(t, ClientConfig{})
-	c.dialer.conns.tried(address, errors.New("cut off"))
+// An address is unreachable from a failed dial until a successful one, and a connection is tracked until it closes.
+func TestDialerTracksConnections(t *testing.T) {
+	address := startServer(t, ServerConfig{Serve: func(*call.Call) call.Answer { return okResponse("") }})
+	c := newTestClient(t, ClientConfig{})
+	c.dialer.conns.recordDial(address, errors.New("cut off"))
 	if c.Unreachable(address, 0) == nil || c.Unreachable(address, time.Hour) != nil {
-		t.Error("an address that was just tried in vain: want it unreachable for 0 s, and not for an hour")
+		t.Error("after a failed dial: want the address unreachable with a limit of 0, but not with a limit of an hour")
 	}
-	if _, err := c.Ask(address, asking(20*time.Second)); err != nil {
+	if _, err := c.Ask(address, newRequest(20*time.Second)); err != nil {
 		t.Fatal(err)
 	}
 	if err := c.Unreachable(address, 0); err != nil {
-		t.Errorf("it was reached: %v", err)
+		t.Errorf("Unreachable after a successful request = %v, want nil", err)
 	}
 	eventually(t, "a stream", func() bool { return c.Streams(address) })
 	c.Forsake(address)
-	eventually(t, "no stream", func() bool { return !c.Streams(address) })
+	eventually(t, "the stream to close", func() bool { return !c.Streams(address) })
 	c.dialer.conns.mu.Lock()
 	defer c.dialer.conns.mu.Unlock()
 	if n := len(c.dialer.conns.open); n != 0 {
-		t.Errorf("%d addresses have connections after the only one was forsaken", n)
+		t.Errorf("%d addresses have connections after Disconnect, want 0", n)
 	}
 }

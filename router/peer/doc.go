@@ -1,13 +1,13 @@
-// Package peer is everything between nodes. Its user says "ask the node at this address, answer within that time"
-// (Client.Ask), and gives a handler for what other nodes ask (Server). What may be tried again is the user's to say.
+// Package peer is the transport between nodes. [Client.Do] sends a request to another node and waits for the response,
+// and [Server] passes incoming requests to a handler. The package never retries; its errors tell the caller whether a
+// retry is safe.
 //
-//	dial.go        opens connections: TCP, then TLS, then the nodes' introduction to one another (introduce.go)
-//	frame.go       calls and answers as frames; many share one connection, a stream (stream.go)
-//	client.go      Ask: by the stream, or by an HTTP request of its own where a frame is too small
-//	exchange.go    requests and answers of any length, as they come
-//	report.go      reports, which need no answer
-//	alive.go       connections that last for as long as a process lives
-//	server.go      the other end of all of them
+// Every connection starts with TCP, optional TLS and a handshake that proves knowledge of the cluster secret (dial.go,
+// handshake.go). It then serves one of three purposes:
 //
-// DESIGN.md says why it is so.
+//   - A stream multiplexes small requests, responses and delivery reports as frames (stream.go, frame.go, report.go).
+//   - An exchange is one HTTP request with bodies of any length (exchange.go).
+//   - A keep-alive connection carries nothing, and closes when the process exits (alive.go).
+//
+// DESIGN.md lists the invariants and explains the decisions.
 package peer

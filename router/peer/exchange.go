@@ -10,67 +10,66 @@ import (
 	"time"
 )
 
-// Exchanges are requests whose bodies, and whose answers' bodies, have any length and are passed on as they come:
-// media, and streams of events that never end. They are HTTP/1.1 of package net/http, each on a connection of its
-// own: a receiver that is slow holds up its own sender by TCP's window and nobody else, and a side that leaves
-// closes the connection, which the other side notices at once.
+// An exchange streams a request body and a response body of any length, such as media or an event stream. Each exchange
+// is HTTP/1.1 on its own connection. TCP flow control therefore makes a slow receiver block only its own sender, and
+// either side notices immediately when the other closes the connection.
 
 const (
-	// exchangePath is where another node turns a connection into one for an exchange.
+	// exchangePath upgrades a connection for an exchange.
 	exchangePath = "/exchange"
 
-	// mostStalled is for how long one side of an exchange may neither take nor give a byte. An answer that has
-	// nothing to say for longer says so, as event streams do by a comment every 15 s.
-	mostStalled = 30 * time.Second
+	// defaultStallTimeout is how long one side of an exchange may neither read nor write. A response that is idle for
+	// longer must send keep-alives, as event streams do with a comment every 15 s.
+	defaultStallTimeout = 30 * time.Second
 
-	exchangeBuffer = 64 << 10 // bytes that are read or written at once
-	followBuffer   = 2 << 10  // likewise, of an answer that has little to say at a time
+	exchangeBuffer = 64 << 10 // bytes per read or write
+	followBuffer   = 2 << 10  // the same, for low-volume responses
 )
 
 var (
-	// ErrStalled is the end of an exchange whose other side gave nothing for too long.
+	// ErrStalled means that the other side of an exchange sent nothing for too long.
 	ErrStalled = errors.New("the other node stalls")
-	// ErrUnsupported marks an error of a node whose release does not serve exchanges. Nothing was sent.
+	// ErrUnsupported means that the other node doesn't serve exchanges. Nothing was sent.
 	ErrUnsupported = errors.New("the other node serves no exchanges")
 
-	errLeft = errors.New("the exchange has ended")
+	errExchangeClosed = errors.New("the exchange has ended")
 )
 
-// newTransport returns what makes exchanges, each of which keeps two buffers of a size while it lasts.
-func newTransport(d *dialer, head, buffer int, stalled time.Duration) *http.Transport {
+// newTransport returns a transport for exchanges. Each open exchange holds two buffers of the given size.
+func newTransport(d *dialer, head, buffer int, stallTimeout time.Duration) *http.Transport {
 	return &http.Transport{
-		MaxIdleConnsPerHost: -1, // a connection is for one exchange, without saying so: see newExchangeServer
+		MaxIdleConnsPerHost: -1, // no reuse, but also no "Connection: close"; see newExchangeServer
 		DisableCompression:  true, MaxResponseHeaderBytes: int64(head),
 		ReadBufferSize: buffer, WriteBufferSize: buffer,
-		DialContext: func(_ context.Context, _, address string) (net.Conn, error) { return d.exchange(address, stalled) },
+		DialContext: func(_ context.Context, _, address string) (net.Conn, error) { return d.exchange(address, stallTimeout) },
 	}
 }
 
 // exchange opens a connection for an exchange.
-func (d *dialer) exchange(address string, stalled time.Duration) (net.Conn, error) {
-	conn, err := d.open(address, stalled)
+func (d *dialer) exchange(address string, stallTimeout time.Duration) (net.Conn, error) {
+	conn, err := d.open(address, stallTimeout)
 	if err != nil {
-		return nil, meaning(err)
+		return nil, classify(err)
 	}
 	if err := upgrade(conn, bufio.NewReader(conn), address, exchangePath); err != nil {
 		_ = conn.Close()
 		var refused *upgradeError
 		if errors.As(err, &refused) && refused.status == http.StatusNotFound {
-			err = &failure{err, ErrUnsupported}
+			err = &classifiedError{err, ErrUnsupported}
 		}
-		return nil, &failure{meaning(err), ErrUnsent}
+		return nil, &classifiedError{classify(err), ErrUnsent}
 	}
-	return &impatient{conn, stalled}, nil
+	return &timeoutConn{conn, stallTimeout}, nil
 }
 
-// Exchange makes a request to the node at the address. The request's context ends it, and so does closing the
-// answer's body. Once that is closed, or an error was returned, the request's body is read no more: both wait for a
-// read of it that is under way. What errors mean is as with Ask.
+// Exchange sends an HTTP request to the node at address. Canceling the request's context or closing the response body
+// ends the exchange. After that Close, or after an error, the request body is no longer read: both wait for a read in
+// progress. Errors mean the same as for Do.
 func (c *Client) Exchange(address string, request *http.Request) (*http.Response, error) {
 	return c.exchange(c.exchanges, address, request)
 }
 
-// Follow is Exchange for an answer that lasts and says little at a time: a stream of events. Thousands of them may stand.
+// Follow is like Exchange with small buffers. It suits event streams, of which thousands may be open.
 func (c *Client) Follow(address string, request *http.Request) (*http.Response, error) {
 	return c.exchange(c.follows, address, request)
 }
@@ -79,94 +78,94 @@ func (c *Client) exchange(by *http.Transport, address string, request *http.Requ
 	ctx, end := context.WithCancelCause(request.Context())
 	request = request.Clone(ctx)
 	request.URL.Scheme, request.URL.Host = "http", address
-	sent := newSending(request.Body)
+	sent := newOutgoingBody(request.Body)
 	if request.Body != nil && request.Body != http.NoBody {
 		request.Body = sent
 	}
-	answer, err := by.RoundTrip(request)
-	if err == nil && ctx.Err() != nil { // by TLS, a handler that ends since its caller leaves may still be heard
-		_ = answer.Body.Close()
+	response, err := by.RoundTrip(request)
+	if err == nil && ctx.Err() != nil { // over TLS, the response of a handler that was canceled may still arrive
+		_ = response.Body.Close()
 		err = ctx.Err()
 	}
 	if err != nil {
 		if errors.Is(request.Context().Err(), context.DeadlineExceeded) && !errors.Is(err, ErrUnsent) {
-			err = &failure{err, ErrOverdue}
+			err = &classifiedError{err, ErrOverdue}
 		}
-		end(errLeft)
+		end(errExchangeClosed)
 		sent.end()
 		return nil, err
 	}
-	answer.Body = newReceiving(answer.Body, c.cfg.Stalled, func() { end(ErrStalled) }, func() {
-		end(errLeft)
+	response.Body = newIncomingBody(response.Body, c.cfg.Stalled, func() { end(ErrStalled) }, func() {
+		end(errExchangeClosed)
 		sent.end()
 	})
-	return answer, nil
+	return response, nil
 }
 
-// sending is a request's body, of which nothing is read any more once end has returned.
-type sending struct {
+// outgoingBody is a request body that is never read after end returns.
+type outgoingBody struct {
 	io.ReadCloser
-	turn chan struct{} // holds one value while nobody reads; closed by end
+	token chan struct{} // holds a token while no read is in progress; closed by end
 }
 
-func newSending(body io.ReadCloser) *sending {
-	s := &sending{body, make(chan struct{}, 1)}
-	s.turn <- struct{}{}
+func newOutgoingBody(body io.ReadCloser) *outgoingBody {
+	s := &outgoingBody{body, make(chan struct{}, 1)}
+	s.token <- struct{}{}
 	return s
 }
 
-// Read is called by one goroutine at a time.
-func (s *sending) Read(b []byte) (int, error) {
-	if _, ok := <-s.turn; !ok {
-		return 0, errLeft
+// Read must not be called concurrently.
+func (s *outgoingBody) Read(b []byte) (int, error) {
+	if _, ok := <-s.token; !ok {
+		return 0, errExchangeClosed
 	}
-	defer func() { s.turn <- struct{}{} }()
+	defer func() { s.token <- struct{}{} }()
 	return s.ReadCloser.Read(b)
 }
 
-func (s *sending) end() {
-	if _, ok := <-s.turn; ok {
-		close(s.turn)
+func (s *outgoingBody) end() {
+	if _, ok := <-s.token; ok {
+		close(s.token)
 	}
 }
 
-// receiving is a body that comes from another node.
-type receiving struct {
+// incomingBody is a body from another node, with a timeout on each read.
+type incomingBody struct {
 	io.ReadCloser
 	limit  time.Duration // for one Read
-	alarm  *time.Timer   // ends the exchange
+	timer  *time.Timer   // ends the exchange
 	closed func()
 }
 
-func newReceiving(body io.ReadCloser, limit time.Duration, stalled, closed func()) *receiving {
-	r := &receiving{ReadCloser: body, limit: limit, alarm: time.AfterFunc(limit, stalled), closed: closed}
-	r.alarm.Stop()
+func newIncomingBody(body io.ReadCloser, limit time.Duration, onStall, closed func()) *incomingBody {
+	r := &incomingBody{ReadCloser: body, limit: limit, timer: time.AfterFunc(limit, onStall), closed: closed}
+	r.timer.Stop()
 	return r
 }
 
-func (r *receiving) Read(b []byte) (int, error) {
-	r.alarm.Reset(r.limit)
+func (r *incomingBody) Read(b []byte) (int, error) {
+	r.timer.Reset(r.limit)
 	n, err := r.ReadCloser.Read(b)
-	if !r.alarm.Stop() && err != nil && err != io.EOF {
+	if !r.timer.Stop() && err != nil && err != io.EOF {
 		err = ErrStalled
 	}
 	return n, err
 }
 
-func (r *receiving) Close() error {
+func (r *incomingBody) Close() error {
 	err := r.ReadCloser.Close()
 	r.closed()
 	return err
 }
 
-// impatient is a connection whose writes fail once the other side has taken nothing for a while.
-type impatient struct {
+// timeoutConn is a connection whose writes fail when the other side stops reading.
+type timeoutConn struct {
 	net.Conn
 	limit time.Duration
 }
 
-// Write writes b piece by piece: a slow receiver has the limit for each.
-func (c *impatient) Write(b []byte) (written int, err error) {
+// Write writes b in chunks and applies the timeout to each, so that a slow receiver is not cut off.
+func (c *timeoutConn) Write(b []byte) (written int, err error) {
 	for len(b) > 0 && err == nil {
 		if err = c.SetWriteDeadline(time.Now().Add(c.limit)); err != nil {
 			return written, err

@@ -11,58 +11,58 @@ import (
 	"time"
 )
 
-// connKey is where the context of an exchange has its connection.
+// connKey is the context key for a request's connection.
 type connKey struct{}
 
-// lingerTime is for how long a caller may go on sending after its answer. To close at once would reset the connection,
-// and the caller would lose the answer.
+// lingerTime is how long a caller may keep sending after the response. Closing immediately would reset the connection,
+// and the caller would lose the response.
 const lingerTime = 5 * time.Second
 
-// newExchangeServer returns a server that nobody has to shut down. Where a handler returns before it has read its
-// whole request, package net/http flushes the answer before it closes the connection, unless it finds another Body in
-// the request than its own, or "Connection: close".
+// newExchangeServer returns a server that needs no shutdown. If a handler returns without reading the whole request,
+// net/http flushes the response before closing the connection, but only if the request still has its original Body and
+// no "Connection: close".
 func newExchangeServer(c ServerConfig) *http.Server {
 	return &http.Server{
 		ReadHeaderTimeout: c.Stalled,
-		ErrorLog:          log.New(io.Discard, "", 0), // its lines are about single connections
+		ErrorLog:          log.New(io.Discard, "", 0), // per-connection errors are noise
 		ConnContext: func(ctx context.Context, conn net.Conn) context.Context {
 			return context.WithValue(ctx, connKey{}, conn)
 		},
 		Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			control := http.NewResponseController(w)
-			_ = control.EnableFullDuplex() // or the answer would wait for the end of the request; HTTP/1.1 has it
-			conn, handled := r.Context().Value(connKey{}).(*single), r.WithContext(r.Context())
+			_ = control.EnableFullDuplex() // lets the response start before the request ends; cannot fail for HTTP/1.1
+			conn, handled := r.Context().Value(connKey{}).(*singleConn), r.WithContext(r.Context())
 			if r.Body != http.NoBody {
-				handled.Body = newReceiving(r.Body, c.Stalled, func() { _ = conn.Close() }, func() {})
+				handled.Body = newIncomingBody(r.Body, c.Stalled, func() { _ = conn.Close() }, func() {})
 			}
 			c.Exchange.ServeHTTP(w, handled)
-			_ = control.SetReadDeadline(time.Now().Add(c.Stalled)) // for what the handler has left unread
-			conn.answered.Store(true)
+			_ = control.SetReadDeadline(time.Now().Add(c.Stalled)) // limits draining the unread part of the body
+			conn.responded.Store(true)
 		}),
 	}
 }
 
-// serveExchange has package net/http serve one connection to its end.
+// serveExchange serves HTTP on one connection until it closes.
 func (s *Server) serveExchange(c net.Conn) {
-	l := &single{Conn: &impatient{c, s.cfg.Stalled}, closed: make(chan struct{})}
-	_ = s.exchange.Serve(l) // its error is that the listener has ended
+	l := &singleConn{Conn: &timeoutConn{c, s.cfg.Stalled}, closed: make(chan struct{})}
+	_ = s.exchange.Serve(l) // always fails with the listener's EOF
 	_ = l.Close()
-	_ = c.SetDeadline(time.Now().Add(lingerTime)) // where it fails, so does what follows
-	_, _ = io.Copy(io.Discard, c)                 // until the caller leaves
+	_ = c.SetDeadline(time.Now().Add(lingerTime)) // if this fails, so does the read
+	_, _ = io.Copy(io.Discard, c)                 // until the caller disconnects
 	_ = c.Close()
 }
 
-// single is a connection, and the listener that accepts it alone.
-type single struct {
+// singleConn is both a connection and a listener that accepts only that connection.
+type singleConn struct {
 	net.Conn
-	accepted bool
-	answered atomic.Bool // the handler has returned
-	once     sync.Once
-	closed   chan struct{}
+	accepted  bool
+	responded atomic.Bool // the handler has returned
+	once      sync.Once
+	closed    chan struct{}
 }
 
-// Accept returns the connection, and the next time io.EOF once that is closed.
-func (s *single) Accept() (net.Conn, error) {
+// Accept returns the connection the first time. Later calls wait for Close and return io.EOF.
+func (s *singleConn) Accept() (net.Conn, error) {
 	if !s.accepted {
 		s.accepted = true
 		return s, nil
@@ -71,15 +71,15 @@ func (s *single) Accept() (net.Conn, error) {
 	return nil, io.EOF
 }
 
-// Addr returns that of the connection.
-func (s *single) Addr() net.Addr { return s.LocalAddr() }
+// Addr returns the connection's local address.
+func (s *singleConn) Addr() net.Addr { return s.LocalAddr() }
 
-// Close ends the listener, and the connection unless its caller may still have to read an answer: serveExchange closes
-// that.
-func (s *single) Close() error {
+// Close closes the listener. It also closes the connection, unless the caller may still need to read a response;
+// serveExchange closes it in that case.
+func (s *singleConn) Close() error {
 	err := net.ErrClosed
 	s.once.Do(func() {
-		if s.answered.Load() {
+		if s.responded.Load() {
 			err = s.SetReadDeadline(time.Unix(1, 0))
 		} else {
 			err = s.Conn.Close()

@@ -13,42 +13,43 @@ import (
 	"session-manager/router/call"
 )
 
-// Calls and answers share a connection in frames. Numbers are big-endian.
+// Requests and responses share a connection as frames. Integers are big-endian, and sizes are in bytes.
 //
-//	every frame   length of what follows these two numbers (4 bytes), number of the call (4)
-//	a call        action (1), cliente (8), milliseconds left (4), lengths of key (1), ID (1) and arguments (2), key, ID, arguments, body
-//	an argument   length (1), name, length (2), value
-//	a report      as a call, with action 255, number 0 and no body; it is not answered (report.go)
-//	an answer     status (2), count of headers (1), of each: length (1), name, length (2), value; body
+//   - Every frame starts with the payload length (4) and a request number (4).
+//   - A request is: action (1), account (8), milliseconds left (4), the lengths of the key (1), ID (1) and arguments
+//     (2), then the key, ID, arguments and body.
+//   - An argument or header is: length (1), name, length (2), value.
+//   - A report is a request with action 255, number 0 and no body. It gets no response (see report.go).
+//   - A response is: status (2), header count (1), headers, body.
 //
-// A change of the layout takes another path (server.go).
+// A change to this layout needs a new streamPath.
 const (
-	report = 255 // action of a frame that reports
+	reportNumber = 255 // action number of a report
 
-	frameHead    = 8
-	callHead     = 17
-	argsLengthAt = callHead - 2 // offset of the length of the arguments in a call
-	answerHead   = 3
-	mostShort    = 255       // bytes of a key, an ID or a name, whose length is one byte
-	mostArgs     = 1<<16 - 1 // bytes of all arguments
+	frameHeaderSize    = 8
+	requestHeaderSize  = 17
+	argsLengthAt       = requestHeaderSize - 2 // offset of the arguments' length in a request
+	responseHeaderSize = 3
+	maxShortField      = 255       // longest key, ID or name; the length is one byte
+	maxArgsSize        = 1<<16 - 1 // total size of the arguments
 
-	promptSpace = 4 << 10 // bytes that are made for a frame before any of them has come
+	initialBufferSize = 4 << 10 // initial buffer size for an incoming frame
 )
 
 var errFrame = errors.New("malformed frame")
 
-// fits reports whether a call can go in a frame. A long one would keep those behind it waiting.
-func fits(q *call.Call) bool {
+// fitsFrame reports whether a request can be sent as a frame. A long request would delay those behind it.
+func fitsFrame(q *call.Call) bool {
 	size := 0
 	for _, a := range q.Args {
 		size += 3 + len(a.Name) + len(a.Value)
 	}
-	return len(q.Body) <= mostSpare && len(q.Key) <= mostShort && len(q.RequestID) <= mostShort && size <= mostArgs
+	return len(q.Body) <= maxBufferSize && len(q.Key) <= maxShortField && len(q.RequestID) <= maxShortField && size <= maxArgsSize
 }
 
-// appendCall appends the frame of a call that fits. left is the time until its caller gives up.
-func appendCall(b []byte, number uint32, q *call.Call, left time.Duration) []byte {
-	begin := len(b)
+// appendRequest appends the frame of a request, which must satisfy fitsFrame. left is the time until the deadline.
+func appendRequest(b []byte, number uint32, q *call.Call, left time.Duration) []byte {
+	start := len(b)
 	b = binary.BigEndian.AppendUint32(append(b, 0, 0, 0, 0), number)
 	b = append(b, q.Action.Number)
 	b = binary.BigEndian.AppendUint64(b, uint64(q.Cliente))
@@ -60,27 +61,27 @@ func appendCall(b []byte, number uint32, q *call.Call, left time.Duration) []byt
 			b = append(append(b, byte(len(a.Name))), a.Name...)
 			b = append(binary.BigEndian.AppendUint16(b, uint16(len(a.Value))), a.Value...)
 		}
-		binary.BigEndian.PutUint16(b[begin+frameHead+argsLengthAt:], uint16(len(b)-args))
+		binary.BigEndian.PutUint16(b[start+frameHeaderSize+argsLengthAt:], uint16(len(b)-args))
 	}
 	b = append(b, q.Body...)
-	binary.BigEndian.PutUint32(b[begin:], uint32(len(b)-begin-frameHead))
+	binary.BigEndian.PutUint32(b[start:], uint32(len(b)-start-frameHeaderSize))
 	return b
 }
 
-// asked is a call as it came, before anybody knows whether this release has its action.
-type asked struct {
+// wireRequest is a decoded request whose action has not been looked up yet.
+type wireRequest struct {
 	call.Call
-	number byte // of the action
+	number byte // wire number of the action
 	left   time.Duration
 }
 
-// parseCall takes a frame apart, without its head. Only the body refers to the frame's bytes.
-func parseCall(b []byte) (q asked, err error) {
-	if len(b) < callHead {
+// parseRequest decodes the payload of a request frame. Only the body aliases b.
+func parseRequest(b []byte) (q wireRequest, err error) {
+	if len(b) < requestHeaderSize {
 		return q, errFrame
 	}
 	key, id, args := int(b[13]), int(b[14]), int(binary.BigEndian.Uint16(b[argsLengthAt:]))
-	if len(b) < callHead+key+id+args {
+	if len(b) < requestHeaderSize+key+id+args {
 		return q, errFrame
 	}
 	q.number, q.Cliente = b[0], ownership.Cliente(binary.BigEndian.Uint64(b[1:]))
@@ -88,13 +89,13 @@ func parseCall(b []byte) (q asked, err error) {
 		return q, fmt.Errorf("%w: cliente %d", errFrame, q.Cliente)
 	}
 	q.left = time.Duration(binary.BigEndian.Uint32(b[9:])) * time.Millisecond
-	b = b[callHead:]
+	b = b[requestHeaderSize:]
 	q.Key, q.RequestID = string(b[:key]), string(b[key:key+id])
 	b = b[key+id:]
 	for list := b[:args]; len(list) > 0; {
 		name, rest, ok := cutFront(list, 1)
-		value, rest, whole := cutFront(rest, 2)
-		if !ok || !whole {
+		value, rest, valueOK := cutFront(rest, 2)
+		if !ok || !valueOK {
 			return q, errFrame
 		}
 		q.Args, list = append(q.Args, call.Arg{Name: string(name), Value: string(value)}), rest
@@ -103,35 +104,35 @@ func parseCall(b []byte) (q asked, err error) {
 	return q, nil
 }
 
-// appendAnswer appends the frame of an answer.
-func appendAnswer(b []byte, number uint32, a *call.Answer) []byte {
-	begin := len(b)
-	b = append(b, make([]byte, frameHead)...)
+// appendResponse appends the frame of a response.
+func appendResponse(b []byte, number uint32, a *call.Answer) []byte {
+	start := len(b)
+	b = append(b, make([]byte, frameHeaderSize)...)
 	b = binary.BigEndian.AppendUint16(b, uint16(a.Status))
 	count := len(b)
 	b = append(b, 0)
-	a.Headers(true, func(name, value string) { // the product's own names and values are short
+	a.Headers(true, func(name, value string) { // our header names and values always fit
 		b = append(append(b, byte(len(name))), name...)
 		b = append(binary.BigEndian.AppendUint16(b, uint16(len(value))), value...)
 		b[count]++
 	})
 	b = append(b, a.Body...)
-	binary.BigEndian.PutUint32(b[begin:], uint32(len(b)-begin-frameHead))
-	binary.BigEndian.PutUint32(b[begin+4:], number)
+	binary.BigEndian.PutUint32(b[start:], uint32(len(b)-start-frameHeaderSize))
+	binary.BigEndian.PutUint32(b[start+4:], number)
 	return b
 }
 
-// parseAnswer reads an answer from a frame without its head.
-func parseAnswer(b []byte) (a call.Answer, err error) {
-	if len(b) < answerHead {
+// parseResponse decodes the payload of a response frame.
+func parseResponse(b []byte) (a call.Answer, err error) {
+	if len(b) < responseHeaderSize {
 		return a, errFrame
 	}
 	a.Status = int(binary.BigEndian.Uint16(b))
-	text := string(b[answerHead:]) // one copy for all headers
+	text := string(b[responseHeaderSize:]) // one copy for all headers
 	for range b[2] {
 		name, rest, ok := cutFront(text, 1)
-		value, rest, whole := cutFront(rest, 2)
-		if !ok || !whole {
+		value, rest, valueOK := cutFront(rest, 2)
+		if !ok || !valueOK {
 			return a, errFrame
 		}
 		a.SetHeader(name, value)
@@ -141,7 +142,7 @@ func parseAnswer(b []byte) (a call.Answer, err error) {
 	return a, nil
 }
 
-// cutFront cuts off a part that stands behind its own length, a number of one or two bytes.
+// cutFront splits off a field that is prefixed with its length in size (1 or 2) bytes.
 func cutFront[T string | []byte](b T, size int) (part, rest T, ok bool) {
 	if len(b) < size {
 		return part, rest, false
@@ -156,9 +157,9 @@ func cutFront[T string | []byte](b T, size int) (part, rest T, ok bool) {
 	return b[size : size+n], b[size+n:], true
 }
 
-// readHead reads the head of a frame, and fails where more than limit bytes are to follow it.
-func readHead(r *bufio.Reader, limit int) (number uint32, length int, err error) {
-	head, err := r.Peek(frameHead)
+// readHeader reads a frame header. It fails if the payload is longer than limit.
+func readHeader(r *bufio.Reader, limit int) (number uint32, length int, err error) {
+	head, err := r.Peek(frameHeaderSize)
 	if err != nil {
 		return 0, 0, err
 	}
@@ -166,23 +167,23 @@ func readHead(r *bufio.Reader, limit int) (number uint32, length int, err error)
 	if length > limit {
 		return 0, 0, fmt.Errorf("%w: %d bytes", errFrame, length)
 	}
-	_, err = r.Discard(frameHead)
+	_, err = r.Discard(frameHeaderSize)
 	return number, length, err
 }
 
-// readRest reads what follows a head into space, or into a larger one that it makes. That grows with what has
-// come: a length alone, which costs its writer nothing, takes no memory here.
-func readRest(r *bufio.Reader, length int, space []byte) ([]byte, error) {
-	space = space[:0]
-	for len(space) < length {
-		if cap(space) < length {
-			space = slices.Grow(space, min(length-len(space), max(len(space), promptSpace)))
+// readPayload reads a payload into buf. It grows buf only as data arrives, so that a forged length can't force a large
+// allocation.
+func readPayload(r *bufio.Reader, length int, buf []byte) ([]byte, error) {
+	buf = buf[:0]
+	for len(buf) < length {
+		if cap(buf) < length {
+			buf = slices.Grow(buf, min(length-len(buf), max(len(buf), initialBufferSize)))
 		}
-		have := len(space)
-		space = space[:min(length, cap(space))]
-		if n, err := io.ReadFull(r, space[have:]); err != nil {
-			return space[:have+n], err
+		have := len(buf)
+		buf = buf[:min(length, cap(buf))]
+		if n, err := io.ReadFull(r, buf[have:]); err != nil {
+			return buf[:have+n], err
 		}
 	}
-	return space, nil
+	return buf, nil
 }

@@ -16,20 +16,20 @@ import (
 	"session-manager/router/call"
 )
 
-// BenchmarkHop compares what may carry a small request and its answer between two nodes: frames on one stream,
-// HTTP/1.1 with a connection for each call, and gRPC and HTTP/2 on one connection. Both ends run in this process.
-// Compare the CPU time of whole runs: time go test ./router/peer -run - -bench Hop/frames -benchtime 200000x, and so on.
+// BenchmarkHop compares transports for a small request and response: frames on one stream, HTTP/1.1 with a connection
+// per request, and gRPC and HTTP/2 on one connection. Both ends run in this process, so compare the CPU time of whole
+// runs, for example: time go test ./router/peer -run - -bench Hop/frames -benchtime 200000x.
 func BenchmarkHop(b *testing.B) {
-	body := bytes.Repeat([]byte("x"), 280) // as long as a status
-	address := port(b, ServerConfig{Serve: func(*call.Call) call.Answer { return answering(string(body)) },
+	body := bytes.Repeat([]byte("x"), 280) // the size of a status response
+	address := startServer(b, ServerConfig{Serve: func(*call.Call) call.Answer { return okResponse(string(body)) },
 		Exchange: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(body) })})
-	c := client(b, ClientConfig{})
+	c := newTestClient(b, ClientConfig{})
 	ask := func(b *testing.B, by func(string, *call.Call) (call.Answer, error)) {
-		callers(b, func() func() error {
-			return func() error { _, err := by(address, asking(time.Minute)); return err }
+		runCallers(b, func() func() error {
+			return func() error { _, err := by(address, newRequest(time.Minute)); return err }
 		})
 	}
-	b.Run("HTTP", func(b *testing.B) { ask(b, c.askByExchange) })
+	b.Run("HTTP", func(b *testing.B) { ask(b, c.doExchange) })
 	b.Run("frames", func(b *testing.B) { ask(b, c.Ask) })
 	b.Run("gRPC", func(b *testing.B) { benchmarkGRPC(b, body) })
 	b.Run("HTTP2", func(b *testing.B) { benchmarkHTTP2(b, body) })
@@ -40,12 +40,12 @@ func benchmarkGRPC(b *testing.B, body []byte) {
 	if err != nil {
 		b.Fatal(err)
 	}
-	answer := wrapperspb.Bytes(body)
+	response := wrapperspb.Bytes(body)
 	server := grpc.NewServer()
 	server.RegisterService(&grpc.ServiceDesc{ServiceName: "hop", HandlerType: (*any)(nil), Methods: []grpc.MethodDesc{{
 		MethodName: "Ask",
 		Handler: func(_ any, _ context.Context, decode func(any) error, _ grpc.UnaryServerInterceptor) (any, error) {
-			return answer, decode(new(wrapperspb.BytesValue))
+			return response, decode(new(wrapperspb.BytesValue))
 		},
 	}}}, nil)
 	go func() { _ = server.Serve(l) }() // until Stop
@@ -55,8 +55,8 @@ func benchmarkGRPC(b *testing.B, body []byte) {
 		b.Fatal(err)
 	}
 	defer conn.Close()
-	request := wrapperspb.Bytes(make([]byte, callHead))
-	callers(b, func() func() error {
+	request := wrapperspb.Bytes(make([]byte, requestHeaderSize))
+	runCallers(b, func() func() error {
 		return func() error {
 			return conn.Invoke(context.Background(), "/hop/Ask", request, new(wrapperspb.BytesValue))
 		}
@@ -76,25 +76,25 @@ func benchmarkHTTP2(b *testing.B, body []byte) {
 	defer server.Close()
 	transport := &http.Transport{Protocols: &protocols}
 	defer transport.CloseIdleConnections()
-	callers(b, func() func() error {
+	runCallers(b, func() func() error {
 		return func() error {
 			request, err := http.NewRequest(http.MethodGet, "http://"+l.Addr().String()+"/status", nil)
 			if err != nil {
 				return err
 			}
-			answer, err := transport.RoundTrip(request)
+			response, err := transport.RoundTrip(request)
 			if err != nil {
 				return err
 			}
-			_, err = io.Copy(io.Discard, answer.Body)
-			_ = answer.Body.Close()
+			_, err = io.Copy(io.Discard, response.Body)
+			_ = response.Body.Close()
 			return err
 		}
 	})
 }
 
-// callers has 32 callers for each core ask again and again.
-func callers(b *testing.B, caller func() (ask func() error)) {
+// runCallers sends requests from 32 goroutines per core.
+func runCallers(b *testing.B, caller func() (ask func() error)) {
 	b.ReportAllocs()
 	b.SetParallelism(32)
 	b.ResetTimer()

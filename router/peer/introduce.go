@@ -15,30 +15,25 @@ import (
 	"time"
 )
 
-// A node that opens a connection says which node it wants, and both prove that they know the cluster's secret
-// before anything else goes out, the callee first. Each message is
+// In the handshake, the caller names the node that it expects, and both sides prove that they know the cluster secret
+// before anything else is sent. The callee goes first. Each message consists of the magic "\x00SMP", the version Wire
+// (1 byte), a big-endian length (2 bytes) and JSON. No HTTP request starts with a zero byte. The messages are, in
+// order:
 //
-//	0 S M P (4 bytes), wire (1), length of what follows (2, big-endian), JSON
+//   - hello, from the caller: a nonce, the fingerprints of its secrets, both node names, and the address that it dialed
+//   - reply, from the callee: a nonce, the fingerprint of the chosen secret, and a MAC
+//   - proof, from the caller: a MAC of the same data in the caller's role
+//   - verdict, from the callee
 //
-// and these are the messages:
-//
-//	1. caller     hello: a nonce, which secrets it knows (by fingerprint), both nodes' names, the address it has dialled
-//	2. callee     reply: a nonce, which of the secrets it takes, a MAC of hello and reply
-//	3. caller     proof: a MAC of the same, as the caller
-//	4. callee     verdict
-//
-// Each MAC covers both nonces and both names, so that it is of no use for another connection, and with TLS also
-// what only the two ends of that connection know, so that nobody can stand between two nodes. A callee refuses
-// hellos for another node or another address: forging a node's record and passing hellos on to it gains nothing.
-// Messages begin with a byte that no HTTP request begins with.
-//
-// Wire is the version of all this, which each node says in its record in etcd.
+// Each MAC covers both nonces and both names, so it is useless on another connection. With TLS it also covers the
+// channel binding, which rules out a man in the middle. The callee rejects a hello for another node or address, so
+// forging a node's record and relaying hellos gains nothing.
 
 const (
-	magic       = "\x00SMP"
-	messageHead = len(magic) + 1 + 2
-	mostMessage = 4 << 10 // bytes of JSON: names and addresses are short
-	nonceSize   = 32
+	magic             = "\x00SMP"
+	messageHeaderSize = len(magic) + 1 + 2
+	maxMessageSize    = 4 << 10 // bytes of JSON; names and addresses are short
+	nonceSize         = 32
 )
 
 type hello struct {
@@ -56,26 +51,25 @@ type reply struct {
 	Refused string `json:"refused,omitempty"`
 }
 
-// Roles of a MAC, which keep one side's from being shown as the other's.
+// A MAC includes the sender's role, so that it can't be reflected back.
 const (
 	asCallee = "callee"
 	asCaller = "caller"
 )
 
-// proof returns the MAC of an introduction. What is said in hello and reply has its length before it.
-func proof(secret []byte, role string, said []byte, nonce []byte, binding []byte) []byte {
+// handshakeMAC returns the MAC for one side of a handshake. The encoded hello is prefixed with its length.
+func handshakeMAC(secret []byte, role string, encoded []byte, nonce []byte, binding []byte) []byte {
 	var length [4]byte
-	binary.BigEndian.PutUint32(length[:], uint32(len(said)))
-	return mac(secret, "session-manager peer 1 ", role, string(length[:]), string(said), string(nonce), string(binding))
+	binary.BigEndian.PutUint32(length[:], uint32(len(encoded)))
+	return mac(secret, "session-manager peer 1 ", role, string(length[:]), string(encoded), string(nonce), string(binding))
 }
 
-// Introduce proves this node to another one by a connection to it, and has that node prove itself first. If it returns an error, it has
-// closed the connection.
+// Handshake runs the caller's side of the handshake on conn. It closes conn on failure.
 func (p *Proof) Introduce(ctx context.Context, conn net.Conn, to Other) error {
 	deadline, _ := ctx.Deadline()
 	err := conn.SetDeadline(deadline)
 	if err == nil {
-		err = p.introduce(conn, to)
+		err = p.handshake(conn, to)
 	}
 	if err == nil {
 		err = conn.SetDeadline(time.Time{})
@@ -86,7 +80,7 @@ func (p *Proof) Introduce(ctx context.Context, conn net.Conn, to Other) error {
 		switch {
 		case errors.Is(err, ErrRefused):
 		case errors.As(err, &network), errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF), errors.Is(err, io.ErrClosedPipe):
-			err = fmt.Errorf("%w: %w", ErrSilent, err) // as of a node that stands still, or ends
+			err = fmt.Errorf("%w: %w", ErrSilent, err) // typical of a node that is paused or exiting
 		default:
 			err = fmt.Errorf("%w: %w", ErrStranger, err)
 		}
@@ -94,13 +88,13 @@ func (p *Proof) Introduce(ctx context.Context, conn net.Conn, to Other) error {
 	return err
 }
 
-func (p *Proof) introduce(conn net.Conn, to Other) error {
-	keys := p.known().Keys
+func (p *Proof) handshake(conn net.Conn, to Other) error {
+	keys := p.currentSecrets().Keys
 	mine := hello{Nonce: nonce(), Caller: p.Node, Callee: to.Name, Address: to.Address}
 	for _, key := range keys {
 		mine.Keys = append(mine.Keys, Fingerprint(key))
 	}
-	said, err := writeMessage(conn, mine)
+	encoded, err := writeMessage(conn, mine)
 	if err != nil {
 		return err
 	}
@@ -115,14 +109,14 @@ func (p *Proof) introduce(conn net.Conn, to Other) error {
 	if at < 0 || len(theirs.Nonce) != nonceSize {
 		return errors.New("it answers by another secret")
 	}
-	binding, err := bindingOf(conn)
+	binding, err := channelBinding(conn)
 	if err != nil {
 		return err
 	}
-	if !hmac.Equal(theirs.MAC, proof(keys[at], asCallee, said, theirs.Nonce, binding)) {
+	if !hmac.Equal(theirs.MAC, handshakeMAC(keys[at], asCallee, encoded, theirs.Nonce, binding)) {
 		return errors.New("its proof is wrong")
 	}
-	if _, err := writeMessage(conn, reply{MAC: proof(keys[at], asCaller, said, theirs.Nonce, binding)}); err != nil {
+	if _, err := writeMessage(conn, reply{MAC: handshakeMAC(keys[at], asCaller, encoded, theirs.Nonce, binding)}); err != nil {
 		return err
 	}
 	var verdict reply
@@ -135,63 +129,63 @@ func (p *Proof) introduce(conn net.Conn, to Other) error {
 	return nil
 }
 
-// meet is the callee's side. It returns the name of the caller.
-func (p *Proof) meet(conn net.Conn, in io.Reader) (string, error) {
+// acceptHandshake runs the callee's side of the handshake and returns the caller's name.
+func (p *Proof) acceptHandshake(conn net.Conn, in io.Reader) (string, error) {
 	var theirs hello
-	said, err := readMessage(in, &theirs)
+	encoded, err := readMessage(in, &theirs)
 	if err != nil {
 		return "", err
 	}
-	refuse := func(why string) (string, error) {
-		_, err := writeMessage(conn, reply{Refused: why})
-		return "", errors.Join(fmt.Errorf("node %q is refused: %s", theirs.Caller, why), err)
+	reject := func(reason string) (string, error) {
+		_, err := writeMessage(conn, reply{Refused: reason})
+		return "", errors.Join(fmt.Errorf("rejected node %q: %s", theirs.Caller, reason), err)
 	}
-	stranger := func(why string) (string, error) {
-		_, err := refuse(why)
+	authFailure := func(reason string) (string, error) {
+		_, err := reject(reason)
 		return "", fmt.Errorf("%w: %w", ErrStranger, err)
 	}
-	keys := p.known().Keys
+	keys := p.currentSecrets().Keys
 	at := slices.IndexFunc(keys, func(key []byte) bool { return slices.Contains(theirs.Keys, Fingerprint(key)) })
 	switch {
 	case len(keys) == 0:
-		return refuse("this node is starting")
+		return reject("this node is starting")
 	case theirs.Callee != p.Node:
-		return refuse(fmt.Sprintf("this is node %q", p.Node))
+		return reject(fmt.Sprintf("this is node %q", p.Node))
 	case p.Address != "" && theirs.Address != p.Address:
-		return refuse(fmt.Sprintf("this node is at %s", p.Address))
+		return reject(fmt.Sprintf("this node is at %s", p.Address))
 	case at < 0:
-		return stranger("the cluster secrets differ")
+		return authFailure("the cluster secrets differ")
 	case len(theirs.Nonce) != nonceSize:
-		return refuse("no nonce")
+		return reject("no nonce")
 	}
-	binding, err := bindingOf(conn)
+	binding, err := channelBinding(conn)
 	if err != nil {
 		return "", err
 	}
 	mine := nonce()
 	if _, err := writeMessage(conn, reply{Nonce: mine, Key: Fingerprint(keys[at]),
-		MAC: proof(keys[at], asCallee, said, mine, binding)}); err != nil {
+		MAC: handshakeMAC(keys[at], asCallee, encoded, mine, binding)}); err != nil {
 		return "", err
 	}
-	var shown reply
-	if _, err := readMessage(in, &shown); err != nil {
+	var callerProof reply
+	if _, err := readMessage(in, &callerProof); err != nil {
 		return "", err
 	}
-	if !hmac.Equal(shown.MAC, proof(keys[at], asCaller, said, mine, binding)) {
-		return stranger("wrong proof")
+	if !hmac.Equal(callerProof.MAC, handshakeMAC(keys[at], asCaller, encoded, mine, binding)) {
+		return authFailure("wrong proof")
 	}
 	_, err = writeMessage(conn, reply{})
 	return theirs.Caller, err
 }
 
-// bindingOf returns what both sides of a TLS connection know of it, and nobody else; nothing without TLS.
-func bindingOf(conn net.Conn) ([]byte, error) {
+// channelBinding returns keying material that only the two ends of a TLS connection know, or nil without TLS.
+func channelBinding(conn net.Conn) ([]byte, error) {
 	secure, ok := conn.(interface{ ConnectionState() tls.ConnectionState })
 	if !ok {
 		return nil, nil
 	}
 	state := secure.ConnectionState()
-	if !state.HandshakeComplete { // it may have been either; what has been read came without TLS
+	if !state.HandshakeComplete { // a connection that supports both modes and turned out to be unencrypted
 		return nil, nil
 	}
 	return state.ExportKeyingMaterial("EXPORTER-session-manager-peer", nil, 32)
@@ -203,31 +197,31 @@ func nonce() []byte {
 	return b
 }
 
-func writeMessage(to io.Writer, message any) (said []byte, err error) {
-	if said, err = json.Marshal(message); err != nil {
+func writeMessage(to io.Writer, message any) (encoded []byte, err error) {
+	if encoded, err = json.Marshal(message); err != nil {
 		return nil, err
 	}
-	if len(said) > mostMessage {
-		return nil, fmt.Errorf("an introduction of %d bytes is too long", len(said))
+	if len(encoded) > maxMessageSize {
+		return nil, fmt.Errorf("an introduction of %d bytes is too long", len(encoded))
 	}
 	frame := append([]byte(magic), Wire)
-	frame = binary.BigEndian.AppendUint16(frame, uint16(len(said)))
-	_, err = to.Write(append(frame, said...))
-	return said, err
+	frame = binary.BigEndian.AppendUint16(frame, uint16(len(encoded)))
+	_, err = to.Write(append(frame, encoded...))
+	return encoded, err
 }
 
-func readMessage(from io.Reader, message any) (said []byte, err error) {
-	var head [messageHead]byte
+func readMessage(from io.Reader, message any) (encoded []byte, err error) {
+	var head [messageHeaderSize]byte
 	if _, err := io.ReadFull(from, head[:]); err != nil {
 		return nil, err
 	}
-	length := int(binary.BigEndian.Uint16(head[messageHead-2:]))
-	if string(head[:len(magic)]) != magic || head[len(magic)] != Wire || length > mostMessage {
+	length := int(binary.BigEndian.Uint16(head[messageHeaderSize-2:]))
+	if string(head[:len(magic)]) != magic || head[len(magic)] != Wire || length > maxMessageSize {
 		return nil, errors.New("that is no introduction")
 	}
-	said = make([]byte, length)
-	if _, err := io.ReadFull(from, said); err != nil {
+	encoded = make([]byte, length)
+	if _, err := io.ReadFull(from, encoded); err != nil {
 		return nil, err
 	}
-	return said, json.Unmarshal(said, message)
+	return encoded, json.Unmarshal(encoded, message)
 }

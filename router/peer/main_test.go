@@ -20,17 +20,17 @@ func TestMain(m *testing.M) {
 	goleak.VerifyTestMain(m)
 }
 
-// actions has one that takes a body, with the number 3.
+// actions contains a single action, with wire number 3.
 var actions = call.NewTable([]call.Action{{Number: 3, Route: "POST /send", Is: call.Body,
 	Owner: func(context.Context, *call.Call, account.Session) call.Answer { return call.Answer{} }}})
 
-// asking is a call of cliente 51.
-func asking(left time.Duration) *call.Call {
+// newRequest returns a request for account 51 with the given timeout.
+func newRequest(left time.Duration) *call.Call {
 	return &call.Call{Action: actions.Numbered(3), Cliente: 51, Deadline: time.Now().Add(left)}
 }
 
-// answering returns an answer with a body.
-func answering(body string) call.Answer {
+// okResponse returns a 200 response with the given body.
+func okResponse(body string) call.Answer {
 	return call.Answer{Status: http.StatusOK, Body: []byte(body)}
 }
 
@@ -44,16 +44,16 @@ func eventually(t testing.TB, what string, done func() bool) {
 	}
 }
 
-// port opens a peer port until the end of the test.
-func port(t testing.TB, c ServerConfig) (address string) {
+// startServer runs a server until the test ends.
+func startServer(t testing.TB, c ServerConfig) (address string) {
 	t.Helper()
-	address, _, stop := openPort(t, c, nil)
+	address, _, stop := startStoppableServer(t, c, nil)
 	t.Cleanup(stop)
 	return address
 }
 
-// openPort opens a peer port. secure is nil for a plain one.
-func openPort(t testing.TB, c ServerConfig, secure *tls.Config) (address string, s *Server, stop func()) {
+// startStoppableServer runs a server until stop is called. If secure is nil, the server is unencrypted.
+func startStoppableServer(t testing.TB, c ServerConfig, secure *tls.Config) (address string, s *Server, stop func()) {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -84,12 +84,12 @@ func openPort(t testing.TB, c ServerConfig, secure *tls.Config) (address string,
 	}
 }
 
-// client is a node that asks others, until the end of the test.
-func client(t testing.TB, c ClientConfig) *Client {
+// newTestClient returns a client that is closed when the test ends.
+func newTestClient(t testing.TB, c ClientConfig) *Client {
 	t.Helper()
 	c.Log = slog.New(slog.DiscardHandler)
 	c.Head, c.Body, c.Connections = 16<<10, 1<<20, 100
-	asks := NewClient(c)
-	t.Cleanup(asks.Close)
-	return asks
+	client := NewClient(c)
+	t.Cleanup(client.Close)
+	return client
 }

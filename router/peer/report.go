@@ -12,41 +12,41 @@ import (
 	"session-manager/router/call"
 )
 
-// A node reports to the owner of a cliente, without waiting for an answer, that the caller of a message has its answer: by the stream
-// to the owner's node, else by a request of its own. A report may be lost.
+// A report tells an account's owner that the response to a send was delivered to the caller. It goes over the stream to
+// the owner if there is one, and otherwise as an HTTP request. The sender doesn't wait, and a report may be lost.
 
 const (
 	reportPath = "/told"
-	// reportTimeout bounds a request that reports.
+	// reportTimeout limits a report sent over HTTP.
 	reportTimeout = time.Second
-	// mostReports go by requests of their own at once; further ones are lost.
-	mostReports = 64
+	// maxReports limits concurrent reports over HTTP. Further reports are dropped.
+	maxReports = 64
 
 	headerCliente = "X-Cliente-Id"
 	headerKey     = "Idempotency-Key"
 )
 
-// reports are the requests that report, under way.
+// reports tracks the HTTP reports in flight.
 type reports struct {
-	mu     sync.Mutex // guards what follows
-	closed bool
-	now    int
-	work   sync.WaitGroup
+	mu       sync.Mutex // guards the fields below
+	closed   bool
+	inFlight int
+	work     sync.WaitGroup
 }
 
-var reportAction = &call.Action{Number: report}
+var reportAction = &call.Action{Number: reportNumber}
 
-// Report tells the node at the address, at once, that the caller with a key has its answer.
+// Report tells the node at address that the response for an idempotency key was delivered. It doesn't block.
 func (c *Client) Report(address string, cliente ownership.Cliente, key string) {
 	c.pool.mu.Lock()
 	var s *stream
-	if l := c.pool.links[address]; l != nil {
+	if l := c.pool.entries[address]; l != nil {
 		s = l.stream
 	}
 	c.pool.mu.Unlock()
 	if s != nil {
 		q := &call.Call{Action: reportAction, Cliente: cliente, Key: key}
-		if _, ok := s.out.add(false, func(b []byte) []byte { return appendCall(b, 0, q, 0) }); ok {
+		if _, ok := s.out.add(false, func(b []byte) []byte { return appendRequest(b, 0, q, 0) }); ok {
 			return
 		}
 	}
@@ -54,13 +54,13 @@ func (c *Client) Report(address string, cliente ownership.Cliente, key string) {
 		go func() {
 			defer c.reports.end()
 			if err := c.reportByHTTP(address, cliente, key); err != nil {
-				c.cfg.Log.Debug("a report did not reach the owner", "cliente", cliente, "peer", address, "err", err)
+				c.cfg.Log.Debug("sending delivery report failed", "cliente", cliente, "peer", address, "err", err)
 			}
 		}()
 	}
 }
 
-// reportByHTTP sends a report on a connection of its own, and waits until the node has it.
+// reportByHTTP sends a report on a new connection and waits for the response.
 func (c *Client) reportByHTTP(address string, cliente ownership.Cliente, key string) error {
 	request, err := http.NewRequest(http.MethodPost, "http://"+address+reportPath, nil)
 	if err != nil {
@@ -87,10 +87,10 @@ func (c *Client) reportByHTTP(address string, cliente ownership.Cliente, key str
 func (t *reports) begin() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.closed || t.now >= mostReports {
+	if t.closed || t.inFlight >= maxReports {
 		return false
 	}
-	t.now++
+	t.inFlight++
 	t.work.Add(1)
 	return true
 }
@@ -98,11 +98,11 @@ func (t *reports) begin() bool {
 func (t *reports) end() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.now--
+	t.inFlight--
 	t.work.Done()
 }
 
-// close returns when none is under way; none begins any more.
+// close rejects new reports and waits for those in flight.
 func (t *reports) close() {
 	t.mu.Lock()
 	t.closed = true

@@ -18,45 +18,46 @@ import (
 	"session-manager/router/call"
 )
 
-// streamPath is where another node opens a stream.
+// streamPath upgrades a connection to a stream.
 const streamPath = "/calls"
 
-// ServerConfig is what a Server is made of.
+// ServerConfig configures a Server.
 type ServerConfig struct {
-	Proof       *Proof // nil: everybody is taken for a node
-	Incarnation string // of this process
+	Proof       *Proof // nil accepts every caller
+	Incarnation string // identifies this process
 	Actions     *call.Table
-	// Serve answers a call that came by a stream. The call's body is valid until it returns. It is called by many goroutines at once.
+	// Serve handles a request from a stream. It is called concurrently, and the request body is valid only until it
+	// returns.
 	Serve    func(q *call.Call) call.Answer
-	Reported func(c ownership.Cliente, key string) // another node has called Client.Report; it must not wait
-	// Exchange serves requests by HTTP, of Client.Exchange among others. Their context ends when the other node leaves. nil: this node
-	// says that it serves none.
+	Reported func(c ownership.Cliente, key string) // receives Client.Report; must not block
+	// Exchange handles HTTP requests, such as those of Client.Exchange. A request's context is canceled when the other
+	// node disconnects. If Exchange is nil, the server responds with 404.
 	Exchange http.Handler
-	Refused  func()        // a request came from what is no node of this cluster; nil: nobody wants to know
-	Stalled  time.Duration // as in ClientConfig
-	Read     time.Duration // for a whole request by HTTP to arrive, and for its answer to be taken; 0: a minute
-	Idle     time.Duration // after which a silent connection is closed; 0: never
-	Head     int           // bytes of a request's head; 0: net/http's limit
+	Refused  func()        // optional; called for each unauthenticated request
+	Stalled  time.Duration // see ClientConfig
+	Read     time.Duration // for reading an HTTP request, and for writing its response; 0 means a minute
+	Idle     time.Duration // for idle connections; 0 means none
+	Head     int           // maximum size of request headers; 0 means net/http's default
 }
 
-// Server is the peer port: it serves what other nodes ask.
+// Server serves the peer port.
 type Server struct {
 	cfg       ServerConfig
 	port      *http.Server
-	alive     held
-	streams   held
-	exchanges held
+	alive     connSet
+	streams   connSet
+	exchanges connSet
 	exchange  *http.Server
 	received  sync.Pool // of *received
 }
 
-// NewServer returns a server without connections.
+// NewServer returns a server for the given configuration.
 func NewServer(c ServerConfig) *Server {
-	c.Stalled, c.Read = cmp.Or(c.Stalled, mostStalled), cmp.Or(c.Read, time.Minute)
-	s := &Server{cfg: c, exchange: newExchangeServer(c), received: sync.Pool{New: func() any { return new(received) }}}
+	c.Stalled, c.Read = cmp.Or(c.Stalled, defaultStallTimeout), cmp.Or(c.Read, time.Minute)
+	s := &Server{cfg: c, exchange: newExchangeServer(c), received: sync.Pool{New: func() any { return new(incoming) }}}
 	s.port = &http.Server{
 		Handler: s, ReadTimeout: c.Read, WriteTimeout: max(c.Read, time.Minute), IdleTimeout: c.Idle, MaxHeaderBytes: c.Head,
-		ErrorLog: log.New(io.Discard, "", 0), // its lines are about single connections
+		ErrorLog: log.New(io.Discard, "", 0), // per-connection errors are noise
 		ConnContext: func(ctx context.Context, conn net.Conn) context.Context {
 			return context.WithValue(ctx, connKey{}, conn)
 		},
@@ -64,36 +65,38 @@ func NewServer(c ServerConfig) *Server {
 	return s
 }
 
-// Serve serves the connections of a listener until Shutdown, and then returns http.ErrServerClosed.
+// Serve accepts connections until Shutdown, and then returns http.ErrServerClosed.
 func (s *Server) Serve(l net.Listener) error { return s.port.Serve(l) }
 
-// Shutdown closes the port, and returns when its requests have ended, or with ctx. Streams and exchanges go on until Drain.
+// Shutdown closes the listener and waits for plain HTTP requests, or until ctx is done. Streams and exchanges continue
+// until Drain.
 func (s *Server) Shutdown(ctx context.Context) error { return s.port.Shutdown(ctx) }
 
-// ServeHTTP serves a request of another node: for its connection, or by HTTP.
+// ServeHTTP handles an upgrade, a report or a plain request from another node.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	defer func() { // the answer is written once this returns; a connection that was taken over has no such deadline
+	defer func() { // the response is flushed after this returns; a hijacked connection is already closed
 		_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(s.cfg.Read))
 	}()
-	if met, ok := r.Context().Value(connKey{}).(*Met); s.cfg.Proof != nil && (!ok || met.From() == "") {
+	if serverConn, ok := r.Context().Value(connKey{}).(*Met); s.cfg.Proof != nil && (!ok || serverConn.From() == "") {
 		if s.cfg.Refused != nil {
 			s.cfg.Refused()
 		}
 		a := new(call.Call).Refuse(codes.Forbidden, "Not a node of this cluster")
-		_ = a.WriteTo(w) // it is a stranger's
+		_ = a.WriteTo(w) // best effort
 		return
 	}
 	if conn, ok := r.Context().Value(connKey{}).(net.Conn); ok {
-		// net/http reads on while a request is served, so that the port would take the connection for an idle one (entrance.Conn).
+		// net/http keeps a read pending while a request is served, which would make the connection look idle (see
+		// listener.Conn).
 		_ = conn.SetDeadline(time.Time{})
-		_ = conn.SetReadDeadline(time.Now().Add(s.cfg.Read)) // of the request; where either fails, so does the answer
+		_ = conn.SetReadDeadline(time.Now().Add(s.cfg.Read)) // for the body; if either call fails, so does the response
 	}
 	switch r.URL.Path {
 	case alivePath:
 		w.Header().Set(HeaderIncarnation, s.cfg.Incarnation)
-		s.takeOver(w, &s.alive, func(c net.Conn) { _, _ = io.Copy(io.Discard, c) })
+		s.hijack(w, &s.alive, func(c net.Conn) { _, _ = io.Copy(io.Discard, c) })
 	case streamPath:
-		s.takeOver(w, &s.streams, s.serveFrames)
+		s.hijack(w, &s.streams, s.serveFrames)
 	case reportPath:
 		if c, err := ownership.ParseCliente(r.Header.Get(headerCliente)); err == nil {
 			s.cfg.Reported(c, r.Header.Get(headerKey))
@@ -101,7 +104,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		w.WriteHeader(http.StatusNoContent)
 	case exchangePath:
 		if s.cfg.Exchange != nil {
-			s.takeOver(w, &s.exchanges, s.serveExchange)
+			s.hijack(w, &s.exchanges, s.serveExchange)
 			return
 		}
 		fallthrough
@@ -114,74 +117,74 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// takeOver answers 200, and has the connection served by something else than HTTP, as one of in.
-func (s *Server) takeOver(w http.ResponseWriter, in *held, serve func(net.Conn)) {
+// hijack responds with 200, adds the connection to in, and passes it to serve.
+func (s *Server) hijack(w http.ResponseWriter, in *connSet, serve func(net.Conn)) {
 	c, buffered, err := http.NewResponseController(w).Hijack()
 	if err != nil {
-		return // HTTP/1.0, which no node speaks
+		return // only HTTP/1.x can be hijacked, and nodes use nothing else
 	}
 	defer c.Close()
-	answer := http.Response{StatusCode: http.StatusOK, ProtoMajor: 1, ProtoMinor: 1, Header: w.Header(), ContentLength: 0}
-	if buffered.Reader.Buffered() > 0 || !in.add(c) { // a node waits for the answer before it says more
+	response := http.Response{StatusCode: http.StatusOK, ProtoMajor: 1, ProtoMinor: 1, Header: w.Header(), ContentLength: 0}
+	if buffered.Reader.Buffered() > 0 || !in.add(c) { // a node sends nothing until it has the response
 		return
 	}
 	defer in.remove(c)
-	if answer.Write(c) == nil {
+	if response.Write(c) == nil {
 		serve(c)
 	}
 }
 
-// Drain takes no further calls by streams and no further exchanges, and returns when those under way have ended,
-// or with ctx.
+// Drain stops accepting stream requests and exchanges, and waits for those in flight or until ctx is done.
 func (s *Server) Drain(ctx context.Context) error {
 	s.streams.close()
-	s.exchanges.refuse()
+	s.exchanges.stopAccepting()
 	return errors.Join(s.streams.wait(ctx), s.exchanges.wait(ctx))
 }
 
-// Close ends the exchanges that are still under way, and the connections by which other nodes know that this process
-// lives: it is the last thing that a node does which drains.
+// Close aborts the remaining exchanges and closes the keep-alive connections. Other nodes then consider this process
+// dead, so Close must be the last step of a shutdown.
 func (s *Server) Close() {
-	_ = s.exchange.Close() // of connections that may have ended
+	_ = s.exchange.Close() // the connections may be closed already
 	_ = s.port.Close()
 	s.alive.close()
 }
 
-// received is a call that came by a stream. They are pooled for the space of their frames.
-type received struct {
-	asked
-	frame  []byte // without its head
+// incoming is a request read from a stream. Values are pooled to reuse their buffers.
+type incoming struct {
+	wireRequest
+	frame  []byte // payload
 	number uint32
 }
 
-// serveFrames serves calls until the connection ends, or until held.close; calls under way are still answered.
+// serveFrames serves requests until the connection closes or connSet.close is called. Requests in flight still get
+// their responses.
 func (s *Server) serveFrames(c net.Conn) {
 	out := newBatcher(c)
 	var writing, serving sync.WaitGroup
 	writing.Go(func() {
 		if out.run() != nil {
-			_ = c.SetReadDeadline(time.Unix(1, 0)) // nobody hears the answers
+			_ = c.SetReadDeadline(time.Unix(1, 0)) // responses can't be written, so stop reading
 		}
 	})
 	in := bufio.NewReaderSize(c, streamBuffer)
-	for slots := make(chan struct{}, mostCalls); ; {
+	for slots := make(chan struct{}, maxInFlight); ; {
 		q, err := s.read(in)
 		if err != nil {
 			break
 		}
-		if q.asked.number == report {
+		if q.wireRequest.number == reportNumber {
 			s.cfg.Reported(q.Cliente, q.Key)
 			s.received.Put(q)
 			continue
 		}
 		slots <- struct{}{}
 		serving.Go(func() {
-			q.Action, q.Deadline = s.cfg.Actions.Numbered(q.asked.number), time.Now().Add(q.left)
-			a := call.Answer{Status: http.StatusNotFound} // without an owner: this release doesn't know the action
+			q.Action, q.Deadline = s.cfg.Actions.Numbered(q.wireRequest.number), time.Now().Add(q.left)
+			a := call.Answer{Status: http.StatusNotFound} // no Owner header: this release doesn't know the action
 			if q.Action != nil {
 				a = s.cfg.Serve(&q.Call)
 			}
-			out.add(len(slots) == 1, func(b []byte) []byte { return appendAnswer(b, q.number, &a) }) // false: nobody hears it
+			out.add(len(slots) == 1, func(b []byte) []byte { return appendResponse(b, q.number, &a) }) // on failure the response is dropped
 			s.received.Put(q)
 			<-slots
 		})
@@ -191,34 +194,34 @@ func (s *Server) serveFrames(c net.Conn) {
 	writing.Wait()
 }
 
-// read reads the next call.
-func (s *Server) read(in *bufio.Reader) (*received, error) {
-	number, length, err := readHead(in, callHead+2*mostShort+mostArgs+mostSpare)
+// read reads the next request.
+func (s *Server) read(in *bufio.Reader) (*incoming, error) {
+	number, length, err := readHeader(in, requestHeaderSize+2*maxShortField+maxArgsSize+maxBufferSize)
 	if err != nil {
 		return nil, err
 	}
-	q := s.received.Get().(*received)
-	if cap(q.frame) > mostSpare {
+	q := s.received.Get().(*incoming)
+	if cap(q.frame) > maxBufferSize {
 		q.frame = nil
 	}
 	q.number = number
-	if q.frame, err = readRest(in, length, q.frame); err != nil {
+	if q.frame, err = readPayload(in, length, q.frame); err != nil {
 		return nil, err
 	}
-	q.asked, err = parseCall(q.frame)
+	q.wireRequest, err = parseRequest(q.frame)
 	return q, err
 }
 
-// held are connections that other nodes keep open to this one, and that are no part of the HTTP server any more.
-type held struct {
+// connSet tracks hijacked connections, which the HTTP server no longer manages.
+type connSet struct {
 	open sync.WaitGroup
 
-	mu     sync.Mutex // guards what follows
+	mu     sync.Mutex // guards the fields below
 	conns  map[net.Conn]bool
 	closed bool
 }
 
-func (h *held) add(c net.Conn) bool {
+func (h *connSet) add(c net.Conn) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.closed {
@@ -232,16 +235,16 @@ func (h *held) add(c net.Conn) bool {
 	return true
 }
 
-func (h *held) remove(c net.Conn) {
+func (h *connSet) remove(c net.Conn) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	delete(h.conns, c)
 	h.open.Done()
 }
 
-// close has nothing more read from any of them. What is being answered still is.
-func (h *held) close() {
-	h.refuse()
+// close interrupts reads on all connections. Pending responses are still written.
+func (h *connSet) close() {
+	h.stopAccepting()
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	for c := range h.conns {
@@ -249,17 +252,17 @@ func (h *held) close() {
 	}
 }
 
-// refuse has add take no further ones.
-func (h *held) refuse() {
+// stopAccepting makes further calls to add fail.
+func (h *connSet) stopAccepting() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.closed = true
 }
 
-// wait returns when all of them have ended, or with ctx.
-func (h *held) wait(ctx context.Context) error {
+// wait blocks until all connections are removed or ctx is done.
+func (h *connSet) wait(ctx context.Context) error {
 	ended := make(chan struct{})
-	go func() { // ends with the last connection
+	go func() { // exits with the last connection
 		defer close(ended)
 		h.open.Wait()
 	}()
@@ -271,16 +274,16 @@ func (h *held) wait(ctx context.Context) error {
 	}
 }
 
-// Listen returns a listener whose connections are met by p: an introduction is part of the first Read. Where that does
-// not take a caller for a node of the cluster, it calls refused with the reason.
-func Listen(l net.Listener, p *Proof, refused func(error)) net.Listener {
-	return listener{l, p, refused}
+// Listen wraps l so that the first Read on each connection runs the handshake. If a caller fails to authenticate,
+// onFailure is called with the reason, unless it is nil.
+func Listen(l net.Listener, p *Proof, onFailure func(error)) net.Listener {
+	return listener{l, p, onFailure}
 }
 
 type listener struct {
 	net.Listener
-	proof   *Proof
-	refused func(error)
+	auth      *Proof
+	onFailure func(error)
 }
 
 func (l listener) Accept() (net.Conn, error) {
@@ -288,41 +291,41 @@ func (l listener) Accept() (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Met{Conn: c, proof: l.proof, refused: l.refused}, nil
+	return &Met{Conn: c, auth: l.auth, onFailure: l.onFailure}, nil
 }
 
-// Met is a connection on which another node may have introduced itself. One goroutine reads at a time.
+// ServerConn is an accepted connection that runs the handshake on its first Read. Reads must not be concurrent.
 type Met struct {
 	net.Conn
-	proof   *Proof
-	refused func(error)
-	begun   bool
-	from    string
+	auth      *Proof
+	onFailure func(error)
+	started   bool
+	from      string
 }
 
-// From returns the name of the node that has introduced itself, or "".
+// From returns the name of the authenticated node, or "" if there is none.
 func (m *Met) From() string { return m.from }
 
-// Read reads what comes after the introduction.
+// Read reads the data that follows the handshake.
 func (m *Met) Read(b []byte) (int, error) {
-	if m.begun {
+	if m.started {
 		return m.Conn.Read(b)
 	}
-	m.begun = true
+	m.started = true
 	n, err := m.Conn.Read(b)
 	if n == 0 || b[0] != magic[0] {
-		return n, err // no introduction: the caller is refused
+		return n, err // no handshake; Server rejects the request
 	}
 	first := bytes.NewReader(bytes.Clone(b[:n]))
-	if m.from, err = m.proof.meet(m.Conn, io.MultiReader(first, m.Conn)); err != nil {
-		if m.refused != nil && errors.Is(err, ErrStranger) {
-			m.refused(err)
+	if m.from, err = m.auth.acceptHandshake(m.Conn, io.MultiReader(first, m.Conn)); err != nil {
+		if m.onFailure != nil && errors.Is(err, ErrStranger) {
+			m.onFailure(err)
 		}
 		return 0, err
 	}
 	if first.Len() > 0 {
 		m.from = ""
-		return 0, errors.New("something came before the verdict")
+		return 0, errors.New("received data before the handshake finished")
 	}
 	return m.Conn.Read(b)
 }

@@ -12,10 +12,10 @@ import (
 	"session-manager/router/call"
 )
 
-// An endless answer ends when its caller leaves, whether it has something to say at the time or not.
+// Closing the response cancels the handler, whether or not it is writing at the time.
 func TestExchangeEndsWithItsCaller(t *testing.T) {
 	ended := make(chan error, 1)
-	address := port(t, ServerConfig{Exchange: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	address := startServer(t, ServerConfig{Exchange: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		for r.Context().Err() == nil {
 			_, _ = io.WriteString(w, "data: 1\n\n")
 			_ = http.NewResponseController(w).Flush()
@@ -25,29 +25,29 @@ func TestExchangeEndsWithItsCaller(t *testing.T) {
 		}
 		ended <- r.Context().Err()
 	})})
-	c := client(t, ClientConfig{})
+	c := newTestClient(t, ClientConfig{})
 	for _, path := range []string{"/silent", "/busy"} {
-		answer := exchange(t, c, address, path, nil)
+		response := exchange(t, c, address, path, nil)
 		first := make([]byte, 9)
-		if _, err := io.ReadFull(answer.Body, first); err != nil || string(first) != "data: 1\n\n" {
+		if _, err := io.ReadFull(response.Body, first); err != nil || string(first) != "data: 1\n\n" {
 			t.Fatalf("%q, %v", first, err)
 		}
-		_ = answer.Body.Close()
+		_ = response.Body.Close()
 		select {
 		case <-ended:
 		case <-time.After(20 * time.Second):
-			t.Fatalf("%s: it goes on without its caller", path)
+			t.Fatalf("%s: the handler still runs after the caller left", path)
 		}
 	}
 }
 
-// A receiver that takes nothing holds up its own sender, which gives up in time, and nobody else.
+// A receiver that stops reading blocks only its own sender, which times out.
 func TestStalledReceiver(t *testing.T) {
-	const stalled = 500 * time.Millisecond
+	const stallTimeout = 500 * time.Millisecond
 	ended := make(chan error, 1)
-	address := port(t, ServerConfig{
-		Stalled: stalled,
-		Serve:   func(*call.Call) call.Answer { return answering("small") },
+	address := startServer(t, ServerConfig{
+		Stalled: stallTimeout,
+		Serve:   func(*call.Call) call.Answer { return okResponse("small") },
 		Exchange: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if r.URL.Path == "/endless" {
 				_, err := io.Copy(w, noise(1<<40))
@@ -57,52 +57,52 @@ func TestStalledReceiver(t *testing.T) {
 			_, _ = io.Copy(w, noise(1<<20))
 		}),
 	})
-	c := client(t, ClientConfig{Stalled: time.Minute})
-	begun := time.Now()
-	_ = exchange(t, c, address, "/endless", nil) // whose body nobody reads
+	c := newTestClient(t, ClientConfig{Stalled: time.Minute})
+	started := time.Now()
+	_ = exchange(t, c, address, "/endless", nil) // the body is never read
 	for over := false; !over; {
 		if got, want := digest(t, exchange(t, c, address, "/", nil).Body), digest(t, noise(1<<20)); got != want {
-			t.Fatalf("beside it came %s, want %s", got, want)
+			t.Fatalf("concurrent exchange: got %s, want %s", got, want)
 		}
-		if small, err := c.Ask(address, asking(20*time.Second)); err != nil || string(small.Body) != "small" {
-			t.Fatalf("beside it came %q, %v", small.Body, err)
+		if small, err := c.Ask(address, newRequest(20*time.Second)); err != nil || string(small.Body) != "small" {
+			t.Fatalf("concurrent request: got %q, %v", small.Body, err)
 		}
 		select {
 		case err := <-ended:
-			if took := time.Since(begun); err == nil || took < stalled {
-				t.Errorf("it ended with %v after %v", err, took)
+			if took := time.Since(started); err == nil || took < stallTimeout {
+				t.Errorf("the write ended with %v after %v", err, took)
 			}
 			over = true
 		default:
-			if time.Since(begun) > 20*time.Second {
-				t.Fatal("it is still written to")
+			if time.Since(started) > 20*time.Second {
+				t.Fatal("the stalled write did not time out")
 			}
 		}
 	}
 }
 
-// stuck gives a few bytes, and then none until the end of the test.
-type stuck struct{ until context.Context }
+// blockingReader blocks until its context is done.
+type blockingReader struct{ until context.Context }
 
-func (s stuck) Read(b []byte) (int, error) {
+func (s blockingReader) Read(b []byte) (int, error) {
 	<-s.until.Done()
 	return 0, io.ErrUnexpectedEOF
 }
 
-// A sender that gives nothing more is given up too, on either side.
+// Both sides time out when the other stops sending.
 func TestStalledSender(t *testing.T) {
-	const stalled = 100 * time.Millisecond // timeout of one side; the other's is longer, so it notices later
-	patient := port(t, ServerConfig{Stalled: time.Minute, Exchange: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	const stallTimeout = 100 * time.Millisecond // timeout of one side; the other's is longer, so it notices later
+	server := startServer(t, ServerConfig{Stalled: time.Minute, Exchange: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		_ = http.NewResponseController(w).Flush()
 		<-r.Context().Done()
 	})})
-	hasty := client(t, ClientConfig{Stalled: stalled})
-	eventually(t, "a silent answer is given up", func() bool {
+	client := newTestClient(t, ClientConfig{Stalled: stallTimeout})
+	eventually(t, "ErrStalled from an idle response", func() bool {
 		request, _ := http.NewRequestWithContext(t.Context(), http.MethodGet, "/", nil)
-		answer, err := hasty.Exchange(patient, request)
+		response, err := client.Exchange(server, request)
 		if err == nil {
-			_, err = io.ReadAll(answer.Body)
-			_ = answer.Body.Close()
+			_, err = io.ReadAll(response.Body)
+			_ = response.Body.Close()
 		}
 		return errors.Is(err, ErrStalled)
 	})
@@ -110,28 +110,28 @@ func TestStalledSender(t *testing.T) {
 	silence, end := context.WithCancel(t.Context())
 	defer end()
 	ended := make(chan error, 100)
-	address := port(t, ServerConfig{Stalled: stalled, Exchange: http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+	address := startServer(t, ServerConfig{Stalled: stallTimeout, Exchange: http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		_, err := io.Copy(io.Discard, r.Body)
 		ended <- err
 	})})
-	c := client(t, ClientConfig{Stalled: time.Minute})
-	for isHeard := false; !isHeard; {
+	c := newTestClient(t, ClientConfig{Stalled: time.Minute})
+	for reached := false; !reached; {
 		request, _ := http.NewRequestWithContext(t.Context(), http.MethodPost, "/",
-			io.MultiReader(bytes.NewReader(make([]byte, 100)), stuck{silence}))
-		asked := make(chan error, 1)
-		go func() { _, err := c.Exchange(address, request); asked <- err }()
+			io.MultiReader(bytes.NewReader(make([]byte, 100)), blockingReader{silence}))
+		result := make(chan error, 1)
+		go func() { _, err := c.Exchange(address, request); result <- err }()
 		select {
-		case err := <-asked: // on a busy machine its head may have stalled
+		case err := <-result: // on a busy machine, the headers may have timed out
 			if err == nil {
-				t.Fatal("a request that did not come as a whole is answered")
+				t.Fatal("an incomplete request got a response")
 			}
 		case err := <-ended:
-			if isHeard = true; !errors.Is(err, ErrStalled) {
-				t.Errorf("a silent request: %v", err)
+			if reached = true; !errors.Is(err, ErrStalled) {
+				t.Errorf("idle request: got %v, want ErrStalled", err)
 			}
-			end() // until then the request's body is being read
-			if err := <-asked; err == nil {
-				t.Error("a request that did not come as a whole is answered")
+			end() // unblocks the read of the request body
+			if err := <-result; err == nil {
+				t.Error("an incomplete request got a response")
 			}
 		}
 	}

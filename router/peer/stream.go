@@ -11,64 +11,65 @@ import (
 	"session-manager/router/call"
 )
 
-// stream is a connection to another node that carries many calls at once. Each is answered as soon as the
-// other node has its answer; a slow one keeps no other waiting.
+// stream is a connection that multiplexes requests to another node. Responses arrive in any order, so a slow request
+// doesn't delay others.
 //
-// Half of what a hop costs are system calls, which the calls of a stream share. Where a stream is full, calls go by HTTP.
+// System calls are half the cost of forwarding, and requests on a stream share them. When a stream is full, requests
+// use exchanges.
 type stream struct {
 	conn  net.Conn
 	in    *bufio.Reader
 	out   *batcher
-	limit int // bytes of an answer
+	limit int // maximum response size in bytes
 
-	mu      sync.Mutex // guards what follows
-	last    uint32     // number of the last call
-	waiting map[uint32]*pending
-	ended   bool
-	unbegun int         // number of the first batch of which nothing was written; known once the stream has ended
-	alarm   *time.Timer // runs expire
-	due     time.Time   // when alarm fires: at the first deadline of a call or before it; zero: it does not
+	mu          sync.Mutex // guards the fields below
+	last        uint32     // last request number used
+	waiting     map[uint32]*pending
+	ended       bool
+	firstUnsent int         // first batch of which nothing was written; set when the stream ends
+	timer       *time.Timer // runs expire
+	due         time.Time   // when timer fires, no later than the earliest deadline; zero if it is stopped
 }
 
-// pending is a call in flight. They are pooled.
+// pending is a request in flight. Values are pooled.
 type pending struct {
 	done     chan struct{} // capacity 1
 	deadline time.Time
-	answer   []byte // frame without its head
-	err      error  // errLost, errOverdue
+	response []byte // frame payload
+	err      error  // errLost or errOverdue
 }
 
 const (
-	mostCalls    = 4096     // in flight on one stream
-	streamBuffer = 16 << 10 // bytes that are read at once
+	maxInFlight  = 4096     // per stream
+	streamBuffer = 16 << 10 // read buffer size
 )
 
 var (
-	errNoStream = errors.New("no stream")                       // nothing was done
-	errUnsent   = errors.New("connection lost before the send") // nothing was done
-	errLost     = errors.New("connection lost")                 // the request may have been carried out
-	errOverdue  = errors.New("no answer in time")               // the request may have been carried out
+	errNoStream = errors.New("no stream")                       // the request was not sent
+	errUnsent   = errors.New("connection lost before the send") // the request was not sent
+	errLost     = errors.New("connection lost")                 // the request may have run
+	errOverdue  = errors.New("no answer in time")               // the request may have run
 )
 
 func newPending() any { return &pending{done: make(chan struct{}, 1)} }
 
 func newStream(conn net.Conn, in *bufio.Reader, limit int) *stream {
 	s := &stream{conn: conn, in: in, out: newBatcher(conn), limit: limit, waiting: make(map[uint32]*pending)}
-	s.alarm = time.AfterFunc(time.Hour, s.expire)
-	s.alarm.Stop()
+	s.timer = time.AfterFunc(time.Hour, s.expire)
+	s.timer.Stop()
 	return s
 }
 
-// ask sends a call and waits for its answer, until the call's deadline. p.answer is valid where it returns nil. The other node learns
-// that so much time is left.
-func (s *stream) ask(p *pending, q *call.Call, left time.Duration) error {
-	number, alone, ok := s.book(p, q.Deadline)
+// roundTrip sends a request and waits for the response until the request's deadline. On success, p.response holds the
+// payload. left is the timeout that is passed to the other node.
+func (s *stream) roundTrip(p *pending, q *call.Call, left time.Duration) error {
+	number, alone, ok := s.register(p, q.Deadline)
 	if !ok {
 		return errNoStream
 	}
-	batch, ok := s.out.add(alone, func(b []byte) []byte { return appendCall(b, number, q, left) })
+	batch, ok := s.out.add(alone, func(b []byte) []byte { return appendRequest(b, number, q, left) })
 	if !ok {
-		if s.take(number) == nil { // it was ended meanwhile: pending is pooled, so done must be empty
+		if s.take(number) == nil { // completed concurrently; drain done, because p will be reused
 			<-p.done
 		}
 		return errNoStream
@@ -80,12 +81,12 @@ func (s *stream) ask(p *pending, q *call.Call, left time.Duration) error {
 	return p.err
 }
 
-// book gives a call its number; ok is false if the stream has ended or is full. alone tells that no other call
-// is in flight.
-func (s *stream) book(c *pending, deadline time.Time) (number uint32, alone, ok bool) {
+// register assigns a number to a request. ok is false if the stream has ended or is full, and alone is true if no other
+// request is in flight.
+func (s *stream) register(c *pending, deadline time.Time) (number uint32, alone, ok bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.ended || len(s.waiting) >= mostCalls {
+	if s.ended || len(s.waiting) >= maxInFlight {
 		return 0, false, false
 	}
 	s.last++
@@ -96,8 +97,8 @@ func (s *stream) book(c *pending, deadline time.Time) (number uint32, alone, ok 
 	return s.last, len(s.waiting) == 1, true
 }
 
-// expire ends the calls whose time is up. All calls share one timer: nearly each is answered long before its
-// deadline, and a timer for each would cost more than the rest of its bookkeeping.
+// expire fails the requests that are past their deadlines. All requests share one timer, because nearly all finish
+// early and a timer each would cost more than the rest of the bookkeeping.
 func (s *stream) expire() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -117,11 +118,11 @@ func (s *stream) expire() {
 
 func (s *stream) wakeAt(t time.Time) {
 	if s.due = t; !t.IsZero() {
-		s.alarm.Reset(time.Until(t))
+		s.timer.Reset(time.Until(t))
 	}
 }
 
-// take removes the call of a number and returns it; nil if it is in flight no more.
+// take removes and returns the request with the given number, or nil if it is no longer in flight.
 func (s *stream) take(number uint32) *pending {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -130,30 +131,30 @@ func (s *stream) take(number uint32) *pending {
 	return c
 }
 
-// sent reports whether anything of a batch may have been written before the stream ended.
+// sent reports whether any part of a batch may have been written before the stream ended.
 func (s *stream) sent(batch int) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return batch < s.unbegun
+	return batch < s.firstUnsent
 }
 
-// run carries calls and answers until the connection ends.
+// run writes requests and reads responses until the connection closes.
 func (s *stream) run() {
 	var writing sync.WaitGroup
 	writing.Go(func() {
 		if s.out.run() != nil {
-			_ = s.conn.Close() // ends the reading
+			_ = s.conn.Close() // stops the read loop
 		}
 	})
-	for s.readAnswer() == nil {
+	for s.readResponse() == nil {
 	}
 	_ = s.conn.Close() // nothing is written after this
 	s.end(s.out.close())
 	writing.Wait()
 }
 
-func (s *stream) readAnswer() error {
-	number, length, err := readHead(s.in, s.limit)
+func (s *stream) readResponse() error {
+	number, length, err := readHeader(s.in, s.limit)
 	if err != nil {
 		return err
 	}
@@ -162,7 +163,7 @@ func (s *stream) readAnswer() error {
 		_, err := s.in.Discard(length)
 		return err
 	}
-	c.answer, err = readRest(s.in, length, c.answer)
+	c.response, err = readPayload(s.in, length, c.response)
 	if err != nil {
 		c.err = errLost
 	}
@@ -170,13 +171,13 @@ func (s *stream) readAnswer() error {
 	return err
 }
 
-// end ends all calls in flight.
-func (s *stream) end(unbegun int) {
+// end fails all requests in flight.
+func (s *stream) end(firstUnsent int) {
 	s.mu.Lock()
-	s.ended, s.unbegun = true, unbegun
+	s.ended, s.firstUnsent = true, firstUnsent
 	lost := s.waiting
 	s.waiting = nil
-	s.alarm.Stop()
+	s.timer.Stop()
 	s.mu.Unlock()
 	for _, c := range lost {
 		c.err = errLost
@@ -184,39 +185,39 @@ func (s *stream) end(unbegun int) {
 	}
 }
 
-// batcher writes frames to a connection, and all that have gathered meanwhile in one system call: that is what
-// makes a stream cheaper than a connection for each request. A frame that is alone is written by the goroutine
-// that adds it, since waking another one would cost more than the write.
+// batcher writes all queued frames to a connection in one system call, which makes a stream cheaper than a connection
+// per request. A lone frame is written by the goroutine that adds it, because waking another goroutine would cost more
+// than the write.
 //
 // Invariants:
-//   - one goroutine writes at a time: the one that has set busy, and clears it;
-//   - a goroutine that clears busy while frames are queued wakes run.
+//   - Only the goroutine that set busy writes, and it clears busy afterwards.
+//   - A goroutine that clears busy while frames are queued wakes run.
 type batcher struct {
 	conn net.Conn
-	wake chan struct{} // capacity 1: there is something for run to do
+	wake chan struct{} // capacity 1; wakes run
 
-	mu     sync.Mutex // guards what follows
+	mu     sync.Mutex // guards the fields below
 	queued []byte     // frames
-	spare  []byte     // the buffer of the last batch, once that is written
-	batch  int        // number of the batch that is being queued
+	spare  []byte     // buffer of the last written batch, for reuse
+	batch  int        // number of the batch being queued
 	busy   bool
 	closed bool
-	failed error // of a write; nothing is written after it
+	failed error // first write error; stops all writing
 }
 
 const (
-	writeTime  = 25 * time.Second // for one batch: no caller waits longer for an answer
-	mostQueued = 4 << 20          // bytes that may wait to be written
-	mostSpare  = 64 << 10         // bytes of a buffer that is kept for the next use
+	writeTimeout  = 25 * time.Second // per batch; no request has a longer timeout
+	maxQueued     = 4 << 20          // bytes waiting to be written
+	maxBufferSize = 64 << 10         // largest buffer kept for reuse, and largest body in a request frame
 )
 
 func newBatcher(conn net.Conn) *batcher { return &batcher{conn: conn, wake: make(chan struct{}, 1)} }
 
-// add queues the frame that write appends, and returns the number of its batch; ok is false if the batcher is
-// closed or full. alone tells that no other frame is to be expected now.
+// add queues the frame that write appends, and returns its batch number. ok is false if the batcher is closed or full.
+// The caller sets alone if it expects no other frame soon.
 func (w *batcher) add(alone bool, write func(b []byte) []byte) (batch int, ok bool) {
 	w.mu.Lock()
-	if w.closed || len(w.queued) > mostQueued {
+	if w.closed || len(w.queued) > maxQueued {
 		w.mu.Unlock()
 		return 0, false
 	}
@@ -250,10 +251,10 @@ func (w *batcher) flush() {
 	w.queued, w.busy = w.spare[:0], true
 	w.batch++
 	w.mu.Unlock()
-	_ = w.conn.SetWriteDeadline(time.Now().Add(writeTime)) // where it fails, so does the write
+	_ = w.conn.SetWriteDeadline(time.Now().Add(writeTimeout)) // where it fails, so does the write
 	_, err := w.conn.Write(frames)
 	w.mu.Lock()
-	if w.spare = frames; cap(frames) > mostSpare {
+	if w.spare = frames; cap(frames) > maxBufferSize {
 		w.spare = nil
 	}
 	w.busy, w.failed = false, err
@@ -264,10 +265,10 @@ func (w *batcher) flush() {
 	}
 }
 
-// run writes what is queued until close, when all is written, or until a write fails.
+// run writes queued frames until a write fails, or until the batcher is closed and the queue is empty.
 func (w *batcher) run() error {
 	for range w.wake {
-		runtime.Gosched() // goroutines that are ready to add a frame do so first
+		runtime.Gosched() // let runnable goroutines add their frames first
 		w.flush()
 		if ended, err := w.end(); ended {
 			return err
@@ -282,8 +283,8 @@ func (w *batcher) end() (ended bool, err error) {
 	return w.failed != nil || w.closed && !w.busy && len(w.queued) == 0, w.failed
 }
 
-// close has add refuse all further frames; what is queued is still written. It returns the number of the first
-// batch of which nothing has been written yet.
+// close rejects further frames; queued frames are still written. It returns the number of the first batch of which
+// nothing has been written.
 func (w *batcher) close() (batch int) {
 	w.mu.Lock()
 	w.closed = true
