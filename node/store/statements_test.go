@@ -1,29 +1,227 @@
 package store
 
 import (
+	"flag"
+	"fmt"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"session-manager/node/store/database"
+)
+
+var update = flag.Bool("update", false, "rewrite testdata/sqlite.golden")
+
+const (
+	// fenceCheck begins a write of one account.
+	fenceCheck = `WITH f AS MATERIALIZED (
+	SELECT 1 AS one FROM fences WHERE cliente = $1 AND generation = $2 AND revision = $3 FOR SHARE
+)`
+	// batchFenceCheck ends the CTE f of a write for many accounts.
+	batchFenceCheck = `
+	JOIN fences ON fences.cliente = l.cliente AND fences.generation = l.generation AND fences.revision = l.revision
+	FOR SHARE OF fences
+)`
 )
 
 // TestRule11WritesLookAtTheFence checks that each single-statement write of an account starts with the same check of
 // the fence and writes only rows selected from it.
 func TestRule11WritesLookAtTheFence(t *testing.T) {
-	const fence = `WITH f AS MATERIALIZED (
-	SELECT 1 AS one FROM fences WHERE cliente = $1 AND generation = $2 AND revision = $3 FOR SHARE
-)`
 	n := 0
 	for _, s := range allStatements() {
 		if filepath.Base(filepath.Dir(s.file)) != "fenced" {
 			continue
 		}
 		n++
-		rest, ok := strings.CutPrefix(sqlComment.ReplaceAllString(s.text, ""), fence)
-		if !ok || !strings.Contains(rest, "FROM f") {
-			t.Errorf("%s does not begin with the look at the fence, or goes on without it", s.file)
+		if !checksOneFence(s) {
+			t.Errorf("%s does not begin with the fence check, or does not select from it", s.file)
 		}
 	}
 	if n < 10 {
 		t.Errorf("found only %d files", n)
+	}
+}
+
+func checksOneFence(s statement) bool {
+	rest, ok := strings.CutPrefix(sqlComment.ReplaceAllString(s.text, ""), fenceCheck)
+	return ok && strings.Contains(rest, "FROM f")
+}
+
+func checksManyFences(s statement) bool {
+	cte, rest, ok := strings.Cut(sqlComment.ReplaceAllString(s.text, ""), batchFenceCheck)
+	return ok && strings.HasPrefix(cte, "WITH f AS MATERIALIZED (") && strings.Contains(rest, "FROM f")
+}
+
+// TestRule11EveryWriteIsFencedOrExempt checks that each write in any store package checks the fence itself, is written out
+// in a fenced transaction, or is listed in exemptWrites.
+func TestRule11EveryWriteIsFencedOrExempt(t *testing.T) {
+	unfenced := make(map[string]int)
+	for _, s := range allStatements() {
+		if s.writes() && !s.inTransaction && !checksOneFence(s) && !checksManyFences(s) {
+			name, _, _ := strings.Cut(strings.ReplaceAll(s.name, "[", "#"), "#")
+			unfenced[name]++
+		}
+	}
+	for name, got := range unfenced {
+		if want := exemptWrites[name]; got != want {
+			t.Errorf("%s has %d writes without a fence check, want %d: fence them, or list them in exemptWrites", name, got, want)
+		}
+	}
+	for name := range exemptWrites {
+		if unfenced[name] == 0 {
+			t.Errorf("exemptWrites lists %s, which has no write without a fence check", name)
+		}
+	}
+}
+
+// exemptWrites has the number of writes without a visible fence check in each function or variable, grouped by the reason
+// why they need none.
+var exemptWrites = map[string]int{
+	// Every caller runs these in a fenced transaction, or in one of package dump.
+	"contacts.dropPairsSQL":      1,
+	"contacts.putPairsSQL":       1,
+	"device.Container.displace":  1,
+	"device.Delete":              3,
+	"device.DeleteChatState":     2,
+	"eventlog.Delete":            2,
+	"purge.MarkDeviceDeleted":    1,
+	"purge.eraseBulky":           4,
+	"purge.eraseCliente":         6,
+	"purge.eraseEventsSQL":       1,
+	"purge.erasePersonOfCliente": 4,
+	"purge.erasePersonOfDevice":  4,
+
+	// This runs only if forsakeSQL, which locks the fence, has deleted a row in the same transaction.
+	"purge.Eraser.Forsake": 1,
+
+	// These are the ownership protocol itself.
+	"fence.Fences.Stopped":            1,
+	"fence.Fences.Swap":               1,
+	"fence.Heartbeats.AllStopped":     1,
+	"fence.Heartbeats.EndNote":        1,
+	"fence.Heartbeats.Poll":           1,
+	"fence.IdentityStore.MarkBorn":    1,
+	"fence.IdentityStore.PutBirth":    1,
+	"fence.IdentityStore.SawRevision": 1,
+	"fence.Probe.putProbe":            2,
+	"fence.bindBackupSQL":             1,
+	"fence.countSQL":                  1,
+	"fence.newGenerationSQL":          1,
+	"fence.putLineageSQL":             1,
+	"fence.raiseSQL":                  1,
+	"fence.settleSQL":                 1,
+
+	// A quarantine is written on behalf of a dead process: see admin/crashes.go.
+	"admin.convictSQL": 1,
+
+	// These depend on the age or number of rows, not on the owner.
+	"contacts.NumberForms.PutForm": 1,
+	"purge.Pruner.ForgetCrashes":   1,
+	"purge.Pruner.ForgetNotes":     1,
+	"purge.Pruner.ForgetQuestions": 1,
+	"purge.Pruner.startSweep":      2,
+	"purge.dateSecretsSQL":         1,
+	"purge.forgetDeadLettersSQL":   1,
+	"purge.forgetEventsSQL":        1,
+	"purge.forgetFilesSQL":         1,
+	"purge.forgetSecretsSQL":       1,
+	"purge.forgetSendsSQL":         1,
+	"purge.forgetTextsSQL":         1,
+	"purge.trimEventsSQL":          1,
+	"purge.trimPreKeysSQL":         1,
+
+	// These delete rows whose device or webhook is gone.
+	"purge.DeleteDeviceBatch": 2,
+	"purge.eraseForgotten":    9,
+	"purge.eraseLettersSQL":   1,
+
+	// Any node may change this data, whoever owns the account.
+	"admin.AuditLog.PutAct":           2,
+	"admin.Keys.DeleteKey":            1,
+	"admin.Keys.KeysUsed":             1,
+	"admin.Keys.PutKey":               1,
+	"admin.WebVersions.PutWebVersion": 1,
+	"eventlog.Store.DropUpload":       1,
+	"settings.Store.ChangeSettings":   2,
+	"settings.Store.DeleteSettings":   1,
+	"webhooks.Store.ChangeWebhook":    2,
+	"webhooks.Store.DeleteWebhook":    2,
+	"webhooks.Store.PutWebhook":       1,
+	"webhooks.Store.ReportWebhook":    1,
+	"webhooks.Store.placeSince":       1,
+	"webhooks.placeCursorsSQL":        1,
+	"webhooks.redriveSQL":             1,
+
+	// Backups concern the whole store.
+	"dump.Backups.AcceptBackup":      4,
+	"dump.Backups.CheckFile":         1,
+	"dump.Backups.MarkCleanShutdown": 1,
+	"dump.Backups.recordFile":        1,
+	"dump.Backups.skipPreKeys":       2,
+	"dump.marking":                   1,
+
+	// Imports and exports lock the fence, or raise it, instead of holding a token.
+	"dump.Exporter.BeginExport":   1,
+	"dump.Exporter.CheckExport":   1,
+	"dump.Exporter.EndExport":     2,
+	"dump.Exporter.UndoExport":    2,
+	"dump.Importer.BeginImport":   3,
+	"dump.Importer.EndImport":     1,
+	"dump.Importer.PutRows":       1,
+	"dump.Importer.StartImported": 3,
+	"dump.addPairsSQL":            1,
+	"dump.insertRows":             1,
+	"dump.knowPairsSQL":           1,
+	"dump.transfer.fenceOff":      1,
+	"dump.transfer.putMove":       1,
+	"dump.transfer.standing":      3,
+
+	// A migration, and the template of other statements.
+	"database.BatchDelete":   1,
+	"device.AddSecretExpiry": 1,
+}
+
+// TestSQLiteTranslationMatchesGoldenFile shows reviewers what SQLite runs, because the translation happens at run time.
+// After changing a statement, run "go test ./node/store -run Golden -update" and review the difference.
+func TestSQLiteTranslationMatchesGoldenFile(t *testing.T) {
+	const path = "testdata/sqlite.golden"
+	var b strings.Builder
+	b.WriteString(`-- The statements of all store packages as SQLite receives them. Some run only on Postgres; their translation is unused.
+-- {?} stands for a part that is computed at run time. To update: go test ./node/store -run Golden -update
+`)
+	for _, s := range allStatements() {
+		before, text, each := database.TranslateToSQLite(s.text)
+		fmt.Fprintf(&b, "\n-- %s", s.name)
+		if s.file != "" {
+			fmt.Fprintf(&b, " (%s)", filepath.ToSlash(s.file))
+		}
+		if each {
+			b.WriteString(", once for each element of its lists")
+		}
+		for _, part := range []string{before, text} {
+			if part = strings.TrimSpace(sqlComment.ReplaceAllString(part, "")); part != "" {
+				fmt.Fprintf(&b, "\n%s;", strings.TrimSuffix(part, ";"))
+			}
+		}
+		b.WriteString("\n")
+	}
+	if *update {
+		if err := os.WriteFile(path, []byte(b.String()), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	golden, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	got, want := strings.Split(b.String(), "\n\n"), strings.Split(string(golden), "\n\n")
+	for i := range min(len(got), len(want)) {
+		if got[i] != want[i] {
+			t.Fatalf("%s is out of date; run this test with -update. First difference:\ngot:\n%s\nwant:\n%s", path, got[i], want[i])
+		}
+	}
+	if len(got) != len(want) {
+		t.Errorf("got %d statements, %s has %d; run this test with -update", len(got)-1, path, len(want)-1)
 	}
 }

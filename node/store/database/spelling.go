@@ -75,3 +75,10 @@ func (s *spelling) of(query string) statement {
 	s.spelled.Store(query, is)
 	return is
 }
+
+// TranslateToSQLite returns what SQLite runs for query: before, unless it is empty, and then text. If each is true, they run
+// once for each element of the list parameters. Connections translate by themselves; this function is for inspection.
+func TranslateToSQLite(query string) (before, text string, each bool) {
+	s := newSpelling().of(query)
+	return s.before, s.text, s.each
+}

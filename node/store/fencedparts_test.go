@@ -1,0 +1,106 @@
+package store
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"math"
+	"reflect"
+	"slices"
+	"testing"
+	"time"
+
+	"session-manager/node/account"
+	"session-manager/node/ownership"
+)
+
+// lifecycleWrites returns the writes of an account that writes leaves out, because they change what the others need.
+func lifecycleWrites(a *Account) map[string]func(ctx context.Context) error {
+	return map[string]func(context.Context) error{
+		"Desire":  func(ctx context.Context) error { return a.Container.Desire(ctx, account.Stopped) },
+		"EndRest": a.Restrictions.EndRest,
+		"Lift":    a.Restrictions.Lift,
+		"Answers": a.Guard.Answers,
+		"Forget":  func(ctx context.Context) error { return a.Purge.Forget(ctx, account.Restriction{}) },
+		"Forget after a ban": func(ctx context.Context) error {
+			return a.Purge.Forget(ctx, account.Restriction{Code: 403, Since: time.Now()})
+		},
+		"ExtendPast": func(ctx context.Context) error { return a.Log.ExtendPast(ctx, math.MaxInt64) },
+		"RecordSend": func(ctx context.Context) error {
+			remarks := account.Remarks{Choices: &account.Choices{}}
+			return a.Questions.RecordSend(ctx, &account.Send{EventName: account.EventSent, Chat: [2]string{"late"}, Remarks: remarks})
+		},
+	}
+}
+
+// TestRule11LifecycleWritesOfAStaleOwnerChangeNothing complements TestRule11WritesOfAStaleOwnerChangeNothing. Its owners
+// haven't loaded their device, and it includes the writes that happen in the background.
+func TestRule11LifecycleWritesOfAStaleOwnerChangeNothing(t *testing.T) {
+	onBoth(t, func(t *testing.T, url string) {
+		old, successor, ctx := open(t, url, "n1"), open(t, url, "n2"), deadline(t)
+		a, device, _ := paired(t, old, 5, 10, "5491100000001")
+		seed(t, a, device)
+		own(t, successor, 5, 20)
+		before := dumpTables(t, successor)
+
+		for name := range lifecycleWrites(a) {
+			stale, hold := ownWithoutRaise(old, 5, 10)
+			if err := lifecycleWrites(stale)[name](ctx); !errors.Is(err, ownership.ErrFenced) {
+				t.Errorf("%s: got %v, want ErrFenced", name, err)
+			}
+			if cause := context.Cause(hold.Context()); !errors.Is(cause, ownership.ErrFenced) {
+				t.Errorf("%s: the ownership ended with %v, want ErrFenced", name, cause)
+			}
+		}
+		stale, _ := ownWithoutRaise(old, 5, 10)
+		stale.Sends.Finish("before", time.Now())
+		stale.Sends.Told("before")
+		stale.Reporter.Tell(account.Snapshot{State: account.Ready})
+		stale.Reporter.Written(ctx)
+		stale.Log.Receipt(account.Receipt{MessageIDs: []string{"LATE"}, Ack: account.AckRead, At: time.Now()})
+		stale.Guard.Quiesce()
+
+		if after := dumpTables(t, successor); after != before {
+			t.Errorf("rows changed:\n%s\nwere:\n%s", after, before)
+		}
+	})
+}
+
+// otherMethods lists, for each field of Account, the methods that are in neither writes nor lifecycleWrites.
+var otherMethods = map[string][]string{
+	// These write nothing.
+	"NumberForms":  {"KnownForm"},
+	"Settings":     {"Settings", "ReadSettings", "ReadLocked", "BeginRead", "EndRead", "Restore"},
+	"Messages":     {"Messages", "EventsWithID", "Changes", "RecentMessages", "Acks", "Choices", "RingingCall"},
+	"Files":        {"File", "FileOf"},
+	"Questions":    {"Question", "Restore", "Evict", "Clear"},
+	"History":      {"HasPieces", "NextPiece", "HasAddressBook"},
+	"Timers":       {"Timer"},
+	"Restrictions": {"ChatLimits"},
+	"Container":    {"Device", "Last", "LastStatus", "Unproven", "SharedUntil", "Leave", "EvictPerson", "Inbox", "History"},
+
+	// Tell, Finish, Told and Receipt write in the background: see the test above. Append, AppendOnce, Insert and Reserve are
+	// steps of the listed writes. Restore and Listen may move the outbox, in a fenced transaction.
+	"Reporter": {"Tell", "Written"},
+	"Sends":    {"Finish", "Told", "Reserve", "Open", "Restore"},
+	"Log":      {"Receipt", "Append", "AppendOnce", "Insert", "Restore", "Listen", "Events", "Announce"},
+}
+
+// TestEveryMethodOfAnAccountIsListed checks that a new part of Account, or a new method of a part, is either tested as a
+// stale owner's write or listed in otherMethods.
+func TestEveryMethodOfAnAccountIsListed(t *testing.T) {
+	s := open(t, "sqlite:"+t.TempDir()+"/store.db", "n1")
+	a, device, _ := paired(t, s, 5, 10, "5491100000001")
+	tested := writes(a, device)
+	maps.Copy(tested, lifecycleWrites(a))
+	for part := range reflect.TypeFor[Account]().Fields() {
+		if part.Name == "Guard" { // the means of all writes, with no statements of an account's data
+			continue
+		}
+		for method := range part.Type.Methods() {
+			if _, ok := tested[method.Name]; ok == slices.Contains(otherMethods[part.Name], method.Name) {
+				t.Errorf("%s.%s must be either a tested write or in otherMethods", part.Name, method.Name)
+			}
+		}
+	}
+}
