@@ -149,7 +149,7 @@ func TestLineageKeptBack(t *testing.T) {
 	if b := birth(t, s); b != (fence.Birth{Identity: ownership.Identity{UUID: "u", Generation: 1}}) {
 		t.Errorf("%+v", b)
 	}
-	if n := strings.Count(log.String(), "does not tell which one it is"); n != 2 {
+	if n := strings.Count(log.String(), "cannot identify the database"); n != 2 {
 		t.Errorf("%d warnings, want one each: %s", n, log.String())
 	}
 }

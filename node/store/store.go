@@ -28,7 +28,7 @@ type Config struct {
 	Process      ownership.Process // names this node's connections and fences
 	Log          *slog.Logger
 	MaxConns     int // maximum connections to Postgres; 0 means 16. SQLite has one for writes and two for reads
-	// OnRefused, if set, is called for each value of an account that the database refuses.
+	// OnRejected, if set, is called for each value of an account that the database rejects.
 	OnRefused func()
 }
 

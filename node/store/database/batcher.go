@@ -5,28 +5,28 @@ import (
 	"time"
 )
 
-// Batcher batches writes. It calls write a short time after schedule, so that everything that arrives within that time,
-// for all accounts of the node, is written in one statement.
+// Batcher batches writes. It calls its write function a short time after Schedule, so that everything that arrives in
+// the meantime, for all accounts of the node, is written in one statement.
 type Batcher struct {
-	every time.Duration
-	write func()
-	wake  chan struct{}      // capacity 1: there is something to write
-	asked chan chan struct{} // requests from flush; each channel is closed after the write
-	quit  chan struct{}
-	done  chan struct{}
+	delay   time.Duration
+	write   func()
+	wake    chan struct{}      // capacity 1: there is something to write
+	flushes chan chan struct{} // requests from Flush; each channel is closed after the write
+	quit    chan struct{}
+	done    chan struct{}
 }
 
-// StartBatcher starts a gatherer. The caller must call close.
-func StartBatcher(every time.Duration, write func()) *Batcher {
-	g := &Batcher{
-		every: every, write: write, wake: make(chan struct{}, 1), asked: make(chan chan struct{}),
+// StartBatcher starts a Batcher that calls write after the given delay. The caller must call Close.
+func StartBatcher(delay time.Duration, write func()) *Batcher {
+	b := &Batcher{
+		delay: delay, write: write, wake: make(chan struct{}, 1), flushes: make(chan chan struct{}),
 		quit: make(chan struct{}), done: make(chan struct{}),
 	}
-	go g.run()
-	return g
+	go b.run()
+	return b
 }
 
-// Schedule schedules a write.
+// Schedule requests a write. It doesn't block.
 func (b *Batcher) Schedule() {
 	select {
 	case b.wake <- struct{}{}:
@@ -37,35 +37,35 @@ func (b *Batcher) Schedule() {
 func (b *Batcher) run() {
 	defer close(b.done)
 	for {
-		var asked chan struct{}
+		var flushed chan struct{}
 		select {
 		case <-b.wake:
-		case asked = <-b.asked:
+		case flushed = <-b.flushes:
 		case <-b.quit:
 			b.write()
 			return
 		}
-		if asked == nil {
-			timer := time.NewTimer(b.every)
+		if flushed == nil {
+			timer := time.NewTimer(b.delay)
 			select {
 			case <-timer.C:
-			case asked = <-b.asked:
+			case flushed = <-b.flushes:
 			case <-b.quit:
 			}
 			timer.Stop()
 		}
 		b.write()
-		if asked != nil {
-			close(asked)
+		if flushed != nil {
+			close(flushed)
 		}
 	}
 }
 
-// Flush writes at once, and returns when that is done or ctx ends.
+// Flush writes immediately, and returns when the write is done or ctx ends.
 func (b *Batcher) Flush(ctx context.Context) {
 	written := make(chan struct{})
 	select {
-	case b.asked <- written:
+	case b.flushes <- written:
 	case <-b.done:
 		return
 	case <-ctx.Done():
@@ -77,7 +77,7 @@ func (b *Batcher) Flush(ctx context.Context) {
 	}
 }
 
-// Close writes what is left and stops the gatherer.
+// Close writes any pending entries and stops the Batcher.
 func (b *Batcher) Close() {
 	close(b.quit)
 	<-b.done

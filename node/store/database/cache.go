@@ -2,15 +2,12 @@ package database
 
 import "sync"
 
-// Only the owner writes an account's data, so it can cache what is stored. A message to a known contact then needs no
-// reads, and the first message to a new one needs a single read.
-
-// Cache holds values that are known to be stored, which saves writing or reading them again. It must be cleared after a
-// rollback. When full, it starts over empty.
+// Cache holds values that are known to be stored, which saves writing or reading them again. That is safe because only
+// the owner writes an account's data. A Cache must be cleared after a rollback. When full, it starts over empty.
 type Cache[K, V comparable] struct {
-	mu         sync.Mutex // guards what follows; a leaf lock, never held during a statement
+	mu         sync.Mutex // guards the fields below; never held during a statement
 	values     map[K]V
-	generation int // incremented by clear
+	generation int // incremented by Clear
 }
 
 // cacheSize is the maximum number of entries in one cache of one account. A group has up to 1,024 members with several

@@ -14,21 +14,22 @@ import (
 	"session-manager/node/lib/textfile"
 )
 
-// certificateFiles are the URL's parameters for PEM files, and libpq's variables that stand in for them.
+// certificateFiles maps the URL parameters for PEM files to the libpq environment variables that provide their
+// defaults.
 var certificateFiles = map[string]string{"sslrootcert": "PGSSLROOTCERT", "sslcert": "PGSSLCERT", "sslkey": "PGSSLKEY"}
 
-// parse reads the URL and the files that it names. pgx reads certificates by itself, but neither UTF-16 nor a byte-order
-// mark: it gets a copy of such a file as UTF-8, in memory.
-func parse(text string) (*pgxpool.Config, error) {
+// parseURL parses a Postgres URL and reads the files that it names. pgx cannot read certificates in UTF-16 or with a
+// byte-order mark, so it is given an in-memory UTF-8 copy of such a file.
+func parseURL(text string) (*pgxpool.Config, error) {
 	base, query, _ := strings.Cut(text, "?")
-	given, _ := url.ParseQuery(query) // pgx reports errors
+	params, _ := url.ParseQuery(query) // pgx reports errors
 	for parameter, variable := range certificateFiles {
-		saved, err := os.ReadFile(cmp.Or(given.Get(parameter), os.Getenv(variable)))
-		clean := textfile.Decode(saved)
-		if err != nil || bytes.Equal(clean, saved) {
+		raw, err := os.ReadFile(cmp.Or(params.Get(parameter), os.Getenv(variable)))
+		decoded := textfile.Decode(raw)
+		if err != nil || bytes.Equal(decoded, raw) {
 			continue
 		}
-		file, err := inMemory(clean)
+		file, err := memoryFile(decoded)
 		if err != nil {
 			return nil, err
 		}
@@ -39,8 +40,8 @@ func parse(text string) (*pgxpool.Config, error) {
 	return pgxpool.ParseConfig(text)
 }
 
-// inMemory returns a file without a place on a disk, for this process alone. It is gone once it is closed.
-func inMemory(content []byte) (*os.File, error) {
+// memoryFile returns an anonymous in-memory file with the given content. The file is freed when it is closed.
+func memoryFile(content []byte) (*os.File, error) {
 	fd, err := unix.MemfdCreate("certificate", unix.MFD_CLOEXEC)
 	if err != nil {
 		return nil, os.NewSyscallError("memfd_create", err)

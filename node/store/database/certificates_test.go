@@ -12,8 +12,7 @@ import (
 	"session-manager/bench/testkit/ca"
 )
 
-// The certificates that the URL names are read however an editor has saved them.
-func TestCertificatesAsPeopleSaveThem(t *testing.T) {
+func TestCertificatesInUTF16AreRead(t *testing.T) {
 	a, dir := ca.New(t), t.TempDir()
 	cert, key := filepath.Join(dir, "cert"), filepath.Join(dir, "key")
 	a.Issue(cert, key, time.Hour)
@@ -30,8 +29,8 @@ func TestCertificatesAsPeopleSaveThem(t *testing.T) {
 		}
 	}
 	t.Setenv("PGSSLKEY", key)
-	at := "postgres://u@127.0.0.1:1,127.0.0.1:2/db?sslmode=verify-full&sslrootcert=" + a.File + "&sslcert=" + cert
-	c, err := postgresConfig(Config{URL: at})
+	address := "postgres://u@127.0.0.1:1,127.0.0.1:2/db?sslmode=verify-full&sslrootcert=" + a.File + "&sslcert=" + cert
+	c, err := postgresConfig(Config{URL: address})
 	if err != nil {
 		t.Fatal(err)
 	}

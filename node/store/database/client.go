@@ -21,7 +21,7 @@ type Client struct {
 
 	Pool       *DB
 	Polls      *sql.DB           // connections reserved for heartbeats
-	Process    ownership.Process // this process, as fences and events name it
+	Process    ownership.Process // this process, as recorded in fences and events
 	Logger     *slog.Logger
 	Timeout    time.Duration // time limit of one write, or of one read by an owner
 	OnRejected func()        // if set, called for each value of an account that the database rejects
@@ -32,8 +32,8 @@ type Client struct {
 	group        *groupCommit   // nil on Postgres
 }
 
-// failureEvery is the minimum time between two log lines about failed statements.
-const failureEvery = 10 * time.Second
+// failureLogInterval is the minimum time between two log lines about failed statements.
+const failureLogInterval = 10 * time.Second
 
 // NewClient returns a client that uses pool. If it succeeds, closing the client closes pool.
 func NewClient(pool *DB, process ownership.Process, log *slog.Logger) (*Client, error) {
@@ -51,7 +51,7 @@ func NewClient(pool *DB, process ownership.Process, log *slog.Logger) (*Client, 
 	}
 	return &Client{
 		Database: wrapped, Pool: pool, Polls: polls, Process: process, Logger: log, Timeout: AnswerTime,
-		failureLog: rate.Sometimes{Interval: failureEvery}, rejectionLog: rate.Sometimes{First: 1, Interval: failureEvery},
+		failureLog: rate.Sometimes{Interval: failureLogInterval}, rejectionLog: rate.Sometimes{First: 1, Interval: failureLogInterval},
 	}, nil
 }
 
@@ -74,7 +74,7 @@ func (db *Client) HasWritableCTEs() bool { return db.group == nil }
 // EnableGroupCommit. If ctx ends first, the outcome is unknown.
 func (db *Client) RunJob(ctx context.Context, j *Job) error { return db.group.submit(ctx, j) }
 
-// Others returns the names of the other nodes that use the database.
+// OtherNodes returns the names of the other nodes that use the database.
 func (db *Client) Others(ctx context.Context) ([]string, error) {
 	others, err := db.Pool.Others(ctx)
 	return others, db.WrapError(err)
@@ -83,12 +83,12 @@ func (db *Client) Others(ctx context.Context) ([]string, error) {
 // Ping returns nil if the database responds.
 func (db *Client) Ping(ctx context.Context) error { return db.WrapError(db.RawDB.PingContext(ctx)) }
 
-// Now returns the time by the database's clock, which Position uses too. Everything stored after the call has a later
-// time.
+// Now returns the time by the database's clock, which account.Position uses too. Everything stored after the call has a
+// later time.
 func (db *Client) Now(ctx context.Context) (time.Time, error) {
 	var now int64
 	err := db.QueryRow(ctx, "SELECT (extract(epoch FROM clock_timestamp()) * 1000000)::bigint").Scan(&now)
-	return FromMicros(now - 1), db.WrapError(err) // SQLite's clock may stand still for a millisecond
+	return FromMicros(now - 1), db.WrapError(err) // SQLite's clock has a resolution of one millisecond
 }
 
 // Exists reports whether query, whose only parameter is an account, returns a row.

@@ -13,11 +13,11 @@ import (
 	"github.com/jackc/pgx/v5/stdlib"
 )
 
-// Text chosen by strangers reaches the store in many ways: names of people and groups, JIDs, message IDs. Postgres
-// refuses text that contains NUL or isn't valid UTF-8, even as a parameter of a read. So all text is cleaned as it
-// enters the driver, whether the statement is ours or whatsmeow's.
+// Untrusted text reaches the store in many ways: names of people and groups, JIDs, message IDs. Postgres rejects text
+// that contains NUL or isn't valid UTF-8, even as a parameter of a read. So all text is sanitized as it enters the
+// driver, whether the statement is ours or whatsmeow's.
 
-// connector opens connections that clean text and set the isolation level (see connection).
+// connector opens connections that sanitize text and set the isolation level (see connection).
 type connector struct{ driver.Connector }
 
 // Connect opens a connection.
@@ -32,19 +32,19 @@ func (c connector) Connect(ctx context.Context) (driver.Conn, error) {
 // connection is a connection to Postgres.
 type connection struct{ *stdlib.Conn }
 
-// CheckNamedValue cleans the text in a parameter.
+// CheckNamedValue sanitizes the text in a parameter.
 func (c connection) CheckNamedValue(v *driver.NamedValue) error {
 	switch value := v.Value.(type) {
 	case string:
-		v.Value = cleanText(value)
+		v.Value = sanitizeText(value)
 	case *string:
 		if value != nil {
-			v.Value = cleanText(*value)
+			v.Value = sanitizeText(*value)
 		}
 	case []string:
 		clean := make([]string, len(value))
 		for i, text := range value {
-			clean[i] = cleanText(text)
+			clean[i] = sanitizeText(text)
 		}
 		v.Value = clean
 	case driver.Valuer: // such as a JID
@@ -56,14 +56,14 @@ func (c connection) CheckNamedValue(v *driver.NamedValue) error {
 			return err
 		}
 		if text, ok := inner.(string); ok {
-			v.Value = cleanText(text)
+			v.Value = sanitizeText(text)
 		}
 	}
 	return c.Conn.CheckNamedValue(v)
 }
 
-// cleanText replaces every NUL and every invalid UTF-8 byte, which Postgres would refuse.
-func cleanText(text string) string {
+// sanitizeText replaces every NUL and every invalid UTF-8 byte, which Postgres would reject.
+func sanitizeText(text string) string {
 	if strings.IndexByte(text, 0) < 0 && utf8.ValidString(text) {
 		return text
 	}
@@ -81,8 +81,8 @@ func (c connection) BeginTx(ctx context.Context, opts driver.TxOptions) (driver.
 
 // ExecContext retries a statement after a conflict, unless it is part of a transaction.
 func (c connection) ExecContext(ctx context.Context, query string, args []driver.NamedValue) (result driver.Result, err error) {
-	args = c.atOnce(ctx, query, args)
-	err = c.repeated(ctx, func() error {
+	args = c.withExecMode(ctx, query, args)
+	err = c.retryOnConflict(ctx, func() error {
 		result, err = c.Conn.ExecContext(ctx, query, args)
 		return err
 	})
@@ -91,8 +91,8 @@ func (c connection) ExecContext(ctx context.Context, query string, args []driver
 
 // QueryContext retries like ExecContext. By the time it returns, pgx has read the first row, and with it any conflict.
 func (c connection) QueryContext(ctx context.Context, query string, args []driver.NamedValue) (rows driver.Rows, err error) {
-	args = c.atOnce(ctx, query, args)
-	err = c.repeated(ctx, func() error {
+	args = c.withExecMode(ctx, query, args)
+	err = c.retryOnConflict(ctx, func() error {
 		rows, err = c.Conn.QueryContext(ctx, query, args)
 		return err
 	})
@@ -104,37 +104,37 @@ func Typed(ctx context.Context) context.Context { return context.WithValue(ctx, 
 
 type typedKey struct{}
 
-// atOnce makes pgx run a typed statement in one round trip if the connection hasn't seen it before. By default pgx
-// would prepare it first, which only pays off from the second use on.
-func (c connection) atOnce(ctx context.Context, query string, args []driver.NamedValue) []driver.NamedValue {
+// withExecMode returns arguments that make pgx run a typed statement in one round trip if the connection hasn't seen it
+// before. By default pgx would prepare it first, which only pays off from the second use on.
+func (c connection) withExecMode(ctx context.Context, query string, args []driver.NamedValue) []driver.NamedValue {
 	if ctx.Value(typedKey{}) == nil {
 		return args
 	}
 	data := c.Conn.Conn().PgConn().CustomData()
-	seen, _ := data[seenStatements].(map[uint64]bool)
-	id := maphash.String(statements, query)
+	seen, _ := data[seenStatementsKey].(map[uint64]bool)
+	id := maphash.String(statementSeed, query)
 	if seen[id] {
 		return args
 	}
 	if seen == nil || len(seen) >= maxSeen {
 		seen = make(map[uint64]bool)
-		data[seenStatements] = seen
+		data[seenStatementsKey] = seen
 	}
 	seen[id] = true
 	return append([]driver.NamedValue{{Value: pgx.QueryExecModeExec}}, args...)
 }
 
-var statements = maphash.MakeSeed()
+var statementSeed = maphash.MakeSeed()
 
 const (
-	seenStatements = "statements that were carried out"
-	maxSeen        = 512 // as many as pgx keeps prepared
+	seenStatementsKey = "seen statements"
+	maxSeen           = 512 // as many as pgx keeps prepared
 )
 
-func (c connection) repeated(ctx context.Context, run func() error) error {
-	for try := 1; ; try++ {
+func (c connection) retryOnConflict(ctx context.Context, run func() error) error {
+	for attempt := 1; ; attempt++ {
 		err := run()
-		if err == nil || !LostRace(err) || c.Conn.Conn().PgConn().TxStatus() != 'I' || !PauseBefore(ctx, try) {
+		if err == nil || !LostRace(err) || c.Conn.Conn().PgConn().TxStatus() != 'I' || !PauseBefore(ctx, attempt) {
 			return err
 		}
 	}

@@ -12,10 +12,10 @@ import (
 	"session-manager/node/ownership"
 )
 
-// ErrMisconfigured means that the configured database cannot be used, however long one waits.
+// ErrMisconfigured means that the configured database cannot be used, and that retrying won't help.
 var ErrMisconfigured = errors.New("credential store cannot be used")
 
-// AnswerTime is the time limit of one statement, including the wait for a connection. After that, the database counts
+// StatementTimeout is the time limit of one statement, including the wait for a connection. After that, the database counts
 // as unreachable. A longer limit would let a hanging server hold up a send until its caller gives up, after 30 s.
 const AnswerTime = 8 * time.Second
 
@@ -31,20 +31,20 @@ type Config struct {
 	pooler bool // Postgres is behind a pooler
 }
 
-// DB is a database. It opens connections on demand.
+// DB is a pool of connections to Postgres or SQLite. It opens them on demand.
 type DB struct {
 	*sql.DB
-	// Reads has read-only connections to SQLite. They wait for no writer, and see what was committed before the read began. It is nil for
-	// Postgres.
+	// Reads holds read-only connections to SQLite. They never wait for a writer, and see what was committed before the
+	// read began. It is nil for Postgres.
 	Reads   *sql.DB
 	Kind    string // "postgres" or "sqlite"
 	Address string // without the password, for messages
 	File    File   // empty for Postgres
 
-	others func(ctx context.Context) ([]string, error)
-	polls  func() (*sql.DB, error)
-	lock   func(ctx context.Context, fn func() error) error
-	tidy   func(ctx context.Context) // nil for Postgres
+	otherNodes func(ctx context.Context) ([]string, error)
+	openPolls  func() (*sql.DB, error)
+	lock       func(ctx context.Context, fn func() error) error
+	trimWAL    func(ctx context.Context) // nil for Postgres
 }
 
 // Open checks for a pooler in front of Postgres and prepares the connections. Errors name the address, never the
@@ -55,7 +55,7 @@ func Open(ctx context.Context, cfg Config) (*DB, error) {
 	switch {
 	case strings.HasPrefix(cfg.URL, "postgres://"), strings.HasPrefix(cfg.URL, "postgresql://"):
 		var err error
-		if cfg.pooler, err = findPooler(ctx, cfg); err != nil {
+		if cfg.pooler, err = detectPooler(ctx, cfg); err != nil {
 			return nil, fmt.Errorf("store %s: %w", address, err)
 		}
 		open = openPostgres
@@ -72,7 +72,7 @@ func Open(ctx context.Context, cfg Config) (*DB, error) {
 	return db, nil
 }
 
-// Close closes all connections but those for polls.
+// Close closes all connections except those from OpenPolls.
 func (d *DB) Close() error {
 	if d.Reads == nil {
 		return d.DB.Close()
@@ -80,16 +80,16 @@ func (d *DB) Close() error {
 	return errors.Join(d.Reads.Close(), d.DB.Close())
 }
 
-// Polls opens the connections reserved for polls.
-func (d *DB) Polls() (*sql.DB, error) { return d.polls() }
+// OpenPolls opens a separate pool that is reserved for heartbeats. The caller must close it.
+func (d *DB) Polls() (*sql.DB, error) { return d.openPolls() }
 
-// Others returns the names of the other nodes that use the database.
-func (d *DB) Others(ctx context.Context) ([]string, error) { return d.others(ctx) }
+// OtherNodes returns the names of the other nodes that use the database.
+func (d *DB) Others(ctx context.Context) ([]string, error) { return d.otherNodes(ctx) }
 
-// Tidy keeps the log of a SQLite file short. Call it after commits, one call at a time.
-func (d *DB) Tidy(ctx context.Context) { d.tidy(ctx) }
+// TrimWAL keeps the write-ahead log of a SQLite file short. Call it after commits, one call at a time.
+func (d *DB) Tidy(ctx context.Context) { d.trimWAL(ctx) }
 
-// Migrating runs fn under the migration lock, so that only one process migrates at a time.
+// WithMigrationLock runs fn under the migration lock, so that only one process migrates at a time.
 func (d *DB) Migrating(ctx context.Context, fn func() error) error { return d.lock(ctx, fn) }
 
 func withoutPassword(text string) string {

@@ -1,9 +1,9 @@
 // Package database makes Postgres and SQLite look alike to the other store packages. Statements are written for
-// Postgres, and SQLite's connections translate them (spelling.go). The package knows no tables.
+// Postgres, and SQLite's connections translate them (translator.go). The package knows no tables.
 //
 // Open returns a DB, which has the connections and the migration lock. A Client wraps a DB and is what the other
 // packages use: it runs statements, turns their errors into those of package account (errors.go), and on SQLite lets
-// small writes share a commit (groupcommit.go). FaultOf classifies an error.
+// small writes share a commit (groupcommit.go). Classify returns the class of an error.
 //
 // Batcher, Cache and the functions in values.go and delete.go are helpers that several store packages need.
 package database

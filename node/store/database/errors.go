@@ -10,7 +10,7 @@ import (
 	"session-manager/node/ownership"
 )
 
-// LogFailure logs a failed statement, at most once per failureEvery. If the database is merely overloaded, under_way is
+// LogFailure logs a failed statement, at most once per failureLogInterval. If the database is merely overloaded, under_way is
 // high: most of those statements wait for a connection.
 func (db *Client) LogFailure(c ownership.Cliente, err error) {
 	db.failureLog.Do(func() {
@@ -18,21 +18,20 @@ func (db *Client) LogFailure(c ownership.Cliente, err error) {
 		if db.HasWritableCTEs() { // on SQLite, statements queue before they get a connection
 			attributes = append(attributes, "under_way", db.RawDB.Stats().OpenConnections)
 		}
-		db.Logger.Warn("the credential store did not carry out a statement, the caller is to try again", attributes...)
+		db.Logger.Warn("database statement failed; the caller will retry", attributes...)
 	})
 }
 
-// The class of a database error (FaultOf) decides what happens:
+// WrapError adds the sentinel for the class of a database error:
 //
-//	class     | for example                               | what happens
-//	----------|-------------------------------------------|---------------------------------------------------
-//	Away      | no connection, disk full, read-only       | ErrStoreUnavailable: the connection to WhatsApp ends
-//	Value     | a text that is too long for an index      | ErrValueRefused: the value is skipped, all else continues
-//	Conflict  | a deadlock                                | the transaction is retried
-//	Unforeseen| anything else                             | ErrStoreFailed: treated like Away, but reported differently
-
-// WrapError adds the matching sentinel to a database error. It returns errors of package ownership unchanged, and
-// sql.ErrNoRows, too: a contact may refer to a message that was never sent.
+//   - Unavailable, such as no connection or a full disk: account.ErrStoreUnavailable. The connection to WhatsApp ends.
+//   - BadValue, such as a text too long for an index: account.ErrValueRefused. The value is skipped, and the account
+//     continues.
+//   - Conflict, such as a deadlock: account.ErrStoreUnavailable, once the retries are used up.
+//   - Unexpected: account.ErrStoreFailed, which is handled like an unavailable database but reported differently.
+//
+// It returns the errors of package ownership unchanged, and also sql.ErrNoRows, because a contact may refer to a
+// message that was never sent.
 func (db *Client) WrapError(err error) error {
 	for _, known := range []error{nil, sql.ErrNoRows, account.ErrStoreUnavailable, account.ErrValueRefused, account.ErrCorrupt,
 		account.ErrDeleted,
@@ -42,11 +41,11 @@ func (db *Client) WrapError(err error) error {
 			return err
 		}
 	}
-	return db.classify(err)
+	return db.wrapByClass(err)
 }
 
-// classify adds the sentinel for the error's class.
-func (db *Client) classify(err error) error {
+// wrapByClass adds the sentinel for the error's class.
+func (db *Client) wrapByClass(err error) error {
 	sentinel := account.ErrStoreFailed
 	switch FaultOf(err) {
 	case Away, Conflict:
@@ -57,7 +56,8 @@ func (db *Client) classify(err error) error {
 	return fmt.Errorf("%w: %w", sentinel, Explain(err))
 }
 
-// IgnoreRejected ignores ErrValueRefused, for values that an account can do without.
+// IgnoreRejected returns nil for account.ErrValueRefused, and err otherwise. It is for values that an account can do
+// without.
 func IgnoreRejected(err error) error {
 	if errors.Is(err, account.ErrValueRefused) {
 		return nil
@@ -65,7 +65,8 @@ func IgnoreRejected(err error) error {
 	return err
 }
 
-// PutSkippingRejected stores a list with put, and skips the values that the database refuses: they come from other people.
+// PutSkippingRejected stores a list with put, and bisects it to skip the values that the database rejects. It is for
+// values from other people, which must not block the rest.
 func PutSkippingRejected[T any](list []T, put func([]T) error) error {
 	err := put(list)
 	if len(list) < 2 || !errors.Is(err, account.ErrValueRefused) {
@@ -75,14 +76,14 @@ func PutSkippingRejected[T any](list []T, put func([]T) error) error {
 	return errors.Join(PutSkippingRejected(list[:half], put), PutSkippingRejected(list[half:], put))
 }
 
-// LogRejected logs and counts a value that the database refuses. Someone's message or name is not stored as received, and
-// the account carries on.
+// LogRejected logs and counts a value that the database rejects. A message or name is not stored as received, but the
+// account keeps running.
 func (db *Client) LogRejected(c ownership.Cliente, err error) {
 	if db.OnRejected != nil {
 		db.OnRejected()
 	}
 	db.rejectionLog.Do(func() {
-		db.Logger.Error("the credential store refuses a value that came from WhatsApp; it is set aside, the session goes on",
+		db.Logger.Error("database rejected a value from WhatsApp; skipping it",
 			"cliente", c, "store", db.Pool.Address, "err", err)
 	})
 }

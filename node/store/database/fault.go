@@ -16,47 +16,47 @@ import (
 	sqlite3 "modernc.org/sqlite/lib"
 )
 
-// Fault is the class of a database error. It decides how the error is handled.
+// ErrorClass is the class of a database error. It decides how the error is handled.
 type Fault uint8
 
 const (
-	// Unforeseen is any error that fits no other class.
+	// Unexpected is any error that fits no other class.
 	Unforeseen Fault = iota
-	// Away means that the database is unreachable or executes nothing, for example because its disk is full or it is
-	// read-only.
+	// Unavailable means that the database is unreachable or cannot execute statements, for example because its disk is
+	// full or it is read-only.
 	Away
-	// Value means that the database refuses a value: SQLSTATE classes 21, 22, 23 and 54, or a value that is too big.
+	// BadValue means that the database rejects a value: SQLSTATE classes 21, 22, 23 and 54, or a value that is too big.
 	Value
 	// Conflict means that a transaction was aborted in favour of others and may be retried: SQLSTATE class 40.
 	Conflict
 )
 
-// FaultOf returns the class of an error.
+// Classify returns the class of an error.
 func FaultOf(err error) Fault {
 	var pg *pgconn.PgError
 	var lite *sqlite.Error
 	switch {
 	case errors.As(err, &pg):
-		return postgresFault(pg.Code)
+		return classifyPostgres(pg.Code)
 	case errors.As(err, &lite):
-		return sqliteFault(lite.Code())
-	case unencodable(err):
+		return classifySQLite(lite.Code())
+	case isEncodingError(err):
 		return Value
-	case connectionFailed(err):
+	case isConnectionError(err):
 		return Away
 	}
 	return Unforeseen
 }
 
-// postgresFault classifies a SQLSTATE (https://www.postgresql.org/docs/current/errcodes-appendix.html).
-func postgresFault(code string) Fault {
+// classifyPostgres classifies a SQLSTATE (https://www.postgresql.org/docs/current/errcodes-appendix.html).
+func classifyPostgres(code string) Fault {
 	if len(code) != 5 {
 		return Unforeseen
 	}
 	switch code[:2] {
 	case "08", // connection
 		"25", // read-only, idle too long
-		"28", // login refused
+		"28", // login rejected
 		"3D", // the database does not exist
 		"53", // disk full, out of memory, too many connections
 		"55", // locked
@@ -77,8 +77,8 @@ func postgresFault(code string) Fault {
 	return Unforeseen
 }
 
-// sqliteFault classifies a result code (https://www.sqlite.org/rescode.html).
-func sqliteFault(code int) Fault {
+// classifySQLite classifies a result code (https://www.sqlite.org/rescode.html).
+func classifySQLite(code int) Fault {
 	if code == sqlite3.SQLITE_CONSTRAINT_TRIGGER { // raised by a trigger that someone added
 		return Unforeseen
 	}
@@ -93,8 +93,8 @@ func sqliteFault(code int) Fault {
 	return Unforeseen
 }
 
-// connectionFailed reports whether an error that no database returned comes from the connection.
-func connectionFailed(err error) bool {
+// isConnectionError reports whether an error that didn't come from the database server is due to the connection.
+func isConnectionError(err error) bool {
 	var network net.Error
 	var connect *pgconn.ConnectError
 	if errors.As(err, &network) || errors.As(err, &connect) || pgconn.Timeout(err) || pgconn.SafeToRetry(err) {
@@ -114,29 +114,30 @@ func connectionFailed(err error) bool {
 	return false
 }
 
-// Unconnected reports whether a statement didn't run, because no connection could be made.
+// IsConnectError reports whether a statement never ran because no connection could be made.
 func Unconnected(err error) bool {
 	var connect *pgconn.ConnectError
 	return errors.As(err, &connect)
 }
 
-// unencodable reports whether the driver failed to encode a value, such as a number that is too large.
-func unencodable(err error) bool { // neither has a sentinel
+// isEncodingError reports whether the driver failed to encode a value, such as a number that is too large.
+func isEncodingError(err error) bool { // neither has a sentinel
 	return strings.Contains(err.Error(), "unable to encode") || strings.Contains(err.Error(), "sql: converting argument")
 }
 
 const (
-	// maxRepeats is how often a transaction is retried. After that many conflicts in a row, something else is wrong.
-	maxRepeats  = 20
-	repeatPause = 2 * time.Millisecond // multiplied by the number of the attempt
+	// maxRetries limits the retries of a transaction. After that many conflicts in a row, something else is wrong.
+	maxRetries = 20
+	retryDelay = 2 * time.Millisecond // multiplied by the number of the attempt
 )
 
-// PauseBefore waits before a transaction is retried. It returns false if there should be no retry.
-func PauseBefore(ctx context.Context, try int) bool {
-	if try > maxRepeats {
+// WaitBeforeRetry waits for a random delay that grows with attempt. It returns false if the retries are used up or ctx
+// has ended.
+func PauseBefore(ctx context.Context, attempt int) bool {
+	if attempt > maxRetries {
 		return false
 	}
-	timer := time.NewTimer(rand.N(time.Duration(try) * repeatPause))
+	timer := time.NewTimer(rand.N(time.Duration(attempt) * retryDelay))
 	defer timer.Stop()
 	select {
 	case <-timer.C:
@@ -146,7 +147,7 @@ func PauseBefore(ctx context.Context, try int) bool {
 	}
 }
 
-// LostRace reports whether err is a conflict, after which the transaction may be retried.
+// IsConflict reports whether err is a conflict, after which the transaction may be retried.
 func LostRace(err error) bool { return err != nil && FaultOf(err) == Conflict }
 
 // IsCode reports whether err is a Postgres error with this SQLSTATE.
@@ -155,7 +156,7 @@ func IsCode(err error, code string) bool {
 	return errors.As(err, &e) && e.Code == code
 }
 
-// Unusable reports whether an error at startup means that the file is damaged or isn't a database, or that Postgres is too old.
+// IsUnusable reports whether an error at startup means that the file is damaged or isn't a database, or that Postgres is too old.
 func Unusable(err error) bool {
 	if errors.Is(err, errOldPostgres) {
 		return true

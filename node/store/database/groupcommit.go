@@ -12,7 +12,7 @@ import (
 )
 
 // groupCommit runs small writes of many accounts in one transaction. It is for a database that commits one transaction
-// at a time and waits for the disk each time: while one commits, the next jobs gather.
+// at a time and waits for the disk each time: during one commit, the next jobs queue up.
 type groupCommit struct {
 	db   *Client
 	jobs chan *Job
@@ -22,24 +22,24 @@ type groupCommit struct {
 
 // Job is the write of one account. Either all of it is committed, or nothing.
 type Job struct {
-	// run runs in a transaction, and again if SQLite has rolled that back because of another job. If the caller's context ends, run may
-	// outlive submit.
+	// Run runs in a transaction, and runs again if that is rolled back because of another job. If the caller's context
+	// ends, Run may outlive RunJob.
 	Run    func(ctx context.Context) error
-	single bool         // run executes a single statement, which needs no savepoint
-	OnDone func()       // called once, when the job is over or withdrawn
-	state  atomic.Int32 // jobWaiting, jobStarted or jobWithdrawn
+	single bool         // Run executes a single statement, which needs no savepoint
+	OnDone func()       // called once, when the job has finished or is withdrawn
+	state  atomic.Int32 // one of the job states below
 	result chan error   // capacity 1
 }
 
 const (
 	jobWaiting = iota
 	jobStarted
-	jobWithdrawn // its caller has given up before it was started
-	jobAbandoned // its caller has given up later. It doesn't run once more: the account may have written something newer
+	jobWithdrawn // the caller gave up before the job started
+	jobAbandoned // the caller gave up later; the job isn't rerun, because the account may have written something newer
 )
 
-// maxGroup limits the jobs in one transaction, and so how long they wait for its commit.
-const maxGroup = 64
+// maxJobsPerCommit limits the jobs in one transaction, and so how long they wait for its commit.
+const maxJobsPerCommit = 64
 
 func startGroupCommit(db *Client) *groupCommit {
 	c := &groupCommit{db: db, jobs: make(chan *Job), quit: make(chan struct{}), done: make(chan struct{})}
@@ -60,12 +60,12 @@ func (c *groupCommit) loop() {
 			return
 		case first := <-c.jobs:
 			jobs := []*Job{first}
-			for gathered := false; !gathered && len(jobs) < maxGroup; {
+			for drained := false; !drained && len(jobs) < maxJobsPerCommit; {
 				select {
 				case next := <-c.jobs:
 					jobs = append(jobs, next)
 				default:
-					gathered = true
+					drained = true
 				}
 			}
 			c.commit(jobs)
@@ -78,110 +78,111 @@ func (c *groupCommit) loop() {
 func (c *groupCommit) commit(jobs []*Job) {
 	ctx, cancel := context.WithTimeout(context.Background(), c.db.Timeout)
 	defer cancel()
-	isGuarded := len(jobs) == 1
+	useSavepoints := len(jobs) == 1
 	for len(jobs) > 0 {
-		results, undone := make([]error, len(jobs)), -1
+		results, aborted := make([]error, len(jobs)), -1
 		err := c.db.DoTxn(ctx, nil, func(ctx context.Context) error {
 			for i, j := range jobs {
 				if !j.start() {
 					continue
 				}
-				if !isGuarded { // savepoints cost more than most jobs, which go well
+				if !useSavepoints { // savepoints cost more than most jobs, and most jobs succeed
 					if err := CatchPanic(func() error { return j.Run(ctx) }); err != nil {
-						return errUnguarded
+						return errNeedSavepoints
 					}
 					continue
 				}
-				var stands bool
-				if stands, results[i] = c.runIn(ctx, j, len(jobs) == 1); !stands {
-					undone = i
+				var intact bool
+				if intact, results[i] = c.runIsolated(ctx, j, len(jobs) == 1); !intact {
+					aborted = i
 					return results[i]
 				}
 			}
 			return nil
 		})
-		if errors.Is(err, errUnguarded) {
-			isGuarded = true
+		if errors.Is(err, errNeedSavepoints) {
+			useSavepoints = true
 			continue
 		}
-		if undone >= 0 {
-			jobs[undone].end(results[undone])
-			jobs = slices.Delete(jobs, undone, undone+1)
+		if aborted >= 0 {
+			jobs[aborted].finish(results[aborted])
+			jobs = slices.Delete(jobs, aborted, aborted+1)
 			continue
 		}
 		for i, j := range jobs {
-			j.end(cmp.Or(results[i], err))
+			j.finish(cmp.Or(results[i], err))
 		}
 		return
 	}
 }
 
-// errUnguarded undoes a transaction without savepoints after a job has failed, so that the jobs run once more with them.
-var errUnguarded = errors.New("a job has failed")
+// errNeedSavepoints rolls back a transaction without savepoints after a job has failed, so that the jobs are rerun with
+// them.
+var errNeedSavepoints = errors.New("job failed without a savepoint")
 
-// runIn runs a job in a transaction, and reports whether the transaction can still commit what the other jobs have written. alone means
-// that there are no others.
-func (c *groupCommit) runIn(ctx context.Context, j *Job, alone bool) (stands bool, err error) {
+// runIsolated runs a job in a transaction, and reports whether the transaction can still commit what the other jobs
+// have written. alone means that there are no others.
+func (c *groupCommit) runIsolated(ctx context.Context, j *Job, alone bool) (intact bool, err error) {
 	if alone || j.single {
 		err = CatchPanic(func() error { return j.Run(ctx) })
-		return err == nil || !alone && !undoesAll(err), err
+		return err == nil || !alone && !abortsTransaction(err), err
 	}
-	whole := context.WithoutCancel(ctx) // savepoints are quick, and a context that can end costs a goroutine per statement
-	if _, err := c.db.Exec(whole, "SAVEPOINT job"); err != nil {
+	uncancelable := context.WithoutCancel(ctx) // savepoints are quick, and a cancelable context costs a goroutine per statement
+	if _, err := c.db.Exec(uncancelable, "SAVEPOINT job"); err != nil {
 		return false, err
 	}
 	err = CatchPanic(func() error { return j.Run(ctx) })
 	if err != nil {
-		if _, failed := c.db.Exec(whole, "ROLLBACK TO job"); failed != nil { // SQLite has rolled back the whole transaction
+		if _, savepointErr := c.db.Exec(uncancelable, "ROLLBACK TO job"); savepointErr != nil { // SQLite has rolled back the whole transaction
 			return false, err
 		}
 	}
-	if _, failed := c.db.Exec(whole, "RELEASE job"); failed != nil {
-		return false, cmp.Or(err, failed)
+	if _, savepointErr := c.db.Exec(uncancelable, "RELEASE job"); savepointErr != nil {
+		return false, cmp.Or(err, savepointErr)
 	}
 	return true, err
 }
 
-// undoesAll reports whether SQLite may have rolled back the whole transaction after this error, and not just the statement. It does so
+// abortsTransaction reports whether SQLite may have rolled back the whole transaction after this error, and not just the statement. It does so
 // after an interruption, and when the disk or the memory fails.
-func undoesAll(err error) bool {
-	var p *panicked
+func abortsTransaction(err error) bool {
+	var p *panicError
 	return errors.As(err, &p) || FaultOf(err) == Away
 }
 
-// start reports whether the job is to run: its caller has not given up.
+// start marks the job as started, and reports whether it should run. It shouldn't if its caller has given up.
 func (j *Job) start() bool {
 	return j.state.CompareAndSwap(jobWaiting, jobStarted) || j.state.Load() == jobStarted
 }
 
-// end sends the result of a job, unless the caller gave up before it started.
-func (j *Job) end(err error) {
+// finish sends the result of a job, unless the caller gave up before it started.
+func (j *Job) finish(err error) {
 	if j.start() || j.state.Load() == jobAbandoned {
 		j.OnDone()
 		j.result <- err
 	}
 }
 
-// panicked carries a panic to the goroutine of the caller, which has the label of the account that caused it.
-type panicked struct {
+// panicError carries a panic to the caller's goroutine, which is labeled with the account that caused it.
+type panicError struct {
 	value any
 	stack []byte
 }
 
-func (p *panicked) Error() string { return fmt.Sprintf("panic: %v\n\n%s", p.value, p.stack) }
+func (p *panicError) Error() string { return fmt.Sprintf("panic: %v\n\n%s", p.value, p.stack) }
 
-// CatchPanic returns a panic of fn as an error.
+// CatchPanic calls fn and converts a panic into an error.
 func CatchPanic(fn func() error) (err error) {
 	defer func() {
 		if r := recover(); r != nil {
-			err = &panicked{value: r, stack: debug.Stack()}
+			err = &panicError{value: r, stack: debug.Stack()}
 		}
 	}()
 	return fn()
 }
 
-// submit runs a job and returns its result. When ctx ends, it returns at once. A job that hasn't started by then never does; otherwise
-// the outcome is unknown.
+// submit runs a job and returns its result. If ctx ends, it returns immediately. A job that hasn't started by then
+// never does; otherwise the outcome is unknown.
 func (c *groupCommit) submit(ctx context.Context, j *Job) error {
 	j.result = make(chan error, 1)
 	if j.OnDone == nil {
@@ -198,7 +199,7 @@ func (c *groupCommit) submit(ctx context.Context, j *Job) error {
 	}
 	select {
 	case err := <-j.result:
-		var p *panicked
+		var p *panicError
 		if errors.As(err, &p) {
 			panic(p.Error())
 		}

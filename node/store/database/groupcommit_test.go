@@ -11,9 +11,8 @@ import (
 	"session-manager/node/ownership"
 )
 
-// TestAJobIsWholeOrNothing checks that a job that fails half-way is rolled back, and that the others are committed by one more
-// transaction.
-func TestAJobIsWholeOrNothing(t *testing.T) {
+// A job that fails halfway is rolled back, and one more transaction commits the others.
+func TestJobIsAtomic(t *testing.T) {
 	for name, fail := range map[string]func(ctx context.Context, db *Client) error{
 		"fenced":   func(context.Context, *Client) error { return ownership.ErrFenced },
 		"released": func(context.Context, *Client) error { return ownership.ErrReleased },
@@ -54,7 +53,7 @@ func TestAJobIsWholeOrNothing(t *testing.T) {
 			rows, err := db.Query(t.Context(), "SELECT cliente FROM timers ORDER BY cliente")
 			stored, err := dbutil.NewRowIterWithError(rows, dbutil.ScanSingleColumn[int], err).AsList()
 			if err != nil || !slices.Equal(stored, []int{4, 4, 6, 6}) || runs != 2+3 {
-				t.Errorf("stored for %v, in %d runs: %v", stored, runs, err)
+				t.Errorf("stored rows for %v in %d runs, err %v; want [4 4 6 6] in 5 runs", stored, runs, err)
 			}
 		})
 	}

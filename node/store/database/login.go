@@ -18,15 +18,15 @@ import (
 	"session-manager/node/lib/textfile"
 )
 
-// ErrLogin means that the database refuses the login.
+// ErrLogin means that the database rejects the login.
 var ErrLogin = errors.New("credential store refuses the login")
 
-// loginRefused reports whether the database refused the login: SQLSTATE class 28.
-func loginRefused(err error) bool { return IsCode(err, "28000") || IsCode(err, "28P01") }
+// isLoginError reports whether the database rejected the login: SQLSTATE class 28.
+func isLoginError(err error) bool { return IsCode(err, "28000") || IsCode(err, "28P01") }
 
-// password reads the password for a new connection from its current source: PasswordFile, or whatever the URL and
-// libpq's environment name (a passfile, a service file). It may have changed since the process started.
-func (c Config) password(_ context.Context, connection *pgx.ConnConfig) error {
+// setPassword sets the password for a new connection from its source: PasswordFile, or whatever the URL and libpq's
+// environment name (a passfile, a service file). The password may have changed since the process started.
+func (c Config) setPassword(_ context.Context, connection *pgx.ConnConfig) error {
 	if c.PasswordFile != "" {
 		text, err := textfile.Read(c.PasswordFile)
 		if err != nil {
@@ -35,8 +35,8 @@ func (c Config) password(_ context.Context, connection *pgx.ConnConfig) error {
 		connection.Password = strings.TrimSpace(string(text))
 		return nil
 	}
-	if now, err := parse(c.URL); err == nil {
-		connection.Password = now.ConnConfig.Password
+	if parsed, err := parseURL(c.URL); err == nil {
+		connection.Password = parsed.ConnConfig.Password
 	}
 	if connection.Password == "" {
 		connection.Password = c.fromPassfile(connection)
@@ -44,7 +44,7 @@ func (c Config) password(_ context.Context, connection *pgx.ConnConfig) error {
 	return nil
 }
 
-// fromPassfile looks into a passfile that pgx can't read, because an editor has saved it with a byte-order mark or in
+// fromPassfile looks up the password in a passfile that pgx can't read because it has a byte-order mark or is in
 // UTF-16. It returns "" if there is none.
 func (c Config) fromPassfile(connection *pgx.ConnConfig) string {
 	home, _ := os.UserHomeDir()

@@ -11,30 +11,30 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 )
 
-// A pooler such as PgBouncer refuses the settings that a connection starts with, so they are set right after the start.
-// That works as long as a connection keeps its server (session pooling): the pooler resets them before somebody else gets
-// it. With transaction pooling, each transaction may get another server. Settings would then apply to someone else's
-// connection, nobody would hold the migration lock, and a former owner's connections could not be identified. Such a
-// pooler is refused, and findPooler sets nothing before it knows.
+// A pooler such as PgBouncer rejects settings in the startup message, so they are set right after connecting. That
+// works with session pooling, where a connection keeps its server and the pooler resets the settings before reusing it.
+// With transaction pooling, each transaction may get another server. Settings would then leak to other clients, the
+// migration lock would not be held, and a former owner's connections could not be identified. Such a pooler is
+// rejected, and detectPooler changes no settings until it knows the mode.
 
-// errPooled means that the pooler gives each transaction another server.
-var errPooled = errors.New("the pooler before Postgres gives each transaction another connection: " +
+// errTransactionPooling means that the pooler gives each transaction another server.
+var errTransactionPooling = errors.New("the pooler before Postgres gives each transaction another connection: " +
 	"set pool_mode = session for this database, with a pool_size of --store-connections + 4 for each node, or name Postgres itself")
 
-// unsupportedParameter reports whether err is a pooler's refusal of a connection's settings.
-func unsupportedParameter(err error) bool {
+// isUnsupportedParameter reports whether err is a pooler's rejection of a connection's settings.
+func isUnsupportedParameter(err error) bool {
 	var e *pgconn.PgError
 	return errors.As(err, &e) && e.Code == "08P01" && strings.Contains(e.Message, "unsupported startup parameter")
 }
 
-// findPooler reports whether there is a pooler in front of Postgres, and returns an error if it cannot be used. It
+// detectPooler reports whether there is a pooler in front of Postgres, and returns an error if it cannot be used. It
 // ignores an unreachable server.
-func findPooler(ctx context.Context, cfg Config) (pooler bool, err error) {
+func detectPooler(ctx context.Context, cfg Config) (pooler bool, err error) {
 	c, err := postgresConfig(cfg)
-	if err != nil || cfg.password(ctx, c.ConnConfig) != nil {
+	if err != nil || cfg.setPassword(ctx, c.ConnConfig) != nil {
 		return false, nil // connecting will report the error
 	}
-	const probe = "1501" // not our own value, which the role may have from release 700ff08
+	const probe = "1501" // differs from our own value, which release 700ff08 may have set for the role
 	c.ConnConfig.AfterConnect = nil
 	c.ConnConfig.RuntimeParams["idle_in_transaction_session_timeout"] = probe
 	first, err := pgx.ConnectConfig(ctx, c.ConnConfig)
@@ -47,10 +47,10 @@ func findPooler(ctx context.Context, cfg Config) (pooler bool, err error) {
 		if err != nil || applied {
 			return false, nil
 		}
-	case !unsupportedParameter(err):
+	case !isUnsupportedParameter(err):
 		return false, nil
 	}
-	withoutSettings(c.ConnConfig)
+	extractSettings(c.ConnConfig)
 	var servers [2]int
 	for i := range servers { // keep the first connection open and idle
 		conn, err := pgx.ConnectConfig(ctx, c.ConnConfig)
@@ -63,24 +63,24 @@ func findPooler(ctx context.Context, cfg Config) (pooler bool, err error) {
 		}
 	}
 	if servers[0] == servers[1] {
-		return true, fmt.Errorf("%w: %w", ErrMisconfigured, errPooled)
+		return true, fmt.Errorf("%w: %w", ErrMisconfigured, errTransactionPooling)
 	}
 	return true, nil
 }
 
-// withoutSettings removes the settings that a pooler refuses from the startup message, and returns the statements that
+// extractSettings removes the settings that a pooler rejects from the startup message, and returns the statements that
 // set them.
-func withoutSettings(c *pgx.ConnConfig) (set []string) {
+func extractSettings(c *pgx.ConnConfig) (set []string) {
 	for name, value := range c.RuntimeParams {
 		switch name {
 		case "application_name", "client_encoding", "datestyle", "timezone", "standard_conforming_strings":
 			continue
 		case "options":
-			for _, option := range commandLine.FindAllStringSubmatch(value, -1) {
-				set = append(set, setting(strings.ReplaceAll(option[1], "-", "_"), escaped.ReplaceAllString(option[2], "$1")))
+			for _, option := range optionPattern.FindAllStringSubmatch(value, -1) {
+				set = append(set, setConfigSQL(strings.ReplaceAll(option[1], "-", "_"), escaped.ReplaceAllString(option[2], "$1")))
 			}
 		default:
-			set = append(set, setting(name, value))
+			set = append(set, setConfigSQL(name, value))
 		}
 		delete(c.RuntimeParams, name)
 	}
@@ -88,13 +88,14 @@ func withoutSettings(c *pgx.ConnConfig) (set []string) {
 }
 
 var (
-	// commandLine matches a setting in libpq's options: "-c NAME=VALUE" or "--NAME=VALUE", with a backslash before a space.
-	commandLine = regexp.MustCompile(`(?:-c\s*|--)([\w.-]+)=((?:\\.|[^\s\\])*)`)
-	escaped     = regexp.MustCompile(`\\(.)`)
+	// optionPattern matches a setting in libpq's options: "-c NAME=VALUE" or "--NAME=VALUE", with a backslash before a space.
+	optionPattern = regexp.MustCompile(`(?:-c\s*|--)([\w.-]+)=((?:\\.|[^\s\\])*)`)
+	escaped       = regexp.MustCompile(`\\(.)`)
 )
 
-// setting returns a statement that reads a value as the startup message does: SET would take a list for one name.
-func setting(name, value string) string {
+// setConfigSQL returns a statement that interprets a value as the startup message does. SET would treat a list as a
+// single name.
+func setConfigSQL(name, value string) string {
 	quote := func(s string) string { return "'" + strings.ReplaceAll(s, "'", "''") + "'" }
 	return "SELECT set_config(" + quote(name) + ", " + quote(value) + ", false)"
 }

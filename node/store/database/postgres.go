@@ -23,9 +23,9 @@ const (
 	defaultConns = 16
 	// pollConns is the number of polls that may overlap: PollTimeout divided by Poll, in ownership.Timing.
 	pollConns = 4
-	// deadPeer is how long the other end of a connection or transaction may be silent before it is given up (rule 11).
-	// A paused process must not keep a fence locked against its successor.
-	deadPeer = 1500 * time.Millisecond
+	// deadPeerTimeout is how long the other end of a connection or transaction may be silent before it is dropped (rule
+	// 11). A paused process must not keep a fence locked against its successor.
+	deadPeerTimeout = 1500 * time.Millisecond
 	// HostTimeout is the time limit for connecting to a host.
 	HostTimeout = 2 * time.Second
 	// migrationLock is the advisory lock for migrations. The number is arbitrary.
@@ -49,42 +49,42 @@ func openPostgres(cfg Config) (*DB, error) {
 	if err != nil {
 		return nil, err
 	}
-	db := sql.OpenDB(queued{connector{stdlib.GetPoolConnector(pool)}, pool})
+	db := sql.OpenDB(fifoConnector{connector{stdlib.GetPoolConnector(pool)}, pool})
 	db.SetMaxIdleConns(0) // the pool keeps idle connections
 	return &DB{
 		DB: db, Kind: "postgres",
-		others: func(ctx context.Context) ([]string, error) { return connected(ctx, db, cfg.Process) },
-		polls:  func() (*sql.DB, error) { return postgresPolls(cfg) },
-		lock:   func(ctx context.Context, fn func() error) error { return advisoryLock(ctx, db, fn) },
+		otherNodes: func(ctx context.Context) ([]string, error) { return connectedNodes(ctx, db, cfg.Process) },
+		openPolls:  func() (*sql.DB, error) { return openPostgresPolls(cfg) },
+		lock:       func(ctx context.Context, fn func() error) error { return advisoryLock(ctx, db, fn) },
 	}, nil
 }
 
-// queued takes connections from a pool that serves callers in order of arrival. database/sql picks a random waiter, so
-// with thousands waiting, some would wait many times as long as others.
-type queued struct {
+// fifoConnector takes connections from a pool that serves callers in order of arrival. database/sql picks a random
+// waiter, so with thousands waiting, some would wait many times as long as others.
+type fifoConnector struct {
 	driver.Connector
 	pool *pgxpool.Pool
 }
 
 // Close closes the pool. sql.DB calls it when it is closed.
-func (q queued) Close() error {
+func (q fifoConnector) Close() error {
 	q.pool.Close()
 	return nil
 }
 
-func postgresPolls(cfg Config) (*sql.DB, error) {
+func openPostgresPolls(cfg Config) (*sql.DB, error) {
 	c, err := postgresConfig(cfg)
 	if err != nil {
 		return nil, err
 	}
-	db := sql.OpenDB(connector{stdlib.GetConnector(*c.ConnConfig, stdlib.OptionBeforeConnect(cfg.password))})
+	db := sql.OpenDB(connector{stdlib.GetConnector(*c.ConnConfig, stdlib.OptionBeforeConnect(cfg.setPassword))})
 	db.SetMaxOpenConns(pollConns)
 	db.SetMaxIdleConns(pollConns) // never close an idle one
 	return db, nil
 }
 
 func postgresConfig(cfg Config) (*pgxpool.Config, error) {
-	pool, err := parse(cfg.URL)
+	pool, err := parseURL(cfg.URL)
 	if file := (*fs.PathError)(nil); errors.As(err, &file) {
 		return nil, fmt.Errorf("a file that the URL or a PG variable names: %w", file)
 	}
@@ -98,27 +98,27 @@ func postgresConfig(cfg Config) (*pgxpool.Config, error) {
 	c := pool.ConnConfig
 	c.RuntimeParams["application_name"] = applicationName(cfg.Process)
 	c.RuntimeParams["default_transaction_isolation"] = "read committed" // for statements outside of transactions; BeginTx covers the others
-	c.RuntimeParams["idle_in_transaction_session_timeout"] = fmt.Sprint(deadPeer.Milliseconds())
-	c.RuntimeParams["tcp_user_timeout"] = fmt.Sprint(deadPeer.Milliseconds())
-	c.RuntimeParams["tcp_keepalives_idle"] = "10" // seconds: else Postgres would list a vanished machine's connections for hours
+	c.RuntimeParams["idle_in_transaction_session_timeout"] = fmt.Sprint(deadPeerTimeout.Milliseconds())
+	c.RuntimeParams["tcp_user_timeout"] = fmt.Sprint(deadPeerTimeout.Milliseconds())
+	c.RuntimeParams["tcp_keepalives_idle"] = "10" // in seconds; otherwise Postgres would list a dead machine's connections for hours
 	c.RuntimeParams["tcp_keepalives_interval"] = "2"
-	var first []string
+	var setup []string
 	if cfg.pooler {
-		first = withoutSettings(c)
+		setup = extractSettings(c)
 	}
-	settle(c, first)
+	setAfterConnect(c, setup)
 	c.ConnectTimeout = HostTimeout
-	dialer := &net.Dialer{Timeout: HostTimeout, KeepAlive: 5 * time.Second, Control: userTimeout}
+	dialer := &net.Dialer{Timeout: HostTimeout, KeepAlive: 5 * time.Second, Control: setUserTimeout}
 	c.DialFunc = dialer.DialContext
-	pool.BeforeConnect = cfg.password
+	pool.BeforeConnect = cfg.setPassword
 	return pool, nil
 }
 
-// userTimeout makes the kernel drop a connection whose peer doesn't acknowledge data in time.
-func userTimeout(_, _ string, conn syscall.RawConn) error {
+// setUserTimeout makes the kernel drop a connection whose peer doesn't acknowledge data in time.
+func setUserTimeout(_, _ string, conn syscall.RawConn) error {
 	var err error
 	if e := conn.Control(func(fd uintptr) {
-		err = unix.SetsockoptInt(int(fd), unix.IPPROTO_TCP, unix.TCP_USER_TIMEOUT, int(deadPeer.Milliseconds()))
+		err = unix.SetsockoptInt(int(fd), unix.IPPROTO_TCP, unix.TCP_USER_TIMEOUT, int(deadPeerTimeout.Milliseconds()))
 	}); e != nil {
 		return e
 	}
@@ -131,13 +131,13 @@ func userTimeout(_, _ string, conn syscall.RawConn) error {
 // applicationName returns the name of a process's connections, at most Postgres's 63 bytes. The unique incarnation
 // comes first.
 func applicationName(p ownership.Process) string {
-	name := connectionsOf(p) + p.Node
+	name := applicationPrefix(p) + p.Node
 	return name[:min(len(name), 63)]
 }
 
-// connectionsOf returns the prefix of the names of a process's connections. Postgres replaces non-ASCII characters in
+// applicationPrefix returns the prefix of the names of a process's connections. Postgres replaces non-ASCII characters in
 // the rest.
-func connectionsOf(p ownership.Process) string { return "sm " + p.Incarnation + " " }
+func applicationPrefix(p ownership.Process) string { return "sm " + p.Incarnation + " " }
 
 func advisoryLock(ctx context.Context, db *sql.DB, fn func() error) error {
 	conn, err := db.Conn(ctx)
@@ -154,16 +154,16 @@ func advisoryLock(ctx context.Context, db *sql.DB, fn func() error) error {
 
 // EndTransactions terminates the Postgres connections of a process that are in a transaction, and returns how many
 // there were.
-func (d *DB) EndTransactions(ctx context.Context, of ownership.Process) (ended int, err error) {
+func (d *DB) EndTransactions(ctx context.Context, process ownership.Process) (ended int, err error) {
 	err = d.QueryRowContext(ctx, `SELECT count(*) FILTER (WHERE pg_terminate_backend(pid)) FROM pg_stat_activity
-		WHERE starts_with(application_name, $1) AND pid <> pg_backend_pid() AND xact_start IS NOT NULL`, connectionsOf(of)).Scan(&ended)
+		WHERE starts_with(application_name, $1) AND pid <> pg_backend_pid() AND xact_start IS NOT NULL`, applicationPrefix(process)).Scan(&ended)
 	return ended, err
 }
 
-// connected returns the names of the nodes other than self that are connected to the database.
-func connected(ctx context.Context, db *sql.DB, self ownership.Process) (nodes []string, err error) {
+// connectedNodes returns the names of the nodes other than self that are connected to the database.
+func connectedNodes(ctx context.Context, db *sql.DB, self ownership.Process) (nodes []string, err error) {
 	rows, err := db.QueryContext(ctx, `SELECT DISTINCT regexp_replace(application_name, '^sm \S+ ', '') FROM pg_stat_activity
-		WHERE datname = current_database() AND application_name LIKE 'sm %' AND NOT starts_with(application_name, $1)`, connectionsOf(self))
+		WHERE datname = current_database() AND application_name LIKE 'sm %' AND NOT starts_with(application_name, $1)`, applicationPrefix(self))
 	if err != nil {
 		return nil, err
 	}
@@ -184,7 +184,7 @@ func Explain(err error) error {
 		return fmt.Errorf("%w: raise what Postgres allows (max_connections, or the limit of the role), "+
 			"or lower --store-connections of each node", err)
 	}
-	if loginRefused(err) {
+	if isLoginError(err) {
 		return fmt.Errorf("%w: %w: check the password (in --store, or --store-password-file), and that the role may log in", ErrLogin, err)
 	}
 	if IsCode(err, "42501") { // insufficient_privilege
@@ -195,7 +195,7 @@ func Explain(err error) error {
 		return fmt.Errorf("%w: search_path names no schema that there is and that the role may use: "+
 			"CREATE SCHEMA ... AUTHORIZATION the role, in this database", err)
 	}
-	if unsupportedParameter(err) || errors.Is(err, errDropped) {
+	if isUnsupportedParameter(err) || errors.Is(err, errSettingsDropped) {
 		return fmt.Errorf("%w: a pooler has come before Postgres: start this node again", err)
 	}
 	return err

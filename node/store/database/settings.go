@@ -11,35 +11,36 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 )
 
-// The store depends on some settings of Postgres. Each connection has its own: those of a role or a database would
-// apply to everybody who uses it, such as pg_dump, and would outlive the product.
+// The store depends on some Postgres settings. It sets them per connection, because settings of a role or a database
+// would also apply to other clients, such as pg_dump, and would remain after the product is removed.
 
-// settleSQL makes a commit wait until it is on the disk, whatever the default is: a ratchet step that a crash undid would
-// be made twice. It keeps remote_apply, which waits for more. It also returns the time-out that openSettled checks.
-const settleSQL = `SELECT current_setting('idle_in_transaction_session_timeout'), set_config('synchronous_commit',
+// initSQL makes commits wait for the disk, whatever the default is: a ratchet step undone by a crash would be used
+// twice. It keeps remote_apply, which is stricter. It also returns the timeout that setAfterConnect verifies.
+const initSQL = `SELECT current_setting('idle_in_transaction_session_timeout'), set_config('synchronous_commit',
 	CASE current_setting('synchronous_commit') WHEN 'remote_apply' THEN 'remote_apply' ELSE 'on' END, false)`
 
-// errDropped means that a pooler drops settings, and wasn't there when the store was opened.
-var errDropped = errors.New("the connection's settings are not in effect")
+// errSettingsDropped means that settings are dropped by a pooler that was added after the store was opened.
+var errSettingsDropped = errors.New("the connection's settings are not in effect")
 
-// settle makes new connections run some statements and then settleSQL.
-func settle(c *pgx.ConnConfig, first []string) {
-	query := strings.Join(append(first, settleSQL), ";")
-	want := fmt.Sprintf("%dms", deadPeer.Milliseconds())
+// setAfterConnect makes new connections run the setup statements and then initSQL, and verifies that the settings are
+// in effect.
+func setAfterConnect(c *pgx.ConnConfig, setup []string) {
+	query := strings.Join(append(setup, initSQL), ";")
+	want := fmt.Sprintf("%dms", deadPeerTimeout.Milliseconds())
 	c.AfterConnect = func(ctx context.Context, conn *pgconn.PgConn) error {
 		results, err := conn.Exec(ctx, query).ReadAll()
 		if err != nil {
 			return err
 		}
 		if got := string(results[len(results)-1].Rows[0][0]); got != want {
-			return fmt.Errorf("%w: idle_in_transaction_session_timeout is %s", errDropped, got)
+			return fmt.Errorf("%w: idle_in_transaction_session_timeout is %s", errSettingsDropped, got)
 		}
 		return nil
 	}
 }
 
-// ResetRole removes the time-outs that release 700ff08 sets for the database role at each start. An operator's own
-// values stay. On SQLite it does nothing.
+// ResetRole removes the timeouts that release 700ff08 set for the database role. It keeps values that an operator has
+// set. On SQLite it does nothing.
 func (d *DB) ResetRole(ctx context.Context, log *slog.Logger) {
 	if d.Kind != "postgres" {
 		return
@@ -47,13 +48,13 @@ func (d *DB) ResetRole(ctx context.Context, log *slog.Logger) {
 	for _, name := range []string{"idle_in_transaction_session_timeout", "tcp_user_timeout"} {
 		var ours bool
 		err := d.QueryRowContext(ctx, "SELECT coalesce($1 = ANY (rolconfig), false) FROM pg_roles WHERE rolname = current_user",
-			fmt.Sprintf("%s=%dms", name, deadPeer.Milliseconds())).Scan(&ours)
+			fmt.Sprintf("%s=%dms", name, deadPeerTimeout.Milliseconds())).Scan(&ours)
 		if err == nil && ours {
 			_, err = d.ExecContext(ctx, "ALTER ROLE CURRENT_USER RESET "+name)
 		}
 		if err != nil && !IsCode(err, "XX000") { // "tuple concurrently updated": by another node
-			log.Warn("a time-out of a former release may still apply to everybody who uses the database role: "+
-				"ALTER ROLE ... RESET it by hand", "setting", name, "err", err)
+			log.Warn("resetting a role timeout from an earlier release failed; it may affect other clients, "+
+				"so run ALTER ROLE ... RESET manually", "setting", name, "err", err)
 		}
 	}
 }
@@ -65,7 +66,7 @@ func (d *DB) WarnUnsafe(ctx context.Context, log *slog.Logger) {
 	}
 	var fsync string
 	if err := d.QueryRowContext(ctx, "SELECT current_setting('fsync')").Scan(&fsync); err == nil && fsync == "off" {
-		log.Warn("Postgres runs with fsync = off: when its machine crashes, messages are lost or sent twice, " +
-			"and accounts may have to be paired anew")
+		log.Warn("Postgres runs with fsync = off; a crash of its machine can lose or duplicate messages, " +
+			"and accounts may have to be paired again")
 	}
 }

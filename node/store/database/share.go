@@ -7,29 +7,29 @@ import (
 	"strings"
 )
 
-// SQLite has one writer at a time, and its commits wait for the disk. So statements outside of transactions don't simply queue: small
-// writes share commits, and reads have their own connections. Cleaning gets transactions of its own, because it may take long.
-
-// EnableGroupCommit applies this to all statements outside of transactions, including those of whatsmeow's stores. It is for
-// SQLite only, and must be called before the client is used concurrently.
+// EnableGroupCommit routes all statements outside of transactions, including those of whatsmeow's stores. SQLite has
+// one writer at a time, and its commits wait for the disk, so small writes share commits and reads use their own
+// connections. Bulk deletions get their own transactions, because they may take long.
+//
+// EnableGroupCommit is for SQLite only, and must be called before the client is used concurrently.
 func (db *Client) EnableGroupCommit() {
 	db.group = startGroupCommit(db)
 	db.ReadOnlyDB = db.Pool.Reads
-	db.LoggingDB.UnderlyingExecable = sharing{db}
+	db.LoggingDB.UnderlyingExecable = sqliteRouter{db}
 }
 
-type sharing struct{ db *Client }
+type sqliteRouter struct{ db *Client }
 
 // ExecContext executes a statement. Small ones share a transaction.
-func (s sharing) ExecContext(ctx context.Context, query string, args ...any) (sql.Result, error) {
+func (s sqliteRouter) ExecContext(ctx context.Context, query string, args ...any) (sql.Result, error) {
 	var result sql.Result
 	var err error
 	run := func(ctx context.Context) (err error) {
-		done, err := s.db.Execable(ctx).ExecContext(ctx, query, args...)
+		res, err := s.db.Execable(ctx).ExecContext(ctx, query, args...)
 		if err != nil {
 			return err
 		}
-		n, err := done.RowsAffected() // later it would wait for the connection
+		n, err := res.RowsAffected() // calling this later would wait for the connection
 		result = driver.RowsAffected(n)
 		return err
 	}
@@ -55,17 +55,17 @@ func IsSmallWrite(query string) bool {
 }
 
 // QueryContext executes a statement that returns rows.
-func (s sharing) QueryContext(ctx context.Context, query string, args ...any) (*sql.Rows, error) {
-	return s.by(query).QueryContext(ctx, query, args...)
+func (s sqliteRouter) QueryContext(ctx context.Context, query string, args ...any) (*sql.Rows, error) {
+	return s.poolFor(query).QueryContext(ctx, query, args...)
 }
 
 // QueryRowContext executes a statement that returns a row.
-func (s sharing) QueryRowContext(ctx context.Context, query string, args ...any) *sql.Row {
-	return s.by(query).QueryRowContext(ctx, query, args...)
+func (s sqliteRouter) QueryRowContext(ctx context.Context, query string, args ...any) *sql.Row {
+	return s.poolFor(query).QueryRowContext(ctx, query, args...)
 }
 
-// by returns the connections to use for a statement that returns rows.
-func (s sharing) by(query string) *sql.DB {
+// poolFor returns the connections to use for a statement that returns rows.
+func (s sqliteRouter) poolFor(query string) *sql.DB {
 	if isRead(query) {
 		return s.db.Pool.Reads
 	}

@@ -6,7 +6,7 @@ import (
 	"sync"
 )
 
-// spelling translates statements from Postgres to SQLite:
+// translator translates statements from Postgres to SQLite:
 //
 //	Postgres                                         | SQLite
 //	-------------------------------------------------|------------------------------------------------------------
@@ -19,11 +19,11 @@ import (
 //	WITH c AS (INSERT ...) that nothing reads        | a statement of its own, before the rest
 //
 // Everything else is the same in both. whatsmeow has its own statements for each database.
-type spelling struct {
+type translator struct {
 	words                       *strings.Replacer
 	comment, cast, member, rows *regexp.Regexp
 	comma, writes               *regexp.Regexp
-	spelled                     sync.Map // translations by Postgres text; unbounded, because our statements are constants
+	cache                       sync.Map // translations by Postgres text; unbounded, because our statements are constants
 }
 
 // statement is a translated statement.
@@ -33,8 +33,8 @@ type statement struct {
 	each   bool // run it once for each element of its list parameters
 }
 
-func newSpelling() *spelling {
-	return &spelling{
+func newTranslator() *translator {
+	return &translator{
 		words: strings.NewReplacer(" MATERIALIZED", "", "FOR SHARE OF fences", "", "FOR SHARE", "",
 			"(extract(epoch FROM clock_timestamp()) * 1000000)", "CAST(unixepoch('subsec') * 1000000 AS INTEGER)",
 			"json_agg(", "json_group_array(", "json_build_array(", "json_array(", "encode(body_hash, 'hex')", "hex(body_hash)"),
@@ -48,13 +48,13 @@ func newSpelling() *spelling {
 	}
 }
 
-// of returns the translation of a statement.
-func (s *spelling) of(query string) statement {
+// translate returns the SQLite form of a statement.
+func (s *translator) translate(query string) statement {
 	if !strings.Contains(query, "::") && !strings.Contains(query, "FOR SHARE") {
 		return statement{text: query}
 	}
-	if known, ok := s.spelled.Load(query); ok {
-		return known.(statement)
+	if cached, ok := s.cache.Load(query); ok {
+		return cached.(statement)
 	}
 	text := s.words.Replace(s.comment.ReplaceAllString(query, ""))
 	text = s.member.ReplaceAllString(text, "IN (SELECT value FROM json_each($1))")
@@ -67,18 +67,18 @@ func (s *spelling) of(query string) statement {
 		}
 		return "(SELECT " + strings.Join(columns, ", ") + ") AS " + parts[2]
 	})
-	is := statement{text: s.cast.ReplaceAllString(text, ""), each: each}
-	if at := s.writes.FindStringSubmatchIndex(is.text); at != nil {
-		is.before = is.text[:at[0]] + "\n" + is.text[at[2]:at[3]]
-		is.text = is.text[:at[0]] + is.text[at[1]:]
+	stmt := statement{text: s.cast.ReplaceAllString(text, ""), each: each}
+	if match := s.writes.FindStringSubmatchIndex(stmt.text); match != nil {
+		stmt.before = stmt.text[:match[0]] + "\n" + stmt.text[match[2]:match[3]]
+		stmt.text = stmt.text[:match[0]] + stmt.text[match[1]:]
 	}
-	s.spelled.Store(query, is)
-	return is
+	s.cache.Store(query, stmt)
+	return stmt
 }
 
 // TranslateToSQLite returns what SQLite runs for query: before, unless it is empty, and then text. If each is true, they run
 // once for each element of the list parameters. Connections translate by themselves; this function is for inspection.
 func TranslateToSQLite(query string) (before, text string, each bool) {
-	s := newSpelling().of(query)
+	s := newTranslator().translate(query)
 	return s.before, s.text, s.each
 }

@@ -2,8 +2,7 @@ package database
 
 import "testing"
 
-// TestSpelling checks the translation of each difference between the two databases.
-func TestSpelling(t *testing.T) {
+func TestTranslateEachDifference(t *testing.T) {
 	for _, c := range []struct{ postgres, before, text string }{
 		{"SELECT 1 FROM clientes WHERE cliente = $1", "", "SELECT 1 FROM clientes WHERE cliente = $1"},
 		{"-- why: it must\nSELECT 1 FROM fences WHERE cliente = $1::bigint FOR SHARE", "", "SELECT 1 FROM fences WHERE cliente = $1 "},
@@ -17,8 +16,8 @@ func TestSpelling(t *testing.T) {
 			"WITH f AS (\n\tSELECT ?1 AS x\n)\nDELETE FROM e WHERE x IN (SELECT x FROM f)",
 			"WITH f AS (\n\tSELECT ?1 AS x\n)\nINSERT INTO e SELECT x FROM f"},
 	} {
-		if got := newSpelling().of(c.postgres); got.before != c.before || got.text != c.text {
-			t.Errorf("%s\nbecomes %q and %q,\nwant    %q and %q", c.postgres, got.before, got.text, c.before, c.text)
+		if got := newTranslator().translate(c.postgres); got.before != c.before || got.text != c.text {
+			t.Errorf("translating %s\ngot %q and %q,\nwant %q and %q", c.postgres, got.before, got.text, c.before, c.text)
 		}
 	}
 }

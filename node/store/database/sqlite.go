@@ -35,7 +35,7 @@ func openSQLite(cfg Config) (*DB, error) {
 	if err := File(file).create(); err != nil {
 		return nil, err
 	}
-	users, err := joinUsers(file)
+	users, err := lockUsers(file)
 	if err != nil {
 		return nil, err
 	}
@@ -52,28 +52,28 @@ func openSQLite(cfg Config) (*DB, error) {
 	reads.SetMaxOpenConns(readConns)
 	return &DB{
 		DB: db, Reads: reads, Kind: "sqlite", File: File(file),
-		others: func(context.Context) ([]string, error) { return users.others() },
-		polls:  func() (*sql.DB, error) { return connectSQLite(file, nil) },
-		lock:   func(ctx context.Context, fn func() error) error { return fileLock(ctx, file, fn) },
-		tidy:   newLiteLog(file, db).shorten,
+		otherNodes: func(context.Context) ([]string, error) { return users.others() },
+		openPolls:  func() (*sql.DB, error) { return connectSQLite(file, nil) },
+		lock:       func(ctx context.Context, fn func() error) error { return fileLock(ctx, file, fn) },
+		trimWAL:    newWAL(file, db).trim,
 	}, nil
 }
 
-// connectSQLite opens a file, with at most one connection. users may be nil; closing the result closes it.
-func connectSQLite(file string, users *users, pragmas ...string) (*sql.DB, error) {
+// connectSQLite opens a file, with at most one connection. users may be nil; otherwise closing the result closes it.
+func connectSQLite(file string, users *usersLock, pragmas ...string) (*sql.DB, error) {
 	settings := url.Values{"_txlock": {"immediate"}, "_pragma": append([]string{
 		"busy_timeout(5000)",
 		"journal_mode(WAL)",
 		"synchronous(FULL)", // if a power cut undid a commit, a ratchet step would be used twice
 		"foreign_keys(ON)",
 		"temp_store(MEMORY)", // a container may have no writable temporary directory
-		"journal_size_limit(" + strconv.Itoa(maxLog) + ")", // the log shrinks again after a large transaction
+		"journal_size_limit(" + strconv.Itoa(maxWALSize) + ")", // the log shrinks again after a large transaction
 	}, pragmas...)}
 	connector, err := sqlite.NewConnector("file:" + url.PathEscape(file) + "?" + settings.Encode())
 	if err != nil {
 		return nil, err
 	}
-	db := sql.OpenDB(liteConnector{connector, newSpelling(), users})
+	db := sql.OpenDB(sqliteConnector{connector, newTranslator(), users})
 	db.SetMaxOpenConns(1)
 	return db, nil
 }

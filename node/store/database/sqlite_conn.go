@@ -7,23 +7,23 @@ import (
 	"fmt"
 )
 
-// liteConnector opens SQLite connections that accept statements written for Postgres.
-type liteConnector struct {
+// sqliteConnector opens SQLite connections that accept statements written for Postgres.
+type sqliteConnector struct {
 	driver.Connector
-	spelling *spelling
-	users    *users // may be nil
+	translator *translator
+	users      *usersLock // may be nil
 }
 
 // Close is called when the database is closed.
-func (c liteConnector) Close() error {
+func (c sqliteConnector) Close() error {
 	if c.users == nil {
 		return nil
 	}
 	return c.users.Close()
 }
 
-// liteDriver is the set of driver interfaces that SQLite's connections implement.
-type liteDriver interface {
+// driverConn is the set of driver interfaces that SQLite's connections implement.
+type driverConn interface {
 	driver.Conn
 	driver.ConnBeginTx
 	driver.ConnPrepareContext
@@ -34,106 +34,106 @@ type liteDriver interface {
 	driver.Validator
 }
 
-type liteConnection struct {
-	liteDriver
-	spelling *spelling
-	prepared prepared
+type sqliteConn struct {
+	driverConn
+	translator *translator
+	prepared   statementCache
 }
 
 // Connect opens a connection.
-func (c liteConnector) Connect(ctx context.Context) (driver.Conn, error) {
+func (c sqliteConnector) Connect(ctx context.Context) (driver.Conn, error) {
 	conn, err := c.Connector.Connect(ctx)
 	if err != nil {
 		return nil, err
 	}
-	lite, ok := conn.(liteDriver)
+	lite, ok := conn.(driverConn)
 	if !ok {
 		return nil, fmt.Errorf("SQLite's driver has changed: %T", conn)
 	}
-	return liteConnection{lite, c.spelling, newPrepared(lite)}, nil
+	return sqliteConn{lite, c.translator, newStatementCache(lite)}, nil
 }
 
 // Close closes the connection and its prepared statements.
-func (c liteConnection) Close() error {
+func (c sqliteConn) Close() error {
 	c.prepared.close()
-	return c.liteDriver.Close()
+	return c.driverConn.Close()
 }
 
 // CheckNamedValue also accepts lists.
-func (liteConnection) CheckNamedValue(v *driver.NamedValue) error {
-	if length(v.Value) >= 0 {
+func (sqliteConn) CheckNamedValue(v *driver.NamedValue) error {
+	if listLen(v.Value) >= 0 {
 		return nil
 	}
 	return driver.ErrSkip
 }
 
 // QueryContext executes a statement that returns rows.
-func (c liteConnection) QueryContext(ctx context.Context, query string, args []driver.NamedValue) (driver.Rows, error) {
-	is := c.spelling.of(query)
-	args, err := asJSON(args)
+func (c sqliteConn) QueryContext(ctx context.Context, query string, args []driver.NamedValue) (driver.Rows, error) {
+	stmt := c.translator.translate(query)
+	args, err := encodeLists(args)
 	if err != nil {
 		return nil, err
 	}
-	if is.before != "" {
-		if _, err := c.prepared.exec(ctx, is.before, args); err != nil {
+	if stmt.before != "" {
+		if _, err := c.prepared.exec(ctx, stmt.before, args); err != nil {
 			return nil, err
 		}
 	}
-	return c.prepared.query(ctx, is.text, args)
+	return c.prepared.query(ctx, stmt.text, args)
 }
 
 // ExecContext executes a statement that returns no rows.
-func (c liteConnection) ExecContext(ctx context.Context, query string, args []driver.NamedValue) (driver.Result, error) {
-	is := c.spelling.of(query)
-	if is.each {
-		return c.execEach(ctx, is, args)
+func (c sqliteConn) ExecContext(ctx context.Context, query string, args []driver.NamedValue) (driver.Result, error) {
+	stmt := c.translator.translate(query)
+	if stmt.each {
+		return c.execEach(ctx, stmt, args)
 	}
-	args, err := asJSON(args)
+	args, err := encodeLists(args)
 	if err != nil {
 		return nil, err
 	}
-	if is.before != "" {
-		if _, err := c.prepared.exec(ctx, is.before, args); err != nil {
+	if stmt.before != "" {
+		if _, err := c.prepared.exec(ctx, stmt.before, args); err != nil {
 			return nil, err
 		}
 	}
-	return c.prepared.exec(ctx, is.text, args)
+	return c.prepared.exec(ctx, stmt.text, args)
 }
 
 // execEach executes a statement once for each element of its lists, which must have the same length. Either all
 // executions take effect, or none does.
-func (c liteConnection) execEach(ctx context.Context, is statement, args []driver.NamedValue) (_ driver.Result, err error) {
+func (c sqliteConn) execEach(ctx context.Context, stmt statement, args []driver.NamedValue) (_ driver.Result, err error) {
 	n := 0
 	for _, arg := range args {
-		n = max(n, length(arg.Value))
+		n = max(n, listLen(arg.Value))
 	}
-	if n > 1 || n == 1 && is.before != "" {
-		whole := context.WithoutCancel(ctx) // if ctx ended now, an executed statement would look like a failed one
-		if _, err := c.prepared.exec(whole, "SAVEPOINT each", nil); err != nil {
+	if n > 1 || n == 1 && stmt.before != "" {
+		uncancelable := context.WithoutCancel(ctx) // if ctx ended now, an executed statement would look like a failed one
+		if _, err := c.prepared.exec(uncancelable, "SAVEPOINT each", nil); err != nil {
 			return nil, err
 		}
 		defer func() {
 			if err == nil {
-				_, err = c.prepared.exec(whole, "RELEASE each", nil)
+				_, err = c.prepared.exec(uncancelable, "RELEASE each", nil)
 			}
 			if err != nil { // SQLite keeps the transaction open, even after a failed commit
-				_, _ = c.liteDriver.ExecContext(whole, "ROLLBACK TO each; RELEASE each", nil)
+				_, _ = c.driverConn.ExecContext(uncancelable, "ROLLBACK TO each; RELEASE each", nil)
 			}
 		}()
 	}
-	var all int64
-	one := make([]driver.NamedValue, len(args))
+	var total int64
+	rowArgs := make([]driver.NamedValue, len(args))
 	for i := range n {
 		for j, arg := range args {
-			one[j] = arg
-			one[j].Value = element(arg.Value, i)
+			rowArgs[j] = arg
+			rowArgs[j].Value = listElement(arg.Value, i)
 		}
-		if is.before != "" {
-			if _, err := c.prepared.exec(ctx, is.before, one); err != nil {
+		if stmt.before != "" {
+			if _, err := c.prepared.exec(ctx, stmt.before, rowArgs); err != nil {
 				return nil, err
 			}
 		}
-		result, err := c.prepared.exec(ctx, is.text, one)
+		result, err := c.prepared.exec(ctx, stmt.text, rowArgs)
 		if err != nil {
 			return nil, err
 		}
@@ -141,13 +141,13 @@ func (c liteConnection) execEach(ctx context.Context, is statement, args []drive
 		if err != nil {
 			return nil, err
 		}
-		all += rows
+		total += rows
 	}
-	return driver.RowsAffected(all), nil
+	return driver.RowsAffected(total), nil
 }
 
-// length returns the length of a list, or -1 if v isn't one.
-func length(v any) int {
+// listLen returns the length of a list, or -1 if v isn't one.
+func listLen(v any) int {
 	switch list := v.(type) {
 	case []string:
 		return len(list)
@@ -161,8 +161,8 @@ func length(v any) int {
 	return -1
 }
 
-// element returns element i of a list, or v itself if it isn't one.
-func element(v any, i int) any {
+// listElement returns element i of a list, or v itself if it isn't one.
+func listElement(v any, i int) any {
 	switch list := v.(type) {
 	case []string:
 		return list[i]
@@ -176,10 +176,10 @@ func element(v any, i int) any {
 	return v
 }
 
-// asJSON returns the parameters with lists encoded as JSON.
-func asJSON(args []driver.NamedValue) ([]driver.NamedValue, error) {
+// encodeLists returns the parameters with lists encoded as JSON.
+func encodeLists(args []driver.NamedValue) ([]driver.NamedValue, error) {
 	for i, arg := range args {
-		if length(arg.Value) < 0 {
+		if listLen(arg.Value) < 0 {
 			continue
 		}
 		text, err := json.Marshal(arg.Value)

@@ -11,7 +11,7 @@ import (
 
 const putChildren = "INSERT INTO children (parent) SELECT parent FROM unnest($1::bigint[]) AS v (parent)"
 
-func family(t *testing.T) *DB {
+func openParentChildDB(t *testing.T) *DB {
 	db, err := Open(context.Background(), Config{URL: "sqlite:" + t.TempDir() + "/store.db"})
 	if err != nil {
 		t.Fatal(err)
@@ -28,8 +28,8 @@ func family(t *testing.T) *DB {
 	return db
 }
 
-// commits writes a row, and checks that another connection sees it and no children.
-func commits(t *testing.T, db *DB) {
+// assertCommits writes a row, and checks that another connection sees it and no children.
+func assertCommits(t *testing.T, db *DB) {
 	if _, err := db.Exec("INSERT INTO parents (id) VALUES (1)"); err != nil {
 		t.Fatal(err)
 	}
@@ -47,49 +47,49 @@ func commits(t *testing.T, db *DB) {
 	}
 }
 
-func TestListWhoseCommitFails(t *testing.T) {
-	db := family(t)
+func TestListStatementRollsBackAfterFailedCommit(t *testing.T) {
+	db := openParentChildDB(t)
 	if _, err := db.Exec(putChildren, []int64{1, 2}); err == nil {
 		t.Fatal("children without parents were stored")
 	}
-	commits(t, db)
+	assertCommits(t, db)
 }
 
-// late is a driver that ends the caller's context during the first statement. Like SQLite's driver, it then returns the
+// cancelingConn cancels the caller's context during the first statement. Like SQLite's driver, it then returns the
 // context's error, although the statement was executed.
-type late struct {
-	liteDriver
-	end context.CancelFunc
+type cancelingConn struct {
+	driverConn
+	cancel context.CancelFunc
 }
 
-func (l late) ExecContext(ctx context.Context, query string, args []driver.NamedValue) (driver.Result, error) {
-	result, err := l.liteDriver.ExecContext(ctx, query, args)
-	l.end()
+func (l cancelingConn) ExecContext(ctx context.Context, query string, args []driver.NamedValue) (driver.Result, error) {
+	result, err := l.driverConn.ExecContext(ctx, query, args)
+	l.cancel()
 	if ctx.Err() != nil {
 		return nil, ctx.Err()
 	}
 	return result, err
 }
 
-func TestListWhoseCallerGivesUp(t *testing.T) {
-	db := family(t)
+func TestListStatementRollsBackAfterCancel(t *testing.T) {
+	db := openParentChildDB(t)
 	conn, err := db.Conn(context.Background())
 	if err != nil {
 		t.Fatal(err)
 	}
 	err = conn.Raw(func(c any) error {
-		ctx, end := context.WithCancel(context.Background())
-		defer end()
-		lite := c.(liteConnection)
-		lite.liteDriver = late{lite.liteDriver, end}
+		ctx, cancel := context.WithCancel(context.Background())
+		defer cancel()
+		lite := c.(sqliteConn)
+		lite.driverConn = cancelingConn{lite.driverConn, cancel}
 		_, err := lite.ExecContext(ctx, putChildren, []driver.NamedValue{{Ordinal: 1, Value: []int64{1, 2}}})
 		return err
 	})
 	if err == nil {
-		t.Error("a list was stored whose caller had given up")
+		t.Error("the statement succeeded although its context was canceled")
 	}
 	if err := conn.Close(); err != nil {
 		t.Fatal(err)
 	}
-	commits(t, db)
+	assertCommits(t, db)
 }

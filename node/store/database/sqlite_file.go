@@ -49,7 +49,8 @@ func (f File) MarkStopped() error {
 	return marker.Close()
 }
 
-// UnmarkStopped removes the marker of a clean shutdown, so that not even a power cut brings it back.
+// UnmarkStopped removes the marker of a clean shutdown, and syncs the directory so that the removal survives a power
+// failure.
 func (f File) UnmarkStopped() error {
 	if err := os.Remove(string(f) + stoppedSuffix); errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -85,9 +86,9 @@ func (f File) create() error {
 
 // copyOwner gives a file the owner of the path model if this process is root. An operator may run a command as root, and the node's
 // user must be able to open the files that the command creates.
-func copyOwner(file *os.File, model string) {
+func copyOwner(file *os.File, reference string) {
 	var st syscall.Stat_t
-	if os.Geteuid() == 0 && syscall.Stat(model, &st) == nil {
-		_ = file.Chown(int(st.Uid), int(st.Gid)) // a container's root may not be allowed to
+	if os.Geteuid() == 0 && syscall.Stat(reference, &st) == nil {
+		_ = file.Chown(int(st.Uid), int(st.Gid)) // may fail for root in a container
 	}
 }

@@ -25,11 +25,11 @@ func TestSQLiteNeedsNoTemporaryDirectory(t *testing.T) {
 	}
 }
 
-func TestStoreThatRootCreatesBelongsToTheOwnerOfItsDirectory(t *testing.T) {
+func TestFileCreatedByRootGetsDirectoryOwner(t *testing.T) {
 	const nodeUser = 65532
 	dir := t.TempDir()
 	if err := os.Chown(dir, nodeUser, nodeUser); err != nil {
-		t.Skip("only root can give a directory away:", err)
+		t.Skip("only root can change a directory's owner:", err)
 	}
 	file := filepath.Join(dir, "store.db")
 	openFile(t, file)

@@ -7,38 +7,41 @@ import (
 	"time"
 )
 
-// SQLite appends commits to a log, FILE-wal, and copies them to the file from time to time. It restarts the log when a commit finds all of
-// it copied and no reader using it. Under constant reads that may never happen: the log grows, and each commit tries to copy.
+// SQLite appends commits to a write-ahead log, FILE-wal, and periodically checkpoints them into the file. It restarts
+// the log when a commit finds it fully checkpointed and unused by readers. Under constant reads that may never happen:
+// the log grows, and every commit attempts a checkpoint.
 
 const (
-	// maxLog is the length of the log, in bytes, at which it is emptied. SQLite begins to copy at 4 MB.
-	maxLog = 6 << 20
-	// emptyTime limits how long writes wait for running reads before the log is emptied. Later reads use the file.
-	emptyTime = 200 * time.Millisecond
+	// maxWALSize is the size in bytes at which the log is truncated. SQLite starts to checkpoint at 4 MB.
+	maxWALSize = 6 << 20
+	// truncateTimeout limits how long writes wait for running reads before the log is truncated. Later reads use the
+	// file.
+	truncateTimeout = 200 * time.Millisecond
 )
 
-// liteLog is the log of a SQLite file. One goroutine may use it at a time.
-type liteLog struct {
+// wal is the write-ahead log of a SQLite file. It isn't safe for concurrent use.
+type wal struct {
 	file string
 	db   *sql.DB // the connection for writes
-	next int64   // the length at which it is emptied next
+	next int64   // the size at which the log is truncated next
 }
 
-func newLiteLog(database string, db *sql.DB) *liteLog {
-	return &liteLog{file: database + "-wal", db: db, next: maxLog}
+func newWAL(database string, db *sql.DB) *wal {
+	return &wal{file: database + "-wal", db: db, next: maxWALSize}
 }
 
-// shorten empties the log if it has become long. If a read takes too long, the log may grow by another maxLog before the next attempt.
-func (l *liteLog) shorten(ctx context.Context) {
+// trim truncates the log if it has grown too large. If a read takes too long, the log may grow by another maxWALSize
+// before the next attempt.
+func (l *wal) trim(ctx context.Context) {
 	info, err := os.Stat(l.file)
 	if err != nil || info.Size() < l.next {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, emptyTime)
+	ctx, cancel := context.WithTimeout(ctx, truncateTimeout)
 	defer cancel()
 	var busy, frames, copied int
 	err = l.db.QueryRowContext(ctx, "PRAGMA wal_checkpoint(TRUNCATE)").Scan(&busy, &frames, &copied)
-	if l.next = maxLog; err != nil || busy != 0 {
+	if l.next = maxWALSize; err != nil || busy != 0 {
 		l.next += info.Size()
 	}
 }

@@ -8,8 +8,7 @@ import (
 	"time"
 )
 
-// TestTheLogStaysShort checks that SQLite's log is emptied although there is no moment without a read.
-func TestTheLogStaysShort(t *testing.T) {
+func TestWALIsTruncatedUnderConstantReads(t *testing.T) {
 	file, ctx := t.TempDir()+"/store.db", context.Background()
 	db, err := Open(ctx, Config{URL: "sqlite:" + file})
 	if err != nil {
@@ -52,7 +51,7 @@ func TestTheLogStaysShort(t *testing.T) {
 		}
 		return info.Size()
 	}
-	for written, before := 0, int64(0); written < 20*maxLog; written += 1 << 20 {
+	for written, before := 0, int64(0); written < 20*maxWALSize; written += 1 << 20 {
 		if _, err := db.Exec("REPLACE INTO payloads (id, payload) VALUES (1, zeroblob(1 << 20))"); err != nil {
 			t.Fatal(err)
 		}

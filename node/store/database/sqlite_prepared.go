@@ -7,56 +7,56 @@ import (
 	"github.com/hashicorp/golang-lru/v2/simplelru"
 )
 
-// prepared caches the latest statements of one SQLite connection, because most take longer to parse than to execute. Like the connection,
-// it isn't safe for concurrent use.
-type prepared struct {
-	conn   liteDriver
-	latest *simplelru.LRU[string, *preparedStatement] // by text
+// statementCache holds the most recently used prepared statements of one SQLite connection, because most take longer to
+// parse than to execute. Like the connection, it isn't safe for concurrent use.
+type statementCache struct {
+	conn driverConn
+	lru  *simplelru.LRU[string, *preparedStatement] // by text
 }
 
 type preparedStatement struct {
 	driver.Stmt
-	read    bool // its rows are being read, so it can't be executed
+	busy    bool // its rows are being read, so it can't be executed
 	evicted bool // to be closed with its rows
 }
 
 // maxPrepared is more than the number of our statements. The text of some of whatsmeow's depends on the number of values.
 const maxPrepared = 256
 
-func newPrepared(conn liteDriver) prepared {
-	latest, err := simplelru.NewLRU(maxPrepared, func(_ string, s *preparedStatement) {
-		if s.evicted = s.read; !s.read {
+func newStatementCache(conn driverConn) statementCache {
+	lru, err := simplelru.NewLRU(maxPrepared, func(_ string, s *preparedStatement) {
+		if s.evicted = s.busy; !s.busy {
 			_ = s.Close()
 		}
 	})
 	if err != nil {
 		panic(err) // the size is a constant above 0
 	}
-	return prepared{conn, latest}
+	return statementCache{conn, lru}
 }
 
-func (p prepared) close() { p.latest.Purge() }
+func (p statementCache) close() { p.lru.Purge() }
 
-// of returns the prepared statement with that text, or nil if its rows are being read.
-func (p prepared) of(ctx context.Context, text string) (*preparedStatement, error) {
-	if s, ok := p.latest.Get(text); ok {
-		if s.read {
+// get returns the prepared statement with that text, or nil if its rows are being read.
+func (p statementCache) get(ctx context.Context, text string) (*preparedStatement, error) {
+	if s, ok := p.lru.Get(text); ok {
+		if s.busy {
 			return nil, nil
 		}
 		return s, nil
 	}
-	made, err := p.conn.PrepareContext(ctx, text)
+	stmt, err := p.conn.PrepareContext(ctx, text)
 	if err != nil {
 		return nil, err
 	}
-	s := &preparedStatement{Stmt: made}
-	p.latest.Add(text, s)
+	s := &preparedStatement{Stmt: stmt}
+	p.lru.Add(text, s)
 	return s, nil
 }
 
 // exec executes a translated statement that returns no rows.
-func (p prepared) exec(ctx context.Context, text string, args []driver.NamedValue) (driver.Result, error) {
-	s, err := p.of(ctx, text)
+func (p statementCache) exec(ctx context.Context, text string, args []driver.NamedValue) (driver.Result, error) {
+	s, err := p.get(ctx, text)
 	switch {
 	case err != nil:
 		return nil, err
@@ -67,8 +67,8 @@ func (p prepared) exec(ctx context.Context, text string, args []driver.NamedValu
 }
 
 // query executes a translated statement that returns rows.
-func (p prepared) query(ctx context.Context, text string, args []driver.NamedValue) (driver.Rows, error) {
-	s, err := p.of(ctx, text)
+func (p statementCache) query(ctx context.Context, text string, args []driver.NamedValue) (driver.Rows, error) {
+	s, err := p.get(ctx, text)
 	switch {
 	case err != nil:
 		return nil, err
@@ -79,22 +79,22 @@ func (p prepared) query(ctx context.Context, text string, args []driver.NamedVal
 	if err != nil {
 		return nil, err
 	}
-	s.read = true
+	s.busy = true
 	return &preparedRows{rows, s}, nil
 }
 
 // preparedRows are the rows of a prepared statement.
 type preparedRows struct {
 	driver.Rows
-	of *preparedStatement
+	stmt *preparedStatement
 }
 
 // Close makes the statement available again.
 func (r *preparedRows) Close() error {
 	err := r.Rows.Close()
-	if r.of.read = false; r.of.evicted {
-		r.of.evicted = false
-		_ = r.of.Stmt.Close()
+	if r.stmt.busy = false; r.stmt.evicted {
+		r.stmt.evicted = false
+		_ = r.stmt.Stmt.Close()
 	}
 	return err
 }

@@ -6,11 +6,11 @@ import (
 	"syscall"
 )
 
-// users is a file beside an SQLite database. Every process that uses the database holds a shared lock on it, so that one
-// can find out whether it is alone.
-type users struct{ *os.File }
+// usersLock is a lock file beside a SQLite database. Every process that uses the database holds a shared lock on it, so
+// that a process can find out whether it is the only one.
+type usersLock struct{ *os.File }
 
-func joinUsers(database string) (*users, error) {
+func lockUsers(database string) (*usersLock, error) {
 	f, err := openBeside(database, ".users")
 	if err != nil {
 		return nil, err
@@ -19,11 +19,11 @@ func joinUsers(database string) (*users, error) {
 		_ = f.Close()
 		return nil, err
 	}
-	return &users{f}, nil
+	return &usersLock{f}, nil
 }
 
-// others returns an entry if another process uses the database. SQLite doesn't know its name.
-func (u *users) others() (names []string, err error) {
+// others returns one placeholder name if another process uses the database. The real name isn't known.
+func (u *usersLock) others() (names []string, err error) {
 	err = syscall.Flock(int(u.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
 	if errors.Is(err, syscall.EWOULDBLOCK) {
 		names, err = []string{"another process"}, nil

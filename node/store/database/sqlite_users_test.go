@@ -10,7 +10,7 @@ import (
 // A command that root runs, such as a backup, leaves no file beside the database that the node's user can't open.
 func TestFilesBesideTheDatabaseHaveItsOwner(t *testing.T) {
 	if os.Geteuid() != 0 {
-		t.Skip("only root gives files away")
+		t.Skip("only root can change a file's owner")
 	}
 	const owner = 61184
 	dir := t.TempDir()

@@ -11,10 +11,12 @@ import (
 	"session-manager/node/ownership"
 )
 
-// maxKeyLength is the longest text, in bytes, that an identity contains unhashed. Postgres's indexes take 2,704 bytes.
+// maxKeyLength is the longest text, in bytes, that an event's identity contains unhashed. A Postgres index entry is
+// limited to 2,704 bytes.
 const maxKeyLength = 255
 
-// SafeKey returns text in the form that identities use: unchanged, or as a hash if the database would refuse or alter it.
+// SafeKey returns text in a form that is safe as part of a key: unchanged, or hashed if the database would reject or
+// alter it.
 func SafeKey(text string) string {
 	if len(text) <= maxKeyLength && utf8.ValidString(text) && strings.IndexByte(text, 0) < 0 {
 		return text

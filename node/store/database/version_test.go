@@ -2,9 +2,9 @@ package database
 
 import "testing"
 
-func TestOldPostgresIsRefused(t *testing.T) {
+func TestOldPostgresIsRejected(t *testing.T) {
 	for version, old := range map[int]bool{90624: true, 110022: true, 120000: false, 150004: false} {
-		if err := supported(version); Unusable(err) != old {
+		if err := checkVersionNum(version); Unusable(err) != old {
 			t.Errorf("%d: %v", version, err)
 		}
 	}

@@ -12,16 +12,16 @@ import (
 	"session-manager/node/store/fence"
 )
 
-// What callers say of their messages stands in the events of these, and is read from there. So it lasts as long as they do, and goes with
-// them. The ID of a message says whether there is something to read.
+// A caller's annotations of a message are stored in the message's event, so they expire and are deleted with it. The
+// message ID shows whether a message has any.
 
-// remarksSQL returns the events of sent messages: of the clientes $1, by the identities $2. Each is looked up by itself, as in
-// add_acks.sql. SQLite takes one at a time.
+// annotationsSQL reads the events of sent messages, for the accounts $1 and the identities $2. Each is looked up
+// separately, as in add_acks.sql. On SQLite the parameters are single values.
 const remarksSQL = `SELECT v.cliente, v.identity,
 	(SELECT e.payload FROM events e WHERE e.cliente = v.cliente AND e.identity = v.identity)
 FROM unnest($1::bigint[], $2::text[]) AS v (cliente, identity)`
 
-// sentMessage names the event of a message that a cliente has sent.
+// sentMessage identifies the event of a message that an account has sent.
 type sentMessage struct {
 	cliente  int64
 	identity string
@@ -31,70 +31,70 @@ func sentBy(c ownership.Cliente, messageID string) sentMessage {
 	return sentMessage{int64(c), SentIdentity(messageID)}
 }
 
-// remarks returns the remarks of messages. Those that the log doesn't have any more have none.
-func remarks(ctx context.Context, db *database.Client, messages ...sentMessage) (map[sentMessage]account.Remarks, error) {
+// readAnnotations returns the annotations of messages. A message that is no longer in the log has none.
+func readAnnotations(ctx context.Context, db *database.Client, messages ...sentMessage) (map[sentMessage]account.Remarks, error) {
 	found := make(map[sentMessage]account.Remarks, len(messages))
 	if db.HasWritableCTEs() {
 		clientes, identities := make([]int64, len(messages)), make([]string, len(messages))
 		for i, m := range messages {
 			clientes[i], identities[i] = m.cliente, m.identity
 		}
-		return found, readRemarks(ctx, db, found, clientes, identities)
+		return found, queryAnnotations(ctx, db, found, clientes, identities)
 	}
 	for _, m := range messages {
-		if err := readRemarks(ctx, db, found, m.cliente, m.identity); err != nil {
+		if err := queryAnnotations(ctx, db, found, m.cliente, m.identity); err != nil {
 			return found, err
 		}
 	}
 	return found, nil
 }
 
-// readRemarks runs remarksSQL and adds its rows to found.
-func readRemarks(ctx context.Context, db *database.Client, found map[sentMessage]account.Remarks, args ...any) error {
+// queryAnnotations runs annotationsSQL and adds its rows to found.
+func queryAnnotations(ctx context.Context, db *database.Client, found map[sentMessage]account.Remarks, args ...any) error {
 	rows, err := db.Query(ctx, remarksSQL, args...)
 	_, err = dbutil.ConvertRowFn[struct{}](func(row dbutil.Scannable) (_ struct{}, err error) {
 		var m sentMessage
 		var payload []byte
 		var r account.Remarks
 		err = row.Scan(&m.cliente, &m.identity, &payload)
-		_ = json.Unmarshal(payload, &r) // it has none, then
+		_ = json.Unmarshal(payload, &r) // a missing or invalid payload has no annotations
 		found[m] = r
 		return struct{}{}, err
 	}).NewRowIter(rows, err).AsList()
 	return err
 }
 
-// readCallbackData gives the news of messages the callback data that their senders want back, in one query for all accounts: those without
-// such data wait for it, too. What can't be read now is queued again.
-func (b *receiptBatcher) readCallbackData(accounts []*Log, waiting map[*Log]map[string]*news) {
-	asked := make(map[*Log][]string)
+// readCallbackData adds the senders' callback data to pending receipts. It uses one query for all accounts, because
+// accounts without such data wait for it too. If the query fails, the affected receipts are queued again.
+func (b *receiptBatcher) readCallbackData(logs []*Log, pending map[*Log]map[string]*pendingReceipt) {
+	annotated := make(map[*Log][]string)
 	var messages []sentMessage
 	var holds []*ownership.Hold
-	for _, l := range accounts {
-		for id := range waiting[l] {
+	for _, l := range logs {
+		for id := range pending[l] {
 			if account.IsMarked(id) {
-				asked[l] = append(asked[l], id)
+				annotated[l] = append(annotated[l], id)
 				messages = append(messages, sentBy(l.guard.Hold.Cliente(), id))
 			}
 		}
-		if len(asked[l]) > 0 {
+		if len(annotated[l]) > 0 {
 			holds = append(holds, l.guard.Hold)
 		}
 	}
-	if len(messages) == 0 { // as nearly always
+	if len(messages) == 0 { // the usual case
 		return
 	}
 	ctx, cancel := fence.WhileOwned(b.db, holds...)
 	defer cancel()
-	found, err := remarks(ctx, b.db, messages...)
+	found, err := readAnnotations(ctx, b.db, messages...)
 	if err != nil {
 		b.db.LogFailure(holds[0].Cliente(), err)
 	}
-	for l, ids := range asked {
+	for l, ids := range annotated {
 		for _, id := range ids {
-			n := waiting[l][id]
+			n := pending[l][id]
 			if n.callbackData = found[sentBy(l.guard.Hold.Cliente(), id)].CallbackData; err != nil {
-				delete(waiting[l], id)
+				delete(pending[l], id)
 				if l.guard.Hold.Context().Err() == nil {
 					b.add(l, id, n)
 				}

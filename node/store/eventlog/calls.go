@@ -9,8 +9,8 @@ import (
 	"session-manager/node/store/fence"
 )
 
-// ringingCallSQL reads the last event of call $2 from the last 10,000 numbers in the log of cliente $1. The identity begins with the
-// caller, who is not known here.
+// ringingCallSQL reads the last event of call $2 from the latest 10,000 events of account $1. It matches the end of the
+// identity, because that begins with the caller, who is unknown here.
 const ringingCallSQL = `SELECT event, payload FROM events
 	WHERE cliente = $1 AND sequence > (SELECT COALESCE(MAX(sequence), 0) FROM events WHERE cliente = $1) - 10000
 		AND event IN ('call.received', 'call.ended') AND (identity LIKE '%/' || $2::text OR identity LIKE '%/' || $2::text || ' ended')

@@ -14,7 +14,7 @@ import (
 const (
 	// eventColumns are the columns that readMessages scans, without the protobuf.
 	eventColumns = "NULL, sequence, id, event, happened_at, payload, node, generation, revision, created_at"
-	// newestSQL is the highest sequence number of cliente $1.
+	// newestSQL is the highest sequence number of account $1.
 	newestSQL = "(SELECT COALESCE(MAX(sequence), 0) FROM events WHERE cliente = $1)"
 	// isChangeSQL selects edits and deletions whose payload matches the pattern $3.
 	isChangeSQL = "event IN ('message.edited', 'message.revoked') AND payload LIKE $3::text"
@@ -28,10 +28,10 @@ const (
 			AND ` + isChangeSQL + `
 		ORDER BY sequence DESC LIMIT 100`
 
-	// eventsByIdentitySQL reads the events of cliente $1 with the identities $2.
+	// eventsByIdentitySQL reads the events of account $1 with the identities $2.
 	eventsByIdentitySQL = "SELECT " + eventColumns + " FROM events WHERE cliente = $1 AND identity = ANY ($2::text[])"
 
-	// recentMessagesSQL reads, from the latest 2,000 events of cliente $1, the messages of the last $2 microseconds that match the
+	// recentMessagesSQL reads, from the latest 2,000 events of account $1, the messages of the last $2 microseconds that match the
 	// pattern $3 or $4. The sum keeps the databases from using the index on created_at, which covers all accounts.
 	recentMessagesSQL = "SELECT " + eventColumns + " FROM events WHERE cliente = $1 AND sequence > " + newestSQL + ` - 2000
 		AND event IN ('message', 'message.sent') AND created_at + $2::bigint > (extract(epoch FROM clock_timestamp()) * 1000000)::bigint

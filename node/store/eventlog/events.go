@@ -33,7 +33,7 @@ func (l *Log) Events(ctx context.Context, after int64, limit int) ([]account.Eve
 	})
 }
 
-// scanEvent returns the event in a row. It scans the columns before those of the event into first.
+// scanEvent returns the event in a row. Columns that precede those of the event are scanned into first.
 func scanEvent(row dbutil.Scannable, first ...any) (e account.Event, err error) {
 	var at, stored int64
 	var payload string
@@ -93,8 +93,9 @@ func (l *Log) AppendOnce(ctx context.Context, e account.Event, put func(ctx cont
 	return err
 }
 
-// ExtendPast makes the log longer than sequence, whose event is about to be deleted: the next owner counts on from the last event that it
-// finds. The event that it adds is empty. Its ID is as long as those of the outbox, so that nobody delivers it.
+// ExtendPast ensures that the log has an event after sequence, which is about to be deleted, because the next owner
+// continues from the last event that it finds. The added event is blank. Its ID is as long as those of events moved
+// from the outbox, so it is never delivered.
 func (l *Log) ExtendPast(ctx context.Context, sequence int64) error {
 	if err := l.lock(ctx); err != nil {
 		return err
@@ -113,9 +114,9 @@ func (l *Log) ExtendPast(ctx context.Context, sequence int64) error {
 		return err
 	})
 	if err != nil {
-		l.outcomeUnknown()
+		l.markUncertain()
 		return err
 	}
-	l.learn(last)
+	l.advanceTo(last)
 	return nil
 }

@@ -15,7 +15,8 @@ import (
 	"session-manager/node/store/fence"
 )
 
-// The keys of files are needed for as long as WhatsApp keeps the files. Events are deleted earlier, so keys have a table of their own.
+// File keys are needed for as long as WhatsApp keeps the files. Events are deleted earlier, so the keys have their own
+// table.
 
 //go:embed statements/fenced/put_file.sql
 var putFileSQL string
@@ -29,7 +30,8 @@ type Files struct {
 // NewFiles returns the files of guard's account.
 func NewFiles(guard *fence.Guard, store *Store) *Files { return &Files{guard: guard, store: store} }
 
-// PutFile stores where the file of a message is, or where it is now. It fails with ErrValueRefused or ErrStoreUnavailable.
+// PutFile stores or updates the location and keys of a message's file. It fails with ErrValueRefused or
+// ErrStoreUnavailable.
 func (fs *Files) PutFile(ctx context.Context, f account.FileRecord) error {
 	_, err := fs.guard.ExecChecked(ctx, putFileSQL, database.SafeKey(f.MessageID), contacts.PlainJID(f.Sender),
 		contacts.PlainJID(f.Chat), f.Mine, database.Micros(f.At), f.Message, f.KeepFirst)
@@ -48,7 +50,7 @@ func (fs *Files) File(ctx context.Context, id string, people ...string) (f accou
 	return list[0], true, nil
 }
 
-// File is Account.File for nodes that don't own the account. sender and chat are JIDs, or "" for any.
+// File is like Files.File, for nodes that don't own the account. sender and chat are JIDs, or "" for any.
 func (s *Store) File(ctx context.Context, c ownership.Cliente, id, sender, chat string) (f account.FileRecord, ok bool, err error) {
 	var people []string
 	if sender != "" {
@@ -83,21 +85,21 @@ func (s *Store) files(ctx context.Context, c ownership.Cliente, id string, peopl
 		}
 		list = append(own, list...)
 	}
-	for _, of := range []struct {
+	for _, filter := range []struct {
 		field func(f account.FileRecord) string
 		want  []string
 	}{
 		{func(f account.FileRecord) string { return f.Sender }, people},
 		{func(f account.FileRecord) string { return f.Chat }, []string{chat}},
 	} {
-		if len(of.want) == 0 || of.want[0] == "" {
+		if len(filter.want) == 0 || filter.want[0] == "" {
 			continue
 		}
-		all, err := s.contacts.BothAddresses(ctx, c, of.want)
+		all, err := s.contacts.BothAddresses(ctx, c, filter.want)
 		if err != nil {
 			return nil, err
 		}
-		list = slices.DeleteFunc(list, func(f account.FileRecord) bool { return !slices.Contains(all, of.field(f)) })
+		list = slices.DeleteFunc(list, func(f account.FileRecord) bool { return !slices.Contains(all, filter.field(f)) })
 	}
 	if len(list) > 0 && list[0].Mine && list[0].Message == nil {
 		return nil, nil

@@ -15,8 +15,8 @@ import (
 	"session-manager/node/store/fence"
 )
 
-// Log appends events to the log of one account, and assigns their sequence numbers. They continue from the stored maximum.
-// Only the owner adds events, so no counter is stored, and only the first statement reads the maximum.
+// Log appends events to the log of one account, and assigns their sequence numbers, which continue from the stored
+// maximum. Only the owner adds events, so no counter is stored, and only the first statement reads the maximum.
 //
 // Invariants:
 //   - One event is stored at a time, so none is stored while a lower number is in progress.
@@ -24,25 +24,25 @@ import (
 //     been read again (reread.go). So no number is used twice.
 //   - The listener receives an event before the next one is stored.
 //
-// Never wait for the turn within a transaction: the transaction holds the fence, and the holder of the turn may be
+// Never wait for the log's lock within a transaction: the transaction holds the fence, and the lock's holder may be
 // waiting for that fence.
 type Log struct {
 	guard    *fence.Guard
 	store    *Store
-	number   int64         // unique among the Logs of store
+	id       int64         // unique among the Logs of store
 	listener Listener      // may be nil
-	turn     chan struct{} // capacity 1; held while an event is stored or the outbox is moved
+	sem      chan struct{} // the lock (capacity 1); held while an event is stored or the outbox is moved
 
-	// The fields below belong to the holder of the turn.
-	last    int64 // highest sequence; valid if known
-	known   bool
-	moved   bool // the outbox has no more rows of this cliente
-	rereads int  // how many more times the log must be read (reread.go)
+	// The lock guards the fields below.
+	last        int64 // highest sequence; valid if known
+	known       bool
+	outboxMoved bool // the outbox has no more rows of this account
+	rereads     int  // how many more times the log must be read (reread.go)
 }
 
 // NewLog returns the log of guard's account. listener receives its events and may be nil.
 func NewLog(guard *fence.Guard, store *Store, listener Listener) *Log {
-	return &Log{guard: guard, store: store, number: store.logs.Add(1), listener: listener, turn: make(chan struct{}, 1)}
+	return &Log{guard: guard, store: store, id: store.logs.Add(1), listener: listener, sem: make(chan struct{}, 1)}
 }
 
 // Listener is notified of an account's new events. Its methods must not block. Calls are serialized, except for events
@@ -54,24 +54,24 @@ type Listener interface {
 	Advance(last int64)
 }
 
-// lock waits for the turn and brings the log up to date. give releases the turn.
+// lock acquires the log's lock and brings the log up to date. If it succeeds, the caller must call unlock.
 func (l *Log) lock(ctx context.Context) error {
 	select {
-	case l.turn <- struct{}{}:
+	case l.sem <- struct{}{}:
 	case <-ctx.Done():
 		return l.guard.Fail(ctx, context.Cause(ctx))
 	}
-	err := l.readLog(ctx)
+	err := l.refresh(ctx)
 	if err != nil {
 		l.unlock()
 	}
 	return err
 }
 
-func (l *Log) unlock() { <-l.turn }
+func (l *Log) unlock() { <-l.sem }
 
-// Append stores an event under the next sequence number. insert does the writing and reports whether it stored the event,
-// which may be there already if it is one that is stored only once. insert returns database errors untranslated.
+// Append stores an event under the next sequence number. insert writes the event and reports whether it did, which it
+// may not if the event is a duplicate. insert must return database errors untranslated.
 func (l *Log) Append(
 	ctx context.Context, e account.Event, insert func(ctx context.Context, e account.Event) (stored bool, err error),
 ) (stored bool, err error) {
@@ -88,7 +88,7 @@ func (l *Log) Append(
 		case err == nil && !stored, errors.Is(err, ownership.ErrFenced), errors.Is(err, ErrKeyTaken): // nothing was written
 			return false, err
 		case err == nil && token != l.guard.Hold.Token(): // the row may carry either token
-			l.learn(e.Sequence)
+			l.advanceTo(e.Sequence)
 			return true, nil
 		case err == nil:
 			l.last = e.Sequence
@@ -96,46 +96,46 @@ func (l *Log) Append(
 				l.listener.Publish(e)
 			}
 			return true, nil
-		case !numberTaken(err):
+		case !isSequenceTaken(err):
 			if database.FaultOf(err) != database.Value {
-				l.outcomeUnknown()
+				l.markUncertain()
 			}
 			return false, l.guard.Fail(ctx, err)
 		}
 		l.known = false
-		if err := l.readLog(ctx); err != nil {
+		if err := l.refresh(ctx); err != nil {
 			return false, err
 		}
 	}
 }
 
-// numberTaken reports whether the sequence number was already used, by a statement whose outcome was unknown.
-func numberTaken(err error) bool {
+// isSequenceTaken reports whether the sequence number was already used, by a statement whose outcome was unknown.
+func isSequenceTaken(err error) bool {
 	return database.IsCode(err, "23505") && strings.Contains(err.Error(), "events_pkey") ||
 		err != nil && strings.Contains(err.Error(), "UNIQUE constraint failed: events.cliente, events.sequence")
 }
 
-// readLog reads the highest sequence unless it is known, and moves the outbox. The caller holds the turn.
-func (l *Log) readLog(ctx context.Context) error {
+// refresh reads the highest sequence unless it is known, and moves the outbox. The caller holds the lock.
+func (l *Log) refresh(ctx context.Context) error {
 	if !l.known {
-		last, err := l.lastNumber(ctx)
+		last, err := l.lastSequence(ctx)
 		if err != nil {
 			return err
 		}
-		l.learn(last)
+		l.advanceTo(last)
 	}
-	if l.moved {
+	if l.outboxMoved {
 		return nil
 	}
 	err := l.moveOutbox(ctx)
-	if errors.Is(err, account.ErrValueRefused) { // the refused value is in the outbox, not in the caller's event
+	if errors.Is(err, account.ErrValueRefused) { // the rejected value is in the outbox, not in the caller's event
 		return fmt.Errorf("%w: move the outbox of cliente %s: %v", account.ErrStoreFailed, l.guard.Hold.Cliente(), err)
 	}
 	return err
 }
 
-// learn records that the log has reached sequence last and notifies the listener. The caller holds the turn.
-func (l *Log) learn(last int64) {
+// advanceTo records that the log has reached sequence last and notifies the listener. The caller holds the lock.
+func (l *Log) advanceTo(last int64) {
 	l.last, l.known = last, true
 	if l.listener != nil {
 		l.listener.Advance(last)

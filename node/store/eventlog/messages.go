@@ -13,7 +13,7 @@ import (
 	"session-manager/node/store/fence"
 )
 
-// Messages are found by their IDs, which their senders choose. The identity of an event begins with the sender.
+// Senders choose message IDs, so an ID alone isn't unique. The identity of an event therefore begins with the sender.
 
 var (
 	//go:embed statements/messages.sql
@@ -28,20 +28,20 @@ type MessageReader struct {
 	store *Store
 }
 
-// NewMessageReader returns the messages of guard's account.
+// NewMessageReader returns a reader for the messages of guard's account.
 func NewMessageReader(guard *fence.Guard, store *Store) *MessageReader {
 	return &MessageReader{guard: guard, store: store}
 }
 
-// Choices returns the choices that a sent message offers, nil if there are none, or the log doesn't have it any more. It fails with
-// ErrStoreUnavailable.
+// Choices returns the choices that a sent message offers, or nil if it has none or is no longer in the log. It fails
+// with ErrStoreUnavailable.
 func (r *MessageReader) Choices(ctx context.Context, messageID string) (*account.Choices, error) {
 	if !account.IsMarked(messageID) {
 		return nil, nil
 	}
 	m := sentBy(r.guard.Hold.Cliente(), messageID)
 	found, err := fence.Read(ctx, r.guard, func(ctx context.Context) (map[sentMessage]account.Remarks, error) {
-		return remarks(ctx, r.guard.DB, m)
+		return readAnnotations(ctx, r.guard.DB, m)
 	})
 	return found[m].Choices, err
 }
@@ -88,8 +88,8 @@ func (s *Store) messages(ctx context.Context, c ownership.Cliente, id string, pe
 // identitiesOf returns the identities that an incoming event with a message ID has if one of these people sent it.
 func identitiesOf(id string, people []string) []string {
 	identities := []string{}
-	for _, who := range people {
-		lid, pn, _ := contacts.SplitAddresses(who, "")
+	for _, person := range people {
+		lid, pn, _ := contacts.SplitAddresses(person, "")
 		if lid != nil {
 			identities = append(identities, lid.(string)+"@lid/"+id)
 		}

@@ -14,20 +14,20 @@ import (
 // may not know the outcome. Release 5496dd9 didn't record responses: a send that it stored is open until WhatsApp has
 // acknowledged it.
 
-// maxOpen is the maximum number of open sends that a session starts with. It gets the newest.
-const maxOpen = 1000
+// maxOpenSends is the maximum number of open sends that a session starts with. The newest are kept.
+const maxOpenSends = 1000
 
-// OpenSendParams returns the parameters of device.sql that select open sends. Keys made by nodes sort by time.
+// OpenSendParams returns the parameters of device.sql that select open sends. Generated keys sort by time.
 func OpenSendParams(now time.Time) []any {
 	from, to := autokey.Since(now.Add(-autokey.Open))
-	return []any{from, to, database.Micros(now.Add(-autokey.Open)), maxOpen}
+	return []any{from, to, database.Micros(now.Add(-autokey.Open)), maxOpenSends}
 }
 
-// Restore keeps the open sends that were read with the device, as JSON.
-func (s *Sends) Restore(found []byte) error {
+// Restore loads the open sends from the JSON that was read with the device.
+func (s *Sends) Restore(data []byte) error {
 	var rows [][4]any
-	if len(found) > 0 {
-		if err := json.Unmarshal(found, &rows); err != nil {
+	if len(data) > 0 {
+		if err := json.Unmarshal(data, &rows); err != nil {
 			return err
 		}
 	}
@@ -54,7 +54,7 @@ func (s *Sends) Restore(found []byte) error {
 	return nil
 }
 
-// Open returns the open sends, as of the last call of Device.
+// Open returns the open sends, as of the last call of Restore.
 func (s *Sends) Open() []account.Send {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -12,8 +12,9 @@ import (
 	"session-manager/node/store/fence"
 )
 
-// A text may be the answer to the last message that the account has written in its chat. To know without a query which chats have a
-// question there, an account's questions are read with its device and cached. Most accounts never ask one.
+// A question is a sent message that offers choices. An incoming text may answer it if it is the account's last message
+// in the chat. An account's questions are read with its device and cached, so that checking for one needs no query.
+// Most accounts have none.
 
 var (
 	//go:embed statements/fenced/end_question.sql
@@ -52,11 +53,11 @@ func (qs *Questions) Clear() {
 // MaxQuestions is the maximum number of questions cached per account, some 150 bytes each. The latest ones are kept.
 const MaxQuestions = 10_000
 
-// KeepQuestions is how long a question waits for an answer that doesn't quote it.
+// QuestionTTL is how long a question accepts an answer that doesn't quote it.
 const KeepQuestions = 7 * 24 * time.Hour
 
-// Question returns the question in a chat, given all its addresses. If several have one, the latest counts. It returns the zero Question if
-// the last message there is none, as far as this account knows.
+// Question returns the open question in a chat, given all of the chat's addresses. If several addresses have one, the
+// latest wins. It returns the zero Question if there is none.
 func (qs *Questions) Question(chat ...string) (latest account.Question) {
 	qs.mu.Lock()
 	defer qs.mu.Unlock()
@@ -71,10 +72,10 @@ func (qs *Questions) Question(chat ...string) (latest account.Question) {
 	return latest
 }
 
-// EndQuestion stores that the account has written in a chat, given all its addresses, so that a question there isn't its last message any
-// more. It fails with ErrStoreUnavailable.
+// EndQuestion closes the open question in a chat, given all of the chat's addresses, because the account has sent a
+// later message there. It fails with ErrStoreUnavailable.
 func (qs *Questions) EndQuestion(ctx context.Context, chat ...string) error {
-	if !qs.mayAsk(chat) {
+	if !qs.mayHaveQuestion(chat) {
 		return nil
 	}
 	if _, err := qs.guard.ExecChecked(ctx, endQuestionSQL, chat); err != nil {
@@ -88,8 +89,8 @@ func (qs *Questions) EndQuestion(ctx context.Context, chat ...string) error {
 	return nil
 }
 
-// mayAsk reports whether a chat may have a stored question.
-func (qs *Questions) mayAsk(chat []string) bool {
+// mayHaveQuestion reports whether a chat may have a stored question.
+func (qs *Questions) mayHaveQuestion(chat []string) bool {
 	qs.mu.Lock()
 	defer qs.mu.Unlock()
 	for _, address := range chat {
@@ -100,7 +101,8 @@ func (qs *Questions) mayAsk(chat []string) bool {
 	return len(qs.questions) >= MaxQuestions // some may be stored that are not cached
 }
 
-// RecordSend stores what a message that is about to leave means for its chat.
+// RecordSend updates a chat's question for a message that is about to be sent: it closes the old one, and opens a new
+// one if the message offers choices.
 func (qs *Questions) RecordSend(ctx context.Context, send *account.Send) error {
 	if send.Chat[0] == "" || send.EventName != account.EventSent {
 		return nil
@@ -130,11 +132,11 @@ func (qs *Questions) RecordSend(ctx context.Context, send *account.Send) error {
 	return nil
 }
 
-// Restore keeps the questions that were read with the device, as JSON.
-func (qs *Questions) Restore(found []byte) error {
+// Restore fills the cache from the JSON that was read with the device.
+func (qs *Questions) Restore(data []byte) error {
 	var rows [][3]any
-	if len(found) > 0 {
-		if err := json.Unmarshal(found, &rows); err != nil {
+	if len(data) > 0 {
+		if err := json.Unmarshal(data, &rows); err != nil {
 			return err
 		}
 	}

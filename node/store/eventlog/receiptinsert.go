@@ -19,20 +19,20 @@ var addAcksSQL string
 
 // ackEvent is a message.ack event that is about to be stored.
 type ackEvent struct {
-	log     *Log
-	token   ownership.Token
-	message string
-	news    *news
-	event   account.Event
-	stored  bool
-	lost    bool // the outcome is unknown
+	log       *Log
+	token     ownership.Token
+	messageID string
+	receipt   *pendingReceipt
+	event     account.Event
+	stored    bool
+	uncertain bool // the outcome is unknown
 }
 
-// insertAcks stores those events that are news, and marks them as stored. An event that the database refuses doesn't
-// keep the others from being stored. If the outcome is unknown, insertAcks marks the affected events as lost and
-// returns false.
+// insertAcks stores the events that aren't in the log yet, and marks them as stored. An event that the database rejects
+// doesn't block the others. If the outcome is unknown, insertAcks marks the affected events as uncertain and returns
+// false.
 func (b *receiptBatcher) insertAcks(list []*ackEvent) bool {
-	err := b.tryAcks(list)
+	err := b.tryInsertAcks(list)
 	switch {
 	case err == nil:
 		return true
@@ -42,19 +42,19 @@ func (b *receiptBatcher) insertAcks(list []*ackEvent) bool {
 			return b.insertAcks(list[half:])
 		}
 		list = list[half:] // a lower number may still be in progress
-	case database.FaultOf(err) == database.Value && !numberTaken(err):
+	case database.FaultOf(err) == database.Value && !isSequenceTaken(err):
 		b.db.LogRejected(list[0].log.guard.Hold.Cliente(), err)
 		return true
 	default:
 		b.db.LogFailure(list[0].log.guard.Hold.Cliente(), err)
 	}
 	for _, e := range list {
-		e.lost = true
+		e.uncertain = true
 	}
 	return false
 }
 
-func (b *receiptBatcher) tryAcks(list []*ackEvent) error {
+func (b *receiptBatcher) tryInsertAcks(list []*ackEvent) error {
 	holds := make(map[*ownership.Hold]struct{})
 	for _, e := range list {
 		holds[e.log.guard.Hold] = struct{}{}
@@ -62,7 +62,7 @@ func (b *receiptBatcher) tryAcks(list []*ackEvent) error {
 	ctx, cancel := fence.WhileOwned(b.db, slices.Collect(maps.Keys(holds))...)
 	defer cancel()
 	if b.db.HasWritableCTEs() {
-		rows, err := b.db.Query(database.Typed(ctx), addAcksSQL+" RETURNING id", b.ackLists(list)...)
+		rows, err := b.db.Query(database.Typed(ctx), addAcksSQL+" RETURNING id", b.ackParams(list)...)
 		ids, err := dbutil.ConvertRowFn[string](dbutil.ScanSingleColumn[string]).NewRowIter(rows, err).AsList()
 		if err != nil {
 			return err
@@ -78,7 +78,7 @@ func (b *receiptBatcher) tryAcks(list []*ackEvent) error {
 	}
 	stored, lists := make([]int64, len(list)), make([][]any, len(list)) // the job may still run after ctx has ended
 	for i := range list {
-		lists[i] = b.ackLists(list[i : i+1])
+		lists[i] = b.ackParams(list[i : i+1])
 	}
 	err := b.db.RunJob(ctx, &database.Job{Run: func(ctx context.Context) (err error) {
 		for i := 0; err == nil && i < len(lists); i++ {
@@ -92,15 +92,15 @@ func (b *receiptBatcher) tryAcks(list []*ackEvent) error {
 	return err
 }
 
-// ackLists returns the parameters of add_acks.sql.
-func (b *receiptBatcher) ackLists(list []*ackEvent) []any {
+// ackParams returns the parameters of add_acks.sql.
+func (b *receiptBatcher) ackParams(list []*ackEvent) []any {
 	n := len(list)
 	clientes, generations, revisions, sequences := make([]int64, n), make([]int64, n), make([]int64, n), make([]int64, n)
 	ids, messages, acks, at, payloads := make([]string, n), make([]string, n), make([]int64, n), make([]int64, n), make([]string, n)
 	for i, e := range list {
 		clientes[i], generations[i], revisions[i] = int64(e.log.guard.Hold.Cliente()), e.token.Generation, e.token.Revision
-		sequences[i], ids[i], messages[i] = e.event.Sequence, e.event.ID, database.SafeKey(e.message)
-		acks[i], at[i], payloads[i] = int64(e.news.Ack), database.Micros(e.event.At), string(e.event.Payload)
+		sequences[i], ids[i], messages[i] = e.event.Sequence, e.event.ID, database.SafeKey(e.messageID)
+		acks[i], at[i], payloads[i] = int64(e.receipt.Ack), database.Micros(e.event.At), string(e.event.Payload)
 	}
 	return []any{clientes, generations, revisions, sequences, ids, messages, acks, at, payloads, b.db.Process.Node}
 }

@@ -25,117 +25,117 @@ type receiptBatcher struct {
 	*database.Batcher
 	db *database.Client
 
-	mu      sync.Mutex // guards what follows
-	waiting map[*Log]map[string]*news
-	known   *simplelru.LRU[messageOf, account.Ack] // the level that the log has for a message, at least
+	mu      sync.Mutex // guards the fields below
+	pending map[*Log]map[string]*pendingReceipt
+	known   *simplelru.LRU[messageKey, account.Ack] // the minimum level that the log has for a message
 }
 
-// messageOf identifies a message under one ownership. Other ownerships don't share it, because a stale owner may be
+// messageKey identifies a message under one ownership. Other ownerships don't share it, because a stale owner may be
 // wrong about what is stored.
-type messageOf struct {
-	ownership int64 // Account.number
-	id        string
+type messageKey struct {
+	logID int64 // Log.id
+	id    string
 }
 
-// news is the highest level that a message has reached according to recent receipts.
-type news struct {
+// pendingReceipt is the highest level that a message has reached according to receipts that aren't stored yet.
+type pendingReceipt struct {
 	account.Receipt
 	by           map[string]struct{} // the people who have sent this level; nil while Receipt.By is the only one
-	callbackData string              // see account.Remarks; read before the event is stored
+	callbackData string              // see account.Annotations; read before the event is stored
 }
 
 const (
-	// receiptsEvery is how long receipts are collected before a write.
-	receiptsEvery = 50 * time.Millisecond
-	// maxWaiting is how many messages of one account may have unwritten news. While the database is down, news of
-	// further messages is lost.
-	maxWaiting = 1000
+	// receiptDelay is how long receipts are collected before a write.
+	receiptDelay = 50 * time.Millisecond
+	// maxPending is how many messages of one account may have a pending receipt. While the database is down, receipts
+	// for further messages are dropped.
+	maxPending = 1000
 	// maxKnown is the number of messages whose level this node remembers, in some 10 MB.
 	maxKnown = 1 << 16
 )
 
 func startReceiptBatcher(db *database.Client) *receiptBatcher {
-	known, err := simplelru.NewLRU[messageOf, account.Ack](maxKnown, nil)
+	known, err := simplelru.NewLRU[messageKey, account.Ack](maxKnown, nil)
 	if err != nil {
 		panic(err) // the size is a constant above 0
 	}
-	l := &receiptBatcher{db: db, waiting: make(map[*Log]map[string]*news), known: known}
-	l.Batcher = database.StartBatcher(receiptsEvery, l.write)
-	return l
+	b := &receiptBatcher{db: db, pending: make(map[*Log]map[string]*pendingReceipt), known: known}
+	b.Batcher = database.StartBatcher(receiptDelay, b.write)
+	return b
 }
 
-// Receipt schedules an event for each message that has reached a new level.
+// RecordReceipt schedules an event for each message that has reached a new level.
 func (l *Log) Receipt(r account.Receipt) {
 	if l.guard.Hold.Context().Err() != nil {
 		return
 	}
 	for _, id := range r.MessageIDs {
-		l.store.receipts.add(l, id, &news{Receipt: r})
+		l.store.receipts.add(l, id, &pendingReceipt{Receipt: r})
 	}
 }
 
-// add queues news of a message, and merges it with what is already waiting.
-func (b *receiptBatcher) add(l *Log, id string, n *news) {
+// add queues a receipt for a message, and merges it with the one that is already pending.
+func (b *receiptBatcher) add(l *Log, id string, n *pendingReceipt) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if ack, ok := b.known.Get(messageOf{l.number, id}); ok && ack >= n.Ack {
+	if ack, ok := b.known.Get(messageKey{l.id, id}); ok && ack >= n.Ack {
 		return
 	}
-	of := b.waiting[l]
-	if of == nil {
-		of = make(map[string]*news)
-		b.waiting[l] = of
+	byMessage := b.pending[l]
+	if byMessage == nil {
+		byMessage = make(map[string]*pendingReceipt)
+		b.pending[l] = byMessage
 		l.guard.BeginWrite() // counts as a write in progress
 	}
-	switch there := of[id]; {
-	case there == nil && len(of) == maxWaiting, there != nil && there.Ack > n.Ack:
+	switch queued := byMessage[id]; {
+	case queued == nil && len(byMessage) == maxPending, queued != nil && queued.Ack > n.Ack:
 		return
-	case there != nil && there.Ack == n.Ack && n.by == nil:
-		there.by[n.By] = struct{}{}
-	case there != nil && there.Ack == n.Ack:
-		maps.Copy(there.by, n.by)
+	case queued != nil && queued.Ack == n.Ack && n.by == nil:
+		queued.by[n.By] = struct{}{}
+	case queued != nil && queued.Ack == n.Ack:
+		maps.Copy(queued.by, n.by)
 	default:
 		if n.by == nil {
 			n.by = map[string]struct{}{n.By: {}}
 		}
-		of[id] = n
+		byMessage[id] = n
 	}
 	b.Schedule()
 }
 
-// learn records the level that the log has for a message.
-func (b *receiptBatcher) learn(l *Log, id string, ack account.Ack) {
+// setKnown records the level that the log has for a message.
+func (b *receiptBatcher) setKnown(l *Log, id string, ack account.Ack) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.known.Add(messageOf{l.number, id}, ack)
+	b.known.Add(messageKey{l.id, id}, ack)
 }
 
-// write writes all waiting news.
+// write stores all pending receipts.
 func (b *receiptBatcher) write() {
 	b.mu.Lock()
-	waiting := b.waiting
-	b.waiting = make(map[*Log]map[string]*news)
+	pending := b.pending
+	b.pending = make(map[*Log]map[string]*pendingReceipt)
 	b.mu.Unlock()
-	accounts := slices.SortedFunc(maps.Keys(waiting), func(x, y *Log) int {
+	logs := slices.SortedFunc(maps.Keys(pending), func(x, y *Log) int {
 		return cmp.Compare(x.guard.Hold.Cliente(), y.guard.Hold.Cliente())
 	})
-	for len(accounts) > 0 {
+	for len(logs) > 0 {
 		n, messages := 0, 0
-		for n < len(accounts) && (n == 0 || messages+len(waiting[accounts[n]]) <= maxAcks) {
-			messages += len(waiting[accounts[n]])
+		for n < len(logs) && (n == 0 || messages+len(pending[logs[n]]) <= maxAcks) {
+			messages += len(pending[logs[n]])
 			n++
 		}
-		b.readCallbackData(accounts[:n], waiting)
-		b.addAcks(accounts[:n], waiting)
-		for _, l := range accounts[:n] {
+		b.readCallbackData(logs[:n], pending)
+		b.addAcks(logs[:n], pending)
+		for _, l := range logs[:n] {
 			l.guard.EndWrite()
 		}
-		accounts = accounts[n:]
+		logs = logs[n:]
 	}
 }
 
-// event returns the message.ack event for the news.
-func (n *news) event(id string) account.Event {
+// event returns the message.ack event for the receipt.
+func (n *pendingReceipt) event(id string) account.Event {
 	const layout = "2006-01-02T15:04:05.000Z07:00"
 	payload := struct {
 		ID      string  `json:"id"`
@@ -149,7 +149,7 @@ func (n *news) event(id string) account.Event {
 		By      *string `json:"by"`              // null for WhatsApp itself, or for several people
 		Count   int     `json:"count,omitempty"` // how many members of a group, so far
 		Refusal int     `json:"whatsapp_code,omitempty"`
-		Until   string  `json:"until,omitempty"` // the end of the limit on new chats that caused the refusal
+		Until   string  `json:"until,omitempty"` // the end of the limit on new chats that caused the rejection
 		At      string  `json:"timestamp"`
 		Data    string  `json:"callback_data,omitempty"`
 	}{ID: id, Chat: n.Chat, Own: n.Own, Phone: orNull(n.Phone), LID: orNull(n.LID), Group: n.Group, Ack: int(n.Ack), Name: n.Ack.String(),
@@ -177,17 +177,17 @@ func orNull(text string) *string {
 	return &text
 }
 
-// turnPatience is how long addAcks waits for logs whose turn is taken, in total. A turn lasts for one statement.
-const turnPatience = 20 * time.Millisecond
+// lockTimeout is how long addAcks waits in total for logs that are locked. A lock is held for one statement.
+const lockTimeout = 20 * time.Millisecond
 
-// addAcks stores the events of these accounts' news in one statement. accounts must be sorted by cliente. News that
-// cannot be stored now is queued again.
-func (b *receiptBatcher) addAcks(accounts []*Log, waiting map[*Log]map[string]*news) {
-	ctx, cancel := context.WithTimeout(context.Background(), turnPatience)
+// addAcks stores the pending receipts of these logs in one statement. logs must be sorted by account. Receipts that
+// cannot be stored yet are queued again.
+func (b *receiptBatcher) addAcks(logs []*Log, pending map[*Log]map[string]*pendingReceipt) {
+	ctx, cancel := context.WithTimeout(context.Background(), lockTimeout)
 	defer cancel()
 	var busy, free []*Log // wait for busy logs first, so that the free ones stay available to others
-	for _, l := range accounts {
-		if len(l.turn) > 0 {
+	for _, l := range logs {
+		if len(l.sem) > 0 {
 			busy = append(busy, l)
 		} else {
 			free = append(free, l)
@@ -199,7 +199,7 @@ func (b *receiptBatcher) addAcks(accounts []*Log, waiting map[*Log]map[string]*n
 			ready[l.guard.Hold] = l
 			defer l.unlock()
 		} else if l.guard.Hold.Context().Err() == nil {
-			for id, n := range waiting[l] {
+			for id, n := range pending[l] {
 				b.add(l, id, n)
 			}
 		}
@@ -209,15 +209,15 @@ func (b *receiptBatcher) addAcks(accounts []*Log, waiting map[*Log]map[string]*n
 	var list []*ackEvent
 	for _, o := range owners {
 		l := ready[o.Hold]
-		for _, id := range slices.SortedFunc(maps.Keys(waiting[l]), func(x, y string) int { return waiting[l][x].At.Compare(waiting[l][y].At) }) {
-			n, now := waiting[l][id], time.Now()
+		for _, id := range slices.SortedFunc(maps.Keys(pending[l]), func(x, y string) int { return pending[l][x].At.Compare(pending[l][y].At) }) {
+			n, now := pending[l][id], time.Now()
 			e := n.event(id)
 			e.ID, e.StoredAt, e.Node, e.Epoch = newEventID(now), database.FromMicros(database.Micros(now)), b.db.Process.Node, o.Pinned.String()
 			e.Sequence = l.last + 1
 			if last := len(list) - 1; last >= 0 && list[last].log == l {
 				e.Sequence = list[last].event.Sequence + 1
 			}
-			list = append(list, &ackEvent{log: l, token: o.Pinned, message: id, news: n, event: e})
+			list = append(list, &ackEvent{log: l, token: o.Pinned, messageID: id, receipt: n, event: e})
 		}
 	}
 	if len(list) > 0 {
@@ -228,10 +228,10 @@ func (b *receiptBatcher) addAcks(accounts []*Log, waiting map[*Log]map[string]*n
 	}
 }
 
-// tryLock takes the turn of a log if its highest sequence is known.
+// tryLock acquires the log's lock, unless ctx ends first or the highest sequence is unknown.
 func (l *Log) tryLock(ctx context.Context) bool {
 	select {
-	case l.turn <- struct{}{}:
+	case l.sem <- struct{}{}:
 	case <-ctx.Done():
 		return false
 	}
@@ -243,13 +243,13 @@ func (l *Log) tryLock(ctx context.Context) bool {
 	return false
 }
 
-// recordAck publishes a stored event, or queues its news again if the outcome is unknown. The caller holds the turn.
+// recordAck publishes a stored event, or queues its receipt again if the outcome is unknown. The caller holds the lock.
 func (l *Log) recordAck(e *ackEvent) {
 	switch {
-	case e.lost:
-		l.outcomeUnknown()
+	case e.uncertain:
+		l.markUncertain()
 		if l.guard.Hold.Context().Err() == nil {
-			l.store.receipts.add(l, e.message, e.news)
+			l.store.receipts.add(l, e.messageID, e.receipt)
 		}
 		return
 	case e.stored:
@@ -258,5 +258,5 @@ func (l *Log) recordAck(e *ackEvent) {
 			l.listener.Publish(e.event)
 		}
 	}
-	l.store.receipts.learn(l, e.message, e.news.Ack) // if not stored now, it was there already or was refused
+	l.store.receipts.setKnown(l, e.messageID, e.receipt.Ack) // if not stored now, it was there already or was rejected
 }

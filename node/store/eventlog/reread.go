@@ -8,16 +8,16 @@ import (
 	"session-manager/node/store/fence"
 )
 
-// A statement that got no answer may have stored an event, or may still do so. Readers are waiting for that event, so
+// A statement that got no response may have stored an event, or may still do so. Readers are waiting for that event, so
 // the log is read again in the background instead of with the next event.
 
 //go:embed statements/last_number.sql
 var lastNumberSQL string
 
 const (
-	rereadEvery = time.Second
-	// lateRereads is how often the log is read after a lost answer. A statement on its way to the database is given up
-	// after 1.5 s (deadPeer in package database), so the last read comes after that.
+	rereadInterval = time.Second
+	// lateRereads is how many times the log is read after a lost response. A statement in transit to the database is
+	// dropped after 1.5 s (deadPeerTimeout in package database), so the last read comes after that.
 	lateRereads = 3
 	// notRead is passed to Restore if the log has not been read.
 	notRead = -1
@@ -27,34 +27,34 @@ const (
 // highest sequence, and outbox reports whether the outbox has rows.
 func (l *Log) Restore(last int64, outbox bool) {
 	select {
-	case l.turn <- struct{}{}:
+	case l.sem <- struct{}{}:
 		defer l.unlock()
 	default:
-		return // the holder of the turn knows a later state
+		return // the lock's holder knows a later state
 	}
 	if l.known || l.rereads > 0 {
 		return
 	}
 	if last != notRead {
-		l.moved = l.moved || !outbox
-		l.learn(last)
+		l.outboxMoved = l.outboxMoved || !outbox
+		l.advanceTo(last)
 	}
 	if last == notRead || outbox {
 		l.reread(1)
 	}
 }
 
-// Listen starts reading the log, so that the listener learns the highest sequence. Device does this too, whatever its
-// result.
+// Listen starts reading the log, so that the listener learns the highest sequence. Loading the device does this too,
+// even if it fails.
 func (l *Log) Listen() { l.Restore(notRead, false) }
 
-// outcomeUnknown records that the outcome of a statement is unknown. The caller holds the turn.
-func (l *Log) outcomeUnknown() {
+// markUncertain records that the outcome of a statement is unknown. The caller holds the lock.
+func (l *Log) markUncertain() {
 	l.known = false
 	l.reread(lateRereads)
 }
 
-// reread reads the log in the background, the given number of times, rereadEvery apart. The caller holds the turn.
+// reread reads the log in the background, the given number of times, rereadInterval apart. The caller holds the lock.
 func (l *Log) reread(times int) {
 	ctx, running := l.guard.Hold.Context(), l.rereads > 0
 	l.rereads = max(l.rereads, times)
@@ -64,9 +64,9 @@ func (l *Log) reread(times int) {
 	l.guard.BeginWrite()
 	go func() { // ends with the ownership; Quiesce waits for it
 		defer l.guard.EndWrite()
-		for l.rereadNow(ctx) {
+		for l.rereadOnce(ctx) {
 			select {
-			case <-time.After(rereadEvery):
+			case <-time.After(rereadInterval):
 			case <-ctx.Done():
 				return
 			}
@@ -74,24 +74,24 @@ func (l *Log) reread(times int) {
 	}()
 }
 
-// rereadNow reads the log and reports whether it must be read again.
-func (l *Log) rereadNow(ctx context.Context) bool {
+// rereadOnce reads the log and reports whether it must be read again.
+func (l *Log) rereadOnce(ctx context.Context) bool {
 	select {
-	case l.turn <- struct{}{}:
+	case l.sem <- struct{}{}:
 		defer l.unlock()
 	case <-ctx.Done():
 		return false
 	}
 	l.known = false
-	if l.readLog(ctx) == nil {
+	if l.refresh(ctx) == nil {
 		l.rereads--
 	}
 	return l.rereads > 0
 }
 
-// lastNumber returns the highest sequence that the log has ever had. It first waits for all abandoned statements of
-// this ownership, and nobody else adds to the log, so the result is final. The caller holds the turn.
-func (l *Log) lastNumber(ctx context.Context) (int64, error) {
+// lastSequence returns the highest sequence that the log has ever had. It first waits for all abandoned statements of
+// this ownership, and only the owner appends to the log, so the result is final. The caller holds the lock.
+func (l *Log) lastSequence(ctx context.Context) (int64, error) {
 	var last int64
 	read := func(ctx context.Context) error {
 		return l.guard.DB.QueryRow(ctx, lastNumberSQL, int64(l.guard.Hold.Cliente())).Scan(&last)

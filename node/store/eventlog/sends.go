@@ -12,7 +12,7 @@ import (
 	"session-manager/node/store/fence"
 )
 
-// Requests that callers may repeat under their key, and that aren't messages, stand among the sends: a key stands for one of either.
+// Other idempotent requests are stored in the same table as sends, so a key identifies either a send or such a request.
 
 var (
 	//go:embed statements/fenced/reserve_send.sql
@@ -39,26 +39,27 @@ func (s *Sends) Reserve(ctx context.Context, send *account.Send) (int64, error) 
 	return s.guard.ExecRaw(ctx, reserveSendSQL, send.Key, send.MessageID, send.BodyHash[:], database.Micros(time.Now()))
 }
 
-// Finish records that WhatsApp has acknowledged the send stored under key. The write follows shortly.
+// MarkAcked records that WhatsApp has acknowledged the send stored under key. The write follows shortly.
 func (s *Sends) Finish(key string, at time.Time) { s.acks.add(s.guard, key, at, false) }
 
-// Told records that the caller has received the response to a send without an idempotency key. The write follows
+// MarkResponseDelivered records that the caller has received the response to a send without an idempotency key. The write follows
 // shortly.
 func (s *Sends) Told(key string) { s.acks.add(s.guard, key, time.Time{}, true) }
 
-// PutRequest stores a request before WhatsApp is asked for it. What stands under its key stays as it is. It fails with ErrStoreUnavailable.
+// PutRequest stores a request before it is sent to WhatsApp. It leaves an existing entry under the same key unchanged.
+// It fails with ErrStoreUnavailable.
 func (s *Sends) PutRequest(ctx context.Context, send account.Send) error {
 	_, err := s.guard.ExecChecked(ctx, reserveSendSQL, send.Key, send.MessageID, send.BodyHash[:], database.Micros(time.Now()))
 	return err
 }
 
-// PutResult stores what a request has made, which StoredSend returns as its MessageID. Finish says that all of it is done. It fails with
-// ErrStoreUnavailable.
+// PutResult stores the result of a request, which StoredSend returns as the MessageID. MarkAcked then marks the request
+// as complete. PutResult fails with ErrStoreUnavailable.
 func (s *Sends) PutResult(ctx context.Context, key, result string) error {
 	_, err := s.guard.ExecChecked(ctx, putResultSQL, key, result)
 	return err
 }
 
 // ErrKeyTaken means that a send is already stored under the key; StoredSend returns it. The new ratchets were not
-// stored, so no frame leaves.
-var ErrKeyTaken = errors.New("a send stands under this key")
+// stored, so nothing is sent.
+var ErrKeyTaken = errors.New("a send is already stored under this key")

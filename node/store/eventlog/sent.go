@@ -16,8 +16,6 @@ import (
 	"session-manager/node/store/fence"
 )
 
-// This file reads what is known about a stored send: what its key stands for, and how far its message has got.
-
 //go:embed statements/sent.sql
 var sentSQL string
 
@@ -57,8 +55,8 @@ func (s *Sends) StoredSend(ctx context.Context, key string) (account.Send, bool,
 	return send, true, nil
 }
 
-// Sent returns the level that a sent message has reached, and since when. It is AckPending until WhatsApp has accepted
-// the message. ok is false if the cliente's log doesn't have the message, or no longer has it.
+// DeliveryState returns the level that a sent message has reached, and since when. The level is AckPending until
+// WhatsApp has accepted the message. ok is false if the message isn't in the account's log.
 func (s *Store) Sent(ctx context.Context, c ownership.Cliente, messageID string) (ack account.Ack, at time.Time, ok bool, err error) {
 	type step struct {
 		ack account.Ack
@@ -75,16 +73,15 @@ func (s *Store) Sent(ctx context.Context, c ownership.Cliente, messageID string)
 		return step{account.Ack(n), database.FromMicros(at)}, err
 	}).NewRowIter(rows, err).AsList()
 	for _, s := range steps {
-		if !ok || further(s.ack) > further(ack) {
+		if !ok || ackRank(s.ack) > ackRank(ack) {
 			ack, at, ok = s.ack, s.at, true
 		}
 	}
 	return ack, at, ok, s.db.WrapError(err)
 }
 
-// further returns the rank of an ack: the later one has the higher rank. A refused message was pending before, and may
-// be accepted when it is repeated.
-func further(a account.Ack) int {
+// ackRank orders acks by when they can occur. A rejected message was pending before, and may be accepted on a retry.
+func ackRank(a account.Ack) int {
 	switch a {
 	case account.AckPending:
 		return 0

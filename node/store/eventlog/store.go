@@ -30,7 +30,7 @@ func (s *Store) Close() {
 	s.receipts.Close()
 }
 
-// Delete deletes the events of a cliente and records the last sequence, from which the log continues if the cliente
+// Delete deletes the events of an account and records the last sequence, from which the log continues if the account
 // is used again.
 func Delete(ctx context.Context, db *database.Client, c ownership.Cliente) error {
 	var last int64

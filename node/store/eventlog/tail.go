@@ -16,7 +16,7 @@ import (
 //go:embed statements/tail.sql
 var tailSQL string
 
-// Tail returns up to limit events of all clientes after a position, in order of storage time. Each cliente's events are
+// Tail returns up to limit events of all accounts after a position, in order of storage time. Each account's events are
 // in order of sequence.
 //
 // An event may become visible some time after its storage time, for as long as its statement took. So a reader that
@@ -31,7 +31,7 @@ func (s *Store) Tail(ctx context.Context, after account.Position, limit int) ([]
 	return list, s.db.WrapError(err)
 }
 
-// Expired returns the highest sequence that was deleted from a cliente's log, or 0 if the log is complete.
+// Expired returns the highest sequence that was deleted from an account's log, or 0 if the log is complete.
 func (s *Store) Expired(ctx context.Context, c ownership.Cliente) (int64, error) {
 	var last int64
 	err := s.db.QueryRow(ctx, "SELECT sequence FROM expired WHERE cliente = $1", int64(c)).Scan(&last)

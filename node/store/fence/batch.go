@@ -11,26 +11,27 @@ import (
 	"session-manager/node/store/database"
 )
 
-// ownerBatch is the maximum number of clientes in one statement.
-const ownerBatch = 200
+// maxOwnersPerBatch is the maximum number of accounts in one statement.
+const maxOwnersPerBatch = 200
 
-// WriteBatches writes the waiting entries of those accounts that are still owned, many accounts per statement. It returns
-// the accounts whose entries must be retried. Ending an ownership waits only for the statement that includes it.
+// WriteBatches writes the pending entries of those accounts that are still owned, many accounts per statement. It
+// returns the accounts whose entries must be retried. Ending an ownership waits only for the statement that includes
+// it.
 func WriteBatches[T any](
-	db *database.Client, waiting map[*Guard]T, write func(ctx context.Context, owners []Owner, accounts map[*ownership.Hold]*Guard) error,
-) (left []*Guard) {
-	all := slices.SortedFunc(maps.Keys(waiting), func(x, y *Guard) int { return cmp.Compare(x.Hold.Cliente(), y.Hold.Cliente()) })
-	for some := range slices.Chunk(all, ownerBatch) {
-		left = append(left, writeBatch(db, some, write)...)
+	db *database.Client, pending map[*Guard]T, write func(ctx context.Context, owners []Owner, accounts map[*ownership.Hold]*Guard) error,
+) (retry []*Guard) {
+	all := slices.SortedFunc(maps.Keys(pending), func(x, y *Guard) int { return cmp.Compare(x.Hold.Cliente(), y.Hold.Cliente()) })
+	for batch := range slices.Chunk(all, maxOwnersPerBatch) {
+		retry = append(retry, writeBatch(db, batch, write)...)
 	}
-	return left
+	return retry
 }
 
 func writeBatch(
-	db *database.Client, some []*Guard, write func(ctx context.Context, owners []Owner, accounts map[*ownership.Hold]*Guard) error,
-) (left []*Guard) {
-	accounts := make(map[*ownership.Hold]*Guard, len(some))
-	for _, g := range some {
+	db *database.Client, batch []*Guard, write func(ctx context.Context, owners []Owner, accounts map[*ownership.Hold]*Guard) error,
+) (retry []*Guard) {
+	accounts := make(map[*ownership.Hold]*Guard, len(batch))
+	for _, g := range batch {
 		g.BeginWrite()
 		defer g.EndWrite()
 		if g.Hold.Context().Err() == nil {
@@ -47,31 +48,31 @@ func writeBatch(
 	if write(ctx, owners, accounts) == nil {
 		return nil
 	}
-	for _, g := range some {
+	for _, g := range batch {
 		if g.Hold.Context().Err() == nil {
-			left = append(left, g)
+			retry = append(retry, g)
 		}
 	}
-	return left
+	return retry
 }
 
 const (
 	// RetryDelay is the delay before a failed write is retried.
 	RetryDelay = time.Second
-	// lastWrite is how long a write may continue after the ownership of one of its clientes has ended.
-	lastWrite = 300 * time.Millisecond
+	// writeGrace is how long a write may continue after the ownership of one of its accounts has ended.
+	writeGrace = 300 * time.Millisecond
 )
 
-// WhileOwned returns a context for a write on behalf of several owners. It ends lastWrite after the first of their
-// ownerships. Ending an ownership waits for the write, and must not wait for an unreachable database: the process would
-// look like one that doesn't stop.
+// WhileOwned returns a context for a write on behalf of several owners. The context ends writeGrace after the first of
+// their ownerships does. Ending an ownership waits for the write, so without this limit an unreachable database would
+// make the process appear stuck.
 func WhileOwned(db *database.Client, holds ...*ownership.Hold) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithTimeout(context.Background(), db.Timeout)
 	stops := make([]func() bool, len(holds))
 	for i, h := range holds {
 		stops[i] = context.AfterFunc(h.Context(), func() {
 			select {
-			case <-time.After(lastWrite):
+			case <-time.After(writeGrace):
 				cancel()
 			case <-ctx.Done():
 			}
@@ -91,10 +92,10 @@ type Owner struct {
 	Pinned ownership.Token
 }
 
-// PinTokens returns the owners sorted by cliente, the order in which fences are locked. Their tokens don't change until
+// PinTokens returns the owners sorted by account, the order in which fences are locked. Their tokens don't change until
 // release is called.
-func PinTokens[T any](of map[*ownership.Hold]T) (owners []Owner, release func()) {
-	holds := slices.SortedFunc(maps.Keys(of), func(x, y *ownership.Hold) int { return cmp.Compare(x.Cliente(), y.Cliente()) })
+func PinTokens[T any](byHold map[*ownership.Hold]T) (owners []Owner, release func()) {
+	holds := slices.SortedFunc(maps.Keys(byHold), func(x, y *ownership.Hold) int { return cmp.Compare(x.Cliente(), y.Cliente()) })
 	var releases []func()
 	for _, h := range holds {
 		token, release := h.Steady()

@@ -21,13 +21,13 @@ func TestSharedWritesEndWithAnOwnership(t *testing.T) {
 		defer cancel()
 		time.Sleep(10 * time.Second)
 		if ctx.Err() != nil {
-			t.Fatal("a write ends while both are owned")
+			t.Fatal("the context ended while both accounts were owned")
 		}
-		begun := time.Now()
+		start := time.Now()
 		two.End(ownership.ErrLeaseLost)
 		<-ctx.Done()
-		if took := time.Since(begun); took != lastWrite {
-			t.Errorf("it ends %v after the ownership, want %v", took, lastWrite)
+		if took := time.Since(start); took != writeGrace {
+			t.Errorf("the context ended %v after the ownership, want %v", took, writeGrace)
 		}
 		one.End(ownership.ErrReleased)
 	})

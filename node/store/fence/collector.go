@@ -14,9 +14,9 @@ type Collector interface {
 
 type collectorKey struct{ guard *Guard }
 
-// errMore aborts a write that doesn't fit into the single statement of a Collector. Callers never see it, because the work
+// errOverflow aborts a write that doesn't fit into the single statement of a Collector. Callers never see it, because the work
 // is repeated in a transaction.
-var errMore = errors.New("a decryption stores more than its step")
+var errOverflow = errors.New("write does not fit into the collected statement")
 
 // WithCollector returns a context in which the guard rejects all writes and reports them to c.
 func (g *Guard) WithCollector(ctx context.Context, c Collector) context.Context {
@@ -29,11 +29,11 @@ func (g *Guard) Collector(ctx context.Context) Collector {
 	return c
 }
 
-// rejectMore returns errMore if ctx belongs to a Collector, which has no room for another write.
-func (g *Guard) rejectMore(ctx context.Context) error {
+// checkCollector returns errOverflow if ctx belongs to a Collector, which has no room for another write.
+func (g *Guard) checkCollector(ctx context.Context) error {
 	if c := g.Collector(ctx); c != nil {
 		c.Overflow()
-		return errMore
+		return errOverflow
 	}
 	return nil
 }

@@ -11,9 +11,9 @@ import (
 
 // dialect has the operations that differ between Postgres and SQLite. Package database hides all other differences.
 type dialect interface {
-	// lineage finds out how the database identifies itself.
+	// lineage returns the statements that identify this database.
 	lineage(ctx context.Context, db *database.Client) (lineage, error)
-	// raise runs fn, which raises the cliente's fence. It may call fn more than once.
+	// raise runs fn, which raises the account's fence. It may call fn more than once.
 	raise(ctx context.Context, db *database.Client, c ownership.Cliente, fn func(ctx context.Context, q querier) error) error
 }
 
@@ -32,8 +32,8 @@ func (d postgresDialect) raise(
 		if err == nil || errors.Is(err, ownership.ErrFenced) {
 			return err
 		}
-		standing, _, readErr := Current(ctx, db, c)
-		if readErr != nil || !d.unblock(ctx, db, standing.Process, err) {
+		current, _, readErr := Current(ctx, db, c)
+		if readErr != nil || !d.unblock(ctx, db, current.Process, err) {
 			return err
 		}
 	}
@@ -63,14 +63,14 @@ func (postgresDialect) unblock(ctx context.Context, db *database.Client, former 
 		return true
 	}
 	ended, err := db.Pool.EndTransactions(ctx, former)
-	db.Logger.Warn("the fence was not raised in time; the former owner's transactions, which may keep it locked, were ended",
+	db.Logger.Warn("raising the fence timed out; terminated the former owner's transactions",
 		"node", former.Node, "ended", ended, "err", err)
 	return err == nil
 }
 
 type sqliteDialect struct{}
 
-// raise lets raises share a commit: after a restart there is one per cliente.
+// raise lets raises share a commit: after a restart there is one per account.
 func (sqliteDialect) raise(
 	ctx context.Context, db *database.Client, _ ownership.Cliente, fn func(ctx context.Context, q querier) error,
 ) error {

@@ -31,13 +31,13 @@ type Fences struct {
 // NewFences returns the fences in db.
 func NewFences(db *database.Client) *Fences { return &Fences{db: db, dialect: dialectOf(db)} }
 
-// Fence is a cliente's row in the table fences.
+// Fence is an account's row in the table fences.
 type Fence struct {
 	Token   ownership.Token
 	Process ownership.Process // the process that raised it
 }
 
-// Current reads the fence of a cliente. It returns false if there is none.
+// Current reads the fence of an account. It returns false if there is none.
 func Current(ctx context.Context, db *database.Client, c ownership.Cliente) (Fence, bool, error) {
 	var f Fence
 	err := db.QueryRow(ctx, "SELECT generation, revision, node, incarnation FROM fences WHERE cliente = $1", int64(c)).
@@ -48,7 +48,7 @@ func Current(ctx context.Context, db *database.Client, c ownership.Cliente) (Fen
 	return f, err == nil, db.WrapError(err)
 }
 
-// Raise raises the cliente's fence to token and returns the fence of the last owner that may have run (protocol rule
+// Raise raises the account's fence to token and returns the fence of the last owner that may have run (protocol rule
 // 3b). Once Raise has returned, no write under a smaller token commits.
 //
 // settled reports that the former owner certainly runs no more: its incarnation is in ended, the processes known to
@@ -59,7 +59,7 @@ func Current(ctx context.Context, db *database.Client, c ownership.Cliente) (Fen
 func (fs *Fences) Raise(
 	ctx context.Context, c ownership.Cliente, token ownership.Token, ended []string,
 ) (former Fence, settled bool, err error) {
-	var r *raised
+	var r *raiseResult
 	err = fs.dialect.raise(ctx, fs.db, c, func(ctx context.Context, q querier) (err error) {
 		r, err = fs.raise(ctx, q, c, token, ended)
 		return err
@@ -70,8 +70,8 @@ func (fs *Fences) Raise(
 	return r.former, r.settled, nil
 }
 
-// raised is the result of a raise.
-type raised struct {
+// raiseResult is the outcome of a successful raise.
+type raiseResult struct {
 	former  Fence
 	settled bool
 }
@@ -82,37 +82,37 @@ type querier interface {
 }
 
 // raise tries once to raise the fence.
-func (fs *Fences) raise(ctx context.Context, q querier, c ownership.Cliente, token ownership.Token, ended []string) (*raised, error) {
-	var r raised
+func (fs *Fences) raise(ctx context.Context, q querier, c ownership.Cliente, token ownership.Token, ended []string) (*raiseResult, error) {
+	var r raiseResult
 	err := q.QueryRowContext(ctx, raiseSQL, int64(c), token.Generation, token.Revision, fs.db.Process.Node, fs.db.Process.Incarnation,
 		append([]string{}, ended...), database.Micros(time.Now())). // a nil list would be NULL
 		Scan(&r.former.Token.Generation, &r.former.Token.Revision, &r.former.Process.Node, &r.former.Process.Incarnation, &r.settled)
 	if errors.Is(err, sql.ErrNoRows) {
-		return fs.raisedBefore(ctx, q, c, token)
+		return fs.previousRaise(ctx, q, c, token)
 	}
 	return &r, err
 }
 
-// raisedBefore returns the result of an earlier raise by this process to the same token.
-func (fs *Fences) raisedBefore(ctx context.Context, q querier, c ownership.Cliente, token ownership.Token) (*raised, error) {
-	var standing Fence
-	var r raised
+// previousRaise returns the result of an earlier raise by this process to the same token.
+func (fs *Fences) previousRaise(ctx context.Context, q querier, c ownership.Cliente, token ownership.Token) (*raiseResult, error) {
+	var current Fence
+	var r raiseResult
 	err := q.QueryRowContext(ctx, `SELECT generation, revision, node, incarnation, settled,
 			former_generation, former_revision, former_node, former_incarnation
 		FROM fences WHERE cliente = $1`, int64(c)).
-		Scan(&standing.Token.Generation, &standing.Token.Revision, &standing.Process.Node, &standing.Process.Incarnation, &r.settled,
+		Scan(&current.Token.Generation, &current.Token.Revision, &current.Process.Node, &current.Process.Incarnation, &r.settled,
 			&r.former.Token.Generation, &r.former.Token.Revision, &r.former.Process.Node, &r.former.Process.Incarnation)
 	if err != nil {
 		return nil, err
 	}
-	if standing != (Fence{token, fs.db.Process}) {
-		return nil, fmt.Errorf("cliente %s: token %s against %s: %w", c, token, standing.Token, ownership.ErrFenced)
+	if current != (Fence{token, fs.db.Process}) {
+		return nil, fmt.Errorf("cliente %s: token %s against %s: %w", c, token, current.Token, ownership.ErrFenced)
 	}
 	return &r, nil
 }
 
-// Stopped records that this process's session of the cliente under token has completely ended, so its successor need
-// not hold back.
+// MarkStopped records that this process's session of the account under token has completely ended, so its successor can
+// skip the takeover delay.
 func (fs *Fences) Stopped(ctx context.Context, c ownership.Cliente, token ownership.Token) error {
 	_, err := fs.db.Polls.ExecContext(ctx, `UPDATE fences SET stopped_generation = $2, stopped_revision = $3
 		WHERE cliente = $1 AND (stopped_generation < $2 OR stopped_generation = $2 AND stopped_revision < $3)`,
@@ -120,13 +120,14 @@ func (fs *Fences) Stopped(ctx context.Context, c ownership.Cliente, token owners
 	return fs.db.WrapError(err)
 }
 
-// Settle records that the former owner of the cliente cannot run any more, so that the owner with token may start. With
-// certain, the caller vouches for that. Otherwise the store must confirm it: the former owner's session is recorded as
-// stopped, or the former owner hasn't renewed a note within the duration fresh.
+// Settle records that the former owner of the account can no longer run, so that the owner with token may start. If
+// certain is true, the caller vouches for that. Otherwise the database must confirm it: either the former owner's
+// session is recorded as stopped, or its last heartbeat is older than maxAge.
 //
-// Settle returns false if the caller must hold back. It returns ownership.ErrFenced if the fence doesn't hold token.
-func (fs *Fences) Settle(ctx context.Context, c ownership.Cliente, token ownership.Token, certain bool, fresh time.Duration) (bool, error) {
-	result, err := fs.db.Exec(ctx, settleSQL, int64(c), token.Generation, token.Revision, certain, fresh.Microseconds())
+// Settle returns false if the caller must wait out the takeover delay. It returns ownership.ErrFenced if the fence
+// doesn't hold token.
+func (fs *Fences) Settle(ctx context.Context, c ownership.Cliente, token ownership.Token, certain bool, maxAge time.Duration) (bool, error) {
+	result, err := fs.db.Exec(ctx, settleSQL, int64(c), token.Generation, token.Revision, certain, maxAge.Microseconds())
 	if err != nil {
 		return false, fs.db.WrapError(err)
 	}
@@ -141,7 +142,7 @@ func (fs *Fences) Settle(ctx context.Context, c ownership.Cliente, token ownersh
 	return false, err
 }
 
-// HasStopped reports whether the former owner of the cliente is known to have stopped.
+// HasStopped reports whether the former owner of the account is known to have stopped.
 func (fs *Fences) HasStopped(ctx context.Context, c ownership.Cliente) (bool, error) {
 	var stopped bool
 	err := fs.db.QueryRow(ctx, hasStoppedSQL, int64(c)).Scan(&stopped)
@@ -169,8 +170,8 @@ func (fs *Fences) Swap(ctx context.Context, c ownership.Cliente, old, token owne
 	return err
 }
 
-// CheckNotDeleted returns account.ErrDeleted while a cliente's data is being deleted, because anything stored now would be
-// deleted too. It is for transactions of callers that don't own the cliente.
+// CheckNotDeleted returns account.ErrDeleted while an account's data is being deleted, because anything stored now would be
+// deleted too. It is for transactions of callers that don't own the account.
 func CheckNotDeleted(ctx context.Context, db *database.Client, c ownership.Cliente) error {
 	deleting, err := db.Exists(ctx, "SELECT 1 FROM clientes WHERE cliente = $1 AND desired = 'deleted'", c)
 	if err == nil && deleting {

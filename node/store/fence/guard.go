@@ -24,7 +24,7 @@ type Guard struct {
 	Hold  *ownership.Hold
 	probe *Probe
 
-	mu         sync.Mutex    // guards what follows
+	mu         sync.Mutex    // guards the fields below
 	inProgress int           // number of writes in progress
 	idle       chan struct{} // closed when inProgress drops to 0; nil if nobody waits
 }
@@ -67,8 +67,8 @@ func (g *Guard) Quiesce() {
 	<-idle
 }
 
-// MarkFenced ends the ownership and returns ErrFenced. The order matters: whatsmeow carries on after a store error unless
-// its context has already ended (protocol rule 12).
+// MarkFenced ends the ownership and returns ErrFenced. The order matters: whatsmeow continues after a store error
+// unless its context has already ended (protocol rule 12).
 func (g *Guard) MarkFenced() error {
 	g.Hold.End(ownership.ErrFenced)
 	return fmt.Errorf("cliente %s: %w", g.Hold.Cliente(), ownership.ErrFenced)
@@ -82,19 +82,19 @@ func (g *Guard) Check() error {
 	return nil
 }
 
-// Fail turns a database error into the one that callers get. If the ownership has ended, the result wraps the cause. If
-// the database could not execute the call, fail first calls the function given to OnFailure.
+// Fail translates a database error for the caller. If the ownership has ended, the result wraps the cause. If the
+// database is unavailable, Fail first calls the function given to OnFailure.
 func (g *Guard) Fail(ctx context.Context, err error) error {
 	switch {
-	case err == nil || errors.Is(err, errMore):
+	case err == nil || errors.Is(err, errOverflow):
 		return err
 	case g.Hold.Context().Err() != nil && !errors.Is(err, ownership.ErrFenced):
 		return fmt.Errorf("%w: %w", context.Cause(g.Hold.Context()), err)
 	case isCorrupt(err):
 		return fmt.Errorf("cliente %s: %w: %w", g.Hold.Cliente(), account.ErrCorrupt, err)
 	}
-	if try := g.attemptOf(ctx); try != nil {
-		if err = try.note(err); try.lost {
+	if try := g.currentAttempt(ctx); try != nil {
+		if err = try.record(err); try.conflict {
 			return err // the transaction will be retried
 		}
 	}
@@ -112,22 +112,22 @@ func (g *Guard) Fail(ctx context.Context, err error) error {
 	return err
 }
 
-// inTxn marks a context whose transaction holds this guard's fence. The value is an *attempt.
-type inTxn struct{ guard *Guard }
+// txnKey is the context key that marks a transaction holding this guard's fence. The value is an *attempt.
+type txnKey struct{ guard *Guard }
 
-// attemptOf returns the transaction attempt that ctx belongs to, or nil if it is in no transaction of this guard.
-func (g *Guard) attemptOf(ctx context.Context) *attempt {
-	try, _ := ctx.Value(inTxn{g}).(*attempt)
+// currentAttempt returns the transaction attempt that ctx belongs to, or nil if it is in no transaction of this guard.
+func (g *Guard) currentAttempt(ctx context.Context) *attempt {
+	try, _ := ctx.Value(txnKey{g}).(*attempt)
 	return try
 }
 
 // InTransaction reports whether ctx belongs to a transaction of this guard.
-func (g *Guard) InTransaction(ctx context.Context) bool { return g.attemptOf(ctx) != nil }
+func (g *Guard) InTransaction(ctx context.Context) bool { return g.currentAttempt(ctx) != nil }
 
 // PinToken returns the token for a write, and keeps it from changing until release is called: a running session may move
 // to a new lease. Within a transaction the token is already held.
 func (g *Guard) PinToken(ctx context.Context) (t ownership.Token, release func()) {
-	if g.attemptOf(ctx) != nil {
+	if g.currentAttempt(ctx) != nil {
 		return g.Hold.Token(), func() {}
 	}
 	return g.Hold.Steady()
@@ -162,9 +162,9 @@ func (g *Guard) Exec(ctx context.Context, statement string, args ...any) (int64,
 	return n, g.Fail(ctx, err)
 }
 
-// ExecRaw is exec without the translation of errors.
+// ExecRaw is like Exec, but returns errors untranslated.
 func (g *Guard) ExecRaw(ctx context.Context, statement string, args ...any) (int64, error) {
-	if err := cmp.Or(g.Check(), g.rejectMore(ctx)); err != nil {
+	if err := cmp.Or(g.Check(), g.checkCollector(ctx)); err != nil {
 		return 0, err
 	}
 	g.BeginWrite()
@@ -183,7 +183,7 @@ func (g *Guard) ExecRaw(ctx context.Context, statement string, args ...any) (int
 	return result.RowsAffected()
 }
 
-// ExecChecked is exec for statements that may have nothing to write: if no row was written, it checks the fence.
+// ExecChecked is like Exec, for statements that may have nothing to write: if no row was written, it checks the fence.
 func (g *Guard) ExecChecked(ctx context.Context, statement string, args ...any) (int64, error) {
 	n, err := g.Exec(ctx, statement, args...)
 	if err == nil && n == 0 {
@@ -192,25 +192,26 @@ func (g *Guard) ExecChecked(ctx context.Context, statement string, args ...any) 
 	return n, err
 }
 
-// whatsmeow carries on after a store error. If the database was down, it asks for an undecrypted message again and
-// still acknowledges it, so the message is lost; and it leaves out devices that it couldn't encrypt for. Only the end
-// of its context stops it. So the store must end that context before it returns the error, which callers arrange with
-// OnFailure.
+// failureHandlerKey is the context key of the function given to OnFailure.
+//
+// whatsmeow continues after a store error. If the database is down, it requests an undecrypted message again but still
+// acknowledges it, so the message is lost. It also skips devices that it couldn't encrypt for. Only canceling its
+// context stops it, so the store must have that context canceled before it returns the error.
 
-type onFailure struct{}
+type failureHandlerKey struct{}
 
-// OnFailure returns a context that reports database failures: if the database cannot execute a call of an account
-// (account.ErrStoreUnavailable), failed is called before that call returns.
+// OnFailure returns a context that reports database failures. If a call made with that context fails with
+// account.ErrStoreUnavailable, failed runs before the call returns.
 func (*Guard) OnFailure(ctx context.Context, failed func(error)) context.Context {
-	return context.WithValue(ctx, onFailure{}, failed)
+	return context.WithValue(ctx, failureHandlerKey{}, failed)
 }
 
 // HasFailureHandler reports whether ctx comes from OnFailure.
-func HasFailureHandler(ctx context.Context) bool { return ctx.Value(onFailure{}) != nil }
+func HasFailureHandler(ctx context.Context) bool { return ctx.Value(failureHandlerKey{}) != nil }
 
 // ReportFailure calls the function that OnFailure has put into ctx, if there is one.
 func ReportFailure(ctx context.Context, err error) {
-	if failed, ok := ctx.Value(onFailure{}).(func(error)); ok {
+	if failed, ok := ctx.Value(failureHandlerKey{}).(func(error)); ok {
 		failed(err)
 	}
 }

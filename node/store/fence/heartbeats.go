@@ -10,14 +10,14 @@ import (
 	"session-manager/node/store/database"
 )
 
-// A process that cannot reach etcd may continue on the store's word instead (protocol rule 5): it is riding. It
-// announces that in a note, which each poll renews. A successor first raises the fence and then looks for the note.
-// Whichever comes first, one of them notices: either the successor finds a fresh note and holds back, or the poll finds
-// the fence raised and the session ends. For that, the note must be committed before its poll reads the fences, and the
-// raise before the successor reads the note.
+// A process that cannot reach etcd may keep its accounts by running on heartbeats (protocol rule 5). Each poll renews
+// its heartbeat and then reads the fences. A successor first raises the fence and then looks for the heartbeat.
+// Whichever comes first, one of them notices: either the successor finds a fresh heartbeat and delays the takeover, or
+// the poll finds the fence raised and the session ends. For that, the heartbeat must be committed before the poll reads
+// the fences, and the raise before the successor reads the heartbeat.
 //
-// Only the database's clock decides whether a note is fresh. A stale note counts as none, so nobody has to delete
-// another process's note.
+// Only the database's clock decides whether a heartbeat is fresh. A stale one counts as none, so no process has to
+// delete another's.
 
 // Heartbeats writes this process's heartbeat, a row in the table notes, and reads those of other processes.
 type Heartbeats struct {
@@ -32,13 +32,13 @@ func NewHeartbeats(db *database.Client, identity *IdentityStore) *Heartbeats {
 
 // PollResult is the result of a poll.
 type PollResult struct {
-	Generation int64                      // the cluster's generation, from the birth row
-	Clientes   map[ownership.Cliente]bool // clientes whose fence still belongs to this process
-	Moved      bool                       // this isn't the database recorded in the birth row (rule 13)
+	Generation int64                      // the cluster's generation, from the identity row
+	Clientes   map[ownership.Cliente]bool // accounts whose fence still belongs to this process
+	Moved      bool                       // the database isn't the one in the identity row (rule 13)
 }
 
-// Poll renews this process's note and then reads which fences the process still holds. It uses reserved connections, so
-// other writers cannot delay it. Calls may overlap.
+// Poll renews this process's heartbeat and then reads which fences the process still holds. It uses reserved
+// connections, so other writers cannot delay it. Calls may overlap.
 func (h *Heartbeats) Poll(ctx context.Context) (PollResult, error) {
 	_, err := h.db.Polls.ExecContext(ctx, `INSERT INTO notes (incarnation, node, noted_at, touched_at, stopped_generation, stopped_revision)
 		SELECT $1, $2, now, now, 0, 0 FROM (SELECT (extract(epoch FROM clock_timestamp()) * 1000000)::bigint AS now) AS clock WHERE true
@@ -52,7 +52,7 @@ func (h *Heartbeats) Poll(ctx context.Context) (PollResult, error) {
 		return PollResult{}, h.db.WrapError(err)
 	}
 	defer rows.Close()
-	st := PollResult{Clientes: make(map[ownership.Cliente]bool)}
+	result := PollResult{Clientes: make(map[ownership.Cliente]bool)}
 	for rows.Next() {
 		var c ownership.Cliente
 		var generation int64
@@ -61,15 +61,15 @@ func (h *Heartbeats) Poll(ctx context.Context) (PollResult, error) {
 			return PollResult{}, h.db.WrapError(err)
 		}
 		if c == 0 {
-			st.Generation, st.Moved = generation, !same
+			result.Generation, result.Moved = generation, !same
 		} else {
-			st.Clientes[c] = true
+			result.Clientes[c] = true
 		}
 	}
-	return st, h.db.WrapError(rows.Err())
+	return result, h.db.WrapError(rows.Err())
 }
 
-// EndNote records that this process no longer rides.
+// EndHeartbeat records that this process no longer runs on heartbeats.
 func (h *Heartbeats) EndNote(ctx context.Context) error {
 	_, err := h.db.Polls.ExecContext(ctx,
 		`UPDATE notes SET noted_at = 0, touched_at = (extract(epoch FROM clock_timestamp()) * 1000000)::bigint
@@ -77,7 +77,7 @@ func (h *Heartbeats) EndNote(ctx context.Context) error {
 	return h.db.WrapError(err)
 }
 
-// AllStopped records that this process runs no session under token or a smaller one.
+// MarkAllStopped records that this process runs no session under token or a smaller one.
 func (h *Heartbeats) AllStopped(ctx context.Context, token ownership.Token) error {
 	_, err := h.db.Polls.ExecContext(ctx, `INSERT INTO notes (incarnation, node, noted_at, touched_at, stopped_generation, stopped_revision)
 		VALUES ($1, $2, 0, (extract(epoch FROM clock_timestamp()) * 1000000)::bigint, $3, $4)
@@ -87,17 +87,17 @@ func (h *Heartbeats) AllStopped(ctx context.Context, token ownership.Token) erro
 	return h.db.WrapError(err)
 }
 
-// Riders returns the incarnations that have renewed their notes within the duration fresh.
-func (h *Heartbeats) Riders(ctx context.Context, fresh time.Duration) (map[string]bool, error) {
+// RunningOnHeartbeats returns the incarnations whose last heartbeat is more recent than maxAge.
+func (h *Heartbeats) Riders(ctx context.Context, maxAge time.Duration) (map[string]bool, error) {
 	rows, err := h.db.Query(ctx, `SELECT incarnation FROM notes
-		WHERE noted_at > (extract(epoch FROM clock_timestamp()) * 1000000)::bigint - $1::bigint`, fresh.Microseconds())
+		WHERE noted_at > (extract(epoch FROM clock_timestamp()) * 1000000)::bigint - $1::bigint`, maxAge.Microseconds())
 	list, err := dbutil.ConvertRowFn[string](dbutil.ScanSingleColumn[string]).NewRowIter(rows, err).AsList()
 	if err != nil {
 		return nil, h.db.WrapError(err)
 	}
-	riders := make(map[string]bool, len(list))
+	running := make(map[string]bool, len(list))
 	for _, incarnation := range list {
-		riders[incarnation] = true
+		running[incarnation] = true
 	}
-	return riders, nil
+	return running, nil
 }

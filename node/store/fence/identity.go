@@ -18,13 +18,15 @@ var (
 	bindBackupSQL string
 )
 
-// IdentityStore reads and writes the birth row, which binds the database to one etcd cluster.
+// IdentityStore reads and writes the identity row, the only row of the table birth, which binds the database to one
+// etcd cluster.
 type IdentityStore struct {
 	db      *database.Client
 	lineage lineage
 }
 
-// OpenIdentityStore finds out how the database identifies itself. It returns errors untranslated.
+// OpenIdentityStore detects how the database can be identified, and returns its IdentityStore. It returns errors
+// untranslated.
 func OpenIdentityStore(ctx context.Context, db *database.Client) (*IdentityStore, error) {
 	l, err := dialectOf(db).lineage(ctx, db)
 	if err != nil {
@@ -33,53 +35,53 @@ func OpenIdentityStore(ctx context.Context, db *database.Client) (*IdentityStore
 	return &IdentityStore{db: db, lineage: l}, nil
 }
 
-// Birth identifies the etcd that the store belongs to (protocol rule 1).
+// IdentityRecord is the identity row. It names the etcd cluster that the database belongs to (protocol rule 1).
 type Birth struct {
 	Identity ownership.Identity
 	Born     bool  // etcd has confirmed the identity once
 	Revision int64 // highest etcd revision seen
 
-	Was, Is ownership.Lineage // the database's identity, as recorded and as it is now
+	Was, Is ownership.Lineage // the recorded and the actual identity of the database
 	Copy    ownership.Copy
 }
 
-// Birth reads the birth row. It returns the zero Birth if there is none.
+// ReadIdentity reads the identity row. It returns the zero IdentityRecord if there is none.
 func (s *IdentityStore) Birth(ctx context.Context) (Birth, error) {
 	var b Birth
-	var counted int64
-	err := s.db.QueryRow(ctx, s.lineage.birth).Scan(&b.Identity.UUID, &b.Identity.Generation, &b.Born, &b.Revision,
+	var countedAt int64
+	err := s.db.QueryRow(ctx, s.lineage.identity).Scan(&b.Identity.UUID, &b.Identity.Generation, &b.Born, &b.Revision,
 		&b.Was.System, &b.Was.Timeline, &b.Is.System, &b.Is.Timeline,
-		&b.Copy.Counter, &counted, &b.Copy.Backup)
-	b.Copy.At = database.FromMicros(counted)
+		&b.Copy.Counter, &countedAt, &b.Copy.Backup)
+	b.Copy.At = database.FromMicros(countedAt)
 	if errors.Is(err, sql.ErrNoRows) {
 		return Birth{}, nil
 	}
 	return b, s.db.WrapError(err)
 }
 
-// PutBirth stores an unconfirmed birth, unless there is one.
+// PutIdentity stores an unconfirmed identity, unless the database already has an identity.
 func (s *IdentityStore) PutBirth(ctx context.Context, id ownership.Identity) error {
 	_, err := s.db.Exec(ctx, `INSERT INTO birth (id, uuid, generation, born, revision) VALUES (1, $1, $2, false, 0)
 		ON CONFLICT (id) DO NOTHING`, id.UUID, id.Generation)
 	return s.db.WrapError(err)
 }
 
-// MarkBorn marks the birth as confirmed.
+// MarkBootstrapped records that etcd has confirmed the identity.
 func (s *IdentityStore) MarkBorn(ctx context.Context) error {
 	_, err := s.db.Exec(ctx, "UPDATE birth SET born = true WHERE id = 1")
 	return s.db.WrapError(err)
 }
 
-// SawRevision records a revision of etcd, if it is higher than the recorded one.
+// RecordRevision records a revision of etcd, if it is higher than the recorded one.
 func (s *IdentityStore) SawRevision(ctx context.Context, revision int64) error {
 	_, err := s.db.Exec(ctx, "UPDATE birth SET revision = $1 WHERE id = 1 AND revision < $1", revision)
 	return s.db.WrapError(err)
 }
 
-// NewGeneration starts a new generation of the cluster and returns its new identity. Tokens of the new generation are
-// greater than all older ones, so etcd's revisions may start over. Nodes bind etcd to the new identity by themselves,
-// and sessions under older tokens end. The current database becomes the cluster's, whichever it is. NewGeneration fails
-// if there is no birth.
+// NewGeneration starts a new generation of the cluster and returns its identity. Tokens of the new generation are
+// greater than all older ones, so etcd's revisions may start over. Nodes bind etcd to the new identity automatically,
+// and sessions under older tokens end. The current database is recorded as the cluster's database. NewGeneration fails
+// if there is no identity row.
 func (s *IdentityStore) NewGeneration(ctx context.Context) (ownership.Identity, error) {
 	var id ownership.Identity
 	err := s.db.QueryRow(ctx, s.lineage.newGeneration).Scan(&id.UUID, &id.Generation)
@@ -89,19 +91,21 @@ func (s *IdentityStore) NewGeneration(ctx context.Context) (ownership.Identity, 
 	return id, s.db.WrapError(err)
 }
 
-// countEvery is the time between two advances of the counter.
-const countEvery = 10 * time.Second
+// counterInterval is the minimum time between two increments of the counter.
+const counterInterval = 10 * time.Second
 
-// Count advances the counter if that is due, and returns its new value, or 0.
+// AdvanceCounter increments the counter, by which an outdated copy of the database is detected, and returns its new
+// value. It returns 0 if the last increment was less than counterInterval ago.
 func (s *IdentityStore) Count(ctx context.Context) (counter int64, err error) {
-	err = s.db.QueryRow(ctx, countSQL, countEvery.Microseconds()).Scan(&counter)
+	err = s.db.QueryRow(ctx, countSQL, counterInterval.Microseconds()).Scan(&counter)
 	if errors.Is(err, sql.ErrNoRows) {
 		return 0, nil
 	}
 	return counter, s.db.WrapError(err)
 }
 
-// BindBackup takes an accepted backup into use. Its generation and counter will not be behind those found in etcd.
+// BindBackup puts an accepted backup into service. It advances the backup's generation and counter so that they aren't
+// behind the given ones from etcd.
 func (s *IdentityStore) BindBackup(ctx context.Context, generation, counter int64) error {
 	_, err := s.db.Exec(ctx, bindBackupSQL, generation, counter)
 	return s.db.WrapError(err)

@@ -24,56 +24,56 @@ var (
 	pollSQL string
 )
 
-// lineage has the SQL statements that identify the current database, by its system identifier and its timeline. If the
-// database doesn't reveal one of the two, the statements use the column of the birth row instead, so the value never
-// appears to change.
-type lineage struct{ birth, newGeneration, put, poll string }
+// lineage holds the SQL statements that identify the current database by its system identifier and its timeline. If the
+// database hides one of the two, the statements use the column of the identity row instead, so the value never appears
+// to change.
+type lineage struct{ identity, newGeneration, put, poll string }
 
 const (
-	systemNow = "(SELECT system_identifier::text FROM pg_control_system())"
-	// timelineNow comes from the WAL position. pg_control_checkpoint would show a promotion only after the next
+	currentSystemID = "(SELECT system_identifier::text FROM pg_control_system())"
+	// currentTimeline comes from the WAL position. pg_control_checkpoint would show a promotion only after the next
 	// checkpoint.
-	timelineNow = "('x' || substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8))::bit(32)::bigint"
+	currentTimeline = "('x' || substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8))::bit(32)::bigint"
 )
 
 // newLineage returns the statements for a database that reveals its system identifier, its timeline, both or neither.
 func newLineage(system, timeline bool) lineage {
 	var hidden []string
 	if !system {
-		hidden = append(hidden, systemNow, "system_id")
+		hidden = append(hidden, currentSystemID, "system_id")
 	}
 	if !timeline {
-		hidden = append(hidden, timelineNow, "timeline")
+		hidden = append(hidden, currentTimeline, "timeline")
 	}
-	as := strings.NewReplacer(hidden...).Replace
-	return lineage{birth: as(birthSQL), newGeneration: as(newGenerationSQL), put: as(putLineageSQL), poll: as(pollSQL)}
+	replace := strings.NewReplacer(hidden...).Replace
+	return lineage{identity: replace(birthSQL), newGeneration: replace(newGenerationSQL), put: replace(putLineageSQL), poll: replace(pollSQL)}
 }
 
 func (sqliteDialect) lineage(context.Context, *database.Client) (lineage, error) {
 	return newLineage(false, false), nil
 }
 
-// lineage asks the server once which of the two it reveals. Managed servers may hide both.
+// lineage checks whether the server reveals its system identifier and its timeline. Managed servers may hide both.
 func (postgresDialect) lineage(ctx context.Context, db *database.Client) (lineage, error) {
 	reveals := func(what, query string) (bool, error) {
 		var value any
 		err := db.QueryRow(ctx, query).Scan(&value)
 		if err != nil && isHidden(err) {
-			db.Logger.Warn("the database does not tell which one it is: a failover to a replica, or another database, goes unnoticed",
+			db.Logger.Warn("cannot identify the database; a failover or a switch to another database will not be detected",
 				"what", what, "err", err)
 			return false, nil
 		}
 		return err == nil, err
 	}
-	system, err := reveals("system identifier", "SELECT "+systemNow)
+	system, err := reveals("system identifier", "SELECT "+currentSystemID)
 	if err != nil {
 		return lineage{}, err
 	}
-	timeline, err := reveals("timeline", "SELECT "+timelineNow)
+	timeline, err := reveals("timeline", "SELECT "+currentTimeline)
 	return newLineage(system, timeline), err
 }
 
-// isHidden reports whether the server refused because this role lacks the privilege, or because it doesn't support the
+// isHidden reports whether the server rejected because this role lacks the privilege, or because it doesn't support the
 // function.
 func isHidden(err error) bool {
 	var e *pgconn.PgError
@@ -84,9 +84,9 @@ func isHidden(err error) bool {
 	}, e.Code)
 }
 
-// PutLineage records which database this is, if the birth row still holds was. If the timeline has changed, it also
-// starts a new generation of the cluster (protocol rule 13).
-func (s *IdentityStore) PutLineage(ctx context.Context, was ownership.Lineage) error {
-	_, err := s.db.Exec(ctx, s.lineage.put, was.System, was.Timeline)
+// PutLineage records the lineage of the current database, provided that the identity row still holds recorded. If the
+// timeline has changed, it also starts a new generation of the cluster (protocol rule 13).
+func (s *IdentityStore) PutLineage(ctx context.Context, recorded ownership.Lineage) error {
+	_, err := s.db.Exec(ctx, s.lineage.put, recorded.System, recorded.Timeline)
 	return s.db.WrapError(err)
 }

@@ -18,68 +18,68 @@ var tryWriteSQL string
 
 const (
 	// probeSize is the number of bytes that a probe writes. It exceeds a message with its ratchets, so that a full
-	// database refuses it.
+	// database rejects it.
 	probeSize = 16 << 10
-	// probeEvery is how long the result of a successful probe is reused, because thousands of accounts may ask at once.
-	probeEvery = time.Second
-	// probeAgain is how long a failure is reused. It is shorter, because all accounts wait for the failure to end.
-	probeAgain = 250 * time.Millisecond
+	// successTTL is how long the result of a successful probe is reused, because thousands of accounts may ask at once.
+	successTTL = time.Second
+	// failureTTL is how long a failure is reused. It is shorter, because all accounts wait for the failure to end.
+	failureTTL = 250 * time.Millisecond
 )
 
-// Probe remembers whether the database last had room for more data.
+// Probe checks whether the database has room for more data, and caches the result.
 type Probe struct {
-	db       *database.Client
-	away     atomic.Bool   // a write has failed because of the database, and no probe has succeeded since
-	returned notify.Change // raised when away becomes false
+	db          *database.Client
+	unavailable atomic.Bool   // a write has failed because of the database, and no probe has succeeded since
+	recovered   notify.Change // broadcast when unavailable becomes false
 
-	turn chan struct{} // capacity 1; held during a probe; guards what follows
-	at   time.Time
-	err  error
+	lock      chan struct{} // capacity 1; held during a probe; guards the fields below
+	checkedAt time.Time
+	err       error
 }
 
 // NewProbe returns a probe of db.
-func NewProbe(db *database.Client) *Probe { return &Probe{db: db, turn: make(chan struct{}, 1)} }
+func NewProbe(db *database.Client) *Probe { return &Probe{db: db, lock: make(chan struct{}, 1)} }
 
-// Invalidate discards the last result, so that the next call of Room writes to the database.
+// Invalidate discards the cached result, so that the next call of CheckSpace writes to the database.
 func (p *Probe) Invalidate() {
-	p.turn <- struct{}{}
-	p.at = time.Time{}
-	<-p.turn
+	p.lock <- struct{}{}
+	p.checkedAt = time.Time{}
+	<-p.lock
 }
 
-// isRecent reports whether the last result is recent enough to reuse. The caller holds the turn.
+// isRecent reports whether the cached result is recent enough to reuse. The caller holds lock.
 func (p *Probe) isRecent(now time.Time) bool {
 	if p.err != nil {
-		return now.Sub(p.at) < probeAgain
+		return now.Sub(p.checkedAt) < failureTTL
 	}
-	return now.Sub(p.at) < probeEvery && !p.away.Load()
+	return now.Sub(p.checkedAt) < successTTL && !p.unavailable.Load()
 }
 
-// failed records a failed write, if the database was the cause.
-func (p *Probe) failed(err error) {
+// recordFailure records a failed write, if the database was the cause.
+func (p *Probe) recordFailure(err error) {
 	if errors.Is(err, account.ErrStoreUnavailable) {
-		p.away.Store(true)
+		p.unavailable.Store(true)
 	}
 }
 
-// Returned returns a channel that is closed when the database accepts writes again after a failure.
-func (g *Guard) Returned() <-chan struct{} { return g.probe.returned.Wait() }
+// Recovered returns a channel that is closed when the database accepts writes again after a failure.
+func (g *Guard) Returned() <-chan struct{} { return g.probe.recovered.Wait() }
 
-// Answers returns nil if the store accepts writes of this ownership and has room for more data.
+// CheckWritable returns nil if the store accepts writes of this ownership and has room for more data.
 func (g *Guard) Answers(ctx context.Context) error {
 	if _, err := g.ExecChecked(ctx, tryWriteSQL); err != nil {
-		g.probe.failed(err)
+		g.probe.recordFailure(err)
 		return err
 	}
 	return g.Fail(ctx, g.probe.Room(ctx))
 }
 
-// Room returns nil if the database has room for a new row of probeSize bytes. A smaller write proves little: updates in
-// place and small rows succeed long after a full database refuses messages.
+// CheckSpace returns nil if the database has room for a new row of probeSize bytes. A smaller write proves little: updates in
+// place and small rows succeed long after a full database rejects messages.
 func (p *Probe) Room(ctx context.Context) error {
 	select {
-	case p.turn <- struct{}{}:
-		defer func() { <-p.turn }()
+	case p.lock <- struct{}{}:
+		defer func() { <-p.lock }()
 	case <-ctx.Done():
 		return context.Cause(ctx)
 	}
@@ -88,11 +88,11 @@ func (p *Probe) Room(ctx context.Context) error {
 	}
 	err := p.putProbe(ctx)
 	if ctx.Err() == nil { // otherwise the caller gave up, which says nothing about the database
-		p.err, p.at = err, time.Now()
-		p.failed(err)
+		p.err, p.checkedAt = err, time.Now()
+		p.recordFailure(err)
 	}
-	if err == nil && p.away.Swap(false) {
-		p.returned.Raise()
+	if err == nil && p.unavailable.Swap(false) {
+		p.recovered.Raise()
 	}
 	return err
 }

@@ -22,11 +22,11 @@ var (
 
 // RunInGroup runs fn in a transaction shared with other accounts. It returns errors untranslated.
 func (g *Guard) RunInGroup(ctx context.Context, fn func(ctx context.Context) error) error {
-	return g.join(ctx, &database.Job{Run: fn})
+	return g.runJob(ctx, &database.Job{Run: fn})
 }
 
-// join runs a job under this ownership.
-func (g *Guard) join(ctx context.Context, j *database.Job) error {
+// runJob runs a group commit job under this ownership.
+func (g *Guard) runJob(ctx context.Context, j *database.Job) error {
 	if err := g.Check(); err != nil {
 		return err
 	}
@@ -35,26 +35,27 @@ func (g *Guard) join(ctx context.Context, j *database.Job) error {
 	g.BeginWrite()
 	_, release := g.Hold.Steady()
 	run := j.Run
-	j.Run = func(ctx context.Context) error { return run(context.WithValue(ctx, inTxn{g}, new(attempt))) }
+	j.Run = func(ctx context.Context) error { return run(context.WithValue(ctx, txnKey{g}, new(attempt))) }
 	j.OnDone = func() { release(); g.EndWrite() }
 	return g.DB.RunJob(ctx, j)
 }
 
-// Transact runs fn in a transaction that commits only if the fence holds our token. Inside another txn of this ownership it
-// just runs fn, because the outer one already holds the fence.
+// Transact runs fn in a transaction that commits only if the fence holds our token. Inside another transaction of this
+// ownership it just runs fn, because the outer one already holds the fence.
 func (g *Guard) Transact(ctx context.Context, fn func(ctx context.Context) error) error {
 	return g.Fail(ctx, g.TransactRaw(ctx, fn))
 }
 
-// TransactRaw is txn without the translation of errors. It calls fn again if the transaction lost a conflict with others.
+// TransactRaw is like Transact, but returns errors untranslated. It calls fn again if the transaction is aborted by a
+// conflict.
 func (g *Guard) TransactRaw(ctx context.Context, fn func(ctx context.Context) error) error {
 	if err := g.Check(); err != nil {
 		return err
 	}
-	if g.attemptOf(ctx) != nil {
+	if g.currentAttempt(ctx) != nil {
 		return fn(ctx)
 	}
-	if err := g.rejectMore(ctx); err != nil {
+	if err := g.checkCollector(ctx); err != nil {
 		return err
 	}
 	g.BeginWrite()
@@ -65,18 +66,18 @@ func (g *Guard) TransactRaw(ctx context.Context, fn func(ctx context.Context) er
 	defer cancel()
 	for n := 1; ; n++ {
 		try := new(attempt)
-		err := g.attempt(ctx, token, try, fn)
-		if errors.Is(err, pgx.ErrTxCommitRollback) && try.first != nil {
-			err = try.first // fn carried on after this error, so the commit failed
+		err := g.runAttempt(ctx, token, try, fn)
+		if errors.Is(err, pgx.ErrTxCommitRollback) && try.firstErr != nil {
+			err = try.firstErr // fn continued after this error, so the commit failed
 		}
-		if !try.lost && !database.LostRace(err) || !database.PauseBefore(ctx, n) {
+		if !try.conflict && !database.LostRace(err) || !database.PauseBefore(ctx, n) {
 			return err
 		}
 	}
 }
 
-// attempt runs fn once in a transaction.
-func (g *Guard) attempt(ctx context.Context, token ownership.Token, try *attempt, fn func(ctx context.Context) error) error {
+// runAttempt runs fn once in a transaction.
+func (g *Guard) runAttempt(ctx context.Context, token ownership.Token, try *attempt, fn func(ctx context.Context) error) error {
 	return g.DB.DoTxn(ctx, nil, func(ctx context.Context) error {
 		var one int
 		err := g.DB.QueryRow(ctx, holdFenceSQL, int64(g.Hold.Cliente()), token.Generation, token.Revision).Scan(&one)
@@ -86,7 +87,7 @@ func (g *Guard) attempt(ctx context.Context, token ownership.Token, try *attempt
 		if err != nil {
 			return err
 		}
-		return fn(context.WithValue(ctx, inTxn{g}, try))
+		return fn(context.WithValue(ctx, txnKey{g}, try))
 	})
 }
 
@@ -97,20 +98,20 @@ func (g *Guard) ReadOnly(ctx context.Context, fn func(ctx context.Context) error
 	return g.Fail(ctx, g.DB.DoTxn(ctx, &dbutil.TxnOptions{ReadOnly: true}, fn))
 }
 
-// attempt is one attempt at a transaction.
+// attempt records the errors of one attempt at a transaction.
 type attempt struct {
-	first error // first error of a statement; Postgres then refuses all others
-	lost  bool  // it lost a conflict and must be repeated
+	firstErr error // first error of a statement; Postgres rejects all later statements
+	conflict bool  // aborted by a conflict, and must be retried
 }
 
-// note records an error of a statement and returns its root cause.
-func (a *attempt) note(err error) error {
-	if a.first == nil {
-		a.first = err
+// record records an error of a statement and returns its root cause.
+func (a *attempt) record(err error) error {
+	if a.firstErr == nil {
+		a.firstErr = err
 	} else if database.IsCode(err, "25P02") { // in_failed_sql_transaction
-		err = a.first
+		err = a.firstErr
 	}
-	a.lost = a.lost || database.LostRace(err)
+	a.conflict = a.conflict || database.LostRace(err)
 	return err
 }
 
@@ -128,8 +129,8 @@ func (g *Guard) AwaitWrites(ctx context.Context) error {
 	return g.Fail(ctx, err)
 }
 
-// RunUninterrupted runs fn with a context that has the values of ctx, but ends only with the ownership. Each statement still has the
-// store's time limit. If ctx has already ended, fn doesn't run. The caller holds the turn of the ratchets.
+// RunUninterrupted runs fn with a context that has the values of ctx, but ends only with the ownership. Each statement
+// still has the store's time limit. If ctx has already ended, fn doesn't run.
 func (g *Guard) RunUninterrupted(ctx context.Context, fn func(ctx context.Context) error) error {
 	if ctx.Err() != nil {
 		return g.Fail(ctx, ctx.Err())
@@ -140,9 +141,9 @@ func (g *Guard) RunUninterrupted(ctx context.Context, fn func(ctx context.Contex
 	return fn(ctx)
 }
 
-// Transact runs do in a transaction if the cliente's fence holds token. Otherwise it returns ownership.ErrFenced.
+// Transact runs fn in a transaction if the account's fence holds token. Otherwise it returns ownership.ErrFenced.
 func Transact(
-	ctx context.Context, db *database.Client, c ownership.Cliente, token ownership.Token, do func(ctx context.Context) error,
+	ctx context.Context, db *database.Client, c ownership.Cliente, token ownership.Token, fn func(ctx context.Context) error,
 ) error {
 	ctx, cancel := context.WithTimeout(ctx, db.Timeout) // the limit of all account transactions
 	defer cancel()
@@ -155,6 +156,6 @@ func Transact(
 		if err != nil {
 			return err
 		}
-		return do(ctx)
+		return fn(ctx)
 	}))
 }
