@@ -18,7 +18,7 @@ import (
 	"session-manager/router/keys"
 )
 
-// Config is what a Desk is made of. What is a function returns nil while this node is starting.
+// Config configures a Handler. Stores and Webhooks return nil values while the node is starting.
 type Config struct {
 	Node     string
 	Version  string
@@ -27,11 +27,11 @@ type Config struct {
 	Orders   Orders
 	Stores   func() Stores
 	Webhooks func() (Webhooks, Deliveries)
-	Keys     *keys.File // of the public port; nil: none are asked for
+	Keys     *keys.File // API keys of the public port; nil if none are required
 	// Phone returns an account's phone number as digits, or "" if it isn't known.
 	Phone   func(ctx context.Context, c ownership.Cliente) (string, error)
-	Entries int           // of the audit, on their way to the store at a time
-	Look    time.Duration // that a call to the store may take
+	Entries int           // limit on concurrent audit writes
+	Look    time.Duration // timeout for a call to the store
 	Log     *slog.Logger
 }
 
@@ -41,23 +41,23 @@ type Stores struct {
 	Audit AuditStore
 }
 
-// Desk serves this package's routes.
+// Handler serves the routes that need only the store and etcd.
 type Desk struct {
-	cfg      Config
-	entries  sync.WaitGroup // of the audit, on their way to the store
-	entering chan struct{}  // has one for each
+	cfg         Config
+	auditWrites sync.WaitGroup // audit writes in flight
+	auditSlots  chan struct{}  // holds a token per audit write
 }
 
-// New returns a desk. Wait for it before the process ends.
-func New(c Config) *Desk { return &Desk{cfg: c, entering: make(chan struct{}, c.Entries)} }
+// New returns a Handler. Call Wait before the process exits.
+func New(c Config) *Desk { return &Desk{cfg: c, auditSlots: make(chan struct{}, c.Entries)} }
 
-// Wait returns once the audit's entries are stored, or have failed.
-func (d *Desk) Wait() { d.entries.Wait() }
+// Wait blocks until all pending audit writes have finished.
+func (h *Desk) Wait() { h.auditWrites.Wait() }
 
-// refuse refuses what the store did not carry out, or was not asked for.
-func (d *Desk) refuse(q *call.Call, err error) call.Answer {
+// reject maps an error to a response.
+func (h *Desk) reject(q *call.Call, err error) call.Answer {
 	if scope, ok := errors.AsType[scopeError](err); ok {
-		return q.RefuseScope(scope.lacks, scope.Error())
+		return q.RefuseScope(scope.missing, scope.Error())
 	}
 	switch {
 	case errors.Is(err, account.ErrInvalidWebhook):
@@ -68,28 +68,28 @@ func (d *Desk) refuse(q *call.Call, err error) call.Answer {
 		return q.Refuse(codes.WebhookUnverified, err.Error())
 	case errors.Is(err, account.ErrNoWebhook):
 		return q.Refuse(codes.WebhookNotFound)
-	case errors.Is(err, errPast):
+	case errors.Is(err, errExpired):
 		return q.Refuse(codes.AlreadyExpired)
 	case errors.Is(err, account.ErrNameTaken):
 		return q.Refuse(codes.KeyExists)
 	}
-	return rest.RefuseError(d.cfg.Log, q, err)
+	return rest.RefuseError(h.cfg.Log, q, err)
 }
 
 // Routes returns this package's rows of the route table.
-func (d *Desk) Routes() []call.Action {
-	return slices.Concat(d.clusterRoutes(), d.keyRoutes(), d.auditRoutes(), d.webhookRoutes(), pageRoutes(d.cfg.OpenAPI))
+func (h *Desk) Routes() []call.Action {
+	return slices.Concat(h.clusterRoutes(), h.keyRoutes(), h.auditRoutes(), h.webhookRoutes(), pageRoutes(h.cfg.OpenAPI))
 }
 
 // handlerFunc serves a request at the node that received it.
 type handlerFunc = func(context.Context, *call.Call) call.Answer
 
 // operatorRoute returns a row for a route that shows something to operators.
-func operatorRoute(route string, is call.Traits, serve handlerFunc) call.Action {
-	return call.Action{Name: "operator", Route: route, Scope: keys.Operator, Account: call.NoAccount, Is: is, Any: serve}
+func operatorRoute(route string, flags call.Traits, serve handlerFunc) call.Action {
+	return call.Action{Name: "operator", Route: route, Scope: keys.Operator, Account: call.NoAccount, Is: flags, Any: serve}
 }
 
 // commandRoute returns a row for a route by which operators manage the cluster.
-func commandRoute(route, query string, is call.Traits, serve handlerFunc) call.Action {
-	return call.Action{Name: "order", Route: route, Scope: keys.Operator, Account: call.NoAccount, Query: query, Is: is, Any: serve}
+func commandRoute(route, query string, flags call.Traits, serve handlerFunc) call.Action {
+	return call.Action{Name: "order", Route: route, Scope: keys.Operator, Account: call.NoAccount, Query: query, Is: flags, Any: serve}
 }

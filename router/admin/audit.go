@@ -14,106 +14,106 @@ import (
 	"session-manager/router/keys"
 )
 
-func (d *Desk) auditRoutes() []call.Action {
+func (h *Desk) auditRoutes() []call.Action {
 	return []call.Action{
-		{Name: "order", Route: "GET /audit", Scope: keys.Operator, Account: call.ByHeaderOrAll, Query: "limit cursor", Any: d.Audit},
+		{Name: "order", Route: "GET /audit", Scope: keys.Operator, Account: call.ByHeaderOrAll, Query: "limit cursor", Any: h.Audit},
 	}
 }
 
 // AuditStore holds the audit log.
 type AuditStore interface {
-	PutAct(ctx context.Context, act account.Act) error
+	PutAct(ctx context.Context, entry account.Act) error
 	Acts(ctx context.Context, before string, limit int) ([]account.Act, error)
 }
 
-// actBody is an act with its time as all routes write it.
-type actBody struct {
+// auditEntryBody is an audit entry with its time in the API's format.
+type auditEntryBody struct {
 	account.Act
 	At string `json:"at"`
 }
 
-// mostActsRead is how many acts are looked at for one answer. Where few of them match, the caller goes on by next_cursor.
-const mostActsRead = 10_000
+// maxAuditScan limits the entries scanned for one response. If few of them match, the caller continues with
+// next_cursor.
+const maxAuditScan = 10_000
 
-// actsAtOnce is how many acts are read in a statement where those of one cliente are looked for.
-const actsAtOnce = 500
+// auditBatchSize is the number of entries per query when filtering by account.
+const auditBatchSize = 500
 
-// Audit answers GET /audit: who has ordered what, the latest first. Where X-Cliente-Id names an account, it lists the orders for that one
-// alone.
-func (d *Desk) Audit(ctx context.Context, q *call.Call) call.Answer {
-	store := d.cfg.Stores().Audit
+// Audit handles GET /audit. It lists the newest entries first, and only those of one account if X-Cliente-Id is set.
+func (h *Desk) Audit(ctx context.Context, q *call.Call) call.Answer {
+	store := h.cfg.Stores().Audit
 	if store == nil {
-		return d.refuse(q, rest.ErrStarting)
+		return h.reject(q, rest.ErrStarting)
 	}
 	limit, _, err := rest.Page(q, false)
 	if err != nil {
-		return d.refuse(q, err)
+		return h.reject(q, err)
 	}
 	c := q.Cliente
-	atOnce := limit
-	if c != 0 { // few of them match
-		atOnce = max(limit, actsAtOnce)
+	batchSize := limit
+	if c != 0 { // few entries will match
+		batchSize = max(limit, auditBatchSize)
 	}
-	shown, cursor, more := []actBody{}, q.Arg("cursor"), true
-	for read := 0; more && len(shown) < limit && read < mostActsRead; {
-		acts, err := store.Acts(ctx, cursor, atOnce)
+	page, cursor, more := []auditEntryBody{}, q.Arg("cursor"), true
+	for read := 0; more && len(page) < limit && read < maxAuditScan; {
+		entries, err := store.Acts(ctx, cursor, batchSize)
 		if err != nil {
-			return d.refuse(q, err)
+			return h.reject(q, err)
 		}
-		for _, act := range acts {
-			if cursor = act.ID; c == 0 || act.Cliente == int64(c) {
-				shown = append(shown, actBody{act, rest.Time(act.At)})
+		for _, entry := range entries {
+			if cursor = entry.ID; c == 0 || entry.Cliente == int64(c) {
+				page = append(page, auditEntryBody{entry, rest.Time(entry.At)})
 			}
-			if len(shown) == limit {
+			if len(page) == limit {
 				break
 			}
 		}
-		read, more = read+len(acts), len(acts) == atOnce || len(shown) == limit
+		read, more = read+len(entries), len(entries) == batchSize || len(page) == limit
 	}
 	next := &cursor
 	if !more {
 		next = nil
 	}
 	return call.JSON(http.StatusOK, struct {
-		Acts []actBody `json:"acts"`
-		Next *string   `json:"next_cursor"`
-	}{shown, next})
+		Acts []auditEntryBody `json:"acts"`
+		Next *string          `json:"next_cursor"`
+	}{page, next})
 }
 
-// entryWait is for how long any order may wait for room in the audit, however long it has taken itself.
-const entryWait = 500 * time.Millisecond
+// minAuditWait is the least time that a command waits for a free audit slot, however long the command took.
+const minAuditWait = 500 * time.Millisecond
 
-// Enter notes an order in the audit. The request waits for that only while many orders are on their way to the store. An order that the
-// store does not take stands in the log alone.
-func (d *Desk) Enter(begun time.Time, act account.Act) {
-	act.Node = d.cfg.Node
-	level, what := slog.LevelInfo, "an order was taken"
-	if act.Status >= http.StatusBadRequest {
-		level, what = slog.LevelWarn, "an order was not taken"
+// RecordAudit logs a command and, unless it was rejected, stores an audit entry in the background. It blocks only while
+// too many writes are in flight. If the write fails, the log line is the only record.
+func (h *Desk) Enter(start time.Time, entry account.Act) {
+	entry.Node = h.cfg.Node
+	level, msg := slog.LevelInfo, "command accepted"
+	if entry.Status >= http.StatusBadRequest {
+		level, msg = slog.LevelWarn, "command rejected"
 	}
-	d.cfg.Log.Log(context.Background(), level, what, "key", cmp.Or(act.Key, "none"), "method", act.Method, "path", act.Path,
-		"from", act.From, "request_id", act.RequestID, "cliente", act.Cliente, "status", act.Status)
-	if host, _, err := net.SplitHostPort(act.From); err == nil {
-		act.From = host
+	h.cfg.Log.Log(context.Background(), level, msg, "key", cmp.Or(entry.Key, "none"), "method", entry.Method, "path", entry.Path,
+		"from", entry.From, "request_id", entry.RequestID, "cliente", entry.Cliente, "status", entry.Status)
+	if host, _, err := net.SplitHostPort(entry.From); err == nil {
+		entry.From = host
 	}
-	store := d.cfg.Stores().Audit
-	nothingDone := act.Status == http.StatusServiceUnavailable ||
-		act.Status >= http.StatusBadRequest && act.Status < http.StatusInternalServerError
+	store := h.cfg.Stores().Audit
+	nothingDone := entry.Status == http.StatusServiceUnavailable ||
+		entry.Status >= http.StatusBadRequest && entry.Status < http.StatusInternalServerError
 	if store == nil || nothingDone {
 		return
 	}
-	select { // an order may have taken longer than a look may
-	case d.entering <- struct{}{}:
-	case <-time.After(max(entryWait, d.cfg.Look-time.Since(begun))):
-		d.cfg.Log.Warn("an order is not in the audit, but only here: the store takes none", "request_id", act.RequestID)
+	select { // the command may already have used up StoreTimeout
+	case h.auditSlots <- struct{}{}:
+	case <-time.After(max(minAuditWait, h.cfg.Look-time.Since(start))):
+		h.cfg.Log.Warn("audit entry dropped: too many pending writes", "request_id", entry.RequestID)
 		return
 	}
-	d.entries.Go(func() {
-		defer func() { <-d.entering }()
-		ctx, cancel := context.WithTimeout(context.Background(), d.cfg.Look)
+	h.auditWrites.Go(func() {
+		defer func() { <-h.auditSlots }()
+		ctx, cancel := context.WithTimeout(context.Background(), h.cfg.Look)
 		defer cancel()
-		if err := store.PutAct(ctx, act); err != nil {
-			d.cfg.Log.Warn("an order is not in the audit, but only here", "request_id", act.RequestID, "err", err)
+		if err := store.PutAct(ctx, entry); err != nil {
+			h.cfg.Log.Warn("saving audit entry failed", "request_id", entry.RequestID, "err", err)
 		}
 	})
 }

@@ -10,8 +10,8 @@ import (
 	"session-manager/router/internal/rest"
 )
 
-// newCallback returns a webhook with the defaults of format cloud. Much software takes a group's message for a private one, and answers it
-// in private, so groups are left out.
+// newCallback returns a webhook with the defaults of the cloud format. It ignores groups, because many Cloud API
+// clients mistake a group message for a private one and reply in private.
 func newCallback(c ownership.Cliente) account.Webhook {
 	w := newWebhook(c)
 	w.Format, w.Signature, w.Ignore = account.FormatCloud, "github", []string{"@g.us"}
@@ -19,16 +19,16 @@ func newCallback(c ownership.Cliente) account.Webhook {
 	return w
 }
 
-// callbackID names the one webhook of an account that the routes of the Cloud API set, so that there are never two.
+// callbackID returns the fixed ID of the webhook that the Cloud API routes manage, so that an account never has two.
 func callbackID(c ownership.Cliente) string { return "wh_cloud_" + c.String() }
 
-// SetCallback makes or replaces the webhook that the routes of the Cloud API set for an account, and answers 204. An empty url removes it.
-// With a verifyToken the endpoint must echo a challenge first, else the answer is codes.WebhookUnverified. A new webhook without a secret
-// gets one.
-func (d *Desk) SetCallback(ctx context.Context, q *call.Call, url, verifyToken, secret string) call.Answer {
-	webhooks, _ := d.cfg.Webhooks()
+// SetCallback creates or replaces the account's Cloud API webhook and responds with 204. An empty url deletes it. If
+// verifyToken is set, the endpoint must first echo a challenge, or the response is codes.WebhookUnverified. A new
+// webhook gets a generated secret if none is given.
+func (h *Desk) SetCallback(ctx context.Context, q *call.Call, url, verifyToken, secret string) call.Answer {
+	webhooks, _ := h.cfg.Webhooks()
 	if webhooks == nil {
-		return d.refuse(q, rest.ErrStarting)
+		return h.reject(q, rest.ErrStarting)
 	}
 	set := func(w *account.Webhook) {
 		w.URL, w.VerifyToken, w.Enabled, w.Paused, w.Reason = url, verifyToken, true, false, ""
@@ -43,12 +43,12 @@ func (d *Desk) SetCallback(ctx context.Context, q *call.Call, url, verifyToken, 
 		err = nil
 	}
 	if err != nil {
-		return d.refuse(q, err)
+		return h.reject(q, err)
 	}
 	return call.NoContent
 }
 
-// putCallback changes the callback of an account, or makes it.
+// putCallback updates the account's Cloud API webhook, creating it if necessary.
 func putCallback(ctx context.Context, webhooks Webhooks, c ownership.Cliente, set func(*account.Webhook)) error {
 	_, err := webhooks.Change(ctx, c, callbackID(c), set)
 	if !errors.Is(err, account.ErrNoWebhook) {
@@ -61,15 +61,15 @@ func putCallback(ctx context.Context, webhooks Webhooks, c ownership.Cliente, se
 		errors.Is(err, account.ErrUnverified) {
 		return err
 	}
-	if _, changed := webhooks.Change(ctx, c, callbackID(c), set); changed == nil { // another request has made it meanwhile
+	if _, changed := webhooks.Change(ctx, c, callbackID(c), set); changed == nil { // a concurrent request created it
 		return nil
 	}
 	return err
 }
 
-// Callback returns the URL that SetCallback has set, "" if there is none.
-func (d *Desk) Callback(ctx context.Context, q *call.Call) (url string, err error) {
-	webhooks, _ := d.cfg.Webhooks()
+// Callback returns the URL set by SetCallback, or "" if there is none.
+func (h *Desk) Callback(ctx context.Context, q *call.Call) (url string, err error) {
+	webhooks, _ := h.cfg.Webhooks()
 	if webhooks == nil {
 		return "", rest.ErrStarting
 	}

@@ -12,34 +12,34 @@ import (
 	"session-manager/router/internal/jsonbody"
 )
 
-func (d *Desk) clusterRoutes() []call.Action {
+func (h *Desk) clusterRoutes() []call.Action {
 	return []call.Action{
-		{Name: "probe", Route: "GET /health", Is: call.Contract, Account: call.NoAccount, Any: d.Health},
-		{Name: "probe", Route: "GET /livez", Is: call.Contract, Account: call.NoAccount, Any: d.Live},
-		{Name: "probe", Route: "GET /readyz", Is: call.Contract, Account: call.NoAccount, Any: d.Ready},
+		{Name: "probe", Route: "GET /health", Is: call.Contract, Account: call.NoAccount, Any: h.Health},
+		{Name: "probe", Route: "GET /livez", Is: call.Contract, Account: call.NoAccount, Any: h.Live},
+		{Name: "probe", Route: "GET /readyz", Is: call.Contract, Account: call.NoAccount, Any: h.Ready},
 
-		operatorRoute("GET /cluster", call.Contract, d.Cluster),
-		operatorRoute("GET /owners/{cliente}", 0, d.Owner),
-		commandRoute("PUT /owners/{cliente}/target", "", call.Body|call.Audited, d.Target),
-		commandRoute("DELETE /owners/{cliente}/target", "", call.Audited, d.Untarget),
-		commandRoute("PUT /drains/{node}", "", call.Audited, d.Drain),
-		commandRoute("DELETE /drains/{node}", "", call.Audited, d.Undrain),
+		operatorRoute("GET /cluster", call.Contract, h.Cluster),
+		operatorRoute("GET /owners/{cliente}", 0, h.Owner),
+		commandRoute("PUT /owners/{cliente}/target", "", call.Body|call.Audited, h.Target),
+		commandRoute("DELETE /owners/{cliente}/target", "", call.Audited, h.Untarget),
+		commandRoute("PUT /drains/{node}", "", call.Audited, h.Drain),
+		commandRoute("DELETE /drains/{node}", "", call.Audited, h.Undrain),
 	}
 }
 
-// Operator knows this node and its cluster.
+// Operator reports the state of this node and its cluster.
 type Operator interface {
-	Ready() error                  // nil, or why this node does not serve
-	Note() string                  // what a node that is ready can't do for now; "": nothing
+	Ready() error                  // why this node can't serve, or nil
+	Note() string                  // what a ready node temporarily can't do, or ""
 	Cluster() any                  // body of /cluster
-	Reachable() error              // nil, or why WhatsApp cannot be reached
+	Reachable() error              // why WhatsApp is unreachable, or nil
 	Owner(c ownership.Cliente) any // body of /owners/<cliente>
 }
 
-// Health answers GET /health.
-func (d *Desk) Health(context.Context, *call.Call) call.Answer {
+// Health handles GET /health.
+func (h *Desk) Health(context.Context, *call.Call) call.Answer {
 	whatsapp := "reachable"
-	if err := d.cfg.Operator.Reachable(); err != nil {
+	if err := h.cfg.Operator.Reachable(); err != nil {
 		whatsapp = account.Discreet(err.Error())
 	}
 	return call.JSON(http.StatusOK, struct {
@@ -47,59 +47,60 @@ func (d *Desk) Health(context.Context, *call.Call) call.Answer {
 		Service  string `json:"service"`
 		Node     string `json:"node"`
 		Version  string `json:"version"`
-		WhatsApp string `json:"whatsapp"` // "reachable", or why not
-	}{"ok", "session-manager", d.cfg.Node, d.cfg.Version, whatsapp})
+		WhatsApp string `json:"whatsapp"` // "reachable", or the error
+	}{"ok", "session-manager", h.cfg.Node, h.cfg.Version, whatsapp})
 }
 
-// Live answers GET /livez.
-func (d *Desk) Live(context.Context, *call.Call) call.Answer {
+// Live handles GET /livez.
+func (h *Desk) Live(context.Context, *call.Call) call.Answer {
 	return call.JSON(http.StatusOK, struct {
 		Status string `json:"status"`
 	}{"ok"})
 }
 
-// Ready answers GET /readyz.
-func (d *Desk) Ready(_ context.Context, q *call.Call) call.Answer {
-	if err := d.cfg.Operator.Ready(); err != nil {
+// Ready handles GET /readyz.
+func (h *Desk) Ready(_ context.Context, q *call.Call) call.Answer {
+	if err := h.cfg.Operator.Ready(); err != nil {
 		return q.Refuse(codes.NotReady, err.Error())
 	}
 	return call.JSON(http.StatusOK, struct {
 		Status  string `json:"status"`
 		Node    string `json:"node"`
-		Message string `json:"message,omitempty"` // what it cannot do for now
-	}{"ready", d.cfg.Node, account.Discreet(d.cfg.Operator.Note())})
+		Message string `json:"message,omitempty"` // what the node temporarily can't do
+	}{"ready", h.cfg.Node, account.Discreet(h.cfg.Operator.Note())})
 }
 
-// Cluster answers GET /cluster.
-func (d *Desk) Cluster(context.Context, *call.Call) call.Answer {
-	return call.JSON(http.StatusOK, d.cfg.Operator.Cluster())
+// Cluster handles GET /cluster.
+func (h *Desk) Cluster(context.Context, *call.Call) call.Answer {
+	return call.JSON(http.StatusOK, h.cfg.Operator.Cluster())
 }
 
-// Owner answers GET /owners/{cliente}.
-func (d *Desk) Owner(_ context.Context, q *call.Call) call.Answer {
+// Owner handles GET /owners/{cliente}.
+func (h *Desk) Owner(_ context.Context, q *call.Call) call.Answer {
 	c, err := ownership.ParseCliente(q.Arg("cliente"))
 	if err != nil {
 		return q.Refuse(codes.InvalidClientID)
 	}
-	return call.JSON(http.StatusOK, d.cfg.Operator.Owner(c))
+	return call.JSON(http.StatusOK, h.cfg.Operator.Owner(c))
 }
 
-// ErrUnknownNode means that an order names a node that is not in the cluster.
+// ErrUnknownNode means that a command names a node that is not in the cluster.
 var ErrUnknownNode = errors.New("no such node in the cluster")
 
-// Orders takes the operator's orders, which stand until they are taken back. Both methods return ErrUnknownNode.
+// Placement stores an operator's placement overrides, which last until they are removed. Both methods can return
+// ErrUnknownNode.
 type Orders interface {
-	// SetTarget moves the cliente to a node, or with "" to wherever the ring places it.
+	// SetTarget pins an account to a node. An empty node returns the account to its place on the ring.
 	SetTarget(ctx context.Context, c ownership.Cliente, node string) error
-	// SetDrain moves all clientes away from the node, or takes that back.
+	// SetDrain starts or stops draining a node of its accounts.
 	SetDrain(ctx context.Context, node string, drain bool) error
 }
 
-// The operator's orders are PUT and DELETE: neither is a method that a page in a browser may call elsewhere without being
-// asked first, which counts on a port where no key is needed.
+// Placement commands use PUT and DELETE because browsers don't send those across origins without a preflight. That
+// matters on a port that requires no key.
 
-// Target answers PUT /owners/{cliente}/target, which moves an account to a node.
-func (d *Desk) Target(ctx context.Context, q *call.Call) call.Answer {
+// Target handles PUT /owners/{cliente}/target, which moves an account to a node.
+func (h *Desk) Target(ctx context.Context, q *call.Call) call.Answer {
 	var body struct {
 		Node string `json:"node"`
 	}
@@ -110,33 +111,33 @@ func (d *Desk) Target(ctx context.Context, q *call.Call) call.Answer {
 	if body.Node == "" {
 		return q.Refuse(codes.InvalidRequest, `Body must be {"node":"NAME"}`)
 	}
-	a := d.target(ctx, q, body.Node)
+	a := h.target(ctx, q, body.Node)
 	a.Ignore(unknown)
 	return a
 }
 
-// Untarget answers DELETE /owners/{cliente}/target.
-func (d *Desk) Untarget(ctx context.Context, q *call.Call) call.Answer { return d.target(ctx, q, "") }
+// Untarget handles DELETE /owners/{cliente}/target.
+func (h *Desk) Untarget(ctx context.Context, q *call.Call) call.Answer { return h.target(ctx, q, "") }
 
-func (d *Desk) target(ctx context.Context, q *call.Call, node string) call.Answer {
+func (h *Desk) target(ctx context.Context, q *call.Call, node string) call.Answer {
 	c, err := ownership.ParseCliente(q.Arg("cliente"))
 	if err != nil {
 		return q.Refuse(codes.InvalidClientID)
 	}
-	return ordered(q, d.cfg.Orders.SetTarget(ctx, c, node))
+	return placementResponse(q, h.cfg.Orders.SetTarget(ctx, c, node))
 }
 
-// Drain answers PUT /drains/{node}, which moves all accounts away from a node.
-func (d *Desk) Drain(ctx context.Context, q *call.Call) call.Answer {
-	return ordered(q, d.cfg.Orders.SetDrain(ctx, q.Arg("node"), true))
+// Drain handles PUT /drains/{node}, which moves all accounts away from a node.
+func (h *Desk) Drain(ctx context.Context, q *call.Call) call.Answer {
+	return placementResponse(q, h.cfg.Orders.SetDrain(ctx, q.Arg("node"), true))
 }
 
-// Undrain answers DELETE /drains/{node}.
-func (d *Desk) Undrain(ctx context.Context, q *call.Call) call.Answer {
-	return ordered(q, d.cfg.Orders.SetDrain(ctx, q.Arg("node"), false))
+// Undrain handles DELETE /drains/{node}.
+func (h *Desk) Undrain(ctx context.Context, q *call.Call) call.Answer {
+	return placementResponse(q, h.cfg.Orders.SetDrain(ctx, q.Arg("node"), false))
 }
 
-func ordered(q *call.Call, err error) call.Answer {
+func placementResponse(q *call.Call, err error) call.Answer {
 	switch {
 	case err == nil:
 		return call.JSON(http.StatusOK, struct {

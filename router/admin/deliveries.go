@@ -12,19 +12,21 @@ import (
 	"session-manager/router/internal/rest"
 )
 
+// Rotate handles POST /webhooks/{id}/rotate-secret.
 func (q *WebhookCall) Rotate(ctx context.Context) (a call.Answer, err error) {
-	w, err := q.fates.Rotate(ctx, q.Cliente, q.id)
+	w, err := q.deliveries.Rotate(ctx, q.Cliente, q.id)
 	if err != nil {
 		return a, err
 	}
-	b := showWebhook(&w)
+	b := webhookBodyOf(&w)
 	b.Secret = w.Secret
 	return call.JSON(http.StatusOK, struct {
 		webhookBody
-		FormerEnds string `json:"former_secret_ends"` // until then, calls are signed with both
+		FormerEnds string `json:"former_secret_ends"` // until then, deliveries are signed with both secrets
 	}{b, rest.Time(w.FormerEnds)}), nil
 }
 
+// Test handles POST /webhooks/{id}/test.
 func (q *WebhookCall) Test(ctx context.Context) (a call.Answer, err error) {
 	phone := ""
 	if q.Cliente != 0 {
@@ -32,17 +34,17 @@ func (q *WebhookCall) Test(ctx context.Context) (a call.Answer, err error) {
 			return a, err
 		}
 	}
-	begun := time.Now()
-	status, reason, err := q.fates.Test(ctx, q.Cliente, q.id, phone)
+	start := time.Now()
+	status, reason, err := q.deliveries.Test(ctx, q.Cliente, q.id, phone)
 	if err != nil {
 		return a, err
 	}
 	body := struct {
 		OK      bool    `json:"ok"`
-		Status  *int    `json:"status"` // of the answer; null: none came
+		Status  *int    `json:"status"` // the endpoint's status; null if it didn't respond
 		Message *string `json:"message"`
 		Took    int64   `json:"duration_ms"`
-	}{OK: reason == "", Took: time.Since(begun).Milliseconds()}
+	}{OK: reason == "", Took: time.Since(start).Milliseconds()}
 	if status != 0 {
 		body.Status = &status
 	}
@@ -52,25 +54,27 @@ func (q *WebhookCall) Test(ctx context.Context) (a call.Answer, err error) {
 	return call.JSON(http.StatusOK, body), nil
 }
 
+// Redrive handles POST /webhooks/{id}/redrive.
 func (q *WebhookCall) Redrive(ctx context.Context) (a call.Answer, err error) {
-	n, err := q.fates.Redrive(ctx, q.Cliente, q.id)
+	n, err := q.deliveries.Redrive(ctx, q.Cliente, q.id)
 	return call.JSON(http.StatusOK, struct {
 		Redriven int `json:"redriven"`
 	}{n}), err
 }
 
-// deliveryBody is a dead letter as callers see it.
+// deliveryBody is the JSON form of a dead letter.
 type deliveryBody struct {
 	EventID  string `json:"event_id"`
 	Cliente  int64  `json:"cliente_id"`
 	Sequence int64  `json:"sequence"`
 	State    string `json:"state"`
 	Tries    int    `json:"tries"`
-	Status   *int   `json:"status"` // of the last answer; null: none came
+	Status   *int   `json:"status"` // of the last attempt; null if there was no response
 	Reason   string `json:"reason"`
 	At       string `json:"at"`
 }
 
+// Deliveries handles GET /webhooks/{id}/deliveries, which lists dead letters.
 func (q *WebhookCall) Deliveries(ctx context.Context) (a call.Answer, err error) {
 	if state := q.Arg("state"); state != "" && state != "dead" {
 		return a, fmt.Errorf("%w: state must be dead", account.ErrInvalidWebhook)
@@ -79,15 +83,15 @@ func (q *WebhookCall) Deliveries(ctx context.Context) (a call.Answer, err error)
 	if err != nil {
 		return a, err
 	}
-	letters, err := q.fates.DeadLetters(ctx, q.Cliente, q.id, before, limit)
+	letters, err := q.deliveries.DeadLetters(ctx, q.Cliente, q.id, before, limit)
 	if err != nil {
 		return a, err
 	}
-	shown, next := make([]deliveryBody, len(letters)), (*string)(nil)
+	page, next := make([]deliveryBody, len(letters)), (*string)(nil)
 	for i, l := range letters {
-		shown[i] = deliveryBody{l.EventID, l.Cliente, l.Sequence, "dead", l.Tries, nil, l.Reason, rest.Time(l.At)}
+		page[i] = deliveryBody{l.EventID, l.Cliente, l.Sequence, "dead", l.Tries, nil, l.Reason, rest.Time(l.At)}
 		if l.Status != 0 {
-			shown[i].Status = &l.Status
+			page[i].Status = &l.Status
 		}
 	}
 	if len(letters) == limit {
@@ -97,5 +101,5 @@ func (q *WebhookCall) Deliveries(ctx context.Context) (a call.Answer, err error)
 	return call.JSON(http.StatusOK, struct {
 		Deliveries []deliveryBody `json:"deliveries"`
 		Next       *string        `json:"next_cursor"`
-	}{shown, next}), nil
+	}{page, next}), nil
 }

@@ -19,12 +19,12 @@ import (
 	"session-manager/router/keys"
 )
 
-func (d *Desk) keyRoutes() []call.Action {
+func (h *Desk) keyRoutes() []call.Action {
 	return []call.Action{
-		commandRoute("GET /keys", "limit cursor", 0, d.ListKeys),
-		commandRoute("POST /keys", "", call.Body|call.Audited, d.MakeKey),
-		commandRoute("DELETE /keys/{name}", "", call.Audited, d.RevokeKey),
-		{Name: "key", Route: "GET /key", Scope: keys.Read, Account: call.NoAccount, Is: call.AnyKey, Any: d.OwnKey},
+		commandRoute("GET /keys", "limit cursor", 0, h.ListKeys),
+		commandRoute("POST /keys", "", call.Body|call.Audited, h.MakeKey),
+		commandRoute("DELETE /keys/{name}", "", call.Audited, h.RevokeKey),
+		{Name: "key", Route: "GET /key", Scope: keys.Read, Account: call.NoAccount, Is: call.AnyKey, Any: h.OwnKey},
 	}
 }
 
@@ -36,20 +36,20 @@ type KeyStore interface {
 	DeleteKey(ctx context.Context, name string) (bool, error)
 }
 
-// keyBody is a key as operators see it.
+// keyBody is the JSON form of an API key.
 type keyBody struct {
 	Name     string  `json:"name"`
 	Clientes string  `json:"clientes"` // "*", or numbers separated by commas
 	Scopes   string  `json:"scopes"`
 	Expires  *string `json:"expires_at"`
 	Created  *string `json:"created_at"`
-	Used     *string `json:"last_used_at"` // a minute behind
+	Used     *string `json:"last_used_at"` // lags by up to a minute
 	Key      string  `json:"key,omitempty"`
-	Secret   string  `json:"app_secret,omitempty"` // signs the webhooks that the key makes by the routes of the Cloud API
+	Secret   string  `json:"app_secret,omitempty"` // signs webhooks that the key creates through the Cloud API routes
 	Warning  string  `json:"warning,omitempty"`
 }
 
-func showKey(k *account.Key, g *keys.Grant) keyBody {
+func keyBodyOf(k *account.Key, g *keys.Grant) keyBody {
 	b := keyBody{Name: k.Name, Clientes: g.For(), Scopes: g.Scopes.String()}
 	for _, time := range []struct {
 		to *(*string)
@@ -62,96 +62,96 @@ func showKey(k *account.Key, g *keys.Grant) keyBody {
 	return b
 }
 
-// ListKeys answers GET /keys, in the order of the names. The cursor is the last name that was shown.
-func (d *Desk) ListKeys(ctx context.Context, q *call.Call) call.Answer {
-	store := d.cfg.Stores().Keys
+// ListKeys handles GET /keys. Keys are sorted by name, and the cursor is the last name returned.
+func (h *Desk) ListKeys(ctx context.Context, q *call.Call) call.Answer {
+	store := h.cfg.Stores().Keys
 	if store == nil {
-		return d.refuse(q, rest.ErrStarting)
+		return h.reject(q, rest.ErrStarting)
 	}
 	limit, _, err := rest.Page(q, false)
 	if err != nil {
-		return d.refuse(q, err)
+		return h.reject(q, err)
 	}
 	all, err := store.Keys(ctx)
 	if err != nil {
-		return d.refuse(q, err)
+		return h.reject(q, err)
 	}
 	after := q.Arg("cursor")
-	shown, next := make([]keyBody, 0, min(limit, len(all))), (*string)(nil)
-	slices.SortFunc(all, func(a, b account.Key) int { return strings.Compare(a.Name, b.Name) }) // databases sort in other ways
+	page, next := make([]keyBody, 0, min(limit, len(all))), (*string)(nil)
+	slices.SortFunc(all, func(a, b account.Key) int { return strings.Compare(a.Name, b.Name) }) // database collations differ
 	for i := range all {
 		g, err := keys.ReadLine(all[i].Grants)
 		if err != nil || all[i].Name <= after {
 			continue
 		}
-		if len(shown) == limit {
-			next = &shown[limit-1].Name
+		if len(page) == limit {
+			next = &page[limit-1].Name
 			break
 		}
-		shown = append(shown, showKey(&all[i], g))
+		page = append(page, keyBodyOf(&all[i], g))
 	}
 	return call.JSON(http.StatusOK, struct {
 		Keys []keyBody `json:"keys"`
 		Next *string   `json:"next_cursor"`
-	}{shown, next})
+	}{page, next})
 }
 
 var errInvalidKey = errors.New(`want {"name":"shop","clientes":"51,52","scopes":"read,send","expires_at":"2026-12-31T00:00:00Z"}`)
 
-var errPast = errors.New("it has expired already")
+var errExpired = errors.New("it has expired already")
 
-// MakeKey answers POST /keys with a key that all nodes take. It is shown once.
-func (d *Desk) MakeKey(ctx context.Context, q *call.Call) call.Answer {
-	store := d.cfg.Stores().Keys
+// CreateKey handles POST /keys. The new key is valid on all nodes, and appears only in this response.
+func (h *Desk) MakeKey(ctx context.Context, q *call.Call) call.Answer {
+	store := h.cfg.Stores().Keys
 	if store == nil {
-		return d.refuse(q, rest.ErrStarting)
+		return h.reject(q, rest.ErrStarting)
 	}
-	k, g, key, err := d.newKey(q.Body)
+	k, g, key, err := h.newKey(q.Body)
 	if err == nil {
 		err = store.PutKey(ctx, k)
 	}
 	if err != nil {
-		return d.refuse(q, err)
+		return h.reject(q, err)
 	}
-	body := showKey(&k, &g)
+	body := keyBodyOf(&k, &g)
 	body.Key, body.Secret = key, cloudapi.AppSecret(key)
-	if d.cfg.Keys == nil {
+	if h.cfg.Keys == nil {
 		body.Warning = "this node asks nobody for a key, so that anybody may do anything: start the nodes with --api-keys-file"
-		d.cfg.Log.Warn("a key was made, but "+body.Warning, "key", k.Name)
+		h.cfg.Log.Warn("a key was made, but "+body.Warning, "key", k.Name)
 	}
 	a := call.JSON(http.StatusCreated, body)
 	a.Location = "/keys/" + url.PathEscape(k.Name)
 	return a
 }
 
-// newKey makes the key that a body asks for.
-func (d *Desk) newKey(body []byte) (k account.Key, g keys.Grant, key string, err error) {
-	var order struct {
+// newKey generates the key that a request body describes.
+func (h *Desk) newKey(body []byte) (k account.Key, g keys.Grant, key string, err error) {
+	var params struct {
 		Name     string     `json:"name"`
 		Clientes string     `json:"clientes"`
 		Scopes   *string    `json:"scopes"`
 		Expires  *time.Time `json:"expires_at"`
 	}
-	if err := jsonbody.Decode(body, &order); err != nil {
+	if err := jsonbody.Decode(body, &params); err != nil {
 		return k, g, "", fmt.Errorf("%w - %w", err, errInvalidKey)
 	}
-	if order.Clientes == "" {
+	if params.Clientes == "" {
 		return k, g, "", fmt.Errorf("clientes is missing, '*' being all: %w", errInvalidKey)
 	}
-	g.Name = order.Name
+	g.Name = params.Name
 	var clientesErr, scopesErr error
-	g.All, g.Clientes, clientesErr = keys.ParseClientes(order.Clientes)
+	g.All, g.Clientes, clientesErr = keys.ParseClientes(params.Clientes)
 	g.Scopes = keys.Every
-	if order.Scopes != nil {
-		g.Scopes, scopesErr = keys.ParseScopes(*order.Scopes)
+	if params.Scopes != nil {
+		g.Scopes, scopesErr = keys.ParseScopes(*params.Scopes)
 	}
 	if err := errors.Join(clientesErr, scopesErr); err != nil {
 		return k, g, "", errors.Join(errInvalidKey, err)
 	}
-	k = account.Key{Name: order.Name, Created: time.Now()}
-	if order.Expires != nil {
-		if k.Expires = *order.Expires; !k.Expires.After(k.Created) {
-			return k, g, "", errPast
+	k = account.Key{Name: params.Name, Created: time.Now()}
+	if params.Expires != nil {
+		if k.Expires = *params.Expires; !k.Expires.After(k.Created) {
+			return k, g, "", errExpired
 		}
 	}
 	key, err = keys.New(&g)
@@ -159,7 +159,7 @@ func (d *Desk) newKey(body []byte) (k account.Key, g keys.Grant, key string, err
 	case errors.Is(err, keys.ErrInvalidName):
 	case err != nil:
 		err = errors.Join(errInvalidKey, err)
-	case d.cfg.Keys != nil && d.cfg.Keys.Has(g.Name):
+	case h.cfg.Keys != nil && h.cfg.Keys.Has(g.Name):
 		err = account.ErrNameTaken
 	default:
 		k.Grants = g.Line()
@@ -167,24 +167,24 @@ func (d *Desk) newKey(body []byte) (k account.Key, g keys.Grant, key string, err
 	return k, g, key, err
 }
 
-// RevokeKey answers DELETE /keys/{name}.
-func (d *Desk) RevokeKey(ctx context.Context, q *call.Call) call.Answer {
-	store := d.cfg.Stores().Keys
+// RevokeKey handles DELETE /keys/{name}.
+func (h *Desk) RevokeKey(ctx context.Context, q *call.Call) call.Answer {
+	store := h.cfg.Stores().Keys
 	if store == nil {
-		return d.refuse(q, rest.ErrStarting)
+		return h.reject(q, rest.ErrStarting)
 	}
 	known, err := store.DeleteKey(ctx, q.Arg("name"))
 	switch {
 	case err != nil:
-		return d.refuse(q, err)
+		return h.reject(q, err)
 	case !known:
 		return q.Refuse(codes.KeyNotFound)
 	}
 	return call.NoContent
 }
 
-// OwnKey answers GET /key with what the caller's key allows. A port without keys allows everything.
-func (d *Desk) OwnKey(_ context.Context, q *call.Call) call.Answer {
+// OwnKey handles GET /key, which returns the permissions of the caller's key. A port without keys allows everything.
+func (h *Desk) OwnKey(_ context.Context, q *call.Call) call.Answer {
 	body := struct {
 		Name     *string `json:"name"`
 		Clientes string  `json:"clientes"` // as in GET /keys

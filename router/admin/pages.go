@@ -12,8 +12,8 @@ import (
 // pageRoutes returns the rows for the console at / and the API reference at /docs. The files that they load need no key, because the
 // pages themselves ask for it.
 func pageRoutes(openAPI []byte) []call.Action {
-	public := func(name, route string, is call.Traits, serve handlerFunc) call.Action {
-		return call.Action{Name: name, Route: route, Account: call.NoAccount, Is: is, Any: serve}
+	public := func(name, route string, flags call.Traits, serve handlerFunc) call.Action {
+		return call.Action{Name: name, Route: route, Account: call.NoAccount, Is: flags, Any: serve}
 	}
 	return []call.Action{
 		operatorRoute("GET /", call.Contract|call.Page, File("text/html; charset=utf-8", console.Page)),
@@ -26,14 +26,14 @@ func pageRoutes(openAPI []byte) []call.Action {
 	}
 }
 
-// File returns what answers with a file of the console.
+// File returns a handler that serves fixed content.
 func File(kind string, content []byte) func(context.Context, *call.Call) call.Answer {
 	return func(context.Context, *call.Call) call.Answer {
 		return call.Answer{Status: http.StatusOK, Type: kind, Body: content, Policy: console.Policy}
 	}
 }
 
-// Parts returns what answers with one of the files that a page loads.
+// Assets returns a handler that serves the files that a page loads, looking them up with find.
 func Parts(find func(name string) (console.File, bool)) func(context.Context, *call.Call) call.Answer {
 	return func(_ context.Context, q *call.Call) call.Answer {
 		f, ok := find(q.Arg("file"))

@@ -17,10 +17,10 @@ import (
 	"session-manager/router/keys"
 )
 
-// webhookBody is a webhook as callers see it.
+// webhookBody is the JSON form of a webhook.
 type webhookBody struct {
 	ID           string            `json:"id"`
-	Cliente      *int64            `json:"cliente_id"` // null: every cliente
+	Cliente      *int64            `json:"cliente_id"` // null means all accounts
 	URL          string            `json:"url"`
 	Events       []string          `json:"events"`
 	Headers      map[string]string `json:"headers"`
@@ -29,18 +29,18 @@ type webhookBody struct {
 	Signature    string            `json:"signature"`
 	Format       string            `json:"format"`
 	Media        string            `json:"media"`
-	Timeout      int               `json:"timeout_seconds"` // 0: the nodes' own
+	Timeout      int               `json:"timeout_seconds"` // 0 means the node's default
 	Enabled      bool              `json:"enabled"`
 	Paused       bool              `json:"paused"`
-	Reason       *string           `json:"reason"` // why it is not enabled, where nobody has asked for that
+	Reason       *string           `json:"reason"` // why it was disabled automatically
 	CreatedAt    string            `json:"created_at"`
 	MaxAttempts  int               `json:"max_attempts,omitempty"`
 	UserIDInFrom bool              `json:"user_id_in_from,omitempty"`
 	webhookHealth
-	Secret string `json:"secret,omitempty"` // once: when it is made
+	Secret string `json:"secret,omitempty"` // only on creation and rotation
 }
 
-func showWebhook(w *account.Webhook) webhookBody {
+func webhookBodyOf(w *account.Webhook) webhookBody {
 	b := webhookBody{
 		ID: w.ID, URL: w.URL, Events: w.Events, Headers: w.Headers, Metadata: w.Metadata, Ignore: w.Ignore, Signature: w.Signature,
 		Format: w.Format, Media: w.Media, Enabled: w.Enabled, Paused: w.Paused, CreatedAt: rest.Time(w.CreatedAt),
@@ -55,8 +55,8 @@ func showWebhook(w *account.Webhook) webhookBody {
 	return b
 }
 
-// webhookOrder is what callers say of a webhook. What is nil stays as it is.
-type webhookOrder struct {
+// webhookParams is the body of a request to create or change a webhook. Nil fields are left unchanged.
+type webhookParams struct {
 	Cliente     *ownership.Cliente `json:"cliente_id"`
 	URL         *string            `json:"url"`
 	Events      []string           `json:"events"`
@@ -77,9 +77,9 @@ type webhookOrder struct {
 	Secret       *string `json:"secret"`
 }
 
-// apply writes the order to a webhook.
-func (o *webhookOrder) apply(w *account.Webhook) {
-	former := w.URL
+// apply copies the fields that are set to w.
+func (o *webhookParams) apply(w *account.Webhook) {
+	oldURL := w.URL
 	for _, text := range []struct {
 		to   *string
 		from *string
@@ -112,21 +112,21 @@ func (o *webhookOrder) apply(w *account.Webhook) {
 	if o.UserIDInFrom != nil {
 		w.UserIDInFrom = *o.UserIDInFrom
 	}
-	if w.Reason != "" && w.URL != former { // a 410 disabled the webhook, and it applied to the former URL only
+	if w.Reason != "" && w.URL != oldURL { // a 410 disabled the webhook, and it applied to the former URL only
 		w.Enabled, w.Reason = true, ""
 	}
 	if o.Enabled != nil {
 		w.Enabled, w.Reason = *o.Enabled, ""
-		w.Paused = w.Paused && !*o.Enabled // who enables a webhook wants its events
+		w.Paused = w.Paused && !*o.Enabled // enabling also unpauses
 	}
 	if o.Paused != nil {
 		w.Paused = *o.Paused
 	}
 }
 
-// order reads the body of the request.
-func (q *WebhookCall) order() (*webhookOrder, error) {
-	o := new(webhookOrder)
+// params decodes and checks the request body.
+func (q *WebhookCall) params() (*webhookParams, error) {
+	o := new(webhookParams)
 	if len(bytes.TrimSpace(q.Body)) == 0 {
 		return o, nil
 	}
@@ -136,37 +136,37 @@ func (q *WebhookCall) order() (*webhookOrder, error) {
 	if o.Cliente != nil && *o.Cliente != q.Cliente {
 		return nil, rest.InvalidError(fmt.Sprintf("The body cannot be used: cliente_id is %s, and X-Cliente-Id says otherwise", o.Cliente))
 	}
-	return o, q.mayHave(o.Events)
+	return o, q.checkEventScopes(o.Events)
 }
 
 // scopeError means that the caller's key lacks a scope that an event needs.
 type scopeError struct {
-	lacks keys.Scopes
-	event string
+	missing keys.Scopes
+	event   string
 }
 
 func (e scopeError) Error() string {
-	return "API key lacks the scope " + e.lacks.String() + ", for " + e.event
+	return "API key lacks the scope " + e.missing.String() + ", for " + e.event
 }
 
-// mayHave returns an error if the caller may not have events posted. Those by which an account is linked need the scopes of GET /passkey
-// and GET /qr.
-func (q *WebhookCall) mayHave(events []string) error {
+// checkEventScopes returns an error if the caller's key may not subscribe to the events. Pairing events need the same
+// scopes as GET /passkey and GET /qr.
+func (q *WebhookCall) checkEventScopes(events []string) error {
 	for _, needs := range []scopeError{{keys.Control, account.EventPasskey}, {keys.Read, account.EventQR}} {
-		if slices.Contains(events, needs.event) && !q.May(needs.lacks) {
+		if slices.Contains(events, needs.event) && !q.May(needs.missing) {
 			return needs
 		}
 	}
 	return nil
 }
 
-// parseFrom reads which events a new webhook begins with: "now", a time, or the number of an event.
+// parseFrom parses the starting point of a new webhook: "now", a time, or an event's sequence number.
 func parseFrom(from any) (account.From, error) {
 	switch from := from.(type) {
 	case nil:
 		return account.From{}, nil
 	case float64:
-		if from >= 1 && from <= float64(ownership.MaxCliente) && from == float64(int64(from)) { // further ones are not exact in JSON
+		if from >= 1 && from <= float64(ownership.MaxCliente) && from == float64(int64(from)) { // larger numbers are not exact in JSON
 			return account.From{Sequence: int64(from)}, nil
 		}
 	case string:
@@ -189,8 +189,9 @@ func newWebhook(c ownership.Cliente) account.Webhook {
 	}
 }
 
+// Create handles POST /webhooks.
 func (q *WebhookCall) Create(ctx context.Context) (a call.Answer, err error) {
-	o, err := q.order()
+	o, err := q.params()
 	if err != nil {
 		return a, err
 	}
@@ -203,41 +204,42 @@ func (q *WebhookCall) Create(ctx context.Context) (a call.Answer, err error) {
 		w = newCallback(q.Cliente)
 	}
 	o.apply(&w)
-	if w, err = q.books.Create(ctx, w, from); err != nil {
+	if w, err = q.webhooks.Create(ctx, w, from); err != nil {
 		return a, err
 	}
-	b := showWebhook(&w)
+	b := webhookBodyOf(&w)
 	b.Secret = w.Secret
 	a = call.JSON(http.StatusCreated, b)
 	a.Location = "/webhooks/" + w.ID
 	return a, nil
 }
 
+// List handles GET /webhooks.
 func (q *WebhookCall) List(ctx context.Context) (a call.Answer, err error) {
 	limit, after, err := q.page()
 	if err != nil {
 		return a, err
 	}
-	all, err := q.books.List(ctx, q.Cliente)
+	all, err := q.webhooks.List(ctx, q.Cliente)
 	if err != nil {
 		return a, err
 	}
-	shown, next := []webhookBody{}, (*string)(nil)
+	page, next := []webhookBody{}, (*string)(nil)
 	for i := int(after); i < len(all); i++ {
-		if len(shown) == limit {
+		if len(page) == limit {
 			cursor := strconv.Itoa(i)
 			next = &cursor
 			break
 		}
-		shown = append(shown, showWebhook(&all[i]))
+		page = append(page, webhookBodyOf(&all[i]))
 	}
 	return call.JSON(http.StatusOK, struct {
 		Webhooks []webhookBody `json:"webhooks"`
 		Next     *string       `json:"next_cursor"`
-	}{shown, next}), nil
+	}{page, next}), nil
 }
 
-// page reads limit and cursor of a list of webhooks, or of what belongs to one.
+// page parses the limit and cursor parameters.
 func (q *WebhookCall) page() (limit int, cursor int64, err error) {
 	if limit, cursor, err = rest.Page(q.Call, true); err != nil {
 		err = fmt.Errorf("%w: %w", account.ErrInvalidWebhook, err)
@@ -245,17 +247,19 @@ func (q *WebhookCall) page() (limit int, cursor int64, err error) {
 	return limit, cursor, err
 }
 
-// show answers with a webhook.
+// show responds with a webhook.
 func show(w account.Webhook, err error) (call.Answer, error) {
-	return call.JSON(http.StatusOK, showWebhook(&w)), err
+	return call.JSON(http.StatusOK, webhookBodyOf(&w)), err
 }
 
+// Get handles GET /webhooks/{id}.
 func (q *WebhookCall) Get(ctx context.Context) (call.Answer, error) {
-	return show(q.books.Get(ctx, q.Cliente, q.id))
+	return show(q.webhooks.Get(ctx, q.Cliente, q.id))
 }
 
+// Change handles PATCH /webhooks/{id}.
 func (q *WebhookCall) Change(ctx context.Context) (a call.Answer, err error) {
-	o, err := q.order()
+	o, err := q.params()
 	if err != nil {
 		return a, err
 	}
@@ -263,27 +267,28 @@ func (q *WebhookCall) Change(ctx context.Context) (a call.Answer, err error) {
 		return a, fmt.Errorf("%w: from is for new webhooks", account.ErrInvalidWebhook)
 	}
 	if !q.May(keys.Control | keys.Read) {
-		w, err := q.books.Get(ctx, q.Cliente, q.id)
+		w, err := q.webhooks.Get(ctx, q.Cliente, q.id)
 		if err == nil {
-			err = q.mayHave(w.Events) // whoever changes the URL has them
+			err = q.checkEventScopes(w.Events) // changing the URL would give the caller these events
 		}
 		if err != nil {
 			return a, err
 		}
 	}
-	return show(q.books.Change(ctx, q.Cliente, q.id, o.apply))
+	return show(q.webhooks.Change(ctx, q.Cliente, q.id, o.apply))
 }
 
-// pause has events wait, or with {"paused":false} go on.
+// Pause handles POST /webhooks/{id}/pause. It holds back events, or resumes delivery for {"paused":false}.
 func (q *WebhookCall) Pause(ctx context.Context) (a call.Answer, err error) {
-	o, err := q.order()
+	o, err := q.params()
 	if err != nil {
 		return a, err
 	}
 	paused := o.Paused == nil || *o.Paused
-	return show(q.books.Change(ctx, q.Cliente, q.id, func(w *account.Webhook) { w.Paused = paused }))
+	return show(q.webhooks.Change(ctx, q.Cliente, q.id, func(w *account.Webhook) { w.Paused = paused }))
 }
 
+// Remove handles DELETE /webhooks/{id}.
 func (q *WebhookCall) Remove(ctx context.Context) (call.Answer, error) {
-	return call.NoContent, q.books.Delete(ctx, q.Cliente, q.id)
+	return call.NoContent, q.webhooks.Delete(ctx, q.Cliente, q.id)
 }

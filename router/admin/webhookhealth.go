@@ -8,7 +8,7 @@ import (
 // webhookHealth shows how the deliveries of a webhook are going.
 type webhookHealth struct {
 	FailingSince *string `json:"failing_since"` // null: its endpoint accepted the last event
-	LastAnswer   *string `json:"last_answer"`   // why it fails, in words
+	LastAnswer   *string `json:"last_answer"`   // description of the last failure
 	Waiting      int     `json:"waiting"`       // events that it hasn't received
 	Dead         int     `json:"dead"`          // dead letters
 }

@@ -7,83 +7,84 @@ import (
 	"session-manager/node/account"
 )
 
-// The answer to a read decides whether a message goes out: the hub asks for the state before each send, and sends
-// only where it is READY. So a read waits a moment for a session that has just begun, or has just lost its
-// connection, and never reports a state that is a guess.
+// A status response decides whether a message goes out: the hub checks the state before each send, and sends only if it
+// is READY. Reads therefore wait briefly for a session that has just started or lost its connection, and never report a
+// provisional state.
 
-// Why nothing was done, so that the account's owner may be asked again: the next one, or the same in a moment.
+// Reasons for call.NotStarted. The router retries on the next owner, or on the same one a moment later.
 const (
-	hasMoved  = "session has moved"
-	isPending = "the session's state is not known yet"
+	reasonMoved   = "session has moved"
+	reasonPending = "the session's state is not known yet"
 )
 
 const (
-	// readWait is how long a read waits for READY, or for the state to be known. Callers give up after 5 s.
+	// readWait is how long a read waits for READY, or for the state to be known. Callers time out after 5 s.
 	readWait = 2 * time.Second
-	// fresh is for how long after it lost its connection, or began, a session is waited for. If it takes longer,
-	// something is wrong, and callers should see it.
-	fresh = 10 * time.Second
+	// reconnectGrace is how long after a start or a disconnect requests keep waiting for a session. After that,
+	// something is wrong and callers should see it.
+	reconnectGrace = 10 * time.Second
 )
 
-// use says what a snapshot can be used for.
-type use uint8
+// snapshotUse says whether a snapshot can be shown to callers. The values are ordered from best to worst.
+type snapshotUse uint8
 
 const (
-	telling use = iota // a caller may see it
-	waiting            // a better one will probably come soon
-	nothing            // no caller may see it
-	moved              // the session is not here any more
+	useShow  snapshotUse = iota // can be shown
+	useWait                     // can be shown, but READY will probably follow soon
+	useNone                     // provisional; must not be shown
+	useMoved                    // the session has left this node
 )
 
-// useOf returns what a snapshot can be used for now.
-func useOf(now *account.Snapshot) use {
+// useOf classifies a snapshot.
+func useOf(snap *account.Snapshot) snapshotUse {
 	switch {
-	case now.Ending:
-		return moved
-	case now.Pending:
-		return nothing
-	case (now.State == account.Reconnecting || now.State == account.DisconnectedRecoverable) && time.Since(now.Since) < fresh:
-		return waiting
+	case snap.Ending:
+		return useMoved
+	case snap.Pending:
+		return useNone
+	case (snap.State == account.Reconnecting || snap.State == account.DisconnectedRecoverable) && time.Since(snap.Since) < reconnectGrace:
+		return useWait
 	}
-	return telling
+	return useShow
 }
 
-// readable returns a snapshot that callers may see: the one of READY, if that comes within readWait. why says that there is none:
-// hasMoved or isPending.
-func readable(ctx context.Context, s account.Session) (now account.Snapshot, why string) {
-	if now = s.Snapshot(); useOf(&now) == telling {
-		return now, ""
+// readable returns a snapshot that can be shown, waiting up to readWait for a session that is about to be READY. If
+// there is none, reason is reasonMoved or reasonPending.
+func readable(ctx context.Context, s account.Session) (snap account.Snapshot, reason string) {
+	if snap = s.Snapshot(); useOf(&snap) == useShow {
+		return snap, ""
 	}
-	return await(ctx, s, telling)
+	return await(ctx, s, useShow)
 }
 
-// awaitKnown waits until the session's state is known. It returns what readable does as why.
-func awaitKnown(ctx context.Context, s account.Session) (why string) {
-	_, why = await(ctx, s, waiting)
-	return why
+// awaitKnown waits until the session's state is known. Its result is like the reason of readable.
+func awaitKnown(ctx context.Context, s account.Session) (reason string) {
+	_, reason = await(ctx, s, useWait)
+	return reason
 }
 
-// await returns the first snapshot that has the use want, or after readWait one that callers may see.
-func await(ctx context.Context, s account.Session, want use) (now account.Snapshot, why string) {
+// await returns the first snapshot that is at least as good as want. After readWait, it settles for any that can be
+// shown.
+func await(ctx context.Context, s account.Session, want snapshotUse) (snap account.Snapshot, reason string) {
 	timer := time.NewTimer(readWait)
 	defer timer.Stop()
-	for over := false; ; {
+	for timedOut := false; ; {
 		changed := s.Changed()
-		now = s.Snapshot()
-		switch u := useOf(&now); {
-		case u <= want, u == waiting && over:
-			return now, ""
-		case u == moved:
-			return now, hasMoved
-		case over:
-			return now, isPending
+		snap = s.Snapshot()
+		switch u := useOf(&snap); {
+		case u <= want, u == useWait && timedOut:
+			return snap, ""
+		case u == useMoved:
+			return snap, reasonMoved
+		case timedOut:
+			return snap, reasonPending
 		}
 		select {
 		case <-changed:
 		case <-timer.C:
-			over = true
+			timedOut = true
 		case <-ctx.Done():
-			over = true
+			timedOut = true
 		}
 	}
 }

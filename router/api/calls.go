@@ -14,7 +14,7 @@ func (h *Handler) callRoutes() []call.Action {
 	}
 }
 
-// RejectCall answers POST /calls/{id}/reject.
+// RejectCall handles POST /calls/{id}/reject.
 func (h *Handler) RejectCall(ctx context.Context, q *call.Call, s account.Session) call.Answer {
 	return h.Run(ctx, q, s, &account.RejectCall{ID: q.Arg("id")})
 }

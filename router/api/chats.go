@@ -23,7 +23,7 @@ func (h *Handler) chatRoutes() []call.Action {
 	}
 }
 
-// Chats answers GET /chats: the account's chats, as far as its log has them.
+// Chats handles GET /chats, which lists the chats found in the account's event log.
 func (h *Handler) Chats(ctx context.Context, q *call.Call) call.Answer {
 	store := h.Stores().Settings
 	if store == nil {
@@ -36,7 +36,7 @@ func (h *Handler) Chats(ctx context.Context, q *call.Call) call.Answer {
 		}
 		set, err := store.Settings(ctx, q.Cliente)
 		for i := range list {
-			if set.MarkRead { // which leaves no event
+			if set.MarkRead { // automatic read receipts leave no event
 				list[i].Unread = 0
 			}
 		}
@@ -47,7 +47,7 @@ func (h *Handler) Chats(ctx context.Context, q *call.Call) call.Answer {
 	})
 }
 
-// Messages answers GET /chats/{chat}/messages.
+// Messages handles GET /chats/{chat}/messages.
 func (h *Handler) Messages(ctx context.Context, q *call.Call) call.Answer {
 	names, err := h.Chat(q.Arg("chat"))
 	if err != nil {
@@ -62,7 +62,7 @@ func (h *Handler) Messages(ctx context.Context, q *call.Call) call.Answer {
 	})
 }
 
-// readChats answers with a page of what read returns for an account that exists.
+// readChats responds with the page that read returns, or with 404 if the account doesn't exist.
 func (h *Handler) readChats(ctx context.Context, q *call.Call, read func(r chats.Reader, limit int) (any, error)) call.Answer {
 	log := h.ChatLog()
 	if log == nil {
@@ -89,10 +89,10 @@ func (h *Handler) readChats(ctx context.Context, q *call.Call, read func(r chats
 	return call.JSON(http.StatusOK, body)
 }
 
-// maxRead is how many messages one request marks as read.
+// maxRead limits the messages that one request marks as read.
 const maxRead = 256
 
-// MarkRead answers POST /chats/{chat}/read.
+// MarkRead handles POST /chats/{chat}/read.
 func (h *Handler) MarkRead(ctx context.Context, q *call.Call, s account.Session) call.Answer {
 	r := ReadFields(q, "message_ids", "sender")
 	mark := account.MarkRead{Chat: q.Arg("chat"), Sender: r.digits("sender"), IDs: r.Texts("message_ids", maxRead)}
@@ -104,10 +104,10 @@ func (h *Handler) MarkRead(ctx context.Context, q *call.Call, s account.Session)
 	if len(mark.IDs) == 0 {
 		r.Fail("message_ids is missing")
 	}
-	return h.done(ctx, q, s, &r, &mark)
+	return h.runIfValid(ctx, q, s, &r, &mark)
 }
 
-// ShowTyping answers POST /chats/{chat}/typing.
+// ShowTyping handles POST /chats/{chat}/typing.
 func (h *Handler) ShowTyping(ctx context.Context, q *call.Call, s account.Session) call.Answer {
 	r := ReadFields(q, "state")
 	show := account.ShowTyping{Chat: q.Arg("chat"), State: account.Typing(r.Text("state"))}
@@ -116,5 +116,5 @@ func (h *Handler) ShowTyping(ctx context.Context, q *call.Call, s account.Sessio
 	default:
 		r.Fail("state must be typing, recording or paused")
 	}
-	return h.done(ctx, q, s, &r, &show)
+	return h.runIfValid(ctx, q, s, &r, &show)
 }

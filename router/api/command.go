@@ -10,7 +10,7 @@ import (
 	"session-manager/router/call"
 )
 
-// Do has the session carry out a command once it is READY. If it returns false, it refuses the request.
+// Do runs a command once the session is READY. If ok is false, the caller must return the response a.
 func (h *Handler) Do(ctx context.Context, q *call.Call, s account.Session, c account.Command) (a call.Answer, ok bool) {
 	for {
 		if a, ok := h.AwaitReady(ctx, q, s); !ok {
@@ -19,14 +19,14 @@ func (h *Handler) Do(ctx context.Context, q *call.Call, s account.Session, c acc
 		switch err := s.Do(ctx, c); {
 		case err == nil:
 			return a, true
-		case !errors.Is(err, account.ErrNotReady) || ctx.Err() != nil: // else the connection dropped after the snapshot was taken
-			return refuseCheck(q, err), false
+		case !errors.Is(err, account.ErrNotReady) || ctx.Err() != nil: // otherwise the connection dropped after the snapshot; wait again
+			return rejectCommand(q, err), false
 		}
 	}
 }
 
-// refuseCheck refuses a look-up that failed.
-func refuseCheck(q *call.Call, err error) call.Answer {
+// rejectCommand maps a command's error to a response.
+func rejectCommand(q *call.Call, err error) call.Answer {
 	var spent *account.SpentError
 	switch {
 	case errors.As(err, &spent):
@@ -39,11 +39,11 @@ func refuseCheck(q *call.Call, err error) call.Answer {
 	case errors.Is(err, ownership.ErrUnknownOutcome):
 		return q.Refuse(codes.OutcomeUnknown, "WhatsApp did not answer in time, so this may have been done - repeat it")
 	}
-	return refuseSend(q, err)
+	return rejectSend(q, err)
 }
 
-// done carries out a command that has no results.
-func (h *Handler) done(ctx context.Context, q *call.Call, s account.Session, r *Fields, c account.Command) call.Answer {
+// runIfValid is like Run, but first rejects the request if r has a problem.
+func (h *Handler) runIfValid(ctx context.Context, q *call.Call, s account.Session, r *Fields, c account.Command) call.Answer {
 	if r.Problem != "" {
 		return q.Refuse(codes.InvalidRequest, r.Problem)
 	}

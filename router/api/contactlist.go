@@ -17,8 +17,8 @@ import (
 
 // ContactStore holds the contacts that accounts know.
 type ContactStore interface {
-	// Contacts returns up to limit people for whom want returns true, after an address, and the address after which to go on; "": there
-	// are no more. It may end early.
+	// Contacts returns up to limit contacts that follow the address after and satisfy want. next is the cursor for the
+	// next page, or "" at the end. A page may be short even if more follow.
 	Contacts(
 		ctx context.Context, c ownership.Cliente, after string, limit int, want func(*account.KnownContact) bool,
 	) (list []account.KnownContact, next string, err error)
@@ -27,20 +27,20 @@ type ContactStore interface {
 // isAddress matches the cursors of ContactStore.Contacts.
 var isAddress = regexp.MustCompile(`^[0-9A-Za-z.:@_-]{0,200}$`)
 
-// maxQuery is how many characters of a name or number may be searched for.
+// maxQuery limits the length of a search text, in characters.
 const maxQuery = 100
 
-// knownContactBody is somebody whom an account knows.
+// knownContactBody is the JSON form of a stored contact.
 type knownContactBody struct {
 	Phone        *string `json:"phone"` // digits
 	LID          *string `json:"lid"`
-	JID          string  `json:"jid"` // that a message can be sent to
+	JID          string  `json:"jid"` // address to send messages to
 	Name         *string `json:"name"`
 	PushName     *string `json:"push_name"`
 	BusinessName *string `json:"business_name"`
 }
 
-// ListContacts answers GET /contacts: who the account knows.
+// ListContacts handles GET /contacts, which lists the account's stored contacts.
 func (h *Handler) ListContacts(ctx context.Context, q *call.Call) call.Answer {
 	limit, _, err := rest.Page(q, false)
 	after := q.Arg("cursor")
@@ -70,9 +70,10 @@ func (h *Handler) ListContacts(ctx context.Context, q *call.Call) call.Answer {
 	})
 }
 
-// searchFor returns whether a part of somebody's names or number is text. Case, accents, and what people write between digits don't count.
+// searchFor returns a filter for contacts whose names or number contain text. It ignores case, accents and punctuation
+// between digits.
 func searchFor(text string) func(*account.KnownContact) bool {
-	name, number := plain(strings.TrimSpace(text)), ""
+	name, number := fold(strings.TrimSpace(text)), ""
 	if strings.Trim(text, "+-()./ 0123456789") == "" {
 		number = strings.Map(func(r rune) rune {
 			if r < '0' || r > '9' {
@@ -83,12 +84,12 @@ func searchFor(text string) func(*account.KnownContact) bool {
 	}
 	return func(c *account.KnownContact) bool {
 		return name == "" || number != "" && strings.Contains(c.Phone, number) ||
-			strings.Contains(plain(c.Name), name) || strings.Contains(plain(c.PushName), name) || strings.Contains(plain(c.BusinessName), name)
+			strings.Contains(fold(c.Name), name) || strings.Contains(fold(c.PushName), name) || strings.Contains(fold(c.BusinessName), name)
 	}
 }
 
-// plain returns a text in small letters without accents.
-func plain(text string) string {
+// fold converts text to lower case and removes accents.
+func fold(text string) string {
 	return strings.ToLower(strings.Map(func(r rune) rune {
 		if unicode.Is(unicode.Mn, r) {
 			return -1

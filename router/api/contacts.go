@@ -30,15 +30,15 @@ func (h *Handler) contactRoutes() []call.Action {
 	}
 }
 
-// MostContacts is how many numbers one request may check.
+// MaxContacts limits the numbers that one request may check.
 const MostContacts = 50
 
-// contactBody is the account behind a number, if there is one.
+// contactBody is the result of looking up a number on WhatsApp.
 type contactBody struct {
 	Exists   bool    `json:"exists"`
-	Phone    *string `json:"phone"` // digits, as WhatsApp has them
+	Phone    *string `json:"phone"` // digits, in WhatsApp's canonical form
 	LID      *string `json:"lid"`
-	JID      *string `json:"jid"` // that a message can be sent to
+	JID      *string `json:"jid"` // address to send messages to
 	Business *string `json:"business_name"`
 	Username *string `json:"username"`
 }
@@ -55,19 +55,19 @@ func contactOf(c account.Contact) contactBody {
 	}
 }
 
-// Contact answers GET /contacts/{number}.
+// Contact handles GET /contacts/{number}.
 func (h *Handler) Contact(ctx context.Context, q *call.Call, s account.Session) call.Answer {
 	check := account.Check{Numbers: []string{q.Arg("number")}}
 	if a, ok := h.Do(ctx, q, s, &check); !ok {
 		return a
 	}
 	if c := check.Contacts[0]; c.Err != nil {
-		return refuseCheck(q, c.Err)
+		return rejectCommand(q, c.Err)
 	}
 	return call.JSON(http.StatusOK, contactOf(check.Contacts[0]))
 }
 
-// Contacts answers POST /contacts/check.
+// Contacts handles POST /contacts/check.
 func (h *Handler) Contacts(ctx context.Context, q *call.Call, s account.Session) call.Answer {
 	r := ReadFields(q, "numbers", "default_country")
 	check := account.Check{Numbers: r.numbers(), Country: r.country()}
@@ -89,7 +89,7 @@ func (h *Handler) Contacts(ctx context.Context, q *call.Call, s account.Session)
 	}{results})
 }
 
-// numbers reads the numbers to check. Each may be a JSON number.
+// numbers reads the numbers to check, each a JSON string or number.
 func (r *Fields) numbers() []string {
 	var list []json.RawMessage
 	if json.Unmarshal(r.Raw["numbers"], &list) != nil || len(list) == 0 || len(list) > MostContacts {
@@ -106,7 +106,7 @@ func (r *Fields) numbers() []string {
 	return numbers
 }
 
-// country reads where numbers without a country code are from, "" for nowhere.
+// country reads the default country for numbers without a country code. It returns "" if there is none.
 func (r *Fields) country() string {
 	const want = `a country's two letters, such as "AR"`
 	country := Field[*string](r, "default_country", want)
@@ -119,7 +119,7 @@ func (r *Fields) country() string {
 	return strings.ToUpper(*country)
 }
 
-// About answers GET /contacts/{number}/about.
+// About handles GET /contacts/{number}/about.
 func (h *Handler) About(ctx context.Context, q *call.Call, s account.Session) call.Answer {
 	about := account.ReadAbout{Of: q.Arg("number")}
 	if a, ok := h.Do(ctx, q, s, &about); !ok {
@@ -132,17 +132,17 @@ func (h *Handler) About(ctx context.Context, q *call.Call, s account.Session) ca
 	}{rest.OrNull(about.Text), rest.TimeOrNull(about.Since), about.Hidden})
 }
 
-// Block answers PUT /contacts/{number}/block.
+// Block handles PUT /contacts/{number}/block.
 func (h *Handler) Block(ctx context.Context, q *call.Call, s account.Session) call.Answer {
 	return h.Run(ctx, q, s, &account.Block{Who: q.Arg("number")})
 }
 
-// Unblock answers DELETE /contacts/{number}/block.
+// Unblock handles DELETE /contacts/{number}/block.
 func (h *Handler) Unblock(ctx context.Context, q *call.Call, s account.Session) call.Answer {
 	return h.Run(ctx, q, s, &account.Block{Who: q.Arg("number"), End: true})
 }
 
-// Blocked answers GET /blocklist.
+// Blocked handles GET /blocklist.
 func (h *Handler) Blocked(ctx context.Context, q *call.Call, s account.Session) call.Answer {
 	var blocked account.ListBlocked
 	if a, ok := h.Do(ctx, q, s, &blocked); !ok {
@@ -157,7 +157,7 @@ func (h *Handler) Blocked(ctx context.Context, q *call.Call, s account.Session) 
 	}{contacts})
 }
 
-// ForgetPerson answers DELETE /contacts/{number}/data. The session need not be connected.
+// ForgetPerson handles DELETE /contacts/{number}/data. The session need not be connected.
 func (h *Handler) ForgetPerson(ctx context.Context, q *call.Call, s account.Session) call.Answer {
 	switch err := s.Do(ctx, &account.ForgetPerson{Who: q.Arg("number")}); {
 	case err == nil:
@@ -171,7 +171,7 @@ func (h *Handler) ForgetPerson(ctx context.Context, q *call.Call, s account.Sess
 	}
 }
 
-// Picture answers GET /contacts/{number}/picture.
+// Picture handles GET /contacts/{number}/picture.
 func (h *Handler) Picture(ctx context.Context, q *call.Call, s account.Session) call.Answer {
 	if IsGroupJID(q.Arg("number")) {
 		return q.Refuse(codes.InvalidRecipient, "This is a group: its picture is at /groups/{id}/picture")

@@ -18,7 +18,7 @@ import (
 	"session-manager/router/internal/form"
 )
 
-// What POST /send takes besides a text. Each type has fields of its own, beside those that all types share.
+// This file parses the message types of POST /send. Each type has its own fields in addition to the shared ones.
 
 const (
 	maxMentions = 1024
@@ -28,7 +28,7 @@ const (
 	maxOption   = 100 // characters
 )
 
-// Lifetimes are the times after which messages can disappear, in seconds.
+// Lifetimes are the allowed timers for disappearing messages, in seconds.
 var Lifetimes = []int{0, 86_400, 604_800, 7_776_000}
 
 var (
@@ -38,32 +38,32 @@ var (
 		"text": {"message"}, "location": {"latitude", "longitude", "name", "address"}, "contact": {"contacts"}, "poll": {"poll"},
 		"image": fileFields, "video": fileFields, "document": fileFields, "sticker": fileFields, "audio": fileFields, "voice": fileFields,
 	}
-	contentFields = slices.Concat(sharedFields, remarkFields, fileFields, typeFields["location"], typeFields["contact"], typeFields["poll"])
-	undelivered   = []string{"buttons", "list", "interactive", "template"}
+	contentFields    = slices.Concat(sharedFields, annotationFields, fileFields, typeFields["location"], typeFields["contact"], typeFields["poll"])
+	unsupportedTypes = []string{"buttons", "list", "interactive", "template"}
 )
 
-// saysText reports whether a type of message is a text.
-func saysText(raw json.RawMessage) bool {
+// isTextType reports whether the type field is "text" or absent.
+func isTextType(raw json.RawMessage) bool {
 	return len(raw) == 0 || string(raw) == `"text"` || string(raw) == "null"
 }
 
-// isEmpty reports whether a field says nothing. The first releases ignored it, whatever it said.
+// isEmpty reports whether a field is absent, null or the empty string.
 func isEmpty(raw json.RawMessage) bool {
 	return len(raw) == 0 || string(raw) == "null" || string(raw) == `""`
 }
 
-// parseContent reads what a message says besides a plain text. If it refuses the request, the answer has a status.
-func parseContent(q *call.Call, in map[string]json.RawMessage, m *account.Message) (refused call.Answer) {
+// parseContent parses everything beyond a plain text into m. A response with a nonzero status rejects the request.
+func parseContent(q *call.Call, in map[string]json.RawMessage, m *account.Message) (rejected call.Answer) {
 	r := Fields{Raw: in}
 	kind := "text"
-	if !saysText(in["type"]) {
+	if !isTextType(in["type"]) {
 		kind = Field[string](&r, "type", `a text such as "location"`)
 	}
-	r.remarks(m)
+	r.annotations(m)
 	own, ok := typeFields[kind]
 	switch {
 	case r.Problem != "":
-	case slices.Contains(undelivered, kind):
+	case slices.Contains(unsupportedTypes, kind):
 		return q.Refuse(codes.NotDelivered)
 	case kind == "text" && q.File != nil:
 		r.Problem = "type is missing: image, video, document, sticker, audio or voice, for a file"
@@ -92,7 +92,7 @@ func parseContent(q *call.Call, in map[string]json.RawMessage, m *account.Messag
 			r.File(q, m, kind)
 		}
 	}
-	if m.Choices != nil && m.Text == "" && m.File == nil { // a voice note can offer them, too
+	if m.Choices != nil && m.Text == "" && m.File == nil { // a voice note can offer choices too
 		r.Fail("choices need a text or a file that offers them")
 	}
 	if r.Problem != "" {
@@ -103,7 +103,7 @@ func parseContent(q *call.Call, in map[string]json.RawMessage, m *account.Messag
 			return q.Refuse(codes.MediaUnknown)
 		}
 	}
-	return refused
+	return rejected
 }
 
 func (r *Fields) shared(m *account.Message) {
@@ -125,7 +125,7 @@ func (r *Fields) shared(m *account.Message) {
 	}
 }
 
-// reference reads a message's ID, or {"id","sender","text"}.
+// reference reads a message ID, or an object {"id","sender","text"}.
 func (r *Fields) reference(name string) *account.Reference {
 	raw := r.Raw[name]
 	if isEmpty(raw) {
@@ -148,7 +148,7 @@ func (r *Fields) reference(name string) *account.Reference {
 	return to
 }
 
-// File reads a file, which may have come beside the JSON.
+// File reads a message's file, either from the JSON or from the request's attachment.
 func (r *Fields) File(q *call.Call, m *account.Message, kind string) {
 	const want = `{"url"}, {"message_id"}, {"media_id"} or {"data"}, with the file as base64, or the part of a form`
 	m.Text = r.Text("caption")

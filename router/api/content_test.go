@@ -9,8 +9,8 @@ import (
 	"session-manager/node/account"
 )
 
-// What a message says besides a text is read, or refused by the name of the field and what it should be.
-func TestContents(t *testing.T) {
+// Each message type is parsed, or rejected with the name of the invalid field and what it should be.
+func TestParseContent(t *testing.T) {
 	day := 24 * time.Hour
 	for body, want := range map[string]account.Message{
 		`"type":"location","latitude":-34.6,"longitude":-58.4,"name":"Obelisco"`: {Location: &account.Location{Latitude: -34.6, Longitude: -58.4, Name: "Obelisco"}},
@@ -31,8 +31,8 @@ func TestContents(t *testing.T) {
 		`"message":"a","callback_data":null,"choices":null`: {Text: "a"},
 	} {
 		want.To, want.Named = "1234567", true
-		if got, refused := parseWhole(`{"to":"1234567",` + body + `}`); !reflect.DeepEqual(got, want) {
-			t.Errorf("%s\n got %+v %v\nwant %+v", body, got, refused, want)
+		if got, rejected := parseMessage(`{"to":"1234567",` + body + `}`); !reflect.DeepEqual(got, want) {
+			t.Errorf("%s\n got %+v %v\nwant %+v", body, got, rejected, want)
 		}
 	}
 	for body, want := range map[string]string{
@@ -63,24 +63,24 @@ func TestContents(t *testing.T) {
 		`"message":"a","choices":{"kind":"list","options":[{"id":"a","title":" "}]}`:                                         "1 to 256 characters",
 		`"reply_to":"3EB0"`: "Missing required fields: to, message",
 	} {
-		if _, refused := parseWhole(`{"to":"1234567",` + body + `}`); !strings.Contains(refused.Message, want) {
-			t.Errorf("%s: %q, want %q", body, refused.Message, want)
+		if _, rejected := parseMessage(`{"to":"1234567",` + body + `}`); !strings.Contains(rejected.Message, want) {
+			t.Errorf("%s: %q, want %q", body, rejected.Message, want)
 		}
 	}
 }
 
-// A text has one hash, by whichever fields it came, and also at nodes of the release before. Everything else counts too.
-func TestHashesOfMessages(t *testing.T) {
+// A plain text has the same hash with or without its type. Every other field changes the hash.
+func TestMessageHashes(t *testing.T) {
 	hash := func(body string) [32]byte {
-		m, refused := parseWhole(`{"to":"1234567",` + body + `}`)
-		if refused.Code != "" {
-			t.Fatal(refused)
+		m, rejected := parseMessage(`{"to":"1234567",` + body + `}`)
+		if rejected.Code != "" {
+			t.Fatal(rejected)
 		}
 		return hashOf(&m)
 	}
 	plain := hash(`"message":"a"`)
 	if plain != hash(`"message":"a","type":"text"`) {
-		t.Error("a text with its type is another one")
+		t.Error("an explicit type changes the hash of a text")
 	}
 	seen := map[[32]byte]string{plain: "plain"}
 	for _, body := range []string{
@@ -92,7 +92,7 @@ func TestHashesOfMessages(t *testing.T) {
 	} {
 		h := hash(body)
 		if seen[h] != "" {
-			t.Errorf("%s is %s", body, seen[h])
+			t.Errorf("%s has the same hash as %s", body, seen[h])
 		}
 		seen[h] = body
 	}

@@ -16,7 +16,7 @@ type Fields struct {
 	Problem string
 }
 
-// ReadFields reads the body of a request, a JSON object with these fields.
+// ReadFields parses a request body that must be a JSON object with only the given fields.
 func ReadFields(q *call.Call, fields ...string) Fields {
 	in, err := jsonbody.Object(q.Body)
 	if err != nil {
@@ -27,7 +27,8 @@ func ReadFields(q *call.Call, fields ...string) Fields {
 	return r
 }
 
-// Field reads a field; without it, it returns the zero value.
+// Field decodes a field, or returns the zero value if it is absent or null. want describes the expected type in the
+// error message.
 func Field[T any](r *Fields, name, want string) (v T) {
 	raw, ok := r.Raw[name]
 	if !ok || string(raw) == "null" {
@@ -45,7 +46,7 @@ func (r *Fields) Text(name string) string { return Field[string](r, name, "a tex
 // Bool reads a boolean.
 func (r *Fields) Bool(name string) bool { return Field[bool](r, name, "true or false") }
 
-// digits reads a text, or a number as its digits.
+// digits reads a string, or an integer as its digits.
 func (r *Fields) digits(name string) string {
 	raw, ok := r.Raw[name]
 	if !ok || string(raw) == "null" {
@@ -58,8 +59,8 @@ func (r *Fields) digits(name string) string {
 	return text
 }
 
-// Texts reads a list of texts, or one text.
-func (r *Fields) Texts(name string, most int) []string {
+// Texts reads a list of up to limit strings. A single string counts as a list of one.
+func (r *Fields) Texts(name string, limit int) []string {
 	if text, ok := digitsOrText(r.Raw[name]); ok {
 		return []string{text}
 	}
@@ -71,8 +72,8 @@ func (r *Fields) Texts(name string, most int) []string {
 			r.Fail("%s must be a list of texts", name)
 		}
 	}
-	if len(texts) > most {
-		r.Fail("%s has %d entries at most", name, most)
+	if len(texts) > limit {
+		r.Fail("%s has %d entries at most", name, limit)
 	}
 	return texts
 }
@@ -84,7 +85,7 @@ func (r *Fields) Fail(format string, args ...any) {
 	}
 }
 
-// only refuses fields that aren't among these.
+// only records a problem if the object has a field that is not in names.
 func (r *Fields) only(names []string) {
 	for name := range r.Raw {
 		if !slices.Contains(names, name) {

@@ -9,7 +9,8 @@ import (
 	"session-manager/router/call"
 )
 
-// A body is refused with a reason, or means one text to one recipient, however it is written. `go test` runs the seeds.
+// A body is either rejected with a reason, or parses to the same message as its canonical form. `go test` runs the
+// seeds.
 func FuzzSendBody(f *testing.F) {
 	for _, body := range []string{
 		`{"to":"5491100000002","message":"hola"}`, `{"to":5491100000002,"message":"hola","cliente_id":"51"}`,
@@ -22,11 +23,11 @@ func FuzzSendBody(f *testing.F) {
 		f.Add([]byte(body))
 	}
 	f.Fuzz(func(t *testing.T, body []byte) {
-		m, refused := parseWhole(string(body))
+		m, rejected := parseMessage(string(body))
 		to, text := m.To, m.Text
-		if refused != (call.Failure{}) {
-			if refused.Code == "" || refused.Message == "" {
-				t.Errorf("%q is refused without a reason", body)
+		if rejected != (call.Failure{}) {
+			if rejected.Code == "" || rejected.Message == "" {
+				t.Errorf("%q is rejected without a reason", body)
 			}
 			return
 		}
@@ -34,14 +35,14 @@ func FuzzSendBody(f *testing.F) {
 			return
 		}
 		if strings.TrimSpace(to) == "" || text == "" || !utf8.ValidString(text) || utf8.RuneCountInString(text) > MaxText {
-			t.Errorf("%q is taken for %q to %q", body, text, to)
+			t.Errorf("%q was accepted as %q to %q", body, text, to)
 		}
 		plain, err := json.Marshal(map[string]any{"to": to, "message": text, "cliente_id": 51})
 		if err != nil {
 			t.Fatal(err)
 		}
-		if to2, text2, refused := parse(string(plain)); refused != (call.Failure{}) || to2 != to || text2 != text {
-			t.Errorf("%q is %q to %q, and that is %q to %q: %v", body, text, to, text2, to2, refused)
+		if to2, text2, rejected := parse(string(plain)); rejected != (call.Failure{}) || to2 != to || text2 != text {
+			t.Errorf("%q parses as %q to %q, but its canonical form as %q to %q: %v", body, text, to, text2, to2, rejected)
 		}
 	})
 }

@@ -1,11 +1,13 @@
-// Package api serves the routes of tenants. Each resource has a file that starts with its rows of the route table; groups and media have
-// subpackages. The responses of the first release are fixed to the byte (router/testdata/contract.txt).
+// Package api serves the routes of tenants. Each resource has a file that starts with its rows of the route table;
+// groups and media have subpackages. The responses of the first release are fixed to the byte
+// (router/testdata/contract.txt).
 //
-// A row's Owner function runs on the node that owns the account, and gets its session. It returns call.NotStarted if it has done nothing,
-// so that the router can retry at the next owner. A row's Any function runs on the node that received the request. It responds from the
-// store, or passes the request on with Handler.Ask.
+// A row's Owner function runs on the node that owns the account, and gets its session. It returns call.NotStarted if it
+// has done nothing, so that the router can retry on the next owner. A row's Local function runs on the node that
+// received the request. It responds from the store, or passes the request on with Handler.Forward.
 //
-// Start with calls.go, the smallest resource. command.go runs a command on a session, and refusal.go maps its errors to responses.
+// Start with calls.go, the smallest resource. command.go runs a command on a session, and errors.go maps its errors to
+// responses.
 package api
 
 import (
@@ -47,12 +49,12 @@ type Handler struct {
 	Person func(text string) (jid string, err error)
 	// Chat is like Person, but accepts groups and returns all JIDs that the text may mean, the likeliest first.
 	Chat func(text string) (jids []string, err error)
-	// Ask sends a request to the account's owner and returns the response.
+	// Forward sends a request to the account's owner and returns the response.
 	Ask func(q *call.Call) call.Answer
-	// Numbered returns the action with a wire number.
+	// ActionByNumber returns the action with the given wire number.
 	Numbered func(n uint8) *call.Action
 
-	pictures pictures
+	qrCache qrCache
 }
 
 // Stores are the parts of the store that tenant routes use. All fields are nil while the node is starting.
@@ -90,67 +92,71 @@ func (h *Handler) readStores(ctx context.Context, q *call.Call, read func(Stores
 	return call.JSON(http.StatusOK, body)
 }
 
-// Owner answers a request with the account's session.
+// Owner handles a request with the account's session.
 type Owner = func(ctx context.Context, q *call.Call, s account.Session) call.Answer
 
-// Show returns what answers with the state of a session. show gets it by value: a pointer would move it to the heap for each request.
-func Show(show func(q *call.Call, now account.Snapshot) call.Answer) Owner {
+// Show returns a handler that renders the session's snapshot with show. The snapshot is passed by value, because a
+// pointer would move it to the heap on every request.
+func Show(show func(q *call.Call, snap account.Snapshot) call.Answer) Owner {
 	return func(ctx context.Context, q *call.Call, s account.Session) call.Answer {
-		now := s.Snapshot()
-		if useOf(&now) != telling {
-			var why string
-			if now, why = await(ctx, s, telling); why != "" {
-				return call.NotStarted(why)
+		snap := s.Snapshot()
+		if useOf(&snap) != useShow {
+			var reason string
+			if snap, reason = await(ctx, s, useShow); reason != "" {
+				return call.NotStarted(reason)
 			}
 		}
-		a := show(q, now)
-		a.Reason = reasonOf(&now)
-		noteFetch(ctx, s, &now)
+		a := show(q, snap)
+		a.Reason = reasonOf(&snap)
+		recordQRFetch(ctx, s, &snap)
 		return a
 	}
 }
 
-// noteFetch counts that a caller was shown a QR code. An account is listed once that has happened twice: its number may be a typing error.
-func noteFetch(ctx context.Context, s account.Session, now *account.Snapshot) {
-	if now.State == account.QRRequired && now.QR != "" && now.Fetches < account.FewFetches {
-		_ = s.Do(ctx, &account.CodeFetched{}) // it has no errors
+// recordQRFetch counts that a QR code was shown. A new account is listed only after the second time, because its ID may
+// be a typo.
+func recordQRFetch(ctx context.Context, s account.Session, snap *account.Snapshot) {
+	if snap.State == account.QRRequired && snap.QR != "" && snap.Fetches < account.FewFetches {
+		_ = s.Do(ctx, &account.CodeFetched{}) // cannot fail
 	}
 }
 
-// ShowQR is Show for a caller who wants a QR code. It begins a pairing where one is needed, and waits a moment for its first code.
-func ShowQR(show func(q *call.Call, now account.Snapshot) call.Answer) Owner {
+// ShowQR is like Show for routes that return a QR code. It starts pairing if necessary, and waits briefly for the first
+// code.
+func ShowQR(show func(q *call.Call, snap account.Snapshot) call.Answer) Owner {
 	return func(ctx context.Context, q *call.Call, s account.Session) call.Answer {
 		renewQR(ctx, s)
-		now, why := readable(ctx, s)
-		if why != "" {
-			return call.NotStarted(why)
+		snap, notStarted := readable(ctx, s)
+		if notStarted != "" {
+			return call.NotStarted(notStarted)
 		}
-		reason := reasonOf(&now)
-		now = firstQR(ctx, s)
-		a := show(q, now)
+		reason := reasonOf(&snap)
+		snap = firstQR(ctx, s)
+		a := show(q, snap)
 		a.Reason = reason
-		noteFetch(ctx, s, &now)
+		recordQRFetch(ctx, s, &snap)
 		return a
 	}
 }
 
-// renewQR begins a pairing for a caller who is told that a QR code is needed. An error is in the state, too.
+// renewQR starts pairing if the state calls for a QR code. It ignores errors, which also appear in the state.
 func renewQR(ctx context.Context, s account.Session) {
 	if before := s.Snapshot().State; stateTable[before].needsQR && before != account.QRRequired {
 		_ = s.Do(ctx, &account.RenewQR{})
 	}
 }
 
-// reasonOf returns why an account is not READY, "" where it is, as a header can hold it: the contract fixes the bodies to the byte.
-func reasonOf(now *account.Snapshot) string {
-	why := whyNot(now)
-	if why.Code == "" {
+// reasonOf returns why an account is not READY, or "". The reason goes in a header, because the contract fixes the
+// bodies.
+func reasonOf(snap *account.Snapshot) string {
+	cause := notReadyReason(snap)
+	if cause.Code == "" {
 		return ""
 	}
-	return printable(why.Code + ": " + account.Discreet(why.Message))
+	return printable(cause.Code + ": " + account.Discreet(cause.Message))
 }
 
-// printable returns a text as a header can hold it.
+// printable makes text safe for a header: printable ASCII, at most 300 bytes.
 func printable(text string) string {
 	text = strings.Map(func(r rune) rune {
 		if r < ' ' || r > '~' {
@@ -161,22 +167,22 @@ func printable(text string) string {
 	return text[:min(len(text), 300)]
 }
 
-// awaitState returns the first snapshot that is as it should be, or the last one when the time is over.
-func awaitState(ctx context.Context, s account.Session, most time.Duration, isFine func(*account.Snapshot) bool) account.Snapshot {
-	timer := time.NewTimer(most)
+// awaitState returns the first snapshot that satisfies done, or the latest one after the timeout.
+func awaitState(ctx context.Context, s account.Session, timeout time.Duration, done func(*account.Snapshot) bool) account.Snapshot {
+	timer := time.NewTimer(timeout)
 	defer timer.Stop()
 	for {
 		changed := s.Changed()
-		now := s.Snapshot()
-		if isFine(&now) {
-			return now
+		snap := s.Snapshot()
+		if done(&snap) {
+			return snap
 		}
 		select {
 		case <-changed:
 		case <-timer.C:
-			return now
+			return snap
 		case <-ctx.Done():
-			return now
+			return snap
 		}
 	}
 }

@@ -26,7 +26,7 @@ func (h *Handler) hubRoutes() []call.Action {
 	}
 }
 
-// This file answers the routes that the hub's typed client and its front-end use.
+// This file serves the routes of the hub's typed client and its front end.
 
 type hubBody struct {
 	InstanceID     string  `json:"instance_id"`
@@ -42,7 +42,7 @@ type hubBody struct {
 	LastErrorText  *string `json:"last_error_message"`
 }
 
-// hubStatus returns a state in the hub's words.
+// hubStatus maps a state to the hub's status values.
 func hubStatus(s account.State) string {
 	switch s {
 	case account.Ready:
@@ -59,105 +59,105 @@ func hubStatus(s account.State) string {
 	return "init"
 }
 
-func hubQRStatus(now *account.Snapshot) string {
+func hubQRStatus(snap *account.Snapshot) string {
 	switch {
-	case now.State == account.QRRequired && time.Now().Before(now.QRExpires):
+	case snap.State == account.QRRequired && time.Now().Before(snap.QRExpires):
 		return "generated"
-	case now.State == account.QRRequired, now.State == account.AuthFailure:
+	case snap.State == account.QRRequired, snap.State == account.AuthFailure:
 		return "expired"
-	case now.State == account.Ready, now.State == account.Reconnecting, now.State == account.DisconnectedRecoverable:
+	case snap.State == account.Ready, snap.State == account.Reconnecting, snap.State == account.DisconnectedRecoverable:
 		return "used"
 	}
 	return "none"
 }
 
-// HubSession answers GET /api/session-manager/sessions/sender_N.
-func (h *Handler) HubSession(q *call.Call, now account.Snapshot) call.Answer {
-	why := whyNot(&now)
+// HubSession handles GET /api/session-manager/sessions/sender_N.
+func (h *Handler) HubSession(q *call.Call, snap account.Snapshot) call.Answer {
+	cause := notReadyReason(&snap)
 	return call.JSON(http.StatusOK, hubBody{
-		InstanceID: "sender_" + q.Cliente.String(), PhoneNumber: rest.OrNull(now.Phone),
-		Status: hubStatus(now.State), QRStatus: hubQRStatus(&now),
-		QRString: h.picture(&now), QRGeneratedAt: instant(now.QRGenerated), QRExpiresAt: instant(now.QRExpires),
-		ConnectedAt: instant(now.ConnectedAt), DisconnectedAt: instant(now.DisconnectedAt),
-		LastErrorCode: rest.OrNull(why.Code), LastErrorText: rest.OrNull(account.Discreet(why.Message)),
+		InstanceID: "sender_" + q.Cliente.String(), PhoneNumber: rest.OrNull(snap.Phone),
+		Status: hubStatus(snap.State), QRStatus: hubQRStatus(&snap),
+		QRString: h.qrImage(&snap), QRGeneratedAt: rfc3339OrNull(snap.QRGenerated), QRExpiresAt: rfc3339OrNull(snap.QRExpires),
+		ConnectedAt: rfc3339OrNull(snap.ConnectedAt), DisconnectedAt: rfc3339OrNull(snap.DisconnectedAt),
+		LastErrorCode: rest.OrNull(cause.Code), LastErrorText: rest.OrNull(account.Discreet(cause.Message)),
 	})
 }
 
-// HubQR answers with the QR code to be scanned, and waits for one that is on its way.
+// HubQR responds with the current QR code, waiting up to QRWait for one.
 func (h *Handler) HubQR(ctx context.Context, q *call.Call, s account.Session) call.Answer {
-	if err := s.Do(ctx, &account.RenewQR{}); err != nil && !errors.Is(err, account.ErrAlreadyPaired) { // the loop answers that, by the state
+	// the loop reports ErrAlreadyPaired from the state
+	if err := s.Do(ctx, &account.RenewQR{}); err != nil && !errors.Is(err, account.ErrAlreadyPaired) {
 		return q.Refuse(codes.QRFailed, err.Error())
 	}
 	timer := time.NewTimer(h.QRWait)
 	defer timer.Stop()
-	var why error // of the last attempt at a QR that failed; the session goes on trying
-	for over := false; ; {
+	var lastErr error // last failure to get a code; the session keeps trying
+	for timedOut := false; ; {
 		changed := s.Changed()
-		now := s.Snapshot()
-		picture, err := h.hubPicture(now)
+		snap := s.Snapshot()
+		picture, err := h.hubPicture(snap)
 		switch {
-		case now.Ending:
-			return call.NotStarted(hasMoved)
-		case err != nil && now.State == account.Initializing && !over:
-			if why == nil {
-				timer.Reset(secondChance)
+		case snap.Ending:
+			return call.NotStarted(reasonMoved)
+		case err != nil && snap.State == account.Initializing && !timedOut:
+			if lastErr == nil {
+				timer.Reset(qrRetryWait)
 			}
-			why = err
+			lastErr = err
 		case errors.Is(err, account.ErrStopped):
-			return refuseNotReady(q, now)
+			return rejectNotReady(q, snap)
 		case errors.Is(err, account.ErrAlreadyPaired):
 			return q.Refuse(codes.AlreadyConnected)
 		case err != nil:
 			return q.Refuse(codes.QRFailed, err.Error())
 		case picture != nil:
-			noteFetch(ctx, s, &now)
+			recordQRFetch(ctx, s, &snap)
 			return call.JSON(http.StatusOK, struct {
 				QR      string  `json:"qr_string"`
 				Expires *string `json:"qr_expires_at"`
-			}{*picture, instant(now.QRExpires)})
-		case over && now.Pending:
-			return call.NotStarted(isPending)
-		case over:
-			if why == nil {
-				why = errors.New("WhatsApp has not sent a QR code yet - try again")
+			}{*picture, rfc3339OrNull(snap.QRExpires)})
+		case timedOut && snap.Pending:
+			return call.NotStarted(reasonPending)
+		case timedOut:
+			if lastErr == nil {
+				lastErr = errors.New("WhatsApp has not sent a QR code yet - try again")
 			}
-			return q.Refuse(codes.QRFailed, why.Error())
+			return q.Refuse(codes.QRFailed, lastErr.Error())
 		}
 		select {
 		case <-changed:
 		case <-timer.C:
-			over = true
-		case <-ctx.Done(): // this comes first where another node was asked before
-			over = true
+			timedOut = true
+		case <-ctx.Done(): // a forwarded request may have less time than QRWait
+			timedOut = true
 		}
 	}
 }
 
-// secondChance is how long hubQR waits for a QR after an attempt at one has failed, as the next attempt may be
-// under way.
-const secondChance = time.Second
+// qrRetryWait is how long HubQR keeps waiting after a failed attempt, since the next one may be in progress.
+const qrRetryWait = time.Second
 
-// hubPicture returns the QR to be scanned, nil while it is on its way, or an error that says why none comes.
-func (h *Handler) hubPicture(now account.Snapshot) (*string, error) {
-	reason := fmt.Errorf("%s: %s", now.LastError.Code, now.LastError.Message)
+// hubPicture returns the QR image. It returns nil if a code is still expected, and an error if none will come.
+func (h *Handler) hubPicture(snap account.Snapshot) (*string, error) {
+	reason := fmt.Errorf("%s: %s", snap.LastError.Code, snap.LastError.Message)
 	switch {
-	case now.Pending:
+	case snap.Pending:
 		return nil, nil
-	case now.Stopped:
+	case snap.Stopped:
 		return nil, account.ErrStopped
-	case now.Pairing.WantsPasskey():
+	case snap.Pairing.WantsPasskey():
 		return nil, errors.New(codes.PasskeyRequired.Text)
-	case now.State == account.DisconnectedBanned, now.State == account.Error,
-		now.State == account.AuthFailure, now.State == account.DisconnectedLogout:
-		return nil, reason // in the last two states no pairing could be begun, or it was refused
-	case now.State == account.Initializing && now.LastError.Code != "":
-		return nil, reason // the session goes on trying
-	case now.LastError.Code == account.CodeStoreUnavailable && now.Phone == "":
-		return nil, reason // nobody knows whether it is paired
-	case now.State == account.Ready, now.State == account.Reconnecting, now.State == account.DisconnectedRecoverable:
+	case snap.State == account.DisconnectedBanned, snap.State == account.Error,
+		snap.State == account.AuthFailure, snap.State == account.DisconnectedLogout:
+		return nil, reason // in the last two states, pairing could not start or was rejected
+	case snap.State == account.Initializing && snap.LastError.Code != "":
+		return nil, reason // the session keeps trying
+	case snap.LastError.Code == account.CodeStoreUnavailable && snap.Phone == "":
+		return nil, reason // unknown whether the account is paired
+	case snap.State == account.Ready, snap.State == account.Reconnecting, snap.State == account.DisconnectedRecoverable:
 		return nil, account.ErrAlreadyPaired
-	case time.Now().Before(now.QRExpires):
-		return h.picture(&now), nil
+	case time.Now().Before(snap.QRExpires):
+		return h.qrImage(&snap), nil
 	}
 	return nil, nil
 }
@@ -174,18 +174,18 @@ type frontBody struct {
 	QRCodeBase64 *string           `json:"qr_code_base64,omitempty"`
 }
 
-// FrontStatus answers GET /api/whatsapp/N/status.
-func (h *Handler) FrontStatus(q *call.Call, now account.Snapshot) call.Answer {
-	t := traitsOf(&now)
+// FrontStatus handles GET /api/whatsapp/N/status.
+func (h *Handler) FrontStatus(q *call.Call, snap account.Snapshot) call.Answer {
+	t := stateInfoOf(&snap)
 	return call.JSON(http.StatusOK, frontBody{
-		OK: true, Cliente: q.Cliente, State: now.State, Connected: t.connected,
-		Connecting: now.State == account.Initializing || now.State == account.Reconnecting,
-		NeedsQR:    t.needsQR, CanSend: t.canSend, Action: t.action, QRCodeBase64: h.picture(&now),
+		OK: true, Cliente: q.Cliente, State: snap.State, Connected: t.connected,
+		Connecting: snap.State == account.Initializing || snap.State == account.Reconnecting,
+		NeedsQR:    t.needsQR, CanSend: t.canSend, Action: t.action, QRCodeBase64: h.qrImage(&snap),
 	})
 }
 
-// instant returns a time as RFC 3339 in UTC, and nil for the zero time.
-func instant(t time.Time) *string {
+// rfc3339OrNull formats a time as RFC 3339 in UTC. It returns nil for the zero time.
+func rfc3339OrNull(t time.Time) *string {
 	if t.IsZero() {
 		return nil
 	}

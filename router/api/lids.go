@@ -21,15 +21,15 @@ func (h *Handler) lidRoutes() []call.Action {
 	}
 }
 
-// LIDStore has the phone numbers and LIDs that an account knows to belong together.
+// LIDStore holds an account's mapping between phone numbers and LIDs.
 type LIDStore interface {
 	// Pair returns the first person with one of these JIDs, if the account knows both addresses.
 	Pair(ctx context.Context, c ownership.Cliente, names []string) (p account.Someone, ok bool, err error)
-	// Pairs returns a page. from is "", or the next that came with the page before.
+	// Pairs returns a page of mappings. from is "" for the first page, and otherwise the previous page's next.
 	Pairs(ctx context.Context, c ownership.Cliente, from string, limit int) (list []account.Someone, next string, err error)
 }
 
-// pairBody is what an account knows of a person's addresses.
+// pairBody is the JSON form of a mapping.
 type pairBody struct {
 	LID   *string `json:"lid"`
 	Phone *string `json:"phone"`
@@ -40,7 +40,7 @@ func pairOf(p account.Someone) pairBody { return pairBody{rest.OrNull(p.LID), re
 // isPairCursor matches the cursors of LIDStore.Pairs.
 var isPairCursor = regexp.MustCompile(`^([lp][0-9]{1,20})?$`)
 
-// LIDs answers GET /lids, and GET /lids?phone= with one pair.
+// LIDs handles GET /lids. With the phone parameter, it returns a single mapping.
 func (h *Handler) LIDs(ctx context.Context, q *call.Call) call.Answer {
 	if slices.ContainsFunc(q.Args, func(a call.Arg) bool { return a.Name == "phone" }) {
 		names, err := h.Chat(q.Arg("phone"))
@@ -70,25 +70,25 @@ func (h *Handler) LIDs(ctx context.Context, q *call.Call) call.Answer {
 	})
 }
 
-// LID answers GET /lids/{lid}.
+// LID handles GET /lids/{lid}.
 func (h *Handler) LID(ctx context.Context, q *call.Call) call.Answer {
 	lid := q.Arg("lid")
 	if !strings.Contains(lid, "@") {
 		lid += "@lid"
 	}
-	names, err := h.Chat(lid) // which reads the server in any case
+	names, err := h.Chat(lid) // Chat ignores the case of the server part
 	if err != nil || !strings.HasSuffix(names[0], "@lid") {
 		return q.Refuse(codes.InvalidRecipient, "The path must end with a LID, such as /lids/123456789012345")
 	}
 	return h.pair(ctx, q, names, account.Someone{LID: names[0]})
 }
 
-// pair answers with the pair of a person, or with what the caller has said if the account doesn't know the other address.
-func (h *Handler) pair(ctx context.Context, q *call.Call, names []string, said account.Someone) call.Answer {
+// pair responds with a person's mapping, or with fallback if the account doesn't know the other address.
+func (h *Handler) pair(ctx context.Context, q *call.Call, names []string, fallback account.Someone) call.Answer {
 	return h.readStores(ctx, q, func(stores Stores) (any, error) {
 		p, ok, err := stores.LIDs.Pair(ctx, q.Cliente, names)
 		if !ok {
-			p = said
+			p = fallback
 		}
 		return pairOf(p), err
 	})

@@ -20,7 +20,7 @@ func (h *Handler) messageRoutes() []call.Action {
 	}
 }
 
-// change sends a change of the message that the path names. of.ID is set here.
+// change sends a reaction, edit or revocation for the message in the path. It fills in m.Change.Of.ID.
 func (h *Handler) change(ctx context.Context, q *call.Call, s account.Session, r *Fields, m account.Message) call.Answer {
 	m.Named, m.Change.Of.ID = true, q.Arg("id")
 	if m.To == "" {
@@ -35,7 +35,7 @@ func (h *Handler) change(ctx context.Context, q *call.Call, s account.Session, r
 	return h.send(ctx, q, s, m, "")
 }
 
-// React answers POST /messages/{id}/reaction.
+// React handles POST /messages/{id}/reaction.
 func (h *Handler) React(ctx context.Context, q *call.Call, s account.Session) call.Answer {
 	r := ReadFields(q, "chat", "emoji", "sender")
 	if _, ok := r.Raw["emoji"]; !ok {
@@ -46,7 +46,7 @@ func (h *Handler) React(ctx context.Context, q *call.Call, s account.Session) ca
 	}})
 }
 
-// Edit answers PUT /messages/{id}.
+// Edit handles PUT /messages/{id}.
 func (h *Handler) Edit(ctx context.Context, q *call.Call, s account.Session) call.Answer {
 	r := ReadFields(q, "chat", "message", "caption", "mentions")
 	m := account.Message{To: r.digits("chat"), Text: r.digits("message"), Change: &account.Change{Kind: account.Edit}}
@@ -68,7 +68,7 @@ func (h *Handler) Edit(ctx context.Context, q *call.Call, s account.Session) cal
 	return h.change(ctx, q, s, &r, m)
 }
 
-// Revoke answers DELETE /messages/{id}.
+// Revoke handles DELETE /messages/{id}.
 func (h *Handler) Revoke(ctx context.Context, q *call.Call, s account.Session) call.Answer {
 	return h.change(ctx, q, s, new(Fields), account.Message{To: q.Arg("chat"), Change: &account.Change{
 		Kind: account.Revoke, Of: account.Reference{Sender: q.Arg("sender")},

@@ -30,29 +30,29 @@ func (h *Handler) pairingRoutes() []call.Action {
 	}
 }
 
-// This file answers the routes by which an account is linked without a QR code, or not by that alone.
+// This file serves pairing by code, and the passkey steps that WhatsApp may require.
 
-// PairingCode answers POST /pairing-code with a code that the phone's user types in.
+// PairingCode handles POST /pairing-code, which returns a code to enter on the phone.
 func (h *Handler) PairingCode(ctx context.Context, q *call.Call, s account.Session) call.Answer {
-	if why := awaitKnown(ctx, s); why != "" { // the session may have begun a moment ago, since the owner of the pairing has died
-		return call.NotStarted(why)
+	if reason := awaitKnown(ctx, s); reason != "" { // the session may just have started here, after the previous owner died
+		return call.NotStarted(reason)
 	}
 	in, err := jsonbody.Object(q.Body)
-	if err != nil { // callers know this code for every unusable body
+	if err != nil { // callers expect this code for every invalid body
 		return q.Refuse(codes.InvalidPhone, err.Error())
 	}
 	phone, ok := digitsOrText(in["phone"])
 	if !ok {
-		return refusePairing(q, account.ErrInvalidPhone)
+		return rejectPairing(q, account.ErrInvalidPhone)
 	}
 	if err := h.awaitUnlinked(ctx, s); err != nil {
-		return refusePairing(q, err)
+		return rejectPairing(q, err)
 	}
 	pair := account.PairByCode{Phone: phone}
 	if err := s.Do(ctx, &pair); err != nil {
-		return refusePairing(q, err)
+		return rejectPairing(q, err)
 	}
-	s.Written(ctx) // GET /session shows the same then, wherever it is asked
+	s.Written(ctx) // so that GET /session shows the same on every node
 	a := call.JSON(http.StatusOK, struct {
 		Code    string  `json:"code"`
 		Expires *string `json:"expires_at"`
@@ -62,7 +62,7 @@ func (h *Handler) PairingCode(ctx context.Context, q *call.Call, s account.Sessi
 	return a
 }
 
-// AnswerPasskey answers POST /passkey.
+// AnswerPasskey handles POST /passkey.
 func (h *Handler) AnswerPasskey(ctx context.Context, q *call.Call, s account.Session) call.Answer {
 	if _, err := jsonbody.Object(q.Body); err != nil {
 		return q.Refuse(codes.InvalidRequest, err.Error())
@@ -70,76 +70,76 @@ func (h *Handler) AnswerPasskey(ctx context.Context, q *call.Call, s account.Ses
 	return passkeyStep(ctx, q, s, &account.AnswerPasskey{Credential: q.Body}, false)
 }
 
-// ConfirmPasskey answers POST /passkey/confirm.
+// ConfirmPasskey handles POST /passkey/confirm.
 func (h *Handler) ConfirmPasskey(ctx context.Context, q *call.Call, s account.Session) call.Answer {
 	return passkeyStep(ctx, q, s, &account.ConfirmPasskey{}, true)
 }
 
-// passkeyStep carries out a step, and shows the session once WhatsApp has answered it, or after readWait.
+// passkeyStep runs a step, and responds with the passkey state once WhatsApp has reacted or readWait has passed.
 func passkeyStep(ctx context.Context, q *call.Call, s account.Session, step account.Command, isLast bool) call.Answer {
-	if why := awaitKnown(ctx, s); why != "" {
-		return call.NotStarted(why)
+	if reason := awaitKnown(ctx, s); reason != "" {
+		return call.NotStarted(reason)
 	}
 	if err := s.Do(ctx, step); err != nil {
-		return refusePairing(q, err)
+		return rejectPairing(q, err)
 	}
-	now := awaitState(ctx, s, readWait, func(now *account.Snapshot) bool {
-		return !now.Pairing.WantsPasskey() || now.Pairing.Stage == account.StageConfirm && !isLast
+	snap := awaitState(ctx, s, readWait, func(snap *account.Snapshot) bool {
+		return !snap.Pairing.WantsPasskey() || snap.Pairing.Stage == account.StageConfirm && !isLast
 	})
-	return Passkey(q, now)
+	return Passkey(q, snap)
 }
 
-// errNoPairing wraps why no pairing can be begun.
+// errNoPairing wraps the reason why pairing can't start.
 var errNoPairing = errors.New("no pairing can be begun")
 
-// awaitUnlinked waits until WhatsApp waits for the account to be linked, for ReadyWait at most.
+// awaitUnlinked waits up to ReadyWait until the session is ready to be paired.
 func (h *Handler) awaitUnlinked(ctx context.Context, s account.Session) error {
 	if err := s.Do(ctx, &account.RenewQR{}); err != nil {
 		return err
 	}
 	timer := time.NewTimer(h.ReadyWait)
 	defer timer.Stop()
-	for over := false; ; {
+	for timedOut := false; ; {
 		changed := s.Changed()
-		now := s.Snapshot()
-		_, err := h.hubPicture(now)
+		snap := s.Snapshot()
+		_, err := h.hubPicture(snap)
 		switch {
-		case now.Ending:
+		case snap.Ending:
 			return ownership.ErrReleased
-		case now.Stopped:
+		case snap.Stopped:
 			return account.ErrStopped
-		case now.State == account.QRRequired && !now.Pending:
+		case snap.State == account.QRRequired && !snap.Pending:
 			return nil
-		case now.State == account.DisconnectedBanned:
-			return &account.RestrictedError{Restriction: now.Restriction}
+		case snap.State == account.DisconnectedBanned:
+			return &account.RestrictedError{Restriction: snap.Restriction}
 		case errors.Is(err, account.ErrAlreadyPaired):
 			return err
-		case over && now.Pending:
+		case timedOut && snap.Pending:
 			return errPending
-		case over, err != nil && now.State != account.Initializing:
+		case timedOut, err != nil && snap.State != account.Initializing:
 			return errors.Join(errNoPairing, err)
 		}
 		select {
 		case <-changed:
 		case <-timer.C:
-			over = true
+			timedOut = true
 		case <-ctx.Done():
-			over = true
+			timedOut = true
 		}
 	}
 }
 
-// errPending means that nobody knows the session's state yet.
-var errPending = errors.New(isPending)
+// errPending means that the session's state is not known yet.
+var errPending = errors.New(reasonPending)
 
-// refusePairing refuses a step of a pairing.
-func refusePairing(q *call.Call, err error) call.Answer {
+// rejectPairing maps the error of a pairing step to a response.
+func rejectPairing(q *call.Call, err error) call.Answer {
 	var refusal *account.Refusal
 	limited := errors.As(err, &refusal) && refusal.Code == codeRateLimited
 	var restricted *account.RestrictedError
 	switch {
 	case errors.Is(err, errPending):
-		return call.NotStarted(isPending)
+		return call.NotStarted(reasonPending)
 	case errors.Is(err, account.ErrInvalidPhone) && refusal != nil && refusal.Code == http.StatusNotFound:
 		return RefuseError(q, account.ErrNotOnWhatsApp)
 	case errors.Is(err, account.ErrInvalidPhone) && refusal != nil:
@@ -165,19 +165,19 @@ func refusePairing(q *call.Call, err error) call.Answer {
 	case errors.Is(err, account.ErrInvalidPasskey):
 		return q.Refuse(codes.InvalidRequest, err.Error())
 	case limited:
-		return refuseByWhatsApp(q, refusal)
+		return rejectWhatsAppError(q, refusal)
 	case rowOf(err).code == nil:
 		return RefuseError(q, err)
 	}
 	return q.Refuse(codes.WhatsAppAway, "The pairing did not go on - retry: "+err.Error())
 }
 
-// Passkey answers GET /passkey with what WhatsApp waits for.
-func Passkey(_ *call.Call, now account.Snapshot) call.Answer {
+// Passkey handles GET /passkey, which returns the step that WhatsApp is waiting for.
+func Passkey(_ *call.Call, snap account.Snapshot) call.Answer {
 	stage := "none"
 	p := account.Pairing{}
-	if now.Pairing.WantsPasskey() {
-		p = now.Pairing
+	if snap.Pairing.WantsPasskey() {
+		p = snap.Pairing
 		stage = p.Stage
 	}
 	body := struct {

@@ -11,7 +11,7 @@ import (
 	"session-manager/router/internal/rest"
 )
 
-// IsGroupJID reports whether a path names a group by its JID.
+// IsGroupJID reports whether text is a group's JID.
 func IsGroupJID(text string) bool { return strings.HasSuffix(text, "@g.us") }
 
 // ProfilePicture responds with the link to the picture of a person or a group.
@@ -31,11 +31,11 @@ func (h *Handler) ProfilePicture(ctx context.Context, q *call.Call, s account.Se
 	}{read.Picture.URL, read.Picture.ID, rest.TimeOrNull(read.Picture.Expires)})
 }
 
-// Person is a person by both addresses.
+// Person is the JSON form of a person's addresses.
 type Person struct {
 	Phone *string `json:"phone"`
 	LID   *string `json:"lid"`
-	JID   string  `json:"jid"` // that a message can be sent to
+	JID   string  `json:"jid"` // address to send messages to
 }
 
 // PersonOf returns the JSON form of a person.

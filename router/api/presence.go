@@ -18,11 +18,11 @@ func (h *Handler) presenceRoutes() []call.Action {
 	}
 }
 
-// Presence is set as settings are: any node stores it, and the owner applies it to this connection and to all later ones.
+// Presence is a setting: any node stores it, and the owner applies it to the current connection and all later ones.
 
 func noContent(account.Settings) call.Answer { return call.NoContent }
 
-// SetPresence answers POST /presence, which shows the account online or offline.
+// SetPresence handles POST /presence, which shows the account online or offline.
 func (h *Handler) SetPresence(ctx context.Context, q *call.Call) call.Answer {
 	var body struct {
 		State string `json:"state"`
@@ -34,7 +34,7 @@ func (h *Handler) SetPresence(ctx context.Context, q *call.Call) call.Answer {
 	if body.State != "online" && body.State != "offline" {
 		return q.Refuse(codes.InvalidRequest, `Body must be {"state":"online"} or {"state":"offline"}`)
 	}
-	a := h.set(ctx, q, func(set *account.Settings) error {
+	a := h.updateSettings(ctx, q, func(set *account.Settings) error {
 		set.Online = body.State == "online"
 		return nil
 	}, noContent)
@@ -42,12 +42,12 @@ func (h *Handler) SetPresence(ctx context.Context, q *call.Call) call.Answer {
 	return a
 }
 
-// WatchPresence answers PUT /chats/{chat}/presence: the account follows a person's presence.
+// WatchPresence handles PUT /chats/{chat}/presence, which subscribes to a person's presence.
 func (h *Handler) WatchPresence(ctx context.Context, q *call.Call) call.Answer {
 	return h.watch(ctx, q, true)
 }
 
-// UnwatchPresence answers DELETE /chats/{chat}/presence.
+// UnwatchPresence handles DELETE /chats/{chat}/presence.
 func (h *Handler) UnwatchPresence(ctx context.Context, q *call.Call) call.Answer {
 	return h.watch(ctx, q, false)
 }
@@ -57,5 +57,5 @@ func (h *Handler) watch(ctx context.Context, q *call.Call, follow bool) call.Ans
 	if err != nil {
 		return q.Refuse(codes.InvalidRecipient, err.Error())
 	}
-	return h.set(ctx, q, func(set *account.Settings) error { return set.Watch(jid, follow) }, noContent)
+	return h.updateSettings(ctx, q, func(set *account.Settings) error { return set.Watch(jid, follow) }, noContent)
 }

@@ -26,32 +26,32 @@ func (h *Handler) qrRoutes() []call.Action {
 	}
 }
 
-// picture returns the QR of a session as a data URL, or nil where none is to be scanned.
-func (h *Handler) picture(now *account.Snapshot) *string {
-	if now.State != account.QRRequired || now.QR == "" {
+// qrImage returns the session's QR code as a data URL, or nil if there is none.
+func (h *Handler) qrImage(snap *account.Snapshot) *string {
+	if snap.State != account.QRRequired || snap.QR == "" {
 		return nil
 	}
-	url, err := h.pictures.URL(now.QR)
+	url, err := h.qrCache.URL(snap.QR)
 	if err != nil {
 		return nil
 	}
 	return &url
 }
 
-// NeedsPasskey is the message of GET /qr-code where a QR code was scanned, and WhatsApp waits for a passkey.
+// NeedsPasskey is the message of GET /qr-code after a scan, while WhatsApp waits for a passkey.
 const NeedsPasskey = "WhatsApp pide la passkey del dueño de la cuenta: GET /passkey dice qué hacer"
 
-// QRCode answers GET /qr-code.
-func (h *Handler) QRCode(_ *call.Call, now account.Snapshot) call.Answer {
-	picture := h.picture(&now)
+// QRCode handles GET /qr-code.
+func (h *Handler) QRCode(_ *call.Call, snap account.Snapshot) call.Answer {
+	picture := h.qrImage(&snap)
 	switch {
 	case picture != nil:
 		return call.JSON(http.StatusOK, struct {
 			QR string `json:"qr"`
 		}{*picture})
-	case now.State == account.Initializing || now.State == account.QRRequired:
+	case snap.State == account.Initializing || snap.State == account.QRRequired:
 		message := codes.QRNotAvailable.Text
-		if now.Pairing.WantsPasskey() {
+		if snap.Pairing.WantsPasskey() {
 			message = NeedsPasskey
 		}
 		return call.JSON(codes.QRNotAvailable.Status, struct {
@@ -65,63 +65,63 @@ func (h *Handler) QRCode(_ *call.Call, now account.Snapshot) call.Answer {
 		Error   string        `json:"error"`
 		Message string        `json:"message"`
 		State   account.State `json:"current_state"`
-	}{false, codes.QRNotRequired.Name, codes.QRNotRequired.Text, now.State})
+	}{false, codes.QRNotRequired.Name, codes.QRNotRequired.Text, snap.State})
 }
 
-// PlainText is the type of a QR code as text.
+// PlainText is the content type of a QR code as text.
 const PlainText = "text/plain; charset=utf-8"
 
-// Code answers with the code as text, and with the refusals of GET /qr-code.
-func (h *Handler) Code(q *call.Call, now account.Snapshot) call.Answer {
-	if now.State != account.QRRequired || now.QR == "" {
-		return h.QRCode(q, now)
+// Code responds with the QR code as text. Its errors are those of GET /qr-code.
+func (h *Handler) Code(q *call.Call, snap account.Snapshot) call.Answer {
+	if snap.State != account.QRRequired || snap.QR == "" {
+		return h.QRCode(q, snap)
 	}
-	return call.Answer{Status: http.StatusOK, Type: PlainText, Body: []byte(now.QR)}
+	return call.Answer{Status: http.StatusOK, Type: PlainText, Body: []byte(snap.QR)}
 }
 
-// firstQR waits a moment for the QR of a pairing that has just begun.
+// firstQR waits briefly for the first code of a pairing that has just started.
 func firstQR(ctx context.Context, s account.Session) account.Snapshot {
-	return awaitState(ctx, s, readWait, func(now *account.Snapshot) bool {
-		return now.State != account.Initializing || now.LastError.Code != ""
+	return awaitState(ctx, s, readWait, func(snap *account.Snapshot) bool {
+		return snap.State != account.Initializing || snap.LastError.Code != ""
 	})
 }
 
-// QR answers GET /qr.
-func (h *Handler) QR(_ *call.Call, now account.Snapshot) call.Answer {
-	if picture := h.picture(&now); picture != nil {
+// QR handles GET /qr.
+func (h *Handler) QR(_ *call.Call, snap account.Snapshot) call.Answer {
+	if picture := h.qrImage(&snap); picture != nil {
 		return call.JSON(http.StatusOK, struct {
 			State     account.State `json:"state"`
 			ExpiresIn int           `json:"expires_in"`
 			QR        string        `json:"qr"`
-		}{now.State, max(0, int(time.Until(now.QRExpires).Seconds())), *picture})
+		}{snap.State, max(0, int(time.Until(snap.QRExpires).Seconds())), *picture})
 	}
 	return call.JSON(http.StatusConflict, struct {
 		Error   string        `json:"error"`
 		State   account.State `json:"state"`
 		CanSend bool          `json:"can_send_messages"`
-	}{"QR not available", now.State, stateTable[now.State].canSend})
+	}{"QR not available", snap.State, stateTable[snap.State].canSend})
 }
 
-// pictures draws QR codes, and keeps those that are polled for. The zero value is ready.
-type pictures struct {
-	mu    sync.Mutex // guards drawn
-	drawn map[string]string
+// qrCache renders QR codes and caches the images, because callers poll for them. The zero value is ready to use.
+type qrCache struct {
+	mu   sync.Mutex // guards urls
+	urls map[string]string
 }
 
 const (
-	// pictureSize is the least side of a picture in pixels: enough for a camera at arm's length.
-	pictureSize = 320
-	// quiet is the width of a picture's margins, in modules (ISO/IEC 18004, section 5.3.8).
-	quiet = 4
+	// minQRSize is the minimum width of an image in pixels, enough for a camera at arm's length.
+	minQRSize = 320
+	// quietZone is the width of the margin, in modules (ISO/IEC 18004, section 5.3.8).
+	quietZone = 4
 )
 
-// maxPictures bounds the cache; past it the cache begins empty. A code lives for a minute at most.
-const maxPictures = 1024
+// maxCachedQRs is the size at which the cache is cleared. A code is valid for a minute at most.
+const maxCachedQRs = 1024
 
 // URL returns the code as the data URL of a PNG.
-func (p *pictures) URL(code string) (string, error) {
+func (p *qrCache) URL(code string) (string, error) {
 	p.mu.Lock()
-	url, ok := p.drawn[code]
+	url, ok := p.urls[code]
 	p.mu.Unlock()
 	if ok {
 		return url, nil
@@ -133,19 +133,19 @@ func (p *pictures) URL(code string) (string, error) {
 	url = "data:image/png;base64," + base64.StdEncoding.EncodeToString(picture)
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.drawn == nil || len(p.drawn) >= maxPictures {
-		p.drawn = make(map[string]string)
+	if p.urls == nil || len(p.urls) >= maxCachedQRs {
+		p.urls = make(map[string]string)
 	}
-	p.drawn[code] = url
+	p.urls[code] = url
 	return url, nil
 }
 
-// PNG draws a code.
+// PNG renders a QR code.
 func PNG(code string) ([]byte, error) {
 	picture, err := qr.Encode(code, qr.M)
 	if err != nil {
 		return nil, err
 	}
-	picture.Scale = (pictureSize-1)/(picture.Size+2*quiet) + 1
+	picture.Scale = (minQRSize-1)/(picture.Size+2*quietZone) + 1
 	return picture.PNG(), nil
 }

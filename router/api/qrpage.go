@@ -19,38 +19,38 @@ var qrPageText string
 
 var qrPage = template.Must(template.New("qrpage").Parse(qrPageText))
 
-// qrRefresh is after how many seconds the page looks again. A code is shown for 20 s at least, but WhatsApp may replace it at any
-// moment, mostly when somebody has just scanned it.
+// qrRefresh is the page's reload interval in seconds. A code lasts at least 20 s, but WhatsApp may replace it at any
+// time, usually right after a scan.
 const qrRefresh = 2
 
-// formatQR returns what answers GET /qr-code or GET /qr in the form that the caller wants: with JSON, with the picture, with the code as
-// text, or a browser with a page. The owner answers with JSON, or with the code as text.
+// formatQR returns a handler for GET /qr-code or GET /qr that responds with JSON, a PNG, text or, if hasPage is true,
+// an HTML page. The owner returns only JSON or text; the other formats are rendered here.
 func (h *Handler) formatQR(code *call.Action, hasPage bool) func(context.Context, *call.Call) call.Answer {
 	return func(_ context.Context, q *call.Call) call.Answer {
-		form, isPage := qrForm(q)
-		if form != "" && form != "png" && form != "raw" {
+		format, isPage := qrFormat(q)
+		if format != "" && format != "png" && format != "raw" {
 			return q.Refuse(codes.InvalidRequest, "format must be png or raw")
 		}
-		owners := *q
-		if owners.Args = nil; form != "" {
-			owners.Action = code
+		forwarded := *q
+		if forwarded.Args = nil; format != "" {
+			forwarded.Action = code
 		}
-		a := h.Ask(&owners)
+		a := h.Ask(&forwarded)
 		switch {
 		case isPage && hasPage:
 			return pageOf(a)
-		case form == "png" && a.Status == http.StatusOK:
-			return draw(q, a)
+		case format == "png" && a.Status == http.StatusOK:
+			return renderPNG(q, a)
 		}
 		return a
 	}
 }
 
-// qrForm returns the form in which a caller wants a QR code: "" is JSON, or a page.
-func qrForm(q *call.Call) (form string, isPage bool) {
-	form, accept := q.Arg("format"), q.Arg(call.Accept)
+// qrFormat returns the format that the caller asked for. An empty format means JSON, or the page if isPage is true.
+func qrFormat(q *call.Call) (format string, isPage bool) {
+	format, accept := q.Arg("format"), q.Arg(call.Accept)
 	switch {
-	case form != "":
+	case format != "":
 	case strings.Contains(accept, "text/html"):
 		return "", true
 	case strings.Contains(accept, "image/png"):
@@ -58,11 +58,11 @@ func qrForm(q *call.Call) (form string, isPage bool) {
 	case strings.Contains(accept, "text/plain"):
 		return "raw", false
 	}
-	return form, false
+	return format, false
 }
 
-// draw turns a code into its picture.
-func draw(q *call.Call, a call.Answer) call.Answer {
+// renderPNG converts a response with a code as text to an image.
+func renderPNG(q *call.Call, a call.Answer) call.Answer {
 	picture, err := PNG(string(a.Body))
 	if err != nil {
 		return q.Refuse(codes.QRFailed, err.Error())
@@ -71,8 +71,8 @@ func draw(q *call.Call, a call.Answer) call.Answer {
 	return a
 }
 
-// pageOf turns the answer to GET /qr-code into a page that renews itself. What a wait does not cure
-// stays as it is.
+// pageOf converts a response of GET /qr-code to a page that reloads itself. Errors that waiting won't fix are returned
+// unchanged.
 func pageOf(a call.Answer) call.Answer {
 	switch a.Status {
 	case http.StatusOK, http.StatusNotFound, http.StatusConflict, http.StatusServiceUnavailable:
@@ -80,7 +80,7 @@ func pageOf(a call.Answer) call.Answer {
 		return a
 	}
 	var body struct {
-		QR           template.URL  `json:"qr"` // our own picture, as a data URL
+		QR           template.URL  `json:"qr"` // a data URL that we generated, so it is safe
 		CurrentState account.State `json:"current_state"`
 		Message      string        `json:"message"`
 	}
@@ -98,14 +98,14 @@ func pageOf(a call.Answer) call.Answer {
 		view.Title, view.Text = "Passkey needed", "WhatsApp asks this account's owner for a passkey. Its operator can go on from here."
 	case body.CurrentState == account.Ready:
 		view.Title, view.Text = "Connected", "This account is linked and ready."
-	case body.CurrentState == account.NotInitialized: // another one would be on its way to a code
+	case body.CurrentState == account.NotInitialized: // an account that isn't stopped would have started pairing
 		view.Title, view.Text = "Stopped", "This account is stopped. Its operator can start it."
 	default:
 		view.Title = "Please wait"
 	}
 	var page bytes.Buffer
 	if err := qrPage.Execute(&page, view); err != nil {
-		return a // the JSON stays
+		return a // fall back to JSON
 	}
 	a.Status, a.Type, a.Body = http.StatusOK, "text/html; charset=utf-8", page.Bytes()
 	a.Policy = "default-src 'none'; img-src data:; frame-ancestors 'none'"

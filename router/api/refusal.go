@@ -13,17 +13,17 @@ import (
 	"session-manager/router/internal/rest"
 )
 
-// row says how an error of a session is answered.
-type row struct {
-	err     error       // a row with nil fits every error
-	code    *codes.Code // nil: the next owner is to be asked
-	message string      // "": the code's text, or the error's own where that has none
+// errorRow maps a session error to a response.
+type errorRow struct {
+	err     error       // nil matches every error
+	code    *codes.Code // nil means retry on the next owner
+	message string      // defaults to the code's text, and then to the error's
 }
 
-// errorTable lists how errors of a session are answered. The first row that errors.Is finds in the error counts.
-// 503 means that nothing was carried out, so that repeating is safe; 504 means that the outcome is unknown. An
-// error may wrap its cause, so the rows that stand for more than their cause come first.
-var errorTable = []row{
+// errorTable maps session errors to responses. The first row that matches with errors.Is wins, so an error must come
+// before any cause that it may wrap. 503 means that nothing was done and a retry is safe; 504 means that the outcome is
+// unknown.
+var errorTable = []errorRow{
 	{ownership.ErrUnknownOutcome, codes.OutcomeUnknown,
 		"WhatsApp did not acknowledge in time - outcome unknown, repeat with the same Idempotency-Key"},
 	{err: ownership.ErrFenced},
@@ -66,20 +66,20 @@ var errorTable = []row{
 	{nil, codes.SendFailed, ""},
 }
 
-// rowOf returns the first row of errorTable that fits err.
-func rowOf(err error) row {
-	return errorTable[slices.IndexFunc(errorTable, func(r row) bool { return r.err == nil || errors.Is(err, r.err) })]
+// rowOf returns the first row of errorTable that matches err.
+func rowOf(err error) errorRow {
+	return errorTable[slices.IndexFunc(errorTable, func(r errorRow) bool { return r.err == nil || errors.Is(err, r.err) })]
 }
 
-// RefuseError answers err as errorTable says.
+// RejectError returns the response that errorTable specifies for err.
 func RefuseError(q *call.Call, err error) call.Answer {
 	r := rowOf(err)
 	fetch, isFetch := errors.AsType[*account.FetchError](err)
 	switch {
 	case r.code == nil:
-		return call.NotStarted(hasMoved + ": " + err.Error())
+		return call.NotStarted(reasonMoved + ": " + err.Error())
 	case r.code == codes.MediaFetchFailed && isFetch:
-		return refuseFetch(q, fetch)
+		return rejectFetch(q, fetch)
 	case r.message != "":
 		return q.Refuse(r.code, r.message)
 	case r.code.Text != "":
@@ -88,16 +88,16 @@ func RefuseError(q *call.Call, err error) call.Answer {
 	return q.Refuse(r.code, err.Error())
 }
 
-// refuseSend refuses a message, or what had to be asked before it.
-func refuseSend(q *call.Call, err error) call.Answer {
+// rejectSend maps the error of a send, or of a lookup that preceded it, to a response.
+func rejectSend(q *call.Call, err error) call.Answer {
 	var refusal *account.Refusal
 	var paced *account.PacedError
 	var throttled *account.ThrottledError
 	switch {
 	case errors.As(err, &refusal):
-		return refuseByWhatsApp(q, refusal)
+		return rejectWhatsAppError(q, refusal)
 	case errors.As(err, &throttled):
-		a := call.JSON(codes.WhatsAppLimited.Status, refusalBody{
+		a := call.JSON(codes.WhatsAppLimited.Status, whatsAppErrorBody{
 			FullFailure: q.Failure(codes.WhatsAppLimited,
 				"WhatsApp does not say for now who has which number, and nothing was sent - retry after the time given"),
 			WhatsAppCode: codeRateLimited,
@@ -113,24 +113,24 @@ func refuseSend(q *call.Call, err error) call.Answer {
 	return RefuseError(q, err)
 }
 
-// refusalBody answers a message that WhatsApp refused. A permanent refusal is never a 5xx, as queues repeat those.
-type refusalBody struct {
+// whatsAppErrorBody is the response to a request that WhatsApp rejected. A permanent rejection is never a 5xx, because
+// job queues retry those.
+type whatsAppErrorBody struct {
 	call.FullFailure
 	WhatsAppCode int     `json:"whatsapp_code"`
 	Until        *string `json:"until,omitempty"`
 }
 
-// The codes of WhatsApp's server that clients have met and understood. Every other one is answered with
-// SEND_REFUSED and the code.
+// WhatsApp error codes with a known meaning. Unknown codes become SEND_REFUSED.
 const (
 	codeRateLimited = 429
 	codeCalmDown    = 420
 )
 
-// rateLimitPause is how long callers are told to wait when WhatsApp limits the rate and names no time, in seconds.
+// rateLimitPause is the Retry-After, in seconds, for a WhatsApp rate limit that specifies no backoff.
 const rateLimitPause = 60
 
-func refuseByWhatsApp(q *call.Call, r *account.Refusal) call.Answer {
+func rejectWhatsAppError(q *call.Call, r *account.Refusal) call.Answer {
 	code, message, wait := codes.SendRefused, r.Error(), 0
 	var until *string
 	switch {
@@ -147,35 +147,36 @@ func refuseByWhatsApp(q *call.Call, r *account.Refusal) call.Answer {
 			wait, message = call.Seconds(r.Backoff), "WhatsApp limits the rate of this account - retry after the time given"
 		}
 	}
-	a := call.JSON(code.Status, refusalBody{FullFailure: q.Failure(code, message), WhatsAppCode: r.Code, Until: until})
+	a := call.JSON(code.Status, whatsAppErrorBody{FullFailure: q.Failure(code, message), WhatsAppCode: r.Code, Until: until})
 	a.RetryAfter = wait
 	return a
 }
 
-// refuseNotReady says why an account can't do now what it has to be READY for.
-func refuseNotReady(q *call.Call, now account.Snapshot) call.Answer {
-	if now.Stopped {
+// rejectNotReady explains why a request that needs a READY session can't run.
+func rejectNotReady(q *call.Call, snap account.Snapshot) call.Answer {
+	if snap.Stopped {
 		return q.Refuse(codes.SessionStopped)
 	}
-	if now.State.Passing() {
-		switch now.LastError.Code {
+	if snap.State.Passing() {
+		switch snap.LastError.Code {
 		case codes.ProxyFailed.Name:
 			return q.Refuse(codes.WhatsAppAway,
-				"This account's own proxy does not lead to WhatsApp, message not sent - see GET /session/settings: "+now.LastError.Message)
+				"This account's own proxy does not lead to WhatsApp, message not sent - see GET /session/settings: "+snap.LastError.Message)
 		case codes.ConnectFailed.Name:
 			return q.Refuse(codes.WhatsAppAway, "The session's node cannot reach WhatsApp, message not sent - "+
-				"retry, and check its network, DNS and firewall: "+now.LastError.Message)
+				"retry, and check its network, DNS and firewall: "+snap.LastError.Message)
 		case codes.StoreUnavailable.Name:
 			return RefuseError(q, account.ErrStoreUnavailable)
 		case codes.StoreFailed.Name:
 			return RefuseError(q, account.ErrStoreFailed)
 		}
 	}
-	return q.Refuse(codes.SessionNotReady, "WhatsApp session not ready. Current state: "+string(now.State))
+	return q.Refuse(codes.SessionNotReady, "WhatsApp session not ready. Current state: "+string(snap.State))
 }
 
-// refuseFetch rejects a request whose file could not be downloaded. Only a temporary failure is retryable and has Retry-After.
-func refuseFetch(q *call.Call, err *account.FetchError) call.Answer {
+// rejectFetch rejects a request whose file could not be downloaded. Only a temporary failure is retryable and has
+// Retry-After.
+func rejectFetch(q *call.Call, err *account.FetchError) call.Answer {
 	if !err.Permanent {
 		return q.Refuse(codes.MediaFetchFailed, err.Error())
 	}

@@ -13,11 +13,12 @@ const (
 	maxChoices      = 100
 )
 
-// remarkFields are those of all types that refusals don't list: the contract fixes these to the byte.
-var remarkFields = []string{"callback_data", "choices"}
+// annotationFields are accepted for all message types. Error messages don't list them, because the contract fixes those
+// messages.
+var annotationFields = []string{"callback_data", "choices"}
 
-// remarks reads what the message's events say, and phones don't show. It takes its fields out of the object.
-func (r *Fields) remarks(m *account.Message) {
+// annotations reads the fields that appear in a message's events but not on phones, and removes them from the object.
+func (r *Fields) annotations(m *account.Message) {
 	m.CallbackData = r.Text("callback_data")
 	if utf8.RuneCountInString(m.CallbackData) > maxCallbackData {
 		r.Fail("callback_data has %d characters at most", maxCallbackData)
@@ -25,12 +26,12 @@ func (r *Fields) remarks(m *account.Message) {
 	if !isEmpty(r.Raw["choices"]) {
 		m.Choices = r.choices()
 	}
-	for _, name := range remarkFields {
+	for _, name := range annotationFields {
 		delete(r.Raw, name)
 	}
 }
 
-// choices reads the answers that a text offers.
+// choices reads the options that a message offers as replies.
 func (r *Fields) choices() *account.Choices {
 	c := Fields{Raw: Field[map[string]json.RawMessage](r, "choices", `{"kind","options"}`)}
 	c.only([]string{"kind", "options"})

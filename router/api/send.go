@@ -32,15 +32,15 @@ func (h *Handler) sendRoutes() []call.Action {
 	}
 }
 
-// Send answers POST /send.
+// Send handles POST /send.
 func (h *Handler) Send(ctx context.Context, q *call.Call, s account.Session) call.Answer {
-	in, refused := decodeSend(q)
-	if refused.Status != 0 {
-		return refused
+	in, rejected := decodeSend(q)
+	if rejected.Status != 0 {
+		return rejected
 	}
-	m, refused := parseSend(q, in)
-	if refused.Status != 0 {
-		return refused
+	m, rejected := parseSend(q, in)
+	if rejected.Status != 0 {
+		return rejected
 	}
 	if m.Choices != nil && q.Arg(call.SharedNumbering) != "" {
 		m.Choices.SharedSince = time.Now()
@@ -51,13 +51,13 @@ func (h *Handler) Send(ctx context.Context, q *call.Call, s account.Session) cal
 	return a
 }
 
-// send sends a message, and answers once WhatsApp has acknowledged it. If rejection is set, it accepts only a retry.
+// send sends a message and responds once WhatsApp has acknowledged it. If rejection is set, it accepts only a retry.
 func (h *Handler) send(ctx context.Context, q *call.Call, s account.Session, m account.Message, rejection string) call.Answer {
-	patience, _ := strconv.Atoi(q.Arg(call.Wait)) // in seconds; it was read as a number
+	wait, _ := strconv.Atoi(q.Arg(call.Wait)) // seconds; already validated
 	m.BodyHash = hashOf(&m)
-	m.Key, m.Patience = q.Key, time.Duration(patience)*time.Second
-	if why := cmp.Or(rejection, q.Arg(call.Rejection)); why != "" {
-		if a, ok := rejectUnlessRetry(ctx, q, s, account.FindSend{Key: m.Key, BodyHash: m.BodyHash}, why); !ok {
+	m.Key, m.Patience = q.Key, time.Duration(wait)*time.Second
+	if reason := cmp.Or(rejection, q.Arg(call.Rejection)); reason != "" {
+		if a, ok := rejectUnlessRetry(ctx, q, s, account.FindSend{Key: m.Key, BodyHash: m.BodyHash}, reason); !ok {
 			return a
 		}
 	}
@@ -74,15 +74,16 @@ func (h *Handler) send(ctx context.Context, q *call.Call, s account.Session, m a
 		case errors.Is(err, account.ErrNotReady) && ctx.Err() == nil:
 			continue // the connection dropped after the snapshot was taken; nothing was sent
 		case errors.Is(err, account.ErrNotReady):
-			return refuseNotReady(q, s.Snapshot())
+			return rejectNotReady(q, s.Snapshot())
 		default:
-			a = refuseSend(q, err)
+			a = rejectSend(q, err)
 		}
 		return Reported(q, a)
 	}
 }
 
-// Reported has the owner's node learn when a caller without a key has the answer: then the same body again is another request.
+// WithReport requests a delivery report for a definite response to a request with an automatic idempotency key. Once
+// the caller has the response, an identical body counts as a new request instead of a retry.
 func Reported(q *call.Call, a call.Answer) call.Answer {
 	if known := a.NotStarted == "" && (a.Status < 502 || a.Status > 504); known && autokey.Is(q.Key) {
 		a.Report = call.Here
@@ -90,7 +91,8 @@ func Reported(q *call.Call, a call.Answer) call.Answer {
 	return a
 }
 
-// sentBody answers a message that WhatsApp has acknowledged. A request that the first release knew gets no more than it did there.
+// sentBody is the response to an acknowledged message. A request that uses only the first release's fields gets only
+// that release's fields.
 type sentBody struct {
 	OK        bool   `json:"ok"`
 	MessageID string `json:"message_id"`
@@ -112,22 +114,23 @@ func sentOf(m *account.SendMessage) sentBody {
 	return b
 }
 
-// hashOf returns the hash by which two requests under one key are compared. That of a plain text is as in the releases before.
+// hashOf returns the hash that compares requests with the same idempotency key. The hashes are stored, so they must not
+// change between releases.
 func hashOf(m *account.Message) [sha256.Size]byte {
 	if m.IsPlain() {
 		return sha256.Sum256([]byte(strconv.Itoa(len(m.To)) + ":" + m.To + m.Text))
 	}
 	whole, err := json.Marshal(m)
 	if err != nil {
-		panic(err) // it was read from JSON
+		panic(err) // m was decoded from JSON
 	}
 	return sha256.Sum256(whole)
 }
 
-// MaxText is how many characters a text may have. A phone refuses to send more.
+// MaxText limits the length of a text in characters, as phones do.
 const MaxText = 65536
 
-// plainFields are the fields of the first release. A body with others is read by parseContent.
+// plainFields are the fields of the first release. parseContent handles the others.
 var plainFields = []string{"to", "message", "cliente_id"}
 
 const (
@@ -135,16 +138,16 @@ const (
 	notANumber    = `to must be a text, such as "5491100000001"`
 )
 
-// leastNumber is how many digits a recipient has at least that is given as a JSON number.
-const leastNumber = 5
+// minNumberDigits is the minimum length of a recipient that is given as a JSON number.
+const minNumberDigits = 5
 
 // decodeSend returns the fields of the body of POST /send. The legacy contract fixes the messages for invalid UTF-8 and for a body that
 // contains no object at all, so those two have no details.
-func decodeSend(q *call.Call) (in map[string]json.RawMessage, refused call.Answer) {
+func decodeSend(q *call.Call) (in map[string]json.RawMessage, rejected call.Answer) {
 	in, err := jsonbody.Object(q.Body)
 	switch {
 	case err == nil, string(bytes.TrimSpace(q.Body)) == "null":
-		return in, refused
+		return in, rejected
 	case errors.Is(err, jsonbody.ErrNotUTF8):
 		return nil, q.Refuse(codes.InvalidRequest, jsonbody.ErrNotUTF8.Error())
 	case !bytes.Contains(q.Body, []byte("{")):
@@ -153,8 +156,9 @@ func decodeSend(q *call.Call) (in map[string]json.RawMessage, refused call.Answe
 	return nil, q.Refuse(codes.InvalidRequest, q.DescribeBodyError(err))
 }
 
-// parseSend reads the fields of POST /send. Their names are exact: "Message" is not "message". A number stands for its digits.
-func parseSend(q *call.Call, in map[string]json.RawMessage) (m account.Message, refused call.Answer) {
+// parseSend parses the fields of POST /send. Field names are case-sensitive, and an integer is accepted in place of a
+// string.
+func parseSend(q *call.Call, in map[string]json.RawMessage) (m account.Message, rejected call.Answer) {
 	invalid := func(message string) (account.Message, call.Answer) {
 		return account.Message{}, q.Refuse(codes.InvalidRequest, message)
 	}
@@ -168,21 +172,21 @@ func parseSend(q *call.Call, in map[string]json.RawMessage) (m account.Message, 
 	var toOK, textOK bool
 	m.To, toOK = digitsOrText(in["to"])
 	m.Text, textOK = digitsOrText(in["message"])
-	needsText := saysText(in["type"])
+	needsText := isTextType(in["type"])
 	switch {
 	case isMissing("to"), needsText && isMissing("message"), strings.TrimSpace(m.To) == "" && toOK,
-		in["to"][0] != '"' && len(m.To) < leastNumber && toOK:
+		in["to"][0] != '"' && len(m.To) < minNumberDigits && toOK:
 		for name := range in {
 			if !slices.Contains(plainFields, name) && !slices.Contains(contentFields, name) {
 				return invalid(missingFields + " - there is no field " + name)
 			}
 		}
-		why := notAText(in)
+		reason := notAText(in)
 		if q.File != nil {
-			why = fileNeedsType
+			reason = fileNeedsType
 		}
-		if why != "" && needsText && !isMissing("to") {
-			return invalid(missingFields + " - " + why)
+		if reason != "" && needsText && !isMissing("to") {
+			return invalid(missingFields + " - " + reason)
 		}
 		return invalid(missingFields)
 	case !toOK:
@@ -190,7 +194,7 @@ func parseSend(q *call.Call, in map[string]json.RawMessage) (m account.Message, 
 	case needsText && !textOK:
 		return invalid("message must be a text")
 	}
-	if named, ok := in["cliente_id"]; ok && !names(named, q.Cliente) {
+	if named, ok := in["cliente_id"]; ok && !matchesCliente(named, q.Cliente) {
 		return invalid("cliente_id does not match X-Cliente-Id")
 	}
 	if m.Named {
@@ -198,13 +202,13 @@ func parseSend(q *call.Call, in map[string]json.RawMessage) (m account.Message, 
 			return account.Message{}, wrong
 		}
 	}
-	if utf8.RuneCountInString(m.Text) > MaxText { // a caption is one, too
+	if utf8.RuneCountInString(m.Text) > MaxText { // applies to captions too
 		return account.Message{}, q.Refuse(codes.TextTooLong)
 	}
-	return m, refused
+	return m, rejected
 }
 
-// digitsOrText returns a JSON text, or the digits of an integer.
+// digitsOrText returns the value of a JSON string, or the digits of an integer.
 func digitsOrText(raw json.RawMessage) (string, bool) {
 	var value any
 	if json.Unmarshal(raw, &value) != nil {
@@ -214,45 +218,46 @@ func digitsOrText(raw json.RawMessage) (string, bool) {
 	case string:
 		return v, true
 	case float64:
-		whole, fraction, _ := strings.Cut(string(raw), ".") // some write an integer as 5491100000001.0
+		whole, fraction, _ := strings.Cut(string(raw), ".") // some clients write an integer as 5491100000001.0
 		return whole, strings.Trim(whole, "0123456789") == "" && strings.Trim(fraction, "0") == ""
 	}
 	return "", false
 }
 
-// names says whether a body's cliente_id is the cliente: null, or the number, as 51, 51.0 or "51".
-func names(raw json.RawMessage, c ownership.Cliente) bool {
+// matchesCliente reports whether a body's cliente_id is empty or equal to c, written as 51, 51.0 or "51".
+func matchesCliente(raw json.RawMessage, c ownership.Cliente) bool {
 	text := strings.Trim(string(raw), `"`)
-	number, err := strconv.ParseFloat(text, 64) // exact, as a cliente has 53 bits at most
+	number, err := strconv.ParseFloat(text, 64) // exact, because an account ID has at most 53 bits
 	return text == "null" || text == "" || err == nil && number == float64(c)
 }
 
-// inVain says whether waiting for READY is useless, because the session has been without the credential store or
-// a way to WhatsApp for a while.
-func inVain(now *account.Snapshot) bool {
-	switch now.LastError.Code {
+// shouldFailFast reports whether waiting for READY is pointless, because the store or WhatsApp has been unreachable for
+// a while.
+func shouldFailFast(snap *account.Snapshot) bool {
+	switch snap.LastError.Code {
 	case codes.StoreUnavailable.Name, codes.StoreFailed.Name, codes.ConnectFailed.Name, codes.ProxyFailed.Name:
-		return now.State.Passing() && time.Since(now.Since) >= fresh
+		return snap.State.Passing() && time.Since(snap.Since) >= reconnectGrace
 	}
 	return false
 }
 
-// AwaitReady waits while the session is on its way to READY, for ReadyWait at most. If it returns false, it refuses the request.
+// AwaitReady waits up to ReadyWait for a connecting session to become READY. If ok is false, the caller must return the
+// response a.
 func (h *Handler) AwaitReady(ctx context.Context, q *call.Call, s account.Session) (a call.Answer, ok bool) {
-	now := s.Snapshot()
-	if now.State == account.Ready && !now.Pending && !now.Ending { // as nearly always
+	snap := s.Snapshot()
+	if snap.State == account.Ready && !snap.Pending && !snap.Ending { // fast path
 		return a, true
 	}
-	now = awaitState(ctx, s, h.ReadyWait, func(now *account.Snapshot) bool {
-		return now.Ending || !now.Pending && (now.State == account.Ready || !now.State.Passing() || inVain(now))
+	snap = awaitState(ctx, s, h.ReadyWait, func(snap *account.Snapshot) bool {
+		return snap.Ending || !snap.Pending && (snap.State == account.Ready || !snap.State.Passing() || shouldFailFast(snap))
 	})
 	switch {
-	case now.Ending:
-		return call.NotStarted(hasMoved), false // the next owner may be READY long before ReadyWait is over
-	case now.Pending:
-		return call.NotStarted(isPending), false
-	case now.State != account.Ready:
-		return refuseNotReady(q, now), false
+	case snap.Ending:
+		return call.NotStarted(reasonMoved), false // the next owner may be READY long before ReadyWait ends
+	case snap.Pending:
+		return call.NotStarted(reasonPending), false
+	case snap.State != account.Ready:
+		return rejectNotReady(q, snap), false
 	}
 	return a, true
 }

@@ -11,19 +11,19 @@ import (
 	"session-manager/router/internal/rest"
 )
 
-// Sends know how far messages have got.
+// Sends reports the delivery state of sent messages.
 type Sends interface {
-	// Sent returns how far a message has got, and since when; ok is false where the log does not have it.
+	// Sent returns a message's delivery state and when it was reached. ok is false if the message is not in the log.
 	Sent(ctx context.Context, c ownership.Cliente, messageID string) (ack account.Ack, at time.Time, ok bool, err error)
 }
 
-// sentStates are the words for how far a message has got.
+// sentStates are the API's names for delivery states.
 var sentStates = map[account.Ack]string{
 	account.AckError: "failed", account.AckPending: "pending", account.AckServer: "sent", account.AckDevice: "delivered",
 	account.AckRead: "read", account.AckPlayed: "played",
 }
 
-// Sent answers GET /sends/{id}: how far a message has got.
+// Sent handles GET /sends/{id}, which returns a message's delivery state.
 func (h *Handler) Sent(ctx context.Context, q *call.Call) call.Answer {
 	log := h.Sends()
 	if log == nil {
@@ -37,7 +37,7 @@ func (h *Handler) Sent(ctx context.Context, q *call.Call) call.Answer {
 	body := struct {
 		MessageID string  `json:"message_id"`
 		State     string  `json:"state"`
-		At        *string `json:"at"` // since when; null where it is unknown
+		At        *string `json:"at"` // when the state was reached; null if unknown
 	}{MessageID: id, State: "unknown"}
 	if known {
 		body.State, body.At = sentStates[ack], new(rest.Time(at))

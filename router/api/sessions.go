@@ -18,25 +18,25 @@ import (
 
 func (h *Handler) sessionRoutes() []call.Action {
 	const (
-		order = call.Order | call.Audited
-		known = order | call.Known
+		command = call.Order | call.Audited
+		known   = command | call.Known
 	)
 	return []call.Action{
 		{Name: "sessions", Route: "GET /sessions", Scope: keys.Read, Account: call.NoAccount, Query: "limit cursor state owner",
 			Any: h.ListSessions},
 		{Name: "sessions", Route: "GET /session", Scope: keys.Read, Any: h.ShowSession},
-		{Name: "start", Route: "POST /session/start", Scope: keys.Control, Number: 10, Is: order, Owner: h.Order(&account.Start{})},
+		{Name: "start", Route: "POST /session/start", Scope: keys.Control, Number: 10, Is: command, Owner: h.Order(&account.Start{})},
 		{Name: "stop", Route: "POST /session/stop", Scope: keys.Control, Number: 11, Is: known,
 			Owner: h.Order(&account.Halt{}), Any: h.OrderKnown},
-		{Name: "restart", Route: "POST /session/restart", Scope: keys.Control, Number: 8, Is: order, Owner: h.Order(&account.Restart{})},
+		{Name: "restart", Route: "POST /session/restart", Scope: keys.Control, Number: 8, Is: command, Owner: h.Order(&account.Restart{})},
 		{Name: "logout", Route: "POST /session/logout", Scope: keys.Control, Number: 12, Is: known | call.Slow,
 			Owner: h.Logout, Any: h.OrderKnown},
 		{Name: "delete", Route: "DELETE /session", Scope: keys.Control, Number: 13, Is: known | call.Slow | call.Deletes,
-			Owner: h.Delete, Any: h.deleteKnown},
+			Owner: h.Delete, Any: h.deleteIfExists},
 	}
 }
 
-// accountBody is an account as the routes of /session show it.
+// accountBody is the JSON form of an account in the /session routes.
 type accountBody struct {
 	Cliente     ownership.Cliente `json:"cliente_id"`
 	State       account.State     `json:"state"`
@@ -51,9 +51,9 @@ type accountBody struct {
 	Desired     account.Desired   `json:"desired"`
 	// LastPhone is the number of an account that was unlinked, until it is linked again.
 	LastPhone string `json:"last_phone,omitempty"`
-	// Of a paired account that is not connected.
+	// OfflineSince and LinkedUntil are set for a paired account that is not connected.
 	OfflineSince *string `json:"offline_since,omitempty"`
-	LinkedUntil  *string `json:"linked_until,omitempty"` // WhatsApp unlinks its device then
+	LinkedUntil  *string `json:"linked_until,omitempty"` // when WhatsApp will unlink the device
 }
 
 type errorBody struct {
@@ -61,112 +61,112 @@ type errorBody struct {
 	Message string `json:"message"`
 }
 
-// restrictionBody is what WhatsApp has put on the account for good; POST /session/restart lifts it here.
+// restrictionBody is a permanent restriction by WhatsApp. POST /session/restart clears our record of it.
 type restrictionBody struct {
-	Code   int     `json:"code"` // of WhatsApp's refusal
+	Code   int     `json:"code"` // WhatsApp's error code
 	Reason string  `json:"reason"`
 	Since  *string `json:"since"`
 }
 
-// accountOf returns an account as callers see it.
+// accountOf returns the JSON form of an account.
 func accountOf(a *Account) accountBody {
-	now := &a.Snapshot
+	snap := &a.Snapshot
 	b := accountBody{
-		Cliente: a.Cliente, State: now.State, Name: rest.OrNull(now.Name), Owner: rest.OrNull(a.Owner), Epoch: rest.OrNull(a.Epoch),
-		ConnectedAt: rest.TimeOrNull(now.ConnectedAt), Desired: account.Running,
+		Cliente: a.Cliente, State: snap.State, Name: rest.OrNull(snap.Name), Owner: rest.OrNull(a.Owner), Epoch: rest.OrNull(a.Epoch),
+		ConnectedAt: rest.TimeOrNull(snap.ConnectedAt), Desired: account.Running,
 	}
-	if now.Stopped {
+	if snap.Stopped {
 		b.Desired = account.Stopped
 	}
-	if !now.OfflineSince.IsZero() {
-		b.OfflineSince, b.LinkedUntil = rest.TimeOrNull(now.OfflineSince), rest.TimeOrNull(now.OfflineSince.Add(account.IdleLimit))
+	if !snap.OfflineSince.IsZero() {
+		b.OfflineSince, b.LinkedUntil = rest.TimeOrNull(snap.OfflineSince), rest.TimeOrNull(snap.OfflineSince.Add(account.IdleLimit))
 	}
-	if len(now.Phone) > 1 {
-		digits := now.Phone[1:]
+	if len(snap.Phone) > 1 {
+		digits := snap.Phone[1:]
 		b.Phone = &digits
 	} else {
-		b.LastPhone = strings.TrimPrefix(now.LastPhone, "+")
+		b.LastPhone = strings.TrimPrefix(snap.LastPhone, "+")
 	}
-	if now.LID != "" && b.Phone != nil {
-		lid := now.LID + "@lid"
+	if snap.LID != "" && b.Phone != nil {
+		lid := snap.LID + "@lid"
 		b.LID = &lid
 	}
-	if why := now.Trouble(); why.Code != "" {
-		b.LastError = &errorBody{why.Code, account.Discreet(why.Message)}
+	if cause := snap.Trouble(); cause.Code != "" {
+		b.LastError = &errorBody{cause.Code, account.Discreet(cause.Message)}
 	}
-	if now.Restriction.Code != 0 {
-		b.Restriction = &restrictionBody{now.Restriction.Code, now.Restriction.Reason, rest.TimeOrNull(now.Restriction.Since)}
+	if snap.Restriction.Code != 0 {
+		b.Restriction = &restrictionBody{snap.Restriction.Code, snap.Restriction.Reason, rest.TimeOrNull(snap.Restriction.Since)}
 	}
 	return b
 }
 
-// Order returns what carries out an order, and shows the account as it is a moment later.
-func (h *Handler) Order(order account.Command) Owner {
+// Command returns a handler that runs a command and responds with the updated account.
+func (h *Handler) Order(command account.Command) Owner {
 	return func(ctx context.Context, q *call.Call, s account.Session) call.Answer {
-		return h.order(ctx, q, s, order, h.show)
+		return h.runAndShow(ctx, q, s, command, h.show)
 	}
 }
 
-// Logout answers POST /session/logout.
+// Logout handles POST /session/logout.
 func (h *Handler) Logout(ctx context.Context, q *call.Call, s account.Session) call.Answer {
 	var logout account.Logout
-	return h.order(ctx, q, s, &logout, func(q *call.Call, now account.Snapshot) call.Answer {
+	return h.runAndShow(ctx, q, s, &logout, func(q *call.Call, snap account.Snapshot) call.Answer {
 		if !logout.Confirmed {
-			return q.Refuse(codes.LogoutNotSure, "The credentials are deleted, and WhatsApp has not confirmed it: "+unlinkThere)
+			return q.Refuse(codes.LogoutNotSure, "The credentials are deleted, and WhatsApp has not confirmed it: "+unlinkHint)
 		}
-		return h.show(q, now)
+		return h.show(q, snap)
 	})
 }
 
-const unlinkThere = "unlink the device on the phone if it is still listed there"
+const unlinkHint = "unlink the device on the phone if it is still listed there"
 
-// Delete answers DELETE /session.
+// Delete handles DELETE /session.
 func (h *Handler) Delete(ctx context.Context, q *call.Call, s account.Session) call.Answer {
-	if why := awaitKnown(ctx, s); why != "" {
-		return call.NotStarted(why)
+	if reason := awaitKnown(ctx, s); reason != "" {
+		return call.NotStarted(reason)
 	}
 	var remove account.Delete
 	if err := s.Do(ctx, &remove); err != nil {
-		return refuseOrder(q, err)
+		return rejectLifecycle(q, err)
 	}
 	a := call.NoContent
-	if !remove.Confirmed { // nothing here could unlink it any more
-		a.Reason = codes.LogoutNotSure.Name + ": " + unlinkThere
+	if !remove.Confirmed { // without the credentials, only the phone can unlink the device
+		a.Reason = codes.LogoutNotSure.Name + ": " + unlinkHint
 	}
 	return a
 }
 
-// order carries out an order, and shows the account as it is then.
-func (h *Handler) order(
-	ctx context.Context, q *call.Call, s account.Session, order account.Command, show func(*call.Call, account.Snapshot) call.Answer,
+// runAndShow runs a command and renders the resulting snapshot with show.
+func (h *Handler) runAndShow(
+	ctx context.Context, q *call.Call, s account.Session, command account.Command, show func(*call.Call, account.Snapshot) call.Answer,
 ) call.Answer {
-	if why := awaitKnown(ctx, s); why != "" { // a session that this request has started may turn out to rest
-		return call.NotStarted(why)
+	if reason := awaitKnown(ctx, s); reason != "" { // a session that this request started may turn out to be stopped or quarantined
+		return call.NotStarted(reason)
 	}
-	if err := s.Do(ctx, order); err != nil {
-		return refuseOrder(q, err)
+	if err := s.Do(ctx, command); err != nil {
+		return rejectLifecycle(q, err)
 	}
-	now, why := readable(ctx, s)
-	if why == hasMoved {
-		return call.NotStarted(why)
+	snap, reason := readable(ctx, s)
+	if reason == reasonMoved {
+		return call.NotStarted(reason)
 	}
-	s.Written(ctx) // GET /session shows the same then, wherever it is asked
-	return show(q, now)
+	s.Written(ctx) // so that GET /session shows the same on every node
+	return show(q, snap)
 }
 
-// show answers with the account.
-func (h *Handler) show(q *call.Call, now account.Snapshot) call.Answer {
-	return call.JSON(http.StatusOK, accountOf(&Account{Cliente: q.Cliente, Snapshot: now, Owner: h.Node, Epoch: q.Epoch.String()}))
+// show responds with the account.
+func (h *Handler) show(q *call.Call, snap account.Snapshot) call.Answer {
+	return call.JSON(http.StatusOK, accountOf(&Account{Cliente: q.Cliente, Snapshot: snap, Owner: h.Node, Epoch: q.Epoch.String()}))
 }
 
-// refuseOrder refuses an order that was not carried out, as far as is known.
-func refuseOrder(q *call.Call, err error) call.Answer {
+// rejectLifecycle maps the error of a start, stop, restart, logout or delete to a response.
+func rejectLifecycle(q *call.Call, err error) call.Answer {
 	switch {
 	case rowOf(err).code == nil:
 		return RefuseError(q, err)
 	case errors.Is(err, account.ErrDeleted):
 		return q.Refuse(codes.SessionNotFound)
-	case errors.Is(err, context.DeadlineExceeded): // it may have been stored
+	case errors.Is(err, context.DeadlineExceeded): // the command may have been stored
 		return q.Refuse(codes.OutcomeUnknown, "The order was not confirmed in time - repeat it")
 	case errors.Is(err, account.ErrStoreUnavailable):
 		return q.Refuse(codes.StoreUnavailable, "Credential store unavailable, order not carried out, or not to its end - retry")
@@ -176,15 +176,15 @@ func refuseOrder(q *call.Call, err error) call.Answer {
 	return q.Refuse(codes.OrderFailed, err.Error())
 }
 
-// Account is an account as any node can tell of it.
+// Account is the state of an account that is visible to every node.
 type Account struct {
 	Cliente ownership.Cliente
 	account.Snapshot
-	Owner string // node; "": nobody
-	Epoch string // of the owner, "" where there is none
+	Owner string // name of the owning node, if any
+	Epoch string // ownership epoch, if there is an owner
 }
 
-// List answers GET /sessions. next is the cursor of what follows, "" where nothing does.
+// List builds the response of GET /sessions. next is the cursor of the next page, or "" at the end.
 func List(accounts []Account, next string) call.Answer {
 	bodies := make([]accountBody, len(accounts))
 	for i := range accounts {
@@ -196,31 +196,31 @@ func List(accounts []Account, next string) call.Answer {
 	}{bodies, rest.OrNull(next)})
 }
 
-// oneBody is an account with what of it waits.
-type oneBody struct {
+// accountDetailBody is an account with its pairing state and queue lengths.
+type accountDetailBody struct {
 	accountBody
-	Pairing  pairingBody `json:"pairing"`
-	Queue    queueBody   `json:"queue"`
-	Webhooks fatesBody   `json:"webhooks"`
+	Pairing  pairingBody      `json:"pairing"`
+	Queue    queueBody        `json:"queue"`
+	Webhooks webhookStatsBody `json:"webhooks"`
 }
 
 type pairingBody struct {
 	Method  string  `json:"method"` // qr, code, passkey
-	Stage   string  `json:"stage"`  // none, waiting, code; of a passkey challenge, confirm
+	Stage   string  `json:"stage"`  // none, waiting, code; for a passkey, challenge or confirm
 	Expires *string `json:"expires_at"`
 }
 
 type queueBody struct {
-	Events int `json:"events"` // that a webhook has not had
-	Sends  int `json:"sends"`  // that WhatsApp has not acknowledged
+	Events int `json:"events"` // not yet delivered to a webhook
+	Sends  int `json:"sends"`  // not yet acknowledged by WhatsApp
 }
 
-type fatesBody struct {
+type webhookStatsBody struct {
 	Disabled int `json:"disabled"`
-	Dead     int `json:"dead"` // events that a webhook was not given in the end
+	Dead     int `json:"dead"` // dead letters
 }
 
-// One answers GET /session.
+// Detail builds the response of GET /session.
 func One(a *Account, q account.Queues) call.Answer {
 	p := pairingBody{Method: "qr", Stage: "none"}
 	switch {
@@ -231,21 +231,21 @@ func One(a *Account, q account.Queues) call.Answer {
 	case a.State == account.QRRequired:
 		p.Stage, p.Expires = "code", rest.TimeOrNull(a.QRExpires)
 	}
-	return call.JSON(http.StatusOK, oneBody{accountOf(a), p, queueBody{q.Events, q.Sends}, fatesBody{q.DisabledWebhooks, q.DeadLetters}})
+	return call.JSON(http.StatusOK, accountDetailBody{accountOf(a), p, queueBody{q.Events, q.Sends}, webhookStatsBody{q.DisabledWebhooks, q.DeadLetters}})
 }
 
-// Sessions are all accounts, whoever owns them, as the credential store and etcd's view have them: no other node is asked.
+// Sessions reads all accounts from the store and this node's view of etcd, without contacting their owners.
 type Sessions interface {
-	// List returns up to limit accounts above the cliente after for which want returns true, in order, and the cliente after which
-	// to go on; 0: there are no more.
+	// List returns, in order, up to limit accounts with IDs above after that satisfy want. next is the cursor for the
+	// next page, or 0 at the end.
 	List(
 		ctx context.Context, after ownership.Cliente, limit int, want func(*Account) bool,
 	) (found []Account, next ownership.Cliente, err error)
-	// Get returns one account with what of it waits, and false where there is none.
+	// Get returns an account and its queue lengths. It reports false if the account doesn't exist.
 	Get(ctx context.Context, c ownership.Cliente) (Account, account.Queues, bool, error)
 }
 
-// ListSessions answers GET /sessions.
+// ListSessions handles GET /sessions.
 func (h *Handler) ListSessions(ctx context.Context, q *call.Call) call.Answer {
 	all := h.Sessions()
 	if all == nil {
@@ -272,23 +272,23 @@ func (h *Handler) ListSessions(ctx context.Context, q *call.Call) call.Answer {
 	return List(found, more)
 }
 
-// ShowSession answers GET /session, and begins nothing for the account.
+// ShowSession handles GET /session. It never starts a session.
 func (h *Handler) ShowSession(ctx context.Context, q *call.Call) call.Answer {
 	all := h.Sessions()
 	if all == nil {
 		return rest.RefuseError(h.Log, q, rest.ErrStarting)
 	}
-	one, waits, known, err := all.Get(ctx, q.Cliente)
+	one, queues, known, err := all.Get(ctx, q.Cliente)
 	switch {
 	case err != nil:
 		return rest.RefuseError(h.Log, q, err)
 	case !known:
 		return q.Refuse(codes.SessionNotFound)
 	}
-	return One(&one, waits)
+	return One(&one, queues)
 }
 
-// OrderKnown has the owner of an account that exists carry out an order: it makes none.
+// ForwardIfExists forwards a request to the account's owner, or responds with 404 instead of creating the account.
 func (h *Handler) OrderKnown(ctx context.Context, q *call.Call) call.Answer {
 	ctx, cancel := context.WithTimeout(ctx, h.StoreTimeout)
 	defer cancel()
@@ -302,16 +302,16 @@ func (h *Handler) OrderKnown(ctx context.Context, q *call.Call) call.Answer {
 	return h.Ask(q)
 }
 
-// deleteKnown answers DELETE /session. Settings may be there before the account is, and go with its deletion.
-func (h *Handler) deleteKnown(ctx context.Context, q *call.Call) call.Answer {
+// deleteIfExists handles DELETE /session. It also deletes settings that were stored before the account existed.
+func (h *Handler) deleteIfExists(ctx context.Context, q *call.Call) call.Answer {
 	var a call.Answer
-	if h.IsOwned(q.Cliente) { // its owner may not know that it is deleted
+	if h.IsOwned(q.Cliente) { // the owner may not know yet that the account was deleted
 		a = h.Ask(q)
 	} else {
 		a = h.OrderKnown(ctx, q)
 	}
 	if store := h.Stores().Settings; a.Status == http.StatusNotFound && store != nil {
-		if were, err := store.DeleteSettings(ctx, q.Cliente); err == nil && were {
+		if existed, err := store.DeleteSettings(ctx, q.Cliente); err == nil && existed {
 			return call.NoContent
 		}
 	}

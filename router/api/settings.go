@@ -29,7 +29,7 @@ func (h *Handler) settingsRoutes() []call.Action {
 	}
 }
 
-// ReadSettings has the owner's session read its settings, which the node that was asked has stored.
+// ReadSettings makes the session reload the settings that the receiving node has stored.
 func (h *Handler) ReadSettings(ctx context.Context, q *call.Call, s account.Session) call.Answer {
 	switch err := s.Do(ctx, &account.ReadSettings{}); {
 	case err == nil:
@@ -40,7 +40,7 @@ func (h *Handler) ReadSettings(ctx context.Context, q *call.Call, s account.Sess
 	return q.Refuse(codes.StoreUnavailable)
 }
 
-// Settings answers with what is set for an account. The proxy's password is shown to nobody.
+// Settings builds the response with an account's settings. The proxy password is masked.
 func Settings(set account.Settings) call.Answer {
 	body := struct {
 		Proxy       *string `json:"proxy"`
@@ -58,12 +58,12 @@ func Settings(set account.Settings) call.Answer {
 	return call.JSON(http.StatusOK, body)
 }
 
-// ErrInvalidSettings means that a request to change settings is none.
+// ErrInvalidSettings means that a request to change settings has an unknown field.
 var ErrInvalidSettings = fmt.Errorf("%w: the body is a JSON object of proxy, device_name, reject_calls, reject_calls_text, mark_read, "+
 	"send_pace_ms, history", account.ErrInvalidSetting)
 
-// ParseSettings reads a change to an account's settings: null stands for what the node does by itself, and what is not there stays.
-// The proxy as Settings shows it keeps its password.
+// ParseSettings parses a patch of an account's settings. null restores a default, and absent fields are unchanged.
+// Sending back the masked proxy URL keeps its password.
 func ParseSettings(body []byte) (func(*account.Settings) error, error) {
 	in, err := jsonbody.Object(body)
 	if err != nil {
@@ -91,7 +91,7 @@ func ParseSettings(body []byte) (func(*account.Settings) error, error) {
 	}, nil
 }
 
-// setField sets a field to a value, or to its zero value where that is null.
+// setField decodes value into field. null sets the zero value.
 func setField(field any, value json.RawMessage) error {
 	isNull := string(value) == "null"
 	switch f := field.(type) {
@@ -104,7 +104,7 @@ func setField(field any, value json.RawMessage) error {
 			return nil
 		}
 	case *int:
-		var number float64 // 1000.0 is 1000
+		var number float64 // accept 1000.0 as 1000
 		err := json.Unmarshal(value, &number)
 		if err == nil && number != math.Trunc(number) {
 			err = errors.New("no integer")
@@ -115,16 +115,16 @@ func setField(field any, value json.RawMessage) error {
 	return json.Unmarshal(value, field)
 }
 
-// SettingsStore holds what is set for accounts.
+// SettingsStore holds the settings of accounts.
 type SettingsStore interface {
 	Settings(ctx context.Context, c ownership.Cliente) (account.Settings, error)
-	// ChangeSettings has change write to the settings, and returns them as they are then. An error of change changes nothing.
+	// ChangeSettings applies change to the settings and returns the result. If change fails, nothing is stored.
 	ChangeSettings(ctx context.Context, c ownership.Cliente, change func(*account.Settings) error) (account.Settings, error)
-	// DeleteSettings forgets them, and reports whether there were any.
+	// DeleteSettings deletes the settings and reports whether there were any.
 	DeleteSettings(ctx context.Context, c ownership.Cliente) (bool, error)
 }
 
-// ShowSettings answers GET /session/settings. The account need not exist otherwise.
+// ShowSettings handles GET /session/settings. The account need not exist yet.
 func (h *Handler) ShowSettings(ctx context.Context, q *call.Call) call.Answer {
 	store := h.Stores().Settings
 	if store == nil {
@@ -137,24 +137,24 @@ func (h *Handler) ShowSettings(ctx context.Context, q *call.Call) call.Answer {
 	return Settings(set)
 }
 
-// ChangeSettings answers PATCH /session/settings.
+// ChangeSettings handles PATCH /session/settings.
 func (h *Handler) ChangeSettings(ctx context.Context, q *call.Call) call.Answer {
 	change, err := ParseSettings(q.Body)
 	if err != nil {
 		return rest.RefuseError(h.Log, q, err)
 	}
-	return h.set(ctx, q, change, Settings)
+	return h.updateSettings(ctx, q, change, Settings)
 }
 
-// set changes settings, and has the account's owner read them. It answers with show once that is done.
-func (h *Handler) set(
+// updateSettings stores a change, makes the account's owner reload the settings, and renders them with show.
+func (h *Handler) updateSettings(
 	ctx context.Context, q *call.Call, change func(*account.Settings) error, show func(account.Settings) call.Answer,
 ) call.Answer {
 	store := h.Stores().Settings
 	if store == nil {
 		return rest.RefuseError(h.Log, q, rest.ErrStarting)
 	}
-	change, err := h.judgeProxy(ctx, store, q, change)
+	change, err := h.checkProxy(ctx, store, q, change)
 	if err != nil {
 		return rest.RefuseError(h.Log, q, err)
 	}
@@ -162,15 +162,15 @@ func (h *Handler) set(
 	if err != nil {
 		return rest.RefuseError(h.Log, q, err)
 	}
-	if h.IsOwned(q.Cliente) && !h.applySettings(q) { // else the next owner reads them anyway
+	if h.IsOwned(q.Cliente) && !h.applySettings(q) { // a future owner loads them when it starts
 		return q.Refuse(codes.SettingsNotRead)
 	}
 	return show(set)
 }
 
-// judgeProxy returns a change that also notes whether an operator has set the proxy. Whoever else sets one may not name an address that
-// only the nodes reach.
-func (h *Handler) judgeProxy(
+// checkProxy rejects a proxy at a private address unless the caller is an operator. It returns a change that also
+// records whether an operator set the proxy.
+func (h *Handler) checkProxy(
 	ctx context.Context, store SettingsStore, q *call.Call, change func(*account.Settings) error,
 ) (func(*account.Settings) error, error) {
 	isOperator := q.May(keys.Operator)
@@ -197,7 +197,7 @@ func (h *Handler) judgeProxy(
 	}, nil
 }
 
-// applySettings has the account's owner read its settings, and reports whether it has.
+// applySettings makes the account's owner reload its settings, and reports whether that succeeded.
 func (h *Handler) applySettings(q *call.Call) bool {
 	read := *q
 	read.Action, read.Body, read.Args = h.Numbered(readSettings), nil, nil

@@ -11,7 +11,7 @@ func TestSettingsAreMerged(t *testing.T) {
 	before := account.Settings{Proxy: "socks5://u:p@h:1", DeviceName: "Shop", MarkRead: true, SendPace: 5}
 	for body, want := range map[string]account.Settings{
 		`{}`:                               before,
-		`{"proxy":"socks5://u:xxxxx@h:1"}`: before, // as it is shown
+		`{"proxy":"socks5://u:xxxxx@h:1"}`: before, // the masked form
 		`{"proxy":null,"send_pace_ms":null,"mark_read":false}`: {DeviceName: "Shop"},
 		`{"send_pace_ms":1000.0,"history":"none"}`:             {Proxy: before.Proxy, DeviceName: "Shop", MarkRead: true, SendPace: 1000, History: "none"},
 	} {

@@ -19,7 +19,7 @@ func (h *Handler) statusRoutes() []call.Action {
 		{Name: "status", Route: "GET /status", Scope: keys.Read, Number: 0, Is: call.Contract | call.Brief, Owner: Show(h.Status)},
 		{Name: "connect", Route: "POST /connect", Scope: keys.Control, Number: 7, Is: call.Contract, Owner: h.Connect},
 		{Name: "disconnect", Route: "POST /disconnect", Scope: keys.Control, Number: 14,
-			Is: call.Order | call.Audited | call.Known | call.Contract, Owner: h.Disconnect, Any: h.disconnectKnown},
+			Is: call.Order | call.Audited | call.Known | call.Contract, Owner: h.Disconnect, Any: h.disconnectIfExists},
 	}
 }
 
@@ -27,7 +27,7 @@ type statusBody struct {
 	Cliente      ownership.Cliente `json:"cliente_id"`
 	Connected    bool              `json:"connected"`
 	State        account.State     `json:"state"`
-	Status       account.State     `json:"status"` // the State again, under the name that the newest hub reads
+	Status       account.State     `json:"status"` // same as State, under the name that the newest hub reads
 	Attempts     int               `json:"reconnection_attempts"`
 	MaxAttempts  int               `json:"max_reconnection_attempts"`
 	CanSend      bool              `json:"can_send_messages"`
@@ -37,32 +37,32 @@ type statusBody struct {
 	QRCodeBase64 *string           `json:"qr_code_base64"`
 }
 
-// usualBody is at least the size of a status without a picture, in bytes.
-const usualBody = 512
+// statusBufferSize is enough bytes for a status without a QR image.
+const statusBufferSize = 512
 
-// statusOf returns the body without the picture.
-func statusOf(c ownership.Cliente, now *account.Snapshot, most int) statusBody {
-	t := traitsOf(now)
+// statusOf returns the status without the QR image.
+func statusOf(c ownership.Cliente, snap *account.Snapshot, maxAttempts int) statusBody {
+	t := stateInfoOf(snap)
 	return statusBody{
-		Cliente: c, Connected: t.connected, State: now.State, Status: now.State, Attempts: now.Attempts, MaxAttempts: most,
+		Cliente: c, Connected: t.connected, State: snap.State, Status: snap.State, Attempts: snap.Attempts, MaxAttempts: maxAttempts,
 		CanSend: t.canSend, NeedsQR: t.needsQR, Recoverable: t.recoverable, Action: t.action,
 	}
 }
 
-// Status answers GET /status.
-func (h *Handler) Status(q *call.Call, now account.Snapshot) call.Answer {
-	body := appendStatus(make([]byte, 0, usualBody), q.Cliente, &now, h.MaxReconnections, h.picture(&now))
+// Status handles GET /status.
+func (h *Handler) Status(q *call.Call, snap account.Snapshot) call.Answer {
+	body := appendStatus(make([]byte, 0, statusBufferSize), q.Cliente, &snap, h.MaxReconnections, h.qrImage(&snap))
 	return call.Answer{Status: http.StatusOK, Body: body}
 }
 
-// statusText holds the JSON that all statuses of one state share.
+// statusText holds the pre-encoded JSON fragments for one state.
 type statusText struct {
-	connected string // between the cliente and the attempts
-	canSend   string // between the limit of attempts and the picture
+	connected string // between cliente_id and the attempts
+	canSend   string // between the maximum attempts and the QR image
 }
 
-// statusTexts has the texts of all states. encoding/json writes them once, since callers ask for nothing as often
-// as for a status.
+// statusTexts holds the fragments of all states. They are encoded once, because GET /status is the most frequent
+// request.
 var statusTexts = func() map[account.State]statusText {
 	texts := make(map[account.State]statusText, len(stateTable))
 	for state := range stateTable {
@@ -71,62 +71,63 @@ var statusTexts = func() map[account.State]statusText {
 	return texts
 }()
 
-// stoppedText is that of an account that an operator has stopped.
+// stoppedText holds the fragments for a stopped account.
 var stoppedText = textOf(&account.Snapshot{State: account.NotInitialized, Stopped: true})
 
-func textOf(now *account.Snapshot) statusText {
-	body, err := json.Marshal(statusOf(0, now, 0))
+func textOf(snap *account.Snapshot) statusText {
+	body, err := json.Marshal(statusOf(0, snap, 0))
 	if err != nil {
-		panic(err) // the body is ours, and does not fail to marshal
+		panic(err) // statusBody can always be marshaled
 	}
 	connected, canSend, _ := strings.Cut(string(body), `0,"max_reconnection_attempts":0`)
 	return statusText{strings.TrimPrefix(connected, `{"cliente_id":0`), strings.TrimSuffix(canSend, "null}")}
 }
 
-// appendStatus appends a status to b, to the byte as encoding/json writes it.
-func appendStatus(b []byte, c ownership.Cliente, now *account.Snapshot, most int, picture *string) []byte {
-	text, ok := statusTexts[now.State]
+// appendStatus appends a status to b, exactly as encoding/json would encode it.
+func appendStatus(b []byte, c ownership.Cliente, snap *account.Snapshot, maxAttempts int, picture *string) []byte {
+	text, ok := statusTexts[snap.State]
 	switch {
-	case now.Stopped && now.State == account.NotInitialized:
+	case snap.Stopped && snap.State == account.NotInitialized:
 		text = stoppedText
-	case now.Stopped, !ok, now.Pairing.WantsPasskey():
-		text = textOf(&account.Snapshot{State: now.State, Stopped: now.Stopped, Pairing: now.Pairing})
+	case snap.Stopped, !ok, snap.Pairing.WantsPasskey():
+		text = textOf(&account.Snapshot{State: snap.State, Stopped: snap.Stopped, Pairing: snap.Pairing})
 	}
 	b = append(b, `{"cliente_id":`...)
 	b = strconv.AppendInt(b, int64(c), 10)
 	b = append(b, text.connected...)
-	b = strconv.AppendInt(b, int64(now.Attempts), 10)
+	b = strconv.AppendInt(b, int64(snap.Attempts), 10)
 	b = append(b, `,"max_reconnection_attempts":`...)
-	b = strconv.AppendInt(b, int64(most), 10)
+	b = strconv.AppendInt(b, int64(maxAttempts), 10)
 	b = append(b, text.canSend...)
 	if picture == nil {
 		return append(b, "null}"...)
 	}
 	quoted, err := json.Marshal(*picture)
 	if err != nil {
-		panic(err) // no string fails to marshal
+		panic(err) // strings can always be marshaled
 	}
 	return append(append(b, quoted...), '}')
 }
 
-// Connect answers POST /connect, with which the newest hub starts a session. Any other request of a cliente starts one too.
+// Connect handles POST /connect, which the newest hub uses to start a session. Unlike other requests, it also starts a
+// stopped account.
 func (h *Handler) Connect(ctx context.Context, q *call.Call, s account.Session) (a call.Answer) {
 	renewQR(ctx, s)
-	now, why := readable(ctx, s)
-	if why != "" {
-		return call.NotStarted(why)
+	snap, reason := readable(ctx, s)
+	if reason != "" {
+		return call.NotStarted(reason)
 	}
-	already, started := stateTable[now.State].connected, now.Stopped
-	if now.Stopped {
+	already, started := stateTable[snap.State].connected, snap.Stopped
+	if snap.Stopped {
 		if err := s.Do(ctx, &account.Start{}); err != nil {
-			return refuseOrder(q, err)
+			return rejectLifecycle(q, err)
 		}
-		if now, why = readable(ctx, s); why != "" {
-			return call.NotStarted(why)
+		if snap, reason = readable(ctx, s); reason != "" {
+			return call.NotStarted(reason)
 		}
 	}
-	a = connected(now.State, already)
-	a.Reason, a.Started = reasonOf(&now), started
+	a = connected(snap.State, already)
+	a.Reason, a.Started = reasonOf(&snap), started
 	return a
 }
 
@@ -138,43 +139,43 @@ func connected(state account.State, already bool) call.Answer {
 	}{true, state, already})
 }
 
-// Disconnected answers POST /disconnect of a cliente that never existed: there is nothing to stop.
+// Disconnected is the response to POST /disconnect for an account that doesn't exist.
 func Disconnected() call.Answer { return connected(account.NotInitialized, false) }
 
-// traits is what callers are told about a state.
-type traits struct {
+// stateInfo holds the fields that the API derives from a state.
+type stateInfo struct {
 	connected, canSend, needsQR, recoverable bool
 	action                                   string
 }
 
-// traitsOf returns what callers are told about an account.
-func traitsOf(now *account.Snapshot) traits {
-	if now.Stopped {
+// stateInfoOf returns the derived fields for a snapshot.
+func stateInfoOf(snap *account.Snapshot) stateInfo {
+	if snap.Stopped {
 		return stopped
 	}
-	t := stateTable[now.State]
-	if now.Pairing.WantsPasskey() {
+	t := stateTable[snap.State]
+	if snap.Pairing.WantsPasskey() {
 		t.action = codes.PasskeyRequired.Text
 	}
 	return t
 }
 
-// whyNot returns why an account is not READY, for people.
-func whyNot(now *account.Snapshot) account.ErrorInfo {
+// notReadyReason explains why an account is not READY.
+func notReadyReason(snap *account.Snapshot) account.ErrorInfo {
 	switch {
-	case now.Stopped:
+	case snap.Stopped:
 		return account.ErrorInfo{Code: codes.SessionStopped.Name, Message: codes.SessionStopped.Text}
-	case now.Pairing.WantsPasskey():
+	case snap.Pairing.WantsPasskey():
 		return account.ErrorInfo{Code: codes.PasskeyRequired.Name, Message: codes.PasskeyRequired.Text}
 	}
-	return now.LastError
+	return snap.LastError
 }
 
-// stopped is what callers are told in place of NOT_INITIALIZED, which passes by itself, about an account that an operator has stopped.
-var stopped = traits{action: codes.SessionStopped.Text}
+// stopped replaces the entry of NOT_INITIALIZED for a stopped account, because that entry tells callers to wait.
+var stopped = stateInfo{action: codes.SessionStopped.Text}
 
-// stateTable holds the traits of all states, as the contract has them.
-var stateTable = map[account.State]traits{
+// stateTable holds the derived fields of all states. The contract fixes them.
+var stateTable = map[account.State]stateInfo{
 	account.NotInitialized:          {recoverable: true, action: "Initializing for first time - wait"},
 	account.Initializing:            {recoverable: true, action: "Initializing for first time - wait"},
 	account.Reconnecting:            {recoverable: true, action: "Recovering existing session - wait"},
@@ -187,8 +188,9 @@ var stateTable = map[account.State]traits{
 	account.Error:                   {action: "Technical error - check logs"},
 }
 
-// disconnectKnown answers POST /disconnect. Hubs send it after each pairing that came to nothing.
-func (h *Handler) disconnectKnown(ctx context.Context, q *call.Call) call.Answer {
+// disconnectIfExists handles POST /disconnect. It succeeds for unknown accounts, because hubs send it after every
+// abandoned pairing.
+func (h *Handler) disconnectIfExists(ctx context.Context, q *call.Call) call.Answer {
 	a := h.OrderKnown(ctx, q)
 	if a.Status == http.StatusNotFound {
 		return Disconnected()
@@ -196,9 +198,9 @@ func (h *Handler) disconnectKnown(ctx context.Context, q *call.Call) call.Answer
 	return a
 }
 
-// Disconnect answers POST /disconnect, as the newest hub stops a session.
+// Disconnect handles POST /disconnect, which the newest hub uses to stop a session.
 func (h *Handler) Disconnect(ctx context.Context, q *call.Call, s account.Session) call.Answer {
-	return h.order(ctx, q, s, &account.Halt{}, func(_ *call.Call, now account.Snapshot) call.Answer {
-		return connected(now.State, stateTable[now.State].connected)
+	return h.runAndShow(ctx, q, s, &account.Halt{}, func(_ *call.Call, snap account.Snapshot) call.Answer {
+		return connected(snap.State, stateTable[snap.State].connected)
 	})
 }

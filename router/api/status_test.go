@@ -12,15 +12,15 @@ import (
 	"session-manager/node/ownership"
 )
 
-// The body is the one that encoding/json writes, to the byte, whatever is in it.
-func TestStatusIsWhatEncodingJSONWrites(t *testing.T) {
+// appendStatus matches encoding/json byte for byte, for any input.
+func TestAppendStatusMatchesEncodingJSON(t *testing.T) {
 	text := rapid.OneOf(rapid.String(), rapid.StringMatching(`[ -~]{0,20}`),
 		rapid.Just("data:image/png;base64,iVBORw0KGgo+/=="), rapid.Just("a\u2028<b>\xff"))
 	known := rapid.SampledFrom(slices.Sorted(maps.Keys(stateTable)))
 	rapid.Check(t, func(t *rapid.T) {
 		state := rapid.OneOf(known, rapid.Map(text, func(s string) account.State { return account.State(s) })).Draw(t, "state")
-		now := &account.Snapshot{State: state, Attempts: rapid.Int().Draw(t, "attempts"), Stopped: rapid.Bool().Draw(t, "stopped")}
-		body := statusOf(ownership.Cliente(rapid.Int64().Draw(t, "cliente")), now, rapid.Int().Draw(t, "most"))
+		snap := &account.Snapshot{State: state, Attempts: rapid.Int().Draw(t, "attempts"), Stopped: rapid.Bool().Draw(t, "stopped")}
+		body := statusOf(ownership.Cliente(rapid.Int64().Draw(t, "cliente")), snap, rapid.Int().Draw(t, "most"))
 		if rapid.Bool().Draw(t, "picture") {
 			picture := text.Draw(t, "QR")
 			body.QRCodeBase64 = &picture
@@ -29,21 +29,21 @@ func TestStatusIsWhatEncodingJSONWrites(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := appendStatus(nil, body.Cliente, now, body.MaxAttempts, body.QRCodeBase64); string(got) != string(want) {
+		if got := appendStatus(nil, body.Cliente, snap, body.MaxAttempts, body.QRCodeBase64); string(got) != string(want) {
 			t.Errorf("%s\nwant\n%s", got, want)
 		}
 	})
 }
 
-// A new field of the body, or a new state, is no reason to forget one of the two.
-func TestStatesAreWrittenAsTheyAre(t *testing.T) {
+// This test catches a new field or state that appendStatus doesn't handle.
+func TestAppendStatusCoversAllStates(t *testing.T) {
 	for state := range stateTable {
-		now := &account.Snapshot{State: state, Attempts: 1}
-		want, err := json.Marshal(statusOf(51, now, 3))
+		snap := &account.Snapshot{State: state, Attempts: 1}
+		want, err := json.Marshal(statusOf(51, snap, 3))
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := appendStatus(nil, 51, now, 3, nil); string(got) != string(want) || len(got) > usualBody {
+		if got := appendStatus(nil, 51, snap, 3, nil); string(got) != string(want) || len(got) > statusBufferSize {
 			t.Errorf("%s\nwant\n%s", got, want)
 		}
 	}

@@ -60,7 +60,7 @@ func findUnused(in map[string]json.RawMessage, m *account.Message) (u unused) {
 		}
 	case m.Location == nil: // a text, to which existing callers add fields of their own
 		for name := range in {
-			if !slices.Contains(plainFields, name) && !slices.Contains(sharedFields, name) && !slices.Contains(remarkFields, name) {
+			if !slices.Contains(plainFields, name) && !slices.Contains(sharedFields, name) && !slices.Contains(annotationFields, name) {
 				add("", in, name)
 			}
 		}
@@ -76,7 +76,8 @@ var withoutCaption = []string{"audio", "voice", "sticker"}
 
 const fileNeedsType = "file needs the type image, video, document, sticker, audio or voice; put its text in caption instead of message"
 
-// notAText explains why a request of type text was meant as something else. It returns "" for an ordinary text.
+// notAText explains why a request of type text was probably meant as something else. It returns "" for an ordinary
+// text.
 func notAText(in map[string]json.RawMessage) string {
 	switch {
 	case jsonbody.HasContent(in["file"]):
@@ -101,15 +102,15 @@ func isCoordinate(raw json.RawMessage) bool {
 // rejectUnlessRetry rejects a message with 400, unless an earlier attempt is stored under its idempotency key. Earlier releases accepted
 // such requests, and a caller that got 400 for a delivered message would correct it and send it twice. If ok is true, the message takes
 // the usual path, which replays or completes the earlier attempt, or reports that the key was used for another body.
-func rejectUnlessRetry(ctx context.Context, q *call.Call, s account.Session, find account.FindSend, why string) (a call.Answer, ok bool) {
+func rejectUnlessRetry(ctx context.Context, q *call.Call, s account.Session, find account.FindSend, reason string) (a call.Answer, ok bool) {
 	if pending := awaitKnown(ctx, s); pending != "" {
 		return call.NotStarted(pending), false
 	}
 	if err := s.Do(ctx, &find); err != nil {
-		return refuseSend(q, err), false
+		return rejectSend(q, err), false
 	}
 	if !find.Found {
-		return q.Refuse(codes.InvalidRequest, why), false
+		return q.Refuse(codes.InvalidRequest, reason), false
 	}
 	return a, true
 }

@@ -22,12 +22,12 @@ import (
 // prefix makes a leaked key easy to recognize in logs and repositories.
 const prefix = "smk_"
 
-// File is a keys file that is reloaded when it changes. A key that is revoked in the file stops working within the interval given
-// to Follow, without a restart. Share adds the keys of the whole cluster.
+// File is a keys file that is reloaded when it changes. A key that is revoked in the file stops working within the
+// interval given to Watch, without a restart. Share adds the keys of the whole cluster.
 type File struct {
 	path    string
 	set     atomic.Pointer[Set]
-	read    os.FileInfo // state of the file when it was last read; used only by Follow
+	read    os.FileInfo // state of the file when it was last read; used only by Watch
 	changed func()      // called after each change; may be nil
 
 	shared  atomic.Pointer[Set] // keys of the whole cluster
@@ -35,7 +35,7 @@ type File struct {
 	lookups lookups             // requests to read them again
 }
 
-// Await announces that Share will load the keys of the cluster.
+// ExpectShared announces that Share will load the keys of the cluster.
 func (f *File) Await() { f.pending.Store(true) }
 
 // IsComplete reports whether all keys are loaded, so that a key unknown to Check is invalid.
@@ -44,7 +44,7 @@ func (f *File) IsComplete() bool { return !f.pending.Load() }
 // Path returns the path of the file.
 func (f *File) Path() string { return f.path }
 
-// OnChange sets a function that is called after the keys have changed. Call it once, before Follow.
+// OnChange sets a function that is called after the keys have changed. Call it once, before Watch.
 func (f *File) OnChange(changed func()) { f.changed = changed }
 
 // Open reads a keys file.
@@ -65,12 +65,12 @@ func (f *File) Check(key []byte) *Grant {
 	return f.shared.Load().Check(key)
 }
 
-// Now returns the current version of a grant, or nil if its key was revoked or has expired.
+// Current returns the current version of a grant, or nil if its key was revoked or has expired.
 func (f *File) Now(g *Grant) *Grant {
 	for _, set := range [...]*Set{f.set.Load(), f.shared.Load()} {
-		for _, now := range *set {
-			if now.hash == g.hash && !now.expired() {
-				return now
+		for _, current := range *set {
+			if current.hash == g.hash && !current.expired() {
+				return current
 			}
 		}
 	}
@@ -80,20 +80,20 @@ func (f *File) Now(g *Grant) *Grant {
 // Len returns the number of keys in the file.
 func (f *File) Len() int { return len(*f.set.Load()) }
 
-// Follow checks the file for changes at the given interval, and reloads it, until ctx ends. If the file can't be read, it logs an
-// error and keeps the current keys.
-func (f *File) Follow(ctx context.Context, every time.Duration, log *slog.Logger) {
+// Watch reloads the file whenever it changes, checking at the given interval, until ctx is done. If the file can't be
+// read, it logs an error and keeps the current keys.
+func (f *File) Follow(ctx context.Context, interval time.Duration, log *slog.Logger) {
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case <-time.After(tick.Second().Within(every)):
+		case <-time.After(tick.Second().Within(interval)):
 		}
 		switch changed, err := f.reload(); {
 		case err != nil:
-			log.Error("API keys are not read again, the former ones stay", "file", f.path, "err", err)
+			log.Error("reloading API keys failed; keeping the current keys", "file", f.path, "err", err)
 		case changed:
-			log.Info("API keys were read again", "file", f.path, "keys", f.Len())
+			log.Info("reloaded API keys", "file", f.path, "keys", f.Len())
 			if f.changed != nil {
 				f.changed()
 			}
@@ -140,13 +140,13 @@ func List(path string) (Set, error) {
 	return s, err
 }
 
-// Make adds a key for the given accounts, or for all of them and the operator's routes, and returns it. The file, which Make
-// creates if necessary, holds only the key's hash.
+// Create adds a key for the given accounts, or for all of them and the operator's routes, and returns it. The file is
+// created if necessary, and holds only the key's hash.
 func Make(path, name string, all bool, clientes []ownership.Cliente) (key string, err error) {
 	return MakeFor(path, Grant{Name: name, All: all, Clientes: clientes, Scopes: defaultScopes(all)})
 }
 
-// MakeFor adds a key with the permissions of g to the file, and returns it.
+// CreateWith adds a key with the permissions of g to the file, and returns it.
 func MakeFor(path string, g Grant) (key string, err error) {
 	if key, err = New(&g); err != nil {
 		return "", err
@@ -208,7 +208,7 @@ func edit(path string, change func(Set) (Set, error)) error {
 	}
 	defer os.Remove(temporary.Name())
 	_, err = temporary.WriteString(s.String())
-	if err := errors.Join(err, keepReaders(temporary, path), temporary.Sync(), temporary.Close()); err != nil {
+	if err := errors.Join(err, copyPermissions(temporary, path), temporary.Sync(), temporary.Close()); err != nil {
 		return fmt.Errorf("API keys: %w", err)
 	}
 	if err := os.Rename(temporary.Name(), path); err != nil {
@@ -217,8 +217,9 @@ func edit(path string, change func(Set) (Set, error)) error {
 	return nil
 }
 
-// keepReaders gives a file the owner and the mode of the one that it replaces, if there is one. Only root can change the owner.
-func keepReaders(f *os.File, replaces string) error {
+// copyPermissions gives f the owner and mode of the file that it replaces, if there is one. Only root can change the
+// owner.
+func copyPermissions(f *os.File, replaces string) error {
 	var old syscall.Stat_t
 	if err := syscall.Stat(replaces, &old); err != nil {
 		return nil

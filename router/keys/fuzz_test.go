@@ -24,15 +24,15 @@ func FuzzParse(f *testing.F) {
 		}
 		again, err := Parse(set.String())
 		if err != nil || again.String() != set.String() {
-			t.Fatalf("%q is written as %q, which is %q: %v", text, set, again, err)
+			t.Fatalf("%q formats as %q, which parses as %q: %v", text, set, again, err)
 		}
 		for i, g := range set {
 			if other := again[i]; g.Name != other.Name || g.All != other.All || g.Scopes != other.Scopes || g.hash != other.hash ||
 				!slices.Equal(g.Clientes, other.Clientes) {
-				t.Errorf("%+v is read again as %+v", g, other)
+				t.Errorf("%+v round-trips to %+v", g, other)
 			}
 			if !g.All && len(g.Clientes) == 0 || g.Scopes == 0 || g.May(Operator) && !g.All {
-				t.Errorf("%+v makes no sense", g)
+				t.Errorf("Parse accepted the invalid grant %+v", g)
 			}
 		}
 	})

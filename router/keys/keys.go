@@ -184,7 +184,7 @@ func (s Set) String() string {
 	return b.String()
 }
 
-// For returns "*", or the account numbers separated by commas.
+// FormatClientes returns "*", or the account numbers separated by commas.
 func (g *Grant) For() string {
 	if g.All {
 		return "*"

@@ -18,7 +18,7 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-func TestMakeCheckRevoke(t *testing.T) {
+func TestCreateCheckRevoke(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "keys")
 	all, err := Make(path, "hub", true, nil)
 	if err != nil {
@@ -33,10 +33,10 @@ func TestMakeCheckRevoke(t *testing.T) {
 		t.Fatal(err)
 	}
 	if strings.Contains(string(text), all) || strings.Contains(string(text), some) {
-		t.Error("the file holds a key as it is")
+		t.Error("the file contains a key in plain text")
 	}
 	if info, _ := os.Stat(path); info.Mode().Perm() != 0o600 {
-		t.Errorf("the file's mode is %v", info.Mode())
+		t.Errorf("file mode = %v, want 0600", info.Mode())
 	}
 	f, err := Open(path)
 	if err != nil {
@@ -50,11 +50,11 @@ func TestMakeCheckRevoke(t *testing.T) {
 	}
 	for _, wrong := range []string{"", "smk_", all + "x", all[:len(all)-1], "hub"} {
 		if g := f.Check([]byte(wrong)); g != nil {
-			t.Errorf("%q is taken for %s", wrong, g.Name)
+			t.Errorf("%q was accepted as the key %s", wrong, g.Name)
 		}
 	}
 	if _, err := Make(path, "hub", true, nil); !errors.Is(err, ErrNameTaken) {
-		t.Errorf("the same name twice: %v", err)
+		t.Errorf("duplicate name: got %v, want ErrNameTaken", err)
 	}
 	if err := Revoke(path, "nobody"); !errors.Is(err, ErrUnknownName) {
 		t.Errorf("unknown name: %v", err)
@@ -67,11 +67,11 @@ func TestMakeCheckRevoke(t *testing.T) {
 		t.Fatal(err)
 	}
 	if again.Check([]byte(all)) != nil || again.Check([]byte(some)) == nil {
-		t.Error("revoking one key did not take just that one")
+		t.Error("Revoke did not remove exactly one key")
 	}
 }
 
-func TestFollow(t *testing.T) {
+func TestWatchPicksUpRevocation(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "keys")
 	key, err := Make(path, "hub", true, nil)
 	if err != nil {
@@ -97,7 +97,7 @@ func TestFollow(t *testing.T) {
 	}
 }
 
-func TestParseRefuses(t *testing.T) {
+func TestParseRejectsMalformedLines(t *testing.T) {
 	hash := strings.Repeat("ab", 32)
 	for text, want := range map[string]string{
 		"hub\n":                                     "line 1: want NAME",
@@ -142,6 +142,6 @@ func TestScopes(t *testing.T) {
 		}
 	}
 	if _, err := MakeFor(filepath.Join(t.TempDir(), "keys"), Grant{Name: "none", All: true}); err == nil {
-		t.Error("a key without a scope was made")
+		t.Error("created a key without a scope")
 	}
 }

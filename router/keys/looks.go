@@ -24,14 +24,14 @@ type lookups struct {
 }
 
 // begin marks the start of a read. The caller calls ended when the read is complete.
-func (l *lookups) begin() (ended func()) {
+func (l *lookups) begin() (done func()) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	now := l.next
+	current := l.next
 	l.next = make(chan struct{})
 	return func() {
-		if now != nil {
-			close(now)
+		if current != nil {
+			close(current)
 		}
 	}
 }
@@ -44,7 +44,7 @@ func (l *lookups) end() {
 	l.next = nil
 }
 
-// Learn returns the grant of a key that Check doesn't know, after another read of the store, or nil if the key is invalid.
+// Lookup waits for the next read of the store and checks the key again. It returns nil if the key is still unknown.
 func (f *File) Learn(ctx context.Context, key []byte) *Grant {
 	f.lookups.mu.Lock()
 	next := f.lookups.next

@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// Who may read the file of keys still may after it was changed, also by root: a node that can't would not learn of a revoked key.
-func TestChangesKeepTheFilesReaders(t *testing.T) {
+// An edit, even by root, keeps the file's owner and mode. A node that lost read access would miss revocations.
+func TestEditKeepsOwnerAndMode(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "keys")
 	if _, err := Make(path, "a", true, nil); err != nil {
 		t.Fatal(err)
@@ -31,6 +31,6 @@ func TestChangesKeepTheFilesReaders(t *testing.T) {
 		t.Fatal(err)
 	}
 	if uid := int(info.Sys().(*syscall.Stat_t).Uid); uid != owner || info.Mode().Perm() != 0o640 {
-		t.Errorf("it belongs to %d, with mode %04o; want %d, 0640", uid, info.Mode().Perm(), owner)
+		t.Errorf("got owner %d and mode %04o, want %d and 0640", uid, info.Mode().Perm(), owner)
 	}
 }

@@ -18,7 +18,8 @@ const (
 	Metrics                     // GET /metrics, whichever accounts the key is for; Operator includes it
 )
 
-// Every holds all scopes except Operator and Metrics: the default of a key for some accounts.
+// TenantScopes holds all scopes except Operator and Metrics. It is the default for a key that is limited to some
+// accounts.
 const Every = Read | Send | Control | Webhooks
 
 var scopeNames = [...]string{"read", "send", "control", "webhooks", "operator", "metrics"}
@@ -50,7 +51,7 @@ func (s Scopes) String() string {
 	return strings.Join(names, ",")
 }
 
-// May reports whether the key has all the given scopes.
+// HasScope reports whether the key has all the given scopes.
 func (g *Grant) May(s Scopes) bool {
 	has := g.Scopes
 	if has&Operator != 0 {

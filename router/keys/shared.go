@@ -19,7 +19,8 @@ type Store interface {
 }
 
 const (
-	// pollInterval is how often the store is checked for changed keys. A revoked key is refused everywhere within a second.
+	// pollInterval is how often the store is checked for changed keys. A revoked key is rejected everywhere within a
+	// second.
 	pollInterval = 500 * time.Millisecond
 	// usedInterval is how often the use of keys is recorded in the store.
 	usedInterval = time.Minute
@@ -33,14 +34,14 @@ func (f *File) Share(ctx context.Context, s Store, log *slog.Logger) {
 	defer f.lookups.end()
 	for {
 		timer.Reset(tick.Second().Within(pollInterval))
-		began, ended := time.Now(), f.lookups.begin()
-		if now, err := s.KeysMark(ctx); err == nil && now != mark {
+		start, done := time.Now(), f.lookups.begin()
+		if current, err := s.KeysMark(ctx); err == nil && current != mark {
 			if all, err := s.Keys(ctx); err == nil {
-				mark = now
+				mark = current
 				f.setShared(all, log)
 			}
 		}
-		ended()
+		done()
 		if time.Since(written) >= usedInterval {
 			written = time.Now()
 			if names := f.usedKeys(); len(names) > 0 {
@@ -55,7 +56,7 @@ func (f *File) Share(ctx context.Context, s Store, log *slog.Logger) {
 			return
 		}
 		select {
-		case <-time.After(lookupInterval - time.Since(began)):
+		case <-time.After(lookupInterval - time.Since(start)):
 		case <-ctx.Done():
 			return
 		}
@@ -67,7 +68,7 @@ func (f *File) setShared(all []account.Key, log *slog.Logger) {
 	for _, k := range all {
 		g, err := parseLine(k.Grants)
 		if err != nil { // written by a newer release, perhaps
-			log.Error("an API key of the cluster cannot be read, and is refused here", "key", k.Name, "err", err)
+			log.Error("ignoring an unparsable cluster API key", "key", k.Name, "err", err)
 			continue
 		}
 		g.Expires, g.used = k.Expires, new(atomic.Bool)
@@ -99,7 +100,7 @@ func (f *File) Has(name string) bool { return f.set.Load().find(name) >= 0 }
 // Line returns the grant as a line of a keys file.
 func (g *Grant) Line() string { return Set{g}.String() }
 
-// ReadLine parses a line of a keys file. The hash in the grant can't be turned back into the key.
+// ParseLine parses a line of a keys file. The hash in the grant can't be turned back into the key.
 func ReadLine(line string) (*Grant, error) {
 	g, err := parseLine(line)
 	if err != nil {

@@ -25,9 +25,9 @@ type Conn struct {
 const evicted = math.MaxUint32
 
 const (
-	lingerTime  = 2 * time.Second
-	lingerBytes = 4 << 20
-	refuseTime  = 10 * time.Millisecond
+	lingerTime    = 2 * time.Second
+	lingerBytes   = 4 << 20
+	rejectTimeout = 10 * time.Millisecond
 )
 
 func sourceOf(c *net.TCPConn) netip.Addr {
@@ -96,20 +96,20 @@ func (c *Conn) closeNow() {
 	c.listener.release(c)
 }
 
-// refuseNow refuses a connection that was just accepted, without waiting. The kernel may discard the response if the caller has
-// already sent data.
-func (c *Conn) refuseNow() {
-	if !c.listener.bounds.Secret {
+// rejectNow rejects a connection that was just accepted, without waiting. The kernel may discard the response if the
+// caller has already sent data.
+func (c *Conn) rejectNow() {
+	if !c.listener.limits.Secret {
 		_, _ = io.WriteString(c.TCPConn, tooBusy) // doesn't block: the send buffer of a new connection is empty
 	}
 	_ = c.TCPConn.Close()
 }
 
-// refuse closes the connection with a 503 response, unless the port speaks TLS. It first reads what the caller has sent, because
-// unread data would make the kernel discard the response.
-func (c *Conn) refuse() {
-	if !c.listener.bounds.Secret {
-		_ = c.TCPConn.SetDeadline(time.Now().Add(refuseTime)) // if this fails, so do the calls below
+// reject closes the connection with a 503 response, unless the port uses TLS. It first reads what the caller has sent,
+// because unread data would make the kernel discard the response.
+func (c *Conn) reject() {
+	if !c.listener.limits.Secret {
+		_ = c.TCPConn.SetDeadline(time.Now().Add(rejectTimeout)) // if this fails, so do the calls below
 		_, _ = c.TCPConn.Read(make([]byte, 16<<10))
 		_, _ = io.WriteString(c.TCPConn, tooBusy)
 	}

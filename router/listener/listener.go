@@ -9,23 +9,23 @@ import (
 	"time"
 )
 
-// Bounds holds the limits of one port.
+// Limits holds the limits of one port.
 type Bounds struct {
 	Most      int  // connections at a time; 0: no limit
-	PerSource int  // connections from one address; 0: same as Most
-	Secret    bool // the port speaks TLS, so a plain-text refusal would be unreadable
+	PerSource int  // connections from one address; 0: same as Max
+	Secret    bool // the port uses TLS, so a plain-text rejection would be unreadable
 }
 
 const (
 	// Quiet is how long a connection must have been silent before it can be closed to make room.
 	Quiet = time.Second
-	// Patience is how long a connection waits while its source is at its limit.
+	// MaxWait is how long a connection waits while its source is at its limit.
 	Patience = 2 * time.Second
 
-	interval       = 100 * time.Millisecond // length of a round
-	quietRounds    = uint32(Quiet / interval)
-	unreadRounds   = 1
-	patienceRounds = uint32(Patience / interval)
+	interval      = 100 * time.Millisecond // length of a round
+	quietRounds   = uint32(Quiet / interval)
+	unreadRounds  = 1
+	maxWaitRounds = uint32(Patience / interval)
 
 	firstPause = 5 * time.Millisecond // first pause after a failed accept
 	maxPause   = time.Second
@@ -41,7 +41,7 @@ const (
 type Listener struct {
 	net.Listener
 	port    string
-	bounds  Bounds
+	limits  Bounds
 	log     *slog.Logger
 	metrics *Metrics
 
@@ -62,13 +62,13 @@ type Listener struct {
 	timer   *time.Timer
 }
 
-// Bound wraps a listener with limits. TCP connections that it accepts are of type *Conn. m may be nil.
+// New wraps a listener with limits. TCP connections that it accepts are of type *Conn. m may be nil.
 func Bound(l net.Listener, port string, b Bounds, m *Metrics, log *slog.Logger) *Listener {
 	if b.PerSource == 0 || b.Most > 0 && b.PerSource > b.Most {
 		b.PerSource = b.Most
 	}
 	e := &Listener{
-		Listener: l, port: port, bounds: b, log: log, metrics: m, closed: make(chan struct{}),
+		Listener: l, port: port, limits: b, log: log, metrics: m, closed: make(chan struct{}),
 		queued: make(chan struct{}, 1), freed: make(chan struct{}, 1),
 		conns: make(map[*Conn]bool), sources: make(map[netip.Addr]*source),
 	}
@@ -164,13 +164,13 @@ func (l *Listener) isClosed() bool {
 // failed pauses after a failed accept. The pause doubles each time, and ends early when a connection is closed.
 func (l *Listener) failed(err error) {
 	l.metrics.failed(l.port)
-	l.warn("connections are not accepted; they wait: are there too few open files (ulimit -n)?", "err", err)
+	l.warn("accepting connections failed; retrying (check ulimit -n)", "err", err)
 	l.backoff = min(max(2*l.backoff, firstPause), maxPause)
 	l.wait(l.backoff)
 }
 
-func (l *Listener) wait(most time.Duration) {
-	timer := time.NewTimer(most)
+func (l *Listener) wait(timeout time.Duration) {
+	timer := time.NewTimer(timeout)
 	defer timer.Stop()
 	select {
 	case <-timer.C:
@@ -180,9 +180,9 @@ func (l *Listener) wait(most time.Duration) {
 }
 
 // warn logs a warning at most once per logEvery.
-func (l *Listener) warn(what string, args ...any) {
+func (l *Listener) warn(msg string, args ...any) {
 	if now := time.Now(); now.Sub(l.warnedAt) >= logEvery {
 		l.warnedAt = now
-		l.log.Warn(what, append(args, "port", l.port, "listen", l.Addr().String())...)
+		l.log.Warn(msg, append(args, "port", l.port, "listen", l.Addr().String())...)
 	}
 }

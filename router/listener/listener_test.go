@@ -20,14 +20,14 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// failing is a listener whose first accepts return the given errors.
-type failing struct {
+// failingListener is a listener whose first accepts return the given errors.
+type failingListener struct {
 	net.Listener
 	errs  []error
 	calls atomic.Int32
 }
 
-func (f *failing) Accept() (net.Conn, error) {
+func (f *failingListener) Accept() (net.Conn, error) {
 	if n := int(f.calls.Add(1)) - 1; n < len(f.errs) {
 		return nil, &net.OpError{Op: "accept", Net: "tcp", Err: f.errs[n]}
 	}
@@ -41,7 +41,7 @@ func listenEcho(t *testing.T, b Bounds, errs ...error) *Listener {
 	if err != nil {
 		t.Fatal(err)
 	}
-	l := Bound(&failing{Listener: tcp, errs: errs}, "test", b, NewMetrics(prometheus.NewRegistry()), slog.New(slog.DiscardHandler))
+	l := Bound(&failingListener{Listener: tcp, errs: errs}, "test", b, NewMetrics(prometheus.NewRegistry()), slog.New(slog.DiscardHandler))
 	var serving sync.WaitGroup
 	serving.Go(func() {
 		for {
@@ -87,23 +87,23 @@ func dialFrom(t *testing.T, l *Listener, from string) net.Conn {
 	return c
 }
 
-// checkEcho returns an error unless the connection is served. A refusal is a response too, but not an echo.
+// checkEcho returns an error unless the connection is served. A 503 response doesn't count.
 func checkEcho(c net.Conn) error {
 	if _, err := c.Write([]byte("x")); err != nil {
 		return err
 	}
-	answer := make([]byte, 1)
-	if _, err := io.ReadFull(c, answer); err != nil {
+	response := make([]byte, 1)
+	if _, err := io.ReadFull(c, response); err != nil {
 		return err
 	}
-	if answer[0] != 'x' {
+	if response[0] != 'x' {
 		return errors.New("refused")
 	}
 	return nil
 }
 
 // Accept is retried after every kind of error.
-func TestFaultC2AcceptGoesOn(t *testing.T) {
+func TestAcceptIsRetriedAfterErrors(t *testing.T) {
 	l := listenEcho(t, Bounds{}, syscall.EMFILE, syscall.ENFILE, syscall.ECONNABORTED, syscall.ENOBUFS, syscall.EPROTO)
 	if err := checkEcho(dialFrom(t, l, "127.0.0.1")); err != nil {
 		t.Error(err)
@@ -112,14 +112,14 @@ func TestFaultC2AcceptGoesOn(t *testing.T) {
 
 // When the port is at its limit, whether through one source or several, the next connection waits. It is served once another is
 // closed or has been quiet for too long.
-func TestFaultC2WhoComesLaterWaits(t *testing.T) {
-	for name, sources := range map[string]int{"one source": 1, "a source each": 5} {
+func TestConnectionWaitsWhilePortIsFull(t *testing.T) {
+	for name, sources := range map[string]int{"one source": 1, "separate sources": 5} {
 		t.Run(name, func(t *testing.T) {
 			l := listenEcho(t, Bounds{Most: 3})
-			came := 0
+			dialed := 0
 			next := func() net.Conn {
-				came++
-				return dialFrom(t, l, fmt.Sprintf("127.0.0.%d", 1+came%sources))
+				dialed++
+				return dialFrom(t, l, fmt.Sprintf("127.0.0.%d", 1+dialed%sources))
 			}
 			var first []net.Conn
 			for range 3 {
@@ -132,13 +132,13 @@ func TestFaultC2WhoComesLaterWaits(t *testing.T) {
 			waits := next()
 			_ = first[1].Close()
 			if err := checkEcho(waits); err != nil {
-				t.Errorf("a place was given back: %v", err)
+				t.Errorf("after a connection was closed: %v", err)
 			}
 			if err := checkEcho(next()); err != nil {
-				t.Errorf("others are quiet: %v", err)
+				t.Errorf("with quiet connections to evict: %v", err)
 			}
 			if err := errors.Join(checkEcho(first[0]), checkEcho(first[2]), checkEcho(waits)); err == nil {
-				t.Error("nobody has made room")
+				t.Error("no connection was evicted")
 			}
 			l.mu.Lock()
 			defer l.mu.Unlock()
@@ -150,15 +150,15 @@ func TestFaultC2WhoComesLaterWaits(t *testing.T) {
 }
 
 // One source can't take the share of others, however many connections it opens and however busy they are.
-func TestFaultC9OneSourceKeepsNobodyOut(t *testing.T) {
-	const most, perSource = 12, 8
-	l := listenEcho(t, Bounds{Most: most, PerSource: perSource})
+func TestBusySourceDoesNotBlockOthers(t *testing.T) {
+	const maxConns, perSource = 12, 8
+	l := listenEcho(t, Bounds{Most: maxConns, PerSource: perSource})
 	stop := make(chan struct{})
 	var talking sync.WaitGroup
 	defer talking.Wait()
 	defer close(stop)
-	served := make(chan struct{}, 2*most)
-	for range 2 * most { // none is ever quiet, so none is evicted
+	served := make(chan struct{}, 2*maxConns)
+	for range 2 * maxConns { // none is ever quiet, so none is evicted
 		c := dialFrom(t, l, "127.0.0.1")
 		talking.Go(func() {
 			for first := true; checkEcho(c) == nil; first = false {
@@ -176,7 +176,7 @@ func TestFaultC9OneSourceKeepsNobodyOut(t *testing.T) {
 	for range perSource {
 		<-served
 	}
-	for range most - perSource {
+	for range maxConns - perSource {
 		c := dialFrom(t, l, "127.0.0.2")
 		_ = c.SetDeadline(time.Now().Add(10 * time.Second))
 		for range 3 {
@@ -191,23 +191,23 @@ func TestFaultC9OneSourceKeepsNobodyOut(t *testing.T) {
 }
 
 // Waiting connections use file descriptors, too. One source can't block others with any number of them.
-func TestFaultC9WhatWaitsKeepsNobodyOut(t *testing.T) {
-	const most, perSource = 12, 8
-	l := listenEcho(t, Bounds{Most: most, PerSource: perSource})
+func TestWaitingConnectionsDoNotBlockOthers(t *testing.T) {
+	const maxConns, perSource = 12, 8
+	l := listenEcho(t, Bounds{Most: maxConns, PerSource: perSource})
 	for range perSource {
 		if err := checkEcho(dialFrom(t, l, "127.0.0.1")); err != nil {
 			t.Fatal(err)
 		}
 	}
-	for range 10 * most {
+	for range 10 * maxConns {
 		dialFrom(t, l, "127.0.0.1")
 	}
-	for refusals(t, l) < 10*most-l.mostWaiting() {
+	for rejections(t, l) < 10*maxConns-l.maxWaiting() {
 		l.mu.Lock()
 		n := len(l.conns)
 		l.mu.Unlock()
-		if n > perSource+l.mostWaiting() {
-			t.Fatalf("%d connections of one source are open, where the port has %d", n, most)
+		if n > perSource+l.maxWaiting() {
+			t.Fatalf("one source has %d open connections; the port's limit is %d", n, maxConns)
 		}
 		time.Sleep(time.Millisecond)
 	}
@@ -216,8 +216,8 @@ func TestFaultC9WhatWaitsKeepsNobodyOut(t *testing.T) {
 	}
 }
 
-// refusals returns the number of refused connections so far.
-func refusals(t *testing.T, l *Listener) (n int) {
+// rejections returns the number of rejected connections so far.
+func rejections(t *testing.T, l *Listener) (n int) {
 	t.Helper()
 	families, err := l.metrics.registry.(*prometheus.Registry).Gather()
 	if err != nil {
@@ -232,7 +232,7 @@ func refusals(t *testing.T, l *Listener) (n int) {
 }
 
 // A connection gets a 503 response if its source is at its limit and has no quiet connection to evict.
-func TestFaultC9RefusedWithAnAnswer(t *testing.T) {
+func TestRejectedConnectionGets503(t *testing.T) {
 	l := listenEcho(t, Bounds{Most: 4, PerSource: 1})
 	busy := dialFrom(t, l, "127.0.0.1")
 	if err := checkEcho(busy); err != nil {
@@ -256,21 +256,21 @@ func TestFaultC9RefusedWithAnAnswer(t *testing.T) {
 	if _, err := io.WriteString(second, "GET /status HTTP/1.1\r\n\r\n"); err != nil {
 		t.Fatal(err)
 	}
-	answer, err := io.ReadAll(second)
-	if err != nil || !strings.HasPrefix(string(answer), "HTTP/1.1 503 ") || !strings.Contains(string(answer), "Retry-After: 1\r\n") {
-		t.Errorf("%q, %v", answer, err)
+	response, err := io.ReadAll(second)
+	if err != nil || !strings.HasPrefix(string(response), "HTTP/1.1 503 ") || !strings.Contains(string(response), "Retry-After: 1\r\n") {
+		t.Errorf("%q, %v", response, err)
 	}
 	if err := checkEcho(dialFrom(t, l, "127.0.0.2")); err != nil {
 		t.Errorf("another source: %v", err)
 	}
 	_, text, _ := strings.Cut(tooBusy, "\r\n\r\n")
 	if !strings.Contains(tooBusy, "Content-Length: 118\r\n") || len(text) != 118 {
-		t.Errorf("the answer has %d bytes", len(text))
+		t.Errorf("the response body has %d bytes, want 118", len(text))
 	}
 }
 
-// A connection that was taken over, such as one from another node, is never evicted.
-func TestTakenOverConnectionsStay(t *testing.T) {
+// A hijacked connection, such as one from another node, is never evicted.
+func TestHijackedConnectionIsNotEvicted(t *testing.T) {
 	l := listenEcho(t, Bounds{Most: 2})
 	a, b := dialFrom(t, l, "127.0.0.1"), dialFrom(t, l, "127.0.0.1")
 	if err := errors.Join(checkEcho(a), checkEcho(b)); err != nil {
@@ -287,37 +287,37 @@ func TestTakenOverConnectionsStay(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := checkEcho(a); err != nil {
-		t.Errorf("the one that was taken over: %v", err)
+		t.Errorf("hijacked connection: %v", err)
 	}
 	if err := checkEcho(b); err == nil {
-		t.Error("the other one stays too")
+		t.Error("the ordinary connection was not evicted")
 	}
 }
 
 // All connections may end while another waits for room. Then there is none to evict.
-func TestAllGoWhileOneWaits(t *testing.T) {
+func TestRoundWithNoConnectionsLeft(t *testing.T) {
 	l := listenEcho(t, Bounds{Most: 1})
 	l.mu.Lock()
 	l.full = true // as admit leaves it until it notices that they have ended
 	l.mu.Unlock()
-	looked := make(chan struct{})
+	done := make(chan struct{})
 	go func() { // as the timer does: a panic would end the process
-		defer close(looked)
+		defer close(done)
 		l.nextRound()
 	}()
-	<-looked
+	<-done
 }
 
 // A connection that was quiet when it was chosen for eviction, but has become busy since, is served.
-func TestFaultF9BusyAgainBeforeItIsCut(t *testing.T) {
+func TestConnectionThatBecomesBusyIsNotEvicted(t *testing.T) {
 	l := listenEcho(t, Bounds{Most: 2})
 	c := dialFrom(t, l, "127.0.0.1")
 	if err := checkEcho(c); err != nil {
 		t.Fatal(err)
 	}
 	l.mu.Lock()
-	for here := range l.conns {
-		for here.since.Load() == 0 {
+	for conn := range l.conns {
+		for conn.since.Load() == 0 {
 			runtime.Gosched() // the echo was written, and the next Read is about to start
 		}
 	}
@@ -331,7 +331,7 @@ func TestFaultF9BusyAgainBeforeItIsCut(t *testing.T) {
 		t.Fatal(err)
 	}
 	if chosen[0].conn.evictIfQuiet(chosen[0].since) {
-		t.Error("it was cut")
+		t.Error("a busy connection was evicted")
 	}
 	if err := checkEcho(c); err != nil {
 		t.Errorf("afterwards: %v", err)

@@ -2,12 +2,12 @@ package listener
 
 import "github.com/prometheus/client_golang/prometheus"
 
-// Metrics counts failed accepts, refusals and evictions per port. A nil *Metrics counts nothing.
+// Metrics counts failed accepts, rejections and evictions per port. A nil *Metrics counts nothing.
 type Metrics struct {
-	registry prometheus.Registerer
-	failures *prometheus.CounterVec
-	refusals *prometheus.CounterVec
-	closings *prometheus.CounterVec
+	registry   prometheus.Registerer
+	failures   *prometheus.CounterVec
+	rejections *prometheus.CounterVec
+	evictions  *prometheus.CounterVec
 }
 
 // NewMetrics registers the metrics with r.
@@ -16,12 +16,12 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 		return prometheus.NewCounterVec(prometheus.CounterOpts{Name: "session_manager_" + name, Help: help}, []string{"port"})
 	}
 	m := &Metrics{
-		registry: r,
-		failures: counter("accept_failures_total", "Accepts of connections that failed, of which most mean too few file descriptors."),
-		refusals: counter("connections_refused_total", "Connections that were refused since their source had all that it may."),
-		closings: counter("connections_made_room_total", "Quiet connections that were closed for others."),
+		registry:   r,
+		failures:   counter("accept_failures_total", "Accepts of connections that failed, of which most mean too few file descriptors."),
+		rejections: counter("connections_refused_total", "Connections that were refused since their source had all that it may."),
+		evictions:  counter("connections_made_room_total", "Quiet connections that were closed for others."),
 	}
-	r.MustRegister(m.failures, m.refusals, m.closings)
+	r.MustRegister(m.failures, m.rejections, m.evictions)
 	return m
 }
 
@@ -40,7 +40,7 @@ func (m *Metrics) watch(l *Listener) {
 		}),
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 			Name: "session_manager_connections_most", Help: "Connections that the port may have; 0: any number.", ConstLabels: labels,
-		}, func() float64 { return float64(l.bounds.Most) }))
+		}, func() float64 { return float64(l.limits.Most) }))
 }
 
 func (m *Metrics) failed(port string) {
@@ -49,14 +49,14 @@ func (m *Metrics) failed(port string) {
 	}
 }
 
-func (m *Metrics) refused(port string) {
+func (m *Metrics) rejected(port string) {
 	if m != nil {
-		m.refusals.WithLabelValues(port).Inc()
+		m.rejections.WithLabelValues(port).Inc()
 	}
 }
 
-func (m *Metrics) closed(port string) {
+func (m *Metrics) evicted(port string) {
 	if m != nil {
-		m.closings.WithLabelValues(port).Inc()
+		m.evictions.WithLabelValues(port).Inc()
 	}
 }

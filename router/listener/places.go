@@ -9,11 +9,11 @@ type source struct {
 // admit admits a new connection. It blocks while the port is at its limit, and queues the connection if its source is at its limit.
 func (l *Listener) admit(c *Conn) {
 	l.mu.Lock()
-	for l.bounds.Most > 0 && len(l.conns) >= l.bounds.Most {
+	for l.limits.Most > 0 && len(l.conns) >= l.limits.Most {
 		l.full = true
 		l.startTimer()
 		l.mu.Unlock()
-		l.warn("all connections of the port are taken; others wait", "connections", l.bounds.Most)
+		l.warn("port is at its connection limit; new connections wait", "connections", l.limits.Most)
 		l.wait(maxPause)
 		if l.isClosed() {
 			_ = c.TCPConn.Close()
@@ -29,27 +29,27 @@ func (l *Listener) admit(c *Conn) {
 		s = &source{}
 		l.sources[c.source] = s
 	}
-	if l.bounds.PerSource > 0 && s.admitted >= l.bounds.PerSource {
-		if len(s.waiting) >= l.mostWaiting() {
+	if l.limits.PerSource > 0 && s.admitted >= l.limits.PerSource {
+		if len(s.waiting) >= l.maxWaiting() {
 			delete(l.conns, c)
-			l.metrics.refused(l.port)
-			c.refuseNow()
+			l.metrics.rejected(l.port)
+			c.rejectNow()
 			return
 		}
 		c.since.Store(l.now())
 		s.waiting = append(s.waiting, c)
 		l.startTimer()
-		l.warn("a source has all the connections that it may; others of it wait", "source", c.source.String(), "connections", s.admitted)
+		l.warn("source is at its connection limit; its new connections wait", "source", c.source.String(), "connections", s.admitted)
 		return
 	}
 	l.enqueue(c, s)
 }
 
-// mostWaiting returns how many connections of one source may wait. They use file descriptors, too: a source with all its
-// connections and this many waiting still leaves room for others.
-func (l *Listener) mostWaiting() int { return max(1, (l.bounds.Most-l.bounds.PerSource)/2) }
+// maxWaiting returns how many connections of one source may wait. They use file descriptors too, so the limit leaves
+// room for other sources.
+func (l *Listener) maxWaiting() int { return max(1, (l.limits.Most-l.limits.PerSource)/2) }
 
-// enqueue admits c and hands it to Accept. Holds mu.
+// enqueue admits c and hands it to Accept. The caller holds mu.
 func (l *Listener) enqueue(c *Conn, s *source) {
 	s.admitted++
 	c.admitted = true
@@ -78,7 +78,7 @@ func (l *Listener) withdraw(c *Conn) bool {
 	return true
 }
 
-// remove implements release. Holds mu.
+// remove implements release. The caller holds mu.
 func (l *Listener) remove(c *Conn) {
 	delete(l.conns, c)
 	notify(l.freed)

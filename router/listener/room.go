@@ -8,20 +8,21 @@ import (
 	"session-manager/node/codes"
 )
 
-// startTimer schedules the next round. Holds mu.
+// startTimer schedules the next round. The caller holds mu.
 func (l *Listener) startTimer() { l.timer.Reset(interval) }
 
-// tooBusy is the response to a refused connection, sent without reading its request.
+// tooBusy is the response to a rejected connection, sent without parsing its request.
 var tooBusy = func() string {
 	body := fmt.Sprintf(`{"error":true,"code":%q,"message":%q}`, codes.TooManyConnections.Name, codes.TooManyConnections.Text)
 	return fmt.Sprintf("HTTP/1.1 503 Service Unavailable\r\nContent-Type: application/json; charset=utf-8\r\nRetry-After: 1\r\n"+
 		"Connection: close\r\nContent-Length: %d\r\n\r\n%s", len(body), body)
 }()
 
-// mostRefusals limits the refusals per round, since each may take refuseTime.
-const mostRefusals = 16
+// maxRejections limits the rejections per round, since each may take rejectTimeout.
+const maxRejections = 16
 
-// nextRound starts a new round: it evicts quiet connections while others wait, and refuses those that have waited for Patience.
+// nextRound starts a new round: it evicts quiet connections while others wait, and rejects those that have waited for
+// MaxWait.
 func (l *Listener) nextRound() {
 	l.mu.Lock()
 	l.round.Add(1)
@@ -30,7 +31,7 @@ func (l *Listener) nextRound() {
 	waits := l.full
 	for _, s := range l.sources {
 		for _, c := range s.waiting {
-			if l.now()-c.since.Load() >= patienceRounds && len(expired) < mostRefusals {
+			if l.now()-c.since.Load() >= maxWaitRounds && len(expired) < maxRejections {
 				expired = append(expired, c)
 			}
 		}
@@ -40,10 +41,10 @@ func (l *Listener) nextRound() {
 		}
 	}
 	if l.full {
-		n, s := max(4, l.bounds.Most/16), l.largest()
-		quiet = append(quiet, l.evictable(s, max(4, l.bounds.Most/2), n)...)
+		n, s := max(4, l.limits.Most/16), l.largest()
+		quiet = append(quiet, l.evictable(s, max(4, l.limits.Most/2), n)...)
 		if len(quiet) == 0 && s != nil { // nil if all have ended since
-			expired = append(expired, s.waiting[:min(n, len(s.waiting), mostRefusals)]...)
+			expired = append(expired, s.waiting[:min(n, len(s.waiting), maxRejections)]...)
 		}
 	}
 	if waits && !l.isClosed() {
@@ -52,13 +53,13 @@ func (l *Listener) nextRound() {
 	l.mu.Unlock()
 	for _, c := range expired {
 		if l.withdraw(c) {
-			l.metrics.refused(l.port)
-			c.refuse()
+			l.metrics.rejected(l.port)
+			c.reject()
 		}
 	}
 	for _, c := range quiet {
 		if c.conn.evictIfQuiet(c.since) {
-			l.metrics.closed(l.port)
+			l.metrics.evicted(l.port)
 		}
 	}
 }
@@ -69,20 +70,20 @@ type candidate struct {
 	since uint32
 }
 
-// largest returns the source with the most connections, or nil if there is none. Holds mu.
+// largest returns the source with the most connections, or nil if there is none. The caller holds mu.
 func (l *Listener) largest() *source {
-	var most *source
+	var best *source
 	for _, s := range l.sources {
-		if most == nil || s.admitted+len(s.waiting) > most.admitted+len(most.waiting) {
-			most = s
+		if best == nil || s.admitted+len(s.waiting) > best.admitted+len(best.waiting) {
+			best = s
 		}
 	}
-	return most
+	return best
 }
 
-// evictable returns the connections of a source that may be evicted, the quietest first. If any have never sent anything, it
-// returns up to unread of those, for which one round of silence is enough; otherwise up to n that have been silent for Quiet. Holds
-// mu.
+// evictable returns the connections of a source that may be evicted, the quietest first. If any have never sent
+// anything, it returns up to unread of those, for which one round of silence is enough. Otherwise it returns up to n
+// that have been silent for Quiet. The caller holds mu.
 func (l *Listener) evictable(s *source, unread, n int) []candidate {
 	var unreadConns, quiet []candidate
 	for c := range l.conns {

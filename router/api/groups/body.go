@@ -6,7 +6,7 @@ import (
 	"session-manager/router/internal/rest"
 )
 
-// groupBody is a group in an answer.
+// groupBody is the JSON form of a group.
 type groupBody struct {
 	ID           string       `json:"id"`
 	Subject      string       `json:"subject"`

@@ -12,9 +12,7 @@ import (
 	"session-manager/router/call"
 )
 
-// Groups are created and changed.
-
-// CreateGroup answers POST /groups.
+// CreateGroup handles POST /groups.
 func (h *handler) CreateGroup(ctx context.Context, q *call.Call, s account.Session) call.Answer {
 	r := api.ReadFields(q, slices.Concat(groupFields, []string{"participants", "invite"})...)
 	create := account.CreateGroup{Key: q.Key, GroupSettings: groupSettings(&r), People: people(&r), Invite: r.Bool("invite")}
@@ -36,7 +34,7 @@ func (h *handler) CreateGroup(ctx context.Context, q *call.Call, s account.Sessi
 	return api.Reported(q, a)
 }
 
-// ChangeGroup answers PATCH /groups/{id}.
+// ChangeGroup handles PATCH /groups/{id}.
 func (h *handler) ChangeGroup(ctx context.Context, q *call.Call, s account.Session) call.Answer {
 	r := api.ReadFields(q, groupFields...)
 	change := account.ChangeGroup{ID: q.Arg("id"), GroupSettings: groupSettings(&r)}
@@ -47,22 +45,22 @@ func (h *handler) ChangeGroup(ctx context.Context, q *call.Call, s account.Sessi
 		return q.Refuse(codes.InvalidRequest, r.Problem)
 	}
 	if a, ok := h.api.Do(ctx, q, s, &change); !ok {
-		return afterSome(a, change.Applied)
+		return withApplied(a, change.Applied)
 	}
 	return call.JSON(http.StatusOK, groupBodyOf(change.Group))
 }
 
-// afterSome adds to a refusal which fields were changed before.
-func afterSome(a call.Answer, applied []string) call.Answer {
+// withApplied adds to an error response the fields that were changed before the error.
+func withApplied(a call.Answer, applied []string) call.Answer {
 	if len(applied) == 0 || a.NotStarted != "" {
 		return a
 	}
-	list, _ := json.Marshal(applied) // texts never fail
+	list, _ := json.Marshal(applied) // strings can always be marshaled
 	a.Body = slices.Concat(a.Body[:len(a.Body)-1], []byte(`,"applied":`), list, []byte("}"))
 	return a
 }
 
-// ChangeMembers answers POST /groups/{id}/participants.
+// ChangeMembers handles POST /groups/{id}/participants.
 func (h *handler) ChangeMembers(ctx context.Context, q *call.Call, s account.Session) call.Answer {
 	r := api.ReadFields(q, "action", "participants", "invite")
 	change := account.ChangeMembers{ID: q.Arg("id"), Action: r.Text("action"), People: people(&r), Invite: r.Bool("invite"), Key: q.Key}
@@ -78,7 +76,7 @@ func (h *handler) ChangeMembers(ctx context.Context, q *call.Call, s account.Ses
 	return api.Reported(q, a)
 }
 
-// DecideRequests answers POST /groups/{id}/requests.
+// DecideRequests handles POST /groups/{id}/requests.
 func (h *handler) DecideRequests(ctx context.Context, q *call.Call, s account.Session) call.Answer {
 	r := api.ReadFields(q, "action", "participants")
 	action := r.Text("action")
@@ -89,7 +87,7 @@ func (h *handler) DecideRequests(ctx context.Context, q *call.Call, s account.Se
 	return h.results(ctx, q, s, &r, &decide, &decide.Results)
 }
 
-// results carries out a command, and answers with what became of each person.
+// results runs a command and responds with its result for each participant.
 func (h *handler) results(
 	ctx context.Context, q *call.Call, s account.Session, r *api.Fields, c account.Command, results *[]account.MemberResult,
 ) call.Answer {
@@ -104,7 +102,7 @@ func (h *handler) results(
 	}{resultsOf(*results)})
 }
 
-// RevokeGroupLink answers DELETE /groups/{id}/invite.
+// RevokeGroupLink handles DELETE /groups/{id}/invite.
 func (h *handler) RevokeGroupLink(ctx context.Context, q *call.Call, s account.Session) call.Answer {
 	renew := account.RenewLink{ID: q.Arg("id")}
 	if a, ok := h.api.Do(ctx, q, s, &renew); !ok {
@@ -113,7 +111,7 @@ func (h *handler) RevokeGroupLink(ctx context.Context, q *call.Call, s account.S
 	return call.JSON(http.StatusOK, linkBody{renew.Code, inviteURL + renew.Code})
 }
 
-// JoinGroup answers POST /groups/join.
+// JoinGroup handles POST /groups/join.
 func (h *handler) JoinGroup(ctx context.Context, q *call.Call, s account.Session) call.Answer {
 	r := api.ReadFields(q, "code")
 	join := account.JoinGroup{Code: inviteCode(r.Text("code"))}
@@ -136,7 +134,7 @@ func (h *handler) JoinGroup(ctx context.Context, q *call.Call, s account.Session
 	}{join.ID, state})
 }
 
-// LeaveGroup answers POST /groups/{id}/leave.
+// LeaveGroup handles POST /groups/{id}/leave.
 func (h *handler) LeaveGroup(ctx context.Context, q *call.Call, s account.Session) call.Answer {
 	return h.api.Run(ctx, q, s, &account.LeaveGroup{ID: q.Arg("id")})
 }

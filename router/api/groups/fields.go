@@ -12,19 +12,17 @@ import (
 	"session-manager/router/internal/rest"
 )
 
-// What requests say about groups and their members, and what answers say became of people.
-
 // WhatsApp's limits.
 const (
 	maxSubject     = 100 // characters
 	maxDescription = 2048
-	maxPeople      = 1023 // that a request names: a group has 1,024 members
+	maxPeople      = 1023 // per request; a group has at most 1,024 members
 )
 
-// groupFields are what can be set for a group.
+// groupFields are the settings of a group.
 var groupFields = []string{"subject", "description", "announce", "locked", "join_approval", "members_can_add", "disappearing_seconds"}
 
-// groupSettings reads these fields. null leaves one as it is, but deletes the description.
+// groupSettings reads groupFields. null leaves a setting unchanged, except that it deletes the description.
 func groupSettings(r *api.Fields) account.GroupSettings {
 	const yesOrNo = "true or false"
 	set := account.GroupSettings{
@@ -48,34 +46,34 @@ func groupSettings(r *api.Fields) account.GroupSettings {
 	return set
 }
 
-// people reads whom a request is about.
+// people reads the participants field.
 func people(r *api.Fields) []string {
 	list := api.Fields{Raw: r.Raw}
 	people := list.Texts("participants", maxPeople)
 	switch {
 	case len(people) > maxPeople:
 		r.Fail("%s", list.Problem)
-	case len(people) == 0 || list.Problem != "": // other gateways take {"id"}
+	case len(people) == 0 || list.Problem != "": // other gateways accept objects with an "id", so show the expected form
 		r.Fail(`participants must be a list of numbers or JIDs, such as ["5491100000001"]`)
 	}
 	return people
 }
 
-// hashOfRequest returns the hash by which two requests under one key are compared, from what they say.
-func hashOfRequest(said any) [sha256.Size]byte {
-	whole, err := json.Marshal(said)
+// hashOfRequest returns the hash that compares requests with the same idempotency key.
+func hashOfRequest(values any) [sha256.Size]byte {
+	encoded, err := json.Marshal(values)
 	if err != nil {
-		panic(err) // it was read from JSON
+		panic(err) // the values were decoded from JSON
 	}
-	return sha256.Sum256(whole)
+	return sha256.Sum256(encoded)
 }
 
-// resultBody is what became of one person.
+// resultBody is the result for one participant.
 type resultBody struct {
 	Phone  *string     `json:"phone"`
 	LID    *string     `json:"lid"`
 	OK     bool        `json:"ok"`
-	Code   *int        `json:"code"` // WhatsApp's
+	Code   *int        `json:"code"` // WhatsApp's error code
 	Reason *string     `json:"reason"`
 	Invite *inviteBody `json:"invite"`
 }

@@ -5,11 +5,11 @@ import (
 	"strings"
 )
 
-// inviteLink matches the link to a group, or its code alone. Links are pasted with and without https:, and servers on the way may have
-// dropped one of its slashes. The case of the code counts, that of the rest doesn't.
+// inviteLink matches an invite link or a bare code. The scheme is optional, and proxies may have collapsed its slashes.
+// Only the code is case-sensitive.
 var inviteLink = regexp.MustCompile(`^(?:(?i:(?:https?:/{1,2})?chat\.whatsapp\.com/(?:invite/)?))?([0-9A-Za-z]{8,40})/?(?:\?.*)?$`)
 
-// inviteCode returns the code of a link to a group, "" if the text is neither a link nor a code.
+// inviteCode extracts the code from an invite link or a bare code. It returns "" for anything else.
 func inviteCode(text string) string {
 	if found := inviteLink.FindStringSubmatch(strings.TrimSpace(text)); found != nil {
 		return found[1]

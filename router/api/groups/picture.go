@@ -10,7 +10,7 @@ import (
 	"session-manager/router/call"
 )
 
-// GroupPicture answers GET /groups/{id}/picture.
+// GroupPicture handles GET /groups/{id}/picture.
 func (h *handler) GroupPicture(ctx context.Context, q *call.Call, s account.Session) call.Answer {
 	if !api.IsGroupJID(q.Arg("id")) {
 		return q.Refuse(codes.InvalidRecipient, "This is no group: want its JID, such as 120363000000000001@g.us")
@@ -18,7 +18,7 @@ func (h *handler) GroupPicture(ctx context.Context, q *call.Call, s account.Sess
 	return h.api.ProfilePicture(ctx, q, s, q.Arg("id"))
 }
 
-// SetGroupPicture answers PUT /groups/{id}/picture.
+// SetGroupPicture handles PUT /groups/{id}/picture.
 func (h *handler) SetGroupPicture(ctx context.Context, q *call.Call, s account.Session) call.Answer {
 	r := api.ReadFields(q, "file", "mimetype", "filename")
 	var m account.Message
@@ -40,7 +40,7 @@ func (h *handler) SetGroupPicture(ctx context.Context, q *call.Call, s account.S
 	}{set.PictureID})
 }
 
-// RemoveGroupPicture answers DELETE /groups/{id}/picture.
+// RemoveGroupPicture handles DELETE /groups/{id}/picture.
 func (h *handler) RemoveGroupPicture(ctx context.Context, q *call.Call, s account.Session) call.Answer {
 	return h.api.Run(ctx, q, s, &account.SetPicture{ID: q.Arg("id")})
 }

@@ -14,21 +14,20 @@ import (
 	"session-manager/router/internal/rest"
 )
 
-// Groups are read.
-
 const (
 	inviteURL   = "https://chat.whatsapp.com/"
 	groupServer = "@g.us"
 
-	// mostPage ends a page, in bytes. 5,000 members take less, but 500 long descriptions may take more than nodes tell one another.
-	mostPage = 1 << 20
+	// maxPageBytes ends a page early. 5,000 members fit, but 500 long descriptions could exceed the size limit between
+	// nodes.
+	maxPageBytes = 1 << 20
 )
 
-// Groups answers GET /groups.
+// Groups handles GET /groups.
 func (h *handler) Groups(ctx context.Context, q *call.Call, s account.Session) call.Answer {
-	list, refused := parseList(q)
-	if refused != "" {
-		return q.Refuse(codes.InvalidRequest, refused)
+	list, problem := parseList(q)
+	if problem != "" {
+		return q.Refuse(codes.InvalidRequest, problem)
 	}
 	if a, ok := h.api.Do(ctx, q, s, &list); !ok {
 		return a
@@ -40,7 +39,7 @@ func (h *handler) Groups(ctx context.Context, q *call.Call, s account.Session) c
 	body := append(make([]byte, 0, size), `{"groups":[`...)
 	for i, g := range list.Groups {
 		one := call.JSON(http.StatusOK, groupBodyOf(g)).Body
-		if i > 0 && len(body)+len(one) > mostPage {
+		if i > 0 && len(body)+len(one) > maxPageBytes {
 			list.Next = list.Groups[i-1].ID
 			break
 		}
@@ -61,8 +60,8 @@ func (h *handler) Groups(ctx context.Context, q *call.Call, s account.Session) c
 // groupCursor matches the JID of a group without its server.
 var groupCursor = regexp.MustCompile(`^[0-9]{1,20}(-[0-9]{1,20})?$`)
 
-// parseList reads the parameters of GET /groups. refused says what is wrong, if anything is.
-func parseList(q *call.Call) (list account.ListGroups, refused string) {
+// parseList parses the parameters of GET /groups. If one is invalid, problem describes it.
+func parseList(q *call.Call) (list account.ListGroups, problem string) {
 	list = account.ListGroups{Limit: 50, WithMembers: true}
 	for _, a := range q.Args {
 		var err error
@@ -93,7 +92,7 @@ func parseList(q *call.Call) (list account.ListGroups, refused string) {
 	return list, ""
 }
 
-// Group answers GET /groups/{id}.
+// Group handles GET /groups/{id}.
 func (h *handler) Group(ctx context.Context, q *call.Call, s account.Session) call.Answer {
 	read := account.ReadGroup{ID: q.Arg("id")}
 	if a, ok := h.api.Do(ctx, q, s, &read); !ok {
@@ -102,7 +101,7 @@ func (h *handler) Group(ctx context.Context, q *call.Call, s account.Session) ca
 	return call.JSON(http.StatusOK, groupBodyOf(read.Group))
 }
 
-// GroupLink answers GET /groups/{id}/invite.
+// GroupLink handles GET /groups/{id}/invite.
 func (h *handler) GroupLink(ctx context.Context, q *call.Call, s account.Session) call.Answer {
 	read := account.ReadLink{ID: q.Arg("id")}
 	if a, ok := h.api.Do(ctx, q, s, &read); !ok {
@@ -111,13 +110,13 @@ func (h *handler) GroupLink(ctx context.Context, q *call.Call, s account.Session
 	return call.JSON(http.StatusOK, linkBody{read.Code, inviteURL + read.Code})
 }
 
-// linkBody is the link to a group.
+// linkBody is a group's invite link.
 type linkBody struct {
 	Code string `json:"code"`
 	URL  string `json:"url"`
 }
 
-// PreviewGroup answers GET /groups/invite/{code}.
+// PreviewGroup handles GET /groups/invite/{code}.
 func (h *handler) PreviewGroup(ctx context.Context, q *call.Call, s account.Session) call.Answer {
 	read := account.PreviewGroup{Code: inviteCode(q.Arg("code"))}
 	if read.Code == "" {
@@ -129,7 +128,7 @@ func (h *handler) PreviewGroup(ctx context.Context, q *call.Call, s account.Sess
 	return call.JSON(http.StatusOK, groupBodyOf(read.Group))
 }
 
-// JoinRequests answers GET /groups/{id}/requests.
+// JoinRequests handles GET /groups/{id}/requests.
 func (h *handler) JoinRequests(ctx context.Context, q *call.Call, s account.Session) call.Answer {
 	read := account.ListRequests{ID: q.Arg("id")}
 	if a, ok := h.api.Do(ctx, q, s, &read); !ok {
@@ -144,7 +143,7 @@ func (h *handler) JoinRequests(ctx context.Context, q *call.Call, s account.Sess
 	}{requests})
 }
 
-// requestBody is somebody who asks to join a group.
+// requestBody is a pending request to join a group.
 type requestBody struct {
 	api.Person
 	At *string `json:"requested_at"`

@@ -44,20 +44,20 @@ func (h *Handler) Routes() []call.Action {
 	}
 }
 
-// Files are those of messages. Errors are account.ErrNoFile, ErrFileTooLarge, ErrFetchFailed, ErrMediaBusy, ErrFileGone, a
-// *account.GoneError and those of the store.
+// Files reads the files of messages. Its errors are account.ErrNoFile, ErrFileTooLarge, ErrFetchFailed, ErrMediaBusy,
+// ErrFileGone, *account.GoneError, and errors of the store.
 type Files interface {
 	File(ctx context.Context, c ownership.Cliente, of account.FileOf) (*account.Received, error)
 	Thumbnail(ctx context.Context, c ownership.Cliente, of account.FileOf) (*account.Received, error)
-	// FileOf returns the message whose file a media ID means.
+	// FileOf resolves a media ID to its message.
 	FileOf(ctx context.Context, id cloudapi.MediaID) (account.FileOf, error)
-	// Describe returns a file without its content, as its message describes it.
+	// Describe returns a file's metadata without its content.
 	Describe(ctx context.Context, c ownership.Cliente, of account.FileOf) (*account.Received, error)
-	// Drop deletes what this node has cached of a file and, where it is an upload, its keys.
+	// Drop removes a file from this node's cache. For an upload, it also deletes the keys.
 	Drop(ctx context.Context, id cloudapi.MediaID) error
 }
 
-// Media answers GET /messages/{id}/media with the file of a message, or its thumbnail.
+// Media handles GET /messages/{id}/media, which returns a message's file or thumbnail.
 func (h *Handler) Media(ctx context.Context, q *call.Call) call.Answer {
 	of := account.FileOf{MessageID: q.Arg("id")}
 	if !account.IsMessageID(of.MessageID) {
@@ -68,7 +68,7 @@ func (h *Handler) Media(ctx context.Context, q *call.Call) call.Answer {
 			return q.Refuse(codes.InvalidRequest, name+" must be 1")
 		}
 	}
-	senders, chats := []string{""}, []string{""} // each national form of a number
+	senders, chats := []string{""}, []string{""} // a number can have several national forms
 	var err error
 	if sender := q.Arg("sender"); sender != "" {
 		if _, err = h.api.Person(sender); err == nil {
@@ -91,10 +91,10 @@ search:
 		}
 	}
 	if err != nil {
-		return h.refuseFile(q, err)
+		return h.rejectFile(q, err)
 	}
 	f.Mimetype = mediaType(f.Mimetype)
-	f.Shown = q.Arg("download") == "" && isShown(f.Mimetype)
+	f.Shown = q.Arg("download") == "" && isInlineSafe(f.Mimetype)
 	return call.Answer{Status: http.StatusOK, Type: f.Mimetype, File: f}
 }
 
@@ -113,7 +113,7 @@ func (h *Handler) fetch(ctx context.Context, q *call.Call, of account.FileOf) (*
 	if !ok {
 		return f, err
 	}
-	switch h.askPhone(q, &gone.Ask).Status {
+	switch h.requestReupload(q, &gone.Ask).Status {
 	case http.StatusNoContent:
 		f, err = h.files.File(ctx, q.Cliente, of)
 		if _, again := errors.AsType[*account.GoneError](err); !again {
@@ -122,11 +122,11 @@ func (h *Handler) fetch(ctx context.Context, q *call.Call, of account.FileOf) (*
 	case http.StatusGone:
 		return nil, err
 	}
-	return nil, account.ErrPhoneAway // or its owner runs the release before, which can't ask the phone
+	return nil, account.ErrPhoneAway // or the owner's release doesn't support reuploads
 }
 
-// refuseFile refuses a request for a file.
-func (h *Handler) refuseFile(q *call.Call, err error) call.Answer {
+// rejectFile maps the error of a file request to a response.
+func (h *Handler) rejectFile(q *call.Call, err error) call.Answer {
 	switch {
 	case errors.Is(err, account.ErrNoFile):
 		return q.Refuse(codes.MediaUnknown)
@@ -144,16 +144,17 @@ func (h *Handler) refuseFile(q *call.Call, err error) call.Answer {
 	return rest.RefuseError(h.api.Log, q, err)
 }
 
-// mediaType returns what a sender says of a file's type, if a header can have it.
-func mediaType(said string) string {
-	if _, _, err := mime.ParseMediaType(said); err != nil || strings.IndexFunc(said, func(c rune) bool { return c < ' ' || c > '~' }) >= 0 {
+// mediaType returns the type that the sender declared if it is valid in a header, and application/octet-stream
+// otherwise.
+func mediaType(declared string) string {
+	if _, _, err := mime.ParseMediaType(declared); err != nil || strings.IndexFunc(declared, func(c rune) bool { return c < ' ' || c > '~' }) >= 0 {
 		return "application/octet-stream"
 	}
-	return said
+	return declared
 }
 
-// isShown reports whether browsers may show a file of this type. They execute nothing in it.
-func isShown(mimetype string) bool {
+// isInlineSafe reports whether browsers can display a file of this type without executing anything in it.
+func isInlineSafe(mimetype string) bool {
 	name, _, _ := mime.ParseMediaType(mimetype)
 	switch name {
 	case "image/jpeg", "image/png", "image/webp", "image/gif", "video/mp4", "video/3gpp", "video/webm",

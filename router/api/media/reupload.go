@@ -11,7 +11,7 @@ import (
 	"session-manager/router/call"
 )
 
-// reupload has the account's phone upload a file again, for a node that was asked for it.
+// reupload runs on the owner and asks the account's phone to upload a file again.
 func (h *Handler) reupload(ctx context.Context, q *call.Call, s account.Session) call.Answer {
 	var c account.Reupload
 	if err := json.Unmarshal(q.Body, &c); err != nil {
@@ -38,13 +38,14 @@ func (h *Handler) reupload(ctx context.Context, q *call.Call, s account.Session)
 	return q.Refuse(codes.PhoneAway)
 }
 
-// askPhone has the account's owner ask the phone to upload a file again. The response is 204, or 410 if the phone has no such file.
-func (h *Handler) askPhone(q *call.Call, what *account.Reupload) call.Answer {
-	body, err := json.Marshal(what)
+// requestReupload forwards a reupload to the account's owner. The response is 204, or 410 if the phone doesn't have the
+// file.
+func (h *Handler) requestReupload(q *call.Call, reupload *account.Reupload) call.Answer {
+	body, err := json.Marshal(reupload)
 	if err != nil {
 		return q.Refuse(codes.InternalError, err.Error())
 	}
-	asked := *q
-	asked.Action, asked.Body, asked.Args = h.api.Numbered(reuploadNumber), body, nil
-	return h.api.Ask(&asked)
+	forwarded := *q
+	forwarded.Action, forwarded.Body, forwarded.Args = h.api.Numbered(reuploadNumber), body, nil
+	return h.api.Ask(&forwarded)
 }

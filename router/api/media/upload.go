@@ -10,12 +10,12 @@ import (
 	"session-manager/router/call"
 )
 
-// Uploaded answers an upload.
+// Uploaded is the response to an upload.
 type Uploaded struct {
 	ID string `json:"id"` // a cloudapi.MediaID
 }
 
-// upload uploads the file that came with the call to WhatsApp, for a node that was asked for it.
+// upload runs on the owner and uploads the request's file to WhatsApp.
 func (h *Handler) upload(ctx context.Context, q *call.Call, s account.Session) call.Answer {
 	if q.File == nil {
 		return q.Refuse(codes.InvalidRequest, "The file is missing")
@@ -27,9 +27,9 @@ func (h *Handler) upload(ctx context.Context, q *call.Call, s account.Session) c
 	return call.JSON(http.StatusOK, Uploaded{c.ID})
 }
 
-// Upload uploads the file of a call, so that it can be sent and read for some weeks. The answer has its media ID, as {"id"}.
+// Upload uploads the request's file, which can then be sent and read for a few weeks. The response body is an Uploaded.
 func (h *Handler) Upload(q *call.Call) call.Answer {
-	asked := *q
-	asked.Action, asked.Body, asked.Args, asked.Key = h.api.Numbered(uploadNumber), nil, nil, ""
-	return h.api.Ask(&asked)
+	forwarded := *q
+	forwarded.Action, forwarded.Body, forwarded.Args, forwarded.Key = h.api.Numbered(uploadNumber), nil, nil, ""
+	return h.api.Ask(&forwarded)
 }

@@ -14,7 +14,8 @@ import (
 	"session-manager/router/call"
 )
 
-// maxFailures is how many failed sends a second are logged while the access log is off, so that an outage doesn't flood the log.
+// maxFailures limits the failed sends logged per second while the access log is off, so that an outage doesn't flood
+// the log.
 const maxFailures = 10
 
 // Source says where a request came from.
@@ -29,24 +30,24 @@ const (
 // Log is an access log. A nil Log records nothing.
 type Log struct {
 	log      *slog.Logger
-	isOn     bool
+	enabled  bool
 	failures *rate.Limiter
 }
 
-// New returns an access log. If isOn is false, it records only sends and Cloud API requests: failed ones at level info, and
-// the others at level debug.
-func New(log *slog.Logger, isOn bool) *Log {
-	return &Log{log: log, isOn: isOn, failures: rate.NewLimiter(maxFailures, 10*maxFailures)}
+// New returns an access log. If enabled is false, it records only sends and Cloud API requests: failed ones at level
+// info, and the others at level debug.
+func New(log *slog.Logger, enabled bool) *Log {
+	return &Log{log: log, enabled: enabled, failures: rate.NewLimiter(maxFailures, 10*maxFailures)}
 }
 
-// Record logs a request that was answered. method may be nil if the request used the method of its route.
+// Record logs a completed request. method may be nil if the request used the method of its route.
 func (l *Log) Record(q *call.Call, from Source, method []byte, status int, took time.Duration) {
-	if l == nil || !l.isOn && (q.Action == nil || q.Action.Is&(call.Keyed|call.Cloud) == 0) {
+	if l == nil || !l.enabled && (q.Action == nil || q.Action.Is&(call.Keyed|call.Cloud) == 0) {
 		return
 	}
 	level := slog.LevelInfo
 	// A rejected key already has a log line, and callers without a key must not use up the limit.
-	if !l.isOn && (status < http.StatusBadRequest || status == http.StatusUnauthorized || !l.failures.Allow()) {
+	if !l.enabled && (status < http.StatusBadRequest || status == http.StatusUnauthorized || !l.failures.Allow()) {
 		level = slog.LevelDebug
 	}
 	if !l.log.Enabled(context.Background(), level) {

@@ -6,14 +6,14 @@ import (
 	"strings"
 )
 
-// escapeCard escapes a text of a vCard.
+// escapeCard escapes a vCard value.
 var escapeCard = strings.NewReplacer(`\`, `\\`, ";", `\;`, ",", `\,`, "\r", "", "\n", `\n`)
 
-// contacts says contact cards as POST /send does.
+// contacts translates a contacts message.
 func contacts(all object, m message) {
 	list := all.list("contacts")
 	if len(list) == 0 {
-		all.fail(missing, "contacts is missing")
+		all.fail(metaMissingParam, "contacts is missing")
 	}
 	cards := make([]map[string]string, len(list))
 	for i, one := range list {
@@ -23,16 +23,16 @@ func contacts(all object, m message) {
 	m["type"], m["contacts"] = "contact", cards
 }
 
-// cardOf returns a contact's vCard, and its name. Phones offer to write to the numbers that have a waid.
+// cardOf returns a contact's name and vCard. Phones offer a chat for numbers that have a waid parameter.
 func cardOf(c object) (name, card string) {
-	said := c.object("name")
+	nameFields := c.object("name")
 	parts := make([]string, 5)
 	for i, part := range []string{"last_name", "first_name", "middle_name", "prefix", "suffix"} {
-		parts[i] = said.text(part)
+		parts[i] = nameFields.text(part)
 	}
 	given := slices.DeleteFunc([]string{parts[3], parts[1], parts[2], parts[0], parts[4]}, func(s string) bool { return s == "" })
-	if name = cmp.Or(said.text("formatted_name"), strings.Join(given, " ")); name == "" {
-		name = said.need("formatted_name")
+	if name = cmp.Or(nameFields.text("formatted_name"), strings.Join(given, " ")); name == "" {
+		name = nameFields.require("formatted_name")
 	}
 	if len(given) == 0 {
 		parts[1] = name
@@ -75,7 +75,7 @@ func cardOf(c object) (name, card string) {
 	return name, strings.Join(append(lines, "END:VCARD"), "\n")
 }
 
-// typeOf returns the parameter of a vCard's line that says what kind of a number or address it has.
+// typeOf returns the vCard type parameter for a phone number or address.
 func typeOf(o object) string {
 	kind := strings.Map(func(r rune) rune {
 		if r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' {
@@ -89,7 +89,7 @@ func typeOf(o object) string {
 	return ";type=" + strings.ToUpper(kind)
 }
 
-// digits returns the digits of a phone number as people write it.
+// digits removes everything but digits from text.
 func digits(text string) string {
 	return strings.Map(func(r rune) rune {
 		if r >= '0' && r <= '9' {

@@ -1,14 +1,8 @@
-// Package cloud answers requests in the shape of Meta's WhatsApp Cloud API, so that software written for it works here once its address is
-// changed. This is not Meta's service. The package only translates: each request becomes a call of an action that callers have anyway, and
-// no part of it knows a session.
+// Package cloud serves an API compatible with Meta's WhatsApp Cloud API, so that software written for that API works
+// after changing its base URL. This is not Meta's service. The package only translates: each request becomes a request
+// to the native API, and nothing here touches a session.
 //
-//	path.go         which paths are of this shape
-//	cloud.go        Desk: from a request to the action, and back
-//	errors.go       refusals as Meta's clients read them
-//	fields.go       a request's JSON, which software writes in many ways
-//	messages.go     messages, and their answer
-//	kinds.go        what each type of them becomes; cards.go and interactive.go have the long ones
-//	log.go          messages that are named by their ID alone: read marks and replies
-//	media.go        files by their IDs
-//	number.go       the account as a phone number, and what set-up programs look at
+// Start with [Handler.Messages] in messages.go. fields.go reads request bodies leniently, messagetypes.go translates
+// each type of message, and errors.go maps native errors to Meta's. number.go serves the routes that clients call
+// during setup.
 package cloud

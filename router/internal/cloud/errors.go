@@ -10,88 +10,88 @@ import (
 	"session-manager/router/call"
 )
 
-// fault is an error as Meta's clients know it. They choose an exception by its code, or by its status.
-type fault struct {
+// metaError is an error of the Cloud API. Clients choose an exception by its code or its status.
+type metaError struct {
 	status, code, subcode int
-	title                 string // "": the details say it all
+	title                 string // if empty, the message uses the details
 }
 
-// unknown is the subcode of what isn't there, or not for this key.
-const unknown = 33
+// subcodeUnknownObject is the subcode for an object that doesn't exist or that the key can't access.
+const subcodeUnknownObject = 33
 
-// The faults.
+// The Cloud API errors that this package returns.
 var (
-	invalid      = fault{status: 400, code: 100}
-	nothingThere = fault{400, 100, unknown, "Unsupported request: there is no such path, object or method here"}
-	noKey        = fault{status: 401, code: 190, title: "Invalid access token: it has to be an API key of this cluster"}
-	notAllowed   = fault{status: 403, code: 200}
-	missing      = fault{status: 400, code: 131008}
-	wrong        = fault{status: 400, code: 131009}
-	undelivered  = fault{status: 400, code: 131026, title: "Message undeliverable"}
-	noGroup      = fault{status: 400, code: 131041, title: "Group unknown"}
-	locked       = fault{status: 429, code: 131048, title: "Spam rate limit hit"}
-	tooFast      = fault{status: 429, code: 130429, title: "Rate limit hit"}
-	refused      = fault{status: 400, code: 131000, title: "Something went wrong"}
-	broken       = fault{status: 500, code: 131000, title: "Something went wrong"}
-	undecided    = fault{status: 504, code: 131000, title: "Something went wrong: the message may have been sent"}
-	badFile      = fault{status: 400, code: 131053, title: "Media upload error"}
-	fileAway     = fault{status: 503, code: 131053, title: "Media upload error"}
-	fileGone     = fault{status: 400, code: 131052, title: "Media download error"}
-	notLinked    = fault{status: 400, code: 133010, title: "Phone number not registered"}
-	banned       = fault{status: 403, code: 131031, title: "Account has been locked"}
-	unsupported  = fault{status: 400, code: 131051, title: "Unsupported message type"}
-	busy         = fault{status: 503, code: 131016, title: "Service unavailable"}
-	unverified   = fault{status: 400, code: 2200, title: "Callback verification failed"}
-	noTemplate   = fault{status: 400, code: 132001, title: "Template name does not exist"}
-	badTemplate  = fault{status: 400, code: 132000, title: "Number of parameters does not match"}
+	metaInvalid           = metaError{status: 400, code: 100}
+	metaNotFound          = metaError{400, 100, subcodeUnknownObject, "Unsupported request: there is no such path, object or method here"}
+	metaInvalidToken      = metaError{status: 401, code: 190, title: "Invalid access token: it has to be an API key of this cluster"}
+	metaForbidden         = metaError{status: 403, code: 200}
+	metaMissingParam      = metaError{status: 400, code: 131008}
+	metaInvalidParam      = metaError{status: 400, code: 131009}
+	metaUndeliverable     = metaError{status: 400, code: 131026, title: "Message undeliverable"}
+	metaUnknownGroup      = metaError{status: 400, code: 131041, title: "Group unknown"}
+	metaSpamLimit         = metaError{status: 429, code: 131048, title: "Spam rate limit hit"}
+	metaRateLimit         = metaError{status: 429, code: 130429, title: "Rate limit hit"}
+	metaRejected          = metaError{status: 400, code: 131000, title: "Something went wrong"}
+	metaInternal          = metaError{status: 500, code: 131000, title: "Something went wrong"}
+	metaUnknownOutcome    = metaError{status: 504, code: 131000, title: "Something went wrong: the message may have been sent"}
+	metaUploadFailed      = metaError{status: 400, code: 131053, title: "Media upload error"}
+	metaUploadUnavailable = metaError{status: 503, code: 131053, title: "Media upload error"}
+	metaDownloadFailed    = metaError{status: 400, code: 131052, title: "Media download error"}
+	metaNotRegistered     = metaError{status: 400, code: 133010, title: "Phone number not registered"}
+	metaBanned            = metaError{status: 403, code: 131031, title: "Account has been locked"}
+	metaUnsupportedType   = metaError{status: 400, code: 131051, title: "Unsupported message type"}
+	metaUnavailable       = metaError{status: 503, code: 131016, title: "Service unavailable"}
+	metaUnverified        = metaError{status: 400, code: 2200, title: "Callback verification failed"}
+	metaUnknownTemplate   = metaError{status: 400, code: 132001, title: "Template name does not exist"}
+	metaTemplateParams    = metaError{status: 400, code: 132000, title: "Number of parameters does not match"}
 )
 
-// table says how the product's own refusals are answered. It has all of them, also those of routes that the Cloud API doesn't lead to.
-var table = []struct {
-	as fault
+// errorTable maps every native error code to a Cloud API error, including codes that no Cloud API route can produce.
+var errorTable = []struct {
+	as metaError
 	of []*codes.Code
 }{
-	{invalid, []*codes.Code{
+	{metaInvalid, []*codes.Code{
 		codes.BadRequest, codes.MissingHeader, codes.InvalidHeader, codes.InvalidClientID, codes.RequestTimeout, codes.BodyTooLarge,
 		codes.Encoding, codes.HeaderTooLarge, codes.EventsExpired,
 	}},
-	{nothingThere, []*codes.Code{
+	{metaNotFound, []*codes.Code{
 		codes.NotFound, codes.MethodNotAllowed, codes.SessionNotFound, codes.MediaUnknown, codes.WebhookNotFound, codes.KeyNotFound,
 		codes.NodeNotFound, codes.NoPicture, codes.CallUnknown,
 	}},
-	{noKey, []*codes.Code{codes.Unauthorized}},
-	{notAllowed, []*codes.Code{codes.Forbidden, codes.HostNotAllowed, codes.OriginNotAllowed, codes.NotAdmin, codes.PictureHidden}},
-	{wrong, []*codes.Code{
+	{metaInvalidToken, []*codes.Code{codes.Unauthorized}},
+	{metaForbidden, []*codes.Code{codes.Forbidden, codes.HostNotAllowed, codes.OriginNotAllowed, codes.NotAdmin, codes.PictureHidden}},
+	{metaInvalidParam, []*codes.Code{
 		codes.InvalidRequest, codes.InvalidRecipient, codes.TextTooLong, codes.KeyReused, codes.InvalidSetting, codes.InvalidPhone,
 		codes.InvalidWebhook, codes.KeyExists, codes.AlreadyExpired, codes.EditClosed, codes.GroupChanged, codes.GroupFull, codes.InviteRevoked,
 		codes.DeleteClosed, codes.MessageDeleted,
 	}},
-	{undelivered, []*codes.Code{codes.NotOnWhatsApp, codes.RecipientRefused}},
-	{noGroup, []*codes.Code{codes.GroupUnknown}},
-	{locked, []*codes.Code{codes.ReachoutLocked}},
-	{tooFast, []*codes.Code{codes.WhatsAppLimited, codes.RateLimited}},
-	{refused, []*codes.Code{codes.SendRefused}},
-	{broken, []*codes.Code{codes.InternalError, codes.OrderFailed, codes.SendFailed, codes.QRFailed}},
-	{undecided, []*codes.Code{codes.OutcomeUnknown, codes.LogoutNotSure, codes.SettingsNotRead}},
-	{badFile, []*codes.Code{codes.MediaFetchFailed, codes.MediaTooLarge, codes.MediaUnsupported}},
-	{fileAway, []*codes.Code{codes.UploadFailed, codes.MediaBusy, codes.PhoneAway}},
-	{fileGone, []*codes.Code{codes.MediaGone}},
-	{notLinked, []*codes.Code{
+	{metaUndeliverable, []*codes.Code{codes.NotOnWhatsApp, codes.RecipientRefused}},
+	{metaUnknownGroup, []*codes.Code{codes.GroupUnknown}},
+	{metaSpamLimit, []*codes.Code{codes.ReachoutLocked}},
+	{metaRateLimit, []*codes.Code{codes.WhatsAppLimited, codes.RateLimited}},
+	{metaRejected, []*codes.Code{codes.SendRefused}},
+	{metaInternal, []*codes.Code{codes.InternalError, codes.OrderFailed, codes.SendFailed, codes.QRFailed}},
+	{metaUnknownOutcome, []*codes.Code{codes.OutcomeUnknown, codes.LogoutNotSure, codes.SettingsNotRead}},
+	{metaUploadFailed, []*codes.Code{codes.MediaFetchFailed, codes.MediaTooLarge, codes.MediaUnsupported}},
+	{metaUploadUnavailable, []*codes.Code{codes.UploadFailed, codes.MediaBusy, codes.PhoneAway}},
+	{metaDownloadFailed, []*codes.Code{codes.MediaGone}},
+	{metaNotRegistered, []*codes.Code{
 		codes.SessionNotReady, codes.SessionStopped, codes.QRNotAvailable, codes.QRNotRequired, codes.AlreadyConnected, codes.PasskeyRequired,
 		codes.PasskeyNotExpected, codes.PasskeyRefused, codes.PairingExpired,
 	}},
-	{unsupported, []*codes.Code{codes.NotDelivered}},
-	{unverified, []*codes.Code{codes.WebhookUnverified}},
-	{busy, []*codes.Code{
+	{metaUnsupportedType, []*codes.Code{codes.NotDelivered}},
+	{metaUnverified, []*codes.Code{codes.WebhookUnverified}},
+	{metaUnavailable, []*codes.Code{
 		codes.TooManyConnections, codes.SessionBusy, codes.OwnerUnavailable, codes.NotOwner, codes.NotReady, codes.ServerBusy, codes.NodeFull,
 		codes.TooManyUnpaired, codes.EtcdRefuses, codes.StoreUnavailable, codes.StoreFailed, codes.WhatsAppAway, codes.OrderNotTaken,
 	}},
 }
 
-// faults has the table by the codes' names.
-var faults = func() map[string]fault {
-	all := make(map[string]fault)
-	for _, row := range table {
+// metaErrors indexes errorTable by code name.
+var metaErrors = func() map[string]metaError {
+	all := make(map[string]metaError)
+	for _, row := range errorTable {
 		for _, code := range row.of {
 			all[code.Name] = row.as
 		}
@@ -99,60 +99,60 @@ var faults = func() map[string]fault {
 	return all
 }()
 
-// refusal is the body of an error.
-type refusal struct {
-	Error refusalBody `json:"error"`
+// errorResponse is the body of an error response.
+type errorResponse struct {
+	Error errorBody `json:"error"`
 }
 
-type refusalBody struct {
-	Message   string      `json:"message"`
-	Type      string      `json:"type"`
-	Code      int         `json:"code"`
-	Subcode   int         `json:"error_subcode,omitempty"`
-	Data      refusalData `json:"error_data"`
-	Transient bool        `json:"is_transient"`
-	Trace     string      `json:"fbtrace_id"`
+type errorBody struct {
+	Message   string    `json:"message"`
+	Type      string    `json:"type"`
+	Code      int       `json:"code"`
+	Subcode   int       `json:"error_subcode,omitempty"`
+	Data      errorData `json:"error_data"`
+	Transient bool      `json:"is_transient"`
+	Trace     string    `json:"fbtrace_id"`
 }
 
-type refusalData struct {
+type errorData struct {
 	Product string `json:"messaging_product"`
 	Details string `json:"details"`
-	Until   string `json:"until,omitempty"` // the end of a limit on new chats; Meta has no such field
+	Until   string `json:"until,omitempty"` // when a restriction on new chats ends; not part of Meta's API
 }
 
-// refuse refuses a request. People read the message, and the details say what is wrong with this request.
-func refuse(q *call.Call, f fault, details string) call.Answer {
-	return refuseAs(q, f, refusalData{Details: details}, f.status >= http.StatusServiceUnavailable)
+// reject returns an error response. details describes the problem with this request.
+func reject(q *call.Call, f metaError, details string) call.Answer {
+	return rejectWith(q, f, errorData{Details: details}, f.status >= http.StatusServiceUnavailable)
 }
 
-// refuseAs is refuse with explicit values for error_data and is_transient.
-func refuseAs(q *call.Call, f fault, data refusalData, isTransient bool) call.Answer {
+// rejectWith is like reject with explicit values for error_data and is_transient.
+func rejectWith(q *call.Call, f metaError, data errorData, isTransient bool) call.Answer {
 	data.Product = product
-	return call.JSON(f.status, refusal{refusalBody{
+	return call.JSON(f.status, errorResponse{errorBody{
 		Message: fmt.Sprintf("(#%d) %s", f.code, cmp.Or(f.title, data.Details)), Type: "OAuthException", Code: f.code, Subcode: f.subcode,
 		Data: data, Transient: isTransient, Trace: q.RequestID,
 	}})
 }
 
-// Refusal returns an answer as clients of the Cloud API read it: a refusal of the product's own API becomes one of Meta's errors, and all
-// else stays. q.Action is nil where the path is unknown.
+// TranslateError converts a native error response to the Cloud API's format, and returns other responses unchanged.
+// q.Action may be nil.
 func Refusal(q *call.Call, a call.Answer) call.Answer {
 	if a.Status < http.StatusBadRequest || a.File != nil {
 		return a
 	}
-	own := said(&a)
-	f, ok := faults[own.Code]
-	if !ok { // it has Meta's shape already
+	own := nativeError(&a)
+	f, ok := metaErrors[own.Code]
+	if !ok { // already in Meta's format
 		return a
 	}
-	b := refuse(q, f, own.Message)
+	b := reject(q, f, own.Message)
 	switch own.Code {
 	case codes.MediaFetchFailed.Name: // the status is 400 whether or not the file's server may recover
-		b = refuseAs(q, f, refusalData{Details: own.Message}, a.RetryAfter > 0)
+		b = rejectWith(q, f, errorData{Details: own.Message}, a.RetryAfter > 0)
 	case codes.ReachoutLocked.Name:
-		data := refusalData{Details: own.Message}
-		_ = json.Unmarshal(a.Body, &data) // copies until; said has parsed the same body
-		b = refuseAs(q, f, data, false)
+		data := errorData{Details: own.Message}
+		_ = json.Unmarshal(a.Body, &data) // copies until; nativeError has parsed the same body
+		b = rejectWith(q, f, data, false)
 	}
 	if b.Reason = a.Reason; f.status == http.StatusServiceUnavailable || f.status == http.StatusTooManyRequests {
 		b.RetryAfter = max(1, a.RetryAfter)
@@ -161,15 +161,15 @@ func Refusal(q *call.Call, a call.Answer) call.Answer {
 	return b
 }
 
-// said returns the refusal of the product's own API that an answer has; its Code is "" if there is none.
-func said(a *call.Answer) (f call.Failure) {
+// nativeError returns the native error in a response. Its Code is empty if there is none.
+func nativeError(a *call.Answer) (f call.Failure) {
 	if a.Status < http.StatusBadRequest || json.Unmarshal(a.Body, &f) != nil {
 		return call.Failure{}
 	}
 	return f
 }
 
-// is reports whether an answer is the refusal with a code.
-func is(a *call.Answer, code *codes.Code) bool {
-	return a.Status == code.Status && said(a).Code == code.Name
+// hasCode reports whether a response is a native error with the given code.
+func hasCode(a *call.Answer, code *codes.Code) bool {
+	return a.Status == code.Status && nativeError(a).Code == code.Name
 }

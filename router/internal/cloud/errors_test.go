@@ -9,10 +9,10 @@ import (
 	"session-manager/router/call"
 )
 
-// Each refusal of the product's own API stands in the table, once.
-func TestEveryCodeHasAFault(t *testing.T) {
+// Every native error code appears in the table exactly once.
+func TestEveryCodeHasACloudError(t *testing.T) {
 	rows := make(map[*codes.Code]int)
-	for _, row := range table {
+	for _, row := range errorTable {
 		for _, code := range row.of {
 			rows[code]++
 		}
@@ -21,14 +21,14 @@ func TestEveryCodeHasAFault(t *testing.T) {
 		if want := min(1, code.Status); rows[code] != want {
 			t.Errorf("%s is in the table %d times, want %d", code.Name, rows[code], want)
 		}
-		if f := faults[code.Name]; code.Status == 503 && f.status != 503 {
-			t.Errorf("%s may be repeated, and is answered %d", code.Name, f.status)
+		if f := metaErrors[code.Name]; code.Status == 503 && f.status != 503 {
+			t.Errorf("%s is a 503, but maps to %d", code.Name, f.status)
 		}
 	}
 }
 
-// A refusal says what people need to read, and Retry-After stays where repeating helps.
-func TestRefusal(t *testing.T) {
+// A translated error keeps its message, and keeps Retry-After if a retry can help.
+func TestTranslateError(t *testing.T) {
 	q := &call.Call{RequestID: "r1"}
 	for _, row := range []struct {
 		own  call.Answer
@@ -44,9 +44,9 @@ func TestRefusal(t *testing.T) {
 		{q.RefuseFor(90e9, codes.RateLimited), 90, `429 {"error":{"message":"(#130429) `},
 		{q.Refuse(codes.StoreUnavailable), 1, `"is_transient":true`},
 		{q.Refuse(codes.OutcomeUnknown), 0, `504 {"error":{"message":"(#131000) `},
-		{q.Refuse(codes.MediaFetchFailed), 0, `400 {"error":{"message":"(#131053) `}, // its own status says that repeating may help
+		{q.Refuse(codes.MediaFetchFailed), 0, `400 {"error":{"message":"(#131053) `}, // the native response has Retry-After
 		{q.Refuse(codes.UploadFailed), 1, `503 {"error":{"message":"(#131053) `},
-		{refuse(q, noTemplate, "x"), 0, `400 {"error":{"message":"(#132001) `},
+		{reject(q, metaUnknownTemplate, "x"), 0, `400 {"error":{"message":"(#132001) `},
 		{call.JSON(200, "as it is"), 0, `200 "as it is"`},
 	} {
 		got := Refusal(q, row.own)

@@ -8,7 +8,7 @@ import (
 	"session-manager/router/call"
 )
 
-// Whatever comes, it becomes JSON for the product's own API, or an error of Meta's.
+// Every body becomes either a native request with valid JSON or a Cloud API error.
 func FuzzMessages(f *testing.F) {
 	for _, body := range []string{
 		`{"to":"1","text":{"body":"a"}}`, `{"to":1,"type":"location","location":{"latitude":"1e999","longitude":"-0x1p-2"}}`,
@@ -21,11 +21,11 @@ func FuzzMessages(f *testing.F) {
 		f.Add(body)
 	}
 	f.Fuzz(func(t *testing.T, body string) {
-		n := native{answers: map[string][]call.Answer{"POST /send": {sentTo("A", chat, ana, "")}}}
-		a := n.desk().Messages(t.Context(), &call.Call{Cliente: 51, Body: []byte(body)})
-		for _, asked := range n.calls {
-			if _, text, _ := strings.Cut(asked, " {"); !json.Valid([]byte("{" + text)) {
-				t.Errorf("%q becomes %q", body, asked)
+		n := fakeAPI{responses: map[string][]call.Answer{"POST /send": {sentTo("A", chat, ana, "")}}}
+		a := n.handler().Messages(t.Context(), &call.Call{Cliente: 51, Body: []byte(body)})
+		for _, requested := range n.calls {
+			if _, text, _ := strings.Cut(requested, " {"); !json.Valid([]byte("{" + text)) {
+				t.Errorf("%q becomes %q", body, requested)
 			}
 		}
 		if a.Status >= 400 && codeOf(a) == 0 || a.Status == 200 && len(n.calls) == 0 {

@@ -6,13 +6,13 @@ import (
 	"session-manager/node/account"
 )
 
-// WhatsApp doesn't reliably show buttons and lists from linked devices, so they go out as a text that numbers the answers. What comes back
-// is taken for a choice, if it is one of the numbers or titles.
+// WhatsApp doesn't reliably show buttons and lists from linked devices, so they are sent as text with numbered options.
+// A reply that matches a number or a title counts as a choice.
 
-// interactive says a question, or a link with a name, as POST /send does.
+// interactive translates a message with buttons, a list or a link button.
 func interactive(all object, m message) {
 	in := all.object("interactive")
-	kind, action := in.need("type"), in.object("action")
+	kind, action := in.require("type"), in.object("action")
 	var offered string
 	switch kind {
 	case "button":
@@ -21,24 +21,24 @@ func interactive(all object, m message) {
 		m["choices"], offered = rows(action)
 	case "cta_url":
 		link := action.object("parameters")
-		offered = link.need("display_text") + ": " + link.need("url")
+		offered = link.require("display_text") + ": " + link.require("url")
 	case "":
 	default:
-		in.fail(unsupported, "WhatsApp takes no message of the type %q from linked devices: want button, list or cta_url", kind)
+		in.fail(metaUnsupportedType, "WhatsApp takes no message of the type %q from linked devices: want button, list or cta_url", kind)
 	}
 	header := in.object("header")
 	title := ""
 	switch file := header.text("type"); file {
 	case "":
 	case "text":
-		title = marked("*", header.text("text"))
+		title = styled("*", header.text("text"))
 	case "image", "video", "document":
 		fileOf(header, file, m)
 	default:
-		header.fail(wrong, "%stype must be text, image, video or document", header.at)
+		header.fail(metaInvalidParam, "%stype must be text, image, video or document", header.at)
 	}
 	question := strings.TrimSuffix(title+"\n"+in.object("body").text("text"), "\n")
-	text := paragraphs(strings.TrimPrefix(question, "\n"), offered, marked("_", in.object("footer").text("text")))
+	text := paragraphs(strings.TrimPrefix(question, "\n"), offered, styled("_", in.object("footer").text("text")))
 	if _, isFile := m["file"]; isFile {
 		m["caption"] = text
 		return
@@ -46,20 +46,20 @@ func interactive(all object, m message) {
 	m["type"], m["message"] = "text", text
 }
 
-// buttons returns the answers of a question with buttons, and their text.
+// buttons returns the options of a button message, and their text.
 func buttons(action object) (account.Choices, string) {
 	c := account.Choices{Kind: account.ButtonChoices}
 	for _, b := range action.list("buttons") {
 		reply := b.object("reply")
-		c.Options = append(c.Options, account.Option{ID: reply.need("id"), Title: reply.need("title")})
+		c.Options = append(c.Options, account.Option{ID: reply.require("id"), Title: reply.require("title")})
 	}
 	if len(c.Options) == 0 {
-		action.fail(missing, "%sbuttons is missing", action.at)
+		action.fail(metaMissingParam, "%sbuttons is missing", action.at)
 	}
 	return c, c.Lines()
 }
 
-// rows returns the answers of a question with a list, and their text. Numbers run on from section to section.
+// rows returns the options of a list message, and their text. Numbering continues across sections.
 func rows(action object) (account.Choices, string) {
 	c := account.Choices{Kind: account.ListChoices}
 	var sections []string
@@ -69,19 +69,19 @@ func rows(action object) (account.Choices, string) {
 			lines = append(lines, title)
 		}
 		for _, r := range s.list("rows") {
-			o := account.Option{ID: r.need("id"), Title: r.need("title"), Description: r.text("description")}
+			o := account.Option{ID: r.require("id"), Title: r.require("title"), Description: r.text("description")}
 			c.Options = append(c.Options, o)
 			lines = append(lines, o.Line(len(c.Options)))
 		}
 		sections = append(sections, strings.Join(lines, "\n"))
 	}
 	if len(c.Options) == 0 {
-		action.fail(missing, "%ssections has no rows", action.at)
+		action.fail(metaMissingParam, "%ssections has no rows", action.at)
 	}
 	return c, paragraphs(sections...)
 }
 
-// paragraphs joins texts with an empty line between them, and leaves out empty ones.
+// paragraphs joins the nonempty texts with blank lines.
 func paragraphs(texts ...string) string {
 	var all []string
 	for _, text := range texts {
@@ -92,8 +92,9 @@ func paragraphs(texts ...string) string {
 	return strings.Join(all, "\n\n")
 }
 
-// marked returns a text between marks, as phones format it: in one line, and with no space beside a mark.
-func marked(mark, text string) string {
+// styled wraps text in a formatting mark. It collapses white space, because phones format only one line with no space
+// next to a mark.
+func styled(mark, text string) string {
 	if text = strings.Join(strings.Fields(text), " "); text == "" {
 		return ""
 	}

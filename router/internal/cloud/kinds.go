@@ -2,28 +2,29 @@ package cloud
 
 import "strings"
 
-// message is the body of the native request that a message becomes.
+// message is the body of a native send request.
 type message map[string]any
 
-// kinds say a message of each type as POST /send does.
-var kinds = map[string]func(all object, m message){
+// translators convert each Cloud API message type to the fields of POST /send.
+var translators = map[string]func(all object, m message){
 	"text": text, "location": location, "contacts": contacts, "template": template, "interactive": interactive,
 	"image": file, "video": file, "document": file, "sticker": file, "audio": audio,
 }
 
 func text(all object, m message) {
-	m["type"], m["message"] = "text", all.object("text").need("body")
+	m["type"], m["message"] = "text", all.object("text").require("body")
 }
 
 func location(all object, m message) {
 	in := all.object("location")
 	m["type"], m["latitude"], m["longitude"] = "location", in.degrees("latitude"), in.degrees("longitude")
-	m.say(in, "name", "address")
+	m.copyFields(in, "name", "address")
 }
 
 func file(all object, m message) { fileOf(all, all.text("type"), m) }
 
-// audio leaves the type open if the request does: a recording is a voice note, and any other sound isn't.
+// audio translates an audio message. If the request has no voice flag, it leaves the type empty, and Handler.send
+// decides.
 func audio(all object, m message) {
 	fileOf(all, "audio", m)
 	if isVoice, ok := all.object("audio").flag("voice"); isVoice {
@@ -33,7 +34,7 @@ func audio(all object, m message) {
 	}
 }
 
-// fileOf says a file that an object has under the name of its type.
+// fileOf translates the file in the field named kind.
 func fileOf(of object, kind string, m message) {
 	in := of.object(kind)
 	link, id := in.text("link"), in.text("id")
@@ -43,18 +44,18 @@ func fileOf(of object, kind string, m message) {
 	case id != "":
 		m["file"] = map[string]string{"media_id": id}
 	default:
-		in.fail(missing, "%slink and %sid are missing: want one of them", in.at, in.at)
+		in.fail(metaMissingParam, "%slink and %sid are missing: want one of them", in.at, in.at)
 	}
 	switch m["type"] = kind; kind {
 	case "document":
-		m.say(in, "caption", "filename")
+		m.copyFields(in, "caption", "filename")
 	case "image", "video":
-		m.say(in, "caption")
+		m.copyFields(in, "caption")
 	}
 }
 
-// say takes over what an object says in these fields.
-func (m message) say(in object, names ...string) {
+// copyFields copies the named fields that are not empty.
+func (m message) copyFields(in object, names ...string) {
 	for _, name := range names {
 		if text := in.text(name); text != "" {
 			m[name] = text
@@ -62,14 +63,14 @@ func (m message) say(in object, names ...string) {
 	}
 }
 
-// theTemplate is the name of the only template, which is a text: WhatsApp has none for linked devices, and some software lets nobody
-// write by anything else after 24 hours.
-const theTemplate = "text"
+// textTemplate is the name of the only template, which sends its parameter as text. Linked devices have no templates,
+// but some clients allow nothing else after 24 hours.
+const textTemplate = "text"
 
 func template(all object, m message) {
 	in := all.object("template")
-	if name := in.need("name"); name != theTemplate {
-		in.fail(noTemplate, "There is no template %q: the only one is %q, whose parameter is the text", name, theTemplate)
+	if name := in.require("name"); name != textTemplate {
+		in.fail(metaUnknownTemplate, "There is no template %q: the only one is %q, whose parameter is the text", name, textTemplate)
 	}
 	var texts []string
 	for _, c := range in.list("components") {
@@ -82,7 +83,7 @@ func template(all object, m message) {
 		}
 	}
 	if len(texts) != 1 || texts[0] == "" {
-		in.fail(badTemplate, "The template %q takes one parameter of the type text, in the component body", theTemplate)
+		in.fail(metaTemplateParams, "The template %q takes one parameter of the type text, in the component body", textTemplate)
 		return
 	}
 	m["type"], m["message"] = "text", texts[0]

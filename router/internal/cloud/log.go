@@ -12,23 +12,23 @@ import (
 	"session-manager/router/call"
 )
 
-// Log is what an account's log of events has of messages. Requests of this shape name a message by its ID alone.
+// Log looks up messages in an account's event log. Cloud API requests identify a message by its ID alone.
 type Log interface {
-	// Message returns the message with an ID from a sender, a JID. Without a sender, the account's own message wins, otherwise the oldest
-	// among the latest events.
+	// Message returns the message with the given ID and sender JID. Without a sender, the account's own message wins,
+	// otherwise the oldest among the latest events.
 	Message(ctx context.Context, c ownership.Cliente, id, sender string) (e account.Event, ok bool, err error)
-	// Back returns the events that concern chats, from number first up to but not including before, the newest first, whose payload has
-	// one of up to three words.
+	// ScanBackward returns, newest first, the chat events with first <= sequence < before whose payload contains one of
+	// up to three words.
 	Back(ctx context.Context, c ownership.Cliente, first, before int64, words []string) (list []account.Event, end int64, err error)
-	// People returns what the account knows of the people with these phone numbers (digits) and LIDs (JIDs).
+	// People returns the stored contacts with the given phone numbers (digits) or LIDs (JIDs).
 	People(ctx context.Context, c ownership.Cliente, phones, lids []string) ([]account.Person, error)
 }
 
-const phones = "@s.whatsapp.net" // ends the JID of a phone number
+const phoneSuffix = "@s.whatsapp.net" // JID suffix of a phone number
 
 // find returns a message of a chat by its ID.
-func (d *Desk) find(ctx context.Context, c ownership.Cliente, id, chat string) (e account.Event, ok bool, err error) {
-	log := d.cfg.Log()
+func (h *Desk) find(ctx context.Context, c ownership.Cliente, id, chat string) (e account.Event, ok bool, err error) {
+	log := h.cfg.Log()
 	if log == nil {
 		return e, false, errStarting
 	}
@@ -38,13 +38,13 @@ func (d *Desk) find(ctx context.Context, c ownership.Cliente, id, chat string) (
 	if e, ok, err = log.Message(ctx, c, id, ""); ok || err != nil || chat == "" {
 		return e, ok, err
 	}
-	jids, err := d.cfg.Chat(chat)
-	if err != nil { // the recipient is refused anyway
+	jids, err := h.cfg.Chat(chat)
+	if err != nil { // the send will reject the recipient anyway
 		return e, false, nil
 	}
 	var numbers, lids []string
 	for _, jid := range jids {
-		if number, ok := strings.CutSuffix(jid, phones); ok {
+		if number, ok := strings.CutSuffix(jid, phoneSuffix); ok {
 			numbers = append(numbers, number)
 		} else {
 			lids = append(lids, jid)
@@ -52,8 +52,8 @@ func (d *Desk) find(ctx context.Context, c ownership.Cliente, id, chat string) (
 	}
 	known, err := log.People(ctx, c, numbers, lids)
 	for _, p := range known {
-		for _, jid := range []string{p.LID, p.Phone + phones} {
-			if ok || err != nil || jid == "" || jid == phones {
+		for _, jid := range []string{p.LID, p.Phone + phoneSuffix} {
+			if ok || err != nil || jid == "" || jid == phoneSuffix {
 				continue
 			}
 			e, ok, err = log.Message(ctx, c, id, jid)
@@ -62,59 +62,59 @@ func (d *Desk) find(ctx context.Context, c ownership.Cliente, id, chat string) (
 	return e, ok, err
 }
 
-// written has fields of a message's payload.
-type written struct {
+// messagePayload holds the fields of a message event that this package needs.
+type messagePayload struct {
 	ID     string `json:"id"`
 	Chat   string `json:"chat"`
 	From   string `json:"from"`
 	FromMe bool   `json:"from_me"`
 }
 
-// What a read mark covers besides the message that it names: earlier ones of the same sender in the chat.
+// Marking a message as read also marks earlier messages from the same sender in the chat, within these limits.
 const (
-	markedBack = 100 // events of the log
-	mostMarked = 32  // messages
+	markScanLimit = 100 // events to scan
+	maxMarked     = 32  // messages
 )
 
-// markRead marks a message as read, and the earlier ones of its sender, and may show that the account is typing.
-func (d *Desk) markRead(ctx context.Context, q *call.Call, in object) call.Answer {
-	id := cloudapi.ParseMessageID(in.need("message_id"))
+// markRead marks a message and its sender's earlier ones as read, and optionally shows a typing indicator.
+func (h *Desk) markRead(ctx context.Context, q *call.Call, in object) call.Answer {
+	id := cloudapi.ParseMessageID(in.require("message_id"))
 	typing := in.object("typing_indicator").text("type")
-	if in.isWrong() {
-		return refuse(q, in.then.fault, in.then.details)
+	if in.failed() {
+		return reject(q, in.err.metaError, in.err.details)
 	}
-	e, ok, err := d.find(ctx, q.Cliente, id, "")
-	var m written
+	e, ok, err := h.find(ctx, q.Cliente, id, "")
+	var m messagePayload
 	if err == nil && ok && json.Unmarshal(e.Payload, &m) == nil && !m.FromMe {
 		ids := []string{m.ID}
 		var before []account.Event
 		sender, _, _ := strings.Cut(m.From, "@")
-		before, _, err = d.cfg.Log().Back(ctx, q.Cliente, max(1, e.Sequence-markedBack), e.Sequence, []string{sender})
+		before, _, err = h.cfg.Log().Back(ctx, q.Cliente, max(1, e.Sequence-markScanLimit), e.Sequence, []string{sender})
 		for _, one := range before {
-			var b written
+			var b messagePayload
 			if one.Name == account.EventMessage && json.Unmarshal(one.Payload, &b) == nil && b.From == m.From && b.Chat == m.Chat &&
-				len(ids) < mostMarked {
+				len(ids) < maxMarked {
 				ids = append(ids, b.ID)
 			}
 		}
 		if err == nil {
-			return d.mark(q, m, ids, typing != "")
+			return h.mark(q, m, ids, typing != "")
 		}
 	}
 	if err != nil {
 		return q.Refuse(codes.StoreUnavailable)
 	}
-	return refuse(q, wrong, "The log has no received message with this message_id, or not any more")
+	return reject(q, metaInvalidParam, "The log has no received message with this message_id, or not any more")
 }
 
-func (d *Desk) mark(q *call.Call, m written, ids []string, types bool) call.Answer {
+func (h *Desk) mark(q *call.Call, m messagePayload, ids []string, typing bool) call.Answer {
 	chat := call.Arg{Name: "chat", Value: m.Chat}
-	a := d.native(q, "POST /chats/{chat}/read", map[string]any{"message_ids": ids, "sender": m.From}, chat)
-	if a.Status == 204 && types { // phones stop showing it by themselves
-		a = d.native(q, "POST /chats/{chat}/typing", map[string]any{"state": account.IsTyping}, chat)
+	a := h.native(q, "POST /chats/{chat}/read", map[string]any{"message_ids": ids, "sender": m.From}, chat)
+	if a.Status == 204 && typing { // phones hide the indicator automatically
+		a = h.native(q, "POST /chats/{chat}/typing", map[string]any{"state": account.IsTyping}, chat)
 	}
 	if a.Status != 204 {
 		return a
 	}
-	return done()
+	return success()
 }

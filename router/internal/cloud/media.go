@@ -12,40 +12,40 @@ import (
 	"session-manager/router/call"
 )
 
-// Files have accounts' files by their IDs, at any node: those that were received, and those that callers have uploaded. A refusal has a
-// status.
+// Files accesses received and uploaded files by media ID, from any node. A response with a nonzero status from
+// DescribeMedia is an error.
 type Files interface {
-	// Upload uploads the file of a call. The answer has its ID, as {"id"}.
+	// Upload uploads the request's file, and responds with {"id"}.
 	Upload(q *call.Call) call.Answer
-	DescribeMedia(ctx context.Context, q *call.Call, id cloudapi.MediaID) (f *account.Received, refused call.Answer)
+	DescribeMedia(ctx context.Context, q *call.Call, id cloudapi.MediaID) (f *account.Received, rejected call.Answer)
 	ReadMedia(ctx context.Context, q *call.Call, id cloudapi.MediaID) call.Answer
 	DropMedia(ctx context.Context, q *call.Call, id cloudapi.MediaID) call.Answer
 }
 
-// anyType is the media type of a file of which nobody has said anything.
-const anyType = "application/octet-stream"
+// unknownType is the media type that clients send when they don't know it.
+const unknownType = "application/octet-stream"
 
-// Upload answers POST /{id}/media.
-func (d *Desk) Upload(_ context.Context, q *call.Call) call.Answer {
+// Upload handles POST /{id}/media.
+func (h *Desk) Upload(_ context.Context, q *call.Call) call.Answer {
 	if q.File == nil {
-		return refuse(q, missing, "file is missing: the part of a form that has the file")
+		return reject(q, metaMissingParam, "file is missing: the part of a form that has the file")
 	}
-	in := read(q)
-	if in.isWrong() {
-		return refuse(q, in.then.fault, in.then.details)
+	in := parseBody(q)
+	if in.failed() {
+		return reject(q, in.err.metaError, in.err.details)
 	}
 	f := *q.File
-	if f.Mimetype == anyType {
+	if f.Mimetype == unknownType {
 		f.Mimetype = ""
 	}
-	if said := cmp.Or(in.text("type"), in.text("typeFile")); strings.Contains(said, "/") {
-		f.Mimetype = said
+	if declared := cmp.Or(in.text("type"), in.text("typeFile")); strings.Contains(declared, "/") {
+		f.Mimetype = declared
 	}
 	q.File = &f
-	return in.reportUnread(d.whyNot(q, d.cfg.Files.Upload(q)))
+	return in.reportUnread(h.explainNotReady(q, h.cfg.Files.Upload(q)))
 }
 
-// fileBody says where a file is.
+// fileBody describes a file and where to download it.
 type fileBody struct {
 	Product  string `json:"messaging_product"`
 	ID       string `json:"id"`
@@ -55,38 +55,38 @@ type fileBody struct {
 	Size     int64  `json:"file_size"`
 }
 
-// Get answers GET /{id}, of a file or of an account.
-func (d *Desk) Get(ctx context.Context, q *call.Call) call.Answer {
+// Get handles GET /{id}, where id is a media ID or an account.
+func (h *Desk) Get(ctx context.Context, q *call.Call) call.Answer {
 	id, isFile := cloudapi.ParseMediaID(q.Arg("id"))
 	if !isFile {
-		return d.Of((*Desk).Number)(ctx, q)
+		return h.Of((*Desk).Number)(ctx, q)
 	}
-	f, refused := d.cfg.Files.DescribeMedia(ctx, q, id)
-	if refused.Status != 0 {
-		return refused
+	f, rejected := h.cfg.Files.DescribeMedia(ctx, q, id)
+	if rejected.Status != 0 {
+		return rejected
 	}
 	return call.JSON(http.StatusOK, fileBody{product, id.String(), q.Site + "/" + id.String() + "/content", f.Mimetype, f.SHA256, f.Size})
 }
 
-// Content answers GET /{id}/content, with a file.
-func (d *Desk) Content(ctx context.Context, q *call.Call) call.Answer {
-	return d.file(ctx, q, d.cfg.Files.ReadMedia)
+// Content handles GET /{id}/content, which downloads a file.
+func (h *Desk) Content(ctx context.Context, q *call.Call) call.Answer {
+	return h.file(ctx, q, h.cfg.Files.ReadMedia)
 }
 
-// Delete answers DELETE /{id}, of a file.
-func (d *Desk) Delete(ctx context.Context, q *call.Call) call.Answer {
+// Delete handles DELETE /{id}, where id is a media ID.
+func (h *Desk) Delete(ctx context.Context, q *call.Call) call.Answer {
 	if id, isFile := cloudapi.ParseMediaID(q.Arg("id")); isFile && !id.IsUpload && !q.MayRead() {
 		return q.RefuseReceivedFile()
 	}
-	return succeeded(d.file(ctx, q, d.cfg.Files.DropMedia))
+	return succeeded(h.file(ctx, q, h.cfg.Files.DropMedia))
 }
 
-func (d *Desk) file(
-	ctx context.Context, q *call.Call, answer func(context.Context, *call.Call, cloudapi.MediaID) call.Answer,
+func (h *Desk) file(
+	ctx context.Context, q *call.Call, serve func(context.Context, *call.Call, cloudapi.MediaID) call.Answer,
 ) call.Answer {
 	id, isFile := cloudapi.ParseMediaID(q.Arg("id"))
 	if !isFile {
 		return q.Refuse(codes.MediaUnknown)
 	}
-	return answer(ctx, q, id)
+	return serve(ctx, q, id)
 }

@@ -11,51 +11,51 @@ import (
 	"session-manager/router/call"
 )
 
-// shelf has one file, and notes what is uploaded.
-type shelf struct {
+// fakeFiles holds one file and records the type of the last upload.
+type fakeFiles struct {
 	mimetype string
-	refused  *codes.Code // what uploads are answered; nil: they are taken
+	rejected *codes.Code // error for uploads; nil accepts them
 }
 
-func (s *shelf) Upload(q *call.Call) call.Answer {
-	if s.refused != nil {
-		return q.Refuse(s.refused, "Current state: X")
+func (s *fakeFiles) Upload(q *call.Call) call.Answer {
+	if s.rejected != nil {
+		return q.Refuse(s.rejected, "Current state: X")
 	}
 	s.mimetype = q.File.Mimetype
 	return call.JSON(200, map[string]string{"id": "51900000000000000007"})
 }
 
-func (s *shelf) DescribeMedia(_ context.Context, q *call.Call, id cloudapi.MediaID) (f *account.Received, refused call.Answer) {
+func (s *fakeFiles) DescribeMedia(_ context.Context, q *call.Call, id cloudapi.MediaID) (f *account.Received, rejected call.Answer) {
 	if id.Number != 7 {
 		return nil, q.Refuse(codes.MediaUnknown)
 	}
-	return &account.Received{Size: 10, SHA256: "ab", Mimetype: "image/png"}, refused
+	return &account.Received{Size: 10, SHA256: "ab", Mimetype: "image/png"}, rejected
 }
 
-func (s *shelf) ReadMedia(ctx context.Context, q *call.Call, id cloudapi.MediaID) call.Answer {
-	f, refused := s.DescribeMedia(ctx, q, id)
+func (s *fakeFiles) ReadMedia(ctx context.Context, q *call.Call, id cloudapi.MediaID) call.Answer {
+	f, rejected := s.DescribeMedia(ctx, q, id)
 	if f == nil {
-		return refused
+		return rejected
 	}
 	return call.Answer{Status: 200, File: f}
 }
 
-func (s *shelf) DropMedia(ctx context.Context, q *call.Call, id cloudapi.MediaID) call.Answer {
+func (s *fakeFiles) DropMedia(ctx context.Context, q *call.Call, id cloudapi.MediaID) call.Answer {
 	if a := s.ReadMedia(ctx, q, id); a.Status != 200 {
 		return a
 	}
 	return call.NoContent
 }
 
-// The type of an upload is the one that software names, in either field, else that of the part, unless that says nothing.
-func TestTypeOfAnUpload(t *testing.T) {
+// An upload's type comes from the type or typeFile field, or else from the form part.
+func TestUploadMediaType(t *testing.T) {
 	for _, row := range []struct{ fields, part, want string }{
 		{`{"messaging_product":"whatsapp","type":"image/png"}`, "image/jpeg", "image/png"},
 		{`{"typeFile":"image/png"}`, "", "image/png"},
 		{`{"type":"image"}`, "image/jpeg", "image/jpeg"},
 		{`{}`, "application/octet-stream", ""},
 	} {
-		s := new(shelf)
+		s := new(fakeFiles)
 		q := &call.Call{Cliente: 51, Body: []byte(row.fields), File: &account.File{Mimetype: row.part}}
 		if a := New(Config{Files: s}).Upload(t.Context(), q); a.Status != 200 || s.mimetype != row.want {
 			t.Errorf("%s with a part of %s: %q, want %q", row.fields, row.part, s.mimetype, row.want)
@@ -66,49 +66,49 @@ func TestTypeOfAnUpload(t *testing.T) {
 	}
 }
 
-// An upload of an account that can't send is refused as its messages are.
-func TestUploadOfAnAccountThatIsNotReady(t *testing.T) {
+// An account that isn't ready rejects uploads with the same errors as messages.
+func TestUploadRejectedWhenNotReady(t *testing.T) {
 	for state, want := range map[string]int{"QR_REQUIRED": 133010, "DISCONNECTED_BANNED": 131031, "RECONNECTING": 131016} {
-		n := native{answers: map[string][]call.Answer{"GET /session": {{Status: 200, Body: []byte(`{"state":"` + state + `"}`)}}}}
-		d := n.desk()
-		d.cfg.Files = &shelf{refused: codes.SessionNotReady}
+		n := fakeAPI{responses: map[string][]call.Answer{"GET /session": {{Status: 200, Body: []byte(`{"state":"` + state + `"}`)}}}}
+		h := n.handler()
+		h.cfg.Files = &fakeFiles{rejected: codes.SessionNotReady}
 		q := &call.Call{Cliente: 51, Body: []byte(`{}`), File: new(account.File)}
-		if a := Refusal(q, d.Upload(t.Context(), q)); codeOf(a) != want {
+		if a := Refusal(q, h.Upload(t.Context(), q)); codeOf(a) != want {
 			t.Errorf("%s: %d %s, want %d", state, a.Status, a.Body, want)
 		}
 	}
 }
 
-// A file says where its bytes are, by the address that the caller has just used.
+// A file's URL uses the base URL of the request.
 func TestFilesByID(t *testing.T) {
-	d := New(Config{Files: new(shelf)})
-	get := func(answer func(context.Context, *call.Call) call.Answer, id string) call.Answer {
+	h := New(Config{Files: new(fakeFiles)})
+	get := func(serve func(context.Context, *call.Call) call.Answer, id string) call.Answer {
 		q := &call.Call{Cliente: 51, Site: "https://sm.example:8443", Args: []call.Arg{{Name: "id", Value: id}}}
-		return Refusal(q, answer(t.Context(), q))
+		return Refusal(q, serve(t.Context(), q))
 	}
 	const mine, another = "51900000000000000007", "51900000000000000008"
-	if a := get(d.Get, mine); string(a.Body) != `{"messaging_product":"whatsapp","id":"`+mine+`","url":"https://sm.example:8443/`+mine+
+	if a := get(h.Get, mine); string(a.Body) != `{"messaging_product":"whatsapp","id":"`+mine+`","url":"https://sm.example:8443/`+mine+
 		`/content","mime_type":"image/png","sha256":"ab","file_size":10}` {
 		t.Errorf("%d %s", a.Status, a.Body)
 	}
-	if a := get(d.Content, mine); a.File == nil {
+	if a := get(h.Content, mine); a.File == nil {
 		t.Errorf("%d %s", a.Status, a.Body)
 	}
-	if a := get(d.Delete, mine); string(a.Body) != `{"success":true}` {
+	if a := get(h.Delete, mine); string(a.Body) != `{"success":true}` {
 		t.Errorf("%d %s", a.Status, a.Body)
 	}
-	for _, answer := range []func(context.Context, *call.Call) call.Answer{d.Get, d.Content, d.Delete} {
-		if a := get(answer, another); !strings.Contains(string(a.Body), `"code":100,"error_subcode":33`) {
-			t.Errorf("of a file that isn't there: %d %s", a.Status, a.Body)
+	for _, serve := range []func(context.Context, *call.Call) call.Answer{h.Get, h.Content, h.Delete} {
+		if a := get(serve, another); !strings.Contains(string(a.Body), `"code":100,"error_subcode":33`) {
+			t.Errorf("unknown file: %d %s", a.Status, a.Body)
 		}
 	}
-	if a := get(d.Content, "51"); codeOf(a) != 100 {
-		t.Errorf("the bytes of an account: %d %s", a.Status, a.Body)
+	if a := get(h.Content, "51"); codeOf(a) != 100 {
+		t.Errorf("content of an account ID: %d %s", a.Status, a.Body)
 	}
 }
 
-// A message with a file that is gone has software upload it again.
-func TestMessageWithAFileByID(t *testing.T) {
+// Sending a missing file returns the error that makes clients upload it again.
+func TestSendByMediaID(t *testing.T) {
 	q := &call.Call{Cliente: 51}
 	for id, row := range map[string]struct {
 		native call.Answer
@@ -117,9 +117,9 @@ func TestMessageWithAFileByID(t *testing.T) {
 		"51900000000000000007": {sentTo("A", chat, ana, ""), 0}, "52900000000000000007": {want: 131053}, "abc": {want: 131053},
 		"51900000000000000008": {q.Refuse(codes.MediaUnknown), 131053}, "51900000000000000009": {q.Refuse(codes.MediaGone), 131053},
 	} {
-		n := native{answers: map[string][]call.Answer{"POST /send": {row.native}}}
+		n := fakeAPI{responses: map[string][]call.Answer{"POST /send": {row.native}}}
 		q.Body = []byte(`{"to":"1","type":"image","image":{"id":"` + id + `"}}`)
-		if a := n.desk().Messages(t.Context(), q); codeOf(a) != row.want {
+		if a := n.handler().Messages(t.Context(), q); codeOf(a) != row.want {
 			t.Errorf("%s: %d %s, want %d", id, a.Status, a.Body, row.want)
 		}
 		if want := `{"file":{"media_id":"` + id + `"},"to":"1","type":"image"}`; len(n.calls) > 0 && n.calls[0] != "POST /send "+want {

@@ -14,37 +14,38 @@ import (
 )
 
 const (
-	// patience is how many seconds a message may wait for its account's pace: this software doesn't repeat what was refused.
-	patience = "20"
-	// maxCallbackData is how many characters a caller may have repeated in a message's statuses.
+	// paceWait is how many seconds a message may wait for the account's send pace. Cloud API clients don't retry
+	// rejected messages.
+	paceWait = "20"
+	// maxCallbackData limits biz_opaque_callback_data, in characters.
 	maxCallbackData = 512
 )
 
-// Messages answers POST /{id}/messages, by which messages are sent, and marked as read.
-func (d *Desk) Messages(ctx context.Context, q *call.Call) call.Answer {
-	in := read(q)
+// Messages handles POST /{id}/messages, which sends a message or marks one as read.
+func (h *Desk) Messages(ctx context.Context, q *call.Call) call.Answer {
+	in := parseBody(q)
 	if in.text("status") == "read" {
-		return in.reportUnread(d.markRead(ctx, q, in))
+		return in.reportUnread(h.markRead(ctx, q, in))
 	}
 	input := cmp.Or(in.text("to"), in.text("recipient"))
 	if input == "" {
-		in.fail(missing, "to is missing: a phone number with its country code, or a group's ID")
+		in.fail(metaMissingParam, "to is missing: a phone number with its country code, or a group's ID")
 	}
 	route, m, args := compose(in, input)
 	if file, _ := m["file"].(map[string]string); file["media_id"] != "" {
 		if id, ok := cloudapi.ParseMediaID(file["media_id"]); !ok || id.Cliente != q.Cliente {
-			in.fail(badFile, "This account has no file with the ID %q", file["media_id"])
+			in.fail(metaUploadFailed, "This account has no file with the ID %q", file["media_id"])
 		}
 	}
-	if in.isWrong() {
-		return refuse(q, in.then.fault, in.then.details)
+	if in.failed() {
+		return reject(q, in.err.metaError, in.err.details)
 	}
 	if quoted := cloudapi.ParseMessageID(in.object("context").text("message_id")); quoted != "" && m["to"] != nil {
-		_, ok, err := d.find(ctx, q.Cliente, quoted, recipient(input))
+		_, ok, err := h.find(ctx, q.Cliente, quoted, recipient(input))
 		if err != nil {
 			return q.Refuse(codes.StoreUnavailable)
 		}
-		if ok { // else it goes out without a quotation
+		if ok { // otherwise send it without the quote
 			m["reply_to"] = quoted
 		}
 	}
@@ -52,38 +53,38 @@ func (d *Desk) Messages(ctx context.Context, q *call.Call) call.Answer {
 	if m["reply_to"] == nil && in.object("context").text("message_id") != "" {
 		ignored = append(ignored, "context.message_id")
 	}
-	if why := rejection(in, ignored); why != "" {
-		args = append(args, call.Arg{Name: call.Rejection, Value: why})
+	if reason := rejection(in, ignored); reason != "" {
+		args = append(args, call.Arg{Name: call.Rejection, Value: reason})
 	}
-	a := answerSent(input, d.send(q, route, m, args))
+	a := sentResponse(input, h.send(q, route, m, args))
 	a.Ignore(ignored)
 	return a
 }
 
-// compose returns the native request that a message becomes.
+// compose translates a message to a native request.
 func compose(in object, input string) (route string, m message, args []call.Arg) {
 	kind := cmp.Or(in.text("type"), "text")
 	if kind == "reaction" {
 		r := in.object("reaction")
-		id := cloudapi.ParseMessageID(r.need("message_id"))
+		id := cloudapi.ParseMessageID(r.require("message_id"))
 		return "POST /messages/{id}/reaction", message{"chat": recipient(input), "emoji": r.text("emoji")}, []call.Arg{{Name: "id", Value: id}}
 	}
 	m = message{"to": recipient(input)}
-	if say, ok := kinds[kind]; ok {
-		say(in, m)
+	if translate, ok := translators[kind]; ok {
+		translate(in, m)
 	} else {
-		in.fail(unsupported, "There is no type %q: want text, image, video, audio, document, sticker, location, contacts, reaction, "+
+		in.fail(metaUnsupportedType, "There is no type %q: want text, image, video, audio, document, sticker, location, contacts, reaction, "+
 			"interactive or template", kind)
 	}
 	if data := in.text("biz_opaque_callback_data"); utf8.RuneCountInString(data) > maxCallbackData {
-		in.fail(wrong, "biz_opaque_callback_data has %d characters at most", maxCallbackData)
+		in.fail(metaInvalidParam, "biz_opaque_callback_data has %d characters at most", maxCallbackData)
 	} else if data != "" {
 		m["callback_data"] = data
 	}
 	return "POST /send", m, nil
 }
 
-// recipient returns what the product's own API calls a recipient.
+// recipient converts a Cloud API recipient to its native form.
 func recipient(input string) string {
 	if to, ok := cloudapi.ParseUserID(input); ok {
 		return to
@@ -91,49 +92,50 @@ func recipient(input string) string {
 	return input
 }
 
-// send sends a message. A sound whose type is open goes out as a voice note, if it can be one.
-func (d *Desk) send(q *call.Call, route string, m message, args []call.Arg) call.Answer {
+// send sends a message. Audio without a type is sent as a voice note if its format allows that.
+func (h *Desk) send(q *call.Call, route string, m message, args []call.Arg) call.Answer {
 	if m["file"] != nil {
-		q.Deadline = time.Now().Add(d.cfg.FileTime)
+		q.Deadline = time.Now().Add(h.cfg.FileTime)
 	}
-	args = append(args, call.Arg{Name: call.Wait, Value: patience})
+	args = append(args, call.Arg{Name: call.Wait, Value: paceWait})
 	if c, ok := m["choices"].(account.Choices); ok && c.Kind == account.ButtonChoices {
 		args = append(args, call.Arg{Name: call.SharedNumbering, Value: "1"})
 	}
-	isOpen := m["type"] == ""
-	if isOpen {
+	autoType := m["type"] == ""
+	if autoType {
 		m["type"] = "voice"
 	}
-	a := d.native(q, route, m, args...)
-	if isOpen && (is(&a, codes.MediaUnsupported) || is(&a, codes.KeyReused)) { // nothing was sent, or an attempt before has sent what follows
+	a := h.native(q, route, m, args...)
+	// nothing was sent, or an earlier attempt sent it as audio
+	if autoType && (hasCode(&a, codes.MediaUnsupported) || hasCode(&a, codes.KeyReused)) {
 		m["type"] = "audio"
-		a = d.native(q, route, m, args...)
+		a = h.native(q, route, m, args...)
 	}
-	if is(&a, codes.MediaUnknown) || is(&a, codes.MediaGone) { // software uploads the file again
-		return refuse(q, badFile, said(&a).Message)
+	if hasCode(&a, codes.MediaUnknown) || hasCode(&a, codes.MediaGone) { // makes the client upload the file again
+		return reject(q, metaUploadFailed, nativeError(&a).Message)
 	}
 	return a
 }
 
-// sentBody answers a message that WhatsApp has acknowledged.
+// sentBody is the response to a message that WhatsApp has acknowledged.
 type sentBody struct {
-	Product  string     `json:"messaging_product"`
-	Contacts [1]contact `json:"contacts"`
-	Messages [1]named   `json:"messages"`
+	Product  string        `json:"messaging_product"`
+	Contacts [1]contact    `json:"contacts"`
+	Messages [1]messageRef `json:"messages"`
 }
 
 type contact struct {
-	Input  string `json:"input"` // as the request has it
+	Input  string `json:"input"` // as given in the request
 	Number string `json:"wa_id,omitempty"`
 	User   string `json:"user_id,omitempty"`
 }
 
-type named struct {
+type messageRef struct {
 	ID string `json:"id"`
 }
 
-// answerSent returns the answer to a message from that of the product's own API.
-func answerSent(input string, a call.Answer) call.Answer {
+// sentResponse translates the native response to a send.
+func sentResponse(input string, a call.Answer) call.Answer {
 	var sent struct {
 		ID    string `json:"message_id"`
 		Chat  string `json:"chat"`
@@ -149,6 +151,6 @@ func answerSent(input string, a call.Answer) call.Answer {
 	} else {
 		to.Number = sent.Chat // a group
 	}
-	a.Body = call.JSON(a.Status, sentBody{product, [1]contact{to}, [1]named{{cloudapi.MessageID(sent.ID)}}}).Body
+	a.Body = call.JSON(a.Status, sentBody{product, [1]contact{to}, [1]messageRef{{cloudapi.MessageID(sent.ID)}}}).Body
 	return a
 }

@@ -15,15 +15,15 @@ import (
 	"session-manager/router/call"
 )
 
-// product is what the requests become: it notes the native calls, and answers them.
-type native struct {
-	calls   []string
-	answers map[string][]call.Answer // by route; the last one stays
-	known   error
-	log     fakeLog
+// fakeAPI stands in for the native API. It records requests and returns canned responses.
+type fakeAPI struct {
+	calls     []string
+	responses map[string][]call.Answer // by route; the last one repeats
+	known     error
+	log       fakeLog
 }
 
-func (n *native) serve(q *call.Call) call.Answer {
+func (n *fakeAPI) serve(q *call.Call) call.Answer {
 	text := q.Action.Route
 	for _, a := range q.Args {
 		if a.Name != call.Wait && a.Name != call.SharedNumbering {
@@ -31,17 +31,17 @@ func (n *native) serve(q *call.Call) call.Answer {
 		}
 	}
 	n.calls = append(n.calls, strings.TrimSpace(text+" "+string(q.Body)))
-	answers := n.answers[q.Action.Route]
-	if len(answers) == 0 {
+	responses := n.responses[q.Action.Route]
+	if len(responses) == 0 {
 		return call.NoContent
 	}
-	if len(answers) > 1 {
-		n.answers[q.Action.Route] = answers[1:]
+	if len(responses) > 1 {
+		n.responses[q.Action.Route] = responses[1:]
 	}
-	return answers[0]
+	return responses[0]
 }
 
-func (n *native) desk() *Desk {
+func (n *fakeAPI) handler() *Desk {
 	return New(Config{
 		Find: func(route string) *call.Action { return &call.Action{Route: route} }, Serve: n.serve,
 		Known: func(_ context.Context, c ownership.Cliente) (bool, error) { return c == 51, n.known },
@@ -49,23 +49,23 @@ func (n *native) desk() *Desk {
 			if strings.Contains(text, "@") {
 				return []string{text}, nil
 			}
-			return []string{text + phones}, nil
+			return []string{text + phoneSuffix}, nil
 		},
 		Log: func() Log { return n.log }, FileTime: time.Minute,
 	})
 }
 
-// fakeLog has events in their order.
+// fakeLog is an in-memory event log.
 type fakeLog []account.Event
 
 func (l fakeLog) put(sequence int64, id, chat, from string, fromMe bool) fakeLog {
-	text, _ := json.Marshal(written{id, chat, from, fromMe})
+	text, _ := json.Marshal(messagePayload{id, chat, from, fromMe})
 	return append(l, account.Event{Sequence: sequence, Name: account.EventMessage, Payload: text})
 }
 
 func (l fakeLog) Message(_ context.Context, _ ownership.Cliente, id, sender string) (account.Event, bool, error) {
 	for _, e := range l {
-		var m written
+		var m messagePayload
 		if json.Unmarshal(e.Payload, &m); m.ID == id && (sender == m.From || sender == "" && e.Sequence > 100) {
 			return e, true, nil
 		}
@@ -93,7 +93,7 @@ func (l fakeLog) People(_ context.Context, _ ownership.Cliente, numbers, _ []str
 
 const (
 	ana   = "5491100000001"
-	chat  = ana + phones
+	chat  = ana + phoneSuffix
 	group = "120363000000000001@g.us"
 )
 
@@ -108,8 +108,8 @@ func orNull(text string) any {
 	return text
 }
 
-// Messages, as Chatwoot (CW), Typebot (TB), Evolution API (EV), frappe_whatsapp (FR) and the SDKs write them, become messages of the
-// product's own API.
+// These messages are written as Chatwoot (CW), Typebot (TB), Evolution API (EV), frappe_whatsapp (FR) and the SDKs send
+// them.
 func TestMessages(t *testing.T) {
 	for name, row := range map[string]struct{ body, want string }{
 		"text of CW": {`{"messaging_product":"whatsapp","context":null,"to":"5491100000001","text":{"body":"hola"},"type":"text"}`,
@@ -121,13 +121,13 @@ func TestMessages(t *testing.T) {
 		"text without a type, to a user ID": {`{"recipient":"ZZ.778743264239923","text":{"body":5}}`,
 			`{"message":"5","to":"778743264239923@lid","type":"text"}`},
 		"a user ID in to": {`{"to":"ZZ.778743264239923","text":{"body":"a"}}`, `{"message":"a","to":"778743264239923@lid","type":"text"}`},
-		"to counts before recipient": {`{"to":"` + ana + `","recipient":"ZZ.7","text":{"body":"a"},"biz_opaque_callback_data":"order-7"}`,
+		"to takes precedence over recipient": {`{"to":"` + ana + `","recipient":"ZZ.7","text":{"body":"a"},"biz_opaque_callback_data":"order-7"}`,
 			`{"callback_data":"order-7","message":"a","to":"5491100000001","type":"text"}`},
 		"reply of CW": {`{"context":{"message_id":"wamid.M0VCMEE="},"to":"5491100000001","text":{"body":"a"},"type":"text"}`,
 			`{"message":"a","reply_to":"3EB0A","to":"5491100000001","type":"text"}`},
 		"reply to an old message of a busy account": {`{"context":{"message_id":"3EB0OLD"},"to":"5491100000001","text":{"body":"a"}}`,
 			`{"message":"a","reply_to":"3EB0OLD","to":"5491100000001","type":"text"}`},
-		"reply to what nobody knows": {`{"context":{"message_id":"wamid.M0VCMEI="},"to":"5491100000001","text":{"body":"a"}}`,
+		"reply to an unknown message": {`{"context":{"message_id":"wamid.M0VCMEI="},"to":"5491100000001","text":{"body":"a"}}`,
 			`{"message":"a","to":"5491100000001","type":"text"}`},
 		"file of CW": {`{"messaging_product":"whatsapp","context":null,"to":"` + ana +
 			`","type":"document","document":{"link":"https://cw.example/a.pdf","caption":null,"filename":"a.pdf"}}`,
@@ -148,7 +148,7 @@ func TestMessages(t *testing.T) {
 		"template of CW": {`{"to":"` + ana + `","template":{"name":"text","language":{"policy":"deterministic","code":"es"},` +
 			`"components":[{"type":"body","parameters":[{"type":"text","text":"hola"}]}]},"type":"template"}`,
 			`{"message":"hola","to":"5491100000001","type":"text"}`},
-		"buttons of CW, whose action is a text": {`{"to":"` + ana + `","interactive":{"type":"button","body":{"text":"¿Cuándo?"},` +
+		"buttons of CW, with the action as a string": {`{"to":"` + ana + `","interactive":{"type":"button","body":{"text":"¿Cuándo?"},` +
 			`"action":"{\"buttons\":[{\"type\":\"reply\",\"reply\":{\"id\":\"h\",\"title\":\"Hoy\"}}]}"},"type":"interactive"}`,
 			`{"choices":{"kind":"buttons","options":[{"id":"h","title":"Hoy","description":""}]},` +
 				`"message":"¿Cuándo?\n\n1. Hoy","to":"5491100000001","type":"text"}`},
@@ -165,13 +165,13 @@ func TestMessages(t *testing.T) {
 			`{"caption":"¿Sí?\n\n1. Sí","choices":{"kind":"buttons","options":[{"id":"s","title":"Sí","description":""}]},` +
 				`"file":{"url":"https://tb.example/a.png"},` +
 				`"to":"5491100000001","type":"image"}`},
-		"link with a name": {`{"to":"` + ana + `","type":"interactive","interactive":{"type":"cta_url","body":{"text":"Mira"},` +
+		"link button": {`{"to":"` + ana + `","type":"interactive","interactive":{"type":"cta_url","body":{"text":"Mira"},` +
 			`"action":{"name":"cta_url","parameters":{"display_text":"Ver","url":"https://a.example"}}}}`,
 			`{"message":"Mira\n\nVer: https://a.example","to":"5491100000001","type":"text"}`},
 	} {
-		n := native{answers: map[string][]call.Answer{"POST /send": {sentTo("3EB0C4", chat, ana, "778743264239923@lid")}},
+		n := fakeAPI{responses: map[string][]call.Answer{"POST /send": {sentTo("3EB0C4", chat, ana, "778743264239923@lid")}},
 			log: fakeLog{}.put(1000, "3EB0A", chat, chat, false).put(7, "3EB0OLD", chat, "7@lid", false)}
-		a := n.desk().Messages(t.Context(), &call.Call{Cliente: 51, Body: []byte(row.body)})
+		a := n.handler().Messages(t.Context(), &call.Call{Cliente: 51, Body: []byte(row.body)})
 		if want := "POST /send " + row.want; len(n.calls) != 1 || n.calls[0] != want {
 			t.Errorf("%s: %d %s\n%s, want\n%s", name, a.Status, a.Body, strings.Join(n.calls, "\n"), want)
 		}
@@ -182,8 +182,8 @@ func TestMessages(t *testing.T) {
 	}
 }
 
-// The answer names the recipient as the request did, and as WhatsApp does.
-func TestAnswerToAMessage(t *testing.T) {
+// The response identifies the recipient both as the request did and as WhatsApp does.
+func TestSendResponse(t *testing.T) {
 	for _, row := range []struct {
 		body string
 		sent call.Answer
@@ -194,20 +194,21 @@ func TestAnswerToAMessage(t *testing.T) {
 		{`{"recipient":"ZZ.7","text":{"body":"a"}}`, sentTo("A", "7@lid", "", "7@lid"), `{"input":"ZZ.7","user_id":"ZZ.7"}`},
 		{`{"to":"` + group + `","text":{"body":"a"}}`, sentTo("A", group, "", ""), `{"input":"` + group + `","wa_id":"` + group + `"}`},
 	} {
-		n := native{answers: map[string][]call.Answer{"POST /send": {row.sent}}}
-		a := n.desk().Messages(t.Context(), &call.Call{Cliente: 51, Body: []byte(row.body)})
+		n := fakeAPI{responses: map[string][]call.Answer{"POST /send": {row.sent}}}
+		a := n.handler().Messages(t.Context(), &call.Call{Cliente: 51, Body: []byte(row.body)})
 		if want := `{"messaging_product":"whatsapp","contacts":[` + row.want + `],"messages":[{"id":"wamid.QQ=="}]}`; string(a.Body) != want {
 			t.Errorf("%s: %s, want %s", row.body, a.Body, want)
 		}
 	}
 }
 
-// A sound is a voice note if it can be one, unless the request says otherwise. Repeated under its key, it is found as what it was sent as.
+// Audio is tried as a voice note first. It falls back to audio if the format is unsupported or an earlier attempt was
+// sent as audio.
 func TestAudioWithoutAType(t *testing.T) {
 	q := &call.Call{Cliente: 51, Body: []byte(`{"to":"1","type":"audio","audio":{"link":"https://a.example/a.mp3"}}`)}
 	for _, first := range []*codes.Code{codes.MediaUnsupported, codes.KeyReused} {
-		n := native{answers: map[string][]call.Answer{"POST /send": {q.Refuse(first), sentTo("A", chat, ana, "")}}}
-		a := n.desk().Messages(t.Context(), q)
+		n := fakeAPI{responses: map[string][]call.Answer{"POST /send": {q.Refuse(first), sentTo("A", chat, ana, "")}}}
+		a := n.handler().Messages(t.Context(), q)
 		if a.Status != 200 || len(n.calls) != 2 || !strings.Contains(n.calls[0], `"voice"`) || !strings.Contains(n.calls[1], `"audio"`) {
 			t.Errorf("%s: %d %s, %q", first.Name, a.Status, a.Body, n.calls)
 		}
@@ -220,15 +221,15 @@ func TestReactions(t *testing.T) {
 		`{"to":"1","type":"reaction","reaction":{"message_id":"3EB0A","emoji":""}}`:           `{"chat":"1","emoji":""}`,
 		`{"to":"1","type":"reaction","reaction":{"message_id":"3EB0A"}}`:                      `{"chat":"1","emoji":""}`,
 	} {
-		n := native{answers: map[string][]call.Answer{"POST /messages/{id}/reaction": {sentTo("B", chat, ana, "")}}}
-		a := n.desk().Messages(t.Context(), &call.Call{Cliente: 51, Body: []byte(body)})
+		n := fakeAPI{responses: map[string][]call.Answer{"POST /messages/{id}/reaction": {sentTo("B", chat, ana, "")}}}
+		a := n.handler().Messages(t.Context(), &call.Call{Cliente: 51, Body: []byte(body)})
 		if want = "POST /messages/{id}/reaction id=3EB0A " + want; len(n.calls) != 1 || n.calls[0] != want || a.Status != 200 {
 			t.Errorf("%s: %d %s, %q", body, a.Status, a.Body, n.calls)
 		}
 	}
 }
 
-// A read mark names a message alone: the log knows its chat and its sender, whose earlier messages it covers, too.
+// The chat and sender come from the log, and the sender's earlier messages are marked too.
 func TestReadMarks(t *testing.T) {
 	log := fakeLog{}.put(1004, "A4", group, chat, false).put(1003, "A3", group, chat, false).put(1002, "B1", group, "7@lid", false).
 		put(1001, "A2", chat, chat, false).put(1000, "A1", group, chat, false).put(400, "A0", group, chat, false).
@@ -241,8 +242,8 @@ func TestReadMarks(t *testing.T) {
 		`{"status":"read","message_id":"ME"}`:   ` 131009`,
 		`{"status":"read"}`:                     ` 131008`,
 	} {
-		n := native{log: log}
-		a := n.desk().Messages(t.Context(), &call.Call{Cliente: 51, Body: []byte(body)})
+		n := fakeAPI{log: log}
+		a := n.handler().Messages(t.Context(), &call.Call{Cliente: 51, Body: []byte(body)})
 		got := strings.Join(n.calls, "\n")
 		if a.Status != 200 {
 			got = fmt.Sprint(" ", codeOf(a))
@@ -254,13 +255,13 @@ func TestReadMarks(t *testing.T) {
 }
 
 func codeOf(a call.Answer) int {
-	var r refusal
+	var r errorResponse
 	_ = json.Unmarshal(a.Body, &r)
 	return r.Error.Code
 }
 
-// What can't be sent is refused by a code of Meta's, and nothing is asked of the account.
-func TestBadMessages(t *testing.T) {
+// An invalid message gets a Cloud API error and causes no native request.
+func TestInvalidMessagesAreRejected(t *testing.T) {
 	for body, want := range map[string]int{
 		``: 100, `null`: 100, `[]`: 100, `{"to":`: 100, "{\"to\":\"\xff\"}": 100, `"a"`: 100,
 		`{}`: 131008, `{"to":"","text":{"body":"a"}}`: 131008, `{"to":"1"}`: 131008, `{"to":"1","text":{"body":""}}`: 131008,
@@ -278,48 +279,48 @@ func TestBadMessages(t *testing.T) {
 		`{"to":"1","type":"reaction"}`:                                                                               131008,
 		`{"to":"1","text":{"body":"a"},"biz_opaque_callback_data":"` + strings.Repeat("ñ", maxCallbackData+1) + `"}`: 131009,
 	} {
-		n := native{}
-		a := n.desk().Messages(t.Context(), &call.Call{Cliente: 51, Body: []byte(body)})
+		n := fakeAPI{}
+		a := n.handler().Messages(t.Context(), &call.Call{Cliente: 51, Body: []byte(body)})
 		if got := codeOf(a); got != want || a.Status != 400 || len(n.calls) > 0 {
 			t.Errorf("%.100s: %d %s, want %d; %q", body, a.Status, a.Body, want, n.calls)
 		}
 	}
 }
 
-// An account that can't send says why: software treats one that is banned otherwise than one that is on its way.
-func TestAccountThatIsNotReady(t *testing.T) {
+// Clients treat a banned account differently from one that is connecting, so the errors differ.
+func TestSendRejectedWhenNotReady(t *testing.T) {
 	q := &call.Call{Cliente: 51, Body: []byte(`{"to":"1","text":{"body":"a"}}`)}
 	for session, want := range map[string]string{
 		`{"state":"QR_REQUIRED"}`: "400 133010", `{"state":"DISCONNECTED_BANNED"}`: "403 131031", `{"state":"RECONNECTING"}`: "503 131016",
 		`{"state":"AUTH_FAILURE","restriction":{"reason":"x"}}`: "403 131031",
 	} {
-		n := native{answers: map[string][]call.Answer{
+		n := fakeAPI{responses: map[string][]call.Answer{
 			"POST /send": {q.Refuse(codes.SessionNotReady, "Current state: X")}, "GET /session": {{Status: 200, Body: []byte(session)}},
 		}}
-		a := Refusal(q, n.desk().Messages(t.Context(), q))
+		a := Refusal(q, n.handler().Messages(t.Context(), q))
 		if got := fmt.Sprint(a.Status, " ", codeOf(a)); got != want || (a.Status == 503) != (a.RetryAfter > 0) {
 			t.Errorf("%s: %s, want %s", session, got, want)
 		}
 	}
 }
 
-// An account that doesn't exist gets an error, and nothing is asked of it: that would begin a pairing. A file is no account.
+// An unknown account gets an error without a native request, which would start a pairing. A media ID is not an account.
 func TestUnknownAccount(t *testing.T) {
-	n := native{}
-	d := n.desk()
+	n := fakeAPI{}
+	h := n.handler()
 	for id, want := range map[ownership.Cliente]int{51: 131008, 52: 100} {
-		a := d.Of((*Desk).Messages)(t.Context(), &call.Call{Cliente: id, Body: []byte(`{}`), Args: []call.Arg{{Name: "id", Value: id.String()}}})
+		a := h.Of((*Desk).Messages)(t.Context(), &call.Call{Cliente: id, Body: []byte(`{}`), Args: []call.Arg{{Name: "id", Value: id.String()}}})
 		if codeOf(a) != want {
 			t.Errorf("%s: %s", id, a.Body)
 		}
 	}
 	q := &call.Call{Cliente: 51, Args: []call.Arg{{Name: "id", Value: "51900000000000000007"}}}
-	if a := d.Of((*Desk).Templates)(t.Context(), q); a.Status != 404 {
+	if a := h.Of((*Desk).Templates)(t.Context(), q); a.Status != 404 {
 		t.Errorf("a file's templates: %d %s", a.Status, a.Body)
 	}
 	n.known = errors.New("away")
 	q.Args = nil
-	if a := d.Of((*Desk).Templates)(t.Context(), q); a.Status != 503 {
+	if a := h.Of((*Desk).Templates)(t.Context(), q); a.Status != 503 {
 		t.Errorf("without the store: %d %s", a.Status, a.Body)
 	}
 }

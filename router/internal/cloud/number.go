@@ -14,11 +14,11 @@ import (
 	"session-manager/router/keys"
 )
 
-// One ID stands for a phone number and for its business account.
+// An account's ID serves as both its phone number ID and its business account ID.
 
 var errStarting = errors.New("this node is starting")
 
-// numberBody is an account as a phone number.
+// numberBody is an account in the form of a Cloud API phone number.
 type numberBody struct {
 	ID         string        `json:"id"`
 	Phone      string        `json:"display_phone_number"`
@@ -41,7 +41,7 @@ type callbackBody struct {
 	URL string `json:"phone_number"`
 }
 
-// session is what GET /session says of an account.
+// session holds fields of the response to GET /session.
 type session struct {
 	State       account.State `json:"state"`
 	Phone       string        `json:"phone"`
@@ -51,27 +51,27 @@ type session struct {
 	} `json:"restriction"`
 }
 
-// session returns the account. refused has a status if there is none.
-func (d *Desk) session(q *call.Call) (s session, refused call.Answer) {
-	a := d.native(q, "GET /session", nil)
+// session returns the account's state, or an error response with a nonzero status.
+func (h *Desk) session(q *call.Call) (s session, rejected call.Answer) {
+	a := h.native(q, "GET /session", nil)
 	if a.Status != http.StatusOK || json.Unmarshal(a.Body, &s) != nil {
 		return s, a
 	}
-	return s, refused
+	return s, rejected
 }
 
 func (s *session) isBanned() bool {
 	return s.State == account.DisconnectedBanned || s.Restriction != nil
 }
 
-// number returns what is said of an account. refused has a status if there is nothing.
-func (d *Desk) number(ctx context.Context, q *call.Call) (b numberBody, refused call.Answer) {
-	s, refused := d.session(q)
-	if refused.Status != 0 {
-		return b, refused
+// number describes the account, or returns an error response with a nonzero status.
+func (h *Desk) number(ctx context.Context, q *call.Call) (b numberBody, rejected call.Answer) {
+	s, rejected := h.session(q)
+	if rejected.Status != 0 {
+		return b, rejected
 	}
 	if s.Phone == "" {
-		return b, refuse(q, notLinked, "The cliente isn't linked to a phone yet")
+		return b, reject(q, metaNotRegistered, "The cliente isn't linked to a phone yet")
 	}
 	name := cmp.Or(s.Name, s.Phone)
 	b = numberBody{
@@ -84,82 +84,82 @@ func (d *Desk) number(ctx context.Context, q *call.Call) (b numberBody, refused 
 	case s.State == account.Ready:
 		b.Status = "CONNECTED"
 	}
-	if !q.May(keys.Webhooks) { // a URL may hold a password
-		return b, refused
+	if !q.May(keys.Webhooks) { // the URL may contain a password
+		return b, rejected
 	}
-	url, err := d.cfg.Webhooks.Callback(ctx, q)
+	url, err := h.cfg.Webhooks.Callback(ctx, q)
 	if err != nil {
 		return b, q.Refuse(codes.StoreUnavailable)
 	}
 	if url != "" {
 		b.Webhooks = &callbackBody{url}
 	}
-	return b, refused
+	return b, rejected
 }
 
-// Number answers GET /{id} of an account.
-func (d *Desk) Number(ctx context.Context, q *call.Call) call.Answer {
-	b, refused := d.number(ctx, q)
-	if refused.Status != 0 {
-		return refused
+// Number handles GET /{id} for an account.
+func (h *Desk) Number(ctx context.Context, q *call.Call) call.Answer {
+	b, rejected := h.number(ctx, q)
+	if rejected.Status != 0 {
+		return rejected
 	}
 	return call.JSON(http.StatusOK, b)
 }
 
-// Numbers answers GET /{id}/phone_numbers.
-func (d *Desk) Numbers(ctx context.Context, q *call.Call) call.Answer {
-	b, refused := d.number(ctx, q)
-	if refused.Status != 0 {
-		return refused
+// Numbers handles GET /{id}/phone_numbers.
+func (h *Desk) Numbers(ctx context.Context, q *call.Call) call.Answer {
+	b, rejected := h.number(ctx, q)
+	if rejected.Status != 0 {
+		return rejected
 	}
 	return list(b)
 }
 
-// list answers with a list that has no further page.
+// list responds with a list of a single page.
 func list(all ...any) call.Answer {
 	return call.JSON(http.StatusOK, struct {
 		Data []any `json:"data"`
 	}{all})
 }
 
-// SetUp answers POST /{id}, which sets where the account's events go.
-func (d *Desk) SetUp(ctx context.Context, q *call.Call) call.Answer {
-	return d.setCallback(ctx, q, read(q).object("webhook_configuration"))
+// SetUp handles POST /{id}, which sets the account's webhook.
+func (h *Desk) SetUp(ctx context.Context, q *call.Call) call.Answer {
+	return h.setCallback(ctx, q, parseBody(q).object("webhook_configuration"))
 }
 
-// Subscribe answers POST /{id}/subscribed_apps. Without a callback it changes nothing: there are no apps.
-func (d *Desk) Subscribe(ctx context.Context, q *call.Call) call.Answer {
+// Subscribe handles POST /{id}/subscribed_apps. Without a callback URL it does nothing, because there are no apps.
+func (h *Desk) Subscribe(ctx context.Context, q *call.Call) call.Answer {
 	if len(q.Body) == 0 {
-		return done()
+		return success()
 	}
-	return d.setCallback(ctx, q, read(q))
+	return h.setCallback(ctx, q, parseBody(q))
 }
 
-// Unsubscribe answers DELETE /{id}/subscribed_apps.
-func (d *Desk) Unsubscribe(ctx context.Context, q *call.Call) call.Answer {
-	return succeeded(d.cfg.Webhooks.SetCallback(ctx, q, "", "", ""))
+// Unsubscribe handles DELETE /{id}/subscribed_apps.
+func (h *Desk) Unsubscribe(ctx context.Context, q *call.Call) call.Answer {
+	return succeeded(h.cfg.Webhooks.SetCallback(ctx, q, "", "", ""))
 }
 
-func (d *Desk) setCallback(ctx context.Context, q *call.Call, in object) call.Answer {
+func (h *Desk) setCallback(ctx context.Context, q *call.Call, in object) call.Answer {
 	url, token := in.text("override_callback_uri"), in.text("verify_token")
 	switch {
-	case in.isWrong():
-		return refuse(q, in.then.fault, in.then.details)
+	case in.failed():
+		return reject(q, in.err.metaError, in.err.details)
 	case !in.has("override_callback_uri"):
-		return in.reportUnread(done())
+		return in.reportUnread(success())
 	}
-	return in.reportUnread(succeeded(d.cfg.Webhooks.SetCallback(ctx, q, url, token, q.AppSecret)))
+	return in.reportUnread(succeeded(h.cfg.Webhooks.SetCallback(ctx, q, url, token, q.AppSecret)))
 }
 
 func succeeded(a call.Answer) call.Answer {
 	if a.Status >= http.StatusMultipleChoices {
 		return a
 	}
-	return done()
+	return success()
 }
 
-// Apps answers GET /{id}/subscribed_apps.
-func (d *Desk) Apps(context.Context, *call.Call) call.Answer {
+// Apps handles GET /{id}/subscribed_apps.
+func (h *Desk) Apps(context.Context, *call.Call) call.Answer {
 	type app struct {
 		ID   string `json:"id"`
 		Name string `json:"name"`
@@ -175,17 +175,17 @@ const (
 	appName = "session-manager"
 )
 
-// Token answers GET /debug_token, by which software asks what its key allows, or that of another caller.
-func (d *Desk) Token(_ context.Context, q *call.Call) call.Answer {
+// Token handles GET /debug_token. It reports only the caller's own key as valid.
+func (h *Desk) Token(_ context.Context, q *call.Call) call.Answer {
 	type token struct {
 		App     string   `json:"app_id"`
 		Name    string   `json:"application"`
 		Valid   bool     `json:"is_valid"`
-		Expires int64    `json:"expires_at"` // in Unix time; 0: never
+		Expires int64    `json:"expires_at"` // Unix time; 0 means never
 		Scopes  []string `json:"scopes"`
 	}
 	t := token{App: appID, Name: appName, Valid: true, Scopes: []string{"whatsapp_business_management", "whatsapp_business_messaging"}}
-	if asked := q.Arg("input_token"); asked != "" && q.Grant != nil && cloudapi.AppSecret(asked) != q.AppSecret {
+	if requested := q.Arg("input_token"); requested != "" && q.Grant != nil && cloudapi.AppSecret(requested) != q.AppSecret {
 		t.Valid, t.Scopes = false, []string{}
 	} else if q.Grant != nil && !q.Grant.Expires.IsZero() {
 		t.Expires = q.Grant.Expires.Unix()

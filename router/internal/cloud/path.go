@@ -2,8 +2,8 @@ package cloud
 
 import "bytes"
 
-// Path reports whether a request's path is of the Cloud API, and returns it without its version: /v22.0/51/messages is /51/messages, as
-// software may also write it. The paths of the product's own API never begin with a digit.
+// Path reports whether a path belongs to the Cloud API, and strips its optional version: /v22.0/51/messages becomes
+// /51/messages. Native paths never start with a digit.
 func Path(path []byte) (rest []byte, ok bool) {
 	if len(path) < 2 {
 		return path, false
@@ -15,7 +15,7 @@ func Path(path []byte) (rest []byte, ok bool) {
 	return path, isDigit(path[1]) || string(path) == "/debug_token"
 }
 
-// isVersion reports whether a part of a path is v, a number, a point and a number.
+// isVersion reports whether a path segment looks like v22.0.
 func isVersion(part []byte) bool {
 	if len(part) == 0 || part[0] != 'v' {
 		return false

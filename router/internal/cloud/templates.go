@@ -7,8 +7,8 @@ import (
 	"session-manager/router/call"
 )
 
-// offer describes a template that software may send.
-type offer struct {
+// templateBody describes a message template.
+type templateBody struct {
 	ID         string      `json:"id"`
 	Name       string      `json:"name"`
 	Language   string      `json:"language"`
@@ -24,12 +24,12 @@ type component struct {
 	Example example `json:"example"`
 }
 
-// example has a value for each parameter. pywa takes no text with parameters that lacks one.
+// example has a value for each parameter. pywa rejects a template with parameters and no example.
 type example struct {
 	Body [][]string `json:"body_text"`
 }
 
-// summary counts templates. pywa reads all of it.
+// summary counts templates. pywa requires all fields.
 type summary struct {
 	All      int  `json:"total_count"`
 	Counted  int  `json:"message_template_count"`
@@ -37,13 +37,13 @@ type summary struct {
 	Complete bool `json:"are_translations_complete"`
 }
 
-// Templates answers GET /{id}/message_templates. There is one, which is only a text.
-func (d *Desk) Templates(_ context.Context, q *call.Call) call.Answer {
+// Templates handles GET /{id}/message_templates, which lists textTemplate.
+func (h *Desk) Templates(_ context.Context, q *call.Call) call.Answer {
 	return call.JSON(http.StatusOK, struct {
-		Data    []offer `json:"data"`
-		Summary summary `json:"summary"`
-	}{[]offer{{
-		ID: q.Cliente.String() + "1", Name: theTemplate, Language: "en", Status: "APPROVED", Category: "UTILITY", Format: "POSITIONAL",
+		Data    []templateBody `json:"data"`
+		Summary summary        `json:"summary"`
+	}{[]templateBody{{
+		ID: q.Cliente.String() + "1", Name: textTemplate, Language: "en", Status: "APPROVED", Category: "UTILITY", Format: "POSITIONAL",
 		Components: []component{{Type: "BODY", Text: "{{1}}", Example: example{[][]string{{"hola"}}}}},
 	}}, summary{All: 1, Counted: 1, Most: 1, Complete: true}})
 }

@@ -60,7 +60,7 @@ func rejection(in object, unread []string) string {
 		return ""
 	}
 	kind := cmp.Or(in.text("type"), "text")
-	for _, other := range append(slices.Sorted(maps.Keys(kinds)), "reaction") {
+	for _, other := range append(slices.Sorted(maps.Keys(translators)), "reaction") {
 		if slices.Contains(unread, other) {
 			return fmt.Sprintf("%s cannot be part of a message of type %s: send it separately, with type %[1]s", other, kind)
 		}

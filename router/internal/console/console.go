@@ -1,9 +1,8 @@
-// Package console holds what browsers get: the page at /, which shows accounts and the cluster, and the readable API at /docs. Both use
-// the same routes as any caller.
+// Package console embeds the web console at /, which shows accounts and the cluster, and the API reference at /docs.
+// Both use only the public API.
 //
-//	page.html, page.js, page.css  the page, its script and its style
-//	parts/                        what the script imports, one concept a file
-//	docs/                         the page around Swagger UI, which comes as a module
+// The console is page.html, page.js and page.css, and parts/ holds the modules that page.js imports. docs/ is the page
+// around Swagger UI, which comes from a Go module.
 package console
 
 import (
@@ -15,7 +14,7 @@ import (
 	swagger "github.com/swaggest/swgui/v5/static"
 )
 
-// The page, and what it loads from beside it.
+// The embedded pages, and the console's script and stylesheet.
 var (
 	//go:embed page.html
 	Page []byte
@@ -30,21 +29,22 @@ var (
 //go:embed parts docs/docs.js docs/docs.css
 var files embed.FS
 
-// Policy is the pages' Content-Security-Policy: they run their own scripts, ask their own node, and show pictures that they have made.
+// Policy is the pages' Content-Security-Policy. It allows only their own scripts and styles, requests to the same
+// origin, and generated images.
 const Policy = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data: blob:; " +
 	"base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 
 // File is a file that a page loads.
 type File struct {
 	Type     string
-	Encoding string // gzip, or "" if Body is the file as it is
+	Encoding string // "gzip", or empty if Body is not compressed
 	Body     []byte
 }
 
-// Part returns a file that the page's script imports, or false.
+// Part returns a module of the console, and reports whether it exists.
 func Part(name string) (File, bool) { return read(files, "parts/"+name, "") }
 
-// DocsPart returns a file that /docs loads, or false. The viewer's own are compressed once and for all.
+// DocsPart returns a file that /docs loads, and reports whether it exists. Swagger UI's files are precompressed.
 func DocsPart(name string) (File, bool) {
 	if f, ok := read(files, "docs/"+name, ""); ok {
 		return f, true

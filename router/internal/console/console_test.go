@@ -8,17 +8,18 @@ import (
 	"testing"
 )
 
-// Each text of the page has a Spanish one, and there are no others. A text is an argument of t, or stands in a table of some files.
-func TestTextsAreSpanishToo(t *testing.T) {
-	asked := regexp.MustCompile(`\bt\((?:[\w.]+ \? "([^"]+)" : )?"([^"]+)"|data-text="([^"]+)"`)
+// Every English text has a Spanish translation, and no translation is unused. Texts are arguments of t, or table
+// entries in certain files.
+func TestAllTextsHaveSpanishTranslations(t *testing.T) {
+	textCall := regexp.MustCompile(`\bt\((?:[\w.]+ \? "([^"]+)" : )?"([^"]+)"|data-text="([^"]+)"`)
 	table := regexp.MustCompile(`"([A-Z][a-z][^"]*)"`)
 	tables := map[string]bool{"states.js": true, "guide.js": true, "messages.js": true, "cluster.js": true}
-	said, err := os.ReadFile("parts/es.js")
+	translations, err := os.ReadFile("parts/es.js")
 	if err != nil {
 		t.Fatal(err)
 	}
 	spanish := make(map[string]bool)
-	for _, m := range regexp.MustCompile(`"([^"]+)":`).FindAllSubmatch(said, -1) {
+	for _, m := range regexp.MustCompile(`"([^"]+)":`).FindAllSubmatch(translations, -1) {
 		spanish[string(m[1])] = false
 	}
 	files, err := filepath.Glob("parts/*.js")
@@ -33,7 +34,7 @@ func TestTextsAreSpanishToo(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		found := asked.FindAllSubmatch(text, -1)
+		found := textCall.FindAllSubmatch(text, -1)
 		if tables[filepath.Base(file)] {
 			found = append(found, table.FindAllSubmatch(text, -1)...)
 		}
@@ -47,18 +48,18 @@ func TestTextsAreSpanishToo(t *testing.T) {
 		}
 	}
 	for english, used := range spanish {
-		if !used && !kinds[english] {
+		if !used && !messageTypes[english] {
 			t.Errorf("%q is not used", english)
 		}
 	}
 }
 
-// kinds are those of messages, as the API names them.
-var kinds = map[string]bool{"audio": true, "contact": true, "document": true, "image": true, "location": true, "poll": true,
+// messageTypes are looked up by the names that the API returns.
+var messageTypes = map[string]bool{"audio": true, "contact": true, "document": true, "image": true, "location": true, "poll": true,
 	"sticker": true, "video": true, "voice": true}
 
-// What the page says about a cluster in trouble is what the guide says.
-func TestAdviceIsTheGuides(t *testing.T) {
+// The console's troubleshooting advice quotes the deployment guide.
+func TestAdviceMatchesGuide(t *testing.T) {
 	page, err := os.ReadFile("parts/guide.js")
 	if err != nil {
 		t.Fatal(err)
@@ -80,7 +81,7 @@ func TestAdviceIsTheGuides(t *testing.T) {
 	}
 }
 
-// The page and all that it may load stay small: it is opened where something is wrong, perhaps by a phone.
+// The console must stay small, because it may be opened on a phone during an incident.
 func TestPageIsSmall(t *testing.T) {
 	size := len(Page) + len(Script) + len(Style)
 	parts, err := files.ReadDir("parts")
@@ -100,8 +101,8 @@ func TestPageIsSmall(t *testing.T) {
 	t.Logf("%d bytes", size)
 }
 
-// The viewer of /docs comes compressed, under the names that docs.html loads.
-func TestDocsHaveTheirParts(t *testing.T) {
+// Every file that docs.html loads exists, and Swagger UI's files are compressed.
+func TestDocsAssetsExist(t *testing.T) {
 	for _, m := range regexp.MustCompile(`(?:src|href)="docs/([^"]+)"`).FindAllSubmatch(Docs, -1) {
 		if f, ok := DocsPart(string(m[1])); !ok || f.Type == "" || (f.Encoding == "gzip") != strings.HasPrefix(string(m[1]), "swagger") {
 			t.Errorf("%s: %v %q %q", m[1], ok, f.Type, f.Encoding)
@@ -109,7 +110,7 @@ func TestDocsHaveTheirParts(t *testing.T) {
 	}
 	for _, name := range []string{"", "docs.html", "nothing.js", "../page.js", "favicon-16x16.png"} {
 		if _, ok := DocsPart(name); ok {
-			t.Errorf("%q is a part", name)
+			t.Errorf("DocsPart(%q) found a file", name)
 		}
 	}
 }

@@ -22,8 +22,8 @@ func TestAccessLogHasOneLinePerRequest(t *testing.T) {
 	r := startServer(t, nil, accesslog.New(slog.New(slog.NewTextHandler(lines, nil)), true))
 	c := dial(t, r.trusted)
 	for range requests {
-		c.say(statusBy("none"))
-		c.hear()
+		c.send(statusRequest("none"))
+		c.receive()
 	}
 	if len(lines) != requests {
 		t.Fatalf("%d lines for %d requests", len(lines), requests)

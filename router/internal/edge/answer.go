@@ -14,14 +14,14 @@ import (
 	"session-manager/router/keys"
 )
 
-// write writes an answer. This is the only place that does.
-func (s *Server) write(ctx *fasthttp.RequestCtx, q *call.Call, h *head, a *call.Answer) {
+// write writes a response. All responses go through it.
+func (s *Server) write(ctx *fasthttp.RequestCtx, q *call.Call, h *headers, a *call.Answer) {
 	to := &ctx.Response.Header
 	to.SetStatusCode(a.Status)
 	a.Headers(false, func(name, value string) { to.SetCanonical([]byte(name), []byte(value)) })
 	to.SetCanonical([]byte(headerRequestID), []byte(q.RequestID))
 	if h.isPrivate {
-		to.SetCanonical([]byte(fasthttp.HeaderCacheControl), []byte("no-store")) // answers have private data, and QR codes are secrets
+		to.SetCanonical([]byte(fasthttp.HeaderCacheControl), []byte("no-store")) // responses contain private data, and QR codes are secrets
 	}
 	switch a.Status {
 	case fasthttp.StatusUnauthorized:
@@ -35,12 +35,12 @@ func (s *Server) write(ctx *fasthttp.RequestCtx, q *call.Call, h *head, a *call.
 	if a.Policy != "" {
 		to.Set("Content-Security-Policy", a.Policy)
 		to.Set("X-Content-Type-Options", "nosniff")
-		to.Set(fasthttp.HeaderCacheControl, "no-store") // the parts of a page are of one release
+		to.Set(fasthttp.HeaderCacheControl, "no-store") // a page must not mix files of different releases
 	}
 	if len(s.cfg.Origins.Pages) > 0 {
-		s.permitPage(ctx, h)
+		s.setCORSHeaders(ctx, h)
 	}
-	if s.leaving.Load() {
+	if s.noKeepAlive.Load() {
 		ctx.SetConnectionClose()
 	}
 	if a.Stream != nil {
@@ -58,37 +58,37 @@ func (s *Server) write(ctx *fasthttp.RequestCtx, q *call.Call, h *head, a *call.
 	}
 }
 
-// stream takes the connection over, and streams what follows the head.
+// stream hijacks the connection and streams the response body.
 func (s *Server) stream(ctx *fasthttp.RequestCtx, q *call.Call, source sse.Source) {
 	head := &ctx.Response.Header
 	head.Set(fasthttp.HeaderCacheControl, "no-store")
-	head.Set("X-Accel-Buffering", "no") // nginx would gather events
-	head.SetConnectionClose()           // its end is that of the answer
+	head.Set("X-Accel-Buffering", "no") // otherwise nginx buffers events
+	head.SetConnectionClose()           // closing the connection ends the response
 	ctx.HijackSetNoResponse(true)
 	ctx.Hijack(func(net.Conn) {
 		text := bytes.Clone(head.Header())
-		if ctx.Response.SkipBody { // of a HEAD
+		if ctx.Response.SkipBody { // HEAD request
 			source = func(context.Context, io.Writer) error { return nil }
 		}
-		if conn, ok := ctx.Conn().(interface{ endStalled(time.Duration) error }); ok {
-			_ = conn.endStalled(sse.Stalled) // where it fails, so does what follows
+		if conn, ok := ctx.Conn().(interface{ setStallTimeout(time.Duration) error }); ok {
+			_ = conn.setStallTimeout(sse.Stalled) // if this fails, so does the next write
 		}
-		by := sse.Right{Key: q.KeyName(), Stands: func() bool { return s.stillMay(q) }}
+		credential := sse.Right{Key: q.KeyName(), Stands: func() bool { return s.streamAllowed(q) }}
 		if q.Grant != nil {
-			by.Expires = q.Grant.Expires
+			credential.Expires = q.Grant.Expires
 		}
-		s.cfg.Receivers.Serve(ctx.Conn(), text, by, source)
+		s.cfg.Receivers.Serve(ctx.Conn(), text, credential, source)
 	})
 }
 
-// stillMay reports whether the key with which a stream began is for it now.
-func (s *Server) stillMay(q *call.Call) bool {
+// streamAllowed reports whether the key that opened a stream still allows it.
+func (s *Server) streamAllowed(q *call.Call) bool {
 	if q.Grant == nil {
 		return true
 	}
-	now := s.cfg.Keys.Now(q.Grant)
-	if now != nil && q.May(keys.Control) && !now.May(keys.Control) { // what it sees was chosen as it began
+	current := s.cfg.Keys.Now(q.Grant)
+	if current != nil && q.May(keys.Control) && !current.May(keys.Control) { // the stream's event types were chosen with the control scope
 		return false
 	}
-	return now != nil && now.May(keys.Read) && (now.All || q.Cliente != 0 && now.Allows(q.Cliente))
+	return current != nil && current.May(keys.Read) && (current.All || q.Cliente != 0 && current.Allows(q.Cliente))
 }

@@ -10,26 +10,27 @@ import (
 	"session-manager/router/internal/form"
 )
 
-// Bodies that may carry a file are read as they come: the file goes to the disk, and the rest into memory.
+// A body that may carry a file is streamed: the file goes to disk, and the other fields stay in memory.
 
-// inline is the size in bytes up to which a body of JSON is read as a whole, whatever it has.
-const inline = 64 << 10
+// maxInlineBody is the size in bytes up to which a JSON body is read into memory, even if it contains a file.
+const maxInlineBody = 64 << 10
 
-// multipart begins the media type of forms with files.
+// multipart is the content type prefix of forms.
 var multipart = []byte("multipart/")
 
 var errFileTooLarge = errors.New("the file is too large")
 
-// longest returns how many bytes a request may have: those of the largest file as base64, with what else there is to say.
-func (s *Server) longest(a *call.Action) int {
+// maxBodySize returns the size limit of a request body. For an action that accepts a file, it fits the largest file as
+// base64 plus the other fields.
+func (s *Server) maxBodySize(a *call.Action) int {
 	if a != nil && a.Is&call.Attached != 0 {
-		return int(s.cfg.Largest)*3/2 + s.cfg.Body // with line breaks
+		return int(s.cfg.Largest)*3/2 + s.cfg.Body // base64 with line breaks
 	}
 	return s.cfg.Body
 }
 
-// tooLong says what is wrong with a request that has more.
-func tooLong(a *call.Action) error {
+// tooLargeError returns the error for a body that exceeds maxBodySize.
+func tooLargeError(a *call.Action) error {
 	if a != nil && a.Is&call.Attached != 0 {
 		return errFileTooLarge
 	}
@@ -37,16 +38,16 @@ func tooLong(a *call.Action) error {
 }
 
 // readAttached reads a body with a file.
-func (b *payload) readAttached(ctx *fasthttp.RequestCtx, q *call.Call) error {
-	if ctx.Request.Header.ContentLength() > b.of.longest(q.Action) {
-		return tooLong(q.Action)
+func (b *bodyBuffer) readAttached(ctx *fasthttp.RequestCtx, q *call.Call) error {
+	if ctx.Request.Header.ContentLength() > b.server.maxBodySize(q.Action) {
+		return tooLargeError(q.Action)
 	}
-	f := form.Form{Said: said{b}, Room: said{b}.room, Open: func() (form.Storage, error) {
+	f := form.Form{Said: fieldWriter{b}, Room: fieldWriter{b}.reserve, Open: func() (form.Storage, error) {
 		var err error
-		b.file, err = b.of.cfg.Spool.Open(b.by)
-		return bounded{b.file, b.of.cfg.Largest}, err
+		b.file, err = b.server.cfg.Spool.Open(b.keyName)
+		return limitedFile{b.file, b.server.cfg.Largest}, err
 	}}
-	from := &rateChecker{body: untrailed{ctx.RequestBodyStream()}, conn: ctx.Conn()}
+	from := &rateChecker{body: trailerlessReader{ctx.RequestBodyStream()}, conn: ctx.Conn()}
 	if err := f.Read(string(ctx.Request.Header.ContentType()), from); err != nil {
 		return err
 	}
@@ -54,40 +55,40 @@ func (b *payload) readAttached(ctx *fasthttp.RequestCtx, q *call.Call) error {
 	return nil
 }
 
-// said gathers what a request says besides its file.
-type said struct{ *payload }
+// fieldWriter collects the fields of a request other than its file.
+type fieldWriter struct{ *bodyBuffer }
 
-func (s said) Write(b []byte) (int, error) {
-	if err := s.room(len(s.bytes) + len(b)); err != nil {
+func (s fieldWriter) Write(b []byte) (int, error) {
+	if err := s.reserve(len(s.bytes) + len(b)); err != nil {
 		return 0, err
 	}
-	if s.bytes = append(s.bytes, b...); len(s.bytes) > s.of.cfg.Body {
+	if s.bytes = append(s.bytes, b...); len(s.bytes) > s.server.cfg.Body {
 		return 0, fasthttp.ErrBodyTooLarge
 	}
 	return len(b), nil
 }
 
-// room makes room for n bytes in all.
-func (s said) room(n int) error {
+// reserve grows the buffer to hold n bytes in total.
+func (s fieldWriter) reserve(n int) error {
 	for n > cap(s.bytes) {
-		if cap(s.bytes) > s.of.cfg.Body {
+		if cap(s.bytes) > s.server.cfg.Body {
 			return fasthttp.ErrBodyTooLarge
 		}
-		if err := s.grow(s.of.cfg.Body + 1); err != nil {
+		if err := s.grow(s.server.cfg.Body + 1); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// bounded is a file that may have so many bytes.
-type bounded struct {
+// limitedFile is a spool file with a size limit.
+type limitedFile struct {
 	*spool.File
-	most int64
+	limit int64
 }
 
-func (b bounded) Write(p []byte) (int, error) {
-	if b.Size()+int64(len(p)) > b.most {
+func (b limitedFile) Write(p []byte) (int, error) {
+	if b.Size()+int64(len(p)) > b.limit {
 		return 0, errFileTooLarge
 	}
 	return b.File.Write(p)

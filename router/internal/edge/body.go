@@ -18,36 +18,36 @@ import (
 	"session-manager/router/internal/quota"
 )
 
-// payload is a request's body, as far as it has been read. What all of them take has a bound. A caller's word for the length of a body
-// costs nothing: its space grows with what has come.
-type payload struct {
-	bytes []byte
-	taken int64  // of the bound
-	by    string // the key's name
-	of    *Server
-	file  *spool.File // that came with it; nil: none did
+// bodyBuffer holds a request body, and counts against a memory limit for all bodies. It grows only as data arrives,
+// because a declared length costs the caller nothing.
+type bodyBuffer struct {
+	bytes   []byte
+	taken   int64  // bytes counted against the limit
+	keyName string // name of the API key
+	server  *Server
+	file    *spool.File // optional attachment
 }
 
 const (
-	// freeBody is what any body may take without counting, so that texts still pass where large
-	// bodies have used up the bound.
-	freeBody = 4 << 10
-	// promptBody is what the server reads of a body before its handler is asked: as little as it can.
-	promptBody = 1
-	// chunked is fasthttp's length of a body that comes in chunks.
+	// freeBodySize is the part of each body that doesn't count against the limit, so that text messages still get
+	// through when large bodies have used it up.
+	freeBodySize = 4 << 10
+	// prefetchSize is how much of a body fasthttp reads before calling the handler: as little as possible.
+	prefetchSize = 1
+	// chunked is the length that fasthttp reports for a chunked body.
 	chunked = -1
 )
 
 var (
 	errBodiesFull = errors.New("too many bytes of bodies")
-	errCutOff     = errors.New("body cut off")
+	errTruncated  = errors.New("body cut off")
 )
 
-// grow makes room for more, at most twice of what there is.
-func (b *payload) grow(most int) error {
-	size := max(min(2*cap(b.bytes), most), freeBody)
-	if more := int64(size) - freeBody - b.taken; more > 0 {
-		if most := b.of.cfg.BodyBytes; !b.of.cfg.Bodies.Take(b.by, more, most, quota.Most(most)) {
+// grow doubles the buffer, up to limit bytes.
+func (b *bodyBuffer) grow(limit int) error {
+	size := max(min(2*cap(b.bytes), limit), freeBodySize)
+	if more := int64(size) - freeBodySize - b.taken; more > 0 {
+		if limit := b.server.cfg.BodyBytes; !b.server.cfg.Bodies.Take(b.keyName, more, limit, quota.Most(limit)) {
 			return errBodiesFull
 		}
 		b.taken += more
@@ -58,23 +58,23 @@ func (b *payload) grow(most int) error {
 	return nil
 }
 
-// release gives the bytes back. Nobody may use them after it.
-func (b *payload) release() {
+// release returns the buffer to the pool and closes its file. Neither may be used afterwards.
+func (b *bodyBuffer) release() {
 	if b.taken > 0 {
-		b.of.cfg.Bodies.GiveBack(b.by, b.taken)
+		b.server.cfg.Bodies.GiveBack(b.keyName, b.taken)
 	}
 	if b.file != nil {
 		_ = b.file.Close()
 	}
 	b.bytes, b.taken, b.file = b.bytes[:0], 0, nil
-	if cap(b.bytes) > freeBody {
+	if cap(b.bytes) > freeBodySize {
 		b.bytes = nil
 	}
-	b.of.payloads.Put(b)
+	b.server.bodyBuffers.Put(b)
 }
 
-// read reads a body of the length; -1: until it ends. It takes no more than limit.
-func (b *payload) read(from io.Reader, length, limit int) error {
+// read reads a body of the given length, or until EOF if length is negative. It fails for more than limit bytes.
+func (b *bodyBuffer) read(from io.Reader, length, limit int) error {
 	if length > limit {
 		return fasthttp.ErrBodyTooLarge
 	}
@@ -83,11 +83,11 @@ func (b *payload) read(from io.Reader, length, limit int) error {
 			if len(b.bytes) > limit {
 				return fasthttp.ErrBodyTooLarge
 			}
-			most := length
+			target := length
 			if length < 0 {
-				most = limit + 1 // one more shows that it is too large
+				target = limit + 1 // one extra byte detects an oversized body
 			}
-			if err := b.grow(most); err != nil {
+			if err := b.grow(target); err != nil {
 				return err
 			}
 		}
@@ -97,7 +97,7 @@ func (b *payload) read(from io.Reader, length, limit int) error {
 		case err == io.EOF && (length < 0 || len(b.bytes) == length):
 			length = len(b.bytes)
 		case err == io.EOF:
-			return errCutOff
+			return errTruncated
 		case err != nil:
 			return err
 		}
@@ -108,10 +108,11 @@ func (b *payload) read(from io.Reader, length, limit int) error {
 	return nil
 }
 
-// untrailed is a body in chunks whose trailers are of no interest, not even forbidden ones, after which fasthttp closes the connection.
-type untrailed struct{ io.Reader }
+// trailerlessReader reads a chunked body and ignores its trailers, even forbidden ones, after which fasthttp closes the
+// connection.
+type trailerlessReader struct{ io.Reader }
 
-func (u untrailed) Read(b []byte) (int, error) {
+func (u trailerlessReader) Read(b []byte) (int, error) {
 	n, err := u.Reader.Read(b)
 	if err != nil && err != io.EOF && strings.Contains(err.Error(), "forbidden trailer") {
 		err = io.EOF
@@ -119,40 +120,42 @@ func (u untrailed) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// body reads the request's body into the call, until release. If it returns nil, it refuses the request.
-func (s *Server) body(ctx *fasthttp.RequestCtx, q *call.Call) (b *payload, refused call.Answer) {
+// body reads the request body into q, where it is valid until b.release. If b is nil, the caller must return the
+// response.
+func (s *Server) body(ctx *fasthttp.RequestCtx, q *call.Call) (b *bodyBuffer, rejected call.Answer) {
 	if encoding := ctx.Request.Header.ContentEncoding(); len(encoding) > 0 && !strings.EqualFold(string(encoding), "identity") {
 		return nil, q.Refuse(codes.Encoding)
 	}
-	b = s.payloads.Get().(*payload)
-	b.by = q.KeyName()
+	b = s.bodyBuffers.Get().(*bodyBuffer)
+	b.keyName = q.KeyName()
 	from := ctx.RequestBodyStream()
 	if from == nil {
-		return b, refused
+		return b, rejected
 	}
 	var err error
 	length, isForm := ctx.Request.Header.ContentLength(), bytes.HasPrefix(ctx.Request.Header.ContentType(), multipart)
-	if q.Action.Is&call.Attached != 0 && (length < 0 || length > inline || isForm) {
+	if q.Action.Is&call.Attached != 0 && (length < 0 || length > maxInlineBody || isForm) {
 		err = b.readAttached(ctx, q)
 	} else if length >= 0 {
 		err = b.read(from, length, s.cfg.Body)
 	} else {
-		err = b.read(untrailed{from}, chunked, s.cfg.Body)
+		err = b.read(trailerlessReader{from}, chunked, s.cfg.Body)
 	}
 	if err != nil {
 		b.release()
-		return nil, refuseUnread(q, err)
+		return nil, rejectUnread(q, err)
 	}
-	ctx.Request.SetBodyRaw(nil) // it has been read
+	ctx.Request.SetBodyRaw(nil) // marks the stream as consumed
 	q.Body = form.TrimMark(b.bytes)
-	if q.Action.Is&call.Attached != 0 && (q.File != nil || bytes.Contains(q.Body, []byte(`"file"`))) { // in a text the quotes are escaped
+	// cannot match inside a string, where quotes are escaped
+	if q.Action.Is&call.Attached != 0 && (q.File != nil || bytes.Contains(q.Body, []byte(`"file"`))) {
 		q.Deadline = time.Now().Add(s.cfg.FileTime)
 	}
-	return b, refused
+	return b, rejected
 }
 
-// refuseUnread refuses a request that did not come as a whole.
-func refuseUnread(q *call.Call, err error) call.Answer {
+// rejectUnread maps an error from reading a request to a response.
+func rejectUnread(q *call.Call, err error) call.Answer {
 	var small *fasthttp.ErrSmallBuffer
 	var network net.Error
 	var invalid form.Invalid

@@ -7,11 +7,11 @@ import (
 	"session-manager/router/internal/quota"
 )
 
-// Large bodies of one key leave a quarter of the memory that there is for bodies.
-func TestBodiesAreShared(t *testing.T) {
+// One key can use at most three quarters of the memory for bodies.
+func TestOneKeyCannotUseAllBodyMemory(t *testing.T) {
 	all := &Server{cfg: Config{BodyBytes: 1 << 20, Bodies: new(quota.Shares)}}
 	read := func(by string) error {
-		b := &payload{of: all, by: by}
+		b := &bodyBuffer{server: all, keyName: by}
 		return b.read(strings.NewReader(strings.Repeat("a", 200<<10)), 200<<10, 1<<20)
 	}
 	for i := range 4 {
@@ -20,6 +20,6 @@ func TestBodiesAreShared(t *testing.T) {
 		}
 	}
 	if err := read("modest"); err != nil {
-		t.Errorf("another key's: %v", err)
+		t.Errorf("body of another key: %v", err)
 	}
 }

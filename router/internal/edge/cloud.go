@@ -7,17 +7,17 @@ import (
 	"session-manager/router/call"
 )
 
-// readToken reads the key of a GET that shows it in its query. Nothing may log that query.
-func (h *head) readToken(ctx *fasthttp.RequestCtx) {
-	if (ctx.IsGet() || ctx.IsHead()) && len(h.shownKey()) == 0 {
+// readToken takes the API key of a GET from the access_token parameter. The query must therefore never be logged.
+func (h *headers) readToken(ctx *fasthttp.RequestCtx) {
+	if (ctx.IsGet() || ctx.IsHead()) && len(h.presentedKey()) == 0 {
 		h.apiKey = ctx.QueryArgs().Peek("access_token")
 	}
 }
 
-// introduce has an action learn of its caller what it needs and no other does.
-func (s *Server) introduce(ctx *fasthttp.RequestCtx, q *call.Call, h *head) {
-	if q.Action.Is&call.Signs != 0 && len(h.shownKey()) > 0 {
-		q.AppSecret = cloudapi.AppSecret(string(h.shownKey()))
+// addCallerInfo sets the app secret and the base URL, for the actions that need them.
+func (s *Server) addCallerInfo(ctx *fasthttp.RequestCtx, q *call.Call, h *headers) {
+	if q.Action.Is&call.Signs != 0 && len(h.presentedKey()) > 0 {
+		q.AppSecret = cloudapi.AppSecret(string(h.presentedKey()))
 	}
 	if q.Action.Is&call.Links == 0 {
 		return

@@ -14,25 +14,25 @@ import (
 	"session-manager/router/call"
 )
 
-// afterWrite holds callbacks to run once the answer is on the wire. They run on the goroutine that writes.
+// afterWrite holds callbacks that run once a response is on the wire. They run on the writing goroutine.
 type afterWrite struct {
-	raw   syscall.Conn // the TCP connection
-	calls []func()
+	raw       syscall.Conn // the TCP connection
+	callbacks []func()
 }
 
-// onceWritten adds a callback for the next answer. It runs if the write succeeds, and the caller hasn't hung up.
-func (a *afterWrite) onceWritten(call func()) { a.calls = append(a.calls, call) }
+// onceWritten adds a callback for the next response. It runs only if the write succeeds and the caller hasn't hung up.
+func (a *afterWrite) onceWritten(call func()) { a.callbacks = append(a.callbacks, call) }
 
-// pass writes b to the connection, and runs the callbacks.
-func (a *afterWrite) pass(to net.Conn, b []byte) (int, error) {
-	if len(a.calls) == 0 {
+// writeAndNotify writes b to the connection and runs the callbacks.
+func (a *afterWrite) writeAndNotify(to net.Conn, b []byte) (int, error) {
+	if len(a.callbacks) == 0 {
 		return to.Write(b)
 	}
-	calls := a.calls
-	a.calls = nil
-	there := !hungUp(a.raw) // before the write: a caller that has its answer may hang up at once
+	calls := a.callbacks
+	a.callbacks = nil
+	connected := !hungUp(a.raw) // check first: a caller may hang up as soon as it has the response
 	n, err := to.Write(b)
-	if there && err == nil {
+	if connected && err == nil {
 		for _, call := range calls {
 			call()
 		}
@@ -40,24 +40,24 @@ func (a *afterWrite) pass(to net.Conn, b []byte) (int, error) {
 	return n, err
 }
 
-// hungUp reports whether the other side has closed the connection, which a write doesn't notice. Bytes that it sent before, as TLS does at
-// the end, may still be unread.
+// hungUp reports whether the other side has closed the connection, which a write doesn't detect. It works even if data
+// such as a TLS close alert is still unread.
 func hungUp(c syscall.Conn) (gone bool) {
 	raw, err := c.SyscallConn()
 	if err != nil {
 		return true
 	}
 	err = raw.Control(func(fd uintptr) {
-		about := []unix.PollFd{{Fd: int32(fd), Events: unix.POLLRDHUP}}
-		_, err := unix.Poll(about, 0)
-		gone = about[0].Revents != 0 || err != nil && err != unix.EINTR
+		fds := []unix.PollFd{{Fd: int32(fd), Events: unix.POLLRDHUP}}
+		_, err := unix.Poll(fds, 0)
+		gone = fds[0].Revents != 0 || err != nil && err != unix.EINTR
 	})
 	return gone || err != nil
 }
 
-// endStalled has the kernel end the connection if the other side takes nothing for limit. Writes that are rare fit the kernel's buffer, so
-// none of them would notice.
-func (a *afterWrite) endStalled(limit time.Duration) error {
+// setStallTimeout makes the kernel close the connection if the other side reads nothing for limit. A write deadline
+// wouldn't detect that, because infrequent writes fit in the kernel's buffer.
+func (a *afterWrite) setStallTimeout(limit time.Duration) error {
 	raw, err := a.raw.SyscallConn()
 	if err != nil {
 		return err
@@ -69,37 +69,37 @@ func (a *afterWrite) endStalled(limit time.Duration) error {
 	return errors.Join(err, failed)
 }
 
-// plain is a caller's connection without TLS.
-type plain struct {
+// plainConn is a caller's connection without TLS.
+type plainConn struct {
 	net.Conn
 	afterWrite
 }
 
-// Write writes b.
-func (c *plain) Write(b []byte) (int, error) { return c.pass(c.Conn, b) }
+// Write implements net.Conn and runs the pending callbacks.
+func (c *plainConn) Write(b []byte) (int, error) { return c.writeAndNotify(c.Conn, b) }
 
-// encrypted is a caller's connection with TLS.
-type encrypted struct {
+// tlsConn is a caller's connection with TLS.
+type tlsConn struct {
 	*tls.Conn
 	afterWrite
 }
 
-// Write writes b.
-func (c *encrypted) Write(b []byte) (int, error) { return c.pass(c.Conn, b) }
+// Write implements net.Conn and runs the pending callbacks.
+func (c *tlsConn) Write(b []byte) (int, error) { return c.writeAndNotify(c.Conn, b) }
 
-// Read reads into b. A caller who speaks HTTP without TLS gets an answer that says so.
-func (c *encrypted) Read(b []byte) (int, error) {
+// Read implements net.Conn. A caller that sends plain HTTP gets a response that tells it to use HTTPS.
+func (c *tlsConn) Read(b []byte) (int, error) {
 	n, err := c.Conn.Read(b)
-	if plain, ok := errors.AsType[tls.RecordHeaderError](err); ok && plain.Conn != nil && visible(plain.RecordHeader[:3]) {
+	if plain, ok := errors.AsType[tls.RecordHeaderError](err); ok && plain.Conn != nil && isVisibleASCII(plain.RecordHeader[:3]) {
 		body := new(call.Call).Refuse(codes.BadRequest, "This port speaks HTTPS: call it by https://").Body
-		_ = plain.Conn.SetWriteDeadline(time.Now().Add(time.Second)) // where it fails, so does the write
+		_ = plain.Conn.SetWriteDeadline(time.Now().Add(time.Second)) // if this fails, so does the write
 		_, _ = fmt.Fprintf(plain.Conn, "HTTP/1.1 400 Bad Request\r\nContent-Type: application/json; charset=utf-8\r\n"+
 			"Connection: close\r\nContent-Length: %d\r\n\r\n%s", len(body), body)
 	}
 	return n, err
 }
 
-// listener accepts connections with an afterWrite.
+// listener adds an afterWrite to each connection.
 type listener struct {
 	net.Listener
 }
@@ -111,21 +111,22 @@ func (l listener) Accept() (net.Conn, error) {
 	}
 	switch c := c.(type) {
 	case syscall.Conn:
-		return &plain{c.(net.Conn), afterWrite{raw: c}}, nil
+		return &plainConn{c.(net.Conn), afterWrite{raw: c}}, nil
 	case *tls.Conn:
 		if raw, ok := c.NetConn().(syscall.Conn); ok {
-			return &encrypted{c, afterWrite{raw: raw}}, nil
+			return &tlsConn{c, afterWrite{raw: raw}}, nil
 		}
 	}
 	return c, nil
 }
 
-// linger has a close of the connection wait for what the caller still sends. Otherwise an answer to half a request would be lost.
+// linger makes closing the connection wait for the caller's remaining data. Otherwise the response to a partly read
+// request would be lost.
 func linger(c net.Conn) {
 	switch c := c.(type) {
-	case *plain:
+	case *plainConn:
 		linger(c.Conn)
-	case interface{ NetConn() net.Conn }: // of TLS
+	case interface{ NetConn() net.Conn }: // TLS
 		linger(c.NetConn())
 	case interface{ Linger() }:
 		c.Linger()

@@ -16,8 +16,8 @@ import (
 	"session-manager/bench/testkit/ca"
 )
 
-// A receiver of events that takes nothing loses its connection, though no write to it has to wait.
-func TestStalledReceiversLoseTheirConnections(t *testing.T) {
+// An event client that stops reading is disconnected, even if no write is blocked.
+func TestStalledClientIsDisconnected(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -33,11 +33,11 @@ func TestStalledReceiversLoseTheirConnections(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer conn.Close()
-	if err := conn.(*plain).endStalled(300 * time.Millisecond); err != nil {
+	if err := conn.(*plainConn).setStallTimeout(300 * time.Millisecond); err != nil {
 		t.Fatal(err)
 	}
 	const chunk = 1 << 20
-	// Until the other side's buffer is full, and some of ours.
+	// Fill the other side's buffer and part of ours.
 	for n := chunk; n == chunk || n == 0 && errors.Is(err, os.ErrDeadlineExceeded); {
 		_ = conn.SetWriteDeadline(time.Now().Add(100 * time.Millisecond))
 		n, err = conn.Write(make([]byte, chunk))
@@ -51,7 +51,7 @@ func TestStalledReceiversLoseTheirConnections(t *testing.T) {
 	}
 }
 
-// TestPlainHTTPAtATLSPort: a caller who speaks HTTP to a port with TLS reads what to do.
+// A caller that sends plain HTTP to a TLS port is told to use HTTPS.
 func TestPlainHTTPAtATLSPort(t *testing.T) {
 	dir := t.TempDir()
 	cert, key := filepath.Join(dir, "cert"), filepath.Join(dir, "key")
@@ -77,12 +77,12 @@ func TestPlainHTTPAtATLSPort(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer conn.Close()
-	if _, err := io.WriteString(conn, "GET / HT"); err != nil { // no more than is read, or the answer would be lost to a reset
+	if _, err := io.WriteString(conn, "GET / HT"); err != nil { // unread data would cause a reset that loses the response
 		t.Fatal(err)
 	}
-	answer := make([]byte, 400)
-	n, err := conn.Read(answer)
-	if got := string(answer[:n]); !strings.HasPrefix(got, "HTTP/1.1 400 ") || !strings.Contains(got, "https://") {
+	response := make([]byte, 400)
+	n, err := conn.Read(response)
+	if got := string(response[:n]); !strings.HasPrefix(got, "HTTP/1.1 400 ") || !strings.Contains(got, "https://") {
 		t.Errorf("%q, %v", got, err)
 	}
 }

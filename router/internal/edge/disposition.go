@@ -10,9 +10,9 @@ import (
 
 // contentDisposition returns the header that names a download. A name that isn't ASCII needs the parameter filename*, which curl and many
 // libraries ignore, so an ASCII version precedes it.
-func contentDisposition(use, filename string) string {
+func contentDisposition(disposition, filename string) string {
 	if filename == "" {
-		return use
+		return disposition
 	}
 	ascii := strings.Map(func(r rune) rune {
 		switch {
@@ -23,9 +23,9 @@ func contentDisposition(use, filename string) string {
 		}
 		return r
 	}, norm.NFD.String(filename))
-	header := mime.FormatMediaType(use, map[string]string{"filename": ascii})
+	header := mime.FormatMediaType(disposition, map[string]string{"filename": ascii})
 	if ascii != filename {
-		header += strings.TrimPrefix(mime.FormatMediaType(use, map[string]string{"filename": filename}), use)
+		header += strings.TrimPrefix(mime.FormatMediaType(disposition, map[string]string{"filename": filename}), disposition)
 	}
 	return header
 }

@@ -1,17 +1,9 @@
-// Package edge speaks HTTP with callers, and is the only place that knows fasthttp. It turns a request into a call.Call whose caller may
-// make it, and writes the call.Answer.
+// Package edge is the public HTTP server, and the only package that uses fasthttp. It turns an HTTP request into an
+// authorized call.Request, and writes the call.Response.
 //
-//	edge.go      the ports, and what may go wrong at them
-//	request.go   from a request to its answer, in the order of the checks
-//	head.go      what headers say
-//	keys.go      who calls, and what the key allows
-//	cloud.go     what requests of the Cloud API's shape need besides
-//	origin.go    which web pages may call
-//	body.go      bodies, within a bound for all of them
-//	attached.go  bodies with a file
-//	uploadrate.go the minimum rate of such bodies
-//	answer.go    how an answer is written; streams of events
-//	conn.go      connections that know when an answer has been written
+// Start with Server.handle in request.go, which runs the checks in order: origin (origin.go), API key (keys.go),
+// quotas, and then the body (body.go, attachment.go). response.go writes the result, and conn.go detects when it has
+// reached the wire.
 package edge
 
 import (
@@ -37,35 +29,36 @@ import (
 	"session-manager/router/keys"
 )
 
-// Config is what a Server is made of.
+// Config configures a Server.
 type Config struct {
 	Actions *call.Table
-	Cloud   *call.Table                        // of the Cloud API's shape
-	Serve   func(q *call.Call) call.Answer     // carries out what the caller may ask for; the call's body is valid until it returns
-	Limit   func(a *call.Action) time.Duration // until its answer
-	// Written hears that the caller has an answer that has a Report, from an owner's epoch. It must not wait.
+	Cloud   *call.Table                        // actions of the Cloud API
+	Serve   func(q *call.Call) call.Answer     // runs an authorized request, whose body is valid until it returns
+	Limit   func(a *call.Action) time.Duration // returns an action's timeout
+	// OnDelivered is called once a response with a Report has been written to the caller. epoch is that of the owner.
+	// It must not block.
 	Written  func(q *call.Call, report, epoch string)
-	Audit    func(begun time.Time, e account.Act) // an order was answered
+	Audit    func(start time.Time, e account.Act) // called after an audited request
 	Observe  func(a *call.Action, status int, took time.Duration)
-	Panicked func(q *call.Call, p any) call.Answer // what the request is answered that has panicked
+	Panicked func(q *call.Call, p any) call.Answer // returns the response for a request that panicked
 
-	Keys           *keys.File // of the public port; nil: none are asked for
+	Keys           *keys.File // API keys of the public port; nil if none are required
 	DefaultCliente ownership.Cliente
-	Site           string // by which callers reach this product, as https://host/path; "": by the name that each one calls
+	Site           string // public URL of this service, https://host/path; if empty, derived from each request
 	Origins        Origins
-	RequestIDs     string // begins the names of requests that have none
+	RequestIDs     string // prefix of generated request IDs
 
-	Read, Idle   time.Duration // for a whole request to arrive; of a kept connection
-	Header, Body int           // bytes of a request's head, and of its body
-	BodyBytes    int64         // of all requests' bodies at a time, small ones apart
-	Largest      int64         // bytes of a file that comes with a request
-	Spool        *spool.Spool  // for such files
-	FileTime     time.Duration // from a request with a file to its answer
-	Few          int64         // requests at a time that concern all accounts, or ask the store for much
+	Read, Idle   time.Duration // for reading a whole request, and for an idle connection
+	Header, Body int           // size limits of a request's headers and body
+	BodyBytes    int64         // memory limit for all bodies together, not counting small ones
+	Largest      int64         // size limit of an attached file
+	Spool        *spool.Spool  // holds attached files
+	FileTime     time.Duration // timeout for a request with a file
+	Few          int64         // concurrency limit for expensive requests and those that span all accounts
 	StreamsOfKey int64
-	Bodies       *quota.Shares // of BodyBytes
-	Operators    *quota.Shares // of Few
-	Tenants      *quota.Shares // likewise
+	Bodies       *quota.Shares // tracks BodyMemory
+	Operators    *quota.Shares // tracks MaxExpensive for operator routes
+	Tenants      *quota.Shares // tracks MaxExpensive for tenant routes
 	InFlight     *quota.InFlight
 	Rates        *quota.Rates
 	Receivers    *sse.Receivers
@@ -73,120 +66,120 @@ type Config struct {
 	AccessLog    *accesslog.Log
 }
 
-// Server serves callers at two ports.
+// Server serves the public port and the trusted port.
 type Server struct {
-	cfg      Config
-	public   *fasthttp.Server
-	trusted  *fasthttp.Server
-	calls    sync.Pool // of *call.Call
-	payloads sync.Pool // of *payload
-	refusals refusals
-	lastHost atomic.Pointer[string] // by which a port without keys was called last, and may be
-	lastID   atomic.Uint64
-	leaving  atomic.Bool
+	cfg         Config
+	public      *fasthttp.Server
+	trusted     *fasthttp.Server
+	requests    sync.Pool // of *call.Request
+	bodyBuffers sync.Pool // of *bodyBuffer
+	rejections  rejectionLog
+	lastHost    atomic.Pointer[string] // the last Host that passed the check on a port without keys
+	lastID      atomic.Uint64
+	noKeepAlive atomic.Bool
 }
 
-// New returns a server whose ports are closed. life ends with the process.
-func New(life context.Context, cfg Config) *Server {
-	s := &Server{cfg: cfg, refusals: refusals{log: cfg.Log}}
-	s.calls.New = func() any { return new(call.Call) }
-	s.payloads.New = func() any { return &payload{of: s} }
-	s.public, s.trusted = s.port(life, cfg.Keys == nil), s.port(life, true)
+// New returns a server that isn't listening yet. baseCtx must last until the process shuts down.
+func New(baseCtx context.Context, cfg Config) *Server {
+	s := &Server{cfg: cfg, rejections: rejectionLog{log: cfg.Log}}
+	s.requests.New = func() any { return new(call.Call) }
+	s.bodyBuffers.New = func() any { return &bodyBuffer{server: s} }
+	s.public, s.trusted = s.port(baseCtx, cfg.Keys == nil), s.port(baseCtx, true)
 	if cfg.Keys != nil {
 		cfg.Keys.OnChange(cfg.Receivers.Recheck)
 	}
 	return s
 }
 
-// port returns the server of one port. trusted: none of its callers needs a key, which nothing but the port decides: not the address that
-// a caller comes from, since behind a load balancer or a proxy on this machine all the world comes from one; not X-Forwarded-For and its
-// like, which anybody can write.
-func (s *Server) port(life context.Context, trusted bool) *fasthttp.Server {
+// port returns the server for one port. Callers of a trusted port need no key. Only the port decides that: behind a
+// load balancer or a local proxy all callers share one source address, and anyone can forge X-Forwarded-For.
+func (s *Server) port(baseCtx context.Context, trusted bool) *fasthttp.Server {
 	return &fasthttp.Server{
-		Handler:                      func(ctx *fasthttp.RequestCtx) { s.serve(life, ctx, trusted) },
-		ExpectHandler:                func(ctx *fasthttp.RequestCtx) int { return s.expected(life, ctx, trusted) },
+		Handler:                      func(ctx *fasthttp.RequestCtx) { s.serve(baseCtx, ctx, trusted) },
+		ExpectHandler:                func(ctx *fasthttp.RequestCtx) int { return s.handleExpect(baseCtx, ctx, trusted) },
 		ErrorHandler:                 s.malformed,
 		Name:                         serverName,
 		ReadTimeout:                  s.cfg.Read,
 		WriteTimeout:                 s.cfg.Read,
 		IdleTimeout:                  s.cfg.Idle,
 		StreamRequestBody:            true,
-		MaxRequestBodySize:           promptBody,
+		MaxRequestBodySize:           prefetchSize,
 		ReadBufferSize:               s.cfg.Header,
 		CloseOnShutdown:              true,
 		NoDefaultServerHeader:        true,
-		Logger:                       quiet{},
+		Logger:                       discardLogger{},
 		DisablePreParseMultipartForm: true,
 		LazyRequestTime:              true,
-		KeepHijackedConns:            true, // or each stream would keep its request's buffers
+		KeepHijackedConns:            true, // otherwise each stream would hold on to its request's buffers
 	}
 }
 
-// serverName is what answers have as Server.
+// serverName is the value of the Server header.
 const serverName = "session-manager"
 
-// quiet drops fasthttp's own lines: they are about single connections.
-type quiet struct{}
+// discardLogger drops fasthttp's log lines, which concern single connections.
+type discardLogger struct{}
 
-func (quiet) Printf(string, ...any) {}
+func (discardLogger) Printf(string, ...any) {}
 
-// Serve serves callers until Shutdown; then it returns nil.
+// Serve serves the public port. It returns nil after Shutdown.
 func (s *Server) Serve(l net.Listener) error {
-	return served(s.public.Serve(listener{l}))
+	return ignoreClosed(s.public.Serve(listener{l}))
 }
 
-// ServeTrusted serves callers who need no key until Shutdown; then it returns nil.
+// ServeTrusted serves callers that need no key. It returns nil after Shutdown.
 func (s *Server) ServeTrusted(l net.Listener) error {
-	return served(s.trusted.Serve(listener{l}))
+	return ignoreClosed(s.trusted.Serve(listener{l}))
 }
 
-// ServeConn serves one connection of a caller to the public port.
+// ServeConn serves one connection as if it had reached the public port.
 func (s *Server) ServeConn(c net.Conn) error { return s.public.ServeConn(c) }
 
-func served(err error) error {
+func ignoreClosed(err error) error {
 	if errors.Is(err, net.ErrClosed) {
 		return nil
 	}
 	return err
 }
 
-// Leave makes every answer close its connection, so that the next request comes by a new one, which a load balancer opens elsewhere.
-func (s *Server) Leave() { s.leaving.Store(true) }
+// DisableKeepAlive makes every response close its connection, so that a load balancer sends the next request to another
+// node.
+func (s *Server) Leave() { s.noKeepAlive.Store(true) }
 
-// Shutdown closes the ports, and returns when their requests have ended, or with ctx.
+// Shutdown closes both ports and waits for requests in flight, or until ctx is done.
 func (s *Server) Shutdown(ctx context.Context) error {
 	s.Leave()
 	return errors.Join(s.public.ShutdownWithContext(ctx), s.trusted.ShutdownWithContext(ctx))
 }
 
-// Malformed is the action of what can't be read as a request.
+// Malformed is the action under which unreadable requests are counted.
 var Malformed = &call.Action{Name: "malformed"}
 
-// name returns the request's ID: the caller's, or else a new one.
-func (s *Server) name(id []byte) string {
-	if len(id) > 0 && len(id) <= maxRequestID && visible(id) {
+// requestID returns the caller's request ID if it is valid, and a new one otherwise.
+func (s *Server) requestID(id []byte) string {
+	if len(id) > 0 && len(id) <= maxRequestID && isVisibleASCII(id) {
 		return string(id)
 	}
 	var space [64]byte
 	return string(strconv.AppendUint(append(space[:0], s.cfg.RequestIDs...), s.lastID.Add(1), 10))
 }
 
-// expected answers a caller that asks before it sends a body (Expect: 100-continue).
-func (s *Server) expected(life context.Context, ctx *fasthttp.RequestCtx, trusted bool) int {
+// handleExpect handles "Expect: 100-continue", so that a request can be rejected before its body is sent.
+func (s *Server) handleExpect(baseCtx context.Context, ctx *fasthttp.RequestCtx, trusted bool) int {
 	s.allowWrite(ctx)
-	var h head
+	var h headers
 	h.read(&ctx.Request.Header)
-	q := &call.Call{RequestID: s.name(h.requestID)}
+	q := &call.Call{RequestID: s.requestID(h.requestID)}
 	a, ok := s.admit(ctx, q, &h, trusted)
 	if ok && !trusted {
-		a, ok = s.authenticate(life, ctx, q, &h)
+		a, ok = s.authenticate(baseCtx, ctx, q, &h)
 	}
 	action, _ := s.find(ctx.Method(), ctx.Path(), &h)
-	if ok && ctx.Request.Header.ContentLength() <= s.longest(action) {
+	if ok && ctx.Request.Header.ContentLength() <= s.maxBodySize(action) {
 		return fasthttp.StatusContinue
 	}
 	if ok {
-		a = refuseUnread(q, tooLong(action))
+		a = rejectUnread(q, tooLargeError(action))
 	}
 	if h.isCloud {
 		a = cloud.Refusal(q, a)
@@ -198,20 +191,20 @@ func (s *Server) expected(life context.Context, ctx *fasthttp.RequestCtx, truste
 	return a.Status
 }
 
-// malformed answers what can't be read as a request.
+// malformed responds to input that can't be read as a request.
 func (s *Server) malformed(ctx *fasthttp.RequestCtx, err error) {
 	s.allowWrite(ctx)
 	linger(ctx.Conn())
-	q := &call.Call{RequestID: s.name(nil)}
-	a := refuseUnread(q, err)
-	s.write(ctx, q, &head{}, &a)
+	q := &call.Call{RequestID: s.requestID(nil)}
+	a := rejectUnread(q, err)
+	s.write(ctx, q, &headers{}, &a)
 	ctx.Response.Header.SetConnectionClose()
 	s.cfg.Observe(Malformed, a.Status, 0)
 	s.cfg.AccessLog.Record(q, accesslog.Caller, nil, a.Status, 0)
 }
 
-// allowWrite gives the connection time for what is written before a handler has answered. fasthttp leaves the deadline
-// of the answer before, which has passed on a connection that was idle, and the caller would hear nothing.
+// allowWrite extends the write deadline for a response sent outside the handler. fasthttp leaves the previous
+// response's deadline in place, which has expired on an idle connection.
 func (s *Server) allowWrite(ctx *fasthttp.RequestCtx) {
-	_ = ctx.Conn().SetWriteDeadline(time.Now().Add(s.cfg.Read)) // where it fails, so does the write
+	_ = ctx.Conn().SetWriteDeadline(time.Now().Add(s.cfg.Read)) // if this fails, so does the write
 }

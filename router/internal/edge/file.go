@@ -12,30 +12,31 @@ import (
 	"session-manager/node/account"
 )
 
-// file answers with a file, or the part of it that Range names. Strangers have sent it, so browsers store it, unless its type is harmless.
+// file responds with a file or a byte range of it. The content is untrusted, so it is an attachment unless its type is
+// safe to display.
 func (s *Server) file(ctx *fasthttp.RequestCtx, f *account.Received) {
 	head := &ctx.Response.Header
 	tag := `"` + f.SHA256 + `"`
 	head.Set(fasthttp.HeaderETag, tag)
 	head.Set(fasthttp.HeaderAcceptRanges, "bytes")
 	head.Set(fasthttp.HeaderXContentTypeOptions, "nosniff")
-	use := "attachment"
+	disposition := "attachment"
 	if f.Shown {
-		use = "inline"
+		disposition = "inline"
 	}
-	head.Set(fasthttp.HeaderContentDisposition, contentDisposition(use, f.Filename))
+	head.Set(fasthttp.HeaderContentDisposition, contentDisposition(disposition, f.Filename))
 	if string(ctx.Request.Header.Peek(fasthttp.HeaderIfNoneMatch)) == tag {
 		ctx.SetStatusCode(fasthttp.StatusNotModified)
 		_ = f.Close()
 		return
 	}
 	first, size := int64(0), f.Size
-	asked, of := ctx.Request.Header.Peek(fasthttp.HeaderRange), ctx.Request.Header.Peek(fasthttp.HeaderIfRange)
-	if len(of) > 0 && string(of) != tag || bytes.Contains(asked, []byte(",")) {
-		asked = nil // the caller has a part of another file, or wants several: it gets the whole
+	byteRange, ifRange := ctx.Request.Header.Peek(fasthttp.HeaderRange), ctx.Request.Header.Peek(fasthttp.HeaderIfRange)
+	if len(ifRange) > 0 && string(ifRange) != tag || bytes.Contains(byteRange, []byte(",")) {
+		byteRange = nil // If-Range doesn't match, or there are several ranges: send the whole file
 	}
-	if len(asked) > 0 {
-		begin, end, err := fasthttp.ParseByteRange(asked, int(f.Size))
+	if len(byteRange) > 0 {
+		begin, end, err := fasthttp.ParseByteRange(byteRange, int(f.Size))
 		if err != nil {
 			ctx.SetStatusCode(fasthttp.StatusRequestedRangeNotSatisfiable)
 			head.Set(fasthttp.HeaderContentRange, "bytes */"+strconv.FormatInt(f.Size, 10))
@@ -46,22 +47,22 @@ func (s *Server) file(ctx *fasthttp.RequestCtx, f *account.Received) {
 		ctx.SetStatusCode(fasthttp.StatusPartialContent)
 		head.SetContentRange(begin, end, int(f.Size))
 	}
-	ctx.Response.SetBodyStream(&part{io.NewSectionReader(f, first, size), f, ctx.Conn(), s.cfg.Read}, int(size))
+	ctx.Response.SetBodyStream(&fileStream{io.NewSectionReader(f, first, size), f, ctx.Conn(), s.cfg.Read}, int(size))
 }
 
-// part is a part of a file on its way to a caller, who has a time for each piece of it, and not for the whole.
-type part struct {
+// fileStream is a response body whose write timeout applies to each chunk instead of the whole.
+type fileStream struct {
 	io.Reader
 	file  io.Closer
 	to    net.Conn
 	limit time.Duration
 }
 
-// Read reads the next piece.
-func (p *part) Read(b []byte) (int, error) {
-	_ = p.to.SetWriteDeadline(time.Now().Add(p.limit)) // where it fails, so does the write
+// Read extends the write deadline and reads the next chunk.
+func (p *fileStream) Read(b []byte) (int, error) {
+	_ = p.to.SetWriteDeadline(time.Now().Add(p.limit)) // if this fails, so does the write
 	return p.Reader.Read(b)
 }
 
 // Close closes the file.
-func (p *part) Close() error { return p.file.Close() }
+func (p *fileStream) Close() error { return p.file.Close() }

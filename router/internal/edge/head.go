@@ -9,8 +9,7 @@ import (
 	"session-manager/router/call"
 )
 
-// Headers as HTTP libraries spell them when they make names canonical: looking one up by any other spelling costs more than all else
-// that is done with it.
+// Header names are in canonical form, because normalizing them would cost more than the rest of their processing.
 const (
 	headerKey       = "Idempotency-Key"
 	headerCliente   = "X-Cliente-Id"
@@ -23,39 +22,39 @@ const (
 )
 
 const (
-	maxRequestID = 128 // bytes of an X-Request-Id that callers may choose
-	maxKey       = 255 // bytes of an Idempotency-Key
+	maxRequestID = 128 // longest X-Request-Id accepted, in bytes
+	maxKey       = 255 // longest Idempotency-Key, in bytes
 )
 
-// head is what the headers of a request say, as far as it decides what is done. A header that isn't there is nil, and an empty one is
-// not. The values are gone with the request.
-type head struct {
-	cliente, key, apiKey, authorization  []byte // a request can have one of each
-	requestID, prefer, lastEvent         []byte // of several, the first counts
+// headers holds the request headers that affect processing. An absent header is nil, and an empty one is not. The
+// values are valid only during the request.
+type headers struct {
+	cliente, key, apiKey, authorization  []byte // must not have conflicting values
+	requestID, prefer, lastEvent         []byte // the first value wins
 	accept, origin, fetchSite, fetchMode []byte
-	asksForMethod                        []byte // of a browser that asks whether a page may call
-	hasBody                              bool   // or says so
-	isPrivate                            bool   // the answer is an account's, or all accounts'
-	isCloud                              bool   // the path is of the Cloud API's shape
-	twice                                string // one of the first four, which came with two different values
+	preflightMethod                      []byte // Access-Control-Request-Method of a CORS preflight
+	hasBody                              bool   // according to the headers
+	isPrivate                            bool   // the response contains account data
+	isCloud                              bool   // the path belongs to the Cloud API
+	conflict                             string // name of a header with conflicting values
 }
 
-// read reads all headers in one pass, which is cheaper than looking for each.
-func (h *head) read(from *fasthttp.RequestHeader) {
+// read reads all headers in one pass, which is cheaper than a lookup for each.
+func (h *headers) read(from *fasthttp.RequestHeader) {
 	length := from.ContentLength()
 	h.hasBody = length > 0 || length == chunked
 	for name, value := range from.All() {
 		var to *[]byte
-		decides := false
+		unique := false
 		switch string(name) {
 		case headerCliente:
-			to, decides = &h.cliente, true
+			to, unique = &h.cliente, true
 		case headerKey:
-			to, decides = &h.key, true
+			to, unique = &h.key, true
 		case headerAPIKey:
-			to, decides = &h.apiKey, true
+			to, unique = &h.apiKey, true
 		case fasthttp.HeaderAuthorization:
-			to, decides = &h.authorization, true
+			to, unique = &h.authorization, true
 		case headerRequestID:
 			to = &h.requestID
 		case headerPrefer:
@@ -71,7 +70,7 @@ func (h *head) read(from *fasthttp.RequestHeader) {
 		case headerFetchMode:
 			to = &h.fetchMode
 		case fasthttp.HeaderAccessControlRequestMethod:
-			to = &h.asksForMethod
+			to = &h.preflightMethod
 		default:
 			continue
 		}
@@ -80,22 +79,22 @@ func (h *head) read(from *fasthttp.RequestHeader) {
 			*to = []byte{}
 		case *to == nil:
 			*to = value
-		case decides && !bytes.Equal(*to, value):
-			h.twice = string(name)
+		case unique && !bytes.Equal(*to, value):
+			h.conflict = string(name)
 		}
 	}
 }
 
-// refuse returns the refusal of a request that says two things at once.
-func (h *head) refuse(q *call.Call) call.Answer {
-	if h.twice == headerCliente {
+// rejectConflict returns the response to a header with conflicting values.
+func (h *headers) rejectConflict(q *call.Call) call.Answer {
+	if h.conflict == headerCliente {
 		return q.Refuse(codes.InvalidHeader)
 	}
-	return q.Refuse(codes.InvalidRequest, h.twice+" has two different values")
+	return q.Refuse(codes.InvalidRequest, h.conflict+" has two different values")
 }
 
-// visible reports whether a text is visible ASCII alone.
-func visible(text []byte) bool {
+// isVisibleASCII reports whether text has only printable ASCII characters other than space.
+func isVisibleASCII(text []byte) bool {
 	for _, c := range text {
 		if c < '!' || c > '~' {
 			return false

@@ -13,18 +13,17 @@ import (
 	"session-manager/router/call"
 )
 
-// Origins say from where pages in browsers may call. A page of anywhere can make its own name that of
-// this machine (DNS rebinding), and then calls as if it were ours. Where callers need no key, the name that
-// they call by must be one that cannot be rebound: an address, a name without a dot, or one of Hosts.
+// Origins restricts requests from browsers. With DNS rebinding, any page can point its own host name at this machine
+// and appear to be same-origin. A port without keys therefore accepts only hosts that can't be rebound: IP addresses,
+// names without a dot, and Hosts.
 type Origins struct {
-	Hosts []string // names by which ports without keys may be called, beside those
-	Pages []string // origins whose pages may call, as browsers write them: https://hub.example
+	Hosts []string // additional host names allowed on ports without keys
+	Pages []string // allowed CORS origins, such as https://hub.example
 }
 
-// Refuses returns why a request to a port without keys is refused, or nil if it is not. Host and origin are as in its
-// head.
+// Check returns the error code for a request to a port without keys, or nil if its Host and Origin headers are allowed.
 func (o Origins) Refuses(host, origin string) *codes.Code {
-	if host != "" && !o.allowsHost(host) { // a browser always says one
+	if host != "" && !o.allowsHost(host) { // browsers always send a Host
 		return codes.HostNotAllowed
 	}
 	if origin != "" && !sameOrigin(origin, host) && !slices.Contains(o.Pages, origin) {
@@ -35,14 +34,14 @@ func (o Origins) Refuses(host, origin string) *codes.Code {
 
 func (o Origins) allowsHost(host string) bool {
 	name := hostName(host)
-	if _, err := netip.ParseAddr(name); err == nil || strings.IndexFunc(name, notOfALabel) < 0 {
+	if _, err := netip.ParseAddr(name); err == nil || strings.IndexFunc(name, notLabelChar) < 0 {
 		return true
 	}
 	return slices.ContainsFunc(o.Hosts, func(allowed string) bool { return strings.EqualFold(allowed, name) })
 }
 
-// notOfALabel reports whether a character cannot stand in a single label of a name.
-func notOfALabel(c rune) bool {
+// notLabelChar reports whether c is invalid in a DNS label.
+func notLabelChar(c rune) bool {
 	return !(c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9' || c == '-' || c == '_')
 }
 
@@ -54,8 +53,7 @@ func hostName(host string) string {
 	return strings.TrimSuffix(strings.TrimPrefix(host, "["), "]")
 }
 
-// sameOrigin reports whether a page of the origin came from the host that it calls. A port that is the
-// scheme's own is not written.
+// sameOrigin reports whether origin refers to host, ignoring the scheme's default port.
 func sameOrigin(origin, host string) bool {
 	scheme, own, ok := strings.Cut(origin, "://")
 	if !ok {
@@ -72,18 +70,18 @@ const (
 	corsHeaders = "Authorization, Content-Type, Idempotency-Key, Prefer, X-API-Key, X-Cliente-Id, X-Request-Id, Last-Event-ID"
 	corsExposed = "Content-Disposition, Idempotent-Replayed, Retry-After, X-Request-Id, X-Session-Owner, X-Session-Epoch, " +
 		"X-Session-Error, X-Ignored-Fields"
-	corsSeconds = "600" // that a browser may remember the answer to a preflight
+	corsSeconds = "600" // how long a browser may cache a preflight response
 )
 
-// admit judges a request by where it comes from, before anything else is done for it. If it returns false, it answers the request.
-// trusted: no API key is asked for.
-func (s *Server) admit(ctx *fasthttp.RequestCtx, q *call.Call, h *head, trusted bool) (a call.Answer, ok bool) {
+// admit runs the checks that precede authentication: host, origin, preflight and conflicting headers. If ok is false,
+// the caller must return the response a. trusted means that the port requires no key.
+func (s *Server) admit(ctx *fasthttp.RequestCtx, q *call.Call, h *headers, trusted bool) (a call.Answer, ok bool) {
 	if trusted {
 		host := ctx.Request.Header.Host()
-		last := s.lastHost.Load() // nearly all requests call by the same name
+		last := s.lastHost.Load() // nearly all requests use the same host
 		if len(h.origin) > 0 || last == nil || string(host) != *last || !bytes.Equal(ctx.URI().Host(), host) {
 			code := s.cfg.Origins.Refuses(string(host), string(h.origin))
-			if code == nil && !bytes.Equal(ctx.URI().Host(), host) { // the URI names one too
+			if code == nil && !bytes.Equal(ctx.URI().Host(), host) { // an absolute request URI has its own host
 				code = s.cfg.Origins.Refuses(string(ctx.URI().Host()), "")
 			}
 			if code != nil {
@@ -93,22 +91,22 @@ func (s *Server) admit(ctx *fasthttp.RequestCtx, q *call.Call, h *head, trusted 
 				s.lastHost.Store(new(string(host)))
 			}
 		}
-		// An image or a script of another page comes without its origin. Such a page may link here.
+		// Cross-site images and scripts are requested without an Origin. Links from other sites are allowed.
 		if string(h.fetchSite) == "cross-site" && len(h.origin) == 0 && string(h.fetchMode) != "navigate" {
 			return q.Refuse(codes.OriginNotAllowed), false
 		}
 	}
-	if h.asksForMethod != nil && ctx.IsOptions() && slices.Contains(s.cfg.Origins.Pages, string(h.origin)) {
+	if h.preflightMethod != nil && ctx.IsOptions() && slices.Contains(s.cfg.Origins.Pages, string(h.origin)) {
 		return call.NoContent, false
 	}
-	if h.twice != "" {
-		return h.refuse(q), false
+	if h.conflict != "" {
+		return h.rejectConflict(q), false
 	}
 	return a, true
 }
 
-// permitPage tells a browser whether the page may read the answer, and what else it may ask for where it wants to know.
-func (s *Server) permitPage(ctx *fasthttp.RequestCtx, h *head) {
+// setCORSHeaders adds the CORS headers for an allowed origin, including those for a preflight.
+func (s *Server) setCORSHeaders(ctx *fasthttp.RequestCtx, h *headers) {
 	to := &ctx.Response.Header
 	to.Add(fasthttp.HeaderVary, fasthttp.HeaderOrigin)
 	if !slices.Contains(s.cfg.Origins.Pages, string(h.origin)) {
@@ -116,7 +114,7 @@ func (s *Server) permitPage(ctx *fasthttp.RequestCtx, h *head) {
 	}
 	to.SetBytesV(fasthttp.HeaderAccessControlAllowOrigin, h.origin)
 	to.Set(fasthttp.HeaderAccessControlExposeHeaders, corsExposed)
-	if h.asksForMethod != nil && ctx.IsOptions() {
+	if h.preflightMethod != nil && ctx.IsOptions() {
 		to.Set(fasthttp.HeaderAccessControlAllowMethods, corsMethods)
 		to.Set(fasthttp.HeaderAccessControlAllowHeaders, corsHeaders)
 		to.Set(fasthttp.HeaderAccessControlMaxAge, corsSeconds)

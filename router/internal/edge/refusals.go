@@ -10,24 +10,24 @@ import (
 	"session-manager/router/call"
 )
 
-// refusals logs whose requests were refused, by the names of their keys.
-type refusals struct {
+// rejectionLog logs requests that failed authentication or authorization, with a rate limit.
+type rejectionLog struct {
 	log *slog.Logger
 
-	mu      sync.Mutex // guards what follows
+	mu      sync.Mutex // guards the fields below
 	since   time.Time
-	lines   int // since then
+	lines   int // written in the current interval
 	dropped int
 }
 
 const (
-	mostRefusalLines = 10 // in an interval, so that guessing keys does not fill a disk
-	refusalInterval  = 10 * time.Second
-	longestPath      = 200 // bytes of a path in a line
+	maxRejectionLines = 10 // per interval, so that guessing keys can't fill the disk
+	rejectionInterval = 10 * time.Second
+	maxLoggedPath     = 200 // bytes
 )
 
-// add logs that a request was refused for its key, unless there are too many such lines.
-func (r *refusals) add(ctx *fasthttp.RequestCtx, q *call.Call, why string, args ...any) {
+// add logs a rejected request, unless the limit is reached.
+func (r *rejectionLog) add(ctx *fasthttp.RequestCtx, q *call.Call, reason string, args ...any) {
 	dropped, ok := r.mayLog(time.Now())
 	if !ok {
 		return
@@ -39,20 +39,20 @@ func (r *refusals) add(ctx *fasthttp.RequestCtx, q *call.Call, why string, args 
 	if key == "" {
 		key = "none"
 	}
-	r.log.Warn("a request was refused: "+why, append([]any{
-		"key", key, "method", string(ctx.Method()), "path", string(path[:min(len(path), longestPath)]),
+	r.log.Warn("request rejected: "+reason, append([]any{
+		"key", key, "method", string(ctx.Method()), "path", string(path[:min(len(path), maxLoggedPath)]),
 		"from", ctx.RemoteAddr().String(), "request_id", q.RequestID,
 	}, args...)...)
 }
 
 // mayLog reports whether another line may be written, and how many were dropped before it.
-func (r *refusals) mayLog(now time.Time) (dropped int, ok bool) {
+func (r *rejectionLog) mayLog(now time.Time) (dropped int, ok bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if now.Sub(r.since) >= refusalInterval {
+	if now.Sub(r.since) >= rejectionInterval {
 		r.since, r.lines = now, 0
 	}
-	if r.lines == mostRefusalLines {
+	if r.lines == maxRejectionLines {
 		r.dropped++
 		return 0, false
 	}

@@ -12,19 +12,18 @@ import (
 	"session-manager/router/call"
 )
 
-// Who guesses keys does not fill the disk with lines.
-func TestFaultC12FewLinesOfRefusals(t *testing.T) {
+func TestRejectionLogIsRateLimited(t *testing.T) {
 	var log syncbuffer.Buffer
-	a := refusals{log: slog.New(slog.NewTextHandler(&log, nil))}
+	a := rejectionLog{log: slog.New(slog.NewTextHandler(&log, nil))}
 	for range 100 {
-		a.add(&fasthttp.RequestCtx{}, &call.Call{}, "its key is not known")
+		a.add(&fasthttp.RequestCtx{}, &call.Call{}, "unknown API key")
 	}
-	if n := strings.Count(log.String(), "\n"); n != mostRefusalLines {
-		t.Errorf("%d lines of 100 refusals, want %d", n, mostRefusalLines)
+	if n := strings.Count(log.String(), "\n"); n != maxRejectionLines {
+		t.Errorf("got %d lines for 100 rejections, want %d", n, maxRejectionLines)
 	}
-	a.since = a.since.Add(-refusalInterval)
-	a.add(&fasthttp.RequestCtx{}, &call.Call{}, "its key is not known")
-	if want := fmt.Sprintf("more=%d\n", 100-mostRefusalLines); !strings.HasSuffix(log.String(), want) {
-		t.Errorf("the next line does not tell %q:\n%s", want, log.String())
+	a.since = a.since.Add(-rejectionInterval)
+	a.add(&fasthttp.RequestCtx{}, &call.Call{}, "unknown API key")
+	if want := fmt.Sprintf("more=%d\n", 100-maxRejectionLines); !strings.HasSuffix(log.String(), want) {
+		t.Errorf("the next line lacks %q:\n%s", want, log.String())
 	}
 }

@@ -18,15 +18,15 @@ import (
 	"session-manager/router/keys"
 )
 
-// serve serves a caller's request. life ends with the process.
-func (s *Server) serve(life context.Context, ctx *fasthttp.RequestCtx, trusted bool) {
-	var h head
+// serve is the fasthttp handler of both ports.
+func (s *Server) serve(baseCtx context.Context, ctx *fasthttp.RequestCtx, trusted bool) {
+	var h headers
 	h.read(&ctx.Request.Header)
-	begun := ctx.Time()
-	q := s.calls.Get().(*call.Call)
-	*q = call.Call{RequestID: s.name(h.requestID)}
+	start := ctx.Time()
+	q := s.requests.Get().(*call.Call)
+	*q = call.Call{RequestID: s.requestID(h.requestID)}
 	isHead := ctx.IsHead()
-	a := s.answer(life, ctx, q, &h, trusted)
+	a := s.handle(baseCtx, ctx, q, &h, trusted)
 	if h.isCloud {
 		a = cloud.Refusal(q, a)
 	}
@@ -35,17 +35,17 @@ func (s *Server) serve(life context.Context, ctx *fasthttp.RequestCtx, trusted b
 	}
 	ctx.Response.SkipBody = isHead
 	s.write(ctx, q, &h, &a)
-	took := time.Since(begun)
+	took := time.Since(start)
 	s.cfg.Observe(q.Action, a.Status, took)
 	s.cfg.AccessLog.Record(q, accesslog.Caller, ctx.Method(), a.Status, took)
-	if a.Stream == nil && a.Report == "" { // else it is still needed
-		s.calls.Put(q)
+	if a.Stream == nil && a.Report == "" { // otherwise a callback still refers to q
+		s.requests.Put(q)
 	}
 }
 
-// answer finds out what a request asks for, whether its caller may have that, and what is answered. The order of the checks counts: whoever
-// has no key learns nothing, and nobody's body is read before that.
-func (s *Server) answer(life context.Context, ctx *fasthttp.RequestCtx, q *call.Call, h *head, trusted bool) (a call.Answer) {
+// handle routes, authorizes and runs a request. The order of the checks matters: a caller without a key learns nothing,
+// and no body is read before authorization.
+func (s *Server) handle(baseCtx context.Context, ctx *fasthttp.RequestCtx, q *call.Call, h *headers, trusted bool) (a call.Answer) {
 	defer func() {
 		if p := recover(); p != nil {
 			a = s.cfg.Panicked(q, p)
@@ -56,14 +56,14 @@ func (s *Server) answer(life context.Context, ctx *fasthttp.RequestCtx, q *call.
 		return a
 	}
 	method, path := ctx.Method(), ctx.Path()
-	if ctx.IsHead() { // which is a GET, whose answer goes without its body
+	if ctx.IsHead() { // treated as GET; the body is dropped later
 		method = []byte(fasthttp.MethodGet)
 	}
 	action, part := s.find(method, path, h)
 	q.Action = action
-	begun := ctx.Time()
+	start := ctx.Time()
 	if action != nil {
-		q.Deadline = begun.Add(s.cfg.Limit(action))
+		q.Deadline = start.Add(s.cfg.Limit(action))
 		if action.Scope == 0 {
 			q.Part(part)
 			return s.cfg.Serve(q)
@@ -73,7 +73,7 @@ func (s *Server) answer(life context.Context, ctx *fasthttp.RequestCtx, q *call.
 		h.readToken(ctx)
 	}
 	if !trusted {
-		if a, ok := s.authenticate(life, ctx, q, h); !ok {
+		if a, ok := s.authenticate(baseCtx, ctx, q, h); !ok {
 			return a
 		}
 	}
@@ -81,16 +81,16 @@ func (s *Server) answer(life context.Context, ctx *fasthttp.RequestCtx, q *call.
 		return s.notFound(q, string(trimmed(path)))
 	}
 	forOwner := action.Owner != nil || action.Is&call.Cloud != 0
-	if q.Key = string(h.key); forOwner && (len(h.key) > maxKey || !visible(h.key)) {
+	if q.Key = string(h.key); forOwner && (len(h.key) > maxKey || !isVisibleASCII(h.key)) {
 		return q.Refuse(codes.InvalidRequest, "Idempotency-Key must be 1 to 255 visible ASCII characters")
 	}
 	if a, ok := s.parameters(ctx, q, h, part); !ok {
 		return a
 	}
-	s.introduce(ctx, q, h)
+	s.addCallerInfo(ctx, q, h)
 	h.isPrivate = true
 	if q.Grant != nil {
-		if a, ok := s.permit(ctx, q); !ok {
+		if a, ok := s.authorize(ctx, q); !ok {
 			return a
 		}
 	}
@@ -101,49 +101,49 @@ func (s *Server) answer(life context.Context, ctx *fasthttp.RequestCtx, q *call.
 	}
 	isOperators := action.Scope&(keys.Operator|keys.Metrics) != 0
 	if isOperators || action.Scope == keys.Webhooks || action.Account == call.NoAccount || action.Is&call.Large != 0 {
-		among, share := s.cfg.Operators, s.cfg.Few // operators have theirs, whatever tenants do
+		pool, share := s.cfg.Operators, s.cfg.Few // operators have their own quota, which tenants can't exhaust
 		if !isOperators {
-			among, share = s.cfg.Tenants, s.cfg.Few/4
+			pool, share = s.cfg.Tenants, s.cfg.Few/4
 		}
-		if !among.Take(q.KeyName(), 1, s.cfg.Few, share) {
+		if !pool.Take(q.KeyName(), 1, s.cfg.Few, share) {
 			return q.Refuse(codes.ServerBusy)
 		}
-		defer among.GiveBack(q.KeyName(), 1)
+		defer pool.GiveBack(q.KeyName(), 1)
 	}
 	if forOwner && q.Cliente != 0 {
-		tally := s.cfg.InFlight.Begin(q.Cliente)
-		if tally == nil {
+		counter := s.cfg.InFlight.Begin(q.Cliente)
+		if counter == nil {
 			return q.Refuse(codes.SessionBusy)
 		}
-		defer tally.End()
+		defer counter.End()
 	}
 	if action.Is&call.Long != 0 && q.Grant != nil && int64(s.cfg.Receivers.Of(q.KeyName())) >= quota.Most(s.cfg.StreamsOfKey) {
 		return q.Refuse(codes.ServerBusy,
 			"This key has too many streams of events at this node - one for all clientes, without X-Cliente-Id, takes the place of many")
 	}
 	if action.Is&call.Body != 0 {
-		b, refused := s.body(ctx, q)
+		b, rejected := s.body(ctx, q)
 		if b == nil {
-			return refused
+			return rejected
 		}
 		defer b.release()
 		if a, ok := s.recheckKey(ctx, q); !ok {
 			return a
 		}
 	} else if ctx.Request.IsBodyStream() {
-		ctx.Request.ResetBody() // fasthttp drops it
+		ctx.Request.ResetBody() // fasthttp discards it
 	}
 	if a = s.cfg.Serve(q); a.Status == codes.Forbidden.Status && a.Lacks != 0 {
-		s.refusals.add(ctx, q, "its key does not allow that", "cliente", q.Cliente, "scope", a.Lacks.String())
+		s.rejections.add(ctx, q, "API key lacks permission", "cliente", q.Cliente, "scope", a.Lacks.String())
 	}
 	if action.Is&call.Audited != 0 || a.Started {
-		s.audit(ctx, q, &a, begun)
+		s.audit(ctx, q, &a, start)
 	}
 	return a
 }
 
-// find returns the action of a request, and the argument that its path holds.
-func (s *Server) find(method, path []byte, h *head) (*call.Action, call.Arg) {
+// find returns the action for a request and the argument in its path.
+func (s *Server) find(method, path []byte, h *headers) (*call.Action, call.Arg) {
 	path = trimmed(path)
 	if path, h.isCloud = cloud.Path(path); h.isCloud {
 		return s.cfg.Cloud.Find(method, path)
@@ -151,7 +151,7 @@ func (s *Server) find(method, path []byte, h *head) (*call.Action, call.Arg) {
 	return s.cfg.Actions.Find(method, path)
 }
 
-// trimmed returns a path without slashes at its end.
+// trimmed removes trailing slashes from a path.
 func trimmed(path []byte) []byte {
 	if path = bytes.TrimRight(path, "/"); len(path) == 0 {
 		return []byte("/")
@@ -159,7 +159,7 @@ func trimmed(path []byte) []byte {
 	return path
 }
 
-// notFound refuses a request for which there is no action.
+// notFound returns 404, or 405 if the path exists with another method.
 func (s *Server) notFound(q *call.Call, path string) call.Answer {
 	methods := s.cfg.Actions.Methods(path)
 	if len(methods) == 0 {
@@ -171,8 +171,8 @@ func (s *Server) notFound(q *call.Call, path string) call.Answer {
 	return a
 }
 
-// parameters reads which account the request is for, and the arguments of its action. If it returns false, it refuses the request.
-func (s *Server) parameters(ctx *fasthttp.RequestCtx, q *call.Call, h *head, part call.Arg) (a call.Answer, ok bool) {
+// parameters sets the account and the arguments of q. If ok is false, the caller must return the response a.
+func (s *Server) parameters(ctx *fasthttp.RequestCtx, q *call.Call, h *headers, part call.Arg) (a call.Answer, ok bool) {
 	cliente, hasCliente := string(h.cliente), h.cliente != nil
 	if !hasCliente && s.cfg.DefaultCliente != 0 && (q.Action.Account == call.ByHeader || q.Action.Is&call.Long != 0) {
 		cliente, hasCliente = s.cfg.DefaultCliente.String(), true
@@ -189,7 +189,7 @@ func (s *Server) parameters(ctx *fasthttp.RequestCtx, q *call.Call, h *head, par
 		for name, value := range ctx.QueryArgs().All() {
 			if !q.Action.Takes(string(name)) {
 				if q.Action.Is&(call.Contract|call.Cloud) != 0 {
-					continue // as ever
+					continue // these routes ignore unknown parameters
 				}
 				return q.UnknownParameter(string(name)), false
 			}
@@ -208,20 +208,20 @@ func (s *Server) parameters(ctx *fasthttp.RequestCtx, q *call.Call, h *head, par
 	return a, true
 }
 
-// invalidClientID is what the hub's front-end knows.
+// invalidClientID is the error in the format that the hub's front end expects.
 var invalidClientID = call.JSON(codes.InvalidClientID.Status, struct {
 	OK      bool   `json:"ok"`
 	Error   string `json:"error"`
 	Message string `json:"message"`
 }{false, codes.InvalidClientID.Name, codes.InvalidClientID.Text})
 
-// audit says who has ordered what, and what became of it.
-func (s *Server) audit(ctx *fasthttp.RequestCtx, q *call.Call, a *call.Answer, begun time.Time) {
+// audit records a command and its result.
+func (s *Server) audit(ctx *fasthttp.RequestCtx, q *call.Call, a *call.Answer, start time.Time) {
 	path := string(ctx.Path())
 	if a.Location != "" {
 		path = a.Location
 	}
-	s.cfg.Audit(begun, account.Act{
+	s.cfg.Audit(start, account.Act{
 		At: time.Now().UTC(), Key: q.KeyName(), From: ctx.RemoteAddr().String(), Method: string(ctx.Method()), Path: path,
 		Cliente: int64(q.Cliente), Status: a.Status, RequestID: q.RequestID,
 	})

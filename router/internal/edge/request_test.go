@@ -40,7 +40,7 @@ func startServer(t *testing.T, file *keys.File, log *accesslog.Log) *testServer 
 	t.Helper()
 	r := &testServer{inFlight: quota.NewInFlight(1)}
 	r.state.Store(&call.Answer{Status: http.StatusOK, Body: []byte(`{"state":"READY"}`), Owner: "n1", Epoch: "1.7"})
-	answer := func(q *call.Call) call.Answer { return *r.state.Load() }
+	serve := func(q *call.Call) call.Answer { return *r.state.Load() }
 	owner := func(context.Context, *call.Call, account.Session) call.Answer { return call.Answer{} }
 	ctx, end := context.WithCancel(t.Context())
 	r.Server = New(ctx, Config{
@@ -48,7 +48,7 @@ func startServer(t *testing.T, file *keys.File, log *accesslog.Log) *testServer 
 			{Name: "status", Route: "GET /status", Scope: keys.Read, Is: call.Contract | call.Brief, Owner: owner},
 			{Name: "send", Route: "POST /send", Scope: keys.Send, Number: 1, Is: call.Contract | call.Body, Owner: owner},
 		}),
-		Cloud: call.NewTable(nil), Serve: answer,
+		Cloud: call.NewTable(nil), Serve: serve,
 		Limit:    func(*call.Action) time.Duration { return time.Minute },
 		Observe:  func(*call.Action, int, time.Duration) { r.observed.Add(1) },
 		Panicked: func(q *call.Call, p any) call.Answer { t.Errorf("panic: %v", p); return call.Answer{Status: 500} },
@@ -74,34 +74,34 @@ func startServer(t *testing.T, file *keys.File, log *accesslog.Log) *testServer 
 	return r
 }
 
-// talk is a connection of a caller.
-type talk struct {
+// clientConn is a caller's connection.
+type clientConn struct {
 	*testing.T
 	net.Conn
 	in *bufio.Reader
 }
 
-func dial(t *testing.T, address string) *talk {
+func dial(t *testing.T, address string) *clientConn {
 	t.Helper()
 	c, err := net.Dial("tcp", address)
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = c.Close() })
-	return &talk{t, c, bufio.NewReader(c)}
+	return &clientConn{t, c, bufio.NewReader(c)}
 }
 
-func (c *talk) say(text string) {
+func (c *clientConn) send(text string) {
 	c.Helper()
 	if _, err := io.WriteString(c, text); err != nil {
 		c.Fatal(err)
 	}
 }
 
-var passing = regexp.MustCompile(`(Date|X-Request-Id): [^\r]+\r\n|"request_id":"[^"]+"`)
+var volatile = regexp.MustCompile(`(Date|X-Request-Id): [^\r]+\r\n|"request_id":"[^"]+"`)
 
-// hear returns the next answer, without the parts that differ each time.
-func (c *talk) hear() string {
+// receive returns the next response, without the parts that differ each time.
+func (c *clientConn) receive() string {
 	c.Helper()
 	var head strings.Builder
 	for !strings.HasSuffix(head.String(), "\r\n\r\n") {
@@ -119,13 +119,13 @@ func (c *talk) hear() string {
 	if _, err := io.ReadFull(c.in, body); err != nil {
 		c.Fatal(err)
 	}
-	if n := len(passing.FindAllString(head.String(), -1)); n != 2 && resp.StatusCode != http.StatusContinue {
+	if n := len(volatile.FindAllString(head.String(), -1)); n != 2 && resp.StatusCode != http.StatusContinue {
 		c.Errorf("%d of Date and X-Request-Id in %q", n, head.String())
 	}
-	return passing.ReplaceAllString(head.String()+string(body), "")
+	return volatile.ReplaceAllString(head.String()+string(body), "")
 }
 
-func statusBy(key string) string {
+func statusRequest(key string) string {
 	return "GET /status HTTP/1.1\r\nHost: localhost\r\nX-Cliente-Id: 51\r\nX-API-Key: " + key + "\r\n\r\n"
 }
 
@@ -145,11 +145,11 @@ func TestEachRequestOnAConnectionIsCheckedAndCounted(t *testing.T) {
 		t.Fatal(err)
 	}
 	s := startServer(t, file, nil)
-	check := func(c *talk, key string, status int) {
+	check := func(c *clientConn, key string, status int) {
 		t.Helper()
 		before := s.observed.Load()
-		c.say(statusBy(key))
-		if got := c.hear(); !strings.HasPrefix(got, fmt.Sprintf("HTTP/1.1 %d ", status)) {
+		c.send(statusRequest(key))
+		if got := c.receive(); !strings.HasPrefix(got, fmt.Sprintf("HTTP/1.1 %d ", status)) {
 			t.Errorf("got %q, want status %d", got, status)
 		}
 		if got := s.observed.Load() - before; got != 1 {
@@ -161,52 +161,52 @@ func TestEachRequestOnAConnectionIsCheckedAndCounted(t *testing.T) {
 	check(public, other, http.StatusForbidden)
 	check(public, "unknown", http.StatusUnauthorized)
 	check(dial(t, s.trusted), "", http.StatusOK)
-	tally := s.inFlight.Begin(51)
+	counter := s.inFlight.Begin(51)
 	check(public, mine, codes.SessionBusy.Status)
-	tally.End()
+	counter.End()
 	check(public, mine, http.StatusOK)
 }
 
 // Each request gets exactly one response, however it is split across reads, and even if its body looks like a request.
 func TestRequestBoundariesDoNotDependOnReads(t *testing.T) {
-	c, request := dial(t, startServer(t, nil, nil).address), statusBy("")
-	c.say(request)
-	want := c.hear()
+	c, request := dial(t, startServer(t, nil, nil).address), statusRequest("")
+	c.send(request)
+	want := c.receive()
 	expect := func(what string, responses int) {
 		t.Helper()
 		for range responses {
-			if got := c.hear(); got != want {
+			if got := c.receive(); got != want {
 				t.Errorf("%s: got %q, want %q", what, got, want)
 			}
 		}
 	}
 	post := fmt.Sprintf("POST /send HTTP/1.1\r\nHost: localhost\r\nX-Cliente-Id: 51\r\nContent-Length: %d\r\n", len(request))
 
-	c.say(request + request)
+	c.send(request + request)
 	expect("two requests in one write", 2)
 
-	c.say(post + "Expect: 100-continue\r\n\r\n")
-	if got := c.hear(); !strings.HasPrefix(got, "HTTP/1.1 100 ") {
+	c.send(post + "Expect: 100-continue\r\n\r\n")
+	if got := c.receive(); !strings.HasPrefix(got, "HTTP/1.1 100 ") {
 		t.Fatal(got)
 	}
-	c.say(request)
+	c.send(request)
 	expect("a body that looks like a request", 1)
 
-	c.say(request + post + "\r\n")
-	c.say(request)
+	c.send(request + post + "\r\n")
+	c.send(request)
 	expect("a request followed by the header of the next", 2)
 
-	c.say("GET /status HTTP/1.1\r\nX-Part: ")
-	c.say(request)
+	c.send("GET /status HTTP/1.1\r\nX-Part: ")
+	c.send(request)
 	expect("a request in two writes", 1)
 
-	c.say(request + request[:20])
+	c.send(request + request[:20])
 	expect("a request followed by a part of the next", 1)
-	c.say(request[20:])
+	c.send(request[20:])
 	expect("the rest of that request", 1)
 
-	c.say("GET /unknown HTTP/1.1\r\nHost: localhost\r\n\r\n")
-	if got := c.hear(); !strings.HasPrefix(got, "HTTP/1.1 404 ") {
+	c.send("GET /unknown HTTP/1.1\r\nHost: localhost\r\n\r\n")
+	if got := c.receive(); !strings.HasPrefix(got, "HTTP/1.1 404 ") {
 		t.Errorf("got the surplus response %q, want 404", got)
 	}
 }
@@ -214,11 +214,11 @@ func TestRequestBoundariesDoNotDependOnReads(t *testing.T) {
 func TestResponsesCloseTheConnectionAfterLeave(t *testing.T) {
 	s := startServer(t, nil, nil)
 	c := dial(t, s.address)
-	c.say(statusBy(""))
-	c.hear()
+	c.send(statusRequest(""))
+	c.receive()
 	s.Leave()
-	c.say(statusBy(""))
-	if got := c.hear(); !strings.Contains(got, "Connection: close\r\n") {
+	c.send(statusRequest(""))
+	if got := c.receive(); !strings.Contains(got, "Connection: close\r\n") {
 		t.Error(got)
 	}
 }

@@ -8,9 +8,9 @@ import (
 	"strings"
 )
 
-// takeData takes a file as base64, or a data: URL.
-func (f *Form) takeData(text io.Reader) error {
-	in := bufio.NewReaderSize(text, copied)
+// storeData stores a file given as base64 or as a data: URL.
+func (f *Form) storeData(text io.Reader) error {
+	in := bufio.NewReaderSize(text, copyBufferSize)
 	mimetype := ""
 	if begin, _ := in.Peek(len(dataURL)); string(begin) == dataURL {
 		head, err := in.ReadSlice(',')
@@ -23,7 +23,7 @@ func (f *Form) takeData(text io.Reader) error {
 		}
 		mimetype = strings.TrimPrefix(mimetype, dataURL)
 	}
-	return f.take(mimetype, "", func(to io.Writer) error { return decode(to, in) })
+	return f.store(mimetype, "", func(to io.Writer) error { return decode(to, in) })
 }
 
 const (
@@ -31,26 +31,26 @@ const (
 	errNotBase64 = Invalid("file: data is not base64")
 )
 
-// DecodeData returns the file that a text has as base64, or as a data: URL, with its type.
+// DecodeData decodes base64 or a data: URL, and returns the file and its media type, if any.
 func DecodeData(text string) (file []byte, mimetype string, err error) {
 	var b bytes.Buffer
 	f := Form{Open: func() (Storage, error) { return buffered{&b, nil}, nil }}
-	if err := f.takeData(strings.NewReader(text)); err != nil {
+	if err := f.storeData(strings.NewReader(text)); err != nil {
 		return nil, "", err
 	}
 	return b.Bytes(), f.File.Mimetype, nil
 }
 
-// buffered is a file in memory, which nobody reads as a Storage.
+// buffered is an in-memory Storage whose ReadAt is never called.
 type buffered struct {
 	*bytes.Buffer
 	io.ReaderAt
 }
 
-// decode writes what base64 stands for, in either alphabet, with line breaks and padding or without.
+// decode decodes base64 in either alphabet, with or without line breaks and padding.
 func decode(to io.Writer, from io.Reader) error {
-	text, plain := make([]byte, copied), make([]byte, copied)
-	held, ended := 0, false // characters that are no whole group yet; after padding
+	text, plain := make([]byte, copyBufferSize), make([]byte, copyBufferSize)
+	held, ended := 0, false // characters of an incomplete group; whether padding was seen
 	for {
 		n, err := from.Read(text[held:])
 		clean := held
@@ -76,8 +76,8 @@ func decode(to io.Writer, from io.Reader) error {
 		if err == nil {
 			whole -= clean % 4
 		}
-		n, wrong := base64.RawStdEncoding.Decode(plain, text[:whole])
-		if wrong != nil {
+		n, decodeErr := base64.RawStdEncoding.Decode(plain, text[:whole])
+		if decodeErr != nil {
 			return errNotBase64
 		}
 		if n > 0 {

@@ -1,5 +1,5 @@
-// Package form reads requests that carry a file: multipart/form-data, or JSON that has the file as base64. The file goes to the disk while
-// it comes, and what else the request says is JSON in memory.
+// Package form reads requests that carry a file, as multipart/form-data or as base64 in JSON. It streams the file to
+// disk and collects the other fields in memory as JSON. Start with [Form.Read].
 package form
 
 import (
@@ -20,32 +20,32 @@ import (
 	"session-manager/node/media/cpulimit"
 )
 
-// Invalid is what is wrong with a request.
+// InvalidError describes a malformed request. The caller sees its text.
 type Invalid string
 
 func (i Invalid) Error() string { return string(i) }
 
-// Storage is where a file goes.
+// Storage receives a file.
 type Storage interface {
 	io.Writer
 	io.ReaderAt
 }
 
-// Form is a request with a file.
+// Form reads one request with a file.
 type Form struct {
-	Said io.Writer               // gets all but the file, as JSON
-	Room func(n int) error       // is asked for room before Said gets n bytes of fields; nil: there is some
-	Open func() (Storage, error) // is called once there is a file
-	File *account.File           // nil: there is none
+	Said io.Writer               // receives everything but the file, as JSON
+	Room func(n int) error       // optional; reserves memory for n bytes of fields in total
+	Open func() (Storage, error) // called when a file is found
+	File *account.File           // set by Read; nil if the request has no file
 
 	storage Storage // nil until the first file arrives
 	stored  int64   // bytes in storage; a file that replaces another one follows it
 }
 
-// Read reads a request's body. Its errors are Invalid, and those of body, Said and Open's file.
+// Read reads a request body. It returns an InvalidError, or an error from body, Fields or the storage.
 func (f *Form) Read(contentType string, body io.Reader) error {
 	if boundary, ok := boundaryOf(contentType); ok {
-		return f.readParts(multipart.NewReader(bufio.NewReaderSize(body, copied), boundary))
+		return f.readParts(multipart.NewReader(bufio.NewReaderSize(body, copyBufferSize), boundary))
 	}
 	return f.readJSON(body)
 }
@@ -60,7 +60,7 @@ const ErrEmpty = Invalid("The file is empty")
 
 const errTwoFiles = Invalid("A request has one file at most")
 
-// sink writes a file, and learns its size and hash.
+// sink writes a file and computes its size and hash.
 type sink struct {
 	to  io.Writer
 	sum hash.Hash
@@ -74,8 +74,8 @@ func (s *sink) Write(b []byte) (int, error) {
 	return n, err
 }
 
-// take stores the file, which write writes.
-func (f *Form) take(mimetype, filename string, write func(io.Writer) error) (err error) {
+// store saves the file that write produces.
+func (f *Form) store(mimetype, filename string, write func(io.Writer) error) (err error) {
 	if f.File != nil {
 		return errTwoFiles
 	}
@@ -95,10 +95,10 @@ func (f *Form) take(mimetype, filename string, write func(io.Writer) error) (err
 	return err
 }
 
-// structured are the fields that can be more than a text. In a form they are JSON.
+// structured lists the fields whose value in a form may be JSON.
 var structured = []string{"file", "reply_to", "mentions", "typing_ms", "expires_in_seconds", "link_preview", "choices"}
 
-// maxFields is how many fields a form has at most.
+// maxFields limits the number of fields in a form.
 const maxFields = 100
 
 func (f *Form) readParts(parts *multipart.Reader) error {
@@ -116,8 +116,8 @@ func (f *Form) readParts(parts *multipart.Reader) error {
 		}
 		name := p.FormName()
 		if name == "file" && (p.FileName() != "" || p.Header.Get("Content-Type") != "") {
-			err = f.take(p.Header.Get("Content-Type"), p.FileName(), func(to io.Writer) error {
-				_, err := io.CopyBuffer(to, p, make([]byte, copied))
+			err = f.store(p.Header.Get("Content-Type"), p.FileName(), func(to io.Writer) error {
+				_, err := io.CopyBuffer(to, p, make([]byte, copyBufferSize))
 				return malformed(err)
 			})
 			if err != nil {
@@ -142,30 +142,30 @@ func (f *Form) readParts(parts *multipart.Reader) error {
 				return err
 			}
 		}
-		var said any = string(value)
+		var field any = string(value)
 		if slices.Contains(structured, name) && json.Valid(value) {
-			said = json.RawMessage(value)
+			field = json.RawMessage(value)
 		}
-		if before, ok := fields[name]; ok { // as lists come from forms
+		if before, ok := fields[name]; ok { // a repeated field is a list
 			list, _ := before.([]any)
 			if list == nil {
 				list = []any{before}
 			}
-			said = append(list, said)
+			field = append(list, field)
 		}
-		fields[name] = said
+		fields[name] = field
 	}
 	return Invalid("The form has too many parts")
 }
 
 const (
-	copied   = 32 << 10  // bytes at once
-	maxField = 512 << 10 // bytes of a field: the longest text, in any script
+	copyBufferSize = 32 << 10  // bytes
+	maxField       = 512 << 10 // bytes; fits the longest message in any script
 
-	maxDisposition = 4 << 10 // bytes of a file's Content-Disposition that are kept; it has to fit into the request to the owner
+	maxDisposition = 4 << 10 // longest Content-Disposition that is kept; it must fit in the request to the owner
 )
 
-// malformed tells what is wrong with a form from what is wrong with its way.
+// malformed turns a syntax error in a form into an InvalidError, and returns transport errors unchanged.
 func malformed(err error) error {
 	if err == nil {
 		return nil
@@ -177,8 +177,8 @@ func malformed(err error) error {
 	return err
 }
 
-// utf8Mark is what some programs write before their UTF-8. It is no part of JSON.
-var utf8Mark = []byte("\uFEFF")
+// utf8BOM is the byte order mark that some clients send. It is not valid JSON.
+var utf8BOM = []byte("\uFEFF")
 
-// TrimMark returns JSON without the mark that some programs write before it.
-func TrimMark(text []byte) []byte { return bytes.TrimPrefix(text, utf8Mark) }
+// TrimBOM removes a leading byte order mark.
+func TrimMark(text []byte) []byte { return bytes.TrimPrefix(text, utf8BOM) }

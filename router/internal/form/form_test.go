@@ -21,8 +21,8 @@ type disk struct {
 	io.ReaderAt
 }
 
-// read reads a request, whose bytes come in pieces of any size.
-func read(contentType string, body io.Reader) (said string, file []byte, f Form, err error) {
+// read reads a request body into memory.
+func read(contentType string, body io.Reader) (fields string, file []byte, f Form, err error) {
 	var text bytes.Buffer
 	var to disk
 	f = Form{Said: &text, Open: func() (Storage, error) { return &to, nil }}
@@ -36,21 +36,21 @@ func noise(n int) []byte {
 	return b
 }
 
-// A file in JSON is taken out, as whatever program has written it, and the rest stays as it was.
+// The file is extracted in any base64 variant, and the rest of the JSON is unchanged.
 func TestFileInJSON(t *testing.T) {
 	want := noise(100_001)
 	standard := base64.StdEncoding.EncodeToString(want)
 	for name, data := range map[string]string{
-		"standard": standard, "without padding": strings.TrimRight(standard, "="), "for URLs": base64.URLEncoding.EncodeToString(want),
-		"of PHP": strings.ReplaceAll(standard, "/", `\/`), "in lines": standard[:76] + `\r\n` + standard[76:] + `\n`,
-		"data: URL": "data:image/png;base64," + standard, "data: URL of PHP": `data:image\/png;base64,` + standard,
+		"standard": standard, "without padding": strings.TrimRight(standard, "="), "URL alphabet": base64.URLEncoding.EncodeToString(want),
+		"escaped slashes": strings.ReplaceAll(standard, "/", `\/`), "line breaks": standard[:76] + `\r\n` + standard[76:] + `\n`,
+		"data: URL": "data:image/png;base64," + standard, "data: URL with escaped slashes": `data:image\/png;base64,` + standard,
 	} {
 		before, after := `{"to":"1","x":{"file":{"data":"\"a"}},"caption":"{\"file\":{\"data\":\"", "file":{"filename":"a","data":"`, `"} }`
 		for _, body := range []io.Reader{strings.NewReader(before + data + after),
 			iotest.OneByteReader(strings.NewReader(before + data + after))} {
-			said, file, f, err := read("application/json", body)
-			if err != nil || said != before+after || !bytes.Equal(file, want) {
-				t.Fatalf("%s: %v, %d bytes, %s", name, err, len(file), said)
+			fields, file, f, err := read("application/json", body)
+			if err != nil || fields != before+after || !bytes.Equal(file, want) {
+				t.Fatalf("%s: %v, %d bytes, %s", name, err, len(file), fields)
 			}
 			if f.File.Size != int64(len(want)) || f.File.SHA256 != sha256.Sum256(want) ||
 				strings.HasPrefix(name, "data") != (f.File.Mimetype == "image/png") {
@@ -80,7 +80,7 @@ func TestBadFilesInJSON(t *testing.T) {
 	}
 }
 
-// A form says what JSON would say, and its file may have any name.
+// A form yields the same fields as JSON, and its file name may be any text.
 func TestFileInAForm(t *testing.T) {
 	var body bytes.Buffer
 	form := multipart.NewWriter(&body)
@@ -97,15 +97,15 @@ func TestFileInAForm(t *testing.T) {
 	_, _ = part.Write(want)
 	_ = form.Close()
 	whole := body.String()
-	said, file, f, err := read(form.FormDataContentType(), iotest.HalfReader(strings.NewReader(whole)))
+	fields, file, f, err := read(form.FormDataContentType(), iotest.HalfReader(strings.NewReader(whole)))
 	if err != nil || !bytes.Equal(file, want) || f.File.Filename != "añejo.pdf" || f.File.Mimetype != "application/pdf" {
 		t.Fatalf("%v, %+v", err, f.File)
 	}
 	var got map[string]any
-	if err := json.Unmarshal([]byte(said), &got); err != nil || !reflect.DeepEqual(got, map[string]any{
+	if err := json.Unmarshal([]byte(fields), &got); err != nil || !reflect.DeepEqual(got, map[string]any{
 		"to": "549110000001", "caption": `{"not":"JSON"}`, "mentions": []any{1., 2.}, "typing_ms": 100., "reply_to": map[string]any{"id": "A"},
 	}) {
-		t.Errorf("%v, %s", err, said)
+		t.Errorf("%v, %s", err, fields)
 	}
 	for name, cut := range map[string]string{"in the file": whole[:len(whole)/2], "at its end": whole[:len(whole)-10], "wholly": ""} {
 		var invalid Invalid
@@ -113,26 +113,26 @@ func TestFileInAForm(t *testing.T) {
 			t.Errorf("cut off %s: %v", name, err)
 		}
 	}
-	away := errors.New("away")
+	errRead := errors.New("away")
 	if _, _, _, err := read(form.FormDataContentType(),
-		io.MultiReader(strings.NewReader(whole[:1000]), iotest.ErrReader(away))); !errors.Is(err, away) {
-		t.Errorf("a caller that leaves: %v", err)
+		io.MultiReader(strings.NewReader(whole[:1000]), iotest.ErrReader(errRead))); !errors.Is(err, errRead) {
+		t.Errorf("read error: got %v", err)
 	}
 }
 
-// Whatever comes, what is said and the file are parts of it.
+// The output is never larger than the input, and valid JSON stays valid.
 func FuzzRead(f *testing.F) {
 	for _, body := range []string{`{"to":"1","file":{"data":"AAAA"}}`, `{"file":{"data":"data:a;base64,AA\/A"}}`, `[[{"a":["b"]}]]`,
 		`{"file":{"data":"\`} {
 		f.Add(body)
 	}
 	f.Fuzz(func(t *testing.T, body string) {
-		said, file, form, err := read("", strings.NewReader(body))
-		if len(said)+len(file) > len(body) || err == nil && form.File == nil && said != body {
-			t.Errorf("%q: %q, %q, %v", body, said, file, err)
+		fields, file, form, err := read("", strings.NewReader(body))
+		if len(fields)+len(file) > len(body) || err == nil && form.File == nil && fields != body {
+			t.Errorf("%q: %q, %q, %v", body, fields, file, err)
 		}
-		if err == nil && json.Valid([]byte(body)) && !json.Valid([]byte(said)) {
-			t.Errorf("%q is JSON, and %q isn't", body, said)
+		if err == nil && json.Valid([]byte(body)) && !json.Valid([]byte(fields)) {
+			t.Errorf("%q is JSON, and %q isn't", body, fields)
 		}
 	})
 }

@@ -6,10 +6,10 @@ import (
 	"io"
 )
 
-// readJSON copies a JSON body to Said, except for the string file.data, which it decodes into the file. It doesn't validate the rest: the
-// handler does. As in encoding/json, the last of duplicate keys counts.
+// readJSON copies a JSON body to Fields, except for the string file.data, which it decodes into the file. It doesn't
+// validate the rest: the handler does. As in encoding/json, the last of duplicate keys counts.
 func (f *Form) readJSON(body io.Reader) error {
-	in, at := bufio.NewReaderSize(body, copied), new(place)
+	in, at := bufio.NewReaderSize(body, copyBufferSize), new(scanner)
 	var invalid error // of the latest file.data
 	for files := 0; ; {
 		if _, err := in.Peek(1); err == io.EOF {
@@ -34,7 +34,7 @@ func (f *Form) readJSON(body io.Reader) error {
 			if next, err := text.peek(1); err != nil {
 				return err
 			} else if next[0] != '"' { // an empty string means that the file has another source
-				invalid = f.takeData(text)
+				invalid = f.storeData(text)
 			}
 			if invalid != nil && invalid != errNotBase64 && invalid != ErrEmpty {
 				return invalid
@@ -54,13 +54,13 @@ func (f *Form) readJSON(body io.Reader) error {
 type landmark uint8
 
 const (
-	nothing    landmark = iota
+	noLandmark landmark = iota
 	fileKey             // after the key file or file.data, whose value replaces any earlier one
 	dataString          // after the opening quote of file.data
 )
 
-// place tracks a position in a JSON text, in as much detail as it takes to find file.data.
-type place struct {
+// scanner tracks a position in a JSON text, in as much detail as it takes to find file.data.
+type scanner struct {
 	depth    int
 	isObject [3]bool   // of the open values at depths 1 and 2
 	keys     [3]string // the latest keys at these depths; "" for a long one
@@ -74,7 +74,7 @@ type place struct {
 const maxKey = len(`"\u0066\u0069\u006c\u0065"`)
 
 // scan advances over part, up to its end or to the first landmark. It returns the number of bytes that it has consumed.
-func (p *place) scan(part []byte) (int, landmark) {
+func (p *scanner) scan(part []byte) (int, landmark) {
 	for i, c := range part {
 		if p.isString {
 			if p.endsKey(c) && (p.depth == 1 && p.keys[1] == "file" || p.isInData()) {
@@ -100,13 +100,13 @@ func (p *place) scan(part []byte) (int, landmark) {
 			p.isString, p.key = true, append(p.key[:0], c)
 		}
 	}
-	return len(part), nothing
+	return len(part), noLandmark
 }
 
-func (p *place) isInData() bool { return p.depth == 2 && p.keys[1] == "file" && p.keys[2] == "data" }
+func (p *scanner) isInData() bool { return p.depth == 2 && p.keys[1] == "file" && p.keys[2] == "data" }
 
 // endsKey consumes a byte of a string, and reports whether it was the closing quote of a key.
-func (p *place) endsKey(c byte) bool {
+func (p *scanner) endsKey(c byte) bool {
 	if p.isKey && len(p.key) < maxKey {
 		p.key = append(p.key, c)
 	}

@@ -44,15 +44,15 @@ func compareWithEncodingJSON(t *testing.T, body string) {
 		want, wantType, wantErr = DecodeData(data)
 	}
 	for _, from := range []io.Reader{strings.NewReader(body), iotest.OneByteReader(strings.NewReader(body))} {
-		var said bytes.Buffer
-		f := Form{Said: &said, Open: func() (Storage, error) { return new(memoryFile), nil }}
+		var fields bytes.Buffer
+		f := Form{Said: &fields, Open: func() (Storage, error) { return new(memoryFile), nil }}
 		if err := f.Read("application/json", from); err != wantErr {
 			t.Fatalf("%.200q: got error %v, want %v", body, err, wantErr)
 		} else if err != nil {
 			continue
 		}
-		if rest, left, err := splitData(said.String()); err != nil || left != "" || !reflect.DeepEqual(rest, wantRest) {
-			t.Fatalf("%.200q: the other fields became %.200q, %v", body, &said, err)
+		if rest, left, err := splitData(fields.String()); err != nil || left != "" || !reflect.DeepEqual(rest, wantRest) {
+			t.Fatalf("%.200q: the other fields became %.200q, %v", body, &fields, err)
 		}
 		if (f.File != nil) != (want != nil) {
 			t.Fatalf("%.200q: got the file %+v, want %.200q", body, f.File, want)

@@ -9,7 +9,7 @@ import (
 	"unicode/utf8"
 )
 
-type order struct {
+type testBody struct {
 	URL     *string           `json:"url"`
 	Events  []string          `json:"events"`
 	Headers map[string]string `json:"headers"`
@@ -51,14 +51,14 @@ func TestErrorsGiveCausePositionAndField(t *testing.T) {
 		{`{"expires_at":"tomorrow"}`, `Field "expires_at" at line 1, column 2 must be a time such as`},
 		{`{"expires_at":7}`, `must be a time such as`},
 	} {
-		if err := Decode([]byte(row.body), new(order)); err == nil || !strings.Contains(err.Error(), row.want) {
+		if err := Decode([]byte(row.body), new(testBody)); err == nil || !strings.Contains(err.Error(), row.want) {
 			t.Errorf("%.60s\n got %v\nwant %s", row.body, err, row.want)
 		}
 	}
 }
 
 func TestDecodeKnownNamesTheOtherFields(t *testing.T) {
-	var got order
+	var got testBody
 	unknown, err := DecodeKnown([]byte(`{"a":1, "timeout":5, "b":{"url":7}}`), &got)
 	if err != nil || got.Timeout != 5 || !reflect.DeepEqual(unknown, []string{"a", "b"}) {
 		t.Errorf("%+v, %q, %v", got, unknown, err)
@@ -73,7 +73,7 @@ func FuzzDecode(f *testing.F) {
 		f.Add([]byte(body))
 	}
 	f.Fuzz(func(t *testing.T, body []byte) {
-		var got, want order
+		var got, want testBody
 		_, err := DecodeKnown(body, &got)
 		valid := json.Unmarshal(body, &want) == nil && utf8.Valid(body) && strings.TrimSpace(string(body)) != "null"
 		if (err == nil) != valid || valid && !reflect.DeepEqual(got, want) {
@@ -83,7 +83,7 @@ func FuzzDecode(f *testing.F) {
 }
 
 func TestWholeNumbersMayHaveAZeroFraction(t *testing.T) {
-	var o order
+	var o testBody
 	if err := Decode([]byte(`{"timeout": 10.0 }`), &o); err != nil || o.Timeout != 10 {
 		t.Errorf("10.0 is %d, %v", o.Timeout, err)
 	}

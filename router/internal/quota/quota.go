@@ -1,8 +1,5 @@
-// Package quota keeps one caller, or one account, from taking all of a node.
-//
-//	Shares     how much all callers take of something at a time, and how much of that one key may have
-//	InFlight   requests under way of each account
-//	Rates      requests a second of each key and each account
+// Package quota prevents one caller or account from using all of a node. [Shares] divides a resource among API keys,
+// [InFlight] limits concurrent requests per account, and [Rates] limits requests per second.
 package quota
 
 import (
@@ -16,19 +13,20 @@ import (
 	"session-manager/node/ownership"
 )
 
-// Shares bound what all callers take of something at a time, such as bytes of bodies. One key may have a part of it. The zero value is
-// ready, and safe for concurrent use.
+// Shares tracks the use of a resource, such as memory for bodies, in total and per API key. The zero value is ready to
+// use. It is safe for concurrent use.
 type Shares struct {
-	mu    sync.Mutex // guards what follows
+	mu    sync.Mutex // guards the fields below
 	taken int64
-	byKey map[string]int64 // by the key's name; "": of callers who need none
+	byKey map[string]int64 // by key name; "" for callers without a key
 }
 
-// Take takes n: of most that there are, and of share for one key. Callers who need no key, "", may have all.
-func (s *Shares) Take(key string, n, most, share int64) bool {
+// Take reserves n units, and reports false if that would exceed limit in total or share for the key. The empty key has
+// no share limit.
+func (s *Shares) Take(key string, n, limit, share int64) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.taken+n > most || key != "" && s.byKey[key]+n > max(share, 1) {
+	if s.taken+n > limit || key != "" && s.byKey[key]+n > max(share, 1) {
 		return false
 	}
 	if s.byKey == nil {
@@ -39,7 +37,7 @@ func (s *Shares) Take(key string, n, most, share int64) bool {
 	return true
 }
 
-// GiveBack returns what was taken.
+// Release returns units reserved by Take.
 func (s *Shares) GiveBack(key string, n int64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -49,130 +47,131 @@ func (s *Shares) GiveBack(key string, n int64) {
 	}
 }
 
-// Load returns how much is taken.
+// Load returns the units in use.
 func (s *Shares) Load() int64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.taken
 }
 
-// Most is the share of a key that leaves a quarter to others.
+// MaxShare returns a key's share of a limit: three quarters, which leaves room for others.
 func Most(all int64) int64 { return max(all*3/4, 1) }
 
-// InFlight bounds the requests under way of each account. It is safe for concurrent use.
+// InFlight limits the concurrent requests of each account. It is safe for concurrent use.
 type InFlight struct {
-	most   int64
+	limit  int64
 	shards [32]shard
 }
 
 type shard struct {
-	mu      sync.Mutex // guards what follows; a Tally rises under it, and falls without it
-	tallies map[ownership.Cliente]*Tally
-	prune   int // how many tallies there may be before those at 0 are dropped
+	mu       sync.Mutex // guards the fields below; a Counter is incremented with it, and decremented without
+	counters map[ownership.Cliente]*Tally
+	prune    int // number of counters at which idle ones are dropped
 }
 
-// Tally counts the requests under way of one account.
-type Tally struct{ underWay atomic.Int64 }
+// Counter counts one account's requests in flight.
+type Tally struct{ inFlight atomic.Int64 }
 
-// fewTallies are not worth pruning.
-const fewTallies = 64
+// minPruneSize is the number of counters below which pruning isn't worthwhile.
+const minPruneSize = 64
 
-// NewInFlight returns a bound of so many requests of one account.
-func NewInFlight(most int) *InFlight {
-	f := &InFlight{most: int64(most)}
+// NewInFlight returns an InFlight that allows limit requests per account.
+func NewInFlight(limit int) *InFlight {
+	f := &InFlight{limit: int64(limit)}
 	for i := range f.shards {
-		f.shards[i] = shard{tallies: make(map[ownership.Cliente]*Tally), prune: fewTallies}
+		f.shards[i] = shard{counters: make(map[ownership.Cliente]*Tally), prune: minPruneSize}
 	}
 	return f
 }
 
-// Begin counts one more request. It returns nil if there are too many; else the caller ends it once.
+// Begin counts a request. It returns nil if the account is at its limit; otherwise the caller must call End once.
 func (f *InFlight) Begin(c ownership.Cliente) *Tally {
 	s := &f.shards[uint64(c)%uint64(len(f.shards))]
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	t := s.tallies[c]
+	t := s.counters[c]
 	if t == nil {
 		t = s.add(c)
 	}
-	if t.underWay.Load() >= f.most {
+	if t.inFlight.Load() >= f.limit {
 		return nil
 	}
-	t.underWay.Add(1)
+	t.inFlight.Add(1)
 	return t
 }
 
-// End counts one request less.
-func (t *Tally) End() { t.underWay.Add(-1) }
+// End marks a request as finished.
+func (t *Tally) End() { t.inFlight.Add(-1) }
 
-// add makes the tally of an account, and forgets those at 0 where there are many. The caller holds mu.
+// add creates an account's counter, first dropping idle ones if there are many. The caller holds mu.
 func (s *shard) add(c ownership.Cliente) *Tally {
-	if len(s.tallies) >= s.prune {
-		for c, t := range s.tallies {
-			if t.underWay.Load() == 0 {
-				delete(s.tallies, c)
+	if len(s.counters) >= s.prune {
+		for c, t := range s.counters {
+			if t.inFlight.Load() == 0 {
+				delete(s.counters, c)
 			}
 		}
-		s.prune = max(fewTallies, 2*len(s.tallies))
+		s.prune = max(minPruneSize, 2*len(s.counters))
 	}
 	t := new(Tally)
-	s.tallies[c] = t
+	s.counters[c] = t
 	return t
 }
 
-// Rates bound how many requests of one key, and of one account, a node takes a second. A second's worth may come at once. It is safe for
-// concurrent use.
+// Rates limits the requests per second of each key and each account on this node, with a burst of one second. It is
+// safe for concurrent use.
 type Rates struct {
-	most float64
+	limit float64
 
 	mu      sync.Mutex // guards buckets
 	buckets *simplelru.LRU[bucket, *rate.Limiter]
 }
 
-// bucket is whose requests a limiter counts: a key's, or an account's.
+// bucket identifies a limiter: either a key's or an account's.
 type bucket struct {
 	key     string
 	cliente ownership.Cliente
 }
 
-// mostBuckets are remembered; the limiter of a silent caller is full again anyway.
-const mostBuckets = 1 << 16
+// maxBuckets limits the cached limiters. Evicting an idle one loses nothing, because it has refilled.
+const maxBuckets = 1 << 16
 
-// NewRates returns a bound of so many requests a second; 0: nil.
-func NewRates(most float64) *Rates {
-	if most == 0 {
+// NewRates returns a limit of the given requests per second, or nil for 0.
+func NewRates(limit float64) *Rates {
+	if limit == 0 {
 		return nil
 	}
-	buckets, err := simplelru.NewLRU[bucket, *rate.Limiter](mostBuckets, nil)
+	buckets, err := simplelru.NewLRU[bucket, *rate.Limiter](maxBuckets, nil)
 	if err != nil {
-		panic(err) // the size is a constant above 0
+		panic(err) // the size is a positive constant
 	}
-	return &Rates{most: most, buckets: buckets}
+	return &Rates{limit: limit, buckets: buckets}
 }
 
-// Wait counts a request, and returns 0 if it is within its bounds, else how long the caller has to wait before it repeats it.
+// Wait counts a request. It returns 0 if the request is allowed, and otherwise how long the caller should wait before
+// retrying.
 func (r *Rates) Wait(key string, c ownership.Cliente) time.Duration {
-	for _, of := range []bucket{{key: key}, {cliente: c}} {
-		if of == (bucket{}) {
+	for _, b := range []bucket{{key: key}, {cliente: c}} {
+		if b == (bucket{}) {
 			continue
 		}
 		now := time.Now()
-		if place := r.limiter(of).ReserveN(now, 1); place.DelayFrom(now) > 0 {
-			wait := place.DelayFrom(now)
-			place.CancelAt(now)
+		if reservation := r.limiter(b).ReserveN(now, 1); reservation.DelayFrom(now) > 0 {
+			wait := reservation.DelayFrom(now)
+			reservation.CancelAt(now)
 			return wait
 		}
 	}
 	return 0
 }
 
-func (r *Rates) limiter(of bucket) *rate.Limiter {
+func (r *Rates) limiter(b bucket) *rate.Limiter {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	l, ok := r.buckets.Get(of)
+	l, ok := r.buckets.Get(b)
 	if !ok {
-		l = rate.NewLimiter(rate.Limit(r.most), max(1, int(r.most)))
-		r.buckets.Add(of, l)
+		l = rate.NewLimiter(rate.Limit(r.limit), max(1, int(r.limit)))
+		r.buckets.Add(b, l)
 	}
 	return l
 }

@@ -2,29 +2,28 @@ package quota
 
 import "testing"
 
-// A key takes no more than its share of the places in which requests wait for an owner.
-func TestFaultB7AKeyHasAShareOfThePlaces(t *testing.T) {
+func TestKeyIsLimitedToItsShare(t *testing.T) {
 	var p Shares
 	for range 2 {
 		if !p.Take("a", 1, 8, 2) {
-			t.Fatal("a share is a quarter of eight")
+			t.Fatal("Take failed within the key's share")
 		}
 	}
 	if p.Take("a", 1, 8, 2) {
-		t.Error("a key takes more than its share")
+		t.Error("Take succeeded beyond the key's share")
 	}
 	if !p.Take("b", 1, 8, 2) || !p.Take("", 1, 8, 2) || !p.Take("", 1, 8, 2) ||
 		!p.Take("", 1, 8, 2) || !p.Take("", 1, 8, 2) || !p.Take("", 1, 8, 2) || p.Take("", 1, 8, 2) {
-		t.Error("others do not have the rest")
+		t.Error("others could not take exactly the remainder")
 	}
 	p.GiveBack("a", 1)
 	if !p.Take("a", 1, 8, 2) {
-		t.Error("a place that was given back is gone")
+		t.Error("a released unit could not be taken again")
 	}
 }
 
-// However much one key wants, others find room; callers who need no key may have all there is.
-func TestPlacesAreShared(t *testing.T) {
+// One key can't crowd out others, but callers without a key may use everything.
+func TestSharesLeaveRoomForOthers(t *testing.T) {
 	var p Shares
 	for _, row := range []struct {
 		key string
@@ -32,12 +31,12 @@ func TestPlacesAreShared(t *testing.T) {
 		ok  bool
 	}{{"greedy", 6, true}, {"greedy", 3, false}, {"greedy", 2, true}, {"modest", 3, false}, {"modest", 2, true}, {"", 1, false}} {
 		if p.Take(row.key, row.n, 10, 8) != row.ok {
-			t.Errorf("%q, %d: taken: %v", row.key, row.n, !row.ok)
+			t.Errorf("Take(%q, %d) = %v", row.key, row.n, !row.ok)
 		}
 	}
 	p.GiveBack("greedy", 8)
 	p.GiveBack("modest", 2)
 	if !p.Take("", 10, 10, 8) || p.Load() != 10 || len(p.byKey) != 1 {
-		t.Errorf("%d are taken, by %v", p.Load(), p.byKey)
+		t.Errorf("%d units in use, by key %v", p.Load(), p.byKey)
 	}
 }

@@ -23,7 +23,8 @@ type InvalidError string
 
 func (e InvalidError) Error() string { return string(e) }
 
-// RefuseError returns the response to an error of the store or to an invalid request. It logs errors that it doesn't know.
+// RejectError returns the response to an error of the store or to an invalid request. It logs errors that it doesn't
+// know.
 func RefuseError(log *slog.Logger, q *call.Call, err error) call.Answer {
 	_, invalid := errors.AsType[InvalidError](err)
 	switch {
@@ -36,7 +37,7 @@ func RefuseError(log *slog.Logger, q *call.Call, err error) call.Answer {
 	case errors.Is(err, account.ErrDeleted):
 		return q.Refuse(codes.SessionBusy, "What is stored of the deleted account is still being deleted - retry")
 	}
-	log.Warn("the store did not carry out a request", "err", err, "request_id", q.RequestID)
+	log.Warn("store request failed", "err", err, "request_id", q.RequestID)
 	return q.Refuse(codes.StoreUnavailable)
 }
 

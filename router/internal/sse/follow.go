@@ -51,14 +51,14 @@ func (m *Metrics) Follow(feed *events.Feed, after int64, types Types) Source {
 			case err != nil && !late: // the log is unavailable
 				pause(ctx, retryDelay)
 			}
-			some := make([]item, len(list))
+			items := make([]item, len(list))
 			for i := range list {
-				some[i] = item{cliente: feed.Hold().Cliente(), event: &list[i]}
+				items[i] = item{cliente: feed.Hold().Cliente(), event: &list[i]}
 				if !list[i].Passes() {
-					some[i].id = ID(list[i].Sequence, list[i].Epoch)
+					items[i].id = ID(list[i].Sequence, list[i].Epoch)
 				}
 			}
-			out.writeEvents(some)
+			out.writeEvents(items)
 			out.keepAlive()
 		}
 		return out.err

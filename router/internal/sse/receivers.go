@@ -11,18 +11,18 @@ import (
 )
 
 const (
-	// Stalled is how long a write may block before the client is disconnected.
+	// StallTimeout is how long a write may block before the client is disconnected.
 	Stalled = 30 * time.Second
-	// lastWrite is how long the last write may take when a stream is being ended.
-	lastWrite = time.Second
+	// finalWriteTimeout is how long the last write may take when a stream is being ended.
+	finalWriteTimeout = time.Second
 )
 
 var errEnded = errors.New("the stream has ended")
 
 // Receivers holds the connections over which this node streams events.
 type Receivers struct {
-	panicked func(any)
-	work     sync.WaitGroup
+	onPanic func(any)
+	work    sync.WaitGroup
 
 	mu     sync.Mutex // guards the fields below
 	open   map[*receiver]struct{}
@@ -30,39 +30,39 @@ type Receivers struct {
 	closed bool
 }
 
-// Right is the API key that entitles a client to its stream.
+// Credential is the API key that authorizes a stream.
 type Right struct {
 	Key     string      // name of the key; "": no key is required
 	Expires time.Time   // expiry of the key; zero: never
 	Stands  func() bool // reports whether the key still allows the stream
 }
 
-// NewReceivers returns an empty set. panicked is called with the value of a panic, which ends only the stream concerned.
-func NewReceivers(panicked func(any)) *Receivers {
-	return &Receivers{panicked: panicked, open: make(map[*receiver]struct{}), byKey: make(map[string]int)}
+// NewReceivers returns an empty set. onPanic is called with the value of a panic, which ends only the stream concerned.
+func NewReceivers(onPanic func(any)) *Receivers {
+	return &Receivers{onPanic: onPanic, open: make(map[*receiver]struct{}), byKey: make(map[string]int)}
 }
 
 // receiver is a connection taken over from the HTTP server.
 type receiver struct {
-	conn  net.Conn
-	right Right
-	end   context.CancelFunc
+	conn       net.Conn
+	credential Right
+	end        context.CancelFunc
 
 	mu      sync.Mutex // guards stopped and the order of write deadlines
 	stopped bool
 }
 
-// Serve takes over a connection and returns at once. It writes the head of the response and then the source's stream, until the
-// source or the client ends it, the key expires, or Recheck finds that the key was revoked.
-func (r *Receivers) Serve(conn net.Conn, head []byte, right Right, source Source) {
+// Serve takes over a connection and returns immediately. It writes the response header and then the source's stream,
+// until the source or the client ends it, the key expires, or Recheck finds that the key was revoked.
+func (r *Receivers) Serve(conn net.Conn, head []byte, credential Right, source Source) {
 	ctx, end := context.WithCancel(context.Background())
-	to := &receiver{conn: conn, right: right, end: end}
+	to := &receiver{conn: conn, credential: credential, end: end}
 	if !r.add(to) {
 		end()
 		_ = conn.Close()
 		return
 	}
-	if !right.Stands() { // the key was revoked before Recheck could see this stream
+	if !credential.Stands() { // the key was revoked before Recheck could see this stream
 		to.stop()
 	}
 	go func() { // ends when the connection closes
@@ -70,8 +70,8 @@ func (r *Receivers) Serve(conn net.Conn, head []byte, right Right, source Source
 		to.listen()
 	}()
 	stopTimer := func() bool { return true }
-	if !right.Expires.IsZero() {
-		stopTimer = time.AfterFunc(time.Until(right.Expires), to.stop).Stop
+	if !credential.Expires.IsZero() {
+		stopTimer = time.AfterFunc(time.Until(credential.Expires), to.stop).Stop
 	}
 	go func() {
 		defer r.work.Done()
@@ -81,7 +81,7 @@ func (r *Receivers) Serve(conn net.Conn, head []byte, right Right, source Source
 		defer stopTimer()
 		defer func() {
 			if p := recover(); p != nil {
-				r.panicked(p)
+				r.onPanic(p)
 			}
 		}()
 		if _, err := to.Write(head); err == nil {
@@ -97,7 +97,7 @@ func (r *Receivers) add(to *receiver) bool {
 		return false
 	}
 	r.open[to] = struct{}{}
-	r.byKey[to.right.Key]++
+	r.byKey[to.credential.Key]++
 	r.work.Add(2)
 	return true
 }
@@ -106,12 +106,12 @@ func (r *Receivers) remove(to *receiver) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	delete(r.open, to)
-	if r.byKey[to.right.Key]--; r.byKey[to.right.Key] == 0 {
-		delete(r.byKey, to.right.Key)
+	if r.byKey[to.credential.Key]--; r.byKey[to.credential.Key] == 0 {
+		delete(r.byKey, to.credential.Key)
 	}
 }
 
-// Of returns the number of streams of a key.
+// CountFor returns the number of streams of a key.
 func (r *Receivers) Of(key string) int {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -128,7 +128,7 @@ func (r *Receivers) Len() int {
 // Recheck ends the streams whose keys no longer allow them.
 func (r *Receivers) Recheck() {
 	for _, to := range r.all() {
-		if !to.right.Stands() {
+		if !to.credential.Stands() {
 			to.stop()
 		}
 	}
@@ -140,7 +140,7 @@ func (r *Receivers) all() []*receiver {
 	return slices.Collect(maps.Keys(r.open))
 }
 
-// Close ends all streams and waits for them, for lastWrite at most.
+// Close ends all streams and waits for them, for finalWriteTimeout at most.
 func (r *Receivers) Close() {
 	r.mu.Lock()
 	r.closed = true
@@ -168,12 +168,12 @@ func (c *receiver) stop() {
 	defer c.mu.Unlock()
 	if !c.stopped {
 		c.stopped = true
-		_ = c.conn.SetWriteDeadline(time.Now().Add(lastWrite)) // if this fails, so does the write
+		_ = c.conn.SetWriteDeadline(time.Now().Add(finalWriteTimeout)) // if this fails, so does the write
 	}
 	c.end()
 }
 
-// Write writes b. It fails if the client doesn't read for longer than Stalled.
+// Write writes b. It fails if the client doesn't read for longer than StallTimeout.
 func (c *receiver) Write(b []byte) (int, error) {
 	if err := c.extendDeadline(); err != nil {
 		return 0, err

@@ -23,20 +23,20 @@ func tick(ctx context.Context, to io.Writer) error {
 	return nil
 }
 
-// A stream ends at once when its client disconnects, its key is revoked, or the node shuts down. It ends after Stalled if the
-// client doesn't read.
+// A stream ends immediately when its client disconnects, its key is revoked, or the node shuts down. It ends after
+// StallTimeout if the client doesn't read.
 func TestStreamsEnd(t *testing.T) {
 	for name, row := range map[string]struct {
 		end  func(r *Receivers, allowed *atomic.Bool, conn net.Conn)
 		want time.Duration
 	}{
-		"receiver leaves": {func(_ *Receivers, _ *atomic.Bool, conn net.Conn) { _ = conn.Close() }, 0},
+		"client disconnects": {func(_ *Receivers, _ *atomic.Bool, conn net.Conn) { _ = conn.Close() }, 0},
 		"key is revoked": {func(r *Receivers, allowed *atomic.Bool, _ net.Conn) {
 			allowed.Store(false)
 			r.Recheck()
-		}, lastWrite}, // the last write blocks, since the client doesn't read
-		"node ends":       {func(r *Receivers, _ *atomic.Bool, _ net.Conn) { r.Close() }, lastWrite},
-		"nothing is read": {func(*Receivers, *atomic.Bool, net.Conn) {}, Stalled},
+		}, finalWriteTimeout}, // the last write blocks, since the client doesn't read
+		"node shuts down":      {func(r *Receivers, _ *atomic.Bool, _ net.Conn) { r.Close() }, finalWriteTimeout},
+		"client stops reading": {func(*Receivers, *atomic.Bool, net.Conn) {}, Stalled},
 	} {
 		t.Run(name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
@@ -51,10 +51,10 @@ func TestStreamsEnd(t *testing.T) {
 				if r.Len() != 1 {
 					t.Fatalf("%d streams", r.Len())
 				}
-				begun := time.Now()
+				start := time.Now()
 				row.end(r, &allowed, here)
 				r.work.Wait()
-				if took := time.Since(begun); took != row.want || r.Len() != 0 {
+				if took := time.Since(start); took != row.want || r.Len() != 0 {
 					t.Errorf("%s, %d streams left", took, r.Len())
 				}
 			})
@@ -69,37 +69,37 @@ func TestStreamsEndWithTheirKeys(t *testing.T) {
 		here, there := net.Pipe()
 		defer here.Close()
 		go func() { _, _ = io.Copy(io.Discard, here) }()
-		begun := time.Now()
-		r.Serve(there, nil, Right{Key: "shop", Expires: begun.Add(time.Minute), Stands: always}, tick)
+		start := time.Now()
+		r.Serve(there, nil, Right{Key: "shop", Expires: start.Add(time.Minute), Stands: always}, tick)
 		if r.Of("shop") != 1 || r.Of("other") != 0 {
 			t.Errorf("%d streams of the key, %d of another", r.Of("shop"), r.Of("other"))
 		}
 		r.work.Wait()
-		if took := time.Since(begun); took != time.Minute || r.Of("shop") != 0 {
+		if took := time.Since(start); took != time.Minute || r.Of("shop") != 0 {
 			t.Errorf("%s, %d streams left", took, r.Of("shop"))
 		}
 	})
 }
 
 // A panic ends only its stream, and is reported. No stream starts with a revoked key or after Close.
-func TestPanicAndEnd(t *testing.T) {
+func TestPanicRevocationAndCloseEndStreams(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		var told any
-		r := NewReceivers(func(p any) { told = p })
+		var recovered any
+		r := NewReceivers(func(p any) { recovered = p })
 		in := connect(t, r, always, func(context.Context, io.Writer) error { panic("on purpose") })
-		if got := block(t, in); got != "the end" || told != "on purpose" {
-			t.Errorf("%q, %v", got, told)
+		if got := block(t, in); got != "the end" || recovered != "on purpose" {
+			t.Errorf("%q, %v", got, recovered)
 		}
 		revoked, there := net.Pipe()
 		r.Serve(there, []byte("head"), Right{Stands: func() bool { return false }}, tick)
 		if _, err := revoked.Read(make([]byte, 1)); err != io.EOF {
-			t.Errorf("a stream whose key was revoked as it began: %v", err)
+			t.Errorf("stream with a revoked key: got %v, want EOF", err)
 		}
 		r.Close()
 		here, there := net.Pipe()
 		r.Serve(there, []byte("head"), Right{Stands: always}, tick)
 		if _, err := here.Read(make([]byte, 1)); err != io.EOF {
-			t.Errorf("a stream after the end: %v", err)
+			t.Errorf("stream after Close: got %v, want EOF", err)
 		}
 	})
 }

@@ -54,13 +54,13 @@ type tail struct {
 	seen map[string]time.Time // timestamps of the events read within the overlap, by event ID
 }
 
-// Tail returns a stream of the stored events of all accounts from the given time on, in order for each account. back means that a
-// client resumes an earlier stream: then events may be repeated, but none is left out.
-func (m *Metrics) Tail(log Log, since time.Time, back bool, types Types) Source {
+// Tail returns a stream of the stored events of all accounts from the given time on, in order for each account. resume
+// means that a client continues an earlier stream: then events may be repeated, but none is left out.
+func (m *Metrics) Tail(log Log, since time.Time, resume bool, types Types) Source {
 	return func(ctx context.Context, to io.Writer) error {
 		out := writer{to: to, types: types, sent: m.sent}
 		t := tail{log: log, last: since, seen: make(map[string]time.Time)}
-		if back {
+		if resume {
 			out.writeStart(Cursor(since))
 		} else { // skip existing events, but send all that come after the client has seen the stream start
 			for t.read(ctx, func([]item) {}) != nil && ctx.Err() == nil {

@@ -13,12 +13,12 @@ import (
 // them once. A client that reconnects gets all that it may have missed, even after a long silence.
 func TestTail(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		log, begun := &fakeLog{}, time.Now()
-		log.put(51, 1, "message", begun.Add(-time.Second))
-		log.put(52, 1, "message", begun)
+		log, start := &fakeLog{}, time.Now()
+		log.put(51, 1, "message", start.Add(-time.Second))
+		log.put(52, 1, "message", start)
 		r := NewReceivers(func(p any) { t.Error(p) })
 		defer r.Close()
-		in := connect(t, r, always, newTestMetrics().Tail(log, begun, false, nil))
+		in := connect(t, r, always, newTestMetrics().Tail(log, start, false, nil))
 		next := func(want string) (id string) {
 			t.Helper()
 			got := block(t, in)
@@ -30,11 +30,11 @@ func TestTail(t *testing.T) {
 		}
 		next("retry: ")
 		time.Sleep(time.Second)
-		log.put(50, 1, "message", begun) // right after the stream has started
+		log.put(50, 1, "message", start) // right after the stream has started
 		next(`"id":"evt_50_a"`)
-		log.put(52, 2, "message", begun.Add(time.Second))
+		log.put(52, 2, "message", start.Add(time.Second))
 		next(`"id":"evt_52_b"`)
-		log.put(53, 1, "message", begun.Add(500*time.Millisecond)) // became visible late
+		log.put(53, 1, "message", start.Add(500*time.Millisecond)) // became visible late
 		id := next(`"id":"evt_53_a"`)
 		log.mu.Lock()
 		log.broken = true
@@ -42,7 +42,7 @@ func TestTail(t *testing.T) {
 		for range 4 { // wait for a minute
 			next(":")
 		}
-		log.put(53, 2, "message", begun.Add(time.Minute))
+		log.put(53, 2, "message", start.Add(time.Minute))
 		log.mu.Lock()
 		log.broken = false
 		log.mu.Unlock()
@@ -60,14 +60,14 @@ func TestTail(t *testing.T) {
 		}
 	})
 	bubble.Test(t, func(t *testing.T) {
-		log, begun := &fakeLog{}, time.Now()
+		log, start := &fakeLog{}, time.Now()
 		r := NewReceivers(func(p any) { t.Error(p) })
 		defer r.Close()
 		in := connect(t, r, always, newTestMetrics().Tail(log, time.Time{}, false, nil)) // the log is empty
-		for time.Since(begun) < 2*time.Hour {
+		for time.Since(start) < 2*time.Hour {
 			_, id, _ := strings.Cut(strings.TrimSuffix(block(t, in), "\n"), "\nid: ")
 			if at, err := ParseCursor(id); err != nil || time.Since(at) > settledAge+Silence {
-				t.Fatalf("after %s of silence the id is %q, of %s: %v", time.Since(begun), id, at, err)
+				t.Fatalf("after %s of silence the id is %q, of %s: %v", time.Since(start), id, at, err)
 			}
 		}
 		log.put(51, 1, "message", time.Now())

@@ -13,12 +13,14 @@ import (
 )
 
 const (
-	// Silence is how long a stream may stay idle before it sends a comment. Proxies close idle connections after 30 s or more.
+	// KeepAliveInterval is how long a stream may stay idle before it sends a comment. Proxies close idle connections
+	// after 30 s or more.
 	Silence = 15 * time.Second
 	// reconnectDelay is the delay, in milliseconds, that clients are asked to wait before they reconnect. An account that moves has
 	// its next owner by then, or the request waits for it.
 	reconnectDelay = 250
-	// chunk is the size at which a batch is split into several writes, in bytes. A client must take each within Stalled.
+	// chunk is the size at which a batch is split into several writes, in bytes. A client must read each within
+	// StallTimeout.
 	chunk = 32 << 10
 )
 
@@ -28,7 +30,7 @@ type writer struct {
 	types  Types
 	id     string    // ID of the last event processed, sent or not
 	sentID string    // last ID that was sent
-	due    time.Time // when the next sign of life is due
+	due    time.Time // when the next keep-alive is due
 	sent   func(n int)
 	err    error // error of the first failed write; later writes are skipped
 }
@@ -42,7 +44,8 @@ func (w *writer) writeStart(id string) {
 	w.write([]byte("retry: "+strconv.Itoa(reconnectDelay)+"\nid: "+id+"\n\n"), 0)
 }
 
-// keepAlive writes a sign of life if the stream was idle for Silence. It includes the current ID if the client doesn't have it yet.
+// keepAlive writes a comment if the stream was idle for KeepAliveInterval. It includes the current ID if the client
+// doesn't have it yet.
 func (w *writer) keepAlive() {
 	switch {
 	case time.Now().Before(w.due):
@@ -63,9 +66,9 @@ type item struct {
 
 // writeEvents writes those events that the client asked for.
 func (w *writer) writeEvents(list []item) {
-	space := buffers.Get().(*[]byte)
-	defer buffers.Put(space)
-	b, n := (*space)[:0], 0
+	buf := buffers.Get().(*[]byte)
+	defer buffers.Put(buf)
+	b, n := (*buf)[:0], 0
 	for _, e := range list {
 		if e.id != "" {
 			w.id = e.id
@@ -86,7 +89,7 @@ func (w *writer) writeEvents(list []item) {
 		w.write(b, n)
 	}
 	if cap(b) <= 2*chunk {
-		*space = b
+		*buf = b
 	}
 }
 
