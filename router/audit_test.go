@@ -22,18 +22,18 @@ func TestFaultC12TheLogSaysWho(t *testing.T) {
 		code                        int
 		want                        []string // in its line
 	}{
-		{r.public, "GET", "/status", "", "", 401, []string{"level=WARN", "it has no key", "key=none", "path=/status", "method=GET",
+		{r.public, "GET", "/status", "", "", 401, []string{"level=WARN", "missing API key", "key=none", "path=/status", "method=GET",
 			"from=127.0.0.1:"}},
-		{r.public, "POST", "/send", body, "smk_guessed", 401, []string{"level=WARN", "its key is not known", "key=none", "path=/send"}},
-		{r.public, "GET", "/status", "", some, 403, []string{"level=WARN", "its key does not allow that", "key=front", "path=/status",
+		{r.public, "POST", "/send", body, "smk_guessed", 401, []string{"level=WARN", "unknown API key", "key=none", "path=/send"}},
+		{r.public, "GET", "/status", "", some, 403, []string{"level=WARN", "API key lacks permission", "key=front", "path=/status",
 			"cliente=51"}},
 		{r.public, "GET", "/cluster", "", some, 403, []string{"key=front", "path=/cluster"}},
 		{r.public, "PUT", "/drains/n2", "", some, 403, []string{"key=front", "path=/drains/n2", "method=PUT"}},
-		{r.public, "PUT", "/drains/n2", "", all, 200, []string{"level=INFO", "order was taken", "path=/drains/n2", "key=hub"}},
+		{r.public, "PUT", "/drains/n2", "", all, 200, []string{"level=INFO", "command accepted", "path=/drains/n2", "key=hub"}},
 		{r.public, "DELETE", "/drains/n2", "", all, 200, []string{"path=/drains/n2", "key=hub"}},
 		{r.public, "PUT", "/owners/51/target", `{"node":"n2"}`, all, 200, []string{"cliente=0", "key=hub"}},
 		{r.trusted, "DELETE", "/owners/51/target", "", "", 200, []string{"path=/owners/51/target", "key=none", "from=127.0.0.1:"}},
-		{r.public, "PUT", "/drains/nowhere", "", all, 404, []string{"level=WARN", "order was not taken",
+		{r.public, "PUT", "/drains/nowhere", "", all, 404, []string{"level=WARN", "command rejected",
 			"path=/drains/nowhere", "status=404", "key=hub"}},
 	} {
 		id := fmt.Sprintf("id-%d-of-the-test", i)

@@ -23,7 +23,7 @@ type lookups struct {
 	next chan struct{} // closed when the next read has ended; nil: no read will follow
 }
 
-// begin marks the start of a read. The caller calls ended when the read is complete.
+// begin marks the start of a read. The caller calls done when the read is complete.
 func (l *lookups) begin() (done func()) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
