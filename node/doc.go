@@ -1,28 +1,24 @@
-// Package node is one node of the cluster, put together: all nodes are identical. It is wiring, and keeps what is the
-// process's own: data directory, secrets, ports, file descriptors, health. Who owns what is decided in the packages below.
+// Package node groups the libraries that a node is made of. It has no code of its own. Package router serves HTTP on top of
+// these libraries, and cmd/session-manager/internal/app connects everything.
 //
-// Where to look first:
-//   - Run (node.go): the recipe, from listeners to the drain;
-//   - assembly: the parts, in the order in which they need one another (connect.go, compose.go);
-//   - backend: what operators ask; what callers send goes from package router to placement.Directory;
-//   - claims: the accounts that this node owns, or is about to; it drives ownership.Machine;
-//   - liveness: the node's one lease, its clock and its end, and its record for the others;
-//   - takeover: what is observed before an account is taken over;
-//   - placement: where an account is, and where it should be;
-//   - reconcile: the loops that bring the one to the other.
+// The work is done in five trees:
 //
-// What these rest on:
-//   - ownership: the rules by which an account has one owner, without I/O; etcd: the authority that decides;
-//   - store: the credential store, which enforces it; session: one WhatsApp account; account: the words that all layers use for it;
-//   - events: streams and webhooks of what happens to accounts, and their chats;
-//   - media/inspect and media/transfer: properties of files that messages carry; uploads to and downloads from WhatsApp;
-//   - contactcard: reading and correcting vCards;
-//   - entrance, certificate and gate: who may connect to a node, as whom, and where callers may have it connect to;
-//   - crash: whose messages this process died of; keyless: the names of sends that came without a key;
-//   - rarely: a log that can be read; signal: waiting for a change; beat: when periodic work wakes the process;
-//   - fake: what the tests have in place of etcd, store and sessions.
+//   - cluster decides which node runs which account.
+//   - session runs one WhatsApp account: it connects, sends and receives.
+//   - store is the database that all nodes share. It holds credentials and events, and rejects writes from a former owner.
+//   - events delivers stored events to streams and webhooks, and lists chats.
+//   - media inspects, buffers, caches, uploads and downloads files.
 //
-// Data flows one way round: etcd's view and gossip -> placement -> reconcile, router -> claims -> etcd, store, session.
-// What claims writes into etcd comes back by the view. The rules that comments cite, with their timings and reasons,
-// stand in DESIGN.md.
+// The trees session, store and events don't import each other. Each declares the interfaces that it needs, using the types in
+// these shared packages:
+//
+//   - ownership has the rules that give an account exactly one owner, without I/O. DESIGN.md explains them.
+//   - account has the commands, states, settings and event types of an account.
+//   - codes lists the API's error codes.
+//   - payload converts WhatsApp's messages to the JSON of events.
+//   - cloudapi converts events to the format of Meta's Cloud API.
+//
+// Package importexport moves accounts from and to other gateways, and lib holds small general-purpose helpers.
+//
+// Imports run one way, cmd → router → node → ring. The full order is the list in cmd/session-manager/layers_test.go.
 package node

@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 )
 
@@ -183,10 +184,7 @@ type goPackage struct{ imports, deps, files []string }
 // productPackages returns the packages of the product, keyed by their path within the module.
 func productPackages(t *testing.T) map[string]goPackage {
 	t.Helper()
-	list := exec.Command("go", "list", "-f", `{{.ImportPath}};{{join .Imports " "}};{{join .Deps " "}};{{join .GoFiles " "}}`,
-		"./ring/...", "./node/...", "./router/...", "./cmd/session-manager/...")
-	list.Dir, list.Stderr = filepath.FromSlash(top), os.Stderr
-	out, err := list.Output()
+	out, err := listPackages()
 	if err != nil {
 		t.Fatalf("go list: %v", err)
 	}
@@ -199,3 +197,10 @@ func productPackages(t *testing.T) map[string]goPackage {
 	}
 	return packages
 }
+
+var listPackages = sync.OnceValues(func() ([]byte, error) {
+	list := exec.Command("go", "list", "-f", `{{.ImportPath}};{{join .Imports " "}};{{join .Deps " "}};{{join .GoFiles " "}}`,
+		"./ring/...", "./node/...", "./router/...", "./cmd/session-manager/...")
+	list.Dir, list.Stderr = top, os.Stderr
+	return list.Output()
+})
