@@ -5,63 +5,64 @@ import (
 	"time"
 )
 
-// logEvery is the minimum time between two log lines about refused logins.
-const logEvery = time.Hour
+// logInterval is the minimum time between two log lines about rejected logins.
+const logInterval = time.Hour
 
-// Refused reports that WhatsApp has refused a login with v. It returns a channel that is closed after the next look-up,
-// which all sessions share. Then call Retry.
+// Rejected reports that WhatsApp has rejected a login with v. It returns a channel that is closed after the next
+// lookup, which all sessions share. Call Retry after that.
 func (k *Keeper) Refused(v Version) <-chan struct{} {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if v == k.worked {
-		k.retired, k.worked, k.unsaved = v, Version{}, false
+	if v == k.accepted {
+		k.retired, k.accepted, k.unsaved = v, Version{}, false
 	}
-	if k.looking == nil && (v != k.now || v == k.refused) {
-		return done
+	if k.lookupDone == nil && (v != k.current || v == k.rejected) {
+		return closedChan
 	}
-	k.refused = v
-	return k.askLocked()
+	k.rejected = v
+	return k.requestLookupLocked()
 }
 
-// Retry returns how long an account that was refused with v must wait to try the present version, so that accounts try
-// it one by one. If there is no other version, the error says what an operator can do. It is logged once for the node.
+// Retry returns how long an account that was rejected with v must wait before it tries the current version, so that
+// accounts try it one by one. If there is no other version, the error says what an operator can do, and is logged at
+// most once per logInterval.
 func (k *Keeper) Retry(v Version) (in time.Duration, err error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	now := time.Now()
-	if v == k.now {
+	if v == k.current {
 		err := k.adviceLocked()
-		if k.logged.IsZero() || now.Sub(k.logged) >= logEvery {
-			k.logged = now
-			k.cfg.Log.Error("WhatsApp refuses this node's version of WhatsApp Web: the accounts concerned wait for another one", "err", err)
+		if k.lastLogged.IsZero() || now.Sub(k.lastLogged) >= logInterval {
+			k.lastLogged = now
+			k.cfg.Log.Error("WhatsApp rejects this version of WhatsApp Web; accounts are waiting for another one", "err", err)
 		}
 		return 0, err
 	}
-	if k.turn.Before(now) {
-		k.turn = now
+	if k.lastSlot.Before(now) {
+		k.lastSlot = now
 	}
 	if k.cfg.Rate > 0 {
-		k.turn = k.turn.Add(time.Second / time.Duration(k.cfg.Rate))
+		k.lastSlot = k.lastSlot.Add(time.Second / time.Duration(k.cfg.Rate))
 	}
-	return k.turn.Sub(now), nil
+	return k.lastSlot.Sub(now), nil
 }
 
 // Changed returns a channel that is closed as soon as the version differs from v.
 func (k *Keeper) Changed(v Version) <-chan struct{} {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if v != k.now {
-		return done
+	if v != k.current {
+		return closedChan
 	}
 	return k.changed
 }
 
-// Count adds to the number of accounts that wait for another version.
+// AddWaiting adds delta to the number of accounts that are waiting for another version.
 func (k *Keeper) Count(delta int) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if k.waiting += delta; k.waiting == 0 {
-		k.refused = Version{}
+		k.rejected = Version{}
 	}
 }
 
@@ -72,11 +73,12 @@ func (k *Keeper) Waiting() int {
 	return k.waiting
 }
 
-// Trouble returns what an operator can do about refused logins, or nil if no account waits for another version.
+// Err returns an error that says what an operator can do about rejected logins, or nil if no account is waiting for
+// another version.
 func (k *Keeper) Trouble() error {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if k.waiting == 0 || k.refused != k.now { // after a change, the new version is being tried
+	if k.waiting == 0 || k.rejected != k.current { // after a change, the new version is being tried
 		return nil
 	}
 	return fmt.Errorf("%d accounts wait: %w", k.waiting, k.adviceLocked())
@@ -86,9 +88,9 @@ func (k *Keeper) adviceLocked() error {
 	switch {
 	case k.cfg.Set.IsZero():
 		return fmt.Errorf("WhatsApp refuses WhatsApp Web %s (405), and no newer version is known: install a newer release, "+
-			"or set a newer version with --whatsapp-version", k.now)
-	case k.now.LessThan(k.page):
-		return fmt.Errorf("WhatsApp refuses --whatsapp-version %s (405): remove the setting or set %s, and restart", k.now, k.page)
+			"or set a newer version with --whatsapp-version", k.current)
+	case k.current.LessThan(k.page):
+		return fmt.Errorf("WhatsApp refuses --whatsapp-version %s (405): remove the setting or set %s, and restart", k.current, k.page)
 	}
-	return fmt.Errorf("WhatsApp refuses --whatsapp-version %s (405): remove the setting or set a newer version, and restart", k.now)
+	return fmt.Errorf("WhatsApp refuses --whatsapp-version %s (405): remove the setting or set a newer version, and restart", k.current)
 }

@@ -8,7 +8,8 @@ import (
 // storeTimeout bounds one call of the Store.
 const storeTimeout = 3 * time.Second
 
-// Store holds the latest version with which any node has logged in, so that a node doesn't depend on the look-up when it starts.
+// Store holds the latest version with which any node has logged in, so that a node doesn't depend on the lookup when it
+// starts.
 type Store interface {
 	// WebVersion returns the stored version, or "" if there is none.
 	WebVersion(ctx context.Context) (string, error)
@@ -16,8 +17,8 @@ type Store interface {
 	PutWebVersion(ctx context.Context, version string) error
 }
 
-// Load reads the stored version, and uses it if it is newer than the present one. Call it before the first login. Run calls it again
-// with each look-up.
+// Load reads the stored version, and uses it if it is newer than the current one. Call it before the first login. Run
+// calls it again with each lookup.
 func (k *Keeper) Load(ctx context.Context) {
 	if k.cfg.Store == nil {
 		return
@@ -30,27 +31,28 @@ func (k *Keeper) Load(ctx context.Context) {
 		stored, err = Parse(text)
 	}
 	if err != nil {
-		k.cfg.Log.Warn("the stored version of WhatsApp Web could not be read", "err", err)
+		k.cfg.Log.Warn("reading the stored WhatsApp Web version failed", "err", err)
 		return
 	}
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if stored == k.retired || !k.worked.LessThan(stored) {
+	if stored == k.retired || !k.accepted.LessThan(stored) {
 		return
 	}
-	k.worked, k.unsaved = stored, false
-	if k.cfg.Set.IsZero() && k.now.LessThan(stored) {
+	k.accepted, k.unsaved = stored, false
+	if k.cfg.Set.IsZero() && k.current.LessThan(stored) {
 		k.useLocked(stored)
 		k.cfg.Log.Info("using the stored version of WhatsApp Web", "version", stored.String())
 	}
 }
 
-// Worked reports that WhatsApp has accepted a login with v. If no newer version is known to work, Run stores v. Worked doesn't block.
+// Accepted reports that WhatsApp has accepted a login with v. If no newer version is known to work, Run stores v.
+// Accepted doesn't block.
 func (k *Keeper) Worked(v Version) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if k.cfg.Store != nil && k.worked.LessThan(v) {
-		k.worked, k.unsaved = v, true
+	if k.cfg.Store != nil && k.accepted.LessThan(v) {
+		k.accepted, k.unsaved = v, true
 		k.wakeRun()
 	}
 }
@@ -68,17 +70,17 @@ func (k *Keeper) save(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, storeTimeout)
 	defer cancel()
 	if err := k.cfg.Store.PutWebVersion(ctx, v.String()); err != nil {
-		k.cfg.Log.Warn("the version of WhatsApp Web could not be stored", "err", err)
+		k.cfg.Log.Warn("storing the WhatsApp Web version failed", "err", err)
 		return
 	}
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	k.unsaved = k.unsaved && k.worked != v
+	k.unsaved = k.unsaved && k.accepted != v
 }
 
 // toSave returns the version that has worked, and whether it still has to be stored.
 func (k *Keeper) toSave() (Version, bool) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	return k.worked, k.unsaved
+	return k.accepted, k.unsaved
 }

@@ -24,15 +24,15 @@ func (s *fakeStore) PutWebVersion(_ context.Context, version string) error {
 
 func revision(n uint32) Version { return Version{2, 3000, n} }
 
-// loaded returns a Keeper with the built-in revision 100, whose look-ups find page, or fail if page is 0.
-func loaded(t *testing.T, store Store, set Version, page uint32) *Keeper {
-	look := func(context.Context) (Version, error) {
+// newLoadedKeeper returns a Keeper with the built-in revision 100, whose lookups find page, or fail if page is 0.
+func newLoadedKeeper(t *testing.T, store Store, set Version, page uint32) *Keeper {
+	lookup := func(context.Context) (Version, error) {
 		if page == 0 {
 			return Version{}, errors.New("no page")
 		}
 		return revision(page), nil
 	}
-	k := New(Config{BuiltIn: revision(100), Set: set, Store: store, Look: look, Log: slog.New(slog.DiscardHandler)})
+	k := New(Config{BuiltIn: revision(100), Set: set, Store: store, Look: lookup, Log: slog.New(slog.DiscardHandler)})
 	k.Load(t.Context())
 	return k
 }
@@ -50,18 +50,18 @@ func TestNodeStartsWithTheStoredVersionIfItIsNewer(t *testing.T) {
 		{stored: "2.3000.50", start: 100, later: 100},
 		{stored: "nonsense", start: 100, later: 100},
 	} {
-		k := loaded(t, &fakeStore{version: c.stored}, c.set, c.page)
+		k := newLoadedKeeper(t, &fakeStore{version: c.stored}, c.set, c.page)
 		start := k.Now()
 		k.lookUp(t.Context())
 		if start != revision(c.start) || k.Now() != revision(c.later) {
-			t.Errorf("%+v: starts with %v, and has %v after the look-up", c, start, k.Now())
+			t.Errorf("%+v: got %v at the start and %v after the lookup", c, start, k.Now())
 		}
 	}
 }
 
 func TestNewestWorkingVersionIsStored(t *testing.T) {
 	store := &fakeStore{}
-	one, other := loaded(t, store, Version{}, 0), loaded(t, store, Version{}, 0)
+	one, other := newLoadedKeeper(t, store, Version{}, 0), newLoadedKeeper(t, store, Version{}, 0)
 	one.Worked(revision(300))
 	store.err = errors.New("away")
 	one.save(t.Context())
@@ -74,9 +74,9 @@ func TestNewestWorkingVersionIsStored(t *testing.T) {
 	}
 }
 
-func TestRefusedStoredVersionGivesWayToThePage(t *testing.T) {
+func TestRejectedStoredVersionIsReplaced(t *testing.T) {
 	store := &fakeStore{version: "2.3000.999"}
-	k := loaded(t, store, Version{}, 200)
+	k := newLoadedKeeper(t, store, Version{}, 200)
 	k.Refused(k.Now())
 	k.lookUp(t.Context())
 	k.Worked(k.Now())

@@ -1,9 +1,11 @@
-// Package webversion determines the version of WhatsApp Web with which all sessions of a node log in.
+// Package webversion determines the version of WhatsApp Web with which all sessions of a node log in. Start with
+// Keeper.
 //
-// WhatsApp phases out old versions in two steps. First, phones refuse to link devices with that version, and the device gets no
-// error. Later, logins fail with 405. So the version is looked up on WhatsApp's page: at the start, daily, before a pairing if
-// the last look-up failed, and every ten minutes while logins are refused. The node uses the highest of that version, the one built
-// into whatsmeow, and the stored one with which a node has last logged in, unless an operator has set another.
+// WhatsApp phases out old versions in two steps. First, phones refuse to link devices with that version, and the device
+// gets no error. Later, logins fail with 405. So the version is looked up on WhatsApp's page: at startup, daily, before
+// a pairing if the last lookup failed, and every ten minutes while logins are rejected. The node uses the highest of
+// that version, the one built into whatsmeow, and the stored one with which a node last logged in, unless an operator
+// has set another.
 package webversion
 
 import (
@@ -22,23 +24,24 @@ import (
 type Version = wastore.WAVersionContainer
 
 const (
-	// Timeout bounds one look-up.
+	// Timeout bounds one lookup.
 	Timeout = 10 * time.Second
-	// maxAge is how old a look-up may be when a device is linked. WhatsApp links versions that are some months old.
+	// maxAge is how old a lookup may be when a device is linked. WhatsApp still links versions that are a few months
+	// old.
 	maxAge = 24 * time.Hour
-	// retryInterval is the time between look-ups while logins are refused, or after a failed one.
+	// retryInterval is the time between lookups while logins are rejected, or after a failed lookup.
 	retryInterval = 10 * time.Minute
-	// minRetry is how long a pairing asks for no further look-up after a failed one.
+	// minRetry is the minimum time after a failed lookup before a pairing triggers another one.
 	minRetry = time.Minute
 )
 
 // Config configures a Keeper.
 type Config struct {
-	BuiltIn Version // whatsmeow's
-	Set     Version // by an operator; zero: look the version up
-	// Look reads the version from WhatsApp's page. There is one call at a time.
+	BuiltIn Version // the version built into whatsmeow
+	Set     Version // set by an operator; zero to look the version up
+	// Lookup reads the version from WhatsApp's page. It is never called concurrently.
 	Look func(context.Context) (Version, error)
-	Rate int // accounts per second that try a new version after a refusal; 0: unlimited
+	Rate int // accounts per second that try a new version after a rejection; 0 for no limit
 	Log  *slog.Logger
 	// Store shares the version among nodes and across restarts. It may be nil.
 	Store Store
@@ -46,35 +49,35 @@ type Config struct {
 
 // Keeper determines the version for a node. It is safe for concurrent use.
 type Keeper struct {
-	cfg   Config
-	asked chan struct{} // capacity 1: Run has a version to look up or to store
+	cfg  Config
+	wake chan struct{} // capacity 1: Run has a version to look up or to store
 
-	mu      sync.Mutex // guards what follows
-	now     Version
-	changed chan struct{} // closed when now changes
-	page    Version       // result of the last successful look-up; zero: there was none
-	found   time.Time     // time of that look-up
-	tried   time.Time     // end of the last look-up
-	looking chan struct{} // closed at the end of a running or requested look-up; nil: there is none
-	refused Version       // WhatsApp has refused it, and a look-up has been requested since
-	waiting int           // accounts that wait for another version
-	logged  time.Time     // when the refusal was last logged
-	turn    time.Time     // when the last account in the queue may try a new version
-	worked  Version       // the newest one with which this or another node has logged in; zero: none is known
-	unsaved bool          // worked has yet to be stored
-	retired Version       // had worked until WhatsApp refused it; the store may still have it
+	mu          sync.Mutex // guards the fields below
+	current     Version
+	changed     chan struct{} // closed when current changes
+	page        Version       // result of the last successful lookup; zero if there was none
+	lastSuccess time.Time     // time of that lookup
+	lastAttempt time.Time     // end of the last lookup
+	lookupDone  chan struct{} // closed when the running or requested lookup ends; nil if there is none
+	rejected    Version       // rejected by WhatsApp; a lookup has been requested since
+	waiting     int           // accounts that wait for another version
+	lastLogged  time.Time     // when the rejection was last logged
+	lastSlot    time.Time     // when the last account in the queue may try a new version
+	accepted    Version       // the newest version with which any node has logged in; zero if none is known
+	unsaved     bool          // accepted has yet to be stored
+	retired     Version       // worked until WhatsApp rejected it; the store may still have it
 }
 
 // New returns a Keeper. It looks nothing up before Run.
 func New(cfg Config) *Keeper {
-	k := &Keeper{cfg: cfg, now: cfg.BuiltIn, asked: make(chan struct{}, 1), changed: make(chan struct{}), looking: make(chan struct{})}
+	k := &Keeper{cfg: cfg, current: cfg.BuiltIn, wake: make(chan struct{}, 1), changed: make(chan struct{}), lookupDone: make(chan struct{})}
 	if !cfg.Set.IsZero() {
-		k.now = cfg.Set
+		k.current = cfg.Set
 	}
 	return k
 }
 
-// Parse parses a version that an operator has set. It refuses those of years ago, such as 2.2412.54.
+// Parse parses a version that an operator has set. It rejects obsolete ones, such as 2.2412.54.
 func Parse(text string) (Version, error) {
 	builtIn := wastore.GetWAVersion()
 	var v Version
@@ -101,111 +104,113 @@ func (k *Keeper) Run(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 		case <-ticker.C:
-		case <-k.asked:
+		case <-k.wake:
 		}
 	}
 }
 
-// due reports whether a look-up is due, and if so marks it as running.
+// due reports whether a lookup is due, and if so marks it as running.
 func (k *Keeper) due() bool {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if k.looking == nil && k.waiting == 0 && k.isFreshLocked() {
+	if k.lookupDone == nil && k.waiting == 0 && k.isFreshLocked() {
 		return false
 	}
-	if k.looking == nil {
-		k.looking = make(chan struct{})
+	if k.lookupDone == nil {
+		k.lookupDone = make(chan struct{})
 	}
 	return true
 }
 
-func (k *Keeper) isFreshLocked() bool { return !k.found.IsZero() && time.Since(k.found) < maxAge }
+func (k *Keeper) isFreshLocked() bool {
+	return !k.lastSuccess.IsZero() && time.Since(k.lastSuccess) < maxAge
+}
 
 func (k *Keeper) lookUp(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, Timeout)
 	defer cancel()
-	k.Load(ctx) // another node's look-up may have succeeded where this one fails
+	k.Load(ctx) // another node's lookup may have succeeded where this one fails
 	page, err := k.cfg.Look(ctx)
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	close(k.looking)
-	k.looking, k.tried = nil, time.Now()
+	close(k.lookupDone)
+	k.lookupDone, k.lastAttempt = nil, time.Now()
 	if err != nil {
 		return
 	}
-	isNews := page != k.page
-	k.page, k.found = page, k.tried
+	isNew := page != k.page
+	k.page, k.lastSuccess = page, k.lastAttempt
 	if !k.cfg.Set.IsZero() {
-		if isNews && k.now.LessThan(page) {
+		if isNew && k.current.LessThan(page) {
 			k.cfg.Log.Warn("--whatsapp-version is older than WhatsApp Web: phones may be unable to link new devices",
-				"version", k.now.String(), "newest", page.String())
+				"version", k.current.String(), "newest", page.String())
 		}
 		return
 	}
-	for _, known := range []Version{k.cfg.BuiltIn, k.worked} {
+	for _, known := range []Version{k.cfg.BuiltIn, k.accepted} {
 		if page.LessThan(known) {
 			page = known
 		}
 	}
 	k.useLocked(page)
-	if isNews {
-		k.cfg.Log.Info("WhatsApp Web's version", "version", k.now.String())
+	if isNew {
+		k.cfg.Log.Info("looked up the WhatsApp Web version", "version", k.current.String())
 	}
 }
 
 // useLocked makes v the version to log in with.
 func (k *Keeper) useLocked(v Version) {
-	if v != k.now {
-		k.now, k.logged = v, time.Time{}
+	if v != k.current {
+		k.current, k.lastLogged = v, time.Time{}
 		close(k.changed)
 		k.changed = make(chan struct{})
 	}
 }
 
-// Now returns the version to log in with.
+// Current returns the version to log in with.
 func (k *Keeper) Now() Version {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	return k.now
+	return k.current
 }
 
-// done is a closed channel.
-var done = func() <-chan struct{} {
+// closedChan is a closed channel.
+var closedChan = func() <-chan struct{} {
 	c := make(chan struct{})
 	close(c)
 	return c
 }()
 
-// Check requests a look-up.
+// Check requests a lookup.
 func (k *Keeper) Check() {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	k.askLocked()
+	k.requestLookupLocked()
 }
 
-// askLocked requests a look-up, and returns a channel that is closed when it has ended.
-func (k *Keeper) askLocked() <-chan struct{} {
-	if k.looking == nil {
-		k.looking = make(chan struct{})
+// requestLookupLocked requests a lookup, and returns a channel that is closed when it has ended.
+func (k *Keeper) requestLookupLocked() <-chan struct{} {
+	if k.lookupDone == nil {
+		k.lookupDone = make(chan struct{})
 		k.wakeRun()
 	}
-	return k.looking
+	return k.lookupDone
 }
 
 func (k *Keeper) wakeRun() {
 	select {
-	case k.asked <- struct{}{}:
+	case k.wake <- struct{}{}:
 	default:
 	}
 }
 
-// Fresh returns a channel that is closed once the version is at most a day old, or a look-up has failed. Wait for it,
-// briefly, before linking a device.
+// Fresh returns a channel that is closed once the version is at most a day old, or a lookup has failed. Wait for it
+// briefly before linking a device.
 func (k *Keeper) Fresh() <-chan struct{} {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if !k.cfg.Set.IsZero() || k.isFreshLocked() || k.looking == nil && time.Since(k.tried) < minRetry {
-		return done
+	if !k.cfg.Set.IsZero() || k.isFreshLocked() || k.lookupDone == nil && time.Since(k.lastAttempt) < minRetry {
+		return closedChan
 	}
-	return k.askLocked()
+	return k.requestLookupLocked()
 }

@@ -17,13 +17,13 @@ import (
 
 var builtIn = Version{2, 3000, 100}
 
-// page stands in for WhatsApp's page. A look-up takes a second.
+// page stands in for WhatsApp's page. A lookup takes a second.
 type page struct {
-	revision atomic.Uint32 // 0: look-ups fail
+	revision atomic.Uint32 // lookups fail while it is 0
 	reads    atomic.Int32
 }
 
-func (p *page) look(ctx context.Context) (Version, error) {
+func (p *page) lookup(ctx context.Context) (Version, error) {
 	p.reads.Add(1)
 	select {
 	case <-ctx.Done():
@@ -41,12 +41,12 @@ func run(t *testing.T, revision uint32, cfg Config) (*Keeper, *page, *bytes.Buff
 	t.Helper()
 	p, log := new(page), new(bytes.Buffer)
 	p.revision.Store(revision)
-	cfg.BuiltIn, cfg.Look, cfg.Log = builtIn, p.look, slog.New(slog.NewTextHandler(log, nil))
+	cfg.BuiltIn, cfg.Look, cfg.Log = builtIn, p.lookup, slog.New(slog.NewTextHandler(log, nil))
 	k := New(cfg)
 	ctx, cancel := context.WithCancel(t.Context())
-	ended := make(chan struct{})
-	go func() { k.Run(ctx); close(ended) }()
-	t.Cleanup(func() { cancel(); <-ended })
+	done := make(chan struct{})
+	go func() { k.Run(ctx); close(done) }()
+	t.Cleanup(func() { cancel(); <-done })
 	return k, p, log
 }
 
@@ -64,14 +64,14 @@ func TestParse(t *testing.T) {
 	for _, text := range []string{"", "1045649367", "2.3000", "2.3000.", "2.3000.0", "2.3000.1.1", "2.3000.-1", "2.3000.+1", " 2.3000.1",
 		"2.3000.1 ", "v2.3000.1", "2.3000.01", "2.3000.4294967297", "2.2412.54", "1.3000.1045649367", "2.3000.x", "2,3000,1"} {
 		if v, err := Parse(text); err == nil {
-			t.Errorf("%q is taken for %v", text, v)
+			t.Errorf("Parse(%q) = %v, want an error", text, v)
 		}
 	}
 }
 
 // The page never lowers the version below the one built into whatsmeow, and an operator's version takes precedence over
 // both.
-func TestTheHigherVersionCounts(t *testing.T) {
+func TestHigherVersionWins(t *testing.T) {
 	for _, c := range []struct{ page, set, want uint32 }{
 		{page: 99, want: 100}, {page: 101, want: 101}, {page: 0, want: 100}, {page: 101, set: 7, want: 7}, {page: 101, set: 200, want: 200},
 	} {
@@ -104,29 +104,29 @@ func TestTheVersionIsLookedUpDaily(t *testing.T) {
 			}
 		}
 		if reads := p.reads.Load(); reads > 32 {
-			t.Errorf("%d look-ups in 30 days", reads)
+			t.Errorf("got %d lookups in 30 days, want at most 32", reads)
 		}
 	})
 }
 
-// A pairing waits for the first look-up, and for another one if the last successful one is too old. After a failed
-// look-up it doesn't wait for another.
+// A pairing waits for the first lookup, and for another one if the last successful one is too old. It doesn't wait
+// again right after a failed lookup.
 func TestAPairingWaitsForAFreshVersion(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		k, p, _ := run(t, 101, Config{})
 		<-k.Fresh()
 		if k.Now()[2] != 101 {
-			t.Error("the first look-up was not waited for")
+			t.Error("Fresh didn't wait for the first lookup")
 		}
 		p.revision.Store(0)
-		sleep(maxAge + retryInterval/2) // the daily look-up fails
+		sleep(maxAge + retryInterval/2) // the daily lookup fails
 		before := p.reads.Load()
 		p.revision.Store(102)
 		for range 100 {
 			<-k.Fresh()
 		}
 		if got := k.Now()[2]; got != 102 || p.reads.Load() != before+1 {
-			t.Errorf("version %d after %d look-ups", got, p.reads.Load()-before)
+			t.Errorf("got version %d after %d lookups, want 102 after 1", got, p.reads.Load()-before)
 		}
 		p.revision.Store(0)
 		sleep(2*maxAge + time.Hour)
@@ -134,14 +134,14 @@ func TestAPairingWaitsForAFreshVersion(t *testing.T) {
 		start := time.Now()
 		<-k.Fresh()
 		if time.Since(start) > 0 {
-			t.Error("each pairing waits for a page that cannot be read")
+			t.Error("Fresh waited again right after a failed lookup")
 		}
 	})
 }
 
-// Ten thousand refused accounts share one look-up every ten minutes and one log line, and try a newer version one by
+// Ten thousand rejected accounts share one lookup every ten minutes and one log line, and try a newer version one by
 // one.
-func TestRefusedAccountsWaitForAnotherVersion(t *testing.T) {
+func TestRejectedAccountsWaitForAnotherVersion(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		const accounts, rate = 10_000, 100
 		k, p, log := run(t, 100, Config{Rate: rate})
@@ -153,7 +153,7 @@ func TestRefusedAccountsWaitForAnotherVersion(t *testing.T) {
 			go func() {
 				<-k.Refused(builtIn)
 				if _, err := k.Retry(builtIn); err == nil {
-					t.Error("there is a newer version")
+					t.Error("Retry succeeded without a newer version")
 				}
 				<-k.Changed(builtIn)
 				in, err := k.Retry(builtIn)
@@ -167,20 +167,20 @@ func TestRefusedAccountsWaitForAnotherVersion(t *testing.T) {
 		}
 		sleep(30*time.Minute + 2*time.Second)
 		if reads := p.reads.Load() - before; reads != 4 {
-			t.Errorf("%d look-ups in 30 minutes, want 4", reads)
+			t.Errorf("%d lookups in 30 minutes, want 4", reads)
 		}
 		if lines := strings.Count(log.String(), "--whatsapp-version"); lines != 1 {
-			t.Errorf("%d lines:\n%s", lines, log)
+			t.Errorf("got %d log lines, want 1:\n%s", lines, log)
 		}
 		if err := fmt.Sprint(k.Trouble()); !strings.Contains(err, "10000 accounts") || !strings.Contains(err, "--whatsapp-version") {
-			t.Errorf("trouble: %s", err)
+			t.Errorf("error lacks the count or the flag: %s", err)
 		}
 		p.revision.Store(101)
 		sleep(retryInterval + time.Second)
 		first := tried.Load()
 		sleep(10 * time.Second)
-		if most := tried.Load() - first; most > 10*rate {
-			t.Errorf("%d accounts tried within 10 s", most)
+		if n := tried.Load() - first; n > 10*rate {
+			t.Errorf("%d accounts tried within 10 s", n)
 		}
 		sleep(accounts / rate * time.Second)
 		if tried.Load() != accounts || k.Waiting() != 0 || k.Trouble() != nil {
@@ -189,9 +189,8 @@ func TestRefusedAccountsWaitForAnotherVersion(t *testing.T) {
 	})
 }
 
-// If WhatsApp refuses an operator's version, the error names the setting, and a version that would work if one is
-// known.
-func TestARefusedSettingIsNamed(t *testing.T) {
+// If WhatsApp rejects an operator's version, the error names the flag, and a version that would work if one is known.
+func TestRejectedOverrideErrorNamesTheFlag(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		set := Version{2, 3000, 50}
 		k, _, log := run(t, 101, Config{Set: set})

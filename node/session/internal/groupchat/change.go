@@ -7,46 +7,47 @@ import (
 	"session-manager/node/account"
 )
 
-// MembersQuery has a group add, remove, promote or demote people, as WhatsApp calls it, too. byNumber says whether the group knows its
-// members by their phone numbers. Rows reads the answer.
+// MembersQuery returns the query that adds, removes, promotes or demotes people; action is WhatsApp's name for the
+// change. byNumber reports whether the group addresses its members by phone number. Rows parses the response.
 func MembersQuery(action string, people []Person, byNumber bool) waBinary.Node {
 	return waBinary.Node{Tag: action, Content: participants(people, byNumber, action == "add")}
 }
 
-// DecisionQuery lets people into a group who ask to join it (approve), or turns them away (reject). Rows reads the answer.
+// DecisionQuery returns the query that decides requests to join a group; action is "approve" or "reject". Rows parses
+// the response.
 func DecisionQuery(action string, people []Person, byNumber bool) waBinary.Node {
 	return waBinary.Node{Tag: "membership_requests_action", Content: []waBinary.Node{
 		{Tag: action, Content: participants(people, byNumber, false)},
 	}}
 }
 
-// Rows returns what the answer to such a query says of people, for Results.
-func Rows(answer *waBinary.Node, action string) []waBinary.Node {
-	if decisions, ok := answer.GetOptionalChildByTag("membership_requests_action"); ok {
-		answer = &decisions
+// Rows returns the participant nodes of the response to MembersQuery or DecisionQuery, for Results.
+func Rows(resp *waBinary.Node, action string) []waBinary.Node {
+	if decisions, ok := resp.GetOptionalChildByTag("membership_requests_action"); ok {
+		resp = &decisions
 	}
-	rows, ok := answer.GetOptionalChildByTag(action)
+	rows, ok := resp.GetOptionalChildByTag(action)
 	if !ok {
 		return nil
 	}
 	return rows.GetChildren()
 }
 
-// Change is a query that changes one thing that is set for a group.
+// Change is a query that changes one setting of a group.
 type Change struct {
-	Field string // as callers name it
+	Field string // the setting's name in the API
 	Query waBinary.Node
 }
 
-// Changes returns the queries that set what is wanted. previous is the ID of the present description ("": there is none), and id the next.
-// WhatsApp refuses a description whose author has not read the one before.
+// Changes returns the queries that apply the wanted settings. previous is the ID of the current description, or "", and
+// id is the ID for the new one. WhatsApp rejects a description that doesn't name its predecessor.
 func Changes(want account.GroupSettings, previous, id string) (list []Change) {
-	if want.Description != nil && *want.Description+previous != "" { // else there is none to delete
+	if want.Description != nil && *want.Description+previous != "" { // skip deleting a description that doesn't exist
 		n := waBinary.Node{Tag: "description", Attrs: waBinary.Attrs{"id": id}, Content: body(*want.Description)}
 		if previous != "" {
 			n.Attrs["prev"] = previous
 		}
-		if *want.Description == "" { // an empty body would get no answer
+		if *want.Description == "" { // WhatsApp doesn't respond to an empty body
 			n.Attrs["delete"], n.Content = "true", nil
 		}
 		list = append(list, Change{"description", n})
@@ -76,7 +77,7 @@ func Changes(want account.GroupSettings, previous, id string) (list []Change) {
 	return list
 }
 
-// DescriptionID returns the ID of the description in a <group> node, "" if it has none.
+// DescriptionID returns the ID of the description in a <group> node, or "" if it has none.
 func DescriptionID(group *waBinary.Node) string {
 	description, ok := group.GetOptionalChildByTag("description")
 	if !ok {
@@ -112,12 +113,13 @@ func timer(seconds int) waBinary.Node {
 	return waBinary.Node{Tag: "ephemeral", Attrs: waBinary.Attrs{"expiration": seconds}}
 }
 
-// ReadJoined reads the answer to an InviteQuery that joins the group: its JID, and whether an admin has to let the account in.
-func ReadJoined(answer *waBinary.Node) (group types.JID, waits bool, err error) {
-	if request, waits := answer.GetOptionalChildByTag("membership_approval_request"); waits {
+// ReadJoined parses the response to an InviteQuery that joins a group. pending reports whether an admin must approve
+// the request.
+func ReadJoined(resp *waBinary.Node) (group types.JID, pending bool, err error) {
+	if request, pending := resp.GetOptionalChildByTag("membership_approval_request"); pending {
 		return jidOf(&request), true, nil
 	}
-	row, err := Row(answer)
+	row, err := Row(resp)
 	if err != nil {
 		return group, false, err
 	}

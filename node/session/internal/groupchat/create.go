@@ -7,35 +7,35 @@ import (
 	"session-manager/node/account"
 )
 
-// CreateQuery creates a group. WhatsApp answers a repetition under the same key with the group that it has created. ReadCreated reads the
-// answer.
-func CreateQuery(key string, set account.GroupSettings, people []Person) waBinary.Node {
-	n := waBinary.Node{Tag: "create", Attrs: waBinary.Attrs{"key": key, "subject": *set.Subject}}
+// CreateQuery returns the query that creates a group. WhatsApp responds to a retry with the same key with the existing
+// group. ReadCreated parses the response.
+func CreateQuery(key string, settings account.GroupSettings, people []Person) waBinary.Node {
+	n := waBinary.Node{Tag: "create", Attrs: waBinary.Attrs{"key": key, "subject": *settings.Subject}}
 	content := participants(people, false, true)
-	if set.Description != nil && *set.Description != "" {
-		content = append(content, waBinary.Node{Tag: "description", Attrs: waBinary.Attrs{"id": key}, Content: body(*set.Description)})
+	if settings.Description != nil && *settings.Description != "" {
+		content = append(content, waBinary.Node{Tag: "description", Attrs: waBinary.Attrs{"id": key}, Content: body(*settings.Description)})
 	}
-	content = append(content, addMode(set.MembersAdd == nil || *set.MembersAdd))
-	if isOn(set.Locked) {
+	content = append(content, addMode(settings.MembersAdd == nil || *settings.MembersAdd))
+	if isOn(settings.Locked) {
 		content = append(content, waBinary.Node{Tag: "locked"})
 	}
-	if isOn(set.Announce) {
+	if isOn(settings.Announce) {
 		content = append(content, waBinary.Node{Tag: "announcement"})
 	}
-	lasts := waBinary.Node{Tag: "ephemeral", Attrs: waBinary.Attrs{"expiration": 0}}
-	if set.Disappearing != nil && *set.Disappearing != 0 {
-		lasts.Attrs = waBinary.Attrs{"expiration": *set.Disappearing, "trigger": "1"}
+	ephemeral := waBinary.Node{Tag: "ephemeral", Attrs: waBinary.Attrs{"expiration": 0}}
+	if settings.Disappearing != nil && *settings.Disappearing != 0 {
+		ephemeral.Attrs = waBinary.Attrs{"expiration": *settings.Disappearing, "trigger": "1"}
 	}
-	n.Content = append(content, lasts, approval(isOn(set.JoinApproval)))
+	n.Content = append(content, ephemeral, approval(isOn(settings.JoinApproval)))
 	return n
 }
 
 func isOn(flag *bool) bool { return flag != nil && *flag }
 
-// ReadCreated reads the answer to CreateQuery. created is the <group> node, for Read and for Results ("add"). It is nil if an earlier query
-// has created the group, of which WhatsApp then names the JID alone.
-func ReadCreated(answer *waBinary.Node) (group types.JID, created *waBinary.Node, err error) {
-	row, err := Row(answer)
+// ReadCreated parses the response to CreateQuery. created is the <group> node, for Read and Results. It is nil if an
+// earlier query created the group, in which case WhatsApp returns only the JID.
+func ReadCreated(resp *waBinary.Node) (group types.JID, created *waBinary.Node, err error) {
+	row, err := Row(resp)
 	if err != nil {
 		return group, nil, err
 	}

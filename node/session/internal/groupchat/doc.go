@@ -1,5 +1,6 @@
-// Package groupchat reads what WhatsApp says of groups.
+// Package groupchat builds WhatsApp's group queries and parses their responses. Package groups sends them.
 //
-// query.go builds the stanzas of queries, and finds the parts of their answers. group.go reads a group. A Lister reads all groups of an
-// account by pages, with as few queries and as little memory as it can.
+// query.go has the read-only queries, and create.go and change.go those that change a group. group.go parses a group,
+// and people.go and reasons.go the result of a change for each person. A Lister pages through all groups of an account
+// with as few queries and as little memory as possible.
 package groupchat

@@ -15,35 +15,35 @@ import (
 // Group is a group as WhatsApp describes it. Its members take 24 bytes each, because an account's groups may have
 // hundreds of thousands of them.
 type Group struct {
-	about   account.Group // without people
+	info    account.Group // without owner and members
 	creator person
 	members []person
-	extent  extent
+	detail  detail
 }
 
-// extent is how much WhatsApp has said of a group.
-type extent uint8
+// detail is how much of a group WhatsApp has returned.
+type detail uint8
 
 const (
-	described extent = iota // all
-	listed                  // all but its members
-	truncated               // its ID and size
-	gone                    // that the account is not in it
+	described detail = iota // everything
+	listed                  // everything but the members
+	truncated               // only the ID and the size
+	gone                    // the account is not a member
 )
 
 // person has the addresses that WhatsApp has sent: a LID, a phone number, or both.
 type person struct {
-	phone, lid uint64 // 0: not sent
+	phone, lid uint64 // 0 if not sent
 	role       uint8  // index in roles
 }
 
 var roles = []account.Role{account.IsMember, account.IsAdmin, account.IsCreator}
 
-// Read reads a <group> node. People whom a change has refused, which WhatsApp lists with an error, are no members.
+// Read parses a <group> node. It skips participants with an error, which WhatsApp lists after failing to add them.
 func Read(n *waBinary.Node) Group {
 	attrs := n.AttrGetter()
 	g := Group{
-		about: account.Group{
+		info: account.Group{
 			ID:      types.NewJID(attrs.OptionalString("id"), types.GroupServer).String(),
 			Subject: attrs.OptionalString("subject"), CreatedAt: attrs.OptionalUnixTime("creation"),
 		},
@@ -51,9 +51,9 @@ func Read(n *waBinary.Node) Group {
 	}
 	switch {
 	case attrs.OptionalString("error") != "":
-		g.extent = gone
+		g.detail = gone
 	case attrs.OptionalString("truncated") == "true":
-		g.extent = truncated
+		g.detail = truncated
 	}
 	children := n.GetChildren()
 	g.members = make([]person, 0, len(children))
@@ -64,7 +64,7 @@ func Read(n *waBinary.Node) Group {
 			g.members = append(g.members, member(child.Attrs))
 		}
 	}
-	g.about.Size = cmp.Or(attrs.OptionalInt("size"), len(g.members))
+	g.info.Size = cmp.Or(attrs.OptionalInt("size"), len(g.members))
 	return g
 }
 
@@ -72,30 +72,30 @@ func (g *Group) read(child *waBinary.Node) {
 	switch attrs := child.AttrGetter(); child.Tag {
 	case "description":
 		if body, ok := child.GetOptionalChildByTag("body"); ok {
-			g.about.Description = text(&body)
+			g.info.Description = text(&body)
 		}
 	case "announcement":
-		g.about.Announce = true
+		g.info.Announce = true
 	case "locked":
-		g.about.Locked = true
+		g.info.Locked = true
 	case "membership_approval_mode":
 		join, ok := child.GetOptionalChildByTag("group_join")
-		g.about.JoinApproval = ok && join.AttrGetter().OptionalString("state") == "on"
+		g.info.JoinApproval = ok && join.AttrGetter().OptionalString("state") == "on"
 	case "member_add_mode":
-		g.about.MembersAdd = text(child) == string(types.GroupMemberAddModeAllMember)
+		g.info.MembersAdd = text(child) == string(types.GroupMemberAddModeAllMember)
 	case "ephemeral":
-		g.about.Disappearing = attrs.OptionalInt("expiration")
+		g.info.Disappearing = attrs.OptionalInt("expiration")
 	case "linked_parent":
-		g.about.Community = attrs.OptionalJIDOrEmpty("jid").String()
+		g.info.Community = attrs.OptionalJIDOrEmpty("jid").String()
 	case "parent": // the group is itself a community
-		g.about.Community = g.about.ID
+		g.info.Community = g.info.ID
 	case "suspended":
-		g.about.Suspended = true
+		g.info.Suspended = true
 	}
 }
 
-// Gone returns the group of a JID that the account is not in.
-func Gone(id string) Group { return Group{about: account.Group{ID: id}, extent: gone} }
+// Gone returns a placeholder for a group of which the account is not a member.
+func Gone(id string) Group { return Group{info: account.Group{ID: id}, detail: gone} }
 
 func member(attrs waBinary.Attrs) person {
 	p := personOf(attrs, "jid", "phone_number", "lid")
@@ -119,7 +119,7 @@ func personOf(attrs waBinary.Attrs, keys ...string) (p person) {
 	return p
 }
 
-// addresses returns the JIDs of a person, the zero JID for one that WhatsApp hasn't sent.
+// addresses returns the JIDs of a person. One that WhatsApp hasn't sent is the zero JID.
 func (p person) addresses() (lid, pn types.JID) {
 	if p.lid != 0 {
 		lid = types.NewJID(strconv.FormatUint(p.lid, 10), types.HiddenUserServer)
@@ -132,28 +132,29 @@ func (p person) addresses() (lid, pn types.JID) {
 
 // For returns the group as an account sees it, with its members.
 func (g *Group) For(people payload.People) account.Group {
-	seen := g.about
+	out := g.info
 	if g.creator != (person{}) {
-		seen.Owner = people.Someone(g.creator.addresses())
+		out.Owner = people.Someone(g.creator.addresses())
 	}
 	if g.members == nil {
-		return seen
+		return out
 	}
 	own := people.Someone(people.Own, people.OwnLID)
-	seen.Members = make([]account.Member, len(g.members))
+	out.Members = make([]account.Member, len(g.members))
 	for i, p := range g.members {
-		seen.Members[i] = account.Member{Someone: people.Someone(p.addresses()), Role: roles[p.role]}
-		if seen.Members[i].Someone == own {
-			seen.Role = roles[p.role]
+		out.Members[i] = account.Member{Someone: people.Someone(p.addresses()), Role: roles[p.role]}
+		if out.Members[i].Someone == own {
+			out.Role = roles[p.role]
 		}
 	}
-	return seen
+	return out
 }
 
-// Unnamed returns the people of groups whose phone number or whose LID WhatsApp has not sent, by the other address.
+// MissingAddresses returns the members and creators for whom WhatsApp has sent only a LID, and those for whom it has
+// sent only a phone number.
 func Unnamed(groups []Group) (lids, pns []types.JID) {
 	seen := make(map[person]bool)
-	note := func(p person) {
+	add := func(p person) {
 		p.role = 0
 		if (p.lid == 0) == (p.phone == 0) || seen[p] {
 			return
@@ -166,9 +167,9 @@ func Unnamed(groups []Group) (lids, pns []types.JID) {
 		}
 	}
 	for _, g := range groups {
-		note(g.creator)
+		add(g.creator)
 		for _, p := range g.members {
-			note(p)
+			add(p)
 		}
 	}
 	return lids, pns

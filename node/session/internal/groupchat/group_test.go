@@ -23,8 +23,7 @@ var self = payload.People{Own: pn("5491"), OwnLID: lid("91"), Other: func(jid ty
 	return map[types.JID]types.JID{lid("92"): pn("5492"), pn("5492"): lid("92")}[jid]
 }}
 
-// All that WhatsApp says of a group is read.
-func TestGroupsAreRead(t *testing.T) {
+func TestReadParsesAllFields(t *testing.T) {
 	g := Read(&node{Tag: "group", Attrs: attrs{"id": "12", "subject": "Orders", "creation": "1700000000", "size": "7",
 		"creator": lid("92"), "creator_pn": pn("5492")}, Content: []node{
 		{Tag: "participant", Attrs: attrs{"jid": lid("92"), "phone_number": pn("5492"), "type": "superadmin"}},
@@ -45,15 +44,15 @@ func TestGroupsAreRead(t *testing.T) {
 	if at := got.CreatedAt.Unix(); at != 1700000000 {
 		t.Errorf("created at %d", at)
 	}
-	type about struct {
+	type summary struct {
 		id, subject, description, community string
 		owner                               account.Someone
 		role                                account.Role
 		size, timer                         int
 		flags                               [5]bool
 	}
-	want := about{"12@g.us", "Orders", "of today", "11@g.us", ana, account.IsMember, 7, 86400, [5]bool{true, true, true, true, true}}
-	if read := (about{got.ID, got.Subject, got.Description, got.Community, got.Owner, got.Role, got.Size, got.Disappearing,
+	want := summary{"12@g.us", "Orders", "of today", "11@g.us", ana, account.IsMember, 7, 86400, [5]bool{true, true, true, true, true}}
+	if read := (summary{got.ID, got.Subject, got.Description, got.Community, got.Owner, got.Role, got.Size, got.Disappearing,
 		[5]bool{got.Announce, got.Locked, got.Suspended, got.JoinApproval, got.MembersAdd}}); read != want {
 		t.Errorf("got  %+v\nwant %+v", read, want)
 	}
@@ -65,9 +64,9 @@ func TestGroupsAreRead(t *testing.T) {
 	}
 }
 
-// People are found by either address: in a group that hides phone numbers, in one that is addressed by them, and if the roster has but one
-// address of a person whose other one is known.
-func TestPeopleAreNotComparedByTheWrongKindOfAddress(t *testing.T) {
+// People are found by either address: in a group that hides phone numbers, in one that is addressed by them, and if the
+// roster has only one address of a person whose other one is known.
+func TestMembersAreMatchedByEitherAddress(t *testing.T) {
 	ana, eva := account.Someone{Phone: "5492", LID: "92@lid"}, account.Someone{LID: "93@lid"}
 	me := account.Someone{Phone: "5491", LID: "91@lid"}
 	for name, c := range map[string]struct {
@@ -96,8 +95,8 @@ func TestPeopleAreNotComparedByTheWrongKindOfAddress(t *testing.T) {
 	}
 }
 
-// The store is asked once for each person of whom WhatsApp has sent one address.
-func TestUnnamedPeople(t *testing.T) {
+// Each person with only one address is listed once.
+func TestMissingAddresses(t *testing.T) {
 	roster := &node{Tag: "group", Attrs: attrs{"id": "12", "creator": lid("93")}, Content: []node{
 		{Tag: "participant", Attrs: attrs{"jid": lid("92"), "phone_number": pn("5492")}},
 		{Tag: "participant", Attrs: attrs{"jid": lid("93"), "type": "superadmin"}}, {Tag: "participant", Attrs: attrs{"jid": pn("5494")}},

@@ -13,20 +13,21 @@ import (
 )
 
 const (
-	// listFor is how long a list is kept.
-	listFor = 5 * time.Minute
-	// pageMembers ends a page, whose answer is some 150 bytes a member. A group with more has a page of its own.
+	// listTTL is how long a list is cached.
+	listTTL = 5 * time.Minute
+	// pageMembers limits the members on a page, which take about 150 bytes each in the response. A larger group gets a
+	// page of its own.
 	pageMembers = 5000
 	// batchMembers and batchGroups limit a query for members, as in official clients.
 	batchMembers, batchGroups = 50_000, 10_000
-	// largeBatch is from how many members on a query needs a place among those of the node. An answer takes up to 900 bytes a member
-	// while it is read.
+	// largeBatch is the number of members above which a query needs one of the node's slots. A response takes up to 900
+	// bytes per member while it is parsed.
 	largeBatch = 10_000
-	// cappedAt is how many groups WhatsApp names to some accounts that are in more.
+	// cappedAt is the number of groups at which WhatsApp truncates the list for some accounts.
 	cappedAt = 500
 )
 
-// Line asks WhatsApp on behalf of an account.
+// Source queries WhatsApp on behalf of an account.
 type Line interface {
 	// List returns all groups, without their members.
 	List(ctx context.Context) ([]Group, error)
@@ -34,45 +35,46 @@ type Line interface {
 	Describe(ctx context.Context, ids []string) ([]Group, error)
 }
 
-// Lister reads the groups of an account by pages. WhatsApp throttles accounts that ask for their groups several times in a row, so all
-// callers share one list, and the members of a query are kept for the pages that follow. It is safe for concurrent use.
+// Lister pages through the groups of an account. WhatsApp throttles accounts that list their groups repeatedly, so all
+// callers share one list, and the members from a query are kept for the following pages. It is safe for concurrent use.
 type Lister struct {
-	line   Line
-	places chan struct{} // taken by large queries of all accounts of a node
-	turn   chan struct{} // capacity 1: held by the page that is being read
+	source Line
+	slots  chan struct{} // semaphore for the large queries of all accounts of a node
+	lock   chan struct{} // capacity 1: held while a page is read
 
-	mu      sync.Mutex // guards what follows
-	last    *list      // nil: none is kept
-	timer   *time.Timer
-	changes int       // of the account's groups
-	until   time.Time // end of WhatsApp's backoff
+	mu         sync.Mutex // guards the fields below
+	last       *list      // the cached list, or nil
+	timer      *time.Timer
+	changes    int       // number of calls to Changed
+	backoffEnd time.Time // end of WhatsApp's backoff
 }
 
-// list has an account's groups in the order of their JIDs. Whoever has the turn may change it.
+// list holds an account's groups, sorted by JID. Only the holder of Lister.lock may change it.
 type list struct {
 	groups  []Group
 	at      time.Time
-	changes int // that it has
+	changes int // Lister.changes when the list was fetched
 }
 
-// NewLister returns a Lister that asks over line. Large queries take one of places, which bounds them in a node.
-func NewLister(line Line, places chan struct{}) *Lister {
-	return &Lister{line: line, places: places, turn: make(chan struct{}, 1)}
+// NewLister returns a Lister that queries source. Large queries acquire the semaphore slots, which limits them per
+// node.
+func NewLister(source Line, slots chan struct{}) *Lister {
+	return &Lister{source: source, slots: slots, lock: make(chan struct{}, 1)}
 }
 
-// Changed makes the next list a new one. Callers who are paging through the last one go on with it.
+// Changed invalidates the cached list. Callers that are paging through it continue with it.
 func (l *Lister) Changed() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.changes++
 }
 
-// Reset forgets the list and WhatsApp's backoff. Call it when another account is linked, and at the end.
+// Reset discards the list and WhatsApp's backoff. Call it when another account is linked, and when the session ends.
 func (l *Lister) Reset() {
 	l.expire()
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.until = time.Time{}
+	l.backoffEnd = time.Time{}
 }
 
 func (l *Lister) expire() {
@@ -83,14 +85,14 @@ func (l *Lister) expire() {
 	}
 }
 
-// Page returns the groups that c asks for, and sets its results but for them. A page may have fewer groups than Limit.
+// Page returns the groups that c asks for, and sets c's other result fields. A page may have fewer groups than c.Limit.
 func (l *Lister) Page(ctx context.Context, c *account.ListGroups) ([]Group, error) {
-	begun := time.Now()
-	if err := take(ctx, l.turn); err != nil {
+	start := time.Now()
+	if err := acquire(ctx, l.lock); err != nil {
 		return nil, err
 	}
-	defer func() { <-l.turn }()
-	all, err := l.list(ctx, c, begun)
+	defer func() { <-l.lock }()
+	all, err := l.list(ctx, c, start)
 	if err != nil {
 		return nil, err
 	}
@@ -102,18 +104,18 @@ func (l *Lister) Page(ctx context.Context, c *account.ListGroups) ([]Group, erro
 	members := 0
 	for ; i < len(all.groups) && len(page) < c.Limit; i++ {
 		g := &all.groups[i]
-		if members += g.about.Size; c.WithMembers && members > pageMembers && len(page) > 0 {
+		if members += g.info.Size; c.WithMembers && members > pageMembers && len(page) > 0 {
 			break
 		}
 		if !g.has(c.WithMembers) {
 			if len(page) > 0 {
-				break // no page waits for two queries
+				break // a page never waits for two queries
 			}
 			if err := l.describe(ctx, all.groups, i); err != nil {
 				return nil, err
 			}
 		}
-		if g.extent != gone {
+		if g.detail != gone {
 			page = append(page, *g)
 		}
 	}
@@ -123,107 +125,109 @@ func (l *Lister) Page(ctx context.Context, c *account.ListGroups) ([]Group, erro
 		}
 	}
 	if c.AsOf, c.Complete = all.at, len(all.groups) != cappedAt; i < len(all.groups) {
-		c.Next = all.groups[i-1].about.ID
+		c.Next = all.groups[i-1].info.ID
 	}
 	return page, nil
 }
 
-// has reports whether enough is known of a group for an answer.
+// has reports whether enough is known about a group to return it, with or without members.
 func (g *Group) has(members bool) bool {
-	return g.extent == described || g.extent == gone || g.extent == listed && !members
+	return g.detail == described || g.detail == gone || g.detail == listed && !members
 }
 
-// list returns the last list if it will do, or else a new one. begun is when the caller came: with Refresh, an older list won't do.
-func (l *Lister) list(ctx context.Context, c *account.ListGroups, begun time.Time) (*list, error) {
+// list returns the cached list if it is still valid, or else fetches a new one. With c.Refresh, a list from before
+// start is invalid.
+func (l *Lister) list(ctx context.Context, c *account.ListGroups, start time.Time) (*list, error) {
 	l.mu.Lock()
 	last, changes := l.last, l.changes
 	l.mu.Unlock()
-	if last != nil && (c.After != "" || last.changes == changes && !(c.Refresh && last.at.Before(begun))) {
+	if last != nil && (c.After != "" || last.changes == changes && !(c.Refresh && last.at.Before(start))) {
 		return last, nil
 	}
 	all := &list{at: time.Now(), changes: changes}
 	var err error
-	if all.groups, err = l.ask(func() ([]Group, error) { return l.line.List(ctx) }); err != nil {
+	if all.groups, err = l.query(func() ([]Group, error) { return l.source.List(ctx) }); err != nil {
 		return nil, err
 	}
 	for i := range all.groups {
-		if g := &all.groups[i]; g.extent == described {
-			g.extent, g.members = listed, nil
+		if g := &all.groups[i]; g.detail == described {
+			g.detail, g.members = listed, nil
 		}
 	}
-	slices.SortFunc(all.groups, func(a, b Group) int { return strings.Compare(a.about.ID, b.about.ID) })
+	slices.SortFunc(all.groups, func(a, b Group) int { return strings.Compare(a.info.ID, b.info.ID) })
 	l.expire()
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.last, l.timer = all, time.AfterFunc(listFor, l.expire)
+	l.last, l.timer = all, time.AfterFunc(listTTL, l.expire)
 	return all, nil
 }
 
-// describe reads the members of a group, and of as many behind it as one query may ask for. It forgets those that were read before.
+// describe fetches the members of groups[from], and of as many following groups as fit in one query. It drops the
+// members that were fetched earlier.
 func (l *Lister) describe(ctx context.Context, groups []Group, from int) error {
 	var ids []string
 	members := 0
 	for _, g := range groups[from:min(len(groups), from+batchGroups)] {
-		if members+g.about.Size > batchMembers && len(ids) > 0 {
+		if members+g.info.Size > batchMembers && len(ids) > 0 {
 			break
 		}
-		ids, members = append(ids, g.about.ID), members+g.about.Size
+		ids, members = append(ids, g.info.ID), members+g.info.Size
 	}
 	if members > largeBatch {
-		if err := take(ctx, l.places); err != nil {
+		if err := acquire(ctx, l.slots); err != nil {
 			return err
 		}
-		defer func() { <-l.places }()
-		defer collect()
+		defer func() { <-l.slots }()
+		defer collectGarbage()
 	}
 	for i := range groups {
-		if g := &groups[i]; g.extent == described {
-			g.extent, g.members = listed, nil
+		if g := &groups[i]; g.detail == described {
+			g.detail, g.members = listed, nil
 		}
 	}
 	for first := &groups[from]; !first.has(true); ids = ids[:1] {
-		rows, err := l.ask(func() ([]Group, error) { return l.line.Describe(ctx, ids) })
+		rows, err := l.query(func() ([]Group, error) { return l.source.Describe(ctx, ids) })
 		if err != nil {
 			return err
 		}
 		for _, row := range rows {
-			if i, found := find(groups, row.about.ID); found && row.extent != truncated {
+			if i, found := find(groups, row.info.ID); found && row.detail != truncated {
 				groups[i] = row
 			}
 		}
 		if len(ids) == 1 && !first.has(true) {
-			first.extent = described // all that WhatsApp says of it
+			first.detail = described // WhatsApp won't return more
 		}
 	}
 	return nil
 }
 
-// find returns the place of a group, or where it would be.
+// find returns the index of a group, or where it would be inserted.
 func find(groups []Group, id string) (i int, found bool) {
-	return slices.BinarySearchFunc(groups, id, func(g Group, id string) int { return strings.Compare(g.about.ID, id) })
+	return slices.BinarySearchFunc(groups, id, func(g Group, id string) int { return strings.Compare(g.info.ID, id) })
 }
 
-// ask sends a query, unless WhatsApp has asked for a pause.
-func (l *Lister) ask(query func() ([]Group, error)) ([]Group, error) {
+// query runs a query, unless WhatsApp's backoff is in effect.
+func (l *Lister) query(run func() ([]Group, error)) ([]Group, error) {
 	l.mu.Lock()
-	left := time.Until(l.until)
+	left := time.Until(l.backoffEnd)
 	l.mu.Unlock()
 	if left > 0 {
 		return nil, &account.Refusal{Code: 429, Backoff: left}
 	}
-	groups, err := query()
-	if refused := (*account.Refusal)(nil); errors.As(err, &refused) && refused.Backoff > 0 {
+	groups, err := run()
+	if rejected := (*account.Refusal)(nil); errors.As(err, &rejected) && rejected.Backoff > 0 {
 		l.mu.Lock()
 		defer l.mu.Unlock()
-		l.until = time.Now().Add(refused.Backoff)
+		l.backoffEnd = time.Now().Add(rejected.Backoff)
 	}
 	return groups, err
 }
 
-// take takes a place, or returns ErrNoAnswer if the caller's time is over before.
-func take(ctx context.Context, places chan struct{}) error {
+// acquire acquires a semaphore, or returns ErrNoAnswer if ctx ends first.
+func acquire(ctx context.Context, slots chan struct{}) error {
 	select {
-	case places <- struct{}{}:
+	case slots <- struct{}{}:
 		return nil
 	case <-ctx.Done():
 		return fmt.Errorf("%w: other questions about groups come first: %w", account.ErrNoAnswer, ctx.Err())

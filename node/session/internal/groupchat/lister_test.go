@@ -14,100 +14,100 @@ import (
 	"session-manager/node/lib/bubble"
 )
 
-// wire is a Line to a WhatsApp that answers after a second.
-type wire struct {
-	sizes     map[string]int  // by JID
-	untold    map[string]bool // truncated in lists, even without members
-	truncated map[string]bool // truncated among others
-	gone      map[string]bool // since it was listed
-	refuse    error           // of all queries
+// fakeSource is a Source that responds after a second.
+type fakeSource struct {
+	sizes           map[string]int  // by JID
+	truncatedInList map[string]bool // truncated in lists, even without members
+	truncated       map[string]bool // truncated when queried together with other groups
+	gone            map[string]bool // left since it was listed
+	err             error           // returned by all queries
 
-	mu      sync.Mutex // guards what follows
-	queries []string
-	busy    int // queries for members that are under way
-	most    int
+	mu       sync.Mutex // guards the fields below
+	queries  []string
+	inFlight int // member queries in flight
+	peak     int
 }
 
-func newWire(groups, members int) *wire {
-	w := &wire{sizes: map[string]int{}, untold: map[string]bool{}, truncated: map[string]bool{}, gone: map[string]bool{}}
+func newFakeSource(groups, members int) *fakeSource {
+	src := &fakeSource{sizes: map[string]int{}, truncatedInList: map[string]bool{}, truncated: map[string]bool{}, gone: map[string]bool{}}
 	for i := range groups {
-		w.sizes[id(i)] = members
+		src.sizes[id(i)] = members
 	}
-	return w
+	return src
 }
 
 func id(i int) string { return fmt.Sprintf("%d@g.us", 1000+i) }
 
-func (w *wire) answer(query string) error {
-	w.mu.Lock()
-	w.queries = append(w.queries, query)
-	w.mu.Unlock()
+func (src *fakeSource) respond(query string) error {
+	src.mu.Lock()
+	src.queries = append(src.queries, query)
+	src.mu.Unlock()
 	time.Sleep(time.Second)
-	return w.refuse
+	return src.err
 }
 
-func (w *wire) List(context.Context) ([]Group, error) {
-	err := w.answer("list")
+func (src *fakeSource) List(context.Context) ([]Group, error) {
+	err := src.respond("list")
 	var groups []Group
-	for id, size := range w.sizes {
-		g := Group{about: account.Group{ID: id, Size: size, Subject: "listed"}, members: []person{}}
-		if w.untold[id] {
-			g = Group{about: account.Group{ID: id, Size: size}, extent: truncated}
+	for id, size := range src.sizes {
+		g := Group{info: account.Group{ID: id, Size: size, Subject: "listed"}, members: []person{}}
+		if src.truncatedInList[id] {
+			g = Group{info: account.Group{ID: id, Size: size}, detail: truncated}
 		}
 		groups = append(groups, g)
 	}
 	return groups, err
 }
 
-func (w *wire) describing(more int) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.busy += more
-	w.most = max(w.most, w.busy)
+func (src *fakeSource) addInFlight(more int) {
+	src.mu.Lock()
+	defer src.mu.Unlock()
+	src.inFlight += more
+	src.peak = max(src.peak, src.inFlight)
 }
 
-func (w *wire) Describe(_ context.Context, ids []string) ([]Group, error) {
-	w.describing(1)
-	defer w.describing(-1)
+func (src *fakeSource) Describe(_ context.Context, ids []string) ([]Group, error) {
+	src.addInFlight(1)
+	defer src.addInFlight(-1)
 	members := 0
 	for _, id := range ids {
-		members += w.sizes[id]
+		members += src.sizes[id]
 	}
-	err := w.answer(fmt.Sprintf("%d groups, %d members", len(ids), members))
+	err := src.respond(fmt.Sprintf("%d groups, %d members", len(ids), members))
 	var groups []Group
 	for _, id := range slices.Backward(ids) {
 		switch {
-		case w.gone[id]:
+		case src.gone[id]:
 			groups = append(groups, Gone(id))
-		case w.truncated[id] && len(ids) > 1:
-			groups = append(groups, Group{about: account.Group{ID: id, Size: w.sizes[id]}, extent: truncated})
+		case src.truncated[id] && len(ids) > 1:
+			groups = append(groups, Group{info: account.Group{ID: id, Size: src.sizes[id]}, detail: truncated})
 		default:
-			groups = append(groups, Group{about: account.Group{ID: id, Size: w.sizes[id], Subject: "described"},
-				members: make([]person, w.sizes[id])})
+			groups = append(groups, Group{info: account.Group{ID: id, Size: src.sizes[id], Subject: "described"},
+				members: make([]person, src.sizes[id])})
 		}
 	}
 	return groups, err
 }
 
-func (w *wire) asked() string {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	asked := strings.Join(w.queries, "; ")
-	w.queries = nil
-	return asked
+func (src *fakeSource) takeQueries() string {
+	src.mu.Lock()
+	defer src.mu.Unlock()
+	queries := strings.Join(src.queries, "; ")
+	src.queries = nil
+	return queries
 }
 
-func lister(t *testing.T, w *wire, test func(t *testing.T, l *Lister)) {
+func withLister(t *testing.T, src *fakeSource, test func(t *testing.T, l *Lister)) {
 	t.Helper()
 	bubble.Test(t, func(t *testing.T) {
-		l := NewLister(w, make(chan struct{}, 2))
+		l := NewLister(src, make(chan struct{}, 2))
 		defer l.Reset()
 		test(t, l)
 	})
 }
 
 // pages reads all pages, and checks that they have every group once, in order.
-func pages(t *testing.T, l *Lister, w *wire, c account.ListGroups) (sizes []int) {
+func pages(t *testing.T, l *Lister, src *fakeSource, c account.ListGroups) (sizes []int) {
 	t.Helper()
 	var got []string
 	for {
@@ -117,12 +117,12 @@ func pages(t *testing.T, l *Lister, w *wire, c account.ListGroups) (sizes []int)
 		}
 		members := 0
 		for _, g := range page {
-			got = append(got, g.about.ID)
-			if members += len(g.members); c.WithMembers && len(g.members) != g.about.Size || !c.WithMembers && g.members != nil {
-				t.Errorf("%s has %d members of %d", g.about.ID, len(g.members), g.about.Size)
+			got = append(got, g.info.ID)
+			if members += len(g.members); c.WithMembers && len(g.members) != g.info.Size || !c.WithMembers && g.members != nil {
+				t.Errorf("%s has %d members of %d", g.info.ID, len(g.members), g.info.Size)
 			}
-			if g.about.Subject == "" {
-				t.Errorf("%s has no subject", g.about.ID)
+			if g.info.Subject == "" {
+				t.Errorf("%s has no subject", g.info.ID)
 			}
 		}
 		if members > pageMembers && len(page) > 1 {
@@ -135,8 +135,8 @@ func pages(t *testing.T, l *Lister, w *wire, c account.ListGroups) (sizes []int)
 		c.After, c.Next = c.Next, ""
 	}
 	var want []string
-	for id := range w.sizes {
-		if !w.gone[id] {
+	for id := range src.sizes {
+		if !src.gone[id] {
 			want = append(want, id)
 		}
 	}
@@ -146,48 +146,48 @@ func pages(t *testing.T, l *Lister, w *wire, c account.ListGroups) (sizes []int)
 	return sizes
 }
 
-// WhatsApp is asked for all groups once, and for as many members at once as official clients ask for.
+// The list is fetched once, and members in batches of the size that official clients use.
 func TestListsTakeFewQueries(t *testing.T) {
-	w := newWire(500, 500)
-	lister(t, w, func(t *testing.T, l *Lister) {
-		pages(t, l, w, account.ListGroups{Limit: 50})
-		if asked := w.asked(); asked != "list" {
-			t.Errorf("without members: %s", asked)
+	src := newFakeSource(500, 500)
+	withLister(t, src, func(t *testing.T, l *Lister) {
+		pages(t, l, src, account.ListGroups{Limit: 50})
+		if queries := src.takeQueries(); queries != "list" {
+			t.Errorf("without members: %s", queries)
 		}
-		if sizes := pages(t, l, w, account.ListGroups{Limit: 50, WithMembers: true}); len(sizes) != 50 {
+		if sizes := pages(t, l, src, account.ListGroups{Limit: 50, WithMembers: true}); len(sizes) != 50 {
 			t.Errorf("%d pages", len(sizes))
 		}
-		if asked := w.asked(); asked != strings.Repeat("100 groups, 50000 members; ", 4)+"100 groups, 50000 members" {
-			t.Errorf("with members: %s", asked)
+		if queries := src.takeQueries(); queries != strings.Repeat("100 groups, 50000 members; ", 4)+"100 groups, 50000 members" {
+			t.Errorf("with members: %s", queries)
 		}
 	})
 }
 
-// Groups of which an answer has nothing but the size are asked for again, and never shown without members.
-func TestTruncatedGroupsAreAskedForAgain(t *testing.T) {
-	w := newWire(9, 3)
-	w.untold[id(2)], w.truncated[id(4)], w.truncated[id(5)], w.truncated[id(8)], w.gone[id(7)] = true, true, true, true, true
-	lister(t, w, func(t *testing.T, l *Lister) {
-		pages(t, l, w, account.ListGroups{Limit: 50})
-		pages(t, l, w, account.ListGroups{Limit: 50, WithMembers: true})
+// Truncated groups are queried again, and never returned without members.
+func TestTruncatedGroupsAreQueriedAgain(t *testing.T) {
+	src := newFakeSource(9, 3)
+	src.truncatedInList[id(2)], src.gone[id(7)] = true, true
+	src.truncated[id(4)], src.truncated[id(5)], src.truncated[id(8)] = true, true, true
+	withLister(t, src, func(t *testing.T, l *Lister) {
+		pages(t, l, src, account.ListGroups{Limit: 50})
+		pages(t, l, src, account.ListGroups{Limit: 50, WithMembers: true})
 	})
 }
 
-// A group with more members than a page or a query may have stands alone.
-func TestLargeGroups(t *testing.T) {
-	w := newWire(4, 10)
-	w.sizes[id(1)], w.sizes[id(2)] = 6000, 60_000
-	lister(t, w, func(t *testing.T, l *Lister) {
-		if sizes := pages(t, l, w, account.ListGroups{Limit: 50, WithMembers: true}); !slices.Equal(sizes, []int{1, 1, 1, 1}) {
+func TestLargeGroupGetsItsOwnPage(t *testing.T) {
+	src := newFakeSource(4, 10)
+	src.sizes[id(1)], src.sizes[id(2)] = 6000, 60_000
+	withLister(t, src, func(t *testing.T, l *Lister) {
+		if sizes := pages(t, l, src, account.ListGroups{Limit: 50, WithMembers: true}); !slices.Equal(sizes, []int{1, 1, 1, 1}) {
 			t.Errorf("pages of %v groups", sizes)
 		}
 	})
 }
 
-// A list is kept for 5 minutes. A change ends that for new callers, and those who are paging go on with what they have.
+// A list is cached for 5 minutes. A change invalidates it for new callers, while those who are paging continue with it.
 func TestListsAreKeptUntilAChange(t *testing.T) {
-	w := newWire(4, 10)
-	lister(t, w, func(t *testing.T, l *Lister) {
+	src := newFakeSource(4, 10)
+	withLister(t, src, func(t *testing.T, l *Lister) {
 		read := func(c account.ListGroups) account.ListGroups {
 			t.Helper()
 			if _, err := l.Page(t.Context(), &c); err != nil {
@@ -197,30 +197,30 @@ func TestListsAreKeptUntilAChange(t *testing.T) {
 		}
 		first := read(account.ListGroups{Limit: 2})
 		read(account.ListGroups{Limit: 2})
-		if asked := w.asked(); asked != "list" {
-			t.Errorf("at once: %s", asked)
+		if queries := src.takeQueries(); queries != "list" {
+			t.Errorf("two consecutive reads sent %s, want one list query", queries)
 		}
 		l.Changed()
-		if next := read(account.ListGroups{Limit: 2, After: first.Next, Refresh: true}); w.asked() != "" || next.AsOf != first.AsOf {
-			t.Error("the next page is one of another list")
+		if next := read(account.ListGroups{Limit: 2, After: first.Next, Refresh: true}); src.takeQueries() != "" || next.AsOf != first.AsOf {
+			t.Error("the next page came from a different list")
 		}
-		if again := read(account.ListGroups{Limit: 2}); w.asked() != "list" || !again.AsOf.After(first.AsOf) {
-			t.Error("a list that has changed was taken for a new one")
+		if again := read(account.ListGroups{Limit: 2}); src.takeQueries() != "list" || !again.AsOf.After(first.AsOf) {
+			t.Error("a stale list was returned after a change")
 		}
-		if read(account.ListGroups{Limit: 2, Refresh: true}); w.asked() != "list" {
-			t.Error("refresh asks nobody")
+		if read(account.ListGroups{Limit: 2, Refresh: true}); src.takeQueries() != "list" {
+			t.Error("Refresh sent no query")
 		}
-		time.Sleep(listFor + time.Second)
-		if read(account.ListGroups{Limit: 2, After: first.Next}); w.asked() != "list" { // as after a failover
-			t.Error("a cursor finds no list")
+		time.Sleep(listTTL + time.Second)
+		if read(account.ListGroups{Limit: 2, After: first.Next}); src.takeQueries() != "list" { // as after a failover
+			t.Error("a cursor without a cached list sent no query")
 		}
 	})
 }
 
-// Callers who come at the same time share one query.
+// Concurrent callers share one query.
 func TestCallersShareAList(t *testing.T) {
-	w := newWire(4, 10)
-	lister(t, w, func(t *testing.T, l *Lister) {
+	src := newFakeSource(4, 10)
+	withLister(t, src, func(t *testing.T, l *Lister) {
 		var callers sync.WaitGroup
 		for i := range 20 {
 			callers.Go(func() {
@@ -230,30 +230,30 @@ func TestCallersShareAList(t *testing.T) {
 			})
 		}
 		callers.Wait()
-		if asked := w.asked(); asked != "list" {
-			t.Error(asked)
+		if queries := src.takeQueries(); queries != "list" {
+			t.Error(queries)
 		}
 	})
 }
 
-// After a 429 nothing is asked until WhatsApp's own time is over, however often callers do.
-func TestAPauseIsKept(t *testing.T) {
-	w := newWire(4, 10)
-	lister(t, w, func(t *testing.T, l *Lister) {
-		expect := func(left time.Duration, asked string) {
+// After a 429, no query is sent until WhatsApp's backoff is over.
+func TestListerRespectsBackoff(t *testing.T) {
+	src := newFakeSource(4, 10)
+	withLister(t, src, func(t *testing.T, l *Lister) {
+		expect := func(left time.Duration, queries string) {
 			t.Helper()
 			_, err := l.Page(t.Context(), &account.ListGroups{Limit: 50})
 			refused := &account.Refusal{}
 			if err != nil && !errors.As(err, &refused) || refused.Backoff != left {
-				t.Errorf("%v, want a pause of %v", err, left)
+				t.Errorf("got %v, want a backoff of %v", err, left)
 			}
-			if got := w.asked(); got != asked {
-				t.Errorf("asked %q, want %q", got, asked)
+			if got := src.takeQueries(); got != queries {
+				t.Errorf("got queries %q, want %q", got, queries)
 			}
 		}
-		w.refuse = &account.Refusal{Code: 429, Backoff: 30 * time.Second}
+		src.err = &account.Refusal{Code: 429, Backoff: 30 * time.Second}
 		expect(30*time.Second, "list")
-		w.refuse = nil
+		src.err = nil
 		time.Sleep(10 * time.Second)
 		expect(20*time.Second, "")
 		time.Sleep(20 * time.Second)
@@ -261,16 +261,16 @@ func TestAPauseIsKept(t *testing.T) {
 	})
 }
 
-// A node reads two large answers at a time, whichever accounts they are for. Small ones don't wait for them.
-func TestLargeAnswersWaitForOneAnother(t *testing.T) {
-	for members, most := range map[int]int{6000: 2, 10: 6} {
-		w := newWire(2, members)
+// A node reads two large responses at a time, across all accounts. Small ones don't wait for them.
+func TestLargeQueriesAreLimitedPerNode(t *testing.T) {
+	for members, want := range map[int]int{6000: 2, 10: 6} {
+		src := newFakeSource(2, members)
 		bubble.Test(t, func(t *testing.T) {
-			places := make(chan struct{}, 2)
+			slots := make(chan struct{}, 2)
 			var callers sync.WaitGroup
 			for range 6 {
 				callers.Go(func() {
-					l := NewLister(w, places)
+					l := NewLister(src, slots)
 					defer l.Reset()
 					if _, err := l.Page(t.Context(), &account.ListGroups{Limit: 50, WithMembers: true}); err != nil {
 						t.Error(err)
@@ -278,32 +278,32 @@ func TestLargeAnswersWaitForOneAnother(t *testing.T) {
 				})
 			}
 			callers.Wait()
-			if w.most != most {
-				t.Errorf("%d members: %d answers at a time", 2*members, w.most)
+			if src.peak != want {
+				t.Errorf("%d members: got %d concurrent queries", 2*members, src.peak)
 			}
 		})
 	}
 }
 
-// A caller whose time is over learns that nothing was asked.
-func TestNoPlaceInTime(t *testing.T) {
-	w := newWire(2, 6000)
+func TestPageTimesOutWaitingForASlot(t *testing.T) {
+	src := newFakeSource(2, 6000)
 	bubble.Test(t, func(t *testing.T) {
-		l := NewLister(w, make(chan struct{}))
+		l := NewLister(src, make(chan struct{}))
 		defer l.Reset()
 		ctx, cancel := context.WithTimeout(t.Context(), 3*time.Second)
 		defer cancel()
-		if _, err := l.Page(ctx, &account.ListGroups{Limit: 50, WithMembers: true}); !errors.Is(err, account.ErrNoAnswer) || w.asked() != "list" {
+		_, err := l.Page(ctx, &account.ListGroups{Limit: 50, WithMembers: true})
+		if !errors.Is(err, account.ErrNoAnswer) || src.takeQueries() != "list" {
 			t.Error(err)
 		}
 	})
 }
 
-// WhatsApp names 500 groups to some accounts that are in more. Nobody is told that these are all.
+// WhatsApp truncates the list at 500 groups for some accounts, so a list of that size isn't reported as complete.
 func TestFiveHundredGroupsMayNotBeAll(t *testing.T) {
 	for n, complete := range map[int]bool{499: true, 500: false, 501: true} {
-		w := newWire(n, 1)
-		lister(t, w, func(t *testing.T, l *Lister) {
+		src := newFakeSource(n, 1)
+		withLister(t, src, func(t *testing.T, l *Lister) {
 			c := account.ListGroups{Limit: 1}
 			if _, err := l.Page(t.Context(), &c); err != nil || c.Complete != complete {
 				t.Errorf("%d groups: %v, %v", n, c.Complete, err)

@@ -9,29 +9,29 @@ import (
 	"session-manager/node/account"
 )
 
-// Person is somebody whom a caller has named.
+// Person is a person that a request names.
 type Person struct {
-	JID     types.JID // as the caller did; a phone number in the form that WhatsApp knows
-	Other   types.JID // the other address. WhatsApp may be told it, and callers not; zero: unknown
-	Token   []byte    // by which WhatsApp sees that the person trusts the account; nil: none
+	JID     types.JID // as the caller named the person, with a phone number in the form that WhatsApp knows
+	Other   types.JID // the other address, if known; it may be sent to WhatsApp but not shown to callers
+	Token   []byte    // privacy token that shows that the person trusts the account, or nil
 	Missing bool      // WhatsApp has no such account
 }
 
-// in returns the address by which a group knows a person, if that is known, and the other one.
-func (p Person) in(byNumber bool) (jid, other types.JID) {
+// address returns the address by which a group knows a person, if that is known, and the other one.
+func (p Person) address(byNumber bool) (jid, other types.JID) {
 	if p.Other.IsEmpty() || (p.JID.Server == types.DefaultUserServer) == byNumber {
 		return p.JID, p.Other
 	}
 	return p.Other, p.JID
 }
 
-// participants returns the nodes that name people in a query, each person once. Whoever is to be added comes with all that helps to find
-// them.
+// participants returns the nodes that name people in a query, each person once. If isNew is set, the people are being
+// added, and the nodes include their phone numbers and privacy tokens.
 func participants(people []Person, byNumber, isNew bool) []waBinary.Node {
 	var nodes []waBinary.Node
 	seen := make(map[types.JID]bool, len(people))
 	for _, p := range people {
-		jid, other := p.in(byNumber)
+		jid, other := p.address(byNumber)
 		if p.Missing || seen[jid] {
 			continue
 		}
@@ -48,28 +48,29 @@ func participants(people []Person, byNumber, isNew bool) []waBinary.Node {
 	return nodes
 }
 
-// Results returns what became of people, in their order. action is that of MembersQuery or of DecisionQuery, and rows are the nodes in the
-// answer to it. someone returns a person as callers may see them, from the address that they used and the other one, if WhatsApp has sent
-// it.
+// Results returns the result of a change for each person, in order. action is that of MembersQuery or DecisionQuery,
+// and rows are the nodes of the response. someone describes a person as callers may see them, given the address that
+// the caller used and the other one, if WhatsApp has sent it.
 func Results(
 	action string, people []Person, rows []waBinary.Node, someone func(jid, other types.JID) account.Someone,
 ) []account.MemberResult {
-	answers := make(map[types.JID]*waBinary.Node, 2*len(rows)) // by each address: WhatsApp may use another one than the query
+	// keyed by every address, because WhatsApp may use a different one than the query
+	byAddress := make(map[types.JID]*waBinary.Node, 2*len(rows))
 	for i := range rows {
 		if rows[i].Tag != "participant" {
 			continue
 		}
 		for _, jid := range addressesOf(&rows[i]) {
-			answers[jid] = &rows[i]
+			byAddress[jid] = &rows[i]
 		}
 	}
 	results := make([]account.MemberResult, len(people))
 	for i, p := range people {
-		row := cmp.Or(answers[p.JID], answers[p.Other])
+		row := cmp.Or(byAddress[p.JID], byAddress[p.Other])
 		other := types.EmptyJID
 		if row != nil {
 			for _, jid := range addressesOf(row) {
-				if jid != p.JID && jid != p.Other { // the query may have named p.Other, which the account needn't know
+				if jid != p.JID && jid != p.Other { // the response may echo p.Other, which the account may not be allowed to see
 					other = jid
 				}
 			}
@@ -78,10 +79,10 @@ func Results(
 		switch {
 		case p.Missing:
 			results[i].Reason = notOnWhatsApp
-		case row == nil: // nobody has changed anything for this person
+		case row == nil: // the response doesn't mention this person
 			results[i].Reason = Unknown
 		default:
-			refuse(&results[i], action, row)
+			setReason(&results[i], action, row)
 		}
 	}
 	return results

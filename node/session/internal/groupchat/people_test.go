@@ -11,8 +11,8 @@ import (
 
 func row(attrs waBinary.Attrs) waBinary.Node { return waBinary.Node{Tag: "participant", Attrs: attrs} }
 
-// Results come in the order of the request, whatever the order of the rows and the addresses in them. A number that only this node knows
-// isn't shown to the caller, though the query has told WhatsApp, whose answer repeats it.
+// Results are in the order of the request, whatever the order of the rows and their addresses. A number that only this
+// node knows isn't shown to the caller, even though the query includes it and the response echoes it.
 func TestResultsFindPeopleByEitherAddress(t *testing.T) {
 	people := []Person{
 		{JID: pn("1"), Other: lid("11")}, {JID: pn("2")}, {JID: lid("13"), Other: pn("3")}, {JID: lid("14"), Other: pn("4")},
@@ -41,22 +41,21 @@ func TestResultsFindPeopleByEitherAddress(t *testing.T) {
 	}
 }
 
-// A code means what it means for the change.
-func TestReasons(t *testing.T) {
+func TestReasonDependsOnAction(t *testing.T) {
 	for _, c := range []struct{ action, code, want string }{
 		{"add", "401", "PRIVACY"}, {"add", "402", "BANNED"}, {"add", "404", "NOT_ON_WHATSAPP"}, {"add", "419", "FULL"}, {"add", "451", "PRIVACY"},
 		{"add", "500", "UNKNOWN"}, {"promote", "404", "NOT_MEMBER"}, {"approve", "404", "UNKNOWN"}, {"approve", "409", "ALREADY_MEMBER"},
 	} {
-		answer := row(waBinary.Attrs{"jid": pn("1"), "error": c.code})
-		nobody := func(types.JID, types.JID) account.Someone { return account.Someone{} }
-		results := Results(c.action, []Person{{JID: pn("1")}}, []waBinary.Node{answer}, nobody)
+		resp := row(waBinary.Attrs{"jid": pn("1"), "error": c.code})
+		anonymous := func(types.JID, types.JID) account.Someone { return account.Someone{} }
+		results := Results(c.action, []Person{{JID: pn("1")}}, []waBinary.Node{resp}, anonymous)
 		if got := results[0].Reason; got != c.want {
-			t.Errorf("%s, %s: %s, want %s", c.action, c.code, got, c.want)
+			t.Errorf("%s, %s: got %s, want %s", c.action, c.code, got, c.want)
 		}
 	}
 }
 
-// Somebody who is named twice is asked about once, by the address that the group uses.
+// A person who is named twice appears once, under the address that the group uses.
 func TestAQueryNamesEachPersonOnce(t *testing.T) {
 	people := []Person{{JID: pn("1"), Other: lid("11")}, {JID: lid("11"), Other: pn("1")}, {JID: pn("2"), Missing: true}}
 	for byNumber, want := range map[bool]types.JID{false: lid("11"), true: pn("1")} {

@@ -11,12 +11,12 @@ import (
 	"session-manager/node/payload"
 )
 
-// ListQuery asks WhatsApp for all groups of the account, without their members. ReadMany reads the answer.
+// ListQuery returns the query for all groups of the account, without their members. ReadMany parses the response.
 func ListQuery() waBinary.Node {
 	return waBinary.Node{Tag: "participating", Content: []waBinary.Node{{Tag: "description"}}}
 }
 
-// ManyQuery asks WhatsApp for groups, which are named by their JIDs, with their members. ReadMany reads the answer.
+// ManyQuery returns the query for the groups with these JIDs, including their members. ReadMany parses the response.
 func ManyQuery(groups []string) waBinary.Node {
 	named := make([]waBinary.Node, len(groups))
 	for i, id := range groups {
@@ -26,13 +26,13 @@ func ManyQuery(groups []string) waBinary.Node {
 	return waBinary.Node{Tag: "query", Content: named}
 }
 
-// Query asks a group about itself. Row returns the answer.
+// Query returns the query for one group, which must be addressed to that group. Row parses the response.
 func Query() waBinary.Node {
 	return waBinary.Node{Tag: "query", Attrs: waBinary.Attrs{"request": "interactive"}}
 }
 
-// InviteQuery asks for the group behind a link's code, which Row returns, and without a code for that of a group's own link, which
-// ReadInvite returns.
+// InviteQuery returns the query for the group of an invite code, whose response Row parses. With an empty code, it
+// returns the query for a group's own code, whose response ReadInvite parses.
 func InviteQuery(code string) waBinary.Node {
 	n := waBinary.Node{Tag: "invite"}
 	if code != "" {
@@ -41,14 +41,14 @@ func InviteQuery(code string) waBinary.Node {
 	return n
 }
 
-// RequestsQuery asks a group who wants to join it. ReadRequests reads the answer.
+// RequestsQuery returns the query for the pending requests to join a group. ReadRequests parses the response.
 func RequestsQuery() waBinary.Node { return waBinary.Node{Tag: "membership_approval_requests"} }
 
-// ReadMany reads an answer with several groups.
-func ReadMany(answer *waBinary.Node) ([]Group, error) {
-	rows, ok := answer.GetOptionalChildByTag("groups")
+// ReadMany parses a response with several groups.
+func ReadMany(resp *waBinary.Node) ([]Group, error) {
+	rows, ok := resp.GetOptionalChildByTag("groups")
 	if !ok {
-		return nil, lacks("groups")
+		return nil, missingNodeError("groups")
 	}
 	var groups []Group
 	for _, row := range rows.GetChildren() {
@@ -59,29 +59,29 @@ func ReadMany(answer *waBinary.Node) ([]Group, error) {
 	return groups, nil
 }
 
-// Row returns the <group> node of an answer with one group.
-func Row(answer *waBinary.Node) (*waBinary.Node, error) {
-	row, ok := answer.GetOptionalChildByTag("group")
+// Row returns the <group> node of a response with one group.
+func Row(resp *waBinary.Node) (*waBinary.Node, error) {
+	row, ok := resp.GetOptionalChildByTag("group")
 	if !ok {
-		return nil, lacks("group")
+		return nil, missingNodeError("group")
 	}
 	return &row, nil
 }
 
 // ReadInvite returns the code of a group's link.
-func ReadInvite(answer *waBinary.Node) (string, error) {
-	invite, ok := answer.GetOptionalChildByTag("invite")
+func ReadInvite(resp *waBinary.Node) (string, error) {
+	invite, ok := resp.GetOptionalChildByTag("invite")
 	if !ok {
-		return "", lacks("invite")
+		return "", missingNodeError("invite")
 	}
 	return invite.AttrGetter().OptionalString("code"), nil
 }
 
-// ReadRequests returns who wants to join a group.
-func ReadRequests(answer *waBinary.Node, people payload.People) ([]account.JoinRequest, error) {
-	rows, ok := answer.GetOptionalChildByTag("membership_approval_requests")
+// ReadRequests returns the pending requests to join a group.
+func ReadRequests(resp *waBinary.Node, people payload.People) ([]account.JoinRequest, error) {
+	rows, ok := resp.GetOptionalChildByTag("membership_approval_requests")
 	if !ok {
-		return nil, lacks("membership_approval_requests")
+		return nil, missingNodeError("membership_approval_requests")
 	}
 	requests := []account.JoinRequest{}
 	for _, row := range rows.GetChildren() {
@@ -94,4 +94,6 @@ func ReadRequests(answer *waBinary.Node, people payload.People) ([]account.JoinR
 	return requests, nil
 }
 
-func lacks(what string) error { return fmt.Errorf("WhatsApp's answer about groups has no %s", what) }
+func missingNodeError(tag string) error {
+	return fmt.Errorf("WhatsApp's answer about groups has no %s", tag)
+}

@@ -11,7 +11,7 @@ import (
 	"session-manager/node/codes"
 )
 
-// Reasons why a change didn't concern somebody, as callers are told.
+// Reasons why a change wasn't applied to a person, as the API reports them.
 var (
 	alreadyMember = "ALREADY_MEMBER"
 	notMember     = "NOT_MEMBER"
@@ -20,16 +20,16 @@ var (
 	notOnWhatsApp = codes.NotOnWhatsApp.Name
 	banned        = codes.Banned.Name
 	full          = "FULL"
-	requested     = "REQUESTED" // an admin has to let the person in
+	requested     = "REQUESTED" // an admin must approve the person
 	owner         = "OWNER"
 	Unknown       = "UNKNOWN"
 )
 
-// reasons are the meanings of WhatsApp's codes for a person, which depend on the change.
+// reasons maps WhatsApp's error codes for a participant to reasons, by action.
 var reasons = map[string]map[int]string{
 	"add": {
 		401: Privacy, 402: banned, 403: Privacy, 404: notOnWhatsApp, 408: leftRecently, 409: alreadyMember, 419: full, 421: requested,
-		451: Privacy, // and no invitation may be made either
+		451: Privacy, // an invitation isn't possible either
 	},
 	"remove":  {404: notMember, 406: owner},
 	"promote": {404: notMember, 406: owner},
@@ -38,8 +38,8 @@ var reasons = map[string]map[int]string{
 	"reject":  {409: alreadyMember},
 }
 
-// refuse sets the reason why the row in an answer refuses somebody. Without an error in the row it was done.
-func refuse(r *account.MemberResult, action string, row *waBinary.Node) {
+// setReason sets the code, reason and invitation of r from a participant row. A row without an error means success.
+func setReason(r *account.MemberResult, action string, row *waBinary.Node) {
 	if r.Code = row.AttrGetter().OptionalInt("error"); r.Code == 0 {
 		return
 	}
@@ -50,8 +50,9 @@ func refuse(r *account.MemberResult, action string, row *waBinary.Node) {
 	}
 }
 
-// Standing returns who is as a change wanted them that was made before. rows are the nodes in the <group> node of today. Unknown are the
-// others: the change was refused for them, or somebody has undone it.
+// CurrentResults returns the results of an earlier change, judged by the group's current state. rows are the children
+// of its <group> node. People who aren't in the requested state get the reason Unknown: the change was rejected for
+// them, or has been undone.
 func Standing(
 	action string, people []Person, rows []waBinary.Node, someone func(jid, other types.JID) account.Someone,
 ) []account.MemberResult {
@@ -72,11 +73,12 @@ func Standing(
 	return results
 }
 
-// Settle drops the refusals of people who are as the change would have them: an earlier attempt at it has done that.
+// IgnoreAlreadyApplied clears the errors of people who are already in the requested state, which an earlier attempt has
+// brought about.
 func Settle(action string, results []account.MemberResult) {
-	asWanted := map[string]string{"add": alreadyMember, "remove": notMember}[action]
+	alreadyApplied := map[string]string{"add": alreadyMember, "remove": notMember}[action]
 	for i := range results {
-		if r := &results[i]; r.Reason == asWanted {
+		if r := &results[i]; r.Reason == alreadyApplied {
 			r.Code, r.Reason = 0, ""
 		}
 	}

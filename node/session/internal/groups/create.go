@@ -15,10 +15,11 @@ import (
 	"session-manager/node/session/internal/groupchat"
 )
 
-// CreateGroup creates a group. Repeated under its key, it is the same group: the store has its JID once WhatsApp has answered, and until
-// then, or if the owner died meanwhile, WhatsApp knows the group again by a key that is derived from the request's.
+// CreateGroup creates a group. A retry with the same key returns the same group. The store has the group's JID once
+// WhatsApp has responded. Before that, or if the owner crashed in between, WhatsApp recognizes the retry by a key that
+// is derived from the request's.
 func (s *Service) CreateGroup(ctx context.Context, c *account.CreateGroup) error {
-	request, err := s.enter(ctx, c.Key, c.BodyHash)
+	request, err := s.beginKeyed(ctx, c.Key, c.BodyHash)
 	if err != nil {
 		return err
 	}
@@ -37,12 +38,12 @@ func (s *Service) createGroup(ctx context.Context, c *account.CreateGroup, reque
 	}
 	switch m.group, err = addr.ParseGroup(request.send.MessageID); {
 	case request.send.Done:
-		return s.showCreation(ctx, c, m, request.send.Key)
+		return s.replayCreation(ctx, c, m, request.send.Key)
 	case err == nil:
-		err = halfway(s.resumeCreation(ctx, c, m))
-	case !m.some() && !request.stands:
-		return account.ErrNotOnWhatsApp // a group of the account alone is of no use
-	default: // as nearly always
+		err = afterCreation(s.resumeCreation(ctx, c, m))
+	case !m.anyExist() && !request.duplicate:
+		return account.ErrNotOnWhatsApp // a group with only the account in it is useless
+	default: // the common case
 		err = s.create(ctx, c, &m, request)
 	}
 	if err != nil || !c.Invite {
@@ -51,7 +52,7 @@ func (s *Service) createGroup(ctx context.Context, c *account.CreateGroup, reque
 	return s.invite(ctx, request.send.Key, c.Group, c.Results)
 }
 
-// create has WhatsApp create the group, and stores its JID.
+// create asks WhatsApp to create the group, and stores its JID.
 func (s *Service) create(ctx context.Context, c *account.CreateGroup, m *members, request *keyedRequest) error {
 	if err := s.addTokens(ctx, m.people); err != nil {
 		return err
@@ -59,11 +60,11 @@ func (s *Service) create(ctx context.Context, c *account.CreateGroup, m *members
 	if err := request.store(ctx); err != nil {
 		return err
 	}
-	answer, err := s.setGroups(ctx, types.GroupServerJID, groupchat.CreateQuery(request.send.MessageID, c.GroupSettings, m.people))
+	resp, err := s.mutateGroups(ctx, types.GroupServerJID, groupchat.CreateQuery(request.send.MessageID, c.GroupSettings, m.people))
 	if err != nil {
 		return err
 	}
-	group, row, err := groupchat.ReadCreated(answer)
+	group, row, err := groupchat.ReadCreated(resp)
 	if err == nil {
 		err = s.store.PutResult(ctx, request.send.Key, group.String())
 	}
@@ -74,21 +75,21 @@ func (s *Service) create(ctx context.Context, c *account.CreateGroup, m *members
 		return err
 	}
 	if m.group = group; row == nil {
-		return halfway(s.resumeCreation(ctx, c, *m))
+		return afterCreation(s.resumeCreation(ctx, c, *m))
 	}
-	return halfway(s.fillCreation(ctx, c, *m, row))
+	return afterCreation(s.fillCreation(ctx, c, *m, row))
 }
 
-// halfway replaces errors that would tell the caller that nothing was done: the group is there.
-func halfway(err error) error {
+// afterCreation turns errors that imply that nothing was done into ErrUnknownOutcome, because the group exists.
+func afterCreation(err error) error {
 	if errors.Is(err, account.ErrNoAnswer) || errors.Is(err, account.ErrStoreUnavailable) {
 		return fmt.Errorf("%w: the group was created: %v", ownership.ErrUnknownOutcome, err)
 	}
 	return err
 }
 
-// resumeCreation goes on where an attempt was cut off that had created the group. What became of the people stood in an answer that is
-// lost, so they are added again.
+// resumeCreation continues an interrupted attempt that had already created the group. The results for the members were
+// in the lost response, so it adds them again.
 func (s *Service) resumeCreation(ctx context.Context, c *account.CreateGroup, m members) (err error) {
 	if c.Results, err = s.changeMembers(ctx, m, "add"); err != nil {
 		return err
@@ -98,10 +99,11 @@ func (s *Service) resumeCreation(ctx context.Context, c *account.CreateGroup, m 
 	return err
 }
 
-// showCreation answers a repeated request with the group as it is now. Nobody is added again who isn't in it any more.
-func (s *Service) showCreation(ctx context.Context, c *account.CreateGroup, m members, key string) error {
+// replayCreation responds to a repeated request with the group's current state. It doesn't add people who have left
+// since.
+func (s *Service) replayCreation(ctx context.Context, c *account.CreateGroup, m members, key string) error {
 	c.Replayed = true
-	row, err := s.groupRow(ctx, m.group)
+	row, err := s.fetchGroup(ctx, m.group)
 	if err != nil {
 		return err
 	}
@@ -113,7 +115,7 @@ func (s *Service) showCreation(ctx context.Context, c *account.CreateGroup, m me
 
 // fillCreation sets the results of c from a <group> node.
 func (s *Service) fillCreation(ctx context.Context, c *account.CreateGroup, m members, row *waBinary.Node) (err error) {
-	c.Group, err = s.groupOf(ctx, row)
+	c.Group, err = s.parseGroup(ctx, row)
 	c.Results = groupchat.Results("add", m.people, row.GetChildren(), m.someone(ctx))
 	return err
 }

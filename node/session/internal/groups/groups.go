@@ -17,11 +17,13 @@ import (
 type Store interface {
 	// StoredSend returns the send that is stored under a key, and whether there is one.
 	StoredSend(ctx context.Context, key string) (account.Send, bool, error)
-	// PutRequest stores a request that isn't a message as a send, before WhatsApp is asked for it. A send that stands under its key stays.
+	// PutRequest stores a request that isn't a message as a send, before it goes to WhatsApp. It keeps an existing send
+	// with the same key.
 	PutRequest(ctx context.Context, s account.Send) error
-	// PutResult stores what such a request has made, in place of Send.MessageID. Finish says that all of it is done.
+	// PutResult stores the result of such a request in place of Send.MessageID. MarkAcked then marks the request as
+	// complete.
 	PutResult(ctx context.Context, key, result string) error
-	// Finish queues the acknowledgement of a stored send.
+	// MarkAcked queues the acknowledgement of a stored send.
 	Finish(key string, at time.Time)
 }
 

@@ -15,7 +15,8 @@ import (
 	"session-manager/node/session/internal/groupchat"
 )
 
-// What WhatsApp says of one group. Errors are those of askGroups, ErrInvalidRecipient, and those that are named here.
+// The methods in this file read one group. They return the errors of queryGroups, ErrInvalidRecipient, and those named
+// in their comments.
 
 // ReadGroup reads a group with its members.
 func (s *Service) ReadGroup(ctx context.Context, id string) (account.Group, error) {
@@ -23,34 +24,34 @@ func (s *Service) ReadGroup(ctx context.Context, id string) (account.Group, erro
 	if err != nil {
 		return account.Group{}, err
 	}
-	row, err := s.groupRow(ctx, jid)
+	row, err := s.fetchGroup(ctx, jid)
 	if err != nil {
 		return account.Group{}, err
 	}
-	return s.groupOf(ctx, row)
+	return s.parseGroup(ctx, row)
 }
 
-// groupRow asks WhatsApp for a group with its members, and returns its <group> node.
-func (s *Service) groupRow(ctx context.Context, group types.JID) (*waBinary.Node, error) {
-	answer, err := s.askGroups(ctx, group, groupchat.Query())
+// fetchGroup queries a group with its members, and returns its <group> node.
+func (s *Service) fetchGroup(ctx context.Context, group types.JID) (*waBinary.Node, error) {
+	resp, err := s.queryGroups(ctx, group, groupchat.Query())
 	if err != nil {
 		return nil, err
 	}
-	return groupchat.Row(answer)
+	return groupchat.Row(resp)
 }
 
-// groupOf reads a <group> node, with its people as far as the account may see them.
-func (s *Service) groupOf(ctx context.Context, row *waBinary.Node) (account.Group, error) {
-	seen, err := s.seen(ctx, []groupchat.Group{groupchat.Read(row)})
+// parseGroup parses a <group> node, with the addresses of its members that the account may see.
+func (s *Service) parseGroup(ctx context.Context, row *waBinary.Node) (account.Group, error) {
+	visible, err := s.visibleGroups(ctx, []groupchat.Group{groupchat.Read(row)})
 	if err != nil {
 		return account.Group{}, err
 	}
-	return seen[0], nil
+	return visible[0], nil
 }
 
-// PreviewGroup reads the group behind a link's code, without its members. ErrInviteRevoked.
+// PreviewGroup reads the group of an invite code, without its members. It returns ErrInviteRevoked for an invalid code.
 func (s *Service) PreviewGroup(ctx context.Context, code string) (account.Group, error) {
-	answer, err := s.askGroups(ctx, types.GroupServerJID, groupchat.InviteQuery(code))
+	resp, err := s.queryGroups(ctx, types.GroupServerJID, groupchat.InviteQuery(code))
 	var refusal *account.Refusal
 	if errors.Is(err, account.ErrGroupUnknown) || errors.As(err, &refusal) && (refusal.Code == 400 || refusal.Code == 406) {
 		return account.Group{}, fmt.Errorf("%w: %v", account.ErrInviteRevoked, err)
@@ -58,16 +59,16 @@ func (s *Service) PreviewGroup(ctx context.Context, code string) (account.Group,
 	if err != nil {
 		return account.Group{}, err
 	}
-	row, err := groupchat.Row(answer)
+	row, err := groupchat.Row(resp)
 	if err != nil {
 		return account.Group{}, err
 	}
-	g, err := s.groupOf(ctx, row)
-	g.Members = nil // WhatsApp names some of them
+	g, err := s.parseGroup(ctx, row)
+	g.Members = nil // WhatsApp lists only some of them
 	return g, err
 }
 
-// ReadLink reads the code of a group's link. ErrNotAdmin.
+// ReadLink returns the code of a group's invite link. It returns ErrNotAdmin unless the account is an admin.
 func (s *Service) ReadLink(ctx context.Context, id string) (code string, err error) {
 	jid, err := addr.ParseGroup(id)
 	if err != nil {
@@ -79,24 +80,24 @@ func (s *Service) ReadLink(ctx context.Context, id string) (code string, err err
 		return err
 	})
 	if err != nil {
-		return "", s.forbidden(ctx, jid, s.groupsError(err))
+		return "", s.explainForbidden(ctx, jid, s.groupsError(err))
 	}
 	return strings.TrimPrefix(link, whatsmeow.InviteLinkPrefix), nil
 }
 
-// ListRequests reads who asks to join a group. ErrNotAdmin.
+// ListRequests lists the pending requests to join a group. It returns ErrNotAdmin unless the account is an admin.
 func (s *Service) ListRequests(ctx context.Context, id string) ([]account.JoinRequest, error) {
 	jid, err := addr.ParseGroup(id)
 	if err != nil {
 		return nil, err
 	}
-	answer, err := s.askGroups(ctx, jid, groupchat.RequestsQuery())
+	resp, err := s.queryGroups(ctx, jid, groupchat.RequestsQuery())
 	if err != nil {
-		return nil, s.forbidden(ctx, jid, err)
+		return nil, s.explainForbidden(ctx, jid, err)
 	}
 	client, err := s.conn.CurrentClient()
 	if err != nil {
 		return nil, s.groupsError(err)
 	}
-	return groupchat.ReadRequests(answer, addr.People(ctx, client))
+	return groupchat.ReadRequests(resp, addr.People(ctx, client))
 }

@@ -12,23 +12,24 @@ import (
 	"session-manager/node/session/internal/groupchat"
 )
 
-// invite sends an invitation to everybody who can only be invited to a group. Under one key a person gets one, however often the request is
-// repeated. An invitation that WhatsApp doesn't take stays without a message ID. After an error the next owner is to be asked.
+// invite sends an invitation to each person who can't be added directly. A person gets one invitation per key, however
+// often the request is repeated. An invitation that can't be sent is left without a message ID. invite returns only
+// ownership errors, after which the caller should retry at the next owner.
 func (s *Service) invite(ctx context.Context, key string, group account.Group, results []account.MemberResult) error {
-	var patience time.Duration
+	var maxWait time.Duration
 	if deadline, ok := ctx.Deadline(); ok {
-		patience = time.Until(deadline)
+		maxWait = time.Until(deadline)
 	}
 	for i := range results {
 		invite := results[i].Invite
 		if invite == nil {
 			continue
 		}
-		about := invitationOf(results[i], group.ID)
+		name := invitationName(results[i], group.ID)
 		sent, err := s.sender.Send(ctx, account.Message{
 			To:         addressOf(results[i]),
 			Invitation: &account.Invitation{Group: group.ID, Subject: group.Subject, Code: invite.Code, Expires: invite.Expires},
-			Key:        about + ", " + key, BodyHash: sha256.Sum256([]byte(about)), Patience: patience,
+			Key:        name + ", " + key, BodyHash: sha256.Sum256([]byte(name)), Patience: maxWait,
 		})
 		var refusal *account.Refusal
 		switch {
@@ -37,22 +38,23 @@ func (s *Service) invite(ctx context.Context, key string, group account.Group, r
 		case conn.IsOwnershipError(err):
 			return err
 		default:
-			s.conn.Log.Warn("an invitation to a group was not sent", "group", group.ID, "err", err)
+			s.conn.Log.Warn("sending a group invitation failed", "group", group.ID, "err", err)
 			if errors.As(err, &refusal) && refusal.Code == conn.CodeRateOverLimit {
-				return nil // WhatsApp would refuse the others, too
+				return nil // WhatsApp would reject the others too
 			}
 		}
 	}
 	return nil
 }
 
-// findInvitations finds those that an earlier attempt under the same key has sent, as the group has no word of them.
+// findInvitations fills in the invitations that an earlier attempt with the same key has sent. The group's data doesn't
+// list them.
 func (s *Service) findInvitations(ctx context.Context, key, group string, results []account.MemberResult) error {
 	for i := range results {
 		if results[i].Reason != groupchat.Unknown {
 			continue
 		}
-		sent, ok, err := s.store.StoredSend(ctx, invitationOf(results[i], group)+", "+key)
+		sent, ok, err := s.store.StoredSend(ctx, invitationName(results[i], group)+", "+key)
 		if err != nil {
 			return err
 		}
@@ -63,8 +65,8 @@ func (s *Service) findInvitations(ctx context.Context, key, group string, result
 	return nil
 }
 
-// invitationOf names an invitation. With the request's key, that is its own key.
-func invitationOf(r account.MemberResult, group string) string {
+// invitationName identifies an invitation. Together with the request's key, it forms the invitation's idempotency key.
+func invitationName(r account.MemberResult, group string) string {
 	return "invite " + addressOf(r) + " to " + group
 }
 

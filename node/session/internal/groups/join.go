@@ -16,13 +16,13 @@ import (
 
 // JoinGroup joins a group by the code of its link.
 func (s *Service) JoinGroup(ctx context.Context, c *account.JoinGroup) error {
-	answer, err := s.setGroups(ctx, types.GroupServerJID, groupchat.InviteQuery(c.Code))
+	resp, err := s.mutateGroups(ctx, types.GroupServerJID, groupchat.InviteQuery(c.Code))
 	var refusal *account.Refusal
 	if errors.As(err, &refusal) {
 		switch refusal.Code {
 		case 404, 406, 410:
 			return account.ErrInviteRevoked
-		case 409: // the account is in the group
+		case 409: // the account is already a member
 			group, err := s.PreviewGroup(ctx, c.Code)
 			c.ID = group.ID
 			return err
@@ -33,28 +33,28 @@ func (s *Service) JoinGroup(ctx context.Context, c *account.JoinGroup) error {
 	if err != nil {
 		return err
 	}
-	group, waits, err := groupchat.ReadJoined(answer)
+	group, pending, err := groupchat.ReadJoined(resp)
 	if err != nil {
 		return fmt.Errorf("%w: %w", ownership.ErrUnknownOutcome, err)
 	}
-	c.ID, c.Waiting = group.String(), waits
+	c.ID, c.Waiting = group.String(), pending
 	return nil
 }
 
-// LeaveGroup leaves a group. It is no error to have left it before.
+// LeaveGroup leaves a group. It succeeds if the account has already left.
 func (s *Service) LeaveGroup(ctx context.Context, id string) error {
 	group, err := addr.ParseGroup(id)
 	if err != nil {
 		return err
 	}
-	answer, err := s.setGroups(ctx, types.GroupServerJID, waBinary.Node{Tag: "leave", Content: []waBinary.Node{
+	resp, err := s.mutateGroups(ctx, types.GroupServerJID, waBinary.Node{Tag: "leave", Content: []waBinary.Node{
 		{Tag: "group", Attrs: waBinary.Attrs{"id": group}},
 	}})
 	if err != nil {
-		return s.explain(ctx, group, err)
+		return s.explainRejection(ctx, group, err)
 	}
 	s.rosters.Invalidate(group)
-	row, ok := answer.GetOptionalChildByTag("leave", "group")
+	row, ok := resp.GetOptionalChildByTag("leave", "group")
 	if !ok {
 		return nil
 	}
@@ -62,7 +62,7 @@ func (s *Service) LeaveGroup(ctx context.Context, id string) error {
 	if code == 0 {
 		return nil
 	}
-	switch _, err := s.groupRow(ctx, group); {
+	switch _, err := s.fetchGroup(ctx, group); {
 	case errors.Is(err, account.ErrNotInGroup):
 		return nil
 	case err != nil:
@@ -71,16 +71,16 @@ func (s *Service) LeaveGroup(ctx context.Context, id string) error {
 	return s.conn.RefusedQuery("change", code, &row)
 }
 
-// RenewLink revokes the link of a group, and returns the code of the next.
+// RenewLink revokes the invite link of a group, and sets c.Code to the code of the new one.
 func (s *Service) RenewLink(ctx context.Context, c *account.RenewLink) error {
 	group, err := addr.ParseGroup(c.ID)
 	if err != nil {
 		return err
 	}
-	answer, err := s.setGroups(ctx, group, groupchat.InviteQuery(""))
+	resp, err := s.mutateGroups(ctx, group, groupchat.InviteQuery(""))
 	if err != nil {
-		return s.explain(ctx, group, err)
+		return s.explainRejection(ctx, group, err)
 	}
-	c.Code, err = groupchat.ReadInvite(answer)
+	c.Code, err = groupchat.ReadInvite(resp)
 	return err
 }

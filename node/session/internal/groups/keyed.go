@@ -9,51 +9,52 @@ import (
 	"session-manager/node/session/internal/send"
 )
 
-// keyedRequest is a request about groups whose caller may repeat it under its key. The store has it among the sends.
+// keyedRequest is a group request that its caller may retry with the same key. It is stored as a send.
 type keyedRequest struct {
-	service *Service
-	send    account.Send // as it stands in the store, or is to be stored
-	stands  bool         // an earlier attempt has stored it, and may have been carried out
-	stored  bool
-	body    *send.UnconfirmedSend // nil: the caller has a key
+	service   *Service
+	send      account.Send // the stored record, or the one to store
+	duplicate bool         // an earlier attempt has stored the request, and may have applied it
+	stored    bool
+	body      *send.UnconfirmedSend // nil if the caller gave an idempotency key
 }
 
-// enter begins a keyed request. They come one at a time. The caller calls end. Errors are ErrKeyReused, ErrBusy, and those of the store.
-func (s *Service) enter(ctx context.Context, key string, hash [32]byte) (*keyedRequest, error) {
+// beginKeyed starts a keyed request. Such requests run one at a time, so the caller must call end. beginKeyed fails
+// with ErrKeyReused, ErrBusy or a store error.
+func (s *Service) beginKeyed(ctx context.Context, key string, hash [32]byte) (*keyedRequest, error) {
 	select {
 	case s.keyedLock <- struct{}{}:
 	case <-ctx.Done():
 		return nil, account.ErrBusy
 	}
 	k := &keyedRequest{service: s}
-	if err := k.find(ctx, key, hash); err != nil {
+	if err := k.load(ctx, key, hash); err != nil {
 		k.end(err)
 		return nil, err
 	}
 	return k, nil
 }
 
-// find finds out what stands under the key.
-func (k *keyedRequest) find(ctx context.Context, key string, hash [32]byte) (err error) {
+// load reads the record that is stored under the key, or prepares a new one.
+func (k *keyedRequest) load(ctx context.Context, key string, hash [32]byte) (err error) {
 	if autokey.Is(key) {
 		if k.body, err = k.service.sender.Unconfirmed.Begin(ctx, key, hash); err != nil {
 			return err
 		}
 		key = k.body.Key()
 	}
-	if k.send, k.stands, err = k.service.store.StoredSend(ctx, key); err != nil {
+	if k.send, k.duplicate, err = k.service.store.StoredSend(ctx, key); err != nil {
 		return err
 	}
-	if k.stands && k.send.BodyHash != hash {
+	if k.duplicate && k.send.BodyHash != hash {
 		return account.ErrKeyReused
 	}
-	if k.stored = k.stands; !k.stands {
+	if k.stored = k.duplicate; !k.duplicate {
 		k.send = account.Send{Key: key, MessageID: send.MessageID(k.service.conn.Hold.Cliente(), key, hash), BodyHash: hash}
 	}
 	return nil
 }
 
-// store stores the request, if it isn't there. WhatsApp is asked for nothing before.
+// store stores the request unless it is stored already. Call it before sending the change to WhatsApp.
 func (k *keyedRequest) store(ctx context.Context) error {
 	if k.stored {
 		return nil
@@ -63,7 +64,7 @@ func (k *keyedRequest) store(ctx context.Context) error {
 	return err
 }
 
-// end ends the request with the error that its caller gets.
+// end finishes the request and releases the lock. err is the error that the caller gets.
 func (k *keyedRequest) end(err error) {
 	if err == nil && k.stored && !k.send.Done {
 		k.service.store.Finish(k.send.Key, time.Now())

@@ -17,13 +17,15 @@ import (
 	"session-manager/node/session/internal/resolve"
 )
 
-// lookupsAtOnce is how many people of one request are looked up at a time. One query asks WhatsApp for as many numbers.
-const lookupsAtOnce = 50
+// maxConcurrentLookups is how many people of one request are looked up concurrently. It matches the batch size of a
+// lookup query.
+const maxConcurrentLookups = 50
 
-// ChangeMembers adds, removes, promotes or demotes people in a group, by one query. If an earlier attempt under the same key may have done
-// that, whoever is as asked for counts as changed. If it has, nothing is changed again.
+// ChangeMembers adds, removes, promotes or demotes people in a group, in one query. If an earlier attempt with the same
+// key may have been applied, people who are already in the requested state count as changed. If it has completed,
+// nothing is changed again.
 func (s *Service) ChangeMembers(ctx context.Context, c *account.ChangeMembers) error {
-	request, err := s.enter(ctx, c.Key, c.BodyHash)
+	request, err := s.beginKeyed(ctx, c.Key, c.BodyHash)
 	if err != nil {
 		return err
 	}
@@ -38,7 +40,7 @@ func (s *Service) changeAndInvite(ctx context.Context, c *account.ChangeMembers,
 		return err
 	}
 	if request.send.Done {
-		return s.showMembers(ctx, c, m, request.send.Key)
+		return s.replayMembers(ctx, c, m, request.send.Key)
 	}
 	var group account.Group
 	if c.Invite { // an invitation has the group's name
@@ -52,7 +54,7 @@ func (s *Service) changeAndInvite(ctx context.Context, c *account.ChangeMembers,
 	if c.Results, err = s.changeMembers(ctx, m, c.Action); err != nil {
 		return err
 	}
-	if request.stands {
+	if request.duplicate {
 		groupchat.Settle(c.Action, c.Results)
 	}
 	if !c.Invite {
@@ -61,9 +63,10 @@ func (s *Service) changeAndInvite(ctx context.Context, c *account.ChangeMembers,
 	return s.invite(ctx, request.send.Key, group, c.Results)
 }
 
-// showMembers answers a repeated request with who is as it wanted them now. Somebody who has left since isn't added again.
-func (s *Service) showMembers(ctx context.Context, c *account.ChangeMembers, m members, key string) error {
-	row, err := s.groupRow(ctx, m.group)
+// replayMembers responds to a repeated request with the current state of each person. It doesn't add people who have
+// left since.
+func (s *Service) replayMembers(ctx context.Context, c *account.ChangeMembers, m members, key string) error {
+	row, err := s.fetchGroup(ctx, m.group)
 	if err != nil {
 		return err
 	}
@@ -71,7 +74,7 @@ func (s *Service) showMembers(ctx context.Context, c *account.ChangeMembers, m m
 	return s.findInvitations(ctx, key, m.group.String(), c.Results)
 }
 
-// DecideRequests lets people into a group who ask to join, or turns them away.
+// DecideRequests approves or rejects requests to join a group.
 func (s *Service) DecideRequests(ctx context.Context, c *account.DecideRequests) error {
 	m, err := s.findMembers(ctx, c.ID, c.People)
 	if err != nil {
@@ -81,16 +84,16 @@ func (s *Service) DecideRequests(ctx context.Context, c *account.DecideRequests)
 	if c.Approve {
 		action = "approve"
 	}
-	c.Results, err = s.askForPeople(ctx, m, action, groupchat.DecisionQuery(action, m.people, m.byNumber))
+	c.Results, err = s.mutateMembers(ctx, m, action, groupchat.DecisionQuery(action, m.people, m.byNumber))
 	return err
 }
 
-// members are people whom a caller has named in a request about a group.
+// members holds the people that a group request names.
 type members struct {
 	client   *whatsmeow.Client
 	group    types.JID
 	people   []groupchat.Person
-	byNumber bool // the group knows its members by their phone numbers
+	byNumber bool // the group addresses its members by phone number
 }
 
 func (s *Service) changeMembers(ctx context.Context, m members, action string) ([]account.MemberResult, error) {
@@ -99,35 +102,35 @@ func (s *Service) changeMembers(ctx context.Context, m members, action string) (
 			return nil, err
 		}
 	}
-	return s.askForPeople(ctx, m, action, groupchat.MembersQuery(action, m.people, m.byNumber))
+	return s.mutateMembers(ctx, m, action, groupchat.MembersQuery(action, m.people, m.byNumber))
 }
 
-// askForPeople sends a query about people, unless none of them is on WhatsApp, and returns what became of each.
-func (s *Service) askForPeople(ctx context.Context, m members, action string, query waBinary.Node) ([]account.MemberResult, error) {
+// mutateMembers sends a query that changes members, unless none of them is on WhatsApp, and returns the result for
+// each.
+func (s *Service) mutateMembers(ctx context.Context, m members, action string, query waBinary.Node) ([]account.MemberResult, error) {
 	var rows []waBinary.Node
-	if m.some() {
-		answer, err := s.setGroups(ctx, m.group, query)
-		s.rosters.Invalidate(m.group) // the next message asks who is in it: it may be sent before WhatsApp's notice of the change is read
+	if m.anyExist() {
+		resp, err := s.mutateGroups(ctx, m.group, query)
+		s.rosters.Invalidate(m.group) // the next send must fetch the members, because it may precede WhatsApp's notification
 		if err != nil {
-			return nil, s.explain(ctx, m.group, err)
+			return nil, s.explainRejection(ctx, m.group, err)
 		}
-		rows = groupchat.Rows(answer, action)
+		rows = groupchat.Rows(resp, action)
 	}
 	return groupchat.Results(action, m.people, rows, m.someone(ctx)), nil
 }
 
-// some reports whether anybody of them is on WhatsApp.
-func (m *members) some() bool {
+// anyExist reports whether any of the people is on WhatsApp.
+func (m *members) anyExist() bool {
 	return slices.ContainsFunc(m.people, func(p groupchat.Person) bool { return !p.Missing })
 }
 
-// someone returns a function that shows people as the account may see them.
+// someone returns a function that describes a person with the addresses that the account may see.
 func (m *members) someone(ctx context.Context) func(jid, other types.JID) account.Someone {
 	return func(jid, other types.JID) account.Someone { return addr.People(ctx, m.client).Someone(jid, other) }
 }
 
-// findMembers resolves people whom a caller has named in a request about a group. Its errors are those of a question about the group, and
-// of findPeople.
+// findMembers resolves the people that a group request names. It returns the errors of queryGroups and findPeople.
 func (s *Service) findMembers(ctx context.Context, group string, names []string) (m members, err error) {
 	if m.group, err = addr.ParseGroup(group); err != nil {
 		return m, err
@@ -135,7 +138,7 @@ func (s *Service) findMembers(ctx context.Context, group string, names []string)
 	if m.client, err = s.conn.CurrentClient(); err != nil {
 		return m, s.groupsError(err)
 	}
-	// This also brings the members' addresses, so that they needn't be looked up.
+	// This also stores the members' addresses, so that they need no lookup.
 	if err := s.rosters.Prepare(ctx, m.client, m.group); err != nil && !errors.Is(err, account.ErrAdminsOnly) {
 		return m, s.groupsError(err)
 	}
@@ -144,7 +147,7 @@ func (s *Service) findMembers(ctx context.Context, group string, names []string)
 	return m, err
 }
 
-// findPeople resolves people whom a caller has named, as the recipients of messages are resolved. Whoever isn't on WhatsApp is Missing.
+// findPeople resolves people like the recipients of messages. It marks those who aren't on WhatsApp as Missing.
 func (s *Service) findPeople(ctx context.Context, client *whatsmeow.Client, names []string) ([]groupchat.Person, error) {
 	found := make([]groupchat.Person, len(names))
 	for i, name := range names {
@@ -158,7 +161,7 @@ func (s *Service) findPeople(ctx context.Context, client *whatsmeow.Client, name
 		found[i].JID = jid
 	}
 	var work errgroup.Group
-	work.SetLimit(lookupsAtOnce)
+	work.SetLimit(maxConcurrentLookups)
 	for i := range found {
 		work.Go(func() error { return s.findMember(ctx, client, &found[i]) })
 	}
@@ -181,7 +184,8 @@ func (s *Service) findMember(ctx context.Context, client *whatsmeow.Client, p *g
 	return err
 }
 
-// addTokens adds the tokens by which WhatsApp sees that people trust the account. It lets the account add more of those.
+// addTokens adds the privacy tokens that show WhatsApp that people trust the account, which lets the account add more
+// of them.
 func (s *Service) addTokens(ctx context.Context, people []groupchat.Person) (err error) {
 	for i := range people {
 		if people[i].Missing {

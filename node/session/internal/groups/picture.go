@@ -12,8 +12,8 @@ import (
 	"session-manager/node/session/internal/conn"
 )
 
-// SetPicture gives a group a picture, or removes it. Both may be repeated. Errors are ErrNotAdmin, ErrNotInGroup, ErrGroupUnknown,
-// ErrUnknownOutcome, a *Refusal, and for a file those of SendMessage.
+// SetPicture sets or removes the picture of a group. Both are idempotent. It fails with ErrNotAdmin, ErrNotInGroup,
+// ErrGroupUnknown, ErrUnknownOutcome, an *account.Refusal, or an error of media.Service.GroupPicture.
 func (s *Service) SetPicture(ctx context.Context, c *account.SetPicture) error {
 	group, err := addr.ParseGroup(c.ID)
 	if err != nil {
@@ -27,16 +27,16 @@ func (s *Service) SetPicture(ctx context.Context, c *account.SetPicture) error {
 		}
 		query.Content = []waBinary.Node{{Tag: "picture", Attrs: waBinary.Attrs{"type": "image"}, Content: square}}
 	}
-	answer, err := s.conn.Mutate(ctx, query)
+	resp, err := s.conn.Mutate(ctx, query)
 	var refusal *account.Refusal
 	if errors.As(err, &refusal) && refusal.Code == 406 {
 		return fmt.Errorf("%w: WhatsApp does not take this picture", account.ErrFileUnsupported)
 	}
 	if err != nil {
-		return s.explain(ctx, group, err)
+		return s.explainRejection(ctx, group, err)
 	}
 	s.contacts.InvalidatePicture(group)
-	picture, _ := answer.GetOptionalChildByTag("picture")
+	picture, _ := resp.GetOptionalChildByTag("picture")
 	c.PictureID = picture.AttrGetter().OptionalString("id")
 	return nil
 }

@@ -13,19 +13,20 @@ import (
 	"session-manager/node/session/internal/resolve"
 )
 
-// askGroups sends a query about groups that changes nothing. to is a group, or types.GroupServerJID. Its errors are ErrNotReady,
-// ErrNotInGroup, ErrGroupUnknown, ErrNoAnswer, a *Refusal, and those of the ownership.
-func (s *Service) askGroups(ctx context.Context, to types.JID, query waBinary.Node) (answer *waBinary.Node, err error) {
-	answer, err = s.conn.Query(ctx, conn.IQ{Namespace: "w:g2", Type: "get", To: to, Content: []waBinary.Node{query}})
-	return answer, s.groupsError(err)
+// queryGroups sends a read-only group query. to is a group, or types.GroupServerJID. It fails with ErrNotReady,
+// ErrNotInGroup, ErrGroupUnknown, ErrNoAnswer, an *account.Refusal or an ownership error.
+func (s *Service) queryGroups(ctx context.Context, to types.JID, query waBinary.Node) (resp *waBinary.Node, err error) {
+	resp, err = s.conn.Query(ctx, conn.IQ{Namespace: "w:g2", Type: "get", To: to, Content: []waBinary.Node{query}})
+	return resp, s.groupsError(err)
 }
 
-// setGroups sends a query that changes groups. to is a group, or types.GroupServerJID. Errors are those of change.
-func (s *Service) setGroups(ctx context.Context, to types.JID, query waBinary.Node) (answer *waBinary.Node, err error) {
+// mutateGroups sends a query that changes groups. to is a group, or types.GroupServerJID. It returns the errors of
+// conn.Conn.Mutate.
+func (s *Service) mutateGroups(ctx context.Context, to types.JID, query waBinary.Node) (resp *waBinary.Node, err error) {
 	return s.conn.Mutate(ctx, conn.IQ{Namespace: "w:g2", Type: "set", To: to, Content: []waBinary.Node{query}})
 }
 
-// groupsError translates the error of a query about groups that changes nothing.
+// groupsError translates the error of a read-only group query.
 func (s *Service) groupsError(err error) error {
 	if known := resolve.GroupError(err); known != err {
 		return known
@@ -33,31 +34,32 @@ func (s *Service) groupsError(err error) error {
 	return s.conn.QueryError(err)
 }
 
-// forbidden finds out what ErrNotInGroup means. WhatsApp answers 401 or 403 to members, too, if only admins may do something, which is
-// ErrNotAdmin.
-func (s *Service) forbidden(ctx context.Context, group types.JID, err error) error {
+// explainForbidden turns ErrNotInGroup into ErrNotAdmin if the account is a member. WhatsApp responds with 401 or 403
+// in both cases.
+func (s *Service) explainForbidden(ctx context.Context, group types.JID, err error) error {
 	if !errors.Is(err, account.ErrNotInGroup) {
 		return err
 	}
-	if g, failed := s.ReadGroup(ctx, group.String()); failed == nil && g.Role != "" {
+	if g, readErr := s.ReadGroup(ctx, group.String()); readErr == nil && g.Role != "" {
 		return fmt.Errorf("%w: %v", account.ErrNotAdmin, err)
 	}
 	return err
 }
 
-// explain replaces the refusal of a change in a group by its reason, if there is one that callers can do something about.
-func (s *Service) explain(ctx context.Context, group types.JID, err error) error {
+// explainRejection replaces the rejection of a group change with a more specific error, if there is one that callers
+// can act on.
+func (s *Service) explainRejection(ctx context.Context, group types.JID, err error) error {
 	var refusal *account.Refusal
 	if !errors.As(err, &refusal) {
 		return err
 	}
 	switch refusal.Code {
-	case 401, 403, 405: // what a plain member gets, and what somebody who isn't in the group
-		now, failed := s.ReadGroup(ctx, group.String())
+	case 401, 403, 405: // returned both to ordinary members and to nonmembers
+		current, readErr := s.ReadGroup(ctx, group.String())
 		switch {
-		case errors.Is(failed, account.ErrNotInGroup), errors.Is(failed, account.ErrGroupUnknown):
-			return failed
-		case failed == nil && now.Role == account.IsMember:
+		case errors.Is(readErr, account.ErrNotInGroup), errors.Is(readErr, account.ErrGroupUnknown):
+			return readErr
+		case readErr == nil && current.Role == account.IsMember:
 			return account.ErrNotAdmin
 		}
 	case 404:

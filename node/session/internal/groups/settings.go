@@ -9,9 +9,9 @@ import (
 	"session-manager/node/session/internal/groupchat"
 )
 
-// ChangeGroup changes what is set for a group, by one query for each field.
+// ChangeGroup changes the settings of a group, with one query per field.
 func (s *Service) ChangeGroup(ctx context.Context, c *account.ChangeGroup) error {
-	c.Applied = nil // by an attempt whose connection dropped: all is set again
+	c.Applied = nil // an interrupted attempt may have filled it; all fields are set again
 	group, err := addr.ParseGroup(c.ID)
 	if err != nil {
 		return err
@@ -20,34 +20,34 @@ func (s *Service) ChangeGroup(ctx context.Context, c *account.ChangeGroup) error
 	if err != nil {
 		return s.groupsError(err)
 	}
-	row, err := s.groupRow(ctx, group)
+	row, err := s.fetchGroup(ctx, group)
 	if err != nil {
 		return err
 	}
-	now, err := s.groupOf(ctx, row)
+	current, err := s.parseGroup(ctx, row)
 	if err != nil {
 		return err
 	}
 	for _, change := range groupchat.Changes(c.GroupSettings, groupchat.DescriptionID(row), client.GenerateMessageID()) {
-		if _, err := s.setGroups(ctx, group, change.Query); err != nil {
-			return s.explain(ctx, group, err)
+		if _, err := s.mutateGroups(ctx, group, change.Query); err != nil {
+			return s.explainRejection(ctx, group, err)
 		}
 		c.Applied = append(c.Applied, change.Field)
 	}
-	set(&now.Subject, c.Subject)
-	set(&now.Description, c.Description)
-	set(&now.Announce, c.Announce)
-	set(&now.Locked, c.Locked)
-	set(&now.JoinApproval, c.JoinApproval)
-	set(&now.MembersAdd, c.MembersAdd)
-	if set(&now.Disappearing, c.Disappearing); c.Disappearing != nil { // else the next message may leave before WhatsApp's notice is read
-		s.timers.Save(ctx, account.Timer{Seconds: uint32(now.Disappearing), SetAt: time.Now()}, group.String())
+	set(&current.Subject, c.Subject)
+	set(&current.Description, c.Description)
+	set(&current.Announce, c.Announce)
+	set(&current.Locked, c.Locked)
+	set(&current.JoinApproval, c.JoinApproval)
+	set(&current.MembersAdd, c.MembersAdd)
+	if set(&current.Disappearing, c.Disappearing); c.Disappearing != nil { // the next message may precede WhatsApp's notification
+		s.timers.Save(ctx, account.Timer{Seconds: uint32(current.Disappearing), SetAt: time.Now()}, group.String())
 	}
-	c.Group = now
+	c.Group = current
 	return nil
 }
 
-// set replaces a value if there is another one.
+// set copies *other to *value unless other is nil.
 func set[T any](value, other *T) {
 	if other != nil {
 		*value = *other

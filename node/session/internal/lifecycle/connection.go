@@ -12,24 +12,25 @@ import (
 const (
 	// loginTimeout bounds the time from a connection to READY or to the first QR code.
 	loginTimeout = 40 * time.Second
-	// firstCode and nextCode are how long WhatsApp Web shows a QR code. Six come at a time.
-	firstCode = 60 * time.Second
-	nextCode  = 20 * time.Second
-	// codeTime is the lifetime of a typed code. The connection stays open for it after the last QR code.
-	codeTime = 3 * time.Minute
-	// passkeyTime is how long WhatsApp accepts a passkey after the scan (whatsmeow's passkeyHandoffKey.Valid).
-	passkeyTime = 5 * time.Minute
+	// firstQRTTL and nextQRTTL are how long WhatsApp Web shows the first and each later QR code. WhatsApp sends six at
+	// a time.
+	firstQRTTL = 60 * time.Second
+	nextQRTTL  = 20 * time.Second
+	// phoneCodeTTL is the lifetime of a phone code. The connection stays open for it after the last QR code.
+	phoneCodeTTL = 3 * time.Minute
+	// passkeyTTL is how long WhatsApp accepts a passkey after the scan (whatsmeow's passkeyHandoffKey.Valid).
+	passkeyTTL = 5 * time.Minute
 )
 
-// connected handles an event of a connection.
-func (m *Machine) connected(now time.Time, e Event) []Effect {
+// connectionEvent handles an event of a connection.
+func (m *Machine) connectionEvent(now time.Time, e Event) []Effect {
 	switch e := e.(type) {
 	case Codes:
 		if len(e.Codes) > 0 && !m.paired {
 			m.codes = e.Codes
-			return m.show(now, firstCode)
+			return m.showQR(now, firstQRTTL)
 		}
-	case NewSecret: // the same codes with another secret, which expire as before
+	case NewSecret: // the codes get a new secret and keep their expiry
 		m.snapshot.QR = strings.Replace(m.snapshot.QR, e.Old, e.New, 1)
 		m.codes = slices.Clone(m.codes)
 		for i, code := range m.codes {
@@ -37,23 +38,23 @@ func (m *Machine) connected(now time.Time, e Event) []Effect {
 		}
 	case PhoneCode: // shown beside the QR codes: the phone accepts either
 		if m.phase == Showing && m.snapshot.Pairing.Method != account.ByPasskey {
-			m.startPairing(account.Pairing{Method: account.ByPhoneCode, Code: e.Code, Expires: now.Add(codeTime)})
+			m.startPairing(account.Pairing{Method: account.ByPhoneCode, Code: e.Code, Expires: now.Add(phoneCodeTTL)})
 		}
 	case PasskeyAsked:
 		return m.awaitUser(now, account.Pairing{
-			Method: account.ByPasskey, Stage: account.StageChallenge, Request: e.Request, Expires: now.Add(passkeyTime),
+			Method: account.ByPasskey, Stage: account.StageChallenge, Request: e.Request, Expires: now.Add(passkeyTTL),
 		})
 	case PasskeyTaken:
 		stage := account.StageConfirm
 		if e.Code == "" {
 			stage = account.StageLinking
 		}
-		return m.awaitUser(now, account.Pairing{Method: account.ByPasskey, Stage: stage, Code: e.Code, Expires: now.Add(passkeyTime)})
+		return m.awaitUser(now, account.Pairing{Method: account.ByPasskey, Stage: stage, Code: e.Code, Expires: now.Add(passkeyTTL)})
 	case Scanned:
 		m.paired, m.unproven, m.interrupted, m.snapshot.Unconfirmed, m.snapshot.LastError = true, true, false, false, account.ErrorInfo{}
 		m.snapshot.Unlinked, m.snapshot.LastPhone = account.ErrorInfo{}, ""
 		if m.renewal {
-			return end(Renewed{})
+			return closeWith(Renewed{})
 		}
 		m.phase = Connecting
 		m.enter(account.Reconnecting)
@@ -61,11 +62,11 @@ func (m *Machine) connected(now time.Time, e Event) []Effect {
 	case Renewal:
 		switch {
 		case !m.pairing: // not part of a pairing, so it may happen again
-			return end(Lost{CodeStreamError, errors.New("WhatsApp asked for a new connection (515)")})
+			return closeWith(Lost{CodeStreamError, errors.New("WhatsApp asked for a new connection (515)")})
 		case m.paired:
-			return end(Renewed{})
+			return closeWith(Renewed{})
 		}
-		m.renewal = true // Scanned is still on its way, on another goroutine
+		m.renewal = true // Scanned will arrive later, from another goroutine
 	case LoggedIn:
 		m.phase, m.upSince, m.unproven, m.snapshot.Unconfirmed = Online, now, false, false
 		m.enter(account.Ready)
@@ -81,37 +82,37 @@ func (m *Machine) connected(now time.Time, e Event) []Effect {
 		switch {
 		case m.phase == Online:
 		case m.phase == Connecting:
-			return end(Lost{CodeLoginTimeout, errors.New("WhatsApp did not answer the login in time")})
+			return closeWith(Lost{CodeLoginTimeout, errors.New("WhatsApp did not answer the login in time")})
 		case len(m.codes) == 0 && now.Before(m.snapshot.Pairing.Expires):
 			pairing := m.snapshot.Pairing
 			m.enter(account.QRRequired)
 			m.snapshot.Pairing = pairing
 			return []Effect{Deadline{pairing.Expires.Sub(now)}}
 		case len(m.codes) == 0:
-			return end(Expired{})
+			return closeWith(Expired{})
 		default:
-			return m.show(now, nextCode)
+			return m.showQR(now, nextQRTTL)
 		}
 	case Dropped:
 		if m.phase == Showing && len(m.codes) == 0 && m.snapshot.Pairing.Method != account.ByPasskey {
-			return end(Expired{}) // WhatsApp closes a pairing connection when it has no more codes
+			return closeWith(Expired{}) // WhatsApp closes a pairing connection when it has no more codes
 		}
-		return end(Lost{CodeDisconnected, errors.New("connection to WhatsApp was lost")})
+		return closeWith(Lost{CodeDisconnected, errors.New("connection to WhatsApp was lost")})
 	case LoginRefused:
 		if e.Reason == unknownDevice && m.unproven {
-			return end(Unfinished{})
+			return closeWith(Unfinished{})
 		}
-		return end(refusal(e.Reason, e.Text, m.paired))
+		return closeWith(loginError(e.Reason, e.Text, m.paired))
 	case StreamFailed:
-		return end(streamError(e.Code, m.paired))
+		return closeWith(streamError(e.Code, m.paired))
 	}
 	return nil
 }
 
-func end(how Ending) []Effect { return []Effect{Close{how}} }
+func closeWith(how Ending) []Effect { return []Effect{Close{how}} }
 
-// show shows the next QR code.
-func (m *Machine) show(now time.Time, shown time.Duration) []Effect {
+// showQR shows the next QR code for ttl.
+func (m *Machine) showQR(now time.Time, ttl time.Duration) []Effect {
 	if m.upSince.IsZero() {
 		m.upSince = now
 	}
@@ -123,24 +124,24 @@ func (m *Machine) show(now time.Time, shown time.Duration) []Effect {
 	if m.interrupted {
 		m.snapshot.LastError = account.Interrupted
 	}
-	m.snapshot.QRGenerated, m.snapshot.QRExpires = now, now.Add(shown)
+	m.snapshot.QRGenerated, m.snapshot.QRExpires = now, now.Add(ttl)
 	m.codes = m.codes[1:]
-	return []Effect{Deadline{shown}}
+	return []Effect{Deadline{ttl}}
 }
 
 // awaitUser waits for the user's next step after the scan. The state stays QR_REQUIRED, but no more codes are shown.
-func (m *Machine) awaitUser(now time.Time, how account.Pairing) []Effect {
+func (m *Machine) awaitUser(now time.Time, pairing account.Pairing) []Effect {
 	if m.phase != Showing {
 		return nil
 	}
 	m.enter(account.QRRequired)
 	m.codes = nil
-	m.startPairing(how)
-	return []Effect{Deadline{how.Expires.Sub(now)}}
+	m.startPairing(pairing)
+	return []Effect{Deadline{pairing.Expires.Sub(now)}}
 }
 
 // startPairing records how the user is linking the device.
-func (m *Machine) startPairing(how account.Pairing) {
+func (m *Machine) startPairing(pairing account.Pairing) {
 	m.linking, m.interrupted = true, false
-	m.snapshot.Pairing, m.snapshot.LastError = how, account.ErrorInfo{}
+	m.snapshot.Pairing, m.snapshot.LastError = pairing, account.ErrorInfo{}
 }

@@ -13,7 +13,7 @@ import (
 	"session-manager/node/account"
 )
 
-// walker is a machine and the part of its surroundings that decides which events are possible.
+// walker is a machine together with the external state that decides which events are possible.
 type walker struct {
 	m      Machine
 	linked bool   // a device is stored
@@ -32,8 +32,9 @@ func TestDiagram(t *testing.T) {
 		m.Step(start, Begin{})
 		next = append(next, walker{m: m, linked: linked})
 	}
-	for at := start; len(next) > 0; at = at.Add(11 * time.Second) { // far enough apart that pacing never waits and no connection is steady
-		var then []walker
+	// far enough apart that pacing never waits, and close enough that no connection is stable
+	for at := start; len(next) > 0; at = at.Add(11 * time.Second) {
+		var following []walker
 		for _, w := range next {
 			for _, e := range w.possible() {
 				to, cause := w.step(at, e)
@@ -46,22 +47,22 @@ func TestDiagram(t *testing.T) {
 				}
 				if key := to.key(); !seen[key] && to.m.phase != Over {
 					seen[key] = true
-					then = append(then, to)
+					following = append(following, to)
 				}
 			}
 		}
-		next = then
+		next = following
 	}
 	design, err := os.ReadFile("../../DESIGN.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	if want := table(edges); !strings.Contains(string(design), want) {
-		t.Errorf("the table of transitions in ../../DESIGN.md is not the machine's, which is:\n%s", want)
+		t.Errorf("the transition table in ../../DESIGN.md is out of date; want:\n%s", want)
 	}
 	drawn := regexp.MustCompile(`(?m)^    (\S+) --> (\S+) : (.*)$`).FindAllStringSubmatch(string(design), -1)
 	if len(drawn) == 0 {
-		t.Error("there is no diagram")
+		t.Error("found no diagram in ../../DESIGN.md")
 	}
 	for _, arrow := range drawn {
 		for cause := range strings.SplitSeq(arrow[3], ", ") {
@@ -70,13 +71,13 @@ func TestDiagram(t *testing.T) {
 			}
 		}
 	}
-	t.Logf("%d situations", len(seen))
+	t.Logf("explored %d states", len(seen))
 }
 
 // possible returns the events that may come next.
 func (w *walker) possible() []Event {
-	wrong := errors.New("the reason")
-	lost := func(code string) Event { return Ended{Lost{code, wrong}} }
+	errTest := errors.New("the reason")
+	lost := func(code string) Event { return Ended{Lost{code, errTest}} }
 	if w.close != nil {
 		return []Event{Ended{w.close}}
 	}
@@ -87,7 +88,7 @@ func (w *walker) possible() []Event {
 		if w.linked {
 			phone = "+549"
 		}
-		events = append(events, Found{Phone: phone}, lost(account.CodeStoreUnavailable), Ended{Broken{CodeCorrupt, wrong}})
+		events = append(events, Found{Phone: phone}, lost(account.CodeStoreUnavailable), Ended{Broken{CodeCorrupt, errTest}})
 		if w.linked {
 			events = append(events, Found{Phone: phone, Unproven: true})
 		}
@@ -96,16 +97,16 @@ func (w *walker) possible() []Event {
 				Ended{Known{Restriction: account.Restriction{Code: 406}}})
 		}
 	case Connecting, Showing, Online:
-		events = append(events, Dropped{}, lost(account.CodeUnreachable), Ended{Broken{CodePanic, wrong}},
+		events = append(events, Dropped{}, lost(account.CodeUnreachable), Ended{Broken{CodePanic, errTest}},
 			StreamFailed{"503"}, StreamFailed{"403"}, StreamFailed{"402"})
 		switch {
 		case !w.linked && w.m.phase == Connecting:
 			events = append(events, Codes{[]string{"a", "b"}}, Overdue{}, LoginRefused{Reason: 409})
 		case !w.linked:
 			events = append(events, Scanned{}, PhoneCode{"ABCD-EFGH"}, Renewal{}, Overdue{},
-				Ended{Refused{account.AuthFailure, CodePairing, wrong}})
+				Ended{Refused{account.AuthFailure, CodePairing, errTest}})
 		case w.m.phase == Online:
-			events = append(events, Ended{Replaced{}}, Ended{Contested{}}, Ended{Refused{account.DisconnectedLogout, CodeLoggedOut, wrong}},
+			events = append(events, Ended{Replaced{}}, Ended{Contested{}}, Ended{Refused{account.DisconnectedLogout, CodeLoggedOut, errTest}},
 				Renewal{})
 		default:
 			events = append(events, LoggedIn{}, Overdue{}, Renewal{})
@@ -114,9 +115,9 @@ func (w *walker) possible() []Event {
 			}
 		}
 	case Deleting:
-		events = append(events, Deleted{}, DeleteFailed{account.CodeStoreUnavailable, wrong})
+		events = append(events, Deleted{}, DeleteFailed{account.CodeStoreUnavailable, errTest})
 	case Refreshing:
-		events = append(events, Refreshed{}, Refreshed{Err: wrong})
+		events = append(events, Refreshed{}, Refreshed{Err: errTest})
 	default:
 		events = append(events, Elapsed{})
 		if w.m.snapshot.State == account.Error && w.m.snapshot.LastError.Code == CodeOutdated {
@@ -168,12 +169,12 @@ func (w *walker) key() string {
 	if m.phase == Deleting {
 		cause = w.cause
 	}
-	return fmt.Sprint(m.phase, m.snapshot.State, m.misses.fruitless, min(m.misses.strikes, maxReplaced+1),
-		m.paired, m.noClient, m.renewal, len(m.codes), m.linking, m.unproven, m.ordered, m.halting, m.unlinking,
+	return fmt.Sprint(m.phase, m.snapshot.State, m.failures.withoutQR, min(m.failures.replaced, maxReplaced+1),
+		m.paired, m.noClient, m.renewal, len(m.codes), m.linking, m.unproven, m.restarting, m.halting, m.unlinking,
 		m.snapshot.Stopped, w.linked, cause, fmt.Sprintf("%T", w.close))
 }
 
-// table returns the table of transitions in Markdown, with a row for each state that is left.
+// table returns the transition table in Markdown, with a row for each source state.
 func table(edges map[[2]string][]string) string {
 	rows := map[string][]string{}
 	for edge, causes := range edges {

@@ -6,39 +6,40 @@ import (
 	"session-manager/node/account"
 )
 
-// Effect is something that Machine.Step wants done. The comments below name the events that answer each effect. Of the
-// effects of one step, only the last one may have an answer.
+// Effect is an action that Machine.Step asks the session to take. The comment of each effect names the events that
+// report its result. Only the last effect of a step may have a result.
 type Effect interface{ effect() }
 
 type (
-	// Read reads the account from the store. Answers: Found, Ended. If Probe is set, first check that the store accepts
-	// writes again.
+	// Read reads the account from the store. If Probe is set, it first checks that the store accepts writes again.
+	// Result: Found or Ended.
 	Read struct{ Probe bool }
 	// Connect opens a socket and logs in, or registers if no device is paired. Deadline is the connection's first
-	// deadline. Answers: the events of a connection, Ended.
+	// deadline. Results: the events of a connection, then Ended.
 	Connect struct{ Deadline time.Duration }
-	// Deadline replaces the connection's deadline. Answer: Overdue.
+	// Deadline replaces the connection's deadline. Result: Overdue.
 	Deadline struct{ In time.Duration }
-	// Close closes the connection. Answer: Ended with the same How.
+	// Close closes the connection. Result: Ended with the same How.
 	Close struct{ How Ending }
-	// Drop discards the client. The next Read creates one from what the store has then. No answer.
+	// Drop discards the client. The next Read creates one from the stored device. It has no result.
 	Drop struct{}
-	// Delete deletes the stored device, and stores the restriction that is the reason, if any. Answers: Deleted,
+	// Delete deletes the stored device, and stores the restriction that caused this, if any. Result: Deleted or
 	// DeleteFailed.
 	Delete struct{ Why account.Restriction }
-	// Refresh looks for another version of WhatsApp Web than the refused one. Answer: Refreshed.
+	// Refresh looks for a version of WhatsApp Web other than the rejected one. Result: Refreshed.
 	Refresh struct{}
-	// Wait waits for a random time within For, or until Proceed. Answer: Elapsed. If Store is set, it ends early with
-	// Returned when the store accepts writes again. If Version is set, it ends early with Refreshed when there is
+	// Wait waits for a random time within For, or until Proceed. Result: Elapsed. If Store is set, it ends early with
+	// StoreRecovered when the store accepts writes again. If Version is set, it ends early with Refreshed when there is
 	// another version of WhatsApp Web.
 	Wait struct {
 		For     Span
 		Store   bool
 		Version bool
 	}
-	// Proceed interrupts the present Wait, which answers Elapsed, or the connection, which answers Ended with Ordered.
+	// Proceed interrupts the current Wait, which results in Elapsed, or the connection, which results in Ended with
+	// Ordered.
 	Proceed struct{}
-	// Finish ends the session. No answer.
+	// Finish ends the session. It has no result.
 	Finish struct{ Cause error }
 )
 

@@ -15,7 +15,7 @@ func (m *Machine) ended(now time.Time, how Ending) []Effect {
 		m.interrupted = m.snapshot.Pairing.Method != ""
 	}
 	if m.unlinking { // an Unlink overrides the actual cause
-		m.unlinking, m.ordered, m.halting = false, false, m.snapshot.Stopped
+		m.unlinking, m.restarting, m.halting = false, false, m.snapshot.Stopped
 		if how = (Refused{State: account.DisconnectedLogout, Code: CodeLoggedOut, Err: errUnlinked}); !m.confirmed {
 			how = Refused{State: account.DisconnectedLogout, Code: CodeUnconfirmed, Err: errUnconfirmed}
 		}
@@ -28,7 +28,7 @@ func (m *Machine) ended(now time.Time, how Ending) []Effect {
 			m.snapshot.Unconfirmed = how.Code == CodeUnconfirmed
 		}
 	case Ordered:
-		m.ordered = false
+		m.restarting = false
 	case Crashed:
 		m.paired = true // assumed, so that its credentials are kept
 	case Broken:
@@ -43,60 +43,60 @@ func (m *Machine) ended(now time.Time, how Ending) []Effect {
 		m.paired = how.Phone != ""
 		m.snapshot.Phone, m.snapshot.Restriction = how.Phone, how.Restriction
 	case Lost:
-		m.paired = m.paired || m.noClient && m.phase == Reading // assumed until the store answers
+		m.paired = m.paired || m.noClient && m.phase == Reading // assumed until the store responds
 	}
-	v := m.misses.next(how, facts{
-		paired: m.paired, opened: m.opened, shown: !m.paired && !m.upSince.IsZero(), lasted: m.lasted(now), maxAttempts: m.maxAttempts,
+	d := m.failures.next(how, connInfo{
+		paired: m.paired, opened: m.opened, showedQR: !m.paired && !m.upSince.IsZero(), uptime: m.uptime(now), maxAttempts: m.maxAttempts,
 	})
 	switch {
-	case v.refresh:
-		m.fail(now, v)
-		m.phase, m.late = Refreshing, v.late
+	case d.refresh:
+		m.fail(now, d)
+		m.phase, m.connectDelay = Refreshing, d.connectDelay
 		return []Effect{Refresh{}}
-	case v.delete:
-		if v.restriction.Code != 0 {
-			v.restriction.Since = now
+	case d.delete:
+		if d.restriction.Code != 0 {
+			d.restriction.Since = now
 		}
-		m.phase, m.afterDelete = Deleting, v
-		return []Effect{Delete{v.restriction}}
+		m.phase, m.afterDelete = Deleting, d
+		return []Effect{Delete{d.restriction}}
 	}
-	return m.apply(now, v)
+	return m.apply(now, d)
 }
 
-// apply moves to the verdict's state and starts its pause or rest.
-func (m *Machine) apply(now time.Time, v verdict) (effects []Effect) {
-	if m.halting && v.end == nil { // a pending Halt overrides the verdict
-		m.halting, v = false, m.misses.next(Halted{}, facts{})
+// apply moves to the decision's state and starts its pause or rest.
+func (m *Machine) apply(now time.Time, d decision) (effects []Effect) {
+	if m.halting && d.end == nil { // a pending Halt overrides the decision
+		m.halting, d = false, m.failures.next(Halted{}, connInfo{})
 	}
-	if v.end != nil {
-		return m.finish(v.end)
+	if d.end != nil {
+		return m.finish(d.end)
 	}
-	if v.dropClient {
+	if d.dropClient {
 		m.noClient = true
 		effects = append(effects, Drop{})
 	}
-	m.late = v.late
-	if v.state != "" {
-		m.fail(now, v)
+	m.connectDelay = d.connectDelay
+	if d.state != "" {
+		m.fail(now, d)
 	}
-	wait := v.pause
+	wait := d.pause
 	switch {
-	case v.resting:
-		m.phase, m.orderOnly, m.ignoreUntil, wait = Resting, v.orderOnly, now.Add(v.ignoreFor), exactly(v.rest)
-		if v.forVersion { // all accounts of the node were refused at once, so spread them
-			wait.Most += v.rest / 2
+	case d.resting:
+		m.phase, m.commandOnly, m.ignoreUntil, wait = Resting, d.commandOnly, now.Add(d.ignoreFor), exactly(d.rest)
+		if d.forVersion { // all accounts of the node were rejected at once, so add jitter
+			wait.Most += d.rest / 2
 		}
-	case v.pause != (Span{}):
+	case d.pause != (Span{}):
 		m.phase = Pausing
 	default:
 		return append(effects, m.read()...)
 	}
-	if m.ordered { // a Restart came while the connection was closing
-		m.forgive()
+	if m.restarting { // a Restart came while the connection was closing
+		m.resetFailures()
 		m.snapshot.Pending = true
 		return append(effects, m.read()...)
 	}
-	return append(effects, Wait{For: wait, Store: v.forStore, Version: v.forVersion})
+	return append(effects, Wait{For: wait, Store: d.forStore, Version: d.forVersion})
 }
 
 func (m *Machine) finish(cause error) []Effect {
@@ -104,28 +104,29 @@ func (m *Machine) finish(cause error) []Effect {
 	return []Effect{Finish{cause}}
 }
 
-// forgive resets the failure counters and the last error, because of an order.
-func (m *Machine) forgive() {
-	m.misses, m.late, m.ordered = misses{}, Span{}, false
+// resetFailures resets the failure counters and the last error after a command.
+func (m *Machine) resetFailures() {
+	m.failures, m.connectDelay, m.restarting = failures{}, Span{}, false
 	m.snapshot.Attempts, m.snapshot.Restriction, m.snapshot.LastError = 0, account.Restriction{}, account.ErrorInfo{}
 }
 
-// fail moves to the verdict's state and records its error.
-func (m *Machine) fail(now time.Time, v verdict) {
+// fail moves to the decision's state and records its error.
+func (m *Machine) fail(now time.Time, d decision) {
 	if m.snapshot.State == account.Ready {
 		m.snapshot.DisconnectedAt = now
 	}
-	m.enter(v.state)
-	m.snapshot.Attempts, m.snapshot.LastError = min(m.misses.attempts, m.maxAttempts), account.ErrorInfo{}
-	if v.err != nil {
-		m.snapshot.LastError = account.ErrorInfo{Code: v.code, Message: v.err.Error()}
-		if v.state == account.DisconnectedLogout || v.state == account.AuthFailure {
+	m.enter(d.state)
+	m.snapshot.Attempts, m.snapshot.LastError = min(m.failures.attempts, m.maxAttempts), account.ErrorInfo{}
+	if d.err != nil {
+		m.snapshot.LastError = account.ErrorInfo{Code: d.code, Message: d.err.Error()}
+		if d.state == account.DisconnectedLogout || d.state == account.AuthFailure {
 			m.snapshot.Unlinked = m.snapshot.LastError
 		}
 	}
 }
 
-// enter changes the state that callers see, and clears QR code and pairing. show and awaitUser set them again.
+// enter changes the state that callers see, and clears the QR code and the pairing. showQR and awaitUser set them
+// again.
 func (m *Machine) enter(state account.State) {
 	m.snapshot.State, m.snapshot.Pending = state, false
 	m.snapshot.QR, m.snapshot.QRExpires, m.snapshot.QRGenerated = "", time.Time{}, time.Time{}

@@ -9,20 +9,20 @@ import (
 // Event is something that happened to a session, for Machine.Step.
 type Event interface{ event() }
 
-// Events of the account and its waits.
+// Events that report the results of effects, and the account's stored state.
 type (
 	// Begin reports that the session has started.
 	Begin struct{}
 	// Found reports that the account has been read and has a client.
 	Found struct {
-		Phone       string // "": no device is paired
-		Unproven    bool   // the device is linked, but no login of it is known
-		Unreachable error  // why this node can't reach WhatsApp, as far as is known; nil: it can
+		Phone       string // empty if no device is paired
+		Unproven    bool   // the device is linked, but has no recorded login
+		Unreachable error  // why this node can't reach WhatsApp; nil if there is no known problem
 		Interrupted bool   // the previous session, maybe on another node, ended during a pairing by code or passkey
 		Unconfirmed bool   // the previous session logged the last device out, and WhatsApp didn't confirm it
 	}
-	// Recalled reports what the previous session stored: when the account was last connected, why it was unlinked, and how
-	// often the QR code of a new account was fetched.
+	// Restored reports what the previous session stored: when the account was last connected, why it was unlinked, and
+	// how often the QR code of a new account was fetched.
 	Recalled struct {
 		OfflineSince time.Time
 		Unlinked     account.ErrorInfo
@@ -33,9 +33,9 @@ type (
 	CodeFetched struct{}
 	// Elapsed reports that a Wait is over, or that Proceed ended it early.
 	Elapsed struct{}
-	// Returned reports that the store accepts writes again, during a Wait for that.
+	// StoreRecovered reports that the store accepts writes again, during a Wait with Store set.
 	Returned struct{}
-	// Refreshed reports that there is another version of WhatsApp Web than the refused one. The account may try it
+	// Refreshed reports that there is a version of WhatsApp Web other than the rejected one. The account may try it
 	// after In. If Err is set, there is none.
 	Refreshed struct {
 		In  time.Duration
@@ -43,7 +43,7 @@ type (
 	}
 	// Deleted reports that the stored device has been deleted.
 	Deleted struct{}
-	// DeleteFailed reports that the store could not delete the device for now. Code is the store's error code.
+	// DeleteFailed reports a temporary failure to delete the device. Code is the store's error code.
 	DeleteFailed struct {
 		Code string
 		Err  error
@@ -52,17 +52,17 @@ type (
 	Ended struct{ How Ending }
 )
 
-// Events of people and programs. They may come at any moment.
+// Events from callers, operators and the node. They may arrive at any time.
 type (
 	// Request reports that a caller asked for the account. If WantsQR is set, the caller gets a QR code and not the
 	// state.
 	Request struct{ WantsQR bool }
-	// Restart orders a new attempt, whatever the session is waiting for. Anew is set if the settings have changed since
-	// the present connection began.
+	// Restart requests a new attempt, whatever the session is waiting for. SettingsChanged is set if the settings have
+	// changed since the current connection began.
 	Restart struct{ Anew bool }
-	// Halt orders the account to stop until a Restart.
+	// Halt stops the account until a Restart.
 	Halt struct{}
-	// Unlink orders a logout. Confirmed is set if WhatsApp has confirmed that the device is no longer linked.
+	// Unlink logs the account out. Confirmed is set if WhatsApp has confirmed that the device is no longer linked.
 	Unlink struct{ Confirmed bool }
 	// Stop reports that the session is about to end on this node.
 	Stop struct{}
@@ -77,10 +77,10 @@ type (
 	NewSecret struct{ Old, New string }
 	// PhoneCode holds a code for the user to type into the phone.
 	PhoneCode struct{ Code string }
-	// PasskeyAsked reports that WhatsApp asks the user for a passkey. Request is the challenge to sign, as JSON.
+	// PasskeyRequested reports that WhatsApp asks the user for a passkey. Request is the challenge to sign, as JSON.
 	PasskeyAsked struct{ Request string }
-	// PasskeyTaken reports that WhatsApp accepted the passkey. The user must confirm that the phone shows Code. If Code
-	// is "", the phone shows none, and the session confirms by itself.
+	// PasskeyAccepted reports that WhatsApp accepted the passkey. The user must confirm that the phone shows Code. If
+	// Code is empty, the phone shows none, and the session confirms automatically.
 	PasskeyTaken struct{ Code string }
 	// Scanned reports that the phone has linked this device.
 	Scanned struct{}
@@ -88,13 +88,13 @@ type (
 	Renewal struct{}
 	// LoggedIn reports that the account is online.
 	LoggedIn struct{ Phone, LID, Name string }
-	// Named reports that the account's name has changed.
+	// NameChanged reports that the account's name has changed.
 	Named struct{ Name string }
 	// Overdue reports that the last Deadline has passed.
 	Overdue struct{}
 	// Dropped reports that the socket closed without an error from WhatsApp.
 	Dropped struct{}
-	// LoginRefused reports that WhatsApp refused the login or, if no device is paired, the registration.
+	// LoginRefused reports that WhatsApp rejected the login or, if no device is paired, the registration.
 	LoginRefused struct {
 		Reason int
 		Text   string

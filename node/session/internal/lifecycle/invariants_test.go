@@ -13,17 +13,17 @@ import (
 func TestInvariants(t *testing.T) {
 	seed := rand.Uint64()
 	t.Logf("seed %d", seed)
-	chance := rand.New(rand.NewPCG(seed, 0))
+	rng := rand.New(rand.NewPCG(seed, 0))
 	connects := 0
 	for range 300 {
 		now := start
-		w := walker{m: New(now, 3), linked: chance.IntN(2) == 0}
+		w := walker{m: New(now, 3), linked: rng.IntN(2) == 0}
 		w.m.Step(now, Begin{})
-		var begun []time.Time
+		var starts []time.Time
 		for range 300 {
-			now = now.Add(time.Duration(chance.Int64N(int64(300 * time.Millisecond))))
+			now = now.Add(time.Duration(rng.Int64N(int64(300 * time.Millisecond))))
 			events := w.possible()
-			event, was := events[chance.IntN(len(events))], w.m.phase
+			event, prev := events[rng.IntN(len(events))], w.m.phase
 			if scanned, ok := event.(Scanned); ok {
 				w.linked = true
 				event = scanned
@@ -33,8 +33,8 @@ func TestInvariants(t *testing.T) {
 			if _, ok := event.(Deleted); ok {
 				w.linked = false
 			}
-			if !allowed(event, was, effects) {
-				t.Fatalf("%T while %s asks for %v", event, was, effects)
+			if !allowed(event, prev, effects) {
+				t.Fatalf("%T in phase %s returned unexpected effects %v", event, prev, effects)
 			}
 			for _, effect := range effects {
 				switch effect := effect.(type) {
@@ -42,18 +42,18 @@ func TestInvariants(t *testing.T) {
 					w.close = effect.How
 				case Connect:
 					connects++
-					begun = append(slices.DeleteFunc(begun, func(at time.Time) bool { return now.Sub(at) >= connectionWindow }), now)
-					if len(begun) > maxConnections {
-						t.Fatalf("%d connections in %v", len(begun), connectionWindow)
+					starts = append(slices.DeleteFunc(starts, func(at time.Time) bool { return now.Sub(at) >= connectionWindow }), now)
+					if len(starts) > maxConnections {
+						t.Fatalf("%d connections in %v", len(starts), connectionWindow)
 					}
 				case Finish:
 					if w.linked {
-						t.Fatalf("a paired account is given up: %v", effect.Cause)
+						t.Fatalf("the session of a paired account finished: %v", effect.Cause)
 					}
 				}
 			}
-			if told := w.m.Snapshot(); told.QR != "" && told.State != account.QRRequired || w.m.phase == Resting && was != Resting && told.Pending {
-				t.Fatalf("%T while %s: callers are told %+v", event, was, told)
+			if snap := w.m.Snapshot(); snap.QR != "" && snap.State != account.QRRequired || w.m.phase == Resting && prev != Resting && snap.Pending {
+				t.Fatalf("%T in phase %s: inconsistent snapshot %+v", event, prev, snap)
 			}
 		}
 	}
@@ -62,10 +62,10 @@ func TestInvariants(t *testing.T) {
 	}
 }
 
-// allowed reports whether an event may return these effects. Proceed answers only requests and orders, and Deadline and
-// Close only events of a connection. An event that answers an effect returns exactly one effect that has an answer
-// itself, after any number of Drops.
-func allowed(event Event, was Phase, effects []Effect) bool {
+// allowed reports whether an event may return these effects. Only requests and commands return Proceed, and only events
+// of a connection return Deadline and Close. An event that is the result of an effect returns exactly one effect that
+// has a result itself, after any number of Drops.
+func allowed(event Event, prev Phase, effects []Effect) bool {
 	for i, effect := range effects {
 		last := i == len(effects)-1
 		switch effect.(type) {
@@ -80,7 +80,7 @@ func allowed(event Event, was Phase, effects []Effect) bool {
 				return false
 			}
 		case Deadline, Close:
-			if was != Connecting && was != Showing && was != Online {
+			if prev != Connecting && prev != Showing && prev != Online {
 				return false
 			}
 		default:
@@ -91,7 +91,7 @@ func allowed(event Event, was Phase, effects []Effect) bool {
 	}
 	switch event.(type) {
 	case Found, Elapsed, Returned, Refreshed, Deleted, DeleteFailed, Ended:
-		return len(effects) > 0 || was == Over
+		return len(effects) > 0 || prev == Over
 	}
 	return true
 }

@@ -12,15 +12,15 @@ type Phase uint8
 const (
 	Idle       Phase = iota // not started
 	Reading                 // reading the account from the store
-	Delaying                // the account is read; backing off before the connection, because the last ones were refused
-	Pacing                  // likewise, because the session has opened too many connections
-	Connecting              // opening a socket, or waiting for the answer to a login
+	Delaying                // the account has been read; backing off because the last connections were rejected
+	Pacing                  // the account has been read; waiting because the session has opened too many connections
+	Connecting              // opening a socket, or waiting for the response to a login
 	Showing                 // showing a QR code, or waiting for another step of the pairing
 	Online                  // logged in
 	Deleting                // deleting the stored device
 	Refreshing              // looking up the version of WhatsApp Web
-	Pausing                 // backing off before the next attempt; an order ends the pause early
-	Resting                 // likewise, but requests may end it too, and it may have no end of its own
+	Pausing                 // backing off before the next attempt; a command ends the pause early
+	Resting                 // like Pausing, but possibly indefinite, and requests may end it too
 	Over                    // ended
 )
 
@@ -33,30 +33,30 @@ func (p Phase) String() string {
 type Machine struct {
 	snapshot    account.Snapshot // what callers see
 	phase       Phase
-	maxAttempts int // failed attempts of an unpaired account before ERROR, and the most that callers see
+	maxAttempts int // failed attempts of an unpaired account before ERROR; also caps the count that callers see
 
-	misses misses
-	pace   pace
-	late   Span // backoff after the account is read, before the next connection
+	failures     failures
+	pace         pace
+	connectDelay Span // backoff after the account is read, before the next connection
 
 	paired      bool      // as far as is known
 	noClient    bool      // the session has no client; the next Read creates one
 	opened      bool      // this attempt has opened a socket
 	pairing     bool      // the account was unpaired when the connection began
 	renewal     bool      // WhatsApp asked for a new connection before Scanned arrived
-	upSince     time.Time // when the connection reached READY or its first QR code; zero: not yet
+	upSince     time.Time // when the connection reached READY or its first QR code; zero until then
 	codes       []string  // QR codes that have not been shown yet
 	linking     bool      // the user is linking the device by a code or a passkey
 	unproven    bool      // the device is linked and has never logged in
-	interrupted bool      // a pairing was cut off and has not been restarted
-	afterDelete verdict   // what follows once the device is deleted
-	lastOnline  time.Time // from the previous session; zero: unknown, or this session has been online since
+	interrupted bool      // a pairing was interrupted and has not been restarted
+	afterDelete decision  // the decision to apply once the device is deleted
+	lastOnline  time.Time // from the previous session; zero if unknown, or once this session has been online
 
 	loaded      bool      // the account has been read once
-	reported    bool      // a caller has seen the present state
-	ignoreUntil time.Time // requests end the rest from then on
-	orderOnly   bool      // only an order ends the rest
-	ordered     bool      // a Restart is pending
+	reported    bool      // a caller has seen the current state
+	ignoreUntil time.Time // requests before this time don't end the rest
+	commandOnly bool      // only a command ends the rest
+	restarting  bool      // a Restart is pending
 	halting     bool      // a Halt is pending
 	unlinking   bool      // an Unlink is pending
 	confirmed   bool      // WhatsApp has confirmed the logout
@@ -80,37 +80,37 @@ func (m *Machine) State() account.State { return m.snapshot.State }
 // Paired reports whether the account has credentials, as far as is known.
 func (m *Machine) Paired() bool { return m.paired }
 
-// Interrupted reports whether a pairing was cut off and has not been restarted.
+// Interrupted reports whether a pairing was interrupted and has not been restarted.
 func (m *Machine) Interrupted() bool { return m.interrupted }
 
 // Snapshot returns what callers see, without marking it as reported.
 func (m *Machine) Snapshot() account.Snapshot { return m.snapshot }
 
-// Report returns the snapshot for a caller, and marks the state as reported. A request ends a rest only then.
+// Report returns the snapshot for a caller, and marks the state as reported. A request ends a rest only after that.
 func (m *Machine) Report() account.Snapshot {
 	m.reported = m.reported || !m.snapshot.Pending
 	return m.snapshot
 }
 
-// Steady reports whether the connection has lasted long enough to reset the failure counters.
-func (m *Machine) Steady(now time.Time) bool { return m.lasted(now) >= steady }
+// IsStable reports whether the connection has lasted long enough to reset the failure counters.
+func (m *Machine) Steady(now time.Time) bool { return m.uptime(now) >= stableAfter }
 
-func (m *Machine) lasted(now time.Time) time.Duration {
+func (m *Machine) uptime(now time.Time) time.Duration {
 	if m.upSince.IsZero() {
 		return 0
 	}
 	return now.Sub(m.upSince)
 }
 
-// Step handles an event that happened at now, and returns the effects to carry out. It ignores events that have no
-// meaning in the present phase.
+// Step handles an event that happened at now, and returns the effects to run. It ignores events that have no meaning in
+// the current phase.
 func (m *Machine) Step(now time.Time, e Event) []Effect {
 	if m.phase == Over {
 		return nil
 	}
 	before := m.snapshot
 	effects := m.step(now, e)
-	m.noteOffline(now)
+	m.trackOffline(now)
 	if m.snapshot.State.Passing() && !before.State.Passing() {
 		m.snapshot.Since = now
 	}
@@ -126,7 +126,7 @@ func (m *Machine) step(now time.Time, e Event) []Effect {
 		m.snapshot.Ending = true
 		return nil
 	case Recalled:
-		m.recall(e)
+		m.restore(e)
 		return nil
 	case CodeFetched:
 		m.snapshot.Fetches = min(m.snapshot.Fetches+1, account.FewFetches)
@@ -155,13 +155,13 @@ func (m *Machine) step(now time.Time, e Event) []Effect {
 		switch e := e.(type) {
 		case Elapsed:
 			return m.elapsed(now)
-		case Returned: // all sessions learn of it at the same moment, so spread them
+		case Returned: // all sessions learn of it at the same moment, so add jitter
 			return []Effect{Wait{For: backoff(1)}}
 		case Refreshed:
 			return []Effect{Wait{For: versionDelay(e)}}
 		}
 	case Connecting, Showing, Online:
-		return m.connected(now, e)
+		return m.connectionEvent(now, e)
 	case Deleting:
 		switch e := e.(type) {
 		case Deleted:
@@ -173,10 +173,10 @@ func (m *Machine) step(now time.Time, e Event) []Effect {
 				m.snapshot.Phone, m.snapshot.LID = "", ""
 			}
 			return m.apply(now, m.afterDelete)
-		case DeleteFailed: // WhatsApp refuses the next login for the same reason
-			v := m.misses.next(Lost(e), facts{paired: true, opened: true})
-			v.dropClient = true
-			return m.apply(now, v)
+		case DeleteFailed: // WhatsApp will reject the next login for the same reason
+			d := m.failures.next(Lost(e), connInfo{paired: true, opened: true})
+			d.dropClient = true
+			return m.apply(now, d)
 		}
 	case Refreshing:
 		e, ok := e.(Refreshed)
@@ -185,9 +185,9 @@ func (m *Machine) step(now time.Time, e Event) []Effect {
 		case m.unlinking:
 			return m.ended(now, Ordered{})
 		case e.Err != nil:
-			return m.apply(now, m.misses.next(Unrefreshed{e.Err}, facts{}))
+			return m.apply(now, m.failures.next(Unrefreshed{e.Err}, connInfo{}))
 		default:
-			return m.apply(now, verdict{pause: versionDelay(e)})
+			return m.apply(now, decision{pause: versionDelay(e)})
 		}
 	}
 	return nil
@@ -206,8 +206,8 @@ func (m *Machine) read() []Effect {
 func (m *Machine) found(now time.Time, e Found) []Effect {
 	wasPairing := m.pairing
 	m.noClient, m.paired, m.pairing, m.renewal, m.codes = false, e.Phone != "", e.Phone == "", false, nil
-	m.ordered, m.orderOnly, m.linking = false, false, false // this attempt carries out earlier orders
-	// Later, the session knows better than the store.
+	m.restarting, m.commandOnly, m.linking = false, false, false // this attempt satisfies earlier commands
+	// After the first read, the session's own value is newer than the store's.
 	if !m.loaded {
 		m.loaded, m.snapshot.Unconfirmed = true, e.Unconfirmed
 	}
@@ -218,14 +218,14 @@ func (m *Machine) found(now time.Time, e Found) []Effect {
 	}
 	m.unlinking = false // there is no device to unlink
 	if m.halting {
-		return m.apply(now, verdict{})
+		return m.apply(now, decision{})
 	}
 	m.snapshot.Phone = e.Phone
 	if m.paired {
 		m.enter(account.Reconnecting)
 	} else {
 		m.snapshot.LID = ""
-		if (m.snapshot.State == account.DisconnectedLogout || m.snapshot.State == account.AuthFailure) && m.late == (Span{}) {
+		if (m.snapshot.State == account.DisconnectedLogout || m.snapshot.State == account.AuthFailure) && m.connectDelay == (Span{}) {
 			m.snapshot.LastError = account.ErrorInfo{} // a new pairing makes the last error obsolete
 		}
 		if e.Unreachable != nil && m.snapshot.LastError.Code == "" { // so callers need not wait for an attempt to fail
@@ -233,22 +233,22 @@ func (m *Machine) found(now time.Time, e Found) []Effect {
 		}
 		m.enter(account.Initializing)
 	}
-	if m.late != (Span{}) {
+	if m.connectDelay != (Span{}) {
 		m.phase = Delaying
-		return []Effect{Wait{For: m.late}}
+		return []Effect{Wait{For: m.connectDelay}}
 	}
 	return m.connect(now)
 }
 
 // connect opens a connection, or waits if there were too many.
 func (m *Machine) connect(now time.Time) []Effect {
-	m.snapshot.Pending = false // an order may have ended the delay
+	m.snapshot.Pending = false // a command may have ended the delay
 	if m.paced {
 		m.paced, m.snapshot.LastError = false, account.ErrorInfo{}
 	}
 	if pause := m.pace.wait(now); pause > 0 {
 		if m.snapshot.LastError.Code == "" {
-			m.paced, m.snapshot.LastError = true, paced(now.Add(pause))
+			m.paced, m.snapshot.LastError = true, pacedError(now.Add(pause))
 		}
 		m.phase = Pacing
 		return []Effect{Wait{For: exactly(pause)}}
@@ -264,10 +264,10 @@ func (m *Machine) elapsed(now time.Time) []Effect {
 		return m.ended(now, Ordered{})
 	}
 	if m.halting {
-		return m.apply(now, verdict{})
+		return m.apply(now, decision{})
 	}
-	if m.ordered {
-		m.forgive()
+	if m.restarting {
+		m.resetFailures()
 	}
 	if m.phase == Delaying || m.phase == Pacing {
 		return m.connect(now)

@@ -15,7 +15,8 @@ import (
 var start = time.Date(2026, 1, 4, 12, 0, 0, 0, time.UTC)
 
 // TestTranscripts runs the transcripts in testdata, which take a session through its states. Each command is an event.
-// "after" lets time pass first, and "closed" reports the end of the connection as the last effect wants it.
+// The argument "after" advances the clock first, and the command "closed" reports the Ended event for the preceding
+// Close effect.
 func TestTranscripts(t *testing.T) {
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
 		var m Machine
@@ -53,30 +54,30 @@ func duration(t *testing.T, d *datadriven.TestData, key string) time.Duration {
 	if text == "" {
 		return 0
 	}
-	took, err := time.ParseDuration(text)
+	value, err := time.ParseDuration(text)
 	if err != nil {
 		d.Fatalf(t, "%v", err)
 	}
-	return took
+	return value
 }
 
 // render returns what callers see, and the phase.
 func render(m *Machine) string {
-	now := m.Snapshot()
-	out := fmt.Sprintf("%s, %s", now.State, m.Phase())
-	for _, more := range []struct {
-		is   bool
+	snap := m.Snapshot()
+	out := fmt.Sprintf("%s, %s", snap.State, m.Phase())
+	for _, flag := range []struct {
+		set  bool
 		text string
 	}{
-		{now.Pending, "pending"}, {now.Ending, "ending"}, {now.QR != "", "qr=" + now.QR},
-		{now.Pairing.Method != "", "by=" + now.Pairing.Method}, {now.Pairing.Stage != "", "stage=" + now.Pairing.Stage},
-		{now.Attempts > 0, fmt.Sprintf("attempts=%d", now.Attempts)}, {now.LastError.Code != "", "error=" + now.LastError.Code},
-		{now.Unconfirmed, "unconfirmed"},
-		{now.Restriction.Code != 0, fmt.Sprintf("restriction=%d", now.Restriction.Code)},
-		{now.Name != "" && now.Name != "Ana", "name=" + now.Name},
+		{snap.Pending, "pending"}, {snap.Ending, "ending"}, {snap.QR != "", "qr=" + snap.QR},
+		{snap.Pairing.Method != "", "by=" + snap.Pairing.Method}, {snap.Pairing.Stage != "", "stage=" + snap.Pairing.Stage},
+		{snap.Attempts > 0, fmt.Sprintf("attempts=%d", snap.Attempts)}, {snap.LastError.Code != "", "error=" + snap.LastError.Code},
+		{snap.Unconfirmed, "unconfirmed"},
+		{snap.Restriction.Code != 0, fmt.Sprintf("restriction=%d", snap.Restriction.Code)},
+		{snap.Name != "" && snap.Name != "Ana", "name=" + snap.Name},
 	} {
-		if more.is {
-			out += " " + more.text
+		if flag.set {
+			out += " " + flag.text
 		}
 	}
 	return out
@@ -91,12 +92,12 @@ func parseEvent(t *testing.T, d *datadriven.TestData) Event {
 		d.MaybeScanArgs(t, key, &n)
 		return n
 	}
-	wrong := errors.New("the reason")
+	errTest := errors.New("the reason")
 	switch d.Cmd {
 	case "found":
 		var unreachable error
 		if d.HasArg("unreachable") {
-			unreachable = wrong
+			unreachable = errTest
 		}
 		return Found{Phone: text("phone"), Unconfirmed: d.HasArg("unconfirmed"), Unproven: d.HasArg("unproven"), Unreachable: unreachable,
 			Interrupted: d.HasArg("interrupted")}
@@ -107,11 +108,11 @@ func parseEvent(t *testing.T, d *datadriven.TestData) Event {
 	case "refreshed":
 		return Refreshed{In: duration(t, d, "in")}
 	case "refresh-failed":
-		return Refreshed{Err: wrong}
+		return Refreshed{Err: errTest}
 	case "deleted":
 		return Deleted{}
 	case "delete-failed":
-		return DeleteFailed{account.CodeStoreUnavailable, wrong}
+		return DeleteFailed{account.CodeStoreUnavailable, errTest}
 	case "request":
 		return Request{WantsQR: d.HasArg("qr")}
 	case "restart":
@@ -152,21 +153,22 @@ func parseEvent(t *testing.T, d *datadriven.TestData) Event {
 	case "stream-failed":
 		return StreamFailed{text("code")}
 	case "ended":
-		return Ended{parseEnding(t, d, text("how"), wrong)}
+		return Ended{parseEnding(t, d, text("how"), errTest)}
 	}
 	d.Fatalf(t, "unknown event %s", d.Cmd)
 	return nil
 }
 
-func parseEnding(t *testing.T, d *datadriven.TestData, how string, wrong error) Ending {
+func parseEnding(t *testing.T, d *datadriven.TestData, how string, errTest error) Ending {
 	var code, phone string
 	d.MaybeScanArgs(t, "code", &code)
 	d.MaybeScanArgs(t, "phone", &phone)
 	restriction := account.Restriction{Code: 406, Reason: "406: banned"}
 	ending, ok := map[string]Ending{
-		"stopped": Stopped{errors.New("handed over")}, "ordered": Ordered{}, "lost": Lost{code, wrong}, "broken": Broken{code, wrong},
-		"pairing-failed": Refused{account.AuthFailure, CodePairing, wrong}, "unlinked": Refused{account.DisconnectedLogout, CodeLoggedOut, wrong},
-		"banned": Banned{duration(t, d, "for"), wrong}, "known": Known{restriction, "+549"}, "halted": Halted{Phone: phone},
+		"stopped": Stopped{errors.New("handed over")}, "ordered": Ordered{}, "lost": Lost{code, errTest}, "broken": Broken{code, errTest},
+		"pairing-failed": Refused{account.AuthFailure, CodePairing, errTest},
+		"unlinked":       Refused{account.DisconnectedLogout, CodeLoggedOut, errTest},
+		"banned":         Banned{duration(t, d, "for"), errTest}, "known": Known{restriction, "+549"}, "halted": Halted{Phone: phone},
 		"crashed": Crashed{&account.RestError{Left: 10 * time.Minute, Cause: "panic"}}, "outdated": Outdated{}, "replaced": Replaced{},
 		"contested": Contested{},
 	}[how]

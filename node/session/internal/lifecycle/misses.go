@@ -8,50 +8,51 @@ import (
 	"session-manager/node/account"
 )
 
-// misses counts failures since the last steady connection. They determine what follows the end of a connection.
+// failures counts what has gone wrong since the last stable connection. The counts determine what follows the end of a
+// connection.
 //
 // Invariants:
-//   - an order, or a connection that lasted for steady, resets them; READY, a request or a panic doesn't;
-//   - every rest ends by itself, except one that only an order ends.
-type misses struct {
+//   - a command, or a connection that lasted for stableAfter, resets them; READY, a request or a panic doesn't;
+//   - every rest ends automatically, except one that only a command ends.
+type failures struct {
 	attempts  int // connections that ended, or failed to open
-	fruitless int // consecutive attempts of an unpaired account that got no QR code
-	strikes   int // connections that another client took over
+	withoutQR int // consecutive attempts of an unpaired account that got no QR code
+	replaced  int // connections that another client took over
 	rests     int // rests in ERROR
 }
 
-// facts describe a connection that has ended.
-type facts struct {
+// connInfo describes a connection that has ended.
+type connInfo struct {
 	paired      bool
 	opened      bool          // it opened a socket
-	shown       bool          // it showed a QR code
-	lasted      time.Duration // since READY or the first QR code; 0: it reached neither
+	showedQR    bool          // it showed a QR code
+	uptime      time.Duration // time since READY or the first QR code; 0 if it reached neither
 	maxAttempts int           // failed attempts of an unpaired account before ERROR
 }
 
-// verdict is what follows the end of a connection: the session moves to state, if it is not "", and then waits.
-type verdict struct {
-	end         error // why the session ends; nil: it goes on
-	state       account.State
-	code        string
-	err         error
-	delete      bool                // the stored device is no longer valid
-	restriction account.Restriction // to store with the deletion
-	dropClient  bool                // the next connection needs a new client
-	refresh     bool                // look up WhatsApp Web's version first; if that fails, ask next about Unrefreshed
-	pause       Span                // backoff before the next attempt; an order ends it early; zero: none
-	forStore    bool                // the pause ends soon after the store accepts writes again
-	forVersion  bool                // the rest ends when WhatsApp Web's version changes
-	resting     bool                // the session rests
-	rest        time.Duration       // length of the rest, which requests may end early; 0: it has no end of its own
-	ignoreFor   time.Duration       // requests don't end the rest before that
-	orderOnly   bool                // requests never end the rest
-	late        Span                // backoff after the account is read, before the next connection
+// decision is what follows the end of a connection: the session moves to state, unless that is empty, and then waits.
+type decision struct {
+	end          error // why the session ends; nil if it continues
+	state        account.State
+	code         string
+	err          error
+	delete       bool                // the stored device is no longer valid
+	restriction  account.Restriction // to store with the deletion
+	dropClient   bool                // the next connection needs a new client
+	refresh      bool                // look up WhatsApp Web's version first; if that fails, call next with Unrefreshed
+	pause        Span                // backoff before the next attempt, if any; a command ends it early
+	forStore     bool                // the pause ends soon after the store accepts writes again
+	forVersion   bool                // the rest ends when WhatsApp Web's version changes
+	resting      bool                // the session rests
+	rest         time.Duration       // length of the rest, which requests may end early; 0 for indefinite
+	ignoreFor    time.Duration       // requests don't end the rest during this initial period
+	commandOnly  bool                // requests never end the rest
+	connectDelay Span                // backoff after the account is read, before the next connection
 }
 
 const (
-	// steady is how long a connection must last to reset the counters.
-	steady       = time.Minute
+	// stableAfter is how long a connection must last to reset the counters.
+	stableAfter  = time.Minute
 	maxBackoff   = 30 * time.Second
 	firstBackoff = 500 * time.Millisecond
 	// maxStoreBackoff caps the interval at which a session checks whether the store is back, in case no other session
@@ -60,7 +61,7 @@ const (
 	// firstErrorRest is the length of the first rest in ERROR. It doubles with each further rest.
 	firstErrorRest = 10 * time.Minute
 	maxErrorRest   = 4 * time.Hour
-	// firstIgnore is how long the first rest in ERROR ignores requests: callers poll, and each poll would be another
+	// firstIgnore is how long the first rest in ERROR ignores requests. Callers poll, and each poll would cause another
 	// login.
 	firstIgnore = 10 * time.Second
 	// banPause is the longest wait for the end of a ban, and the wait if WhatsApp hasn't given one.
@@ -85,45 +86,45 @@ var (
 )
 
 // next returns what follows the end of a connection.
-func (m *misses) next(ending Ending, f facts) verdict {
-	if f.lasted >= steady {
-		*m = misses{}
+func (m *failures) next(ending Ending, f connInfo) decision {
+	if f.uptime >= stableAfter {
+		*m = failures{}
 	}
 	switch end := ending.(type) {
 	case Renewed:
-		m.fruitless = 0
-		return verdict{}
+		m.withoutQR = 0
+		return decision{}
 	case Ordered:
-		*m = misses{}
-		return verdict{dropClient: true}
+		*m = failures{}
+		return decision{dropClient: true}
 	case Expired:
-		return verdict{end: account.ErrPairingExpired}
+		return decision{end: account.ErrPairingExpired}
 	case Lost:
 		return m.lost(end, f)
 	case Refused:
 		m.attempts++
-		return verdict{
-			state: end.State, code: end.Code, err: end.Err, delete: true, dropClient: true, resting: true, late: repeatBackoff(m.attempts),
+		return decision{
+			state: end.State, code: end.Code, err: end.Err, delete: true, dropClient: true, resting: true, connectDelay: repeatBackoff(m.attempts),
 		}
 	case Unfinished:
 		m.attempts++
-		return verdict{
+		return decision{
 			state: account.Initializing, code: account.Interrupted.Code, err: errUnfinished, delete: true, dropClient: true,
 			pause: backoff(m.attempts),
 		}
 	case Restricted:
-		v := restricted(end.Restriction)
-		v.delete, v.restriction = true, end.Restriction
-		return v
+		d := restricted(end.Restriction)
+		d.delete, d.restriction = true, end.Restriction
+		return d
 	case Known:
 		return restricted(end.Restriction)
 	case Halted:
-		*m = misses{}
-		return verdict{state: account.NotInitialized, dropClient: true, resting: true, orderOnly: true}
+		*m = failures{}
+		return decision{state: account.NotInitialized, dropClient: true, resting: true, commandOnly: true}
 	case Contested:
-		*m = misses{}
-		return verdict{
-			state: account.NotInitialized, code: codeReplaced, err: errContested, dropClient: true, resting: true, orderOnly: true,
+		*m = failures{}
+		return decision{
+			state: account.NotInitialized, code: codeReplaced, err: errContested, dropClient: true, resting: true, commandOnly: true,
 		}
 	case Banned:
 		m.attempts++
@@ -131,75 +132,75 @@ func (m *misses) next(ending Ending, f facts) verdict {
 		if end.For > 0 {
 			pause = min(max(end.For, minBanPause), banPause)
 		}
-		return verdict{state: account.DisconnectedBanned, code: CodeBanned, err: end.Err, pause: repeatBackoff(m.attempts).atLeast(pause)}
+		return decision{state: account.DisconnectedBanned, code: CodeBanned, err: end.Err, pause: repeatBackoff(m.attempts).atLeast(pause)}
 	case Broken:
-		v := m.errorRest(end.Code, end.Err)
-		v.dropClient = true
+		d := m.errorRest(end.Code, end.Err)
+		d.dropClient = true
 		if end.Code == CodePanic && m.rests == 1 {
-			v.ignoreFor = 0 // a single request may have caused the panic
+			d.ignoreFor = 0 // a single request may have caused the panic
 		}
-		return v
+		return d
 	case Crashed:
-		return verdict{state: account.Error, code: CodeCrashed, err: end, resting: true, rest: end.Left, orderOnly: true}
+		return decision{state: account.Error, code: CodeCrashed, err: end, resting: true, rest: end.Left, commandOnly: true}
 	case Outdated:
-		return verdict{state: account.DisconnectedRecoverable, code: CodeOutdated, err: errOutdated, refresh: true}
-	case Unrefreshed: // a request would only repeat the refused login; WhatsApp may accept it after the rest
-		v := m.errorRest(CodeOutdated, end.Err)
-		v.orderOnly, v.forVersion = true, true
-		return v
+		return decision{state: account.DisconnectedRecoverable, code: CodeOutdated, err: errOutdated, refresh: true}
+	case Unrefreshed: // a request would only repeat the rejected login; WhatsApp may accept it after the rest
+		d := m.errorRest(CodeOutdated, end.Err)
+		d.commandOnly, d.forVersion = true, true
+		return d
 	case Replaced:
-		if m.strikes++; m.strikes > maxReplaced {
+		if m.replaced++; m.replaced > maxReplaced {
 			return m.errorRest(codeReplaced, errReplaced)
 		}
-		pause := time.Duration(m.strikes) * replacedPause
-		return verdict{state: account.DisconnectedRecoverable, code: codeReplaced, err: errReplaced, pause: exactly(pause)}
+		pause := time.Duration(m.replaced) * replacedPause
+		return decision{state: account.DisconnectedRecoverable, code: codeReplaced, err: errReplaced, pause: exactly(pause)}
 	}
-	panic(fmt.Sprintf("lifecycle: no verdict on %T", ending))
+	panic(fmt.Sprintf("lifecycle: unhandled ending %T", ending))
 }
 
-// restricted returns a rest that only an order ends.
-func restricted(why account.Restriction) verdict {
-	return verdict{
-		state: account.DisconnectedBanned, code: CodeBanned, err: errors.New(why.Reason), dropClient: true, resting: true, orderOnly: true,
+// restricted returns a rest that only a command ends.
+func restricted(why account.Restriction) decision {
+	return decision{
+		state: account.DisconnectedBanned, code: CodeBanned, err: errors.New(why.Reason), dropClient: true, resting: true, commandOnly: true,
 	}
 }
 
 // lost returns what follows a temporary failure.
-func (m *misses) lost(end Lost, f facts) verdict {
+func (m *failures) lost(end Lost, f connInfo) decision {
 	m.attempts++
-	v := verdict{state: account.DisconnectedRecoverable, code: end.Code, err: end.Err, pause: backoff(m.attempts)}
+	d := decision{state: account.DisconnectedRecoverable, code: end.Code, err: end.Err, pause: backoff(m.attempts)}
 	if !f.paired {
-		v.state = account.Initializing // it was never connected, so it can't reconnect
+		d.state = account.Initializing // it was never connected, so it can't reconnect
 	}
 	switch {
 	case WaitsForStore(end.Code):
-		if !f.opened { // WhatsApp didn't notice, so retry sooner
-			v.pause, v.forStore = v.pause.atMost(maxStoreBackoff), true
+		if !f.opened { // WhatsApp saw no connection, so retry sooner
+			d.pause, d.forStore = d.pause.atMost(maxStoreBackoff), true
 		}
 	case f.paired:
-	case f.shown, end.Code == CodeDeaf, end.Code == CodeLoginTimeout: // WhatsApp is reachable
-		m.fruitless = 0
+	case f.showedQR, end.Code == CodeDeaf, end.Code == CodeLoginTimeout: // WhatsApp is reachable
+		m.withoutQR = 0
 	default:
-		if m.fruitless++; m.fruitless >= f.maxAttempts {
-			m.fruitless = 0
+		if m.withoutQR++; m.withoutQR >= f.maxAttempts {
+			m.withoutQR = 0
 			return m.errorRest(end.Code, end.Err)
 		}
 	}
-	return v
+	return d
 }
 
 // errorRest returns a rest in ERROR.
-func (m *misses) errorRest(code string, err error) verdict {
+func (m *failures) errorRest(code string, err error) decision {
 	m.rests++
 	n := min(m.rests-1, 10)
-	return verdict{
+	return decision{
 		state: account.Error, code: code, err: err, resting: true,
 		rest: min(firstErrorRest<<n, maxErrorRest), ignoreFor: min(firstIgnore<<n, firstErrorRest),
 	}
 }
 
-// repeatBackoff returns the backoff of something that has failed n times and is started again by a request. The first
-// time there is none.
+// repeatBackoff returns the backoff after n failures of an attempt that requests restart. There is none after the first
+// failure.
 func repeatBackoff(n int) Span {
 	if n <= 1 {
 		return Span{}
@@ -207,12 +208,12 @@ func repeatBackoff(n int) Span {
 	return backoff(n)
 }
 
-// backoff returns the pause before attempt n: up to 0.25 s for the first, then 0.5, 1, 2 ... 30 s, each with up to half
-// as much again.
+// backoff returns the pause before attempt n: up to 0.25 s for the first, then 0.5, 1, 2 ... 30 s, each with up to 50%
+// jitter.
 func backoff(n int) Span {
 	if n <= 1 {
 		return Span{0, firstBackoff / 2}
 	}
-	d := min(firstBackoff<<min(n-2, 10), maxBackoff)
-	return Span{d, d + d/2}
+	delay := min(firstBackoff<<min(n-2, 10), maxBackoff)
+	return Span{delay, delay + delay/2}
 }

@@ -7,8 +7,8 @@ import (
 	"session-manager/node/account"
 )
 
-// noteOffline records since when a paired account has been offline.
-func (m *Machine) noteOffline(now time.Time) {
+// trackOffline records since when a paired account has been offline.
+func (m *Machine) trackOffline(now time.Time) {
 	switch {
 	case m.snapshot.State == account.Ready:
 		m.lastOnline, m.snapshot.OfflineSince = time.Time{}, time.Time{}
@@ -19,8 +19,8 @@ func (m *Machine) noteOffline(now time.Time) {
 	}
 }
 
-// recall takes over what the previous session stored. It may come late, when the store was away.
-func (m *Machine) recall(e Recalled) {
+// restore applies what the previous session stored. The event may arrive late if the store was unavailable.
+func (m *Machine) restore(e Recalled) {
 	m.lastOnline = e.OfflineSince
 	if !e.OfflineSince.IsZero() && !m.snapshot.OfflineSince.IsZero() {
 		m.snapshot.OfflineSince = e.OfflineSince

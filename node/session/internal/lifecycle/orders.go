@@ -6,14 +6,14 @@ import (
 	"session-manager/node/account"
 )
 
-// recentlyReady is how long after READY a restart does nothing. It is a retry: the first request did the restart, and
-// its answer was lost.
+// recentlyReady is how long after READY a restart does nothing. Such a restart is probably the retry of a request whose
+// response was lost.
 const recentlyReady = 10 * time.Second
 
-// request ends a rest, if a request may. The caller must have seen the state first, or polling would hide a logout. A
-// caller who wants a QR code gets no state, and so need not have seen it, except in ERROR.
+// request ends a rest, if requests may end it. A caller must have seen the state first, or polling would hide a logout.
+// A caller who wants a QR code gets no state, and so need not have seen it, except in ERROR.
 func (m *Machine) request(now time.Time, wantsQR bool) []Effect {
-	if m.snapshot.Pending || m.orderOnly || now.Before(m.ignoreUntil) {
+	if m.snapshot.Pending || m.commandOnly || now.Before(m.ignoreUntil) {
 		return nil
 	}
 	switch m.snapshot.State {
@@ -32,29 +32,29 @@ func (m *Machine) request(now time.Time, wantsQR bool) []Effect {
 	return m.proceed()
 }
 
-// restart carries out an order: it ends every wait except pacing. It leaves a session alone that is connecting, that
-// shows a QR code, or that has just reached READY with the present settings.
-func (m *Machine) restart(now time.Time, anew bool) []Effect {
+// restart handles a Restart, which ends every wait except pacing. Unless the settings have changed, it does nothing
+// while the session is connecting, is showing a QR code, or has just reached READY.
+func (m *Machine) restart(now time.Time, settingsChanged bool) []Effect {
 	m.snapshot.Stopped = false
-	if m.halting { // what the session waited for has been interrupted already
-		m.halting, m.ordered = false, true
+	if m.halting { // the pending Halt has already interrupted the wait
+		m.halting, m.restarting = false, true
 		return nil
 	}
 	switch m.snapshot.State {
 	case account.Initializing, account.Reconnecting:
-		if !anew && m.phase != Delaying && m.phase != Pausing {
+		if !settingsChanged && m.phase != Delaying && m.phase != Pausing {
 			return nil
 		}
 	case account.QRRequired:
-		if !anew && !m.linking {
+		if !settingsChanged && !m.linking {
 			return nil
 		}
 	case account.Ready:
-		if !anew && now.Sub(m.snapshot.ConnectedAt) < recentlyReady {
+		if !settingsChanged && now.Sub(m.snapshot.ConnectedAt) < recentlyReady {
 			return nil
 		}
 	}
-	m.ordered, m.snapshot.Pending = true, true
+	m.restarting, m.snapshot.Pending = true, true
 	return m.proceed()
 }
 
@@ -64,7 +64,7 @@ func (m *Machine) halt() []Effect {
 	if m.phase == Over || m.snapshot.State == account.NotInitialized && !m.snapshot.Pending { // Pending: a restart is about to end this state
 		return nil
 	}
-	m.halting, m.ordered, m.snapshot.Pending = true, false, true
+	m.halting, m.restarting, m.snapshot.Pending = true, false, true
 	return m.proceed()
 }
 
@@ -77,8 +77,8 @@ func (m *Machine) unlink(confirmed bool) []Effect {
 	return m.proceed()
 }
 
-// proceed interrupts what the session is waiting for. In the other phases the order is carried out as soon as they end,
-// which is soon.
+// proceed interrupts the session's current wait. The other phases are short, and the command takes effect when they
+// end.
 func (m *Machine) proceed() []Effect {
 	switch m.phase {
 	case Delaying, Pacing, Pausing, Resting, Connecting, Showing, Online:

@@ -8,8 +8,8 @@ import (
 )
 
 const (
-	// maxConnections is how many connections a session may open within connectionWindow, orders included. WhatsApp
-	// takes more for an attack. One is left for the next owner.
+	// maxConnections is how many connections a session may open within connectionWindow, even on command. WhatsApp
+	// treats frequent logins as an attack, and the limit leaves one for the next owner.
 	maxConnections   = 5
 	connectionWindow = 10 * time.Second
 )
@@ -35,8 +35,8 @@ func (p *pace) record(now time.Time) {
 	p.next = (p.next + 1) % maxConnections
 }
 
-// paced returns the error that callers see while the next connection is delayed until at.
-func paced(at time.Time) account.ErrorInfo {
+// pacedError returns the error that callers see while the next connection is delayed until at.
+func pacedError(at time.Time) account.ErrorInfo {
 	return account.ErrorInfo{Code: CodePaced, Message: fmt.Sprintf(
 		"%d connections in %v are the most that WhatsApp is shown: the next one begins at %s UTC",
 		maxConnections, connectionWindow, at.UTC().Format(time.TimeOnly))}

@@ -10,8 +10,8 @@ import (
 // unknownDevice is WhatsApp's code for a device that it doesn't know, or no longer knows.
 const unknownDevice = 401
 
-// refusal translates the code with which WhatsApp refused a login or, if no device is paired, a registration.
-func refusal(reason int, text string, paired bool) Ending {
+// loginError translates the code with which WhatsApp rejected a login or, if no device is paired, a registration.
+func loginError(reason int, text string, paired bool) Ending {
 	err := fmt.Errorf("WhatsApp refused the login: %s", text)
 	switch {
 	case reason == unknownDevice && paired:
@@ -32,16 +32,16 @@ func refusal(reason int, text string, paired bool) Ending {
 	return Broken{CodeLoginRefused, err}
 }
 
-// streamError translates the code with which WhatsApp ended a stream. It trusts only codes of bans: for all others, the
-// next login gives a better reason.
+// streamError translates the code with which WhatsApp ended a stream. It trusts only the codes for bans; for all
+// others, the next login gives a better reason.
 func streamError(code string, paired bool) Ending {
 	switch code {
 	case "402":
 		return Banned{0, errors.New("402: WhatsApp has banned this account for a while")}
 	case "403":
-		return refusal(403, "", paired)
+		return loginError(403, "", paired)
 	case "406":
-		return refusal(406, "", paired)
+		return loginError(406, "", paired)
 	}
 	return Lost{CodeStreamError, fmt.Errorf("WhatsApp ended the stream with code %q", code)}
 }

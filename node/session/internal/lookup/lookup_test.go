@@ -116,7 +116,9 @@ func TestLookupsArePaced(t *testing.T) {
 func TestLookupsRespectBackoff(t *testing.T) {
 	withResolver(t, func(t *testing.T, src *fakeSource, r *Resolver) {
 		var throttled *ThrottledError
-		for _, c := range []struct{ named, left time.Duration }{{7 * time.Second, 7 * time.Second}, {0, defaultBackoff}, {1000 * time.Hour, maxBackoff}} {
+		for _, c := range []struct{ named, left time.Duration }{
+			{7 * time.Second, 7 * time.Second}, {0, defaultBackoff}, {1000 * time.Hour, maxBackoff},
+		} {
 			src.nextErr = &Refusal{Code: 429, Backoff: c.named}
 			asked := len(src.queries)
 			var wg sync.WaitGroup

@@ -120,7 +120,8 @@ func (s *Service) pathFromPhone(ctx context.Context, f account.FileRecord, key [
 		return "", fmt.Errorf("%w: %v", account.ErrPhoneAway, err)
 	}
 	people := addr.People(ctx, client)
-	response, unregister := s.reuploads.register(f.MessageID, f.Mine, addr.Convert(people, sender, true).User, addr.Convert(people, sender, false).User)
+	response, unregister := s.reuploads.register(f.MessageID, f.Mine,
+		addr.Convert(people, sender, true).User, addr.Convert(people, sender, false).User)
 	defer unregister()
 	info := &types.MessageInfo{ID: f.MessageID, MessageSource: types.MessageSource{
 		// without IsGroup, the receipt omits the sender

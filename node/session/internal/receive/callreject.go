@@ -13,12 +13,12 @@ import (
 	"session-manager/node/payload"
 )
 
-// Calls are rejected for a caller of the API, or because the account's settings say so.
+// A call is rejected through the API, or automatically if the account's settings say so.
 
-// replyTime bounds the text to somebody whose call was rejected.
-const replyTime = time.Minute
+// replyTimeout bounds the sending of the reply to a rejected caller.
+const replyTimeout = time.Minute
 
-// Reject rejects a call that rings. Errors are ErrNoCall, ErrNotReady, and those of the store and of the ownership.
+// Reject rejects a ringing call. It fails with ErrNoCall, ErrNotReady, or a store or ownership error.
 func (cs *Calls) Reject(ctx context.Context, id string) error {
 	client, err := cs.conn.CurrentClient()
 	if err != nil {
@@ -34,11 +34,13 @@ func (cs *Calls) Reject(ctx context.Context, id string) error {
 	if err := cs.conn.SafeCall(func() error { return cs.reject(ctx, client, &c.Call) }); err != nil {
 		return cs.conn.CheckError(err)
 	}
-	cs.endCall(cs.conn.Context(), &c.Call, payload.CallRejected, time.Now()) // if it isn't stored now, it is when WhatsApp ends the call
+	// if this fails, the event is stored when WhatsApp ends the call
+	cs.endCall(cs.conn.Context(), &c.Call, payload.CallRejected, time.Now())
 	return nil
 }
 
-// reject tells the caller that the account is busy. WhatsApp ends the call for all devices then, unless it comes from WhatsApp Web.
+// reject tells the caller that the account is busy. WhatsApp then ends the call on all devices, unless it comes from
+// WhatsApp Web.
 func (cs *Calls) reject(ctx context.Context, client *whatsmeow.Client, c *payload.Call) error {
 	if err := cs.conn.Hold.Check(time.Now()); err != nil {
 		return err
@@ -47,8 +49,8 @@ func (cs *Calls) reject(ctx context.Context, client *whatsmeow.Client, c *payloa
 	if lid.IsEmpty() {
 		lid = pn
 	}
-	mark := func(rejected bool) { cs.recent.change(c.ID, func(c *incoming) { c.rejected = rejected }) }
-	mark(true) // first: WhatsApp may say that the call is over before RejectCall returns
+	mark := func(rejected bool) { cs.recent.update(c.ID, func(c *callState) { c.rejected = rejected }) }
+	mark(true) // mark first: WhatsApp may report the end of the call before RejectCall returns
 	err := client.RejectCall(ctx, lid, c.ID)
 	if err != nil {
 		mark(false)
@@ -56,43 +58,44 @@ func (cs *Calls) reject(ctx context.Context, client *whatsmeow.Client, c *payloa
 	return err
 }
 
-// autoReject rejects a call, and tells the caller why, if the account's settings say so.
-func (cs *Calls) autoReject(link context.Context, client *whatsmeow.Client, c *payload.Call) {
-	set := cs.conn.Settings()
-	if !set.RejectCalls {
+// autoReject rejects a call and replies to the caller, if the account's settings say so.
+func (cs *Calls) autoReject(connCtx context.Context, client *whatsmeow.Client, c *payload.Call) {
+	settings := cs.conn.Settings()
+	if !settings.RejectCalls {
 		return
 	}
-	if err := cs.reject(link, client, c); err != nil {
-		cs.conn.Log.Warn("a call was not rejected", "err", err)
+	if err := cs.reject(connCtx, client, c); err != nil {
+		cs.conn.Log.Warn("rejecting a call failed", "err", err)
 		return
 	}
-	cs.endCall(link, c, payload.CallRejected, time.Now())
-	if set.RejectCallsText != "" && !c.Group {
-		cs.conn.Node.Work.Go(func() { cs.Reply(c, set.RejectCallsText) })
+	cs.endCall(connCtx, c, payload.CallRejected, time.Now())
+	if settings.RejectCallsText != "" && !c.Group {
+		cs.conn.Node.Work.Go(func() { cs.Reply(c, settings.RejectCallsText) })
 	}
 }
 
-// Reply sends a text to a caller who was rejected, once an hour at most. The key holds at the next owner, too.
+// Reply sends a text to a rejected caller, at most once an hour. The idempotency key enforces that across owners.
 func (cs *Calls) Reply(c *payload.Call, text string) {
-	ctx, cancel := context.WithTimeout(cs.conn.Context(), replyTime)
+	ctx, cancel := context.WithTimeout(cs.conn.Context(), replyTimeout)
 	defer cancel()
 	hour := c.Began().Unix() / int64(time.Hour/time.Second)
-	before, stands, err := cs.store.StoredSend(ctx, replyKey(c, hour-1))
-	if err == nil && stands && (!before.Done || c.Began().Sub(before.Timestamp) < time.Hour) {
+	previous, found, err := cs.store.StoredSend(ctx, replyKey(c, hour-1))
+	if err == nil && found && (!previous.Done || c.Began().Sub(previous.Timestamp) < time.Hour) {
 		return
 	}
-	// Calls that waited at WhatsApp come before the session is READY.
-	for again := err == nil; again && cs.conn.WaitReady(ctx, true); again = errors.Is(err, account.ErrNotReady) {
+	// Calls from the offline queue arrive before the session is READY.
+	for retry := err == nil; retry && cs.conn.WaitReady(ctx, true); retry = errors.Is(err, account.ErrNotReady) {
 		_, err = cs.sender.Send(ctx, account.Message{
-			To: c.From, Text: text, Key: replyKey(c, hour), BodyHash: sha256.Sum256([]byte(text)), Patience: replyTime,
+			To: c.From, Text: text, Key: replyKey(c, hour), BodyHash: sha256.Sum256([]byte(text)), Patience: replyTimeout,
 		})
 	}
-	if err != nil && !errors.Is(err, account.ErrKeyReused) { // the setting has changed within the hour
-		cs.conn.Log.Warn("a caller who was rejected got no text", "err", err)
+	if err != nil && !errors.Is(err, account.ErrKeyReused) { // ErrKeyReused means that the text was changed within the hour
+		cs.conn.Log.Warn("replying to a rejected caller failed", "err", err)
 	}
 }
 
-// replyKey returns the key of the text that a caller gets in an hour. Keys stay when the caller is forgotten, so this one has a hash.
+// replyKey returns the idempotency key of the reply to a caller in a given hour. It hashes the caller's address,
+// because keys outlive the deletion of a person's data.
 func replyKey(c *payload.Call, hour int64) string {
 	lid, pn := c.Caller()
 	if lid.IsEmpty() {

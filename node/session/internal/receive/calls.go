@@ -15,8 +15,8 @@ import (
 	"session-manager/node/session/internal/send"
 )
 
-// An incoming call rings on all devices of the account until one of them takes or rejects it, or the caller gives up. WhatsApp tells each
-// device how it ended, and keeps that for those that are offline.
+// An incoming call rings on all devices of the account until one of them answers or rejects it, or the caller hangs up.
+// WhatsApp tells each device how the call ended, and queues that for devices that are offline.
 
 // CallStore stores incoming calls.
 type CallStore interface {
@@ -33,7 +33,7 @@ type CallStore interface {
 type Calls struct {
 	conn   *conn.Conn
 	store  CallStore
-	sender *send.Sender // sends the text to a caller who was rejected
+	sender *send.Sender // sends the replies to rejected callers
 	recent recentCalls
 }
 
@@ -45,80 +45,80 @@ func NewCalls(c *conn.Conn, store CallStore, sender *send.Sender) *Calls {
 const (
 	// ringTime is how long a call may ring. Callers on WhatsApp Web give up after 90 s.
 	ringTime = 100 * time.Second
-	// endWait is how long WhatsApp may take to say that a call is over which came from its offline queue.
+	// endWait is how long WhatsApp may take to report the end of a call that came from its offline queue.
 	endWait = 10 * time.Second
 )
 
-// incoming is a call that rings, or has rung a moment ago.
-type incoming struct {
+// callState is a call that is ringing or rang recently.
+type callState struct {
 	payload.Call
 	since    time.Time // when it began to ring, by this node's clock if that is known
-	rejected bool      // by this session
-	over     bool      // call.ended is stored
+	rejected bool      // rejected by this session
+	ended    bool      // call.ended is stored
 }
 
-// mayRing reports whether the call is not over, as far as is known.
-func (c *incoming) mayRing() bool { return !c.over && time.Since(c.since) < ringTime }
+// mayRing reports whether the call may still be ringing.
+func (c *callState) mayRing() bool { return !c.ended && time.Since(c.since) < ringTime }
 
-// recentCalls are the incoming calls of the last minutes, by ID. It is safe for concurrent use.
+// recentCalls holds the incoming calls of the last few minutes, by ID. It is safe for concurrent use.
 type recentCalls struct {
-	mu  sync.Mutex // guards all, and its entries
-	all map[string]*incoming
+	mu   sync.Mutex // guards byID and its entries
+	byID map[string]*callState
 }
 
-// change calls do with a call, and returns it as it is then. ok is false if there is none.
-func (c *recentCalls) change(id string, do func(*incoming)) (now incoming, ok bool) {
+// update applies do to a call and returns a copy of the result. ok is false if there is no such call.
+func (c *recentCalls) update(id string, do func(*callState)) (state callState, ok bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	one := c.all[id]
-	if one == nil {
-		return incoming{}, false
+	entry := c.byID[id]
+	if entry == nil {
+		return callState{}, false
 	}
-	do(one)
-	return *one, true
+	do(entry)
+	return *entry, true
 }
 
-func (c *recentCalls) get(id string) (incoming, bool) { return c.change(id, func(*incoming) {}) }
+func (c *recentCalls) get(id string) (callState, bool) { return c.update(id, func(*callState) {}) }
 
-// add adds a call that began to ring at a time, and has expire called when it can't ring any more.
-func (c *recentCalls) add(call payload.Call, since time.Time, expire func()) incoming {
+// add adds a call that started ringing at since, and schedules expire for when it can no longer be ringing.
+func (c *recentCalls) add(call payload.Call, since time.Time, expire func()) callState {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.all == nil {
-		c.all = make(map[string]*incoming)
+	if c.byID == nil {
+		c.byID = make(map[string]*callState)
 	}
-	one := &incoming{Call: call, since: since}
-	c.all[call.ID] = one
+	entry := &callState{Call: call, since: since}
+	c.byID[call.ID] = entry
 	time.AfterFunc(max(endWait, time.Until(since.Add(ringTime))), expire)
-	return *one
+	return *entry
 }
 
 func (c *recentCalls) remove(id string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	delete(c.all, id)
+	delete(c.byID, id)
 }
 
-// waiting returns the calls that were offered while the account was offline, and may still ring.
-func (c *recentCalls) waiting() (list []payload.Call) {
+// ringingOffline returns the calls that were offered while the account was offline and may still be ringing.
+func (c *recentCalls) ringingOffline() (list []payload.Call) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for _, one := range c.all {
-		if one.Offline && one.mayRing() {
-			list = append(list, one.Call)
+	for _, entry := range c.byID {
+		if entry.Offline && entry.mayRing() {
+			list = append(list, entry.Call)
 		}
 	}
 	return list
 }
 
-// HandleOffer stores an incoming call, and rejects it if the settings say so. The caller's device chose its ID, as for a message, and
-// WhatsApp offers the call again to a device that was offline. Such a call may be over: the end of the offline queue tells
-// (HandleCaughtUp).
+// HandleOffer stores an incoming call, and rejects it if the settings say so. The caller's device chooses the call's
+// ID, as for a message. WhatsApp also offers calls to a device that was offline. Such a call may be over already, so it
+// is rejected only at the end of the offline queue, by HandleCaughtUp.
 func (cs *Calls) HandleOffer(
-	link context.Context, client *whatsmeow.Client, call types.BasicCallMeta, video bool, who payload.People,
+	connCtx context.Context, client *whatsmeow.Client, call types.BasicCallMeta, video bool, people payload.People,
 ) bool {
-	c := payload.NewCall(call, video, cs.conn.CatchingUp.Load(), who)
-	if !cs.putCall(link, &c, account.EventCall, c.ID, call.Timestamp, c.JSON()) {
+	c := payload.NewCall(call, video, cs.conn.CatchingUp.Load(), people)
+	if !cs.putCall(connCtx, &c, account.EventCall, c.ID, call.Timestamp, c.JSON()) {
 		return false
 	}
 	since := time.Now()
@@ -127,73 +127,76 @@ func (cs *Calls) HandleOffer(
 	}
 	cs.recent.add(c, since, func() { cs.Expire(c.ID) })
 	if !c.Offline {
-		cs.autoReject(link, client, &c)
+		cs.autoReject(connCtx, client, &c)
 	}
 	return true
 }
 
-// HandleCaughtUp rejects the calls that still ring after WhatsApp has delivered what the account has missed.
-func (cs *Calls) HandleCaughtUp(link context.Context, client *whatsmeow.Client) {
-	for _, c := range cs.recent.waiting() {
-		cs.autoReject(link, client, &c)
+// HandleCaughtUp applies automatic rejection to the calls that are still ringing after WhatsApp has delivered its
+// offline queue.
+func (cs *Calls) HandleCaughtUp(connCtx context.Context, client *whatsmeow.Client) {
+	for _, c := range cs.recent.ringingOffline() {
+		cs.autoReject(connCtx, client, &c)
 	}
 }
 
-// Expire ends a call of which WhatsApp has said nothing for longer than any call rings.
+// Expire ends a call whose end WhatsApp hasn't reported within the maximum ring time.
 func (cs *Calls) Expire(id string) {
-	if c, ok := cs.recent.get(id); ok && !c.over && cs.conn.Context().Err() == nil {
+	if c, ok := cs.recent.get(id); ok && !c.ended && cs.conn.Context().Err() == nil {
 		cs.endCall(cs.conn.Context(), &c.Call, payload.CallMissed, time.Now())
 	}
 	cs.recent.remove(id)
 }
 
-// HandleEnd stores how a call has ended for the account, as WhatsApp says. It skips the account's own calls, and those that were settled
-// before this device heard of them.
-func (cs *Calls) HandleEnd(link context.Context, call types.BasicCallMeta, how payload.CallEnd, who payload.People) bool {
+// HandleEnd stores the end of a call as WhatsApp reports it. It skips the account's own calls, and those that were
+// answered or rejected before this device learned of them.
+func (cs *Calls) HandleEnd(connCtx context.Context, call types.BasicCallMeta, how payload.CallEnd, people payload.People) bool {
 	if cs.conn.IsOwn(call.CallCreator) {
 		return true
 	}
-	known, err := cs.incomingCall(link, call.CallID)
+	known, err := cs.incomingCall(connCtx, call.CallID)
 	switch {
 	case errors.Is(err, account.ErrNoCall) && how != payload.CallMissed:
 		return true
 	case errors.Is(err, account.ErrNoCall):
-		known.Call = payload.NewCall(call, false, cs.conn.CatchingUp.Load(), who)
+		known.Call = payload.NewCall(call, false, cs.conn.CatchingUp.Load(), people)
 	case err != nil:
 		return false
 	}
-	return known.over || cs.endCall(link, &known.Call, how, call.Timestamp)
+	return known.ended || cs.endCall(connCtx, &known.Call, how, call.Timestamp)
 }
 
-// incomingCall returns a call that this session or its predecessor has been offered, or ErrNoCall.
-func (cs *Calls) incomingCall(ctx context.Context, id string) (incoming, error) {
+// incomingCall returns a call that was offered to this session or to an earlier one, or ErrNoCall.
+func (cs *Calls) incomingCall(ctx context.Context, id string) (callState, error) {
 	if c, ok := cs.recent.get(id); ok {
 		return c, nil
 	}
 	stored, err := cs.store.RingingCall(ctx, id)
 	if err != nil {
-		return incoming{}, err
+		return callState{}, err
 	}
 	c, err := payload.ParseCall(stored)
 	if err != nil {
-		return incoming{}, account.ErrNoCall
+		return callState{}, account.ErrNoCall
 	}
 	return cs.recent.add(c, c.Began(), func() { cs.recent.remove(id) }), nil
 }
 
-// endCall stores that a call has ended, once for each call. Whatever WhatsApp says of one that was rejected here, it was rejected.
+// endCall stores the end of a call, once. A call that this session rejected counts as rejected even if WhatsApp reports
+// it as missed.
 func (cs *Calls) endCall(ctx context.Context, c *payload.Call, how payload.CallEnd, at time.Time) bool {
-	if now, _ := cs.recent.get(c.ID); now.rejected && how == payload.CallMissed {
+	if state, _ := cs.recent.get(c.ID); state.rejected && how == payload.CallMissed {
 		how = payload.CallRejected
 	}
 	if !cs.putCall(ctx, c, account.EventCallEnded, c.ID+" ended", at, c.Ended(how, at)) {
 		return false
 	}
-	cs.recent.change(c.ID, func(c *incoming) { c.over = true })
+	cs.recent.update(c.ID, func(c *callState) { c.ended = true })
 	return true
 }
 
-// putCall stores an event about a call, once for each identity. It returns false if WhatsApp must deliver it again.
+// putCall stores an event about a call, deduplicated by identity. It returns false if WhatsApp must deliver the stanza
+// again.
 func (cs *Calls) putCall(ctx context.Context, c *payload.Call, event, identity string, at time.Time, text []byte) bool {
 	lid, pn := c.Caller()
 	return cs.conn.Persist(func() error {

@@ -12,18 +12,18 @@ import (
 	"session-manager/node/session/internal/send"
 )
 
-// A message may offer choices. Phones show it as a text, so that people answer with one. A text that quotes the question answers it, and so
-// does one that quotes nothing, while the question is the last message that the account has written in the chat.
+// A message may offer choices. Phones show it as plain text, so people answer with text. A text counts as an answer if
+// it quotes the question, or if it quotes nothing while the question is the account's last message in the chat.
 
-// maxAnswer is the longest text, in characters, that can be an answer. Some phones add blanks.
+// maxAnswer is the maximum length of an answer, in characters. It allows for the spaces that some phones add.
 const maxAnswer = account.MaxTitle + 10
 
-// answer sets the choice that a message makes. What the account has written on its phone ends the question in that chat. It returns false
-// if WhatsApp must deliver the message again.
-func (rc *Receiver) answer(ctx context.Context, written time.Time, event string, p *payload.Message) bool {
+// matchChoice sets p.Choice if the message answers a question. A message that the account has written on its phone
+// closes the chat's question instead. matchChoice returns false if WhatsApp must deliver the message again.
+func (rc *Receiver) matchChoice(ctx context.Context, written time.Time, event string, p *payload.Message) bool {
 	switch {
 	case event == account.EventSent:
-		chat := addressesIn(p)
+		chat := chatAddresses(p)
 		asked := rc.store.Question(chat...)
 		if asked.MessageID == "" || isBefore(written, asked.AskedAt) {
 			return true
@@ -33,12 +33,12 @@ func (rc *Receiver) answer(ctx context.Context, written time.Time, event string,
 		return true
 	}
 	latest := ""
-	if asked := rc.store.Question(addressesIn(p)...); !p.Offline || !isBefore(written, asked.AskedAt) {
+	if asked := rc.store.Question(chatAddresses(p)...); !p.Offline || !isBefore(written, asked.AskedAt) {
 		latest = asked.MessageID
 	}
 	switch {
 	case p.ReplyTo != nil && account.IsMarked(p.ReplyTo.ID):
-		return rc.conn.Persist(func() error { return rc.answerQuoted(ctx, p, latest) })
+		return rc.conn.Persist(func() error { return rc.matchQuotedChoice(ctx, p, latest) })
 	case p.ReplyTo != nil, latest == "":
 		return true
 	}
@@ -49,16 +49,17 @@ func (rc *Receiver) answer(ctx context.Context, written time.Time, event string,
 	})
 }
 
-// answerQuoted sets the choice of a text that quotes a message, if that is the account's question in the same chat. The text may also name
-// an option from another part of that question. latest is the ID of the chat's open question, or "".
-func (rc *Receiver) answerQuoted(ctx context.Context, p *payload.Message, latest string) error {
+// matchQuotedChoice sets the choice of a text that quotes a message, if that is the account's question in the same
+// chat. The text may also name an option from another part of that question. latest is the ID of the chat's open
+// question, or "".
+func (rc *Receiver) matchQuotedChoice(ctx context.Context, p *payload.Message, latest string) error {
 	id := p.ReplyTo.ID
 	events, err := rc.store.EventsWithID(ctx, id)
 	var quoted payload.Message
 	if err != nil || len(events) == 0 || json.Unmarshal(events[0].Payload, &quoted) != nil || quoted.Choices == nil {
 		return err
 	}
-	sameChat := slices.ContainsFunc(addressesIn(p), func(address string) bool { return slices.Contains(addressesIn(&quoted), address) })
+	sameChat := slices.ContainsFunc(chatAddresses(p), func(address string) bool { return slices.Contains(chatAddresses(&quoted), address) })
 	if !sameChat || p.ReplyTo.Sender != nil && *p.ReplyTo.Sender != quoted.From {
 		return nil
 	}
@@ -74,8 +75,8 @@ func (rc *Receiver) answerQuoted(ctx context.Context, p *payload.Message, latest
 	return err
 }
 
-// addressesIn returns the addresses of a message's chat.
-func addressesIn(p *payload.Message) []string {
+// chatAddresses returns the addresses of a message's chat.
+func chatAddresses(p *payload.Message) []string {
 	if !p.Group && p.LID != nil && *p.LID != p.Chat {
 		return []string{p.Chat, *p.LID}
 	}
@@ -83,7 +84,7 @@ func addressesIn(p *payload.Message) []string {
 }
 
 // isBefore reports whether a message was written before a question. WhatsApp's times are whole seconds.
-func isBefore(written, asked time.Time) bool { return written.Before(asked.Truncate(time.Second)) }
+func isBefore(written, askedAt time.Time) bool { return written.Before(askedAt.Truncate(time.Second)) }
 
 // question is a sent message with choices, joined with the earlier messages whose numbering it continues.
 type question struct {

@@ -16,26 +16,26 @@ import (
 // describe fills the payload of a live or imported message, and returns the event's name, or "" if the message has no event.
 // ok is false if the store failed.
 func (rc *Receiver) describe(
-	ctx context.Context, client *whatsmeow.Client, who payload.People, e *events.Message, c payload.Classified, p *payload.Message,
+	ctx context.Context, client *whatsmeow.Client, people payload.People, e *events.Message, c payload.Classified, p *payload.Message,
 ) (event string, ok bool) {
-	if c.Message != e.Message { // whatsmeow decrypts only what is outermost
+	if c.Message != e.Message { // whatsmeow decrypts only the outermost message
 		inner := *e
 		inner.Message = c.Message
 		e = &inner
 	}
 	event = p.DescribeClassified(c, rc.ReadSealed(ctx, client, e, p))
 	if event == account.EventVote && len(p.Votes) > 0 && p.RefersTo != nil {
-		return event, rc.nameVotes(ctx, who, p)
+		return event, rc.nameVotes(ctx, people, p)
 	}
 	return event, true
 }
 
 // nameVotes adds the names of the chosen options to a vote, if the event log still has the poll. It returns false if the store failed.
-func (rc *Receiver) nameVotes(ctx context.Context, who payload.People, p *payload.Message) bool {
+func (rc *Receiver) nameVotes(ctx context.Context, people payload.People, p *payload.Message) bool {
 	var authors []string
 	if p.RefersTo.Sender != nil {
 		if author, err := types.ParseJID(*p.RefersTo.Sender); err == nil {
-			authors = []string{addr.Convert(who, author, true).String(), addr.Convert(who, author, false).String()}
+			authors = []string{addr.Convert(people, author, true).String(), addr.Convert(people, author, false).String()}
 		}
 	}
 	stored, err := rc.store.Messages(ctx, p.RefersTo.ID, authors...)
@@ -55,16 +55,16 @@ func (rc *Receiver) nameVotes(ctx context.Context, who payload.People, p *payloa
 
 // viewOnce stores the event of a view-once message, of which WhatsApp sends linked devices only a notice. No copy can be expected, so
 // the notice counts as the message. If the phone does supply a copy, that replaces it.
-func (rc *Receiver) viewOnce(link context.Context, client *whatsmeow.Client, info *types.MessageInfo) bool {
-	p := payload.NewMessage(info, addr.People(link, client), rc.conn.CatchingUp.Load())
+func (rc *Receiver) viewOnce(connCtx context.Context, client *whatsmeow.Client, info *types.MessageInfo) bool {
+	p := payload.NewMessage(info, addr.People(connCtx, client), rc.conn.CatchingUp.Load())
 	event := p.DescribeViewOnce()
-	in := incomingOf(info, event, &p, nil)
+	in := newIncoming(info, event, &p, nil)
 	in.Provisional = true
-	if !rc.answer(link, info.Timestamp, event, &p) || !rc.conn.Persist(func() error { return rc.store.PutIncoming(link, in) }) {
+	if !rc.matchChoice(connCtx, info.Timestamp, event, &p) || !rc.conn.Persist(func() error { return rc.store.PutIncoming(connCtx, in) }) {
 		return false
 	}
 	if event == account.EventMessage {
-		rc.markRead(link, client, info)
+		rc.markRead(connCtx, client, info)
 	}
 	return true
 }

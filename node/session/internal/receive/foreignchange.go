@@ -17,7 +17,7 @@ import (
 // isForeignChange reports whether an incoming event edits or deletes a message that the event log has from someone other than its sender.
 // If several messages share the ID, the account's own counts, otherwise the oldest.
 func (rc *Receiver) isForeignChange(
-	ctx context.Context, who payload.People, info *types.MessageInfo, message *waE2E.Message, event string, change *payload.Message,
+	ctx context.Context, people payload.People, info *types.MessageInfo, message *waE2E.Message, event string, change *payload.Message,
 ) (bool, error) {
 	switch {
 	case event != account.EventEdited && event != account.EventRevoked, change.FromMe, change.RefersTo == nil:
@@ -25,7 +25,7 @@ func (rc *Receiver) isForeignChange(
 	case event == account.EventRevoked && change.Group && info.Edit == types.EditAttributeAdminRevoke:
 		return false, nil // the server sees this attribute, and reportedly rejects it from other members
 	}
-	stored, err := rc.store.Messages(ctx, change.RefersTo.ID, who.Own.String(), who.OwnLID.String())
+	stored, err := rc.store.Messages(ctx, change.RefersTo.ID, people.Own.String(), people.OwnLID.String())
 	var target payload.Message
 	if err != nil || len(stored) == 0 || json.Unmarshal(stored[0].Payload, &target) != nil || target.ID != change.RefersTo.ID {
 		return false, err

@@ -33,13 +33,13 @@ type Store interface {
 	Messages(ctx context.Context, id string, people ...string) ([]account.Event, error)
 	// EventsWithID returns the events of any kind whose own message ID is id, and that were sent through the API or by one of these people.
 	EventsWithID(ctx context.Context, id string, people ...string) ([]account.Event, error)
-	// Question returns the question that is the account's last message in a chat, which may have several addresses; the zero Question if
-	// there is none. It reads memory only.
+	// Question returns the question that is the account's last message in a chat, which may have several addresses, or
+	// the zero Question if there is none. It reads only from memory.
 	Question(chat ...string) account.Question
 	// EndQuestion stores that the account has written in a chat without asking anything. Its errors are those of PutIncoming.
 	EndQuestion(ctx context.Context, chat ...string) error
-	// Choices returns the choices that a sent message offers, nil if there are none. It asks the store only if the ID says that there may be
-	// some.
+	// Choices returns the choices that a sent message offers, or nil. It queries the database only if the ID marks the
+	// message as annotated.
 	Choices(ctx context.Context, messageID string) (*account.Choices, error)
 }
 
@@ -57,16 +57,16 @@ func New(c *conn.Conn, store Store, timers *resolve.Timers, media *media.Service
 }
 
 // HandleMessage stores a message, or a change to one, before it is acknowledged.
-func (rc *Receiver) HandleMessage(link context.Context, client *whatsmeow.Client, e *events.Message) bool {
+func (rc *Receiver) HandleMessage(connCtx context.Context, client *whatsmeow.Client, e *events.Message) bool {
 
-	who := addr.People(link, client)
-	if !rc.timers.SaveFromMessage(link, who, &e.Info, e.Message) {
+	people := addr.People(connCtx, client)
+	if !rc.timers.SaveFromMessage(connCtx, people, &e.Info, e.Message) {
 		return false
 	}
-	who.Site = rc.conn.Node.PublicURL
-	p := payload.NewMessage(&e.Info, who, rc.conn.CatchingUp.Load())
+	people.Site = rc.conn.Node.PublicURL
+	p := payload.NewMessage(&e.Info, people, rc.conn.CatchingUp.Load())
 	c := payload.ClassifyEvent(e)
-	event, ok := rc.describe(link, client, who, e, c, &p)
+	event, ok := rc.describe(connCtx, client, people, e, c, &p)
 	switch {
 	case !ok, event == "":
 		return ok
@@ -74,60 +74,62 @@ func (rc *Receiver) HandleMessage(link context.Context, client *whatsmeow.Client
 		event = account.EventEdited
 		p.Edits(cmp.Or(e.Info.MsgMetaInfo.TargetID, e.Info.ID))
 	}
-	switch foreign, err := rc.isForeignChange(link, who, &e.Info, c.Message, event, &p); {
+	switch foreign, err := rc.isForeignChange(connCtx, people, &e.Info, c.Message, event, &p); {
 	case err != nil:
 		return rc.conn.Persist(func() error { return err })
 	case foreign:
 		return true
 	}
-	if !rc.answer(link, e.Info.Timestamp, event, &p) {
+	if !rc.matchChoice(connCtx, e.Info.Timestamp, event, &p) {
 		return false
 	}
 	message, err := proto.Marshal(e.Message)
-	if err != nil { // impossible, as it was just unmarshalled; the event has the text anyway
-		rc.conn.Log.Error("an incoming message cannot be written down as a whole", "err", err)
+	if err != nil { // can't happen: the message was just unmarshaled, and the event has the text anyway
+		rc.conn.Log.Error("marshaling an incoming message failed", "err", err)
 	}
-	if !rc.media.RecordReceived(link, &e.Info, &p) || !rc.put(link, &e.Info, event, &p, message) {
+	if !rc.media.RecordReceived(connCtx, &e.Info, &p) || !rc.put(connCtx, &e.Info, event, &p, message) {
 		return false
 	}
 	if event == account.EventMessage {
-		rc.markRead(link, client, &e.Info)
+		rc.markRead(connCtx, client, &e.Info)
 	}
 	return true
 }
 
 // StoreHistorical stores the event of a message from the account's history. It returns false if the store failed.
 func (rc *Receiver) StoreHistorical(ctx context.Context, client *whatsmeow.Client, m *events.Message) bool {
-	who := addr.People(ctx, client)
-	who.Site = rc.conn.Node.PublicURL
-	p := payload.NewMessage(&m.Info, who, true)
+	people := addr.People(ctx, client)
+	people.Site = rc.conn.Node.PublicURL
+	p := payload.NewMessage(&m.Info, people, true)
 	p.History = true
-	event, ok := rc.describe(ctx, client, who, m, payload.ClassifyEvent(m), &p)
+	event, ok := rc.describe(ctx, client, people, m, payload.ClassifyEvent(m), &p)
 	if !ok || event == "" {
 		return ok
 	}
-	text, _ := proto.Marshal(m.Message) // never fails, as in HandleMessage
-	return rc.media.RecordReceived(ctx, &m.Info, &p) && rc.put(ctx, &m.Info, event, &p, text)
+	raw, _ := proto.Marshal(m.Message) // never fails, as in HandleMessage
+	return rc.media.RecordReceived(ctx, &m.Info, &p) && rc.put(ctx, &m.Info, event, &p, raw)
 }
 
-// ReadSealed decrypts a message that is sealed with a secret of the message it refers to. It returns nil for any other
-// message, and if the secret is unknown.
+// DecryptInner decrypts content that is encrypted with the secret of the message that it refers to, such as a vote. It
+// returns nil for any other message, and if the secret is unknown.
 func (rc *Receiver) ReadSealed(ctx context.Context, client *whatsmeow.Client, e *events.Message, p *payload.Message) *waE2E.Message {
-	read, err := unseal(ctx, client, e, p)
-	if err != nil && !e.Info.SenderAlt.IsEmpty() { // it may be sealed with the other address of its sender
+	decrypted, err := decryptWithSecret(ctx, client, e, p)
+	if err != nil && !e.Info.SenderAlt.IsEmpty() { // it may be encrypted under the sender's other address
 		other := *e
 		other.Info.Sender, other.Info.SenderAlt = e.Info.SenderAlt, e.Info.Sender
-		read, err = unseal(ctx, client, &other, p)
+		decrypted, err = decryptWithSecret(ctx, client, &other, p)
 	}
 	if err != nil {
 		rc.conn.Node.Metrics.Incoming.WithLabelValues("sealed").Inc()
 		p.Reason = "its content cannot be read: the message that it refers to is not known here"
 		return nil
 	}
-	return read
+	return decrypted
 }
 
-func unseal(ctx context.Context, client *whatsmeow.Client, e *events.Message, p *payload.Message) (read *waE2E.Message, err error) {
+func decryptWithSecret(
+	ctx context.Context, client *whatsmeow.Client, e *events.Message, p *payload.Message,
+) (decrypted *waE2E.Message, err error) {
 	defer func() {
 		if r := recover(); r != nil { // whatsmeow panics on a nonce of the wrong length, which the sender controls
 			err = fmt.Errorf("decrypt: %v", r)
@@ -151,42 +153,42 @@ func unseal(ctx context.Context, client *whatsmeow.Client, e *events.Message, p 
 	return nil, nil
 }
 
-// HandleUndecryptable stores the event of a message that could not be decrypted. Many of them mean a broken ratchet. whatsmeow
-// has already acknowledged the message and asked the sender for another copy, which will replace the event. If the
-// event can't be stored, only the copy will be.
-func (rc *Receiver) HandleUndecryptable(link context.Context, client *whatsmeow.Client, e *events.UndecryptableMessage) bool {
+// HandleUndecryptable stores the event of a message that could not be decrypted. A high rate of these indicates a
+// broken ratchet. whatsmeow has already acknowledged the message and asked the sender for another copy, which will
+// replace the event. If the event can't be stored, only the copy will be.
+func (rc *Receiver) HandleUndecryptable(connCtx context.Context, client *whatsmeow.Client, e *events.UndecryptableMessage) bool {
 	if e.UnavailableType == events.UnavailableTypeViewOnce {
-		return rc.viewOnce(link, client, &e.Info)
+		return rc.viewOnce(connCtx, client, &e.Info)
 	}
 	rc.conn.Node.Metrics.Incoming.WithLabelValues("undecryptable").Inc()
 	if e.Info.IsFromMe || e.DecryptFailMode == events.DecryptFailHide {
 		return true
 	}
-	p := payload.NewMessage(&e.Info, addr.People(link, client), rc.conn.CatchingUp.Load())
+	p := payload.NewMessage(&e.Info, addr.People(connCtx, client), rc.conn.CatchingUp.Load())
 	p.Reason = "it cannot be decrypted"
 	if e.IsUnavailable {
 		p.Reason = strings.TrimSpace("it was not sent to this device " + string(e.UnavailableType))
 	}
-	return rc.put(link, &e.Info, account.Undecryptable, &p, nil)
+	return rc.put(connCtx, &e.Info, account.Undecryptable, &p, nil)
 }
 
 // put stores the event of a message. It returns false if WhatsApp must deliver the message again.
-func (rc *Receiver) put(link context.Context, info *types.MessageInfo, event string, p *payload.Message, message []byte) bool {
-	return rc.conn.Persist(func() error { return rc.store.PutIncoming(link, incomingOf(info, event, p, message)) })
+func (rc *Receiver) put(connCtx context.Context, info *types.MessageInfo, event string, p *payload.Message, message []byte) bool {
+	return rc.conn.Persist(func() error { return rc.store.PutIncoming(connCtx, newIncoming(info, event, p, message)) })
 }
 
-// incomingOf returns the event of a message in the form that the store takes.
-func incomingOf(info *types.MessageInfo, event string, p *payload.Message, message []byte) account.Incoming {
+// newIncoming returns the event of a message in the form that the store expects.
+func newIncoming(info *types.MessageInfo, event string, p *payload.Message, message []byte) account.Incoming {
 	return account.Incoming{
 		MessageID: info.ID, Chat: info.Chat.String(), Sender: info.Sender.String(), SenderAlt: info.SenderAlt.String(),
 		Timestamp: info.Timestamp, Event: event, Kind: p.Type, JSON: p.JSON(), Payload: message,
 	}
 }
 
-// HandleReceipt records how far the account's messages have got. It skips receipts of the account's own devices, which
-// concern other people's messages, and inactive ones. Those come from a linked device that nobody looks at: the phone
-// sends its own, and apps show no tick for them.
-func (rc *Receiver) HandleReceipt(link context.Context, client *whatsmeow.Client, e *events.Receipt) {
+// HandleReceipt records the delivery state of the account's messages. It skips receipts from the account's own devices,
+// which concern other people's messages. It also skips inactive receipts: they come from an idle linked device, the
+// phone sends its own, and apps show no check mark for them.
+func (rc *Receiver) HandleReceipt(connCtx context.Context, client *whatsmeow.Client, e *events.Receipt) {
 	r := account.Receipt{MessageIDs: e.MessageIDs, Group: e.IsGroup, At: e.Timestamp}
 	switch e.Type {
 	case types.ReceiptTypeRetry:
@@ -204,17 +206,17 @@ func (rc *Receiver) HandleReceipt(link context.Context, client *whatsmeow.Client
 	if e.IsFromMe || addr.IsPublic(e.Chat) {
 		return
 	}
-	who := addr.People(link, client)
-	r.By, _ = who.Chat(e.Sender, e.SenderAlt)
-	rc.store.Receipt(addr.InReceipt(r, who, e.Chat, e.SenderAlt))
+	people := addr.People(connCtx, client)
+	r.By, _ = people.Chat(e.Sender, e.SenderAlt)
+	rc.store.Receipt(addr.InReceipt(r, people, e.Chat, e.SenderAlt))
 }
 
-// markRead tells the sender that a message was read, where the account's settings want that.
+// markRead sends a read receipt for a message, if the account's settings ask for that.
 func (rc *Receiver) markRead(ctx context.Context, client *whatsmeow.Client, info *types.MessageInfo) {
 	if !rc.conn.Settings().MarkRead || info.IsFromMe {
 		return
 	}
 	if err := client.MarkRead(ctx, []types.MessageID{info.ID}, time.Now(), info.Chat, info.Sender); err != nil {
-		rc.conn.Log.Warn("a message was not marked as read", "err", err)
+		rc.conn.Log.Warn("marking a message as read failed", "err", err)
 	}
 }

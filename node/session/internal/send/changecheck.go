@@ -61,7 +61,8 @@ func (b *builder) checkUnlogged(ctx context.Context, people payload.People, chat
 		return err
 	}
 	if len(events) > 0 {
-		return fmt.Errorf("%w: %s is the ID of a %s event: use the ID of the original message", account.ErrInvalidMessage, target.id, events[0].Name)
+		return fmt.Errorf("%w: %s is the ID of a %s event: use the ID of the original message",
+			account.ErrInvalidMessage, target.id, events[0].Name)
 	}
 	if !target.author.IsEmpty() && !addr.SamePerson(people, target.author, people.Own) {
 		return nil

@@ -110,7 +110,9 @@ func quotedWithoutText(c *payload.Content) *waE2E.Message {
 
 // quotedFile returns the quotation of a stored message with a file, including its thumbnail. A view-once file, or one without a record, is
 // quoted by its type alone.
-func (b *builder) quotedFile(ctx context.Context, target *targetMessage, caption string, mentions *waE2E.ContextInfo) (*waE2E.Message, error) {
+func (b *builder) quotedFile(
+	ctx context.Context, target *targetMessage, caption string, mentions *waE2E.ContextInfo,
+) (*waE2E.Message, error) {
 	file := target.stored.Media
 	if file.ViewOnce {
 		return filePlaceholder(target.stored.Type, file), nil

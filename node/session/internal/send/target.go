@@ -31,7 +31,9 @@ type targetMessage struct {
 
 // find looks up a message of a chat. If several have the ID, the account's own wins, otherwise the oldest. If neither the caller nor the
 // event log names the author, it is fallback, or, if that is empty, the other person in a direct chat.
-func (b *builder) find(ctx context.Context, people payload.People, chat types.JID, r account.Reference, fallback types.JID) (targetMessage, error) {
+func (b *builder) find(
+	ctx context.Context, people payload.People, chat types.JID, r account.Reference, fallback types.JID,
+) (targetMessage, error) {
 	m, err := b.findInLog(ctx, people, chat, r)
 	if err == nil {
 		err = m.assumeAuthor(people, chat, fallback)

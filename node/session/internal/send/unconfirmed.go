@@ -207,7 +207,9 @@ func (u *Unconfirmed) isRetry(key string, hash [32]byte) bool {
 	if e := u.keys[key]; e != nil && e.hash == hash {
 		return true
 	}
-	return slices.ContainsFunc(u.bodies[hash], func(e *UnconfirmedSend) bool { return e.state == retryable && time.Since(e.started) <= autokey.Open })
+	return slices.ContainsFunc(u.bodies[hash], func(e *UnconfirmedSend) bool {
+		return e.state == retryable && time.Since(e.started) <= autokey.Open
+	})
 }
 
 func (u *Unconfirmed) drop(e *UnconfirmedSend) {
