@@ -13,6 +13,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 )
 
@@ -89,12 +90,7 @@ func TestWatchPicksUpRevocation(t *testing.T) {
 	if err := Revoke(path, "hub"); err != nil {
 		t.Fatal(err)
 	}
-	for deadline := time.Now().Add(20 * time.Second); f.Check([]byte(key)) != nil; {
-		if time.Now().After(deadline) {
-			t.Fatal("a revoked key still works")
-		}
-		time.Sleep(time.Millisecond)
-	}
+	testwait.Eventually(t, "the revoked key to be rejected", func() bool { return f.Check([]byte(key)) == nil })
 }
 
 func TestParseRejectsMalformedLines(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 	"session-manager/router/call"
 )
@@ -16,7 +17,7 @@ import (
 func clientWithStream(t *testing.T, address string) *Client {
 	t.Helper()
 	c := newTestClient(t, ClientConfig{})
-	eventually(t, "a stream", func() bool { _, err := c.pool.stream(address); return err == nil })
+	testwait.Eventually(t, "a stream", func() bool { _, err := c.pool.stream(address); return err == nil })
 	return c
 }
 
@@ -30,7 +31,7 @@ func TestReportArrivesByHTTPAndByStream(t *testing.T) {
 			if got != "51 "+name {
 				t.Errorf("%s: %q", name, got)
 			}
-		case <-time.After(20 * time.Second):
+		case <-time.After(testwait.Timeout):
 			t.Errorf("%s: no report arrived", name)
 		}
 	}
@@ -94,7 +95,7 @@ func TestKeepAlive(t *testing.T) {
 	callee.Address = "" // accept any address
 	address, s, stop := startStoppableServer(t, ServerConfig{Incarnation: "i1", Proof: callee}, nil)
 	defer stop()
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
 	watcher := Watcher{Proof: newAuthenticator("n1", "a")}
 	if _, err := watcher.Open(ctx, Other{Name: "n2", Address: address}, "i0"); err == nil {
@@ -111,7 +112,7 @@ func TestKeepAlive(t *testing.T) {
 		t.Errorf("read while the server runs: got %v, want a timeout", err)
 	}
 	s.Close()
-	_ = conn.SetReadDeadline(time.Now().Add(20 * time.Second))
+	_ = conn.SetReadDeadline(time.Now().Add(testwait.Timeout))
 	if _, err := conn.Read(make([]byte, 1)); err == nil || errors.As(err, &timeout) && timeout.Timeout() {
 		t.Errorf("read after Close: got %v, want a closed connection", err)
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"session-manager/bench/testkit/ca"
+	"session-manager/node/lib/testwait"
 	"session-manager/router/call"
 )
 
@@ -62,15 +63,15 @@ func TestDialerTracksConnections(t *testing.T) {
 	if c.Unreachable(address, 0) == nil || c.Unreachable(address, time.Hour) != nil {
 		t.Error("after a failed dial: want the address unreachable with a limit of 0, but not with a limit of an hour")
 	}
-	if _, err := c.Ask(address, newRequest(20*time.Second)); err != nil {
+	if _, err := c.Ask(address, newRequest(testwait.Timeout)); err != nil {
 		t.Fatal(err)
 	}
 	if err := c.Unreachable(address, 0); err != nil {
 		t.Errorf("Unreachable after a successful request = %v, want nil", err)
 	}
-	eventually(t, "a stream", func() bool { return c.Streams(address) })
+	testwait.Eventually(t, "a stream", func() bool { return c.Streams(address) })
 	c.Forsake(address)
-	eventually(t, "the stream to close", func() bool { return !c.Streams(address) })
+	testwait.Eventually(t, "the stream to close", func() bool { return !c.Streams(address) })
 	c.dialer.conns.mu.Lock()
 	defer c.dialer.conns.mu.Unlock()
 	if n := len(c.dialer.conns.open); n != 0 {

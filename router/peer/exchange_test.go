@@ -11,6 +11,8 @@ import (
 	"runtime"
 	"testing"
 	"time"
+
+	"session-manager/node/lib/testwait"
 )
 
 const mediaSize = 64 << 20
@@ -41,7 +43,7 @@ func exchange(t testing.TB, c *Client, address, path string, body io.Reader) *ht
 func mustExchange(t testing.TB, c *Client, address string, request *http.Request) *http.Response {
 	t.Helper()
 	response, err := c.Exchange(address, request)
-	for end := time.Now().Add(20 * time.Second); errors.Is(err, ErrUnsent) && time.Now().Before(end); {
+	for end := time.Now().Add(testwait.Timeout); errors.Is(err, ErrUnsent) && time.Now().Before(end); {
 		response, err = c.Exchange(address, request)
 	}
 	if err != nil {
@@ -54,7 +56,7 @@ func mustExchange(t testing.TB, c *Client, address string, request *http.Request
 // exchangeUntil retries unsent requests until the error is want, because a handshake can time out on a loaded machine.
 func exchangeUntil(t *testing.T, c *Client, address string, request *http.Request, want error) (response *http.Response, err error) {
 	t.Helper()
-	for end := time.Now().Add(20 * time.Second); ; {
+	for end := time.Now().Add(testwait.Timeout); ; {
 		response, err = c.Exchange(address, request.Clone(t.Context()))
 		if errors.Is(err, want) || !errors.Is(err, ErrUnsent) || time.Now().After(end) {
 			return response, err
@@ -179,7 +181,7 @@ func TestExchangeOverTLS(t *testing.T) {
 	_ = response.Body.Close()
 	late, _ := http.NewRequestWithContext(t.Context(), http.MethodGet, "/late", nil)
 	err := ErrUnsent
-	for end := time.Now().Add(20 * time.Second); errors.Is(err, ErrUnsent) && time.Now().Before(end); { // see exchangeUntil
+	for end := time.Now().Add(testwait.Timeout); errors.Is(err, ErrUnsent) && time.Now().Before(end); { // see exchangeUntil
 		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
 		_, err = c.Exchange(address, late.Clone(ctx))
 		cancel()

@@ -10,6 +10,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"session-manager/node/lib/testwait"
 )
 
 func secret(letter string) []byte { return bytes.Repeat([]byte(letter), SecretSize) }
@@ -54,13 +56,13 @@ func runHandshake(t *testing.T, caller, callee *Proof, to Other) (from string, e
 		}
 		done <- err
 	}()
-	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), testwait.Timeout)
 	defer cancel()
 	out := &recordingConn{Conn: here}
 	if callerErr = caller.Introduce(ctx, out, to); callerErr == nil {
 		_, _ = io.WriteString(here, "hello")
 	}
-	_ = here.SetDeadline(time.Now().Add(20 * time.Second))
+	_ = here.SetDeadline(time.Now().Add(testwait.Timeout))
 	calleeErr = <-done
 	return serverConn.From(), out.out.Bytes(), callerErr, calleeErr
 }
@@ -151,7 +153,7 @@ func TestHandshakeRejectsImpostorCallee(t *testing.T) {
 				rest, _ := io.ReadAll(there)
 				received <- rest
 			}()
-			ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
+			ctx, cancel := context.WithTimeout(context.Background(), testwait.Timeout)
 			defer cancel()
 			want := map[bool]error{false: ErrStranger, true: ErrSilent}[silent[name]]
 			if err := newAuthenticator("n1", "a").Introduce(ctx, here, to); !errors.Is(err, want) {

@@ -13,6 +13,7 @@ import (
 	"go.uber.org/goleak"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/testwait"
 	"session-manager/router/call"
 )
 
@@ -32,16 +33,6 @@ func newRequest(left time.Duration) *call.Call {
 // okResponse returns a 200 response with the given body.
 func okResponse(body string) call.Answer {
 	return call.Answer{Status: http.StatusOK, Body: []byte(body)}
-}
-
-// eventually waits for what another goroutine will have done in a moment.
-func eventually(t testing.TB, what string, done func() bool) {
-	t.Helper()
-	for end := time.Now().Add(20 * time.Second); !done(); time.Sleep(time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("%s: not in 20 s", what)
-		}
-	}
 }
 
 // startServer runs a server until the test ends.
@@ -71,7 +62,7 @@ func startStoppableServer(t testing.TB, c ServerConfig, secure *tls.Config) (add
 	var serving sync.WaitGroup
 	serving.Go(func() { _ = s.Serve(l) })
 	return address, s, func() {
-		ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
+		ctx, cancel := context.WithTimeout(context.Background(), testwait.Timeout)
 		defer cancel()
 		if err := s.Shutdown(ctx); err != nil {
 			t.Error(err)

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"session-manager/node/lib/testwait"
 	"session-manager/router/call"
 )
 
@@ -35,7 +36,7 @@ func TestExchangeEndsWithItsCaller(t *testing.T) {
 		_ = response.Body.Close()
 		select {
 		case <-ended:
-		case <-time.After(20 * time.Second):
+		case <-time.After(testwait.Timeout):
 			t.Fatalf("%s: the handler still runs after the caller left", path)
 		}
 	}
@@ -64,7 +65,7 @@ func TestStalledReceiver(t *testing.T) {
 		if got, want := digest(t, exchange(t, c, address, "/", nil).Body), digest(t, noise(1<<20)); got != want {
 			t.Fatalf("concurrent exchange: got %s, want %s", got, want)
 		}
-		if small, err := c.Ask(address, newRequest(20*time.Second)); err != nil || string(small.Body) != "small" {
+		if small, err := c.Ask(address, newRequest(testwait.Timeout)); err != nil || string(small.Body) != "small" {
 			t.Fatalf("concurrent request: got %q, %v", small.Body, err)
 		}
 		select {
@@ -74,7 +75,7 @@ func TestStalledReceiver(t *testing.T) {
 			}
 			over = true
 		default:
-			if time.Since(started) > 20*time.Second {
+			if time.Since(started) > testwait.Timeout {
 				t.Fatal("the stalled write did not time out")
 			}
 		}
@@ -97,7 +98,7 @@ func TestStalledSender(t *testing.T) {
 		<-r.Context().Done()
 	})})
 	client := newTestClient(t, ClientConfig{Stalled: stallTimeout})
-	eventually(t, "ErrStalled from an idle response", func() bool {
+	testwait.Eventually(t, "ErrStalled from an idle response", func() bool {
 		request, _ := http.NewRequestWithContext(t.Context(), http.MethodGet, "/", nil)
 		response, err := client.Exchange(server, request)
 		if err == nil {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"session-manager/node/lib/bubble"
+	"session-manager/node/lib/testwait"
 	"session-manager/router/call"
 )
 
@@ -36,7 +37,7 @@ func TestMalformedFrameClosesStream(t *testing.T) {
 		if _, err := to.conn.Write([]byte(text)); err != nil {
 			t.Fatal(err)
 		}
-		_ = to.conn.SetReadDeadline(time.Now().Add(20 * time.Second))
+		_ = to.conn.SetReadDeadline(time.Now().Add(testwait.Timeout))
 		if b, err := to.in.ReadByte(); err == nil || strings.Contains(err.Error(), "timeout") {
 			t.Errorf("%s: %q, %v", name, b, err)
 		}
@@ -48,7 +49,7 @@ func TestMalformedFrameClosesStream(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer to.conn.Close()
-	_ = to.conn.SetReadDeadline(time.Now().Add(20 * time.Second))
+	_ = to.conn.SetReadDeadline(time.Now().Add(testwait.Timeout))
 	for action, status := range map[byte]uint16{199: 404, 3: 200} {
 		if _, err := to.conn.Write([]byte(head(action, 51, 0, 0, 0))); err != nil {
 			t.Fatal(err)
@@ -72,14 +73,14 @@ func TestLostStream(t *testing.T) {
 	go func() { defer close(running); s.run() }()
 	results := make(chan error, 2)
 	sendOne := func() {
-		results <- s.roundTrip(newPending().(*pending), newRequest(5*time.Second), time.Second)
+		results <- s.roundTrip(newPending().(*pending), newRequest(testwait.Timeout), time.Second)
 	}
 	go sendOne()
 	if _, err := far.Read(make([]byte, 1)); err != nil { // the first request is now stuck in its write
 		t.Fatal(err)
 	}
 	go sendOne()
-	eventually(t, "the second request to be queued", func() bool {
+	testwait.Eventually(t, "the second request to be queued", func() bool {
 		s.out.mu.Lock()
 		defer s.out.mu.Unlock()
 		return len(s.out.queued) > 0
