@@ -182,8 +182,8 @@ func TestFirstQRRequestStartsPairing(t *testing.T) {
 func TestHubQRFailsImmediatelyWithReason(t *testing.T) {
 	cause := account.ErrorInfo{Code: "BANNED", Message: "406: banned"}
 	for _, snap := range []account.Snapshot{
-		{State: account.DisconnectedBanned, LastError: cause, Phone: "+549"}, {State: account.Error, LastError: cause}, {State: account.AuthFailure,
-			LastError: cause},
+		{State: account.DisconnectedBanned, LastError: cause, Phone: "+549"}, {State: account.Error, LastError: cause},
+		{State: account.AuthFailure, LastError: cause},
 		{State: account.DisconnectedRecoverable, LastError: account.ErrorInfo{Code: account.CodeStoreUnavailable, Message: "406: banned"}},
 	} {
 		bubble.Test(t, func(t *testing.T) {

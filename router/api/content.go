@@ -38,7 +38,8 @@ var (
 		"text": {"message"}, "location": {"latitude", "longitude", "name", "address"}, "contact": {"contacts"}, "poll": {"poll"},
 		"image": fileFields, "video": fileFields, "document": fileFields, "sticker": fileFields, "audio": fileFields, "voice": fileFields,
 	}
-	contentFields    = slices.Concat(sharedFields, annotationFields, fileFields, typeFields["location"], typeFields["contact"], typeFields["poll"])
+	contentFields = slices.Concat(sharedFields, annotationFields, fileFields,
+		typeFields["location"], typeFields["contact"], typeFields["poll"])
 	unsupportedTypes = []string{"buttons", "list", "interactive", "template"}
 )
 

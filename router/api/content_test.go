@@ -13,11 +13,14 @@ import (
 func TestParseContent(t *testing.T) {
 	day := 24 * time.Hour
 	for body, want := range map[string]account.Message{
-		`"type":"location","latitude":-34.6,"longitude":-58.4,"name":"Obelisco"`: {Location: &account.Location{Latitude: -34.6, Longitude: -58.4, Name: "Obelisco"}},
-		`"type":"contact","contacts":{"name":"Ana","phone":5491100000001}`:       {Contacts: []account.Card{{Name: "Ana", Phone: "5491100000001"}}},
+		`"type":"location","latitude":-34.6,"longitude":-58.4,"name":"Obelisco"`: {
+			Location: &account.Location{Latitude: -34.6, Longitude: -58.4, Name: "Obelisco"}},
+		`"type":"contact","contacts":{"name":"Ana","phone":5491100000001}`: {
+			Contacts: []account.Card{{Name: "Ana", Phone: "5491100000001"}}},
 		`"type":"contact","contacts":[{"vcard":"BEGIN:VCARD\nFN:Ana\nEND:VCARD"}]`: {
 			Contacts: []account.Card{{Name: "Ana", VCard: "BEGIN:VCARD\nFN:Ana\nEND:VCARD", NameFromCard: true}}},
-		`"type":"poll","poll":{"name":"When?","options":["now",5]}`: {Poll: &account.Poll{Name: "When?", Options: []string{"now", "5"}, Selectable: 1}},
+		`"type":"poll","poll":{"name":"When?","options":["now",5]}`: {
+			Poll: &account.Poll{Name: "When?", Options: []string{"now", "5"}, Selectable: 1}},
 		`"type":"poll","poll":{"name":"When?","options":["a","b"],"multiple":true}`: {
 			Poll: &account.Poll{Name: "When?", Options: []string{"a", "b"}}},
 		`"message":"a","reply_to":"3EB0"`: {Text: "a", ReplyTo: &account.Reference{ID: "3EB0"}},
@@ -44,23 +47,27 @@ func TestParseContent(t *testing.T) {
 		`"type":"image","file":{"message_id":"a b"}`:              "no message's ID", `"type":"image","message":"a"`: "no field message here",
 		`"type":7`:          "type must be a text",
 		`"type":"location"`: "latitude, -90 to 90", `"type":"location","latitude":"x","longitude":1`: "latitude must be a number of degrees",
-		`"type":"location","latitude":91,"longitude":1`: "latitude, -90 to 90", `"type":"location","latitude":1,"longitud":1`: "no field longitud here",
+		`"type":"location","latitude":91,"longitude":1`: "latitude, -90 to 90",
+		`"type":"location","latitude":1,"longitud":1`:   "no field longitud here",
 		`"type":"contact"`: "contacts must be a list", `"type":"contact","contacts":[{"name":"Ana"}]`: "needs name and phone, or vcard",
 		`"type":"contact","contacts":[{"vcard":"x"}]`: "BEGIN:VCARD", `"type":"poll"`: `poll must be {"name","options","selectable"}`,
 		`"type":"poll","poll":{"name":"a","options":["b"]}`:                    "options must be 2 to 12",
 		`"type":"poll","poll":{"name":"a","options":["b","b"]}`:                "options must differ",
 		`"type":"poll","poll":{"name":"a","options":["b","c"],"selectable":3}`: "selectable must be 0",
-		`"message":"a","reply_to":{"sender":"1"}`:                              "reply_to must be a message's ID", `"message":"a","reply_to":"a b"`: "reply_to must be",
-		`"message":"a","mentions":[{}]`: "mentions must be a list of texts", `"message":"a","typing_ms":10001`: "typing_ms must be 0 to 10000",
-		`"message":"a","expires_in_seconds":5`: "expires_in_seconds must be 0, 86400", `"type":"buttons"`: "shows them to nobody",
-		`"type":"image","file":{"media_id":"52900000000000000001"}`:                                                          "No such file is known",
-		`"message":"a","callback_data":7`:                                                                                    "callback_data must be a text",
-		`"message":"a","callback_data":"` + strings.Repeat("ñ", 513) + `"`:                                                   "callback_data has 512 characters",
-		`"type":"poll","poll":{"name":"a","options":["b","c"]},"choices":{"kind":"list","options":[{"id":"a","title":"b"}]}`: "choices need a text or a file",
-		`"message":"a","choices":[]`:                                                                                         `choices must be {"kind","options"}`,
-		`"message":"a","choices":{"kind":"menu","options":[{"id":"a","title":"b"}]}`:                                         "kind must be buttons or list",
-		`"message":"a","choices":{"kind":"list","options":[]}`:                                                               "options must be 1 to 100",
-		`"message":"a","choices":{"kind":"list","options":[{"id":"a","title":" "}]}`:                                         "1 to 256 characters",
+		`"message":"a","reply_to":{"sender":"1"}`:                              "reply_to must be a message's ID",
+		`"message":"a","reply_to":"a b"`:                                       "reply_to must be",
+		`"message":"a","mentions":[{}]`:                                        "mentions must be a list of texts",
+		`"message":"a","typing_ms":10001`:                                      "typing_ms must be 0 to 10000",
+		`"message":"a","expires_in_seconds":5`:                                 "expires_in_seconds must be 0, 86400", `"type":"buttons"`: "shows them to nobody",
+		`"type":"image","file":{"media_id":"52900000000000000001"}`:        "No such file is known",
+		`"message":"a","callback_data":7`:                                  "callback_data must be a text",
+		`"message":"a","callback_data":"` + strings.Repeat("ñ", 513) + `"`: "callback_data has 512 characters",
+		`"type":"poll","poll":{"name":"a","options":["b","c"]},` +
+			`"choices":{"kind":"list","options":[{"id":"a","title":"b"}]}`: "choices need a text or a file",
+		`"message":"a","choices":[]`: `choices must be {"kind","options"}`,
+		`"message":"a","choices":{"kind":"menu","options":[{"id":"a","title":"b"}]}`: "kind must be buttons or list",
+		`"message":"a","choices":{"kind":"list","options":[]}`:                       "options must be 1 to 100",
+		`"message":"a","choices":{"kind":"list","options":[{"id":"a","title":" "}]}`: "1 to 256 characters",
 		`"reply_to":"3EB0"`: "Missing required fields: to, message",
 	} {
 		if _, rejected := parseMessage(`{"to":"1234567",` + body + `}`); !strings.Contains(rejected.Message, want) {

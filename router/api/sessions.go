@@ -231,7 +231,9 @@ func One(a *Account, q account.Queues) call.Answer {
 	case a.State == account.QRRequired:
 		p.Stage, p.Expires = "code", rest.TimeOrNull(a.QRExpires)
 	}
-	return call.JSON(http.StatusOK, accountDetailBody{accountOf(a), p, queueBody{q.Events, q.Sends}, webhookStatsBody{q.DisabledWebhooks, q.DeadLetters}})
+	return call.JSON(http.StatusOK, accountDetailBody{
+		accountOf(a), p, queueBody{q.Events, q.Sends}, webhookStatsBody{q.DisabledWebhooks, q.DeadLetters},
+	})
 }
 
 // Sessions reads all accounts from the store and this node's view of etcd, without contacting their owners.

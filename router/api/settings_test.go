@@ -13,7 +13,9 @@ func TestSettingsAreMerged(t *testing.T) {
 		`{}`:                               before,
 		`{"proxy":"socks5://u:xxxxx@h:1"}`: before, // the masked form
 		`{"proxy":null,"send_pace_ms":null,"mark_read":false}`: {DeviceName: "Shop"},
-		`{"send_pace_ms":1000.0,"history":"none"}`:             {Proxy: before.Proxy, DeviceName: "Shop", MarkRead: true, SendPace: 1000, History: "none"},
+		`{"send_pace_ms":1000.0,"history":"none"}`: {
+			Proxy: before.Proxy, DeviceName: "Shop", MarkRead: true, SendPace: 1000, History: "none",
+		},
 	} {
 		change, err := ParseSettings([]byte(body))
 		if err != nil {
@@ -24,7 +26,9 @@ func TestSettingsAreMerged(t *testing.T) {
 			t.Errorf("%s: %+v, %v", body, set, err)
 		}
 	}
-	for _, body := range []string{``, `null`, `[]`, `{"Proxy":null}`, `{"mark_read":"yes"}`, `{"send_pace_ms":1.5}`, `{"send_pace_ms":1e300}`} {
+	for _, body := range []string{
+		``, `null`, `[]`, `{"Proxy":null}`, `{"mark_read":"yes"}`, `{"send_pace_ms":1.5}`, `{"send_pace_ms":1e300}`,
+	} {
 		change, err := ParseSettings([]byte(body))
 		if err == nil {
 			set := before

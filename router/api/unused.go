@@ -102,7 +102,9 @@ func isCoordinate(raw json.RawMessage) bool {
 // rejectUnlessRetry rejects a message with 400, unless an earlier attempt is stored under its idempotency key. Earlier releases accepted
 // such requests, and a caller that got 400 for a delivered message would correct it and send it twice. If ok is true, the message takes
 // the usual path, which replays or completes the earlier attempt, or reports that the key was used for another body.
-func rejectUnlessRetry(ctx context.Context, q *call.Call, s account.Session, find account.FindSend, reason string) (a call.Answer, ok bool) {
+func rejectUnlessRetry(
+	ctx context.Context, q *call.Call, s account.Session, find account.FindSend, reason string,
+) (a call.Answer, ok bool) {
 	if pending := awaitKnown(ctx, s); pending != "" {
 		return call.NotStarted(pending), false
 	}

@@ -164,13 +164,14 @@ func TestExchangeOverTLS(t *testing.T) {
 	side := nodeTLS(t)
 	callee, caller := newAuthenticator("n2", "a"), newAuthenticator("n1", "a")
 	callee.Address = ""
-	address, _, stop := startStoppableServer(t, ServerConfig{Proof: callee, Exchange: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	handler := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/late" {
 			<-r.Context().Done()
 			return
 		}
 		_, _ = io.Copy(w, r.Body)
-	})}, side)
+	})
+	address, _, stop := startStoppableServer(t, ServerConfig{Proof: callee, Exchange: handler}, side)
 	defer stop()
 	caller.Know(func() []Other { return []Other{{Name: "n2", Address: address}} })
 	c := newTestClient(t, ClientConfig{Proof: caller, TLS: side})

@@ -84,8 +84,8 @@ func TestHandshake(t *testing.T) {
 		"a callee without secrets": {newAuthenticator("n1", "a"), newAuthenticator("n2"), to, ErrRefused, "starting"},
 		"a caller without secrets": {newAuthenticator("n1"), newAuthenticator("n2", "a"), to, ErrRefused, "secrets differ"},
 		"wrong node":               {newAuthenticator("n1", "a"), newAuthenticator("n3", "a"), to, ErrRefused, `node "n3"`},
-		"relayed from another address": {newAuthenticator("n1", "a"), newAuthenticator("n2", "a"), Other{Name: "n2", Address: "evil:7001"}, ErrRefused,
-			"n2:7001"},
+		"relayed from another address": {newAuthenticator("n1", "a"), newAuthenticator("n2", "a"),
+			Other{Name: "n2", Address: "evil:7001"}, ErrRefused, "n2:7001"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			from, _, err, calleeErr := runHandshake(t, row.caller, row.callee, row.to)

@@ -147,7 +147,8 @@ func (h *Handler) rejectFile(q *call.Call, err error) call.Answer {
 // mediaType returns the type that the sender declared if it is valid in a header, and application/octet-stream
 // otherwise.
 func mediaType(declared string) string {
-	if _, _, err := mime.ParseMediaType(declared); err != nil || strings.IndexFunc(declared, func(c rune) bool { return c < ' ' || c > '~' }) >= 0 {
+	if _, _, err := mime.ParseMediaType(declared); err != nil ||
+		strings.IndexFunc(declared, func(c rune) bool { return c < ' ' || c > '~' }) >= 0 {
 		return "application/octet-stream"
 	}
 	return declared

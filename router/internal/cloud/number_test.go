@@ -20,7 +20,9 @@ func (fakeWebhooks) SetCallback(context.Context, *call.Call, string, string, str
 
 // A callback URL may contain a password, so only a key with the webhooks scope sees it.
 func TestCallbackURLNeedsWebhooksScope(t *testing.T) {
-	n := fakeAPI{responses: map[string][]call.Answer{"GET /session": {{Status: 200, Body: []byte(`{"state":"READY","phone":"5491100000051"}`)}}}}
+	n := fakeAPI{responses: map[string][]call.Answer{
+		"GET /session": {{Status: 200, Body: []byte(`{"state":"READY","phone":"5491100000051"}`)}},
+	}}
 	h := n.handler()
 	h.cfg.Webhooks = fakeWebhooks("https://me:secret@bot.example/")
 	for _, row := range []struct {
