@@ -142,7 +142,7 @@ func (s *Session) prepare(isFresh bool) error {
 	if !isFresh {
 		return nil
 	}
-	return s.await(s.engine.version.Fresh(), freshVersionWait) // phones refuse to link old versions, and the client gets no error
+	return s.await(s.engine.version.Fresh(), s.engine.versionWait) // phones refuse to link old versions, and the client gets no error
 }
 
 // closed returns the event for the end of a connection. If the connection was replaced and the ownership has ended, the

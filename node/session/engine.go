@@ -73,6 +73,7 @@ type Engine struct {
 	groupLists chan struct{} // semaphore for reading responses with the members of many groups
 
 	contactsPause time.Duration // contacts.SyncDelay; tests change it
+	versionWait   time.Duration // freshVersionWait; tests change it
 
 	ctx    context.Context
 	cancel context.CancelFunc
@@ -103,7 +104,8 @@ func NewEngine(cfg Config) (*Engine, error) {
 	node.Metrics = metrics.New(cfg.Registerer, send.OutcomeLabels())
 	e := &Engine{
 		cfg: cfg, log: cfg.Log, metrics: node.Metrics, node: node, numbers: lookup.NewCache(), pictures: contacts.NewPictureCache(), media: files,
-		history: history.NewShared(cfg.Dir), groupLists: make(chan struct{}, groups.MaxConcurrentLists), contactsPause: contacts.SyncDelay,
+		history: history.NewShared(cfg.Dir), groupLists: make(chan struct{}, groups.MaxConcurrentLists),
+		contactsPause: contacts.SyncDelay, versionWait: freshVersionWait,
 	}
 	if cfg.Endpoint != "" {
 		address, err := parseEmulator(cfg)

@@ -27,6 +27,8 @@ type operator struct {
 	device DeviceStore
 	stop   func(cause error) // Session.Stop
 	busy   chan struct{}     // capacity 1: held by the command that is running
+
+	connectWait time.Duration // how long logOut waits for a connection: unlinkTime, unless a test changes it
 }
 
 // order waits until no other order is being carried out. The caller calls done. It fails with account.ErrBusy where one still is, and
@@ -199,7 +201,7 @@ func (o *operator) logOut(ctx context.Context) error {
 		defer o.device.Leave(false)
 		o.state.step(lifecycle.Restart{})
 	}
-	timer := time.NewTimer(unlinkTime)
+	timer := time.NewTimer(o.connectWait)
 	defer timer.Stop()
 	for {
 		changed := o.state.Changed()

@@ -28,6 +28,8 @@ type Node struct {
 	KeepAlives *KeepAliveSchedule
 	Metrics    *metrics.Metrics
 	Work       sync.WaitGroup // background goroutines, which the engine waits for when it closes
+
+	QueryTimeout, AckTimeout TimeoutOverride // replace the constants of the same names in tests
 }
 
 // SettingsStore returns the account's settings from memory.

@@ -46,7 +46,7 @@ func (c *Conn) RunQuery(ctx context.Context, query func(context.Context, *whatsm
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, QueryTimeout)
+	ctx, cancel := context.WithTimeout(ctx, c.Node.QueryTimeout.Or(QueryTimeout))
 	defer cancel()
 	defer context.AfterFunc(c.ctx, cancel)()
 	return c.SafeCall(func() error { return query(ctx, client) })

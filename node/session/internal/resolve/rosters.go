@@ -62,7 +62,7 @@ func (r *Rosters) Refresh(ctx context.Context, client *whatsmeow.Client, group t
 }
 
 func (r *Rosters) fetchGroup(client *whatsmeow.Client, group types.JID) error {
-	ctx, cancel := context.WithTimeout(r.conn.Context(), conn.QueryTimeout)
+	ctx, cancel := context.WithTimeout(r.conn.Context(), r.conn.Node.QueryTimeout.Or(conn.QueryTimeout))
 	defer cancel()
 	info, err := client.GetGroupInfo(ctx, group)
 	if err != nil {
@@ -165,7 +165,7 @@ func (r *Rosters) CheckAdmin(ctx context.Context, client *whatsmeow.Client, grou
 
 // HasAdmin asks WhatsApp whether any of these people is an admin of a group.
 func (r *Rosters) HasAdmin(ctx context.Context, client *whatsmeow.Client, group types.JID, people []types.JID) (found bool, err error) {
-	ctx, cancel := context.WithTimeout(ctx, conn.QueryTimeout)
+	ctx, cancel := context.WithTimeout(ctx, r.conn.Node.QueryTimeout.Or(conn.QueryTimeout))
 	defer cancel()
 	err = r.conn.SafeCall(func() error {
 		info, err := client.GetGroupInfo(ctx, group)

@@ -66,7 +66,7 @@ func (s *Sender) attempt(to types.JID, content *waE2E.Message, send account.Send
 		defer func() { addresses, res.duplicate = finish() }()
 		sending = conn.SetMessageSecret(sending, client, message, send.MessageID)
 		response, err = client.SendMessage(sending, res.to, message,
-			whatsmeow.SendRequestExtra{ID: send.MessageID, Timeout: min(conn.AckTimeout, time.Until(deadline))})
+			whatsmeow.SendRequestExtra{ID: send.MessageID, Timeout: min(s.conn.Node.AckTimeout.Or(conn.AckTimeout), time.Until(deadline))})
 		return err
 	})
 	res.stored, res.err = len(addresses) > 0, err
