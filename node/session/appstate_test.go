@@ -20,6 +20,7 @@ import (
 // A contact that the phone saves is known at the next owner, though the one before died between WhatsApp's announcement and the fetch.
 // So is one that was saved while no owner was connected.
 func TestTheAddressBookSurvivesItsOwner(t *testing.T) {
+	t.Parallel()
 	w := newWorldOf(t, slog.New(slog.DiscardHandler), emulator.Options{})
 	w.engine.contactsPause = 0
 	m := newMemory(t)
@@ -93,6 +94,7 @@ func (w *world) count(kind string) (n int) {
 // An owner that dies amid a change leaves a hash that no later change fits, or has read the address book and stored no names. The
 // collection is then fetched anew: an old snapshot, and the changes since.
 func TestAHalfStoredAddressBookIsFetchedAnew(t *testing.T) {
+	t.Parallel()
 	w := newWorldOf(t, slog.New(slog.DiscardHandler), emulator.Options{})
 	w.engine.contactsPause = 0
 	m := newMemory(t)
@@ -122,6 +124,7 @@ func TestAHalfStoredAddressBookIsFetchedAnew(t *testing.T) {
 
 // The fetch waits for a store that is away. It costs the account no connection.
 func TestTheAddressBookWaitsForTheStore(t *testing.T) {
+	t.Parallel()
 	w := newWorldOf(t, slog.New(slog.DiscardHandler), emulator.Options{})
 	m := newMemory(t)
 	s := w.pair(m)

@@ -14,6 +14,7 @@ import (
 // A permanent ban or lock is stored in place of the credentials. The next owner knows it, doesn't contact WhatsApp, and
 // pairs nothing until an order.
 func TestFaultA7BanIsStored(t *testing.T) {
+	t.Parallel()
 	for _, code := range []int{403, 406} {
 		w := newWorld(t)
 		m := newMemory(t)
@@ -57,6 +58,7 @@ func TestFaultA7BanIsStored(t *testing.T) {
 
 // If the store can't save a ban, the credentials stay too, and the next login is refused again.
 func TestFaultA7BanThatCannotBeStored(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -71,6 +73,7 @@ func TestFaultA7BanThatCannotBeStored(t *testing.T) {
 
 // A temporary ban keeps the credentials. A restart checks at once whether it is over.
 func TestFaultD9RestartEndsABan(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	w.fault(fault.Fault{Kind: fault.Ban})
@@ -97,6 +100,7 @@ func TestFaultD9RestartEndsABan(t *testing.T) {
 
 // Codes 413 and 414 make whatsmeow ask for a token that our clients don't have. They must not end the process.
 func TestFaultA7NoTokenNoPanic(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	w.fault(fault.Fault{Kind: fault.Fail, Code: 413})

@@ -62,6 +62,7 @@ func (m *memory) ends() (reasons []string) {
 // A call ends once for the account: nobody has taken it, or the phone has taken or refused it, or a caller of the API has rejected it. One
 // from WhatsApp Web rings on after that.
 func TestHowCallsEnd(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -120,6 +121,7 @@ func (w *world) settle(s *Session) {
 // The next owner rejects a call that its predecessor was offered. A call that was over before it came is missed, and one that still rings
 // then is rejected as the settings say.
 func TestCallsOverAFailover(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -167,6 +169,7 @@ func TestCallsOverAFailover(t *testing.T) {
 
 // If WhatsApp never says how a call has ended, it is missed once no call can ring for so long.
 func TestACallOfWhichNothingIsHeard(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -180,6 +183,7 @@ func TestACallOfWhichNothingIsHeard(t *testing.T) {
 
 // Who was rejected by the settings gets one text an hour, if one is set. Who has called a group gets none.
 func TestRejectedCallersGetAText(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)

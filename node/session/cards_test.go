@@ -14,6 +14,7 @@ func vCard(lines ...string) string {
 
 // Exported cards arrive with their names, and each card of a file is a contact of its own.
 func TestExportedCardsArriveWithTheirNames(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	android := vCard("VERSION:2.1", "FN;CHARSET=UTF-8;ENCODING=QUOTED-PRINTABLE:Jos=C3=", "=A9", "TEL;CELL:+49 151 23456789")
@@ -43,6 +44,7 @@ func TestExportedCardsArriveWithTheirNames(t *testing.T) {
 
 // Only a number with a country code gets a waid, in the form that the account knows, and without a lookup.
 func TestFullNumbersOfACardGetAWAID(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	w.kind(s, "hello", account.Message{To: friend, Text: "hola"})

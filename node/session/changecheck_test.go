@@ -66,6 +66,7 @@ func (w *world) storeChange(m *memory, event, chat, by, id, author string) {
 
 // A change that phones would ignore is rejected, and nothing is sent.
 func TestChangesThatCannotWorkAreRejected(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -142,6 +143,7 @@ func TestChangesThatCannotWorkAreRejected(t *testing.T) {
 
 // The checks don't get in the way of a retry.
 func TestRetriesOfChanges(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -179,6 +181,7 @@ func TestRetriesOfChanges(t *testing.T) {
 
 // In a group, a deletion by another member counts only if that member is an admin.
 func TestOnlyAnAdminsDeletionBlocksChanges(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -198,6 +201,7 @@ func TestOnlyAnAdminsDeletionBlocksChanges(t *testing.T) {
 }
 
 func TestReadMarksThatCannotWorkAreRejected(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)

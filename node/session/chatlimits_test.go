@@ -43,6 +43,7 @@ func (w *world) refusedUntil(s *Session, recipient, text string, code int) time.
 }
 
 func TestAnnouncedLockIsKnownToTheNextOwner(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -60,6 +61,7 @@ func TestAnnouncedLockIsKnownToTheNextOwner(t *testing.T) {
 }
 
 func TestRefusedNewChatHasTheEndOfItsLimit(t *testing.T) {
+	t.Parallel()
 	const day = 24 * time.Hour
 	quota := fault.Fault{Kind: fault.Quota, ForMS: day.Milliseconds()}
 	for name, c := range map[string]struct {
@@ -76,6 +78,7 @@ func TestRefusedNewChatHasTheEndOfItsLimit(t *testing.T) {
 			475, account.ChatQuota, chatlimit.DefaultDuration},
 	} {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			w := newWorld(t)
 			m := newMemory(t)
 			s := w.pair(m)
@@ -104,6 +107,7 @@ func TestRefusedNewChatHasTheEndOfItsLimit(t *testing.T) {
 }
 
 func TestQuotaLimitsOnlyNewChats(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	w.fault(fault.Fault{Kind: fault.Quota, Chats: 1})
@@ -119,6 +123,7 @@ func TestQuotaLimitsOnlyNewChats(t *testing.T) {
 
 // A 463 is permanent only if WhatsApp has answered that no limit applies. Callers would otherwise drop the customer.
 func TestRefusalIsTemporaryWhileTheLimitsAreUnknown(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	w.fault(fault.Fault{Kind: fault.Reachout})

@@ -39,6 +39,7 @@ func (w *world) chosen(m *memory, text, quoted string) (option, question string)
 
 // A text is a choice if it names an option of the message that it quotes, or of the last one that the account has written in the chat.
 func TestChoices(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)

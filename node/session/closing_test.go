@@ -71,6 +71,7 @@ func (w *world) firstError(s *Session) (now account.Snapshot) {
 }
 
 func TestReasonBehindQueuedMessagesIsNotMissed(t *testing.T) {
+	t.Parallel()
 	failure := func(reason string) func(*world) {
 		return func(w *world) {
 			node := stanza.Raw{Tag: "failure", Attrs: map[string]any{"reason": reason}}
@@ -94,6 +95,7 @@ func TestReasonBehindQueuedMessagesIsNotMissed(t *testing.T) {
 		"permanent ban":  {failure("406"), account.DisconnectedBanned, lifecycle.CodeBanned},
 	} {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			w, s, _ := startStalled(t)
 			logins := w.asked()
 			c.end(w)
@@ -106,6 +108,7 @@ func TestReasonBehindQueuedMessagesIsNotMissed(t *testing.T) {
 
 // On a busy machine, whatsmeow may decode the last stanza long after it has reported the end of the socket.
 func TestLateReasonPreventsTheNextLogin(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -128,11 +131,13 @@ func TestLateReasonPreventsTheNextLogin(t *testing.T) {
 // A handler that outlives its connection holds up neither the next connection nor the next owner. Each message is stored once, and
 // the ratchets stay in step.
 func TestHandlerBlockedDuringADisconnect(t *testing.T) {
+	t.Parallel()
 	for name, disconnect := range map[string]func(*world, *Session, *stalled) *Session{
 		"reconnect": func(w *world, s *Session, _ *stalled) *Session { w.loseSockets(); return s },
 		"handover":  func(w *world, s *Session, a *stalled) *Session { stopNow(w.t, s); return w.start(a) },
 	} {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			w, s, a := startStalled(t)
 			s = disconnect(w, s, a)
 			w.eventually("all messages acknowledged", func() bool { return w.emu.Devices()[0].Queued == 0 })

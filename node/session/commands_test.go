@@ -10,6 +10,7 @@ import (
 )
 
 func TestEveryCommandHasAHandler(t *testing.T) {
+	t.Parallel()
 	unhandled := declaredCommands(t)
 	for command := range handlers {
 		name := command.Elem().Name()
@@ -24,6 +25,7 @@ func TestEveryCommandHasAHandler(t *testing.T) {
 }
 
 func TestUnknownCommandIsRejected(t *testing.T) {
+	t.Parallel()
 	for _, command := range []any{nil, new(string)} {
 		if err := new(Session).Do(t.Context(), command); err == nil {
 			t.Errorf("Do(%T) succeeded, want an error", command)

@@ -44,6 +44,7 @@ func (w *world) shown(number, id string) (m phone.Message) {
 
 // Phones show what a message says besides a text.
 func TestKindsOfMessages(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 
@@ -67,6 +68,7 @@ func TestKindsOfMessages(t *testing.T) {
 
 // Votes can be read after a poll was sent by one node, and again by the next: phones keep the first.
 func TestVotesOfAPoll(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -93,6 +95,7 @@ func TestVotesOfAPoll(t *testing.T) {
 
 // A vote is read by either address of its sender: WhatsApp may deliver it by number and seal it with the LID.
 func TestVotesByTheOtherAddress(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	votes := make(chan *events.Message, 1)
@@ -119,6 +122,7 @@ func TestVotesByTheOtherAddress(t *testing.T) {
 
 // A reply quotes its message as the event log has it, and a mention has the address that the group uses.
 func TestRepliesAndMentions(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -149,6 +153,7 @@ func TestRepliesAndMentions(t *testing.T) {
 
 // Reactions, edits and revokes change what the other phone shows, and are events of their own.
 func TestChangesOfMessages(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -210,6 +215,7 @@ func TestChangesOfMessages(t *testing.T) {
 
 // In a group, admins delete what others have written, and nobody else does.
 func TestAdminsRevoke(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -236,6 +242,7 @@ func TestAdminsRevoke(t *testing.T) {
 
 // The other side hears that a message was read, and sees that the account is typing.
 func TestReadAndTyping(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)

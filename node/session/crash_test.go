@@ -33,6 +33,8 @@ func unlabelledGoroutines(t *testing.T, cliente string) (unlabelled []string, al
 
 // All of whatsmeow's goroutines carry the label of their cliente: those of a pairing, of a login, and those that a send
 // starts. The goroutine of a send's caller loses it again.
+//
+// The test inspects all goroutines of the process, so it must not run in parallel.
 func TestFaultB1Labels(t *testing.T) {
 	w := newWorld(t)
 	m := newMemory(t)
@@ -82,6 +84,7 @@ func TestFaultB1Labels(t *testing.T) {
 
 // A panic in a caller's send doesn't leave the session, which restarts.
 func TestFaultB1PanicInSend(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	if err := s.conn.SafeCall(func() error { panic("on purpose") }); err == nil {
@@ -99,6 +102,7 @@ func TestFaultB1PanicInSend(t *testing.T) {
 
 // An account that crashed a node rests, whatever callers do, until the rest is over or an operator ends it.
 func TestFaultB1Rest(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	rest := func(left time.Duration) {

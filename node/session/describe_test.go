@@ -37,6 +37,7 @@ func (w *world) awaitEvent(m *memory, id string) (in account.Incoming, p payload
 }
 
 func TestNestedFilesCanBeDownloaded(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	w.pair(m)
@@ -63,6 +64,7 @@ func TestNestedFilesCanBeDownloaded(t *testing.T) {
 }
 
 func TestEachThingThatAPhoneShowsIsOneEvent(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	w.pair(m)
@@ -96,6 +98,7 @@ func TestEachThingThatAPhoneShowsIsOneEvent(t *testing.T) {
 }
 
 func TestVotesNameTheirOptions(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	w.pair(m)

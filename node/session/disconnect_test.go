@@ -17,6 +17,7 @@ import (
 )
 
 func TestUnlinkedThenPairedAgain(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -51,6 +52,7 @@ func TestUnlinkedThenPairedAgain(t *testing.T) {
 
 // TestGuessedAccounts: an account that was never linked counts as meant once its QR code has been fetched twice.
 func TestGuessedAccounts(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.start(newMemory(t))
 	for i := range account.FewFetches {
@@ -69,6 +71,7 @@ func TestGuessedAccounts(t *testing.T) {
 // If the owner dies right after the phone has linked a device, WhatsApp may not know that device. That is no logout:
 // the session pairs again at once, and callers see the reason.
 func TestUnfinishedPairing(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	first := w.pair(m)
@@ -91,6 +94,7 @@ func TestUnfinishedPairing(t *testing.T) {
 
 // Callers see a logout at least once before a request starts another pairing.
 func TestLogoutIsSeen(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	if err := w.emu.Unlink(mine, w.emu.Devices()[0].Device); err != nil {
@@ -106,6 +110,7 @@ func TestLogoutIsSeen(t *testing.T) {
 }
 
 func TestDroppedSocketComesBack(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	w.fault(fault.Fault{Kind: fault.Refuse}) // otherwise it might reconnect before the test looks
@@ -119,6 +124,7 @@ func TestDroppedSocketComesBack(t *testing.T) {
 }
 
 func TestBan(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	if err := w.emu.SetFault(fault.Fault{Kind: "ban", Number: mine}); err != nil {
@@ -131,6 +137,7 @@ func TestBan(t *testing.T) {
 }
 
 func TestConflict(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	first := w.pair(m)
@@ -146,6 +153,7 @@ func TestConflict(t *testing.T) {
 // TestConflictWithTheFormerGateway checks that an imported account stops when the gateway that it came from connects, because each
 // connection steps ratchets that the other side doesn't know of. Requests don't start it, and POST /session/start does.
 func TestConflictWithTheFormerGateway(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	m.shared = time.Now().Add(time.Hour)
@@ -171,6 +179,7 @@ func TestConflictWithTheFormerGateway(t *testing.T) {
 }
 
 func TestCorruptCredentials(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	m.loadErr = fmt.Errorf("row: %w", account.ErrCorrupt)
@@ -188,6 +197,7 @@ func TestCorruptCredentials(t *testing.T) {
 }
 
 func TestPanicStaysInside(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	m.panics = 1
@@ -201,6 +211,7 @@ func TestPanicStaysInside(t *testing.T) {
 	w.waitFor(s, account.QRRequired)
 }
 
+// The test measures the Stop budget on the real clock, so it doesn't run in parallel.
 func TestOwnershipEndsTheSession(t *testing.T) {
 	w := newWorld(t)
 	least := time.Hour // the shortest of several, because the machine may stall
@@ -221,6 +232,7 @@ func TestOwnershipEndsTheSession(t *testing.T) {
 }
 
 func TestUnreachable(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	_ = w.emu.Close()
 	s := w.start(newMemory(t))
@@ -234,6 +246,7 @@ func TestUnreachable(t *testing.T) {
 
 // WhatsApp sends an account's name after the first login. The session keeps it across connections.
 func TestNameComesLater(t *testing.T) {
+	t.Parallel()
 	w := newWorldOf(t, slog.New(slog.DiscardHandler), emulator.Options{})
 	s := w.pair(newMemory(t))
 	named := func() bool { return s.state.peek().Name == "phone" }

@@ -41,6 +41,7 @@ func (m *memory) events() int { m.mu.Lock(); defer m.mu.Unlock(); return len(m.l
 
 // Each action on a phone becomes an event of its kind, in which people are identified by phone number.
 func TestEventsOfPhones(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -122,6 +123,7 @@ func TestEventsOfPhones(t *testing.T) {
 // A caller's message is logged with its send, and each later state follows once. Receipts of the account's own devices
 // don't count.
 func TestReceipts(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -172,6 +174,7 @@ func TestReceipts(t *testing.T) {
 
 // Receipts in a group are reported for the group. A message that goes out again under its ID causes no second event.
 func TestReceiptsOfAGroup(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -224,6 +227,7 @@ func TestReceiptsOfAGroup(t *testing.T) {
 
 // Each restriction by WhatsApp is an event, whether it concerns new chats or everything.
 func TestRestrictionEvents(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -248,6 +252,7 @@ func TestRestrictionEvents(t *testing.T) {
 
 // A status for all contacts isn't addressed to the account, so it is no event.
 func TestAStatusIsNoEvent(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -268,6 +273,7 @@ func TestAStatusIsNoEvent(t *testing.T) {
 
 // A message that WhatsApp refuses has the state of an error.
 func TestARefusedSendIsAnError(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -284,6 +290,7 @@ func TestARefusedSendIsAnError(t *testing.T) {
 
 // A restart that takes seconds is no event. A ban is one.
 func TestStatusEvents(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -306,6 +313,7 @@ func TestStatusEvents(t *testing.T) {
 
 // A message shows whether it arrived while the account was offline.
 func TestMessagesThatWaited(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	stopNow(t, w.pair(m))
@@ -337,6 +345,7 @@ func (m *memory) lastStatus() (state account.State) {
 
 // Short-lived events are announced but not stored.
 func TestPassingEvents(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	w.pair(m)

@@ -11,6 +11,7 @@ import (
 
 // A refused ratchet step ends the connection, but isn't reported as a failure of the store.
 func TestFaultA1ARefusedStepHasAReasonOfItsOwn(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	for cause, code := range map[error]string{

@@ -11,6 +11,7 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/lib/autokey"
 	"session-manager/node/ownership"
+	"session-manager/node/session/internal/conn"
 	"session-manager/node/session/internal/send"
 )
 
@@ -23,6 +24,7 @@ func sendKeyless(s *Session, text string) (key string, sent account.Sent, err er
 
 // Only after an unknown outcome is the same body without a key the same message, for this owner and the next.
 func TestFaultA3TheSameBodyKeepsItsID(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -43,9 +45,11 @@ func TestFaultA3TheSameBodyKeepsItsID(t *testing.T) {
 	}
 	// The acknowledgement is lost, so the outcome is unknown.
 	w.emu.SetFault(fault.Fault{Kind: "lose_ack", Number: mine})
+	w.engine.node.AckTimeout.Set(shortTimeout)
 	if _, err := s.Send(w.until(referee.KindMessage), message(autokey.NewKey(), "lost")); !errors.Is(err, ownership.ErrUnknownOutcome) {
 		t.Fatalf("%v", err)
 	}
+	w.engine.node.AckTimeout.Set(conn.AckTimeout)
 	repeat := message(autokey.NewKey(), "lost")
 	if isRetry, _ := s.sender.IsRetry(t.Context(), &repeat); !isRetry { // else the pace of messages would hold up the repeat
 		t.Error("a repeat counts as another message")
@@ -79,6 +83,7 @@ func TestFaultA3TheSameBodyKeepsItsID(t *testing.T) {
 
 // Concurrent sends of one body are separate messages if each caller gets its answer.
 func TestFaultA3SeveralAtOnceAreSeveral(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	var mu sync.Mutex
@@ -108,6 +113,7 @@ func TestFaultA3SeveralAtOnceAreSeveral(t *testing.T) {
 // A stored send may have left earlier. If reading it fails, the outcome is unknown, and the same body is the same
 // message.
 func TestFaultA3WhatStandsMayHaveLeft(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -128,6 +134,7 @@ func TestFaultA3WhatStandsMayHaveLeft(t *testing.T) {
 
 // The next owner accepts reports of answers that a previous owner gave, before and after it has read the store.
 func TestFaultA3TheNextOwnerIsTold(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)

@@ -37,6 +37,7 @@ func seal(t *testing.T, secret []byte, about string, by types.JID, use string, m
 
 // A change to a message is stored before it is acknowledged, with its kind and the ID of that message.
 func TestFaultA5EditsRevokesReactions(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -115,6 +116,7 @@ func TestFaultA5EditsRevokesReactions(t *testing.T) {
 
 // A message that can't be decrypted is stored as such, unless apps hide it too.
 func TestFaultA4UndecryptableIsStored(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -133,6 +135,7 @@ func TestFaultA4UndecryptableIsStored(t *testing.T) {
 
 // An event that the database refuses is acknowledged, because it would be refused every time.
 func TestFaultB2RefusedIsAcknowledged(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)

@@ -13,6 +13,7 @@ import (
 	"session-manager/bench/emulator/referee"
 	"session-manager/node/account"
 	"session-manager/node/lib/syncbuffer"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 )
 
@@ -37,7 +38,7 @@ func stopNow(t *testing.T, s *Session) {
 	s.Stop(ownership.ErrReleased)
 	select {
 	case <-s.Done():
-	case <-time.After(patience):
+	case <-time.After(testwait.Timeout):
 		t.Fatal("the session does not end")
 	}
 }
@@ -63,6 +64,7 @@ func (w *world) asked() (n int) {
 
 // The next owner shows no state before it has read the account, so a paired account never looks new.
 func TestFaultA2UnknownUntilRead(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	stopNow(t, w.pair(m))
@@ -83,7 +85,7 @@ func TestFaultA2UnknownUntilRead(t *testing.T) {
 		}
 		select {
 		case <-changed:
-		case <-time.After(patience):
+		case <-time.After(testwait.Timeout):
 			t.Fatal("it does not come to READY")
 		}
 	}
@@ -91,6 +93,7 @@ func TestFaultA2UnknownUntilRead(t *testing.T) {
 
 // The end of a session, or of its ownership, wakes callers that wait for a change.
 func TestFaultF8EndIsAChange(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	for _, end := range []func(*Session, *ownership.Hold){
 		func(s *Session, _ *ownership.Hold) { s.Stop(ownership.ErrReleased) },
@@ -101,7 +104,7 @@ func TestFaultF8EndIsAChange(t *testing.T) {
 		end(s, hold)
 		select {
 		case <-changed:
-		case <-time.After(patience):
+		case <-time.After(testwait.Timeout):
 			t.Fatal("the end is no change")
 		}
 		w.eventually("the end", func() bool { return s.Snapshot().Ending })
@@ -110,6 +113,7 @@ func TestFaultF8EndIsAChange(t *testing.T) {
 
 // After a refused pairing or a logout, the first request for a QR code starts a new pairing.
 func TestFaultA13FirstRequestPairs(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	if err := w.emu.Unlink(mine, w.emu.Devices()[0].Device); err != nil {
@@ -129,6 +133,7 @@ func TestFaultA13FirstRequestPairs(t *testing.T) {
 
 // The same connection error is logged once, however often the session retries and callers ask.
 func TestFaultB8UnchangedReasonIsLoggedRarely(t *testing.T) {
+	t.Parallel()
 	var log syncbuffer.Buffer
 	w := newLoggingWorld(t, slog.New(slog.NewTextHandler(&log, nil)))
 	s := w.pair(newMemory(t))

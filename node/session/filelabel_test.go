@@ -32,6 +32,7 @@ func (w *world) wantDocument(s *Session, key string, f account.File, name, mimet
 }
 
 func TestUploadedDocumentsArriveWithTheirNameAndType(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	for _, c := range []struct {
@@ -52,6 +53,7 @@ func TestUploadedDocumentsArriveWithTheirNameAndType(t *testing.T) {
 }
 
 func TestDocumentsFromURLsGetTheServersName(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	from := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -78,6 +80,7 @@ func TestDocumentsFromURLsGetTheServersName(t *testing.T) {
 }
 
 func TestDocumentsSentAgainGetTheirNameAndType(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -97,6 +100,7 @@ func TestDocumentsSentAgainGetTheirNameAndType(t *testing.T) {
 }
 
 func TestBrokenFilesAreRejectedUnlessAlreadySent(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	page := fileOf("document", []byte("<html><body>Please sign in</body></html>"))
@@ -119,6 +123,7 @@ func TestBrokenFilesAreRejectedUnlessAlreadySent(t *testing.T) {
 }
 
 func TestDownloadsHaveANameWithAnExtension(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	w.pair(m)
@@ -154,6 +159,7 @@ func TestDownloadsHaveANameWithAnExtension(t *testing.T) {
 
 // An upload doesn't say how its file will be sent.
 func TestTruncatedUploadsCanBeSentOnlyAsDocuments(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	whole := picture(t)

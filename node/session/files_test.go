@@ -36,6 +36,7 @@ func fileOf(kind string, data []byte) *account.File {
 
 // A phone opens a file of each type, and finds nothing wrong with it.
 func TestFilesOfEachType(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	for kind, data := range map[string][]byte{
@@ -56,6 +57,7 @@ func TestFilesOfEachType(t *testing.T) {
 
 // A file is fetched from its URL once, also if its caller repeats the request.
 func TestFilesByURL(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	fetched := 0
@@ -108,6 +110,7 @@ func TestFilesByURL(t *testing.T) {
 
 // A file reaches WhatsApp though a media host is dead, or the right to upload has ended early. If no host takes it, nothing is sent.
 func TestUploadsAndDeadHosts(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	send := func(key string) error {

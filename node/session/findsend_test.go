@@ -8,6 +8,7 @@ import (
 )
 
 func TestFindSendFindsEarlierAttempts(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	hash := sha256.Sum256([]byte("hola"))

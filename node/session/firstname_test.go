@@ -9,6 +9,7 @@ import (
 )
 
 func TestFirstMessageAfterLinkingHasTheName(t *testing.T) {
+	t.Parallel()
 	expectName := func(w *world, err error) {
 		w.t.Helper()
 		if err != nil {
@@ -20,11 +21,13 @@ func TestFirstMessageAfterLinkingHasTheName(t *testing.T) {
 		}
 	}
 	t.Run("sent at once", func(t *testing.T) {
+		t.Parallel()
 		w := newWorldOf(t, slog.New(slog.DiscardHandler), emulator.Options{})
 		_, err := w.pair(newMemory(t)).Send(t.Context(), message("k", "hola"))
 		expectName(w, err)
 	})
 	t.Run("slow phone", func(t *testing.T) {
+		t.Parallel()
 		w := newWorldOf(t, slog.New(slog.DiscardHandler), emulator.Options{SilentPhones: true})
 		s := w.pair(newMemory(t))
 		sent := make(chan error, 1)

@@ -11,6 +11,7 @@ import (
 
 // An edit or a deletion of another person's message has no event, unless it is a group admin's deletion.
 func TestChangesOfOtherPeoplesMessagesHaveNoEvent(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)

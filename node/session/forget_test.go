@@ -28,12 +28,13 @@ func (s *slow) ForgetPerson(_ context.Context, names []string, _ func([]byte)) e
 
 // A deletion goes on if its caller doesn't wait for it. Who asks again learns that it is done.
 func TestForgettingAPersonGoesOn(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := &slow{memory: newMemory(t), names: make(chan []string, 1), proceed: make(chan struct{})}
 	s := w.start(m)
 	w.waitFor(s, account.QRRequired) // nobody need be linked
-	forget := func(patience time.Duration) error {
-		ctx, cancel := context.WithTimeout(t.Context(), patience)
+	forget := func(timeout time.Duration) error {
+		ctx, cancel := context.WithTimeout(t.Context(), timeout)
 		defer cancel()
 		return s.Do(ctx, &account.ForgetPerson{Who: "+54 11 5555 0001"})
 	}
@@ -58,6 +59,7 @@ func (broken) ForgetPerson(context.Context, []string, func([]byte)) error { pani
 
 // A panic stays within the account.
 func TestForgettingAPersonEndsNoNode(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.start(broken{newMemory(t)})
 	w.waitFor(s, account.QRRequired)
@@ -68,6 +70,7 @@ func TestForgettingAPersonEndsNoNode(t *testing.T) {
 
 // Neither a group nor the account itself is a person that can be forgotten.
 func TestWhoCannotBeForgotten(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	lid := s.Snapshot().LID

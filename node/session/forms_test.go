@@ -28,6 +28,7 @@ func (w *world) groupOfForms() string {
 
 // Every field that names a person takes the other national form of the number, and none of them causes a lookup.
 func TestEveryFieldTakesTheOtherNationalForm(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	ours, _ := w.twoTenants() // the real store finds a file by either address of its sender
 	s := ours.Session
@@ -65,6 +66,7 @@ func TestEveryFieldTakesTheOtherNationalForm(t *testing.T) {
 
 // If both forms of a number have an account, a mention names the one that was written.
 func TestAMentionKeepsFormsApart(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	both := []string{addPhone(t, w, "541155550001"), addPhone(t, w, "5491155550001")}
@@ -78,6 +80,7 @@ func TestAMentionKeepsFormsApart(t *testing.T) {
 
 // An edit keeps the mentions that its text still has, unless the request lists mentions of its own.
 func TestAnEditKeepsOrReplacesMentions(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	group, ana, beto := w.groupOfForms(), nationalForms[0], nationalForms[1]

@@ -15,6 +15,7 @@ import (
 // A description can be changed however often, also after it was deleted, and after the phone has changed it. If somebody else is faster,
 // the caller learns that.
 func TestADescriptionIsNeverFrozen(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	group := w.mineAndFriend()
@@ -41,6 +42,7 @@ func TestADescriptionIsNeverFrozen(t *testing.T) {
 
 // All settings of a group can be changed at once. If WhatsApp refuses one, those that were changed before it are named.
 func TestASettingThatIsRefusedNamesThoseBefore(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	group := w.mineAndFriend()
@@ -80,6 +82,7 @@ func TestASettingThatIsRefusedNamesThoseBefore(t *testing.T) {
 
 // WhatsApp may tell of several changes in one notice. Each is an event.
 func TestChangesThatComeTogether(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	w.pair(m)
@@ -106,6 +109,7 @@ func TestChangesThatComeTogether(t *testing.T) {
 
 // Whatever code WhatsApp refuses a change with, the account's role in the group says why.
 func TestWhyAChangeIsRefused(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	group := w.ofTwo() // the friend's

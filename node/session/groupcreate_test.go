@@ -53,6 +53,7 @@ func (w *world) groups() int {
 // A request for a group that is repeated under its key gets the same group: if its caller has the answer, if the owner died before it had
 // one itself, and if it died before it was done. The answer says who is in the group either way.
 func TestAGroupIsCreatedOnceUnderItsKey(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -87,6 +88,7 @@ func TestAGroupIsCreatedOnceUnderItsKey(t *testing.T) {
 
 // Once the group is there, no error says that nothing was done.
 func TestAGroupThatWasCreatedIsNotDenied(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -106,6 +108,7 @@ func TestAGroupThatWasCreatedIsNotDenied(t *testing.T) {
 
 // A caller without a key who has no answer gets the same group. With the answer, the same body is another group.
 func TestAGroupWithoutAKeyIsCreatedOnceUntilItsCallerKnows(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	key := autokey.NewKey()
@@ -121,6 +124,7 @@ func TestAGroupWithoutAKeyIsCreatedOnceUntilItsCallerKnows(t *testing.T) {
 
 // All settings of a new group take effect, and its members can read the first text at once.
 func TestANewGroupIsAsItWasAskedFor(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	yes, no, day := true, false, 86400
@@ -145,6 +149,7 @@ func TestANewGroupIsAsItWasAskedFor(t *testing.T) {
 
 // Where nobody whom the caller names is on WhatsApp, there would be a group of the account alone, and somebody would have to leave it.
 func TestNoGroupIsCreatedForNobody(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	c := account.CreateGroup{Key: "k", People: []string{"5491199999999"}, GroupSettings: account.GroupSettings{Subject: new("nadie")}}
@@ -158,6 +163,7 @@ func TestNoGroupIsCreatedForNobody(t *testing.T) {
 
 // People whom WhatsApp doesn't add are in the results, with the reason, and not in the group.
 func TestPeopleWhoAreRefusedAreNoMembers(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	for _, number := range []string{eva, leo, mia, zoe} {
@@ -201,6 +207,7 @@ func TestPeopleWhoAreRefusedAreNoMembers(t *testing.T) {
 
 // WhatsApp never answers a query with the account's own privacy token, which the history after a pairing may bring.
 func TestAnAccountThatNamesItselfSendsNoTokenOfItsOwn(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	own := s.client.Store.GetLID().ToNonAD()

@@ -11,6 +11,7 @@ import (
 
 // Where an admin lets people in, joining means to wait, however often one asks. The account is in the group once it was approved.
 func TestJoiningMayMeanToWait(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -53,6 +54,7 @@ func TestJoiningMayMeanToWait(t *testing.T) {
 
 // An admin revokes a group's link, and decides on those who came by it. Whoever leaves a group twice has left it.
 func TestRunningAGroup(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	group := w.mineAndFriend()

@@ -1,6 +1,7 @@
 package session
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -17,7 +18,6 @@ import (
 	"session-manager/bench/emulator/server"
 	"session-manager/bench/emulator/stanza"
 	"session-manager/node/account"
-	"session-manager/node/session/internal/conn"
 )
 
 // listed returns how often WhatsApp was asked for many groups.
@@ -46,6 +46,7 @@ func (w *world) list(s *Session, c account.ListGroups) (all []account.Group) {
 // WhatsApp says nothing but the size of some groups if there are many members in sum. They are listed whole, and a text to one of them
 // goes to all of its members at once: none of their phones has to ask for it.
 func TestATruncatedGroupIsStillWrittenTo(t *testing.T) {
+	t.Parallel()
 	for _, strict := range []bool{false, true} {
 		few := server.GroupLists{Members: 4, Strict: strict}
 		w := newWorldOf(t, slog.New(slog.DiscardHandler), emulator.Options{FewPrekeys: true, Groups: few})
@@ -82,6 +83,7 @@ func TestATruncatedGroupIsStillWrittenTo(t *testing.T) {
 
 // An account that is in more groups than WhatsApp names learns that there may be more, and can read the others.
 func TestMoreGroupsThanWhatsAppNames(t *testing.T) {
+	t.Parallel()
 	w := newWorldOf(t, slog.New(slog.DiscardHandler), emulator.Options{FewPrekeys: true, Groups: server.GroupLists{Most: 500}})
 	for _, number := range []string{mine, friend} {
 		if _, err := w.emu.AddPhone(number, "phone"); err != nil {
@@ -108,6 +110,7 @@ func TestMoreGroupsThanWhatsAppNames(t *testing.T) {
 
 // A list is asked for again after any change of a group, and after WhatsApp's word that the account has missed some.
 func TestChangesEndAList(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -138,6 +141,7 @@ func TestChangesEndAList(t *testing.T) {
 
 // After missed changes, or if a member has another number, the next text to a group asks for its members first.
 func TestAMessageAfterMissedChangesAsksForTheMembers(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	group := w.ofTwo()
@@ -172,27 +176,20 @@ func (w *world) stanza(text string) {
 
 // While WhatsApp answers no question about groups, the account goes on to receive and to send.
 func TestUnansweredQuestionsAboutGroupsHoldUpNothing(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
 	group := w.ofTwo()
 	w.fault(fault.Fault{Kind: fault.IQ, XMLNS: "w:g2"})
-	commands := []account.Command{&account.ListGroups{Limit: 50}, &account.ReadGroup{ID: group}, &account.ReadLink{ID: group},
-		&account.ListRequests{ID: group}, &account.PreviewGroup{Code: "ABCDEFGHIJKL"}}
+	commands := groupQueries(group)
 	ended := make(chan error, len(commands))
-	begun := time.Now()
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
 	for _, c := range commands {
-		go func() { ended <- s.Do(t.Context(), c) }()
+		go func() { ended <- s.Do(ctx, c) }()
 	}
-	w.eventually("the questions", func() bool {
-		unheard := 0
-		for _, e := range w.emu.Events(0) {
-			if e.Kind == referee.KindUnheard {
-				unheard++
-			}
-		}
-		return unheard == len(commands)
-	})
+	w.eventually("the queries", func() bool { return w.count(referee.KindUnheard) == len(commands) })
 	before := m.events()
 	if _, err := w.emu.SendMessage(friend, mine, "are you there?"); err != nil {
 		t.Fatal(err)
@@ -201,21 +198,44 @@ func TestUnansweredQuestionsAboutGroupsHoldUpNothing(t *testing.T) {
 	if _, err := s.Send(t.Context(), message("k1", "yes")); err != nil {
 		t.Error(err)
 	}
-	if len(ended) > 0 && time.Since(begun) < conn.QueryTimeout {
-		t.Error("the account could go on only after the questions")
+	if len(ended) > 0 {
+		t.Error("the account continued only after a query had ended")
 	}
+	cancel()
 	for range commands {
-		if err := <-ended; !errors.Is(err, account.ErrNoAnswer) {
-			t.Errorf("%v, want no answer", err)
+		<-ended
+	}
+}
+
+func TestUnansweredGroupQueriesTimeOut(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	s := w.pair(newMemory(t))
+	group := w.ofTwo()
+	w.fault(fault.Fault{Kind: fault.IQ, XMLNS: "w:g2"})
+	w.engine.node.QueryTimeout.Set(shortTimeout)
+	ctx := minute(t)
+	for _, c := range groupQueries(group) {
+		if err := s.Do(ctx, c); !errors.Is(err, account.ErrNoAnswer) || ctx.Err() != nil {
+			t.Errorf("%T: got %v, want %v before the request's deadline", c, err, account.ErrNoAnswer)
 		}
 	}
-	if took := time.Since(begun); took > conn.QueryTimeout+patience {
-		t.Errorf("callers waited for %v", took)
+	if _, err := s.Send(ctx, to(group, "hola")); !errors.Is(err, account.ErrNoAnswer) || ctx.Err() != nil {
+		t.Errorf("Send: got %v, want %v before the request's deadline", err, account.ErrNoAnswer)
+	}
+}
+
+// groupQueries returns one command of each kind that reads from groups.
+func groupQueries(group string) []account.Command {
+	return []account.Command{
+		&account.ListGroups{Limit: 50}, &account.ReadGroup{ID: group}, &account.ReadLink{ID: group},
+		&account.ListRequests{ID: group}, &account.PreviewGroup{Code: "ABCDEFGHIJKL"},
 	}
 }
 
 // Callers are told for how long WhatsApp throttles the account, and it isn't asked again before.
 func TestThrottledLists(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	w.fault(fault.Fault{Kind: fault.IQ, XMLNS: "w:g2", Tag: "participating", Code: 429, Backoff: 3600, Count: 1})
@@ -232,6 +252,7 @@ func TestThrottledLists(t *testing.T) {
 
 // What only admins may read is refused to members as such, and to others because they are not in the group.
 func TestLinksAndRequests(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -277,6 +298,7 @@ func TestLinksAndRequests(t *testing.T) {
 
 // A group that hides phone numbers is read as any other: the own role is found, and others are named as far as the account knows them.
 func TestOwnRoleInAGroupThatHidesNumbers(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	hidden := addPhone(t, w, "5491100000003")

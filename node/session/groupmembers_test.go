@@ -35,6 +35,7 @@ func (w *world) group(id string) server.GroupInfo {
 // Somebody who can only be invited gets WhatsApp's own invitation, and joins by it. Without invite nothing is sent. A repeated request
 // sends none again.
 func TestAnInvitationIsNoLink(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	group := w.mineAndFriend()
@@ -77,6 +78,7 @@ func TestAnInvitationIsNoLink(t *testing.T) {
 
 // A request that is repeated under its key answers as the first time. Under another key, people are in the group already, or not any more.
 func TestRepeatedChangesOfMembers(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	group := w.mineAndFriend()
@@ -99,6 +101,7 @@ func TestRepeatedChangesOfMembers(t *testing.T) {
 // What was done under a key is not done again when the request is repeated, whatever somebody has changed since. The answer says so, and
 // names the invitation that was sent.
 func TestARepeatedRequestUndoesNothing(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	group := w.mineAndFriend()
@@ -151,6 +154,7 @@ func TestARepeatedRequestUndoesNothing(t *testing.T) {
 // A caller names people by phone number, and the group knows them by LIDs alone. The right person is promoted, and the account finds itself
 // in such a list too.
 func TestPromotingByNumberWhereAGroupHidesNumbers(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	group := w.ofTwo()
@@ -181,6 +185,7 @@ func TestPromotingByNumberWhereAGroupHidesNumbers(t *testing.T) {
 
 // Groups of the older kind know people by their phone numbers alone. Callers name them as ever.
 func TestMembersOfAGroupThatKnowsNumbers(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -204,6 +209,7 @@ func TestMembersOfAGroupThatKnowsNumbers(t *testing.T) {
 // After people were added and removed, the next text arrives at once at everybody who is in the group then, and nobody has to ask for it
 // again.
 func TestTheFirstTextAfterAChangeReachesAllMembers(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	addPhone(t, w, eva)
@@ -238,6 +244,7 @@ func TestTheFirstTextAfterAChangeReachesAllMembers(t *testing.T) {
 
 // WhatsApp's limit is passed on with its time. The session doesn't ask again by itself: the second query would succeed.
 func TestALimitOfWhatsAppIsPassedOn(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	group := w.mineAndFriend()
@@ -260,6 +267,7 @@ func TestALimitOfWhatsAppIsPassedOn(t *testing.T) {
 
 // If WhatsApp doesn't answer a change, its outcome is unknown.
 func TestAChangeWithoutAnAnswerMayHaveBeenMade(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	group := w.mineAndFriend()

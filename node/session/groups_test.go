@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"testing"
-	"time"
 
 	"go.mau.fi/whatsmeow/types"
 
@@ -12,7 +11,6 @@ import (
 	"session-manager/bench/emulator/referee"
 	"session-manager/bench/emulator/server"
 	"session-manager/node/account"
-	"session-manager/node/session/internal/conn"
 )
 
 // ofTwo creates a group of the account and the friend, who is its admin.
@@ -35,6 +33,7 @@ func (w *world) change(group string, c server.GroupChange) {
 // A message to a group in which the account may not write fails with the reason, whether or not the account has seen
 // the change. Messages go out again once it may write.
 func TestGroupsThatTheAccountMayNotWriteTo(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -79,6 +78,7 @@ func TestGroupsThatTheAccountMayNotWriteTo(t *testing.T) {
 
 // When other members join or leave, which is frequent in large groups, the client doesn't ask for the group again.
 func TestAGroupIsAskedForOnceThoughOthersLeave(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -102,6 +102,7 @@ func TestAGroupIsAskedForOnceThoughOthersLeave(t *testing.T) {
 // If WhatsApp refuses a message because of stale member addresses, the session asks for the group and sends the message
 // again.
 func TestAStaleListOfMembersIsRenewed(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	group := w.ofTwo()
@@ -115,6 +116,7 @@ func TestAStaleListOfMembersIsRenewed(t *testing.T) {
 // While WhatsApp doesn't answer a question about a group, the account still receives messages and sends to other chats.
 // The message to the group fails, and the error says that it was not sent.
 func TestAnUnansweredQuestionAboutAGroupHoldsUpNothing(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -122,19 +124,13 @@ func TestAnUnansweredQuestionAboutAGroupHoldsUpNothing(t *testing.T) {
 	third := addPhone(t, w, "5491100000003")
 	w.fault(fault.Fault{Kind: fault.IQ, XMLNS: "w:g2", Tag: "query"})
 	ended := make(chan error, 1)
-	begun := time.Now()
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
 	go func() {
-		_, err := s.Send(context.Background(), to(group, "hola"))
+		_, err := s.Send(ctx, to(group, "hola"))
 		ended <- err
 	}()
-	w.eventually("the question", func() bool {
-		for _, e := range w.emu.Events(0) {
-			if e.Kind == referee.KindUnheard {
-				return true
-			}
-		}
-		return false
-	})
+	w.eventually("the query", func() bool { return w.count(referee.KindUnheard) > 0 })
 	before := m.events()
 	w.change(group, server.GroupChange{Add: []string{third}}) // whatsmeow updates its list of members
 	if _, err := w.emu.SendMessage(friend, mine, "are you there?"); err != nil {
@@ -144,9 +140,10 @@ func TestAnUnansweredQuestionAboutAGroupHoldsUpNothing(t *testing.T) {
 	if _, err := s.Send(context.Background(), message("k1", "yes")); err != nil {
 		t.Error(err)
 	}
-	if len(ended) > 0 && time.Since(begun) < conn.QueryTimeout {
+	if len(ended) > 0 {
 		t.Error("the account could go on only once the message to the group had ended")
 	}
+	cancel()
 	if err := <-ended; !errors.Is(err, account.ErrNoAnswer) {
 		t.Errorf("the message to the group: %v, want %v", err, account.ErrNoAnswer)
 	}

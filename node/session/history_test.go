@@ -70,6 +70,7 @@ func (m *memory) knows(t *testing.T) (n [4]int) {
 
 // The data about people in the history is stored for pieces of any size, whatever the settings, and causes no events.
 func TestHistoryIsLearntFromPiecesOfAnySize(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -87,6 +88,7 @@ func TestHistoryIsLearntFromPiecesOfAnySize(t *testing.T) {
 
 // A slow download delays no messages, and the next owner continues an unfinished import.
 func TestHistoryIsTakenBesideMessagesAndByTheNextOwner(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -113,6 +115,7 @@ func TestHistoryIsTakenBesideMessagesAndByTheNextOwner(t *testing.T) {
 
 // The latest chats arrive inside a message, and don't wait for another account's download.
 func TestTheLatestChatsWaitForNoDownload(t *testing.T) {
+	t.Parallel()
 	w := newWorldOf(t, slog.New(slog.DiscardHandler), emulator.Options{})
 	s := w.pair(newMemory(t))
 	if _, err := s.Send(t.Context(), message("k", "hello")); err != nil {
@@ -137,6 +140,7 @@ func TestTheLatestChatsWaitForNoDownload(t *testing.T) {
 
 // The import skips a piece that is gone or unreadable, and continues with the next.
 func TestPiecesThatCannotBeReadAreGivenUp(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -161,6 +165,7 @@ func TestPiecesThatCannotBeReadAreGivenUp(t *testing.T) {
 
 // If the settings ask for old chats, messages from before the pairing become events.
 func TestOldChatsAreTakenWhereTheyAreWanted(t *testing.T) {
+	t.Parallel()
 	w := newWorldOf(t, slog.New(slog.DiscardHandler), emulator.Options{})
 	for _, number := range []string{mine, friend} {
 		if _, err := w.emu.AddPhone(number, "phone"); err != nil {

@@ -16,6 +16,7 @@ import (
 
 // The file of an earlier message is sent again without another upload, also one that the account received. Its caption can be changed.
 func TestFilesOfEarlierMessages(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)

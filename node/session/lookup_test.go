@@ -28,6 +28,7 @@ func (w *world) lookups() (n int) {
 // A throttled look-up doesn't mean that a number has no account. The send fails until WhatsApp's backoff is over,
 // without further queries, and then succeeds under the same key.
 func TestLookupThrottled(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	w.fault(fault.Fault{Kind: fault.Lookup, Backoff: 1, Count: 1})
@@ -57,6 +58,7 @@ func TestLookupThrottled(t *testing.T) {
 
 // Throttling and locks concern an account, and don't carry over to the one that is linked in its place.
 func TestLookupAfterAnotherPairing(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	w.fault(fault.Fault{Kind: fault.Lookup, Backoff: 3600, Count: 1})
@@ -94,6 +96,7 @@ func TestLookupAfterAnotherPairing(t *testing.T) {
 // A message reaches a person by either national form of the number, even if WhatsApp doesn't connect the two. The next
 // message needs no look-up, even after a change of owner.
 func TestLookupFindsOtherForms(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -127,6 +130,7 @@ func TestLookupFindsOtherForms(t *testing.T) {
 
 // If both forms have accounts, each one gets its own messages.
 func TestLookupKeepsFormsApart(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	for _, number := range []string{"541155550001", "5491155550001"} {
@@ -153,6 +157,7 @@ func TestLookupKeepsFormsApart(t *testing.T) {
 
 // A repeated send returns the stored message ID even if WhatsApp throttles the look-up of its recipient.
 func TestLookupThrottledAfterTheSend(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -183,6 +188,7 @@ func TestLookupThrottledAfterTheSend(t *testing.T) {
 
 // A look-up doesn't delay other messages, because it ends before the message takes its turn.
 func TestLookupTakesNoTurn(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	before := w.lookups()
@@ -204,6 +210,7 @@ func TestLookupTakesNoTurn(t *testing.T) {
 
 // People who hide their phone number can be reached by the LID from their events.
 func TestSendToAHiddenNumber(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -234,6 +241,7 @@ func TestSendToAHiddenNumber(t *testing.T) {
 
 // A typed code links an account even if the caller gives the other national form of its number.
 func TestPairingCodeForOtherForms(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	if _, err := w.emu.AddPhone("5491155550001", "Eva"); err != nil {
 		t.Fatal(err)
@@ -255,6 +263,7 @@ func TestPairingCodeForOtherForms(t *testing.T) {
 
 // Check returns the account of each number in the order of the request, and marks what is not a number.
 func TestCheck(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	if _, err := w.emu.AddPhone("5491155550001", "Eva"); err != nil {
@@ -305,6 +314,7 @@ func TestCheck(t *testing.T) {
 
 // Check asks WhatsApp for all LIDs in one query.
 func TestCheckOfLIDs(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	asked := []string{server.LIDOf(friend) + "@lid", "1@lid", "2@lid"}

@@ -3,6 +3,8 @@ package session
 import (
 	"context"
 	"database/sql"
+	"errors"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -10,12 +12,14 @@ import (
 	"testing"
 	"time"
 
-	"go.mau.fi/util/dbutil"
+	"go.mau.fi/whatsmeow"
 	wastore "go.mau.fi/whatsmeow/store"
 	"go.mau.fi/whatsmeow/store/sqlstore"
 	"go.mau.fi/whatsmeow/types"
+	"go.mau.fi/whatsmeow/util/keys"
 	_ "modernc.org/sqlite"
 
+	"session-manager/bench/testkit/testbin"
 	"session-manager/node/account"
 	"session-manager/node/lib/autokey"
 	"session-manager/node/lib/notify"
@@ -60,26 +64,56 @@ type memory struct {
 	limits    account.ChatLimits
 }
 
+// openSQLite opens a database with a single connection. Tests don't need durability, so it never syncs.
+func openSQLite(path string) (*sql.DB, error) {
+	const pragmas = "?_pragma=foreign_keys(1)&_pragma=busy_timeout(5000)&_pragma=journal_mode(MEMORY)&_pragma=synchronous(OFF)"
+	db, err := sql.Open("sqlite", "file:"+path+pragmas)
+	if err == nil {
+		db.SetMaxOpenConns(1)
+	}
+	return db, err
+}
+
+// emptyDatabase returns the file of a database with whatsmeow's schema. Copying it is much cheaper than running the migrations.
+var emptyDatabase = sync.OnceValues(func() ([]byte, error) {
+	dir, err := os.MkdirTemp("", "session-schema")
+	if err != nil {
+		return nil, err
+	}
+	defer os.RemoveAll(dir)
+	path := filepath.Join(dir, "wa.db")
+	db, err := openSQLite(path)
+	if err != nil {
+		return nil, err
+	}
+	if err := errors.Join(sqlstore.NewWithDB(db, "sqlite3", nil).Upgrade(context.Background()), db.Close()); err != nil {
+		return nil, err
+	}
+	return os.ReadFile(path)
+})
+
 func newMemory(t *testing.T) *memory {
 	t.Helper()
-	db, err := dbutil.NewWithDialect("file:"+filepath.Join(t.TempDir(), "wa.db")+
-		"?_pragma=foreign_keys(1)&_pragma=busy_timeout(5000)&_pragma=journal_mode(WAL)", "sqlite")
+	empty, err := emptyDatabase()
 	if err != nil {
 		t.Fatal(err)
 	}
-	db.RawDB.SetMaxOpenConns(1)
-	t.Cleanup(func() {
-		if last, err := db.RawDB.Conn(context.Background()); err == nil { // the only one: nobody writes any more, and the folder can go
-			defer last.Close()
-		}
-		_ = db.RawDB.Close()
-	})
-	m := &memory{container: sqlstore.NewWithDB(db.RawDB, "sqlite3", nil), db: db.RawDB,
-		sends: map[string]account.Send{}, incoming: map[string]account.Incoming{}}
-	if err := m.container.Upgrade(context.Background()); err != nil {
+	path := filepath.Join(t.TempDir(), "wa.db")
+	if err := os.WriteFile(path, empty, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	return m
+	db, err := openSQLite(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		if last, err := db.Conn(context.Background()); err == nil { // the only one: nobody writes any more, and the folder can go
+			defer last.Close()
+		}
+		_ = db.Close()
+	})
+	return &memory{container: sqlstore.NewWithDB(db, "sqlite3", nil), db: db,
+		sends: map[string]account.Send{}, incoming: map[string]account.Incoming{}}
 }
 
 func (m *memory) Device(ctx context.Context) (*wastore.Device, error) {
@@ -109,7 +143,35 @@ func (m *memory) Device(ctx context.Context) (*wastore.Device, error) {
 	if stored != nil {
 		return nil, stored
 	}
-	return m.container.GetFirstDevice(ctx)
+	device, err := m.container.GetFirstDevice(ctx)
+	switch {
+	case err != nil || testbin.All():
+	case device.Initialized:
+		device.PreKeys = fewPreKeys{device.PreKeys}
+	default:
+		device.Container = fewPreKeysContainer{device.Container}
+	}
+	return device, err
+}
+
+// fewPreKeys limits the size of a batch of prekeys. whatsmeow asks for 50 or 812, and generating them would dominate the cost of a
+// pairing.
+type fewPreKeys struct{ wastore.PreKeyStore }
+
+func (s fewPreKeys) GetOrGenPreKeys(ctx context.Context, count uint32) ([]*keys.PreKey, error) {
+	return s.PreKeyStore.GetOrGenPreKeys(ctx, min(count, 2*whatsmeow.MinPreKeyCount))
+}
+
+// fewPreKeysContainer installs fewPreKeys in a new device, which gets its stores when it is first saved.
+type fewPreKeysContainer struct{ wastore.DeviceContainer }
+
+func (c fewPreKeysContainer) PutDevice(ctx context.Context, device *wastore.Device) error {
+	isNew := !device.Initialized
+	err := c.DeviceContainer.PutDevice(ctx, device)
+	if isNew && err == nil {
+		device.PreKeys = fewPreKeys{device.PreKeys}
+	}
+	return err
 }
 
 func (m *memory) Sending(ctx context.Context, send account.Send, reserve bool) (context.Context, func() ([]string, bool)) {

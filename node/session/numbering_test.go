@@ -20,6 +20,7 @@ func buttonMessage(to string, titles ...string) account.Message {
 
 // Button messages that follow each other in a chat share one numbering, until the customer writes or time passes.
 func TestButtonMessagesShareANumbering(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -73,6 +74,7 @@ func TestButtonMessagesShareANumbering(t *testing.T) {
 
 // A retry keeps its numbers, whatever has happened in the chat since, and can still be answered.
 func TestRetriedButtonsKeepTheirNumbers(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)

@@ -12,6 +12,7 @@ import (
 
 // A new owner knows since when a stopped account has been offline, even if a node of the previous release stored that.
 func TestOfflineSinceIsKnownToTheNextOwner(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	first := w.pair(m)

@@ -3,19 +3,25 @@ package session
 import (
 	"context"
 	"errors"
+	"log/slog"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
-	"time"
 
+	waBinary "go.mau.fi/whatsmeow/binary"
+
+	"session-manager/bench/emulator"
 	"session-manager/bench/emulator/fault"
+	"session-manager/bench/emulator/referee"
 	"session-manager/node/account"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/session/internal/lifecycle"
 )
 
 // minute returns a context for orders, which take seconds at most.
 func minute(t *testing.T) context.Context {
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+	ctx, cancel := context.WithTimeout(context.Background(), testwait.Timeout)
 	t.Cleanup(cancel)
 	return ctx
 }
@@ -23,6 +29,7 @@ func minute(t *testing.T) context.Context {
 // A stopped account opens no connection until an order starts it, whatever callers do, and the next owner respects
 // that.
 func TestHaltOutlivesItsOwner(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -57,6 +64,7 @@ func TestHaltOutlivesItsOwner(t *testing.T) {
 
 // An order that can't be stored is not carried out, because the next owner would not know it.
 func TestOrdersNeedTheStore(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -75,6 +83,7 @@ func TestOrdersNeedTheStore(t *testing.T) {
 
 // A logout includes WhatsApp, which confirms that the device is unlinked.
 func TestLogoutByOrder(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -92,10 +101,12 @@ func TestLogoutByOrder(t *testing.T) {
 
 // A stopped account connects once more for a logout or a deletion, so that WhatsApp unlinks the device.
 func TestAStoppedAccountLeaves(t *testing.T) {
+	t.Parallel()
 	for name, leave := range map[string]func(*operator, context.Context) (bool, error){
 		"logout": (*operator).Logout, "delete": (*operator).Delete,
 	} {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			w := newWorld(t)
 			m := newMemory(t)
 			s := w.pair(m)
@@ -104,6 +115,7 @@ func TestAStoppedAccountLeaves(t *testing.T) {
 				t.Fatal(err)
 			}
 			w.waitFor(s, account.NotInitialized)
+			s.operator.connectWait = testwait.Timeout
 			if confirmed, err := leave(s.operator, ctx); !confirmed || err != nil {
 				t.Errorf("%v, %v", confirmed, err)
 			}
@@ -124,19 +136,27 @@ func TestAStoppedAccountLeaves(t *testing.T) {
 
 // A logout is confirmed only if WhatsApp no longer has the device, and not if just the connection was lost.
 func TestLogoutIsConfirmedByWhatsAppAlone(t *testing.T) {
-	w := newWorld(t)
+	t.Parallel()
+	var requestID atomic.Value
+	w := newWorldOf(t, slog.New(slog.DiscardHandler), emulator.Options{FewPrekeys: true, Tap: func(n waBinary.Node) {
+		if _, ok := n.GetOptionalChildByTag("remove-companion-device"); ok {
+			requestID.Store(n.Attrs["id"])
+		}
+	}})
 	s := w.pair(newMemory(t))
 	ctx := minute(t)
 	w.fault(fault.Fault{Kind: fault.Deaf})
-	go func() {
-		// The assertions hold whenever the connection is lost. By now the logout request has most likely been sent,
-		// which nothing shows.
-		time.Sleep(300 * time.Millisecond)
-		w.emu.ClearFaults()
-		w.fault(fault.Fault{Kind: fault.Refuse})
-		w.fault(fault.Fault{Kind: fault.Drop, ForMS: 1})
-	}()
-	confirmed, err := s.operator.Logout(ctx)
+	var confirmed bool
+	var err error
+	var logout sync.WaitGroup
+	logout.Go(func() { confirmed, err = s.operator.Logout(ctx) })
+	w.eventually("the logout request to be ignored", func() bool {
+		return slices.ContainsFunc(w.emu.Events(0), func(e referee.Event) bool { return e.Kind == referee.KindUnheard && e.ID == requestID.Load() })
+	})
+	w.emu.ClearFaults()
+	w.fault(fault.Fault{Kind: fault.Refuse})
+	w.fault(fault.Fault{Kind: fault.Drop, ForMS: 1})
+	logout.Wait()
 	if linked := len(w.emu.Devices()) > 0; err != nil || confirmed == linked {
 		t.Errorf("confirmed: %v, %v; linked: %v", confirmed, err, linked)
 	}
@@ -144,6 +164,7 @@ func TestLogoutIsConfirmedByWhatsAppAlone(t *testing.T) {
 
 // A ban outlives a stop and a start: only a restart pairs the account again. There is no device to log out.
 func TestStartLeavesABan(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	ctx := minute(t)
@@ -168,6 +189,7 @@ func TestStartLeavesABan(t *testing.T) {
 
 // If the store's answer to an order was lost, the order may have been stored. The next one still takes effect.
 func TestOrdersAfterALostAnswer(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -220,11 +242,13 @@ func (w *world) cutOff(ctx context.Context, m *memory) *Session {
 	}
 	w.waitFor(s, account.NotInitialized)
 	w.fault(fault.Fault{Kind: fault.Refuse})
+	s.operator.connectWait = shortTimeout
 	return s
 }
 
 // An account that can't connect is logged out too, and the caller learns that WhatsApp hasn't confirmed it.
 func TestLogoutWithoutConnection(t *testing.T) {
+	t.Parallel()
 	w, m, ctx := newWorld(t), newMemory(t), minute(t)
 	s := w.cutOff(ctx, m)
 	for range 2 { // a repetition has the same result
@@ -242,6 +266,7 @@ func TestLogoutWithoutConnection(t *testing.T) {
 
 // If the credentials of a stopped account can't be deleted now, the logout fails, and the caller gets the reason.
 func TestLogoutNeedsTheStore(t *testing.T) {
+	t.Parallel()
 	w, m, ctx := newWorld(t), newMemory(t), minute(t)
 	s := w.cutOff(ctx, m)
 	m.mu.Lock()
@@ -260,11 +285,17 @@ func TestLogoutNeedsTheStore(t *testing.T) {
 
 // After concurrent orders, the stored state and the running one agree, whichever order wins.
 func TestOrdersAtTheSameMoment(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
-	ctx := minute(t)
-	for range 20 {
+	for round := range 20 {
+		ctx := minute(t)
+		if round%3 == 0 { // a session opens only five connections in 10 s, so change owners instead of waiting
+			stopNow(t, s)
+			s = w.start(m)
+			w.eventually("the account to be loaded", func() bool { return !s.Snapshot().Pending })
+		}
 		var orders sync.WaitGroup
 		for _, order := range []func(context.Context) error{s.operator.Halt, s.operator.Start} {
 			orders.Go(func() {
@@ -283,6 +314,7 @@ func TestOrdersAtTheSameMoment(t *testing.T) {
 
 // A logout ends a pairing by code, and the phone no longer accepts the code.
 func TestLogoutEndsAPairing(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	if _, err := w.emu.AddPhone(mine, "phone"); err != nil {
 		t.Fatal(err)
@@ -304,10 +336,12 @@ func TestLogoutEndsAPairing(t *testing.T) {
 
 // A logout that waits for another order still logs out, and an order that waits for a deletion doesn't undo it.
 func TestOrdersBehindOthers(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
 	ctx := minute(t)
+	s.operator.connectWait = testwait.Timeout
 	s.operator.busy <- struct{}{} // another order is in progress
 	var orders sync.WaitGroup
 	orders.Go(func() {

@@ -13,6 +13,7 @@ import (
 
 // A caller that may not read can reuse what the account uploaded or sent, but not what it received.
 func TestOnlyReadersSendReceivedFiles(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -63,6 +64,7 @@ func TestOnlyReadersSendReceivedFiles(t *testing.T) {
 
 // A group may have members who never saw a file, so quoting it there gives them access only if the caller may read.
 func TestOnlyReadersQuoteReceivedFilesInGroups(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)

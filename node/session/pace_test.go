@@ -18,6 +18,7 @@ import (
 
 // A failure that a retry doesn't cure leads to ERROR with its code until a restart, despite requests.
 func TestFaultD9WhatTimeDoesNotCure(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	w.fault(fault.Fault{Kind: fault.Fail, Code: 409})
@@ -40,6 +41,7 @@ func TestFaultD9WhatTimeDoesNotCure(t *testing.T) {
 
 // Callers never see more reconnection attempts than the maximum beside them.
 func TestFaultD9AttemptsShown(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	at := time.Now().Add(-100 * time.Second)
@@ -71,6 +73,7 @@ func TestFaultD9AttemptsShown(t *testing.T) {
 
 // If connections keep dropping right after READY, only the first new login comes at once.
 func TestFaultB3DropsAfterEachReady(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	const span = 3 * time.Second
@@ -95,6 +98,7 @@ func TestFaultB3DropsAfterEachReady(t *testing.T) {
 // Orders end every pause, but the account still opens no more connections than WhatsApp tolerates. The caller sees at
 // once when the next one starts.
 func TestFaultB3OrdersArePaced(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	w.fault(fault.Fault{Kind: fault.Fail, Code: 429})

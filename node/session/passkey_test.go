@@ -32,6 +32,7 @@ func (w *world) signed(s *Session) []byte {
 // WhatsApp may ask for a passkey after a scan or a typed code. Once the user has signed, there is no code to compare,
 // because the phone shows none. A caller who confirms anyway gets no error.
 func TestPasskeyLinks(t *testing.T) {
+	t.Parallel()
 	for name, begin := range map[string]func(*world, *Session) error{
 		"scanned": func(w *world, s *Session) error {
 			_, err := w.emu.Scan(w.t.Context(), mine, s.Snapshot().QR)
@@ -46,6 +47,7 @@ func TestPasskeyLinks(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			w := newWorld(t)
 			if _, err := w.emu.AddPhone(mine, "phone"); err != nil {
 				t.Fatal(err)

@@ -27,6 +27,7 @@ func short(t *testing.T) context.Context {
 
 // What somebody says about themselves, that nothing is said, and that it is hidden, are three answers.
 func TestAboutTexts(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	about := func(who string) account.ReadAbout {
@@ -68,6 +69,7 @@ func TestAboutTexts(t *testing.T) {
 
 // Whom a caller blocks by any address is on the list until the block ends, also if both are repeated.
 func TestBlocking(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	third := addPhone(t, w, "5491100000003")
@@ -123,6 +125,7 @@ func (h hiding) Device(ctx context.Context) (*wastore.Device, error) {
 
 // Phones list whom an account has blocked by what the block has named: that must not be a number that only another account was told.
 func TestABlockNamesNoNumberThatTheAccountDoesNotKnow(t *testing.T) {
+	t.Parallel()
 	w, m := newWorld(t), newMemory(t)
 	s := w.pair(m)
 	lid := server.LIDOf(friend) + "@lid"

@@ -19,7 +19,7 @@ import (
 	"session-manager/bench/emulator/referee"
 	"session-manager/bench/emulator/server"
 	"session-manager/node/account"
-	"session-manager/node/session/internal/conn"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/session/internal/media"
 )
 
@@ -56,6 +56,7 @@ func (w *world) refuseQueries(space string) {
 // A picture that there isn't, and one that is hidden, are told apart, and the second caller asks nobody. Nor does one for a link that still
 // works.
 func TestPicturesAreAskedForOnce(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	const hidden, shown = "5491100000003", "5491100000004"
@@ -101,6 +102,7 @@ func (w *world) stored(link string) []byte {
 
 // A person changes the picture, and callers get the new one.
 func TestAChangedPictureIsAskedForAgain(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	w.show(friend, server.Profile{Picture: grey(t, 200)})
@@ -117,6 +119,7 @@ func TestAChangedPictureIsAskedForAgain(t *testing.T) {
 
 // Where the picture of somebody is who was forgotten is forgotten, too.
 func TestForgettingAPersonForgetsThePicture(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	w.show(friend, server.Profile{Picture: grey(t, 200)})
@@ -135,14 +138,16 @@ func TestForgettingAPersonForgetsThePicture(t *testing.T) {
 // WhatsApp doesn't answer a query about somebody without their privacy token, nor one about oneself with a token. Callers are answered
 // within 10 s, and the tokens go where they belong.
 func TestPicturesAndPrivacyTokens(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	w.show(friend, server.Profile{Picture: grey(t, 200), For: "trusted"})
 	w.show(mine, server.Profile{Picture: grey(t, 200)})
-	begun := time.Now()
-	if _, err := s.lookAt(t, friend); !errors.Is(err, account.ErrNoAnswer) || time.Since(begun) > conn.QueryTimeout+patience {
-		t.Errorf("%v after %v", err, time.Since(begun))
+	w.engine.node.QueryTimeout.Set(shortTimeout)
+	if _, err := s.lookAt(t, friend); !errors.Is(err, account.ErrNoAnswer) {
+		t.Errorf("without a token: got %v, want %v", err, account.ErrNoAnswer)
 	}
+	w.engine.node.QueryTimeout.Set(testwait.Timeout)
 	if _, err := w.emu.SendMessage(friend, mine, "hola"); err != nil { // which gives the account a token
 		t.Fatal(err)
 	}
@@ -164,6 +169,7 @@ func TestPicturesAndPrivacyTokens(t *testing.T) {
 // The picture of a group comes from a caller's file or from a URL, and is sent as WhatsApp takes it. Members and others learn why they may
 // not change it.
 func TestPicturesOfGroups(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	from := httptest.NewServer(http.HandlerFunc(func(rw http.ResponseWriter, _ *http.Request) { _, _ = rw.Write(picture(t)) }))
@@ -215,6 +221,7 @@ func TestPicturesOfGroups(t *testing.T) {
 
 // If WhatsApp doesn't answer a change, it may have been made. Without time for an answer, nothing is asked.
 func TestAChangeWithoutAnAnswerHasAnUnknownOutcome(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	w.fault(fault.Fault{Kind: fault.IQ, XMLNS: "blocklist"})

@@ -28,6 +28,7 @@ func (w *world) rename(s *Session, name string) {
 // Recipients see the account's name after the first login, after a change and after a restart. The account never
 // appears online, which would silence its phone.
 func TestRecipientsSeeTheNameOfTheAccount(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -69,6 +70,7 @@ func TestRecipientsSeeTheNameOfTheAccount(t *testing.T) {
 // An account that is set to be online receives the presence of the people it follows, and who is typing, after each
 // login. Another account receives neither.
 func TestPresenceOnRequest(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -128,6 +130,7 @@ func (brokenTokens) GetPrivacyToken(context.Context, types.JID) (*wastore.Privac
 
 // A panic in a subscription doesn't leave the session, which restarts with a new client.
 func TestPanicInASubscription(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -153,6 +156,7 @@ func TestPanicInASubscription(t *testing.T) {
 
 // A person is followed by either national form of the number, though WhatsApp has presence for one alone.
 func TestPresenceByAnotherNationalForm(t *testing.T) {
+	t.Parallel()
 	const written, known = "541155550001", "5491155550001"
 	w := newWorld(t)
 	m := newMemory(t)

@@ -11,6 +11,7 @@ import (
 
 // A reply quotes a message as the chat shows it now.
 func TestRepliesQuoteWhatTheChatShows(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)

@@ -20,6 +20,7 @@ func (f roundTrip) RoundTrip(r *http.Request) (*http.Response, error) { return f
 
 // A node without accounts can check whether it reaches WhatsApp. Any answer will do.
 func TestRule8ReachOfWhatsApp(t *testing.T) {
+	t.Parallel()
 	e := &Engine{node: new(conn.Node), metrics: metrics.New(prometheus.NewRegistry(), nil)}
 	away := errors.New("no route to host")
 	for name, c := range map[string]struct {
@@ -47,6 +48,7 @@ func TestRule8ReachOfWhatsApp(t *testing.T) {
 
 // An account with its own proxy doesn't depend on the node's connection.
 func TestHasOwnWay(t *testing.T) {
+	t.Parallel()
 	stored := newMemory(t)
 	s := &Session{conn: conn.New(new(conn.Node), newHold(51), stored, slog.Default())}
 	if s.HasOwnWay() {

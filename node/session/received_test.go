@@ -16,6 +16,7 @@ import (
 
 // A file is fetched through the account's own proxy, whichever node fetches it.
 func TestFilesComeThroughTheProxy(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	w.pair(m)
@@ -37,6 +38,7 @@ func TestFilesComeThroughTheProxy(t *testing.T) {
 
 // Each failure has its own answer, and one of WhatsApp's hosts is named with what it says.
 func TestFilesThatDoNotCome(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	w.pair(m)

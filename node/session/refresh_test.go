@@ -15,6 +15,7 @@ import (
 	"session-manager/bench/emulator"
 	"session-manager/bench/emulator/server"
 	"session-manager/node/account"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/session/internal/conn"
 )
 
@@ -31,6 +32,7 @@ func refreshingWorld(t *testing.T) *world {
 // WhatsApp refuses the first scan and retires the code's secret. The session shows the same reference with a new secret
 // at once, and that code links the device.
 func TestRefreshedCodeLinks(t *testing.T) {
+	t.Parallel()
 	w := refreshingWorld(t)
 	s := w.start(newMemory(t))
 	first := w.waitFor(s, account.QRRequired)
@@ -51,6 +53,7 @@ func TestRefreshedCodeLinks(t *testing.T) {
 
 // Once the phone and the device have agreed on a secret, a refresh doesn't replace it.
 func TestRefreshAfterTypedCode(t *testing.T) {
+	t.Parallel()
 	w := refreshingWorld(t)
 	s := w.start(newMemory(t))
 	w.waitFor(s, account.QRRequired)
@@ -67,6 +70,7 @@ func TestRefreshAfterTypedCode(t *testing.T) {
 // conn/refresh.go handles a notification that whatsmeow ignores. If this test fails, whatsmeow handles it: delete conn/refresh.go
 // with its tests, and let translate take whatsmeow's event.
 func TestWhatsmeowIgnoresRefreshes(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	if _, err := w.emu.AddPhone(mine, "phone"); err != nil {
 		t.Fatal(err)
@@ -84,7 +88,7 @@ func TestWhatsmeowIgnoresRefreshes(t *testing.T) {
 			codes <- e.Codes
 		}
 	})
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
 	if err := client.ConnectContext(ctx); err != nil {
 		t.Fatal(err)

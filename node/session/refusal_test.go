@@ -26,6 +26,7 @@ func to(recipient, text string) account.Message {
 }
 
 func TestFaultA6GroupOfOneIsNotNobody(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	solo, err := w.emu.AddGroup("solo", []string{mine, mine})
@@ -49,6 +50,7 @@ func TestFaultA6GroupOfOneIsNotNobody(t *testing.T) {
 }
 
 func TestFaultA9SendsEndWithTheirRequests(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	if _, err := s.Send(context.Background(), to(friend, "first contact")); err != nil {
@@ -108,6 +110,7 @@ func unstalled(t *testing.T, test func(try int) error) {
 
 // An attempt ends with its request's deadline, however long WhatsApp may take. None starts if too little time is left.
 func TestFaultA9AttemptsEndWithTheirRequests(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	short, cancel := context.WithTimeout(context.Background(), conn.MinAttempt)
@@ -128,6 +131,7 @@ func TestFaultA9AttemptsEndWithTheirRequests(t *testing.T) {
 }
 
 func TestFaultA10UnknownNumbers(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	for _, number := range []string{"5491199999999", "541155550001", "551187654321"} {
@@ -162,6 +166,7 @@ func addPhone(t *testing.T, w *world, number string) string {
 }
 
 func TestFaultA11CodesOfErrorAcks(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	if _, err := s.Send(context.Background(), to(friend, "first contact")); err != nil {

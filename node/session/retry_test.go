@@ -12,6 +12,7 @@ import (
 // A phone that has lost its sessions asks again for messages that it can't decrypt. Messages that are still kept go out
 // again. Others are counted, because nothing else reports them.
 func TestFaultA1AnUnansweredRetryIsCounted(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)

@@ -71,6 +71,7 @@ func (w *world) asks(id string) (n int) {
 // Ten want a file that WhatsApp has deleted: the phone is asked once, also for those who come late, and all get it. So it is in groups,
 // where the phone has to be told who has written the message.
 func TestPhoneIsAskedOnce(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -116,6 +117,7 @@ func TestPhoneIsAskedOnce(t *testing.T) {
 
 // The phone doesn't have the file, or doesn't answer.
 func TestPhoneHasNoFile(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -148,6 +150,7 @@ func TestPhoneHasNoFile(t *testing.T) {
 
 // An answer of the phone that can't be one harms no other account of the node.
 func TestPhoneAnswersNonsense(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)

@@ -48,6 +48,7 @@ func documentWithID(id, content string) phone.Writing {
 
 // Two files with one message ID can be requested from the phone at the same time.
 func TestReuploadsOfFilesWithOneID(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -85,6 +86,7 @@ func TestReuploadsOfFilesWithOneID(t *testing.T) {
 
 // The media ID of an upload never leads to a received file, and a chat selects among files with one message ID.
 func TestSendingFilesWithReusedIDs(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)

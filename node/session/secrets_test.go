@@ -43,6 +43,7 @@ func (m *memory) storedSecrets(t *testing.T, id string) (n int) {
 
 // Messages carry a reporting token that the recipient can verify. Only the secret of a poll costs a write.
 func TestMessagesHaveReportingTokens(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -70,6 +71,7 @@ func TestMessagesHaveReportingTokens(t *testing.T) {
 
 // The next owner repeats a send with the same secret, and reads an edit that the phone encrypts with the secret of the first copy.
 func TestARepeatedSendKeepsItsSecret(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -115,6 +117,7 @@ func (w *world) checkEncryptedEdit(m *memory, id string) {
 
 // A copy that the next owner sends after a retry receipt has the message's secret, in the place where its recipient reads it.
 func TestACopyAfterARetryReceiptKeepsItsSecret(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -143,6 +146,7 @@ func TestACopyAfterARetryReceiptKeepsItsSecret(t *testing.T) {
 
 // Encrypted reactions and comments to a sent message are readable, whichever of the account's addresses they use.
 func TestEncryptedRepliesToSentMessagesAreReadable(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	name := w.ofTwo()

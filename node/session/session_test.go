@@ -14,6 +14,7 @@ import (
 )
 
 func TestPairSendReceive(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -47,6 +48,7 @@ func TestPairSendReceive(t *testing.T) {
 }
 
 func TestRestartNeedsNoQR(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -71,6 +73,7 @@ func TestRestartNeedsNoQR(t *testing.T) {
 }
 
 func TestUnstoredIncomingComesAgain(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -96,6 +99,7 @@ func TestUnstoredIncomingComesAgain(t *testing.T) {
 // A store failure ends the connection before WhatsApp gets an acknowledgement, and no login is tried until the store is
 // back. Then WhatsApp delivers the message again.
 func TestNoLoginWhileTheStoreIsAway(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -125,6 +129,7 @@ func TestNoLoginWhileTheStoreIsAway(t *testing.T) {
 
 // The first session that finds the store back wakes all others that wait for it.
 func TestAStoreThatReturnsEndsTheWait(t *testing.T) {
+	t.Parallel()
 	returned := make(chan struct{})
 	hold := newHold(51)
 	defer hold.End(ownership.ErrReleased)

@@ -17,6 +17,7 @@ import (
 // The pace applies only to new messages. A message that may have been sent gets its answer and no PacedError, or its
 // caller might send it as a new one.
 func TestThePaceIsForNewMessages(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -50,7 +51,8 @@ func TestThePaceIsForNewMessages(t *testing.T) {
 
 // No message waits for the pace for longer than its caller allows.
 func TestWaitingForThePace(t *testing.T) {
-	const pace, patience = 200 * time.Millisecond, 700 * time.Millisecond
+	t.Parallel()
+	const pace, maxWait = 200 * time.Millisecond, 700 * time.Millisecond
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -64,13 +66,13 @@ func TestWaitingForThePace(t *testing.T) {
 	for i := range messages {
 		sends.Go(func() {
 			_, err := s.Send(ctx, account.Message{
-				To: friend, Text: strconv.Itoa(i), Key: strconv.Itoa(i), BodyHash: [32]byte{byte(i)}, Patience: patience,
+				To: friend, Text: strconv.Itoa(i), Key: strconv.Itoa(i), BodyHash: [32]byte{byte(i)}, Patience: maxWait,
 			})
 			var paced *account.PacedError
 			switch {
 			case err == nil:
 				sent.Add(1)
-			case errors.As(err, &paced) && paced.Left > patience:
+			case errors.As(err, &paced) && paced.Left > maxWait:
 				refused.Add(1)
 			default:
 				t.Error(err)
@@ -86,6 +88,7 @@ func TestWaitingForThePace(t *testing.T) {
 
 // Messages that wait for the pace go out in the order in which they came, each after its pause, even after a slow one.
 func TestMessagesKeepThePace(t *testing.T) {
+	t.Parallel()
 	const pace, messages = 400 * time.Millisecond, 3
 	w := newWorld(t)
 	m := newMemory(t)
@@ -120,6 +123,7 @@ func TestMessagesKeepThePace(t *testing.T) {
 
 // A proxy that doesn't answer leads to a rest of minutes. A new proxy setting ends it, because the user is waiting.
 func TestANewProxyEndsARest(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	m.set.Proxy = "http://127.0.0.1:1"

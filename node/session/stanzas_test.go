@@ -51,6 +51,7 @@ func (w *stanzaWorld) do(c account.Command) func() error {
 }
 
 func TestHandWrittenStanzasMatchWhatsmeows(t *testing.T) {
+	t.Parallel()
 	var tap stanzaTap
 	w := &stanzaWorld{ctx: t.Context(), m: newMemory(t)}
 	w.world = newWorldOf(t, slog.New(slog.DiscardHandler), emulator.Options{FewPrekeys: true, Tap: tap.add})

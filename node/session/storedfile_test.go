@@ -18,6 +18,7 @@ import (
 
 // An upload can be read, and sent as any type that its content allows.
 func TestUploadsAreSentByID(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -63,6 +64,7 @@ func TestUploadsAreSentByID(t *testing.T) {
 
 // A file that came in is sent by the number of its event, as another type too.
 func TestReceivedFilesAreSentByID(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)

@@ -35,6 +35,7 @@ func (s *versionStore) PutWebVersion(_ context.Context, version string) error {
 
 // A node that can't read WhatsApp's page logs in with the version that worked before, although the built-in one is refused.
 func TestRestartedNodeLogsInWithTheStoredVersion(t *testing.T) {
+	t.Parallel()
 	w, m, store := newWorld(t), newMemory(t), new(versionStore)
 	restart := func(endpoint string) {
 		key := w.emu.RootKey()

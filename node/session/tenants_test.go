@@ -207,6 +207,7 @@ func (a tenant) countMessages(chat string) int {
 // An account observes the same about another account's customer as about a person whom no account knows. WhatsApp throttles its lookups
 // here, so that any difference can only come from data that the accounts share.
 func TestAnAccountLearnsNothingFromAnotherAccount(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	ours, theirs := w.twoTenants()
 	w.kind(ours.Session, "first", account.Message{To: friend, Text: "hola"})
@@ -250,6 +251,7 @@ func TestAnAccountLearnsNothingFromAnotherAccount(t *testing.T) {
 
 // An account can write to people whose LID only another account knows: by number, by LID, and in a group.
 func TestSendingToAnotherAccountsCustomers(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	ours, theirs := w.twoTenants()
 	const byNumber, byOtherForm, byLID, member = "5491155500001", "5491155500002", "5491155500003", "5491155500004"

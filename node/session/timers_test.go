@@ -16,6 +16,7 @@ import (
 // The account's messages have the chat's timer, whoever has set it, even after a change of owner, so no phone warns
 // about a missing one.
 func TestMessagesLastAsLongAsTheirChatSays(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
@@ -64,9 +65,11 @@ func TestMessagesLastAsLongAsTheirChatSays(t *testing.T) {
 
 // The first message to a chat has the timer from before the pairing, unless a newer one has been set since.
 func TestTimersComeWithTheHistory(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	m := newMemory(t)
 	s := w.pair(m)
+	w.rename(s, "phone") // otherwise a message from the phone makes the first send wait for the name
 	lid := server.LIDOf(friend) + "@lid"
 	share := func(seconds uint32, since int64, people int) {
 		t.Helper()

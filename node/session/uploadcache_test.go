@@ -17,6 +17,7 @@ import (
 
 // A file that goes to many people is uploaded once, also if they are written to at the same time.
 func TestOneUploadForManyPeople(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	var sends sync.WaitGroup
@@ -47,6 +48,7 @@ func TestOneUploadForManyPeople(t *testing.T) {
 
 // An upload ends when its session stops, so that the next owner begins with it at once, and no hand-over waits.
 func TestUploadEndsWithItsSession(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	// The first upload begins with a query, which is not to be cancelled: see awaitFetches.
@@ -74,6 +76,7 @@ func TestUploadEndsWithItsSession(t *testing.T) {
 
 // Texts go on while as many files of the account as may be on their way don't move.
 func TestTextsPassUploads(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	if err := w.emu.SetFault(fault.Fault{Kind: fault.Media, Method: "POST", Effect: fault.Stall}); err != nil {

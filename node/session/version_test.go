@@ -19,6 +19,7 @@ import (
 	"session-manager/bench/emulator/server"
 	"session-manager/node/account"
 	"session-manager/node/lib/syncbuffer"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 	"session-manager/node/session/internal/lifecycle"
 )
@@ -33,6 +34,7 @@ func (w *world) loseSockets() {
 
 // If WhatsApp refuses the version, the session looks it up and logs in with the newer one.
 func TestARefusedVersionIsLookedUp(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	s := w.pair(newMemory(t))
 	if err := w.emu.SetFault(fault.Fault{Kind: fault.Outdated, Number: fault.Everyone}); err != nil {
@@ -51,6 +53,7 @@ func TestARefusedVersionIsLookedUp(t *testing.T) {
 
 // If there is no newer version, the node logs that once, and its accounts wait for one. They need no request then.
 func TestRefusedAccountsComeBackWithANewerVersion(t *testing.T) {
+	t.Parallel()
 	var lines syncbuffer.Buffer
 	w := newLoggingWorld(t, slog.New(slog.NewTextHandler(&lines, nil)))
 	s := w.pair(newMemory(t))
@@ -80,6 +83,7 @@ func TestRefusedAccountsComeBackWithANewerVersion(t *testing.T) {
 // Phones refuse to link old versions, and the client gets no error. So even the first pairing after a start uses the
 // version from the look-up, and not the built-in one.
 func TestAPairingHasAFreshVersion(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.emu.SetVersions(server.Versions{LinksFrom: server.ClientRevision})
 	there := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: w.emu.Addr()})
@@ -98,6 +102,7 @@ func TestAPairingHasAFreshVersion(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(engine.Close)
+	engine.versionWait = testwait.Timeout
 	fresh := *w
 	fresh.engine = engine
 	fresh.pair(newMemory(t))
@@ -105,6 +110,7 @@ func TestAPairingHasAFreshVersion(t *testing.T) {
 
 // An operator's version takes precedence over the page.
 func TestASetVersionStands(t *testing.T) {
+	t.Parallel()
 	w := newWorldOf(t, slog.New(slog.DiscardHandler), emulator.Options{FewPrekeys: true})
 	set := w.engine.version.Now()
 	set[2] = server.ClientRevision - 5

@@ -13,6 +13,7 @@ import (
 	"session-manager/bench/emulator"
 	"session-manager/bench/emulator/phone"
 	"session-manager/node/account"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 	"session-manager/node/session/internal/chatlimit"
 	"session-manager/node/session/internal/contacts"
@@ -49,7 +50,7 @@ func newLoggingWorld(t *testing.T, log *slog.Logger) *world {
 
 func newWorldOf(t *testing.T, log *slog.Logger, o emulator.Options) *world {
 	t.Helper()
-	o.RootKeySeed = []byte("session tests")
+	o.RootKeySeed = []byte(rootKeySeed)
 	emu, err := emulator.New(o)
 	if err != nil {
 		t.Fatal(err)
@@ -66,8 +67,12 @@ func newWorldOf(t *testing.T, log *slog.Logger, o emulator.Options) *world {
 		t.Fatal(err)
 	}
 	t.Cleanup(engine.Close)
+	engine.node.QueryTimeout.Set(testwait.Timeout)
 	return &world{t: t, emu: emu, engine: engine, registry: registry}
 }
+
+// shortTimeout replaces a timeout of the product that a test expects to expire.
+const shortTimeout = 100 * time.Millisecond
 
 func newHold(c ownership.Cliente) *ownership.Hold {
 	lease := ownership.NewLease(1, time.Now(), time.Hour, time.Second)
@@ -86,7 +91,7 @@ func (w *world) startHeld(m fullStore) (*Session, *ownership.Hold) {
 		s.Stop(ownership.ErrReleased)
 		select {
 		case <-s.Done():
-		case <-time.After(patience):
+		case <-time.After(testwait.Timeout):
 			w.t.Error("the session does not end")
 		}
 		hold.End(ownership.ErrReleased)
@@ -97,7 +102,7 @@ func (w *world) startHeld(m fullStore) (*Session, *ownership.Hold) {
 // waitFor waits until the session is in the given state.
 func (w *world) waitFor(s *Session, state account.State) account.Snapshot {
 	w.t.Helper()
-	deadline := time.After(patience)
+	deadline := time.After(testwait.Timeout)
 	for {
 		changed := s.Changed()
 		now := s.Snapshot()
@@ -111,9 +116,6 @@ func (w *world) waitFor(s *Session, state account.State) account.Snapshot {
 		}
 	}
 }
-
-// patience limits waits that usually take no time. It is long because machines may stall.
-const patience = time.Minute
 
 const (
 	mine   = "5491100000001"
@@ -152,11 +154,7 @@ func (w *world) inbox(number string) []phone.Message {
 
 func (w *world) eventually(what string, ok func() bool) {
 	w.t.Helper()
-	for deadline := time.Now().Add(patience); !ok(); time.Sleep(5 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			w.t.Fatalf("waited in vain: %s", what)
-		}
-	}
+	testwait.Eventually(w.t, what, ok)
 }
 
 // fullStore is a fake that serves every part of a session.
