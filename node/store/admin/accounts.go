@@ -39,21 +39,21 @@ func NewAccounts(db *database.Client, hooks *webhooks.Store) *Accounts {
 // Close writes the pending states and stops the background writer.
 func (a *Accounts) Close() { a.snapshots.Close() }
 
-// Accounts returns up to limit accounts whose cliente is greater than after, in order.
+// Accounts returns up to limit accounts whose ID is greater than after, in order.
 func (a *Accounts) Accounts(ctx context.Context, after ownership.Cliente, limit int) ([]account.Entry, error) {
-	return a.accountsOf(ctx, int64(after), 0, limit)
+	return a.queryEntries(ctx, int64(after), 0, limit)
 }
 
 // Entry returns one account, or false if it doesn't exist.
 func (a *Accounts) Entry(ctx context.Context, c ownership.Cliente) (account.Entry, bool, error) {
-	all, err := a.accountsOf(ctx, int64(c)-1, int64(c), 1)
+	all, err := a.queryEntries(ctx, int64(c)-1, int64(c), 1)
 	if err != nil || len(all) == 0 {
 		return account.Entry{}, false, err
 	}
 	return all[0], true, nil
 }
 
-func (a *Accounts) accountsOf(ctx context.Context, after, only int64, limit int) ([]account.Entry, error) {
+func (a *Accounts) queryEntries(ctx context.Context, after, only int64, limit int) ([]account.Entry, error) {
 	rows, err := a.db.Query(ctx, accountsSQL, after, only, limit)
 	all, err := dbutil.ConvertRowFn[account.Entry](func(row dbutil.Scannable) (e account.Entry, err error) {
 		var jid, snapshot string
@@ -68,13 +68,13 @@ func (a *Accounts) accountsOf(ctx context.Context, after, only int64, limit int)
 	return all, a.db.WrapError(err)
 }
 
-// underWay is how long an unacknowledged send may still be in progress. No caller waits longer.
-const underWay = 30 * time.Second
+// inFlightTimeout is how long an unacknowledged send may still be in progress. No caller waits longer.
+const inFlightTimeout = 30 * time.Second
 
-// Queues returns how many events, sends and dead letters of a cliente are waiting, each capped at MaxCount, and
-// how many webhooks are disabled.
+// Queues returns how many events, sends and dead letters of an account are waiting, each capped at webhooks.MaxCount,
+// and how many webhooks are disabled.
 func (a *Accounts) Queues(ctx context.Context, c ownership.Cliente) (q account.Queues, err error) {
-	err = a.db.QueryRow(ctx, queuesSQL, int64(c), database.Micros(time.Now().Add(-underWay)), webhooks.MaxCount).
+	err = a.db.QueryRow(ctx, queuesSQL, int64(c), database.Micros(time.Now().Add(-inFlightTimeout)), webhooks.MaxCount).
 		Scan(&q.Events, &q.Sends, &q.DeadLetters)
 	if err != nil {
 		return q, a.db.WrapError(err)
@@ -85,16 +85,16 @@ func (a *Accounts) Queues(ctx context.Context, c ownership.Cliente) (q account.Q
 
 const needsOwner = "(jid IS NOT NULL AND desired = 'running')"
 
-// Wanted returns the clientes that need an owner: those that are paired and neither stopped nor deleted. If of is
-// empty, it looks at all clientes, otherwise only at those.
-func (a *Accounts) Wanted(ctx context.Context, of ...ownership.Cliente) ([]ownership.Cliente, error) {
+// NeedingOwner returns the accounts that need an owner: those that are paired and neither stopped nor deleted. If only
+// isn't empty, it considers just those accounts.
+func (a *Accounts) Wanted(ctx context.Context, only ...ownership.Cliente) ([]ownership.Cliente, error) {
 	var rows dbutil.Rows
 	var err error
-	if len(of) == 0 {
+	if len(only) == 0 {
 		rows, err = a.db.Query(ctx, "SELECT cliente FROM clientes WHERE "+needsOwner)
 	} else {
-		list := make([]int64, len(of))
-		for i, c := range of {
+		list := make([]int64, len(only))
+		for i, c := range only {
 			list[i] = int64(c)
 		}
 		rows, err = a.db.Query(ctx, "SELECT cliente FROM clientes WHERE "+needsOwner+" AND cliente = ANY ($1::bigint[])", list)
@@ -104,27 +104,27 @@ func (a *Accounts) Wanted(ctx context.Context, of ...ownership.Cliente) ([]owner
 	return all, a.db.WrapError(err)
 }
 
-// Doomed returns the clientes that an operator has deleted and whose data isn't completely gone.
+// PendingDeletion returns the accounts that an operator has deleted and whose data hasn't been completely erased.
 func (a *Accounts) Doomed(ctx context.Context) ([]ownership.Cliente, error) {
 	rows, err := a.db.Query(ctx, "SELECT cliente FROM clientes WHERE desired = 'deleted'")
 	all, err := dbutil.ConvertRowFn[ownership.Cliente](dbutil.ScanSingleColumn[ownership.Cliente]).NewRowIter(rows, err).AsList()
 	return all, a.db.WrapError(err)
 }
 
-// Backlog returns the clientes that are unpaired or stopped but have undelivered events for a webhook. They need an
-// owner, too. If of isn't 0, it looks only at that cliente.
-func (a *Accounts) Backlog(ctx context.Context, of ownership.Cliente) ([]ownership.Cliente, error) {
-	rows, err := a.db.Query(ctx, backlogSQL, int64(of))
+// WithBacklog returns the accounts that are unpaired or stopped but have undelivered events for a webhook. They need an
+// owner, too. If only isn't 0, it considers just that account.
+func (a *Accounts) Backlog(ctx context.Context, only ownership.Cliente) ([]ownership.Cliente, error) {
+	rows, err := a.db.Query(ctx, backlogSQL, int64(only))
 	all, err := dbutil.ConvertRowFn[ownership.Cliente](dbutil.ScanSingleColumn[ownership.Cliente]).NewRowIter(rows, err).AsList()
 	return all, a.db.WrapError(err)
 }
 
-// Paired reports whether the cliente has a device.
+// Paired reports whether the account has a device.
 func (a *Accounts) Paired(ctx context.Context, c ownership.Cliente) (bool, error) {
 	return a.db.Exists(ctx, "SELECT 1 FROM clientes WHERE cliente = $1 AND jid IS NOT NULL", c)
 }
 
-// Known reports whether the cliente exists.
+// Exists reports whether the account exists.
 func (a *Accounts) Known(ctx context.Context, c ownership.Cliente) (bool, error) {
 	return a.db.Exists(ctx, "SELECT 1 FROM clientes WHERE cliente = $1 AND desired <> 'deleted'", c)
 }

@@ -22,25 +22,25 @@ func NewAuditLog(db *database.Client) *AuditLog { return &AuditLog{db: db} }
 // AuditRetention is how long audit entries are kept.
 const AuditRetention = purge.ExpiredKeyRetention
 
-// PutAct stores an audit entry, and deletes expired ones.
-func (l *AuditLog) PutAct(ctx context.Context, act account.Act) error {
-	act.ID = ulid.MustNew(ulid.Timestamp(act.At), ulid.DefaultEntropy()).String()
-	text, err := json.Marshal(act)
+// PutAuditEntry stores an audit entry, and deletes expired ones.
+func (l *AuditLog) PutAct(ctx context.Context, entry account.Act) error {
+	entry.ID = ulid.MustNew(ulid.Timestamp(entry.At), ulid.DefaultEntropy()).String()
+	text, err := json.Marshal(entry)
 	if err != nil {
 		return err
 	}
-	if _, err := l.db.Exec(ctx, "INSERT INTO acts (id, act) VALUES ($1, $2)", act.ID, string(text)); err != nil {
+	if _, err := l.db.Exec(ctx, "INSERT INTO acts (id, act) VALUES ($1, $2)", entry.ID, string(text)); err != nil {
 		return l.db.WrapError(err)
 	}
-	var old ulid.ULID
-	if err := old.SetTime(ulid.Timestamp(act.At.Add(-AuditRetention))); err != nil {
+	var cutoff ulid.ULID
+	if err := cutoff.SetTime(ulid.Timestamp(entry.At.Add(-AuditRetention))); err != nil {
 		return err
 	}
-	_, err = l.db.Exec(ctx, "DELETE FROM acts WHERE id < $1", old.String())
+	_, err = l.db.Exec(ctx, "DELETE FROM acts WHERE id < $1", cutoff.String())
 	return l.db.WrapError(err)
 }
 
-// Acts returns up to limit audit entries, latest first. If before is not "", it returns only entries older than the one
+// AuditEntries returns up to limit audit entries, latest first. If before is not "", it returns only entries older than the one
 // with that ID.
 func (l *AuditLog) Acts(ctx context.Context, before string, limit int) ([]account.Act, error) {
 	if before == "" {

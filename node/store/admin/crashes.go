@@ -12,26 +12,26 @@ import (
 	"session-manager/node/store/database"
 )
 
-// A conviction records that a cliente's data crashed a process. It isn't protected by the fence, because it is written
-// on behalf of the dead process. The next owner may have raised the fence already, and the write would be refused just
-// when it is needed. That is safe: a conviction is true whoever owns the cliente, repeating it has no effect, and a
-// false one could at worst cause a rest. Only the owner can end a rest early, and that write is fenced.
+// A quarantine records that an account's data crashed a process. The write isn't fenced, because it is made on behalf
+// of the dead process: the next owner may have raised the fence already, and the write would be rejected just when it
+// is needed. That is safe. The record is true whoever owns the account, repeating it has no effect, and a false one
+// could at worst cause a quarantine. Only the owner can end a quarantine early, and that write is fenced.
 
 //go:embed statements/convict.sql
 var convictSQL string
 
 const (
-	// MinQuarantine is how long a cliente rests after its first crash. Each further crash doubles it.
+	// MinQuarantine is the length of an account's first quarantine. Each further crash doubles it.
 	MinQuarantine = 10 * time.Minute
-	// MaxQuarantine is the maximum duration of a rest.
+	// MaxQuarantine is the maximum length of a quarantine.
 	MaxQuarantine = 24 * time.Hour
-	// QuarantineMemory is how long after a rest another crash still counts as a further one.
+	// QuarantineMemory is how long after a quarantine another crash still counts as a repeat.
 	QuarantineMemory = 24 * time.Hour
 	// maxCause is the maximum length of a stored cause, in bytes.
 	maxCause = 500
 )
 
-// Crash is the death of a process, and the cliente that caused it.
+// Crash describes a crash of a process, and the account that caused it.
 type Crash struct {
 	Cliente ownership.Cliente
 	Process ownership.Process // the process that died
@@ -39,7 +39,7 @@ type Crash struct {
 	Cause   string            // description
 }
 
-// QuarantineStore records convictions. It runs no migrations, because the dead process has already run them.
+// QuarantineStore records quarantines. It runs no migrations, because the crashed process has already run them.
 type QuarantineStore struct{ db *database.DB }
 
 // NewQuarantineStore returns a QuarantineStore that uses the connections of db.
@@ -61,23 +61,23 @@ func OpenQuarantineStore(cfg database.Config) (*QuarantineStore, error) {
 // Close closes the connections.
 func (s *QuarantineStore) Close() error { return s.db.Close() }
 
-// Convict records a crash and returns how long the cliente rests from now on. It returns 0 if the rest is already over,
-// or the crash was recorded before.
+// Quarantine records a crash and returns the remaining time of the account's quarantine. It returns 0 if the quarantine
+// is already over, or the crash was recorded before.
 func (s *QuarantineStore) Convict(ctx context.Context, crash Crash) (time.Duration, error) {
 	ctx, cancel := context.WithTimeout(ctx, database.AnswerTime)
 	defer cancel()
-	var left int64
+	var remaining int64
 	err := s.db.QueryRowContext(ctx, convictSQL,
-		int64(crash.Cliente), crash.Process.Incarnation, crash.Process.Node, cleanCause(crash.Cause),
-		MinQuarantine.Microseconds(), max(0, crash.Ago).Microseconds(), MaxQuarantine.Microseconds(), QuarantineMemory.Microseconds()).Scan(&left)
+		int64(crash.Cliente), crash.Process.Incarnation, crash.Process.Node, sanitizeCause(crash.Cause),
+		MinQuarantine.Microseconds(), max(0, crash.Ago).Microseconds(), MaxQuarantine.Microseconds(), QuarantineMemory.Microseconds()).Scan(&remaining)
 	if errors.Is(err, sql.ErrNoRows) {
 		return 0, nil
 	}
-	return max(0, time.Duration(left)*time.Microsecond), err
+	return max(0, time.Duration(remaining)*time.Microsecond), err
 }
 
-// cleanCause returns text without what a database refuses (NUL, invalid UTF-8), cut to maxCause bytes.
-func cleanCause(text string) string {
+// sanitizeCause removes NUL and invalid UTF-8, which a database rejects, and truncates text to maxCause bytes.
+func sanitizeCause(text string) string {
 	text = strings.ToValidUTF8(strings.ReplaceAll(text, "\x00", ""), "")
 	return strings.ToValidUTF8(text[:min(len(text), maxCause)], "")
 }

@@ -33,48 +33,47 @@ type snapshotBatcher struct {
 	*database.Batcher
 	db *database.Client
 
-	mu      sync.Mutex // guards waiting
-	waiting map[*fence.Guard]account.Snapshot
+	mu      sync.Mutex // guards pending
+	pending map[*fence.Guard]account.Snapshot
 }
 
-// statesEvery is how long states are collected before a write. A starting session passes through several of them within
+// snapshotDelay is how long states are collected before a write. A starting session passes through several of them within
 // that time.
-const statesEvery = 250 * time.Millisecond
+const snapshotDelay = 250 * time.Millisecond
 
 func startSnapshotBatcher(db *database.Client) *snapshotBatcher {
-	l := &snapshotBatcher{db: db, waiting: make(map[*fence.Guard]account.Snapshot)}
-	l.Batcher = database.StartBatcher(statesEvery, l.write)
-	return l
+	b := &snapshotBatcher{db: db, pending: make(map[*fence.Guard]account.Snapshot)}
+	b.Batcher = database.StartBatcher(snapshotDelay, b.write)
+	return b
 }
 
-// Tell schedules a write of the state that the account's session reports. It doesn't block. Pairing secrets (QR code,
-// pairing code) are not stored.
-func (r *Reporter) Tell(now account.Snapshot) {
-	now.QR, now.Pairing.Code, now.Pairing.Request = "", "", ""
-	l := r.snapshots
-	l.mu.Lock()
-	l.waiting[r.guard] = now
-	l.mu.Unlock()
-	l.Schedule()
+// SaveSnapshot schedules a write of the state that the account's session reports. It doesn't block. Pairing secrets (QR
+// code, pairing code) are not stored.
+func (r *Reporter) Tell(snapshot account.Snapshot) {
+	snapshot.QR, snapshot.Pairing.Code, snapshot.Pairing.Request = "", "", ""
+	b := r.snapshots
+	b.mu.Lock()
+	b.pending[r.guard] = snapshot
+	b.mu.Unlock()
+	b.Schedule()
 }
 
-// Written waits until all states passed to Tell are stored, or ctx ends.
+// FlushSnapshots waits until all states passed to SaveSnapshot are stored, or ctx ends.
 func (r *Reporter) Written(ctx context.Context) { r.snapshots.Flush(ctx) }
 
-// write stores the waiting states. Those that the database doesn't accept now are retried, unless a newer one has
-// arrived.
+// write stores the pending states. It retries those that fail, unless a newer one has arrived.
 func (b *snapshotBatcher) write() {
 	b.mu.Lock()
-	waiting := b.waiting
-	b.waiting = make(map[*fence.Guard]account.Snapshot)
+	pending := b.pending
+	b.pending = make(map[*fence.Guard]account.Snapshot)
 	b.mu.Unlock()
-	left := fence.WriteBatches(b.db, waiting, func(
+	retry := fence.WriteBatches(b.db, pending, func(
 		ctx context.Context, owners []fence.Owner, accounts map[*ownership.Hold]*fence.Guard,
 	) error {
 		var clientes, generations, revisions []int64
 		var snapshots []string
 		for _, o := range owners {
-			text, err := json.Marshal(waiting[accounts[o.Hold]])
+			text, err := json.Marshal(pending[accounts[o.Hold]])
 			if err != nil {
 				return err
 			}
@@ -84,14 +83,14 @@ func (b *snapshotBatcher) write() {
 		_, err := b.db.Exec(database.Typed(ctx), putStatesSQL, clientes, generations, revisions, snapshots, b.db.Process.Incarnation)
 		return err
 	})
-	if len(left) == 0 {
+	if len(retry) == 0 {
 		return
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	for _, g := range left {
-		if _, newer := b.waiting[g]; !newer {
-			b.waiting[g] = waiting[g]
+	for _, g := range retry {
+		if _, newer := b.pending[g]; !newer {
+			b.pending[g] = pending[g]
 		}
 	}
 	time.AfterFunc(fence.RetryDelay, b.Schedule)

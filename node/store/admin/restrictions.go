@@ -21,26 +21,26 @@ var (
 	putChatLimitSQL string
 )
 
-// Restrictions manages what keeps one account from working: WhatsApp's limits on new chats, a ban, and a quarantine.
+// Restrictions manages the restrictions of one account: WhatsApp's limits on new chats, a ban, and a quarantine.
 type Restrictions struct{ guard *fence.Guard }
 
 // NewRestrictions returns the restrictions of guard's account.
 func NewRestrictions(guard *fence.Guard) *Restrictions { return &Restrictions{guard: guard} }
 
-// Lift deletes the cliente's restriction and what is left of the restricted device. Without a restriction it does
+// LiftRestriction deletes the account's restriction and what is left of the restricted device. Without a restriction it does
 // nothing.
 func (r *Restrictions) Lift(ctx context.Context) error {
 	_, err := r.guard.ExecChecked(ctx, liftRestrictionSQL)
 	return err
 }
 
-// EndRest ends the cliente's rest early. The next crash still doubles the duration.
+// EndQuarantine ends the account's quarantine early. The next crash still doubles the duration.
 func (r *Restrictions) EndRest(ctx context.Context) error {
 	_, err := r.guard.ExecChecked(ctx, endRestSQL)
 	return err
 }
 
-// ChatLimits returns the stored limits on the account's new chats. Those of a device that was linked before don't count.
+// ChatLimits returns the stored limits on the account's new chats. It ignores those of a previously linked device.
 func (r *Restrictions) ChatLimits(ctx context.Context) (account.ChatLimits, error) {
 	return fence.Read(ctx, r.guard, func(ctx context.Context) (account.ChatLimits, error) {
 		var locked, capped int64

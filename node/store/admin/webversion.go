@@ -23,7 +23,8 @@ func (v *WebVersions) WebVersion(ctx context.Context) (version string, err error
 	return version, v.db.WrapError(err)
 }
 
-// PutWebVersion stores that version for all nodes. The birth row exists by then, because no account logs in before (protocol rule 1).
+// PutWebVersion stores the version for all nodes. It is kept in the identity row, which exists before any account logs
+// in (protocol rule 1).
 func (v *WebVersions) PutWebVersion(ctx context.Context, version string) error {
 	_, err := v.db.Exec(ctx, "UPDATE birth SET web_version = $1 WHERE id = 1", version)
 	return v.db.WrapError(err)

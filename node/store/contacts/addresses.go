@@ -11,7 +11,8 @@ import (
 	"session-manager/node/store/database"
 )
 
-// BothAddresses returns JIDs without devices, and the other address of each person for whom the cliente knows it.
+// BothAddresses returns the given JIDs without their device part, followed by the LID and phone number of each person
+// whose pair the account knows.
 func (d *Directory) BothAddresses(ctx context.Context, c ownership.Cliente, jids []string) ([]string, error) {
 	var all, lids, pns []string
 	for _, jid := range jids {
@@ -40,7 +41,7 @@ func (d *Directory) BothAddresses(ctx context.Context, c ownership.Cliente, jids
 	return slices.Concat(all, slices.Concat(more...)), err
 }
 
-// PlainJID returns a JID without its device, as files have it.
+// PlainJID returns a JID without its device part, the form used in the table files.
 func PlainJID(text string) string {
 	lid, pn, other := SplitAddresses(text, "")
 	switch {
@@ -74,7 +75,7 @@ func SplitAddresses(sender, alt string) (lid, pn, other any) {
 	return lid, pn, other
 }
 
-// PhoneOf returns the phone number of a device as callers see it, or "" if there is none.
+// PhoneOf returns the phone number of a device in the API's format, or "" if there is none.
 func PhoneOf(jid string) string {
 	if device, err := types.ParseJID(jid); err == nil && device.User != "" {
 		return "+" + device.User

@@ -15,8 +15,8 @@ import (
 	"session-manager/node/store/database"
 )
 
-// This file lists the people whom an account knows. whatsmeow has a row for each address, so a person may have two: the address book's
-// names stand at the phone number, and those that people have chosen at both. Any node reads them, whoever owns the account.
+// whatsmeow has a row for each address, so a person may have two. Address book names are stored under the phone number,
+// and names that people have chosen for themselves under both addresses.
 
 // Directory reads the people whom an account knows. Any node may use it, whoever owns the account.
 type Directory struct{ db *database.Client }
@@ -33,25 +33,25 @@ const (
 	contactsSQL = contactColumns + "their_jid > $2::text ORDER BY their_jid LIMIT $3"
 	// contactsAtSQL reads those at addresses $2.
 	contactsAtSQL = contactColumns + "their_jid = ANY ($2::text[])"
-	// ownSQL reads the two addresses of cliente $1.
+	// ownSQL reads the two addresses of account $1.
 	ownSQL = `SELECT COALESCE(c.jid, ''), COALESCE(d.lid, '') FROM clientes c LEFT JOIN whatsmeow_device d ON d.jid = c.jid
 		WHERE c.cliente = $1`
 )
 
 const (
-	// contactBatch is how many rows are read at once if few of them are wanted.
-	contactBatch = 1000
-	// mostContacts is how many rows are read for a page at most. A page may end early, and its caller goes on with the next one.
-	mostContacts = 10_000
+	// contactBatchSize is how many rows are read at once if few of them match the filter.
+	contactBatchSize = 1000
+	// maxRowsPerPage limits the rows that are read for one page. A page may therefore be short without being the last.
+	maxRowsPerPage = 10_000
 )
 
 // contactRow is what is stored at one address of a person.
 type contactRow struct{ address, name, push, business string }
 
-// Contacts returns up to limit people for whom want returns true, after an address, and the address after which to go on; "": there are no
-// more. It leaves out the account itself.
+// Contacts returns up to limit people that match the filter, starting after the given address. next is the address to
+// pass for the next page, or "" if there are no more. The account itself is omitted.
 func (d *Directory) Contacts(
-	ctx context.Context, c ownership.Cliente, after string, limit int, want func(*account.KnownContact) bool,
+	ctx context.Context, c ownership.Cliente, after string, limit int, match func(*account.KnownContact) bool,
 ) (list []account.KnownContact, next string, err error) {
 	var device, lid string
 	err = d.db.QueryRow(ctx, ownSQL, int64(c)).Scan(&device, &lid)
@@ -62,19 +62,19 @@ func (d *Directory) Contacts(
 		return nil, "", d.db.WrapError(err)
 	}
 	own := []string{userOf(device), userOf(lid)}
-	batch := limit + 1 // it shows whether there are more
-	for read := 0; read < mostContacts; read += batch {
-		batch = max(batch, min(read, contactBatch))
+	batch := limit + 1 // the extra row shows whether there are more
+	for read := 0; read < maxRowsPerPage; read += batch {
+		batch = max(batch, min(read, contactBatchSize))
 		rows, err := d.contactRows(ctx, contactsSQL, device, after, batch)
 		if err != nil {
 			return nil, "", err
 		}
-		people, err := d.joined(ctx, c, device, rows)
+		people, err := d.mergeRows(ctx, c, device, rows)
 		if err != nil {
 			return nil, "", err
 		}
 		for i, row := range rows {
-			if p, ok := people[row.address]; ok && userOf(row.address) != own[0] && userOf(row.address) != own[1] && want(&p) {
+			if p, ok := people[row.address]; ok && userOf(row.address) != own[0] && userOf(row.address) != own[1] && match(&p) {
 				if len(list) == limit {
 					return list, after, nil
 				}
@@ -89,8 +89,9 @@ func (d *Directory) Contacts(
 	return list, after, nil
 }
 
-// joined returns the people behind rows, by address. A person with two rows is at the phone number alone.
-func (d *Directory) joined(
+// mergeRows returns the people that rows describe, by address. A person with two rows appears only under the phone
+// number.
+func (d *Directory) mergeRows(
 	ctx context.Context, c ownership.Cliente, device string, rows []contactRow,
 ) (map[string]account.KnownContact, error) {
 	phones, lids := []string{}, []string{}
@@ -102,7 +103,7 @@ func (d *Directory) joined(
 			lids = append(lids, user)
 		}
 	}
-	pairs, err := d.twoTexts(ctx, knownPairsSQL, int64(c), device, phones, lids)
+	pairs, err := d.queryPairs(ctx, knownPairsSQL, int64(c), device, phones, lids)
 	if err != nil {
 		return nil, err
 	}
@@ -115,13 +116,13 @@ func (d *Directory) joined(
 	if err != nil {
 		return nil, err
 	}
-	at := make(map[string]contactRow, len(others))
+	byAddress := make(map[string]contactRow, len(others))
 	for _, row := range others {
-		at[row.address] = row
+		byAddress[row.address] = row
 	}
 	people := make(map[string]account.KnownContact, len(rows))
 	for _, row := range rows {
-		second, hasTwo := at[other[row.address]]
+		second, hasTwo := byAddress[other[row.address]]
 		p := account.KnownContact{
 			Name: cmp.Or(row.name, second.name), PushName: cmp.Or(row.push, second.push), BusinessName: cmp.Or(row.business, second.business),
 		}
@@ -147,18 +148,19 @@ func (d *Directory) contactRows(ctx context.Context, query string, args ...any) 
 	return list, d.db.WrapError(err)
 }
 
-// userOf returns the digits of an address.
+// userOf returns the user part of an address.
 func userOf(address string) string {
 	user, _, _ := strings.Cut(address, "@")
-	user, _, _ = strings.Cut(user, ":") // of a device
+	user, _, _ = strings.Cut(user, ":") // strip the device
 	return user
 }
 
-// namesSQL reads what device $1 calls the people with addresses $2: as its address book has them, else as they call themselves.
+// namesSQL reads the names that device $1 has for the addresses $2: the address book name, or else the person's own.
 const namesSQL = `SELECT their_jid, COALESCE(NULLIF(full_name, ''), NULLIF(first_name, ''), NULLIF(business_name, ''), push_name, '')
 	FROM whatsmeow_contacts WHERE our_jid = $1::text AND their_jid = ANY ($2::text[])`
 
-// People returns what a cliente knows of each of the people with these phone numbers (digits) and LIDs (JIDs), in this order.
+// People returns what an account knows about the people with these phone numbers (digits) and LIDs (JIDs), in that
+// order.
 func (d *Directory) People(ctx context.Context, c ownership.Cliente, phones, lids []string) ([]account.Person, error) {
 	device, err := d.DeviceJID(ctx, c)
 	if err != nil {
@@ -168,11 +170,11 @@ func (d *Directory) People(ctx context.Context, c ownership.Cliente, phones, lid
 	for i, lid := range lids {
 		users[i], _, _ = strings.Cut(lid, "@")
 	}
-	pairs, err := d.twoTexts(ctx, knownPairsSQL, int64(c), device, append([]string{}, phones...), users)
+	pairs, err := d.queryPairs(ctx, knownPairsSQL, int64(c), device, append([]string{}, phones...), users)
 	if err != nil {
 		return nil, err
 	}
-	other := make(map[string]string, 2*len(pairs)) // JID by JID
+	other := make(map[string]string, 2*len(pairs)) // maps each address to its counterpart
 	for _, pair := range pairs {
 		lid, pn := pair[0]+"@"+types.HiddenUserServer, pair[1]+"@"+types.DefaultUserServer
 		other[lid], other[pn] = pn, lid
@@ -189,7 +191,7 @@ func (d *Directory) People(ctx context.Context, c ownership.Cliente, phones, lid
 	for _, p := range people {
 		jids = append(jids, p.Phone+"@"+types.DefaultUserServer, p.LID)
 	}
-	list, err := d.twoTexts(ctx, namesSQL, device, jids)
+	list, err := d.queryPairs(ctx, namesSQL, device, jids)
 	names := make(map[string]string, len(list))
 	for _, name := range list {
 		names[name[0]] = name[1]
@@ -200,17 +202,17 @@ func (d *Directory) People(ctx context.Context, c ownership.Cliente, phones, lid
 	return people, err
 }
 
-// twoTexts returns rows of two texts.
-func (d *Directory) twoTexts(ctx context.Context, query string, args ...any) ([][2]string, error) {
+// queryPairs runs a query whose rows have two text columns.
+func (d *Directory) queryPairs(ctx context.Context, query string, args ...any) ([][2]string, error) {
 	rows, err := d.db.Query(database.Typed(ctx), query, args...)
-	list, err := dbutil.ConvertRowFn[[2]string](func(row dbutil.Scannable) (two [2]string, err error) {
-		err = row.Scan(&two[0], &two[1])
-		return two, err
+	list, err := dbutil.ConvertRowFn[[2]string](func(row dbutil.Scannable) (pair [2]string, err error) {
+		err = row.Scan(&pair[0], &pair[1])
+		return pair, err
 	}).NewRowIter(rows, err).AsList()
 	return list, d.db.WrapError(err)
 }
 
-// DeviceJID returns the JID of a cliente's device, or "" if it has none.
+// DeviceJID returns the JID of an account's device, or "" if it has none.
 func (d *Directory) DeviceJID(ctx context.Context, c ownership.Cliente) (device string, err error) {
 	err = d.db.QueryRow(ctx, "SELECT COALESCE(jid, '') FROM clientes WHERE cliente = $1", int64(c)).Scan(&device)
 	if errors.Is(err, sql.ErrNoRows) {

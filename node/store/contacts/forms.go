@@ -23,20 +23,21 @@ func NewNumberForms(guard *fence.Guard) *NumberForms { return &NumberForms{guard
 // FormTTL is how long the known form of a number is valid. Numbers change hands.
 const FormTTL = 7 * 24 * time.Hour
 
-// formKey returns the key under which number_forms has what this account found out about a number. The key names the account because a
-// shared row would show that another account has written to the number. Keys without an account, from earlier releases, are ignored.
-func (f *NumberForms) formKey(asked string) string {
-	return f.guard.Hold.Cliente().String() + "/" + asked
+// formKey returns the key in number_forms for this account's lookup of a number. The key includes the account, because
+// a shared row would reveal that another account has written to the number. Keys without an account, from earlier
+// releases, are ignored.
+func (f *NumberForms) formKey(number string) string {
+	return f.guard.Hold.Cliente().String() + "/" + number
 }
 
-// OwnFormCondition is a condition on a row of number_forms: it belongs to cliente $1.
+// OwnFormCondition is a condition on a row of number_forms: it belongs to account $1.
 const OwnFormCondition = "asked LIKE $1::bigint || '/%'"
 
 // KnownForm returns the national form under which the account has found a number on WhatsApp, or "" if no other form is stored.
-func (f *NumberForms) KnownForm(ctx context.Context, asked string) (string, error) {
+func (f *NumberForms) KnownForm(ctx context.Context, number string) (string, error) {
 	return fence.Read(ctx, f.guard, func(ctx context.Context) (known string, err error) {
 		err = f.guard.DB.QueryRow(ctx, "SELECT known FROM number_forms WHERE asked = $1 AND checked_at > $2",
-			f.formKey(asked), database.Micros(time.Now().Add(-FormTTL))).Scan(&known)
+			f.formKey(number), database.Micros(time.Now().Add(-FormTTL))).Scan(&known)
 		if errors.Is(err, sql.ErrNoRows) {
 			return "", nil
 		}
@@ -45,9 +46,9 @@ func (f *NumberForms) KnownForm(ctx context.Context, asked string) (string, erro
 }
 
 // PutForm stores the form under which WhatsApp knows a number, and deletes expired ones.
-func (f *NumberForms) PutForm(ctx context.Context, asked, known string) error {
+func (f *NumberForms) PutForm(ctx context.Context, number, known string) error {
 	now := time.Now()
-	if _, err := f.guard.ExecChecked(ctx, putFormSQL, f.formKey(asked), known, database.Micros(now)); err != nil {
+	if _, err := f.guard.ExecChecked(ctx, putFormSQL, f.formKey(number), known, database.Micros(now)); err != nil {
 		return err
 	}
 	_, err := f.guard.DB.Exec(ctx, "DELETE FROM number_forms WHERE checked_at < $1", database.Micros(now.Add(-FormTTL)))

@@ -12,11 +12,13 @@ import (
 // whatsmeow_lid_map holds the pairs of LID and phone number of all accounts. A pair that one account could see only because another
 // account stored it would disclose that account's contacts, so this file restricts every read to the pairs that the reader knows.
 
-// isKnown is a condition on a row m of whatsmeow_lid_map: WhatsApp has disclosed the pair to account $1, whose device is $2. Naming a
-// number, or saving it in the phone's address book, doesn't make its pair known: anyone can do that with any number.
+// isKnown is a condition on a row m of whatsmeow_lid_map: WhatsApp has disclosed the pair to account $1, whose device
+// is $2. Naming a number, or saving it in the phone's address book, doesn't make its pair known: anyone can do that
+// with any number.
 //
-// A pair without a row of cliente 0 is older than known_numbers, so there is no record of who was told. Such a pair counts for the accounts
-// that have exchanged messages with the person, as the identity key of the person's phone or a push name under the number shows.
+// A pair without a row for account 0 is older than known_numbers, so there is no record of its disclosure. Such a pair
+// is known to the accounts that have exchanged messages with the person, as shown by an identity key for the person's
+// phone or a push name under the number.
 const isKnown = `(EXISTS (SELECT 1 FROM known_numbers k WHERE k.cliente = $1::bigint AND k.lid = m.lid AND k.pn = m.pn)
 	OR NOT EXISTS (SELECT 1 FROM known_numbers k WHERE k.cliente = 0 AND k.lid = m.lid AND k.pn = m.pn) AND (
 		EXISTS (SELECT 1 FROM whatsmeow_identity_keys i WHERE i.our_jid = $2::text AND i.their_id = m.lid || '_1:0')
@@ -40,7 +42,7 @@ func (s *LIDStore) GetManyLIDsForPNs(ctx context.Context, pns []types.JID) (map[
 	found := make(map[string]string, len(pns))
 	err := s.read(ctx, pairsByPhoneSQL, uncached(&s.lids, pns, types.DefaultUserServer, found), func(lid, pn string) {
 		found[pn] = lid
-		s.remember(lid, pn)
+		s.cache(lid, pn)
 	})
 	return counterparts(pns, types.DefaultUserServer, types.HiddenUserServer, found), err
 }
@@ -68,7 +70,7 @@ func uncached(c *database.Cache[string, string], jids []types.JID, server string
 	return missing
 }
 
-// counterparts maps each JID on the server from to the same device of the user that found has for it on the server to.
+// counterparts maps each JID on the server from to the same device on the server to. found maps the user parts.
 func counterparts(jids []types.JID, from, to string, found map[string]string) map[types.JID]types.JID {
 	result := make(map[types.JID]types.JID, len(found))
 	for _, jid := range jids {

@@ -45,7 +45,7 @@ func (s *LIDStore) ClearCaches() {
 	s.pns.Clear()
 }
 
-func (s *LIDStore) remember(lid, pn string) {
+func (s *LIDStore) cache(lid, pn string) {
 	s.lids.Put(pn, lid)
 	s.pns.Put(lid, pn)
 }
@@ -53,7 +53,7 @@ func (s *LIDStore) remember(lid, pn string) {
 // GetLIDForPN returns the zero JID if the account doesn't know the LID of the phone number.
 func (s *LIDStore) GetLIDForPN(ctx context.Context, pn types.JID) (types.JID, error) {
 	if pn.Server != types.DefaultUserServer {
-		return types.JID{}, fmt.Errorf("%s is no phone number", pn)
+		return types.JID{}, fmt.Errorf("%s is not a phone number", pn)
 	}
 	if lid, ok := s.lids.Get(pn.User); ok {
 		return types.JID{User: lid, Device: pn.Device, Server: types.HiddenUserServer}, nil
@@ -65,7 +65,7 @@ func (s *LIDStore) GetLIDForPN(ctx context.Context, pn types.JID) (types.JID, er
 // GetPNForLID returns the zero JID if the account doesn't know the phone number of the LID.
 func (s *LIDStore) GetPNForLID(ctx context.Context, lid types.JID) (types.JID, error) {
 	if lid.Server != types.HiddenUserServer {
-		return types.JID{}, fmt.Errorf("%s is no LID", lid)
+		return types.JID{}, fmt.Errorf("%s is not a LID", lid)
 	}
 	pn, ok := s.pns.Get(lid.User)
 	if !ok {
@@ -77,27 +77,27 @@ func (s *LIDStore) GetPNForLID(ctx context.Context, lid types.JID) (types.JID, e
 		if err != nil {
 			return types.JID{}, s.guard.Fail(ctx, err)
 		}
-		s.remember(lid.User, pn)
+		s.cache(lid.User, pn)
 	}
 	return types.JID{User: pn, Device: lid.Device, Server: types.DefaultUserServer}, nil
 }
 
-// pairTries is how often a write of pairs is retried when another account stores the same pairs.
-const pairTries = 10
+// maxPairRetries is how often a write of pairs is retried when another account stores the same pairs.
+const maxPairRetries = 10
 
 // PutLIDMapping stores one pair.
 func (s *LIDStore) PutLIDMapping(ctx context.Context, lid, pn types.JID) error {
 	if lid.Server != types.HiddenUserServer || pn.Server != types.DefaultUserServer {
-		return fmt.Errorf("%s and %s are no LID and phone number", lid, pn)
+		return fmt.Errorf("%s and %s are not a LID and a phone number", lid, pn)
 	}
 	return s.PutManyLIDMappings(ctx, []wastore.LIDMapping{{LID: lid, PN: pn}})
 }
 
 // PutManyLIDMappings stores pairs. It skips entries that aren't a LID with a phone number, and those that the database
-// refuses.
+// rejects.
 func (s *LIDStore) PutManyLIDMappings(ctx context.Context, mappings []wastore.LIDMapping) error {
-	for some := range slices.Chunk(mappings, WriteBatchSize) {
-		if err := database.PutSkippingRejected(some, func(some []wastore.LIDMapping) error { return s.putPairs(ctx, some) }); err != nil {
+	for batch := range slices.Chunk(mappings, WriteBatchSize) {
+		if err := database.PutSkippingRejected(batch, func(batch []wastore.LIDMapping) error { return s.putPairs(ctx, batch) }); err != nil {
 			return err
 		}
 	}
@@ -120,8 +120,8 @@ const (
 	lockPairsSQL = "SELECT 1 FROM whatsmeow_lid_map WHERE lid = ANY ($1::text[]) OR pn = ANY ($2::text[]) ORDER BY pn FOR UPDATE"
 )
 
-// makeRoom deletes the pairs that the new ones replace.
-func (s *LIDStore) makeRoom(ctx context.Context, lids, pns []string) error {
+// deleteReplaced deletes the pairs that the new ones replace.
+func (s *LIDStore) deleteReplaced(ctx context.Context, lids, pns []string) error {
 	if s.guard.DB.HasWritableCTEs() {
 		if n, err := database.RowsAffected(s.guard.DB.Exec(ctx, takeTurnSQL, lids, pns)); err != nil || n == 0 {
 			return err
@@ -169,7 +169,7 @@ func (s *LIDStore) putPairs(ctx context.Context, mappings []wastore.LIDMapping) 
 	}
 	put := func(ctx context.Context) error {
 		ctx = database.Typed(ctx)
-		if err := s.makeRoom(ctx, lids, pns); err != nil {
+		if err := s.deleteReplaced(ctx, lids, pns); err != nil {
 			return err
 		}
 		_, err := s.guard.DB.Exec(ctx, putPairsSQL, lids, pns, int64(s.guard.Hold.Cliente()))
@@ -178,7 +178,7 @@ func (s *LIDStore) putPairs(ctx context.Context, mappings []wastore.LIDMapping) 
 	err := s.guard.TransactRaw(ctx, put)
 	// Another account may store the same pair at the same moment. The row has two unique keys, and ON CONFLICT covers
 	// only one of them. On the next try the pair is already there.
-	for range pairTries {
+	for range maxPairRetries {
 		if !database.IsCode(err, "23505") || s.guard.InTransaction(ctx) { // unique_violation; an outer transaction can't be retried here
 			break
 		}
@@ -189,7 +189,7 @@ func (s *LIDStore) putPairs(ctx context.Context, mappings []wastore.LIDMapping) 
 	}
 	s.ClearCaches() // the new pairs may have replaced cached ones
 	for _, m := range fresh {
-		s.remember(m.LID.User, m.PN.User)
+		s.cache(m.LID.User, m.PN.User)
 	}
 	return nil
 }

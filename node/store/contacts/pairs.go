@@ -10,14 +10,15 @@ import (
 	"session-manager/node/ownership"
 )
 
-// Callers are shown the pairs of phone number and LID that WhatsApp has disclosed to their account. Pairs from before migration 13 have no
-// record of that (known.go), so the account's contacts lead to them.
+// Callers see the pairs of phone number and LID that WhatsApp has disclosed to their account. Pairs from before
+// migration 13 have no record of that (known.go), so these legacy pairs are found through the account's contacts.
 
 const (
-	// toldPairsSQL reads up to $3 pairs that cliente $1 was told, with LIDs above $2.
+	// disclosedPairsSQL reads up to $3 pairs that were disclosed to account $1, with LIDs above $2.
 	toldPairsSQL = `SELECT k.lid, k.pn FROM known_numbers k WHERE k.cliente = $1 AND k.lid > $2
 		AND (SELECT m.pn FROM whatsmeow_lid_map m WHERE m.lid = k.lid) = k.pn ORDER BY k.lid LIMIT $3`
-	// metPairsSQL reads up to $4 further pairs that cliente $1 with device $2 knows by its contacts, with JIDs above $3.
+	// legacyPairsSQL reads up to $4 further pairs that account $1 with device $2 knows through its contacts, with JIDs
+	// above $3.
 	metPairsSQL = `SELECT m.lid, m.pn FROM (
 			SELECT c.their_jid, replace(c.their_jid, '@s.whatsapp.net', '') AS pn,
 				(SELECT l.lid FROM whatsmeow_lid_map l WHERE l.pn = replace(c.their_jid, '@s.whatsapp.net', '')) AS lid
@@ -25,23 +26,24 @@ const (
 		) AS m WHERE m.lid IS NOT NULL AND ` + isKnown + `
 			AND NOT EXISTS (SELECT 1 FROM known_numbers k WHERE k.cliente = $1::bigint AND k.lid = m.lid AND k.pn = m.pn)
 		ORDER BY m.their_jid LIMIT $4`
-	// pairSQL reads the pairs of LID $3 and phone numbers $4 that cliente $1 with device $2 knows.
+	// pairSQL reads the pairs of LID $3 and phone numbers $4 that account $1 with device $2 knows.
 	pairSQL = "SELECT m.lid, m.pn FROM whatsmeow_lid_map m WHERE (m.lid = $3::text OR m.pn = ANY ($4::text[])) AND " + isKnown
 )
 
-// Cursors of Pairs are the last LID, and once those that the account was told are listed, the last phone number.
+// A cursor of Pairs is one of these prefixes, followed by the last LID or, once the disclosed pairs are exhausted, the
+// last phone number.
 const (
 	afterLID   = "l"
 	afterPhone = "p"
 )
 
-// Pairs returns up to limit people whose phone number and LID a cliente knows to belong together. from is "" or the next that was returned
-// before; next is "" after the last page.
+// Pairs returns up to limit pairs of phone number and LID that an account knows. from is "" for the first page, and
+// otherwise the previous result's next. next is "" after the last page.
 func (d *Directory) Pairs(
 	ctx context.Context, c ownership.Cliente, from string, limit int,
 ) (list []account.Someone, next string, err error) {
-	after, isLate := strings.CutPrefix(from, afterPhone)
-	if !isLate {
+	after, inLegacy := strings.CutPrefix(from, afterPhone)
+	if !inLegacy {
 		list, err = d.people(ctx, toldPairsSQL, int64(c), strings.TrimPrefix(from, afterLID), limit)
 		if err != nil || len(list) == limit {
 			return list, afterLID + lastOf(list).LID, err
@@ -55,8 +57,8 @@ func (d *Directory) Pairs(
 	if after != "" {
 		after += "@" + types.DefaultUserServer
 	}
-	met, err := d.people(ctx, metPairsSQL, int64(c), device, after, limit-len(list))
-	if list = append(list, met...); len(list) == limit {
+	legacy, err := d.people(ctx, metPairsSQL, int64(c), device, after, limit-len(list))
+	if list = append(list, legacy...); len(list) == limit {
 		next = afterPhone + lastOf(list).Phone
 	}
 	return list, next, err
@@ -70,16 +72,16 @@ func lastOf(list []account.Someone) (last account.Someone) {
 	return last
 }
 
-// Pair returns the first person with one of these JIDs whose phone number and LID a cliente knows to belong together. ok is false if there
-// is none.
-func (d *Directory) Pair(ctx context.Context, c ownership.Cliente, names []string) (p account.Someone, ok bool, err error) {
+// Pair returns the pair of phone number and LID for the first of these JIDs whose pair the account knows. ok is false
+// if there is none.
+func (d *Directory) Pair(ctx context.Context, c ownership.Cliente, jids []string) (p account.Someone, ok bool, err error) {
 	device, err := d.DeviceJID(ctx, c)
 	if err != nil {
 		return p, false, d.db.WrapError(err)
 	}
 	lid, phones := "", []string{}
-	for _, name := range names {
-		if user, server, _ := strings.Cut(name, "@"); server == types.HiddenUserServer {
+	for _, jid := range jids {
+		if user, server, _ := strings.Cut(jid, "@"); server == types.HiddenUserServer {
 			lid = user
 		} else {
 			phones = append(phones, user)
@@ -89,19 +91,19 @@ func (d *Directory) Pair(ctx context.Context, c ownership.Cliente, names []strin
 	if err != nil {
 		return p, false, err
 	}
-	for _, name := range names {
-		for _, one := range found {
-			if one.LID == name || one.Phone+"@"+types.DefaultUserServer == name {
-				return one, true, nil
+	for _, jid := range jids {
+		for _, pair := range found {
+			if pair.LID == jid || pair.Phone+"@"+types.DefaultUserServer == jid {
+				return pair, true, nil
 			}
 		}
 	}
 	return p, false, nil
 }
 
-// people returns the people in rows of a LID and a phone number.
+// people runs a query whose rows are a LID and a phone number.
 func (d *Directory) people(ctx context.Context, query string, args ...any) ([]account.Someone, error) {
-	rows, err := d.twoTexts(ctx, query, args...)
+	rows, err := d.queryPairs(ctx, query, args...)
 	list := make([]account.Someone, len(rows))
 	for i, row := range rows {
 		list[i] = account.Someone{LID: row[0] + "@" + types.HiddenUserServer, Phone: row[1]}
@@ -115,25 +117,25 @@ func (d *Directory) ScanPairs(
 	ctx context.Context, c ownership.Cliente, device string, limit int, visit func([]account.Someone) error,
 ) error {
 	for after := ""; ; {
-		told, err := d.people(ctx, toldPairsSQL, int64(c), after, limit)
+		disclosed, err := d.people(ctx, toldPairsSQL, int64(c), after, limit)
 		if err == nil {
-			err = visit(told)
+			err = visit(disclosed)
 		}
 		if err != nil {
 			return err
 		}
-		if after = lastOf(told).LID; len(told) < limit {
+		if after = lastOf(disclosed).LID; len(disclosed) < limit {
 			break
 		}
 	}
 	for after := ""; ; {
-		met, err := d.people(ctx, metPairsSQL, int64(c), device, after, limit)
+		legacy, err := d.people(ctx, metPairsSQL, int64(c), device, after, limit)
 		if err == nil {
-			err = visit(met)
+			err = visit(legacy)
 		}
-		if err != nil || len(met) < limit {
+		if err != nil || len(legacy) < limit {
 			return err
 		}
-		after = lastOf(met).Phone + "@" + types.DefaultUserServer
+		after = lastOf(legacy).Phone + "@" + types.DefaultUserServer
 	}
 }

@@ -70,8 +70,8 @@ func (s *appStateStore) PutAppStateMutationMACs(
 		indexes[i] = m.IndexMAC
 	}
 	return s.guard.Transact(ctx, func(ctx context.Context) error {
-		for some := range slices.Chunk(indexes, contacts.WriteBatchSize) { // on SQLite, each index is a parameter
-			if err := s.inner.DeleteAppStateMutationMACs(ctx, name, some); err != nil {
+		for batch := range slices.Chunk(indexes, contacts.WriteBatchSize) { // on SQLite, each index is a parameter
+			if err := s.inner.DeleteAppStateMutationMACs(ctx, name, batch); err != nil {
 				return err
 			}
 		}
@@ -84,18 +84,19 @@ func (s *appStateStore) DeleteAppStateMutationMACs(ctx context.Context, name str
 	return s.guard.Transact(ctx, func(ctx context.Context) error {
 		err := s.inner.DeleteAppStateMutationMACs(ctx, name, indexMACs)
 		if err == nil && name == string(appstate.WAPatchCriticalUnblockLow) && len(indexMACs) > 0 {
-			err = s.forgetContacts(ctx, indexMACs)
+			err = s.clearDeletedContacts(ctx, indexMACs)
 		}
 		return err
 	})
 }
 
-// forgetContacts clears the address book's names of contacts. whatsmeow ignores that a contact was deleted, and only has its store delete
-// the MAC of the contact's index. So this computes the MACs of all contacts, and compares.
-func (s *appStateStore) forgetContacts(ctx context.Context, indexMACs [][]byte) error {
-	gone := make(map[string]bool, len(indexMACs))
+// clearDeletedContacts clears the address book names of deleted contacts. whatsmeow ignores the deletion of a contact,
+// and only asks its store to delete the MAC of the contact's index. So this method computes the MACs of all contacts
+// and looks for matches.
+func (s *appStateStore) clearDeletedContacts(ctx context.Context, indexMACs [][]byte) error {
+	deleted := make(map[string]bool, len(indexMACs))
 	for _, mac := range indexMACs {
-		gone[string(mac)] = true
+		deleted[string(mac)] = true
 	}
 	keys, err := s.inner.GetAllAppStateSyncKeys(ctx)
 	if err != nil {
@@ -120,7 +121,7 @@ func (s *appStateStore) forgetContacts(ctx context.Context, indexMACs [][]byte) 
 			}
 			mac.Reset()
 			mac.Write(index)
-			if gone[string(mac.Sum(nil))] {
+			if deleted[string(mac.Sum(nil))] {
 				if err := s.inner.PutContactName(ctx, contact, "", ""); err != nil {
 					return err
 				}

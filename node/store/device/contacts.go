@@ -47,14 +47,14 @@ func (s *contactStore) PutContactName(ctx context.Context, user types.JID, first
 }
 
 func (s *contactStore) PutAllContactNames(ctx context.Context, contacts []wastore.ContactEntry) error {
-	return database.PutSkippingRejected(contacts, func(some []wastore.ContactEntry) error {
-		return s.guard.Transact(ctx, func(ctx context.Context) error { return s.inner.PutAllContactNames(ctx, some) })
+	return database.PutSkippingRejected(contacts, func(batch []wastore.ContactEntry) error {
+		return s.guard.Transact(ctx, func(ctx context.Context) error { return s.inner.PutAllContactNames(ctx, batch) })
 	})
 }
 
 func (s *contactStore) PutManyRedactedPhones(ctx context.Context, entries []wastore.RedactedPhoneEntry) error {
-	return database.PutSkippingRejected(entries, func(some []wastore.RedactedPhoneEntry) error {
-		return s.guard.Transact(ctx, func(ctx context.Context) error { return s.inner.PutManyRedactedPhones(ctx, some) })
+	return database.PutSkippingRejected(entries, func(batch []wastore.RedactedPhoneEntry) error {
+		return s.guard.Transact(ctx, func(ctx context.Context) error { return s.inner.PutManyRedactedPhones(ctx, batch) })
 	})
 }
 
@@ -97,8 +97,8 @@ func (s *contactStore) GetAllContacts(ctx context.Context) (all map[types.JID]ty
 // putNames stores many push names in one statement. whatsmeow's own store takes two per person.
 func (s *contactStore) putNames(ctx context.Context, people []types.JID, names map[types.JID]string) error {
 	users, texts := make([]string, len(people)), make([]string, len(people))
-	for i, who := range people {
-		users[i], texts[i] = who.String(), names[who]
+	for i, person := range people {
+		users[i], texts[i] = person.String(), names[person]
 	}
 	err := s.guard.Transact(ctx, func(ctx context.Context) error {
 		_, err := s.guard.DB.Exec(database.Typed(ctx), `INSERT INTO whatsmeow_contacts (our_jid, their_jid, push_name)
@@ -107,8 +107,8 @@ func (s *contactStore) putNames(ctx context.Context, people []types.JID, names m
 		return err
 	})
 	if err == nil {
-		for _, who := range people {
-			s.pushNames.Put(who, names[who])
+		for _, person := range people {
+			s.pushNames.Put(person, names[person])
 		}
 	}
 	return err

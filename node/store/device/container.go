@@ -37,15 +37,15 @@ type Container struct {
 	inbox   Inbox
 	history History
 
-	leaving  atomic.Bool // see Leave
-	deleting atomic.Bool // the account is being deleted, so no device may be linked
+	loggingOut atomic.Bool // see SetLoggingOut
+	deleting   atomic.Bool // the account is being deleted, so no device may be linked
 
-	mu        sync.Mutex        // guards what follows
-	installed *stores           // stores of the current device, with their caches
-	status    account.State     // read with the device, as are the following
-	last      *account.Snapshot // nil if there is none, as for a paired account
-	unproven  bool
-	shared    time.Time // see SharedUntil
+	mu            sync.Mutex        // guards the fields below
+	installed     *stores           // stores of the current device, with their caches
+	status        account.State     // read with the device, as are the following
+	last          *account.Snapshot // nil if there is none, as for a paired account
+	neverLoggedIn bool
+	sharedUntil   time.Time // see SharedUntil
 }
 
 // NewContainer returns the container of guard's account.
@@ -63,7 +63,7 @@ func (c *Container) Inbox() *Inbox { return &c.inbox }
 // History returns the part that stores the device's history sync.
 func (c *Container) History() *History { return &c.history }
 
-// PutDevice saves the device. When it is first saved, after pairing, PutDevice also assigns it to the cliente.
+// PutDevice saves the device. When it is first saved, after pairing, PutDevice also assigns it to the account.
 func (c *Container) PutDevice(ctx context.Context, device *wastore.Device) error {
 	if device.ID == nil {
 		return sqlstore.ErrDeviceIDMustBeSet
@@ -74,7 +74,7 @@ func (c *Container) PutDevice(ctx context.Context, device *wastore.Device) error
 	}
 	err := c.guard.Transact(ctx, func(ctx context.Context) error {
 		if first {
-			if err := c.displace(ctx, *device.ID); err != nil {
+			if err := c.deleteFormerDevice(ctx, *device.ID); err != nil {
 				return err
 			}
 			if err := DeleteChatState(ctx, c.guard.DB, c.guard.Hold.Cliente()); err != nil {
@@ -84,8 +84,8 @@ func (c *Container) PutDevice(ctx context.Context, device *wastore.Device) error
 		if err := c.inner.PutDevice(ctx, device); err != nil {
 			return err
 		}
-		// The row may have been deleted since the raise: see Forsake. Pairing an account whose deletion hasn't finished
-		// cancels that deletion.
+		// The row may have been deleted since the raise: see purge.Eraser.DeleteUnpaired. Pairing an account whose
+		// deletion hasn't finished cancels that deletion.
 		_, err := c.guard.DB.Exec(ctx, `INSERT INTO clientes (cliente, jid, created_at, paired) VALUES ($1, $2, $3, true)
 			ON CONFLICT (cliente) DO UPDATE SET jid = excluded.jid, paired = true, restriction = 0,
 				desired = CASE WHEN $4 AND clientes.desired = 'deleted' THEN 'running' ELSE clientes.desired END`,
@@ -101,7 +101,8 @@ func (c *Container) PutDevice(ctx context.Context, device *wastore.Device) error
 	return err
 }
 
-// DeleteChatState deletes what belongs to the chats of a cliente's former device. The next one may belong to another phone.
+// DeleteChatState deletes the chat data of an account's former device, because the next device may belong to another
+// phone.
 func DeleteChatState(ctx context.Context, db *database.Client, c ownership.Cliente) error {
 	for _, table := range []string{"timers", "questions"} {
 		if _, err := db.Exec(ctx, "DELETE FROM "+table+" WHERE cliente = $1", int64(c)); err != nil {
@@ -118,9 +119,9 @@ func DeleteChatState(ctx context.Context, db *database.Client, c ownership.Clien
 	return nil
 }
 
-// displace deletes the data of a former device whose JID WhatsApp has given to a new one. Otherwise the save would keep
-// the former device's keys.
-func (c *Container) displace(ctx context.Context, jid types.JID) error {
+// deleteFormerDevice deletes the data of a former device whose JID WhatsApp has given to a new one. Otherwise the save
+// would keep the former device's keys.
+func (c *Container) deleteFormerDevice(ctx context.Context, jid types.JID) error {
 	if err := Delete(ctx, c.guard.DB, jid.String()); err != nil {
 		return err
 	}
@@ -142,7 +143,7 @@ func Delete(ctx context.Context, db *database.Client, jid string) error {
 }
 
 // DeleteDevice deletes a device with its keys. whatsmeow calls it after a logout, a ban or a failed pairing. Package
-// session prevents that and calls Forget instead, which stores the reason, too.
+// session prevents that and calls purge.Account.Unlink instead, which also stores the reason.
 func (c *Container) DeleteDevice(ctx context.Context, device *wastore.Device) error {
 	if device.ID == nil {
 		return sqlstore.ErrDeviceIDMustBeSet

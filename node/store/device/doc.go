@@ -1,10 +1,10 @@
 // Package device stores an account's WhatsApp device, and implements whatsmeow's stores for it with every write fenced.
 //
 // Start with Container.Device. It loads the device and fills the account's caches with a single statement, and then
-// replaces whatsmeow's stores by those in stores.go, one type for each group of tables.
+// replaces whatsmeow's stores with those in stores.go, one type for each group of tables.
 //
-// The path of a message takes as few statements as possible. A send stores its ratchets, its idempotency key and its
-// event together, before its frame leaves (sending.go). A decryption stores its ratchet step together with the
+// Sending or receiving a message takes as few statements as possible. A send stores its ratchets, its idempotency key
+// and its event together, before its frame is sent (sending.go). A decryption stores its ratchet step together with the
 // plaintext (eventbuffer.go), and Inbox then stores the event. ratchets.go explains how concurrent messages are kept
 // from reusing a key.
 package device

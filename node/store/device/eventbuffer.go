@@ -23,7 +23,7 @@ var (
 // those of outgoing messages for retry receipts (texts.go).
 type eventBuffer struct {
 	*scope
-	texts texts
+	texts textCounter
 }
 
 func (b *eventBuffer) GetBufferedEvent(ctx context.Context, hash [32]byte) (*wastore.BufferedEvent, error) {
@@ -38,14 +38,14 @@ func (b *eventBuffer) GetBufferedEvent(ctx context.Context, hash [32]byte) (*was
 // decryption collects what whatsmeow stores while it decrypts one message. Usually that is a step of one ratchet or of
 // a group's sender key, and the plaintext. They are stored together afterwards, so that no transaction lasts as long as a decryption.
 type decryption struct {
-	ratchets  map[string][]byte // by Signal address
-	chain     []any             // group, member, sender key; nil if none has stepped
-	plaintext []any             // hash, plaintext, times; nil if there is none
-	more      bool              // there is more to store, which takes a transaction
+	ratchets   map[string][]byte // by Signal address
+	senderKey  []any             // group, member and sender key; nil if no sender key has advanced
+	plaintext  []any             // hash, plaintext, times; nil if there is none
+	overflowed bool              // there is more to store, which needs a transaction
 }
 
 // Overflow implements fence.Collector.
-func (d *decryption) Overflow() { d.more = true }
+func (d *decryption) Overflow() { d.overflowed = true }
 
 // decryptionOf returns the single-statement decryption that ctx belongs to, or nil.
 func decryptionOf(ctx context.Context, guard *fence.Guard) *decryption {
@@ -55,10 +55,10 @@ func decryptionOf(ctx context.Context, guard *fence.Guard) *decryption {
 
 // DoDecryptionTxn runs a decryption. It stores the ratchet's step and the plaintext atomically.
 func (b *eventBuffer) DoDecryptionTxn(ctx context.Context, fn func(context.Context) error) error {
-	return b.stores.sessions.step(ctx, func(ctx context.Context) error {
+	return b.stores.sessions.withLock(ctx, func(ctx context.Context) error {
 		return b.guard.RunUninterrupted(ctx, func(ctx context.Context) error {
 			if !b.guard.InTransaction(ctx) {
-				if done, err := b.decryptAtOnce(ctx, fn); done {
+				if done, err := b.decryptAndStore(ctx, fn); done {
 					return err
 				}
 			}
@@ -67,26 +67,26 @@ func (b *eventBuffer) DoDecryptionTxn(ctx context.Context, fn func(context.Conte
 	})
 }
 
-// decryptAtOnce runs fn and stores the result afterwards. If that isn't possible, it stores nothing and returns
-// done = false.
-func (b *eventBuffer) decryptAtOnce(ctx context.Context, fn func(context.Context) error) (done bool, err error) {
+// decryptAndStore runs fn and then stores what it has collected. If fn has more to store, decryptAndStore stores
+// nothing and returns done = false.
+func (b *eventBuffer) decryptAndStore(ctx context.Context, fn func(context.Context) error) (done bool, err error) {
 	d := &decryption{ratchets: make(map[string][]byte)}
 	defer func() {
 		if !done || err != nil {
-			b.stores.sessions.ratchets.forget()
+			b.stores.sessions.ratchets.clearCache()
 		}
 	}()
-	if err := fn(b.guard.WithCollector(ctx, d)); err != nil && !d.more {
+	if err := fn(b.guard.WithCollector(ctx, d)); err != nil && !d.overflowed {
 		return true, err
 	}
-	if d.more || d.plaintext == nil {
+	if d.overflowed || d.plaintext == nil {
 		return false, nil
 	}
 	if !b.guard.DB.HasWritableCTEs() {
 		return true, b.guard.Fail(ctx, b.guard.RunInGroup(ctx, func(ctx context.Context) error { return b.putDecrypted(ctx, d) }))
 	}
 	addresses, list := sortedRatchets(d.ratchets)
-	chain := d.chain
+	chain := d.senderKey
 	if chain == nil {
 		chain = []any{nil, nil, nil}
 	}
@@ -97,7 +97,7 @@ func (b *eventBuffer) decryptAtOnce(ctx context.Context, fn func(context.Context
 	return true, err
 }
 
-// putDecrypted is put_decrypted.sql for a database that needs a statement for each table.
+// putDecrypted is the equivalent of put_decrypted.sql for SQLite, which needs a statement for each table.
 func (b *eventBuffer) putDecrypted(ctx context.Context, d *decryption) error {
 	n, err := b.guard.ExecRaw(ctx, putPieceSQL, append([]any{b.inner.JID}, d.plaintext...)...)
 	if err == nil && n == 0 {
@@ -107,31 +107,31 @@ func (b *eventBuffer) putDecrypted(ctx context.Context, d *decryption) error {
 		addresses, list := sortedRatchets(d.ratchets)
 		_, err = b.guard.ExecRaw(ctx, putRatchetsSQL, b.inner.JID, addresses, list)
 	}
-	if err == nil && d.chain != nil {
-		_, err = b.guard.ExecRaw(ctx, putSenderKeySQL, append([]any{b.inner.JID}, d.chain...)...)
+	if err == nil && d.senderKey != nil {
+		_, err = b.guard.ExecRaw(ctx, putSenderKeySQL, append([]any{b.inner.JID}, d.senderKey...)...)
 	}
 	return err
 }
 
 // decryptInTxn runs fn in a transaction, and retries it after a conflict.
 func (b *eventBuffer) decryptInTxn(ctx context.Context, fn func(context.Context) error) error {
-	var decrypted error
-	again := false
+	var decryptErr error
+	isRetry := false
 	err := b.guard.TransactRaw(ctx, func(ctx context.Context) error {
-		if again {
+		if isRetry {
 			b.stores.clearCaches()
-			b.stores.sessions.ratchets.forget()
+			b.stores.sessions.ratchets.clearCache()
 		}
-		again = true
-		decrypted = fn(ctx)
-		return decrypted
+		isRetry = true
+		decryptErr = fn(ctx)
+		return decryptErr
 	})
 	if err != nil { // the writes of fn were rolled back
 		b.stores.clearCaches()
-		b.stores.sessions.ratchets.forget()
+		b.stores.sessions.ratchets.clearCache()
 	}
-	if decrypted != nil {
-		return decrypted // fn's own error; the store has already reported its failures
+	if decryptErr != nil {
+		return decryptErr // fn's own error; the store has already reported its failures
 	}
 	return b.guard.Fail(ctx, err)
 }
@@ -147,10 +147,10 @@ func (b *eventBuffer) PutBufferedEvent(ctx context.Context, hash [32]byte, plain
 // ClearBufferedEventPlaintext schedules the deletion of a handled message's plaintext. The record that the message was
 // handled stays. whatsmeow calls it before it acknowledges the message. It fails if the connection has ended (overlap.go).
 func (b *eventBuffer) ClearBufferedEventPlaintext(ctx context.Context, hash [32]byte) error {
-	if err := cmp.Or(b.guard.Check(), ctx.Err(), b.container.inbox.storeSecrets(ctx)); err != nil {
+	if err := cmp.Or(b.guard.Check(), ctx.Err(), b.container.inbox.flushSecrets(ctx)); err != nil {
 		return err
 	}
-	b.container.store.handled.add(b.guard, handled{b.inner.JID, hash[:]})
+	b.container.store.handled.add(b.guard, handledMessage{b.inner.JID, hash[:]})
 	b.container.store.handled.Schedule()
 	return nil
 }
@@ -159,10 +159,10 @@ func (b *eventBuffer) ClearBufferedEventPlaintext(ctx context.Context, hash [32]
 func (b *eventBuffer) DeleteOldBufferedHashes(ctx context.Context) error {
 	return b.guard.Transact(ctx, func(ctx context.Context) error {
 		_, err := b.guard.DB.Exec(ctx, "DELETE FROM whatsmeow_event_buffer WHERE our_jid = $1 AND insert_timestamp < $2",
-			b.inner.JID, time.Now().Add(-keepBuffered).UnixMilli())
+			b.inner.JID, time.Now().Add(-bufferTTL).UnixMilli())
 		return err
 	})
 }
 
-// keepBuffered is how long WhatsApp keeps trying to deliver a message.
-const keepBuffered = 14 * 24 * time.Hour
+// bufferTTL is how long WhatsApp keeps trying to deliver a message.
+const bufferTTL = 14 * 24 * time.Hour

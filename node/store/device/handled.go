@@ -20,39 +20,39 @@ type handledBatcher struct {
 	*database.Batcher
 	db *database.Client
 
-	mu      sync.Mutex // guards waiting
-	waiting map[*fence.Guard][]handled
+	mu      sync.Mutex // guards pending
+	pending map[*fence.Guard][]handledMessage
 }
 
-// handled is a message that was decrypted and handled.
-type handled struct {
+// handledMessage is a message that was decrypted and handled.
+type handledMessage struct {
 	device string // JID of the device that received it
 	hash   []byte // of the ciphertext
 }
 
-// handledEvery is how long handled messages are collected before a write.
-const handledEvery = 50 * time.Millisecond
+// handledDelay is how long handled messages are collected before a write.
+const handledDelay = 50 * time.Millisecond
 
 func startHandledBatcher(db *database.Client) *handledBatcher {
-	l := &handledBatcher{db: db, waiting: make(map[*fence.Guard][]handled)}
-	l.Batcher = database.StartBatcher(handledEvery, l.write)
-	return l
+	b := &handledBatcher{db: db, pending: make(map[*fence.Guard][]handledMessage)}
+	b.Batcher = database.StartBatcher(handledDelay, b.write)
+	return b
 }
 
-// write deletes the waiting plaintexts. What the database doesn't accept now is retried.
+// write deletes the plaintexts of the pending messages. It retries those that fail.
 func (b *handledBatcher) write() {
 	b.mu.Lock()
-	waiting := b.waiting
-	b.waiting = make(map[*fence.Guard][]handled)
+	pending := b.pending
+	b.pending = make(map[*fence.Guard][]handledMessage)
 	b.mu.Unlock()
-	left := fence.WriteBatches(b.db, waiting, func(
+	retry := fence.WriteBatches(b.db, pending, func(
 		ctx context.Context, owners []fence.Owner, accounts map[*ownership.Hold]*fence.Guard,
 	) error {
 		var clientes, generations, revisions []int64
 		var devices []string
 		var hashes [][]byte
 		for _, o := range owners {
-			for _, h := range waiting[accounts[o.Hold]] {
+			for _, h := range pending[accounts[o.Hold]] {
 				clientes, generations = append(clientes, int64(o.Cliente())), append(generations, o.Pinned.Generation)
 				revisions, devices, hashes = append(revisions, o.Pinned.Revision), append(devices, h.device), append(hashes, h.hash)
 			}
@@ -60,17 +60,17 @@ func (b *handledBatcher) write() {
 		_, err := b.db.Exec(database.Typed(ctx), clearPlaintextsSQL, clientes, generations, revisions, devices, hashes)
 		return err
 	})
-	for _, g := range left {
-		b.add(g, waiting[g]...)
+	for _, g := range retry {
+		b.add(g, pending[g]...)
 	}
-	if len(left) > 0 {
+	if len(retry) > 0 {
 		time.AfterFunc(fence.RetryDelay, b.Schedule)
 	}
 }
 
 // add queues messages for the next statement.
-func (b *handledBatcher) add(g *fence.Guard, more ...handled) {
+func (b *handledBatcher) add(g *fence.Guard, messages ...handledMessage) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.waiting[g] = append(b.waiting[g], more...)
+	b.pending[g] = append(b.pending[g], messages...)
 }

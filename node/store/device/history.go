@@ -20,28 +20,28 @@ import (
 	"session-manager/node/store/fence"
 )
 
-// A phone sends its contacts and chats to a new device in pieces. A message announces each piece, which is then
+// A phone sends its contacts and chats to a new device in chunks. A message announces each chunk, which is then
 // downloaded. Until then, the announcement is kept in whatsmeow_event_buffer, whatsmeow's table of unhandled messages,
-// so that the next owner can continue. Where other rows have the hash of a ciphertext as their key, an announcement has
-// piecePrefix, followed by a byte that defines the download order.
+// so that the next owner can continue. Other rows have the hash of a ciphertext as their key. An announcement's key
+// starts with chunkPrefix, followed by a byte that defines the download order.
 
 //go:embed statements/fenced/put_piece.sql
 var putPieceSQL string
 
-// History stores the progress of a device's history sync, and the names that it brings.
+// History stores the progress of a device's history sync, and the names that the sync delivers.
 type History struct {
 	container *Container
-	pending   atomic.Bool // see HasPieces
+	pending   atomic.Bool // see HasChunks
 }
 
-// PutNames stores push names by JID. It skips names that the database refuses.
+// PutNames stores push names by JID. It skips names that the database rejects.
 func (h *History) PutNames(ctx context.Context, names map[types.JID]string) error {
 	s, err := h.container.currentStores()
 	if err != nil {
 		return err
 	}
-	for some := range slices.Chunk(slices.SortedFunc(maps.Keys(names), compareJIDs), contacts.WriteBatchSize) {
-		if err := database.PutSkippingRejected(some, func(some []types.JID) error { return s.contacts.putNames(ctx, some, names) }); err != nil {
+	for batch := range slices.Chunk(slices.SortedFunc(maps.Keys(names), compareJIDs), contacts.WriteBatchSize) {
+		if err := database.PutSkippingRejected(batch, func(batch []types.JID) error { return s.contacts.putNames(ctx, batch, names) }); err != nil {
 			return err
 		}
 	}
@@ -61,39 +61,39 @@ func (h *History) HasAddressBook(ctx context.Context) (bool, error) {
 	})
 }
 
-const piecePrefix = "history of chats"
+const chunkPrefix = "history of chats"
 
-// pieceKey returns the key of an announcement.
-func pieceKey(p account.Piece) []byte {
+// chunkKey returns the key of an announcement.
+func chunkKey(p account.Piece) []byte {
 	sum := sha256.Sum256([]byte(p.ID))
-	key := append([]byte(piecePrefix), p.Turn)
+	key := append([]byte(chunkPrefix), p.Turn)
 	return append(key, sum[:sha256.Size-len(key)]...)
 }
 
-// pieceKeys returns the bounds, exclusive, of the keys of all announcements.
-func pieceKeys() (first, last []byte) {
-	rest := sha256.Size - len(piecePrefix)
-	return append([]byte(piecePrefix), make([]byte, rest)...), append([]byte(piecePrefix), bytes.Repeat([]byte{0xff}, rest)...)
+// chunkKeyRange returns the bounds, exclusive, of the keys of all announcements.
+func chunkKeyRange() (first, last []byte) {
+	rest := sha256.Size - len(chunkPrefix)
+	return append([]byte(chunkPrefix), make([]byte, rest)...), append([]byte(chunkPrefix), bytes.Repeat([]byte{0xff}, rest)...)
 }
 
-// PutPiece stores the announcement of a piece for at most keepBuffered. Storing it again has no effect.
+// PutChunk stores the announcement of a history chunk for at most bufferTTL. Storing it again has no effect.
 func (h *History) PutPiece(ctx context.Context, p account.Piece) error {
 	s, err := h.container.currentStores()
 	if err != nil {
 		return err
 	}
-	_, err = s.guard.ExecChecked(ctx, putPieceSQL, s.inner.JID, pieceKey(p), p.Announcement, time.Now().Unix(), time.Now().UnixMilli())
+	_, err = s.guard.ExecChecked(ctx, putPieceSQL, s.inner.JID, chunkKey(p), p.Announcement, time.Now().Unix(), time.Now().UnixMilli())
 	return err
 }
 
-// NextPiece returns the announcement that follows the key after, and its own key. If after is nil, it returns the
+// NextChunk returns the announcement that follows the key after, and its own key. If after is nil, it returns the
 // first. If there is none, it returns nil.
 func (h *History) NextPiece(ctx context.Context, after []byte) (key, announcement []byte, err error) {
 	s, err := h.container.currentStores()
 	if err != nil {
 		return nil, nil, err
 	}
-	first, last := pieceKeys()
+	first, last := chunkKeyRange()
 	if after != nil {
 		first = after
 	}
@@ -109,7 +109,7 @@ func (h *History) NextPiece(ctx context.Context, after []byte) (key, announcemen
 	return key, announcement, err
 }
 
-// TookPiece deletes the announcement with that key, but keeps a record that it was there.
+// MarkChunkDone deletes the announcement with that key, but keeps its row, so that a repeated announcement is ignored.
 func (h *History) TookPiece(ctx context.Context, key []byte) error {
 	s, err := h.container.currentStores()
 	if err != nil {
@@ -122,5 +122,5 @@ func (h *History) TookPiece(ctx context.Context, key []byte) error {
 	})
 }
 
-// HasPieces reports whether pieces remained to be downloaded at the last call of Device.
+// HasChunks reports whether chunks remained to be downloaded when the device was last loaded.
 func (h *History) HasPieces() bool { return h.pending.Load() }

@@ -14,9 +14,9 @@ import (
 )
 
 // An incoming event is identified by its sender and the message ID that the sender chose. The chat isn't part of the
-// identity, because a chat has two addresses. A sender has two as well: the identity has the LID if it is known, and an
-// event stored earlier under the phone number is found by that. An undecryptable message has an identity of its own
-// next to that of the readable message, which replaces it: see put_event.sql. So does a provisional one.
+// identity, because a chat has two addresses. A sender has two as well: the identity uses the LID if it is known, and
+// an event stored earlier under the phone number is still found. An undecryptable or provisional message has a separate
+// identity, and the readable message replaces it: see put_event.sql.
 
 //go:embed statements/fenced/put_event.sql
 var putEventSQL string
@@ -25,11 +25,11 @@ var putEventSQL string
 type Inbox struct {
 	guard     *fence.Guard
 	container *Container
-	secrets   secrets
+	secrets   pendingSecrets
 }
 
 // PutIncoming stores an incoming event. Storing it again has no effect. It returns ErrValueRefused if the database
-// refuses the event.
+// rejects the event.
 func (ib *Inbox) PutIncoming(ctx context.Context, in account.Incoming) error {
 	e := account.Event{Name: cmp.Or(in.Event, account.EventMessage), At: in.Timestamp, Payload: in.JSON}
 	if e.Payload == nil {

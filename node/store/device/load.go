@@ -18,10 +18,10 @@ import (
 //go:embed statements/no_device.sql
 var noDeviceSQL string
 
-// Device returns the cliente's WhatsApp device with fenced stores, or a new device to pair if there is none. It returns
-// ErrCorrupt if the device cannot be read, a *RestError if the cliente rests after a crash, a *RestrictedError if
-// WhatsApp has restricted the account, a *StoppedError if an operator has stopped it, and ErrDeleted if it is being
-// deleted.
+// Device returns the account's WhatsApp device with fenced stores, or a new device to pair if there is none. Its errors
+// are those of package account: ErrCorrupt if the device cannot be read, a *QuarantinedError if the account is
+// quarantined after a crash, a *RestrictedError if WhatsApp has restricted it, a *StoppedError if an operator has
+// stopped it, and ErrDeleted if it is being deleted.
 func (c *Container) Device(ctx context.Context) (*wastore.Device, error) {
 	if err := c.guard.Check(); err != nil {
 		return nil, err
@@ -33,7 +33,7 @@ func (c *Container) Device(ctx context.Context) (*wastore.Device, error) {
 	device, extras, err := c.store.reader.read(ctx, c.guard.Hold.Cliente())
 	switch {
 	case errors.Is(err, sql.ErrNoRows):
-		return c.withoutRow(ctx)
+		return c.loadWithoutRow(ctx)
 	case err != nil:
 		if err = c.guard.Fail(ctx, err); errors.Is(err, account.ErrCorrupt) {
 			c.parts.Log.Listen() // its events are still readable
@@ -52,54 +52,54 @@ func (c *Container) Device(ctx context.Context) (*wastore.Device, error) {
 	if err := c.parts.Questions.Restore(extras.questions); err != nil {
 		return nil, fmt.Errorf("questions of cliente %s: %w", c.guard.Hold.Cliente(), err)
 	}
-	known := account.StoppedError{Phone: contacts.PhoneOf(device.ID.String()), LID: device.GetLID().User, Name: device.PushName}
-	if err := cmp.Or(c.checkDesired(extras.desired, known), extras.rest.err()); err != nil {
+	stopped := account.StoppedError{Phone: contacts.PhoneOf(device.ID.String()), LID: device.GetLID().User, Name: device.PushName}
+	if err := cmp.Or(c.checkDesired(extras.desired, stopped), extras.quarantine.err()); err != nil {
 		return nil, err
 	}
 	c.install(device, false).preKeys.uploaded.Store(int64(extras.prekeys) + 1)
-	c.setProof(extras.prekeys > 0)
-	c.history.pending.Store(extras.pieces)
+	c.setLoggedIn(extras.prekeys > 0)
+	c.history.pending.Store(extras.hasChunks)
 	c.mu.Lock()
-	c.shared = database.FromMicros(extras.shared)
+	c.sharedUntil = database.FromMicros(extras.sharedUntil)
 	c.mu.Unlock()
-	if err := c.parts.Sends.Restore(extras.open); err != nil {
+	if err := c.parts.Sends.Restore(extras.openSends); err != nil {
 		return nil, fmt.Errorf("open sends of cliente %s: %w", c.guard.Hold.Cliente(), err)
 	}
 	return device, nil
 }
 
-// withoutRow returns a new device for a cliente that has no device row. It fails if there should be a row, or if the
-// account must not be started. The caller has begun a read of the settings.
-func (c *Container) withoutRow(ctx context.Context) (*wastore.Device, error) {
+// loadWithoutRow returns a new device for an account that has no device row. It fails if there should be a row, or if
+// the account must not be started. The caller has called BeginRead on the settings.
+func (c *Container) loadWithoutRow(ctx context.Context) (*wastore.Device, error) {
 	var jid sql.NullString
-	var why account.Restriction
+	var restriction account.Restriction
 	var since int64
-	var r rest
+	var r quarantine
 	var status sql.NullString
-	var want account.Desired
+	var desired account.Desired
 	var last, settings sql.NullString
 	err := c.guard.DB.QueryRow(ctx, noDeviceSQL, int64(c.guard.Hold.Cliente())).
-		Scan(&jid, &why.Code, &why.Reason, &since, &r.left, &r.cause, &status, &want, &last, &settings)
+		Scan(&jid, &restriction.Code, &restriction.Reason, &since, &r.left, &r.cause, &status, &desired, &last, &settings)
 	if err != nil && !errors.Is(err, sql.ErrNoRows) {
 		return nil, c.guard.Fail(ctx, err)
 	}
 	c.parts.Log.Listen()
 	c.setStatus(status)
 	c.setLast(last)
-	if errors.Is(err, sql.ErrNoRows) { // settings may exist without a row in clientes
+	if errors.Is(err, sql.ErrNoRows) { // settings may exist without a row in accounts
 		if _, err := c.parts.Settings.ReadLocked(ctx); err != nil {
 			return nil, err
 		}
 	} else if err := c.parts.Settings.Restore(settings); err != nil {
 		return nil, fmt.Errorf("settings of cliente %s: %w", c.guard.Hold.Cliente(), err)
 	}
-	if err := c.checkDesired(want, account.StoppedError{Phone: contacts.PhoneOf(jid.String), Unconfirmed: c.Last().Unconfirmed}); err != nil {
+	if err := c.checkDesired(desired, account.StoppedError{Phone: contacts.PhoneOf(jid.String), Unconfirmed: c.Last().Unconfirmed}); err != nil {
 		return nil, err
 	}
 	switch {
-	case why.Code != 0:
-		why.Since = database.FromMicros(since)
-		return nil, &account.RestrictedError{Restriction: why, Phone: contacts.PhoneOf(jid.String)}
+	case restriction.Code != 0:
+		restriction.Since = database.FromMicros(since)
+		return nil, &account.RestrictedError{Restriction: restriction, Phone: contacts.PhoneOf(jid.String)}
 	case jid.Valid:
 		return nil, fmt.Errorf("cliente %s: device %q has no row: %w", c.guard.Hold.Cliente(), jid.String, account.ErrCorrupt)
 	case r.err() != nil:

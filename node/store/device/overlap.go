@@ -2,17 +2,17 @@ package device
 
 import "context"
 
-// whatsmeow doesn't wait for its handlers when a connection ends. So a handler of the old connection may still be stepping a ratchet
-// while the next connection sends, or receives the same message again. Three rules make that safe:
+// whatsmeow doesn't wait for its handlers when a connection ends. So a handler of the old connection may still be
+// advancing a ratchet while the next connection sends, or receives the same message again. Three rules make that safe:
 //
-//   - A step that has begun is finished, even if its connection ends (RunUninterrupted). A cancelled write returns at once but may
-//     commit later, and would then overwrite newer steps.
-//   - The buffer of decrypted messages is read only after the step in progress (GetBufferedEvent). Otherwise whatsmeow would find
-//     neither the plaintext nor the key of a redelivered message, and acknowledge it unread.
-//   - A handler whose connection has ended doesn't mark its message as handled (ClearBufferedEventPlaintext). whatsmeow ignores
-//     failures to store the keys in a message, so the message must be handled again.
+//   - A step that has started is finished, even if its connection ends (RunUninterrupted). A canceled write returns
+//     immediately but may commit later, and would then overwrite newer steps.
+//   - The buffer of decrypted messages is read only after the step in progress (GetBufferedEvent). Otherwise whatsmeow
+//     would find neither the plaintext nor the key of a redelivered message, and acknowledge it unread.
+//   - A handler whose connection has ended doesn't mark its message as handled (ClearBufferedEventPlaintext). whatsmeow
+//     ignores failures to store the keys in a message, so the message must be handled again.
 
-// awaitStep waits until the step of a ratchet that is in progress, if any, has been stored or has failed.
+// awaitStep waits until any ratchet step in progress has been stored or has failed.
 func (s *sessionStore) awaitStep(ctx context.Context) error {
-	return s.step(ctx, func(context.Context) error { return nil })
+	return s.withLock(ctx, func(context.Context) error { return nil })
 }

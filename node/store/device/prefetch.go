@@ -26,7 +26,7 @@ var prefetchSQL string
 // but not those of a group.
 const maxPrefetch = 16
 
-// prefetch returns the ratchets of addresses, and caches what else a message to them needs. The caller holds the turn.
+// prefetch returns the ratchets of addresses, and caches what else a message to them needs. The caller holds the lock.
 func (s *sessionStore) prefetch(ctx context.Context, addresses []string) (map[string][]byte, error) {
 	identities, tokens, salts := s.stores.identities.keys.Generation(), s.stores.tokens.byUser.Generation(), s.stores.tokens.salt.Generation()
 	users := s.usersOf(addresses)
@@ -66,8 +66,8 @@ func (s *sessionStore) prefetch(ctx context.Context, addresses []string) (map[st
 	return read.sessions, nil
 }
 
-// usersOf returns the owners of these devices, as a map from LID to phone number. A privacy token may be stored under
-// either. It leaves out those whose phone number isn't cached.
+// usersOf returns the users of these devices, as a map from LID to phone number. A privacy token may be stored under
+// either. It omits users whose phone number isn't cached.
 func (s *sessionStore) usersOf(addresses []string) map[types.JID]types.JID {
 	users := make(map[types.JID]types.JID)
 	for _, address := range addresses {
@@ -111,7 +111,7 @@ func (p *prefetched) scan(scan func(...any) error) error {
 		}
 		p.tokens[key] = token
 	default:
-		return fmt.Errorf("a row of kind %q", kind)
+		return fmt.Errorf("unknown row kind %q", kind)
 	}
 	return nil
 }
@@ -129,7 +129,7 @@ func withUser(token *wastore.PrivacyToken, user types.JID) *wastore.PrivacyToken
 	if token == nil {
 		return nil
 	}
-	own := *token
-	own.User = user
-	return &own
+	clone := *token
+	clone.User = user
+	return &clone
 }

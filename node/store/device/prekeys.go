@@ -29,8 +29,8 @@ var (
 type preKeyStore struct {
 	*scope
 	mu sync.Mutex // serializes the allocation of prekey IDs
-	// uploaded is the number of uploaded prekeys plus one, as counted when the device was loaded. The first login uses
-	// it up; then it is 0.
+	// uploaded is the number of uploaded prekeys plus one, as counted when the device was loaded. The first call of
+	// UploadedPreKeyCount resets it to 0.
 	uploaded atomic.Int64
 }
 
@@ -40,8 +40,9 @@ func (s *preKeyStore) GetOrGenPreKeys(ctx context.Context, count uint32) ([]*key
 	return s.withPreKeys(ctx, func() ([]*keys.PreKey, error) { return s.fillPreKeys(ctx, count) })
 }
 
-// withPreKeys runs fn, which may make prekeys, and once more if their IDs are taken. That happens if a login breaks while it stores some,
-// and they are committed after the next one has read the last ID. After an error whatsmeow would upload none until another login.
+// withPreKeys runs fn, which may generate prekeys, and retries it once if their IDs are taken. That happens if a login
+// is interrupted while it stores prekeys, and they are committed after the next login has read the last ID. After an
+// error, whatsmeow would upload no prekeys until another login.
 func (s *preKeyStore) withPreKeys(ctx context.Context, fn func() ([]*keys.PreKey, error)) ([]*keys.PreKey, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -65,27 +66,27 @@ func (s *preKeyStore) fillPreKeys(ctx context.Context, count uint32) ([]*keys.Pr
 		if len(private) != 32 {
 			return nil, fmt.Errorf("prekey %d has %d bytes: %w", id, len(private), account.ErrCorrupt)
 		}
-		return &keys.PreKey{KeyPair: pairsOf([][32]byte{[32]byte(private)})[0], KeyID: id}, nil
+		return &keys.PreKey{KeyPair: deriveKeyPairs([][32]byte{[32]byte(private)})[0], KeyID: id}, nil
 	})
 	list, err := scan.NewRowIter(rows, err).AsList()
 	if err != nil {
 		return nil, err
 	}
-	made, err := s.makePreKeys(ctx, int(count)-len(list), false)
-	return append(list, made...), err
+	generated, err := s.generatePreKeys(ctx, int(count)-len(list), false)
+	return append(list, generated...), err
 }
 
 // GenOnePreKey generates one prekey and marks it as uploaded, because it goes out in a retry receipt.
 func (s *preKeyStore) GenOnePreKey(ctx context.Context) (*keys.PreKey, error) {
-	made, err := s.withPreKeys(ctx, func() ([]*keys.PreKey, error) { return s.makePreKeys(ctx, 1, true) })
+	generated, err := s.withPreKeys(ctx, func() ([]*keys.PreKey, error) { return s.generatePreKeys(ctx, 1, true) })
 	if err != nil {
 		return nil, err
 	}
-	return made[0], nil
+	return generated[0], nil
 }
 
-// makePreKeys generates n prekeys and stores them in one statement. It runs within withPreKeys, and returns errors untranslated.
-func (s *preKeyStore) makePreKeys(ctx context.Context, n int, uploaded bool) ([]*keys.PreKey, error) {
+// generatePreKeys generates n prekeys and stores them in one statement. It runs within withPreKeys, and returns errors untranslated.
+func (s *preKeyStore) generatePreKeys(ctx context.Context, n int, uploaded bool) ([]*keys.PreKey, error) {
 	if n <= 0 {
 		return nil, nil
 	}
@@ -94,11 +95,11 @@ func (s *preKeyStore) makePreKeys(ctx context.Context, n int, uploaded bool) ([]
 	if err != nil {
 		return nil, err
 	}
-	made := make([]*keys.PreKey, n)
+	generated := make([]*keys.PreKey, n)
 	private := make([]byte, 0, 32*n) // one value, which the statement splits: 1,624 parameters would be slow
-	for i, pair := range newPairs(n) {
-		made[i] = &keys.PreKey{KeyPair: pair, KeyID: last + uint32(i) + 1}
-		private = append(private, made[i].Priv[:]...)
+	for i, pair := range newKeyPairs(n) {
+		generated[i] = &keys.PreKey{KeyPair: pair, KeyID: last + uint32(i) + 1}
+		private = append(private, generated[i].Priv[:]...)
 	}
 	stored, err := s.guard.ExecRaw(ctx, addPreKeysSQL, s.inner.JID, int64(last)+1, private, uploaded, n)
 	if err != nil {
@@ -107,26 +108,26 @@ func (s *preKeyStore) makePreKeys(ctx context.Context, n int, uploaded bool) ([]
 	if stored != int64(n) {
 		return nil, s.guard.MarkFenced()
 	}
-	return made, nil
+	return generated, nil
 }
 
-// newPairs generates n key pairs like keys.NewKeyPair, at a third of the cost.
-func newPairs(n int) []keys.KeyPair {
+// newKeyPairs generates n key pairs like keys.NewKeyPair, at a third of the cost.
+func newKeyPairs(n int) []keys.KeyPair {
 	private := make([][32]byte, n)
 	for i := range private {
 		private[i] = [32]byte(random.Bytes(32))
 	}
-	return pairsOf(private)
+	return deriveKeyPairs(private)
 }
 
-// pairsOf returns the X25519 key pairs of private keys, which it clamps (RFC 7748, section 5). A public key is a
-// multiple of the base point. pairsOf computes it on the birationally equivalent Edwards curve (section 4.1), where the
+// deriveKeyPairs returns the X25519 key pairs of private keys, which it clamps (RFC 7748, section 5). A public key is a
+// multiple of the base point. deriveKeyPairs computes it on the birationally equivalent Edwards curve (section 4.1), where the
 // library has a table of the base point's multiples and needs no ladder. The result is u = (Z + Y) / (Z - Y).
 // Montgomery's trick replaces all the inversions by one: the inverse of a divisor is the inverse of the product of all,
 // times the product of the others.
-func pairsOf(private [][32]byte) []keys.KeyPair {
+func deriveKeyPairs(private [][32]byte) []keys.KeyPair {
 	pairs := make([]keys.KeyPair, len(private))
-	over, under, before := make([]field.Element, len(private)), make([]field.Element, len(private)), make([]field.Element, len(private))
+	numerators, denominators, before := make([]field.Element, len(private)), make([]field.Element, len(private)), make([]field.Element, len(private))
 	product := new(field.Element).One()
 	for i := range private {
 		key := private[i]
@@ -137,17 +138,17 @@ func pairsOf(private [][32]byte) []keys.KeyPair {
 			panic(err) // only for a wrong length
 		}
 		_, y, z, _ := new(edwards25519.Point).ScalarBaseMult(scalar).ExtendedCoordinates()
-		over[i].Add(z, y)
-		under[i].Subtract(z, y) // 0 only for the neutral element, which no clamped scalar yields
+		numerators[i].Add(z, y)
+		denominators[i].Subtract(z, y) // 0 only for the neutral element, which no clamped scalar yields
 		before[i].Set(product)
-		product.Multiply(product, &under[i])
+		product.Multiply(product, &denominators[i])
 		pairs[i].Priv = &key
 	}
 	inverse := new(field.Element).Invert(product)
 	for i := len(private) - 1; i >= 0; i-- {
 		u := before[i].Multiply(&before[i], inverse)
-		inverse.Multiply(inverse, &under[i])
-		public := [32]byte(u.Multiply(u, &over[i]).Bytes())
+		inverse.Multiply(inverse, &denominators[i])
+		public := [32]byte(u.Multiply(u, &numerators[i]).Bytes())
 		pairs[i].Pub = &public
 	}
 	return pairs

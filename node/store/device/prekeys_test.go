@@ -7,15 +7,15 @@ import (
 	"pgregory.net/rapid"
 )
 
-func TestPairsOf(t *testing.T) {
+func TestDerivedKeyPairsMatchWhatsmeow(t *testing.T) {
 	key := rapid.Custom(func(t *rapid.T) [32]byte {
 		return [32]byte(rapid.SliceOfN(rapid.Byte(), 32, 32).Draw(t, "private"))
 	})
 	rapid.Check(t, func(t *rapid.T) {
 		private := rapid.SliceOfN(key, 0, 5).Draw(t, "keys")
-		ours := pairsOf(private)
+		ours := deriveKeyPairs(private)
 		if len(ours) != len(private) {
-			t.Fatalf("%d pairs of %d keys", len(ours), len(private))
+			t.Fatalf("got %d pairs, want %d", len(ours), len(private))
 		}
 		for i := range private {
 			theirs, unclamped := keys.NewKeyPairFromPrivateKey(*ours[i].Priv), keys.NewKeyPairFromPrivateKey(private[i])
@@ -29,15 +29,15 @@ func TestPairsOf(t *testing.T) {
 	})
 }
 
-func TestNewPairs(t *testing.T) {
+func TestNewKeyPairsAreValidAndDistinct(t *testing.T) {
 	seen := map[[32]byte]bool{}
-	for _, pair := range newPairs(100) {
+	for _, pair := range newKeyPairs(100) {
 		if theirs := keys.NewKeyPairFromPrivateKey(*pair.Priv); *theirs.Pub != *pair.Pub {
 			t.Fatalf("public key %x, whatsmeow's is %x", *pair.Pub, *theirs.Pub)
 		}
 		seen[*pair.Priv] = true
 	}
 	if len(seen) != 100 {
-		t.Errorf("%d of 100 pairs differ", len(seen))
+		t.Errorf("got %d distinct pairs, want 100", len(seen))
 	}
 }

@@ -29,22 +29,22 @@ var deviceSQL string
 
 // deviceExtras is what device.sql returns along with the device.
 type deviceExtras struct {
-	prekeys   int
-	lastEvent int64
-	outbox    bool
-	status    sql.NullString
-	open      []byte
-	rest      rest
-	desired   account.Desired
-	settings  sql.NullString
-	timers    []byte
-	pieces    bool
-	shared    int64
-	questions []byte
+	prekeys     int
+	lastEvent   int64
+	outbox      bool
+	status      sql.NullString
+	openSends   []byte
+	quarantine  quarantine
+	desired     account.Desired
+	settings    sql.NullString
+	timers      []byte
+	hasChunks   bool
+	sharedUntil int64
+	questions   []byte
 }
 
 // scanDevice returns the device in a row of device.sql, without stores. A test compares it with what whatsmeow's own
-// store reads from that row. It returns the cliente even with an error.
+// store reads from that row. It returns the account even with an error.
 func scanDevice(row dbutil.Scannable) (c ownership.Cliente, device *wastore.Device, extras deviceExtras, err error) {
 	d := wastore.Device{Log: waLog.Noop, SignedPreKey: &keys.PreKey{}, Account: &waAdv.ADVSignedDeviceIdentity{}}
 	var noise, identity, signed, signature []byte
@@ -53,41 +53,41 @@ func scanDevice(row dbutil.Scannable) (c ownership.Cliente, device *wastore.Devi
 		&signed, &d.SignedPreKey.KeyID, &signature,
 		&d.AdvSecretKey, &d.Account.Details, &d.Account.AccountSignature, &d.Account.AccountSignatureKey, &d.Account.DeviceSignature,
 		&d.Platform, &d.BusinessName, &d.PushName, &facebook, &d.LIDMigrationTimestamp, &d.CompanionMetaNonce,
-		&extras.prekeys, &extras.lastEvent, &extras.outbox, &extras.status, &extras.open, &extras.rest.left, &extras.rest.cause,
-		&extras.desired, &extras.settings, &extras.timers, &extras.pieces, &extras.shared, &extras.questions)
+		&extras.prekeys, &extras.lastEvent, &extras.outbox, &extras.status, &extras.openSends, &extras.quarantine.left, &extras.quarantine.cause,
+		&extras.desired, &extras.settings, &extras.timers, &extras.hasChunks, &extras.sharedUntil, &extras.questions)
 	if err != nil {
 		return c, nil, extras, err
 	}
 	if len(noise) != 32 || len(identity) != 32 || len(signed) != 32 || len(signature) != 64 {
 		return c, nil, extras, fmt.Errorf("device %s: %w", d.ID, sqlstore.ErrInvalidLength)
 	}
-	pairs := pairsOf([][32]byte{[32]byte(noise), [32]byte(identity), [32]byte(signed)})
+	pairs := deriveKeyPairs([][32]byte{[32]byte(noise), [32]byte(identity), [32]byte(signed)})
 	d.NoiseKey, d.IdentityKey, d.SignedPreKey.KeyPair = &pairs[0], &pairs[1], pairs[2]
 	d.SignedPreKey.Signature = (*[64]byte)(signature)
 	d.FacebookUUID = facebook.UUID
 	return c, &d, extras, nil
 }
 
-// batchReader reads the devices of accounts that start together in one statement. Requests that arrive during a read are answered by the
-// next one. So each statement begins after the fences of its accounts were raised (protocol rule 3).
+// batchReader reads the devices of accounts that start together in one statement. Requests that arrive during a read
+// are served by the next one. So each statement begins after the fences of its accounts were raised (protocol rule 3).
 type batchReader struct {
 	db       *database.Client
-	maxReads int                                                   // maximum number of concurrent statements
-	timeout  *time.Duration                                        // time limit of a statement; see Store.BatchTimeout
-	query    func(ctx context.Context, lot []*deviceRequest) error // queryDevices, except in tests
+	maxReads int                                                     // maximum number of concurrent statements
+	timeout  *time.Duration                                          // time limit of a statement; see Store.BatchTimeout
+	query    func(ctx context.Context, batch []*deviceRequest) error // queryDevices, except in tests
 
-	mu      sync.Mutex // guards what follows
-	waiting []*deviceRequest
+	mu      sync.Mutex // guards the fields below
+	pending []*deviceRequest
 	reading int // running statements
 }
 
 type deviceRequest struct {
-	cliente ownership.Cliente
-	device  *wastore.Device
-	extras  deviceExtras
-	err     error // sql.ErrNoRows if there is no device
-	alone   bool  // the statement failed, maybe because of another device: read this one by itself
-	done    chan struct{}
+	cliente    ownership.Cliente
+	device     *wastore.Device
+	extras     deviceExtras
+	err        error // sql.ErrNoRows if there is no device
+	retryAlone bool  // the batch failed, perhaps because of another device, so read this one separately
+	done       chan struct{}
 }
 
 // MaxLoadBatch limits the devices in one statement, and so how long each waits for the others.
@@ -102,11 +102,11 @@ func newBatchReader(db *database.Client, timeout *time.Duration) *batchReader {
 	return d
 }
 
-// read returns the device of a cliente, without stores.
+// read returns the device of an account, without stores.
 func (d *batchReader) read(ctx context.Context, c ownership.Cliente) (*wastore.Device, deviceExtras, error) {
 	r := &deviceRequest{cliente: c, done: make(chan struct{})}
 	d.mu.Lock()
-	d.waiting = append(d.waiting, r)
+	d.pending = append(d.pending, r)
 	if d.reading < d.maxReads {
 		d.reading++
 		go d.run()
@@ -117,7 +117,7 @@ func (d *batchReader) read(ctx context.Context, c ownership.Cliente) (*wastore.D
 	case <-ctx.Done():
 		return nil, deviceExtras{}, context.Cause(ctx)
 	}
-	if r.alone { // a panic here is reported with this account's label
+	if r.retryAlone { // a panic here is reported with this account's label
 		ctx, cancel := context.WithTimeout(ctx, d.db.Timeout)
 		defer cancel()
 		if err := d.query(ctx, []*deviceRequest{r}); err != nil {
@@ -127,56 +127,57 @@ func (d *batchReader) read(ctx context.Context, c ownership.Cliente) (*wastore.D
 	return r.device, r.extras, r.err
 }
 
-// run answers requests until none is left.
+// run serves requests until none is left.
 func (d *batchReader) run() {
 	pprof.SetGoroutineLabels(context.Background()) // inherited from the first account
 	for {
 		d.mu.Lock()
-		lot := d.take()
-		if len(lot) == 0 {
+		batch := d.nextBatch()
+		if len(batch) == 0 {
 			d.reading--
 		}
 		d.mu.Unlock()
-		if len(lot) == 0 {
+		if len(batch) == 0 {
 			return
 		}
-		d.answer(lot)
+		d.serve(batch)
 	}
 }
 
-// take removes and returns the requests for the next statement, at most one per cliente. The caller holds mu.
-func (d *batchReader) take() (lot []*deviceRequest) {
+// nextBatch removes and returns the requests for the next statement, at most one per account. The caller holds mu.
+func (d *batchReader) nextBatch() (batch []*deviceRequest) {
 	seen := make(map[ownership.Cliente]bool)
-	d.waiting = slices.DeleteFunc(d.waiting, func(r *deviceRequest) bool {
-		if len(lot) == MaxLoadBatch || seen[r.cliente] {
+	d.pending = slices.DeleteFunc(d.pending, func(r *deviceRequest) bool {
+		if len(batch) == MaxLoadBatch || seen[r.cliente] {
 			return false
 		}
-		seen[r.cliente], lot = true, append(lot, r)
+		seen[r.cliente], batch = true, append(batch, r)
 		return true
 	})
-	return lot
+	return batch
 }
 
-// answer reads the devices of a lot. If that fails, each caller reads its own, so a slow or unreadable device affects no other account.
-func (d *batchReader) answer(lot []*deviceRequest) {
+// serve reads the devices of a batch. If that fails, each caller reads its own, so a slow or unreadable device affects
+// no other account.
+func (d *batchReader) serve(batch []*deviceRequest) {
 	ctx, cancel := context.WithTimeout(context.Background(), *d.timeout)
 	defer cancel()
-	err := database.CatchPanic(func() error { return d.query(ctx, lot) })
-	for _, r := range lot {
+	err := database.CatchPanic(func() error { return d.query(ctx, batch) })
+	for _, r := range batch {
 		if err != nil {
-			r.device, r.err, r.alone = nil, err, !database.Unconnected(err)
+			r.device, r.err, r.retryAlone = nil, err, !database.Unconnected(err)
 		}
 		close(r.done)
 	}
 }
 
-// queryDevices reads the devices of a lot. No cliente may occur twice.
-func (d *batchReader) queryDevices(ctx context.Context, lot []*deviceRequest) error {
-	requests, clientes := make(map[ownership.Cliente]*deviceRequest, len(lot)), make([]int64, len(lot))
-	for i, r := range lot {
+// queryDevices reads the devices of a batch. No account may occur twice.
+func (d *batchReader) queryDevices(ctx context.Context, batch []*deviceRequest) error {
+	requests, clientes := make(map[ownership.Cliente]*deviceRequest, len(batch)), make([]int64, len(batch))
+	for i, r := range batch {
 		requests[r.cliente], clientes[i], r.err = r, int64(r.cliente), sql.ErrNoRows
 	}
-	first, last := pieceKeys()
+	first, last := chunkKeyRange()
 	args := append(append([]any{clientes}, eventlog.OpenSendParams(time.Now())...), MaxTimers, first, last, eventlog.MaxQuestions)
 	rows, err := d.db.Query(database.Typed(ctx), deviceSQL, args...)
 	if err != nil {
@@ -186,10 +187,10 @@ func (d *batchReader) queryDevices(ctx context.Context, lot []*deviceRequest) er
 	for rows.Next() {
 		cliente, device, extras, err := scanDevice(rows)
 		r := requests[cliente]
-		if r == nil { // even the cliente is unreadable
+		if r == nil { // even the account ID is unreadable
 			return err
 		}
-		r.device, r.extras, r.err = device, extras, err // an unreadable row affects only its cliente
+		r.device, r.extras, r.err = device, extras, err // an unreadable row affects only its account
 	}
 	return rows.Err()
 }

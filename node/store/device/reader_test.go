@@ -14,12 +14,13 @@ import (
 	"session-manager/node/store/database"
 )
 
-// TestAPanicOverADeviceIsItsOwn checks that a panic while a device is read occurs in the goroutine of its account only.
-func TestAPanicOverADeviceIsItsOwn(t *testing.T) {
+// A panic while a device is read must occur in the goroutine of that device's account, so that the crash is attributed
+// to it.
+func TestPanicInBatchAffectsOnlyItsAccount(t *testing.T) {
 	timeout := time.Minute
 	reader := newBatchReader(&database.Client{Pool: &database.DB{Kind: "sqlite"}, Timeout: timeout}, &timeout)
-	reader.query = func(_ context.Context, lot []*deviceRequest) error {
-		for _, r := range lot {
+	reader.query = func(_ context.Context, batch []*deviceRequest) error {
+		for _, r := range batch {
 			if r.cliente == 3 {
 				panic("poison")
 			}
@@ -32,11 +33,11 @@ func TestAPanicOverADeviceIsItsOwn(t *testing.T) {
 		wg.Go(func() {
 			defer func() {
 				if r := recover(); (r != nil) != (c == 3) || r != nil && !strings.Contains(fmt.Sprint(r), "poison") {
-					t.Errorf("cliente %s recovered %v", c, r)
+					t.Errorf("account %s: recovered %v, want a panic for account 3 only", c, r)
 				}
 			}()
 			if device, _, err := reader.read(t.Context(), c); device == nil || err != nil {
-				t.Errorf("cliente %s: %v", c, err)
+				t.Errorf("account %s: %v", c, err)
 			}
 		})
 	}

@@ -20,8 +20,8 @@ import (
 var extendSecretSQL string
 
 const (
-	// keepSecrets is how long the secret of an ordinary message is kept. WhatsApp holds a message that refers to it for up to 30 days.
-	keepSecrets = 35 * 24 * time.Hour
+	// secretTTL is how long the secret of an ordinary message is kept. WhatsApp holds a message that refers to it for up to 30 days.
+	secretTTL = 35 * 24 * time.Hour
 	// PollSecretTTL is how long the secret of a poll or an event is kept, because people answer those much later.
 	PollSecretTTL = 365 * 24 * time.Hour
 )
@@ -31,7 +31,7 @@ const (
 // because building one on a large table would block incoming messages on all nodes.
 func AddSecretExpiry(ctx context.Context, db *database.Client) error {
 	exists := "SELECT count(*) FROM pragma_table_info('whatsmeow_message_secrets') WHERE name = 'expires_at'"
-	// SQLite allows only constant defaults here. Sweep replaces NULL.
+	// SQLite allows only constant defaults here. purge.Pruner.Sweep replaces NULL.
 	steps := []string{"ALTER TABLE whatsmeow_message_secrets ADD COLUMN expires_at BIGINT"}
 	if db.Kind() == "postgres" {
 		exists = "SELECT count(*) FROM pg_attribute WHERE attrelid = 'whatsmeow_message_secrets'::regclass AND attname = 'expires_at'"

@@ -27,7 +27,7 @@ type secretStore struct{ *scope }
 func (s *secretStore) GetMessageSecret(
 	ctx context.Context, chat, sender types.JID, id types.MessageID,
 ) (secret []byte, realSender types.JID, err error) {
-	if err := s.container.inbox.storeSecrets(ctx); err != nil {
+	if err := s.container.inbox.flushSecrets(ctx); err != nil {
 		return nil, types.EmptyJID, err
 	}
 	secret, err = fence.Read(ctx, s.guard, func(ctx context.Context) (secret []byte, err error) {
@@ -39,11 +39,11 @@ func (s *secretStore) GetMessageSecret(
 
 // PutMessageSecrets stores the secrets of messages. It never replaces existing ones.
 func (s *secretStore) PutMessageSecrets(ctx context.Context, inserts []wastore.MessageSecretInsert) error {
-	for some := range slices.Chunk(inserts, contacts.WriteBatchSize) {
-		err := database.PutSkippingRejected(some, func(some []wastore.MessageSecretInsert) error {
-			chats, senders, ids, secrets := make([]string, len(some)), make([]string, len(some)), make([]string, len(some)),
-				make([][]byte, len(some))
-			for i, m := range some {
+	for batch := range slices.Chunk(inserts, contacts.WriteBatchSize) {
+		err := database.PutSkippingRejected(batch, func(batch []wastore.MessageSecretInsert) error {
+			chats, senders, ids, secrets := make([]string, len(batch)), make([]string, len(batch)), make([]string, len(batch)),
+				make([][]byte, len(batch))
+			for i, m := range batch {
 				chats[i], senders[i], ids[i], secrets[i] = m.Chat.ToNonAD().String(), m.Sender.ToNonAD().String(), m.ID, m.Secret
 			}
 			return s.guard.Transact(ctx, func(ctx context.Context) error {
@@ -60,10 +60,10 @@ func (s *secretStore) PutMessageSecrets(ctx context.Context, inserts []wastore.M
 	return nil
 }
 
-// secrets holds the secrets of received messages that aren't stored yet.
-type secrets struct {
-	mu      sync.Mutex
-	waiting []messageSecret
+// pendingSecrets holds the secrets of received messages that aren't stored yet.
+type pendingSecrets struct {
+	mu   sync.Mutex
+	list []messageSecret
 }
 
 type messageSecret struct {
@@ -71,17 +71,17 @@ type messageSecret struct {
 	args    []any // of put_message_secret.sql
 }
 
-func (s *secrets) add(more ...messageSecret) {
+func (s *pendingSecrets) add(more ...messageSecret) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.waiting = append(s.waiting, more...)
+	s.list = append(s.list, more...)
 }
 
-// take removes the secrets of a message and returns them; those of all messages if id is "".
-func (s *secrets) take(id types.MessageID) (taken []messageSecret) {
+// take removes and returns the secrets of a message, or those of all messages if id is "".
+func (s *pendingSecrets) take(id types.MessageID) (taken []messageSecret) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.waiting = slices.DeleteFunc(s.waiting, func(m messageSecret) bool {
+	s.list = slices.DeleteFunc(s.list, func(m messageSecret) bool {
 		if id != "" && m.message != id {
 			return false
 		}
@@ -93,12 +93,12 @@ func (s *secrets) take(id types.MessageID) (taken []messageSecret) {
 
 // PutMessageSecret stores the secret of a message. It never replaces an existing one.
 func (s *secretStore) PutMessageSecret(ctx context.Context, chat, sender types.JID, id types.MessageID, secret []byte) error {
-	keep := keepSecrets
+	ttl := secretTTL
 	if sendingOf(ctx) != nil { // a poll: package session derives the secrets of other sent messages
-		keep = PollSecretTTL
+		ttl = PollSecretTTL
 	}
-	m := messageSecret{id, []any{s.inner.JID, chat.ToNonAD().String(), sender.ToNonAD().String(), id, secret, keep.Microseconds()}}
-	// whatsmeow acknowledges messages of channels and bots without telling the store before.
+	m := messageSecret{id, []any{s.inner.JID, chat.ToNonAD().String(), sender.ToNonAD().String(), id, secret, ttl.Microseconds()}}
+	// whatsmeow acknowledges messages from channels and bots without calling the store first.
 	if s.guard.DB.HasWritableCTEs() || sendingOf(ctx) != nil || !fence.HasFailureHandler(ctx) ||
 		chat.Server == types.NewsletterServer || sender.IsBot() {
 		return s.container.inbox.putSecrets(ctx, []messageSecret{m})
@@ -107,7 +107,7 @@ func (s *secretStore) PutMessageSecret(ctx context.Context, chat, sender types.J
 	return s.guard.Check()
 }
 
-// putSecrets stores secrets. It skips those that the database refuses.
+// putSecrets stores secrets. It skips those that the database rejects.
 func (ib *Inbox) putSecrets(ctx context.Context, list []messageSecret) error {
 	for _, m := range list {
 		if _, err := ib.guard.ExecChecked(ctx, putMessageSecretSQL, m.args...); database.IgnoreRejected(err) != nil {
@@ -117,8 +117,8 @@ func (ib *Inbox) putSecrets(ctx context.Context, list []messageSecret) error {
 	return nil
 }
 
-// storeSecrets stores the secrets that weren't stored with an event.
-func (ib *Inbox) storeSecrets(ctx context.Context) error {
+// flushSecrets stores the secrets that weren't stored with an event.
+func (ib *Inbox) flushSecrets(ctx context.Context) error {
 	list := ib.secrets.take("")
 	err := ib.putSecrets(ctx, list)
 	if err != nil {

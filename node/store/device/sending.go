@@ -16,21 +16,22 @@ import (
 	"session-manager/node/store/eventlog"
 )
 
-// This file covers a message from loading its ratchets until everything is stored. Only then does its frame leave.
+// This file covers an outgoing message from loading its ratchets until everything is stored. Only then is its frame
+// sent.
 
 //go:embed statements/fenced/send.sql
 var sendSQL string
 
 // sending is one message that whatsmeow is sending. It travels in the context, from which the account's stores read it.
-// The message holds the turn from loading its ratchets until they are stored. One statement stores them, reserves the
-// send under its key, and keeps the message for retry receipts, all before the frame leaves.
+// The message holds the ratchet lock from loading its ratchets until they are stored. One statement stores them,
+// reserves the send under its key, and keeps the message for retry receipts, all before the frame is sent.
 type sending struct {
 	send    account.Send
 	reserve bool // store the send too: as far as we know, its key is unused
 	cancel  context.CancelCauseFunc
 
-	mu        sync.Mutex // guards what follows; never held during a statement
-	turn      *ratchets  // the ratchets whose turn it holds, or nil
+	mu        sync.Mutex // guards the fields below; never held during a statement
+	locked    *ratchets  // the ratchets whose lock the message holds, or nil
 	event     *outgoing
 	addresses []string
 	duplicate bool
@@ -43,70 +44,70 @@ func sendingOf(ctx context.Context) *sending {
 	return s
 }
 
-// Sending returns a context for whatsmeow to send one message, which send describes. If reserve is true, the send is
+// BeginSend returns a context for whatsmeow to send one message, which send describes. If reserve is true, the send is
 // stored under its key, together with the message's ratchets.
 //
-// The caller must call ended when whatsmeow has returned. ended returns the Signal addresses ("user:device") for which
-// ratchets were stored. If there are none, either no frame left or only one that nobody can read. duplicate is true if a
-// send was already stored under the key; then this message has failed. A message to a person also fails if it could not
-// be encrypted for any device.
+// The caller must call end when whatsmeow has returned. end returns the Signal addresses ("user:device") for which
+// ratchets were stored. If there are none, either no frame was sent or only one that nobody can read. duplicate is true
+// if a send was already stored under the key; then this message has failed. A message to a person also fails if it
+// could not be encrypted for any device.
 func (*Container) Sending(
 	ctx context.Context, send account.Send, reserve bool,
-) (_ context.Context, ended func() (addresses []string, duplicate bool)) {
+) (_ context.Context, end func() (addresses []string, duplicate bool)) {
 	s := &sending{send: send, reserve: reserve}
 	ctx, s.cancel = context.WithCancelCause(ctx)
 	return context.WithValue(ctx, sendingKey{}, s), func() ([]string, bool) {
 		s.cancel(nil)
-		s.give()
+		s.unlock()
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		return s.addresses, s.duplicate
 	}
 }
 
-// errNoRecipient means that no device could be encrypted for.
+// errNoRecipient means that encryption failed for all of the recipient's devices.
 var errNoRecipient = errors.New("the message could be encrypted for no device")
 
-// check cancels a message that loaded its ratchets but stored none: it could not be encrypted for any device. whatsmeow
-// would carry on and send a frame that nobody can read.
-func (s *sending) check() {
+// cancelIfUnencrypted cancels a message that loaded its ratchets but stored none, which means that it could not be
+// encrypted for any device. whatsmeow would continue and send a frame that nobody can read.
+func (s *sending) cancelIfUnencrypted() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.turn != nil {
+	if s.locked != nil {
 		s.cancel(errNoRecipient)
 	}
 }
 
-// take waits for the turn, unless the message holds it already.
-func (s *sending) take(ctx context.Context, r *ratchets) error {
+// lock acquires the ratchet lock, unless the message already holds it.
+func (s *sending) lock(ctx context.Context, r *ratchets) error {
 	s.mu.Lock()
-	has := s.turn != nil
+	has := s.locked != nil
 	s.mu.Unlock()
 	if has {
 		return nil
 	}
-	if err := r.take(ctx); err != nil {
+	if err := r.lock(ctx); err != nil {
 		return err
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.turn = r
+	s.locked = r
 	return nil
 }
 
-func (s *sending) give() {
+func (s *sending) unlock() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.turn != nil {
-		s.turn.give()
-		s.turn = nil
+	if s.locked != nil {
+		s.locked.unlock()
+		s.locked = nil
 	}
 }
 
-func (s *sending) hasTurn() bool {
+func (s *sending) holdsLock() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.turn != nil
+	return s.locked != nil
 }
 
 // PutManySessions stores the ratchets of a message and, for a send, the send itself.
@@ -116,15 +117,15 @@ func (s *sessionStore) PutManySessions(ctx context.Context, sessions map[string]
 	}
 	sending := sendingOf(ctx)
 	if sending == nil {
-		return s.step(ctx, func(ctx context.Context) error { return s.putSessions(ctx, sessions) })
+		return s.withLock(ctx, func(ctx context.Context) error { return s.putSessions(ctx, sessions) })
 	}
-	defer sending.give()
-	return s.step(ctx, func(ctx context.Context) error {
+	defer sending.unlock()
+	return s.withLock(ctx, func(ctx context.Context) error {
 		err := s.putSending(ctx, sending, sessions)
 		sending.mu.Lock()
 		defer sending.mu.Unlock()
 		if err != nil {
-			s.ratchets.forget() // they may or may not be stored
+			s.ratchets.clearCache() // they may or may not be stored
 			sending.duplicate = errors.Is(err, eventlog.ErrKeyTaken)
 			return err
 		}
@@ -141,7 +142,7 @@ func (s *sessionStore) PutManySessions(ctx context.Context, sessions map[string]
 func (s *sessionStore) putSending(ctx context.Context, sending *sending, sessions map[string][]byte) (err error) {
 	put := s.putInGroup
 	if s.guard.DB.HasWritableCTEs() {
-		put = s.putAtOnce
+		put = s.putInStatement
 	}
 	if sending.reserve && sending.send.Event != "" {
 		e := account.Event{Name: cmp.Or(sending.send.EventName, account.EventSent), At: time.Now(), Payload: []byte(sending.send.Event)}
@@ -158,9 +159,9 @@ func (s *sessionStore) putSending(ctx context.Context, sending *sending, session
 	return s.container.parts.Questions.RecordSend(ctx, &sending.send)
 }
 
-// putAtOnce stores everything in one statement, for a database that can write to several tables in one. event may be
-// nil; putAtOnce reports whether it was stored. It returns errors untranslated.
-func (s *sessionStore) putAtOnce(ctx context.Context, sending *sending, sessions map[string][]byte, event *account.Event) (bool, error) {
+// putInStatement stores everything in one statement, which requires writable CTEs. event may be nil; the result reports
+// whether it was stored. It returns errors untranslated.
+func (s *sessionStore) putInStatement(ctx context.Context, sending *sending, sessions map[string][]byte, event *account.Event) (bool, error) {
 	addresses, list := sortedRatchets(sessions)
 	var chat, id, format any // NULL if there is no text to keep
 	var text []byte
@@ -190,7 +191,7 @@ func (s *sessionStore) putAtOnce(ctx context.Context, sending *sending, sessions
 	return false, cmp.Or(s.guard.CheckFence(ctx), eventlog.ErrKeyTaken)
 }
 
-// putInGroup is putAtOnce for the other databases. It uses a transaction.
+// putInGroup is the equivalent of putInStatement for SQLite. It uses a group commit.
 func (s *sessionStore) putInGroup(ctx context.Context, sending *sending, sessions map[string][]byte, event *account.Event) (bool, error) {
 	var added atomic.Int64 // atomic, because the job may still run after ctx has ended
 	err := s.guard.RunInGroup(ctx, func(ctx context.Context) error {

@@ -23,12 +23,12 @@ type sessionStore struct {
 	migrated database.Cache[string, string] // LID by phone number, both as Signal users
 }
 
-// load returns the stored ratchets. The caller holds the turn.
+// load returns the stored ratchets. The caller holds the lock.
 func (s *sessionStore) load(ctx context.Context, addresses []string) (map[string][]byte, error) {
 	found := make(map[string][]byte, len(addresses))
 	var missing []string
 	for _, address := range addresses {
-		if ratchet, ok := s.ratchets.latest.Get(address); ok {
+		if ratchet, ok := s.ratchets.cache.Get(address); ok {
 			found[address] = ratchet
 		} else {
 			missing = append(missing, address)
@@ -43,7 +43,7 @@ func (s *sessionStore) load(ctx context.Context, addresses []string) (map[string
 	}
 	for _, address := range missing {
 		found[address] = read[address]
-		s.ratchets.latest.Add(address, read[address])
+		s.ratchets.cache.Add(address, read[address])
 	}
 	return found, nil
 }
@@ -58,83 +58,83 @@ func (s *sessionStore) readSessions(ctx context.Context, addresses []string) (ma
 	})
 }
 
-// GetManySessions loads the ratchets of a send, which then holds the turn.
+// GetManySessions loads ratchets. A send keeps the lock until it has stored them.
 func (s *sessionStore) GetManySessions(ctx context.Context, addresses []string) (map[string][]byte, error) {
 	sending := sendingOf(ctx)
 	if sending == nil {
-		if err := s.ratchets.take(ctx); err != nil {
+		if err := s.ratchets.lock(ctx); err != nil {
 			return nil, err
 		}
-		defer s.ratchets.give()
-	} else if err := sending.take(ctx, s.ratchets); err != nil {
+		defer s.ratchets.unlock()
+	} else if err := sending.lock(ctx, s.ratchets); err != nil {
 		return nil, err
 	}
 	return s.load(ctx, addresses)
 }
 
-// GetSession loads one ratchet. Outside of a send or a decryption, it lends the turn to the PutSession that follows.
+// GetSession loads one ratchet. Outside of a send or a decryption, it lends the lock to the PutSession that follows.
 func (s *sessionStore) GetSession(ctx context.Context, address string) ([]byte, error) {
-	alone := !s.hasTurn(ctx)
-	if alone {
-		if err := s.ratchets.take(ctx); err != nil {
+	standalone := !s.holdsLock(ctx)
+	if standalone {
+		if err := s.ratchets.lock(ctx); err != nil {
 			return nil, err
 		}
 	}
 	found, err := s.load(ctx, []string{address})
 	switch {
-	case !alone:
+	case !standalone:
 	case err == nil:
 		s.ratchets.lend(address)
 	default:
-		s.ratchets.give()
+		s.ratchets.unlock()
 	}
 	return found[address], err
 }
 
 // PutSession stores one ratchet: that of a decryption, or one that was loaded by itself.
 func (s *sessionStore) PutSession(ctx context.Context, address string, ratchet []byte) error {
-	if s.hasTurn(ctx) {
-		return s.putSessions(ctx, map[string][]byte{address: signalrecord.RestoreSessions(s.ratchets.last(address), ratchet)})
+	if s.holdsLock(ctx) {
+		return s.putSessions(ctx, map[string][]byte{address: signalrecord.RestoreSessions(s.ratchets.cached(address), ratchet)})
 	}
 	if err := s.ratchets.claim(ctx, address); err != nil {
 		return err
 	}
-	defer s.ratchets.give()
+	defer s.ratchets.unlock()
 	stored, err := s.load(ctx, []string{address})
 	if err != nil {
 		return err
 	}
 	if !signalrecord.IsNextStep(stored[address], ratchet) {
-		fence.ReportFailure(ctx, ErrRatchetMoved) // the unanswered retry receipt comes again with the next login
+		fence.ReportFailure(ctx, ErrRatchetMoved) // the unanswered retry receipt is redelivered after the next login
 		return ErrRatchetMoved
 	}
 	return s.guard.RunUninterrupted(ctx, func(ctx context.Context) error { return s.putSessions(ctx, map[string][]byte{address: ratchet}) })
 }
 
-// stepping marks a context whose caller holds the turn.
-type stepping struct{ ratchets *ratchets }
+// lockedKey is the context key that marks a caller holding the ratchet lock.
+type lockedKey struct{ ratchets *ratchets }
 
-// hasTurn reports whether the caller holds the turn.
-func (s *sessionStore) hasTurn(ctx context.Context) bool {
-	if sending := sendingOf(ctx); sending != nil && sending.hasTurn() {
+// holdsLock reports whether the caller holds the lock.
+func (s *sessionStore) holdsLock(ctx context.Context) bool {
+	if sending := sendingOf(ctx); sending != nil && sending.holdsLock() {
 		return true
 	}
-	return ctx.Value(stepping{s.ratchets}) != nil
+	return ctx.Value(lockedKey{s.ratchets}) != nil
 }
 
-// step runs fn while holding the turn.
-func (s *sessionStore) step(ctx context.Context, fn func(ctx context.Context) error) error {
-	if s.hasTurn(ctx) {
+// withLock runs fn while holding the ratchet lock.
+func (s *sessionStore) withLock(ctx context.Context, fn func(ctx context.Context) error) error {
+	if s.holdsLock(ctx) {
 		return fn(ctx)
 	}
-	if err := s.ratchets.take(ctx); err != nil {
+	if err := s.ratchets.lock(ctx); err != nil {
 		return err
 	}
-	defer s.ratchets.give()
-	return fn(context.WithValue(ctx, stepping{s.ratchets}, true))
+	defer s.ratchets.unlock()
+	return fn(context.WithValue(ctx, lockedKey{s.ratchets}, true))
 }
 
-// putSessions stores ratchets in one statement. The caller holds the turn.
+// putSessions stores ratchets in one statement. The caller holds the lock.
 func (s *sessionStore) putSessions(ctx context.Context, sessions map[string][]byte) error {
 	if d := decryptionOf(ctx, s.guard); d != nil {
 		maps.Copy(d.ratchets, sessions)
@@ -147,7 +147,7 @@ func (s *sessionStore) putSessions(ctx context.Context, sessions map[string][]by
 		err = s.guard.MarkFenced()
 	}
 	if err != nil {
-		s.ratchets.forget()
+		s.ratchets.clearCache()
 		return err
 	}
 	s.cacheRatchets(sessions)
@@ -156,22 +156,22 @@ func (s *sessionStore) putSessions(ctx context.Context, sessions map[string][]by
 
 func (s *sessionStore) cacheRatchets(sessions map[string][]byte) {
 	for address, ratchet := range sessions {
-		s.ratchets.latest.Add(address, ratchet)
+		s.ratchets.cache.Add(address, ratchet)
 	}
 }
 
 func (s *sessionStore) DeleteAllSessions(ctx context.Context, phone string) error {
-	return s.moveRatchets(ctx, func(ctx context.Context) error { return s.inner.DeleteAllSessions(ctx, phone) })
+	return s.changeRatchets(ctx, func(ctx context.Context) error { return s.inner.DeleteAllSessions(ctx, phone) })
 }
 
 func (s *sessionStore) DeleteSession(ctx context.Context, address string) error {
-	return s.moveRatchets(ctx, func(ctx context.Context) error { return s.inner.DeleteSession(ctx, address) })
+	return s.changeRatchets(ctx, func(ctx context.Context) error { return s.inner.DeleteSession(ctx, address) })
 }
 
-// moveRatchets runs fn, which deletes or moves ratchets, in a transaction.
-func (s *sessionStore) moveRatchets(ctx context.Context, fn func(ctx context.Context) error) error {
-	return s.step(ctx, func(ctx context.Context) error {
-		defer s.ratchets.forget()
+// changeRatchets runs fn, which deletes or moves ratchets, in a transaction.
+func (s *sessionStore) changeRatchets(ctx context.Context, fn func(ctx context.Context) error) error {
+	return s.withLock(ctx, func(ctx context.Context) error {
+		defer s.ratchets.clearCache()
 		return s.guard.Transact(ctx, fn)
 	})
 }
@@ -184,7 +184,7 @@ func (s *sessionStore) MigratePNToLID(ctx context.Context, pn, lid types.JID) er
 		return s.guard.Check()
 	}
 	defer s.stores.identities.keys.Clear()
-	err := s.moveRatchets(ctx, func(ctx context.Context) error {
+	err := s.changeRatchets(ctx, func(ctx context.Context) error {
 		// whatsmeow's store marks a migration as done before it commits, and never retries it. Use a fresh store.
 		return sqlstore.NewSQLStore(s.inner.Container, s.stores.jid).MigratePNToLID(ctx, pn, lid)
 	})
@@ -204,8 +204,8 @@ func (s *sessionStore) GetSenderKey(ctx context.Context, group, user string) ([]
 
 // PutSenderKey stores the sender key of a group member.
 func (s *sessionStore) PutSenderKey(ctx context.Context, group, user string, session []byte) error {
-	if d := decryptionOf(ctx, s.guard); d != nil && d.chain == nil {
-		d.chain = []any{group, user, session}
+	if d := decryptionOf(ctx, s.guard); d != nil && d.senderKey == nil {
+		d.senderKey = []any{group, user, session}
 		return s.guard.Check()
 	}
 	_, err := s.guard.ExecChecked(ctx, putSenderKeySQL, s.inner.JID, group, user, session)

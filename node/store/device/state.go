@@ -11,7 +11,7 @@ import (
 	"session-manager/node/store/database"
 )
 
-// setStatus keeps the state from the last session.status event, which was read with the device.
+// setStatus caches the state from the last session.status event, which was read with the device.
 func (c *Container) setStatus(payload sql.NullString) {
 	var status struct {
 		State account.State `json:"state"`
@@ -30,7 +30,7 @@ func (c *Container) LastStatus() account.State {
 	return c.status
 }
 
-// setLast keeps the last state that the previous session reported.
+// setLast caches the last state that the previous session reported.
 func (c *Container) setLast(snapshot sql.NullString) {
 	var last *account.Snapshot
 	if snapshot.Valid {
@@ -42,22 +42,22 @@ func (c *Container) setLast(snapshot sql.NullString) {
 	c.last = last
 }
 
-// setProof keeps whether the device has ever logged in. The first login uploads prekeys, and from then on there
-// always are some.
-func (c *Container) setProof(uploaded bool) {
+// setLoggedIn records whether the device has ever logged in. Uploaded prekeys show that: the first login uploads them,
+// and some always remain.
+func (c *Container) setLoggedIn(uploaded bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.unproven = !uploaded
+	c.neverLoggedIn = !uploaded
 }
 
-// Unproven reports whether the device returned by Device is linked but has never logged in, as far as we know.
+// NeverLoggedIn reports whether the device returned by Device is linked but has never logged in, as far as we know.
 func (c *Container) Unproven() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.unproven
+	return c.neverLoggedIn
 }
 
-// Last returns the last state that the previous session reported. Device reads it only if no device is linked.
+// LastSnapshot returns the last state that the previous session reported. Device reads it only if no device is linked.
 func (c *Container) Last() account.Snapshot {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -67,30 +67,31 @@ func (c *Container) Last() account.Snapshot {
 	return *c.last
 }
 
-// Desire stores the state that an operator wants for the account.
-func (c *Container) Desire(ctx context.Context, want account.Desired) error {
+// SetDesired stores the state that an operator wants for the account.
+func (c *Container) Desire(ctx context.Context, desired account.Desired) error {
 	err := c.guard.Transact(ctx, func(ctx context.Context) error {
-		// If the cliente was never paired, its row may have been deleted since the raise: see Forsake.
+		// If the account was never paired, its row may have been deleted since the raise: see
+		// purge.Eraser.DeleteUnpaired.
 		_, err := c.guard.DB.Exec(ctx, `INSERT INTO clientes (cliente, created_at, desired) VALUES ($1, $2, $3)
 			ON CONFLICT (cliente) DO UPDATE SET desired = excluded.desired`,
-			int64(c.guard.Hold.Cliente()), database.Micros(time.Now()), string(want))
+			int64(c.guard.Hold.Cliente()), database.Micros(time.Now()), string(desired))
 		return err
 	})
 	if err == nil {
-		c.deleting.Store(want == account.Deleted)
+		c.deleting.Store(desired == account.Deleted)
 	}
 	return err
 }
 
-// Leave sets whether Device returns the device of a stopped account. Such an account connects once more to log out.
-func (c *Container) Leave(leaving bool) { c.leaving.Store(leaving) }
+// SetLoggingOut sets whether Device returns the device of a stopped account, which must connect once more to log out.
+func (c *Container) Leave(loggingOut bool) { c.loggingOut.Store(loggingOut) }
 
-// checkDesired returns an error if the account must not be started. known describes the account, for that error.
-func (c *Container) checkDesired(want account.Desired, known account.StoppedError) error {
+// checkDesired returns an error if the account must not be started. stopped is the error for a stopped account.
+func (c *Container) checkDesired(desired account.Desired, stopped account.StoppedError) error {
 	switch {
-	case want == account.Stopped && !c.leaving.Load():
-		return &known
-	case want == account.Deleted:
+	case desired == account.Stopped && !c.loggingOut.Load():
+		return &stopped
+	case desired == account.Deleted:
 		return account.ErrDeleted
 	}
 	return nil
@@ -98,33 +99,33 @@ func (c *Container) checkDesired(want account.Desired, known account.StoppedErro
 
 // checkStoredDesired is checkDesired for an account whose device cannot be read.
 func (c *Container) checkStoredDesired(ctx context.Context) error {
-	var want account.Desired
+	var desired account.Desired
 	var jid string
-	const wanted = "SELECT desired, COALESCE(jid, '') FROM clientes WHERE cliente = $1"
-	err := c.guard.DB.QueryRow(ctx, wanted, int64(c.guard.Hold.Cliente())).Scan(&want, &jid)
+	const query = "SELECT desired, COALESCE(jid, '') FROM clientes WHERE cliente = $1"
+	err := c.guard.DB.QueryRow(ctx, query, int64(c.guard.Hold.Cliente())).Scan(&desired, &jid)
 	if err != nil {
 		return nil // the caller reports that the device cannot be read
 	}
-	return c.checkDesired(want, account.StoppedError{Phone: contacts.PhoneOf(jid)})
+	return c.checkDesired(desired, account.StoppedError{Phone: contacts.PhoneOf(jid)})
 }
 
-// rest is the remaining rest of a cliente and its cause; null if it doesn't rest.
-type rest struct {
+// quarantine is the remaining time and the cause of an account's quarantine. Both are null if there is none.
+type quarantine struct {
 	left  sql.NullInt64
 	cause sql.NullString
 }
 
-func (r rest) err() error {
+func (r quarantine) err() error {
 	if !r.left.Valid {
 		return nil
 	}
 	return &account.RestError{Left: time.Duration(r.left.Int64) * time.Microsecond, Cause: r.cause.String}
 }
 
-// SharedUntil returns until when another gateway may have the account's keys, too, as of the last call of Device. The zero time means that
-// none has.
+// SharedUntil returns the time until which another gateway may also have the account's keys, as of the last call of
+// Device. The zero time means that no other gateway has them.
 func (c *Container) SharedUntil() time.Time {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.shared
+	return c.sharedUntil
 }

@@ -23,7 +23,7 @@ type Store struct {
 
 // NewStore returns the devices in db and starts the background writer. The caller must call Close.
 func NewStore(db *database.Client) *Store {
-	s := &Store{BatchTimeout: db.Timeout / 2, LoanTimeout: lendTime, PruneInterval: sweepEvery, handled: startHandledBatcher(db)}
+	s := &Store{BatchTimeout: db.Timeout / 2, LoanTimeout: defaultLoanTimeout, PruneInterval: defaultPruneInterval, handled: startHandledBatcher(db)}
 	s.reader = newBatchReader(db, &s.BatchTimeout)
 	return s
 }

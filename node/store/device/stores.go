@@ -77,7 +77,8 @@ func (s *stores) clearCaches() {
 	s.tokens.salt.Clear()
 }
 
-// install replaces whatsmeow's stores in the device by ours. It reuses the current ones unless the device is new.
+// install replaces whatsmeow's stores in the device with the fenced ones. It reuses the current stores unless the
+// device is new.
 func (c *Container) install(device *wastore.Device, first bool) *stores {
 	c.mu.Lock()
 	if first || c.installed == nil || c.installed.jid != *device.ID {

@@ -12,9 +12,9 @@ import (
 	"session-manager/node/store/fence"
 )
 
-// Sent texts are kept in clear, because a recipient that cannot decrypt a message asks for it again, perhaps days
-// later. They are deleted when they are old (purge.Pruner.ForgetTexts). If the texts of one account exceed MaxTextBytes, the
-// oldest go earlier. The owner measures them whenever it has added TrimThreshold bytes.
+// Sent texts are kept unencrypted, because a recipient that cannot decrypt a message requests it again, perhaps days
+// later. They are deleted when they are old (purge.Pruner.PruneTexts). If the texts of one account exceed MaxTextBytes,
+// the oldest are deleted earlier. The owner measures them whenever it has added TrimThreshold bytes.
 
 var (
 	//go:embed statements/fenced/keep_text.sql
@@ -39,7 +39,8 @@ type outgoing struct {
 	plaintext        []byte
 }
 
-// AddOutgoingEvent keeps a message for retry receipts. That of a send is stored together with its ratchets.
+// AddOutgoingEvent keeps a message for retry receipts. During a send, the message is stored later, together with its
+// ratchets.
 func (b *eventBuffer) AddOutgoingEvent(ctx context.Context, chat types.JID, id types.MessageID, format string, plaintext []byte) error {
 	plaintext = withoutThumbnails(format, plaintext)
 	e := outgoing{chat: chat.String(), id: id, format: format, plaintext: plaintext}
@@ -73,22 +74,22 @@ const (
 	TrimThreshold = MaxTextBytes / 4
 	// TextPageSize is the number of rows that one statement measures. That takes the database some milliseconds.
 	TextPageSize = 2000
-	// trimBatch is the number of rows that one statement deletes. On SQLite, sends wait for it.
-	trimBatch = 500
+	// trimBatchSize is the number of rows that one statement deletes. On SQLite, sends wait for it.
+	trimBatchSize = 500
 )
 
-// texts counts the bytes of texts that an account stores.
-type texts struct {
-	since    atomic.Int64 // bytes added since the last trim
+// textCounter counts the bytes of texts that an account stores.
+type textCounter struct {
+	added    atomic.Int64 // bytes added since the last trim
 	trimming atomic.Bool
 }
 
 // countText counts a stored text, and starts a trim in the background if one is due.
 func (b *eventBuffer) countText(text []byte) {
-	if b.texts.since.Add(int64(len(text))+textOverhead) < TrimThreshold || !b.texts.trimming.CompareAndSwap(false, true) {
+	if b.texts.added.Add(int64(len(text))+textOverhead) < TrimThreshold || !b.texts.trimming.CompareAndSwap(false, true) {
 		return
 	}
-	b.texts.since.Store(0)
+	b.texts.added.Store(0)
 	b.guard.BeginWrite()
 	go func() { // Quiesce waits for it
 		defer b.guard.EndWrite()
@@ -99,15 +100,15 @@ func (b *eventBuffer) countText(text []byte) {
 
 // TrimTexts deletes the account's oldest texts if the total exceeds MaxTextBytes.
 func (b *eventBuffer) TrimTexts(ctx context.Context) error {
-	oldest, err := b.oldestText(ctx)
-	for n := int64(trimBatch); err == nil && oldest > 0 && n == trimBatch; {
-		n, err = b.guard.Exec(ctx, trimTextsSQL, b.inner.JID, oldest, trimBatch)
+	cutoff, err := b.trimCutoff(ctx)
+	for n := int64(trimBatchSize); err == nil && cutoff > 0 && n == trimBatchSize; {
+		n, err = b.guard.Exec(ctx, trimTextsSQL, b.inner.JID, cutoff, trimBatchSize)
 	}
 	return err
 }
 
-// oldestText returns the time of the newest text that must go, in milliseconds since 1970, or 0 if all texts fit.
-func (b *eventBuffer) oldestText(ctx context.Context) (int64, error) {
+// trimCutoff returns the time of the newest text that must be deleted, in Unix milliseconds, or 0 if all texts fit.
+func (b *eventBuffer) trimCutoff(ctx context.Context) (int64, error) {
 	var total int64
 	for before := int64(math.MaxInt64); ; {
 		page, err := fence.Read(ctx, b.guard, func(ctx context.Context) ([][2]int64, error) { return b.measureTexts(ctx, before) })

@@ -48,8 +48,8 @@ func (ts *Timers) clear() {
 // kept.
 const MaxTimers = 2000
 
-// Timer returns the timer of a chat, given all its addresses. If several have one, the latest counts. It returns the
-// zero Timer if none is known.
+// Timer returns the timer of a chat, given all of the chat's addresses. If several addresses have one, the latest wins.
+// It returns the zero Timer if none is known.
 func (ts *Timers) Timer(chat ...string) (latest account.Timer) {
 	ts.mu.Lock()
 	defer ts.mu.Unlock()
@@ -88,11 +88,11 @@ func (ts *Timers) PutTimer(ctx context.Context, chat string, t account.Timer) er
 	return nil
 }
 
-// restore keeps the timers that were read with the device, as JSON.
-func (ts *Timers) restore(found []byte) error {
+// restore fills the cache from the JSON that was read with the device.
+func (ts *Timers) restore(data []byte) error {
 	var rows [][3]any
-	if len(found) > 0 {
-		if err := json.Unmarshal(found, &rows); err != nil {
+	if len(data) > 0 {
+		if err := json.Unmarshal(data, &rows); err != nil {
 			return err
 		}
 	}

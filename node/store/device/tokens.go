@@ -30,7 +30,7 @@ type tokenStore struct {
 // between encrypting the message and sending it.
 func (s *tokenStore) GetPrivacyToken(ctx context.Context, user types.JID) (*wastore.PrivacyToken, error) {
 	if sending := sendingOf(ctx); sending != nil {
-		sending.check()
+		sending.cancelIfUnencrypted()
 	}
 	if token, ok := s.byUser.Get(user.ToNonAD()); ok {
 		return token, s.guard.Check()
@@ -75,8 +75,8 @@ func (s *tokenStore) DeleteNCTSalt(ctx context.Context) error {
 	return s.guard.Transact(ctx, s.inner.DeleteNCTSalt)
 }
 
-// DeleteExpiredPrivacyTokens deletes expired tokens every sweepEvery, and otherwise does nothing. whatsmeow calls it
-// with each login, and there may be thousands of logins at once.
+// DeleteExpiredPrivacyTokens deletes expired tokens once per Store.PruneInterval, and otherwise does nothing. whatsmeow
+// calls it with each login, and there may be thousands of logins at once.
 func (s *tokenStore) DeleteExpiredPrivacyTokens(ctx context.Context, cutoff time.Time) (n int64, err error) {
 	if !s.due(&s.pruneAt) {
 		return 0, s.guard.Check()
@@ -97,4 +97,4 @@ func (s *tokenStore) due(at *time.Time) bool {
 	return true
 }
 
-const sweepEvery = 12 * time.Hour
+const defaultPruneInterval = 12 * time.Hour

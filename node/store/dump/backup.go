@@ -16,11 +16,11 @@ import (
 	"session-manager/node/store/fence"
 )
 
-// An old copy of the store must not be used like the store itself: its ratchets were stepped since, so its accounts
-// would encrypt with keys that were used already. Nodes recognize an old copy by its counter, which is behind etcd's,
-// or by the mark that Backup leaves in it (protocol rule 1).
+// An old copy of the store must not be used like the store itself: the ratchets have advanced since, so its accounts
+// would reuse encryption keys. Nodes recognize an old copy by its counter, which is behind etcd's, or by the mark that
+// Backup leaves in it (protocol rule 1).
 
-// Backups makes backups of the store, recognizes copies of it, and takes a restored one into use.
+// Backups makes backups of the store, recognizes copies of it, and puts a restored one into service.
 type Backups struct {
 	db       *database.Client
 	identity *fence.IdentityStore
@@ -60,12 +60,12 @@ const (
 	// SkippedPreKeys is the number of prekey IDs to skip. An account uses up some 50 a day, and more if it gets many
 	// messages that it can't decrypt.
 	SkippedPreKeys = 1 << 16
-	// lastPreKey is the highest ID: it has 24 bits.
-	lastPreKey = 1<<24 - 1
+	// maxPreKeyID is the highest prekey ID, which has 24 bits.
+	maxPreKeyID = 1<<24 - 1
 )
 
-// skipPreKeys makes the next prekeys of all devices have IDs that weren't used since the backup was made. Those that
-// WhatsApp had by then are kept, because it may still hand them out.
+// skipPreKeys advances the prekey IDs of all devices past those that may have been used since the backup was made. It
+// keeps the uploaded prekeys, because WhatsApp may still hand them out.
 func (b *Backups) skipPreKeys(ctx context.Context) error {
 	type device struct {
 		jid  string
@@ -83,7 +83,7 @@ func (b *Backups) skipPreKeys(ctx context.Context) error {
 		return err
 	}
 	for _, d := range devices {
-		next := min(d.last+SkippedPreKeys, (d.last+lastPreKey)/2)
+		next := min(d.last+SkippedPreKeys, (d.last+maxPreKeyID)/2)
 		if _, err := b.db.Exec(ctx, "INSERT INTO whatsmeow_pre_keys (jid, key_id, key, uploaded) VALUES ($1, $2, $3, false)",
 			d.jid, next, random.Bytes(32)); err != nil {
 			return err
@@ -92,8 +92,8 @@ func (b *Backups) skipPreKeys(ctx context.Context) error {
 	return nil
 }
 
-// marking returns the statement that marks a copy of the store as a backup. Its tables are in schema.
-func marking(schema string) string { return "UPDATE " + schema + ".birth SET backup = 'made';" }
+// markBackupSQL returns the statement that marks a copy of the store as a backup. Its tables are in schema.
+func markBackupSQL(schema string) string { return "UPDATE " + schema + ".birth SET backup = 'made';" }
 
 // Backup writes a consistent copy of a store in SQLite to a new file, and marks it as a backup. Nodes may keep running.
 func (b *Backups) Backup(ctx context.Context, file string) (err error) {
@@ -120,14 +120,15 @@ func (b *Backups) Backup(ctx context.Context, file string) (err error) {
 	if err != nil {
 		return err
 	}
-	_, err = backup.ExecContext(ctx, marking("main"))
+	_, err = backup.ExecContext(ctx, markBackupSQL("main"))
 	if err = errors.Join(err, backup.Close()); err != nil {
 		return err
 	}
 	return os.Rename(part, file)
 }
 
-// DumpCommand returns the shell command that does what Backup does, for a store in Postgres. It has no password.
+// DumpCommand returns a shell command that does for Postgres what Backup does for SQLite. The command contains no
+// password.
 func (b *Backups) DumpCommand(ctx context.Context, file string) (string, error) {
 	var schema string
 	if err := b.db.QueryRow(ctx, "SELECT quote_ident(current_schema())").Scan(&schema); err != nil {
@@ -138,9 +139,9 @@ func (b *Backups) DumpCommand(ctx context.Context, file string) (string, error) 
 		return "", err
 	}
 	u.User = url.User(u.User.Username())
-	file = quoted(file)
-	return fmt.Sprintf("pg_dump --no-owner --file=%s %s && echo %s >> %s", file, quoted(u.String()), quoted(marking(schema)), file), nil
+	file = shellQuote(file)
+	return fmt.Sprintf("pg_dump --no-owner --file=%s %s && echo %s >> %s", file, shellQuote(u.String()), shellQuote(markBackupSQL(schema)), file), nil
 }
 
-// quoted returns a word as a shell reads it.
-func quoted(word string) string { return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'" }
+// shellQuote quotes a word for a POSIX shell.
+func shellQuote(word string) string { return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'" }

@@ -7,8 +7,9 @@ import (
 	"session-manager/node/store/database"
 )
 
-// A single node keeps etcd's data beside its SQLite store. A copy of the whole directory is therefore consistent, and the counter of
-// backup.go can't reveal that it is old. Instead, the birth row records which file the store was in and whether the node was running.
+// A single node keeps etcd's data beside its SQLite store. A copy of the whole directory is therefore consistent, and
+// the counter (see backup.go) can't reveal that it is old. Instead, the identity row records which file the store was
+// in and whether the node was running.
 
 // FileCheck is the result of CheckFile.
 type FileCheck uint8

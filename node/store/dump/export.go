@@ -23,8 +23,8 @@ func NewExporter(db *database.Client, directory *contacts.Directory) *Exporter {
 	return &Exporter{transfer{db}, directory}
 }
 
-// FindExport returns the account of a cliente, for an export. stage is importexport.Exporting or importexport.Exported if an earlier
-// command has come so far, and importexport.Here otherwise.
+// FindExport completes m with the JID of the device to export. stage is importexport.Exporting or importexport.Exported
+// if an earlier command got that far, and importexport.Here otherwise.
 func (ex *Exporter) FindExport(ctx context.Context, m importexport.Move) (found importexport.Move, stage importexport.Stage, err error) {
 	found = m
 	earlier, stage, err := ex.findMove(ctx, "cliente = $1 AND stage IN ('exporting', 'exported')", int64(m.Cliente))
@@ -52,25 +52,25 @@ func (ex *Exporter) FindExport(ctx context.Context, m importexport.Move) (found 
 	if err := found.JID.Scan(jid.String); err != nil {
 		return m, "", err
 	}
-	err = ex.moving(ctx, found, func(_ context.Context, now standing) error {
-		if err := now.checkExport(found); err != nil {
+	err = ex.transact(ctx, found, func(_ context.Context, state moveState) error {
+		if err := state.checkExport(found); err != nil {
 			return err
 		}
-		return errLook
+		return errDryRun
 	})
-	if !errors.Is(err, errLook) {
+	if !errors.Is(err, errDryRun) {
 		return m, "", err
 	}
 	return found, importexport.Here, nil
 }
 
-// BeginExport takes the account from its cliente, so that nothing can start it. Its rows stay.
+// BeginExport detaches the device from its account, so that nothing can start it. The device's rows stay.
 func (ex *Exporter) BeginExport(ctx context.Context, m importexport.Move) error {
-	return ex.moving(ctx, m, func(ctx context.Context, now standing) error {
-		if err := now.checkExport(m); err != nil {
+	return ex.transact(ctx, m, func(ctx context.Context, state moveState) error {
+		if err := state.checkExport(m); err != nil {
 			return err
 		}
-		if _, err := ex.fenceOff(ctx, m.Cliente, now); err != nil {
+		if _, err := ex.bumpFence(ctx, m.Cliente, state); err != nil {
 			return err
 		}
 		if err := ex.putMove(ctx, m, importexport.Exporting); err != nil {
@@ -83,34 +83,34 @@ func (ex *Exporter) BeginExport(ctx context.Context, m importexport.Move) error 
 
 // CheckExport returns an error if another command has taken over the export.
 func (ex *Exporter) CheckExport(ctx context.Context, m importexport.Move) error {
-	return ex.moving(ctx, m, func(ctx context.Context, _ standing) error {
+	return ex.transact(ctx, m, func(ctx context.Context, _ moveState) error {
 		return ex.advance(ctx, m, "UPDATE portings SET run = run WHERE jid = $1 AND run = $2 AND stage = 'exporting'")
 	})
 }
 
-// checkExport returns why an export is refused, or nil. A stopped account keeps its owner, so only the reported state shows that its
-// session has ended.
-func (now standing) checkExport(m importexport.Move) error {
+// checkExport returns an error if the export isn't allowed. A stopped account keeps its owner, so only the reported
+// state shows that its session has ended.
+func (state moveState) checkExport(m importexport.Move) error {
 	switch {
-	case now.stage == importexport.Exporting && now.target == m.Cliente:
+	case state.stage == importexport.Exporting && state.target == m.Cliente:
 		return nil
-	case now.device != m.JID.String():
+	case state.device != m.JID.String():
 		return importexport.Refuse("cliente %s is not paired as %s any more", m.Cliente, m.JID)
-	case now.desired != account.Stopped:
+	case state.desired != account.Stopped:
 		return importexport.Refuse("cliente %s is running: stop it first (POST /session/stop)", m.Cliente)
-	case now.reporter == now.process && now.reporter != "" && (!now.session.Stopped || now.session.State != account.NotInitialized):
+	case state.reporter == state.incarnation && state.reporter != "" && (!state.session.Stopped || state.session.State != account.NotInitialized):
 		return importexport.Refuse("the session of cliente %s at node %s has not ended yet: try again in a moment. If that node is gone, "+
-			"repeat POST /session/stop", m.Cliente, now.node)
+			"repeat POST /session/stop", m.Cliente, state.node)
 	}
 	return nil
 }
 
-// EndExport forgets the account, as a logout does. WhatsApp isn't told, so the device stays linked.
+// EndExport deletes the device, as a logout does. WhatsApp isn't notified, so the device stays linked.
 func (ex *Exporter) EndExport(ctx context.Context, m importexport.Move) error {
 	device := sql.NullString{String: m.JID.String(), Valid: true}
-	err := ex.moving(ctx, m, func(ctx context.Context, now standing) error {
-		if now.stage != importexport.Exporting {
-			return nil // a repetition
+	err := ex.transact(ctx, m, func(ctx context.Context, state moveState) error {
+		if state.stage != importexport.Exporting {
+			return nil // already done
 		}
 		if _, err := ex.db.Exec(ctx, "UPDATE portings SET stage = 'exported' WHERE jid = $1", m.JID.String()); err != nil {
 			return err
@@ -126,14 +126,15 @@ func (ex *Exporter) EndExport(ctx context.Context, m importexport.Move) error {
 	return err
 }
 
-// UndoExport gives the account back to its cliente, still stopped, unless another command has taken over the export.
+// UndoExport reattaches the device to its account, which stays stopped, unless another command has taken over the
+// export.
 func (ex *Exporter) UndoExport(ctx context.Context, m importexport.Move) error {
-	return ex.moving(ctx, m, func(ctx context.Context, now standing) error {
-		if now.stage != importexport.Exporting || now.device != "" {
+	return ex.transact(ctx, m, func(ctx context.Context, state moveState) error {
+		if state.stage != importexport.Exporting || state.device != "" {
 			return nil
 		}
-		// End a session that was started meanwhile. It shows a QR code, and a scan would link another device to the cliente.
-		if _, err := ex.fenceOff(ctx, m.Cliente, now); err != nil {
+		// End a session that was started meanwhile. It shows a QR code, and a scan would link another device to the account.
+		if _, err := ex.bumpFence(ctx, m.Cliente, state); err != nil {
 			return err
 		}
 		if err := ex.advance(ctx, m, "DELETE FROM portings WHERE jid = $1 AND run = $2"); err != nil {

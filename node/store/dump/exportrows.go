@@ -12,8 +12,9 @@ import (
 	"session-manager/node/importexport"
 )
 
-// ReadRows calls put with all rows of an account, in pieces, each table after those that it refers to. It reads outside of a transaction,
-// because Postgres ends one that waits for the other gateway's database. Nobody writes the rows meanwhile.
+// ReadRows calls put with all rows of a device, in batches, each table after those that it refers to. It reads outside
+// of a transaction, because Postgres would end one that waits for the other gateway's database. Nothing writes the rows
+// in the meantime.
 func (ex *Exporter) ReadRows(ctx context.Context, m importexport.Move, put func(importexport.Rows) error) error {
 	for _, t := range importexport.Tables {
 		var err error
@@ -31,14 +32,14 @@ func (ex *Exporter) ReadRows(ctx context.Context, m importexport.Move, put func(
 
 func (ex *Exporter) readTable(ctx context.Context, m importexport.Move, t importexport.Table, put func(importexport.Rows) error) error {
 	columns := strings.Join(t.Columns, ", ")
-	key := t.Key[1:] // the first one is the owner
+	key := t.Key[1:] // the first column is the owner
 	page := fmt.Sprintf("SELECT %s FROM whatsmeow_%s WHERE %s = $1", columns, t.Name, t.Owner)
 	order := fmt.Sprintf(" ORDER BY %s LIMIT %d", strings.Join(t.Key, ", "), importexport.MostRows)
 	var last []any
 	for {
 		query := page
 		if last != nil {
-			query += fmt.Sprintf(" AND (%s) > (%s)", strings.Join(key, ", "), parameters(2, len(key)))
+			query += fmt.Sprintf(" AND (%s) > (%s)", strings.Join(key, ", "), placeholders(2, len(key)))
 		}
 		rows, err := ex.readPage(ctx, t, query+order, append([]any{m.JID.String()}, last...))
 		if err != nil {
@@ -57,8 +58,8 @@ func (ex *Exporter) readTable(ctx context.Context, m importexport.Move, t import
 	}
 }
 
-// parameters returns n placeholders from $first on.
-func parameters(first, n int) string {
+// placeholders returns n placeholders, starting with $first.
+func placeholders(first, n int) string {
 	list := make([]string, n)
 	for i := range list {
 		list[i] = fmt.Sprintf("$%d", first+i)
@@ -75,11 +76,11 @@ func (ex *Exporter) readPage(ctx context.Context, t importexport.Table, query st
 	defer found.Close()
 	for found.Next() {
 		row := make([]any, len(t.Columns))
-		into := make([]any, len(row))
+		dest := make([]any, len(row))
 		for i := range row {
-			into[i] = &row[i]
+			dest[i] = &row[i]
 		}
-		if err := found.Scan(into...); err != nil {
+		if err := found.Scan(dest...); err != nil {
 			return page, err
 		}
 		for i, column := range t.Columns {
@@ -92,17 +93,18 @@ func (ex *Exporter) readPage(ctx context.Context, t importexport.Table, query st
 	return page, found.Err()
 }
 
-// readPairs reads the pairs of LIDs and phone numbers that the account has met. The shared table would disclose everybody's contacts.
+// readPairs reads the pairs of LID and phone number that the account knows. The whole shared table would disclose other
+// accounts' contacts.
 func (ex *Exporter) readPairs(ctx context.Context, m importexport.Move, t importexport.Table, put func(importexport.Rows) error) error {
-	give := func(people []account.Someone) error {
+	putPeople := func(people []account.Someone) error {
 		rows := importexport.Rows{Table: t.Name, Columns: t.Columns}
-		for _, one := range people {
-			rows.Values = append(rows.Values, []any{strings.TrimSuffix(one.LID, "@"+types.HiddenUserServer), one.Phone})
+		for _, person := range people {
+			rows.Values = append(rows.Values, []any{strings.TrimSuffix(person.LID, "@"+types.HiddenUserServer), person.Phone})
 		}
 		if len(people) == 0 {
 			return nil
 		}
 		return put(rows)
 	}
-	return ex.contacts.ScanPairs(ctx, m.Cliente, m.JID.String(), importexport.MostRows, give)
+	return ex.contacts.ScanPairs(ctx, m.Cliente, m.JID.String(), importexport.MostRows, putPeople)
 }

@@ -19,36 +19,37 @@ type Importer struct{ transfer }
 // NewImporter returns an Importer for db.
 func NewImporter(db *database.Client) *Importer { return &Importer{transfer{db}} }
 
-// Moved returns the move of an account, by its phone number or its whole JID. Of several devices it chooses one that is on its way, or else
-// is here. The stage is importexport.None if there is none.
+// FindMove returns the move of a device, by its phone number or its whole JID. Among several devices it prefers one
+// whose move is unfinished, and then one that is assigned to an account. The stage is importexport.None if there is no
+// move.
 func (im *Importer) Moved(ctx context.Context, name string) (m importexport.Move, stage importexport.Stage, err error) {
 	return im.findMove(ctx, "jid = $1 OR jid LIKE $1 || ':%@%' OR jid LIKE $1 || '@%'", name)
 }
 
-// CheckImport returns how far an import has come, or why it is refused. It changes nothing.
+// CheckImport returns the stage of an import, or an error if it isn't allowed. It changes nothing.
 func (im *Importer) CheckImport(ctx context.Context, m importexport.Move) (stage importexport.Stage, err error) {
-	err = im.moving(ctx, m, func(_ context.Context, now standing) error {
-		if stage, err = now.checkImport(m); err != nil {
+	err = im.transact(ctx, m, func(_ context.Context, state moveState) error {
+		if stage, err = state.checkImport(m); err != nil {
 			return err
 		}
-		return errLook
+		return errDryRun
 	})
-	if errors.Is(err, errLook) {
+	if errors.Is(err, errDryRun) {
 		err = nil
 	}
 	return stage, err
 }
 
-// BeginImport prepares the cliente for an account. What an earlier attempt has stored is deleted, because the other gateway may have run
-// since.
+// BeginImport prepares the account for a device. It deletes the rows of an earlier attempt, because the other gateway
+// may have run since.
 func (im *Importer) BeginImport(ctx context.Context, m importexport.Move) error {
-	err := im.moving(ctx, m, func(ctx context.Context, now standing) error {
-		stage, err := now.checkImport(m)
+	err := im.transact(ctx, m, func(ctx context.Context, state moveState) error {
+		stage, err := state.checkImport(m)
 		if err != nil {
 			return err
 		}
 		if stage == importexport.Here {
-			return alreadyHere(m, m.Cliente)
+			return errAlreadyImported(m, m.Cliente)
 		}
 		if _, err := im.db.Exec(ctx, "UPDATE clientes SET jid = NULL, desired = 'stopped' WHERE cliente = $1", int64(m.Cliente)); err != nil {
 			return err
@@ -65,34 +66,35 @@ func (im *Importer) BeginImport(ctx context.Context, m importexport.Move) error 
 		_, err = im.db.Exec(ctx, "INSERT INTO forgotten_devices (jid) VALUES ($1) ON CONFLICT DO NOTHING", m.JID.String())
 		return err
 	})
-	for gone := int64(database.DeleteBatchSize); err == nil && gone == database.DeleteBatchSize; {
-		gone, err = purge.DeleteDeviceBatch(ctx, im.db, m.JID.String(), database.DeleteBatchSize)
+	for deleted := int64(database.DeleteBatchSize); err == nil && deleted == database.DeleteBatchSize; {
+		deleted, err = purge.DeleteDeviceBatch(ctx, im.db, m.JID.String(), database.DeleteBatchSize)
 	}
 	return err
 }
 
 // EndImport records that all rows are stored.
 func (im *Importer) EndImport(ctx context.Context, m importexport.Move) error {
-	return im.moving(ctx, m, func(ctx context.Context, now standing) error {
-		if _, err := now.checkImport(m); err != nil { // somebody has started the cliente: the other gateway keeps the account
+	return im.transact(ctx, m, func(ctx context.Context, state moveState) error {
+		if _, err := state.checkImport(m); err != nil { // the account was started in the meantime, so the other gateway keeps the device
 			return err
 		}
 		return im.advance(ctx, m, "UPDATE portings SET stage = 'stored' WHERE jid = $1 AND run = $2 AND stage = 'copying'")
 	})
 }
 
-// StartImported gives the stored account to its cliente, and lets it run. An earlier command may have stored it. shared is how long the
-// other gateway may still use the keys: a conflict with it then stops the account (see SharedUntil). A negative value has no end.
+// StartImported assigns the stored device to its account, and lets the account run. An earlier command may have stored
+// the device. shared is how long the other gateway may still use the keys, or negative for no limit. During that time,
+// a conflict with the other gateway stops the account (see device.Container.SharedUntil).
 func (im *Importer) StartImported(ctx context.Context, m importexport.Move, shared time.Duration) error {
 	until := int64(math.MaxInt64)
 	if shared >= 0 {
 		until = database.Micros(time.Now().Add(shared))
 	}
-	return im.moving(ctx, m, func(ctx context.Context, now standing) error {
-		if _, err := now.checkImport(m); err != nil {
+	return im.transact(ctx, m, func(ctx context.Context, state moveState) error {
+		if _, err := state.checkImport(m); err != nil {
 			return err
 		}
-		token, err := im.fenceOff(ctx, m.Cliente, now)
+		token, err := im.bumpFence(ctx, m.Cliente, state)
 		if err != nil {
 			return err
 		}
@@ -103,11 +105,11 @@ func (im *Importer) StartImported(ctx context.Context, m importexport.Move, shar
 			return err
 		}
 		if n == 0 {
-			return anotherCommand(m)
+			return errTakenOver(m)
 		}
-		if now.target != m.Cliente { // an earlier command has stored the numbers behind LIDs for another cliente
+		if state.target != m.Cliente { // an earlier command stored the known pairs under another account
 			if _, err := im.db.Exec(ctx, `INSERT INTO known_numbers (cliente, lid, pn) SELECT $1, k.lid, k.pn FROM known_numbers k
-				WHERE k.cliente = $2 ON CONFLICT (cliente, lid) DO NOTHING`, int64(m.Cliente), int64(now.target)); err != nil {
+				WHERE k.cliente = $2 ON CONFLICT (cliente, lid) DO NOTHING`, int64(m.Cliente), int64(state.target)); err != nil {
 				return err
 			}
 		}
@@ -117,31 +119,31 @@ func (im *Importer) StartImported(ctx context.Context, m importexport.Move, shar
 	})
 }
 
-// checkImport returns how far the import has come, or why it is refused.
-func (now standing) checkImport(m importexport.Move) (importexport.Stage, error) {
+// checkImport returns the stage of the import, or an error if it isn't allowed.
+func (state moveState) checkImport(m importexport.Move) (importexport.Stage, error) {
 	switch {
-	case now.other != 0:
-		return "", alreadyHere(m, now.other)
-	case now.stage == importexport.Exporting:
-		return "", importexport.Refuse("%s is being exported to %s: repeat that command first", m.JID, now.place)
-	case now.desired == account.Deleted:
+	case state.other != 0:
+		return "", errAlreadyImported(m, state.other)
+	case state.stage == importexport.Exporting:
+		return "", importexport.Refuse("%s is being exported to %s: repeat that command first", m.JID, state.place)
+	case state.desired == account.Deleted:
 		return "", importexport.Refuse("cliente %s is being deleted: try again in a minute", m.Cliente)
-	case now.device == m.JID.String():
-		if now.stage == importexport.Started && now.target == m.Cliente && now.taken == now.token {
+	case state.device == m.JID.String():
+		if state.stage == importexport.Started && state.target == m.Cliente && state.startToken == state.token {
 			return importexport.Started, nil
 		}
 		return importexport.Here, nil
-	case now.device != "":
-		return "", importexport.Refuse("cliente %s is paired as %s: choose another number, or log it out first", m.Cliente, now.device)
-	case now.exists && now.desired == account.Running && now.reporter != "":
+	case state.device != "":
+		return "", importexport.Refuse("cliente %s is paired as %s: choose another number, or log it out first", m.Cliente, state.device)
+	case state.exists && state.desired == account.Running && state.reporter != "":
 		return "", importexport.Refuse("cliente %s is waiting for its QR code at node %s: stop it first (POST /session/stop)",
-			m.Cliente, now.node)
-	case now.stage == importexport.Started || now.stage == importexport.Exported: // the account was logged out, deleted or exported since
+			m.Cliente, state.node)
+	case state.stage == importexport.Started || state.stage == importexport.Exported: // the account was logged out, deleted or exported since
 		return importexport.None, nil
 	}
-	return now.stage, nil
+	return state.stage, nil
 }
 
-func alreadyHere(m importexport.Move, c any) error {
+func errAlreadyImported(m importexport.Move, c any) error {
 	return importexport.Refuse("%s is already here, as cliente %v: a second import would set its keys back", m.JID, c)
 }

@@ -20,8 +20,8 @@ var (
 	knowPairsSQL string
 )
 
-// PutRows stores rows of an account that is being imported. Each call is a transaction of its own, because a longer one would hold up
-// running nodes on SQLite.
+// PutRows stores rows of a device that is being imported. Each call is its own transaction, because a longer one would
+// block running nodes on SQLite.
 func (im *Importer) PutRows(ctx context.Context, m importexport.Move, rows importexport.Rows) error {
 	if len(rows.Values) == 0 {
 		return nil
@@ -30,9 +30,9 @@ func (im *Importer) PutRows(ctx context.Context, m importexport.Move, rows impor
 	if err != nil {
 		return err
 	}
-	begun := time.Now()
-	defer func() { im.leaveRoom(ctx, time.Since(begun)) }()
-	return im.moving(ctx, m, func(ctx context.Context, _ standing) error {
+	start := time.Now()
+	defer func() { im.yieldToWriters(ctx, time.Since(start)) }()
+	return im.transact(ctx, m, func(ctx context.Context, _ moveState) error {
 		if err := im.advance(ctx, m, "UPDATE portings SET run = run WHERE jid = $1 AND run = $2 AND stage = 'copying'"); err != nil {
 			return err
 		}
@@ -44,9 +44,9 @@ func (im *Importer) PutRows(ctx context.Context, m importexport.Move, rows impor
 	})
 }
 
-// leaveRoom waits for as long as the last piece took. On SQLite the writers of other processes look only now and then whether it is
-// their turn. Without a pause, some sends of a running node took 5 s.
-func (im *Importer) leaveRoom(ctx context.Context, took time.Duration) {
+// yieldToWriters pauses on SQLite for as long as the last batch took. Writers in other processes only poll for the
+// lock, so without a pause some sends of a running node took 5 s.
+func (im *Importer) yieldToWriters(ctx context.Context, took time.Duration) {
 	if im.db.HasWritableCTEs() {
 		return
 	}
@@ -56,7 +56,7 @@ func (im *Importer) leaveRoom(ctx context.Context, took time.Duration) {
 	}
 }
 
-// insertRows returns the statement that inserts rows. It refuses tables and columns that whatsmeow doesn't have.
+// insertRows returns the statement that inserts rows. It rejects tables and columns that whatsmeow doesn't have.
 func insertRows(rows importexport.Rows) (string, error) {
 	at := slices.IndexFunc(importexport.Tables, func(t importexport.Table) bool { return t.Name == rows.Table })
 	if at < 0 {

@@ -16,7 +16,7 @@ type Account struct {
 	settings  *settings.Cache
 }
 
-// NewAccount returns the deletions of guard's account.
+// NewAccount returns the Account for guard's ownership.
 func NewAccount(guard *fence.Guard, eraser *Eraser, log *eventlog.Log, container *device.Container, set *settings.Cache) *Account {
 	return &Account{guard: guard, eraser: eraser, log: log, container: container, settings: set}
 }

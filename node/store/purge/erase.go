@@ -43,7 +43,7 @@ func NewEraser(db *database.Client, directory *contacts.Directory, set *settings
 	return &Eraser{db: db, contacts: directory, settings: set, events: events}
 }
 
-// eraseCliente deletes the events, sends, dead letters, known numbers, files, questions and forms of numbers of cliente $1.
+// eraseAccount deletes the events, sends, dead letters, known numbers, files, questions and number forms of account $1.
 var eraseCliente = []string{
 	eraseEventsSQL,
 	database.BatchDelete("sends", "cliente = $1", "cliente, key"),
@@ -55,8 +55,8 @@ var eraseCliente = []string{
 	database.BatchDelete("number_forms", contacts.OwnFormCondition, "asked"),
 }
 
-// eraseBulky deletes the largest data of device $1, which is about to be deleted. If the device stays after all, it
-// works without.
+// eraseBulky deletes the largest data of device $1, which is about to be deleted. If that deletion fails, the device
+// still works without this data.
 var eraseBulky = []string{
 	database.BatchDelete("whatsmeow_message_secrets", "our_jid = $1", "our_jid, chat_jid, sender_jid, message_id"),
 	database.BatchDelete("whatsmeow_event_buffer", "our_jid = $1 AND plaintext IS NULL", "our_jid, ciphertext_hash"), // of handled messages
@@ -64,12 +64,12 @@ var eraseBulky = []string{
 	database.BatchDelete("whatsmeow_contacts", "our_jid = $1", "our_jid, their_jid"),
 }
 
-// Erase deletes everything stored for a cliente except its fence and the last sequence of its log, which continue if
-// the cliente is used again. If the fence doesn't hold token, it deletes nothing and returns ownership.ErrFenced; the
+// Erase deletes everything stored for an account except its fence and the last sequence of its log, which continue if
+// the account is used again. If the fence doesn't hold token, it deletes nothing and returns ownership.ErrFenced; the
 // next owner will do it. A long log is deleted in batches, so a call that runs out of time leaves less for the next
 // one.
 func (e *Eraser) Erase(ctx context.Context, c ownership.Cliente, token ownership.Token) error {
-	if err := e.erasePieces(ctx, c, token, eraseCliente, int64(c)); err != nil {
+	if err := e.eraseInBatches(ctx, c, token, eraseCliente, int64(c)); err != nil {
 		return err
 	}
 	var device sql.NullString
@@ -84,7 +84,7 @@ func (e *Eraser) Erase(ctx context.Context, c ownership.Cliente, token ownership
 		if err := eventlog.Delete(ctx, e.db, c); err != nil {
 			return err
 		}
-		// The rows of an account that was on its way here, or from here, belong to no cliente.
+		// The device of an unfinished import or export isn't assigned to the account, so mark it separately.
 		if _, err := e.db.Exec(ctx, `INSERT INTO forgotten_devices (jid) SELECT jid FROM portings
 			WHERE cliente = $1 AND stage IN ('copying', 'stored', 'exporting') ON CONFLICT DO NOTHING`, int64(c)); err != nil {
 			return err
@@ -102,12 +102,12 @@ func (e *Eraser) Erase(ctx context.Context, c ownership.Cliente, token ownership
 	return err
 }
 
-// erasePieces repeats each statement until it deletes no more. of is the statements' $1.
-func (e *Eraser) erasePieces(ctx context.Context, c ownership.Cliente, token ownership.Token, statements []string, of any) error {
+// eraseInBatches repeats each statement until it deletes no more. key is the statements' $1.
+func (e *Eraser) eraseInBatches(ctx context.Context, c ownership.Cliente, token ownership.Token, statements []string, key any) error {
 	for _, statement := range statements {
-		for gone := int64(database.DeleteBatchSize); gone == database.DeleteBatchSize; {
+		for deleted := int64(database.DeleteBatchSize); deleted == database.DeleteBatchSize; {
 			err := fence.Transact(ctx, e.db, c, token, func(ctx context.Context) (err error) {
-				gone, err = database.RowsAffected(e.db.Exec(ctx, statement, of, database.DeleteBatchSize))
+				deleted, err = database.RowsAffected(e.db.Exec(ctx, statement, key, database.DeleteBatchSize))
 				return err
 			})
 			if err != nil {
@@ -118,12 +118,12 @@ func (e *Eraser) erasePieces(ctx context.Context, c ownership.Cliente, token own
 	return nil
 }
 
-// Forsake deletes the data of a cliente that was never paired, if its fence still holds token, that of its current or
-// last owner. The fence stays. Without one, a raise to any token would succeed, even by an owner that has been paused
-// since before.
+// DeleteUnpaired deletes the data of an account that was never paired, if its fence still holds token, that of its
+// current or last owner. The fence stays. Without one, a raise to any token would succeed, even by an old owner that
+// has been paused.
 //
-// A concurrent raise may find the row in clientes just before it is deleted. That is harmless: owners don't rely on the
-// row, and pairing writes it.
+// A concurrent raise may find the row in the table clientes just before it is deleted. That is harmless: owners don't
+// rely on the row, and pairing writes it.
 func (e *Eraser) Forsake(ctx context.Context, c ownership.Cliente, token ownership.Token) error {
 	return e.db.WrapError(e.db.DoTxn(ctx, nil, func(ctx context.Context) error {
 		n, err := database.RowsAffected(e.db.Exec(ctx, forsakeSQL, int64(c), token.Generation, token.Revision))
@@ -136,13 +136,13 @@ func (e *Eraser) Forsake(ctx context.Context, c ownership.Cliente, token ownersh
 	}))
 }
 
-// Unpaired is a cliente that was never paired, with the token of its fence.
+// Unpaired is an account that was never paired, with the token of its fence.
 type Unpaired struct {
 	Cliente ownership.Cliente
 	Token   ownership.Token
 }
 
-// NeverPaired returns up to limit clientes greater than after, in order, that are older than age and were never paired.
+// NeverPaired returns up to limit accounts greater than after, in order, that are older than age and were never paired.
 func (e *Eraser) NeverPaired(ctx context.Context, age time.Duration, after ownership.Cliente, limit int) ([]Unpaired, error) {
 	rows, err := e.db.Query(ctx, neverPairedSQL, int64(after), database.Micros(time.Now().Add(-age)), limit)
 	scan := dbutil.ConvertRowFn[Unpaired](func(row dbutil.Scannable) (u Unpaired, err error) {

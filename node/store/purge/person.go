@@ -16,11 +16,8 @@ import (
 	"session-manager/node/store/redact"
 )
 
-// ForgetPerson deletes what is stored of one person for one account. Each transaction deletes a batch, so that a long log blocks nobody.
-// An interrupted call leaves the rest to the next one.
-
-// These delete rows of device $1 or cliente $1 that name the person with the JIDs $3 and $4. Ratchets, identity keys and privacy tokens
-// stay: without them, the person's next message could not be read, nor answered.
+// These statements delete the rows of device $1 or account $1 that name the person with the JIDs $3 and $4. Ratchets,
+// identity keys and privacy tokens stay: without them, the person's next message could be neither read nor answered.
 var (
 	erasePersonOfDevice = []string{
 		database.BatchDelete("whatsmeow_contacts", "our_jid = $1 AND their_jid IN ($3, $4)", "our_jid, their_jid"),
@@ -29,7 +26,7 @@ var (
 		database.BatchDelete("whatsmeow_message_secrets", "our_jid = $1 AND (chat_jid IN ($3, $4) OR sender_jid IN ($3, $4))",
 			"our_jid, chat_jid, sender_jid, message_id"),
 	}
-	erasePersonOfCliente = []string{
+	erasePersonOfAccount = []string{
 		database.BatchDelete("timers", "cliente = $1 AND chat IN ($3, $4)", "cliente, chat"),
 		database.BatchDelete("questions", "cliente = $1 AND chat IN ($3, $4)", "cliente, chat"),
 		database.BatchDelete("known_numbers", "cliente = $1 AND (lid || '@lid' = $3 OR pn || '@s.whatsapp.net' = $4)", "cliente, lid"),
@@ -37,15 +34,18 @@ var (
 	}
 )
 
-// someone is a person by both addresses. One may be unknown, and is the zero JID.
-type someone struct{ lid, pn types.JID }
+// person holds both addresses of a person. An unknown address is the zero JID.
+type person struct{ lid, pn types.JID }
 
-// ForgetPerson deletes the messages, files, names and other data of a person, and removes the person from events about others. names are
-// the JIDs that a caller may mean: the first one counts whose other address is known, else the first. file is called with each
-// deleted message or part of one that may have a file, as protobuf.
-func (a *Account) ForgetPerson(ctx context.Context, names []string, file func(message []byte)) error {
-	who, err := fence.Read(ctx, a.guard, func(ctx context.Context) (someone, error) {
-		return a.eraser.identify(ctx, a.guard.Hold.Cliente(), names)
+// ErasePerson deletes the messages, files, names and other data of a person, and removes the person from events about
+// others. jids are the addresses that the caller may mean: the first one with a known pair is used, or else the first.
+// onFile is called with the protobuf of each deleted message, or part of one, that may have a file.
+//
+// Each transaction deletes one batch, so a long log doesn't block other writers. After an interruption, another call
+// deletes the rest.
+func (a *Account) ForgetPerson(ctx context.Context, jids []string, onFile func(message []byte)) error {
+	p, err := fence.Read(ctx, a.guard, func(ctx context.Context) (person, error) {
+		return a.eraser.identify(ctx, a.guard.Hold.Cliente(), jids)
 	})
 	if err != nil {
 		return err
@@ -56,54 +56,54 @@ func (a *Account) ForgetPerson(ctx context.Context, names []string, file func(me
 	if err != nil {
 		return err
 	}
-	if err := a.forgetEventsOf(ctx, redact.Of(who.pn.User, who.lid.User), file); err != nil {
+	if err := a.eraseEventsOf(ctx, redact.Of(p.pn.User, p.lid.User), onFile); err != nil {
 		return err
 	}
-	if err := a.forgetFilesOf(ctx, who, file); err != nil {
+	if err := a.eraseFilesOf(ctx, p, onFile); err != nil {
 		return err
 	}
-	if err := a.eraseAll(ctx, erasePersonOfDevice, device, database.DeleteBatchSize, who.lid.String(), who.pn.String()); err != nil {
+	if err := a.eraseAll(ctx, erasePersonOfDevice, device, database.DeleteBatchSize, p.lid.String(), p.pn.String()); err != nil {
 		return err
 	}
-	if err := a.eraseAll(ctx, erasePersonOfCliente, int64(a.guard.Hold.Cliente()), database.DeleteBatchSize,
-		who.lid.String(), who.pn.String()); err != nil {
+	if err := a.eraseAll(ctx, erasePersonOfAccount, int64(a.guard.Hold.Cliente()), database.DeleteBatchSize,
+		p.lid.String(), p.pn.String()); err != nil {
 		return err
 	}
-	a.container.EvictPerson(who.lid.String(), who.pn.String())
-	return a.unwatch(ctx, append(slices.Clone(names), who.lid.String(), who.pn.String()))
+	a.container.EvictPerson(p.lid.String(), p.pn.String())
+	return a.unwatch(ctx, append(slices.Clone(jids), p.lid.String(), p.pn.String()))
 }
 
-// identify returns both addresses of the first person whose pair the account knows, else the first name alone.
-func (e *Eraser) identify(ctx context.Context, c ownership.Cliente, names []string) (someone, error) {
-	for _, name := range names {
+// identify returns both addresses of the first JID whose pair the account knows, or else just the first JID.
+func (e *Eraser) identify(ctx context.Context, c ownership.Cliente, jids []string) (person, error) {
+	for _, name := range jids {
 		both, err := e.contacts.BothAddresses(ctx, c, []string{name})
 		if err != nil {
-			return someone{}, err
+			return person{}, err
 		}
 		if len(both) > 1 {
-			return someoneOf(both), nil
+			return personOf(both), nil
 		}
 	}
-	return someoneOf(names[:1]), nil
+	return personOf(jids[:1]), nil
 }
 
-func someoneOf(jids []string) (who someone) {
+func personOf(jids []string) (p person) {
 	for _, text := range jids {
 		if jid, err := types.ParseJID(text); err == nil && jid.Server == types.HiddenUserServer {
-			who.lid = jid
+			p.lid = jid
 		} else if err == nil {
-			who.pn = jid
+			p.pn = jid
 		}
 	}
-	return who
+	return p
 }
 
 // eraseAll repeats each statement until it deletes no more.
 func (a *Account) eraseAll(ctx context.Context, statements []string, args ...any) error {
 	for _, statement := range statements {
-		for gone := int64(database.DeleteBatchSize); gone == database.DeleteBatchSize; {
+		for deleted := int64(database.DeleteBatchSize); deleted == database.DeleteBatchSize; {
 			err := a.guard.Transact(ctx, func(ctx context.Context) (err error) {
-				gone, err = database.RowsAffected(a.guard.DB.Exec(ctx, statement, args...))
+				deleted, err = database.RowsAffected(a.guard.DB.Exec(ctx, statement, args...))
 				return err
 			})
 			if err != nil {
@@ -114,14 +114,14 @@ func (a *Account) eraseAll(ctx context.Context, statements []string, args ...any
 	return nil
 }
 
-// forgetFilesOf deletes where the files of a person's messages are, and of those to the person.
-func (a *Account) forgetFilesOf(ctx context.Context, who someone, file func(message []byte)) error {
+// eraseFilesOf deletes the file records of messages from and to a person.
+func (a *Account) eraseFilesOf(ctx context.Context, p person, onFile func(message []byte)) error {
 	for {
 		var parts [][]byte
 		err := a.guard.Transact(ctx, func(ctx context.Context) error {
 			rows, err := a.guard.DB.Query(ctx, `DELETE FROM files WHERE (cliente, id, sender) IN (SELECT cliente, id, sender FROM files
 				WHERE cliente = $1 AND (sender IN ($2, $3) OR chat IN ($2, $3)) ORDER BY cliente, id, sender LIMIT $4) RETURNING message`,
-				int64(a.guard.Hold.Cliente()), who.lid.String(), who.pn.String(), PersonBatchSize)
+				int64(a.guard.Hold.Cliente()), p.lid.String(), p.pn.String(), PersonBatchSize)
 			parts, err = dbutil.ConvertRowFn[[]byte](dbutil.ScanSingleColumn[[]byte]).NewRowIter(rows, err).AsList()
 			return err
 		})
@@ -129,7 +129,7 @@ func (a *Account) forgetFilesOf(ctx context.Context, who someone, file func(mess
 			return err
 		}
 		for _, part := range parts {
-			file(part)
+			onFile(part)
 		}
 		if len(parts) < PersonBatchSize {
 			return nil
@@ -138,8 +138,8 @@ func (a *Account) forgetFilesOf(ctx context.Context, who someone, file func(mess
 }
 
 // unwatch ends the subscriptions to a person's presence.
-func (a *Account) unwatch(ctx context.Context, names []string) error {
-	isWatched := func(jid string) bool { return slices.Contains(names, jid) }
+func (a *Account) unwatch(ctx context.Context, jids []string) error {
+	isWatched := func(jid string) bool { return slices.Contains(jids, jid) }
 	if !slices.ContainsFunc(strings.Fields(a.settings.Settings().Watched), isWatched) {
 		return nil
 	}

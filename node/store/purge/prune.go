@@ -10,7 +10,7 @@ import (
 	"session-manager/node/store/database"
 )
 
-// These deletions don't check the fence: they depend on age alone, not on who owns the cliente.
+// These deletions don't check the fence: they depend on age alone, not on who owns the account.
 
 var (
 	//go:embed statements/erase_letters.sql
@@ -44,7 +44,7 @@ func DeleteDeadLetters(ctx context.Context, db *database.Client, webhook string,
 	return database.RowsAffected(db.Exec(ctx, eraseLettersSQL, webhook, limit))
 }
 
-// ForgetQuestions deletes at most limit questions that were asked longer ago than age, and returns how many.
+// PruneQuestions deletes at most limit questions that were asked longer ago than age, and returns how many.
 func (p *Pruner) ForgetQuestions(ctx context.Context, age time.Duration, limit int) (int64, error) {
 	n, err := database.RowsAffected(p.db.Exec(ctx, `DELETE FROM questions WHERE (cliente, chat) IN (
 		SELECT cliente, chat FROM questions WHERE asked_at < $1::bigint ORDER BY asked_at LIMIT $2)`,
@@ -52,7 +52,7 @@ func (p *Pruner) ForgetQuestions(ctx context.Context, age time.Duration, limit i
 	return n, p.db.WrapError(err)
 }
 
-// ForgetFiles deletes at most limit files that were stored longer ago than age, by the database's clock, and returns how many.
+// PruneFiles deletes at most limit files that were stored longer ago than age, by the database's clock, and returns how many.
 func (p *Pruner) ForgetFiles(ctx context.Context, age time.Duration, limit int) (int64, error) {
 	now, err := p.db.Now(ctx)
 	if err != nil {
@@ -62,10 +62,10 @@ func (p *Pruner) ForgetFiles(ctx context.Context, age time.Duration, limit int) 
 	return n, p.db.WrapError(err)
 }
 
-// oldDevices is the maximum number of devices whose texts one statement deletes.
-const oldDevices = 100
+// maxDevicesPerBatch is the maximum number of devices whose texts one statement deletes.
+const maxDevicesPerBatch = 100
 
-// ForgetTexts deletes at most limit texts that are older than age by the database's clock. The rows in sends stay, with
+// PruneTexts deletes at most limit texts that are older than age by the database's clock. The rows in sends stay, with
 // their hashes.
 func (p *Pruner) ForgetTexts(ctx context.Context, age time.Duration, limit int) (deleted int64, err error) {
 	now, err := p.db.Now(ctx)
@@ -73,7 +73,7 @@ func (p *Pruner) ForgetTexts(ctx context.Context, age time.Duration, limit int) 
 		return 0, err
 	}
 	for before := now.Add(-age).UnixMilli(); deleted < int64(limit); {
-		devices, err := p.texts(ctx, before)
+		devices, err := p.devicesWithOldTexts(ctx, before)
 		if err != nil || len(devices) == 0 {
 			return deleted, p.db.WrapError(err)
 		}
@@ -86,9 +86,9 @@ func (p *Pruner) ForgetTexts(ctx context.Context, age time.Duration, limit int) 
 	return deleted, nil
 }
 
-// texts returns some devices that have texts older than before.
-func (p *Pruner) texts(ctx context.Context, before int64) (devices []string, err error) {
-	rows, err := p.db.Query(ctx, oldTextsSQL, before, oldDevices)
+// devicesWithOldTexts returns some devices that have texts older than before.
+func (p *Pruner) devicesWithOldTexts(ctx context.Context, before int64) (devices []string, err error) {
+	rows, err := p.db.Query(ctx, oldTextsSQL, before, maxDevicesPerBatch)
 	if err != nil {
 		return nil, err
 	}
@@ -103,8 +103,8 @@ func (p *Pruner) texts(ctx context.Context, before int64) (devices []string, err
 	return devices, rows.Err()
 }
 
-// ForgetSends deletes at most limit sends, and returns how many. It selects sends that were both stored and, if at all,
-// acknowledged longer ago than age, by the database's clock. Sends with an unknown outcome are kept just as long.
+// PruneSends deletes at most limit sends, and returns how many. It selects sends that were stored, and acknowledged if
+// at all, longer ago than age, by the database's clock. Sends with an unknown outcome are kept just as long.
 func (p *Pruner) ForgetSends(ctx context.Context, age time.Duration, limit int) (int64, error) {
 	result, err := p.db.Exec(ctx, forgetSendsSQL, age.Microseconds(), limit)
 	if err != nil {
@@ -114,7 +114,7 @@ func (p *Pruner) ForgetSends(ctx context.Context, age time.Duration, limit int) 
 	return n, p.db.WrapError(err)
 }
 
-// ForgetNotes deletes the notes of processes that have been silent for longer than age, and returns how many.
+// PruneHeartbeats deletes the heartbeats of processes that have been silent for longer than age, and returns how many.
 func (p *Pruner) ForgetNotes(ctx context.Context, age time.Duration) (int64, error) {
 	result, err := p.db.Exec(ctx, `DELETE FROM notes
 		WHERE noted_at < (extract(epoch FROM clock_timestamp()) * 1000000)::bigint - $1::bigint
@@ -126,7 +126,7 @@ func (p *Pruner) ForgetNotes(ctx context.Context, age time.Duration) (int64, err
 	return n, p.db.WrapError(err)
 }
 
-// ForgetEvents deletes at most limit events that were stored longer ago than age, by the database's clock, whether they
+// PruneEvents deletes at most limit events that were stored longer ago than age, by the database's clock, whether they
 // were delivered or not. Sequence numbers aren't reused.
 func (p *Pruner) ForgetEvents(ctx context.Context, age time.Duration, limit int) (int64, error) {
 	now, err := p.db.Now(ctx)
@@ -137,45 +137,46 @@ func (p *Pruner) ForgetEvents(ctx context.Context, age time.Duration, limit int)
 	return n, p.db.WrapError(err)
 }
 
-// TrimEvents deletes at most limit events from the longest log, if that spans more than most sequence numbers.
-func (p *Pruner) TrimEvents(ctx context.Context, most int64, limit int) (int64, error) {
-	n, err := database.RowsAffected(p.db.Exec(ctx, trimEventsSQL, most, limit))
+// TrimEvents deletes at most limit events from the longest log, if that spans more than maxLength sequence numbers.
+func (p *Pruner) TrimEvents(ctx context.Context, maxLength int64, limit int) (int64, error) {
+	n, err := database.RowsAffected(p.db.Exec(ctx, trimEventsSQL, maxLength, limit))
 	return n, p.db.WrapError(err)
 }
 
-// ForgetDeadLetters deletes at most limit dead letters: those older than age, if that is set, and those of deleted webhooks.
+// PruneDeadLetters deletes at most limit dead letters: those older than age, if that is set, and those of deleted webhooks.
 func (p *Pruner) ForgetDeadLetters(ctx context.Context, age time.Duration, limit int) (n int64, err error) {
 	if age != 0 {
 		n, err = database.RowsAffected(p.db.Exec(ctx, forgetDeadLettersSQL, time.Now().Add(-age).UnixNano(), limit))
 	}
 	if err == nil {
 		var more int64
-		more, err = p.forgetLettersOfGone(ctx, int64(limit)-n)
+		more, err = p.pruneOrphanedDeadLetters(ctx, int64(limit)-n)
 		n += more
 	}
 	return n, p.db.WrapError(err)
 }
 
-// forgetLettersOfGone deletes at most limit dead letters of webhooks that were deleted.
-func (p *Pruner) forgetLettersOfGone(ctx context.Context, limit int64) (all int64, err error) {
-	for all < limit {
+// pruneOrphanedDeadLetters deletes at most limit dead letters of webhooks that were deleted.
+func (p *Pruner) pruneOrphanedDeadLetters(ctx context.Context, limit int64) (total int64, err error) {
+	for total < limit {
 		var webhook string
 		err := p.db.QueryRow(ctx, goneWebhookSQL).Scan(&webhook)
 		if errors.Is(err, sql.ErrNoRows) {
-			return all, nil
+			return total, nil
 		}
 		var n int64
 		if err == nil {
-			n, err = DeleteDeadLetters(ctx, p.db, webhook, limit-all)
+			n, err = DeleteDeadLetters(ctx, p.db, webhook, limit-total)
 		}
-		if all += n; err != nil || n == 0 {
-			return all, err
+		if total += n; err != nil || n == 0 {
+			return total, err
 		}
 	}
-	return all, nil
+	return total, nil
 }
 
-// ForgetCrashes deletes the convictions whose rest ended longer ago than age. They no longer have any effect.
+// PruneCrashes deletes the records of crashes whose quarantine ended longer ago than age. They no longer have any
+// effect.
 func (p *Pruner) ForgetCrashes(ctx context.Context, age time.Duration) (int64, error) {
 	r, err := p.db.Exec(ctx, "DELETE FROM crashes WHERE rests_until < (extract(epoch FROM clock_timestamp()) * 1000000)::bigint - $1::bigint",
 		age.Microseconds())

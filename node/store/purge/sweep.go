@@ -29,40 +29,40 @@ type Sweep struct {
 	Done bool
 
 	started bool
-	devices []string  // those that are left, starting with the current one
+	devices []string  // the remaining devices, starting with the current one
 	after   [3]string // the chat, sender and ID of the current device's last secret that was read
 }
 
-// Swept counts the rows that one step of a sweep has deleted.
+// SweepResult counts the rows that one step of a sweep has deleted.
 type Swept struct{ Secrets, PreKeys int64 }
 
 // Sweep advances a pass by one step, which deletes at most about limit rows of each table. After an error, the step can be repeated.
-func (p *Pruner) Sweep(ctx context.Context, at *Sweep, limit int) (swept Swept, err error) {
+func (p *Pruner) Sweep(ctx context.Context, pos *Sweep, limit int) (result Swept, err error) {
 	switch {
-	case !at.started:
-		err = p.startSweep(ctx, at)
-	case len(at.devices) > 0:
+	case !pos.started:
+		err = p.startSweep(ctx, pos)
+	case len(pos.devices) > 0:
 		var more bool
-		if swept.Secrets, more, err = p.sweepSecrets(ctx, at, limit); err != nil || more {
+		if result.Secrets, more, err = p.sweepSecrets(ctx, pos, limit); err != nil || more {
 			break
 		}
-		if swept.PreKeys, err = p.trimPreKeys(ctx, at.devices[0], limit); err == nil && swept.PreKeys < int64(limit) {
-			at.devices, at.after = at.devices[1:], [3]string{}
+		if result.PreKeys, err = p.trimPreKeys(ctx, pos.devices[0], limit); err == nil && result.PreKeys < int64(limit) {
+			pos.devices, pos.after = pos.devices[1:], [3]string{}
 		}
 	}
-	at.Done = at.started && len(at.devices) == 0
-	return swept, p.db.WrapError(err)
+	pos.Done = pos.started && len(pos.devices) == 0
+	return result, p.db.WrapError(err)
 }
 
 // startSweep cleans the small tables and lists the devices. Their order is random, so that passes that are cut short by restarts
 // still reach every device.
-func (p *Pruner) startSweep(ctx context.Context, at *Sweep) error {
+func (p *Pruner) startSweep(ctx context.Context, pos *Sweep) error {
 	// A probe is only written, never read. Its row stays if the process dies before deleting it.
 	if _, err := p.db.Exec(ctx, "DELETE FROM probes"); err != nil {
 		return err
 	}
-	longAgo := database.Micros(time.Now().Add(-ExpiredKeyRetention))
-	if _, err := p.db.Exec(ctx, "DELETE FROM api_keys WHERE expires_at > 0 AND expires_at < $1", longAgo); err != nil {
+	cutoff := database.Micros(time.Now().Add(-ExpiredKeyRetention))
+	if _, err := p.db.Exec(ctx, "DELETE FROM api_keys WHERE expires_at > 0 AND expires_at < $1", cutoff); err != nil {
 		return err
 	}
 	rows, err := p.db.Query(ctx, "SELECT jid FROM whatsmeow_device")
@@ -71,7 +71,7 @@ func (p *Pruner) startSweep(ctx context.Context, at *Sweep) error {
 		return err
 	}
 	rand.Shuffle(len(devices), func(i, j int) { devices[i], devices[j] = devices[j], devices[i] })
-	at.started, at.devices = true, devices
+	pos.started, pos.devices = true, devices
 	return nil
 }
 
@@ -86,13 +86,13 @@ const (
 
 // sweepSecrets reads the next page of the current device's secrets, deletes the expired ones, and sets the expiry of those that have
 // none. It writes only if there is something to change. more reports whether the page was full.
-func (p *Pruner) sweepSecrets(ctx context.Context, at *Sweep, limit int) (deleted int64, more bool, err error) {
+func (p *Pruner) sweepSecrets(ctx context.Context, pos *Sweep, limit int) (deleted int64, more bool, err error) {
 	now, err := p.db.Now(ctx)
 	if err != nil {
 		return 0, false, err
 	}
-	rows, err := p.db.Query(ctx, secretsPageSQL, at.devices[0], at.after[0], at.after[1], at.after[2], limit)
-	last := at.after
+	rows, err := p.db.Query(ctx, secretsPageSQL, pos.devices[0], pos.after[0], pos.after[1], pos.after[2], limit)
+	last := pos.after
 	expiries, err := dbutil.NewRowIterWithError(rows, func(row dbutil.Scannable) (expiry sql.NullInt64, err error) {
 		err = row.Scan(&last[0], &last[1], &last[2], &expiry)
 		return expiry, err
@@ -102,7 +102,7 @@ func (p *Pruner) sweepSecrets(ctx context.Context, at *Sweep, limit int) (delete
 		expired, undated = expired || expiry.Valid && expiry.Int64 < database.Micros(now), undated || !expiry.Valid
 	}
 	change := func(statement string, t time.Time) (int64, error) {
-		return database.RowsAffected(p.db.Exec(ctx, statement, at.devices[0], at.after[0], at.after[1], at.after[2],
+		return database.RowsAffected(p.db.Exec(ctx, statement, pos.devices[0], pos.after[0], pos.after[1], pos.after[2],
 			last[0], last[1], last[2], database.Micros(t)))
 	}
 	if err == nil && expired {
@@ -112,7 +112,7 @@ func (p *Pruner) sweepSecrets(ctx context.Context, at *Sweep, limit int) (delete
 		_, err = change(dateSecretsSQL, now.Add(device.PollSecretTTL))
 	}
 	if err == nil {
-		at.after = last
+		pos.after = last
 	}
 	return deleted, len(expiries) == limit, err
 }

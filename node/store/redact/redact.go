@@ -1,5 +1,5 @@
-// Package redact removes a person from stored events. Events that are about the person go. In others, such as the roster of a group, or a
-// reply to the person's message, what names the person goes.
+// Package redact removes a person from stored events. Events about the person are to be deleted. In other events, such
+// as a group's roster or a reply to the person's message, only the references to the person are removed.
 package redact
 
 import (
@@ -14,14 +14,14 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 )
 
-// Person finds somebody by phone number and LID.
+// Person matches one person by phone number and LID.
 type Person struct {
-	names  map[string]bool // as payloads have them
-	digits []string        // of both
-	within *regexp.Regexp  // matches them in a text
+	names   map[string]bool // the addresses as they appear in payloads
+	digits  []string        // the digits of the phone number and the LID
+	pattern *regexp.Regexp  // matches digits within a text
 }
 
-// Of returns the person with a phone number and a LID, both as digits. One of them may be "".
+// NewPerson returns the person with a phone number and a LID, both as digits. One of them may be "".
 func Of(phone, lid string) Person {
 	p := Person{names: make(map[string]bool)}
 	if phone != "" {
@@ -32,21 +32,22 @@ func Of(phone, lid string) Person {
 		p.names[lid+"@"+types.HiddenUserServer] = true
 		p.digits = append(p.digits, lid)
 	}
-	p.within = regexp.MustCompile(`\b(` + strings.Join(p.digits, "|") + `)\b`)
+	p.pattern = regexp.MustCompile(`\b(` + strings.Join(p.digits, "|") + `)\b`)
 	return p
 }
 
 // Digits returns the person's phone number and LID, as far as they are known. An event without them needs no redaction.
 func (p *Person) Digits() []string { return p.digits }
 
-// In reports whether a payload names the person.
-func (p *Person) In(payload []byte) bool { return p.within.Match(payload) }
+// AppearsIn reports whether a payload mentions the person.
+func (p *Person) In(payload []byte) bool { return p.pattern.Match(payload) }
 
-// gone takes the place of the person's numbers in a text.
-const gone = "…"
+// placeholder replaces the person's numbers in a text.
+const placeholder = "…"
 
-// Event returns the payload of an event without the person. about is true if the event is about the person, so that nothing is left of it.
-func (p *Person) Event(payload []byte) (rest []byte, about bool) {
+// RedactEvent returns the payload of an event without the person. about is true if the event is about the person, and
+// must be deleted instead.
+func (p *Person) Event(payload []byte) (redacted []byte, about bool) {
 	d := json.NewDecoder(bytes.NewReader(payload))
 	d.UseNumber()
 	var event map[string]any
@@ -54,23 +55,23 @@ func (p *Person) Event(payload []byte) (rest []byte, about bool) {
 		return payload, false
 	}
 	refers, quoted, members := event["refers_to"], event["reply_to"], length(event["participants"])
-	if _, ok := p.value(event); !ok {
+	if _, ok := p.redactValue(event); !ok {
 		return nil, true
 	}
 	if refers != nil && event["refers_to"] == nil { // a reaction to the person's message
 		return nil, true
 	}
-	if members > 0 && length(event["participants"]) == 0 { // the only one who joined
+	if members > 0 && length(event["participants"]) == 0 { // the person was the only participant
 		return nil, true
 	}
 	if quoted != nil && event["reply_to"] == nil && event["type"] != "product" { // the product was copied from the person's message
 		delete(event, "product")
 	}
-	rest, err := json.Marshal(event)
+	redacted, err := json.Marshal(event)
 	if err != nil {
 		return payload, false // impossible, as it was just unmarshalled
 	}
-	return rest, false
+	return redacted, false
 }
 
 func length(value any) int {
@@ -78,30 +79,30 @@ func length(value any) int {
 	return len(list)
 }
 
-// identifying are the fields by which an object in a payload names whom it is about.
-var identifying = []string{"chat", "from", "sender", "phone", "lid"}
+// identifyingFields are the fields that say whom an object in a payload is about.
+var identifyingFields = []string{"chat", "from", "sender", "phone", "lid"}
 
-// value removes the person from a JSON value. ok is false if nothing is left.
-func (p *Person) value(value any) (rest any, ok bool) {
+// redactValue removes the person from a JSON value. ok is false if nothing is left.
+func (p *Person) redactValue(value any) (redacted any, ok bool) {
 	switch v := value.(type) {
 	case string:
-		return p.within.ReplaceAllString(v, gone), !p.names[v]
+		return p.pattern.ReplaceAllString(v, placeholder), !p.names[v]
 	case []any:
 		kept := v[:0]
-		for _, one := range v {
-			if one, ok := p.value(one); ok {
-				kept = append(kept, one)
+		for _, item := range v {
+			if item, ok := p.redactValue(item); ok {
+				kept = append(kept, item)
 			}
 		}
 		return kept, true
 	case map[string]any:
-		for _, name := range identifying {
+		for _, name := range identifyingFields {
 			if text, isText := v[name].(string); isText && p.names[text] {
 				return nil, false
 			}
 		}
-		for name, one := range v {
-			if v[name], ok = p.value(one); !ok {
+		for name, item := range v {
+			if v[name], ok = p.redactValue(item); !ok {
 				v[name] = nil
 			}
 		}
@@ -109,21 +110,22 @@ func (p *Person) value(value any) (rest any, ok bool) {
 	return value, true
 }
 
-// Message returns a message, as protobuf, without the person: their messages that it quotes, mentions of them, and their numbers.
+// RedactMessage returns a protobuf message without the person's quoted messages, mentions and numbers. It returns nil
+// if the message cannot be parsed.
 func (p *Person) Message(message []byte) []byte {
 	var m waE2E.Message
 	if proto.Unmarshal(message, &m) != nil {
-		return nil // nobody could read it
+		return nil
 	}
-	p.clean(m.ProtoReflect())
-	rest, err := proto.Marshal(&m)
+	p.redactProto(m.ProtoReflect())
+	redacted, err := proto.Marshal(&m)
 	if err != nil {
 		return nil
 	}
-	return rest
+	return redacted
 }
 
-func (p *Person) clean(m protoreflect.Message) {
+func (p *Person) redactProto(m protoreflect.Message) {
 	if info, ok := m.Interface().(*waE2E.ContextInfo); ok && p.names[info.GetParticipant()] {
 		info.Participant, info.StanzaID, info.QuotedMessage = nil, nil, nil
 	}
@@ -132,21 +134,21 @@ func (p *Person) clean(m protoreflect.Message) {
 		case field.IsMap():
 		case field.IsList() && field.Message() != nil:
 			for i := range value.List().Len() {
-				p.clean(value.List().Get(i).Message())
+				p.redactProto(value.List().Get(i).Message())
 			}
 		case field.IsList() && field.Kind() == protoreflect.StringKind:
 			list := m.NewField(field).List()
 			for i := range value.List().Len() {
 				if text := value.List().Get(i).String(); !p.names[text] {
-					list.Append(protoreflect.ValueOfString(p.within.ReplaceAllString(text, gone)))
+					list.Append(protoreflect.ValueOfString(p.pattern.ReplaceAllString(text, placeholder)))
 				}
 			}
 			m.Set(field, protoreflect.ValueOfList(list))
 		case field.IsList():
 		case field.Message() != nil:
-			p.clean(value.Message())
+			p.redactProto(value.Message())
 		case field.Kind() == protoreflect.StringKind:
-			m.Set(field, protoreflect.ValueOfString(p.within.ReplaceAllString(value.String(), gone)))
+			m.Set(field, protoreflect.ValueOfString(p.pattern.ReplaceAllString(value.String(), placeholder)))
 		}
 		return true
 	})

@@ -14,21 +14,21 @@ const (
 	other = `"phone":"5491155550008","lid":"900000000000008@lid"`
 )
 
-func TestEvents(t *testing.T) {
+func TestRedactEvent(t *testing.T) {
 	eva := Of(phone, lid)
 	const about = ""
 	for _, c := range []struct{ name, payload, want string }{
 		{"a message from the person",
 			`{"id":"A","chat":"1@g.us","from":"5491155550001@s.whatsapp.net","phone":"5491155550001","text":"x"}`, about},
-		{"one to the person", `{"id":"A","chat":"5491155550001@s.whatsapp.net","from":"me@s.whatsapp.net","from_me":true}`, about},
-		{"one from before the number was known",
+		{"a message to the person", `{"id":"A","chat":"5491155550001@s.whatsapp.net","from":"me@s.whatsapp.net","from_me":true}`, about},
+		{"a message from before the number was known",
 			`{"chat":"1@g.us","from":"900000000000007@lid","phone":null,"lid":"900000000000007@lid"}`, about},
 		{"a reaction to the person's message", `{"from_me":true,"refers_to":{"id":"B","sender":"5491155550001@s.whatsapp.net"}}`, about},
 		{"a reaction to another message", `{"refers_to":{"id":"B","sender":"2@lid"}}`, `{"refers_to":{"id":"B","sender":"2@lid"}}`},
 		{"the person joins alone", `{"chat":"1@g.us","participants":[{"phone":"5491155550001","lid":null}]}`, about},
 		{"the person joins with another", `{"chat":"1@g.us","participants":[{"phone":"5491155550001","lid":null},{` + other + `}]}`,
 			`{"chat":"1@g.us","participants":[{"lid":"900000000000008@lid","phone":"5491155550008"}]}`},
-		{"what the person has changed", `{"by":{"phone":"5491155550001","lid":null},"subject":"x"}`, `{"by":null,"subject":"x"}`},
+		{"a change made by the person", `{"by":{"phone":"5491155550001","lid":null},"subject":"x"}`, `{"by":null,"subject":"x"}`},
 		{"a receipt in a group", `{"ack":3,"by":"5491155550001@s.whatsapp.net","chat":"1@g.us","phone":null}`,
 			`{"ack":3,"by":null,"chat":"1@g.us","phone":null}`},
 		{"a reply to the person, with a mention",
@@ -43,18 +43,18 @@ func TestEvents(t *testing.T) {
 			`{"buttons":[{"phone":"+…"}],"form":{"response_json":"{\"tel\":…}"},"referral":{"body":"wa.me/…"}}`},
 		{"a longer number", `{"n":12345678901234567890,"text":"54911555500012"}`, `{"n":12345678901234567890,"text":"54911555500012"}`},
 	} {
-		rest, isAbout := eva.Event([]byte(c.payload))
-		if isAbout != (c.want == about) || string(rest) != c.want {
-			t.Errorf("%s: %s, about the person: %v", c.name, rest, isAbout)
+		got, isAbout := eva.Event([]byte(c.payload))
+		if isAbout != (c.want == about) || string(got) != c.want {
+			t.Errorf("%s: got %s, about the person: %v", c.name, got, isAbout)
 		}
 	}
 	if eva.In([]byte(`{"text":"54911555500012"}`)) || !eva.In([]byte(`{"lid":"900000000000007@lid"}`)) {
-		t.Error("names are not told from longer numbers")
+		t.Error("want a match for the exact number only, not for a longer one")
 	}
 }
 
-// What somebody else has written keeps its text, and loses what it quotes of the person.
-func TestMessages(t *testing.T) {
+// Another person's message keeps its text, but loses its quote of the redacted person.
+func TestRedactMessage(t *testing.T) {
 	eva := Of(phone, "")
 	message, err := proto.Marshal(&waE2E.Message{ImageMessage: &waE2E.ImageMessage{
 		Caption: proto.String("see +5491155550001"), MediaKey: []byte("key"),
@@ -67,16 +67,16 @@ func TestMessages(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var rest waE2E.Message
-	if err := proto.Unmarshal(eva.Message(message), &rest); err != nil {
+	var got waE2E.Message
+	if err := proto.Unmarshal(eva.Message(message), &got); err != nil {
 		t.Fatal(err)
 	}
-	image := rest.GetImageMessage()
-	if text := rest.String(); strings.Contains(text, phone) || strings.Contains(text, "her text") {
+	image := got.GetImageMessage()
+	if text := got.String(); strings.Contains(text, phone) || strings.Contains(text, "her text") {
 		t.Errorf("%s", text)
 	}
 	if image.GetCaption() != "see +…" || string(image.GetMediaKey()) != "key" || !image.GetContextInfo().GetIsForwarded() ||
 		len(image.GetContextInfo().GetMentionedJID()) != 1 {
-		t.Errorf("%v", &rest)
+		t.Errorf("%v", &got)
 	}
 }

@@ -38,7 +38,7 @@ func (c *Cache) BeginRead(ctx context.Context) error {
 // EndRead lets the next read begin.
 func (c *Cache) EndRead() { <-c.reading }
 
-// Settings returns the account's settings as last read, by Device or ReadSettings.
+// Settings returns the account's settings as last read, with the device or by ReadSettings.
 func (c *Cache) Settings() account.Settings {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -68,12 +68,12 @@ func (c *Cache) ReadLocked(ctx context.Context) (account.Settings, error) {
 	return set, nil
 }
 
-// Restore keeps the settings that were read with the device, as the JSON array [settings, online, watched].
-func (c *Cache) Restore(found sql.NullString) error {
+// Restore fills the cache from the JSON array [settings, online, watched] that was read with the device.
+func (c *Cache) Restore(data sql.NullString) error {
 	var set account.Settings
-	if found.Valid {
+	if data.Valid {
 		var row [3]any
-		if err := json.Unmarshal([]byte(found.String), &row); err != nil {
+		if err := json.Unmarshal([]byte(data.String), &row); err != nil {
 			return err
 		}
 		text, _ := row[0].(string)

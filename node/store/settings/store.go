@@ -18,7 +18,7 @@ type Store struct{ db *database.Client }
 // NewStore returns the settings in db.
 func NewStore(db *database.Client) *Store { return &Store{db: db} }
 
-// Settings returns the settings of a cliente. Without any, it returns the zero Settings.
+// Settings returns the settings of an account. Without any, it returns the zero Settings.
 func (s *Store) Settings(ctx context.Context, c ownership.Cliente) (account.Settings, error) {
 	set, err := read(ctx, s.db, c)
 	return set, s.db.WrapError(err)
@@ -39,14 +39,14 @@ func read(ctx context.Context, db *database.Client, c ownership.Cliente) (set ac
 	return set, err
 }
 
-// ChangeSettings applies change to a cliente's settings while they are locked, and returns the result. If change fails,
+// ChangeSettings applies change to an account's settings while they are locked, and returns the result. If change fails,
 // nothing is stored and its error is returned. change may be called more than once.
 func (s *Store) ChangeSettings(
 	ctx context.Context, c ownership.Cliente, change func(*account.Settings) error,
 ) (set account.Settings, err error) {
-	var refused error
+	var changeErr error
 	err = s.db.DoTxn(ctx, nil, func(ctx context.Context) error {
-		refused = nil
+		changeErr = nil
 		if err := fence.CheckNotDeleted(ctx, s.db, c); err != nil {
 			return err
 		}
@@ -57,8 +57,8 @@ func (s *Store) ChangeSettings(
 		if set, err = read(ctx, s.db, c); err != nil {
 			return err
 		}
-		if refused = change(&set); refused != nil {
-			return refused
+		if changeErr = change(&set); changeErr != nil {
+			return changeErr
 		}
 		text, err := json.Marshal(set)
 		if err != nil {
@@ -68,13 +68,13 @@ func (s *Store) ChangeSettings(
 			int64(c), string(text), set.Online, set.Watched)
 		return err
 	})
-	if refused != nil {
-		return account.Settings{}, refused
+	if changeErr != nil {
+		return account.Settings{}, changeErr
 	}
 	return set, s.db.WrapError(err)
 }
 
-// DeleteSettings deletes a cliente's settings, and reports whether there were any.
+// DeleteSettings deletes an account's settings, and reports whether there were any.
 func (s *Store) DeleteSettings(ctx context.Context, c ownership.Cliente) (bool, error) {
 	result, err := s.db.Exec(ctx, "DELETE FROM settings WHERE cliente = $1", int64(c))
 	if err != nil {

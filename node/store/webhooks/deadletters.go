@@ -22,27 +22,27 @@ var (
 	dropDeadLettersSQL string
 )
 
-const letterColumns = `SELECT number, webhook, cliente, sequence, event_id, tries, status, reason, marked, attempts, first_attempt
+const deadLetterColumns = `SELECT number, webhook, cliente, sequence, event_id, tries, status, reason, marked, attempts, first_attempt
 	FROM dead_letters `
 
-func scanLetter(row dbutil.Scannable) (l account.DeadLetter, err error) {
+func scanDeadLetter(row dbutil.Scannable) (l account.DeadLetter, err error) {
 	var first int64
 	err = row.Scan(&l.Number, &l.Webhook, &l.Cliente, &l.Sequence, &l.EventID, &l.Tries, &l.Status, &l.Reason, &l.Marked, &l.Attempts, &first)
 	l.At, l.FirstAttempt = time.Unix(0, l.Number).UTC(), database.FromMicros(first)
 	return l, err
 }
 
-// DeadLetters returns up to limit dead letters of a webhook that aren't marked, latest first. If before isn't 0, it returns only those
-// with a smaller number. cliente 0 means all clientes.
+// DeadLetters returns up to limit dead letters of a webhook that aren't marked for redelivery, latest first. If before
+// isn't 0, it returns only those with a smaller number. Account 0 means all accounts.
 func (d *Deliveries) DeadLetters(ctx context.Context, webhook string, cliente, before int64, limit int) ([]account.DeadLetter, error) {
-	rows, err := d.db.Query(ctx, letterColumns+`WHERE webhook = $1 AND NOT marked AND $2::bigint IN (0, cliente)
+	rows, err := d.db.Query(ctx, deadLetterColumns+`WHERE webhook = $1 AND NOT marked AND $2::bigint IN (0, cliente)
 		AND ($3::bigint = 0 OR number < $3::bigint) ORDER BY number DESC LIMIT $4`, webhook, cliente, before, limit)
-	list, err := dbutil.ConvertRowFn[account.DeadLetter](scanLetter).NewRowIter(rows, err).AsList()
+	list, err := dbutil.ConvertRowFn[account.DeadLetter](scanDeadLetter).NewRowIter(rows, err).AsList()
 	return list, d.db.WrapError(err)
 }
 
-// redriveBatch is how many dead letters are marked per statement, which takes some 20 ms.
-const redriveBatch = 1000
+// redriveBatchSize is how many dead letters are marked per statement, which takes some 20 ms.
+const redriveBatchSize = 1000
 
 // LastDeadLetter returns the highest number of a webhook's dead letters, or 0 if it has none.
 func (d *Deliveries) LastDeadLetter(ctx context.Context, webhook string) (number int64, err error) {
@@ -50,14 +50,15 @@ func (d *Deliveries) LastDeadLetter(ctx context.Context, webhook string) (number
 	return number, d.db.WrapError(err)
 }
 
-// Redrive marks dead letters of a webhook for another delivery: the first redriveBatch with a number above after and up to upTo. cliente 0
-// means all clientes. It returns how many there are, marked before or not, and the number of the last one. If n is 0, there are no more.
+// Redrive marks dead letters of a webhook for redelivery: the first redriveBatchSize with a number in (after, upTo].
+// Account 0 means all accounts. It returns how many there are, including those already marked, and the number of the
+// last one. If n is 0, there are no more.
 func (d *Deliveries) Redrive(ctx context.Context, webhook string, cliente, after, upTo int64) (n int, last int64, err error) {
 	ctx, cancel := context.WithTimeout(ctx, d.db.Timeout)
 	defer cancel()
 	err = d.db.QueryRow(ctx, `SELECT count(*), COALESCE(MAX(number), 0) FROM (SELECT number FROM dead_letters
 		WHERE webhook = $1 AND number > $3::bigint AND number <= $4::bigint AND $2::bigint IN (0, cliente) ORDER BY number LIMIT $5) AS next`,
-		webhook, cliente, after, upTo, redriveBatch).Scan(&n, &last)
+		webhook, cliente, after, upTo, redriveBatchSize).Scan(&n, &last)
 	if err == nil && n > 0 {
 		_, err = d.db.Exec(ctx, redriveSQL, webhook, cliente, after, last)
 	}
@@ -66,7 +67,7 @@ func (d *Deliveries) Redrive(ctx context.Context, webhook string, cliente, after
 
 const markedSQL = "SELECT DISTINCT cliente, webhook FROM dead_letters WHERE marked AND cliente = ANY ($1::bigint[])"
 
-// Marked returns the webhooks with events of the given clientes to be redelivered: those stored as marked, and those marked by Redrive.
+// Marked returns, for each of the given accounts, the webhooks that have dead letters marked for redelivery.
 func (d *Deliveries) Marked(ctx context.Context, clientes []ownership.Cliente) (map[ownership.Cliente][]string, error) {
 	type entry struct {
 		cliente ownership.Cliente
@@ -85,19 +86,19 @@ func (d *Deliveries) Marked(ctx context.Context, clientes []ownership.Cliente) (
 
 // nextMarkedSQL uses CASE to make Postgres read in the order of the primary key, and stop at the limit. Just after a redrive, its
 // statistics say that hardly any rows are marked, so it would read and sort all marked rows each time.
-const nextMarkedSQL = letterColumns + `WHERE webhook = $1 AND cliente = $2 AND sequence > $3 AND CASE WHEN marked THEN 1 ELSE 0 END <> 0
+const nextMarkedSQL = deadLetterColumns + `WHERE webhook = $1 AND cliente = $2 AND sequence > $3 AND CASE WHEN marked THEN 1 ELSE 0 END <> 0
 	ORDER BY sequence LIMIT $4`
 
-// NextMarked returns up to limit of these events for one webhook and cliente, in order of sequence, after the given one.
+// NextMarked returns up to limit marked dead letters of one webhook and account with a sequence above after, in order.
 func (d *Deliveries) NextMarked(
 	ctx context.Context, c ownership.Cliente, webhook string, after int64, limit int,
 ) ([]account.DeadLetter, error) {
 	rows, err := d.db.Query(ctx, nextMarkedSQL, webhook, int64(c), after, limit)
-	list, err := dbutil.ConvertRowFn[account.DeadLetter](scanLetter).NewRowIter(rows, err).AsList()
+	list, err := dbutil.ConvertRowFn[account.DeadLetter](scanDeadLetter).NewRowIter(rows, err).AsList()
 	return list, d.db.WrapError(err)
 }
 
-// PutDeadLetters stores events that could not be delivered. An existing dead letter is replaced, with its mark.
+// PutDeadLetters stores events that could not be delivered. It replaces an existing dead letter, including its mark.
 func (d *Deliveries) PutDeadLetters(ctx context.Context, letters map[*ownership.Hold][]account.DeadLetter) error {
 	owners, release := fence.PinTokens(letters)
 	defer release()
@@ -118,7 +119,7 @@ func (d *Deliveries) PutDeadLetters(ctx context.Context, letters map[*ownership.
 	return d.putEntries(ctx, putDeadLettersSQL, e, number, ids, tries, status, reasons, marked, attempts, first)
 }
 
-// DropDeadLetters deletes dead letters that were delivered after all.
+// DeleteDeadLetters deletes dead letters that have since been delivered.
 func (d *Deliveries) DropDeadLetters(ctx context.Context, letters map[*ownership.Hold][]account.DeadLetter) error {
 	owners, release := fence.PinTokens(letters)
 	defer release()

@@ -12,7 +12,7 @@ import (
 	"session-manager/node/store/fence"
 )
 
-// Owners record their deliveries for many clientes at once. An entry is written only if the fence of its cliente holds
+// Owners record their deliveries for many accounts at once. An entry is written only if the fence of its account holds
 // the owner's token. The ownership itself may have ended, because the last writes come after the end of a session.
 
 //go:embed statements/put_cursors.sql
@@ -24,7 +24,7 @@ type Deliveries struct{ db *database.Client }
 // NewDeliveries returns the deliveries in db.
 func NewDeliveries(db *database.Client) *Deliveries { return &Deliveries{db: db} }
 
-// Cursors returns how far each webhook has got in the logs of the given clientes.
+// Cursors returns each webhook's position in the logs of the given accounts.
 func (d *Deliveries) Cursors(ctx context.Context, clientes []ownership.Cliente) (map[ownership.Cliente][]account.Cursor, error) {
 	type entry struct {
 		cliente ownership.Cliente
@@ -42,7 +42,7 @@ func (d *Deliveries) Cursors(ctx context.Context, clientes []ownership.Cliente) 
 	return found, d.db.WrapError(err)
 }
 
-// Delivered advances cursors. It never moves one back.
+// AdvanceCursors moves cursors forward. It never moves one back.
 func (d *Deliveries) Delivered(ctx context.Context, cursors map[*ownership.Hold][]account.Cursor) error {
 	owners, release := fence.PinTokens(cursors)
 	defer release()
@@ -55,7 +55,7 @@ func (d *Deliveries) Delivered(ctx context.Context, cursors map[*ownership.Hold]
 	return d.putEntries(ctx, putCursorsSQL, e)
 }
 
-// entries is a list of log positions, one slice per column, for statements that write for many clientes.
+// entries is a list of log positions, one slice per column, for statements that write for many accounts.
 type entries struct {
 	clientes, generations, revisions []int64
 	webhooks                         []string

@@ -67,8 +67,9 @@ func scanWebhook(row dbutil.Scannable) (w account.Webhook, err error) {
 	return stored.Webhook, err
 }
 
-// storedWebhook is a webhook's configuration as its row has it. Nodes of the release before don't know the format cloud, and would post
-// other bodies. They find such a webhook disabled, so its events wait for a new node.
+// storedWebhook is a webhook's configuration as it is stored. Nodes of the previous release don't know the format
+// "cloud", and would post the wrong bodies. Such a webhook appears disabled to them, so its events wait for an upgraded
+// node.
 type storedWebhook struct {
 	account.Webhook
 	IsCloudEnabled bool `json:"cloud_enabled,omitempty"`
@@ -84,7 +85,7 @@ func encodeWebhook(w account.Webhook) (string, error) {
 }
 
 // PutWebhook stores a new webhook and its cursors. Delivery starts at from. It fails with account.ErrDeleted while the
-// data of its cliente is being deleted.
+// data of its account is being deleted.
 func (s *Store) PutWebhook(ctx context.Context, w account.Webhook, from account.From) error {
 	config, err := encodeWebhook(w)
 	if err != nil {
@@ -95,12 +96,12 @@ func (s *Store) PutWebhook(ctx context.Context, w account.Webhook, from account.
 			return s.db.WrapError(err)
 		}
 	}
-	place := func(ctx context.Context) error {
+	putCursors := func(ctx context.Context) error {
 		_, err := s.db.Exec(ctx, placeCursorsSQL, w.ID, w.Cliente, from.Sequence)
 		return err
 	}
 	if from.Sequence == 0 && !from.Time.IsZero() {
-		if place, err = s.placeSince(ctx, w, from.Time); err != nil {
+		if putCursors, err = s.cursorsSince(ctx, w, from.Time); err != nil {
 			return s.db.WrapError(err)
 		}
 	}
@@ -113,13 +114,14 @@ func (s *Store) PutWebhook(ctx context.Context, w account.Webhook, from account.
 		if err != nil {
 			return err
 		}
-		return place(ctx)
+		return putCursors(ctx)
 	}))
 }
 
-// placeSince finds the position of a time in each log. That happens before the transaction that stores the cursors, as there may be very
-// many logs. New events come after these positions. A log that begins meanwhile gets no cursor, so it is read from its beginning.
-func (s *Store) placeSince(ctx context.Context, w account.Webhook, since time.Time) (place func(ctx context.Context) error, err error) {
+// cursorsSince finds the position of a time in each log, and returns a function that stores these cursors. The search
+// runs outside of that transaction, because there may be very many logs. New events come after these positions. A log
+// that starts in the meantime gets no cursor, so it is read from its beginning.
+func (s *Store) cursorsSince(ctx context.Context, w account.Webhook, since time.Time) (putCursors func(ctx context.Context) error, err error) {
 	type row struct{ cliente, sequence int64 }
 	rows, err := s.db.Query(ctx, sinceSQL, w.Cliente, database.Micros(since))
 	list, err := dbutil.ConvertRowFn[row](func(from dbutil.Scannable) (r row, err error) {
@@ -143,18 +145,18 @@ func (s *Store) placeSince(ctx context.Context, w account.Webhook, since time.Ti
 // stored and its error is returned. change may be called more than once. If there is no such webhook, the error is
 // account.ErrNoWebhook.
 func (s *Store) ChangeWebhook(ctx context.Context, id string, change func(*account.Webhook) error) (w account.Webhook, err error) {
-	var refused error
+	var changeErr error
 	err = s.db.DoTxn(ctx, nil, func(ctx context.Context) error {
-		refused = nil
+		changeErr = nil
 		// The update locks the row.
 		if n, err := database.RowsAffected(s.db.Exec(ctx, "UPDATE webhooks SET active = active WHERE id = $1", id)); err != nil || n == 0 {
-			refused = account.ErrNoWebhook
+			changeErr = account.ErrNoWebhook
 			return err
 		}
 		if w, err = scanWebhook(s.db.QueryRow(ctx, webhookColumns+"WHERE id = $1", id)); err != nil {
 			return err
 		}
-		if refused = change(&w); refused != nil {
+		if changeErr = change(&w); changeErr != nil {
 			return nil
 		}
 		config, err := encodeWebhook(w)
@@ -169,46 +171,47 @@ func (s *Store) ChangeWebhook(ctx context.Context, id string, change func(*accou
 	if err != nil {
 		return account.Webhook{}, s.db.WrapError(err)
 	}
-	return w, refused
+	return w, changeErr
 }
 
-// ReportWebhook stores since when a webhook fails, and its last answer. Zero values mean that it accepts events. One that was failing
-// keeps its time.
-func (s *Store) ReportWebhook(ctx context.Context, id string, since time.Time, answer string) error {
+// ReportWebhook stores the time since which a webhook has been failing, and its last response. Zero values mean that it
+// accepts events. A webhook that was already failing keeps its earlier time.
+func (s *Store) ReportWebhook(ctx context.Context, id string, since time.Time, response string) error {
 	_, err := s.db.Exec(ctx, `UPDATE webhooks SET last_answer = $3,
 		failing_since = CASE WHEN $2::bigint = 0 OR failing_since = 0 THEN $2::bigint ELSE failing_since END WHERE id = $1`,
-		id, database.Micros(since), answer)
+		id, database.Micros(since), response)
 	return s.db.WrapError(err)
 }
 
-// CountWebhooks sets Waiting and Dead of webhooks. Waiting is exact while the webhook's cursors are up to MaxCount events behind. Beyond
-// that, it is an estimate from how far they are behind and how many of the next events the webhook wants.
+// CountWebhooks sets Waiting and Dead of each webhook. Waiting is exact while the webhook's cursors are at most
+// MaxCount events behind. Beyond that, it is extrapolated from the share of the next events that the webhook subscribes
+// to.
 func (s *Store) CountWebhooks(ctx context.Context, webhooks []account.Webhook) error {
 	for i := range webhooks {
 		w := &webhooks[i]
-		var logs, behind, seen, wanted int
+		var logs, behind, sampled, matching int
 		err := s.db.QueryRow(ctx, measureWebhookSQL, w.ID, w.Cliente, MaxCount).Scan(&logs, &behind, &w.Waiting, &w.Dead)
 		if err == nil && behind > 0 {
-			each := MaxCount
+			perLog := MaxCount
 			if behind > MaxCount {
-				each = max(MaxCount/logs, 1)
+				perLog = max(MaxCount/logs, 1)
 			}
 			names := slices.DeleteFunc(slices.Clone(account.EventNames), func(name string) bool { return !w.Reads(name) })
-			err = s.db.QueryRow(ctx, countWebhookSQL, w.ID, w.Cliente, names, each).Scan(&seen, &wanted)
+			err = s.db.QueryRow(ctx, countWebhookSQL, w.ID, w.Cliente, names, perLog).Scan(&sampled, &matching)
 		}
 		if err != nil {
 			return s.db.WrapError(err)
 		}
-		if behind > MaxCount && seen > 0 {
-			wanted = int(float64(wanted) / float64(seen) * float64(behind))
+		if behind > MaxCount && sampled > 0 {
+			matching = int(float64(matching) / float64(sampled) * float64(behind))
 		}
-		w.Waiting += wanted
+		w.Waiting += matching
 	}
 	return nil
 }
 
-// DeleteWebhook deletes a webhook with its cursors, or returns account.ErrNoWebhook if there is none. ForgetDeadLetters deletes its dead
-// letters, as there may be very many.
+// DeleteWebhook deletes a webhook with its cursors, or returns account.ErrNoWebhook if there is none. Its dead letters
+// are left to purge.Pruner.PruneDeadLetters, because there may be very many.
 func (s *Store) DeleteWebhook(ctx context.Context, id string) error {
 	var n int64
 	err := s.db.DoTxn(ctx, nil, func(ctx context.Context) (err error) {
@@ -224,7 +227,7 @@ func (s *Store) DeleteWebhook(ctx context.Context, id string) error {
 	return s.db.WrapError(err)
 }
 
-// MaxCount caps the counts that Queues reports: beyond it, the exact number doesn't matter.
+// MaxCount caps the counts of waiting events and dead letters. Beyond it, the exact number doesn't matter.
 const MaxCount = 10_000
 
 // CountDisabled returns how many of the webhooks that apply to an account are disabled.

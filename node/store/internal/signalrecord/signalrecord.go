@@ -9,11 +9,11 @@ import (
 )
 
 // A ratchet is stored as libsignal's record: the sessions with one device. The current session encrypts new messages.
-// Former ones are kept for messages that are still on their way. There are several if both sides started one at the
-// same time, or if one side started again.
+// Previous ones are kept for messages that are still in flight. There are several if both sides started a session at
+// the same time, or if one side started over.
 
-// keptSessions is the number of former sessions that libsignal keeps.
-const keptSessions = 40
+// maxPreviousSessions is the number of former sessions that libsignal keeps.
+const maxPreviousSessions = 40
 
 var serializer = wastore.SignalProtobufSerializer
 
@@ -25,46 +25,46 @@ func RestoreSessions(before, after []byte) []byte {
 	if key := baseKey(before); key == nil || bytes.Equal(key, baseKey(after)) {
 		return after // the current session decrypted it, or there was none
 	}
-	was, is := Parse(before), Parse(after)
-	if was == nil || is == nil {
+	old, updated := Parse(before), Parse(after)
+	if old == nil || updated == nil {
 		return after
 	}
-	seen := map[string]bool{string(is.SessionState.SenderBaseKey): true}
-	is.PreviousStates = nil
-	for _, s := range append([]*record.StateStructure{was.SessionState}, was.PreviousStates...) {
-		if key := string(s.SenderBaseKey); !seen[key] && len(is.PreviousStates) < keptSessions {
+	seen := map[string]bool{string(updated.SessionState.SenderBaseKey): true}
+	updated.PreviousStates = nil
+	for _, s := range append([]*record.StateStructure{old.SessionState}, old.PreviousStates...) {
+		if key := string(s.SenderBaseKey); !seen[key] && len(updated.PreviousStates) < maxPreviousSessions {
 			seen[key] = true
-			is.PreviousStates = append(is.PreviousStates, s)
+			updated.PreviousStates = append(updated.PreviousStates, s)
 		}
 	}
-	return serializer.Session.Serialize(is)
+	return serializer.Session.Serialize(updated)
 }
 
 // IsNextStep reports whether after is exactly one step after before, so that nobody can have stepped the ratchet in
 // between. Either one more message was encrypted in the current session, or a new session was started and the others
 // kept. It returns true if a record is unreadable.
 func IsNextStep(before, after []byte) bool {
-	was, is := Parse(before), Parse(after)
-	if was == nil || is == nil || was.SessionState.SenderChain == nil {
+	old, updated := Parse(before), Parse(after)
+	if old == nil || updated == nil || old.SessionState.SenderChain == nil {
 		return true
 	}
-	if !bytes.Equal(was.SessionState.SenderBaseKey, is.SessionState.SenderBaseKey) {
-		former := append([]*record.StateStructure{was.SessionState}, was.PreviousStates...)
-		return sameSessions(former[:min(len(former), keptSessions)], is.PreviousStates)
+	if !bytes.Equal(old.SessionState.SenderBaseKey, updated.SessionState.SenderBaseKey) {
+		former := append([]*record.StateStructure{old.SessionState}, old.PreviousStates...)
+		return sameSessions(former[:min(len(former), maxPreviousSessions)], updated.PreviousStates)
 	}
-	chain := *was.SessionState.SenderChain
-	next := is.SessionState.SenderChain
+	chain := *old.SessionState.SenderChain
+	next := updated.SessionState.SenderChain
 	if next == nil || next.ChainKey.Index != chain.ChainKey.Index+1 {
 		return false
 	}
 	chain.ChainKey = next.ChainKey
-	was.SessionState.SenderChain = &chain
-	return sameSessions(append(was.PreviousStates, was.SessionState), append(is.PreviousStates, is.SessionState))
+	old.SessionState.SenderChain = &chain
+	return sameSessions(append(old.PreviousStates, old.SessionState), append(updated.PreviousStates, updated.SessionState))
 }
 
-func sameSessions(some, others []*record.StateStructure) bool {
-	return bytes.Equal(serializer.Session.Serialize(&record.SessionStructure{PreviousStates: some}),
-		serializer.Session.Serialize(&record.SessionStructure{PreviousStates: others}))
+func sameSessions(a, b []*record.StateStructure) bool {
+	return bytes.Equal(serializer.Session.Serialize(&record.SessionStructure{PreviousStates: a}),
+		serializer.Session.Serialize(&record.SessionStructure{PreviousStates: b}))
 }
 
 // Parse parses a stored record. It returns nil if there is none or it is unreadable.
