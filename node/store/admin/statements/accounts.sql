@@ -1,5 +1,5 @@
--- Reads up to $3 accounts above cliente $1, or cliente $2 alone unless that is 0, in order: whether they are paired and under a
--- restriction, what an operator wants of them, and what their sessions have said of themselves last, in which process.
+-- Reads up to $3 accounts with IDs above $1, in order, or only account $2 unless that is 0. Each row has the device,
+-- the restriction, the desired state, and the last state that a session reported, with that session's process.
 SELECT c.cliente, COALESCE(c.jid, ''), c.restriction, c.restriction_reason, c.restricted_at, c.desired,
 	COALESCE(s.incarnation, ''), COALESCE(s.snapshot, '{}')
 FROM clientes c LEFT JOIN states s ON s.cliente = c.cliente

@@ -1,6 +1,7 @@
--- Reads the clientes without a device, and those that are stopped, or $1 alone unless that is 0, for which something is still to be
--- delivered to a webhook that is active: an event, or a dead letter that is to be delivered once more.
--- why || '': it makes the planner use the index of marked dead letters, not the one of all.
+-- Reads the accounts that are unpaired or stopped and still have something to deliver to an active webhook: an event,
+-- or a dead letter marked for redelivery. Unless $1 is 0, it checks only that account.
+--
+-- The || '' makes the planner use the index of marked dead letters instead of the index of all.
 SELECT c.cliente FROM clientes c WHERE (c.jid IS NULL AND c.desired <> 'deleted' OR c.desired = 'stopped') AND $1::bigint IN (0, c.cliente) AND EXISTS (
 	SELECT 1 FROM webhooks w WHERE w.active AND w.cliente IN (0, c.cliente) AND (EXISTS (
 		SELECT 1 FROM events e WHERE e.cliente = c.cliente AND length(e.id) < 36 AND e.sequence > COALESCE(

@@ -1,9 +1,10 @@
--- Writes down a crash of process $2, on node $3, that cliente $1 is to blame for: of cause $4, $6 microseconds ago. It returns
--- for how long the cliente rests from now. A rest is $5 microseconds, doubled by each further crash up to $7; a crash that
--- comes $8 after a rest is the first again.
--- why WHERE: one process dies once, and an older crash than the one that stands says nothing.
--- why the first WHEN: while the cliente rests already, another process has died of the same.
--- why no fence: see crashes.go.
+-- Records that account $1 crashed process $2 on node $3, with cause $4, $6 microseconds ago, and returns the remaining
+-- time of its quarantine. The first quarantine lasts $5 microseconds, and each further crash doubles it, up to $7. A
+-- crash at least $8 after the end of a quarantine counts as a first one.
+--
+-- The WHERE clause ignores a second report for the same process, and a crash older than the recorded one.
+-- The first WHEN keeps the length during a quarantine, because another process has then died of the same cause.
+-- The statement isn't fenced: see quarantine.go.
 INSERT INTO crashes (cliente, incarnation, node, cause, crashed_at, rest, rests_until)
 SELECT $1, $2, $3, $4, died, $5::bigint, died + $5::bigint
 FROM (SELECT (extract(epoch FROM clock_timestamp()) * 1000000)::bigint - $6::bigint AS died) AS clock WHERE true

@@ -1,5 +1,7 @@
--- Stores what the sessions of many clientes say of themselves, as JSON $4, each under the token of its own owner. $5: our process.
--- why JOIN fences: an entry whose fence holds another token writes nothing.
+-- Stores the session snapshots $4 (JSON) of many accounts, each under its owner's token. $5 is this process's
+-- incarnation.
+--
+-- The join with fences skips an entry whose fence holds another token.
 WITH f AS MATERIALIZED (
 	SELECT l.cliente, l.snapshot
 	FROM unnest($1::bigint[], $2::bigint[], $3::bigint[], $4::text[]) AS l (cliente, generation, revision, snapshot)

@@ -1,7 +1,8 @@
--- Reads what of cliente $1 waits, or has come to nothing, up to $3 of each: events that a webhook has not had, sends since $2 that WhatsApp
--- has not acknowledged, and dead letters.
--- why $3: callers ask every few seconds, and an endpoint may be away for days.
--- why CROSS JOIN: it makes SQLite read the tables in this order. Otherwise it would scan all dead letters.
+-- Counts, for account $1, the events that a webhook hasn't received, the sends since $2 that WhatsApp hasn't
+-- acknowledged, and the dead letters.
+--
+-- Each count stops at $3, because callers poll every few seconds and an endpoint may be down for days.
+-- CROSS JOIN makes SQLite read the tables in this order. Otherwise it would scan all dead letters.
 SELECT (
 	SELECT count(*) FROM (SELECT 1 FROM events e WHERE e.cliente = $1 AND length(e.id) < 36 AND e.sequence > (
 		SELECT MIN(COALESCE(d.sequence, 0)) FROM webhooks w LEFT JOIN deliveries d ON d.webhook = w.id AND d.cliente = $1

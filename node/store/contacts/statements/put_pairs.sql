@@ -1,8 +1,11 @@
--- Stores that the LIDs $1 and the phone numbers $2 are one person each, as account $3 was told. The transaction holds its fence, and has
--- deleted other LIDs of these numbers.
--- why ORDER BY: concurrent writers store the rows of cliente 0 in the same order, so that they cannot deadlock.
--- why 0: it marks a pair for which known_numbers lists every account that was told. A pair that exists may be from before migration 13.
--- why one statement: if the account's row came later for a pair that exists, the delay would show that another account knows the person.
+-- Stores the pairs of LIDs $1 and phone numbers $2, and records that they were disclosed to account $3. The transaction
+-- holds that account's fence, and has deleted other LIDs of these numbers.
+--
+-- A row for account 0 marks a pair for which known_numbers lists every account that knows it. An existing pair gets no
+-- such row, because it may predate migration 13.
+-- ORDER BY makes concurrent writers store the rows for account 0 in the same order, so that they cannot deadlock.
+-- This is one statement because a later write for an existing pair would reveal, by its timing, that another account
+-- knows the person.
 WITH known AS (
 	INSERT INTO known_numbers (cliente, lid, pn)
 	SELECT k.cliente, v.lid, v.pn FROM unnest($1::text[], $2::text[]) AS v (lid, pn)

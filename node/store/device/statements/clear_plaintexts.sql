@@ -1,6 +1,7 @@
--- Deletes the texts of handled messages whose ciphertexts have hashes $5, and keeps that they were handled: those of many clientes at
--- once, each under the token of its own owner. $4: their devices.
--- why JOIN fences: an entry whose fence holds another token writes nothing.
+-- Deletes the plaintexts of the handled messages with ciphertext hashes $5 and devices $4, but keeps their rows as a
+-- record. It serves many accounts, each under its owner's token.
+--
+-- The join with fences skips an entry whose fence holds another token.
 WITH f AS MATERIALIZED (
 	SELECT l.device, l.hash
 	FROM unnest($1::bigint[], $2::bigint[], $3::bigint[], $4::text[], $5::bytea[]) AS l (cliente, generation, revision, device, hash)

@@ -1,11 +1,14 @@
--- Reads all that the clientes $1 need to log in, with a row for each that has a device. whatsmeow itself would need three statements per
--- cliente. After the device come: the number of uploaded prekeys, the number of the last event, whether the outbox of an earlier release
--- has entries, the last published state, the open sends, how long the cliente rests after a crash, and why, the state that an operator
--- wants, its settings, the $6 latest timers of its chats, whether pieces of history are waiting (with keys between $7 and $8), until when
--- another gateway may have the same keys, and the $9 latest questions to chats.
--- Open sends are those whose callers may not know the outcome: the newest $5 since $4, with keys from $2 to $3, which nodes generate.
--- 700ff08 stores them with told NULL, and they are open until they are done.
--- why ORDER BY +: it makes SQLite compute all rows before it returns the first. Its driver cannot interrupt a statement after that.
+-- Reads everything that the accounts $1 need to log in, with a row for each that has a device. whatsmeow itself would
+-- need three statements per account.
+--
+-- The device's columns are followed by: the number of uploaded prekeys; the last event's sequence number; whether the
+-- outbox of an earlier release has entries; the last published state; the open sends; the remaining time and the cause
+-- of a quarantine; the desired state; the settings; the $6 latest chat timers; whether history chunks are pending (with
+-- keys between $7 and $8); until when another gateway may have the same keys; and the $9 latest questions.
+-- Open sends are those whose callers may not know the outcome: the newest $5 since $4, with generated keys between $2
+-- and $3. Release 700ff08 leaves the column told NULL, so its sends are open until they are done.
+-- ORDER BY + makes SQLite compute all rows before it returns the first, because its driver cannot interrupt a statement
+-- after that.
 SELECT c.cliente, d.jid, d.lid, d.registration_id, d.noise_key, d.identity_key,
 	d.signed_pre_key, d.signed_pre_key_id, d.signed_pre_key_sig,
 	d.adv_key, d.adv_details, d.adv_account_sig, d.adv_account_sig_key, d.adv_device_sig,

@@ -1,6 +1,6 @@
--- Reads why cliente $1 has no device: a restriction, or a row that should be there; for how long it rests,
--- and why; the state that was told last; what an operator wants; what the last session has said
--- of itself; and what is set for it.
+-- Reads the state of account $1, which has no device row: its JID, if it should have one; its restriction; the
+-- remaining time and the cause of a quarantine; the last published state; the desired state; the last session snapshot;
+-- and the settings.
 SELECT jid, restriction, restriction_reason, restricted_at,
 	(SELECT rests_until - (extract(epoch FROM clock_timestamp()) * 1000000)::bigint FROM crashes x
 		WHERE x.cliente = c.cliente AND rests_until > (extract(epoch FROM clock_timestamp()) * 1000000)::bigint),

@@ -1,7 +1,8 @@
--- Adds the pairs of LIDs $1 and phone numbers $2 that an imported account brings. Pairs that are here stay: another account may have been
--- told later.
--- why 0: a pair that is new here is shown only to the accounts that know it (see put_pairs.sql).
--- why ORDER BY: see put_pairs.sql.
+-- Adds the pairs of LIDs $1 and phone numbers $2 of an imported account. Existing pairs stay, because they may be more
+-- recent.
+--
+-- The row for account 0 restricts a new pair to the accounts that know it. put_pairs.sql in package contacts explains
+-- that row and the ORDER BY.
 WITH known AS (
 	INSERT INTO known_numbers (cliente, lid, pn)
 	SELECT 0, v.lid, v.pn FROM unnest($1::text[], $2::text[]) AS v (lid, pn)

@@ -1,4 +1,4 @@
--- Records that account $3 was shown the pairs of LIDs $1 and phone numbers $2, as far as they are those that are stored.
+-- Records that account $3 knows the pairs of LIDs $1 and phone numbers $2, if they match the stored pairs.
 INSERT INTO known_numbers (cliente, lid, pn)
 SELECT $3::bigint, v.lid, v.pn FROM unnest($1::text[], $2::text[]) AS v (lid, pn)
 WHERE EXISTS (SELECT 1 FROM whatsmeow_lid_map m WHERE m.lid = v.lid AND m.pn = v.pn)

@@ -1,6 +1,7 @@
--- Writes down which sends WhatsApp has acknowledged, and when (at; 0: it has not), and whose callers have their answers:
--- those of many clientes at once, each under the token of its own owner.
--- why JOIN fences: an entry whose fence holds another token writes nothing.
+-- Records when WhatsApp acknowledged sends ("at"; 0 if it hasn't), and whether their callers have received the
+-- response. It serves many accounts, each under its owner's token.
+--
+-- The join with fences skips an entry whose fence holds another token.
 WITH f AS MATERIALIZED (
 	SELECT l.cliente, l.key, l.at, l.told
 	FROM unnest($1::bigint[], $2::text[], $3::bigint[], $4::bigint[], $5::bigint[], $6::boolean[])

@@ -1,7 +1,9 @@
--- Stores the event message.ack of messages of many clientes, each under the token of its own owner: that message $6 has got as far
--- as $7. $4: its number, $5: its ID, $8: when it happened, $9: JSON, $10: our node.
--- why IS NULL: an owner does not know what a former one has stored. Once a higher ack is there, a lower one says nothing. Each
---   is looked up by itself: for a list, or in a join, Postgres reads all the cliente's events as long as it takes them for few.
+-- Stores message.ack events of many accounts, each under its owner's token. $4: sequence number; $5: event ID; $6:
+-- message ID; $7: ack level; $8: time of the event; $9: JSON payload; $10: this node.
+--
+-- The IS NULL conditions skip a level if a higher one is stored, because an owner doesn't know what a former owner has
+-- stored. Each level is looked up separately: with a list or a join, Postgres scans all of the account's events while
+-- it estimates that there are few.
 WITH f AS MATERIALIZED (
 	SELECT l.*
 	FROM unnest($1::bigint[], $2::bigint[], $3::bigint[], $4::bigint[], $5::text[], $6::text[], $7::bigint[], $8::bigint[], $9::text[])

@@ -1,9 +1,10 @@
--- Reads the events of cliente $1 from number $2 up to before number $3 that concern a chat, the newest first: messages, what has changed
--- them, and the subjects of groups. $4, $5 and $6 are patterns of LIKE; the payload matches one of them. It ends with the event whose
--- payload makes $7 bytes full.
--- why two numbers and no LIMIT: events that do not match are read too, and their number is to be bounded.
--- why bytes: a text may have 256 KB, and anybody can write many.
--- why length: what came from the outbox (move_outbox) has no content. Its IDs are longer than a ULID's.
+-- Reads the chat events of account $1 with sequence numbers in [$2, $3), newest first: messages, changes to them, and
+-- group subjects. The payload must match one of the LIKE patterns $4, $5 and $6. The result ends with the event whose
+-- payload brings the total to $7 bytes.
+--
+-- A range takes the place of a LIMIT, because events that don't match are read too, and their number must be bounded.
+-- The size is limited because a text may have 256 KB, and anyone can send many.
+-- The length check skips events moved by move_outbox, which have no content. Their IDs are longer than a ULID.
 SELECT sequence, event, payload FROM (
 	SELECT sequence, event, payload, SUM(octet_length(payload)) OVER (ORDER BY sequence DESC) - octet_length(payload) AS before
 	FROM events

@@ -1,6 +1,7 @@
--- Copies the oldest $2 rows of cliente $1's outbox into its events, numbered from $3 on. $4: node; $5, $6: its
--- token; $7: now. The identity is that of incoming.go, with what an index would not take made to fit; what is
--- there already is left as it is.
+-- Copies the oldest $2 rows of account $1's outbox to its events, numbered after $3. $4: node; $5, $6: token; $7:
+-- current time.
+--
+-- Identities are built as in put_event.sql, and values that an index would reject are hashed. Existing events stay.
 WITH old AS (
 	SELECT message_id, chat, sent_at, kind, payload, created_at,
 		row_number() OVER (ORDER BY created_at, message_id) AS n,

@@ -1,6 +1,7 @@
--- Copies the oldest $2 rows of cliente $1's outbox into its events, numbered from $3 on. $4: node; $5, $6: its
--- token; $7: now; $8: what stands for IDs that do not fit into an identity, as JSON by rowid. The identity is that of
--- incoming.go; what is there already is left as it is.
+-- Copies the oldest $2 rows of account $1's outbox to its events, numbered after $3. $4: node; $5, $6: token; $7:
+-- current time; $8: a JSON object with the hashes of the IDs that don't fit in an identity, by rowid.
+--
+-- Identities are built as in put_event.sql. Existing events stay.
 INSERT INTO events (cliente, sequence, id, event, identity, happened_at, payload, message, node, generation, revision, created_at)
 WITH old AS (
 	SELECT message_id, chat, sent_at, kind, payload, created_at, sender,

@@ -1,3 +1,5 @@
--- Finds a row where the fence of cliente $1 holds token ($2, $3), once every write under it has ended that is under way.
--- why FOR UPDATE: each of them keeps the fence FOR SHARE. It is a statement of its own, and no part of one that has a lock already.
+-- Waits for all writes in progress under the fence of account $1, and returns a row if the fence holds token ($2, $3).
+--
+-- Each write holds a shared lock on the fence, so the exclusive lock waits for them. Run this statement on its own,
+-- never in a transaction that already has a lock.
 SELECT 1 FROM fences WHERE cliente = $1 AND generation = $2 AND revision = $3 FOR UPDATE

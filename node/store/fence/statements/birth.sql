@@ -1,4 +1,4 @@
--- Reads the birth: what is written down of the database, and what it tells now.
+-- Reads the identity row, with both the recorded and the actual lineage of the database.
 SELECT uuid, generation, born, revision, system_id, timeline,
 	(SELECT system_identifier::text FROM pg_control_system()),
 	('x' || substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8))::bit(32)::bigint,

@@ -1,4 +1,4 @@
--- Begins another life of the cluster, with the database that this is now.
+-- Starts a new generation of the cluster, and records the lineage of the current database.
 UPDATE birth SET generation = generation + 1, born = false, revision = 0,
 	system_id = (SELECT system_identifier::text FROM pg_control_system()),
 	timeline = ('x' || substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8))::bit(32)::bigint

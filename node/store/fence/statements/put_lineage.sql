@@ -1,6 +1,8 @@
--- Writes down which database this is, where the row says that it was system $1 on timeline $2.
--- why WHERE: nodes that notice a failover at the same moment begin one new generation, not one each.
--- why CASE: on another timeline acknowledged writes may be missing, so that tokens must be above all that were given before.
+-- Records the lineage of the current database, if the recorded one is still system $1 on timeline $2.
+--
+-- The WHERE clause ensures that nodes that notice a failover at the same time begin only one new generation.
+-- A new timeline starts a new generation: acknowledged writes may be missing, so new tokens must exceed all earlier
+-- ones.
 UPDATE birth SET
 	system_id = (SELECT system_identifier::text FROM pg_control_system()),
 	timeline = ('x' || substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8))::bit(32)::bigint,

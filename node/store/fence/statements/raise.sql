@@ -1,8 +1,11 @@
--- Raises the fence of cliente $1 to token ($2, $3), for process $5 of node $4. $6: incarnations that run nothing any more,
--- '' for that of nobody; $7: now. It returns the last owner that may have run, and whether that certainly runs no more.
--- why WHERE: a token only grows. Where the fence is not smaller, no row is returned.
--- why former: the owner before this one may have run where it was settled. Else it never began, and the one before it counts.
--- The row's lock waits for every write that holds the fence FOR SHARE: from the return on, no smaller token commits.
+-- Raises the fence of account $1 to token ($2, $3), for process $5 of node $4. $6 lists the incarnations known to have
+-- ended, with '' for "no former owner", and $7 is the current time. It returns the last owner that may have run, and
+-- whether that owner has certainly stopped.
+--
+-- Tokens only grow: if the fence's token isn't smaller, no row is returned.
+-- The previous owner may have run only if it was settled. Otherwise it never started, and its own former owner is kept.
+-- The row lock waits for every write that holds a shared lock on the fence. Once the statement returns, no write under
+-- a smaller token commits.
 WITH cliente AS (
 	INSERT INTO clientes (cliente, created_at) VALUES ($1, $7) ON CONFLICT (cliente) DO NOTHING
 )

@@ -1,6 +1,8 @@
--- Lets the owner under token ($2, $3) start: cliente $1's former owner runs no more. $4: the caller knows that already.
--- why OR: else the store must know. The former owner has said that it stopped, in the fence or in its process's note; or that
---   process has not renewed its note for $5 microseconds, and so has ended its sessions by itself.
+-- Allows the owner of account $1 with token ($2, $3) to start, if the former owner has stopped.
+--
+-- If $4 is true, the caller knows that. Otherwise the database must confirm it. Either the former owner is recorded as
+-- stopped, in the fence or in its process's heartbeat, or that process hasn't renewed its heartbeat for $5
+-- microseconds, and so has ended its sessions on its own.
 UPDATE fences SET settled = true
 WHERE cliente = $1 AND generation = $2 AND revision = $3 AND (
 	$4::boolean

@@ -1,5 +1,6 @@
 -- Deletes the oldest $2 dead letters of webhook $1, if that webhook was deleted.
--- why MIN: with two bounds, Postgres expects few rows and uses the index.
+--
+-- MIN adds a second bound, so that Postgres expects few rows and uses the index.
 DELETE FROM dead_letters WHERE webhook = $1 AND NOT EXISTS (SELECT 1 FROM webhooks w WHERE w.id = $1) AND number BETWEEN (
 	SELECT MIN(l.number) FROM dead_letters l WHERE l.webhook = $1
 ) AND (

@@ -1,4 +1,5 @@
--- Deletes up to $2 events that were stored before $1, the oldest first, and notes their numbers: those that follow go on from there.
+-- Deletes up to $2 events stored before $1, oldest first. It records their highest sequence numbers, so that those
+-- aren't reused.
 WITH old AS MATERIALIZED (
 	SELECT cliente, sequence FROM events WHERE created_at < $1::bigint ORDER BY created_at, cliente, sequence LIMIT $2
 ), noted AS (

@@ -1,6 +1,7 @@
--- Deletes the row of cliente $1, which was never paired, where its fence holds token ($2, $3).
--- why f: whoever has taken the cliente meanwhile has raised the fence, and may be pairing it.
--- The fence itself stays: without it, an owner that was paused since before could raise one to a token of its past.
+-- Deletes the row of account $1, which was never paired, if its fence holds token ($2, $3).
+--
+-- The fence is checked because a new owner may have raised it, and may be pairing the account.
+-- The fence itself stays. Without it, an old owner that has been paused could create one with an outdated token.
 WITH f AS MATERIALIZED (
 	SELECT 1 AS one FROM fences WHERE cliente = $1 AND generation = $2 AND revision = $3 FOR SHARE
 )

@@ -1,5 +1,6 @@
 -- Returns the ID of a deleted webhook that still has dead letters.
--- why ids: it takes one index look-up per webhook, however many dead letters there are.
+--
+-- The CTE "ids" takes one index lookup per webhook, however many dead letters there are.
 WITH RECURSIVE ids (webhook) AS (
 	SELECT MIN(webhook) FROM dead_letters
 	UNION ALL

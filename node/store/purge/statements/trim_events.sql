@@ -1,6 +1,7 @@
--- Deletes up to $2 events, the oldest of the cliente whose log goes back furthest, where that is more than the last $1 numbers,
--- and notes their numbers.
--- why one cliente: its events are looked up in the index, whatever is known of the tables.
+-- Deletes up to $2 of the oldest events of the account with the longest log, if that log spans more than $1 sequence
+-- numbers. It records their highest sequence number.
+--
+-- It handles a single account so that the index is used, whatever the table statistics say.
 WITH logs AS MATERIALIZED (
 	SELECT cliente, (SELECT MIN(sequence) FROM events e WHERE e.cliente = f.cliente) AS lowest,
 		(SELECT MAX(sequence) FROM events e WHERE e.cliente = f.cliente) AS highest

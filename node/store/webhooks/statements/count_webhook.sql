@@ -1,6 +1,7 @@
--- Reads up to $4 events of each log that webhook $1 of cliente $2 (0: all clientes) has not received. Returns their number, and the number
--- of those with a name in $3.
--- why one log at a time: Postgres would otherwise scan the whole table.
+-- Reads up to $4 events of each log that webhook $1 of account $2 (0: all accounts) has not received. It returns their
+-- number, and the number of those with a name in $3.
+--
+-- It reads one log at a time, because Postgres would otherwise scan the whole table.
 SELECT COALESCE(SUM((
 	SELECT count(*) FROM (
 		SELECT 1 FROM events e WHERE e.cliente = f.cliente AND e.sequence > COALESCE(d.sequence, 0) ORDER BY e.sequence LIMIT $4

@@ -1,4 +1,4 @@
--- Deletes dead letters of many clientes, each under the token of its own owner.
+-- Deletes dead letters of many accounts, each under its owner's token.
 WITH f AS MATERIALIZED (
 	SELECT l.cliente, l.webhook, l.sequence
 	FROM unnest($1::bigint[], $2::bigint[], $3::bigint[], $4::text[], $5::bigint[]) AS l (cliente, generation, revision, webhook, sequence)

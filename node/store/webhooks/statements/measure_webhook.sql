@@ -1,5 +1,6 @@
--- Returns how many logs have events after the cursor of webhook $1 of cliente $2 (0: all clientes), the number of these events as estimated
--- from their sequence numbers, and how many of the latest $3 dead letters are being retried, and how many are not.
+-- Measures the backlog of webhook $1 of account $2 (0: all accounts). It returns how many logs have events after their
+-- cursor, the number of those events as estimated by sequence number, and how many of the latest $3 dead letters are
+-- and aren't being retried.
 SELECT lag.logs, lag.events, letters.retried, letters.dead
 FROM (
 	SELECT count(*) AS logs, COALESCE(SUM(highest - CASE WHEN cursor >= lowest THEN cursor ELSE lowest - 1 END), 0)::bigint AS events

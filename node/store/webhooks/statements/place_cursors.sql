@@ -1,7 +1,8 @@
--- Creates the cursors of webhook $1 in the log of cliente $2 (0: all clientes). Delivery begins with event $3, or after the last event if
--- there is no such event.
--- why fences: a cliente without a fence has no events, and a log without a cursor is read from its beginning.
--- why present: a cursor beyond the end would skip future events, and cursors never go back.
+-- Creates the cursors of webhook $1 in the log of account $2 (0: all accounts). Delivery begins with event $3, or after
+-- the last event if there is no such event.
+--
+-- Only accounts with a fence get a cursor. Others have no events, and a log without a cursor is read in full.
+-- A cursor is capped at the end of the log, because it would otherwise skip future events, and cursors never move back.
 INSERT INTO deliveries (cliente, webhook, sequence)
 SELECT cliente, $1::text, CASE WHEN $3::bigint BETWEEN 1 AND present THEN $3::bigint - 1 ELSE present END
 FROM (

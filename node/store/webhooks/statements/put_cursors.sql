@@ -1,5 +1,6 @@
--- Moves the cursors of webhooks in the logs of many clientes, each under the token of its own owner. They never go back.
--- why EXISTS: a webhook that was deleted meanwhile leaves nothing.
+-- Advances webhook cursors in the logs of many accounts, each under its owner's token. A cursor never moves back.
+--
+-- EXISTS skips webhooks that were deleted in the meantime.
 WITH f AS MATERIALIZED (
 	SELECT l.cliente, l.webhook, l.sequence
 	FROM unnest($1::bigint[], $2::bigint[], $3::bigint[], $4::text[], $5::bigint[]) AS l (cliente, generation, revision, webhook, sequence)

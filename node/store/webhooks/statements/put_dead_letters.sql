@@ -1,4 +1,4 @@
--- Stores dead letters of many clientes, each under the token of its own owner. One that stands is replaced, with its mark.
+-- Stores dead letters of many accounts, each under its owner's token. An existing one is replaced, including its mark.
 WITH f AS MATERIALIZED (
 	SELECT l.*
 	FROM unnest($1::bigint[], $2::bigint[], $3::bigint[], $4::text[], $5::bigint[], $6::bigint[], $7::text[], $8::bigint[], $9::bigint[],

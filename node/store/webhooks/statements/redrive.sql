@@ -1,3 +1,3 @@
--- Marks the dead letters of webhook $1 and cliente $2 (0: all clientes) with a number above $3 and up to $4.
+-- Marks the dead letters of webhook $1 and account $2 (0: all accounts) with a number in ($3, $4] for redelivery.
 UPDATE dead_letters SET marked = true
 WHERE webhook = $1 AND number > $3::bigint AND number <= $4::bigint AND NOT marked AND $2::bigint IN (0, cliente)

@@ -1,6 +1,8 @@
--- Returns, for the log of cliente $1 (0: all clientes), the sequence number before the first event that was stored at $2 or later.
--- why span: logs are ordered by time, so a binary search finds the position, with 20 look-ups in a million events.
--- why fences: a cliente without a fence has no events.
+-- Returns, for the log of account $1 (0: all accounts), the sequence number before the first event stored at or after
+-- $2.
+--
+-- Logs are ordered by time, so the CTE "span" does a binary search, which takes 20 lookups in a million events.
+-- Accounts without a fence are skipped, because they have no events.
 WITH RECURSIVE places (cliente, sequence, span) AS (
 	SELECT f.cliente, (SELECT MIN(e.sequence) - 1 FROM events e WHERE e.cliente = f.cliente),
 		COALESCE((SELECT MAX(e.sequence) FROM events e WHERE e.cliente = f.cliente)

@@ -1,4 +1,4 @@
--- Ends the cliente's rest after a crash now.
+-- Ends the account's quarantine immediately.
 WITH f AS MATERIALIZED (
 	SELECT 1 AS one FROM fences WHERE cliente = $1 AND generation = $2 AND revision = $3 FOR SHARE
 )

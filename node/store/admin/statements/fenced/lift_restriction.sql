@@ -1,5 +1,7 @@
--- Deletes the cliente's restriction, and the name of the device that it was put on.
--- why d: 5496dd9 left a restriction where it paired the cliente anew.
+-- Deletes the account's restriction, and the JID of the restricted device.
+--
+-- The JID is kept if its device exists, because release 5496dd9 left the restriction in place when it paired an account
+-- again.
 WITH f AS MATERIALIZED (
 	SELECT 1 AS one FROM fences WHERE cliente = $1 AND generation = $2 AND revision = $3 FOR SHARE
 )

@@ -1,5 +1,7 @@
--- Stores $5 as the end of the used-up quota of new chats if $4 is true, and otherwise as the end of the lock on new chats.
--- why chats_limited_jid: the limits belong to the linked device, and older nodes link another one without clearing them.
+-- Stores $5 as the end of the exhausted quota of new chats if $4 is true, and otherwise as the end of the lock on new
+-- chats.
+--
+-- chats_limited_jid ties the limits to the linked device, because older nodes link another one without clearing them.
 WITH f AS MATERIALIZED (
 	SELECT 1 AS one FROM fences WHERE cliente = $1 AND generation = $2 AND revision = $3 FOR SHARE
 )

@@ -1,4 +1,4 @@
--- Stores that WhatsApp knows number $4 as $5. $6: when it has said so.
+-- Stores that WhatsApp knows number $4 as $5, as checked at time $6.
 WITH f AS MATERIALIZED (
 	SELECT 1 AS one FROM fences WHERE cliente = $1 AND generation = $2 AND revision = $3 FOR SHARE
 )

@@ -1,5 +1,7 @@
--- Stores $8 prekeys of device $4, numbered from $5 on. $6: their private keys, 32 bytes each; $7: they count as uploaded.
--- why one value: the database cuts it up faster than it takes 812 parameters at a first login.
+-- Stores $8 prekeys of device $4, with IDs starting at $5. $6 has their private keys, 32 bytes each, and $7 marks them
+-- as uploaded.
+--
+-- The keys are a single value because the database splits it faster than it binds the 812 parameters of a first login.
 WITH f AS MATERIALIZED (
 	SELECT 1 AS one FROM fences WHERE cliente = $1 AND generation = $2 AND revision = $3 FOR SHARE
 ), numbers AS (

@@ -1,4 +1,5 @@
--- Keeps the secret of message $7 from $6 in chat $5 for $8 microseconds from now. $4 is the account's device.
+-- Keeps the secret of message $7 by sender $6 in chat $5 for another $8 microseconds, starting now. $4 is the account's
+-- device.
 WITH f AS MATERIALIZED (
 	SELECT 1 AS one FROM fences WHERE cliente = $1 AND generation = $2 AND revision = $3 FOR SHARE
 )

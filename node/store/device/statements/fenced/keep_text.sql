@@ -1,5 +1,5 @@
--- Keeps a text that was sent for retry receipts: of chat $5 and ID $6, in format $7, as $8, now ($9, milliseconds).
--- $4: our device.
+-- Keeps a sent text for retry receipts. $4: device; $5: chat; $6: message ID; $7: format; $8: text; $9: current time in
+-- milliseconds.
 WITH f AS MATERIALIZED (
 	SELECT 1 AS one FROM fences WHERE cliente = $1 AND generation = $2 AND revision = $3 FOR SHARE
 )

@@ -1,7 +1,9 @@
--- Stores what comes of reading one message: the step of ratchets $6 of the addresses $5, that of key chain $9 of member $8 of
--- group $7, which is NULL where there is none, and the text $11 of the ciphertext with hash $10, sent at $12 (seconds), read now
--- ($13, milliseconds). $4: our device. It returns one row.
--- why one statement: a step without its text would be a message that nobody can read any more; and one trip is enough.
+-- Stores the result of decrypting one message, and returns one row. $4: device; $5, $6: addresses and their ratchets;
+-- $7, $8, $9: group, member and sender key, or NULL; $10: hash of the ciphertext; $11: plaintext; $12: send time in
+-- seconds; $13: current time in milliseconds.
+--
+-- One statement saves round trips and is atomic: after a ratchet step without its plaintext, the message would be
+-- unreadable.
 WITH f AS MATERIALIZED (
 	SELECT 1 AS one FROM fences WHERE cliente = $1 AND generation = $2 AND revision = $3 FOR SHARE
 ), stepped AS (

@@ -1,12 +1,17 @@
--- Stores an incoming event as number $8, once however often it comes. $4: the sender's LID, $5: the phone number, $6: any
--- other address, NULL where it is none or not known; $7: the ID that the sender has given it; $9: the event's own ID; $10: what
--- it is; $11: when it happened; $12: JSON; $13: the message; $14: our node; $15: it could not be read.
--- why identity: the sender and its ID, never the chat, which has two addresses. The LID counts where it is known; an event
---   that was stored under the phone number, before the LID was known, is found as former.
--- why the map: it only leads to the account's own copy of this event, so it may name a number that the account doesn't know.
--- why '?': what could not be read has an identity beside that of the message, and gives way to it.
--- why subqueries of one value: others, and joins, read all the cliente's events for as long as Postgres takes them for few.
--- why given: the plan does not depend on what is given, so Postgres makes it once, and not for each event.
+-- Stores an incoming event, unless it is already stored. $4, $5, $6: the sender's LID, phone number and other address,
+-- each NULL if unknown; $7: the sender's message ID; $8: sequence number; $9: event ID; $10: event name; $11: time of
+-- the event; $12: JSON payload; $13: protobuf message; $14: this node; $15: the message is undecryptable or
+-- provisional.
+--
+-- The identity consists of the sender and the message ID. It omits the chat, which has two addresses. It uses the LID
+-- if that is known; "former" finds an event that was stored under the phone number before that.
+-- whatsmeow_lid_map may yield a number that the account doesn't know. That discloses nothing, because the number only
+-- leads to the account's own copy of this event.
+-- The identity of an undecryptable or provisional message starts with '?', and the readable message replaces that
+-- event.
+-- The lookups are scalar subqueries, because other subqueries and joins scan all of the account's events while Postgres
+-- estimates that there are few.
+-- The CTE "given" makes the plan independent of the parameters, so Postgres plans once instead of for each event.
 WITH f AS MATERIALIZED (
 	SELECT 1 AS one FROM fences WHERE cliente = $1 AND generation = $2 AND revision = $3 FOR SHARE
 ), given AS MATERIALIZED (

@@ -1,4 +1,4 @@
--- Stores identity key $6 of the contact's device $5. $4: our device.
+-- Stores identity key $6 of the contact's device $5. $4 is the account's device.
 WITH f AS MATERIALIZED (
 	SELECT 1 AS one FROM fences WHERE cliente = $1 AND generation = $2 AND revision = $3 FOR SHARE
 )

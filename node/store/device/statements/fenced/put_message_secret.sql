@@ -1,4 +1,5 @@
--- Stores secret $8 of message $7 from $6 in chat $5, for $9 microseconds. An existing secret stays. $4 is the account's device.
+-- Stores secret $8 of message $7 by sender $6 in chat $5, for $9 microseconds. An existing secret stays. $4 is the
+-- account's device.
 WITH f AS MATERIALIZED (
 	SELECT 1 AS one FROM fences WHERE cliente = $1 AND generation = $2 AND revision = $3 FOR SHARE
 )

@@ -1,4 +1,5 @@
--- Keeps the announcement $6 of a piece of history for device $4 under the key $5, now ($7, seconds, and $8, milliseconds).
+-- Stores the announcement $6 of a history chunk for device $4 under key $5. $7 and $8 are the current time in seconds
+-- and milliseconds.
 WITH f AS MATERIALIZED (
 	SELECT 1 AS one FROM fences WHERE cliente = $1 AND generation = $2 AND revision = $3 FOR SHARE
 )

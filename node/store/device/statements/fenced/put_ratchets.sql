@@ -1,4 +1,5 @@
--- Stores ratchets: $6, of the addresses $5, which are sorted: no two statements lock rows in opposite orders. $4: our device.
+-- Stores the ratchets $6 of the addresses $5 for device $4. The addresses are sorted, so all statements lock rows in
+-- the same order.
 WITH f AS MATERIALIZED (
 	SELECT 1 AS one FROM fences WHERE cliente = $1 AND generation = $2 AND revision = $3 FOR SHARE
 )

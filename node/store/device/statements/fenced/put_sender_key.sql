@@ -1,4 +1,4 @@
--- Stores key chain $7 of member $6 of group $5. $4: our device.
+-- Stores sender key $7 of member $6 of group $5. $4 is the account's device.
 WITH f AS MATERIALIZED (
 	SELECT 1 AS one FROM fences WHERE cliente = $1 AND generation = $2 AND revision = $3 FOR SHARE
 )

@@ -1,5 +1,6 @@
--- Stores that messages in chat $4 last $5 seconds, since $6.
--- why the moment: messages that waited at WhatsApp tell of settings that were changed since.
+-- Stores that messages in chat $4 disappear after $5 seconds, as set at time $6.
+--
+-- A later setting is kept, because messages that were queued at WhatsApp may carry outdated ones.
 WITH f AS MATERIALIZED (
 	SELECT 1 AS one FROM fences WHERE cliente = $1 AND generation = $2 AND revision = $3 FOR SHARE
 )

@@ -1,4 +1,4 @@
--- Deletes prekey $5 of device $4, which was used.
+-- Deletes the used prekey $5 of device $4.
 WITH f AS MATERIALIZED (
 	SELECT 1 AS one FROM fences WHERE cliente = $1 AND generation = $2 AND revision = $3 FOR SHARE
 )

@@ -1,11 +1,16 @@
--- Stores the ratchets of one message before its frame leaves: $6, of the addresses $5. With them it reserves the send,
--- where $7 says so: under key $8, as WhatsApp's message $9, with body hash $10, now ($11). And it keeps the text for retry
--- receipts, where there is one: of chat $12 and ID $13, in format $14, as $15, now ($16, milliseconds). $4: our device.
--- With a reserved send it stores the event that it is, $21, unless $18 is NULL: as number $17, with ID $18 and payload $19, by node $20.
--- It returns a row for each ratchet, and one for the event.
--- why reserved: where something stands under the key nothing is stored, so that one key is one message. whatsmeow then
---   gets an error, and no frame leaves.
--- why one statement: a ratchet's step without its send would be a message that nobody can repeat; and one trip is enough.
+-- Stores everything for one outgoing message before its frame is sent. It returns a row for each ratchet, and one for
+-- the event.
+--
+-- Ratchets: $4: device; $5: addresses; $6: their ratchets.
+-- Send, reserved if $7 is true: $8: key; $9: message ID; $10: body hash; $11: current time.
+-- Text for retry receipts, if any: $12: chat; $13: message ID; $14: format; $15: text; $16: current time in
+-- milliseconds.
+-- Event of a reserved send, unless $18 is NULL: $17: sequence number; $18: event ID; $19: payload; $20: node; $21:
+-- event name.
+-- If the key is taken, nothing is stored, so that one key means one message. whatsmeow then gets an error and sends
+-- nothing.
+-- One statement saves round trips and is atomic: after a ratchet step without its send, the message could not be
+-- retried.
 WITH f AS MATERIALIZED (
 	SELECT 1 AS one FROM fences WHERE cliente = $1 AND generation = $2 AND revision = $3 FOR SHARE
 ), reserved AS (

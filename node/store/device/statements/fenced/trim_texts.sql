@@ -1,4 +1,4 @@
--- Deletes up to $6 texts that device $4 has sent at the time $5 (milliseconds) or before.
+-- Deletes up to $6 texts that device $4 sent at or before time $5, in milliseconds.
 WITH f AS MATERIALIZED (
 	SELECT 1 AS one FROM fences WHERE cliente = $1 AND generation = $2 AND revision = $3 FOR SHARE
 )

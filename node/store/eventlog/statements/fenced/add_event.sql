@@ -1,6 +1,7 @@
--- Stores an event as number $4, unless one of identity $7 is there already. $5: its own ID; $6: what it is; $8: when it happened;
--- $9: JSON; $10: our node.
--- why clock_timestamp: the database's clock is one for all nodes, and readers of all logs go by it (tail.sql).
+-- Stores an event, unless one with the same identity exists. $4: sequence number; $5: event ID; $6: event name; $7:
+-- identity; $8: time of the event; $9: JSON payload; $10: this node.
+--
+-- created_at uses the database's clock, because all nodes share it and tail.sql orders the logs by it.
 WITH f AS MATERIALIZED (
 	SELECT 1 AS one FROM fences WHERE cliente = $1 AND generation = $2 AND revision = $3 FOR SHARE
 )

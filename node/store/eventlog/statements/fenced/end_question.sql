@@ -1,4 +1,4 @@
--- Deletes what stands for the last message of the account in the chat with the addresses $4: it has written another one since.
+-- Deletes the open question in the chat with the addresses $4, because the account has sent a later message there.
 WITH f AS MATERIALIZED (
 	SELECT 1 AS one FROM fences WHERE cliente = $1 AND generation = $2 AND revision = $3 FOR SHARE
 )

@@ -1,6 +1,9 @@
--- Stores where the file of message $4 by $5 in chat $6 is. $7: the account has sent it; $8: when it was sent; $9: the message's part.
--- why the update: WhatsApp gives a file that was uploaded again another path, and keeps it anew.
--- why $10: it keeps an existing row. Phones ignore a second message with the same sender and ID, so its file must not replace the first.
+-- Stores the file of message $4 by sender $5 in chat $6. $7: the account sent it; $8: send time; $9: the part of the
+-- message that describes the file.
+--
+-- An existing row is replaced, because WhatsApp gives a re-uploaded file a new path and a new lifetime.
+-- If $10 is true, an existing row stays. Phones ignore a second message with the same sender and ID, so its file must
+-- not replace the first.
 WITH f AS MATERIALIZED (
 	SELECT 1 AS one FROM fences WHERE cliente = $1 AND generation = $2 AND revision = $3 FOR SHARE
 )

@@ -1,4 +1,4 @@
--- Stores that the last message of the account in chat $4 is $5, which offers choices. $6: when it was asked.
+-- Stores message $5, which offers choices and was sent at time $6, as the open question in chat $4.
 WITH f AS MATERIALIZED (
 	SELECT 1 AS one FROM fences WHERE cliente = $1 AND generation = $2 AND revision = $3 FOR SHARE
 )

@@ -1,4 +1,5 @@
--- Stores that the request under key $4 has made $5, such as a group. It is done once it is acknowledged (acknowledge.sql).
+-- Stores the result $5 of the request under key $4, such as the ID of a new group. acknowledge.sql marks the request as
+-- done.
 WITH f AS MATERIALIZED (
 	SELECT 1 AS one FROM fences WHERE cliente = $1 AND generation = $2 AND revision = $3 FOR SHARE
 )

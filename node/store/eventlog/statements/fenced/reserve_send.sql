@@ -1,5 +1,7 @@
--- Reserves a send under key $4, as WhatsApp's message $5, with body hash $6, now ($7): for SQLite, see send.sql.
--- why ON CONFLICT DO NOTHING: one key is one message.
+-- Reserves a send under key $4, with message ID $5 and body hash $6, at time $7. On Postgres, send.sql does this for
+-- messages.
+--
+-- An existing row stays, so that one key means one message.
 WITH f AS MATERIALIZED (
 	SELECT 1 AS one FROM fences WHERE cliente = $1 AND generation = $2 AND revision = $3 FOR SHARE
 )
