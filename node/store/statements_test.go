@@ -79,18 +79,18 @@ func TestRule11EveryWriteIsFencedOrExempt(t *testing.T) {
 // why they need none.
 var exemptWrites = map[string]int{
 	// Every caller runs these in a fenced transaction, or in one of package dump.
-	"contacts.dropPairsSQL":      1,
-	"contacts.putPairsSQL":       1,
-	"device.Container.deleteFormerDevice":  1,
-	"device.Delete":              3,
-	"device.DeleteChatState":     2,
-	"eventlog.Delete":            2,
-	"purge.MarkDeviceDeleted":    1,
-	"purge.eraseBulky":           4,
-	"purge.eraseCliente":         6,
-	"purge.eraseEventsSQL":       1,
-	"purge.erasePersonOfAccount": 4,
-	"purge.erasePersonOfDevice":  4,
+	"contacts.dropPairsSQL":               1,
+	"contacts.putPairsSQL":                1,
+	"device.Container.deleteFormerDevice": 1,
+	"device.Delete":                       3,
+	"device.DeleteChatState":              2,
+	"eventlog.Delete":                     2,
+	"purge.MarkDeviceDeleted":             1,
+	"purge.eraseBulky":                    4,
+	"purge.eraseCliente":                  6,
+	"purge.eraseEventsSQL":                1,
+	"purge.erasePersonOfAccount":          4,
+	"purge.erasePersonOfDevice":           4,
 
 	// This runs only if forsakeSQL, which locks the fence, has deleted a row in the same transaction.
 	"purge.Eraser.Forsake": 1,
@@ -149,7 +149,7 @@ var exemptWrites = map[string]int{
 	"webhooks.Store.DeleteWebhook":    2,
 	"webhooks.Store.PutWebhook":       1,
 	"webhooks.Store.ReportWebhook":    1,
-	"webhooks.Store.cursorsSince":       1,
+	"webhooks.Store.cursorsSince":     1,
 	"webhooks.placeCursorsSQL":        1,
 	"webhooks.redriveSQL":             1,
 
@@ -159,7 +159,7 @@ var exemptWrites = map[string]int{
 	"dump.Backups.MarkCleanShutdown": 1,
 	"dump.Backups.recordFile":        1,
 	"dump.Backups.skipPreKeys":       2,
-	"dump.markBackupSQL":                   1,
+	"dump.markBackupSQL":             1,
 
 	// Imports and exports lock the fence, or raise it, instead of holding a token.
 	"dump.Exporter.BeginExport":   1,
@@ -173,9 +173,9 @@ var exemptWrites = map[string]int{
 	"dump.addPairsSQL":            1,
 	"dump.insertRows":             1,
 	"dump.knowPairsSQL":           1,
-	"dump.transfer.bumpFence":      1,
+	"dump.transfer.bumpFence":     1,
 	"dump.transfer.putMove":       1,
-	"dump.transfer.lockState":      3,
+	"dump.transfer.lockState":     3,
 
 	// A migration, and the template of other statements.
 	"database.BatchDelete":   1,

@@ -47,7 +47,7 @@ const ratchetCacheSize = 16
 // ErrRatchetMoved means that another caller advanced a ratchet between its load and its store. It wraps
 // context.Canceled because whatsmeow acknowledges a retry receipt that it failed to answer, unless the attempt was
 // canceled. This way WhatsApp redelivers the receipt.
-var ErrRatchetMoved = fmt.Errorf("ratchet was advanced concurrently: %w", context.Canceled)
+var ErrRatchetMoved = fmt.Errorf("the ratchet has moved on: %w", context.Canceled)
 
 func newRatchets(loanTimeout time.Duration) *ratchets {
 	cache, err := simplelru.NewLRU[string, []byte](ratchetCacheSize, nil)
