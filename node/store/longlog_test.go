@@ -65,7 +65,7 @@ func TestPlaceOfATime(t *testing.T) {
 			t.Fatal(err)
 		}
 		for since := int64(1); since < 42; since++ {
-			rows, err := s.DB.Query(ctx, sqlOf("webhooks.sinceSQL"), 0, since*1000)
+			rows, err := s.DB.Query(ctx, sqlOf("webhooks.cursorsSinceSQL"), 0, since*1000)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -90,7 +90,7 @@ func TestPlaceOfATime(t *testing.T) {
 // TestNewWebhooksHoldUpNoWrites checks that the transaction of a new webhook doesn't scan all events since the requested time.
 func TestNewWebhooksHoldUpNoWrites(t *testing.T) {
 	s := open(t, "sqlite:"+filepath.Join(t.TempDir(), "store.db"), "n1")
-	for _, statement := range []string{sqlOf("webhooks.placeCursorsSQL"), sqlOf("webhooks.sinceSQL")} {
+	for _, statement := range []string{sqlOf("webhooks.placeCursorsSQL"), sqlOf("webhooks.cursorsSinceSQL")} {
 		for _, step := range planOnSQLite(t, s, statement) {
 			if strings.Contains(step, "events_created") {
 				t.Errorf("%s\n%s", step, statement)

@@ -111,11 +111,11 @@ func TestDevicesOfManyAtOnce(t *testing.T) {
 func TestCleaningSharesNoCommit(t *testing.T) {
 	for _, query := range []string{
 		sqlOf("purge.trimEventsSQL"),
-		sqlOf("purge.forgetEventsSQL"),
-		sqlOf("purge.forgetSendsSQL"),
-		sqlOf("purge.forgetTextsSQL"),
-		sqlOf("purge.forgetDeadLettersSQL"),
-		sqlOf("purge.forgetFilesSQL"),
+		sqlOf("purge.pruneEventsSQL"),
+		sqlOf("purge.pruneSendsSQL"),
+		sqlOf("purge.pruneTextsSQL"),
+		sqlOf("purge.pruneDeadLettersSQL"),
+		sqlOf("purge.pruneFilesSQL"),
 		"DELETE FROM acts WHERE id < $1",
 	} {
 		if database.IsSmallWrite(query) {

@@ -79,7 +79,7 @@ func TestRule11EveryWriteIsFencedOrExempt(t *testing.T) {
 // why they need none.
 var exemptWrites = map[string]int{
 	// Every caller runs these in a fenced transaction, or in one of package dump.
-	"contacts.dropPairsSQL":               1,
+	"contacts.deleteReplacedSQL":          1,
 	"contacts.putPairsSQL":                1,
 	"device.Container.deleteFormerDevice": 1,
 	"device.Delete":                       3,
@@ -87,7 +87,7 @@ var exemptWrites = map[string]int{
 	"eventlog.Delete":                     2,
 	"purge.MarkDeviceDeleted":             1,
 	"purge.eraseBulky":                    4,
-	"purge.eraseCliente":                  6,
+	"purge.eraseAccount":                  6,
 	"purge.eraseEventsSQL":                1,
 	"purge.erasePersonOfAccount":          4,
 	"purge.erasePersonOfDevice":           4,
@@ -106,14 +106,14 @@ var exemptWrites = map[string]int{
 	"fence.IdentityStore.SawRevision": 1,
 	"fence.Probe.putProbe":            2,
 	"fence.bindBackupSQL":             1,
-	"fence.countSQL":                  1,
+	"fence.advanceCounterSQL":         1,
 	"fence.newGenerationSQL":          1,
 	"fence.putLineageSQL":             1,
 	"fence.raiseSQL":                  1,
 	"fence.settleSQL":                 1,
 
 	// A quarantine is written on behalf of a dead process: see admin/crashes.go.
-	"admin.convictSQL": 1,
+	"admin.quarantineSQL": 1,
 
 	// These depend on the age or number of rows, not on the owner.
 	"contacts.NumberForms.PutForm": 1,
@@ -121,20 +121,20 @@ var exemptWrites = map[string]int{
 	"purge.Pruner.ForgetNotes":     1,
 	"purge.Pruner.ForgetQuestions": 1,
 	"purge.Pruner.startSweep":      2,
-	"purge.dateSecretsSQL":         1,
-	"purge.forgetDeadLettersSQL":   1,
-	"purge.forgetEventsSQL":        1,
-	"purge.forgetFilesSQL":         1,
-	"purge.forgetSecretsSQL":       1,
-	"purge.forgetSendsSQL":         1,
-	"purge.forgetTextsSQL":         1,
+	"purge.setSecretExpirySQL":     1,
+	"purge.pruneDeadLettersSQL":    1,
+	"purge.pruneEventsSQL":         1,
+	"purge.pruneFilesSQL":          1,
+	"purge.pruneSecretsSQL":        1,
+	"purge.pruneSendsSQL":          1,
+	"purge.pruneTextsSQL":          1,
 	"purge.trimEventsSQL":          1,
 	"purge.trimPreKeysSQL":         1,
 
 	// These delete rows whose device or webhook is gone.
-	"purge.DeleteDeviceBatch": 2,
-	"purge.eraseForgotten":    9,
-	"purge.eraseLettersSQL":   1,
+	"purge.DeleteDeviceBatch":   2,
+	"purge.eraseDeletedDevice":  9,
+	"purge.eraseDeadLettersSQL": 1,
 
 	// Any node may change this data, whoever owns the account.
 	"admin.AuditLog.PutAct":           2,
@@ -172,7 +172,7 @@ var exemptWrites = map[string]int{
 	"dump.Importer.StartImported": 3,
 	"dump.addPairsSQL":            1,
 	"dump.insertRows":             1,
-	"dump.knowPairsSQL":           1,
+	"dump.markPairsKnownSQL":      1,
 	"dump.transfer.bumpFence":     1,
 	"dump.transfer.putMove":       1,
 	"dump.transfer.lockState":     3,

@@ -18,7 +18,7 @@ import (
 // could at worst cause a quarantine. Only the owner can end a quarantine early, and that write is fenced.
 
 //go:embed statements/convict.sql
-var convictSQL string
+var quarantineSQL string
 
 const (
 	// MinQuarantine is the length of an account's first quarantine. Each further crash doubles it.
@@ -67,7 +67,7 @@ func (s *QuarantineStore) Convict(ctx context.Context, crash Crash) (time.Durati
 	ctx, cancel := context.WithTimeout(ctx, database.AnswerTime)
 	defer cancel()
 	var remaining int64
-	err := s.db.QueryRowContext(ctx, convictSQL,
+	err := s.db.QueryRowContext(ctx, quarantineSQL,
 		int64(crash.Cliente), crash.Process.Incarnation, crash.Process.Node, sanitizeCause(crash.Cause),
 		MinQuarantine.Microseconds(), max(0, crash.Ago).Microseconds(), MaxQuarantine.Microseconds(), QuarantineMemory.Microseconds()).Scan(&remaining)
 	if errors.Is(err, sql.ErrNoRows) {

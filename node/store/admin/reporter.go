@@ -14,7 +14,7 @@ import (
 )
 
 //go:embed statements/put_states.sql
-var putStatesSQL string
+var putSnapshotsSQL string
 
 // Reporter stores the state of one account's session, so that any node can describe the account.
 type Reporter struct {
@@ -80,7 +80,7 @@ func (b *snapshotBatcher) write() {
 			clientes, generations = append(clientes, int64(o.Cliente())), append(generations, o.Pinned.Generation)
 			revisions, snapshots = append(revisions, o.Pinned.Revision), append(snapshots, string(text))
 		}
-		_, err := b.db.Exec(database.Typed(ctx), putStatesSQL, clientes, generations, revisions, snapshots, b.db.Process.Incarnation)
+		_, err := b.db.Exec(database.Typed(ctx), putSnapshotsSQL, clientes, generations, revisions, snapshots, b.db.Process.Incarnation)
 		return err
 	})
 	if len(retry) == 0 {

@@ -16,7 +16,7 @@ var (
 	//go:embed statements/fenced/lift_restriction.sql
 	liftRestrictionSQL string
 	//go:embed statements/fenced/end_rest.sql
-	endRestSQL string
+	endQuarantineSQL string
 	//go:embed statements/fenced/put_chat_limit.sql
 	putChatLimitSQL string
 )
@@ -36,7 +36,7 @@ func (r *Restrictions) Lift(ctx context.Context) error {
 
 // EndQuarantine ends the account's quarantine early. The next crash still doubles the duration.
 func (r *Restrictions) EndRest(ctx context.Context) error {
-	_, err := r.guard.ExecChecked(ctx, endRestSQL)
+	_, err := r.guard.ExecChecked(ctx, endQuarantineSQL)
 	return err
 }
 

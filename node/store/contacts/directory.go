@@ -33,8 +33,8 @@ const (
 	contactsSQL = contactColumns + "their_jid > $2::text ORDER BY their_jid LIMIT $3"
 	// contactsAtSQL reads those at addresses $2.
 	contactsAtSQL = contactColumns + "their_jid = ANY ($2::text[])"
-	// ownSQL reads the two addresses of account $1.
-	ownSQL = `SELECT COALESCE(c.jid, ''), COALESCE(d.lid, '') FROM clientes c LEFT JOIN whatsmeow_device d ON d.jid = c.jid
+	// ownAddressesSQL reads the two addresses of account $1.
+	ownAddressesSQL = `SELECT COALESCE(c.jid, ''), COALESCE(d.lid, '') FROM clientes c LEFT JOIN whatsmeow_device d ON d.jid = c.jid
 		WHERE c.cliente = $1`
 )
 
@@ -54,7 +54,7 @@ func (d *Directory) Contacts(
 	ctx context.Context, c ownership.Cliente, after string, limit int, match func(*account.KnownContact) bool,
 ) (list []account.KnownContact, next string, err error) {
 	var device, lid string
-	err = d.db.QueryRow(ctx, ownSQL, int64(c)).Scan(&device, &lid)
+	err = d.db.QueryRow(ctx, ownAddressesSQL, int64(c)).Scan(&device, &lid)
 	if errors.Is(err, sql.ErrNoRows) {
 		return nil, "", nil
 	}

@@ -104,17 +104,17 @@ func (s *LIDStore) PutManyLIDMappings(ctx context.Context, mappings []wastore.LI
 	return nil
 }
 
-// dropPairsSQL deletes the pairs whose phone number is about to get another LID.
-const dropPairsSQL = `DELETE FROM whatsmeow_lid_map WHERE lid IN (
+// deleteReplacedSQL deletes the pairs whose phone number is about to get another LID.
+const deleteReplacedSQL = `DELETE FROM whatsmeow_lid_map WHERE lid IN (
 	SELECT m.lid FROM unnest($1::text[], $2::text[]) AS v (lid, pn) JOIN whatsmeow_lid_map m ON m.pn = v.pn AND m.lid <> v.lid)`
 
 // WhatsApp may notify many accounts at once that people have new LIDs. Each account deletes and inserts rows that the
 // others need, so on Postgres they could deadlock. An account that changes existing pairs therefore takes an advisory
 // lock first, and then locks the rows in the order in which new pairs are stored.
 const (
-	// takeTurnSQL takes the advisory lock and returns a row, if the write changes existing pairs. The lock lasts until
+	// advisoryLockSQL takes the advisory lock and returns a row, if the write changes existing pairs. The lock lasts until
 	// the transaction ends.
-	takeTurnSQL = `SELECT pg_advisory_xact_lock('whatsmeow_lid_map'::regclass::bigint) WHERE EXISTS (
+	advisoryLockSQL = `SELECT pg_advisory_xact_lock('whatsmeow_lid_map'::regclass::bigint) WHERE EXISTS (
 		SELECT 1 FROM unnest($1::text[], $2::text[]) AS v (lid, pn) JOIN whatsmeow_lid_map m ON m.pn = v.pn AND m.lid <> v.lid
 		UNION ALL SELECT 1 FROM unnest($1::text[], $2::text[]) AS v (lid, pn) JOIN whatsmeow_lid_map m ON m.lid = v.lid AND m.pn <> v.pn)`
 	lockPairsSQL = "SELECT 1 FROM whatsmeow_lid_map WHERE lid = ANY ($1::text[]) OR pn = ANY ($2::text[]) ORDER BY pn FOR UPDATE"
@@ -123,14 +123,14 @@ const (
 // deleteReplaced deletes the pairs that the new ones replace.
 func (s *LIDStore) deleteReplaced(ctx context.Context, lids, pns []string) error {
 	if s.guard.DB.HasWritableCTEs() {
-		if n, err := database.RowsAffected(s.guard.DB.Exec(ctx, takeTurnSQL, lids, pns)); err != nil || n == 0 {
+		if n, err := database.RowsAffected(s.guard.DB.Exec(ctx, advisoryLockSQL, lids, pns)); err != nil || n == 0 {
 			return err
 		}
 		if _, err := s.guard.DB.Exec(ctx, lockPairsSQL, lids, pns); err != nil {
 			return err
 		}
 	}
-	_, err := s.guard.DB.Exec(ctx, dropPairsSQL, lids, pns)
+	_, err := s.guard.DB.Exec(ctx, deleteReplacedSQL, lids, pns)
 	return err
 }
 

@@ -15,11 +15,11 @@ import (
 
 const (
 	// disclosedPairsSQL reads up to $3 pairs that were disclosed to account $1, with LIDs above $2.
-	toldPairsSQL = `SELECT k.lid, k.pn FROM known_numbers k WHERE k.cliente = $1 AND k.lid > $2
+	disclosedPairsSQL = `SELECT k.lid, k.pn FROM known_numbers k WHERE k.cliente = $1 AND k.lid > $2
 		AND (SELECT m.pn FROM whatsmeow_lid_map m WHERE m.lid = k.lid) = k.pn ORDER BY k.lid LIMIT $3`
 	// legacyPairsSQL reads up to $4 further pairs that account $1 with device $2 knows through its contacts, with JIDs
 	// above $3.
-	metPairsSQL = `SELECT m.lid, m.pn FROM (
+	legacyPairsSQL = `SELECT m.lid, m.pn FROM (
 			SELECT c.their_jid, replace(c.their_jid, '@s.whatsapp.net', '') AS pn,
 				(SELECT l.lid FROM whatsmeow_lid_map l WHERE l.pn = replace(c.their_jid, '@s.whatsapp.net', '')) AS lid
 			FROM whatsmeow_contacts c WHERE c.our_jid = $2::text AND c.their_jid > $3::text AND c.their_jid LIKE '%@s.whatsapp.net'
@@ -44,7 +44,7 @@ func (d *Directory) Pairs(
 ) (list []account.Someone, next string, err error) {
 	after, inLegacy := strings.CutPrefix(from, afterPhone)
 	if !inLegacy {
-		list, err = d.people(ctx, toldPairsSQL, int64(c), strings.TrimPrefix(from, afterLID), limit)
+		list, err = d.people(ctx, disclosedPairsSQL, int64(c), strings.TrimPrefix(from, afterLID), limit)
 		if err != nil || len(list) == limit {
 			return list, afterLID + lastOf(list).LID, err
 		}
@@ -57,7 +57,7 @@ func (d *Directory) Pairs(
 	if after != "" {
 		after += "@" + types.DefaultUserServer
 	}
-	legacy, err := d.people(ctx, metPairsSQL, int64(c), device, after, limit-len(list))
+	legacy, err := d.people(ctx, legacyPairsSQL, int64(c), device, after, limit-len(list))
 	if list = append(list, legacy...); len(list) == limit {
 		next = afterPhone + lastOf(list).Phone
 	}
@@ -117,7 +117,7 @@ func (d *Directory) ScanPairs(
 	ctx context.Context, c ownership.Cliente, device string, limit int, visit func([]account.Someone) error,
 ) error {
 	for after := ""; ; {
-		disclosed, err := d.people(ctx, toldPairsSQL, int64(c), after, limit)
+		disclosed, err := d.people(ctx, disclosedPairsSQL, int64(c), after, limit)
 		if err == nil {
 			err = visit(disclosed)
 		}
@@ -129,7 +129,7 @@ func (d *Directory) ScanPairs(
 		}
 	}
 	for after := ""; ; {
-		legacy, err := d.people(ctx, metPairsSQL, int64(c), device, after, limit)
+		legacy, err := d.people(ctx, legacyPairsSQL, int64(c), device, after, limit)
 		if err == nil {
 			err = visit(legacy)
 		}

@@ -99,7 +99,7 @@ func (b *eventBuffer) decryptAndStore(ctx context.Context, fn func(context.Conte
 
 // putDecrypted is the equivalent of put_decrypted.sql for SQLite, which needs a statement for each table.
 func (b *eventBuffer) putDecrypted(ctx context.Context, d *decryption) error {
-	n, err := b.guard.ExecRaw(ctx, putPieceSQL, append([]any{b.inner.JID}, d.plaintext...)...)
+	n, err := b.guard.ExecRaw(ctx, putBufferedSQL, append([]any{b.inner.JID}, d.plaintext...)...)
 	if err == nil && n == 0 {
 		err = b.guard.CheckFence(ctx)
 	}

@@ -26,7 +26,7 @@ import (
 // starts with chunkPrefix, followed by a byte that defines the download order.
 
 //go:embed statements/fenced/put_piece.sql
-var putPieceSQL string
+var putBufferedSQL string
 
 // History stores the progress of a device's history sync, and the names that the sync delivers.
 type History struct {
@@ -82,7 +82,7 @@ func (h *History) PutPiece(ctx context.Context, p account.Piece) error {
 	if err != nil {
 		return err
 	}
-	_, err = s.guard.ExecChecked(ctx, putPieceSQL, s.inner.JID, chunkKey(p), p.Announcement, time.Now().Unix(), time.Now().UnixMilli())
+	_, err = s.guard.ExecChecked(ctx, putBufferedSQL, s.inner.JID, chunkKey(p), p.Announcement, time.Now().Unix(), time.Now().UnixMilli())
 	return err
 }
 

@@ -212,7 +212,7 @@ func (s *sessionStore) putInGroup(ctx context.Context, sending *sending, session
 			added.Store(n)
 		}
 		if e := sending.event; e != nil {
-			if _, err := s.guard.ExecRaw(ctx, keepTextSQL, s.inner.JID, e.chat, e.id, e.format, e.plaintext, time.Now().UnixMilli()); err != nil {
+			if _, err := s.guard.ExecRaw(ctx, putTextSQL, s.inner.JID, e.chat, e.id, e.format, e.plaintext, time.Now().UnixMilli()); err != nil {
 				return err
 			}
 		}

@@ -18,7 +18,7 @@ import (
 
 var (
 	//go:embed statements/fenced/keep_text.sql
-	keepTextSQL string
+	putTextSQL string
 	//go:embed statements/fenced/trim_texts.sql
 	trimTextsSQL string
 )
@@ -50,7 +50,7 @@ func (b *eventBuffer) AddOutgoingEvent(ctx context.Context, chat types.JID, id t
 		sending.event = &e
 		return b.guard.Check()
 	}
-	_, err := b.guard.ExecChecked(ctx, keepTextSQL, b.inner.JID, e.chat, e.id, e.format, e.plaintext, time.Now().UnixMilli())
+	_, err := b.guard.ExecChecked(ctx, putTextSQL, b.inner.JID, e.chat, e.id, e.format, e.plaintext, time.Now().UnixMilli())
 	if err == nil {
 		b.countText(plaintext)
 	}

@@ -17,7 +17,7 @@ var (
 	//go:embed statements/add_pairs.sql
 	addPairsSQL string
 	//go:embed statements/know_pairs.sql
-	knowPairsSQL string
+	markPairsKnownSQL string
 )
 
 // PutRows stores rows of a device that is being imported. Each call is its own transaction, because a longer one would
@@ -112,6 +112,6 @@ func (im *Importer) addPairs(ctx context.Context, m importexport.Move, rows impo
 	if _, err := im.db.Exec(ctx, addPairsSQL, lids, pns); err != nil {
 		return err
 	}
-	_, err := im.db.Exec(ctx, knowPairsSQL, lids, pns, int64(m.Cliente))
+	_, err := im.db.Exec(ctx, markPairsKnownSQL, lids, pns, int64(m.Cliente))
 	return err
 }

@@ -17,7 +17,7 @@ import (
 
 // annotationsSQL reads the events of sent messages, for the accounts $1 and the identities $2. Each is looked up
 // separately, as in add_acks.sql. On SQLite the parameters are single values.
-const remarksSQL = `SELECT v.cliente, v.identity,
+const annotationsSQL = `SELECT v.cliente, v.identity,
 	(SELECT e.payload FROM events e WHERE e.cliente = v.cliente AND e.identity = v.identity)
 FROM unnest($1::bigint[], $2::text[]) AS v (cliente, identity)`
 
@@ -51,7 +51,7 @@ func readAnnotations(ctx context.Context, db *database.Client, messages ...sentM
 
 // queryAnnotations runs annotationsSQL and adds its rows to found.
 func queryAnnotations(ctx context.Context, db *database.Client, found map[sentMessage]account.Remarks, args ...any) error {
-	rows, err := db.Query(ctx, remarksSQL, args...)
+	rows, err := db.Query(ctx, annotationsSQL, args...)
 	_, err = dbutil.ConvertRowFn[struct{}](func(row dbutil.Scannable) (_ struct{}, err error) {
 		var m sentMessage
 		var payload []byte

@@ -16,21 +16,21 @@ import (
 // owner.
 
 //go:embed statements/back.sql
-var backSQL string
+var scanBackwardSQL string
 
 const (
 	// sequenceRangeSQL reads the lowest and highest sequence numbers of account $1.
-	numbersSQL = `SELECT COALESCE((SELECT MIN(sequence) FROM events WHERE cliente = $1), 0),
+	sequenceRangeSQL = `SELECT COALESCE((SELECT MIN(sequence) FROM events WHERE cliente = $1), 0),
 		COALESCE((SELECT MAX(sequence) FROM events WHERE cliente = $1), 0)`
 	// eventsAtSQL reads the events of account $1 with the sequence numbers $2.
-	pickSQL = "SELECT sequence, event, payload FROM events WHERE cliente = $1 AND sequence = ANY ($2::bigint[]) ORDER BY sequence DESC"
+	eventsAtSQL = "SELECT sequence, event, payload FROM events WHERE cliente = $1 AND sequence = ANY ($2::bigint[]) ORDER BY sequence DESC"
 	// acksSQL reads which of the receipts $2 the log of account $1 has.
 	acksSQL = "SELECT identity FROM events WHERE cliente = $1 AND identity = ANY ($2::text[])"
 )
 
 // SequenceRange returns the lowest and highest sequence numbers in an account's log, or 0 and 0 if it is empty.
 func (s *Store) Numbers(ctx context.Context, c ownership.Cliente) (first, last int64, err error) {
-	err = s.db.QueryRow(ctx, numbersSQL, int64(c)).Scan(&first, &last)
+	err = s.db.QueryRow(ctx, sequenceRangeSQL, int64(c)).Scan(&first, &last)
 	return first, last, s.db.WrapError(err)
 }
 
@@ -49,7 +49,7 @@ func (s *Store) Back(
 	for i, word := range words {
 		patterns[i] = "%" + word + "%"
 	}
-	list, err = s.queryPayloads(ctx, backSQL, int64(c), first, before, patterns[0], patterns[1], patterns[2], MaxScanBytes)
+	list, err = s.queryPayloads(ctx, scanBackwardSQL, int64(c), first, before, patterns[0], patterns[1], patterns[2], MaxScanBytes)
 	size := 0
 	for _, e := range list {
 		size += len(e.Payload)
@@ -62,7 +62,7 @@ func (s *Store) Back(
 
 // EventsAt returns the events with the given sequence numbers, in the same form and order as ScanBackward.
 func (s *Store) Pick(ctx context.Context, c ownership.Cliente, sequences []int64) ([]account.Event, error) {
-	return s.queryPayloads(database.Typed(ctx), pickSQL, int64(c), sequences)
+	return s.queryPayloads(database.Typed(ctx), eventsAtSQL, int64(c), sequences)
 }
 
 func (s *Store) queryPayloads(ctx context.Context, query string, args ...any) ([]account.Event, error) {

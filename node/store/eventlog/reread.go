@@ -12,7 +12,7 @@ import (
 // the log is read again in the background instead of with the next event.
 
 //go:embed statements/last_number.sql
-var lastNumberSQL string
+var lastSequenceSQL string
 
 const (
 	rereadInterval = time.Second
@@ -94,7 +94,7 @@ func (l *Log) rereadOnce(ctx context.Context) bool {
 func (l *Log) lastSequence(ctx context.Context) (int64, error) {
 	var last int64
 	read := func(ctx context.Context) error {
-		return l.guard.DB.QueryRow(ctx, lastNumberSQL, int64(l.guard.Hold.Cliente())).Scan(&last)
+		return l.guard.DB.QueryRow(ctx, lastSequenceSQL, int64(l.guard.Hold.Cliente())).Scan(&last)
 	}
 	if l.guard.DB.HasWritableCTEs() {
 		if err := l.guard.AwaitWrites(ctx); err != nil {

@@ -17,7 +17,7 @@ import (
 )
 
 //go:embed statements/sent.sql
-var sentSQL string
+var deliveryStateSQL string
 
 const storedSendSQL = `SELECT f.generation, f.revision, s.message_id, s.body_hash, s.done, s.sent_at
 	FROM fences f LEFT JOIN sends s ON s.cliente = f.cliente AND s.key = $2 WHERE f.cliente = $1`
@@ -62,7 +62,7 @@ func (s *Store) Sent(ctx context.Context, c ownership.Cliente, messageID string)
 		ack account.Ack
 		at  time.Time
 	}
-	rows, err := s.db.Query(ctx, sentSQL, int64(c), database.SafeKey(messageID))
+	rows, err := s.db.Query(ctx, deliveryStateSQL, int64(c), database.SafeKey(messageID))
 	steps, err := dbutil.ConvertRowFn[step](func(row dbutil.Scannable) (step, error) {
 		var text string
 		var at int64

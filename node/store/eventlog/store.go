@@ -34,7 +34,7 @@ func (s *Store) Close() {
 // is used again.
 func Delete(ctx context.Context, db *database.Client, c ownership.Cliente) error {
 	var last int64
-	err := db.QueryRow(ctx, lastNumberSQL, int64(c)).Scan(&last)
+	err := db.QueryRow(ctx, lastSequenceSQL, int64(c)).Scan(&last)
 	if err != nil || last == 0 {
 		return err
 	}

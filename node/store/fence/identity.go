@@ -13,7 +13,7 @@ import (
 
 var (
 	//go:embed statements/count.sql
-	countSQL string
+	advanceCounterSQL string
 	//go:embed statements/bind_backup.sql
 	bindBackupSQL string
 )
@@ -97,7 +97,7 @@ const counterInterval = 10 * time.Second
 // AdvanceCounter increments the counter, by which an outdated copy of the database is detected, and returns its new
 // value. It returns 0 if the last increment was less than counterInterval ago.
 func (s *IdentityStore) Count(ctx context.Context) (counter int64, err error) {
-	err = s.db.QueryRow(ctx, countSQL, counterInterval.Microseconds()).Scan(&counter)
+	err = s.db.QueryRow(ctx, advanceCounterSQL, counterInterval.Microseconds()).Scan(&counter)
 	if errors.Is(err, sql.ErrNoRows) {
 		return 0, nil
 	}

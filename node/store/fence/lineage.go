@@ -15,7 +15,7 @@ import (
 
 var (
 	//go:embed statements/birth.sql
-	birthSQL string
+	readIdentitySQL string
 	//go:embed statements/new_generation.sql
 	newGenerationSQL string
 	//go:embed statements/put_lineage.sql
@@ -46,7 +46,7 @@ func newLineage(system, timeline bool) lineage {
 		hidden = append(hidden, currentTimeline, "timeline")
 	}
 	replace := strings.NewReplacer(hidden...).Replace
-	return lineage{identity: replace(birthSQL), newGeneration: replace(newGenerationSQL), put: replace(putLineageSQL), poll: replace(pollSQL)}
+	return lineage{identity: replace(readIdentitySQL), newGeneration: replace(newGenerationSQL), put: replace(putLineageSQL), poll: replace(pollSQL)}
 }
 
 func (sqliteDialect) lineage(context.Context, *database.Client) (lineage, error) {

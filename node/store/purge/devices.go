@@ -14,7 +14,7 @@ const deletedDevice = "(SELECT f.jid FROM forgotten_devices f WHERE f.jid = $1 A
 
 // eraseDeletedDevice deletes the large tables of a device that is marked as deleted. The small ones cascade from its
 // row in whatsmeow_device.
-var eraseForgotten = []string{
+var eraseDeletedDevice = []string{
 	database.BatchDelete("whatsmeow_message_secrets", "our_jid = "+deletedDevice, "our_jid, chat_jid, sender_jid, message_id"),
 	database.BatchDelete("whatsmeow_event_buffer", "our_jid = "+deletedDevice, "our_jid, ciphertext_hash"),
 	database.BatchDelete("whatsmeow_retry_buffer", "our_jid = "+deletedDevice, "our_jid, chat_jid, message_id"),
@@ -74,7 +74,7 @@ func (e *Eraser) ForgetDevices(ctx context.Context, _ time.Duration, limit int) 
 func DeleteDeviceBatch(ctx context.Context, db *database.Client, device string, limit int) (total int64, err error) {
 	err = db.DoTxn(ctx, nil, func(ctx context.Context) error {
 		total = 0
-		for _, statement := range eraseForgotten {
+		for _, statement := range eraseDeletedDevice {
 			n, err := database.RowsAffected(db.Exec(ctx, statement, device, limit-int(total)))
 			if total += n; err != nil || total == int64(limit) {
 				return err

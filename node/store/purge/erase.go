@@ -25,7 +25,7 @@ var (
 	//go:embed statements/erase_events.sql
 	eraseEventsSQL string
 	//go:embed statements/forsake.sql
-	forsakeSQL string
+	deleteUnpairedSQL string
 	//go:embed statements/never_paired.sql
 	neverPairedSQL string
 )
@@ -44,7 +44,7 @@ func NewEraser(db *database.Client, directory *contacts.Directory, set *settings
 }
 
 // eraseAccount deletes the events, sends, dead letters, known numbers, files, questions and number forms of account $1.
-var eraseCliente = []string{
+var eraseAccount = []string{
 	eraseEventsSQL,
 	database.BatchDelete("sends", "cliente = $1", "cliente, key"),
 	database.BatchDelete("dead_letters", "cliente = $1 AND webhook IN (SELECT id FROM webhooks WHERE cliente IN (0, $1))",
@@ -69,7 +69,7 @@ var eraseBulky = []string{
 // next owner will do it. A long log is deleted in batches, so a call that runs out of time leaves less for the next
 // one.
 func (e *Eraser) Erase(ctx context.Context, c ownership.Cliente, token ownership.Token) error {
-	if err := e.eraseInBatches(ctx, c, token, eraseCliente, int64(c)); err != nil {
+	if err := e.eraseInBatches(ctx, c, token, eraseAccount, int64(c)); err != nil {
 		return err
 	}
 	var device sql.NullString
@@ -126,7 +126,7 @@ func (e *Eraser) eraseInBatches(ctx context.Context, c ownership.Cliente, token 
 // rely on the row, and pairing writes it.
 func (e *Eraser) Forsake(ctx context.Context, c ownership.Cliente, token ownership.Token) error {
 	return e.db.WrapError(e.db.DoTxn(ctx, nil, func(ctx context.Context) error {
-		n, err := database.RowsAffected(e.db.Exec(ctx, forsakeSQL, int64(c), token.Generation, token.Revision))
+		n, err := database.RowsAffected(e.db.Exec(ctx, deleteUnpairedSQL, int64(c), token.Generation, token.Revision))
 		if err == nil && n > 0 {
 			if _, err = e.db.Exec(ctx, "DELETE FROM states WHERE cliente = $1", int64(c)); err == nil {
 				err = eventlog.Delete(ctx, e.db, c)

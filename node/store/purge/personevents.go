@@ -24,8 +24,8 @@ const (
 	// eventsOfSQL reads up to $6 events of account $1 after number $2, up to number $3, whose payload has one of the patterns $4 and $5.
 	eventsOfSQL = `SELECT sequence, payload, message FROM events WHERE cliente = $1 AND sequence > $2 AND sequence <= $3
 		AND (payload LIKE $4 OR payload LIKE $5) ORDER BY sequence LIMIT $6`
-	dropEventsSQL  = "DELETE FROM events WHERE cliente = $1 AND sequence = ANY ($2::bigint[])"
-	dropLettersSQL = `DELETE FROM dead_letters WHERE cliente = $1 AND sequence = ANY ($2::bigint[])
+	deleteEventsSQL      = "DELETE FROM events WHERE cliente = $1 AND sequence = ANY ($2::bigint[])"
+	deleteDeadLettersSQL = `DELETE FROM dead_letters WHERE cliente = $1 AND sequence = ANY ($2::bigint[])
 		AND webhook IN (SELECT id FROM webhooks WHERE cliente IN (0, $1))`
 	changeEventSQL = "UPDATE events SET payload = $3, message = $4 WHERE cliente = $1 AND sequence = $2"
 )
@@ -95,7 +95,7 @@ func (a *Account) redactEvents(ctx context.Context, p redact.Person, found []acc
 	}
 	return a.guard.Transact(ctx, func(ctx context.Context) error {
 		c := int64(a.guard.Hold.Cliente())
-		for _, statement := range []string{dropEventsSQL, dropLettersSQL} {
+		for _, statement := range []string{deleteEventsSQL, deleteDeadLettersSQL} {
 			if _, err := a.guard.DB.Exec(database.Typed(ctx), statement, c, toDelete); err != nil {
 				return err
 			}

@@ -14,23 +14,23 @@ import (
 
 var (
 	//go:embed statements/erase_letters.sql
-	eraseLettersSQL string
+	eraseDeadLettersSQL string
 	//go:embed statements/forget_files.sql
-	forgetFilesSQL string
+	pruneFilesSQL string
 	//go:embed statements/forget_texts.sql
-	forgetTextsSQL string
+	pruneTextsSQL string
 	//go:embed statements/old_texts.sql
 	oldTextsSQL string
 	//go:embed statements/forget_sends.sql
-	forgetSendsSQL string
+	pruneSendsSQL string
 	//go:embed statements/forget_events.sql
-	forgetEventsSQL string
+	pruneEventsSQL string
 	//go:embed statements/trim_events.sql
 	trimEventsSQL string
 	//go:embed statements/forget_dead_letters.sql
-	forgetDeadLettersSQL string
+	pruneDeadLettersSQL string
 	//go:embed statements/gone_webhook.sql
-	goneWebhookSQL string
+	deletedWebhookSQL string
 )
 
 // Pruner deletes the expired rows of all accounts.
@@ -41,7 +41,7 @@ func NewPruner(db *database.Client) *Pruner { return &Pruner{db: db} }
 
 // DeleteDeadLetters deletes at most limit dead letters of a webhook, and returns how many. It returns errors untranslated.
 func DeleteDeadLetters(ctx context.Context, db *database.Client, webhook string, limit int64) (int64, error) {
-	return database.RowsAffected(db.Exec(ctx, eraseLettersSQL, webhook, limit))
+	return database.RowsAffected(db.Exec(ctx, eraseDeadLettersSQL, webhook, limit))
 }
 
 // PruneQuestions deletes at most limit questions that were asked longer ago than age, and returns how many.
@@ -58,7 +58,7 @@ func (p *Pruner) ForgetFiles(ctx context.Context, age time.Duration, limit int) 
 	if err != nil {
 		return 0, err
 	}
-	n, err := database.RowsAffected(p.db.Exec(ctx, forgetFilesSQL, database.Micros(now.Add(-age)), limit))
+	n, err := database.RowsAffected(p.db.Exec(ctx, pruneFilesSQL, database.Micros(now.Add(-age)), limit))
 	return n, p.db.WrapError(err)
 }
 
@@ -77,7 +77,7 @@ func (p *Pruner) ForgetTexts(ctx context.Context, age time.Duration, limit int) 
 		if err != nil || len(devices) == 0 {
 			return deleted, p.db.WrapError(err)
 		}
-		n, err := database.RowsAffected(p.db.Exec(database.Typed(ctx), forgetTextsSQL, before, int64(limit)-deleted, devices))
+		n, err := database.RowsAffected(p.db.Exec(database.Typed(ctx), pruneTextsSQL, before, int64(limit)-deleted, devices))
 		if err != nil || n == 0 {
 			return deleted, p.db.WrapError(err)
 		}
@@ -106,7 +106,7 @@ func (p *Pruner) devicesWithOldTexts(ctx context.Context, before int64) (devices
 // PruneSends deletes at most limit sends, and returns how many. It selects sends that were stored, and acknowledged if
 // at all, longer ago than age, by the database's clock. Sends with an unknown outcome are kept just as long.
 func (p *Pruner) ForgetSends(ctx context.Context, age time.Duration, limit int) (int64, error) {
-	result, err := p.db.Exec(ctx, forgetSendsSQL, age.Microseconds(), limit)
+	result, err := p.db.Exec(ctx, pruneSendsSQL, age.Microseconds(), limit)
 	if err != nil {
 		return 0, p.db.WrapError(err)
 	}
@@ -133,7 +133,7 @@ func (p *Pruner) ForgetEvents(ctx context.Context, age time.Duration, limit int)
 	if err != nil {
 		return 0, err
 	}
-	n, err := database.RowsAffected(p.db.Exec(ctx, forgetEventsSQL, database.Micros(now.Add(-age)), limit))
+	n, err := database.RowsAffected(p.db.Exec(ctx, pruneEventsSQL, database.Micros(now.Add(-age)), limit))
 	return n, p.db.WrapError(err)
 }
 
@@ -146,7 +146,7 @@ func (p *Pruner) TrimEvents(ctx context.Context, maxLength int64, limit int) (in
 // PruneDeadLetters deletes at most limit dead letters: those older than age, if that is set, and those of deleted webhooks.
 func (p *Pruner) ForgetDeadLetters(ctx context.Context, age time.Duration, limit int) (n int64, err error) {
 	if age != 0 {
-		n, err = database.RowsAffected(p.db.Exec(ctx, forgetDeadLettersSQL, time.Now().Add(-age).UnixNano(), limit))
+		n, err = database.RowsAffected(p.db.Exec(ctx, pruneDeadLettersSQL, time.Now().Add(-age).UnixNano(), limit))
 	}
 	if err == nil {
 		var more int64
@@ -160,7 +160,7 @@ func (p *Pruner) ForgetDeadLetters(ctx context.Context, age time.Duration, limit
 func (p *Pruner) pruneOrphanedDeadLetters(ctx context.Context, limit int64) (total int64, err error) {
 	for total < limit {
 		var webhook string
-		err := p.db.QueryRow(ctx, goneWebhookSQL).Scan(&webhook)
+		err := p.db.QueryRow(ctx, deletedWebhookSQL).Scan(&webhook)
 		if errors.Is(err, sql.ErrNoRows) {
 			return total, nil
 		}

@@ -80,8 +80,8 @@ const (
 	secretsOfPage  = secretsAfter + " AND (chat_jid, sender_jid, message_id) <= ($5, $6, $7)"
 	secretsPageSQL = "SELECT chat_jid, sender_jid, message_id, expires_at FROM whatsmeow_message_secrets WHERE " + secretsAfter +
 		" ORDER BY our_jid, chat_jid, sender_jid, message_id LIMIT $5"
-	forgetSecretsSQL = "DELETE FROM whatsmeow_message_secrets WHERE " + secretsOfPage + " AND expires_at < $8"
-	dateSecretsSQL   = "UPDATE whatsmeow_message_secrets SET expires_at = $8 WHERE " + secretsOfPage + " AND expires_at IS NULL"
+	pruneSecretsSQL    = "DELETE FROM whatsmeow_message_secrets WHERE " + secretsOfPage + " AND expires_at < $8"
+	setSecretExpirySQL = "UPDATE whatsmeow_message_secrets SET expires_at = $8 WHERE " + secretsOfPage + " AND expires_at IS NULL"
 )
 
 // sweepSecrets reads the next page of the current device's secrets, deletes the expired ones, and sets the expiry of those that have
@@ -106,10 +106,10 @@ func (p *Pruner) sweepSecrets(ctx context.Context, pos *Sweep, limit int) (delet
 			last[0], last[1], last[2], database.Micros(t)))
 	}
 	if err == nil && expired {
-		deleted, err = change(forgetSecretsSQL, now)
+		deleted, err = change(pruneSecretsSQL, now)
 	}
 	if err == nil && undated {
-		_, err = change(dateSecretsSQL, now.Add(device.PollSecretTTL))
+		_, err = change(setSecretExpirySQL, now.Add(device.PollSecretTTL))
 	}
 	if err == nil {
 		pos.after = last

@@ -19,7 +19,7 @@ var (
 	//go:embed statements/put_dead_letters.sql
 	putDeadLettersSQL string
 	//go:embed statements/drop_dead_letters.sql
-	dropDeadLettersSQL string
+	deleteDeadLettersSQL string
 )
 
 const deadLetterColumns = `SELECT number, webhook, cliente, sequence, event_id, tries, status, reason, marked, attempts, first_attempt
@@ -129,5 +129,5 @@ func (d *Deliveries) DropDeadLetters(ctx context.Context, letters map[*ownership
 			e.add(o, l.Webhook, l.Sequence)
 		}
 	}
-	return d.putEntries(ctx, dropDeadLettersSQL, e)
+	return d.putEntries(ctx, deleteDeadLettersSQL, e)
 }

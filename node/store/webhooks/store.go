@@ -24,7 +24,7 @@ var (
 	//go:embed statements/place_cursors.sql
 	placeCursorsSQL string
 	//go:embed statements/since.sql
-	sinceSQL string
+	cursorsSinceSQL string
 	//go:embed statements/measure_webhook.sql
 	measureWebhookSQL string
 	//go:embed statements/count_webhook.sql
@@ -123,7 +123,7 @@ func (s *Store) PutWebhook(ctx context.Context, w account.Webhook, from account.
 // that starts in the meantime gets no cursor, so it is read from its beginning.
 func (s *Store) cursorsSince(ctx context.Context, w account.Webhook, since time.Time) (putCursors func(ctx context.Context) error, err error) {
 	type row struct{ cliente, sequence int64 }
-	rows, err := s.db.Query(ctx, sinceSQL, w.Cliente, database.Micros(since))
+	rows, err := s.db.Query(ctx, cursorsSinceSQL, w.Cliente, database.Micros(since))
 	list, err := dbutil.ConvertRowFn[row](func(from dbutil.Scannable) (r row, err error) {
 		return r, from.Scan(&r.cliente, &r.sequence)
 	}).NewRowIter(rows, err).AsList()
