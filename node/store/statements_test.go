@@ -112,7 +112,7 @@ var exemptWrites = map[string]int{
 	"fence.raiseSQL":                  1,
 	"fence.settleSQL":                 1,
 
-	// A quarantine is written on behalf of a dead process: see admin/crashes.go.
+	// A quarantine is written on behalf of a dead process: see admin/quarantine.go.
 	"admin.quarantineSQL": 1,
 
 	// These depend on the age or number of rows, not on the owner.

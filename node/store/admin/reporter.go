@@ -13,7 +13,7 @@ import (
 	"session-manager/node/store/fence"
 )
 
-//go:embed statements/put_states.sql
+//go:embed statements/put_snapshots.sql
 var putSnapshotsSQL string
 
 // Reporter stores the state of one account's session, so that any node can describe the account.

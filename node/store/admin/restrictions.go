@@ -15,7 +15,7 @@ import (
 var (
 	//go:embed statements/fenced/lift_restriction.sql
 	liftRestrictionSQL string
-	//go:embed statements/fenced/end_rest.sql
+	//go:embed statements/fenced/end_quarantine.sql
 	endQuarantineSQL string
 	//go:embed statements/fenced/put_chat_limit.sql
 	putChatLimitSQL string

@@ -25,7 +25,7 @@ import (
 // so that the next owner can continue. Other rows have the hash of a ciphertext as their key. An announcement's key
 // starts with chunkPrefix, followed by a byte that defines the download order.
 
-//go:embed statements/fenced/put_piece.sql
+//go:embed statements/fenced/put_buffered.sql
 var putBufferedSQL string
 
 // History stores the progress of a device's history sync, and the names that the sync delivers.

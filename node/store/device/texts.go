@@ -17,7 +17,7 @@ import (
 // the oldest are deleted earlier. The owner measures them whenever it has added TrimThreshold bytes.
 
 var (
-	//go:embed statements/fenced/keep_text.sql
+	//go:embed statements/fenced/put_text.sql
 	putTextSQL string
 	//go:embed statements/fenced/trim_texts.sql
 	trimTextsSQL string

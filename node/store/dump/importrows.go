@@ -16,7 +16,7 @@ import (
 var (
 	//go:embed statements/add_pairs.sql
 	addPairsSQL string
-	//go:embed statements/know_pairs.sql
+	//go:embed statements/mark_pairs_known.sql
 	markPairsKnownSQL string
 )
 

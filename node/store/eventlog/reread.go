@@ -11,7 +11,7 @@ import (
 // A statement that got no response may have stored an event, or may still do so. Readers are waiting for that event, so
 // the log is read again in the background instead of with the next event.
 
-//go:embed statements/last_number.sql
+//go:embed statements/last_sequence.sql
 var lastSequenceSQL string
 
 const (

@@ -16,7 +16,7 @@ import (
 	"session-manager/node/store/fence"
 )
 
-//go:embed statements/sent.sql
+//go:embed statements/delivery_state.sql
 var deliveryStateSQL string
 
 const storedSendSQL = `SELECT f.generation, f.revision, s.message_id, s.body_hash, s.done, s.sent_at

@@ -12,7 +12,7 @@ import (
 )
 
 var (
-	//go:embed statements/count.sql
+	//go:embed statements/advance_counter.sql
 	advanceCounterSQL string
 	//go:embed statements/bind_backup.sql
 	bindBackupSQL string

@@ -14,7 +14,7 @@ import (
 )
 
 var (
-	//go:embed statements/birth.sql
+	//go:embed statements/read_identity.sql
 	readIdentitySQL string
 	//go:embed statements/new_generation.sql
 	newGenerationSQL string

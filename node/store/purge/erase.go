@@ -24,7 +24,7 @@ import (
 var (
 	//go:embed statements/erase_events.sql
 	eraseEventsSQL string
-	//go:embed statements/forsake.sql
+	//go:embed statements/delete_unpaired.sql
 	deleteUnpairedSQL string
 	//go:embed statements/never_paired.sql
 	neverPairedSQL string

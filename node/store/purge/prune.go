@@ -13,23 +13,23 @@ import (
 // These deletions don't check the fence: they depend on age alone, not on who owns the account.
 
 var (
-	//go:embed statements/erase_letters.sql
+	//go:embed statements/erase_dead_letters.sql
 	eraseDeadLettersSQL string
-	//go:embed statements/forget_files.sql
+	//go:embed statements/prune_files.sql
 	pruneFilesSQL string
-	//go:embed statements/forget_texts.sql
+	//go:embed statements/prune_texts.sql
 	pruneTextsSQL string
 	//go:embed statements/old_texts.sql
 	oldTextsSQL string
-	//go:embed statements/forget_sends.sql
+	//go:embed statements/prune_sends.sql
 	pruneSendsSQL string
-	//go:embed statements/forget_events.sql
+	//go:embed statements/prune_events.sql
 	pruneEventsSQL string
 	//go:embed statements/trim_events.sql
 	trimEventsSQL string
-	//go:embed statements/forget_dead_letters.sql
+	//go:embed statements/prune_dead_letters.sql
 	pruneDeadLettersSQL string
-	//go:embed statements/gone_webhook.sql
+	//go:embed statements/deleted_webhook.sql
 	deletedWebhookSQL string
 )
 

@@ -18,7 +18,7 @@ var (
 	redriveSQL string
 	//go:embed statements/put_dead_letters.sql
 	putDeadLettersSQL string
-	//go:embed statements/drop_dead_letters.sql
+	//go:embed statements/delete_dead_letters.sql
 	deleteDeadLettersSQL string
 )
 

@@ -23,7 +23,7 @@ import (
 var (
 	//go:embed statements/place_cursors.sql
 	placeCursorsSQL string
-	//go:embed statements/since.sql
+	//go:embed statements/cursors_since.sql
 	cursorsSinceSQL string
 	//go:embed statements/measure_webhook.sql
 	measureWebhookSQL string

@@ -17,7 +17,7 @@ import (
 // is needed. That is safe. The record is true whoever owns the account, repeating it has no effect, and a false one
 // could at worst cause a quarantine. Only the owner can end a quarantine early, and that write is fenced.
 
-//go:embed statements/convict.sql
+//go:embed statements/quarantine.sql
 var quarantineSQL string
 
 const (

@@ -15,7 +15,7 @@ import (
 // This file scans logs backward for the lists of chats and messages (package chats). Any node may do so, not only the
 // owner.
 
-//go:embed statements/back.sql
+//go:embed statements/scan_backward.sql
 var scanBackwardSQL string
 
 const (
