@@ -1,11 +1,11 @@
 # The local cluster: a load balancer on 127.0.0.1:3001, three nodes, three etcd members, Postgres.
-#   docker compose run --rm secrets                        once: makes deploy/secrets
-#   docker compose up                                      against the real WhatsApp
-#   docker compose --env-file deploy/emulator.env up       against the emulator
-# More nodes: --scale node=5. Works with docker-compose 1.29 and with compose v2.
+#   docker compose run --rm secrets                        run once to generate deploy/secrets
+#   docker compose up                                      connect to the real WhatsApp
+#   docker compose --env-file deploy/emulator.env up       connect to the emulator
+# Add nodes with --scale node=5. Works with docker-compose 1.29 and Compose v2.
 #
-# Two networks: what faces callers is on "front", and etcd and Postgres are on "back" alone, which leads nowhere else.
-# etcd takes nobody without a certificate of its own authority, nor do nodes one another.
+# Client traffic uses the "front" network. etcd and Postgres are only on "back", which has no external access.
+# Connections from nodes to etcd, and between nodes, use mutual TLS with separate CAs.
 
 x-logging: &logging
   driver: json-file
@@ -39,7 +39,7 @@ services:
     cpus: 1.0
     stop_grace_period: 5s
     logging: *logging
-    # Green once the load balancer has a node that is ready.
+    # Healthy once the load balancer has a ready node.
     healthcheck:
       test: [CMD, bash, -c, "exec 3<>/dev/tcp/127.0.0.1/3001 && printf 'GET /readyz HTTP/1.0\\r\\n\\r\\n' >&3 && grep -q '200 OK' <&3"]
       interval: 2s
@@ -80,7 +80,7 @@ services:
     depends_on: [etcd1, etcd2, etcd3, postgres]
     mem_limit: 2g
     cpus: 2.0
-    # Longer than the node's own drain timeout, so that it is never killed while it drains.
+    # Longer than the node's drain timeout, so that a node is never killed while it drains.
     stop_grace_period: 40s
     logging: *logging
     healthcheck:
@@ -145,7 +145,7 @@ services:
   postgres:
     image: postgres:15
     restart: unless-stopped
-    command: [postgres, -c, max_connections=300] # 20 for each node: enough for --scale node=14
+    command: [postgres, -c, max_connections=300] # 20 per node, enough for --scale node=14
     environment:
       POSTGRES_USER: session_manager
       POSTGRES_DB: session_manager
@@ -183,7 +183,7 @@ services:
     stop_grace_period: 2s
     logging: *logging
 
-  # Makes what the containers keep secret, with the tools of the image that builds the node.
+  # Generates the secrets, using the tools in the Dockerfile's build stage.
   secrets:
     image: session-manager-build:local
     build:

@@ -1,21 +1,21 @@
-# The node (the default), and the emulator of WhatsApp (--target emulator): each one static binary, nothing else.
-# deploy/tools/image makes them without a daemon: it knows the instructions below "FROM scratch" that are there now, and refuses others.
+# Builds the node image (the default) and the WhatsApp emulator image (--target emulator). Each runs one static binary.
+# deploy/tools/image builds the same images without a Docker daemon. In the scratch stages it supports only the instructions used here.
 FROM golang:1.26-bookworm AS build
 WORKDIR /src
 COPY go.mod go.sum ./
 RUN go mod download
 COPY . .
 ARG VERSION=dev
-# /data belongs to the user that runs the node; a volume takes that over.
+# /out/data becomes /data, owned by the node's user. A volume mounted there inherits that owner.
 RUN CGO_ENABLED=0 go build -trimpath -ldflags "-s -w -X main.version=${VERSION}" -o /out/ ./cmd/session-manager ./cmd/whatsapp-emulator \
  && mkdir /out/data
 
-# What plays WhatsApp when the cluster is tried out. It is no part of the node's image.
+# The emulator replaces WhatsApp for trying out the cluster. It is not part of the node image.
 FROM scratch AS emulator
 LABEL org.opencontainers.image.licenses="GPL-3.0-or-later AND MPL-2.0 AND Apache-2.0 AND MIT AND BSD-3-Clause" \
       org.opencontainers.image.description="Stand-in for WhatsApp; sources Apache-2.0, the binary as a whole GPL-3.0: session-manager licenses"
 COPY --from=build /out/whatsapp-emulator /
-# What phones and clients send is kept here until the end.
+# The emulator stores uploaded media here until it exits.
 COPY --from=build --chown=65532:65532 /out/data /tmp
 USER 65532:65532
 VOLUME /tmp

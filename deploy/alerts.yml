@@ -1,5 +1,5 @@
-# Alerting rules for Prometheus. deploy/README.md, "Alerts", says how to use them; `row` is the row to read there, under
-# "When something is wrong". severity is critical where messages are lost or wait, and warning where there is time until the morning.
+# Prometheus alerting rules. See "Alerts" in deploy/README.md for setup. The `row` annotation names the matching row in that page's
+# troubleshooting table. Severity is critical if messages are lost or delayed, and warning if the problem can wait until morning.
 groups:
   - name: session-manager
     rules:
@@ -96,7 +96,7 @@ groups:
           summary: "Accounts that wait, as WhatsApp refuses the version of their node: {{ $value }}"
           row: code `CLIENT_OUTDATED`
 
-      # Three messages at least: where few are sent, one is already more than 5 percent.
+      # Require at least three failures, because at low volume a single one exceeds 5 percent.
       - alert: SessionManagerSendsFail
         expr: >-
           sum by (job) (rate(session_manager_sends_total{outcome=~"failed|unknown|no_answer|reached_nobody|upload_failed|store_.*"}[10m]))

@@ -1,13 +1,12 @@
 #!/bin/sh
-# Brings the very docker-compose.yml up with the emulator, uses it through the load balancer
-# while disturb.sh kills, pauses and cuts off containers, and takes it down again. Everything
-# that it starts belongs to a project of its own, on ports that Docker chooses.
+# Starts the unmodified docker-compose.yml with the emulator, sends traffic through the load balancer while disturb.sh kills, pauses and
+# disconnects containers, and then tears everything down. It uses its own Compose project, on ports that Docker chooses.
 set -eu
 cd "$(dirname "$0")/.."
 export PROJECT="session-manager-test-$$"
 export PUBLIC_ADDRESS=127.0.0.1:0 EMULATOR_ADDRESS=127.0.0.1:0
 work=$(mktemp -d)
-# fail says why at once, and finish says it again below the containers' logs.
+# fail prints the reason immediately, and finish repeats it after the container logs.
 fail() { reason=$*; echo "compose-test: $reason" >&2; exit 1; }
 . deploy/compose.sh
 
@@ -46,10 +45,10 @@ echo "== images"
 if [ -z "${CI:-}" ] || [ -n "${TEST_ALL:-}" ]; then
     deploy/standins/build.sh golang
     compose run --rm secrets >"$work/secrets" 2>&1 || { tail -50 "$work/secrets"; fail "no secrets were made"; }
-    # One after the other: the second finds what the first has compiled.
+    # Build sequentially, so that the second build reuses the first one's cache.
     { compose build node && compose build emulator; } >"$work/build" 2>&1 || { tail -50 "$work/build"; fail "the images were not built"; }
 else
-    # The gate compiles once: the Dockerfile's last stages, with the programs of make build.
+    # To avoid compiling twice in the gate, build the Dockerfile's final stages from the binaries of make build.
     deploy/standins/build.sh
     deploy/secrets.sh bin/session-manager >"$work/secrets" 2>&1 || { cat "$work/secrets"; fail "no secrets were made"; }
     for program in session-manager whatsapp-emulator; do
@@ -78,12 +77,12 @@ done
 echo "== use, while it is disturbed"
 API_KEY=$(cat deploy/secrets/admin_key)
 export API_KEY
-# The exit code of a pipeline is tee's.
+# A pipeline returns tee's exit code, so record a failure in a file.
 { bin/bench smoke --url "http://$(compose port lb 3001)" --emulator "http://$(compose port emulator 4000)" \
     --incoming "$work/acknowledged" deploy/disturb.sh 2>&1 || touch "$work/failed"; } | tee "$work/use"
 [ ! -e "$work/failed" ] || fail "$(tail -n 25 "$work/use")"
 
-# What was acknowledged to WhatsApp is the cluster's to deliver: it is among the events.
+# Every message that was acknowledged to WhatsApp must be stored as an event.
 sort "$work/acknowledged" >"$work/want"
 compose exec -T postgres psql -U session_manager -d session_manager -Atc "SELECT substr(identity, strpos(identity, '/') + 1) FROM events UNION SELECT message_id FROM outbox" | tr -d '\r' | sort >"$work/have"
 lost=$(comm -23 "$work/want" "$work/have" | wc -l)

@@ -1,4 +1,4 @@
-# Sourced by compose-test.sh and disturb.sh: the containers of $PROJECT.
+# Helpers for the containers of the Compose project $PROJECT. Sourced by compose-test.sh and disturb.sh.
 # shellcheck shell=sh
 
 if docker compose version >/dev/null 2>&1; then
@@ -7,7 +7,7 @@ else
     compose() { docker-compose -p "$PROJECT" --env-file deploy/emulator.env "$@"; }
 fi
 
-# until_true SECONDS WHAT COMMAND... waits for a condition, and names it where it does not come.
+# until_true SECONDS WHAT COMMAND... retries COMMAND until it succeeds. After SECONDS it fails with a message that names WHAT.
 until_true() {
     limit=$1 what=$2 since=$(date +%s)
     shift 2
@@ -17,25 +17,25 @@ until_true() {
     done
 }
 
-# status is the cluster as a node behind the load balancer sees it: NODE STATE ALIVE ADDRESS SESSIONS OWNED ...
+# status prints one line per node, fetched through the load balancer: NODE STATE ALIVE ADDRESS SESSIONS OWNED ...
 status() {
     SESSION_MANAGER_API_KEY=$(cat deploy/secrets/admin_key) bin/session-manager status --url "http://$(compose port lb 3001)" 2>/dev/null | grep -E ' (true|false) '
 }
 
-# containers are their states, healths (none to ask: healthy), names, and which health checks failed of late.
+# containers prints each container's state, health, name and recent failed health checks. One without a health check counts as healthy.
 containers() {
     # shellcheck disable=SC2046
     docker inspect -f '{{.State.Status}} {{with .State.Health}}{{.Status}}{{else}}healthy{{end}} {{.Name}}{{with .State.Health}}{{range .Log}}{{if .ExitCode}} {{.ExitCode}} {{printf "%q" .Output}}{{end}}{{end}}{{end}}' $(compose ps -q)
 }
 
-# is_whole N: N nodes are ready and alive, no other is known, and each container is healthy.
+# is_whole N succeeds if the cluster has exactly N nodes, all are ready and alive, and every container is healthy.
 is_whole() {
     members=$(status) || return 1
     [ "$(echo "$members" | grep -cE ' ready +true ')" = "$1" ] && [ "$(echo "$members" | wc -l)" = "$1" ] || return 1
     states=$(containers) && ! echo "$states" | grep -qv '^running healthy '
 }
 
-# whole N waits until is_whole. The bound is what a slow machine needs to start all containers.
+# whole N waits until is_whole succeeds. The timeout allows a slow machine to start all containers.
 whole() {
     until_true 120 "$1 nodes, ready and healthy" is_whole "$1" && return
     { status || true; containers; } >&2

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Fails where the tests of a package cover less of its statements than they should.
+# Fails if the statement coverage of any package is below PERCENT.
 #   coverage.sh PERCENT PACKAGE...
 set -eu
 want=$1

@@ -1,13 +1,13 @@
 #!/bin/sh
-# Disturbs the containers of $PROJECT while somebody uses them, one thing after the other; each
-# time the cluster must be whole again. What hurts most is chosen: the node that owns most.
+# Injects faults into the containers of $PROJECT, one at a time, and waits for the cluster to recover after each. Node faults target the
+# node that owns the most accounts.
 set -eu
 cd "$(dirname "$0")/.."
 . deploy/compose.sh
 
 busiest() { status | sort -k6,6nr | awk '$6 > 0 {print $1; exit}'; }
 name() { docker inspect -f '{{.Name}}' "$1" | tr -d /; }
-# disturb WHAT: tells, and chooses $node.
+# disturb WHAT sets $node to the busiest node and announces the fault.
 disturb() {
     until_true 30 "a node that owns somebody" owned
     begun=$(date +%s)
@@ -17,20 +17,20 @@ owned() { node=$(busiest) && [ -n "$node" ]; }
 moved() { members=$(status) && ! echo "$members" | awk -v n="$node" '$1 == n && $6 > 0' | grep -q .; }
 back() { whole "${1:-3}"; echo "   whole again after $(($(date +%s) - begun)) s"; }
 
-# scale N: so many nodes. Compose leaves the volume of a container that it removes.
+# scale N scales to N nodes, and deletes the volumes that Compose leaves behind when it removes a container.
 scale() {
     # shellcheck disable=SC2046
     volumes=$(docker inspect -f '{{range .Mounts}}{{if eq .Type "volume"}}{{.Name}} {{end}}{{end}}' $(compose ps -q node))
     said=$(compose up -d --no-recreate --scale node="$1" 2>&1) || { echo "$said" >&2; return 1; }
     for volume in $volumes; do
-        # One that is in use cannot be removed.
+        # This fails harmlessly for a volume that is still in use.
         docker volume rm "$volume" >/dev/null 2>&1 || true
     done
 }
 
-# crash ends a process as the kernel does, so that the restart policy is what brings it back;
-# who is not root can only tell Docker, which then leaves it down. It returns when another
-# process runs: until Docker and the cluster notice, the old one passes for healthy.
+# crash kills a container's process directly, so that the restart policy has to bring it back. Without root it falls back to docker kill,
+# which bypasses the policy and needs docker start. It waits for the new process, because the old one still looks healthy until Docker and
+# the cluster notice the crash.
 crash() {
     pid=$(process "$1")
     [ "$pid" -gt 1 ] || { echo "$(name "$1") does not run, so it cannot crash" >&2; return 1; }
@@ -40,11 +40,11 @@ crash() {
 process() { docker inspect -f '{{.State.Pid}}' "$1"; }
 another() { now=$(process "$1") && [ "$now" -gt 1 ] && [ "$now" != "$2" ]; }
 
-# cut_off takes a node off both networks, put_back undoes it.
+# cut_off disconnects $node from both networks, and put_back reconnects it.
 cut_off() { for network in front back; do docker network disconnect "${PROJECT}_$network" "$node"; done; }
 put_back() { for network in front back; do docker network connect --alias node "${PROJECT}_$network" "$node"; done; }
 
-# A pause or a cut must not outlive this script.
+# Never leave a node paused or disconnected when the script exits.
 node=""
 release() { docker unpause "$node" || put_back || true; }
 trap 'release >/dev/null 2>&1' EXIT
@@ -62,7 +62,7 @@ crash "$node"
 back
 
 disturb "pause of 10 s"
-# runc cannot always freeze a container in which a health check begins.
+# Retry, because runc can fail to freeze a container while a health check is starting.
 until_true 30 "Docker pauses $(name "$node")" docker pause "$node" >/dev/null
 sleep 10
 docker unpause "$node" >/dev/null

@@ -1,6 +1,6 @@
 #!/bin/sh
-# From installed programs to the first message, without a phone, as a user types it: five commands, and what a person waits for between
-# them. It leaves the processes running.
+# Sends a first message through the emulator, using the installed programs. It runs the five commands that a new user types, waits for the
+# servers in between, and leaves them running.
 set -eu
 answers() { curl -sf --retry 100 --retry-delay 1 --retry-connrefused -o answer "$1"; }
 

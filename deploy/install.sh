@@ -1,5 +1,5 @@
 #!/bin/sh
-# Installs what tests and measurements need and this machine lacks: on Debian, as root or by sudo.
+# Installs missing dependencies of the tests and benchmarks. Needs Debian, and root or sudo.
 #   install.sh gcc postgres network docker nginx haproxy node-express npm python systemd openssl pgbouncer chromium promtool curl
 #              debootstrap rpm libdeflate
 set -eu
@@ -34,8 +34,7 @@ sudo=""
 if [ "$(id -u)" != 0 ]; then
     sudo=sudo
 fi
-# Tests and measurements run servers of their own; Debian's must not start one: not now, and not
-# when the machine starts.
+# Tests and benchmarks start their own servers, so keep Debian's packages from starting any, both during installation and at boot.
 policy=/usr/sbin/policy-rc.d
 if [ ! -e $policy ]; then
     trap '$sudo rm -f $policy' EXIT

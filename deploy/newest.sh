@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Runs the tests with the newest whatsmeow that go get finds, in a copy of this tree: go.mod and go.sum stay as they are.
+# Runs the tests against the latest whatsmeow. It works in a copy of this tree, so go.mod and go.sum don't change.
 #
-#   deploy/newest.sh               # all tests, as make test
-#   deploy/newest.sh PACKAGE...    # these alone, such as ./node/session
+#   deploy/newest.sh               # all tests, like make test
+#   deploy/newest.sh PACKAGE...    # only these packages, such as ./node/session
 #
-# At the end it names the version and the tests that failed. WHATSMEOW=VERSION tries another one than the newest.
+# It ends by printing the version and any failed tests. Set WHATSMEOW=VERSION to test a specific version.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 module=go.mau.fi/whatsmeow
@@ -12,7 +12,7 @@ module=go.mau.fi/whatsmeow
 copy=$(mktemp -d)
 trap 'rm -rf "$copy"' EXIT
 git ls-files -z --cached --others --exclude-standard | while IFS= read -r -d '' file; do
-    if [ -e "$file" ]; then printf '%s\0' "$file"; fi # else it was deleted, and not committed yet
+    if [ -e "$file" ]; then printf '%s\0' "$file"; fi # skip uncommitted deletions
 done | xargs -0 cp --parents -t "$copy"
 
 pinned=$(go list -m -f '{{.Version}}' $module)
@@ -20,7 +20,7 @@ cd "$copy"
 go get "$module@${WHATSMEOW:-latest}"
 go mod tidy
 tried=$(go list -m -f '{{.Version}}' $module)
-go run ./deploy/tools/licenses # else the notices are those of the pinned version
+go run ./deploy/tools/licenses # update the license notices, which a test checks
 echo "whatsmeow $tried, pinned is $pinned"
 
 summary() {

@@ -1,4 +1,4 @@
-# The .deb and the .rpm. deploy/release.sh calls nfpm with this; PROGRAMS is the directory of what was built for ARCH.
+# Defines the .deb and .rpm packages. deploy/release.sh runs nfpm with PROGRAMS set to the directory of the files built for ARCH.
 name: session-manager
 arch: ${ARCH}
 platform: linux
@@ -10,7 +10,7 @@ description: |-
   Runs many WhatsApp accounts, reliably, on many machines.
   Each account has one owner at a time among identical nodes, any node takes any HTTP request, and when a node dies its accounts
   are back on another one within seconds. whatsapp-emulator stands in for WhatsApp, to try things out without a phone.
-# As the image has it: the sources are Apache-2.0, and the programs link libsignal.
+# The same as the image's label: the sources are Apache-2.0, but the binaries link libsignal, which is under the GPL.
 license: GPL-3.0-or-later AND MPL-2.0 AND Apache-2.0 AND MIT AND BSD-3-Clause
 
 contents:
@@ -26,7 +26,7 @@ contents:
     dst: /usr/lib/systemd/system/session-manager.service
     expand: true
     file_info: {mode: 0644}
-  # Both are root's alone: the service gets copies. An upgrade keeps the file as it was changed.
+  # Only root can read the configuration and secrets; systemd gives the service copies. Upgrades keep local changes to the file.
   - src: deploy/session-manager.yaml
     dst: /etc/session-manager.yaml
     type: config|noreplace
@@ -57,7 +57,7 @@ scripts:
 
 overrides:
   deb:
-    depends: [ca-certificates, passwd, procps] # procps has /bin/kill, for systemctl reload
+    depends: [ca-certificates, passwd, procps] # procps provides /bin/kill for systemctl reload
   rpm:
     depends: [ca-certificates, /usr/sbin/useradd, /usr/bin/kill]
 
@@ -66,4 +66,4 @@ deb:
 rpm:
   compression: zstd:19
   summary: Runs many WhatsApp accounts, reliably, on many machines
-  buildhost: localhost # else the packages of two machines differ
+  buildhost: localhost # fixed, to make the package reproducible

@@ -1,17 +1,17 @@
 #!/bin/sh
-# Postgres on the machines node1, node2 and node3 of first-cluster.md: one is the primary, two are standbys, and each commit waits for one
-# of them. This runs on such a machine, on Debian as root:
-#   ssh root@node1 sh -s primary < deploy/postgres.sh    makes the primary, with the nodes' role and database
-#   ssh root@node2 sh -s standby < deploy/postgres.sh    deletes what the machine has, and copies the primary, whichever that is
-#   ssh root@node2 sh -s promote < deploy/postgres.sh    makes a standby the primary, once the former one is gone
-#   ssh root@node2 sh -s status < deploy/postgres.sh     says what it is
+# Sets up Postgres on node1, node2 and node3 for first-cluster.md: one primary and two standbys, with each commit waiting for one standby.
+# Run it as root on those Debian machines:
+#   ssh root@node1 sh -s primary < deploy/postgres.sh    sets up the primary, with the nodes' role and database
+#   ssh root@node2 sh -s standby < deploy/postgres.sh    deletes the local Postgres data and clones the current primary
+#   ssh root@node2 sh -s promote < deploy/postgres.sh    promotes a standby; the old primary must be down
+#   ssh root@node2 sh -s status < deploy/postgres.sh     prints the machine's role
 set -eu
 
 as_postgres() { runuser -u postgres -- "$@"; }
 
 configure() {
     for setting in "listen_addresses *" "synchronous_standby_names ANY 1 ($others)" "primary_conninfo $primary" \
-        "wal_receiver_timeout 5s" "wal_keep_size 1GB"; do # so much may be written while a standby is away
+        "wal_receiver_timeout 5s" "wal_keep_size 1GB"; do # how far a disconnected standby may fall behind
         pg_conftool "$version" "$name" set "${setting%% *}" "${setting#* }"
     done
     grep -q session_manager "$hba" || cat >>"$hba" <<END
@@ -27,7 +27,7 @@ main() {
     me=$(hostname)
     others=$(printf '%s\n' node1 node2 node3 | grep -vx "$me" | paste -sd, -)
     password=$(cat /etc/session-manager/postgres_password)
-    # A standby follows whichever of the others is the primary, and gives a dead one 2 s.
+    # A standby follows whichever other machine is the primary, and gives up on a dead one after 2 s.
     primary="host=$others user=standby application_name=$me target_session_attrs=primary tcp_user_timeout=2000"
     read -r version name _ _ _ data _ <<END
 $(pg_lsclusters -h)
@@ -38,7 +38,7 @@ END
     primary)
         configure
         pg_ctlcluster "$version" "$name" restart
-        # No standby is there yet to wait for.
+        # There is no standby yet, so a synchronous commit would block.
         as_postgres env PGOPTIONS='-c synchronous_commit=local' psql -q -v ON_ERROR_STOP=1 <<END
 CREATE ROLE session_manager LOGIN PASSWORD '$password';
 CREATE ROLE standby LOGIN REPLICATION PASSWORD '$password';
@@ -47,7 +47,7 @@ END
         ;;
     standby)
         configure
-        pg_ctlcluster "$version" "$name" stop || [ $? = 2 ] # it doesn't run
+        pg_ctlcluster "$version" "$name" stop || [ $? = 2 ] # 2 means that it wasn't running
         find "$data" -mindepth 1 -delete
         as_postgres pg_basebackup --pgdata="$data" --dbname="$primary" --checkpoint=fast
         as_postgres touch "$data/standby.signal"

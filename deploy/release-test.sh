@@ -1,7 +1,7 @@
 #!/bin/sh
-# Uses what make release has made, as its users do: the .deb on a bare Debian without Go, the .rpm, the image, the tar, and the sources
-# from a clone. Needs root. What is started is in a network of its own, where nobody else is.
-#   release-test.sh [DEBIAN]    # a tree that debootstrap has made, as below; it is changed
+# Tests the output of make release the way users install it: the .deb on a minimal Debian without Go, the .rpm, the image, the tarball,
+# and a build from a clone. Needs root. Servers run in an isolated network namespace.
+#   release-test.sh [DEBIAN]    # an existing debootstrap tree, created as below; the test modifies it
 set -eu
 cd "$(dirname "$0")/.."
 out=$PWD/bin/release
@@ -21,7 +21,7 @@ if [ ! -d "$debian" ]; then
         { tail -20 "$work/log"; fail "no Debian"; }
 fi
 
-# in_tree runs a command as root in a tree, and ends what that has started. Alone, it has a network with nobody else in it.
+# in_tree runs a command as root in a chroot, and kills any processes that it leaves behind. alone also isolates the network.
 in_tree() {
     # shellcheck disable=SC2016
     unshare --mount --pid --fork sh -ec 'mount -t proc proc "$0/proc"; exec chroot "$0" "$@"' "$@"
@@ -88,7 +88,7 @@ rpm -K --nosignature "$rpm"
 rpm -qpl "$rpm"
 same "what upgrades keep" "$(rpm -qp --qf '[%{FILEFLAGS:fflags} %{FILENAMES}\n]' "$rpm" | grep '^c')" "cn /etc/session-manager.yaml"
 inside 'userdel session-manager'
-# Its scripts run in the Debian, whose own packages rpm knows nothing of.
+# The package's scripts run in the Debian tree. rpm can't see dpkg's packages, hence --nodeps.
 rpm --root "$debian" -i --nodeps "$rpm" || fail "rpm can't install it"
 inside 'getent passwd session-manager; session-manager --version; echo "send-pace: 1s" >>/etc/session-manager.yaml'
 rpm --root "$debian" -e session-manager

@@ -1,16 +1,16 @@
 #!/bin/sh
-# Makes the packages, the images and their checksums for amd64 and arm64, in bin/release. The same commit makes the same bytes.
+# Builds the packages, images and checksums for amd64 and arm64 into bin/release. The build is reproducible.
 #   release.sh VERSION
 set -eu
 cd "$(dirname "$0")/.."
 VERSION=$1
 SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct 2>/dev/null || stat -c %Y go.mod)}
-GOFLAGS="${GOFLAGS:-} -buildvcs=false" # a clone without tags makes the same, too
+GOFLAGS="${GOFLAGS:-} -buildvcs=false" # keep the output independent of git tags
 export VERSION SOURCE_DATE_EPOCH GOFLAGS
-tag=$(echo "$VERSION" | tr + -) # images take no +
+tag=$(echo "$VERSION" | tr + -) # image tags can't contain +
 umask 022
 
-deploy/install.sh libdeflate # makes 1 MB less of it than gzip -9
+deploy/install.sh libdeflate # its archives are 1 MB smaller than those of gzip -9
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -24,7 +24,7 @@ for ARCH in amd64 arm64; do
     name=session-manager_${VERSION}_linux_$ARCH
     PROGRAMS=$work/$name
     export ARCH PROGRAMS
-    # The emulator is for trials: without inlined functions it takes 0.6 MB less of a package.
+    # The emulator's speed doesn't matter here, and disabling inlining saves 0.6 MB per package.
     GOARCH=$ARCH make -s programs BIN="$PROGRAMS" VERSION="$VERSION" EMULATOR_FLAGS=-gcflags=all=-l
 
     for image in session-manager whatsapp-emulator; do

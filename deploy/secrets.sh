@@ -1,7 +1,9 @@
 #!/bin/sh
-# secrets.sh [PROGRAM [DIR [NAMES]]] makes the secrets of a cluster, once: a second run changes nothing. DIR is closed to other users;
-# the files in it are readable, as the containers' users differ. PROGRAM is session-manager, and NAMES are those of etcd's members. By
-# default the secrets are for the containers of docker-compose.yml.
+# Generates a cluster's secrets in DIR. Existing secrets are kept, so it is safe to run again.
+#   secrets.sh [PROGRAM [DIR [NAMES]]]
+# PROGRAM is the session-manager binary, and NAMES are the subject alternative names of the etcd members. The defaults suit
+# docker-compose.yml. Only its owner can enter DIR, but the mounted files are world-readable because the containers run as different
+# users.
 set -eu
 manager=${1:-$(dirname "$0")/../bin/session-manager}
 dir=${2:-$(dirname "$0")/secrets}
@@ -19,14 +21,14 @@ if [ ! -s "$dir/api_keys" ]; then
     "$manager" keys make --file "$dir/api_keys" --name admin --clientes '*,operator' >"$dir/admin_key"
 fi
 
-# authority NAME makes one of its own: what it signs is let in, so that no other may be taken for it.
+# authority NAME creates a dedicated CA. Any certificate that it signs grants access, so it must not be shared with other services.
 authority() {
     [ ! -s "$dir/$1_ca" ] || return 0
     openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 3650 -subj "/CN=$1 of session-manager" \
         -addext basicConstraints=critical,CA:TRUE -addext keyUsage=critical,keyCertSign,cRLSign \
         -keyout "$dir/$1_ca_key" -out "$dir/$1_ca" 2>/dev/null
 }
-# certificate AUTHORITY NAME USES NAMES makes a key, and the authority's certificate for it.
+# certificate AUTHORITY NAME USES NAMES creates a key and a certificate signed by AUTHORITY.
 certificate() {
     [ ! -s "$dir/$2_cert" ] || return 0
     openssl req -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj "/CN=$2" -keyout "$dir/$2_key" -out "$dir/$2_request" 2>/dev/null
@@ -45,6 +47,6 @@ cd "$dir"
 chmod 0444 etcd_ca etcd_cert etcd_key etcd_client_cert etcd_client_key peer_ca peer_cert peer_key
 cd - >/dev/null
 chmod 0444 "$dir/cluster" "$dir/postgres_password" "$dir/pgpass" "$dir/api_keys"
-# In a container this runs as root, and the files are for whoever has the repository.
+# In a container this script runs as root, so give the files to the owner of the repository.
 [ "$(id -u)" != 0 ] || chown -R --reference="$(dirname "$0")" "$dir"
 echo "secrets are in $dir; the admin's API key is in $dir/admin_key"

@@ -1,25 +1,25 @@
-# Flags of "session-manager serve", without their dashes; "session-manager serve --help" explains each. As it stands, this is one node
-# alone: it needs neither etcd nor Postgres.
+# Each key is a flag of "session-manager serve" without the leading dashes; see "session-manager serve --help". As shipped, this file runs
+# a single node, which needs neither etcd nor Postgres.
 listen: 127.0.0.1:3001
 
-# Secrets are files in /etc/session-manager, and root's alone (0600). The service reads copies, which systemd makes when it starts:
-# /etc/session-manager/NAME is /run/credentials/session-manager.service/secrets_NAME. Remove the # in front of what is used.
+# Keep secrets in /etc/session-manager, readable only by root (0600). When the service starts, systemd copies /etc/session-manager/NAME to
+# /run/credentials/session-manager.service/secrets_NAME. Uncomment the lines that you need.
 #api-keys-file: /run/credentials/session-manager.service/secrets_api_keys
 #tls-cert-file: /run/credentials/session-manager.service/secrets_cert
 #tls-key-file: /run/credentials/session-manager.service/secrets_key
 
-# A node of a cluster: its name (default: the host's) and addresses, and the secret by which all nodes know one another.
+# For a cluster: this node's name (default: the host name), its addresses, and the shared secret that authenticates nodes to each other.
 #node-name: node1
 #peer-listen: 10.0.0.1:7001
 #gossip-listen: 10.0.0.1:7946
 #cluster-secret-file: /run/credentials/session-manager.service/secrets_cluster
 
-# Certificates for connections between nodes: on all nodes, or on none.
+# TLS between nodes. Enable it on all nodes or on none.
 #peer-tls-ca-file: /run/credentials/session-manager.service/secrets_peer_ca
 #peer-tls-cert-file: /run/credentials/session-manager.service/secrets_peer_cert
 #peer-tls-key-file: /run/credentials/session-manager.service/secrets_peer_key
 
-# What all nodes share: etcd (http:// where it asks for no certificate) and Postgres.
+# The cluster's etcd and Postgres. Use http:// if etcd doesn't use TLS.
 #etcd: [https://10.0.0.11:2379, https://10.0.0.12:2379, https://10.0.0.13:2379]
 #etcd-ca-file: /run/credentials/session-manager.service/secrets_etcd_ca
 #etcd-cert-file: /run/credentials/session-manager.service/secrets_etcd_client_cert

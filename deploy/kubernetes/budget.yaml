@@ -1,4 +1,4 @@
-# When machines are emptied, nodes go one at a time.
+# Evict at most one pod at a time when Kubernetes drains machines.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

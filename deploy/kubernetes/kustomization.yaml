@@ -6,7 +6,7 @@ resources:
   - services.yaml
   - budget.yaml
 
-# Where your cluster finds the image that `make image` builds.
+# Set this to the registry location of the image that `make image` builds.
 images:
   - name: session-manager
     newName: registry.example/session-manager
@@ -16,7 +16,7 @@ configMapGenerator:
   - name: settings
     envs: [settings.env]
 
-# README.md says how to make them. A change of one restarts the pods, one after the other.
+# README.md explains how to generate these files. Changing one triggers a rolling restart.
 secretGenerator:
   - name: secrets
     files:

@@ -1,4 +1,4 @@
-// Package kubernetes tests the manifests of this directory. It is a module of its own, so that the product needs nothing of Kubernetes.
+// Package kubernetes tests the manifests in this directory. It is a separate module to keep Kubernetes out of the product's dependencies.
 package kubernetes
 
 import (
@@ -17,7 +17,7 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// decode reads a manifest, and refuses fields that its kind doesn't have.
+// decode parses a manifest and rejects unknown fields.
 func decode(manifest []byte) (any, error) {
 	var kind metav1.TypeMeta
 	if err := yaml.Unmarshal(manifest, &kind); err != nil {
@@ -38,7 +38,7 @@ func decode(manifest []byte) (any, error) {
 	return into, errors.Join(append(strict, err)...)
 }
 
-// kustomization has the fields of kustomization.yaml that are used here.
+// kustomization holds the fields that kustomization.yaml uses.
 type kustomization struct {
 	metav1.TypeMeta
 	Resources []string
@@ -57,7 +57,7 @@ type kustomization struct {
 	}
 }
 
-// The manifests have no field that Kubernetes doesn't know, and fit together.
+// The manifests must contain only fields that Kubernetes knows, and their names and labels must match across files.
 func TestManifests(t *testing.T) {
 	var k kustomization
 	must(t, yaml.UnmarshalStrict(read(t, "kustomization.yaml"), &k))
@@ -106,12 +106,12 @@ func TestManifests(t *testing.T) {
 	if s := services[nodes.Spec.ServiceName]; s == nil || s.Spec.ClusterIP != corev1.ClusterIPNone {
 		t.Errorf("%q is no headless service", nodes.Spec.ServiceName)
 	}
-	if grace := *pod.Spec.TerminationGracePeriodSeconds; grace < 25+10 { // --drain-timeout, and until a node gives up
+	if grace := *pod.Spec.TerminationGracePeriodSeconds; grace < 25+10 { // --drain-timeout plus the delay before a forced exit
 		t.Errorf("a node may take longer to end than %d s", grace)
 	}
 }
 
-// A misspelt field is an error, also where only its case is wrong.
+// A misspelled field is an error, even if only its case is wrong.
 func TestMisspeltFields(t *testing.T) {
 	text := string(read(t, "node.yaml"))
 	for right, wrong := range map[string]string{"readinessProbe:": "readinesProbe:", "httpGet:": "httpget:", "  replicas:": "  replica:"} {

@@ -6,13 +6,13 @@ spec:
   replicas: 3
   serviceName: session-manager-nodes
   podManagementPolicy: Parallel # nodes don't wait for each other
-  minReadySeconds: 10 # in an upgrade, the next one follows so much later
+  minReadySeconds: 10 # delay between pods in a rolling upgrade
   selector: {matchLabels: {app.kubernetes.io/component: node}}
   template:
     metadata:
       labels: {app.kubernetes.io/component: node}
     spec:
-      # At SIGTERM a node hands its accounts over: 25 s (--drain-timeout), and 10 s until it gives up.
+      # On SIGTERM a node hands over its accounts for up to 25 s (--drain-timeout), and forces an exit 10 s later.
       terminationGracePeriodSeconds: 40
       automountServiceAccountToken: false
       enableServiceLinks: false
@@ -34,13 +34,13 @@ spec:
           envFrom:
             - configMapRef: {name: settings}
           env:
-            # A pod keeps its name, and gets another address each time.
+            # A pod keeps its name across restarts, but its address changes.
             - name: SESSION_MANAGER_NODE_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - name: POD_IP
               valueFrom: {fieldRef: {fieldPath: status.podIP}}
             - {name: SESSION_MANAGER_LISTEN, value: "0.0.0.0:3001"}
-            # An IPv6 address needs the brackets, and an IPv4 address may have them.
+            # Brackets are required for an IPv6 address and allowed for an IPv4 address.
             - {name: SESSION_MANAGER_PEER_LISTEN, value: "[$(POD_IP)]:7001"}
             - {name: SESSION_MANAGER_GOSSIP_LISTEN, value: "[$(POD_IP)]:7946"}
             - {name: SESSION_MANAGER_DATA, value: /data}
@@ -55,18 +55,18 @@ spec:
             - {name: peer, containerPort: 7001}
             - {name: gossip, containerPort: 7946}
             - {name: gossip-udp, containerPort: 7946, protocol: UDP}
-          # It answers 503 while it starts, drains, or can't reach etcd and the database, and then gets no requests.
+          # /readyz returns 503 while the node starts, drains, or can't reach etcd and the database. The pod then gets no traffic.
           readinessProbe:
             httpGet: {path: /readyz, port: http}
             periodSeconds: 1
             failureThreshold: 2
-          # It fails only if the process hangs: a node that waits for etcd or the database recovers by itself.
+          # /livez fails only if the process hangs. A node that is waiting for etcd or the database recovers without a restart.
           livenessProbe:
             httpGet: {path: /livez, port: http}
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 3
-          resources: # sizes.md says what your accounts need
+          resources: # see sizes.md for sizing
             requests: {cpu: 250m, memory: 512Mi}
             limits: {memory: 2Gi}
           securityContext:
@@ -83,4 +83,4 @@ spec:
     - metadata: {name: data}
       spec:
         accessModes: [ReadWriteOnce]
-        resources: {requests: {storage: 5Gi}} # files on their way: --media-space, --media-cache, and 1 GB of a phone's history
+        resources: {requests: {storage: 5Gi}} # media in transit (--media-space), --media-cache, and 1 GB for a history sync

@@ -1,4 +1,4 @@
-# Where callers go. Any node takes any request.
+# The service for API clients. Any node can serve any request.
 apiVersion: v1
 kind: Service
 metadata:
@@ -8,7 +8,7 @@ spec:
   ports:
     - {name: http, port: 3001, targetPort: http}
 ---
-# Gives each pod a name, such as session-manager-0.session-manager-nodes, also while it isn't ready: Prometheus asks each node.
+# Gives each pod a DNS name, such as session-manager-0.session-manager-nodes, even when it isn't ready, so Prometheus can scrape it.
 apiVersion: v1
 kind: Service
 metadata:

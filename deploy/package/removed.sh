@@ -1,5 +1,5 @@
 #!/bin/sh
-# After a removal: the accounts' keys stay, and whoever removes the package for good ("purge"; rpm knows no such thing) hears of them.
+# Runs after removal. The accounts' keys are never deleted. On a dpkg purge or an rpm removal, tell the operator where they are.
 set -e
 case $1 in remove | purge | 0) ;; *) exit 0 ;; esac
 if [ -d /run/systemd/system ]; then

@@ -1,8 +1,8 @@
 #!/bin/sh
-# Builds stand-ins for base images that cannot be pulled; see README.md. As root, on Debian. With "golang", also for what the Dockerfile
-# compiles with.
-# Nothing runs inside a container here: trees are made on the host and imported, which takes a
-# fraction of the time where Docker's file system is slow.
+# Builds substitutes for base images that cannot be pulled; see README.md. Needs root on Debian. With the argument "golang", it also
+# builds the Go image that the Dockerfile compiles in.
+# Nothing runs inside a container. The file trees are built on the host and imported, which is much faster if Docker's file system is
+# slow.
 set -eu
 cd "$(dirname "$0")"
 work=$(mktemp -d)
@@ -19,15 +19,14 @@ have() { present "$1" || timeout 120 docker pull -q "$1" >/dev/null 2>&1; }
 build() { docker build -q --label session-manager.standin="${4:-1}" -t "$1" -f "$2.Dockerfile" "$3" >/dev/null && echo "stand-in for $1: built"; }
 label() { docker image inspect -f '{{index .Config.Labels "session-manager.standin"}}' "$1" 2>/dev/null || true; }
 
-# One Debian with what all of them need: haproxy, postgres and Go each take their part of it.
+# need_debian builds the base image that the haproxy, postgres and Go images share.
 need_debian() {
     present $debian && return
     command -v debootstrap >/dev/null || { apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -qy --no-install-recommends debootstrap; } >/dev/null
     root=$work/debian
     debootstrap --variant=minbase --include=ca-certificates,haproxy,postgresql-15 bookworm "$root" http://deb.debian.org/debian >"$work/log" 2>&1 ||
         { cat "$work/log" >&2; exit 1; }
-    # Files cost time with each layer: documentation, archives, the cluster that the package made, and
-    # the compiler that Postgres would use for long queries.
+    # Every file slows down every layer, so remove documentation, package archives, the default Postgres cluster and Postgres's JIT.
     rm -rf "$root"/usr/share/doc "$root"/usr/share/man "$root"/usr/share/locale "$root"/usr/share/zoneinfo/right \
         "$root"/var/cache/apt/archives "$root"/var/lib/apt/lists "$root"/var/lib/postgresql/15 "$root"/etc/postgresql/15 \
         "$root"/usr/lib/postgresql/15/lib/bitcode "$root"/usr/lib/postgresql/15/lib/llvmjit* "$root"/usr/lib/x86_64-linux-gnu/libLLVM*
@@ -48,7 +47,7 @@ fi
 if ! have $etcd; then
     mkdir "$work/etcd" "$work/etcdctl"
     (cd ../.. && CGO_ENABLED=0 go build -trimpath -o "$work/etcd/etcd" go.etcd.io/etcd/server/v3)
-    # etcdctl's module has replacements, which "go install" refuses: it is built from a module of its own.
+    # "go install" rejects etcdctl's module because it has replace directives, so build it from a temporary module.
     (cd "$work/etcdctl" && go mod init etcdctl && go get go.etcd.io/etcd/etcdctl/v3@v3.7.3 &&
         CGO_ENABLED=0 go build -trimpath -o "$work/etcd/etcdctl" go.etcd.io/etcd/etcdctl/v3) >"$work/log" 2>&1 ||
         { cat "$work/log" >&2; exit 1; }
@@ -57,8 +56,7 @@ fi
 
 [ "${1:-}" = golang ] || exit 0
 
-# The Go image comes with the modules of go.mod, as a build may have no way to a proxy: others need
-# another stand-in.
+# The Go image includes the modules of go.mod, because builds may not reach a module proxy. Rebuild it when the modules change.
 modules=$(cat ../../go.mod ../../go.sum | sha256sum | cut -c1-16)
 case $(label $golang) in "" | "$modules") ;; *) docker image rm -f $golang >/dev/null ;; esac
 if ! have $golang; then

@@ -1,5 +1,5 @@
 #!/bin/sh
-# What the official image does with these variables, for a first start.
+# Initializes the database on first start, using the same environment variables as the official image.
 set -eu
 if [ "$(id -u)" = 0 ]; then
     cp "$POSTGRES_PASSWORD_FILE" /tmp/password

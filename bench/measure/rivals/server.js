@@ -1,4 +1,4 @@
-// GET /status as the product's ancestor answers it: one process, a Map of sessions.
+// Serves GET /status the way the product's Node.js predecessor does: from one process with a Map of sessions.
 'use strict';
 const express = require('express');
 

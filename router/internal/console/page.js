@@ -1,13 +1,13 @@
-// The page: who looks at it, and which view the URL's fragment names.
+// Entry point: signs the user in and routes the URL fragment to a view.
 import {ask, hasKey, pause, useKey} from "./console/api.js";
 import {at, el, field, form, show} from "./console/dom.js";
 import {language, t} from "./console/words.js";
 import {accounts} from "./console/accounts.js";
 
-let me = null; // what the key allows
-let view = new AbortController(); // ends what the present view does
+let me = null; // the key's permissions
+let view = new AbortController(); // aborts the current view's work
 
-// meet asks the node what the key allows, and for a key where there is none that it knows.
+// meet fetches the key's permissions, or shows the sign-in form if the key is missing or invalid.
 async function meet() {
   for (;;) {
     try {
@@ -47,7 +47,7 @@ function signIn(why = "") {
   key.focus();
 }
 
-// load returns a part that the list doesn't need. A browser may not ask for one again that it didn't get: then the page begins anew.
+// load imports a view on demand. Browsers may cache a failed import, so after a failure it reloads the page once the node responds.
 async function load(part, signal) {
   const loaded = await import(`./console/${part}.js`).catch(() => null);
   while (!loaded && !signal.aborted) {
@@ -57,7 +57,7 @@ async function load(part, signal) {
   return loaded;
 }
 
-// route shows the view of the URL's fragment, or the first that the key allows.
+// route shows the view that the URL fragment names, or the first one that the key allows.
 async function route() {
   if (!me) return;
   leave();
@@ -89,13 +89,13 @@ async function route() {
   for (const a of at("nav").children) a.ariaCurrent = a.id === `to-${name}` ? "page" : null;
   const title = at("main").querySelector("h1");
   document.title = `${title.textContent} · session-manager`;
-  if (place) title.focus({preventScroll: true}); // a reader says where it is; not on the first page
+  if (place) title.focus({preventScroll: true}); // announce the view to screen readers, except on the start page
   scrollTo(0, 0);
 }
 
 document.documentElement.lang = language;
 for (const e of document.querySelectorAll("[data-text]")) e.textContent = t(e.dataset.text);
-at("skip").addEventListener("click", e => { // the fragment names views
+at("skip").addEventListener("click", e => { // keep the fragment, which selects the view
   e.preventDefault();
   at("main").focus();
 });

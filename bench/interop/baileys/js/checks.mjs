@@ -1,5 +1,5 @@
-// What Baileys must find at the emulator, as it would at WhatsApp: one check after the other, each of which
-// may build on what those before it have left.
+// Checks that the emulator behaves toward Baileys as WhatsApp does. The checks run in order, and each may depend on the state that
+// earlier ones leave behind.
 import { createHash } from 'node:crypto'
 import { Companion, Curve, decryptPollVote, DisconnectReason, paired } from './companion.mjs'
 import {
@@ -7,15 +7,15 @@ import {
 } from './exchange.mjs'
 import { must, textOf, until, world } from './world.mjs'
 
-const ANA = '5491100000001' // whose companion most checks are about
-const BETO = '5491100000002' // a phone alone
-const CARO = '5491100000003' // another one
-const DORA = '5491100000004' // who asks to be let into a group
+const ANA = '5491100000001' // most checks use a companion of this phone
+const BETO = '5491100000002' // a phone without companions
+const CARO = '5491100000003' // another phone without companions
+const DORA = '5491100000004' // requests to join a group
 
-const OLD = [2, 3000, 1] // a version that the fault "outdated" is about
+const OLD = [2, 3000, 1] // a client version that the "outdated" fault rejects
 
 let ana, beto, caro, own // phones
-let companion, second // of Ana's number, and of the product's
+let companion, second // linked to Ana's phone and to the product's phone, respectively
 let everybody // a group
 
 async function shown(phone, id, text) {
@@ -30,7 +30,7 @@ async function got(c, id, text, from = 0) {
   return m
 }
 
-// between runs work and returns the events of it, as the referee saw them.
+// between runs work and returns the events that the referee recorded meanwhile.
 async function between(work) {
   const before = (await world.stats()).last_event
   await work()
@@ -242,7 +242,7 @@ export const checks = [
       ['de un teléfono, en el grupo', () => caro.write(everybody, 'de un teléfono, en el grupo')],
       ['del producto, en el grupo', () => world.product.send(everybody, 'del producto, en el grupo')]
     ]) {
-      // What answers a message that has begun a session begins none, so the loss is felt.
+      // Complete a round trip first. Until then, each message can start a new Signal session, which would hide the loss.
       await beto.shows(await companion.text(beto.jid, 'antes'))
       const first = await caro.write(ANA, 'antes')
       await got(companion, first, 'antes')
@@ -256,7 +256,7 @@ export const checks = [
 
   ['a second companion of the product\'s number: contacts that know it learn of it, and both receive', async () => {
     second = await paired(world.number)
-    // Ana's companion addresses the product by number, and has its devices in its cache.
+    // Ana's companion addresses the product by phone number and has cached its device list.
     await until('the news to be taken', async () => (await world.queued(companion.device)) === 0)
     const seen = await between(async () => {
       const id = await companion.text(own.jid, 'a los tres')
@@ -281,7 +281,7 @@ export const checks = [
     await world.product.received(poll)
     const meta = second.stanza(poll).content.find(n => n.tag === 'meta')
     must(meta?.attrs.polltype === 'creation', `beside a poll stands ${second.stanza(poll).content.map(n => n.tag)}`)
-    // Baileys adds a reporting token of its own to some messages only, by chance.
+    // Baileys adds a reporting token only to some messages, at random, so add one explicitly.
     const token = Buffer.from('sixteen bytes it')
     const reporting = { tag: 'reporting', attrs: {}, content: [{ tag: 'reporting_token', attrs: { v: '2' }, content: token }] }
     const id = await companion.sock.relayMessage(own.jid, { conversation: 'con constancia' }, { additionalNodes: [reporting] })
@@ -299,7 +299,7 @@ export const checks = [
     const ids = []
     for (let i = 1; i <= 12; i++) ids.push(await beto.write(ANA, `esperó ${i}`))
     ids.push(await world.product.send(ANA, 'esperó 13'))
-    for (const phone of [beto, caro]) await phone.do('read', { ids: [read] }) // one receipt tells of both
+    for (const phone of [beto, caro]) await phone.do('read', { ids: [read] }) // one receipt covers both readers
     const from = companion.log.length
     companion.connect()
     await companion.update('the end of what waited', u => u.receivedPendingNotifications === true, from)

@@ -1,5 +1,4 @@
-// A companion is one device that Baileys runs, unmodified: its state in memory, its events in a log
-// that a check can wait on.
+// A companion is a linked device run by unmodified Baileys. It keeps its state in memory and logs its events for checks to wait on.
 import './strict.mjs'
 import {
   default as makeWASocket, BufferJSON, Curve, decryptPollVote, DisconnectReason, initAuthCreds, proto,
@@ -9,12 +8,12 @@ import { LIMIT, world } from './world.mjs'
 
 export { Curve, decryptPollVote, DisconnectReason, WA_CERT_DETAILS }
 
-// The version that the emulator calls the current one.
+// The client version that the emulator treats as current.
 const VERSION = [2, 3000, 2000000000]
 
 const silent = { level: 'silent', child: () => silent, trace() {}, debug() {}, info() {}, warn() {}, error() {}, fatal() {} }
 
-// A key store that gives out copies, as one on disk does.
+// Keys is an in-memory key store. Like a store on disk, it returns copies.
 class Keys {
   constructor() { this.kept = new Map() }
   async get(type, ids) {
@@ -33,14 +32,14 @@ class Keys {
       }
     }
   }
-  // forget drops what is kept of a type, such as the sessions with everybody.
+  // forget deletes all entries of a type, such as all Signal sessions.
   forget(type) {
     for (const key of [...this.kept.keys()]) if (key.startsWith(`${type}/`)) this.kept.delete(key)
   }
 }
 
 export class Companion {
-  // copy of another companion's state: a second process that believes to be the same device.
+  // If copy is given, the companion clones that state and acts as a second process of the same device.
   constructor(number, copy) {
     this.number = number
     this.keys = copy ? copy.keys : new Keys()
@@ -49,12 +48,12 @@ export class Companion {
     this.sent = new Map()
     this.waiting = new Set()
     this.sockets = 0
-    this.stanzas = [] // messages and receipts as they came
+    this.stanzas = [] // raw message and receipt stanzas, in order of arrival
   }
 
   get device() { return this.creds.me?.id }
 
-  // connect opens a socket; a server that wants a restart gets one, as Baileys leaves to its user.
+  // connect opens a socket. It reconnects when the server asks for a restart, which Baileys leaves to the application.
   connect() {
     const turn = ++this.sockets
     const sock = makeWASocket({
@@ -65,7 +64,7 @@ export class Companion {
       shouldSyncHistoryMessage: () => false,
       getMessage: async key => this.sent.get(key.id),
       markOnlineOnConnect: false,
-      appStateMacVerification: { patch: true, snapshot: true }, // Baileys can look, and does not by itself
+      appStateMacVerification: { patch: true, snapshot: true }, // off by default in Baileys
       retryRequestDelayMs: 10,
       transactionOpts: { maxCommitRetries: 10, delayBetweenTriesMs: 10 }
     })
@@ -85,7 +84,7 @@ export class Companion {
 
   wake() { for (const look of this.waiting) look() }
 
-  // until waits for what find returns of the log from a place on, unless it is falsy.
+  // until waits for find to return a truthy value for the log entries starting at index from, and resolves to that value.
   until(what, find, from = 0) {
     return new Promise((resolve, reject) => {
       const look = () => {
@@ -100,14 +99,14 @@ export class Companion {
     })
   }
 
-  // update waits for a connection.update that fits.
+  // update waits for a matching connection.update event.
   update(what, fits, from = 0) {
     return this.until(what, log => log.find(e => e.name === 'connection.update' && fits(e.data))?.data, from)
   }
 
   opened(from = 0) { return this.update('an open connection', u => u.connection === 'open', from) }
 
-  // closed waits for the end of the connection and returns its code.
+  // closed waits for the connection to close and returns the status code.
   async closed(from = 0) {
     const end = await this.update('the end of the connection', u => u.connection === 'close', from)
     return end.lastDisconnect?.error?.output?.statusCode
@@ -115,7 +114,7 @@ export class Companion {
 
   qr() { return this.update('a QR code', u => u.qr).then(u => u.qr) }
 
-  // messages are all that arrived and could be read, by what a person sees of them.
+  // messages returns the received messages that were decrypted, without stubs.
   messages(from = 0) {
     return this.log.slice(from).filter(e => e.name === 'messages.upsert').flatMap(e => e.data.messages)
       .filter(m => m.message && !m.messageStubType)
@@ -127,11 +126,11 @@ export class Companion {
     return this.until(`message ${id}`, () => this.messages(from).find(m => m.key.id === id))
   }
 
-  // delivered waits until somebody has told that a message of ours has arrived.
+  // delivered waits for a delivery receipt for a sent message.
   delivered(id) { return this.receipt(id, [undefined, 'inactive']) }
 
-  // receipt waits until a message of ours has a receipt of one of these types. Baileys' own event of it cannot
-  // be waited for: of two receipts that come close together it may tell the lesser, the own phone's.
+  // receipt waits for a receipt of one of the given types for a sent message. It reads raw stanzas because Baileys' event is unreliable:
+  // when two receipts arrive close together, it may report only the one from the account's own phone.
   receipt(id, types) {
     const ids = n => [n.attrs.id, ...(n.content?.[0]?.content ?? []).map(item => item.attrs?.id)]
     return this.until(`a receipt of ${id}`, () => this.stanzas.some(n =>
@@ -159,14 +158,15 @@ export class Companion {
   }
 }
 
-// paired links a new companion to a phone and waits until it is in. state is where it begins; without one, in memory.
+// paired links a new companion to a phone and waits for it to log in. state is the initial auth state; the default is a new one in
+// memory.
 export async function paired(number, state) {
   const c = new Companion(number, state).connect()
   const device = (await world.phone(number).scan(await c.qr())).device
   await c.opened()
   if (c.device !== device) throw new Error(`it calls itself ${c.device}, the phone linked ${device}`)
-  // Baileys stores what a text did to its sessions only once the text has left. A message of the phone that it reads meanwhile would
-  // use a key twice.
+  // Wait for the history sync to finish. Baileys saves its Signal sessions only after a message is sent, so decrypting a message from the
+  // phone during a send would reuse a key.
   await c.until('the last piece of the phone\'s history', () => c.messages().some(m =>
     m.message.protocolMessage?.historySyncNotification?.syncType === proto.HistorySync.HistorySyncType.NON_BLOCKING_DATA))
   return c

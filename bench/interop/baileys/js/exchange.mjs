@@ -1,11 +1,11 @@
-// What a companion exchanges with phones and the product beside texts.
+// Checks for files and other non-text messages between a companion, phones and the product.
 import { downloadMediaMessage, normalizeMessageContent } from '@whiskeysockets/baileys'
 import { createHash, randomBytes } from 'node:crypto'
 import { must, textOf, until, world } from './world.mjs'
 
 const VOICE = 'audio/ogg; codecs=opus'
 
-// Each type as the product is asked for it, the mimetype that receivers are told, and how Baileys is asked for it.
+// Each entry has the type in the product's API, the MIME type that recipients see, and a function that builds the Baileys content.
 const types = [
   ['image', 'image/jpeg', data => ({ image: data, caption: 'mirá' })],
   ['video', 'video/mp4', data => ({ video: data, caption: 'mirá' })],
@@ -25,7 +25,7 @@ export async function filesWithPhones(companion, ana, beto) {
   const { id } = await beto.do('messages', { to: companion.number, type: 'video', file: { data: file.toString('base64') } })
   const m = await companion.received(id)
   must((await downloadMediaMessage(m, 'buffer', {})).equals(file), 'another file came')
-  await ana.shows(id) // it has the file now
+  await ana.shows(id) // the phone has downloaded the file
   await world.dropFiles()
   const gone = await downloadMediaMessage(m, 'buffer', {}).catch(error => error)
   must(gone.output?.statusCode === 410, `a deleted file: ${gone}`)

@@ -4,8 +4,8 @@ import { WA_CERT_DETAILS } from './companion.mjs'
 import { checks } from './checks.mjs'
 import { world } from './world.mjs'
 
-WA_CERT_DETAILS.PUBLIC_KEY = world.rootKey // instead of WhatsApp's own
+WA_CERT_DETAILS.PUBLIC_KEY = world.rootKey // trust the emulator's root key instead of WhatsApp's
 
-// Baileys leaves promises alone where its socket has ended; a failure that matters is a check's.
+// Baileys leaves rejections unhandled when a socket closes. Any failure that matters also fails a check.
 process.on('unhandledRejection', () => {})
 await run(checks)

@@ -1,11 +1,11 @@
-// Pairs an account as a gateway does that keeps its state in files, and has it chat with two contacts and a group. What it leaves on disk
-// is moved to the product (../import.go).
+// Pairs an account like a gateway that stores its state in files, and exchanges messages with two contacts and a group. The files are
+// then imported into the product (see ../import.go).
 import './strict.mjs'
 import { useMultiFileAuthState } from '@whiskeysockets/baileys'
 import { paired, WA_CERT_DETAILS } from './companion.mjs'
 import { must, textOf, world } from './world.mjs'
 
-WA_CERT_DETAILS.PUBLIC_KEY = world.rootKey // instead of WhatsApp's own
+WA_CERT_DETAILS.PUBLIC_KEY = world.rootKey // trust the emulator's root key instead of WhatsApp's
 
 const { directory, group, contacts } = world.moving
 const { state, saveCreds } = await useMultiFileAuthState(directory)
@@ -15,7 +15,7 @@ await account.until('the key of the address book', () => account.creds.myAppStat
 const hears = async (id, text) => {
   const m = await account.received(id)
   must(textOf(m.message) === text, `${text}: ${JSON.stringify(m.message)}`)
-  await world.product.received(id) // its ratchet is stored by then
+  await world.product.received(id) // the ratchet is saved before the receipt is sent
 }
 
 for (const round of ['uno', 'dos', 'tres']) {

@@ -1,6 +1,5 @@
-// As it comes, Baileys believes every signature: libsignal's verifySignature returns false, and
-// Baileys waits for an exception. A judge has to look, so here false throws. This module must be
-// imported before Baileys, which copies the function.
+// Makes Baileys verify signatures. By default it accepts all of them: libsignal's verifySignature returns false for a bad one, but
+// Baileys expects an exception. Import this module before Baileys, which keeps its own reference to the function.
 import { createRequire } from 'node:module'
 
 const curve = createRequire(import.meta.url)('libsignal/src/curve.js')
@@ -11,5 +10,5 @@ curve.verifySignature = (...args) => {
   return true
 }
 
-// libsignal prints keys; what this program has to say goes to standard output by itself.
+// Silence the console, because libsignal logs keys. The checks write directly to standard output.
 for (const level of ['log', 'info', 'warn', 'error', 'debug']) console[level] = () => {}

@@ -1,12 +1,11 @@
-// The world that the checks act in, as the driver (../run.go) made it: the emulator's control API and the
-// product's nodes, both by HTTP alone.
+// HTTP clients for the test environment that ../run.go starts: the emulator's control API and the product's nodes.
 
-// LIMIT is how long anything may take that merely has to happen, in ms: the machine may be busy.
+// LIMIT is the timeout for every wait, in milliseconds. It is generous because the machine may be busy.
 export const LIMIT = 45_000
 
 const given = JSON.parse(process.env.FIDELITY)
 
-// request returns the answer's headers, and its bytes.
+// request returns the response's headers and body. It throws on an error status.
 async function request(method, url, body, headers = {}) {
   const answer = await fetch(url, {
     method,
@@ -34,7 +33,7 @@ export function must(holds, what) {
 
 export const textOf = message => message.conversation ?? message.extendedTextMessage?.text
 
-// until asks again and again, for what has no events to wait on.
+// until polls ask until it returns a truthy value. Use it when there is no event to wait for.
 export async function until(what, ask) {
   const deadline = Date.now() + LIMIT
   for (;;) {
@@ -63,8 +62,8 @@ export const world = {
   socket: given.socket,
   rootKey: Buffer.from(given.root_key, 'hex'),
   cliente: given.cliente,
-  number: given.number, // of the cliente's phone
-  moving: given.moving, // of the account that moves: its directory, and whom it chats with
+  number: given.number, // phone number of the product's account
+  moving: given.moving, // state directory and chat partners of the account to import
   files: Object.fromEntries(Object.entries(given.files).map(([type, data]) => [type, Buffer.from(data, 'base64')])),
 
   phone: number => new Phone(number),
@@ -74,22 +73,22 @@ export const world = {
   },
   group: (subject, members) => control('POST', '/groups', { subject, members }).then(a => a.jid),
   changeGroup: (jid, change) => control('PATCH', `/groups/${jid}`, change),
-  // lids are the members' LIDs, by number.
+  // lids returns the LIDs of a group's members, keyed by phone number.
   lids: async jid => Object.fromEntries((await control('GET', `/groups/${jid}`)).participants.map(p => [p.phone, p.lid])),
   devices: () => control('GET', '/devices'),
   stats: () => control('GET', '/stats'),
   events: (since = 0) => control('GET', `/events?since=${since}`),
   fault: fault => control('POST', '/faults', fault),
   noFaults: () => control('DELETE', '/faults'),
-  dropFiles: () => control('DELETE', '/media'), // as WhatsApp does after some weeks
+  dropFiles: () => control('DELETE', '/media'), // WhatsApp deletes media after a few weeks
 
-  // event waits for an event of the referee that fits, after number since.
+  // event waits for a matching referee event with a sequence number above since.
   event: (what, fits, since = 0) => until(what, async () => (await world.events(since)).find(fits)),
-  // queued is how many stanzas wait to be acknowledged by a device.
+  // queued returns the number of stanzas that a device has not acknowledged.
   async queued(device) { return (await world.devices()).find(d => d.device === device)?.queued },
 
-  // product is the cliente's session: a send goes through the nodes in turn, and what it has received is
-  // what it has acknowledged.
+  // product is the account that the product runs. Requests go to the nodes round-robin. A message counts as received once the account has
+  // sent a receipt for it.
   product: {
     turn: 0,
     call(method, path, body, ask = call) {
@@ -97,10 +96,10 @@ export const world = {
       return ask(method, node + path, body, { 'x-cliente-id': String(given.cliente) })
     },
     send: (to, message) => world.product.write({ to, message }),
-    write: body => world.product.call('POST', '/send', body).then(a => a.message_id), // of any type
-    // file returns the headers and the bytes with which the product serves a message's file.
+    write: body => world.product.call('POST', '/send', body).then(a => a.message_id), // sends any message type
+    // file downloads a message's file from the product and returns the headers and body.
     file: id => world.product.call('GET', `/messages/${id}/media`, undefined, request),
-    // lists waits until the product lists a message of a chat, and it fits.
+    // lists waits until the product lists the message in the chat and the message matches fits.
     lists: (chat, id, what = 'it', fits = () => true) => until(`the product lists ${what} of ${id}`, async () =>
       (await world.product.call('GET', `/chats/${chat}/messages`)).messages.find(m => m.id === id && fits(m))),
     status: () => world.product.call('GET', '/status'),

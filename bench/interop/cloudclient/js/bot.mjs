@@ -1,16 +1,16 @@
-// A bot as users of the Chat SDK write it. What differs from one for Meta's service is apiUrl.
+// A typical Chat SDK bot. Only apiUrl differs from a bot for Meta's Cloud API.
 import { createMemoryState } from '@chat-adapter/state-memory'
 import { createWhatsAppAdapter } from '@chat-adapter/whatsapp'
 import { Chat, ConsoleLogger } from 'chat'
 import { createServer } from 'node:http'
 
-// adapterFor returns the client of an account. Without an address it would talk to Meta.
+// adapterFor returns the client for an account. It requires a loopback apiUrl, because the adapter's default is Meta's server.
 export function adapterFor({ apiUrl, ...rest }) {
   if (new URL(apiUrl).hostname !== '127.0.0.1') throw new Error(`${apiUrl} is not this machine`)
   return createWhatsAppAdapter({ apiUrl, logger: new ConsoleLogger('silent'), ...rest })
 }
 
-// startBot serves a bot's webhook on loopback. heard has what the bot was told: { thread, message }, or the SDK's events.
+// startBot serves a bot's webhook on loopback. heard collects the messages, as { thread, message }, and the SDK's other events.
 export async function startBot(account) {
   const bot = new Chat({ userName: 'bot', logger: 'silent', state: createMemoryState(), adapters: { whatsapp: adapterFor(account) } })
   const heard = { messages: [], reactions: [], actions: [] }

@@ -1,5 +1,5 @@
-// What an account of the product must do for a client that was written for Meta's service. Each check acts on what those before it have
-// left.
+// Checks that the product works with a client written for Meta's Cloud API. The checks run in order, and each depends on the state that
+// earlier ones leave behind.
 import { WhatsAppApiError } from '@chat-adapter/whatsapp'
 import { Actions, Button, Card, CardText, emoji } from 'chat'
 import { adapterFor, startBot } from './bot.mjs'
@@ -7,9 +7,9 @@ import { ana, given, must, product, until } from './world.mjs'
 
 const verifyToken = 'a token of ours'
 const picture = Buffer.from(given.picture, 'base64')
-let account, bot, heard, url, thread, last // of the bot; last is what it has sent
+let account, bot, heard, url, thread, last // the bot's state; last is the last message that it sent
 
-// next waits for what the bot is told, and takes it.
+// next waits for an item in list and removes it.
 const next = async (what, list) => {
   await until(what, () => list.length > 0)
   return list.shift()
@@ -72,7 +72,7 @@ export const checks = [
     const shown = await ana.shows('a picture', m => m.type === 'image')
     must(shown.caption === 'mirá' && !shown.file.problem && shown.file.size === picture.length, JSON.stringify(shown))
   }],
-  // The client fetches files from public addresses only: what it would ask for is asked for here.
+  // The client downloads files only from public addresses, so this check makes the same requests itself.
   ['a file comes in', async () => {
     await ana.write({ type: 'image', file: { data: given.picture, mimetype: 'image/jpeg' }, caption: 'foto' })
     const { message } = await next('the picture', heard.messages)

@@ -1,5 +1,5 @@
-// Takes webhooks, and prints a line of JSON for each call: the event, or why its signature is refused. The one
-// argument is the file that has the webhook's secret.
+// Receives webhooks and prints one JSON line per request, with either the event's text or the reason its signature was rejected. The only
+// argument is the path of a file that contains the webhook secret.
 import { readFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { Webhook } from 'standardwebhooks'

@@ -1,5 +1,5 @@
-"""Takes webhooks, and prints a line of JSON for each call: the event, or why its signature is refused. The one
-argument is the file that has the webhook's secret."""
+"""Receives webhooks and prints one JSON line per request, with either the event's text or the reason its signature was rejected.
+The only argument is the path of a file that contains the webhook secret."""
 
 import json
 import sys
@@ -24,7 +24,7 @@ class Receiver(BaseHTTPRequestHandler):
         self.end_headers()
 
     def log_message(self, *_):
-        pass  # what is printed is what was said
+        pass  # keep the access log out of the output
 
 
 server = ThreadingHTTPServer(("127.0.0.1", 0), Receiver)

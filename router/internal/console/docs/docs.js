@@ -1,6 +1,6 @@
 "use strict";
 
-// Requests go out with the key by which this tab has signed in.
+// Authenticate requests with the key that this tab signed in with.
 const key = sessionStorage.getItem("session-manager.key");
 const api = document.getElementById("api");
 const headers = key ? {"X-API-Key": key} : {};
@@ -10,16 +10,16 @@ fetch("key", {headers}).then(answer => {
     document.getElementById("refused").hidden = false;
     return;
   }
-  new MutationObserver(() => { // the viewer gives this field no name
+  new MutationObserver(() => { // Swagger UI doesn't label the request body field
     for (const field of api.querySelectorAll("textarea:not([aria-label])")) field.setAttribute("aria-label", "Body of the request");
   }).observe(api, {childList: true, subtree: true});
   SwaggerUIBundle({
     url: "openapi.yaml",
     domNode: api,
-    defaultModelsExpandDepth: -1, // the routes show what they need of them
+    defaultModelsExpandDepth: -1, // hide the schema list; each route shows its own schemas
     filter: true,
     tryItOutEnabled: true,
-    validatorUrl: null, // it would be another host
+    validatorUrl: null, // don't contact the external validator
     requestInterceptor(request) {
       if (!request.headers["X-API-Key"] && !request.headers.Authorization) Object.assign(request.headers, headers);
       return request;

@@ -1,4 +1,4 @@
-// One account: how it is, its messages, and what can be done with it.
+// The account view: status, messages and commands.
 import {button, confirmed, el, say, show} from "./dom.js";
 import {ask, every} from "./api.js";
 import {moment, t} from "./words.js";
@@ -10,7 +10,7 @@ import {settings} from "./settings.js";
 import {webhooks} from "./webhooks.js";
 
 export function account(me, signal, failed, cliente) {
-  let now = null; // the account as the node showed it last
+  let now = null; // the latest account status
   const name = el("h1", {tabindex: -1}, t("Account {n}", {n: cliente}));
   const who = el("p", {class: "who"}), state = el("span", {class: "state", id: "state"});
   const when = el("span", {class: "soft"}), reason = el("p", {class: "reason"}), advice = el("p", {class: "advice"});
@@ -27,7 +27,7 @@ export function account(me, signal, failed, cliente) {
       el("div", null, feed),
       el("div", null, send, me.may("webhooks") && webhooks(signal, cliente), me.may("control") && settings(cliente))));
 
-  // remember keeps the last changes, a failover too, as long as the page is open.
+  // remember lists the last five status changes, including failovers, while the page is open.
   let last = "";
   function remember(text) {
     if (last && last !== text) past.prepend(el("li", null, el("time", null, moment(Date.now())), " ", text));

@@ -1,11 +1,11 @@
-// All accounts. Only rows that can be seen are elements, so that ten thousand of them cost no more than twenty.
+// The account list. Only visible rows are in the DOM, so 10,000 accounts render as fast as 20.
 import {el, form, show} from "./dom.js";
 import {every} from "./api.js";
 import {count, t} from "./words.js";
 import {kindNames, kinds, stateOf} from "./states.js";
 import {Roster} from "./roster.js";
 
-const spare = 6; // rows beyond either edge
+const spare = 6; // extra rows above and below the viewport
 const narrow = matchMedia("(max-width: 45rem)");
 
 export function accounts(me, signal, failed) {
@@ -35,7 +35,7 @@ export function accounts(me, signal, failed) {
     return b;
   }
 
-  const height = () => narrow.matches ? 60 : 40; // as in the style
+  const height = () => narrow.matches ? 60 : 40; // must match page.css
 
   function filter() {
     const text = search.value.trim().toLowerCase(), digits = text.replace(/^\+|[\s()-]/g, "");
@@ -77,7 +77,7 @@ export function accounts(me, signal, failed) {
       if (!rows.has(a.cliente_id)) rows.set(a.cliente_id, rowOf(a.cliente_id));
       const row = rows.get(a.cliente_id);
       row.fill(a, from + i);
-      row.link.tabIndex = a.cliente_id === current || !current && i === 0 ? 0 : -1; // Tab leads into the list once
+      row.link.tabIndex = a.cliente_id === current || !current && i === 0 ? 0 : -1; // the list is one tab stop
       if (!row.element.isConnected) body.append(row.element);
     });
   }
@@ -100,7 +100,7 @@ export function accounts(me, signal, failed) {
     }};
   }
 
-  // The arrows, Home, End and the page keys lead through the list, also to rows that aren't there yet.
+  // move handles the arrow, Home, End and page keys. It can move to rows that aren't rendered yet.
   function move(e) {
     const page = Math.floor(innerHeight / height()) - 4;
     const steps = {ArrowDown: 1, ArrowUp: -1, PageDown: page, PageUp: -page, Home: -found.length, End: found.length};

@@ -1,7 +1,7 @@
-// Requests to the node that the page came from: the same ones that any caller makes.
+// A client for the public API of the node that served the page.
 import {t} from "./words.js";
 
-// The key stays in this tab, and goes with it.
+// The key is kept in session storage, so closing the tab discards it.
 const place = "session-manager.key";
 let key = sessionStorage.getItem(place) ?? "";
 
@@ -30,7 +30,7 @@ async function refusal(answer) {
   return Object.assign(new Error(said.message || `${answer.status} ${answer.statusText}`), {status: answer.status, code: said.code});
 }
 
-// ask returns the JSON of an answer, or null where it has none. It throws what the node says where that is an error.
+// ask returns the response's JSON, or null if the body is empty. It throws the node's error on an error status.
 export async function ask(method, path, options) {
   const answer = await request(method, path, options);
   if (!answer.ok) throw await refusal(answer);
@@ -38,7 +38,7 @@ export async function ask(method, path, options) {
   return text ? JSON.parse(text) : null;
 }
 
-// fileOf returns the file of a message.
+// fileOf downloads a message's file.
 export async function fileOf(cliente, message) {
   const [id, chat] = [message.id, message.chat].map(encodeURIComponent);
   const answer = await request("GET", `messages/${id}/media?chat=${chat}`, {cliente});
@@ -51,7 +51,7 @@ export const pause = (ms, signal) => new Promise(resolve => {
   signal?.addEventListener("abort", () => { clearTimeout(timer); resolve(); }, {once: true});
 });
 
-// every does something again and again until signal, but not while nobody sees the page. failed gets each error, and null after a success.
+// every repeats work until signal aborts, except while the page is hidden. It calls failed with each error, or null on success.
 export async function every(ms, signal, work, failed) {
   while (!signal.aborted) {
     try {
@@ -66,10 +66,10 @@ export async function every(ms, signal, work, failed) {
   }
 }
 
-const silence = 35000; // a node sends a comment every 15 s
+const silence = 35000; // idle timeout; a node sends a keep-alive every 15 s
 
-// follow hands on the events of an account until signal, over moves and restarts. opened is called with each new stream; isWhole says
-// whether nothing was missed since the one before.
+// follow streams an account's events until signal aborts, and reconnects after failovers and restarts. It calls opened for each
+// connection, with true if the stream resumed without a gap.
 export async function follow(cliente, types, signal, {opened, event, closed}) {
   let last = "", wait = 500;
   while (!signal.aborted) {
@@ -80,7 +80,7 @@ export async function follow(cliente, types, signal, {opened, event, closed}) {
     try {
       const headers = last ? {"Last-Event-ID": last} : {};
       const answer = await request("GET", `events?types=${types}`, {cliente, headers, signal: turn.signal});
-      if (answer.status === 410) last = ""; // what came after it is deleted
+      if (answer.status === 410) last = ""; // the events after this ID were pruned
       if (!answer.ok) throw await refusal(answer);
       opened(last !== "");
       wait = 500;
@@ -88,7 +88,7 @@ export async function follow(cliente, types, signal, {opened, event, closed}) {
         last = e.id || last;
         event(JSON.parse(e.data));
       }
-    } catch {} // the next turn says whether it lasts
+    } catch {} // reconnect below
     clearTimeout(timer);
     signal.removeEventListener("abort", end);
     if (signal.aborted) return;
@@ -98,7 +98,7 @@ export async function follow(cliente, types, signal, {opened, event, closed}) {
   }
 }
 
-// parsed yields the events of a stream.
+// parsed yields the server-sent events in body. It calls heard whenever data arrives.
 async function* parsed(body, heard) {
   const reader = body.pipeThrough(new TextDecoderStream()).getReader();
   let rest = "", e = {id: "", data: ""};

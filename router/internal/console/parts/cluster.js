@@ -1,11 +1,11 @@
-// The cluster: its nodes and their shares, what is wrong, and what happens to them.
+// The cluster view: nodes, their share of accounts, problems, and a log of changes.
 import {button, confirmed, el, say, show} from "./dom.js";
 import {ask, every} from "./api.js";
 import {count, moment, t} from "./words.js";
 import {advice} from "./guide.js";
 
 const states = {ready: "In service", resting: "Resting", draining: "Hands its accounts over", drained: "Drained", full: "Full"};
-const most = 100; // lines of what happened
+const most = 100; // maximum log entries
 
 export function cluster(signal, failed) {
   const nodes = new Map(); // by name
@@ -59,13 +59,13 @@ export function cluster(signal, failed) {
       el("div", {role: "log"}, log), quiet));
 }
 
-// lost returns the nodes that are gone without having said so. They are shown until they are back, or the page is opened anew.
+// lost returns the nodes that disappeared without draining. They stay visible until they return or the page reloads.
 function lost(before, now) {
   return before.filter(b => !now.some(n => n.name === b.name) && (!b.alive || b.state !== "draining"))
     .map(b => ({...b, alive: false, owned: 0}));
 }
 
-// changes returns what is new of the nodes, in words.
+// changes describes the differences between two node lists.
 function changes(before, now) {
   const texts = [], moves = [];
   for (const n of now) {

@@ -1,9 +1,9 @@
-// Elements, and what acts on them. Whatever people have written becomes text here, never HTML.
+// DOM helpers. Strings are always inserted as text, never as HTML.
 import {t} from "./words.js";
 
 export const at = id => document.getElementById(id);
 
-// el returns an element. Attributes that are null or false are left out, and on… are listeners.
+// el creates an element. It omits null and false attributes, and adds on… functions as listeners.
 export function el(tag, attributes, ...children) {
   const e = document.createElement(tag);
   for (const [name, value] of Object.entries(attributes ?? {})) {
@@ -14,12 +14,12 @@ export function el(tag, attributes, ...children) {
   return e;
 }
 
-// show sets a text only if it is another one, so that screen readers don't repeat it.
+// show sets the text only if it changed, so that screen readers don't repeat it.
 export function show(e, text) {
   if (e.textContent !== text) e.textContent = text;
 }
 
-// say shows at the foot of the page what came of an action. Errors stay until the next action.
+// say shows an action's result at the bottom of the page. Errors stay until the next action.
 let fading = 0;
 export function say(text, isError = false) {
   clearTimeout(fading);
@@ -29,7 +29,7 @@ export function say(text, isError = false) {
   if (!isError) fading = setTimeout(() => { here.textContent = ""; }, 6000);
 }
 
-// busy runs work once at a time. The button keeps the focus meanwhile, which it would lose if it were disabled.
+// busy runs work unless the button is already busy. It doesn't disable the button, which would lose the focus.
 export async function busy(b, work) {
   if (b.ariaBusy === "true") return;
   b.ariaBusy = "true";
@@ -49,7 +49,7 @@ export function button(label, work, attributes) {
   return b;
 }
 
-// form returns a form whose button does the work.
+// form creates a form that calls work on submit.
 export function form(attributes, label, work, ...fields) {
   const b = el("button", {class: "main"}, label);
   const f = el("form", attributes, fields, b);
@@ -64,7 +64,7 @@ export function field(label, input, hint) {
   return el("label", null, el("span", null, label), input, hint && el("small", null, hint));
 }
 
-// confirmed asks before something that can't be undone, and returns whether to go on.
+// confirmed asks the user to confirm a destructive action, and resolves to true if they do.
 export function confirmed(question, consequence, verb) {
   return new Promise(resolve => {
     const close = yes => () => { resolve(yes); d.close(); d.remove(); };

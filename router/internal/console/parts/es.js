@@ -1,6 +1,6 @@
-// The page's texts in Spanish, by the English ones. console_test.go finds those that lack one.
+// Spanish translations, keyed by the English text. console_test.go checks that none is missing.
 export default {
-  // The frame
+  // Layout
   "API": "API",
   "API key": "Clave de API",
   "An operator makes keys. This one stays in this tab, and goes with it.":
@@ -78,7 +78,7 @@ export default {
   "on {node}": "en {node}",
   "since {time}": "desde {time}",
 
-  // Orders
+  // Commands
   "Delete": "Eliminar",
   "Delete account {n}?": "¿Eliminar la cuenta {n}?",
   "It is logged out, and all that is stored of it is deleted: messages, webhooks, settings. This can't be undone.":
@@ -220,7 +220,7 @@ export default {
   "none": "ninguno",
   "recent chats": "chats recientes",
 
-  // The cluster
+  // Cluster
   "Accounts have moved: {moves}": "Cuentas que se movieron: {moves}",
   "Accounts: {n}": "Cuentas: {n}",
   "All is well. Nodes: {nodes}. Accounts on them: {n}.": "Todo está bien. Nodos: {nodes}. Cuentas en ellos: {n}.",
@@ -252,7 +252,7 @@ export default {
   "{node} may have accounts again.": "{node} puede tener cuentas de nuevo.",
   "{node} rests": "{node} está en pausa",
 
-  // What to do about it
+  // Troubleshooting advice
   "Callers get 503 at once. The node tries again, in the end every 5 s":
     "Quienes llaman reciben 503 enseguida. El nodo lo intenta de nuevo, al final cada 5 s",
   "Check --etcd and --store first.": "Revisar primero --etcd y --store.",

@@ -1,11 +1,11 @@
-// The last messages of an account, and how far they got. Nothing here knows the page.
-const most = 300; // messages that are kept
+// An account's recent messages and their delivery status. This module doesn't touch the DOM.
+const most = 300; // messages to keep
 
 export class Feed {
-  #messages = new Map(); // by ID, chat and author, as senders choose the IDs
-  #early = new Map(); // how far messages got that aren't here yet
+  #messages = new Map(); // by ID, chat and author, because senders choose the IDs
+  #early = new Map(); // acks that arrived before their messages
 
-  // add takes a message of the node. What is known already of how far it got stays.
+  // add inserts or updates a message. Its delivery status never goes backward.
   add(m) {
     const key = keyOf(m), before = this.#messages.get(key);
     const ack = m.from_me ? further(further(before?.ack, m.ack), this.#early.get(key)?.ack) : null;
@@ -14,7 +14,7 @@ export class Feed {
     if (this.#messages.size > most + 50) this.#trim();
   }
 
-  // hear takes an event of the stream, and returns whether it has changed anything.
+  // hear applies a stream event and reports whether the feed changed.
   hear({event, payload: p}) {
     switch (event) {
     case "message": case "message.sent":
@@ -35,7 +35,7 @@ export class Feed {
 
   #change(which, change, early) {
     const key = keyOf(which), m = this.#messages.get(key);
-    if (m) this.#messages.set(key, {...m, ...change(m)}); // a new object: the page draws those anew
+    if (m) this.#messages.set(key, {...m, ...change(m)}); // a new object makes the view redraw the row
     else if (early) this.#early.set(key, early);
     if (this.#early.size > most) this.#early.delete(this.#early.keys().next().value);
     return Boolean(m);
@@ -46,7 +46,7 @@ export class Feed {
     this.#messages = new Map(kept.reverse().map(m => [keyOf(m), m]));
   }
 
-  // latest returns up to limit messages, the newest first.
+  // latest returns up to limit matching messages, newest first.
   latest(fits, limit) {
     return [...this.#messages.values()].filter(fits).sort((a, b) => b.timestamp.localeCompare(a.timestamp)).slice(0, limit);
   }
@@ -58,7 +58,7 @@ const keyOf = m => `${m.id} ${m.chat} ${m.from_me ? "" : m.from}`;
 const target = p => ({...ownTarget(p), from: p.refers_to?.sender, from_me: p.refers_to?.sender === `${p.account_phone}@s.whatsapp.net`});
 const ownTarget = p => ({...p, id: p.refers_to?.id});
 
-// further returns the later of two stages. A refusal is final.
+// further returns the later of two ack levels. A rejection (-1) is final.
 function further(a, b) {
   if (a === -1 || b === -1) return -1;
   return Math.max(a ?? 0, b ?? 0);

@@ -1,4 +1,4 @@
-// What is wrong with the cluster, and what to do: the words of deploy/README.md, which console_test.go compares.
+// Troubleshooting advice for cluster problems. The texts quote deploy/README.md, which console_test.go checks.
 import {t} from "./words.js";
 
 const nodes = {
@@ -9,7 +9,7 @@ const nodes = {
   full: "Raise the limit or add nodes",
 };
 
-// Texts of the node, and what the guide says about them. The first that fits counts.
+// Patterns for the problems that a node reports, each with its advice. The first match wins.
 const troubles = [
   [/new-generation/, "Check --etcd and --store first."],
   [/old copy/, "Somebody has restored a backup, or --store leads to a former primary"],
@@ -24,7 +24,7 @@ const troubles = [
   [/^taking/, "Callers get 503 at once. The node tries again, in the end every 5 s"],
 ];
 
-// advice returns all that is wrong, as pairs of what it is and what to do.
+// advice returns the cluster's problems as [problem, advice] pairs.
 export function advice(cluster) {
   const all = cluster.troubles.map(text => [text, troubles.find(([fits]) => fits.test(text))?.[1]]);
   const {self} = cluster;

@@ -1,12 +1,12 @@
-// The last messages of an account as they come and go, and the answer to "where is my message?"
+// An account's live message list, with a search by chat or message ID.
 import {button, busy, el, form, show} from "./dom.js";
 import {ask, fileOf, follow} from "./api.js";
 import {moment, t} from "./words.js";
 import {Feed} from "./feed.js";
 
 const types = "message,message.sent,message.ack,message.edited,message.revoked,message.reaction,session.status,session.restriction";
-const few = matchMedia("(max-width: 45rem)").matches ? 8 : 25, more = 50; // messages that are shown at first, and then with each press
-const chats = 6; // that are looked into at first
+const few = matchMedia("(max-width: 45rem)").matches ? 8 : 25, more = 50; // rows shown initially, and added by "Show more"
+const chats = 6; // chats whose messages are loaded initially
 const businessTypes = new Set(["template", "highlyStructured", "interactive", "buttons", "list"]);
 const stages = ["Waiting", "Sent", "Delivered", "Read", "Played"];
 const results = {pending: "It waits for WhatsApp.", sent: "WhatsApp has it. The phone of the recipient doesn't, yet.",
@@ -15,8 +15,8 @@ const results = {pending: "It waits for WhatsApp.", sent: "WhatsApp has it. The 
 
 export function messages(me, signal, cliente, changed) {
   const feed = new Feed(), elements = new WeakMap();
-  const names = new Map(); // of chats, as own messages don't have them
-  let only = null, rows = few, drawing = 0; // only: which messages are shown; null: all
+  const names = new Map(); // chat names, which outgoing messages lack
+  let only = null, rows = few, drawing = 0; // only is the row filter, or null for all
   const live = el("span", {class: "live", role: "status"}, t("Connecting …"));
   const list = el("ol", {class: "feed", id: "feed", "aria-label": t("Messages, the newest first")});
   const empty = el("p", {class: "empty"}, t("Loading messages …"));
@@ -52,7 +52,7 @@ export function messages(me, signal, cliente, changed) {
       t(page.messages.length ? "Messages with {who}" : "There are no messages with {who}.", {who: text}));
   }
 
-  // load fetches what was there before the stream began: the last chats, and then what is in them.
+  // load fetches the history from before the stream started: the latest chats, then their messages.
   async function load() {
     const page = await ask("GET", "chats?limit=30", {cliente, signal});
     for (const c of page.chats) {
@@ -65,7 +65,7 @@ export function messages(me, signal, cliente, changed) {
     }
   }
 
-  // draw shows the list at most five times a second, however many events there are.
+  // draw schedules a redraw, at most five times per second.
   function draw() {
     drawing ||= setTimeout(() => {
       drawing = 0;
@@ -118,13 +118,13 @@ export function messages(me, signal, cliente, changed) {
     },
     event(e) {
       if (feed.hear(e)) draw();
-      if (e.event.startsWith("session.")) changed().catch(() => {}); // the next look says what is wrong
+      if (e.event.startsWith("session.")) changed().catch(() => {}); // the next poll reports any error
     },
   });
   return element;
 }
 
-// labelOf names the kind of a message that has no file.
+// labelOf returns the label for a message without a file.
 function labelOf(m) {
   if (m.view_once) return t("View-once message, shown only on the phone");
   if (m.reason) return t("Shown only on the phone");
@@ -139,7 +139,7 @@ function labelOf(m) {
   return businessTypes.has(m.type) ? t("Business message") : t(m.type);
 }
 
-// track draws how far a message got: from WhatsApp to the phone to its reader.
+// track renders a message's progress: sent, delivered, read.
 function track(m) {
   if (m.ack === -1) {
     const why = t(m.whatsapp_code ? "Refused ({code})" : "Refused", {code: m.whatsapp_code});

@@ -1,11 +1,11 @@
-// Links an account to its phone: by a QR code, by a code that is typed in there, and by a passkey where WhatsApp asks for one.
+// Links an account to a phone by QR code, by pairing code, or by passkey if WhatsApp requires one.
 import {el, field, form, show} from "./dom.js";
 import {ask, pause} from "./api.js";
 import {t} from "./words.js";
 import {passkey} from "./passkey.js";
 
 export function pairing(me, signal, cliente, changed) {
-  let waits = false, byPasskey = false, length = 1, typed = 0; // typed: until when the code for typing is valid
+  let waits = false, byPasskey = false, length = 1, typed = 0; // typed is the pairing code's expiry time
   const picture = el("img", {id: "qr", width: 288, height: 288, hidden: true,
     alt: t("QR code, to be scanned with WhatsApp under Linked devices")});
   const making = el("p", {class: "making"}, t("The code is being made …"));
@@ -29,16 +29,16 @@ export function pairing(me, signal, cliente, changed) {
     typed = Date.parse(made.expires_at);
   }
 
-  // tick counts down each second, and asks for the QR code: a node drops an account that nobody asks for.
+  // tick updates the countdowns and polls the QR code. Polling also keeps the node from dropping the unpaired account.
   async function tick() {
-    if (byPasskey) return ask("GET", "passkey", {cliente, signal}).catch(() => {}); // likewise
+    if (byPasskey) return ask("GET", "passkey", {cliente, signal}).catch(() => {}); // only to keep the account alive
     const now = await ask("GET", "qr", {cliente, signal}).catch(e => ({qr: null, expires_in: 0, trouble: e}));
     if (signal.aborted) return;
     if (now.qr && picture.getAttribute("src") !== now.qr) {
       picture.src = now.qr;
       length = Math.max(1, now.expires_in);
     }
-    if (picture.hidden && now.qr) changed().catch(() => {}); // it waits for its phone from now on
+    if (picture.hidden && now.qr) changed().catch(() => {}); // the account is ready to be scanned
     picture.hidden = !now.qr;
     making.hidden = !picture.hidden;
     const isWaiting = !now.trouble || [404, 409].includes(now.trouble.status);
@@ -62,7 +62,7 @@ export function pairing(me, signal, cliente, changed) {
     }
   }
 
-  // wait shows the codes while the account waits for its phone.
+  // wait shows the codes while the account is waiting to be linked.
   return {element, wait(isWaiting, how) {
     byPasskey = how?.method === "passkey";
     codes.hidden = byPasskey;

@@ -1,9 +1,9 @@
-// The steps of a pairing for which WhatsApp wants a passkey. Only web.whatsapp.com may ask a browser for it, so its owner signs there.
+// Pairing with a passkey. Only web.whatsapp.com can request the passkey from a browser, so the owner signs the challenge there.
 import {button, el, field, form, say, show} from "./dom.js";
 import {ask} from "./api.js";
 import {t} from "./words.js";
 
-// script returns what signs a request, to be run on web.whatsapp.com.
+// script returns the code that signs a challenge when run on web.whatsapp.com.
 const script = request => `copy(JSON.stringify((await navigator.credentials.get({publicKey: PublicKeyCredential` +
   `.parseRequestOptionsFromJSON(${JSON.stringify(request)})})).toJSON()))`;
 
@@ -39,7 +39,7 @@ export function passkey(signal, cliente) {
     sign.hidden = stage !== "challenge";
     compare.hidden = stage !== "confirm";
     if (stage === "none") return;
-    const now = await ask("GET", "passkey", {cliente, signal}).catch(() => { shown = "none"; }); // it is asked for again
+    const now = await ask("GET", "passkey", {cliente, signal}).catch(() => { shown = "none"; }); // retry on the next call
     if (now?.request) text.value = script(now.request);
     show(code, now?.code ?? "");
   }};

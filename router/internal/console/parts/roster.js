@@ -1,18 +1,18 @@
-// The accounts that a key may see, in the order of their numbers. The node gives them in pages.
+// The accounts that the key can see, sorted by ID and fetched in pages.
 import {ask} from "./api.js";
 
-const visible = 100, many = 500; // accounts of a page
+const visible = 100, many = 500; // page sizes
 
 export class Roster {
   list = [];
-  isWhole = false; // whether each account was there at least once
-  #next = 0; // after which account the next look at all of them goes on
+  isWhole = false; // whether every account has been loaded once
+  #next = 0; // cursor of the background scan
 
   constructor(me) {
     this.some = me.clientes === "*" ? null : me.clientes.split(",").map(Number);
   }
 
-  // refresh renews the accounts after a number, and then some of the others. changed is called after each page.
+  // refresh reloads the page that follows the ID after, then continues the background scan. It calls changed after each page.
   async refresh(after, signal, changed) {
     if (this.some) return this.#refreshSome(changed);
     if (this.isWhole) {
@@ -35,7 +35,7 @@ export class Roster {
     return next;
   }
 
-  // A key for some accounts can't list them all: it asks for each.
+  // A key limited to specific accounts can't list accounts, so fetch each one.
   async #refreshSome(changed) {
     const list = [];
     for (const cliente of this.some) {

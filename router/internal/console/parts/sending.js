@@ -1,11 +1,11 @@
-// Sends a text or a file. What may have been sent goes out again under the same key, so that nobody gets it twice.
+// The send form. After an unknown outcome, a retry reuses the idempotency key, so the message isn't delivered twice.
 import {el, field, form, say} from "./dom.js";
 import {ask} from "./api.js";
 import {t} from "./words.js";
 
 const newKey = () => `page-${[...crypto.getRandomValues(new Uint32Array(4))].map(n => n.toString(36)).join("")}`;
 
-// typeOf returns as what a file is sent. WhatsApp shows other kinds as documents.
+// typeOf returns the message type for a file. Formats that WhatsApp can't show inline are sent as documents.
 function typeOf(file) {
   if (/^image\/(jpeg|png)$/.test(file.type)) return "image";
   return file.type === "video/mp4" ? "video" : "document";
@@ -45,6 +45,6 @@ export function sending(cliente) {
   }
 
   const f = form({id: "send"}, t("Send"), send, field(t("To"), to), field(t("Text"), text), field(t("File"), file));
-  f.addEventListener("input", () => { key = newKey(); }); // another message
+  f.addEventListener("input", () => { key = newKey(); }); // an edit makes it a new message
   return el("section", {class: "card", "aria-labelledby": "send-title"}, el("h2", {id: "send-title"}, t("Write")), f);
 }

@@ -1,4 +1,4 @@
-// The settings of an account. Only what was changed is sent, as the node shows no password of a proxy.
+// The settings form. It submits only changed fields, because the node redacts the proxy password.
 import {el, field, form, say} from "./dom.js";
 import {ask} from "./api.js";
 import {t} from "./words.js";

@@ -1,7 +1,7 @@
-// What the state of an account means, and what to do about it.
+// Labels and advice for account states.
 import {language, t} from "./words.js";
 
-// Each state: its colour and filter, what it is called, and what helps.
+// Each state has a kind, which selects its color and filter, a label, and optional advice.
 const states = {
   READY: ["ready", "Ready"],
   INITIALIZING: ["busy", "Connecting"],
@@ -15,7 +15,7 @@ const states = {
   NOT_INITIALIZED: ["stopped", "Not started", "Nobody has asked for it yet. Start it, or link it to a phone."],
 };
 
-// What helps where the code says more than the state.
+// Advice for error codes that are more specific than the state.
 const codes = {
   PROXY_FAILED: "Check the proxy in its settings.",
   CLIENT_OUTDATED: "WhatsApp refuses this version. Nodes look for a newer one every 10 minutes.",
@@ -30,7 +30,7 @@ const codes = {
 export const kinds = ["ready", "busy", "link", "trouble", "stopped"];
 export const kindNames = {ready: "Ready", busy: "Connecting", link: "To be linked", trouble: "In trouble", stopped: "Stopped"};
 
-// stateOf returns the kind of an account's state, its name, the reason, and what to do.
+// stateOf returns the kind, label, reason and advice for an account's state.
 export function stateOf(a) {
   if (a.desired === "stopped") {
     const day = a.linked_until && new Date(a.linked_until).toLocaleDateString(language);
@@ -42,8 +42,8 @@ export function stateOf(a) {
   return {kind, name: t(name), reason, advice: t(kind !== "ready" && codes[a.last_error?.code] || advice)};
 }
 
-// since returns when an account came into its state, as far as the node knows.
+// since returns when an account entered its state, if known.
 export const since = a => a.state === "READY" ? a.connected_at : a.restriction?.since ?? a.offline_since ?? null;
 
-// needsPhone reports whether an account waits to be linked.
+// needsPhone reports whether an account is waiting to be linked.
 export const needsPhone = a => a.desired !== "stopped" && ["QR_REQUIRED", "AUTH_FAILURE", "DISCONNECTED_LOGOUT"].includes(a.state);

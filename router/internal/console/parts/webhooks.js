@@ -1,4 +1,4 @@
-// The webhooks of an account: what waits, what was given up and why.
+// An account's webhooks, with their backlog and dead letters.
 import {button, confirmed, el, field, form, say, show} from "./dom.js";
 import {ask, every} from "./api.js";
 import {count, moment, t} from "./words.js";

@@ -1,8 +1,8 @@
-// Texts in the browser's language. English ones stand in the code, and es.js has the Spanish ones.
+// Localization. English texts are inline in the code, and es.js has the Spanish translations.
 export const language = (navigator.language ?? "").toLowerCase().startsWith("es") ? "es" : "en";
 const words = language === "es" ? (await import("./es.js")).default : {};
 
-// t returns a text in the browser's language, with its {values}.
+// t translates a text and fills in its {placeholders}.
 export function t(text, values = {}) {
   return (words[text] ?? text).replace(/\{(\w+)\}/g, (whole, name) => values[name] ?? whole);
 }
@@ -13,7 +13,7 @@ const number = new Intl.NumberFormat(language);
 
 export const count = n => number.format(n);
 
-// moment returns the time of day, with the date unless that is today's.
+// moment formats a time, with the date unless it is today.
 export function moment(text) {
   const then = new Date(text);
   return then.toDateString() === new Date().toDateString() ? clock.format(then) : day.format(then);
