@@ -9,7 +9,7 @@ import (
 	"gopkg.in/yaml.v3"
 )
 
-// The alerts fire when they should, and say what they should.
+// The alerting rules must be valid and pass their promtool unit tests.
 func TestAlerts(t *testing.T) {
 	if _, err := exec.LookPath("promtool"); err != nil {
 		t.Fatal("promtool is not installed: deploy/install.sh promtool")
@@ -21,8 +21,8 @@ func TestAlerts(t *testing.T) {
 	}
 }
 
-// Each alert names a row that the guide has, and has a test.
-func TestAlertsHaveARow(t *testing.T) {
+// Every alert must name a row of the troubleshooting table in README.md, and have a promtool test.
+func TestAlertsAreDocumentedAndTested(t *testing.T) {
 	var file struct {
 		Groups []struct {
 			Rules []struct {
@@ -50,6 +50,6 @@ func TestAlertsHaveARow(t *testing.T) {
 		}
 	}
 	if count == 0 {
-		t.Error("there are no alerts")
+		t.Error("alerts.yml defines no alerts")
 	}
 }

@@ -1,4 +1,5 @@
-// Package deploy_test tries the load balancers' configurations.
+// Package deploy_test tests the files and guides in deploy: load balancer configurations, the systemd unit, Kubernetes
+// and Compose settings, alerts and scripts. Where possible, the tests run the real programs with the shipped files.
 package deploy_test
 
 import (
@@ -21,36 +22,37 @@ import (
 	"session-manager/bench/testkit/ports"
 )
 
-// node is a stand-in whose answers stop when it hangs, as a stopped process's do.
-type node struct {
+// fakeNode is an HTTP server that can hang like a paused process.
+type fakeNode struct {
 	*httptest.Server
-	hangs atomic.Bool
-	asked chan string // methods of requests that wait, as it hangs from the first on
-	over  chan struct{}
+	hangs   atomic.Bool
+	hung    chan string // methods of the requests that hung
+	release chan struct{}
 }
 
-// newNode answers; hanging says that it stands still from its first request of a cliente on.
-func newNode(t *testing.T, hanging bool) *node {
-	n := &node{asked: make(chan string, 10), over: make(chan struct{})}
+// newFakeNode starts a node that responds with 200. If hanging is set, it hangs from its first API request on,
+// including on health checks.
+func newFakeNode(t *testing.T, hanging bool) *fakeNode {
+	n := &fakeNode{hung: make(chan string, 10), release: make(chan struct{})}
 	n.Server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path != "/readyz" && hanging {
 			n.hangs.Store(true)
-			n.asked <- r.Method
+			n.hung <- r.Method
 		}
 		if n.hangs.Load() {
-			<-n.over
+			<-n.release
 			return
 		}
 		fmt.Fprint(w, "answered")
 	}))
-	t.Cleanup(func() { close(n.over); n.Server.CloseClientConnections(); n.Server.Close() })
+	t.Cleanup(func() { close(n.release); n.Server.CloseClientConnections(); n.Server.Close() })
 	return n
 }
 
-func (n *node) address() string { return strings.TrimPrefix(n.URL, "http://") }
+func (n *fakeNode) address() string { return strings.TrimPrefix(n.URL, "http://") }
 
-// balancer runs a program with a configuration in front of the nodes, and returns its address.
-func balancer(t *testing.T, program string, nodes ...*node) string {
+// startBalancer runs haproxy or nginx with the shipped configuration in front of nodes, and returns its address.
+func startBalancer(t *testing.T, program string, nodes ...*fakeNode) string {
 	t.Helper()
 	path, err := exec.LookPath(program)
 	if err != nil {
@@ -59,19 +61,19 @@ func balancer(t *testing.T, program string, nodes ...*node) string {
 		}
 	}
 	dir := t.TempDir()
-	port, err := ports.Keep("127.0.0.1") // a balancer gets it all the same
+	port, err := ports.Keep("127.0.0.1") // reserved, but the balancer can still bind it
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(port.Close)
-	at := port.Address()
+	addr := port.Address()
 	file := filepath.Join(dir, "config")
 	var command *exec.Cmd
 	switch program {
 	case "haproxy":
 		text := read(t, "haproxy.cfg")
 		text = regexp.MustCompile(`(?s)resolvers docker\n.*?\n\n`).ReplaceAllString(text, "")
-		text = strings.NewReplacer(" resolvers docker resolve-prefer ipv4 init-addr none", "", "bind :3001", "bind "+at,
+		text = strings.NewReplacer(" resolvers docker resolve-prefer ipv4 init-addr none", "", "bind :3001", "bind "+addr,
 			"maxconn 8000", "maxconn 100", "gt 2000", "gt 25").Replace(text)
 		servers := ""
 		for i, n := range nodes {
@@ -81,7 +83,7 @@ func balancer(t *testing.T, program string, nodes ...*node) string {
 		write(t, file, text)
 		command = exec.Command(path, "-db", "-f", file)
 	case "nginx":
-		text := strings.Replace(read(t, "nginx.conf"), "listen 3001", "listen "+at, 1)
+		text := strings.Replace(read(t, "nginx.conf"), "listen 3001", "listen "+addr, 1)
 		servers := ""
 		for _, n := range nodes {
 			servers += "server " + n.address() + " max_fails=1 fail_timeout=2s;\n"
@@ -94,75 +96,75 @@ func balancer(t *testing.T, program string, nodes ...*node) string {
 		command = exec.Command(path, "-c", file, "-e", "stderr")
 	}
 	command.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
-	var said strings.Builder
-	command.Stderr = &said
+	var stderr strings.Builder
+	command.Stderr = &stderr
 	if err := command.Start(); err != nil {
 		t.Fatal(err)
 	}
-	ended := make(chan error, 1)
-	go func() { ended <- command.Wait() }()
-	t.Cleanup(func() { _ = command.Process.Signal(syscall.SIGTERM); <-ended })
-	for limit := time.Now().Add(20 * time.Second); ; time.Sleep(20 * time.Millisecond) {
-		if code, _ := ask(at, http.MethodGet, "/readyz"); code == http.StatusOK {
-			return at
+	exited := make(chan error, 1)
+	go func() { exited <- command.Wait() }()
+	t.Cleanup(func() { _ = command.Process.Signal(syscall.SIGTERM); <-exited })
+	for deadline := time.Now().Add(20 * time.Second); ; time.Sleep(20 * time.Millisecond) {
+		if code, _ := roundTrip(addr, http.MethodGet, "/readyz"); code == http.StatusOK {
+			return addr
 		}
-		if time.Now().After(limit) {
+		if time.Now().After(deadline) {
 			_ = command.Process.Kill()
-			t.Fatal(program, "does not serve")
+			t.Fatal(program, "did not become ready")
 		}
 	}
 }
 
-func ask(at, method, path string) (int, string) {
-	request, err := http.NewRequest(method, "http://"+at+path, strings.NewReader(""))
+// roundTrip sends a request on a new connection and returns the status and body, or 0 and the error text.
+func roundTrip(addr, method, path string) (int, string) {
+	request, err := http.NewRequest(method, "http://"+addr+path, strings.NewReader(""))
 	if err != nil {
 		return 0, err.Error()
 	}
-	answer, err := (&http.Client{Timeout: 28 * time.Second, Transport: &http.Transport{DisableKeepAlives: true}}).Do(request)
+	resp, err := (&http.Client{Timeout: 28 * time.Second, Transport: &http.Transport{DisableKeepAlives: true}}).Do(request)
 	if err != nil {
 		return 0, err.Error()
 	}
-	defer answer.Body.Close()
-	body, _ := io.ReadAll(answer.Body)
-	return answer.StatusCode, string(body)
+	defer resp.Body.Close()
+	body, _ := io.ReadAll(resp.Body)
+	return resp.StatusCode, string(body)
 }
 
-// A file passes, as a part of a send like any other.
-func TestFilesPassBalancers(t *testing.T) {
+func TestBalancersForwardLargeUploads(t *testing.T) {
 	for _, program := range []string{"haproxy", "nginx"} {
 		t.Run(program, func(t *testing.T) {
 			t.Parallel()
-			taken := make(chan string, 1)
-			n := &node{Server: httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+			received := make(chan string, 1)
+			n := &fakeNode{Server: httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 				if r.URL.Path == "/readyz" {
 					return
 				}
 				size, _ := io.Copy(io.Discard, r.Body)
-				taken <- fmt.Sprint(r.Method, " ", r.RequestURI, " ", size)
+				received <- fmt.Sprint(r.Method, " ", r.RequestURI, " ", size)
 			}))}
 			t.Cleanup(n.Server.Close)
-			answer, err := http.Post("http://"+balancer(t, program, n)+"/send", "", strings.NewReader(strings.Repeat("a", 20<<20)))
+			resp, err := http.Post("http://"+startBalancer(t, program, n)+"/send", "", strings.NewReader(strings.Repeat("a", 20<<20)))
 			if err != nil {
 				t.Fatal(err)
 			}
-			defer answer.Body.Close()
-			if answer.StatusCode != http.StatusOK {
-				t.Fatal(answer.Status)
+			defer resp.Body.Close()
+			if resp.StatusCode != http.StatusOK {
+				t.Fatal(resp.Status)
 			}
-			if got := <-taken; got != "POST /send 20971520" {
+			if got := <-received; got != "POST /send 20971520" {
 				t.Error(got)
 			}
 		})
 	}
 }
 
-// Software for the Cloud API may have its key in a query. NGINX logs queries, and not those.
+// Cloud API clients may pass their key in the query string, which NGINX logs for other routes.
 func TestKeysInQueriesAreNotLogged(t *testing.T) {
 	t.Parallel()
-	at := balancer(t, "nginx", newNode(t, false))
+	addr := startBalancer(t, "nginx", newFakeNode(t, false))
 	for _, path := range []string{"/51?access_token=SECRET", "/v22.0/51/message_templates?access_token=SECRET",
 		"/v22.0/debug_token?input_token=SECRET", "/sessions?limit=7"} {
-		if code, body := ask(at, http.MethodGet, path); code != http.StatusOK || body != "answered" {
+		if code, body := roundTrip(addr, http.MethodGet, path); code != http.StatusOK || body != "answered" {
 			t.Errorf("%s: %d %s", path, code, body)
 		}
 	}
@@ -201,62 +203,61 @@ func write(t *testing.T, file, text string) {
 	}
 }
 
-// A read that waits at a node which stands still is answered by another one.
-func TestFaultD9ReadsOutliveTheirNode(t *testing.T) {
+func TestBalancersRetryReadsFromHungNode(t *testing.T) {
 	for _, program := range []string{"haproxy", "nginx"} {
 		t.Run(program, func(t *testing.T) {
 			t.Parallel()
-			bad, good := newNode(t, true), newNode(t, false)
-			at := balancer(t, program, bad, good)
-			for range 4 { // one of them at least meets the bad one
-				if code, body := ask(at, http.MethodGet, "/status"); code != http.StatusOK || body != "answered" {
+			bad, good := newFakeNode(t, true), newFakeNode(t, false)
+			addr := startBalancer(t, program, bad, good)
+			for range 4 { // round-robin sends at least one to the hanging node
+				if code, body := roundTrip(addr, http.MethodGet, "/status"); code != http.StatusOK || body != "answered" {
 					t.Errorf("%d %s", code, body)
 				}
 			}
-			if len(bad.asked) == 0 {
-				t.Error("the bad node was never asked")
+			if len(bad.hung) == 0 {
+				t.Error("the hanging node received no request")
 			}
 		})
 	}
 }
 
-// A send that waits there ends when the node is marked down, long before the caller's time is up, and is not sent again.
-func TestFaultD10SendsEndWithTheirNode(t *testing.T) {
+// A send to a hung node fails as soon as the node is marked down, well before the client's timeout, and is not retried.
+func TestHAProxyAbortsSendsToHungNode(t *testing.T) {
 	t.Parallel()
-	bad, other := newNode(t, true), newNode(t, true)
-	at := balancer(t, "haproxy", bad, other)
-	code, body := ask(at, http.MethodPost, "/send")
+	bad, other := newFakeNode(t, true), newFakeNode(t, true)
+	addr := startBalancer(t, "haproxy", bad, other)
+	code, body := roundTrip(addr, http.MethodPost, "/send")
 	if code == http.StatusOK || strings.Contains(body, "Timeout") {
 		t.Errorf("%d %s", code, body)
 	}
-	if n := len(bad.asked) + len(other.asked); n != 1 {
-		t.Errorf("it was sent %d times", n)
+	if n := len(bad.hung) + len(other.hung); n != 1 {
+		t.Errorf("nodes received the request %d times, want 1", n)
 	}
 }
 
-// A write that was sent to a node may have been carried out, though the connection broke: no balancer sends it again.
-func TestBalancersRepeatNoWrites(t *testing.T) {
+// A write that reached a node may have taken effect even if the connection broke, so a balancer must not retry it.
+func TestBalancersDoNotRetryWrites(t *testing.T) {
 	for _, program := range []string{"haproxy", "nginx"} {
 		for _, request := range []string{"POST /chats/1/presence", "PUT /chats/1/presence", "PATCH /chats/1/presence", "DELETE /chats/1/presence",
 			"POST /51/messages", "DELETE /v22.0/51/subscribed_apps"} {
 			t.Run(program+" "+request, func(t *testing.T) {
 				t.Parallel()
 				var sent atomic.Int32
-				var nodes []*node
+				var nodes []*fakeNode
 				for range 2 {
-					n := &node{Server: httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+					n := &fakeNode{Server: httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 						if r.URL.Path != "/readyz" {
 							sent.Add(1)
-							panic(http.ErrAbortHandler) // ends the connection
+							panic(http.ErrAbortHandler) // closes the connection
 						}
 					}))}
 					t.Cleanup(n.Server.Close)
 					nodes = append(nodes, n)
 				}
 				method, path, _ := strings.Cut(request, " ")
-				code, _ := ask(balancer(t, program, nodes...), method, path)
+				code, _ := roundTrip(startBalancer(t, program, nodes...), method, path)
 				if n := sent.Load(); n != 1 || code == http.StatusOK {
-					t.Errorf("it was sent %d times, and answered by %d", n, code)
+					t.Errorf("nodes received the request %d times and the status is %d, want 1 time and an error", n, code)
 				}
 			})
 		}

@@ -14,27 +14,28 @@ import (
 	"session-manager/bench/testkit/testbin"
 )
 
-// The commands of first-cluster.md make a cluster that sends, also after the machine with Postgres's primary has failed. They run as they
-// stand, on machines that are namespaces of this one. ssh, scp, sudo and systemctl are stand-ins (testdata/machines).
+// The commands in first-cluster.md must build a cluster that sends messages, both before and after the Postgres
+// primary's machine fails. They run unmodified, with Linux namespaces as machines and with fake ssh, scp, sudo and
+// systemctl (testdata/machines).
 func TestFirstCluster(t *testing.T) {
 	testbin.Slow(t)
 	if os.Geteuid() != 0 {
-		t.Skip("only root makes namespaces")
+		t.Skip("creating namespaces requires root")
 	}
 	if _, err := exec.LookPath("curl"); err != nil {
 		t.Skip("curl is not installed: deploy/install.sh curl")
 	}
 	before, after, found := strings.Cut(read(t, "first-cluster.md"), "\n## When a machine fails\n")
-	failover := commands(after)
-	if !found || len(commands(before)) < 9 || len(failover) != 2 {
-		t.Fatal("first-cluster.md has other blocks than this test expects")
+	failover := shellBlocks(after)
+	if !found || len(shellBlocks(before)) < 9 || len(failover) != 2 {
+		t.Fatal("first-cluster.md does not have the expected shell blocks")
 	}
-	// Nodes log in again under the new primary.
+	// Retry until the nodes have reconnected to the new primary.
 	const send = `
 until curl -sf -m 30 --cacert ~/cluster/site_cert -H "X-API-Key: $SESSION_MANAGER_API_KEY" -H 'X-Cliente-Id: 51' -H 'Idempotency-Key: again' \
 	https://node2/send -d '{"to":"5491100000001","message":"otra vez"}'; do sleep 1; done
 `
-	page := strings.Join(commands(before), "\n") + "\npower off 10.0.0.1\n" + failover[0] + send + "\npower on 10.0.0.1\n" + failover[1] +
+	page := strings.Join(shellBlocks(before), "\n") + "\npower off 10.0.0.1\n" + failover[0] + send + "\npower on 10.0.0.1\n" + failover[1] +
 		"\nssh root@node2 sh -s status < deploy/postgres.sh\n"
 	dir := t.TempDir()
 	write(t, dir+"/page", page)
@@ -54,7 +55,7 @@ until curl -sf -m 30 --cacert ~/cluster/site_cert -H "X-API-Key: $SESSION_MANAGE
 		`"message_id"`, "\nnode2 is the primary\n", "\nnode2: primary, standbys: node1, node3\n", `shown: .*"hola".*"otra vez"`,
 	} {
 		if !regexp.MustCompile(want).Match(out) {
-			t.Errorf("nothing says %s", want)
+			t.Errorf("output does not match %s", want)
 		}
 	}
 	if t.Failed() {
@@ -62,8 +63,8 @@ until curl -sf -m 30 --cacert ~/cluster/site_cert -H "X-API-Key: $SESSION_MANAGE
 	}
 }
 
-// commands returns the shell blocks of a page.
-func commands(page string) (blocks []string) {
+// shellBlocks returns the shell code blocks of a Markdown page.
+func shellBlocks(page string) (blocks []string) {
 	for _, m := range regexp.MustCompile("(?s)\n```sh\n(.*?)```\n").FindAllStringSubmatch(page, -1) {
 		blocks = append(blocks, m[1])
 	}

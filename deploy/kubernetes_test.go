@@ -16,9 +16,9 @@ import (
 	"session-manager/bench/testkit/process"
 )
 
-// A node accepts the environment that the manifests of Kubernetes give it, with secrets as secrets.sh makes them. Neither etcd nor a database is
-// there, so it only listens.
-func TestKubernetesConfiguresNodes(t *testing.T) {
+// A node must start with the environment from the Kubernetes manifests and the secrets from secrets.sh. There is no
+// etcd or database, so the test checks only that the node listens.
+func TestNodeStartsWithKubernetesSettings(t *testing.T) {
 	if !offline.Inside() {
 		// The child has no private address, like a pod whose only address is a global IPv6 address.
 		built.Dir(t)
@@ -47,12 +47,12 @@ func startPod(t *testing.T, podIP string) {
 			must(t, exec.Command("install", "-D", "-m", "600", filepath.Join(dir, file), filepath.Join(dir, "mounted", filepath.Base(file))).Run())
 		}
 	}
-	in := strings.NewReplacer("/run/secrets/session-manager", dir+"/mounted", "$(POD_IP)", podIP, "/data", dir+"/data",
+	replacer := strings.NewReplacer("/run/secrets/session-manager", dir+"/mounted", "$(POD_IP)", podIP, "/data", dir+"/data",
 		"@postgres/", "@127.0.0.1:1/", "etcd-0.etcd:2379,https://etcd-1.etcd:2379,https://etcd-2.etcd:2379", "127.0.0.1:1")
 	var env []string
 	for line := range strings.Lines(read(t, "kubernetes/settings.env")) {
 		if line = strings.TrimSpace(line); line != "" && line[0] != '#' {
-			env = append(env, in.Replace(line))
+			env = append(env, replacer.Replace(line))
 		}
 	}
 	var nodes struct {
@@ -70,15 +70,15 @@ func startPod(t *testing.T, podIP string) {
 	must(t, yaml.Unmarshal([]byte(read(t, "kubernetes/node.yaml")), &nodes))
 	node := nodes.Spec.Template.Spec.Containers[0]
 	for _, e := range node.Env {
-		if e.Value != "" { // else it is the pod's name or address
-			env = append(env, e.Name+"="+in.Replace(e.Value))
+		if e.Value != "" { // skip valueFrom entries: the pod's name and address
+			env = append(env, e.Name+"="+replacer.Replace(e.Value))
 		}
 	}
 	p := process.New(process.Spec{
 		Name: "node", Path: built.Dir(t) + "/session-manager", Args: node.Args, Log: dir + "/log",
 		Env: append(env, "SESSION_MANAGER_WHATSAPP_ENDPOINT=ws://127.0.0.1:1/ws/chat", "SESSION_MANAGER_WHATSAPP_ROOT_KEY="+strings.Repeat("07", 32)),
 		Ready: func(context.Context, string) (bool, error) {
-			code, _ := ask(net.JoinHostPort(podIP, "3001"), http.MethodGet, "/livez")
+			code, _ := roundTrip(net.JoinHostPort(podIP, "3001"), http.MethodGet, "/livez")
 			return code == http.StatusOK, nil
 		},
 	})

@@ -9,9 +9,9 @@ import (
 	"gopkg.in/yaml.v3"
 )
 
-// The service "secrets" makes every file that the containers ask for, so that Docker alone is enough: no Go, and no make. The test does
-// on this machine what its container does.
-func TestComposeMakesItsSecrets(t *testing.T) {
+// The "secrets" service must generate every secret that the containers mount, so that users need only Docker. The test
+// runs the service's entry point on the host.
+func TestComposeGeneratesAllSecrets(t *testing.T) {
 	var compose struct {
 		Secrets  map[string]struct{ File string }
 		Services map[string]struct {
@@ -20,27 +20,27 @@ func TestComposeMakesItsSecrets(t *testing.T) {
 		}
 	}
 	must(t, yaml.Unmarshal([]byte(read(t, "../docker-compose.yml")), &compose))
-	maker := compose.Services["secrets"]
-	if maker.Build.Target != "build" || len(maker.Volumes) != 1 || maker.Volumes[0] != "./deploy:/deploy" || len(maker.Entrypoint) == 0 {
-		t.Fatalf("the service is %+v", maker)
+	service := compose.Services["secrets"]
+	if service.Build.Target != "build" || len(service.Volumes) != 1 || service.Volumes[0] != "./deploy:/deploy" || len(service.Entrypoint) == 0 {
+		t.Fatalf("unexpected secrets service: %+v", service)
 	}
-	top := t.TempDir()
-	must(t, exec.Command("cp", "-r", ".", top+"/deploy").Run())
-	must(t, exec.Command("rm", "-rf", top+"/deploy/secrets").Run())
-	in := strings.NewReplacer("/out", built.Dir(t), "/deploy/", top+"/deploy/")
-	for i, word := range maker.Entrypoint {
-		maker.Entrypoint[i] = in.Replace(word)
+	root := t.TempDir()
+	must(t, exec.Command("cp", "-r", ".", root+"/deploy").Run())
+	must(t, exec.Command("rm", "-rf", root+"/deploy/secrets").Run())
+	replacer := strings.NewReplacer("/out", built.Dir(t), "/deploy/", root+"/deploy/")
+	for i, word := range service.Entrypoint {
+		service.Entrypoint[i] = replacer.Replace(word)
 	}
-	command := exec.Command(maker.Entrypoint[0], maker.Entrypoint[1:]...)
+	command := exec.Command(service.Entrypoint[0], service.Entrypoint[1:]...)
 	command.Dir = "/"
 	if out, err := command.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	if len(compose.Secrets) == 0 {
-		t.Error("the containers ask for nothing")
+		t.Error("docker-compose.yml declares no secrets")
 	}
 	for name, secret := range compose.Secrets {
-		if read(t, filepath.Join(top, secret.File)) == "" {
+		if read(t, filepath.Join(root, secret.File)) == "" {
 			t.Errorf("%s is empty", name)
 		}
 	}

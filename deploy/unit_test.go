@@ -19,13 +19,13 @@ var built testbin.Programs
 
 func TestMain(m *testing.M) { built.Main(m) }
 
-// serviceUser is a user that has no files, as DynamicUser= makes one.
+// serviceUser is a UID that owns no files, like those that DynamicUser= allocates.
 const serviceUser = 61184
 
-// The unit's command starts as the unit's user, though flags and secrets are root's alone: that user has the copies that systemd makes.
-// The test stands in for systemd, which can't run here.
+// The unit's command must start as an unprivileged user with only systemd's copies of the root-only configuration and
+// secrets. The test imitates systemd, which may not be running.
 func TestUnitReadsItsSecrets(t *testing.T) {
-	dir, err := os.MkdirTemp("", "unit-") // other users get into it, as they don't into t.TempDir
+	dir, err := os.MkdirTemp("", "unit-") // t.TempDir is not accessible to other users
 	must(t, err)
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })
 	must(t, os.Chmod(dir, 0o755))
@@ -39,7 +39,7 @@ func TestUnitReadsItsSecrets(t *testing.T) {
 	must(t, os.WriteFile(etc+"/session-manager/cluster", bytes.Repeat([]byte{7}, 32), 0o600))
 	flags := strings.NewReplacer("#api-keys-file", "api-keys-file", "#cluster-secret-file", "cluster-secret-file",
 		"/run/credentials/session-manager.service", credentials, "127.0.0.1:3001", "127.0.0.1:0").Replace(read(t, "session-manager.yaml"))
-	// Nothing listens there.
+	// Nothing listens on port 1.
 	flags += "\nwhatsapp-endpoint: ws://127.0.0.1:1/ws/chat\nwhatsapp-root-key: \"" + strings.Repeat("07", 32) + "\"\n"
 	write(t, etc+"/session-manager.yaml", flags)
 
@@ -52,7 +52,7 @@ func TestUnitReadsItsSecrets(t *testing.T) {
 				"/var/lib/session-manager", state, "/etc/", etc+"/").Replace(value))
 		case "LoadCredential":
 			id, path, _ := strings.Cut(value, ":")
-			load(t, credentials+"/"+id, strings.Replace(path, "/etc", etc, 1))
+			loadCredential(t, credentials+"/"+id, strings.Replace(path, "/etc", etc, 1))
 		}
 	}
 	spec := process.Spec{Name: "unit", Path: command[0], Args: command[1:], Dir: "/", Log: filepath.Join(t.TempDir(), "log"),
@@ -70,8 +70,8 @@ func TestUnitReadsItsSecrets(t *testing.T) {
 	must(t, p.Start(ctx))
 }
 
-// load copies a file, or each file of a directory, as LoadCredential= does.
-func load(t *testing.T, to, from string) {
+// loadCredential copies a file, or each file in a directory, as LoadCredential= does.
+func loadCredential(t *testing.T, to, from string) {
 	t.Helper()
 	files, err := os.ReadDir(from)
 	if err != nil {
@@ -90,10 +90,10 @@ func must(t *testing.T, err error) {
 	}
 }
 
-// The guide's last step of a restore gives the files to the service, also where DIR is the link that DynamicUser= makes of /var/lib/NAME.
+// The chown command in backup.md must work even if DIR is a symlink, which /var/lib/NAME is under DynamicUser=.
 func TestRestoredFilesBelongToTheService(t *testing.T) {
 	if os.Geteuid() != 0 {
-		t.Skip("only root gives files away")
+		t.Skip("chown requires root")
 	}
 	dir := t.TempDir()
 	must(t, os.Mkdir(dir+"/private", 0o700))
@@ -108,6 +108,6 @@ func TestRestoredFilesBelongToTheService(t *testing.T) {
 	file, err := os.Stat(dir + "/private/store.db")
 	must(t, err)
 	if owner := file.Sys().(*syscall.Stat_t).Uid; owner != serviceUser {
-		t.Errorf("the store belongs to user %d", owner)
+		t.Errorf("store.db is owned by UID %d, want the service's user", owner)
 	}
 }

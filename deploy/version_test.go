@@ -7,13 +7,13 @@ import (
 	"testing"
 )
 
-// One number is the program's, the packages', the image's and the changelog's. A clone has it, with or without tags, and so has an archive.
-func TestVersionIsTheChangelogs(t *testing.T) {
+// version.sh must derive the version from the changelog, in a clone without tags as well as in a source archive.
+func TestVersionComesFromChangelog(t *testing.T) {
 	dir := t.TempDir()
-	run := func(where, name string, args ...string) string {
+	run := func(workDir, name string, args ...string) string {
 		t.Helper()
 		command := exec.Command(name, args...)
-		command.Dir = where
+		command.Dir = workDir
 		command.Env = append(command.Environ(), "GIT_AUTHOR_NAME=a", "GIT_AUTHOR_EMAIL=a@a.example", "GIT_COMMITTER_NAME=a",
 			"GIT_COMMITTER_EMAIL=a@a.example", "GIT_COMMITTER_DATE=2026-12-21T18:40:00+01:00", "GIT_CEILING_DIRECTORIES="+dir)
 		out, err := command.CombinedOutput()
@@ -25,10 +25,10 @@ func TestVersionIsTheChangelogs(t *testing.T) {
 	tree := dir + "/tree"
 	run(dir, "mkdir", "-p", tree+"/deploy", tree+"/.github")
 	run(".", "cp", "version.sh", tree+"/deploy/")
-	expect := func(when, where, want string) {
+	expect := func(step, workDir, want string) {
 		t.Helper()
-		if got := run(where, "deploy/version.sh"); !regexp.MustCompile("^" + want + "$").MatchString(got) {
-			t.Errorf("%s: %q, want %s", when, got, want)
+		if got := run(workDir, "deploy/version.sh"); !regexp.MustCompile("^" + want + "$").MatchString(got) {
+			t.Errorf("%s: %q, want %s", step, got, want)
 		}
 	}
 	changelog, commit := tree+"/.github/CHANGELOG.md", `202612211740\.g[0-9a-f]{9}`

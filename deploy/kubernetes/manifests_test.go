@@ -28,7 +28,7 @@ func decode(manifest []byte) (any, error) {
 		"v1 Service": &corev1.Service{},
 	}[kind.APIVersion+" "+kind.Kind]
 	if !known {
-		return nil, fmt.Errorf("%s %s is no kind that this test knows", kind.APIVersion, kind.Kind)
+		return nil, fmt.Errorf("unsupported kind %s %s", kind.APIVersion, kind.Kind)
 	}
 	text, err := yaml.YAMLToJSONStrict(manifest)
 	if err != nil {
@@ -98,25 +98,25 @@ func TestManifests(t *testing.T) {
 		}
 	}
 	if c := pod.Spec.Containers[0]; c.Image != k.Images[0].Name || c.EnvFrom[0].ConfigMapRef.Name != k.ConfigMapGenerator[0].Name {
-		t.Error("kustomization.yaml has another image, or other settings, than the pods")
+		t.Error("the image or config map in kustomization.yaml does not match the pod template")
 	}
 	if name := pod.Spec.Volumes[0].Secret.SecretName; name != k.SecretGenerator[0].Name {
-		t.Errorf("nothing makes the secret %s", name)
+		t.Errorf("kustomization.yaml does not generate the secret %s", name)
 	}
 	if s := services[nodes.Spec.ServiceName]; s == nil || s.Spec.ClusterIP != corev1.ClusterIPNone {
-		t.Errorf("%q is no headless service", nodes.Spec.ServiceName)
+		t.Errorf("%q is not a headless service", nodes.Spec.ServiceName)
 	}
 	if grace := *pod.Spec.TerminationGracePeriodSeconds; grace < 25+10 { // --drain-timeout plus the delay before a forced exit
-		t.Errorf("a node may take longer to end than %d s", grace)
+		t.Errorf("the grace period is %d s, want at least 35", grace)
 	}
 }
 
 // A misspelled field is an error, even if only its case is wrong.
-func TestMisspeltFields(t *testing.T) {
+func TestMisspelledFieldsAreRejected(t *testing.T) {
 	text := string(read(t, "node.yaml"))
 	for right, wrong := range map[string]string{"readinessProbe:": "readinesProbe:", "httpGet:": "httpget:", "  replicas:": "  replica:"} {
 		if _, err := decode([]byte(strings.Replace(text, right, wrong, 1))); err == nil {
-			t.Errorf("%s is accepted", wrong)
+			t.Errorf("%s was accepted, want an error", wrong)
 		}
 	}
 }

@@ -10,32 +10,32 @@ import (
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 )
 
-// stage is one that begins with FROM scratch: what the image has, and how it is run.
+// stage is a Dockerfile stage that starts with FROM scratch.
 type stage struct {
-	program string // that the entry point names
+	program string // base name of the entry point
 	files   []file
 	config  v1.Config
 }
 
-// file is what a COPY brings: a file of the build stage, or an empty directory of it.
+// file is the result of a COPY instruction: a file or an empty directory from the build stage.
 type file struct {
 	from, to string
-	user     int // its group has the same number
+	user     int // UID and GID of the owner
 }
 
-// parse returns the stages of a Dockerfile that begin with FROM scratch. Of their instructions it knows those that deploy/Dockerfile
-// has, and refuses others.
+// parse returns the scratch stages of a Dockerfile. It supports only the instructions that deploy/Dockerfile uses in
+// those stages, and returns an error for any other.
 func parse(dockerfile string) (stages []stage, err error) {
-	within := false
+	inScratch := false
 	for line := range strings.Lines(strings.ReplaceAll(dockerfile, "\\\n", " ")) {
 		instruction, rest, _ := strings.Cut(strings.TrimSpace(line), " ")
 		rest = strings.TrimSpace(rest)
 		switch {
 		case instruction == "FROM":
-			if within = strings.HasPrefix(rest, "scratch"); within {
+			if inScratch = strings.HasPrefix(rest, "scratch"); inScratch {
 				stages = append(stages, stage{})
 			}
-		case within && instruction != "" && instruction[0] != '#':
+		case inScratch && instruction != "" && instruction[0] != '#':
 			if err := stages[len(stages)-1].add(instruction, rest); err != nil {
 				return nil, fmt.Errorf("%s %s: %w", instruction, rest, err)
 			}
@@ -47,7 +47,7 @@ func parse(dockerfile string) (stages []stage, err error) {
 func (s *stage) add(instruction, rest string) (err error) {
 	switch instruction {
 	case "LABEL":
-		s.config.Labels, err = labels(rest)
+		s.config.Labels, err = parseLabels(rest)
 	case "COPY":
 		err = s.copy(strings.Fields(rest))
 	case "USER":
@@ -65,7 +65,7 @@ func (s *stage) add(instruction, rest string) (err error) {
 	case "CMD":
 		err = json.Unmarshal([]byte(rest), &s.config.Cmd)
 	default:
-		return fmt.Errorf("not known to deploy/tools/image")
+		return fmt.Errorf("unsupported instruction")
 	}
 	return err
 }
@@ -78,8 +78,8 @@ func set(words []string, suffix string) map[string]struct{} {
 	return all
 }
 
-// labels reads NAME="VALUE" NAME="VALUE"…
-func labels(rest string) (map[string]string, error) {
+// parseLabels parses a space-separated list of NAME="VALUE" pairs.
+func parseLabels(rest string) (map[string]string, error) {
 	all := map[string]string{}
 	for rest != "" {
 		name, value, _ := strings.Cut(rest, "=")
@@ -102,10 +102,10 @@ func (s *stage) copy(args []string) error {
 			user, group, _ := strings.Cut(owner, ":")
 			var err error
 			if f.user, err = strconv.Atoi(user); err != nil || user != group {
-				return fmt.Errorf("want one number for user and group")
+				return fmt.Errorf("--chown needs the same numeric ID for user and group")
 			}
 		} else if args[0] != "--from=build" {
-			return fmt.Errorf("%s is not known to deploy/tools/image", args[0])
+			return fmt.Errorf("unsupported option %s", args[0])
 		}
 		args = args[1:]
 	}

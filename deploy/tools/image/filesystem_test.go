@@ -50,7 +50,7 @@ func unpack(t *testing.T, programs string) (entryPoint []string) {
 // The image has no /tmp. SQLite needs temporary storage for the statements of large groups, and import needs it for its private copy.
 func TestNodeWorksInTheImageWithItsDefaultStore(t *testing.T) {
 	if os.Geteuid() != 0 {
-		t.Skip("only root can enter the image's file system")
+		t.Skip("chroot requires root")
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
@@ -87,7 +87,7 @@ func TestNodeWorksInTheImageWithItsDefaultStore(t *testing.T) {
 	must(t, err)
 	for _, text := range []string{"first", "second"} {
 		if _, err := client.Send(ctx, 51, cluster.Message{To: group, Text: text}); err != nil {
-			t.Fatalf("the %s text to a group of 100: %v\n%s", text, err, node.Tail())
+			t.Fatalf("sending the %s text to a group of 100: %v\n%s", text, err, node.Tail())
 		}
 	}
 	_, err = c.Emulator.AddGroup(ctx, "six hundred", members)

@@ -10,37 +10,38 @@ import (
 	"time"
 )
 
-// built is where the build stage of the Dockerfile leaves what it makes.
-const built = "/out/"
+// buildDir is the output directory of the Dockerfile's build stage.
+const buildDir = "/out/"
 
-// pack returns the files as a tar: those of the build stage are in the directory programs, and others are this machine's.
-func pack(files []file, programs string, at time.Time) ([]byte, error) {
+// pack returns a tar archive of files. It reads the build stage's outputs from the directory programs, and all other
+// files from the host.
+func pack(files []file, programs string, modTime time.Time) ([]byte, error) {
 	var buffer bytes.Buffer
 	archive := tar.NewWriter(&buffer)
-	made := map[string]bool{"/": true}
+	created := map[string]bool{"/": true}
 	directory := func(name string, user int) error {
-		made[name] = true
+		created[name] = true
 		return archive.WriteHeader(&tar.Header{Typeflag: tar.TypeDir, Name: strings.TrimPrefix(name, "/") + "/", Mode: 0o755,
-			Uid: user, Gid: user, ModTime: at})
+			Uid: user, Gid: user, ModTime: modTime})
 	}
 	for _, f := range files {
-		var above []string
-		for dir := path.Dir(f.to); !made[dir]; dir = path.Dir(dir) {
-			above = append([]string{dir}, above...)
+		var parents []string
+		for dir := path.Dir(f.to); !created[dir]; dir = path.Dir(dir) {
+			parents = append([]string{dir}, parents...)
 		}
-		for _, dir := range above {
+		for _, dir := range parents {
 			if err := directory(dir, 0); err != nil {
 				return nil, err
 			}
 		}
-		if f.from == built+"data" { // which is empty
+		if f.from == buildDir+"data" { // an empty directory
 			if err := directory(f.to, f.user); err != nil {
 				return nil, err
 			}
 			continue
 		}
 		from := f.from
-		if name, ok := strings.CutPrefix(from, built); ok {
+		if name, ok := strings.CutPrefix(from, buildDir); ok {
 			from = filepath.Join(programs, name)
 		}
 		content, err := os.ReadFile(from)
@@ -49,10 +50,10 @@ func pack(files []file, programs string, at time.Time) ([]byte, error) {
 		}
 		mode := int64(0o644)
 		if path.Dir(f.to) == "/" {
-			mode = 0o755 // a program
+			mode = 0o755 // files in the root directory are executables
 		}
 		if err := archive.WriteHeader(&tar.Header{Typeflag: tar.TypeReg, Name: strings.TrimPrefix(f.to, "/"), Mode: mode,
-			Uid: f.user, Gid: f.user, ModTime: at, Size: int64(len(content))}); err != nil {
+			Uid: f.user, Gid: f.user, ModTime: modTime, Size: int64(len(content))}); err != nil {
 			return nil, err
 		}
 		if _, err := archive.Write(content); err != nil {

@@ -1,9 +1,9 @@
-// Command image writes an image that deploy/Dockerfile describes into an archive for docker load, podman load and ctr image import. It
-// needs no daemon, and makes the same bytes of the same programs:
+// Command image builds an image from deploy/Dockerfile without a Docker daemon, and writes it as an archive for docker
+// load, podman load or ctr image import. The output is reproducible:
 //
 //	image --programs DIR --arch arm64 --tag session-manager:1.0.0 FILE
 //
-// The tag's name says which: that whose entry point has this name.
+// The name in the tag selects the stage whose entry point has that name.
 package main
 
 import (
@@ -33,15 +33,15 @@ func main() {
 
 func run(args []string) error {
 	flags := flag.NewFlagSet("image", flag.ContinueOnError)
-	dockerfile := flags.String("dockerfile", "deploy/Dockerfile", "what describes the images")
-	programs := flags.String("programs", "bin", "directory of the programs, static and for --arch")
-	arch := flags.String("arch", "amd64", "architecture, as Go names it")
+	dockerfile := flags.String("dockerfile", "deploy/Dockerfile", "path of the Dockerfile")
+	programs := flags.String("programs", "bin", "directory with the static binaries for --arch")
+	arch := flags.String("arch", "amd64", "target architecture, as in GOARCH")
 	tag := flags.String("tag", "session-manager:local", "name and version of the image")
 	if err := flags.Parse(args); err != nil {
 		return err
 	}
 	if flags.NArg() != 1 {
-		return fmt.Errorf("want one file to write")
+		return fmt.Errorf("expected exactly one output file")
 	}
 	reference, err := name.NewTag(*tag)
 	if err != nil {
@@ -55,7 +55,7 @@ func run(args []string) error {
 	if err != nil {
 		return err
 	}
-	seconds, _ := strconv.ParseInt(os.Getenv("SOURCE_DATE_EPOCH"), 10, 64) // else 1970
+	seconds, _ := strconv.ParseInt(os.Getenv("SOURCE_DATE_EPOCH"), 10, 64) // defaults to the Unix epoch
 	program := path.Base(reference.Context().RepositoryStr())
 	for _, s := range stages {
 		if s.program == program {
@@ -69,9 +69,9 @@ func run(args []string) error {
 	return fmt.Errorf("%s has no image that runs %s", *dockerfile, program)
 }
 
-// build makes the image of a stage, with one layer.
-func (s stage) build(programs, arch string, at time.Time) (v1.Image, error) {
-	files, err := pack(s.files, programs, at)
+// build returns the stage as a single-layer image.
+func (s stage) build(programs, arch string, created time.Time) (v1.Image, error) {
+	files, err := pack(s.files, programs, created)
 	if err != nil {
 		return nil, err
 	}
@@ -80,11 +80,11 @@ func (s stage) build(programs, arch string, at time.Time) (v1.Image, error) {
 	if err != nil {
 		return nil, err
 	}
-	image, err := mutate.ConfigFile(empty.Image, &v1.ConfigFile{Architecture: arch, OS: "linux", Created: v1.Time{Time: at}, Config: s.config,
+	image, err := mutate.ConfigFile(empty.Image, &v1.ConfigFile{Architecture: arch, OS: "linux", Created: v1.Time{Time: created}, Config: s.config,
 		RootFS: v1.RootFS{Type: "layers"}})
 	if err != nil {
 		return nil, err
 	}
 	return mutate.Append(image, mutate.Addendum{Layer: layer,
-		History: v1.History{Created: v1.Time{Time: at}, CreatedBy: "deploy/Dockerfile"}})
+		History: v1.History{Created: v1.Time{Time: created}, CreatedBy: "deploy/Dockerfile"}})
 }

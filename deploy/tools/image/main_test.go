@@ -16,7 +16,7 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/tarball"
 )
 
-// build makes an image of programs that hold nothing but their names.
+// build builds an image from fake binaries that contain only their own names.
 func build(t *testing.T, program string) (archive []byte, image v1.Image) {
 	t.Helper()
 	dir := t.TempDir()
@@ -40,7 +40,7 @@ func build(t *testing.T, program string) (archive []byte, image v1.Image) {
 	return archive, image
 }
 
-func TestImageIsThatOfTheDockerfile(t *testing.T) {
+func TestImageMatchesDockerfile(t *testing.T) {
 	t.Setenv("SOURCE_DATE_EPOCH", "1797000000")
 	first, image := build(t, "session-manager")
 	config, err := image.ConfigFile()
@@ -55,10 +55,10 @@ func TestImageIsThatOfTheDockerfile(t *testing.T) {
 		Entrypoint: []string{"/session-manager"}, Cmd: []string{"serve"},
 		Volumes: map[string]struct{}{"/data": {}}, ExposedPorts: map[string]struct{}{"3001/tcp": {}}}
 	if !reflect.DeepEqual(config.Config, want) || config.Architecture != "arm64" || config.Created.Unix() != 1797000000 {
-		t.Errorf("%+v of %s, made at %v", config.Config, config.Architecture, config.Created)
+		t.Errorf("unexpected config %+v, architecture %s or creation time %v", config.Config, config.Architecture, config.Created)
 	}
 	if second, _ := build(t, "session-manager"); !bytes.Equal(first, second) {
-		t.Error("the same programs make another archive")
+		t.Error("two builds from the same binaries differ")
 	}
 
 	files := map[string]tar.Header{}
@@ -74,13 +74,13 @@ func TestImageIsThatOfTheDockerfile(t *testing.T) {
 		files[strings.Trim(header.Name, "/")] = *header
 	}
 	if f := files["session-manager"]; f.Mode != 0o755 || f.Size != int64(len("session-manager")) || f.Uid != 0 {
-		t.Errorf("the program: %+v", f)
+		t.Errorf("unexpected header for the binary: %+v", f)
 	}
 	if f := files["data"]; f.Typeflag != tar.TypeDir || f.Uid != 65532 || f.Gid != 65532 {
-		t.Errorf("its data: %+v", f)
+		t.Errorf("unexpected header for the data directory: %+v", f)
 	}
 	if f := files["etc/ssl/certs/ca-certificates.crt"]; f.Mode != 0o644 || f.Size < 100_000 {
-		t.Errorf("the authorities: %+v", f)
+		t.Errorf("unexpected header for the CA bundle: %+v", f)
 	}
 }
 
@@ -95,10 +95,10 @@ func TestEmulatorHasAnImage(t *testing.T) {
 	}
 }
 
-func TestUnknownInstructionsAreRefused(t *testing.T) {
+func TestUnsupportedInstructionsAreRejected(t *testing.T) {
 	for _, line := range []string{"RUN make", "COPY --chmod=755 a b", "COPY --chown=root:root a b", "WORKDIR /", "LABEL a=b", "CMD serve"} {
 		if _, err := parse("FROM golang AS build\nRUN make\nFROM scratch\n" + line); err == nil {
-			t.Errorf("%s is taken", line)
+			t.Errorf("%s was accepted, want an error", line)
 		}
 	}
 }

@@ -14,14 +14,14 @@ import (
 	"github.com/google/licensecheck"
 )
 
-// part is a module that the binaries have code of, or Go itself.
-type part struct {
+// dependency is a module that is linked into the binaries, or Go itself.
+type dependency struct {
 	name, version string
-	licenses      []string // SPDX, sorted
-	notices       []string // whole texts, as their files have them
+	licenses      []string // SPDX identifiers, sorted
+	notices       []string // full texts of the license and notice files
 }
 
-// goPackage is what go list says of a package.
+// goPackage holds the fields of go list's output that collect uses.
 type goPackage struct {
 	Dir      string
 	Standard bool
@@ -31,17 +31,18 @@ type goPackage struct {
 	}
 }
 
-// collect reads the notices of all parts, sorted by name: those beside the packages that are linked, and those above them.
-func collect(packages ...string) ([]part, error) {
+// collect returns the dependencies of packages, sorted by name. It reads the notices in the directory of each linked
+// package and in its parents, up to the module root.
+func collect(packages ...string) ([]dependency, error) {
 	command := exec.Command("go", append([]string{"list", "-deps", "-json=Dir,Standard,Module"}, packages...)...)
-	command.Env = append(os.Environ(), "CGO_ENABLED=0", "GOOS=linux", "GOARCH=amd64") // as it is built
+	command.Env = append(os.Environ(), "CGO_ENABLED=0", "GOOS=linux", "GOARCH=amd64") // match the release build
 	command.Stderr = os.Stderr
 	out, err := command.Output()
 	if err != nil {
 		return nil, fmt.Errorf("go list: %w", err)
 	}
-	byName := map[string]*part{}
-	seen := map[string]bool{} // directories
+	byName := map[string]*dependency{}
+	seen := map[string]bool{} // directories already read
 	for decoder := json.NewDecoder(strings.NewReader(string(out))); ; {
 		var p goPackage
 		if err := decoder.Decode(&p); errors.Is(err, io.EOF) {
@@ -52,14 +53,14 @@ func collect(packages ...string) ([]part, error) {
 		if p.Standard || p.Module == nil || p.Module.Main {
 			continue
 		}
-		one := byName[p.Module.Path]
-		if one == nil {
-			one = &part{name: p.Module.Path, version: p.Module.Version}
-			byName[p.Module.Path] = one
+		dep := byName[p.Module.Path]
+		if dep == nil {
+			dep = &dependency{name: p.Module.Path, version: p.Module.Version}
+			byName[p.Module.Path] = dep
 		}
 		for dir := p.Dir; !seen[dir]; dir = filepath.Dir(dir) {
 			seen[dir] = true
-			if err := one.read(dir); err != nil {
+			if err := dep.read(dir); err != nil {
 				return nil, err
 			}
 			if dir == p.Module.Dir {
@@ -67,16 +68,16 @@ func collect(packages ...string) ([]part, error) {
 			}
 		}
 	}
-	golang := &part{name: "Go, its runtime and standard library"}
+	golang := &dependency{name: "Go, its runtime and standard library"}
 	if err := golang.read(goroot()); err != nil {
 		return nil, err
 	}
-	parts := []part{*golang}
-	for _, one := range byName {
-		parts = append(parts, *one)
+	deps := []dependency{*golang}
+	for _, dep := range byName {
+		deps = append(deps, *dep)
 	}
-	slices.SortFunc(parts, func(a, b part) int { return strings.Compare(a.name, b.name) })
-	return parts, nil
+	slices.SortFunc(deps, func(a, b dependency) int { return strings.Compare(a.name, b.name) })
+	return deps, nil
 }
 
 func goroot() string {
@@ -87,19 +88,19 @@ func goroot() string {
 	return strings.TrimSpace(string(out))
 }
 
-// names are how files of notices begin, in lower case.
-var names = []string{"license", "licence", "copying", "notice", "copyright", "patents", "unlicense"}
+// noticePrefixes are the lowercase name prefixes of license and notice files.
+var noticePrefixes = []string{"license", "licence", "copying", "notice", "copyright", "patents", "unlicense"}
 
-// read adds the notices of one directory.
-func (p *part) read(dir string) error {
+// read adds the notices in dir and the licenses that they contain.
+func (p *dependency) read(dir string) error {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
 		return err
 	}
 	for _, e := range entries {
 		name := strings.ToLower(e.Name())
-		begins := func(prefix string) bool { return strings.HasPrefix(name, prefix) }
-		if e.IsDir() || !slices.ContainsFunc(names, begins) || strings.HasSuffix(name, ".go") {
+		hasPrefix := func(prefix string) bool { return strings.HasPrefix(name, prefix) }
+		if e.IsDir() || !slices.ContainsFunc(noticePrefixes, hasPrefix) || strings.HasSuffix(name, ".go") {
 			continue
 		}
 		text, err := os.ReadFile(filepath.Join(dir, e.Name()))

@@ -1,6 +1,6 @@
-// Command licenses writes the notices of all that the node's binary and the emulator's are made of to
-// cmd/session-manager/licenses.txt, which the node's shows. With --check it compares them instead, and refuses a
-// licence that nobody has looked at.
+// Command licenses writes the license notices of all dependencies of the node and the emulator to
+// cmd/session-manager/licenses.txt, which "session-manager licenses" prints. With --check, it only verifies that the
+// file is up to date. It fails if a dependency's license has not been reviewed.
 package main
 
 import (
@@ -18,23 +18,23 @@ func main() {
 }
 
 func run(args []string) error {
-	parts, err := collect("./cmd/session-manager", "./cmd/whatsapp-emulator")
+	deps, err := collect("./cmd/session-manager", "./cmd/whatsapp-emulator")
 	if err != nil {
 		return err
 	}
-	if err := judge(parts); err != nil {
+	if err := checkLicenses(deps); err != nil {
 		return err
 	}
-	text := render(parts)
+	text := render(deps)
 	if len(args) != 1 || args[0] != "--check" {
 		return os.WriteFile(file, []byte(text), 0o644)
 	}
-	standing, err := os.ReadFile(file)
+	current, err := os.ReadFile(file)
 	if err != nil {
 		return err
 	}
-	if string(standing) != text {
-		return fmt.Errorf("%s is not that of go.mod: run make licenses, and commit it", file)
+	if string(current) != text {
+		return fmt.Errorf("%s is out of date: run make licenses and commit the result", file)
 	}
 	return nil
 }

@@ -9,8 +9,7 @@ import (
 	"github.com/google/licensecheck"
 )
 
-// What the binary shows is what it is made of, and no part is under a licence that nobody has looked at.
-func TestFaultC13Notices(t *testing.T) {
+func TestNoticesAreUpToDate(t *testing.T) {
 	t.Chdir("../../..")
 	if err := run([]string{"--check"}); err != nil {
 		t.Fatal(err)
@@ -22,25 +21,25 @@ func TestFaultC13Notices(t *testing.T) {
 	for _, want := range []string{"go.mau.fi/libsignal", "go.mau.fi/whatsmeow", "GNU GENERAL PUBLIC LICENSE",
 		"Mozilla Public License", "The Go Authors", "modernc.org/sqlite"} {
 		if !strings.Contains(string(out), want) {
-			t.Errorf("no word of %s", want)
+			t.Errorf("the notices do not mention %s", want)
 		}
 	}
 }
 
-func TestFaultC13UnknownLicenses(t *testing.T) {
-	for want, p := range map[string]part{
-		"no licence":             {name: "a"},
+func TestUnreviewedLicensesAreRejected(t *testing.T) {
+	for want, p := range map[string]dependency{
+		"no recognized license":  {name: "a"},
 		"under AGPL-3.0":         {name: "b", licenses: []string{"AGPL-3.0", "MIT"}},
 		"under GPL-3.0":          {name: "c", licenses: []string{"GPL-3.0-or-later"}},
 		"":                       {name: "d", licenses: []string{"MIT"}},
 		"d v1 is under LGPL-3.0": {name: "d", version: "v1", licenses: []string{"LGPL-3.0"}},
 	} {
-		if err := judge([]part{p}); (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
-			t.Errorf("%+v: %v, want %q", p, err, want)
+		if err := checkLicenses([]dependency{p}); (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
+			t.Errorf("checkLicenses(%+v) = %v, want %q", p, err, want)
 		}
 	}
 	if s := licensecheck.Scan([]byte("All rights reserved.")); slices.ContainsFunc(s.Match,
 		func(m licensecheck.Match) bool { return !m.IsURL }) {
-		t.Error("no licence is taken for one")
+		t.Error("a bare copyright line was recognized as a license")
 	}
 }
