@@ -12,7 +12,7 @@ fail() { reason=$*; echo "compose-test: $reason" >&2; exit 1; }
 
 deploy/install.sh docker
 if ! docker info >/dev/null 2>&1; then
-    [ "$(id -u)" = 0 ] || fail "Docker does not answer: start its daemon, or let $(id -un) use it"
+    [ "$(id -u)" = 0 ] || fail "cannot reach Docker: start the daemon, or give $(id -un) access to it"
     dockerd >"$work/dockerd" 2>&1 &
     daemon=$!
     until_true 60 "a Docker daemon" docker info >/dev/null 2>&1 || { tail -20 "$work/dockerd"; kill $daemon; exit 1; }
@@ -25,7 +25,7 @@ finish() {
         compose ps || true
         compose logs --no-color --tail=60 node lb postgres 2>&1 || true
     fi
-    compose down -v -t 5 >"$work/down" 2>&1 || { reason="${reason:-} not down: $(cat "$work/down")" code=1; }
+    compose down -v -t 5 >"$work/down" 2>&1 || { reason="${reason:-} compose down failed: $(cat "$work/down")" code=1; }
     [ -z "${made_secrets:-}" ] || rm -rf deploy/secrets
     for kind in container volume network; do
         left=$(docker $kind ls -q --filter "label=com.docker.compose.project=$PROJECT")
@@ -44,13 +44,13 @@ echo "== images"
 [ -d deploy/secrets ] || made_secrets=1
 if [ -z "${CI:-}" ] || [ -n "${TEST_ALL:-}" ]; then
     deploy/standins/build.sh golang
-    compose run --rm secrets >"$work/secrets" 2>&1 || { tail -50 "$work/secrets"; fail "no secrets were made"; }
+    compose run --rm secrets >"$work/secrets" 2>&1 || { tail -50 "$work/secrets"; fail "generating secrets failed"; }
     # Build sequentially, so that the second build reuses the first one's cache.
-    { compose build node && compose build emulator; } >"$work/build" 2>&1 || { tail -50 "$work/build"; fail "the images were not built"; }
+    { compose build node && compose build emulator; } >"$work/build" 2>&1 || { tail -50 "$work/build"; fail "building the images failed"; }
 else
     # To avoid compiling twice in the gate, build the Dockerfile's final stages from the binaries of make build.
     deploy/standins/build.sh
-    deploy/secrets.sh bin/session-manager >"$work/secrets" 2>&1 || { cat "$work/secrets"; fail "no secrets were made"; }
+    deploy/secrets.sh bin/session-manager >"$work/secrets" 2>&1 || { cat "$work/secrets"; fail "generating secrets failed"; }
     for program in session-manager whatsapp-emulator; do
         go run ./deploy/tools/image --tag $program:local "$work/image.tar"
         docker load -q -i "$work/image.tar"
@@ -64,17 +64,17 @@ echo "session-manager:local: $size bytes, user $user"
 case $user in "" | 0 | 0:* | root*) fail "the image runs as root" ;; esac
 
 echo "== up"
-compose up -d >"$work/up" 2>&1 || { cat "$work/up"; fail "not up"; }
+compose up -d >"$work/up" 2>&1 || { cat "$work/up"; fail "compose up failed"; }
 whole 3 2>"$work/whole" || fail "$(cat "$work/whole")"
 for container in $(compose ps -q); do
     limits=$(docker inspect -f '{{.HostConfig.Memory}} {{.HostConfig.NanoCpus}} {{.HostConfig.RestartPolicy.Name}}' "$container")
-    case " $limits " in *" 0 "* | *" no "*) fail "$(docker inspect -f '{{.Name}}' "$container"): no limit, or no restart: $limits" ;; esac
+    case " $limits " in *" 0 "* | *" no "*) fail "$(docker inspect -f '{{.Name}}' "$container"): missing resource limit or restart policy: $limits" ;; esac
     for secret in admin_key postgres_password; do
-        ! docker inspect "$container" | grep -qF "$(cat deploy/secrets/$secret)" || fail "$container shows $secret"
+        ! docker inspect "$container" | grep -qF "$(cat deploy/secrets/$secret)" || fail "docker inspect $container reveals $secret"
     done
 done
 
-echo "== use, while it is disturbed"
+echo "== traffic with injected faults"
 API_KEY=$(cat deploy/secrets/admin_key)
 export API_KEY
 # A pipeline returns tee's exit code, so record a failure in a file.
@@ -86,5 +86,5 @@ export API_KEY
 sort "$work/acknowledged" >"$work/want"
 compose exec -T postgres psql -U session_manager -d session_manager -Atc "SELECT substr(identity, strpos(identity, '/') + 1) FROM events UNION SELECT message_id FROM outbox" | tr -d '\r' | sort >"$work/have"
 lost=$(comm -23 "$work/want" "$work/have" | wc -l)
-echo "events: $(wc -l <"$work/have") messages; of the $(wc -l <"$work/want") acknowledged $lost are missing"
+echo "events: $(wc -l <"$work/have") messages stored; $lost of $(wc -l <"$work/want") acknowledged messages are missing"
 [ "$lost" = 0 ] || fail "incoming messages were lost"

@@ -12,7 +12,7 @@ until_true() {
     limit=$1 what=$2 since=$(date +%s)
     shift 2
     until "$@"; do
-        [ $(($(date +%s) - since)) -lt "$limit" ] || { echo "not after $limit s: $what" >&2; return 1; }
+        [ $(($(date +%s) - since)) -lt "$limit" ] || { echo "timed out after $limit s waiting for $what" >&2; return 1; }
         sleep 0.2
     done
 }
@@ -37,7 +37,7 @@ is_whole() {
 
 # whole N waits until is_whole succeeds. The timeout allows a slow machine to start all containers.
 whole() {
-    until_true 120 "$1 nodes, ready and healthy" is_whole "$1" && return
+    until_true 120 "$1 ready and healthy nodes" is_whole "$1" && return
     { status || true; containers; } >&2
     return 1
 }

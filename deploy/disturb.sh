@@ -9,13 +9,13 @@ busiest() { status | sort -k6,6nr | awk '$6 > 0 {print $1; exit}'; }
 name() { docker inspect -f '{{.Name}}' "$1" | tr -d /; }
 # disturb WHAT sets $node to the busiest node and announces the fault.
 disturb() {
-    until_true 30 "a node that owns somebody" owned
+    until_true 30 "a node that owns an account" owned
     begun=$(date +%s)
     echo "$(date +%T) $1: $(name "$node"), owner of $(status | awk -v n="$node" '$1 == n {print $6}')"
 }
 owned() { node=$(busiest) && [ -n "$node" ]; }
 moved() { members=$(status) && ! echo "$members" | awk -v n="$node" '$1 == n && $6 > 0' | grep -q .; }
-back() { whole "${1:-3}"; echo "   whole again after $(($(date +%s) - begun)) s"; }
+back() { whole "${1:-3}"; echo "   recovered after $(($(date +%s) - begun)) s"; }
 
 # scale N scales to N nodes, and deletes the volumes that Compose leaves behind when it removes a container.
 scale() {
@@ -33,9 +33,9 @@ scale() {
 # the cluster notice the crash.
 crash() {
     pid=$(process "$1")
-    [ "$pid" -gt 1 ] || { echo "$(name "$1") does not run, so it cannot crash" >&2; return 1; }
+    [ "$pid" -gt 1 ] || { echo "$(name "$1") is not running, so it cannot be crashed" >&2; return 1; }
     kill -9 "$pid" 2>/dev/null || { docker kill "$1" && docker start "$1"; } >/dev/null
-    until_true 60 "$(name "$1") runs again" another "$1" "$pid"
+    until_true 60 "$(name "$1") to restart" another "$1" "$pid"
 }
 process() { docker inspect -f '{{.State.Pid}}' "$1"; }
 another() { now=$(process "$1") && [ "$now" -gt 1 ] && [ "$now" != "$2" ]; }
@@ -52,8 +52,8 @@ trap 'exit 130' INT TERM
 
 disturb "SIGKILL"
 docker kill "$node" >/dev/null
-until_true 30 "its clientes have other owners" moved
-echo "   its clientes moved within $(($(date +%s) - begun)) s"
+until_true 30 "its accounts to move" moved
+echo "   its accounts moved within $(($(date +%s) - begun)) s"
 docker start "$node" >/dev/null
 back
 
@@ -63,7 +63,7 @@ back
 
 disturb "pause of 10 s"
 # Retry, because runc can fail to freeze a container while a health check is starting.
-until_true 30 "Docker pauses $(name "$node")" docker pause "$node" >/dev/null
+until_true 30 "Docker to pause $(name "$node")" docker pause "$node" >/dev/null
 sleep 10
 docker unpause "$node" >/dev/null
 back
@@ -77,15 +77,15 @@ back
 disturb "SIGTERM"
 docker stop -t 40 "$node" >/dev/null
 code=$(docker inspect -f '{{.State.ExitCode}}' "$node")
-[ "$code" = 0 ] || { echo "a node that was stopped exits $code, want 0" >&2; exit 1; }
+[ "$code" = 0 ] || { echo "the stopped node exited with $code, want 0" >&2; exit 1; }
 echo "   exit 0 after $(($(date +%s) - begun)) s"
 docker start "$node" >/dev/null
 back
 
-disturb "five nodes"
+disturb "scale to five nodes"
 scale 5
 back 5
-disturb "three again"
+disturb "scale back to three nodes"
 scale 3
 back
 

@@ -21,15 +21,15 @@ go get "$module@${WHATSMEOW:-latest}"
 go mod tidy
 tried=$(go list -m -f '{{.Version}}' $module)
 go run ./deploy/tools/licenses # update the license notices, which a test checks
-echo "whatsmeow $tried, pinned is $pinned"
+echo "testing whatsmeow $tried (pinned: $pinned)"
 
 summary() {
     echo "$1" | tee -a "${GITHUB_STEP_SUMMARY:-/dev/null}"
 }
 if if [ $# = 0 ]; then make test; else go test -race -timeout 20m "$@"; fi 2>&1 | tee "$copy/newest.log"; then
-    summary "whatsmeow $tried passes. Pinned is $pinned."
+    summary "whatsmeow $tried passes (pinned: $pinned)."
     exit 0
 fi
-summary "whatsmeow $tried fails. Pinned is $pinned. What does not build or pass:"
+summary "whatsmeow $tried fails (pinned: $pinned). Build errors and failed tests:"
 summary "$(grep -E '^(FAIL|--- FAIL|panic:)|^[^ ]+\.go:[0-9]+:[0-9]+: ' "$copy/newest.log" | sort -u | head -100)"
 exit 1

@@ -16,9 +16,9 @@ trap 'rm -rf "$work"' EXIT
 trap 'exit 1' INT TERM
 debian=${1:-$work/debian}
 if [ ! -d "$debian" ]; then
-    say "a bare Debian"
+    say "create a minimal Debian"
     debootstrap --variant=minbase --include=curl,systemd bookworm "$debian" http://deb.debian.org/debian >"$work/log" 2>&1 ||
-        { tail -20 "$work/log"; fail "no Debian"; }
+        { tail -20 "$work/log"; fail "debootstrap failed"; }
 fi
 
 # in_tree runs a command as root in a chroot, and kills any processes that it leaves behind. alone also isolates the network.
@@ -45,7 +45,7 @@ say "install the .deb"
 cp "$out/session-manager_${version}_$arch.deb" "$debian/tmp/session-manager.deb"
 inside 'useradd -m me; ! command -v go'
 in_tree "$debian" apt-get install -qy /tmp/session-manager.deb >"$work/log" 2>&1 ||
-    { cat "$work/log"; fail "the package can't be installed"; }
+    { cat "$work/log"; fail "installing the .deb failed"; }
 same version "$(inside 'session-manager --version')" "session-manager $version"
 same files "$(inside 'cd /; stat -c "%a %U %n" usr/bin/session-manager usr/bin/whatsapp-emulator etc/session-manager.yaml \
     etc/session-manager')" \
@@ -56,40 +56,40 @@ same files "$(inside 'cd /; stat -c "%a %U %n" usr/bin/session-manager usr/bin/w
 same user "$(inside 'getent passwd session-manager' | cut -d: -f1,6,7)" "session-manager:/var/lib/session-manager:/usr/sbin/nologin"
 inside 'grep -q "GNU GENERAL PUBLIC LICENSE" /usr/share/doc/session-manager/copyright; session-manager licenses |
     cmp - /usr/share/doc/session-manager/copyright'
-inside 'systemd-analyze verify /usr/lib/systemd/system/session-manager.service' || fail "systemd refuses the unit"
+inside 'systemd-analyze verify /usr/lib/systemd/system/session-manager.service' || fail "systemd rejects the unit"
 
-say "the first message, as a user who isn't root"
+say "send the first message as a non-root user"
 cp deploy/first-message.sh "$debian/tmp/"
 first() { echo "cd \$(mktemp -d); sh $1 || { tail -n 5 ./*.log; exit 1; }; curl -sf http://127.0.0.1:4000/phones/5491100000001/inbox"; }
 alone "$debian" su me -c "$(first /tmp/first-message.sh)" | tee "$work/first"
-grep -q hola "$work/first" || fail "no message has arrived"
+grep -q hola "$work/first" || fail "the message was not delivered"
 
-say "upgrade: the changed file stays"
+say "upgrade keeps the edited configuration"
 dpkg-deb -R "$out/session-manager_${version}_$arch.deb" "$work/next"
 sed -i 's/^Version: .*/&.1/' "$work/next/DEBIAN/control"
 dpkg-deb -b -Znone "$work/next" "$debian/tmp/next.deb" >"$work/log"
 inside 'echo "send-pace: 1s" >>/etc/session-manager.yaml; echo secret >/etc/session-manager/cluster
     mkdir -p /var/lib/session-manager; echo keys >/var/lib/session-manager/store.db
-    apt-get install -qy /tmp/next.deb; tail -n 1 /etc/session-manager.yaml' >"$work/log" 2>&1 || { cat "$work/log"; fail "no upgrade"; }
-same "the file" "$(tail -n 1 "$work/log")" "send-pace: 1s"
+    apt-get install -qy /tmp/next.deb; tail -n 1 /etc/session-manager.yaml' >"$work/log" 2>&1 || { cat "$work/log"; fail "the upgrade failed"; }
+same "last line of the configuration" "$(tail -n 1 "$work/log")" "send-pace: 1s"
 
-say "remove, then purge: the accounts stay"
-inside 'apt-get remove -qy session-manager' >"$work/log" 2>&1 || { cat "$work/log"; fail "no removal"; }
+say "remove and purge keep the accounts"
+inside 'apt-get remove -qy session-manager' >"$work/log" 2>&1 || { cat "$work/log"; fail "the removal failed"; }
 inside '! command -v session-manager; grep -q send-pace /etc/session-manager.yaml'
-inside 'apt-get purge -qy session-manager' >"$work/log" 2>&1 || { cat "$work/log"; fail "no purge"; }
-grep "^session-manager: " "$work/log" || fail "the purge says nothing"
+inside 'apt-get purge -qy session-manager' >"$work/log" 2>&1 || { cat "$work/log"; fail "the purge failed"; }
+grep "^session-manager: " "$work/log" || fail "the purge did not report the remaining files"
 inside '! test -e /etc/session-manager.yaml; cat /var/lib/session-manager/store.db /etc/session-manager/cluster' >"$work/log" ||
-    fail "the purge took what it should leave, or left what it should take"
+    fail "the purge must delete the configuration and keep the database and secrets"
 
 say "the .rpm"
 rpm="$out/session-manager_${version}_$arch.rpm"
 rpm -qp --qf '%{NAME} %{VERSION}-%{RELEASE} %{ARCH}, %{LICENSE}\n' "$rpm"
 rpm -K --nosignature "$rpm"
 rpm -qpl "$rpm"
-same "what upgrades keep" "$(rpm -qp --qf '[%{FILEFLAGS:fflags} %{FILENAMES}\n]' "$rpm" | grep '^c')" "cn /etc/session-manager.yaml"
+same "files marked as configuration" "$(rpm -qp --qf '[%{FILEFLAGS:fflags} %{FILENAMES}\n]' "$rpm" | grep '^c')" "cn /etc/session-manager.yaml"
 inside 'userdel session-manager'
 # The package's scripts run in the Debian tree. rpm can't see dpkg's packages, hence --nodeps.
-rpm --root "$debian" -i --nodeps "$rpm" || fail "rpm can't install it"
+rpm --root "$debian" -i --nodeps "$rpm" || fail "installing the .rpm failed"
 inside 'getent passwd session-manager; session-manager --version; echo "send-pace: 1s" >>/etc/session-manager.yaml'
 rpm --root "$debian" -e session-manager
 inside '! command -v session-manager; cat /var/lib/session-manager/store.db' >"$work/log"
@@ -100,10 +100,10 @@ tar -C "$work" -xf "$out/session-manager_${version}_image_$arch.tar" --wildcards
 tar -C "$work/image" -xzf "$work"/*.tar.gz
 same version "$(chroot --userspec=65532:65532 "$work/image" /session-manager --version)" "session-manager $version"
 
-say "the sources from a clone, and the first message with them"
+say "build from a clone and send the first message"
 git clone -q "file://$PWD" "$work/clone"
 env -u VERSION -u MAKEFLAGS make -s -C "$work/clone" install PREFIX="$work/prefix"
 same version "$("$work/prefix/bin/session-manager" --version)" "session-manager $("$work/clone/deploy/version.sh")"
 (PATH="$work/prefix/bin:$PATH" TMPDIR=$work && export TMPDIR && alone / sh -c "$(first "$work/clone/deploy/first-message.sh")") | grep hola ||
-    fail "no message has arrived"
+    fail "the message was not delivered"
 echo "release-test: passed"

@@ -9,6 +9,6 @@ export async function run(checks) {
     if (failure) failed++
     process.stdout.write(failure ? `failed  ${title} (${took})\n        ${String(failure.stack ?? failure).split('\n').slice(0, 6).join('\n        ')}\n` : `ok      ${title} (${took})\n`)
   }
-  process.stdout.write(failed ? `${failed} of ${checks.length} checks failed\n` : `all ${checks.length} checks hold\n`)
+  process.stdout.write(failed ? `${failed} of ${checks.length} checks failed\n` : `all ${checks.length} checks passed\n`)
   process.exit(failed ? 1 : 0)
 }

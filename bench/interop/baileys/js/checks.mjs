@@ -38,28 +38,28 @@ async function between(work) {
 }
 
 export const checks = [
-  ['the judge looks at signatures', async () => {
+  ['Baileys verifies signatures', async () => {
     const { public: key, private: secret } = Curve.generateKeyPair()
     const said = Buffer.from('this')
     const signature = Curve.sign(secret, said)
-    must(Curve.verify(key, said, signature), 'a good one does not verify')
-    must(!Curve.verify(key, Buffer.from('that'), signature), 'a bad one verifies: strict.mjs was loaded too late')
+    must(Curve.verify(key, said, signature), 'a valid signature was rejected')
+    must(!Curve.verify(key, Buffer.from('that'), signature), 'an invalid signature was accepted: strict.mjs was loaded too late')
   }],
 
-  ['an unpaired socket is answered: pings, and queries that nothing here knows', async () => {
+  ['an unpaired socket gets responses to pings and unknown queries', async () => {
     const c = new Companion('unpaired').connect()
     await c.qr()
     const iq = (xmlns, type, content) => c.sock.query({ tag: 'iq', attrs: { to: '@s.whatsapp.net', type, xmlns }, content })
-    must((await iq('w:p', 'get')).attrs.type === 'result', 'a ping')
+    must((await iq('w:p', 'get')).attrs.type === 'result', 'the ping failed')
     const seen = await between(async () => {
       const refused = await iq('md', 'set', [{ tag: 'nothing_known', attrs: {} }]).catch(error => error)
-      must(refused instanceof Error, 'an unknown query was not refused')
+      must(refused instanceof Error, 'an unknown query was not rejected')
     })
-    must(seen.some(e => e.kind === 'unknown'), 'no event tells of it')
+    must(seen.some(e => e.kind === 'unknown'), 'the unknown query was not recorded')
     await c.end()
   }],
 
-  ['what refuses a login refuses a registration: no QR code, but its code', async () => {
+  ['login faults also reject a registration, with their status code and no QR code', async () => {
     for (const [fault, code] of [[{ kind: 'outdated' }, 405], [{ kind: 'fail', code: 503 }, 503]]) {
       await world.fault({ ...fault, number: '*' })
       const c = new Companion('refused')
@@ -67,37 +67,37 @@ export const checks = [
       c.connect()
       const ended = await c.closed()
       must(ended === code, `${fault.kind}: ended with ${ended}, not ${code}`)
-      must(!c.log.some(e => e.data.qr), `${fault.kind}: it was shown a code`)
+      must(!c.log.some(e => e.data.qr), `${fault.kind}: a QR code was issued`)
       await world.noFaults()
       await c.end()
     }
   }],
 
-  ['a companion pairs by QR code, is restarted and comes back', async () => {
+  ['a companion pairs by QR code, restarts and logs in', async () => {
     ana = await world.newPhone(ANA, 'Ana')
     beto = await world.newPhone(BETO, 'Beto')
     caro = await world.newPhone(CARO, 'Caro')
     own = world.phone(world.number)
     companion = await paired(ANA)
-    must(companion.log.some(e => e.data.isNewLogin), 'it was not told that it is new')
+    must(companion.log.some(e => e.data.isNewLogin), 'no isNewLogin event')
     must(/^\d+:1@lid$/.test(companion.creds.me.lid), `LID ${companion.creds.me.lid}`)
   }],
 
-  ['its phone gives it the key of the settings, and its name', async () => {
+  ['the phone shares the app state key and its name', async () => {
     await companion.until('key and name', () => companion.creds.myAppStateKeyId && companion.creds.me.name === 'Ana')
   }],
 
-  ['texts with a phone, both ways, delivered, and shown at the own phone', async () => {
+  ['texts to and from a phone are delivered, and copied to the sender\'s phone', async () => {
     const id = await companion.text(beto.jid, 'hola Beto')
     await shown(beto, id, 'hola Beto')
     await companion.delivered(id)
-    must((await ana.copies(id)).text === 'hola Beto', 'the own phone has another copy')
+    must((await ana.copies(id)).text === 'hola Beto', 'the copy on the sender\'s phone differs')
     const back = await beto.write(ANA, 'hola Ana')
     const m = await got(companion, back, 'hola Ana')
     must(m.pushName === 'Beto', `from ${m.pushName}`)
   }],
 
-  ['texts with the product, both ways, delivered', async () => {
+  ['texts to and from the product are delivered', async () => {
     const id = await companion.text(own.jid, 'hola producto')
     await world.product.received(id)
     await shown(own, id, 'hola producto')
@@ -107,7 +107,7 @@ export const checks = [
     await shown(ana, back, 'hola compañera')
   }],
 
-  ['a group of companion, product and phones: each writes, all others show it', async () => {
+  ['group messages from a companion, the product and a phone reach all other members', async () => {
     everybody = await world.group('todos', [ANA, world.number, BETO, CARO])
     const everywhere = async (id, text, by) => {
       for (const phone of [ana, own, beto, caro]) if (phone !== by.phone) await shown(phone, id, text)
@@ -120,16 +120,16 @@ export const checks = [
     await everywhere(await beto.write(everybody, 'del teléfono'), 'del teléfono', { phone: beto })
   }],
 
-  ['what a companion sends to a group, its own phone shows as sent', async () => {
+  ['a companion\'s group message appears as sent on its phone', async () => {
     const id = await companion.text(everybody, 'lo mío')
     const copy = await ana.copies(id)
     must(copy.text === 'lo mío', `as ${JSON.stringify(copy)}`)
-    must(!(await ana.inbox()).some(m => m.id === id), 'it is among the received, too')
+    must(!(await ana.inbox()).some(m => m.id === id), 'the message is also in the inbox')
   }],
 
-  ['a phone shows what a companion sends as what it is, and what it does to it', () => messagesForAPhone(companion, beto)],
+  ['a phone shows a companion\'s non-text messages, reactions, edits and revocations', () => messagesForAPhone(companion, beto)],
 
-  ['a companion reads what a phone does to its messages', async () => {
+  ['a companion receives a phone\'s reactions, edits and revocations', async () => {
     const id = await beto.write(ANA, 'del teléfono')
     const m = await got(companion, id, 'del teléfono')
     const about = async (what, body, fits) => {
@@ -146,7 +146,7 @@ export const checks = [
     await about('revoke', {}, r => names(r.protocolMessage?.key) && !r.protocolMessage.editedMessage)
   }],
 
-  ['a companion shows what its own phone writes as its own: to a person and to a group', async () => {
+  ['a companion sees its phone\'s direct and group messages as its own', async () => {
     const lids = await world.lids(everybody)
     for (const [to, chats] of [[BETO, [beto.jid, lids[BETO]]], [everybody, [everybody]]]) {
       const m = await got(companion, await ana.write(to, 'de mi teléfono'), 'de mi teléfono')
@@ -154,7 +154,7 @@ export const checks = [
     }
   }],
 
-  ['a companion opens a phone\'s vote in its poll with the poll\'s secret', async () => {
+  ['a companion decrypts a phone\'s vote with the poll\'s secret', async () => {
     const id = await companion.send(beto.jid, { poll: { name: 'cuándo', values: ['hoy', 'nunca'], selectableCount: 1 } })
     await beto.shows(id)
     const vote = await companion.received((await beto.do('vote', { id, options: ['nunca'] })).id)
@@ -163,10 +163,10 @@ export const checks = [
       pollCreatorJid: lids[ANA], pollMsgId: id, voterJid: lids[BETO],
       pollEncKey: companion.sent.get(id).messageContextInfo.messageSecret
     })
-    must(selectedOptions.length === 1 && createHash('sha256').update('nunca').digest().equals(selectedOptions[0]), 'another option')
+    must(selectedOptions.length === 1 && createHash('sha256').update('nunca').digest().equals(selectedOptions[0]), 'the vote is for the wrong option')
   }],
 
-  ['a companion learns who has read, who is there, who types, what changes in a group, and who calls', async () => {
+  ['a companion receives read receipts, presence, typing, group changes and calls', async () => {
     const from = companion.log.length
     const event = (name, fits) => companion.until(name, log =>
       log.filter(e => e.name === name).flatMap(e => e.data).find(fits), from)
@@ -202,39 +202,39 @@ export const checks = [
     const call = await beto.do('call', { to: ANA })
     const offer = await event('call', c => c.id === call.id && c.status === 'offer')
     await companion.sock.rejectCall(offer.id, offer.from)
-    await until('the caller to know', async () => (await beto.calls()).some(c => c.id === call.id && c.state === 'rejected'))
+    await until('the caller to see the rejection', async () => (await beto.calls()).some(c => c.id === call.id && c.state === 'rejected'))
   }],
 
-  ['numbers are found as people write them', async () => {
+  ['number lookup accepts formatted numbers', async () => {
     for (const written of ['+54 9 11 0000-0002', '54 (911) 0000.0002', BETO]) {
       const [found] = await companion.sock.onWhatsApp(written)
       must(found?.exists && found.jid === beto.jid, `${written}: ${JSON.stringify(found)}`)
     }
     const nobody = await companion.sock.onWhatsApp('+54 9 11 9999-9999')
-    must(!nobody.some(a => a.exists), 'a number that nobody has')
+    must(!nobody.some(a => a.exists), 'an unregistered number was found')
   }],
 
-  ['a phone that lost its sessions asks, and gets the text again: no duplicate', async () => {
+  ['a phone that lost its sessions requests a retry, which is not counted as a duplicate', async () => {
     const seen = await between(async () => {
       await beto.do('forget')
       const id = await companion.text(beto.jid, 'otra clave')
       await shown(beto, id, 'otra clave')
     })
-    must(seen.some(e => e.kind === 'retry' && e.number === BETO), 'the request is no event')
-    must(!seen.some(e => e.kind === 'duplicate' || e.kind === 'empty_participants'), 'the resend was booked as a fault')
+    must(seen.some(e => e.kind === 'retry' && e.number === BETO), 'the retry request was not recorded')
+    must(!seen.some(e => e.kind === 'duplicate' || e.kind === 'empty_participants'), 'the resend was recorded as a fault')
   }],
 
-  ['a phone that lost a group\'s keys asks, and gets the text again', async () => {
+  ['a phone that lost a group\'s keys requests a retry and gets the text', async () => {
     const seen = await between(async () => {
       await beto.do('reinstall', { tell: true })
       const id = await companion.text(everybody, 'a todos, de nuevo')
       await shown(beto, id, 'a todos, de nuevo')
     })
-    must(seen.some(e => e.kind === 'retry' && e.number === BETO), 'nothing was asked for: the check checks nothing')
-    must(!seen.some(e => e.kind === 'duplicate'), 'the resend was booked as a duplicate')
+    must(seen.some(e => e.kind === 'retry' && e.number === BETO), 'no retry was requested, so the check proves nothing')
+    must(!seen.some(e => e.kind === 'duplicate'), 'the resend was recorded as a duplicate')
   }],
 
-  ['a companion that lost its sessions asks, and gets the texts again: of a phone, the product, in a group', async () => {
+  ['a companion that lost its sessions recovers direct and group texts from a phone and the product', async () => {
     const forget = () => { companion.keys.forget('session'); companion.keys.forget('sender-key') }
     for (const [text, write] of [
       ['de un teléfono', () => caro.write(ANA, 'de un teléfono')],
@@ -250,14 +250,14 @@ export const checks = [
       await caro.shows(answer)
       forget()
       const seen = await between(async () => { await got(companion, await write(), text) })
-      must(!seen.some(e => e.kind === 'ratchet_fork'), `${text}: a fork`)
+      must(!seen.some(e => e.kind === 'ratchet_fork'), `${text}: the ratchet forked`)
     }
   }],
 
-  ['a second companion of the product\'s number: contacts that know it learn of it, and both receive', async () => {
+  ['contacts learn of a second companion on the product\'s number, and both devices receive', async () => {
     second = await paired(world.number)
     // Ana's companion addresses the product by phone number and has cached its device list.
-    await until('the news to be taken', async () => (await world.queued(companion.device)) === 0)
+    await until('the device notification to be acknowledged', async () => (await world.queued(companion.device)) === 0)
     const seen = await between(async () => {
       const id = await companion.text(own.jid, 'a los tres')
       await got(second, id, 'a los tres')
@@ -272,15 +272,15 @@ export const checks = [
     await got(second, id, 'lo que manda el producto')
     const mine = await second.text(beto.jid, 'lo que manda la segunda')
     await shown(beto, mine, 'lo que manda la segunda')
-    must((await own.copies(mine)).text === 'lo que manda la segunda', 'the own phone has no copy')
+    must((await own.copies(mine)).text === 'lo que manda la segunda', 'the sender\'s phone has no copy')
   }],
 
-  ['what stands beside a ciphertext arrives with it', async () => {
+  ['extra nodes of a message stanza are forwarded with the ciphertext', async () => {
     const poll = await companion.send(own.jid, { poll: { name: 'cuál', values: ['una', 'otra'], selectableCount: 1 } })
     await second.received(poll)
     await world.product.received(poll)
     const meta = second.stanza(poll).content.find(n => n.tag === 'meta')
-    must(meta?.attrs.polltype === 'creation', `beside a poll stands ${second.stanza(poll).content.map(n => n.tag)}`)
+    must(meta?.attrs.polltype === 'creation', `the poll's stanza contains ${second.stanza(poll).content.map(n => n.tag)}`)
     // Baileys adds a reporting token only to some messages, at random, so add one explicitly.
     const token = Buffer.from('sixteen bytes it')
     const reporting = { tag: 'reporting', attrs: {}, content: [{ tag: 'reporting_token', attrs: { v: '2' }, content: token }] }
@@ -288,10 +288,10 @@ export const checks = [
     await got(second, id, 'con constancia')
     await world.product.received(id)
     const beside = second.stanza(id).content.find(n => n.tag === 'reporting')
-    must(beside && token.equals(beside.content[0].content), `beside a text stands ${second.stanza(id).content.map(n => n.tag)}`)
+    must(beside && token.equals(beside.content[0].content), `the text's stanza contains ${second.stanza(id).content.map(n => n.tag)}`)
   }],
 
-  ['what waited comes at the login, then the end mark, then what is new', async () => {
+  ['a login delivers the offline queue, then the end marker, then new messages', async () => {
     const read = await companion.text(everybody, 'a leer entre todos')
     for (const phone of [beto, caro]) await phone.shows(read)
     await companion.end()
@@ -302,13 +302,13 @@ export const checks = [
     for (const phone of [beto, caro]) await phone.do('read', { ids: [read] }) // one receipt covers both readers
     const from = companion.log.length
     companion.connect()
-    await companion.update('the end of what waited', u => u.receivedPendingNotifications === true, from)
+    await companion.update('the end of the offline queue', u => u.receivedPendingNotifications === true, from)
     for (const [i, id] of ids.entries()) await got(companion, id, `esperó ${i + 1}`, from)
     await got(companion, await beto.write(ANA, 'nuevo'), 'nuevo', from)
     await until('the queue to be empty', async () => (await world.queued(companion.device)) === 0)
   }],
 
-  ['of two sockets of one device the first is told that it was replaced', async () => {
+  ['a second socket of the same device replaces the first', async () => {
     const from = companion.log.length
     const copy = new Companion(ANA, companion).connect()
     await copy.opened()
@@ -322,7 +322,7 @@ export const checks = [
     await got(companion, id, 'sigue', again)
   }],
 
-  ['a socket that is dropped comes back, and goes on', async () => {
+  ['a companion reconnects and sends after a dropped connection', async () => {
     const from = companion.log.length
     await world.fault({ kind: 'drop', number: ANA })
     await companion.closed(from)
@@ -333,7 +333,7 @@ export const checks = [
     await shown(beto, id, 'de vuelta')
   }],
 
-  ['a login that is refused ends with the reason', async () => {
+  ['a rejected login closes with the right status code', async () => {
     for (const [fault, code] of [[{ kind: 'fail', code: 403 }, 403], [{ kind: 'ban' }, 402], [{ kind: 'outdated' }, 405]]) {
       await companion.end()
       companion.version = OLD
@@ -350,24 +350,24 @@ export const checks = [
     await companion.opened(again)
   }],
 
-  ['files go both ways, and the phone uploads again what is gone', () => filesWithPhones(companion, ana, beto)],
+  ['files are exchanged with a phone, which re-uploads an expired file', () => filesWithPhones(companion, ana, beto)],
 
-  ['a companion opens the files that the product sends, each as what it is', () => filesOfTheProduct(companion)],
+  ['a companion downloads every type of file that the product sends', () => filesOfTheProduct(companion)],
 
-  ['the product serves the files that a companion sends, each as what it is', () => filesForTheProduct(companion)],
+  ['the product serves every type of file that a companion sends', () => filesForTheProduct(companion)],
 
-  ['a companion reads what the product sends beside texts, and what it does to them', () => messagesOfTheProduct(companion)],
+  ['a companion receives the product\'s non-text messages, reactions, edits and revocations', () => messagesOfTheProduct(companion)],
 
-  ['the product lists what a companion sends beside texts, and what it does to them', () => messagesForTheProduct(companion)],
+  ['the product lists a companion\'s non-text messages, reactions, edits and revocations', () => messagesForTheProduct(companion)],
 
-  ['a companion that is unlinked is told, and not let in again', async () => {
+  ['an unlinked companion is logged out and cannot log in again', async () => {
     const from = second.log.length
     await own.unlink(second.device)
-    must((await second.closed(from)) === DisconnectReason.loggedOut, 'it was not told that it is logged out')
+    must((await second.closed(from)) === DisconnectReason.loggedOut, 'the connection did not close with loggedOut')
     await second.end()
     const again = second.log.length
     second.connect()
-    must((await second.closed(again)) === DisconnectReason.loggedOut, 'it was let in again')
+    must((await second.closed(again)) === DisconnectReason.loggedOut, 'the next login did not fail with loggedOut')
     await second.end()
     const seen = await between(async () => {
       const id = await companion.text(own.jid, 'a los que quedan')
@@ -377,7 +377,7 @@ export const checks = [
     must(!seen.some(e => e.kind === 'missed_devices'), 'a device was left out')
   }],
 
-  ['the referee: nothing is left unacknowledged, unknown, used twice or broken', async () => {
+  ['the referee saw no unacknowledged, unknown, duplicate or malformed stanzas', async () => {
     await until('all queues to be empty', async () => (await world.devices()).every(d => d.queued === 0))
     const stats = await world.stats()
     const bad = {}

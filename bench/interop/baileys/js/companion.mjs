@@ -92,7 +92,7 @@ export class Companion {
         try { found = find(this.log.slice(from)) } catch (error) { done(); return reject(error) }
         if (found) { done(); resolve(found) }
       }
-      const timer = setTimeout(() => { done(); reject(new Error(`${this.number}: not in ${LIMIT / 1000} s: ${what}; ${this.seen()}`)) }, LIMIT)
+      const timer = setTimeout(() => { done(); reject(new Error(`${this.number}: timed out after ${LIMIT / 1000} s: ${what}; ${this.seen()}`)) }, LIMIT)
       const done = () => { clearTimeout(timer); this.waiting.delete(look) }
       this.waiting.add(look)
       look()
@@ -152,7 +152,7 @@ export class Companion {
   }
 
   seen() {
-    return 'its last events: ' + (this.log.slice(-12).map(e => e.name === 'connection.update'
+    return 'last events: ' + (this.log.slice(-12).map(e => e.name === 'connection.update'
       ? `${e.name} ${JSON.stringify({ ...e.data, qr: undefined, lastDisconnect: e.data.lastDisconnect?.error?.message })}`
       : e.name).join('; ') || 'none')
   }
@@ -164,10 +164,10 @@ export async function paired(number, state) {
   const c = new Companion(number, state).connect()
   const device = (await world.phone(number).scan(await c.qr())).device
   await c.opened()
-  if (c.device !== device) throw new Error(`it calls itself ${c.device}, the phone linked ${device}`)
+  if (c.device !== device) throw new Error(`the companion's device is ${c.device}, but the phone linked ${device}`)
   // Wait for the history sync to finish. Baileys saves its Signal sessions only after a message is sent, so decrypting a message from the
   // phone during a send would reuse a key.
-  await c.until('the last piece of the phone\'s history', () => c.messages().some(m =>
+  await c.until('the last history chunk', () => c.messages().some(m =>
     m.message.protocolMessage?.historySyncNotification?.syncType === proto.HistorySync.HistorySyncType.NON_BLOCKING_DATA))
   return c
 }

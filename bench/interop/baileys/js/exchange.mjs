@@ -24,12 +24,12 @@ export async function filesWithPhones(companion, ana, beto) {
   must(sent.file.sha256 === sum && !sent.file.problem, `phone ${beto.number} found ${JSON.stringify(sent.file)}`)
   const { id } = await beto.do('messages', { to: companion.number, type: 'video', file: { data: file.toString('base64') } })
   const m = await companion.received(id)
-  must((await downloadMediaMessage(m, 'buffer', {})).equals(file), 'another file came')
+  must((await downloadMediaMessage(m, 'buffer', {})).equals(file), 'the downloaded file differs')
   await ana.shows(id) // the phone has downloaded the file
   await world.dropFiles()
   const gone = await downloadMediaMessage(m, 'buffer', {}).catch(error => error)
-  must(gone.output?.statusCode === 410, `a deleted file: ${gone}`)
-  must((await downloadMediaMessage(await companion.sock.updateMediaMessage(m), 'buffer', {})).equals(file), 'another file came again')
+  must(gone.output?.statusCode === 410, `downloading a deleted file: got ${gone}, want 410`)
+  must((await downloadMediaMessage(await companion.sock.updateMediaMessage(m), 'buffer', {})).equals(file), 'the re-uploaded file differs')
 }
 
 export async function filesOfTheProduct(companion) {
@@ -40,12 +40,12 @@ export async function filesOfTheProduct(companion) {
     const id = await world.product.write({ to: companion.number, type, file, ...(hasCaption(type) ? { caption: 'mirá' } : {}) })
     const m = await companion.received(id)
     const [says] = Object.values(normalizeMessageContent(m.message)).filter(part => part?.directPath)
-    must((await downloadMediaMessage(m, 'buffer', {})).equals(data), `${type}: another file came`)
+    must((await downloadMediaMessage(m, 'buffer', {})).equals(data), `${type}: the downloaded file differs`)
     must(says.mimetype === mimetype && Boolean(says.ptt) === (type === 'voice'), `${type}: ${JSON.stringify(says)}`)
     must((says.caption ?? '') === (hasCaption(type) ? 'mirá' : ''), `${type}: its caption is ${says.caption}`)
     must(type !== 'document' || says.fileName === 'informe.pdf', `its name is ${says.fileName}`)
     const copy = await own.copies(id)
-    must(!copy.problem && !copy.file.problem, `${type}: the own phone found ${copy.problem} ${copy.file.problem}`)
+    must(!copy.problem && !copy.file.problem, `${type}: the sender's phone reports ${copy.problem} ${copy.file.problem}`)
   }
 }
 
@@ -56,7 +56,7 @@ export async function filesForTheProduct(companion) {
     const m = await world.product.lists(companion.number, id)
     must(m.type === type && (m.caption ?? '') === (hasCaption(type) ? 'mirá' : ''), `${type}: ${JSON.stringify(m)}`)
     const { headers, bytes } = await world.product.file(id)
-    must(bytes.equals(data), `${type}: another file is served`)
+    must(bytes.equals(data), `${type}: the served file differs`)
     must(headers.get('content-type') === mimetype, `${type}: served as ${headers.get('content-type')}`)
     const name = headers.get('content-disposition')
     must(type !== 'document' || name === 'attachment; filename=informe.pdf', `its name is served as ${name}`)
@@ -95,7 +95,7 @@ export async function messagesOfTheProduct(companion) {
   await act('PUT', '', { chat: companion.number, message: 'corregido' })
   await about('an edit', m => m.protocolMessage?.key?.id === id && textOf(m.protocolMessage.editedMessage) === 'corregido')
   await act('DELETE', `?chat=${companion.number}`)
-  await about('that it is gone', m => m.protocolMessage?.key?.id === id && !m.protocolMessage.editedMessage)
+  await about('the revocation', m => m.protocolMessage?.key?.id === id && !m.protocolMessage.editedMessage)
 }
 
 export async function messagesForTheProduct(companion) {
@@ -119,7 +119,7 @@ export async function messagesForTheProduct(companion) {
   await companion.send(own.jid, { text: 'corregido', edit: key })
   await world.product.lists(companion.number, id, 'the edit', m => m.edited?.text === 'corregido')
   await companion.send(own.jid, { delete: key })
-  await world.product.lists(companion.number, id, 'that it is gone', m => m.revoked)
+  await world.product.lists(companion.number, id, 'the revocation', m => m.revoked)
 }
 
 export async function messagesForAPhone(companion, beto) {
@@ -135,7 +135,7 @@ export async function messagesForAPhone(companion, beto) {
   await companion.send(beto.jid, { text: 'corregido', edit: key })
   await becomes('the edit', m => m.edited && m.text === 'corregido')
   await companion.send(beto.jid, { delete: key })
-  await becomes('that it is gone', m => m.revoked && m.text === '')
+  await becomes('the revocation', m => m.revoked && m.text === '')
 
   const send = async content => beto.shows(await companion.send(beto.jid, content))
   const there = await send({ location: baileysPlace })
@@ -147,5 +147,5 @@ export async function messagesForAPhone(companion, beto) {
   const answer = await beto.write(companion.number, 'a citar')
   const quoted = await companion.received(answer)
   const m = await companion.sock.sendMessage(beto.jid, { text: 'citado' }, { quoted })
-  must((await beto.shows(m.key.id)).reply_to?.id === answer, 'the quotation')
+  must((await beto.shows(m.key.id)).reply_to?.id === answer, 'the reply does not quote the message')
 }

@@ -39,7 +39,7 @@ export async function until(what, ask) {
   for (;;) {
     const found = await ask()
     if (found) return found
-    if (Date.now() > deadline) throw new Error(`not in ${LIMIT / 1000} s: ${what}`)
+    if (Date.now() > deadline) throw new Error(`timed out after ${LIMIT / 1000} s: ${what}`)
     await new Promise(resolve => setTimeout(resolve, 25))
   }
 }

@@ -21,7 +21,7 @@ const refusal = async promise => {
 }
 
 export const checks = [
-  ['a key and its app secret', async () => {
+  ['a new key has an app secret', async () => {
     const made = await product('POST', '/keys', { name: 'bot', clientes: String(given.cliente), scopes: 'read,send' })
     must(made.status === 201 && /^[0-9a-f]{64}$/.test(made.body.app_secret), `POST /keys: ${made.status}, no app secret`)
     account = { apiUrl: given.api, accessToken: made.body.key, appSecret: made.body.app_secret, phoneNumberId: String(given.cliente), verifyToken }
@@ -35,16 +35,16 @@ export const checks = [
     const made = await product('POST', '/webhooks', { ...webhook, verify_token: verifyToken })
     must(made.status === 201, `${made.status} ${JSON.stringify(made.body)}`)
   }],
-  ['a text comes in, signed', async () => {
+  ['an incoming text is signed', async () => {
     const forged = await fetch(url, { method: 'POST', headers: { 'x-hub-signature-256': `sha256=${'0'.repeat(64)}` }, body: '{"entry":[]}' })
-    must(forged.status === 401, `the client takes what nobody has signed: ${forged.status}`)
+    must(forged.status === 401, `the client did not reject a forged signature: ${forged.status}`)
     const id = await ana.write({ text: 'hola, ñandú 👩‍👩‍👧 <&>' })
     const got = await next('the text', heard.messages)
     thread = got.thread
     must(got.message.text === 'hola, ñandú 👩‍👩‍👧 <&>' && got.message.id === `wamid.${btoa(id)}`, `${got.message.id}: ${got.message.text}`)
     must(got.message.author.fullName === 'Ana' && got.message.author.userId === ana.number, JSON.stringify(got.message.author))
   }],
-  ['a text goes out', async () => {
+  ['a text is sent', async () => {
     last = await thread.post({ markdown: '**hola**, Ana' })
     const shown = await ana.shows('the text', m => m.text === '*hola*, Ana')
     must(last.id === `wamid.${btoa(shown.id)}`, `${last.id} is not ${shown.id}`)
@@ -59,7 +59,7 @@ export const checks = [
     await thread.adapter.addReaction(thread.id, message.id, emoji.thumbs_up)
     await ana.shows('a reaction', m => m.type === 'reaction' && m.text === '👍')
   }],
-  ['a reaction comes in, and is taken back', async () => {
+  ['a reaction is received and removed', async () => {
     const id = atob(last.id.slice('wamid.'.length))
     for (const [given, added] of [['👍', true], ['', false]]) {
       await ana.react(id, given)
@@ -67,13 +67,13 @@ export const checks = [
       must(event.messageId === last.id && event.added === added && event.rawEmoji === given, `${event.messageId} ${event.rawEmoji}`)
     }
   }],
-  ['a file goes out', async () => {
+  ['a file is sent', async () => {
     await thread.post({ markdown: 'mirá', files: [{ data: picture, filename: 'a.jpg', mimeType: 'image/jpeg' }] })
     const shown = await ana.shows('a picture', m => m.type === 'image')
     must(shown.caption === 'mirá' && !shown.file.problem && shown.file.size === picture.length, JSON.stringify(shown))
   }],
   // The client downloads files only from public addresses, so this check makes the same requests itself.
-  ['a file comes in', async () => {
+  ['a file is received', async () => {
     await ana.write({ type: 'image', file: { data: given.picture, mimetype: 'image/jpeg' }, caption: 'foto' })
     const { message } = await next('the picture', heard.messages)
     const [{ type, mimeType, fetchMetadata }] = message.attachments
@@ -82,8 +82,8 @@ export const checks = [
     const about = await (await fetch(`${given.api}/v25.0/${fetchMetadata.mediaId}`, { headers })).json()
     must(new URL(about.url).origin === new URL(given.api).origin, `the client would not send its key to ${about.url}`)
     const file = await fetch(about.url, { headers })
-    must(Buffer.from(await file.arrayBuffer()).equals(picture), `another file: ${file.status}`)
-    must((await fetch(about.url)).status === 401, 'the file is open to all')
+    must(Buffer.from(await file.arrayBuffer()).equals(picture), `the downloaded file differs: ${file.status}`)
+    must((await fetch(about.url)).status === 401, 'the file is served without a key')
   }],
   ['a question with buttons is answered', async () => {
     await thread.post(Card({ title: 'Turno', children: [CardText('¿Cuándo?'), Actions([
@@ -93,7 +93,7 @@ export const checks = [
     const { actionId, value } = await next('the choice', heard.actions)
     must(actionId === 'turno' && value === 'luego', `${actionId}: ${value}`)
   }],
-  ['refusals have the codes that the client knows', async () => {
+  ['errors have the codes that the client expects', async () => {
     const whatsapp = bot.getAdapter('whatsapp')
     const stranger = await refusal(whatsapp.postMessage(await whatsapp.openDM('5491100000999'), 'hola'))
     must(stranger.errorCode === 131026 && stranger.status === 400 && stranger.details, stranger.message)
