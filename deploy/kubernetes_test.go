@@ -86,7 +86,7 @@ func startPod(t *testing.T, podIP string) {
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 	defer cancel()
 	must(t, p.Start(ctx))
-	if log := p.Log(); strings.Contains(log, "no flag has") {
+	if log := p.Log(); strings.Contains(log, "match no flag") {
 		t.Error(log)
 	}
 }

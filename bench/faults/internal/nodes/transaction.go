@@ -86,7 +86,7 @@ func transactionHeld(ctx context.Context, fx *harness.Fixture, r *harness.Result
 	r.Record("takeover of the held one", harness.Millis(late), "ms")
 	r.AtMost("later by", harness.Millis(late)-quantile.Ms(takenOver, 1), "ms", 2500)
 	for _, n := range fx.Nodes() {
-		r.NoteAll(n.Name()+": %s", harness.LogLines(n, "kept the fence locked"))
+		r.NoteAll(n.Name()+": %s", harness.LogLines(n, "raising the fence timed out"))
 	}
 	if _, err := lock.ExecContext(ctx, fmt.Sprintf("SELECT pg_advisory_unlock(%d)", heldLock)); err != nil {
 		return err
