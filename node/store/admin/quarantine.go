@@ -69,7 +69,8 @@ func (s *QuarantineStore) Convict(ctx context.Context, crash Crash) (time.Durati
 	var remaining int64
 	err := s.db.QueryRowContext(ctx, quarantineSQL,
 		int64(crash.Cliente), crash.Process.Incarnation, crash.Process.Node, sanitizeCause(crash.Cause),
-		MinQuarantine.Microseconds(), max(0, crash.Ago).Microseconds(), MaxQuarantine.Microseconds(), QuarantineMemory.Microseconds()).Scan(&remaining)
+		MinQuarantine.Microseconds(), max(0, crash.Ago).Microseconds(), MaxQuarantine.Microseconds(), QuarantineMemory.Microseconds(),
+	).Scan(&remaining)
 	if errors.Is(err, sql.ErrNoRows) {
 		return 0, nil
 	}

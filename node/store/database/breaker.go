@@ -30,8 +30,7 @@ func (b *Breaker) Begin(writeTimeout time.Duration) (limit time.Duration, trial 
 	return min(writeTimeout, openTimeout), false
 }
 
-// End records the outcome of a write. Only an unreachable database opens the breaker; other errors say nothing about
-// it.
+// End records the outcome of a write. Only an unreachable database opens the breaker; other errors don't affect it.
 func (b *Breaker) End(err error, trial bool) {
 	if trial {
 		b.trial.Store(false)

@@ -143,8 +143,8 @@ func (c *groupCommit) runIsolated(ctx context.Context, j *Job, alone bool) (inta
 	return true, err
 }
 
-// abortsTransaction reports whether SQLite may have rolled back the whole transaction after this error, and not just the statement. It does so
-// after an interruption, and when the disk or the memory fails.
+// abortsTransaction reports whether SQLite may have rolled back the whole transaction after this error, and not just the statement.
+// It does so after an interruption, and when the disk or the memory fails.
 func abortsTransaction(err error) bool {
 	var p *panicError
 	return errors.As(err, &p) || FaultOf(err) == Away

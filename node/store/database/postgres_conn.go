@@ -131,6 +131,7 @@ const (
 	maxSeen           = 512 // as many as pgx keeps prepared
 )
 
+// retryOnConflict calls run again after each conflict, unless the connection is in a transaction.
 func (c connection) retryOnConflict(ctx context.Context, run func() error) error {
 	for attempt := 1; ; attempt++ {
 		err := run()

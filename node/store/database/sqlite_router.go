@@ -18,6 +18,7 @@ func (db *Client) EnableGroupCommit() {
 	db.LoggingDB.UnderlyingExecable = sqliteRouter{db}
 }
 
+// sqliteRouter sends each statement to the group commit, the write connection or the read connections.
 type sqliteRouter struct{ db *Client }
 
 // ExecContext executes a statement. Small ones share a transaction.

@@ -77,7 +77,7 @@ func (s *translator) translate(query string) statement {
 }
 
 // TranslateToSQLite returns what SQLite runs for query: before, unless it is empty, and then text. If each is true, they run
-// once for each element of the list parameters. Connections translate by themselves; this function is for inspection.
+// once for each element of the list parameters. Connections translate automatically; this function is for inspection.
 func TranslateToSQLite(query string) (before, text string, each bool) {
 	s := newTranslator().translate(query)
 	return s.before, s.text, s.each

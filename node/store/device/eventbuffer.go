@@ -86,11 +86,11 @@ func (b *eventBuffer) decryptAndStore(ctx context.Context, fn func(context.Conte
 		return true, b.guard.Fail(ctx, b.guard.RunInGroup(ctx, func(ctx context.Context) error { return b.putDecrypted(ctx, d) }))
 	}
 	addresses, list := sortedRatchets(d.ratchets)
-	chain := d.senderKey
-	if chain == nil {
-		chain = []any{nil, nil, nil}
+	senderKey := d.senderKey
+	if senderKey == nil {
+		senderKey = []any{nil, nil, nil}
 	}
-	n, err := b.guard.Exec(ctx, putDecryptedSQL, slices.Concat([]any{b.inner.JID, addresses, list}, chain, d.plaintext)...)
+	n, err := b.guard.Exec(ctx, putDecryptedSQL, slices.Concat([]any{b.inner.JID, addresses, list}, senderKey, d.plaintext)...)
 	if err == nil && n == 0 {
 		err = b.guard.MarkFenced()
 	}

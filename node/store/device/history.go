@@ -41,7 +41,8 @@ func (h *History) PutNames(ctx context.Context, names map[types.JID]string) erro
 		return err
 	}
 	for batch := range slices.Chunk(slices.SortedFunc(maps.Keys(names), compareJIDs), contacts.WriteBatchSize) {
-		if err := database.PutSkippingRejected(batch, func(batch []types.JID) error { return s.contacts.putNames(ctx, batch, names) }); err != nil {
+		err := database.PutSkippingRejected(batch, func(batch []types.JID) error { return s.contacts.putNames(ctx, batch, names) })
+		if err != nil {
 			return err
 		}
 	}

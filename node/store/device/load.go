@@ -86,14 +86,15 @@ func (c *Container) loadWithoutRow(ctx context.Context) (*wastore.Device, error)
 	c.parts.Log.Listen()
 	c.setStatus(status)
 	c.setLast(last)
-	if errors.Is(err, sql.ErrNoRows) { // settings may exist without a row in accounts
+	if errors.Is(err, sql.ErrNoRows) { // settings may exist without a row in the table clientes
 		if _, err := c.parts.Settings.ReadLocked(ctx); err != nil {
 			return nil, err
 		}
 	} else if err := c.parts.Settings.Restore(settings); err != nil {
 		return nil, fmt.Errorf("settings of cliente %s: %w", c.guard.Hold.Cliente(), err)
 	}
-	if err := c.checkDesired(desired, account.StoppedError{Phone: contacts.PhoneOf(jid.String), Unconfirmed: c.Last().Unconfirmed}); err != nil {
+	stopped := account.StoppedError{Phone: contacts.PhoneOf(jid.String), Unconfirmed: c.Last().Unconfirmed}
+	if err := c.checkDesired(desired, stopped); err != nil {
 		return nil, err
 	}
 	switch {

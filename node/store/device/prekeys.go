@@ -127,7 +127,8 @@ func newKeyPairs(n int) []keys.KeyPair {
 // times the product of the others.
 func deriveKeyPairs(private [][32]byte) []keys.KeyPair {
 	pairs := make([]keys.KeyPair, len(private))
-	numerators, denominators, before := make([]field.Element, len(private)), make([]field.Element, len(private)), make([]field.Element, len(private))
+	numerators, denominators := make([]field.Element, len(private)), make([]field.Element, len(private))
+	before := make([]field.Element, len(private)) // the product of the earlier denominators
 	product := new(field.Element).One()
 	for i := range private {
 		key := private[i]

@@ -161,7 +161,9 @@ func (s *sessionStore) putSending(ctx context.Context, sending *sending, session
 
 // putInStatement stores everything in one statement, which requires writable CTEs. event may be nil; the result reports
 // whether it was stored. It returns errors untranslated.
-func (s *sessionStore) putInStatement(ctx context.Context, sending *sending, sessions map[string][]byte, event *account.Event) (bool, error) {
+func (s *sessionStore) putInStatement(
+	ctx context.Context, sending *sending, sessions map[string][]byte, event *account.Event,
+) (bool, error) {
 	addresses, list := sortedRatchets(sessions)
 	var chat, id, format any // NULL if there is no text to keep
 	var text []byte

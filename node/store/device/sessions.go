@@ -91,7 +91,7 @@ func (s *sessionStore) GetSession(ctx context.Context, address string) ([]byte, 
 	return found[address], err
 }
 
-// PutSession stores one ratchet: that of a decryption, or one that was loaded by itself.
+// PutSession stores one ratchet: that of a decryption, or one that GetSession loaded outside of a send.
 func (s *sessionStore) PutSession(ctx context.Context, address string, ratchet []byte) error {
 	if s.holdsLock(ctx) {
 		return s.putSessions(ctx, map[string][]byte{address: signalrecord.RestoreSessions(s.ratchets.cached(address), ratchet)})

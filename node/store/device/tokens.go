@@ -60,8 +60,8 @@ func (s *tokenStore) GetNCTSalt(ctx context.Context) ([]byte, error) {
 
 func (s *tokenStore) PutPrivacyTokens(ctx context.Context, tokens ...wastore.PrivacyToken) error {
 	defer s.byUser.Clear()
-	return database.PutSkippingRejected(tokens, func(some []wastore.PrivacyToken) error {
-		return s.guard.Transact(ctx, func(ctx context.Context) error { return s.inner.PutPrivacyTokens(ctx, some...) })
+	return database.PutSkippingRejected(tokens, func(batch []wastore.PrivacyToken) error {
+		return s.guard.Transact(ctx, func(ctx context.Context) error { return s.inner.PutPrivacyTokens(ctx, batch...) })
 	})
 }
 

@@ -140,7 +140,8 @@ func (b *Backups) DumpCommand(ctx context.Context, file string) (string, error) 
 	}
 	u.User = url.User(u.User.Username())
 	file = shellQuote(file)
-	return fmt.Sprintf("pg_dump --no-owner --file=%s %s && echo %s >> %s", file, shellQuote(u.String()), shellQuote(markBackupSQL(schema)), file), nil
+	return fmt.Sprintf("pg_dump --no-owner --file=%s %s && echo %s >> %s",
+		file, shellQuote(u.String()), shellQuote(markBackupSQL(schema)), file), nil
 }
 
 // shellQuote quotes a word for a POSIX shell.

@@ -98,7 +98,8 @@ func (state moveState) checkExport(m importexport.Move) error {
 		return importexport.Refuse("cliente %s is not paired as %s any more", m.Cliente, m.JID)
 	case state.desired != account.Stopped:
 		return importexport.Refuse("cliente %s is running: stop it first (POST /session/stop)", m.Cliente)
-	case state.reporter == state.incarnation && state.reporter != "" && (!state.session.Stopped || state.session.State != account.NotInitialized):
+	case state.reporter == state.incarnation && state.reporter != "" &&
+		(!state.session.Stopped || state.session.State != account.NotInitialized):
 		return importexport.Refuse("the session of cliente %s at node %s has not ended yet: try again in a moment. If that node is gone, "+
 			"repeat POST /session/stop", m.Cliente, state.node)
 	}

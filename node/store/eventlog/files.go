@@ -39,7 +39,7 @@ func (fs *Files) PutFile(ctx context.Context, f account.FileRecord) error {
 }
 
 // File returns the file that came with a message ID; ok is false if there is none. Senders choose message IDs, so several messages may
-// share one: the account's own message wins, otherwise the oldest. people are the JIDs of the possible senders, or none for anybody.
+// share one: the account's own message wins, otherwise the oldest. people are the JIDs of the possible senders, or empty for any.
 func (fs *Files) File(ctx context.Context, id string, people ...string) (f account.FileRecord, ok bool, err error) {
 	list, err := fence.Read(ctx, fs.guard, func(ctx context.Context) ([]account.FileRecord, error) {
 		return fs.store.files(ctx, fs.guard.Hold.Cliente(), id, people, "")

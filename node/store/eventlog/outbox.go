@@ -42,7 +42,7 @@ func (l *Log) moveOutbox(ctx context.Context) error {
 	return nil
 }
 
-// moveBatchSize moves the oldest rows and returns their number.
+// moveBatch moves the oldest rows and returns their number.
 func (l *Log) moveBatch(ctx context.Context) (n int64, err error) {
 	err = l.guard.Transact(ctx, func(ctx context.Context) error {
 		c, token := int64(l.guard.Hold.Cliente()), l.guard.Hold.Token()

@@ -126,7 +126,9 @@ func (fs *Fences) Stopped(ctx context.Context, c ownership.Cliente, token owners
 //
 // Settle returns false if the caller must wait out the takeover delay. It returns ownership.ErrFenced if the fence
 // doesn't hold token.
-func (fs *Fences) Settle(ctx context.Context, c ownership.Cliente, token ownership.Token, certain bool, maxAge time.Duration) (bool, error) {
+func (fs *Fences) Settle(
+	ctx context.Context, c ownership.Cliente, token ownership.Token, certain bool, maxAge time.Duration,
+) (bool, error) {
 	result, err := fs.db.Exec(ctx, settleSQL, int64(c), token.Generation, token.Revision, certain, maxAge.Microseconds())
 	if err != nil {
 		return false, fs.db.WrapError(err)

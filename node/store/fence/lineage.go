@@ -46,7 +46,12 @@ func newLineage(system, timeline bool) lineage {
 		hidden = append(hidden, currentTimeline, "timeline")
 	}
 	replace := strings.NewReplacer(hidden...).Replace
-	return lineage{identity: replace(readIdentitySQL), newGeneration: replace(newGenerationSQL), put: replace(putLineageSQL), poll: replace(pollSQL)}
+	return lineage{
+		identity:      replace(readIdentitySQL),
+		newGeneration: replace(newGenerationSQL),
+		put:           replace(putLineageSQL),
+		poll:          replace(pollSQL),
+	}
 }
 
 func (sqliteDialect) lineage(context.Context, *database.Client) (lineage, error) {

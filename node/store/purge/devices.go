@@ -10,7 +10,8 @@ import (
 )
 
 // deletedDevice selects device $1 if its data must still be deleted. WhatsApp may have given its JID to a new device.
-const deletedDevice = "(SELECT f.jid FROM forgotten_devices f WHERE f.jid = $1 AND NOT EXISTS (SELECT 1 FROM clientes c WHERE c.jid = f.jid))"
+const deletedDevice = "(SELECT f.jid FROM forgotten_devices f WHERE f.jid = $1 " +
+	"AND NOT EXISTS (SELECT 1 FROM clientes c WHERE c.jid = f.jid))"
 
 // eraseDeletedDevice deletes the large tables of a device that is marked as deleted. The small ones cascade from its
 // row in whatsmeow_device.

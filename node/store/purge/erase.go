@@ -142,7 +142,7 @@ type Unpaired struct {
 	Token   ownership.Token
 }
 
-// NeverPaired returns up to limit accounts greater than after, in order, that are older than age and were never paired.
+// NeverPaired returns up to limit accounts with IDs above after, in order, that are older than age and were never paired.
 func (e *Eraser) NeverPaired(ctx context.Context, age time.Duration, after ownership.Cliente, limit int) ([]Unpaired, error) {
 	rows, err := e.db.Query(ctx, neverPairedSQL, int64(after), database.Micros(time.Now().Add(-age)), limit)
 	scan := dbutil.ConvertRowFn[Unpaired](func(row dbutil.Scannable) (u Unpaired, err error) {
