@@ -18,6 +18,7 @@ import (
 // TestPairedAgainUnderTheSameJID checks that nothing remains of a logged-out device, and that a device paired later
 // under the same JID gets its own keys.
 func TestPairedAgainUnderTheSameJID(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, device, _ := paired(t, s, 5, 10, "5491100000001")
@@ -72,7 +73,8 @@ func TestPairedAgainUnderTheSameJID(t *testing.T) {
 }
 
 func TestSlowIsNotCorrupt(t *testing.T) {
-	url := databases.URL(t)
+	t.Parallel()
+	url := newPostgres(t)
 	s, impatient := open(t, url, "n1"), open(t, url+"&options=-c%20statement_timeout%3D2000", "n2")
 	paired(t, s, 5, 10, "5491100000001")
 	a, _ := own(t, impatient, 5, 11)
@@ -96,6 +98,7 @@ func TestSlowIsNotCorrupt(t *testing.T) {
 
 // TestUnreadableRow checks that an unreadable row affects only its own cliente.
 func TestUnreadableRow(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		paired(t, s, 5, 10, "5491100000001")
@@ -115,6 +118,7 @@ func TestUnreadableRow(t *testing.T) {
 }
 
 func TestWhatIsNotThereFencesNobody(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, device, hold := paired(t, s, 5, 10, "5491100000001")
@@ -136,6 +140,7 @@ func TestWhatIsNotThereFencesNobody(t *testing.T) {
 
 // A stale owner cannot even read the send stored under a key.
 func TestStaleReserveOfAKnownKey(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, device, hold := paired(t, s, 5, 10, "5491100000001")
@@ -151,6 +156,7 @@ func TestStaleReserveOfAKnownKey(t *testing.T) {
 }
 
 func TestSQLiteFilesAreOurs(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	open(t, "sqlite:"+dir+"/store.db", "n1")
 	files, err := filepath.Glob(dir + "/store.db*")
@@ -166,6 +172,7 @@ func TestSQLiteFilesAreOurs(t *testing.T) {
 
 // TestDeviceIsAsWhatsmeowReadsIt checks that we read every field of a device like whatsmeow's own store.
 func TestDeviceIsAsWhatsmeowReadsIt(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		_, device, _ := paired(t, s, 5, 10, "5491100000001")
@@ -197,6 +204,7 @@ func TestDeviceIsAsWhatsmeowReadsIt(t *testing.T) {
 // TestUploadedPreKeyCount checks that the prekey count read with the device is used only once, because prekeys may be
 // used up after that. A device without any has never logged in.
 func TestUploadedPreKeyCount(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		_, device, _ := paired(t, s, 5, 10, "5491100000001")

@@ -10,12 +10,15 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
+	"session-manager/node/store/database"
 	"session-manager/node/store/fence"
 )
 
 // TestDesiredOutlivesItsOwner checks that whoever loads the account next respects the state that an operator wants.
 func TestDesiredOutlivesItsOwner(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s := open(t, url, "n1")
 		a, _, _ := paired(t, s, 5, 1, "549110000")
@@ -53,6 +56,7 @@ func TestDesiredOutlivesItsOwner(t *testing.T) {
 // TestNothingIsStoredForTheDeleted checks that settings and webhooks are refused while their account is being deleted,
 // because they would be deleted too.
 func TestNothingIsStoredForTheDeleted(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, hold := own(t, s, 5, 1)
@@ -102,6 +106,7 @@ func TestNothingIsStoredForTheDeleted(t *testing.T) {
 // TestErase checks that only the fence and the last sequence of a deleted account remain, and that nothing is deleted
 // once another owner has taken over.
 func TestErase(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s := open(t, url, "n1")
 		ctx := deadline(t)
@@ -123,8 +128,8 @@ func TestErase(t *testing.T) {
 			t.Errorf("under another token: %v\n%s", err, dumpTables(t, s))
 		}
 		for _, met := range []string{"whatsmeow_contacts (our_jid, their_jid)", "whatsmeow_sessions (our_jid, their_id)"} { // batches
-			if _, err := s.DB.Exec(ctx, "INSERT INTO "+met+` WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 5000)
-				SELECT jid, 'person ' || i FROM clientes, n`); err != nil {
+			if _, err := s.DB.Exec(ctx, "INSERT INTO "+met+` WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < $1)
+				SELECT jid, 'person ' || i FROM clientes, n`, volume(database.DeleteBatchSize+100, 5000)); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -155,6 +160,7 @@ func TestErase(t *testing.T) {
 // TestDesiredOfUnreadableAccounts checks that an account can be deleted or stopped even if its credentials are
 // unreadable.
 func TestDesiredOfUnreadableAccounts(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, _, _ := paired(t, s, 5, 1, "549110000")
@@ -184,6 +190,7 @@ func TestDesiredOfUnreadableAccounts(t *testing.T) {
 // TestUnconfirmedLogoutOutlivesItsOwner checks that the next owner learns of a logout that WhatsApp has not confirmed,
 // whether the account is stopped or not.
 func TestUnconfirmedLogoutOutlivesItsOwner(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, _ := own(t, s, 5, 1)
@@ -208,6 +215,7 @@ func TestUnconfirmedLogoutOutlivesItsOwner(t *testing.T) {
 
 // TestPairingEndsADeletion checks that pairing an account again cancels a deletion that hasn't been carried out.
 func TestPairingEndsADeletion(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, _ := own(t, s, 5, 1)
@@ -230,6 +238,7 @@ func TestPairingEndsADeletion(t *testing.T) {
 
 // TestAccountsAreListed checks that any node can list the states that the owners' sessions report.
 func TestAccountsAreListed(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s := open(t, url, "n1")
 		ctx := deadline(t)
@@ -238,16 +247,13 @@ func TestAccountsAreListed(t *testing.T) {
 		a.Reporter.Tell(account.Snapshot{State: account.Reconnecting})
 		a.Reporter.Tell(account.Snapshot{State: account.Ready, Name: "Ana"})
 		b.Reporter.Tell(account.Snapshot{State: account.QRRequired, QR: "a secret"})
-		for {
+		testwait.Eventually(t, "the states to be saved", func() bool {
 			all, err := s.Accounts.Accounts(ctx, 0, 10)
 			if err != nil {
 				t.Fatal(err)
 			}
-			if len(all) == 2 && all[0].Last.Name == "Ana" && all[1].Last.State == account.QRRequired && all[1].Last.QR == "" {
-				break
-			}
-			time.Sleep(10 * time.Millisecond) // wait until they are collected
-		}
+			return len(all) == 2 && all[0].Last.Name == "Ana" && all[1].Last.State == account.QRRequired && all[1].Last.QR == ""
+		})
 		all, err := s.Accounts.Accounts(ctx, 5, 10)
 		if err != nil || len(all) != 1 || all[0].Cliente != 6 || all[0].Incarnation != s.DB.Process.Incarnation {
 			t.Errorf("%+v, %v", all, err)

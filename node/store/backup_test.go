@@ -16,6 +16,7 @@ import (
 
 // TestCounterAdvancesWhenDue checks that the counter advances at most once in a while, also after the clock was set back.
 func TestCounterAdvancesWhenDue(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := born(t, url), deadline(t)
 		for step, want := range []int64{1, 0, 2, 0, 3, 0} {
@@ -38,8 +39,8 @@ func TestCounterAdvancesWhenDue(t *testing.T) {
 // TestAcceptedBackupHasNoOldKeys checks that accounts keep no key that was used since the backup was made, that they stay
 // linked, and that sessions that still run can't write old keys again.
 func TestAcceptedBackupHasNoOldKeys(t *testing.T) {
-	onEmpty(t, func(t *testing.T, url string) {
-		load(t, url, "700ff08")
+	t.Parallel()
+	onUpgraded(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n2"), deadline(t)
 		running, _ := own(t, s, 5, 21)
 		device, err := running.Container.Device(ctx)
@@ -95,8 +96,8 @@ func TestAcceptedBackupHasNoOldKeys(t *testing.T) {
 
 // TestBackupIsMarked checks that a backup has all data, and is recognized as one: on a single machine, etcd may be of the same age.
 func TestBackupIsMarked(t *testing.T) {
-	onEmpty(t, func(t *testing.T, url string) {
-		load(t, url, "700ff08")
+	t.Parallel()
+	onUpgraded(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n2"), deadline(t)
 		file := filepath.Join(t.TempDir(), "it's a backup")
 		restored := "sqlite:" + file

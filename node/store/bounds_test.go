@@ -107,6 +107,7 @@ INSERT INTO outbox (cliente, message_id, chat, sender, sent_at, kind, payload, c
 
 // TestEveryTableIsBounded requires a declared bound for each table, and checks it against a database with data.
 func TestEveryTableIsBounded(t *testing.T) {
+	t.Parallel()
 	onEmpty(t, func(t *testing.T, url string) {
 		loadSchema20(t, url)
 		s := open(t, url, "n2")

@@ -10,6 +10,7 @@ import (
 
 // TestTheNextOwnerKnowsWhichCallRings checks that a call is found by its ID alone, and is none any more once it has ended.
 func TestTheNextOwnerKnowsWhichCallRings(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, _, _ := paired(t, s, 5, 10, "5491100000001")

@@ -34,6 +34,7 @@ func expectSequences(t *testing.T, want ...int64) func([]account.Event, error) {
 
 // Changes are searched for after their message and at the end of the log, but not in all of a long log.
 func TestChangesOfAMessage(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, _, _ := listening(t, s, 5, 10)
@@ -52,6 +53,7 @@ func TestChangesOfAMessage(t *testing.T) {
 }
 
 func TestRecentMessagesOfAChat(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, _, _ := listening(t, s, 5, 10)
@@ -68,6 +70,7 @@ func TestRecentMessagesOfAChat(t *testing.T) {
 
 // The owner finds its own changes by their IDs, and sees their acknowledgements immediately.
 func TestOwnChangesAndTheirAcks(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, stores, _ := listening(t, s, 5, 10)

@@ -14,6 +14,7 @@ import (
 
 // TestBack checks that a log is read backwards, within the numbers that are asked for, and only where a payload has one of the words.
 func TestBack(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		if first, last, err := s.Events.Numbers(ctx, 5); first != 0 || last != 0 || err != nil {
@@ -84,6 +85,7 @@ func TestBack(t *testing.T) {
 
 // TestAcksOfMany checks that the furthest receipt of each message counts.
 func TestAcksOfMany(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, _, e := listening(t, s, 5, 10)
@@ -106,6 +108,7 @@ func TestAcksOfMany(t *testing.T) {
 
 // TestPeopleAsTheAccountKnowsThem checks that a number that WhatsApp has disclosed to one account is not shown to another.
 func TestPeopleAsTheAccountKnowsThem(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		lid, pn := lidNumber(1), phoneNumber(1)
@@ -144,6 +147,7 @@ func TestPeopleAsTheAccountKnowsThem(t *testing.T) {
 // TestChatsOfALog checks that chats and messages come out of a real log, and that a person is one chat before and after the account learns
 // their number.
 func TestChatsOfALog(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, device, _ := paired(t, s, 51, 10, phoneNumber(9000).User)

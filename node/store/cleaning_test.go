@@ -11,6 +11,7 @@ import (
 )
 
 func TestOldSendsAreForgotten(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx, now := open(t, url, "n1"), deadline(t), time.Now()
 		for key, row := range map[string]struct{ created, acknowledged time.Duration }{ // ago; 0 means never
@@ -47,6 +48,7 @@ func TestOldSendsAreForgotten(t *testing.T) {
 // TestOldNotesAreForgotten checks that the notes of silent processes are deleted. Notes that successors may be waiting
 // for stay, even if an older release wrote them without touched_at.
 func TestOldNotesAreForgotten(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		ctx := deadline(t)
 		rides, ended, stopped := open(t, url, "rides"), open(t, url, "ended"), open(t, url, "stopped")

@@ -16,6 +16,7 @@ import (
 // TestFaultB6Rows checks that the data of a cliente that was never paired is deleted, with and without a fence, and
 // that a cliente that was ever paired stays.
 func TestFaultB6Rows(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		token := func(revision int64) ownership.Token { return ownership.Token{Generation: 1, Revision: revision} }
@@ -81,6 +82,7 @@ func TestFaultB6Rows(t *testing.T) {
 
 // TestFaultB6Pages checks that every cliente that was never paired is found, however many before it stay.
 func TestFaultB6Pages(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		for _, c := range []ownership.Cliente{9, 3, 7, 5} {

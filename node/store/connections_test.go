@@ -1,11 +1,10 @@
 package store
 
 import (
-	"fmt"
 	"strings"
 	"testing"
-	"time"
 
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 )
 
@@ -13,7 +12,7 @@ import (
 func asRole(t *testing.T, url string, settings ...string) (*Store, string) {
 	t.Helper()
 	admin := open(t, url, "admin")
-	role := fmt.Sprintf("role_%d", time.Now().UnixNano()) // roles belong to the server, which other tests share
+	role := newRoleName()
 	statements := []string{"CREATE ROLE " + role + " LOGIN SUPERUSER"}
 	for _, s := range settings {
 		statements = append(statements, "ALTER ROLE "+role+" SET "+s)
@@ -29,6 +28,7 @@ func asRole(t *testing.T, url string, settings ...string) (*Store, string) {
 // TestFaultF21RoleIsLeftAlone checks that a start sets nothing for the database role, which others use too, and removes
 // what release 700ff08 has set for it, but not an operator's own settings.
 func TestFaultF21RoleIsLeftAlone(t *testing.T) {
+	t.Parallel()
 	for name, c := range map[string]struct {
 		before []string
 		after  string
@@ -40,7 +40,8 @@ func TestFaultF21RoleIsLeftAlone(t *testing.T) {
 			"idle_in_transaction_session_timeout=1min"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			admin, url := asRole(t, databases.URL(t), c.before...)
+			t.Parallel()
+			admin, url := asRole(t, newPostgres(t), c.before...)
 			s := open(t, url, "n1")
 			role := column(t, s, "SELECT current_user::text")[0]
 			got := column(t, admin, "SELECT coalesce(array_to_string(rolconfig, ' '), '') FROM pg_roles WHERE rolname = '"+role+"'")[0]
@@ -56,8 +57,10 @@ func TestFaultF21RoleIsLeftAlone(t *testing.T) {
 
 // TestFaultF23CommitsAreOnDisk checks that commits wait for the disk, whatever the role's default is.
 func TestFaultF23CommitsAreOnDisk(t *testing.T) {
+	t.Parallel()
+	shared := newPostgres(t)
 	for before, want := range map[string]string{"off": "on", "local": "on", "remote_write": "on", "on": "on", "remote_apply": "remote_apply"} {
-		_, url := asRole(t, databases.URL(t), "synchronous_commit = "+before)
+		_, url := asRole(t, shared, "synchronous_commit = "+before)
 		s := open(t, url, "n1")
 		polled := ""
 		if err := s.DB.Polls.QueryRowContext(deadline(t), "SELECT current_setting('synchronous_commit')").Scan(&polled); err != nil {
@@ -71,11 +74,12 @@ func TestFaultF23CommitsAreOnDisk(t *testing.T) {
 
 // TestFaultF22OthersAreSeen checks that a store knows which other nodes are connected to its database, and to no other.
 func TestFaultF22OthersAreSeen(t *testing.T) {
+	t.Parallel()
 	onBoth(t, othersAreSeen)
 }
 
 func othersAreSeen(t *testing.T, url string) {
-	open(t, databases.URL(t), "elsewhere")
+	open(t, newPostgres(t), "elsewhere")
 	s := open(t, url, "n1")
 	other, err := Open(deadline(t), Config{URL: url, Process: ownership.Process{Node: "n2", Incarnation: "of-n2"}, Log: quiet})
 	if err != nil {
@@ -88,12 +92,11 @@ func othersAreSeen(t *testing.T, url string) {
 	if err := other.Close(); err != nil {
 		t.Fatal(err)
 	}
-	for { // the server notices the end of a connection a moment later
-		if got, err := s.DB.Others(deadline(t)); err != nil || len(got) == 0 {
-			if err != nil {
-				t.Error(err)
-			}
-			return
+	testwait.Eventually(t, "the server to notice the closed connections", func() bool {
+		got, err := s.DB.Others(deadline(t))
+		if err != nil {
+			t.Fatal(err)
 		}
-	}
+		return len(got) == 0
+	})
 }

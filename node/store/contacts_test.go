@@ -4,7 +4,6 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -43,6 +42,7 @@ func listContacts(t *testing.T, s *Store, c ownership.Cliente, limit int, want f
 // TestAPersonIsOneContact checks that both addresses of a person make one contact, as far as the account knows that they belong together,
 // and that pages of any size hold the same people.
 func TestAPersonIsOneContact(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		_, device, _ := paired(t, s, 51, 10, phoneNumber(9001).User)
@@ -91,6 +91,7 @@ func TestAPersonIsOneContact(t *testing.T) {
 // TestADeletedContactLosesItsName checks that a contact that was deleted on the phone has no name from the address book any more. whatsmeow
 // passes on no more than the MAC of its index.
 func TestADeletedContactLosesItsName(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, device, _ := paired(t, s, 51, 10, phoneNumber(9001).User)
@@ -141,7 +142,8 @@ func TestADeletedContactLosesItsName(t *testing.T) {
 
 // TestSQLiteReadsPagesOfContactsByTheirKey checks the plans of SQLite; those of Postgres are in plans_test.go.
 func TestSQLiteReadsPagesOfContactsByTheirKey(t *testing.T) {
-	s, ctx := open(t, "sqlite:"+filepath.Join(t.TempDir(), "store.db"), "n1"), deadline(t)
+	t.Parallel()
+	s, ctx := open(t, newSQLite(t), "n1"), deadline(t)
 	for name, c := range map[string]struct {
 		query, want string
 		args        []any

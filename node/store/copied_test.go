@@ -4,6 +4,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"session-manager/node/ownership"
@@ -18,7 +19,7 @@ type dataDir struct {
 }
 
 func newDataDir(t *testing.T) *dataDir {
-	d := &dataDir{t: t, path: t.TempDir()}
+	d := &dataDir{t: t, path: filepath.Dir(strings.TrimPrefix(newSQLite(t), "sqlite:"))}
 	d.open()
 	d.must(d.store.Identity.PutBirth(deadline(t), ownership.Identity{UUID: "u", Generation: 1}))
 	return d.crash()
@@ -77,6 +78,7 @@ func (d *dataDir) copyTo(path, pattern string) *dataDir {
 func (d *dataDir) copy() *dataDir { return d.copyTo(d.t.TempDir(), "*") }
 
 func TestCheckFileDetectsCopiesOfARunningNode(t *testing.T) {
+	t.Parallel()
 	for name, scenario := range map[string]func(d *dataDir){
 		"restarts and crashes keep the sessions": func(d *dataDir) {
 			d.stop().start(dump.SameFile).crash().start(dump.SameFile)
@@ -110,6 +112,9 @@ func TestCheckFileDetectsCopiesOfARunningNode(t *testing.T) {
 			d.stop().copy().start(dump.Unverifiable).stop().start(dump.SameFile).copy().start(dump.CopiedWhileRunning)
 		},
 	} {
-		t.Run(name, func(t *testing.T) { scenario(newDataDir(t).start(dump.SameFile)) })
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			scenario(newDataDir(t).start(dump.SameFile))
+		})
 	}
 }

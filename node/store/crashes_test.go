@@ -31,6 +31,7 @@ func restOf(t *testing.T, a *Account) time.Duration {
 // TestFaultB1Convictions checks that a conviction needs no fence, counts once per process, and applies whoever owns the
 // cliente. Another crash doubles the rest, but not if another node died of the same cause.
 func TestFaultB1Convictions(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		paired(t, s, 5, 10, "5491100000001")
@@ -46,8 +47,9 @@ func TestFaultB1Convictions(t *testing.T) {
 		convict := func(incarnation string, ago, want time.Duration) {
 			t.Helper()
 			p := ownership.Process{Node: "n1", Incarnation: incarnation}
+			start := time.Now()
 			rest, err := judge.Convict(ctx, admin.Crash{Cliente: 5, Process: p, Ago: ago, Cause: "panic: \x00\xff " + strings.Repeat("é", 500)})
-			if err != nil || rest > want || rest < want-want/10-time.Second {
+			if err != nil || rest > want || rest < want-want/10-time.Second-time.Since(start) {
 				t.Errorf("%s: %v, %v; want %v", incarnation, rest, err, want)
 			}
 		}
@@ -105,7 +107,8 @@ func TestFaultB1Convictions(t *testing.T) {
 // TestFaultB1Together checks that a panic in a transaction shared on SQLite reaches the goroutine that submitted the
 // statement, which knows the cliente, and that the other statements succeed.
 func TestFaultB1Together(t *testing.T) {
-	s := open(t, "sqlite:"+t.TempDir()+"/store.db", "n1")
+	t.Parallel()
+	s := open(t, newSQLite(t), "n1")
 	a, _ := own(t, s, 5, 10)
 	other, _ := own(t, s, 6, 11)
 	defer func() {

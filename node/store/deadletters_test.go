@@ -11,6 +11,7 @@ import (
 )
 
 func TestDeadLetters(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, _, _ := listening(t, s, 5, 10)
@@ -89,12 +90,13 @@ func TestDeadLetters(t *testing.T) {
 
 // TestManyDeadLetters checks that a webhook with more dead letters than one statement takes can be redriven and deleted.
 func TestManyDeadLetters(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_1", Events: []string{"*"}, Enabled: true}, account.From{}); err != nil {
 			t.Fatal(err)
 		}
-		fill(t, s, 5000)
+		fill(t, s, volume(1, 5000), 250)
 		var batches []int
 		upTo, err := s.Deliveries.LastDeadLetter(ctx, "wh_1")
 		if err != nil {
@@ -133,6 +135,7 @@ func TestManyDeadLetters(t *testing.T) {
 // TestDeadLettersOfDeletedWebhooks checks that deleting a webhook doesn't wait for its dead letters, that these are deleted later, and that
 // a new webhook with the same ID has none of them.
 func TestDeadLettersOfDeletedWebhooks(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		put := func(id string) {
@@ -148,7 +151,7 @@ func TestDeadLettersOfDeletedWebhooks(t *testing.T) {
 			}
 		}
 		put("wh_1")
-		fill(t, s, 5000)
+		fill(t, s, volume(1, 5000), 250)
 		put("wh_0")
 		put("wh_2")
 		if _, err := s.DB.Exec(ctx, `INSERT INTO dead_letters (webhook, cliente, sequence, number, event_id, tries, status, reason, marked)

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 )
 
@@ -36,6 +37,7 @@ func pairedUpTo(t *testing.T, s *Store, n ownership.Cliente) map[ownership.Clien
 
 // TestASlowDeviceHarmsNoOther checks that accounts start although the device of one that starts with them can't be read.
 func TestASlowDeviceHarmsNoOther(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s := open(t, url, "n1")
 		accounts := pairedUpTo(t, s, 20)
@@ -67,7 +69,8 @@ func TestASlowDeviceHarmsNoOther(t *testing.T) {
 
 // TestDevicesAreReadWhileOthersAre checks that on Postgres accounts start while the devices of others are being read.
 func TestDevicesAreReadWhileOthersAre(t *testing.T) {
-	s := open(t, databases.URL(t), "n1")
+	t.Parallel()
+	s := open(t, newPostgres(t), "n1")
 	accounts := pairedUpTo(t, s, 4)
 	hang(t, s)
 	s.Devices.BatchTimeout = time.Hour
@@ -76,9 +79,7 @@ func TestDevicesAreReadWhileOthersAre(t *testing.T) {
 	var slow sync.WaitGroup
 	slow.Go(func() { _, _ = accounts[3].Container.Device(ctx) })
 	const reading = " FROM pg_stat_activity WHERE datname = current_database() AND wait_event = 'PgSleep'"
-	for column(t, s, "SELECT count(*)"+reading)[0] == "0" {
-		time.Sleep(time.Millisecond)
-	}
+	testwait.Eventually(t, "the read to hang", func() bool { return column(t, s, "SELECT count(*)"+reading)[0] != "0" })
 	if _, err := accounts[4].Container.Device(deadline(t)); err != nil {
 		t.Error(err)
 	}

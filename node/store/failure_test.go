@@ -18,7 +18,8 @@ import (
 // TestRule12FenceFailureEndsTheHoldFirst checks that a write that finds the fence raised ends whatsmeow's context
 // before it returns the error. whatsmeow carries on after store errors, and stops only when its context ends.
 func TestRule12FenceFailureEndsTheHoldFirst(t *testing.T) {
-	url := "sqlite:" + t.TempDir() + "/store.db"
+	t.Parallel()
+	url := newSQLite(t)
 	_, device, hold := paired(t, open(t, url, "n1"), 5, 10, "5491100000001")
 	own(t, open(t, url, "n2"), 5, 20)
 	if hold.Context().Err() != nil {
@@ -33,7 +34,8 @@ func TestRule12FenceFailureEndsTheHoldFirst(t *testing.T) {
 // TestRule12FailureIsToldFirst checks that for every store method, whatsmeow's context is notified of an unreachable
 // database before the error returns. whatsmeow would carry on after some of these errors.
 func TestRule12FailureIsToldFirst(t *testing.T) {
-	s := pruneAlways(open(t, "sqlite:"+t.TempDir()+"/store.db", "n1"))
+	t.Parallel()
+	s := pruneAlways(open(t, newSQLite(t), "n1"))
 	var lines bytes.Buffer
 	s.DB.Logger = slog.New(slog.NewTextHandler(&lines, nil))
 	a, device, hold := paired(t, s, 5, 10, "5491100000001")
@@ -107,7 +109,8 @@ func read(ctx context.Context, name string, method reflect.Value) error {
 // TestAFailedDecryptionIsNotTheStores checks that a failed decryption isn't reported as a failure of the store. The
 // message is at fault.
 func TestAFailedDecryptionIsNotTheStores(t *testing.T) {
-	s := open(t, "sqlite:"+t.TempDir()+"/store.db", "n1")
+	t.Parallel()
+	s := open(t, newSQLite(t), "n1")
 	a, device, _ := paired(t, s, 5, 10, "5491100000001")
 	mangled := errors.New("bad mac")
 	ctx := a.Guard.OnFailure(deadline(t), func(err error) { t.Errorf("told %v", err) })

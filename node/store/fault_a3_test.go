@@ -12,9 +12,11 @@ import (
 // TestFaultA3TheNextOwnerKnowsWhatIsOpen checks that the next owner gets the open sends without a key along with the
 // device.
 func TestFaultA3TheNextOwnerKnowsWhatIsOpen(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, device, _ := paired(t, s, 5, 10, "5491100000001")
+		started := time.Now()
 		put := func(key string) {
 			t.Helper()
 			if _, err := reserve(ctx, a, stores(device), account.Send{Key: key, MessageID: "ID of " + key, BodyHash: [32]byte{7}}); err != nil {
@@ -47,7 +49,7 @@ func TestFaultA3TheNextOwnerKnowsWhatIsOpen(t *testing.T) {
 		var keys []string
 		for _, send := range b.Sends.Open() {
 			keys = append(keys, send.Key)
-			if send.MessageID != "ID of "+send.Key || send.BodyHash != [32]byte{7} || time.Since(send.Begun) > time.Minute {
+			if send.MessageID != "ID of "+send.Key || send.BodyHash != [32]byte{7} || send.Begun.Before(started.Add(-time.Minute)) {
 				t.Errorf("%+v", send)
 			}
 		}
@@ -62,6 +64,7 @@ func TestFaultA3TheNextOwnerKnowsWhatIsOpen(t *testing.T) {
 
 // TestBooksWhileWriting checks that an entry isn't lost if it is added while the same send is being written.
 func TestBooksWhileWriting(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, device, _ := paired(t, s, 5, 10, "5491100000001")

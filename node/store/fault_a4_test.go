@@ -37,6 +37,7 @@ func incoming(id, sender, alt, event string) account.Incoming {
 // TestFaultA4TheSendersID checks that a message is identified by its sender and ID. Senders choose the IDs. The
 // sender's address or device doesn't matter, nor does the chat.
 func TestFaultA4TheSendersID(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, device, _ := paired(t, s, 5, 10, "5491100000001")
@@ -92,6 +93,7 @@ func TestFaultA4TheSendersID(t *testing.T) {
 // TestFaultA4UndecryptableGivesWay checks that an undecryptable message is replaced by its readable retry, and doesn't
 // come back.
 func TestFaultA4UndecryptableGivesWay(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, _, _ := paired(t, s, 5, 10, "5491100000001")
@@ -120,6 +122,7 @@ func TestFaultA4UndecryptableGivesWay(t *testing.T) {
 // TestEventsAreNumberedOn checks that sequence numbers continue from the stored maximum, both for the next owner and
 // for the same one after an error.
 func TestEventsAreNumberedOn(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, _, _ := paired(t, s, 5, 10, "5491100000001")
@@ -157,6 +160,7 @@ func TestEventsAreNumberedOn(t *testing.T) {
 // TestFaultA4TheOutboxMoves checks that messages stored by release 5496dd9 are moved to the events, and that each is
 // there once, whatever WhatsApp repeats and whichever owner stores it.
 func TestFaultA4TheOutboxMoves(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		_, device, _ := paired(t, s, 5, 10, "5491100000001")
@@ -218,6 +222,7 @@ func TestFaultA4TheOutboxMoves(t *testing.T) {
 // TestFaultA4TheOutboxMovesLongIDs checks that an ID that just fitted the outbox's index is moved like any other, and
 // is stored once. Senders choose the length of an ID.
 func TestFaultA4TheOutboxMovesLongIDs(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		paired(t, s, 5, 10, "5491100000001")

@@ -71,6 +71,7 @@ func hostile(of reflect.Type, text, server string) reflect.Value {
 // TestFaultB2StrangersValues checks that no value chosen by a stranger makes the database look unreachable, whatever
 // whatsmeow writes or reads.
 func TestFaultB2StrangersValues(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s := open(t, url, "n1")
 		a, device, hold := paired(t, s, 5, 10, "5491100000001")
@@ -125,6 +126,7 @@ func callHostile(ctx context.Context, t *testing.T, kind, text, name string, met
 // TestFaultB2RefusedIsSetAside checks that a value that the database still refuses is counted and skipped, with one
 // ERROR in the log, and that its neighbours are stored.
 func TestFaultB2RefusedIsSetAside(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		var lines bytes.Buffer
@@ -163,6 +165,7 @@ func TestFaultB2RefusedIsSetAside(t *testing.T) {
 // TestFaultB2UnforeseenIsNotUnavailable checks that an unforeseen error is treated like an unreachable database, but
 // reported differently.
 func TestFaultB2UnforeseenIsNotUnavailable(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, _, _ := paired(t, s, 5, 10, "5491100000001")
@@ -180,9 +183,11 @@ func TestFaultB2UnforeseenIsNotUnavailable(t *testing.T) {
 // TestFaultF7IsolationIsOurs checks that the store works for a role whose default isolation level is serializable, and
 // that a transaction is retried after a conflict.
 func TestFaultF7IsolationIsOurs(t *testing.T) {
+	t.Parallel()
 	for _, level := range []string{"serializable", "repeatable read"} {
 		t.Run(level, func(t *testing.T) {
-			url := databases.URL(t)
+			t.Parallel()
+			url := newPostgres(t)
 			s, ctx := open(t, url, "n1"), deadline(t)
 			if _, err := s.DB.RawDB.ExecContext(ctx, `DO $$ BEGIN EXECUTE format('ALTER DATABASE %I SET default_transaction_isolation = '`+
 				`'`+level+`''', current_database()); END $$`); err != nil {
@@ -208,7 +213,8 @@ func TestFaultF7IsolationIsOurs(t *testing.T) {
 // TestFaultF7ConflictIsRepeated checks that a transaction aborted in favour of others is retried without a reported
 // failure, decryptions included.
 func TestFaultF7ConflictIsRepeated(t *testing.T) {
-	s := open(t, databases.URL(t), "n1")
+	t.Parallel()
+	s := open(t, newPostgres(t), "n1")
 	a, device, _ := paired(t, s, 5, 10, "5491100000001")
 	ctx := a.Guard.OnFailure(deadline(t), func(err error) { t.Errorf("told %v", err) })
 	lose := func(ctx context.Context) error {
@@ -251,7 +257,8 @@ func TestFaultF7ConflictIsRepeated(t *testing.T) {
 
 // Statements outside of a transaction are retried too.
 func TestFaultF7StatementIsRepeated(t *testing.T) {
-	s, ctx := open(t, databases.URL(t), "n1"), deadline(t)
+	t.Parallel()
+	s, ctx := open(t, newPostgres(t), "n1"), deadline(t)
 	a, _, _ := paired(t, s, 5, 10, "5491100000001")
 	for _, query := range []string{
 		"CREATE SEQUENCE tries",

@@ -259,6 +259,7 @@ func seed(t *testing.T, a *Account, device *wastore.Device) {
 // TestRule11WritesOfAStaleOwnerChangeNothing checks invariant B for each write: a stale owner changes no stored row,
 // and its ownership has ended by the time the error returns.
 func TestRule11WritesOfAStaleOwnerChangeNothing(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		old, successor := pruneAlways(open(t, url, "n1")), open(t, url, "n2")
 		a, device, _ := paired(t, old, 5, 10, "5491100000001")
@@ -303,6 +304,7 @@ func ownWithoutRaise(s *Store, c ownership.Cliente, revision int64) (*Account, *
 
 // The current owner may do all of it.
 func TestTheOwnerWrites(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s := pruneAlways(open(t, url, "n1"))
 		a, device, _ := paired(t, s, 5, 10, "5491100000001")
@@ -334,7 +336,8 @@ var reads = map[string]bool{
 // TestEveryWriteIsListed checks that each method of whatsmeow's stores, including any that a new version adds, is
 // either a read or covered by the test above.
 func TestEveryWriteIsListed(t *testing.T) {
-	s := open(t, "sqlite:"+t.TempDir()+"/store.db", "n1")
+	t.Parallel()
+	s := open(t, newSQLite(t), "n1")
 	a, device, _ := paired(t, s, 5, 10, "5491100000001")
 	listed := writes(a, device)
 	for _, iface := range []reflect.Type{

@@ -36,6 +36,7 @@ func lifecycleWrites(a *Account) map[string]func(ctx context.Context) error {
 // TestRule11LifecycleWritesOfAStaleOwnerChangeNothing complements TestRule11WritesOfAStaleOwnerChangeNothing. Its owners
 // haven't loaded their device, and it includes the writes that happen in the background.
 func TestRule11LifecycleWritesOfAStaleOwnerChangeNothing(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		old, successor, ctx := open(t, url, "n1"), open(t, url, "n2"), deadline(t)
 		a, device, _ := paired(t, old, 5, 10, "5491100000001")
@@ -89,7 +90,8 @@ var otherMethods = map[string][]string{
 // TestEveryMethodOfAnAccountIsListed checks that a new part of Account, or a new method of a part, is either tested as a
 // stale owner's write or listed in otherMethods.
 func TestEveryMethodOfAnAccountIsListed(t *testing.T) {
-	s := open(t, "sqlite:"+t.TempDir()+"/store.db", "n1")
+	t.Parallel()
+	s := open(t, newSQLite(t), "n1")
 	a, device, _ := paired(t, s, 5, 10, "5491100000001")
 	tested := writes(a, device)
 	maps.Copy(tested, lifecycleWrites(a))

@@ -12,6 +12,7 @@ import (
 
 // Files are found by the ID of their message. Two people may choose the same ID, and each has two addresses.
 func TestFilesByID(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, device, hold := paired(t, s, 5, 10, "5491100000001")
@@ -71,6 +72,7 @@ func TestFilesByID(t *testing.T) {
 
 // The keys of a file are there after the events are gone, and go five weeks after they were stored.
 func TestFilesOutliveEvents(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, _, _ := paired(t, s, 5, 10, "5491100000001")

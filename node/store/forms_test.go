@@ -12,6 +12,7 @@ import (
 // TestFormsOfNumbers checks that an account keeps what it has found out about a number to itself, until the form expires, turns out to be
 // outdated, or the person or the account is deleted.
 func TestFormsOfNumbers(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s := open(t, url, "n1")
 		a, _, _ := paired(t, s, 5, 10, "5491100000001")

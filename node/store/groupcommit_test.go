@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"sync"
 	"testing"
-	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 	"session-manager/node/store/database"
 )
@@ -16,15 +16,17 @@ import (
 // TestSendsOfManyAccountsAtOnce checks that a job in a shared transaction fails alone if it is fenced, its key is
 // taken, or the database refuses its value.
 func TestSendsOfManyAccountsAtOnce(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
-		const fenced, stands, refused, all = 3, 5, 7, 40
+		const fenced, stands, refused = 3, 5, 7
+		all := volume(12, 40)
 		type party struct {
 			account *Account
 			stores  *allStores
 		}
 		parties := make(map[ownership.Cliente]party)
-		for c := ownership.Cliente(1); c <= all; c++ {
+		for c := ownership.Cliente(1); int(c) <= all; c++ {
 			a, device, _ := paired(t, s, c, 10, fmt.Sprintf("5491100000%03d", c))
 			parties[c] = party{a, stores(device)}
 		}
@@ -79,7 +81,8 @@ func TestSendsOfManyAccountsAtOnce(t *testing.T) {
 // TestNobodyWaitsForAGroupForEver checks that a write returns when its caller gives up, even if its group hangs, and that a write that
 // hasn't started doesn't prevent its ownership from ending.
 func TestNobodyWaitsForAGroupForEver(t *testing.T) {
-	s := open(t, "sqlite:"+t.TempDir()+"/store.db", "n1")
+	t.Parallel()
+	s := open(t, newSQLite(t), "n1")
 	a, _ := own(t, s, 5, 10)
 	ctx, cancel := context.WithCancel(deadline(t))
 	begun, release, ended := make(chan struct{}), make(chan struct{}), make(chan error)
@@ -101,9 +104,7 @@ func TestNobodyWaitsForAGroupForEver(t *testing.T) {
 	waited := s.DB.RawDB.Stats().WaitCount
 	ctx, cancel = context.WithCancel(deadline(t))
 	go func() { ended <- a.Guard.RunInGroup(ctx, func(context.Context) error { return nil }) }()
-	for s.DB.RawDB.Stats().WaitCount == waited {
-		time.Sleep(time.Millisecond)
-	}
+	testwait.Eventually(t, "the write to wait for the connection", func() bool { return s.DB.RawDB.Stats().WaitCount != waited })
 	cancel()
 	if err := <-ended; !errors.Is(err, context.Canceled) {
 		t.Error(err)

@@ -9,6 +9,7 @@ import (
 
 // TestKeysMark checks that every change of the keys changes the mark, even if the clocks of the nodes disagree.
 func TestKeysMark(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		now := time.Now()

@@ -26,6 +26,7 @@ func shown(t *testing.T, device *wastore.Device, lid types.JID) string {
 // TestANumberIsShownToAccountsThatKnowIt checks that an account and its next owner resolve a pair, in both directions, only after WhatsApp
 // has disclosed it to that account. Naming the number or saving it in the address book doesn't count.
 func TestANumberIsShownToAccountsThatKnowIt(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		lid, pn := lidNumber(1), phoneNumber(1)
@@ -86,8 +87,8 @@ func TestANumberIsShownToAccountsThatKnowIt(t *testing.T) {
 // TestNumbersFromBeforeStayVisible checks that a pair from before migration 13 is shown to the accounts that have exchanged messages with
 // the person or are told again, until the LID gets another number. Other accounts don't see it.
 func TestNumbersFromBeforeStayVisible(t *testing.T) {
-	onEmpty(t, func(t *testing.T, url string) {
-		load(t, url, "700ff08")
+	t.Parallel()
+	onUpgraded(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n2"), deadline(t)
 		const put = "INSERT INTO whatsmeow_lid_map (lid, pn) VALUES ($1, $2)"
 		if _, err := s.DB.Exec(ctx, put, lidNumber(3).User, phoneNumber(3).User); err != nil {
@@ -127,6 +128,7 @@ func TestNumbersFromBeforeStayVisible(t *testing.T) {
 // TestMovedMessagesHideNumbers checks that a message stored by an older release is shown without a number that only
 // another account knows.
 func TestMovedMessagesHideNumbers(t *testing.T) {
+	t.Parallel()
 	onEmpty(t, func(t *testing.T, url string) {
 		load(t, url, "5496dd9")
 		s, ctx := open(t, url, "n2"), deadline(t)
@@ -154,6 +156,7 @@ func TestMovedMessagesHideNumbers(t *testing.T) {
 
 // TestAHiddenNumberIsNoContact checks that names aren't stored under a phone number that the account doesn't know.
 func TestAHiddenNumberIsNoContact(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		lid, pn := lidNumber(1), phoneNumber(1)
@@ -185,6 +188,7 @@ func TestAHiddenNumberIsNoContact(t *testing.T) {
 
 // TestEraseDeletesKnownNumbers checks that Erase deletes what one account knows, and keeps what others know.
 func TestEraseDeletesKnownNumbers(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		for i := range 2 {
@@ -205,6 +209,7 @@ func TestEraseDeletesKnownNumbers(t *testing.T) {
 // TestAnErasedAccountsNumbersAreNotShownToTheNext checks that an account doesn't inherit known numbers from an account
 // of the same name that a node of the previous release has erased.
 func TestAnErasedAccountsNumbersAreNotShownToTheNext(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		_, device, _ := paired(t, s, 51, 10, phoneNumber(9001).User)
@@ -223,6 +228,7 @@ func TestAnErasedAccountsNumbersAreNotShownToTheNext(t *testing.T) {
 
 // TestRule11KnownNumbersOfAStaleOwner checks that a stale owner doesn't store the numbers that it is told.
 func TestRule11KnownNumbersOfAStaleOwner(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		_, first, _ := paired(t, s, 51, 10, phoneNumber(9001).User)
@@ -245,6 +251,7 @@ func TestRule11KnownNumbersOfAStaleOwner(t *testing.T) {
 // TestAMessageIsFoundByItsSendersNumber checks that the identity of a message that came with a phone number alone doesn't depend on whether
 // another account knows the sender's LID.
 func TestAMessageIsFoundByItsSendersNumber(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, _, _ := paired(t, s, 51, 10, phoneNumber(9001).User)

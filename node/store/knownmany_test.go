@@ -4,6 +4,7 @@ import (
 	"maps"
 	"testing"
 
+	wastore "go.mau.fi/whatsmeow/store"
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/ownership"
@@ -12,20 +13,23 @@ import (
 
 // The numbers of many people are shown as those of each: to the account that knows them, cached or not, and at the next owner.
 func TestManyNumbersAreShownAsEach(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		_, told, _ := paired(t, s, 51, 10, phoneNumber(9001).User)
 		_, other, _ := paired(t, s, 52, 10, phoneNumber(9002).User)
 		const people = 2*contacts.MaxLookupBatch + 1
 		all, known := make([]types.JID, people), make(map[types.JID]types.JID)
+		var pairs []wastore.LIDMapping
 		for i := range all {
 			all[i] = lidNumber(i + 1)
-			if i%2 == 0 { // of the others nobody knows the number
+			if i%2 == 0 { // no account knows the numbers of the others
 				known[all[i]] = phoneNumber(i + 1)
-				if err := told.LIDs.PutLIDMapping(ctx, all[i], phoneNumber(i+1)); err != nil {
-					t.Fatal(err)
-				}
+				pairs = append(pairs, wastore.LIDMapping{LID: all[i], PN: phoneNumber(i + 1)})
 			}
+		}
+		if err := told.LIDs.PutManyLIDMappings(ctx, pairs); err != nil {
+			t.Fatal(err)
 		}
 		if err := other.LIDs.PutLIDMapping(ctx, lidNumber(1), phoneNumber(1)); err != nil { // both were told one
 			t.Fatal(err)

@@ -24,12 +24,14 @@ func lidNumber(i int) types.JID {
 }
 
 func TestLIDs(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		_, device, _ := paired(t, s, 5, 10, "5491100000001")
 		_, other, _ := paired(t, s, 6, 10, "5491100000002")
+		n := volume(contacts.WriteBatchSize+10, 1000)
 		var all []wastore.LIDMapping
-		for i := range 1000 {
+		for i := range n {
 			all = append(all, wastore.LIDMapping{LID: lidNumber(i), PN: phoneNumber(i)})
 		}
 		all = append(all, wastore.LIDMapping{LID: phoneNumber(1), PN: lidNumber(1)}) // not a valid pair
@@ -51,10 +53,10 @@ func TestLIDs(t *testing.T) {
 				t.Errorf("nobody's LID: %v, %v", lid, err)
 			}
 			var asked []types.JID
-			for i := range 1100 {
+			for i := range n + 100 {
 				asked = append(asked, phoneNumber(i))
 			}
-			if many, err := lids.GetManyLIDsForPNs(ctx, asked); err != nil || len(many) != 1000 || many[phoneNumber(999)] != lidNumber(999) {
+			if many, err := lids.GetManyLIDsForPNs(ctx, asked); err != nil || len(many) != n || many[phoneNumber(n-1)] != lidNumber(n-1) {
 				t.Errorf("%d, %v", len(many), err)
 			}
 		}
@@ -78,6 +80,7 @@ func TestLIDs(t *testing.T) {
 
 // TestRolledBackIsNotKnown checks that values aren't cached after their transaction was rolled back.
 func TestRolledBackIsNotKnown(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		_, device, _ := paired(t, s, 5, 10, "5491100000001")
@@ -105,6 +108,7 @@ func TestRolledBackIsNotKnown(t *testing.T) {
 
 // TestMigrationToLIDIsTriedAgain checks that a failed migration is repeated.
 func TestMigrationToLIDIsTriedAgain(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		_, device, _ := paired(t, s, 5, 10, "5491100000001")
@@ -134,6 +138,7 @@ func TestMigrationToLIDIsTriedAgain(t *testing.T) {
 // TestReadsAndWritesDoNotWaitForEachOther checks that reads which fill a cache don't deadlock with fenced writes of the
 // same account, even if the database has only one connection.
 func TestReadsAndWritesDoNotWaitForEachOther(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		_, device, _ := paired(t, s, 5, 10, "5491100000001")
@@ -148,7 +153,7 @@ func TestReadsAndWritesDoNotWaitForEachOther(t *testing.T) {
 			"keys":        func(int) error { _, err := device.PreKeys.GenOnePreKey(ctx); return err },
 		} {
 			all.Go(func() {
-				for i := range 50 {
+				for i := range volume(15, 50) {
 					if err := call(i); err != nil {
 						t.Errorf("%s %d: %v", name, i, err)
 						return
@@ -162,6 +167,7 @@ func TestReadsAndWritesDoNotWaitForEachOther(t *testing.T) {
 
 // TestLIDsOfSomebodyNewToMany checks that accounts can store the same new pair at the same time.
 func TestLIDsOfSomebodyNewToMany(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		var lids []wastore.LIDStore
@@ -169,7 +175,7 @@ func TestLIDsOfSomebodyNewToMany(t *testing.T) {
 			_, device, _ := paired(t, s, ownership.Cliente(5+i), 10, phoneNumber(9000+i).User)
 			lids = append(lids, device.LIDs)
 		}
-		for i := range 50 {
+		for i := range volume(15, 50) {
 			var all sync.WaitGroup
 			for _, l := range lids {
 				all.Go(func() {
@@ -186,6 +192,7 @@ func TestLIDsOfSomebodyNewToMany(t *testing.T) {
 // TestPairsSwapLIDs checks that after people swap LIDs, the account that was notified and its next owner have the new pairs,
 // and that another account has none.
 func TestPairsSwapLIDs(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		_, told, _ := paired(t, s, 51, 10, phoneNumber(9001).User)
@@ -217,7 +224,8 @@ func TestPairsSwapLIDs(t *testing.T) {
 // overlapping groups of people at the same time. Each deadlock delays them by a second, and repeated ones end their
 // connections.
 func TestFaultB2AccountsStoreTheSamePairsAtOnce(t *testing.T) {
-	url := databases.URL(t)
+	t.Parallel()
+	url := newPostgres(t)
 	s, ctx := open(t, url, "n1"), deadline(t)
 	if _, err := s.DB.Exec(ctx, `DO $$ BEGIN
 		EXECUTE format('ALTER DATABASE %I SET deadlock_timeout = ''1min''', current_database());
@@ -229,7 +237,7 @@ func TestFaultB2AccountsStoreTheSamePairsAtOnce(t *testing.T) {
 	for i := range devices {
 		_, devices[i], _ = paired(t, s, ownership.Cliente(51+i), 10, phoneNumber(9000+i).User)
 	}
-	for shift := range 8 {
+	for shift := range volume(4, 8) {
 		var all sync.WaitGroup
 		for i, device := range devices {
 			all.Go(func() {

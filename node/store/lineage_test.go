@@ -3,7 +3,6 @@ package store
 import (
 	"bytes"
 	"errors"
-	"fmt"
 	"log/slog"
 	"strings"
 	"testing"
@@ -35,6 +34,7 @@ func birth(t *testing.T, s *Store) fence.Birth {
 }
 
 func TestLineageIsWrittenDown(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s := born(t, url)
 		b := birth(t, s)
@@ -56,6 +56,7 @@ func TestLineageIsWrittenDown(t *testing.T) {
 // TestFailover checks rule 13: the promotion of a standby ends all polls and starts exactly one new generation,
 // whichever node records it.
 func TestFailover(t *testing.T) {
+	t.Parallel()
 	ctx := deadline(t)
 	server, url := serverOfItsOwn(t)
 	s := born(t, url)
@@ -99,7 +100,8 @@ func TestFailover(t *testing.T) {
 // TestRule13StoreIsAnother checks that a copy of the store in another database isn't accepted until an operator says
 // so.
 func TestRule13StoreIsAnother(t *testing.T) {
-	s, ctx := born(t, databases.URL(t)), deadline(t)
+	t.Parallel()
+	s, ctx := born(t, newPostgres(t)), deadline(t)
 	if _, err := s.DB.Exec(ctx, "UPDATE birth SET system_id = '42'"); err != nil {
 		t.Fatal(err)
 	}
@@ -123,9 +125,10 @@ func TestRule13StoreIsAnother(t *testing.T) {
 
 // TestLineageKeptBack checks that a server that hides its identity can be used, and that this is logged once.
 func TestLineageKeptBack(t *testing.T) {
-	url, ctx := databases.URL(t), deadline(t)
+	t.Parallel()
+	url, ctx := newPostgres(t), deadline(t)
 	admin := open(t, url, "admin")
-	guest := fmt.Sprintf("guest_%d", time.Now().UnixNano()) // roles belong to the server, which other tests share
+	guest := newRoleName()
 	for _, statement := range []string{
 		"CREATE ROLE " + guest + " LOGIN", "GRANT ALL ON SCHEMA public TO " + guest, "GRANT ALL ON ALL TABLES IN SCHEMA public TO " + guest,
 		"REVOKE EXECUTE ON FUNCTION pg_control_system FROM PUBLIC", "REVOKE EXECUTE ON FUNCTION pg_walfile_name FROM PUBLIC",

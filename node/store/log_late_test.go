@@ -17,8 +17,9 @@ import (
 // statements that store events are lost again and again while the statements go on. No event appears below a sequence
 // that was already read, and each event is stored once.
 func TestNoEventIsOvertaken(t *testing.T) {
+	t.Parallel()
 	const writers, losses = 3, 60
-	s, ctx := open(t, databases.URL(t), "n1"), deadline(t)
+	s, ctx := open(t, newPostgres(t), "n1"), deadline(t)
 	a, _, e := listening(t, s, 5, 10)
 	if _, err := s.DB.Exec(ctx, `CREATE FUNCTION dawdle() RETURNS trigger LANGUAGE plpgsql AS
 			'BEGIN PERFORM pg_sleep(random() * 0.01); RETURN NEW; END';

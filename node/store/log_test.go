@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 	"session-manager/node/store/admin"
 )
@@ -69,7 +70,7 @@ func (e *recorder) last() (last int64) {
 // until waits until a call makes the condition true.
 func (e *recorder) until(t *testing.T, what string, told func() bool) {
 	t.Helper()
-	limit := time.After(time.Minute)
+	limit := time.After(testwait.Timeout)
 	for !told() {
 		select {
 		case <-e.changed:
@@ -96,6 +97,7 @@ func listening(t *testing.T, s *Store, c ownership.Cliente, revision int64) (*Ac
 // TestEventsAreToldAsTheyAreStored checks that events are published in order of sequence, and are the same as those
 // read later.
 func TestEventsAreToldAsTheyAreStored(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, stores, e := listening(t, s, 5, 10)
@@ -154,6 +156,7 @@ func second[T any](_ T, err error) error { return err }
 // TestALostAnswerIsLookedAt checks that an event is reported even if the answer to its statement is lost, without
 // waiting for the next event. That includes an event that is stored only later. No sequence number is used twice.
 func TestALostAnswerIsLookedAt(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, _, e := listening(t, s, 5, 10)
@@ -179,9 +182,10 @@ func TestALostAnswerIsLookedAt(t *testing.T) {
 				begun := make(chan struct{})
 				go func() {
 					late <- a.Guard.Transact(context.WithoutCancel(ctx), func(ctx context.Context) error {
+						_, err := s.DB.Exec(ctx, "SET LOCAL idle_in_transaction_session_timeout = 0")
 						close(begun)
-						time.Sleep(300 * time.Millisecond)
-						return second(a.Log.Insert(ctx, e, "late"))
+						time.Sleep(300 * time.Millisecond) // makes the statement late; the test also holds if it isn't
+						return errors.Join(err, second(a.Log.Insert(ctx, e, "late")))
 					})
 				}()
 				<-begun
@@ -217,6 +221,7 @@ func (a *Account) runWrite(ctx context.Context, fn func(ctx context.Context) err
 
 // TestTheOutboxIsNotToldAgain checks that events moved from the outbox count as delivered.
 func TestTheOutboxIsNotToldAgain(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		paired(t, s, 5, 10, "5491100000005")
@@ -238,6 +243,7 @@ func TestTheOutboxIsNotToldAgain(t *testing.T) {
 // TestTheListenerLearnsWhereTheLogEnds checks that the listener learns the end of the log, even if the account has no
 // device to log in with.
 func TestTheListenerLearnsWhereTheLogEnds(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		for c, change := range map[ownership.Cliente]func(a *Account) error{
@@ -273,6 +279,7 @@ func TestTheListenerLearnsWhereTheLogEnds(t *testing.T) {
 // TestNumbersOutliveTheirEvents checks that old events are deleted, and that sequence numbers continue, whoever owns
 // the cliente.
 func TestNumbersOutliveTheirEvents(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, _, _ := listening(t, s, 5, 10)
@@ -324,6 +331,7 @@ func TestNumbersOutliveTheirEvents(t *testing.T) {
 
 // TestTail checks that the logs of all clientes can be read from any time on, each in order.
 func TestTail(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		got, want := map[int64][]string{}, map[int64][]string{}

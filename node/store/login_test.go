@@ -2,6 +2,7 @@ package store
 
 import (
 	"errors"
+	"fmt"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -9,6 +10,7 @@ import (
 	"testing"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 	"session-manager/node/store/database"
 )
@@ -16,7 +18,8 @@ import (
 // TestFaultF5 checks that Postgres's password is read for each connection, from the password file or the passfile, and
 // that a refused login is reported as such.
 func TestFaultF5(t *testing.T) {
-	at := databases.URL(t)
+	// Not parallel: it changes the configuration of the shared server.
+	at := newPostgres(t)
 	admin := open(t, at, "admin")
 	ctx := deadline(t)
 	do := func(statements ...string) {
@@ -27,23 +30,24 @@ func TestFaultF5(t *testing.T) {
 			}
 		}
 	}
+	role := newRoleName()
 	hba := column(t, admin, "SHOW hba_file")[0]
 	rules, err := os.ReadFile(hba)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := os.WriteFile(hba, append([]byte("host all f5 127.0.0.1/32 scram-sha-256\nlocal all f5 scram-sha-256\n"), rules...),
-		0o600); err != nil {
+	rule := fmt.Sprintf("host all %s 127.0.0.1/32 scram-sha-256\nlocal all %[1]s scram-sha-256\n", role)
+	if err := os.WriteFile(hba, append([]byte(rule), rules...), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	do("SELECT pg_reload_conf()", "CREATE ROLE f5 LOGIN SUPERUSER PASSWORD 'first'")
+	do("SELECT pg_reload_conf()", "CREATE ROLE "+role+" LOGIN SUPERUSER PASSWORD 'first'")
 	defer do("SELECT pg_reload_conf()")
 	defer func() { _ = os.WriteFile(hba, rules, 0o600) }()
 	u, err := url.Parse(at)
 	if err != nil {
 		t.Fatal(err)
 	}
-	u.User = url.User("f5")
+	u.User = url.User(role)
 	dir := t.TempDir()
 	passfile := func(file string) string {
 		v := *u
@@ -58,11 +62,11 @@ func TestFaultF5(t *testing.T) {
 		line string
 	}{
 		"a file of the password":                  {func(string) string { return u.String() }, true, "PASSWORD\n"},
-		"libpq's passfile":                        {passfile, false, "*:*:*:f5:PASSWORD\n"},
-		"libpq's passfile, saved by an editor":    {passfile, false, "\uFEFF*:*:*:f5:PASSWORD\r\n"},
+		"libpq's passfile":                        {passfile, false, "*:*:*:" + role + ":PASSWORD\n"},
+		"libpq's passfile, saved by an editor":    {passfile, false, "\uFEFF*:*:*:" + role + ":PASSWORD\r\n"},
 		"a file of the password, by the same one": {func(string) string { return u.String() }, true, "\uFEFFPASSWORD\r\n"},
 	} {
-		do("ALTER ROLE f5 PASSWORD 'first'")
+		do("ALTER ROLE " + role + " PASSWORD 'first'")
 		file := filepath.Join(dir, strings.ReplaceAll(how, " ", "-"))
 		put := func(password string) {
 			t.Helper()
@@ -79,15 +83,15 @@ func TestFaultF5(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%s: %v", how, err)
 		}
-		cut := "SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE usename = 'f5'"
-		do("ALTER ROLE f5 PASSWORD 'second'", cut)
-		refused := s.Probe.Room(ctx)
-		for try := 0; try < 3 && !errors.Is(refused, database.ErrLogin); try++ { // the first attempt may find its connection closed
+		cut := "SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE usename = '" + role + "'"
+		do("ALTER ROLE "+role+" PASSWORD 'second'", cut)
+		var refused error
+		testwait.Eventually(t, "a rejected login", func() bool { // the old connections close a moment later
 			s.Probe.Invalidate()
 			refused = s.Probe.Room(ctx)
-		}
-		if !errors.Is(refused, database.ErrLogin) || !errors.Is(refused, account.ErrStoreUnavailable) ||
-			!strings.Contains(refused.Error(), "--store-password-file") {
+			return errors.Is(refused, database.ErrLogin)
+		})
+		if !errors.Is(refused, account.ErrStoreUnavailable) || !strings.Contains(refused.Error(), "--store-password-file") {
 			t.Errorf("%s: refused: %v", how, refused)
 		}
 		put("second")

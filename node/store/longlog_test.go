@@ -2,7 +2,6 @@ package store
 
 import (
 	"fmt"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -11,8 +10,8 @@ import (
 	"session-manager/node/ownership"
 )
 
-// fill stores n events for each of 20 clientes, and n dead letters of webhook wh_1. One event in a hundred is a session.status.
-func fill(t *testing.T, s *Store, n int) {
+// fill stores events and dead letters of webhook wh_1 for each of 20 accounts. One event in a hundred is a session.status.
+func fill(t *testing.T, s *Store, events, deadLetters int) {
 	t.Helper()
 	numbers := "generate_series(1, 20) AS c (n), generate_series(1, %d) AS s (n)"
 	if s.DB.Kind() == "sqlite" {
@@ -23,9 +22,9 @@ func fill(t *testing.T, s *Store, n int) {
 		"INSERT INTO fences (cliente, generation, revision, node, incarnation) SELECT c.n, 1, 1, 'n1', 'i' FROM " + fmt.Sprintf(numbers, 1),
 		`INSERT INTO events (cliente, sequence, id, event, happened_at, payload, node, generation, revision, created_at)
 			SELECT c.n, s.n, 'evt_' || c.n || '/' || s.n, CASE WHEN s.n % 100 = 0 THEN 'session.status' ELSE 'message' END, 1, '{}', 'n1', 1, 1,
-			s.n * 1000 + c.n FROM ` + fmt.Sprintf(numbers, n),
+			s.n * 1000 + c.n FROM ` + fmt.Sprintf(numbers, events),
 		`INSERT INTO dead_letters (webhook, cliente, sequence, number, event_id, tries, status, reason, marked)
-			SELECT 'wh_1', c.n, s.n, s.n * 1000 + c.n, 'evt', 1, 0, '', false FROM ` + fmt.Sprintf(numbers, n/20),
+			SELECT 'wh_1', c.n, s.n, s.n * 1000 + c.n, 'evt', 1, 0, '', false FROM ` + fmt.Sprintf(numbers, deadLetters),
 	} {
 		if _, err := s.DB.RawDB.ExecContext(deadline(t), statement); err != nil {
 			t.Fatalf("%s: %v", statement, err)
@@ -35,6 +34,7 @@ func fill(t *testing.T, s *Store, n int) {
 
 // TestLongLogsAreEstimated checks the estimated number of waiting events of a webhook with a long backlog.
 func TestLongLogsAreEstimated(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		all := []account.Webhook{
@@ -46,11 +46,12 @@ func TestLongLogsAreEstimated(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		fill(t, s, 2000)
+		n := volume(600, 2000) // together, more than webhooks.MaxCount
+		fill(t, s, n, n/20)
 		if err := s.Webhooks.CountWebhooks(ctx, all); err != nil {
 			t.Fatal(err)
 		}
-		if all[0].Waiting != 40_000 || all[0].Dead != 2000 || all[1].Waiting != 400 || all[2].Waiting != 2000 {
+		if all[0].Waiting != 20*n || all[0].Dead != n || all[1].Waiting != 20*n/100 || all[2].Waiting != n {
 			t.Errorf("waiting: %d, %d and %d; dead: %d", all[0].Waiting, all[1].Waiting, all[2].Waiting, all[0].Dead)
 		}
 	})
@@ -58,9 +59,10 @@ func TestLongLogsAreEstimated(t *testing.T) {
 
 // TestPlaceOfATime checks the search for a time in logs of several lengths, with gaps in their numbers.
 func TestPlaceOfATime(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
-		fill(t, s, 40) // event n of cliente c was stored at n*1000 + c
+		fill(t, s, 40, 2) // event n of cliente c was stored at n*1000 + c
 		if _, err := s.DB.Exec(ctx, "DELETE FROM events WHERE sequence > 2 * cliente OR sequence % 7 IN (0, 1, 2)"); err != nil {
 			t.Fatal(err)
 		}
@@ -89,7 +91,8 @@ func TestPlaceOfATime(t *testing.T) {
 
 // TestNewWebhooksHoldUpNoWrites checks that the transaction of a new webhook doesn't scan all events since the requested time.
 func TestNewWebhooksHoldUpNoWrites(t *testing.T) {
-	s := open(t, "sqlite:"+filepath.Join(t.TempDir(), "store.db"), "n1")
+	t.Parallel()
+	s := open(t, newSQLite(t), "n1")
 	for _, statement := range []string{sqlOf("webhooks.placeCursorsSQL"), sqlOf("webhooks.cursorsSinceSQL")} {
 		for _, step := range planOnSQLite(t, s, statement) {
 			if strings.Contains(step, "events_created") {
@@ -101,14 +104,17 @@ func TestNewWebhooksHoldUpNoWrites(t *testing.T) {
 
 // TestWebhookFromATimeInALongLog checks where a webhook that starts at a given time begins in each log.
 func TestWebhookFromATimeInALongLog(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
-		fill(t, s, 2000)
-		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_2"}, account.From{Time: time.UnixMicro(1_500_000)}); err != nil {
+		n := volume(100, 2000)
+		fill(t, s, n, n/20)
+		first := int64(n * 3 / 4)
+		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_2"}, account.From{Time: time.UnixMicro(first * 1000)}); err != nil {
 			t.Fatal(err)
 		}
 		found, err := s.Deliveries.Cursors(ctx, []ownership.Cliente{1, 20})
-		if err != nil || found[1][0].Sequence != 1499 || found[20][0].Sequence != 1499 {
+		if err != nil || found[1][0].Sequence != first-1 || found[20][0].Sequence != first-1 {
 			t.Errorf("it begins after %+v, %v", found, err)
 		}
 	})

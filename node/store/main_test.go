@@ -4,11 +4,15 @@ import (
 	"context"
 	"database/sql"
 	"errors"
+	"flag"
 	"fmt"
 	"log/slog"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -17,7 +21,9 @@ import (
 	"go.uber.org/goleak"
 
 	"session-manager/bench/testkit/postgres"
+	"session-manager/bench/testkit/testbin"
 	"session-manager/node/events/chats"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 	"session-manager/node/store/contacts"
 	"session-manager/node/store/eventlog"
@@ -29,6 +35,7 @@ func TestMain(m *testing.M) {
 	if url := os.Getenv(staleOwner); url != "" {
 		os.Exit(runStaleOwner(url))
 	}
+	limitParallelism()
 	code := databases.Run(m)
 	if code == 0 {
 		if err := goleak.Find(); err != nil {
@@ -41,34 +48,108 @@ func TestMain(m *testing.M) {
 
 var quiet = slog.New(slog.DiscardHandler)
 
-// onBoth runs a test on a Postgres database and on a SQLite file. Both have the present schema, and no rows.
+// maxParallel limits the tests that run at once, so that they stay below the 200 connections of the shared Postgres server.
+const maxParallel = 8
+
+// limitParallelism lowers -test.parallel to maxParallel.
+func limitParallelism() {
+	flag.Parse()
+	if parallel := flag.Lookup("test.parallel").Value.(flag.Getter); parallel.Get().(int) > maxParallel {
+		_ = parallel.Set(strconv.Itoa(maxParallel))
+	}
+}
+
+// volume returns how much data a test uses: quick by default, and full under make test-all.
+func volume(quick, full int) int {
+	if testbin.All() {
+		return full
+	}
+	return quick
+}
+
+// onBoth runs a test on a Postgres database and on a SQLite file. Both have the current schema and no rows.
 func onBoth(t *testing.T, test func(t *testing.T, url string)) {
-	t.Run("postgres", func(t *testing.T) { test(t, databases.Prepared(t, func(url string) { migrateURL(t, url) })) })
+	onEach(t, newPostgres, newSQLite, test)
+}
+
+// onEmpty runs a test on a Postgres database and on a SQLite file that have no tables.
+func onEmpty(t *testing.T, test func(t *testing.T, url string)) {
+	onEach(t,
+		func(t *testing.T) string { return databases.URL(t) },
+		func(t *testing.T) string { return "sqlite:" + filepath.Join(t.TempDir(), "store.db") },
+		test)
+}
+
+// onUpgraded runs a test on a Postgres database and on a SQLite file that have the data of release 700ff08, migrated to the
+// current schema.
+func onUpgraded(t *testing.T, test func(t *testing.T, url string)) {
+	upgrade := func(t *testing.T, url string) string {
+		load(t, url, "700ff08")
+		migrateURL(t, url)
+		return url
+	}
+	onEach(t,
+		func(t *testing.T) string { return upgrade(t, databases.URL(t)) },
+		func(t *testing.T) string { return upgradedSQLite.copy(t, func(url string) { upgrade(t, url) }) },
+		test)
+}
+
+// onEach runs a test as two parallel subtests, each with the URL that its function returns.
+func onEach(t *testing.T, postgresURL, sqliteURL func(*testing.T) string, test func(t *testing.T, url string)) {
+	t.Run("postgres", func(t *testing.T) {
+		t.Parallel()
+		test(t, postgresURL(t))
+	})
 	t.Run("sqlite", func(t *testing.T) {
-		if emptySQLite == nil {
-			made := filepath.Join(t.TempDir(), "store.db")
-			migrateURL(t, "sqlite:"+made)
-			var err error
-			if emptySQLite, err = os.ReadFile(made); err != nil {
-				t.Fatal(err)
-			}
-		}
-		file := filepath.Join(t.TempDir(), "store.db")
-		if err := os.WriteFile(file, emptySQLite, 0o600); err != nil {
-			t.Fatal(err)
-		}
-		test(t, "sqlite:"+file)
+		t.Parallel()
+		test(t, sqliteURL(t))
 	})
 }
 
-// onEmpty runs a test on a new Postgres database and on a new SQLite file, which have no tables.
-func onEmpty(t *testing.T, test func(t *testing.T, url string)) {
-	t.Run("postgres", func(t *testing.T) { test(t, databases.URL(t)) })
-	t.Run("sqlite", func(t *testing.T) { test(t, "sqlite:"+filepath.Join(t.TempDir(), "store.db")) })
+// newPostgres returns the URL of a new Postgres database with the current schema and no rows.
+func newPostgres(t *testing.T) string {
+	t.Helper()
+	return databases.Prepared(t, func(url string) { migrateURL(t, url) })
 }
 
-// emptySQLite is a file that the first test has made: migrations take longer than most tests.
-var emptySQLite []byte
+// newSQLite returns the URL of a new SQLite file with the current schema and no rows.
+func newSQLite(t *testing.T) string {
+	t.Helper()
+	return migratedSQLite.copy(t, func(url string) { migrateURL(t, url) })
+}
+
+// sqliteTemplate is a SQLite file that is prepared once and then copied, because migrations take longer than most tests.
+type sqliteTemplate struct {
+	mu      sync.Mutex // guards content
+	content []byte
+}
+
+var migratedSQLite, upgradedSQLite sqliteTemplate
+
+// copy returns the URL of a new copy of the template, alone in its directory. The first call runs prepare to fill the template.
+func (s *sqliteTemplate) copy(t *testing.T, prepare func(url string)) string {
+	t.Helper()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.content == nil {
+		file := filepath.Join(t.TempDir(), "template.db")
+		prepare("sqlite:" + file)
+		var err error
+		if s.content, err = os.ReadFile(file); err != nil {
+			t.Fatal(err)
+		}
+	}
+	file := filepath.Join(t.TempDir(), "store.db")
+	if err := os.WriteFile(file, s.content, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return "sqlite:" + file
+}
+
+var roleCount atomic.Int64
+
+// newRoleName returns an unused name for a Postgres role. Roles belong to the server, which all tests share.
+func newRoleName() string { return fmt.Sprint("role_", roleCount.Add(1)) }
 
 func migrateURL(t *testing.T, url string) {
 	t.Helper()
@@ -92,7 +173,7 @@ func open(t *testing.T, url, node string) *Store {
 }
 
 func deadline(t *testing.T) context.Context {
-	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Minute)
+	ctx, cancel := context.WithTimeout(context.Background(), 5*testwait.Timeout)
 	t.Cleanup(cancel)
 	return ctx
 }

@@ -11,6 +11,7 @@ import (
 
 // TestFilesByMediaID checks that a received file is found by its event, and an upload by the ID that was made for it, until it is deleted.
 func TestFilesByMediaID(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, _, _ := listening(t, s, 5, 10)

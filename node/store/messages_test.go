@@ -8,6 +8,7 @@ import (
 
 // Messages are found by their IDs, whoever has written them. What changes a message is an event of its own.
 func TestMessagesByID(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, stores, _ := listening(t, s, 5, 10)

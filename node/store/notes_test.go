@@ -41,6 +41,7 @@ func settle(t *testing.T, s *Store, c ownership.Cliente, revision int64, want bo
 
 // TestPollFindsARaisedFence checks rule 5: a poll first renews the note and then reads the fences.
 func TestPollFindsARaisedFence(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		n1, n2, _ := taken(t, url, false)
 		if err := n1.Identity.PutBirth(deadline(t), ownership.Identity{UUID: "u", Generation: 3}); err != nil {
@@ -68,6 +69,7 @@ func TestPollFindsARaisedFence(t *testing.T) {
 }
 
 func TestHoldBackFromARider(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		n1, n2, hold := taken(t, url, true)
 		settle(t, n2, 5, 20, false)
@@ -107,6 +109,7 @@ func TestHoldBackFromARider(t *testing.T) {
 }
 
 func TestNobodyToHoldBackFrom(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		_, n2, _ := taken(t, url, false)
 		settle(t, n2, 5, 20, true)
@@ -116,6 +119,7 @@ func TestNobodyToHoldBackFrom(t *testing.T) {
 // TestRule3bFenceKeepsTheFormerOwner checks that if a successor never ran, the next one must wait for the successor's
 // predecessor.
 func TestRule3bFenceKeepsTheFormerOwner(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		n1, n2, _ := taken(t, url, true)
 		settle(t, n2, 5, 20, false)
@@ -144,6 +148,7 @@ func TestRule3bFenceKeepsTheFormerOwner(t *testing.T) {
 // TestSwapUnderWrites checks that a running session's token can be swapped once etcd is reachable again, and that
 // writes then carry the new token.
 func TestSwapUnderWrites(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s := open(t, url, "n1")
 		_, device, hold := paired(t, s, 5, 10, "5491155")

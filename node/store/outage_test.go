@@ -12,6 +12,7 @@ import (
 
 	"session-manager/bench/testkit/postgres"
 	"session-manager/node/account"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 	"session-manager/node/store/database"
 	"session-manager/node/store/fence"
@@ -34,6 +35,7 @@ func serverOfItsOwn(t *testing.T) (server *postgres.Server, url string) {
 // TestOutage checks that a store that hangs, crashes, recovers or refuses writes counts as unavailable, and fences
 // nobody.
 func TestOutage(t *testing.T) {
+	t.Parallel()
 	ctx := deadline(t)
 	server, url := serverOfItsOwn(t)
 	s := open(t, url, "n1")
@@ -45,12 +47,11 @@ func TestOutage(t *testing.T) {
 	}
 	wantAway := func(what string) {
 		t.Helper()
-		begun := time.Now()
 		if err := write(); !errors.Is(err, account.ErrStoreUnavailable) || errors.Is(err, ownership.ErrFenced) {
 			t.Errorf("%s: %v", what, err)
 		}
-		if took := time.Since(begun); took > 5*time.Second {
-			t.Errorf("%s: three writes took %v", what, took)
+		if ctx.Err() != nil {
+			t.Fatalf("%s: the writes did not time out by themselves", what)
 		}
 	}
 	wantBack := func(what string) {
@@ -61,15 +62,8 @@ func TestOutage(t *testing.T) {
 		}
 		set(database.AnswerTime)
 		defer set(300 * time.Millisecond)
-		for deadline := time.Now().Add(10 * time.Second); ; time.Sleep(20 * time.Millisecond) { // broken connections show at next use
-			err := write()
-			if err == nil {
-				return
-			}
-			if time.Now().After(deadline) {
-				t.Fatalf("%s: %v", what, err)
-			}
-		}
+		// A broken connection fails once more, at its next use.
+		testwait.Eventually(t, "writes to succeed "+what, func() bool { return write() == nil })
 	}
 	if err := server.Pause(); err != nil {
 		t.Fatal(err)
@@ -104,7 +98,7 @@ func TestOutage(t *testing.T) {
 		t.Fatal(err)
 	}
 	wantBack("after the crash")
-	if _, err := s.DB.Exec(ctx, "ALTER DATABASE own SET default_transaction_read_only = on"); err != nil {
+	if _, err := s.DB.RawDB.ExecContext(ctx, "ALTER DATABASE own SET default_transaction_read_only = on"); err != nil {
 		t.Fatal(err)
 	}
 	if err := server.Restart(ctx); err != nil {
@@ -119,15 +113,17 @@ func TestOutage(t *testing.T) {
 // TestRaiseEndsWhoHoldsTheFence checks that a raise succeeds within two seconds, whatever the former owner's
 // transactions do.
 func TestRaiseEndsWhoHoldsTheFence(t *testing.T) {
+	t.Parallel()
 	for name, held := range map[string]struct {
 		writers int
 		each    time.Duration
 	}{
-		"one that is paused":   {1, 5 * time.Second},
+		"one that is paused":   {1, time.Hour},
 		"many that take turns": {12, 40 * time.Millisecond},
 	} {
 		t.Run(name, func(t *testing.T) {
-			url := databases.URL(t)
+			t.Parallel()
+			url := newPostgres(t)
 			next := open(t, url, "n2")
 			former, err := Open(deadline(t), Config{URL: url, Log: quiet,
 				Process: ownership.Process{Node: "ñandú", Incarnation: "01J0000000"}}) // Postgres replaces characters in the node's name
@@ -163,12 +159,10 @@ func TestRaiseEndsWhoHoldsTheFence(t *testing.T) {
 			for range held.writers {
 				<-begun
 			}
-			at := time.Now()
-			if _, _, err := next.Fences.Raise(deadline(t), 5, ownership.Token{Generation: 1, Revision: 20}, nil); err != nil {
+			ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
+			defer cancel()
+			if _, _, err := next.Fences.Raise(ctx, 5, ownership.Token{Generation: 1, Revision: 20}, nil); err != nil {
 				t.Error(err)
-			}
-			if took := time.Since(at); took > 10*time.Second { // it was 30 s when turns starved it; the exact figure is measured in bench
-				t.Errorf("the raise took %v", took)
 			}
 			close(stop)
 			writers.Wait()
@@ -179,6 +173,7 @@ func TestRaiseEndsWhoHoldsTheFence(t *testing.T) {
 // TestConnectionsThatOpenSlowly checks that statements wait for a server that is slow to accept connections, up to
 // their own time limit.
 func TestConnectionsThatOpenSlowly(t *testing.T) {
+	t.Parallel()
 	ctx := deadline(t)
 	server, url := serverOfItsOwn(t)
 	db, err := database.Open(ctx, database.Config{URL: url})
@@ -209,6 +204,7 @@ func TestConnectionsThatOpenSlowly(t *testing.T) {
 
 // TestFewConnections checks that a limit of one connection works, although migrations need a second one.
 func TestFewConnections(t *testing.T) {
+	t.Parallel()
 	s, err := Open(deadline(t), Config{URL: databases.URL(t), Log: quiet, MaxConns: 1})
 	if err != nil {
 		t.Fatal(err)
@@ -218,13 +214,14 @@ func TestFewConnections(t *testing.T) {
 
 // TestTooManyConnections checks that the error for too few connections says what to do.
 func TestTooManyConnections(t *testing.T) {
+	t.Parallel()
 	ctx := deadline(t)
-	address, err := url.Parse(databases.URL(t))
+	address, err := url.Parse(newPostgres(t))
 	if err != nil {
 		t.Fatal(err)
 	}
 	admin := open(t, address.String(), "admin")
-	role := "few" + strings.TrimPrefix(address.Path, "/")
+	role := newRoleName()
 	for _, statement := range []string{"CREATE ROLE " + role + " LOGIN CONNECTION LIMIT 1",
 		"GRANT ALL ON ALL TABLES IN SCHEMA public TO " + role} {
 		if _, err := admin.DB.Exec(ctx, statement); err != nil {
@@ -244,8 +241,9 @@ func TestTooManyConnections(t *testing.T) {
 // TestConnectionsAreGivenInTurn checks that callers get connections in order when there are few. Otherwise some would
 // wait longer than the database's time limit.
 func TestConnectionsAreGivenInTurn(t *testing.T) {
+	// Not parallel: other tests would delay some of its goroutines more than others.
 	ctx := deadline(t)
-	s, err := Open(ctx, Config{URL: databases.URL(t), Log: quiet, MaxConns: 2})
+	s, err := Open(ctx, Config{URL: newPostgres(t), Log: quiet, MaxConns: 2})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -22,6 +22,7 @@ func decryptStep(ctx context.Context, device *wastore.Device, hash [32]byte, mid
 // A decryption whose connection ends is stored as a whole, and the next connection finds its plaintext when WhatsApp redelivers the
 // message, even if the decryption was still running by then.
 func TestNextConnectionWaitsForARunningDecryption(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s := open(t, url, "n1")
 		ctx, hash := deadline(t), [32]byte{1}
@@ -63,6 +64,7 @@ func TestNextConnectionWaitsForARunningDecryption(t *testing.T) {
 
 // whatsmeow ignores a failure to store the keys that a message carries. So the plaintext must stay for the redelivery.
 func TestMessageOfAnEndedConnectionIsNotMarkedAsHandled(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx, hash := open(t, url, "n1"), deadline(t), [32]byte{1}
 		_, device, _ := paired(t, s, 5, 10, "5491100000001")

@@ -29,6 +29,7 @@ func listed(t *testing.T, s *Store, c ownership.Cliente, limit int) (phones []st
 // TestPairsOfAnAccount checks that an account's pairs are those that it was told, and the old pairs of people who wrote to it. Others
 // stay hidden, even if their numbers are guessed or are in its address book.
 func TestPairsOfAnAccount(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		_, device, _ := paired(t, s, 51, 10, "5491100000051")

@@ -124,6 +124,7 @@ func rowsOf(t *testing.T, s *Store, c ownership.Cliente, device *wastore.Device)
 // TestForgottenPersonIsInNoTable checks that no table has a person's number, LID or text for an account that has forgotten the person, and
 // that nothing else is lost: neither what the account has of others, nor what another account has of the person.
 func TestForgottenPersonIsInNoTable(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_1", Enabled: true}, account.From{}); err != nil {
@@ -176,6 +177,7 @@ func TestForgottenPersonIsInNoTable(t *testing.T) {
 
 // TestForgettingAStranger checks that nothing happens for a person of whom the account has nothing, even if another account has.
 func TestForgettingAStranger(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_1", Enabled: true}, account.From{}); err != nil {

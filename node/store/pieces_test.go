@@ -11,6 +11,7 @@ import (
 // TestPiecesWaitForTheNextOwner checks that announcements of pieces are kept for the next owner, in download order,
 // once each, and only for their own account.
 func TestPiecesWaitForTheNextOwner(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, device, _ := paired(t, s, 5, 10, "5491100000001")

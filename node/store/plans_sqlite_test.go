@@ -30,7 +30,8 @@ var notOnSQLite = map[string]bool{
 // TestSQLiteReadsNoWholeTable checks that no statement scans the whole of a growing table, which would block other reads or writes for
 // seconds.
 func TestSQLiteReadsNoWholeTable(t *testing.T) {
-	s := open(t, "sqlite:"+filepath.Join(t.TempDir(), "store.db"), "n1")
+	t.Parallel()
+	s := open(t, newSQLite(t), "n1")
 	statements := make(map[string]string)
 	for name, p := range planned {
 		statements[name] = p.statement

@@ -105,6 +105,7 @@ func planOf(t *testing.T, conn *pgx.Conn, mode string, c struct{ statement, args
 
 // TestNewDatabasesReadNoWholeLog checks the plans that Postgres makes before it has counted any rows. It keeps them until it has.
 func TestNewDatabasesReadNoWholeLog(t *testing.T) {
+	t.Parallel()
 	url := databases.URL(t)
 	open(t, url, "n1")
 	ctx := deadline(t)
@@ -126,8 +127,8 @@ func TestNewDatabasesReadNoWholeLog(t *testing.T) {
 // TestStatementsOfEventsDoNotScan checks that no statement that runs for each event or delivery scans a whole log,
 // however long the logs are.
 func TestStatementsOfEventsDoNotScan(t *testing.T) {
-	url := databases.URL(t)
-	open(t, url, "n1")
+	t.Parallel()
+	url := newPostgres(t)
 	ctx := deadline(t)
 	conn, err := pgx.Connect(ctx, url)
 	if err != nil {

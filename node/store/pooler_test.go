@@ -17,6 +17,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"session-manager/bench/testkit/ports"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 	"session-manager/node/store/database"
 )
@@ -69,7 +70,7 @@ func pooled(t *testing.T, mode string, more ...string) string {
 	}
 	t.Cleanup(func() { _ = command.Process.Kill(); _ = command.Wait() })
 	u.Host = net.JoinHostPort(ports.Loopback, fmt.Sprint(port.Number()))
-	for limit := time.Now().Add(20 * time.Second); ; time.Sleep(20 * time.Millisecond) {
+	for limit := time.Now().Add(testwait.Timeout); ; time.Sleep(20 * time.Millisecond) {
 		conn, err := pgx.Connect(deadline(t), u.String())
 		if err == nil {
 			_ = conn.Close(context.Background())
@@ -85,8 +86,12 @@ func pooled(t *testing.T, mode string, more ...string) string {
 // TestFaultD8BehindPooler checks that a store works behind a pooler with session pooling, with the settings that its
 // connections need.
 func TestFaultD8BehindPooler(t *testing.T) {
+	t.Parallel()
 	for name, more := range map[string]string{"refuses settings": "", "drops settings": ignoring} {
-		t.Run(name, func(t *testing.T) { behindPooler(t, more) })
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			behindPooler(t, more)
+		})
 	}
 }
 
@@ -120,6 +125,7 @@ func behindPooler(t *testing.T, more string) {
 // TestFaultD8TransactionPooling checks that a pooler with transaction pooling is refused at once, and that the error
 // says what to configure.
 func TestFaultD8TransactionPooling(t *testing.T) {
+	t.Parallel()
 	for _, more := range []string{"", ignoring} {
 		transactionPooling(t, more)
 	}

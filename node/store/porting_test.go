@@ -2,7 +2,6 @@ package store
 
 import (
 	"fmt"
-	"path/filepath"
 	"reflect"
 	"slices"
 	"strings"
@@ -59,8 +58,9 @@ func bring(t *testing.T, s *Store, m importexport.Move, all []importexport.Rows)
 // TestImportedRowsAreTheExportedOnes moves an account with rows in each table from a store to another one, of both kinds, and compares
 // them. The next owner finds its device.
 func TestImportedRowsAreTheExportedOnes(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		from, ctx := pruneAlways(open(t, "sqlite:"+filepath.Join(t.TempDir(), "from.db"), "n1")), deadline(t)
+		from, ctx := pruneAlways(open(t, newSQLite(t), "n1")), deadline(t)
 		a, device, _ := paired(t, from, 5, 1, "5491100000001")
 		seed(t, a, device)
 		for name, write := range writes(a, device) {
@@ -105,7 +105,8 @@ func TestImportedRowsAreTheExportedOnes(t *testing.T) {
 
 // TestImportTablesAreWhatsmeows finds tables and columns of whatsmeow that moves would leave out.
 func TestImportTablesAreWhatsmeows(t *testing.T) {
-	s := open(t, "sqlite:"+filepath.Join(t.TempDir(), "store.db"), "n1")
+	t.Parallel()
+	s := open(t, newSQLite(t), "n1")
 	var known []string
 	for _, table := range importexport.Tables {
 		known = append(known, table.Name)
@@ -131,6 +132,7 @@ func TestImportTablesAreWhatsmeows(t *testing.T) {
 // TestImportKeepsPairsOfOthers checks that an import adds to the LIDs that all accounts share and changes none, and that the account is
 // shown the numbers that it brought and not those of others.
 func TestImportKeepsPairsOfOthers(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		_, other, _ := paired(t, s, 5, 1, "5491100000001")
@@ -168,6 +170,7 @@ func TestImportKeepsPairsOfOthers(t *testing.T) {
 // TestImportIntoAClienteInUse checks that an import doesn't take the place of a pairing or a deletion, and that a session which was stopped
 // before it can't write any more.
 func TestImportIntoAClienteInUse(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		_, device, _ := paired(t, s, 5, 1, "5491100000001")
@@ -214,6 +217,7 @@ func TestImportIntoAClienteInUse(t *testing.T) {
 
 // TestEraseForgetsAnUnfinishedImport checks that the keys of an account go if its cliente is deleted before the import is complete.
 func TestEraseForgetsAnUnfinishedImport(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		_, device, _ := paired(t, s, 5, 1, "5491100000001")
@@ -248,6 +252,7 @@ func TestEraseForgetsAnUnfinishedImport(t *testing.T) {
 
 // TestUndoneExport checks that an account which comes back to its cliente ends the session that shows a QR code there.
 func TestUndoneExport(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, device, _ := paired(t, s, 5, 1, "5491100000001")
@@ -273,6 +278,7 @@ func TestUndoneExport(t *testing.T) {
 
 // TestMovedFindsTheLatestDevice repeats an import of a phone whose former device had moved, too, and was logged out since.
 func TestMovedFindsTheLatestDevice(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s := open(t, url, "n1")
 		_, device, _ := paired(t, s, 5, 1, "5491100000001")

@@ -11,6 +11,7 @@ import (
 
 // The prekeys of a login that broke may be committed while the next login stores its own, under the same IDs.
 func TestPreKeysThatComeLate(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		_, device, _ := paired(t, s, 5, 10, "5491100000001")

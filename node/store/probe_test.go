@@ -3,14 +3,15 @@ package store
 import (
 	"errors"
 	"testing"
-	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/testwait"
 )
 
 // TestAStoreThatReturnsIsTold checks that when a full store has room again, the first account that notices wakes all
 // the others, and none wakes earlier.
 func TestAStoreThatReturnsIsTold(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		ctx := deadline(t)
 		s := open(t, url, "n1")
@@ -37,12 +38,7 @@ func TestAStoreThatReturnsIsTold(t *testing.T) {
 			t.Fatal("told before anybody has found room")
 		default:
 		}
-		for err := first.Guard.Answers(ctx); err != nil; err = first.Guard.Answers(ctx) { // a failure is reused for a moment
-			if ctx.Err() != nil {
-				t.Fatalf("with room again: %v", err)
-			}
-			time.Sleep(10 * time.Millisecond)
-		}
+		testwait.Eventually(t, "the cached failure to expire", func() bool { return first.Guard.Answers(ctx) == nil })
 		select {
 		case <-returned:
 		default:

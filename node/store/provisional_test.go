@@ -9,6 +9,7 @@ import (
 )
 
 func TestViewOnceNoticeIsInTheChatUntilACopyReplacesIt(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, _, _ := paired(t, s, 5, 10, "5491100000001")

@@ -27,6 +27,7 @@ func asking(key string) account.Send {
 // TestQuestionsOutliveTheirOwner checks that the next owner knows which chats have a question as their last message, until the account
 // writes there, the question is old, or its chat is deleted.
 func TestQuestionsOutliveTheirOwner(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, device, _ := paired(t, s, 5, 10, "5491100000001")
@@ -92,7 +93,8 @@ func TestQuestionsOutliveTheirOwner(t *testing.T) {
 
 // TestQuestionsInMemoryAreBounded checks that an account caches the latest questions.
 func TestQuestionsInMemoryAreBounded(t *testing.T) {
-	s, ctx := open(t, "sqlite:"+t.TempDir()+"/store.db", "n1"), deadline(t)
+	t.Parallel()
+	s, ctx := open(t, newSQLite(t), "n1"), deadline(t)
 	a, _, _ := paired(t, s, 5, 10, "5491100000001")
 	var rows [][3]any
 	chats := []string{ana}
@@ -118,6 +120,7 @@ func TestQuestionsInMemoryAreBounded(t *testing.T) {
 // TestCallbackData checks that each event about how far a message has got has what its sender wants back, whichever node stores it, and
 // that other messages have no such field.
 func TestCallbackData(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, stores, e := listening(t, s, 5, 10)

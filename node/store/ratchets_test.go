@@ -19,7 +19,8 @@ import (
 // TestSendsAndDecryptionsTakeTurns checks that a send has its ratchets to itself from loading until they are stored: a
 // decryption waits, and then sees the stored ones.
 func TestSendsAndDecryptionsTakeTurns(t *testing.T) {
-	s := open(t, "sqlite:"+t.TempDir()+"/store.db", "n1")
+	t.Parallel()
+	s := open(t, newSQLite(t), "n1")
 	a, device, _ := paired(t, s, 5, 10, "5491100000001")
 	for _, stores1 := range []bool{true, false} { // false: whatsmeow gives up before it stores them
 		ctx, ended := a.Container.Sending(deadline(t), account.Send{Key: "k", MessageID: "M"}, stores1)
@@ -63,6 +64,7 @@ func TestSendsAndDecryptionsTakeTurns(t *testing.T) {
 // shared until it is stored. A send and another retry wait for it and step the stored ratchet. So none is refused, and
 // each message has its own key.
 func TestFaultA1ARetryHasItsTurn(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		one, device, _ := paired(t, s, 5, 10, "5491100000001")
@@ -107,7 +109,8 @@ func TestFaultA1ARetryHasItsTurn(t *testing.T) {
 // long. If it stores the ratchet late and others have stepped it, the store refuses it and the retry receipt isn't
 // acknowledged. Otherwise the late store succeeds.
 func TestFaultA1ALoanEndsByItself(t *testing.T) {
-	s := open(t, "sqlite:"+t.TempDir()+"/store.db", "n1")
+	t.Parallel()
+	s := open(t, newSQLite(t), "n1")
 	s.Devices.LoanTimeout = 10 * time.Millisecond
 	one, device, _ := paired(t, s, 5, 10, "5491100000001")
 	_, other, _ := paired(t, s, 6, 11, "5491100000002")
@@ -158,7 +161,8 @@ func TestFaultA1ALoanEndsByItself(t *testing.T) {
 // TestAMessageForNobodyDoesNotLeave checks that the context ends for a message that could not be encrypted for any
 // device, because whatsmeow would send it anyway.
 func TestAMessageForNobodyDoesNotLeave(t *testing.T) {
-	s, ctx := open(t, "sqlite:"+t.TempDir()+"/store.db", "n1"), deadline(t)
+	t.Parallel()
+	s, ctx := open(t, newSQLite(t), "n1"), deadline(t)
 	a, device, _ := paired(t, s, 5, 10, "5491100000001")
 	for _, encrypted := range []bool{false, true} {
 		sending, ended := a.Container.Sending(ctx, account.Send{Key: fmt.Sprint(encrypted), MessageID: "M"}, true)
@@ -187,7 +191,8 @@ func TestAMessageForNobodyDoesNotLeave(t *testing.T) {
 
 // TestAStepThatWasTakenBack checks that the cache forgets ratchets whose transaction was rolled back.
 func TestAStepThatWasTakenBack(t *testing.T) {
-	s, ctx := open(t, "sqlite:"+t.TempDir()+"/store.db", "n1"), deadline(t)
+	t.Parallel()
+	s, ctx := open(t, newSQLite(t), "n1"), deadline(t)
 	_, device, _ := paired(t, s, 5, 10, "5491100000001")
 	if err := device.Sessions.PutSession(ctx, "them:1", []byte("one")); err != nil {
 		t.Fatal(err)

@@ -24,6 +24,7 @@ func acks(t *testing.T, s *Store) []string {
 // TestReceiptsOfAGroup checks that a message to a group of 1,000 leads to 2,000 receipts but only two events, and that
 // the next message doesn't wait for them.
 func TestReceiptsOfAGroup(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, _, e := listening(t, s, 5, 10)
@@ -65,6 +66,7 @@ func TestReceiptsOfAGroup(t *testing.T) {
 // TestReceiptsAfterATakeover checks that the next owner doesn't repeat events that are already stored, and that a stale
 // owner adds none.
 func TestReceiptsAfterATakeover(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s := open(t, url, "n1")
 		a, _, e := listening(t, s, 5, 10)
@@ -87,6 +89,7 @@ func TestReceiptsAfterATakeover(t *testing.T) {
 
 // TestARefusedReceiptIsAlone checks that a receipt that the database refuses is skipped, and the others are stored.
 func TestARefusedReceiptIsAlone(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s := open(t, url, "n1")
 		a, _, e := listening(t, s, 5, 10)

@@ -92,6 +92,7 @@ func (c *crosser) decrypt(m protocol.CiphertextMessage) (plain []byte, err error
 // TestFaultA1BothSidesBeginAtOnce checks that no message is lost if both sides start a session at the same time and
 // their messages keep crossing, each in the other's session.
 func TestFaultA1BothSidesBeginAtOnce(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s := open(t, url, "n1")
 		_, one, _ := paired(t, s, 5, 10, "5491100000001")
@@ -130,7 +131,8 @@ func stepped(t *testing.T, ratchet []byte) []byte {
 }
 
 func TestAStepFollowsWhatStands(t *testing.T) {
-	s := open(t, "sqlite:"+t.TempDir()+"/store.db", "n1")
+	t.Parallel()
+	s := open(t, newSQLite(t), "n1")
 	_, one, _ := paired(t, s, 5, 10, "5491100000001")
 	_, two, _ := paired(t, s, 6, 11, "5491100000002")
 	a, b := &crosser{one, t, protocol.NewSignalAddress("two", 0)}, &crosser{two, t, protocol.NewSignalAddress("one", 0)}
@@ -180,6 +182,7 @@ func firstSession(t *testing.T, s *Store, a, b *crosser) string {
 // TestADecryptionIsStoredAsOne checks that a group message stores the step of its sender key together with its
 // plaintext, and that an undecryptable one steps nothing.
 func TestADecryptionIsStoredAsOne(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s := open(t, url, "n1")
 		_, device, _ := paired(t, s, 5, 10, "5491100000001")

@@ -12,6 +12,7 @@ import (
 
 // TestFaultA7RestrictionIsStored checks that a ban replaces the credentials for all later owners, until it is lifted.
 func TestFaultA7RestrictionIsStored(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, _, _ := paired(t, s, 5, 10, "5491100000001")
@@ -47,6 +48,7 @@ func TestFaultA7RestrictionIsStored(t *testing.T) {
 // TestFaultA7RestrictionWithoutARow checks that a refused registration is stored even if the row of the never paired
 // cliente was deleted during its raise.
 func TestFaultA7RestrictionWithoutARow(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, hold := own(t, s, 5, 10)
@@ -68,6 +70,7 @@ func TestFaultA7RestrictionWithoutARow(t *testing.T) {
 // TestFaultA7RestrictionEnds checks that a logout or a new pairing leaves no restriction behind, and that lifting a
 // restriction doesn't affect a paired device.
 func TestFaultA7RestrictionEnds(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, device, _ := paired(t, s, 5, 10, "5491100000001")
@@ -95,6 +98,7 @@ func TestFaultA7RestrictionEnds(t *testing.T) {
 
 // Release 5496dd9 pairs a cliente without looking at its restriction. The new device is neither banned nor forgotten.
 func TestFaultA7ADeviceOfTheReleaseBeforeIsLive(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, device, _ := paired(t, s, 5, 10, "5491100000001")
@@ -119,6 +123,7 @@ func TestFaultA7ADeviceOfTheReleaseBeforeIsLive(t *testing.T) {
 
 // A stale owner can do neither.
 func TestFaultA7RestrictionIsFenced(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		old, successor := open(t, url, "n1"), open(t, url, "n2")
 		paired(t, old, 5, 10, "5491100000001")
@@ -147,7 +152,8 @@ func TestFaultA7RestrictionIsFenced(t *testing.T) {
 // TestFaultB3FullIsNotBack checks that a full database doesn't count as recovered. It accepts updates in place for a
 // long time while it refuses what accounts write.
 func TestFaultB3FullIsNotBack(t *testing.T) {
-	s, ctx := open(t, "sqlite:"+t.TempDir()+"/store.db", "n1"), deadline(t)
+	t.Parallel()
+	s, ctx := open(t, newSQLite(t), "n1"), deadline(t)
 	a, _, _ := paired(t, s, 5, 10, "5491100000001")
 	if err := a.Guard.Answers(ctx); err != nil {
 		t.Fatal(err)

@@ -10,6 +10,7 @@ import (
 
 // Another sender can't replace a file by reusing its message ID: the account's own message wins, otherwise the oldest.
 func TestReusedIDDoesNotReplaceAFile(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, stores, _ := listening(t, s, 5, 10)
@@ -44,6 +45,7 @@ func TestReusedIDDoesNotReplaceAFile(t *testing.T) {
 
 // A lookup in the event log prefers the account's own message, then the oldest, and matches the ID and the sender exactly.
 func TestReusedIDDoesNotReplaceAMessage(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, _, _ := listening(t, s, 5, 10)

@@ -14,6 +14,7 @@ import (
 // TestSecretsAreStoredBeforeTheAcknowledgement checks that the secret of a received message is stored with its event, or otherwise before
 // whatsmeow acknowledges the message, and that it can be read at once.
 func TestSecretsAreStoredBeforeTheAcknowledgement(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s := open(t, url, "n1")
 		a, device, _ := paired(t, s, 5, 10, "5491100000001")

@@ -11,6 +11,7 @@ import (
 // TestSettings checks that settings can exist before their cliente, stay when it is forgotten, and are deleted with it.
 // Concurrent changes all take effect, and a refused one changes nothing.
 func TestSettings(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		if _, err := s.Settings.ChangeSettings(ctx, 5, func(set *account.Settings) error {

@@ -16,6 +16,7 @@ import (
 
 // TestReadsWaitForNoWriter checks that reads run during a transaction, and see what was committed before they began.
 func TestReadsWaitForNoWriter(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, device, _ := paired(t, s, 5, 10, "5491100000001")
@@ -41,6 +42,7 @@ func TestReadsWaitForNoWriter(t *testing.T) {
 
 // TestADecryptionHoldsUpNobody checks that others write while an account decrypts a message.
 func TestADecryptionHoldsUpNobody(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		_, device, _ := paired(t, s, 5, 10, "5491100000001")
@@ -67,6 +69,7 @@ func TestADecryptionHoldsUpNobody(t *testing.T) {
 
 // TestDevicesOfManyAtOnce checks that accounts that start together get their own devices, and that an unreadable one affects no other.
 func TestDevicesOfManyAtOnce(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		const unreadable, unpaired, all = 3, 5, devicestore.MaxLoadBatch + 10
@@ -109,6 +112,7 @@ func TestDevicesOfManyAtOnce(t *testing.T) {
 
 // TestCleaningSharesNoCommit checks that statements that may touch many rows get a transaction of their own.
 func TestCleaningSharesNoCommit(t *testing.T) {
+	t.Parallel()
 	for _, query := range []string{
 		sqlOf("purge.trimEventsSQL"),
 		sqlOf("purge.pruneEventsSQL"),

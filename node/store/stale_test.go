@@ -72,6 +72,7 @@ func runStaleOwner(url string) int {
 // over. Then the first continues (SIGCONT) and writes, convinced that its lease is valid. No stored row changes. On
 // SQLite it is paused outside of a transaction, because inside one it would block all other processes.
 func TestAPausedProcessChangesNothing(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s := open(t, url, "n1")
 		a, own, _ := paired(t, s, 5, 10, "5491100000001")

@@ -28,6 +28,7 @@ const (
 // TestRule11WritesLookAtTheFence checks that each single-statement write of an account starts with the same check of
 // the fence and writes only rows selected from it.
 func TestRule11WritesLookAtTheFence(t *testing.T) {
+	t.Parallel()
 	n := 0
 	for _, s := range allStatements() {
 		if filepath.Base(filepath.Dir(s.file)) != "fenced" {
@@ -56,6 +57,7 @@ func checksManyFences(s statement) bool {
 // TestRule11EveryWriteIsFencedOrExempt checks that each write in any store package checks the fence itself, is written out
 // in a fenced transaction, or is listed in exemptWrites.
 func TestRule11EveryWriteIsFencedOrExempt(t *testing.T) {
+	t.Parallel()
 	unfenced := make(map[string]int)
 	for _, s := range allStatements() {
 		if s.writes() && !s.inTransaction && !checksOneFence(s) && !checksManyFences(s) {
@@ -185,6 +187,7 @@ var exemptWrites = map[string]int{
 // TestSQLiteTranslationMatchesGoldenFile shows reviewers what SQLite runs, because the translation happens at run time.
 // After changing a statement, run "go test ./node/store -run Golden -update" and review the difference.
 func TestSQLiteTranslationMatchesGoldenFile(t *testing.T) {
+	t.Parallel()
 	const path = "testdata/sqlite.golden"
 	var b strings.Builder
 	b.WriteString(`-- The statements of all store packages as SQLite receives them. Some run only on Postgres; their translation is unused.

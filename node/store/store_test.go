@@ -9,12 +9,14 @@ import (
 	"testing"
 	"time"
 
+	"session-manager/bench/testkit/ports"
 	"session-manager/node/account"
 	"session-manager/node/ownership"
 	"session-manager/node/store/fence"
 )
 
 func TestThreeNodesOpenAtOnce(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		var all sync.WaitGroup
 		for _, node := range []string{"n1", "n2", "n3"} {
@@ -32,6 +34,7 @@ func TestThreeNodesOpenAtOnce(t *testing.T) {
 }
 
 func TestBirth(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		if b, err := s.Identity.Birth(ctx); err != nil || b != (fence.Birth{}) {
@@ -56,6 +59,7 @@ func TestBirth(t *testing.T) {
 }
 
 func TestRule3bFenceOnlyGrows(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		a, b, ctx := open(t, url, "n1"), open(t, url, "n2"), deadline(t)
 		token := func(g, r int64) ownership.Token { return ownership.Token{Generation: g, Revision: r} }
@@ -98,6 +102,7 @@ func TestRule3bFenceOnlyGrows(t *testing.T) {
 
 // TestRaiseSettles checks that a raise settles only owners that are known to have ended.
 func TestRaiseSettles(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		a, b, ctx := open(t, url, "n1"), open(t, url, "n2"), deadline(t)
 		for _, step := range []struct {
@@ -125,9 +130,10 @@ func TestRaiseSettles(t *testing.T) {
 
 // TestRaiseAgainstWriters checks that concurrent writers cannot commit under an older token once a raise has returned.
 func TestRaiseAgainstWriters(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		old, next := open(t, url, "n1"), open(t, url, "n2")
-		for round := range int64(10) {
+		for round := range volume(4, 10) {
 			c := ownership.Cliente(100 + round)
 			_, device, hold := paired(t, old, c, 10, "54911"+c.String())
 			late, stop := stores(device), make(chan struct{})
@@ -170,6 +176,7 @@ func TestRaiseAgainstWriters(t *testing.T) {
 }
 
 func TestPairedDeviceComesBack(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		_, device, _ := paired(t, s, 5, 10, "5491100000001")
@@ -194,6 +201,7 @@ func TestPairedDeviceComesBack(t *testing.T) {
 }
 
 func TestCorruptDevice(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		paired(t, s, 5, 10, "5491100000001")
@@ -213,6 +221,7 @@ func TestCorruptDevice(t *testing.T) {
 }
 
 func TestSends(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, device, _ := paired(t, s, 5, 10, "5491100000001")
@@ -247,6 +256,7 @@ func TestSends(t *testing.T) {
 }
 
 func TestIncomingIsStoredOnce(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, _ := own(t, s, 5, 10)
@@ -263,6 +273,7 @@ func TestIncomingIsStoredOnce(t *testing.T) {
 }
 
 func TestPrekeysAreNumberedOn(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		_, device, _ := paired(t, s, 5, 10, "5491100000001")
@@ -289,8 +300,14 @@ func TestPrekeysAreNumberedOn(t *testing.T) {
 }
 
 func TestUnavailable(t *testing.T) {
+	t.Parallel()
 	ctx := deadline(t)
-	for _, url := range []string{"postgres://u:secret@127.0.0.1:1/db", "postgres://u@127.0.0.1:1/db?password=secret",
+	closed, err := ports.Keep(ports.Loopback) // reserved, but nothing listens
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer closed.Close()
+	for _, url := range []string{"postgres://u:secret@" + closed.Address() + "/db", "postgres://u@" + closed.Address() + "/db?password=secret",
 		"sqlite:/dev/null/store.db"} {
 		_, err := Open(ctx, Config{URL: url, Log: quiet})
 		if err == nil {
@@ -300,7 +317,7 @@ func TestUnavailable(t *testing.T) {
 			t.Error(text)
 		}
 	}
-	s := open(t, "sqlite:"+t.TempDir()+"/store.db", "n1")
+	s := open(t, newSQLite(t), "n1")
 	a, device, hold := paired(t, s, 5, 10, "5491100000001")
 	if _, err := s.DB.Exec(ctx, "PRAGMA query_only = ON"); err != nil {
 		t.Fatal(err)

@@ -46,6 +46,7 @@ func secretsAfterDays(t *testing.T, s *Store, days time.Duration) []string {
 }
 
 func TestMessageSecretsExpire(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s := open(t, url, "n1")
 		a, device, _ := paired(t, s, 5, 10, "5491100000001")
@@ -99,8 +100,8 @@ func TestMessageSecretsExpire(t *testing.T) {
 }
 
 func TestSecretsOfAnEarlierReleaseExpireAYearAfterTheUpgrade(t *testing.T) {
-	onEmpty(t, func(t *testing.T, url string) {
-		load(t, url, "700ff08")
+	t.Parallel()
+	onUpgraded(t, func(t *testing.T, url string) {
 		s := open(t, url, "n1")
 		sweepAll(t, s, 2)
 		if left := secretsAfterDays(t, s, 364); !slices.Contains(left, "SECRET") {
@@ -113,6 +114,7 @@ func TestSecretsOfAnEarlierReleaseExpireAYearAfterTheUpgrade(t *testing.T) {
 }
 
 func TestASweepDeletesLeftovers(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		_, device, _ := paired(t, s, 5, 10, "5491100000001")
@@ -142,6 +144,7 @@ func TestASweepDeletesLeftovers(t *testing.T) {
 }
 
 func TestOnlyTheLatestMACOfAnAppStateEntryIsKept(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		_, device, _ := paired(t, s, 5, 10, "5491100000001")

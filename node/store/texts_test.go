@@ -19,6 +19,7 @@ import (
 
 // TestOldTextsAreForgotten checks that an old text is deleted, and that the hash and message ID of its send stay.
 func TestOldTextsAreForgotten(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, device, _ := paired(t, s, 5, 10, "5491100000001")
@@ -51,6 +52,7 @@ func TestOldTextsAreForgotten(t *testing.T) {
 // TestTextsAreBounded checks that the texts of one account stay within their limit, whatever their size. The newest
 // stay, and so do those of other accounts.
 func TestTextsAreBounded(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, device, _ := paired(t, s, 5, 10, "5491100000001")
@@ -108,6 +110,7 @@ func TestTextsAreBounded(t *testing.T) {
 // TestTextsAreKeptWithoutThumbnails checks that a message is kept without its thumbnails, wherever they are, and with
 // everything that a recipient needs to open it.
 func TestTextsAreKeptWithoutThumbnails(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		_, device, _ := paired(t, s, 5, 10, "5491100000001")

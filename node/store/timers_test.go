@@ -14,6 +14,7 @@ import (
 // whatever the order in which they arrive, and under whichever address of the chat. A new device starts without timers,
 // and erasing an account deletes them.
 func TestTimersOutliveTheirOwner(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s := open(t, url, "n1")
 		a, _, _ := paired(t, s, 5, 10, "5491100000001")
@@ -72,7 +73,8 @@ func TestTimersOutliveTheirOwner(t *testing.T) {
 
 // TestTimersInMemoryAreBounded checks that an account caches the timers that were set last.
 func TestTimersInMemoryAreBounded(t *testing.T) {
-	s := open(t, "sqlite:"+t.TempDir()+"/store.db", "n1")
+	t.Parallel()
+	s := open(t, newSQLite(t), "n1")
 	paired(t, s, 5, 10, "5491100000001")
 	if _, err := s.DB.Exec(deadline(t), `INSERT INTO timers (cliente, chat, seconds, set_at)
 		WITH RECURSIVE n (i) AS (SELECT 0 UNION ALL SELECT i + 1 FROM n WHERE i + 1 < $1)

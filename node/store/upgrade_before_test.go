@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -20,6 +21,7 @@ var stamp = time.Date(2026, 12, 1, 12, 0, 0, 0, time.UTC)
 // TestDataOfTheReleaseBeforeOpens checks that a store of the previous release (migrations 1 to 12) opens, with all its
 // data.
 func TestDataOfTheReleaseBeforeOpens(t *testing.T) {
+	t.Parallel()
 	onEmpty(t, func(t *testing.T, url string) {
 		load(t, url, "700ff08")
 		s, ctx := open(t, url, "n2"), deadline(t)
@@ -165,6 +167,7 @@ func checkLog(ctx context.Context, t *testing.T, s *Store, a *Account) {
 // TestAMigrationKeepsNobodyWaiting checks that a new node gives up a migration while a backup reads the tables, and
 // tries again later. If it kept waiting for its lock, accounts of the previous release could not log in.
 func TestAMigrationKeepsNobodyWaiting(t *testing.T) {
+	t.Parallel()
 	url := databases.URL(t)
 	load(t, url, "700ff08")
 	ctx := deadline(t)
@@ -177,10 +180,8 @@ func TestAMigrationKeepsNobodyWaiting(t *testing.T) {
 		t.Fatal(err)
 	}
 	cfg := Config{URL: url, Process: ownership.Process{Node: "n2", Incarnation: "of-n2"}, Log: quiet}
-	limited, cancel := context.WithTimeout(ctx, 5*time.Second)
-	defer cancel()
-	if _, err := Open(limited, cfg); !errors.Is(err, account.ErrStoreUnavailable) || limited.Err() != nil {
-		t.Errorf("it has waited: %v", err)
+	if _, err := Open(ctx, cfg); !errors.Is(err, account.ErrStoreUnavailable) || !strings.Contains(err.Error(), "55P03") {
+		t.Errorf("got %v, want ErrStoreUnavailable with a lock timeout (SQLSTATE 55P03)", err)
 	}
 	if _, err := backup.Exec(ctx, "COMMIT"); err != nil {
 		t.Fatal(err)

@@ -89,6 +89,7 @@ func selectRows(t *testing.T, db *sql.DB, query string) (columns, lines []string
 }
 
 func TestDataOfSchema20IsKept(t *testing.T) {
+	t.Parallel()
 	onEmpty(t, func(t *testing.T, url string) {
 		db := loadSchema20(t, url)
 		before := map[string][]string{} // the rows of each table, by a query for its columns in schema 20

@@ -39,6 +39,7 @@ func load(t *testing.T, url, release string) {
 
 // TestDataOf5496dd9Opens checks that a store with migrations 1 to 4 opens, with all its data.
 func TestDataOf5496dd9Opens(t *testing.T) {
+	t.Parallel()
 	onEmpty(t, func(t *testing.T, url string) {
 		load(t, url, "5496dd9")
 		s, ctx := open(t, url, "n2"), deadline(t)

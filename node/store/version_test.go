@@ -12,9 +12,11 @@ import (
 
 // Since Postgres 15 a role may not create tables where it was not granted that: the error says how.
 func TestRoleWithoutTables(t *testing.T) {
-	at := databases.URL(t)
+	t.Parallel()
+	at := newPostgres(t)
 	admin := open(t, at, "admin")
-	for _, s := range []string{"CREATE SCHEMA closed", "CREATE ROLE stranger LOGIN", "GRANT USAGE ON SCHEMA closed TO stranger"} {
+	role := newRoleName()
+	for _, s := range []string{"CREATE SCHEMA closed", "CREATE ROLE " + role + " LOGIN", "GRANT USAGE ON SCHEMA closed TO " + role} {
 		if _, err := admin.DB.Exec(deadline(t), s); err != nil {
 			t.Fatal(err)
 		}
@@ -23,7 +25,7 @@ func TestRoleWithoutTables(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	u.User = url.User("stranger")
+	u.User = url.User(role)
 	q := u.Query()
 	q.Set("search_path", "closed")
 	u.RawQuery = q.Encode()
@@ -38,6 +40,7 @@ func TestRoleWithoutTables(t *testing.T) {
 
 // Where no schema of search_path exists, the error says so and what to do.
 func TestNoSchema(t *testing.T) {
+	t.Parallel()
 	u, err := url.Parse(databases.URL(t))
 	if err != nil {
 		t.Fatal(err)
@@ -54,7 +57,8 @@ func TestNoSchema(t *testing.T) {
 
 // A store doesn't open a Postgres that is too old. This one is told to say that it is.
 func TestOldPostgresIsNotOpened(t *testing.T) {
-	at := databases.URL(t)
+	t.Parallel()
+	at := newPostgres(t)
 	admin := open(t, at, "admin")
 	for _, s := range []string{"CREATE SCHEMA former",
 		`CREATE FUNCTION former.current_setting(text) RETURNS text LANGUAGE sql AS $$

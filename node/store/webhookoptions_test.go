@@ -8,6 +8,7 @@ import (
 )
 
 func TestWebhookOptionsSurviveARewriteByAnOlderNode(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_1", MaxAttempts: 4, UserIDInFrom: true}, account.From{}); err != nil {
@@ -29,6 +30,7 @@ func TestWebhookOptionsSurviveARewriteByAnOlderNode(t *testing.T) {
 }
 
 func TestDeferredEventKeepsItsAttempts(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, _, _ := listening(t, s, 5, 10)

@@ -32,6 +32,7 @@ func putEvents(t *testing.T, a *Account, n int) {
 // TestWhereAWebhookBegins checks that a new webhook starts after the existing events, or where it asks to, in the log
 // of each of its clientes.
 func TestWhereAWebhookBegins(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, _, _ := listening(t, s, 5, 10)
@@ -79,6 +80,7 @@ func TestWhereAWebhookBegins(t *testing.T) {
 }
 
 func TestWebhooksAreChangedAlone(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		w := account.Webhook{ID: "wh_1", URL: "https://hub.example", Events: []string{"*"}, Headers: map[string]string{"a": "b"},
@@ -128,6 +130,7 @@ func TestWebhooksAreChangedAlone(t *testing.T) {
 
 // TestRule11Deliveries checks invariant B for deliveries: a stale owner moves no cursor.
 func TestRule11Deliveries(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, _, _ := listening(t, s, 5, 10)
@@ -188,6 +191,7 @@ func texts64(list []int64) (texts []string) {
 // TestWebhookSaysHowItGoes checks what callers see of a webhook's deliveries: since when it fails, and how many events wait or are dead
 // letters.
 func TestWebhookSaysHowItGoes(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, _, _ := listening(t, s, 5, 10)
@@ -250,6 +254,7 @@ func TestWebhookSaysHowItGoes(t *testing.T) {
 
 // TestBacklog checks that an unpaired cliente needs an owner while a webhook has undelivered events.
 func TestBacklog(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		a, _, _ := listening(t, s, 5, 10)
@@ -314,6 +319,7 @@ func TestBacklog(t *testing.T) {
 // TestTheReleaseBeforeLeavesCloudWebhooks checks that a node that doesn't know the format cloud finds such a webhook disabled, and that
 // others read it as it was written.
 func TestTheReleaseBeforeLeavesCloudWebhooks(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		for _, w := range []account.Webhook{

@@ -8,6 +8,7 @@ import (
 )
 
 func TestWebVersionIsSharedByAllNodes(t *testing.T) {
+	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := open(t, url, "n1"), deadline(t)
 		if got, err := s.WebVersions.WebVersion(ctx); got != "" || err != nil {
