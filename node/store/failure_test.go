@@ -76,7 +76,7 @@ func TestRule12FailureIsToldFirst(t *testing.T) {
 	if hold.Context().Err() != nil {
 		t.Error("the ownership has ended")
 	}
-	if n := strings.Count(lines.String(), "did not carry out a statement"); n != 1 { // not one line per call
+	if n := strings.Count(lines.String(), "database statement failed"); n != 1 { // not one line per call
 		t.Errorf("%d lines of the log:\n%s", n, &lines)
 	}
 }
