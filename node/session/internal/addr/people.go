@@ -43,44 +43,44 @@ type batchLIDStore interface {
 
 // ManyPeople is like People, but resolves exactly the given LIDs and phone numbers, without a limit.
 func ManyPeople(ctx context.Context, client *whatsmeow.Client, lids, pns []types.JID) (payload.People, error) {
-	who := People(ctx, client)
+	people := People(ctx, client)
 	known, err := client.Store.LIDs.GetManyLIDsForPNs(ctx, pns)
 	if err != nil {
-		return who, err
+		return people, err
 	}
 	numbers := make(map[types.JID]types.JID)
 	if batch, ok := client.Store.LIDs.(batchLIDStore); ok {
 		if numbers, err = batch.GetManyPNsForLIDs(ctx, lids); err != nil {
-			return who, err
+			return people, err
 		}
 	} else {
 		for _, lid := range lids {
 			if numbers[lid], err = client.Store.LIDs.GetPNForLID(ctx, lid); err != nil {
-				return who, err
+				return people, err
 			}
 		}
 	}
-	who.Other = func(jid types.JID) types.JID {
+	people.Other = func(jid types.JID) types.JID {
 		if jid.Server == types.HiddenUserServer {
 			return numbers[jid]
 		}
 		return known[jid]
 	}
-	return who, nil
+	return people, nil
 }
 
 // Convert returns a person's phone number if byNumber is set, and otherwise the LID. If that address is unknown, it
 // returns person.
-func Convert(who payload.People, person types.JID, byNumber bool) types.JID {
+func Convert(people payload.People, person types.JID, byNumber bool) types.JID {
 	if (person.Server != types.HiddenUserServer) == byNumber {
 		return person
 	}
-	other := who.Other(person).ToNonAD()
+	other := people.Other(person).ToNonAD()
 	switch person.User {
-	case who.Own.User:
-		other = who.OwnLID
-	case who.OwnLID.User:
-		other = who.Own
+	case people.Own.User:
+		other = people.OwnLID
+	case people.OwnLID.User:
+		other = people.Own
 	}
 	if other.IsEmpty() {
 		return person
@@ -89,19 +89,19 @@ func Convert(who payload.People, person types.JID, byNumber bool) types.JID {
 }
 
 // SamePerson reports whether a and b, each a phone number or a LID, are the same person.
-func SamePerson(who payload.People, a, b types.JID) bool {
-	return Convert(who, a, false).User == Convert(who, b, false).User
+func SamePerson(people payload.People, a, b types.JID) bool {
+	return Convert(people, a, false).User == Convert(people, b, false).User
 }
 
 // SameChat reports whether a chat is the one that an event names.
-func SameChat(who payload.People, chat types.JID, named string) bool {
+func SameChat(people payload.People, chat types.JID, named string) bool {
 	other, err := types.ParseJID(named)
-	return err == nil && (chat == other || chat.Server != types.GroupServer && SamePerson(who, chat, other))
+	return err == nil && (chat == other || chat.Server != types.GroupServer && SamePerson(people, chat, other))
 }
 
 // IsOneOf reports whether a member of a group has one of these addresses.
-func IsOneOf(p types.GroupParticipant, people []types.JID) bool {
-	return slices.ContainsFunc(people, func(jid types.JID) bool {
+func IsOneOf(p types.GroupParticipant, jids []types.JID) bool {
+	return slices.ContainsFunc(jids, func(jid types.JID) bool {
 		return jid.User == p.JID.User || jid.User == p.PhoneNumber.User || jid.User == p.LID.User
 	})
 }
@@ -113,8 +113,8 @@ func IsPublic(chat types.JID) bool {
 }
 
 // OfChat returns the JIDs under which a chat's data may be stored. A direct chat may have two.
-func OfChat(who payload.People, chat, alt types.JID) []string {
-	name, other := who.Chat(chat, alt)
+func OfChat(people payload.People, chat, alt types.JID) []string {
+	name, other := people.Chat(chat, alt)
 	if other.LID != nil && *other.LID != name {
 		return []string{name, *other.LID}
 	}
@@ -122,9 +122,9 @@ func OfChat(who payload.People, chat, alt types.JID) []string {
 }
 
 // InReceipt returns r with the addresses of the account and of a chat filled in. alt is the chat's other address, if known.
-func InReceipt(r account.Receipt, who payload.People, chat, alt types.JID) account.Receipt {
-	name, other := who.Chat(chat, alt)
-	r.Own, r.Chat = who.Own.User, name
+func InReceipt(r account.Receipt, people payload.People, chat, alt types.JID) account.Receipt {
+	name, other := people.Chat(chat, alt)
+	r.Own, r.Chat = people.Own.User, name
 	if other.Phone != nil {
 		r.Phone = *other.Phone
 	}

@@ -29,7 +29,7 @@ func (c *Conn) Query(ctx context.Context, query IQ) (resp *waBinary.Node, err er
 		query.To = types.ServerJID
 	}
 	err = c.RunQuery(ctx, func(ctx context.Context, client *whatsmeow.Client) error {
-		//lint:ignore SA1019 whatsmeow's own calls may repeat a change after the connection broke, and misread some answers
+		//lint:ignore SA1019 whatsmeow's own calls may repeat a change after the connection broke, and misread some responses
 		resp, err = client.DangerousInternals().SendIQ(ctx, query)
 		return err
 	})

@@ -19,8 +19,8 @@ const forgetTimeout = 15 * time.Second
 // ForgetPerson deletes the stored data of a person. Concurrent calls for one person share the deletion. After
 // ownership.ErrUnknownOutcome the deletion continues until the session ends, and a repeated call reports whether it has
 // finished. The other errors are ErrInvalidRecipient and store and ownership errors.
-func (s *Service) ForgetPerson(ctx context.Context, who string) error {
-	names, err := addr.ParseChat(who)
+func (s *Service) ForgetPerson(ctx context.Context, person string) error {
+	names, err := addr.ParseChat(person)
 	if err != nil {
 		return err
 	}

@@ -28,13 +28,13 @@ const (
 // Visitor receives the content of a chunk, in order. If a function returns an error, Read returns it.
 type Taker struct {
 	Pair   func(wastore.LIDMapping) error
-	Name   func(who types.JID, name string) error
+	Name   func(jid types.JID, name string) error
 	Token  func(wastore.PrivacyToken) error
 	Secret func(wastore.MessageSecretInsert) error
 	Salt   func([]byte) error
 	// Timer receives the disappearing-message timer of a direct chat, and when it was set, in Unix seconds, or 0 if
 	// unknown.
-	Timer func(who types.JID, seconds uint32, since int64) error
+	Timer func(jid types.JID, seconds uint32, since int64) error
 	// Message receives the messages of all chats. If it is nil, they aren't decoded.
 	Message func(chat types.JID, m *waWeb.WebMessageInfo) error
 	Own     types.JID // the account, which is the sender of messages without one
@@ -110,11 +110,11 @@ func (v Taker) name(f *fields) error {
 	if err := f.texts(map[int]*string{1: &id, 2: &name}); err != nil {
 		return err
 	}
-	who, ok := parsePerson(id)
+	jid, ok := parsePerson(id)
 	if !ok || name == "" || name == "-" { // the phone writes "-" for no name
 		return nil
 	}
-	return v.Name(who, name)
+	return v.Name(jid, name)
 }
 
 func (v Taker) pair(f *fields) error {
@@ -165,24 +165,24 @@ func (v Taker) chat(f *fields) error {
 	}); err != nil {
 		return err
 	}
-	who, ok := parsePerson(id)
+	jid, ok := parsePerson(id)
 	if !ok {
 		return nil
 	}
-	if who.Server == types.HiddenUserServer {
+	if jid.Server == types.HiddenUserServer {
 		lid = id
 	} else {
 		phone = id
 	}
 	if timer != 0 {
-		if err := v.Timer(who, uint32(timer), int64(since)); err != nil {
+		if err := v.Timer(jid, uint32(timer), int64(since)); err != nil {
 			return err
 		}
 	}
 	if err := v.mapping(phone, lid); err != nil || len(token.Token) == 0 {
 		return err
 	}
-	token.User = who
+	token.User = jid
 	return v.Token(token)
 }
 

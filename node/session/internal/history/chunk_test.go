@@ -40,7 +40,7 @@ func collector(all *[]string) Taker {
 	return Taker{
 		Own:  types.NewJID("1", types.DefaultUserServer),
 		Pair: func(p wastore.LIDMapping) error { return record("pair %s %s", p.PN, p.LID) },
-		Name: func(who types.JID, name string) error { return record("name %s %s", who, name) },
+		Name: func(jid types.JID, name string) error { return record("name %s %s", jid, name) },
 		Token: func(token wastore.PrivacyToken) error {
 			return record("token %s %s %d %v", token.User, token.Token, token.Timestamp.Unix(), token.SenderTimestamp.IsZero())
 		},
@@ -48,8 +48,8 @@ func collector(all *[]string) Taker {
 			return record("secret %s %s %s %s", s.Chat, s.Sender, s.ID, s.Secret)
 		},
 		Salt: func(salt []byte) error { return record("salt %s", salt) },
-		Timer: func(who types.JID, seconds uint32, since int64) error {
-			return record("timer %s %d %d", who, seconds, since)
+		Timer: func(jid types.JID, seconds uint32, since int64) error {
+			return record("timer %s %d %d", jid, seconds, since)
 		},
 	}
 }

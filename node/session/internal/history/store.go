@@ -38,15 +38,15 @@ func (im *Importer) readChunk(ctx context.Context, client *whatsmeow.Client, chu
 	visitor := Taker{
 		Own:   client.Store.GetJID().ToNonAD(),
 		Pair:  func(pair wastore.LIDMapping) error { l.pairs = append(l.pairs, pair); return l.flushIfFull() },
-		Name:  func(who types.JID, name string) error { l.names[who] = name; return l.flushIfFull() },
+		Name:  func(jid types.JID, name string) error { l.names[jid] = name; return l.flushIfFull() },
 		Token: func(token wastore.PrivacyToken) error { l.tokens[token.User] = token; return l.flushIfFull() },
 		Secret: func(secret wastore.MessageSecretInsert) error {
 			l.secrets = append(l.secrets, secret)
 			return l.flushIfFull()
 		},
 		Salt: func(salt []byte) error { return client.Store.NCTSalt.PutNCTSalt(ctx, salt) },
-		Timer: func(who types.JID, seconds uint32, since int64) error {
-			return im.timers.SaveFromHistory(ctx, who, seconds, since)
+		Timer: func(jid types.JID, seconds uint32, since int64) error {
+			return im.timers.SaveFromHistory(ctx, jid, seconds, since)
 		},
 	}
 	var old messageHeap

@@ -47,11 +47,11 @@ func (src *fakeSource) Ask(ctx context.Context, numbers []string) (map[string]An
 func (src *fakeSource) Keep(_ context.Context, found map[string]Person) error {
 	src.mu.Lock()
 	defer src.mu.Unlock()
-	for asked, p := range found {
+	for number, p := range found {
 		if src.saved == nil {
 			src.saved = make(map[string]Person)
 		}
-		src.saved[asked] = p
+		src.saved[number] = p
 	}
 	return nil
 }
@@ -120,7 +120,7 @@ func TestLookupsRespectBackoff(t *testing.T) {
 			{7 * time.Second, 7 * time.Second}, {0, defaultBackoff}, {1000 * time.Hour, maxBackoff},
 		} {
 			src.nextErr = &Refusal{Code: 429, Backoff: c.named}
-			asked := len(src.queries)
+			before := len(src.queries)
 			var wg sync.WaitGroup
 			for i := range 70 {
 				wg.Go(func() {
@@ -133,8 +133,8 @@ func TestLookupsRespectBackoff(t *testing.T) {
 			wg.Wait()
 			time.Sleep(c.left / 2)
 			_, err := r.Check(t.Context(), []string{"4900000"})
-			if !errors.As(err, &throttled) || throttled.Left != c.left/2 || len(src.queries) != asked+1 {
-				t.Error(err, len(src.queries)-asked)
+			if !errors.As(err, &throttled) || throttled.Left != c.left/2 || len(src.queries) != before+1 {
+				t.Error(err, len(src.queries)-before)
 			}
 			time.Sleep(c.left / 2)
 			r.windowStart = time.Time{}
@@ -206,11 +206,11 @@ func TestDailyLimitAppliesToBackgroundLookups(t *testing.T) {
 		if _, err := r.Find(t.Context(), "4900000"); err != nil {
 			t.Error(err)
 		}
-		asked := len(src.queries)
+		before := len(src.queries)
 		time.Sleep(24 * time.Hour)
 		_, err = r.Check(t.Context(), []string{"4900000", "3300000"})
-		if err != nil || len(src.queries) != asked+1 || len(src.queries[asked]) != 1 {
-			t.Error(err, src.queries[asked:])
+		if err != nil || len(src.queries) != before+1 || len(src.queries[before]) != 1 {
+			t.Error(err, src.queries[before:])
 		}
 	})
 }

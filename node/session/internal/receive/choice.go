@@ -24,8 +24,8 @@ func (rc *Receiver) matchChoice(ctx context.Context, written time.Time, event st
 	switch {
 	case event == account.EventSent:
 		chat := chatAddresses(p)
-		asked := rc.store.Question(chat...)
-		if asked.MessageID == "" || isBefore(written, asked.AskedAt) {
+		current := rc.store.Question(chat...)
+		if current.MessageID == "" || isBefore(written, current.AskedAt) {
 			return true
 		}
 		return rc.conn.Persist(func() error { return rc.store.EndQuestion(ctx, chat...) })
@@ -33,8 +33,8 @@ func (rc *Receiver) matchChoice(ctx context.Context, written time.Time, event st
 		return true
 	}
 	latest := ""
-	if asked := rc.store.Question(chatAddresses(p)...); !p.Offline || !isBefore(written, asked.AskedAt) {
-		latest = asked.MessageID
+	if current := rc.store.Question(chatAddresses(p)...); !p.Offline || !isBefore(written, current.AskedAt) {
+		latest = current.MessageID
 	}
 	switch {
 	case p.ReplyTo != nil && account.IsMarked(p.ReplyTo.ID):

@@ -100,19 +100,19 @@ func (b *builder) resolveMentions(ctx context.Context, client *whatsmeow.Client,
 			lids = append(lids, person)
 		}
 	}
-	who, err := addr.ManyPeople(ctx, client, lids, pns)
+	people, err := addr.ManyPeople(ctx, client, lids, pns)
 	if err != nil {
 		return nil, err
 	}
-	people, byNumber := make([]mentioned, len(written)), resolve.UsesPhoneNumbers(client, chat)
+	mentions, byNumber := make([]mentioned, len(written)), resolve.UsesPhoneNumbers(client, chat)
 	for i, person := range known {
-		p := mentioned{address: addr.Convert(who, person, byNumber), aliases: []string{written[i].User}}
-		for _, alias := range append(addr.Forms(addr.Convert(who, person, true)), addr.Convert(who, person, false)) {
+		p := mentioned{address: addr.Convert(people, person, byNumber), aliases: []string{written[i].User}}
+		for _, alias := range append(addr.Forms(addr.Convert(people, person, true)), addr.Convert(people, person, false)) {
 			p.aliases = append(p.aliases, alias.User)
 		}
-		people[i] = p
+		mentions[i] = p
 	}
-	return people, nil
+	return mentions, nil
 }
 
 // applyMentions lists people in info, each once, and returns the text with every alias replaced by the person's

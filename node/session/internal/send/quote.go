@@ -64,19 +64,19 @@ func (b *builder) quote(
 }
 
 // quotedText returns the text or caption of a message, and its mentions if it has any. People are written as the chat addresses them.
-func quotedText(who payload.People, byNumber bool, c *payload.Content) (text string, mentions *waE2E.ContextInfo) {
+func quotedText(people payload.People, byNumber bool, c *payload.Content) (text string, mentions *waE2E.ContextInfo) {
 	text = *cmp.Or(c.Text, c.Caption, new(""))
-	var people []mentioned
+	var mentionList []mentioned
 	for _, name := range c.Mentions {
 		if person, err := addr.ParseRecipient(name); err == nil {
-			people = append(people, mentioned{addr.Convert(who, person, byNumber), []string{person.User}})
+			mentionList = append(mentionList, mentioned{addr.Convert(people, person, byNumber), []string{person.User}})
 		}
 	}
-	if people == nil {
+	if mentionList == nil {
 		return text, nil
 	}
 	mentions = new(waE2E.ContextInfo)
-	return applyMentions(text, people, false, mentions), mentions
+	return applyMentions(text, mentionList, false, mentions), mentions
 }
 
 // quotedWithoutText returns the quotation of a location, a poll or contact cards, and nil for any other content.
