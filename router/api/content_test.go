@@ -58,7 +58,9 @@ func TestParseContent(t *testing.T) {
 		`"message":"a","reply_to":"a b"`:                                       "reply_to must be",
 		`"message":"a","mentions":[{}]`:                                        "mentions must be a list of texts",
 		`"message":"a","typing_ms":10001`:                                      "typing_ms must be 0 to 10000",
-		`"message":"a","expires_in_seconds":5`:                                 "expires_in_seconds must be 0, 86400", `"type":"buttons"`: "shows them to nobody",
+
+		`"message":"a","expires_in_seconds":5`:                             "expires_in_seconds must be 0, 86400",
+		`"type":"buttons"`:                                                 "shows them to nobody",
 		`"type":"image","file":{"media_id":"52900000000000000001"}`:        "No such file is known",
 		`"message":"a","callback_data":7`:                                  "callback_data must be a text",
 		`"message":"a","callback_data":"` + strings.Repeat("ñ", 513) + `"`: "callback_data has 512 characters",
