@@ -43,6 +43,7 @@ func loggedPair(t *testing.T, isOn bool, level slog.Level) (url string, first, s
 const loggedSend = "request_id=r1 method=POST route=/send cliente=51 status="
 
 func TestAccessLogHasTheRequestAtEachNodeAndNoPersonalData(t *testing.T) {
+	t.Parallel()
 	url, first, second := loggedPair(t, true, slog.LevelInfo)
 	ask(t, "POST", url+"/send?token=secret", body, cliente, "X-Request-Id: r1", "Idempotency-Key: mine")
 	first.expect(t, loggedSend+"200 duration_ms source=caller")
@@ -54,6 +55,7 @@ func TestAccessLogHasTheRequestAtEachNodeAndNoPersonalData(t *testing.T) {
 }
 
 func TestSendsAreLoggedWithoutTheAccessLog(t *testing.T) {
+	t.Parallel()
 	url, first, second := loggedPair(t, false, slog.LevelInfo)
 	ask(t, "GET", url+"/nothing", "")
 	ask(t, "POST", url+"/send", body, cliente)

@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/media/spool"
 	"session-manager/node/ownership"
 )
@@ -75,6 +76,7 @@ func large() (file []byte, sum [32]byte) {
 
 // A large file gets to the owner whole, by whichever way it comes and wherever the owner is, and nothing of it stays.
 func TestLargeFilesReachTheOwner(t *testing.T) {
+	t.Parallel()
 	file, sum := large()
 	dir := t.TempDir()
 	disk := spool.New(dir, 100<<20)
@@ -116,6 +118,7 @@ func TestLargeFilesReachTheOwner(t *testing.T) {
 
 // The owner changes while it has the file: the next one gets it too, from the node that was asked.
 func TestFilesGoToTheNextOwner(t *testing.T) {
+	t.Parallel()
 	file, sum := large()
 	first, second := newReader(), newReader()
 	two, three := owner(t, nil), owner(t, nil)
@@ -134,6 +137,7 @@ func TestFilesGoToTheNextOwner(t *testing.T) {
 
 // What is wrong with a file is said, and neither the node that was asked nor the owner keeps anything.
 func TestFilesThatAreRefused(t *testing.T) {
+	t.Parallel()
 	file, _ := large()
 	body, kind := form(file, "to=5491100000002", "type=document")
 	for name, c := range map[string]struct {
@@ -151,6 +155,7 @@ func TestFilesThatAreRefused(t *testing.T) {
 			"413 BODY_TOO_LARGE"},
 	} {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			spools := []*spool.Spool{spool.New(t.TempDir(), c.at), spool.New(t.TempDir(), c.owner)}
 			two := owner(t, func(cfg *Config) { cfg.Spool = spools[1] })
 			two.world.session = newReader()
@@ -160,13 +165,14 @@ func TestFilesThatAreRefused(t *testing.T) {
 			if status, code, _ := strings.Cut(c.want, " "); strconv.Itoa(a.code) != status || !strings.Contains(a.body, code) {
 				t.Errorf("%d %s, want %s", a.code, a.body, c.want)
 			}
-			eventually(t, "all space is free", func() bool { return spools[0].Taken()+spools[1].Taken() == 0 })
+			testwait.Eventually(t, "all space is free", func() bool { return spools[0].Taken()+spools[1].Taken() == 0 })
 		})
 	}
 }
 
 // What can't be taken is refused as soon as that is known, and not after all of it has come.
 func TestTooMuchIsRefusedEarly(t *testing.T) {
+	t.Parallel()
 	one := owner(t, nil)
 	one.world.session = newReader()
 	fields := make([]string, 5)
@@ -184,7 +190,7 @@ func TestTooMuchIsRefusedEarly(t *testing.T) {
 				t.Fatal(err)
 			}
 			defer conn.Close()
-			_ = conn.SetDeadline(time.Now().Add(20 * time.Second))
+			_ = conn.SetDeadline(time.Now().Add(testwait.Timeout))
 			length := 100 << 20
 			if c[1] == "MEDIA_TOO_LARGE" {
 				length = 200 << 20
@@ -206,6 +212,7 @@ func TestTooMuchIsRefusedEarly(t *testing.T) {
 
 // A caller that leaves in the middle of a file leaves nothing behind.
 func TestCallerLeavesWithinItsFile(t *testing.T) {
+	t.Parallel()
 	disk := spool.New(t.TempDir(), 100<<20)
 	one := owner(t, func(c *Config) { c.Spool = disk })
 	file, _ := large()
@@ -220,7 +227,7 @@ func TestCallerLeavesWithinItsFile(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "the file comes", func() bool { return disk.Taken() > 0 })
+	testwait.Eventually(t, "the file comes", func() bool { return disk.Taken() > 0 })
 	_ = conn.Close()
-	eventually(t, "its space is free", func() bool { return disk.Taken() == 0 })
+	testwait.Eventually(t, "its space is free", func() bool { return disk.Taken() == 0 })
 }

@@ -14,6 +14,7 @@ import (
 
 // Who is refused, and who orders, leaves one line: the key's name, the route, the request.
 func TestFaultC12TheLogSaysWho(t *testing.T) {
+	t.Parallel()
 	set, all, some := withKeys(t)
 	var log syncbuffer.Buffer
 	r := start(t, newWorld(), func(c *Config) { c.Keys, c.Log = set, slog.New(slog.NewTextHandler(&log, nil)) })
@@ -68,19 +69,21 @@ func TestFaultC12TheLogSaysWho(t *testing.T) {
 // What could not be read as a request has a name too, and an answer without a key tells nothing of how
 // the cluster is built.
 func TestFaultC10AnswersTellNothing(t *testing.T) {
+	t.Parallel()
 	w := newWorld()
 	w.ready = errors.New("failed to connect to `user=sm database=prod`: 10.1.2.3:5432 (pg.internal): dial error")
 	w.localErr = errors.New("etcd http://etcd1.internal:2379: context deadline exceeded")
 	w.orderErr = errors.New("etcd http://etcd1.internal:2379: no leader")
 	w.at[51] = account.OwnerLocation{Placement: "n1", PlacementMine: true}
-	w.at[52] = account.OwnerLocation{Owner: "n2", Address: "127.0.0.1:1"}
+	down := reservedAddress(t)
+	w.at[52] = account.OwnerLocation{Owner: "n2", Address: down}
 	r := start(t, w, func(c *Config) { c.Limits.Look, c.Limits.Answer = 300*time.Millisecond, 300*time.Millisecond })
 	for _, at := range []string{r.public, r.trusted, r.peer} {
 		for _, request := range [][3]string{{"GET", "/readyz", ""}, {"GET", "/health", ""}, {"GET", "/status", "51"}, {"POST", "/send", "51"},
 			{"GET", "/status", "52"},
 			{"GET", "/api/session-manager/sessions/sender_52", ""}, {"PUT", "/drains/n1", ""}} {
 			got := ask(t, request[0], "http://"+at+request[1], body, "X-Cliente-Id: "+request[2])
-			for _, secret := range []string{"internal", "sm ", "prod", "10.1", "5432", "2379", "127.0.0.1:1"} {
+			for _, secret := range []string{"internal", "sm ", "prod", "10.1", "5432", "2379", down} {
 				if strings.Contains(got.body, secret) {
 					t.Errorf("%v tells %q: %s", request, secret, got.body)
 				}
@@ -94,6 +97,7 @@ func TestFaultC10AnswersTellNothing(t *testing.T) {
 
 // What goes wrong with a session or a node that serves is told on many routes, and tells nothing of how the cluster is built either.
 func TestFaultC10LastErrorsTellNothing(t *testing.T) {
+	t.Parallel()
 	w := newWorld()
 	w.session = newFakeSession(account.Snapshot{State: account.Error, LastError: account.ErrorInfo{Code: "STORE",
 		Message: `FATAL: role "sm" does not exist at pg.internal:5432`}})

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 	"session-manager/router/keys"
 )
@@ -43,12 +44,12 @@ func held(t *testing.T, address, text string, count int) []net.Conn {
 	t.Helper()
 	conns := make([]net.Conn, count)
 	for i := range conns {
-		c, err := net.DialTimeout("tcp", address, 20*time.Second)
+		c, err := net.DialTimeout("tcp", address, testwait.Timeout)
 		if err != nil {
 			t.Fatal(err)
 		}
 		t.Cleanup(func() { _ = c.Close() })
-		_ = c.SetDeadline(time.Now().Add(30 * time.Second))
+		_ = c.SetDeadline(time.Now().Add(testwait.Timeout))
 		if _, err := io.WriteString(c, text); err != nil {
 			t.Fatal(err)
 		}
@@ -71,7 +72,7 @@ func TestFaultC1DeclaredBodiesTakeNoMemory(t *testing.T) {
 		count = 200
 		most  = count * 64 << 10 // both ends are in this process, which has buffers for some 48 KB a connection
 	)
-	r, key := locked(t, func(c *Config) { c.Limits.Read = 30 * time.Second })
+	r, key := locked(t, func(c *Config) { c.Limits.Read = never })
 	length := "Content-Length: 1048576\r\n\r\n{"
 	post := "POST /send HTTP/1.1\r\nHost: x\r\nX-Cliente-Id: 51\r\n"
 	for _, row := range []struct{ name, address, text, want string }{
@@ -116,10 +117,11 @@ func TestFaultC1DeclaredBodiesTakeNoMemory(t *testing.T) {
 
 // What bodies take in all is bounded: who comes too late may come again. Small ones still pass.
 func TestFaultC1BodiesInFlightAreBounded(t *testing.T) {
-	r, _ := locked(t, func(c *Config) { c.Limits.Bodies, c.Limits.Body, c.Limits.Read = 1<<20, 1<<20, 20*time.Second })
+	t.Parallel()
+	r, _ := locked(t, func(c *Config) { c.Limits.Bodies, c.Limits.Body, c.Limits.Read = 1<<20, 1<<20, never })
 	head := "POST /send HTTP/1.1\r\nHost: x\r\nX-Cliente-Id: 51\r\nContent-Length: 200000\r\n\r\n"
 	conns := held(t, r.trusted, head+strings.Repeat(" ", 150000), 10)
-	eventually(t, "the bound is reached", func() bool { return r.bodies.Load() > 1<<20-128<<10 })
+	testwait.Eventually(t, "the bound is reached", func() bool { return r.bodies.Load() > 1<<20-128<<10 })
 	answer := make([]byte, 4096)
 	n, err := held(t, r.trusted, head+strings.Repeat(" ", 200000), 1)[0].Read(answer)
 	if got := string(answer[:n]); err != nil || !strings.HasPrefix(got, "HTTP/1.1 503") || !strings.Contains(got, "Retry-After: ") ||
@@ -132,11 +134,12 @@ func TestFaultC1BodiesInFlightAreBounded(t *testing.T) {
 	for _, c := range conns {
 		_ = c.Close()
 	}
-	eventually(t, "all is given back", func() bool { return r.bodies.Load() == 0 })
+	testwait.Eventually(t, "all is given back", func() bool { return r.bodies.Load() == 0 })
 }
 
 // A body that ends before its length is no request.
 func TestBodyCutOff(t *testing.T) {
+	t.Parallel()
 	w := newWorld()
 	session := newFakeSession(account.Snapshot{State: account.Ready})
 	w.session = session
@@ -157,6 +160,7 @@ func TestBodyCutOff(t *testing.T) {
 
 // What comes after the chunks is no header: not of the first node, and not of the owner.
 func TestFaultC7TrailersAreDropped(t *testing.T) {
+	t.Parallel()
 	two := owner(t, nil)
 	r, key := locked(t, nil)
 	one := start(t, elsewhere(two.peer), nil)

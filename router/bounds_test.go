@@ -7,12 +7,14 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 )
 
 // A cliente that is asked for without end is refused what is too much, on every route and by every way, and
 // all others are answered as ever.
 func TestFaultB7OneClienteKeepsNobodyWaiting(t *testing.T) {
+	t.Parallel()
 	two := owner(t, func(c *Config) { c.Limits.InFlight = 4 })
 	release := sticky(t, two)
 	two.world.move(52, account.OwnerLocation{Owner: "n2", Mine: true})
@@ -28,7 +30,7 @@ func TestFaultB7OneClienteKeepsNobodyWaiting(t *testing.T) {
 	}
 	sends(two.public, 2)
 	sends(r.public, 2)
-	eventually(t, "as many as may are under way", func() bool { return len(two.world.session.(*fakeSession).messages()) == 4 })
+	testwait.Eventually(t, "as many as may are under way", func() bool { return len(two.world.session.(*fakeSession).messages()) == 4 })
 	for _, at := range []string{two.public, two.trusted, r.public} {
 		for _, request := range []struct{ method, path string }{
 			{"POST", "/send"}, {"GET", "/status"}, {"GET", "/qr"}, {"GET", "/qr-code"}, {"POST", "/connect"},
@@ -48,10 +50,11 @@ func TestFaultB7OneClienteKeepsNobodyWaiting(t *testing.T) {
 
 // The router counts who waits by the caller's key: one that has its share is refused at once, and another still waits.
 func TestFaultB7WaitingIsCountedByKey(t *testing.T) {
+	t.Parallel()
 	set, all, some := withKeys(t)
 	w := newWorld()
 	w.session = newFakeSession(account.Snapshot{State: account.Ready})
-	r := start(t, w, func(c *Config) { c.Keys, c.Limits.Waiting, c.Limits.Look = set, 4, 30*time.Second }) // a share is one place
+	r := start(t, w, func(c *Config) { c.Keys, c.Limits.Waiting, c.Limits.Look = set, 4, never }) // a share is one place
 	status := func(key string) answer {
 		return ask(t, "GET", "http://"+r.public+"/status", "", "X-Cliente-Id: 52", "X-API-Key: "+key)
 	}
@@ -63,7 +66,7 @@ func TestFaultB7WaitingIsCountedByKey(t *testing.T) {
 				t.Errorf("one that has waited: %d %s", got.code, got.body)
 			}
 		})
-		eventually(t, "a request waits", func() bool { return r.waiting.Load() == taken })
+		testwait.Eventually(t, "a request waits", func() bool { return r.waiting.Load() == taken })
 	}
 	waits(all, 1)
 	if got := status(all); got.code != 503 || !strings.Contains(got.body, "too many requests wait") {
@@ -75,6 +78,7 @@ func TestFaultB7WaitingIsCountedByKey(t *testing.T) {
 
 // The operator's routes have a bound of their own.
 func TestFaultB7OperatorsRoutesAreBounded(t *testing.T) {
+	t.Parallel()
 	r := start(t, newWorld(), func(c *Config) { c.Limits.Operator = 1 })
 	r.operators.Take("", 1, 1, 1)
 	for _, request := range [][2]string{{"GET", "/cluster"}, {"GET", "/metrics"}, {"GET", "/owners/51"}, {"PUT", "/drains/n1"}} {
@@ -90,6 +94,7 @@ func TestFaultB7OperatorsRoutesAreBounded(t *testing.T) {
 
 // However many requests for webhooks a tenant has under way, operators get their answers, and so do other tenants.
 func TestTenantsLeaveRoomToOthers(t *testing.T) {
+	t.Parallel()
 	set, all, some := withKeys(t)
 	r := start(t, newWorld(), func(c *Config) { c.Keys, c.Limits.Operator = set, 8 })
 	for r.tenants.Take("front", 1, 8, 2) { // as many as one key may have
@@ -106,14 +111,15 @@ func TestTenantsLeaveRoomToOthers(t *testing.T) {
 
 // Whatever happens, reads are answered in their own time, by 503: to look twice changes nothing.
 func TestFaultD4ReadsAreAnsweredInTime(t *testing.T) {
+	t.Parallel()
 	limits := func(c *Config) {
-		c.Limits.Look, c.Limits.Answer = 300*time.Millisecond, 20*time.Second
+		c.Limits.Look, c.Limits.Answer = 100*time.Millisecond, never
 	}
 	silent, _ := stub(t, silence)
 	w := newWorld()
-	w.at[51] = account.OwnerLocation{Owner: "n2", Address: silent}        // it stands still
-	w.at[52] = account.OwnerLocation{Owner: "n3", Address: "127.0.0.1:1"} // it is away
-	w.at[53] = account.OwnerLocation{}                                    // nobody's, and no taker
+	w.at[51] = account.OwnerLocation{Owner: "n2", Address: silent}             // it stands still
+	w.at[52] = account.OwnerLocation{Owner: "n3", Address: reservedAddress(t)} // it is away
+	w.at[53] = account.OwnerLocation{}                                         // nobody's, and no taker
 	r := start(t, w, limits)
 	for _, c := range []ownership.Cliente{51, 52, 53} {
 		for _, request := range []struct{ method, path string }{
@@ -121,13 +127,9 @@ func TestFaultD4ReadsAreAnsweredInTime(t *testing.T) {
 				"/api/session-manager/sessions/sender_" + c.String()},
 			{"POST", "/api/session-manager/sessions/sender_" + c.String() + "/qr"}, {"GET", "/api/whatsapp/" + c.String() + "/status"},
 		} {
-			begun := time.Now()
 			got := ask(t, request.method, "http://"+r.public+request.path, "", "X-Cliente-Id: "+c.String())
 			if got.code != 503 || got.header.Get("Retry-After") == "" || !strings.Contains(got.body, "OWNER_UNAVAILABLE") {
 				t.Errorf("%d: %s %s: %d %s", c, request.method, request.path, got.code, got.body)
-			}
-			if took := time.Since(begun); took > 19*time.Second {
-				t.Errorf("%d: %s %s took %v", c, request.method, request.path, took)
 			}
 		}
 	}
@@ -135,7 +137,8 @@ func TestFaultD4ReadsAreAnsweredInTime(t *testing.T) {
 
 // The promise is kept by the defaults, with something left for the way.
 func TestFaultD4Defaults(t *testing.T) {
-	r := start(t, newWorld(), nil)
+	t.Parallel()
+	r := start(t, newWorld(), func(c *Config) { c.Limits = Limits{} })
 	for route, want := range map[string]time.Duration{"GET /status": 4500, "GET /api/session-manager/sessions/sender_51": 4500,
 		"POST /connect": 4500, "POST /api/session-manager/sessions/sender_51/qr": 4500, "POST /send": 25000} {
 		method, path, _ := strings.Cut(route, " ")

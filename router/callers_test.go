@@ -33,6 +33,7 @@ func withKeys(t testing.TB) (set *keys.File, all, some string) {
 // Who may do what, with which key, at which port. The callers of this test are on loopback,
 // which makes nobody trusted: a proxy on this machine forwards all the world from there.
 func TestWhoMayCall(t *testing.T) {
+	t.Parallel()
 	set, all, some := withKeys(t)
 	w := newWorld()
 	w.session = newFakeSession(account.Snapshot{State: account.Ready})
@@ -99,6 +100,7 @@ func TestWhoMayCall(t *testing.T) {
 
 // Keys are enforced by the first node, and go no further than that.
 func TestKeysStayAtTheFirstNode(t *testing.T) {
+	t.Parallel()
 	set, all, some := withKeys(t)
 	seen := make(chan string, 10)
 	r := start(t, elsewhere(reading(t, seen)), func(c *Config) { c.Keys = set })

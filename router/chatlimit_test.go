@@ -9,6 +9,7 @@ import (
 )
 
 func TestLimitOnNewChatsIsTemporaryInBothFormats(t *testing.T) {
+	t.Parallel()
 	until := time.Now().Add(time.Hour).UTC()
 	for _, code := range []int{account.RefusedReachout, account.RefusedQuota} {
 		s := newFakeSession(account.Snapshot{State: account.Ready})

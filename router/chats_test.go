@@ -46,6 +46,7 @@ func (f *fakeEvents) People(_ context.Context, _ ownership.Cliente, phones, lids
 
 // Any node lists chats and their messages, in pages, to whoever may read of the account.
 func TestChats(t *testing.T) {
+	t.Parallel()
 	w := newWorld()
 	set, all, some := withKeys(t) // some is for cliente 52
 	r := start(t, w, func(c *Config) {

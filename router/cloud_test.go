@@ -9,6 +9,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/cloudapi"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 	"session-manager/router/keys"
 )
@@ -27,6 +28,7 @@ func (f *fakeEvents) Message(_ context.Context, _ ownership.Cliente, id, _ strin
 // Requests of the Cloud API's shape come with a version or without, with a slash at the end, with the key in a header or in the query, and
 // what nobody knows of them changes nothing. All their errors look like Meta's.
 func TestCloudRequests(t *testing.T) {
+	t.Parallel()
 	file := filepath.Join(t.TempDir(), "keys")
 	made := make(map[string]string)
 	for name, g := range map[string]keys.Grant{
@@ -102,7 +104,7 @@ func TestCloudRequests(t *testing.T) {
 		t.Errorf("a caller that asks before it sends: %d %s", got.code, got.body)
 	}
 	sorted := func(list []string) []string { return slices.Sorted(slices.Values(list)) } // each has a connection of its own
-	eventually(t, "word that both callers have their answers", func() bool { return slices.Equal(sorted(s.keys()), sorted(s.tolds())) })
+	testwait.Eventually(t, "word that both callers have their answers", func() bool { return slices.Equal(sorted(s.keys()), sorted(s.tolds())) })
 	if sent := s.messages(); len(sent) != 2 || sent[0].Text != "hola" || sent[0].Patience != 20e9 || w.asked != 0 {
 		t.Errorf("sent %+v; %d sessions were begun", sent, w.asked)
 	}

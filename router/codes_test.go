@@ -63,6 +63,7 @@ func between(t *testing.T, path, begin, end, want string) {
 
 // TestCodesStandInOnePlace: no error code is a literal anywhere but in package codes.
 func TestCodesStandInOnePlace(t *testing.T) {
+	t.Parallel()
 	for _, folder := range []string{"../router", "../node", "../cmd/session-manager"} {
 		err := filepath.WalkDir(folder, func(path string, f fs.DirEntry, err error) error {
 			if err != nil || f.IsDir() || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") ||

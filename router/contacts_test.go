@@ -10,6 +10,7 @@ import (
 
 // Any node says who has a number, whichever owns the account: the number stands in the path, which owners are not told.
 func TestContacts(t *testing.T) {
+	t.Parallel()
 	s := newFakeSession(account.Snapshot{State: account.Ready})
 	s.contacts = []account.Contact{
 		{Input: "+54 11", Exists: true, Phone: "5491155550001", LID: "9@lid",
@@ -53,6 +54,7 @@ func (s *fakeSession) forget() {
 
 // What is no number is a row of a list, and a 400 alone. What can pass by itself is a 429 with its time.
 func TestContactsRefused(t *testing.T) {
+	t.Parallel()
 	s := newFakeSession(account.Snapshot{State: account.Ready})
 	w := newWorld()
 	w.session = s
@@ -99,6 +101,7 @@ func TestContactsRefused(t *testing.T) {
 
 // A text whose recipient cannot be looked up is refused for as long as WhatsApp says, and never as if nobody had the number.
 func TestSendWhileLookupsAreThrottled(t *testing.T) {
+	t.Parallel()
 	s := newFakeSession(account.Snapshot{State: account.Ready})
 	s.sendErr = &account.ThrottledError{Left: 42 * time.Second}
 	w := newWorld()
@@ -114,6 +117,7 @@ func TestSendWhileLookupsAreThrottled(t *testing.T) {
 
 // An owner of the release before does not know the route: the caller learns that, and nothing is said of the number.
 func TestContactsAtAnOldNode(t *testing.T) {
+	t.Parallel()
 	old, _ := stub(t, respond("404 Not Found"))
 	r := start(t, elsewhere(old), nil)
 	got := ask(t, "GET", "http://"+r.public+"/contacts/5491100000001", "", cliente)

@@ -18,6 +18,7 @@ import (
 	gozxingqr "github.com/makiuchi-d/gozxing/qrcode"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 )
 
@@ -102,9 +103,11 @@ func errorOf(text string) error {
 
 // Every example of the contract, as whole bodies.
 func TestContract(t *testing.T) {
+	t.Parallel()
 	expires := regexp.MustCompile(`"expires_in":[12][0-9]`)
 	for _, e := range examples(t) {
 		t.Run(e.name, func(t *testing.T) {
+			t.Parallel()
 			soon := time.Now().Add(31 * time.Second)
 			w := newWorld()
 			w.set(e.session, soon)
@@ -135,6 +138,7 @@ func TestContract(t *testing.T) {
 }
 
 func TestFaultA11Refusals(t *testing.T) {
+	t.Parallel()
 	until := time.Now().Add(time.Hour)
 	for _, row := range []struct {
 		name  string
@@ -205,6 +209,7 @@ func scan(t *testing.T, url string) string {
 }
 
 func TestNotReady(t *testing.T) {
+	t.Parallel()
 	w := newWorld()
 	w.ready = errors.New("no lease: etcd http://10.0.0.9:2379: connection refused")
 	got := ask(t, "GET", "http://"+start(t, w, nil).public+"/readyz", "")
@@ -215,13 +220,16 @@ func TestNotReady(t *testing.T) {
 
 // A send for a session that comes back waits for it.
 func TestSendWaitsForReady(t *testing.T) {
+	t.Parallel()
 	s := newFakeSession(account.Snapshot{State: account.Reconnecting})
 	w := newWorld()
 	w.session = s
 	w.at[51] = account.OwnerLocation{Owner: "n1", Mine: true}
 	r := start(t, w, nil)
-	time.AfterFunc(100*time.Millisecond, func() { s.to(account.Snapshot{State: account.Ready}) })
-	if got := ask(t, "POST", "http://"+r.public+"/send", `{"to":"5491100000002","message":"hola"}`, cliente); got.code != 200 {
+	done := askAsync(t, "POST", "http://"+r.public+"/send", body, cliente)
+	testwait.Eventually(t, "the send to reach the session", func() bool { return s.woken.Load() > 0 })
+	s.to(account.Snapshot{State: account.Ready})
+	if got := <-done; got.code != 200 {
 		t.Errorf("%d %s", got.code, got.body)
 	}
 	if m := s.messages(); len(m) != 1 || m[0].Key == "" {

@@ -16,6 +16,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/events"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 	"session-manager/router/internal/sse"
 	"session-manager/router/keys"
@@ -102,7 +103,7 @@ type openStream struct {
 // listen opens a stream, with headers given as "Name: value".
 func listen(t *testing.T, address string, headers ...string) *openStream {
 	t.Helper()
-	ctx, cancel := context.WithCancel(t.Context())
+	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+address+"/events", nil)
 	if err != nil {
 		t.Fatal(err)
@@ -161,6 +162,7 @@ func (l *openStream) wants(texts ...string) {
 
 // A stream comes from the owner, through any node. Who comes back with the last id misses nothing, also at the next owner.
 func TestStreamOfEvents(t *testing.T) {
+	t.Parallel()
 	two := owner(t, nil)
 	feed, hold := two.world.events.own(t)
 	two.world.events.put(feed, "before")
@@ -192,6 +194,7 @@ func TestStreamOfEvents(t *testing.T) {
 
 // What a stream cannot begin with is told by the owner, through any node.
 func TestStreamIsRefused(t *testing.T) {
+	t.Parallel()
 	two := owner(t, nil)
 	feed, _ := two.world.events.own(t)
 	for range 3 {
@@ -219,6 +222,7 @@ func TestStreamIsRefused(t *testing.T) {
 
 // Streams leave some of the connections between nodes to all else, at either end.
 func TestStreamsBetweenNodesAreBounded(t *testing.T) {
+	t.Parallel()
 	few := func(c *Config) { c.Limits.Peer = 4 }
 	for _, row := range []struct{ owner, other func(*Config) }{{few, nil}, {nil, few}} {
 		two := owner(t, row.owner)
@@ -232,27 +236,26 @@ func TestStreamsBetweenNodesAreBounded(t *testing.T) {
 			t.Errorf("%d %s", got.code, got.body)
 		}
 		last.close()
-		eventually(t, "one has ended", func() bool { return one.following.Load() == 2 && two.passing.Load() == 2 })
+		testwait.Eventually(t, "one has ended", func() bool { return one.following.Load() == 2 && two.passing.Load() == 2 })
 		listen(t, one.public, cliente)
 	}
 }
 
 // A node that ends, ends its streams at once, those that it passes on too.
 func TestShutdownEndsStreams(t *testing.T) {
+	t.Parallel()
 	two := owner(t, nil)
 	two.world.events.own(t)
 	one := start(t, elsewhere(two.peer), nil)
 	for _, ends := range []*running{one, two} {
 		here, through := listen(t, two.public, cliente), listen(t, one.public, cliente)
-		begun := time.Now()
-		if err := ends.Shutdown(t.Context()); err != nil {
+		ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
+		if err := ends.Shutdown(ctx); err != nil {
 			t.Error(err)
 		}
+		cancel()
 		if got := through.next(); got != "" {
 			t.Errorf("%q", got)
-		}
-		if took := time.Since(begun); took > 20*time.Second {
-			t.Errorf("it took %s", took)
 		}
 		here.close()
 		if ends == one {
@@ -263,6 +266,7 @@ func TestShutdownEndsStreams(t *testing.T) {
 
 // A revoked key ends its streams, and no other's. A key of some clientes hears of them alone.
 func TestKeysOfStreams(t *testing.T) {
+	t.Parallel()
 	set, all, some := withKeys(t)
 	two := owner(t, func(c *Config) { c.Keys = set })
 	feed, _ := two.world.events.own(t)
@@ -281,7 +285,7 @@ func TestKeysOfStreams(t *testing.T) {
 	defer follow.Wait()
 	defer cancel()
 	stays := listen(t, two.public, cliente, "X-API-Key: "+all)
-	eventually(t, "the new key is known", func() bool { return set.Check([]byte(other)) != nil })
+	testwait.Eventually(t, "the new key is known", func() bool { return set.Check([]byte(other)) != nil })
 	ends, endsToo := listen(t, two.public, cliente, "X-API-Key: "+other), listen(t, two.public, "X-API-Key: "+other)
 	if err := keys.Revoke(set.Path(), "screen"); err != nil {
 		t.Fatal(err)
@@ -295,6 +299,7 @@ func TestKeysOfStreams(t *testing.T) {
 
 // A key of all clientes hears of all of them, at any node.
 func TestStreamOfAllClientes(t *testing.T) {
+	t.Parallel()
 	one := start(t, newWorld(), nil)
 	l := listen(t, one.public)
 	one.world.events.put(nil, "hola")
@@ -315,6 +320,7 @@ func TestStreamOfAllClientes(t *testing.T) {
 }
 
 func TestSent(t *testing.T) {
+	t.Parallel()
 	one := start(t, newWorld(), nil)
 	one.world.events.sent = map[string]account.Ack{"A": account.AckPending, "B": account.AckError, "C": account.AckPlayed}
 	for id, want := range map[string]string{
@@ -334,9 +340,7 @@ func TestSent(t *testing.T) {
 
 // A stream with nothing to say costs its node hardly more than a connection that is kept for the next request.
 func TestIdleStreamsAreCheap(t *testing.T) {
-	if alsoUnwatched(t) {
-		return
-	}
+	skipUnderRace(t)
 	const many = 500
 	two := owner(t, nil)
 	two.world.events.own(t)

@@ -9,6 +9,7 @@ import (
 )
 
 func TestOnlyTemporaryFetchErrorsAreRetryable(t *testing.T) {
+	t.Parallel()
 	const (
 		native = `{"to":"5491100000002","type":"image","file":{"url":"https://files.example/a.jpg"}}`
 		cloud  = `{"messaging_product":"whatsapp","to":"5491100000002","type":"image","image":{"link":"https://files.example/a.jpg"}}`

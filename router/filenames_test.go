@@ -7,6 +7,7 @@ import (
 
 // The owner gets a part's full name, wherever the request arrives. The hash still covers only what follows the last slash.
 func TestFullNameOfAPartReachesTheOwner(t *testing.T) {
+	t.Parallel()
 	session := newReader()
 	two := owner(t, nil)
 	two.world.session = session
@@ -26,6 +27,7 @@ func TestFullNameOfAPartReachesTheOwner(t *testing.T) {
 }
 
 func TestEmptyBase64IsNamedAsTheProblem(t *testing.T) {
+	t.Parallel()
 	r := owner(t, nil)
 	for _, data := range []string{"", "data:application/pdf;base64,"} {
 		for _, padding := range []int{0, 100 << 10} { // a large body is streamed

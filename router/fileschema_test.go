@@ -12,6 +12,7 @@ import (
 
 // Generated clients validate a request against the schema before they send it.
 func TestSchemaOfFileDataMatchesTheDecoder(t *testing.T) {
+	t.Parallel()
 	text, err := os.ReadFile("openapi.yaml")
 	if err != nil {
 		t.Fatal(err)

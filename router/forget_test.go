@@ -11,6 +11,7 @@ import (
 
 // A person is forgotten also where the account isn't connected. The answer says whether all is deleted, and the audit who has ordered it.
 func TestForgetPerson(t *testing.T) {
+	t.Parallel()
 	w := newWorld()
 	var outcome error
 	w.move(51, account.OwnerLocation{Mine: true})

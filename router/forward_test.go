@@ -8,11 +8,13 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/bubble"
 	"session-manager/router/call"
 )
 
 // A forwarded stream has the type text/event-stream whatever the owner says. A browser would not reconnect otherwise.
 func TestTypeOfAPassedStream(t *testing.T) {
+	t.Parallel()
 	address, _ := stub(t, func(c net.Conn) {
 		_, _ = io.WriteString(c, "HTTP/1.1 200 OK\r\nX-Session-Owner: n2\r\nContent-Type: text/plain; charset=utf-8\r\nContent-Length: 0\r\n\r\n")
 	})
@@ -24,6 +26,7 @@ func TestTypeOfAPassedStream(t *testing.T) {
 
 // A path that names the account has no arguments for its owner, so that the call goes by the stream.
 func TestCallsThatNameTheirAccountInThePath(t *testing.T) {
+	t.Parallel()
 	one := owner(t, nil)
 	for path, want := range map[string]string{"/api/session-manager/sessions/sender_51": "sender_51", "/api/whatsapp/51/status": "51"} {
 		a, part := one.table.Find([]byte("GET"), []byte(path))
@@ -34,22 +37,19 @@ func TestCallsThatNameTheirAccountInThePath(t *testing.T) {
 	}
 }
 
-// A read ends in its time also if the session has just begun, and is not READY for seconds.
+// A read returns by its deadline even if the session has just started and won't be READY for seconds.
 func TestReadsOfASessionThatBegins(t *testing.T) {
-	w := newWorld()
-	w.session = newFakeSession(account.Snapshot{State: account.Reconnecting, Since: time.Now()})
-	w.at[51] = account.OwnerLocation{PlacementMine: true} // it is begun for the request
-	r := start(t, w, func(c *Config) { c.Limits.Look = 50 * time.Millisecond })
-	least := time.Hour // the shortest of several, because the machine may stall
-	for range 10 {
-		begun := time.Now()
-		got := ask(t, "GET", "http://"+r.public+"/status", "", cliente)
-		if least = min(least, time.Since(begun)); got.code != 200 {
-			t.Fatalf("%d %s", got.code, got.body)
+	bubble.Test(t, func(t *testing.T) {
+		const limit = 50 * time.Millisecond
+		w := newWorld()
+		w.session = newFakeSession(account.Snapshot{State: account.Reconnecting, Since: time.Now()})
+		w.at[51] = account.OwnerLocation{PlacementMine: true} // the request starts the session
+		r := newRouter(t, w, func(c *Config) { c.Limits.Look = limit })
+		defer func() { _ = r.Shutdown(t.Context()) }()
+		status, started := r.table.Route("GET /status"), time.Now()
+		got := r.serve(&call.Call{Action: status, Cliente: 51, Deadline: started.Add(r.cfg.Limits.of(status))})
+		if elapsed := time.Since(started); got.Status != 200 || elapsed > limit {
+			t.Errorf("got %d %s after %v, want 200 within %v", got.Status, got.Body, elapsed, limit)
 		}
-		if least < 1900*time.Millisecond { // it would wait for 2 s
-			return
-		}
-	}
-	t.Errorf("answered after %v at least", least)
+	})
 }

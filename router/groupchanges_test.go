@@ -12,6 +12,7 @@ import (
 
 // Bodies of requests about groups that say too little, too much or nonsense are refused, and the refusal names the field.
 func TestWrongChangesOfGroups(t *testing.T) {
+	t.Parallel()
 	nodes := owned(t, func(command account.Command) error {
 		t.Errorf("carried out: %+v", command)
 		return nil
@@ -45,6 +46,7 @@ func TestWrongChangesOfGroups(t *testing.T) {
 
 // The answer to a change says what became of each person, whichever node was asked.
 func TestWhatBecameOfPeople(t *testing.T) {
+	t.Parallel()
 	at := time.Date(2026, 12, 1, 10, 0, 0, 0, time.UTC)
 	nodes := owned(t, func(command account.Command) error {
 		c := command.(*account.CreateGroup)
@@ -71,6 +73,7 @@ func TestWhatBecameOfPeople(t *testing.T) {
 
 // An answer says if it is that of an earlier request under the same key.
 func TestARepeatedChangeOfMembersSaysSo(t *testing.T) {
+	t.Parallel()
 	for _, node := range owned(t, func(command account.Command) error {
 		command.(*account.ChangeMembers).Replayed = true
 		return nil
@@ -85,6 +88,7 @@ func TestARepeatedChangeOfMembersSaysSo(t *testing.T) {
 
 // A refusal says which fields were changed before, how long WhatsApp wants to be left alone, and whether anything may have been done.
 func TestRefusedChangesOfGroups(t *testing.T) {
+	t.Parallel()
 	var why error
 	nodes := owned(t, func(command account.Command) error {
 		command.(*account.ChangeGroup).Applied = []string{"subject", "announce"}

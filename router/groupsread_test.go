@@ -33,6 +33,7 @@ func owned(t *testing.T, do func(account.Command) error) []*running {
 
 // Any node lists groups, and hands on all that the caller has asked for.
 func TestGroups(t *testing.T) {
+	t.Parallel()
 	ana := account.Someone{Phone: "5492", LID: "92@lid"}
 	at := time.Date(2026, 12, 1, 10, 0, 0, 0, time.UTC)
 	nodes := owned(t, func(command account.Command) error {
@@ -74,6 +75,7 @@ func TestGroups(t *testing.T) {
 
 // An owner can answer other nodes about any group, and a page with too many long descriptions ends early.
 func TestLongAnswersAboutGroups(t *testing.T) {
+	t.Parallel()
 	long := account.Group{ID: "12@g.us", Members: make([]account.Member, 20_000)}
 	for i := range long.Members {
 		who := account.Someone{Phone: fmt.Sprint(549110000000000 + i), LID: fmt.Sprint(100000000000000+i, "@lid")}
@@ -109,6 +111,7 @@ func TestLongAnswersAboutGroups(t *testing.T) {
 
 // A link to a group may be pasted whole, in the forms in which apps share it.
 func TestALinkToAGroupMayBePastedWhole(t *testing.T) {
+	t.Parallel()
 	var code string
 	nodes := owned(t, func(command account.Command) error {
 		c := command.(*account.PreviewGroup)
@@ -137,6 +140,7 @@ func TestALinkToAGroupMayBePastedWhole(t *testing.T) {
 
 // One group, its link and who waits before it are read by its JID.
 func TestOneGroup(t *testing.T) {
+	t.Parallel()
 	var refuse error
 	nodes := owned(t, func(command account.Command) error {
 		switch c := command.(type) {

@@ -11,6 +11,7 @@ import (
 // TestGuidesNameRoutesThatAreThere looks at the last column of the tables in deploy/moving-in, which have our routes beside those of other
 // gateways.
 func TestGuidesNameRoutesThatAreThere(t *testing.T) {
+	t.Parallel()
 	parameter := regexp.MustCompile(`\{\w+(\.\.\.)?\}`)
 	served := make(map[string]bool)
 	for _, a := range start(t, newWorld(), nil).actions() {

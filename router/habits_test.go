@@ -9,6 +9,7 @@ import (
 
 // TestImagesOfOtherSites: on a port without keys, an <img> of any web page could begin pairings. A link may lead to a page here.
 func TestImagesOfOtherSites(t *testing.T) {
+	t.Parallel()
 	w := newWorld()
 	w.session = newFakeSession(account.Snapshot{State: account.Ready})
 	w.at[51] = account.OwnerLocation{Owner: "n1", Mine: true}
@@ -27,6 +28,7 @@ func TestImagesOfOtherSites(t *testing.T) {
 // TestUnknownParameters: a parameter that a route doesn't take is refused by a list of those that it does. Routes of the first release
 // go on to ignore it.
 func TestUnknownParameters(t *testing.T) {
+	t.Parallel()
 	w := newWorld()
 	w.session = newFakeSession(account.Snapshot{State: account.Ready})
 	w.at[51] = account.OwnerLocation{Owner: "n1", Mine: true}
@@ -44,6 +46,7 @@ func TestUnknownParameters(t *testing.T) {
 
 // TestReplayedAnswers: an answer that was given before, under the same key, says so, by any way.
 func TestReplayedAnswers(t *testing.T) {
+	t.Parallel()
 	two := owner(t, nil)
 	two.world.session.(*fakeSession).replayed = true
 	one := start(t, elsewhere(two.peer), nil)

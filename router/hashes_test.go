@@ -114,6 +114,7 @@ func pinnedRequests() []pinnedRequest {
 // Stored idempotency keys are compared by the hash of the request, and the WhatsApp ID of a message derives from that hash. If a hash
 // changes, a retry that spans an upgrade is rejected or delivered twice. Never change a value in testdata/hashes.txt.
 func TestRequestHashesNeverChange(t *testing.T) {
+	t.Parallel()
 	text, err := os.ReadFile("testdata/hashes.txt")
 	if err != nil {
 		t.Fatal(err)

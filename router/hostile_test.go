@@ -8,10 +8,12 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/testwait"
 )
 
 // Malformed, oversized and slow HTTP gets a clear 4xx in JSON.
 func TestHostileHTTP(t *testing.T) {
+	t.Parallel()
 	w := newWorld()
 	w.session = newFakeSession(account.Snapshot{State: account.Ready})
 	w.at[51] = account.OwnerLocation{Owner: "n1", Mine: true}
@@ -34,12 +36,13 @@ func TestHostileHTTP(t *testing.T) {
 		"body on a status":      {"GET /status HTTP/1.1\r\nHost: x\r\nX-Cliente-Id: 51\r\nContent-Length: 2\r\n\r\n{}", "200"},
 	} {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			conn, err := net.Dial("tcp", r.public)
 			if err != nil {
 				t.Fatal(err)
 			}
 			defer conn.Close()
-			_ = conn.SetDeadline(time.Now().Add(time.Minute))
+			_ = conn.SetDeadline(time.Now().Add(testwait.Timeout))
 			go func() { _, _ = io.WriteString(conn, row.request) }()
 			buf := make([]byte, 4096)
 			n, err := conn.Read(buf)
@@ -52,13 +55,16 @@ func TestHostileHTTP(t *testing.T) {
 			}
 		})
 	}
-	if got := ask(t, "GET", "http://"+r.public+"/status", "", cliente); got.code != 200 {
-		t.Errorf("after all that: %d", got.code)
-	}
+	t.Cleanup(func() { // runs after the subtests and before the shutdown
+		if got := ask(t, "GET", "http://"+r.public+"/status", "", cliente); got.code != 200 {
+			t.Errorf("valid request after the invalid ones: got %d, want 200", got.code)
+		}
+	})
 }
 
 // A panic in a session's code is one 500.
 func TestPanicIsOneAnswer(t *testing.T) {
+	t.Parallel()
 	w := newWorld() // its session is nil
 	w.at[51] = account.OwnerLocation{Owner: "n1", Mine: true}
 	r := start(t, w, nil)

@@ -10,9 +10,11 @@ import (
 	"os"
 	"os/exec"
 	"strconv"
+	"strings"
 	"testing"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 )
 
@@ -156,7 +158,7 @@ func forwarding(tb testing.TB) *running {
 	if _, err := dialWire(tb, r.public).ask(hotRequests["status"]); err != nil {
 		tb.Fatal(err)
 	}
-	eventually(tb, "a stream stands", func() bool { return r.toNodes.Streams(address) })
+	testwait.Eventually(tb, "a stream stands", func() bool { return r.toNodes.Streams(address) })
 	return r
 }
 
@@ -169,24 +171,34 @@ func owning(tb testing.TB) *running {
 	return start(tb, w, nil)
 }
 
-// alsoUnwatched runs the test without the race detector too, where it watches: it allocates.
-func alsoUnwatched(t *testing.T) (watched bool) {
+// skipUnderRace skips a test that measures memory, because the race detector allocates. List the test in TestMemoryUseWithoutRaceDetector.
+func skipUnderRace(t *testing.T) {
 	t.Helper()
 	if raceEnabled {
-		again := exec.Command("go", "test", "-vet=off", "-trimpath", "-run", "^"+t.Name()+"$", ".")
-		again.Env = append(os.Environ(), "CGO_ENABLED=0") // compiled as by make build, which the cache remembers
-		if out, err := again.CombinedOutput(); err != nil {
-			t.Errorf("%v\n%s", err, out)
+		t.Skip("TestMemoryUseWithoutRaceDetector runs this test")
+	}
+}
+
+// The tests that measure memory share one build without the race detector.
+func TestMemoryUseWithoutRaceDetector(t *testing.T) {
+	t.Parallel()
+	if !raceEnabled {
+		t.Skip("the tests run directly")
+	}
+	names := []string{"TestForwardingAllocatesLittle", "TestIdleStreamsAreCheap"}
+	cmd := exec.Command("go", "test", "-vet=off", "-trimpath", "-v", "-run", "^("+strings.Join(names, "|")+")$", ".")
+	cmd.Env = append(os.Environ(), "CGO_ENABLED=0") // like make build, so that the build cache is shared
+	out, err := cmd.CombinedOutput()
+	for _, name := range names {
+		if err != nil || !bytes.Contains(out, []byte("--- PASS: "+name+" ")) {
+			t.Fatalf("%s did not pass: %v\n%s", name, err, out)
 		}
 	}
-	return raceEnabled
 }
 
 // A forwarded request costs its node few allocations: the collector's work is what makes p99.
 func TestForwardingAllocatesLittle(t *testing.T) {
-	if alsoUnwatched(t) {
-		return
-	}
+	skipUnderRace(t)
 	r := forwarding(t)
 	for name, request := range hotRequests {
 		w := dialWire(t, r.public)

@@ -11,6 +11,7 @@ import (
 
 // Every route that reads JSON explains a syntax error in the same way.
 func TestEveryRouteExplainsInvalidJSON(t *testing.T) {
+	t.Parallel()
 	node := owner(t, nil)
 	wildcard := regexp.MustCompile(`{\w+}`)
 	const want = `Body is not valid JSON at line 3, column 1, near field \"name\": trailing comma before }`
@@ -30,6 +31,7 @@ func TestEveryRouteExplainsInvalidJSON(t *testing.T) {
 }
 
 func TestWrongFieldsAreNamedWithTheirPosition(t *testing.T) {
+	t.Parallel()
 	node := owner(t, nil)
 	for _, row := range []struct{ path, body, want string }{
 		{"/webhooks", `{"url":"https://a.example","event":["message"]}`, `Unknown field \"event\" at line 1, column 28`},

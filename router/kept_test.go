@@ -10,10 +10,12 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/testwait"
 )
 
 // What a caller is told before the handler answers arrives on a kept connection too, long after the answer before.
 func TestKeptConnectionHearsWhatPrecedesAnswers(t *testing.T) {
+	t.Parallel()
 	const read = time.Second
 	w := newWorld()
 	w.session = newFakeSession(account.Snapshot{State: account.Ready})
@@ -25,12 +27,13 @@ func TestKeptConnectionHearsWhatPrecedesAnswers(t *testing.T) {
 		"malformed": {"GET\r\n\r\n", "HTTP/1.1 400"},
 	} {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			conn, err := net.Dial("tcp", r.public)
 			if err != nil {
 				t.Fatal(err)
 			}
 			defer conn.Close()
-			_ = conn.SetDeadline(time.Now().Add(time.Minute))
+			_ = conn.SetDeadline(time.Now().Add(testwait.Timeout))
 			in := bufio.NewReader(conn)
 			if _, err := io.WriteString(conn, "GET /livez HTTP/1.1\r\nHost: x\r\n\r\n"); err != nil {
 				t.Fatal(err)

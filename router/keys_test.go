@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 	"session-manager/router/keys"
 )
@@ -117,6 +118,7 @@ func (b *books) Acts(_ context.Context, before string, limit int) ([]account.Act
 
 // A key that is made at one node is for all, and so is its end. Who made it is written down.
 func TestKeysOfTheCluster(t *testing.T) {
+	t.Parallel()
 	file := filepath.Join(t.TempDir(), "keys")
 	operator, err := keys.Make(file, "operator", true, nil)
 	if err != nil {
@@ -146,14 +148,6 @@ func TestKeysOfTheCluster(t *testing.T) {
 	status := func() int {
 		return ask(t, "GET", "http://"+nodes[1].public+"/status", "", cliente, "X-API-Key: "+key.Key).code
 	}
-	within := func(want int) {
-		t.Helper()
-		for begun := time.Now(); status() != want; time.Sleep(10 * time.Millisecond) {
-			if time.Since(begun) > 20*time.Second {
-				t.Fatalf("the other node answers %d, want %d", status(), want)
-			}
-		}
-	}
 	if now := status(); now != 200 { // also where it was made a moment ago
 		t.Errorf("the other node answers %d", now)
 	}
@@ -173,21 +167,17 @@ func TestKeysOfTheCluster(t *testing.T) {
 	if got := ask(t, "DELETE", "http://"+nodes[0].public+"/keys/shop", "", auth); got.code != 204 {
 		t.Errorf("%d %s", got.code, got.body)
 	}
-	within(401)
-	for begun := time.Now(); ; time.Sleep(10 * time.Millisecond) { // nobody waits for the audit
+	testwait.Eventually(t, "the other node to reject the revoked key", func() bool { return status() == 401 })
+	testwait.Eventually(t, "both audit entries", func() bool { // they are written in the background
 		acts := ask(t, "GET", "http://"+nodes[1].public+"/audit?limit=3", "", auth)
 		made, revoked := strings.Index(acts.body, `"request_id":"r1"`), strings.Index(acts.body, `"method":"DELETE"`)
-		if acts.code == 200 && made > 0 && revoked > 0 && strings.Contains(acts.body, `"key":"operator"`) {
-			break
-		}
-		if time.Since(begun) > 20*time.Second {
-			t.Fatalf("%d %s", acts.code, acts.body)
-		}
-	}
+		return acts.code == 200 && made > 0 && revoked > 0 && strings.Contains(acts.body, `"key":"operator"`)
+	})
 }
 
 // Before a node knows the keys of the cluster, it refuses none for good.
 func TestKeysThatAreNotKnownYet(t *testing.T) {
+	t.Parallel()
 	set, all, _ := withKeys(t)
 	set.Await()
 	w := newWorld()
@@ -201,11 +191,12 @@ func TestKeysThatAreNotKnownYet(t *testing.T) {
 	defer sharing.Wait()
 	defer end()
 	sharing.Go(func() { set.Share(ctx, &w.books, slog.New(slog.DiscardHandler)) })
-	eventually(t, "an unknown key is one", func() bool { return code("smk_unknown") == 401 })
+	testwait.Eventually(t, "an unknown key is one", func() bool { return code("smk_unknown") == 401 })
 }
 
 // What is wrong with an order for a key is told.
 func TestKeysThatCannotBeMade(t *testing.T) {
+	t.Parallel()
 	r := start(t, newWorld(), nil)
 	for _, row := range []struct {
 		body, code string
@@ -232,6 +223,7 @@ func TestKeysThatCannotBeMade(t *testing.T) {
 
 // A key, and a cliente, get so many requests a second, and others are not the worse for it.
 func TestRateLimit(t *testing.T) {
+	t.Parallel()
 	w := newWorld()
 	for _, c := range []ownership.Cliente{51, 52} {
 		w.at[c] = account.OwnerLocation{Owner: "n1", Mine: true}
@@ -253,6 +245,7 @@ func TestRateLimit(t *testing.T) {
 
 // Who looks for what has happened to one account reads no others' acts, however many there are.
 func TestAuditOfOneCliente(t *testing.T) {
+	t.Parallel()
 	w := newWorld()
 	for n := range 1000 {
 		w.books.acts = append(w.books.acts, account.Act{Cliente: int64(n%100) + 1, Path: "/session/stop"})

@@ -34,6 +34,7 @@ func (*books) Pairs(_ context.Context, _ ownership.Cliente, from string, limit i
 
 // Any node answers which number belongs to a LID, as far as the account knows, and null where it doesn't.
 func TestLIDs(t *testing.T) {
+	t.Parallel()
 	w := newWorld()
 	r := start(t, w, func(c *Config) {
 		c.Chat = func(text string) ([]string, error) { // as package session does

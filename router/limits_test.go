@@ -10,6 +10,7 @@ import (
 
 // The answer of a stop says how long the account may be away. That of /disconnect, which old callers read, stays as it is.
 func TestAStopSaysWhenTheDeviceIsUnlinked(t *testing.T) {
+	t.Parallel()
 	r := owner(t, nil)
 	r.world.session = newFakeSession(account.Snapshot{State: account.NotInitialized, Stopped: true, Phone: "+5491100000001",
 		OfflineSince: time.Date(2026, 11, 29, 1, 2, 3, 4e6, time.UTC)})

@@ -18,7 +18,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"go.uber.org/goleak"
 
+	"session-manager/bench/testkit/ports"
 	"session-manager/node/account"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 	"session-manager/router/admin"
 	"session-manager/router/api"
@@ -259,17 +261,27 @@ type running struct {
 	public, trusted, peer string // addresses
 }
 
-func start(t testing.TB, w *world, change func(*Config)) *running {
+// never is a limit that no test reaches. A request that waits for it fails its test after testwait.Timeout.
+const never = time.Hour
+
+// reservedAddress returns an address that no other test or process uses. It refuses connections unless the test listens on it.
+func reservedAddress(t testing.TB) string {
 	t.Helper()
-	return startSecure(t, w, change, nil)
+	port, err := ports.Keep(ports.Loopback)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(port.Close)
+	return port.Address()
 }
 
-// startSecure is start with a listener of the peer port that adds TLS; nil: plain.
-func startSecure(t testing.TB, w *world, change func(*Config), secure func(net.Listener) net.Listener) *running {
+// newRouter returns a router that doesn't listen yet. The short default limits are raised, so that a slow machine doesn't hit them.
+func newRouter(t testing.TB, w *world, change func(*Config)) *Router {
 	t.Helper()
 	cfg := Config{Node: "n1", Version: "test", Operator: w, Orders: w, Webhooks: w.desk, Sessions: func() api.Sessions { return w },
 		Stores: func() Stores { return Stores{&w.books, &w.books, &w.books, &w.books, &w.books} },
 		Events: func() Events { return w.events }, MaxReconnections: 3, Log: slog.New(slog.DiscardHandler), Registry: prometheus.NewRegistry()}
+	cfg.Limits = Limits{Look: testwait.Timeout / 3, Read: testwait.Timeout}
 	if change != nil {
 		change(&cfg)
 	}
@@ -278,12 +290,24 @@ func startSecure(t testing.TB, w *world, change func(*Config), secure func(net.L
 		t.Fatal(err)
 	}
 	r.Open(w)
+	return r
+}
+
+func start(t testing.TB, w *world, change func(*Config)) *running {
+	t.Helper()
+	return startSecure(t, w, change, nil)
+}
+
+// startSecure is start with a listener of the peer port that adds TLS; nil: plain.
+func startSecure(t testing.TB, w *world, change func(*Config), secure func(net.Listener) net.Listener) *running {
+	t.Helper()
+	r := newRouter(t, w, change)
 	run := &running{Router: r, world: w}
 	var serving sync.WaitGroup
 	var listeners []net.Listener
 	for address, serve := range map[*string]func(net.Listener) error{&run.public: r.Serve, &run.trusted: r.ServeTrusted,
 		&run.peer: r.ServePeer} {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
+		l, err := net.Listen("tcp", reservedAddress(t)) // so that no other test gets the port after a shutdown
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -292,7 +316,7 @@ func startSecure(t testing.TB, w *world, change func(*Config), secure func(net.L
 			l = secure(l)
 		}
 		if address != &run.peer { // as at a node, connections wait for the rest of a refused request
-			l = listener.Bound(l, "public", listener.Bounds{Most: 10000}, listener.NewMetrics(prometheus.NewRegistry()), cfg.Log)
+			l = listener.Bound(l, "public", listener.Bounds{Most: 10000}, listener.NewMetrics(prometheus.NewRegistry()), r.log)
 		}
 		listeners = append(listeners, l)
 		serving.Go(func() {
@@ -302,7 +326,7 @@ func startSecure(t testing.TB, w *world, change func(*Config), secure func(net.L
 		})
 	}
 	t.Cleanup(func() {
-		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+		ctx, cancel := context.WithTimeout(context.Background(), testwait.Timeout)
 		defer cancel()
 		if err := r.Shutdown(ctx); err != nil {
 			t.Error(err)
@@ -339,7 +363,7 @@ func ask(t *testing.T, method, url, body string, headers ...string) answer {
 		request.Header.Add(name, value)
 	}
 	transport := &http.Transport{DisableKeepAlives: true}
-	response, err := (&http.Client{Transport: transport, Timeout: time.Minute}).Do(request)
+	response, err := (&http.Client{Transport: transport, Timeout: testwait.Timeout}).Do(request)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -349,4 +373,14 @@ func ask(t *testing.T, method, url, body string, headers ...string) answer {
 		t.Fatal(err)
 	}
 	return answer{response.StatusCode, response.Header, string(text)}
+}
+
+// askAsync makes a request in the background. The channel receives the response, or is closed if the request fails.
+func askAsync(t *testing.T, method, url, body string, headers ...string) <-chan answer {
+	done := make(chan answer, 1)
+	go func() {
+		defer close(done)
+		done <- ask(t, method, url, body, headers...)
+	}()
+	return done
 }

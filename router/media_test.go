@@ -65,6 +65,7 @@ func (f *fakeFiles) serve(c *Config) {
 
 // The file of a message is answered whole or in part.
 func TestMediaOfAMessage(t *testing.T) {
+	t.Parallel()
 	r := start(t, newWorld(), (&fakeFiles{mimetype: "text/html"}).serve)
 	for _, row := range []struct {
 		method, path, header string
@@ -100,6 +101,7 @@ func TestMediaOfAMessage(t *testing.T) {
 
 // Browsers show only what can't do anything in them, whatever a stranger says of his file.
 func TestStrangersFilesInBrowsers(t *testing.T) {
+	t.Parallel()
 	for mimetype, want := range map[string][2]string{
 		"image/jpeg":              {"image/jpeg", "inline"},
 		"audio/ogg; codecs=opus":  {"audio/ogg; codecs=opus", "inline"},
@@ -124,6 +126,7 @@ func TestStrangersFilesInBrowsers(t *testing.T) {
 
 // WhatsApp has deleted a file: the account's owner has the phone upload it, and the node that was asked fetches it again.
 func TestFileComesFromThePhone(t *testing.T) {
+	t.Parallel()
 	for name, c := range map[string]struct {
 		now  account.Snapshot
 		err  error
@@ -159,6 +162,7 @@ func TestFileComesFromThePhone(t *testing.T) {
 
 // An owner of the release before doesn't know how to ask the phone.
 func TestFileOfAnOlderOwner(t *testing.T) {
+	t.Parallel()
 	address, _ := stub(t, func(c net.Conn) { _, _ = c.Write([]byte("HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n")) })
 	r := start(t, elsewhere(address), func(c *Config) {
 		(&fakeFiles{}).serve(c)

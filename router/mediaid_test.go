@@ -10,16 +10,18 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/cloudapi"
+	"session-manager/node/lib/testwait"
 	"session-manager/router/api/media"
 	"session-manager/router/call"
 )
 
 // The account's owner uploads a file that came to another node, and answers with its media ID.
 func TestUploadAtTheOwner(t *testing.T) {
+	t.Parallel()
 	two := owner(t, nil)
 	for name, r := range map[string]*running{"at the owner": two, "at another node": start(t, elsewhere(two.peer), nil)} {
 		a := r.media.Upload(&call.Call{
-			Cliente: 51, Deadline: time.Now().Add(20 * time.Second), Action: r.table.Route("POST /send"), Body: []byte("said"),
+			Cliente: 51, Deadline: time.Now().Add(testwait.Timeout), Action: r.table.Route("POST /send"), Body: []byte("said"),
 			File: &account.File{Content: strings.NewReader(name), Size: int64(len(name)), SHA256: sha256.Sum256([]byte(name))},
 		})
 		var got media.Uploaded
@@ -40,11 +42,12 @@ func TestUploadAtTheOwner(t *testing.T) {
 
 // Any node describes, reads and deletes a file by its media ID. It asks the phone for a received one alone.
 func TestFilesByMediaID(t *testing.T) {
+	t.Parallel()
 	two := owner(t, nil)
 	asked := 0
 	two.world.session.(*fakeSession).reupload = func(*account.Reupload) error { asked++; return account.ErrFileGone }
 	r := start(t, elsewhere(two.peer), (&fakeFiles{mimetype: "image/png"}).serve)
-	q := &call.Call{Cliente: 51, Deadline: time.Now().Add(20 * time.Second), Action: r.table.Route("GET /messages/{id}/media")}
+	q := &call.Call{Cliente: 51, Deadline: time.Now().Add(testwait.Timeout), Action: r.table.Route("GET /messages/{id}/media")}
 	for _, c := range []struct {
 		number        int64
 		isUpload      bool

@@ -11,6 +11,7 @@ import (
 
 // Changes of messages reach the session from any node, with what the path and the query say.
 func TestChangesOfMessages(t *testing.T) {
+	t.Parallel()
 	two := owner(t, nil)
 	one := start(t, elsewhere(two.peer), nil)
 	for _, row := range []struct {
@@ -42,6 +43,7 @@ func TestChangesOfMessages(t *testing.T) {
 
 // A request that would do nothing, or something else than meant, is refused by what is missing.
 func TestWrongChangesOfMessages(t *testing.T) {
+	t.Parallel()
 	r, long := owner(t, nil), strings.Repeat("a", api.MaxText+1)
 	for request, want := range map[string]string{
 		`POST /messages/3EB0/reaction {"chat":"5491100000002"}`:                `emoji is missing`,

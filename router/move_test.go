@@ -12,28 +12,30 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/lib/syncbuffer"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 	"session-manager/router/peer"
 )
 
 // While a cliente moves, requests wait; they follow it as soon as the directory knows.
 func TestRequestsFollowAMove(t *testing.T) {
+	t.Parallel()
 	two := owner(t, nil)
-	w := elsewhere("127.0.0.1:1") // nobody listens there any more
+	w := elsewhere(reservedAddress(t)) // nobody listens there any more
 	one := start(t, w, nil)
-	begun := time.Now()
-	time.AfterFunc(150*time.Millisecond, func() {
-		w.move(51, account.OwnerLocation{Owner: "n2", Address: two.peer})
-	})
-	if got := ask(t, "POST", "http://"+one.public+"/send", body, cliente); got.code != 200 {
-		t.Errorf("%d %s", got.code, got.body)
+	done := askAsync(t, "POST", "http://"+one.public+"/send", body, cliente)
+	testwait.Eventually(t, "the request to wait", func() bool { return one.waiting.Load() == 1 })
+	if len(done) > 0 {
+		t.Error("got a response before there was an owner")
 	}
-	if took := time.Since(begun); took < 100*time.Millisecond {
-		t.Errorf("answered after %v, before there was an owner", took)
+	w.move(51, account.OwnerLocation{Owner: "n2", Address: two.peer})
+	if got := <-done; got.code != 200 {
+		t.Errorf("%d %s", got.code, got.body)
 	}
 }
 
 func TestNoOwnerInTime(t *testing.T) {
+	t.Parallel()
 	r := start(t, newWorld(), func(c *Config) { c.Limits.Answer = 200 * time.Millisecond })
 	got := ask(t, "GET", "http://"+r.public+"/status", "", cliente)
 	if got.code != 503 || got.header.Get("Retry-After") == "" ||
@@ -45,6 +47,7 @@ func TestNoOwnerInTime(t *testing.T) {
 // Where waiting does not help, what can be had elsewhere is still had, and the rest is answered
 // at once with the cause.
 func TestNobodyWaitsInVain(t *testing.T) {
+	t.Parallel()
 	two := owner(t, nil)
 	for name, c := range map[string]struct {
 		at     account.OwnerLocation
@@ -53,30 +56,27 @@ func TestNobodyWaitsInVain(t *testing.T) {
 		says   string
 	}{
 		"nobody to ask":     {account.OwnerLocation{}, "GET", 503, "no lease: etcd is away"},
-		"nobody answers":    {account.OwnerLocation{Owner: "n2", Address: "127.0.0.1:1"}, "POST", 503, "no lease: etcd is away"},
+		"nobody answers":    {account.OwnerLocation{Owner: "n2", Address: reservedAddress(t)}, "POST", 503, "no lease: etcd is away"},
 		"the owner answers": {account.OwnerLocation{Owner: "n2", Address: two.peer}, "POST", 200, "3EB0ID"},
 	} {
 		w := newWorld()
 		w.at[51] = c.at
 		w.vain = errors.New("no lease: etcd is away")
-		r := start(t, w, nil)
+		r := start(t, w, func(c *Config) { c.Limits.Answer, c.Limits.Look = never, never })
 		path, text := "/status", ""
 		if c.method == "POST" {
 			path, text = "/send", body
 		}
-		begun := time.Now()
 		got := ask(t, c.method, "http://"+r.public+path, text, cliente)
 		if got.code != c.code || !strings.Contains(got.body, c.says) || (got.header.Get("Retry-After") != "") != (c.code == 503) {
 			t.Errorf("%s: %d %s %v", name, got.code, got.body, got.header)
-		}
-		if took := time.Since(begun); took > 20*time.Second { // who waits does so for 25 s
-			t.Errorf("%s: answered after %v", name, took)
 		}
 	}
 }
 
 // A send that was lost on its way may have been carried out, whatever becomes of it afterwards.
 func TestLostSendIsNeverCalledSafe(t *testing.T) {
+	t.Parallel()
 	address, _ := stub(t, hangUp, respond("421 Misdirected"))
 	r := start(t, elsewhere(address), func(c *Config) { c.Limits.Answer = 3 * time.Second }) // it is tried until the end
 	if got := ask(t, "POST", "http://"+r.public+"/send", body, cliente); got.code != 504 || got.header.Get("Retry-After") != "" {
@@ -85,17 +85,16 @@ func TestLostSendIsNeverCalledSafe(t *testing.T) {
 }
 
 func TestWaitingIsBounded(t *testing.T) {
-	r := start(t, newWorld(), func(c *Config) { c.Limits.Answer, c.Limits.Waiting = 3*time.Second, 1 })
-	first := make(chan answer, 1)
-	go func() { first <- ask(t, "GET", "http://"+r.public+"/status", "", cliente) }()
-	for deadline := time.Now().Add(20 * time.Second); r.waiting.Load() == 0; time.Sleep(time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatal("nobody waits")
-		}
-	}
+	t.Parallel()
+	r := start(t, newWorld(), func(c *Config) { c.Limits.Answer, c.Limits.Look, c.Limits.Waiting = never, never, 1 })
+	first := askAsync(t, "GET", "http://"+r.public+"/status", "", cliente)
+	testwait.Eventually(t, "the first request to wait", func() bool { return r.waiting.Load() > 0 })
 	if got := ask(t, "GET", "http://"+r.public+"/status", "", cliente); got.code != 503 || len(first) > 0 {
 		t.Errorf("the second: %d, the first answered before: %v", got.code, len(first) > 0)
 	}
+	r.world.mu.Lock()
+	r.world.vain = errors.New("no lease") // ends the wait
+	r.world.mu.Unlock()
 	if got := <-first; got.code != 503 {
 		t.Errorf("the first: %d", got.code)
 	}
@@ -103,6 +102,7 @@ func TestWaitingIsBounded(t *testing.T) {
 
 // A send that finds its session gone goes to the next owner, under the same key.
 func TestSendMovesOn(t *testing.T) {
+	t.Parallel()
 	two := owner(t, nil)
 	s := newFakeSession(account.Snapshot{State: account.Ready})
 	s.sendErr = fmt.Errorf("write: %w", ownership.ErrFenced)
@@ -121,6 +121,7 @@ func TestSendMovesOn(t *testing.T) {
 }
 
 func TestPeersProveThemselves(t *testing.T) {
+	t.Parallel()
 	var log syncbuffer.Buffer
 	two := owner(t, func(c *Config) { c.Peers, c.Log = proving(c.Node, "s"), slog.New(slog.NewTextHandler(&log, nil)) })
 	friend := start(t, elsewhere(two.peer), func(c *Config) {
@@ -138,7 +139,7 @@ func TestPeersProveThemselves(t *testing.T) {
 		t.Errorf("a node with another secret: %d %s", got.code, got.body)
 	}
 	// The side that was asked says so, too: in the end, as the stranger gives up before it on a slow machine.
-	eventually(t, "the refusal is counted and logged", func() bool {
+	testwait.Eventually(t, "the refusal is counted and logged", func() bool {
 		_ = ask(t, "GET", "http://"+stranger.public+"/status", "", cliente)
 		metrics := ask(t, "GET", "http://"+two.public+"/metrics", "").body
 		return !strings.Contains(metrics, "session_manager_peers_refused_total 0") && strings.Count(log.String(), "the peer port refuses") == 1
@@ -150,13 +151,16 @@ func TestPeersProveThemselves(t *testing.T) {
 
 // A node that leaves still answers, and has its callers connect anew: elsewhere, by a load balancer.
 func TestLeavingClosesCallersConnections(t *testing.T) {
+	t.Parallel()
 	r := start(t, newWorld(), nil)
+	client := &http.Client{Transport: &http.Transport{}}
+	defer client.CloseIdleConnections()
 	for _, leaves := range []bool{false, true} {
 		if leaves {
 			r.Leave()
 		}
 		for address, closes := range map[string]bool{r.public: leaves, r.peer: false} {
-			response, err := http.Get("http://" + address + "/livez")
+			response, err := client.Get("http://" + address + "/livez")
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -166,11 +170,11 @@ func TestLeavingClosesCallersConnections(t *testing.T) {
 			}
 		}
 	}
-	http.DefaultClient.CloseIdleConnections()
 }
 
 // A node that stands still is gone in the end: what was sent to it is tried again elsewhere.
 func TestRequestToANodeThatIsGone(t *testing.T) {
+	t.Parallel()
 	silent, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -189,8 +193,7 @@ func TestRequestToANodeThatIsGone(t *testing.T) {
 	successor := owner(t, nil)
 	w := elsewhere(silent.Addr().String())
 	r := start(t, w, nil)
-	done := make(chan answer, 1)
-	go func() { done <- ask(t, "GET", "http://"+r.public+"/status", "", "X-Cliente-Id: 51") }()
+	done := askAsync(t, "GET", "http://"+r.public+"/status", "", "X-Cliente-Id: 51")
 	c := <-came
 	defer c.Close()
 	if _, err := c.Read(make([]byte, 1)); err != nil { // the request is there
@@ -203,7 +206,7 @@ func TestRequestToANodeThatIsGone(t *testing.T) {
 		if got.code != 200 {
 			t.Errorf("%d %s", got.code, got.body)
 		}
-	case <-time.After(20 * time.Second):
+	case <-time.After(testwait.Timeout):
 		t.Fatal("still waits")
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 // Only button messages in the Cloud API format may be renumbered by the owner, and that doesn't change their hash.
 func TestOnlyCloudButtonsMayBeRenumbered(t *testing.T) {
+	t.Parallel()
 	two := owner(t, nil)
 	one := start(t, elsewhere(two.peer), nil)
 	send := func(at, path, body string) account.Message {

@@ -23,6 +23,7 @@ func lastSent(t *testing.T, method, path, body string) account.Message {
 
 // An edit without mentions differs from one with an empty list: the first keeps the message's mentions, and the second removes them.
 func TestAnEditAcceptsMentions(t *testing.T) {
+	t.Parallel()
 	for field, want := range map[string][]string{
 		``: nil, `,"mentions":null`: nil, `,"mentions":[]`: {}, `,"mentions":[5491100000003,"all"]`: {"5491100000003", "all"},
 	} {
@@ -35,6 +36,7 @@ func TestAnEditAcceptsMentions(t *testing.T) {
 
 // A vCard file may begin with a byte order mark or a blank line, and the session learns whether the caller has named the card.
 func TestExportedCardsAreAccepted(t *testing.T) {
+	t.Parallel()
 	m := lastSent(t, "POST", "/send", `{"to":"5491100000002","type":"contact","contacts":[
 		{"vcard":"\ufeff\r\nBEGIN:VCARD\r\nFN:Ana\r\nEND:VCARD"}, {"name":"Ana","vcard":"BEGIN:VCARD\nFN:Ana\nEND:VCARD"}]}`)
 	if len(m.Contacts) != 2 || !m.Contacts[0].NameFromCard || m.Contacts[1].NameFromCard {
@@ -56,6 +58,7 @@ func (f filesOfOneSender) File(ctx context.Context, c ownership.Cliente, of acco
 }
 
 func TestMediaIsFoundByEitherFormOfItsSender(t *testing.T) {
+	t.Parallel()
 	r := start(t, newWorld(), func(c *Config) {
 		files := filesOfOneSender{new(fakeFiles), "541100000002@s.whatsapp.net"}
 		files.serve(c)

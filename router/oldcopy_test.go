@@ -10,6 +10,7 @@ import (
 // After an old copy of the store was put back, its log gives numbers out again. A receiver that comes back with one of the lost events
 // would miss those that have their numbers now, and gets 410. One whose event is still there goes on.
 func TestStreamAfterAnOldCopy(t *testing.T) {
+	t.Parallel()
 	two := owner(t, nil)
 	log := two.world.events
 	feed, hold := log.own(t)

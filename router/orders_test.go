@@ -7,6 +7,7 @@ import (
 )
 
 func TestOrders(t *testing.T) {
+	t.Parallel()
 	w := newWorld()
 	r := start(t, w, nil)
 	for _, c := range []struct {

@@ -23,6 +23,7 @@ func raw(t *testing.T, address, head string) string {
 
 // Pages of elsewhere drive no port that asks for no key, by whatever name they call it, on whatever route.
 func TestFaultC3PagesOfElsewhere(t *testing.T) {
+	t.Parallel()
 	origins := func(c *Config) {
 		c.Origins = edge.Origins{Hosts: []string{"app.example"}, Pages: []string{"https://hub.example"}}
 	}
@@ -74,6 +75,7 @@ func TestFaultC3PagesOfElsewhere(t *testing.T) {
 
 // Pages of origins that were named may call, and are asked for nothing before.
 func TestFaultD2NamedOrigins(t *testing.T) {
+	t.Parallel()
 	r, key := locked(t, func(c *Config) { c.Origins.Pages = []string{"https://hub.example"} })
 	for _, at := range []string{r.public, r.trusted} {
 		got := ask(t, "OPTIONS", "http://"+at+"/send", "", "Origin: https://hub.example", "Access-Control-Request-Method: POST")
@@ -95,6 +97,7 @@ func TestFaultD2NamedOrigins(t *testing.T) {
 
 // What people and programs write is taken for what they mean.
 func TestFaultD2Habits(t *testing.T) {
+	t.Parallel()
 	two := owner(t, nil)
 	r := start(t, elsewhere(two.peer), nil)
 	for _, at := range []string{two.public, two.trusted, r.public} {

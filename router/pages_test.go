@@ -11,6 +11,7 @@ import (
 
 // A key learns what it allows, and how to call the routes that it is for. One for metrics alone reads those and nothing else.
 func TestKeyShowsWhatItAllows(t *testing.T) {
+	t.Parallel()
 	file := filepath.Join(t.TempDir(), "keys")
 	grants := map[string]keys.Grant{
 		`{"name":"shop","clientes":"51,52","scopes":"send","expires_at":null}`: {
@@ -52,6 +53,7 @@ func TestKeyShowsWhatItAllows(t *testing.T) {
 
 // A port without keys allows everything, and the page has to know.
 func TestKeyWithoutKeys(t *testing.T) {
+	t.Parallel()
 	const want = `{"name":null,"clientes":"*","scopes":"read,send,control,webhooks,operator,metrics","expires_at":null}`
 	if got := ask(t, "GET", "http://"+start(t, newWorld(), nil).public+"/key", ""); got.code != 200 || got.body != want {
 		t.Errorf("%d %s", got.code, got.body)

@@ -12,6 +12,7 @@ import (
 
 // A webhook gets QR codes only by a key that may read them at GET /qr, also if it has had them before: whoever changes its URL gets them.
 func TestQRCodesForWebhooksNeedRead(t *testing.T) {
+	t.Parallel()
 	file := filepath.Join(t.TempDir(), "keys")
 	hooks, err := keys.MakeFor(file, keys.Grant{Name: "hooks", All: true, Scopes: keys.Webhooks})
 	if err != nil {
@@ -50,6 +51,7 @@ func TestQRCodesForWebhooksNeedRead(t *testing.T) {
 
 // What GET /passkey shows to keys with the scope control alone, others do not see as an event either.
 func TestPairingSecretsNeedControl(t *testing.T) {
+	t.Parallel()
 	file := filepath.Join(t.TempDir(), "keys")
 	few, err := keys.MakeFor(file, keys.Grant{Name: "few", All: true, Scopes: keys.Read | keys.Webhooks})
 	if err != nil {

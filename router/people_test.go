@@ -36,6 +36,7 @@ func (b *books) Contacts(
 
 // Any node lists whom an account knows, in pages, and finds them by parts of names and numbers as people type them.
 func TestKnownContacts(t *testing.T) {
+	t.Parallel()
 	w := newWorld()
 	r := start(t, w, nil)
 	get := func(query string, code int, want string) string {
@@ -107,6 +108,7 @@ func (s *peopleSession) note(order string) error {
 
 // What callers ask about people reaches the account's owner, and each failure says what to do next.
 func TestPeople(t *testing.T) {
+	t.Parallel()
 	s := &peopleSession{fakeSession: newFakeSession(account.Snapshot{State: account.Ready})}
 	w := newWorld()
 	w.session = s

@@ -10,6 +10,7 @@ import (
 
 // What an account shows of itself, and whom it follows, is stored by any node, and applied by the owner. It is bounded.
 func TestPresenceIsStored(t *testing.T) {
+	t.Parallel()
 	w := newWorld()
 	r := start(t, w, func(c *Config) {
 		c.Person = func(text string) (string, error) {

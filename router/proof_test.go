@@ -13,6 +13,7 @@ import (
 	"session-manager/bench/testkit/ca"
 	"session-manager/node/account"
 	"session-manager/node/lib/syncbuffer"
+	"session-manager/node/lib/testwait"
 	"session-manager/router/peer"
 )
 
@@ -26,6 +27,7 @@ func proving(node, secret string, others ...peer.Other) *peer.Proof {
 
 // A stranger at the address of a forged record hears nothing of a request, neither a text nor a token.
 func TestFaultC5CalleeIsAuthenticatedFirst(t *testing.T) {
+	t.Parallel()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -38,7 +40,7 @@ func TestFaultC5CalleeIsAuthenticatedFirst(t *testing.T) {
 			return
 		}
 		defer c.Close()
-		_ = c.SetDeadline(time.Now().Add(20 * time.Second))
+		_ = c.SetDeadline(time.Now().Add(testwait.Timeout))
 		first := make([]byte, 4096)
 		n, _ := c.Read(first)
 		_, _ = io.WriteString(c, "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}")
@@ -56,7 +58,7 @@ func TestFaultC5CalleeIsAuthenticatedFirst(t *testing.T) {
 	select {
 	case said := <-heard:
 		text = string(said)
-	case <-time.After(30 * time.Second):
+	case <-time.After(testwait.Timeout):
 		t.Fatal("nobody has called")
 	}
 	if strings.Contains(text, "hola") || strings.Contains(text, "POST") {
@@ -66,6 +68,7 @@ func TestFaultC5CalleeIsAuthenticatedFirst(t *testing.T) {
 
 // A node that stands still while it is introduced to is no stranger: nothing was sent, and nobody is told to look at secrets.
 func TestFaultC6ANodeThatStandsStill(t *testing.T) {
+	t.Parallel()
 	address, _ := stub(t, silence)
 	var log syncbuffer.Buffer
 	r := start(t, elsewhere(address), func(c *Config) {
@@ -82,6 +85,7 @@ func TestFaultC6ANodeThatStandsStill(t *testing.T) {
 
 // By TLS too, streams included; and with TLS the secret is still asked for.
 func TestFaultC6WithTLS(t *testing.T) {
+	t.Parallel()
 	a := ca.New(t)
 	own := newWorld()
 	own.session = newFakeSession(account.Snapshot{State: account.Ready})
@@ -93,7 +97,7 @@ func TestFaultC6WithTLS(t *testing.T) {
 	if got := ask(t, "GET", "http://"+friend.public+"/status", "", cliente); got.code != 200 {
 		t.Errorf("%d %s", got.code, got.body)
 	}
-	eventually(t, "a stream", func() bool { return friend.toNodes.Streams(two.peer) })
+	testwait.Eventually(t, "a stream", func() bool { return friend.toNodes.Streams(two.peer) })
 	stranger := start(t, w, func(c *Config) {
 		c.PeerTLS = sideOf(t, a, a).client
 		c.Peers = proving("n1", "x", to)

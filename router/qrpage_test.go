@@ -13,6 +13,7 @@ import (
 
 // The newest hub's own page calls these three without naming a cliente.
 func TestFaultD6DefaultCliente(t *testing.T) {
+	t.Parallel()
 	s := newFakeSession(account.Snapshot{State: account.QRRequired, QR: "code"})
 	w := newWorld()
 	w.session = s
@@ -38,6 +39,7 @@ func TestFaultD6DefaultCliente(t *testing.T) {
 }
 
 func TestFaultD6PageForABrowser(t *testing.T) {
+	t.Parallel()
 	browser := "Accept: text/html,application/xhtml+xml,*/*;q=0.8"
 	s := newFakeSession(account.Snapshot{State: account.Initializing})
 	w := newWorld()
@@ -71,6 +73,7 @@ func TestFaultD6PageForABrowser(t *testing.T) {
 // The code comes as a picture, or as text, for programs that show it themselves. A request that went by HTTP, as the first one to a node
 // does, once got JSON in place of the text, and a picture of that JSON.
 func TestQRCodeInAnyForm(t *testing.T) {
+	t.Parallel()
 	two := owner(t, nil)
 	two.world.session = newFakeSession(account.Snapshot{State: account.QRRequired, QR: "code"})
 	one := start(t, elsewhere(two.peer), nil)
@@ -105,6 +108,7 @@ func TestQRCodeInAnyForm(t *testing.T) {
 
 // An owner of the release before answers a request by HTTP with JSON, of which no picture is made.
 func TestQRCodeOfAnOldNode(t *testing.T) {
+	t.Parallel()
 	old := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "application/json; charset=utf-8")
 		_, _ = io.WriteString(w, `{"qr":"data:image/png;base64,"}`)

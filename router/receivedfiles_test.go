@@ -22,6 +22,7 @@ func (s receiver) Do(ctx context.Context, command account.Command) error {
 
 // The owner learns that a key lacks the scope read, whichever node the caller asked and however the request travels between nodes.
 func TestReceivedFilesNeedTheScopeRead(t *testing.T) {
+	t.Parallel()
 	path := filepath.Join(t.TempDir(), "keys")
 	made := make(map[keys.Scopes]string)
 	for name, scopes := range map[string]keys.Scopes{"sender": keys.Send, "reader": keys.Send | keys.Read} {

@@ -15,6 +15,7 @@ import (
 	"session-manager/bench/testkit/ca"
 	"session-manager/node/account"
 	"session-manager/node/lib/autokey"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 )
 
@@ -36,6 +37,7 @@ const toldBody = `{"to":"5491100000001","message":"hola"}`
 
 // Once the answer to a send without a key has been written, its owner hears of it, wherever it is.
 func TestTheOwnerGetsReports(t *testing.T) {
+	t.Parallel()
 	session := newFakeSession(account.Snapshot{State: account.Ready})
 	here, there := newWorld(), newWorld()
 	here.session, there.session = newFakeSession(account.Snapshot{}), session
@@ -46,13 +48,13 @@ func TestTheOwnerGetsReports(t *testing.T) {
 	for i, base := range []string{owner.public, first.public, first.public,
 		first.public} { // the first forward is by HTTP, the last by a stream
 		if i == 3 {
-			eventually(t, "a stream", func() bool { return first.toNodes.Streams(owner.peer) })
+			testwait.Eventually(t, "a stream", func() bool { return first.toNodes.Streams(owner.peer) })
 		}
 		a := ask(t, http.MethodPost, "http://"+base+"/send", toldBody, "X-Cliente-Id: 51")
 		if a.code != 200 || a.header.Get("X-Session-Tell") != "" {
 			t.Fatalf("%+v", a)
 		}
-		eventually(t, fmt.Sprint("word of send ", i), func() bool { return len(session.tolds()) == i+1 })
+		testwait.Eventually(t, fmt.Sprint("word of send ", i), func() bool { return len(session.tolds()) == i+1 })
 	}
 	if keys := session.keys(); !slices.Equal(keys, session.tolds()) || !autokey.Is(keys[0]) {
 		t.Errorf("sent %q, told %q", keys, session.tolds())
@@ -70,6 +72,7 @@ func TestTheOwnerGetsReports(t *testing.T) {
 
 // Nobody is told of an answer that leaves the outcome open, or that nobody reads.
 func TestNoReportWithoutACaller(t *testing.T) {
+	t.Parallel()
 	w := newWorld()
 	session := newFakeSession(account.Snapshot{State: account.Ready})
 	w.session = session
@@ -93,7 +96,7 @@ func TestNoReportWithoutACaller(t *testing.T) {
 		t.Fatal(err)
 	}
 	fmt.Fprintf(conn, "POST /send HTTP/1.1\r\nHost: x\r\nX-Cliente-Id: 51\r\nContent-Length: %d\r\n\r\n%s", len(toldBody), toldBody)
-	eventually(t, "the send to begin", func() bool { return len(session.messages()) == 4 })
+	testwait.Eventually(t, "the send to begin", func() bool { return len(session.messages()) == 4 })
 	_ = conn.Close()
 	time.Sleep(50 * time.Millisecond) // until the other side of the loopback has noticed; later would only make the test pass by chance
 	close(hungUp)
@@ -112,7 +115,7 @@ func TestNoReportWithoutACaller(t *testing.T) {
 	if err != nil || response.StatusCode != 200 {
 		t.Fatal(response, err)
 	}
-	eventually(t, "word of the last send", func() bool { return len(session.tolds()) == 1 })
+	testwait.Eventually(t, "word of the last send", func() bool { return len(session.tolds()) == 1 })
 	if keys := session.keys(); session.tolds()[0] != keys[4] {
 		t.Errorf("told %q of %q", session.tolds(), keys)
 	}
@@ -120,6 +123,7 @@ func TestNoReportWithoutACaller(t *testing.T) {
 
 // Callers who speak TLS have their answers, too; one that has ended its side has none, though its last words are unread.
 func TestTheOwnerGetsReportsByTLS(t *testing.T) {
+	t.Parallel()
 	w := newWorld()
 	session := newFakeSession(account.Snapshot{State: account.Ready})
 	w.session, w.at[51] = session, account.OwnerLocation{Owner: "n1", Mine: true}
@@ -148,7 +152,7 @@ func TestTheOwnerGetsReportsByTLS(t *testing.T) {
 	leaves, left := make(chan struct{}), make(chan struct{})
 	session.onSend = func() { <-leaves; close(left) }
 	conn := send()
-	eventually(t, "the send to begin", func() bool { return len(session.messages()) == 1 })
+	testwait.Eventually(t, "the send to begin", func() bool { return len(session.messages()) == 1 })
 	if err := conn.CloseWrite(); err != nil { // the end of TLS, and that of TCP
 		t.Fatal(err)
 	}
@@ -170,7 +174,7 @@ func TestTheOwnerGetsReportsByTLS(t *testing.T) {
 	if response, err := http.ReadResponse(bufio.NewReader(conn), nil); err != nil || response.StatusCode != 200 {
 		t.Fatal(response, err)
 	}
-	eventually(t, "a report of the send whose caller stays", func() bool { return len(session.tolds()) > 0 })
+	testwait.Eventually(t, "a report of the send whose caller stays", func() bool { return len(session.tolds()) > 0 })
 	if keys := session.keys(); !slices.Equal(keys[1:], session.tolds()) {
 		t.Errorf("sent %q, told %q", keys, session.tolds())
 	}
@@ -191,23 +195,24 @@ func moved(t *testing.T) (first, second, third *running, answered, next *fakeSes
 
 // A report follows the cliente to its next owner, if it moves while the answer is written.
 func TestReportsFollowTheCliente(t *testing.T) {
+	t.Parallel()
 	for _, byStream := range []bool{false, true} {
 		first, second, third, answered, next := moved(t)
 		if byStream {
 			if a := ask(t, http.MethodGet, "http://"+first.public+"/status", "", cliente); a.code != 200 {
 				t.Fatalf("%+v", a)
 			}
-			eventually(t, "a stream", func() bool { return first.toNodes.Streams(second.peer) })
+			testwait.Eventually(t, "a stream", func() bool { return first.toNodes.Streams(second.peer) })
 		}
 		answered.onSend = func() { second.world.move(51, account.OwnerLocation{}) } // nobody's for a moment
 		if a := ask(t, http.MethodPost, "http://"+first.public+"/send", toldBody, cliente); a.code != 200 {
 			t.Fatalf("%+v", a)
 		}
-		eventually(t, "the report waits for an owner", func() bool { return second.reports.waits() })
+		testwait.Eventually(t, "the report waits for an owner", func() bool { return second.reports.waits() })
 		second.world.move(51, account.OwnerLocation{Owner: "n3", Address: third.peer, Epoch: ownership.Token{Generation: 1, Revision: 8}})
-		eventually(t, "the report has reached a node without the session", func() bool { return third.reports.waits() })
+		testwait.Eventually(t, "the report has reached a node without the session", func() bool { return third.reports.waits() })
 		third.world.move(51, account.OwnerLocation{Owner: "n3", Mine: true})
-		eventually(t, "the next owner gets it", func() bool { return len(next.tolds()) == 1 })
+		testwait.Eventually(t, "the next owner gets it", func() bool { return len(next.tolds()) == 1 })
 		if keys := answered.keys(); !slices.Equal(keys, next.tolds()) || len(answered.tolds()) != 0 {
 			t.Errorf("sent %q, told %q, and the former owner %q", keys, next.tolds(), answered.tolds())
 		}
@@ -216,15 +221,16 @@ func TestReportsFollowTheCliente(t *testing.T) {
 
 // An owner whose process ends may not have stored the latest reports: the next owner gets them too.
 func TestLatestReportsReachTheNextOwner(t *testing.T) {
+	t.Parallel()
 	first, second, third, answered, next := moved(t)
 	if a := ask(t, http.MethodPost, "http://"+first.public+"/send", toldBody, cliente); a.code != 200 {
 		t.Fatalf("%+v", a)
 	}
-	eventually(t, "the owner is told", func() bool { return len(answered.tolds()) == 1 })
+	testwait.Eventually(t, "the owner is told", func() bool { return len(answered.tolds()) == 1 })
 	first.Forsake(second.peer) // which stands in the directory for a moment more
 	third.world.move(51, account.OwnerLocation{Owner: "n3", Mine: true})
 	first.world.move(51, account.OwnerLocation{Owner: "n3", Address: third.peer, Epoch: ownership.Token{Generation: 1, Revision: 8}})
-	eventually(t, "the next owner gets it", func() bool { return len(next.tolds()) == 1 })
+	testwait.Eventually(t, "the next owner gets it", func() bool { return len(next.tolds()) == 1 })
 	if !slices.Equal(answered.tolds(), next.tolds()) {
 		t.Errorf("told %q, then %q", answered.tolds(), next.tolds())
 	}
@@ -232,6 +238,7 @@ func TestLatestReportsReachTheNextOwner(t *testing.T) {
 
 // Two nodes that take each other for the owner don't pass a report to and fro: one that comes back goes no further.
 func TestAReportIsPassedOnOnce(t *testing.T) {
+	t.Parallel()
 	var w reports
 	one := report{cliente: 51, key: "key", since: time.Now()}
 	if !w.await([]report{one}) || len(w.take()) != 1 || w.take() != nil {
@@ -268,13 +275,14 @@ func (d *restless) Running(ownership.Cliente) (account.Session, ownership.Token,
 
 // Reports that wait for their next owners leave the processor to the takeover.
 func TestReportsLeaveTheProcessor(t *testing.T) {
+	t.Parallel()
 	r := start(t, newWorld(), nil)
 	d := &restless{world: newWorld()}
 	r.Open(d)
 	r.passReports(report{cliente: 51, key: "key", since: time.Now()})
 	begun := time.Now()
 	time.Sleep(300 * time.Millisecond) // all of them would be spent on looking
-	eventually(t, "a look", func() bool { return d.looks.Load() > 0 })
+	testwait.Eventually(t, "a look", func() bool { return d.looks.Load() > 0 })
 	if n, took := d.looks.Load(), time.Since(begun); n > 20+took.Milliseconds()/3 {
 		t.Errorf("%d looks of a millisecond in %v", n, took)
 	}
@@ -282,6 +290,7 @@ func TestReportsLeaveTheProcessor(t *testing.T) {
 
 // Reports that were passed on are forgotten, also while others wait all the time.
 func TestReportsAreForgotten(t *testing.T) {
+	t.Parallel()
 	w := reports{passed: map[string]time.Time{"old": time.Now().Add(-2 * passTime)}}
 	if !w.await([]report{{cliente: 51, key: "key", since: time.Now()}}) || len(w.take()) != 1 {
 		t.Fatal("a report is not passed on")

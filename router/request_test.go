@@ -9,6 +9,7 @@ import (
 )
 
 func TestRequestIDs(t *testing.T) {
+	t.Parallel()
 	two := owner(t, nil)
 	one := start(t, elsewhere(two.peer), nil)
 	long := strings.Repeat("x", 128)
@@ -35,14 +36,15 @@ func TestRequestIDs(t *testing.T) {
 
 // An owner is told how much of a request's time is left, by HTTP and by streams, and no caller waits for longer.
 func TestFaultA9OwnerIsToldWhatIsLeft(t *testing.T) {
-	two := owner(t, func(c *Config) { c.Limits.ReadyWait = time.Minute })
+	t.Parallel()
+	two := owner(t, func(c *Config) { c.Limits.Answer, c.Limits.ReadyWait = never, never })
 	session := two.world.session.(*fakeSession)
-	one := start(t, elsewhere(two.peer), func(c *Config) { c.Limits.Answer, c.Limits.Reserve = 10*time.Second, 8*time.Second })
+	one := start(t, elsewhere(two.peer), func(c *Config) { c.Limits.Answer, c.Limits.Reserve = 20*time.Second, 18*time.Second })
 	session.to(account.Snapshot{State: account.Reconnecting})
 	for n := range 3 { // by HTTP, then by the stream
 		begun := time.Now()
 		got := ask(t, "POST", "http://"+one.public+"/send", body, cliente)
-		// The owner's own 25 s would have been 504 here.
+		// If the owner waited for its own limit, the response would be 504.
 		if got.code != 409 || !strings.Contains(got.body, "RECONNECTING") {
 			t.Errorf("%d: %d %s after %v", n, got.code, got.body, time.Since(begun))
 		}

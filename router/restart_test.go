@@ -8,10 +8,12 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/testwait"
 )
 
 // A restart gets to the owner from any node, and answers what the account is then.
 func TestFaultA7RestartFromAnyNode(t *testing.T) {
+	t.Parallel()
 	two := owner(t, nil)
 	at := time.Date(2026, 11, 29, 1, 2, 3, 4e6, time.UTC)
 	two.world.session = newFakeSession(account.Snapshot{State: account.DisconnectedBanned, Phone: "+5491100000001", LID: "900", Name: "Ana",
@@ -43,6 +45,7 @@ func TestFaultA7RestartFromAnyNode(t *testing.T) {
 
 // An owner of the release before does not know the route: nothing was done, and that is said at once.
 func TestFaultA7RestartAtAnOldNode(t *testing.T) {
+	t.Parallel()
 	old, _ := stub(t, respond("404 Not Found"))
 	one := start(t, elsewhere(old), nil)
 	if got := ask(t, "POST", "http://"+one.public+"/session/restart", "", cliente); got.code != 503 || !strings.Contains(got.body, "upgrade") {
@@ -52,27 +55,25 @@ func TestFaultA7RestartAtAnOldNode(t *testing.T) {
 
 // A read that waits at a node goes on at the successor when the session ends there.
 func TestFaultF8ReadGoesOn(t *testing.T) {
+	t.Parallel()
 	two := owner(t, nil)
 	w := newWorld()
 	leaving := newFakeSession(account.Snapshot{State: account.Initializing, Pending: true, Since: time.Now()})
 	w.session = leaving
 	w.at[51] = account.OwnerLocation{Owner: "n1", Mine: true}
-	one := start(t, w, nil)
+	one := start(t, w, func(c *Config) { c.Limits.Answer, c.Limits.ReadyWait = never, never })
 	for _, c := range []struct{ method, path, body, want string }{
 		{"GET", "/status", "", `"state":"READY"`}, {"POST", "/send", body, `"message_id"`},
 	} {
 		leaving.to(account.Snapshot{State: account.Initializing, Pending: true, Since: time.Now()})
 		w.move(51, account.OwnerLocation{Owner: "n1", Mine: true})
-		go func() {
-			time.Sleep(50 * time.Millisecond) // the request waits by then; where it does not, the successor answers it at once
-			w.move(51, account.OwnerLocation{Owner: "n2", Address: two.peer, Placement: "n2", PlacementAddress: two.peer})
-			leaving.to(account.Snapshot{State: account.Initializing, Pending: true, Ending: true})
-		}()
-		begun := time.Now()
-		got := ask(t, c.method, "http://"+one.public+c.path, c.body, cliente)
-		if got.code != 200 || !strings.Contains(got.body, c.want) || got.header.Get("X-Session-Owner") != "n2" ||
-			time.Since(begun) > 14*time.Second {
-			t.Errorf("%s after %v: %d %s", c.path, time.Since(begun), got.code, got.body)
+		woken := leaving.woken.Load()
+		done := askAsync(t, c.method, "http://"+one.public+c.path, c.body, cliente)
+		testwait.Eventually(t, "the request to reach the session", func() bool { return leaving.woken.Load() > woken })
+		w.move(51, account.OwnerLocation{Owner: "n2", Address: two.peer, Placement: "n2", PlacementAddress: two.peer})
+		leaving.to(account.Snapshot{State: account.Initializing, Pending: true, Ending: true})
+		if got := <-done; got.code != 200 || !strings.Contains(got.body, c.want) || got.header.Get("X-Session-Owner") != "n2" {
+			t.Errorf("%s: %d %s", c.path, got.code, got.body)
 		}
 	}
 }

@@ -16,11 +16,13 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/testwait"
 	"session-manager/router/keys"
 )
 
 // A key that is revoked, or loses its scope, while the body arrives cannot complete the request.
 func TestKeyIsCheckedAgainAfterTheBody(t *testing.T) {
+	t.Parallel()
 	path := filepath.Join(t.TempDir(), "keys")
 	if _, err := keys.Make(path, "other", true, nil); err != nil {
 		t.Fatal(err)
@@ -59,7 +61,7 @@ func TestKeyIsCheckedAgainAfterTheBody(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		eventually(t, "the key is known", func() bool { return set.Check([]byte(key)) != nil })
+		testwait.Eventually(t, "the key is known", func() bool { return set.Check([]byte(key)) != nil })
 		conn, server := net.Pipe()
 		defer conn.Close()
 		background.Go(func() { _ = row.node.edge.ServeConn(server) })
@@ -75,7 +77,7 @@ func TestKeyIsCheckedAgainAfterTheBody(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		eventually(t, "the change is known", func() bool { g := set.Check([]byte(key)); return g == nil || !g.May(keys.Send) })
+		testwait.Eventually(t, "the change is known", func() bool { g := set.Check([]byte(key)); return g == nil || !g.May(keys.Send) })
 		_, _ = io.WriteString(conn, row.body[last:])
 		response, err := http.ReadResponse(bufio.NewReader(conn), nil)
 		if err != nil {

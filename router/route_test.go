@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/testwait"
 )
 
 // elsewhere is a world whose cliente 51 is at another node's peer address.
@@ -36,6 +37,7 @@ func owner(t *testing.T, change func(*Config)) *running {
 const body = `{"to":"5491100000002","message":"hola"}`
 
 func TestForwardToTheOwner(t *testing.T) {
+	t.Parallel()
 	two := owner(t, nil)
 	one := start(t, elsewhere(two.peer), nil)
 	got := ask(t, "POST", "http://"+one.public+"/send", body, cliente, "Idempotency-Key: mine", "X-Session-Owner: forged")
@@ -52,6 +54,7 @@ func TestForwardToTheOwner(t *testing.T) {
 
 // What WhatsApp refuses is an answer, by whichever way it comes, and not another node's refusal of this one.
 func TestFaultA11RefusalsComeThroughAnyNode(t *testing.T) {
+	t.Parallel()
 	two := owner(t, nil)
 	session := two.world.session.(*fakeSession)
 	one := start(t, elsewhere(two.peer), nil)
@@ -67,14 +70,15 @@ func TestFaultA11RefusalsComeThroughAnyNode(t *testing.T) {
 				t.Errorf("%s: %v: %d %s, tried %d times", way, err, got.code, got.body, len(session.messages()))
 			}
 		}
-		eventually(t, "a stream", func() bool { return one.toNodes.Streams(two.peer) })
+		testwait.Eventually(t, "a stream", func() bool { return one.toNodes.Streams(two.peer) })
 	}
 }
 
 func TestNotTheOwnerDoesNothing(t *testing.T) {
+	t.Parallel()
 	w := newWorld()
 	w.session = newFakeSession(account.Snapshot{State: account.Ready})
-	w.at[51] = account.OwnerLocation{Owner: "n3", Address: "127.0.0.1:1"}
+	w.at[51] = account.OwnerLocation{Owner: "n3", Address: reservedAddress(t)}
 	two := start(t, w, nil)
 	got := ask(t, "POST", "http://"+two.peer+"/send", body, cliente)
 	if got.code != 421 || got.header.Get("X-Session-Owner") != "n3" {
@@ -153,6 +157,7 @@ func silence(c net.Conn) {
 
 // The retry table, row by row.
 func TestRetryTable(t *testing.T) {
+	t.Parallel()
 	for _, row := range []struct {
 		name    string
 		treat   []func(net.Conn)
@@ -179,6 +184,7 @@ func TestRetryTable(t *testing.T) {
 		{name: "always 421", treat: []func(net.Conn){respond("421 Misdirected")}, path: "/status", code: 503, tries: 2},
 	} {
 		t.Run(row.name, func(t *testing.T) {
+			t.Parallel()
 			address, count := stub(t, row.treat...)
 			r := start(t, elsewhere(address), func(c *Config) {
 				if c.Limits.Answer = 20 * time.Second; row.code == 503 && !row.exactly {
@@ -201,6 +207,7 @@ func TestRetryTable(t *testing.T) {
 }
 
 func TestTimeoutIsNeverTriedAgain(t *testing.T) {
+	t.Parallel()
 	address, count := stub(t, silence)
 	r := start(t, elsewhere(address), func(c *Config) { c.Limits.Answer = 3 * time.Second })
 	got := ask(t, "POST", "http://"+r.public+"/send", body, cliente)

@@ -14,6 +14,7 @@ import (
 
 // The OpenAPI document has all routes that are served, and no others.
 func TestOpenAPIHasAllRoutes(t *testing.T) {
+	t.Parallel()
 	var document struct {
 		Paths map[string]map[string]any `yaml:"paths"`
 	}
@@ -44,6 +45,7 @@ func TestOpenAPIHasAllRoutes(t *testing.T) {
 
 // A path that is a route of its own is no group and no number, whatever the method.
 func TestWrongMethodOfAPathThatAWildcardFits(t *testing.T) {
+	t.Parallel()
 	r := start(t, newWorld(), nil)
 	for _, route := range []string{"GET /groups/join", "PATCH /groups/join", "GET /contacts/check"} {
 		method, path, _ := strings.Cut(route, " ")
@@ -56,6 +58,7 @@ func TestWrongMethodOfAPathThatAWildcardFits(t *testing.T) {
 
 // An empty X-Cliente-Id is a mistake, and stands neither for all clientes nor for the default one.
 func TestEmptyCliente(t *testing.T) {
+	t.Parallel()
 	r := start(t, newWorld(), func(c *Config) { c.DefaultCliente = 51 })
 	for _, path := range []string{"/status", "/webhooks", "/events", "/session"} {
 		for range 2 { // fasthttp uses the memory of a request again
@@ -69,6 +72,7 @@ func TestEmptyCliente(t *testing.T) {
 
 // If the answer to a change is lost between nodes, nobody knows whether it was made: that is 504, and not 503.
 func TestChangesOfGroupsAndPeopleMayHaveBeenMade(t *testing.T) {
+	t.Parallel()
 	r := start(t, newWorld(), nil)
 	resources := regexp.MustCompile(` /(groups|contacts|lids|blocklist|calls)`)
 	for _, a := range r.actions() {

@@ -15,6 +15,7 @@ import (
 
 // Each route needs one scope, and a key with all others is refused by its name.
 func TestScopesOfRoutes(t *testing.T) {
+	t.Parallel()
 	w := newWorld()
 	w.at[51] = account.OwnerLocation{Owner: "n1", Mine: true}
 	w.session = newFakeSession(account.Snapshot{State: account.Ready})
@@ -59,6 +60,7 @@ func TestScopesOfRoutes(t *testing.T) {
 // A key with the scope metrics alone, as Prometheus has it, reads /metrics and nothing else that asks for a key. Operators' keys read it
 // without that scope, and others do not.
 func TestMetricsHaveAScope(t *testing.T) {
+	t.Parallel()
 	file := filepath.Join(t.TempDir(), "keys")
 	made := make(map[keys.Scopes]string)
 	for _, s := range []keys.Scopes{keys.Metrics, keys.Operator, keys.Every} {
@@ -99,6 +101,7 @@ func TestMetricsHaveAScope(t *testing.T) {
 
 // The description of the API knows every scope that a new key may have.
 func TestScopesAreDescribed(t *testing.T) {
+	t.Parallel()
 	text, err := os.ReadFile("openapi.yaml")
 	if err != nil {
 		t.Fatal(err)

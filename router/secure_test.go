@@ -13,6 +13,7 @@ import (
 	"session-manager/bench/testkit/ca"
 	"session-manager/node/account"
 	"session-manager/node/lib/certificate"
+	"session-manager/node/lib/testwait"
 	"session-manager/router/peer"
 )
 
@@ -65,6 +66,7 @@ func timeFor(code int) time.Duration {
 
 // While TLS is turned on between nodes, a port serves nodes with it and without, and no other authority's.
 func TestForwardWhileTLSIsTurnedOn(t *testing.T) {
+	t.Parallel()
 	a, b := ca.New(t), ca.New(t)
 	w := newWorld()
 	w.session = newFakeSession(account.Snapshot{State: account.Ready})
@@ -76,6 +78,7 @@ func TestForwardWhileTLSIsTurnedOn(t *testing.T) {
 		code   int
 	}{"plain": {nil, 200}, "TLS": {sideOf(t, a, a).client, 200}, "TLS of another authority": {sideOf(t, b, b).client, 503}} {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			one := start(t, elsewhere(two.peer), func(c *Config) {
 				c.PeerTLS, c.Peers = row.client, proving("n1", "s", peer.Other{Name: "n2", Address: two.peer})
 				c.Limits.Answer = timeFor(row.code)
@@ -88,6 +91,7 @@ func TestForwardWhileTLSIsTurnedOn(t *testing.T) {
 }
 
 func TestForwardByTLS(t *testing.T) {
+	t.Parallel()
 	a, b := ca.New(t), ca.New(t)
 	two, plain := secureOwner(t, sideOf(t, a, a), nil), owner(t, nil)
 	t.Cleanup(func() {
@@ -107,7 +111,7 @@ func TestForwardByTLS(t *testing.T) {
 		"the client has none":                     {two.peer, &tls.Config{InsecureSkipVerify: true, MinVersion: tls.VersionTLS13}, 503, true},
 		"a plain client":                          {two.peer, nil, 503, true},
 		"a plain port":                            {plain.peer, sideOf(t, a, a).client, 503, false},
-		"nobody there":                            {"127.0.0.1:1", sideOf(t, a, a).client, 503, false},
+		"nobody there":                            {reservedAddress(t), sideOf(t, a, a).client, 503, false},
 		"a port that accepts and says not a word": {mute(t), sideOf(t, a, a).client, 503, false},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -134,9 +138,10 @@ func mute(t *testing.T) string {
 
 // A keep-alive connection lasts by TLS too, and ends with the router.
 func TestKeepAliveByTLS(t *testing.T) {
+	t.Parallel()
 	a := ca.New(t)
 	two := secureOwner(t, sideOf(t, a, a), proving("n2", "s"))
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
 	watcher := peer.Watcher{Proof: proving("n1", "s"), TLS: sideOf(t, a, a).client}
 	if _, err := watcher.Open(ctx, peer.Other{Name: "n2", Address: two.peer}, "another process"); err == nil {
@@ -160,7 +165,7 @@ func TestKeepAliveByTLS(t *testing.T) {
 		if err == nil {
 			t.Error("a byte came")
 		}
-	case <-time.After(20 * time.Second):
+	case <-time.After(testwait.Timeout):
 		t.Error("it outlived its router")
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 	"session-manager/router/api"
 	"session-manager/router/keys"
@@ -45,6 +46,7 @@ func (w *world) Get(ctx context.Context, c ownership.Cliente) (api.Account, acco
 
 // Any node lists all accounts, in pages, to a key of all clientes.
 func TestSessionsAreListed(t *testing.T) {
+	t.Parallel()
 	file := filepath.Join(t.TempDir(), "keys")
 	oneKey, oneErr := keys.MakeFor(file, keys.Grant{Name: "one", Clientes: []ownership.Cliente{51}, Scopes: keys.Every})
 	allKey, allErr := keys.MakeFor(file, keys.Grant{Name: "all", All: true, Scopes: keys.Read})
@@ -79,6 +81,7 @@ func TestSessionsAreListed(t *testing.T) {
 
 // One account is shown with what of it waits. Asking for one that there is not begins nothing.
 func TestSessionIsShown(t *testing.T) {
+	t.Parallel()
 	w := newWorld()
 	r := start(t, w, nil)
 	got := ask(t, "GET", "http://"+r.public+"/session", "", cliente)
@@ -92,6 +95,7 @@ func TestSessionIsShown(t *testing.T) {
 
 // Orders get to the owner from any node.
 func TestOrdersOfAccounts(t *testing.T) {
+	t.Parallel()
 	two := owner(t, nil)
 	s := newFakeSession(account.Snapshot{State: account.Ready, Phone: "+549"})
 	at := two.world.Locate(51)
@@ -140,6 +144,7 @@ func TestOrdersOfAccounts(t *testing.T) {
 
 // The newest hub starts a session by /connect, also one that it has stopped by /disconnect.
 func TestConnectStartsWhatIsStopped(t *testing.T) {
+	t.Parallel()
 	two := owner(t, nil)
 	s := newFakeSession(account.Snapshot{State: account.NotInitialized, Stopped: true, Phone: "+549"})
 	two.world.session = s
@@ -147,7 +152,7 @@ func TestConnectStartsWhatIsStopped(t *testing.T) {
 	if got.code != 200 || !strings.Contains(got.body, `{"success":true`) || !slices.Equal(s.orders, []string{"start"}) {
 		t.Errorf("%d %s, ordered %v", got.code, got.body, s.orders)
 	}
-	eventually(t, "the audit has it", func() bool {
+	testwait.Eventually(t, "the audit has it", func() bool {
 		acts, _ := two.world.books.Acts(t.Context(), "", 9)
 		return len(acts) == 1 && acts[0].Path == "/connect" && acts[0].Cliente == 51
 	})
@@ -155,6 +160,7 @@ func TestConnectStartsWhatIsStopped(t *testing.T) {
 
 // Who logs an account out does not ask for it: it would be paired anew.
 func TestOrdersThatEndDoNotWake(t *testing.T) {
+	t.Parallel()
 	two := owner(t, nil)
 	s := newFakeSession(account.Snapshot{State: account.DisconnectedLogout})
 	two.world.session = s
@@ -169,6 +175,7 @@ func TestOrdersThatEndDoNotWake(t *testing.T) {
 
 // A stopped account says so to who sends.
 func TestStoppedAccount(t *testing.T) {
+	t.Parallel()
 	two := owner(t, nil)
 	two.world.session = newFakeSession(account.Snapshot{State: account.NotInitialized, Stopped: true, Phone: "+549"})
 	for _, row := range []struct {

@@ -15,6 +15,7 @@ import (
 // A tenant's proxy has a public address, or tenants would learn what the nodes reach. An operator's may be anywhere, and stays when the
 // tenant changes something else. Settings that were made for a cliente which never existed go with its deletion.
 func TestProxiesOfTenants(t *testing.T) {
+	t.Parallel()
 	file := filepath.Join(t.TempDir(), "keys")
 	operator, err := keys.Make(file, "operator", true, nil)
 	if err != nil {
@@ -59,6 +60,7 @@ func TestProxiesOfTenants(t *testing.T) {
 
 // Settings that are stored, but that the account's owner does not heed yet, are no success, and stand in the audit all the same.
 func TestSettingsThatNobodyHeeds(t *testing.T) {
+	t.Parallel()
 	w := newWorld()
 	s := newFakeSession(account.Snapshot{State: account.Ready})
 	s.restart = errors.New("the store is away")

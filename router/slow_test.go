@@ -9,12 +9,14 @@ import (
 	"testing"
 	"time"
 
+	"session-manager/bench/testkit/testbin"
 	"session-manager/node/account"
 )
 
 // Whoever sends a request byte by byte, or does not read answers, loses the connection in time, at each port: with a key
 // or without, and whether or not nodes introduce themselves.
 func TestSlowCallersLoseTheirConnections(t *testing.T) {
+	t.Parallel()
 	const read = 300 * time.Millisecond
 	w := newWorld()
 	w.session = newFakeSession(account.Snapshot{State: account.Ready})
@@ -23,6 +25,11 @@ func TestSlowCallersLoseTheirConnections(t *testing.T) {
 	open := start(t, w, quick)
 	closed, _ := locked(t, quick)
 	post := "POST /send HTTP/1.1\r\nHost: x\r\nX-Cliente-Id: 51\r\n"
+	// The server's writes block once the socket buffers are full. Large responses fill them with far less CPU time.
+	unread := "GET /console.css HTTP/1.1\r\nHost: x\r\n\r\n"
+	if testbin.All() {
+		unread = "GET /health HTTP/1.1\r\nHost: x\r\n\r\n"
+	}
 	for port, address := range map[string]string{
 		"public": open.public, "trusted": open.trusted, "peer": open.peer, "public with keys": closed.public, "peer with a secret": closed.peer,
 	} {
@@ -32,7 +39,7 @@ func TestSlowCallersLoseTheirConnections(t *testing.T) {
 			"a body":          {post + "Content-Length: 1000\r\n\r\n", strings.Repeat(" ", 1000)},
 			"chunks":          {post + "Transfer-Encoding: chunked\r\n\r\n", strings.Repeat("1\r\n \r\n", 200)},
 			"an introduction": {"", "\x00SMP\x01\x0f\xff" + strings.Repeat(" ", 1000)},
-			"unread answers":  {strings.Repeat("GET /health HTTP/1.1\r\nHost: x\r\n\r\n", 100_000), strings.Repeat(" ", 2000)},
+			"unread answers":  {strings.Repeat(unread, 100_000), strings.Repeat(" ", 2000)},
 		} {
 			t.Run(port+", "+name, func(t *testing.T) {
 				t.Parallel()

@@ -12,17 +12,8 @@ import (
 
 	"session-manager/bench/testkit/ca"
 	"session-manager/node/account"
+	"session-manager/node/lib/testwait"
 )
-
-// eventually waits for what another goroutine will have done in a moment.
-func eventually(t testing.TB, what string, done func() bool) {
-	t.Helper()
-	for end := time.Now().Add(20 * time.Second); !done(); time.Sleep(time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("%s: not in 20 s", what)
-		}
-	}
-}
 
 // streaming is a router whose cliente 51 is at another, to which it has a stream.
 func streaming(t *testing.T, to *running, change func(*Config)) *running {
@@ -31,7 +22,7 @@ func streaming(t *testing.T, to *running, change func(*Config)) *running {
 	if got := ask(t, "GET", "http://"+r.public+"/status", "", cliente); got.code != 200 {
 		t.Fatalf("%d %s", got.code, got.body)
 	}
-	eventually(t, "a stream stands", func() bool { return r.toNodes.Streams(to.peer) })
+	testwait.Eventually(t, "a stream stands", func() bool { return r.toNodes.Streams(to.peer) })
 	return r
 }
 
@@ -46,6 +37,7 @@ func sticky(t *testing.T, at *running) (release func()) {
 
 // A node of the release before asks by HTTP at first. It is told what callers are told by a stream, to the byte.
 func TestStreamIsAsHTTP(t *testing.T) {
+	t.Parallel()
 	two := owner(t, nil)
 	r := streaming(t, two, nil)
 	for name, request := range map[string]string{
@@ -88,6 +80,7 @@ func TestStreamIsAsHTTP(t *testing.T) {
 
 // Many callers at once get their own answers; a slow one keeps nobody waiting.
 func TestCallersOfAStream(t *testing.T) {
+	t.Parallel()
 	two := owner(t, nil)
 	release := sticky(t, two)
 	r := streaming(t, two, nil)
@@ -99,7 +92,7 @@ func TestCallersOfAStream(t *testing.T) {
 			}
 		})
 	}
-	eventually(t, "all sends are at the owner", func() bool { return len(two.world.session.(*fakeSession).messages()) == 20 })
+	testwait.Eventually(t, "all sends are at the owner", func() bool { return len(two.world.session.(*fakeSession).messages()) == 20 })
 	for range 20 {
 		if got := ask(t, "GET", "http://"+r.public+"/status", "", cliente); got.code != 200 || got.body != statusAnswer {
 			t.Errorf("%d %s", got.code, got.body)
@@ -111,11 +104,14 @@ func TestCallersOfAStream(t *testing.T) {
 
 // A cliente that has moved is asked for where it is.
 func TestStreamToAFormerOwner(t *testing.T) {
+	t.Parallel()
 	two, three := owner(t, nil), owner(t, func(c *Config) { c.Node = "n3" })
 	r := streaming(t, two, nil)
 	two.world.move(51, account.OwnerLocation{Owner: "n3", Address: three.peer})
-	time.AfterFunc(100*time.Millisecond, func() { r.world.move(51, account.OwnerLocation{Owner: "n3", Address: three.peer}) })
-	if got := ask(t, "POST", "http://"+r.public+"/send", body, cliente); got.code != 200 || got.header.Get("X-Session-Owner") != "n3" {
+	done := askAsync(t, "POST", "http://"+r.public+"/send", body, cliente)
+	testwait.Eventually(t, "the former owner to reject the request", func() bool { return r.waiting.Load() == 1 })
+	r.world.move(51, account.OwnerLocation{Owner: "n3", Address: three.peer})
+	if got := <-done; got.code != 200 || got.header.Get("X-Session-Owner") != "n3" {
 		t.Errorf("%d %s %v", got.code, got.body, got.header)
 	}
 	if m := two.world.session.(*fakeSession).messages(); len(m) != 0 {
@@ -126,12 +122,12 @@ func TestStreamToAFormerOwner(t *testing.T) {
 // A node that is gone takes its stream with it; what was sent by that is tried again elsewhere,
 // under the same key.
 func TestStreamToANodeThatIsGone(t *testing.T) {
+	t.Parallel()
 	two, three := owner(t, nil), owner(t, func(c *Config) { c.Node = "n3" })
 	sticky(t, two)
 	r := streaming(t, two, nil)
-	done := make(chan answer, 1)
-	go func() { done <- ask(t, "POST", "http://"+r.public+"/send", body, cliente) }()
-	eventually(t, "the send is at the owner", func() bool { return len(two.world.session.(*fakeSession).messages()) == 1 })
+	done := askAsync(t, "POST", "http://"+r.public+"/send", body, cliente)
+	testwait.Eventually(t, "the send is at the owner", func() bool { return len(two.world.session.(*fakeSession).messages()) == 1 })
 	r.world.move(51, account.OwnerLocation{Owner: "n3", Address: three.peer})
 	r.Forsake(two.peer)
 	if got := <-done; got.code != 200 || got.header.Get("X-Session-Owner") != "n3" {
@@ -141,11 +137,12 @@ func TestStreamToANodeThatIsGone(t *testing.T) {
 	if len(second) != 1 || first[0].Key == "" || first[0].Key != second[0].Key {
 		t.Errorf("%+v, then %+v", first, second)
 	}
-	eventually(t, "the stream is gone", func() bool { return !r.toNodes.Streams(two.peer) })
+	testwait.Eventually(t, "the stream is gone", func() bool { return !r.toNodes.Streams(two.peer) })
 }
 
 // What is not answered in time is 504 and never tried again, and its late answer nobody else's.
 func TestStreamTimesOut(t *testing.T) {
+	t.Parallel()
 	two := owner(t, nil)
 	release := sticky(t, two)
 	r := streaming(t, two, func(c *Config) { c.Limits.Answer = 3 * time.Second })
@@ -165,6 +162,7 @@ func TestStreamTimesOut(t *testing.T) {
 
 // A panic stays within its request.
 func TestPanicOnAStream(t *testing.T) {
+	t.Parallel()
 	two := owner(t, nil)
 	two.world.session.(*fakeSession).onSend = func() { panic("on purpose") }
 	r := streaming(t, two, nil)
@@ -178,15 +176,15 @@ func TestPanicOnAStream(t *testing.T) {
 
 // A node that drains answers what it was asked before its end.
 func TestStreamIsServedToTheLast(t *testing.T) {
+	t.Parallel()
 	two := owner(t, nil)
 	release := sticky(t, two)
 	r := streaming(t, two, nil)
-	done := make(chan answer, 1)
-	go func() { done <- ask(t, "POST", "http://"+r.public+"/send", body, cliente) }()
-	eventually(t, "the send is at the owner", func() bool { return len(two.world.session.(*fakeSession).messages()) == 1 })
+	done := askAsync(t, "POST", "http://"+r.public+"/send", body, cliente)
+	testwait.Eventually(t, "the send is at the owner", func() bool { return len(two.world.session.(*fakeSession).messages()) == 1 })
 	ended := make(chan error, 1)
 	go func() { ended <- two.Shutdown(t.Context()) }()
-	eventually(t, "the owner takes no more", func() bool {
+	testwait.Eventually(t, "the owner takes no more", func() bool {
 		c, err := net.Dial("tcp", two.peer)
 		if err == nil {
 			_ = c.Close()
@@ -200,19 +198,17 @@ func TestStreamIsServedToTheLast(t *testing.T) {
 	if err := <-ended; err != nil {
 		t.Error(err)
 	}
-	eventually(t, "the stream is gone", func() bool { return !r.toNodes.Streams(two.peer) })
+	testwait.Eventually(t, "the stream is gone", func() bool { return !r.toNodes.Streams(two.peer) })
 }
 
 // A request that does not end keeps no node from ending: it is given up in time.
 func TestShutdownDoesNotWaitForEver(t *testing.T) {
+	t.Parallel()
 	two := owner(t, nil)
 	sticky(t, two)
 	r := streaming(t, two, nil)
-	done := make(chan answer, 1)
-	go func() {
-		done <- ask(t, "POST", "http://"+r.public+"/send", body, cliente, "Idempotency-Key: mine")
-	}()
-	eventually(t, "the send is at the owner", func() bool { return len(two.world.session.(*fakeSession).messages()) == 1 })
+	done := askAsync(t, "POST", "http://"+r.public+"/send", body, cliente, "Idempotency-Key: mine")
+	testwait.Eventually(t, "the send is at the owner", func() bool { return len(two.world.session.(*fakeSession).messages()) == 1 })
 	ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
 	defer cancel()
 	if err := two.Shutdown(ctx); !errors.Is(err, context.DeadlineExceeded) {
@@ -228,6 +224,7 @@ func TestShutdownDoesNotWaitForEver(t *testing.T) {
 
 // Streams are for nodes of this cluster, by TLS where there is any.
 func TestStreamsAreForNodes(t *testing.T) {
+	t.Parallel()
 	a := ca.New(t)
 	r := streaming(t, secureOwner(t, sideOf(t, a, a), nil), func(c *Config) { c.PeerTLS = sideOf(t, a, a).client })
 	if got := ask(t, "GET", "http://"+r.public+"/status", "", cliente); got.code != 200 {

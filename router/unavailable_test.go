@@ -9,6 +9,7 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/codes"
 	"session-manager/node/lib/bubble"
+	"session-manager/node/lib/testwait"
 )
 
 // Before the router has its directory, /readyz's reason is the callers', too.
@@ -38,6 +39,7 @@ func TestCallersOfANodeThatDoesNotStart(t *testing.T) {
 // TestFaultB6Hindered: what waiting does not cure is answered at once, here and over the hop, and a send that
 // was lost before is not called safe for it.
 func TestFaultB6Hindered(t *testing.T) {
+	t.Parallel()
 	crowded := &account.UnavailableError{Code: codes.TooManyUnpaired, RetryAfter: 30 * time.Second}
 	here := newWorld()
 	here.at[51] = account.OwnerLocation{Placement: "n1", PlacementMine: true}
@@ -64,9 +66,8 @@ func TestFaultB6Hindered(t *testing.T) {
 	address, count := stub(t, hangUp)
 	moved := start(t, elsewhere(address), nil)
 	moved.world.localErr = crowded
-	done := make(chan answer, 1)
-	go func() { done <- ask(t, "POST", "http://"+moved.public+"/send", body, cliente) }()
-	eventually(t, "it was lost", func() bool { return count.Load() > 0 })
+	done := askAsync(t, "POST", "http://"+moved.public+"/send", body, cliente)
+	testwait.Eventually(t, "it was lost", func() bool { return count.Load() > 0 })
 	moved.world.move(51, account.OwnerLocation{Placement: "n1", PlacementMine: true})
 	if got := <-done; got.code != 504 {
 		t.Errorf("lost, then hindered: %d %s", got.code, got.body)
@@ -75,15 +76,14 @@ func TestFaultB6Hindered(t *testing.T) {
 
 // A node that is out of reach, and yet owns its clientes, is not waited for by each request anew.
 func TestFaultB5UnreachableOwner(t *testing.T) {
-	r := start(t, elsewhere("127.0.0.1:1"), func(c *Config) { c.Limits.Unreachable = time.Second })
+	t.Parallel()
+	r := start(t, elsewhere(reservedAddress(t)), func(c *Config) {
+		c.Limits.Unreachable, c.Limits.Answer, c.Limits.Look = time.Second, never, never
+	})
 	for _, call := range []struct{ method, path, body string }{{"GET", "/status", ""}, {"POST", "/send", body}, {"GET", "/qr-code", ""}} {
-		begun := time.Now()
 		got := ask(t, call.method, "http://"+r.public+call.path, call.body, cliente)
 		if got.code != 503 || got.header.Get("Retry-After") == "" || !strings.Contains(got.body, "check the network between the two nodes") {
 			t.Errorf("%s: %d %s", call.path, got.code, got.body)
-		}
-		if took := time.Since(begun); took > 20*time.Second {
-			t.Errorf("%s: answered after %v", call.path, took)
 		}
 	}
 }

@@ -27,6 +27,7 @@ func sendBody(fields string) string { return `{"to":"5491100000002",` + fields +
 // A request is rejected if its message would be wrong without one of its parts. The previous release dropped that part and sent the
 // rest, so a retry of such a message still reaches the session, with the hash that it had then.
 func TestDroppedPartsAreRejectedExceptInRetries(t *testing.T) {
+	t.Parallel()
 	nodes, session := sendingNodes(t)
 	const text, cloudText = `"message":"a"`, `"text":{"body":"a"}`
 	for i, row := range []struct{ path, fields, sentAs, want string }{
@@ -64,6 +65,7 @@ func TestDroppedPartsAreRejectedExceptInRetries(t *testing.T) {
 }
 
 func TestCaptionsThatPhonesDoNotShowAreRejected(t *testing.T) {
+	t.Parallel()
 	nodes, session := sendingNodes(t)
 	for _, kind := range []string{"audio", "voice", "sticker"} {
 		upload, multipart := form([]byte("sound"), "to=5491100000002", "type="+kind, "caption=listen")
@@ -79,6 +81,7 @@ func TestCaptionsThatPhonesDoNotShowAreRejected(t *testing.T) {
 }
 
 func TestIgnoredFieldsAreNamed(t *testing.T) {
+	t.Parallel()
 	nodes, _ := sendingNodes(t)
 	var many, capped []string
 	for i := range 100 {
@@ -125,6 +128,7 @@ func TestIgnoredFieldsAreNamed(t *testing.T) {
 }
 
 func TestPagesCanReadIgnoredFields(t *testing.T) {
+	t.Parallel()
 	const page = "https://hub.example"
 	node := owner(t, func(c *Config) { c.Origins.Pages = []string{page} })
 	a := ask(t, "POST", "http://"+node.public+nativeSend, sendBody(`"message":"a","tag":1`), cliente, "Origin: "+page)
@@ -134,6 +138,7 @@ func TestPagesCanReadIgnoredFields(t *testing.T) {
 }
 
 func TestMisplacedFilesAreExplained(t *testing.T) {
+	t.Parallel()
 	nodes, _ := sendingNodes(t)
 	untyped, untypedHeader := form([]byte("report"), "to=5491100000002")
 	misnamed, misnamedHeader := form([]byte("report"), "to=5491100000002", "type=document", "document="+strings.Repeat("x", 600<<10))

@@ -8,6 +8,7 @@ import (
 )
 
 func TestPatchOfAWebhook(t *testing.T) {
+	t.Parallel()
 	const gone = "its endpoint answered 410"
 	for name, c := range map[string]struct{ reason, body, want string }{
 		"a new URL enables it after a 410":    {gone, `{"url":"https://new.example/"}`, `"enabled":true,"paused":false,"reason":null`},

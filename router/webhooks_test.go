@@ -90,6 +90,7 @@ func (s *shelf) DeadLetters(ctx context.Context, c ownership.Cliente, id string,
 
 // The life of a webhook, as a caller sees it.
 func TestWebhooks(t *testing.T) {
+	t.Parallel()
 	w := newWorld()
 	base := "http://" + start(t, w, nil).public + "/webhooks"
 	made := `"url":"https://hub.example/","events":["message"],"headers":{},"metadata":{},"ignore":["@g.us"],"signature":"standard",` +
@@ -124,6 +125,7 @@ func TestWebhooks(t *testing.T) {
 
 // A webhook shows that it fails, and its own timeout.
 func TestWebhookThatFails(t *testing.T) {
+	t.Parallel()
 	w := newWorld()
 	w.all = []account.Webhook{{ID: "wh_1", Cliente: 51, FailingSince: time.UnixMilli(1767530096000), LastAnswer: "it answered 404", Waiting: 7,
 		Dead: 2}}
@@ -141,6 +143,7 @@ func TestWebhookThatFails(t *testing.T) {
 
 // Each refusal has a code for programs and a message that says what to do.
 func TestWebhookRefusals(t *testing.T) {
+	t.Parallel()
 	w := newWorld()
 	w.all = []account.Webhook{{ID: "wh_1", Cliente: 51}, {ID: "wh_2"}}
 	base := "http://" + start(t, w, nil).public + "/webhooks"
@@ -185,6 +188,7 @@ func TestWebhookRefusals(t *testing.T) {
 
 // A key for some clientes makes webhooks for those alone.
 func TestWhoMayHaveWebhooks(t *testing.T) {
+	t.Parallel()
 	set, all, some := withKeys(t) // some: 52
 	r := start(t, newWorld(), func(c *Config) { c.Keys = set })
 	for _, row := range []struct {

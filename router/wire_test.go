@@ -13,6 +13,7 @@ var passing = regexp.MustCompile(`(Date|X-Request-Id|X-Session-Left): [^\r]*\r\n
 // What goes over the wire, to the byte but for what passes: the answer of an owner, what a node says
 // to the owner in a caller's name, and what it says to the caller in the owner's.
 func TestWire(t *testing.T) {
+	t.Parallel()
 	const request = "GET /status?x=%20y HTTP/1.1\r\nHost: lb:3001\r\nUser-Agent: hub/1.0\r\nAccept: */*\r\nX-Cliente-Id: 51\r\n" +
 		"X-API-Key: secret\r\nAuthorization: Bearer secret\r\nConnection: keep-alive\r\nX-Session-Owner: forged\r\nX-Session-Forwarded: " +
 		"forged\r\n" +

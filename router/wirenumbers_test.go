@@ -10,6 +10,7 @@ import (
 // Nodes of different releases identify an action by its wire number, so a number never changes and is never reused. A new action appends
 // a line to testdata/wirenumbers.txt. The line of a removed action stays, as "NUMBER retired".
 func TestWireNumbersNeverChange(t *testing.T) {
+	t.Parallel()
 	golden, err := os.ReadFile("testdata/wirenumbers.txt")
 	if err != nil {
 		t.Fatal(err)
