@@ -1,8 +1,6 @@
 package account
 
-import (
-	"time"
-)
+import "time"
 
 // Event is one thing that happened to an account, as its log has it and as whoever waits for it gets it.
 type Event struct {

@@ -82,10 +82,3 @@ type Incoming struct {
 	// Provisional marks a notice that stands in for a message. The message itself replaces it, should that arrive.
 	Provisional bool
 }
-
-// Piece is a piece of an account's history, which its phone has announced.
-type Piece struct {
-	ID           string // of the message that announces it
-	Turn         byte   // the lowest is taken first
-	Announcement []byte // as protobuf
-}

@@ -16,14 +16,3 @@ func TestAStoreThatFailedIsUnavailable(t *testing.T) {
 		t.Error("an outage counts as a failed statement")
 	}
 }
-
-func TestPassingStates(t *testing.T) {
-	for state, want := range map[State]bool{
-		NotInitialized: false, Initializing: true, Reconnecting: true, Ready: false, QRRequired: false, AuthFailure: false,
-		DisconnectedRecoverable: true, DisconnectedLogout: false, DisconnectedBanned: false, Error: false,
-	} {
-		if state.Passing() != want {
-			t.Errorf("%s: Passing is %v", state, !want)
-		}
-	}
-}
