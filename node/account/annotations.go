@@ -6,32 +6,32 @@ import (
 	"strings"
 )
 
-// Remarks are what a caller has the event log say of a message. Phones don't see them.
+// Annotations are data that a caller attaches to a message in the event log. Recipients don't see them.
 type Remarks struct {
-	CallbackData string   `json:"callback_data,omitempty"` // repeated in each event about how far the message has got
-	Choices      *Choices `json:"choices,omitempty"`       // the answers that its text offers
+	CallbackData string   `json:"callback_data,omitempty"` // included in each event about the message's delivery state
+	Choices      *Choices `json:"choices,omitempty"`       // the options that the message's text offers
 }
 
-// IsEmpty reports whether there are none.
+// IsEmpty reports whether no annotation is set.
 func (r *Remarks) IsEmpty() bool { return r.CallbackData == "" && r.Choices == nil }
 
-// checkDigits is how many digits at the end of the ID of a message with remarks follow from those before.
+// checkDigits is the length of the checksum that ends the ID of an annotated message.
 const checkDigits = 4
 
-// MarkedID returns the ID of a message with remarks, in place of one that is made at random. Receipts and answers bring IDs alone. By
-// theirs, any node knows which messages to look up in the log, also after the owner has died, and that it need not look up the others.
+// MarkedID turns a random message ID into the ID of an annotated message. Receipts and replies carry only an ID. The
+// mark lets any node, even after a failover, look up only annotated messages in the event log and skip the rest.
 func MarkedID(id string) string {
-	first := id[:len(id)-checkDigits]
-	return first + checkOf(first)
+	prefix := id[:len(id)-checkDigits]
+	return prefix + checksum(prefix)
 }
 
-// IsMarked reports whether an ID is one of MarkedID. One in 65,536 of all others looks like it.
+// IsMarked reports whether id may have come from MarkedID. One in 65,536 other IDs is a false positive.
 func IsMarked(id string) bool {
-	first := id[:max(0, len(id)-checkDigits)]
-	return first != "" && id[len(first):] == checkOf(first)
+	prefix := id[:max(0, len(id)-checkDigits)]
+	return prefix != "" && id[len(prefix):] == checksum(prefix)
 }
 
-func checkOf(first string) string {
-	sum := sha256.Sum256([]byte("remarks:" + first))
+func checksum(prefix string) string {
+	sum := sha256.Sum256([]byte("remarks:" + prefix))
 	return strings.ToUpper(hex.EncodeToString(sum[:checkDigits/2]))
 }

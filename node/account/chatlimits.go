@@ -24,7 +24,7 @@ func (l ChatLimits) End(now time.Time) (end time.Time) {
 	return end
 }
 
-// Codes with which WhatsApp refuses a message that would start a chat.
+// Codes with which WhatsApp rejects a message that would start a chat.
 const (
 	RefusedReachout = 463 // a limit applies, or the recipient accepts no messages from strangers
 	RefusedQuota    = 475 // the quota is used up

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Choices are the answers that the text of a message offers, in the order in which it numbers them.
+// Choices are the numbered options that the text of a message offers, in order.
 type Choices struct {
 	Kind    string   `json:"kind"` // ButtonChoices or ListChoices
 	Options []Option `json:"options"`
@@ -19,30 +19,30 @@ type Choices struct {
 	SharedSince time.Time `json:"-"`
 }
 
-// The kinds of choices. They say how other services show them, and change nothing here.
+// The kinds of choices. A kind records how other services would display the options, and has no effect here.
 const (
 	ButtonChoices = "buttons"
 	ListChoices   = "list"
 )
 
-// Option is one of the answers.
+// Option is one option of a Choices.
 type Option struct {
 	ID          string `json:"id"`
 	Title       string `json:"title"`
-	Description string `json:"description"` // "": none
+	Description string `json:"description"` // optional
 }
 
-// Choice is the answer that somebody has given.
+// Choice is the option that a recipient picked.
 type Choice struct {
 	Kind string `json:"kind"`
 	Option
-	MessageID string `json:"message_id"` // of the question
+	MessageID string `json:"message_id"` // the message that offered the options
 }
 
-// MaxTitle is how many characters the ID and the title of an option may have.
+// MaxTitle is the maximum length of an option's ID and title, in characters.
 const MaxTitle = 256
 
-// Line returns an option as the text of a message offers it.
+// Line formats the option as a numbered line of a message.
 func (o Option) Line(number int) string {
 	if o.Description != "" {
 		return fmt.Sprintf("%d. %s: %s", number, o.Title, o.Description)
@@ -59,8 +59,8 @@ func (c *Choices) Lines() string {
 	return strings.Join(lines, "\n")
 }
 
-// Question is a message with choices that is the last one the account has written in a chat.
+// Question identifies the account's last message in a chat, if that message offers choices.
 type Question struct {
-	MessageID string // "": the last message has none
+	MessageID string // empty if the last message offers none
 	AskedAt   time.Time
 }

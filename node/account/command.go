@@ -1,11 +1,14 @@
 package account
 
-// Command is something that a session does for a caller: a pointer to one of the types below. Session.Do sets its results.
-// Commands, and no other types of this package, are declared in type blocks. That is how a test finds those without a handler.
+// Command is an operation that a session runs for a caller. It is a pointer to a command struct, whose result fields
+// Session.Do sets.
+//
+// Commands are the only types in this package that are declared in type blocks. A test relies on that to find commands
+// without a handler.
 type Command any
 
 type (
-	// SendMessage sends a message, and ends when WhatsApp's server has acknowledged it.
+	// SendMessage sends a message and returns when WhatsApp's server has acknowledged it.
 	SendMessage struct {
 		Message
 		Sent Sent
@@ -17,59 +20,63 @@ type (
 		BodyHash [32]byte
 		Found    bool
 	}
-	// MarkRead marks messages of a chat as read. Sender is their author, needed in a group whose event log doesn't have them.
+	// MarkRead marks messages in a chat as read. Sender is their author, and is required for group messages that aren't
+	// in the event log.
 	MarkRead struct {
 		Chat, Sender string
 		IDs          []string
 	}
-	// ShowTyping shows the people of a chat what the account does there.
+	// ShowTyping shows or clears the account's typing indicator in a chat.
 	ShowTyping struct {
 		Chat  string
 		State Typing
 	}
-	// Check resolves numbers. Contacts are the results in their order. Country is the default country of numbers without a country
-	// code, as two capital letters, or "". Errors are ErrInvalidCountry, a *ThrottledError, a *SpentError, and those of SendMessage.
+	// CheckNumbers looks up phone numbers and sets Contacts to the results, in the same order. Country applies to
+	// numbers without a country code, and is two capital letters or empty. It fails with ErrInvalidCountry, a
+	// *ThrottledError, a *DailyLimitError or an error of SendMessage.
 	Check struct {
 		Numbers  []string
 		Country  string
 		Contacts []Contact
 	}
-	// RenewQR begins a pairing where the account needs one and none is under way.
+	// RenewQR starts pairing if the account needs it and isn't already pairing.
 	RenewQR struct{}
-	// PairByCode makes a code that the user of the phone with this number types in there, in place of scanning a QR code.
+	// PairByCode creates a pairing code, which the user enters on the phone with this number instead of scanning a QR
+	// code.
 	PairByCode struct {
 		Phone   string
 		Pairing Pairing
 	}
-	// AnswerPasskey gives WhatsApp what the account's owner has signed with a passkey, WebAuthn's PublicKeyCredential as JSON.
+	// SubmitPasskey sends WhatsApp the user's passkey signature, a WebAuthn PublicKeyCredential in JSON.
 	AnswerPasskey struct{ Credential []byte }
-	// ConfirmPasskey says that the phone shows the code of the pairing.
+	// ConfirmPasskey confirms that the phone shows the same pairing code.
 	ConfirmPasskey struct{}
-	// Restart makes the session begin again, at once.
+	// Restart restarts the session immediately.
 	Restart struct{}
-	// Start takes a Halt back. A session that is not stopped is left as it is.
+	// Start undoes Halt. It has no effect on a session that isn't stopped.
 	Start struct{}
-	// Halt stops the account until Start or Restart, here and at its next owners.
+	// Halt stops the account until Start or Restart. The account stays stopped if it moves to another node.
 	Halt struct{}
-	// Logout unlinks the account, and deletes its credentials. Confirmed is false where WhatsApp may still have it linked.
+	// Logout unlinks the account and deletes its credentials. Confirmed is false if WhatsApp may still consider the
+	// device linked.
 	Logout struct{ Confirmed bool }
-	// Delete does what Logout does, and has all that is stored of the account deleted soon.
+	// Delete logs the account out and schedules the deletion of all its stored data.
 	Delete struct{ Confirmed bool }
-	// ReadSettings has the session read its settings again.
+	// ReloadSettings makes the session read its settings from the store again.
 	ReadSettings struct{}
-	// Reupload has the account's phone upload a file again that WhatsApp's media hosts don't have at Path any more. Its errors are
-	// ErrPhoneAway, ErrFileGone, if the phone doesn't have it either, and ErrNoFile.
+	// Reupload asks the account's phone to upload a file that WhatsApp's media hosts no longer have at Path. It fails
+	// with ErrPhoneAway, ErrNoFile, or ErrFileGone if the phone doesn't have the file either.
 	Reupload struct {
 		MessageID string `json:"MessageID"`
 		Sender    string `json:"Sender"`
 		Path      string `json:"Path"`
 	}
-	// Upload uploads a file, which can be sent and read by ID for some weeks: a cloudapi.MediaID. How it will be shown is found out by its
-	// content, and can be changed when it is sent. Its errors are those of SendMessage about files.
+	// Upload uploads a file, which callers can then send and read for a few weeks by ID, a cloudapi.MediaID. The file's
+	// type is detected from its content, and a send can override it. Upload fails with the file errors of SendMessage.
 	Upload struct {
 		ID   string
 		File File
 	}
-	// CodeFetched says that a caller has fetched the QR code.
+	// CodeFetched records that a caller fetched the QR code.
 	CodeFetched struct{}
 )

@@ -1,20 +1,20 @@
 package account
 
-// Contact is the WhatsApp account behind a number. Fields are "" where there is nothing, or nothing is known.
+// Contact is the result of looking up a phone number. Fields are empty if they don't exist or are unknown.
 type Contact struct {
-	Input    string // as it was asked for
+	Input    string // the number as the caller gave it
 	Exists   bool
-	Phone    string // digits, as WhatsApp has them
+	Phone    string // digits, in WhatsApp's form of the number
 	LID      string // a JID
-	JID      string // that a message can be sent to
-	Business string // verified name
+	JID      string // the address to send messages to
+	Business string // verified business name
 	Username string
-	Err      error // ErrInvalidRecipient, or why this one was not looked up
+	Err      error // ErrInvalidRecipient, or the reason why this number wasn't looked up
 }
 
-// Person is what an account knows of somebody. Fields are "" where it doesn't.
+// Person is what an account knows about a person. Unknown fields are empty.
 type Person struct {
 	Phone string // digits
 	LID   string // a JID
-	Name  string // in the account's address book, else the one that the person has chosen
+	Name  string // the name in the account's address book, or else the person's own profile name
 }

@@ -6,18 +6,18 @@ import (
 	"time"
 )
 
-// MentionAll among the mentions of a message names every member of its group.
+// MentionAll, in Message.Mentions, mentions every member of the group.
 const MentionAll = "all"
 
-// File is a file to be sent: from a URL, of an earlier message, or as it is.
+// File is a file to send. Its source is a URL, an earlier message, a media ID or Content.
 type File struct {
 	Type     string     `json:"Type"` // image, video, document, sticker, audio or voice
 	URL      string     `json:"URL"`
-	Of       *Reference `json:"Of"`                // nil: of no message
-	OfChat   string     `json:"OfChat"`            // that it came with or went to; "": any
-	MediaID  string     `json:"MediaID,omitempty"` // in place of Of; see package cloudapi
-	Mimetype string     `json:"Mimetype"`          // "": by content
-	Filename string     `json:"Filename"`          // "": a document is named after its URL
+	Of       *Reference `json:"Of"`                // the message whose file to send; optional
+	OfChat   string     `json:"OfChat"`            // the chat of that message; empty matches any chat
+	MediaID  string     `json:"MediaID,omitempty"` // an alternative to Of; see package cloudapi
+	Mimetype string     `json:"Mimetype"`          // detected from the content if empty
+	Filename string     `json:"Filename"`          // if empty, a document is named after its URL
 
 	// Disposition is the Content-Disposition header of the multipart part that held the file. It has the full name, whereas Filename has
 	// only what follows the last slash. It is not part of the request's hash.
@@ -26,19 +26,19 @@ type File struct {
 	// OwnOnly restricts Of and MediaID to files that the account uploaded or sent, because the caller may not read received messages.
 	OwnOnly bool `json:"-"`
 
-	Content io.ReaderAt `json:"-"`      // without a URL and a message
-	Size    int64       `json:"Size"`   // of Content
-	SHA256  [32]byte    `json:"SHA256"` // likewise
+	Content io.ReaderAt `json:"-"`      // set if the file has no other source
+	Size    int64       `json:"Size"`   // size of Content in bytes
+	SHA256  [32]byte    `json:"SHA256"` // hash of Content
 }
 
-// IsMessageID reports whether a text may be the ID of a message.
+// IsMessageID reports whether id has the form of a message ID.
 func IsMessageID(id string) bool {
 	return id != "" && len(id) <= 128 && strings.IndexFunc(id, func(c rune) bool {
 		return !(c >= '0' && c <= '9' || c >= 'A' && c <= 'Z' || c >= 'a' && c <= 'z' || c == '-' || c == '.' || c == ':' || c == '=')
 	}) < 0
 }
 
-// Location is a place on the map.
+// Location is a geographic location.
 type Location struct {
 	Latitude  float64 `json:"Latitude"`
 	Longitude float64 `json:"Longitude"` // degrees
@@ -63,41 +63,41 @@ type Card struct {
 type Poll struct {
 	Name       string   `json:"Name"`
 	Options    []string `json:"Options"`
-	Selectable int      `json:"Selectable"` // most options that one person may choose; 0: any number
+	Selectable int      `json:"Selectable"` // maximum number of options that one person may pick; 0 means no limit
 }
 
-// Reference names a message of the same chat.
+// Reference identifies a message in the same chat.
 type Reference struct {
 	ID     string `json:"ID"`
-	Sender string `json:"Sender"` // phone number or JID; "": as the event log has it
-	Text   string `json:"Text"`   // likewise
+	Sender string `json:"Sender"` // phone number or JID; taken from the event log if empty
+	Text   string `json:"Text"`   // taken from the event log if empty
 
 	// OwnOnly keeps a received file out of a quotation in a group, because the caller may not read received messages.
 	OwnOnly bool `json:"-"`
 }
 
-// Change is what is done to an earlier message.
+// Change modifies an earlier message.
 type Change struct {
 	Kind  ChangeKind `json:"Kind"`
 	Of    Reference  `json:"Of"`
-	Emoji string     `json:"Emoji"` // of a reaction; "" removes it
+	Emoji string     `json:"Emoji"` // for React; empty removes the reaction
 }
 
-// ChangeKind is a kind of change.
+// ChangeKind is the kind of a Change.
 type ChangeKind uint8
 
 // The kinds of changes.
 const (
 	React       ChangeKind = iota
-	Edit                   // the message has a new text
-	Revoke                 // it is deleted for everyone
-	EditCaption            // its file has a new caption
+	Edit                   // replace the text
+	Revoke                 // delete the message for everyone
+	EditCaption            // replace the file's caption
 )
 
-// EditWindow is how long after a message it can be edited. Phones ignore later edits.
+// EditWindow is how long a message can be edited. Phones ignore later edits.
 const EditWindow = 15 * time.Minute
 
-// Typing is what the people of a chat see of the account.
+// Typing is the state of the account's typing indicator in a chat.
 type Typing string
 
 // The values of Typing.

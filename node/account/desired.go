@@ -1,30 +1,31 @@
 package account
 
-// Desired is what an operator wants of an account.
+// Desired is the state that an operator wants an account to be in.
 type Desired string
 
-// What may be wanted. Whoever owns the account next heeds it too.
+// The desired states. They are stored, so they also bind the account's next owner.
 const (
 	Running Desired = "running"
-	Stopped Desired = "stopped" // it is kept, and nothing but an order starts it
-	Deleted Desired = "deleted" // all that is stored of it is to go
+	Stopped Desired = "stopped" // the data is kept, and only a command starts the account
+	Deleted Desired = "deleted" // all of the account's data will be deleted
 )
 
-// Entry is an account as the store has it, for those who do not own it.
+// Record is an account's stored state, which any node can read without owning the account.
 type Entry struct {
 	Cliente     int64
-	Phone       string // "+549...", "" where it is not paired
+	Phone       string // "+549..."; empty if the account isn't paired
 	Desired     Desired
 	Restriction Restriction
-	// Last is what the account's session has said of itself last, in the process Incarnation; "": nothing yet.
+	// Last is the latest snapshot that the session saved, and Incarnation identifies the process that saved it.
+	// Incarnation is empty if there is no snapshot yet.
 	Last        Snapshot
 	Incarnation string
 }
 
-// Queues are what of an account waits, or has come to nothing.
+// Queues counts an account's pending and failed work.
 type Queues struct {
-	Events           int // that a webhook has not had
-	Sends            int // that WhatsApp has not acknowledged
-	DisabledWebhooks int // its own, and those of all accounts
+	Events           int // events not yet delivered to a webhook
+	Sends            int // messages that WhatsApp hasn't acknowledged
+	DisabledWebhooks int // including webhooks for all accounts
 	DeadLetters      int
 }

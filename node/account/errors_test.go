@@ -6,13 +6,13 @@ import (
 	"testing"
 )
 
-// Code treats a failed statement as an outage. Only people are told which of the two it was.
-func TestAStoreThatFailedIsUnavailable(t *testing.T) {
+// Code treats a failed statement like an outage. Only the message distinguishes the two.
+func TestErrStoreFailedMatchesErrStoreUnavailable(t *testing.T) {
 	failed := fmt.Errorf("%w: cause", ErrStoreFailed)
 	if !errors.Is(failed, ErrStoreUnavailable) || !errors.Is(failed, ErrStoreFailed) {
 		t.Errorf("%v", failed)
 	}
 	if errors.Is(ErrStoreUnavailable, ErrStoreFailed) {
-		t.Error("an outage counts as a failed statement")
+		t.Error("ErrStoreUnavailable matches ErrStoreFailed, want no match")
 	}
 }

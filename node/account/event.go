@@ -2,36 +2,36 @@ package account
 
 import "time"
 
-// Event is one thing that happened to an account, as its log has it and as whoever waits for it gets it.
+// Event is something that happened to an account, in the form that the event log stores and subscribers receive.
 type Event struct {
-	ID       string    // "evt_..." and unique: receivers know by it what they have already
-	Sequence int64     // its number in the account's log, from 1 on, with gaps; 0: it passes, and is stored nowhere
+	ID       string    // unique "evt_...", which receivers use to detect duplicates
+	Sequence int64     // position in the account's log, starting at 1, with gaps; 0 for a transient event
 	Name     string    // message, message.ack, session.status, ...
 	At       time.Time // when it happened
-	StoredAt time.Time // by the clock of the owner; what WhatsApp kept for an account that was offline happened long before
-	Node     string    // that was the owner
+	StoredAt time.Time // by the owner's clock; long after At for events that WhatsApp queued while the account was offline
+	Node     string    // the account's owner at the time
 	Epoch    string    // the owner's token, "generation.revision"
 	Payload  []byte    // JSON
-	Message  []byte    // as protobuf; set only by those who look a message up
+	Message  []byte    // protobuf; set only by message lookups
 }
 
-// Passes reports whether the event is told once to whoever listens, and never stored.
+// IsTransient reports whether the event is broadcast without being stored.
 func (e *Event) Passes() bool { return e.Sequence == 0 }
 
-// Ack is how far a message has got that the account has sent.
+// Ack is the delivery state of a message that the account sent.
 type Ack int8
 
-// The acks, in the order in which a message comes by them.
+// The delivery states, in the order in which a message reaches them.
 const (
-	AckError   Ack = -1 // it was refused
-	AckPending Ack = 0  // it is on its way to WhatsApp
-	AckServer  Ack = 1  // WhatsApp has it
-	AckDevice  Ack = 2  // a recipient's device has it
-	AckRead    Ack = 3  // a recipient has read it
-	AckPlayed  Ack = 4  // a recipient has listened to it, or has seen what was to be seen once
+	AckError   Ack = -1 // rejected
+	AckPending Ack = 0  // not yet acknowledged by WhatsApp
+	AckServer  Ack = 1  // accepted by WhatsApp
+	AckDevice  Ack = 2  // delivered to a recipient's device
+	AckRead    Ack = 3  // read by a recipient
+	AckPlayed  Ack = 4  // played by a recipient, or opened if it is a view-once message
 )
 
-// String returns the name that callers know.
+// String returns the state's name in the API.
 func (a Ack) String() string {
 	if a < AckError || a > AckPlayed {
 		return "UNKNOWN"
@@ -39,17 +39,17 @@ func (a Ack) String() string {
 	return [...]string{"ERROR", "PENDING", "SERVER", "DEVICE", "READ", "PLAYED"}[a+1]
 }
 
-// Receipt is the news that messages which the account has sent have got further.
+// Receipt reports a new delivery state for messages that the account sent.
 type Receipt struct {
 	MessageIDs []string
 	Own        string // the account's number, digits
 	Chat       string // JID
-	Phone      string // of the chat's other person, digits; "": a group, or not known
-	LID        string // likewise, a JID
-	By         string // whose receipt it is, a JID without a device; "": WhatsApp's own
-	Group      bool   // the chat has many recipients, who are counted
+	Phone      string // the other person's number, digits; empty for a group or if unknown
+	LID        string // the other person's LID, as a JID; empty for a group or if unknown
+	By         string // the receipt's author, a JID without a device; empty for WhatsApp's server
+	Group      bool   // the chat has several recipients, whose receipts are counted
 	Ack        Ack
-	Code       int       // of WhatsApp's refusal; 0: none
-	Until      time.Time // the end of the limit on new chats that caused the refusal; zero if there is none
+	Code       int       // WhatsApp's error code; 0 if the message wasn't rejected
+	Until      time.Time // the end of the limit on new chats that caused the rejection; zero if there is none
 	At         time.Time
 }

@@ -2,63 +2,63 @@ package account
 
 import "time"
 
-// Group is a group as the account sees it. Fields are zero where WhatsApp doesn't say.
+// Group is a group as the account sees it. Fields that WhatsApp omits are zero.
 type Group struct {
 	ID           string // JID
 	Subject      string
 	Description  string
-	Owner        Someone // who has created it
-	Role         Role    // the account's own; "": it isn't a member
+	Owner        Someone // the group's creator
+	Role         Role    // the account's role; empty if it isn't a member
 	Size         int
-	Announce     bool // only admins write
-	Locked       bool // only admins change the group
-	JoinApproval bool // an admin lets in whoever comes by the link
-	MembersAdd   bool // members add people, too
-	Disappearing int  // seconds that messages last; 0: for good
+	Announce     bool // only admins can write
+	Locked       bool // only admins can change the group
+	JoinApproval bool // an admin must approve people who join by link
+	MembersAdd   bool // all members can add people
+	Disappearing int  // message lifetime in seconds; 0 if messages don't disappear
 	Community    string
 	CreatedAt    time.Time
 	Suspended    bool
-	Members      []Member // nil: not asked for
+	Members      []Member // nil unless requested
 }
 
-// Someone is a person by both addresses; "" where the account doesn't know one.
+// PersonID identifies a person by phone number and LID. Either is empty if the account doesn't know it.
 type Someone struct {
 	Phone string // digits
 	LID   string // a JID
 }
 
-// Role is what a member may do in a group.
+// Role is a member's role in a group.
 type Role string
 
-// The roles. A Creator is an admin whom nobody removes.
+// The roles. The creator is an admin who can't be removed.
 const (
 	IsMember  Role = "member"
 	IsAdmin   Role = "admin"
 	IsCreator Role = "superadmin"
 )
 
-// Member is somebody in a group.
+// Member is a member of a group.
 type Member struct {
 	Someone
 	Role Role
 }
 
-// MemberResult is what became of one person in a change of a group's members.
+// MemberResult is the outcome of a membership change for one person.
 type MemberResult struct {
 	Someone
-	Code   int    // WhatsApp's; 0: it was done, or WhatsApp left the person out
-	Reason string // "": it was done
+	Code   int    // WhatsApp's error code; 0 on success, or if WhatsApp's response omitted the person
+	Reason string // empty on success
 	Invite *Invite
 }
 
-// Invite is how somebody joins a group who can't be added.
+// Invite lets a person who can't be added to a group join it.
 type Invite struct {
-	Code      string // WhatsApp's; it is of use in an Invitation alone
-	MessageID string // of the invitation that was sent; "": none was
+	Code      string // issued by WhatsApp, and usable only in an Invitation
+	MessageID string // the invitation message; empty if none was sent
 	Expires   time.Time
 }
 
-// GroupSettings are what may be set for a group. nil leaves a field as it is.
+// GroupSettings are the changeable settings of a group. A nil field is left unchanged.
 type GroupSettings struct {
 	Subject      *string `json:"Subject"`
 	Description  *string `json:"Description"`
@@ -69,25 +69,25 @@ type GroupSettings struct {
 	Disappearing *int    `json:"Disappearing"` // seconds
 }
 
-// PictureLink is where a picture is.
+// PictureLink is the download link of a profile or group picture.
 type PictureLink struct {
 	URL, ID string
-	Expires time.Time // of URL; zero: not known
+	Expires time.Time // when URL expires; zero if unknown
 }
 
-// What a session does with groups. Groups are named by their JIDs, people as in SendMessage. Errors are those of SendMessage, besides
-// ErrNotAdmin, ErrGroupUnknown, ErrNotInGroup and those that are named here.
+// Group commands. They identify groups by JID, and people as SendMessage does. Besides the errors that a command lists,
+// each can fail with ErrNotAdmin, ErrGroupUnknown, ErrNotInGroup or an error of SendMessage.
 type (
-	// ListGroups reads a page of the account's groups, in the order of their JIDs, from the one after After on.
+	// ListGroups reads a page of the account's groups, ordered by JID and starting after After.
 	ListGroups struct {
 		After       string
 		Limit       int
 		WithMembers bool
-		Refresh     bool // ask WhatsApp again
+		Refresh     bool // query WhatsApp again
 
 		Groups   []Group
-		Next     string // After of the next page; "": this was the last one
-		Complete bool   // WhatsApp has named all groups
+		Next     string // After for the next page; empty on the last page
+		Complete bool   // WhatsApp's list included all groups
 		AsOf     time.Time
 	}
 	// ReadGroup reads one group, with its members.
@@ -95,27 +95,28 @@ type (
 		ID    string
 		Group Group
 	}
-	// CreateGroup creates a group; several times under one Key, it creates one. ErrKeyReused.
+	// CreateGroup creates a group. Repeating it with the same Key creates no second group. It can fail with
+	// ErrKeyReused.
 	CreateGroup struct {
 		Key      string
 		BodyHash [32]byte
 		GroupSettings
 		People []string
-		Invite bool // send an invitation to whoever can only be invited
+		Invite bool // send an invitation to people who can't be added
 
 		Group    Group
 		Results  []MemberResult // in the order of People
 		Replayed bool
 	}
-	// ChangeGroup changes what is set. ErrGroupChanged.
+	// ChangeGroup applies the settings that aren't nil. It can fail with ErrGroupChanged.
 	ChangeGroup struct {
 		ID string
 		GroupSettings
 
 		Group   Group
-		Applied []string // names of the fields, as callers know them, that were changed before an error
+		Applied []string // API names of the fields that were changed before an error
 	}
-	// ChangeMembers adds, removes, promotes or demotes people. ErrGroupFull, ErrKeyReused.
+	// ChangeMembers adds, removes, promotes or demotes people. It can fail with ErrGroupFull or ErrKeyReused.
 	ChangeMembers struct {
 		Key        string
 		BodyHash   [32]byte
@@ -124,42 +125,42 @@ type (
 		Invite     bool
 
 		Results  []MemberResult // in the order of People
-		Replayed bool           // it was done before, under the same key, and nobody was asked for anything again
+		Replayed bool           // the results are those of an earlier request with the same key, which wasn't run again
 	}
-	// ReadPicture finds the picture of a person or a group. ErrNoPicture, ErrPictureHidden.
+	// ReadPicture finds the picture of a person or a group. It can fail with ErrNoPicture or ErrPictureHidden.
 	ReadPicture struct {
 		Of   string
-		Full bool // as large as WhatsApp has it
+		Full bool // request the full-size picture
 
 		Picture PictureLink
 	}
-	// SetPicture gives a group a picture; without a file, it removes it.
+	// SetPicture sets a group's picture, or removes it if File is nil.
 	SetPicture struct {
 		ID        string
 		File      *File
 		PictureID string
 	}
-	// ReadLink reads the code of a group's link.
+	// ReadLink reads the code of a group's invite link.
 	ReadLink struct{ ID, Code string }
-	// RenewLink revokes a group's link, and sets the code of the next.
+	// RenewLink revokes a group's invite link, and sets Code to that of the new link.
 	RenewLink struct{ ID, Code string }
-	// PreviewGroup reads the group behind a link's code. ErrInviteRevoked.
+	// PreviewGroup reads the group that an invite code leads to. It can fail with ErrInviteRevoked.
 	PreviewGroup struct {
 		Code  string
 		Group Group
 	}
-	// JoinGroup joins a group by a link's code. ErrInviteRevoked, ErrGroupFull.
+	// JoinGroup joins a group by an invite code. It can fail with ErrInviteRevoked or ErrGroupFull.
 	JoinGroup struct {
 		Code    string
 		ID      string
-		Waiting bool // for an admin
+		Waiting bool // an admin has yet to approve the request
 	}
-	// ListRequests reads who asks to join a group.
+	// ListRequests reads a group's pending join requests.
 	ListRequests struct {
 		ID       string
 		Requests []JoinRequest
 	}
-	// DecideRequests lets people into a group who ask to join, or turns them away.
+	// DecideRequests approves or rejects join requests.
 	DecideRequests struct {
 		ID      string
 		People  []string
@@ -170,7 +171,7 @@ type (
 	LeaveGroup struct{ ID string }
 )
 
-// JoinRequest is somebody who waits for a group's admin.
+// JoinRequest is a request to join a group that awaits an admin's approval.
 type JoinRequest struct {
 	Someone
 	At time.Time

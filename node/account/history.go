@@ -1,8 +1,8 @@
 package account
 
-// Piece is a piece of an account's history, which its phone has announced.
+// HistoryChunk is a chunk of an account's history that its phone has announced.
 type Piece struct {
-	ID           string // of the message that announces it
-	Turn         byte   // the lowest is taken first
-	Announcement []byte // as protobuf
+	ID           string // ID of the announcing message
+	Turn         byte   // chunks with lower values are processed first
+	Announcement []byte // protobuf
 }

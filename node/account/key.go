@@ -5,14 +5,14 @@ import (
 	"time"
 )
 
-// Key is an API key that all nodes take.
+// Key is an API key that is stored in the database, so all nodes accept it.
 type Key struct {
 	Name    string
-	Grants  string // its line in a keys file, which has its hash
+	Grants  string // the key's line in the format of a keys file, including its hash
 	Expires time.Time
 	Created time.Time
-	Used    time.Time // a minute behind; zero: never
+	Used    time.Time // last use, up to a minute behind; zero if never used
 }
 
-// ErrNameTaken means that there is a key of that name.
+// ErrNameTaken means that a key with that name already exists.
 var ErrNameTaken = errors.New("a key of that name exists")

@@ -2,10 +2,10 @@ package account
 
 import "time"
 
-// WhatsApp's own limits of linked devices. It unlinks them after these times, and they have to be paired anew.
+// WhatsApp unlinks a device after these times, and the account must then be paired again.
 const (
-	// IdleLimit is how long a device may stay away.
+	// MaxDeviceOffline is how long a linked device may stay offline.
 	IdleLimit = 30 * 24 * time.Hour
-	// PhoneLimit is how long the account's phone may. Nobody tells linked devices whether it is there.
+	// MaxPhoneOffline is how long the account's phone may stay offline. Linked devices can't see whether it is online.
 	PhoneLimit = 14 * 24 * time.Hour
 )

@@ -2,83 +2,84 @@ package account
 
 import "time"
 
-// Message is what a caller asks to be sent: a text, or the one of File, Location, Contacts, Poll, Change and Invitation that is set.
+// Message is a message that a caller wants to send. It is a text unless one of File, Location, Contacts, Poll, Change
+// and Invitation is set. Its JSON encoding is hashed for idempotency keys.
 type Message struct {
 	To       string    `json:"To"`   // a phone number or a JID, see ParseRecipient in node/session/internal/addr
-	Text     string    `json:"Text"` // of a file its caption
+	Text     string    `json:"Text"` // the caption, if File is set
 	File     *File     `json:"File"`
 	Location *Location `json:"Location"`
 	Contacts []Card    `json:"Contacts"`
 	Poll     *Poll     `json:"Poll"`
-	Change   *Change   `json:"Change"` // of an earlier message
+	Change   *Change   `json:"Change"` // modifies an earlier message
 
-	Invitation *Invitation `json:"Invitation,omitempty"` // else keys of the release before would stand for other bodies
+	Invitation *Invitation `json:"Invitation,omitempty"` // omitted if nil, so that hashes stored without this field still match
 
 	ReplyTo  *Reference     `json:"ReplyTo"`
 	Mentions []string       `json:"Mentions"` // phone numbers, JIDs or MentionAll
-	Expires  *time.Duration `json:"Expires"`  // how long it lasts; nil: as its chat is set
-	Typing   time.Duration  `json:"Typing"`   // for which its recipients see that it is being typed
-	Named    bool           `json:"Named"`    // Sent is to name the chat
+	Expires  *time.Duration `json:"Expires"`  // lifetime of a disappearing message; nil uses the chat's timer
+	Typing   time.Duration  `json:"Typing"`   // how long to show the typing indicator before sending
+	Named    bool           `json:"Named"`    // set the chat's addresses in Sent
 	Remarks
 
 	Key      string        `json:"Key"`      // idempotency key
-	BodyHash [32]byte      `json:"BodyHash"` // of all above: a key stands for one body
-	Patience time.Duration `json:"Patience"` // how long it may wait for its account's pace
+	BodyHash [32]byte      `json:"BodyHash"` // hash of the fields above Key; a key is valid for only one body
+	Patience time.Duration `json:"Patience"` // how long the message may wait for the account's send pace
 }
 
-// IsPlain reports whether a message is a text and nothing more.
+// IsPlain reports whether the message has only a text and no options.
 func (m *Message) IsPlain() bool {
 	return m.File == nil && m.Location == nil && m.Contacts == nil && m.Poll == nil && m.Change == nil && m.Invitation == nil &&
 		m.ReplyTo == nil && m.Mentions == nil && m.Expires == nil && m.Typing == 0 && m.Remarks.IsEmpty()
 }
 
-// Invitation lets the recipient into a group, to which nobody can add them.
+// Invitation invites the recipient to a group to which they can't be added.
 type Invitation struct {
 	Group   string    `json:"Group"`
-	Subject string    `json:"Subject"` // JID, and name
+	Subject string    `json:"Subject"` // the group's name
 	Code    string    `json:"Code"`
 	Expires time.Time `json:"Expires"`
 }
 
-// Sent is a message that WhatsApp has acknowledged.
+// Sent describes a message that WhatsApp has acknowledged.
 type Sent struct {
-	Replayed  bool // it was sent before, under the same key
+	Replayed  bool // an earlier request with the same key sent the message
 	MessageID string
 	Timestamp time.Time
 
-	Chat       string // JID that a message can be sent to; "" unless Message.Named
-	Phone, LID string // of the other person there; "" if unknown, and in a group
+	Chat       string // the JID to send messages to; empty unless Message.IncludeChat is set
+	Phone, LID string // the other person in the chat; empty for a group or if unknown
 }
 
-// Send is the record of a message under its key. It is stored before the message leaves.
+// Send is the record of an outgoing message under its idempotency key. It is stored before the message is sent.
 type Send struct {
 	Key       string
-	MessageID string // WhatsApp's
+	MessageID string // WhatsApp's message ID
 	BodyHash  [32]byte
-	Done      bool      // WhatsApp has acknowledged it
-	Timestamp time.Time // of the acknowledgement; zero until Done
-	Begun     time.Time // when it was stored; set only in the list of open sends
-	// Event is the payload, as JSON, of the event that is stored with the send. "": there is none, as in what was read from
-	// the store.
+	Done      bool      // WhatsApp has acknowledged the message
+	Timestamp time.Time // time of the acknowledgement; zero until Acked
+	Begun     time.Time // when the record was stored; set only in the list of unconfirmed sends
+	// Event is the JSON payload of the event that is stored with the send. It is empty if there is no event, and in
+	// records that were read from the store.
 	Event     string
 	EventName string
-	// Remarks are in the event, too. Chat has the addresses of the chat, of which the first names it, and the second may be "". Both are set
-	// like Event.
+	// Annotations are also part of the event. Chat holds the chat's primary address and an optional second one. Both
+	// fields are set only when Event is.
 	Remarks Remarks
 	Chat    [2]string
 }
 
-// Incoming is an event that WhatsApp delivered: a message, or what happened to one.
+// Incoming is an event that WhatsApp delivered, such as a message or a change to one.
 type Incoming struct {
-	MessageID string // its sender has chosen it; a call's ID
+	MessageID string // chosen by the sender; for a call, the call's ID
 	Chat      string // JID
 	Sender    string // JID
-	SenderAlt string // the sender's other address, where it is known: of phone number and LID
+	SenderAlt string // the sender's other address (phone number or LID), if known
 	Timestamp time.Time
 	Event     string // message, message.edited, ...
 	Kind      string // text, image, ...
 	JSON      []byte // the event's payload
-	Payload   []byte // the message as protobuf; nil: there is none
-	// Provisional marks a notice that stands in for a message. The message itself replaces it, should that arrive.
+	Payload   []byte // the message as protobuf; nil if there is none
+	// Provisional marks a placeholder for a message. If the message arrives later, it replaces the placeholder.
 	Provisional bool
 }

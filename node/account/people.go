@@ -2,33 +2,34 @@ package account
 
 import "time"
 
-// What a session does with people, who are named as in SendMessage. Errors are those of SendMessage, and those that are named here.
+// Commands about people, who are identified as in SendMessage. Besides the errors that a command lists, each can fail
+// with an error of SendMessage.
 type (
-	// ReadAbout reads what somebody says about themselves.
+	// ReadAbout reads a person's "about" text.
 	ReadAbout struct {
 		Of string
 
 		Text   string
 		Since  time.Time
-		Hidden bool // from this account
+		Hidden bool // the person hides the text from this account
 	}
-	// Block keeps somebody from writing to the account and calling it, or ends that.
+	// Block blocks or unblocks a person's messages and calls.
 	Block struct {
 		Who string
 		End bool
 	}
-	// ListBlocked reads whom the account has blocked.
+	// ListBlocked reads the account's blocklist.
 	ListBlocked struct{ People []Someone }
-	// ForgetPerson deletes what is stored of somebody: messages, files, names, and deliveries to webhooks.
+	// ForgetPerson deletes the data that is stored about a person: messages, files, names and webhook deliveries.
 	ForgetPerson struct{ Who string }
-	// RejectCall rejects a call that rings. ErrNoCall.
+	// RejectCall rejects a ringing call. It can fail with ErrNoCall.
 	RejectCall struct{ ID string }
 )
 
-// KnownContact is somebody whom an account knows, with the names that it has for them; "" where there is none.
+// KnownContact is a person whom an account knows. Unknown names are empty.
 type KnownContact struct {
 	Someone
 	Name         string // in the account's address book
-	PushName     string // the person's own choice
-	BusinessName string // as WhatsApp has verified it
+	PushName     string // the person's own profile name
+	BusinessName string // verified by WhatsApp
 }

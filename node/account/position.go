@@ -2,15 +2,15 @@ package account
 
 import "time"
 
-// Position is an event's place among those of all clientes, which are in the order in which they were stored. Where only Time is
-// set, it stands before all events of that moment.
+// Position locates an event among the events of all accounts, which are ordered by the time they were stored. A
+// Position with only Time set precedes all events with that time.
 type Position struct {
 	Time     time.Time // by the database's clock, to the microsecond
 	Cliente  int64
 	Sequence int64
 }
 
-// Placed is an event of any cliente.
+// PositionedEvent is an event of any account, with its position.
 type Placed struct {
 	Position
 	Event

@@ -5,37 +5,37 @@ import (
 	"time"
 )
 
-// FileRecord says where the file of a message is at WhatsApp.
+// FileRecord holds what is needed to download a message's file from WhatsApp.
 type FileRecord struct {
 	MessageID string
 	Chat      string // JID
 	Sender    string // JID
-	Mine      bool   // the account has sent it
+	Mine      bool   // the account sent the message
 	At        time.Time
-	Message   []byte // the part of the message that has the file, with its path and keys, as protobuf
+	Message   []byte // the part of the message that holds the file's path and keys, as protobuf
 	KeepFirst bool   // do not replace a record with the same ID and sender; not stored
 }
 
-// FileOf names the file of a message.
+// FileRef identifies the file of a message.
 type FileOf struct {
 	MessageID string
-	Sender    string // JID; "": the account itself, otherwise the first sender of a message with this ID
-	Chat      string // JID; "": any
+	Sender    string // JID; if empty, the account itself, or else the first sender of a message with this ID
+	Chat      string // JID; empty matches any chat
 	Upload    bool   // MessageID is the media ID of an upload, so a received file must not match
 }
 
-// Received is a file that came with a message.
+// ReceivedFile is the open file of a message. The caller must close it.
 type Received struct {
 	io.ReaderAt
-	Release  func() error // is called by Close; nil: nothing is
+	Release  func() error // called by Close; optional
 	Size     int64        // bytes
 	SHA256   string       // hexadecimal
-	Mimetype string       // as its sender says
-	Filename string       // likewise; "": none
-	Shown    bool         // browsers may show it, rather than store it
+	Mimetype string       // as declared by the sender
+	Filename string       // as declared by the sender; may be empty
+	Shown    bool         // browsers may display the file instead of downloading it
 }
 
-// Close ends the reading.
+// Close releases the file.
 func (r *Received) Close() error {
 	if r.Release == nil {
 		return nil
@@ -43,8 +43,8 @@ func (r *Received) Close() error {
 	return r.Release()
 }
 
-// GoneError means that WhatsApp's media hosts have a file no longer, and that the account's phone may upload it again when it is asked so.
-// errors.Is takes it for ErrFileGone.
+// GoneError means that WhatsApp's media hosts no longer have a file, but that the account's phone may upload it again
+// in response to Command. It matches ErrFileGone.
 type GoneError struct{ Ask Reupload }
 
 func (*GoneError) Error() string { return ErrFileGone.Error() }

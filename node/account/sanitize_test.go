@@ -5,8 +5,7 @@ import (
 	"testing"
 )
 
-// Callers learn what is wrong, and not how a node is built.
-func TestFaultC10Discreet(t *testing.T) {
+func TestSanitizeKeepsTheCauseAndHidesTheDeployment(t *testing.T) {
 	for text, want := range map[string]string{
 		"failed to connect to `user=sm database=prod`: 10.1.2.3:5432 (pg.internal): dial error: dial tcp 10.1.2.3:5432: connect: connection " +
 			"refused": "connection refused",
@@ -30,11 +29,11 @@ func TestFaultC10Discreet(t *testing.T) {
 	} {
 		got := Discreet(text)
 		if !strings.Contains(got, want) {
-			t.Errorf("%q becomes %q, want %q in it", text, got, want)
+			t.Errorf("Sanitize(%q) = %q, want it to contain %q", text, got, want)
 		}
 		for _, secret := range []string{"internal", "sm", "prod", "secret", "10.", "fd00", "7001", "5432", "/var", "2379"} {
 			if strings.Contains(strings.ReplaceAll(got, "i/o", ""), secret) {
-				t.Errorf("%q becomes %q, which tells %q", text, got, secret)
+				t.Errorf("Sanitize(%q) = %q, which reveals %q", text, got, secret)
 			}
 		}
 	}
@@ -46,7 +45,7 @@ func TestFaultC10Discreet(t *testing.T) {
 		"CODE: what went wrong at 2026-11-29T03:20:52Z",
 	} {
 		if got := Discreet(text); got != text {
-			t.Errorf("%q becomes %q", text, got)
+			t.Errorf("Sanitize(%q) = %q, want no change", text, got)
 		}
 	}
 }

@@ -11,30 +11,31 @@ import (
 	"unicode/utf8"
 )
 
-// Settings are what may be set for one account. The zero value of a field stands for what the node does by itself.
+// Settings are the settings of one account. A zero field selects the node's default.
 type Settings struct {
-	Proxy string `json:"proxy,omitempty"` // URL of the way to WhatsApp, with its password
-	// ProxyTrusted says that an operator has set Proxy, so that it may have an address that is not public.
+	Proxy string `json:"proxy,omitempty"` // URL of the proxy for connections to WhatsApp, including its password
+	// ProxyTrusted means that an operator set Proxy, so it may have a private address.
 	ProxyTrusted bool `json:"proxy_trusted,omitempty"`
 
-	DeviceName  string `json:"device_name,omitempty"`  // that the phone shows, from the next pairing on
-	RejectCalls bool   `json:"reject_calls,omitempty"` // callers hear that the account is busy
-	// RejectCallsText is then sent to them, once an hour at most; "": nothing is.
+	DeviceName  string `json:"device_name,omitempty"`  // shown on the phone; takes effect at the next pairing
+	RejectCalls bool   `json:"reject_calls,omitempty"` // callers get a busy signal
+	// RejectCallsText, if set, is sent to a rejected caller at most once an hour.
 	RejectCallsText string `json:"reject_calls_text,omitempty"`
 
-	MarkRead bool   `json:"mark_read,omitempty"`    // what comes in is marked as read once it is stored
-	SendPace int    `json:"send_pace_ms,omitempty"` // least time between two messages
-	History  string `json:"history,omitempty"`      // HistoryNone, HistoryRecent: what to take of the old chats at a pairing
+	MarkRead bool   `json:"mark_read,omitempty"`    // mark incoming messages as read once they are stored
+	SendPace int    `json:"send_pace_ms,omitempty"` // minimum time between two messages, in milliseconds
+	History  string `json:"history,omitempty"`      // which old chats to import at pairing: HistoryNone or HistoryRecent
 
-	// These are stored apart, as nodes of the release before would drop them from the JSON.
-	Online  bool   `json:"-"` // contacts see the account online, and its phone does not notify its owner
-	Watched string `json:"-"` // JIDs of the people whose presence it follows, separated by spaces
+	// The fields below are stored separately, because nodes of an older release would drop them from the JSON.
+	Online  bool   `json:"-"` // contacts see the account as online, and its phone shows no notifications
+	Watched string `json:"-"` // space-separated JIDs of the people whose presence the account subscribes to
 }
 
-// MostWatched is how many people's presence an account may follow.
+// MaxWatched is the maximum number of presence subscriptions per account.
 const MostWatched = 500
 
-// Watch begins or ends to follow the presence of a person. It fails with ErrInvalidSetting where there are too many.
+// Watch adds or removes a subscription to a person's presence. It fails with ErrInvalidSetting if MaxWatched would be
+// exceeded.
 func (s *Settings) Watch(jid string, follow bool) error {
 	people := strings.Fields(s.Watched)
 	at := slices.Index(people, jid)
@@ -52,39 +53,39 @@ func (s *Settings) Watch(jid string, follow bool) error {
 	return nil
 }
 
-// What may be taken of old chats. "" stands for none.
+// Values of Settings.History. An empty value means HistoryNone.
 const (
 	HistoryNone   = "none"
 	HistoryRecent = "recent"
 )
 
-// ErrInvalidSetting means that a setting cannot be what it is to be.
+// ErrInvalidSetting means that a setting has an invalid value.
 var ErrInvalidSetting = errors.New("invalid setting")
 
 const (
-	// longestName is how many characters a phone shows of a device's name.
-	longestName = 50
-	// longestReply is how many characters the text to rejected callers may have.
-	longestReply = 4096
-	// MostPace is the longest time between two messages that may be set.
+	// maxDeviceName is the number of characters of a device name that a phone shows.
+	maxDeviceName = 50
+	// maxRejectText is the maximum length of RejectCallsText, in characters.
+	maxRejectText = 4096
+	// MaxSendPace is the largest send pace that can be set.
 	MostPace = time.Hour
 )
 
-// Check returns an error that wraps ErrInvalidSetting and says what is wrong.
+// Check validates the settings. Its error wraps ErrInvalidSetting and describes the problem.
 func (s *Settings) Check() error {
 	if _, err := ParseProxy(s.Proxy); s.Proxy != "" && err != nil {
 		return err
 	}
-	if utf8.RuneCountInString(s.DeviceName) > longestName || !utf8.ValidString(s.DeviceName) {
-		return fmt.Errorf("%w: device_name has %d characters at most", ErrInvalidSetting, longestName)
+	if utf8.RuneCountInString(s.DeviceName) > maxDeviceName || !utf8.ValidString(s.DeviceName) {
+		return fmt.Errorf("%w: device_name has %d characters at most", ErrInvalidSetting, maxDeviceName)
 	}
 	for _, r := range s.DeviceName {
 		if unicode.IsControl(r) {
 			return fmt.Errorf("%w: device_name has a control character", ErrInvalidSetting)
 		}
 	}
-	if utf8.RuneCountInString(s.RejectCallsText) > longestReply {
-		return fmt.Errorf("%w: reject_calls_text has %d characters at most", ErrInvalidSetting, longestReply)
+	if utf8.RuneCountInString(s.RejectCallsText) > maxRejectText {
+		return fmt.Errorf("%w: reject_calls_text has %d characters at most", ErrInvalidSetting, maxRejectText)
 	}
 	if s.SendPace < 0 || s.SendPace > int(MostPace.Milliseconds()) {
 		return fmt.Errorf("%w: send_pace_ms is from 0 to %d", ErrInvalidSetting, MostPace.Milliseconds())
@@ -96,8 +97,8 @@ func (s *Settings) Check() error {
 	return fmt.Errorf("%w: history is %q or %q", ErrInvalidSetting, HistoryNone, HistoryRecent)
 }
 
-// ParseProxy reads the URL of a proxy: socks5://HOST:PORT or http://HOST:PORT, with USER:PASSWORD@ before the host where the proxy
-// asks for them. Its error wraps ErrInvalidSetting and has no password in it.
+// ParseProxy parses a proxy URL: socks5://HOST:PORT or http://HOST:PORT, optionally with USER:PASSWORD@ before the
+// host. Its error wraps ErrInvalidSetting and never contains the password.
 func ParseProxy(text string) (*url.URL, error) {
 	u, err := url.Parse(text)
 	if err != nil || !slices.Contains([]string{"socks5", "socks5h", "http"}, u.Scheme) || u.Hostname() == "" || !isPort(u.Port()) ||
@@ -109,13 +110,13 @@ func ParseProxy(text string) (*url.URL, error) {
 		return nil, fmt.Errorf("%w: proxy is socks5://HOST:PORT or http://HOST:PORT, with USER:PASSWORD@ before the host if need be",
 			ErrInvalidSetting)
 	}
-	if u.Scheme == "socks5h" { // curl's word for a proxy that looks up the names, as all do here
+	if u.Scheme == "socks5h" { // curl's scheme for a proxy that resolves host names, which is always the case here
 		u.Scheme = "socks5"
 	}
 	return u, nil
 }
 
-// ShownProxy returns a proxy's URL without its password.
+// RedactProxy returns a proxy URL with its password masked.
 func ShownProxy(proxy string) string {
 	u, err := url.Parse(proxy)
 	if err != nil {

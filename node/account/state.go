@@ -7,10 +7,10 @@ import (
 	"session-manager/node/codes"
 )
 
-// State is one of the nine states that callers know, or NotInitialized.
+// State is a session's state as the API reports it.
 type State string
 
-// The states. NotInitialized is that of an account without a session.
+// The states. NotInitialized is the state of an account without a session.
 const (
 	NotInitialized          State = "NOT_INITIALIZED"
 	Initializing            State = "INITIALIZING"
@@ -24,7 +24,7 @@ const (
 	Error                   State = "ERROR"
 )
 
-// IsKnown says whether there is such a state.
+// IsKnown reports whether s is a valid state.
 func (s State) IsKnown() bool {
 	switch s {
 	case NotInitialized, Initializing, Reconnecting, Ready, QRRequired, AuthFailure, DisconnectedRecoverable, DisconnectedLogout,
@@ -34,61 +34,66 @@ func (s State) IsKnown() bool {
 	return false
 }
 
-// Passing says whether a session leaves the state by itself, soon.
+// IsTransitional reports whether a session soon leaves the state without intervention.
 func (s State) Passing() bool {
 	return s == Initializing || s == Reconnecting || s == DisconnectedRecoverable
 }
 
-// Snapshot is a session at one moment. A zero time means never. It is stored as JSON without what is zero: any node reads those of
-// hundreds of accounts at once.
+// Snapshot is the state of a session at one moment. A zero time means never. Snapshots are stored as JSON, and zero
+// fields are omitted because any node may read hundreds of them for one request.
 type Snapshot struct {
 	State State `json:"State,omitzero"`
-	// the state is about to be known: the account is being read, or a request has woken the session
+	// Pending means that the state will be known shortly: the account is being loaded, or a request has woken the
+	// session.
 	Pending bool `json:"Pending,omitzero"`
-	// the session is over, or about to be: the account's next owner is to be asked
+	// Ending means that the session has ended or is about to, so requests should go to the account's next owner.
 	Ending bool `json:"Ending,omitzero"`
-	// when the session entered a Passing state; it stays when one such state follows another
+	// Since is when the session entered a transitional state. It doesn't change between consecutive transitional
+	// states.
 	Since          time.Time `json:"Since,omitzero"`
-	Stopped        bool      `json:"Stopped,omitzero"`  // by an order, until another one
-	Attempts       int       `json:"Attempts,omitzero"` // reconnections that failed since the last steady connection, up to a limit
+	Stopped        bool      `json:"Stopped,omitzero"`  // stopped by a command, until another command starts it
+	Attempts       int       `json:"Attempts,omitzero"` // failed reconnections since the last stable connection, capped
 	QR             string    `json:"QR,omitzero"`       // the raw code, in QRRequired
 	QRExpires      time.Time `json:"QRExpires,omitzero"`
 	QRGenerated    time.Time `json:"QRGenerated,omitzero"`
 	ConnectedAt    time.Time `json:"ConnectedAt,omitzero"`
 	DisconnectedAt time.Time `json:"DisconnectedAt,omitzero"`
-	OfflineSince   time.Time `json:"OfflineSince,omitzero"` // when a paired account was connected last; zero: it is connected
-	Phone          string    `json:"Phone,omitzero"`        // "+549...", "" before the account is paired
-	LID            string    `json:"LID,omitzero"`          // digits, "" while it is not known
-	Name           string    `json:"Name,omitzero"`         // the account's owner has chosen it
-	Pairing        Pairing   `json:"Pairing,omitzero"`      // in QRRequired, where it is not by a QR code
-	// WhatsApp may still have the last device linked: it has not confirmed its logout
+	OfflineSince   time.Time `json:"OfflineSince,omitzero"` // when a paired account was last connected; zero while it is connected
+	Phone          string    `json:"Phone,omitzero"`        // "+549..."; empty until the account is paired
+	LID            string    `json:"LID,omitzero"`          // digits; empty if unknown
+	Name           string    `json:"Name,omitzero"`         // the account's profile name
+	Pairing        Pairing   `json:"Pairing,omitzero"`      // set in QRRequired if the pairing doesn't use a QR code
+	// Unconfirmed means that WhatsApp didn't confirm the last logout, so the device may still be linked.
 	Unconfirmed bool        `json:"Unconfirmed,omitzero"`
 	Restriction Restriction `json:"Restriction,omitzero"`
 	LastError   ErrorInfo   `json:"LastError,omitzero"`
-	// why the last device was unlinked or refused; zero: the account is linked, or never was
+	// Unlinked is why the last device was unlinked or rejected. It is zero if the account is linked or never was.
 	Unlinked  ErrorInfo `json:"Unlinked,omitzero"`
-	LastPhone string    `json:"LastPhone,omitzero"` // the number of that device, as in Phone
-	Fetches   int       `json:"Fetches,omitzero"`   // how often callers have fetched the QR code of a new account, up to FewFetches
+	LastPhone string    `json:"LastPhone,omitzero"` // that device's number, formatted like Phone
+	Fetches   int       `json:"Fetches,omitzero"`   // how often callers fetched a new account's QR code, capped at ConfirmingFetches
 }
 
-// LastOnline returns when the account was connected last; zero: it is connected, as far as is known, or that is not known.
+// LastOnline returns when the account was last connected. It returns the zero time if the account is connected or the
+// time is unknown.
 func (s *Snapshot) LastOnline() time.Time {
-	if s.OfflineSince.IsZero() && s.Stopped { // a node of 700ff08 has stored it
+	if s.OfflineSince.IsZero() && s.Stopped { // release 700ff08 stored snapshots without OfflineSince
 		return s.DisconnectedAt
 	}
 	return s.OfflineSince
 }
 
-// FewFetches is how often the QR code of a new account has been fetched when it is no typing error any more.
+// ConfirmingFetches is the number of QR code fetches after which a new account is no longer considered a typo.
 const FewFetches = 2
 
-// IsGuess reports whether nobody may mean the account: its number was in some request, and its QR code wasn't fetched again.
+// IsTentative reports whether the account may have been created by mistake: a request named its ID, but its QR code
+// wasn't fetched repeatedly.
 func (s *Snapshot) IsGuess() bool {
-	begun := s.State == Initializing || s.State == QRRequired || s.State == NotInitialized && s.LastError.Code == CodeInterrupted
-	return begun && s.Phone == "" && !s.Stopped && s.Fetches < FewFetches && s.Unlinked.Code == "" && s.Pairing.Method == ""
+	unpaired := s.State == Initializing || s.State == QRRequired || s.State == NotInitialized && s.LastError.Code == CodeInterrupted
+	return unpaired && s.Phone == "" && !s.Stopped && s.Fetches < FewFetches && s.Unlinked.Code == "" && s.Pairing.Method == ""
 }
 
-// Trouble returns the last error, or else why the account was unlinked.
+// Problem returns the last error or, if there is none and the session isn't ready, the reason why the account was
+// unlinked.
 func (s *Snapshot) Trouble() ErrorInfo {
 	if s.LastError.Code == "" && s.State != Ready {
 		return s.Unlinked
@@ -96,69 +101,72 @@ func (s *Snapshot) Trouble() ErrorInfo {
 	return s.LastError
 }
 
-// Pairing is how a device is being linked in another way than by a QR code.
+// Pairing describes a pairing in progress that doesn't use a QR code.
 type Pairing struct {
-	Method  string    `json:"Method,omitzero"`  // ByPhoneCode, ByPasskey; "": there is none
-	Stage   string    `json:"Stage,omitzero"`   // of ByPasskey: StageChallenge, StageConfirm, StageLinking
-	Request string    `json:"Request,omitzero"` // in StageChallenge, to sign: WebAuthn's PublicKeyCredentialRequestOptions as JSON
-	Code    string    `json:"Code,omitzero"`    // that the phone's user types in, or compares with the phone's; a secret, as Request is
-	Expires time.Time `json:"Expires,omitzero"` // when it has to be begun again
+	Method  string    `json:"Method,omitzero"`  // ByPhoneCode or ByPasskey; empty if there is no such pairing
+	Stage   string    `json:"Stage,omitzero"`   // for ByPasskey: StageChallenge, StageConfirm or StageLinking
+	Request string    `json:"Request,omitzero"` // in StageChallenge, the WebAuthn PublicKeyCredentialRequestOptions to sign, as JSON
+	Code    string    `json:"Code,omitzero"`    // the code that the user enters on the phone or compares with it; secret, like Request
+	Expires time.Time `json:"Expires,omitzero"` // when the pairing must start over
 }
 
-// WantsPasskey reports whether the account's owner has a step to do with a passkey.
+// WantsPasskey reports whether the pairing is waiting for the user to complete a passkey step.
 func (p Pairing) WantsPasskey() bool { return p.Method == ByPasskey && p.Stage != StageLinking }
 
-// Interrupted says that a pairing has to be begun again.
+// Interrupted reports that pairing must start over.
 var Interrupted = ErrorInfo{CodeInterrupted, "the pairing was interrupted before the account was linked: begin it again"}
 
-// LoggedOut is why an account is unlinked that an order has logged out.
+// LoggedOut is the value of Snapshot.Unlinked after a Logout command.
 var LoggedOut = ErrorInfo{codes.LoggedOut.Name, "the account was logged out by an order"}
 
-// CodeInterrupted is the code of an ErrorInfo: a pairing, by whatever means, has to be begun again.
+// CodeInterrupted is the ErrorInfo code for a pairing of any method that must start over.
 var CodeInterrupted = codes.PairingStopped.Name
 
-// What a Pairing may be.
+// The methods and stages of a Pairing.
 const (
 	ByPhoneCode    = "code"
 	ByPasskey      = "passkey"
 	StageChallenge = "challenge"
 	StageConfirm   = "confirm"
-	StageLinking   = "linking" // nobody has anything to do
+	StageLinking   = "linking" // no user action is needed
 )
 
-// ErrorInfo is the last thing that went wrong with a session, in words for people.
+// ErrorInfo describes a session's error to API callers.
 type ErrorInfo struct {
 	Code    string `json:"Code"`
 	Message string `json:"Message"`
 }
 
-// The codes of an ErrorInfo that say what a session waits for.
+// ErrorInfo codes that show what a session is waiting for.
 var (
-	CodeStoreUnavailable = codes.StoreUnavailable.Name // the credential store
-	CodeStoreFailed      = codes.StoreFailed.Name      // likewise: it answers, but with an error that is not foreseen
-	CodeUnreachable      = codes.ConnectFailed.Name    // a way from this node to WhatsApp
-	CodeProxy            = codes.ProxyFailed.Name      // likewise, by the proxy that is set for the account
+	CodeStoreUnavailable = codes.StoreUnavailable.Name // the store is unavailable
+	CodeStoreFailed      = codes.StoreFailed.Name      // the store is reachable but returned an unexpected error
+	CodeUnreachable      = codes.ConnectFailed.Name    // this node can't reach WhatsApp
+	CodeProxy            = codes.ProxyFailed.Name      // the account's proxy can't reach WhatsApp
 )
 
-// Restriction is what WhatsApp has put on an account for good, as far as we know: nothing is paired until
-// somebody orders it. The zero value is none.
+// Restriction is a ban that, as far as is known, is permanent. A restricted account isn't paired again without an
+// explicit command. The zero value means no restriction.
 type Restriction struct {
-	Code   int       `json:"Code,omitzero"` // of WhatsApp's refusal: 403, 406
+	Code   int       `json:"Code,omitzero"` // WhatsApp's error code: 403 or 406
 	Reason string    `json:"Reason,omitzero"`
 	Since  time.Time `json:"Since,omitzero"`
 }
 
-// Session is a running session, as callers' requests use it. router/api's errorTable says what follows from its errors.
+// Session is a running session, as the router uses it. The errorTable in router/api maps its errors to responses.
 type Session interface {
-	// Wake says that somebody asks for the account. That ends a rest whose state has been told, and no pause between attempts.
+	// Wake reports a request for the account. It wakes a resting session whose state a caller has already seen, but
+	// doesn't shorten a backoff between connection attempts.
 	Wake()
 	Snapshot() Snapshot
-	// Changed returns a channel that is closed at the next change. Take it before Snapshot, so that none is missed.
+	// Changed returns a channel that is closed at the next change. Call it before Snapshot, so that no change is
+	// missed.
 	Changed() <-chan struct{}
-	// Do carries out a command.
+	// Do runs a command.
 	Do(ctx context.Context, c Command) error
-	// Written returns when any node can tell what Snapshot does, or ctx has ended.
+	// WaitSaved waits until the current snapshot is stored, so that any node can read it, or until ctx is done.
 	Written(ctx context.Context)
-	// Answered reports that the caller of a message has its answer. The router has minted the key, as the caller sent none.
+	// ResponseDelivered reports that the caller received the response to a send. The key is one that the router
+	// generated because the caller sent none.
 	Answered(key string)
 }

@@ -2,13 +2,13 @@ package account
 
 import "testing"
 
-func TestPassingStates(t *testing.T) {
+func TestTransitionalStates(t *testing.T) {
 	for state, want := range map[State]bool{
 		NotInitialized: false, Initializing: true, Reconnecting: true, Ready: false, QRRequired: false, AuthFailure: false,
 		DisconnectedRecoverable: true, DisconnectedLogout: false, DisconnectedBanned: false, Error: false,
 	} {
 		if state.Passing() != want {
-			t.Errorf("%s: Passing is %v", state, !want)
+			t.Errorf("%s: IsTransitional() = %v, want the opposite", state, !want)
 		}
 	}
 }

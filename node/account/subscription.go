@@ -2,32 +2,32 @@ package account
 
 import "slices"
 
-// Formats of webhooks.
+// Webhook formats.
 const (
-	FormatEvent = "event" // the event as a stream has it
-	FormatHub   = "hub"   // central-hub's: texts alone
-	FormatCloud = "cloud" // of WhatsApp's Cloud API, for software that was written for it
+	FormatEvent = "event" // the same JSON as in an event stream
+	FormatHub   = "hub"   // central-hub's format, which has only text messages
+	FormatCloud = "cloud" // the format of WhatsApp's Cloud API, for software that was written for it
 )
 
-// Names reports whether the webhook subscribes to events of that name.
+// Subscribes reports whether the webhook subscribes to events with that name.
 func (w *Webhook) Names(name string) bool {
 	if slices.Contains(w.Events, name) {
 		return true
 	}
-	isInAll := !slices.Contains(webhooksMustName, name)
+	inWildcard := !slices.Contains(webhooksMustName, name)
 	if w.Format == FormatCloud {
-		isInAll = slices.Contains(cloudWildcard, name)
+		inWildcard = slices.Contains(cloudWildcard, name)
 	}
-	return isInAll && slices.Contains(w.Events, "*")
+	return inWildcard && slices.Contains(w.Events, "*")
 }
 
-// Reads reports whether the webhook needs to see events of that name, some of which it may skip.
+// Reads reports whether the webhook's delivery must read events with that name. It may still skip some of them.
 func (w *Webhook) Reads(name string) bool {
 	switch {
 	case w.Format == FormatHub && !slices.Contains(hubEvents, name):
 		return false
 	case w.Format == FormatCloud && IsFirstAck(name) && w.Names(EventAck):
-		return true // the first ack of a message is the event that it was sent
+		return true // the event of a sent message doubles as its first ack
 	}
 	return w.Names(name)
 }

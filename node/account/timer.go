@@ -2,8 +2,8 @@ package account
 
 import "time"
 
-// Timer is for how long messages last in a chat.
+// ChatTimer is a chat's disappearing-messages timer.
 type Timer struct {
-	Seconds uint32    // 0: for good
-	SetAt   time.Time // zero: nothing is known of the chat
+	Seconds uint32    // 0 if messages don't disappear
+	SetAt   time.Time // zero if the chat's timer is unknown
 }

@@ -7,11 +7,11 @@ import (
 	"strings"
 )
 
-// errURL tells callers what a URL must be. It omits the URL, which may contain a secret.
+// errURL describes a valid URL. It omits the invalid one, which may contain a secret.
 var errURL = errors.New("must be http:// or https:// with a host, and a port from 1 to 65535 if any")
 
-// ParseURL parses a URL that a caller wants the nodes to request. Its query is escaped like its path: a blank in it would end the URL
-// in the request line.
+// ParseURL parses a URL that a caller wants the nodes to request. It escapes the query like the path, because a space
+// would end the URL in the request line.
 func ParseURL(text string) (*url.URL, error) {
 	u, err := url.Parse(text)
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "" || u.Port() != "" && !isPort(u.Port()) {

@@ -2,9 +2,9 @@ package account
 
 import "testing"
 
-// A URL that can't be requested is refused when a caller gives it, and a blank or a letter such as ñ is escaped wherever it stands.
-// Both were accepted as they were, and every request failed.
-func TestURLsOfCallers(t *testing.T) {
+// A URL that can't be requested is rejected up front. Spaces and non-ASCII letters are escaped in both the path and the
+// query.
+func TestURLsAreValidatedAndEscaped(t *testing.T) {
 	for text, want := range map[string]string{
 		"https://hub.example/a b?q=a b&año=1": "https://hub.example/a%20b?q=a%20b&a%C3%B1o=1",
 		"HTTP://hub.example:65535?q=%20+{x}":  "http://hub.example:65535?q=%20+{x}",

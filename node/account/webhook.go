@@ -5,78 +5,80 @@ import (
 	"time"
 )
 
-// Webhook is where events are posted to: of one cliente, or of every one.
+// Webhook is an endpoint that receives the events of one account, or of all accounts.
 type Webhook struct {
 	ID       string            `json:"id"`      // "wh_..."
-	Cliente  int64             `json:"cliente"` // 0: every cliente
+	Cliente  int64             `json:"cliente"` // 0 for all accounts
 	URL      string            `json:"url"`
-	Events   []string          `json:"events"`   // names; "*": all but those that are only told to who names them
-	Headers  map[string]string `json:"headers"`  // sent with each call
-	Metadata map[string]string `json:"metadata"` // repeated in each event
-	Ignore   []string          `json:"ignore"`   // chats, or endings of chats such as "@g.us"
+	Events   []string          `json:"events"`   // event names, or "*" for the usual ones; see EventType.Wildcard
+	Headers  map[string]string `json:"headers"`  // sent with each request
+	Metadata map[string]string `json:"metadata"` // included in each event
+	Ignore   []string          `json:"ignore"`   // chats, or chat suffixes such as "@g.us"
 	// Signature is standard, github or none; Format is event, hub or cloud; Media is link or base64.
 	Signature string `json:"signature"`
 	Format    string `json:"format"`
 	Media     string `json:"media"`
-	Secret    string `json:"secret"` // "whsec_...", or with Format cloud any text
-	// VerifyToken is what the endpoint expects before it echoes a challenge, which it does for each new URL; "": it isn't asked.
+	Secret    string `json:"secret"` // "whsec_...", or any text for FormatCloud
+	// VerifyToken is sent with the challenge that the endpoint must echo whenever the URL is new. If it is empty, the
+	// endpoint isn't verified.
 	VerifyToken string `json:"verify_token,omitempty"`
-	// Former is the secret before the last rotation. Calls are signed with it too until FormerEnds.
+	// PreviousSecret is the secret before the last rotation. Requests are also signed with it until
+	// PreviousSecretExpires.
 	Former     string    `json:"former"`
 	FormerEnds time.Time `json:"former_ends"`
 	Enabled    bool      `json:"enabled"`
-	Paused     bool      `json:"paused"` // events wait
-	Reason     string    `json:"reason"` // why it is not enabled, where nobody has asked for that
+	Paused     bool      `json:"paused"` // events are queued instead of delivered
+	Reason     string    `json:"reason"` // why the webhook was disabled automatically
 	CreatedAt  time.Time `json:"created_at"`
-	RedrivenAt time.Time `json:"redriven_at"` // when somebody last asked for its dead letters to be delivered once more
-	// Timeout is how many seconds the endpoint has to answer; 0: as long as the nodes allow.
+	RedrivenAt time.Time `json:"redriven_at"` // when a redrive of its dead letters was last requested
+	// Timeout is the request timeout in seconds. Zero selects the node's limit.
 	Timeout int `json:"timeout,omitempty"`
 
-	// The fields below are stored apart from the configuration.
-	MaxAttempts  int       `json:"-"` // limit of failed calls for one event; 0: the default
-	UserIDInFrom bool      `json:"-"` // in format cloud, the user ID stands in for a hidden phone number
-	FailingSince time.Time `json:"-"` // zero: the endpoint accepted the last event
-	LastAnswer   string    `json:"-"` // why it fails
-	Waiting      int       `json:"-"` // events that it hasn't received; beyond 10,000 an estimate
-	Dead         int       `json:"-"` // dead letters; at most 10,000
+	// The fields below are stored separately from the configuration.
+	MaxAttempts  int       `json:"-"` // limit of failed attempts per event; 0 selects the default
+	UserIDInFrom bool      `json:"-"` // in FormatCloud, the user ID replaces a hidden phone number
+	FailingSince time.Time `json:"-"` // zero if the endpoint accepted the last event
+	LastAnswer   string    `json:"-"` // why delivery is failing
+	Waiting      int       `json:"-"` // undelivered events; an estimate above 10,000
+	Dead         int       `json:"-"` // dead letters, capped at 10,000
 }
 
-// From says which events a new webhook begins with. The zero value stands for those after its creation.
+// StartPoint selects the first event that a new webhook receives. The zero value selects the events after its creation.
 type From struct {
-	Sequence int64     // the event of that number, and all after it; 0: Time counts
-	Time     time.Time // those that happened then or later
+	Sequence int64     // start at the event with this number; if 0, Time applies
+	Time     time.Time // start with events that happened at or after this time
 }
 
-// Errors of webhooks.
+// Webhook errors.
 var (
-	// ErrNoWebhook means that there is no webhook of that ID.
+	// ErrNoWebhook means that no webhook has that ID.
 	ErrNoWebhook = errors.New("no such webhook")
-	// ErrInvalidWebhook means that a webhook cannot be used as it was given. What wraps it says why.
+	// ErrInvalidWebhook means that a webhook's configuration is invalid. The wrapping error gives the reason.
 	ErrInvalidWebhook = errors.New("invalid webhook")
-	// ErrUnverified means that an endpoint didn't echo the challenge that came with the verify token. What wraps it says why.
+	// ErrUnverified means that an endpoint didn't echo the verification challenge. The wrapping error gives the reason.
 	ErrUnverified = errors.New("the endpoint did not confirm the webhook")
 )
 
-// Cursor is how far a webhook has got in the log of a cliente.
+// Cursor is a webhook's position in an account's event log.
 type Cursor struct {
 	Webhook  string
-	Sequence int64 // of the last event that was delivered, skipped or given up
+	Sequence int64 // the last event that was delivered, skipped or abandoned
 }
 
-// DeadLetter is an event that a webhook was not given in the end.
+// DeadLetter is an event whose delivery to a webhook was abandoned.
 type DeadLetter struct {
-	Number   int64 // the store's, which grows
+	Number   int64 // assigned by the store in increasing order
 	Webhook  string
 	Cliente  int64
 	Sequence int64
 	EventID  string
 	Tries    int
-	Status   int    // of the last answer; 0: there was none
-	Reason   string // in words
+	Status   int    // HTTP status of the last response; 0 if there was none
+	Reason   string // human-readable
 	At       time.Time
-	Marked   bool // it is to be delivered once more
-	// Attempts counts the failed calls that the receiver may have processed, and FirstAttempt is when the first one ended. They limit the
-	// retries of a marked letter.
+	Marked   bool // marked for redelivery
+	// Attempts counts the failed requests that the receiver may have processed, and FirstAttempt is when the first one
+	// ended. They limit the retries of a marked dead letter.
 	Attempts     int
 	FirstAttempt time.Time
 }
