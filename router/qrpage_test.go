@@ -6,6 +6,7 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"time"
 
 	"session-manager/node/account"
 	"session-manager/router/api"
@@ -114,7 +115,7 @@ func TestQRCodeOfAnOldNode(t *testing.T) {
 		_, _ = io.WriteString(w, `{"qr":"data:image/png;base64,"}`)
 	}))
 	defer old.Close()
-	r := start(t, elsewhere(old.Listener.Addr().String()), nil)
+	r := start(t, elsewhere(old.Listener.Addr().String()), func(c *Config) { c.Limits.Look = 2 * time.Second })
 	for _, format := range []string{"png", "raw"} {
 		got := ask(t, "GET", "http://"+r.public+"/qr?format="+format, "", cliente)
 		if got.code != 503 || got.header.Get("Retry-After") == "" || !strings.Contains(got.body, "OWNER_UNAVAILABLE") {
