@@ -15,22 +15,22 @@ import (
 	"session-manager/node/ownership"
 )
 
-// TestPairedAgainUnderTheSameJID checks that nothing remains of a logged-out device, and that a device paired later
+// TestPairingAgainWithTheSameJID checks that nothing remains of a logged-out device, and that a device paired later
 // under the same JID gets its own keys.
-func TestPairedAgainUnderTheSameJID(t *testing.T) {
+func TestPairingAgainWithTheSameJID(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		a, device, _ := paired(t, s, 5, 10, "5491100000001")
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		a, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
 		jid, account := *device.ID, device.Account
 		put := func(d *wastore.Device) error {
 			return errors.Join(d.Identities.PutIdentity(ctx, "them:1", [32]byte{3}),
 				d.PrivacyTokens.PutPrivacyTokens(ctx, wastore.PrivacyToken{User: phoneNumber(1), Token: []byte("t"), Timestamp: time.Now()}))
 		}
-		rows := func(want string) {
+		expectRows := func(want string) {
 			t.Helper()
 			for _, table := range []string{"whatsmeow_device", "whatsmeow_identity_keys", "whatsmeow_privacy_tokens"} {
-				if n := column(t, s, "SELECT count(*) FROM "+table); n[0] != want {
+				if n := queryColumn(t, s, "SELECT count(*) FROM "+table); n[0] != want {
 					t.Errorf("%s rows in %s, want %s", n[0], table, want)
 				}
 			}
@@ -41,7 +41,7 @@ func TestPairedAgainUnderTheSameJID(t *testing.T) {
 		if err := device.Delete(ctx); err != nil {
 			t.Fatal(err)
 		}
-		rows("0")
+		expectRows("0")
 		again, err := a.Container.Device(ctx)
 		if err != nil {
 			t.Fatal(err)
@@ -50,10 +50,10 @@ func TestPairedAgainUnderTheSameJID(t *testing.T) {
 		if err := errors.Join(again.Save(ctx), put(again)); err != nil {
 			t.Fatal(err)
 		}
-		rows("1")
+		expectRows("1")
 
-		// WhatsApp gives the JID to a third device, and we haven't learned that the second one is gone.
-		b, _ := own(t, s, 6, 10)
+		// WhatsApp gives the JID to a third device before the store learns that the second one is gone.
+		b, _ := acquire(t, s, 6, 10)
 		third, err := b.Container.Device(ctx)
 		if err != nil {
 			t.Fatal(err)
@@ -64,68 +64,67 @@ func TestPairedAgainUnderTheSameJID(t *testing.T) {
 		}
 		stored, err := b.Container.Device(ctx)
 		if err != nil || *stored.NoiseKey.Priv != *third.NoiseKey.Priv {
-			t.Errorf("the former device's keys stay (%v)", err)
+			t.Errorf("the former device's keys were not replaced (%v)", err)
 		}
 		if former, err := a.Container.Device(ctx); err != nil || former.ID != nil {
-			t.Errorf("two clientes have one device: %v, %v", former.ID, err)
+			t.Errorf("two accounts share one device: %v, %v", former.ID, err)
 		}
 	})
 }
 
-func TestSlowIsNotCorrupt(t *testing.T) {
+func TestTimeoutIsNotReportedAsCorruption(t *testing.T) {
 	t.Parallel()
 	url := newPostgres(t)
-	s, impatient := open(t, url, "n1"), open(t, url+"&options=-c%20statement_timeout%3D2000", "n2")
-	paired(t, s, 5, 10, "5491100000001")
-	a, _ := own(t, impatient, 5, 11)
+	s, shortTimeout := openStore(t, url, "n1"), openStore(t, url+"&options=-c%20statement_timeout%3D2000", "n2")
+	pairedAccount(t, s, 5, 10, "5491100000001")
+	a, _ := acquire(t, shortTimeout, 5, 11)
 	tx, err := s.DB.RawDB.Begin()
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer tx.Rollback()
 	for _, statement := range []string{
-		"SET LOCAL idle_in_transaction_session_timeout = 0", // else the lock would end before the other side's timeout
+		"SET LOCAL idle_in_transaction_session_timeout = 0", // otherwise the lock would be released before the other store times out
 		"LOCK TABLE whatsmeow_device IN ACCESS EXCLUSIVE MODE",
 	} {
 		if _, err := tx.Exec(statement); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if _, err := a.Container.Device(deadline(t)); !errors.Is(err, account.ErrStoreUnavailable) || errors.Is(err, account.ErrCorrupt) {
-		t.Errorf("a time-out: %v", err)
+	if _, err := a.Container.Device(testContext(t)); !errors.Is(err, account.ErrStoreUnavailable) || errors.Is(err, account.ErrCorrupt) {
+		t.Errorf("got %v, want ErrStoreUnavailable and not ErrCorrupt", err)
 	}
 }
 
-// TestUnreadableRow checks that an unreadable row affects only its own cliente.
-func TestUnreadableRow(t *testing.T) {
+func TestUnreadableRowAffectsOnlyItsAccount(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		paired(t, s, 5, 10, "5491100000001")
-		paired(t, s, 6, 11, "5491100000002")
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		pairedAccount(t, s, 5, 10, "5491100000001")
+		pairedAccount(t, s, 6, 11, "5491100000002")
 		if _, err := s.DB.Exec(ctx, "UPDATE whatsmeow_device SET lid = 'a.b.c:x@lid' WHERE jid LIKE '5491100000001%'"); err != nil {
 			t.Fatal(err)
 		}
-		a, _ := own(t, s, 5, 12)
+		a, _ := acquire(t, s, 5, 12)
 		if _, err := a.Container.Device(ctx); !errors.Is(err, account.ErrCorrupt) {
-			t.Errorf("a row that cannot be read: %v", err)
+			t.Errorf("got %v, want ErrCorrupt", err)
 		}
-		b, _ := own(t, s, 6, 13)
+		b, _ := acquire(t, s, 6, 13)
 		if _, err := b.Container.Device(ctx); err != nil {
-			t.Errorf("its neighbour: %v", err)
+			t.Errorf("the other account: %v", err)
 		}
 	})
 }
 
-func TestWhatIsNotThereFencesNobody(t *testing.T) {
+func TestWriteToMissingRowDoesNotEndTheHold(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		a, device, hold := paired(t, s, 5, 10, "5491100000001")
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		a, device, hold := pairedAccount(t, s, 5, 10, "5491100000001")
 		a.Sends.Finish("never reserved", time.Now())
 		a.Guard.Quiesce()
 		if _, ok, err := a.Sends.StoredSend(ctx, "never reserved"); ok || err != nil {
-			t.Errorf("standing: %v, %v", ok, err)
+			t.Errorf("StoredSend returned %v, %v; want false, nil", ok, err)
 		}
 		if err := errors.Join(
 			device.PreKeys.RemovePreKey(ctx, 999),
@@ -138,27 +137,26 @@ func TestWhatIsNotThereFencesNobody(t *testing.T) {
 	})
 }
 
-// A stale owner cannot even read the send stored under a key.
-func TestStaleReserveOfAKnownKey(t *testing.T) {
+func TestStaleOwnerCannotReadAStoredSend(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		a, device, hold := paired(t, s, 5, 10, "5491100000001")
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		a, device, hold := pairedAccount(t, s, 5, 10, "5491100000001")
 		if _, err := reserve(ctx, a, stores(device), account.Send{Key: "k", MessageID: "M"}); err != nil {
 			t.Fatal(err)
 		}
-		own(t, open(t, url, "n2"), 5, 20)
+		acquire(t, openStore(t, url, "n2"), 5, 20)
 		if _, err := reserve(ctx, a, stores(device), account.Send{Key: "k", MessageID: "M"}); !errors.Is(err, ownership.ErrFenced) ||
 			hold.Context().Err() == nil {
-			t.Errorf("%v, the ownership's end: %v", err, hold.Context().Err())
+			t.Errorf("got %v and hold context error %v, want ErrFenced and an ended hold", err, hold.Context().Err())
 		}
 	})
 }
 
-func TestSQLiteFilesAreOurs(t *testing.T) {
+func TestSQLiteFilesArePrivate(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	open(t, "sqlite:"+dir+"/store.db", "n1")
+	openStore(t, "sqlite:"+dir+"/store.db", "n1")
 	files, err := filepath.Glob(dir + "/store.db*")
 	if err != nil || len(files) < 3 {
 		t.Fatal(files, err)
@@ -170,17 +168,16 @@ func TestSQLiteFilesAreOurs(t *testing.T) {
 	}
 }
 
-// TestDeviceIsAsWhatsmeowReadsIt checks that we read every field of a device like whatsmeow's own store.
-func TestDeviceIsAsWhatsmeowReadsIt(t *testing.T) {
+func TestLoadedDeviceMatchesWhatsmeows(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		_, device, _ := paired(t, s, 5, 10, "5491100000001")
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		_, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
 		if _, err := s.DB.Exec(ctx, `UPDATE whatsmeow_device SET lid = '7@lid', platform = 'android', business_name = 'b', push_name = 'p',
 			facebook_uuid = '0b1c7e2e-6b0c-4a4c-9d0a-3f0d6f1f1f11', lid_migration_ts = 17, companion_meta_nonce = 'n'`); err != nil {
 			t.Fatal(err)
 		}
-		a, _ := own(t, s, 5, 11)
+		a, _ := acquire(t, s, 5, 11)
 		got, err := a.Container.Device(ctx)
 		if err != nil {
 			t.Fatal(err)
@@ -195,23 +192,23 @@ func TestDeviceIsAsWhatsmeowReadsIt(t *testing.T) {
 			case value.IsZero():
 				t.Errorf("%s is not read, or not set in this test", field.Name)
 			case !reflect.DeepEqual(value.Interface(), reflect.ValueOf(want).Elem().FieldByIndex(field.Index).Interface()):
-				t.Errorf("%s is %v", field.Name, value)
+				t.Errorf("%s is %v, which differs from whatsmeow's value", field.Name, value)
 			}
 		}
 	})
 }
 
-// TestUploadedPreKeyCount checks that the prekey count read with the device is used only once, because prekeys may be
-// used up after that. A device without any has never logged in.
+// TestUploadedPreKeyCount checks that the prekey count that is loaded with the device is used only once, because
+// prekeys may be consumed later. A device without uploaded prekeys has never logged in.
 func TestUploadedPreKeyCount(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		_, device, _ := paired(t, s, 5, 10, "5491100000001")
-		if a, _ := own(t, s, 5, 10); a.Container.Unproven() {
-			t.Error("nothing was read yet")
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		_, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
+		if a, _ := acquire(t, s, 5, 10); a.Container.Unproven() {
+			t.Error("the device is unproven before it is loaded")
 		} else if _, err := a.Container.Device(ctx); err != nil || !a.Container.Unproven() {
-			t.Errorf("linked, and never logged in: %v, %v", a.Container.Unproven(), err)
+			t.Errorf("a linked device that never logged in: unproven is %v, %v; want true", a.Container.Unproven(), err)
 		}
 		if _, err := device.PreKeys.GetOrGenPreKeys(ctx, 12); err != nil {
 			t.Fatal(err)
@@ -219,7 +216,7 @@ func TestUploadedPreKeyCount(t *testing.T) {
 		if err := device.PreKeys.MarkPreKeysAsUploaded(ctx, 7); err != nil {
 			t.Fatal(err)
 		}
-		a, _ := own(t, s, 5, 11)
+		a, _ := acquire(t, s, 5, 11)
 		device, err := a.Container.Device(ctx)
 		if err != nil || a.Container.Unproven() {
 			t.Fatalf("unproven: %v, %v", a.Container.Unproven(), err)

@@ -16,13 +16,12 @@ import (
 	"session-manager/node/store/fence"
 )
 
-// TestDesiredOutlivesItsOwner checks that whoever loads the account next respects the state that an operator wants.
-func TestDesiredOutlivesItsOwner(t *testing.T) {
+func TestDesiredStateSurvivesATakeover(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s := open(t, url, "n1")
-		a, _, _ := paired(t, s, 5, 1, "549110000")
-		ctx := deadline(t)
+		s := openStore(t, url, "n1")
+		a, _, _ := pairedAccount(t, s, 5, 1, "549110000")
+		ctx := testContext(t)
 		for _, row := range []struct {
 			want   account.Desired
 			wanted int
@@ -38,7 +37,7 @@ func TestDesiredOutlivesItsOwner(t *testing.T) {
 			if err := a.Container.Desire(ctx, row.want); err != nil {
 				t.Fatal(err)
 			}
-			next, _ := own(t, s, 5, 2)
+			next, _ := acquire(t, s, 5, 2)
 			if _, err := next.Container.Device(ctx); !row.ok(err) {
 				t.Errorf("%s: %v", row.want, err)
 			}
@@ -47,26 +46,26 @@ func TestDesiredOutlivesItsOwner(t *testing.T) {
 			}
 			a = next
 		}
-		if doomed, err := s.Accounts.Doomed(ctx); err != nil || len(doomed) != 1 {
-			t.Errorf("to be deleted: %v, %v", doomed, err)
+		if pending, err := s.Accounts.Doomed(ctx); err != nil || len(pending) != 1 {
+			t.Errorf("pending deletions: %v, %v; want one", pending, err)
 		}
 	})
 }
 
-// TestNothingIsStoredForTheDeleted checks that settings and webhooks are refused while their account is being deleted,
-// because they would be deleted too.
-func TestNothingIsStoredForTheDeleted(t *testing.T) {
+// TestDeletedAccountRejectsNewData checks that settings, webhooks and devices are rejected while their account is being
+// deleted, because they would be deleted too.
+func TestDeletedAccountRejectsNewData(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		a, hold := own(t, s, 5, 1)
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		a, hold := acquire(t, s, 5, 1)
 		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_all", Enabled: true}, account.From{}); err != nil {
 			t.Fatal(err)
 		}
 		if err := a.Log.Put(ctx, account.EventStatus, time.Now(), []byte("{}")); err != nil {
 			t.Fatal(err)
 		}
-		waiting := func() int {
+		backlog := func() int {
 			all, err := s.Accounts.Backlog(ctx, 0)
 			if err != nil {
 				t.Fatal(err)
@@ -77,15 +76,15 @@ func TestNothingIsStoredForTheDeleted(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := a.Container.Desire(ctx, account.Running); err != nil || waiting() != 1 {
-			t.Fatalf("%d clientes have events to be delivered, %v", waiting(), err)
+		if err := a.Container.Desire(ctx, account.Running); err != nil || backlog() != 1 {
+			t.Fatalf("%d accounts have undelivered events, want 1: %v", backlog(), err)
 		}
-		if err := a.Container.Desire(ctx, account.Deleted); err != nil || waiting() != 0 {
-			t.Errorf("%d have when it is being deleted, %v", waiting(), err)
+		if err := a.Container.Desire(ctx, account.Deleted); err != nil || backlog() != 0 {
+			t.Errorf("%d accounts have undelivered events during the deletion, want 0: %v", backlog(), err)
 		}
 		device.ID, device.Account = &types.JID{User: "549110000", Device: 1, Server: types.DefaultUserServer}, &waAdv.ADVSignedDeviceIdentity{}
-		if err := device.Save(ctx); !errors.Is(err, account.ErrDeleted) { // its phone scans a code at that moment
-			t.Errorf("a new device: %v", err)
+		if err := device.Save(ctx); !errors.Is(err, account.ErrDeleted) { // the phone scans a QR code during the deletion
+			t.Errorf("saving a new device: got %v, want ErrDeleted", err)
 		}
 		try := func() (webhook, settings error) {
 			_, settings = s.Settings.ChangeSettings(ctx, 5, func(set *account.Settings) error { set.MarkRead = true; return nil })
@@ -98,7 +97,7 @@ func TestNothingIsStoredForTheDeleted(t *testing.T) {
 			t.Fatal(err)
 		}
 		if webhook, settings := try(); webhook != nil || settings != nil {
-			t.Errorf("afterwards, a webhook: %v; settings: %v", webhook, settings)
+			t.Errorf("after the deletion: webhook: %v; settings: %v", webhook, settings)
 		}
 	})
 }
@@ -108,9 +107,9 @@ func TestNothingIsStoredForTheDeleted(t *testing.T) {
 func TestErase(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s := open(t, url, "n1")
-		ctx := deadline(t)
-		a, device, hold := paired(t, s, 5, 1, "549110000")
+		s := openStore(t, url, "n1")
+		ctx := testContext(t)
+		a, device, hold := pairedAccount(t, s, 5, 1, "549110000")
 		seed(t, a, device)
 		if err := a.Inbox.PutIncoming(ctx, account.Incoming{MessageID: "M", Sender: "900@lid", Timestamp: time.Now()}); err != nil {
 			t.Fatal(err)
@@ -125,10 +124,11 @@ func TestErase(t *testing.T) {
 		before := dumpTables(t, s)
 		err := s.Eraser.Erase(ctx, 5, ownership.Token{Generation: 1, Revision: 99})
 		if !errors.Is(err, ownership.ErrFenced) || !strings.Contains(dumpTables(t, s), "wh_1") {
-			t.Errorf("under another token: %v\n%s", err, dumpTables(t, s))
+			t.Errorf("erasing with another token: got %v, want ErrFenced and no change\n%s", err, dumpTables(t, s))
 		}
-		for _, met := range []string{"whatsmeow_contacts (our_jid, their_jid)", "whatsmeow_sessions (our_jid, their_id)"} { // batches
-			if _, err := s.DB.Exec(ctx, "INSERT INTO "+met+` WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < $1)
+		// more rows than one batch deletes
+		for _, target := range []string{"whatsmeow_contacts (our_jid, their_jid)", "whatsmeow_sessions (our_jid, their_id)"} {
+			if _, err := s.DB.Exec(ctx, "INSERT INTO "+target+` WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < $1)
 				SELECT jid, 'person ' || i FROM clientes, n`, volume(database.DeleteBatchSize+100, 5000)); err != nil {
 				t.Fatal(err)
 			}
@@ -139,86 +139,84 @@ func TestErase(t *testing.T) {
 		if err := s.Eraser.Erase(ctx, 5, hold.Token()); err != nil {
 			t.Fatal(err)
 		}
-		clean(t, s)
+		purgeDevices(t, s)
 		for _, table := range []string{"clientes", "events", "outbox", "sends", "deliveries", "dead_letters", "webhooks", "crashes", "states",
 			"files", "questions", "whatsmeow_device", "whatsmeow_sessions", "whatsmeow_privacy_tokens", "whatsmeow_retry_buffer",
 			"whatsmeow_identity_keys"} {
-			if rows := column(t, s, "SELECT count(*) FROM "+table); rows[0] != "0" {
-				t.Errorf("%s rows of %s are left of\n%s", rows[0], table, before)
+			if rows := queryColumn(t, s, "SELECT count(*) FROM "+table); rows[0] != "0" {
+				t.Errorf("%s rows are left in %s; the tables had:\n%s", rows[0], table, before)
 			}
 		}
 		if _, ok, err := fence.Current(ctx, s.DB, 5); !ok || err != nil {
 			t.Errorf("the fence is gone: %v", err)
 		}
-		next, _ := own(t, s, 5, 2)
+		next, _ := acquire(t, s, 5, 2)
 		if err := next.Log.Put(ctx, account.EventStatus, time.Now(), []byte("{}")); err != nil || lastSequence(t, s, 5) <= last {
-			t.Errorf("the log begins anew with number %d, after %d: %v", lastSequence(t, s, 5), last, err)
+			t.Errorf("the log continues at %d, want more than %d: %v", lastSequence(t, s, 5), last, err)
 		}
 	})
 }
 
-// TestDesiredOfUnreadableAccounts checks that an account can be deleted or stopped even if its credentials are
-// unreadable.
-func TestDesiredOfUnreadableAccounts(t *testing.T) {
+func TestUnreadableAccountCanBeStoppedOrDeleted(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		a, _, _ := paired(t, s, 5, 1, "549110000")
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		a, _, _ := pairedAccount(t, s, 5, 1, "549110000")
 		if _, err := s.DB.Exec(ctx, "UPDATE whatsmeow_device SET lid = 'a.b.c:x@lid'"); err != nil {
 			t.Fatal(err)
 		}
 		if _, err := a.Container.Device(ctx); !errors.Is(err, account.ErrCorrupt) {
 			t.Fatal(err)
 		}
-		for want, is := range map[account.Desired]func(error) bool{
+		for want, matches := range map[account.Desired]func(error) bool{
 			account.Deleted: func(err error) bool { return errors.Is(err, account.ErrDeleted) },
 			account.Stopped: func(err error) bool {
-				var halted *account.StoppedError
-				return errors.As(err, &halted) && halted.Phone != ""
+				var stopped *account.StoppedError
+				return errors.As(err, &stopped) && stopped.Phone != ""
 			},
 		} {
 			if err := a.Container.Desire(ctx, want); err != nil {
 				t.Fatal(err)
 			}
-			if _, err := a.Container.Device(ctx); !is(err) {
+			if _, err := a.Container.Device(ctx); !matches(err) {
 				t.Errorf("%s: %v", want, err)
 			}
 		}
 	})
 }
 
-// TestUnconfirmedLogoutOutlivesItsOwner checks that the next owner learns of a logout that WhatsApp has not confirmed,
+// TestUnconfirmedLogoutSurvivesATakeover checks that the next owner learns of a logout that WhatsApp has not confirmed,
 // whether the account is stopped or not.
-func TestUnconfirmedLogoutOutlivesItsOwner(t *testing.T) {
+func TestUnconfirmedLogoutSurvivesATakeover(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		a, _ := own(t, s, 5, 1)
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		a, _ := acquire(t, s, 5, 1)
 		if err := a.Container.Desire(ctx, account.Stopped); err != nil {
 			t.Fatal(err)
 		}
 		a.Reporter.Tell(account.Snapshot{State: account.NotInitialized, Unconfirmed: true})
 		a.Reporter.Written(ctx)
-		next, _ := own(t, s, 5, 2)
+		next, _ := acquire(t, s, 5, 2)
 		var stopped *account.StoppedError
 		if _, err := next.Container.Device(ctx); !errors.As(err, &stopped) || !stopped.Unconfirmed {
-			t.Errorf("%+v, %v", stopped, err)
+			t.Errorf("got %+v, %v", stopped, err)
 		}
 		if err := next.Container.Desire(ctx, account.Running); err != nil {
 			t.Fatal(err)
 		}
 		if _, err := next.Container.Device(ctx); err != nil || !next.Container.Last().Unconfirmed {
-			t.Errorf("%+v, %v", next.Container.Last(), err)
+			t.Errorf("got %+v, %v", next.Container.Last(), err)
 		}
 	})
 }
 
-// TestPairingEndsADeletion checks that pairing an account again cancels a deletion that hasn't been carried out.
-func TestPairingEndsADeletion(t *testing.T) {
+// TestPairingCancelsAPendingDeletion checks that an account that is paired before its deletion has run stays.
+func TestPairingCancelsAPendingDeletion(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		a, _ := own(t, s, 5, 1)
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		a, _ := acquire(t, s, 5, 1)
 		device, err := a.Container.Device(ctx)
 		if err != nil {
 			t.Fatal(err)
@@ -228,22 +226,22 @@ func TestPairingEndsADeletion(t *testing.T) {
 		}
 		pairAs(t, device, "549110000")
 		if wanted, err := s.Accounts.Wanted(ctx); err != nil || len(wanted) != 1 {
-			t.Errorf("%v, %v", wanted, err)
+			t.Errorf("got %v, %v", wanted, err)
 		}
 		if known, err := s.Accounts.Known(ctx, 5); !known || err != nil {
-			t.Errorf("%v, %v", known, err)
+			t.Errorf("got %v, %v", known, err)
 		}
 	})
 }
 
-// TestAccountsAreListed checks that any node can list the states that the owners' sessions report.
+// TestAccountsAreListed checks that the list of accounts has the states that their sessions reported.
 func TestAccountsAreListed(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s := open(t, url, "n1")
-		ctx := deadline(t)
-		a, _, _ := paired(t, s, 5, 1, "549110000")
-		b, hold := own(t, s, 6, 1)
+		s := openStore(t, url, "n1")
+		ctx := testContext(t)
+		a, _, _ := pairedAccount(t, s, 5, 1, "549110000")
+		b, hold := acquire(t, s, 6, 1)
 		a.Reporter.Tell(account.Snapshot{State: account.Reconnecting})
 		a.Reporter.Tell(account.Snapshot{State: account.Ready, Name: "Ana"})
 		b.Reporter.Tell(account.Snapshot{State: account.QRRequired, QR: "a secret"})
@@ -256,23 +254,23 @@ func TestAccountsAreListed(t *testing.T) {
 		})
 		all, err := s.Accounts.Accounts(ctx, 5, 10)
 		if err != nil || len(all) != 1 || all[0].Cliente != 6 || all[0].Incarnation != s.DB.Process.Incarnation {
-			t.Errorf("%+v, %v", all, err)
+			t.Errorf("got %+v, %v", all, err)
 		}
 		one, ok, err := s.Accounts.Entry(ctx, 5)
 		if err != nil || !ok || one.Phone != "+549110000" || one.Desired != account.Running || one.Last.State != account.Ready {
-			t.Errorf("%+v, %v, %v", one, ok, err)
+			t.Errorf("got %+v, %v, %v", one, ok, err)
 		}
 		if _, ok, err := s.Accounts.Entry(ctx, 7); ok || err != nil {
-			t.Errorf("one that there is not: %v, %v", ok, err)
+			t.Errorf("an unknown account: %v, %v", ok, err)
 		}
 		hold.End(ownership.ErrReleased)
 		b.Guard.Quiesce()
-		b.Reporter.Tell(account.Snapshot{State: account.Error}) // a session that has ended no longer reports anything
+		b.Reporter.Tell(account.Snapshot{State: account.Error}) // an ended session's reports are ignored
 		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_1"}, account.From{}); err != nil {
 			t.Fatal(err)
 		}
 		if q, err := s.Accounts.Queues(ctx, 5); err != nil || q != (account.Queues{DisabledWebhooks: 1}) {
-			t.Errorf("%+v, %v", q, err)
+			t.Errorf("got %+v, %v", q, err)
 		}
 	})
 }

@@ -14,35 +14,36 @@ import (
 	"session-manager/node/store/dump"
 )
 
-// TestCounterAdvancesWhenDue checks that the counter advances at most once in a while, also after the clock was set back.
+// TestCounterAdvancesWhenDue checks that the counter advances at most once per interval, also after the clock was set
+// back.
 func TestCounterAdvancesWhenDue(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := born(t, url), deadline(t)
+		s, ctx := openBootstrapped(t, url), testContext(t)
 		for step, want := range []int64{1, 0, 2, 0, 3, 0} {
 			if n, err := s.Identity.Count(ctx); err != nil || n != want {
 				t.Errorf("step %d: %d, %v; want %d", step, n, err, want)
 			}
 			if want == 0 {
-				shift := map[int]string{1: "- 10001000", 3: "+ 3600000000"}[step] // SQLite's clock has milliseconds
+				shift := map[int]string{1: "- 10001000", 3: "+ 3600000000"}[step] // SQLite's clock has millisecond resolution
 				if _, err := s.DB.Exec(ctx, "UPDATE birth SET counted_at = counted_at "+shift); err != nil {
 					t.Fatal(err)
 				}
 			}
 		}
-		if c := birth(t, s).Copy; c.Counter != 3 || c.At.IsZero() || c.Backup != "" {
-			t.Errorf("%+v", c)
+		if c := readIdentity(t, s).Copy; c.Counter != 3 || c.At.IsZero() || c.Backup != "" {
+			t.Errorf("got %+v", c)
 		}
 	})
 }
 
-// TestAcceptedBackupHasNoOldKeys checks that accounts keep no key that was used since the backup was made, that they stay
-// linked, and that sessions that still run can't write old keys again.
+// TestAcceptedBackupHasNoOldKeys checks that accepting a backup drops every key that may have been used since it was
+// made. Accounts stay linked, and sessions that are still running can't write old keys back.
 func TestAcceptedBackupHasNoOldKeys(t *testing.T) {
 	t.Parallel()
 	onUpgraded(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n2"), deadline(t)
-		running, _ := own(t, s, 5, 21)
+		s, ctx := openStore(t, url, "n2"), testContext(t)
+		running, _ := acquire(t, s, 5, 21)
 		device, err := running.Container.Device(ctx)
 		if err != nil {
 			t.Fatal(err)
@@ -56,24 +57,24 @@ func TestAcceptedBackupHasNoOldKeys(t *testing.T) {
 		}
 		id, err := s.Backups.AcceptBackup(ctx)
 		if err != nil || id.Generation != 2 {
-			t.Fatalf("%+v, %v", id, err)
+			t.Fatalf("got %+v, %v", id, err)
 		}
 		if err := device.Sessions.PutSession(ctx, "them:1", []byte("old")); !errors.Is(err, ownership.ErrFenced) {
-			t.Errorf("a session that still runs has stored a ratchet: %v", err)
+			t.Errorf("a write of a running session returned %v, want ErrFenced", err)
 		}
-		if b := birth(t, s); b.Copy.Backup != ownership.BackupAccepted || b.Born {
-			t.Errorf("%+v", b)
+		if b := readIdentity(t, s); b.Copy.Backup != ownership.BackupAccepted || b.Born {
+			t.Errorf("got %+v", b)
 		}
 		for range 2 { // two nodes start
 			if err := s.Identity.BindBackup(ctx, 7, 99); err != nil {
 				t.Fatal(err)
 			}
 		}
-		if b := birth(t, s); b.Copy.Backup != "" || b.Copy.Counter != 99 || b.Identity.Generation != 8 || b.Born {
-			t.Errorf("%+v", b)
+		if b := readIdentity(t, s); b.Copy.Backup != "" || b.Copy.Counter != 99 || b.Identity.Generation != 8 || b.Born {
+			t.Errorf("got %+v", b)
 		}
 
-		a, _ := ownUnder(t, s, 5, ownership.Token{Generation: 8, Revision: 1})
+		a, _ := acquireWithToken(t, s, 5, ownership.Token{Generation: 8, Revision: 1})
 		if device, err = a.Container.Device(ctx); err != nil || device.ID.User != "5491100000001" {
 			t.Fatalf("device %+v, %v", device, err)
 		}
@@ -88,17 +89,18 @@ func TestAcceptedBackupHasNoOldKeys(t *testing.T) {
 		if ratchet != nil || sender != nil || kept == nil || dropped != nil || next.KeyID <= keys[4].KeyID+dump.SkippedPreKeys {
 			t.Errorf("ratchet %q, sender key %q, prekeys %v, %v, next %d", ratchet, sender, kept, dropped, next.KeyID)
 		}
-		if n := column(t, s, "SELECT count(*) FROM whatsmeow_sessions"); !slices.Equal(n, []string{"0"}) {
-			t.Errorf("%s ratchets", n)
+		if n := queryColumn(t, s, "SELECT count(*) FROM whatsmeow_sessions"); !slices.Equal(n, []string{"0"}) {
+			t.Errorf("%s ratchets are left, want 0", n)
 		}
 	})
 }
 
-// TestBackupIsMarked checks that a backup has all data, and is recognized as one: on a single machine, etcd may be of the same age.
+// TestBackupIsMarked checks that a backup has all data and is recognized as a backup. On a single machine, etcd's data
+// may be just as old, so comparing the two isn't enough.
 func TestBackupIsMarked(t *testing.T) {
 	t.Parallel()
 	onUpgraded(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n2"), deadline(t)
+		s, ctx := openStore(t, url, "n2"), testContext(t)
 		file := filepath.Join(t.TempDir(), "it's a backup")
 		restored := "sqlite:" + file
 		if s.DB.Kind() == "postgres" {
@@ -108,22 +110,22 @@ func TestBackupIsMarked(t *testing.T) {
 			t.Fatal(err)
 		}
 		if info, err := os.Stat(file); err != nil || s.DB.Kind() == "sqlite" && info.Mode().Perm() != 0o600 {
-			t.Errorf("%v, %v", info, err)
+			t.Errorf("got %v, %v", info, err)
 		}
 		if err := s.Backups.Backup(ctx, file); err == nil || !strings.Contains(err.Error(), "name a new file") {
 			t.Errorf("a second backup to the same file: %v", err)
 		}
-		b := open(t, restored, "n3")
-		if got, want := birth(t, b), birth(t, s); got.Copy.Backup != ownership.BackupMade || got.Identity != want.Identity ||
+		b := openStore(t, restored, "n3")
+		if got, want := readIdentity(t, b), readIdentity(t, s); got.Copy.Backup != ownership.BackupMade || got.Identity != want.Identity ||
 			want.Copy.Backup != "" {
 			t.Errorf("the backup has %+v, the store %+v", got, want)
 		}
-		a, _ := own(t, b, 5, 21)
+		a, _ := acquire(t, b, 5, 21)
 		checkDevice(ctx, t, a)
 	})
 }
 
-// dumpAndRestore runs the command that DumpCommand names, and restores the file.
+// dumpAndRestore runs the command that DumpCommand returns, and restores the dump into another database.
 func dumpAndRestore(ctx context.Context, t *testing.T, s *Store, file, into string) {
 	t.Helper()
 	command, err := s.Backups.DumpCommand(ctx, file)

@@ -13,7 +13,8 @@ import (
 	"session-manager/node/account"
 )
 
-// keyedTables are bounded by the number of accounts, contacts and chats: each has one row per value of this primary key.
+// keyedTables are bounded by the number of accounts, contacts and chats. Each has one row per value of the given
+// primary key.
 var keyedTables = map[string]string{
 	"birth":         "id", // always 1
 	"clientes":      "cliente",
@@ -41,10 +42,10 @@ var keyedTables = map[string]string{
 // cappedTables keep a limited number of rows for each device or contact. The value is the test that exceeds the limit.
 var cappedTables = map[string]func(*testing.T){
 	"whatsmeow_app_state_mutation_macs": TestOnlyTheLatestMACOfAnAppStateEntryIsKept,
-	"whatsmeow_pre_keys":                TestASweepDeletesLeftovers,
+	"whatsmeow_pre_keys":                TestSweepDeletesLeftovers,
 }
 
-// manualTables gain no rows with messages or requests to send. The value says what adds a row.
+// manualTables don't grow with messages or sends. The value says what adds a row.
 var manualTables = map[string]string{
 	"goose_db_version":              "a migration",
 	"webhooks":                      "an operator who creates a webhook",
@@ -63,11 +64,11 @@ func expiringTables(t *testing.T, s *Store, a *Account) map[string]expiry {
 	inBatches := func(forget func(context.Context, time.Duration, int) (int64, error)) func(context.Context) error {
 		return func(ctx context.Context) error { _, err := forget(ctx, time.Hour, 100); return err }
 	}
-	atOnce := func(forget func(context.Context, time.Duration) (int64, error)) func(context.Context) error {
+	unbatched := func(forget func(context.Context, time.Duration) (int64, error)) func(context.Context) error {
 		return func(ctx context.Context) error { _, err := forget(ctx, time.Hour); return err }
 	}
 	sweep := func(context.Context) error { sweepAll(t, s, 100); return nil }
-	putAct := func(ctx context.Context) error { return s.Audit.PutAct(ctx, account.Act{At: time.Now()}) }
+	putAuditEntry := func(ctx context.Context) error { return s.Audit.PutAct(ctx, account.Act{At: time.Now()}) }
 	putForm := func(ctx context.Context) error { return a.NumberForms.PutForm(ctx, "541100000003", "5491100000003") }
 	putEvent := func(ctx context.Context) error { return a.Log.Put(ctx, "call.received", time.Now(), []byte("{}")) }
 	forgetHashes := func(ctx context.Context) error {
@@ -78,14 +79,14 @@ func expiringTables(t *testing.T, s *Store, a *Account) map[string]expiry {
 		return device.EventBuffer.DeleteOldBufferedHashes(ctx)
 	}
 	return map[string]expiry{
-		"acts":              {"id = '0'", putAct},
+		"acts":              {"id = '0'", putAuditEntry},
 		"api_keys":          {"expires_at = 1", sweep}, // operators revoke the keys that don't expire
-		"crashes":           {"rests_until = 1", atOnce(s.Pruner.ForgetCrashes)},
+		"crashes":           {"rests_until = 1", unbatched(s.Pruner.ForgetCrashes)},
 		"dead_letters":      {"number = 1", inBatches(s.Pruner.ForgetDeadLetters)},
 		"events":            {"created_at = 1", inBatches(s.Pruner.ForgetEvents)},
 		"files":             {"created_at = 1", inBatches(s.Pruner.ForgetFiles)},
 		"forgotten_devices": {"", inBatches(s.Eraser.ForgetDevices)},
-		"notes":             {"noted_at = 1, touched_at = 1", atOnce(s.Pruner.ForgetNotes)},
+		"notes":             {"noted_at = 1, touched_at = 1", unbatched(s.Pruner.ForgetNotes)},
 		"number_forms":      {"checked_at = 1", putForm},
 		"outbox":            {"", putEvent}, // only old releases inserted rows, and the owner moves them to events
 		"probes":            {"", sweep},
@@ -110,8 +111,8 @@ func TestEveryTableIsBounded(t *testing.T) {
 	t.Parallel()
 	onEmpty(t, func(t *testing.T, url string) {
 		loadSchema20(t, url)
-		s := open(t, url, "n2")
-		a, _ := own(t, s, 5, 21)
+		s := openStore(t, url, "n2")
+		a, _ := acquire(t, s, 5, 21)
 		expiring := expiringTables(t, s, a)
 		checkDeclared(t, s, expiring)
 		for table, want := range keyedTables {
@@ -122,7 +123,7 @@ func TestEveryTableIsBounded(t *testing.T) {
 		mustExec(t, s, rowsToExpire)
 		countOld := func(table string) string {
 			condition := strings.ReplaceAll(cmp.Or(expiring[table].old, "true"), ", ", " AND ")
-			return column(t, s, "SELECT count(*) FROM "+table+" WHERE "+condition)[0]
+			return queryColumn(t, s, "SELECT count(*) FROM "+table+" WHERE "+condition)[0]
 		}
 		for table, e := range expiring {
 			if e.old != "" {
@@ -133,7 +134,7 @@ func TestEveryTableIsBounded(t *testing.T) {
 			}
 		}
 		for _, table := range slices.Sorted(maps.Keys(expiring)) {
-			if err := expiring[table].clean(deadline(t)); err != nil || countOld(table) != "0" {
+			if err := expiring[table].clean(testContext(t)); err != nil || countOld(table) != "0" {
 				t.Errorf("%s still has %s old rows: %v", table, countOld(table), err)
 			}
 		}
@@ -147,7 +148,7 @@ func checkDeclared(t *testing.T, s *Store, expiring map[string]expiry) {
 	if s.DB.Kind() == "sqlite" {
 		query = "SELECT name FROM sqlite_master WHERE type = 'table' AND name NOT LIKE 'sqlite_%'"
 	}
-	tables := column(t, s, query)
+	tables := queryColumn(t, s, query)
 	var declared []string
 	for _, names := range []iter.Seq[string]{maps.Keys(keyedTables), maps.Keys(cappedTables), maps.Keys(manualTables), maps.Keys(expiring)} {
 		declared = slices.AppendSeq(declared, names)
@@ -174,5 +175,5 @@ func primaryKey(t *testing.T, s *Store, table string) string {
 	if s.DB.Kind() == "sqlite" {
 		query = "SELECT name FROM pragma_table_info('" + table + "') WHERE pk > 0 ORDER BY pk"
 	}
-	return strings.Join(column(t, s, query), " ")
+	return strings.Join(queryColumn(t, s, query), " ")
 }

@@ -8,12 +8,12 @@ import (
 	"session-manager/node/account"
 )
 
-// TestTheNextOwnerKnowsWhichCallRings checks that a call is found by its ID alone, and is none any more once it has ended.
-func TestTheNextOwnerKnowsWhichCallRings(t *testing.T) {
+// TestRingingCallSurvivesATakeover checks that a call is found by its exact ID until it has ended.
+func TestRingingCallSurvivesATakeover(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		a, _, _ := paired(t, s, 5, 10, "5491100000001")
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		a, _, _ := pairedAccount(t, s, 5, 10, "5491100000001")
 		put := func(a *Account, id, event string) {
 			t.Helper()
 			if err := a.Inbox.PutIncoming(ctx, account.Incoming{
@@ -26,7 +26,7 @@ func TestTheNextOwnerKnowsWhichCallRings(t *testing.T) {
 		put(a, "AB", account.EventCall)
 		put(a, "CAB", account.EventCall)
 		put(a, "CAB ended", account.EventCallEnded)
-		next, _ := own(t, s, 5, 20)
+		next, _ := acquire(t, s, 5, 20)
 		if got, err := next.Messages.RingingCall(ctx, "AB"); err != nil || string(got) != `{"id":"AB"}` {
 			t.Errorf("%s, %v", got, err)
 		}

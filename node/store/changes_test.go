@@ -9,10 +9,10 @@ import (
 	"session-manager/node/store/database"
 )
 
-// insertEvent stores an event of account 5 under a given sequence number, as if it were age old.
+// insertEvent stores an event of account 5 with the given sequence number and age.
 func insertEvent(t *testing.T, s *Store, sequence int64, name, payload string, age time.Duration) {
 	t.Helper()
-	if _, err := s.DB.Exec(deadline(t), `INSERT INTO events
+	if _, err := s.DB.Exec(testContext(t), `INSERT INTO events
 		(cliente, sequence, id, event, happened_at, payload, node, generation, revision, created_at)
 		VALUES (5, $1, 'evt', $2, 1, $3, 'n1', 1, 1, $4)`, sequence, name, payload, database.Micros(time.Now().Add(-age))); err != nil {
 		t.Fatal(err)
@@ -32,12 +32,13 @@ func expectSequences(t *testing.T, want ...int64) func([]account.Event, error) {
 	}
 }
 
-// Changes are searched for after their message and at the end of the log, but not in all of a long log.
+// The search covers the events just after the message and those at the end of the log, but not the middle of a long
+// log.
 func TestChangesOfAMessage(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		a, _, _ := listening(t, s, 5, 10)
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		a, _, _ := recordedAccount(t, s, 5, 10)
 		const change = `{"refers_to":{"id":"M"}}`
 		for sequence, name := range map[int64]string{
 			1: account.EventEdited, 3: account.EventEdited, 4: account.EventReaction, 10_002: account.EventRevoked,
@@ -55,8 +56,8 @@ func TestChangesOfAMessage(t *testing.T) {
 func TestRecentMessagesOfAChat(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		a, _, _ := listening(t, s, 5, 10)
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		a, _, _ := recordedAccount(t, s, 5, 10)
 		in := func(chat string) string { return `{"chat":"` + chat + `"}` }
 		insertEvent(t, s, 1, account.EventSent, in(ana), 2*time.Hour)
 		insertEvent(t, s, 2, account.EventSent, in(ana), 0)
@@ -68,12 +69,12 @@ func TestRecentMessagesOfAChat(t *testing.T) {
 	})
 }
 
-// The owner finds its own changes by their IDs, and sees their acknowledgements immediately.
+// The owner finds its own edits and reactions by their IDs, and sees their acks immediately.
 func TestOwnChangesAndTheirAcks(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		a, stores, _ := listening(t, s, 5, 10)
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		a, stores, _ := recordedAccount(t, s, 5, 10)
 		if _, err := reserve(ctx, a, stores, account.Send{Key: "k", MessageID: "E", Event: "{}", EventName: account.EventEdited}); err != nil {
 			t.Fatal(err)
 		}

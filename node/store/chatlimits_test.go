@@ -11,8 +11,8 @@ import (
 func TestChatLimitsLastAsLongAsTheirDevice(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		a, _, _ := paired(t, s, 5, 10, "5491100000001")
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		a, _, _ := pairedAccount(t, s, 5, 10, "5491100000001")
 		expect := func(when string, lock, quota time.Time) {
 			t.Helper()
 			got, err := a.Restrictions.ChatLimits(ctx)
@@ -28,14 +28,14 @@ func TestChatLimitsLastAsLongAsTheirDevice(t *testing.T) {
 		}
 		lock, quota, none := time.Unix(1800000000, 0), time.Unix(1900000000, 0), time.Time{}
 		must(a.Restrictions.PutChatLimit(ctx, account.ChatLock, lock), a.Restrictions.PutChatLimit(ctx, account.ChatQuota, quota))
-		a, _, _ = paired(t, s, 5, 11, "5491100000001")
-		expect("at the next owner", lock, quota)
+		a, _, _ = pairedAccount(t, s, 5, 11, "5491100000001")
+		expect("after a takeover", lock, quota)
 		must(a.Restrictions.PutChatLimit(ctx, account.ChatLock, none))
 		expect("after the lock was lifted", none, quota)
 		must(a.Purge.Forget(ctx, account.Restriction{}))
-		a, _, _ = paired(t, s, 5, 12, "5491100000002")
+		a, _, _ = pairedAccount(t, s, 5, 12, "5491100000002")
 		expect("with another number", none, none)
 		must(a.Restrictions.PutChatLimit(ctx, account.ChatLock, lock))
-		expect("after a lock of that number", lock, none)
+		expect("after the new number was locked", lock, none)
 	})
 }

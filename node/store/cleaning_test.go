@@ -10,14 +10,14 @@ import (
 	"session-manager/node/store/database"
 )
 
-func TestOldSendsAreForgotten(t *testing.T) {
+func TestOldSendsArePruned(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx, now := open(t, url, "n1"), deadline(t), time.Now()
-		for key, row := range map[string]struct{ created, acknowledged time.Duration }{ // ago; 0 means never
+		s, ctx, now := openStore(t, url, "n1"), testContext(t), time.Now()
+		for key, row := range map[string]struct{ created, acknowledged time.Duration }{ // ages; 0 means never
 			"new and unknown":          {time.Minute, 0},
 			"new and done":             {time.Minute, time.Minute},
-			"old, done a moment ago":   {48 * time.Hour, time.Minute}, // its caller sent it again
+			"old, done a moment ago":   {48 * time.Hour, time.Minute}, // the caller retried it
 			"old and unknown, in time": {23 * time.Hour, 0},
 			"old and unknown":          {25 * time.Hour, 0},
 			"old and done":             {25 * time.Hour, 25 * time.Hour},
@@ -35,26 +35,26 @@ func TestOldSendsAreForgotten(t *testing.T) {
 		}
 		for i, want := range []int64{2, 1, 0} {
 			if n, err := s.Pruner.ForgetSends(ctx, 24*time.Hour, 2); n != want || err != nil {
-				t.Errorf("time %d: %d forgotten, %v; want %d", i, n, err, want)
+				t.Errorf("call %d: pruned %d, %v; want %d", i, n, err, want)
 			}
 		}
-		left := column(t, s, "SELECT key FROM sends ORDER BY key")
+		left := queryColumn(t, s, "SELECT key FROM sends ORDER BY key")
 		if want := []string{"new and done", "new and unknown", "old and unknown, in time", "old, done a moment ago"}; !slices.Equal(left, want) {
 			t.Errorf("left: %q", left)
 		}
 	})
 }
 
-// TestOldNotesAreForgotten checks that the notes of silent processes are deleted. Notes that successors may be waiting
-// for stay, even if an older release wrote them without touched_at.
-func TestOldNotesAreForgotten(t *testing.T) {
+// TestOldHeartbeatsArePruned checks that the heartbeats of silent processes are deleted. Heartbeats that a successor
+// may be waiting for stay, even if an older release wrote them without touched_at.
+func TestOldHeartbeatsArePruned(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		ctx := deadline(t)
-		rides, ended, stopped := open(t, url, "rides"), open(t, url, "ended"), open(t, url, "stopped")
-		_, ridesErr := rides.Heartbeats.Poll(ctx)
+		ctx := testContext(t)
+		running, ended, stopped := openStore(t, url, "running"), openStore(t, url, "ended"), openStore(t, url, "stopped")
+		_, runningErr := running.Heartbeats.Poll(ctx)
 		_, endedErr := ended.Heartbeats.Poll(ctx)
-		for _, err := range []error{ridesErr, endedErr, ended.Heartbeats.EndNote(ctx),
+		for _, err := range []error{runningErr, endedErr, ended.Heartbeats.EndNote(ctx),
 			stopped.Heartbeats.AllStopped(ctx, ownership.Token{Generation: 1, Revision: 9})} {
 			if err != nil {
 				t.Fatal(err)
@@ -62,15 +62,15 @@ func TestOldNotesAreForgotten(t *testing.T) {
 		}
 		for name, at := range map[string]string{"'silent'": "1", "'older version'": "(extract(epoch FROM clock_timestamp()) * 1000000)::bigint"} {
 			insert := "INSERT INTO notes (incarnation, node, noted_at, stopped_generation, stopped_revision) VALUES (%s, 'n', %s, 0, 0)"
-			if _, err := rides.DB.Exec(ctx, fmt.Sprintf(insert, name, at)); err != nil {
+			if _, err := running.DB.Exec(ctx, fmt.Sprintf(insert, name, at)); err != nil {
 				t.Fatal(err)
 			}
 		}
-		if n, err := rides.Pruner.ForgetNotes(ctx, time.Hour); n != 1 || err != nil {
-			t.Errorf("%d forgotten, %v", n, err)
+		if n, err := running.Pruner.ForgetNotes(ctx, time.Hour); n != 1 || err != nil {
+			t.Errorf("pruned %d, %v; want 1", n, err)
 		}
-		if left := column(t, rides, "SELECT incarnation FROM notes ORDER BY incarnation"); !slices.Equal(left,
-			[]string{"of-ended", "of-rides", "of-stopped", "older version"}) {
+		if left := queryColumn(t, running, "SELECT incarnation FROM notes ORDER BY incarnation"); !slices.Equal(left,
+			[]string{"of-ended", "of-running", "of-stopped", "older version"}) {
 			t.Errorf("left: %q", left)
 		}
 	})

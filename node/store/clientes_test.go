@@ -13,19 +13,19 @@ import (
 	"session-manager/node/store/purge"
 )
 
-// TestFaultB6Rows checks that the data of a cliente that was never paired is deleted, with and without a fence, and
-// that a cliente that was ever paired stays.
-func TestFaultB6Rows(t *testing.T) {
+// TestOnlyNeverPairedAccountsAreDeleted checks that an account that was never paired is deleted, but only with the
+// current token, and that an account that was ever paired stays.
+func TestOnlyNeverPairedAccountsAreDeleted(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
+		s, ctx := openStore(t, url, "n1"), testContext(t)
 		token := func(revision int64) ownership.Token { return ownership.Token{Generation: 1, Revision: revision} }
-		own(t, s, 5, 10)
-		a, device, _ := paired(t, s, 6, 11, "5491100000001")
+		acquire(t, s, 5, 10)
+		a, device, _ := pairedAccount(t, s, 6, 11, "5491100000001")
 		if err := a.Container.DeleteDevice(ctx, device); err != nil { // unlinked on the phone
 			t.Fatal(err)
 		}
-		paired(t, s, 7, 12, "5491100000002")
+		pairedAccount(t, s, 7, 12, "5491100000002")
 		for c := 5; c <= 7; c++ {
 			if _, err := s.DB.Exec(ctx, "INSERT INTO states (cliente, incarnation, snapshot) VALUES ($1, '', '{}')", c); err != nil {
 				t.Fatal(err)
@@ -36,24 +36,24 @@ func TestFaultB6Rows(t *testing.T) {
 				t.Fatal(err)
 			}
 			if known, err := s.Accounts.Known(ctx, c); err != nil || !known {
-				t.Errorf("cliente %s was deleted under a stale token: %v", c, err)
+				t.Errorf("account %s was deleted under a stale token: %v", c, err)
 			}
 			if err := s.Eraser.Forsake(ctx, c, token(int64(c)+5)); err != nil {
 				t.Fatal(err)
 			}
-			if is, err := s.Accounts.Known(ctx, c); err != nil || is != known {
-				t.Errorf("cliente %s: known is %v, %v", c, is, err)
+			if got, err := s.Accounts.Known(ctx, c); err != nil || got != known {
+				t.Errorf("account %s: known is %v, %v", c, got, err)
 			}
 		}
-		if said, err := s.DB.Exists(ctx, "SELECT 1 FROM states WHERE cliente = $1", 5); err != nil || said {
-			t.Errorf("what the session of a forgotten cliente has said is kept: %v, %v", said, err)
+		if exists, err := s.DB.Exists(ctx, "SELECT 1 FROM states WHERE cliente = $1", 5); err != nil || exists {
+			t.Errorf("the state of a deleted account is still stored: %v, %v", exists, err)
 		}
-		// An owner that has been paused since before cannot raise the fence to an old token.
-		if _, _, err := open(t, url, "n2").Fences.Raise(ctx, 5, token(8), nil); !errors.Is(err, ownership.ErrFenced) {
-			t.Errorf("a stale raise: %v", err)
+		// The fence stays, so an owner that was paused before the deletion can't raise it to an old token.
+		if _, _, err := openStore(t, url, "n2").Fences.Raise(ctx, 5, token(8), nil); !errors.Is(err, ownership.ErrFenced) {
+			t.Errorf("raising to a stale token: got %v, want ErrFenced", err)
 		}
-		// This one is paired although its row was deleted during its raise.
-		b, _ := own(t, s, 5, 20)
+		// Pairing succeeds even if the account's row was deleted during the raise.
+		b, _ := acquire(t, s, 5, 20)
 		device, err := b.Container.Device(ctx)
 		if err != nil {
 			t.Fatal(err)
@@ -70,7 +70,7 @@ func TestFaultB6Rows(t *testing.T) {
 		if wanted, err := s.Accounts.Wanted(ctx, 5); err != nil || len(wanted) != 1 {
 			t.Errorf("paired without a row: %v, %v", wanted, err)
 		}
-		own(t, s, 8, 30)
+		acquire(t, s, 8, 30)
 		for age, want := range map[time.Duration]int{time.Hour: 0, -time.Hour: 1} {
 			if all, err := s.Eraser.NeverPaired(ctx, age, 0, 10); err != nil || len(all) != want ||
 				want > 0 && all[0] != (purge.Unpaired{Cliente: 8, Token: token(30)}) {
@@ -80,13 +80,12 @@ func TestFaultB6Rows(t *testing.T) {
 	})
 }
 
-// TestFaultB6Pages checks that every cliente that was never paired is found, however many before it stay.
-func TestFaultB6Pages(t *testing.T) {
+func TestNeverPairedAccountsAreListedInPages(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
+		s, ctx := openStore(t, url, "n1"), testContext(t)
 		for _, c := range []ownership.Cliente{9, 3, 7, 5} {
-			own(t, s, c, int64(c))
+			acquire(t, s, c, int64(c))
 		}
 		var found []ownership.Cliente
 		for last := ownership.Cliente(0); ; last = found[len(found)-1] {

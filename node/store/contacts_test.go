@@ -19,13 +19,13 @@ import (
 	"session-manager/node/ownership"
 )
 
-func anybody(*account.KnownContact) bool { return true }
+func anyContact(*account.KnownContact) bool { return true }
 
-// listContacts returns all contacts of a cliente, read in pages.
-func listContacts(t *testing.T, s *Store, c ownership.Cliente, limit int, want func(*account.KnownContact) bool) (all []string) {
+// listContacts returns all contacts of an account, read in pages.
+func listContacts(t *testing.T, s *Store, c ownership.Cliente, limit int, filter func(*account.KnownContact) bool) (all []string) {
 	t.Helper()
 	for after, pages := "", 0; ; pages++ {
-		list, next, err := s.Contacts.Contacts(deadline(t), c, after, limit, want)
+		list, next, err := s.Contacts.Contacts(testContext(t), c, after, limit, filter)
 		if err != nil || len(list) > limit || pages > 100 {
 			t.Fatalf("page %d of %d has %d: %v", pages, limit, len(list), err)
 		}
@@ -39,14 +39,14 @@ func listContacts(t *testing.T, s *Store, c ownership.Cliente, limit int, want f
 	}
 }
 
-// TestAPersonIsOneContact checks that both addresses of a person make one contact, as far as the account knows that they belong together,
-// and that pages of any size hold the same people.
-func TestAPersonIsOneContact(t *testing.T) {
+// TestPersonWithTwoAddressesIsOneContact checks that a phone number and a LID form one contact if the account knows
+// that they belong together, at any page size.
+func TestPersonWithTwoAddressesIsOneContact(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		_, device, _ := paired(t, s, 51, 10, phoneNumber(9001).User)
-		_, other, _ := paired(t, s, 52, 10, phoneNumber(9002).User)
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		_, device, _ := pairedAccount(t, s, 51, 10, phoneNumber(9001).User)
+		_, other, _ := pairedAccount(t, s, 52, 10, phoneNumber(9002).User)
 		pair := func(d *wastore.Device, n int) error { return d.LIDs.PutLIDMapping(ctx, lidNumber(n), phoneNumber(n)) }
 		push := func(n int, name string) error {
 			_, _, err1 := device.Contacts.PutPushName(ctx, lidNumber(n), name)
@@ -57,10 +57,11 @@ func TestAPersonIsOneContact(t *testing.T) {
 		_, _, lidErr := device.Contacts.PutPushName(ctx, lidNumber(3), "Caro")
 		_, _, hiddenErr := device.Contacts.PutPushName(ctx, lidNumber(4), "Dora")
 		err := errors.Join(
-			pair(device, 1), push(1, "anita"), device.Contacts.PutContactName(ctx, phoneNumber(1), "Ana", "Ana Roja"), businessErr, // all names
-			device.Contacts.PutContactName(ctx, phoneNumber(2), "Beto", ""), // never wrote
-			pair(device, 3), lidErr, // wrote under the LID alone
-			pair(other, 4), hiddenErr, // whose number only another account was told
+			// has every kind of name
+			pair(device, 1), push(1, "anita"), device.Contacts.PutContactName(ctx, phoneNumber(1), "Ana", "Ana Roja"), businessErr,
+			device.Contacts.PutContactName(ctx, phoneNumber(2), "Beto", ""), // never sent a message
+			pair(device, 3), lidErr, // sent messages only under the LID
+			pair(other, 4), hiddenErr, // only another account knows the number
 			device.Contacts.PutManyRedactedPhones(ctx, []wastore.RedactedPhoneEntry{{JID: lidNumber(5), RedactedPhone: "+54∙∙01"}}), // no name
 		)
 		if _, _, ownErr := device.Contacts.PutPushName(ctx, phoneNumber(9001), "me"); errors.Join(err, ownErr) != nil {
@@ -73,30 +74,30 @@ func TestAPersonIsOneContact(t *testing.T) {
 		}
 		slices.Sort(want)
 		for _, limit := range []int{1, 2, 3, 4, 50} {
-			got := listContacts(t, s, 51, limit, anybody)
+			got := listContacts(t, s, 51, limit, anyContact)
 			if slices.Sort(got); !slices.Equal(got, want) {
 				t.Errorf("in pages of %d:\n%q, want\n%q", limit, got, want)
 			}
 		}
 		byPush := func(p *account.KnownContact) bool { return p.PushName == "Caro" }
 		if got := listContacts(t, s, 51, 1, byPush); !slices.Equal(got, []string{address(3) + "||Caro|"}) {
-			t.Errorf("those who are wanted: %q", got)
+			t.Errorf("filtered contacts: %q", got)
 		}
-		if got := listContacts(t, s, 53, 10, anybody); len(got) != 0 {
-			t.Errorf("an account that was never paired knows %q", got)
+		if got := listContacts(t, s, 53, 10, anyContact); len(got) != 0 {
+			t.Errorf("an account that was never paired has contacts %q", got)
 		}
 	})
 }
 
-// TestADeletedContactLosesItsName checks that a contact that was deleted on the phone has no name from the address book any more. whatsmeow
-// passes on no more than the MAC of its index.
-func TestADeletedContactLosesItsName(t *testing.T) {
+// TestDeletedContactLosesItsName checks that deleting a contact on the phone removes its address book name. whatsmeow
+// passes on only the MAC of the contact's index.
+func TestDeletedContactLosesItsName(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		a, device, _ := paired(t, s, 51, 10, phoneNumber(9001).User)
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		a, device, _ := pairedAccount(t, s, 51, 10, phoneNumber(9001).User)
 		if has, err := a.History.HasAddressBook(ctx); err != nil || has {
-			t.Errorf("an address book before there is one, %v", err)
+			t.Errorf("a new account has an address book, %v", err)
 		}
 		id, key := []byte{0, 0, 0, 0, 0, 1}, make([]byte, 32)
 		_, _ = rand.Read(key)
@@ -140,24 +141,24 @@ func TestADeletedContactLosesItsName(t *testing.T) {
 	})
 }
 
-// TestSQLiteReadsPagesOfContactsByTheirKey checks the plans of SQLite; those of Postgres are in plans_test.go.
+// The plans of Postgres are checked in plans_test.go.
 func TestSQLiteReadsPagesOfContactsByTheirKey(t *testing.T) {
 	t.Parallel()
-	s, ctx := open(t, newSQLite(t), "n1"), deadline(t)
+	s, ctx := openStore(t, newSQLite(t), "n1"), testContext(t)
 	for name, c := range map[string]struct {
 		query, want string
 		args        []any
 	}{
-		"a page":           {sqlOf("contacts.contactsSQL"), "(our_jid=? AND their_jid>?)", []any{"7", "", 50}},
-		"second addresses": {sqlOf("contacts.contactsAtSQL"), "(our_jid=? AND their_jid=?)", []any{"7", []string{"1", "2"}}},
-		"pairs":            {sqlOf("contacts.knownPairsSQL"), "(lid=?)", []any{int64(51), "7", []string{"1"}, []string{"2"}}},
+		"a page":              {sqlOf("contacts.contactsSQL"), "(our_jid=? AND their_jid>?)", []any{"7", "", 50}},
+		"alternate addresses": {sqlOf("contacts.contactsAtSQL"), "(our_jid=? AND their_jid=?)", []any{"7", []string{"1", "2"}}},
+		"pairs":               {sqlOf("contacts.knownPairsSQL"), "(lid=?)", []any{int64(51), "7", []string{"1"}, []string{"2"}}},
 	} {
 		rows, err := s.DB.Query(ctx, "EXPLAIN QUERY PLAN "+c.query, c.args...)
 		plan, err := dbutil.ConvertRowFn[string](func(row dbutil.Scannable) (step string, err error) {
 			err = row.Scan(new(any), new(any), new(any), &step)
 			return step, err
 		}).NewRowIter(rows, err).AsList()
-		steps := strings.ReplaceAll(strings.Join(plan, "\n"), "SCAN json_each", "") // the lists of addresses
+		steps := strings.ReplaceAll(strings.Join(plan, "\n"), "SCAN json_each", "") // scanning the list of addresses is expected
 		if err != nil || !strings.Contains(steps, c.want) || strings.Contains(steps, "SCAN ") || name == "a page" && len(plan) != 1 {
 			t.Errorf("%s: %v\n%s", name, err, steps)
 		}

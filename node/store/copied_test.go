@@ -11,7 +11,7 @@ import (
 	"session-manager/node/store/dump"
 )
 
-// dataDir plays what a single node and its operator do to a directory with a SQLite store.
+// dataDir simulates what a single node and its operator do to a directory with a SQLite store.
 type dataDir struct {
 	t     *testing.T
 	path  string
@@ -21,13 +21,13 @@ type dataDir struct {
 func newDataDir(t *testing.T) *dataDir {
 	d := &dataDir{t: t, path: filepath.Dir(strings.TrimPrefix(newSQLite(t), "sqlite:"))}
 	d.open()
-	d.must(d.store.Identity.PutBirth(deadline(t), ownership.Identity{UUID: "u", Generation: 1}))
+	d.must(d.store.Identity.PutBirth(testContext(t), ownership.Identity{UUID: "u", Generation: 1}))
 	return d.crash()
 }
 
 func (d *dataDir) open() {
 	var err error
-	d.store, err = Open(deadline(d.t), Config{URL: "sqlite:" + filepath.Join(d.path, "store.db"), Log: slog.New(slog.DiscardHandler)})
+	d.store, err = Open(testContext(d.t), Config{URL: "sqlite:" + filepath.Join(d.path, "store.db"), Log: slog.New(slog.DiscardHandler)})
 	d.must(err)
 	d.t.Cleanup(func() {
 		if d.store != nil {
@@ -46,7 +46,7 @@ func (d *dataDir) must(err error) {
 func (d *dataDir) start(want dump.FileCheck) *dataDir {
 	d.t.Helper()
 	d.open()
-	if got, err := d.store.Backups.CheckFile(deadline(d.t)); err != nil || got != want {
+	if got, err := d.store.Backups.CheckFile(testContext(d.t)); err != nil || got != want {
 		d.t.Fatalf("CheckFile returned %d, %v; want %d", got, err, want)
 	}
 	return d
@@ -59,7 +59,7 @@ func (d *dataDir) crash() *dataDir {
 }
 
 func (d *dataDir) stop() *dataDir {
-	d.must(d.store.Backups.MarkCleanShutdown(deadline(d.t)))
+	d.must(d.store.Backups.MarkCleanShutdown(testContext(d.t)))
 	return d.crash()
 }
 
@@ -83,7 +83,7 @@ func TestCheckFileDetectsCopiesOfARunningNode(t *testing.T) {
 		"restarts and crashes keep the sessions": func(d *dataDir) {
 			d.stop().start(dump.SameFile).crash().start(dump.SameFile)
 		},
-		"a renamed directory is no copy": func(d *dataDir) {
+		"a renamed directory is not a copy": func(d *dataDir) {
 			renamed := filepath.Join(d.t.TempDir(), "renamed")
 			d.must(os.Rename(d.crash().path, renamed))
 			d.path = renamed
@@ -99,13 +99,13 @@ func TestCheckFileDetectsCopiesOfARunningNode(t *testing.T) {
 			backup := d.copy()
 			backup.copyTo(d.stop().path, "*").start(dump.CopiedWhileRunning).stop().start(dump.CopiedWhileRunning)
 		},
-		"a copy stays one until it is accepted": func(d *dataDir) {
+		"a copy is reported until it is accepted": func(d *dataDir) {
 			c := d.copy().start(dump.CopiedWhileRunning).stop().start(dump.CopiedWhileRunning)
-			_, err := c.store.Backups.AcceptBackup(deadline(d.t))
+			_, err := c.store.Backups.AcceptBackup(testContext(d.t))
 			c.must(err)
 			c.crash().start(dump.SameFile).copy().start(dump.CopiedWhileRunning)
 		},
-		"a volume that changes identities at every start": func(d *dataDir) {
+		"a volume whose file identities change at every start": func(d *dataDir) {
 			d.stop().copy().start(dump.Unverifiable).crash().copy().start(dump.Unverifiable)
 		},
 		"a moved directory is checked again after a clean restart": func(d *dataDir) {

@@ -14,13 +14,13 @@ import (
 	"session-manager/node/store/database"
 )
 
-// restOf returns how long a cliente still rests, as reported to its owner, or 0 if it doesn't.
-func restOf(t *testing.T, a *Account) time.Duration {
+// quarantineLeft returns the remaining quarantine of an account as reported to its owner, or 0 if there is none.
+func quarantineLeft(t *testing.T, a *Account) time.Duration {
 	t.Helper()
-	_, err := a.Container.Device(deadline(t))
-	var rest *account.RestError
-	if errors.As(err, &rest) {
-		return rest.Left
+	_, err := a.Container.Device(testContext(t))
+	var quarantine *account.RestError
+	if errors.As(err, &quarantine) {
+		return quarantine.Left
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -28,96 +28,98 @@ func restOf(t *testing.T, a *Account) time.Duration {
 	return 0
 }
 
-// TestFaultB1Convictions checks that a conviction needs no fence, counts once per process, and applies whoever owns the
-// cliente. Another crash doubles the rest, but not if another node died of the same cause.
-func TestFaultB1Convictions(t *testing.T) {
+// TestQuarantine checks that a quarantine needs no fence, counts once per crashed process, and applies to whichever
+// node owns the account. Another crash doubles it, unless that crash happened during the same quarantine.
+func TestQuarantine(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		paired(t, s, 5, 10, "5491100000001")
-		paired(t, s, 6, 11, "5491100000002")
-		// The next owner raises the fence before the dead process is convicted.
-		next := open(t, url, "n2")
-		account, _ := own(t, next, 5, 20)
-		judge, err := admin.OpenQuarantineStore(database.Config{URL: url, Process: ownership.Process{Node: "n1"}})
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		pairedAccount(t, s, 5, 10, "5491100000001")
+		pairedAccount(t, s, 6, 11, "5491100000002")
+		// The next owner raises the fence before the crash is reported.
+		next := openStore(t, url, "n2")
+		account, _ := acquire(t, next, 5, 20)
+		watcher, err := admin.OpenQuarantineStore(database.Config{URL: url, Process: ownership.Process{Node: "n1"}})
 		if err != nil {
 			t.Fatal(err)
 		}
-		defer judge.Close()
-		convict := func(incarnation string, ago, want time.Duration) {
+		defer watcher.Close()
+		reportCrash := func(incarnation string, ago, want time.Duration) {
 			t.Helper()
 			p := ownership.Process{Node: "n1", Incarnation: incarnation}
 			start := time.Now()
-			rest, err := judge.Convict(ctx, admin.Crash{Cliente: 5, Process: p, Ago: ago, Cause: "panic: \x00\xff " + strings.Repeat("é", 500)})
-			if err != nil || rest > want || rest < want-want/10-time.Second-time.Since(start) {
-				t.Errorf("%s: %v, %v; want %v", incarnation, rest, err, want)
+			quarantine, err := watcher.Convict(ctx, admin.Crash{
+				Cliente: 5, Process: p, Ago: ago, Cause: "panic: \x00\xff " + strings.Repeat("é", 500),
+			})
+			if err != nil || quarantine > want || quarantine < want-want/10-time.Second-time.Since(start) {
+				t.Errorf("%s: %v, %v; want %v", incarnation, quarantine, err, want)
 			}
 		}
-		convict("a", 0, admin.MinQuarantine)
-		convict("a", 0, 0) // the restarted node reports it again
-		convict("b", 0, admin.MinQuarantine)
-		if rest := restOf(t, account); rest < admin.MinQuarantine-time.Minute || rest > admin.MinQuarantine {
-			t.Errorf("owner is told to rest for %v", rest)
+		reportCrash("a", 0, admin.MinQuarantine)
+		reportCrash("a", 0, 0) // the restarted node reports it again
+		reportCrash("b", 0, admin.MinQuarantine)
+		if quarantine := quarantineLeft(t, account); quarantine < admin.MinQuarantine-time.Minute || quarantine > admin.MinQuarantine {
+			t.Errorf("the owner sees a quarantine of %v", quarantine)
 		}
-		if other, _ := own(t, s, 6, 21); restOf(t, other) != 0 {
-			t.Error("another cliente rests")
+		if other, _ := acquire(t, s, 6, 21); quarantineLeft(t, other) != 0 {
+			t.Error("another account is quarantined")
 		}
-		unpaired, _ := own(t, s, 7, 22)
-		if _, err := judge.Convict(ctx, admin.Crash{Cliente: 7, Process: ownership.Process{Node: "n1", Incarnation: "a"}}); err != nil ||
-			restOf(t, unpaired) == 0 {
-			t.Errorf("one that crashed while it was paired does not rest: %v", err)
+		unpaired, _ := acquire(t, s, 7, 22)
+		if _, err := watcher.Convict(ctx, admin.Crash{Cliente: 7, Process: ownership.Process{Node: "n1", Incarnation: "a"}}); err != nil ||
+			quarantineLeft(t, unpaired) == 0 {
+			t.Errorf("an account that crashed during pairing is not quarantined: %v", err)
 		}
-		// The owner ends the rest early, and the cliente causes another crash.
-		if err := account.Restrictions.EndRest(ctx); err != nil || restOf(t, account) != 0 {
-			t.Errorf("the rest was not ended: %v", err)
+		// The owner ends the quarantine early, and the account causes another crash.
+		if err := account.Restrictions.EndRest(ctx); err != nil || quarantineLeft(t, account) != 0 {
+			t.Errorf("the quarantine did not end: %v", err)
 		}
-		convict("c", 0, 2*admin.MinQuarantine)
+		reportCrash("c", 0, 2*admin.MinQuarantine)
 		for i := 2; i < 12; i++ {
 			if err := account.Restrictions.EndRest(ctx); err != nil {
 				t.Fatal(err)
 			}
-			convict(fmt.Sprint("c", i), 0, min(admin.MaxQuarantine, admin.MinQuarantine<<i))
+			reportCrash(fmt.Sprint("c", i), 0, min(admin.MaxQuarantine, admin.MinQuarantine<<i))
 		}
 		// A late report counts from the time of the crash. This crash is older than the last one, so it has no effect.
-		convict("late", time.Hour, 0)
+		reportCrash("late", time.Hour, 0)
 		// Long afterwards, a crash counts as the first again.
 		long := (admin.QuarantineMemory + admin.MaxQuarantine + time.Hour).Microseconds()
 		if _, err := s.DB.Exec(ctx,
 			"UPDATE crashes SET crashed_at = crashed_at - $1, rests_until = rests_until - $1 WHERE cliente = 5", long); err != nil {
 			t.Fatal(err)
 		}
-		convict("d", 0, admin.MinQuarantine)
-		// A former owner cannot end a rest.
-		own(t, s, 5, 30)
+		reportCrash("d", 0, admin.MinQuarantine)
+		// A stale owner can't end a quarantine.
+		acquire(t, s, 5, 30)
 		if err := account.Restrictions.EndRest(ctx); !errors.Is(err, ownership.ErrFenced) {
-			t.Errorf("a stale owner ends a rest: %v", err)
+			t.Errorf("a stale owner ended the quarantine: got %v, want ErrFenced", err)
 		}
 		if n, err := s.Pruner.ForgetCrashes(ctx, time.Hour); n != 0 || err != nil {
-			t.Errorf("%d forgotten, %v", n, err)
+			t.Errorf("pruned %d, %v; want 0", n, err)
 		}
 		if _, err := s.DB.Exec(ctx, "UPDATE crashes SET rests_until = rests_until - $1", 2*long); err != nil {
 			t.Fatal(err)
 		}
 		if n, err := s.Pruner.ForgetCrashes(ctx, time.Hour); n != 2 || err != nil {
-			t.Errorf("%d forgotten, %v; want 2", n, err)
+			t.Errorf("pruned %d, %v; want 2", n, err)
 		}
 	})
 }
 
-// TestFaultB1Together checks that a panic in a transaction shared on SQLite reaches the goroutine that submitted the
-// statement, which knows the cliente, and that the other statements succeed.
-func TestFaultB1Together(t *testing.T) {
+// TestPanicInAGroupCommitReachesItsCaller checks that a panic in a shared SQLite transaction is raised in the goroutine
+// that submitted the job, because only that goroutine knows the account. Other jobs still succeed.
+func TestPanicInAGroupCommitReachesItsCaller(t *testing.T) {
 	t.Parallel()
-	s := open(t, newSQLite(t), "n1")
-	a, _ := own(t, s, 5, 10)
-	other, _ := own(t, s, 6, 11)
+	s := openStore(t, newSQLite(t), "n1")
+	a, _ := acquire(t, s, 5, 10)
+	other, _ := acquire(t, s, 6, 11)
 	defer func() {
 		if r := fmt.Sprint(recover()); !strings.Contains(r, "poison") || !strings.Contains(r, "crashes_test.go") {
 			t.Errorf("recovered: %s", r)
 		}
-		if err := other.Guard.RunInGroup(deadline(t), func(ctx context.Context) error { return nil }); err != nil {
+		if err := other.Guard.RunInGroup(testContext(t), func(ctx context.Context) error { return nil }); err != nil {
 			t.Error(err)
 		}
 	}()
-	_ = a.Guard.RunInGroup(deadline(t), func(ctx context.Context) error { panic("poison") })
+	_ = a.Guard.RunInGroup(testContext(t), func(ctx context.Context) error { panic("poison") })
 }

@@ -13,8 +13,8 @@ import (
 func TestDeadLetters(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		a, _, _ := listening(t, s, 5, 10)
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		a, _, _ := recordedAccount(t, s, 5, 10)
 		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_1", Enabled: true}, account.From{}); err != nil {
 			t.Fatal(err)
 		}
@@ -24,7 +24,7 @@ func TestDeadLetters(t *testing.T) {
 			for _, n := range sequences {
 				list = append(list, account.DeadLetter{Webhook: "wh_1", Cliente: 5, Sequence: n, EventID: fmt.Sprint("evt_", n), Reason: "no"})
 			}
-			if err := s.Deliveries.PutDeadLetters(ctx, letters{a.Guard.Hold: list}); err != nil {
+			if err := s.Deliveries.PutDeadLetters(ctx, lettersByHold{a.Guard.Hold: list}); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -45,31 +45,31 @@ func TestDeadLetters(t *testing.T) {
 			t.Fatalf("latest first: %v", got)
 		}
 		if got := sequences(s.Deliveries.DeadLetters(ctx, "wh_1", 5, latest[1].Number, 2)); !slices.Equal(got, []int64{3}) {
-			t.Errorf("the next ones: %v", got)
+			t.Errorf("second page: %v", got)
 		}
 		if got := sequences(s.Deliveries.DeadLetters(ctx, "wh_1", 6, 0, 2)); len(got) != 0 {
-			t.Errorf("another cliente's: %v", got)
+			t.Errorf("another account's dead letters: %v", got)
 		}
 		upTo, err := s.Deliveries.LastDeadLetter(ctx, "wh_1")
 		if upTo != latest[0].Number || err != nil {
-			t.Errorf("the last one is %d, %v", upTo, err)
+			t.Errorf("the last dead letter is %d, %v", upTo, err)
 		}
 		if n, _, err := s.Deliveries.Redrive(ctx, "wh_1", 0, 0, latest[1].Number-1); n != 1 || err != nil {
-			t.Errorf("%d marked before the second, %v", n, err)
+			t.Errorf("marked %d before the second dead letter, want 1: %v", n, err)
 		}
 		n, last, err := s.Deliveries.Redrive(ctx, "wh_1", 0, 0, upTo)
 		if n != 3 || last != upTo || err != nil {
 			t.Errorf("%d marked, up to %d, %v", n, last, err)
 		}
 		if n, _, err := s.Deliveries.Redrive(ctx, "wh_1", 0, last, upTo); n != 0 || err != nil {
-			t.Errorf("%d marked after the last, %v", n, err)
+			t.Errorf("marked %d after the last dead letter, want 0: %v", n, err)
 		}
 		put(2) // has no effect
 		marked, err := s.Deliveries.NextMarked(ctx, 5, "wh_1", 0, 9)
 		if got := sequences(marked, err); !slices.Equal(got, []int64{1, 3}) {
 			t.Errorf("marked: %v", got)
 		}
-		if err := s.Deliveries.DropDeadLetters(ctx, letters{a.Guard.Hold: marked}); err != nil {
+		if err := s.Deliveries.DropDeadLetters(ctx, lettersByHold{a.Guard.Hold: marked}); err != nil {
 			t.Error(err)
 		}
 		if got := sequences(s.Deliveries.DeadLetters(ctx, "wh_1", 0, 0, 9)); !slices.Equal(got, []int64{2}) {
@@ -82,21 +82,22 @@ func TestDeadLetters(t *testing.T) {
 				age = time.Hour
 			}
 			if n, err := s.Pruner.ForgetDeadLetters(ctx, age, 1); n != want || err != nil {
-				t.Errorf("time %d: %d forgotten, %v; want %d", i, n, err, want)
+				t.Errorf("call %d: pruned %d, %v; want %d", i, n, err, want)
 			}
 		}
 	})
 }
 
-// TestManyDeadLetters checks that a webhook with more dead letters than one statement takes can be redriven and deleted.
-func TestManyDeadLetters(t *testing.T) {
+// TestRedriveWorksInBatches checks that a webhook can be redriven when it has more dead letters than one statement
+// marks.
+func TestRedriveWorksInBatches(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
+		s, ctx := openStore(t, url, "n1"), testContext(t)
 		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_1", Events: []string{"*"}, Enabled: true}, account.From{}); err != nil {
 			t.Fatal(err)
 		}
-		fill(t, s, volume(1, 5000), 250)
+		fillLogs(t, s, volume(1, 5000), 250)
 		var batches []int
 		upTo, err := s.Deliveries.LastDeadLetter(ctx, "wh_1")
 		if err != nil {
@@ -110,7 +111,7 @@ func TestManyDeadLetters(t *testing.T) {
 		if !slices.Equal(batches, []int{1000, 1000, 1000, 1000, 1000, 0}) {
 			t.Errorf("batches %v", batches)
 		}
-		if left := column(t, s, "SELECT count(*) FROM dead_letters WHERE NOT marked"); left[0] != "0" {
+		if left := queryColumn(t, s, "SELECT count(*) FROM dead_letters WHERE NOT marked"); left[0] != "0" {
 			t.Errorf("%s dead letters are not marked", left[0])
 		}
 		if marked, err := s.Deliveries.Marked(ctx, []ownership.Cliente{1, 2, 99}); err != nil || len(marked) != 2 || marked[1][0] != "wh_1" {
@@ -118,26 +119,26 @@ func TestManyDeadLetters(t *testing.T) {
 		}
 		var found []int64
 		for after := int64(0); after < 250; after += 50 {
-			some, err := s.Deliveries.NextMarked(ctx, 20, "wh_1", after, 50)
+			page, err := s.Deliveries.NextMarked(ctx, 20, "wh_1", after, 50)
 			if err != nil {
 				t.Fatal(err)
 			}
-			for _, l := range some {
+			for _, l := range page {
 				found = append(found, l.Sequence)
 			}
 		}
 		if len(found) != 250 || !slices.IsSorted(found) {
-			t.Errorf("marked for cliente 20: %v", found)
+			t.Errorf("marked for account 20: %v", found)
 		}
 	})
 }
 
-// TestDeadLettersOfDeletedWebhooks checks that deleting a webhook doesn't wait for its dead letters, that these are deleted later, and that
-// a new webhook with the same ID has none of them.
+// TestDeadLettersOfDeletedWebhooks checks that deleting a webhook leaves its dead letters to the pruner, and that a new
+// webhook with the same ID doesn't inherit them.
 func TestDeadLettersOfDeletedWebhooks(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
+		s, ctx := openStore(t, url, "n1"), testContext(t)
 		put := func(id string) {
 			t.Helper()
 			if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: id, Enabled: true}, account.From{}); err != nil {
@@ -146,12 +147,12 @@ func TestDeadLettersOfDeletedWebhooks(t *testing.T) {
 		}
 		left := func(want string) {
 			t.Helper()
-			if got := column(t, s, "SELECT count(*) FROM dead_letters"); got[0] != want {
+			if got := queryColumn(t, s, "SELECT count(*) FROM dead_letters"); got[0] != want {
 				t.Errorf("%s dead letters are left, want %s", got[0], want)
 			}
 		}
 		put("wh_1")
-		fill(t, s, volume(1, 5000), 250)
+		fillLogs(t, s, volume(1, 5000), 250)
 		put("wh_0")
 		put("wh_2")
 		if _, err := s.DB.Exec(ctx, `INSERT INTO dead_letters (webhook, cliente, sequence, number, event_id, tries, status, reason, marked)
@@ -163,7 +164,7 @@ func TestDeadLettersOfDeletedWebhooks(t *testing.T) {
 		}
 		left("5003")
 		if n, err := s.Pruner.ForgetDeadLetters(ctx, 0, 500); n != 500 || err != nil {
-			t.Errorf("%d forgotten, %v", n, err)
+			t.Errorf("pruned %d, %v; want 500", n, err)
 		}
 		put("wh_1")
 		left("3")
@@ -171,7 +172,7 @@ func TestDeadLettersOfDeletedWebhooks(t *testing.T) {
 			t.Fatal(err)
 		}
 		if n, err := s.Pruner.ForgetDeadLetters(ctx, time.Hour, 500); n != 3 || err != nil {
-			t.Errorf("%d forgotten, %v", n, err)
+			t.Errorf("pruned %d, %v; want 3", n, err)
 		}
 		left("0")
 	})

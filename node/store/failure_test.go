@@ -20,69 +20,69 @@ import (
 func TestRule12FenceFailureEndsTheHoldFirst(t *testing.T) {
 	t.Parallel()
 	url := newSQLite(t)
-	_, device, hold := paired(t, open(t, url, "n1"), 5, 10, "5491100000001")
-	own(t, open(t, url, "n2"), 5, 20)
+	_, device, hold := pairedAccount(t, openStore(t, url, "n1"), 5, 10, "5491100000001")
+	acquire(t, openStore(t, url, "n2"), 5, 20)
 	if hold.Context().Err() != nil {
-		t.Fatal("the former owner knows before it has written")
+		t.Fatal("the hold ended before the first write")
 	}
-	err := device.Sessions.PutSession(deadline(t), "them:1", []byte("old"))
+	err := device.Sessions.PutSession(testContext(t), "them:1", []byte("old"))
 	if cause := context.Cause(hold.Context()); !errors.Is(err, ownership.ErrFenced) || !errors.Is(cause, ownership.ErrFenced) {
-		t.Errorf("the write says %v, and the context ended with %v", err, cause)
+		t.Errorf("the write returned %v and the context ended with %v, want ErrFenced for both", err, cause)
 	}
 }
 
-// TestRule12FailureIsToldFirst checks that for every store method, whatsmeow's context is notified of an unreachable
-// database before the error returns. whatsmeow would carry on after some of these errors.
-func TestRule12FailureIsToldFirst(t *testing.T) {
+// TestRule12FailureIsReportedFirst checks that every store method reports an unreachable database to the failure
+// callback before it returns the error. whatsmeow ignores some of these errors and would continue.
+func TestRule12FailureIsReportedFirst(t *testing.T) {
 	t.Parallel()
-	s := pruneAlways(open(t, newSQLite(t), "n1"))
+	s := pruneAlways(openStore(t, newSQLite(t), "n1"))
 	var lines bytes.Buffer
 	s.DB.Logger = slog.New(slog.NewTextHandler(&lines, nil))
-	a, device, hold := paired(t, s, 5, 10, "5491100000001")
+	a, device, hold := pairedAccount(t, s, 5, 10, "5491100000001")
 	if err := s.DB.Pool.Close(); err != nil {
 		t.Fatal(err)
 	}
-	calls := writes(a, device)
+	calls := accountWrites(a, device)
 	putSecret, clear := calls["PutMessageSecret"], calls["ClearBufferedEventPlaintext"]
 	calls["PutMessageSecret"] = func(ctx context.Context) error { // whatsmeow calls the other one next, if no event is stored
 		return errors.Join(putSecret(ctx), clear(ctx))
 	}
 	delete(calls, "ClearBufferedEventPlaintext") // runs in the background and is retried
-	for _, asked := range []reflect.Value{reflect.ValueOf(stores(device)), reflect.ValueOf(device.LIDs)} {
-		for i := range asked.NumMethod() {
-			if name := asked.Type().Method(i).Name; reads[name] {
-				calls[name] = func(ctx context.Context) error { return read(ctx, name, asked.Method(i)) }
+	for _, target := range []reflect.Value{reflect.ValueOf(stores(device)), reflect.ValueOf(device.LIDs)} {
+		for i := range target.NumMethod() {
+			if name := target.Type().Method(i).Name; readMethods[name] {
+				calls[name] = func(ctx context.Context) error { return callRead(ctx, name, target.Method(i)) }
 			}
 		}
 	}
-	if len(calls) < len(reads)+40 {
+	if len(calls) < len(readMethods)+40 {
 		t.Errorf("only %d calls", len(calls))
 	}
 	for name, call := range calls {
-		told := 0
+		failures := 0
 		ctx := a.Guard.OnFailure(context.Background(), func(err error) {
 			if !errors.Is(err, account.ErrStoreUnavailable) {
-				t.Errorf("%s: told %v", name, err)
+				t.Errorf("%s: the callback got %v", name, err)
 			}
-			told++
+			failures++
 		})
-		if err := call(ctx); !errors.Is(err, account.ErrStoreUnavailable) || told == 0 {
-			t.Errorf("%s: %v, told %d times", name, err, told)
+		if err := call(ctx); !errors.Is(err, account.ErrStoreUnavailable) || failures == 0 {
+			t.Errorf("%s: got %v and %d callbacks, want ErrStoreUnavailable and a callback", name, err, failures)
 		}
 	}
 	if err := a.Guard.Answers(context.Background()); !errors.Is(err, account.ErrStoreUnavailable) {
-		t.Errorf("answers: %v", err)
+		t.Errorf("the write check returned %v, want ErrStoreUnavailable", err)
 	}
 	if hold.Context().Err() != nil {
-		t.Error("the ownership has ended")
+		t.Error("the hold has ended")
 	}
 	if n := strings.Count(lines.String(), "database statement failed"); n != 1 { // not one line per call
-		t.Errorf("%d lines of the log:\n%s", n, &lines)
+		t.Errorf("the failure was logged %d times, want once:\n%s", n, &lines)
 	}
 }
 
-// read calls a method with arguments that make it query the database.
-func read(ctx context.Context, name string, method reflect.Value) error {
+// callRead calls a method with arguments that make it query the database.
+func callRead(ctx context.Context, name string, method reflect.Value) error {
 	args := []reflect.Value{reflect.ValueOf(ctx)}
 	jid := types.JID{User: "5491100000009", Server: types.DefaultUserServer}
 	if strings.HasPrefix(name, "GetPNForLID") {
@@ -106,16 +106,15 @@ func read(ctx context.Context, name string, method reflect.Value) error {
 	return err
 }
 
-// TestAFailedDecryptionIsNotTheStores checks that a failed decryption isn't reported as a failure of the store. The
-// message is at fault.
-func TestAFailedDecryptionIsNotTheStores(t *testing.T) {
+// A decryption fails because of the message, so the failure callback must not run.
+func TestFailedDecryptionIsNotAStoreFailure(t *testing.T) {
 	t.Parallel()
-	s := open(t, newSQLite(t), "n1")
-	a, device, _ := paired(t, s, 5, 10, "5491100000001")
-	mangled := errors.New("bad mac")
-	ctx := a.Guard.OnFailure(deadline(t), func(err error) { t.Errorf("told %v", err) })
-	err := device.EventBuffer.DoDecryptionTxn(ctx, func(context.Context) error { return mangled })
-	if !errors.Is(err, mangled) || errors.Is(err, account.ErrStoreUnavailable) {
-		t.Errorf("%v", err)
+	s := openStore(t, newSQLite(t), "n1")
+	a, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
+	errBadMAC := errors.New("bad mac")
+	ctx := a.Guard.OnFailure(testContext(t), func(err error) { t.Errorf("unexpected failure callback: %v", err) })
+	err := device.EventBuffer.DoDecryptionTxn(ctx, func(context.Context) error { return errBadMAC })
+	if !errors.Is(err, errBadMAC) || errors.Is(err, account.ErrStoreUnavailable) {
+		t.Errorf("got %v", err)
 	}
 }

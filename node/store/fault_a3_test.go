@@ -9,13 +9,13 @@ import (
 	"session-manager/node/lib/autokey"
 )
 
-// TestFaultA3TheNextOwnerKnowsWhatIsOpen checks that the next owner gets the open sends without a key along with the
-// device.
-func TestFaultA3TheNextOwnerKnowsWhatIsOpen(t *testing.T) {
+// TestOpenSendsSurviveATakeover checks that the next owner loads, along with the device, the sends without an
+// idempotency key whose callers haven't received a response.
+func TestOpenSendsSurviveATakeover(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		a, device, _ := paired(t, s, 5, 10, "5491100000001")
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		a, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
 		started := time.Now()
 		put := func(key string) {
 			t.Helper()
@@ -23,26 +23,26 @@ func TestFaultA3TheNextOwnerKnowsWhatIsOpen(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		unknown, answered, told, failed, old, before, beforeDone := autokey.NewKey(), autokey.NewKey(), autokey.NewKey(), autokey.NewKey(),
+		unknown, acked, delivered, failed, old, legacy, legacyDone := autokey.NewKey(), autokey.NewKey(), autokey.NewKey(), autokey.NewKey(),
 			autokey.NewKey(), autokey.NewKey(), autokey.NewKey()
-		for _, key := range []string{unknown, answered, told, failed, old, before, beforeDone, "a caller's", "01J00000000000000000000000"} {
+		for _, key := range []string{unknown, acked, delivered, failed, old, legacy, legacyDone, "a caller's", "01J00000000000000000000000"} {
 			put(key)
 		}
 		at := time.Now()
-		a.Sends.Finish(answered, at)
-		a.Sends.Finish(told, at)
-		a.Sends.Told(told)
-		a.Sends.Told(failed) // refused, and the caller knows
+		a.Sends.Finish(acked, at)
+		a.Sends.Finish(delivered, at)
+		a.Sends.Told(delivered)
+		a.Sends.Told(failed) // the send failed, and the caller received the error
 		a.Guard.Quiesce()
-		for key, change := range map[string]string{old: "created_at = 1", before: "told = NULL", beforeDone: "told = NULL, done = true"} {
+		for key, change := range map[string]string{old: "created_at = 1", legacy: "told = NULL", legacyDone: "told = NULL, done = true"} {
 			if _, err := s.DB.Exec(ctx, "UPDATE sends SET "+change+" WHERE key = $1", key); err != nil {
 				t.Fatal(err)
 			}
 		}
-		if sends := column(t, s, "SELECT count(*) FROM sends WHERE done AND sent_at > 0"); sends[0] != "2" {
-			t.Errorf("%s are done", sends[0])
+		if sends := queryColumn(t, s, "SELECT count(*) FROM sends WHERE done AND sent_at > 0"); sends[0] != "2" {
+			t.Errorf("%s sends are done, want 2", sends[0])
 		}
-		b, _ := own(t, open(t, url, "n2"), 5, 11)
+		b, _ := acquire(t, openStore(t, url, "n2"), 5, 11)
 		if _, err := b.Container.Device(ctx); err != nil {
 			t.Fatal(err)
 		}
@@ -50,36 +50,37 @@ func TestFaultA3TheNextOwnerKnowsWhatIsOpen(t *testing.T) {
 		for _, send := range b.Sends.Open() {
 			keys = append(keys, send.Key)
 			if send.MessageID != "ID of "+send.Key || send.BodyHash != [32]byte{7} || send.Begun.Before(started.Add(-time.Minute)) {
-				t.Errorf("%+v", send)
+				t.Errorf("got %+v", send)
 			}
 		}
-		want := []string{unknown, answered, before}
+		want := []string{unknown, acked, legacy}
 		slices.Sort(keys)
 		slices.Sort(want)
 		if !slices.Equal(keys, want) {
-			t.Errorf("open are %q, want %q", keys, want)
+			t.Errorf("got open sends %q, want %q", keys, want)
 		}
 	})
 }
 
-// TestBooksWhileWriting checks that an entry isn't lost if it is added while the same send is being written.
-func TestBooksWhileWriting(t *testing.T) {
+// TestSendUpdateDuringItsWriteIsNotLost checks that an update of a send isn't lost if it arrives while an earlier one
+// is being written.
+func TestSendUpdateDuringItsWriteIsNotLost(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		a, device, _ := paired(t, s, 5, 10, "5491100000001")
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		a, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
 		for i := range 30 {
 			key := autokey.NewKey()
 			if _, err := reserve(ctx, a, stores(device), account.Send{Key: key, MessageID: key}); err != nil {
 				t.Fatal(err)
 			}
 			a.Sends.Finish(key, time.Now())
-			time.Sleep(time.Duration(i) * time.Millisecond / 2) // the write starts after 10 ms
+			time.Sleep(time.Duration(i) * time.Millisecond / 2) // spread the updates around the start of the write, after 10 ms
 			a.Sends.Told(key)
 		}
 		a.Guard.Quiesce()
-		if n := column(t, s, "SELECT count(*) FROM sends WHERE done AND told"); n[0] != "30" {
-			t.Errorf("%s of 30", n[0])
+		if n := queryColumn(t, s, "SELECT count(*) FROM sends WHERE done AND told"); n[0] != "30" {
+			t.Errorf("%s sends have both updates, want 30", n[0])
 		}
 	})
 }

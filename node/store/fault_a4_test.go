@@ -23,10 +23,10 @@ const (
 	bea    = "5491100000003:7@s.whatsapp.net"
 )
 
-// stored returns the events of cliente 5 in order, each as its name and sender.
-func stored(t *testing.T, s *Store) []string {
+// storedEvents returns the events of account 5 in order, each as its name and payload.
+func storedEvents(t *testing.T, s *Store) []string {
 	t.Helper()
-	return column(t, s, "SELECT event || ' ' || payload FROM events WHERE cliente = 5 ORDER BY sequence")
+	return queryColumn(t, s, "SELECT event || ' ' || payload FROM events WHERE cliente = 5 ORDER BY sequence")
 }
 
 func incoming(id, sender, alt, event string) account.Incoming {
@@ -34,13 +34,13 @@ func incoming(id, sender, alt, event string) account.Incoming {
 		JSON: []byte(fmt.Sprintf("%q", sender+" "+id)), Payload: []byte(id)}
 }
 
-// TestFaultA4TheSendersID checks that a message is identified by its sender and ID. Senders choose the IDs. The
-// sender's address or device doesn't matter, nor does the chat.
-func TestFaultA4TheSendersID(t *testing.T) {
+// TestMessageIsIdentifiedBySenderAndID checks how duplicates are detected. Senders choose the IDs, so an ID alone isn't
+// enough. The chat, the sender's device and the form of the sender's address don't matter.
+func TestMessageIsIdentifiedBySenderAndID(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		a, device, _ := paired(t, s, 5, 10, "5491100000001")
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		a, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
 		group := incoming("X", ana, "", "message")
 		group.Chat = "120363000000000000@g.us"
 		lid, _ := types.ParseJID(anaLID)
@@ -59,15 +59,15 @@ func TestFaultA4TheSendersID(t *testing.T) {
 			{incoming("Y", ana, anaLID, "message"), 3},                          // repeated, with the addresses swapped
 			{incoming("Z", ana, "", "message"), 4},                              // before its LID is known
 			{incoming(strings.Repeat("long", 2000), ana, "", "message"), 5},     // too long for an index
-			{incoming(strings.Repeat("long", 2000), ana, "", "message"), 5},     //
-			{incoming("nul\x00\xff", ana, "", "message"), 6},                    //
-			{incoming("nul\x00\xfe", ana, "", "message"), 7},                    // differs in the last byte
-			{incoming("X", "status@broadcast", "", "message"), 8},               //
+			{incoming(strings.Repeat("long", 2000), ana, "", "message"), 5},
+			{incoming("nul\x00\xff", ana, "", "message"), 6},
+			{incoming("nul\x00\xfe", ana, "", "message"), 7}, // differs in the last byte
+			{incoming("X", "status@broadcast", "", "message"), 8},
 		} {
 			if err := a.Inbox.PutIncoming(ctx, step.in); err != nil {
 				t.Fatalf("step %d: %v", i, err)
 			}
-			if got := stored(t, s); len(got) != step.rows {
+			if got := storedEvents(t, s); len(got) != step.rows {
 				t.Errorf("step %d: %d rows, want %d", i, len(got), step.rows)
 			}
 		}
@@ -80,23 +80,21 @@ func TestFaultA4TheSendersID(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if got := stored(t, s); len(got) != 8 {
-			t.Errorf("once it is known who is who: %d rows", len(got))
+		if got := storedEvents(t, s); len(got) != 8 {
+			t.Errorf("after the LID was mapped: %d rows, want 8", len(got))
 		}
-		if got := column(t, s, "SELECT sequence FROM events ORDER BY sequence"); !slices.Equal(got,
+		if got := queryColumn(t, s, "SELECT sequence FROM events ORDER BY sequence"); !slices.Equal(got,
 			[]string{"1", "2", "3", "4", "5", "6", "7", "8"}) {
-			t.Errorf("numbered %s", got)
+			t.Errorf("got sequences %s, want 1 to 8", got)
 		}
 	})
 }
 
-// TestFaultA4UndecryptableGivesWay checks that an undecryptable message is replaced by its readable retry, and doesn't
-// come back.
-func TestFaultA4UndecryptableGivesWay(t *testing.T) {
+func TestUndecryptableMessageIsReplacedByItsRetry(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		a, _, _ := paired(t, s, 5, 10, "5491100000001")
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		a, _, _ := pairedAccount(t, s, 5, 10, "5491100000001")
 		for i, step := range []struct {
 			in   account.Incoming
 			want string
@@ -111,7 +109,7 @@ func TestFaultA4UndecryptableGivesWay(t *testing.T) {
 			if err := a.Inbox.PutIncoming(ctx, step.in); err != nil {
 				t.Fatalf("step %d: %v", i, err)
 			}
-			events := column(t, s, "SELECT event FROM events ORDER BY sequence")
+			events := queryColumn(t, s, "SELECT event FROM events ORDER BY sequence")
 			if got := strings.Join(events, "+"); got != step.want {
 				t.Errorf("step %d: %s, want %s", i, got, step.want)
 			}
@@ -119,13 +117,13 @@ func TestFaultA4UndecryptableGivesWay(t *testing.T) {
 	})
 }
 
-// TestEventsAreNumberedOn checks that sequence numbers continue from the stored maximum, both for the next owner and
+// TestSequencesContinueAfterErrorsAndTakeovers checks that sequence numbers continue from the stored maximum, both for the next owner and
 // for the same one after an error.
-func TestEventsAreNumberedOn(t *testing.T) {
+func TestSequencesContinueAfterErrorsAndTakeovers(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		a, _, _ := paired(t, s, 5, 10, "5491100000001")
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		a, _, _ := pairedAccount(t, s, 5, 10, "5491100000001")
 		put := func(a *Account, id string) {
 			t.Helper()
 			if err := a.Inbox.PutIncoming(ctx, incoming(id, ana, "", "message")); err != nil {
@@ -145,31 +143,31 @@ func TestEventsAreNumberedOn(t *testing.T) {
 			t.Fatal(err)
 		}
 		put(a, "4")
-		b, _ := own(t, open(t, url, "n2"), 5, 11)
+		b, _ := acquire(t, openStore(t, url, "n2"), 5, 11)
 		if _, err := b.Container.Device(ctx); err != nil {
 			t.Fatal(err)
 		}
 		put(b, "5")
-		if got := column(t, s, "SELECT sequence || ' ' || identity FROM events ORDER BY sequence"); !slices.Equal(got, []string{
+		if got := queryColumn(t, s, "SELECT sequence || ' ' || identity FROM events ORDER BY sequence"); !slices.Equal(got, []string{
 			"1 5491100000002@pn/1", "2 5491100000002@pn/2", "3 late", "4 5491100000002@pn/4", "5 5491100000002@pn/5"}) {
-			t.Errorf("%q", got)
+			t.Errorf("got %q", got)
 		}
 	})
 }
 
-// TestFaultA4TheOutboxMoves checks that messages stored by release 5496dd9 are moved to the events, and that each is
-// there once, whatever WhatsApp repeats and whichever owner stores it.
-func TestFaultA4TheOutboxMoves(t *testing.T) {
+// TestOutboxIsMovedToTheLog checks that messages that release 5496dd9 stored are moved to the event log. Each appears
+// once, even after a redelivery or a takeover.
+func TestOutboxIsMovedToTheLog(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		_, device, _ := paired(t, s, 5, 10, "5491100000001")
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		_, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
 		lid, _ := types.ParseJID(anaLID)
 		pn, _ := types.ParseJID(ana)
 		if err := device.LIDs.PutLIDMapping(ctx, lid, pn); err != nil {
 			t.Fatal(err)
 		}
-		old := func(id, sender string) { // like commit 5496dd9
+		putInOutbox := func(id, sender string) { // stores a message as release 5496dd9 does
 			t.Helper()
 			if _, err := s.DB.Exec(ctx, `INSERT INTO outbox (cliente, message_id, chat, sender, sent_at, kind, payload, created_at)
 				VALUES (5, $1, 'c@g.us', $2, 1764000000123456, 'text', $3, $4) ON CONFLICT (cliente, message_id) DO NOTHING`,
@@ -179,9 +177,9 @@ func TestFaultA4TheOutboxMoves(t *testing.T) {
 		}
 		for i, sender := range []string{ana, bea, "5491100000002.0:3@s.whatsapp.net", anaLID, "status@broadcast",
 			"900000000002:4@lid", "strange"} {
-			old(fmt.Sprintf("M%d", i), sender)
+			putInOutbox(fmt.Sprintf("M%d", i), sender)
 		}
-		a, _ := own(t, s, 5, 11)
+		a, _ := acquire(t, s, 5, 11)
 		if _, err := a.Container.Device(ctx); err != nil {
 			t.Fatal(err)
 		}
@@ -193,25 +191,25 @@ func TestFaultA4TheOutboxMoves(t *testing.T) {
 			}
 		}
 		// Downgrade: the old release stores an unacknowledged message again. Then upgrade once more.
-		old("M0", ana)
-		old("only old", ana)
-		b, _ := own(t, s, 5, 12)
+		putInOutbox("M0", ana)
+		putInOutbox("only old", ana)
+		b, _ := acquire(t, s, 5, 12)
 		if _, err := b.Container.Device(ctx); err != nil {
 			t.Fatal(err)
 		}
 		if err := b.Inbox.PutIncoming(ctx, incoming("last", ana, "", "message")); err != nil {
 			t.Fatal(err)
 		}
-		got := column(t, s, "SELECT identity FROM events ORDER BY sequence")
+		got := queryColumn(t, s, "SELECT identity FROM events ORDER BY sequence")
 		want := []string{"900000000002@lid/M0", "5491100000003@pn/M1", "900000000002@lid/M2", "900000000002@lid/M3", "status@broadcast/M4",
 			"900000000002@lid/M5", "strange@/M6", "900000000002@lid/new", "900000000002@lid/only old", "900000000002@lid/last"}
 		if !slices.Equal(got, want) {
 			t.Errorf("events %q,\nwant %q", got, want)
 		}
-		if left := column(t, s, "SELECT message_id FROM outbox"); len(left) != 0 {
+		if left := queryColumn(t, s, "SELECT message_id FROM outbox"); len(left) != 0 {
 			t.Errorf("left in the outbox: %q", left)
 		}
-		if got := column(t, s, "SELECT payload FROM events WHERE identity LIKE '%/M0'"); !strings.Contains(
+		if got := queryColumn(t, s, "SELECT payload FROM events WHERE identity LIKE '%/M0'"); !strings.Contains(
 			strings.ReplaceAll(got[0], " ", ""), `"timestamp":"2025-11-24T16:00:00.123Z"`) ||
 			!strings.Contains(strings.ReplaceAll(got[0], " ", ""), `"is_group":true`) {
 			t.Errorf("payload %s", got)
@@ -219,13 +217,13 @@ func TestFaultA4TheOutboxMoves(t *testing.T) {
 	})
 }
 
-// TestFaultA4TheOutboxMovesLongIDs checks that an ID that just fitted the outbox's index is moved like any other, and
-// is stored once. Senders choose the length of an ID.
-func TestFaultA4TheOutboxMovesLongIDs(t *testing.T) {
+// TestOutboxMovesLongIDs checks that an ID that barely fitted the outbox's index is moved like any other, and is stored
+// once. Senders choose the length of an ID.
+func TestOutboxMovesLongIDs(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		paired(t, s, 5, 10, "5491100000001")
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		pairedAccount(t, s, 5, 10, "5491100000001")
 		random := make([]byte, 2008) // random, so that no database can compress it
 		_, _ = rand.Read(random)
 		id := base64.StdEncoding.EncodeToString(random)[:2670]
@@ -233,15 +231,15 @@ func TestFaultA4TheOutboxMovesLongIDs(t *testing.T) {
 			VALUES (5, $1, $2, $2, 1764000000123456, 'text', $3, 1764000000123456)`, id, ana, []byte("x")); err != nil {
 			t.Fatal(err)
 		}
-		a, _ := own(t, s, 5, 11)
+		a, _ := acquire(t, s, 5, 11)
 		if err := a.Inbox.PutIncoming(ctx, incoming("next", ana, "", "message")); err != nil {
 			t.Fatal(err)
 		}
 		if err := a.Inbox.PutIncoming(ctx, incoming(id, ana, "", "message")); err != nil {
 			t.Fatal(err)
 		}
-		if got := stored(t, s); len(got) != 2 {
-			t.Errorf("%d events", len(got))
+		if got := storedEvents(t, s); len(got) != 2 {
+			t.Errorf("got %d events, want 2", len(got))
 		}
 	})
 }

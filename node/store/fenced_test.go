@@ -18,11 +18,11 @@ import (
 	"session-manager/node/ownership"
 )
 
-// paired returns an account whose device has been saved, as after pairing.
-func paired(t *testing.T, s *Store, c ownership.Cliente, revision int64, phone string) (*Account, *wastore.Device, *ownership.Hold) {
+// pairedAccount returns an account whose device has been saved, as after pairing.
+func pairedAccount(t *testing.T, s *Store, c ownership.Cliente, revision int64, phone string) (*Account, *wastore.Device, *ownership.Hold) {
 	t.Helper()
-	a, hold := own(t, s, c, revision)
-	device, err := a.Container.Device(deadline(t))
+	a, hold := acquire(t, s, c, revision)
+	device, err := a.Container.Device(testContext(t))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -40,7 +40,7 @@ func pairAs(t *testing.T, device *wastore.Device, phone string) {
 	device.Account = &waAdv.ADVSignedDeviceIdentity{
 		Details: []byte{1}, AccountSignature: make([]byte, 64), AccountSignatureKey: make([]byte, 32), DeviceSignature: make([]byte, 64),
 	}
-	if err := device.Save(deadline(t)); err != nil {
+	if err := device.Save(testContext(t)); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -77,9 +77,10 @@ func pruneAlways(s *Store) *Store {
 	return s
 }
 
-// writes returns all methods that change an account's stored state, with arguments that do so. TestEveryWriteIsListed
-// compares them with whatsmeow's interfaces. The account's store must have been passed to pruneAlways.
-func writes(a *Account, device *wastore.Device) map[string]func(ctx context.Context) error {
+// accountWrites returns all methods that change an account's stored state, with arguments that cause a change.
+// TestEveryWriteIsListed compares them with whatsmeow's interfaces. The account's store must have been passed to
+// pruneAlways.
+func accountWrites(a *Account, device *wastore.Device) map[string]func(ctx context.Context) error {
 	s := stores(device)
 	them := types.JID{User: "5491100000009", Server: types.DefaultUserServer}
 	lid := types.JID{User: "900000000009", Server: types.HiddenUserServer}
@@ -162,7 +163,8 @@ func writes(a *Account, device *wastore.Device) map[string]func(ctx context.Cont
 			_, err := reserve(ctx, a, s, account.Send{Key: "late", MessageID: "M"})
 			return err
 		},
-		"StoredSend": func(ctx context.Context) error { _, _, err := a.Sends.StoredSend(ctx, "before"); return err }, // nor read it
+		// a read, but fenced too
+		"StoredSend": func(ctx context.Context) error { _, _, err := a.Sends.StoredSend(ctx, "before"); return err },
 		"PutRequest": func(ctx context.Context) error {
 			return a.Sends.PutRequest(ctx, account.Send{Key: "late request", MessageID: "R"})
 		},
@@ -178,8 +180,8 @@ func writes(a *Account, device *wastore.Device) map[string]func(ctx context.Cont
 			return a.Timers.PutTimer(ctx, them.String(), account.Timer{Seconds: 86400, SetAt: time.Now()})
 		},
 		"EndQuestion": func(ctx context.Context) error {
-			asked := a.Questions.Restore([]byte(`[["` + them.String() + `", "Q", 1]]`)) // else there is nothing to end
-			return errors.Join(asked, a.Questions.EndQuestion(ctx, them.String()))
+			restoreErr := a.Questions.Restore([]byte(`[["` + them.String() + `", "Q", 1]]`)) // otherwise there is no question to end
+			return errors.Join(restoreErr, a.Questions.EndQuestion(ctx, them.String()))
 		},
 		"A question": func(ctx context.Context) error {
 			remarks := account.Remarks{Choices: &account.Choices{}}
@@ -207,22 +209,22 @@ func writes(a *Account, device *wastore.Device) map[string]func(ctx context.Cont
 	}
 }
 
-// reserve does what whatsmeow does for a message before its frame leaves, and returns the send that is then stored
-// under the key.
+// reserve makes the store calls that whatsmeow makes before it sends a message. It returns the send that is stored
+// under the key afterwards.
 func reserve(ctx context.Context, a *Account, s *allStores, send account.Send) (account.Send, error) {
-	sending, ended := a.Container.Sending(ctx, send, true)
+	sending, end := a.Container.Sending(ctx, send, true)
 	_, loadErr := s.GetManySessions(sending, []string{"them:1"})
 	err := errors.Join(loadErr,
 		s.AddOutgoingEvent(sending, types.JID{User: "them", Server: types.HiddenUserServer}, send.MessageID, "f", []byte("p")),
 		s.PutManySessions(sending, map[string][]byte{"them:1": []byte("of " + send.MessageID)}))
-	addresses, stands := ended()
+	addresses, duplicate := end()
 	switch {
-	case stands:
-		standing, ok, err := a.Sends.StoredSend(ctx, send.Key)
+	case duplicate:
+		existing, ok, err := a.Sends.StoredSend(ctx, send.Key)
 		if err == nil && !ok {
-			err = errors.New("nothing stands")
+			err = errors.New("the key is taken, but no send is stored")
 		}
-		return standing, err
+		return existing, err
 	case err != nil:
 		return account.Send{}, err
 	case len(addresses) != 1 || addresses[0] != "them:1":
@@ -231,11 +233,11 @@ func reserve(ctx context.Context, a *Account, s *allStores, send account.Send) (
 	return send, nil
 }
 
-// seed stores something for each deletion to delete.
+// seed stores data for each deleting write to delete.
 func seed(t *testing.T, a *Account, device *wastore.Device) {
 	t.Helper()
 	s := stores(device)
-	ctx := deadline(t)
+	ctx := testContext(t)
 	them := types.JID{User: "5491100000009", Server: types.DefaultUserServer}
 	_, keysErr := s.GetOrGenPreKeys(ctx, 5)
 	_, sendErr := reserve(ctx, a, s, account.Send{Key: "before", MessageID: "B"})
@@ -257,36 +259,36 @@ func seed(t *testing.T, a *Account, device *wastore.Device) {
 }
 
 // TestRule11WritesOfAStaleOwnerChangeNothing checks invariant B for each write: a stale owner changes no stored row,
-// and its ownership has ended by the time the error returns.
+// and its hold has ended by the time the error returns.
 func TestRule11WritesOfAStaleOwnerChangeNothing(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		old, successor := pruneAlways(open(t, url, "n1")), open(t, url, "n2")
-		a, device, _ := paired(t, old, 5, 10, "5491100000001")
+		old, successor := pruneAlways(openStore(t, url, "n1")), openStore(t, url, "n2")
+		a, device, _ := pairedAccount(t, old, 5, 10, "5491100000001")
 		seed(t, a, device)
-		if _, _, err := successor.Fences.Raise(deadline(t), 5, ownership.Token{Generation: 1, Revision: 20}, nil); err != nil {
+		if _, _, err := successor.Fences.Raise(testContext(t), 5, ownership.Token{Generation: 1, Revision: 20}, nil); err != nil {
 			t.Fatal(err)
 		}
 		before := dumpTables(t, successor)
-		for name := range writes(a, device) {
-			stale, hold := ownWithoutRaise(old, 5, 10)
-			device, err := stale.Container.Device(deadline(t))
+		for name := range accountWrites(a, device) {
+			stale, hold := acquireWithoutRaise(old, 5, 10)
+			device, err := stale.Container.Device(testContext(t))
 			if err != nil {
 				t.Fatal(err)
 			}
 			stale.Sends.Finish("before", time.Now())
 			stale.Log.Receipt(account.Receipt{MessageIDs: []string{"LATE"}, Ack: account.AckRead, At: time.Now()})
 			stale.Guard.Quiesce()
-			err = writes(stale, device)[name](context.Background())
+			err = accountWrites(stale, device)[name](context.Background())
 			if name == "ClearBufferedEventPlaintext" && err == nil { // it is written later, so the test compares the rows
-				old.Devices.Flush(deadline(t))
+				old.Devices.Flush(testContext(t))
 				continue
 			}
 			if !errors.Is(err, ownership.ErrFenced) {
 				t.Errorf("%s: %v", name, err)
 			}
 			if !errors.Is(context.Cause(hold.Context()), ownership.ErrFenced) {
-				t.Errorf("%s: the ownership goes on", name)
+				t.Errorf("%s: the hold did not end with ErrFenced", name)
 			}
 		}
 		if after := dumpTables(t, successor); after != before {
@@ -295,37 +297,36 @@ func TestRule11WritesOfAStaleOwnerChangeNothing(t *testing.T) {
 	})
 }
 
-// ownWithoutRaise returns the ownership of a once valid token, without raising the fence.
-func ownWithoutRaise(s *Store, c ownership.Cliente, revision int64) (*Account, *ownership.Hold) {
+// acquireWithoutRaise returns an account with a hold for the given revision, without raising the fence.
+func acquireWithoutRaise(s *Store, c ownership.Cliente, revision int64) (*Account, *ownership.Hold) {
 	lease := ownership.NewLease(1, time.Now(), time.Hour, time.Second)
 	hold := ownership.NewHold(context.Background(), c, ownership.Token{Generation: 1, Revision: revision}, lease)
 	return s.Account(hold, nil), hold
 }
 
-// The current owner may do all of it.
-func TestTheOwnerWrites(t *testing.T) {
+func TestCurrentOwnerMayMakeEveryWrite(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s := pruneAlways(open(t, url, "n1"))
-		a, device, _ := paired(t, s, 5, 10, "5491100000001")
+		s := pruneAlways(openStore(t, url, "n1"))
+		a, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
 		seed(t, a, device)
-		all := writes(a, device)
+		all := accountWrites(a, device)
 		for name, write := range all {
 			if name == "DeleteDevice" {
 				continue
 			}
-			if err := write(deadline(t)); err != nil {
+			if err := write(testContext(t)); err != nil {
 				t.Errorf("%s: %v", name, err)
 			}
 		}
-		if err := all["DeleteDevice"](deadline(t)); err != nil {
+		if err := all["DeleteDevice"](testContext(t)); err != nil {
 			t.Errorf("DeleteDevice: %v", err)
 		}
 	})
 }
 
-// reads are the methods of whatsmeow's stores that change nothing.
-var reads = map[string]bool{
+// readMethods lists the methods of whatsmeow's stores that change nothing.
+var readMethods = map[string]bool{
 	"IsTrustedIdentity": true, "GetSession": true, "HasSession": true, "GetManySessions": true, "GetPreKey": true,
 	"UploadedPreKeyCount": true, "GetSenderKey": true, "GetAppStateSyncKey": true, "GetLatestAppStateSyncKeyID": true,
 	"GetAllAppStateSyncKeys": true, "GetAppStateVersion": true, "GetAppStateMutationMAC": true, "GetContact": true,
@@ -333,24 +334,24 @@ var reads = map[string]bool{
 	"GetBufferedEvent": true, "GetOutgoingEvent": true, "GetPNForLID": true, "GetLIDForPN": true, "GetManyLIDsForPNs": true,
 }
 
-// TestEveryWriteIsListed checks that each method of whatsmeow's stores, including any that a new version adds, is
-// either a read or covered by the test above.
+// TestEveryWriteIsListed checks that each method of whatsmeow's stores, including any that a new version adds, is in
+// either readMethods or accountWrites.
 func TestEveryWriteIsListed(t *testing.T) {
 	t.Parallel()
-	s := open(t, newSQLite(t), "n1")
-	a, device, _ := paired(t, s, 5, 10, "5491100000001")
-	listed := writes(a, device)
+	s := openStore(t, newSQLite(t), "n1")
+	a, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
+	listed := accountWrites(a, device)
 	for _, iface := range []reflect.Type{
 		reflect.TypeFor[wastore.AllSessionSpecificStores](), reflect.TypeFor[wastore.AllGlobalStores](),
 		reflect.TypeFor[wastore.DeviceContainer](),
 	} {
 		for i := range iface.NumMethod() {
 			name := iface.Method(i).Name
-			if _, write := listed[name]; write == reads[name] {
+			if _, write := listed[name]; write == readMethods[name] {
 				t.Errorf("%s is in both lists, or in neither", name)
 			}
-			if !reads[name] && strings.HasPrefix(name, "Get") && name != "GetOrGenPreKeys" {
-				t.Errorf("%s sounds like a read", name)
+			if !readMethods[name] && strings.HasPrefix(name, "Get") && name != "GetOrGenPreKeys" {
+				t.Errorf("%s is listed as a write, but is named like a read", name)
 			}
 		}
 	}

@@ -14,7 +14,7 @@ import (
 	"session-manager/node/ownership"
 )
 
-// lifecycleWrites returns the writes of an account that writes leaves out, because they change what the others need.
+// lifecycleWrites returns the writes that accountWrites omits, because they change state that the other writes need.
 func lifecycleWrites(a *Account) map[string]func(ctx context.Context) error {
 	return map[string]func(context.Context) error{
 		"Desire":  func(ctx context.Context) error { return a.Container.Desire(ctx, account.Stopped) },
@@ -38,22 +38,22 @@ func lifecycleWrites(a *Account) map[string]func(ctx context.Context) error {
 func TestRule11LifecycleWritesOfAStaleOwnerChangeNothing(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		old, successor, ctx := open(t, url, "n1"), open(t, url, "n2"), deadline(t)
-		a, device, _ := paired(t, old, 5, 10, "5491100000001")
+		old, successor, ctx := openStore(t, url, "n1"), openStore(t, url, "n2"), testContext(t)
+		a, device, _ := pairedAccount(t, old, 5, 10, "5491100000001")
 		seed(t, a, device)
-		own(t, successor, 5, 20)
+		acquire(t, successor, 5, 20)
 		before := dumpTables(t, successor)
 
 		for name := range lifecycleWrites(a) {
-			stale, hold := ownWithoutRaise(old, 5, 10)
+			stale, hold := acquireWithoutRaise(old, 5, 10)
 			if err := lifecycleWrites(stale)[name](ctx); !errors.Is(err, ownership.ErrFenced) {
 				t.Errorf("%s: got %v, want ErrFenced", name, err)
 			}
 			if cause := context.Cause(hold.Context()); !errors.Is(cause, ownership.ErrFenced) {
-				t.Errorf("%s: the ownership ended with %v, want ErrFenced", name, cause)
+				t.Errorf("%s: the hold ended with %v, want ErrFenced", name, cause)
 			}
 		}
-		stale, _ := ownWithoutRaise(old, 5, 10)
+		stale, _ := acquireWithoutRaise(old, 5, 10)
 		stale.Sends.Finish("before", time.Now())
 		stale.Sends.Told("before")
 		stale.Reporter.Tell(account.Snapshot{State: account.Ready})
@@ -67,7 +67,7 @@ func TestRule11LifecycleWritesOfAStaleOwnerChangeNothing(t *testing.T) {
 	})
 }
 
-// otherMethods lists, for each field of Account, the methods that are in neither writes nor lifecycleWrites.
+// otherMethods lists, for each field of Account, the methods that are in neither accountWrites nor lifecycleWrites.
 var otherMethods = map[string][]string{
 	// These write nothing.
 	"NumberForms":  {"KnownForm"},
@@ -91,12 +91,12 @@ var otherMethods = map[string][]string{
 // stale owner's write or listed in otherMethods.
 func TestEveryMethodOfAnAccountIsListed(t *testing.T) {
 	t.Parallel()
-	s := open(t, newSQLite(t), "n1")
-	a, device, _ := paired(t, s, 5, 10, "5491100000001")
-	tested := writes(a, device)
+	s := openStore(t, newSQLite(t), "n1")
+	a, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
+	tested := accountWrites(a, device)
 	maps.Copy(tested, lifecycleWrites(a))
 	for part := range reflect.TypeFor[Account]().Fields() {
-		if part.Name == "Guard" { // the means of all writes, with no statements of an account's data
+		if part.Name == "Guard" { // Guard runs the writes of the other parts, and stores no account data itself
 			continue
 		}
 		for method := range part.Type.Methods() {

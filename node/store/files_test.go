@@ -10,12 +10,12 @@ import (
 	"session-manager/node/ownership"
 )
 
-// Files are found by the ID of their message. Two people may choose the same ID, and each has two addresses.
+// Files are looked up by message ID. Two senders may choose the same ID, and each sender has two addresses.
 func TestFilesByID(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		a, device, hold := paired(t, s, 5, 10, "5491100000001")
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		a, device, hold := pairedAccount(t, s, 5, 10, "5491100000001")
 		const beto, group = "5491100000003@s.whatsapp.net", "120363000000000001@g.us"
 		lid, _ := types.ParseJID(anaLID)
 		pn, _ := types.ParseJID(ana)
@@ -52,12 +52,12 @@ func TestFilesByID(t *testing.T) {
 		check("3EB1", "", "", "")
 		check("OWN", "", group, "own")
 		if _, ok, err := s.Events.File(ctx, 6, "3EB0", "", ""); ok || err != nil {
-			t.Errorf("another account has it: %v, %v", ok, err)
+			t.Errorf("another account finds the file: %v, %v", ok, err)
 		}
 		if f, ok, err := a.Files.File(ctx, "3EB0", ana); err != nil || !ok || f.Sender != anaLID || f.Chat != anaLID || f.Mine ||
 			!f.At.Equal(noon) ||
 			f.MessageID != "3EB0" {
-			t.Errorf("%+v, %v, %v", f, ok, err)
+			t.Errorf("got %+v, %v, %v", f, ok, err)
 		}
 
 		fromAna.Message = []byte("uploaded again")
@@ -70,28 +70,28 @@ func TestFilesByID(t *testing.T) {
 	})
 }
 
-// The keys of a file are there after the events are gone, and go five weeks after they were stored.
+// File records outlive their events, and are pruned by their own age.
 func TestFilesOutliveEvents(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		a, _, _ := paired(t, s, 5, 10, "5491100000001")
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		a, _, _ := pairedAccount(t, s, 5, 10, "5491100000001")
 		for _, id := range []string{"OLD", "NEW"} {
 			if err := a.Files.PutFile(ctx, account.FileRecord{MessageID: id, Chat: ana, Sender: ana, Message: []byte("m")}); err != nil {
 				t.Fatal(err)
 			}
 		}
 		if _, err := s.DB.Exec(ctx, "UPDATE files SET created_at = created_at - $1 WHERE id = 'OLD'",
-			(8*24*time.Hour + time.Second).Microseconds()); err != nil { // the clock may stand still for a millisecond
+			(8*24*time.Hour + time.Second).Microseconds()); err != nil { // the database's clock may not have advanced since the insert
 			t.Fatal(err)
 		}
-		for _, c := range []struct{ days, gone int64 }{{35, 0}, {8, 1}, {8, 0}} {
-			if n, err := s.Pruner.ForgetFiles(ctx, time.Duration(c.days)*24*time.Hour, 10); err != nil || n != c.gone {
-				t.Errorf("%d files older than %d days, want %d: %v", n, c.days, c.gone, err)
+		for _, c := range []struct{ days, pruned int64 }{{35, 0}, {8, 1}, {8, 0}} {
+			if n, err := s.Pruner.ForgetFiles(ctx, time.Duration(c.days)*24*time.Hour, 10); err != nil || n != c.pruned {
+				t.Errorf("pruned %d files older than %d days, want %d: %v", n, c.days, c.pruned, err)
 			}
 		}
 		if _, ok, err := s.Events.File(ctx, 5, "NEW", "", ""); !ok || err != nil {
-			t.Errorf("the other has gone: %v", err)
+			t.Errorf("the newer file was pruned: %v", err)
 		}
 	})
 }

@@ -7,14 +7,15 @@ import (
 	"session-manager/node/account"
 )
 
-// TestKeysMark checks that every change of the keys changes the mark, even if the clocks of the nodes disagree.
-func TestKeysMark(t *testing.T) {
+// TestKeysVersionChangesWithTheKeys checks that adding one key and deleting another changes the version, even if the
+// nodes' clocks disagree.
+func TestKeysVersionChangesWithTheKeys(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
+		s, ctx := openStore(t, url, "n1"), testContext(t)
 		now := time.Now()
-		for name, made := range map[string]time.Time{"ahead": now.Add(time.Hour), "old": now.Add(-time.Hour)} {
-			if err := s.Keys.PutKey(ctx, account.Key{Name: name, Grants: name, Created: made}); err != nil {
+		for name, created := range map[string]time.Time{"ahead": now.Add(time.Hour), "old": now.Add(-time.Hour)} {
+			if err := s.Keys.PutKey(ctx, account.Key{Name: name, Grants: name, Created: created}); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -29,7 +30,7 @@ func TestKeysMark(t *testing.T) {
 			t.Fatal(known, err)
 		}
 		if after, err := s.Keys.KeysMark(ctx); err != nil || after == before {
-			t.Errorf("one key more and one less: %v, %v", after, err)
+			t.Errorf("after adding and deleting a key, the version is still %v, %v", after, err)
 		}
 	})
 }

@@ -13,42 +13,43 @@ import (
 	"session-manager/node/store/contacts"
 )
 
-// shown returns the phone number that an account may see for a LID, or "".
-func shown(t *testing.T, device *wastore.Device, lid types.JID) string {
+// visiblePhone returns the phone number that an account may see for a LID, or "".
+func visiblePhone(t *testing.T, device *wastore.Device, lid types.JID) string {
 	t.Helper()
-	pn, err := device.LIDs.GetPNForLID(deadline(t), lid)
+	pn, err := device.LIDs.GetPNForLID(testContext(t), lid)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return pn.User
 }
 
-// TestANumberIsShownToAccountsThatKnowIt checks that an account and its next owner resolve a pair, in both directions, only after WhatsApp
-// has disclosed it to that account. Naming the number or saving it in the address book doesn't count.
-func TestANumberIsShownToAccountsThatKnowIt(t *testing.T) {
+// TestNumberIsVisibleOnlyToAccountsThatKnowIt checks that an account resolves a LID and its number, in both directions,
+// only after WhatsApp has disclosed the pair to that account. Looking up the number or saving it in the address book
+// doesn't count.
+func TestNumberIsVisibleOnlyToAccountsThatKnowIt(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
+		s, ctx := openStore(t, url, "n1"), testContext(t)
 		lid, pn := lidNumber(1), phoneNumber(1)
 		devices := make(map[string]*wastore.Device)
 		learn := map[string]func(d *wastore.Device) error{
-			"told first": func(d *wastore.Device) error { return d.LIDs.PutLIDMapping(ctx, lid, pn) },
-			"not told":   func(*wastore.Device) error { return nil },
-			"told too":   func(d *wastore.Device) error { return d.LIDs.PutLIDMapping(ctx, lid, pn) },
-			"by caller":  func(d *wastore.Device) error { _, err := d.LIDs.GetLIDForPN(ctx, pn); return err },
-			"by a group": func(d *wastore.Device) error { _, err := d.LIDs.GetManyLIDsForPNs(ctx, []types.JID{pn}); return err },
-			"by address": func(d *wastore.Device) error { return d.Contacts.PutContactName(ctx, pn, "Ana", "Ana Roja") },
-			"by addresses": func(d *wastore.Device) error {
+			"disclosed first": func(d *wastore.Device) error { return d.LIDs.PutLIDMapping(ctx, lid, pn) },
+			"not disclosed":   func(*wastore.Device) error { return nil },
+			"disclosed later": func(d *wastore.Device) error { return d.LIDs.PutLIDMapping(ctx, lid, pn) },
+			"looked up":       func(d *wastore.Device) error { _, err := d.LIDs.GetLIDForPN(ctx, pn); return err },
+			"batch lookup":    func(d *wastore.Device) error { _, err := d.LIDs.GetManyLIDsForPNs(ctx, []types.JID{pn}); return err },
+			"saved contact":   func(d *wastore.Device) error { return d.Contacts.PutContactName(ctx, pn, "Ana", "Ana Roja") },
+			"synced contacts": func(d *wastore.Device) error {
 				return d.Contacts.PutAllContactNames(ctx, []wastore.ContactEntry{{JID: pn, FirstName: "Ana", FullName: "Ana Roja"}})
 			},
 		}
-		names := []string{"told first", "not told", "told too", "by caller", "by a group", "by address", "by addresses"}
+		names := []string{"disclosed first", "not disclosed", "disclosed later", "looked up", "batch lookup", "saved contact", "synced contacts"}
 		for i, name := range names {
-			_, device, _ := paired(t, s, ownership.Cliente(51+i), 10, phoneNumber(9000+i).User)
+			_, device, _ := pairedAccount(t, s, ownership.Cliente(51+i), 10, phoneNumber(9000+i).User)
 			devices[name] = device
 			if i > 0 {
-				if got := shown(t, device, lid); got != "" {
-					t.Errorf("%s: shown %s before", name, got)
+				if got := visiblePhone(t, device, lid); got != "" {
+					t.Errorf("%s: %s is visible too early", name, got)
 				}
 			}
 			if err := learn[name](device); err != nil {
@@ -59,45 +60,45 @@ func TestANumberIsShownToAccountsThatKnowIt(t *testing.T) {
 			t.Helper()
 			for i, name := range names {
 				var wantPN, wantLID types.JID
-				if name == "told first" || name == "told too" {
+				if name == "disclosed first" || name == "disclosed later" {
 					wantPN, wantLID = pn, lid
 				}
 				d := device(name, i)
 				if got, err := d.LIDs.GetLIDForPN(ctx, pn); err != nil || got != wantLID {
 					t.Errorf("%s, %s: the number has LID %q, want %q, %v", name, when, got, wantLID, err)
 				}
-				if got := shown(t, d, lid); got != wantPN.User {
+				if got := visiblePhone(t, d, lid); got != wantPN.User {
 					t.Errorf("%s, %s: shown %q, want %q", name, when, got, wantPN.User)
 				}
 			}
 		}
-		check("at once", func(name string, _ int) *wastore.Device { return devices[name] })
+		check("immediately", func(name string, _ int) *wastore.Device { return devices[name] })
 		check("without the cache", func(name string, _ int) *wastore.Device {
 			devices[name].LIDs.(*contacts.LIDStore).ClearCaches()
 			return devices[name]
 		})
-		next := open(t, url, "n2")
-		check("at the next owner", func(_ string, i int) *wastore.Device {
-			_, device, _ := paired(t, next, ownership.Cliente(51+i), 20, "")
+		next := openStore(t, url, "n2")
+		check("after a takeover", func(_ string, i int) *wastore.Device {
+			_, device, _ := pairedAccount(t, next, ownership.Cliente(51+i), 20, "")
 			return device
 		})
 	})
 }
 
-// TestNumbersFromBeforeStayVisible checks that a pair from before migration 13 is shown to the accounts that have exchanged messages with
-// the person or are told again, until the LID gets another number. Other accounts don't see it.
-func TestNumbersFromBeforeStayVisible(t *testing.T) {
+// TestNumbersFromBeforeMigration13StayVisible checks that an old pair is visible to the accounts that have exchanged
+// messages with the person or receive the pair again, until the LID gets another number. Other accounts don't see it.
+func TestNumbersFromBeforeMigration13StayVisible(t *testing.T) {
 	t.Parallel()
 	onUpgraded(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n2"), deadline(t)
+		s, ctx := openStore(t, url, "n2"), testContext(t)
 		const put = "INSERT INTO whatsmeow_lid_map (lid, pn) VALUES ($1, $2)"
 		if _, err := s.DB.Exec(ctx, put, lidNumber(3).User, phoneNumber(3).User); err != nil {
 			t.Fatal(err)
 		}
-		_, one, _ := paired(t, s, 51, 30, phoneNumber(9001).User)
-		_, two, _ := paired(t, s, 52, 30, phoneNumber(9002).User)
+		_, one, _ := pairedAccount(t, s, 51, 30, phoneNumber(9001).User)
+		_, two, _ := pairedAccount(t, s, 52, 30, phoneNumber(9002).User)
 		ana := types.NewJID("900000000002", types.HiddenUserServer)
-		_, stranger, _ := paired(t, s, 53, 30, phoneNumber(9003).User)
+		_, stranger, _ := pairedAccount(t, s, 53, 30, phoneNumber(9003).User)
 		_, _, err := two.Contacts.PutPushName(ctx, phoneNumber(3), "Caro")
 		if err = errors.Join(err, two.Identities.PutIdentity(ctx, ana.SignalAddress().String(), [32]byte{1})); err != nil {
 			t.Fatal(err)
@@ -108,10 +109,10 @@ func TestNumbersFromBeforeStayVisible(t *testing.T) {
 				t.Fatal(err)
 			}
 			one.LIDs.(*contacts.LIDStore).ClearCaches()
-			if told, met := shown(t, one, lid), shown(t, two, lid); told != pn || met != pn {
-				t.Errorf("%s is shown as %q to the account that was told, and as %q to the one that has met the person", lid, told, met)
+			if disclosed, met := visiblePhone(t, one, lid), visiblePhone(t, two, lid); disclosed != pn || met != pn {
+				t.Errorf("%s resolves to %q for the account that received the pair, and to %q for the one that has met the person", lid, disclosed, met)
 			}
-			if got, err := stranger.LIDs.GetLIDForPN(ctx, number); err != nil || !got.IsEmpty() || shown(t, stranger, lid) != "" {
+			if got, err := stranger.LIDs.GetLIDForPN(ctx, number); err != nil || !got.IsEmpty() || visiblePhone(t, stranger, lid) != "" {
 				t.Errorf("an account that has never met %s sees the pair, %v", lid, err)
 			}
 		}
@@ -119,8 +120,8 @@ func TestNumbersFromBeforeStayVisible(t *testing.T) {
 			t.Fatal(err)
 		}
 		two.LIDs.(*contacts.LIDStore).ClearCaches()
-		if one, two := shown(t, one, ana), shown(t, two, ana); one != phoneNumber(4).User || two != "" {
-			t.Errorf("a new number is shown as %q to the account that was told, and as %q to another", one, two)
+		if one, two := visiblePhone(t, one, ana), visiblePhone(t, two, ana); one != phoneNumber(4).User || two != "" {
+			t.Errorf("the new number resolves to %q for the account that received it, and to %q for another", one, two)
 		}
 	})
 }
@@ -130,23 +131,23 @@ func TestNumbersFromBeforeStayVisible(t *testing.T) {
 func TestMovedMessagesHideNumbers(t *testing.T) {
 	t.Parallel()
 	onEmpty(t, func(t *testing.T, url string) {
-		load(t, url, "5496dd9")
-		s, ctx := open(t, url, "n2"), deadline(t)
-		_, other, _ := paired(t, s, 51, 30, phoneNumber(9001).User)
+		loadRelease(t, url, "5496dd9")
+		s, ctx := openStore(t, url, "n2"), testContext(t)
+		_, other, _ := pairedAccount(t, s, 51, 30, phoneNumber(9001).User)
 		if err := other.LIDs.PutLIDMapping(ctx, lidNumber(1), phoneNumber(1)); err != nil {
 			t.Fatal(err)
 		}
 		if _, err := s.DB.Exec(ctx, "UPDATE outbox SET sender = $1 WHERE message_id = 'IN1'", lidNumber(1).String()); err != nil {
 			t.Fatal(err)
 		}
-		a, _ := own(t, s, 5, 30)
+		a, _ := acquire(t, s, 5, 30)
 		if _, err := a.Container.Device(ctx); err != nil {
 			t.Fatal(err)
 		}
 		a.Guard.Quiesce() // messages are moved in the background
 		for id, want := range map[string]string{"IN1": "", "IN2": "5491100000002", "IN3": "5491100000007"} {
 			var event struct{ Phone string }
-			text := column(t, s, "SELECT payload FROM events WHERE identity LIKE '%/"+id+"'")
+			text := queryColumn(t, s, "SELECT payload FROM events WHERE identity LIKE '%/"+id+"'")
 			if err := json.Unmarshal([]byte(text[0]), &event); err != nil || event.Phone != want {
 				t.Errorf("%s, %v; want phone %q", text, err, want)
 			}
@@ -154,20 +155,20 @@ func TestMovedMessagesHideNumbers(t *testing.T) {
 	})
 }
 
-// TestAHiddenNumberIsNoContact checks that names aren't stored under a phone number that the account doesn't know.
-func TestAHiddenNumberIsNoContact(t *testing.T) {
+// TestHiddenNumberIsNotStoredAsAContact checks that names aren't stored under a phone number that the account doesn't know.
+func TestHiddenNumberIsNotStoredAsAContact(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
+		s, ctx := openStore(t, url, "n1"), testContext(t)
 		lid, pn := lidNumber(1), phoneNumber(1)
 		for i, want := range [][]string{{lid.String(), pn.String()}, {lid.String()}} {
-			_, device, _ := paired(t, s, ownership.Cliente(51+i), 10, phoneNumber(9000+i).User)
+			_, device, _ := pairedAccount(t, s, ownership.Cliente(51+i), 10, phoneNumber(9000+i).User)
 			if i == 0 {
 				if err := device.LIDs.PutLIDMapping(ctx, lid, pn); err != nil {
 					t.Fatal(err)
 				}
 			}
-			other, err := device.GetAltJID(ctx, lid) // like whatsmeow with a new name
+			other, err := device.GetAltJID(ctx, lid) // as whatsmeow does for a new push name
 			for _, address := range []types.JID{lid, other} {
 				if err == nil && !address.IsEmpty() {
 					_, _, err = device.Contacts.PutPushName(ctx, address, "Ana")
@@ -176,11 +177,11 @@ func TestAHiddenNumberIsNoContact(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			got := column(t, s, "SELECT their_jid FROM whatsmeow_contacts WHERE our_jid = '"+device.ID.String()+"'")
+			got := queryColumn(t, s, "SELECT their_jid FROM whatsmeow_contacts WHERE our_jid = '"+device.ID.String()+"'")
 			slices.Sort(got)
 			slices.Sort(want)
 			if !slices.Equal(got, want) {
-				t.Errorf("cliente %d has contacts %q, want %q", 51+i, got, want)
+				t.Errorf("account %d has contacts %q, want %q", 51+i, got, want)
 			}
 		}
 	})
@@ -190,9 +191,9 @@ func TestAHiddenNumberIsNoContact(t *testing.T) {
 func TestEraseDeletesKnownNumbers(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
+		s, ctx := openStore(t, url, "n1"), testContext(t)
 		for i := range 2 {
-			_, device, _ := paired(t, s, ownership.Cliente(51+i), 10, phoneNumber(9000+i).User)
+			_, device, _ := pairedAccount(t, s, ownership.Cliente(51+i), 10, phoneNumber(9000+i).User)
 			if err := device.LIDs.PutLIDMapping(ctx, lidNumber(1), phoneNumber(1)); err != nil {
 				t.Fatal(err)
 			}
@@ -200,62 +201,62 @@ func TestEraseDeletesKnownNumbers(t *testing.T) {
 		if err := s.Eraser.Erase(ctx, 51, ownership.Token{Generation: 1, Revision: 10}); err != nil {
 			t.Fatal(err)
 		}
-		if got := column(t, s, "SELECT cliente FROM known_numbers ORDER BY cliente"); !slices.Equal(got, []string{"0", "52"}) {
-			t.Errorf("rows of clientes %q are left", got)
+		if got := queryColumn(t, s, "SELECT cliente FROM known_numbers ORDER BY cliente"); !slices.Equal(got, []string{"0", "52"}) {
+			t.Errorf("rows of accounts %q are left", got)
 		}
 	})
 }
 
-// TestAnErasedAccountsNumbersAreNotShownToTheNext checks that an account doesn't inherit known numbers from an account
+// TestNewAccountDoesNotInheritKnownNumbers checks that an account doesn't inherit known numbers from an account
 // of the same name that a node of the previous release has erased.
-func TestAnErasedAccountsNumbersAreNotShownToTheNext(t *testing.T) {
+func TestNewAccountDoesNotInheritKnownNumbers(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		_, device, _ := paired(t, s, 51, 10, phoneNumber(9001).User)
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		_, device, _ := pairedAccount(t, s, 51, 10, phoneNumber(9001).User)
 		if err := device.LIDs.PutLIDMapping(ctx, lidNumber(1), phoneNumber(1)); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := s.DB.Exec(ctx, "DELETE FROM clientes WHERE cliente = 51"); err != nil { // it doesn't know the table
+		// that release doesn't know the table known_numbers
+		if _, err := s.DB.Exec(ctx, "DELETE FROM clientes WHERE cliente = 51"); err != nil {
 			t.Fatal(err)
 		}
-		_, next, _ := paired(t, s, 51, 20, phoneNumber(9002).User)
-		if got := shown(t, next, lidNumber(1)); got != "" {
-			t.Errorf("shown %s", got)
+		_, next, _ := pairedAccount(t, s, 51, 20, phoneNumber(9002).User)
+		if got := visiblePhone(t, next, lidNumber(1)); got != "" {
+			t.Errorf("the new account sees the number %s", got)
 		}
 	})
 }
 
-// TestRule11KnownNumbersOfAStaleOwner checks that a stale owner doesn't store the numbers that it is told.
-func TestRule11KnownNumbersOfAStaleOwner(t *testing.T) {
+func TestRule11StaleOwnerStoresNoKnownNumbers(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		_, first, _ := paired(t, s, 51, 10, phoneNumber(9001).User)
-		_, stale, _ := paired(t, s, 52, 10, phoneNumber(9002).User)
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		_, first, _ := pairedAccount(t, s, 51, 10, phoneNumber(9001).User)
+		_, stale, _ := pairedAccount(t, s, 52, 10, phoneNumber(9002).User)
 		if err := first.LIDs.PutLIDMapping(ctx, lidNumber(1), phoneNumber(1)); err != nil {
 			t.Fatal(err)
 		}
-		if _, _, err := open(t, url, "n2").Fences.Raise(ctx, 52, ownership.Token{Generation: 1, Revision: 20}, nil); err != nil {
+		if _, _, err := openStore(t, url, "n2").Fences.Raise(ctx, 52, ownership.Token{Generation: 1, Revision: 20}, nil); err != nil {
 			t.Fatal(err)
 		}
 		if err := stale.LIDs.PutLIDMapping(ctx, lidNumber(1), phoneNumber(1)); !errors.Is(err, ownership.ErrFenced) {
 			t.Fatal(err)
 		}
-		if got := column(t, s, "SELECT cliente FROM known_numbers WHERE cliente = 52"); len(got) != 0 {
-			t.Error("it has stored a number")
+		if got := queryColumn(t, s, "SELECT cliente FROM known_numbers WHERE cliente = 52"); len(got) != 0 {
+			t.Error("the stale owner stored a number")
 		}
 	})
 }
 
-// TestAMessageIsFoundByItsSendersNumber checks that the identity of a message that came with a phone number alone doesn't depend on whether
+// TestMessageIsFoundByItsSendersNumber checks that the identity of a message that came with a phone number alone doesn't depend on whether
 // another account knows the sender's LID.
-func TestAMessageIsFoundByItsSendersNumber(t *testing.T) {
+func TestMessageIsFoundByItsSendersNumber(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		a, _, _ := paired(t, s, 51, 10, phoneNumber(9001).User)
-		_, other, _ := paired(t, s, 52, 10, phoneNumber(9002).User)
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		a, _, _ := pairedAccount(t, s, 51, 10, phoneNumber(9001).User)
+		_, other, _ := pairedAccount(t, s, 52, 10, phoneNumber(9002).User)
 		sender := phoneNumber(1).String()
 		err := other.LIDs.PutLIDMapping(ctx, lidNumber(1), phoneNumber(1))
 		if err = errors.Join(err, a.Inbox.PutIncoming(ctx, incoming("M1", sender, "", "message"))); err != nil {

@@ -11,13 +11,13 @@ import (
 	"session-manager/node/store/contacts"
 )
 
-// The numbers of many people are shown as those of each: to the account that knows them, cached or not, and at the next owner.
-func TestManyNumbersAreShownAsEach(t *testing.T) {
+// A batch lookup hides the same numbers as single lookups, with and without the cache, and after a takeover.
+func TestBatchLookupReturnsOnlyKnownNumbers(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		_, told, _ := paired(t, s, 51, 10, phoneNumber(9001).User)
-		_, other, _ := paired(t, s, 52, 10, phoneNumber(9002).User)
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		_, informed, _ := pairedAccount(t, s, 51, 10, phoneNumber(9001).User)
+		_, other, _ := pairedAccount(t, s, 52, 10, phoneNumber(9002).User)
 		const people = 2*contacts.MaxLookupBatch + 1
 		all, known := make([]types.JID, people), make(map[types.JID]types.JID)
 		var pairs []wastore.LIDMapping
@@ -28,10 +28,10 @@ func TestManyNumbersAreShownAsEach(t *testing.T) {
 				pairs = append(pairs, wastore.LIDMapping{LID: all[i], PN: phoneNumber(i + 1)})
 			}
 		}
-		if err := told.LIDs.PutManyLIDMappings(ctx, pairs); err != nil {
+		if err := informed.LIDs.PutManyLIDMappings(ctx, pairs); err != nil {
 			t.Fatal(err)
 		}
-		if err := other.LIDs.PutLIDMapping(ctx, lidNumber(1), phoneNumber(1)); err != nil { // both were told one
+		if err := other.LIDs.PutLIDMapping(ctx, lidNumber(1), phoneNumber(1)); err != nil { // both accounts know this pair
 			t.Fatal(err)
 		}
 		check := func(when string, lids any, want map[types.JID]types.JID) {
@@ -42,16 +42,16 @@ func TestManyNumbersAreShownAsEach(t *testing.T) {
 			}
 		}
 		one := map[types.JID]types.JID{lidNumber(1): phoneNumber(1)}
-		check("told", told.LIDs, known)
-		check("not told", other.LIDs, one)
-		told.LIDs.(*contacts.LIDStore).ClearCaches()
+		check("informed", informed.LIDs, known)
+		check("other account", other.LIDs, one)
+		informed.LIDs.(*contacts.LIDStore).ClearCaches()
 		other.LIDs.(*contacts.LIDStore).ClearCaches()
-		check("told, without the cache", told.LIDs, known)
-		check("not told, without the cache", other.LIDs, one)
-		next := open(t, url, "n2")
+		check("informed, without the cache", informed.LIDs, known)
+		check("other account, without the cache", other.LIDs, one)
+		next := openStore(t, url, "n2")
 		for c, want := range map[ownership.Cliente]map[types.JID]types.JID{51: known, 52: one} {
-			_, device, _ := paired(t, next, c, 20, "")
-			check("at the next owner", device.LIDs, want)
+			_, device, _ := pairedAccount(t, next, c, 20, "")
+			check("after a takeover", device.LIDs, want)
 		}
 	})
 }

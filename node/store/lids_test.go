@@ -23,12 +23,12 @@ func lidNumber(i int) types.JID {
 	return types.JID{User: fmt.Sprintf("9%08d", i), Server: types.HiddenUserServer}
 }
 
-func TestLIDs(t *testing.T) {
+func TestLIDMappings(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		_, device, _ := paired(t, s, 5, 10, "5491100000001")
-		_, other, _ := paired(t, s, 6, 10, "5491100000002")
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		_, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
+		_, other, _ := pairedAccount(t, s, 6, 10, "5491100000002")
 		n := volume(contacts.WriteBatchSize+10, 1000)
 		var all []wastore.LIDMapping
 		for i := range n {
@@ -44,19 +44,19 @@ func TestLIDs(t *testing.T) {
 			pn.Device = 7
 			if lid, err := lids.GetLIDForPN(ctx, pn); err != nil || lid.User != lidNumber(3).User || lid.Device != 7 ||
 				lid.Server != types.HiddenUserServer {
-				t.Errorf("%v, %v", lid, err)
+				t.Errorf("got %v, %v", lid, err)
 			}
 			if pn, err := lids.GetPNForLID(ctx, lidNumber(4)); err != nil || pn != phoneNumber(4) {
-				t.Errorf("%v, %v", pn, err)
+				t.Errorf("got %v, %v", pn, err)
 			}
 			if lid, err := lids.GetLIDForPN(ctx, phoneNumber(5000)); err != nil || !lid.IsEmpty() {
-				t.Errorf("nobody's LID: %v, %v", lid, err)
+				t.Errorf("an unknown number has the LID %v, %v", lid, err)
 			}
-			var asked []types.JID
+			var phones []types.JID
 			for i := range n + 100 {
-				asked = append(asked, phoneNumber(i))
+				phones = append(phones, phoneNumber(i))
 			}
-			if many, err := lids.GetManyLIDsForPNs(ctx, asked); err != nil || len(many) != n || many[phoneNumber(n-1)] != lidNumber(n-1) {
+			if many, err := lids.GetManyLIDsForPNs(ctx, phones); err != nil || len(many) != n || many[phoneNumber(n-1)] != lidNumber(n-1) {
 				t.Errorf("%d, %v", len(many), err)
 			}
 		}
@@ -78,40 +78,38 @@ func TestLIDs(t *testing.T) {
 	})
 }
 
-// TestRolledBackIsNotKnown checks that values aren't cached after their transaction was rolled back.
-func TestRolledBackIsNotKnown(t *testing.T) {
+func TestRolledBackValuesAreNotCached(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		_, device, _ := paired(t, s, 5, 10, "5491100000001")
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		_, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
 		write := func(ctx context.Context) error {
 			_, _, err := device.Contacts.PutBusinessName(ctx, phoneNumber(1), "B")
 			return errors.Join(err, device.LIDs.PutLIDMapping(ctx, lidNumber(1), phoneNumber(1)),
 				device.Identities.PutIdentity(ctx, "them:1", [32]byte{1}))
 		}
-		no := errors.New("no")
+		errAbort := errors.New("no")
 		if err := device.EventBuffer.DoDecryptionTxn(ctx, func(ctx context.Context) error {
-			return errors.Join(write(ctx), no)
-		}); !errors.Is(err, no) {
+			return errors.Join(write(ctx), errAbort)
+		}); !errors.Is(err, errAbort) {
 			t.Fatal(err)
 		}
 		if err := write(ctx); err != nil {
 			t.Fatal(err)
 		}
 		for _, table := range []string{"whatsmeow_lid_map", "whatsmeow_identity_keys"} {
-			if n := column(t, s, "SELECT count(*) FROM "+table); n[0] != "1" {
+			if n := queryColumn(t, s, "SELECT count(*) FROM "+table); n[0] != "1" {
 				t.Errorf("%s rows in %s", n[0], table)
 			}
 		}
 	})
 }
 
-// TestMigrationToLIDIsTriedAgain checks that a failed migration is repeated.
-func TestMigrationToLIDIsTriedAgain(t *testing.T) {
+func TestFailedMigrationToLIDIsRetried(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		_, device, _ := paired(t, s, 5, 10, "5491100000001")
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		_, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
 		pn, lid := phoneNumber(1), lidNumber(1)
 		if err := device.Sessions.PutSession(ctx, pn.SignalAddress().String(), []byte("ratchet")); err != nil {
 			t.Fatal(err)
@@ -135,13 +133,13 @@ func TestMigrationToLIDIsTriedAgain(t *testing.T) {
 	})
 }
 
-// TestReadsAndWritesDoNotWaitForEachOther checks that reads which fill a cache don't deadlock with fenced writes of the
-// same account, even if the database has only one connection.
-func TestReadsAndWritesDoNotWaitForEachOther(t *testing.T) {
+// TestReadsAndWritesDoNotDeadlock checks that reads that fill a cache don't deadlock with fenced writes of the same
+// account, even if the database has only one connection.
+func TestReadsAndWritesDoNotDeadlock(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		_, device, _ := paired(t, s, 5, 10, "5491100000001")
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		_, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
 		var all sync.WaitGroup
 		for name, call := range map[string]func(i int) error{
 			"put LID":     func(i int) error { return device.LIDs.PutLIDMapping(ctx, lidNumber(i), phoneNumber(i)) },
@@ -165,14 +163,13 @@ func TestReadsAndWritesDoNotWaitForEachOther(t *testing.T) {
 	})
 }
 
-// TestLIDsOfSomebodyNewToMany checks that accounts can store the same new pair at the same time.
-func TestLIDsOfSomebodyNewToMany(t *testing.T) {
+func TestAccountsStoreTheSameNewPairConcurrently(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
+		s, ctx := openStore(t, url, "n1"), testContext(t)
 		var lids []wastore.LIDStore
 		for i := range 8 {
-			_, device, _ := paired(t, s, ownership.Cliente(5+i), 10, phoneNumber(9000+i).User)
+			_, device, _ := pairedAccount(t, s, ownership.Cliente(5+i), 10, phoneNumber(9000+i).User)
 			lids = append(lids, device.LIDs)
 		}
 		for i := range volume(15, 50) {
@@ -189,53 +186,53 @@ func TestLIDsOfSomebodyNewToMany(t *testing.T) {
 	})
 }
 
-// TestPairsSwapLIDs checks that after people swap LIDs, the account that was notified and its next owner have the new pairs,
-// and that another account has none.
+// TestPairsSwapLIDs checks that after people swap LIDs, the account that received the new pairs has them, also after a
+// takeover, and that another account has none.
 func TestPairsSwapLIDs(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		_, told, _ := paired(t, s, 51, 10, phoneNumber(9001).User)
-		_, other, _ := paired(t, s, 52, 10, phoneNumber(9002).User)
-		next := open(t, url, "n2")
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		_, informed, _ := pairedAccount(t, s, 51, 10, phoneNumber(9001).User)
+		_, other, _ := pairedAccount(t, s, 52, 10, phoneNumber(9002).User)
+		next := openStore(t, url, "n2")
 		for shift := range 3 { // each number gets the next one's LID
 			var pairs []wastore.LIDMapping
 			for i := range 5 {
 				pairs = append(pairs, wastore.LIDMapping{LID: lidNumber((i + shift) % 5), PN: phoneNumber(i)})
 			}
-			if err := told.LIDs.PutManyLIDMappings(ctx, pairs); err != nil {
+			if err := informed.LIDs.PutManyLIDMappings(ctx, pairs); err != nil {
 				t.Fatal(err)
 			}
 			other.LIDs.(*contacts.LIDStore).ClearCaches()
-			_, later, _ := paired(t, next, 51, int64(20+20*shift), "")
+			_, later, _ := pairedAccount(t, next, 51, int64(20+20*shift), "")
 			for _, p := range pairs {
-				for who, device := range map[string]*wastore.Device{"told": told, "other": other, "later": later} {
-					if got, want := shown(t, device, p.LID), map[bool]string{true: p.PN.User}[who != "other"]; got != want {
+				for who, device := range map[string]*wastore.Device{"informed": informed, "other": other, "later": later} {
+					if got, want := visiblePhone(t, device, p.LID), map[bool]string{true: p.PN.User}[who != "other"]; got != want {
 						t.Errorf("%d, %s: %s has %q, want %q", shift, who, p.LID, got, want)
 					}
 				}
 			}
-			_, told, _ = paired(t, s, 51, int64(30+20*shift), "")
+			_, informed, _ = pairedAccount(t, s, 51, int64(30+20*shift), "")
 		}
 	})
 }
 
-// TestFaultB2AccountsStoreTheSamePairsAtOnce checks that accounts don't deadlock when they store new LIDs for
-// overlapping groups of people at the same time. Each deadlock delays them by a second, and repeated ones end their
+// TestConcurrentPairUpdatesDoNotDeadlock checks that accounts don't deadlock when they store new LIDs for overlapping
+// groups of people at the same time. Each deadlock delays them by a second, and repeated deadlocks end their
 // connections.
-func TestFaultB2AccountsStoreTheSamePairsAtOnce(t *testing.T) {
+func TestConcurrentPairUpdatesDoNotDeadlock(t *testing.T) {
 	t.Parallel()
 	url := newPostgres(t)
-	s, ctx := open(t, url, "n1"), deadline(t)
+	s, ctx := openStore(t, url, "n1"), testContext(t)
 	if _, err := s.DB.Exec(ctx, `DO $$ BEGIN
 		EXECUTE format('ALTER DATABASE %I SET deadlock_timeout = ''1min''', current_database());
 	END $$`); err != nil {
 		t.Fatal(err)
 	}
-	s = open(t, url, "n2") // a deadlock here lasts until the write times out
+	s = openStore(t, url, "n2") // a deadlock here lasts until the write times out
 	devices := make([]*wastore.Device, 8)
 	for i := range devices {
-		_, devices[i], _ = paired(t, s, ownership.Cliente(51+i), 10, phoneNumber(9000+i).User)
+		_, devices[i], _ = pairedAccount(t, s, ownership.Cliente(51+i), 10, phoneNumber(9000+i).User)
 	}
 	for shift := range volume(4, 8) {
 		var all sync.WaitGroup
@@ -248,7 +245,7 @@ func TestFaultB2AccountsStoreTheSamePairsAtOnce(t *testing.T) {
 					}
 				}
 				if err := device.LIDs.PutManyLIDMappings(ctx, pairs); err != nil {
-					t.Errorf("%d, cliente %d: %v", shift, 51+i, err)
+					t.Errorf("%d, account %d: %v", shift, 51+i, err)
 				}
 			})
 		}

@@ -12,10 +12,10 @@ import (
 	"session-manager/node/store/fence"
 )
 
-// born opens a store that belongs to a running cluster of generation 1.
-func born(t *testing.T, url string) *Store {
+// openBootstrapped opens a store that belongs to a running cluster of generation 1.
+func openBootstrapped(t *testing.T, url string) *Store {
 	t.Helper()
-	s, ctx := open(t, url, "n1"), deadline(t)
+	s, ctx := openStore(t, url, "n1"), testContext(t)
 	if err := errors.Join(s.Identity.PutBirth(ctx, ownership.Identity{UUID: "u", Generation: 1}),
 		s.Identity.PutLineage(ctx, ownership.Lineage{}),
 		s.Identity.MarkBorn(ctx), s.Identity.SawRevision(ctx, 9)); err != nil {
@@ -24,31 +24,31 @@ func born(t *testing.T, url string) *Store {
 	return s
 }
 
-func birth(t *testing.T, s *Store) fence.Birth {
+func readIdentity(t *testing.T, s *Store) fence.Birth {
 	t.Helper()
-	b, err := s.Identity.Birth(deadline(t))
+	b, err := s.Identity.Birth(testContext(t))
 	if err != nil {
 		t.Fatal(err)
 	}
 	return b
 }
 
-func TestLineageIsWrittenDown(t *testing.T) {
+func TestLineageIsRecorded(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s := born(t, url)
-		b := birth(t, s)
+		s := openBootstrapped(t, url)
+		b := readIdentity(t, s)
 		if b.Was != b.Is || !b.Born || b.Identity.Generation != 1 || (b.Is != ownership.Lineage{}) != (s.DB.Kind() == "postgres") {
-			t.Errorf("%+v", b)
+			t.Errorf("got %+v", b)
 		}
-		if st, err := s.Heartbeats.Poll(deadline(t)); err != nil || st.Moved || st.Generation != 1 {
-			t.Errorf("%+v, %v", st, err)
+		if st, err := s.Heartbeats.Poll(testContext(t)); err != nil || st.Moved || st.Generation != 1 {
+			t.Errorf("got %+v, %v", st, err)
 		}
-		if _, err := s.Identity.NewGeneration(deadline(t)); err != nil {
+		if _, err := s.Identity.NewGeneration(testContext(t)); err != nil {
 			t.Fatal(err)
 		}
-		if now := birth(t, s); now.Was != b.Is || now.Is != b.Is || now.Identity.Generation != 2 {
-			t.Errorf("%+v", now)
+		if now := readIdentity(t, s); now.Was != b.Is || now.Is != b.Is || now.Identity.Generation != 2 {
+			t.Errorf("got %+v", now)
 		}
 	})
 }
@@ -57,77 +57,77 @@ func TestLineageIsWrittenDown(t *testing.T) {
 // whichever node records it.
 func TestFailover(t *testing.T) {
 	t.Parallel()
-	ctx := deadline(t)
-	server, url := serverOfItsOwn(t)
-	s := born(t, url)
-	was := birth(t, s).Is
+	ctx := testContext(t)
+	server, url := startPrivateServer(t)
+	s := openBootstrapped(t, url)
+	original := readIdentity(t, s).Is
 	server.Kill()
 	if err := server.Standby(ctx); err != nil {
 		t.Fatal(err)
 	}
-	for begun := time.Now(); time.Since(begun) < time.Second; { // its connections to the old server break first
+	for start := time.Now(); time.Since(start) < time.Second; { // the first attempts fail on broken connections to the old server
 		if st, err := s.Heartbeats.Poll(ctx); err == nil {
-			t.Fatalf("a standby vouches: %+v", st)
+			t.Fatalf("a poll of the standby succeeded: %+v", st)
 		}
 		if b, err := s.Identity.Birth(ctx); err == nil {
-			t.Fatalf("a standby counts as the store: %+v", b)
+			t.Fatalf("the identity was read from the standby: %+v", b)
 		}
 	}
 	if err := server.Promote(ctx); err != nil {
 		t.Fatal(err)
 	}
 	if st, err := s.Heartbeats.Poll(ctx); err != nil || !st.Moved {
-		t.Errorf("%+v, %v", st, err)
+		t.Errorf("got %+v, %v", st, err)
 	}
-	b := birth(t, s)
-	if b.Was != was || b.Is != (ownership.Lineage{System: was.System, Timeline: was.Timeline + 1}) {
-		t.Errorf("%+v", b)
+	b := readIdentity(t, s)
+	if b.Was != original || b.Is != (ownership.Lineage{System: original.System, Timeline: original.Timeline + 1}) {
+		t.Errorf("got %+v", b)
 	}
-	for _, node := range []*Store{s, open(t, url, "n2")} {
-		if err := node.Identity.PutLineage(ctx, was); err != nil {
+	for _, node := range []*Store{s, openStore(t, url, "n2")} {
+		if err := node.Identity.PutLineage(ctx, original); err != nil {
 			t.Fatal(err)
 		}
 	}
 	want := fence.Birth{Identity: ownership.Identity{UUID: "u", Generation: 2}, Revision: 9, Was: b.Is, Is: b.Is}
-	if now := birth(t, s); now != want {
+	if now := readIdentity(t, s); now != want {
 		t.Errorf("%+v, want %+v", now, want)
 	}
 	if st, err := s.Heartbeats.Poll(ctx); err != nil || st.Moved || st.Generation != 2 {
-		t.Errorf("%+v, %v", st, err)
+		t.Errorf("got %+v, %v", st, err)
 	}
 }
 
-// TestRule13StoreIsAnother checks that a copy of the store in another database isn't accepted until an operator says
-// so.
-func TestRule13StoreIsAnother(t *testing.T) {
+// TestRule13CopyInAnotherDatabaseIsRejected checks that a copy of the store in another database isn't accepted until an
+// operator starts a new generation.
+func TestRule13CopyInAnotherDatabaseIsRejected(t *testing.T) {
 	t.Parallel()
-	s, ctx := born(t, newPostgres(t)), deadline(t)
+	s, ctx := openBootstrapped(t, newPostgres(t)), testContext(t)
 	if _, err := s.DB.Exec(ctx, "UPDATE birth SET system_id = '42'"); err != nil {
 		t.Fatal(err)
 	}
-	before := birth(t, s)
+	before := readIdentity(t, s)
 	if before.Was.System != "42" || before.Is.System == "42" {
-		t.Errorf("%+v", before)
+		t.Errorf("got %+v", before)
 	}
-	if err := s.Identity.PutLineage(ctx, before.Was); err != nil || birth(t, s) != before {
-		t.Errorf("%+v, %v", birth(t, s), err)
+	if err := s.Identity.PutLineage(ctx, before.Was); err != nil || readIdentity(t, s) != before {
+		t.Errorf("got %+v, %v", readIdentity(t, s), err)
 	}
 	if st, err := s.Heartbeats.Poll(ctx); err != nil || !st.Moved {
-		t.Errorf("%+v, %v", st, err)
+		t.Errorf("got %+v, %v", st, err)
 	}
 	if _, err := s.Identity.NewGeneration(ctx); err != nil {
 		t.Fatal(err)
 	}
-	if now := birth(t, s); now.Was != now.Is || now.Identity.Generation != 2 {
-		t.Errorf("%+v", now)
+	if now := readIdentity(t, s); now.Was != now.Is || now.Identity.Generation != 2 {
+		t.Errorf("got %+v", now)
 	}
 }
 
-// TestLineageKeptBack checks that a server that hides its identity can be used, and that this is logged once.
-func TestLineageKeptBack(t *testing.T) {
+// TestServerThatHidesItsLineageIsUsable checks that a server that hides its identity can be used, and that this is logged once.
+func TestServerThatHidesItsLineageIsUsable(t *testing.T) {
 	t.Parallel()
-	url, ctx := newPostgres(t), deadline(t)
-	admin := open(t, url, "admin")
+	url, ctx := newPostgres(t), testContext(t)
+	admin := openStore(t, url, "admin")
 	guest := newRoleName()
 	for _, statement := range []string{
 		"CREATE ROLE " + guest + " LOGIN", "GRANT ALL ON SCHEMA public TO " + guest, "GRANT ALL ON ALL TABLES IN SCHEMA public TO " + guest,
@@ -149,10 +149,10 @@ func TestLineageKeptBack(t *testing.T) {
 		s.Identity.PutLineage(ctx, ownership.Lineage{})); err != nil {
 		t.Fatal(err)
 	}
-	if b := birth(t, s); b != (fence.Birth{Identity: ownership.Identity{UUID: "u", Generation: 1}}) {
-		t.Errorf("%+v", b)
+	if b := readIdentity(t, s); b != (fence.Birth{Identity: ownership.Identity{UUID: "u", Generation: 1}}) {
+		t.Errorf("got %+v", b)
 	}
 	if n := strings.Count(log.String(), "cannot identify the database"); n != 2 {
-		t.Errorf("%d warnings, want one each: %s", n, log.String())
+		t.Errorf("got %d warnings, want one for each hidden function: %s", n, log.String())
 	}
 }

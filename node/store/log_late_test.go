@@ -13,34 +13,34 @@ import (
 	"session-manager/node/account"
 )
 
-// TestNoEventIsOvertaken checks that a reader that follows the listener misses nothing, even if the answers to
-// statements that store events are lost again and again while the statements go on. No event appears below a sequence
-// that was already read, and each event is stored once.
-func TestNoEventIsOvertaken(t *testing.T) {
+// TestReaderMissesNoLateEvent checks that a reader that follows the listener misses nothing, even if inserts keep
+// timing out and then succeed later. No event appears below a sequence that was already read, and each event is stored
+// once.
+func TestReaderMissesNoLateEvent(t *testing.T) {
 	t.Parallel()
 	const writers, losses = 3, 60
-	s, ctx := open(t, newPostgres(t), "n1"), deadline(t)
-	a, _, e := listening(t, s, 5, 10)
-	if _, err := s.DB.Exec(ctx, `CREATE FUNCTION dawdle() RETURNS trigger LANGUAGE plpgsql AS
+	s, ctx := openStore(t, newPostgres(t), "n1"), testContext(t)
+	a, _, e := recordedAccount(t, s, 5, 10)
+	if _, err := s.DB.Exec(ctx, `CREATE FUNCTION delay() RETURNS trigger LANGUAGE plpgsql AS
 			'BEGIN PERFORM pg_sleep(random() * 0.01); RETURN NEW; END';
-		CREATE TRIGGER dawdle BEFORE INSERT ON events FOR EACH ROW EXECUTE FUNCTION dawdle()`); err != nil {
+		CREATE TRIGGER delay BEFORE INSERT ON events FOR EACH ROW EXECUTE FUNCTION delay()`); err != nil {
 		t.Fatal(err)
 	}
 	var writing, late sync.WaitGroup
 	var lost, events atomic.Int64
 	insert := func(identity string) func(context.Context, account.Event) (bool, error) {
 		return func(_ context.Context, event account.Event) (bool, error) {
-			type answer struct {
+			type result struct {
 				rows int64
 				err  error
 			}
-			answered := make(chan answer, 1)
+			results := make(chan result, 1)
 			late.Go(func() {
 				rows, err := a.Log.Insert(ctx, event, identity)
-				answered <- answer{rows, err}
+				results <- result{rows, err}
 			})
 			select {
-			case got := <-answered:
+			case got := <-results:
 				return got.rows > 0, got.err
 			case <-time.After(rand.N(20 * time.Millisecond)):
 				lost.Add(1)
@@ -72,25 +72,25 @@ func TestNoEventIsOvertaken(t *testing.T) {
 		select {
 		case <-written:
 			more = false
-			e.until(t, "the end of the log", func() bool {
-				return column(t, s, "SELECT MAX(sequence) FROM events")[0] == fmt.Sprint(e.last())
+			e.waitFor(t, "the end of the log", func() bool {
+				return queryColumn(t, s, "SELECT MAX(sequence) FROM events")[0] == fmt.Sprint(e.last())
 			})
 		case <-e.changed:
 		}
-		told := e.last()
-		some, err := a.Log.Events(ctx, after, 10_000)
+		announced := e.last()
+		page, err := a.Log.Events(ctx, after, 10_000)
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, event := range some {
-			if event.Sequence <= told {
+		for _, event := range page {
+			if event.Sequence <= announced {
 				after = event.Sequence
 				read = append(read, fmt.Sprint(after))
 			}
 		}
 	}
-	stored := column(t, s, "SELECT sequence FROM events ORDER BY sequence")
+	stored := queryColumn(t, s, "SELECT sequence FROM events ORDER BY sequence")
 	if int64(len(stored)) != events.Load() || !slices.Equal(read, stored) {
-		t.Errorf("%d events, of which %d are stored and %d were read:\n%q\n%q", events.Load(), len(stored), len(read), stored, read)
+		t.Errorf("appended %d events, stored %d and read %d:\n%q\n%q", events.Load(), len(stored), len(read), stored, read)
 	}
 }

@@ -18,7 +18,7 @@ import (
 
 // recorder is a Listener that records its calls.
 type recorder struct {
-	mu        sync.Mutex // guards what follows
+	mu        sync.Mutex // guards the fields below
 	published []account.Event
 	advanced  []int64
 	changed   chan struct{} // capacity 1
@@ -30,17 +30,17 @@ func (e *recorder) Publish(event account.Event) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.published = append(e.published, event)
-	e.call()
+	e.notify()
 }
 
 func (e *recorder) Advance(last int64) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.advanced = append(e.advanced, last)
-	e.call()
+	e.notify()
 }
 
-func (e *recorder) call() {
+func (e *recorder) notify() {
 	select {
 	case e.changed <- struct{}{}:
 	default:
@@ -67,40 +67,40 @@ func (e *recorder) last() (last int64) {
 	return max(last, slices.Max(append([]int64{0}, e.advanced...)))
 }
 
-// until waits until a call makes the condition true.
-func (e *recorder) until(t *testing.T, what string, told func() bool) {
+// waitFor waits until a call of the listener makes condition true.
+func (e *recorder) waitFor(t *testing.T, what string, condition func() bool) {
 	t.Helper()
 	limit := time.After(testwait.Timeout)
-	for !told() {
+	for !condition() {
 		select {
 		case <-e.changed:
 		case <-limit:
-			t.Fatalf("%s: %q, last %d", what, e.names(), e.last())
+			t.Fatalf("timed out waiting for %s; published %q, last sequence %d", what, e.names(), e.last())
 		}
 	}
 }
 
-// listening returns an account with a paired device and a recorder.
-func listening(t *testing.T, s *Store, c ownership.Cliente, revision int64) (*Account, *allStores, *recorder) {
+// recordedAccount returns a paired account, its device's stores, and the recorder that listens to its log.
+func recordedAccount(t *testing.T, s *Store, c ownership.Cliente, revision int64) (*Account, *allStores, *recorder) {
 	t.Helper()
-	paired(t, s, c, revision, fmt.Sprintf("54911%08d", c))
-	_, hold := own(t, s, c, revision+1)
+	pairedAccount(t, s, c, revision, fmt.Sprintf("54911%08d", c))
+	_, hold := acquire(t, s, c, revision+1)
 	e := newRecorder()
 	a := s.Account(hold, e)
-	device, err := a.Container.Device(deadline(t))
+	device, err := a.Container.Device(testContext(t))
 	if err != nil {
 		t.Fatal(err)
 	}
 	return a, stores(device), e
 }
 
-// TestEventsAreToldAsTheyAreStored checks that events are published in order of sequence, and are the same as those
-// read later.
-func TestEventsAreToldAsTheyAreStored(t *testing.T) {
+// TestEventsArePublishedAsStored checks that events are published in sequence order, and equal those that are read
+// later.
+func TestEventsArePublishedAsStored(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		a, stores, e := listening(t, s, 5, 10)
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		a, stores, e := recordedAccount(t, s, 5, 10)
 		at := time.Date(2026, 1, 2, 3, 4, 5, 678_000_000, time.UTC)
 		send := account.Send{Key: "k", MessageID: "3EB0", Event: `{"id":"3EB0"}`}
 		for _, err := range []error{
@@ -108,9 +108,9 @@ func TestEventsAreToldAsTheyAreStored(t *testing.T) {
 			a.Log.Put(ctx, account.EventStatus, at, []byte(`{"state":"READY"}`)),
 			a.Log.Put(ctx, account.EventStatus, at, []byte(`{"state":"READY"}`)), // repeated
 			a.Inbox.PutIncoming(ctx, incoming("X", ana, "", "message")),          // repeated
-			second(reserve(ctx, a, stores, send)),
-			second(reserve(ctx, a, stores, send)), // the key is taken
-			second(reserve(ctx, a, stores, account.Send{Key: "no event", MessageID: "3EB1"})),
+			errorOf(reserve(ctx, a, stores, send)),
+			errorOf(reserve(ctx, a, stores, send)), // the key is taken
+			errorOf(reserve(ctx, a, stores, account.Send{Key: "no event", MessageID: "3EB1"})),
 			a.Log.Put(ctx, account.EventCall, at, []byte(`{}`)),
 		} {
 			if err != nil {
@@ -120,46 +120,46 @@ func TestEventsAreToldAsTheyAreStored(t *testing.T) {
 		a.Log.Announce(account.EventQR, []byte(`{"qr":"1@"}`))
 		want := []string{"1 message", "2 session.status", "3 message.sent", "4 call.received", "0 session.qr"}
 		if got := e.names(); !slices.Equal(got, want) {
-			t.Errorf("told %q, want %q", got, want)
+			t.Errorf("published %q, want %q", got, want)
 		}
 		stored, err := a.Log.Events(ctx, 0, 100)
 		if err != nil || len(stored) != 4 {
 			t.Fatalf("%d events, %v", len(stored), err)
 		}
 		for i, got := range stored {
-			told := e.published[i]
-			if d := got.StoredAt.Sub(told.StoredAt).Abs(); d > time.Minute {
-				t.Errorf("stored at %v, and at %v by the database's clock", told.StoredAt, got.StoredAt)
+			published := e.published[i]
+			if d := got.StoredAt.Sub(published.StoredAt).Abs(); d > time.Minute {
+				t.Errorf("stored at %v, and at %v by the database's clock", published.StoredAt, got.StoredAt)
 			}
-			got.StoredAt = told.StoredAt
-			if fmt.Sprintf("%+v", got) != fmt.Sprintf("%+v", told) {
-				t.Errorf("told %+v,\nstored %+v", told, got)
+			got.StoredAt = published.StoredAt
+			if fmt.Sprintf("%+v", got) != fmt.Sprintf("%+v", published) {
+				t.Errorf("published %+v,\nstored %+v", published, got)
 			}
 		}
-		if some, err := a.Log.Events(ctx, 2, 1); err != nil || len(some) != 1 || some[0].Sequence != 3 || some[0].Epoch != "1.11" ||
-			some[0].Node != "n1" {
-			t.Errorf("%+v, %v", some, err)
+		if page, err := a.Log.Events(ctx, 2, 1); err != nil || len(page) != 1 || page[0].Sequence != 3 || page[0].Epoch != "1.11" ||
+			page[0].Node != "n1" {
+			t.Errorf("got %+v, %v", page, err)
 		}
 		ack, since, ok, err := s.Events.Sent(ctx, 5, "3EB0")
 		if err != nil || !ok || ack != account.AckPending || since.IsZero() {
 			t.Errorf("sent: %v since %v, %v, %v", ack, since, ok, err)
 		}
-		b, _ := own(t, s, 5, 12)
+		b, _ := acquire(t, s, 5, 12)
 		if _, err := b.Container.Device(ctx); err != nil || b.Container.LastStatus() != account.Ready {
-			t.Errorf("the last status that was told is %q, %v", b.Container.LastStatus(), err)
+			t.Errorf("the last status is %q, want READY: %v", b.Container.LastStatus(), err)
 		}
 	})
 }
 
-func second[T any](_ T, err error) error { return err }
+func errorOf[T any](_ T, err error) error { return err }
 
-// TestALostAnswerIsLookedAt checks that an event is reported even if the answer to its statement is lost, without
-// waiting for the next event. That includes an event that is stored only later. No sequence number is used twice.
-func TestALostAnswerIsLookedAt(t *testing.T) {
+// TestEventWithUnknownOutcomeIsAnnounced checks that the listener learns of an event whose insert timed out, without
+// waiting for the next event. That includes an insert that completes later. No sequence number is used twice.
+func TestEventWithUnknownOutcomeIsAnnounced(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		a, _, e := listening(t, s, 5, 10)
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		a, _, e := recordedAccount(t, s, 5, 10)
 		put := func(id string) error {
 			return a.Inbox.PutIncoming(ctx, incoming(id, ana, "", "message"))
 		}
@@ -167,32 +167,32 @@ func TestALostAnswerIsLookedAt(t *testing.T) {
 			t.Fatal(err)
 		}
 		_, err := a.Log.Append(ctx, account.Event{Name: "lost", Payload: []byte("{}")}, func(ctx context.Context, e account.Event) (bool, error) {
-			if err := a.runWrite(ctx, func(ctx context.Context) error { return second(a.Log.Insert(ctx, e, "lost")) }); err != nil {
+			if err := a.runWrite(ctx, func(ctx context.Context) error { return errorOf(a.Log.Insert(ctx, e, "lost")) }); err != nil {
 				t.Error(err)
 			}
 			return false, context.DeadlineExceeded
 		})
 		if err == nil {
-			t.Fatal("a lost answer is no error")
+			t.Fatal("Append succeeded despite the timeout")
 		}
-		e.until(t, "what was stored", func() bool { return e.last() == 2 })
+		e.waitFor(t, "the stored event", func() bool { return e.last() == 2 })
 		if s.DB.Kind() == "postgres" { // on SQLite, no statement can be late
 			late := make(chan error, 1)
 			_, err = a.Log.Append(ctx, account.Event{Name: "late", Payload: []byte("{}")}, func(_ context.Context, e account.Event) (bool, error) {
-				begun := make(chan struct{})
+				started := make(chan struct{})
 				go func() {
 					late <- a.Guard.Transact(context.WithoutCancel(ctx), func(ctx context.Context) error {
 						_, err := s.DB.Exec(ctx, "SET LOCAL idle_in_transaction_session_timeout = 0")
-						close(begun)
+						close(started)
 						time.Sleep(300 * time.Millisecond) // makes the statement late; the test also holds if it isn't
-						return errors.Join(err, second(a.Log.Insert(ctx, e, "late")))
+						return errors.Join(err, errorOf(a.Log.Insert(ctx, e, "late")))
 					})
 				}()
-				<-begun
+				<-started
 				return false, context.DeadlineExceeded
 			})
 			if err == nil {
-				t.Fatal("a lost answer is no error")
+				t.Fatal("Append succeeded despite the timeout")
 			}
 			if err := put("2"); err != nil { // waits for the statements in progress
 				t.Fatal(err)
@@ -206,7 +206,7 @@ func TestALostAnswerIsLookedAt(t *testing.T) {
 		}
 		all, err := a.Log.Events(ctx, 0, 100)
 		if err != nil || all[len(all)-1].Sequence != int64(len(all)) || e.last() != int64(len(all)) {
-			t.Errorf("%d events, told up to %d, %v", len(all), e.last(), err)
+			t.Errorf("got %d events, announced up to %d, %v", len(all), e.last(), err)
 		}
 	})
 }
@@ -219,33 +219,32 @@ func (a *Account) runWrite(ctx context.Context, fn func(ctx context.Context) err
 	return a.Guard.RunInGroup(ctx, fn)
 }
 
-// TestTheOutboxIsNotToldAgain checks that events moved from the outbox count as delivered.
-func TestTheOutboxIsNotToldAgain(t *testing.T) {
+func TestEventsMovedFromTheOutboxCountAsDelivered(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		paired(t, s, 5, 10, "5491100000005")
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		pairedAccount(t, s, 5, 10, "5491100000005")
 		if _, err := s.DB.Exec(ctx, `INSERT INTO outbox (cliente, message_id, chat, sender, sent_at, kind, payload, created_at)
 			VALUES (5, 'OLD', 'c@g.us', 'x@s.whatsapp.net', 1764000000123456, 'text', $1, 1)`, []byte("old")); err != nil {
 			t.Fatal(err)
 		}
-		a, _, e := listening(t, s, 5, 10)
-		e.until(t, "what was moved", func() bool { return e.last() == 1 })
+		a, _, e := recordedAccount(t, s, 5, 10)
+		e.waitFor(t, "the moved event", func() bool { return e.last() == 1 })
 		if err := a.Inbox.PutIncoming(ctx, incoming("NEW", ana, "", "message")); err != nil {
 			t.Fatal(err)
 		}
 		if all, err := a.Log.Events(ctx, 0, 100); err != nil || len(all) != 1 || all[0].Sequence != 2 {
-			t.Errorf("%+v, %v", all, err)
+			t.Errorf("got %+v, %v", all, err)
 		}
 	})
 }
 
-// TestTheListenerLearnsWhereTheLogEnds checks that the listener learns the end of the log, even if the account has no
+// TestListenerLearnsTheEndOfTheLog checks that the listener learns the end of the log, even if the account has no
 // device to log in with.
-func TestTheListenerLearnsWhereTheLogEnds(t *testing.T) {
+func TestListenerLearnsTheEndOfTheLog(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
+		s, ctx := openStore(t, url, "n1"), testContext(t)
 		for c, change := range map[ownership.Cliente]func(a *Account) error{
 			5: func(a *Account) error { return a.Purge.Forget(ctx, account.Restriction{Code: 403, Since: time.Now()}) },
 			6: func(a *Account) error { return a.Purge.Forget(ctx, account.Restriction{}) },
@@ -258,31 +257,31 @@ func TestTheListenerLearnsWhereTheLogEnds(t *testing.T) {
 				return err
 			},
 		} {
-			a, _, _ := listening(t, s, c, 10)
+			a, _, _ := recordedAccount(t, s, c, 10)
 			if err := errors.Join(a.Log.Put(ctx, account.EventStatus, time.Now(), []byte(`{"state":"ERROR"}`)), change(a)); err != nil {
 				t.Fatal(err)
 			}
-			_, hold := own(t, s, c, 20)
+			_, hold := acquire(t, s, c, 20)
 			e := newRecorder()
 			next := s.Account(hold, e)
 			if _, err := next.Container.Device(ctx); err == nil && c != 6 {
-				t.Errorf("cliente %s has a device", c)
+				t.Errorf("account %s has a device", c)
 			}
-			e.until(t, "cliente "+c.String(), func() bool { return e.last() == 1 })
+			e.waitFor(t, "account "+c.String(), func() bool { return e.last() == 1 })
 			if got := next.Container.LastStatus(); got != account.Error && c != 7 {
-				t.Errorf("cliente %s: the last status is %q", c, got)
+				t.Errorf("account %s: the last status is %q", c, got)
 			}
 		}
 	})
 }
 
-// TestNumbersOutliveTheirEvents checks that old events are deleted, and that sequence numbers continue, whoever owns
-// the cliente.
-func TestNumbersOutliveTheirEvents(t *testing.T) {
+// TestSequencesContinueAfterPruning checks that old events are deleted, and that sequence numbers continue, whoever owns
+// the account.
+func TestSequencesContinueAfterPruning(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		a, _, _ := listening(t, s, 5, 10)
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		a, _, _ := recordedAccount(t, s, 5, 10)
 		for i := range 5 {
 			if err := a.Inbox.PutIncoming(ctx, incoming(fmt.Sprint(i), ana, "", "message")); err != nil {
 				t.Fatal(err)
@@ -291,57 +290,57 @@ func TestNumbersOutliveTheirEvents(t *testing.T) {
 		expired := func(want int64) {
 			t.Helper()
 			if last, err := s.Events.Expired(ctx, 5); err != nil || last != want {
-				t.Errorf("gone up to %d, %v; want %d", last, err, want)
+				t.Errorf("expired up to %d, %v; want %d", last, err, want)
 			}
 		}
 		if n, err := s.Pruner.ForgetEvents(ctx, time.Hour, 100); err != nil || n != 0 {
-			t.Errorf("%d of an hour ago, %v", n, err)
+			t.Errorf("pruned %d events older than an hour, want 0: %v", n, err)
 		}
 		expired(0)
 		if n, err := s.Pruner.TrimEvents(ctx, 4, 100); err != nil || n != 1 {
-			t.Errorf("%d too many, %v", n, err)
+			t.Errorf("trimmed %d events, want 1: %v", n, err)
 		}
 		if n, err := s.Pruner.TrimEvents(ctx, 4, 100); err != nil || n != 0 {
-			t.Errorf("%d too many of as many as there may be, %v", n, err)
+			t.Errorf("trimmed %d events at the limit, want 0: %v", n, err)
 		}
 		expired(1)
 		if n, err := s.Pruner.ForgetEvents(ctx, -time.Hour, 3); err != nil || n != 3 {
-			t.Errorf("%d at once, %v", n, err)
+			t.Errorf("pruned %d events in the first batch, want 3: %v", n, err)
 		}
 		if n, err := s.Pruner.ForgetEvents(ctx, -time.Hour, 100); err != nil || n != 1 {
-			t.Errorf("%d left, %v", n, err)
+			t.Errorf("pruned %d events in the second batch, want 1: %v", n, err)
 		}
 		expired(5)
-		b, _, e := listening(t, s, 5, 20)
+		b, _, e := recordedAccount(t, s, 5, 20)
 		if err := b.Inbox.PutIncoming(ctx, incoming("next", ana, "", "message")); err != nil {
 			t.Fatal(err)
 		}
 		if got := e.names(); !slices.Equal(got, []string{"6 message"}) {
-			t.Errorf("%q", got)
+			t.Errorf("got %q", got)
 		}
-		c, _ := own(t, s, 5, 30) // it reads the log in the background
+		c, _ := acquire(t, s, 5, 30) // this account hasn't loaded its device, and with it the end of the log
 		if err := c.Inbox.PutIncoming(ctx, incoming("last", ana, "", "message")); err != nil {
 			t.Fatal(err)
 		}
-		if got := column(t, s, "SELECT sequence FROM events ORDER BY sequence"); !slices.Equal(got, []string{"6", "7"}) {
-			t.Errorf("%q", got)
+		if got := queryColumn(t, s, "SELECT sequence FROM events ORDER BY sequence"); !slices.Equal(got, []string{"6", "7"}) {
+			t.Errorf("got %q", got)
 		}
 	})
 }
 
-// TestTail checks that the logs of all clientes can be read from any time on, each in order.
+// TestTail checks that the logs of all accounts can be read from any time on, each in order.
 func TestTail(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
+		s, ctx := openStore(t, url, "n1"), testContext(t)
 		got, want := map[int64][]string{}, map[int64][]string{}
 		accounts := map[int64]*Account{}
 		for _, c := range []int64{7, 5} {
-			accounts[c], _, _ = listening(t, s, ownership.Cliente(c), 10)
+			accounts[c], _, _ = recordedAccount(t, s, ownership.Cliente(c), 10)
 		}
-		begun, err := s.DB.Now(ctx)
-		if err != nil || time.Since(begun).Abs() > time.Minute {
-			t.Fatalf("it is %v, %v", begun, err)
+		started, err := s.DB.Now(ctx)
+		if err != nil || time.Since(started).Abs() > time.Minute {
+			t.Fatalf("the database's time is %v, %v", started, err)
 		}
 		for i := range 7 {
 			c := int64(5 + 2*(i%2))
@@ -350,19 +349,19 @@ func TestTail(t *testing.T) {
 			}
 			want[c] = append(want[c], fmt.Sprint(i))
 		}
-		for after := (account.Position{Time: begun}); ; {
-			some, err := s.Events.Tail(ctx, after, 3)
+		for after := (account.Position{Time: started}); ; {
+			page, err := s.Events.Tail(ctx, after, 3)
 			if err != nil {
 				t.Fatal(err)
 			}
-			for _, p := range some {
+			for _, p := range page {
 				got[p.Cliente] = append(got[p.Cliente], string(p.Payload))
 				if p.Time.Before(after.Time) {
 					t.Errorf("%v comes after %v", p.Position, after)
 				}
 				after = p.Position
 			}
-			if len(some) < 3 {
+			if len(page) < 3 {
 				break
 			}
 		}

@@ -15,13 +15,13 @@ import (
 	"session-manager/node/store/database"
 )
 
-// TestFaultF5 checks that Postgres's password is read for each connection, from the password file or the passfile, and
-// that a refused login is reported as such.
-func TestFaultF5(t *testing.T) {
+// TestPasswordIsReadForEachConnection checks that the store rereads the password file or the passfile for each
+// connection, and reports a rejected login as ErrLogin.
+func TestPasswordIsReadForEachConnection(t *testing.T) {
 	// Not parallel: it changes the configuration of the shared server.
-	at := newPostgres(t)
-	admin := open(t, at, "admin")
-	ctx := deadline(t)
+	address := newPostgres(t)
+	admin := openStore(t, address, "admin")
+	ctx := testContext(t)
 	do := func(statements ...string) {
 		t.Helper()
 		for _, s := range statements {
@@ -31,7 +31,7 @@ func TestFaultF5(t *testing.T) {
 		}
 	}
 	role := newRoleName()
-	hba := column(t, admin, "SHOW hba_file")[0]
+	hba := queryColumn(t, admin, "SHOW hba_file")[0]
 	rules, err := os.ReadFile(hba)
 	if err != nil {
 		t.Fatal(err)
@@ -43,7 +43,7 @@ func TestFaultF5(t *testing.T) {
 	do("SELECT pg_reload_conf()", "CREATE ROLE "+role+" LOGIN SUPERUSER PASSWORD 'first'")
 	defer do("SELECT pg_reload_conf()")
 	defer func() { _ = os.WriteFile(hba, rules, 0o600) }()
-	u, err := url.Parse(at)
+	u, err := url.Parse(address)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -56,18 +56,18 @@ func TestFaultF5(t *testing.T) {
 		v.RawQuery = q.Encode()
 		return v.String()
 	}
-	for how, c := range map[string]struct {
+	for name, c := range map[string]struct {
 		url  func(file string) string
 		file bool // use --store-password-file
 		line string
 	}{
-		"a file of the password":                  {func(string) string { return u.String() }, true, "PASSWORD\n"},
-		"libpq's passfile":                        {passfile, false, "*:*:*:" + role + ":PASSWORD\n"},
-		"libpq's passfile, saved by an editor":    {passfile, false, "\uFEFF*:*:*:" + role + ":PASSWORD\r\n"},
-		"a file of the password, by the same one": {func(string) string { return u.String() }, true, "\uFEFFPASSWORD\r\n"},
+		"password file":                      {func(string) string { return u.String() }, true, "PASSWORD\n"},
+		"libpq's passfile":                   {passfile, false, "*:*:*:" + role + ":PASSWORD\n"},
+		"libpq's passfile with BOM and CRLF": {passfile, false, "\uFEFF*:*:*:" + role + ":PASSWORD\r\n"},
+		"password file with BOM and CRLF":    {func(string) string { return u.String() }, true, "\uFEFFPASSWORD\r\n"},
 	} {
 		do("ALTER ROLE " + role + " PASSWORD 'first'")
-		file := filepath.Join(dir, strings.ReplaceAll(how, " ", "-"))
+		file := filepath.Join(dir, strings.ReplaceAll(name, " ", "-"))
 		put := func(password string) {
 			t.Helper()
 			if err := os.WriteFile(file, []byte(strings.ReplaceAll(c.line, "PASSWORD", password)), 0o600); err != nil {
@@ -75,33 +75,33 @@ func TestFaultF5(t *testing.T) {
 			}
 		}
 		put("first")
-		cfg := Config{URL: c.url(file), Process: ownership.Process{Node: "n1", Incarnation: "of-n1"}, Log: quiet}
+		cfg := Config{URL: c.url(file), Process: ownership.Process{Node: "n1", Incarnation: "of-n1"}, Log: discardLogger}
 		if c.file {
 			cfg.PasswordFile = file
 		}
 		s, err := Open(ctx, cfg)
 		if err != nil {
-			t.Fatalf("%s: %v", how, err)
+			t.Fatalf("%s: %v", name, err)
 		}
-		cut := "SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE usename = '" + role + "'"
-		do("ALTER ROLE "+role+" PASSWORD 'second'", cut)
-		var refused error
+		disconnect := "SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE usename = '" + role + "'"
+		do("ALTER ROLE "+role+" PASSWORD 'second'", disconnect)
+		var loginErr error
 		testwait.Eventually(t, "a rejected login", func() bool { // the old connections close a moment later
 			s.Probe.Invalidate()
-			refused = s.Probe.Room(ctx)
-			return errors.Is(refused, database.ErrLogin)
+			loginErr = s.Probe.Room(ctx)
+			return errors.Is(loginErr, database.ErrLogin)
 		})
-		if !errors.Is(refused, account.ErrStoreUnavailable) || !strings.Contains(refused.Error(), "--store-password-file") {
-			t.Errorf("%s: refused: %v", how, refused)
+		if !errors.Is(loginErr, account.ErrStoreUnavailable) || !strings.Contains(loginErr.Error(), "--store-password-file") {
+			t.Errorf("%s: got %v, want ErrStoreUnavailable with a hint", name, loginErr)
 		}
 		put("second")
 		s.Probe.Invalidate()
 		if err := s.Probe.Room(ctx); err != nil {
-			t.Errorf("%s: after the file was changed: %v", how, err)
+			t.Errorf("%s: after the file was changed: %v", name, err)
 		}
 		if _, err := s.Heartbeats.Poll(ctx); err != nil {
 			if _, err = s.Heartbeats.Poll(ctx); err != nil {
-				t.Errorf("%s: the reserved connections: %v", how, err)
+				t.Errorf("%s: the reserved connections: %v", name, err)
 			}
 		}
 		_ = s.Close()

@@ -10,8 +10,8 @@ import (
 	"session-manager/node/ownership"
 )
 
-// fill stores events and dead letters of webhook wh_1 for each of 20 accounts. One event in a hundred is a session.status.
-func fill(t *testing.T, s *Store, events, deadLetters int) {
+// fillLogs stores events and dead letters of webhook wh_1 for each of 20 accounts. One event in a hundred is a session.status.
+func fillLogs(t *testing.T, s *Store, events, deadLetters int) {
 	t.Helper()
 	numbers := "generate_series(1, 20) AS c (n), generate_series(1, %d) AS s (n)"
 	if s.DB.Kind() == "sqlite" {
@@ -26,17 +26,17 @@ func fill(t *testing.T, s *Store, events, deadLetters int) {
 		`INSERT INTO dead_letters (webhook, cliente, sequence, number, event_id, tries, status, reason, marked)
 			SELECT 'wh_1', c.n, s.n, s.n * 1000 + c.n, 'evt', 1, 0, '', false FROM ` + fmt.Sprintf(numbers, deadLetters),
 	} {
-		if _, err := s.DB.RawDB.ExecContext(deadline(t), statement); err != nil {
+		if _, err := s.DB.RawDB.ExecContext(testContext(t), statement); err != nil {
 			t.Fatalf("%s: %v", statement, err)
 		}
 	}
 }
 
-// TestLongLogsAreEstimated checks the estimated number of waiting events of a webhook with a long backlog.
-func TestLongLogsAreEstimated(t *testing.T) {
+// TestLongBacklogIsEstimated checks the estimated number of pending events of a webhook that is far behind.
+func TestLongBacklogIsEstimated(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
+		s, ctx := openStore(t, url, "n1"), testContext(t)
 		all := []account.Webhook{
 			{ID: "wh_1", Events: []string{"*"}}, {ID: "wh_rare", Events: []string{"session.status"}},
 			{ID: "wh_7", Cliente: 7, Events: []string{"*"}},
@@ -47,7 +47,7 @@ func TestLongLogsAreEstimated(t *testing.T) {
 			}
 		}
 		n := volume(600, 2000) // together, more than webhooks.MaxCount
-		fill(t, s, n, n/20)
+		fillLogs(t, s, n, n/20)
 		if err := s.Webhooks.CountWebhooks(ctx, all); err != nil {
 			t.Fatal(err)
 		}
@@ -57,12 +57,12 @@ func TestLongLogsAreEstimated(t *testing.T) {
 	})
 }
 
-// TestPlaceOfATime checks the search for a time in logs of several lengths, with gaps in their numbers.
-func TestPlaceOfATime(t *testing.T) {
+// TestSequenceIsFoundByTime checks the search for a time in logs of several lengths, with gaps in their sequences.
+func TestSequenceIsFoundByTime(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		fill(t, s, 40, 2) // event n of cliente c was stored at n*1000 + c
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		fillLogs(t, s, 40, 2) // event n of account c was stored at n*1000 + c
 		if _, err := s.DB.Exec(ctx, "DELETE FROM events WHERE sequence > 2 * cliente OR sequence % 7 IN (0, 1, 2)"); err != nil {
 			t.Fatal(err)
 		}
@@ -72,14 +72,14 @@ func TestPlaceOfATime(t *testing.T) {
 				t.Fatal(err)
 			}
 			for rows.Next() {
-				var cliente, place int64
-				if err := rows.Scan(&cliente, &place); err != nil {
+				var cliente, sequence int64
+				if err := rows.Scan(&cliente, &sequence); err != nil {
 					t.Fatal(err)
 				}
 				var wrong int
 				if err := s.DB.Pool.QueryRow(`SELECT count(*) FROM events WHERE cliente = $1 AND (sequence > $2) <> (created_at >= $3)`,
-					cliente, place, since*1000).Scan(&wrong); err != nil || wrong > 0 {
-					t.Errorf("cliente %d, since %d: after %d, which is wrong for %d events, %v", cliente, since, place, wrong, err)
+					cliente, sequence, since*1000).Scan(&wrong); err != nil || wrong > 0 {
+					t.Errorf("account %d, time %d: got sequence %d, which misplaces %d events, %v", cliente, since, sequence, wrong, err)
 				}
 			}
 			if err := rows.Close(); err != nil {
@@ -89,10 +89,11 @@ func TestPlaceOfATime(t *testing.T) {
 	})
 }
 
-// TestNewWebhooksHoldUpNoWrites checks that the transaction of a new webhook doesn't scan all events since the requested time.
-func TestNewWebhooksHoldUpNoWrites(t *testing.T) {
+// TestCreatingAWebhookDoesNotScanEvents checks that creating a webhook doesn't scan all events since the requested
+// time, which would block other writes.
+func TestCreatingAWebhookDoesNotScanEvents(t *testing.T) {
 	t.Parallel()
-	s := open(t, newSQLite(t), "n1")
+	s := openStore(t, newSQLite(t), "n1")
 	for _, statement := range []string{sqlOf("webhooks.placeCursorsSQL"), sqlOf("webhooks.cursorsSinceSQL")} {
 		for _, step := range planOnSQLite(t, s, statement) {
 			if strings.Contains(step, "events_created") {
@@ -102,20 +103,19 @@ func TestNewWebhooksHoldUpNoWrites(t *testing.T) {
 	}
 }
 
-// TestWebhookFromATimeInALongLog checks where a webhook that starts at a given time begins in each log.
-func TestWebhookFromATimeInALongLog(t *testing.T) {
+func TestWebhookStartsAtATimeInEachLog(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
+		s, ctx := openStore(t, url, "n1"), testContext(t)
 		n := volume(100, 2000)
-		fill(t, s, n, n/20)
+		fillLogs(t, s, n, n/20)
 		first := int64(n * 3 / 4)
 		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_2"}, account.From{Time: time.UnixMicro(first * 1000)}); err != nil {
 			t.Fatal(err)
 		}
 		found, err := s.Deliveries.Cursors(ctx, []ownership.Cliente{1, 20})
 		if err != nil || found[1][0].Sequence != first-1 || found[20][0].Sequence != first-1 {
-			t.Errorf("it begins after %+v, %v", found, err)
+			t.Errorf("got cursors %+v, %v", found, err)
 		}
 	})
 }

@@ -32,7 +32,7 @@ import (
 var databases postgres.Tests
 
 func TestMain(m *testing.M) {
-	if url := os.Getenv(staleOwner); url != "" {
+	if url := os.Getenv(staleOwnerEnv); url != "" {
 		os.Exit(runStaleOwner(url))
 	}
 	limitParallelism()
@@ -46,7 +46,7 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-var quiet = slog.New(slog.DiscardHandler)
+var discardLogger = slog.New(slog.DiscardHandler)
 
 // maxParallel limits the tests that run at once, so that they stay below the 200 connections of the shared Postgres server.
 const maxParallel = 8
@@ -84,7 +84,7 @@ func onEmpty(t *testing.T, test func(t *testing.T, url string)) {
 // current schema.
 func onUpgraded(t *testing.T, test func(t *testing.T, url string)) {
 	upgrade := func(t *testing.T, url string) string {
-		load(t, url, "700ff08")
+		loadRelease(t, url, "700ff08")
 		migrateURL(t, url)
 		return url
 	}
@@ -151,9 +151,10 @@ var roleCount atomic.Int64
 // newRoleName returns an unused name for a Postgres role. Roles belong to the server, which all tests share.
 func newRoleName() string { return fmt.Sprint("role_", roleCount.Add(1)) }
 
+// migrateURL brings a database to the current schema.
 func migrateURL(t *testing.T, url string) {
 	t.Helper()
-	s, err := Open(deadline(t), Config{URL: url, Log: quiet})
+	s, err := Open(testContext(t), Config{URL: url, Log: discardLogger})
 	if err == nil {
 		err = s.Close()
 	}
@@ -162,9 +163,10 @@ func migrateURL(t *testing.T, url string) {
 	}
 }
 
-func open(t *testing.T, url, node string) *Store {
+// openStore opens a store as the given node, and closes it when the test ends.
+func openStore(t *testing.T, url, node string) *Store {
 	t.Helper()
-	s, err := Open(deadline(t), Config{URL: url, Process: ownership.Process{Node: node, Incarnation: "of-" + node}, Log: quiet})
+	s, err := Open(testContext(t), Config{URL: url, Process: ownership.Process{Node: node, Incarnation: "of-" + node}, Log: discardLogger})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -172,21 +174,22 @@ func open(t *testing.T, url, node string) *Store {
 	return s
 }
 
-func deadline(t *testing.T) context.Context {
+// testContext returns a context that ends with the test, or after a timeout that only a hanging test reaches.
+func testContext(t *testing.T) context.Context {
 	ctx, cancel := context.WithTimeout(context.Background(), 5*testwait.Timeout)
 	t.Cleanup(cancel)
 	return ctx
 }
 
-// own raises the fence and returns the account under it.
-func own(t *testing.T, s *Store, c ownership.Cliente, revision int64) (*Account, *ownership.Hold) {
+// acquire raises the fence to a token of generation 1, and returns the account and its hold.
+func acquire(t *testing.T, s *Store, c ownership.Cliente, revision int64) (*Account, *ownership.Hold) {
 	t.Helper()
-	return ownUnder(t, s, c, ownership.Token{Generation: 1, Revision: revision})
+	return acquireWithToken(t, s, c, ownership.Token{Generation: 1, Revision: revision})
 }
 
-func ownUnder(t *testing.T, s *Store, c ownership.Cliente, token ownership.Token) (*Account, *ownership.Hold) {
+func acquireWithToken(t *testing.T, s *Store, c ownership.Cliente, token ownership.Token) (*Account, *ownership.Hold) {
 	t.Helper()
-	if _, _, err := s.Fences.Raise(deadline(t), c, token, nil); err != nil {
+	if _, _, err := s.Fences.Raise(testContext(t), c, token, nil); err != nil {
 		t.Fatal(err)
 	}
 	lease := ownership.NewLease(1, time.Now(), time.Hour, time.Second)
@@ -203,7 +206,7 @@ func dumpTables(t *testing.T, s *Store) string {
 		query = "SELECT name FROM sqlite_master WHERE type = 'table' ORDER BY 1"
 	}
 	var text strings.Builder
-	for _, table := range column(t, s, query) {
+	for _, table := range queryColumn(t, s, query) {
 		if table == "fences" {
 			continue
 		}
@@ -239,7 +242,8 @@ func dumpTables(t *testing.T, s *Store) string {
 	return text.String()
 }
 
-func column(t *testing.T, s *Store, query string) (list []string) {
+// queryColumn runs a query with one column and returns its values as text.
+func queryColumn(t *testing.T, s *Store, query string) (list []string) {
 	t.Helper()
 	rows, err := s.DB.RawDB.Query(query)
 	if err != nil {
@@ -256,11 +260,11 @@ func column(t *testing.T, s *Store, query string) (list []string) {
 	return list
 }
 
-// clean deletes what is left of logged-out devices. On a slow machine there may be some.
-func clean(t *testing.T, s *Store) {
+// purgeDevices deletes the remaining rows of logged-out devices. A logout may leave some on a slow machine.
+func purgeDevices(t *testing.T, s *Store) {
 	t.Helper()
 	for {
-		if n, err := s.Eraser.ForgetDevices(deadline(t), 0, 500); err != nil {
+		if n, err := s.Eraser.ForgetDevices(testContext(t), 0, 500); err != nil {
 			t.Fatal(err)
 		} else if n == 0 {
 			return
@@ -271,7 +275,7 @@ func clean(t *testing.T, s *Store) {
 // lastSequence returns the highest sequence in an account's log.
 func lastSequence(t *testing.T, s *Store, c ownership.Cliente) int64 {
 	t.Helper()
-	_, last, err := s.Events.Numbers(deadline(t), c)
+	_, last, err := s.Events.Numbers(testContext(t), c)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,12 +9,13 @@ import (
 	"session-manager/node/cloudapi"
 )
 
-// TestFilesByMediaID checks that a received file is found by its event, and an upload by the ID that was made for it, until it is deleted.
+// TestFilesByMediaID checks that a media ID resolves to the file of a received event, or to an upload until that is
+// deleted.
 func TestFilesByMediaID(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		a, _, _ := listening(t, s, 5, 10)
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		a, _, _ := recordedAccount(t, s, 5, 10)
 		in := incoming("3EB0IN", ana, "", account.EventMessage)
 		in.JSON = []byte(`{"id":"3EB0IN","from":"` + ana + `","chat":"` + ana + `","media":{"size":1}}`)
 		text := incoming("3EB0TEXT", ana, "", account.EventMessage)
@@ -33,18 +34,18 @@ func TestFilesByMediaID(t *testing.T) {
 		for number, want := range map[int64]account.FileOf{1: {MessageID: "3EB0IN", Sender: ana, Chat: ana}, 2: {}, 9: {}} {
 			got, err := a.Files.FileOf(ctx, cloudapi.MediaID{Cliente: 5, Number: number})
 			if got != want || errors.Is(err, account.ErrNoFile) != (want == account.FileOf{}) {
-				t.Errorf("of event %d: %+v, %v", number, got, err)
+				t.Errorf("event %d: got %+v, %v", number, got, err)
 			}
 		}
-		of, err := s.Events.FileOf(ctx, upload)
-		if f, ok, fileErr := s.Events.File(ctx, 5, of.MessageID, "", ""); err != nil || fileErr != nil || !ok || string(f.Message) != "m" {
-			t.Errorf("%+v, %v, %v, %v", f, ok, err, fileErr)
+		ref, err := s.Events.FileOf(ctx, upload)
+		if f, ok, fileErr := s.Events.File(ctx, 5, ref.MessageID, "", ""); err != nil || fileErr != nil || !ok || string(f.Message) != "m" {
+			t.Errorf("got %+v, %v, %v, %v", f, ok, err, fileErr)
 		}
 		if err := s.Events.DropUpload(ctx, upload); err != nil {
 			t.Fatal(err)
 		}
-		if _, ok, err := a.Files.File(ctx, of.MessageID); ok || err != nil {
-			t.Errorf("a deleted upload is there: %v", err)
+		if _, ok, err := a.Files.File(ctx, ref.MessageID); ok || err != nil {
+			t.Errorf("the deleted upload is still found: %v", err)
 		}
 	})
 }

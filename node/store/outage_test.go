@@ -18,34 +18,34 @@ import (
 	"session-manager/node/store/fence"
 )
 
-// serverOfItsOwn starts a Postgres server that a test may break, with a database named "own".
-func serverOfItsOwn(t *testing.T) (server *postgres.Server, url string) {
+// startPrivateServer starts a Postgres server that a test may break, with a database named "own".
+func startPrivateServer(t *testing.T) (server *postgres.Server, url string) {
 	t.Helper()
-	server, err := postgres.Start(deadline(t), postgres.Options{})
+	server, err := postgres.Start(testContext(t), postgres.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(server.Close)
-	if url, err = server.NewDatabase(deadline(t), "own"); err != nil {
+	if url, err = server.NewDatabase(testContext(t), "own"); err != nil {
 		t.Fatal(err)
 	}
 	return server, url
 }
 
-// TestOutage checks that a store that hangs, crashes, recovers or refuses writes counts as unavailable, and fences
-// nobody.
+// TestOutage checks that a database that hangs, crashes or is read-only is reported as unavailable, that writes succeed
+// after it recovers, and that the hold doesn't end.
 func TestOutage(t *testing.T) {
 	t.Parallel()
-	ctx := deadline(t)
-	server, url := serverOfItsOwn(t)
-	s := open(t, url, "n1")
-	a, device, hold := paired(t, s, 5, 10, "5491100000001")
+	ctx := testContext(t)
+	server, url := startPrivateServer(t)
+	s := openStore(t, url, "n1")
+	a, device, hold := pairedAccount(t, s, 5, 10, "5491100000001")
 	s.DB.Timeout = 300 * time.Millisecond
 	write := func() error {
 		_, err := reserve(ctx, a, stores(device), account.Send{Key: "k", MessageID: "M"})
 		return errors.Join(err, device.Save(ctx), device.Sessions.PutSession(ctx, "them:1", []byte("x")))
 	}
-	wantAway := func(what string) {
+	expectUnavailable := func(what string) {
 		t.Helper()
 		if err := write(); !errors.Is(err, account.ErrStoreUnavailable) || errors.Is(err, ownership.ErrFenced) {
 			t.Errorf("%s: %v", what, err)
@@ -54,25 +54,25 @@ func TestOutage(t *testing.T) {
 			t.Fatalf("%s: the writes did not time out by themselves", what)
 		}
 	}
-	wantBack := func(what string) {
+	expectRecovered := func(what string) {
 		t.Helper()
-		set := func(answer time.Duration) {
-			a.Guard.Quiesce() // the log may be read again after lost answers
-			s.DB.Timeout = answer
+		setTimeout := func(timeout time.Duration) {
+			a.Guard.Quiesce() // after a timeout, the log may be reread in the background
+			s.DB.Timeout = timeout
 		}
-		set(database.AnswerTime)
-		defer set(300 * time.Millisecond)
+		setTimeout(database.AnswerTime)
+		defer setTimeout(300 * time.Millisecond)
 		// A broken connection fails once more, at its next use.
 		testwait.Eventually(t, "writes to succeed "+what, func() bool { return write() == nil })
 	}
 	if err := server.Pause(); err != nil {
 		t.Fatal(err)
 	}
-	wantAway("a server that hangs")
+	expectUnavailable("a server that hangs")
 	if err := server.Resume(); err != nil {
 		t.Fatal(err)
 	}
-	wantBack("after the pause")
+	expectRecovered("after the pause")
 	if err := server.Pause(); err != nil {
 		t.Fatal(err)
 	}
@@ -83,58 +83,58 @@ func TestOutage(t *testing.T) {
 	}()
 	select {
 	case err := <-raised:
-		t.Fatalf("a raise on a server that hangs: %v", err)
+		t.Fatalf("the raise returned while the server hung: %v", err)
 	case <-time.After(fence.RaiseTimeout + fence.RaiseTimeout/2):
 	}
 	if err := server.Resume(); err != nil {
 		t.Fatal(err)
 	}
 	if err := <-raised; err != nil {
-		t.Errorf("a raise on a server that was slow: %v", err)
+		t.Errorf("the raise failed after the server resumed: %v", err)
 	}
 	server.Kill()
-	wantAway("a server that crashed")
+	expectUnavailable("a server that crashed")
 	if err := server.Run(ctx); err != nil {
 		t.Fatal(err)
 	}
-	wantBack("after the crash")
+	expectRecovered("after the crash")
 	if _, err := s.DB.RawDB.ExecContext(ctx, "ALTER DATABASE own SET default_transaction_read_only = on"); err != nil {
 		t.Fatal(err)
 	}
 	if err := server.Restart(ctx); err != nil {
 		t.Fatal(err)
 	}
-	wantAway("a server that is read-only")
+	expectUnavailable("a server that is read-only")
 	if err := hold.Check(time.Now()); err != nil {
-		t.Errorf("the ownership has ended: %v", err)
+		t.Errorf("the hold has ended: %v", err)
 	}
 }
 
-// TestRaiseEndsWhoHoldsTheFence checks that a raise succeeds within two seconds, whatever the former owner's
-// transactions do.
-func TestRaiseEndsWhoHoldsTheFence(t *testing.T) {
+// TestRaiseTerminatesBlockingTransactions checks that a raise succeeds, whatever the former owner's transactions do.
+// The benchmarks measure how long it takes.
+func TestRaiseTerminatesBlockingTransactions(t *testing.T) {
 	t.Parallel()
-	for name, held := range map[string]struct {
-		writers int
-		each    time.Duration
+	for name, c := range map[string]struct {
+		writers  int
+		duration time.Duration
 	}{
-		"one that is paused":   {1, time.Hour},
-		"many that take turns": {12, 40 * time.Millisecond},
+		"one hanging transaction":       {1, time.Hour},
+		"many overlapping transactions": {12, 40 * time.Millisecond},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			url := newPostgres(t)
-			next := open(t, url, "n2")
-			former, err := Open(deadline(t), Config{URL: url, Log: quiet,
+			next := openStore(t, url, "n2")
+			former, err := Open(testContext(t), Config{URL: url, Log: discardLogger,
 				Process: ownership.Process{Node: "ñandú", Incarnation: "01J0000000"}}) // Postgres replaces characters in the node's name
 			if err != nil {
 				t.Fatal(err)
 			}
 			defer former.Close()
-			a, _ := own(t, former, 5, 10)
-			stop, begun := make(chan struct{}), make(chan struct{}, 1000)
+			a, _ := acquire(t, former, 5, 10)
+			stop, started := make(chan struct{}), make(chan struct{}, 1000)
 			var writers sync.WaitGroup
-			for range held.writers {
+			for range c.writers {
 				writers.Go(func() {
 					for {
 						select {
@@ -144,11 +144,11 @@ func TestRaiseEndsWhoHoldsTheFence(t *testing.T) {
 						}
 						_ = a.Guard.Transact(context.Background(), func(context.Context) error {
 							select {
-							case begun <- struct{}{}:
+							case started <- struct{}{}:
 							default:
 							}
 							select {
-							case <-time.After(held.each):
+							case <-time.After(c.duration):
 							case <-stop:
 							}
 							return nil
@@ -156,8 +156,8 @@ func TestRaiseEndsWhoHoldsTheFence(t *testing.T) {
 					}
 				})
 			}
-			for range held.writers {
-				<-begun
+			for range c.writers {
+				<-started
 			}
 			ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 			defer cancel()
@@ -170,12 +170,12 @@ func TestRaiseEndsWhoHoldsTheFence(t *testing.T) {
 	}
 }
 
-// TestConnectionsThatOpenSlowly checks that statements wait for a server that is slow to accept connections, up to
-// their own time limit.
-func TestConnectionsThatOpenSlowly(t *testing.T) {
+// TestSlowConnectIsAwaited checks that a statement waits, up to its own timeout, for a server that is slow to accept
+// connections.
+func TestSlowConnectIsAwaited(t *testing.T) {
 	t.Parallel()
-	ctx := deadline(t)
-	server, url := serverOfItsOwn(t)
+	ctx := testContext(t)
+	server, url := startPrivateServer(t)
 	db, err := database.Open(ctx, database.Config{URL: url})
 	if err != nil {
 		t.Fatal(err)
@@ -188,7 +188,7 @@ func TestConnectionsThatOpenSlowly(t *testing.T) {
 	go func() { opened <- db.PingContext(ctx) }()
 	select {
 	case err = <-opened:
-		t.Errorf("given up while the statement could still wait: %v", err)
+		t.Errorf("the ping returned before its own timeout: %v", err)
 	case <-time.After(database.HostTimeout + database.HostTimeout/4):
 	}
 	if err := server.Resume(); err != nil {
@@ -202,10 +202,10 @@ func TestConnectionsThatOpenSlowly(t *testing.T) {
 	}
 }
 
-// TestFewConnections checks that a limit of one connection works, although migrations need a second one.
-func TestFewConnections(t *testing.T) {
+// TestOpenWithOneConnection checks that a limit of one connection works, although migrations need a second one.
+func TestOpenWithOneConnection(t *testing.T) {
 	t.Parallel()
-	s, err := Open(deadline(t), Config{URL: databases.URL(t), Log: quiet, MaxConns: 1})
+	s, err := Open(testContext(t), Config{URL: databases.URL(t), Log: discardLogger, MaxConns: 1})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -215,12 +215,12 @@ func TestFewConnections(t *testing.T) {
 // TestTooManyConnections checks that the error for too few connections says what to do.
 func TestTooManyConnections(t *testing.T) {
 	t.Parallel()
-	ctx := deadline(t)
+	ctx := testContext(t)
 	address, err := url.Parse(newPostgres(t))
 	if err != nil {
 		t.Fatal(err)
 	}
-	admin := open(t, address.String(), "admin")
+	admin := openStore(t, address.String(), "admin")
 	role := newRoleName()
 	for _, statement := range []string{"CREATE ROLE " + role + " LOGIN CONNECTION LIMIT 1",
 		"GRANT ALL ON ALL TABLES IN SCHEMA public TO " + role} {
@@ -229,33 +229,33 @@ func TestTooManyConnections(t *testing.T) {
 		}
 	}
 	address.User = url.User(role)
-	s, err := Open(ctx, Config{URL: address.String(), Log: quiet}) // one for statements and one for polls
+	s, err := Open(ctx, Config{URL: address.String(), Log: discardLogger}) // needs one connection for statements and one for polls
 	if err == nil {
 		_ = s.Close()
 	}
 	if !errors.Is(err, account.ErrStoreUnavailable) || !strings.Contains(err.Error(), "--store-connections") {
-		t.Errorf("opened with one connection: %v", err)
+		t.Errorf("got %v, want ErrStoreUnavailable with a hint", err)
 	}
 }
 
-// TestConnectionsAreGivenInTurn checks that callers get connections in order when there are few. Otherwise some would
-// wait longer than the database's time limit.
-func TestConnectionsAreGivenInTurn(t *testing.T) {
+// TestConnectionPoolIsFair checks that callers get scarce connections in order of arrival. Otherwise some would wait
+// longer than the statement timeout.
+func TestConnectionPoolIsFair(t *testing.T) {
 	// Not parallel: other tests would delay some of its goroutines more than others.
-	ctx := deadline(t)
-	s, err := Open(ctx, Config{URL: newPostgres(t), Log: quiet, MaxConns: 2})
+	ctx := testContext(t)
+	s, err := Open(ctx, Config{URL: newPostgres(t), Log: discardLogger, MaxConns: 2})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer s.Close()
 	const rounds = 20
 	var done [50]atomic.Int64
-	var waiting sync.WaitGroup
-	enough, stop := context.WithCancel(ctx)
+	var callers sync.WaitGroup
+	running, stop := context.WithCancel(ctx)
 	defer stop()
 	for i := range done {
-		waiting.Go(func() {
-			for enough.Err() == nil {
+		callers.Go(func() {
+			for running.Err() == nil {
 				if _, err := s.DB.Exec(ctx, "SELECT pg_sleep(0.001)"); err != nil {
 					t.Error(err)
 					stop()
@@ -266,10 +266,10 @@ func TestConnectionsAreGivenInTurn(t *testing.T) {
 			}
 		})
 	}
-	waiting.Wait()
+	callers.Wait()
 	for i := range done {
 		if n := done[i].Load(); n < rounds/2 {
-			t.Errorf("one had %d turns while another had %d", n, rounds)
+			t.Errorf("one caller ran %d statements while another ran %d", n, rounds)
 		}
 	}
 }

@@ -19,14 +19,14 @@ func decryptStep(ctx context.Context, device *wastore.Device, hash [32]byte, mid
 	})
 }
 
-// A decryption whose connection ends is stored as a whole, and the next connection finds its plaintext when WhatsApp redelivers the
-// message, even if the decryption was still running by then.
+// A decryption is stored completely even if its connection ends. When WhatsApp redelivers the message, the next
+// connection waits for that decryption and finds its plaintext.
 func TestNextConnectionWaitsForARunningDecryption(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s := open(t, url, "n1")
-		ctx, hash := deadline(t), [32]byte{1}
-		_, device, _ := paired(t, s, 5, 10, "5491100000001")
+		s := openStore(t, url, "n1")
+		ctx, hash := testContext(t), [32]byte{1}
+		_, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
 		old, disconnect := context.WithCancel(ctx)
 		found := make(chan *wastore.BufferedEvent, 1)
 		err := decryptStep(old, device, hash, func() {
@@ -42,7 +42,7 @@ func TestNextConnectionWaitsForARunningDecryption(t *testing.T) {
 			}()
 			select {
 			case <-read:
-			case <-time.After(100 * time.Millisecond): // enough for a read that doesn't wait
+			case <-time.After(100 * time.Millisecond): // gives a read that wrongly doesn't wait the time to finish
 			}
 		})
 		if err != nil {
@@ -51,7 +51,7 @@ func TestNextConnectionWaitsForARunningDecryption(t *testing.T) {
 		if event := <-found; event == nil || string(event.Plaintext) != "text" {
 			t.Errorf("the next connection found %+v, want the plaintext", event)
 		}
-		for range 20 { // a free turn and an ended context are chosen at random
+		for range 20 { // select picks at random between the free lock and the ended context
 			if err := decryptStep(old, device, [32]byte{2}, func() {}); !errors.Is(err, context.Canceled) {
 				t.Fatalf("a decryption that began after the disconnect returned %v", err)
 			}
@@ -66,15 +66,15 @@ func TestNextConnectionWaitsForARunningDecryption(t *testing.T) {
 func TestMessageOfAnEndedConnectionIsNotMarkedAsHandled(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx, hash := open(t, url, "n1"), deadline(t), [32]byte{1}
-		_, device, _ := paired(t, s, 5, 10, "5491100000001")
+		s, ctx, hash := openStore(t, url, "n1"), testContext(t), [32]byte{1}
+		_, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
 		old, disconnect := context.WithCancel(ctx)
 		if err := decryptStep(old, device, hash, func() {}); err != nil {
 			t.Fatal(err)
 		}
 		disconnect()
 		if err := device.EventBuffer.ClearBufferedEventPlaintext(old, hash); !errors.Is(err, context.Canceled) {
-			t.Errorf("got %v, want the end of the connection", err)
+			t.Errorf("got %v, want context.Canceled", err)
 		}
 		s.Devices.Flush(ctx)
 		if event, err := device.EventBuffer.GetBufferedEvent(ctx, hash); err != nil || event == nil || string(event.Plaintext) != "text" {

@@ -10,11 +10,11 @@ import (
 	"session-manager/node/ownership"
 )
 
-// listed returns the phone numbers that Pairs lists in pages.
-func listed(t *testing.T, s *Store, c ownership.Cliente, limit int) (phones []string) {
+// listPairs returns the phone numbers that Pairs lists in pages.
+func listPairs(t *testing.T, s *Store, c ownership.Cliente, limit int) (phones []string) {
 	t.Helper()
 	for from, pages := "", 0; pages == 0 || from != ""; pages++ {
-		list, next, err := s.Contacts.Pairs(deadline(t), c, from, limit)
+		list, next, err := s.Contacts.Pairs(testContext(t), c, from, limit)
 		if err != nil || len(list) > limit || pages > 100 {
 			t.Fatalf("%d after %q, %v", len(list), from, err)
 		}
@@ -26,14 +26,14 @@ func listed(t *testing.T, s *Store, c ownership.Cliente, limit int) (phones []st
 	return phones
 }
 
-// TestPairsOfAnAccount checks that an account's pairs are those that it was told, and the old pairs of people who wrote to it. Others
-// stay hidden, even if their numbers are guessed or are in its address book.
-func TestPairsOfAnAccount(t *testing.T) {
+// TestPairsListsOnlyKnownNumbers checks that an account lists the pairs that were disclosed to it, and the old pairs of
+// people who wrote to it. Other pairs stay hidden, even if their numbers are guessed or are in its address book.
+func TestPairsListsOnlyKnownNumbers(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		_, device, _ := paired(t, s, 51, 10, "5491100000051")
-		_, other, _ := paired(t, s, 52, 10, "5491100000052")
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		_, device, _ := pairedAccount(t, s, 51, 10, "5491100000051")
+		_, other, _ := pairedAccount(t, s, 52, 10, "5491100000052")
 		for i, d := range []*wastore.Device{device, other} {
 			var pairs []wastore.LIDMapping
 			for n := range 20 {
@@ -43,7 +43,7 @@ func TestPairsOfAnAccount(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		for _, n := range []int{3, 22, 99} { // told to this account, told to the other one, and without a LID
+		for _, n := range []int{3, 22, 99} { // known to this account, known to the other account, and without a LID
 			if err := device.Contacts.PutContactName(ctx, phoneNumber(n), "first", "full"); err != nil {
 				t.Fatal(err)
 			}
@@ -61,14 +61,14 @@ func TestPairsOfAnAccount(t *testing.T) {
 		}
 		want = append(want, phoneNumber(21).User)
 		for _, limit := range []int{1, 7, 20, 21, 500} {
-			got := listed(t, s, 51, limit)
+			got := listPairs(t, s, 51, limit)
 			if slices.Sort(got); !slices.Equal(got, want) {
 				t.Errorf("in pages of %d: %q", limit, got)
 			}
 		}
 		for _, c := range []struct {
 			names []types.JID
-			want  int // of the number; -1: none
+			want  int // index of the pair, or -1 for none
 		}{
 			{[]types.JID{lidNumber(3)}, 3}, {[]types.JID{phoneNumber(3)}, 3}, {[]types.JID{lidNumber(21)}, 21},
 			{[]types.JID{lidNumber(22)}, -1}, {[]types.JID{phoneNumber(22)}, -1}, {[]types.JID{phoneNumber(99)}, -1},
@@ -84,7 +84,7 @@ func TestPairsOfAnAccount(t *testing.T) {
 			}
 		}
 		if p, ok, err := s.Contacts.Pair(ctx, 99, []string{lidNumber(3).String()}); ok || err != nil {
-			t.Errorf("an account that there is not: %+v, %v", p, err)
+			t.Errorf("an unknown account has %+v, %v", p, err)
 		}
 	})
 }

@@ -8,26 +8,26 @@ import (
 	"session-manager/node/account"
 )
 
-// TestPiecesWaitForTheNextOwner checks that announcements of pieces are kept for the next owner, in download order,
-// once each, and only for their own account.
-func TestPiecesWaitForTheNextOwner(t *testing.T) {
+// TestHistoryChunksSurviveATakeover checks that the next owner gets the announced history chunks of its account, in
+// download order and once each.
+func TestHistoryChunksSurviveATakeover(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		a, device, _ := paired(t, s, 5, 10, "5491100000001")
-		b, _, _ := paired(t, s, 6, 10, "5491100000002")
-		piece := func(id string, turn byte) account.Piece {
-			return account.Piece{ID: id, Turn: turn, Announcement: []byte(id)}
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		a, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
+		b, _, _ := pairedAccount(t, s, 6, 10, "5491100000002")
+		chunk := func(id string, priority byte) account.Piece {
+			return account.Piece{ID: id, Turn: priority, Announcement: []byte(id)}
 		}
 		if err := errors.Join(
-			a.History.PutPiece(ctx, piece("names", 3)), a.History.PutPiece(ctx, piece("first", 1)), a.History.PutPiece(ctx, piece("first", 1)),
-			b.History.PutPiece(ctx, piece("other", 1)), device.EventBuffer.PutBufferedEvent(ctx, [32]byte{1}, []byte("message"), time.Now()),
+			a.History.PutPiece(ctx, chunk("names", 3)), a.History.PutPiece(ctx, chunk("first", 1)), a.History.PutPiece(ctx, chunk("first", 1)),
+			b.History.PutPiece(ctx, chunk("other", 1)), device.EventBuffer.PutBufferedEvent(ctx, [32]byte{1}, []byte("message"), time.Now()),
 		); err != nil || a.History.HasPieces() {
 			t.Fatal(err)
 		}
-		a, _, _ = paired(t, open(t, url, "n2"), 5, 11, "")
+		a, _, _ = pairedAccount(t, openStore(t, url, "n2"), 5, 11, "")
 		if !a.History.HasPieces() {
-			t.Error("the next owner finds none")
+			t.Error("the next owner finds no chunks")
 		}
 		for _, want := range []string{"first", "names"} {
 			key, text, err := a.History.NextPiece(ctx, nil)
@@ -37,7 +37,7 @@ func TestPiecesWaitForTheNextOwner(t *testing.T) {
 			if err := a.History.TookPiece(ctx, key); err != nil {
 				t.Fatal(err)
 			}
-			if err := a.History.PutPiece(ctx, piece("first", 1)); err != nil { // repeated
+			if err := a.History.PutPiece(ctx, chunk("first", 1)); err != nil { // repeated
 				t.Fatal(err)
 			}
 		}

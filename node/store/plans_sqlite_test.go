@@ -8,22 +8,22 @@ import (
 	"testing"
 )
 
-// growing are the tables that may have hundreds of thousands of rows.
-var growing = regexp.MustCompile(`\b(events|sends|dead_letters|files|outbox|known_numbers|whatsmeow_(?:contacts|retry_buffer|lid_map|` +
+// largeTable matches the tables that may have hundreds of thousands of rows, and their aliases.
+var largeTable = regexp.MustCompile(`\b(events|sends|dead_letters|files|outbox|known_numbers|whatsmeow_(?:contacts|retry_buffer|lid_map|` +
 	`event_buffer|message_secrets|sessions|sender_keys|identity_keys|pre_keys|privacy_tokens))\b(?:\s+(?:AS\s+)?([a-z]\w*))?`)
 
 var comment = regexp.MustCompile(`--.*`)
 
-// scanned are statements that may read a growing table in the order of an index, because they end after a number of rows.
-var scanned = map[string]string{
+// allowedScans maps statements to an index that they may scan, because they stop after a limited number of rows.
+var allowedScans = map[string]string{
 	"tail.sql": "events_created",
 }
 
 // wholeLog finds a step that reads all rows of an account's events. A covering index would mean that only numbers are read.
 var wholeLog = regexp.MustCompile(`^SEARCH \w+ USING INDEX sqlite_autoindex_events_1 \(cliente=\?\)$`)
 
-// notOnSQLite are statements for Postgres alone.
-var notOnSQLite = map[string]bool{
+// postgresOnly lists the statements that never run on SQLite.
+var postgresOnly = map[string]bool{
 	"send.sql": true, "put_decrypted.sql": true, "prefetch.sql": true, "await_writes.sql": true, "move_outbox.postgres.sql": true,
 }
 
@@ -31,9 +31,9 @@ var notOnSQLite = map[string]bool{
 // seconds.
 func TestSQLiteReadsNoWholeTable(t *testing.T) {
 	t.Parallel()
-	s := open(t, newSQLite(t), "n1")
+	s := openStore(t, newSQLite(t), "n1")
 	statements := make(map[string]string)
-	for name, p := range planned {
+	for name, p := range frequentStatements {
 		statements[name] = p.statement
 	}
 	for _, s := range allStatements() {
@@ -42,17 +42,17 @@ func TestSQLiteReadsNoWholeTable(t *testing.T) {
 		}
 	}
 	for name, text := range statements {
-		if notOnSQLite[name] || strings.Contains(text, "pg_") || strings.Contains(text, "FOR UPDATE") || text == sqlOf("device.sendSQL") {
+		if postgresOnly[name] || strings.Contains(text, "pg_") || strings.Contains(text, "FOR UPDATE") || text == sqlOf("device.sendSQL") {
 			continue
 		}
 		names := map[string]bool{}
-		for _, found := range growing.FindAllStringSubmatch(comment.ReplaceAllString(text, ""), -1) {
+		for _, found := range largeTable.FindAllStringSubmatch(comment.ReplaceAllString(text, ""), -1) {
 			names[found[1]], names[found[2]] = true, true
 		}
 		for _, step := range planOnSQLite(t, s, text) {
 			of, isScan := strings.CutPrefix(step, "SCAN ")
 			table, by, _ := strings.Cut(of, " ")
-			if isScan && names[table] && (scanned[name] == "" || !strings.HasSuffix(by, scanned[name])) {
+			if isScan && names[table] && (allowedScans[name] == "" || !strings.HasSuffix(by, allowedScans[name])) {
 				t.Errorf("%s: %s", name, step)
 			}
 			if wholeLog.MatchString(step) {

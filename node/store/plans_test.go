@@ -10,8 +10,8 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// planned are statements that run for each event or delivery, with arguments.
-var planned = map[string]struct{ statement, args string }{
+// frequentStatements are the statements that run for each event or delivery, with sample arguments.
+var frequentStatements = map[string]struct{ statement, args string }{
 	"put_event": {sqlOf("device.putEventSQL"), "7, 1, 1, 'a', 'b', NULL, 'ID', 501, 'evt', 'message', 1, '{}', NULL, 'n1', false"},
 	"add_event": {sqlOf("eventlog.addEventSQL"), "7, 1, 1, 501, 'evt', 'e', 'once', 1, '{}', 'n1'"},
 	"send": {sqlOf("device.sendSQL"), "7, 1, 1, 'jid', '{a:1}', '{x}', true, 'key', 'ID', 'h', 1, 'c', 'ID', 'f', 't', 1, " +
@@ -84,7 +84,7 @@ var planned = map[string]struct{ statement, args string }{
 
 func planOf(t *testing.T, conn *pgx.Conn, mode string, c struct{ statement, args string }) string {
 	t.Helper()
-	ctx := deadline(t)
+	ctx := testContext(t)
 	if _, err := conn.Exec(ctx, "SET plan_cache_mode = "+mode+"; DEALLOCATE ALL; PREPARE p AS "+c.statement); err != nil {
 		t.Fatalf("%s: %v", c.statement, err)
 	}
@@ -103,12 +103,13 @@ func planOf(t *testing.T, conn *pgx.Conn, mode string, c struct{ statement, args
 	return strings.Join(lines, "\n")
 }
 
-// TestNewDatabasesReadNoWholeLog checks the plans that Postgres makes before it has counted any rows. It keeps them until it has.
+// TestNewDatabasesReadNoWholeLog checks the plans that Postgres makes without statistics. It keeps them until it has
+// analyzed the tables.
 func TestNewDatabasesReadNoWholeLog(t *testing.T) {
 	t.Parallel()
 	url := databases.URL(t)
-	open(t, url, "n1")
-	ctx := deadline(t)
+	openStore(t, url, "n1")
+	ctx := testContext(t)
 	conn, err := pgx.Connect(ctx, url)
 	if err != nil {
 		t.Fatal(err)
@@ -118,18 +119,18 @@ func TestNewDatabasesReadNoWholeLog(t *testing.T) {
 	for _, name := range []string{
 		"put_event", "add_event", "send", "add_acks", "acks", "sent", "messages", "remarks", "changes", "by identity", "recent",
 	} {
-		if plan := planOf(t, conn, "force_generic_plan", planned[name]); whole.MatchString(plan) {
-			t.Errorf("%s reads all events of the cliente:\n%s", name, plan)
+		if plan := planOf(t, conn, "force_generic_plan", frequentStatements[name]); whole.MatchString(plan) {
+			t.Errorf("%s reads all events of the account:\n%s", name, plan)
 		}
 	}
 }
 
-// TestStatementsOfEventsDoNotScan checks that no statement that runs for each event or delivery scans a whole log,
+// TestFrequentStatementsUseIndexes checks that no statement that runs for each event or delivery scans a whole log,
 // however long the logs are.
-func TestStatementsOfEventsDoNotScan(t *testing.T) {
+func TestFrequentStatementsUseIndexes(t *testing.T) {
 	t.Parallel()
 	url := newPostgres(t)
-	ctx := deadline(t)
+	ctx := testContext(t)
 	conn, err := pgx.Connect(ctx, url)
 	if err != nil {
 		t.Fatal(err)
@@ -166,10 +167,10 @@ func TestStatementsOfEventsDoNotScan(t *testing.T) {
 	exec("ANALYZE")
 	all := regexp.MustCompile(
 		"Seq Scan on (events|dead_letters|sends|whatsmeow_contacts|whatsmeow_retry_buffer|whatsmeow_lid_map|known_numbers|files)")
-	for name, c := range planned {
+	for name, c := range frequentStatements {
 		for _, mode := range []string{"force_generic_plan", "force_custom_plan"} {
 			if plan := planOf(t, conn, mode, c); all.MatchString(plan) {
-				t.Errorf("%s, %s, reads what is others':\n%s", name, mode, plan)
+				t.Errorf("%s, %s: the plan scans a whole table:\n%s", name, mode, plan)
 			} else if testing.Verbose() {
 				fmt.Println(name, mode, plan[:strings.IndexByte(plan+"\n", '\n')])
 			}

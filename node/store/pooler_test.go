@@ -22,8 +22,8 @@ import (
 	"session-manager/node/store/database"
 )
 
-// pooled starts a PgBouncer in front of a new database and returns its address.
-func pooled(t *testing.T, mode string, more ...string) string {
+// startPooler starts a PgBouncer in front of a new database and returns its address.
+func startPooler(t *testing.T, mode string, options ...string) string {
 	t.Helper()
 	path, err := exec.LookPath("pgbouncer")
 	if err != nil {
@@ -35,14 +35,14 @@ func pooled(t *testing.T, mode string, more ...string) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	direct, err := pgx.Connect(deadline(t), u.String())
+	direct, err := pgx.Connect(testContext(t), u.String())
 	if err != nil {
 		t.Fatal(err)
 	}
 	// Change the database's default, so that a setting which the pooler drops isn't in effect anyway.
-	_, err = direct.Exec(deadline(t), `DO $$ BEGIN EXECUTE format('ALTER DATABASE %I SET default_transaction_isolation = serializable',
+	_, err = direct.Exec(testContext(t), `DO $$ BEGIN EXECUTE format('ALTER DATABASE %I SET default_transaction_isolation = serializable',
 		current_database()); END $$`)
-	if err = errors.Join(err, direct.Close(deadline(t))); err != nil {
+	if err = errors.Join(err, direct.Close(testContext(t))); err != nil {
 		t.Fatal(err)
 	}
 	port, err := ports.Keep(ports.Loopback)
@@ -53,7 +53,8 @@ func pooled(t *testing.T, mode string, more ...string) string {
 	config := filepath.Join(t.TempDir(), "pgbouncer.ini")
 	text := fmt.Sprintf("[databases]\n* = host=%s port=%s user=%s\n[pgbouncer]\nlisten_addr = 127.0.0.1\n"+
 		"listen_port = %d\nauth_type = any\nunix_socket_dir =\n"+
-		"pool_mode = %s\ndefault_pool_size = 30\n%s\n", u.Hostname(), u.Port(), u.User.Username(), port.Number(), mode, strings.Join(more, "\n"))
+		"pool_mode = %s\ndefault_pool_size = 30\n%s\n",
+		u.Hostname(), u.Port(), u.User.Username(), port.Number(), mode, strings.Join(options, "\n"))
 	if err := os.WriteFile(config, []byte(text), 0o644); err != nil {
 		t.Fatal(err)
 	}
@@ -62,8 +63,8 @@ func pooled(t *testing.T, mode string, more ...string) string {
 		args = []string{"-u", "nobody", config}
 	}
 	command := exec.Command(path, args...)
-	var said strings.Builder
-	command.Stderr = &said
+	var stderr strings.Builder
+	command.Stderr = &stderr
 	command.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	if err := command.Start(); err != nil {
 		t.Fatal(err)
@@ -71,70 +72,71 @@ func pooled(t *testing.T, mode string, more ...string) string {
 	t.Cleanup(func() { _ = command.Process.Kill(); _ = command.Wait() })
 	u.Host = net.JoinHostPort(ports.Loopback, fmt.Sprint(port.Number()))
 	for limit := time.Now().Add(testwait.Timeout); ; time.Sleep(20 * time.Millisecond) {
-		conn, err := pgx.Connect(deadline(t), u.String())
+		conn, err := pgx.Connect(testContext(t), u.String())
 		if err == nil {
 			_ = conn.Close(context.Background())
 			return u.String()
 		}
 		if time.Now().After(limit) {
 			_ = command.Process.Kill()
-			t.Fatalf("%v; pgbouncer says %s", err, said.String())
+			t.Fatalf("%v; pgbouncer's output: %s", err, stderr.String())
 		}
 	}
 }
 
-// TestFaultD8BehindPooler checks that a store works behind a pooler with session pooling, with the settings that its
+// TestSessionPoolingWorks checks that a store works behind a pooler with session pooling, with the settings that its
 // connections need.
-func TestFaultD8BehindPooler(t *testing.T) {
+func TestSessionPoolingWorks(t *testing.T) {
 	t.Parallel()
-	for name, more := range map[string]string{"refuses settings": "", "drops settings": ignoring} {
+	for name, options := range map[string]string{"rejects startup parameters": "", "ignores startup parameters": ignoreStartupParameters} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			behindPooler(t, more)
+			testSessionPooling(t, options)
 		})
 	}
 }
 
-const ignoring = "ignore_startup_parameters = idle_in_transaction_session_timeout,default_transaction_isolation,tcp_user_timeout"
+const ignoreStartupParameters = "ignore_startup_parameters = " +
+	"idle_in_transaction_session_timeout,default_transaction_isolation,tcp_user_timeout"
 
-func behindPooler(t *testing.T, more string) {
-	at := pooled(t, "session", more)
-	u, err := url.Parse(at)
+func testSessionPooling(t *testing.T, options string) {
+	address := startPooler(t, "session", options)
+	u, err := url.Parse(address)
 	if err != nil {
 		t.Fatal(err)
 	}
 	q := u.Query()
 	q.Set("search_path", "it's, public")
 	q.Set("options", `-c lock_timeout=7s --my.note=a\ b`)
-	u.RawQuery = strings.ReplaceAll(q.Encode(), "+", "%20") // as libpq wants it
-	s := open(t, u.String(), "n1")
+	u.RawQuery = strings.ReplaceAll(q.Encode(), "+", "%20") // libpq doesn't decode "+" as a space
+	s := openStore(t, u.String(), "n1")
 	for name, want := range map[string]string{"idle_in_transaction_session_timeout": "1500ms", "search_path": "it's, public",
 		"lock_timeout": "7s", "my.note": "a b",
 		"default_transaction_isolation": "read committed", "tcp_user_timeout": "1500ms"} {
-		if got := column(t, s, "SELECT current_setting('"+name+"')"); len(got) != 1 || got[0] != want &&
+		if got := queryColumn(t, s, "SELECT current_setting('"+name+"')"); len(got) != 1 || got[0] != want &&
 			got[0] != strings.TrimSuffix(want, "ms") {
 			t.Errorf("%s is %v, want %s", name, got, want)
 		}
 	}
-	own(t, s, 51, 7)
-	if _, _, err := s.Fences.Raise(deadline(t), 51, ownership.Token{Generation: 1, Revision: 6}, nil); err == nil {
-		t.Error("a smaller token is taken")
+	acquire(t, s, 51, 7)
+	if _, _, err := s.Fences.Raise(testContext(t), 51, ownership.Token{Generation: 1, Revision: 6}, nil); err == nil {
+		t.Error("the fence accepted a lower token")
 	}
 }
 
-// TestFaultD8TransactionPooling checks that a pooler with transaction pooling is refused at once, and that the error
-// says what to configure.
-func TestFaultD8TransactionPooling(t *testing.T) {
+// TestTransactionPoolingIsRejected checks that Open rejects a pooler in transaction mode, with an error that says what
+// to configure.
+func TestTransactionPoolingIsRejected(t *testing.T) {
 	t.Parallel()
-	for _, more := range []string{"", ignoring} {
-		transactionPooling(t, more)
+	for _, options := range []string{"", ignoreStartupParameters} {
+		testTransactionPooling(t, options)
 	}
 }
 
-func transactionPooling(t *testing.T, more string) {
-	url := pooled(t, "transaction", more)
-	s, err := Open(deadline(t), Config{URL: url,
-		Process: ownership.Process{Node: "n1", Incarnation: "i1"}, Log: quiet})
+func testTransactionPooling(t *testing.T, options string) {
+	url := startPooler(t, "transaction", options)
+	s, err := Open(testContext(t), Config{URL: url,
+		Process: ownership.Process{Node: "n1", Incarnation: "i1"}, Log: discardLogger})
 	if err == nil {
 		_ = s.Close()
 	}
@@ -142,15 +144,15 @@ func transactionPooling(t *testing.T, more string) {
 		t.Errorf("got %v", err)
 	}
 	// The server's next user must not get the store's settings.
-	conn, err := pgx.Connect(deadline(t), url)
+	conn, err := pgx.Connect(testContext(t), url)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer conn.Close(context.Background())
-	var left string
-	err = conn.QueryRow(deadline(t), "SELECT current_setting('idle_in_transaction_session_timeout')",
-		pgx.QueryExecModeSimpleProtocol).Scan(&left)
-	if err != nil || left != "0" {
-		t.Errorf("somebody else's connection has a time-out of %s, %v", left, err)
+	var timeout string
+	err = conn.QueryRow(testContext(t), "SELECT current_setting('idle_in_transaction_session_timeout')",
+		pgx.QueryExecModeSimpleProtocol).Scan(&timeout)
+	if err != nil || timeout != "0" {
+		t.Errorf("another client's connection has a timeout of %s, want 0: %v", timeout, err)
 	}
 }

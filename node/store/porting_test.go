@@ -17,10 +17,10 @@ import (
 	"session-manager/node/store/fence"
 )
 
-// readAll returns all rows of an account, each as text, without those of the shared map.
-func readAll(t *testing.T, s *Store, m importexport.Move) (all []importexport.Rows, lines []string) {
+// exportRows returns an account's exported rows, in batches and as sorted text.
+func exportRows(t *testing.T, s *Store, m importexport.Move) (all []importexport.Rows, lines []string) {
 	t.Helper()
-	err := s.Exporter.ReadRows(deadline(t), m, func(rows importexport.Rows) error {
+	err := s.Exporter.ReadRows(testContext(t), m, func(rows importexport.Rows) error {
 		all = append(all, rows)
 		for _, row := range rows.Values {
 			lines = append(lines, fmt.Sprintf("%s %v", rows.Table, row))
@@ -34,10 +34,10 @@ func readAll(t *testing.T, s *Store, m importexport.Move) (all []importexport.Ro
 	return all, lines
 }
 
-// bring imports rows, and lets the account run.
-func bring(t *testing.T, s *Store, m importexport.Move, all []importexport.Rows) {
+// importRows imports rows and starts the account.
+func importRows(t *testing.T, s *Store, m importexport.Move, all []importexport.Rows) {
 	t.Helper()
-	ctx := deadline(t)
+	ctx := testContext(t)
 	err := s.Importer.BeginImport(ctx, m)
 	for _, rows := range all {
 		if err == nil {
@@ -55,15 +55,15 @@ func bring(t *testing.T, s *Store, m importexport.Move, all []importexport.Rows)
 	}
 }
 
-// TestImportedRowsAreTheExportedOnes moves an account with rows in each table from a store to another one, of both kinds, and compares
-// them. The next owner finds its device.
-func TestImportedRowsAreTheExportedOnes(t *testing.T) {
+// TestImportedRowsEqualExportedRows moves an account with rows in every table from SQLite to each kind of database, and
+// checks that the rows are equal and that the next owner finds the device.
+func TestImportedRowsEqualExportedRows(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		from, ctx := pruneAlways(open(t, newSQLite(t), "n1")), deadline(t)
-		a, device, _ := paired(t, from, 5, 1, "5491100000001")
+		from, ctx := pruneAlways(openStore(t, newSQLite(t), "n1")), testContext(t)
+		a, device, _ := pairedAccount(t, from, 5, 1, "5491100000001")
 		seed(t, a, device)
-		for name, write := range writes(a, device) {
+		for name, write := range accountWrites(a, device) {
 			if !strings.HasPrefix(name, "Put") {
 				continue
 			}
@@ -79,40 +79,40 @@ func TestImportedRowsAreTheExportedOnes(t *testing.T) {
 			t.Fatal(err)
 		}
 		m := importexport.Move{Cliente: 5, JID: *device.ID, Run: "r"}
-		all, want := readAll(t, from, m)
+		all, want := exportRows(t, from, m)
 		for _, table := range importexport.Tables {
 			if !slices.ContainsFunc(all, func(r importexport.Rows) bool { return r.Table == table.Name }) {
 				t.Errorf("this test has no rows of %s", table.Name)
 			}
 		}
 
-		to := open(t, url, "n2")
+		to := openStore(t, url, "n2")
 		m.Cliente = 51
-		bring(t, to, m, all)
-		if _, got := readAll(t, to, m); !reflect.DeepEqual(got, want) {
+		importRows(t, to, m, all)
+		if _, got := exportRows(t, to, m); !reflect.DeepEqual(got, want) {
 			t.Errorf("%d rows, want %d:\n%s\nwant\n%s", len(got), len(want), strings.Join(got, "\n"), strings.Join(want, "\n"))
 		}
-		owner, _ := own(t, to, 51, 10)
+		owner, _ := acquire(t, to, 51, 10)
 		found, err := owner.Container.Device(ctx)
 		if err != nil || *found.ID != *device.ID || *found.IdentityKey.Priv != *device.IdentityKey.Priv {
-			t.Errorf("%v, %v", found, err)
+			t.Errorf("got %v, %v", found, err)
 		}
 		if until := owner.Container.SharedUntil(); until.Before(time.Now()) {
-			t.Errorf("the other gateway is forgotten: %v", until)
+			t.Errorf("the device counts as shared with the other gateway only until %v", until)
 		}
 	})
 }
 
-// TestImportTablesAreWhatsmeows finds tables and columns of whatsmeow that moves would leave out.
-func TestImportTablesAreWhatsmeows(t *testing.T) {
+// TestExportCoversWhatsmeowsTables checks that imports and exports omit none of whatsmeow's tables and columns.
+func TestExportCoversWhatsmeowsTables(t *testing.T) {
 	t.Parallel()
-	s := open(t, newSQLite(t), "n1")
+	s := openStore(t, newSQLite(t), "n1")
 	var known []string
 	for _, table := range importexport.Tables {
 		known = append(known, table.Name)
-		columns := column(t, s, "SELECT name FROM pragma_table_info('whatsmeow_"+table.Name+"')")
-		key := column(t, s, "SELECT name FROM pragma_table_info('whatsmeow_"+table.Name+"') WHERE pk > 0 ORDER BY pk")
-		flags := column(t, s, "SELECT name FROM pragma_table_info('whatsmeow_"+table.Name+"') WHERE lower(type) = 'boolean'")
+		columns := queryColumn(t, s, "SELECT name FROM pragma_table_info('whatsmeow_"+table.Name+"')")
+		key := queryColumn(t, s, "SELECT name FROM pragma_table_info('whatsmeow_"+table.Name+"') WHERE pk > 0 ORDER BY pk")
+		flags := queryColumn(t, s, "SELECT name FROM pragma_table_info('whatsmeow_"+table.Name+"') WHERE lower(type) = 'boolean'")
 		if table.Name == "message_secrets" { // the expiry is our own column, which other gateways don't have
 			columns = slices.DeleteFunc(columns, func(name string) bool { return name == "expires_at" })
 		}
@@ -122,27 +122,27 @@ func TestImportTablesAreWhatsmeows(t *testing.T) {
 			t.Errorf("%s has columns %v, with key %v and flags %v", table.Name, columns, key, flags)
 		}
 	}
-	for _, name := range column(t, s, "SELECT substr(name, 11) FROM sqlite_master WHERE type = 'table' AND name LIKE 'whatsmeow_%'") {
+	for _, name := range queryColumn(t, s, "SELECT substr(name, 11) FROM sqlite_master WHERE type = 'table' AND name LIKE 'whatsmeow_%'") {
 		if name != "version" && !slices.Contains(known, name) {
-			t.Errorf("moves leave out whatsmeow's table %s", name)
+			t.Errorf("imports and exports omit whatsmeow's table %s", name)
 		}
 	}
 }
 
-// TestImportKeepsPairsOfOthers checks that an import adds to the LIDs that all accounts share and changes none, and that the account is
-// shown the numbers that it brought and not those of others.
-func TestImportKeepsPairsOfOthers(t *testing.T) {
+// TestImportKeepsExistingPairs checks that an import adds to the shared LID map without changing existing pairs, and
+// that the account sees only the numbers that were imported with it.
+func TestImportKeepsExistingPairs(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		_, other, _ := paired(t, s, 5, 1, "5491100000001")
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		_, other, _ := pairedAccount(t, s, 5, 1, "5491100000001")
 		if err := other.LIDs.PutLIDMapping(ctx, lidNumber(1), phoneNumber(1)); err != nil {
 			t.Fatal(err)
 		}
 		if err := other.LIDs.PutLIDMapping(ctx, lidNumber(4), phoneNumber(4)); err != nil {
 			t.Fatal(err)
 		}
-		all, _ := readAll(t, s, importexport.Move{Cliente: 5, JID: *other.ID})
+		all, _ := exportRows(t, s, importexport.Move{Cliente: 5, JID: *other.ID})
 		me := types.JID{User: "5491100000002", Device: 1, Server: types.DefaultUserServer}
 		device := all[0]
 		device.Values = [][]any{slices.Clone(device.Values[0])}
@@ -150,36 +150,36 @@ func TestImportKeepsPairsOfOthers(t *testing.T) {
 		pairs := importexport.Rows{Table: importexport.LIDMap, Columns: []string{"pn", "lid"}, Values: [][]any{
 			{phoneNumber(9).User, lidNumber(1).User}, {phoneNumber(2).User, lidNumber(2).User}, {phoneNumber(4).User, lidNumber(4).User},
 		}}
-		bring(t, s, importexport.Move{Cliente: 51, JID: me, Run: "r"}, []importexport.Rows{device, pairs})
-		a, _ := own(t, s, 51, 10)
+		importRows(t, s, importexport.Move{Cliente: 51, JID: me, Run: "r"}, []importexport.Rows{device, pairs})
+		a, _ := acquire(t, s, 51, 10)
 		imported, err := a.Container.Device(ctx)
 		if err != nil {
 			t.Fatal(err)
 		}
 		for n, want := range map[int]string{1: "", 2: phoneNumber(2).User, 4: phoneNumber(4).User} {
-			if got := shown(t, imported, lidNumber(n)); got != want {
-				t.Errorf("the imported account is shown %q behind LID %d, want %q", got, n, want)
+			if got := visiblePhone(t, imported, lidNumber(n)); got != want {
+				t.Errorf("the imported account sees %q for LID %d, want %q", got, n, want)
 			}
 		}
-		if got := shown(t, other, lidNumber(1)); got != phoneNumber(1).User {
+		if got := visiblePhone(t, other, lidNumber(1)); got != phoneNumber(1).User {
 			t.Errorf("the other account is shown %q", got)
 		}
 	})
 }
 
-// TestImportIntoAClienteInUse checks that an import doesn't take the place of a pairing or a deletion, and that a session which was stopped
-// before it can't write any more.
-func TestImportIntoAClienteInUse(t *testing.T) {
+// TestImportIntoAnAccountInUse checks that an import is rejected during a pairing or a deletion, and that it fences a
+// session that was stopped earlier.
+func TestImportIntoAnAccountInUse(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		_, device, _ := paired(t, s, 5, 1, "5491100000001")
-		all, _ := readAll(t, s, importexport.Move{Cliente: 5, JID: *device.ID})
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		_, device, _ := pairedAccount(t, s, 5, 1, "5491100000001")
+		all, _ := exportRows(t, s, importexport.Move{Cliente: 5, JID: *device.ID})
 		me := types.JID{User: "5491100000002", Device: 1, Server: types.DefaultUserServer}
 		all[0].Values[0][0] = me.String()
 		m := importexport.Move{Cliente: 51, JID: me, Run: "r"}
 
-		a, hold := own(t, s, 51, 10)
+		a, hold := acquire(t, s, 51, 10)
 		for _, former := range []string{"timers (cliente, chat, seconds, set_at)", "questions (cliente, chat, message, asked_at)"} {
 			if _, err := s.DB.Exec(ctx, "INSERT INTO "+former+" VALUES (51, 'of another phone', 1, 1)"); err != nil {
 				t.Fatal(err)
@@ -200,28 +200,29 @@ func TestImportIntoAClienteInUse(t *testing.T) {
 		if err := a.Container.Desire(ctx, account.Stopped); err != nil {
 			t.Fatal(err)
 		}
-		bring(t, s, m, all[:1])
+		importRows(t, s, m, all[:1])
 		for _, table := range []string{"timers", "questions"} {
-			if left := column(t, s, "SELECT chat FROM "+table); len(left) > 0 {
+			if left := queryColumn(t, s, "SELECT chat FROM "+table); len(left) > 0 {
 				t.Errorf("%s: the chats of the former phone are left: %v", table, left)
 			}
 		}
 		if err := a.Container.Desire(ctx, account.Running); err == nil || hold.Context().Err() == nil {
-			t.Errorf("the former session goes on: %v", err)
+			t.Errorf("the former session was not fenced: %v", err)
 		}
 		if got, err := s.Accounts.Wanted(ctx, 51); err != nil || !slices.Equal(got, []ownership.Cliente{51}) {
-			t.Errorf("%v, %v", got, err)
+			t.Errorf("got %v, %v", got, err)
 		}
 	})
 }
 
-// TestEraseForgetsAnUnfinishedImport checks that the keys of an account go if its cliente is deleted before the import is complete.
-func TestEraseForgetsAnUnfinishedImport(t *testing.T) {
+// TestEraseDeletesAnUnfinishedImport checks that imported keys are deleted if their account is erased before the import
+// completes.
+func TestEraseDeletesAnUnfinishedImport(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		_, device, _ := paired(t, s, 5, 1, "5491100000001")
-		all, _ := readAll(t, s, importexport.Move{Cliente: 5, JID: *device.ID})
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		_, device, _ := pairedAccount(t, s, 5, 1, "5491100000001")
+		all, _ := exportRows(t, s, importexport.Move{Cliente: 5, JID: *device.ID})
 		me := types.JID{User: "5491100000002", Device: 1, Server: types.DefaultUserServer}
 		all[0].Values[0][0] = me.String()
 		m := importexport.Move{Cliente: 51, JID: me, Run: "r"}
@@ -232,30 +233,31 @@ func TestEraseForgetsAnUnfinishedImport(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		a, hold := own(t, s, 51, 10)
+		a, hold := acquire(t, s, 51, 10)
 		if err := a.Container.Desire(ctx, account.Deleted); err != nil {
 			t.Fatal(err)
 		}
 		if err := s.Eraser.Erase(ctx, 51, hold.Token()); err != nil {
 			t.Fatal(err)
 		}
-		clean(t, s)
-		left := column(t, s, "SELECT jid FROM portings UNION ALL SELECT jid FROM whatsmeow_device ORDER BY 1")
+		purgeDevices(t, s)
+		left := queryColumn(t, s, "SELECT jid FROM portings UNION ALL SELECT jid FROM whatsmeow_device ORDER BY 1")
 		if !slices.Equal(left, []string{device.ID.String()}) {
 			t.Errorf("%v are left", left)
 		}
 		if err := s.Importer.EndImport(ctx, m); err == nil {
-			t.Error("the import goes on")
+			t.Error("the import completed after the account was erased")
 		}
 	})
 }
 
-// TestUndoneExport checks that an account which comes back to its cliente ends the session that shows a QR code there.
-func TestUndoneExport(t *testing.T) {
+// TestUndoExportFencesANewSession checks that undoing an export restores the account, and fences a session that started
+// in the meantime.
+func TestUndoExportFencesANewSession(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		a, device, _ := paired(t, s, 5, 1, "5491100000001")
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		a, device, _ := pairedAccount(t, s, 5, 1, "5491100000001")
 		if err := a.Container.Desire(ctx, account.Stopped); err != nil {
 			t.Fatal(err)
 		}
@@ -263,12 +265,12 @@ func TestUndoneExport(t *testing.T) {
 		if err := s.Exporter.BeginExport(ctx, m); err != nil {
 			t.Fatal(err)
 		}
-		_, hold := own(t, s, 5, 10)
+		_, hold := acquire(t, s, 5, 10)
 		if err := s.Exporter.UndoExport(ctx, m); err != nil {
 			t.Fatal(err)
 		}
 		if fence, _, err := fence.Current(ctx, s.DB, 5); err != nil || !hold.Token().Less(fence.Token) {
-			t.Errorf("the session goes on: %v, %v", fence, err)
+			t.Errorf("the session was not fenced: %v, %v", fence, err)
 		}
 		if is, err := s.Accounts.Paired(ctx, 5); err != nil || !is {
 			t.Errorf("the account is gone: %v", err)
@@ -276,22 +278,22 @@ func TestUndoneExport(t *testing.T) {
 	})
 }
 
-// TestMovedFindsTheLatestDevice repeats an import of a phone whose former device had moved, too, and was logged out since.
-func TestMovedFindsTheLatestDevice(t *testing.T) {
+// TestLatestImportOfAPhoneIsFound imports a phone whose former device was also imported, and has since been logged out.
+func TestLatestImportOfAPhoneIsFound(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s := open(t, url, "n1")
-		_, device, _ := paired(t, s, 5, 1, "5491100000001")
-		all, _ := readAll(t, s, importexport.Move{Cliente: 5, JID: *device.ID})
+		s := openStore(t, url, "n1")
+		_, device, _ := pairedAccount(t, s, 5, 1, "5491100000001")
+		all, _ := exportRows(t, s, importexport.Move{Cliente: 5, JID: *device.ID})
 		for number := range uint16(2) {
 			me := types.JID{User: "5491100000002", Device: number + 1, Server: types.DefaultUserServer}
 			all[0].Values[0][0] = me.String()
 			m := importexport.Move{Cliente: 51, JID: me, Run: "r"}
-			bring(t, s, m, all[:1])
-			if found, _, err := s.Importer.Moved(deadline(t), me.User); err != nil || found.JID != me {
-				t.Errorf("%v, %v, want %v", found.JID, err, me)
+			importRows(t, s, m, all[:1])
+			if found, _, err := s.Importer.Moved(testContext(t), me.User); err != nil || found.JID != me {
+				t.Errorf("got %v, %v, want %v", found.JID, err, me)
 			}
-			if _, err := s.DB.Exec(deadline(t), "UPDATE clientes SET jid = NULL, desired = 'stopped' WHERE cliente = 51"); err != nil {
+			if _, err := s.DB.Exec(testContext(t), "UPDATE clientes SET jid = NULL, desired = 'stopped' WHERE cliente = 51"); err != nil {
 				t.Fatal(err)
 			}
 		}

@@ -9,12 +9,12 @@ import (
 	"go.mau.fi/whatsmeow/util/keys"
 )
 
-// The prekeys of a login that broke may be committed while the next login stores its own, under the same IDs.
-func TestPreKeysThatComeLate(t *testing.T) {
+// An interrupted login may commit its prekeys while the next login stores its own under the same IDs.
+func TestPreKeyIDsSkipALateCommit(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		_, device, _ := paired(t, s, 5, 10, "5491100000001")
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		_, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
 		late := bytes.Repeat([]byte{64}, 32)
 		last := uint32(0)
 		for i, get := range []func() (*keys.PreKey, error){

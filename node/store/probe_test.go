@@ -8,19 +8,19 @@ import (
 	"session-manager/node/lib/testwait"
 )
 
-// TestAStoreThatReturnsIsTold checks that when a full store has room again, the first account that notices wakes all
-// the others, and none wakes earlier.
-func TestAStoreThatReturnsIsTold(t *testing.T) {
+// TestRecoveryWakesWaitingAccounts checks that when a full database has space again, the first account that notices
+// wakes all others, and that none wakes earlier.
+func TestRecoveryWakesWaitingAccounts(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		ctx := deadline(t)
-		s := open(t, url, "n1")
-		first, _ := own(t, s, 5, 10)
-		second, _ := own(t, s, 6, 11)
+		ctx := testContext(t)
+		s := openStore(t, url, "n1")
+		first, _ := acquire(t, s, 5, 10)
+		second, _ := acquire(t, s, 6, 11)
 		if err := first.Guard.Answers(ctx); err != nil {
 			t.Fatal(err)
 		}
-		returned := second.Guard.Returned()
+		recovered := second.Guard.Returned()
 		do := func(statement string) {
 			t.Helper()
 			if _, err := s.DB.Exec(ctx, statement); err != nil {
@@ -30,19 +30,19 @@ func TestAStoreThatReturnsIsTold(t *testing.T) {
 		do("ALTER TABLE probes RENAME TO elsewhere") // has the effect of a full disk
 		s.Probe.Invalidate()
 		if err := second.Guard.Answers(ctx); !errors.Is(err, account.ErrStoreUnavailable) {
-			t.Fatalf("without room: %v", err)
+			t.Fatalf("without space: got %v, want ErrStoreUnavailable", err)
 		}
 		do("ALTER TABLE elsewhere RENAME TO probes")
 		select {
-		case <-returned:
-			t.Fatal("told before anybody has found room")
+		case <-recovered:
+			t.Fatal("recovery was signaled before a probe succeeded")
 		default:
 		}
 		testwait.Eventually(t, "the cached failure to expire", func() bool { return first.Guard.Answers(ctx) == nil })
 		select {
-		case <-returned:
+		case <-recovered:
 		default:
-			t.Error("who waits is not told")
+			t.Error("recovery was not signaled")
 		}
 	})
 }

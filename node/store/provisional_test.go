@@ -11,8 +11,8 @@ import (
 func TestViewOnceNoticeIsInTheChatUntilACopyReplacesIt(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		a, _, _ := paired(t, s, 5, 10, "5491100000001")
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		a, _, _ := pairedAccount(t, s, 5, 10, "5491100000001")
 		const group = "1@g.us"
 		for i, step := range []struct{ put, shown string }{
 			{"unknown", "unknown"}, {"unknown", "unknown"}, {"image", "image"}, {"unknown", "image"},

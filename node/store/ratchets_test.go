@@ -16,35 +16,35 @@ import (
 	"session-manager/node/store/internal/signalrecord"
 )
 
-// TestSendsAndDecryptionsTakeTurns checks that a send has its ratchets to itself from loading until they are stored: a
-// decryption waits, and then sees the stored ones.
-func TestSendsAndDecryptionsTakeTurns(t *testing.T) {
+// TestDecryptionWaitsForASend checks that a send locks its ratchets from loading until storing them. A decryption
+// waits, and then sees the stored ratchets.
+func TestDecryptionWaitsForASend(t *testing.T) {
 	t.Parallel()
-	s := open(t, newSQLite(t), "n1")
-	a, device, _ := paired(t, s, 5, 10, "5491100000001")
-	for _, stores1 := range []bool{true, false} { // false: whatsmeow gives up before it stores them
-		ctx, ended := a.Container.Sending(deadline(t), account.Send{Key: "k", MessageID: "M"}, stores1)
+	s := openStore(t, newSQLite(t), "n1")
+	a, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
+	for _, storesRatchets := range []bool{true, false} { // false: whatsmeow gives up before it stores them
+		ctx, ended := a.Container.Sending(testContext(t), account.Send{Key: "k", MessageID: "M"}, storesRatchets)
 		if _, err := device.Sessions.GetManySessions(ctx, []string{"them:1"}); err != nil {
 			t.Fatal(err)
 		}
-		begun, saw, done := make(chan struct{}), make(chan string, 1), make(chan error, 1)
+		started, saw, done := make(chan struct{}), make(chan string, 1), make(chan error, 1)
 		go func() {
-			close(begun)
-			done <- device.EventBuffer.DoDecryptionTxn(deadline(t), func(ctx context.Context) error {
+			close(started)
+			done <- device.EventBuffer.DoDecryptionTxn(testContext(t), func(ctx context.Context) error {
 				ratchet, err := device.Sessions.GetSession(ctx, "them:1")
 				saw <- string(ratchet)
 				return errors.Join(err, device.Sessions.PutSession(ctx, "them:1", append(ratchet, " and received"...)),
 					device.EventBuffer.PutBufferedEvent(ctx, [32]byte{byte(len(ratchet))}, []byte("text"), time.Now()))
 			})
 		}()
-		<-begun
+		<-started
 		select {
 		case <-saw:
-			t.Fatal("a decryption went between the load of a send and its store")
-		case <-time.After(20 * time.Millisecond): // long enough, had it not waited
+			t.Fatal("a decryption ran while a send held the ratchets")
+		case <-time.After(20 * time.Millisecond): // gives a decryption that wrongly doesn't wait the time to run
 		}
 		want := "sent and received"
-		if stores1 {
+		if storesRatchets {
 			want = "sent"
 			if err := device.Sessions.PutManySessions(ctx, map[string][]byte{"them:1": []byte("sent")}); err != nil {
 				t.Fatal(err)
@@ -60,19 +60,19 @@ func TestSendsAndDecryptionsTakeTurns(t *testing.T) {
 	}
 }
 
-// TestFaultA1ARetryHasItsTurn checks that a ratchet loaded by itself, as whatsmeow does for a retry receipt, isn't
-// shared until it is stored. A send and another retry wait for it and step the stored ratchet. So none is refused, and
-// each message has its own key.
-func TestFaultA1ARetryHasItsTurn(t *testing.T) {
+// TestRetriesAndSendsUseDistinctKeys checks that a ratchet that is loaded alone, as whatsmeow does for a retry receipt,
+// is locked until it is stored. Sends and other retries wait and then advance the stored ratchet, so none is rejected
+// and each message has its own key.
+func TestRetriesAndSendsUseDistinctKeys(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		one, device, _ := paired(t, s, 5, 10, "5491100000001")
-		_, other, _ := paired(t, s, 6, 11, "5491100000002")
-		a, b := &crosser{device, t, protocol.NewSignalAddress("two", 0)}, &crosser{other, t, protocol.NewSignalAddress("one", 0)}
-		a.begin(b.bundle())
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		one, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
+		_, other, _ := pairedAccount(t, s, 6, 11, "5491100000002")
+		a, b := &signalPeer{device, t, protocol.NewSignalAddress("two", 0)}, &signalPeer{other, t, protocol.NewSignalAddress("one", 0)}
+		a.startSession(b.bundle())
 		counters := make(chan uint32, 16)
-		book := func(m protocol.CiphertextMessage, err error) error {
+		record := func(m protocol.CiphertextMessage, err error) error {
 			if err == nil {
 				counters <- m.(*protocol.PreKeySignalMessage).WhisperMessage().Counter()
 			}
@@ -80,7 +80,7 @@ func TestFaultA1ARetryHasItsTurn(t *testing.T) {
 		}
 		var work errgroup.Group
 		for n := range 8 {
-			work.Go(func() error { return book(a.cipher().Encrypt(ctx, []byte("again"))) })
+			work.Go(func() error { return record(a.cipher().Encrypt(ctx, []byte("again"))) })
 			work.Go(func() error {
 				sending, ended := one.Container.Sending(ctx, account.Send{Key: fmt.Sprint(n), MessageID: fmt.Sprint(n)}, true)
 				defer ended()
@@ -88,7 +88,7 @@ func TestFaultA1ARetryHasItsTurn(t *testing.T) {
 				if err != nil {
 					return err
 				}
-				return errors.Join(book(a.cipher().Encrypt(cached, []byte("sent"))), device.PutCachedSessions(cached))
+				return errors.Join(record(a.cipher().Encrypt(cached, []byte("sent"))), device.PutCachedSessions(cached))
 			})
 		}
 		if err := work.Wait(); err != nil {
@@ -105,19 +105,19 @@ func TestFaultA1ARetryHasItsTurn(t *testing.T) {
 	})
 }
 
-// TestFaultA1ALoanEndsByItself checks that a retry that gives up after loading its ratchet doesn't block others for
-// long. If it stores the ratchet late and others have stepped it, the store refuses it and the retry receipt isn't
-// acknowledged. Otherwise the late store succeeds.
-func TestFaultA1ALoanEndsByItself(t *testing.T) {
+// TestRatchetLoanExpires checks that a retry that gives up after loading its ratchet doesn't block others for long. If
+// it stores the ratchet late and others have advanced it, the store rejects the write and the retry receipt isn't
+// acknowledged. Otherwise the late write succeeds.
+func TestRatchetLoanExpires(t *testing.T) {
 	t.Parallel()
-	s := open(t, newSQLite(t), "n1")
+	s := openStore(t, newSQLite(t), "n1")
 	s.Devices.LoanTimeout = 10 * time.Millisecond
-	one, device, _ := paired(t, s, 5, 10, "5491100000001")
-	_, other, _ := paired(t, s, 6, 11, "5491100000002")
-	a, b := &crosser{device, t, protocol.NewSignalAddress("two", 0)}, &crosser{other, t, protocol.NewSignalAddress("one", 0)}
-	a.begin(b.bundle())
-	told := 0
-	ctx := one.Guard.OnFailure(deadline(t), func(error) { told++ })
+	one, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
+	_, other, _ := pairedAccount(t, s, 6, 11, "5491100000002")
+	a, b := &signalPeer{device, t, protocol.NewSignalAddress("two", 0)}, &signalPeer{other, t, protocol.NewSignalAddress("one", 0)}
+	a.startSession(b.bundle())
+	failures := 0
+	ctx := one.Guard.OnFailure(testContext(t), func(error) { failures++ })
 	load := func() []byte {
 		t.Helper()
 		ratchet, err := device.Sessions.GetSession(ctx, a.peer.String())
@@ -130,48 +130,49 @@ func TestFaultA1ALoanEndsByItself(t *testing.T) {
 
 	first := load()
 	second := load() // waits until the previous loan ends
-	if err := put(stepped(t, second)); err != nil {
-		t.Errorf("nobody came between, whoever it is: %v", err)
+	if err := put(advanceRatchet(t, second)); err != nil {
+		t.Errorf("storing without an intervening step: %v", err)
 	}
-	if err := put(stepped(t, first)); !errors.Is(err, devicestore.ErrRatchetMoved) || !errors.Is(err, context.Canceled) || told != 1 {
-		t.Errorf("overtaken by another retry: %v, told %d times", err, told)
+	if err := put(advanceRatchet(t, first)); !errors.Is(err, devicestore.ErrRatchetMoved) || !errors.Is(err, context.Canceled) ||
+		failures != 1 {
+		t.Errorf("after another retry: got %v and %d callbacks, want ErrRatchetMoved and 1", err, failures)
 	}
 	late := load()
 	if err := device.EventBuffer.DoDecryptionTxn(ctx, func(ctx context.Context) error { // also waits until the loan ends
 		ratchet, err := device.Sessions.GetSession(ctx, a.peer.String())
-		return errors.Join(err, device.Sessions.PutSession(ctx, a.peer.String(), stepped(t, ratchet)))
+		return errors.Join(err, device.Sessions.PutSession(ctx, a.peer.String(), advanceRatchet(t, ratchet)))
 	}); err != nil {
 		t.Fatal(err)
 	}
-	if err := put(stepped(t, late)); !errors.Is(err, devicestore.ErrRatchetMoved) || told != 2 {
-		t.Errorf("overtaken by a message: %v, told %d times", err, told)
+	if err := put(advanceRatchet(t, late)); !errors.Is(err, devicestore.ErrRatchetMoved) || failures != 2 {
+		t.Errorf("after a decryption: got %v and %d callbacks, want ErrRatchetMoved and 2", err, failures)
 	}
 	late = load()
-	if _, err := device.Sessions.GetManySessions(ctx, nil); err != nil { // waits until the loan ends, and steps nothing
+	if _, err := device.Sessions.GetManySessions(ctx, nil); err != nil { // waits until the loan ends, and advances nothing
 		t.Fatal(err)
 	}
-	if err := put(stepped(t, late)); err != nil {
-		t.Errorf("its loan has ended, but nobody came between: %v", err)
+	if err := put(advanceRatchet(t, late)); err != nil {
+		t.Errorf("storing after the loan expired, without an intervening step: %v", err)
 	}
 	if at := signalrecord.Parse(load()).SessionState.SenderChain.ChainKey.Index; at != 3 {
 		t.Errorf("the ratchet is at %d, want 3", at)
 	}
 }
 
-// TestAMessageForNobodyDoesNotLeave checks that the context ends for a message that could not be encrypted for any
+// TestMessageEncryptedForNoDeviceIsNotSent checks that the context ends for a message that could not be encrypted for any
 // device, because whatsmeow would send it anyway.
-func TestAMessageForNobodyDoesNotLeave(t *testing.T) {
+func TestMessageEncryptedForNoDeviceIsNotSent(t *testing.T) {
 	t.Parallel()
-	s, ctx := open(t, newSQLite(t), "n1"), deadline(t)
-	a, device, _ := paired(t, s, 5, 10, "5491100000001")
+	s, ctx := openStore(t, newSQLite(t), "n1"), testContext(t)
+	a, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
 	for _, encrypted := range []bool{false, true} {
 		sending, ended := a.Container.Sending(ctx, account.Send{Key: fmt.Sprint(encrypted), MessageID: "M"}, true)
-		ask := func() {
+		getToken := func() {
 			_, _ = device.PrivacyTokens.GetPrivacyToken(sending, types.JID{User: "them", Server: types.HiddenUserServer})
 		}
-		ask() // asked before anything else, as for a new contact
+		getToken() // whatsmeow reads the token first for a new contact
 		if sending.Err() != nil {
-			t.Fatal("it has ended before it was encrypted")
+			t.Fatal("the context ended before the encryption")
 		}
 		if _, err := device.Sessions.GetManySessions(sending, []string{"them:1"}); err != nil {
 			t.Fatal(err)
@@ -181,27 +182,26 @@ func TestAMessageForNobodyDoesNotLeave(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		ask()
+		getToken()
 		if ended := sending.Err() != nil; ended == encrypted {
-			t.Errorf("encrypted for somebody: %v, its ctx has ended: %v", encrypted, ended)
+			t.Errorf("encrypted is %v and context ended is %v, want them to differ", encrypted, ended)
 		}
 		ended()
 	}
 }
 
-// TestAStepThatWasTakenBack checks that the cache forgets ratchets whose transaction was rolled back.
-func TestAStepThatWasTakenBack(t *testing.T) {
+func TestRolledBackRatchetIsNotCached(t *testing.T) {
 	t.Parallel()
-	s, ctx := open(t, newSQLite(t), "n1"), deadline(t)
-	_, device, _ := paired(t, s, 5, 10, "5491100000001")
+	s, ctx := openStore(t, newSQLite(t), "n1"), testContext(t)
+	_, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
 	if err := device.Sessions.PutSession(ctx, "them:1", []byte("one")); err != nil {
 		t.Fatal(err)
 	}
-	mangled := errors.New("bad mac")
+	errBadMAC := errors.New("bad mac")
 	err := device.EventBuffer.DoDecryptionTxn(ctx, func(ctx context.Context) error {
-		return errors.Join(device.Sessions.PutSession(ctx, "them:1", []byte("two")), mangled)
+		return errors.Join(device.Sessions.PutSession(ctx, "them:1", []byte("two")), errBadMAC)
 	})
-	if !errors.Is(err, mangled) {
+	if !errors.Is(err, errBadMAC) {
 		t.Fatal(err)
 	}
 	if ratchet, err := device.Sessions.GetSession(ctx, "them:1"); err != nil || string(ratchet) != "one" {

@@ -23,15 +23,15 @@ import (
 
 var serializer = wastore.SignalProtobufSerializer
 
-// crosser is a device that exchanges messages with another.
-type crosser struct {
+// signalPeer is a device that exchanges Signal messages with another device.
+type signalPeer struct {
 	*wastore.Device
 	t    *testing.T
 	peer *protocol.SignalAddress
 }
 
 // bundle returns the keys with which the other device can start a session.
-func (c *crosser) bundle() *prekey.Bundle {
+func (c *signalPeer) bundle() *prekey.Bundle {
 	c.t.Helper()
 	key, err := c.PreKeys.GenOnePreKey(c.t.Context())
 	if err != nil {
@@ -41,20 +41,20 @@ func (c *crosser) bundle() *prekey.Bundle {
 		ecc.NewDjbECPublicKey(*c.SignedPreKey.Pub), *c.SignedPreKey.Signature, identity.NewKey(ecc.NewDjbECPublicKey(*c.IdentityKey.Pub)))
 }
 
-func (c *crosser) builder() *session.Builder {
+func (c *signalPeer) builder() *session.Builder {
 	return session.NewBuilderFromSignal(c.Device, c.peer, serializer)
 }
 
-func (c *crosser) cipher() *session.Cipher { return session.NewCipher(c.builder(), c.peer) }
+func (c *signalPeer) cipher() *session.Cipher { return session.NewCipher(c.builder(), c.peer) }
 
-func (c *crosser) begin(with *prekey.Bundle) {
+func (c *signalPeer) startSession(bundle *prekey.Bundle) {
 	c.t.Helper()
-	if err := c.builder().ProcessBundle(c.t.Context(), with); err != nil {
+	if err := c.builder().ProcessBundle(c.t.Context(), bundle); err != nil {
 		c.t.Fatal(err)
 	}
 }
 
-func (c *crosser) encrypt(text string) protocol.CiphertextMessage {
+func (c *signalPeer) encrypt(text string) protocol.CiphertextMessage {
 	c.t.Helper()
 	m, err := c.cipher().Encrypt(c.t.Context(), []byte(text))
 	if err != nil {
@@ -64,7 +64,7 @@ func (c *crosser) encrypt(text string) protocol.CiphertextMessage {
 }
 
 // decrypt decrypts a message the way whatsmeow does.
-func (c *crosser) decrypt(m protocol.CiphertextMessage) (plain []byte, err error) {
+func (c *signalPeer) decrypt(m protocol.CiphertextMessage) (plain []byte, err error) {
 	err = c.EventBuffer.DoDecryptionTxn(c.t.Context(), func(ctx context.Context) (err error) {
 		defer func() {
 			if err == nil {
@@ -89,38 +89,38 @@ func (c *crosser) decrypt(m protocol.CiphertextMessage) (plain []byte, err error
 	return plain, err
 }
 
-// TestFaultA1BothSidesBeginAtOnce checks that no message is lost if both sides start a session at the same time and
+// TestSimultaneousSessionStartLosesNoMessage checks the case in which both sides start a session at the same time, and
 // their messages keep crossing, each in the other's session.
-func TestFaultA1BothSidesBeginAtOnce(t *testing.T) {
+func TestSimultaneousSessionStartLosesNoMessage(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s := open(t, url, "n1")
-		_, one, _ := paired(t, s, 5, 10, "5491100000001")
-		_, two, _ := paired(t, s, 6, 11, "5491100000002")
-		a, b := &crosser{one, t, protocol.NewSignalAddress("two", 0)}, &crosser{two, t, protocol.NewSignalAddress("one", 0)}
-		ofA, ofB := a.bundle(), b.bundle()
-		a.begin(ofB)
-		b.begin(ofA)
+		s := openStore(t, url, "n1")
+		_, one, _ := pairedAccount(t, s, 5, 10, "5491100000001")
+		_, two, _ := pairedAccount(t, s, 6, 11, "5491100000002")
+		a, b := &signalPeer{one, t, protocol.NewSignalAddress("two", 0)}, &signalPeer{two, t, protocol.NewSignalAddress("one", 0)}
+		bundleA, bundleB := a.bundle(), b.bundle()
+		a.startSession(bundleB)
+		b.startSession(bundleA)
 		for n := range 8 {
 			fromA, fromB := a.encrypt(fmt.Sprint("a", n)), b.encrypt(fmt.Sprint("b", n))
 			if plain, err := b.decrypt(fromA); err != nil || string(plain) != fmt.Sprint("a", n) {
-				t.Errorf("letter %d from a: %q, %v", n, plain, err)
+				t.Errorf("message %d from a: %q, %v", n, plain, err)
 			}
 			if plain, err := a.decrypt(fromB); err != nil || string(plain) != fmt.Sprint("b", n) {
-				t.Errorf("letter %d from b: %q, %v", n, plain, err)
+				t.Errorf("message %d from b: %q, %v", n, plain, err)
 			}
 		}
-		for _, c := range []*crosser{a, b} {
+		for _, c := range []*signalPeer{a, b} {
 			ratchet, err := c.Sessions.GetSession(t.Context(), c.peer.String())
 			if err != nil || len(signalrecord.Parse(ratchet).PreviousStates) != 1 {
-				t.Errorf("there is not the one former session that the other side began: %v", err)
+				t.Errorf("want exactly one previous session state: %v", err)
 			}
 		}
 	})
 }
 
-// stepped returns a ratchet after one more message was encrypted.
-func stepped(t *testing.T, ratchet []byte) []byte {
+// advanceRatchet returns a ratchet after one more message was encrypted.
+func advanceRatchet(t *testing.T, ratchet []byte) []byte {
 	t.Helper()
 	r, err := record.NewSessionFromBytes(ratchet, serializer.Session, serializer.State)
 	if err != nil {
@@ -130,40 +130,40 @@ func stepped(t *testing.T, ratchet []byte) []byte {
 	return r.Serialize()
 }
 
-func TestAStepFollowsWhatStands(t *testing.T) {
+func TestIsNextStep(t *testing.T) {
 	t.Parallel()
-	s := open(t, newSQLite(t), "n1")
-	_, one, _ := paired(t, s, 5, 10, "5491100000001")
-	_, two, _ := paired(t, s, 6, 11, "5491100000002")
-	a, b := &crosser{one, t, protocol.NewSignalAddress("two", 0)}, &crosser{two, t, protocol.NewSignalAddress("one", 0)}
+	s := openStore(t, newSQLite(t), "n1")
+	_, one, _ := pairedAccount(t, s, 5, 10, "5491100000001")
+	_, two, _ := pairedAccount(t, s, 6, 11, "5491100000002")
+	a, b := &signalPeer{one, t, protocol.NewSignalAddress("two", 0)}, &signalPeer{two, t, protocol.NewSignalAddress("one", 0)}
 	stored := func() []byte {
-		return []byte(column(t, s, "SELECT session FROM whatsmeow_sessions WHERE their_id = 'two:0'")[0])
+		return []byte(queryColumn(t, s, "SELECT session FROM whatsmeow_sessions WHERE their_id = 'two:0'")[0])
 	}
-	a.begin(b.bundle())
-	begun := stored()
+	a.startSession(b.bundle())
+	started := stored()
 	a.encrypt("one")
 	sent := stored()
-	a.begin(b.bundle())
-	anew := stored()
+	a.startSession(b.bundle())
+	restarted := stored()
 	a.encrypt("two")
 	again := stored()
 	for name, c := range map[string]struct {
 		before, after []byte
 		follows       bool
 	}{
-		"the first session":              {nil, begun, true},
-		"a message":                      {begun, sent, true},
-		"a session beside another":       {sent, anew, true},
-		"a message in it":                {anew, again, true},
-		"another one in it":              {again, stepped(t, again), true},
-		"two messages":                   {begun, stepped(t, sent), false},
-		"the same message":               {sent, sent, false},
-		"a message that was overtaken":   {again, sent, false},
-		"a session that was overtaken":   {stepped(t, sent), anew, false},
-		"an older session":               {again, begun, false},
-		"another first session":          {sent, []byte(firstSession(t, s, a, b)), false},
-		"what whatsmeow could not read":  {[]byte("x"), begun, true},
-		"what nobody could read anymore": {begun, []byte("x"), true},
+		"the first session":                     {nil, started, true},
+		"a message":                             {started, sent, true},
+		"a second session":                      {sent, restarted, true},
+		"a message in the second session":       {restarted, again, true},
+		"another message in the second session": {again, advanceRatchet(t, again), true},
+		"two messages":                          {started, advanceRatchet(t, sent), false},
+		"the same message":                      {sent, sent, false},
+		"an outdated message":                   {again, sent, false},
+		"an outdated session":                   {advanceRatchet(t, sent), restarted, false},
+		"an older session":                      {again, started, false},
+		"another first session":                 {sent, []byte(firstSession(t, s, a, b)), false},
+		"an unreadable old record":              {[]byte("x"), started, true},
+		"an unreadable new record":              {started, []byte("x"), true},
 	} {
 		if got := signalrecord.IsNextStep(c.before, c.after); got != c.follows {
 			t.Errorf("%s: %v", name, got)
@@ -172,33 +172,33 @@ func TestAStepFollowsWhatStands(t *testing.T) {
 }
 
 // firstSession returns the ratchet of a new session with a third device.
-func firstSession(t *testing.T, s *Store, a, b *crosser) string {
+func firstSession(t *testing.T, s *Store, a, b *signalPeer) string {
 	t.Helper()
-	stranger := &crosser{a.Device, t, protocol.NewSignalAddress("three", 0)}
-	stranger.begin(b.bundle())
-	return column(t, s, "SELECT session FROM whatsmeow_sessions WHERE their_id = 'three:0'")[0]
+	stranger := &signalPeer{a.Device, t, protocol.NewSignalAddress("three", 0)}
+	stranger.startSession(b.bundle())
+	return queryColumn(t, s, "SELECT session FROM whatsmeow_sessions WHERE their_id = 'three:0'")[0]
 }
 
-// TestADecryptionIsStoredAsOne checks that a group message stores the step of its sender key together with its
-// plaintext, and that an undecryptable one steps nothing.
-func TestADecryptionIsStoredAsOne(t *testing.T) {
+// TestDecryptionIsStoredAtomically checks that a group message's sender key step is stored together with its plaintext,
+// and that a failed decryption stores nothing.
+func TestDecryptionIsStoredAtomically(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s := open(t, url, "n1")
-		_, device, _ := paired(t, s, 5, 10, "5491100000001")
-		ctx, mangled := deadline(t), errors.New("bad mac")
-		read := func(n byte, outcome error) error {
+		s := openStore(t, url, "n1")
+		_, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
+		ctx, errBadMAC := testContext(t), errors.New("bad mac")
+		decrypt := func(n byte, outcome error) error {
 			return device.EventBuffer.DoDecryptionTxn(ctx, func(ctx context.Context) error {
 				return errors.Join(device.SenderKeys.PutSenderKey(ctx, "1203@g.us", "them:1", []byte{n}),
 					device.Sessions.PutSession(ctx, "them:1", []byte{n}),
 					device.EventBuffer.PutBufferedEvent(ctx, [32]byte{n}, []byte("hola"), time.Now()), outcome)
 			})
 		}
-		if err := errors.Join(read(1, nil), read(2, nil)); err != nil {
+		if err := errors.Join(decrypt(1, nil), decrypt(2, nil)); err != nil {
 			t.Fatal(err)
 		}
-		if err := read(3, mangled); !errors.Is(err, mangled) {
-			t.Errorf("%v, want %v", err, mangled)
+		if err := decrypt(3, errBadMAC); !errors.Is(err, errBadMAC) {
+			t.Errorf("%v, want %v", err, errBadMAC)
 		}
 		chain, err1 := device.SenderKeys.GetSenderKey(ctx, "1203@g.us", "them:1")
 		ratchet, err2 := device.Sessions.GetSession(ctx, "them:1")

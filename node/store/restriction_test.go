@@ -10,27 +10,28 @@ import (
 	"session-manager/node/ownership"
 )
 
-// TestFaultA7RestrictionIsStored checks that a ban replaces the credentials for all later owners, until it is lifted.
-func TestFaultA7RestrictionIsStored(t *testing.T) {
+// TestRestrictionSurvivesATakeover checks that a ban replaces the credentials for all later owners, until it is lifted.
+func TestRestrictionSurvivesATakeover(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		a, _, _ := paired(t, s, 5, 10, "5491100000001")
-		why := account.Restriction{Code: 406, Reason: "406: banned", Since: time.UnixMicro(1_700_000_000_000_000).UTC()}
-		if err := a.Purge.Forget(ctx, why); err != nil {
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		a, _, _ := pairedAccount(t, s, 5, 10, "5491100000001")
+		restriction := account.Restriction{Code: 406, Reason: "406: banned", Since: time.UnixMicro(1_700_000_000_000_000).UTC()}
+		if err := a.Purge.Forget(ctx, restriction); err != nil {
 			t.Fatal(err)
 		}
-		clean(t, s)
-		if n := column(t, s, "SELECT count(*) FROM whatsmeow_device"); n[0] != "0" {
+		purgeDevices(t, s)
+		if n := queryColumn(t, s, "SELECT count(*) FROM whatsmeow_device"); n[0] != "0" {
 			t.Error("the credentials are still there")
 		}
-		next, _ := own(t, open(t, url, "n2"), 5, 11)
+		next, _ := acquire(t, openStore(t, url, "n2"), 5, 11)
 		var stored *account.RestrictedError
-		if _, err := next.Container.Device(ctx); !errors.As(err, &stored) || stored.Restriction != why || stored.Phone != "+5491100000001" {
-			t.Errorf("the next owner finds %v", err)
+		if _, err := next.Container.Device(ctx); !errors.As(err, &stored) || stored.Restriction != restriction ||
+			stored.Phone != "+5491100000001" {
+			t.Errorf("the next owner got %v, want the restriction", err)
 		}
-		// It is still wanted, so that it reports its restriction after a failover. The old release sees a device
-		// without a row, and doesn't pair the cliente again.
+		// The account still needs an owner, so that it reports its restriction after a failover. An old release sees a
+		// JID without a device row, and doesn't pair the account again.
 		if all, err := s.Accounts.Wanted(ctx); err != nil || len(all) != 1 {
 			t.Errorf("wanted: %v, %v", all, err)
 		}
@@ -45,35 +46,35 @@ func TestFaultA7RestrictionIsStored(t *testing.T) {
 	})
 }
 
-// TestFaultA7RestrictionWithoutARow checks that a refused registration is stored even if the row of the never paired
-// cliente was deleted during its raise.
-func TestFaultA7RestrictionWithoutARow(t *testing.T) {
+// TestRestrictionIsStoredWithoutAnAccountRow checks that a rejected registration is stored even if the row of the
+// unpaired account was deleted during the raise.
+func TestRestrictionIsStoredWithoutAnAccountRow(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		a, hold := own(t, s, 5, 10)
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		a, hold := acquire(t, s, 5, 10)
 		if err := s.Eraser.Forsake(ctx, 5, hold.Token()); err != nil {
 			t.Fatal(err)
 		}
-		why := account.Restriction{Code: 403, Reason: "403: refused", Since: time.UnixMicro(1_700_000_000_000_000).UTC()}
-		if err := a.Purge.Forget(ctx, why); err != nil {
+		restriction := account.Restriction{Code: 403, Reason: "403: refused", Since: time.UnixMicro(1_700_000_000_000_000).UTC()}
+		if err := a.Purge.Forget(ctx, restriction); err != nil {
 			t.Fatal(err)
 		}
-		next, _ := own(t, open(t, url, "n2"), 5, 11)
+		next, _ := acquire(t, openStore(t, url, "n2"), 5, 11)
 		var stored *account.RestrictedError
-		if _, err := next.Container.Device(ctx); !errors.As(err, &stored) || stored.Restriction != why {
-			t.Errorf("the next owner finds %v", err)
+		if _, err := next.Container.Device(ctx); !errors.As(err, &stored) || stored.Restriction != restriction {
+			t.Errorf("the next owner got %v, want the restriction", err)
 		}
 	})
 }
 
-// TestFaultA7RestrictionEnds checks that a logout or a new pairing leaves no restriction behind, and that lifting a
+// TestLogoutAndPairingClearTheRestriction checks that a logout or a new pairing leaves no restriction behind, and that lifting a
 // restriction doesn't affect a paired device.
-func TestFaultA7RestrictionEnds(t *testing.T) {
+func TestLogoutAndPairingClearTheRestriction(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		a, device, _ := paired(t, s, 5, 10, "5491100000001")
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		a, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
 		jid, signed := *device.ID, device.Account
 		if err := errors.Join(a.Restrictions.Lift(ctx), a.Purge.Forget(ctx, account.Restriction{Code: 403, Reason: "403"}),
 			a.Purge.Forget(ctx, account.Restriction{})); err != nil {
@@ -96,12 +97,13 @@ func TestFaultA7RestrictionEnds(t *testing.T) {
 	})
 }
 
-// Release 5496dd9 pairs a cliente without looking at its restriction. The new device is neither banned nor forgotten.
-func TestFaultA7ADeviceOfTheReleaseBeforeIsLive(t *testing.T) {
+// Release 5496dd9 pairs an account without checking its restriction. The new device must not count as banned or logged
+// out.
+func TestDevicePairedByAnOldReleaseIsNotRestricted(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		a, device, _ := paired(t, s, 5, 10, "5491100000001")
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		a, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
 		for _, mark := range []string{
 			"UPDATE clientes SET restriction = 403, restriction_reason = '403'", "INSERT INTO forgotten_devices SELECT jid FROM clientes",
 		} {
@@ -109,8 +111,8 @@ func TestFaultA7ADeviceOfTheReleaseBeforeIsLive(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		clean(t, s)
-		for _, what := range []string{"as it is", "after a lift"} {
+		purgeDevices(t, s)
+		for _, what := range []string{"before lifting", "after lifting"} {
 			if now, err := a.Container.Device(ctx); err != nil || now.ID == nil || *now.ID != *device.ID {
 				t.Errorf("%s: %v", what, err)
 			}
@@ -121,13 +123,12 @@ func TestFaultA7ADeviceOfTheReleaseBeforeIsLive(t *testing.T) {
 	})
 }
 
-// A stale owner can do neither.
-func TestFaultA7RestrictionIsFenced(t *testing.T) {
+func TestStaleOwnerCannotChangeARestriction(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		old, successor := open(t, url, "n1"), open(t, url, "n2")
-		paired(t, old, 5, 10, "5491100000001")
-		if _, _, err := successor.Fences.Raise(deadline(t), 5, ownership.Token{Generation: 1, Revision: 20}, nil); err != nil {
+		old, successor := openStore(t, url, "n1"), openStore(t, url, "n2")
+		pairedAccount(t, old, 5, 10, "5491100000001")
+		if _, _, err := successor.Fences.Raise(testContext(t), 5, ownership.Token{Generation: 1, Revision: 20}, nil); err != nil {
 			t.Fatal(err)
 		}
 		before := dumpTables(t, successor)
@@ -138,7 +139,7 @@ func TestFaultA7RestrictionIsFenced(t *testing.T) {
 			"logout": func(a *Account) error { return a.Purge.Forget(context.Background(), account.Restriction{}) },
 			"lift":   func(a *Account) error { return a.Restrictions.Lift(context.Background()) },
 		} {
-			stale, _ := ownWithoutRaise(old, 5, 10)
+			stale, _ := acquireWithoutRaise(old, 5, 10)
 			if err := write(stale); !errors.Is(err, ownership.ErrFenced) {
 				t.Errorf("%s: %v", name, err)
 			}
@@ -149,12 +150,12 @@ func TestFaultA7RestrictionIsFenced(t *testing.T) {
 	})
 }
 
-// TestFaultB3FullIsNotBack checks that a full database doesn't count as recovered. It accepts updates in place for a
-// long time while it refuses what accounts write.
-func TestFaultB3FullIsNotBack(t *testing.T) {
+// TestFullDatabaseIsNotRecovered checks that a full database fails the probe. Such a database keeps accepting in-place
+// updates while it rejects inserts.
+func TestFullDatabaseIsNotRecovered(t *testing.T) {
 	t.Parallel()
-	s, ctx := open(t, newSQLite(t), "n1"), deadline(t)
-	a, _, _ := paired(t, s, 5, 10, "5491100000001")
+	s, ctx := openStore(t, newSQLite(t), "n1"), testContext(t)
+	a, _, _ := pairedAccount(t, s, 5, 10, "5491100000001")
 	if err := a.Guard.Answers(ctx); err != nil {
 		t.Fatal(err)
 	}
@@ -170,16 +171,16 @@ func TestFaultB3FullIsNotBack(t *testing.T) {
 	}
 	s.Probe.Invalidate()
 	if err := a.Guard.Answers(ctx); !errors.Is(err, account.ErrStoreUnavailable) {
-		t.Errorf("a full database counts as back: %v", err)
+		t.Errorf("a full database: got %v, want ErrStoreUnavailable", err)
 	}
 	if _, err := s.DB.RawDB.Exec("PRAGMA max_page_count = 1000000"); err != nil {
 		t.Fatal(err)
 	}
 	s.Probe.Invalidate()
 	if err := a.Guard.Answers(ctx); err != nil {
-		t.Errorf("with room again: %v", err)
+		t.Errorf("with space again: %v", err)
 	}
-	if n := column(t, s, "SELECT count(*) FROM probes"); n[0] != "0" {
-		t.Error("the probe stays")
+	if n := queryColumn(t, s, "SELECT count(*) FROM probes"); n[0] != "0" {
+		t.Error("the probe's row was not deleted")
 	}
 }

@@ -12,8 +12,8 @@ import (
 func TestReusedIDDoesNotReplaceAFile(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		a, stores, _ := listening(t, s, 5, 10)
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		a, stores, _ := recordedAccount(t, s, 5, 10)
 		const own = "5491100000005@s.whatsapp.net"
 		put := func(id, sender string, at int64, content string) error {
 			return a.Files.PutFile(ctx, account.FileRecord{
@@ -24,7 +24,7 @@ func TestReusedIDDoesNotReplaceAFile(t *testing.T) {
 		if err := errors.Join(
 			put("OWN", ana, 1, "earlier"), put("OWN", own, 2, "ours"), put("OWN", bea, 3, "later"),
 			put("THEIRS", bea, 2, "second"), put("THEIRS", ana, 1, "first"), put("THEIRS", ana, 1, "swapped"),
-			second(reserve(ctx, a, stores, text)), put("TEXT", ana, 1, "attached"),
+			errorOf(reserve(ctx, a, stores, text)), put("TEXT", ana, 1, "attached"),
 		); err != nil {
 			t.Fatal(err)
 		}
@@ -47,8 +47,8 @@ func TestReusedIDDoesNotReplaceAFile(t *testing.T) {
 func TestReusedIDDoesNotReplaceAMessage(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		a, _, _ := listening(t, s, 5, 10)
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		a, _, _ := recordedAccount(t, s, 5, 10)
 		const own = "5491100000005@s.whatsapp.net"
 		for _, in := range []account.Incoming{
 			incoming("theirs", bea, "", account.EventMessage), incoming("x/THEIRS", bea, "", account.EventMessage),

@@ -8,12 +8,12 @@ import (
 	"session-manager/node/account"
 )
 
-// TestSettings checks that settings can exist before their cliente, stay when it is forgotten, and are deleted with it.
-// Concurrent changes all take effect, and a refused one changes nothing.
+// TestSettings checks that settings can exist before their account does, survive the cleanup of an unpaired account,
+// and are deleted when the account is erased. Concurrent changes all take effect, and a rejected change has none.
 func TestSettings(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
+		s, ctx := openStore(t, url, "n1"), testContext(t)
 		if _, err := s.Settings.ChangeSettings(ctx, 5, func(set *account.Settings) error {
 			set.Proxy, set.Online, set.Watched = "socks5://h:1", true, "1@lid 2@lid"
 			return nil
@@ -29,26 +29,26 @@ func TestSettings(t *testing.T) {
 			})
 		}
 		changes.Wait()
-		wrong := errors.New("wrong")
+		errRejected := errors.New("wrong")
 		if _, err := s.Settings.ChangeSettings(ctx, 5,
-			func(set *account.Settings) error { set.SendPace = 0; return wrong }); !errors.Is(err, wrong) {
-			t.Errorf("a change that is refused: %v", err)
+			func(set *account.Settings) error { set.SendPace = 0; return errRejected }); !errors.Is(err, errRejected) {
+			t.Errorf("a rejected change: %v", err)
 		}
-		a, hold := own(t, s, 5, 10)
+		a, hold := acquire(t, s, 5, 10)
 		if _, err := a.Container.Device(ctx); err != nil {
 			t.Fatal(err)
 		}
 		want := account.Settings{Proxy: "socks5://h:1", SendPace: 8, Online: true, Watched: "1@lid 2@lid"}
 		if a.Settings.Settings() != want {
-			t.Errorf("the owner of a new cliente heeds %+v", a.Settings.Settings())
+			t.Errorf("the owner of a new account has %+v", a.Settings.Settings())
 		}
 		if err := s.Eraser.Forsake(ctx, 5, hold.Token()); err != nil {
 			t.Fatal(err)
 		}
 		if _, err := a.Container.Device(ctx); err != nil || a.Settings.Settings() != want {
-			t.Errorf("without a row, the owner heeds %+v, %v", a.Settings.Settings(), err)
+			t.Errorf("without a row, the owner has %+v, %v", a.Settings.Settings(), err)
 		}
-		b, _, _ := paired(t, s, 6, 11, "5491100000001")
+		b, _, _ := pairedAccount(t, s, 6, 11, "5491100000001")
 		if _, err := s.Settings.ChangeSettings(ctx, 6, func(set *account.Settings) error {
 			set.MarkRead, set.Online = true, true
 			return nil
@@ -56,10 +56,10 @@ func TestSettings(t *testing.T) {
 			t.Fatal(err)
 		}
 		if set, err := b.Settings.ReadSettings(ctx); err != nil || !set.MarkRead || !b.Settings.Settings().MarkRead {
-			t.Errorf("after a change, the owner heeds %+v, %v", set, err)
+			t.Errorf("after a change, the owner has %+v, %v", set, err)
 		}
 		if _, err := b.Container.Device(ctx); err != nil || !b.Settings.Settings().MarkRead || !b.Settings.Settings().Online {
-			t.Errorf("with the device, the owner heeds %+v, %v", b.Settings.Settings(), err)
+			t.Errorf("after loading the device, the owner has %+v, %v", b.Settings.Settings(), err)
 		}
 		if err := s.Eraser.Erase(ctx, 6, b.Guard.Hold.Token()); err != nil {
 			t.Fatal(err)

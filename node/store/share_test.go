@@ -14,12 +14,12 @@ import (
 	devicestore "session-manager/node/store/device"
 )
 
-// TestReadsWaitForNoWriter checks that reads run during a transaction, and see what was committed before they began.
-func TestReadsWaitForNoWriter(t *testing.T) {
+// TestReadsDoNotWaitForWrites checks that reads run during a transaction, and see what was committed before they began.
+func TestReadsDoNotWaitForWrites(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		a, device, _ := paired(t, s, 5, 10, "5491100000001")
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		a, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
 		if _, err := reserve(ctx, a, stores(device), account.Send{Key: "k", MessageID: "M"}); err != nil {
 			t.Fatal(err)
 		}
@@ -40,25 +40,24 @@ func TestReadsWaitForNoWriter(t *testing.T) {
 	})
 }
 
-// TestADecryptionHoldsUpNobody checks that others write while an account decrypts a message.
-func TestADecryptionHoldsUpNobody(t *testing.T) {
+func TestDecryptionDoesNotBlockOtherAccounts(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		_, device, _ := paired(t, s, 5, 10, "5491100000001")
-		other, otherDevice, _ := paired(t, s, 6, 11, "5491100000002")
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		_, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
+		other, otherDevice, _ := pairedAccount(t, s, 6, 11, "5491100000002")
 		hash, outside := [32]byte{1}, ctx
-		own := stores(device)
-		err := own.DoDecryptionTxn(ctx, func(ctx context.Context) error {
+		all := stores(device)
+		err := all.DoDecryptionTxn(ctx, func(ctx context.Context) error {
 			if _, err := reserve(outside, other, stores(otherDevice), account.Send{Key: "k", MessageID: "M"}); err != nil {
 				return err
 			}
-			return errors.Join(own.PutSession(ctx, "them:1", []byte("x")), own.PutBufferedEvent(ctx, hash, []byte("text"), time.Now()))
+			return errors.Join(all.PutSession(ctx, "them:1", []byte("x")), all.PutBufferedEvent(ctx, hash, []byte("text"), time.Now()))
 		})
 		if err != nil {
 			t.Fatal(err)
 		}
-		if event, err := own.GetBufferedEvent(ctx, hash); err != nil || event == nil || string(event.Plaintext) != "text" {
+		if event, err := all.GetBufferedEvent(ctx, hash); err != nil || event == nil || string(event.Plaintext) != "text" {
 			t.Errorf("the text: %+v, %v", event, err)
 		}
 		if ratchet, err := whatsmeowStore(s, device).GetSession(ctx, "them:1"); err != nil || string(ratchet) != "x" {
@@ -67,19 +66,20 @@ func TestADecryptionHoldsUpNobody(t *testing.T) {
 	})
 }
 
-// TestDevicesOfManyAtOnce checks that accounts that start together get their own devices, and that an unreadable one affects no other.
-func TestDevicesOfManyAtOnce(t *testing.T) {
+// TestDevicesAreLoadedInBatches checks that accounts that start together get their own devices, and that an unreadable
+// device affects no other.
+func TestDevicesAreLoadedInBatches(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
+		s, ctx := openStore(t, url, "n1"), testContext(t)
 		const unreadable, unpaired, all = 3, 5, devicestore.MaxLoadBatch + 10
 		accounts := make(map[ownership.Cliente]*Account)
 		for c := ownership.Cliente(1); c <= all; c++ {
 			if c == unpaired {
-				accounts[c], _ = own(t, s, c, 10)
+				accounts[c], _ = acquire(t, s, c, 10)
 				continue
 			}
-			accounts[c], _, _ = paired(t, s, c, 10, fmt.Sprintf("5491100000%03d", c))
+			accounts[c], _, _ = pairedAccount(t, s, c, 10, fmt.Sprintf("5491100000%03d", c))
 		}
 		if _, err := s.DB.Exec(ctx, "UPDATE whatsmeow_device SET lid = 'a.b.c:x@lid' WHERE jid LIKE '5491100000003%'"); err != nil {
 			t.Fatal(err)
@@ -92,16 +92,16 @@ func TestDevicesOfManyAtOnce(t *testing.T) {
 					switch {
 					case c == unreadable:
 						if !errors.Is(err, account.ErrCorrupt) {
-							t.Errorf("the unreadable one: %v", err)
+							t.Errorf("the unreadable device: got %v, want ErrCorrupt", err)
 						}
 					case err != nil:
-						t.Errorf("cliente %s: %v", c, err)
+						t.Errorf("account %s: %v", c, err)
 					case c == unpaired:
 						if device.ID != nil {
-							t.Errorf("the unpaired one has %s", device.ID)
+							t.Errorf("the unpaired account has device %s", device.ID)
 						}
 					case device.ID.User != fmt.Sprintf("5491100000%03d", c):
-						t.Errorf("cliente %s has %s", c, device.ID)
+						t.Errorf("account %s has %s", c, device.ID)
 					}
 				})
 			}
@@ -110,8 +110,8 @@ func TestDevicesOfManyAtOnce(t *testing.T) {
 	})
 }
 
-// TestCleaningSharesNoCommit checks that statements that may touch many rows get a transaction of their own.
-func TestCleaningSharesNoCommit(t *testing.T) {
+// TestBulkWritesSkipGroupCommit checks that statements that may touch many rows get their own transaction.
+func TestBulkWritesSkipGroupCommit(t *testing.T) {
 	t.Parallel()
 	for _, query := range []string{
 		sqlOf("purge.trimEventsSQL"),
@@ -123,7 +123,7 @@ func TestCleaningSharesNoCommit(t *testing.T) {
 		"DELETE FROM acts WHERE id < $1",
 	} {
 		if database.IsSmallWrite(query) {
-			t.Errorf("it shares a commit: %s", query)
+			t.Errorf("a bulk write joins the group commit: %s", query)
 		}
 	}
 	for _, query := range []string{
@@ -135,7 +135,7 @@ func TestCleaningSharesNoCommit(t *testing.T) {
 		"INSERT INTO acts (id, act) VALUES ($1, $2)",
 	} {
 		if !database.IsSmallWrite(query) {
-			t.Errorf("it has a commit of its own: %s", query)
+			t.Errorf("a small write skips the group commit: %s", query)
 		}
 	}
 }

@@ -193,7 +193,7 @@ func receiverType(fn *ast.FuncDecl) (name string) {
 
 // find returns the statements that are written out in node, and records where its identifiers occur.
 func (src *source) find(pkg string, node ast.Node, inTransaction bool) (found []statement) {
-	var end gotoken.Pos // of the last statement, whose parts aren't statements of their own
+	var end gotoken.Pos // end of the last statement, whose parts aren't separate statements
 	ast.Inspect(node, func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.Ident:

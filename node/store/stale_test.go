@@ -18,29 +18,28 @@ import (
 	"session-manager/node/ownership"
 )
 
-// staleOwner is the environment variable that makes the test binary act as an owner that is about to be paused. Its
-// value is the URL of the store. The owner has cliente 5 under token 1.10, by a clock that never expires. On command,
-// it makes all kinds of writes.
-const staleOwner = "SESSION_MANAGER_TEST_STALE_OWNER"
+// staleOwnerEnv is the environment variable that makes the test binary act as an owner that is about to be paused. Its
+// value is the URL of the store. That owner holds account 5 with token 1.10 and a lease that outlasts the test.
+const staleOwnerEnv = "SESSION_MANAGER_TEST_STALE_OWNER"
 
-// runStaleOwner is the main function of that process. It prints "ready", waits for a line of input, and then prints
-// whether each write was fenced.
+// runStaleOwner is the main function of that process. It prints "ready", waits for a line of input, attempts every
+// write, and prints those that weren't fenced.
 func runStaleOwner(url string) int {
 	ctx := context.Background()
-	s, err := Open(ctx, Config{URL: url, Process: ownership.Process{Node: "n1", Incarnation: "of-n1"}, Log: quiet})
+	s, err := Open(ctx, Config{URL: url, Process: ownership.Process{Node: "n1", Incarnation: "of-n1"}, Log: discardLogger})
 	if err != nil {
 		fmt.Println(err)
 		return 1
 	}
 	defer s.Close()
 	pruneAlways(s)
-	// Each write gets its own ownership, because the first fenced write ends it.
-	newOwnership := func() (*Account, *wastore.Device, error) {
-		a, _ := ownWithoutRaise(s, 5, 10)
+	// Each write gets its own hold, because the first fenced write ends a hold.
+	newAccount := func() (*Account, *wastore.Device, error) {
+		a, _ := acquireWithoutRaise(s, 5, 10)
 		device, err := a.Container.Device(ctx)
 		return a, device, err
 	}
-	first, device, err := newOwnership()
+	first, device, err := newAccount()
 	if err != nil {
 		fmt.Println(err)
 		return 1
@@ -49,15 +48,15 @@ func runStaleOwner(url string) int {
 	if _, err := bufio.NewReader(os.Stdin).ReadString('\n'); err != nil {
 		return 1
 	}
-	for name := range writes(first, device) {
-		each, device, err := newOwnership()
+	for name := range accountWrites(first, device) {
+		a, device, err := newAccount()
 		if err != nil {
 			fmt.Println(err)
 			return 1
 		}
-		err = writes(each, device)[name](ctx)
+		err = accountWrites(a, device)[name](ctx)
 		if name == "ClearBufferedEventPlaintext" { // it is written later, so the test compares the rows
-			each.Guard.Quiesce()
+			a.Guard.Quiesce()
 			continue
 		}
 		if !errors.Is(err, ownership.ErrFenced) {
@@ -68,18 +67,18 @@ func runStaleOwner(url string) int {
 	return 0
 }
 
-// TestAPausedProcessChangesNothing checks invariant B across processes. An owner is paused (SIGSTOP), and another takes
+// TestPausedProcessChangesNothing checks invariant B across processes. An owner is paused (SIGSTOP), and another takes
 // over. Then the first continues (SIGCONT) and writes, convinced that its lease is valid. No stored row changes. On
 // SQLite it is paused outside of a transaction, because inside one it would block all other processes.
-func TestAPausedProcessChangesNothing(t *testing.T) {
+func TestPausedProcessChangesNothing(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s := open(t, url, "n1")
-		a, own, _ := paired(t, s, 5, 10, "5491100000001")
-		seed(t, a, own)
+		s := openStore(t, url, "n1")
+		a, oldDevice, _ := pairedAccount(t, s, 5, 10, "5491100000001")
+		seed(t, a, oldDevice)
 
-		cmd := exec.CommandContext(deadline(t), os.Args[0], "-test.run=^$")
-		cmd.Env = append(os.Environ(), staleOwner+"="+url)
+		cmd := exec.CommandContext(testContext(t), os.Args[0], "-test.run=^$")
+		cmd.Env = append(os.Environ(), staleOwnerEnv+"="+url)
 		stdin, err := cmd.StdinPipe()
 		if err != nil {
 			t.Fatal(err)
@@ -99,12 +98,12 @@ func TestAPausedProcessChangesNothing(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		successor := open(t, url, "n2")
-		b, device, _ := paired(t, successor, 5, 20, "")
-		if err := device.Sessions.PutSession(deadline(t), "them:1", []byte("the successor's")); err != nil {
+		successor := openStore(t, url, "n2")
+		b, device, _ := pairedAccount(t, successor, 5, 20, "")
+		if err := device.Sessions.PutSession(testContext(t), "them:1", []byte("the successor's")); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := reserve(deadline(t), b, stores(device), account.Send{Key: "after", MessageID: "A"}); err != nil {
+		if _, err := reserve(testContext(t), b, stores(device), account.Send{Key: "after", MessageID: "A"}); err != nil {
 			t.Fatal(err)
 		}
 		before := dumpTables(t, successor)
@@ -119,8 +118,8 @@ func TestAPausedProcessChangesNothing(t *testing.T) {
 		if err := errors.Join(err, cmd.Wait()); err != nil {
 			t.Fatal(err)
 		}
-		if said := strings.TrimSpace(string(rest)); said != "done" {
-			t.Errorf("the stale owner: %s", said)
+		if output := strings.TrimSpace(string(rest)); output != "done" {
+			t.Errorf("the stale owner printed: %s", output)
 		}
 		if after := dumpTables(t, successor); after != before {
 			t.Errorf("rows changed:\n%s\nwere:\n%s", after, before)

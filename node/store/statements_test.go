@@ -25,9 +25,9 @@ const (
 )`
 )
 
-// TestRule11WritesLookAtTheFence checks that each single-statement write of an account starts with the same check of
+// TestRule11WritesCheckTheFence checks that each single-statement write of an account starts with the same check of
 // the fence and writes only rows selected from it.
-func TestRule11WritesLookAtTheFence(t *testing.T) {
+func TestRule11WritesCheckTheFence(t *testing.T) {
 	t.Parallel()
 	n := 0
 	for _, s := range allStatements() {

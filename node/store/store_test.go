@@ -15,13 +15,13 @@ import (
 	"session-manager/node/store/fence"
 )
 
-func TestThreeNodesOpenAtOnce(t *testing.T) {
+func TestThreeNodesOpenConcurrently(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		var all sync.WaitGroup
 		for _, node := range []string{"n1", "n2", "n3"} {
 			all.Go(func() {
-				s, err := Open(deadline(t), Config{URL: url, Process: ownership.Process{Node: node}, Log: quiet})
+				s, err := Open(testContext(t), Config{URL: url, Process: ownership.Process{Node: node}, Log: discardLogger})
 				if err != nil {
 					t.Errorf("%s: %v", node, err)
 					return
@@ -33,12 +33,12 @@ func TestThreeNodesOpenAtOnce(t *testing.T) {
 	})
 }
 
-func TestBirth(t *testing.T) {
+func TestFirstIdentityIsKept(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
+		s, ctx := openStore(t, url, "n1"), testContext(t)
 		if b, err := s.Identity.Birth(ctx); err != nil || b != (fence.Birth{}) {
-			t.Fatalf("%+v, %v", b, err)
+			t.Fatalf("got %+v, %v", b, err)
 		}
 		id := ownership.Identity{UUID: "u", Generation: 1}
 		other := ownership.Identity{UUID: "v", Generation: 1}
@@ -47,13 +47,13 @@ func TestBirth(t *testing.T) {
 			t.Fatal(err)
 		}
 		if b, _ := s.Identity.Birth(ctx); b != (fence.Birth{Identity: id, Revision: 9, Is: b.Is}) {
-			t.Errorf("%+v", b)
+			t.Errorf("got %+v", b)
 		}
 		if err := s.Identity.MarkBorn(ctx); err != nil {
 			t.Fatal(err)
 		}
 		if b, _ := s.Identity.Birth(ctx); !b.Born {
-			t.Error("not born")
+			t.Error("the store is not marked as bootstrapped")
 		}
 	})
 }
@@ -61,7 +61,7 @@ func TestBirth(t *testing.T) {
 func TestRule3bFenceOnlyGrows(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		a, b, ctx := open(t, url, "n1"), open(t, url, "n2"), deadline(t)
+		a, b, ctx := openStore(t, url, "n1"), openStore(t, url, "n2"), testContext(t)
 		token := func(g, r int64) ownership.Token { return ownership.Token{Generation: g, Revision: r} }
 		for _, step := range []struct {
 			store *Store
@@ -84,7 +84,7 @@ func TestRule3bFenceOnlyGrows(t *testing.T) {
 		if ok, err := a.Fences.Settle(ctx, 5, token(2, 1), false, time.Hour); !ok || err != nil {
 			t.Errorf("settle: %v, %v", ok, err)
 		}
-		if _, _, err := b.Fences.Raise(ctx, 5, token(2, 2), nil); err != nil { // and never ran
+		if _, _, err := b.Fences.Raise(ctx, 5, token(2, 2), nil); err != nil { // this owner never runs
 			t.Error(err)
 		}
 		former, _, err := a.Fences.Raise(ctx, 5, token(2, 3), nil)
@@ -95,16 +95,16 @@ func TestRule3bFenceOnlyGrows(t *testing.T) {
 			t.Errorf("known: %v, %v", known, err)
 		}
 		if known, _ := a.Accounts.Known(ctx, 6); known {
-			t.Error("6 never existed")
+			t.Error("account 6 is known, but never existed")
 		}
 	})
 }
 
-// TestRaiseSettles checks that a raise settles only owners that are known to have ended.
-func TestRaiseSettles(t *testing.T) {
+// TestRaiseSettlesOnlyEndedOwners checks that a raise settles only owners that are known to have ended.
+func TestRaiseSettlesOnlyEndedOwners(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		a, b, ctx := open(t, url, "n1"), open(t, url, "n2"), deadline(t)
+		a, b, ctx := openStore(t, url, "n1"), openStore(t, url, "n2"), testContext(t)
 		for _, step := range []struct {
 			store    *Store
 			revision int64
@@ -112,7 +112,7 @@ func TestRaiseSettles(t *testing.T) {
 			former   fence.Fence
 			settled  bool
 		}{
-			{a, 10, []string{"x"}, fence.Fence{}, false}, // "there was no owner" must be in the list, too
+			{a, 10, []string{"x"}, fence.Fence{}, false}, // "" stands for "no former owner", and must be listed too
 			{a, 11, []string{"x", ""}, fence.Fence{}, true},
 			{a, 11, nil, fence.Fence{}, true}, // repeated
 			{b, 12, []string{"", b.DB.Process.Incarnation}, fence.Fence{Token: token(11), Process: a.DB.Process}, false},
@@ -128,14 +128,14 @@ func TestRaiseSettles(t *testing.T) {
 	})
 }
 
-// TestRaiseAgainstWriters checks that concurrent writers cannot commit under an older token once a raise has returned.
-func TestRaiseAgainstWriters(t *testing.T) {
+// TestRaiseFencesConcurrentWriters checks that concurrent writers cannot commit under an older token once a raise has returned.
+func TestRaiseFencesConcurrentWriters(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		old, next := open(t, url, "n1"), open(t, url, "n2")
+		old, next := openStore(t, url, "n1"), openStore(t, url, "n2")
 		for round := range volume(4, 10) {
 			c := ownership.Cliente(100 + round)
-			_, device, hold := paired(t, old, c, 10, "54911"+c.String())
+			_, device, hold := pairedAccount(t, old, c, 10, "54911"+c.String())
 			late, stop := stores(device), make(chan struct{})
 			var writers sync.WaitGroup
 			for range 4 {
@@ -152,40 +152,40 @@ func TestRaiseAgainstWriters(t *testing.T) {
 					}
 				})
 			}
-			if _, _, err := next.Fences.Raise(deadline(t), c, ownership.Token{Generation: 1, Revision: 20}, nil); err != nil {
+			if _, _, err := next.Fences.Raise(testContext(t), c, ownership.Token{Generation: 1, Revision: 20}, nil); err != nil {
 				t.Fatal(err)
 			}
-			b, _ := ownWithoutRaise(next, c, 20)
-			device, err := b.Container.Device(deadline(t))
+			b, _ := acquireWithoutRaise(next, c, 20)
+			device, err := b.Container.Device(testContext(t))
 			if err != nil {
 				t.Fatal(err)
 			}
-			if err := device.Sessions.PutSession(deadline(t), "them:1", []byte("new")); err != nil {
+			if err := device.Sessions.PutSession(testContext(t), "them:1", []byte("new")); err != nil {
 				t.Fatal(err)
 			}
 			writers.Wait() // each stops at its first fenced write
 			close(stop)
-			if got, err := device.Sessions.GetSession(deadline(t), "them:1"); err != nil || string(got) != "new" {
+			if got, err := device.Sessions.GetSession(testContext(t), "them:1"); err != nil || string(got) != "new" {
 				t.Fatalf("round %d: the stored ratchet is %q (%v)", round, got, err)
 			}
 			if !errors.Is(context.Cause(hold.Context()), ownership.ErrFenced) {
-				t.Error("the old owner does not know")
+				t.Error("the old owner's hold did not end with ErrFenced")
 			}
 		}
 	})
 }
 
-func TestPairedDeviceComesBack(t *testing.T) {
+func TestPairedDeviceSurvivesATakeover(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		_, device, _ := paired(t, s, 5, 10, "5491100000001")
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		_, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
 		if w, err := s.Accounts.Wanted(ctx); err != nil || !slices.Equal(w, []ownership.Cliente{5}) {
 			t.Errorf("wanted: %v, %v", w, err)
 		}
-		_, again, _ := paired(t, open(t, url, "n2"), 5, 11, "")
+		_, again, _ := pairedAccount(t, openStore(t, url, "n2"), 5, 11, "")
 		if again.ID == nil || *again.ID != *device.ID || again.NoiseKey.Priv == nil || *again.NoiseKey.Priv != *device.NoiseKey.Priv {
-			t.Error("another device came back")
+			t.Error("the next owner loaded a different device")
 		}
 		if err := again.Delete(ctx); err != nil {
 			t.Fatal(err)
@@ -193,7 +193,7 @@ func TestPairedDeviceComesBack(t *testing.T) {
 		if w, _ := s.Accounts.Wanted(ctx); len(w) != 0 {
 			t.Errorf("wanted after logout: %v", w)
 		}
-		a, _ := own(t, s, 5, 12)
+		a, _ := acquire(t, s, 5, 12)
 		if fresh, err := a.Container.Device(ctx); err != nil || fresh.ID != nil {
 			t.Errorf("after logout: %v, %v", fresh.ID, err)
 		}
@@ -203,38 +203,38 @@ func TestPairedDeviceComesBack(t *testing.T) {
 func TestCorruptDevice(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		paired(t, s, 5, 10, "5491100000001")
-		paired(t, s, 6, 11, "5491100000002")
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		pairedAccount(t, s, 5, 10, "5491100000001")
+		pairedAccount(t, s, 6, 11, "5491100000002")
 		if _, err := s.DB.Exec(ctx, "UPDATE clientes SET jid = 'not a jid@@' WHERE cliente = 5"); err != nil {
 			t.Fatal(err)
 		}
-		a, _ := own(t, s, 5, 12)
+		a, _ := acquire(t, s, 5, 12)
 		if _, err := a.Container.Device(ctx); !errors.Is(err, account.ErrCorrupt) {
-			t.Errorf("a broken name: %v", err)
+			t.Errorf("an invalid JID: got %v, want ErrCorrupt", err)
 		}
-		b, _ := own(t, s, 6, 13)
+		b, _ := acquire(t, s, 6, 13)
 		if _, err := b.Container.Device(ctx); err != nil {
-			t.Errorf("its neighbour: %v", err)
+			t.Errorf("the other account: %v", err)
 		}
 	})
 }
 
-func TestSends(t *testing.T) {
+func TestSendIsStoredOncePerKey(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		a, device, _ := paired(t, s, 5, 10, "5491100000001")
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		a, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
 		first := account.Send{Key: "k", MessageID: "M1", BodyHash: [32]byte{1}}
 		if got, err := reserve(ctx, a, stores(device), first); err != nil || got != first {
-			t.Fatalf("%+v, %v", got, err)
+			t.Fatalf("got %+v, %v", got, err)
 		}
 		if got, err := reserve(ctx, a, stores(device), account.Send{Key: "k", MessageID: "M2", BodyHash: [32]byte{2}}); err != nil ||
 			got != first {
 			t.Errorf("the same key again: %+v, %v", got, err)
 		}
-		// The refused send has stored nothing, and its ratchet steps aren't cached.
-		if got := column(t, s, "SELECT message_id FROM whatsmeow_retry_buffer"); len(got) != 1 || got[0] != "M1" {
+		// The duplicate send stored nothing, and its ratchet steps aren't cached.
+		if got := queryColumn(t, s, "SELECT message_id FROM whatsmeow_retry_buffer"); len(got) != 1 || got[0] != "M1" {
 			t.Errorf("kept for retry receipts: %q", got)
 		}
 		if ratchet, err := device.Sessions.GetSession(ctx, "them:1"); err != nil || string(ratchet) != "of M1" {
@@ -245,12 +245,12 @@ func TestSends(t *testing.T) {
 		done.Done, done.Timestamp = true, at
 		a.Sends.Finish("k", at)
 		if got, ok, err := a.Sends.StoredSend(ctx, "k"); err != nil || !ok || got != done {
-			t.Errorf("at once: %+v, %v", got, err)
+			t.Errorf("before the write: %+v, %v", got, err)
 		}
-		a.Guard.Quiesce() // until it is written
-		other, device, _ := paired(t, open(t, url, "n2"), 5, 11, "5491100000001")
+		a.Guard.Quiesce() // waits for the write
+		other, device, _ := pairedAccount(t, openStore(t, url, "n2"), 5, 11, "5491100000001")
 		if got, err := reserve(ctx, other, stores(device), first); err != nil || got != done {
-			t.Errorf("at the next owner: %+v, %v; want %+v", got, err, done)
+			t.Errorf("after a takeover: %+v, %v; want %+v", got, err, done)
 		}
 	})
 }
@@ -258,25 +258,25 @@ func TestSends(t *testing.T) {
 func TestIncomingIsStoredOnce(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		a, _ := own(t, s, 5, 10)
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		a, _ := acquire(t, s, 5, 10)
 		in := account.Incoming{MessageID: "M", Chat: "c", Sender: "s", Timestamp: time.Now(), Kind: "text", Payload: []byte{0, 1, 255}}
 		for range 2 {
 			if err := a.Inbox.PutIncoming(ctx, in); err != nil {
 				t.Fatal(err)
 			}
 		}
-		if n := column(t, s, "SELECT count(*) FROM events"); n[0] != "1" {
-			t.Errorf("%s rows", n[0])
+		if n := queryColumn(t, s, "SELECT count(*) FROM events"); n[0] != "1" {
+			t.Errorf("got %s events, want 1", n[0])
 		}
 	})
 }
 
-func TestPrekeysAreNumberedOn(t *testing.T) {
+func TestPreKeyIDsContinue(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		_, device, _ := paired(t, s, 5, 10, "5491100000001")
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		_, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
 		list, err := device.PreKeys.GetOrGenPreKeys(ctx, 812)
 		if err != nil || len(list) != 812 || list[0].KeyID != 1 || list[811].KeyID != 812 {
 			t.Fatalf("%d keys, %v", len(list), err)
@@ -287,21 +287,21 @@ func TestPrekeysAreNumberedOn(t *testing.T) {
 		}
 		for i := range list {
 			if again[i].KeyID != list[i].KeyID || *again[i].Priv != *list[i].Priv || *again[i].Pub != *list[i].Pub {
-				t.Fatalf("key %d changed where it was stored", list[i].KeyID)
+				t.Fatalf("key %d changed when it was stored", list[i].KeyID)
 			}
 		}
 		if err := device.PreKeys.MarkPreKeysAsUploaded(ctx, 812); err != nil {
 			t.Fatal(err)
 		}
 		if one, err := device.PreKeys.GenOnePreKey(ctx); err != nil || one.KeyID != 813 {
-			t.Errorf("%+v, %v", one, err)
+			t.Errorf("got %+v, %v", one, err)
 		}
 	})
 }
 
-func TestUnavailable(t *testing.T) {
+func TestUnavailableStoreLeaksNoPasswordAndKeepsTheHold(t *testing.T) {
 	t.Parallel()
-	ctx := deadline(t)
+	ctx := testContext(t)
 	closed, err := ports.Keep(ports.Loopback) // reserved, but nothing listens
 	if err != nil {
 		t.Fatal(err)
@@ -309,7 +309,7 @@ func TestUnavailable(t *testing.T) {
 	defer closed.Close()
 	for _, url := range []string{"postgres://u:secret@" + closed.Address() + "/db", "postgres://u@" + closed.Address() + "/db?password=secret",
 		"sqlite:/dev/null/store.db"} {
-		_, err := Open(ctx, Config{URL: url, Log: quiet})
+		_, err := Open(ctx, Config{URL: url, Log: discardLogger})
 		if err == nil {
 			t.Fatalf("%s opened", url)
 		}
@@ -317,8 +317,8 @@ func TestUnavailable(t *testing.T) {
 			t.Error(text)
 		}
 	}
-	s := open(t, newSQLite(t), "n1")
-	a, device, hold := paired(t, s, 5, 10, "5491100000001")
+	s := openStore(t, newSQLite(t), "n1")
+	a, device, hold := pairedAccount(t, s, 5, 10, "5491100000001")
 	if _, err := s.DB.Exec(ctx, "PRAGMA query_only = ON"); err != nil {
 		t.Fatal(err)
 	}
@@ -326,6 +326,6 @@ func TestUnavailable(t *testing.T) {
 		t.Errorf("a read-only store: %v", err)
 	}
 	if err := hold.Check(time.Now()); err != nil {
-		t.Errorf("a store that cannot be written ended the ownership: %v", err)
+		t.Errorf("a read-only store ended the hold: %v", err)
 	}
 }

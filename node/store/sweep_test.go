@@ -22,7 +22,7 @@ const oneDay = 24 * time.Hour
 // sweepAll runs one pass, and checks that no step exceeds the limit.
 func sweepAll(t *testing.T, s *Store, limit int) {
 	t.Helper()
-	ctx := deadline(t)
+	ctx := testContext(t)
 	for at := new(purge.Sweep); !at.Done; {
 		if swept, err := s.Pruner.Sweep(ctx, at, limit); err != nil || max(swept.Secrets, swept.PreKeys) > int64(limit) {
 			t.Fatalf("a step deleted %+v: %v", swept, err)
@@ -32,26 +32,27 @@ func sweepAll(t *testing.T, s *Store, limit int) {
 
 func mustExec(t *testing.T, s *Store, statement string, args ...any) {
 	t.Helper()
-	if _, err := s.DB.Exec(deadline(t), statement, args...); err != nil {
+	if _, err := s.DB.Exec(testContext(t), statement, args...); err != nil {
 		t.Fatal(err)
 	}
 }
 
-// secretsAfterDays lets days pass for the stored secrets, sweeps, and returns the message IDs of the remaining ones.
+// secretsAfterDays ages the stored secrets by a number of days, sweeps, and returns the message IDs of the remaining
+// secrets.
 func secretsAfterDays(t *testing.T, s *Store, days time.Duration) []string {
 	t.Helper()
 	mustExec(t, s, "UPDATE whatsmeow_message_secrets SET expires_at = expires_at - $1", (days * oneDay).Microseconds())
 	sweepAll(t, s, 2)
-	return slices.Sorted(slices.Values(column(t, s, "SELECT message_id FROM whatsmeow_message_secrets")))
+	return slices.Sorted(slices.Values(queryColumn(t, s, "SELECT message_id FROM whatsmeow_message_secrets")))
 }
 
 func TestMessageSecretsExpire(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s := open(t, url, "n1")
-		a, device, _ := paired(t, s, 5, 10, "5491100000001")
-		_, other, _ := paired(t, s, 6, 10, "5491100000003")
-		ctx := a.Guard.OnFailure(deadline(t), func(err error) { t.Error(err) })
+		s := openStore(t, url, "n1")
+		a, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
+		_, other, _ := pairedAccount(t, s, 6, 10, "5491100000003")
+		ctx := a.Guard.OnFailure(testContext(t), func(err error) { t.Error(err) })
 		chat := types.NewJID("5491100000002", types.DefaultUserServer)
 		sender := types.JID{User: chat.User, Server: chat.Server, Device: 3}
 		must := func(err error) {
@@ -74,7 +75,7 @@ func TestMessageSecretsExpire(t *testing.T) {
 				MessageID: id, Chat: chat.String(), Sender: sender.String(), Timestamp: time.Now(), Kind: described.Type,
 			}))
 		}
-		must(other.MsgSecrets.PutMessageSecret(deadline(t), chat, sender, "text of another account", []byte("key")))
+		must(other.MsgSecrets.PutMessageSecret(testContext(t), chat, sender, "text of another account", []byte("key")))
 		sending, ended := a.Container.Sending(ctx, account.Send{}, false)
 		must(device.MsgSecrets.PutMessageSecret(sending, chat, *device.ID, "sent poll", []byte("key")))
 		ended()
@@ -86,12 +87,12 @@ func TestMessageSecretsExpire(t *testing.T) {
 		if left := secretsAfterDays(t, s, 34); len(left) != 9 {
 			t.Errorf("after 34 days: %q", left)
 		}
-		lasting := []string{"event", "poll", "poll v3", "sent poll", "unknown"}
-		if left := secretsAfterDays(t, s, 2); !slices.Equal(left, lasting) {
-			t.Errorf("after 36 days: %q, want %q", left, lasting)
+		longLived := []string{"event", "poll", "poll v3", "sent poll", "unknown"}
+		if left := secretsAfterDays(t, s, 2); !slices.Equal(left, longLived) {
+			t.Errorf("after 36 days: %q, want %q", left, longLived)
 		}
-		if left := secretsAfterDays(t, s, 328); !slices.Equal(left, lasting) {
-			t.Errorf("after 364 days: %q, want %q", left, lasting)
+		if left := secretsAfterDays(t, s, 328); !slices.Equal(left, longLived) {
+			t.Errorf("after 364 days: %q, want %q", left, longLived)
 		}
 		if left := secretsAfterDays(t, s, 2); len(left) != 0 {
 			t.Errorf("after 366 days: %q", left)
@@ -102,7 +103,7 @@ func TestMessageSecretsExpire(t *testing.T) {
 func TestSecretsOfAnEarlierReleaseExpireAYearAfterTheUpgrade(t *testing.T) {
 	t.Parallel()
 	onUpgraded(t, func(t *testing.T, url string) {
-		s := open(t, url, "n1")
+		s := openStore(t, url, "n1")
 		sweepAll(t, s, 2)
 		if left := secretsAfterDays(t, s, 364); !slices.Contains(left, "SECRET") {
 			t.Errorf("after 364 days: %q", left)
@@ -113,11 +114,11 @@ func TestSecretsOfAnEarlierReleaseExpireAYearAfterTheUpgrade(t *testing.T) {
 	})
 }
 
-func TestASweepDeletesLeftovers(t *testing.T) {
+func TestSweepDeletesLeftovers(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		_, device, _ := paired(t, s, 5, 10, "5491100000001")
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		_, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
 		mustExec(t, s, fmt.Sprintf(`INSERT INTO whatsmeow_pre_keys (jid, key_id, key, uploaded)
 			WITH RECURSIVE ids (id) AS (SELECT 1 UNION ALL SELECT id + 1 FROM ids WHERE id < %d) SELECT $1, id, $2, true FROM ids`,
 			purge.MaxPreKeys+5),
@@ -136,7 +137,7 @@ func TestASweepDeletesLeftovers(t *testing.T) {
 			"SELECT incarnation FROM probes":             nil,
 			"SELECT name FROM api_keys ORDER BY name":    {"lasting", "valid"},
 		} {
-			if got := column(t, s, query); !slices.Equal(got, want) {
+			if got := queryColumn(t, s, query); !slices.Equal(got, want) {
 				t.Errorf("%s: %q, want %q", query, got, want)
 			}
 		}
@@ -146,8 +147,8 @@ func TestASweepDeletesLeftovers(t *testing.T) {
 func TestOnlyTheLatestMACOfAnAppStateEntryIsKept(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		_, device, _ := paired(t, s, 5, 10, "5491100000001")
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		_, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
 		mac := func(b byte) []byte { return bytes.Repeat([]byte{b}, 32) }
 		for version, index := range []byte{1, 2, 2, 2} {
 			if err := device.AppState.PutAppStateVersion(ctx, "regular_low", uint64(version), [128]byte{}); err != nil {
@@ -158,7 +159,8 @@ func TestOnlyTheLatestMACOfAnAppStateEntryIsKept(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if got := column(t, s, "SELECT version FROM whatsmeow_app_state_mutation_macs ORDER BY version"); !slices.Equal(got, []string{"0", "3"}) {
+		got := queryColumn(t, s, "SELECT version FROM whatsmeow_app_state_mutation_macs ORDER BY version")
+		if !slices.Equal(got, []string{"0", "3"}) {
 			t.Errorf("the stored versions are %q, want 0 and 3", got)
 		}
 	})

@@ -17,16 +17,17 @@ import (
 	devicestore "session-manager/node/store/device"
 )
 
-// TestOldTextsAreForgotten checks that an old text is deleted, and that the hash and message ID of its send stay.
-func TestOldTextsAreForgotten(t *testing.T) {
+// TestOldTextsArePruned checks that the text that is kept for retry receipts is deleted when it is old, and that its
+// send stays.
+func TestOldTextsArePruned(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		a, device, _ := paired(t, s, 5, 10, "5491100000001")
-		b, other, _ := paired(t, s, 6, 10, "5491100000002")
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		a, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
+		b, other, _ := pairedAccount(t, s, 6, 10, "5491100000002")
 		for i := range 4 {
-			for of, stores := range map[*Account]*allStores{a: stores(device), b: stores(other)} {
-				if _, err := reserve(ctx, of, stores, account.Send{Key: fmt.Sprint("k", i), MessageID: fmt.Sprint("M", i)}); err != nil {
+			for owner, stores := range map[*Account]*allStores{a: stores(device), b: stores(other)} {
+				if _, err := reserve(ctx, owner, stores, account.Send{Key: fmt.Sprint("k", i), MessageID: fmt.Sprint("M", i)}); err != nil {
 					t.Fatal(err)
 				}
 			}
@@ -37,14 +38,14 @@ func TestOldTextsAreForgotten(t *testing.T) {
 		}
 		for i, want := range []int64{4, 2, 0} {
 			if n, err := s.Pruner.ForgetTexts(ctx, 24*time.Hour, 4); n != want || err != nil {
-				t.Errorf("time %d: %d forgotten, %v; want %d", i, n, err, want)
+				t.Errorf("call %d: pruned %d, %v; want %d", i, n, err, want)
 			}
 		}
-		if left := column(t, s, "SELECT message_id FROM whatsmeow_retry_buffer"); !slices.Equal(left, []string{"M3", "M3"}) {
+		if left := queryColumn(t, s, "SELECT message_id FROM whatsmeow_retry_buffer"); !slices.Equal(left, []string{"M3", "M3"}) {
 			t.Errorf("left %q", left)
 		}
-		if sends := column(t, s, "SELECT count(*) FROM sends"); sends[0] != "8" {
-			t.Errorf("%s sends", sends[0])
+		if sends := queryColumn(t, s, "SELECT count(*) FROM sends"); sends[0] != "8" {
+			t.Errorf("got %s sends, want 8", sends[0])
 		}
 	})
 }
@@ -54,9 +55,9 @@ func TestOldTextsAreForgotten(t *testing.T) {
 func TestTextsAreBounded(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		a, device, _ := paired(t, s, 5, 10, "5491100000001")
-		_, other, _ := paired(t, s, 6, 10, "5491100000002")
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		a, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
+		_, other, _ := pairedAccount(t, s, 6, 10, "5491100000002")
 		chat := types.NewJID("5491100000009", types.DefaultUserServer)
 		if err := other.EventBuffer.AddOutgoingEvent(ctx, chat, "other", "wa", []byte("text")); err != nil {
 			t.Fatal(err)
@@ -72,8 +73,8 @@ func TestTextsAreBounded(t *testing.T) {
 		if err := device.EventBuffer.(interface{ TrimTexts(context.Context) error }).TrimTexts(ctx); err != nil {
 			t.Fatal(err)
 		}
-		if n := column(t, s, "SELECT count(*) FROM whatsmeow_retry_buffer")[0]; n != fmt.Sprint(long+1) {
-			t.Errorf("%s left of %d that fit", n, long+1)
+		if n := queryColumn(t, s, "SELECT count(*) FROM whatsmeow_retry_buffer")[0]; n != fmt.Sprint(long+1) {
+			t.Errorf("%s texts are left, want all %d, because they fit", n, long+1)
 		}
 		const short = 3 * devicestore.TextPageSize / 2 // 4 KB each
 		if _, err := s.DB.Exec(ctx, `WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < $2)
@@ -88,7 +89,7 @@ func TestTextsAreBounded(t *testing.T) {
 		}
 		a.Guard.Quiesce()
 		size := 0
-		for _, n := range column(t, s, "SELECT LENGTH(plaintext) + 200 FROM whatsmeow_retry_buffer WHERE message_id <> 'other'") {
+		for _, n := range queryColumn(t, s, "SELECT LENGTH(plaintext) + 200 FROM whatsmeow_retry_buffer WHERE message_id <> 'other'") {
 			one, err := strconv.Atoi(n)
 			if err != nil {
 				t.Fatal(err)
@@ -98,7 +99,7 @@ func TestTextsAreBounded(t *testing.T) {
 		if size > devicestore.MaxTextBytes+1<<20 || size < devicestore.MaxTextBytes-2<<20 {
 			t.Errorf("%d bytes are left", size)
 		}
-		left := column(t, s, "SELECT message_id FROM whatsmeow_retry_buffer")
+		left := queryColumn(t, s, "SELECT message_id FROM whatsmeow_retry_buffer")
 		for _, kept := range []string{"other", "new0", "short1", "long59"} {
 			if !slices.Contains(left, kept) {
 				t.Errorf("%s is gone", kept)
@@ -112,8 +113,8 @@ func TestTextsAreBounded(t *testing.T) {
 func TestTextsAreKeptWithoutThumbnails(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		_, device, _ := paired(t, s, 5, 10, "5491100000001")
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		_, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
 		chat, thumbnail := types.NewJID("5491100000009", types.DefaultUserServer), make([]byte, 8<<10)
 		message := func(thumbnail []byte) *waE2E.Message {
 			quoted := &waE2E.Message{VideoMessage: &waE2E.VideoMessage{DirectPath: proto.String("/quoted"), JPEGThumbnail: thumbnail}}
@@ -131,7 +132,7 @@ func TestTextsAreKeptWithoutThumbnails(t *testing.T) {
 		_, kept, err := device.EventBuffer.GetOutgoingEvent(ctx, chat, types.EmptyJID, "M")
 		var got waE2E.Message
 		if err := cmp.Or(err, proto.Unmarshal(kept, &got)); err != nil || !proto.Equal(&got, message(nil)) {
-			t.Errorf("%v, %v", &got, err)
+			t.Errorf("got %v, %v", &got, err)
 		}
 	})
 }

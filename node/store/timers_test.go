@@ -10,25 +10,25 @@ import (
 	devicestore "session-manager/node/store/device"
 )
 
-// TestTimersOutliveTheirOwner checks that the next owner gets the timers of an account's chats. The latest one counts,
-// whatever the order in which they arrive, and under whichever address of the chat. A new device starts without timers,
-// and erasing an account deletes them.
-func TestTimersOutliveTheirOwner(t *testing.T) {
+// TestTimersSurviveATakeover checks that the next owner gets the disappearing-message timers of an account's chats. The
+// latest timer wins, whatever the order of arrival and the chat's address. A new device starts without timers, and
+// erasing an account deletes them.
+func TestTimersSurviveATakeover(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s := open(t, url, "n1")
-		a, _, _ := paired(t, s, 5, 10, "5491100000001")
+		s := openStore(t, url, "n1")
+		a, _, _ := pairedAccount(t, s, 5, 10, "5491100000001")
 		const phone, lid, other = "5491100000002@s.whatsapp.net", "900000000002@lid", "5491100000003@s.whatsapp.net"
 		noon := time.UnixMicro(1_800_000_000_000_000)
 		put := func(chat string, seconds uint32, at time.Time) {
 			t.Helper()
-			if err := a.Timers.PutTimer(deadline(t), chat, account.Timer{Seconds: seconds, SetAt: at}); err != nil {
+			if err := a.Timers.PutTimer(testContext(t), chat, account.Timer{Seconds: seconds, SetAt: at}); err != nil {
 				t.Fatal(err)
 			}
 		}
 		put(phone, 86400, noon)
 		put(lid, 604800, noon.Add(time.Minute))
-		put(lid, 0, noon.Add(time.Second)) // delayed at WhatsApp
+		put(lid, 0, noon.Add(time.Second)) // an older change that arrives late
 		put(other, 86400, noon)
 		put(other, 0, noon.Add(time.Second))
 		check := func(a *Account, when string) {
@@ -43,15 +43,15 @@ func TestTimersOutliveTheirOwner(t *testing.T) {
 				t.Errorf("%s, unknown: %+v", when, got)
 			}
 		}
-		check(a, "at once")
+		check(a, "immediately")
 
-		next, _, hold := paired(t, s, 5, 20, "5491100000001")
-		check(next, "at the next owner")
+		next, _, hold := pairedAccount(t, s, 5, 20, "5491100000001")
+		check(next, "after a takeover")
 
-		if err := next.Purge.Forget(deadline(t), account.Restriction{}); err != nil {
+		if err := next.Purge.Forget(testContext(t), account.Restriction{}); err != nil {
 			t.Fatal(err)
 		}
-		device, err := next.Container.Device(deadline(t))
+		device, err := next.Container.Device(testContext(t))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -59,14 +59,14 @@ func TestTimersOutliveTheirOwner(t *testing.T) {
 		if got := next.Timers.Timer(phone, lid); got != (account.Timer{}) {
 			t.Errorf("another phone has %+v", got)
 		}
-		if err := next.Timers.PutTimer(deadline(t), phone, account.Timer{Seconds: 86400, SetAt: noon}); err != nil {
+		if err := next.Timers.PutTimer(testContext(t), phone, account.Timer{Seconds: 86400, SetAt: noon}); err != nil {
 			t.Fatal(err)
 		}
-		if err := s.Eraser.Erase(deadline(t), ownership.Cliente(5), hold.Token()); err != nil {
+		if err := s.Eraser.Erase(testContext(t), ownership.Cliente(5), hold.Token()); err != nil {
 			t.Fatal(err)
 		}
-		if n := column(t, s, "SELECT count(*) FROM timers"); n[0] != "0" {
-			t.Errorf("%s timers are left of an erased account", n[0])
+		if n := queryColumn(t, s, "SELECT count(*) FROM timers"); n[0] != "0" {
+			t.Errorf("%s timers are left after the account was erased", n[0])
 		}
 	})
 }
@@ -74,18 +74,18 @@ func TestTimersOutliveTheirOwner(t *testing.T) {
 // TestTimersInMemoryAreBounded checks that an account caches the timers that were set last.
 func TestTimersInMemoryAreBounded(t *testing.T) {
 	t.Parallel()
-	s := open(t, newSQLite(t), "n1")
-	paired(t, s, 5, 10, "5491100000001")
-	if _, err := s.DB.Exec(deadline(t), `INSERT INTO timers (cliente, chat, seconds, set_at)
+	s := openStore(t, newSQLite(t), "n1")
+	pairedAccount(t, s, 5, 10, "5491100000001")
+	if _, err := s.DB.Exec(testContext(t), `INSERT INTO timers (cliente, chat, seconds, set_at)
 		WITH RECURSIVE n (i) AS (SELECT 0 UNION ALL SELECT i + 1 FROM n WHERE i + 1 < $1)
 		SELECT 5, 'chat ' || i, 1, (i + 10) * 1000000 FROM n`, devicestore.MaxTimers); err != nil {
 		t.Fatal(err)
 	}
-	a, _, _ := paired(t, s, 5, 11, "5491100000001")
-	if err := a.Timers.PutTimer(deadline(t), "new", account.Timer{Seconds: 1, SetAt: time.Unix(devicestore.MaxTimers+10, 0)}); err != nil {
+	a, _, _ := pairedAccount(t, s, 5, 11, "5491100000001")
+	if err := a.Timers.PutTimer(testContext(t), "new", account.Timer{Seconds: 1, SetAt: time.Unix(devicestore.MaxTimers+10, 0)}); err != nil {
 		t.Fatal(err)
 	}
-	chats := column(t, s, "SELECT chat FROM timers")
+	chats := queryColumn(t, s, "SELECT chat FROM timers")
 	cached := len(slices.DeleteFunc(chats, func(chat string) bool { return a.Timers.Timer(chat).Seconds == 0 }))
 	newest, oldest := a.Timers.Timer("new"), a.Timers.Timer("chat 0")
 	if cached != devicestore.MaxTimers || newest.Seconds != 1 || oldest.Seconds != 0 {

@@ -15,26 +15,25 @@ import (
 	"session-manager/node/ownership"
 )
 
-// stamp is the time used in the data of release 700ff08.
-var stamp = time.Date(2026, 12, 1, 12, 0, 0, 0, time.UTC)
+// fixtureTime is the time used in the data of release 700ff08.
+var fixtureTime = time.Date(2026, 12, 1, 12, 0, 0, 0, time.UTC)
 
-// TestDataOfTheReleaseBeforeOpens checks that a store of the previous release (migrations 1 to 12) opens, with all its
-// data.
-func TestDataOfTheReleaseBeforeOpens(t *testing.T) {
+// TestDataOfSchema12Opens checks that a store of release 700ff08 opens with all its data.
+func TestDataOfSchema12Opens(t *testing.T) {
 	t.Parallel()
 	onEmpty(t, func(t *testing.T, url string) {
-		load(t, url, "700ff08")
-		s, ctx := open(t, url, "n2"), deadline(t)
+		loadRelease(t, url, "700ff08")
+		s, ctx := openStore(t, url, "n2"), testContext(t)
 		if b, err := s.Identity.Birth(ctx); err != nil || !b.Born || b.Identity.Generation != 1 || b.Revision != 9 {
-			t.Errorf("birth %+v, %v", b, err)
+			t.Errorf("identity %+v, %v", b, err)
 		}
 		checkEntries(ctx, t, s)
 		checkAdministration(ctx, t, s)
-		a, _ := own(t, s, 5, 21)
+		a, _ := acquire(t, s, 5, 21)
 		checkDevice(ctx, t, a)
 		checkLog(ctx, t, s, a)
 		if n, err := s.Eraser.ForgetDevices(ctx, 0, 500); err != nil || n == 0 {
-			t.Errorf("the keys of a device that was logged out: %d rows deleted, %v", n, err)
+			t.Errorf("deleted %d rows of a logged-out device, want some: %v", n, err)
 		}
 	})
 }
@@ -51,13 +50,13 @@ func checkEntries(ctx context.Context, t *testing.T, s *Store) {
 		{Cliente: 5, Phone: "+5491100000001", Desired: account.Running},
 		{Cliente: 6, Desired: account.Running},
 		{Cliente: 7, Phone: "+5491100000007", Desired: account.Running,
-			Restriction: account.Restriction{Code: 406, Reason: "406: banned", Since: stamp}},
+			Restriction: account.Restriction{Code: 406, Reason: "406: banned", Since: fixtureTime}},
 		{Cliente: 8, Phone: "+5491100000008", Desired: account.Stopped},
 		{Cliente: 9, Desired: account.Running},
 	} {
 		got := entries[i]
 		if got.Cliente == 5 && (got.Incarnation != "of-n1" || got.Last.State != account.Ready || got.Last.Name != "Uno") {
-			t.Errorf("the last state of cliente 5: %+v", got)
+			t.Errorf("the last state of account 5: %+v", got)
 		}
 		got.Incarnation, got.Last = "", account.Snapshot{}
 		if got != want {
@@ -67,7 +66,7 @@ func checkEntries(ctx context.Context, t *testing.T, s *Store) {
 	if wanted, err := s.Accounts.Wanted(ctx); err != nil || !slices.Equal(slices.Sorted(slices.Values(wanted)), []ownership.Cliente{5, 7}) {
 		t.Errorf("wanted %v, %v", wanted, err)
 	}
-	if n := column(t, s, "SELECT cause FROM crashes WHERE cliente = 5 AND rest > 0"); !slices.Equal(n, []string{"panic: x"}) {
+	if n := queryColumn(t, s, "SELECT cause FROM crashes WHERE cliente = 5 AND rest > 0"); !slices.Equal(n, []string{"panic: x"}) {
 		t.Errorf("crashes %q", n)
 	}
 }
@@ -77,7 +76,7 @@ func checkEntries(ctx context.Context, t *testing.T, s *Store) {
 func checkAdministration(ctx context.Context, t *testing.T, s *Store) {
 	t.Helper()
 	if w, err := s.Webhooks.Webhook(ctx, "wh_1"); err != nil ||
-		w.Cliente != 5 || w.Secret != "whsec_" || w.Headers["a"] != "b" || !w.CreatedAt.Equal(stamp) {
+		w.Cliente != 5 || w.Secret != "whsec_" || w.Headers["a"] != "b" || !w.CreatedAt.Equal(fixtureTime) {
 		t.Errorf("webhook %+v, %v", w, err)
 	}
 	if c, err := s.Deliveries.Cursors(ctx, []ownership.Cliente{5}); err != nil ||
@@ -94,12 +93,13 @@ func checkAdministration(ctx context.Context, t *testing.T, s *Store) {
 	if keys, err := s.Keys.Keys(ctx); err != nil || len(keys) != 1 || keys[0].Name != "shop" || keys[0].Grants != "shop 5 send hash" {
 		t.Errorf("keys %+v, %v", keys, err)
 	}
-	if acts, err := s.Audit.Acts(ctx, "", 10); err != nil || len(acts) != 1 || acts[0].Path != "/session/stop" || acts[0].Cliente != 8 {
-		t.Errorf("audit entries %+v, %v", acts, err)
+	if entries, err := s.Audit.Acts(ctx, "", 10); err != nil || len(entries) != 1 ||
+		entries[0].Path != "/session/stop" || entries[0].Cliente != 8 {
+		t.Errorf("audit entries %+v, %v", entries, err)
 	}
 }
 
-// checkDevice checks the device of cliente 5 and its data.
+// checkDevice checks the device of account 5 and its data.
 func checkDevice(ctx context.Context, t *testing.T, a *Account) {
 	t.Helper()
 	d, err := a.Container.Device(ctx)
@@ -140,7 +140,7 @@ func checkDevice(ctx context.Context, t *testing.T, a *Account) {
 func checkLog(ctx context.Context, t *testing.T, s *Store, a *Account) {
 	t.Helper()
 	for key, want := range map[string]account.Send{
-		"done":    {Key: "done", MessageID: "3EB0DONE", BodyHash: [32]byte{1}, Done: true, Timestamp: stamp},
+		"done":    {Key: "done", MessageID: "3EB0DONE", BodyHash: [32]byte{1}, Done: true, Timestamp: fixtureTime},
 		"pending": {Key: "pending", MessageID: "3EB0PENDING", BodyHash: [32]byte{2}},
 	} {
 		if got, ok, err := a.Sends.StoredSend(ctx, key); err != nil || !ok || got != want {
@@ -152,25 +152,25 @@ func checkLog(ctx context.Context, t *testing.T, s *Store, a *Account) {
 		t.Fatal(err)
 	}
 	events := []string{"message.sent", "message.sent", "message.sent", "message", "session.status", "message.ack"}
-	if got := column(t, s, "SELECT event FROM events WHERE cliente = 5 ORDER BY sequence"); !slices.Equal(got, events) {
+	if got := queryColumn(t, s, "SELECT event FROM events WHERE cliente = 5 ORDER BY sequence"); !slices.Equal(got, events) {
 		t.Errorf("events %q, want %q", got, events)
 	}
-	erased, _ := own(t, s, 11, 21) // its sequence numbers continue
-	if err := erased.Log.Put(ctx, "call.received", stamp, []byte("{}")); err != nil {
+	erased, _ := acquire(t, s, 11, 21) // its sequence numbers continue
+	if err := erased.Log.Put(ctx, "call.received", fixtureTime, []byte("{}")); err != nil {
 		t.Fatal(err)
 	}
-	if got := column(t, s, "SELECT sequence FROM events WHERE cliente = 11"); !slices.Equal(got, []string{"2"}) {
-		t.Errorf("the log of an erased cliente goes on at %q", got)
+	if got := queryColumn(t, s, "SELECT sequence FROM events WHERE cliente = 11"); !slices.Equal(got, []string{"2"}) {
+		t.Errorf("the log of an erased account continues at %q, want 2", got)
 	}
 }
 
-// TestAMigrationKeepsNobodyWaiting checks that a new node gives up a migration while a backup reads the tables, and
-// tries again later. If it kept waiting for its lock, accounts of the previous release could not log in.
-func TestAMigrationKeepsNobodyWaiting(t *testing.T) {
+// TestBlockedMigrationTimesOut checks that a new node gives up a migration while a backup reads the tables, and
+// succeeds later. If it kept waiting for its lock, accounts on nodes of the previous release couldn't log in.
+func TestBlockedMigrationTimesOut(t *testing.T) {
 	t.Parallel()
 	url := databases.URL(t)
-	load(t, url, "700ff08")
-	ctx := deadline(t)
+	loadRelease(t, url, "700ff08")
+	ctx := testContext(t)
 	backup, err := pgx.Connect(ctx, url)
 	if err != nil {
 		t.Fatal(err)
@@ -179,12 +179,12 @@ func TestAMigrationKeepsNobodyWaiting(t *testing.T) {
 	if _, err := backup.Exec(ctx, "BEGIN; LOCK TABLE settings, clientes IN ACCESS SHARE MODE"); err != nil {
 		t.Fatal(err)
 	}
-	cfg := Config{URL: url, Process: ownership.Process{Node: "n2", Incarnation: "of-n2"}, Log: quiet}
+	cfg := Config{URL: url, Process: ownership.Process{Node: "n2", Incarnation: "of-n2"}, Log: discardLogger}
 	if _, err := Open(ctx, cfg); !errors.Is(err, account.ErrStoreUnavailable) || !strings.Contains(err.Error(), "55P03") {
 		t.Errorf("got %v, want ErrStoreUnavailable with a lock timeout (SQLSTATE 55P03)", err)
 	}
 	if _, err := backup.Exec(ctx, "COMMIT"); err != nil {
 		t.Fatal(err)
 	}
-	open(t, url, "n2")
+	openStore(t, url, "n2")
 }

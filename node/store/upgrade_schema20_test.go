@@ -32,7 +32,7 @@ INSERT INTO questions (cliente, chat, message, asked_at) VALUES (5, '54911000000
 // loadSchema20 fills an empty database as release 03a8744c would, and returns a connection to it.
 func loadSchema20(t *testing.T, url string) *sql.DB {
 	t.Helper()
-	load(t, url, "700ff08")
+	loadRelease(t, url, "700ff08")
 	driver, kind, dialect := "pgx", "postgres", goose.DialectPostgres
 	address, isSQLite := strings.CutPrefix(url, "sqlite:")
 	if isSQLite {
@@ -51,7 +51,7 @@ func loadSchema20(t *testing.T, url string) *sql.DB {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := provider.UpTo(deadline(t), 20); err != nil {
+	if _, err := provider.UpTo(testContext(t), 20); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := db.Exec(schema20Rows); err != nil {
@@ -104,7 +104,7 @@ func TestDataOfSchema20IsKept(t *testing.T) {
 			before["SELECT "+strings.Join(columns, ", ")+" FROM "+table] = rows
 		}
 
-		s, ctx := open(t, url, "n2"), deadline(t)
+		s, ctx := openStore(t, url, "n2"), testContext(t)
 		for query, want := range before {
 			if _, got := selectRows(t, db, query); !slices.Equal(got, want) {
 				t.Errorf("%s: %q, want %q", query, got, want)
@@ -130,9 +130,9 @@ func TestDataOfSchema20IsKept(t *testing.T) {
 			t.Errorf("the upgraded store counts as a copy: %v, %v", check, err)
 		}
 		sweepAll(t, s, 2)
-		a, _ := own(t, s, 5, 21)
+		a, _ := acquire(t, s, 5, 21)
 		checkDevice(ctx, t, a)
-		if limits, err := a.Restrictions.ChatLimits(ctx); err != nil || !limits.End(stamp).IsZero() {
+		if limits, err := a.Restrictions.ChatLimits(ctx); err != nil || !limits.End(fixtureTime).IsZero() {
 			t.Errorf("limits on new chats %v, %v", limits, err)
 		}
 	})

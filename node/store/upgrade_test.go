@@ -16,8 +16,8 @@ import (
 	"session-manager/node/ownership"
 )
 
-// load fills an empty database with one row of each kind, as stored by the release of the given commit.
-func load(t *testing.T, url, release string) {
+// loadRelease fills an empty database with one row of each kind, as stored by the release of the given commit.
+func loadRelease(t *testing.T, url, release string) {
 	t.Helper()
 	driver, name, address := "pgx", "postgres", url
 	if file, ok := strings.CutPrefix(url, "sqlite:"); ok {
@@ -37,29 +37,29 @@ func load(t *testing.T, url, release string) {
 	}
 }
 
-// TestDataOf5496dd9Opens checks that a store with migrations 1 to 4 opens, with all its data.
-func TestDataOf5496dd9Opens(t *testing.T) {
+// TestDataOfSchema4Opens checks that a store of release 5496dd9 opens with all its data.
+func TestDataOfSchema4Opens(t *testing.T) {
 	t.Parallel()
 	onEmpty(t, func(t *testing.T, url string) {
-		load(t, url, "5496dd9")
-		s, ctx := open(t, url, "n2"), deadline(t)
+		loadRelease(t, url, "5496dd9")
+		s, ctx := openStore(t, url, "n2"), testContext(t)
 		if b, err := s.Identity.Birth(ctx); err != nil || !b.Born || b.Identity.Generation != 1 || b.Revision != 9 {
-			t.Errorf("birth %+v, %v", b, err)
+			t.Errorf("identity %+v, %v", b, err)
 		}
 		if wanted, err := s.Accounts.Wanted(ctx); err != nil || !slices.Equal(wanted, []ownership.Cliente{5}) {
 			t.Errorf("wanted %v, %v", wanted, err)
 		}
 		if known, err := s.Accounts.Known(ctx, 6); err != nil || !known {
-			t.Errorf("a cliente that was never paired: %v, %v", known, err)
+			t.Errorf("an account that was never paired: %v, %v", known, err)
 		}
-		if n := column(t, s, "SELECT count(*) FROM notes WHERE incarnation = 'of-n1' AND noted_at > 0"); n[0] != "1" {
-			t.Errorf("%s notes", n[0])
+		if n := queryColumn(t, s, "SELECT count(*) FROM notes WHERE incarnation = 'of-n1' AND noted_at > 0"); n[0] != "1" {
+			t.Errorf("got %s heartbeats, want 1", n[0])
 		}
 		former, _, err := s.Fences.Raise(ctx, 5, ownership.Token{Generation: 1, Revision: 20}, []string{"", "of-n1"})
 		if err != nil || former.Token.Revision != 0 && former.Token.Revision != 10 {
 			t.Errorf("former fence %+v, %v", former, err)
 		}
-		a, _ := own(t, s, 5, 21)
+		a, _ := acquire(t, s, 5, 21)
 		checkCredentials(ctx, t, a)
 		checkSends(ctx, t, a)
 		again := incoming("IN1", "900000000002@lid", "", "message") // from another device, under the other address
@@ -67,7 +67,7 @@ func TestDataOf5496dd9Opens(t *testing.T) {
 		if err := a.Inbox.PutIncoming(ctx, again); err != nil {
 			t.Fatal(err)
 		}
-		if got := column(t, s, "SELECT identity FROM events ORDER BY sequence"); !slices.Equal(got,
+		if got := queryColumn(t, s, "SELECT identity FROM events ORDER BY sequence"); !slices.Equal(got,
 			[]string{"@/IN", "900000000002@lid/IN1", "900000000002@lid/IN2", "5491100000007@pn/IN3"}) {
 			t.Errorf("messages %q", got)
 		}

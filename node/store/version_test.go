@@ -10,18 +10,18 @@ import (
 	"session-manager/node/store/database"
 )
 
-// Since Postgres 15 a role may not create tables where it was not granted that: the error says how.
-func TestRoleWithoutTables(t *testing.T) {
+// Since Postgres 15, a role needs a grant to create tables. The error must name that grant.
+func TestMissingCreatePrivilegeIsExplained(t *testing.T) {
 	t.Parallel()
-	at := newPostgres(t)
-	admin := open(t, at, "admin")
+	address := newPostgres(t)
+	admin := openStore(t, address, "admin")
 	role := newRoleName()
 	for _, s := range []string{"CREATE SCHEMA closed", "CREATE ROLE " + role + " LOGIN", "GRANT USAGE ON SCHEMA closed TO " + role} {
-		if _, err := admin.DB.Exec(deadline(t), s); err != nil {
+		if _, err := admin.DB.Exec(testContext(t), s); err != nil {
 			t.Fatal(err)
 		}
 	}
-	u, err := url.Parse(at)
+	u, err := url.Parse(address)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -29,7 +29,7 @@ func TestRoleWithoutTables(t *testing.T) {
 	q := u.Query()
 	q.Set("search_path", "closed")
 	u.RawQuery = q.Encode()
-	s, err := Open(deadline(t), Config{URL: u.String(), Process: ownership.Process{Node: "n", Incarnation: "i"}, Log: quiet})
+	s, err := Open(testContext(t), Config{URL: u.String(), Process: ownership.Process{Node: "n", Incarnation: "i"}, Log: discardLogger})
 	if err == nil {
 		_ = s.Close()
 	}
@@ -38,15 +38,15 @@ func TestRoleWithoutTables(t *testing.T) {
 	}
 }
 
-// Where no schema of search_path exists, the error says so and what to do.
-func TestNoSchema(t *testing.T) {
+// If no schema of search_path exists, the error must say how to create one.
+func TestMissingSchemaIsExplained(t *testing.T) {
 	t.Parallel()
 	u, err := url.Parse(databases.URL(t))
 	if err != nil {
 		t.Fatal(err)
 	}
 	u.RawQuery += "&search_path=missing"
-	s, err := Open(deadline(t), Config{URL: u.String(), Process: ownership.Process{Node: "n", Incarnation: "i"}, Log: quiet})
+	s, err := Open(testContext(t), Config{URL: u.String(), Process: ownership.Process{Node: "n", Incarnation: "i"}, Log: discardLogger})
 	if err == nil {
 		_ = s.Close()
 	}
@@ -55,26 +55,26 @@ func TestNoSchema(t *testing.T) {
 	}
 }
 
-// A store doesn't open a Postgres that is too old. This one is told to say that it is.
-func TestOldPostgresIsNotOpened(t *testing.T) {
+// The test overrides current_setting to make the server report version 11.
+func TestOldPostgresIsRejected(t *testing.T) {
 	t.Parallel()
-	at := newPostgres(t)
-	admin := open(t, at, "admin")
+	address := newPostgres(t)
+	admin := openStore(t, address, "admin")
 	for _, s := range []string{"CREATE SCHEMA former",
 		`CREATE FUNCTION former.current_setting(text) RETURNS text LANGUAGE sql AS $$
 			SELECT CASE $1 WHEN 'server_version_num' THEN '110022' ELSE pg_catalog.current_setting($1) END $$`} {
-		if _, err := admin.DB.Exec(deadline(t), s); err != nil {
+		if _, err := admin.DB.Exec(testContext(t), s); err != nil {
 			t.Fatal(err)
 		}
 	}
-	u, err := url.Parse(at)
+	u, err := url.Parse(address)
 	if err != nil {
 		t.Fatal(err)
 	}
 	q := u.Query()
 	q.Set("search_path", "former,pg_catalog,public")
 	u.RawQuery = q.Encode()
-	s, err := Open(deadline(t), Config{URL: u.String(), Process: ownership.Process{Node: "n", Incarnation: "i"}, Log: quiet})
+	s, err := Open(testContext(t), Config{URL: u.String(), Process: ownership.Process{Node: "n", Incarnation: "i"}, Log: discardLogger})
 	if err == nil {
 		_ = s.Close()
 	}

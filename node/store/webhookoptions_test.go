@@ -10,7 +10,7 @@ import (
 func TestWebhookOptionsSurviveARewriteByAnOlderNode(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
+		s, ctx := openStore(t, url, "n1"), testContext(t)
 		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_1", MaxAttempts: 4, UserIDInFrom: true}, account.From{}); err != nil {
 			t.Fatal(err)
 		}
@@ -32,15 +32,15 @@ func TestWebhookOptionsSurviveARewriteByAnOlderNode(t *testing.T) {
 func TestDeferredEventKeepsItsAttempts(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		a, _, _ := listening(t, s, 5, 10)
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		a, _, _ := recordedAccount(t, s, 5, 10)
 		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_1"}, account.From{}); err != nil {
 			t.Fatal(err)
 		}
 		letter := account.DeadLetter{Webhook: "wh_1", Cliente: 5, Sequence: 1, Marked: true}
 		for letter.Attempts = 1; letter.Attempts <= 2; letter.Attempts++ { // an insert, then an update
 			letter.FirstAttempt = time.UnixMicro(int64(1767530096000000 + letter.Attempts))
-			if err := s.Deliveries.PutDeadLetters(ctx, letters{a.Guard.Hold: {letter}}); err != nil {
+			if err := s.Deliveries.PutDeadLetters(ctx, lettersByHold{a.Guard.Hold: {letter}}); err != nil {
 				t.Fatal(err)
 			}
 			got, err := s.Deliveries.NextMarked(ctx, 5, "wh_1", 0, 10)

@@ -15,28 +15,28 @@ import (
 )
 
 type (
-	cursors = map[*ownership.Hold][]account.Cursor
-	letters = map[*ownership.Hold][]account.DeadLetter
+	cursorsByHold = map[*ownership.Hold][]account.Cursor
+	lettersByHold = map[*ownership.Hold][]account.DeadLetter
 )
 
-// putEvents stores n events of an account, some time apart.
+// putEvents stores n events of an account.
 func putEvents(t *testing.T, a *Account, n int) {
 	t.Helper()
 	for i := range n {
-		if err := a.Log.Put(deadline(t), "e", time.Now(), []byte(fmt.Sprint(i))); err != nil {
+		if err := a.Log.Put(testContext(t), "e", time.Now(), []byte(fmt.Sprint(i))); err != nil {
 			t.Fatal(err)
 		}
 	}
 }
 
-// TestWhereAWebhookBegins checks that a new webhook starts after the existing events, or where it asks to, in the log
-// of each of its clientes.
-func TestWhereAWebhookBegins(t *testing.T) {
+// TestWebhookStartPosition checks that in the log of each of its accounts, a new webhook starts after the existing
+// events, or at the requested position.
+func TestWebhookStartPosition(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		a, _, _ := listening(t, s, 5, 10)
-		b, _, _ := listening(t, s, 6, 10)
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		a, _, _ := recordedAccount(t, s, 5, 10)
+		b, _, _ := recordedAccount(t, s, 6, 10)
 		putEvents(t, a, 2)
 		putEvents(t, b, 1)
 		time.Sleep(2 * time.Millisecond) // let the database's clock advance
@@ -79,17 +79,17 @@ func TestWhereAWebhookBegins(t *testing.T) {
 	})
 }
 
-func TestWebhooksAreChangedAlone(t *testing.T) {
+func TestWebhookChangesAreAtomic(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
+		s, ctx := openStore(t, url, "n1"), testContext(t)
 		w := account.Webhook{ID: "wh_1", URL: "https://hub.example", Events: []string{"*"}, Headers: map[string]string{"a": "b"},
 			Secret: "whsec_", Enabled: true, CreatedAt: time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)}
 		if err := s.Webhooks.PutWebhook(ctx, w, account.From{}); err != nil {
 			t.Fatal(err)
 		}
 		if got, err := s.Webhooks.Webhook(ctx, w.ID); err != nil || !reflect.DeepEqual(got, w) {
-			t.Errorf("%+v, %v", got, err)
+			t.Errorf("got %+v, %v", got, err)
 		}
 		errs := make(chan error, 8)
 		for i := range cap(errs) {
@@ -106,35 +106,35 @@ func TestWebhooksAreChangedAlone(t *testing.T) {
 				t.Error(err)
 			}
 		}
-		refusal := errors.New("no")
+		errRejected := errors.New("no")
 		if _, err := s.Webhooks.ChangeWebhook(ctx, w.ID,
-			func(w *account.Webhook) error { w.URL = ""; return refusal }); !errors.Is(err, refusal) {
-			t.Errorf("a change that is refused: %v", err)
+			func(w *account.Webhook) error { w.URL = ""; return errRejected }); !errors.Is(err, errRejected) {
+			t.Errorf("a rejected change: %v", err)
 		}
 		all, err := s.Webhooks.Webhooks(ctx)
 		if err != nil || len(all) != 1 || len(all[0].Events) != 1+cap(errs) || all[0].URL != w.URL {
-			t.Errorf("%+v, %v", all, err)
+			t.Errorf("got %+v, %v", all, err)
 		}
 		if err := s.Webhooks.DeleteWebhook(ctx, w.ID); err != nil {
 			t.Error(err)
 		}
-		_, lookErr := s.Webhooks.Webhook(ctx, w.ID)
+		_, getErr := s.Webhooks.Webhook(ctx, w.ID)
 		_, changeErr := s.Webhooks.ChangeWebhook(ctx, w.ID, func(*account.Webhook) error { return nil })
-		for _, err := range []error{s.Webhooks.DeleteWebhook(ctx, w.ID), lookErr, changeErr} {
+		for _, err := range []error{s.Webhooks.DeleteWebhook(ctx, w.ID), getErr, changeErr} {
 			if !errors.Is(err, account.ErrNoWebhook) {
-				t.Errorf("one that is gone: %v", err)
+				t.Errorf("a deleted webhook: got %v, want ErrNoWebhook", err)
 			}
 		}
 	})
 }
 
-// TestRule11Deliveries checks invariant B for deliveries: a stale owner moves no cursor.
-func TestRule11Deliveries(t *testing.T) {
+// TestRule11StaleOwnerMovesNoCursor checks invariant B for deliveries: a stale owner moves no cursor.
+func TestRule11StaleOwnerMovesNoCursor(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		a, _, _ := listening(t, s, 5, 10)
-		b, _, _ := listening(t, s, 6, 10)
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		a, _, _ := recordedAccount(t, s, 5, 10)
+		b, _, _ := recordedAccount(t, s, 6, 10)
 		for _, id := range []string{"wh_1", "wh_2"} {
 			if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: id, Enabled: true}, account.From{}); err != nil {
 				t.Fatal(err)
@@ -142,37 +142,37 @@ func TestRule11Deliveries(t *testing.T) {
 		}
 		at := func(want ...int64) {
 			t.Helper()
-			got := column(t, s, "SELECT sequence FROM deliveries ORDER BY cliente, webhook")
-			if !slices.Equal(got, texts64(want)) {
+			got := queryColumn(t, s, "SELECT sequence FROM deliveries ORDER BY cliente, webhook")
+			if !slices.Equal(got, formatInts(want)) {
 				t.Errorf("cursors %v, want %v", got, want)
 			}
 		}
-		deliver := func(of cursors) {
+		deliver := func(positions cursorsByHold) {
 			t.Helper()
-			if err := s.Deliveries.Delivered(ctx, of); err != nil {
+			if err := s.Deliveries.Delivered(ctx, positions); err != nil {
 				t.Error(err)
 			}
 		}
-		deliver(cursors{a.Guard.Hold: {{Webhook: "wh_1", Sequence: 7}, {Webhook: "wh_2", Sequence: 3}},
+		deliver(cursorsByHold{a.Guard.Hold: {{Webhook: "wh_1", Sequence: 7}, {Webhook: "wh_2", Sequence: 3}},
 			b.Guard.Hold: {{Webhook: "wh_1", Sequence: 9}}})
 		at(7, 3, 9, 0)
-		deliver(cursors{a.Guard.Hold: {{Webhook: "wh_1", Sequence: 6}, {Webhook: "wh_gone", Sequence: 3}}}) // must not move back
+		deliver(cursorsByHold{a.Guard.Hold: {{Webhook: "wh_1", Sequence: 6}, {Webhook: "wh_gone", Sequence: 3}}}) // must not move back
 		at(7, 3, 9, 0)
-		a.Guard.Hold.End(ownership.ErrReleased) // the last write comes after the end
-		deliver(cursors{a.Guard.Hold: {{Webhook: "wh_2", Sequence: 4}}})
+		a.Guard.Hold.End(ownership.ErrReleased) // the final write happens after the hold has ended
+		deliver(cursorsByHold{a.Guard.Hold: {{Webhook: "wh_2", Sequence: 4}}})
 		at(7, 4, 9, 0)
 
 		dead := account.DeadLetter{Webhook: "wh_1", Cliente: 5, Sequence: 2, EventID: "evt_1", Tries: 5, Status: 400, Reason: "no"}
 		other := account.DeadLetter{Webhook: "wh_1", Cliente: 6, Sequence: 1, EventID: "evt_2"}
-		if err := s.Deliveries.PutDeadLetters(ctx, letters{a.Guard.Hold: {dead}, b.Guard.Hold: {other}}); err != nil {
+		if err := s.Deliveries.PutDeadLetters(ctx, lettersByHold{a.Guard.Hold: {dead}, b.Guard.Hold: {other}}); err != nil {
 			t.Fatal(err)
 		}
-		own(t, open(t, url, "n2"), 5, 20)
+		acquire(t, openStore(t, url, "n2"), 5, 20)
 		before := dumpTables(t, s)
-		deliver(cursors{a.Guard.Hold: {{Webhook: "wh_2", Sequence: 8}}})
+		deliver(cursorsByHold{a.Guard.Hold: {{Webhook: "wh_2", Sequence: 8}}})
 		dead.Reason = "stale"
-		if err := errors.Join(s.Deliveries.PutDeadLetters(ctx, letters{a.Guard.Hold: {dead}}),
-			s.Deliveries.DropDeadLetters(ctx, letters{a.Guard.Hold: {dead}})); err != nil {
+		if err := errors.Join(s.Deliveries.PutDeadLetters(ctx, lettersByHold{a.Guard.Hold: {dead}}),
+			s.Deliveries.DropDeadLetters(ctx, lettersByHold{a.Guard.Hold: {dead}})); err != nil {
 			t.Error(err)
 		}
 		if after := dumpTables(t, s); after != before {
@@ -181,21 +181,21 @@ func TestRule11Deliveries(t *testing.T) {
 	})
 }
 
-func texts64(list []int64) (texts []string) {
+func formatInts(list []int64) (texts []string) {
 	for _, n := range list {
 		texts = append(texts, fmt.Sprint(n))
 	}
 	return texts
 }
 
-// TestWebhookSaysHowItGoes checks what callers see of a webhook's deliveries: since when it fails, and how many events wait or are dead
-// letters.
-func TestWebhookSaysHowItGoes(t *testing.T) {
+// TestWebhookStatus checks the status that callers see: since when a webhook has been failing, and how many events are
+// pending or dead letters.
+func TestWebhookStatus(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		a, _, _ := listening(t, s, 5, 10)
-		b, _, _ := listening(t, s, 6, 10)
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		a, _, _ := recordedAccount(t, s, 5, 10)
+		b, _, _ := recordedAccount(t, s, 6, 10)
 		all := []account.Webhook{{ID: "wh_all", Events: []string{"*"}},
 			{ID: "wh_5", Cliente: 5, Events: []string{"message", "message.ack"}, Enabled: true},
 			{ID: "wh_none", Cliente: 5, Events: []string{"session.status"}}}
@@ -219,14 +219,16 @@ func TestWebhookSaysHowItGoes(t *testing.T) {
 				got = append(got, w.Waiting, w.Dead)
 			}
 			if !slices.Equal(got, want) {
-				t.Errorf("waiting and dead: %v, want %v", got, want)
+				t.Errorf("pending and dead: got %v, want %v", got, want)
 			}
 		}
 		want(3, 0, 2, 0, 0, 0)
 		retried := account.DeadLetter{Webhook: "wh_5", Cliente: 5, Sequence: 1, EventID: "evt_1", Marked: true}
 		dead := account.DeadLetter{Webhook: "wh_all", Cliente: 6, Sequence: 1, EventID: "evt_2"}
-		err := errors.Join(s.Deliveries.PutDeadLetters(ctx, letters{a.Guard.Hold: {retried}, b.Guard.Hold: {dead}}),
-			s.Deliveries.Delivered(ctx, cursors{a.Guard.Hold: {{Webhook: "wh_5", Sequence: 2}}, b.Guard.Hold: {{Webhook: "wh_all", Sequence: 1}}}))
+		err := errors.Join(s.Deliveries.PutDeadLetters(ctx, lettersByHold{a.Guard.Hold: {retried}, b.Guard.Hold: {dead}}),
+			s.Deliveries.Delivered(ctx, cursorsByHold{
+				a.Guard.Hold: {{Webhook: "wh_5", Sequence: 2}}, b.Guard.Hold: {{Webhook: "wh_all", Sequence: 1}},
+			}))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -238,26 +240,26 @@ func TestWebhookSaysHowItGoes(t *testing.T) {
 
 		since := time.Date(2026, 12, 1, 12, 0, 0, 0, time.UTC)
 		for _, step := range []struct {
-			at     time.Time
-			answer string
-			want   time.Time
+			at       time.Time
+			response string
+			want     time.Time
 		}{{since, "it answered 404", since}, {since.Add(time.Hour), "no answer in time", since}, {time.Time{}, "", time.Time{}}} {
-			if err := s.Webhooks.ReportWebhook(ctx, "wh_5", step.at, step.answer); err != nil {
+			if err := s.Webhooks.ReportWebhook(ctx, "wh_5", step.at, step.response); err != nil {
 				t.Fatal(err)
 			}
-			if w, err := s.Webhooks.Webhook(ctx, "wh_5"); err != nil || !w.FailingSince.Equal(step.want) || w.LastAnswer != step.answer {
-				t.Errorf("%q: since %v, %q, %v", step.answer, w.FailingSince, w.LastAnswer, err)
+			if w, err := s.Webhooks.Webhook(ctx, "wh_5"); err != nil || !w.FailingSince.Equal(step.want) || w.LastAnswer != step.response {
+				t.Errorf("%q: since %v, %q, %v", step.response, w.FailingSince, w.LastAnswer, err)
 			}
 		}
 	})
 }
 
-// TestBacklog checks that an unpaired cliente needs an owner while a webhook has undelivered events.
+// TestBacklog checks that an unpaired account needs an owner while a webhook has undelivered events.
 func TestBacklog(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
-		a, _, _ := listening(t, s, 5, 10)
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		a, _, _ := recordedAccount(t, s, 5, 10)
 		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_1", Enabled: true}, account.From{}); err != nil {
 			t.Fatal(err)
 		}
@@ -268,18 +270,18 @@ func TestBacklog(t *testing.T) {
 				t.Errorf("%s: %v, %v", what, got, err)
 			}
 		}
-		want("it is paired")
+		want("paired")
 		if err := a.Container.Desire(ctx, account.Stopped); err != nil {
 			t.Fatal(err)
 		}
-		want("it is stopped", 5)
+		want("stopped", 5)
 		if err := a.Container.Desire(ctx, account.Running); err != nil {
 			t.Fatal(err)
 		}
 		if err := a.Purge.Forget(ctx, account.Restriction{}); err != nil {
 			t.Fatal(err)
 		}
-		want("it was logged out", 5)
+		want("logged out", 5)
 		pause := func(paused bool) {
 			t.Helper()
 			if _, err := s.Webhooks.ChangeWebhook(ctx, "wh_1", func(w *account.Webhook) error { w.Paused = paused; return nil }); err != nil {
@@ -287,41 +289,41 @@ func TestBacklog(t *testing.T) {
 			}
 		}
 		pause(true)
-		want("nothing is to be delivered now")
+		want("webhook paused")
 		pause(false)
-		if err := s.Deliveries.Delivered(ctx, cursors{a.Guard.Hold: {{Webhook: "wh_1", Sequence: 1}}}); err != nil {
+		if err := s.Deliveries.Delivered(ctx, cursorsByHold{a.Guard.Hold: {{Webhook: "wh_1", Sequence: 1}}}); err != nil {
 			t.Fatal(err)
 		}
 		want("one event is left", 5)
-		if err := s.Deliveries.Delivered(ctx, cursors{a.Guard.Hold: {{Webhook: "wh_1", Sequence: 2}}}); err != nil {
+		if err := s.Deliveries.Delivered(ctx, cursorsByHold{a.Guard.Hold: {{Webhook: "wh_1", Sequence: 2}}}); err != nil {
 			t.Fatal(err)
 		}
 		want("all are delivered")
 		dead := account.DeadLetter{Webhook: "wh_1", Cliente: 5, Sequence: 1, EventID: "evt_1"}
-		if err := s.Deliveries.PutDeadLetters(ctx, letters{a.Guard.Hold: {dead}}); err != nil {
+		if err := s.Deliveries.PutDeadLetters(ctx, lettersByHold{a.Guard.Hold: {dead}}); err != nil {
 			t.Fatal(err)
 		}
-		want("one was given up")
+		want("one dead letter")
 		if _, _, err := s.Deliveries.Redrive(ctx, "wh_1", 0, 0, math.MaxInt64); err != nil {
 			t.Fatal(err)
 		}
-		want("it is to be delivered once more", 5)
+		want("dead letter redriven", 5)
 		if got, err := s.Accounts.Backlog(ctx, 6); err != nil || len(got) != 0 {
-			t.Errorf("another cliente: %v, %v", got, err)
+			t.Errorf("another account: %v, %v", got, err)
 		}
-		if err := s.Deliveries.DropDeadLetters(ctx, letters{a.Guard.Hold: {dead}}); err != nil {
+		if err := s.Deliveries.DropDeadLetters(ctx, lettersByHold{a.Guard.Hold: {dead}}); err != nil {
 			t.Fatal(err)
 		}
-		want("it was delivered")
+		want("dead letter delivered")
 	})
 }
 
-// TestTheReleaseBeforeLeavesCloudWebhooks checks that a node that doesn't know the format cloud finds such a webhook disabled, and that
-// others read it as it was written.
-func TestTheReleaseBeforeLeavesCloudWebhooks(t *testing.T) {
+// TestCloudWebhooksAreDisabledForOlderNodes checks that a node that doesn't know the cloud format sees such a webhook
+// as disabled, and that current nodes read it as it was written.
+func TestCloudWebhooksAreDisabledForOlderNodes(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
+		s, ctx := openStore(t, url, "n1"), testContext(t)
 		for _, w := range []account.Webhook{
 			{ID: "wh_cloud", Format: account.FormatCloud, Enabled: true}, {ID: "wh_event", Format: account.FormatEvent, Enabled: true},
 		} {
@@ -334,10 +336,10 @@ func TestTheReleaseBeforeLeavesCloudWebhooks(t *testing.T) {
 				if err := errors.Join(err, err2); err != nil || changed.Enabled != enabled || read.Enabled != enabled {
 					t.Errorf("%s, %t: changed to %t, and read as %t, %v", w.ID, enabled, changed.Enabled, read.Enabled, err)
 				}
-				var before account.Webhook // has the fields that the release before knows
-				config := column(t, s, "SELECT config FROM webhooks WHERE id = '"+w.ID+"'")[0]
+				var before account.Webhook // decoded as an older node would
+				config := queryColumn(t, s, "SELECT config FROM webhooks WHERE id = '"+w.ID+"'")[0]
 				if err := json.Unmarshal([]byte(config), &before); err != nil || before.Enabled != (enabled && w.ID == "wh_event") {
-					t.Errorf("the release before reads %s, %v", config, err)
+					t.Errorf("an older node reads %s, %v", config, err)
 				}
 			}
 		}

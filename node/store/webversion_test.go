@@ -10,7 +10,7 @@ import (
 func TestWebVersionIsSharedByAllNodes(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := open(t, url, "n1"), deadline(t)
+		s, ctx := openStore(t, url, "n1"), testContext(t)
 		if got, err := s.WebVersions.WebVersion(ctx); got != "" || err != nil {
 			t.Errorf("a new store has %q (%v)", got, err)
 		}
@@ -19,7 +19,7 @@ func TestWebVersionIsSharedByAllNodes(t *testing.T) {
 			s.WebVersions.PutWebVersion(ctx, version)); err != nil {
 			t.Fatal(err)
 		}
-		if got, err := open(t, url, "n2").WebVersions.WebVersion(ctx); got != version || err != nil {
+		if got, err := openStore(t, url, "n2").WebVersions.WebVersion(ctx); got != version || err != nil {
 			t.Errorf("another node reads %q (%v), want %s", got, err, version)
 		}
 	})
