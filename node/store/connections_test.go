@@ -1,11 +1,19 @@
 package store
 
 import (
+	"context"
+	"errors"
+	"net/url"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
+	"time"
 
+	"session-manager/node/account"
 	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
+	"session-manager/node/store/database"
 )
 
 // asRole creates a role with the given settings. It returns a store opened as superuser, and the URL for the new role.
@@ -99,4 +107,108 @@ func testOtherNodesAreListed(t *testing.T, url string) {
 		}
 		return len(got) == 0
 	})
+}
+
+// TestSlowConnectIsAwaited checks that a statement waits, up to its own timeout, for a server that is slow to accept
+// connections.
+func TestSlowConnectIsAwaited(t *testing.T) {
+	t.Parallel()
+	ctx := testContext(t)
+	server, url := startPrivateServer(t)
+	db, err := database.Open(ctx, database.Config{URL: url})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer db.Close()
+	if err := server.Pause(); err != nil {
+		t.Fatal(err)
+	}
+	opened := make(chan error, 1)
+	go func() { opened <- db.PingContext(ctx) }()
+	select {
+	case err = <-opened:
+		t.Errorf("the ping returned before its own timeout: %v", err)
+	case <-time.After(database.HostTimeout + database.HostTimeout/4):
+	}
+	if err := server.Resume(); err != nil {
+		t.Fatal(err)
+	}
+	if err == nil {
+		err = <-opened
+	}
+	if err != nil {
+		t.Error(err)
+	}
+}
+
+// TestOpenWithOneConnection checks that a limit of one connection works, although migrations need a second one.
+func TestOpenWithOneConnection(t *testing.T) {
+	t.Parallel()
+	s, err := Open(testContext(t), Config{URL: databases.URL(t), Log: discardLogger, MaxConns: 1})
+	if err != nil {
+		t.Fatal(err)
+	}
+	_ = s.Close()
+}
+
+// TestTooManyConnections checks that the error for too few connections says what to do.
+func TestTooManyConnections(t *testing.T) {
+	t.Parallel()
+	ctx := testContext(t)
+	address, err := url.Parse(newPostgres(t))
+	if err != nil {
+		t.Fatal(err)
+	}
+	admin := openStore(t, address.String(), "admin")
+	role := newRoleName()
+	for _, statement := range []string{"CREATE ROLE " + role + " LOGIN CONNECTION LIMIT 1",
+		"GRANT ALL ON ALL TABLES IN SCHEMA public TO " + role} {
+		if _, err := admin.DB.Exec(ctx, statement); err != nil {
+			t.Fatal(err)
+		}
+	}
+	address.User = url.User(role)
+	s, err := Open(ctx, Config{URL: address.String(), Log: discardLogger}) // needs one connection for statements and one for polls
+	if err == nil {
+		_ = s.Close()
+	}
+	if !errors.Is(err, account.ErrStoreUnavailable) || !strings.Contains(err.Error(), "--store-connections") {
+		t.Errorf("got %v, want ErrStoreUnavailable with a hint", err)
+	}
+}
+
+// TestConnectionPoolIsFair checks that callers get scarce connections in order of arrival. Otherwise some would wait
+// longer than the statement timeout.
+func TestConnectionPoolIsFair(t *testing.T) {
+	// Not parallel: other tests would delay some of its goroutines more than others.
+	ctx := testContext(t)
+	s, err := Open(ctx, Config{URL: newPostgres(t), Log: discardLogger, MaxConns: 2})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.Close()
+	const rounds = 20
+	var done [50]atomic.Int64
+	var callers sync.WaitGroup
+	running, stop := context.WithCancel(ctx)
+	defer stop()
+	for i := range done {
+		callers.Go(func() {
+			for running.Err() == nil {
+				if _, err := s.DB.Exec(ctx, "SELECT pg_sleep(0.001)"); err != nil {
+					t.Error(err)
+					stop()
+				}
+				if done[i].Add(1) == rounds {
+					stop()
+				}
+			}
+		})
+	}
+	callers.Wait()
+	for i := range done {
+		if n := done[i].Load(); n < rounds/2 {
+			t.Errorf("one caller ran %d statements while another ran %d", n, rounds)
+		}
+	}
 }

@@ -48,3 +48,30 @@ func TestPreKeyIDsSkipALateCommit(t *testing.T) {
 		}
 	})
 }
+
+func TestPreKeyIDsContinue(t *testing.T) {
+	t.Parallel()
+	onBoth(t, func(t *testing.T, url string) {
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		_, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
+		list, err := device.PreKeys.GetOrGenPreKeys(ctx, 812)
+		if err != nil || len(list) != 812 || list[0].KeyID != 1 || list[811].KeyID != 812 {
+			t.Fatalf("%d keys, %v", len(list), err)
+		}
+		again, err := device.PreKeys.GetOrGenPreKeys(ctx, 812)
+		if err != nil || len(again) != 812 {
+			t.Fatalf("%d keys again, %v", len(again), err)
+		}
+		for i := range list {
+			if again[i].KeyID != list[i].KeyID || *again[i].Priv != *list[i].Priv || *again[i].Pub != *list[i].Pub {
+				t.Fatalf("key %d changed when it was stored", list[i].KeyID)
+			}
+		}
+		if err := device.PreKeys.MarkPreKeysAsUploaded(ctx, 812); err != nil {
+			t.Fatal(err)
+		}
+		if one, err := device.PreKeys.GenOnePreKey(ctx); err != nil || one.KeyID != 813 {
+			t.Errorf("got %+v, %v", one, err)
+		}
+	})
+}

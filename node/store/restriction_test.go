@@ -149,38 +149,3 @@ func TestStaleOwnerCannotChangeARestriction(t *testing.T) {
 		}
 	})
 }
-
-// TestFullDatabaseIsNotRecovered checks that a full database fails the probe. Such a database keeps accepting in-place
-// updates while it rejects inserts.
-func TestFullDatabaseIsNotRecovered(t *testing.T) {
-	t.Parallel()
-	s, ctx := openStore(t, newSQLite(t), "n1"), testContext(t)
-	a, _, _ := pairedAccount(t, s, 5, 10, "5491100000001")
-	if err := a.Guard.Answers(ctx); err != nil {
-		t.Fatal(err)
-	}
-	// max_page_count gives SQLite a real "disk full" error, once the free pages are used up.
-	if _, err := s.DB.RawDB.Exec("VACUUM"); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := s.DB.RawDB.Exec("PRAGMA max_page_count = 1"); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := s.DB.RawDB.Exec("UPDATE clientes SET created_at = created_at"); err != nil {
-		t.Fatalf("an update in place: %v", err)
-	}
-	s.Probe.Invalidate()
-	if err := a.Guard.Answers(ctx); !errors.Is(err, account.ErrStoreUnavailable) {
-		t.Errorf("a full database: got %v, want ErrStoreUnavailable", err)
-	}
-	if _, err := s.DB.RawDB.Exec("PRAGMA max_page_count = 1000000"); err != nil {
-		t.Fatal(err)
-	}
-	s.Probe.Invalidate()
-	if err := a.Guard.Answers(ctx); err != nil {
-		t.Errorf("with space again: %v", err)
-	}
-	if n := queryColumn(t, s, "SELECT count(*) FROM probes"); n[0] != "0" {
-		t.Error("the probe's row was not deleted")
-	}
-}

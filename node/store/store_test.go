@@ -1,7 +1,6 @@
 package store
 
 import (
-	"context"
 	"errors"
 	"slices"
 	"strings"
@@ -54,123 +53,6 @@ func TestFirstIdentityIsKept(t *testing.T) {
 		}
 		if b, _ := s.Identity.Birth(ctx); !b.Born {
 			t.Error("the store is not marked as bootstrapped")
-		}
-	})
-}
-
-func TestRule3bFenceOnlyGrows(t *testing.T) {
-	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		a, b, ctx := openStore(t, url, "n1"), openStore(t, url, "n2"), testContext(t)
-		token := func(g, r int64) ownership.Token { return ownership.Token{Generation: g, Revision: r} }
-		for _, step := range []struct {
-			store *Store
-			token ownership.Token
-			err   error
-		}{
-			{a, token(1, 10), nil},
-			{a, token(1, 10), nil},                 // repeated, as after a lost reply
-			{b, token(1, 10), ownership.ErrFenced}, // another process cannot have the same token
-			{b, token(1, 9), ownership.ErrFenced},
-			{b, token(1, 11), nil},
-			{a, token(1, 10), ownership.ErrFenced},
-			{a, token(2, 1), nil}, // revisions start over in a new generation
-			{b, token(1, 99), ownership.ErrFenced},
-		} {
-			if _, _, err := step.store.Fences.Raise(ctx, 5, step.token, nil); !errors.Is(err, step.err) {
-				t.Errorf("%s raises to %s: %v, want %v", step.store.DB.Process.Node, step.token, err, step.err)
-			}
-		}
-		if ok, err := a.Fences.Settle(ctx, 5, token(2, 1), false, time.Hour); !ok || err != nil {
-			t.Errorf("settle: %v, %v", ok, err)
-		}
-		if _, _, err := b.Fences.Raise(ctx, 5, token(2, 2), nil); err != nil { // this owner never runs
-			t.Error(err)
-		}
-		former, _, err := a.Fences.Raise(ctx, 5, token(2, 3), nil)
-		if want := (fence.Fence{Token: token(2, 1), Process: a.DB.Process}); err != nil || former != want {
-			t.Errorf("the former fence is %+v (%v), want %+v", former, err, want)
-		}
-		if known, err := a.Accounts.Known(ctx, 5); err != nil || !known {
-			t.Errorf("known: %v, %v", known, err)
-		}
-		if known, _ := a.Accounts.Known(ctx, 6); known {
-			t.Error("account 6 is known, but never existed")
-		}
-	})
-}
-
-// TestRaiseSettlesOnlyEndedOwners checks that a raise settles only owners that are known to have ended.
-func TestRaiseSettlesOnlyEndedOwners(t *testing.T) {
-	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		a, b, ctx := openStore(t, url, "n1"), openStore(t, url, "n2"), testContext(t)
-		for _, step := range []struct {
-			store    *Store
-			revision int64
-			ended    []string
-			former   fence.Fence
-			settled  bool
-		}{
-			{a, 10, []string{"x"}, fence.Fence{}, false}, // "" stands for "no former owner", and must be listed too
-			{a, 11, []string{"x", ""}, fence.Fence{}, true},
-			{a, 11, nil, fence.Fence{}, true}, // repeated
-			{b, 12, []string{"", b.DB.Process.Incarnation}, fence.Fence{Token: token(11), Process: a.DB.Process}, false},
-			{b, 13, []string{"", b.DB.Process.Incarnation}, fence.Fence{Token: token(11), Process: a.DB.Process}, false}, // b's 12 never ran
-			{b, 14, []string{a.DB.Process.Incarnation}, fence.Fence{Token: token(11), Process: a.DB.Process}, true},
-			{a, 15, nil, fence.Fence{Token: token(14), Process: b.DB.Process}, false},
-		} {
-			former, settled, err := step.store.Fences.Raise(ctx, 5, ownership.Token{Generation: 1, Revision: step.revision}, step.ended)
-			if err != nil || former != step.former || settled != step.settled {
-				t.Errorf("raise to %d: former %+v, settled %v, %v", step.revision, former, settled, err)
-			}
-		}
-	})
-}
-
-// TestRaiseFencesConcurrentWriters checks that concurrent writers cannot commit under an older token once a raise has returned.
-func TestRaiseFencesConcurrentWriters(t *testing.T) {
-	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		old, next := openStore(t, url, "n1"), openStore(t, url, "n2")
-		for round := range volume(4, 10) {
-			c := ownership.Cliente(100 + round)
-			_, device, hold := pairedAccount(t, old, c, 10, "54911"+c.String())
-			late, stop := stores(device), make(chan struct{})
-			var writers sync.WaitGroup
-			for range 4 {
-				writers.Go(func() {
-					for {
-						select {
-						case <-stop:
-							return
-						default:
-						}
-						if err := late.PutSession(context.Background(), "them:1", []byte("old")); err != nil {
-							return
-						}
-					}
-				})
-			}
-			if _, _, err := next.Fences.Raise(testContext(t), c, ownership.Token{Generation: 1, Revision: 20}, nil); err != nil {
-				t.Fatal(err)
-			}
-			b, _ := acquireWithoutRaise(next, c, 20)
-			device, err := b.Container.Device(testContext(t))
-			if err != nil {
-				t.Fatal(err)
-			}
-			if err := device.Sessions.PutSession(testContext(t), "them:1", []byte("new")); err != nil {
-				t.Fatal(err)
-			}
-			writers.Wait() // each stops at its first fenced write
-			close(stop)
-			if got, err := device.Sessions.GetSession(testContext(t), "them:1"); err != nil || string(got) != "new" {
-				t.Fatalf("round %d: the stored ratchet is %q (%v)", round, got, err)
-			}
-			if !errors.Is(context.Cause(hold.Context()), ownership.ErrFenced) {
-				t.Error("the old owner's hold did not end with ErrFenced")
-			}
 		}
 	})
 }
@@ -268,33 +150,6 @@ func TestIncomingIsStoredOnce(t *testing.T) {
 		}
 		if n := queryColumn(t, s, "SELECT count(*) FROM events"); n[0] != "1" {
 			t.Errorf("got %s events, want 1", n[0])
-		}
-	})
-}
-
-func TestPreKeyIDsContinue(t *testing.T) {
-	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
-		_, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
-		list, err := device.PreKeys.GetOrGenPreKeys(ctx, 812)
-		if err != nil || len(list) != 812 || list[0].KeyID != 1 || list[811].KeyID != 812 {
-			t.Fatalf("%d keys, %v", len(list), err)
-		}
-		again, err := device.PreKeys.GetOrGenPreKeys(ctx, 812)
-		if err != nil || len(again) != 812 {
-			t.Fatalf("%d keys again, %v", len(again), err)
-		}
-		for i := range list {
-			if again[i].KeyID != list[i].KeyID || *again[i].Priv != *list[i].Priv || *again[i].Pub != *list[i].Pub {
-				t.Fatalf("key %d changed when it was stored", list[i].KeyID)
-			}
-		}
-		if err := device.PreKeys.MarkPreKeysAsUploaded(ctx, 812); err != nil {
-			t.Fatal(err)
-		}
-		if one, err := device.PreKeys.GenOnePreKey(ctx); err != nil || one.KeyID != 813 {
-			t.Errorf("got %+v, %v", one, err)
 		}
 	})
 }

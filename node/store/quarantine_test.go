@@ -114,7 +114,7 @@ func TestPanicInAGroupCommitReachesItsCaller(t *testing.T) {
 	a, _ := acquire(t, s, 5, 10)
 	other, _ := acquire(t, s, 6, 11)
 	defer func() {
-		if r := fmt.Sprint(recover()); !strings.Contains(r, "poison") || !strings.Contains(r, "crashes_test.go") {
+		if r := fmt.Sprint(recover()); !strings.Contains(r, "poison") || !strings.Contains(r, "quarantine_test.go") {
 			t.Errorf("recovered: %s", r)
 		}
 		if err := other.Guard.RunInGroup(testContext(t), func(ctx context.Context) error { return nil }); err != nil {
