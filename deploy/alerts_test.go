@@ -11,6 +11,7 @@ import (
 
 // The alerting rules must be valid and pass their promtool unit tests.
 func TestAlerts(t *testing.T) {
+	t.Parallel()
 	if _, err := exec.LookPath("promtool"); err != nil {
 		t.Fatal("promtool is not installed: deploy/install.sh promtool")
 	}

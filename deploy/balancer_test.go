@@ -131,6 +131,7 @@ func roundTrip(addr, method, path string) (int, string) {
 }
 
 func TestBalancersForwardLargeUploads(t *testing.T) {
+	t.Parallel()
 	for _, program := range []string{"haproxy", "nginx"} {
 		t.Run(program, func(t *testing.T) {
 			t.Parallel()
@@ -204,6 +205,7 @@ func write(t *testing.T, file, text string) {
 }
 
 func TestBalancersRetryReadsFromHungNode(t *testing.T) {
+	t.Parallel()
 	for _, program := range []string{"haproxy", "nginx"} {
 		t.Run(program, func(t *testing.T) {
 			t.Parallel()
@@ -237,6 +239,7 @@ func TestHAProxyAbortsSendsToHungNode(t *testing.T) {
 
 // A write that reached a node may have taken effect even if the connection broke, so a balancer must not retry it.
 func TestBalancersDoNotRetryWrites(t *testing.T) {
+	t.Parallel()
 	for _, program := range []string{"haproxy", "nginx"} {
 		for _, request := range []string{"POST /chats/1/presence", "PUT /chats/1/presence", "PATCH /chats/1/presence", "DELETE /chats/1/presence",
 			"POST /51/messages", "DELETE /v22.0/51/subscribed_apps"} {

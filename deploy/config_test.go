@@ -8,6 +8,7 @@ import (
 
 // Every commented-out setting in session-manager.yaml must be a valid flag.
 func TestSampleConfigContainsOnlyValidFlags(t *testing.T) {
+	t.Parallel()
 	file := t.TempDir() + "/session-manager.yaml"
 	commented := regexp.MustCompile(`(?m)^#([a-z-]+: )`)
 	sample := read(t, "session-manager.yaml")

@@ -12,6 +12,7 @@ import (
 // The "secrets" service must generate every secret that the containers mount, so that users need only Docker. The test
 // runs the service's entry point on the host.
 func TestComposeGeneratesAllSecrets(t *testing.T) {
+	t.Parallel()
 	var compose struct {
 		Secrets  map[string]struct{ File string }
 		Services map[string]struct {

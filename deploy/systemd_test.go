@@ -25,6 +25,7 @@ const serviceUser = 61184
 // The unit's command must start as an unprivileged user with only systemd's copies of the root-only configuration and
 // secrets. The test imitates systemd, which may not be running.
 func TestUnitReadsItsSecrets(t *testing.T) {
+	t.Parallel()
 	dir, err := os.MkdirTemp("", "unit-") // t.TempDir is not accessible to other users
 	must(t, err)
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })

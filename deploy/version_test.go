@@ -9,6 +9,7 @@ import (
 
 // version.sh must derive the version from the changelog, in a clone without tags as well as in a source archive.
 func TestVersionComesFromChangelog(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	run := func(workDir, name string, args ...string) string {
 		t.Helper()
