@@ -77,7 +77,8 @@ func startPod(t *testing.T, podIP string) {
 	}
 	p := process.New(process.Spec{
 		Name: "node", Path: built.Dir(t) + "/session-manager", Args: node.Args, Log: dir + "/log",
-		Env: append(env, "SESSION_MANAGER_WHATSAPP_ENDPOINT=ws://127.0.0.1:1/ws/chat", "SESSION_MANAGER_WHATSAPP_ROOT_KEY="+strings.Repeat("07", 32)),
+		Env: append(env, "SESSION_MANAGER_WHATSAPP_ENDPOINT=ws://127.0.0.1:1/ws/chat",
+			"SESSION_MANAGER_WHATSAPP_ROOT_KEY="+strings.Repeat("07", 32)),
 		Ready: func(context.Context, string) (bool, error) {
 			code, _ := roundTrip(net.JoinHostPort(podIP, "3001"), http.MethodGet, "/livez")
 			return code == http.StatusOK, nil

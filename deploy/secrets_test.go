@@ -22,7 +22,8 @@ func TestComposeGeneratesAllSecrets(t *testing.T) {
 	}
 	must(t, yaml.Unmarshal([]byte(read(t, "../docker-compose.yml")), &compose))
 	service := compose.Services["secrets"]
-	if service.Build.Target != "build" || len(service.Volumes) != 1 || service.Volumes[0] != "./deploy:/deploy" || len(service.Entrypoint) == 0 {
+	if service.Build.Target != "build" || len(service.Volumes) != 1 || service.Volumes[0] != "./deploy:/deploy" ||
+		len(service.Entrypoint) == 0 {
 		t.Fatalf("unexpected secrets service: %+v", service)
 	}
 	root := t.TempDir()

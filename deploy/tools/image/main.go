@@ -80,7 +80,8 @@ func (s stage) build(programs, arch string, created time.Time) (v1.Image, error)
 	if err != nil {
 		return nil, err
 	}
-	image, err := mutate.ConfigFile(empty.Image, &v1.ConfigFile{Architecture: arch, OS: "linux", Created: v1.Time{Time: created}, Config: s.config,
+	image, err := mutate.ConfigFile(empty.Image, &v1.ConfigFile{Architecture: arch, OS: "linux", Created: v1.Time{Time: created},
+		Config: s.config,
 		RootFS: v1.RootFS{Type: "layers"}})
 	if err != nil {
 		return nil, err
