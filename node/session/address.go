@@ -2,8 +2,8 @@ package session
 
 import "session-manager/node/session/internal/addr"
 
-// ParsePerson returns the JID of the person that a phone number or a JID names. It rejects groups.
+// ParsePerson returns the JID for a person's phone number or JID. It rejects groups.
 func ParsePerson(text string) (string, error) { return addr.ParsePerson(text) }
 
-// ParseChat returns the JIDs under which the event log may have the chat that a phone number or a JID names.
+// ParseChat returns the JIDs under which the event log may store a chat, given its phone number or JID.
 func ParseChat(text string) ([]string, error) { return addr.ParseChat(text) }

@@ -13,10 +13,10 @@ import (
 	"session-manager/node/payload"
 )
 
-func (m *memory) RingingCall(_ context.Context, id string) ([]byte, error) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	for _, e := range slices.Backward(m.log) {
+func (acct *fakeAccount) RingingCall(_ context.Context, id string) ([]byte, error) {
+	acct.mu.Lock()
+	defer acct.mu.Unlock()
+	for _, e := range slices.Backward(acct.log) {
 		var call struct{ ID string }
 		if _ = json.Unmarshal(e.Payload, &call); call.ID != id {
 			continue
@@ -29,28 +29,28 @@ func (m *memory) RingingCall(_ context.Context, id string) ([]byte, error) {
 	return nil, account.ErrNoCall
 }
 
-// ring has somebody call the account, and waits until that is an event.
-func (w *world) ring(m *memory, from string, c phone.Calling) (id string) {
-	w.t.Helper()
-	before := m.events()
+// ring makes a phone call the account, and waits for the event.
+func (fx *fixture) ring(acct *fakeAccount, from string, c phone.Calling) (id string) {
+	fx.t.Helper()
+	before := acct.eventCount()
 	if c.To == "" {
 		c.To = mine
 	}
-	call, err := w.emu.Call(from, c)
+	call, err := fx.emu.Call(from, c)
 	if err != nil {
-		w.t.Fatal(err)
+		fx.t.Fatal(err)
 	}
-	if received := w.happened(m, before, account.EventCall); received["id"] != call.ID {
-		w.t.Fatalf("%v instead of call %s", received, call.ID)
+	if received := fx.waitEvent(acct, before, account.EventCall); received["id"] != call.ID {
+		fx.t.Fatalf("got event %v, want call %s", received, call.ID)
 	}
 	return call.ID
 }
 
-// ends returns why calls have ended, in order.
-func (m *memory) ends() (reasons []string) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	for _, e := range m.log {
+// callEndReasons returns the reasons of all call.ended events, in order.
+func (acct *fakeAccount) callEndReasons() (reasons []string) {
+	acct.mu.Lock()
+	defer acct.mu.Unlock()
+	for _, e := range acct.log {
 		var end struct{ Reason string }
 		if e.Name == account.EventCallEnded && json.Unmarshal(e.Payload, &end) == nil {
 			reasons = append(reasons, end.Reason)
@@ -59,16 +59,16 @@ func (m *memory) ends() (reasons []string) {
 	return reasons
 }
 
-// A call ends once for the account: nobody has taken it, or the phone has taken or refused it, or a caller of the API has rejected it. One
-// from WhatsApp Web rings on after that.
-func TestHowCallsEnd(t *testing.T) {
+// Each call has exactly one call.ended event, whether it is missed, answered or declined on the phone, or rejected
+// through the API. A call from WhatsApp Web keeps ringing after it is rejected.
+func TestCallEndReasons(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	m := newMemory(t)
-	s := w.pair(m)
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
 	reject := func(id string) error { return s.Do(t.Context(), &account.RejectCall{ID: id}) }
 	hangUp := func(who string) func(string) error {
-		return func(id string) error { _, err := w.emu.HangUp(who, phone.Calling{ID: id}); return err }
+		return func(id string) error { _, err := fx.emu.HangUp(who, phone.Calling{ID: id}); return err }
 	}
 	var want []string
 	var last string
@@ -80,150 +80,150 @@ func TestHowCallsEnd(t *testing.T) {
 	}{
 		{"the caller hangs up", phone.Calling{Video: true}, hangUp(friend), "missed"},
 		{"the caller gives up", phone.Calling{Seconds: 1}, func(string) error { return nil }, "missed"},
-		{"the phone takes it", phone.Calling{},
-			func(id string) error { _, err := w.emu.PickUp(mine, phone.Calling{ID: id}); return err }, "answered"},
-		{"the phone refuses it", phone.Calling{}, hangUp(mine), "rejected"},
-		{"it is rejected", phone.Calling{}, reject, "rejected"},
-		{"it is rejected, and rings on", phone.Calling{Web: true}, reject, "rejected"},
+		{"the phone answers", phone.Calling{},
+			func(id string) error { _, err := fx.emu.PickUp(mine, phone.Calling{ID: id}); return err }, "answered"},
+		{"the phone declines", phone.Calling{}, hangUp(mine), "rejected"},
+		{"rejected through the API", phone.Calling{}, reject, "rejected"},
+		{"rejected through the API, and keeps ringing", phone.Calling{Web: true}, reject, "rejected"},
 	} {
-		before, id := m.events(), w.ring(m, friend, c.call)
+		before, id := acct.eventCount(), fx.ring(acct, friend, c.call)
 		if err := c.do(id); err != nil {
 			t.Fatalf("%s: %v", c.name, err)
 		}
-		end := w.happened(m, before, account.EventCallEnded)
+		end := fx.waitEvent(acct, before, account.EventCallEnded)
 		if end["id"] != id || end["reason"] != c.reason || end["missed"] != (c.reason == "missed") || end["phone"] != friend ||
 			end["chat"] != friend+"@s.whatsapp.net" || end["video"] != c.call.Video {
 			t.Errorf("%s: %v", c.name, end)
 		}
 		if err := reject(id); !errors.Is(err, account.ErrNoCall) {
-			t.Errorf("%s, and is rejected again: %v", c.name, err)
+			t.Errorf("%s: rejecting the ended call: got %v, want ErrNoCall", c.name, err)
 		}
 		want, last = append(want, c.reason), id
 	}
 	if err := hangUp(friend)(last); err != nil {
 		t.Fatal(err)
 	}
-	w.settle(s)
-	if got := m.ends(); !slices.Equal(got, want) {
-		t.Errorf("calls have ended by %q, want %q", got, want)
+	fx.waitDrained(s)
+	if got := acct.callEndReasons(); !slices.Equal(got, want) {
+		t.Errorf("end reasons: got %q, want %q", got, want)
 	}
 	if err := reject("NOBODY"); !errors.Is(err, account.ErrNoCall) {
-		t.Errorf("a call that there never was: %v", err)
+		t.Errorf("rejecting an unknown call: got %v, want ErrNoCall", err)
 	}
 }
 
-// settle waits until the session has handled all that WhatsApp has sent so far.
-func (w *world) settle(s *Session) {
-	w.t.Helper()
-	w.eventually("the queue to be empty", func() bool { return w.emu.Devices()[0].Queued == 0 })
+// waitDrained waits until the session has acknowledged everything that WhatsApp has sent.
+func (fx *fixture) waitDrained(s *Session) {
+	fx.t.Helper()
+	fx.eventually("the queue to be empty", func() bool { return fx.emu.Devices()[0].Queued == 0 })
 }
 
-// The next owner rejects a call that its predecessor was offered. A call that was over before it came is missed, and one that still rings
-// then is rejected as the settings say.
-func TestCallsOverAFailover(t *testing.T) {
+// The next owner can reject a call that was offered to its predecessor. A call that ended while the account was offline
+// is missed, and one that is still ringing is rejected according to the settings.
+func TestCallsSurviveFailover(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	m := newMemory(t)
-	s := w.pair(m)
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
 	restart := func() {
 		t.Helper()
-		s = w.start(m)
-		w.waitFor(s, account.Ready)
+		s = fx.start(acct)
+		fx.waitState(s, account.Ready)
 	}
-	id := w.ring(m, friend, phone.Calling{Video: true})
+	id := fx.ring(acct, friend, phone.Calling{Video: true})
 	stopNow(t, s)
 	restart()
 	if err := s.Do(t.Context(), &account.RejectCall{ID: id}); err != nil {
 		t.Fatal(err)
 	}
-	if end := w.happened(m, 0, account.EventCallEnded); end["reason"] != "rejected" || end["video"] != true {
-		t.Errorf("it has ended as %v", end)
+	if end := fx.waitEvent(acct, 0, account.EventCallEnded); end["reason"] != "rejected" || end["video"] != true {
+		t.Errorf("got %v, want a rejected video call", end)
 	}
 
 	stopNow(t, s)
-	m.mu.Lock()
-	m.set.RejectCalls, m.set.RejectCallsText = true, "Escribinos, por favor"
-	m.mu.Unlock()
-	over, err := w.emu.Call(friend, phone.Calling{To: mine})
+	acct.mu.Lock()
+	acct.settings.RejectCalls, acct.settings.RejectCallsText = true, "Escribinos, por favor"
+	acct.mu.Unlock()
+	ended, err := fx.emu.Call(friend, phone.Calling{To: mine})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := w.emu.HangUp(friend, phone.Calling{ID: over.ID}); err != nil {
+	if _, err := fx.emu.HangUp(friend, phone.Calling{ID: ended.ID}); err != nil {
 		t.Fatal(err)
 	}
-	rings, err := w.emu.Call(friend, phone.Calling{To: mine})
+	ringing, err := fx.emu.Call(friend, phone.Calling{To: mine})
 	if err != nil {
 		t.Fatal(err)
 	}
 	restart()
-	w.eventually("both calls to end", func() bool { return len(m.ends()) == 3 })
-	if got := m.ends(); !slices.Equal(got, []string{"rejected", "missed", "rejected"}) {
-		t.Errorf("calls have ended by %q", got)
+	fx.eventually("both calls to end", func() bool { return len(acct.callEndReasons()) == 3 })
+	if got := acct.callEndReasons(); !slices.Equal(got, []string{"rejected", "missed", "rejected"}) {
+		t.Errorf("end reasons: got %q, want rejected, missed, rejected", got)
 	}
-	w.eventually("WhatsApp to hear that", func() bool {
-		calls, err := w.emu.Calls(friend)
-		return err == nil && calls[len(calls)-1].ID == rings.ID && calls[len(calls)-1].State == "rejected"
+	fx.eventually("WhatsApp to receive the rejection", func() bool {
+		calls, err := fx.emu.Calls(friend)
+		return err == nil && calls[len(calls)-1].ID == ringing.ID && calls[len(calls)-1].State == "rejected"
 	})
-	w.eventually("the text", func() bool { return len(w.inbox(friend)) == 1 })
+	fx.eventually("the text", func() bool { return len(fx.inbox(friend)) == 1 })
 }
 
-// If WhatsApp never says how a call has ended, it is missed once no call can ring for so long.
-func TestACallOfWhichNothingIsHeard(t *testing.T) {
+// If WhatsApp never reports the end of a call, the call counts as missed after the longest possible ring time.
+func TestCallWithoutEndExpiresAsMissed(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	m := newMemory(t)
-	s := w.pair(m)
-	id := w.ring(m, friend, phone.Calling{})
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
+	id := fx.ring(acct, friend, phone.Calling{})
 	s.calls.Expire(id)
 	s.calls.Expire(id)
-	if got := m.ends(); !slices.Equal(got, []string{"missed"}) {
-		t.Errorf("it has ended by %q", got)
+	if got := acct.callEndReasons(); !slices.Equal(got, []string{"missed"}) {
+		t.Errorf("end reasons: got %q, want missed", got)
 	}
 }
 
-// Who was rejected by the settings gets one text an hour, if one is set. Who has called a group gets none.
+// An automatically rejected caller gets the configured text at most once an hour. Callers of a group get none.
 func TestRejectedCallersGetAText(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	m := newMemory(t)
-	s := w.pair(m)
-	third := addPhone(t, w, "5491100000003")
-	group := w.ofTwo()
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
+	third := addPhone(t, fx, "5491100000003")
+	group := fx.addFriendsGroup()
 	set := func(text string) {
-		m.mu.Lock()
-		defer m.mu.Unlock()
-		m.set.RejectCalls, m.set.RejectCallsText = true, text
+		acct.mu.Lock()
+		defer acct.mu.Unlock()
+		acct.settings.RejectCalls, acct.settings.RejectCallsText = true, text
 	}
 	rejected := func(from string, c phone.Calling) {
 		t.Helper()
-		n := len(m.ends())
-		w.ring(m, from, c)
-		w.eventually("the call to be rejected", func() bool { return len(m.ends()) == n+1 })
+		n := len(acct.callEndReasons())
+		fx.ring(acct, from, c)
+		fx.eventually("the call to be rejected", func() bool { return len(acct.callEndReasons()) == n+1 })
 	}
 	set("")
 	rejected(third, phone.Calling{})
 	set("Escribinos, por favor")
 	rejected(friend, phone.Calling{To: group})
 	rejected(friend, phone.Calling{})
-	w.eventually("the text", func() bool { return len(w.inbox(friend)) == 1 })
+	fx.eventually("the text", func() bool { return len(fx.inbox(friend)) == 1 })
 	rejected(friend, phone.Calling{})
 	rejected(third, phone.Calling{})
-	w.eventually("the other's text", func() bool { return len(w.inbox(third)) == 1 })
-	if inbox := w.inbox(friend); len(inbox) != 1 || inbox[0].Text != "Escribinos, por favor" {
-		t.Errorf("who has called twice got %+v", inbox)
+	fx.eventually("the other caller's text", func() bool { return len(fx.inbox(third)) == 1 })
+	if inbox := fx.inbox(friend); len(inbox) != 1 || inbox[0].Text != "Escribinos, por favor" {
+		t.Errorf("after two calls, the caller has %+v, want one text", inbox)
 	}
-	c := m.call(t, w.ring(m, friend, phone.Calling{}))
+	c := acct.call(t, fx.ring(acct, friend, phone.Calling{}))
 	c.At = time.Now().Add(61 * time.Minute).UTC().Format(time.RFC3339)
 	s.calls.Reply(&c, "Escribinos, por favor")
-	w.eventually("another text after an hour", func() bool { return len(w.inbox(friend)) == 2 })
+	fx.eventually("another text after an hour", func() bool { return len(fx.inbox(friend)) == 2 })
 }
 
 // call returns the call with an ID, as its call.received event describes it.
-func (m *memory) call(t *testing.T, id string) payload.Call {
+func (acct *fakeAccount) call(t *testing.T, id string) payload.Call {
 	t.Helper()
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	for _, in := range m.incoming {
+	acct.mu.Lock()
+	defer acct.mu.Unlock()
+	for _, in := range acct.incoming {
 		if c, err := payload.ParseCall(in.JSON); err == nil && in.Event == account.EventCall && in.MessageID == id {
 			return c
 		}

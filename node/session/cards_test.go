@@ -12,14 +12,14 @@ func vCard(lines ...string) string {
 	return "BEGIN:VCARD\r\n" + strings.Join(lines, "\r\n") + "\r\nEND:VCARD\r\n"
 }
 
-// Exported cards arrive with their names, and each card of a file is a contact of its own.
+// Exported cards arrive with their names, and each card in a file becomes a separate contact.
 func TestExportedCardsArriveWithTheirNames(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	s := w.pair(newMemory(t))
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
 	android := vCard("VERSION:2.1", "FN;CHARSET=UTF-8;ENCODING=QUOTED-PRINTABLE:Jos=C3=", "=A9", "TEL;CELL:+49 151 23456789")
 	iPhone := vCard("VERSION:3.0", `FN:Ana\, Ma`, " ría", "item1.TEL;type=pref:+1 (415) 555-0100")
-	got := w.shown(friend, w.kind(s, "cards", account.Message{To: friend, Contacts: []account.Card{
+	got := fx.waitShown(friend, fx.mustSend(s, "cards", account.Message{To: friend, Contacts: []account.Card{
 		{VCard: android + iPhone, NameFromCard: true}, {VCard: iPhone, Name: `Ana\, Ma`, NameFromCard: true}, {VCard: android, Name: "Pepe"},
 	}}))
 	var shown []string
@@ -37,18 +37,18 @@ func TestExportedCardsArriveWithTheirNames(t *testing.T) {
 	} {
 		_, err := s.Send(t.Context(), account.Message{To: friend, Key: problem, Contacts: []account.Card{{VCard: file, NameFromCard: true}}})
 		if !errors.Is(err, account.ErrInvalidMessage) || !strings.Contains(err.Error(), problem) {
-			t.Errorf("%v, want %q", err, problem)
+			t.Errorf("got %v, want %q", err, problem)
 		}
 	}
 }
 
-// Only a number with a country code gets a waid, in the form that the account knows, and without a lookup.
+// Only a number with a country code gets a waid. It has the national form that the account knows, and needs no lookup.
 func TestFullNumbersOfACardGetAWAID(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	s := w.pair(newMemory(t))
-	w.kind(s, "hello", account.Message{To: friend, Text: "hola"})
-	lookups := w.lookups()
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
+	fx.mustSend(s, "hello", account.Message{To: friend, Text: "hola"})
+	lookups := fx.lookups()
 	cases := []struct{ given, want string }{
 		{"TEL:+54 11 0000-0002", "TEL;waid=" + friend + ":+54 11 0000-0002"},
 		{"TEL:+54 11 5555-0009", "TEL;waid=541155550009:+54 11 5555-0009"},
@@ -56,7 +56,7 @@ func TestFullNumbersOfACardGetAWAID(t *testing.T) {
 		{"TEL;VALUE=uri:tel:+1-415-555-0100", "TEL;waid=14155550100:+1-415-555-0100"},
 		{"TEL;VALUE=uri:tel:+1-415-555-0100;ext=7", "TEL;VALUE=uri:tel:+1-415-555-0100;ext=7"},
 		{"TEL:" + friend, "TEL;waid=" + friend + ":" + friend},
-		{"TEL:(51) 98765-4321", "TEL:(51) 98765-4321"}, // a Brazilian number that reads like one of Peru
+		{"TEL:(51) 98765-4321", "TEL:(51) 98765-4321"}, // a Brazilian number that looks like a Peruvian one
 		{"TEL;waid=4915123456789:0151 23456789", "TEL;waid=4915123456789:0151 23456789"},
 		// The Cloud API route copies the digits of a phone without wa_id.
 		{"TEL;waid=541100000002:+54 11 0000-0002", "TEL;waid=" + friend + ":+54 11 0000-0002"},
@@ -69,13 +69,13 @@ func TestFullNumbersOfACardGetAWAID(t *testing.T) {
 	for _, c := range cases {
 		m.Contacts = append(m.Contacts, account.Card{VCard: vCard("VERSION:3.0", "FN:Eva", c.given)})
 	}
-	got := w.shown(friend, w.kind(s, "cards", m)).Contacts
+	got := fx.waitShown(friend, fx.mustSend(s, "cards", m)).Contacts
 	for i, c := range cases {
 		if want := vCard("VERSION:3.0", "FN:Eva", c.want); got[i].VCard != want {
 			t.Errorf("%s arrives as %q", c.given, got[i].VCard)
 		}
 	}
-	if n := w.lookups() - lookups; n != 0 {
-		t.Errorf("%d lookups", n)
+	if n := fx.lookups() - lookups; n != 0 {
+		t.Errorf("got %d lookups, want 0", n)
 	}
 }

@@ -20,18 +20,18 @@ import (
 	"session-manager/node/session/internal/addr"
 )
 
-// sendAs sends a message under a key, with a hash of its content as the API computes it.
-func (w *world) sendAs(s *Session, key string, m account.Message) (account.Sent, error) {
-	w.t.Helper()
+// trySend sends a message with the given key, and hashes its content as the API does.
+func (fx *fixture) trySend(s *Session, key string, m account.Message) (account.Sent, error) {
+	fx.t.Helper()
 	body, err := json.Marshal(m)
 	if err != nil {
-		w.t.Fatal(err)
+		fx.t.Fatal(err)
 	}
 	m.Key, m.BodyHash = key, sha256.Sum256(body)
-	return s.Send(w.t.Context(), m)
+	return s.Send(fx.t.Context(), m)
 }
 
-// changeOf returns a change of a message. value is the new text, or the emoji.
+// changeOf returns a request that changes a message. value is the new text or the emoji.
 func changeOf(kind account.ChangeKind, chat, id, value string) account.Message {
 	m := account.Message{To: chat, Change: &account.Change{Kind: kind, Of: account.Reference{ID: id}}}
 	if kind == account.React {
@@ -42,61 +42,64 @@ func changeOf(kind account.ChangeKind, chat, id, value string) account.Message {
 	return m
 }
 
-// acts has a phone change a message, and waits for the event.
-func (w *world) acts(m *memory, do func(string, phone.Writing) (string, error), from string, writing phone.Writing, event string) {
-	w.t.Helper()
-	before := m.events()
+// phoneAction makes a phone change a message, and waits for the event.
+func (fx *fixture) phoneAction(
+	acct *fakeAccount, do func(string, phone.Writing) (string, error), from string, writing phone.Writing, event string,
+) {
+	fx.t.Helper()
+	before := acct.eventCount()
 	if _, err := do(from, writing); err != nil {
-		w.t.Fatal(err)
+		fx.t.Fatal(err)
 	}
-	w.happened(m, before, event)
+	fx.waitEvent(acct, before, event)
 }
 
 // storeChange stores an edit or a deletion of author's message without checking who sent it, as earlier releases do.
-func (w *world) storeChange(m *memory, event, chat, by, id, author string) {
-	w.t.Helper()
+func (fx *fixture) storeChange(acct *fakeAccount, event, chat, by, id, author string) {
+	fx.t.Helper()
 	jid, err := addr.ParseRecipient(chat)
-	w.must(err)
+	fx.must(err)
 	p := payload.Message{
 		ID: "CHANGE", Chat: jid.String(), From: by + "@s.whatsapp.net", Group: jid.Server == types.GroupServer,
 		Content: payload.Content{Text: new("forged")}, RefersTo: &payload.Reference{ID: id, Sender: new(author + "@s.whatsapp.net")},
 	}
-	w.must(m.Put(w.t.Context(), event, time.Now(), p.JSON()))
+	fx.must(acct.Put(fx.t.Context(), event, time.Now(), p.JSON()))
 }
 
-// A change that phones would ignore is rejected, and nothing is sent.
+// A change that phones would ignore is rejected without sending anything.
 func TestChangesThatCannotWorkAreRejected(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	m := newMemory(t)
-	s := w.pair(m)
-	w.addNeighbor()
-	group := w.ofTwo()
-	theirs := w.receives(m, friend, phone.Writing{To: mine, Text: "hola"})
-	gone := w.receives(m, friend, phone.Writing{To: mine, Text: "oops"})
-	w.acts(m, w.emu.Revoke, friend, phone.Writing{To: mine, ID: gone}, account.EventRevoked)
-	inGroup := w.receives(m, friend, phone.Writing{To: group, Text: "hola"})
-	text := w.kind(s, "text", account.Message{To: friend, Text: "price: 5"})
-	file := w.kind(s, "file", account.Message{To: friend, File: fileOf("document", []byte("%PDF-1.4 hola"))})
-	voice := w.kind(s, "voice", account.Message{To: friend, File: fileOf("voice", samples.OggOpus(100, 312))})
-	place := w.kind(s, "place", account.Message{To: friend, Location: &account.Location{Latitude: 1}})
-	deleted := w.kind(s, "deleted", account.Message{To: friend, Text: "secret"})
-	w.kind(s, "deletion", changeOf(account.Revoke, friend, deleted, ""))
-	edit := w.kind(s, "edit", changeOf(account.Edit, friend, text, "price: 6"))
-	w.fault(fault.Fault{Kind: fault.Nack, Code: 479, Count: 1})
-	before := m.events()
-	if _, err := w.sendAs(s, "refused", account.Message{To: friend, Text: "refused"}); err == nil {
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
+	fx.addNeighbor()
+	group := fx.addFriendsGroup()
+	theirs := fx.receiveMessage(acct, friend, phone.Writing{To: mine, Text: "hola"})
+	gone := fx.receiveMessage(acct, friend, phone.Writing{To: mine, Text: "oops"})
+	fx.phoneAction(
+		acct, fx.emu.Revoke, friend, phone.Writing{To: mine, ID: gone}, account.EventRevoked)
+	inGroup := fx.receiveMessage(acct, friend, phone.Writing{To: group, Text: "hola"})
+	text := fx.mustSend(s, "text", account.Message{To: friend, Text: "price: 5"})
+	file := fx.mustSend(s, "file", account.Message{To: friend, File: fileOf("document", []byte("%PDF-1.4 hola"))})
+	voice := fx.mustSend(s, "voice", account.Message{To: friend, File: fileOf("voice", samples.OggOpus(100, 312))})
+	place := fx.mustSend(s, "place", account.Message{To: friend, Location: &account.Location{Latitude: 1}})
+	deleted := fx.mustSend(s, "deleted", account.Message{To: friend, Text: "secret"})
+	fx.mustSend(s, "deletion", changeOf(account.Revoke, friend, deleted, ""))
+	edit := fx.mustSend(s, "edit", changeOf(account.Edit, friend, text, "price: 6"))
+	fx.setFault(fault.Fault{Kind: fault.Nack, Code: 479, Count: 1})
+	before := acct.eventCount()
+	if _, err := fx.trySend(s, "refused", account.Message{To: friend, Text: "refused"}); err == nil {
 		t.Fatal("WhatsApp accepted the message")
 	}
-	refused := w.happened(m, before, account.EventSent)["id"].(string)
+	refused := fx.waitEvent(acct, before, account.EventSent)["id"].(string)
 	wrongSender := changeOf(account.React, group, inGroup, "👍")
 	wrongSender.Change.Of.Sender = neighbor
 
 	expect := func(want error, requests map[string]account.Message) {
 		t.Helper()
 		for name, request := range requests {
-			_, err := w.sendAs(s, name, request)
-			if _, stored, _ := m.StoredSend(t.Context(), name); !errors.Is(err, want) || stored != (want == nil) {
+			_, err := fx.trySend(s, name, request)
+			if _, stored, _ := acct.StoredSend(t.Context(), name); !errors.Is(err, want) || stored != (want == nil) {
 				t.Errorf("%s: got %v, want %v; sent: %t", name, err, want, stored)
 			}
 		}
@@ -129,29 +132,28 @@ func TestChangesThatCannotWorkAreRejected(t *testing.T) {
 		"removed reaction":   changeOf(account.React, friend, theirs, ""),
 		"unknown to the log": changeOf(account.Revoke, friend, "UNKNOWN", ""),
 	})
-	m.backdate(48 * time.Hour)
+	acct.backdate(48 * time.Hour)
 	expect(nil, map[string]account.Message{"deletion after two days": changeOf(account.Revoke, friend, place, "")})
-	m.backdate(5 * 24 * time.Hour)
+	acct.backdate(5 * 24 * time.Hour)
 	expect(account.ErrDeleteClosed, map[string]account.Message{"late deletion": changeOf(account.Revoke, friend, text, "")})
 
-	m.mu.Lock()
-	m.log = nil // file records outlive events
-	m.mu.Unlock()
+	acct.mu.Lock()
+	acct.log = nil // file records outlive events
+	acct.mu.Unlock()
 	expect(account.ErrDeleteClosed, map[string]account.Message{"late deletion of a file": changeOf(account.Revoke, friend, voice, "")})
 	expect(account.ErrInvalidMessage, map[string]account.Message{"old file in another chat": changeOf(account.React, neighbor, file, "👍")})
 }
 
-// The checks don't get in the way of a retry.
-func TestRetriesOfChanges(t *testing.T) {
+func TestChangeChecksAllowRetries(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	m := newMemory(t)
-	s := w.pair(m)
-	id := w.kind(s, "text", account.Message{To: friend, Text: "price: 5"})
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
+	id := fx.mustSend(s, "text", account.Message{To: friend, Text: "price: 5"})
 	edit, deletion := changeOf(account.Edit, friend, id, "price: 6"), changeOf(account.Revoke, friend, id, "")
 	expect := func(key string, request account.Message, replayed bool) {
 		t.Helper()
-		if sent, err := w.sendAs(s, key, request); err != nil || sent.Replayed != replayed {
+		if sent, err := fx.trySend(s, key, request); err != nil || sent.Replayed != replayed {
 			t.Errorf("%s: got %+v, %v; want replayed = %t", key, sent, err, replayed)
 		}
 	}
@@ -159,15 +161,15 @@ func TestRetriesOfChanges(t *testing.T) {
 	withoutKey := autokey.NewKey()
 	expect(withoutKey, edit, false)
 
-	w.fault(fault.Fault{Kind: fault.Nack, Code: 479, Count: 1})
-	if _, err := w.sendAs(s, "refused", deletion); err == nil {
+	fx.setFault(fault.Fault{Kind: fault.Nack, Code: 479, Count: 1})
+	if _, err := fx.trySend(s, "refused", deletion); err == nil {
 		t.Fatal("WhatsApp accepted the deletion")
 	}
-	expect("deletion", deletion, false) // the refused one doesn't count
+	expect("deletion", deletion, false) // the rejected deletion doesn't count
 	expect("deletion", deletion, true)
 	expect("edit", edit, true)
 
-	stored, _, _ := m.StoredSend(t.Context(), withoutKey)
+	stored, _, _ := acct.StoredSend(t.Context(), withoutKey)
 	body, err := s.sender.Unconfirmed.Begin(t.Context(), withoutKey, stored.BodyHash)
 	if err != nil {
 		t.Fatal(err)
@@ -175,26 +177,26 @@ func TestRetriesOfChanges(t *testing.T) {
 	s.sender.Unconfirmed.End(body, true, ownership.ErrUnknownOutcome) // the caller never got the response
 	expect(autokey.NewKey(), edit, true)
 
-	m.interrupt("deletion")
+	acct.interrupt("deletion")
 	expect("deletion", deletion, false)
 }
 
 // In a group, a deletion by another member counts only if that member is an admin.
 func TestOnlyAnAdminsDeletionBlocksChanges(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	m := newMemory(t)
-	s := w.pair(m)
-	w.addNeighbor()
-	group, err := w.emu.AddGroup("shop", []string{friend, mine, neighbor})
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
+	fx.addNeighbor()
+	group, err := fx.emu.AddGroup("shop", []string{friend, mine, neighbor})
 	if err != nil {
 		t.Fatal(err)
 	}
-	w.change(group, server.GroupChange{Promote: []string{mine}})
+	fx.changeGroup(group, server.GroupChange{Promote: []string{mine}})
 	for by, want := range map[string]error{neighbor: nil, friend: account.ErrMessageDeleted} {
-		id := w.kind(s, by, account.Message{To: group, Text: "offer", Remarks: account.Remarks{CallbackData: by}})
-		w.storeChange(m, account.EventRevoked, group, by, id, mine)
-		if _, err := w.sendAs(s, "delete "+by, changeOf(account.Revoke, group, id, "")); !errors.Is(err, want) {
+		id := fx.mustSend(s, by, account.Message{To: group, Text: "offer", Remarks: account.Remarks{CallbackData: by}})
+		fx.storeChange(acct, account.EventRevoked, group, by, id, mine)
+		if _, err := fx.trySend(s, "delete "+by, changeOf(account.Revoke, group, id, "")); !errors.Is(err, want) {
 			t.Errorf("after a deletion by %s: got %v, want %v", by, err, want)
 		}
 	}
@@ -202,17 +204,17 @@ func TestOnlyAnAdminsDeletionBlocksChanges(t *testing.T) {
 
 func TestReadMarksThatCannotWorkAreRejected(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	m := newMemory(t)
-	s := w.pair(m)
-	w.addNeighbor()
-	group := w.ofTwo()
-	theirs := w.receives(m, friend, phone.Writing{To: mine, Text: "hola"})
-	others := w.receives(m, neighbor, phone.Writing{To: mine, Text: "hola"})
-	inGroup := w.receives(m, friend, phone.Writing{To: group, Text: "hola"})
-	own := w.kind(s, "own", account.Message{To: friend, Text: "hola"})
-	reused := w.kind(s, "reused", account.Message{To: friend, Text: "hola"})
-	w.receives(m, friend, phone.Writing{To: mine, ID: reused, Text: "hola"})
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
+	fx.addNeighbor()
+	group := fx.addFriendsGroup()
+	theirs := fx.receiveMessage(acct, friend, phone.Writing{To: mine, Text: "hola"})
+	others := fx.receiveMessage(acct, neighbor, phone.Writing{To: mine, Text: "hola"})
+	inGroup := fx.receiveMessage(acct, friend, phone.Writing{To: group, Text: "hola"})
+	own := fx.mustSend(s, "own", account.Message{To: friend, Text: "hola"})
+	reused := fx.mustSend(s, "reused", account.Message{To: friend, Text: "hola"})
+	fx.receiveMessage(acct, friend, phone.Writing{To: mine, ID: reused, Text: "hola"})
 	for name, c := range map[string]struct {
 		mark account.MarkRead
 		want error

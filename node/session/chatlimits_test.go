@@ -15,60 +15,60 @@ import (
 	"session-manager/node/session/internal/chatlimit"
 )
 
-func (m *memory) ChatLimits(context.Context) (account.ChatLimits, error) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	return maps.Clone(m.limits), nil
+func (acct *fakeAccount) ChatLimits(context.Context) (account.ChatLimits, error) {
+	acct.mu.Lock()
+	defer acct.mu.Unlock()
+	return maps.Clone(acct.limits), nil
 }
 
-func (m *memory) PutChatLimit(_ context.Context, kind account.ChatLimit, until time.Time) error {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if m.limits == nil {
-		m.limits = account.ChatLimits{}
+func (acct *fakeAccount) PutChatLimit(_ context.Context, kind account.ChatLimit, until time.Time) error {
+	acct.mu.Lock()
+	defer acct.mu.Unlock()
+	if acct.limits == nil {
+		acct.limits = account.ChatLimits{}
 	}
-	m.limits[kind] = until
+	acct.limits[kind] = until
 	return nil
 }
 
-// refusedUntil sends a message that WhatsApp must refuse with code, and returns the end of the limit in the refusal.
-func (w *world) refusedUntil(s *Session, recipient, text string, code int) time.Time {
-	w.t.Helper()
-	_, err := s.Send(w.t.Context(), to(recipient, text))
+// rejectedUntil sends a message that WhatsApp must reject with code, and returns the end of the limit from the error.
+func (fx *fixture) rejectedUntil(s *Session, recipient, text string, code int) time.Time {
+	fx.t.Helper()
+	_, err := s.Send(fx.t.Context(), textTo(recipient, text))
 	refusal, ok := errors.AsType[*account.Refusal](err)
 	if !ok || refusal.Code != code {
-		w.t.Fatalf("got %v, want a refusal with %d", err, code)
+		fx.t.Fatalf("got %v, want a rejection with code %d", err, code)
 	}
 	return refusal.Until
 }
 
 func TestAnnouncedLockIsKnownToTheNextOwner(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	m := newMemory(t)
-	s := w.pair(m)
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
 	until := time.Now().Add(time.Hour).Truncate(time.Second)
-	w.announceLock(true, until)
-	w.happened(m, 0, account.EventRestriction)
+	fx.announceLock(true, until)
+	fx.waitEvent(acct, 0, account.EventRestriction)
 	stopNow(t, s)
-	s = w.start(m)
-	w.waitFor(s, account.Ready)
-	w.fault(fault.Fault{Kind: fault.Nack, Code: 463})
-	w.fault(fault.Fault{Kind: fault.IQ, XMLNS: "w:mex", Code: 400}) // only the store knows
-	if got := w.refusedUntil(s, friend, "hola", 463); !got.Equal(until) {
+	s = fx.start(acct)
+	fx.waitState(s, account.Ready)
+	fx.setFault(fault.Fault{Kind: fault.Nack, Code: 463})
+	fx.setFault(fault.Fault{Kind: fault.IQ, XMLNS: "w:mex", Code: 400}) // so the limit can only come from the store
+	if got := fx.rejectedUntil(s, friend, "hola", 463); !got.Equal(until) {
 		t.Errorf("locked until %v, want %v", got, until)
 	}
 }
 
-func TestRefusedNewChatHasTheEndOfItsLimit(t *testing.T) {
+func TestRejectedNewChatReportsEndOfLimit(t *testing.T) {
 	t.Parallel()
 	const day = 24 * time.Hour
 	quota := fault.Fault{Kind: fault.Quota, ForMS: day.Milliseconds()}
 	for name, c := range map[string]struct {
-		faults []fault.Fault
-		code   int
-		kind   account.ChatLimit
-		lasts  time.Duration
+		faults   []fault.Fault
+		code     int
+		kind     account.ChatLimit
+		duration time.Duration
 	}{
 		"unannounced lock":      {[]fault.Fault{{Kind: fault.Reachout, ForMS: day.Milliseconds()}}, 463, account.ChatLock, day},
 		"quota":                 {[]fault.Fault{quota}, 475, account.ChatQuota, day},
@@ -79,28 +79,30 @@ func TestRefusedNewChatHasTheEndOfItsLimit(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			w := newWorld(t)
-			m := newMemory(t)
-			s := w.pair(m)
-			earliest := time.Now().Add(c.lasts - time.Second)
+			fx := newFixture(t)
+			acct := newFakeAccount(t)
+			s := fx.pair(acct)
+			earliest := time.Now().Add(c.duration - time.Second)
 			for _, f := range c.faults {
-				w.fault(f)
+				fx.setFault(f)
 			}
-			until := w.refusedUntil(s, friend, "first", c.code)
-			if until.Before(earliest) || until.After(time.Now().Add(c.lasts+time.Second)) {
-				t.Fatalf("limited until %v, want %v from now", until, c.lasts)
+			until := fx.rejectedUntil(s, friend, "first", c.code)
+			if until.Before(earliest) || until.After(time.Now().Add(c.duration+time.Second)) {
+				t.Fatalf("limited until %v, want %v from now", until, c.duration)
 			}
-			m.mu.Lock()
-			if len(m.receipts) != 1 || m.receipts[0].Code != c.code || !m.receipts[0].Until.Equal(until) {
-				t.Errorf("receipts %+v, want one with code %d until %v", m.receipts, c.code, until)
+			acct.mu.Lock()
+			if len(acct.receipts) != 1 || acct.receipts[0].Code != c.code || !acct.receipts[0].Until.Equal(until) {
+				t.Errorf("receipts %+v, want one with code %d until %v", acct.receipts, c.code, until)
 			}
-			m.mu.Unlock()
-			if got := w.happened(m, 0, account.EventRestriction); got["kind"] != string(c.kind) || got["active"] != true {
+			acct.mu.Unlock()
+			if got := fx.waitEvent(acct, 0, account.EventRestriction); got["kind"] != string(c.kind) || got["active"] != true {
 				t.Errorf("event %v", got)
 			}
-			w.fault(fault.Fault{Kind: fault.IQ, XMLNS: "w:mex"}) // the emulator notes each further query as unheard
-			if again := w.refusedUntil(s, friend, "second", c.code); again.Sub(until).Abs() > time.Second || w.count(referee.KindUnheard) > 0 {
-				t.Errorf("the next refusal lasts until %v, after %d more queries", again, w.count(referee.KindUnheard))
+			fx.setFault(fault.Fault{Kind: fault.IQ, XMLNS: "w:mex"}) // the emulator records each further query as unheard
+			again := fx.rejectedUntil(s, friend, "second", c.code)
+			if again.Sub(until).Abs() > time.Second || fx.countEvents(referee.KindUnheard) > 0 {
+				t.Errorf("the second rejection lasts until %v after %d more queries, want the same end and no queries",
+					again, fx.countEvents(referee.KindUnheard))
 			}
 		})
 	}
@@ -108,34 +110,35 @@ func TestRefusedNewChatHasTheEndOfItsLimit(t *testing.T) {
 
 func TestQuotaLimitsOnlyNewChats(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	s := w.pair(newMemory(t))
-	w.fault(fault.Fault{Kind: fault.Quota, Chats: 1})
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
+	fx.setFault(fault.Fault{Kind: fault.Quota, Chats: 1})
 	for _, text := range []string{"uses the quota", "continues the chat"} {
-		if _, err := s.Send(t.Context(), to(friend, text)); err != nil {
+		if _, err := s.Send(t.Context(), textTo(friend, text)); err != nil {
 			t.Fatal(err)
 		}
-		if until := w.refusedUntil(s, addPhone(t, w, fmt.Sprint(5491100000100+len(text))), text, 475); until.IsZero() {
-			t.Error("a used-up quota has no end")
+		if until := fx.rejectedUntil(s, addPhone(t, fx, fmt.Sprint(5491100000100+len(text))), text, 475); until.IsZero() {
+			t.Error("the exhausted quota has no end")
 		}
 	}
 }
 
-// A 463 is permanent only if WhatsApp has answered that no limit applies. Callers would otherwise drop the customer.
-func TestRefusalIsTemporaryWhileTheLimitsAreUnknown(t *testing.T) {
+// A 463 is permanent only if WhatsApp has confirmed that no limit applies. Callers would otherwise give up on the
+// customer.
+func TestRejectionIsTemporaryWhileLimitsAreUnknown(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	s := w.pair(newMemory(t))
-	w.fault(fault.Fault{Kind: fault.Reachout})
-	if until := w.refusedUntil(s, friend, "no limit", 463); !until.IsZero() {
-		t.Errorf("limited until %v, want a permanent refusal", until)
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
+	fx.setFault(fault.Fault{Kind: fault.Reachout})
+	if until := fx.rejectedUntil(s, friend, "no limit", 463); !until.IsZero() {
+		t.Errorf("limited until %v, want a permanent rejection", until)
 	}
-	w.fault(fault.Fault{Kind: fault.IQ, XMLNS: "w:mex", Code: 503})
-	if _, err := s.Send(t.Context(), to(friend, "server error")); !errors.Is(err, account.ErrNoAnswer) {
+	fx.setFault(fault.Fault{Kind: fault.IQ, XMLNS: "w:mex", Code: 503})
+	if _, err := s.Send(t.Context(), textTo(friend, "server error")); !errors.Is(err, account.ErrNoAnswer) {
 		t.Errorf("got %v, want %v", err, account.ErrNoAnswer)
 	}
-	w.fault(fault.Fault{Kind: fault.IQ, XMLNS: "w:mex"})
-	if _, err := s.Send(w.until(referee.KindUnheard), to(friend, "no answer")); !errors.Is(err, account.ErrNoAnswer) {
+	fx.setFault(fault.Fault{Kind: fault.IQ, XMLNS: "w:mex"})
+	if _, err := s.Send(fx.cancelAfter(referee.KindUnheard), textTo(friend, "no answer")); !errors.Is(err, account.ErrNoAnswer) {
 		t.Errorf("got %v, want %v", err, account.ErrNoAnswer)
 	}
 }

@@ -9,11 +9,12 @@ import (
 	"session-manager/node/session/internal/lifecycle"
 )
 
-// Do runs a command and sets its results. The method that the command's row in handlers calls documents its errors.
+// Do runs a command and stores the results in it. For a command's errors, see the method that its row in handlers
+// calls.
 func (s *Session) Do(ctx context.Context, command account.Command) error {
 	h, ok := handlers[reflect.TypeOf(command)]
 	if !ok {
-		return fmt.Errorf("a session knows no command %T", command)
+		return fmt.Errorf("unknown session command %T", command)
 	}
 	err := h.call(ctx, s, command)
 	if h.flags&chatLimited != 0 { // after Leave, because it may query WhatsApp
@@ -27,7 +28,7 @@ func (s *Session) Send(ctx context.Context, m account.Message) (account.Sent, er
 	return s.sender.Send(ctx, m)
 }
 
-// Answered reports that the caller of a request without an idempotency key has received the response.
+// ResponseDelivered records that the caller of a request without an idempotency key has received the response.
 func (s *Session) Answered(key string) { s.sender.Answered(key) }
 
 // handlers has one row for each command of package account.
@@ -178,7 +179,7 @@ type handlerFlags uint8
 const (
 	// admitted commands run only while the session is READY, and Stop waits for them.
 	admitted handlerFlags = 1 << iota
-	// chatLimited commands have a refusal explained by the account's limits on new chats, if one applies.
+	// chatLimited commands add the account's limit on new chats, if one applies, to a rejection by WhatsApp.
 	chatLimited
 
 	plain handlerFlags = 0

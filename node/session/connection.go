@@ -20,10 +20,10 @@ const socketPoll = 5 * time.Millisecond
 // load reads the account, and creates a client if there is none. If probe is set, it first checks that the store
 // accepts writes: WhatsApp would otherwise see a series of failing logins.
 func (s *Session) load(probe bool) lifecycle.Event {
-	if cause := s.mustEnd(); cause != nil {
+	if cause := s.stopCause(); cause != nil {
 		return stopped(cause)
 	}
-	s.returned = s.stores.Fence.Returned() // before any query, so as not to miss the store's return
+	s.recovered = s.stores.Fence.Returned() // before any query, so that a recovery can't be missed
 	if probe {
 		if err := s.stores.Fence.Answers(s.conn.Context()); err != nil {
 			return s.loadFailed(err)
@@ -32,7 +32,7 @@ func (s *Session) load(probe bool) lifecycle.Event {
 	var found lifecycle.Found
 	if s.client == nil {
 		device, err := s.stores.Device.Device(s.conn.Context())
-		s.recall(device, err)
+		s.restoreState(device, err)
 		if err != nil {
 			return s.loadFailed(err)
 		}
@@ -56,24 +56,24 @@ func (s *Session) load(probe bool) lifecycle.Event {
 	return found
 }
 
-// loadFailed translates an error of the store. The account can't be read, or must not connect.
+// loadFailed returns the event for a store error, which means that the account can't be read or must not connect.
 func (s *Session) loadFailed(err error) lifecycle.Event {
-	var rest *account.RestError
-	var stored *account.RestrictedError
+	var quarantined *account.RestError
+	var restricted *account.RestrictedError
 	var halted *account.StoppedError
 	var how lifecycle.Ending
 	switch {
 	case s.conn.Context().Err() != nil:
 		how = lifecycle.Stopped{Cause: s.conn.Cause()}
 	case errors.Is(err, account.ErrDeleted):
-		how = lifecycle.Stopped{Cause: err} // the rest of the account is deleted after that
+		how = lifecycle.Stopped{Cause: err} // the account's data is deleted after the session has ended
 	case errors.As(err, &halted):
 		how = lifecycle.Halted(*halted)
-	case errors.As(err, &rest):
+	case errors.As(err, &quarantined):
 		s.engine.metrics.Rests.Inc()
-		how = lifecycle.Crashed{RestError: rest}
-	case errors.As(err, &stored):
-		how = lifecycle.Known{Restriction: stored.Restriction, Phone: stored.Phone}
+		how = lifecycle.Crashed{RestError: quarantined}
+	case errors.As(err, &restricted):
+		how = lifecycle.Known{Restriction: restricted.Restriction, Phone: restricted.Phone}
 	case errors.Is(err, account.ErrCorrupt):
 		how = lifecycle.Broken{Code: lifecycle.CodeCorrupt, Err: err}
 	default:
@@ -82,20 +82,20 @@ func (s *Session) loadFailed(err error) lifecycle.Event {
 	return lifecycle.Ended{How: how}
 }
 
-// drop discards the client. The next load creates one from what the store has then.
-func (s *Session) drop() {
+// dropClient discards the client. The next load creates one from the stored device.
+func (s *Session) dropClient() {
 	s.client = nil
 	s.conn.DropClient()
 }
 
-// disconnect waits until whatsmeow has closed its socket. The context of the connection has ended before. whatsmeow
-// does not guard a close in progress against Disconnect or the next connection, so Disconnect is only a last resort for
-// a reader that hangs.
+// disconnect waits until whatsmeow has closed its socket. The connection's context must have been canceled. whatsmeow
+// doesn't synchronize a close in progress with Disconnect or with the next connection, so Disconnect is only a last
+// resort for a blocked reader.
 func (s *Session) disconnect() {
 	if s.client == nil {
 		return
 	}
-	for limit := time.Now().Add(s.engine.cfg.Timing.Stop / 2); time.Now().Before(limit); time.Sleep(socketPoll) {
+	for deadline := time.Now().Add(s.engine.cfg.Timing.Stop / 2); time.Now().Before(deadline); time.Sleep(socketPoll) {
 		if !s.client.IsConnected() && !conn.HasSocket(s.client) {
 			return
 		}
@@ -103,33 +103,33 @@ func (s *Session) disconnect() {
 	s.client.Disconnect()
 }
 
-// connection opens a connection, follows it to its end, and closes it.
-func (s *Session) connection(deadline time.Duration) lifecycle.Event {
-	isFresh := s.client.Store.ID == nil
-	if cause := s.prepare(isFresh); cause != nil {
+// runConnection opens a connection, handles its events until it ends, and closes it.
+func (s *Session) runConnection(deadline time.Duration) lifecycle.Event {
+	isUnpaired := s.client.Store.ID == nil
+	if cause := s.prepare(isUnpaired); cause != nil {
 		return stopped(cause)
 	}
-	if how := s.endingOf(s.closing.Take()); how != nil { // the last stanza of the previous connection was decoded late
-		return s.closed(how)
+	if how := s.endingFor(s.closeReason.Take()); how != nil { // the last stanza of the previous connection was decoded late
+		return s.connectionEnded(how)
 	}
-	link, cut := s.newLink()
-	defer cut(nil)
-	how := s.open(link, cut)
+	connCtx, cancel := s.newConnContext()
+	defer cancel(nil)
+	how := s.open(connCtx, cancel)
 	if how == nil {
-		how = s.follow(link, deadline)
+		how = s.watchConnection(connCtx, deadline)
 	}
-	cut(nil)
+	cancel(nil)
 	s.disconnect()
-	how = s.withReason(how)
-	if _, isLost := how.(lifecycle.Lost); isLost && isFresh {
-		s.drop() // the phone may have linked the device, so trust the store and not whatsmeow's memory
+	how = s.withCloseReason(how)
+	if _, isLost := how.(lifecycle.Lost); isLost && isUnpaired {
+		s.dropClient() // the phone may have linked the device, so trust the store and not whatsmeow's memory
 	}
-	return s.closed(how)
+	return s.connectionEnded(how)
 }
 
-// prepare makes the session ready for a connection. It returns why the session must end instead, or nil.
-func (s *Session) prepare(isFresh bool) error {
-	if cause := s.mustEnd(); cause != nil {
+// prepare readies the session for a connection. It returns a non-nil cause if the session must end instead.
+func (s *Session) prepare(isUnpaired bool) error {
+	if cause := s.stopCause(); cause != nil {
 		return cause
 	}
 	for drained := false; !drained; {
@@ -139,16 +139,17 @@ func (s *Session) prepare(isFresh bool) error {
 			drained = true
 		}
 	}
-	if !isFresh {
+	if !isUnpaired {
 		return nil
 	}
-	return s.await(s.engine.version.Fresh(), s.engine.versionWait) // phones refuse to link old versions, and the client gets no error
+	// phones refuse to link outdated versions, and the client gets no error
+	return s.await(s.engine.version.Fresh(), s.engine.versionWait)
 }
 
-// closed returns the event for the end of a connection. If the connection was replaced and the ownership has ended, the
-// next owner runs the account, and the session stops. If it was replaced by the gateway that the account came from, the
-// account is stopped for the next owners, too.
-func (s *Session) closed(how lifecycle.Ending) lifecycle.Event {
+// connectionEnded returns the event for the end of a connection. If the connection was replaced and the ownership has
+// ended, the next owner is running the account, so the session stops. If the gateway that the account was imported from
+// replaced it, the account is stored as stopped, which also binds later owners.
+func (s *Session) connectionEnded(how lifecycle.Ending) lifecycle.Event {
 	if _, replaced := how.(lifecycle.Replaced); replaced {
 		if err := s.conn.Hold.Check(time.Now()); err != nil {
 			return stopped(err)
@@ -156,44 +157,44 @@ func (s *Session) closed(how lifecycle.Ending) lifecycle.Event {
 		if time.Now().Before(s.stores.Device.SharedUntil()) {
 			how = lifecycle.Contested{}
 			if err := s.stores.State.Desire(s.conn.Context(), account.Stopped); err != nil {
-				s.conn.Log.Warn("an account is stopped, and its next owner may start it", "err", err)
+				s.conn.Log.Warn("saving the stopped state failed; the next owner may start the account", "err", err)
 			}
 		}
 	}
-	if s.state.steady() {
+	if s.state.isStable() {
 		s.conn.LogLimiter.Forget()
 	}
 	return lifecycle.Ended{How: how}
 }
 
-// newLink returns the context of a connection, and a function that ends it. A store failure ends it too, before
-// whatsmeow answers WhatsApp: a message that can't be decrypted or stored now must stay unacknowledged, so that
-// WhatsApp delivers it again after the next login.
-func (s *Session) newLink() (link context.Context, cut context.CancelCauseFunc) {
-	link, end := context.WithCancelCause(s.conn.Context())
+// newConnContext returns the context for a connection and a function that cancels it. A store failure also cancels it,
+// before whatsmeow responds to WhatsApp. A message that can't be decrypted or stored must stay unacknowledged, so that
+// WhatsApp redelivers it after the next login.
+func (s *Session) newConnContext() (connCtx context.Context, cancel context.CancelCauseFunc) {
+	connCtx, end := context.WithCancelCause(s.conn.Context())
 	client, once := s.client, new(sync.Once)
-	cut = func(cause error) {
+	cancel = func(cause error) {
 		once.Do(func() {
 			conn.ExpectDisconnect(client)
 			end(cause)
 		})
 	}
-	link = s.stores.Fence.OnFailure(link, cut)
-	s.conn.BeginConnection(link)
-	return link, cut
+	connCtx = s.stores.Fence.OnFailure(connCtx, cancel)
+	s.conn.BeginConnection(connCtx)
+	return connCtx, cancel
 }
 
-// open opens the socket and completes the handshake. It returns nil, or how that failed.
-func (s *Session) open(link context.Context, cut context.CancelCauseFunc) lifecycle.Ending {
-	err := s.connect(link, cut)
-	if errors.Is(err, errOrdered) {
+// open opens the socket and completes the handshake. It returns nil on success.
+func (s *Session) open(connCtx context.Context, cancel context.CancelCauseFunc) lifecycle.Ending {
+	err := s.connect(connCtx, cancel)
+	if errors.Is(err, errInterrupted) {
 		return lifecycle.Ordered{}
 	}
 	if err != nil && s.conn.Context().Err() != nil {
 		return lifecycle.Stopped{Cause: s.conn.Cause()}
 	}
 	if !s.hasOwnProxy() { // the account's own proxy says nothing about the node
-		s.engine.reached(err)
+		s.engine.recordReachability(err)
 	}
 	if err == nil {
 		return nil
@@ -207,7 +208,7 @@ func (s *Session) open(link context.Context, cut context.CancelCauseFunc) lifecy
 // hasOwnProxy reports whether the account has a proxy of its own.
 func (s *Session) hasOwnProxy() bool { return s.conn.Settings().Proxy != "" }
 
-// unreachable adds context to an error of connecting. It returns nil for nil.
+// unreachable wraps a connection error. It returns nil if err is nil.
 func unreachable(err error) error {
 	if err == nil {
 		return nil
@@ -215,26 +216,26 @@ func unreachable(err error) error {
 	return fmt.Errorf("connect to WhatsApp: %w", err)
 }
 
-// errOrdered is the cause when an order interrupts an attempt to connect.
-var errOrdered = errors.New("another attempt was ordered")
+// errInterrupted is the cancellation cause when an operator command interrupts a connection attempt.
+var errInterrupted = errors.New("connection attempt interrupted by a command")
 
 // connect connects the client. whatsmeow's handshake may wait for 20 s without checking its context. If the session
-// ends or an order comes meanwhile, connect returns early, and the context closes the socket.
-func (s *Session) connect(link context.Context, cut context.CancelCauseFunc) error {
+// ends or an operator command arrives in that time, connect returns early, and canceling the context closes the socket.
+func (s *Session) connect(connCtx context.Context, cancel context.CancelCauseFunc) error {
 	result := make(chan error, 1)
 	client := s.client
-	s.conn.Node.Work.Go(func() { result <- client.ConnectContext(link) })
-	end := func() {}
+	s.conn.Node.Work.Go(func() { result <- client.ConnectContext(connCtx) })
+	abort := func() {}
 	select {
 	case err := <-result:
 		return err
 	case <-s.state.proceed:
-		end = func() { cut(errOrdered) }
+		abort = func() { cancel(errInterrupted) }
 	case <-s.conn.Context().Done():
 	case <-s.quit:
-		end = func() { s.conn.Cancel(s.conn.Cause()) }
+		abort = func() { s.conn.Cancel(s.conn.Cause()) }
 	}
-	hangs := func() bool {
+	isBlocked := func() bool {
 		select {
 		case <-result:
 			return false
@@ -242,49 +243,49 @@ func (s *Session) connect(link context.Context, cut context.CancelCauseFunc) err
 			return true
 		}
 	}
-	hung := hangs() // let a handshake that is almost done finish: whatsmeow doesn't guard it against a closing socket
-	end()
-	if hung && hangs() {
+	wasBlocked := isBlocked() // let a handshake that is almost done finish: whatsmeow doesn't guard it against a closing socket
+	abort()
+	if wasBlocked && isBlocked() {
 		s.client = nil // unusable: whatsmeow holds a lock until the handshake times out
 	}
-	return context.Cause(link)
+	return context.Cause(connCtx)
 }
 
-// withReason returns how a closed connection has ended. It replaces an ending that merely says that the connection was lost by the
-// reason that WhatsApp gave, if any.
-func (s *Session) withReason(how lifecycle.Ending) lifecycle.Ending {
-	event := s.closing.Take()
+// withCloseReason replaces a generic lost-connection ending with the reason that WhatsApp gave, if any.
+func (s *Session) withCloseReason(how lifecycle.Ending) lifecycle.Ending {
+	event := s.closeReason.Take()
 	lost, isLost := how.(lifecycle.Lost)
 	if !isLost {
 		return how
 	}
 	if event == nil && lost.Code == lifecycle.CodeDisconnected {
-		event = s.closing.Await()
+		event = s.closeReason.Await()
 	}
-	if reason := s.endingOf(event); reason != nil {
+	if reason := s.endingFor(event); reason != nil {
 		return reason
 	}
 	return how
 }
 
-// endingOf returns the ending that the event for a last stanza causes, or nil if event is nil.
-func (s *Session) endingOf(event any) lifecycle.Ending {
+// endingFor returns the ending that the event for a connection's last stanza causes, or nil if event is nil.
+func (s *Session) endingFor(event any) lifecycle.Ending {
 	if event == nil {
 		return nil
 	}
 	deadline := time.NewTimer(conn.Never) // unused, because no connection is open
 	defer deadline.Stop()
-	return s.pass(s.translate(event), deadline)
+	return s.applyEvent(s.translate(event), deadline)
 }
 
-// recall takes over the state in the last session.status of any owner, as read with the device.
-func (s *Session) recall(device *wastore.Device, err error) {
+// restoreState restores what previous owners stored with the device: the state in the last session.status event and,
+// for the state machine, parts of the last snapshot.
+func (s *Session) restoreState(device *wastore.Device, err error) {
 	if errors.Is(err, account.ErrStoreUnavailable) {
 		return
 	}
 	state := s.stores.Device.LastStatus()
 	if state == "" && err == nil && device.ID != nil {
-		state = account.Ready // the log no longer has the event
+		state = account.Ready // the event has been pruned from the log
 	}
 	if s.state.startPublishing(state) {
 		last := s.stores.Device.Last()

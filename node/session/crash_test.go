@@ -12,8 +12,9 @@ import (
 	"session-manager/node/session/internal/conn"
 )
 
-// unlabelledGoroutines returns the stacks of whatsmeow's goroutines that lack the label of their cliente.
-func unlabelledGoroutines(t *testing.T, cliente string) (unlabelled []string, all int) {
+// unlabeledGoroutines returns the stacks of whatsmeow's goroutines that lack the account's label, and the number of all
+// its stacks.
+func unlabeledGoroutines(t *testing.T, accountID string) (unlabeled []string, all int) {
 	t.Helper()
 	var profile bytes.Buffer
 	if err := pprof.Lookup("goroutine").WriteTo(&profile, 1); err != nil {
@@ -24,44 +25,44 @@ func unlabelledGoroutines(t *testing.T, cliente string) (unlabelled []string, al
 			continue
 		}
 		all++
-		if !strings.Contains(stack, `"`+conn.AccountLabel+`":"`+cliente+`"`) {
-			unlabelled = append(unlabelled, stack)
+		if !strings.Contains(stack, `"`+conn.AccountLabel+`":"`+accountID+`"`) {
+			unlabeled = append(unlabeled, stack)
 		}
 	}
-	return unlabelled, all
+	return unlabeled, all
 }
 
-// All of whatsmeow's goroutines carry the label of their cliente: those of a pairing, of a login, and those that a send
-// starts. The goroutine of a send's caller loses it again.
+// All of whatsmeow's goroutines carry their account's label: those of a pairing, of a login and of a send. The caller's goroutine
+// loses the label when the call returns.
 //
 // The test inspects all goroutines of the process, so it must not run in parallel.
-func TestFaultB1Labels(t *testing.T) {
-	w := newWorld(t)
-	m := newMemory(t)
-	look := func(when string) {
+func TestGoroutinesHaveAccountLabel(t *testing.T) {
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	check := func(when string) {
 		t.Helper()
-		unlabelled, all := unlabelledGoroutines(t, "51")
-		if all == 0 || len(unlabelled) > 0 {
-			t.Errorf("%s: of %d, without a label:\n%s", when, all, strings.Join(unlabelled, "\n\n"))
+		unlabeled, all := unlabeledGoroutines(t, "51")
+		if all == 0 || len(unlabeled) > 0 {
+			t.Errorf("%s: among %d stacks, these have no label:\n%s", when, all, strings.Join(unlabeled, "\n\n"))
 		}
 	}
 	for _, number := range []string{mine, friend} {
-		if _, err := w.emu.AddPhone(number, "phone"); err != nil {
+		if _, err := fx.emu.AddPhone(number, "phone"); err != nil {
 			t.Fatal(err)
 		}
 	}
-	s := w.start(m)
-	qr := w.waitFor(s, account.QRRequired)
-	look("while a code is shown")
-	if _, err := w.emu.Scan(context.Background(), mine, qr.QR); err != nil {
+	s := fx.start(acct)
+	qr := fx.waitState(s, account.QRRequired)
+	check("while a code is shown")
+	if _, err := fx.emu.Scan(context.Background(), mine, qr.QR); err != nil {
 		t.Fatal(err)
 	}
-	w.waitFor(s, account.Ready)
-	look("when it is ready")
+	fx.waitState(s, account.Ready)
+	check("when it is ready")
 	if _, err := s.Send(context.Background(), message("k", "hola")); err != nil {
 		t.Fatal(err)
 	}
-	look("after a send")
+	check("after a send")
 	within, after := make(chan struct{}), make(chan struct{})
 	if err := s.conn.SafeCall(func() error { go func() { <-within }(); return nil }); err != nil {
 		t.Fatal(err)
@@ -75,45 +76,46 @@ func TestFaultB1Labels(t *testing.T) {
 	close(after)
 	for _, stack := range strings.Split(profile.String(), "\n\n") {
 		switch {
-		case strings.Contains(stack, "TestFaultB1Labels.func2.1") && !strings.Contains(stack, conn.AccountLabel),
-			strings.Contains(stack, "TestFaultB1Labels.func3") && strings.Contains(stack, conn.AccountLabel):
+		case strings.Contains(stack, "TestGoroutinesHaveAccountLabel.func2.1") && !strings.Contains(stack, conn.AccountLabel),
+			strings.Contains(stack, "TestGoroutinesHaveAccountLabel.func3") && strings.Contains(stack, conn.AccountLabel):
 			t.Error(stack)
 		}
 	}
 }
 
-// A panic in a caller's send doesn't leave the session, which restarts.
-func TestFaultB1PanicInSend(t *testing.T) {
+// A panic during a send is contained in the session, which can then restart.
+func TestPanicInSendIsContained(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	s := w.pair(newMemory(t))
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
 	if err := s.conn.SafeCall(func() error { panic("on purpose") }); err == nil {
 		t.Error("no error")
 	}
-	if now := w.waitFor(s, account.Error); now.LastError.Code != "PANIC" {
+	if now := fx.waitState(s, account.Error); now.LastError.Code != "PANIC" {
 		t.Errorf("%+v", now.LastError)
 	}
 	s.Wake()
-	w.waitFor(s, account.Ready)
+	fx.waitState(s, account.Ready)
 	if _, err := s.Send(context.Background(), message("k", "hola")); err != nil {
 		t.Error(err)
 	}
 }
 
-// An account that crashed a node rests, whatever callers do, until the rest is over or an operator ends it.
-func TestFaultB1Rest(t *testing.T) {
+// An account that crashed a node stays quarantined despite requests, until the quarantine expires or an operator ends
+// it.
+func TestCrashedAccountIsQuarantined(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	m := newMemory(t)
-	rest := func(left time.Duration) {
-		m.mu.Lock()
-		defer m.mu.Unlock()
-		m.loadErr = &account.RestError{Left: left, Cause: "panic: poison"}
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	quarantine := func(left time.Duration) {
+		acct.mu.Lock()
+		defer acct.mu.Unlock()
+		acct.loadErr = &account.RestError{Left: left, Cause: "panic: poison"}
 	}
-	rest(time.Hour)
-	s := w.start(m)
+	quarantine(time.Hour)
+	s := fx.start(acct)
 	for range 3 {
-		if now := w.waitFor(s, account.Error); now.LastError.Code != "CRASHED" || !strings.Contains(now.LastError.Message, "poison") {
+		if now := fx.waitState(s, account.Error); now.LastError.Code != "CRASHED" || !strings.Contains(now.LastError.Message, "poison") {
 			t.Errorf("%+v", now.LastError)
 		}
 		s.Wake()
@@ -121,22 +123,22 @@ func TestFaultB1Rest(t *testing.T) {
 			t.Error(err)
 		}
 		if s.Snapshot().Pending {
-			t.Error("callers are not told of the rest")
+			t.Error("the snapshot is pending, so callers don't see the quarantine")
 		}
 	}
-	if stats := w.emu.Stats(); s.Snapshot().State != account.Error || stats.Logins != 0 {
+	if stats := fx.emu.Stats(); s.Snapshot().State != account.Error || stats.Logins != 0 {
 		t.Errorf("%s, %+v", s.Snapshot().State, stats)
 	}
 	if err := s.operator.Restart(context.Background()); err != nil {
 		t.Fatal(err)
 	}
-	w.waitFor(s, account.QRRequired)
+	fx.waitState(s, account.QRRequired)
 
-	rest(time.Millisecond)
-	over := w.start(m)
-	w.waitFor(over, account.Error)
-	m.mu.Lock()
-	m.loadErr = nil
-	m.mu.Unlock()
-	w.waitFor(over, account.QRRequired)
+	quarantine(time.Millisecond)
+	expiring := fx.start(acct)
+	fx.waitState(expiring, account.Error)
+	acct.mu.Lock()
+	acct.loadErr = nil
+	acct.mu.Unlock()
+	fx.waitState(expiring, account.QRRequired)
 }

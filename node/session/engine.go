@@ -32,61 +32,61 @@ import (
 
 // Config holds the settings that all sessions of a node share.
 type Config struct {
-	PublicURL        string // of the API, for links in events; "": they are paths
-	DeviceName       string // shown under linked devices on the phone; "": Session Manager
-	Endpoint         string // ws://host:port/ws/chat of an emulator; "": the real WhatsApp
-	RootKey          []byte // root of the emulator's certificates, 32 bytes
+	PublicURL        string // base URL of the API, for links in events; if empty, links are paths
+	DeviceName       string // shown under "Linked devices" on the phone; defaults to "Session Manager"
+	Endpoint         string // ws://host:port/ws/chat of an emulator; empty for the real WhatsApp
+	RootKey          []byte // the emulator's root certificate key, 32 bytes
 	Timing           ownership.Timing
 	Log              *slog.Logger
 	Registerer       prometheus.Registerer
-	MaxReconnections int                // failed attempts of an unpaired account before ERROR; 0: MaxReconnections
-	Proxy            string             // URL of the proxy for accounts without their own (account.ParseProxy); "": none
-	Gate             netguard.Gate      // addresses that a tenant's proxy may have
-	Files            netguard.Gate      // addresses from which files are fetched for callers
-	SendPace         time.Duration      // minimum pause between two messages of an account; 0: none
-	WebVersion       webversion.Version // of WhatsApp Web, set by an operator; zero: the latest known
-	Versions         webversion.Store   // holds the version that has last worked; nil: it is forgotten on restart
-	LoginRate        int                // accounts per second that try a new version after WhatsApp refused the old one; 0: unlimited
-	Dir              string             // for downloads; "": the system's directory for temporary files
-	Spool            *spool.Spool       // for files of messages; nil: one in Dir
-	Largest          int64              // bytes of a file; 0: 100 MB
-	Cache            int64              // bytes of received files that are kept in Dir; 0: none are
+	MaxReconnections int                // failed attempts before an unpaired account enters ERROR; defaults to MaxReconnections
+	Proxy            string             // default proxy URL for accounts without their own (see account.ParseProxy); optional
+	Gate             netguard.Gate      // restricts the addresses of tenants' proxies
+	Files            netguard.Gate      // restricts the URLs from which files are fetched for callers
+	SendPace         time.Duration      // minimum interval between an account's messages; 0 disables pacing
+	WebVersion       webversion.Version // WhatsApp Web version set by an operator; defaults to the latest known
+	Versions         webversion.Store   // persists the last version that worked; optional
+	LoginRate        int                // logins per second with a new version after WhatsApp rejected the old one; 0 is unlimited
+	Dir              string             // directory for downloads; defaults to the system's temporary directory
+	Spool            *spool.Spool       // temporary storage for attachments; defaults to a spool in Dir
+	Largest          int64              // maximum file size in bytes; defaults to 100 MB
+	Cache            int64              // size in bytes of the cache of received files in Dir; 0 disables it
 }
 
 // MaxReconnections is the default of Config.MaxReconnections. The API calls it max_reconnection_attempts.
 const MaxReconnections = 3
 
-// Engine starts sessions. A process has only one, because whatsmeow keeps the version, the root of certificates and the
-// device's name in global variables.
+// Engine starts sessions and holds the state that they share. A process needs only one, because whatsmeow keeps the
+// version, the root certificate key and the device name in global variables.
 type Engine struct {
-	cfg     Config
-	log     *slog.Logger
-	metrics *metrics.Metrics
-	reach   atomic.Pointer[error] // result of the last attempt to reach WhatsApp
+	cfg      Config
+	log      *slog.Logger
+	metrics  *metrics.Metrics
+	reachErr atomic.Pointer[error] // result of the last attempt to reach WhatsApp
 
-	// What the parts of all sessions share.
+	// State that all sessions share.
 	node       *conn.Node
 	numbers    *lookup.Cache
 	pictures   *contacts.PictureCache
 	media      *media.Shared
 	history    *history.Shared
-	groupLists chan struct{} // semaphore for reading responses with the members of many groups
+	groupLists chan struct{} // semaphore that limits concurrent queries for the members of many groups
 
-	contactsPause time.Duration // contacts.SyncDelay; tests change it
-	versionWait   time.Duration // freshVersionWait; tests change it
+	syncDelay   time.Duration // contacts.SyncDelay; tests change it
+	versionWait time.Duration // freshVersionWait; tests change it
 
 	ctx    context.Context
 	cancel context.CancelFunc
 
-	version *webversion.Keeper
-	looked  bool // the version was looked up once; owned by version.Run, like missed
-	missed  bool // the last look-up failed
+	version      *webversion.Keeper
+	lookupDone   bool // a version lookup has run; only version.Run uses this field and the next
+	lookupFailed bool // the last version lookup failed
 }
 
-var silenced sync.Once
+var silenceSignalLog sync.Once
 
-// NewEngine returns an engine, and starts to look up the version of WhatsApp Web. It writes whatsmeow's global
-// variables only if they change, because sessions of an earlier engine may be reading them.
+// NewEngine returns an engine and starts looking up the WhatsApp Web version. It writes whatsmeow's global variables
+// only if they change, because sessions of an earlier engine may be reading them.
 func NewEngine(cfg Config) (*Engine, error) {
 	if cfg.MaxReconnections == 0 {
 		cfg.MaxReconnections = MaxReconnections
@@ -105,7 +105,7 @@ func NewEngine(cfg Config) (*Engine, error) {
 	e := &Engine{
 		cfg: cfg, log: cfg.Log, metrics: node.Metrics, node: node, numbers: lookup.NewCache(), pictures: contacts.NewPictureCache(), media: files,
 		history: history.NewShared(cfg.Dir), groupLists: make(chan struct{}, groups.MaxConcurrentLists),
-		contactsPause: contacts.SyncDelay, versionWait: freshVersionWait,
+		syncDelay: contacts.SyncDelay, versionWait: freshVersionWait,
 	}
 	if cfg.Endpoint != "" {
 		address, err := parseEmulator(cfg)
@@ -126,7 +126,7 @@ func NewEngine(cfg Config) (*Engine, error) {
 	if wastore.DeviceProps.GetOs() != cfg.DeviceName {
 		wastore.DeviceProps.Os = &cfg.DeviceName
 	}
-	silenced.Do(func() {
+	silenceSignalLog.Do(func() {
 		var silent signallog.Loggable = conn.SilentSignalLog{}
 		signallog.Setup(&silent)
 	})
@@ -141,7 +141,7 @@ func NewEngine(cfg Config) (*Engine, error) {
 	return e, nil
 }
 
-// parseEmulator checks the emulator's address and key, and returns the address.
+// parseEmulator validates the emulator's endpoint and key, and returns its host and port.
 func parseEmulator(cfg Config) (address string, err error) {
 	u, err := url.Parse(cfg.Endpoint)
 	if err != nil || u.Scheme != "ws" || u.Host == "" {
@@ -161,23 +161,24 @@ func (e *Engine) Close() {
 	go func() { e.node.Work.Wait(); close(ended) }()
 	select {
 	case <-ended:
-	case <-time.After(e.cfg.Timing.Stop): // whatsmeow doesn't cancel a handshake, and nothing depends on it
+	case <-time.After(e.cfg.Timing.Stop): // whatsmeow can't cancel a handshake, and nothing depends on its result
 	}
 	e.node.HTTP.CloseIdleConnections()
 }
 
-// Reachable returns the error of the last attempt to reach WhatsApp, nil if it succeeded.
+// Reachable returns the error of the last attempt to reach WhatsApp, or nil if it succeeded.
 func (e *Engine) Reachable() error {
-	if p := e.reach.Load(); p != nil {
+	if p := e.reachErr.Load(); p != nil {
 		return *p
 	}
 	return nil
 }
 
-func (e *Engine) reached(err error) {
+// recordReachability records the result of an attempt to reach WhatsApp. It ignores canceled attempts.
+func (e *Engine) recordReachability(err error) {
 	if err != nil && errors.Is(err, context.Canceled) {
 		return
 	}
-	e.reach.Store(&err)
+	e.reachErr.Store(&err)
 	e.metrics.Reachable.Set(map[bool]float64{true: 1}[err == nil])
 }

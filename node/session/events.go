@@ -19,33 +19,33 @@ import (
 	"session-manager/node/session/internal/receive"
 )
 
-// newClient returns a client for a device that passes its events to the session.
+// newClient returns a whatsmeow client for device that passes its events to the session.
 func (s *Session) newClient(device *wastore.Device) (client *whatsmeow.Client) {
-	client, s.closing = s.conn.NewClient(device, conn.Hooks{
-		Event:  s.handle,
+	client, s.closeReason = s.conn.NewClient(device, conn.Hooks{
+		Event:  s.handleEvent,
 		Stanza: s.sender.InspectStanza,
 		GroupsOutdated: func() {
 			s.groups.InvalidateList()
 			s.rosters.Reset()
 		},
-		DeviceSaved:  s.rename,
+		DeviceSaved:  s.onDeviceSaved,
 		LoginPayload: func() *waWa6.ClientPayload { return s.clientPayload(device) },
 	})
 	return client
 }
 
-// handle handles an event on one of whatsmeow's goroutines. If it returns false, whatsmeow doesn't acknowledge the
-// message, and WhatsApp delivers it again.
-func (s *Session) handle(client *whatsmeow.Client, event any) (ok bool) {
+// handleEvent handles an event on one of whatsmeow's goroutines. If it returns false, whatsmeow doesn't acknowledge the
+// message, and WhatsApp redelivers it.
+func (s *Session) handleEvent(client *whatsmeow.Client, event any) (ok bool) {
 	defer func() {
 		if r := recover(); r != nil {
 			s.engine.metrics.Panics.Inc()
-			s.conn.LogLimiter.Log(s.conn.Log, slog.LevelError, "panic in an event handler, it is kept within this cliente",
+			s.conn.LogLimiter.Log(s.conn.Log, slog.LevelError, "recovered from a panic in an event handler",
 				fmt.Errorf("%v", r), "stack", string(debug.Stack()))
 			ok = false
 		}
 	}()
-	link, current := s.conn.ContextOf(client)
+	connCtx, current := s.conn.ContextOf(client)
 	if !current {
 		return false
 	}
@@ -55,24 +55,24 @@ func (s *Session) handle(client *whatsmeow.Client, event any) (ok bool) {
 			return true
 		}
 		if chunk := e.Message.GetProtocolMessage().GetHistorySyncNotification(); chunk != nil && e.Info.IsFromMe {
-			return s.history.HandleNotification(link, &e.Info, chunk)
+			return s.history.HandleNotification(connCtx, &e.Info, chunk)
 		}
-		return s.receiver.HandleMessage(link, client, e)
+		return s.receiver.HandleMessage(connCtx, client, e)
 	case *events.UndecryptableMessage:
-		return addr.IsPublic(e.Info.Chat) || s.receiver.HandleUndecryptable(link, client, e)
+		return addr.IsPublic(e.Info.Chat) || s.receiver.HandleUndecryptable(connCtx, client, e)
 	case *events.Receipt:
-		s.receiver.HandleReceipt(link, client, e)
+		s.receiver.HandleReceipt(connCtx, client, e)
 	case *events.OfflineSyncPreview:
 		s.conn.CatchingUp.Store(true)
 	case *events.OfflineSyncCompleted:
 		s.conn.CatchingUp.Store(false)
-		s.calls.HandleCaughtUp(link, client)
+		s.calls.HandleCaughtUp(connCtx, client)
 	case *events.Connected:
-		s.presence.Announce(link, client)
-		s.presence.Subscribe(link, client)
+		s.presence.Announce(connCtx, client)
+		s.presence.Subscribe(connCtx, client)
 		s.conn.Post(event)
 		s.history.Resume()
-		s.contacts.ScheduleSync(link, client)
+		s.contacts.ScheduleSync(connCtx, client)
 	case *events.PairPasskeyRequest, *events.PairPasskeyConfirmation, *events.PairPasskeyError,
 		*events.QR, *events.PairSuccess, *events.PairError, *events.ManualLoginReconnect,
 		*events.Disconnected, *events.LoggedOut, *events.StreamReplaced,
@@ -80,65 +80,66 @@ func (s *Session) handle(client *whatsmeow.Client, event any) (ok bool) {
 		*events.CATRefreshError:
 		s.conn.Post(event)
 	default:
-		return s.handleNotification(link, client, event)
+		return s.handleNotification(connCtx, client, event)
 	}
 	return true
 }
 
-// named is the event that the account's name has changed.
-type named string
+// nameChanged is the event for a change of the account's name.
+type nameChanged string
 
-// rename copies the account's name from the device when whatsmeow saves it. Other goroutines must not read it there.
-func (s *Session) rename(client *whatsmeow.Client, name string) {
-	if link, changed := s.conn.SetName(client, name); changed {
-		s.presence.Announce(link, client)
-		s.sender.NameAnnounced() // if the connection has ended instead, the next login announces it
-		s.presence.Subscribe(link, client)
-		s.conn.Post(named(name))
+// onDeviceSaved copies the account's name when whatsmeow saves the device, because other goroutines must not read the
+// device's field.
+func (s *Session) onDeviceSaved(client *whatsmeow.Client, name string) {
+	if connCtx, changed := s.conn.SetName(client, name); changed {
+		s.presence.Announce(connCtx, client)
+		s.sender.NameAnnounced() // if the connection has ended, the next login announces the name
+		s.presence.Subscribe(connCtx, client)
+		s.conn.Post(nameChanged(name))
 	}
 }
 
-// handleNotification handles events other than messages: it stores them before they are acknowledged, and announces those that
-// aren't kept. It returns false if WhatsApp must deliver the event again.
-func (s *Session) handleNotification(link context.Context, client *whatsmeow.Client, event any) bool {
-	who := addr.People(link, client)
-	var news []payload.Event
+// handleNotification handles events other than messages. It stores durable events before they are acknowledged, and
+// broadcasts transient ones. It returns false if WhatsApp must redeliver the event.
+func (s *Session) handleNotification(connCtx context.Context, client *whatsmeow.Client, event any) bool {
+	people := addr.People(connCtx, client)
+	var toStore []payload.Event
 	switch e := event.(type) {
 	case *events.JoinedGroup:
 		s.groups.InvalidateList()
-		news = append(news, payload.Joined(e, who, time.Now()))
+		toStore = append(toStore, payload.Joined(e, people, time.Now()))
 	case *events.GroupInfo:
 		s.groups.InvalidateList()
-		if !s.rosters.HandleChange(link, e) {
+		if !s.rosters.HandleChange(connCtx, e) {
 			return false
 		}
-		news = payload.Changed(e, who)
+		toStore = payload.Changed(e, people)
 	case *events.CallOffer:
 		_, video := e.Data.GetOptionalChildByTag("video")
-		return s.calls.HandleOffer(link, client, e.BasicCallMeta, video, who)
+		return s.calls.HandleOffer(connCtx, client, e.BasicCallMeta, video, people)
 	case *events.CallOfferNotice:
-		return s.calls.HandleOffer(link, client, e.BasicCallMeta, e.Media == "video", who)
+		return s.calls.HandleOffer(connCtx, client, e.BasicCallMeta, e.Media == "video", people)
 	case *events.CallTerminate:
-		return s.calls.HandleEnd(link, e.BasicCallMeta, receive.ParseCallEnd(e.Reason), who)
-	case *events.CallAccept: // another member of a group call says so, too
-		return !s.conn.IsOwn(e.From) || s.calls.HandleEnd(link, e.BasicCallMeta, payload.CallAnswered, who)
+		return s.calls.HandleEnd(connCtx, e.BasicCallMeta, receive.ParseCallEnd(e.Reason), people)
+	case *events.CallAccept: // also sent when another member accepts a group call
+		return !s.conn.IsOwn(e.From) || s.calls.HandleEnd(connCtx, e.BasicCallMeta, payload.CallAnswered, people)
 	case *events.CallReject:
-		return !s.conn.IsOwn(e.From) || s.calls.HandleEnd(link, e.BasicCallMeta, payload.CallRejected, who)
+		return !s.conn.IsOwn(e.From) || s.calls.HandleEnd(connCtx, e.BasicCallMeta, payload.CallRejected, people)
 	case *events.NotifyAccountReachoutTimelock:
-		return s.limits.HandleLock(link, e)
+		return s.limits.HandleLock(connCtx, e)
 	case *events.Picture:
-		s.contacts.HandlePictureChange(link, client, e)
+		s.contacts.HandlePictureChange(connCtx, client, e)
 	case *events.AppStateSyncError:
-		s.contacts.RepairAppState(link, client, e)
+		s.contacts.RepairAppState(connCtx, client, e)
 	case *events.MediaRetry:
 		s.media.HandleReupload(e)
 	case *events.ChatPresence:
-		s.stores.Events.Announce(account.EventPresence, payload.Typing(e, who))
+		s.stores.Events.Announce(account.EventPresence, payload.Typing(e, people))
 	case *events.Presence:
-		s.stores.Events.Announce(account.EventPresence, payload.Online(e, who))
+		s.stores.Events.Announce(account.EventPresence, payload.Online(e, people))
 	}
-	for _, one := range news {
-		if !s.conn.Persist(func() error { return s.stores.Events.Put(link, one.Name, one.At, one.Payload) }) {
+	for _, item := range toStore {
+		if !s.conn.Persist(func() error { return s.stores.Events.Put(connCtx, item.Name, item.At, item.Payload) }) {
 			return false
 		}
 	}

@@ -22,18 +22,19 @@ func sendKeyless(s *Session, text string) (key string, sent account.Sent, err er
 	return m.Key, sent, err
 }
 
-// Only after an unknown outcome is the same body without a key the same message, for this owner and the next.
-func TestFaultA3TheSameBodyKeepsItsID(t *testing.T) {
+// A keyless send with the same body counts as a retry only while the first one's outcome is unknown to its caller. This
+// holds across owners.
+func TestKeylessRetryKeepsMessageID(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	m := newMemory(t)
-	s := w.pair(m)
-	_, first, err := sendKeyless(s, "warm") // never reported as answered
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
+	_, first, err := sendKeyless(s, "warm") // the response is never reported as delivered
 	if err != nil {
 		t.Fatal(err)
 	}
 	if _, again, err := sendKeyless(s, "warm"); err != nil || again.MessageID != first.MessageID {
-		t.Errorf("nobody was told: %+v, then %+v, %v", first, again, err)
+		t.Errorf("undelivered response: got %+v, then %+v, %v; want the same ID", first, again, err)
 	}
 	key, first, err := sendKeyless(s, "known")
 	if err != nil {
@@ -41,35 +42,35 @@ func TestFaultA3TheSameBodyKeepsItsID(t *testing.T) {
 	}
 	s.Answered(key)
 	if _, other, err := sendKeyless(s, "known"); err != nil || other.MessageID == first.MessageID {
-		t.Errorf("the same on purpose: %+v, then %+v, %v", first, other, err)
+		t.Errorf("delivered response: got %+v, then %+v, %v; want a new ID", first, other, err)
 	}
 	// The acknowledgement is lost, so the outcome is unknown.
-	w.emu.SetFault(fault.Fault{Kind: "lose_ack", Number: mine})
-	w.engine.node.AckTimeout.Set(shortTimeout)
-	if _, err := s.Send(w.until(referee.KindMessage), message(autokey.NewKey(), "lost")); !errors.Is(err, ownership.ErrUnknownOutcome) {
+	fx.emu.SetFault(fault.Fault{Kind: "lose_ack", Number: mine})
+	fx.engine.node.AckTimeout.Set(shortTimeout)
+	if _, err := s.Send(fx.cancelAfter(referee.KindMessage), message(autokey.NewKey(), "lost")); !errors.Is(err, ownership.ErrUnknownOutcome) {
 		t.Fatalf("%v", err)
 	}
-	w.engine.node.AckTimeout.Set(conn.AckTimeout)
+	fx.engine.node.AckTimeout.Set(conn.AckTimeout)
 	repeat := message(autokey.NewKey(), "lost")
-	if isRetry, _ := s.sender.IsRetry(t.Context(), &repeat); !isRetry { // else the pace of messages would hold up the repeat
-		t.Error("a repeat counts as another message")
+	if isRetry, _ := s.sender.IsRetry(t.Context(), &repeat); !isRetry { // otherwise pacing would delay the retry
+		t.Error("IsRetry = false, want true")
 	}
-	w.emu.ClearFaults()
+	fx.emu.ClearFaults()
 	s.Stop(ownership.ErrReleased)
 	<-s.Done()
-	next := w.start(m)
-	w.waitFor(next, account.Ready)
+	next := fx.start(acct)
+	fx.waitState(next, account.Ready)
 	key, lost, err := sendKeyless(next, "lost")
 	if err != nil {
 		t.Fatal(err)
 	}
-	w.eventually("one message, once", func() bool {
+	fx.eventually("exactly one copy of the message", func() bool {
 		shown := 0
-		for _, in := range w.inbox(friend) {
+		for _, in := range fx.inbox(friend) {
 			if in.Text == "lost" {
 				shown++
 				if in.ID != lost.MessageID {
-					t.Fatalf("shown as %s, answered as %s", in.ID, lost.MessageID)
+					t.Fatalf("the phone shows ID %s, but the response has %s", in.ID, lost.MessageID)
 				}
 			}
 		}
@@ -77,15 +78,15 @@ func TestFaultA3TheSameBodyKeepsItsID(t *testing.T) {
 	})
 	next.Answered(key)
 	if _, other, err := sendKeyless(next, "lost"); err != nil || other.MessageID == lost.MessageID {
-		t.Errorf("the same on purpose: %+v, then %+v, %v", lost, other, err)
+		t.Errorf("delivered response: got %+v, then %+v, %v; want a new ID", lost, other, err)
 	}
 }
 
-// Concurrent sends of one body are separate messages if each caller gets its answer.
-func TestFaultA3SeveralAtOnceAreSeveral(t *testing.T) {
+// Concurrent sends with one body are separate messages if each caller gets its response.
+func TestConcurrentKeylessSendsAreDistinct(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	s := w.pair(newMemory(t))
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
 	var mu sync.Mutex
 	ids := map[string]bool{}
 	var all sync.WaitGroup
@@ -103,41 +104,46 @@ func TestFaultA3SeveralAtOnceAreSeveral(t *testing.T) {
 	}
 	all.Wait()
 	if len(ids) != 8 {
-		t.Errorf("%d messages of 8", len(ids))
+		t.Errorf("got %d messages, want 8", len(ids))
 	}
 	if !s.sender.Unconfirmed.IsEmpty() {
 		t.Error("sends are still tracked after all responses were delivered")
 	}
 }
 
-// A stored send may have left earlier. If reading it fails, the outcome is unknown, and the same body is the same
-// message.
-func TestFaultA3WhatStandsMayHaveLeft(t *testing.T) {
+// A stored send may already have been transmitted. If reading it fails, the outcome is unknown, and the same body
+// counts as a retry.
+func TestUnreadableStoredSendHasUnknownOutcome(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	m := newMemory(t)
-	s := w.pair(m)
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
 	first := message(autokey.NewKey(), "hola")
-	stands := account.Send{
+	stored := account.Send{
 		Key: first.Key, MessageID: send.MessageID(s.conn.Hold.Cliente(), first.Key, first.BodyHash), BodyHash: first.BodyHash,
 	}
-	look := func(err error) { m.mu.Lock(); defer m.mu.Unlock(); m.sends[first.Key], m.lookErr = stands, err }
-	look(account.ErrStoreUnavailable)
-	if _, err := s.Send(context.Background(), first); !errors.Is(err, ownership.ErrUnknownOutcome) {
-		t.Errorf("it may have left before: %v", err)
+	setReadError := func(err error) {
+		acct.mu.Lock()
+		defer acct.mu.Unlock()
+		acct.sends[first.Key], acct.readSendErr = stored, err
 	}
-	look(nil)
-	if _, again, err := sendKeyless(s, "hola"); err != nil || again.MessageID != stands.MessageID {
-		t.Errorf("%+v, %v, want the ID %s", again, err, stands.MessageID)
+	setReadError(account.ErrStoreUnavailable)
+	if _, err := s.Send(context.Background(), first); !errors.Is(err, ownership.ErrUnknownOutcome) {
+		t.Errorf("got %v, want ErrUnknownOutcome", err)
+	}
+	setReadError(nil)
+	if _, again, err := sendKeyless(s, "hola"); err != nil || again.MessageID != stored.MessageID {
+		t.Errorf("got %+v, %v; want ID %s", again, err, stored.MessageID)
 	}
 }
 
-// The next owner accepts reports of answers that a previous owner gave, before and after it has read the store.
-func TestFaultA3TheNextOwnerIsTold(t *testing.T) {
+// The next owner records that a previous owner's response was delivered, both before and after it has loaded the
+// account.
+func TestNextOwnerRecordsDeliveredResponses(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	m := newMemory(t)
-	s := w.pair(m)
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
 	texts := []string{"before", "after"}
 	keys, ids := make([]string, 2), make([]string, 2)
 	for i, text := range texts {
@@ -148,19 +154,19 @@ func TestFaultA3TheNextOwnerIsTold(t *testing.T) {
 		keys[i], ids[i] = key, sent.MessageID
 	}
 	stopNow(t, s)
-	g := gated{m, make(chan struct{})}
-	next := w.start(g)
+	g := gatedAccount{acct, make(chan struct{})}
+	next := fx.start(g)
 	next.Answered(keys[0])
 	close(g.gate)
-	w.waitFor(next, account.Ready)
+	fx.waitState(next, account.Ready)
 	next.Answered(keys[1])
-	if m.mu.Lock(); len(m.told) != 2 {
-		t.Errorf("the store knows of %d of 2", len(m.told))
+	if acct.mu.Lock(); len(acct.delivered) != 2 {
+		t.Errorf("the store has %d delivered responses, want 2", len(acct.delivered))
 	}
-	m.mu.Unlock()
+	acct.mu.Unlock()
 	for i, text := range texts {
 		if _, other, err := sendKeyless(next, text); err != nil || other.MessageID == ids[i] {
-			t.Errorf("%s: the same on purpose has the ID of the first, %v", text, err)
+			t.Errorf("%s: got the first message's ID or error %v, want a new ID", text, err)
 		}
 	}
 }

@@ -19,14 +19,14 @@ import (
 )
 
 // seal encrypts m with the secret of the message that it refers to, like whatsmeow's msgsecret.go.
-func seal(t *testing.T, secret []byte, about string, by types.JID, use string, m proto.Message) (sealed, iv []byte) {
+func seal(t *testing.T, secret []byte, target string, by types.JID, use string, m proto.Message) (sealed, iv []byte) {
 	t.Helper()
 	plain, err := proto.Marshal(m)
 	if err != nil {
 		t.Fatal(err)
 	}
 	sender := by.ToNonAD().String()
-	key := hkdfutil.SHA256(secret, nil, []byte(about+sender+sender+use), 32)
+	key := hkdfutil.SHA256(secret, nil, []byte(target+sender+sender+use), 32)
 	iv = make([]byte, 12)
 	sealed, err = gcmutil.Encrypt(key, iv, plain, nil)
 	if err != nil {
@@ -35,12 +35,12 @@ func seal(t *testing.T, secret []byte, about string, by types.JID, use string, m
 	return sealed, iv
 }
 
-// A change to a message is stored before it is acknowledged, with its kind and the ID of that message.
-func TestFaultA5EditsRevokesReactions(t *testing.T) {
+// A change to a message is stored before it is acknowledged, with its type and the ID of the target message.
+func TestIncomingChangesAreStored(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	m := newMemory(t)
-	s := w.pair(m)
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
 	ctx := context.Background()
 	contact := types.NewJID(friend, types.DefaultUserServer)
 	secret := make([]byte, 32)
@@ -49,11 +49,11 @@ func TestFaultA5EditsRevokesReactions(t *testing.T) {
 	}
 	key := &waCommon.MessageKey{ID: proto.String("ORIGINAL"), RemoteJID: proto.String(contact.String())}
 	unknown := &waCommon.MessageKey{ID: proto.String("NEVER SEEN"), RemoteJID: proto.String(contact.String())}
-	words := &waE2E.Message{Conversation: proto.String("better")}
-	protocol := func(kind waE2E.ProtocolMessage_Type, about *waCommon.MessageKey, words *waE2E.Message) *waE2E.Message {
-		return &waE2E.Message{ProtocolMessage: &waE2E.ProtocolMessage{Type: kind.Enum(), Key: about, EditedMessage: words}}
+	newText := &waE2E.Message{Conversation: proto.String("better")}
+	protocol := func(kind waE2E.ProtocolMessage_Type, target *waCommon.MessageKey, newText *waE2E.Message) *waE2E.Message {
+		return &waE2E.Message{ProtocolMessage: &waE2E.ProtocolMessage{Type: kind.Enum(), Key: target, EditedMessage: newText}}
 	}
-	edit := protocol(waE2E.ProtocolMessage_MESSAGE_EDIT, key, words)
+	edit := protocol(waE2E.ProtocolMessage_MESSAGE_EDIT, key, newText)
 	reaction := &waE2E.ReactionMessage{Key: key, Text: proto.String("👍")}
 	sealedEdit, editIV := seal(t, secret, "ORIGINAL", contact, "Message Edit", edit)
 	sealedReaction, reactionIV := seal(t, secret, "ORIGINAL", contact, "Enc Reaction", reaction)
@@ -64,13 +64,13 @@ func TestFaultA5EditsRevokesReactions(t *testing.T) {
 			SecretEncType: waE2E.SecretEncryptedMessage_MESSAGE_EDIT.Enum(), TargetMessageKey: key, EncPayload: sealedEdit, EncIV: editIV}}
 	}
 	for id, c := range map[string]struct {
-		message           *waE2E.Message
-		event, about, has string // has: the text or the emoji
+		message                *waE2E.Message
+		event, target, content string // content is the text or the emoji
 	}{
-		"plain":    {words, account.EventMessage, "", "better"},
+		"plain":    {newText, account.EventMessage, "", "better"},
 		"edit":     {edit, account.EventEdited, "ORIGINAL", "better"},
 		"wrapped":  {&waE2E.Message{EditedMessage: &waE2E.FutureProofMessage{Message: edit}}, account.EventEdited, "ORIGINAL", "better"},
-		"keyless":  {&waE2E.Message{EditedMessage: &waE2E.FutureProofMessage{Message: words}}, account.EventEdited, "keyless", "better"},
+		"keyless":  {&waE2E.Message{EditedMessage: &waE2E.FutureProofMessage{Message: newText}}, account.EventEdited, "keyless", "better"},
 		"sealed":   {sealed(key), account.EventEdited, "ORIGINAL", "better"},
 		"unseen":   {sealed(unknown), account.EventEdited, "NEVER SEEN", ""},
 		"revoke":   {protocol(waE2E.ProtocolMessage_REVOKE, key, nil), account.EventRevoked, "ORIGINAL", ""},
@@ -82,12 +82,12 @@ func TestFaultA5EditsRevokesReactions(t *testing.T) {
 	} {
 		e := &events.Message{RawMessage: c.message, Info: types.MessageInfo{ID: id, PushName: "Ana\x00", Timestamp: time.Unix(1, 0),
 			MessageSource: types.MessageSource{Chat: contact, Sender: contact, SenderAlt: types.NewJID("9", types.HiddenUserServer)}}}
-		if !s.handle(s.client, e.UnwrapRaw()) {
+		if !s.handleEvent(s.client, e.UnwrapRaw()) {
 			t.Errorf("%s is not acknowledged", id)
 		}
-		m.mu.Lock()
-		in, stored := m.incoming[id]
-		m.mu.Unlock()
+		acct.mu.Lock()
+		in, stored := acct.incoming[id]
+		acct.mu.Unlock()
 		if stored != (c.event != "") || in.Event != c.event {
 			t.Errorf("%s: stored %v as %q, want %q", id, stored, in.Event, c.event)
 			continue
@@ -99,64 +99,64 @@ func TestFaultA5EditsRevokesReactions(t *testing.T) {
 		if err := json.Unmarshal(in.JSON, &p); err != nil {
 			t.Fatal(err)
 		}
-		about, has := "", ""
+		target, content := "", ""
 		if p.RefersTo != nil {
-			about = p.RefersTo.ID
+			target = p.RefersTo.ID
 		}
 		for _, text := range []*string{p.Text, p.Emoji} {
 			if text != nil {
-				has += *text
+				content += *text
 			}
 		}
-		if p.ID != id || about != c.about || has != c.has || *p.Phone != friend || *p.LID != "9@lid" {
+		if p.ID != id || target != c.target || content != c.content || *p.Phone != friend || *p.LID != "9@lid" {
 			t.Errorf("%s: %s", id, in.JSON)
 		}
 	}
 }
 
-// A message that can't be decrypted is stored as such, unless apps hide it too.
-func TestFaultA4UndecryptableIsStored(t *testing.T) {
+// A message that can't be decrypted is stored as undecryptable, unless the official apps hide it.
+func TestUndecryptableMessageIsStored(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	m := newMemory(t)
-	s := w.pair(m)
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
 	from := types.NewJID(friend, types.DefaultUserServer)
 	info := types.MessageInfo{ID: "X", MessageSource: types.MessageSource{Chat: from, Sender: from}}
 	hidden := info
 	hidden.ID = "hidden"
-	s.handle(s.client, &events.UndecryptableMessage{Info: info})
-	s.handle(s.client, &events.UndecryptableMessage{Info: hidden, DecryptFailMode: events.DecryptFailHide})
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if len(m.incoming) != 1 || m.incoming["X"].Event != account.Undecryptable {
-		t.Errorf("stored %+v", m.incoming)
+	s.handleEvent(s.client, &events.UndecryptableMessage{Info: info})
+	s.handleEvent(s.client, &events.UndecryptableMessage{Info: hidden, DecryptFailMode: events.DecryptFailHide})
+	acct.mu.Lock()
+	defer acct.mu.Unlock()
+	if len(acct.incoming) != 1 || acct.incoming["X"].Event != account.Undecryptable {
+		t.Errorf("stored %+v", acct.incoming)
 	}
 }
 
-// An event that the database refuses is acknowledged, because it would be refused every time.
-func TestFaultB2RefusedIsAcknowledged(t *testing.T) {
+// An event that the database rejects is acknowledged, because a redelivery would be rejected too.
+func TestEventRejectedByDatabaseIsAcknowledged(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	m := newMemory(t)
-	s := w.pair(m)
-	m.mu.Lock()
-	m.refuse = true
-	m.mu.Unlock()
-	logins := w.emu.Devices()[0].Logins
-	if _, err := w.emu.SendMessage(friend, mine, "refused"); err != nil {
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
+	acct.mu.Lock()
+	acct.rejectValues = true
+	acct.mu.Unlock()
+	logins := fx.emu.Devices()[0].Logins
+	if _, err := fx.emu.SendMessage(friend, mine, "refused"); err != nil {
 		t.Fatal(err)
 	}
-	w.eventually("the message to be refused", func() bool { m.mu.Lock(); defer m.mu.Unlock(); return m.puts == 1 })
+	fx.eventually("the database to reject the message", func() bool { acct.mu.Lock(); defer acct.mu.Unlock(); return acct.puts == 1 })
 	from := types.NewJID(friend, types.DefaultUserServer)
 	another := &events.Message{RawMessage: &waE2E.Message{Conversation: proto.String("refused")},
 		Info: types.MessageInfo{ID: "X", Timestamp: time.Now(), MessageSource: types.MessageSource{Chat: from, Sender: from}}}
-	if !s.handle(s.client, another.UnwrapRaw()) {
-		t.Error("it is not acknowledged, and would come again")
+	if !s.handleEvent(s.client, another.UnwrapRaw()) {
+		t.Error("the message was not acknowledged")
 	}
 	if _, err := s.Send(context.Background(), message("k", "still there")); err != nil {
 		t.Error(err)
 	}
-	if now := w.emu.Devices()[0].Logins; now != logins {
-		t.Errorf("%d logins", now-logins)
+	if now := fx.emu.Devices()[0].Logins; now != logins {
+		t.Errorf("got %d more logins, want 0", now-logins)
 	}
 }

@@ -17,44 +17,44 @@ import (
 	"session-manager/node/ownership"
 )
 
-// gated is an account whose Device blocks until gate is closed.
-type gated struct {
-	*memory
+// gatedAccount is an account whose Device method blocks until gate is closed.
+type gatedAccount struct {
+	*fakeAccount
 	gate chan struct{}
 }
 
-func (g gated) Device(ctx context.Context) (*wastore.Device, error) {
+func (g gatedAccount) Device(ctx context.Context) (*wastore.Device, error) {
 	select {
 	case <-g.gate:
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
-	return g.memory.Device(ctx)
+	return g.fakeAccount.Device(ctx)
 }
 
-// stopNow stops a session as a handover does, and waits for its end.
+// stopNow stops a session as a handover does, and waits until it has ended.
 func stopNow(t *testing.T, s *Session) {
 	t.Helper()
 	s.Stop(ownership.ErrReleased)
 	select {
 	case <-s.Done():
 	case <-time.After(testwait.Timeout):
-		t.Fatal("the session does not end")
+		t.Fatal("timed out waiting for the session to end")
 	}
 }
 
-// fault sets a fault for the account.
-func (w *world) fault(f fault.Fault) {
-	w.t.Helper()
+// setFault injects a fault for the account.
+func (fx *fixture) setFault(f fault.Fault) {
+	fx.t.Helper()
 	f.Number = mine
-	if err := w.emu.SetFault(f); err != nil {
-		w.t.Fatal(err)
+	if err := fx.emu.SetFault(f); err != nil {
+		fx.t.Fatal(err)
 	}
 }
 
-// asked returns how often a device has logged in or tried to.
-func (w *world) asked() (n int) {
-	for _, e := range w.emu.Events(0) {
+// loginAttempts returns the number of accepted and rejected logins.
+func (fx *fixture) loginAttempts() (n int) {
+	for _, e := range fx.emu.Events(0) {
 		if e.Kind == referee.KindLogin || e.Kind == referee.KindRefused {
 			n++
 		}
@@ -62,16 +62,16 @@ func (w *world) asked() (n int) {
 	return n
 }
 
-// The next owner shows no state before it has read the account, so a paired account never looks new.
-func TestFaultA2UnknownUntilRead(t *testing.T) {
+// The next owner reports no state until it has loaded the account, so a paired account never looks new.
+func TestStateIsPendingUntilAccountIsLoaded(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	m := newMemory(t)
-	stopNow(t, w.pair(m))
-	g := gated{m, make(chan struct{})}
-	s := w.start(g)
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	stopNow(t, fx.pair(acct))
+	g := gatedAccount{acct, make(chan struct{})}
+	s := fx.start(g)
 	if now := s.Snapshot(); !now.Pending {
-		t.Errorf("before the account is read: %+v", now)
+		t.Errorf("before loading: got %+v, want a pending snapshot", now)
 	}
 	close(g.gate)
 	for {
@@ -86,63 +86,61 @@ func TestFaultA2UnknownUntilRead(t *testing.T) {
 		select {
 		case <-changed:
 		case <-time.After(testwait.Timeout):
-			t.Fatal("it does not come to READY")
+			t.Fatal("timed out waiting for READY")
 		}
 	}
 }
 
-// The end of a session, or of its ownership, wakes callers that wait for a change.
-func TestFaultF8EndIsAChange(t *testing.T) {
+func TestSessionEndWakesWaiters(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
+	fx := newFixture(t)
 	for _, end := range []func(*Session, *ownership.Hold){
 		func(s *Session, _ *ownership.Hold) { s.Stop(ownership.ErrReleased) },
 		func(_ *Session, h *ownership.Hold) { h.End(ownership.ErrLeaseLost) },
 	} {
-		s, hold := w.startHeld(gated{newMemory(t), make(chan struct{})})
+		s, hold := fx.startWithHold(gatedAccount{newFakeAccount(t), make(chan struct{})})
 		changed := s.Changed()
 		end(s, hold)
 		select {
 		case <-changed:
 		case <-time.After(testwait.Timeout):
-			t.Fatal("the end is no change")
+			t.Fatal("timed out waiting for Changed")
 		}
-		w.eventually("the end", func() bool { return s.Snapshot().Ending })
+		fx.eventually("the end", func() bool { return s.Snapshot().Ending })
 	}
 }
 
-// After a refused pairing or a logout, the first request for a QR code starts a new pairing.
-func TestFaultA13FirstRequestPairs(t *testing.T) {
+func TestFirstQRRequestAfterLogoutStartsPairing(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	s := w.pair(newMemory(t))
-	if err := w.emu.Unlink(mine, w.emu.Devices()[0].Device); err != nil {
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
+	if err := fx.emu.Unlink(mine, fx.emu.Devices()[0].Device); err != nil {
 		t.Fatal(err)
 	}
-	w.eventually("the logout", func() bool { return s.state.peek().State == account.DisconnectedLogout })
+	fx.eventually("the logout", func() bool { return s.state.peek().State == account.DisconnectedLogout })
 	if err := s.pairer.RenewQR(context.Background()); err != nil {
 		t.Fatal(err)
 	}
 	if now := s.Snapshot(); !now.Pending && now.State == account.DisconnectedLogout {
-		t.Errorf("the first request is told of the old state: %+v", now)
+		t.Errorf("the first request sees the old state: %+v", now)
 	}
-	if now := w.waitFor(s, account.QRRequired); now.LastError.Code != "" {
-		t.Errorf("last error %+v beside a QR", now.LastError)
+	if now := fx.waitState(s, account.QRRequired); now.LastError.Code != "" {
+		t.Errorf("got last error %+v with a QR code, want none", now.LastError)
 	}
 }
 
-// The same connection error is logged once, however often the session retries and callers ask.
-func TestFaultB8UnchangedReasonIsLoggedRarely(t *testing.T) {
+// The same connection error is logged once per state, however often the session retries.
+func TestRepeatedConnectionErrorIsLoggedOnce(t *testing.T) {
 	t.Parallel()
 	var log syncbuffer.Buffer
-	w := newLoggingWorld(t, slog.New(slog.NewTextHandler(&log, nil)))
-	s := w.pair(newMemory(t))
-	_ = w.emu.Close()
-	w.eventually("a few failures", func() bool {
+	fx := newFixtureWithLog(t, slog.New(slog.NewTextHandler(&log, nil)))
+	s := fx.pair(newFakeAccount(t))
+	_ = fx.emu.Close()
+	fx.eventually("a few failures", func() bool {
 		now := s.Snapshot()
 		return now.Attempts >= MaxReconnections && now.State == account.DisconnectedRecoverable
 	})
 	if n := strings.Count(log.String(), "connect to WhatsApp"); n > 2 { // one per state
-		t.Errorf("%d lines for one reason:\n%s", n, log.String())
+		t.Errorf("got %d lines for one error, want at most 2:\n%s", n, log.String())
 	}
 }

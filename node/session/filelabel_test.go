@@ -22,19 +22,19 @@ var (
 )
 
 // wantDocument sends a document, and checks its name and type on the recipient's phone.
-func (w *world) wantDocument(s *Session, key string, f account.File, name, mimetype string) {
-	w.t.Helper()
+func (fx *fixture) wantDocument(s *Session, key string, f account.File, name, mimetype string) {
+	fx.t.Helper()
 	f.Type = "document"
-	got := w.shown(friend, w.kind(s, key, account.Message{To: friend, File: &f})).File
+	got := fx.waitShown(friend, fx.mustSend(s, key, account.Message{To: friend, File: &f})).File
 	if got == nil || got.Filename != name || got.Mimetype != mimetype || got.Problem != "" {
-		w.t.Errorf("%s: got %+v, want %q, %s", key, got, name, mimetype)
+		fx.t.Errorf("%s: got %+v, want %q, %s", key, got, name, mimetype)
 	}
 }
 
 func TestUploadedDocumentsArriveWithTheirNameAndType(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	s := w.pair(newMemory(t))
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
 	for _, c := range []struct {
 		data                           []byte
 		part, filename, name, mimetype string
@@ -48,15 +48,15 @@ func TestUploadedDocumentsArriveWithTheirNameAndType(t *testing.T) {
 	} {
 		f := fileOf("", c.data)
 		f.Mimetype, f.Filename, f.Disposition = unknownType, c.filename, `form-data; name="file"; filename="`+c.part+`"`
-		w.wantDocument(s, c.name, *f, c.name, c.mimetype)
+		fx.wantDocument(s, c.name, *f, c.name, c.mimetype)
 	}
 }
 
 func TestDocumentsFromURLsGetTheServersName(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	s := w.pair(newMemory(t))
-	from := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
+	origin := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch r.URL.Path {
 		case "/download.php":
 			w.Header().Set("Content-Disposition", `attachment; filename*=UTF-8''a%C3%B1o%202026.xlsx`)
@@ -72,37 +72,37 @@ func TestDocumentsFromURLsGetTheServersName(t *testing.T) {
 			_, _ = w.Write(pdfSample)
 		}
 	}))
-	defer from.Close()
-	w.wantDocument(s, "header", account.File{URL: from.URL + "/download.php?id=7"}, "año 2026.xlsx", samples.XLSXType)
-	w.wantDocument(s, "caller", account.File{URL: from.URL + "/download.php", Filename: "Sales"}, "Sales.xlsx", samples.XLSXType)
-	w.wantDocument(s, "redirect", account.File{URL: from.URL + "/latest"}, "Price list.pdf", pdfType)
-	w.wantDocument(s, "type", account.File{URL: from.URL + "/export"}, "export.csv", "text/csv")
+	defer origin.Close()
+	fx.wantDocument(s, "header", account.File{URL: origin.URL + "/download.php?id=7"}, "año 2026.xlsx", samples.XLSXType)
+	fx.wantDocument(s, "caller", account.File{URL: origin.URL + "/download.php", Filename: "Sales"}, "Sales.xlsx", samples.XLSXType)
+	fx.wantDocument(s, "redirect", account.File{URL: origin.URL + "/latest"}, "Price list.pdf", pdfType)
+	fx.wantDocument(s, "type", account.File{URL: origin.URL + "/export"}, "export.csv", "text/csv")
 }
 
 func TestDocumentsSentAgainGetTheirNameAndType(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	m := newMemory(t)
-	s := w.pair(m)
-	received := w.brought(m, mine, phone.Attachment{Data: xlsxSample, Filename: "blob", Mimetype: unknownType})
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
+	received := fx.receiveDocument(acct, mine, phone.Attachment{Data: xlsxSample, Filename: "blob", Mimetype: unknownType})
 	of := &account.Reference{ID: received.MessageID}
-	w.wantDocument(s, "received", account.File{Of: of}, "file.xlsx", samples.XLSXType)
-	w.wantDocument(s, "renamed", account.File{Of: of, Filename: "Sales 1/2026"}, "Sales 1-2026.xlsx", samples.XLSXType)
+	fx.wantDocument(s, "received", account.File{Of: of}, "file.xlsx", samples.XLSXType)
+	fx.wantDocument(s, "renamed", account.File{Of: of, Filename: "Sales 1/2026"}, "Sales 1-2026.xlsx", samples.XLSXType)
 
 	up := account.Upload{ID: cloudapi.NewUpload(51).String(), File: *fileOf("", pdfSample)}
 	up.File.Mimetype, up.File.Filename = "binary/octet-stream", "a.pdf"
 	if err := s.Do(t.Context(), &up); err != nil {
 		t.Fatal(err)
 	}
-	w.wantDocument(s, "upload", account.File{MediaID: up.ID}, "a.pdf", pdfType)
-	w.wantDocument(s, "renamed upload", account.File{MediaID: up.ID, Filename: "Factura 001/2026"}, "Factura 001-2026.pdf", pdfType)
-	w.wantDocument(s, "misnamed upload", account.File{MediaID: up.ID, Filename: "b.docx"}, "b.pdf", pdfType)
+	fx.wantDocument(s, "upload", account.File{MediaID: up.ID}, "a.pdf", pdfType)
+	fx.wantDocument(s, "renamed upload", account.File{MediaID: up.ID, Filename: "Factura 001/2026"}, "Factura 001-2026.pdf", pdfType)
+	fx.wantDocument(s, "misnamed upload", account.File{MediaID: up.ID, Filename: "b.docx"}, "b.pdf", pdfType)
 }
 
 func TestBrokenFilesAreRejectedUnlessAlreadySent(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	s := w.pair(newMemory(t))
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
 	page := fileOf("document", []byte("<html><body>Please sign in</body></html>"))
 	page.Filename = "invoice.pdf"
 	for key, f := range map[string]*account.File{"page": page, "video": fileOf("video", samples.MP4(640, 360, 3000)[:100])} {
@@ -110,7 +110,7 @@ func TestBrokenFilesAreRejectedUnlessAlreadySent(t *testing.T) {
 		if _, err := s.Send(t.Context(), m); !errors.Is(err, account.ErrFileUnsupported) {
 			t.Fatalf("%s: %v", key, err)
 		}
-		accepted := m // stands for the same request, delivered by a release that didn't check the file
+		accepted := m // represents the same request, sent by a release that didn't check the file
 		accepted.File = fileOf("document", pdfSample)
 		first, err := s.Send(t.Context(), accepted)
 		if err != nil {
@@ -124,9 +124,9 @@ func TestBrokenFilesAreRejectedUnlessAlreadySent(t *testing.T) {
 
 func TestDownloadsHaveANameWithAnExtension(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	m := newMemory(t)
-	w.pair(m)
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	fx.pair(acct)
 	data := []byte("hola")
 	sum := sha256.Sum256(data)
 	for _, c := range []struct{ kind, mimetype, filename, want string }{
@@ -141,13 +141,13 @@ func TestDownloadsHaveANameWithAnExtension(t *testing.T) {
 		{"document", "text/plain", "../notes.md", "notes.md"},
 	} {
 		file := &phone.Attachment{Data: data, Mimetype: c.mimetype, Filename: c.filename}
-		id, err := w.emu.Write(friend, phone.Writing{To: mine, Type: c.kind, File: file})
+		id, err := fx.emu.Write(friend, phone.Writing{To: mine, Type: c.kind, File: file})
 		if err != nil {
 			t.Fatal(err)
 		}
 		var record account.FileRecord
-		w.eventually("the file's record", func() (ok bool) { record, ok, _ = m.File(t.Context(), id); return ok })
-		got, err := w.engine.Fetch(t.Context(), 51, account.Settings{}, record.Message)
+		fx.eventually("the file's record", func() (ok bool) { record, ok, _ = acct.File(t.Context(), id); return ok })
+		got, err := fx.engine.Fetch(t.Context(), 51, account.Settings{}, record.Message)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -157,17 +157,17 @@ func TestDownloadsHaveANameWithAnExtension(t *testing.T) {
 	}
 }
 
-// An upload doesn't say how its file will be sent.
+// An upload doesn't specify the message type, so the check happens when it is sent.
 func TestTruncatedUploadsCanBeSentOnlyAsDocuments(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	s := w.pair(newMemory(t))
-	whole := picture(t)
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
+	whole := grayPNG(t)
 	up := account.Upload{ID: cloudapi.NewUpload(51).String(), File: *fileOf("", whole[:len(whole)/2])}
 	if err := s.Do(t.Context(), &up); err != nil {
 		t.Fatal(err)
 	}
-	w.wantDocument(s, "document", account.File{MediaID: up.ID, Filename: "scan"}, "scan.png", "image/png")
+	fx.wantDocument(s, "document", account.File{MediaID: up.ID, Filename: "scan"}, "scan.png", "image/png")
 	image := account.Message{To: friend, Key: "image", File: &account.File{Type: "image", MediaID: up.ID}}
 	if _, err := s.Send(t.Context(), image); !errors.Is(err, account.ErrFileUnsupported) {
 		t.Errorf("as an image: %v", err)

@@ -9,8 +9,8 @@ import (
 
 func TestFindSendFindsEarlierAttempts(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	s := w.pair(newMemory(t))
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
 	hash := sha256.Sum256([]byte("hola"))
 	if _, err := s.Send(t.Context(), account.Message{To: friend, Text: "hola", Key: "sent", BodyHash: hash}); err != nil {
 		t.Fatal(err)

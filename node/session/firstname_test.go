@@ -10,26 +10,26 @@ import (
 
 func TestFirstMessageAfterLinkingHasTheName(t *testing.T) {
 	t.Parallel()
-	expectName := func(w *world, err error) {
-		w.t.Helper()
+	expectName := func(fx *fixture, err error) {
+		fx.t.Helper()
 		if err != nil {
-			w.t.Fatal(err)
+			fx.t.Fatal(err)
 		}
-		w.eventually("the message", func() bool { return len(w.inbox(friend)) > 0 })
-		if name := w.inbox(friend)[0].Name; name != "phone" {
-			w.t.Errorf("the message comes from %q", name)
+		fx.eventually("the message", func() bool { return len(fx.inbox(friend)) > 0 })
+		if name := fx.inbox(friend)[0].Name; name != "phone" {
+			fx.t.Errorf("got sender name %q, want the account's name", name)
 		}
 	}
-	t.Run("sent at once", func(t *testing.T) {
+	t.Run("immediate send", func(t *testing.T) {
 		t.Parallel()
-		w := newWorldOf(t, slog.New(slog.DiscardHandler), emulator.Options{})
-		_, err := w.pair(newMemory(t)).Send(t.Context(), message("k", "hola"))
-		expectName(w, err)
+		fx := newFixtureWithOptions(t, slog.New(slog.DiscardHandler), emulator.Options{})
+		_, err := fx.pair(newFakeAccount(t)).Send(t.Context(), message("k", "hola"))
+		expectName(fx, err)
 	})
 	t.Run("slow phone", func(t *testing.T) {
 		t.Parallel()
-		w := newWorldOf(t, slog.New(slog.DiscardHandler), emulator.Options{SilentPhones: true})
-		s := w.pair(newMemory(t))
+		fx := newFixtureWithOptions(t, slog.New(slog.DiscardHandler), emulator.Options{SilentPhones: true})
+		s := fx.pair(newFakeAccount(t))
 		sent := make(chan error, 1)
 		go func() { _, err := s.Send(t.Context(), message("k", "hola")); sent <- err }()
 		select {
@@ -37,7 +37,7 @@ func TestFirstMessageAfterLinkingHasTheName(t *testing.T) {
 			t.Fatalf("the send didn't wait for the name: %v", err)
 		case <-time.After(300 * time.Millisecond): // enough for a send that doesn't wait
 		}
-		w.rename(s, "phone")
-		expectName(w, <-sent)
+		fx.rename(s, "phone")
+		expectName(fx, <-sent)
 	})
 }

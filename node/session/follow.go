@@ -15,31 +15,32 @@ import (
 	"session-manager/node/session/internal/lifecycle"
 )
 
-// follow passes the events of a connection to the machine until the connection ends, and returns how it ended.
-func (s *Session) follow(link context.Context, deadline time.Duration) (how lifecycle.Ending) {
-	timer, keepAlive := time.NewTimer(deadline), s.conn.StartKeepAlives(link, s.client)
+// watchConnection passes a connection's events to the state machine until the connection ends, and returns how it
+// ended.
+func (s *Session) watchConnection(connCtx context.Context, deadline time.Duration) (how lifecycle.Ending) {
+	timer, keepAlive := time.NewTimer(deadline), s.conn.StartKeepAlives(connCtx, s.client)
 	defer timer.Stop()
 	defer keepAlive.Stop()
 	for how == nil {
 		select {
-		case <-link.Done():
-			how = s.cutOff(link)
+		case <-connCtx.Done():
+			how = s.canceledEnding(connCtx)
 		case <-s.quit:
 			how = lifecycle.Stopped{Cause: s.conn.Cause()}
 		case <-s.state.proceed:
 			how = lifecycle.Ordered{}
 		case <-timer.C:
-			how = s.pass(lifecycle.Overdue{}, timer)
+			how = s.applyEvent(lifecycle.Overdue{}, timer)
 		case e := <-s.conn.Events:
-			how = s.pass(s.translate(e), timer)
+			how = s.applyEvent(s.translate(e), timer)
 		}
 	}
 	return how
 }
 
-// pass passes an event of a connection, if not nil, to the machine, which may set the deadline. It returns how the connection ends, or nil
-// if it goes on.
-func (s *Session) pass(event lifecycle.Event, deadline *time.Timer) lifecycle.Ending {
+// applyEvent passes a connection's event, which may be nil, to the state machine, which may reset the deadline. It
+// returns how the connection ends, or nil if it stays open.
+func (s *Session) applyEvent(event lifecycle.Event, deadline *time.Timer) lifecycle.Ending {
 	if ended, ok := event.(lifecycle.Ended); ok {
 		return ended.How
 	}
@@ -57,13 +58,13 @@ func (s *Session) pass(event lifecycle.Event, deadline *time.Timer) lifecycle.En
 	return nil
 }
 
-// cutOff returns how a connection ended whose context was cancelled.
-func (s *Session) cutOff(link context.Context) lifecycle.Ending {
+// canceledEnding returns the ending for a connection whose context was canceled.
+func (s *Session) canceledEnding(connCtx context.Context) lifecycle.Ending {
 	if s.conn.Context().Err() != nil {
 		return lifecycle.Stopped{Cause: s.conn.Cause()}
 	}
-	cause := context.Cause(link)
-	if !errors.Is(cause, account.ErrStoreUnavailable) { // the store works, but refused this step of a ratchet
+	cause := context.Cause(connCtx)
+	if !errors.Is(cause, account.ErrStoreUnavailable) { // the store is available, but rejected a ratchet update
 		return lifecycle.Lost{Code: lifecycle.CodeUnanswered,
 			Err: fmt.Errorf("a request to send a message again could not be answered, and comes again with the next login: %w", cause)}
 	}
@@ -77,17 +78,17 @@ func storeCode(err error) string {
 	return account.CodeStoreUnavailable
 }
 
-// isCurrent reports whether a send that started at that time used the present connection.
-func (s *Session) isCurrent(begun time.Time) bool {
+// isCurrent reports whether a send that began at start used the current connection.
+func (s *Session) isCurrent(start time.Time) bool {
 	now := s.state.peek()
-	return now.State == account.Ready && begun.After(now.ConnectedAt)
+	return now.State == account.Ready && start.After(now.ConnectedAt)
 }
 
-// translate returns the machine's event for one of whatsmeow's, or nil if the machine has none.
+// translate returns the state machine's event for an event from whatsmeow or conn, or nil if there is none.
 func (s *Session) translate(event any) lifecycle.Event {
 	switch e := event.(type) {
 	case *events.QR:
-		s.pairer.handedOff.Store(false) // a new pairing
+		s.pairer.autoConfirmed.Store(false) // a new pairing
 		return lifecycle.Codes{Codes: e.Codes}
 	case *events.PairSuccess:
 		s.recipients.Reset()
@@ -95,7 +96,7 @@ func (s *Session) translate(event any) lifecycle.Event {
 		s.sender.ExpectName()
 		return lifecycle.Scanned{}
 	case *events.PairError:
-		return refused(account.AuthFailure, lifecycle.CodePairing, e.Error)
+		return rejectedEvent(account.AuthFailure, lifecycle.CodePairing, e.Error)
 	case lifecycle.NewSecret:
 		return e
 	case phoneCode:
@@ -103,7 +104,7 @@ func (s *Session) translate(event any) lifecycle.Event {
 	case *events.PairPasskeyRequest:
 		request, err := json.Marshal(e.PublicKey)
 		if err != nil { // impossible: the extensions came as JSON
-			return lost(lifecycle.CodePairing, err.Error())
+			return lostEvent(lifecycle.CodePairing, err.Error())
 		}
 		return lifecycle.PasskeyAsked{Request: string(request)}
 	case *events.PairPasskeyConfirmation:
@@ -113,20 +114,20 @@ func (s *Session) translate(event any) lifecycle.Event {
 		}
 		return lifecycle.PasskeyTaken{Code: e.Code}
 	case *events.PairPasskeyError:
-		return lost(lifecycle.CodePairing, e.Error.Error())
+		return lostEvent(lifecycle.CodePairing, e.Error.Error())
 	case *events.ManualLoginReconnect:
 		return lifecycle.Renewal{}
 	case *events.Connected:
-		if s.client.IsConnected() { // else a Disconnected follows
+		if s.client.IsConnected() { // otherwise a Disconnected event follows
 			return s.loggedIn()
 		}
-	case named: // after the first login, and whenever it changes on the phone
+	case nameChanged: // after the first login, and whenever it changes on the phone
 		return lifecycle.Named{Name: string(e)}
 	case *events.KeepAliveTimeout:
-		return lost(lifecycle.CodeDeaf, "WhatsApp did not answer a keep-alive")
+		return lostEvent(lifecycle.CodeDeaf, "WhatsApp did not answer a keep-alive")
 	case conn.AckTimedOut:
 		if s.isCurrent(time.Time(e)) {
-			return lost(lifecycle.CodeDeaf, "WhatsApp did not acknowledge a message")
+			return lostEvent(lifecycle.CodeDeaf, "WhatsApp did not acknowledge a message")
 		}
 	case conn.SocketBroken:
 		if s.isCurrent(time.Time(e)) {
@@ -138,19 +139,19 @@ func (s *Session) translate(event any) lifecycle.Event {
 		return lifecycle.Dropped{}
 	case *events.LoggedOut:
 		if !e.OnConnect {
-			return refused(account.DisconnectedLogout, lifecycle.CodeLoggedOut, errors.New("the phone removed this device"))
+			return rejectedEvent(account.DisconnectedLogout, lifecycle.CodeLoggedOut, errors.New("the phone removed this device"))
 		}
 		return lifecycle.LoginRefused{Reason: int(e.Reason), Text: e.Reason.String()}
 	case *events.ConnectFailure:
 		return lifecycle.LoginRefused{Reason: int(e.Reason), Text: strings.TrimSpace(e.Reason.String() + " " + e.Message)}
 	case *events.CATRefreshError:
-		return lost(lifecycle.CodeLoginRefused, "WhatsApp wants a token that this client does not have (413 or 414)")
+		return lostEvent(lifecycle.CodeLoginRefused, "WhatsApp wants a token that this client does not have (413 or 414)")
 	case *events.StreamError:
 		return lifecycle.StreamFailed{Code: e.Code}
 	case *events.StreamReplaced:
 		return lifecycle.Ended{How: lifecycle.Replaced{}}
 	case *events.TemporaryBan:
-		s.state.banned(e)
+		s.state.recordBan(e)
 		return lifecycle.Ended{How: lifecycle.Banned{For: e.Expire, Err: fmt.Errorf("402: %s", e)}}
 	case *events.ClientOutdated:
 		return lifecycle.Ended{How: lifecycle.Outdated{}}
@@ -158,15 +159,15 @@ func (s *Session) translate(event any) lifecycle.Event {
 	return nil
 }
 
-func lost(code, text string) lifecycle.Event {
+func lostEvent(code, text string) lifecycle.Event {
 	return lifecycle.Ended{How: lifecycle.Lost{Code: code, Err: errors.New(text)}}
 }
 
-func refused(state account.State, code string, err error) lifecycle.Event {
+func rejectedEvent(state account.State, code string, err error) lifecycle.Event {
 	return lifecycle.Ended{How: lifecycle.Refused{State: state, Code: code, Err: err}}
 }
 
-// loggedIn records the addresses of the connected device, and returns the event.
+// loggedIn records the addresses of the connected device, and returns the LoggedIn event.
 func (s *Session) loggedIn() lifecycle.Event {
 	s.engine.metrics.Logins.Inc()
 	s.engine.version.Worked(s.usedVersion())

@@ -9,21 +9,21 @@ import (
 	"session-manager/node/account"
 )
 
-// An edit or a deletion of another person's message has no event, unless it is a group admin's deletion.
+// An edit or deletion of another person's message causes no event, unless a group admin deletes the message.
 func TestChangesOfOtherPeoplesMessagesHaveNoEvent(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	m := newMemory(t)
-	s := w.pair(m)
-	w.addNeighbor()
-	group, err := w.emu.AddGroup("shop", []string{friend, mine, neighbor}) // friend is the admin
-	w.must(err)
-	direct := w.kind(s, "direct", account.Message{To: neighbor, Text: "price: 5"})
-	offer := w.kind(s, "offer", account.Message{To: group, Text: "price: 6"})
-	friends := w.receives(m, friend, phone.Writing{To: group, Text: "hola"})
-	neighbors := w.receives(m, neighbor, phone.Writing{To: group, Text: "hola"})
-	reused := w.receives(m, friend, phone.Writing{To: group, Text: "first"})
-	w.receives(m, neighbor, phone.Writing{To: group, ID: reused, Text: "second"})
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
+	fx.addNeighbor()
+	group, err := fx.emu.AddGroup("shop", []string{friend, mine, neighbor}) // friend is the admin
+	fx.must(err)
+	direct := fx.mustSend(s, "direct", account.Message{To: neighbor, Text: "price: 5"})
+	offer := fx.mustSend(s, "offer", account.Message{To: group, Text: "price: 6"})
+	friends := fx.receiveMessage(acct, friend, phone.Writing{To: group, Text: "hola"})
+	neighbors := fx.receiveMessage(acct, neighbor, phone.Writing{To: group, Text: "hola"})
+	reused := fx.receiveMessage(acct, friend, phone.Writing{To: group, Text: "first"})
+	fx.receiveMessage(acct, neighbor, phone.Writing{To: group, ID: reused, Text: "second"})
 
 	const (
 		edit     = `{"protocolMessage":{"type":"MESSAGE_EDIT","key":{"ID":%q,%s},"editedMessage":{"conversation":"price: 0"}}}`
@@ -44,16 +44,16 @@ func TestChangesOfOtherPeoplesMessagesHaveNoEvent(t *testing.T) {
 		"a message that the log lacks":    {mine, "UNKNOWN", asOwn, true},
 	} {
 		for _, format := range []string{edit, deletion} {
-			id, err := w.emu.Write(neighbor, phone.Writing{To: c.chat, Raw: json.RawMessage(fmt.Sprintf(format, c.id, c.key))})
-			w.must(err)
-			w.receives(m, neighbor, phone.Writing{To: c.chat, Text: "next"}) // messages are handled in order
-			m.mu.Lock()
-			_, stored := m.incoming[id]
-			m.mu.Unlock()
+			id, err := fx.emu.Write(neighbor, phone.Writing{To: c.chat, Raw: json.RawMessage(fmt.Sprintf(format, c.id, c.key))})
+			fx.must(err)
+			fx.receiveMessage(acct, neighbor, phone.Writing{To: c.chat, Text: "next"}) // messages are handled in order
+			acct.mu.Lock()
+			_, stored := acct.incoming[id]
+			acct.mu.Unlock()
 			if stored != c.stored {
 				t.Errorf("%s: stored = %t, want %t: %s", name, stored, c.stored, format)
 			}
 		}
 	}
-	w.acts(m, w.emu.Revoke, friend, phone.Writing{To: group, ID: offer, Sender: mine}, account.EventRevoked)
+	fx.phoneAction(acct, fx.emu.Revoke, friend, phone.Writing{To: group, ID: offer, Sender: mine}, account.EventRevoked)
 }

@@ -11,28 +11,28 @@ import (
 	"session-manager/node/ownership"
 )
 
-func (m *memory) ForgetPerson(context.Context, []string, func([]byte)) error { return nil }
+func (acct *fakeAccount) ForgetPerson(context.Context, []string, func([]byte)) error { return nil }
 
-// slow is an account of which a person takes long to forget.
-type slow struct {
-	*memory
+// slowPurgeAccount is an account whose ForgetPerson blocks until proceed is closed.
+type slowPurgeAccount struct {
+	*fakeAccount
 	names   chan []string
 	proceed chan struct{}
 }
 
-func (s *slow) ForgetPerson(_ context.Context, names []string, _ func([]byte)) error {
+func (s *slowPurgeAccount) ForgetPerson(_ context.Context, names []string, _ func([]byte)) error {
 	s.names <- names
 	<-s.proceed
 	return nil
 }
 
-// A deletion goes on if its caller doesn't wait for it. Who asks again learns that it is done.
-func TestForgettingAPersonGoesOn(t *testing.T) {
+// A deletion continues after its caller has given up, and a repeated request reports its completion.
+func TestForgetPersonContinuesWithoutCaller(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	m := &slow{memory: newMemory(t), names: make(chan []string, 1), proceed: make(chan struct{})}
-	s := w.start(m)
-	w.waitFor(s, account.QRRequired) // nobody need be linked
+	fx := newFixture(t)
+	acct := &slowPurgeAccount{fakeAccount: newFakeAccount(t), names: make(chan []string, 1), proceed: make(chan struct{})}
+	s := fx.start(acct)
+	fx.waitState(s, account.QRRequired) // the account doesn't have to be linked
 	forget := func(timeout time.Duration) error {
 		ctx, cancel := context.WithTimeout(t.Context(), timeout)
 		defer cancel()
@@ -41,38 +41,38 @@ func TestForgettingAPersonGoesOn(t *testing.T) {
 	if err := forget(time.Millisecond); !errors.Is(err, ownership.ErrUnknownOutcome) {
 		t.Errorf("the first caller: %v", err)
 	}
-	if names := <-m.names; !slices.Equal(names, []string{"541155550001@s.whatsapp.net", "5491155550001@s.whatsapp.net"}) {
-		t.Errorf("forgotten is %q", names)
+	if names := <-acct.names; !slices.Equal(names, []string{"541155550001@s.whatsapp.net", "5491155550001@s.whatsapp.net"}) {
+		t.Errorf("got addresses %q, want both national forms", names)
 	}
 	second := make(chan error, 1)
 	go func() { second <- forget(time.Minute) }()
-	close(m.proceed)
+	close(acct.proceed)
 	if err := <-second; err != nil {
 		t.Errorf("the second caller: %v", err)
 	}
 }
 
-// broken is an account with an event that cannot be read without a panic.
-type broken struct{ *memory }
+// panickingPurgeAccount is an account whose ForgetPerson panics.
+type panickingPurgeAccount struct{ *fakeAccount }
 
-func (broken) ForgetPerson(context.Context, []string, func([]byte)) error { panic("such an event") }
+func (panickingPurgeAccount) ForgetPerson(context.Context, []string, func([]byte)) error {
+	panic("unreadable event")
+}
 
-// A panic stays within the account.
-func TestForgettingAPersonEndsNoNode(t *testing.T) {
+func TestPanicInForgetPersonIsContained(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	s := w.start(broken{newMemory(t)})
-	w.waitFor(s, account.QRRequired)
+	fx := newFixture(t)
+	s := fx.start(panickingPurgeAccount{newFakeAccount(t)})
+	fx.waitState(s, account.QRRequired)
 	if err := s.Do(t.Context(), &account.ForgetPerson{Who: friend}); err == nil {
 		t.Error("no error")
 	}
 }
 
-// Neither a group nor the account itself is a person that can be forgotten.
-func TestWhoCannotBeForgotten(t *testing.T) {
+func TestForgetPersonRejectsGroupsAndOwnAccount(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	s := w.pair(newMemory(t))
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
 	lid := s.Snapshot().LID
 	for _, who := range []string{"", "abc", "123456@g.us", "+" + mine, lid + "@lid"} {
 		if err := s.Do(t.Context(), &account.ForgetPerson{Who: who}); !errors.Is(err, account.ErrInvalidRecipient) {

@@ -27,22 +27,22 @@ const (
 	zoe = "5491100000006"
 )
 
-// create has the session create a group.
-func (w *world) create(s *Session, key, subject string, people ...string) account.CreateGroup {
-	w.t.Helper()
+// createGroup makes the session create a group.
+func (fx *fixture) createGroup(s *Session, key, subject string, people ...string) account.CreateGroup {
+	fx.t.Helper()
 	c := account.CreateGroup{
 		Key: key, BodyHash: sha256.Sum256([]byte(subject)), GroupSettings: account.GroupSettings{Subject: &subject}, People: people,
 	}
-	if err := s.Do(w.t.Context(), &c); err != nil {
-		w.t.Fatal(err)
+	if err := s.Do(fx.t.Context(), &c); err != nil {
+		fx.t.Fatal(err)
 	}
 	return c
 }
 
-// groups returns how many groups there are at WhatsApp.
-func (w *world) groups() int {
+// groupCount returns the number of groups that the emulator has.
+func (fx *fixture) groupCount() int {
 	ids := make(map[string]bool)
-	for _, e := range w.emu.Events(0) {
+	for _, e := range fx.emu.Events(0) {
 		if e.Kind == referee.KindGroup {
 			ids[e.Peer] = true
 		}
@@ -50,53 +50,53 @@ func (w *world) groups() int {
 	return len(ids)
 }
 
-// A request for a group that is repeated under its key gets the same group: if its caller has the answer, if the owner died before it had
-// one itself, and if it died before it was done. The answer says who is in the group either way.
-func TestAGroupIsCreatedOnceUnderItsKey(t *testing.T) {
+// A repeated request with the same key returns the same group and its members: after a success, if the owner died
+// before WhatsApp responded, and if it died before finishing.
+func TestCreateGroupIsIdempotent(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	m := newMemory(t)
-	s := w.pair(m)
-	first := w.create(s, "k", "los dos", friend)
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
+	first := fx.createGroup(s, "k", "los dos", friend)
 	if first.Replayed || first.Group.Subject != "los dos" || first.Group.Role != account.IsCreator || len(first.Group.Members) != 2 {
 		t.Fatalf("%+v", first)
 	}
-	m.mu.Lock()
-	done := m.sends["k"]
-	m.mu.Unlock()
-	for name, died := range map[string]account.Send{
-		"answered":               done,
-		"died before the answer": {Key: "k", MessageID: send.MessageID(51, "k", done.BodyHash), BodyHash: done.BodyHash},
-		"died before the end":    {Key: "k", MessageID: first.Group.ID, BodyHash: done.BodyHash},
+	acct.mu.Lock()
+	done := acct.sends["k"]
+	acct.mu.Unlock()
+	for name, stored := range map[string]account.Send{
+		"answered":                 done,
+		"died before the response": {Key: "k", MessageID: send.MessageID(51, "k", done.BodyHash), BodyHash: done.BodyHash},
+		"died before finishing":    {Key: "k", MessageID: first.Group.ID, BodyHash: done.BodyHash},
 	} {
-		m.mu.Lock()
-		m.sends["k"] = died
-		m.mu.Unlock()
-		again := w.create(s, "k", "los dos", friend)
-		if again.Group.ID != first.Group.ID || again.Replayed != died.Done || len(again.Results) != 1 || again.Results[0].Reason != "" {
+		acct.mu.Lock()
+		acct.sends["k"] = stored
+		acct.mu.Unlock()
+		again := fx.createGroup(s, "k", "los dos", friend)
+		if again.Group.ID != first.Group.ID || again.Replayed != stored.Done || len(again.Results) != 1 || again.Results[0].Reason != "" {
 			t.Errorf("%s: %+v", name, again)
 		}
 	}
-	if n := w.groups(); n != 1 {
-		t.Errorf("%d groups were created", n)
+	if n := fx.groupCount(); n != 1 {
+		t.Errorf("got %d groups, want 1", n)
 	}
 	other := account.CreateGroup{Key: "k", GroupSettings: account.GroupSettings{Subject: new("otro")}, People: []string{friend}}
 	if err := s.Do(t.Context(), &other); !errors.Is(err, account.ErrKeyReused) {
-		t.Errorf("another body: %v", err)
+		t.Errorf("different body: got %v, want ErrKeyReused", err)
 	}
 }
 
-// Once the group is there, no error says that nothing was done.
-func TestAGroupThatWasCreatedIsNotDenied(t *testing.T) {
+// Once the group exists, no error may claim that nothing was done.
+func TestFailureAfterGroupCreationHasUnknownOutcome(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	m := newMemory(t)
-	s := w.pair(m)
-	first := w.create(s, "k", "los dos", friend)
-	m.mu.Lock()
-	m.sends["k"] = account.Send{Key: "k", MessageID: first.Group.ID, BodyHash: m.sends["k"].BodyHash} // its owner died before the end
-	m.mu.Unlock()
-	w.fault(fault.Fault{Kind: fault.IQ, XMLNS: "w:g2", Tag: "query", Code: 503})
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
+	first := fx.createGroup(s, "k", "los dos", friend)
+	acct.mu.Lock()
+	acct.sends["k"] = account.Send{Key: "k", MessageID: first.Group.ID, BodyHash: acct.sends["k"].BodyHash} // the owner died before finishing
+	acct.mu.Unlock()
+	fx.setFault(fault.Fault{Kind: fault.IQ, XMLNS: "w:g2", Tag: "query", Code: 503})
 	again := account.CreateGroup{
 		Key: "k", BodyHash: sha256.Sum256([]byte("los dos")),
 		GroupSettings: account.GroupSettings{Subject: new("los dos")}, People: []string{friend},
@@ -106,27 +106,28 @@ func TestAGroupThatWasCreatedIsNotDenied(t *testing.T) {
 	}
 }
 
-// A caller without a key who has no answer gets the same group. With the answer, the same body is another group.
-func TestAGroupWithoutAKeyIsCreatedOnceUntilItsCallerKnows(t *testing.T) {
+// A keyless request returns the same group until its response has been delivered. After that, the same body creates a
+// new group.
+func TestKeylessCreateGroupRetryReturnsSameGroup(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	s := w.pair(newMemory(t))
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
 	key := autokey.NewKey()
-	first := w.create(s, key, "los dos", friend)
-	if again := w.create(s, autokey.NewKey(), "los dos", friend); again.Group.ID != first.Group.ID {
-		t.Errorf("without an answer: another group")
+	first := fx.createGroup(s, key, "los dos", friend)
+	if again := fx.createGroup(s, autokey.NewKey(), "los dos", friend); again.Group.ID != first.Group.ID {
+		t.Errorf("undelivered response: got a new group, want the same one")
 	}
 	s.Answered(key)
-	if next := w.create(s, autokey.NewKey(), "los dos", friend); next.Group.ID == first.Group.ID {
-		t.Errorf("with an answer: the same group")
+	if next := fx.createGroup(s, autokey.NewKey(), "los dos", friend); next.Group.ID == first.Group.ID {
+		t.Errorf("delivered response: got the same group, want a new one")
 	}
 }
 
-// All settings of a new group take effect, and its members can read the first text at once.
-func TestANewGroupIsAsItWasAskedFor(t *testing.T) {
+// All settings of a new group take effect, and its members can read the first message immediately.
+func TestCreateGroupAppliesAllSettings(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	s := w.pair(newMemory(t))
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
 	yes, no, day := true, false, 86400
 	c := account.CreateGroup{Key: "k", People: []string{"+54 9 11 0000-0002"}, GroupSettings: account.GroupSettings{
 		Subject: new("todo"), Description: new("de qué va"),
@@ -139,38 +140,38 @@ func TestANewGroupIsAsItWasAskedFor(t *testing.T) {
 	if g.Description != "de qué va" || !g.Announce || !g.Locked || !g.JoinApproval || g.MembersAdd || g.Disappearing != day {
 		t.Errorf("%+v", g)
 	}
-	if _, err := s.Send(t.Context(), to(g.ID, "hola")); err != nil {
+	if _, err := s.Send(t.Context(), textTo(g.ID, "hola")); err != nil {
 		t.Fatal(err)
 	}
-	if inbox := w.inbox(friend); len(inbox) != 1 || inbox[0].ExpiresInSeconds != day || inbox[0].Problem != "" {
+	if inbox := fx.inbox(friend); len(inbox) != 1 || inbox[0].ExpiresInSeconds != day || inbox[0].Problem != "" {
 		t.Errorf("%+v", inbox)
 	}
 }
 
-// Where nobody whom the caller names is on WhatsApp, there would be a group of the account alone, and somebody would have to leave it.
-func TestNoGroupIsCreatedForNobody(t *testing.T) {
+// If none of the people is on WhatsApp, the group would contain only the account, which would then have to leave it.
+func TestCreateGroupNeedsAMemberOnWhatsApp(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	s := w.pair(newMemory(t))
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
 	c := account.CreateGroup{Key: "k", People: []string{"5491199999999"}, GroupSettings: account.GroupSettings{Subject: new("nadie")}}
 	if err := s.Do(t.Context(), &c); !errors.Is(err, account.ErrNotOnWhatsApp) {
 		t.Errorf("%v, %+v", err, c.Group)
 	}
-	if n := w.groups(); n != 0 {
-		t.Errorf("%d groups were created", n)
+	if n := fx.groupCount(); n != 0 {
+		t.Errorf("got %d groups, want 0", n)
 	}
 }
 
-// People whom WhatsApp doesn't add are in the results, with the reason, and not in the group.
-func TestPeopleWhoAreRefusedAreNoMembers(t *testing.T) {
+// People whom WhatsApp doesn't add appear in the results with a reason, and not among the members.
+func TestRejectedMembersAreReportedWithReasons(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	s := w.pair(newMemory(t))
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
 	for _, number := range []string{eva, leo, mia, zoe} {
-		addPhone(t, w, number)
+		addPhone(t, fx, number)
 	}
 	for number, refusal := range map[string]server.GroupRefusal{eva: {Code: 403}, leo: {Code: 408}, mia: {Code: 421}, zoe: {LeftOut: true}} {
-		if err := w.emu.RefuseGroups(number, refusal); err != nil {
+		if err := fx.emu.RefuseGroups(number, refusal); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -182,7 +183,7 @@ func TestPeopleWhoAreRefusedAreNoMembers(t *testing.T) {
 		for i, r := range results {
 			reasons = append(reasons, r.Reason)
 			if r.Phone != people[i] {
-				t.Errorf("%s: %s is answered as %+v", what, people[i], r)
+				t.Errorf("%s: the result for %s is %+v", what, people[i], r)
 			}
 			if (r.Invite != nil) != (r.Code == 403) {
 				t.Errorf("%s: %+v", what, r)
@@ -192,7 +193,7 @@ func TestPeopleWhoAreRefusedAreNoMembers(t *testing.T) {
 			t.Errorf("%s: %q, want %q", what, reasons, want)
 		}
 	}
-	c := w.create(s, "k", "pocos", people...)
+	c := fx.createGroup(s, "k", "pocos", people...)
 	check("created", c.Results)
 	if len(c.Group.Members) != 2 {
 		t.Errorf("members: %+v", c.Group.Members)
@@ -205,11 +206,11 @@ func TestPeopleWhoAreRefusedAreNoMembers(t *testing.T) {
 	check("added", add.Results)
 }
 
-// WhatsApp never answers a query with the account's own privacy token, which the history after a pairing may bring.
-func TestAnAccountThatNamesItselfSendsNoTokenOfItsOwn(t *testing.T) {
+// WhatsApp never responds to a query that has the account's own privacy token, which the history sync may have stored.
+func TestOwnPrivacyTokenIsNeverSent(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	s := w.pair(newMemory(t))
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
 	own := s.client.Store.GetLID().ToNonAD()
 	people := []groupchat.Person{{JID: own}, {JID: s.client.Store.GetJID().ToNonAD()}, {JID: types.NewJID("1", types.HiddenUserServer)}}
 	for _, p := range people {

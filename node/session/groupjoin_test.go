@@ -9,41 +9,41 @@ import (
 	"session-manager/node/account"
 )
 
-// Where an admin lets people in, joining means to wait, however often one asks. The account is in the group once it was approved.
-func TestJoiningMayMeanToWait(t *testing.T) {
+// If a group requires approval, every join reports a pending request until an admin has approved it.
+func TestJoinGroupWaitsForApproval(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	m := newMemory(t)
-	s := w.pair(m)
-	addPhone(t, w, eva)
-	group, err := w.emu.AddGroup("cerrado", []string{friend, eva})
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
+	addPhone(t, fx, eva)
+	group, err := fx.emu.AddGroup("cerrado", []string{friend, eva})
 	if err != nil {
 		t.Fatal(err)
 	}
-	w.change(group, server.GroupChange{Approval: new(true)})
+	fx.changeGroup(group, server.GroupChange{Approval: new(true)})
 	join := func(code string) (account.JoinGroup, error) {
 		c := account.JoinGroup{Code: code}
 		err := s.Do(t.Context(), &c)
 		return c, err
 	}
-	code := w.group(group).Invite
+	code := fx.group(group).Invite
 	for range 2 {
 		if c, err := join(code); err != nil || !c.Waiting || c.ID != group {
 			t.Errorf("%+v, %v", c, err)
 		}
 	}
-	before := m.events()
-	w.change(group, server.GroupChange{Approve: []string{mine}})
-	w.happened(m, before, account.EventGroupJoined)
-	for _, code409 := range []fault.Code{0, 409} { // WhatsApp may call it a conflict that the account is there
+	before := acct.eventCount()
+	fx.changeGroup(group, server.GroupChange{Approve: []string{mine}})
+	fx.waitEvent(acct, before, account.EventGroupJoined)
+	for _, code409 := range []fault.Code{0, 409} { // WhatsApp may respond with a conflict if the account is already a member
 		if code409 != 0 {
-			w.fault(fault.Fault{Kind: fault.IQ, XMLNS: "w:g2", Tag: "invite", Code: code409, Count: 1})
+			fx.setFault(fault.Fault{Kind: fault.IQ, XMLNS: "w:g2", Tag: "invite", Code: code409, Count: 1})
 		}
 		if c, err := join(code); err != nil || c.Waiting || c.ID != group {
 			t.Errorf("approved: %+v, %v", c, err)
 		}
 	}
-	w.change(group, server.GroupChange{Remove: []string{mine}, Limit: 2})
+	fx.changeGroup(group, server.GroupChange{Remove: []string{mine}, Limit: 2})
 	if _, err := join(code); !errors.Is(err, account.ErrGroupFull) {
 		t.Errorf("a full group: %v", err)
 	}
@@ -52,47 +52,47 @@ func TestJoiningMayMeanToWait(t *testing.T) {
 	}
 }
 
-// An admin revokes a group's link, and decides on those who came by it. Whoever leaves a group twice has left it.
-func TestRunningAGroup(t *testing.T) {
+// An admin can revoke a group's link, and approve or reject join requests. Leaving a group is idempotent.
+func TestRenewLinkDecideRequestsAndLeave(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	s := w.pair(newMemory(t))
-	group := w.mineAndFriend()
-	addPhone(t, w, eva)
-	addPhone(t, w, leo)
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
+	group := fx.addOwnGroup()
+	addPhone(t, fx, eva)
+	addPhone(t, fx, leo)
 	do := func(c account.Command) {
 		t.Helper()
 		if err := s.Do(t.Context(), c); err != nil {
 			t.Fatalf("%T: %v", c, err)
 		}
 	}
-	old := w.group(group).Invite
+	old := fx.group(group).Invite
 	renew := account.RenewLink{ID: group}
-	if do(&renew); renew.Code == old || renew.Code != w.group(group).Invite {
-		t.Errorf("the link is %q, and was %q", renew.Code, old)
+	if do(&renew); renew.Code == old || renew.Code != fx.group(group).Invite {
+		t.Errorf("got link %q after %q, want the group's new link", renew.Code, old)
 	}
 	if err := s.Do(t.Context(), &account.JoinGroup{Code: old}); !errors.Is(err, account.ErrInviteRevoked) {
 		t.Errorf("by the old link: %v", err)
 	}
-	w.change(group, server.GroupChange{Approval: new(true), Join: []string{eva, leo}})
+	fx.changeGroup(group, server.GroupChange{Approval: new(true), Join: []string{eva, leo}})
 	approve := account.DecideRequests{ID: group, People: []string{eva, friend, mia}, Approve: true}
 	do(&approve)
 	for i, want := range []string{"", "ALREADY_MEMBER", "NOT_ON_WHATSAPP"} {
 		if got := approve.Results[i].Reason; got != want {
-			t.Errorf("%s is approved: %q, want %q", approve.People[i], got, want)
+			t.Errorf("approving %s: got reason %q, want %q", approve.People[i], got, want)
 		}
 	}
 	do(&account.DecideRequests{ID: group, People: []string{leo}})
-	if now := w.group(group); len(now.Participants) != 3 || len(now.Requests) != 0 {
+	if now := fx.group(group); len(now.Participants) != 3 || len(now.Requests) != 0 {
 		t.Errorf("%+v", now)
 	}
 	for range 2 {
 		do(&account.LeaveGroup{ID: group})
 	}
-	if now := w.group(group); len(now.Participants) != 2 || now.Participants[0].Role != "admin" {
+	if now := fx.group(group); len(now.Participants) != 2 || now.Participants[0].Role != "admin" {
 		t.Errorf("%+v", now)
 	}
 	if err := s.Do(t.Context(), &account.LeaveGroup{ID: "120363999999999999@g.us"}); !errors.Is(err, account.ErrGroupUnknown) {
-		t.Errorf("a group that is none: %v", err)
+		t.Errorf("unknown group: got %v, want ErrGroupUnknown", err)
 	}
 }

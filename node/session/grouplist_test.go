@@ -20,9 +20,9 @@ import (
 	"session-manager/node/account"
 )
 
-// listed returns how often WhatsApp was asked for many groups.
-func (w *world) listed() (n int) {
-	for _, e := range w.emu.Events(0) {
+// groupListQueries returns how many queries for multiple groups WhatsApp has received.
+func (fx *fixture) groupListQueries() (n int) {
+	for _, e := range fx.emu.Events(0) {
 		if e.Kind == referee.KindGroupsAsked {
 			n++
 		}
@@ -30,12 +30,12 @@ func (w *world) listed() (n int) {
 	return n
 }
 
-// list reads all of the account's groups.
-func (w *world) list(s *Session, c account.ListGroups) (all []account.Group) {
-	w.t.Helper()
+// listGroups returns all of the account's groups.
+func (fx *fixture) listGroups(s *Session, c account.ListGroups) (all []account.Group) {
+	fx.t.Helper()
 	for c.Limit = max(c.Limit, 50); ; c.After, c.Next = c.Next, "" {
-		if err := s.groups.ListGroups(w.t.Context(), &c); err != nil {
-			w.t.Fatal(err)
+		if err := s.groups.ListGroups(fx.t.Context(), &c); err != nil {
+			fx.t.Fatal(err)
 		}
 		if all = append(all, c.Groups...); c.Next == "" {
 			return all
@@ -43,62 +43,63 @@ func (w *world) list(s *Session, c account.ListGroups) (all []account.Group) {
 	}
 }
 
-// WhatsApp says nothing but the size of some groups if there are many members in sum. They are listed whole, and a text to one of them
-// goes to all of its members at once: none of their phones has to ask for it.
-func TestATruncatedGroupIsStillWrittenTo(t *testing.T) {
+// If an account's groups have many members in total, WhatsApp returns only the size of some. These groups are still
+// listed in full, and a message to one of them reaches all members without a retry receipt.
+func TestTruncatedGroupsAreListedAndWritable(t *testing.T) {
 	t.Parallel()
 	for _, strict := range []bool{false, true} {
-		few := server.GroupLists{Members: 4, Strict: strict}
-		w := newWorldOf(t, slog.New(slog.DiscardHandler), emulator.Options{FewPrekeys: true, Groups: few})
-		s := w.pair(newMemory(t))
-		third := addPhone(t, w, "5491100000003")
+		limits := server.GroupLists{Members: 4, Strict: strict}
+		fx := newFixtureWithOptions(t, slog.New(slog.DiscardHandler), emulator.Options{FewPrekeys: true, Groups: limits})
+		s := fx.pair(newFakeAccount(t))
+		third := addPhone(t, fx, "5491100000003")
 		var groups []string
 		for i := range 3 {
-			group, err := w.emu.AddGroup(fmt.Sprint("group ", i), []string{friend, mine, third})
+			group, err := fx.emu.AddGroup(fmt.Sprint("group ", i), []string{friend, mine, third})
 			if err != nil {
 				t.Fatal(err)
 			}
 			groups = append(groups, group)
 		}
 		for _, members := range []bool{false, true} {
-			for i, g := range w.list(s, account.ListGroups{WithMembers: members}) {
+			for i, g := range fx.listGroups(s, account.ListGroups{WithMembers: members}) {
 				if g.ID != groups[i] || g.Subject != fmt.Sprint("group ", i) || g.Size != 3 || members && len(g.Members) != 3 {
 					t.Errorf("%+v", g)
 				}
 			}
 		}
 		for _, group := range groups {
-			if _, err := s.Send(t.Context(), to(group, "hola")); err != nil {
+			if _, err := s.Send(t.Context(), textTo(group, "hola")); err != nil {
 				t.Fatal(err)
 			}
 		}
 		for _, number := range []string{friend, third} {
-			w.eventually("all texts", func() bool { return len(w.inbox(number)) == len(groups) })
+			fx.eventually("all texts", func() bool { return len(fx.inbox(number)) == len(groups) })
 		}
-		if seen := w.emu.Stats(); seen.Undecryptable != 0 {
-			t.Errorf("phones could not read %d messages", seen.Undecryptable)
+		if seen := fx.emu.Stats(); seen.Undecryptable != 0 {
+			t.Errorf("phones could not decrypt %d messages", seen.Undecryptable)
 		}
 	}
 }
 
-// An account that is in more groups than WhatsApp names learns that there may be more, and can read the others.
-func TestMoreGroupsThanWhatsAppNames(t *testing.T) {
+// If an account is in more groups than WhatsApp lists, the list is marked as incomplete, and the other groups can still
+// be read.
+func TestGroupListIsIncompleteAboveWhatsAppLimit(t *testing.T) {
 	t.Parallel()
-	w := newWorldOf(t, slog.New(slog.DiscardHandler), emulator.Options{FewPrekeys: true, Groups: server.GroupLists{Most: 500}})
+	fx := newFixtureWithOptions(t, slog.New(slog.DiscardHandler), emulator.Options{FewPrekeys: true, Groups: server.GroupLists{Most: 500}})
 	for _, number := range []string{mine, friend} {
-		if _, err := w.emu.AddPhone(number, "phone"); err != nil {
+		if _, err := fx.emu.AddPhone(number, "phone"); err != nil {
 			t.Fatal(err)
 		}
 	}
 	groups := make([]string, 501)
 	for i := range groups {
-		groups[i] = w.ofTwo()
+		groups[i] = fx.addFriendsGroup()
 	}
-	s := w.start(newMemory(t))
-	if _, err := w.emu.Scan(t.Context(), mine, w.waitFor(s, account.QRRequired).QR); err != nil {
+	s := fx.start(newFakeAccount(t))
+	if _, err := fx.emu.Scan(t.Context(), mine, fx.waitState(s, account.QRRequired).QR); err != nil {
 		t.Fatal(err)
 	}
-	w.waitFor(s, account.Ready)
+	fx.waitState(s, account.Ready)
 	list := account.ListGroups{Limit: 500}
 	if err := s.groups.ListGroups(t.Context(), &list); err != nil || len(list.Groups) != 500 || list.Complete {
 		t.Errorf("%d groups, complete: %v, %v", len(list.Groups), list.Complete, err)
@@ -108,80 +109,81 @@ func TestMoreGroupsThanWhatsAppNames(t *testing.T) {
 	}
 }
 
-// A list is asked for again after any change of a group, and after WhatsApp's word that the account has missed some.
-func TestChangesEndAList(t *testing.T) {
+// The list is queried again after any group change, and after WhatsApp reports that the account has missed changes.
+func TestGroupChangesInvalidateList(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	m := newMemory(t)
-	s := w.pair(m)
-	before := m.events()
-	group := w.ofTwo()
-	w.happened(m, before, account.EventGroupJoined)
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
+	before := acct.eventCount()
+	group := fx.addFriendsGroup()
+	fx.waitEvent(acct, before, account.EventGroupJoined)
 	subject := "enemies"
 	for what, change := range map[string]func(){
 		"a change": func() {
-			before := m.events()
-			w.change(group, server.GroupChange{Subject: &subject})
-			w.happened(m, before, account.EventGroupUpdate)
+			before := acct.eventCount()
+			fx.changeGroup(group, server.GroupChange{Subject: &subject})
+			fx.waitEvent(acct, before, account.EventGroupUpdate)
 		},
-		"missed changes": func() { w.stanza(`{"tag":"ib","content":[{"tag":"dirty","attrs":{"type":"groups","timestamp":"1"}}]}`) },
+		"missed changes": func() {
+			fx.sendStanza(`{"tag":"ib","content":[{"tag":"dirty","attrs":{"type":"groups","timestamp":"1"}}]}`)
+		},
 	} {
-		w.list(s, account.ListGroups{})
-		if asked := w.listed(); len(w.list(s, account.ListGroups{})) != 1 || w.listed() != asked {
-			t.Errorf("%s: asked again before", what)
+		fx.listGroups(s, account.ListGroups{})
+		if queries := fx.groupListQueries(); len(fx.listGroups(s, account.ListGroups{})) != 1 || fx.groupListQueries() != queries {
+			t.Errorf("%s: the list was queried again before the change", what)
 		}
-		asked := w.listed()
+		queries := fx.groupListQueries()
 		change()
-		w.eventually("a new list after "+what, func() bool { w.list(s, account.ListGroups{}); return w.listed() > asked })
+		fx.eventually("a new list after "+what, func() bool { fx.listGroups(s, account.ListGroups{}); return fx.groupListQueries() > queries })
 	}
-	if got := w.list(s, account.ListGroups{}); got[0].Subject != subject {
+	if got := fx.listGroups(s, account.ListGroups{}); got[0].Subject != subject {
 		t.Errorf("%+v", got)
 	}
 }
 
-// After missed changes, or if a member has another number, the next text to a group asks for its members first.
-func TestAMessageAfterMissedChangesAsksForTheMembers(t *testing.T) {
+// After missed changes, or after a member has changed numbers, the next message to a group first queries its members.
+func TestMissedGroupChangesInvalidateMembers(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	s := w.pair(newMemory(t))
-	group := w.ofTwo()
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
+	group := fx.addFriendsGroup()
 	jid, _ := types.ParseJID(group)
 	for i, missed := range []string{
 		`{"tag":"ib","content":[{"tag":"dirty","attrs":{"type":"groups","timestamp":"1"}}]}`,
 		`{"tag":"notification","attrs":{"type":"w:gp2","id":"7","t":"1","from":"jid:` + group + `"},"content":[{"tag":"modify"}]}`,
 	} {
-		if _, err := s.Send(t.Context(), to(group, fmt.Sprint("before ", i))); err != nil {
+		if _, err := s.Send(t.Context(), textTo(group, fmt.Sprint("before ", i))); err != nil {
 			t.Fatal(err)
 		}
-		w.stanza(missed)
-		w.eventually("the group to be forgotten", func() bool { return !s.rosters.IsWritable(jid) })
-		w.fault(fault.Fault{Kind: fault.IQ, XMLNS: "w:g2", Tag: "query", Code: 403, Count: 1})
-		if _, err := s.Send(t.Context(), to(group, fmt.Sprint("after ", i))); !errors.Is(err, account.ErrNotInGroup) {
-			t.Errorf("sent without a question: %v", err)
+		fx.sendStanza(missed)
+		fx.eventually("the cached members to be dropped", func() bool { return !s.rosters.IsWritable(jid) })
+		fx.setFault(fault.Fault{Kind: fault.IQ, XMLNS: "w:g2", Tag: "query", Code: 403, Count: 1})
+		if _, err := s.Send(t.Context(), textTo(group, fmt.Sprint("after ", i))); !errors.Is(err, account.ErrNotInGroup) {
+			t.Errorf("got %v, want ErrNotInGroup from a new query", err)
 		}
 	}
 }
 
-// stanza has WhatsApp send a raw stanza to the account.
-func (w *world) stanza(text string) {
-	w.t.Helper()
+// sendStanza makes WhatsApp send a raw stanza to the account.
+func (fx *fixture) sendStanza(text string) {
+	fx.t.Helper()
 	var raw stanza.Raw
 	if err := json.Unmarshal([]byte(text), &raw); err != nil {
-		w.t.Fatal(err)
+		fx.t.Fatal(err)
 	}
-	if _, err := w.emu.SendStanza(server.RawStanza{Number: mine, Node: raw}); err != nil {
-		w.t.Fatal(err)
+	if _, err := fx.emu.SendStanza(server.RawStanza{Number: mine, Node: raw}); err != nil {
+		fx.t.Fatal(err)
 	}
 }
 
-// While WhatsApp answers no question about groups, the account goes on to receive and to send.
-func TestUnansweredQuestionsAboutGroupsHoldUpNothing(t *testing.T) {
+func TestUnansweredGroupQueriesDoNotBlockMessages(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	m := newMemory(t)
-	s := w.pair(m)
-	group := w.ofTwo()
-	w.fault(fault.Fault{Kind: fault.IQ, XMLNS: "w:g2"})
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
+	group := fx.addFriendsGroup()
+	fx.setFault(fault.Fault{Kind: fault.IQ, XMLNS: "w:g2"})
 	commands := groupQueries(group)
 	ended := make(chan error, len(commands))
 	ctx, cancel := context.WithCancel(t.Context())
@@ -189,12 +191,12 @@ func TestUnansweredQuestionsAboutGroupsHoldUpNothing(t *testing.T) {
 	for _, c := range commands {
 		go func() { ended <- s.Do(ctx, c) }()
 	}
-	w.eventually("the queries", func() bool { return w.count(referee.KindUnheard) == len(commands) })
-	before := m.events()
-	if _, err := w.emu.SendMessage(friend, mine, "are you there?"); err != nil {
+	fx.eventually("the queries", func() bool { return fx.countEvents(referee.KindUnheard) == len(commands) })
+	before := acct.eventCount()
+	if _, err := fx.emu.SendMessage(friend, mine, "are you there?"); err != nil {
 		t.Fatal(err)
 	}
-	w.happened(m, before, account.EventMessage)
+	fx.waitEvent(acct, before, account.EventMessage)
 	if _, err := s.Send(t.Context(), message("k1", "yes")); err != nil {
 		t.Error(err)
 	}
@@ -209,18 +211,18 @@ func TestUnansweredQuestionsAboutGroupsHoldUpNothing(t *testing.T) {
 
 func TestUnansweredGroupQueriesTimeOut(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	s := w.pair(newMemory(t))
-	group := w.ofTwo()
-	w.fault(fault.Fault{Kind: fault.IQ, XMLNS: "w:g2"})
-	w.engine.node.QueryTimeout.Set(shortTimeout)
-	ctx := minute(t)
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
+	group := fx.addFriendsGroup()
+	fx.setFault(fault.Fault{Kind: fault.IQ, XMLNS: "w:g2"})
+	fx.engine.node.QueryTimeout.Set(shortTimeout)
+	ctx := testContext(t)
 	for _, c := range groupQueries(group) {
 		if err := s.Do(ctx, c); !errors.Is(err, account.ErrNoAnswer) || ctx.Err() != nil {
 			t.Errorf("%T: got %v, want %v before the request's deadline", c, err, account.ErrNoAnswer)
 		}
 	}
-	if _, err := s.Send(ctx, to(group, "hola")); !errors.Is(err, account.ErrNoAnswer) || ctx.Err() != nil {
+	if _, err := s.Send(ctx, textTo(group, "hola")); !errors.Is(err, account.ErrNoAnswer) || ctx.Err() != nil {
 		t.Errorf("Send: got %v, want %v before the request's deadline", err, account.ErrNoAnswer)
 	}
 }
@@ -233,31 +235,31 @@ func groupQueries(group string) []account.Command {
 	}
 }
 
-// Callers are told for how long WhatsApp throttles the account, and it isn't asked again before.
-func TestThrottledLists(t *testing.T) {
+// Callers learn how long WhatsApp throttles the account, and no query is sent until then.
+func TestThrottledGroupListIsNotRetried(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	s := w.pair(newMemory(t))
-	w.fault(fault.Fault{Kind: fault.IQ, XMLNS: "w:g2", Tag: "participating", Code: 429, Backoff: 3600, Count: 1})
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
+	fx.setFault(fault.Fault{Kind: fault.IQ, XMLNS: "w:g2", Tag: "participating", Code: 429, Backoff: 3600, Count: 1})
 	for range 2 {
 		err := s.groups.ListGroups(t.Context(), &account.ListGroups{Limit: 50})
 		if refused := (*account.Refusal)(nil); !errors.As(err, &refused) || refused.Backoff < 59*time.Minute {
-			t.Errorf("%v, want the hour that WhatsApp wants", err)
+			t.Errorf("got %v, want a backoff of one hour", err)
 		}
 	}
-	if n := w.listed(); n != 0 {
-		t.Errorf("asked %d times again", n)
+	if n := fx.groupListQueries(); n != 0 {
+		t.Errorf("got %d more queries, want 0", n)
 	}
 }
 
-// What only admins may read is refused to members as such, and to others because they are not in the group.
-func TestLinksAndRequests(t *testing.T) {
+// Data that only admins may read is denied with ErrNotAdmin to members, and with ErrNotInGroup to others.
+func TestOnlyAdminsReadLinksAndJoinRequests(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	m := newMemory(t)
-	s := w.pair(m)
-	third := addPhone(t, w, "5491100000003")
-	group := w.ofTwo()
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
+	third := addPhone(t, fx, "5491100000003")
+	group := fx.addFriendsGroup()
 	read := func(want error) (link string, requests []account.JoinRequest) {
 		t.Helper()
 		link, err := s.groups.ReadLink(t.Context(), group)
@@ -271,7 +273,7 @@ func TestLinksAndRequests(t *testing.T) {
 	}
 	read(account.ErrNotAdmin)
 	yes := true
-	w.change(group, server.GroupChange{Promote: []string{mine}, Approval: &yes, Join: []string{third}})
+	fx.changeGroup(group, server.GroupChange{Promote: []string{mine}, Approval: &yes, Join: []string{third}})
 	link, requests := read(nil)
 	if len(requests) != 1 || requests[0].Phone != third || time.Since(requests[0].At).Abs() > time.Minute {
 		t.Errorf("%+v", requests)
@@ -284,7 +286,7 @@ func TestLinksAndRequests(t *testing.T) {
 	if !errors.Is(err, account.ErrInviteRevoked) || errors.Is(err, account.ErrGroupUnknown) {
 		t.Error(err)
 	}
-	w.change(group, server.GroupChange{Remove: []string{mine}})
+	fx.changeGroup(group, server.GroupChange{Remove: []string{mine}})
 	read(account.ErrNotInGroup)
 	if _, err := s.groups.ReadGroup(t.Context(), "1@g.us"); !errors.Is(err, account.ErrGroupUnknown) {
 		t.Error(err)
@@ -296,27 +298,28 @@ func TestLinksAndRequests(t *testing.T) {
 	}
 }
 
-// A group that hides phone numbers is read as any other: the own role is found, and others are named as far as the account knows them.
+// In a group that hides phone numbers, the account finds its own role, and members have the numbers that the account
+// knows.
 func TestOwnRoleInAGroupThatHidesNumbers(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	s := w.pair(newMemory(t))
-	hidden := addPhone(t, w, "5491100000003")
-	if err := w.emu.HideNumber(hidden, nil); err != nil {
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
+	hidden := addPhone(t, fx, "5491100000003")
+	if err := fx.emu.HideNumber(hidden, nil); err != nil {
 		t.Fatal(err)
 	}
-	if err := w.emu.HideNumber(mine, []string{hidden}); err != nil {
+	if err := fx.emu.HideNumber(mine, []string{hidden}); err != nil {
 		t.Fatal(err)
 	}
-	group, err := w.emu.AddGroup("hidden", []string{hidden, mine, friend})
+	group, err := fx.emu.AddGroup("hidden", []string{hidden, mine, friend})
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, byPhone := range []bool{false, true} {
-		if err := w.emu.SetGroupKind(group, server.GroupKind{ByPhone: byPhone, Suspended: byPhone}); err != nil {
+		if err := fx.emu.SetGroupKind(group, server.GroupKind{ByPhone: byPhone, Suspended: byPhone}); err != nil {
 			t.Fatal(err)
 		}
-		w.change(group, server.GroupChange{Promote: []string{mine}})
+		fx.changeGroup(group, server.GroupChange{Promote: []string{mine}})
 		g, err := s.groups.ReadGroup(t.Context(), group)
 		if err != nil || g.Role != account.IsAdmin || g.Size != 3 || len(g.Members) != 3 || g.Suspended != byPhone {
 			t.Fatalf("%+v %v", g, err)
@@ -326,8 +329,8 @@ func TestOwnRoleInAGroupThatHidesNumbers(t *testing.T) {
 			t.Errorf("%+v", g.Members)
 		}
 		if (g.Members[0].Phone == "") == byPhone || g.Members[0].LID == "" {
-			t.Errorf("hidden, and addressed by phone: %v: %+v", byPhone, g.Members[0])
+			t.Errorf("ByPhone = %v: the hidden member is %+v", byPhone, g.Members[0])
 		}
-		w.change(group, server.GroupChange{Demote: []string{mine}})
+		fx.changeGroup(group, server.GroupChange{Demote: []string{mine}})
 	}
 }

@@ -13,34 +13,34 @@ import (
 	"session-manager/node/ownership"
 )
 
-// mineAndFriend creates a group of the account, which is its admin, and the friend.
-func (w *world) mineAndFriend() string {
-	w.t.Helper()
-	group, err := w.emu.AddGroup("friends", []string{mine, friend})
+// addOwnGroup creates a group of the account and the friend, in which the account is the admin.
+func (fx *fixture) addOwnGroup() string {
+	fx.t.Helper()
+	group, err := fx.emu.AddGroup("friends", []string{mine, friend})
 	if err != nil {
-		w.t.Fatal(err)
+		fx.t.Fatal(err)
 	}
 	return group
 }
 
-func (w *world) group(id string) server.GroupInfo {
-	w.t.Helper()
-	now, err := w.emu.Group(id)
+func (fx *fixture) group(id string) server.GroupInfo {
+	fx.t.Helper()
+	now, err := fx.emu.Group(id)
 	if err != nil {
-		w.t.Fatal(err)
+		fx.t.Fatal(err)
 	}
 	return now
 }
 
-// Somebody who can only be invited gets WhatsApp's own invitation, and joins by it. Without invite nothing is sent. A repeated request
-// sends none again.
-func TestAnInvitationIsNoLink(t *testing.T) {
+// A person who can't be added directly gets WhatsApp's invitation message, and can join with it. Nothing is sent unless
+// Invite is set, and a repeated request sends no second invitation.
+func TestInvitationIsSentOnceAndOnRequest(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	s := w.pair(newMemory(t))
-	group := w.mineAndFriend()
-	addPhone(t, w, eva)
-	if err := w.emu.RefuseGroups(eva, server.GroupRefusal{Code: 403}); err != nil {
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
+	group := fx.addOwnGroup()
+	addPhone(t, fx, eva)
+	if err := fx.emu.RefuseGroups(eva, server.GroupRefusal{Code: 403}); err != nil {
 		t.Fatal(err)
 	}
 	add := func(key string, invite bool) account.MemberResult {
@@ -52,37 +52,38 @@ func TestAnInvitationIsNoLink(t *testing.T) {
 		return c.Results[0]
 	}
 	if r := add("a", false); r.Invite == nil || r.Invite.MessageID != "" || time.Until(r.Invite.Expires) < time.Hour {
-		t.Errorf("not asked for: %+v", r.Invite)
+		t.Errorf("without Invite: got %+v, want an unsent invitation", r.Invite)
 	}
-	if inbox := w.inbox(eva); len(inbox) != 0 {
-		t.Errorf("sent, and nobody has asked for it: %+v", inbox)
+	if inbox := fx.inbox(eva); len(inbox) != 0 {
+		t.Errorf("without Invite: the phone has %+v, want nothing", inbox)
 	}
 	sent := add("b", true).Invite.MessageID
 	if again := add("b", true).Invite.MessageID; again != sent {
 		t.Errorf("again: %s, want %s", again, sent)
 	}
-	inbox := w.inbox(eva)
+	inbox := fx.inbox(eva)
 	if len(inbox) != 1 || inbox[0].ID != sent || inbox[0].Problem != "" {
 		t.Fatalf("%+v", inbox)
 	}
 	if i := inbox[0].Invitation; i == nil || i.Group != group || i.Subject != "friends" {
 		t.Fatalf("%+v", i)
 	}
-	if err := w.emu.Accept(eva, sent); err != nil {
+	if err := fx.emu.Accept(eva, sent); err != nil {
 		t.Fatal(err)
 	}
-	if now := w.group(group); len(now.Participants) != 3 {
+	if now := fx.group(group); len(now.Participants) != 3 {
 		t.Errorf("%+v", now)
 	}
 }
 
-// A request that is repeated under its key answers as the first time. Under another key, people are in the group already, or not any more.
-func TestRepeatedChangesOfMembers(t *testing.T) {
+// A repeated request with the same key returns the first result. With a new key, the result says that the person is
+// already a member, or no longer one.
+func TestChangeMembersIsIdempotent(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	s := w.pair(newMemory(t))
-	group := w.mineAndFriend()
-	addPhone(t, w, eva)
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
+	group := fx.addOwnGroup()
+	addPhone(t, fx, eva)
 	for _, c := range []struct{ key, action, want string }{
 		{"a", "add", ""}, {"a", "add", ""}, {"b", "add", "ALREADY_MEMBER"},
 		{"c", "remove", ""}, {"c", "remove", ""}, {"d", "remove", "NOT_MEMBER"},
@@ -94,23 +95,23 @@ func TestRepeatedChangesOfMembers(t *testing.T) {
 	}
 	other := account.ChangeMembers{Key: "a", BodyHash: [32]byte{1}, ID: group, Action: "add", People: []string{leo}}
 	if err := s.Do(t.Context(), &other); !errors.Is(err, account.ErrKeyReused) {
-		t.Errorf("another body: %v", err)
+		t.Errorf("different body: got %v, want ErrKeyReused", err)
 	}
 }
 
-// What was done under a key is not done again when the request is repeated, whatever somebody has changed since. The answer says so, and
-// names the invitation that was sent.
-func TestARepeatedRequestUndoesNothing(t *testing.T) {
+// A repeated request isn't applied again, even if someone has reverted it since. The result shows that, and includes
+// the invitation that was sent.
+func TestRepeatedChangeMembersIsNotReapplied(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	s := w.pair(newMemory(t))
-	group := w.mineAndFriend()
-	addPhone(t, w, eva)
-	addPhone(t, w, leo)
-	if err := w.emu.RefuseGroups(leo, server.GroupRefusal{Code: 403}); err != nil {
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
+	group := fx.addOwnGroup()
+	addPhone(t, fx, eva)
+	addPhone(t, fx, leo)
+	if err := fx.emu.RefuseGroups(leo, server.GroupRefusal{Code: 403}); err != nil {
 		t.Fatal(err)
 	}
-	ask := func(action string, people ...string) account.ChangeMembers {
+	changeMembers := func(action string, people ...string) account.ChangeMembers {
 		t.Helper()
 		c := account.ChangeMembers{Key: action, ID: group, Action: action, People: people, Invite: action == "add"}
 		if err := s.Do(t.Context(), &c); err != nil {
@@ -131,14 +132,14 @@ func TestARepeatedRequestUndoesNothing(t *testing.T) {
 		if c.action == "add" {
 			people = []string{eva, leo}
 		}
-		first := ask(c.action, people...)
-		if again := ask(c.action, people...); first.Replayed || !again.Replayed || again.Results[0].Reason != "" {
+		first := changeMembers(c.action, people...)
+		if again := changeMembers(c.action, people...); first.Replayed || !again.Replayed || again.Results[0].Reason != "" {
 			t.Errorf("%s: %+v, again %+v", c.action, first, again)
 		}
-		w.change(group, c.undone)
-		before := w.group(group)
-		again := ask(c.action, people...)
-		if now := w.group(group); again.Results[0].Reason != "UNKNOWN" || !slices.Equal(now.Participants, before.Participants) {
+		fx.changeGroup(group, c.undone)
+		before := fx.group(group)
+		again := changeMembers(c.action, people...)
+		if now := fx.group(group); again.Results[0].Reason != "UNKNOWN" || !slices.Equal(now.Participants, before.Participants) {
 			t.Errorf("%s, undone since: %+v, members %+v", c.action, again.Results, now.Participants)
 		}
 		if c.action != "add" {
@@ -151,18 +152,18 @@ func TestARepeatedRequestUndoesNothing(t *testing.T) {
 	}
 }
 
-// A caller names people by phone number, and the group knows them by LIDs alone. The right person is promoted, and the account finds itself
-// in such a list too.
-func TestPromotingByNumberWhereAGroupHidesNumbers(t *testing.T) {
+// The caller gives phone numbers, while the group has only LIDs. The right person is promoted, and the account finds
+// itself in the list.
+func TestPromoteByNumberInGroupThatHidesNumbers(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	s := w.pair(newMemory(t))
-	group := w.ofTwo()
-	addPhone(t, w, leo)
-	addPhone(t, w, eva)
-	w.change(group, server.GroupChange{Add: []string{leo, eva}, Promote: []string{mine}})
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
+	group := fx.addFriendsGroup()
+	addPhone(t, fx, leo)
+	addPhone(t, fx, eva)
+	fx.changeGroup(group, server.GroupChange{Add: []string{leo, eva}, Promote: []string{mine}})
 	for _, number := range []string{mine, friend, leo, eva} {
-		if err := w.emu.HideNumber(number, nil); err != nil {
+		if err := fx.emu.HideNumber(number, nil); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -173,28 +174,28 @@ func TestPromotingByNumberWhereAGroupHidesNumbers(t *testing.T) {
 	if r := promote.Results[0]; r.Reason != "" || r.Phone != eva || r.LID != server.LIDOf(eva)+"@lid" {
 		t.Errorf("%+v", r)
 	}
-	if now := w.group(group); now.Participants[3].Role != "admin" || now.Participants[2].Role != "member" {
+	if now := fx.group(group); now.Participants[3].Role != "admin" || now.Participants[2].Role != "member" {
 		t.Errorf("%+v", now.Participants)
 	}
-	w.change(group, server.GroupChange{Demote: []string{mine}})
+	fx.changeGroup(group, server.GroupChange{Demote: []string{mine}})
 	remove := account.ChangeMembers{Key: "b", ID: group, Action: "remove", People: []string{eva}}
 	if err := s.Do(t.Context(), &remove); !errors.Is(err, account.ErrNotAdmin) {
 		t.Errorf("as a plain member: %v", err)
 	}
 }
 
-// Groups of the older kind know people by their phone numbers alone. Callers name them as ever.
-func TestMembersOfAGroupThatKnowsNumbers(t *testing.T) {
+// Older groups identify members only by phone number. Callers can still use either address.
+func TestChangeMembersOfPhoneAddressedGroup(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	m := newMemory(t)
-	s := w.pair(m)
-	group := w.mineAndFriend()
-	w.happened(m, 0, account.EventGroupJoined) // this notice says that the group knows LIDs
-	if err := w.emu.SetGroupKind(group, server.GroupKind{ByPhone: true}); err != nil {
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
+	group := fx.addOwnGroup()
+	fx.waitEvent(acct, 0, account.EventGroupJoined) // this notification says that the group uses LIDs
+	if err := fx.emu.SetGroupKind(group, server.GroupKind{ByPhone: true}); err != nil {
 		t.Fatal(err)
 	}
-	addPhone(t, w, eva)
+	addPhone(t, fx, eva)
 	for _, c := range []account.ChangeMembers{
 		{Key: "a", Action: "promote", People: []string{friend}}, {Key: "b", Action: "demote", People: []string{server.LIDOf(friend) + "@lid"}},
 		{Key: "c", Action: "add", People: []string{eva}},
@@ -206,49 +207,49 @@ func TestMembersOfAGroupThatKnowsNumbers(t *testing.T) {
 	}
 }
 
-// After people were added and removed, the next text arrives at once at everybody who is in the group then, and nobody has to ask for it
-// again.
+// After members are added or removed, the next message reaches exactly the current members, without a retry receipt.
 func TestTheFirstTextAfterAChangeReachesAllMembers(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	s := w.pair(newMemory(t))
-	addPhone(t, w, eva)
-	addPhone(t, w, leo)
-	id := w.create(s, "k", "tres", friend, eva).Group.ID
-	say := func(text string, readers ...string) {
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
+	addPhone(t, fx, eva)
+	addPhone(t, fx, leo)
+	id := fx.createGroup(s, "k", "tres", friend, eva).Group.ID
+	sendText := func(text string, readers ...string) {
 		t.Helper()
-		if _, err := s.Send(t.Context(), to(id, text)); err != nil {
+		if _, err := s.Send(t.Context(), textTo(id, text)); err != nil {
 			t.Fatal(err)
 		}
 		for _, number := range readers {
-			if inbox := w.inbox(number); len(inbox) == 0 || inbox[len(inbox)-1].Text != text {
-				t.Errorf("%s has not got %q: %+v", number, text, inbox)
+			if inbox := fx.inbox(number); len(inbox) == 0 || inbox[len(inbox)-1].Text != text {
+				t.Errorf("%s has not received %q: %+v", number, text, inbox)
 			}
 		}
 	}
-	say("uno", friend, eva)
+	sendText("uno", friend, eva)
 	for _, c := range []account.ChangeMembers{{Action: "add", People: []string{leo}}, {Action: "remove", People: []string{eva}}} {
 		c.ID, c.Key = id, c.Action
 		if err := s.Do(t.Context(), &c); err != nil {
 			t.Fatal(err)
 		}
-		say("después de "+c.Action, friend, leo)
+		sendText("después de "+c.Action, friend, leo)
 	}
-	if got := w.inbox(eva); got[len(got)-1].Text != "después de add" {
-		t.Errorf("who was removed reads on: %+v", got)
+	if got := fx.inbox(eva); got[len(got)-1].Text != "después de add" {
+		t.Errorf("the removed member still receives messages: %+v", got)
 	}
-	if slices.ContainsFunc(w.emu.Events(0), func(e referee.Event) bool { return e.Kind == referee.KindRetry }) {
-		t.Error("somebody had to ask for a text again")
+	if slices.ContainsFunc(fx.emu.Events(0), func(e referee.Event) bool { return e.Kind == referee.KindRetry }) {
+		t.Error("a member sent a retry receipt")
 	}
 }
 
-// WhatsApp's limit is passed on with its time. The session doesn't ask again by itself: the second query would succeed.
-func TestALimitOfWhatsAppIsPassedOn(t *testing.T) {
+// WhatsApp's rate limit is returned with its backoff. The session must not retry automatically; a second query would
+// succeed here.
+func TestGroupRateLimitIsReturnedWithBackoff(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	s := w.pair(newMemory(t))
-	group := w.mineAndFriend()
-	addPhone(t, w, eva)
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
+	group := fx.addOwnGroup()
+	addPhone(t, fx, eva)
 	for _, command := range []account.Command{
 		&account.ChangeMembers{Key: "a", ID: group, Action: "add", People: []string{eva}},
 		&account.CreateGroup{Key: "k", GroupSettings: account.GroupSettings{Subject: new("otro")}, People: []string{eva}},
@@ -257,7 +258,7 @@ func TestALimitOfWhatsAppIsPassedOn(t *testing.T) {
 		if _, creates := command.(*account.CreateGroup); creates {
 			tag = "create"
 		}
-		w.fault(fault.Fault{Kind: fault.IQ, XMLNS: "w:g2", Tag: tag, Code: 429, Backoff: 420, Count: 1})
+		fx.setFault(fault.Fault{Kind: fault.IQ, XMLNS: "w:g2", Tag: tag, Code: 429, Backoff: 420, Count: 1})
 		var refusal *account.Refusal
 		if err := s.Do(t.Context(), command); !errors.As(err, &refusal) || refusal.Code != 429 || refusal.Backoff != 7*time.Minute {
 			t.Errorf("%s: %v", tag, err)
@@ -265,15 +266,14 @@ func TestALimitOfWhatsAppIsPassedOn(t *testing.T) {
 	}
 }
 
-// If WhatsApp doesn't answer a change, its outcome is unknown.
-func TestAChangeWithoutAnAnswerMayHaveBeenMade(t *testing.T) {
+func TestUnansweredGroupChangeHasUnknownOutcome(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	s := w.pair(newMemory(t))
-	group := w.mineAndFriend()
-	w.fault(fault.Fault{Kind: fault.IQ, XMLNS: "w:g2", Tag: "subject"})
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
+	group := fx.addOwnGroup()
+	fx.setFault(fault.Fault{Kind: fault.IQ, XMLNS: "w:g2", Tag: "subject"})
 	c := account.ChangeGroup{ID: group, GroupSettings: account.GroupSettings{Subject: new("nuevo")}}
-	if err := s.Do(w.until(referee.KindUnheard), &c); !errors.Is(err, ownership.ErrUnknownOutcome) {
+	if err := s.Do(fx.cancelAfter(referee.KindUnheard), &c); !errors.Is(err, ownership.ErrUnknownOutcome) {
 		t.Errorf("%v", err)
 	}
 }

@@ -25,19 +25,19 @@ import (
 	"session-manager/node/ownership"
 )
 
-// taught returns a piece of history with that many people, their names, LIDs, tokens and secrets, and messages of the
-// given size.
-func taught(people, size int) *waHistorySync.HistorySync {
-	piece := &waHistorySync.HistorySync{SyncType: waHistorySync.HistorySync_RECENT.Enum()}
+// historyChunk returns a history chunk with the names, LIDs, tokens and secrets of the given number of people, and a
+// message of the given size from each.
+func historyChunk(people, size int) *waHistorySync.HistorySync {
+	chunk := &waHistorySync.HistorySync{SyncType: waHistorySync.HistorySync_RECENT.Enum()}
 	noise := rand.NewChaCha8([32]byte{1})
 	for i := range people {
 		phone, lid := fmt.Sprintf("54911%08d@s.whatsapp.net", 1000+i), fmt.Sprintf("77%08d@lid", 1000+i)
 		text := make([]byte, size)
 		_, _ = noise.Read(text)
-		piece.Pushnames = append(piece.Pushnames, &waHistorySync.Pushname{ID: &phone, Pushname: proto.String(fmt.Sprint("Person ", i))})
-		piece.PhoneNumberToLidMappings = append(piece.PhoneNumberToLidMappings,
+		chunk.Pushnames = append(chunk.Pushnames, &waHistorySync.Pushname{ID: &phone, Pushname: proto.String(fmt.Sprint("Person ", i))})
+		chunk.PhoneNumberToLidMappings = append(chunk.PhoneNumberToLidMappings,
 			&waHistorySync.PhoneNumberToLIDMapping{PnJID: &phone, LidJID: &lid})
-		piece.Conversations = append(piece.Conversations, &waHistorySync.Conversation{
+		chunk.Conversations = append(chunk.Conversations, &waHistorySync.Conversation{
 			ID: &lid, TcToken: []byte("token of " + lid), TcTokenTimestamp: proto.Uint64(uint64(time.Now().Unix())),
 			Messages: []*waHistorySync.HistorySyncMsg{{Message: &waWeb.WebMessageInfo{
 				Key:              &waCommon.MessageKey{RemoteJID: &lid, FromMe: proto.Bool(false), ID: proto.String(fmt.Sprint("OLD", i))},
@@ -46,150 +46,151 @@ func taught(people, size int) *waHistorySync.HistorySync {
 			}}},
 		})
 	}
-	return piece
+	return chunk
 }
 
-// knows returns how many names, LIDs, tokens and secrets of these people the account has.
-func (m *memory) knows(t *testing.T) (n [4]int) {
+// importedCounts returns how many names, LIDs, tokens and secrets the account has imported from historyChunk.
+func (acct *fakeAccount) importedCounts(t *testing.T) (n [4]int) {
 	t.Helper()
-	m.mu.Lock()
-	for who := range m.names {
+	acct.mu.Lock()
+	for who := range acct.names {
 		if who.User != mine && who.User != friend {
 			n[0]++
 		}
 	}
-	m.mu.Unlock()
+	acct.mu.Unlock()
 	for i, query := range []string{"whatsmeow_lid_map WHERE lid LIKE '77%'", "whatsmeow_privacy_tokens WHERE their_jid LIKE '77%'",
 		"whatsmeow_message_secrets WHERE message_id LIKE 'OLD%'"} {
-		if err := m.db.QueryRow("SELECT count(*) FROM " + query).Scan(&n[i+1]); err != nil {
+		if err := acct.db.QueryRow("SELECT count(*) FROM " + query).Scan(&n[i+1]); err != nil {
 			t.Fatal(err)
 		}
 	}
 	return n
 }
 
-// The data about people in the history is stored for pieces of any size, whatever the settings, and causes no events.
-func TestHistoryIsLearntFromPiecesOfAnySize(t *testing.T) {
+// Data about people is imported from chunks of any size, regardless of the settings, and causes no events.
+func TestLargeHistoryChunkIsImported(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	m := newMemory(t)
-	s := w.pair(m)
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
 	const people = 300
-	if err := w.emu.ShareHistory(mine, taught(people, 16<<10)); err != nil { // 4.7 MiB of incompressible data
+	if err := fx.emu.ShareHistory(mine, historyChunk(people, 16<<10)); err != nil { // 4.7 MiB of incompressible data
 		t.Fatal(err)
 	}
-	w.eventually("all of it", func() bool { return !m.HasPieces() && m.knows(t) == [4]int{people, people, people, people} })
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if len(m.incoming) != 0 || s.Snapshot().State != account.Ready {
-		t.Errorf("%d events, %s", len(m.incoming), s.Snapshot().State)
+	fx.eventually("the import", func() bool {
+		return !acct.HasPieces() && acct.importedCounts(t) == [4]int{people, people, people, people}
+	})
+	acct.mu.Lock()
+	defer acct.mu.Unlock()
+	if len(acct.incoming) != 0 || s.Snapshot().State != account.Ready {
+		t.Errorf("got %d events and state %s, want none and READY", len(acct.incoming), s.Snapshot().State)
 	}
 }
 
-// A slow download delays no messages, and the next owner continues an unfinished import.
-func TestHistoryIsTakenBesideMessagesAndByTheNextOwner(t *testing.T) {
+// A slow download doesn't delay messages, and the next owner resumes an unfinished import.
+func TestHistoryImportRunsInBackgroundAndResumes(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	m := newMemory(t)
-	s := w.pair(m)
-	asked, silent := make(chan struct{}, 10), make(chan struct{})
-	w.emu.Media.Before(func(http.ResponseWriter) bool { asked <- struct{}{}; <-silent; return true })
-	if err := w.emu.ShareHistory(mine, taught(3, 10)); err != nil {
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
+	requested, release := make(chan struct{}, 10), make(chan struct{})
+	fx.emu.Media.Before(func(http.ResponseWriter) bool { requested <- struct{}{}; <-release; return true })
+	if err := fx.emu.ShareHistory(mine, historyChunk(3, 10)); err != nil {
 		t.Fatal(err)
 	}
-	<-asked
-	id, err := w.emu.SendMessage(friend, mine, "hello")
+	<-requested
+	id, err := fx.emu.SendMessage(friend, mine, "hello")
 	if err != nil {
 		t.Fatal(err)
 	}
-	w.eventually("the message", func() bool { m.mu.Lock(); defer m.mu.Unlock(); _, ok := m.incoming[id]; return ok })
+	fx.eventually("the message", func() bool { acct.mu.Lock(); defer acct.mu.Unlock(); _, ok := acct.incoming[id]; return ok })
 	s.Stop(ownership.ErrReleased)
 	<-s.Done()
-	close(silent)
-	if n := m.knows(t); n != [4]int{} || !m.HasPieces() {
-		t.Fatalf("%v before the piece has come", n)
+	close(release)
+	if n := acct.importedCounts(t); n != [4]int{} || !acct.HasPieces() {
+		t.Fatalf("imported %v before the chunk was downloaded", n)
 	}
-	w.waitFor(w.start(m), account.Ready)
-	w.eventually("the piece", func() bool { return !m.HasPieces() && m.knows(t) == [4]int{3, 3, 3, 3} })
+	fx.waitState(fx.start(acct), account.Ready)
+	fx.eventually("the chunk", func() bool { return !acct.HasPieces() && acct.importedCounts(t) == [4]int{3, 3, 3, 3} })
 }
 
-// The latest chats arrive inside a message, and don't wait for another account's download.
-func TestTheLatestChatsWaitForNoDownload(t *testing.T) {
+// The most recent chats arrive inline in a message, so they don't wait for another account's download.
+func TestInlineHistoryDoesNotWaitForDownloads(t *testing.T) {
 	t.Parallel()
-	w := newWorldOf(t, slog.New(slog.DiscardHandler), emulator.Options{})
-	s := w.pair(newMemory(t))
+	fx := newFixtureWithOptions(t, slog.New(slog.DiscardHandler), emulator.Options{})
+	s := fx.pair(newFakeAccount(t))
 	if _, err := s.Send(t.Context(), message("k", "hello")); err != nil {
 		t.Fatal(err)
 	}
-	w.eventually("the message", func() bool { return len(w.inbox(friend)) == 1 })
-	asked, silent := make(chan struct{}, 10), make(chan struct{})
-	w.emu.Media.Before(func(http.ResponseWriter) bool { asked <- struct{}{}; <-silent; return true })
-	defer close(silent)
-	if err := w.emu.ShareHistory(mine, taught(3, 10)); err != nil {
+	fx.eventually("the message", func() bool { return len(fx.inbox(friend)) == 1 })
+	requested, release := make(chan struct{}, 10), make(chan struct{})
+	fx.emu.Media.Before(func(http.ResponseWriter) bool { requested <- struct{}{}; <-release; return true })
+	defer close(release)
+	if err := fx.emu.ShareHistory(mine, historyChunk(3, 10)); err != nil {
 		t.Fatal(err)
 	}
-	<-asked
-	m := newMemory(t)
-	m.set = account.Settings{History: account.HistoryRecent}
-	other := w.start(m)
-	if _, err := w.emu.Scan(t.Context(), friend, w.waitFor(other, account.QRRequired).QR); err != nil {
+	<-requested
+	acct := newFakeAccount(t)
+	acct.settings = account.Settings{History: account.HistoryRecent}
+	other := fx.start(acct)
+	if _, err := fx.emu.Scan(t.Context(), friend, fx.waitState(other, account.QRRequired).QR); err != nil {
 		t.Fatal(err)
 	}
-	w.eventually("the old message", func() bool { m.mu.Lock(); defer m.mu.Unlock(); return len(m.incoming) == 1 })
+	fx.eventually("the old message", func() bool { acct.mu.Lock(); defer acct.mu.Unlock(); return len(acct.incoming) == 1 })
 }
 
-// The import skips a piece that is gone or unreadable, and continues with the next.
-func TestPiecesThatCannotBeReadAreGivenUp(t *testing.T) {
+func TestUnreadableHistoryChunksAreSkipped(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	m := newMemory(t)
-	s := w.pair(m)
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
 	own := s.client.Store.GetJID().ToNonAD()
-	for i, piece := range []*waE2E.HistorySyncNotification{
+	for i, chunk := range []*waE2E.HistorySyncNotification{
 		{DirectPath: proto.String("//elsewhere.example/"), FileLength: proto.Uint64(1 << 40)},
 		{InitialHistBootstrapInlinePayload: []byte("no zlib")},
 	} {
-		piece.SyncType = waE2E.HistorySyncType_INITIAL_BOOTSTRAP.Enum()
+		chunk.SyncType = waE2E.HistorySyncType_INITIAL_BOOTSTRAP.Enum()
 		e := &events.Message{Info: types.MessageInfo{ID: fmt.Sprint("OFFER", i), Timestamp: time.Now(),
 			MessageSource: types.MessageSource{Chat: own, Sender: own, IsFromMe: true}},
-			RawMessage: &waE2E.Message{ProtocolMessage: &waE2E.ProtocolMessage{HistorySyncNotification: piece}}}
-		if !s.handle(s.client, e.UnwrapRaw()) {
-			t.Error("the offer is not acknowledged, and would come again")
+			RawMessage: &waE2E.Message{ProtocolMessage: &waE2E.ProtocolMessage{HistorySyncNotification: chunk}}}
+		if !s.handleEvent(s.client, e.UnwrapRaw()) {
+			t.Error("the notification was not acknowledged")
 		}
 	}
-	if err := w.emu.ShareHistory(mine, taught(3, 10)); err != nil {
+	if err := fx.emu.ShareHistory(mine, historyChunk(3, 10)); err != nil {
 		t.Fatal(err)
 	}
-	w.eventually("the good piece", func() bool { return !m.HasPieces() && m.knows(t) == [4]int{3, 3, 3, 3} })
+	fx.eventually("the valid chunk", func() bool { return !acct.HasPieces() && acct.importedCounts(t) == [4]int{3, 3, 3, 3} })
 }
 
-// If the settings ask for old chats, messages from before the pairing become events.
-func TestOldChatsAreTakenWhereTheyAreWanted(t *testing.T) {
+// If the settings enable history, messages from before the pairing become events.
+func TestOldMessagesAreImportedIfEnabled(t *testing.T) {
 	t.Parallel()
-	w := newWorldOf(t, slog.New(slog.DiscardHandler), emulator.Options{})
+	fx := newFixtureWithOptions(t, slog.New(slog.DiscardHandler), emulator.Options{})
 	for _, number := range []string{mine, friend} {
-		if _, err := w.emu.AddPhone(number, "phone"); err != nil {
+		if _, err := fx.emu.AddPhone(number, "phone"); err != nil {
 			t.Fatal(err)
 		}
 	}
 	for _, text := range []string{"one", "two", "three"} {
-		if _, err := w.emu.Write(friend, phone.Writing{To: mine, Text: text}); err != nil {
+		if _, err := fx.emu.Write(friend, phone.Writing{To: mine, Text: text}); err != nil {
 			t.Fatal(err)
 		}
 	}
-	w.inbox(mine) // makes sure that the phone has them
-	m := newMemory(t)
-	m.set = account.Settings{History: account.HistoryRecent, DeviceName: "Shop"}
-	s := w.start(m)
-	qr := w.waitFor(s, account.QRRequired)
-	if _, err := w.emu.Scan(context.Background(), mine, qr.QR); err != nil {
+	fx.inbox(mine) // makes sure that the phone has them
+	acct := newFakeAccount(t)
+	acct.settings = account.Settings{History: account.HistoryRecent, DeviceName: "Shop"}
+	s := fx.start(acct)
+	qr := fx.waitState(s, account.QRRequired)
+	if _, err := fx.emu.Scan(context.Background(), mine, qr.QR); err != nil {
 		t.Fatal(err)
 	}
-	w.waitFor(s, account.Ready)
+	fx.waitState(s, account.Ready)
 	texts := func() (all []string) {
-		m.mu.Lock()
-		defer m.mu.Unlock()
-		for _, in := range m.incoming {
+		acct.mu.Lock()
+		defer acct.mu.Unlock()
+		for _, in := range acct.incoming {
 			var p struct {
 				Text    string
 				Offline bool
@@ -203,5 +204,5 @@ func TestOldChatsAreTakenWhereTheyAreWanted(t *testing.T) {
 		slices.Sort(all)
 		return all
 	}
-	w.eventually("the old chats", func() bool { return slices.Equal(texts(), []string{"one", "three", "two"}) })
+	fx.eventually("the old chats", func() bool { return slices.Equal(texts(), []string{"one", "three", "two"}) })
 }

@@ -15,9 +15,9 @@ import (
 	"session-manager/node/account"
 )
 
-// lookups returns how many look-ups WhatsApp has received.
-func (w *world) lookups() (n int) {
-	for _, e := range w.emu.Events(0) {
+// lookups returns how many lookups WhatsApp has received.
+func (fx *fixture) lookups() (n int) {
+	for _, e := range fx.emu.Events(0) {
 		if e.Kind == referee.KindLookup {
 			n++
 		}
@@ -25,43 +25,43 @@ func (w *world) lookups() (n int) {
 	return n
 }
 
-// A throttled look-up doesn't mean that a number has no account. The send fails until WhatsApp's backoff is over,
-// without further queries, and then succeeds under the same key.
-func TestLookupThrottled(t *testing.T) {
+// A throttled lookup doesn't mean that the number has no account. The send fails without further queries until
+// WhatsApp's backoff ends, and then succeeds with the same key.
+func TestThrottledLookupFailsSendTemporarily(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	s := w.pair(newMemory(t))
-	w.fault(fault.Fault{Kind: fault.Lookup, Backoff: 1, Count: 1})
-	before := w.lookups()
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
+	fx.setFault(fault.Fault{Kind: fault.Lookup, Backoff: 1, Count: 1})
+	before := fx.lookups()
 	send := func(key string) error {
 		_, err := s.Send(context.Background(), message(key, key))
 		return err
 	}
 	var throttled *account.ThrottledError
 	if err := send("a"); !errors.As(err, &throttled) || throttled.Left <= 0 || throttled.Left > time.Second {
-		t.Fatalf("%v, want a wait of a second", err)
+		t.Fatalf("got %v, want a backoff of up to one second", err)
 	}
 	if err := send("b"); err != nil && !errors.As(err, &throttled) { // on a stalled machine the backoff may be over
 		t.Fatal(err)
-	} else if err != nil && w.lookups() != before+1 {
-		t.Errorf("%d look-ups while WhatsApp answers none", w.lookups()-before)
+	} else if err != nil && fx.lookups() != before+1 {
+		t.Errorf("got %d lookups while throttled, want 1", fx.lookups()-before)
 	}
-	w.eventually("the send", func() bool {
+	fx.eventually("the send", func() bool {
 		err := send("a")
 		if err != nil && !errors.As(err, &throttled) {
 			t.Fatal(err)
 		}
 		return err == nil
 	})
-	w.eventually("the message", func() bool { return len(w.inbox(friend)) > 0 })
+	fx.eventually("the message", func() bool { return len(fx.inbox(friend)) > 0 })
 }
 
-// Throttling and locks concern an account, and don't carry over to the one that is linked in its place.
-func TestLookupAfterAnotherPairing(t *testing.T) {
+// Throttling and locks apply to a WhatsApp account, and don't carry over to the one that is linked in its place.
+func TestNewPairingResetsThrottlingAndLocks(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	s := w.pair(newMemory(t))
-	w.fault(fault.Fault{Kind: fault.Lookup, Backoff: 3600, Count: 1})
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
+	fx.setFault(fault.Fault{Kind: fault.Lookup, Backoff: 3600, Count: 1})
 	if _, err := s.Send(t.Context(), message("a", "a")); !errors.As(err, new(*account.ThrottledError)) {
 		t.Fatal(err)
 	}
@@ -69,8 +69,8 @@ func TestLookupAfterAnotherPairing(t *testing.T) {
 		limits, _ := s.stores.ChatLimits.ChatLimits(t.Context())
 		return !limits[account.ChatLock].IsZero()
 	}
-	w.announceLock(true, time.Now().Add(time.Hour))
-	w.eventually("the lock is known", locked)
+	fx.announceLock(true, time.Now().Add(time.Hour))
+	fx.eventually("the lock to be stored", locked)
 	if _, err := s.operator.Logout(t.Context()); err != nil {
 		t.Fatal(err)
 	}
@@ -78,100 +78,100 @@ func TestLookupAfterAnotherPairing(t *testing.T) {
 		t.Fatal(err)
 	}
 	const other = "5491100000003"
-	if _, err := w.emu.AddPhone(other, "other"); err != nil {
+	if _, err := fx.emu.AddPhone(other, "other"); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := w.emu.Scan(t.Context(), other, w.waitFor(s, account.QRRequired).QR); err != nil {
+	if _, err := fx.emu.Scan(t.Context(), other, fx.waitState(s, account.QRRequired).QR); err != nil {
 		t.Fatal(err)
 	}
-	w.waitFor(s, account.Ready)
+	fx.waitState(s, account.Ready)
 	if _, err := s.Send(t.Context(), message("a", "a")); err != nil {
 		t.Error(err)
 	}
 	if locked() {
-		t.Error("the lock outlives its account")
+		t.Error("the lock carried over to the new account")
 	}
 }
 
-// A message reaches a person by either national form of the number, even if WhatsApp doesn't connect the two. The next
-// message needs no look-up, even after a change of owner.
+// A message reaches a person by either national form of the number, even if WhatsApp doesn't map one to the other. The
+// next message needs no lookup, even at another owner.
 func TestLookupFindsOtherForms(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	m := newMemory(t)
-	s := w.pair(m)
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
 	for _, c := range []struct{ written, known string }{
 		{"541155550001", "5491155550001"}, {"5491155550002", "541155550002"},
 		{"525512345678", "5215512345678"}, {"5511987654321", "551187654321"},
 	} {
-		if _, err := w.emu.AddPhone(c.known, "Eva"); err != nil {
+		if _, err := fx.emu.AddPhone(c.known, "Eva"); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := s.Send(context.Background(), to(c.written, "hola")); err != nil {
+		if _, err := s.Send(context.Background(), textTo(c.written, "hola")); err != nil {
 			t.Fatalf("to %s, known as %s: %v", c.written, c.known, err)
 		}
-		asked := w.lookups()
+		lookups := fx.lookups()
 		s.recipients.Forget(c.written) // like the next owner, which has only the store
-		if _, err := s.Send(context.Background(), to(c.written, "otra vez")); err != nil || w.lookups() != asked {
-			t.Errorf("%v, %d more look-ups", err, w.lookups()-asked)
+		if _, err := s.Send(context.Background(), textTo(c.written, "otra vez")); err != nil || fx.lookups() != lookups {
+			t.Errorf("got %v and %d more lookups, want neither", err, fx.lookups()-lookups)
 		}
-		w.eventually("the messages", func() bool { return len(w.inbox(c.known)) == 2 })
+		fx.eventually("the messages", func() bool { return len(fx.inbox(c.known)) == 2 })
 	}
-	if _, err := w.emu.AddPhone("5491155550003", "Ana", "541155550003"); err != nil {
+	if _, err := fx.emu.AddPhone("5491155550003", "Ana", "541155550003"); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := s.Send(context.Background(), to("541155550003", "hola")); err != nil {
+	if _, err := s.Send(context.Background(), textTo("541155550003", "hola")); err != nil {
 		t.Error(err)
 	}
-	if _, err := s.Send(context.Background(), to("541155550009", "hola")); !errors.Is(err, account.ErrNotOnWhatsApp) {
-		t.Errorf("nobody has the number: %v", err)
+	if _, err := s.Send(context.Background(), textTo("541155550009", "hola")); !errors.Is(err, account.ErrNotOnWhatsApp) {
+		t.Errorf("unknown number: got %v, want ErrNotOnWhatsApp", err)
 	}
 }
 
-// If both forms have accounts, each one gets its own messages.
-func TestLookupKeepsFormsApart(t *testing.T) {
+// If both forms have accounts, each receives only its own messages.
+func TestLookupDistinguishesNationalForms(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	s := w.pair(newMemory(t))
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
 	for _, number := range []string{"541155550001", "5491155550001"} {
-		if _, err := w.emu.AddPhone(number, number); err != nil {
+		if _, err := fx.emu.AddPhone(number, number); err != nil {
 			t.Fatal(err)
 		}
 	}
 	for _, text := range []string{"uno", "dos"} {
 		for _, number := range []string{"541155550001", "5491155550001"} {
-			if _, err := s.Send(context.Background(), to(number, text+number)); err != nil {
+			if _, err := s.Send(context.Background(), textTo(number, text+number)); err != nil {
 				t.Fatal(err)
 			}
 		}
 	}
 	for _, number := range []string{"541155550001", "5491155550001"} {
-		w.eventually("the messages", func() bool { return len(w.inbox(number)) == 2 })
+		fx.eventually("the messages", func() bool { return len(fx.inbox(number)) == 2 })
 		for i, text := range []string{"uno", "dos"} {
-			if got := w.inbox(number)[i].Text; got != text+number {
-				t.Errorf("%s reads %q", number, got)
+			if got := fx.inbox(number)[i].Text; got != text+number {
+				t.Errorf("%s received %q", number, got)
 			}
 		}
 	}
 }
 
-// A repeated send returns the stored message ID even if WhatsApp throttles the look-up of its recipient.
-func TestLookupThrottledAfterTheSend(t *testing.T) {
+// A repeated send returns the stored message ID even if WhatsApp throttles the lookup of its recipient.
+func TestRetrySucceedsWhileLookupsAreThrottled(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	m := newMemory(t)
-	s := w.pair(m)
-	if _, err := w.emu.AddPhone("5491155550001", "Eva"); err != nil {
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
+	if _, err := fx.emu.AddPhone("5491155550001", "Eva"); err != nil {
 		t.Fatal(err)
 	}
-	text := to("541155550001", "hola")
+	text := textTo("541155550001", "hola")
 	sent, err := s.Send(context.Background(), text)
 	if err != nil {
 		t.Fatal(err)
 	}
 	s.recipients.Forget("541155550001")
-	_ = m.PutForm(context.Background(), "541155550001", "")
-	w.fault(fault.Fault{Kind: fault.Lookup, Backoff: 60})
+	_ = acct.PutForm(context.Background(), "541155550001", "")
+	fx.setFault(fault.Fault{Kind: fault.Lookup, Backoff: 60})
 	if again, err := s.Send(context.Background(), text); err != nil || again.MessageID != sent.MessageID {
 		t.Errorf("%+v %v, want %s", again, err, sent.MessageID)
 	}
@@ -186,45 +186,45 @@ func TestLookupThrottledAfterTheSend(t *testing.T) {
 	}
 }
 
-// A look-up doesn't delay other messages, because it ends before the message takes its turn.
-func TestLookupTakesNoTurn(t *testing.T) {
+// A lookup doesn't delay other messages, because it finishes before the message takes the send lock.
+func TestLookupDoesNotNeedSendLock(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	s := w.pair(newMemory(t))
-	before := w.lookups()
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
+	before := fx.lookups()
 	if err := s.sender.AcquireTurn(t.Context()); err != nil { // another send is in progress
 		t.Fatal(err)
 	}
 	sent := make(chan error, 1)
 	go func() { _, err := s.Send(context.Background(), message("a", "a")); sent <- err }()
-	w.eventually("the look-up", func() bool { return w.lookups() > before })
+	fx.eventually("the lookup", func() bool { return fx.lookups() > before })
 	s.sender.ReleaseTurn()
 	if err := <-sent; err != nil {
 		t.Fatal(err)
 	}
-	asked := w.lookups()
-	if _, err := s.Send(context.Background(), message("b", "b")); err != nil || w.lookups() != asked {
-		t.Errorf("%v; %d look-ups of a number whose LID is stored", err, w.lookups()-asked)
+	lookups := fx.lookups()
+	if _, err := s.Send(context.Background(), message("b", "b")); err != nil || fx.lookups() != lookups {
+		t.Errorf("got %v and %d lookups for a number whose LID is stored, want neither", err, fx.lookups()-lookups)
 	}
 }
 
 // People who hide their phone number can be reached by the LID from their events.
 func TestSendToAHiddenNumber(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	m := newMemory(t)
-	s := w.pair(m)
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
 	lid := server.LIDOf(friend) + "@lid"
-	if _, err := s.Send(context.Background(), to(lid, "hola")); err != nil {
+	if _, err := s.Send(context.Background(), textTo(lid, "hola")); err != nil {
 		t.Fatal(err)
 	}
-	w.eventually("the message", func() bool { return len(w.inbox(friend)) == 1 })
-	m.mu.Lock()
-	last := m.log[len(m.log)-1]
-	for i := len(m.log) - 1; last.Name != account.EventSent; i-- {
-		last = m.log[i]
+	fx.eventually("the message", func() bool { return len(fx.inbox(friend)) == 1 })
+	acct.mu.Lock()
+	last := acct.log[len(acct.log)-1]
+	for i := len(acct.log) - 1; last.Name != account.EventSent; i-- {
+		last = acct.log[i]
 	}
-	m.mu.Unlock()
+	acct.mu.Unlock()
 	var event struct {
 		Chat  string  `json:"chat"`
 		Phone *string `json:"phone"`
@@ -234,48 +234,48 @@ func TestSendToAHiddenNumber(t *testing.T) {
 	if err != nil || event.Chat != lid || event.Phone != nil || event.LID == nil || *event.LID != lid {
 		t.Errorf("%s %v", last.Payload, err)
 	}
-	if _, err := s.Send(context.Background(), to("123456789012345@lid", "hola")); !errors.Is(err, account.ErrLIDUnknown) {
-		t.Errorf("nobody has the LID: %v", err)
+	if _, err := s.Send(context.Background(), textTo("123456789012345@lid", "hola")); !errors.Is(err, account.ErrLIDUnknown) {
+		t.Errorf("unknown LID: got %v, want ErrLIDUnknown", err)
 	}
 }
 
-// A typed code links an account even if the caller gives the other national form of its number.
+// A typed code links the account even if the caller gives the other national form of its number.
 func TestPairingCodeForOtherForms(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	if _, err := w.emu.AddPhone("5491155550001", "Eva"); err != nil {
+	fx := newFixture(t)
+	if _, err := fx.emu.AddPhone("5491155550001", "Eva"); err != nil {
 		t.Fatal(err)
 	}
-	s := w.start(newMemory(t))
-	w.waitFor(s, account.QRRequired)
+	s := fx.start(newFakeAccount(t))
+	fx.waitState(s, account.QRRequired)
 	if _, err := s.pairer.PairByCode(context.Background(), "541155550009"); !errors.Is(err, account.ErrInvalidPhone) {
-		t.Fatalf("nobody has the number: %v", err)
+		t.Fatalf("unknown number: got %v, want ErrInvalidPhone", err)
 	}
 	pairing, err := s.pairer.PairByCode(context.Background(), "+54 11 5555-0001")
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := w.emu.EnterCode(context.Background(), "5491155550001", pairing.Code); err != nil {
+	if _, err := fx.emu.EnterCode(context.Background(), "5491155550001", pairing.Code); err != nil {
 		t.Fatal(err)
 	}
-	w.waitFor(s, account.Ready)
+	fx.waitState(s, account.Ready)
 }
 
-// Check returns the account of each number in the order of the request, and marks what is not a number.
-func TestCheck(t *testing.T) {
+// Check returns one result per input, in order, and marks inputs that aren't numbers.
+func TestCheckReturnsResultPerInput(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	s := w.pair(newMemory(t))
-	if _, err := w.emu.AddPhone("5491155550001", "Eva"); err != nil {
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
+	if _, err := fx.emu.AddPhone("5491155550001", "Eva"); err != nil {
 		t.Fatal(err)
 	}
-	if err := w.emu.Describe("5491155550001", "Panaderia Eva", "eva"); err != nil {
+	if err := fx.emu.Describe("5491155550001", "Panaderia Eva", "eva"); err != nil {
 		t.Fatal(err)
 	}
 	lid := func(number string) string { return server.LIDOf(number) + "@lid" }
-	asked := []string{"Eva", "011 5555-0001", "+" + friend, "5491155550009", lid(friend), "1@lid", "1-2@g.us", friend}
-	found, err := s.recipients.Check(context.Background(), asked, "AR")
-	if err != nil || len(found) != len(asked) {
+	inputs := []string{"Eva", "011 5555-0001", "+" + friend, "5491155550009", lid(friend), "1@lid", "1-2@g.us", friend}
+	found, err := s.recipients.Check(context.Background(), inputs, "AR")
+	if err != nil || len(found) != len(inputs) {
 		t.Fatal(found, err)
 	}
 	other := account.Contact{Exists: true, Phone: friend, LID: lid(friend), JID: friend + "@s.whatsapp.net"}
@@ -286,17 +286,17 @@ func TestCheck(t *testing.T) {
 		other, {}, {Exists: true, LID: lid(friend), JID: lid(friend)}, {}, {Err: account.ErrInvalidRecipient}, other,
 	} {
 		got := found[i]
-		if want.Input = asked[i]; !errors.Is(got.Err, want.Err) {
-			t.Errorf("%s: %v", asked[i], got.Err)
+		if want.Input = inputs[i]; !errors.Is(got.Err, want.Err) {
+			t.Errorf("%s: %v", inputs[i], got.Err)
 		}
 		if got.Err, want.Err = nil, nil; got != want {
-			t.Errorf("%s: %+v, want %+v", asked[i], got, want)
+			t.Errorf("%s: %+v, want %+v", inputs[i], got, want)
 		}
 	}
 	if group := found[6]; !strings.Contains(group.Err.Error(), "GET /groups/{id}") {
-		t.Errorf("of a group: %v", group.Err)
+		t.Errorf("group: got %v, want a pointer to the groups route", group.Err)
 	}
-	if _, err := s.recipients.Check(context.Background(), asked, "XX"); !errors.Is(err, account.ErrInvalidCountry) {
+	if _, err := s.recipients.Check(context.Background(), inputs, "XX"); !errors.Is(err, account.ErrInvalidCountry) {
 		t.Error(err)
 	}
 	many := make([]string, 1001) // the daily limit is 1,000
@@ -306,23 +306,22 @@ func TestCheck(t *testing.T) {
 	if _, err := s.recipients.Check(context.Background(), many, ""); !errors.As(err, new(*account.SpentError)) {
 		t.Error(err)
 	}
-	w.fault(fault.Fault{Kind: fault.Lookup, Backoff: 60})
+	fx.setFault(fault.Fault{Kind: fault.Lookup, Backoff: 60})
 	if _, err := s.recipients.Check(context.Background(), []string{"5491155550008"}, ""); !errors.As(err, new(*account.ThrottledError)) {
 		t.Error(err)
 	}
 }
 
-// Check asks WhatsApp for all LIDs in one query.
-func TestCheckOfLIDs(t *testing.T) {
+func TestCheckBatchesLIDsInOneQuery(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	s := w.pair(newMemory(t))
-	asked := []string{server.LIDOf(friend) + "@lid", "1@lid", "2@lid"}
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
+	inputs := []string{server.LIDOf(friend) + "@lid", "1@lid", "2@lid"}
 	for _, number := range []string{"5491155550001", "5491155550002"} {
-		asked = append(asked, server.LIDOf(addPhone(t, w, number))+"@lid")
+		inputs = append(inputs, server.LIDOf(addPhone(t, fx, number))+"@lid")
 	}
-	w.fault(fault.Fault{Kind: fault.IQ, XMLNS: "usync", Code: 503, Every: 2}) // refuses the second query
-	found, err := s.recipients.Check(t.Context(), asked, "")
+	fx.setFault(fault.Fault{Kind: fault.IQ, XMLNS: "usync", Code: 503, Every: 2}) // rejects the second query
+	found, err := s.recipients.Check(t.Context(), inputs, "")
 	if err != nil {
 		t.Fatal(err)
 	}

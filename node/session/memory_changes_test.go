@@ -10,10 +10,10 @@ import (
 )
 
 // matching returns the events that keep accepts, newest first.
-func (m *memory) matching(keep func(e account.Event) bool) (list []account.Event, err error) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	for _, e := range slices.Backward(m.log) {
+func (acct *fakeAccount) matching(keep func(e account.Event) bool) (list []account.Event, err error) {
+	acct.mu.Lock()
+	defer acct.mu.Unlock()
+	for _, e := range slices.Backward(acct.log) {
 		if keep(e) {
 			list = append(list, e)
 		}
@@ -21,27 +21,27 @@ func (m *memory) matching(keep func(e account.Event) bool) (list []account.Event
 	return list, nil
 }
 
-func (m *memory) Changes(_ context.Context, _ string, after int64) ([]account.Event, error) {
-	return m.matching(func(e account.Event) bool {
+func (acct *fakeAccount) Changes(_ context.Context, _ string, after int64) ([]account.Event, error) {
+	return acct.matching(func(e account.Event) bool {
 		return e.Sequence > after && (e.Name == account.EventEdited || e.Name == account.EventRevoked)
 	})
 }
 
-func (m *memory) EventsWithID(_ context.Context, id string, _ ...string) ([]account.Event, error) {
-	return m.matching(func(e account.Event) bool { return strings.HasPrefix(string(e.Payload), `{"id":"`+id+`"`) })
+func (acct *fakeAccount) EventsWithID(_ context.Context, id string, _ ...string) ([]account.Event, error) {
+	return acct.matching(func(e account.Event) bool { return strings.HasPrefix(string(e.Payload), `{"id":"`+id+`"`) })
 }
 
-func (m *memory) RecentMessages(_ context.Context, age time.Duration, _ ...string) ([]account.Event, error) {
-	return m.matching(func(e account.Event) bool {
+func (acct *fakeAccount) RecentMessages(_ context.Context, age time.Duration, _ ...string) ([]account.Event, error) {
+	return acct.matching(func(e account.Event) bool {
 		return (e.Name == account.EventMessage || e.Name == account.EventSent) && time.Since(e.At) < age
 	})
 }
 
-func (m *memory) Acks(_ context.Context, ids ...string) (map[string]account.Ack, error) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
+func (acct *fakeAccount) Acks(_ context.Context, ids ...string) (map[string]account.Ack, error) {
+	acct.mu.Lock()
+	defer acct.mu.Unlock()
 	acks := make(map[string]account.Ack)
-	for _, r := range m.receipts {
+	for _, r := range acct.receipts {
 		for _, id := range ids {
 			if slices.Contains(r.MessageIDs, id) && acks[id] < account.AckServer {
 				acks[id] = r.Ack
@@ -52,21 +52,21 @@ func (m *memory) Acks(_ context.Context, ids ...string) (map[string]account.Ack,
 }
 
 // backdate sets the age of all events and file records. A negative age keeps them recent however slowly the test runs.
-func (m *memory) backdate(age time.Duration) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	for i := range m.log {
-		m.log[i].At = time.Now().Add(-age)
+func (acct *fakeAccount) backdate(age time.Duration) {
+	acct.mu.Lock()
+	defer acct.mu.Unlock()
+	for i := range acct.log {
+		acct.log[i].At = time.Now().Add(-age)
 	}
-	for i := range m.files {
-		m.files[i].At = time.Now().Add(-age)
+	for i := range acct.files {
+		acct.files[i].At = time.Now().Add(-age)
 	}
 }
 
-// interrupt leaves a send as the next owner finds it if this one dies before it has stored the acknowledgement.
-func (m *memory) interrupt(key string) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	send := m.sends[key]
-	m.sends[key] = account.Send{Key: key, MessageID: send.MessageID, BodyHash: send.BodyHash}
+// interrupt resets a send to what the next owner finds if this one dies before storing the acknowledgement.
+func (acct *fakeAccount) interrupt(key string) {
+	acct.mu.Lock()
+	defer acct.mu.Unlock()
+	send := acct.sends[key]
+	acct.sends[key] = account.Send{Key: key, MessageID: send.MessageID, BodyHash: send.BodyHash}
 }

@@ -10,40 +10,38 @@ import (
 	"session-manager/node/cloudapi"
 )
 
-// What memory stores of chats, their files, and the forms of numbers.
-
-func (m *memory) Timer(chat ...string) (latest account.Timer) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
+func (acct *fakeAccount) Timer(chat ...string) (latest account.Timer) {
+	acct.mu.Lock()
+	defer acct.mu.Unlock()
 	for _, address := range chat {
-		if t := m.timers[address]; t.SetAt.After(latest.SetAt) {
+		if t := acct.timers[address]; t.SetAt.After(latest.SetAt) {
 			latest = t
 		}
 	}
 	return latest
 }
 
-func (m *memory) PutTimer(_ context.Context, chat string, t account.Timer) error {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if m.timers == nil {
-		m.timers = make(map[string]account.Timer)
+func (acct *fakeAccount) PutTimer(_ context.Context, chat string, t account.Timer) error {
+	acct.mu.Lock()
+	defer acct.mu.Unlock()
+	if acct.timers == nil {
+		acct.timers = make(map[string]account.Timer)
 	}
-	m.timers[chat] = t
+	acct.timers[chat] = t
 	return nil
 }
 
-func (m *memory) PutFile(_ context.Context, f account.FileRecord) error {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.files = append(m.files, f)
+func (acct *fakeAccount) PutFile(_ context.Context, f account.FileRecord) error {
+	acct.mu.Lock()
+	defer acct.mu.Unlock()
+	acct.files = append(acct.files, f)
 	return nil
 }
 
-func (m *memory) File(_ context.Context, id string, people ...string) (account.FileRecord, bool, error) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	for _, f := range slices.Backward(m.files) {
+func (acct *fakeAccount) File(_ context.Context, id string, people ...string) (account.FileRecord, bool, error) {
+	acct.mu.Lock()
+	defer acct.mu.Unlock()
+	for _, f := range slices.Backward(acct.files) {
 		if f.MessageID == id && (len(people) == 0 || people[0] == "" || slices.Contains(people, f.Sender)) {
 			return f, true, nil
 		}
@@ -51,33 +49,33 @@ func (m *memory) File(_ context.Context, id string, people ...string) (account.F
 	return account.FileRecord{}, false, nil
 }
 
-func (m *memory) SharedUntil() time.Time { return m.shared }
+func (acct *fakeAccount) SharedUntil() time.Time { return acct.sharedUntil }
 
-func (m *memory) FileOf(_ context.Context, id cloudapi.MediaID) (account.FileOf, error) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
+func (acct *fakeAccount) FileOf(_ context.Context, id cloudapi.MediaID) (account.FileOf, error) {
+	acct.mu.Lock()
+	defer acct.mu.Unlock()
 	if id.IsUpload {
 		return account.FileOf{MessageID: id.String()}, nil
 	}
 	var p struct{ ID string }
-	if id.Number > int64(len(m.log)) || json.Unmarshal(m.log[id.Number-1].Payload, &p) != nil {
+	if id.Number > int64(len(acct.log)) || json.Unmarshal(acct.log[id.Number-1].Payload, &p) != nil {
 		return account.FileOf{}, account.ErrNoFile
 	}
 	return account.FileOf{MessageID: p.ID}, nil
 }
 
-func (m *memory) KnownForm(_ context.Context, asked string) (string, error) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	return m.forms[asked], nil
+func (acct *fakeAccount) KnownForm(_ context.Context, number string) (string, error) {
+	acct.mu.Lock()
+	defer acct.mu.Unlock()
+	return acct.forms[number], nil
 }
 
-func (m *memory) PutForm(_ context.Context, asked, known string) error {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if m.forms == nil {
-		m.forms = make(map[string]string)
+func (acct *fakeAccount) PutForm(_ context.Context, number, known string) error {
+	acct.mu.Lock()
+	defer acct.mu.Unlock()
+	if acct.forms == nil {
+		acct.forms = make(map[string]string)
 	}
-	m.forms[asked] = known
+	acct.forms[number] = known
 	return nil
 }

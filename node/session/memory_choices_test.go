@@ -9,43 +9,43 @@ import (
 	"session-manager/node/account"
 )
 
-// What memory stores of questions. The caller of ask holds the lock.
+// updateQuestion replaces the chat's open question after a send. The caller must hold mu.
 
-func (m *memory) ask(send *account.Send) {
+func (acct *fakeAccount) updateQuestion(send *account.Send) {
 	if send.EventName != account.EventSent {
 		return
 	}
 	for _, address := range send.Chat {
-		delete(m.questions, address)
+		delete(acct.questions, address)
 	}
 	if send.Remarks.Choices != nil {
-		if m.questions == nil {
-			m.questions = make(map[string]account.Question)
+		if acct.questions == nil {
+			acct.questions = make(map[string]account.Question)
 		}
-		m.questions[send.Chat[0]] = account.Question{MessageID: send.MessageID, AskedAt: time.Now()}
+		acct.questions[send.Chat[0]] = account.Question{MessageID: send.MessageID, AskedAt: time.Now()}
 	}
 }
 
-func (m *memory) Question(chat ...string) account.Question {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if at := slices.IndexFunc(chat, func(address string) bool { return m.questions[address].MessageID != "" }); at >= 0 {
-		return m.questions[chat[at]]
+func (acct *fakeAccount) Question(chat ...string) account.Question {
+	acct.mu.Lock()
+	defer acct.mu.Unlock()
+	if at := slices.IndexFunc(chat, func(address string) bool { return acct.questions[address].MessageID != "" }); at >= 0 {
+		return acct.questions[chat[at]]
 	}
 	return account.Question{}
 }
 
-func (m *memory) EndQuestion(_ context.Context, chat ...string) error {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	said := account.Send{EventName: account.EventSent}
-	copy(said.Chat[:], chat)
-	m.ask(&said)
+func (acct *fakeAccount) EndQuestion(_ context.Context, chat ...string) error {
+	acct.mu.Lock()
+	defer acct.mu.Unlock()
+	send := account.Send{EventName: account.EventSent}
+	copy(send.Chat[:], chat)
+	acct.updateQuestion(&send)
 	return nil
 }
 
-func (m *memory) Choices(ctx context.Context, id string) (*account.Choices, error) {
-	list, err := m.Messages(ctx, id)
+func (acct *fakeAccount) Choices(ctx context.Context, id string) (*account.Choices, error) {
+	list, err := acct.Messages(ctx, id)
 	if err != nil || len(list) == 0 || !account.IsMarked(id) {
 		return nil, err
 	}

@@ -10,49 +10,49 @@ import (
 	"session-manager/node/account"
 )
 
-// PutPiece stores announcements in the order of import.
-func (m *memory) PutPiece(_ context.Context, p account.Piece) error {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if m.pieces == nil {
-		m.pieces = map[string][]byte{}
+// PutPiece stores chunk notifications in import order.
+func (acct *fakeAccount) PutPiece(_ context.Context, p account.Piece) error {
+	acct.mu.Lock()
+	defer acct.mu.Unlock()
+	if acct.chunks == nil {
+		acct.chunks = map[string][]byte{}
 	}
-	if key := string(rune('0'+p.Turn)) + p.ID; m.pieces[key] == nil {
-		m.pieces[key] = p.Announcement
+	if key := string(rune('0'+p.Turn)) + p.ID; acct.chunks[key] == nil {
+		acct.chunks[key] = p.Announcement
 	}
 	return nil
 }
 
-func (m *memory) HasPieces() bool {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	return len(m.pieces) > 0
+func (acct *fakeAccount) HasPieces() bool {
+	acct.mu.Lock()
+	defer acct.mu.Unlock()
+	return len(acct.chunks) > 0
 }
 
-func (m *memory) NextPiece(_ context.Context, after []byte) (key, announcement []byte, err error) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	for _, key := range slices.Sorted(maps.Keys(m.pieces)) {
+func (acct *fakeAccount) NextPiece(_ context.Context, after []byte) (key, announcement []byte, err error) {
+	acct.mu.Lock()
+	defer acct.mu.Unlock()
+	for _, key := range slices.Sorted(maps.Keys(acct.chunks)) {
 		if key > string(after) {
-			return []byte(key), m.pieces[key], nil
+			return []byte(key), acct.chunks[key], nil
 		}
 	}
 	return nil, nil, nil
 }
 
-func (m *memory) TookPiece(_ context.Context, key []byte) error {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	delete(m.pieces, string(key))
+func (acct *fakeAccount) TookPiece(_ context.Context, key []byte) error {
+	acct.mu.Lock()
+	defer acct.mu.Unlock()
+	delete(acct.chunks, string(key))
 	return nil
 }
 
-func (m *memory) PutNames(_ context.Context, names map[types.JID]string) error {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if m.names == nil {
-		m.names = map[types.JID]string{}
+func (acct *fakeAccount) PutNames(_ context.Context, names map[types.JID]string) error {
+	acct.mu.Lock()
+	defer acct.mu.Unlock()
+	if acct.names == nil {
+		acct.names = map[types.JID]string{}
 	}
-	maps.Copy(m.names, names)
+	maps.Copy(acct.names, names)
 	return nil
 }

@@ -25,43 +25,44 @@ import (
 	"session-manager/node/lib/notify"
 )
 
-// memory implements Store on whatsmeow's own store, without fences. Messages and events stay in memory.
-type memory struct {
+// fakeAccount implements every part of Store without fences. Devices are in whatsmeow's own SQL store, and everything
+// else is in memory.
+type fakeAccount struct {
 	container *sqlstore.Container
 	db        *sql.DB
 
-	mu        sync.Mutex // guards what follows
-	sends     map[string]account.Send
-	incoming  map[string]account.Incoming
-	puts      int
-	failPuts  int // the next PutIncoming calls that fail
-	away      bool
-	failBooks int           // so many times, HasAddressBook fails
-	back      notify.Change // raised by the test when the store returns
-	told      []string      // keys
-	refuse    bool          // PutIncoming returns ErrValueRefused
-	loadErr   error
-	lookErr   error // of StoredSend
-	panics    int   // the next Device calls that panic
-	stored    *account.RestrictedError
-	log       []account.Event   // events that were stored or announced
-	receipts  []account.Receipt // in order
-	status    account.State     // in the last session.status of a previous owner
-	desired   account.Desired
-	leaving   bool
-	desires   []account.Desired // all stored values
-	lost      bool              // the next Desire is stored, but returns an error
-	set       account.Settings  // before the session starts
-	unproven  bool              // likewise
-	shared    time.Time         // likewise
-	last      account.Snapshot  // likewise: of the previous session
-	forms     map[string]string // of numbers
-	timers    map[string]account.Timer
-	questions map[string]account.Question
-	files     []account.FileRecord
-	pieces    map[string][]byte // announcements, by turn and ID
-	names     map[types.JID]string
-	limits    account.ChatLimits
+	mu              sync.Mutex // guards the fields below
+	sends           map[string]account.Send
+	incoming        map[string]account.Incoming
+	puts            int
+	failPuts        int // number of initial PutIncoming calls that fail
+	unavailable     bool
+	failAddressBook int           // number of upcoming HasAddressBook calls that fail
+	recovered       notify.Change // raised by the test when the store recovers
+	delivered       []string      // keys of sends whose responses were delivered
+	rejectValues    bool          // PutIncoming returns ErrValueRefused
+	loadErr         error
+	readSendErr     error // returned by StoredSend
+	panics          int   // number of upcoming Device calls that panic
+	restriction     *account.RestrictedError
+	log             []account.Event   // events that were stored or broadcast
+	receipts        []account.Receipt // in order
+	status          account.State     // state in a previous owner's last session.status event
+	desired         account.Desired
+	leaving         bool
+	desires         []account.Desired // every value passed to Desire
+	failNextDesire  bool              // the next Desire call takes effect, but returns an error
+	settings        account.Settings
+	unproven        bool              // set before the session starts
+	sharedUntil     time.Time         // set before the session starts
+	last            account.Snapshot  // the previous session's snapshot; set before the session starts
+	forms           map[string]string // national forms of numbers
+	timers          map[string]account.Timer
+	questions       map[string]account.Question
+	files           []account.FileRecord
+	chunks          map[string][]byte // history chunk notifications, by priority and ID
+	names           map[types.JID]string
+	limits          account.ChatLimits
 }
 
 // openSQLite opens a database with a single connection. Tests don't need durability, so it never syncs.
@@ -92,7 +93,7 @@ var emptyDatabase = sync.OnceValues(func() ([]byte, error) {
 	return os.ReadFile(path)
 })
 
-func newMemory(t *testing.T) *memory {
+func newFakeAccount(t *testing.T) *fakeAccount {
 	t.Helper()
 	empty, err := emptyDatabase()
 	if err != nil {
@@ -112,28 +113,28 @@ func newMemory(t *testing.T) *memory {
 		}
 		_ = db.Close()
 	})
-	return &memory{container: sqlstore.NewWithDB(db, "sqlite3", nil), db: db,
+	return &fakeAccount{container: sqlstore.NewWithDB(db, "sqlite3", nil), db: db,
 		sends: map[string]account.Send{}, incoming: map[string]account.Incoming{}}
 }
 
-func (m *memory) Device(ctx context.Context) (*wastore.Device, error) {
-	m.mu.Lock()
-	err := m.loadErr
-	m.panics--
-	panics := m.panics >= 0
-	m.mu.Unlock()
+func (acct *fakeAccount) Device(ctx context.Context) (*wastore.Device, error) {
+	acct.mu.Lock()
+	err := acct.loadErr
+	acct.panics--
+	panics := acct.panics >= 0
+	acct.mu.Unlock()
 	if panics {
 		panic("on purpose")
 	}
 	if err != nil {
 		return nil, err
 	}
-	m.mu.Lock()
-	stored, desired := m.stored, m.desired
-	if m.leaving && desired == account.Stopped {
+	acct.mu.Lock()
+	stored, desired := acct.restriction, acct.desired
+	if acct.leaving && desired == account.Stopped {
 		desired = account.Running
 	}
-	m.mu.Unlock()
+	acct.mu.Unlock()
 	switch desired {
 	case account.Stopped:
 		return nil, &account.StoppedError{}
@@ -143,7 +144,7 @@ func (m *memory) Device(ctx context.Context) (*wastore.Device, error) {
 	if stored != nil {
 		return nil, stored
 	}
-	device, err := m.container.GetFirstDevice(ctx)
+	device, err := acct.container.GetFirstDevice(ctx)
 	switch {
 	case err != nil || testbin.All():
 	case device.Initialized:
@@ -174,80 +175,80 @@ func (c fewPreKeysContainer) PutDevice(ctx context.Context, device *wastore.Devi
 	return err
 }
 
-func (m *memory) Sending(ctx context.Context, send account.Send, reserve bool) (context.Context, func() ([]string, bool)) {
+func (acct *fakeAccount) Sending(ctx context.Context, send account.Send, reserve bool) (context.Context, func() ([]string, bool)) {
 	ctx, cancel := context.WithCancel(ctx)
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if _, stands := m.sends[send.Key]; stands && reserve {
+	acct.mu.Lock()
+	defer acct.mu.Unlock()
+	if _, exists := acct.sends[send.Key]; exists && reserve {
 		cancel()
 		return ctx, func() ([]string, bool) { return nil, true }
 	}
-	m.sends[send.Key] = send
+	acct.sends[send.Key] = send
 	if reserve {
-		m.add(send.EventName, time.Now(), []byte(send.Event))
-		m.ask(&send)
+		acct.add(send.EventName, time.Now(), []byte(send.Event))
+		acct.updateQuestion(&send)
 	}
-	return ctx, func() ([]string, bool) { cancel(); return m.ratchets(), false }
+	return ctx, func() ([]string, bool) { cancel(); return acct.ratchets(), false }
 }
 
 // ratchets returns the Signal addresses of all devices for which the account has a ratchet.
-func (m *memory) ratchets() []string {
+func (acct *fakeAccount) ratchets() []string {
 	var addresses sql.NullString
-	err := m.db.QueryRow("SELECT group_concat(their_id) FROM whatsmeow_sessions").Scan(&addresses)
+	err := acct.db.QueryRow("SELECT group_concat(their_id) FROM whatsmeow_sessions").Scan(&addresses)
 	if err != nil || !addresses.Valid {
 		return nil
 	}
 	return strings.Split(addresses.String, ",")
 }
 
-func (m *memory) StoredSend(_ context.Context, key string) (account.Send, bool, error) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	s, ok := m.sends[key]
-	return s, ok, m.lookErr
+func (acct *fakeAccount) StoredSend(_ context.Context, key string) (account.Send, bool, error) {
+	acct.mu.Lock()
+	defer acct.mu.Unlock()
+	s, ok := acct.sends[key]
+	return s, ok, acct.readSendErr
 }
 
-func (m *memory) PutRequest(_ context.Context, send account.Send) error {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if _, stands := m.sends[send.Key]; !stands {
-		m.sends[send.Key] = send
+func (acct *fakeAccount) PutRequest(_ context.Context, send account.Send) error {
+	acct.mu.Lock()
+	defer acct.mu.Unlock()
+	if _, exists := acct.sends[send.Key]; !exists {
+		acct.sends[send.Key] = send
 	}
 	return nil
 }
 
-func (m *memory) PutResult(_ context.Context, key, result string) error {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if m.away {
+func (acct *fakeAccount) PutResult(_ context.Context, key, result string) error {
+	acct.mu.Lock()
+	defer acct.mu.Unlock()
+	if acct.unavailable {
 		return account.ErrStoreUnavailable
 	}
-	s := m.sends[key]
+	s := acct.sends[key]
 	s.MessageID = result
-	m.sends[key] = s
+	acct.sends[key] = s
 	return nil
 }
 
-func (m *memory) Finish(key string, at time.Time) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	s := m.sends[key]
+func (acct *fakeAccount) Finish(key string, at time.Time) {
+	acct.mu.Lock()
+	defer acct.mu.Unlock()
+	s := acct.sends[key]
 	s.Done, s.Timestamp = true, at
-	m.sends[key] = s
+	acct.sends[key] = s
 }
 
-func (m *memory) Told(key string) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.told = append(m.told, key)
+func (acct *fakeAccount) Told(key string) {
+	acct.mu.Lock()
+	defer acct.mu.Unlock()
+	acct.delivered = append(acct.delivered, key)
 }
 
-// Open returns the sends with a generated key whose callers have no answer, like the store.
-func (m *memory) Open() (list []account.Send) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	for _, s := range m.sends {
-		if autokey.Is(s.Key) && !slices.Contains(m.told, s.Key) {
+// Open returns the keyless sends whose responses weren't delivered, as the real store does.
+func (acct *fakeAccount) Open() (list []account.Send) {
+	acct.mu.Lock()
+	defer acct.mu.Unlock()
+	for _, s := range acct.sends {
+		if autokey.Is(s.Key) && !slices.Contains(acct.delivered, s.Key) {
 			s.Begun = time.Now()
 			list = append(list, s)
 		}
@@ -255,17 +256,17 @@ func (m *memory) Open() (list []account.Send) {
 	return list
 }
 
-func (m *memory) PutIncoming(ctx context.Context, in account.Incoming) error {
-	m.mu.Lock()
-	m.puts++
-	fails := m.puts <= m.failPuts || m.away
-	if former, stands := m.incoming[in.MessageID]; !fails && !(stands && former.Event == in.Event && former.Sender == in.Sender) {
-		m.incoming[in.MessageID] = in
-		m.add(in.Event, in.Timestamp, in.JSON)
+func (acct *fakeAccount) PutIncoming(ctx context.Context, in account.Incoming) error {
+	acct.mu.Lock()
+	acct.puts++
+	fails := acct.puts <= acct.failPuts || acct.unavailable
+	if previous, exists := acct.incoming[in.MessageID]; !fails && !(exists && previous.Event == in.Event && previous.Sender == in.Sender) {
+		acct.incoming[in.MessageID] = in
+		acct.add(in.Event, in.Timestamp, in.JSON)
 	}
-	refused := m.refuse
-	m.mu.Unlock()
-	if refused {
+	rejected := acct.rejectValues
+	acct.mu.Unlock()
+	if rejected {
 		return account.ErrValueRefused
 	}
 	if fails {
@@ -275,10 +276,10 @@ func (m *memory) PutIncoming(ctx context.Context, in account.Incoming) error {
 	return nil
 }
 
-func (m *memory) Messages(_ context.Context, id string, _ ...string) (list []account.Event, err error) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	for _, e := range m.log {
+func (acct *fakeAccount) Messages(_ context.Context, id string, _ ...string) (list []account.Event, err error) {
+	acct.mu.Lock()
+	defer acct.mu.Unlock()
+	for _, e := range acct.log {
 		if (e.Name == account.EventMessage || e.Name == account.EventSent) && strings.Contains(string(e.Payload), `"id":"`+id+`"`) {
 			list = append(list, e)
 		}
@@ -286,156 +287,155 @@ func (m *memory) Messages(_ context.Context, id string, _ ...string) (list []acc
 	return list, nil
 }
 
-func (m *memory) Put(ctx context.Context, event string, at time.Time, payload []byte) error {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if ctx.Err() != nil || m.away {
+func (acct *fakeAccount) Put(ctx context.Context, event string, at time.Time, payload []byte) error {
+	acct.mu.Lock()
+	defer acct.mu.Unlock()
+	if ctx.Err() != nil || acct.unavailable {
 		return account.ErrStoreUnavailable
 	}
-	m.add(event, at, payload)
+	acct.add(event, at, payload)
 	return nil
 }
 
-func (m *memory) add(event string, at time.Time, payload []byte) {
-	m.log = append(m.log, account.Event{Sequence: int64(len(m.log) + 1), Name: event, At: at, Payload: payload})
+func (acct *fakeAccount) add(event string, at time.Time, payload []byte) {
+	acct.log = append(acct.log, account.Event{Sequence: int64(len(acct.log) + 1), Name: event, At: at, Payload: payload})
 }
 
-func (m *memory) Announce(event string, payload []byte) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.log = append(m.log, account.Event{Name: event, At: time.Now(), Payload: payload})
+func (acct *fakeAccount) Announce(event string, payload []byte) {
+	acct.mu.Lock()
+	defer acct.mu.Unlock()
+	acct.log = append(acct.log, account.Event{Name: event, At: time.Now(), Payload: payload})
 }
 
-func (m *memory) Receipt(r account.Receipt) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.receipts = append(m.receipts, r)
+func (acct *fakeAccount) Receipt(r account.Receipt) {
+	acct.mu.Lock()
+	defer acct.mu.Unlock()
+	acct.receipts = append(acct.receipts, r)
 }
 
-func (m *memory) LastStatus() account.State {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	return m.status
+func (acct *fakeAccount) LastStatus() account.State {
+	acct.mu.Lock()
+	defer acct.mu.Unlock()
+	return acct.status
 }
 
 type failedKey struct{}
 
-// Settings returns the settings of the test, like ReadSettings.
-func (m *memory) Settings() account.Settings {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	return m.set
+func (acct *fakeAccount) Settings() account.Settings {
+	acct.mu.Lock()
+	defer acct.mu.Unlock()
+	return acct.settings
 }
 
-func (m *memory) ReadSettings(context.Context) (account.Settings, error) { return m.Settings(), nil }
-
-func (m *memory) pace(d time.Duration) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.set.SendPace = int(d.Milliseconds())
+func (acct *fakeAccount) ReadSettings(context.Context) (account.Settings, error) {
+	return acct.Settings(), nil
 }
 
-func (m *memory) Unproven() bool { return m.unproven }
+func (acct *fakeAccount) setPace(d time.Duration) {
+	acct.mu.Lock()
+	defer acct.mu.Unlock()
+	acct.settings.SendPace = int(d.Milliseconds())
+}
 
-// Last returns the snapshot of the test.
-func (m *memory) Last() account.Snapshot { return m.last }
+func (acct *fakeAccount) Unproven() bool { return acct.unproven }
 
-func (m *memory) OnFailure(ctx context.Context, failed func(error)) context.Context {
+func (acct *fakeAccount) Last() account.Snapshot { return acct.last }
+
+func (acct *fakeAccount) OnFailure(ctx context.Context, failed func(error)) context.Context {
 	return context.WithValue(ctx, failedKey{}, failed)
 }
 
-func (m *memory) Answers(context.Context) error {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if m.away {
+func (acct *fakeAccount) Answers(context.Context) error {
+	acct.mu.Lock()
+	defer acct.mu.Unlock()
+	if acct.unavailable {
 		return account.ErrStoreUnavailable
 	}
 	return nil
 }
 
-func (m *memory) Returned() <-chan struct{} { return m.back.Wait() }
+func (acct *fakeAccount) Returned() <-chan struct{} { return acct.recovered.Wait() }
 
-func (m *memory) EndRest(context.Context) error {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.loadErr = nil
+func (acct *fakeAccount) EndRest(context.Context) error {
+	acct.mu.Lock()
+	defer acct.mu.Unlock()
+	acct.loadErr = nil
 	return nil
 }
 
-func (m *memory) Forget(ctx context.Context, why account.Restriction) error {
-	m.mu.Lock()
-	away := m.away
-	m.mu.Unlock()
-	if away {
+func (acct *fakeAccount) Forget(ctx context.Context, restriction account.Restriction) error {
+	acct.mu.Lock()
+	unavailable := acct.unavailable
+	acct.mu.Unlock()
+	if unavailable {
 		return account.ErrStoreUnavailable
 	}
-	device, err := m.container.GetFirstDevice(ctx)
+	device, err := acct.container.GetFirstDevice(ctx)
 	if err != nil {
 		return err
 	}
 	phone := ""
 	if device.ID != nil {
 		phone = "+" + device.ID.User
-		if err := m.container.DeleteDevice(ctx, device); err != nil {
+		if err := acct.container.DeleteDevice(ctx, device); err != nil {
 			return err
 		}
 	}
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.limits = nil
-	if m.stored = nil; why.Code != 0 {
-		m.stored = &account.RestrictedError{Restriction: why, Phone: phone}
+	acct.mu.Lock()
+	defer acct.mu.Unlock()
+	acct.limits = nil
+	if acct.restriction = nil; restriction.Code != 0 {
+		acct.restriction = &account.RestrictedError{Restriction: restriction, Phone: phone}
 	}
 	return nil
 }
 
-func (m *memory) Lift(context.Context) error {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.stored = nil
+func (acct *fakeAccount) Lift(context.Context) error {
+	acct.mu.Lock()
+	defer acct.mu.Unlock()
+	acct.restriction = nil
 	return nil
 }
 
-// Desire records the state that an operator wants.
-func (m *memory) Desire(_ context.Context, want account.Desired) error {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if m.away {
+func (acct *fakeAccount) Desire(_ context.Context, want account.Desired) error {
+	acct.mu.Lock()
+	defer acct.mu.Unlock()
+	if acct.unavailable {
 		return account.ErrStoreUnavailable
 	}
-	m.desired, m.desires = want, append(m.desires, want)
-	if m.lost {
-		m.lost = false
+	acct.desired, acct.desires = want, append(acct.desires, want)
+	if acct.failNextDesire {
+		acct.failNextDesire = false
 		return account.ErrStoreUnavailable
 	}
 	return nil
 }
 
-func (m *memory) Leave(leaving bool) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.leaving = leaving
+func (acct *fakeAccount) Leave(leaving bool) {
+	acct.mu.Lock()
+	defer acct.mu.Unlock()
+	acct.leaving = leaving
 }
 
-func (m *memory) HasAddressBook(ctx context.Context) (has bool, err error) {
-	m.mu.Lock()
-	fails := m.failBooks > 0
+func (acct *fakeAccount) HasAddressBook(ctx context.Context) (has bool, err error) {
+	acct.mu.Lock()
+	fails := acct.failAddressBook > 0
 	if fails {
-		m.failBooks--
+		acct.failAddressBook--
 	}
-	m.mu.Unlock()
+	acct.mu.Unlock()
 	if fails {
 		if failed, ok := ctx.Value(failedKey{}).(func(error)); ok {
 			failed(account.ErrStoreUnavailable)
 		}
 		return false, account.ErrStoreUnavailable
 	}
-	err = m.db.QueryRowContext(ctx, "SELECT EXISTS (SELECT 1 FROM whatsmeow_contacts WHERE full_name <> '')").Scan(&has)
+	err = acct.db.QueryRowContext(ctx, "SELECT EXISTS (SELECT 1 FROM whatsmeow_contacts WHERE full_name <> '')").Scan(&has)
 	return has, err
 }
 
-func (m *memory) Tell(account.Snapshot) {}
+func (acct *fakeAccount) Tell(account.Snapshot) {}
 
-func (m *memory) Written(context.Context) {}
+func (acct *fakeAccount) Written(context.Context) {}
 
-func (m *memory) Quiesce() {}
+func (acct *fakeAccount) Quiesce() {}

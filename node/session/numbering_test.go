@@ -18,29 +18,29 @@ func buttonMessage(to string, titles ...string) account.Message {
 	return account.Message{To: to, Text: "Menu\n\n" + c.Lines(), Remarks: account.Remarks{Choices: c}}
 }
 
-// Button messages that follow each other in a chat share one numbering, until the customer writes or time passes.
+// Consecutive button messages in a chat share one numbering, until the customer writes or enough time passes.
 func TestButtonMessagesShareANumbering(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	m := newMemory(t)
-	s := w.pair(m)
-	w.addNeighbor()
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
+	fx.addNeighbor()
 	ask := func(key string, request account.Message, want string) string {
 		t.Helper()
-		sent, err := w.sendAs(s, key, request)
+		sent, err := fx.trySend(s, key, request)
 		if err != nil {
 			t.Fatalf("%s: %v", key, err)
 		}
-		if got := w.shown(request.To, sent.MessageID); got.Text+got.Caption != "Menu\n\n"+want {
+		if got := fx.waitShown(request.To, sent.MessageID); got.Text+got.Caption != "Menu\n\n"+want {
 			t.Errorf("%s: the phone shows %q, want the options %q", key, got.Text+got.Caption, want)
 		}
-		m.backdate(-time.Hour)
+		acct.backdate(-time.Hour)
 		return sent.MessageID
 	}
-	answer := func(text, quoted, option, question string) {
+	reply := func(text, quoted, option, question string) {
 		t.Helper()
-		if got, of := w.chosen(m, text, quoted); got != option || of != question {
-			t.Errorf("%q, quoting %q, chooses %q of %q; want %q of %q", text, quoted, got, of, option, question)
+		if got, of := fx.choose(acct, text, quoted); got != option || of != question {
+			t.Errorf("text %q quoting %q: got option %q of %q, want %q of %q", text, quoted, got, of, option, question)
 		}
 	}
 	first := ask("first", buttonMessage(friend, "Sales", "Support", "Billing"), "1. Sales\n2. Support\n3. Billing")
@@ -48,46 +48,46 @@ func TestButtonMessagesShareANumbering(t *testing.T) {
 	withFile := buttonMessage(friend, "Cancel my plan", "Upgrade")
 	withFile.File = fileOf("document", []byte("%PDF-1.4 plans"))
 	second := ask("second", withFile, "4. Cancel my plan\n5. Upgrade")
-	w.kind(s, "note", account.Message{To: friend, Text: "Or:"})
+	fx.mustSend(s, "note", account.Message{To: friend, Text: "Or:"})
 	third := ask("third", buttonMessage(friend, "Other"), "6. Other")
 
-	answer("1", "", "Sales", first)
-	answer("4.", "", "Cancel my plan", second)
-	answer("support", "", "Support", first)
-	answer("6", "", "Other", third)
-	answer("7", "", "", "")
-	answer("5", first, "Upgrade", second)
-	answer("1", third, "Sales", first)
-	answer("1", evas, "", "") // that question was for someone else
+	reply("1", "", "Sales", first)
+	reply("4.", "", "Cancel my plan", second)
+	reply("support", "", "Support", first)
+	reply("6", "", "Other", third)
+	reply("7", "", "", "")
+	reply("5", first, "Upgrade", second)
+	reply("1", third, "Sales", first)
+	reply("1", evas, "", "") // that question was sent to someone else
 
 	ask("after an answer", buttonMessage(friend, "Yes", "No"), "1. Yes\n2. No")
 	native := buttonMessage(friend, "Maybe")
 	native.Choices.SharedSince = time.Time{}
 	ask("native", native, "1. Maybe")
-	m.backdate(time.Hour)
+	acct.backdate(time.Hour)
 	ask("much later", buttonMessage(friend, "Today"), "1. Today")
 	paced := buttonMessage(friend, "Tomorrow")
 	paced.Choices.SharedSince = time.Now().Add(-2 * time.Hour)
-	m.backdate(time.Hour)
+	acct.backdate(time.Hour)
 	ask("held back by the pace", paced, "2. Tomorrow")
 }
 
-// A retry keeps its numbers, whatever has happened in the chat since, and can still be answered.
+// A retry keeps its numbers, whatever has happened in the chat since.
 func TestRetriedButtonsKeepTheirNumbers(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	m := newMemory(t)
-	s := w.pair(m)
-	w.kind(s, "first", buttonMessage(friend, "Sales", "Support"))
-	m.backdate(-time.Hour)
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
+	fx.mustSend(s, "first", buttonMessage(friend, "Sales", "Support"))
+	acct.backdate(-time.Hour)
 	second := buttonMessage(friend, "Billing")
-	w.kind(s, "second", second)
-	w.receives(m, friend, phone.Writing{To: mine, Text: "hello?"})
-	m.interrupt("second")
-	w.kind(s, "second", second)
+	fx.mustSend(s, "second", second)
+	fx.receiveMessage(acct, friend, phone.Writing{To: mine, Text: "hello?"})
+	acct.interrupt("second")
+	fx.mustSend(s, "second", second)
 
-	retry, _, _ := m.StoredSend(t.Context(), "second")
+	retry, _, _ := acct.StoredSend(t.Context(), "second")
 	if !strings.Contains(retry.Event, `"Menu\n\n3. Billing"`) || retry.Remarks.Choices == nil || retry.Remarks.Choices.Offset != 2 {
-		t.Errorf("the retry went out as %s", retry.Event)
+		t.Errorf("the retry was sent as %s, want option 3", retry.Event)
 	}
 }

@@ -16,9 +16,8 @@ import (
 	"session-manager/node/session/internal/lifecycle"
 )
 
-// What an operator orders is stored before it is carried out, so that the account's next owner heeds it too.
-
-// operator runs the commands that start, stop, unlink and delete an account, one at a time.
+// operator runs the commands that start, stop, unlink and delete an account, one at a time. It stores a command before
+// applying it, so that the account's next owner honors it too.
 type operator struct {
 	conn   *conn.Conn
 	state  *stateTracker
@@ -28,69 +27,71 @@ type operator struct {
 	stop   func(cause error) // Session.Stop
 	busy   chan struct{}     // capacity 1: held by the command that is running
 
-	connectWait time.Duration // how long logOut waits for a connection: unlinkTime, unless a test changes it
+	connectWait time.Duration // how long connectAndUnlink waits for a connection: unlinkTimeout, unless a test changes it
 }
 
-// order waits until no other order is being carried out. The caller calls done. It fails with account.ErrBusy where one still is, and
-// with account.ErrDeleted or ownership.ErrReleased where the session is ending.
-func (o *operator) order(ctx context.Context) (done func(), err error) {
+// lock waits until no other command is running. The caller must call unlock. It returns account.ErrBusy if ctx ends
+// first, and account.ErrDeleted or ownership.ErrReleased if the session is ending.
+func (o *operator) lock(ctx context.Context) (unlock func(), err error) {
 	select {
 	case o.busy <- struct{}{}:
 	case <-ctx.Done():
 		return nil, account.ErrBusy
 	}
-	done = func() { <-o.busy }
+	unlock = func() { <-o.busy }
 	stopping := o.conn.Current().Stopping
 	switch {
 	case stopping == nil:
-		return done, nil
+		return unlock, nil
 	case errors.Is(stopping, account.ErrDeleted):
 		err = account.ErrDeleted
 	default:
-		err = fmt.Errorf("%w: %w", ownership.ErrReleased, stopping) // its next owner is to be asked
+		err = fmt.Errorf("%w: %w", ownership.ErrReleased, stopping) // the caller should retry with the next owner
 	}
-	done()
+	unlock()
 	return nil, err
 }
 
-// orderKnown is order for what depends on whether the account is linked, which is not known while the order before is being carried out.
-func (o *operator) orderKnown(ctx context.Context) (done func(), err error) {
-	if done, err = o.order(ctx); err != nil {
+// lockSettled is like lock, but also waits until the previous command has taken effect. Until then, it is unknown
+// whether the account is linked.
+func (o *operator) lockSettled(ctx context.Context) (unlock func(), err error) {
+	if unlock, err = o.lock(ctx); err != nil {
 		return nil, err
 	}
 	for {
 		changed := o.state.Changed()
-		if now := o.state.peek(); !now.Pending || now.Ending {
-			return done, nil
+		if snapshot := o.state.peek(); !snapshot.Pending || snapshot.Ending {
+			return unlock, nil
 		}
 		select {
 		case <-changed:
 		case <-ctx.Done():
-			done()
+			unlock()
 			return nil, account.ErrBusy
 		}
 	}
 }
 
-// Restart orders another attempt at once: it ends a pause, a rest in ERROR or after a crash, and a ban's, after
-// which the cliente is paired again. A session that is READY logs in again, unless it has just done so; one that
-// connects, or shows a QR code, is left to it. account.ErrStoreUnavailable means that nothing was ordered.
+// Restart triggers a connection attempt immediately. It ends a backoff, a wait in ERROR or a quarantine. It also lifts
+// a ban, after which the account must be paired again. A READY session logs in again, unless it has just done so. A
+// session that is connecting or showing a QR code is unaffected. account.ErrStoreUnavailable means that the command was
+// not applied.
 func (o *operator) Restart(ctx context.Context) error {
-	done, err := o.order(ctx)
+	unlock, err := o.lock(ctx)
 	if err != nil {
 		return err
 	}
-	defer done()
-	now := o.state.peek()
+	defer unlock()
+	snapshot := o.state.peek()
 	if err := o.store.Desire(ctx, account.Running); err != nil {
 		return err
 	}
-	if now.Restriction.Code != 0 || now.Stopped { // a stopped session does not show its restriction
+	if snapshot.Restriction.Code != 0 || snapshot.Stopped { // a stopped session doesn't report its restriction
 		if err := o.store.Lift(o.conn.Context()); err != nil {
 			return err
 		}
 	}
-	if now.LastError.Code == lifecycle.CodeCrashed || now.Stopped {
+	if snapshot.LastError.Code == lifecycle.CodeCrashed || snapshot.Stopped {
 		if err := o.store.EndRest(o.conn.Context()); err != nil {
 			return err
 		}
@@ -99,15 +100,15 @@ func (o *operator) Restart(ctx context.Context) error {
 	return nil
 }
 
-// Start takes a Halt back. A session that is not stopped is left as it is, and so is a ban, or a rest after a crash.
+// Start undoes Halt. It has no effect on a session that isn't stopped, and it ends neither a ban nor a quarantine.
 func (o *operator) Start(ctx context.Context) error {
-	done, err := o.order(ctx)
+	unlock, err := o.lock(ctx)
 	if err != nil {
 		return err
 	}
-	defer done()
+	defer unlock()
 	wasStopped := o.state.peek().Stopped
-	if err := o.store.Desire(ctx, account.Running); err != nil { // a Halt may have been stored without an answer
+	if err := o.store.Desire(ctx, account.Running); err != nil { // a Halt may have been stored although it returned an error
 		return err
 	}
 	if wasStopped {
@@ -116,86 +117,89 @@ func (o *operator) Start(ctx context.Context) error {
 	return nil
 }
 
-// Halt stops the account: its connection ends, and nothing but an order begins another one.
+// Halt stops the account. Its connection closes, and only an operator command opens another one.
 func (o *operator) Halt(ctx context.Context) error {
-	done, err := o.order(ctx)
+	unlock, err := o.lock(ctx)
 	if err != nil {
 		return err
 	}
-	defer done()
-	if err := o.store.Desire(ctx, account.Stopped); err != nil { // though it is stopped: a Start may have been stored without an answer
+	defer unlock()
+	// even if already stopped: a Start may have been stored although it returned an error
+	if err := o.store.Desire(ctx, account.Stopped); err != nil {
 		return err
 	}
 	o.state.step(lifecycle.Halt{})
 	return nil
 }
 
-// unlinkTime is how long a connection may take that is only to unlink the account, and then WhatsApp to confirm that.
-const unlinkTime = 5 * time.Second
+// unlinkTimeout limits both the wait for a connection that is needed only to unlink the account, and the wait for
+// WhatsApp's confirmation.
+const unlinkTimeout = 5 * time.Second
 
-// Logout unlinks the account and deletes its credentials, which a session that cannot connect does too. confirmed is false
-// where WhatsApp may still have it linked. An account that is not paired is logged out already. One that is stopped connects once more,
-// and is stopped again.
+// Logout unlinks the account and deletes its credentials, even if the session can't connect. confirmed is false if
+// WhatsApp may still consider the device linked. An unpaired account counts as logged out. A stopped account connects
+// once more and is then stopped again.
 func (o *operator) Logout(ctx context.Context) (confirmed bool, err error) {
-	done, err := o.orderKnown(ctx)
+	unlock, err := o.lockSettled(ctx)
 	if err != nil {
 		return false, err
 	}
-	defer done()
+	defer unlock()
 	if !o.isLinked() {
-		if o.state.peek().Pairing.Method != "" { // the phone could still take the code
+		if o.state.peek().Pairing.Method != "" { // the phone could still accept the code
 			o.state.step(lifecycle.Restart{})
 		}
 		return !o.state.peek().Unconfirmed, nil
 	}
-	if o.state.peek().LastError.Code == lifecycle.CodeCrashed { // who pairs it again need not wait
+	if o.state.peek().LastError.Code == lifecycle.CodeCrashed { // end the quarantine, so that a new pairing isn't delayed
 		if err := o.store.EndRest(ctx); err != nil {
 			return false, err
 		}
 	}
 	wasStopped := o.state.peek().Stopped
-	confirmed = o.logOut(ctx) == nil
-	if o.state.current() == account.DisconnectedLogout { // WhatsApp has said so at the login
+	confirmed = o.connectAndUnlink(ctx) == nil
+	if o.state.current() == account.DisconnectedLogout { // WhatsApp reported the logout during the login
 		confirmed = true
 	}
 	if wasStopped {
 		o.state.step(lifecycle.Halt{})
 	}
-	if o.state.peek().Restriction.Code != 0 { // one that was stopped has not said so before
+	if o.state.peek().Restriction.Code != 0 { // a stopped session didn't report its restriction earlier
 		return true, nil
 	}
 	o.state.step(lifecycle.Unlink{Confirmed: confirmed})
-	ctx, cancel := context.WithTimeout(ctx, 2*unlinkTime) // other orders wait; a socket that hangs takes 5 s to close
+	ctx, cancel := context.WithTimeout(ctx, 2*unlinkTimeout) // other commands are waiting; closing a blocked socket takes 5 s
 	defer cancel()
 	for {
 		changed := o.state.Changed()
-		now := o.state.peek()
+		snapshot := o.state.peek()
 		switch {
-		case now.Ending:
+		case snapshot.Ending:
 			return confirmed, o.conn.Cause()
-		case !now.Pending && !o.isLinked():
+		case !snapshot.Pending && !o.isLinked():
 			return confirmed, nil
-		case !now.Pending && (lifecycle.WaitsForStore(now.LastError.Code) || now.Stopped): // a stopped one says no error
+		case !snapshot.Pending && (lifecycle.WaitsForStore(snapshot.LastError.Code) || snapshot.Stopped): // a stopped session reports no error
 			return confirmed, account.ErrStoreUnavailable
 		}
 		select {
 		case <-changed:
-		case <-ctx.Done(): // it goes on
+		case <-ctx.Done(): // the logout continues in the background
 			return confirmed, context.DeadlineExceeded
 		}
 	}
 }
 
-// isLinked says whether there are credentials, so that WhatsApp may have the account linked to this device. It has not once it has banned
-// the account for good.
+// isLinked reports whether the account has credentials that WhatsApp may still consider linked. A permanent ban unlinks
+// the device.
 func (o *operator) isLinked() bool {
-	now, paired := o.state.peekPaired()
-	return paired && !now.Pending && now.Restriction.Code == 0
+	snapshot, paired := o.state.peekPaired()
+	return paired && !snapshot.Pending && snapshot.Restriction.Code == 0
 }
 
-// logOut has WhatsApp unlink the account, and waits a moment for a connection first. One that is stopped connects for that alone, and
-// the caller halts it again: what is stored stays, so that it is stopped for its next owner too, whatever happens here.
-func (o *operator) logOut(ctx context.Context) error {
+// connectAndUnlink waits briefly for a connection, and asks WhatsApp to unlink the device. A stopped account connects
+// only for this, and the caller must halt it again. Its stored state doesn't change, so it stays stopped for the next
+// owner whatever happens here.
+func (o *operator) connectAndUnlink(ctx context.Context) error {
 	if o.state.peek().Stopped {
 		o.device.Leave(true)
 		defer o.device.Leave(false)
@@ -205,7 +209,7 @@ func (o *operator) logOut(ctx context.Context) error {
 	defer timer.Stop()
 	for {
 		changed := o.state.Changed()
-		if now := o.state.peek(); now.Ending || !now.Pending && !now.State.Passing() {
+		if snapshot := o.state.peek(); snapshot.Ending || !snapshot.Pending && !snapshot.State.Passing() {
 			return o.unlink(ctx)
 		}
 		select {
@@ -218,15 +222,15 @@ func (o *operator) logOut(ctx context.Context) error {
 	}
 }
 
-// unlink has WhatsApp remove this device from those of the account, as its owner can do on the phone. whatsmeow's own Logout closes
-// the connection too, which only run may do.
+// unlink asks WhatsApp to remove this device from the account, as the user can on the phone. whatsmeow's Logout would
+// also close the connection, which only the run loop may do.
 func (o *operator) unlink(ctx context.Context) error {
-	now := o.conn.Current()
-	client, ready := now.Client, now.State == account.Ready
+	snapshot := o.conn.Current()
+	client, ready := snapshot.Client, snapshot.State == account.Ready
 	if client == nil || !ready || client.Store.ID == nil {
 		return account.ErrNotReady
 	}
-	ctx, cancel := context.WithTimeout(ctx, unlinkTime)
+	ctx, cancel := context.WithTimeout(ctx, unlinkTimeout)
 	defer cancel()
 	return o.conn.SafeCall(func() error {
 		_, err := conn.SendIQ(ctx, client, conn.IQ{
@@ -235,53 +239,53 @@ func (o *operator) unlink(ctx context.Context) error {
 				"jid": client.Store.GetJID(), "reason": "user_initiated",
 			}}},
 		})
-		cut, ok := errors.AsType[*whatsmeow.DisconnectedError](err)
-		if ok && cut.Node != nil && cut.Node.AttrGetter().String("code") == loggedOut {
-			return nil // WhatsApp has ended the connection for just that
+		closed, ok := errors.AsType[*whatsmeow.DisconnectedError](err)
+		if ok && closed.Node != nil && closed.Node.AttrGetter().String("code") == codeLoggedOut {
+			return nil // WhatsApp closed the connection because the device was unlinked
 		}
 		return err
 	})
 }
 
-// loggedOut is the code with which WhatsApp ends the stream of a device that was unlinked.
-const loggedOut = "401"
+// codeLoggedOut is the stream error code that WhatsApp sends to an unlinked device.
+const codeLoggedOut = "401"
 
-// Delete logs the account out, where that can be, and ends the session. What is stored is deleted once it has ended, by whoever
-// owns the cliente then. confirmed is false where WhatsApp may still have the account linked. ErrStoreUnavailable means that nothing was
-// done; context.DeadlineExceeded, that it is to be ordered once more.
+// Delete logs the account out if possible, and ends the session. Whichever node owns the account afterwards deletes its
+// data. confirmed is false if WhatsApp may still consider the device linked. ErrStoreUnavailable means that nothing was
+// done, and context.DeadlineExceeded means that the caller must repeat the command.
 func (o *operator) Delete(ctx context.Context) (confirmed bool, err error) {
-	done, err := o.orderKnown(ctx)
+	unlock, err := o.lockSettled(ctx)
 	if err != nil {
 		return false, err
 	}
-	defer done()
+	defer unlock()
 	if err := o.fence.Answers(ctx); err != nil {
 		return false, err
 	}
 	confirmed = !o.state.peek().Unconfirmed
 	wasStopped := o.state.peek().Stopped
-	if o.isLinked() { // first: whoever finds the account deleted has no credentials to unlink it
-		err := o.logOut(ctx)
+	if o.isLinked() { // unlink first: a node that finds the account deleted has no credentials to do it
+		err := o.connectAndUnlink(ctx)
 		if confirmed = err == nil || o.state.current() == account.DisconnectedLogout; !confirmed {
-			o.conn.Log.Warn("an account is deleted, and WhatsApp may still have it linked: unlink it on its phone", "err", err)
+			o.conn.Log.Warn("deleted account may still be linked; unlink it on the phone", "err", err)
 		}
 	}
 	for {
 		err := o.store.Desire(ctx, account.Deleted)
 		if err == nil {
-			// A write that is cut off by the session's end may come after the deletion.
-			told := make(chan struct{})
-			go func() { defer close(told); o.state.stopPublishing() }() // it ends with the session at the latest
+			// Stop publishing first: a write that the session's end cancels could still commit after the deletion.
+			published := make(chan struct{})
+			go func() { defer close(published); o.state.stopPublishing() }() // returns at the latest when the session ends
 			select {
-			case <-told:
+			case <-published:
 			case <-ctx.Done():
 			}
 			o.stop(account.ErrDeleted)
 			return confirmed, nil
 		}
-		if errors.Is(err, account.ErrStoreUnavailable) { // it may have been stored, and the account cannot go on as it was
+		if errors.Is(err, account.ErrStoreUnavailable) { // the write may have succeeded, so the account can't simply keep running
 			select {
-			case <-time.After(deleteAgain):
+			case <-time.After(deleteRetryInterval):
 				continue
 			case <-ctx.Done():
 				err = errors.Join(ctx.Err(), err)
@@ -294,8 +298,8 @@ func (o *operator) Delete(ctx context.Context) (confirmed bool, err error) {
 	}
 }
 
-// deleteAgain is between two attempts at storing that an account is deleted.
-const deleteAgain = 250 * time.Millisecond
+// deleteRetryInterval is the delay between attempts to mark an account as deleted.
+const deleteRetryInterval = 250 * time.Millisecond
 
 // retryWithNewProxy reconnects immediately if the account's proxy has failed and the setting has changed since.
 func (o *operator) retryWithNewProxy() {
@@ -303,9 +307,9 @@ func (o *operator) retryWithNewProxy() {
 	case o.busy <- struct{}{}:
 		defer func() { <-o.busy }()
 	default:
-		return // the command that is running takes care of it
+		return // the running command handles the change
 	}
-	if now := o.state.peek(); now.LastError.Code == account.CodeProxy && !now.Stopped && o.conn.ProxyChanged() {
+	if snapshot := o.state.peek(); snapshot.LastError.Code == account.CodeProxy && !snapshot.Stopped && o.conn.ProxyChanged() {
 		o.state.step(lifecycle.Restart{Anew: true})
 	}
 }

@@ -11,23 +11,23 @@ import (
 	"session-manager/node/session/internal/addr"
 )
 
-// A caller that may not read can reuse what the account uploaded or sent, but not what it received.
+// A caller without read permission can reuse files that the account uploaded or sent, but not files that it received.
 func TestOnlyReadersSendReceivedFiles(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	m := newMemory(t)
-	s := w.pair(m)
-	before := m.events()
-	received, err := w.emu.Write(friend, phone.Writing{To: mine, Type: "image", File: &phone.Attachment{Data: picture(t)}})
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
+	before := acct.eventCount()
+	received, err := fx.emu.Write(friend, phone.Writing{To: mine, Type: "image", File: &phone.Attachment{Data: grayPNG(t)}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	w.happened(m, before, account.EventMessage)
-	m.mu.Lock()
-	mediaID := cloudapi.MediaID{Cliente: 51, Number: m.log[len(m.log)-1].Sequence}.String()
-	m.mu.Unlock()
-	sent := w.kind(s, "own", account.Message{To: friend, File: fileOf("image", picture(t))})
-	upload := account.Upload{ID: cloudapi.NewUpload(51).String(), File: *fileOf("", picture(t))}
+	fx.waitEvent(acct, before, account.EventMessage)
+	acct.mu.Lock()
+	mediaID := cloudapi.MediaID{Cliente: 51, Number: acct.log[len(acct.log)-1].Sequence}.String()
+	acct.mu.Unlock()
+	sent := fx.mustSend(s, "own", account.Message{To: friend, File: fileOf("image", grayPNG(t))})
+	upload := account.Upload{ID: cloudapi.NewUpload(51).String(), File: *fileOf("", grayPNG(t))}
 	if err := s.Do(t.Context(), &upload); err != nil {
 		t.Fatal(err)
 	}
@@ -62,14 +62,16 @@ func TestOnlyReadersSendReceivedFiles(t *testing.T) {
 	}
 }
 
-// A group may have members who never saw a file, so quoting it there gives them access only if the caller may read.
+// A group may have members who never saw a file, so a quote gives them access only if the caller has read permission.
 func TestOnlyReadersQuoteReceivedFilesInGroups(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	m := newMemory(t)
-	s := w.pair(m)
-	group := w.ofTwo()
-	photo := w.receives(m, friend, phone.Writing{To: group, Type: "image", Caption: "mine", File: &phone.Attachment{Data: picture(t)}})
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
+	group := fx.addFriendsGroup()
+	photo := fx.receiveMessage(acct, friend, phone.Writing{
+		To: group, Type: "image", Caption: "mine", File: &phone.Attachment{Data: grayPNG(t)},
+	})
 	client, err := s.conn.CurrentClient()
 	if err != nil {
 		t.Fatal(err)
@@ -84,10 +86,10 @@ func TestOnlyReadersQuoteReceivedFilesInGroups(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		about := built.GetExtendedTextMessage().GetContextInfo()
-		image := about.GetQuotedMessage().GetImageMessage()
+		info := built.GetExtendedTextMessage().GetContextInfo()
+		image := info.GetQuotedMessage().GetImageMessage()
 		if hasAccess := len(image.GetMediaKey())+len(image.GetJPEGThumbnail()) > 0; hasAccess == ownOnly || image.GetCaption() != "mine" {
-			t.Errorf("with OwnOnly %v, the quotation is %v", ownOnly, about.QuotedMessage)
+			t.Errorf("with OwnOnly %v, the quotation is %v", ownOnly, info.QuotedMessage)
 		}
 	}
 }

@@ -16,34 +16,33 @@ import (
 	"session-manager/node/session/internal/lifecycle"
 )
 
-// A failure that a retry doesn't cure leads to ERROR with its code until a restart, despite requests.
-func TestFaultD9WhatTimeDoesNotCure(t *testing.T) {
+// A failure that retries can't fix leaves the session in ERROR until a restart, regardless of requests.
+func TestPermanentLoginFailureNeedsRestart(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	s := w.pair(newMemory(t))
-	w.fault(fault.Fault{Kind: fault.Fail, Code: 409})
-	w.fault(fault.Fault{Kind: fault.Drop, ForMS: 1})
-	if last := w.waitFor(s, account.Error).LastError; last.Code != lifecycle.CodeLoginRefused || !strings.Contains(last.Message, "409") {
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
+	fx.setFault(fault.Fault{Kind: fault.Fail, Code: 409})
+	fx.setFault(fault.Fault{Kind: fault.Drop, ForMS: 1})
+	if last := fx.waitState(s, account.Error).LastError; last.Code != lifecycle.CodeLoginRefused || !strings.Contains(last.Message, "409") {
 		t.Errorf("%+v", last)
 	}
-	w.emu.ClearFaults()
+	fx.emu.ClearFaults()
 	for range 5 {
 		s.Wake()
 		if now := s.Snapshot(); now.State != account.Error {
-			t.Fatalf("a request leads to %s", now.State)
+			t.Fatalf("after a request: got state %s, want ERROR", now.State)
 		}
 	}
 	if err := s.operator.Restart(context.Background()); err != nil {
 		t.Fatal(err)
 	}
-	w.waitFor(s, account.Ready)
+	fx.waitState(s, account.Ready)
 }
 
-// Callers never see more reconnection attempts than the maximum beside them.
-func TestFaultD9AttemptsShown(t *testing.T) {
+func TestReportedAttemptsAreCapped(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	s := w.pair(newMemory(t))
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
 	at := time.Now().Add(-100 * time.Second)
 	machine := lifecycle.New(at, MaxReconnections)
 	machine.Step(at, lifecycle.Begin{})
@@ -59,74 +58,74 @@ func TestFaultD9AttemptsShown(t *testing.T) {
 	machine.Step(at, lifecycle.Found{Phone: "+" + mine})
 	machine.Step(at, lifecycle.LoggedIn{})
 	s.state.mu.Lock()
-	s.state.machine = machine // run uses it when the present connection ends
+	s.state.machine = machine // the run loop uses it when the current connection ends
 	s.state.mu.Unlock()
 	s.conn.Post(&events.KeepAliveTimeout{ErrorCount: 1})
-	if now := w.waitFor(s, account.DisconnectedRecoverable); now.Attempts != MaxReconnections {
-		t.Errorf("%d of %d attempts", now.Attempts, MaxReconnections)
+	if now := fx.waitState(s, account.DisconnectedRecoverable); now.Attempts != MaxReconnections {
+		t.Errorf("got %d attempts, want %d", now.Attempts, MaxReconnections)
 	}
-	if err := s.operator.Restart(context.Background()); err != nil { // ends the pause
+	if err := s.operator.Restart(context.Background()); err != nil { // ends the backoff
 		t.Fatal(err)
 	}
-	w.waitFor(s, account.Ready)
+	fx.waitState(s, account.Ready)
 }
 
-// If connections keep dropping right after READY, only the first new login comes at once.
-func TestFaultB3DropsAfterEachReady(t *testing.T) {
+// If connections keep dropping right after READY, only the first reconnect is immediate.
+func TestFlappingConnectionBacksOff(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	s := w.pair(newMemory(t))
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
 	const span = 3 * time.Second
-	begun := time.Now()
-	for ; time.Since(begun) < span; time.Sleep(5 * time.Millisecond) {
+	start := time.Now()
+	for ; time.Since(start) < span; time.Sleep(5 * time.Millisecond) {
 		if s.Snapshot().State == account.Ready {
-			w.fault(fault.Fault{Kind: fault.Drop})
+			fx.setFault(fault.Fault{Kind: fault.Drop})
 		}
 	}
-	w.emu.ClearFaults()
+	fx.emu.ClearFaults()
 	logins := 0
-	for _, e := range w.emu.Events(0) {
-		if e.Kind == referee.KindLogin && e.At.After(begun) && e.At.Before(begun.Add(span)) { // the loop may take longer than its time
+	for _, e := range fx.emu.Events(0) {
+		if e.Kind == referee.KindLogin && e.At.After(start) && e.At.Before(start.Add(span)) { // the loop may overrun span
 			logins++
 		}
 	}
 	if logins > 4 {
-		t.Errorf("%d logins in %v", logins, span)
+		t.Errorf("got %d logins in %v, want at most 4", logins, span)
 	}
 }
 
-// Orders end every pause, but the account still opens no more connections than WhatsApp tolerates. The caller sees at
-// once when the next one starts.
-func TestFaultB3OrdersArePaced(t *testing.T) {
+// A restart ends any backoff, but the account still opens no more connections than WhatsApp tolerates. The caller sees
+// immediately when the next one starts.
+func TestRestartsAreRateLimited(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	s := w.pair(newMemory(t))
-	w.fault(fault.Fault{Kind: fault.Fail, Code: 429})
-	w.fault(fault.Fault{Kind: fault.Drop, ForMS: 1})
-	order := func() account.Snapshot {
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
+	fx.setFault(fault.Fault{Kind: fault.Fail, Code: 429})
+	fx.setFault(fault.Fault{Kind: fault.Drop, ForMS: 1})
+	restart := func() account.Snapshot {
 		if err := s.operator.Restart(context.Background()); err != nil {
 			t.Fatal(err)
 		}
 		return s.Snapshot()
 	}
-	w.eventually("a pause that orders do not end", func() bool { return order().LastError.Code == lifecycle.CodePaced })
-	tried := w.asked()
-	for range 100 { // none waits for the next connection, or it would find the account connecting
-		if now := order(); now.State != account.Reconnecting || now.Pending || now.LastError.Code != lifecycle.CodePaced {
-			// On a stalled machine the pause may be over. Whether that was too early is seen below.
-			w.eventually(fmt.Sprintf("the next connection of a caller who is told %+v", now), func() bool { return w.asked() > tried })
+	fx.eventually("a delay that a restart doesn't end", func() bool { return restart().LastError.Code == lifecycle.CodePaced })
+	tried := fx.loginAttempts()
+	for range 100 { // no restart waits for the next connection, or it would find the account connecting
+		if now := restart(); now.State != account.Reconnecting || now.Pending || now.LastError.Code != lifecycle.CodePaced {
+			// On a stalled machine the delay may be over. The check below fails if it ended too early.
+			fx.eventually(fmt.Sprintf("the next connection after snapshot %+v", now), func() bool { return fx.loginAttempts() > tried })
 			break
 		}
 	}
 	const maxConnections, connectionWindow = 5, 10 * time.Second
-	var asked []time.Time
-	for _, e := range w.emu.Events(0) {
+	var attempts []time.Time
+	for _, e := range fx.emu.Events(0) {
 		if e.Kind == referee.KindLogin || e.Kind == referee.KindRefused {
-			asked = append(asked, e.At)
+			attempts = append(attempts, e.At)
 		}
 	}
-	for i := maxConnections; i < len(asked); i++ {
-		if span := asked[i].Sub(asked[i-maxConnections]); span < connectionWindow {
+	for i := maxConnections; i < len(attempts); i++ {
+		if span := attempts[i].Sub(attempts[i-maxConnections]); span < connectionWindow {
 			t.Errorf("%d connections in %v", maxConnections+1, span)
 		}
 	}

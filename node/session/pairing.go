@@ -18,36 +18,34 @@ import (
 	"session-manager/node/session/internal/lookup"
 )
 
-// An account is linked by a QR code that the phone scans, or by what is here: a code that its user types in, and a passkey, which
-// WhatsApp asks some accounts for after the scan.
-
-// pairer runs the commands that link an account.
+// pairer runs the commands that link an account. The user either scans a QR code or types a code into the phone. For
+// some accounts, WhatsApp then asks for a passkey.
 type pairer struct {
-	conn      *conn.Conn
-	state     *stateTracker
-	handedOff atomic.Bool // the session has confirmed the passkey of the last pairing by itself
+	conn          *conn.Conn
+	state         *stateTracker
+	autoConfirmed atomic.Bool // the session confirmed the last pairing's passkey automatically
 }
 
 const (
-	// leastPhone and mostPhone are how many digits a number has with its country code (ITU-T E.164, section 6.2.1). The
-	// shortest ones that WhatsApp knows have 7.
-	leastPhone, mostPhone = 7, 15
-	// shownAs is what the phone shows of this device while the code is typed in. WhatsApp takes the names of common browsers
-	// and systems only.
-	shownAs = "Chrome (Linux)"
+	// minPhoneDigits and maxPhoneDigits bound the length of a number with its country code. The maximum is that of
+	// ITU-T E.164, section 6.2.1. The shortest numbers on WhatsApp have 7 digits.
+	minPhoneDigits, maxPhoneDigits = 7, 15
+	// displayName is the device name that the phone shows while the user types the code. WhatsApp accepts only the
+	// names of common browsers and operating systems.
+	displayName = "Chrome (Linux)"
 )
 
-// phoneDigits returns the digits of a number as people write it.
+// phoneDigits validates a formatted phone number and returns its digits.
 func phoneDigits(phone string) (string, error) {
 	number := addr.NormalizeNumber(phone)
-	if !addr.IsDigits(number) || len(number) < leastPhone || len(number) > mostPhone || number[0] == '0' {
+	if !addr.IsDigits(number) || len(number) < minPhoneDigits || len(number) > maxPhoneDigits || number[0] == '0' {
 		return "", account.ErrInvalidPhone
 	}
 	return number, nil
 }
 
-// PairByCode makes a code for the user of the phone with this number. It fails with ErrInvalidPhone, with ErrPasskeyAsked, with
-// ErrNotReady where WhatsApp does not wait for a device to be linked, and with what WhatsApp says.
+// PairByCode requests a code for the user to type into the phone with the given number. It fails with ErrInvalidPhone,
+// ErrPasskeyAsked, ErrNotReady if the session isn't waiting to be linked, or WhatsApp's rejection.
 func (p *pairer) PairByCode(ctx context.Context, phone string) (account.Pairing, error) {
 	number, err := phoneDigits(phone)
 	if err != nil {
@@ -56,17 +54,17 @@ func (p *pairer) PairByCode(ctx context.Context, phone string) (account.Pairing,
 	if p.state.peek().Pairing.Method == account.ByPasskey {
 		return account.Pairing{}, account.ErrPasskeyAsked
 	}
-	client, err := p.unpaired()
+	client, err := p.unpairedClient()
 	if err != nil {
 		return account.Pairing{}, err
 	}
-	code, err := p.askForCode(ctx, client, number)
+	code, err := p.requestCode(ctx, client, number)
 	var refusal *account.Refusal
 	if other := lookup.Other(number); errors.As(err, &refusal) && refusal.Code != conn.CodeRateOverLimit && other != "" {
-		// The account may be known by the other national form. Only devices that are linked can look that up.
-		again, otherErr := p.askForCode(ctx, client, other)
+		// WhatsApp may know the account by the other national form, and only linked devices can look that up.
+		otherCode, otherErr := p.requestCode(ctx, client, other)
 		if second := (*account.Refusal)(nil); !errors.As(otherErr, &second) || second.Code == conn.CodeRateOverLimit {
-			code, err = again, otherErr
+			code, err = otherCode, otherErr
 		}
 	}
 	if errors.As(err, &refusal) && refusal.Code != conn.CodeRateOverLimit {
@@ -76,15 +74,15 @@ func (p *pairer) PairByCode(ctx context.Context, phone string) (account.Pairing,
 		return account.Pairing{}, err
 	}
 	p.conn.Post(phoneCode(code))
-	for { // run answers the phone from now on
+	for { // wait until the run loop has recorded the code
 		changed := p.state.Changed()
-		now := p.state.peek()
+		snapshot := p.state.peek()
 		switch {
-		case now.Pairing.Code == code:
-			return now.Pairing, nil
-		case now.Pairing.Method == account.ByPasskey: // it was asked for meanwhile
+		case snapshot.Pairing.Code == code:
+			return snapshot.Pairing, nil
+		case snapshot.Pairing.Method == account.ByPasskey: // WhatsApp asked for a passkey in the meantime
 			return account.Pairing{}, account.ErrPasskeyAsked
-		case now.Ending, now.State != account.QRRequired:
+		case snapshot.Ending, snapshot.State != account.QRRequired:
 			return account.Pairing{}, account.ErrNotReady
 		}
 		select {
@@ -95,31 +93,31 @@ func (p *pairer) PairByCode(ctx context.Context, phone string) (account.Pairing,
 	}
 }
 
-// askForCode returns a code for the user of a phone, or what pairingError makes of the error.
-func (p *pairer) askForCode(ctx context.Context, client *whatsmeow.Client, number string) (code string, err error) {
+// requestCode requests a pairing code for a number. It translates errors with pairingError.
+func (p *pairer) requestCode(ctx context.Context, client *whatsmeow.Client, number string) (code string, err error) {
 	err = p.conn.SafeCall(func() (err error) {
-		code, err = client.PairPhone(ctx, number, true, whatsmeow.PairClientChrome, shownAs)
+		code, err = client.PairPhone(ctx, number, true, whatsmeow.PairClientChrome, displayName)
 		return err
 	})
 	return code, p.pairingError(err)
 }
 
-// phoneCode is the event that a code was made.
+// phoneCode is the event for a new pairing code.
 type phoneCode string
 
-// unpaired returns the client of a session that waits to be linked.
-func (p *pairer) unpaired() (*whatsmeow.Client, error) {
-	now := p.conn.Current()
+// unpairedClient returns the client if the session is waiting to be linked.
+func (p *pairer) unpairedClient() (*whatsmeow.Client, error) {
+	snapshot := p.conn.Current()
 	switch {
-	case now.Stopping != nil:
-		return nil, now.Stopping
-	case now.State != account.QRRequired || now.Client == nil:
-		return nil, fmt.Errorf("%w: %s", account.ErrNotReady, now.State)
+	case snapshot.Stopping != nil:
+		return nil, snapshot.Stopping
+	case snapshot.State != account.QRRequired || snapshot.Client == nil:
+		return nil, fmt.Errorf("%w: %s", account.ErrNotReady, snapshot.State)
 	}
-	return now.Client, nil
+	return snapshot.Client, nil
 }
 
-// pairingError returns an error of whatsmeow as callers know it.
+// pairingError translates a whatsmeow error into one of package account.
 func (p *pairer) pairingError(err error) error {
 	if err == nil {
 		return nil
@@ -133,25 +131,25 @@ func (p *pairer) pairingError(err error) error {
 	return fmt.Errorf("%w: %w", account.ErrNoAnswer, err)
 }
 
-// AnswerPasskey hands on what the account's owner has signed. It fails with ErrInvalidPasskey, ErrNoPasskeyAsked and
-// ErrPairingInterrupted.
+// AnswerPasskey sends the credential that the user has signed to WhatsApp. It fails with ErrInvalidPasskey,
+// ErrNoPasskeyAsked or ErrPairingInterrupted.
 func (p *pairer) AnswerPasskey(ctx context.Context, credential []byte) error {
-	client, err := p.atStage(account.StageChallenge)
+	client, err := p.clientAtStage(account.StageChallenge)
 	if err != nil {
 		return err
 	}
-	var answer types.WebAuthnResponse
-	if err := json.Unmarshal(credential, &answer); err != nil {
-		if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok && wrong.Field != "" {
-			return fmt.Errorf("%w: field %q has the wrong type", account.ErrInvalidPasskey, wrong.Field)
+	var response types.WebAuthnResponse
+	if err := json.Unmarshal(credential, &response); err != nil {
+		if typeErr, ok := errors.AsType[*json.UnmarshalTypeError](err); ok && typeErr.Field != "" {
+			return fmt.Errorf("%w: field %q has the wrong type", account.ErrInvalidPasskey, typeErr.Field)
 		}
 		return fmt.Errorf("%w: rawId and the fields of response must be strings in base64url", account.ErrInvalidPasskey)
 	}
-	r := &answer.Response
-	if answer.ID == "" || len(answer.RawID) == 0 || len(r.ClientDataJSON) == 0 || len(r.AuthenticatorData) == 0 || len(r.Signature) == 0 {
+	r := &response.Response
+	if response.ID == "" || len(response.RawID) == 0 || len(r.ClientDataJSON) == 0 || len(r.AuthenticatorData) == 0 || len(r.Signature) == 0 {
 		return fmt.Errorf("%w: want id, rawId and response with clientDataJSON, authenticatorData and signature", account.ErrInvalidPasskey)
 	}
-	err = p.pairingError(p.conn.SafeCall(func() error { return client.SendPasskeyResponse(ctx, &answer) }))
+	err = p.pairingError(p.conn.SafeCall(func() error { return client.SendPasskeyResponse(ctx, &response) }))
 	var refusal *account.Refusal
 	if errors.As(err, &refusal) && refusal.Code != conn.CodeRateOverLimit {
 		return fmt.Errorf("%w: %w", account.ErrInvalidPasskey, err)
@@ -159,11 +157,11 @@ func (p *pairer) AnswerPasskey(ctx context.Context, credential []byte) error {
 	return err
 }
 
-// ConfirmPasskey lets WhatsApp link the device. It fails with ErrNoPasskeyAsked and ErrPairingInterrupted. Where the session has
-// confirmed by itself, it does nothing.
+// ConfirmPasskey tells WhatsApp to link the device. It fails with ErrNoPasskeyAsked or ErrPairingInterrupted. It does
+// nothing if the session has already confirmed automatically.
 func (p *pairer) ConfirmPasskey(ctx context.Context) error {
-	client, err := p.atStage(account.StageConfirm)
-	if errors.Is(err, account.ErrNoPasskeyAsked) && p.handedOff.Load() {
+	client, err := p.clientAtStage(account.StageConfirm)
+	if errors.Is(err, account.ErrNoPasskeyAsked) && p.autoConfirmed.Load() {
 		return nil
 	}
 	if err != nil {
@@ -172,36 +170,37 @@ func (p *pairer) ConfirmPasskey(ctx context.Context) error {
 	return p.pairingError(p.conn.SafeCall(func() error { return client.SendPasskeyConfirmation(ctx) }))
 }
 
-// confirmHandoff confirms a passkey whose phone shows no code: the answer has proved that it comes from the screen that was scanned.
+// confirmHandoff confirms a passkey automatically. The phone shows no code in this case, because the response has
+// proved that it comes from the screen that was scanned.
 func (p *pairer) confirmHandoff(client *whatsmeow.Client) {
-	p.handedOff.Store(true)
-	link := p.conn.Current().ConnCtx
+	p.autoConfirmed.Store(true)
+	connCtx := p.conn.Current().ConnCtx
 	p.conn.Node.Work.Go(func() {
-		if err := p.conn.SafeCall(func() error { return client.SendPasskeyConfirmation(link) }); err != nil && link.Err() == nil {
+		if err := p.conn.SafeCall(func() error { return client.SendPasskeyConfirmation(connCtx) }); err != nil && connCtx.Err() == nil {
 			p.conn.Post(&events.PairPasskeyError{Error: err, Continuation: true})
 		}
 	})
 }
 
-// atStage returns the client while a pairing by a passkey is at a stage.
-func (p *pairer) atStage(stage string) (*whatsmeow.Client, error) {
-	now, interrupted := p.state.peekInterrupted()
+// clientAtStage returns the client if a passkey pairing is at the given stage.
+func (p *pairer) clientAtStage(stage string) (*whatsmeow.Client, error) {
+	snapshot, interrupted := p.state.peekInterrupted()
 	switch {
 	case interrupted:
 		return nil, account.ErrPairingInterrupted
-	case now.Pairing.Stage != stage:
+	case snapshot.Pairing.Stage != stage:
 		return nil, account.ErrNoPasskeyAsked
 	}
-	return p.unpaired()
+	return p.unpairedClient()
 }
 
-// RenewQR starts a pairing, unless one is on its way. It returns account.ErrAlreadyPaired if the account has
+// RenewQR starts a pairing, unless one is in progress. It returns account.ErrAlreadyPaired if the account has
 // credentials.
 func (p *pairer) RenewQR(context.Context) error {
-	switch now := p.state.peek(); {
-	case now.Pending:
+	switch snapshot := p.state.peek(); {
+	case snapshot.Pending:
 		return nil
-	case now.State == account.Ready, now.State == account.Reconnecting, now.State == account.DisconnectedRecoverable:
+	case snapshot.State == account.Ready, snapshot.State == account.Reconnecting, snapshot.State == account.DisconnectedRecoverable:
 		return account.ErrAlreadyPaired
 	}
 	p.state.step(lifecycle.Request{WantsQR: true})

@@ -18,18 +18,18 @@ import (
 
 var errUnknown = ownership.ErrUnknownOutcome
 
-// short returns a context that ends soon, for a query that WhatsApp doesn't answer.
-func short(t *testing.T) context.Context {
+// shortContext returns a context that expires soon, for a query that WhatsApp doesn't respond to.
+func shortContext(t *testing.T) context.Context {
 	ctx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
 	t.Cleanup(cancel)
 	return ctx
 }
 
-// What somebody says about themselves, that nothing is said, and that it is hidden, are three answers.
+// A text, an empty text and a hidden text are three distinct results.
 func TestAboutTexts(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	s := w.pair(newMemory(t))
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
 	about := func(who string) account.ReadAbout {
 		t.Helper()
 		c := account.ReadAbout{Of: who}
@@ -39,16 +39,16 @@ func TestAboutTexts(t *testing.T) {
 		return c
 	}
 	if got := about(friend); got.Text != "" || !got.Since.IsZero() || got.Hidden {
-		t.Errorf("nothing said: %+v", got)
+		t.Errorf("empty text: %+v", got)
 	}
-	w.show(friend, server.Profile{About: "en la playa"})
+	fx.setProfile(friend, server.Profile{About: "en la playa"})
 	lid := server.LIDOf(friend) + "@lid"
 	for _, who := range []string{friend, lid} {
 		if got := about(who); got.Text != "en la playa" || time.Since(got.Since) > time.Minute || got.Hidden {
 			t.Errorf("%s: %+v", who, got)
 		}
 	}
-	w.show(friend, server.Profile{About: "en la playa", For: "nobody"})
+	fx.setProfile(friend, server.Profile{About: "en la playa", For: "nobody"})
 	if got := about(friend); got.Text != "" || !got.Hidden {
 		t.Errorf("hidden: %+v", got)
 	}
@@ -60,19 +60,19 @@ func TestAboutTexts(t *testing.T) {
 			t.Errorf("%s: %v, want %v", who, err, want)
 		}
 	}
-	w.fault(fault.Fault{Kind: fault.IQ, XMLNS: "usync", Code: 429, Backoff: 42})
+	fx.setFault(fault.Fault{Kind: fault.IQ, XMLNS: "usync", Code: 429, Backoff: 42})
 	var refusal *account.Refusal
 	if err := s.Do(t.Context(), &account.ReadAbout{Of: friend}); !errors.As(err, &refusal) || refusal.Backoff != 42*time.Second {
 		t.Errorf("%v", err)
 	}
 }
 
-// Whom a caller blocks by any address is on the list until the block ends, also if both are repeated.
+// A person can be blocked by any address, and stays on the list until unblocked. Both commands are idempotent.
 func TestBlocking(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	s := w.pair(newMemory(t))
-	third := addPhone(t, w, "5491100000003")
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
+	third := addPhone(t, fx, "5491100000003")
 	list := func() []account.Someone {
 		t.Helper()
 		var c account.ListBlocked
@@ -98,45 +98,46 @@ func TestBlocking(t *testing.T) {
 		}
 	}
 	if got := list(); !slices.Equal(got, []account.Someone{someone(third)}) {
-		t.Errorf("left: %+v", got)
+		t.Errorf("after unblocking: %+v", got)
 	}
 	if err := s.Do(t.Context(), &account.Block{Who: mine}); !errors.Is(err, account.ErrInvalidRecipient) {
 		t.Errorf("the account itself: %v", err)
 	}
 }
 
-// hiddenNumbers are LIDs of which the account knows no number.
+// hiddenNumbers is a LID store that knows no phone numbers.
 type hiddenNumbers struct{ wastore.LIDStore }
 
 func (hiddenNumbers) GetPNForLID(context.Context, types.JID) (types.JID, error) {
 	return types.JID{}, nil
 }
 
-// hiding is a store that gives its device hiddenNumbers. They are in place before whatsmeow's goroutines use the device.
-type hiding struct{ *memory }
+// hiddenNumbersAccount installs hiddenNumbers in its device before whatsmeow's goroutines use the device.
+type hiddenNumbersAccount struct{ *fakeAccount }
 
-func (h hiding) Device(ctx context.Context) (*wastore.Device, error) {
-	device, err := h.memory.Device(ctx)
+func (h hiddenNumbersAccount) Device(ctx context.Context) (*wastore.Device, error) {
+	device, err := h.fakeAccount.Device(ctx)
 	if err == nil {
 		device.LIDs = hiddenNumbers{device.LIDs}
 	}
 	return device, err
 }
 
-// Phones list whom an account has blocked by what the block has named: that must not be a number that only another account was told.
-func TestABlockNamesNoNumberThatTheAccountDoesNotKnow(t *testing.T) {
+// Phones display a blocked person by the identifier in the block request, so that must not be a number that only
+// another account knows.
+func TestBlockDoesNotRevealUnknownNumber(t *testing.T) {
 	t.Parallel()
-	w, m := newWorld(t), newMemory(t)
-	s := w.pair(m)
+	fx, acct := newFixture(t), newFakeAccount(t)
+	s := fx.pair(acct)
 	lid := server.LIDOf(friend) + "@lid"
-	if _, err := s.Send(t.Context(), message("a", "hola")); err != nil { // which stores the pair
+	if _, err := s.Send(t.Context(), message("a", "hola")); err != nil { // stores the mapping between number and LID
 		t.Fatal(err)
 	}
 	awaitFetches(t, s)
 	s.Stop(ownership.ErrReleased)
 	<-s.Done()
-	s = w.start(hiding{m})
-	w.waitFor(s, account.Ready)
+	s = fx.start(hiddenNumbersAccount{acct})
+	fx.waitState(s, account.Ready)
 	if err := s.Do(t.Context(), &account.Block{Who: lid}); err != nil {
 		t.Fatal(err)
 	}

@@ -16,50 +16,50 @@ import (
 )
 
 // rename changes the account's name as whatsmeow does after a change on the phone.
-func (w *world) rename(s *Session, name string) {
-	w.t.Helper()
+func (fx *fixture) rename(s *Session, name string) {
+	fx.t.Helper()
 	device := s.client.Store
 	device.PushName = name
 	if err := device.Save(context.Background()); err != nil {
-		w.t.Fatal(err)
+		fx.t.Fatal(err)
 	}
 }
 
-// Recipients see the account's name after the first login, after a change and after a restart. The account never
-// appears online, which would silence its phone.
+// Recipients see the account's name after the first login, a rename and a restart. The account never appears online,
+// which would silence its phone's notifications.
 func TestRecipientsSeeTheNameOfTheAccount(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	m := newMemory(t)
-	s := w.pair(m)
-	w.rename(s, "phone")
-	seen := func(key, want string) {
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
+	fx.rename(s, "phone")
+	wantName := func(key, want string) {
 		t.Helper()
 		if _, err := s.Send(context.Background(), message(key, key)); err != nil {
 			t.Fatal(err)
 		}
-		inbox := w.inbox(friend)
+		inbox := fx.inbox(friend)
 		if last := inbox[len(inbox)-1]; last.Text != key || last.Name != want {
-			t.Errorf("%q comes from %q, want %q", last.Text, last.Name, want)
+			t.Errorf("message %q: got sender name %q, want %q", last.Text, last.Name, want)
 		}
 	}
-	seen("first", "phone")
+	wantName("first", "phone")
 
-	w.rename(s, "Tienda")
-	seen("renamed", "Tienda")
+	fx.rename(s, "Tienda")
+	wantName("renamed", "Tienda")
 
 	stopNow(t, s)
-	s = w.start(m)
-	w.waitFor(s, account.Ready)
-	seen("restarted", "Tienda")
-	w.eventually("presences at both logins", func() bool {
+	s = fx.start(acct)
+	fx.waitState(s, account.Ready)
+	wantName("restarted", "Tienda")
+	fx.eventually("presences at both logins", func() bool {
 		logins := make(map[int]bool)
-		for _, e := range w.emu.Events(0) {
+		for _, e := range fx.emu.Events(0) {
 			if e.Kind != referee.KindPresence {
 				continue
 			}
 			if e.Detail != "unavailable" {
-				t.Fatalf("the account shows itself %s", e.Detail)
+				t.Fatalf("got presence %s, want unavailable", e.Detail)
 			}
 			logins[e.Login] = true
 		}
@@ -67,16 +67,16 @@ func TestRecipientsSeeTheNameOfTheAccount(t *testing.T) {
 	})
 }
 
-// An account that is set to be online receives the presence of the people it follows, and who is typing, after each
-// login. Another account receives neither.
-func TestPresenceOnRequest(t *testing.T) {
+// An account that is set to be online receives the presence and typing state of the people it follows, after every
+// login.
+func TestPresenceFollowsSettings(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	m := newMemory(t)
-	s := w.pair(m)
-	w.rename(s, "phone")
-	told := func(detail string) (n int) {
-		for _, e := range w.emu.Events(0) {
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
+	fx.rename(s, "phone")
+	presences := func(detail string) (n int) {
+		for _, e := range fx.emu.Events(0) {
 			if e.Kind == referee.KindPresence && e.Number == mine && e.Detail == detail {
 				n++
 			}
@@ -85,40 +85,40 @@ func TestPresenceOnRequest(t *testing.T) {
 	}
 	set := func(online bool, watched string) {
 		t.Helper()
-		m.mu.Lock()
-		m.set.Online, m.set.Watched = online, watched
-		m.mu.Unlock()
+		acct.mu.Lock()
+		acct.settings.Online, acct.settings.Watched = online, watched
+		acct.mu.Unlock()
 		if err := s.ReadSettings(context.Background()); err != nil {
 			t.Fatal(err)
 		}
 	}
 	set(true, friend+"@s.whatsapp.net")
-	w.eventually("the subscription", func() bool { return told("available") == 1 && told("subscribe") == 1 })
+	fx.eventually("the subscription", func() bool { return presences("available") == 1 && presences("subscribe") == 1 })
 	after := func(do func() error, state string) {
 		t.Helper()
-		before := m.events()
+		before := acct.eventCount()
 		if err := do(); err != nil {
 			t.Fatal(err)
 		}
-		w.eventually(state, func() bool { // the answer to a subscription is an event too
-			m.mu.Lock()
-			defer m.mu.Unlock()
-			return slices.ContainsFunc(m.log[before:], func(e account.Event) bool {
+		fx.eventually(state, func() bool { // the response to a subscription is an event too
+			acct.mu.Lock()
+			defer acct.mu.Unlock()
+			return slices.ContainsFunc(acct.log[before:], func(e account.Event) bool {
 				return e.Name == account.EventPresence && strings.Contains(string(e.Payload), `"state":"`+state+`"`)
 			})
 		})
 	}
-	looks := func(online bool) func() error { return func() error { return w.emu.SetOnline(friend, online) } }
-	after(looks(true), "online")
-	after(looks(false), "offline")
-	after(func() error { return w.emu.Type(friend, phone.Typing{To: mine, State: "typing"}) }, "typing")
+	setOnline := func(online bool) func() error { return func() error { return fx.emu.SetOnline(friend, online) } }
+	after(setOnline(true), "online")
+	after(setOnline(false), "offline")
+	after(func() error { return fx.emu.Type(friend, phone.Typing{To: mine, State: "typing"}) }, "typing")
 
-	w.fault(fault.Fault{Kind: fault.Drop})
-	w.eventually("the next login to say so again", func() bool { return told("available") == 2 && told("subscribe") == 2 })
-	after(looks(true), "online")
+	fx.setFault(fault.Fault{Kind: fault.Drop})
+	fx.eventually("both after the next login", func() bool { return presences("available") == 2 && presences("subscribe") == 2 })
+	after(setOnline(true), "online")
 
 	set(false, "")
-	w.eventually("the end of it", func() bool { return told("unsubscribe") == 1 && told("unavailable") == 2 })
+	fx.eventually("the account to go offline", func() bool { return presences("unsubscribe") == 1 && presences("unavailable") == 2 })
 }
 
 // brokenTokens panics when whatsmeow looks up a person's token for a subscription.
@@ -128,52 +128,52 @@ func (brokenTokens) GetPrivacyToken(context.Context, types.JID) (*wastore.Privac
 	panic("on purpose")
 }
 
-// A panic in a subscription doesn't leave the session, which restarts with a new client.
+// A panic during a subscription is contained in the session, which restarts with a new client.
 func TestPanicInASubscription(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	m := newMemory(t)
-	s := w.pair(m)
-	w.rename(s, "phone")
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
+	fx.rename(s, "phone")
 	device := s.client.Store
 	device.PrivacyTokens = brokenTokens{device.PrivacyTokens}
-	m.mu.Lock()
-	m.set.Online, m.set.Watched = true, friend+"@s.whatsapp.net"
-	m.mu.Unlock()
+	acct.mu.Lock()
+	acct.settings.Online, acct.settings.Watched = true, friend+"@s.whatsapp.net"
+	acct.mu.Unlock()
 	if err := s.ReadSettings(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	w.waitFor(s, account.Error)
+	fx.waitState(s, account.Error)
 	if err := s.operator.Restart(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	w.eventually("the subscription", func() bool {
-		return slices.ContainsFunc(w.emu.Events(0), func(e referee.Event) bool {
+	fx.eventually("the subscription", func() bool {
+		return slices.ContainsFunc(fx.emu.Events(0), func(e referee.Event) bool {
 			return e.Kind == referee.KindPresence && e.Detail == "subscribe"
 		})
 	})
 }
 
-// A person is followed by either national form of the number, though WhatsApp has presence for one alone.
+// A person can be followed by either national form of the number, although WhatsApp has presence for only one.
 func TestPresenceByAnotherNationalForm(t *testing.T) {
 	t.Parallel()
 	const written, known = "541155550001", "5491155550001"
-	w := newWorld(t)
-	m := newMemory(t)
-	s := w.pair(m)
-	w.rename(s, "phone")
-	addPhone(t, w, known)
-	if err := w.emu.SetOnline(known, true); err != nil {
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
+	fx.rename(s, "phone")
+	addPhone(t, fx, known)
+	if err := fx.emu.SetOnline(known, true); err != nil {
 		t.Fatal(err)
 	}
-	before := m.events()
-	m.mu.Lock()
-	m.set.Online, m.set.Watched = true, written+"@s.whatsapp.net"
-	m.mu.Unlock()
+	before := acct.eventCount()
+	acct.mu.Lock()
+	acct.settings.Online, acct.settings.Watched = true, written+"@s.whatsapp.net"
+	acct.mu.Unlock()
 	if err := s.ReadSettings(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	if event := w.happened(m, before, account.EventPresence); event["phone"] != known || event["state"] != "online" {
+	if event := fx.waitEvent(acct, before, account.EventPresence); event["phone"] != known || event["state"] != "online" {
 		t.Errorf("%v", event)
 	}
 }

@@ -9,42 +9,41 @@ import (
 	"session-manager/node/account"
 )
 
-// A reply quotes a message as the chat shows it now.
 func TestRepliesQuoteWhatTheChatShows(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	m := newMemory(t)
-	s := w.pair(m)
-	w.addNeighbor()
-	group := w.ofTwo()
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
+	fx.addNeighbor()
+	group := fx.addFriendsGroup()
 	theirs := func(writing phone.Writing) string {
 		writing.To = mine
-		return w.receives(m, friend, writing)
+		return fx.receiveMessage(acct, friend, writing)
 	}
-	photo := theirs(phone.Writing{Type: "image", Caption: "this one", File: &phone.Attachment{Data: picture(t)}})
+	photo := theirs(phone.Writing{Type: "image", Caption: "this one", File: &phone.Attachment{Data: grayPNG(t)}})
 	place := theirs(phone.Writing{Type: "location", Latitude: 1.5, Longitude: 2, Name: "Obelisco"})
 	card := theirs(phone.Writing{Type: "contact", Contacts: []phone.Contact{{Name: "Eva", Phone: neighbor}}})
 	edited := theirs(phone.Writing{Text: "at 5"})
-	w.acts(m, w.emu.Edit, friend, phone.Writing{To: mine, ID: edited, Text: "at 6"}, account.EventEdited)
-	w.acts(m, w.emu.Edit, friend, phone.Writing{To: mine, ID: edited, Text: "at 7", Encrypted: true}, account.EventEdited)
-	deleted := theirs(phone.Writing{Type: "image", Caption: "my card", File: &phone.Attachment{Data: picture(t)}})
-	w.acts(m, w.emu.Revoke, friend, phone.Writing{To: mine, ID: deleted}, account.EventRevoked)
+	fx.phoneAction(acct, fx.emu.Edit, friend, phone.Writing{To: mine, ID: edited, Text: "at 6"}, account.EventEdited)
+	fx.phoneAction(acct, fx.emu.Edit, friend, phone.Writing{To: mine, ID: edited, Text: "at 7", Encrypted: true}, account.EventEdited)
+	deleted := theirs(phone.Writing{Type: "image", Caption: "my card", File: &phone.Attachment{Data: grayPNG(t)}})
+	fx.phoneAction(acct, fx.emu.Revoke, friend, phone.Writing{To: mine, ID: deleted}, account.EventRevoked)
 
-	poll := w.kind(s, "poll", account.Message{To: friend, Poll: &account.Poll{Name: "When?", Options: []string{"now", "later"}}})
-	invoice := w.kind(s, "invoice", account.Message{To: friend, Text: "May", File: fileOf("document", []byte("%PDF-1.4 hola"))})
-	w.kind(s, "caption", changeOf(account.EditCaption, friend, invoice, "June"))
-	price := w.kind(s, "price", account.Message{To: friend, Text: "price: 5"})
+	poll := fx.mustSend(s, "poll", account.Message{To: friend, Poll: &account.Poll{Name: "When?", Options: []string{"now", "later"}}})
+	invoice := fx.mustSend(s, "invoice", account.Message{To: friend, Text: "May", File: fileOf("document", []byte("%PDF-1.4 hola"))})
+	fx.mustSend(s, "caption", changeOf(account.EditCaption, friend, invoice, "June"))
+	price := fx.mustSend(s, "price", account.Message{To: friend, Text: "price: 5"})
 	theirs(phone.Writing{ID: price, Text: "price: 1"})
-	w.storeChange(m, account.EventEdited, friend, friend, price, friend)
-	w.storeChange(m, account.EventRevoked, friend, friend, price, friend)
-	private := w.kind(s, "private", account.Message{To: neighbor, Text: "for Eva only"})
-	mention := w.kind(s, "mention", account.Message{To: group, Text: "hi @" + friend, Mentions: []string{friend}})
+	fx.storeChange(acct, account.EventEdited, friend, friend, price, friend)
+	fx.storeChange(acct, account.EventRevoked, friend, friend, price, friend)
+	private := fx.mustSend(s, "private", account.Message{To: neighbor, Text: "for Eva only"})
+	mention := fx.mustSend(s, "mention", account.Message{To: group, Text: "hi @" + friend, Mentions: []string{friend}})
 
 	for name, c := range map[string]struct {
 		chat   string
 		of     account.Reference
 		text   string
-		quoted string // part of the JSON of what the phone shows; "" for a plain text
+		quoted string // substring of the quoted message's JSON; empty for plain text
 	}{
 		"photo":              {friend, account.Reference{ID: photo}, "this one", `"type":"image"`},
 		"location":           {friend, account.Reference{ID: place}, "", `"latitude":1.5,"longitude":2,"name":"Obelisco"`},
@@ -57,13 +56,13 @@ func TestRepliesQuoteWhatTheChatShows(t *testing.T) {
 		"caller's excerpt":   {friend, account.Reference{ID: price, Text: "5"}, "5", ""},
 		"another chat":       {friend, account.Reference{ID: private}, "", ""},
 		"unknown to the log": {friend, account.Reference{ID: "UNKNOWN", Text: "long ago"}, "long ago", ""},
-		"mention":            {group, account.Reference{ID: mention}, w.shown(friend, mention).Text, `"mentions":["` + friend + `"]`},
+		"mention":            {group, account.Reference{ID: mention}, fx.waitShown(friend, mention).Text, `"mentions":["` + friend + `"]`},
 	} {
-		sent, err := w.sendAs(s, "reply to "+name, account.Message{To: c.chat, Text: "ok", ReplyTo: &c.of})
+		sent, err := fx.trySend(s, "reply to "+name, account.Message{To: c.chat, Text: "ok", ReplyTo: &c.of})
 		if err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
-		got := w.shown(friend, sent.MessageID)
+		got := fx.waitShown(friend, sent.MessageID)
 		quoted, err := json.Marshal(got.Quoted)
 		if err != nil || got.ReplyTo == nil || got.ReplyTo.ID != c.of.ID || got.ReplyTo.Text != c.text ||
 			(got.Quoted == nil) != (c.quoted == "") || !strings.Contains(string(quoted), c.quoted) {

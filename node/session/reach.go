@@ -6,10 +6,11 @@ import (
 	"time"
 )
 
-// webPage is WhatsApp Web's page. Sessions connect to the same address.
+// webPage is the URL of WhatsApp Web. Sessions connect to the same host.
 const webPage = "https://web.whatsapp.com/"
 
-// TryReach returns nil if WhatsApp answers this node, whatever the answer is. It uses the node's connection, not the proxies of accounts.
+// Probe returns nil if WhatsApp responds to this node with any status. It uses the node's transport, not the accounts'
+// proxies.
 func (e *Engine) TryReach(ctx context.Context, timeout time.Duration) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
@@ -17,14 +18,14 @@ func (e *Engine) TryReach(ctx context.Context, timeout time.Duration) error {
 	if err != nil {
 		return err
 	}
-	answer, err := e.node.HTTP.Transport.RoundTrip(request) // doesn't follow redirects: any answer will do
-	e.reached(err)
+	response, err := e.node.HTTP.Transport.RoundTrip(request) // doesn't follow redirects, because any response is enough
+	e.recordReachability(err)
 	if err != nil {
-		e.node.HTTP.CloseIdleConnections() // the next attempt might wait for a dead one
+		e.node.HTTP.CloseIdleConnections() // the next attempt could otherwise wait on a dead connection
 		return unreachable(err)
 	}
-	return answer.Body.Close()
+	return response.Body.Close()
 }
 
-// HasOwnWay reports whether the account reaches WhatsApp through its own proxy.
+// HasOwnProxy reports whether the account reaches WhatsApp through its own proxy.
 func (s *Session) HasOwnWay() bool { return s.hasOwnProxy() }

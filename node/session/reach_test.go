@@ -18,46 +18,46 @@ type roundTrip func(*http.Request) (*http.Response, error)
 
 func (f roundTrip) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
 
-// A node without accounts can check whether it reaches WhatsApp. Any answer will do.
-func TestRule8ReachOfWhatsApp(t *testing.T) {
+// A node without accounts can check whether it reaches WhatsApp. Any response counts.
+func TestRule8ProbeChecksReachability(t *testing.T) {
 	t.Parallel()
 	e := &Engine{node: new(conn.Node), metrics: metrics.New(prometheus.NewRegistry(), nil)}
-	away := errors.New("no route to host")
+	errNetwork := errors.New("no route to host")
 	for name, c := range map[string]struct {
-		answer roundTrip
-		want   error
+		transport roundTrip
+		want      error
 	}{
-		"it answers": {func(*http.Request) (*http.Response, error) {
+		"response": {func(*http.Request) (*http.Response, error) {
 			return &http.Response{StatusCode: 400, Body: http.NoBody}, nil
 		}, nil},
-		"it is away": {func(*http.Request) (*http.Response, error) { return nil, away }, away},
+		"network error": {func(*http.Request) (*http.Response, error) { return nil, errNetwork }, errNetwork},
 	} {
-		e.node.HTTP = &http.Client{Transport: c.answer}
+		e.node.HTTP = &http.Client{Transport: c.transport}
 		if err := e.TryReach(t.Context(), time.Minute); !errors.Is(err, c.want) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
-	e.reached(away)
+	e.recordReachability(errNetwork)
 	e.node.HTTP = &http.Client{Transport: roundTrip(func(*http.Request) (*http.Response, error) {
 		return &http.Response{Body: http.NoBody}, nil
 	})}
 	if err := e.TryReach(t.Context(), time.Minute); err != nil || e.Reachable() != nil {
-		t.Errorf("it answers again: %v, %v", err, e.Reachable())
+		t.Errorf("after recovery: got %v and %v, want nil", err, e.Reachable())
 	}
 }
 
 // An account with its own proxy doesn't depend on the node's connection.
-func TestHasOwnWay(t *testing.T) {
+func TestHasOwnProxy(t *testing.T) {
 	t.Parallel()
-	stored := newMemory(t)
+	stored := newFakeAccount(t)
 	s := &Session{conn: conn.New(new(conn.Node), newHold(51), stored, slog.Default())}
 	if s.HasOwnWay() {
-		t.Error("without a proxy")
+		t.Error("got true without a proxy")
 	}
 	stored.mu.Lock()
-	stored.set = account.Settings{Proxy: "http://proxy.example:3128"}
+	stored.settings = account.Settings{Proxy: "http://proxy.example:3128"}
 	stored.mu.Unlock()
 	if !s.HasOwnWay() {
-		t.Error("not with a proxy")
+		t.Error("got false with a proxy")
 	}
 }

@@ -19,69 +19,69 @@ import (
 	"session-manager/node/session/internal/conn"
 )
 
-// refreshingWorld returns a world in which WhatsApp refreshes codes, with the account's phone.
-func refreshingWorld(t *testing.T) *world {
+// newRefreshFixture returns a fixture that has the account's phone, and in which WhatsApp refreshes codes.
+func newRefreshFixture(t *testing.T) *fixture {
 	t.Helper()
-	w := newWorldOf(t, slog.New(slog.DiscardHandler), emulator.Options{FewPrekeys: true, RefreshCodes: true})
-	if _, err := w.emu.AddPhone(mine, "phone"); err != nil {
+	fx := newFixtureWithOptions(t, slog.New(slog.DiscardHandler), emulator.Options{FewPrekeys: true, RefreshCodes: true})
+	if _, err := fx.emu.AddPhone(mine, "phone"); err != nil {
 		t.Fatal(err)
 	}
-	return w
+	return fx
 }
 
-// WhatsApp refuses the first scan and retires the code's secret. The session shows the same reference with a new secret
-// at once, and that code links the device.
+// WhatsApp rejects the first scan and invalidates the code's secret. The session immediately shows the same reference
+// with a new secret, and that code links the device.
 func TestRefreshedCodeLinks(t *testing.T) {
 	t.Parallel()
-	w := refreshingWorld(t)
-	s := w.start(newMemory(t))
-	first := w.waitFor(s, account.QRRequired)
-	if _, err := w.emu.Scan(t.Context(), mine, first.QR); !errors.Is(err, server.ErrConflict) {
+	fx := newRefreshFixture(t)
+	s := fx.start(newFakeAccount(t))
+	first := fx.waitState(s, account.QRRequired)
+	if _, err := fx.emu.Scan(t.Context(), mine, first.QR); !errors.Is(err, server.ErrConflict) {
 		t.Fatal("the first scan:", err)
 	}
 	var next account.Snapshot
-	w.eventually("another code", func() bool { next = s.Snapshot(); return next.QR != first.QR })
+	fx.eventually("another code", func() bool { next = s.Snapshot(); return next.QR != first.QR })
 	reference := func(code string) string { ref, _, _ := strings.Cut(code, ","); return ref }
 	if reference(next.QR) != reference(first.QR) || !next.QRExpires.Equal(first.QRExpires) {
-		t.Errorf("a reference was used up: %q until %v, then %q until %v", first.QR, first.QRExpires, next.QR, next.QRExpires)
+		t.Errorf("got %q until %v, then %q until %v; want the same reference and expiry", first.QR, first.QRExpires, next.QR, next.QRExpires)
 	}
-	if _, err := w.emu.Scan(t.Context(), mine, next.QR); err != nil {
+	if _, err := fx.emu.Scan(t.Context(), mine, next.QR); err != nil {
 		t.Fatal("the next scan:", err)
 	}
-	w.waitFor(s, account.Ready)
+	fx.waitState(s, account.Ready)
 }
 
 // Once the phone and the device have agreed on a secret, a refresh doesn't replace it.
 func TestRefreshAfterTypedCode(t *testing.T) {
 	t.Parallel()
-	w := refreshingWorld(t)
-	s := w.start(newMemory(t))
-	w.waitFor(s, account.QRRequired)
+	fx := newRefreshFixture(t)
+	s := fx.start(newFakeAccount(t))
+	fx.waitState(s, account.QRRequired)
 	code, err := s.pairer.PairByCode(t.Context(), mine)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := w.emu.EnterCode(t.Context(), mine, code.Code); err != nil {
+	if _, err := fx.emu.EnterCode(t.Context(), mine, code.Code); err != nil {
 		t.Fatal(err)
 	}
-	w.waitFor(s, account.Ready)
+	fx.waitState(s, account.Ready)
 }
 
 // conn/refresh.go handles a notification that whatsmeow ignores. If this test fails, whatsmeow handles it: delete conn/refresh.go
 // with its tests, and let translate take whatsmeow's event.
 func TestWhatsmeowIgnoresRefreshes(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	if _, err := w.emu.AddPhone(mine, "phone"); err != nil {
+	fx := newFixture(t)
+	if _, err := fx.emu.AddPhone(mine, "phone"); err != nil {
 		t.Fatal(err)
 	}
-	device, err := newMemory(t).Device(t.Context())
+	device, err := newFakeAccount(t).Device(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
 	lines := make(chan string, 1)
-	client := whatsmeow.NewClient(device, refreshes{waLog.Noop, lines})
-	client.SetPreLoginHTTPClient(&http.Client{Transport: w.engine.node.HTTP.Transport})
+	client := whatsmeow.NewClient(device, refreshLogger{waLog.Noop, lines})
+	client.SetPreLoginHTTPClient(&http.Client{Transport: fx.engine.node.HTTP.Transport})
 	codes := make(chan []string, 1)
 	client.AddEventHandler(func(event any) {
 		if e, ok := event.(*events.QR); ok {
@@ -94,7 +94,7 @@ func TestWhatsmeowIgnoresRefreshes(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer client.Disconnect()
-	if err := w.emu.Refresh(mine, (<-codes)[0]); err != nil {
+	if err := fx.emu.Refresh(mine, (<-codes)[0]); err != nil {
 		t.Fatal(err)
 	}
 	select {
@@ -104,13 +104,13 @@ func TestWhatsmeowIgnoresRefreshes(t *testing.T) {
 	}
 }
 
-// refreshes reports log lines about an unhandled refresh.
-type refreshes struct {
+// refreshLogger reports log lines about an unhandled refresh.
+type refreshLogger struct {
 	waLog.Logger
 	lines chan string
 }
 
-func (r refreshes) Debugf(msg string, args ...any) {
+func (r refreshLogger) Debugf(msg string, args ...any) {
 	if msg == conn.UnhandledFormat && len(args) == 1 && args[0] == conn.RefreshType {
 		r.lines <- msg
 	}

@@ -16,28 +16,28 @@ import (
 	"session-manager/node/account"
 )
 
-// brought has a friend send a file to a chat, and returns where the account has recorded it.
-func (w *world) brought(m *memory, to string, f phone.Attachment) account.FileRecord {
-	w.t.Helper()
-	id, err := w.emu.Write(friend, phone.Writing{To: to, Type: "document", File: &f})
+// receiveDocument makes the friend send a document to a chat, and returns the account's record of it.
+func (fx *fixture) receiveDocument(acct *fakeAccount, to string, f phone.Attachment) account.FileRecord {
+	fx.t.Helper()
+	id, err := fx.emu.Write(friend, phone.Writing{To: to, Type: "document", File: &f})
 	if err != nil {
-		w.t.Fatal(err)
+		fx.t.Fatal(err)
 	}
-	var of account.FileRecord
-	w.eventually("the file's record", func() (ok bool) {
-		of, ok, _ = m.File(context.Background(), id)
+	var record account.FileRecord
+	fx.eventually("the file's record", func() (ok bool) {
+		record, ok, _ = acct.File(context.Background(), id)
 		return ok
 	})
-	w.eventually("the phone's copy", func() bool {
-		return slices.ContainsFunc(w.inbox(mine), func(m phone.Message) bool { return m.ID == id && m.File != nil })
+	fx.eventually("the phone's copy", func() bool {
+		return slices.ContainsFunc(fx.inbox(mine), func(m phone.Message) bool { return m.ID == id && m.File != nil })
 	})
-	return of
+	return record
 }
 
-// fetched returns the content of a file.
-func (w *world) fetched(f account.FileRecord) (string, error) {
-	w.t.Helper()
-	got, err := w.engine.Fetch(w.t.Context(), 51, account.Settings{}, f.Message)
+// fetchFile returns the content of a file.
+func (fx *fixture) fetchFile(f account.FileRecord) (string, error) {
+	fx.t.Helper()
+	got, err := fx.engine.Fetch(fx.t.Context(), 51, account.Settings{}, f.Message)
 	if err != nil {
 		return "", err
 	}
@@ -46,21 +46,21 @@ func (w *world) fetched(f account.FileRecord) (string, error) {
 	return string(b), err
 }
 
-// gone waits until the deleted file can't be fetched any more, and returns the request for a new upload. A fetch that follows another at
-// once may still share its result.
-func (w *world) gone(f account.FileRecord) *account.Reupload {
-	w.t.Helper()
+// waitGone waits until fetching a deleted file fails, and returns the reupload command for it. Waiting is needed
+// because a fetch may share the result of the one just before it.
+func (fx *fixture) waitGone(f account.FileRecord) *account.Reupload {
+	fx.t.Helper()
 	var gone *account.GoneError
-	w.eventually("the file to be gone", func() bool {
-		_, err := w.fetched(f)
+	fx.eventually("the file to be gone", func() bool {
+		_, err := fx.fetchFile(f)
 		return errors.As(err, &gone)
 	})
 	return &account.Reupload{MessageID: f.MessageID, Sender: f.Sender, Path: gone.Ask.Path}
 }
 
-// asks counts how often the phone was asked for the file of a message.
-func (w *world) asks(id string) (n int) {
-	for _, e := range w.emu.Events(0) {
+// reuploadRequests returns how often the phone was asked to upload a message's file again.
+func (fx *fixture) reuploadRequests(id string) (n int) {
+	for _, e := range fx.emu.Events(0) {
 		if e.Kind == referee.KindReceipt && e.ID == id && e.Detail == "server-error" {
 			n++
 		}
@@ -68,105 +68,105 @@ func (w *world) asks(id string) (n int) {
 	return n
 }
 
-// Ten want a file that WhatsApp has deleted: the phone is asked once, also for those who come late, and all get it. So it is in groups,
-// where the phone has to be told who has written the message.
-func TestPhoneIsAskedOnce(t *testing.T) {
+// Ten callers want a file that WhatsApp has deleted. The phone is asked once, even for a late caller, and all get the
+// file. The same holds in groups, where the request must name the message's sender.
+func TestReuploadIsRequestedOnce(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	m := newMemory(t)
-	s := w.pair(m)
-	group, err := w.emu.AddGroup("friends", []string{friend, mine})
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
+	group, err := fx.emu.AddGroup("friends", []string{friend, mine})
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, chat := range []string{mine, group} {
-		f := w.brought(m, chat, phone.Attachment{Data: []byte("hola " + chat), Filename: "a"})
-		if got, err := w.fetched(f); got != "hola "+chat {
+		f := fx.receiveDocument(acct, chat, phone.Attachment{Data: []byte("hola " + chat), Filename: "a"})
+		if got, err := fx.fetchFile(f); got != "hola "+chat {
 			t.Fatalf("%q, %v", got, err)
 		}
-		w.emu.Media.Drop("")
-		ask := w.gone(f)
-		if err := w.emu.SetReuploads(mine, phone.Reuploads{Available: proto.Bool(false)}); err != nil {
+		fx.emu.Media.Drop("")
+		reupload := fx.waitGone(f)
+		if err := fx.emu.SetReuploads(mine, phone.Reuploads{Available: proto.Bool(false)}); err != nil {
 			t.Fatal(err)
 		}
 		var all sync.WaitGroup
 		for range 10 {
 			all.Go(func() {
-				if err := s.Do(t.Context(), new(*ask)); err != nil {
+				if err := s.Do(t.Context(), new(*reupload)); err != nil {
 					t.Error(err)
 				}
 			})
 		}
-		w.eventually("the phone is asked", func() bool { return w.asks(f.MessageID) > 0 })
-		if err := w.emu.SetReuploads(mine, phone.Reuploads{ErrorWithPath: true}); err != nil {
+		fx.eventually("the reupload request", func() bool { return fx.reuploadRequests(f.MessageID) > 0 })
+		if err := fx.emu.SetReuploads(mine, phone.Reuploads{ErrorWithPath: true}); err != nil {
 			t.Fatal(err)
 		}
 		all.Wait()
-		if err := s.Do(t.Context(), ask); err != nil {
+		if err := s.Do(t.Context(), reupload); err != nil {
 			t.Error(err)
 		}
-		if n := w.asks(f.MessageID); n != 1 {
-			t.Errorf("the phone was asked %d times", n)
+		if n := fx.reuploadRequests(f.MessageID); n != 1 {
+			t.Errorf("got %d reupload requests, want 1", n)
 		}
-		f, _, _ = m.File(t.Context(), f.MessageID)
-		if got, err := w.fetched(f); got != "hola "+chat {
+		f, _, _ = acct.File(t.Context(), f.MessageID)
+		if got, err := fx.fetchFile(f); got != "hola "+chat {
 			t.Errorf("%q, %v", got, err)
 		}
 	}
 }
 
-// The phone doesn't have the file, or doesn't answer.
-func TestPhoneHasNoFile(t *testing.T) {
+// The phone doesn't have the file, or doesn't respond.
+func TestReuploadErrors(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	m := newMemory(t)
-	s := w.pair(m)
-	f := w.brought(m, mine, phone.Attachment{Data: []byte("hola"), Filename: "a"})
-	w.emu.Media.Drop("")
-	ask := w.gone(f)
-	if err := w.emu.SetReuploads(mine, phone.Reuploads{Code: 2}); err != nil {
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
+	f := fx.receiveDocument(acct, mine, phone.Attachment{Data: []byte("hola"), Filename: "a"})
+	fx.emu.Media.Drop("")
+	reupload := fx.waitGone(f)
+	if err := fx.emu.SetReuploads(mine, phone.Reuploads{Code: 2}); err != nil {
 		t.Fatal(err)
 	}
-	if err := s.Do(t.Context(), ask); !errors.Is(err, account.ErrFileGone) {
+	if err := s.Do(t.Context(), reupload); !errors.Is(err, account.ErrFileGone) {
 		t.Error(err)
 	}
 	if err := s.Do(t.Context(), &account.Reupload{MessageID: "NONE"}); !errors.Is(err, account.ErrNoFile) {
 		t.Error(err)
 	}
-	if err := w.emu.SetReuploads(mine, phone.Reuploads{Available: proto.Bool(false)}); err != nil {
+	if err := fx.emu.SetReuploads(mine, phone.Reuploads{Available: proto.Bool(false)}); err != nil {
 		t.Fatal(err)
 	}
-	ctx, leave := context.WithCancel(t.Context())
-	var asked sync.WaitGroup
-	asked.Go(func() {
-		if err := s.Do(ctx, ask); !errors.Is(err, account.ErrPhoneAway) {
+	ctx, cancel := context.WithCancel(t.Context())
+	var pending sync.WaitGroup
+	pending.Go(func() {
+		if err := s.Do(ctx, reupload); !errors.Is(err, account.ErrPhoneAway) {
 			t.Error(err)
 		}
 	})
-	w.eventually("the phone is asked again", func() bool { return w.asks(f.MessageID) == 2 })
-	leave()
-	asked.Wait()
+	fx.eventually("the second reupload request", func() bool { return fx.reuploadRequests(f.MessageID) == 2 })
+	cancel()
+	pending.Wait()
 }
 
-// An answer of the phone that can't be one harms no other account of the node.
-func TestPhoneAnswersNonsense(t *testing.T) {
+// A malformed response from the phone must not affect the node's other accounts.
+func TestMalformedReuploadResponseIsContained(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	m := newMemory(t)
-	s := w.pair(m)
-	f := w.brought(m, mine, phone.Attachment{Data: []byte("hola"), Filename: "a"})
-	w.emu.Media.Drop("")
-	ask := w.gone(f)
-	if err := w.emu.SetReuploads(mine, phone.Reuploads{Available: proto.Bool(false)}); err != nil {
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
+	f := fx.receiveDocument(acct, mine, phone.Attachment{Data: []byte("hola"), Filename: "a"})
+	fx.emu.Media.Drop("")
+	reupload := fx.waitGone(f)
+	if err := fx.emu.SetReuploads(mine, phone.Reuploads{Available: proto.Bool(false)}); err != nil {
 		t.Fatal(err)
 	}
-	var asked sync.WaitGroup
-	asked.Go(func() {
-		if err := s.Do(t.Context(), ask); !errors.Is(err, account.ErrFileGone) {
+	var pending sync.WaitGroup
+	pending.Go(func() {
+		if err := s.Do(t.Context(), reupload); !errors.Is(err, account.ErrFileGone) {
 			t.Error(err)
 		}
 	})
-	w.eventually("the phone is asked", func() bool { return w.asks(f.MessageID) > 0 })
+	fx.eventually("the reupload request", func() bool { return fx.reuploadRequests(f.MessageID) > 0 })
 	s.media.HandleReupload(&events.MediaRetry{MessageID: f.MessageID, Ciphertext: []byte("hola"), IV: []byte("short")})
-	asked.Wait()
+	pending.Wait()
 }

@@ -10,9 +10,9 @@ import (
 	"session-manager/node/session/internal/lifecycle"
 )
 
-// run carries out the machine's effects one by one, and feeds their results back as events. It returns why the session
-// ends. While the account is connected, its goroutine waits in follow. The frames above follow are small, so that the
-// stack shrinks to 4 KB.
+// run executes the state machine's effects one by one, and feeds their results back as events. It returns why the
+// session ends. While the account is connected, the goroutine waits in watchConnection. The frames above that are kept
+// small, so that the stack can shrink to 4 KB.
 func (s *Session) run(event lifecycle.Event) error {
 	for {
 		effects := s.state.step(event)
@@ -22,27 +22,27 @@ func (s *Session) run(event lifecycle.Event) error {
 			case lifecycle.Finish:
 				return effect.Cause
 			case lifecycle.Drop:
-				s.drop()
+				s.dropClient()
 			case lifecycle.Read:
 				event = onOwnStack(func() lifecycle.Event { return s.load(effect.Probe) })
 			case lifecycle.Connect:
-				event = s.connection(effect.Deadline)
+				event = s.runConnection(effect.Deadline)
 			case lifecycle.Wait:
 				event = s.wait(effect)
 			case lifecycle.Delete:
-				event = s.delete(effect.Why)
+				event = s.deleteDevice(effect.Why)
 			case lifecycle.Refresh:
-				event = s.refusedVersion()
+				event = s.refreshVersion()
 			}
 		}
 		if event == nil { // ruled out by the machine's invariants; without the panic the loop would spin
-			panic("the machine asks for nothing that is answered")
+			panic("state machine returned no effect that produces an event")
 		}
 	}
 }
 
-// mustEnd returns why the session must end, or nil.
-func (s *Session) mustEnd() error {
+// stopCause returns why the session must end, or nil if it may continue.
+func (s *Session) stopCause() error {
 	if err := s.conn.Hold.Check(time.Now()); err != nil {
 		return err
 	}
@@ -59,8 +59,8 @@ func stopped(cause error) lifecycle.Event {
 	return lifecycle.Ended{How: lifecycle.Stopped{Cause: cause}}
 }
 
-// wait waits for a random time within the span. The store's return or a new version ends it early if w says so, and so
-// do the machine and the end of the session.
+// wait waits for a random duration within w.For. If w says so, the store's recovery or a new version ends the wait
+// early. The state machine and the end of the session always do.
 func (s *Session) wait(w lifecycle.Wait) lifecycle.Event {
 	var elapsed <-chan time.Time
 	if !w.For.Forever() {
@@ -68,9 +68,9 @@ func (s *Session) wait(w lifecycle.Wait) lifecycle.Event {
 		defer timer.Stop()
 		elapsed = timer.C
 	}
-	var returned, changed <-chan struct{}
+	var recovered, changed <-chan struct{}
 	if w.Store {
-		returned = s.returned
+		recovered = s.recovered
 	}
 	used := s.usedVersion()
 	if w.Version {
@@ -79,7 +79,7 @@ func (s *Session) wait(w lifecycle.Wait) lifecycle.Event {
 	var event lifecycle.Event = lifecycle.Elapsed{}
 	select {
 	case <-elapsed:
-	case <-returned:
+	case <-recovered:
 		event = lifecycle.Returned{}
 	case <-changed:
 		in, err := s.engine.version.Retry(used)
@@ -88,19 +88,19 @@ func (s *Session) wait(w lifecycle.Wait) lifecycle.Event {
 	case <-s.quit:
 	case <-s.conn.Context().Done():
 	}
-	if cause := s.mustEnd(); cause != nil {
+	if cause := s.stopCause(); cause != nil {
 		return stopped(cause)
 	}
 	return event
 }
 
-// delete deletes the stored device, and stores the restriction that is the reason, if any.
-func (s *Session) delete(why account.Restriction) lifecycle.Event {
-	err := s.stores.Device.Forget(s.conn.Context(), why)
+// deleteDevice deletes the stored device, and stores the restriction that caused the deletion, if any.
+func (s *Session) deleteDevice(restriction account.Restriction) lifecycle.Event {
+	err := s.stores.Device.Forget(s.conn.Context(), restriction)
 	switch {
 	case err == nil:
-		if why.Code != 0 {
-			s.engine.metrics.Restrictions.WithLabelValues(strconv.Itoa(why.Code)).Inc()
+		if restriction.Code != 0 {
+			s.engine.metrics.Restrictions.WithLabelValues(strconv.Itoa(restriction.Code)).Inc()
 		}
 		return lifecycle.Deleted{}
 	case s.conn.Context().Err() != nil:
@@ -111,8 +111,8 @@ func (s *Session) delete(why account.Restriction) lifecycle.Event {
 	return stopped(err)
 }
 
-// onOwnStack runs fn on a new goroutine, and passes on its panic. A database query needs a large stack, which the
-// session's own goroutine would otherwise keep.
+// onOwnStack runs fn on a new goroutine and propagates its panic. A database query needs a large stack, which the
+// session's long-lived goroutine would otherwise keep.
 func onOwnStack[T any](fn func() T) T {
 	type outcome struct {
 		result   T

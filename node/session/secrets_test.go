@@ -18,11 +18,11 @@ import (
 	"session-manager/node/account"
 )
 
-// ownCopy waits until the account's phone has its copy of a sent message.
-func (w *world) ownCopy(id string) (found phone.SentCopy) {
-	w.t.Helper()
-	w.eventually("the own phone's copy of "+id, func() bool {
-		sent, _ := w.emu.Sent(mine)
+// waitOwnCopy waits until the account's phone has its copy of a sent message.
+func (fx *fixture) waitOwnCopy(id string) (found phone.SentCopy) {
+	fx.t.Helper()
+	fx.eventually("the own phone's copy of "+id, func() bool {
+		sent, _ := fx.emu.Sent(mine)
 		at := slices.IndexFunc(sent, func(c phone.SentCopy) bool { return c.ID == id })
 		if at >= 0 {
 			found = sent[at]
@@ -33,37 +33,37 @@ func (w *world) ownCopy(id string) (found phone.SentCopy) {
 }
 
 // storedSecrets returns the number of rows that hold the secret of a message.
-func (m *memory) storedSecrets(t *testing.T, id string) (n int) {
+func (acct *fakeAccount) storedSecrets(t *testing.T, id string) (n int) {
 	t.Helper()
-	if err := m.db.QueryRow("SELECT count(*) FROM whatsmeow_message_secrets WHERE message_id = $1", id).Scan(&n); err != nil {
+	if err := acct.db.QueryRow("SELECT count(*) FROM whatsmeow_message_secrets WHERE message_id = $1", id).Scan(&n); err != nil {
 		t.Fatal(err)
 	}
 	return n
 }
 
-// Messages carry a reporting token that the recipient can verify. Only the secret of a poll costs a write.
+// Messages carry a reporting token that the recipient can verify. Only a poll's secret is stored.
 func TestMessagesHaveReportingTokens(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	m := newMemory(t)
-	s := w.pair(m)
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
 	for key, c := range map[string]struct {
 		message account.Message
 		stored  int
 	}{
 		"text":     {account.Message{To: friend, Text: "hola"}, 0},
-		"group":    {account.Message{To: w.ofTwo(), Text: "hola"}, 0},
+		"group":    {account.Message{To: fx.addFriendsGroup(), Text: "hola"}, 0},
 		"location": {account.Message{To: friend, Location: &account.Location{Latitude: 1, Longitude: 2}}, 0},
 		"poll":     {account.Message{To: friend, Poll: &account.Poll{Name: "When?", Options: []string{"now", "later"}}}, 1},
 	} {
-		id := w.kind(s, key, c.message)
-		if got := w.shown(friend, id); !got.Reportable || got.Problem != "" {
+		id := fx.mustSend(s, key, c.message)
+		if got := fx.waitShown(friend, id); !got.Reportable || got.Problem != "" {
 			t.Errorf("%s: reportable is %v, the problem is %q", key, got.Reportable, got.Problem)
 		}
-		if problem := w.ownCopy(id).Problem; problem != "" {
+		if problem := fx.waitOwnCopy(id).Problem; problem != "" {
 			t.Errorf("%s: the own phone has the problem %q", key, problem)
 		}
-		if n := m.storedSecrets(t, id); n != c.stored {
+		if n := acct.storedSecrets(t, id); n != c.stored {
 			t.Errorf("%s: %d secrets are stored, want %d", key, n, c.stored)
 		}
 	}
@@ -72,85 +72,86 @@ func TestMessagesHaveReportingTokens(t *testing.T) {
 // The next owner repeats a send with the same secret, and reads an edit that the phone encrypts with the secret of the first copy.
 func TestARepeatedSendKeepsItsSecret(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	m := newMemory(t)
-	s := w.pair(m)
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
 	text := account.Message{To: friend, Text: "hola"}
-	id := w.kind(s, "key", text)
-	w.shown(friend, id)
-	w.ownCopy(id)
+	id := fx.mustSend(s, "key", text)
+	fx.waitShown(friend, id)
+	fx.waitOwnCopy(id)
 	stopNow(t, s)
-	m.mu.Lock()
-	unacknowledged := m.sends["key"]
+	acct.mu.Lock()
+	unacknowledged := acct.sends["key"]
 	unacknowledged.Done = false
-	m.sends["key"] = unacknowledged
-	m.mu.Unlock()
+	acct.sends["key"] = unacknowledged
+	acct.mu.Unlock()
 
-	s = w.start(m)
-	w.waitFor(s, account.Ready)
-	w.kind(s, "key", text)
-	w.eventually("the second copy", func() bool { return w.shown(friend, id).Copies == 2 })
-	if problem := w.shown(friend, id).Problem; problem != "" {
+	s = fx.start(acct)
+	fx.waitState(s, account.Ready)
+	fx.mustSend(s, "key", text)
+	fx.eventually("the second copy", func() bool { return fx.waitShown(friend, id).Copies == 2 })
+	if problem := fx.waitShown(friend, id).Problem; problem != "" {
 		t.Error(problem)
 	}
-	w.checkEncryptedEdit(m, id)
+	fx.checkEncryptedEdit(acct, id)
 }
 
 // checkEncryptedEdit makes the account's phone edit a sent message, and checks that the event has the new text.
-func (w *world) checkEncryptedEdit(m *memory, id string) {
-	w.t.Helper()
-	edit, err := w.emu.Edit(mine, phone.Writing{To: friend, ID: id, Sender: mine, Text: "corrected", Encrypted: true})
+func (fx *fixture) checkEncryptedEdit(acct *fakeAccount, id string) {
+	fx.t.Helper()
+	edit, err := fx.emu.Edit(mine, phone.Writing{To: friend, ID: id, Sender: mine, Text: "corrected", Encrypted: true})
 	if err != nil {
-		w.t.Fatal(err)
+		fx.t.Fatal(err)
 	}
 	var event account.Incoming
-	w.eventually("the edit", func() (ok bool) {
-		m.mu.Lock()
-		defer m.mu.Unlock()
-		event, ok = m.incoming[edit]
+	fx.eventually("the edit", func() (ok bool) {
+		acct.mu.Lock()
+		defer acct.mu.Unlock()
+		event, ok = acct.incoming[edit]
 		return ok
 	})
 	if !strings.Contains(string(event.JSON), "corrected") {
-		w.t.Errorf("the edit was not decrypted: %s", event.JSON)
+		fx.t.Errorf("the edit was not decrypted: %s", event.JSON)
 	}
 }
 
-// A copy that the next owner sends after a retry receipt has the message's secret, in the place where its recipient reads it.
+// When the next owner resends a message after a retry receipt, the copy has the message's secret where the recipient
+// expects it.
 func TestACopyAfterARetryReceiptKeepsItsSecret(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	m := newMemory(t)
-	s := w.pair(m)
-	w.ownCopy(w.kind(s, "first", account.Message{To: friend, Text: "starts the Signal session"}))
-	answer, err := w.emu.SendMessage(mine, friend, "confirms the Signal session")
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
+	fx.waitOwnCopy(fx.mustSend(s, "first", account.Message{To: friend, Text: "starts the Signal session"}))
+	reply, err := fx.emu.SendMessage(mine, friend, "confirms the Signal session")
 	if err != nil {
 		t.Fatal(err)
 	}
-	w.eventually("the answer", func() bool { m.mu.Lock(); defer m.mu.Unlock(); _, ok := m.incoming[answer]; return ok })
-	if err := w.emu.SetFault(fault.Fault{Kind: fault.Away, Number: mine}); err != nil {
+	fx.eventually("the reply", func() bool { acct.mu.Lock(); defer acct.mu.Unlock(); _, ok := acct.incoming[reply]; return ok })
+	if err := fx.emu.SetFault(fault.Fault{Kind: fault.Away, Number: mine}); err != nil {
 		t.Fatal(err)
 	}
-	id := w.kind(s, "second", account.Message{To: friend, Text: "hola"})
+	id := fx.mustSend(s, "second", account.Message{To: friend, Text: "hola"})
 	stopNow(t, s)
-	if err := w.emu.ForgetSessions(mine); err != nil {
+	if err := fx.emu.ForgetSessions(mine); err != nil {
 		t.Fatal(err)
 	}
-	w.waitFor(w.start(m), account.Ready)
-	w.emu.ClearFaults()
-	if problem := w.ownCopy(id).Problem; problem != "" {
+	fx.waitState(fx.start(acct), account.Ready)
+	fx.emu.ClearFaults()
+	if problem := fx.waitOwnCopy(id).Problem; problem != "" {
 		t.Error(problem)
 	}
-	w.eventually("the retry receipt", func() bool { return w.counted("session_manager_retries_total") > 0 })
-	w.checkEncryptedEdit(m, id)
+	fx.eventually("the retry receipt", func() bool { return fx.counter("session_manager_retries_total") > 0 })
+	fx.checkEncryptedEdit(acct, id)
 }
 
 // Encrypted reactions and comments to a sent message are readable, whichever of the account's addresses they use.
 func TestEncryptedRepliesToSentMessagesAreReadable(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	s := w.pair(newMemory(t))
-	name := w.ofTwo()
-	id := w.kind(s, "announcement", account.Message{To: name, Text: "hola"})
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
+	name := fx.addFriendsGroup()
+	id := fx.mustSend(s, "announcement", account.Message{To: name, Text: "hola"})
 	group, err := types.ParseJID(name)
 	if err != nil {
 		t.Fatal(err)

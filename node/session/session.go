@@ -48,21 +48,22 @@ type Session struct {
 	calls      *receive.Calls
 	history    *history.Importer
 
-	quit   chan struct{}   // closed when Stop has let the sends finish
-	ended  context.Context // ends when all of the session has
+	quit   chan struct{}   // closed once Stop has let sends in flight finish
+	ended  context.Context // canceled once the session has completely ended
 	finish context.CancelFunc
 	err    error // why the session ended; written before finish
 
 	// Only the run loop uses these fields.
-	client   *whatsmeow.Client // other goroutines get it from conn
-	closing  conn.CloseReason  // why WhatsApp ends the client's connection
-	returned <-chan struct{}   // FenceStore.Returned, as of the last read from the store
+	client      *whatsmeow.Client // other goroutines get it from conn
+	closeReason conn.CloseReason  // why WhatsApp closed the client's connection
+	recovered   <-chan struct{}   // from FenceStore.Recovered, as of the last load
 
 	mu      sync.Mutex         // guards version
-	version webversion.Version // that the last login named
+	version webversion.Version // sent in the last login
 }
 
-// Start runs a session under the ownership until Stop, the ownership's end, or ErrPairingExpired.
+// Start runs a session under hold. The session ends when Stop is called, when the ownership ends, or with
+// ErrPairingExpired.
 func (e *Engine) Start(hold *ownership.Hold, stores Store) *Session {
 	s := e.newSession(hold, stores)
 	e.metrics.StateChanged("", s.state.current())
@@ -70,7 +71,7 @@ func (e *Engine) Start(hold *ownership.Hold, stores Store) *Session {
 	return s
 }
 
-// newSession creates a session and connects its parts.
+// newSession creates a session and wires up its parts.
 func (e *Engine) newSession(hold *ownership.Hold, stores Store) *Session {
 	c := conn.New(e.node, hold, stores.Settings, e.log)
 	s := &Session{engine: e, stores: stores, conn: c, quit: make(chan struct{})}
@@ -79,7 +80,7 @@ func (e *Engine) newSession(hold *ownership.Hold, stores Store) *Session {
 	s.state = newStateTracker(c, stores.State, stores.Events, e.version, lifecycle.New(time.Now(), e.cfg.MaxReconnections))
 	s.operator = &operator{
 		conn: c, state: s.state, store: stores.State, fence: stores.Fence, device: stores.Device, stop: s.Stop,
-		connectWait: unlinkTime, busy: make(chan struct{}, 1),
+		connectWait: unlinkTimeout, busy: make(chan struct{}, 1),
 	}
 	s.pairer = &pairer{conn: c, state: s.state}
 
@@ -94,7 +95,7 @@ func (e *Engine) newSession(hold *ownership.Hold, stores Store) *Session {
 	})
 	s.contacts = contacts.New(c, contacts.Config{
 		AddressBook: stores.AddressBook, Purge: stores.Purge, Recipients: s.recipients, Pictures: e.pictures,
-		SyncDelay: e.contactsPause, DropFile: e.media.Drop, ReloadSettings: s.ReadSettings,
+		SyncDelay: e.syncDelay, DropFile: e.media.Drop, ReloadSettings: s.ReadSettings,
 	})
 	s.presence = contacts.NewPresence(c, s.recipients)
 	s.groups = groups.New(c, groups.Config{
@@ -107,8 +108,8 @@ func (e *Engine) newSession(hold *ownership.Hold, stores Store) *Session {
 	return s
 }
 
-// Stop begins to end the session. Sends under way may finish within the Stop budget, then the socket closes. Done is
-// closed when all has ended.
+// Stop starts shutting the session down. Sends in flight may finish within the Timing.Stop budget, and then the socket
+// closes. Done is closed when the shutdown is complete.
 func (s *Session) Stop(cause error) {
 	if !s.conn.BeginStop(cause) {
 		return
@@ -127,20 +128,20 @@ func (s *Session) Stop(cause error) {
 		select {
 		case <-s.ended.Done():
 		case <-timer.C:
-			s.conn.Cancel(cause) // it hangs in a call: connecting, or loading
+			s.conn.Cancel(cause) // the run loop is blocked while connecting or loading
 		}
 	}()
 }
 
-// Done returns a channel that is closed when the session has wholly ended: its socket is closed, and none of its
-// writes is under way.
+// Done returns a channel that is closed when the session has ended: its socket is closed, and none of its writes is in
+// flight.
 func (s *Session) Done() <-chan struct{} { return s.ended.Done() }
 
 // AfterDone calls f on a new goroutine once Done is closed. No goroutine waits until then, because thousands of idle
 // sessions would need memory for theirs.
 func (s *Session) AfterDone(f func()) { context.AfterFunc(s.ended, f) }
 
-// Err returns why the session ended, nil before Done is closed.
+// Err returns why the session ended, or nil until Done is closed.
 func (s *Session) Err() error {
 	select {
 	case <-s.ended.Done():
@@ -150,15 +151,16 @@ func (s *Session) Err() error {
 	}
 }
 
-// main runs the session and sees to its end. A panic stays with this cliente: the machine decides what follows.
+// main runs the session and shuts it down. A panic affects only this account: the state machine decides what happens
+// next.
 func (s *Session) main() {
 	pprof.SetGoroutineLabels(s.conn.Labels)
 	defer s.finish()
 	var event lifecycle.Event = lifecycle.Begin{}
 	for {
-		err, panicked := s.guarded(event)
+		err, panicked := s.runRecovering(event)
 		if !panicked {
-			s.end(err)
+			s.shutdown(err)
 			return
 		}
 		s.disconnect()
@@ -166,11 +168,12 @@ func (s *Session) main() {
 	}
 }
 
-func (s *Session) guarded(event lifecycle.Event) (err error, panicked bool) {
+// runRecovering calls run, and returns a panic as an error.
+func (s *Session) runRecovering(event lifecycle.Event) (err error, panicked bool) {
 	defer func() {
 		if r := recover(); r != nil {
 			s.engine.metrics.Panics.Inc()
-			s.conn.LogLimiter.Log(s.conn.Log, slog.LevelError, "panic in a session, it is kept within this cliente",
+			s.conn.LogLimiter.Log(s.conn.Log, slog.LevelError, "recovered from a panic in a session",
 				fmt.Errorf("%v", r), "stack", string(debug.Stack()))
 			err, panicked = fmt.Errorf("panic: %v", r), true
 		}
@@ -178,18 +181,18 @@ func (s *Session) guarded(event lifecycle.Event) (err error, panicked bool) {
 	return s.run(event), false
 }
 
-// end closes everything, in the order of rule 6: no sends, no socket, no writes.
-func (s *Session) end(err error) {
-	begun := time.Now()
+// shutdown closes everything in the order of rule 6: first sends, then the socket, then writes.
+func (s *Session) shutdown(err error) {
+	start := time.Now()
 	s.conn.Close(err)
-	s.conn.Hold.End(err) // no write begins any more
+	s.conn.Hold.End(err) // no write can start after this
 	s.state.stopPublishing()
 	s.history.Close()
 	s.groups.Reset()
 	s.stores.Fence.Quiesce()
-	if took := time.Since(begun); took > s.engine.cfg.Timing.Stop {
+	if elapsed := time.Since(start); elapsed > s.engine.cfg.Timing.Stop {
 		s.engine.metrics.SlowStops.Inc()
-		s.conn.Log.Warn("session took long to end", "took", took.String())
+		s.conn.Log.Warn("session was slow to stop", "took", elapsed.String())
 	}
 	last := s.state.peek()
 	s.engine.metrics.StateChanged(last.State, "")
@@ -197,47 +200,48 @@ func (s *Session) end(err error) {
 	s.err = err
 }
 
-// Written returns when the store has the present snapshot, so that any node can answer with it, or when ctx has ended.
+// Written waits until the current snapshot is stored, so that any node can serve it, or until ctx ends.
 func (s *Session) Written(ctx context.Context) { s.stores.State.Written(ctx) }
 
-// Wake reports a request for the account. It ends a rest if a caller has seen the present state.
+// Wake tells the session that a request has arrived for the account. That ends a wait for requests, provided that a
+// caller has seen the current state.
 func (s *Session) Wake() {
-	if s.state.current() != account.Ready { // the fast path: most requests find a session that is READY
+	if s.state.current() != account.Ready { // fast path: most requests find the session READY
 		s.state.step(lifecycle.Request{})
 	}
 }
 
-// Paired reports whether the account has credentials, as far as is known. The state doesn't count as seen by a caller.
+// Paired reports whether the account is known to have credentials. It doesn't mark the state as seen by a caller.
 func (s *Session) Paired() bool {
-	now := s.state.peek()
-	if now.Pending {
+	snapshot := s.state.peek()
+	if snapshot.Pending {
 		return false
 	}
-	switch now.State {
+	switch snapshot.State {
 	case account.Ready, account.Reconnecting, account.DisconnectedRecoverable, account.DisconnectedBanned:
 		return true
 	case account.NotInitialized, account.Error:
-		return now.Phone != "" || now.LastError.Code == lifecycle.CodeCrashed || now.LastError.Code == lifecycle.CodeCorrupt
+		return snapshot.Phone != "" || snapshot.LastError.Code == lifecycle.CodeCrashed || snapshot.LastError.Code == lifecycle.CodeCorrupt
 	}
 	return false
 }
 
-// Unpaired reports whether the account is known to have no credentials, and waits to be linked.
+// Unpaired reports whether the account is known to have no credentials and is waiting to be linked.
 func (s *Session) Unpaired() bool {
-	now := s.state.peek()
-	return now.State == account.QRRequired && !now.Pending
+	snapshot := s.state.peek()
+	return snapshot.State == account.QRRequired && !snapshot.Pending
 }
 
-// Halted reports whether the account was stopped by an order, and no other order is being carried out.
+// Halted reports whether an operator has stopped the account and no other command is running.
 func (s *Session) Halted() bool {
-	now := s.state.peek()
-	return now.Stopped && !now.Pending && len(s.operator.busy) == 0
+	snapshot := s.state.peek()
+	return snapshot.Stopped && !snapshot.Pending && len(s.operator.busy) == 0
 }
 
-// Linking reports whether the user is linking the device by a typed code or a passkey, and has time left.
+// Linking reports whether a pairing by typed code or passkey is in progress and has not expired.
 func (s *Session) Linking() bool { return time.Now().Before(s.state.peek().Pairing.Expires) }
 
-// Snapshot returns the session's current state for a caller, who counts as having seen it.
+// Snapshot returns the session's current state, and marks it as seen by a caller.
 func (s *Session) Snapshot() account.Snapshot { return s.state.Snapshot() }
 
 // Changed returns a channel that is closed at the next change, or when the session ends. Call it before Snapshot.

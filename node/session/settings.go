@@ -10,9 +10,9 @@ import (
 	"session-manager/node/account"
 )
 
-// ReadSettings has the session read its settings again: somebody has changed them. The proxy counts from the next connection on, and the
-// device's name from the next pairing on; presence at once. An account that did not get to WhatsApp by its former proxy tries
-// again at once.
+// ReadSettings reloads the account's settings after a change. Presence settings apply immediately, the proxy applies
+// from the next connection, and the device name from the next pairing. An account whose previous proxy failed
+// reconnects immediately.
 func (s *Session) ReadSettings(ctx context.Context) error {
 	if _, err := s.stores.Settings.ReadSettings(ctx); err != nil {
 		return err
@@ -22,16 +22,17 @@ func (s *Session) ReadSettings(ctx context.Context) error {
 	return nil
 }
 
-// props returns what a device says of itself at its pairing, with the account's own settings; nil where these say nothing of it.
-func props(set account.Settings) []byte {
-	if set.DeviceName == "" {
+// deviceProps returns the encoded properties that the device sends during pairing, or nil if the settings don't
+// override the defaults.
+func deviceProps(settings account.Settings) []byte {
+	if settings.DeviceName == "" {
 		return nil
 	}
-	own := proto.Clone(wastore.DeviceProps).(*waCompanionReg.DeviceProps)
-	own.Os = &set.DeviceName
-	text, err := proto.Marshal(own)
+	props := proto.Clone(wastore.DeviceProps).(*waCompanionReg.DeviceProps)
+	props.Os = &settings.DeviceName
+	encoded, err := proto.Marshal(props)
 	if err != nil {
-		return nil // a name that is not UTF-8, which no setting is
+		return nil // only for invalid UTF-8, which settings never contain
 	}
-	return text
+	return encoded
 }

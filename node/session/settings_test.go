@@ -14,14 +14,14 @@ import (
 	"session-manager/node/lib/autokey"
 )
 
-// The pace applies only to new messages. A message that may have been sent gets its answer and no PacedError, or its
-// caller might send it as a new one.
-func TestThePaceIsForNewMessages(t *testing.T) {
+// Pacing applies only to new messages. A retry of a message that may have been sent must get its result instead of a
+// PacedError, or its caller might send it as a new message.
+func TestPacingDoesNotApplyToRetries(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	m := newMemory(t)
-	s := w.pair(m)
-	m.pace(account.MostPace)
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
+	acct.setPace(account.MostPace)
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	own := autokey.NewKey()
@@ -31,7 +31,7 @@ func TestThePaceIsForNewMessages(t *testing.T) {
 		t.Fatal(err)
 	}
 	if again, err := s.Send(ctx, first); err != nil || again.MessageID != sent.MessageID || !again.Replayed {
-		t.Errorf("the node asks again, as an answer was lost: %+v, %v", again, err)
+		t.Errorf("keyless retry: got %+v, %v; want a replay", again, err)
 	}
 	s.Answered(own)
 	second := account.Message{To: friend, Text: "two", Key: "a caller's", BodyHash: [32]byte{2}}
@@ -39,29 +39,28 @@ func TestThePaceIsForNewMessages(t *testing.T) {
 	if _, err := s.Send(ctx, second); !errors.As(err, &paced) || paced.Left < account.MostPace*9/10 {
 		t.Errorf("a new message: %v", err)
 	}
-	m.pace(time.Millisecond) // takes effect at once
+	acct.setPace(time.Millisecond) // takes effect immediately
 	if sent, err = s.Send(ctx, second); err != nil {
 		t.Fatal(err)
 	}
-	m.pace(account.MostPace)
+	acct.setPace(account.MostPace)
 	if again, err := s.Send(ctx, second); err != nil || again.MessageID != sent.MessageID {
-		t.Errorf("its caller asks again: %+v, %v", again, err)
+		t.Errorf("retry with a key: got %+v, %v; want the same ID", again, err)
 	}
 }
 
-// No message waits for the pace for longer than its caller allows.
-func TestWaitingForThePace(t *testing.T) {
+func TestPacingRespectsCallersMaxWait(t *testing.T) {
 	t.Parallel()
 	const pace, maxWait = 200 * time.Millisecond, 700 * time.Millisecond
-	w := newWorld(t)
-	m := newMemory(t)
-	s := w.pair(m)
-	m.pace(pace)
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
+	acct.setPace(pace)
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	var sends sync.WaitGroup
-	var sent, refused atomic.Int64
-	begun := time.Now()
+	var sent, rejected atomic.Int64
+	start := time.Now()
 	const messages = 30
 	for i := range messages {
 		sends.Go(func() {
@@ -73,72 +72,72 @@ func TestWaitingForThePace(t *testing.T) {
 			case err == nil:
 				sent.Add(1)
 			case errors.As(err, &paced) && paced.Left > maxWait:
-				refused.Add(1)
+				rejected.Add(1)
 			default:
 				t.Error(err)
 			}
 		})
 	}
 	sends.Wait()
-	took := time.Since(begun)
-	if n := sent.Load(); n < 2 || n > int64(took/pace)+1 || refused.Load() == 0 || n+refused.Load() != messages {
-		t.Errorf("%d messages went, %d were refused, after %v", n, refused.Load(), took)
+	elapsed := time.Since(start)
+	if n := sent.Load(); n < 2 || n > int64(elapsed/pace)+1 || rejected.Load() == 0 || n+rejected.Load() != messages {
+		t.Errorf("%d messages were sent and %d rejected in %v", n, rejected.Load(), elapsed)
 	}
 }
 
-// Messages that wait for the pace go out in the order in which they came, each after its pause, even after a slow one.
-func TestMessagesKeepThePace(t *testing.T) {
+// Paced messages are sent in arrival order, each after the full interval, even after a slow send.
+func TestPacedMessagesKeepOrderAndInterval(t *testing.T) {
 	t.Parallel()
 	const pace, messages = 400 * time.Millisecond, 3
-	w := newWorld(t)
-	m := newMemory(t)
-	s := w.pair(m)
-	m.pace(pace)
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
+	acct.setPace(pace)
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	message := func(i int) account.Message {
 		return account.Message{To: friend, Text: strconv.Itoa(i), Key: strconv.Itoa(i), BodyHash: [32]byte{byte(i)}, Patience: time.Minute}
 	}
-	booked := s.sender.LastBooked
-	w.fault(fault.Fault{Kind: fault.Delay, DelayMS: 500}) // delays each acknowledgement
+	lastSlot := s.sender.LastBooked
+	fx.setFault(fault.Fault{Kind: fault.Delay, DelayMS: 500}) // delays each acknowledgement
 	var sends sync.WaitGroup
 	for i := range messages {
-		before := booked()
+		before := lastSlot()
 		sends.Go(func() {
 			if _, err := s.Send(ctx, message(i)); err != nil {
 				t.Error(err)
 			}
 		})
-		w.eventually("its moment is booked", func() bool { return booked() != before })
+		fx.eventually("the message to reserve a slot", func() bool { return lastSlot() != before })
 	}
 	sends.Wait()
-	w.emu.ClearFaults()
-	inbox := w.inbox(friend)
+	fx.emu.ClearFaults()
+	inbox := fx.inbox(friend)
 	for i, got := range inbox {
 		if got.Text != strconv.Itoa(i) || i > 0 && got.At.Sub(inbox[i-1].At) < pace/2 {
-			t.Errorf("number %d is %q, %v after the one before", i, got.Text, got.At.Sub(inbox[max(i-1, 0)].At))
+			t.Errorf("message %d is %q, %v after the previous one", i, got.Text, got.At.Sub(inbox[max(i-1, 0)].At))
 		}
 	}
 }
 
-// A proxy that doesn't answer leads to a rest of minutes. A new proxy setting ends it, because the user is waiting.
-func TestANewProxyEndsARest(t *testing.T) {
+// An unreachable proxy causes a backoff of several minutes. A new proxy setting ends it, because the user is waiting.
+func TestNewProxyEndsBackoff(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	m := newMemory(t)
-	m.set.Proxy = "http://127.0.0.1:1"
-	s := w.start(m)
-	if now := w.waitFor(s, account.Error); now.LastError.Code != account.CodeProxy {
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	acct.settings.Proxy = "http://127.0.0.1:1"
+	s := fx.start(acct)
+	if now := fx.waitState(s, account.Error); now.LastError.Code != account.CodeProxy {
 		t.Errorf("%+v", now.LastError)
 	}
-	if err := s.ReadSettings(minute(t)); err != nil || s.Snapshot().State != account.Error {
+	if err := s.ReadSettings(testContext(t)); err != nil || s.Snapshot().State != account.Error {
 		t.Errorf("the same proxy: %s, %v", s.Snapshot().State, err)
 	}
-	m.mu.Lock()
-	m.set.Proxy = ""
-	m.mu.Unlock()
-	if err := s.ReadSettings(minute(t)); err != nil {
+	acct.mu.Lock()
+	acct.settings.Proxy = ""
+	acct.mu.Unlock()
+	if err := s.ReadSettings(testContext(t)); err != nil {
 		t.Fatal(err)
 	}
-	w.waitFor(s, account.QRRequired)
+	fx.waitState(s, account.QRRequired)
 }

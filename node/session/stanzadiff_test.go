@@ -27,13 +27,13 @@ func (tap *stanzaTap) add(n waBinary.Node) {
 }
 
 // capture calls send, and returns the last stanza of the given kind that arrives.
-func (tap *stanzaTap) capture(w *world, kind string, send func()) (found waBinary.Node) {
-	w.t.Helper()
+func (tap *stanzaTap) capture(fx *fixture, kind string, send func()) (found waBinary.Node) {
+	fx.t.Helper()
 	tap.mu.Lock()
 	tap.seen = nil
 	tap.mu.Unlock()
 	send()
-	w.eventually("a stanza of the kind "+kind, func() bool {
+	fx.eventually("a stanza of the kind "+kind, func() bool {
 		tap.mu.Lock()
 		defer tap.mu.Unlock()
 		for _, n := range tap.seen {

@@ -19,12 +19,13 @@ import (
 	"session-manager/node/session/internal/chatlimit"
 )
 
-// Only the emulator sees our hand-written stanzas in tests, while whatsmeow's are used against WhatsApp every day. So each of ours is
-// compared with the stanza of whatsmeow's closest public function. A new hand-written stanza needs a row here.
+// Our hand-written stanzas are tested only against the emulator, while whatsmeow's are used against WhatsApp every day.
+// So each of ours is compared with the stanza of whatsmeow's closest public function. A new hand-written stanza needs a
+// row here.
 //
-// Changes are written by hand even where the stanzas are equal. whatsmeow's functions have no NoRetry option: they send a query again if
-// the client has reconnected, so a change could be made twice, or be reported as not sent. Comments in the table say what else a function
-// would lose.
+// Mutations are hand-written even where the stanzas are equal. whatsmeow's functions have no NoRetry option: they
+// resend a query after a reconnect, so a change could be applied twice, or be reported as not sent. Comments in the
+// table say what else a function would lose.
 
 // stanzaCase is a hand-written stanza and its counterpart.
 type stanzaCase struct {
@@ -34,130 +35,131 @@ type stanzaCase struct {
 	allowed    []difference
 }
 
-// stanzaWorld is a linked account that administers a group with its friend, and has the friend's privacy token.
-type stanzaWorld struct {
-	*world
+// stanzaFixture is a linked account that administers a group with its friend, and has the friend's privacy token.
+type stanzaFixture struct {
+	*fixture
 	ctx          context.Context
 	s            *Session
 	wa           *whatsmeow.Client
 	id           string // of the group
 	jid, pn, lid types.JID
-	m            *memory
+	m            *fakeAccount
 	token        []byte
 }
 
-func (w *stanzaWorld) do(c account.Command) func() error {
-	return func() error { return w.s.Do(w.ctx, c) }
+func (fx *stanzaFixture) do(c account.Command) func() error {
+	return func() error { return fx.s.Do(fx.ctx, c) }
 }
 
 func TestHandWrittenStanzasMatchWhatsmeows(t *testing.T) {
 	t.Parallel()
 	var tap stanzaTap
-	w := &stanzaWorld{ctx: t.Context(), m: newMemory(t)}
-	w.world = newWorldOf(t, slog.New(slog.DiscardHandler), emulator.Options{FewPrekeys: true, Tap: tap.add})
-	w.s = w.pair(w.m)
-	w.wa, w.id = w.s.client, w.mineAndFriend()
-	w.jid, _ = types.ParseJID(w.id)
-	w.pn, w.lid = types.NewJID(friend, types.DefaultUserServer), types.NewJID(server.LIDOf(friend), types.HiddenUserServer)
-	addPhone(t, w.world, eva)
-	addPhone(t, w.world, leo)
-	if _, err := w.emu.SendMessage(friend, mine, "hola"); err != nil { // the friend now trusts the account
+	fx := &stanzaFixture{ctx: t.Context(), m: newFakeAccount(t)}
+	fx.fixture = newFixtureWithOptions(t, slog.New(slog.DiscardHandler), emulator.Options{FewPrekeys: true, Tap: tap.add})
+	fx.s = fx.pair(fx.m)
+	fx.wa, fx.id = fx.s.client, fx.addOwnGroup()
+	fx.jid, _ = types.ParseJID(fx.id)
+	fx.pn, fx.lid = types.NewJID(friend, types.DefaultUserServer), types.NewJID(server.LIDOf(friend), types.HiddenUserServer)
+	addPhone(t, fx.fixture, eva)
+	addPhone(t, fx.fixture, leo)
+	if _, err := fx.emu.SendMessage(friend, mine, "hola"); err != nil { // the friend now trusts the account
 		t.Fatal(err)
 	}
-	for _, who := range w.emu.Acquaintances(types.NewJID(mine, types.DefaultUserServer)) {
-		if who.LID == w.lid {
-			w.token = who.Token
+	for _, who := range fx.emu.Acquaintances(types.NewJID(mine, types.DefaultUserServer)) {
+		if who.LID == fx.lid {
+			fx.token = who.Token
 		}
 		token := wastore.PrivacyToken{User: who.LID, Token: who.Token, Timestamp: who.TokenAt}
-		if err := w.wa.Store.PrivacyTokens.PutPrivacyTokens(w.ctx, token); err != nil {
+		if err := fx.wa.Store.PrivacyTokens.PutPrivacyTokens(fx.ctx, token); err != nil {
 			t.Fatal(err)
 		}
 	}
 	for _, cases := range []func() []stanzaCase{
-		w.peopleCases, w.groupSettingCases, w.groupReadCases, w.memberCases, w.chatLimitCases, w.accountCases,
+		fx.peopleCases, fx.groupSettingCases, fx.groupReadCases, fx.memberCases, fx.chatLimitCases, fx.accountCases,
 	} {
 		for _, c := range cases() {
-			ours := tap.capture(w.world, c.kind, func() {
+			ours := tap.capture(fx.fixture, c.kind, func() {
 				if err := c.ours(); err != nil {
 					t.Fatalf("%s: %v", c.name, err)
 				}
 			})
-			theirs := tap.capture(w.world, c.kind, c.theirs)
+			theirs := tap.capture(fx.fixture, c.kind, c.theirs)
 			t.Run(c.name, func(t *testing.T) { compareStanzas(t, ours, theirs, c.allowed) })
 		}
 	}
 }
 
-func (w *stanzaWorld) peopleCases() []stanzaCase {
-	ctx, wa := w.ctx, w.wa
-	w.show(friend, server.Profile{Picture: grey(w.t, 200)})
+func (fx *stanzaFixture) peopleCases() []stanzaCase {
+	ctx, wa := fx.ctx, fx.wa
+	fx.setProfile(friend, server.Profile{Picture: grayJPEG(fx.t, 200)})
 	hidden := types.NewJID(server.LIDOf(leo), types.HiddenUserServer)
 	block := func(who types.JID, action events.BlocklistChangeAction) func() {
 		return func() { _, _ = wa.UpdateBlocklist(ctx, who, action) }
 	}
 	picture := func(preview bool) func() {
 		return func() {
-			_, _ = wa.GetProfilePictureInfo(ctx, w.pn, &whatsmeow.GetProfilePictureParams{Preview: preview})
+			_, _ = wa.GetProfilePictureInfo(ctx, fx.pn, &whatsmeow.GetProfilePictureParams{Preview: preview})
 		}
 	}
 	return []stanzaCase{
-		// IsOnWhatsApp ignores an error inside the result, so a throttled lookup would say that nobody has an account.
-		{"look up a number", "usync get", w.do(&account.Check{Numbers: []string{eva}}),
+		// IsOnWhatsApp ignores an error inside the result, so a throttled lookup would report that nobody has an
+		// account.
+		{"look up a number", "usync get", fx.do(&account.Check{Numbers: []string{eva}}),
 			func() { _, _ = wa.IsOnWhatsApp(ctx, []string{"+" + eva}) },
 			[]difference{{"Baileys sends the number without the legacy suffix, too.", []string{
 				"+ iq/usync/list/user/contact: +" + eva, "- iq/usync/list/user/contact: +" + eva + "@c.us"}}}},
 		// GetUserInfo drops the time of the text, and can't tell a hidden text from an empty one.
-		{"read an about text", "usync get", w.do(&account.ReadAbout{Of: friend}),
-			func() { _, _ = wa.GetUserInfo(ctx, []types.JID{w.pn}) },
+		{"read an about text", "usync get", fx.do(&account.ReadAbout{Of: friend}),
+			func() { _, _ = wa.GetUserInfo(ctx, []types.JID{fx.pn}) },
 			[]difference{
-				{"A caller waits for the answer, so the values are those of IsOnWhatsApp.", []string{
+				{"A caller is waiting for the response, so the values are those of IsOnWhatsApp.", []string{
 					"+ iq/usync context=interactive", "+ iq/usync mode=query", "- iq/usync context=background", "- iq/usync mode=full"}},
 				{"Only the text is needed. Baileys' fetchStatus asks for nothing else either.", []string{
 					"- iq/usync/query/business", "- iq/usync/query/business/verified_name", "- iq/usync/query/picture",
 					"- iq/usync/query/devices", "- iq/usync/query/devices version=2", "- iq/usync/query/lid"}},
 			}},
-		// GetProfilePictureInfo also sends a token for the account's own picture, which WhatsApp then doesn't answer.
-		{"read a preview", "w:profile:picture get", w.do(&account.ReadPicture{Of: friend}), picture(true), nil},
-		{"read a picture", "w:profile:picture get", w.do(&account.ReadPicture{Of: friend, Full: true}), picture(false), nil},
-		{"block", "blocklist set", w.do(&account.Block{Who: friend}), block(w.pn, events.BlocklistChangeActionBlock), nil},
-		{"block a hidden number", "blocklist set", w.do(&account.Block{Who: hidden.String()}), block(hidden, events.BlocklistChangeActionBlock),
+		// GetProfilePictureInfo also sends a token for the account's own picture, and WhatsApp then doesn't respond.
+		{"read a preview", "w:profile:picture get", fx.do(&account.ReadPicture{Of: friend}), picture(true), nil},
+		{"read a picture", "w:profile:picture get", fx.do(&account.ReadPicture{Of: friend, Full: true}), picture(false), nil},
+		{"block", "blocklist set", fx.do(&account.Block{Who: friend}), block(fx.pn, events.BlocklistChangeActionBlock), nil},
+		{"block a hidden number", "blocklist set", fx.do(&account.Block{Who: hidden.String()}), block(hidden, events.BlocklistChangeActionBlock),
 			[]difference{{"A block names the person by one identifier beside the LID, and this one stands for an unknown number.",
 				[]string{"+ iq/item unknown_identifier=true"}}}},
 		// GetBlocklist drops the phone numbers.
-		{"read the blocklist", "blocklist get", w.do(new(account.ListBlocked)), func() { _, _ = wa.GetBlocklist(ctx) }, nil},
-		{"unblock", "blocklist set", w.do(&account.Block{Who: friend, End: true}), block(w.pn, events.BlocklistChangeActionUnblock), nil},
+		{"read the blocklist", "blocklist get", fx.do(new(account.ListBlocked)), func() { _, _ = wa.GetBlocklist(ctx) }, nil},
+		{"unblock", "blocklist set", fx.do(&account.Block{Who: friend, End: true}), block(fx.pn, events.BlocklistChangeActionUnblock), nil},
 	}
 }
 
-func (w *stanzaWorld) groupSettingCases() []stanzaCase {
-	ctx, wa := w.ctx, w.wa
+func (fx *stanzaFixture) groupSettingCases() []stanzaCase {
+	ctx, wa := fx.ctx, fx.wa
 	type settings = account.GroupSettings
 	set := func(name string, to settings, theirs func() error) stanzaCase {
-		return stanzaCase{name, "w:g2 set", w.do(&account.ChangeGroup{ID: w.id, GroupSettings: to}), func() { _ = theirs() }, nil}
+		return stanzaCase{name, "w:g2 set", fx.do(&account.ChangeGroup{ID: fx.id, GroupSettings: to}), func() { _ = theirs() }, nil}
 	}
 	describe := func(name, text string, hasPrevious bool) stanzaCase {
 		return set(name, settings{Description: &text}, func() error {
 			if hasPrevious {
-				return wa.SetGroupTopic(ctx, w.jid, wa.GenerateMessageID(), "", text)
+				return wa.SetGroupTopic(ctx, fx.jid, wa.GenerateMessageID(), "", text)
 			}
-			w.change(w.id, server.GroupChange{Description: new("")}) // whatsmeow looks up the previous one
-			return wa.SetGroupTopic(ctx, w.jid, "", "", text)
+			fx.changeGroup(fx.id, server.GroupChange{Description: new("")}) // whatsmeow looks up the previous one
+			return wa.SetGroupTopic(ctx, fx.jid, "", "", text)
 		})
 	}
-	file := fileOf("image", picture(w.t))
-	square, err := w.s.media.GroupPicture(ctx, file)
+	file := fileOf("image", grayPNG(fx.t))
+	square, err := fx.s.media.GroupPicture(ctx, file)
 	if err != nil {
-		w.t.Fatal(err)
+		fx.t.Fatal(err)
 	}
 	cases := []stanzaCase{
-		set("set the subject", settings{Subject: new("Team")}, func() error { return wa.SetGroupName(ctx, w.jid, "Team") }),
+		set("set the subject", settings{Subject: new("Team")}, func() error { return wa.SetGroupName(ctx, fx.jid, "Team") }),
 		describe("add a description", "first", false),
 		describe("replace the description", "second", true),
 		describe("delete the description", "", true),
-		{"set the picture", "w:profile:picture set", w.do(&account.SetPicture{ID: w.id, File: file}),
-			func() { _, _ = wa.SetGroupPhoto(ctx, w.jid, square) }, nil},
-		{"remove the picture", "w:profile:picture set", w.do(&account.SetPicture{ID: w.id}),
-			func() { _, _ = wa.SetGroupPhoto(ctx, w.jid, nil) }, nil},
+		{"set the picture", "w:profile:picture set", fx.do(&account.SetPicture{ID: fx.id, File: file}),
+			func() { _, _ = wa.SetGroupPhoto(ctx, fx.jid, square) }, nil},
+		{"remove the picture", "w:profile:picture set", fx.do(&account.SetPicture{ID: fx.id}),
+			func() { _, _ = wa.SetGroupPhoto(ctx, fx.jid, nil) }, nil},
 	}
 	for _, on := range []bool{true, false} {
 		state, mode, seconds := "off", types.GroupMemberAddModeAdmin, 0
@@ -165,45 +167,45 @@ func (w *stanzaWorld) groupSettingCases() []stanzaCase {
 			state, mode, seconds = "on", types.GroupMemberAddModeAllMember, 86400
 		}
 		cases = append(cases,
-			set("announce "+state, settings{Announce: &on}, func() error { return wa.SetGroupAnnounce(ctx, w.jid, on) }),
-			set("locked "+state, settings{Locked: &on}, func() error { return wa.SetGroupLocked(ctx, w.jid, on) }),
-			set("approval "+state, settings{JoinApproval: &on}, func() error { return wa.SetGroupJoinApprovalMode(ctx, w.jid, on) }),
-			set("members add "+state, settings{MembersAdd: &on}, func() error { return wa.SetGroupMemberAddMode(ctx, w.jid, mode) }),
+			set("announce "+state, settings{Announce: &on}, func() error { return wa.SetGroupAnnounce(ctx, fx.jid, on) }),
+			set("locked "+state, settings{Locked: &on}, func() error { return wa.SetGroupLocked(ctx, fx.jid, on) }),
+			set("approval "+state, settings{JoinApproval: &on}, func() error { return wa.SetGroupJoinApprovalMode(ctx, fx.jid, on) }),
+			set("members add "+state, settings{MembersAdd: &on}, func() error { return wa.SetGroupMemberAddMode(ctx, fx.jid, mode) }),
 			set("timer "+state, settings{Disappearing: &seconds}, func() error {
-				return wa.SetDisappearingTimer(ctx, w.jid, time.Duration(seconds)*time.Second, time.Time{})
+				return wa.SetDisappearingTimer(ctx, fx.jid, time.Duration(seconds)*time.Second, time.Time{})
 			}))
 	}
 	return cases
 }
 
-func (w *stanzaWorld) groupReadCases() []stanzaCase {
-	ctx, wa, code, other := w.ctx, w.wa, w.group(w.id).Invite, w.mineAndFriend()
-	info := func() { _, _ = wa.GetGroupInfo(ctx, w.jid) }
+func (fx *stanzaFixture) groupReadCases() []stanzaCase {
+	ctx, wa, code, other := fx.ctx, fx.wa, fx.group(fx.id).Invite, fx.addOwnGroup()
+	info := func() { _, _ = wa.GetGroupInfo(ctx, fx.jid) }
 	return []stanzaCase{
 		// Groups from all queries are read by one parser, which needs the node: whatsmeow exposes no parser for the batch query.
-		{"read a group", "w:g2 get", func() error { _, err := w.s.groups.ReadGroup(ctx, w.id); return err }, info, nil},
-		{"preview a link", "w:g2 get", func() error { _, err := w.s.groups.PreviewGroup(ctx, code); return err },
+		{"read a group", "w:g2 get", func() error { _, err := fx.s.groups.ReadGroup(ctx, fx.id); return err }, info, nil},
+		{"preview a link", "w:g2 get", func() error { _, err := fx.s.groups.PreviewGroup(ctx, code); return err },
 			func() { _, _ = wa.GetGroupInfoFromLink(ctx, code) }, nil},
 		// GetGroupRequestParticipants drops the phone numbers.
-		{"list join requests", "w:g2 get", func() error { _, err := w.s.groups.ListRequests(ctx, w.id); return err },
-			func() { _, _ = wa.GetGroupRequestParticipants(ctx, w.jid) }, nil},
-		{"list groups", "w:g2 get", func() error { _, err := w.s.groups.List(ctx); return err },
+		{"list join requests", "w:g2 get", func() error { _, err := fx.s.groups.ListRequests(ctx, fx.id); return err },
+			func() { _, _ = wa.GetGroupRequestParticipants(ctx, fx.jid) }, nil},
+		{"list groups", "w:g2 get", func() error { _, err := fx.s.groups.List(ctx); return err },
 			func() { _, _ = wa.GetJoinedGroups(ctx) },
-			[]difference{{"WhatsApp truncates a large answer with members, and whatsmeow then caches groups as empty.",
+			[]difference{{"WhatsApp truncates a large response with members, and whatsmeow then caches groups as empty.",
 				[]string{"- iq/participating/participants"}}}},
-		{"read several groups", "w:g2 get", func() error { _, err := w.s.groups.Describe(ctx, []string{w.id, other}); return err }, info,
+		{"read several groups", "w:g2 get", func() error { _, err := fx.s.groups.Describe(ctx, []string{fx.id, other}); return err }, info,
 			[]difference{{"whatsmeow has no batch query, and one query for each of hundreds of groups would hit WhatsApp's rate limit.", []string{
-				"+ iq to=g.us", "- iq to=" + w.id, "- iq/query request=interactive",
-				"+ iq/query/group", "+ iq/query/group jid=" + w.id, "+ iq/query/group", "+ iq/query/group jid=" + other}}}},
+				"+ iq to=g.us", "- iq to=" + fx.id, "- iq/query request=interactive",
+				"+ iq/query/group", "+ iq/query/group jid=" + fx.id, "+ iq/query/group", "+ iq/query/group jid=" + other}}}},
 	}
 }
 
-func (w *stanzaWorld) memberCases() []stanzaCase {
-	ctx, wa, people := w.ctx, w.wa, []types.JID{w.lid}
+func (fx *stanzaFixture) memberCases() []stanzaCase {
+	ctx, wa, people := fx.ctx, fx.wa, []types.JID{fx.lid}
 	key := difference{"With a key, a repeated request returns the same group. Baileys sends one.", []string{"+ iq/create key=MESSAGE_ID"}}
 	create := func(name string, ours account.GroupSettings, theirs whatsmeow.ReqCreateGroup, allowed ...difference) stanzaCase {
 		ours.Subject, theirs.Name, theirs.Participants = &name, name, people
-		return stanzaCase{name, "w:g2 set", w.do(&account.CreateGroup{Key: name, GroupSettings: ours, People: []string{friend}}),
+		return stanzaCase{name, "w:g2 set", fx.do(&account.CreateGroup{Key: name, GroupSettings: ours, People: []string{friend}}),
 			func() { _, _ = wa.CreateGroup(ctx, theirs) }, allowed}
 	}
 	restricted := whatsmeow.ReqCreateGroup{MemberAddMode: types.GroupMemberAddModeAdmin}
@@ -220,35 +222,35 @@ func (w *stanzaWorld) memberCases() []stanzaCase {
 	}
 	for _, action := range []string{"promote", "demote", "remove", "add"} {
 		cases = append(cases, stanzaCase{action + " a member", "w:g2 set",
-			w.do(&account.ChangeMembers{Key: action, ID: w.id, Action: action, People: []string{friend}}),
-			func() { _, _ = wa.UpdateGroupParticipants(ctx, w.jid, people, whatsmeow.ParticipantChange(action)) }, nil})
+			fx.do(&account.ChangeMembers{Key: action, ID: fx.id, Action: action, People: []string{friend}}),
+			func() { _, _ = wa.UpdateGroupParticipants(ctx, fx.jid, people, whatsmeow.ParticipantChange(action)) }, nil})
 	}
 	for _, action := range []whatsmeow.ParticipantRequestChange{"approve", "reject"} {
 		cases = append(cases, stanzaCase{string(action) + " a join request", "w:g2 set",
-			w.do(&account.DecideRequests{ID: w.id, People: []string{friend}, Approve: action == "approve"}),
-			func() { _, _ = wa.UpdateGroupRequestParticipants(ctx, w.jid, people, action) }, nil})
+			fx.do(&account.DecideRequests{ID: fx.id, People: []string{friend}, Approve: action == "approve"}),
+			func() { _, _ = wa.UpdateGroupRequestParticipants(ctx, fx.jid, people, action) }, nil})
 	}
-	code := w.group(w.mineAndFriend()).Invite
+	code := fx.group(fx.addOwnGroup()).Invite
 	return append(cases,
-		stanzaCase{"renew the link", "w:g2 set", w.do(&account.RenewLink{ID: w.id}),
-			func() { _, _ = wa.GetGroupInviteLink(ctx, w.jid, true) }, nil},
+		stanzaCase{"renew the link", "w:g2 set", fx.do(&account.RenewLink{ID: fx.id}),
+			func() { _, _ = wa.GetGroupInviteLink(ctx, fx.jid, true) }, nil},
 		// JoinGroupWithLink doesn't say whether the account has joined or waits for approval.
-		stanzaCase{"join", "w:g2 set", w.do(&account.JoinGroup{Code: code}), func() { _, _ = wa.JoinGroupWithLink(ctx, code) }, nil},
+		stanzaCase{"join", "w:g2 set", fx.do(&account.JoinGroup{Code: code}), func() { _, _ = wa.JoinGroupWithLink(ctx, code) }, nil},
 		// LeaveGroup ignores an error inside the result.
-		stanzaCase{"leave", "w:g2 set", w.do(&account.LeaveGroup{ID: w.id}), func() { _ = wa.LeaveGroup(ctx, w.jid) }, nil},
+		stanzaCase{"leave", "w:g2 set", fx.do(&account.LeaveGroup{ID: fx.id}), func() { _ = wa.LeaveGroup(ctx, fx.jid) }, nil},
 	)
 }
 
 // chatLimitCases compares with SendMexIQ, called with the IDs and variables of other clients, because whatsmeow has no public function
 // for these queries.
-func (w *stanzaWorld) chatLimitCases() []stanzaCase {
+func (fx *stanzaFixture) chatLimitCases() []stanzaCase {
 	mex := func(id, variables string) func() {
 		//lint:ignore SA1019 see above
-		return func() { _, _ = w.wa.DangerousInternals().SendMexIQ(w.ctx, id, json.RawMessage(variables)) }
+		return func() { _, _ = fx.wa.DangerousInternals().SendMexIQ(fx.ctx, id, json.RawMessage(variables)) }
 	}
-	lock := func() error { _, err := chatlimit.QueryLock(w.ctx, w.s.conn.QueryMex); return err }
-	quota := func() error { _, err := chatlimit.QueryQuota(w.ctx, w.s.conn.QueryMex); return err }
-	fallback := func() error { w.fault(fault.Fault{Kind: fault.Retired, Tag: server.QueryQuota}); return quota() }
+	lock := func() error { _, err := chatlimit.QueryLock(fx.ctx, fx.s.conn.QueryMex); return err }
+	quota := func() error { _, err := chatlimit.QueryQuota(fx.ctx, fx.s.conn.QueryMex); return err }
+	fallback := func() error { fx.setFault(fault.Fault{Kind: fault.Retired, Tag: server.QueryQuota}); return quota() }
 	return []stanzaCase{
 		{"read the lock on new chats", "w:mex get", lock, mex("23983697327930364", `{}`), nil},
 		{"read the quota as WhatsApp Web does", "w:mex get", quota,
@@ -258,30 +260,30 @@ func (w *stanzaWorld) chatLimitCases() []stanzaCase {
 	}
 }
 
-func (w *stanzaWorld) accountCases() []stanzaCase {
-	ctx, wa := w.ctx, w.wa
-	w.rename(w.s, "Tienda")
+func (fx *stanzaFixture) accountCases() []stanzaCase {
+	ctx, wa := fx.ctx, fx.wa
+	fx.rename(fx.s, "Tienda")
 	apply := func(set account.Settings) func() error {
 		return func() error {
-			w.m.mu.Lock()
-			w.m.set = set
-			w.m.mu.Unlock()
-			return w.s.ReadSettings(ctx)
+			fx.m.mu.Lock()
+			fx.m.settings = set
+			fx.m.mu.Unlock()
+			return fx.s.ReadSettings(ctx)
 		}
 	}
 	show := func(state types.Presence) func() { return func() { _ = wa.SendPresence(ctx, state) } }
-	subscribe := func() { _ = wa.SubscribePresence(ctx, w.pn) }
-	w.fault(fault.Fault{Kind: fault.IQ, XMLNS: "md", Code: 500}) // the device stays linked for the second attempt
+	subscribe := func() { _ = wa.SubscribePresence(ctx, fx.pn) }
+	fx.setFault(fault.Fault{Kind: fault.IQ, XMLNS: "md", Code: 500}) // the device stays linked for the second attempt
 	return []stanzaCase{
 		// SendPresence reads the account's name while another goroutine may write it.
 		{"report a session when going online", "ib", apply(account.Settings{Online: true}), show(types.PresenceAvailable), nil},
 		{"go online", "presence", apply(account.Settings{Online: true}), show(types.PresenceAvailable), nil},
 		{"go offline", "presence", apply(account.Settings{}), show(types.PresenceUnavailable), nil},
-		{"subscribe", "presence to", apply(account.Settings{Online: true, Watched: w.pn.String()}), subscribe, nil},
+		{"subscribe", "presence to", apply(account.Settings{Online: true, Watched: fx.pn.String()}), subscribe, nil},
 		{"unsubscribe", "presence to", apply(account.Settings{Online: true}), subscribe,
 			[]difference{{"whatsmeow can only subscribe. Ending a subscription needs no permission from the person.", []string{
-				"+ presence type=unsubscribe", "- presence type=subscribe", "- presence/tctoken", "- presence/tctoken: " + fingerprint(w.token)}}}},
+				"+ presence type=unsubscribe", "- presence type=subscribe", "- presence/tctoken", "- presence/tctoken: " + fingerprint(fx.token)}}}},
 		// Logout also closes the connection and deletes the device, which the session must do itself.
-		{"unlink", "md set", func() error { _ = w.s.operator.unlink(ctx); return nil }, func() { _ = wa.Logout(ctx) }, nil},
+		{"unlink", "md set", func() error { _ = fx.s.operator.unlink(ctx); return nil }, func() { _ = wa.Logout(ctx) }, nil},
 	}
 }

@@ -11,20 +11,20 @@ import (
 	"session-manager/node/session/webversion"
 )
 
-// stateTracker guards a session's state machine, and tells the store, the connection and subscribers about each change.
+// stateTracker guards a session's state machine, and reports each change to the store, the connection and subscribers.
 type stateTracker struct {
 	conn       *conn.Conn
 	store      StateStore
 	events     EventStore
 	versions   *webversion.Keeper
-	proceed    chan struct{}  // capacity 1: the machine ends what the run loop waits for
-	publishing sync.WaitGroup // the goroutine of publishStates
+	proceed    chan struct{}  // capacity 1; signals the run loop to stop waiting
+	publishing sync.WaitGroup // tracks the publishStates goroutine
 
 	mu          sync.Mutex // guards the fields below; acquired before conn's lock
 	machine     lifecycle.Machine
 	changed     chan struct{}
 	publisher   statusPublisher
-	bannedUntil time.Time // zero if WhatsApp has not said
+	bannedUntil time.Time // end of a temporary ban; zero if WhatsApp gave none
 }
 
 func newStateTracker(c *conn.Conn, store StateStore, events EventStore, versions *webversion.Keeper, m lifecycle.Machine) *stateTracker {
@@ -34,14 +34,14 @@ func newStateTracker(c *conn.Conn, store StateStore, events EventStore, versions
 	}
 }
 
-// Snapshot returns the session's present state for a caller, who counts as having seen it.
+// Snapshot returns the session's current state, and marks it as seen by a caller.
 func (t *stateTracker) Snapshot() account.Snapshot {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return t.machine.Report()
 }
 
-// peek returns the snapshot for internal use. It doesn't count as seen by a caller.
+// peek is like Snapshot, but doesn't mark the state as seen.
 func (t *stateTracker) peek() account.Snapshot {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -62,7 +62,7 @@ func (t *stateTracker) Changed() <-chan struct{} {
 	return t.changed
 }
 
-// step passes an event to the machine, and returns the effects to carry out.
+// step passes an event to the state machine, and returns the effects to execute.
 func (t *stateTracker) step(event lifecycle.Event) []lifecycle.Effect {
 	return t.stepAt(time.Now(), event)
 }
@@ -77,7 +77,7 @@ func (t *stateTracker) stepAt(now time.Time, event lifecycle.Event) []lifecycle.
 	if after.QR != "" && after.QR != before.QR {
 		t.events.Announce(account.EventQR, payload.QR(after.QR, after.QRExpires))
 	}
-	switch e := event.(type) { // in any state: subscribers may have no other way to learn of it
+	switch e := event.(type) { // in any state, because subscribers may have no other way to find out
 	case lifecycle.PasskeyAsked:
 		t.events.Announce(account.EventPasskey, payload.Passkey(account.StageChallenge, e.Request, ""))
 	case lifecycle.PasskeyTaken:
@@ -123,15 +123,15 @@ func (t *stateTracker) stepLocked(now time.Time, event lifecycle.Event) (before,
 	return before, after, effects
 }
 
-// logState logs a change of state. It skips a refused version, which is logged once for the node (webversion).
-func (t *stateTracker) logState(now account.Snapshot) {
-	if now.LastError.Code == lifecycle.CodeOutdated {
+// logState logs a state change. It skips a rejected version, which package webversion logs once for the node.
+func (t *stateTracker) logState(snapshot account.Snapshot) {
+	if snapshot.LastError.Code == lifecycle.CodeOutdated {
 		return
 	}
-	attributes := []any{"state", string(now.State), "attempts", now.Attempts, "err", now.LastError.Message}
-	if now.LastError.Code != "" {
-		worth, skipped := t.conn.LogLimiter.Worth(string(now.State)+" "+now.LastError.Message, time.Now())
-		if !worth {
+	attributes := []any{"state", string(snapshot.State), "attempts", snapshot.Attempts, "err", snapshot.LastError.Message}
+	if snapshot.LastError.Code != "" {
+		allowed, skipped := t.conn.LogLimiter.Worth(string(snapshot.State)+" "+snapshot.LastError.Message, time.Now())
+		if !allowed {
 			return
 		}
 		if skipped > 0 {
@@ -141,7 +141,7 @@ func (t *stateTracker) logState(now account.Snapshot) {
 	t.conn.Log.Info("session", attributes...)
 }
 
-// countOutdated updates the engine's count of accounts that wait for another version.
+// countOutdated updates the engine's count of accounts that are waiting for a newer version.
 func (t *stateTracker) countOutdated(before, after account.Snapshot) {
 	was, is := before.LastError.Code == lifecycle.CodeOutdated, after.LastError.Code == lifecycle.CodeOutdated
 	switch {
@@ -153,21 +153,21 @@ func (t *stateTracker) countOutdated(before, after account.Snapshot) {
 }
 
 // peekPaired is like peek, and also reports whether the account has credentials.
-func (t *stateTracker) peekPaired() (now account.Snapshot, paired bool) {
+func (t *stateTracker) peekPaired() (snapshot account.Snapshot, paired bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return t.machine.Snapshot(), t.machine.Paired()
 }
 
-// peekInterrupted is like peek, and also reports whether a pairing was cut off.
-func (t *stateTracker) peekInterrupted() (now account.Snapshot, interrupted bool) {
+// peekInterrupted is like peek, and also reports whether a pairing was interrupted.
+func (t *stateTracker) peekInterrupted() (snapshot account.Snapshot, interrupted bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return t.machine.Snapshot(), t.machine.Interrupted()
 }
 
-// steady reports whether the connection has lasted long enough to reset the failure counters.
-func (t *stateTracker) steady() bool {
+// isStable reports whether the connection has lasted long enough to reset the failure counters.
+func (t *stateTracker) isStable() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return t.machine.Steady(time.Now())

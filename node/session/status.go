@@ -11,18 +11,19 @@ import (
 	"session-manager/node/session/internal/lifecycle"
 )
 
-// publishRetry is the pause before another attempt to store a session.status.
+// publishRetry is the delay before retrying to store a session.status event.
 const publishRetry = time.Second
 
 // statusPublisher tracks the session.status events of a session. stateTracker.mu guards it.
 type statusPublisher struct {
-	last    account.State // in the last event; "": there was none
+	last    account.State // state in the last event; empty if there was none
 	loaded  bool          // last has been read from the store
 	running bool          // publishStates is running
 	closed  bool          // no more events are published
 }
 
-// startPublishing records the state in the last session.status of any owner. Only the first call counts, and returns true.
+// startPublishing records the state in the last session.status event of any owner. Only the first call has an effect
+// and returns true.
 func (t *stateTracker) startPublishing(last account.State) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -33,38 +34,39 @@ func (t *stateTracker) startPublishing(last account.State) bool {
 	return true
 }
 
-// publishLocked starts publishStates if a session.status is due, or may be due later. Thousands of sessions stay READY,
-// so none has a goroutine for this all the time.
-func (t *stateTracker) publishLocked(at time.Time, now account.Snapshot) {
+// publishLocked starts publishStates if a session.status event is due, now or later. The goroutine doesn't run
+// permanently, because thousands of sessions stay READY.
+func (t *stateTracker) publishLocked(at time.Time, snapshot account.Snapshot) {
 	if !t.publisher.loaded || t.publisher.running || t.publisher.closed {
 		return
 	}
-	if due, again := lifecycle.Notice(at, now, t.publisher.last); due || again > 0 {
+	if due, delay := lifecycle.Notice(at, snapshot, t.publisher.last); due || delay > 0 {
 		t.publisher.running = true
 		t.publishing.Go(t.publishStates)
 	}
 }
 
-// publishStates stores a session.status for each state that is due, and returns when time alone makes no other one due.
+// publishStates stores a session.status event for each state that is due. It returns when no further event can become
+// due without a state change.
 func (t *stateTracker) publishStates() {
 	pprof.SetGoroutineLabels(t.conn.Labels)
 	for {
 		t.mu.Lock()
-		at, now, changed, told := time.Now(), t.machine.Snapshot(), t.changed, t.publisher.last
-		due, again := lifecycle.Notice(at, now, told)
-		if t.publisher.closed || t.conn.Context().Err() != nil || !due && again == 0 {
+		at, snapshot, changed, last := time.Now(), t.machine.Snapshot(), t.changed, t.publisher.last
+		due, delay := lifecycle.Notice(at, snapshot, last)
+		if t.publisher.closed || t.conn.Context().Err() != nil || !due && delay == 0 {
 			t.publisher.running = false
 			t.mu.Unlock()
 			return
 		}
 		t.mu.Unlock()
 		if due {
-			if t.publishState(at, now, told) {
+			if t.publishState(at, snapshot, last) {
 				continue
 			}
-			again = publishRetry
+			delay = publishRetry
 		}
-		timer := time.NewTimer(again)
+		timer := time.NewTimer(delay)
 		select {
 		case <-timer.C:
 		case <-changed:
@@ -74,18 +76,19 @@ func (t *stateTracker) publishStates() {
 	}
 }
 
-// publishState stores the event of one state, after a session.restriction if WhatsApp has banned or locked the account.
-// It returns false if the store failed, which the store has logged.
-func (t *stateTracker) publishState(at time.Time, now account.Snapshot, previous account.State) bool {
-	if now.State == account.DisconnectedBanned && t.events.Put(t.conn.Context(), account.EventRestriction, at, t.restriction(now)) != nil {
+// publishState stores the event for one state, preceded by a session.restriction event if WhatsApp has banned or locked
+// the account. It returns false if the store failed; the store logs the error.
+func (t *stateTracker) publishState(at time.Time, snapshot account.Snapshot, previous account.State) bool {
+	if snapshot.State == account.DisconnectedBanned &&
+		t.events.Put(t.conn.Context(), account.EventRestriction, at, t.restriction(snapshot)) != nil {
 		return false
 	}
-	if t.events.Put(t.conn.Context(), account.EventStatus, at, payload.Status(now, previous)) != nil {
+	if t.events.Put(t.conn.Context(), account.EventStatus, at, payload.Status(snapshot, previous)) != nil {
 		return false // the retry repeats the restriction
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.publisher.last = now.State
+	t.publisher.last = snapshot.State
 	return true
 }
 
@@ -102,8 +105,8 @@ func (t *stateTracker) stopPublishing() {
 // codeBanned is WhatsApp's code for a temporary ban.
 const codeBanned = 402
 
-// banned records the end of a temporary ban.
-func (t *stateTracker) banned(e *events.TemporaryBan) {
+// recordBan records when a temporary ban ends.
+func (t *stateTracker) recordBan(e *events.TemporaryBan) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.bannedUntil = time.Time{}
@@ -113,15 +116,15 @@ func (t *stateTracker) banned(e *events.TemporaryBan) {
 }
 
 // restriction returns the payload of session.restriction for a banned or locked account.
-func (t *stateTracker) restriction(now account.Snapshot) []byte {
-	switch now.Restriction.Code {
+func (t *stateTracker) restriction(snapshot account.Snapshot) []byte {
+	switch snapshot.Restriction.Code {
 	case 0:
 		t.mu.Lock()
 		until := t.bannedUntil
 		t.mu.Unlock()
-		return payload.Restriction("banned", true, codeBanned, now.LastError.Message, until)
+		return payload.Restriction("banned", true, codeBanned, snapshot.LastError.Message, until)
 	case int(events.ConnectFailureMainDeviceGone):
-		return payload.Restriction("locked", true, now.Restriction.Code, now.Restriction.Reason, time.Time{})
+		return payload.Restriction("locked", true, snapshot.Restriction.Code, snapshot.Restriction.Reason, time.Time{})
 	}
-	return payload.Restriction("banned", true, now.Restriction.Code, now.Restriction.Reason, time.Time{})
+	return payload.Restriction("banned", true, snapshot.Restriction.Code, snapshot.Restriction.Reason, time.Time{})
 }

@@ -16,27 +16,27 @@ import (
 	"session-manager/node/session/internal/media"
 )
 
-// An upload can be read, and sent as any type that its content allows.
+// An upload can be downloaded, and sent as any type that its content allows.
 func TestUploadsAreSentByID(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	m := newMemory(t)
-	s := w.pair(m)
-	data := picture(t)
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
+	data := grayPNG(t)
 	sum := sha256.Sum256(data)
 	up := account.Upload{ID: cloudapi.NewUpload(51).String(), File: *fileOf("", data)}
 	if err := s.Do(context.Background(), &up); err != nil {
 		t.Fatal(err)
 	}
-	f, ok, err := m.File(context.Background(), up.ID)
+	f, ok, err := acct.File(context.Background(), up.ID)
 	if err != nil || !ok {
 		t.Fatalf("%v, %v", ok, err)
 	}
-	about, err := media.Describe(f.Message)
-	if err != nil || about.Mimetype != "image/png" || about.Size != int64(len(data)) || about.SHA256 != hex.EncodeToString(sum[:]) {
-		t.Errorf("%+v, %v", about, err)
+	info, err := media.Describe(f.Message)
+	if err != nil || info.Mimetype != "image/png" || info.Size != int64(len(data)) || info.SHA256 != hex.EncodeToString(sum[:]) {
+		t.Errorf("%+v, %v", info, err)
 	}
-	file, err := w.engine.Fetch(context.Background(), 51, account.Settings{}, f.Message)
+	file, err := fx.engine.Fetch(context.Background(), 51, account.Settings{}, f.Message)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -46,8 +46,8 @@ func TestUploadsAreSentByID(t *testing.T) {
 	}
 	for _, kind := range []string{"image", "document"} {
 		file := account.File{Type: kind, MediaID: up.ID, Filename: "a.png"}
-		got := w.shown(friend, w.kind(s, kind, account.Message{To: friend, Text: "look", File: &file}))
-		if got.Type != kind || got.Caption != "look" || got.File == nil || got.File.Problem != "" || got.File.SHA256 != about.SHA256 ||
+		got := fx.waitShown(friend, fx.mustSend(s, kind, account.Message{To: friend, Text: "look", File: &file}))
+		if got.Type != kind || got.Caption != "look" || got.File == nil || got.File.Problem != "" || got.File.SHA256 != info.SHA256 ||
 			kind == "document" && got.File.Filename != "a.png" {
 			t.Errorf("%s: %+v, %+v", kind, got, got.File)
 		}
@@ -62,23 +62,23 @@ func TestUploadsAreSentByID(t *testing.T) {
 	}
 }
 
-// A file that came in is sent by the number of its event, as another type too.
+// A received file can be sent by its event's sequence number, including as another type.
 func TestReceivedFilesAreSentByID(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	m := newMemory(t)
-	s := w.pair(m)
-	before := m.events()
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
+	before := acct.eventCount()
 	voice := samples.OggOpus(100, 312)
-	if _, err := w.emu.Write(friend, phone.Writing{To: mine, Type: "voice", File: &phone.Attachment{Data: voice}}); err != nil {
+	if _, err := fx.emu.Write(friend, phone.Writing{To: mine, Type: "voice", File: &phone.Attachment{Data: voice}}); err != nil {
 		t.Fatal(err)
 	}
-	w.happened(m, before, account.EventMessage)
-	m.mu.Lock()
-	id := cloudapi.MediaID{Cliente: 51, Number: m.log[len(m.log)-1].Sequence}
-	m.mu.Unlock()
+	fx.waitEvent(acct, before, account.EventMessage)
+	acct.mu.Lock()
+	id := cloudapi.MediaID{Cliente: 51, Number: acct.log[len(acct.log)-1].Sequence}
+	acct.mu.Unlock()
 	for _, kind := range []string{"voice", "audio"} {
-		got := w.shown(friend, w.kind(s, kind, account.Message{To: friend, File: &account.File{Type: kind, MediaID: id.String()}}))
+		got := fx.waitShown(friend, fx.mustSend(s, kind, account.Message{To: friend, File: &account.File{Type: kind, MediaID: id.String()}}))
 		sum := sha256.Sum256(voice)
 		if got.Type != kind || got.File == nil || got.File.Problem != "" || got.File.SHA256 != hex.EncodeToString(sum[:]) {
 			t.Errorf("%s: %+v, %+v", kind, got, got.File)

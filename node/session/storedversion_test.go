@@ -33,35 +33,37 @@ func (s *versionStore) PutWebVersion(_ context.Context, version string) error {
 	return nil
 }
 
-// A node that can't read WhatsApp's page logs in with the version that worked before, although the built-in one is refused.
+// A node that can't read the WhatsApp Web page logs in with the last version that worked, even if the built-in one is
+// rejected.
 func TestRestartedNodeLogsInWithTheStoredVersion(t *testing.T) {
 	t.Parallel()
-	w, m, store := newWorld(t), newMemory(t), new(versionStore)
+	fx, acct, store := newFixture(t), newFakeAccount(t), new(versionStore)
 	restart := func(endpoint string) {
-		key := w.emu.RootKey()
+		key := fx.emu.RootKey()
 		engine, err := NewEngine(Config{Endpoint: endpoint, RootKey: key[:], Versions: store,
 			Timing: ownership.DefaultTiming(), Log: slog.New(slog.DiscardHandler), Registerer: prometheus.NewRegistry()})
 		if err != nil {
 			t.Fatal(err)
 		}
 		t.Cleanup(engine.Close)
-		w.engine = engine
+		fx.engine = engine
 	}
-	restart(w.emu.About().Endpoint)
-	s := w.pair(m)
-	w.eventually("the stored version", func() bool { return store.version.Load() == s.usedVersion().String() })
+	restart(fx.emu.About().Endpoint)
+	s := fx.pair(acct)
+	fx.eventually("the stored version", func() bool { return store.version.Load() == s.usedVersion().String() })
 	stopNow(t, s)
 
-	proxy := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: w.emu.Addr()})
+	proxy := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: fx.emu.Addr()})
 	proxy.ErrorLog = log.New(io.Discard, "", 0)
 	routes := http.NewServeMux()
 	routes.Handle("/ws/", proxy)
 	withoutPage := httptest.NewServer(routes)
 	t.Cleanup(withoutPage.Close)
-	w.fault(fault.Fault{Kind: fault.Outdated})
+	fx.setFault(fault.Fault{Kind: fault.Outdated})
 	restart("ws" + strings.TrimPrefix(withoutPage.URL, "http") + "/ws/chat")
-	s = w.start(m)
-	w.eventually("a login or a refusal", func() bool { now := s.state.peek(); return now.State == account.Ready || now.LastError.Code != "" })
+	s = fx.start(acct)
+	fx.eventually("a login or a rejection",
+		func() bool { now := s.state.peek(); return now.State == account.Ready || now.LastError.Code != "" })
 	if now := s.state.peek(); now.State != account.Ready {
 		t.Errorf("%s: %s", now.State, now.LastError.Message)
 	}

@@ -34,45 +34,45 @@ import (
 // tenant is an account that shares its engine and its database with other accounts.
 type tenant struct {
 	*Session
-	w       *world
+	w       *fixture
 	db      *store.Store
 	stored  *store.Account
 	cliente ownership.Cliente
 }
 
 // twoTenants links the phones of mine and friend as two accounts of one node.
-func (w *world) twoTenants() (ours, theirs tenant) {
-	w.t.Helper()
-	db, err := store.Open(w.t.Context(), store.Config{
-		URL: "sqlite:" + filepath.Join(w.t.TempDir(), "store.db"), Process: ownership.Process{Node: "n1", Incarnation: "1"},
+func (fx *fixture) twoTenants() (ours, theirs tenant) {
+	fx.t.Helper()
+	db, err := store.Open(fx.t.Context(), store.Config{
+		URL: "sqlite:" + filepath.Join(fx.t.TempDir(), "store.db"), Process: ownership.Process{Node: "n1", Incarnation: "1"},
 		Log: slog.New(slog.DiscardHandler),
 	})
-	w.must(err)
-	w.t.Cleanup(func() { _ = db.Close() })
+	fx.must(err)
+	fx.t.Cleanup(func() { _ = db.Close() })
 	link := func(c ownership.Cliente, number string) tenant {
 		hold := newHold(c)
-		_, _, err := db.Fences.Raise(w.t.Context(), c, hold.Token(), nil)
-		w.must(err)
+		_, _, err := db.Fences.Raise(fx.t.Context(), c, hold.Token(), nil)
+		fx.must(err)
 		stored := db.Account(hold, nil)
-		s := w.engine.Start(hold, storeOf(joinParts(stored)))
-		w.t.Cleanup(func() {
+		s := fx.engine.Start(hold, storeOf(joinParts(stored)))
+		fx.t.Cleanup(func() {
 			s.Stop(ownership.ErrReleased)
 			<-s.Done()
 			hold.End(ownership.ErrReleased)
 			stored.Guard.Quiesce()
 		})
-		_, err = w.emu.Scan(w.t.Context(), addPhone(w.t, w, number), w.waitFor(s, account.QRRequired).QR)
-		w.must(err)
-		w.waitFor(s, account.Ready)
-		return tenant{s, w, db, stored, c}
+		_, err = fx.emu.Scan(fx.t.Context(), addPhone(fx.t, fx, number), fx.waitState(s, account.QRRequired).QR)
+		fx.must(err)
+		fx.waitState(s, account.Ready)
+		return tenant{s, fx, db, stored, c}
 	}
 	return link(51, mine), link(52, friend)
 }
 
-func (w *world) must(err error) {
-	w.t.Helper()
+func (fx *fixture) must(err error) {
+	fx.t.Helper()
 	if err != nil {
-		w.t.Fatal(err)
+		fx.t.Fatal(err)
 	}
 }
 
@@ -89,10 +89,10 @@ func (a tenant) do(c account.Command) string {
 // deliver sends a message to friend, and returns what that phone shows.
 func (a tenant) deliver(key string, m account.Message) phone.Content {
 	m.To = friend
-	return a.w.shown(friend, a.w.kind(a.Session, key, m)).Content
+	return a.w.waitShown(friend, a.w.mustSend(a.Session, key, m)).Content
 }
 
-// receive has a phone write to the account or to the group m.To, and returns the payload of the event.
+// receive makes a phone write to the account or to the group m.To, and returns the event's payload.
 func (a tenant) receive(from string, m phone.Writing) (id string, event map[string]any) {
 	m.To = cmp.Or(m.To, mine)
 	id, err := a.w.emu.Write(from, m)
@@ -107,7 +107,8 @@ func (a tenant) receive(from string, m phone.Writing) (id string, event map[stri
 	return id, event
 }
 
-// subject is a person whom a caller asks about. The person has sent the account a file without disclosing the number.
+// subject is a person that a caller asks about. The person has sent the account a file without disclosing a phone
+// number.
 type subject struct{ number, otherForm, lid, messageID string }
 
 // mask replaces the subject's identifiers in a text, so that the texts about two subjects can be compared.
@@ -116,17 +117,17 @@ func (p subject) mask(text string) string {
 		p.messageID, "MESSAGE").Replace(text)
 }
 
-// probes are the ways in which a caller can name a person. Each returns what the caller observes.
+// probes lists the ways in which a caller can refer to a person. Each returns what the caller observes.
 var probes = []struct {
 	name string
 	try  func(a tenant, p subject) any
 }{
 	{"check a number", func(a tenant, p subject) any { return a.do(&account.Check{Numbers: []string{p.number}}) }},
 	{"check a LID", func(a tenant, p subject) any { return a.do(&account.Check{Numbers: []string{p.lid}}) }},
-	{"send to a number", func(a tenant, p subject) any { return a.do(&account.SendMessage{Message: to(p.number, "hola")}) }},
-	{"send to the other form", func(a tenant, p subject) any { return a.do(&account.SendMessage{Message: to(p.otherForm, "hola")}) }},
+	{"send to a number", func(a tenant, p subject) any { return a.do(&account.SendMessage{Message: textTo(p.number, "hola")}) }},
+	{"send to the other form", func(a tenant, p subject) any { return a.do(&account.SendMessage{Message: textTo(p.otherForm, "hola")}) }},
 	{"send to a LID", func(a tenant, p subject) any { // the account's own phone gets a copy, which may name the number
-		id := a.w.kind(a.Session, p.lid, account.Message{To: p.lid, Text: "hola"})
+		id := a.w.mustSend(a.Session, p.lid, account.Message{To: p.lid, Text: "hola"})
 		var sent []phone.SentCopy
 		isCopy := func(c phone.SentCopy) bool { return c.ID == id }
 		a.w.eventually("the copy", func() bool { sent, _ = a.w.emu.Sent(mine); return slices.ContainsFunc(sent, isCopy) })
@@ -142,8 +143,8 @@ var probes = []struct {
 		return a.deliver(p.number, account.Message{Contacts: []account.Card{{Name: "Eva", Phone: p.otherForm}}}).Contacts
 	}},
 	{"name the sender of a quoted message", func(a tenant, p subject) any {
-		reply := account.Message{To: a.w.ofTwo(), Text: "sí", ReplyTo: &account.Reference{ID: "3EB0AA", Sender: p.number, Text: "?"}}
-		return a.w.shown(friend, a.w.kind(a.Session, p.number, reply)).ReplyTo
+		reply := account.Message{To: a.w.addFriendsGroup(), Text: "sí", ReplyTo: &account.Reference{ID: "3EB0AA", Sender: p.number, Text: "?"}}
+		return a.w.waitShown(friend, a.w.mustSend(a.Session, p.number, reply)).ReplyTo
 	}},
 	{"name the sender in a reaction", func(a tenant, p subject) any {
 		_, err := a.Send(a.w.t.Context(), account.Message{To: p.lid, Key: p.number,
@@ -178,7 +179,7 @@ var probes = []struct {
 		return a.recipients.PresenceAddress(a.w.t.Context(), client, types.NewJID(p.otherForm, types.DefaultUserServer))
 	}},
 	{"add to a group", func(a tenant, p subject) any {
-		add := account.ChangeMembers{Key: p.number, ID: a.w.ofTwo(), Action: "add", People: []string{p.number}}
+		add := account.ChangeMembers{Key: p.number, ID: a.w.addFriendsGroup(), Action: "add", People: []string{p.number}}
 		err := a.Do(a.w.t.Context(), &add)
 		return fmt.Sprint(add.Results, errors.As(err, new(*account.ThrottledError)))
 	}},
@@ -204,19 +205,19 @@ func (a tenant) countMessages(chat string) int {
 	return len(list)
 }
 
-// An account observes the same about another account's customer as about a person whom no account knows. WhatsApp throttles its lookups
-// here, so that any difference can only come from data that the accounts share.
+// An account can't distinguish another account's customer from a person that no account knows. WhatsApp throttles its
+// lookups here, so any difference would have to come from data that the accounts share.
 func TestAnAccountLearnsNothingFromAnotherAccount(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	ours, theirs := w.twoTenants()
-	w.kind(ours.Session, "first", account.Message{To: friend, Text: "hola"})
+	fx := newFixture(t)
+	ours, theirs := fx.twoTenants()
+	fx.mustSend(ours.Session, "first", account.Message{To: friend, Text: "hola"})
 	var customers []string
 	subjects := make([][2]subject, len(probes)) // for each probe, the other account's customer and a stranger
 	for i := range subjects {
 		for j := range 2 {
-			number := addPhone(t, w, fmt.Sprintf("54911555%d%04d", j, i))
-			w.must(w.emu.HideNumber(number, []string{friend}))
+			number := addPhone(t, fx, fmt.Sprintf("54911555%d%04d", j, i))
+			fx.must(fx.emu.HideNumber(number, []string{friend}))
 			id, _ := ours.receive(number, phone.Writing{Type: "document", File: &phone.Attachment{Data: []byte(number), Filename: "a.txt"}})
 			subjects[i][j] = subject{number, lookup.Other(number), server.LIDOf(number) + "@lid", id}
 		}
@@ -226,7 +227,7 @@ func TestAnAccountLearnsNothingFromAnotherAccount(t *testing.T) {
 	if err != nil || slices.ContainsFunc(found, func(c account.Contact) bool { return c.LID == "" }) {
 		t.Fatalf("the other account's lookup: %+v, %v", found, err)
 	}
-	w.fault(fault.Fault{Kind: fault.Lookup, Backoff: int(time.Hour.Seconds())})
+	fx.setFault(fault.Fault{Kind: fault.Lookup, Backoff: int(time.Hour.Seconds())})
 
 	for i, probe := range probes {
 		var seen [2]string
@@ -252,19 +253,19 @@ func TestAnAccountLearnsNothingFromAnotherAccount(t *testing.T) {
 // An account can write to people whose LID only another account knows: by number, by LID, and in a group.
 func TestSendingToAnotherAccountsCustomers(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	ours, theirs := w.twoTenants()
+	fx := newFixture(t)
+	ours, theirs := fx.twoTenants()
 	const byNumber, byOtherForm, byLID, member = "5491155500001", "5491155500002", "5491155500003", "5491155500004"
 	for _, number := range []string{byNumber, byOtherForm, byLID, member} {
-		w.must(w.emu.HideNumber(addPhone(t, w, number), []string{friend}))
-		w.kind(theirs.Session, number, account.Message{To: number, Text: "theirs"})
+		fx.must(fx.emu.HideNumber(addPhone(t, fx, number), []string{friend}))
+		fx.mustSend(theirs.Session, number, account.Message{To: number, Text: "theirs"})
 	}
-	group, err := w.emu.AddGroup("shop", []string{mine, member})
-	w.must(err)
+	group, err := fx.emu.AddGroup("shop", []string{mine, member})
+	fx.must(err)
 	for number, chat := range map[string]string{
 		byNumber: byNumber, byOtherForm: lookup.Other(byOtherForm), byLID: server.LIDOf(byLID) + "@lid", member: group,
 	} {
-		if got := w.shown(number, w.kind(ours.Session, number, account.Message{To: chat, Text: "ours"})); got.Text != "ours" {
+		if got := fx.waitShown(number, fx.mustSend(ours.Session, number, account.Message{To: chat, Text: "ours"})); got.Text != "ours" {
 			t.Errorf("a message to %s shows %+v", chat, got)
 		}
 		ours.receive(number, phone.Writing{Text: "thanks"})

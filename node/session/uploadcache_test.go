@@ -15,11 +15,11 @@ import (
 	"session-manager/node/session/internal/media"
 )
 
-// A file that goes to many people is uploaded once, also if they are written to at the same time.
+// A file that is sent many times is uploaded once, even if the sends are concurrent.
 func TestOneUploadForManyPeople(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	s := w.pair(newMemory(t))
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
 	var sends sync.WaitGroup
 	for i := range 5 {
 		sends.Go(func() {
@@ -31,7 +31,7 @@ func TestOneUploadForManyPeople(t *testing.T) {
 	}
 	sends.Wait()
 	uploads := 0
-	for _, e := range w.emu.Events(0) {
+	for _, e := range fx.emu.Events(0) {
 		if e.Kind == referee.KindMedia && strings.HasPrefix(e.Detail, "POST") {
 			uploads++
 		}
@@ -39,24 +39,25 @@ func TestOneUploadForManyPeople(t *testing.T) {
 	if uploads != 1 {
 		t.Errorf("%d uploads, want 1", uploads)
 	}
-	for _, m := range w.inbox(friend) {
+	for _, m := range fx.inbox(friend) {
 		if m.File == nil || m.File.Problem != "" {
 			t.Errorf("%+v", m)
 		}
 	}
 }
 
-// An upload ends when its session stops, so that the next owner begins with it at once, and no hand-over waits.
+// An upload is canceled when its session stops, so that the handover doesn't wait and the next owner can retry
+// immediately.
 func TestUploadEndsWithItsSession(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	s := w.pair(newMemory(t))
-	// The first upload begins with a query, which is not to be cancelled: see awaitFetches.
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
+	// The first upload starts with a query, which must not be canceled; see awaitFetches.
 	if _, err := s.Send(t.Context(), account.Message{To: friend, Key: "first", File: fileOf("document", []byte("%PDF-1.4"))}); err != nil {
 		t.Fatal(err)
 	}
 	awaitFetches(t, s)
-	if err := w.emu.SetFault(fault.Fault{Kind: fault.Media, Method: "POST", Effect: fault.Stall}); err != nil {
+	if err := fx.emu.SetFault(fault.Fault{Kind: fault.Media, Method: "POST", Effect: fault.Stall}); err != nil {
 		t.Fatal(err)
 	}
 	ended := make(chan error)
@@ -64,38 +65,38 @@ func TestUploadEndsWithItsSession(t *testing.T) {
 		_, err := s.Send(context.Background(), account.Message{To: friend, Key: "a", File: fileOf("document", []byte("%PDF-1.4 hola"))})
 		ended <- err
 	}()
-	w.eventually("an upload", func() bool { return s.engine.media.Uploading() == 1 })
+	fx.eventually("an upload", func() bool { return s.engine.media.Uploading() == 1 })
 	s.Stop(ownership.ErrReleased)
 	if err := <-ended; !errors.Is(err, ownership.ErrReleased) {
-		t.Errorf("%v, want that the next owner is asked", err)
+		t.Errorf("got %v, want ErrReleased", err)
 	}
 	if s.engine.media.Uploading() > 0 || s.engine.media.Config.Spool.Taken() > 0 {
-		t.Error("its place, or its space, is still taken")
+		t.Error("the upload still holds its slot or its spool space")
 	}
 }
 
-// Texts go on while as many files of the account as may be on their way don't move.
-func TestTextsPassUploads(t *testing.T) {
+// Texts are sent while all of the account's upload slots are stalled.
+func TestStalledUploadsDoNotBlockTexts(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	s := w.pair(newMemory(t))
-	if err := w.emu.SetFault(fault.Fault{Kind: fault.Media, Method: "POST", Effect: fault.Stall}); err != nil {
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
+	if err := fx.emu.SetFault(fault.Fault{Kind: fault.Media, Method: "POST", Effect: fault.Stall}); err != nil {
 		t.Fatal(err)
 	}
-	ctx, leave := context.WithCancel(t.Context())
+	ctx, cancel := context.WithCancel(t.Context())
 	var files sync.WaitGroup
 	for i := range media.MaxUploadsPerAccount + 1 {
 		files.Go(func() {
 			key := fmt.Sprint(i)
 			if _, err := s.Send(ctx, account.Message{To: friend, Key: key, File: fileOf("document", []byte("%PDF-1.4 "+key))}); err == nil {
-				t.Error("it was sent")
+				t.Error("Send succeeded, want an error")
 			}
 		})
 	}
-	w.eventually("uploads", func() bool { return s.engine.media.Uploading() == media.MaxUploadsPerAccount })
+	fx.eventually("uploads", func() bool { return s.engine.media.Uploading() == media.MaxUploadsPerAccount })
 	if _, err := s.Send(context.Background(), message("text", "hola")); err != nil {
 		t.Error(err)
 	}
-	leave()
+	cancel()
 	files.Wait()
 }

@@ -15,13 +15,12 @@ import (
 	"session-manager/node/session/webversion"
 )
 
-// freshVersionWait limits how long a pairing waits for a look-up of the version, because a caller is waiting for the QR
-// code.
+// freshVersionWait limits how long a pairing waits for a version lookup, because a caller is waiting for the QR code.
 const freshVersionWait = 3 * time.Second
 
-// payload returns whatsmeow's login payload with the present version of WhatsApp Web. It doesn't set whatsmeow's global
-// version, because no lock guards that.
-func (e *Engine) payload(device *wastore.Device, set account.Settings) *waWa6.ClientPayload {
+// loginPayload returns whatsmeow's login payload with the current WhatsApp Web version. It doesn't set whatsmeow's
+// global version, because no lock guards that.
+func (e *Engine) loginPayload(device *wastore.Device, settings account.Settings) *waWa6.ClientPayload {
 	v := e.version.Now()
 	p := device.GetClientPayload()
 	p.UserAgent.AppVersion = v.ProtoAppVersion()
@@ -29,64 +28,65 @@ func (e *Engine) payload(device *wastore.Device, set account.Settings) *waWa6.Cl
 		hash := v.Hash()
 		pairing.BuildHash = hash[:]
 	}
-	if own := props(set); own != nil && p.DevicePairingData != nil {
-		p.DevicePairingData.DeviceProps = own
+	if props := deviceProps(settings); props != nil && p.DevicePairingData != nil {
+		p.DevicePairingData.DeviceProps = props
 	}
 	return p
 }
 
-// lookUpVersion reads the version of WhatsApp Web from its page. The first look-up also checks whether WhatsApp is
-// reachable. Later, the sessions know that better.
+// lookUpVersion reads the version from the WhatsApp Web page. The first lookup also checks whether WhatsApp is
+// reachable. After that, the sessions' connections are a better indicator.
 func (e *Engine) lookUpVersion(ctx context.Context) (webversion.Version, error) {
-	isFirst := !e.looked
-	e.looked = true
+	isFirst := !e.lookupDone
+	e.lookupDone = true
 	v, err := whatsmeow.GetLatestVersion(ctx, e.node.HTTP)
 	var network *url.Error
-	isAway := errors.As(err, &network)
+	isUnreachable := errors.As(err, &network)
 	switch {
-	case !isAway: // any answer will do
-		e.reached(nil)
+	case !isUnreachable: // any response proves that WhatsApp is reachable
+		e.recordReachability(nil)
 	case isFirst:
-		e.reached(err)
+		e.recordReachability(err)
 	}
-	wasMissed := e.missed
-	if e.missed = err != nil; err == nil {
+	failedBefore := e.lookupFailed
+	if e.lookupFailed = err != nil; err == nil {
 		return *v, nil
 	}
-	if e.ctx.Err() != nil || wasMissed { // log a series of failures once
+	if e.ctx.Err() != nil || failedBefore { // log only the first of consecutive failures
 		return webversion.Version{}, err
 	}
 	text := err.Error() // it may contain a whole page
 	text = text[:min(len(text), 200)]
-	if isFirst && isAway {
+	if isFirst && isUnreachable {
 		e.log.Error("WhatsApp cannot be reached: sessions will not connect until it can; "+
 			"check this machine's way to https://web.whatsapp.com", "err", text)
 	} else {
-		e.log.Warn("WhatsApp Web's version could not be looked up; the present one stays", "version", e.version.Now().String(), "err", text)
+		e.log.Warn("looking up the WhatsApp Web version failed; keeping the current one", "version", e.version.Now().String(), "err", text)
 	}
 	return webversion.Version{}, err
 }
 
-// Outdated returns what an operator can do if WhatsApp refuses this node's version of WhatsApp Web, or nil if no
-// account waits for another one.
+// Outdated returns an error that tells the operator what to do if WhatsApp rejects this node's WhatsApp Web version. It
+// returns nil if no account is waiting for a newer version.
 func (e *Engine) Outdated() error { return e.version.Trouble() }
 
-// CheckVersion starts a look-up of WhatsApp Web's version.
+// CheckVersion starts a lookup of the WhatsApp Web version.
 func (e *Engine) CheckVersion() { e.version.Check() }
 
-// refusedVersion waits for the look-up after WhatsApp has refused the session's version, and returns the result.
-func (s *Session) refusedVersion() lifecycle.Event {
+// refreshVersion waits for the lookup that follows WhatsApp's rejection of the session's version, and returns the
+// result.
+func (s *Session) refreshVersion() lifecycle.Event {
 	used := s.usedVersion()
 	if cause := s.await(s.engine.version.Refused(used), webversion.Timeout); cause != nil {
 		return stopped(cause)
 	}
-	in, err := s.engine.version.Retry(used)
-	return lifecycle.Refreshed{In: in, Err: err}
+	delay, err := s.engine.version.Retry(used)
+	return lifecycle.Refreshed{In: delay, Err: err}
 }
 
-// await waits for c to close, for at most limit. It returns why the session must end, or nil.
-func (s *Session) await(c <-chan struct{}, limit time.Duration) error {
-	timer := time.NewTimer(limit)
+// await waits until c is closed or the timeout expires. It returns a non-nil cause if the session must end.
+func (s *Session) await(c <-chan struct{}, timeout time.Duration) error {
+	timer := time.NewTimer(timeout)
 	defer timer.Stop()
 	select {
 	case <-c:
@@ -94,12 +94,12 @@ func (s *Session) await(c <-chan struct{}, limit time.Duration) error {
 	case <-s.quit:
 	case <-s.conn.Context().Done():
 	}
-	return s.mustEnd()
+	return s.stopCause()
 }
 
-// clientPayload returns the login payload, and records the version in it.
+// clientPayload returns the login payload, and records the version that it contains.
 func (s *Session) clientPayload(device *wastore.Device) *waWa6.ClientPayload {
-	p := s.engine.payload(device, s.conn.Settings())
+	p := s.engine.loginPayload(device, s.conn.Settings())
 	v := p.GetUserAgent().GetAppVersion()
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -24,78 +24,77 @@ import (
 	"session-manager/node/session/internal/lifecycle"
 )
 
-// loseSockets closes all connections, so that every account logs in again.
-func (w *world) loseSockets() {
-	w.t.Helper()
-	if err := w.emu.SetFault(fault.Fault{Kind: fault.Drop, Number: mine}); err != nil {
-		w.t.Fatal(err)
+// dropSockets closes the account's connections, so that it logs in again.
+func (fx *fixture) dropSockets() {
+	fx.t.Helper()
+	if err := fx.emu.SetFault(fault.Fault{Kind: fault.Drop, Number: mine}); err != nil {
+		fx.t.Fatal(err)
 	}
 }
 
-// If WhatsApp refuses the version, the session looks it up and logs in with the newer one.
-func TestARefusedVersionIsLookedUp(t *testing.T) {
+func TestRejectedVersionTriggersLookup(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	s := w.pair(newMemory(t))
-	if err := w.emu.SetFault(fault.Fault{Kind: fault.Outdated, Number: fault.Everyone}); err != nil {
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
+	if err := fx.emu.SetFault(fault.Fault{Kind: fault.Outdated, Number: fault.Everyone}); err != nil {
 		t.Fatal(err)
 	}
-	w.emu.SetVersions(server.Versions{Current: server.ClientRevision + 1})
-	logins := w.emu.Stats().Logins
-	w.loseSockets()
-	w.eventually("a login with the newer version", func() bool {
-		return w.emu.Stats().Logins > logins && s.state.peek().State == account.Ready
+	fx.emu.SetVersions(server.Versions{Current: server.ClientRevision + 1})
+	logins := fx.emu.Stats().Logins
+	fx.dropSockets()
+	fx.eventually("a login with the newer version", func() bool {
+		return fx.emu.Stats().Logins > logins && s.state.peek().State == account.Ready
 	})
-	if got := s.usedVersion()[2]; got != server.ClientRevision+1 || w.engine.Outdated() != nil {
-		t.Errorf("version %d, %v", got, w.engine.Outdated())
+	if got := s.usedVersion()[2]; got != server.ClientRevision+1 || fx.engine.Outdated() != nil {
+		t.Errorf("version %d, %v", got, fx.engine.Outdated())
 	}
 }
 
-// If there is no newer version, the node logs that once, and its accounts wait for one. They need no request then.
-func TestRefusedAccountsComeBackWithANewerVersion(t *testing.T) {
+// If there is no newer version, the node logs that once. Its accounts reconnect without a request when one appears.
+func TestOutdatedAccountsReconnectWithNewerVersion(t *testing.T) {
 	t.Parallel()
 	var lines syncbuffer.Buffer
-	w := newLoggingWorld(t, slog.New(slog.NewTextHandler(&lines, nil)))
-	s := w.pair(newMemory(t))
-	if err := w.emu.SetFault(fault.Fault{Kind: fault.Fail, Number: mine, Code: 405}); err != nil {
+	fx := newFixtureWithLog(t, slog.New(slog.NewTextHandler(&lines, nil)))
+	s := fx.pair(newFakeAccount(t))
+	if err := fx.emu.SetFault(fault.Fault{Kind: fault.Fail, Number: mine, Code: 405}); err != nil {
 		t.Fatal(err)
 	}
-	w.loseSockets()
-	now := w.waitFor(s, account.Error)
+	fx.dropSockets()
+	now := fx.waitState(s, account.Error)
 	if now.LastError.Code != lifecycle.CodeOutdated || !strings.Contains(now.LastError.Message, "--whatsapp-version") {
 		t.Errorf("%+v", now.LastError)
 	}
-	if err := w.engine.Outdated(); err == nil || !strings.Contains(err.Error(), "1 accounts") {
-		t.Errorf("the node says %v", err)
+	if err := fx.engine.Outdated(); err == nil || !strings.Contains(err.Error(), "1 accounts") {
+		t.Errorf("Outdated() = %v, want an error that counts one account", err)
 	}
 	if text := lines.String(); strings.Count(text, "--whatsapp-version") != 1 || strings.Contains(text, "Client outdated") {
 		t.Errorf("log:\n%s", text)
 	}
-	w.emu.ClearFaults()
-	w.emu.SetVersions(server.Versions{Current: server.ClientRevision + 1})
-	w.engine.CheckVersion()
-	w.waitFor(s, account.Ready)
-	if err := w.engine.Outdated(); err != nil {
-		t.Errorf("afterwards the node says %v", err)
+	fx.emu.ClearFaults()
+	fx.emu.SetVersions(server.Versions{Current: server.ClientRevision + 1})
+	fx.engine.CheckVersion()
+	fx.waitState(s, account.Ready)
+	if err := fx.engine.Outdated(); err != nil {
+		t.Errorf("Outdated() = %v, want nil", err)
 	}
 }
 
-// Phones refuse to link old versions, and the client gets no error. So even the first pairing after a start uses the
-// version from the look-up, and not the built-in one.
-func TestAPairingHasAFreshVersion(t *testing.T) {
+// Phones refuse to link outdated versions, and the client gets no error. So even the first pairing after startup must
+// use the version from the lookup instead of the built-in one.
+func TestPairingWaitsForVersionLookup(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	w.emu.SetVersions(server.Versions{LinksFrom: server.ClientRevision})
-	there := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: w.emu.Addr()})
-	there.ErrorLog = log.New(io.Discard, "", 0)
+	fx := newFixture(t)
+	fx.emu.SetVersions(server.Versions{LinksFrom: server.ClientRevision})
+	upstream := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: fx.emu.Addr()})
+	upstream.ErrorLog = log.New(io.Discard, "", 0)
 	slow := httptest.NewServer(http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
-		if r.URL.Path == "/" { // the look-up of the version takes longer than a handshake
+		if r.URL.Path == "/" { // make the version lookup slower than a handshake
 			time.Sleep(300 * time.Millisecond)
 		}
-		there.ServeHTTP(rw, r)
+		upstream.ServeHTTP(rw, r)
 	}))
 	t.Cleanup(slow.Close)
-	key := w.emu.RootKey()
+	key := fx.emu.RootKey()
 	engine, err := NewEngine(Config{Endpoint: "ws" + strings.TrimPrefix(slow.URL, "http") + "/ws/chat", RootKey: key[:],
 		Timing: ownership.DefaultTiming(), Log: slog.New(slog.DiscardHandler), Registerer: prometheus.NewRegistry()})
 	if err != nil {
@@ -103,27 +102,26 @@ func TestAPairingHasAFreshVersion(t *testing.T) {
 	}
 	t.Cleanup(engine.Close)
 	engine.versionWait = testwait.Timeout
-	fresh := *w
+	fresh := *fx
 	fresh.engine = engine
-	fresh.pair(newMemory(t))
+	fresh.pair(newFakeAccount(t))
 }
 
-// An operator's version takes precedence over the page.
-func TestASetVersionStands(t *testing.T) {
+func TestConfiguredVersionTakesPrecedence(t *testing.T) {
 	t.Parallel()
-	w := newWorldOf(t, slog.New(slog.DiscardHandler), emulator.Options{FewPrekeys: true})
-	set := w.engine.version.Now()
+	fx := newFixtureWithOptions(t, slog.New(slog.DiscardHandler), emulator.Options{FewPrekeys: true})
+	set := fx.engine.version.Now()
 	set[2] = server.ClientRevision - 5
-	key := w.emu.RootKey()
-	engine, err := NewEngine(Config{Endpoint: w.emu.About().Endpoint, RootKey: key[:], WebVersion: set,
+	key := fx.emu.RootKey()
+	engine, err := NewEngine(Config{Endpoint: fx.emu.About().Endpoint, RootKey: key[:], WebVersion: set,
 		Timing: ownership.DefaultTiming(), Log: slog.New(slog.DiscardHandler), Registerer: prometheus.NewRegistry()})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(engine.Close)
-	own := *w
+	own := *fx
 	own.engine = engine
-	if got := own.pair(newMemory(t)).usedVersion(); got != set {
+	if got := own.pair(newFakeAccount(t)).usedVersion(); got != set {
 		t.Errorf("logged in with %v, want %v", got, set)
 	}
 }

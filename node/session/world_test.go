@@ -25,30 +25,29 @@ import (
 	"session-manager/node/session/internal/send"
 )
 
-// world is an emulator with an engine that connects to it. All tests share one emulator key, because whatsmeow has it
-// in a global variable.
-type world struct {
+// fixture is an emulator and an engine that connects to it.
+type fixture struct {
 	t        *testing.T
 	emu      *emulator.Emulator
 	engine   *Engine
 	registry *prometheus.Registry
 }
 
-func newWorld(t *testing.T) *world {
+func newFixture(t *testing.T) *fixture {
 	t.Helper()
 	log := slog.New(slog.DiscardHandler)
 	if os.Getenv("VERBOSE") != "" {
 		log = slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelDebug}))
 	}
-	return newLoggingWorld(t, log)
+	return newFixtureWithLog(t, log)
 }
 
-func newLoggingWorld(t *testing.T, log *slog.Logger) *world {
+func newFixtureWithLog(t *testing.T, log *slog.Logger) *fixture {
 	t.Helper()
-	return newWorldOf(t, log, emulator.Options{FewPrekeys: true})
+	return newFixtureWithOptions(t, log, emulator.Options{FewPrekeys: true})
 }
 
-func newWorldOf(t *testing.T, log *slog.Logger, o emulator.Options) *world {
+func newFixtureWithOptions(t *testing.T, log *slog.Logger, o emulator.Options) *fixture {
 	t.Helper()
 	o.RootKeySeed = []byte(rootKeySeed)
 	emu, err := emulator.New(o)
@@ -68,7 +67,7 @@ func newWorldOf(t *testing.T, log *slog.Logger, o emulator.Options) *world {
 	}
 	t.Cleanup(engine.Close)
 	engine.node.QueryTimeout.Set(testwait.Timeout)
-	return &world{t: t, emu: emu, engine: engine, registry: registry}
+	return &fixture{t: t, emu: emu, engine: engine, registry: registry}
 }
 
 // shortTimeout replaces a timeout of the product that a test expects to expire.
@@ -79,29 +78,29 @@ func newHold(c ownership.Cliente) *ownership.Hold {
 	return ownership.NewHold(context.Background(), c, ownership.Token{Generation: 1, Revision: 1}, lease)
 }
 
-func (w *world) start(m fullStore) *Session {
-	s, _ := w.startHeld(m)
+func (fx *fixture) start(acct fullStore) *Session {
+	s, _ := fx.startWithHold(acct)
 	return s
 }
 
-func (w *world) startHeld(m fullStore) (*Session, *ownership.Hold) {
+func (fx *fixture) startWithHold(acct fullStore) (*Session, *ownership.Hold) {
 	hold := newHold(51)
-	s := w.engine.Start(hold, storeOf(m))
-	w.t.Cleanup(func() {
+	s := fx.engine.Start(hold, storeOf(acct))
+	fx.t.Cleanup(func() {
 		s.Stop(ownership.ErrReleased)
 		select {
 		case <-s.Done():
 		case <-time.After(testwait.Timeout):
-			w.t.Error("the session does not end")
+			fx.t.Error("timed out waiting for the session to end")
 		}
 		hold.End(ownership.ErrReleased)
 	})
 	return s, hold
 }
 
-// waitFor waits until the session is in the given state.
-func (w *world) waitFor(s *Session, state account.State) account.Snapshot {
-	w.t.Helper()
+// waitState waits until the session is in the given state.
+func (fx *fixture) waitState(s *Session, state account.State) account.Snapshot {
+	fx.t.Helper()
 	deadline := time.After(testwait.Timeout)
 	for {
 		changed := s.Changed()
@@ -112,7 +111,7 @@ func (w *world) waitFor(s *Session, state account.State) account.Snapshot {
 		select {
 		case <-changed:
 		case <-deadline:
-			w.t.Fatalf("state is %s (%s), want %s", now.State, now.LastError.Message, state)
+			fx.t.Fatalf("got state %s (%s), want %s", now.State, now.LastError.Message, state)
 		}
 	}
 }
@@ -122,20 +121,20 @@ const (
 	friend = "5491100000002"
 )
 
-// pair starts a session without a device, and waits until it is READY.
-func (w *world) pair(m *memory) *Session {
-	w.t.Helper()
+// pair starts a session without a device, links it, and waits until it is READY.
+func (fx *fixture) pair(acct *fakeAccount) *Session {
+	fx.t.Helper()
 	for _, number := range []string{mine, friend} {
-		if _, err := w.emu.AddPhone(number, "phone"); err != nil {
-			w.t.Fatal(err)
+		if _, err := fx.emu.AddPhone(number, "phone"); err != nil {
+			fx.t.Fatal(err)
 		}
 	}
-	s := w.start(m)
-	qr := w.waitFor(s, account.QRRequired)
-	if _, err := w.emu.Scan(context.Background(), mine, qr.QR); err != nil {
-		w.t.Fatal(err)
+	s := fx.start(acct)
+	qr := fx.waitState(s, account.QRRequired)
+	if _, err := fx.emu.Scan(context.Background(), mine, qr.QR); err != nil {
+		fx.t.Fatal(err)
 	}
-	w.waitFor(s, account.Ready)
+	fx.waitState(s, account.Ready)
 	return s
 }
 
@@ -143,21 +142,21 @@ func message(key, text string) account.Message {
 	return account.Message{To: friend, Text: text, Key: key, BodyHash: sha256.Sum256([]byte(text))}
 }
 
-func (w *world) inbox(number string) []phone.Message {
-	w.t.Helper()
-	inbox, err := w.emu.Inbox(number)
+func (fx *fixture) inbox(number string) []phone.Message {
+	fx.t.Helper()
+	inbox, err := fx.emu.Inbox(number)
 	if err != nil {
-		w.t.Fatal(err)
+		fx.t.Fatal(err)
 	}
 	return inbox
 }
 
-func (w *world) eventually(what string, ok func() bool) {
-	w.t.Helper()
-	testwait.Eventually(w.t, what, ok)
+func (fx *fixture) eventually(description string, condition func() bool) {
+	fx.t.Helper()
+	testwait.Eventually(fx.t, description, condition)
 }
 
-// fullStore is a fake that serves every part of a session.
+// fullStore is the union of the interfaces in Store.
 type fullStore interface {
 	FenceStore
 	DeviceStore
@@ -179,25 +178,25 @@ type fullStore interface {
 	history.Store
 }
 
-func storeOf(m fullStore) Store {
+func storeOf(acct fullStore) Store {
 	return Store{
-		Fence:       m,
-		Device:      m,
-		State:       m,
-		Settings:    m,
-		Events:      m,
-		ChatLimits:  m,
-		Forms:       m,
-		Timers:      m,
-		Files:       m,
-		Messages:    m,
-		Sends:       m,
-		Ratchets:    m,
-		Groups:      m,
-		AddressBook: m,
-		Purge:       m,
-		Incoming:    m,
-		Calls:       m,
-		History:     m,
+		Fence:       acct,
+		Device:      acct,
+		State:       acct,
+		Settings:    acct,
+		Events:      acct,
+		ChatLimits:  acct,
+		Forms:       acct,
+		Timers:      acct,
+		Files:       acct,
+		Messages:    acct,
+		Sends:       acct,
+		Ratchets:    acct,
+		Groups:      acct,
+		AddressBook: acct,
+		Purge:       acct,
+		Incoming:    acct,
+		Calls:       acct,
+		History:     acct,
 	}
 }
