@@ -1,14 +1,10 @@
 package session
 
 import (
-	"context"
 	"database/sql"
 	"errors"
 	"log/slog"
 	"testing"
-	"time"
-
-	"go.mau.fi/whatsmeow/appstate"
 
 	"session-manager/bench/emulator"
 	"session-manager/bench/emulator/fault"
@@ -67,30 +63,6 @@ func (acct *fakeAccount) savedName(t *testing.T, number string) string {
 	return name.String
 }
 
-// cancelAfter returns a context that is canceled once the emulator has recorded another event of the given kind.
-func (fx *fixture) cancelAfter(kind string) context.Context {
-	before := fx.countEvents(kind)
-	ctx, cancel := context.WithCancel(fx.t.Context())
-	fx.t.Cleanup(cancel)
-	go func() {
-		for ctx.Err() == nil && fx.countEvents(kind) == before {
-			time.Sleep(5 * time.Millisecond)
-		}
-		cancel()
-	}()
-	return ctx
-}
-
-// countEvents returns how many events of the given kind the emulator has recorded.
-func (fx *fixture) countEvents(kind string) (n int) {
-	for _, e := range fx.emu.Events(0) {
-		if e.Kind == kind {
-			n++
-		}
-	}
-	return n
-}
-
 // An owner that dies during a sync may leave a hash that matches no later patch, or may have read the address book
 // without storing its names. The whole collection is then fetched again: an old snapshot, and the changes since.
 func TestPartiallyStoredAddressBookIsFetchedAgain(t *testing.T) {
@@ -144,14 +116,4 @@ func TestAddressBookSyncWaitsForStore(t *testing.T) {
 		t.Errorf("got %d more logins and state %s, want none and READY", now-logins, s.Snapshot().State)
 	}
 	awaitFetches(t, s)
-}
-
-// awaitFetches waits for the session's app state fetches by queuing behind them. Call it before a stop that could
-// interrupt one: whatsmeow has a data race if a query is canceled while it is being written and its response has
-// already arrived.
-func awaitFetches(t *testing.T, s *Session) {
-	client := s.conn.Current().Client
-	for range appstate.AllPatchNames { // each call may let one more fetch through
-		_ = client.FetchAppState(t.Context(), appstate.WAPatchCriticalUnblockLow, false, false) // only the wait matters
-	}
 }

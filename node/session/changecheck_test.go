@@ -1,8 +1,6 @@
 package session
 
 import (
-	"crypto/sha256"
-	"encoding/json"
 	"errors"
 	"testing"
 	"time"
@@ -19,17 +17,6 @@ import (
 	"session-manager/node/payload"
 	"session-manager/node/session/internal/addr"
 )
-
-// trySend sends a message with the given key, and hashes its content as the API does.
-func (fx *fixture) trySend(s *Session, key string, m account.Message) (account.Sent, error) {
-	fx.t.Helper()
-	body, err := json.Marshal(m)
-	if err != nil {
-		fx.t.Fatal(err)
-	}
-	m.Key, m.BodyHash = key, sha256.Sum256(body)
-	return s.Send(fx.t.Context(), m)
-}
 
 // changeOf returns a request that changes a message. value is the new text or the emoji.
 func changeOf(kind account.ChangeKind, chat, id, value string) account.Message {

@@ -17,31 +17,6 @@ import (
 	"session-manager/node/payload"
 )
 
-// mustSend sends a message with the given key, and returns its ID.
-func (fx *fixture) mustSend(s *Session, key string, m account.Message) string {
-	fx.t.Helper()
-	m.Key, m.BodyHash = key, [32]byte{byte(len(key)), key[0]}
-	sent, err := s.Send(context.Background(), m)
-	if err != nil {
-		fx.t.Fatalf("%s: %v", key, err)
-	}
-	return sent.MessageID
-}
-
-// waitShown waits until a phone has a message, and returns what the phone shows.
-func (fx *fixture) waitShown(number, id string) (m phone.Message) {
-	fx.t.Helper()
-	fx.eventually(id, func() bool {
-		inbox := fx.inbox(number)
-		at := slices.IndexFunc(inbox, func(m phone.Message) bool { return m.ID == id })
-		if at >= 0 {
-			m = inbox[at]
-		}
-		return at >= 0
-	})
-	return m
-}
-
 func TestSendLocationContactsAndPoll(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t)

@@ -19,30 +19,6 @@ import (
 	"session-manager/node/account"
 )
 
-// waitEvent skips the first after events, waits for one with the given name, and returns its payload.
-func (fx *fixture) waitEvent(acct *fakeAccount, after int, name string) (payload map[string]any) {
-	fx.t.Helper()
-	fx.eventually(name, func() bool {
-		acct.mu.Lock()
-		defer acct.mu.Unlock()
-		i := slices.IndexFunc(acct.log[after:], func(e account.Event) bool { return e.Name == name })
-		if i < 0 {
-			return false
-		}
-		if err := json.Unmarshal(acct.log[after+i].Payload, &payload); err != nil {
-			fx.t.Fatal(err)
-		}
-		return true
-	})
-	return payload
-}
-
-func (acct *fakeAccount) eventCount() int {
-	acct.mu.Lock()
-	defer acct.mu.Unlock()
-	return len(acct.log)
-}
-
 // Each action on a phone produces an event of the matching type, which identifies people by phone number.
 func TestPhoneActionsBecomeEvents(t *testing.T) {
 	t.Parallel()

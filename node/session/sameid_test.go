@@ -13,28 +13,6 @@ import (
 	"session-manager/node/cloudapi"
 )
 
-const neighbor = "5491100000003"
-
-// addNeighbor adds a second person who can write to the account.
-func (fx *fixture) addNeighbor() {
-	fx.t.Helper()
-	if _, err := fx.emu.AddPhone(neighbor, "Eva"); err != nil {
-		fx.t.Fatal(err)
-	}
-}
-
-// receiveMessage makes a phone write a message, waits for its event, and returns its ID.
-func (fx *fixture) receiveMessage(acct *fakeAccount, from string, writing phone.Writing) string {
-	fx.t.Helper()
-	before := acct.eventCount()
-	id, err := fx.emu.Write(from, writing)
-	if err != nil {
-		fx.t.Fatal(err)
-	}
-	fx.waitEvent(acct, before, account.EventMessage)
-	return id
-}
-
 // lastFile returns the file record that was stored last.
 func (acct *fakeAccount) lastFile() account.FileRecord {
 	acct.mu.Lock()

@@ -69,13 +69,6 @@ func (fx *fixture) twoTenants() (ours, theirs tenant) {
 	return link(51, mine), link(52, friend)
 }
 
-func (fx *fixture) must(err error) {
-	fx.t.Helper()
-	if err != nil {
-		fx.t.Fatal(err)
-	}
-}
-
 // do runs a command, and returns its results and its error as text.
 func (a tenant) do(c account.Command) string {
 	err := a.Do(a.w.t.Context(), c)

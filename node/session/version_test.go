@@ -24,14 +24,6 @@ import (
 	"session-manager/node/session/internal/lifecycle"
 )
 
-// dropSockets closes the account's connections, so that it logs in again.
-func (fx *fixture) dropSockets() {
-	fx.t.Helper()
-	if err := fx.emu.SetFault(fault.Fault{Kind: fault.Drop, Number: mine}); err != nil {
-		fx.t.Fatal(err)
-	}
-}
-
 func TestRejectedVersionTriggersLookup(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t)

@@ -70,3 +70,9 @@ func (acct *fakeAccount) interrupt(key string) {
 	send := acct.sends[key]
 	acct.sends[key] = account.Send{Key: key, MessageID: send.MessageID, BodyHash: send.BodyHash}
 }
+
+func (acct *fakeAccount) eventCount() int {
+	acct.mu.Lock()
+	defer acct.mu.Unlock()
+	return len(acct.log)
+}

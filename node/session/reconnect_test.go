@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"strings"
 	"testing"
 	"time"
@@ -13,6 +14,7 @@ import (
 	"session-manager/bench/emulator/fault"
 	"session-manager/bench/emulator/referee"
 	"session-manager/node/account"
+	"session-manager/node/lib/syncbuffer"
 	"session-manager/node/session/internal/lifecycle"
 )
 
@@ -128,5 +130,43 @@ func TestRestartsAreRateLimited(t *testing.T) {
 		if span := attempts[i].Sub(attempts[i-maxConnections]); span < connectionWindow {
 			t.Errorf("%d connections in %v", maxConnections+1, span)
 		}
+	}
+}
+
+// An unreachable proxy causes a backoff of several minutes. A new proxy setting ends it, because the user is waiting.
+func TestNewProxyEndsBackoff(t *testing.T) {
+	t.Parallel()
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	acct.settings.Proxy = "http://127.0.0.1:1"
+	s := fx.start(acct)
+	if now := fx.waitState(s, account.Error); now.LastError.Code != account.CodeProxy {
+		t.Errorf("%+v", now.LastError)
+	}
+	if err := s.ReadSettings(testContext(t)); err != nil || s.Snapshot().State != account.Error {
+		t.Errorf("the same proxy: %s, %v", s.Snapshot().State, err)
+	}
+	acct.mu.Lock()
+	acct.settings.Proxy = ""
+	acct.mu.Unlock()
+	if err := s.ReadSettings(testContext(t)); err != nil {
+		t.Fatal(err)
+	}
+	fx.waitState(s, account.QRRequired)
+}
+
+// The same connection error is logged once per state, however often the session retries.
+func TestRepeatedConnectionErrorIsLoggedOnce(t *testing.T) {
+	t.Parallel()
+	var log syncbuffer.Buffer
+	fx := newFixtureWithLog(t, slog.New(slog.NewTextHandler(&log, nil)))
+	s := fx.pair(newFakeAccount(t))
+	_ = fx.emu.Close()
+	fx.eventually("a few failures", func() bool {
+		now := s.Snapshot()
+		return now.Attempts >= MaxReconnections && now.State == account.DisconnectedRecoverable
+	})
+	if n := strings.Count(log.String(), "connect to WhatsApp"); n > 2 { // one per state
+		t.Errorf("got %d lines for one error, want at most 2:\n%s", n, log.String())
 	}
 }

@@ -2,17 +2,12 @@ package session
 
 import (
 	"context"
-	"log/slog"
-	"strings"
 	"testing"
 	"time"
 
 	wastore "go.mau.fi/whatsmeow/store"
 
-	"session-manager/bench/emulator/fault"
-	"session-manager/bench/emulator/referee"
 	"session-manager/node/account"
-	"session-manager/node/lib/syncbuffer"
 	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 )
@@ -30,36 +25,6 @@ func (g gatedAccount) Device(ctx context.Context) (*wastore.Device, error) {
 		return nil, ctx.Err()
 	}
 	return g.fakeAccount.Device(ctx)
-}
-
-// stopNow stops a session as a handover does, and waits until it has ended.
-func stopNow(t *testing.T, s *Session) {
-	t.Helper()
-	s.Stop(ownership.ErrReleased)
-	select {
-	case <-s.Done():
-	case <-time.After(testwait.Timeout):
-		t.Fatal("timed out waiting for the session to end")
-	}
-}
-
-// setFault injects a fault for the account.
-func (fx *fixture) setFault(f fault.Fault) {
-	fx.t.Helper()
-	f.Number = mine
-	if err := fx.emu.SetFault(f); err != nil {
-		fx.t.Fatal(err)
-	}
-}
-
-// loginAttempts returns the number of accepted and rejected logins.
-func (fx *fixture) loginAttempts() (n int) {
-	for _, e := range fx.emu.Events(0) {
-		if e.Kind == referee.KindLogin || e.Kind == referee.KindRefused {
-			n++
-		}
-	}
-	return n
 }
 
 // The next owner reports no state until it has loaded the account, so a paired account never looks new.
@@ -126,21 +91,5 @@ func TestFirstQRRequestAfterLogoutStartsPairing(t *testing.T) {
 	}
 	if now := fx.waitState(s, account.QRRequired); now.LastError.Code != "" {
 		t.Errorf("got last error %+v with a QR code, want none", now.LastError)
-	}
-}
-
-// The same connection error is logged once per state, however often the session retries.
-func TestRepeatedConnectionErrorIsLoggedOnce(t *testing.T) {
-	t.Parallel()
-	var log syncbuffer.Buffer
-	fx := newFixtureWithLog(t, slog.New(slog.NewTextHandler(&log, nil)))
-	s := fx.pair(newFakeAccount(t))
-	_ = fx.emu.Close()
-	fx.eventually("a few failures", func() bool {
-		now := s.Snapshot()
-		return now.Attempts >= MaxReconnections && now.State == account.DisconnectedRecoverable
-	})
-	if n := strings.Count(log.String(), "connect to WhatsApp"); n > 2 { // one per state
-		t.Errorf("got %d lines for one error, want at most 2:\n%s", n, log.String())
 	}
 }

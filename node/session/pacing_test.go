@@ -119,25 +119,3 @@ func TestPacedMessagesKeepOrderAndInterval(t *testing.T) {
 		}
 	}
 }
-
-// An unreachable proxy causes a backoff of several minutes. A new proxy setting ends it, because the user is waiting.
-func TestNewProxyEndsBackoff(t *testing.T) {
-	t.Parallel()
-	fx := newFixture(t)
-	acct := newFakeAccount(t)
-	acct.settings.Proxy = "http://127.0.0.1:1"
-	s := fx.start(acct)
-	if now := fx.waitState(s, account.Error); now.LastError.Code != account.CodeProxy {
-		t.Errorf("%+v", now.LastError)
-	}
-	if err := s.ReadSettings(testContext(t)); err != nil || s.Snapshot().State != account.Error {
-		t.Errorf("the same proxy: %s, %v", s.Snapshot().State, err)
-	}
-	acct.mu.Lock()
-	acct.settings.Proxy = ""
-	acct.mu.Unlock()
-	if err := s.ReadSettings(testContext(t)); err != nil {
-		t.Fatal(err)
-	}
-	fx.waitState(s, account.QRRequired)
-}

@@ -2,7 +2,6 @@ package session
 
 import (
 	"context"
-	"crypto/sha256"
 	"encoding/base64"
 	"encoding/json"
 	"errors"
@@ -20,10 +19,6 @@ import (
 	"session-manager/node/ownership"
 	"session-manager/node/session/internal/conn"
 )
-
-func textTo(recipient, text string) account.Message {
-	return account.Message{To: recipient, Text: text, Key: recipient + text, BodyHash: sha256.Sum256([]byte(text))}
-}
 
 func TestSendToGroupWithoutOtherMembers(t *testing.T) {
 	t.Parallel()
@@ -156,14 +151,6 @@ func TestSendToUnknownRecipientsFails(t *testing.T) {
 	if _, err := s.Send(context.Background(), textTo(mine, "to myself")); err != nil {
 		t.Errorf("a message to oneself: %v", err)
 	}
-}
-
-func addPhone(t *testing.T, fx *fixture, number string) string {
-	t.Helper()
-	if _, err := fx.emu.AddPhone(number, "phone"); err != nil {
-		t.Fatal(err)
-	}
-	return number
 }
 
 func TestErrorAckCodesAreReturnedAndCounted(t *testing.T) {

@@ -2,6 +2,7 @@ package session
 
 import (
 	"context"
+	"crypto/sha256"
 	"errors"
 	"sync"
 	"testing"
@@ -167,6 +168,22 @@ func TestNextOwnerRecordsDeliveredResponses(t *testing.T) {
 	for i, text := range texts {
 		if _, other, err := sendKeyless(next, text); err != nil || other.MessageID == ids[i] {
 			t.Errorf("%s: got the first message's ID or error %v, want a new ID", text, err)
+		}
+	}
+}
+
+func TestFindSendFindsEarlierAttempts(t *testing.T) {
+	t.Parallel()
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
+	hash := sha256.Sum256([]byte("hola"))
+	if _, err := s.Send(t.Context(), account.Message{To: friend, Text: "hola", Key: "sent", BodyHash: hash}); err != nil {
+		t.Fatal(err)
+	}
+	for key, want := range map[string]bool{"sent": true, "new": false} {
+		find := account.FindSend{Key: key, BodyHash: hash}
+		if err := s.Do(t.Context(), &find); err != nil || find.Found != want {
+			t.Errorf("%s: %v, %v", key, find.Found, err)
 		}
 	}
 }

@@ -19,13 +19,6 @@ import (
 	"session-manager/node/session/internal/lifecycle"
 )
 
-// testContext returns a context with a generous deadline.
-func testContext(t *testing.T) context.Context {
-	ctx, cancel := context.WithTimeout(context.Background(), testwait.Timeout)
-	t.Cleanup(cancel)
-	return ctx
-}
-
 // A stopped account doesn't connect until an operator starts it, regardless of requests, and the next owner honors
 // that.
 func TestHaltPersistsAcrossOwners(t *testing.T) {

@@ -3,6 +3,7 @@ package session
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"testing"
 	"time"
 
@@ -16,6 +17,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/payload"
+	"session-manager/node/session/internal/lifecycle"
 )
 
 // seal encrypts m with the secret of the message that it refers to, like whatsmeow's msgsecret.go.
@@ -158,5 +160,23 @@ func TestEventRejectedByDatabaseIsAcknowledged(t *testing.T) {
 	}
 	if now := fx.emu.Devices()[0].Logins; now != logins {
 		t.Errorf("got %d more logins, want 0", now-logins)
+	}
+}
+
+// A rejected ratchet update ends the connection, but isn't reported as a store failure.
+func TestRejectedRatchetUpdateHasOwnErrorCode(t *testing.T) {
+	t.Parallel()
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
+	for cause, code := range map[error]string{
+		fmt.Errorf("the ratchet has moved on: %w", context.Canceled): lifecycle.CodeUnanswered,
+		fmt.Errorf("a statement: %w", account.ErrStoreUnavailable):   account.CodeStoreUnavailable,
+		fmt.Errorf("a statement: %w", account.ErrStoreFailed):        account.CodeStoreFailed,
+	} {
+		connCtx, cancel := context.WithCancelCause(s.conn.Context())
+		cancel(cause)
+		if end, ok := s.canceledEnding(connCtx).(lifecycle.Lost); !ok || end.Code != code {
+			t.Errorf("%v: got %+v, want %s", cause, end, code)
+		}
 	}
 }
