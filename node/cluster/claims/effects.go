@@ -51,7 +51,7 @@ func (k *Keeper) call(en *entry, e ownership.Effect) ownership.Event {
 		defer cancel()
 		if err := k.authority.DeleteOwner(ctx, en.cliente, e.Revision); err != nil {
 			if !e.Again {
-				k.log.Warn("ownership key is not deleted yet, retrying", "cliente", en.cliente, "err", err)
+				k.log.Warn("deleting ownership key failed; retrying", "cliente", en.cliente, "err", err)
 			}
 			return ownership.DeleteUnknown{}
 		}
@@ -132,7 +132,7 @@ func (k *Keeper) start(en *entry, token ownership.Token) {
 	leaving := en.machine.Phase() != ownership.Running
 	close(en.started)
 	k.mu.Unlock()
-	k.log.Info("cliente acquired", "cliente", en.cliente, "node", k.process.Node, "token", token.String())
+	k.log.Info("account acquired", "cliente", en.cliente, "node", k.process.Node, "token", token.String())
 	k.metrics.acquired.Inc()
 	k.changed.Raise()
 	if leaving {
@@ -180,7 +180,7 @@ func (k *Keeper) ended(en *entry, cause error) {
 	k.forget(en, cause)
 	k.mu.Unlock()
 	if held {
-		k.log.Info("cliente given up", "cliente", en.cliente, "node", k.process.Node, "cause", cause)
+		k.log.Info("account released", "cliente", en.cliente, "node", k.process.Node, "cause", cause)
 		k.metrics.released.WithLabelValues(causeLabel(cause)).Inc()
 	}
 }

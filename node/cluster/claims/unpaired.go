@@ -157,7 +157,7 @@ func (k *Keeper) erase(hold *ownership.Hold, cause error) {
 	defer cancel()
 	switch err := k.fences.Erase(ctx, hold.Cliente(), hold.Token()); {
 	case err == nil:
-		k.log.Info("cliente deleted", "cliente", hold.Cliente())
+		k.log.Info("account deleted", "cliente", hold.Cliente())
 	case ctx.Err() != nil:
 		k.log.Info("deletion of account data timed out; the next owner continues it", "cliente", hold.Cliente())
 	default:

@@ -26,7 +26,7 @@ func (v *View) follow(ctx context.Context) {
 		if errors.Is(err, errWatchSilent) {
 			continue
 		}
-		v.client.log.Warn("watch of etcd ended, reading all keys again", "err", err)
+		v.client.log.Warn("etcd watch ended; reloading all keys", "err", err)
 		for isRead := false; !isRead; start = time.Now() {
 			select {
 			case <-ctx.Done():

@@ -121,15 +121,15 @@ func (l *Leaser) compareReach(now time.Time) (changed bool) {
 	l.Metrics.setCutOff(lacks, isCutOff)
 	switch {
 	case isCutOff && !wasCutOff:
-		l.Log.Error("other nodes reach it: they get this node's accounts, and this node takes none until it reaches it again",
+		l.Log.Error("node is cut off from a dependency that other nodes reach; handing over accounts and accepting none until it recovers",
 			"lacks", lacks, "to", strings.Join(targets, ","), "err", cause)
 	case lacks.Any() && !lacked.Any():
-		l.Log.Error("this node doesn't reach what its accounts need: they move in a moment if other nodes do, and stay in an outage for all",
+		l.Log.Error("dependency is unreachable; accounts will move shortly unless other nodes are affected too",
 			"lacks", lacks, "err", cause)
 	case lacks.Any() && wasCutOff && !isCutOff:
 		l.Log.Warn("other nodes are affected too; keeping accounts", "lacks", lacks)
 	case !lacks.Any() && lacked.Any():
-		l.Log.Info("this node reaches again what it lacked, and takes accounts", "lacked", lacked)
+		l.Log.Info("dependency is reachable again; accepting accounts", "lacked", lacked)
 	}
 	return lacks != lacked || isCutOff != wasCutOff
 }

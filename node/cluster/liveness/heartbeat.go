@@ -60,8 +60,8 @@ func (l *Leaser) runHeartbeats(ctx context.Context, lease *ownership.Lease, gene
 			active, logged = false, false
 			continue
 		case lease.Riding(now) && !logged:
-			l.Log.Error("etcd does not vouch for this node: its sessions ride on the store's word, "+
-				"and nothing can be taken over here", "lease", lease.ID())
+			l.Log.Error("etcd does not vouch for this node; running on store heartbeats and not acquiring accounts",
+				"lease", lease.ID())
 			logged = true
 		}
 		active = true
@@ -118,7 +118,7 @@ func (l *Leaser) poll(ctx context.Context, lease *ownership.Lease, generation in
 		return
 	}
 	if raised := l.Keeper.Vouched(claims, result.Clientes); raised > 0 {
-		l.Log.Warn("other nodes took clientes over while the store vouched for this one", "clientes", raised)
+		l.Log.Warn("other nodes took over accounts while this node ran on heartbeats", "clientes", raised)
 	}
 	lease.Vouched(sent, time.Now(), l.Timing.Vouch)
 	l.Metrics.polls.WithLabelValues("ok").Inc()
@@ -157,7 +157,7 @@ func (l *Leaser) replace(ctx context.Context, old *ownership.Lease) (next *owner
 			l.handleLoss(old)
 			return nil, false
 		case l.renewalErr.Set(err):
-			l.Log.Error("no next lease yet, riding on the store's word", "err", err)
+			l.Log.Error("obtaining a new lease failed; still running on store heartbeats", "err", err)
 		}
 		select {
 		case <-validCtx.Done():

@@ -93,7 +93,7 @@ func (l *Leaser) obtain(ctx context.Context) (*ownership.Lease, bool) {
 			return nil, false
 		}
 		if l.Reason.Set(fmt.Errorf("no lease: %w", err)) {
-			l.Log.Error("no lease, this node serves nothing until it has one", "err", err)
+			l.Log.Error("obtaining a lease failed; serving no accounts until it succeeds", "err", err)
 		}
 		select {
 		case <-ctx.Done():
@@ -171,7 +171,7 @@ func (l *Leaser) renewUntilEnd(ctx context.Context, lease *ownership.Lease) {
 			return
 		case <-deadline.C:
 			if lease.Passed(time.Now()) {
-				l.Log.Error("neither etcd nor the store vouches for this node any more: all its sessions stop", "lease", lease.ID())
+				l.Log.Error("neither etcd nor the store vouches for this node; stopping all sessions", "lease", lease.ID())
 				return
 			}
 			deadline.Reset(time.Until(lease.Deadline()))
@@ -195,14 +195,14 @@ func (l *Leaser) renewUntilEnd(ctx context.Context, lease *ownership.Lease) {
 			case errors.Is(r.err, etcd.ErrLeaseGone):
 				l.pollAfterEarlyEnd(ctx, lease)
 				lease.Lapse()
-				l.Log.Error("etcd has ended the lease", "lease", lease.ID(), "store_vouches", !lease.Passed(time.Now()))
+				l.Log.Error("lease expired or was revoked in etcd", "lease", lease.ID(), "store_vouches", !lease.Passed(time.Now()))
 				l.responded.Raise()
 				return
 			case r.err != nil:
 				l.Metrics.renewals.WithLabelValues("failed").Inc()
 				l.renewalErr.Set(r.err)
 				if !lease.Riding(time.Now()) { // otherwise runHeartbeats has already logged it
-					l.Log.Warn("lease was not renewed", "lease", lease.ID(),
+					l.Log.Warn("renewing lease failed", "lease", lease.ID(),
 						"left", time.Until(lease.RenewBy()).Round(time.Millisecond).String(), "err", r.err)
 				}
 			case !lease.Renewed(r.sent, time.Now(), r.granted):

@@ -40,7 +40,7 @@ func (l *Leaser) stop(lease *ownership.Lease) {
 			return
 		}
 	}
-	l.Log.Info("nothing runs on the lease any more", "lease", lease.ID(), "stopped", len(sessions))
+	l.Log.Info("all sessions on the lease have stopped", "lease", lease.ID(), "stopped", len(sessions))
 	if len(running) > 0 {
 		l.allStopped(claims.Latest(running))
 	}
@@ -52,7 +52,7 @@ func (l *Leaser) revoke(id int64) {
 	ctx, cancel := context.WithTimeout(context.Background(), l.Timing.RenewTimeout)
 	defer cancel()
 	if err := l.Etcd.Revoke(ctx, id); err != nil && !errors.Is(err, etcd.ErrLeaseGone) {
-		l.Log.Warn("lease was not revoked: the next request for a lease does it, or it ends by itself", "lease", id, "err", err)
+		l.Log.Warn("revoking lease failed; retrying with the next lease request unless it expires first", "lease", id, "err", err)
 		l.mu.Lock()
 		l.unrevoked = append(l.unrevoked, id)
 		l.mu.Unlock()
@@ -98,6 +98,6 @@ func (l *Leaser) allStopped(token ownership.Token) {
 	ctx, cancel := context.WithTimeout(context.Background(), l.Timing.RenewTimeout)
 	defer cancel()
 	if err := l.Store.AllStopped(ctx, token); err != nil {
-		l.Log.Warn("the store was not told that the sessions have ended", "err", err)
+		l.Log.Warn("recording the stop of all sessions in the store failed", "err", err)
 	}
 }

@@ -99,7 +99,7 @@ func (r *Rebalancer) handOverIfCutOff(ctx context.Context) bool {
 		return isCutOff && hasTarget && r.isVouchedFor() && !staysOnline
 	})
 	if released > 0 {
-		r.Log.Info("clientes were handed over, as this node is cut off", "node", r.Node, "clientes", released)
+		r.Log.Info("handed over accounts because this node is cut off", "node", r.Node, "clientes", released)
 		r.Metrics.moved.Add(float64(released))
 	}
 	return true
@@ -179,7 +179,7 @@ func (r *Rebalancer) handOver(ctx context.Context, c ownership.Cliente, to strin
 				r.Log.Info("handover failed: account came back to this node", "cliente", c, "node", r.Node, "to", to)
 				return false
 			}
-			r.Log.Info("cliente handed over", "cliente", c, "node", r.Node, "to", owner.Process.Node,
+			r.Log.Info("account handed over", "cliente", c, "node", r.Node, "to", owner.Process.Node,
 				"took", time.Since(start).Round(time.Millisecond).String())
 			r.Metrics.moved.Inc()
 			return true

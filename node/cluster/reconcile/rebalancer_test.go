@@ -84,7 +84,7 @@ func TestReturningAccountIsNotHandedOver(t *testing.T) {
 		if m.handOver(t.Context(), 7, "n2") {
 			t.Error("handOver returned true, want false")
 		}
-		if strings.Contains(lines.String(), "cliente handed over") || !strings.Contains(lines.String(), "came back") {
+		if strings.Contains(lines.String(), "account handed over") || !strings.Contains(lines.String(), "came back") {
 			t.Error(lines.String())
 		}
 	})

@@ -210,7 +210,7 @@ func (r *Reconciler) handedOver(ctx context.Context, c ownership.Cliente) {
 func (r *Reconciler) restore(ctx context.Context, of ...ownership.Cliente) {
 	clientes, err := r.Store.Wanted(ctx, of...)
 	if err != nil {
-		r.throttle.Log(r.Log, slog.LevelWarn, "the store does not say which clientes should run, asking again", err)
+		r.throttle.Log(r.Log, slog.LevelWarn, "listing accounts that should run failed; retrying", err)
 		return
 	}
 	unowned := 0

@@ -57,7 +57,7 @@ func runPartition(ctx context.Context, fx *harness.Fixture, r *harness.Result, m
 		return sleepErr
 	}
 	c.leaseEnd = lease.ended()
-	c.stopped = loggedAt(victim.Log()[logOffset:], "nothing runs on the lease any more")
+	c.stopped = loggedAt(victim.Log()[logOffset:], "all sessions on the lease have stopped")
 	if err := fx.AwaitRejoin(ctx, victim, r); err != nil {
 		return err
 	}
@@ -87,7 +87,7 @@ func loggedAt(log, text string) time.Time {
 // warnings returns the log's errors and its lines about a lost lease.
 func warnings(log string) (lines []string) {
 	for line := range strings.Lines(log) {
-		if strings.Contains(line, "level=ERROR") || strings.Contains(line, "nothing runs on the lease") {
+		if strings.Contains(line, "level=ERROR") || strings.Contains(line, "all sessions on the lease have stopped") {
 			lines = append(lines, strings.TrimSpace(line))
 		}
 	}

@@ -4,8 +4,8 @@ import "testing"
 
 func TestLogLines(t *testing.T) {
 	log := "time=2026-11-24T03:57:46.873Z level=ERROR msg=\"it stops\"\n" +
-		"time=2026-11-24T03:57:46.885Z level=INFO msg=\"nothing runs on the lease any more\" lease=7\n"
-	if got := loggedAt(log, "nothing runs"); got.Format("15:04:05.000") != "03:57:46.885" {
+		"time=2026-11-24T03:57:46.885Z level=INFO msg=\"all sessions on the lease have stopped\" lease=7\n"
+	if got := loggedAt(log, "all sessions on the lease"); got.Format("15:04:05.000") != "03:57:46.885" {
 		t.Errorf("loggedAt = %v, want 03:57:46.885", got)
 	}
 	if !loggedAt(log, "something else").IsZero() {
