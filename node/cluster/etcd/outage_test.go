@@ -242,7 +242,7 @@ func TestRejectedWatchIsRetriedSlowly(t *testing.T) {
 		t.Fatal(err)
 	}
 	relay.heal(e.Endpoint())
-	tries := func() int { return strings.Count(logs.String(), "reading all keys again") }
+	tries := func() int { return strings.Count(logs.String(), "reloading all keys") }
 	testwait.Eventually(t, "three rejected watches", func() bool { return tries() >= 3 })
 	if n, limit := tries(), 2+int(time.Since(start)/timing.Renew); n > limit {
 		t.Errorf("%d watches in %v", n, time.Since(start))
