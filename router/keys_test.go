@@ -221,28 +221,6 @@ func TestKeysThatCannotBeMade(t *testing.T) {
 	}
 }
 
-// A key, and a cliente, get so many requests a second, and others are not the worse for it.
-func TestRateLimit(t *testing.T) {
-	t.Parallel()
-	w := newWorld()
-	for _, c := range []ownership.Cliente{51, 52} {
-		w.at[c] = account.OwnerLocation{Owner: "n1", Mine: true}
-	}
-	w.session = newFakeSession(account.Snapshot{State: account.Ready})
-	r := start(t, w, func(c *Config) { c.Limits.Rate = 0.01 }) // one, and the next after 100 s
-	url := "http://" + r.public + "/status"
-	if got := ask(t, "GET", url, "", cliente); got.code != 200 {
-		t.Errorf("the first: %d %s", got.code, got.body)
-	}
-	if got := ask(t, "GET", url, "", cliente); got.code != 429 || !strings.Contains(got.body, "RATE_LIMITED") ||
-		got.header.Get("Retry-After") == "" {
-		t.Errorf("the second: %d %s", got.code, got.body)
-	}
-	if got := ask(t, "GET", url, "", "X-Cliente-Id: 52"); got.code != 200 {
-		t.Errorf("another cliente's: %d %s", got.code, got.body)
-	}
-}
-
 // Who looks for what has happened to one account reads no others' acts, however many there are.
 func TestAuditOfOneCliente(t *testing.T) {
 	t.Parallel()

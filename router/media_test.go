@@ -173,3 +173,30 @@ func TestFileOfAnOlderOwner(t *testing.T) {
 		t.Errorf("%d %s", got.code, got.body)
 	}
 }
+
+// filesOfOneSender are fakeFiles that only one person has sent.
+type filesOfOneSender struct {
+	*fakeFiles
+	sender string
+}
+
+func (f filesOfOneSender) File(ctx context.Context, c ownership.Cliente, of account.FileOf) (*account.Received, error) {
+	if of.Sender != f.sender {
+		return nil, account.ErrNoFile
+	}
+	return f.fakeFiles.File(ctx, c, of)
+}
+
+func TestMediaIsFoundByEitherFormOfItsSender(t *testing.T) {
+	t.Parallel()
+	r := start(t, newWorld(), func(c *Config) {
+		files := filesOfOneSender{new(fakeFiles), "541100000002@s.whatsapp.net"}
+		files.serve(c)
+		c.Files, c.Person = files, func(text string) (string, error) { return text + "@s.whatsapp.net", nil }
+	})
+	for sender, want := range map[string]int{"541100000002": 200, "5491100000002": 200, "5491100000003": 404} {
+		if got := ask(t, "GET", "http://"+r.public+"/messages/A/media?sender="+sender, "", cliente); got.code != want {
+			t.Errorf("%s: %d %s", sender, got.code, got.body)
+		}
+	}
+}

@@ -2,6 +2,7 @@ package router
 
 import (
 	"net/http"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -65,5 +66,39 @@ func TestWrongChangesOfMessages(t *testing.T) {
 	}
 	if sent := r.world.session.(*fakeSession).messages(); len(sent) != 0 {
 		t.Errorf("sent %+v", sent)
+	}
+}
+
+// lastSent makes a request that must succeed, and returns the message that reached the session.
+func lastSent(t *testing.T, method, path, body string) account.Message {
+	t.Helper()
+	r := owner(t, nil)
+	if got := ask(t, method, "http://"+r.public+path, body, cliente); got.code != http.StatusOK {
+		t.Fatalf("%s: %d %s", body, got.code, got.body)
+	}
+	sent := r.world.session.(*fakeSession).messages()
+	return sent[len(sent)-1]
+}
+
+// An edit without mentions differs from one with an empty list: the first keeps the message's mentions, and the second removes them.
+func TestAnEditAcceptsMentions(t *testing.T) {
+	t.Parallel()
+	for field, want := range map[string][]string{
+		``: nil, `,"mentions":null`: nil, `,"mentions":[]`: {}, `,"mentions":[5491100000003,"all"]`: {"5491100000003", "all"},
+	} {
+		m := lastSent(t, "PUT", "/messages/3EB0", `{"chat":"5491100000002","message":"hola"`+field+`}`)
+		if !reflect.DeepEqual(m.Mentions, want) {
+			t.Errorf("%s: %#v", field, m.Mentions)
+		}
+	}
+}
+
+// A vCard file may begin with a byte order mark or a blank line, and the session learns whether the caller has named the card.
+func TestExportedCardsAreAccepted(t *testing.T) {
+	t.Parallel()
+	m := lastSent(t, "POST", "/send", `{"to":"5491100000002","type":"contact","contacts":[
+		{"vcard":"\ufeff\r\nBEGIN:VCARD\r\nFN:Ana\r\nEND:VCARD"}, {"name":"Ana","vcard":"BEGIN:VCARD\nFN:Ana\nEND:VCARD"}]}`)
+	if len(m.Contacts) != 2 || !m.Contacts[0].NameFromCard || m.Contacts[1].NameFromCard {
+		t.Errorf("%+v", m.Contacts)
 	}
 }

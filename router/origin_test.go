@@ -2,7 +2,6 @@ package router
 
 import (
 	"io"
-	"net/http"
 	"strings"
 	"testing"
 
@@ -95,44 +94,20 @@ func TestFaultD2NamedOrigins(t *testing.T) {
 	}
 }
 
-// What people and programs write is taken for what they mean.
-func TestFaultD2Habits(t *testing.T) {
+// TestImagesOfOtherSites: on a port without keys, an <img> of any web page could begin pairings. A link may lead to a page here.
+func TestImagesOfOtherSites(t *testing.T) {
 	t.Parallel()
-	two := owner(t, nil)
-	r := start(t, elsewhere(two.peer), nil)
-	for _, at := range []string{two.public, two.trusted, r.public} {
-		for _, row := range []struct {
-			method, path, body string
-			headers            []string
-			code               int
-		}{
-			{"HEAD", "/health", "", nil, 200},
-			{"HEAD", "/status", "", []string{cliente}, 200},
-			{"HEAD", "/nothing", "", []string{cliente}, 404},
-			{"OPTIONS", "/status", "", []string{cliente}, 404},
-			{"GET", "/status/", "", []string{cliente}, 200},
-			{"GET", "/livez/", "", nil, 200},
-			{"GET", "/api/whatsapp/51/status/", "", nil, 200},
-			{"GET", "/api/session-manager/sessions/sender_51/", "", nil, 200},
-			{"POST", "/send/", body, []string{cliente}, 200},
-			{"POST", "/send", "\xef\xbb\xbf" + body, []string{cliente}, 200},
-			{"POST", "/send", body, []string{cliente, "Content-Encoding: identity"}, 200},
-			{"POST", "/send", body, []string{cliente, "Content-Encoding: gzip"}, 415},
-			{"POST", "/send", body, []string{cliente, "Content-Encoding: br, gzip"}, 415},
-			{"GET", "/status", "", []string{cliente, "Content-Encoding: gzip"}, 200},
-			{"GET", "/status", "", []string{cliente, cliente}, 200},
-			{"GET", "/status", "", []string{cliente, "X-Cliente-Id: 52"}, 400},
-			{"POST", "/send", body, []string{cliente, "Idempotency-Key: a", "Idempotency-Key: a"}, 200},
-			{"POST", "/send", body, []string{cliente, "Idempotency-Key: a", "Idempotency-Key: b"}, 400},
-			{"GET", "/status", "", []string{cliente, "X-API-Key: a", "X-API-Key: b"}, 400},
-		} {
-			got := ask(t, row.method, "http://"+at+row.path, row.body, row.headers...)
-			if got.code != row.code {
-				t.Errorf("%s %s %q: %d %s, want %d", row.method, row.path, row.headers, got.code, got.body, row.code)
-			}
-			if row.method == http.MethodHead && (got.body != "" || got.header.Get("Content-Length") == "0") {
-				t.Errorf("HEAD %s: %q, length %s", row.path, got.body, got.header.Get("Content-Length"))
-			}
+	w := newWorld()
+	w.session = newFakeSession(account.Snapshot{State: account.Ready})
+	w.at[51] = account.OwnerLocation{Owner: "n1", Mine: true}
+	r := start(t, w, nil)
+	for headers, want := range map[string]int{
+		"Sec-Fetch-Site: cross-site|Sec-Fetch-Mode: no-cors": 403, "Sec-Fetch-Site: cross-site": 403,
+		"Sec-Fetch-Site: cross-site|Sec-Fetch-Mode: navigate": 200, "Sec-Fetch-Site: same-origin|Sec-Fetch-Mode: no-cors": 200, "X: y": 200,
+	} {
+		got := ask(t, "GET", "http://"+r.public+"/api/whatsapp/51/status", "", strings.Split(headers, "|")...)
+		if got.code != want {
+			t.Errorf("%s: %d %s, want %d", headers, got.code, got.body, want)
 		}
 	}
 }

@@ -247,3 +247,13 @@ func benchmarkHot(b *testing.B, r *running, request []byte) {
 		}
 	})
 }
+
+// BenchmarkAnswer is what an owner's answer costs without the kernel: its instructions can be counted.
+func BenchmarkAnswer(b *testing.B) {
+	r := owning(b)
+	b.ReportAllocs()
+	b.ResetTimer()
+	if err := r.Router.edge.ServeConn(&repeated{request: hotRequests["status"], left: b.N}); err != nil {
+		b.Fatal(err)
+	}
+}

@@ -107,3 +107,32 @@ func TestFaultC6WithTLS(t *testing.T) {
 		t.Errorf("another secret: %d %s", got.code, got.body)
 	}
 }
+
+func TestPeersProveThemselves(t *testing.T) {
+	t.Parallel()
+	var log syncbuffer.Buffer
+	two := owner(t, func(c *Config) { c.Peers, c.Log = proving(c.Node, "s"), slog.New(slog.NewTextHandler(&log, nil)) })
+	friend := start(t, elsewhere(two.peer), func(c *Config) {
+		c.Peers = proving(c.Node, "s",
+			peer.Other{Name: "n2", Address: two.peer})
+	})
+	if got := ask(t, "GET", "http://"+friend.public+"/status", "", cliente); got.code != 200 {
+		t.Errorf("a node with the secret: %d %s", got.code, got.body)
+	}
+	stranger := start(t, elsewhere(two.peer), func(c *Config) {
+		c.Peers = proving(c.Node, "x", peer.Other{Name: "n2", Address: two.peer})
+		c.Limits.Answer = 200 * time.Millisecond
+	})
+	if got := ask(t, "GET", "http://"+stranger.public+"/status", "", cliente); got.code != 503 {
+		t.Errorf("a node with another secret: %d %s", got.code, got.body)
+	}
+	// The side that was asked says so, too: in the end, as the stranger gives up before it on a slow machine.
+	testwait.Eventually(t, "the refusal is counted and logged", func() bool {
+		_ = ask(t, "GET", "http://"+stranger.public+"/status", "", cliente)
+		metrics := ask(t, "GET", "http://"+two.public+"/metrics", "").body
+		return !strings.Contains(metrics, "session_manager_peers_refused_total 0") && strings.Count(log.String(), "the peer port refuses") == 1
+	})
+	if got := ask(t, "GET", "http://"+two.peer+"/status", "", cliente); got.code != 403 {
+		t.Errorf("a stranger at the peer port: %d %s", got.code, got.body)
+	}
+}

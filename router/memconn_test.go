@@ -3,7 +3,6 @@ package router
 import (
 	"io"
 	"net"
-	"testing"
 	"time"
 )
 
@@ -29,13 +28,3 @@ func (c *repeated) SetWriteDeadline(time.Time) error { return nil }
 func (c *repeated) SetDeadline(time.Time) error      { return nil }
 func (c *repeated) RemoteAddr() net.Addr             { return &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: 1} }
 func (c *repeated) LocalAddr() net.Addr              { return &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: 2} }
-
-// BenchmarkAnswer is what an owner's answer costs without the kernel: its instructions can be counted.
-func BenchmarkAnswer(b *testing.B) {
-	r := owning(b)
-	b.ReportAllocs()
-	b.ResetTimer()
-	if err := r.Router.edge.ServeConn(&repeated{request: hotRequests["status"], left: b.N}); err != nil {
-		b.Fatal(err)
-	}
-}

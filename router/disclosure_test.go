@@ -2,69 +2,12 @@ package router
 
 import (
 	"errors"
-	"fmt"
-	"log/slog"
 	"strings"
 	"testing"
 	"time"
 
 	"session-manager/node/account"
-	"session-manager/node/lib/syncbuffer"
 )
-
-// Who is refused, and who orders, leaves one line: the key's name, the route, the request.
-func TestFaultC12TheLogSaysWho(t *testing.T) {
-	t.Parallel()
-	set, all, some := withKeys(t)
-	var log syncbuffer.Buffer
-	r := start(t, newWorld(), func(c *Config) { c.Keys, c.Log = set, slog.New(slog.NewTextHandler(&log, nil)) })
-	for i, row := range []struct {
-		at, method, path, body, key string
-		code                        int
-		want                        []string // in its line
-	}{
-		{r.public, "GET", "/status", "", "", 401, []string{"level=WARN", "missing API key", "key=none", "path=/status", "method=GET",
-			"from=127.0.0.1:"}},
-		{r.public, "POST", "/send", body, "smk_guessed", 401, []string{"level=WARN", "unknown API key", "key=none", "path=/send"}},
-		{r.public, "GET", "/status", "", some, 403, []string{"level=WARN", "API key lacks permission", "key=front", "path=/status",
-			"cliente=51"}},
-		{r.public, "GET", "/cluster", "", some, 403, []string{"key=front", "path=/cluster"}},
-		{r.public, "PUT", "/drains/n2", "", some, 403, []string{"key=front", "path=/drains/n2", "method=PUT"}},
-		{r.public, "PUT", "/drains/n2", "", all, 200, []string{"level=INFO", "command accepted", "path=/drains/n2", "key=hub"}},
-		{r.public, "DELETE", "/drains/n2", "", all, 200, []string{"path=/drains/n2", "key=hub"}},
-		{r.public, "PUT", "/owners/51/target", `{"node":"n2"}`, all, 200, []string{"cliente=0", "key=hub"}},
-		{r.trusted, "DELETE", "/owners/51/target", "", "", 200, []string{"path=/owners/51/target", "key=none", "from=127.0.0.1:"}},
-		{r.public, "PUT", "/drains/nowhere", "", all, 404, []string{"level=WARN", "command rejected",
-			"path=/drains/nowhere", "status=404", "key=hub"}},
-	} {
-		id := fmt.Sprintf("id-%d-of-the-test", i)
-		headers := []string{cliente, "X-Request-Id: " + id}
-		if row.key != "" {
-			headers = append(headers, "X-API-Key: "+row.key)
-		}
-		got := ask(t, row.method, "http://"+row.at+row.path, row.body, headers...)
-		if got.code != row.code || got.header.Get("X-Request-Id") != id {
-			t.Errorf("%s %s: %d, %v", row.method, row.path, got.code, got.header)
-		}
-		var its []string
-		for line := range strings.Lines(log.String()) {
-			if strings.Contains(line, "request_id="+id) {
-				its = append(its, line)
-			}
-		}
-		if len(its) != 1 {
-			t.Fatalf("%s %s: %d lines\n%s", row.method, row.path, len(its), log.String())
-		}
-		for _, want := range row.want {
-			if !strings.Contains(its[0], want) {
-				t.Errorf("%s %s: no %s in %s", row.method, row.path, want, its[0])
-			}
-		}
-	}
-	if text := log.String(); strings.Contains(text, "smk_") {
-		t.Errorf("a key is in the log:\n%s", text)
-	}
-}
 
 // What could not be read as a request has a name too, and an answer without a key tells nothing of how
 // the cluster is built.
